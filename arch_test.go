@@ -74,7 +74,7 @@ func TestPlantedViolations(t *testing.T) {
 		{"internal uses no internal", "internal/config/a.go", "package config\n\nimport _ \"ferrite/internal/udpbatch\"", "without a row imports nothing of ours"},
 		{"a private package may be used", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/httpapi/internal/new\"", ""},
 		{"a private package needs a row to use ours", "sim/internal/new/doc.go", "// Package new is new.\npackage new\n\nimport _ \"ferrite/actors\"", "without a row imports nothing of ours"},
-		{"a command group by another", "internal/cli/job/doc.go", "// Package job is a group.\npackage job\n\nimport _ \"ferrite/internal/cli/node\"", "internal/cli/job may not import internal/cli/node: "},
+		{"a command group by another", "cmd/ferrite/internal/job/doc.go", "// Package job is a group.\npackage job\n\nimport _ \"ferrite/cmd/ferrite/internal/node\"", "cmd/ferrite/internal/job may not import cmd/ferrite/internal/node: "},
 		{"tests are exempt", "node/a_test.go", "package node\n\nimport _ \"ferrite/conductor\"\nimport _ \"os\"", ""},
 		{"testdata is no code", "node/testdata/a.go", "package rubbish", ""},
 

@@ -16,7 +16,7 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/internal/drivers"
+	"ferrite/conductor/drivers"
 )
 
 const (
@@ -252,9 +252,10 @@ func leaf(pkg string) bool {
 }
 
 // private reports whether a package lies in the internal folder of the importing package, or of a folder above that one.
+// The packages of the command line have layers among themselves, so only their rows allow an import.
 func private(pkg, imported string) bool {
 	owner, _, ok := strings.Cut(imported, "/internal/")
-	return ok && within(pkg, owner)
+	return ok && within(pkg, owner) && owner != "cmd/ferrite"
 }
 
 // below reports whether a package stands on a lower floor of the same folder.

@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/hardware", "internal/imageserver", "internal/imageserver/registry", "internal/instance", "internal/keystone", "internal/openstack", "internal/openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
+	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "inventory/hardware", "deploy/imageserver", "deploy/imageserver/registry", "deploy/instance", "openstack/keystone", "openstack", "openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bulk",
@@ -25,9 +25,9 @@ var (
 		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/image",
 		"enroll",
 		"httpapi",
-		"internal/doubt",
-		"internal/drivers",
-		"internal/ramdisklogs",
+		"conductor/internal/doubt",
+		"conductor/drivers",
+		"deploy/ramdisklogs",
 		"notify/embedded", "notify/nova",
 		"persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "persistence/state",
 		"routing",
@@ -44,14 +44,17 @@ var house = map[string]place{
 	"inventory": {0, []string{"node"}, "the rules of what hangs on a node; it speaks node's words"},
 	"policy":    {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
 
-	"internal/imageserver":          {0, nil, "the authorities and the login for servers of images; it knows no nodes"},
-	"internal/imageserver/registry": {0, []string{"internal/imageserver"}, "disk images in OCI registries; it knows no nodes"},
+	"deploy/imageserver":          {0, nil, "the authorities and the login for servers of images; it knows no nodes"},
+	"deploy/imageserver/registry": {0, []string{"deploy/imageserver"}, "disk images in OCI registries; it knows no nodes"},
 
-	"internal/instance": {1, append([]string{"deploy/configdrive"}, rules...), "a user's deployment as a patch and a config drive, for the API and the command line alike"},
+	"deploy/imageserver/registry/registrytest": {0, nil, "a registry for the length of a test"},
+	"openstack/keystone/keystonetest":          {0, nil, "a Keystone for the length of a test"},
 
-	"internal/openstack":        {0, nil, "sign-in, catalog and retries for any service of a cloud; it knows no nodes"},
-	"internal/keystone":         {1, []string{"internal/openstack"}, "the tokens of the API's callers, with their caches and access rules"},
-	"internal/openstack/glance": {0, []string{"internal/openstack"}, "images by ID, and who may use them; it knows no nodes"},
+	"deploy/instance": {1, append([]string{"deploy/configdrive"}, rules...), "a user's deployment as a patch and a config drive, for the API and the command line alike"},
+
+	"openstack":          {0, nil, "sign-in, catalog and retries for any service of a cloud; it knows no nodes"},
+	"openstack/keystone": {1, []string{"openstack"}, "the tokens of the API's callers, with their caches and access rules"},
+	"openstack/glance":   {0, []string{"openstack"}, "images by ID, and who may use them; it knows no nodes"},
 
 	"bmc":                    {1, rules, "what we ask of a BMC, about a node"},
 	"bmc/bmctest":            {1, append([]string{"bmc"}, rules...), "the suite of all drivers knows the contract, no driver"},
@@ -73,14 +76,14 @@ var house = map[string]place{
 	"console/stream":         {1, nil, "what hubs, the API and the client exchange about a console"},
 	"deploy/agent":           {1, nil, "speaks to a machine's ramdisk by address and token; what is said of which node is for its users to know"},
 	"deploy/boot":            {1, nil, "texts for firmware, made from data; whose machine it is comes by an interface"},
-	"deploy/image":           {1, []string{"internal/imageserver", "internal/imageserver/registry", "internal/openstack", "internal/openstack/glance"}, "files by URL and checksum; it knows no nodes"},
+	"deploy/image":           {1, []string{"deploy/imageserver", "deploy/imageserver/registry", "openstack", "openstack/glance"}, "files by URL and checksum; it knows no nodes"},
 	"deploy/configdrive":     {1, nil, "bytes for an instance, made from what its user gave"},
 	"deploy/webhook":         {1, nil, "one HTTP request from the arguments of a rule"},
 	"deploy/inspect":         {2, append([]string{"httpapi/wire", "internal/lldp"}, rules...), "inventory to changes, without IO; rules name fields as the API does"},
 	"httpapi/wire":           {1, rules, "Ironic's JSON of nodes and ports, both ways"},
 	"notify":                 {1, rules, "notices of the rules become Ironic's notifications"},
 	"notify/embedded":        {1, nil, "a NATS server knows nothing of ours"},
-	"notify/nova":            {1, append([]string{"internal/openstack", "notify"}, rules...), "Nova's callback: a second reader of the outbox, by notify's own contract"},
+	"notify/nova":            {1, append([]string{"openstack", "notify"}, rules...), "Nova's callback: a second reader of the outbox, by notify's own contract"},
 	"persistence":            {1, rules, "the contract of a log whose records hold nodes and what belongs to them; it knows nobody who fulfils it"},
 	"persistence/archive":    {1, append([]string{"persistence", "persistence/datadir", "persistence/logfile", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "works on folders at rest, without a log that runs"},
 	"persistence/datadir":    {1, nil, "the files of a folder, whatever the records in them say"},
@@ -94,6 +97,7 @@ var house = map[string]place{
 	"persistence/storetest":  {1, append([]string{"persistence"}, rules...), "the suite of all stores knows the contract"},
 	"selector":               {1, []string{"node"}, "picks nodes by an expression; it knows neither the store nor HTTP"},
 	"sim":                    {1, nil, "shares nothing with the driver that it referees, so no misreading of IPMI can hide"},
+	"sim/simcloud":           {1, nil, "a cloud's services and a switch; shares nothing with the clients that it referees"},
 	"sim/redfish":            {1, []string{"sim"}, "the same machines over Redfish; shares nothing with bmc/redfish"},
 	"sim/simtest":            {1, []string{"sim", "sim/redfish"}, "simulated BMCs for the length of a test"},
 	"sim/agents":             {1, []string{"sim"}, "a machine's disk and ramdisk, behind its BMC; shares nothing with deploy/agent, so that each is a referee of the other"},
@@ -116,45 +120,46 @@ var house = map[string]place{
 	"test/openstack":    {5, nil, "drives the real binary with a real cloud"},
 	"web/test":          {5, nil, "drives the real binary with a browser"},
 
-	"conductor/admin":      {3, append([]string{"actors", "cluster", "httpapi", "internal/doubt", "persistence/raftstore", "routing"}, contracts...), "an operator's view joins gossip, log and placement; it starts none of them"},
+	"conductor/admin":      {3, append([]string{"actors", "cluster", "httpapi", "conductor/internal/doubt", "persistence/raftstore", "routing"}, contracts...), "an operator's view joins gossip, log and placement; it starts none of them"},
 	"conductor/agreement":  {3, []string{"cluster", "node", "persistence"}, "compares settings across gossip and log"},
 	"conductor/founding":   {3, []string{"cluster"}, "decides from gossip alone, before a log exists"},
 	"conductor/certs":      {3, []string{"conductor/admin", "persistence/raftstore"}, "certificates and their expiry; it opens no port"},
 	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
 	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
-	"internal/doubt": {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
+	"conductor/internal/doubt": {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
 
 	"httpapi/internal/*":       {2, contracts, "the parts of the API that need no request: authentication, limits, watches, sockets, caches"},
 	"httpapi/internal/openapi": {2, []string{"httpapi/wire"}, "sees descriptions of endpoints, and no handler or request"},
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
 
-	"internal/hardware": {1, append([]string{"internal/lldp"}, rules...), "describes machines from their records, and says which may be flashed; it reads no store"},
-	"internal/lldp":     {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
+	"inventory/hardware": {1, append([]string{"internal/lldp"}, rules...), "describes machines from their records, and says which may be flashed; it reads no store"},
+	"internal/lldp":      {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
 
-	"internal/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
+	"deploy/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
 
-	"internal/openstack/cinder":  {2, append([]string{"bmc", "deploy/boot", "internal/openstack"}, rules...), "a driver too; it refuses connection data that no boot script could hold"},
-	"internal/openstack/neutron": {2, append([]string{"bmc", "deploy/boot", "internal/openstack"}, rules...), "a driver knows the contract and its service, no other driver"},
+	"openstack/cinder":  {2, append([]string{"bmc", "deploy/boot", "openstack"}, rules...), "a driver too; it refuses connection data that no boot script could hold"},
+	"openstack/neutron": {2, append([]string{"bmc", "deploy/boot", "openstack"}, rules...), "a driver knows the contract and its service, no other driver"},
 
-	"internal/drivers": {3, []string{"bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "internal/openstack", "internal/openstack/cinder", "internal/openstack/glance", "internal/openstack/neutron", "node"}, "the list of drivers; the conductor sees their descriptors only"},
+	"conductor/drivers": {3, []string{"bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "openstack", "openstack/cinder", "openstack/glance", "openstack/neutron", "node"}, "the list of drivers; the conductor sees their descriptors only"},
 
 	"conductor": {3, parts, "wires all parts; the only one that knows them all, and no simulator"},
 
-	"bench":                   {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/datadir", "persistence/logfile", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
+	"bench":                   {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/datadir", "persistence/logfile", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/simcloud"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
 	"bench/internal/machines": {4, []string{"node"}, "makes up the data of real servers, and knows no conductor"},
 	"bench/internal/fill":     {4, append([]string{"client", "conductor"}, contracts...), "gives a conductor's nodes that data, and measures nothing"},
 
-	"internal/cli/ui":       {5, nil, "output and progress know nothing of the API"},
-	"internal/cli/cmdutil":  {5, []string{"client", "internal/cli/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},
-	"internal/cli/batch":    {5, []string{"client", "httpapi/wire", "internal/cli/cmdutil", "internal/cli/ui", "node", "selector"}, "one request to many nodes"},
-	"internal/cli/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/ui", "internal/imageserver/registry", "internal/instance", "node"}, "the deployment of an image, for node deploy and the demo"},
-	"internal/cli/settings": {5, []string{"conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "internal/cli/cmdutil", "internal/cli/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
+	"cmd/ferrite/internal/sdnotify": {0, nil, "reports readiness to systemd"},
+	"cmd/ferrite/internal/ui":       {5, nil, "output and progress know nothing of the API"},
+	"cmd/ferrite/internal/cmdutil":  {5, []string{"client", "cmd/ferrite/internal/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},
+	"cmd/ferrite/internal/batch":    {5, []string{"client", "httpapi/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "selector"}, "one request to many nodes"},
+	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "node"}, "the deployment of an image, for node deploy and the demo"},
+	"cmd/ferrite/internal/settings": {5, []string{"conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
-	"internal/cli/*": {5, append([]string{"internal/cli/ui", "internal/cli/cmdutil", "internal/cli/batch", "internal/cli/install", "internal/cli/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "enroll/export", "internal/openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
-	"cmd/ferrite":    {6, []string{"client", "httpapi/wire", "internal/cli/*", "internal/cli/cmdutil", "internal/cli/settings", "internal/cli/ui", "node", "persistence/raftstore"}, "the list of commands, signals, completion and the version"},
-	"test":           {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
+	"cmd/ferrite/internal/*": {5, append([]string{"cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
+	"cmd/ferrite":            {6, []string{"client", "httpapi/wire", "cmd/ferrite/internal/*", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/ui", "node", "persistence/raftstore"}, "the list of commands, signals, completion and the version"},
+	"test":                   {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
 
 // floors are folders with several packages on one layer, the lowest first: each may use those before it.
@@ -162,13 +167,13 @@ var floors = [][]string{
 	{"bmc/internal/lockout", "bmc/ipmi/rmcp", "bmc/ipmi/sol", "bmc/ipmi/engine", "bmc/ipmi"},
 	{"bmc/internal/lockout", "bmc/redfish/http1", "bmc/redfish/resource", "bmc/redfish/engine", "bmc/redfish/internal/*", "bmc/redfish/kvm", "bmc/redfish"},
 	{"sim", "sim/redfish", "sim/simtest"},
-	{"deploy/configdrive", "internal/instance"},
+	{"deploy/configdrive", "deploy/instance"},
 	{
 		"persistence/datadir", "persistence/harm", "persistence/logfile", "persistence/seal", "persistence/storage",
 		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
 	},
-	{"internal/drivers", "conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
-	{"internal/cli/ui", "internal/cli/cmdutil", "internal/cli/batch", "internal/cli/install", "internal/cli/settings", "internal/cli/*"},
+	{"conductor/drivers", "conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
+	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/*"},
 }
 
 // maxFiles is how many source files a package may have, unless fileLimits says otherwise. A package that needs more has a second job.
@@ -194,10 +199,10 @@ var fences = []fence{
 	{"github.com/nats-io", []string{"notify", "notify/embedded"}, "a notification is bytes in the log to all others"},
 	{"github.com/valyala/fasthttp", []string{"httpapi", "httpapi/internal/auth", "httpapi/internal/limits", "httpapi/internal/socket", "httpapi/internal/watch"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"github.com/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
-	{"oras.land/oras-go", []string{"internal/imageserver/registry"}, "its errors may quote a login, and its default client knows none of the site's settings"},
-	{"github.com/gophercloud/gophercloud", []string{"internal/openstack"}, "it signs in; its own calls would repeat a write after a 401 without a check of the permit"},
+	{"oras.land/oras-go", []string{"deploy/imageserver/registry"}, "its errors may quote a login, and its default client knows none of the site's settings"},
+	{"github.com/gophercloud/gophercloud", []string{"openstack"}, "it signs in; its own calls would repeat a write after a 401 without a check of the permit"},
 	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
-	{"github.com/spf13/cobra", []string{"cmd/ferrite", "internal/cli/*", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/settings"}, "libraries do not parse command lines"},
+	{"github.com/spf13/cobra", []string{"cmd/ferrite", "cmd/ferrite/internal/*", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings"}, "libraries do not parse command lines"},
 	{"github.com/xuri/excelize", []string{"enroll/internal/workbook"}, "by default it unpacks gigabytes, also into temporary files"},
 	{"github.com/evanw/esbuild", []string{"web/bundle"}, "a build tool stays out of the binary"},
 	{"github.com/prometheus/client_golang", []string{"conductor"}, "parts offer Stats; the conductor turns them into metrics"},

@@ -12,8 +12,8 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/internal/ctxtime"
-	"ferrite/internal/hardware"
 	"ferrite/inventory"
+	"ferrite/inventory/hardware"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -15,8 +15,8 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/bmc"
+	"ferrite/conductor/drivers"
 	"ferrite/internal/config"
-	"ferrite/internal/drivers"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"

@@ -18,8 +18,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
+	"ferrite/conductor/drivers"
 	"ferrite/internal/config"
-	"ferrite/internal/drivers"
 	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"

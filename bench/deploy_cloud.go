@@ -11,9 +11,9 @@ import (
 
 	"ferrite/client"
 	"ferrite/conductor"
-	"ferrite/internal/openstack"
-	"ferrite/internal/simcloud"
 	"ferrite/node"
+	"ferrite/openstack"
+	"ferrite/sim/simcloud"
 )
 
 // switchTakes is how long a bound port stays DOWN. The conductor polls it meanwhile.

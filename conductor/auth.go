@@ -5,7 +5,7 @@ package conductor
 
 import (
 	"ferrite/httpapi"
-	"ferrite/internal/keystone"
+	"ferrite/openstack/keystone"
 )
 
 // Keystone holds the settings of auth_strategy keystone.

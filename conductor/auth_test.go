@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/internal/keystone/keystonetest"
+	"ferrite/openstack/keystone/keystonetest"
 )
 
 // Each persona sends each action to one node directly and to its twin as a job.

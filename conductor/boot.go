@@ -17,11 +17,11 @@ import (
 
 	"ferrite/deploy/bootserver"
 	imagecache "ferrite/deploy/image"
+	"ferrite/deploy/imageserver"
+	"ferrite/deploy/imageserver/registry"
 	"ferrite/internal/config"
-	"ferrite/internal/imageserver"
-	"ferrite/internal/imageserver/registry"
-	"ferrite/internal/openstack/glance"
 	"ferrite/node"
+	"ferrite/openstack/glance"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 )

@@ -17,11 +17,11 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"ferrite/client"
-	"ferrite/internal/keystone/keystonetest"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/openstack/keystone/keystonetest"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"
 )

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/conductor/internal/doubt"
 	"ferrite/httpapi"
 	"ferrite/internal/ctxtime"
-	"ferrite/internal/doubt"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"

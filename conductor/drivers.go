@@ -9,7 +9,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/cluster"
-	"ferrite/internal/drivers"
+	"ferrite/conductor/drivers"
 	"ferrite/node"
 	"ferrite/routing"
 )

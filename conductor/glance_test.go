@@ -15,10 +15,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
-	"ferrite/internal/openstack"
-	"ferrite/internal/simcloud"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
+	"ferrite/openstack"
+	"ferrite/sim/simcloud"
 )
 
 func useGlance(c *Config, cloud *simcloud.Cloud) {

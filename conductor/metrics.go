@@ -15,7 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"ferrite/actors"
-	"ferrite/internal/doubt"
+	"ferrite/conductor/internal/doubt"
 	"ferrite/notify"
 )
 

@@ -6,7 +6,7 @@ package conductor
 import (
 	"path/filepath"
 
-	"ferrite/internal/ramdisklogs"
+	"ferrite/deploy/ramdisklogs"
 	"ferrite/node"
 	"ferrite/persistence/datadir"
 )

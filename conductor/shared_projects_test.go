@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/keystone/keystonetest"
 	"ferrite/internal/testwait"
 	"ferrite/node"
+	"ferrite/openstack/keystone/keystonetest"
 )
 
 func TestAProjectWithoutTheLoginLeavesAnothersPowerSyncAlone(t *testing.T) { // S15, A2, A6

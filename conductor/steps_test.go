@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/imageserver/registry/registrytest"
+	"ferrite/deploy/imageserver/registry/registrytest"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"

@@ -17,9 +17,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/openstack"
-	"ferrite/internal/simcloud"
+	"ferrite/openstack"
 	"ferrite/sim/agents"
+	"ferrite/sim/simcloud"
 )
 
 func TestAnInstanceLivesOnCinderVolumes(t *testing.T) {

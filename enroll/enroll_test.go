@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	builtin "ferrite/internal/drivers"
+	builtin "ferrite/conductor/drivers"
 )
 
 var (

@@ -11,8 +11,8 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/internal/auth"
-	"ferrite/internal/keystone"
 	"ferrite/node"
+	"ferrite/openstack/keystone"
 	"ferrite/policy"
 )
 

@@ -17,9 +17,9 @@ import (
 
 	sdk "ferrite/client"
 	"ferrite/httpapi"
-	"ferrite/internal/keystone"
-	"ferrite/internal/keystone/keystonetest"
 	"ferrite/internal/slow"
+	"ferrite/openstack/keystone"
+	"ferrite/openstack/keystone/keystonetest"
 )
 
 // keptLog collects a server's log and audit lines.

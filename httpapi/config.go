@@ -16,10 +16,10 @@ import (
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
-	"ferrite/internal/keystone"
-	"ferrite/internal/openstack/glance"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/openstack/glance"
+	"ferrite/openstack/keystone"
 	"ferrite/persistence"
 )
 

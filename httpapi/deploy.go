@@ -12,12 +12,12 @@ import (
 	"net/netip"
 	"slices"
 
+	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/hostaddr"
-	"ferrite/internal/instance"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"

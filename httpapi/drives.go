@@ -12,8 +12,8 @@ import (
 	"ferrite/command"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
-	"ferrite/internal/openstack"
 	"ferrite/node"
+	"ferrite/openstack"
 	"ferrite/persistence"
 )
 

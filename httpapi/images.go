@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/imageserver/registry"
-	"ferrite/internal/openstack"
-	"ferrite/internal/openstack/glance"
+	"ferrite/deploy/imageserver/registry"
 	"ferrite/node"
+	"ferrite/openstack"
+	"ferrite/openstack/glance"
 	"ferrite/persistence"
 	"ferrite/policy"
 )

@@ -13,8 +13,8 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
-	"ferrite/internal/hardware"
 	"ferrite/inventory"
+	"ferrite/inventory/hardware"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/policy"

@@ -21,8 +21,8 @@ import (
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/wire"
-	"ferrite/internal/keystone"
 	"ferrite/node"
+	"ferrite/openstack/keystone"
 	"ferrite/policy"
 )
 

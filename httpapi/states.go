@@ -15,8 +15,8 @@ import (
 	"ferrite/command"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
-	"ferrite/internal/openstack"
 	"ferrite/node"
+	"ferrite/openstack"
 	"ferrite/policy"
 )
 

@@ -23,9 +23,9 @@ import (
 
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
+	builtin "ferrite/conductor/drivers"
 	"ferrite/httpapi"
 	"ferrite/internal/config"
-	builtin "ferrite/internal/drivers"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"

@@ -10,9 +10,9 @@ import (
 
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
+	"ferrite/conductor/drivers"
 	"ferrite/deploy/direct"
 	"ferrite/internal/config"
-	"ferrite/internal/drivers"
 	"ferrite/node"
 )
 

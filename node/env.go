@@ -59,7 +59,7 @@ type Policy struct {
 	Valid                time.Duration // S9: how long a permit lasts
 }
 
-// NewPolicy returns a Policy without settings and drivers: config.Defaults and package internal/drivers fill those in.
+// NewPolicy returns a Policy without settings and drivers: config.Defaults and package conductor/drivers fill those in.
 func NewPolicy() Policy { return Policy{Valid: 10 * time.Second} }
 
 // callback is how long an agent may be silent in a state; 0 = for ever.

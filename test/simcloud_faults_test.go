@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"ferrite/internal/simcloud"
 	"ferrite/internal/testwait"
+	"ferrite/sim/simcloud"
 )
 
 // stop is a call at which a guest's owner is killed.

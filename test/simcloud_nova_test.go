@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/simcloud"
 	"ferrite/internal/testwait"
 	"ferrite/sim/agents"
+	"ferrite/sim/simcloud"
 )
 
 // lifeStage is one thing that Nova or an operator does with a machine.

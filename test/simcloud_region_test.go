@@ -24,9 +24,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/simcloud"
 	"ferrite/sim"
 	"ferrite/sim/agents"
+	"ferrite/sim/simcloud"
 )
 
 // region is conductors with Keystone tokens in a simulated cloud. The cloud and the machines run in the test's process, so that

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/keystone/keystonetest"
+	"ferrite/openstack/keystone/keystonetest"
 )
 
 // outdated are tests of plugin 2.5.0 that must fail. They expect that the volumes of a powered-on node in state enroll cannot be

@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/settings"
 	"ferrite/httpapi/wire"
-	"ferrite/internal/cli/cmdutil"
-	"ferrite/internal/cli/settings"
 	"ferrite/internal/config"
 	"ferrite/node"
 )

@@ -13,7 +13,7 @@
 //	ferrite config check --config ferrite.yaml
 //
 // This package holds the list of commands, signals, exit codes, completion and manual pages. Each command group is a package
-// under internal/cli.
+// under cmd/ferrite/internal.
 //
 // # Concurrency
 //

@@ -16,8 +16,8 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/doctor"
-	"ferrite/internal/simcloud"
 	"ferrite/node"
+	"ferrite/sim/simcloud"
 )
 
 // examined runs doctor with the settings of an INI text, and returns each finding as "status: found" by "area: check".

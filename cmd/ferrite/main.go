@@ -12,9 +12,9 @@ import (
 	"os/signal"
 	"syscall"
 
-	"ferrite/internal/cli/cmdutil"
-	"ferrite/internal/cli/console"
-	"ferrite/internal/cli/ui"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/console"
+	"ferrite/cmd/ferrite/internal/ui"
 )
 
 // Exit codes, as "ferrite --help" lists them.

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra/doc"
 	"github.com/spf13/pflag"
 
-	"ferrite/internal/cli/cmdutil"
+	"ferrite/cmd/ferrite/internal/cmdutil"
 )
 
 func newMan() *cobra.Command {

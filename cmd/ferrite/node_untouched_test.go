@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/internal/cli/install"
+	"ferrite/cmd/ferrite/internal/install"
 )
 
 func TestProvisionSaysWhenNoDiskIsTouched(t *testing.T) {

@@ -18,8 +18,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"ferrite/internal/cli/settings"
-	"ferrite/internal/cli/ui"
+	"ferrite/cmd/ferrite/internal/settings"
+	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/testwait"
 )
 

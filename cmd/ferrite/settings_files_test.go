@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/cli/cmdutil"
-	"ferrite/internal/cli/settings"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/settings"
 )
 
 func TestCommandsFindTheInstalledSettings(t *testing.T) {

@@ -15,9 +15,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/httpapi/wire"
-	"ferrite/internal/cli/cmdutil"
-	"ferrite/internal/cli/ui"
 	"ferrite/persistence/raftstore"
 )
 

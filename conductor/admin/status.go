@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/conductor/internal/doubt"
 	"ferrite/httpapi"
-	"ferrite/internal/doubt"
 	"ferrite/internal/prose"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"

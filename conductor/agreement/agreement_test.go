@@ -14,8 +14,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/cluster"
+	"ferrite/conductor/drivers"
 	"ferrite/internal/config"
-	"ferrite/internal/drivers"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"

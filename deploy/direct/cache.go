@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"ferrite/deploy/image"
-	"ferrite/internal/imageserver/registry"
+	"ferrite/deploy/imageserver/registry"
 	"ferrite/node"
 )
 

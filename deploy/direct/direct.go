@@ -12,9 +12,9 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
 	"ferrite/deploy/image"
+	"ferrite/deploy/imageserver"
+	"ferrite/deploy/imageserver/registry"
 	"ferrite/internal/byteshare"
-	"ferrite/internal/imageserver"
-	"ferrite/internal/imageserver/registry"
 	"ferrite/node"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/image"
-	"ferrite/internal/imageserver/registry"
+	"ferrite/deploy/imageserver/registry"
 	"ferrite/node"
 )
 

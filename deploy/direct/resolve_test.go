@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/deploy/image"
-	"ferrite/internal/imageserver"
-	"ferrite/internal/imageserver/registry"
-	"ferrite/internal/imageserver/registry/registrytest"
+	"ferrite/deploy/imageserver"
+	"ferrite/deploy/imageserver/registry"
+	"ferrite/deploy/imageserver/registry/registrytest"
 	"ferrite/node"
 )
 

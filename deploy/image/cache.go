@@ -14,10 +14,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/imageserver"
-	"ferrite/internal/imageserver/registry"
-	"ferrite/internal/openstack/glance"
+	"ferrite/deploy/imageserver"
+	"ferrite/deploy/imageserver/registry"
 	"ferrite/internal/urlhosts"
+	"ferrite/openstack/glance"
 )
 
 // Config holds the settings of a Cache.

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
-	"ferrite/internal/openstack"
-	"ferrite/internal/openstack/glance"
+	"ferrite/openstack"
+	"ferrite/openstack/glance"
 )
 
 // The cache reads Glance with the conductors' account, so its callers must check who may have an image. Get takes one only from FromGlance,

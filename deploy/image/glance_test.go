@@ -13,9 +13,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/openstack"
-	"ferrite/internal/openstack/glance"
-	"ferrite/internal/simcloud"
+	"ferrite/openstack"
+	"ferrite/openstack/glance"
+	"ferrite/sim/simcloud"
 )
 
 const glanceData = "GET images/{id}/file"

@@ -15,11 +15,11 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/deploy/imageserver/registry"
 	"ferrite/internal/confined"
-	"ferrite/internal/imageserver/registry"
-	"ferrite/internal/openstack"
 	"ferrite/internal/redact"
 	"ferrite/internal/urlhosts"
+	"ferrite/openstack"
 )
 
 const probeTimeout = 10 * time.Second

@@ -12,7 +12,7 @@ import (
 	"net/http"
 	"strings"
 
-	"ferrite/internal/imageserver/registry"
+	"ferrite/deploy/imageserver/registry"
 )
 
 // A cached layer is served without a question to its registry, so callers must check who may have it. Get takes one only from FromRegistry.

@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/imageserver"
-	"ferrite/internal/imageserver/registry"
-	"ferrite/internal/imageserver/registry/registrytest"
+	"ferrite/deploy/imageserver"
+	"ferrite/deploy/imageserver/registry"
+	"ferrite/deploy/imageserver/registry/registrytest"
 )
 
 func registryCache(t *testing.T) *Cache {

@@ -17,9 +17,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	builtin "ferrite/conductor/drivers"
 	"ferrite/enroll"
 	"ferrite/enroll/export"
-	builtin "ferrite/internal/drivers"
 	"ferrite/internal/slow"
 )
 

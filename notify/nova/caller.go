@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
-	"ferrite/internal/openstack"
 	"ferrite/notify"
+	"ferrite/openstack"
 )
 
 const tries = 3 // of a request (N3)

@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"time"
 
-	"ferrite/internal/openstack"
+	"ferrite/openstack"
 )
 
 // Config of a Caller.

@@ -8,7 +8,7 @@ import (
 	"errors"
 	"net/http"
 
-	"ferrite/internal/openstack"
+	"ferrite/openstack"
 )
 
 // event is one of Nova's external events.

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/client"
-	"ferrite/internal/keystone/keystonetest"
+	"ferrite/openstack/keystone/keystonetest"
 )
 
 func TestRolesBehindAProxy(t *testing.T) {

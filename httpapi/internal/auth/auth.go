@@ -10,8 +10,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/internal/keystone"
 	"ferrite/node"
+	"ferrite/openstack/keystone"
 	"ferrite/policy"
 )
 

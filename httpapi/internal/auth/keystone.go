@@ -17,8 +17,8 @@ import (
 
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
-	"ferrite/internal/keystone"
 	"ferrite/node"
+	"ferrite/openstack/keystone"
 	"ferrite/policy"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
-	"ferrite/internal/keystone"
 	"ferrite/node"
+	"ferrite/openstack/keystone"
 )
 
 // A Keystone session is its token, sealed into the cookie. Conductors keep nothing, and a session ends when its token expires or is revoked.

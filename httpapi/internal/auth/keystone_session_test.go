@@ -19,8 +19,8 @@ import (
 
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
-	"ferrite/internal/keystone"
-	"ferrite/internal/keystone/keystonetest"
+	"ferrite/openstack/keystone"
+	"ferrite/openstack/keystone/keystonetest"
 )
 
 // withPassword returns a sign-in.

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/instance"
+	"ferrite/deploy/instance"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -1,0 +1,205 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/settings"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/conductor"
+	"ferrite/internal/config"
+	"ferrite/internal/prose"
+	"ferrite/persistence/archive"
+	"ferrite/persistence/seal"
+)
+
+// restoreFlags describe the conductor that a backup is restored for.
+type restoreFlags struct {
+	config, dir, name string
+	keyFiles          []string
+	protectAvailable  bool
+}
+
+// NewRestore returns the command "ferrite restore".
+func NewRestore() *cobra.Command {
+	var to restoreFlags
+	c := &cobra.Command{
+		Use: "restore FILE --data-dir DIR --cluster-key-file FILE", Short: "Restore a backup into an empty data folder", Args: cmdutil.ExactArgs("FILE"),
+		Long: `Restore a backup into DIR, which must be empty or missing. The whole file is checked first; a wrong key or a damaged file
+leaves nothing behind.
+
+Stop all old conductors first, or both they and the new one will command the same machines. Changes made after the backup
+are lost, and its notifications are not sent again. Work that the backup has open is failed or stays held, and the command
+lists those nodes. Nodes that an open job had yet to finish go into maintenance, because they may be in use by now. The same
+may be true of any available node: --protect-available puts them all into maintenance. See docs/BACKUP.md.
+
+A backup taken during a key rotation may need both keys: repeat --cluster-key-file. The new folder uses the first one.`,
+		Example: "  ferrite restore ferrite.backup --config /etc/ferrite/ferrite.yaml\n" +
+			"  ferrite restore ferrite.backup --data-dir /var/lib/ferrite --cluster-key-file cluster.key",
+		RunE: func(c *cobra.Command, args []string) error { return restore(c, args[0], to) },
+	}
+	f := c.Flags()
+	f.StringVar(&to.config, "config", "", "settings of the conductor; they supply the other flags")
+	f.StringVar(&to.dir, "data-dir", "", "folder to create (required)")
+	f.StringVar(&to.name, "name", "", "name of the conductor that will run on it (default: the host's name)")
+	f.StringSliceVar(&to.keyFiles, "cluster-key-file", nil, "cluster key that the backup is encrypted with (required)")
+	f.BoolVar(&to.protectAvailable, "protect-available", false, "put all available nodes into maintenance, because they may have been deployed since the backup")
+	return c
+}
+
+// complete fills in missing flags from --config. It returns the arguments of "serve" for the restored folder.
+func (r *restoreFlags) complete() (serve string, err error) {
+	if r.config != "" {
+		file, err := settings.ReadFile(r.config)
+		if err != nil {
+			return "", err
+		}
+		s, err := config.Read(nil, os.Environ(), file)
+		if err != nil {
+			return "", err
+		}
+		if r.dir == "" && s.Given("data_dir") {
+			r.dir = s.String("data_dir")
+		}
+		if key := s.String("cluster_key_file"); len(r.keyFiles) == 0 && key != "" {
+			r.keyFiles = []string{key}
+		}
+		r.name, serve = cmp.Or(r.name, s.String("name")), "--config "+r.config+" "
+	}
+	r.name = cmp.Or(r.name, conductor.Defaults().Name)
+	switch {
+	case r.dir == "":
+		return "", errors.New("--data-dir is missing: wanted the folder to restore into, or --config with a file that sets data_dir")
+	case len(r.keyFiles) == 0:
+		return "", errors.New("--cluster-key-file is missing: wanted the cluster key that the backup is encrypted with")
+	}
+	return fmt.Sprintf("%s--data-dir %s --cluster-key-file %s --name %s", serve, r.dir, r.keyFiles[0], r.name), nil
+}
+
+func restore(c *cobra.Command, file string, to restoreFlags) error {
+	serve, err := to.complete()
+	if err != nil {
+		return cmdutil.Usage(err)
+	}
+	keys, err := readKeys(to.keyFiles)
+	if err != nil {
+		return err
+	}
+	f, err := os.Open(file) //nolint:gosec // the operator names it
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	bars := [2]string{"checking", "restoring"}
+	step, finish := ui.Progress(c.ErrOrStderr(), bars[0])
+	at := 1
+	cfg := archive.RestoreConfig{Dir: to.dir, Name: to.name, Keys: keys, Logger: slog.New(slog.DiscardHandler), ProtectAvailable: to.protectAvailable}
+	cfg.Progress = func(round, done, about int) {
+		if round != at {
+			finish()
+			at = round
+			step, finish = ui.Progress(c.ErrOrStderr(), bars[1])
+		}
+		step(done, about)
+	}
+	out, err := conductor.RestoreWith(f, cfg)
+	finish()
+	if err != nil {
+		return fmt.Errorf("%s was not restored: %w%s", file, err, oldKeyHint(to.keyFiles, err))
+	}
+	w := c.OutOrStdout()
+	fmt.Fprintf(w, "%s: restored %s of revision %d\n", to.dir, out.BriefContents(), out.Info.Rev)
+	if out.Events > 0 {
+		fmt.Fprintf(w, "%d earlier notifications are not sent again\n", out.Events)
+	}
+	if to.config == "" {
+		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
+	}
+	fmt.Fprintln(w, "in a cluster, stop the other conductors before this one starts; they join again with empty data folders")
+	fmt.Fprintln(w, "the first reading of each machine corrects its record and switches nothing; an available node that is found running goes into maintenance")
+	if !to.protectAvailable {
+		fmt.Fprintln(w, "a machine that was deployed since and is off looks free: to guard against that, restore into an empty folder with --protect-available")
+	}
+	printOpenNodes(w, out.Open)
+	printProtectedNodes(w, out.Protected)
+	fmt.Fprintln(w, "next: ferrite serve", serve)
+	return nil
+}
+
+// printOpenNodes lists the nodes whose work the restore has ended or left held, one line for each kind.
+func printOpenNodes(w io.Writer, open []archive.OpenNode) {
+	if len(open) == 0 {
+		return
+	}
+	names := map[string][]string{}
+	for _, n := range open {
+		var what []string
+		if n.Was != n.Is {
+			what = append(what, fmt.Sprintf("was %q, is now %q", n.Was, n.Is))
+		} else if n.Operation == "" {
+			what = append(what, fmt.Sprintf("stays in %q", n.Is))
+		}
+		if n.Operation != "" {
+			what = append(what, fmt.Sprintf("%q is not continued", n.Operation))
+		}
+		kind := strings.Join(what, "; ")
+		names[kind] = append(names[kind], n.Name)
+	}
+	fmt.Fprintf(w, "the backup has work open on %s, which may be in use by now; check each machine before you start that work again:\n", prose.Count(len(open), "node"))
+	printNames(w, names)
+}
+
+// printProtectedNodes lists the nodes that the restore has put into maintenance, one line for each reason.
+func printProtectedNodes(w io.Writer, protected []archive.ProtectedNode) {
+	if len(protected) == 0 {
+		return
+	}
+	names := map[string][]string{}
+	for _, n := range protected {
+		why := "available"
+		if n.Job != "" {
+			why = "pending in job " + n.Job
+		}
+		names[why] = append(names[why], n.Name)
+	}
+	fmt.Fprintf(w, "maintenance protects %s, which may be in use by now; check each machine before you unset it:\n", prose.Count(len(protected), "node"))
+	printNames(w, names)
+}
+
+// printNames prints one sorted line of names for each key.
+func printNames(w io.Writer, names map[string][]string) {
+	for _, key := range slices.Sorted(maps.Keys(names)) {
+		fmt.Fprintf(w, "  %s: %s\n", key, ui.Plain(strings.Join(slices.Sorted(slices.Values(names[key])), " ")))
+	}
+}
+
+// oldKeyHint names the file that a rotation has left the wanted key in, if there is one.
+func oldKeyHint(keyFiles []string, err error) string {
+	var wrong *seal.WrongKey
+	if !errors.As(err, &wrong) {
+		return ""
+	}
+	for _, file := range keyFiles {
+		for _, finger := range strings.Split(wrong.Want, " and ") {
+			if old := file + ".old-" + finger; finger != "" {
+				if _, err := os.Stat(old); err == nil {
+					return fmt.Sprintf("; it is in %s: pass that with --cluster-key-file", old)
+				}
+			}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,286 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package batch
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/httpapi/wire"
+	"ferrite/internal/hostrange"
+)
+
+// JobHelp ends the help of commands that can run as a job.
+const JobHelp = `
+
+A change of more than 50 nodes runs as a job in the cluster (see "ferrite job"): Ctrl-C cancels it, a lost connection does not.
+--wave-size, --max-failures, --dry-run and --detach always use a job; the first two imply --wait. --watch never uses one.`
+
+// Pace holds the flags that set the pace of a job.
+type Pace struct {
+	waveSize, maxFailures int
+	interval              time.Duration
+	confirmActive         bool
+}
+
+// Bind adds the flags.
+func (p *Pace) Bind(c *cobra.Command) {
+	f := c.Flags()
+	f.IntVar(&p.waveSize, "wave-size", 0, "finish this many nodes before the next ones start")
+	f.DurationVar(&p.interval, "interval", 0, "pause between waves")
+	f.IntVar(&p.maxFailures, "max-failures", -1, "start no more nodes once more than this many have failed")
+	f.Lookup("max-failures").DefValue = "0" // keeps the marker for "not given" out of the help
+}
+
+// Check refuses negative values.
+func (p *Pace) Check() error {
+	if p.waveSize < 0 || p.interval < 0 || p.maxFailures < -1 {
+		return cmdutil.Usagef("--wave-size, --interval and --max-failures: wanted 0 or more, found a negative value")
+	}
+	return nil
+}
+
+// Options returns the options of a new job, with a new UUID.
+func (p *Pace) Options() client.JobOptions {
+	o := client.JobOptions{UUID: uuid.NewString(), WaveSize: p.waveSize, Interval: p.interval.Seconds(), ConfirmActive: p.confirmActive}
+	if p.maxFailures >= 0 {
+		o.MaxFailures = &p.maxFailures
+	}
+	return o
+}
+
+// jobFlags is what a command needs to run its change as a bulk job.
+type jobFlags struct {
+	Pace
+	selector       string
+	fieldTerms     string // of the selector; the job checks them again for each node
+	dryRun, detach bool
+	required       bool // a flag was given that only a job can honor
+
+	api     *client.Client // nil = the command has no job form
+	request client.JobRequest
+	end     string // what the summary calls a success
+}
+
+// BindJob adds the flags of commands that can run as a job.
+func (m *Runner) BindJob(c *cobra.Command) {
+	j, f := &m.job, c.Flags()
+	j.Bind(c)
+	f.StringVar(&j.selector, "select", "", SelectUsage)
+	f.BoolVar(&j.dryRun, "dry-run", false, "show which nodes would accept the request, and change nothing")
+	f.BoolVar(&j.detach, "detach", false, "start a job, print its UUID and exit")
+}
+
+// DryRun reports whether the user only wants to know what would happen.
+func (m *Runner) DryRun() bool { return m.job.dryRun }
+
+func (m *Runner) checkJob() error {
+	j := &m.job
+	paced := j.waveSize > 0 || j.maxFailures >= 0
+	m.Wait, j.required = m.Wait || m.watch || paced, paced || j.dryRun || j.detach
+	switch {
+	case j.interval > 0 && j.waveSize == 0:
+		return cmdutil.Usagef("--interval is the pause between waves: wanted --wave-size with it")
+	case j.required && m.watch:
+		return cmdutil.Usagef("--watch does not go with --wave-size, --max-failures, --dry-run or --detach")
+	}
+	return j.Check()
+}
+
+// OfferJob says which job does the same as the command.
+func (m *Runner) OfferJob(api *client.Client, request client.JobRequest, end string) {
+	m.job.api, m.job.request, m.job.end = api, request, end
+	if m.job.dryRun {
+		m.job.end = "would be accepted"
+	}
+}
+
+// Awaited is the outcome of a node that reaches a state only if the command waits for it.
+func (m *Runner) Awaited(state string) string {
+	if m.Wait {
+		return state
+	}
+	return "accepted"
+}
+
+// asJob runs the change as a bulk job. If it returns false and no error, nothing has been changed and the caller sends the requests.
+func (m *Runner) asJob(c *cobra.Command, names []string, results *outcomes, notes io.Writer, step func()) (ran bool, err error) {
+	j := &m.job
+	if j.api == nil || !j.required && (len(names) <= ManyNodes || m.watch) {
+		return false, nil
+	}
+	job, err := m.startJob(c.Context(), names)
+	switch {
+	case job == nil:
+		return false, err
+	case j.detach && m.Output == "table":
+		_, err = fmt.Fprintln(c.OutOrStdout(), job.UUID)
+		return true, err
+	case j.detach:
+		return true, ui.Print(c.OutOrStdout(), job, m.Output)
+	case !j.dryRun && (j.required || ui.IsTerminal(c.ErrOrStderr())):
+		fmt.Fprintf(notes, "job %s\n", job.UUID)
+	}
+	if err := m.followJob(c.Context(), job.UUID, names, results, step); err != nil {
+		return true, fmt.Errorf("%w; the job continues: see \"ferrite job show %s\"", cmdutil.Explain(err, m.API), job.UUID)
+	}
+	return true, nil
+}
+
+// startJob returns neither a job nor an error if the caller should fall back to single requests.
+func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, error) {
+	j := &m.job
+	// In a selector, a target like * would mean more nodes than the user has confirmed.
+	if i := slices.IndexFunc(names, func(name string) bool { return !wire.IsName(name) && !wire.IsUUID(name) }); i >= 0 {
+		if !j.required {
+			return nil, nil
+		}
+		return nil, cmdutil.Usagef("target %q: wanted a name or a UUID; wildcards and field terms go into --select", names[i])
+	}
+	q := j.request
+	q.Selector, q.JobOptions = strings.TrimSpace(SelectorOf(names)+" "+j.fieldTerms), j.Options()
+	q.Concurrency, q.Timeout, q.Wait, q.DryRun = m.Fanout, m.Timeout.Seconds(), &m.Wait, j.dryRun
+	job, err := m.createJob(ctx, j.api, q)
+	switch {
+	case err == nil:
+		return job, nil
+	case mayHaveStarted(err):
+		return nil, fmt.Errorf("%w; the job may have started: see \"ferrite job show %s\" before trying again", cmdutil.Explain(err, m.API), q.UUID)
+	case j.required, j.fieldTerms != "" && client.Status(err) == http.StatusBadRequest: // the nodes may no longer match
+		return nil, ExplainJob(err, m.API)
+	default:
+		return nil, nil
+	}
+}
+
+// mayHaveStarted reports whether a failed request may still have created its job. Single requests would then do everything twice.
+func mayHaveStarted(err error) bool {
+	if status := client.Status(err); status != 0 {
+		return status >= http.StatusInternalServerError && !strings.Contains(err.Error(), "Nothing can be changed now")
+	}
+	var op *net.OpError
+	unsent := errors.As(err, &op) && op.Op == "dial" || errors.As(err, new(*tls.CertificateVerificationError))
+	return !unsent
+}
+
+// SelectorOf folds names into host ranges unless that changes their order, which is the order of the waves.
+func SelectorOf(names []string) string {
+	folded := hostrange.Fold(names)
+	if again, err := hostrange.Expand(folded, maxTargets); err == nil && slices.Equal(again, names) {
+		return folded
+	}
+	return strings.Join(names, ",")
+}
+
+// followJob waits for a job and records its results under the names that the user gave. It cancels the job if ctx ends.
+func (m *Runner) followJob(ctx context.Context, id string, names []string, results *outcomes, step func()) error {
+	api, advance := m.job.api, JobProgress(step)
+	var running map[string]bool
+	job, err := api.WaitJob(ctx, id, func(job *client.Job) {
+		if advance(job); m.Wait && m.Steps != nil && !m.job.dryRun {
+			running = m.showSteps(ctx, id, running)
+		}
+	})
+	interrupted := ctx.Err() != nil
+	if ctx = context.WithoutCancel(ctx); interrupted {
+		if _, err = api.CancelJob(ctx, id); err == nil {
+			job, err = api.WaitJob(ctx, id, nil)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	byName := make(map[string]*client.JobNode, 2*len(names))
+	for n, err := range api.JobNodes(ctx, id) {
+		if err != nil {
+			return err
+		}
+		byName[n.Name], byName[n.UUID] = n, n
+	}
+	for _, name := range names {
+		switch n := byName[name]; {
+		case n == nil:
+			results.skip("renamed or no longer selected when the job was created", name)
+		case n.State == "skipped" && interrupted:
+			results.skip(neverAsked, name)
+		case n.State == "skipped":
+			results.skip("not asked: the job was "+ui.Plain(job.Reason), name)
+		case n.State == "unconfirmed" && interrupted:
+			results.add(name, "", context.Canceled)
+		default:
+			results.add(name, m.job.end, jobNodeError(n))
+		}
+	}
+	return nil
+}
+
+// showSteps passes the running nodes of a job to the display of steps and returns them. An error only leaves the display behind.
+func (m *Runner) showSteps(ctx context.Context, id string, before map[string]bool) map[string]bool {
+	now := map[string]bool{}
+	for item, err := range m.job.api.JobNodes(ctx, id, "running") {
+		if err != nil {
+			break
+		}
+		name := cmp.Or(item.Name, item.UUID)
+		if n, err := m.job.api.GetNode(ctx, name); err == nil {
+			now[name] = true
+			m.Steps.Observe(name, n)
+		}
+	}
+	for name := range before {
+		if !now[name] {
+			m.Steps.over(name)
+		}
+	}
+	return now
+}
+
+// JobProgress returns a function that calls step once for each node that has finished since its last call.
+func JobProgress(step func()) func(*client.Job) {
+	shown := 0
+	return func(j *client.Job) {
+		for ; shown < j.Counts.Succeeded+j.Counts.Failed+j.Counts.Unconfirmed; shown++ {
+			step()
+		}
+	}
+}
+
+// jobNodeError is the error that the single request would have returned; nil = none.
+func jobNodeError(n *client.JobNode) error {
+	switch {
+	case n.Status != 0:
+		return &client.Error{Status: n.Status, Text: n.Error}
+	case n.Error != "":
+		return errors.New(n.Error)
+	default:
+		return nil
+	}
+}
+
+// ExplainJob is cmdutil.Explain for the routes of jobs.
+func ExplainJob(err error, a *cmdutil.API) error {
+	switch {
+	case cmdutil.IsUnknownRoute(err):
+		return fmt.Errorf("the conductor at %s has no bulk jobs: upgrade it", cmdutil.WithoutPassword(a.URL))
+	case client.Status(err) == http.StatusNotFound:
+		return fmt.Errorf("%w \"ferrite job list\" shows the jobs that have not expired", err)
+	default:
+		return cmdutil.Explain(err, a)
+	}
+}

@@ -1,0 +1,37 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package batch
+
+import (
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/persistence"
+)
+
+func TestALastingOutageEndsTheCommand(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var o outage
+		answer, began := persistence.ErrUnknown, time.Now()
+		request := func() error {
+			defer func() { answer = persistence.ErrNoQuorum }()
+			return &client.Error{Status: http.StatusServiceUnavailable, Text: answer.Error()}
+		}
+		require.ErrorContains(t, o.Retry(t.Context(), true, request), "is not known")
+		require.ErrorContains(t, o.Retry(t.Context(), true, request), "no quorum")
+		assert.Equal(t, outageLimit+outagePause, time.Since(began))
+	})
+}
+
+func TestAnExplainedLossOfTheLeaderIsRetried(t *testing.T) {
+	err := cmdutil.Explain(&client.Error{Status: 503, Text: `no leader of the log; the header "Ferrite-Stale: 1" brings an answer`}, &cmdutil.API{})
+	assert.Regexp(t, notCarriedOut, err.Error())
+}

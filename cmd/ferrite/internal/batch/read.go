@@ -1,0 +1,129 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package batch
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/hostrange"
+)
+
+// Row is one item read from a node, as a machine-readable value and as table cells.
+type Row struct {
+	Value any
+	Cells []string
+}
+
+// BindRead adds the flags of commands that query BMCs.
+func (m *Runner) BindRead(c *cobra.Command) {
+	f := c.Flags()
+	f.StringVarP(&m.Output, "output", "o", "table", "table, json or yaml")
+	f.DurationVar(&m.Timeout, "timeout", 2*time.Minute, "longest time for each node, 0 = no limit")
+	f.IntVar(&m.Fanout, "fanout", 16, "how many nodes at once")
+}
+
+// Nodes validates the flags and expands the targets.
+func (m *Runner) Nodes(args []string) ([]string, error) {
+	if err := m.Check(); err != nil {
+		return nil, err
+	}
+	return Targets(args)
+}
+
+// Read reads from every node and prints the results in the order in which the nodes were named. It reports unreadable items and failed
+// nodes on standard error. Without columns it prints only those.
+func (m *Runner) Read(c *cobra.Command, what string, names, columns []string, read func(ctx context.Context, name string) ([]Row, []string, error)) error {
+	step, finish := Progress(c, what, len(names))
+	all, missing := make([][]Row, len(names)), make([][]string, len(names))
+	results, errs := newOutcomes(), make([]error, len(names))
+	var readers errgroup.Group
+	readers.SetLimit(m.Fanout)
+	for i, name := range names {
+		readers.Go(func() error {
+			_, errs[i] = m.one(c.Context(), name, func(ctx context.Context, name string) (_ string, err error) {
+				all[i], missing[i], err = read(ctx, name)
+				return "", err
+			})
+			if errs[i] != nil {
+				results.add(name, "", errs[i])
+			}
+			step()
+			return nil
+		})
+	}
+	_ = readers.Wait() // each node keeps its own error
+	finish()
+	if columns != nil && (len(names) > 1 || errs[0] == nil) {
+		if err := m.show(c, names, columns, all); err != nil {
+			return err
+		}
+	}
+	for i, name := range names {
+		for _, what := range missing[i] {
+			_, _ = fmt.Fprintf(c.ErrOrStderr(), "%s: missing: %s\n", ui.Plain(name), ui.Plain(what))
+		}
+	}
+	restoreSingleReasons(results.ends, results.whole)
+	if results.failed == 0 {
+		return nil
+	}
+	if len(names) == 1 {
+		return fmt.Errorf("%s of %s: %w", what, ui.Plain(names[0]), errs[0])
+	}
+	told := make([]string, 0, len(results.ends))
+	for reason, who := range results.ends {
+		told = append(told, fmt.Sprintf("%s: %s", hostrange.Fold(who), strings.TrimPrefix(reason, failure)))
+	}
+	slices.Sort(told)
+	return fmt.Errorf("%s failed for %d of %d nodes: %s", what, results.failed, len(names), strings.Join(told, "; "))
+}
+
+// show prints rows; a table of one node does not repeat its name.
+func (m *Runner) show(c *cobra.Command, names, columns []string, all [][]Row) error {
+	if m.Output != "table" {
+		w := ui.NewSeries(c.OutOrStdout(), m.Output)
+		for i, rows := range all {
+			for _, r := range rows {
+				o := map[string]any{}
+				b, err := json.Marshal(r.Value)
+				if err == nil {
+					err = json.Unmarshal(b, &o)
+				}
+				if err != nil {
+					return err
+				}
+				o["node"] = names[i]
+				if err := w.Add(o); err != nil {
+					return err
+				}
+			}
+		}
+		return w.End()
+	}
+	row := func(node string, cells []string) (out []any) {
+		if len(names) > 1 {
+			out = append(out, ui.Plain(node))
+		}
+		for _, s := range cells {
+			out = append(out, ui.Plain(s))
+		}
+		return out
+	}
+	w := ui.NewTable(row("Node", columns)...)
+	for i, rows := range all {
+		for _, r := range rows {
+			w.Add(row(names[i], r.Cells)...)
+		}
+	}
+	return w.Print(c.OutOrStdout())
+}

@@ -1,0 +1,278 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package batch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/vbauerster/mpb/v8"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/hostrange"
+	"ferrite/internal/prose"
+)
+
+// Runner sends one request to many nodes. One of the Bind methods ties its options to a command's flags.
+type Runner struct {
+	API     *cmdutil.API
+	Fanout  int
+	Timeout time.Duration // of each node, waiting included; 0 = none
+	Wait    bool
+	Yes     bool
+	Output  string                       // table, json or yaml
+	Steps   *Steps                       // shows the progress of awaited nodes; nil = the operation has no steps
+	Hint    func(failed []string) string // what to do about nodes that failed; nil = nothing is known
+	Labels  map[string]string            // the table's words for outcomes whose own name would mislead
+
+	outage
+	watch  bool // print each change of an awaited node
+	states stateLog
+	job    jobFlags
+}
+
+// Observe is the client's callback for each poll of an awaited node.
+func (m *Runner) Observe(name string, n *client.Node) {
+	m.states.saw(name, n)
+	if m.Steps != nil {
+		m.Steps.Observe(name, n)
+	}
+}
+
+// BindWait adds the flags of commands that can wait for their operation.
+func (m *Runner) BindWait(c *cobra.Command) {
+	c.Flags().BoolVar(&m.Wait, "wait", false, "wait until it is done, not only until it is accepted")
+	c.Flags().BoolVar(&m.watch, "watch", false, "wait, and write a line for each change of a node meanwhile (to stderr)")
+	m.Bind(c)
+}
+
+// Bind adds the flags of commands that have nothing to wait for.
+func (m *Runner) Bind(c *cobra.Command) {
+	f := c.Flags()
+	f.StringVarP(&m.Output, "output", "o", "table", "table, json or yaml; json and yaml list each node")
+	f.DurationVar(&m.Timeout, "timeout", cmp.Or(m.Timeout, 5*time.Minute), "longest time for each node, 0 = no limit; the operation continues after it")
+	f.IntVar(&m.Fanout, "fanout", cmp.Or(m.Fanout, 64), "how many nodes at once")
+	f.BoolVar(&m.Yes, "yes", false, fmt.Sprintf("do not ask before more than %d nodes are changed", ManyNodes))
+}
+
+// Check validates the flags.
+func (m *Runner) Check() error {
+	m.Wait = m.Wait || m.watch
+	switch {
+	case m.Fanout < 1 || m.Fanout > 1024:
+		return cmdutil.Usagef("--fanout is %d: wanted 1 to 1024", m.Fanout)
+	case m.Timeout < 0:
+		return cmdutil.Usagef("--timeout is %s: wanted 0 (no limit) or more", m.Timeout)
+	}
+	return cmdutil.OneOf("output", m.Output, "table", "json", "yaml")
+}
+
+// Run applies do to every node and prints the outcomes. do returns the outcome's label in the summary.
+func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx context.Context, name string) (string, error)) error {
+	if err := m.Check(); err != nil {
+		return err
+	}
+	if err := ConfirmAbove(ManyNodes, c, what, names, m.Yes || m.job.dryRun); err != nil {
+		return err
+	}
+	above, step, finish := nodeBar(c, what, len(names), m.Steps)
+	switch {
+	case m.watch:
+		m.states.begin(above)
+	case m.Wait && m.Steps != nil && m.Output == "table" && (len(names) == 1 || !ui.IsTerminal(c.ErrOrStderr())): // they are not drawn
+		m.Steps.Begin(above)
+	}
+	if m.Wait && !m.watch && !ui.IsTerminal(c.ErrOrStderr()) && m.Output == "table" {
+		finish = ui.SayWaiting(above, ui.QuietWait, what+" of "+prose.Count(len(names), "node"))
+	}
+	results := newOutcomes()
+	ran, err := m.asJob(c, names, results, above, step)
+	if !ran && err == nil {
+		stop := func() {}
+		if m.Wait && !m.watch && m.Steps == nil && m.Output == "table" {
+			stop = results.sayPending(above, 5*ui.QuietWait, names)
+		}
+		m.directly(c.Context(), names, results, step, do)
+		stop()
+	}
+	if m.Steps != nil {
+		m.Steps.End() // the last steps come before the results
+	}
+	finish()
+	if err != nil || m.job.detach {
+		return err
+	}
+	return m.report(c, what, names, results)
+}
+
+// directly sends the request of each node from this process.
+func (m *Runner) directly(ctx context.Context, names []string, results *outcomes, step func(), do func(context.Context, string) (string, error)) {
+	queue := make(chan string)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer close(queue)
+	for range min(m.Fanout, len(names)) {
+		wg.Go(func() {
+			for name := range queue {
+				end, err := m.one(ctx, name, do)
+				m.states.tell(name, results.add(name, end, err))
+				if m.Steps != nil {
+					m.Steps.over(name)
+				}
+				step()
+			}
+		})
+	}
+	for i, name := range names {
+		select {
+		case queue <- name:
+		case <-ctx.Done():
+			results.skip(neverAsked, names[i:]...)
+			return
+		}
+	}
+}
+
+// isRecorded reports whether the node's record may explain an error. It cannot if the conductor was unable to act or unreachable.
+func isRecorded(err error) bool {
+	return client.Status(err) < http.StatusInternalServerError && !errors.As(err, new(*url.Error)) && !errors.As(err, new(notSentError))
+}
+
+// failure is the prefix of a failed node's outcome.
+const failure = "failed: "
+
+func (m *Runner) one(ctx context.Context, name string, do func(context.Context, string) (string, error)) (string, error) {
+	if m.Timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, m.Timeout, fmt.Errorf("timeout %s", m.Timeout))
+		defer cancel()
+	}
+	return do(ctx, name)
+}
+
+// nodeReason is why a node failed, without its name, so that identical failures are grouped.
+func nodeReason(err error, name string) string {
+	text := uuidText.ReplaceAllString(wholeReason(err, name), "...")
+	return strings.ReplaceAll(text, ui.Plain(name), "...")
+}
+
+// restoreSingleReasons restores the full reason where only one node has it, because there is nothing to group.
+func restoreSingleReasons(reasons map[string][]string, whole map[string]string) {
+	for reason, full := range whole {
+		if who := reasons[reason]; len(who) == 1 && full != reason {
+			delete(reasons, reason)
+			reasons[full] = who
+		}
+	}
+}
+
+// wholeReason is why a node failed.
+func wholeReason(err error, name string) string {
+	var e *client.Error
+	text := err.Error()
+	switch {
+	case errors.As(err, &e):
+		text = fmt.Sprintf("%s (%d)", e.Text, e.Status)
+	case errors.Is(err, context.Canceled):
+		text = "interrupted; the operation continues if the conductor got the request"
+	}
+	return ui.Plain(strings.TrimPrefix(text, "node "+name+": "))
+}
+
+// nodeResult is one node's outcome in machine-readable output.
+type nodeResult struct {
+	Node  string `json:"node"`
+	OK    bool   `json:"ok"`
+	End   string `json:"end,omitempty" yaml:",omitempty"`
+	Error string `json:"error,omitempty" yaml:",omitempty"`
+}
+
+// print writes the outcomes in the requested format. Machine-readable output keeps the order in which the nodes were named.
+func (m *Runner) print(c *cobra.Command, names []string, ends map[string][]string) error {
+	if m.Output == "table" {
+		m.printEnds(c, ends)
+		return nil
+	}
+	of := make(map[string]nodeResult, len(names))
+	for end, who := range ends {
+		text, failed := strings.CutPrefix(end, failure)
+		for _, name := range who {
+			e := nodeResult{Node: name, OK: !failed, End: text}
+			if failed {
+				e.End, e.Error = "", text
+			}
+			of[name] = e
+		}
+	}
+	all := make([]nodeResult, len(names))
+	for i, name := range names {
+		all[i] = of[name]
+	}
+	return ui.Encode(c.OutOrStdout(), all, m.Output)
+}
+
+// printEnds prints one line per outcome with the nodes folded. Failures come last, with their details indented.
+func (m *Runner) printEnds(c *cobra.Command, ends map[string][]string) {
+	out, colour := c.OutOrStdout(), ui.PaletteFor(c.OutOrStdout())
+	var good, bad []string
+	for end := range ends {
+		if strings.HasPrefix(end, failure) {
+			bad = append(bad, end)
+		} else {
+			good = append(good, end)
+		}
+	}
+	slices.Sort(good)
+	slices.Sort(bad)
+	for _, end := range good {
+		fmt.Fprintf(out, "%s: %s\n", colour.Paint(ui.Green, ui.Plain(cmp.Or(m.Labels[end], end))), ui.Plain(hostrange.Fold(ends[end])))
+	}
+	for _, end := range bad {
+		cause, details := splitFailure(ui.Plain(strings.TrimPrefix(end, failure)))
+		fmt.Fprintf(out, "%s %s: %s\n", ui.Plain(hostrange.Fold(ends[end])), colour.Paint(ui.Red, "failed"), cause)
+		for _, line := range details {
+			fmt.Fprintf(out, "  %s\n", colour.Paint(ui.Dim, line))
+		}
+	}
+}
+
+// Progress shows a bar on a terminal when there is more than one node.
+func Progress(c *cobra.Command, what string, total int) (step, finish func()) {
+	_, step, finish = nodeBar(c, what, total, nil)
+	return step, finish
+}
+
+// nodeBar is Progress with a writer whose lines go above the bar, and with steps below it, nil = there are none.
+func nodeBar(c *cobra.Command, what string, total int, below *Steps) (above io.Writer, step, finish func()) {
+	if ui.IsTerminal(c.ErrOrStderr()) && total == 1 && below == nil { // neither a bar nor steps
+		return c.ErrOrStderr(), func() {}, sync.OnceFunc(ui.SayWaiting(c.ErrOrStderr(), ui.QuietWait, what))
+	}
+	if !ui.IsTerminal(c.ErrOrStderr()) || total < 2 {
+		return c.ErrOrStderr(), func() {}, func() {}
+	}
+	p := ui.NewBars(c.ErrOrStderr(), 40, 100*time.Millisecond)
+	options := []mpb.BarOption{mpb.BarRemoveOnComplete()}
+	if below != nil {
+		options = append(options, mpb.BarExtender(below, false))
+	}
+	bar := ui.AddCounter(p, "  "+what, total, options...)
+	return p, bar.Increment, func() {
+		if !bar.Completed() {
+			bar.Abort(true)
+		}
+		p.Wait()
+	}
+}

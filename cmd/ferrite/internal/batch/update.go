@@ -1,0 +1,38 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package batch
+
+import (
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+)
+
+// BindConfirmActive adds the flag without which a firmware job refuses active nodes.
+func (p *Pace) BindConfirmActive(c *cobra.Command) {
+	c.Flags().BoolVar(&p.confirmActive, "confirm-active", false, "let a firmware update reboot the nodes that are active now")
+}
+
+// BindUpdate adds the flags of a firmware update, which takes one node at a time and stops at the first failure unless they say otherwise.
+func (m *Runner) BindUpdate(c *cobra.Command) {
+	m.Bind(c)
+	m.BindJob(c)
+	m.job.BindConfirmActive(c)
+	m.job.waveSize, m.job.maxFailures = 1, 0
+	c.Flags().Lookup("wave-size").DefValue = "1"
+}
+
+// RunUpdate updates firmware as a job. It never falls back to single requests, because only a job guards active nodes.
+func (m *Runner) RunUpdate(c *cobra.Command, api *client.Client, targets []string, args map[string]any) error {
+	if m.job.waveSize < 1 {
+		return cmdutil.Usagef("--wave-size is %d: wanted 1 or more", m.job.waveSize)
+	}
+	verb, names, err := m.VerbAndNodes(c, append([]string{"firmware"}, targets...), nil)
+	if err != nil {
+		return err
+	}
+	m.OfferJob(api, client.JobRequest{Verb: verb, Args: args}, "updated")
+	return m.Run(c, "firmware update", names, nil)
+}

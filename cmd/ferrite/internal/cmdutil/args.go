@@ -1,0 +1,163 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cmdutil
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/prometheus/common/model"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/node"
+)
+
+// Age is a duration that may also be given in days or weeks.
+type Age time.Duration
+
+// Set implements pflag.Value.
+func (a *Age) Set(text string) error {
+	if d, err := time.ParseDuration(text); err == nil {
+		*a = Age(d)
+		return nil
+	}
+	d, err := model.ParseDuration(text)
+	if err != nil {
+		return errors.New("wanted a duration like 90m, 1d12h or 2w")
+	}
+	*a = Age(d)
+	return nil
+}
+
+// String implements pflag.Value.
+func (a *Age) String() string {
+	if *a == 0 {
+		return "0" // keeps the default out of the help
+	}
+	return time.Duration(*a).String()
+}
+
+// Type implements pflag.Value.
+func (*Age) Type() string { return "duration" }
+
+// ExactArgs requires exactly these arguments.
+func ExactArgs(names ...string) cobra.PositionalArgs {
+	return func(c *cobra.Command, args []string) error {
+		if len(args) != len(names) {
+			return Usagef("wanted %s after \"%s\", found %d arguments (see \"%s --help\")", strings.Join(names, " "), c.CommandPath(), len(args), c.CommandPath())
+		}
+		return nil
+	}
+}
+
+// placeholderChoices maps the placeholders of usage lines to fixed completions.
+var placeholderChoices = map[string][]string{"VERB": node.Verbs(), "DEVICE": {"pxe", "disk", "cdrom", "bios", "safe"}}
+
+// Choices returns the completions of a placeholder like on|off or VERB.
+func Choices(place string) (out []string) {
+	for word := range strings.SplitSeq(place, "|") {
+		switch values := placeholderChoices[word]; {
+		case values != nil:
+			out = append(out, values...)
+		case word == strings.ToLower(word) && !strings.HasPrefix(word, "-"):
+			out = append(out, word)
+		}
+	}
+	return out
+}
+
+// Group is a command that only holds others.
+func Group(use, short, long, example string, children ...*cobra.Command) *cobra.Command {
+	c := &cobra.Command{Use: use, Short: short, Long: long, Example: example, SuggestionsMinimumDistance: 2}
+	c.Args = NoArgs
+	c.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
+	c.AddCommand(children...)
+	return c
+}
+
+// NoArgs refuses arguments; for a group it suggests a subcommand.
+func NoArgs(c *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	what, hint := "argument", ""
+	if c.HasSubCommands() {
+		what, hint = "command", suggest(c, args[0])
+	}
+	return Usagef("unknown %s %q for %q%s (see \"%s --help\")", what, args[0], c.CommandPath(), hint, c.CommandPath())
+}
+
+// ironicOnly are commands that Ironic's own client has for nodes and this one does not: it works with the same API.
+var ironicOnly = []string{"add", "create", "history", "remove", "trait", "unset", "validate"}
+
+// suggest suggests a subcommand for an unknown word, "" = none.
+func suggest(c *cobra.Command, word string) string {
+	if near := c.SuggestionsFor(word); len(near) > 0 {
+		return fmt.Sprintf(": did you mean %s?", strings.Join(near, " or "))
+	}
+	var below []string
+	for _, sub := range c.Commands() {
+		if places := strings.Fields(sub.Use); len(places) > 1 && slices.Contains(Choices(places[1]), word) {
+			below = append(below, fmt.Sprintf("%q", sub.CommandPath()+" "+word))
+		}
+	}
+	if len(below) > 0 {
+		return fmt.Sprintf(": did you mean %s?", strings.Join(below, " or "))
+	}
+	if c.Name() == "node" && slices.Contains(ironicOnly, word) {
+		return fmt.Sprintf(": Ironic's client has it, and works here, too: \"baremetal node %s\"", word)
+	}
+	return ""
+}
+
+// OneOf refuses a flag's value that is not allowed.
+func OneOf(flag, value string, allowed ...string) error {
+	if slices.Contains(allowed, value) {
+		return nil
+	}
+	return Usagef("--%s is %q: wanted %s", flag, value, strings.Join(allowed, ", "))
+}
+
+// CompleteAs is the key of a command's annotation that replaces the placeholders of its usage line in shell completion.
+const CompleteAs = "complete-as"
+
+// OutputFlag adds --output with these formats, of which the first is the default. The command refuses any other before it runs.
+func OutputFlag(c *cobra.Command, output *string, forms ...string) *pflag.Flag {
+	last := len(forms) - 1
+	c.Flags().StringVarP(output, "output", "o", forms[0], strings.Join(forms[:last], ", ")+" or "+forms[last])
+	c.PreRunE = func(*cobra.Command, []string) error { return OneOf("output", *output, forms...) }
+	return c.Flags().Lookup("output")
+}
+
+// Confirm asks for confirmation of an irreversible action. A non-interactive user must pass --yes.
+func Confirm(c *cobra.Command, yes bool, question string) error {
+	if yes {
+		return nil
+	}
+	return Ask(c, question, "this cannot be undone")
+}
+
+// Ask returns an error unless the user answers yes. Without a terminal the error gives the reason for the question.
+func Ask(c *cobra.Command, question, reason string) error {
+	in, out := c.InOrStdin(), c.ErrOrStderr()
+	if w, ok := in.(io.Writer); !ok || !ui.IsTerminal(out) || !ui.IsTerminal(w) {
+		return Usagef("%s: add --yes to confirm (there is no terminal to ask on)", reason)
+	}
+	fmt.Fprintf(out, "%s [y/N] ", question)
+	line, err := bufio.NewReader(in).ReadString('\n')
+	if err != nil && !errors.Is(err, io.EOF) {
+		return err
+	}
+	if answer := strings.ToLower(strings.TrimSpace(line)); answer != "y" && answer != "yes" {
+		return errors.New("nothing was changed: the answer was not yes")
+	}
+	return nil
+}

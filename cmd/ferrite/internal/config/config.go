@@ -1,0 +1,158 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package config
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/settings"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/conductor"
+	"ferrite/internal/config"
+)
+
+// New returns the command "ferrite config".
+func New(env *cmdutil.Env) *cobra.Command {
+	return cmdutil.Group("config", "Show and check the settings of \"ferrite serve\"",
+		"Show and check the settings of \"ferrite serve\". Both commands take its flags, its environment and its file.",
+		"  ferrite config show --effective\n  ferrite config check --config ferrite.yaml", newShow(env), newCheck(env))
+}
+
+func newShow(env *cmdutil.Env) *cobra.Command {
+	var effective bool
+	var output string
+	c := &cobra.Command{
+		Use: "show", Short: "Print settings and where they come from", Args: cmdutil.NoArgs,
+		Long: `Print the settings that were set, and where they come from; with --effective all settings, defaults included.
+The YAML output is a file for --config, without the passwords, which are not shown.`,
+		Example: "  ferrite config show --effective\n" +
+			"  ferrite config show --config ferrite.yaml --sync-power-state-interval 30s\n" +
+			"  ferrite config show --effective -o yaml > ferrite.yaml",
+		RunE: func(c *cobra.Command, _ []string) error {
+			s, err := settings.Load(c)
+			if err != nil {
+				return err
+			}
+			cc, err := settings.Conductor(s, env.Version)
+			if err != nil {
+				return err
+			}
+			switch rows := settings.Rows(s, &cc, effective); output {
+			case "table":
+				return rowsAsTable(c, rows)
+			case "yaml":
+				return rowsAsYAML(c, rows)
+			default:
+				return ui.Encode(c.OutOrStdout(), rows, output)
+			}
+		},
+	}
+	settings.Bind(c)
+	settings.Hide(c)
+	c.Flags().BoolVar(&effective, "effective", false, "all settings, not only those that were set")
+	cmdutil.OutputFlag(c, &output, "table", "yaml", "json")
+	return c
+}
+
+func newCheck(env *cmdutil.Env) *cobra.Command {
+	c := &cobra.Command{
+		Use: "check", Short: "Check settings without starting anything", Args: cmdutil.NoArgs,
+		Long: `Check flags, environment and file as "ferrite serve" would, without starting anything. It also reads the files that the
+settings name and reports ignored lines, such as a user without a bcrypt hash. Each error names the key, the value, its
+source and the allowed values. An option of Ironic's that restricts something and has no effect here is an error too, and so is an
+inspection rule that can never work, although "ferrite serve" only warns of them. The exit code is 2 if there is an error.
+For each option of Ironic's that has another name here, it says which key it became.`,
+		Example: "  ferrite config check --config ferrite.yaml",
+		RunE: func(c *cobra.Command, _ []string) error {
+			var cc conductor.Config
+			var files []settings.FileCheck
+			s, err := settings.Load(c)
+			if err == nil {
+				cc, err = settings.Conductor(s, env.Version)
+			}
+			if err == nil {
+				if files, err = settings.CheckFiles(s); err != nil {
+					err = cmdutil.Usage(err)
+				}
+			}
+			if s != nil {
+				for _, what := range append(s.Unenforced(), settings.RuleFlaws(s)...) {
+					err = errors.Join(err, cmdutil.Usage(errors.New(what)))
+				}
+			}
+			if err != nil {
+				lines := strings.Split(strings.TrimSpace(err.Error()), "\n")
+				if len(lines) == 1 {
+					return err
+				}
+				for _, l := range lines {
+					fmt.Fprintln(c.ErrOrStderr(), "ferrite:", l)
+				}
+				return cmdutil.Usagef("%d errors in the settings", len(lines))
+			}
+			for _, what := range s.Taken() {
+				fmt.Fprintln(c.OutOrStdout(), "taken:", what)
+			}
+			for _, note := range s.Notes() {
+				fmt.Fprintln(c.OutOrStdout(), "note:", note)
+			}
+			for _, f := range files {
+				for _, r := range f.Remarks {
+					fmt.Fprintf(c.OutOrStdout(), "note: %s %s, %s\n", f.Setting, f.File, ui.Plain(r.String()))
+				}
+			}
+			fmt.Fprintf(c.OutOrStdout(), "ok: %d settings differ from their defaults or repeat them\n", len(settings.Rows(s, &cc, false)))
+			return nil
+		},
+	}
+	settings.Bind(c)
+	settings.Hide(c)
+	return c
+}
+
+func rowsAsTable(c *cobra.Command, rows []config.Row) error {
+	w := tabwriter.NewWriter(c.OutOrStdout(), 0, 4, 2, ' ', 0)
+	fmt.Fprintln(w, "KEY\tVALUE\tSOURCE\tNOTE")
+	for _, r := range rows {
+		fmt.Fprintln(w, strings.TrimRight(strings.Join([]string{r.Key, r.Value, r.Source, r.Note}, "\t"), "\t"))
+	}
+	return w.Flush()
+}
+
+// rowsAsYAML writes a file for --config. Settings with a password are commented out, or the mask would be read as the password.
+func rowsAsYAML(c *cobra.Command, rows []config.Row) error {
+	var all []error
+	for _, r := range rows {
+		line := r.Key + ": " + yamlScalar(r.Value)
+		if r.Note != "" {
+			line += " # " + r.Note
+		} else if r.Source != "default" {
+			line += " # " + r.Source
+		}
+		if r.Value == settings.Hidden || strings.Contains(r.Value, ":xxxxx@") { // as url.URL.Redacted writes it
+			line = "#" + line + "; the password is not shown"
+		}
+		_, err := fmt.Fprintln(c.OutOrStdout(), line)
+		all = append(all, err)
+	}
+	return errors.Join(all...)
+}
+
+// yamlScalar is a value in YAML: numbers and switches as they are, the rest quoted.
+func yamlScalar(v string) string {
+	if v == "true" || v == "false" {
+		return v
+	}
+	if n, err := strconv.Atoi(v); err == nil && strconv.Itoa(n) == v { // 0042 is a string
+		return v
+	}
+	return strconv.Quote(v)
+}

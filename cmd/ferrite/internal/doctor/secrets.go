@@ -1,0 +1,94 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/internal/redact"
+	"ferrite/internal/textfile"
+)
+
+// knownSecrets collects the secrets of this process and of the conductor: from settings, environment, command lines and the files that
+// settings name.
+func knownSecrets(e *examination) *redact.Redactor {
+	r := redact.New(e.api.Password, cmdutil.Token())
+	for _, row := range e.settings.Effective() {
+		r.Learn([]string{row.Key + "=" + row.Value})
+	}
+	lines := [][]string{os.Args, os.Environ()}
+	if e.pid != 0 { // its flags and environment may differ; only root and its user may read them
+		for _, f := range []string{"cmdline", "environ"} {
+			if b, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(e.pid), f)); err == nil { //nolint:gosec // of the kernel
+				lines = append(lines, strings.Split(string(b), "\x00"))
+			}
+		}
+	}
+	for _, args := range lines {
+		r.Learn(args)
+		learnSettings(r, args)
+	}
+	files := []string{filepath.Join(e.cfg.DataDir, "cluster.key")}
+	for _, key := range []string{"cluster_key_file", "htpasswd_file", "nats_htpasswd_file", "api_tls_key", "tls_key", "tls_ca_key"} {
+		files = append(files, e.settings.String(key))
+	}
+	if old, err := filepath.Glob(filepath.Join(e.cfg.DataDir, "cluster.key*")); err == nil {
+		files = append(files, old...)
+	}
+	for _, f := range files {
+		learnFile(r, f)
+	}
+	return r
+}
+
+// learnFile registers the lines of a small secret file: keys, hashes after a user name, the body of a PEM.
+func learnFile(r *redact.Redactor, file string) {
+	if info, err := os.Stat(file); file == "" || err != nil || info.Size() > 1<<20 {
+		return
+	}
+	b, err := textfile.Read(file)
+	if err != nil {
+		return // an unreadable file's secrets can reach the bundle only in places that the patterns redact
+	}
+	for line := range strings.Lines(string(b)) {
+		line = strings.TrimSpace(line)
+		if strings.HasPrefix(line, "-----") || strings.HasPrefix(line, "#") {
+			continue
+		}
+		if _, hash, ok := strings.Cut(line, ":"); ok {
+			line = hash
+		}
+		r.Add(line)
+	}
+}
+
+// learnSettings registers the secrets of the settings file that a command line or environment names, even if it is invalid.
+func learnSettings(r *redact.Redactor, args []string) {
+	for i, a := range args {
+		file, ok := strings.CutPrefix(a, "--config=")
+		if !ok {
+			file, ok = strings.CutPrefix(a, "FERRITE_CONFIG=")
+		}
+		if !ok && a == "--config" && i+1 < len(args) {
+			file, ok = args[i+1], true
+		}
+		if !ok {
+			continue
+		}
+		b, err := textfile.Read(file)
+		if err != nil {
+			continue
+		}
+		for line := range strings.Lines(string(b)) {
+			line = strings.TrimSpace(line)
+			if at := strings.IndexAny(line, ":="); at > 0 { // YAML or INI
+				r.Learn([]string{strings.TrimSpace(line[:at]) + "=" + strings.Trim(strings.TrimSpace(line[at+1:]), `"'`)})
+			}
+		}
+	}
+}

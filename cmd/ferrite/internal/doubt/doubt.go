@@ -1,0 +1,113 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doubt
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/prose"
+)
+
+const groupLong = `Show or lift the doubt whether the data folder is older than the machines.
+
+Doubt arises when conductors start without a running peer, and find a copied folder, a long downtime, or a machine that they
+did not start. Until it is lifted, no machine is erased, deployed, reset or switched off by force. See docs/BACKUP.md.`
+
+// New returns the command "ferrite doubt".
+func New(env *cmdutil.Env) *cobra.Command {
+	a := env.API()
+	show := command(a, (*client.Client).Doubt, printDoubt, &cobra.Command{
+		Use: "show", Short: "Show the evidence for doubt, and the nodes that it concerns",
+		Long: `Show whether there is doubt about the data folder, the evidence for it, the nodes whose work it holds, and the nodes whose
+machines may be in use against their records.`,
+		Example: "  ferrite doubt show\n  ferrite doubt show -o json | jq -r '.suspect.nodes[].name'",
+	})
+	lift := command(a, (*client.Client).LiftDoubt, printLifted, &cobra.Command{
+		Use: "lift", Short: "End the doubt, and let the held work go on",
+		Long: `End the doubt. Held work goes on where the machine shows that it is not in use. Nodes whose machines may be in use stay in
+maintenance.
+
+A machine that was deployed after the folder was copied, and is off now, looks free. If the folder really is older, put the
+available nodes into maintenance first.`,
+		Example: "  ferrite doubt lift",
+	})
+	return cmdutil.Group("doubt", "Show or lift the doubt about an older data folder", groupLong, "  ferrite doubt show\n  ferrite doubt lift", show, lift)
+}
+
+// command completes a command that makes one request and reports its answer.
+func command(a *cmdutil.API, request func(*client.Client, context.Context) (*client.Doubt, error), report func(io.Writer, *client.Doubt), c *cobra.Command) *cobra.Command {
+	var output string
+	c.Args = cmdutil.NoArgs
+	c.RunE = a.Run(func(c *cobra.Command, api *client.Client, _ []string) error {
+		d, err := request(api, c.Context())
+		switch {
+		case cmdutil.IsUnknownRoute(err):
+			return cmdutil.Reword(err, "this conductor runs a version that does not know doubt: name an upgraded one with --api")
+		case err != nil:
+			return err
+		case output != "table":
+			return ui.PrintRaw(c.OutOrStdout(), d.Raw, output)
+		}
+		report(c.OutOrStdout(), d)
+		return nil
+	})
+	cmdutil.BindAPI(c, a)
+	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
+	return c
+}
+
+func printDoubt(w io.Writer, d *client.Doubt) {
+	if !d.Open {
+		printLifted(w, d)
+		return
+	}
+	fmt.Fprintln(w, "The data folder may be older than the machines, so none is erased, deployed, reset or switched off by force.")
+	fmt.Fprintln(w, "\nEvidence:")
+	for _, e := range d.Evidence {
+		fmt.Fprintf(w, "  %s: %s\n", ui.Plain(e.Kind), ui.Plain(e.Text))
+	}
+	printNodes(w, "Work is held on %s:", d.Held)
+	printSuspects(w, d)
+	fmt.Fprintln(w, "\nIf the folder is the newest one, run \"ferrite doubt lift\". If it is older, machines that were deployed since and are off")
+	fmt.Fprintln(w, "look free: put the available nodes into maintenance first. See docs/BACKUP.md.")
+}
+
+func printLifted(w io.Writer, d *client.Doubt) {
+	fmt.Fprintln(w, "There is no doubt about the data folder.")
+	if d.LiftedAt != nil {
+		fmt.Fprintf(w, "The last one was lifted by %s at %s.\n", ui.Plain(d.LiftedBy), d.LiftedAt.Format(time.RFC3339))
+	}
+	printSuspects(w, d)
+}
+
+func printSuspects(w io.Writer, d *client.Doubt) {
+	printNodes(w, "Maintenance protects %s, which may be in use. Check each machine before you unset it:", d.Suspect)
+}
+
+// printNodes prints a list that is not empty. The heading has a place for the number of nodes.
+func printNodes(w io.Writer, heading string, list client.DoubtNodes) {
+	if list.Count == 0 {
+		return
+	}
+	fmt.Fprintf(w, "\n"+heading+"\n", prose.Count(list.Count, "node"))
+	for _, n := range list.Nodes {
+		line := fmt.Sprintf("%s (%s)", cmp.Or(n.Name, n.UUID), n.State)
+		if n.Reason != "" {
+			line += ": " + n.Reason
+		}
+		fmt.Fprintln(w, " ", ui.Plain(line))
+	}
+	if more := list.Count - len(list.Nodes); more > 0 {
+		fmt.Fprintf(w, "  and %d more\n", more)
+	}
+}

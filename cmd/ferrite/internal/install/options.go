@@ -1,0 +1,160 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package install
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/pflag"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/deploy/configdrive"
+	"ferrite/deploy/instance"
+	"ferrite/internal/textfile"
+)
+
+const (
+	maxDriveFile = 2 * configdrive.Largest // allows for the largest config drive in base64
+	maxText      = 256 << 10               // of keys or user data, which travel in an ordinary request
+)
+
+// Options are the flags that describe a deployment.
+type Options struct {
+	request             client.Deployment
+	keyFiles            []string
+	userFile, driveFile string
+}
+
+// Bind adds the flags.
+func (o *Options) Bind(f *pflag.FlagSet) {
+	q := &o.request
+	f.StringVar(&q.Image, "image", "", `name of an image (see "ferrite image"), or its URL`)
+	f.StringVar(&q.Checksum, "checksum", "", "with a URL: its SHA-256 or SHA-512, or the URL of a file with sums")
+	f.StringArrayVar(&o.keyFiles, "ssh-key", nil, "`file` with public SSH keys; may be repeated")
+	f.StringVar(&o.userFile, "user-data", "", "`file` for cloud-init or Ignition")
+	f.StringVar(&q.Hostname, "hostname", "", "host name, like {name}.example.org (default: the node's name)")
+	f.StringVar(&q.RootDisk, "root-disk", "", "disk to overwrite: its serial number, WWN, path, name or model, or smallest or largest")
+	f.StringVar(&q.IP, "ip", "", "static address of one node, like 192.0.2.7/24 (default: the node's own)")
+	f.StringVar(&q.Gateway, "gateway", "", "with --ip: the default gateway")
+	f.StringVar(&q.DNS, "dns", "", "with --ip: name servers, separated by commas")
+	f.StringVar(&q.MAC, "mac", "", "with --ip: the port that gets it, if the node has several")
+	f.StringVar(&o.driveFile, "config-drive", "", "`file` with a config drive of your own, or with user data")
+	f.BoolVar(&q.DryRun, "dry-run", false, "show each node's root disk, host name and address, and change nothing")
+}
+
+// Order reads the files and finds the image. several says that it is for more than one node.
+func (o *Options) Order(ctx context.Context, api *client.Client, log io.Writer, several bool) (order Order, err error) {
+	if order.Request = o.request; o.request.Image == "" {
+		return order, cmdutil.Usagef(`--image is missing: wanted a URL, or a name from "ferrite image list"`)
+	}
+	if err := o.readFiles(&order, log); err != nil {
+		return order, cmdutil.Usage(err)
+	}
+	q := instance.Request(order.Request)
+	if order.Drive != nil && q.MakesDrive() {
+		return order, cmdutil.Usagef("--config-drive is the whole drive: with --ssh-key, --hostname or --ip, use --user-data instead")
+	}
+	if err := q.Check(several); err != nil {
+		return order, cmdutil.Usage(err)
+	}
+	if instance.IsImageName(q.Image) {
+		order.Image, err = named(ctx, api, q.Image)
+	} else {
+		order.Image, err = Describe(ctx, log, q.Image, q.Checksum)
+	}
+	return order, err
+}
+
+func named(ctx context.Context, api *client.Client, name string) (Image, error) {
+	list, err := api.Images(ctx)
+	if err != nil {
+		return Image{}, ExplainImages(err)
+	}
+	for _, listed := range list.Images {
+		if listed.Name == name {
+			return listed.Image, nil
+		}
+	}
+	return Image{}, cmdutil.Usagef("--image: %w, or give a URL", instance.UnknownImage(name))
+}
+
+// ExplainImages rewords the answer of a conductor that has no named images.
+func ExplainImages(err error) error {
+	if cmdutil.IsUnknownRoute(err) {
+		return errors.New("the conductor is too old for named images: upgrade it, or deploy from a URL")
+	}
+	return err
+}
+
+func (o *Options) readFiles(order *Order, log io.Writer) error {
+	for _, file := range o.keyFiles {
+		if err := readFile("--ssh-key", file, maxText, order.addKeys); err != nil {
+			return err
+		}
+	}
+	if o.userFile != "" {
+		if err := readFile("--user-data", o.userFile, maxDriveFile, order.setUserData); err != nil {
+			return err
+		}
+	}
+	if o.driveFile == "" {
+		return nil
+	}
+	return readFile("--config-drive", o.driveFile, maxDriveFile, func(data []byte) (err error) {
+		var warnings []string
+		order.Drive, warnings, err = configdrive.FromFile(data)
+		for _, warning := range warnings {
+			ui.Warn(log, "--config-drive "+o.driveFile+": "+warning)
+		}
+		return err
+	})
+}
+
+// addKeys checks the keys here, so that a private key never leaves this machine.
+func (o *Order) addKeys(data []byte) error {
+	text, err := textfile.Decode(data)
+	if err != nil {
+		return err
+	}
+	keys, err := instance.ParseKeys(string(text))
+	o.Request.SSHKeys += strings.Join(keys, "\n") + "\n"
+	return err
+}
+
+func (o *Order) setUserData(data []byte) (err error) {
+	if o.Request.UserData, err = configdrive.UserDataFromFile(data); len(o.Request.UserData) > maxText {
+		return fmt.Errorf("it has more than %d KiB: give it with --config-drive", maxText>>10)
+	}
+	return err
+}
+
+// readFile passes the content of a flag's file to use.
+func readFile(flag, file string, most int, use func([]byte) error) error {
+	if strings.Contains(file, "\n") || strings.Contains(file, " AAAA") { // it may be secret
+		return fmt.Errorf("%s: wanted the name of a file, not its content", flag)
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return fmt.Errorf("%s: %w", flag, err)
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, int64(most)+1))
+	if err != nil {
+		return fmt.Errorf("%s: %w", flag, err)
+	} else if len(data) > most {
+		return fmt.Errorf("%s %s: the file has more than %s; is this the disk image?", flag, file, humanize.IBytes(uint64(most)))
+	}
+	if err := use(data); err != nil {
+		return fmt.Errorf("%s %s: %s", flag, file, strings.TrimPrefix(err.Error(), "config drive: "))
+	}
+	return nil
+}

@@ -1,0 +1,111 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/install"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/hostrange"
+	"ferrite/node"
+)
+
+const deployLong = `Install nodes from an image, and print where to connect. This overwrites the root disk of each node.
+
+--root-disk must match exactly one disk of the node's inventory. Without it, the node's root_device hints decide, or else the
+smallest disk of at least 4 GiB is taken. --dry-run shows the choice.
+
+--ssh-key, --user-data, --hostname and --ip make a config drive, which also gets the node's address. User data that cloud-init
+would ignore is refused. --config-drive gives the whole drive instead: user data alone; a JSON object of meta_data, user_data,
+network_data and vendor_data; or an ISO 9660 or FAT image. It may be gzipped or in base64.
+
+The image is a name or a URL. "ferrite image add --help" describes URLs and checksums.
+
+Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
+active with this image counts as done, whatever its keys. Nodes in maintenance, and those whose deploy interface writes nothing,
+are refused.`
+
+type deployCommand struct {
+	batch.Runner
+	options install.Options
+	report  install.Report
+}
+
+func newDeploy(a *cmdutil.API) *cobra.Command {
+	d := &deployCommand{Runner: batch.Runner{API: a, Steps: &batch.Steps{}, Timeout: time.Hour, Fanout: 256}} // most of the time is spent waiting for machines
+	c := &cobra.Command{
+		Use: "deploy TARGETS... --image IMAGE", Short: "Install nodes from an image", Long: deployLong, RunE: d.run,
+		Example: "  ferrite node deploy 'r07n[01-20]' --image debian-13 --ssh-key ~/.ssh/id_ed25519.pub --root-disk smallest --wait\n" +
+			"  ferrite node deploy r07n09 --image debian-13 --user-data web.yaml --ip 192.0.2.9/24 --gateway 192.0.2.1 --dry-run\n" +
+			"  ferrite node deploy r07n09 --image http://images.example/debian.raw --config-drive drive.json --wait",
+	}
+	d.Hint = func(failed []string) string {
+		return fmt.Sprintf("fix the cause, then deploy '%s' again with the same command", hostrange.Fold(failed))
+	}
+	d.options.Bind(c.Flags())
+	d.BindWait(c)
+	return c
+}
+
+func (d *deployCommand) run(c *cobra.Command, args []string) error {
+	names, err := d.Nodes(args)
+	if err != nil {
+		return err
+	}
+	for _, flag := range []string{"root-disk", "ip", "user-data"} {
+		if f := c.Flags().Lookup(flag); f.Changed && f.Value.String() == "" { // often an unset shell variable
+			return cmdutil.Usagef("--%s is empty: give a value, or leave it out", flag)
+		}
+	}
+	poll := time.Second
+	if len(names) <= batch.ManyNodes { // short steps are seen, too
+		poll = 200 * time.Millisecond
+	}
+	api, err := d.API.Client(client.WithLook(d.Observe), client.WithPoll(poll))
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+	out, log := c.OutOrStdout(), c.ErrOrStderr()
+	order, err := d.options.Order(c.Context(), api, log, len(names) > 1)
+	if err != nil {
+		return cmdutil.Explain(err, d.API)
+	}
+	d.Yes = d.Yes || order.Request.DryRun
+	err = d.Run(c, "deploy", names, func(ctx context.Context, name string) (end string, _ error) {
+		started, err := order.Start(ctx, api, name)
+		if err != nil {
+			return "", cmdutil.Explain(err, d.API)
+		}
+		if len(names) == 1 { // no progress bar is in the way, and there is still time to abort
+			ui.Warn(log, started.Warnings...)
+			started.Warnings = nil
+		}
+		switch {
+		case started.Unchanged:
+			end = install.ErrHasImage.Error()
+		case order.Request.DryRun:
+			end = "would be deployed"
+		default:
+			end, err = d.Await(ctx, string(node.Active), func() (*client.Node, error) { return api.WaitProvision(ctx, name, node.Active) })
+		}
+		if err == nil {
+			d.report.Add(name, started)
+		}
+		return end, err
+	})
+	if d.Output != "table" {
+		out = log
+	}
+	return cmp.Or(err, d.report.Print(out, log))
+}

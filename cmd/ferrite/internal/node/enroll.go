@@ -1,0 +1,309 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/conductor"
+	"ferrite/enroll"
+	"ferrite/internal/textfile"
+	"ferrite/node"
+)
+
+// enrollment holds the options of "node enroll".
+type enrollment struct {
+	batch.Runner
+	ironic                                 ironicFlags
+	file, bmcs, driver, user, passwordFile string
+	port                                   string
+	mapping                                enroll.Mapping
+	set, columns                           []string
+	dryRun                                 bool
+}
+
+func newEnroll(a *cmdutil.API) *cobra.Command {
+	e := &enrollment{Runner: batch.Runner{API: a}}
+	c := &cobra.Command{
+		Use: "enroll [NAMES...]", Short: "Create nodes and their ports from host ranges, a file or an Ironic",
+		Long: `Create nodes and their ports from host ranges, or from a CSV, .xlsx, YAML or JSON file. NetBox's export of devices,
+Bifrost's inventory, instackenv.json, MAAS's machine list and BareMetalHost manifests with their Secrets are read as they are.
+
+Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, ip (like 10.0.0.7/24), gateway, dns, traits, in_use, any field of a node
+such as driver, members such as extra.rack or properties.root_device.serial, and keys of a driver such as ipmi_cipher_suite.
+Flags give the values that the file leaves out.
+
+A machine that the file shows as in use stays in state enroll, retired and in maintenance, so that it is not erased.
+--ignore-columns in_use takes all machines as free.
+
+Nothing is written if a name, BMC, MAC or IP address occurs twice, in the input or among the enrolled nodes. A node that exists with
+the same name and BMC only gets its missing ports, so the command can be repeated. With --wait, a node that failed verification
+also gets the BMC user and password again.
+
+--from-ironic copies the named nodes, or all, with their UUIDs, ports, port groups and traits. The copies stay in state enroll,
+where Ferrite leaves the machines alone. --wait takes them over with their instances, VIFs, volumes and allocations: they must be in
+maintenance in Ironic, and active ones are adopted without a reboot. See docs/MIGRATING.md.`,
+		Example: "  ferrite node enroll 'r07n[01-40]' --bmc '10.1.7.[1-40]' --bmc-user admin --bmc-password-file pw --wait\n" +
+			"  ferrite node enroll --file rack7.csv --driver redfish --set extra.rack=r07 --dry-run\n" +
+			"  ferrite node enroll --file assets.xlsx --column 'Mgmt IP=bmc' --ignore-other-columns --bmc-password-file pw --dry-run\n" +
+			"  ferrite node enroll --from-ironic http://ironic.example:6385 --bmc-passwords nodes.tsv --dry-run",
+		RunE: func(c *cobra.Command, args []string) error { return e.enroll(c, a, args) },
+	}
+	f := c.Flags()
+	f.StringVarP(&e.file, "file", "f", "", "CSV, .xlsx, YAML or JSON file of machines; - = standard input")
+	f.StringVar(&e.bmcs, "bmc", "", "BMC addresses as a host range, in the order of the names")
+	f.StringVar(&e.port, "bmc-port", "", "IPMI port of the BMCs, if it is not 623")
+	f.StringVar(&e.driver, "driver", "ipmi", "hardware type")
+	f.StringVar(&e.user, "bmc-user", "", "user of the BMCs")
+	f.StringVar(&e.passwordFile, "bmc-password-file", "", "file that holds that user's password")
+	f.StringArrayVar(&e.set, "set", nil, "COLUMN=VALUE for all nodes; may be repeated")
+	f.StringArrayVar(&e.columns, "column", nil, "HEADING=FIELD: what a column of the file means; may be repeated")
+	f.BoolVar(&e.mapping.IgnoreOthers, "ignore-other-columns", false, "leave out the unknown columns of the file")
+	f.StringSliceVar(&e.mapping.Ignore, "ignore-columns", nil, "columns of the file to leave out")
+	f.BoolVar(&e.dryRun, "dry-run", false, "check the input and show what would be created")
+	f.BoolVar(&e.Wait, "wait", false, "also verify each BMC login, and wait until the node is manageable")
+	e.ironic.bind(f)
+	e.Bind(c)
+	return c
+}
+
+func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) error {
+	e.borrowLogin(c, a)
+	records, err := e.records(c.InOrStdin(), args)
+	defaults, flagErr := e.defaults()
+	if err := cmp.Or(e.Check(), err, flagErr); err != nil {
+		return cmdutil.Usage(err)
+	}
+	api, err := a.Client(client.WithVersion("latest"))
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+	enrolled, err := enrolledNodes(c.Context(), api)
+	if client.Status(err) == http.StatusUnauthorized && e.bmcs != "" && e.passwordFile == "" {
+		return fmt.Errorf("%w; the login of the BMCs goes into --bmc-user and --bmc-password-file", cmdutil.Explain(err, a))
+	} else if err != nil {
+		return cmdutil.Explain(err, a)
+	}
+	if e.ironic.url != "" {
+		if records, err = e.fromIronic(c, api, args, defaults); err != nil {
+			return err
+		}
+	}
+	machines, err := enroll.Plan(records, defaults, enrolled, conductor.Skills())
+	if err != nil {
+		return cmdutil.UsageList(err)
+	}
+	offered, err := listObjects(c.Context(), api, "drivers", "?detail=true&")
+	if err == nil {
+		if err := enroll.CheckOffered(machines, enroll.Offered(offered)); err != nil {
+			return cmdutil.UsageList(err)
+		}
+	} else if client.Status(err) != http.StatusForbidden { // a project may create nodes, but not list drivers
+		return cmdutil.Explain(err, a)
+	}
+	ui.Warn(c.ErrOrStderr(), enroll.Warnings(machines)...)
+	if e.dryRun {
+		return printPlan(c.OutOrStdout(), machines, e.Output)
+	}
+	names, byName := make([]string, len(machines)), map[string]*enroll.Machine{}
+	for i, m := range machines {
+		names[i], byName[m.Name] = m.Name, m
+	}
+	e.Hint = func(failed []string) string { return enrollHint(failed, byName) }
+	return e.Run(c, "enroll", names, func(ctx context.Context, name string) (string, error) {
+		return e.createWithRetries(ctx, api, byName[name])
+	})
+}
+
+func (e *enrollment) records(stdin io.Reader, args []string) ([]enroll.Record, error) {
+	if e.file == "" && (len(e.columns) > 0 || e.mapping.IgnoreOthers) {
+		return nil, errors.New("--column and --ignore-other-columns need --file")
+	}
+	if e.ironic != (ironicFlags{}) {
+		if e.ironic.url == "" || e.file != "" || e.bmcs != "" {
+			return nil, errors.New("--keep-available, --bmc-passwords and the --ironic-* flags need --from-ironic, which takes neither --file nor --bmc")
+		}
+		return nil, nil
+	}
+	if (e.file == "") == (len(args) == 0) || e.file != "" && e.bmcs != "" {
+		return nil, errors.New("wanted either names with --bmc, or --file, or --from-ironic")
+	}
+	if e.file != "" {
+		return e.readFile(stdin)
+	}
+	if e.bmcs == "" && slices.Contains([]string{".csv", ".tsv", ".xlsx", ".json", ".yaml", ".yml"}, strings.ToLower(filepath.Ext(args[0]))) {
+		return nil, fmt.Errorf("wanted node names, found a file name: use --file %s", args[0])
+	}
+	names, err := batch.Targets(args)
+	if err != nil {
+		return nil, err
+	}
+	return enroll.FromRanges(names, e.bmcs)
+}
+
+func (e *enrollment) readFile(stdin io.Reader) ([]enroll.Record, error) {
+	for _, pair := range e.columns {
+		at := strings.LastIndexByte(pair, '=')
+		if at < 0 {
+			return nil, fmt.Errorf("--column is %.40q: wanted HEADING=FIELD, like 'Mgmt IP=bmc'", pair)
+		}
+		if err := e.mapping.Map(pair[:at], pair[at+1:]); err != nil {
+			return nil, fmt.Errorf("--column: %w", err)
+		}
+	}
+	if e.file == "-" {
+		return e.mapping.Read("stdin", stdin)
+	}
+	return e.mapping.ReadFile(e.file)
+}
+
+func (e *enrollment) defaults() (values map[string]any, err error) {
+	values = map[string]any{"driver": e.driver}
+	for _, pair := range e.set {
+		key, value, ok := strings.Cut(pair, "=")
+		if !ok {
+			return nil, fmt.Errorf("--set is %.40q: wanted COLUMN=VALUE", pair)
+		}
+		values[enroll.TypedKey(key)] = value
+	}
+	if e.port != "" {
+		values["bmc_port"] = e.port
+	}
+	if e.user != "" {
+		values["bmc_user"] = e.user
+	}
+	if e.passwordFile != "" {
+		if values["bmc_password"], err = textfile.ReadPassword(e.passwordFile); err != nil {
+			return nil, fmt.Errorf("--bmc-password-file: %w", err)
+		}
+	}
+	return values, nil
+}
+
+func enrolledNodes(ctx context.Context, api *client.Client) (nodes []enroll.Enrolled, err error) {
+	ports, err := api.Ports(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	macs := map[string][]string{}
+	for _, p := range ports {
+		macs[p.NodeUUID] = append(macs[p.NodeUUID], p.Address)
+	}
+	q := client.Query{Fields: enroll.EnrolledFields, Filter: map[string]string{"include_children": "true"}}
+	for raw, err := range api.RawNodes(ctx, q) {
+		var n enroll.Enrolled
+		if err == nil {
+			err = json.Unmarshal(*raw, &n)
+		}
+		if err != nil {
+			return nil, err
+		}
+		n.MACs = macs[n.UUID]
+		nodes = append(nodes, n)
+	}
+	return nodes, nil
+}
+
+// create writes a machine's missing records and returns its outcome for the summary.
+func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.Machine) (end string, err error) {
+	var n *client.Node
+	if end = "enrolled"; m.UUID == "" {
+		n, err = api.CreateNode(ctx, client.NewNode{Fields: m.Body})
+	} else {
+		end = "already enrolled"
+		n, err = api.GetNode(ctx, m.UUID)
+	}
+	if err == nil && m.Origin != nil && n.ProvisionState == node.Enroll {
+		err = completeCopy(ctx, api, m)
+	}
+	if err == nil && m.Origin == nil && e.Wait && n.ProvisionState == node.Enroll && n.LastError != "" {
+		err = replaceLogin(ctx, api, m)
+	}
+	if err != nil {
+		return "", err
+	}
+	var note string
+	if m.UUID != "" && m.Origin == nil {
+		note = unapplied(m, n)
+	}
+	m.UUID = n.UUID
+	for _, port := range m.Ports {
+		if err := api.Do(ctx, http.MethodPost, "/v1/ports", node.With(port, "node_uuid", n.UUID), nil); err != nil {
+			return "", err
+		}
+	}
+	for _, u := range m.Updates {
+		if err := api.Do(ctx, u.Method, "/v1/nodes/"+n.UUID+u.Path, u.Body, nil); err != nil {
+			return "", err
+		}
+	}
+	if why := m.Unverified(); why != "" && n.ProvisionState == node.Enroll {
+		return fmt.Sprintf("%s, not verified (%s)%s", end, why, note), nil
+	}
+	if e.Wait && m.Origin != nil {
+		return takeOver(ctx, api, m, n)
+	}
+	if !e.Wait || n.ProvisionState != node.Enroll && n.ProvisionState != node.Verifying {
+		return end + note, nil
+	}
+	return string(node.Manageable) + note, advance(ctx, api, m.Name, "manage", n.ProvisionState == node.Verifying, node.Manageable)
+}
+
+// replaceLogin gives a node that failed verification the login of the input, so that a repeated command corrects a typo.
+func replaceLogin(ctx context.Context, api *client.Client, m *enroll.Machine) error {
+	var ops []client.Op
+	for key, value := range m.Login {
+		ops = append(ops, client.Op{Op: "add", Path: "/driver_info/" + key, Value: value})
+	}
+	if len(ops) == 0 {
+		return nil
+	}
+	_, err := api.Patch(ctx, m.UUID, ops...)
+	return err
+}
+
+// borrowLogin takes --user and --password-file as the login of the BMCs of --bmc if there is no other, and if they cannot be meant
+// for the API. An API password must never be sent to BMCs.
+func (e *enrollment) borrowLogin(c *cobra.Command, a *cmdutil.API) {
+	given := c.Flags().Changed
+	if e.bmcs == "" || e.user != "" || e.passwordFile != "" || !given("user") || !given("password-file") {
+		return
+	}
+	if values, err := e.defaults(); err != nil || values["bmc_password"] != nil {
+		return
+	}
+	probe := func(flags *cmdutil.API, opts ...client.Option) error {
+		api, err := flags.Client(opts...)
+		if err != nil {
+			return err
+		}
+		defer api.Close()
+		return api.Do(c.Context(), http.MethodGet, "/v1/nodes?limit=1", nil, nil)
+	}
+	without := *a
+	without.User, without.PasswordFile = os.Getenv("FERRITE_API_USER"), ""
+	noAuth := probe(&without, client.WithBasicAuth("", ""), client.WithToken("")) == nil
+	if noAuth || probe(&without) == nil && client.Status(probe(a, client.WithToken(""))) == http.StatusUnauthorized {
+		e.user, e.passwordFile = a.User, a.PasswordFile
+		*a = without
+		fmt.Fprintln(c.ErrOrStderr(), "--user and --password-file are not an API login here: using them as --bmc-user and --bmc-password-file")
+	}
+}

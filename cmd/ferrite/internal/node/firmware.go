@@ -1,0 +1,163 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/prose"
+	"ferrite/inventory/hardware"
+)
+
+func newFirmware(a *cmdutil.API) *cobra.Command {
+	m := &batch.Runner{API: a}
+	var terms string
+	var refresh bool
+	c := &cobra.Command{
+		Use: "firmware [TARGETS...]", Short: "Show firmware versions by model, and update them", Args: cobra.ArbitraryArgs,
+		Long: `Show the firmware versions of all nodes or of some, by model and component. Versions that differ from the most common one
+come first and are marked as odd. json and yaml have the host ranges in full.`,
+		Example: "  ferrite node firmware\n  ferrite node firmware --select 'firmware.bios<2.10'\n  ferrite node firmware 'r07n[01-20]' --refresh",
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			if err := m.Check(); err != nil {
+				return err
+			}
+			selector, err := firmwareSelector(c.Context(), a, args, terms)
+			if err != nil {
+				return err
+			}
+			var unread error // the other nodes are still shown
+			if refresh {
+				unread = refreshHardware(c, m, api, selector)
+			}
+			report, err := api.FleetFirmware(c.Context(), selector)
+			if err != nil {
+				return explainHardware(err, a)
+			}
+			if err := printFirmware(c, report, m.Output); err != nil {
+				return err
+			}
+			return unread
+		}),
+	}
+	c.Flags().StringVar(&terms, "select", "*", batch.SelectUsage)
+	c.Flags().BoolVar(&refresh, "refresh", false, refreshUsage)
+	m.BindRead(c)
+	c.AddCommand(newFirmwareUpdate(a))
+	return c
+}
+
+// firmwareSelector picks the targets that match --select. Joining the two would add up their names instead.
+func firmwareSelector(ctx context.Context, a *cmdutil.API, targets []string, selector string) (string, error) {
+	if err := batch.CheckSelector(selector); err != nil || len(targets) == 0 {
+		return selector, err
+	}
+	names, err := batch.Targets(targets)
+	if err != nil {
+		return "", err
+	}
+	all := selector == "*"
+	if all {
+		selector = batch.SelectorOf(names)
+	}
+	_, matches, err := batch.SelectNodes(ctx, a, selector)
+	if err != nil {
+		return "", cmdutil.Explain(err, a)
+	}
+	absent := func(name string) bool { return !matches[name] }
+	if i := slices.IndexFunc(names, absent); all && i >= 0 {
+		return "", fmt.Errorf("there is no node %q; wildcards and field terms go into --select", names[i])
+	}
+	if names = slices.DeleteFunc(names, absent); len(names) == 0 {
+		return "", fmt.Errorf("none of these nodes matches --select %q", selector)
+	}
+	return batch.SelectorOf(names), nil
+}
+
+func refreshHardware(c *cobra.Command, m *batch.Runner, api *client.Client, selector string) error {
+	names, _, err := batch.SelectNodes(c.Context(), m.API, selector)
+	if err != nil || len(names) == 0 {
+		return cmdutil.Explain(err, m.API)
+	}
+	return m.Read(c, "refresh", names, nil, func(ctx context.Context, name string) ([]batch.Row, []string, error) {
+		return nil, nil, explainHardware(api.RefreshHardware(ctx, name), m.API)
+	})
+}
+
+func printFirmware(c *cobra.Command, report client.FirmwareReport, output string) error {
+	if output != "table" {
+		return ui.Print(c.OutOrStdout(), report, output)
+	}
+	t := ui.NewTable("Model", "Component", "Version", "Count", "Nodes")
+	for _, g := range report.Groups {
+		for _, v := range g.Versions {
+			if v.Odd {
+				v.Version += " (odd)"
+			}
+			addKnown(t, strings.TrimSpace(g.Vendor+" "+g.Model), componentLabel(g.Component, g.Device), v.Version, strconv.Itoa(v.Count), shortRange(v.Nodes))
+		}
+	}
+	err := t.Print(c.OutOrStdout())
+	if u := report.Unknown; u.Count > 0 {
+		fmt.Fprintf(c.ErrOrStderr(), "No version is known of %s: %s. --refresh asks the BMCs.\n", prose.Count(u.Count, "node"), shortRange(ui.Plain(u.Nodes)))
+	}
+	return err
+}
+
+// shortRange cuts a host range to what fits into a table.
+func shortRange(nodes string) string {
+	if short := ui.Cut(nodes, 100); short != nodes {
+		return short + "..."
+	}
+	return nodes
+}
+
+func newFirmwareUpdate(a *cmdutil.API) *cobra.Command {
+	m := &batch.Runner{API: a, Timeout: 2 * time.Hour, Steps: &batch.Steps{}}
+	var withoutRamdisk bool
+	c := &cobra.Command{
+		Use: "update TARGETS...", Short: "Flash a firmware image in waves, and stop at the first failure",
+		Long: `Flash one firmware image on Redfish nodes. Machines reboot, unless the component is the BMC of an active node. No disk is erased.
+
+Nodes must be manageable, or active with --confirm-active. A node that becomes active later is never updated.
+The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more nodes and does not interrupt a flash.`,
+		Example: "  ferrite node firmware update r07n09 --component bmc --url http://images.example/bmc-7.10.bin\n" +
+			"  ferrite node firmware update --select 'model=C100 firmware.bios<2.10' --wave-size 5 \\\n" +
+			"    --component bios --url http://images.example/bios-2.10.bin",
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			update := hardware.Update{"disable_ramdisk": withoutRamdisk}
+			for _, name := range []string{"component", "url", "checksum", "source"} {
+				if f := c.Flags().Lookup(name); f.Changed {
+					update[name] = f.Value.String()
+				}
+			}
+			if update["component"] == nil || update["url"] == nil {
+				return cmdutil.Usagef("an update needs --component and --url")
+			}
+			if err := update.Check(); err != nil {
+				return cmdutil.Usage(err)
+			}
+			return m.RunUpdate(c, api, args, update)
+		}),
+	}
+	f := c.Flags()
+	f.String("component", "", "bios, bmc or nic:ID")
+	f.String("url", "", "address of the firmware image")
+	f.String("checksum", "", "hexadecimal checksum of the image, which is verified before the flash")
+	f.String("source", "", "http: the BMC fetches the URL; local: it fetches a copy from the conductor")
+	f.BoolVar(&withoutRamdisk, "disable-ramdisk", false, "do not boot the agent on manageable nodes; some devices take firmware only while a system runs")
+	m.BindUpdate(c)
+	return c
+}

@@ -1,0 +1,132 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+)
+
+const refreshUsage = "first read model, serial number and firmware from the BMC again; the machine is not touched"
+
+func newInventory(a *cmdutil.API) *cobra.Command {
+	var output string
+	var refresh bool
+	c := &cobra.Command{
+		Use: "inventory NODE", Short: "Show the hardware of a node", Args: oneNode,
+		Long: `Show a node's model, serial number, CPUs, memory, disks, network cards, accelerators and firmware.
+
+The BMC reports model, serial number and firmware when a node is first managed. The rest comes from an inspection.`,
+		Example: "  ferrite node inventory r07n09\n  ferrite node inventory r07n09 --refresh -o json",
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			if refresh {
+				stop := ui.SayWaiting(c.ErrOrStderr(), ui.QuietWait, "the BMC")
+				err := api.RefreshHardware(c.Context(), args[0])
+				if stop(); err != nil {
+					return explainHardware(err, a)
+				}
+			}
+			h, err := api.Hardware(c.Context(), args[0])
+			if err != nil {
+				return explainHardware(err, a)
+			}
+			if output != "table" {
+				return ui.Print(c.OutOrStdout(), h, output)
+			}
+			defer adviseOnGaps(c.ErrOrStderr(), ui.Plain(args[0]), h)
+			return printHardware(c.OutOrStdout(), h)
+		}),
+	}
+	c.Flags().BoolVar(&refresh, "refresh", false, refreshUsage)
+	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
+	return c
+}
+
+func explainHardware(err error, a *cmdutil.API) error {
+	if cmdutil.IsUnknownRoute(err) {
+		return fmt.Errorf("the conductor at %s is too old to show hardware: upgrade it", cmdutil.WithoutPassword(a.URL))
+	}
+	return cmdutil.Explain(err, a)
+}
+
+func printHardware(out io.Writer, h client.Hardware) error {
+	machine := ui.NewTable()
+	addKnown(machine, "Vendor", h.Vendor)
+	addKnown(machine, "Model", h.Model)
+	addKnown(machine, "Serial", h.Serial)
+	addKnown(machine, "CPUs", strings.TrimSpace(strings.Join([]string{amount("%.0f threads", float64(h.CPUs)), h.CPUModel, h.Architecture}, "  ")))
+	addKnown(machine, "Memory", amount("%.5g GiB", float64(h.MemoryMB)/1024))
+	if !h.InspectedAt.IsZero() {
+		addKnown(machine, "Inspected", h.InspectedAt.UTC().Format(time.RFC3339))
+	}
+	disks := ui.NewTable("Disk", "Size", "Type", "Model", "Serial")
+	for _, d := range h.Disks {
+		addKnown(disks, d.Name, amount("%.0f GiB", float64(d.Size)/(1<<30)), d.Type, d.Model, d.Serial)
+	}
+	nics := ui.NewTable("Network card", "MAC", "Speed", "Switch", "Port")
+	for _, n := range h.NICs {
+		addKnown(nics, n.Name, n.MAC, amount("%g Gb/s", float64(n.SpeedMbps)/1000), n.Switch, n.SwitchPort)
+	}
+	accelerators := ui.NewTable("Accelerator", "PCI ID", "Address")
+	for _, x := range h.Accelerators {
+		addKnown(accelerators, strings.TrimSpace(x.Vendor+" "+x.Model), x.PCIID, x.PCIAddress)
+	}
+	firmware := ui.NewTable("Firmware", "Version")
+	for _, f := range h.Firmware {
+		addKnown(firmware, componentLabel(f.Component, f.Device), f.Version)
+	}
+	err := machine.Print(out)
+	for _, t := range []ui.Table{disks, nics, accelerators, firmware} {
+		if err == nil && t.Length() > 0 {
+			fmt.Fprintln(out)
+			err = t.Print(out)
+		}
+	}
+	return err
+}
+
+// addKnown adds a row of texts from a machine, with a dash for each unknown one.
+func addKnown(t ui.Table, cells ...string) {
+	row := make([]any, len(cells))
+	for i, cell := range cells {
+		row[i] = cmp.Or(ui.Plain(cell), "-")
+	}
+	t.Add(row...)
+}
+
+// amount formats a number, unless it is unknown.
+func amount(format string, x float64) string {
+	if x == 0 {
+		return ""
+	}
+	return fmt.Sprintf(format, x)
+}
+
+func componentLabel(component, device string) string {
+	if device == "" {
+		return component
+	}
+	return component + " (" + device + ")"
+}
+
+func adviseOnGaps(w io.Writer, name string, h client.Hardware) {
+	for _, why := range h.Missing {
+		fmt.Fprintf(w, "Incomplete: %s\n", ui.Plain(why))
+	}
+	if h.ReadAt.IsZero() {
+		fmt.Fprintln(w, "The BMC has not reported the model and the serial number yet. Add --refresh to ask it.")
+	}
+	if h.InspectedAt.IsZero() {
+		fmt.Fprintf(w, "To see disks and network cards, inspect the node while it is manageable: ferrite node provision inspect %s\n", name)
+	}
+}

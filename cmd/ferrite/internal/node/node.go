@@ -1,0 +1,58 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+)
+
+const nodeLong = `Show and change nodes through a conductor's API.
+
+TARGETS are names or UUIDs, with host ranges: r[01-10]n[01-20], node[1,3,5-9], a[01-10],b3. Leading zeros are kept. Quote
+ranges to protect them from the shell. A list with one name on each line also works: "$(cat hosts)"; # starts a comment.` + cmdutil.EnvironmentHelp
+
+// New returns the command "ferrite node".
+func New(env *cmdutil.Env) *cobra.Command {
+	a := env.API()
+	c := cmdutil.Group("node", "See and change nodes, by name or host range", nodeLong,
+		"  ferrite node list --fold\n"+
+			"  ferrite node power on 'r[01-10]n[01-20]' --wait\n"+
+			"  ferrite node deploy 'r07n[01-20]' --image http://images.example/debian.raw --wait\n"+
+			"  ferrite node show r07n09",
+		newList(a), newShow(a), newEnroll(a), newSet(a), newDelete(a),
+		newPower(a), newProvision(a), newDeploy(a), newClean(a), newTrait(a), newMaintenance(a), newRelease(a),
+		newInventory(a), newFirmware(a), newSensors(a), newEvents(a), newTimeline(a), newLogs(a), newIdentify(a), newBootDevice(a), newResetBMC(a))
+	a.Bind(c.PersistentFlags())
+	return c
+}
+
+// oneNode requires one name or UUID.
+func oneNode(c *cobra.Command, args []string) error {
+	if len(args) != 1 {
+		return cmdutil.Usagef("%s: wanted one node by name or UUID, found %d arguments", c.CommandPath(), len(args))
+	}
+	return nil
+}
+
+// forNamed calls fn for each name or UUID that belongs to a node. It reads one further field of the nodes, by one list of all.
+func forNamed(ctx context.Context, api *client.Client, names []string, field string, fn func(ident string, n *client.Node)) error {
+	sorted := slices.Sorted(slices.Values(names))
+	for n, err := range api.Nodes(ctx, client.Query{Fields: []string{"uuid", "name", field}, Filter: map[string]string{"include_children": "true"}}) {
+		if err != nil {
+			return err
+		}
+		for _, ident := range []string{n.Name, n.UUID} {
+			if _, named := slices.BinarySearch(sorted, ident); named {
+				fn(ident, n)
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,215 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/conductor"
+	"ferrite/enroll"
+	"ferrite/internal/textfile"
+)
+
+// fieldChange is what "node set" was asked for.
+type fieldChange struct {
+	batch.Runner
+	unset              []string
+	user, passwordFile string
+}
+
+func newSet(a *cmdutil.API) *cobra.Command {
+	s := &fieldChange{Runner: batch.Runner{API: a}}
+	c := &cobra.Command{
+		Use: "set TARGETS... KEY=VALUE...", Short: "Change fields of nodes, or the login of their BMCs",
+		Long: `Change fields of nodes. Each node gets all changes or none.
+
+Keys: bmc, bmc_port, bmc_user, bmc_password, any field such as name or resource_class, and members such as extra.rack.
+KEY=VALUE stores text; KEY:=JSON stores a number, a boolean, a list or an object. A new login changes what Ferrite
+sends, not the account on the BMC.
+
+ip (like 10.0.0.7/24), gateway, dns and ip_mac change the network_data of one node, for its next deployment.` + batch.JobHelp,
+		Example: "  ferrite node set 'r07n[01-40]' resource_class=gpu extra.rack=r07 properties.cpus:=64\n" +
+			"  ferrite node set --select 'r07*' --bmc-user admin --bmc-password-file pw\n" +
+			"  ferrite node set r07n09 --unset extra.ticket",
+		RunE:        a.Run(s.set, client.WithVersion("latest")),
+		Annotations: map[string]string{cmdutil.CompleteAs: "TARGETS..."},
+	}
+	f := c.Flags()
+	f.StringArrayVar(&s.unset, "unset", nil, "key to remove if present, or to reset to its default; may be repeated")
+	f.StringVar(&s.user, "bmc-user", "", "user of the BMCs")
+	f.StringVar(&s.passwordFile, "bmc-password-file", "", "file that holds that user's password")
+	s.Bind(c)
+	s.BindJob(c)
+	return c
+}
+
+func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) error {
+	ops, ranges, err := s.parse(args)
+	if err != nil {
+		return cmdutil.Usage(err)
+	}
+	_, names, err := s.VerbAndNodes(c, append([]string{"set"}, ranges...), nil)
+	if err != nil {
+		return err
+	}
+	if ops, err = withAddress(c.Context(), api, names, ops); err != nil {
+		return cmdutil.Explain(err, s.API)
+	}
+	var power string
+	idempotent := len(s.unset) == 0
+	for i := range ops {
+		key := ops[i].Path
+		if ops[i].Op == "add" && (key == "name" || key == "bmc") && len(names) > 1 {
+			return cmdutil.Usagef("each node needs its own %s: wanted one node, found %d", key, len(names))
+		}
+		idempotent = idempotent && key != "name"
+		if power == "" && enroll.DependsOnDriver(key) {
+			if power, err = commonPowerInterface(c.Context(), api, names); err != nil {
+				return cmdutil.Explain(err, s.API)
+			}
+		}
+		if ops[i].Path, err = enroll.PatchPath(key, power, conductor.Skills()); err != nil {
+			return cmdutil.Usage(err)
+		}
+		if ops[i].Op == "add" {
+			var warnings []string
+			if ops[i].Value, warnings, err = enroll.PatchValue(key, ops[i].Value, power, conductor.Skills()); err != nil {
+				return cmdutil.Usage(err)
+			}
+			ui.Warn(c.ErrOrStderr(), warnings...)
+		}
+	}
+	ops = tolerateMissing(ops)
+	s.OfferJob(api, client.JobRequest{Verb: "patch", Patch: ops}, "changed")
+	return s.Run(c, "set", names, func(ctx context.Context, name string) (string, error) {
+		return "changed", cmdutil.Explain(s.Retry(ctx, idempotent, func() error {
+			_, err := api.Patch(ctx, name, ops...)
+			return err
+		}), s.API)
+	})
+}
+
+// withAddress replaces the changes of ip, gateway and the like by one of network_data.
+func withAddress(ctx context.Context, api *client.Client, names []string, ops []client.Op) (others []client.Op, _ error) {
+	changes := map[string]any{}
+	for _, op := range ops {
+		if !enroll.IsAddressKey(op.Path) {
+			others = append(others, op)
+		} else if _, typed := op.Value.(json.RawMessage); typed {
+			return nil, cmdutil.Usagef("%s takes text: use = instead of :=", op.Path)
+		} else {
+			changes[op.Path] = op.Value
+		}
+	}
+	switch {
+	case len(changes) == 0:
+		return ops, nil
+	case len(names) != 1:
+		return nil, cmdutil.Usagef("ip, gateway and dns are set for one node at a time, found %d", len(names))
+	case slices.ContainsFunc(others, func(op client.Op) bool { return strings.HasPrefix(op.Path, "network_data") }):
+		return nil, cmdutil.Usagef("ip, gateway and dns replace network_data: change it in a command of its own")
+	}
+	enrolled, err := enrolledNodes(ctx, api)
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(enrolled, func(n enroll.Enrolled) bool { return n.Name == names[0] || strings.EqualFold(n.UUID, names[0]) })
+	if i < 0 {
+		return nil, batch.NoSuchNodes(ctx, api, "set", names, 1)
+	}
+	data, err := enroll.PatchAddress(enrolled[i], changes, enrolled, conductor.Skills())
+	if err != nil {
+		return nil, cmdutil.Usage(fmt.Errorf("%s: %w", names[0], err))
+	}
+	return append(others, client.Op{Op: "add", Path: "network_data", Value: data}), nil
+}
+
+// freeFormMember matches the path of a member of an object that takes any key and value.
+var freeFormMember = regexp.MustCompile(`^/(extra|properties|driver_info|instance_info)/`)
+
+// tolerateMissing adds each member just before its removal, because JSON Patch refuses to remove a missing one. The patch stays atomic.
+func tolerateMissing(ops []client.Op) (out []client.Op) {
+	for _, op := range ops {
+		if op.Op == "remove" && freeFormMember.MatchString(op.Path) {
+			out = append(out, client.Op{Op: "add", Path: op.Path, Value: ""})
+		}
+		out = append(out, op)
+	}
+	return out
+}
+
+// parse separates changes from host ranges. Each operation still has its key in place of a path. Errors quote no value, which may be a password.
+func (s *fieldChange) parse(args []string) (ops []client.Op, ranges []string, err error) {
+	add := func(key string, value any) {
+		ops = append(ops, client.Op{Op: "add", Path: enroll.TypedKey(key), Value: value})
+	}
+	for _, key := range s.unset {
+		ops = append(ops, client.Op{Op: "remove", Path: enroll.TypedKey(key)})
+	}
+	var lastKey string // of the latest assignment that follows a target
+	for _, arg := range args {
+		key, value, assigns := strings.Cut(arg, "=")
+		key, typed := strings.CutSuffix(key, ":")
+		switch {
+		case !assigns || strings.ContainsAny(key, "#\n"): // a list of hosts may have = in a comment
+			if lastKey != "" {
+				return nil, nil, fmt.Errorf("wanted KEY=VALUE after %.40q, found a word without =: quote a value with spaces, and name all nodes first", lastKey)
+			}
+			ranges = append(ranges, arg)
+			continue
+		case !typed:
+			add(key, value)
+		case json.Valid([]byte(value)):
+			add(key, json.RawMessage(value))
+		default:
+			return nil, nil, fmt.Errorf("%.40q: wanted JSON after :=; use = for text", key)
+		}
+		if len(ranges) > 0 {
+			lastKey = key
+		}
+	}
+	if s.user != "" {
+		add("bmc_user", s.user)
+	}
+	if s.passwordFile != "" {
+		password, err := textfile.ReadPassword(s.passwordFile)
+		if err != nil {
+			return nil, nil, fmt.Errorf("--bmc-password-file: %w", err)
+		}
+		add("bmc_password", password)
+	}
+	if len(ops) == 0 {
+		return nil, nil, errors.New("no change is given: wanted KEY=VALUE, --unset, --bmc-user or --bmc-password-file")
+	}
+	return ops, ranges, nil
+}
+
+// commonPowerInterface returns the power interface of the nodes. They must share it, because all get the same patch.
+func commonPowerInterface(ctx context.Context, api *client.Client, names []string) (string, error) {
+	found := map[string]bool{}
+	if err := forNamed(ctx, api, names, "power_interface", func(_ string, n *client.Node) { found[n.PowerInterface] = true }); err != nil {
+		return "", err
+	}
+	switch kinds := slices.Sorted(maps.Keys(found)); len(kinds) {
+	case 0:
+		return "", batch.NoSuchNodes(ctx, api, "set", slices.Sorted(slices.Values(names)), len(names))
+	case 1:
+		return kinds[0], nil
+	default:
+		return "", cmdutil.Usagef("BMC settings need nodes of one power interface, found %s: add --select driver=NAME", strings.Join(kinds, ", "))
+	}
+}

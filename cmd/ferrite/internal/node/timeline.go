@@ -1,0 +1,85 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+)
+
+func newTimeline(a *cmdutil.API) *cobra.Command {
+	var q client.TimelineQuery
+	var age time.Duration
+	var output string
+	c := &cobra.Command{
+		Use: "timeline NODE", Short: "Show what happened to a node, and who asked for it", Args: oneNode,
+		Long: `Show a node's requests, operations, state changes, BMC errors, takeovers and history in order, oldest first.
+
+Everything that a request caused carries its ID, which is also in the audit log and in notifications. The table shows the
+beginning of the ID, which is enough for --request.`,
+		Example: "  ferrite node timeline r07n09 --since 2h\n" +
+			"  ferrite node timeline r07n09 --kind bmc,takeover\n" +
+			"  ferrite node timeline r07n09 --request req-5f0c2b1e -o json",
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			if age != 0 {
+				q.Since = time.Now().Add(-age.Abs())
+			}
+			switch events, err := api.Timeline(c.Context(), args[0], q); {
+			case cmdutil.IsUnknownRoute(err):
+				return fmt.Errorf("the conductor at %s keeps no timelines: upgrade it, or use \"baremetal node history list\"", cmdutil.WithoutPassword(a.URL))
+			case err != nil:
+				return cmdutil.Explain(err, a)
+			case output != "table":
+				return ui.Print(c.OutOrStdout(), events, output)
+			default:
+				return printTimeline(c.OutOrStdout(), events)
+			}
+		}),
+	}
+	f := c.Flags()
+	f.Var((*cmdutil.Age)(&age), "since", "only events newer than this, like 90m or 2d")
+	f.StringVar(&q.RequestID, "request", "", "only events of the request whose ID begins with this")
+	f.StringSliceVar(&q.Kinds, "kind", nil, "only these kinds: request, operation, provision, power, maintenance, bmc, takeover, history")
+	f.IntVar(&q.Limit, "limit", 0, "only this many of the newest events")
+	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
+	return c
+}
+
+func printTimeline(out io.Writer, events []client.TimelineEvent) error {
+	w, colour := ui.NewTable("Time (UTC)", "Request", "Conductor", "Kind", "Event"), ui.PaletteFor(out)
+	for _, e := range events {
+		text := ui.Plain(timelineText(e))
+		if e.Failed {
+			text = colour.Paint(ui.Red, "error: "+text)
+		}
+		w.Add(e.Time.UTC().Format("2006-01-02 15:04:05.000"), fmt.Sprintf("%.12s", cmp.Or(e.RequestID, "-")), ui.Plain(e.Conductor), e.Kind, text)
+	}
+	return w.Print(out)
+}
+
+func timelineText(e client.TimelineEvent) string {
+	var parts []string
+	if e.From != "" || e.To != "" {
+		parts = append(parts, cmp.Or(e.From, "none")+" -> "+cmp.Or(e.To, "none"))
+	}
+	if e.Text != "" {
+		parts = append(parts, e.Text)
+	}
+	if e.Kind == "request" && e.User != "" {
+		parts = append(parts, "by "+e.User)
+	}
+	if e.Job != "" {
+		parts = append(parts, "job "+e.Job)
+	}
+	return strings.Join(parts, ", ")
+}

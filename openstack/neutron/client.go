@@ -1,0 +1,156 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package neutron
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"ferrite/openstack"
+)
+
+// These bound a list over all its pages. All lists are filtered by one node, network or name.
+const (
+	maxListed      = 10000
+	maxListedBytes = 4 << 20
+)
+
+// client reads from Neutron with the conductor's account.
+type client struct {
+	service *openstack.Service
+	cfg     *Config
+}
+
+func newClient(cfg *Config) (*client, error) {
+	s, err := openstack.New(openstack.Network, cfg.Account)
+	if err != nil {
+		return nil, err
+	}
+	if cfg.Transport != nil {
+		s.Via(cfg.Transport)
+	}
+	return &client{s, cfg}, nil
+}
+
+// list returns all pages of a collection. Only the marker is taken from a link, whose host may be one behind a proxy.
+func list[T any](ctx context.Context, c *client, path string, filter url.Values) ([]*T, error) {
+	name := strings.ReplaceAll(path, "-", "_")
+	call := openstack.Call{Method: http.MethodGet, Path: path, Query: filter}
+	var all []*T
+	size := 0
+	for range maxListed {
+		var answer map[string]json.RawMessage
+		err := c.service.Do(ctx, call, &answer)
+		if call.Query.Has("marker") && openstack.Status(err) == http.StatusNotFound { // the last one of the page before is gone
+			all, size, call.Query = nil, 0, filter
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		var page []*T
+		if json.Unmarshal(answer[name], &page) != nil || slices.Contains(page, nil) {
+			return nil, fmt.Errorf("the answer of Neutron to %s has no list of %s", call, name)
+		}
+		next := nextPage(answer[name+"_links"])
+		if all, size = append(all, page...), size+len(answer[name]); len(all) > maxListed || size > maxListedBytes {
+			break
+		}
+		if len(page) == 0 || !next.Has("marker") {
+			return all, nil
+		}
+		call.Query = maps.Clone(filter)
+		for _, key := range []string{"marker", "limit"} {
+			if next.Has(key) {
+				call.Query.Set(key, next.Get(key))
+			}
+		}
+	}
+	return nil, fmt.Errorf("the answer of Neutron to %s has more than %d %s, or %d MiB: wanted its filter applied", call, maxListed, name, maxListedBytes>>20)
+}
+
+// nextPage returns the query of the link to the next page; nil = there is none.
+func nextPage(raw json.RawMessage) url.Values {
+	var links []struct{ Rel, Href string }
+	_ = json.Unmarshal(raw, &links) // a list of one page has none
+	for _, l := range links {
+		if u, err := url.Parse(l.Href); err == nil && l.Rel == "next" {
+			return u.Query()
+		}
+	}
+	return nil
+}
+
+// refused reports whether Neutron has answered with an error of that type. A proxy's answer has none.
+func refused(err error, kind string) bool {
+	e, ok := errors.AsType[*openstack.Error](err)
+	return ok && e.Err == nil && e.Type == kind
+}
+
+// network is what Neutron shows of a network.
+type network struct {
+	ID       string `json:"id"`
+	Project  string `json:"project_id"`
+	Physnet  string `json:"provider:physical_network"`
+	Segments []struct {
+		Physnet string `json:"provider:physical_network"`
+	} `json:"segments"`
+}
+
+// physnets returns the physical networks that it lies on; none = they are not known.
+func (n *network) physnets() []string {
+	names := []string{n.Physnet}
+	for _, s := range n.Segments {
+		names = append(names, s.Physnet)
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" })
+}
+
+// network finds a network by its UUID or name. Any project may give its own network the same name, so several matches are an error.
+func (c *client) network(ctx context.Context, nameOrID string) (*network, error) {
+	if isUUID(nameOrID) {
+		var answer struct{ Network network }
+		err := c.service.Do(ctx, openstack.Call{Method: http.MethodGet, Path: "networks/" + strings.ToLower(nameOrID)}, &answer)
+		return &answer.Network, err
+	}
+	filter := url.Values{"name": {nameOrID}}
+	found, err := list[network](ctx, c, "networks", filter)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(found) == 0:
+		return nil, fmt.Errorf("the answer of Neutron to GET /networks?%s has no network: check the name, and that the account has the role admin", filter.Encode())
+	case len(found) > 1:
+		return nil, fmt.Errorf("the answer of Neutron to GET /networks?%s has %d networks, such as %s and %s: name the right one by its UUID",
+			filter.Encode(), len(found), found[0].ID, found[1].ID)
+	}
+	return found[0], nil
+}
+
+// subnet is what Neutron shows of a subnet.
+type subnet struct {
+	ID      string `json:"id"`
+	Version int    `json:"ip_version"`
+	V6Mode  string `json:"ipv6_address_mode"`
+}
+
+// seesAll returns an error unless the account sees the ports of all projects. Neutron answers 404 for a port that it hides, too.
+func (c *client) seesAll(ctx context.Context) error {
+	if c.cfg.Account.Auth == openstack.None {
+		return nil
+	}
+	t, err := c.service.Session(ctx)
+	if err == nil && !slices.ContainsFunc(t.Roles, func(role string) bool { return strings.EqualFold(role, "admin") }) {
+		return fmt.Errorf("user %s of [neutron] has the roles %q: wanted admin, to see and bind the ports of other projects", t.User, t.Roles)
+	}
+	return err
+}
