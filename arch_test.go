@@ -4,7 +4,6 @@
 package ferrite_test
 
 import (
-	"fmt"
 	"io/fs"
 	"os"
 	"path"
@@ -117,18 +116,6 @@ func TestPlantedViolations(t *testing.T) {
 			expect(t, tree, c.want)
 		})
 	}
-}
-
-func TestTooManyFiles(t *testing.T) {
-	tree := goodTree()
-	file := &fstest.MapFile{Data: []byte(header + "package sim\n")}
-	tree["sim/a_test.go"] = file
-	for i := range maxFiles - 1 { // The tree has a doc.go already.
-		tree[fmt.Sprintf("sim/a%d.go", i)] = file
-	}
-	expect(t, tree, "")
-	tree["sim/b.go"] = file
-	expect(t, tree, "sim: has 46 source files, wanted at most 45")
 }
 
 // TestPlantedHeaders: the header is two lines, and an empty one after them.

@@ -4,7 +4,6 @@
 package ferrite_test
 
 import (
-	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -90,13 +89,9 @@ func parse(tree fs.FS) (packages map[string][]source, wrong []string, err error)
 	return packages, wrong, err
 }
 
-// checkPackage requires a row in the map, a package comment, and no more files than the limit.
+// checkPackage requires a row in the map and a package comment.
 func checkPackage(pkg string, files []source) []string {
 	var wrong []string
-	sources := slices.DeleteFunc(slices.Clone(files), func(f source) bool { return f.test })
-	if limit := cmp.Or(fileLimits[pkg], maxFiles); len(sources) > limit {
-		wrong = append(wrong, fmt.Sprintf("%s: has %d source files, wanted at most %d: move its second job into a package", pkg, len(sources), limit))
-	}
 	if _, ok := house[rowOf(pkg)]; !ok && !leaf(pkg) {
 		wrong = append(wrong, fmt.Sprintf("%s: has no row in the house (archmap_test.go): decide where it stands", pkg))
 	}

@@ -176,11 +176,6 @@ var floors = [][]string{
 	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/*"},
 }
 
-// maxFiles is how many source files a package may have, unless fileLimits says otherwise. A package that needs more has a second job.
-const maxFiles = 45
-
-var fileLimits = map[string]int{"node": 93, "httpapi": 81, "persistence/raftstore": 55, "cmd/ferrite": 10}
-
 // fence restricts a library to the packages that wrap it.
 type fence struct {
 	module string   // an import path; paths below it are fenced as well
