@@ -32,7 +32,7 @@ func (f *Fleet) trimHistories(ctx context.Context) {
 	if l.Keep <= 0 || l.Batch <= 0 || l.Every <= 0 {
 		return
 	}
-	wait := time.NewTimer(time.Duration(rand.Int64N(int64(l.Every)))) //nolint:gosec // spreads load, no secret
+	wait := time.NewTimer(time.Duration(rand.Int64N(int64(l.Every)))) // spreads load
 	defer wait.Stop()
 	for {
 		select {

@@ -74,7 +74,7 @@ func (m *managed) Sensors(ctx context.Context, n *node.Node) (node.Sensors, erro
 }
 
 func (m *managed) Events(_ context.Context, _ *node.Node, limit int) (node.Events, error) {
-	return node.Events{All: []bmc.Event{{ID: uint16(limit)}}}, nil //nolint:gosec // a test's
+	return node.Events{All: []bmc.Event{{ID: uint16(limit)}}}, nil
 }
 
 func (m *managed) sent() string { m.mu.Lock(); defer m.mu.Unlock(); return strings.Join(m.calls, ", ") }

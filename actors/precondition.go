@@ -42,7 +42,7 @@ func preconditionKey(p node.Precondition) persistence.Key {
 }
 
 // firstVersion is the version of a new node. It is random, so that the ETag of an earlier node with the same name or UUID does not match.
-func firstVersion() uint64 { return 1 + rand.Uint64N(1<<48) } //nolint:gosec // no secret
+func firstVersion() uint64 { return 1 + rand.Uint64N(1<<48) }
 
 // redeem makes the commit of a request depend on its ticket, and uses the ticket up in the same log entry (J1).
 func redeem(tx *persistence.Tx, q *call) {

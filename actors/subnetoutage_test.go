@@ -121,7 +121,7 @@ func newCrew(t *testing.T, nodes int) *crew {
 
 func crewNode(i int) string {
 	return fmt.Sprintf("%08x-1111-4111-8111-111111111111", uint32(i)*2654435761)
-} //nolint:gosec // spreads them
+}
 
 func crewIndex(n *node.Node) int {
 	switch i := n.Extra["i"].(type) {

@@ -98,7 +98,7 @@ func (s *apiSite) watch(ctx context.Context, query string, opened chan<- struct{
 		buffer := readBuffers.Get().(*[256 << 10]byte)
 		defer readBuffers.Put(buffer)
 		for {
-			switch n, err := syscall.Read(int(fd), buffer[:]); { //nolint:gosec // a descriptor
+			switch n, err := syscall.Read(int(fd), buffer[:]); {
 			case n > 0:
 				received.Add(int64(n))
 				reached.Store(events.scan(buffer[:n]))

@@ -271,7 +271,7 @@ func Commit(ctx context.Context, cfg CommitConfig) (*Report, error) {
 
 // appends measures the disk alone.
 func appends(dir string, row *Row, d time.Duration) error {
-	f, err := os.Create(filepath.Join(dir, "appends")) //nolint:gosec // in the folder above
+	f, err := os.Create(filepath.Join(dir, "appends"))
 	if err != nil {
 		return err
 	}

@@ -98,7 +98,7 @@ func keptFiles(dir, bench string, bmcs int, set string) ([]string, error) {
 
 // Load reads a kept report.
 func Load(name string) (*Report, error) {
-	b, err := os.ReadFile(name) //nolint:gosec // the user names it
+	b, err := os.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}

@@ -106,7 +106,7 @@ func echoRound(c *udpbatch.Conn, base netip.Addr, port uint16, n, window int) (i
 				m := &out.Msgs[k]
 				m.Peer = netip.AddrPortFrom(a, port)
 				clear(m.Buf()[:echoPacket])
-				s.seal(m.Buf(), uint32(sent)) //nolint:gosec // a number in the packet
+				s.seal(m.Buf(), uint32(sent))
 				m.Len(echoPacket)
 				a = a.Next()
 				sent++
@@ -146,7 +146,7 @@ func newEchoWorker(_ context.Context, s setup) (role, error) {
 func (w echoWorker) do(_ context.Context, q request) (reply, error) {
 	s, err := measure(w.n*q.N, func() error {
 		for range q.N {
-			if _, err := echoRound(w.c, syncBase, uint16(w.port), w.n, int(q.Window)); err != nil { //nolint:gosec // a port
+			if _, err := echoRound(w.c, syncBase, uint16(w.port), w.n, int(q.Window)); err != nil {
 				return err
 			}
 		}

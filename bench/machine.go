@@ -37,7 +37,7 @@ func machine() string {
 
 // proc reads a line like "RssAnon:  123 kB" of a file of /proc.
 func proc(file, name string) (kb int64, ok bool) {
-	b, err := os.ReadFile(file) //nolint:gosec // of the system
+	b, err := os.ReadFile(file)
 	if err != nil {
 		return 0, false
 	}
@@ -90,7 +90,7 @@ func version(tool string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	flag := cmp.Or(map[string]string{"ipmitool": "-V"}[tool], "--version")
-	out, _ := exec.CommandContext(ctx, tool, flag).CombinedOutput() //nolint:gosec // names of ours; some end with 1
+	out, _ := exec.CommandContext(ctx, tool, flag).CombinedOutput()
 	line, _, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
 	return line
 }

@@ -52,7 +52,7 @@ func inside(c draw.Canvas) draw.Canvas {
 }
 
 func write(name string, w io.WriterTo) error {
-	f, err := os.Create(name) //nolint:gosec // the user names the folder
+	f, err := os.Create(name)
 	if err != nil {
 		return err
 	}

@@ -239,7 +239,7 @@ func (r *Report) base() string {
 // Save writes JSON, Markdown, a file for benchstat, and plots into a folder; it returns the Markdown file's name. A report with a beside
 // label (such as "worse") gets its own name, overwrites no baseline and never becomes one.
 func (r *Report) Save(dir, beside string) (string, error) {
-	if err := os.MkdirAll(dir, 0o755); err != nil { //nolint:gosec // results are for everybody
+	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", err
 	}
 	base := filepath.Join(dir, r.base())
@@ -251,7 +251,7 @@ func (r *Report) Save(dir, beside string) (string, error) {
 		return "", err
 	}
 	for end, text := range map[string][]byte{".json": append(doc, '\n'), ".md": []byte(r.Markdown()), ".benchstat.txt": []byte(r.Benchstat())} {
-		if err := os.WriteFile(base+end, text, 0o644); err != nil { //nolint:gosec // as above
+		if err := os.WriteFile(base+end, text, 0o644); err != nil {
 			return "", err
 		}
 	}

@@ -26,7 +26,7 @@ var syncBase = netip.AddrFrom4([4]byte{127, 1, 0, 1})
 func bmcAddress(i int) netip.Addr {
 	b := syncBase.As4()
 	n := uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
-	n += uint32(i) //nolint:gosec // small
+	n += uint32(i)
 	return netip.AddrFrom4([4]byte{byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)})
 }
 
@@ -140,7 +140,7 @@ func (w *conductorWorker) do(ctx context.Context, q request) (reply, error) {
 		w.c.Round(ctx, q.Window)
 		return reply{}, nil
 	case "output": // bytes from all consoles
-		return reply{Count: int(w.c.ConsoleStats().Output)}, nil //nolint:gosec // a count
+		return reply{Count: int(w.c.ConsoleStats().Output)}, nil
 	case "add redfish": // as many Redfish nodes again, at port N
 		more := setup{Redfish: true, Port: q.N}
 		return reply{}, w.c.SeedAs(ctx, more.hardwareType(), w.n, func(i int) (string, map[string]any) { return ident(w.n + i), more.driverInfo(w.n + i) })
@@ -160,7 +160,7 @@ func (w *conductorWorker) settle(ctx context.Context, q request) (reply, error) 
 			before := w.c.SweepFigures()
 			w.c.Round(ctx, q.Window)
 			after := w.c.SweepFigures()
-			if after.Failures == before.Failures && after.Matches-before.Matches == uint64(w.n) { //nolint:gosec // a count
+			if after.Failures == before.Failures && after.Matches-before.Matches == uint64(w.n) {
 				return nil
 			}
 		}

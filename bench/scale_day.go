@@ -24,7 +24,7 @@ type Day struct {
 // Simulate models a cell's day in steps of a second, with all randomness from the seed: random changes, a wave
 // of commands at eight o'clock, and the loss of a conductor in the middle of the wave, when the others must log in to its BMCs.
 func Simulate(c Costs, d Demand, p Plan, seed uint64) Day {
-	r := rand.New(rand.NewPCG(seed, 1)) //nolint:gosec // simulation
+	r := rand.New(rand.NewPCG(seed, 1))
 	var out Day
 	const day, wave = 86400, 8 * 3600
 	lossAt := wave + int(d.WaveFor.Seconds()/2)

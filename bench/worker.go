@@ -176,7 +176,7 @@ func memory() reply {
 	debug.FreeOSMemory()
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
-	return reply{RSS: rssAnon(), Heap: int64(m.HeapAlloc)} //nolint:gosec // far below
+	return reply{RSS: rssAnon(), Heap: int64(m.HeapAlloc)}
 }
 
 // helper is a worker as the bench sees it.

@@ -79,7 +79,7 @@ func (c *Client) Watch(ctx context.Context, q WatchQuery) iter.Seq2[WatchMessage
 			case <-ctx.Done():
 				yield(WatchMessage{}, ctx.Err())
 				return
-			case <-time.After(pause/2 + rand.N(pause/2)): //nolint:gosec // spreads reconnects
+			case <-time.After(pause/2 + rand.N(pause/2)): // spreads reconnects
 			}
 		}
 	}

@@ -528,7 +528,7 @@ func TestStrangersAreNotSeen(t *testing.T) { // L4
 		gossip := clustertest.NewGossip()
 		join := func(n int, key []byte, label string) *Membership {
 			m, err := Join(Config{
-				Member: Member{Name: fmt.Sprint("c", n), Incarnation: uint64(n)}, Listen: fmt.Sprintf("10.0.0.%d:7946", n), //nolint:gosec // small
+				Member: Member{Name: fmt.Sprint("c", n), Incarnation: uint64(n)}, Listen: fmt.Sprintf("10.0.0.%d:7946", n),
 				Peers: []string{"10.0.0.1:7946", "10.0.0.2:7946", "10.0.0.3:7946", "10.0.0.4:7946"}, Keys: keysOf(key), Label: label, Through: gossip.Listen, Logger: slog.New(slog.NewTextHandler(&told, nil)),
 			})
 			if err != nil {

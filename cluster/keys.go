@@ -44,7 +44,7 @@ func (k *keyring) fill(keys []Key) (*memberlist.Keyring, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if len(keys) == 0 {
-		return nil, nil //nolint:nilnil // in clear
+		return nil, nil // in clear
 	}
 	var all [][]byte
 	for _, key := range keys {

@@ -125,7 +125,7 @@ func (r *Router) carries(member string, n int) bool {
 // the caller's deadline or when the caller gives up.
 func NewRouter(t Transport, serve func(ctx context.Context, body []byte) []byte) *Router {
 	r := &Router{t: t, serve: serve, slots: make(chan struct{}, maxServing), calls: map[uint64]*outgoing{}, serving: map[origin]context.CancelFunc{}, peers: map[string]*peer{}}
-	r.next = rand.Uint64() //nolint:gosec // tells the calls of this life from those of the one before at the same address: their answers may still come
+	r.next = rand.Uint64() // distinguishes this process's calls from those of the one before at the same address, whose answers may still come
 	r.life, r.end = context.WithCancel(context.Background())
 	t.Handle(r.packet)
 	return r
@@ -159,7 +159,7 @@ func (r *Router) Call(ctx context.Context, to string, body []byte) ([]byte, erro
 		r.mu.Unlock()
 	}()
 	b := head(frameCall, corr, len(body)+4)
-	b = binary.BigEndian.AppendUint32(b, uint32(min(left/time.Millisecond, 1<<31-1))) //nolint:gosec // bounded
+	b = binary.BigEndian.AppendUint32(b, uint32(min(left/time.Millisecond, 1<<31-1)))
 	if !r.post(to, append(b, body...)) {
 		return nil, ErrBusy
 	}

@@ -62,20 +62,20 @@ func head(kind byte, corr uint64, size int) []byte {
 	b := make([]byte, 0, 13+size)
 	b = append(b, kind)
 	b = binary.BigEndian.AppendUint64(b, corr)
-	return binary.BigEndian.AppendUint32(b, uint32(size)) //nolint:gosec // bodies are far smaller
+	return binary.BigEndian.AppendUint32(b, uint32(size))
 }
 
 // packet handles an incoming packet. Malformed data is dropped; the affected calls time out.
 func (r *Router) packet(b []byte) {
 	n, at := binary.Uvarint(b)
-	if at <= 0 || n > uint64(len(b)-at) { //nolint:gosec // at is positive
+	if at <= 0 || n > uint64(len(b)-at) {
 		return
 	}
-	from := string(b[at : at+int(n)]) //nolint:gosec // checked
+	from := string(b[at : at+int(n)])
 	if len(b) >= bulk {
 		r.carries(from, len(b))
 	}
-	b = b[at+int(n):] //nolint:gosec // checked
+	b = b[at+int(n):]
 	for len(b) >= 13 {
 		kind, corr, size := b[0], binary.BigEndian.Uint64(b[1:]), int(binary.BigEndian.Uint32(b[9:]))
 		if size > len(b)-13 {

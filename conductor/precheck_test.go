@@ -139,7 +139,7 @@ func TestTheDefaultBootModeCountsForChecksAndTheAgent(t *testing.T) {
 			require.NoError(r.t, err)
 			q.Header.Set("Content-Type", "application/json")
 			q.SetBasicAuth(fmt.Sprint(bmcs.DriverInfo(1)["redfish_username"]), fmt.Sprint(bmcs.DriverInfo(1)["redfish_password"]))
-			web := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}} //nolint:gosec // the simulator
+			web := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}}
 			a, err := web.Do(q)
 			require.NoError(r.t, err)
 			require.NoError(r.t, a.Body.Close())

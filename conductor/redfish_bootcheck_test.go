@@ -30,7 +30,7 @@ func dropping(t *testing.T, bmc, property string) string {
 	require.NoError(t, err)
 	proxy := &httputil.ReverseProxy{
 		Rewrite:   func(q *httputil.ProxyRequest) { q.SetURL(target) },
-		Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}, //nolint:gosec // a simulated BMC
+		Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}},
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
 		body, _ := io.ReadAll(q.Body)

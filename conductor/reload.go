@@ -65,7 +65,7 @@ func (c *Conductor) Alive(ctx context.Context) error {
 		return err
 	}
 	// This call goes to our own address: there is no name to check a certificate against.
-	t := &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true} //nolint:gosec // see above
+	t := &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}
 	r, err := (&http.Client{Transport: t}).Do(req)
 	if err != nil {
 		return fmt.Errorf("the API does not answer: %w", err)

@@ -100,7 +100,7 @@ func (s Settings) parse() (p parsedSettings, err error) {
 			return p, fmt.Errorf("console.port_range has %q: wanted START:END with START below END, like 10000:10100", text)
 		}
 		for port := start; port < end; port++ {
-			p.ports = append(p.ports, uint16(port)) //nolint:gosec // checked above
+			p.ports = append(p.ports, uint16(port))
 		}
 	}
 	return p, nil

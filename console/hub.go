@@ -150,7 +150,7 @@ func (h *hub) read(c *cursor, mode stream.Mode) (events []stream.Event) {
 		}
 		at = to
 	}
-	for _, m := range tail(h.markers, int(min(h.marked-c.Marked, maxMarkers))) { //nolint:gosec // bounded
+	for _, m := range tail(h.markers, int(min(h.marked-c.Marked, maxMarkers))) {
 		if m.Position.Offset >= at {
 			output(m.Position.Offset)
 			m.InputLost = m.InputLost && !replay // it was not this viewer's input

@@ -28,7 +28,7 @@ func (s *Service) Track(n *node.Node, claim string) {
 	if h == nil {
 		h = &hub{
 			s: s, uuid: n.UUID, seeded: make(chan struct{}), state: stream.Opening, version: 1, claim: claim, force: true,
-			epoch: 1 + rand.Uint64N(1<<48), //nolint:gosec // no secret; it fits a number of JavaScript
+			epoch: 1 + rand.Uint64N(1<<48), // fits a JavaScript number
 		}
 		s.hubs[n.UUID] = h
 		go h.seed(n)
@@ -159,7 +159,7 @@ func (h *hub) drop(state stream.State, reason string) {
 		}
 	}
 	h.line, h.sink = nil, nil
-	h.retryAt = time.Now().Add(h.backoff - rand.N(h.backoff/4+1)) //nolint:gosec // jitter
+	h.retryAt = time.Now().Add(h.backoff - rand.N(h.backoff/4+1))
 	h.backoff = min(max(2*h.backoff, minBackoff), maxBackoff)
 	h.setState(state, reason)
 }

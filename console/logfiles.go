@@ -133,7 +133,7 @@ func (f *logFiles) grow(p *part, n int64) {
 }
 
 func appendFile(name string, flags int, b []byte) error {
-	file, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND|flags, 0o600) //nolint:gosec // below the data folder
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND|flags, 0o600)
 	if err != nil {
 		return err
 	}

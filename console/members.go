@@ -125,7 +125,7 @@ func (h *hub) writable(m *member) error {
 
 // write waits while the line's queue is full, which slows a long paste to the speed of the line.
 func (h *hub) write(ctx context.Context, who member, b []byte) (typed int, err error) {
-	defer func() { h.s.input.Add(uint64(typed)) }() //nolint:gosec // a count
+	defer func() { h.s.input.Add(uint64(typed)) }()
 	for began := time.Now(); ; {
 		err = h.as(who, func(m *member) error {
 			if err := h.writable(m); err != nil {

@@ -120,7 +120,7 @@ func (r *recorder) flush() {
 	}
 	for uuid, n := range gaps {
 		r.lost[uuid] += n
-		r.unrecorded.Add(uint64(n)) //nolint:gosec // a count
+		r.unrecorded.Add(uint64(n))
 	}
 	if failure != nil && time.Since(r.failed) > time.Hour {
 		r.cfg.Logger.Warn("console output is not being recorded; the consoles keep working", "dir", r.cfg.Dir, "error", failure)

@@ -69,7 +69,7 @@ func (s *Service) listen(addr netip.Addr) (ln *net.TCPListener, err error) {
 	if len(ports) == 0 {
 		ports = []uint16{0}
 	}
-	first := rand.N(len(ports)) //nolint:gosec // the source address is the check
+	first := rand.N(len(ports)) // the port is no secret: the source address is the check
 	for i := range ports {
 		ln, err = net.ListenTCP("tcp", net.TCPAddrFromAddrPort(netip.AddrPortFrom(addr, ports[(first+i)%len(ports)])))
 		if !errors.Is(err, syscall.EADDRINUSE) {

@@ -46,7 +46,7 @@ func (s *Service) Attach(a stream.Attachment) (stream.Viewer, error) {
 		s.viewers.Add(-1)
 		return nil, s.tooManyViewers()
 	}
-	return &viewer{s: s, Attachment: a, id: rand.Uint64() | 1, cursor: cursor{At: a.From}}, nil //nolint:gosec // no secret
+	return &viewer{s: s, Attachment: a, id: rand.Uint64() | 1, cursor: cursor{At: a.From}}, nil
 }
 
 func (s *Service) tooManyViewers() error {

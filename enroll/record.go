@@ -68,7 +68,7 @@ func FromRanges(names []string, bmcs string) ([]Record, error) {
 
 // ReadFile reads a CSV, YAML or JSON file, or a workbook.
 func (c Mapping) ReadFile(name string) ([]Record, error) {
-	f, err := os.Open(name) //nolint:gosec // the operator names it
+	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}

@@ -58,7 +58,7 @@ func (s *shelf) List(persistence.Kind, persistence.Record, func(persistence.Reco
 func (s *shelf) Nodes(after *node.Node, fn func(*node.Node) bool) {
 	start := 0
 	if after != nil {
-		start = int(after.Created) //nolint:gosec // counts nodes
+		start = int(after.Created)
 	}
 	for _, n := range s.nodes[start:] {
 		if !fn(n) {

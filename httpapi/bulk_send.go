@@ -23,7 +23,7 @@ import (
 
 // jobCall holds the extra state of a request that a bulk job sends.
 type jobCall struct {
-	ctx    context.Context //nolint:containedctx // handlers take no context
+	ctx    context.Context // handlers take no context
 	ticket node.Ticket
 	dryRun bool
 }

@@ -399,7 +399,7 @@ func TestTLSConnectionsAreCountedAndGivenBack(t *testing.T) {
 	})
 	addr := w.real()
 	opened := func() (*client, int) {
-		c, err := tls.DialWithDialer(&net.Dialer{Timeout: patience}, "tcp", addr, &tls.Config{InsecureSkipVerify: true}) //nolint:gosec // a test's certificate
+		c, err := tls.DialWithDialer(&net.Dialer{Timeout: patience}, "tcp", addr, &tls.Config{InsecureSkipVerify: true})
 		if err != nil {
 			return nil, 0
 		}

@@ -186,7 +186,7 @@ func TestLimitsAreTakenAnew(t *testing.T) {
 		t.Fatal(err)
 	}
 	if files.Cur < 1<<20 {
-		if err := w.api.Update(httpapi.Limits{Connections: int(files.Cur), PerAddress: 9, Page: 2}); err == nil || !strings.Contains(err.Error(), "api.max_connections") { //nolint:gosec // below 1<<20
+		if err := w.api.Update(httpapi.Limits{Connections: int(files.Cur), PerAddress: 9, Page: 2}); err == nil || !strings.Contains(err.Error(), "api.max_connections") {
 			t.Errorf("more connections than files: %v", err)
 		}
 		if pages() != 3 {

@@ -50,7 +50,7 @@ func patched[T any](r *request, attempt func() (T, error)) (T, error) {
 		if !errors.As(err, &stale) || stale.Kind != node.Stale || try == patchTries {
 			return done, err
 		}
-		time.Sleep(pause - rand.N(pause*9/10)) //nolint:gosec // jitter keeps competing writers apart
+		time.Sleep(pause - rand.N(pause*9/10)) // jitter keeps competing writers apart
 		if err := r.s.fresh(r); err != nil {
 			return done, err
 		}

@@ -255,8 +255,8 @@ func callersID(h *fasthttp.RequestHeader, own string) string {
 // newRequestID returns "req-" and a random UUID. The ID is no secret, so it needs no entropy from the kernel.
 func newRequestID() string {
 	var id uuid.UUID
-	binary.LittleEndian.PutUint64(id[:], rand.Uint64())  //nolint:gosec // see above
-	binary.LittleEndian.PutUint64(id[8:], rand.Uint64()) //nolint:gosec // see above
-	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80      // version 4, RFC 9562 variant
+	binary.LittleEndian.PutUint64(id[:], rand.Uint64())
+	binary.LittleEndian.PutUint64(id[8:], rand.Uint64())
+	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80 // version 4, RFC 9562 variant
 	return "req-" + id.String()
 }

@@ -21,7 +21,7 @@ func TestDocsAreTheTable(t *testing.T) {
 	path := filepath.Join("..", "docs", "fsm.md")
 	want := fsmPage()
 	if *update {
-		if err := os.WriteFile(path, []byte(want), 0o644); err != nil { //nolint:gosec // a page for everybody
+		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		return

@@ -4,7 +4,7 @@
 package node
 
 import (
-	"crypto/sha1" //nolint:gosec // names, not secrets: UUID version 5
+	"crypto/sha1"
 	"encoding/binary"
 	"fmt"
 	"time"
@@ -124,8 +124,8 @@ type Env struct {
 // derive makes the k-th further UUID (version 5) of this step.
 func (e Env) derive(k int) string {
 	var b [8]byte
-	binary.BigEndian.PutUint64(b[:], uint64(k))  //nolint:gosec // k counts up from 0
-	h := sha1.Sum(append([]byte(e.ID), b[:]...)) //nolint:gosec // UUID version 5
+	binary.BigEndian.PutUint64(b[:], uint64(k))
+	h := sha1.Sum(append([]byte(e.ID), b[:]...)) // UUID version 5
 	h[6] = h[6]&0x0f | 0x50
 	h[8] = h[8]&0x3f | 0x80
 	return fmt.Sprintf("%x-%x-%x-%x-%x", h[0:4], h[4:6], h[6:8], h[8:10], h[10:16])

@@ -46,7 +46,7 @@ const (
 func (n *Node) FastTrack() (*bool, error) {
 	v := n.DriverInfo["fast_track"]
 	if v == nil {
-		return nil, nil //nolint:nilnil // the setting decides
+		return nil, nil // the setting decides
 	}
 	switch strings.ToLower(strings.TrimSpace(fmt.Sprint(v))) {
 	case "1", "t", "true", "on", "y", "yes":

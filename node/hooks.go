@@ -4,7 +4,7 @@
 package node
 
 import (
-	"crypto/sha1" //nolint:gosec // it compares lists and keeps no secret
+	"crypto/sha1" // compares lists and keeps no secret
 	"fmt"
 	"maps"
 	"slices"
@@ -60,7 +60,7 @@ func (d Drivers) PartsDigest() string {
 	if text == nil {
 		return ""
 	}
-	return fmt.Sprintf("%.4x", sha1.Sum(text)) //nolint:gosec // see the import
+	return fmt.Sprintf("%.4x", sha1.Sum(text))
 }
 
 // hookStep returns one of our steps that exist for a hook point, or none if no driver of the node has a part there. Version da067ff would

@@ -161,7 +161,7 @@ func (s *Service) insist(ctx context.Context, c Call, try func(*session) error) 
 		}
 		last = err
 		select {
-		case <-time.After(pause/2 + rand.N(pause/2)): //nolint:gosec // it only spreads the tries
+		case <-time.After(pause/2 + rand.N(pause/2)):
 		case <-ctx.Done():
 			return last
 		}

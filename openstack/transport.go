@@ -23,7 +23,7 @@ const (
 
 // transport returns the connections of a service and its Keystone.
 func (a Account) transport() (*http.Transport, error) {
-	trust := &tls.Config{InsecureSkipVerify: a.Insecure, MinVersion: tls.VersionTLS12} //nolint:gosec // the setting insecure, as in Ironic
+	trust := &tls.Config{InsecureSkipVerify: a.Insecure, MinVersion: tls.VersionTLS12}
 	if a.CAFile != "" {
 		var err error
 		if trust.RootCAs, err = textfile.Roots(a.CAFile); err != nil {

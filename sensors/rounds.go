@@ -140,7 +140,7 @@ func (s *Collector) Round(ctx context.Context) {
 	readers.Wait()
 	s.rounds.Add(1)
 	if missed := waiting.left; missed > 0 && ctx.Err() == nil {
-		s.late.Add(uint64(missed)) //nolint:gosec // a count
+		s.late.Add(uint64(missed))
 		s.log.Warn("a round of sensor readings took too long; who was not reached comes first in the next", "nodes", len(due), "missed", missed, "limit", s.cfg.Wait)
 	}
 }

@@ -277,7 +277,7 @@ func (b *BMC) app(s *session, cmd byte, d, out []byte) (byte, int) {
 			maker = makerHP
 		}
 		major, minor := b.revision()
-		return ok, copy(out, []byte{0x20, 1, major, minor, 2, 0xbf, byte(maker), byte(maker >> 8), 0, 0x0b, 0x09}) //nolint:gosec // two halves
+		return ok, copy(out, []byte{0x20, 1, major, minor, 2, 0xbf, byte(maker), byte(maker >> 8), 0, 0x0b, 0x09})
 	case 0x02, 0x03: // Cold and Warm Reset: the console's session ends, the others stay open
 		if s.priv < privAdmin {
 			return ccPrivilege, 0

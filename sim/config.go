@@ -102,6 +102,6 @@ func number(a netip.Addr) uint32 {
 }
 
 func add(a netip.Addr, i int) netip.Addr {
-	n := number(a) + uint32(i) //nolint:gosec // checked by validate
+	n := number(a) + uint32(i)
 	return netip.AddrFrom4([4]byte{byte(n >> 24), byte(n >> 16), byte(n >> 8), byte(n)})
 }

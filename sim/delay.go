@@ -92,7 +92,7 @@ func (f *Fleet) sendLate(ended <-chan struct{}) {
 		for i := range n {
 			f.conn.SendOne(&b.Msgs[i])
 		}
-		f.stats.out.Add(uint64(n)) //nolint:gosec // a count
+		f.stats.out.Add(uint64(n))
 		t.Reset(next)
 		select {
 		case <-t.C:

@@ -199,7 +199,7 @@ func checkFaults[F interface {
 
 // spread assigns the faults to BMCs, chosen by the seed.
 func spread[F ~string](shares map[F]float64, bmcs int, seed int64, give func(int, F)) {
-	order := rand.New(rand.NewSource(seed)).Perm(bmcs) //nolint:gosec // simulation
+	order := rand.New(rand.NewSource(seed)).Perm(bmcs)
 	for _, fault := range slices.Sorted(maps.Keys(shares)) {
 		n := min(int(shares[fault]*float64(bmcs)+0.5), len(order))
 		for _, i := range order[:n] {

@@ -74,13 +74,13 @@ func New(cfg Config) (*Fleet, error) {
 			return nil, fmt.Errorf("sim: listening for IPMI on UDP %s: %w; stop what holds the port or choose another with --listen", cfg.Listen, err)
 		}
 	}
-	f := &Fleet{cfg: cfg, conn: conn, bmcs: make([]BMC, cfg.BMCs), rnd: rand.New(&lockedSource{Source: rand.NewSource(cfg.Seed)})} //nolint:gosec // simulation
+	f := &Fleet{cfg: cfg, conn: conn, bmcs: make([]BMC, cfg.BMCs), rnd: rand.New(&lockedSource{Source: rand.NewSource(cfg.Seed)})}
 	f.late.wake = make(chan struct{}, 1)
 	f.pushed = udpbatch.NewBatch(1)
 	for i := range f.bmcs {
 		f.bmcs[i].f, f.bmcs[i].index = f, i
 	}
-	for _, i := range rand.New(rand.NewSource(cfg.Seed)).Perm(cfg.BMCs)[:int(cfg.Dead*float64(cfg.BMCs)+0.5)] { //nolint:gosec // simulation
+	for _, i := range rand.New(rand.NewSource(cfg.Seed)).Perm(cfg.BMCs)[:int(cfg.Dead*float64(cfg.BMCs)+0.5)] {
 		f.bmcs[i].dead = true
 	}
 	spread(cfg.Faults, cfg.BMCs, cfg.Seed+1, func(i int, x Fault) { f.bmcs[i].fault = x })
@@ -154,13 +154,13 @@ func (f *Fleet) Run(ctx context.Context) error {
 			}
 			return fmt.Errorf("sim: receiving: %w", err)
 		}
-		f.stats.in.Add(uint64(n)) //nolint:gosec // a count
+		f.stats.in.Add(uint64(n))
 		k := 0
 		for i := range n {
 			k += f.receive(&in.Msgs[i], &out.Msgs[k])
 		}
 		if k > 0 {
-			f.stats.out.Add(uint64(k)) //nolint:gosec // a count
+			f.stats.out.Add(uint64(k))
 			if err := f.conn.Send(out, k); err != nil {
 				return nil // closed
 			}

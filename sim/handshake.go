@@ -65,7 +65,7 @@ func (b *BMC) open(p, out []byte) int {
 		return refuse(statusNoResources)
 	}
 	b.lastID++
-	s := &session{id: uint32(b.index)<<12 ^ b.lastID<<1 | 1, console: le.Uint32(p[4:]), suite: chosen, asked: asked, maxPriv: priv, last: time.Now()} //nolint:gosec // an id
+	s := &session{id: uint32(b.index)<<12 ^ b.lastID<<1 | 1, console: le.Uint32(p[4:]), suite: chosen, asked: asked, maxPriv: priv, last: time.Now()}
 	for b.find(s.id) != nil || s.id == 0 {
 		s.id += 2
 	}
@@ -80,7 +80,7 @@ func (b *BMC) open(p, out []byte) int {
 // guid is the BMC's GUID: fixed, with the index inside.
 func (b *BMC) guid() [16]byte {
 	g := [16]byte{0xfe, 0x44, 0x11, 0x7e, 0, 0, 0, 0x40, 0x80}
-	le.PutUint32(g[12:], uint32(b.index)) //nolint:gosec // an id
+	le.PutUint32(g[12:], uint32(b.index))
 	return g
 }
 

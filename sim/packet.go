@@ -106,7 +106,7 @@ func (b *BMC) plus(from netip.AddrPort, in, out []byte) int {
 		return 0
 	}
 	out[5] = reply
-	le.PutUint16(out[14:], uint16(n)) //nolint:gosec // below the buffer
+	le.PutUint16(out[14:], uint16(n))
 	return plusLen + n
 }
 
@@ -209,7 +209,7 @@ func (s *session) seal(out []byte, kind byte, k int, fault Fault) int {
 		prev = blk[:16]
 	}
 	size := 16 + total
-	le.PutUint16(out[14:], uint16(size)) //nolint:gosec // below the buffer
+	le.PutUint16(out[14:], uint16(size))
 	end := plusLen + size
 	fill := (4 - (end-headerLen+2)%4) % 4 // integrity pad: the covered part is a multiple of 4
 	for range fill {

@@ -58,8 +58,8 @@ func (s Sensor) record(id uint16) []byte {
 			s.Shown, s.Usual[0], s.Usual[1], s.Usual[2], s.Usual[3], s.Usual[4])
 		b = append(append(b, s.Limits[:]...), s.Hyst[0], s.Hyst[1], 0, 0, 0)
 	}
-	b = append(append(b, 0xc0|byte(len(name))), name...) //nolint:gosec // 16 at most
-	b[4] = byte(len(b) - 5)                              //nolint:gosec // below 70
+	b = append(append(b, 0xc0|byte(len(name))), name...)
+	b[4] = byte(len(b) - 5)
 	return b
 }
 
@@ -72,12 +72,12 @@ type repository struct {
 func newRepository(sensors []Sensor, more ...[]byte) *repository {
 	r := &repository{sensors: slices.Clone(sensors)}
 	for _, s := range sensors {
-		r.records = append(r.records, s.record(uint16(len(r.records)))) //nolint:gosec // a test's handful
+		r.records = append(r.records, s.record(uint16(len(r.records))))
 	}
 	for _, m := range more {
 		m = slices.Clone(m)
 		if len(m) >= 2 {
-			m[0], m[1] = byte(len(r.records)), byte(len(r.records)>>8) //nolint:gosec // as above
+			m[0], m[1] = byte(len(r.records)), byte(len(r.records)>>8)
 		}
 		r.records = append(r.records, m)
 	}
@@ -175,7 +175,7 @@ func (b *BMC) sdrCommand(cmd byte, d, out []byte) (byte, int) {
 	switch cmd {
 	case 0x20: // Get SDR Repository Info
 		n := len(r.records)
-		return ok, copy(out, []byte{0x51, byte(n), byte(n >> 8), 0xff, 0xff, b.sdrVersion, 0x10, 0, 0, 0, 0, 0, 0, 0x22}) //nolint:gosec // lengths
+		return ok, copy(out, []byte{0x51, byte(n), byte(n >> 8), 0xff, 0xff, b.sdrVersion, 0x10, 0, 0, 0, 0, 0, 0, 0x22})
 	case 0x22: // Reserve SDR Repository
 		b.reserve++
 		le.PutUint16(out, b.reserve)
@@ -211,7 +211,7 @@ func (b *BMC) sdrCommand(cmd byte, d, out []byte) (byte, int) {
 		if next >= len(r.records) {
 			next = 0xffff
 		}
-		le.PutUint16(out, uint16(next)) //nolint:gosec // at most 0xffff
+		le.PutUint16(out, uint16(next))
 		return ok, 2 + copy(out[2:], rec[at:min(at+count, len(rec))])
 	default:
 		return ccInvalid, 0

@@ -12,12 +12,12 @@ import (
 // time, filled in here when they are 0 and the type has one.
 func (b *BMC) LogEvent(kind byte, data [13]byte) {
 	if kind < 0xe0 && le.Uint32(data[:]) == 0 {
-		le.PutUint32(data[:], uint32(time.Now().Unix())) //nolint:gosec // until 2106
+		le.PutUint32(data[:], uint32(time.Now().Unix()))
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.lastEvent++
-	r := [16]byte{byte(b.lastEvent), byte(b.lastEvent >> 8), kind} //nolint:gosec // two halves
+	r := [16]byte{byte(b.lastEvent), byte(b.lastEvent >> 8), kind}
 	copy(r[3:], data[:])
 	b.sel = append(b.sel, r)
 	b.reserve++
@@ -28,7 +28,7 @@ func (b *BMC) selCommand(s *session, cmd byte, d, out []byte) (byte, int) {
 	switch cmd {
 	case 0x40: // Get SEL Info
 		n := len(b.sel)
-		return ok, copy(out, []byte{0x51, byte(n), byte(n >> 8), 0, 0x10, 0, 0, 0, 0, 0, 0, 0, 0, 0x02}) //nolint:gosec // lengths
+		return ok, copy(out, []byte{0x51, byte(n), byte(n >> 8), 0, 0x10, 0, 0, 0, 0, 0, 0, 0, 0, 0x02})
 	case 0x42: // Reserve SEL
 		b.reserve++
 		le.PutUint16(out, b.reserve)
@@ -51,7 +51,7 @@ func (b *BMC) selCommand(s *session, cmd byte, d, out []byte) (byte, int) {
 		out[0] = 1
 		return ok, 1
 	case 0x48: // Get SEL Time
-		le.PutUint32(out, uint32(time.Now().Unix())) //nolint:gosec // until 2106
+		le.PutUint32(out, uint32(time.Now().Unix()))
 		return ok, 4
 	case 0x5c: // Get SEL Time UTC Offset: unspecified
 		return ok, copy(out, []byte{0xff, 0x07})

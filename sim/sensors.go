@@ -43,7 +43,7 @@ func (b *BMC) sensorCommand(cmd byte, d, out []byte) (byte, int) {
 		return ok, copy(out, []byte{0xc0, 0, 0, 0, 0})
 	case 0x2b: // Get Sensor Event Status
 		if s.Reading != 1 {
-			return ok, copy(out, []byte{0xc0, byte(s.States), byte(s.States >> 8), 0, 0}) //nolint:gosec // two halves
+			return ok, copy(out, []byte{0xc0, byte(s.States), byte(s.States >> 8), 0, 0})
 		}
 		return ok, copy(out, []byte{0xc0, 0, 0, 0, 0})
 	case 0x2d: // Get Sensor Reading
@@ -68,7 +68,7 @@ func (s *Sensor) reading() []byte {
 		flags |= 0x20
 	}
 	if s.Reading != 1 {
-		return []byte{s.Raw, flags, byte(s.States), byte(s.States>>8) | 0x80} //nolint:gosec // two halves
+		return []byte{s.Raw, flags, byte(s.States), byte(s.States>>8) | 0x80}
 	}
 	return []byte{s.Raw, flags, 0xc0 | s.crossed()}
 }
@@ -80,7 +80,7 @@ func (s *Sensor) crossed() (out byte) {
 	}
 	value := func(raw byte) int {
 		if s.Units[0]&0x80 != 0 {
-			return int(int8(raw)) //nolint:gosec // that is 2's complement
+			return int(int8(raw)) // two's complement
 		}
 		return int(raw)
 	}

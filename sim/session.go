@@ -8,7 +8,7 @@ import (
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/hmac"
-	"crypto/sha1" //nolint:gosec // IPMI cipher suite 3
+	"crypto/sha1"
 	"crypto/sha256"
 	"hash"
 	"net/netip"

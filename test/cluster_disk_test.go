@@ -32,16 +32,16 @@ func newDisk(t *testing.T, dir, size string) *disk {
 		return nil
 	}
 	d := &disk{t: t, dir: dir, image: filepath.Join(t.TempDir(), "disk"), loop: true}
-	out, err := exec.Command("sh", "-c", "truncate -s "+size+" "+d.image+" && mkfs.ext4 -q -m 0 "+d.image+" && mount -o loop "+d.image+" "+dir).CombinedOutput() //nolint:gosec // our own words
+	out, err := exec.Command("sh", "-c", "truncate -s "+size+" "+d.image+" && mkfs.ext4 -q -m 0 "+d.image+" && mount -o loop "+d.image+" "+dir).CombinedOutput()
 	if err != nil {
 		t.Logf("a disk in memory instead of ext4 on a loop device: %v %s", err, out)
 		d.loop = false
-		if out, err := exec.Command("mount", "-t", "tmpfs", "-o", "size="+size, "none", dir).CombinedOutput(); err != nil { //nolint:gosec // our own words
+		if out, err := exec.Command("mount", "-t", "tmpfs", "-o", "size="+size, "none", dir).CombinedOutput(); err != nil {
 			t.Logf("SKIPPED: disks of bounded size: %v %s", err, out)
 			return nil
 		}
 	}
-	t.Cleanup(func() { _ = exec.Command("umount", "-l", dir).Run() }) //nolint:gosec // our own folder
+	t.Cleanup(func() { _ = exec.Command("umount", "-l", dir).Run() })
 	return d
 }
 
@@ -60,12 +60,12 @@ func (d *disk) fill(leave uint64) {
 		if err := syscall.Statfs(d.dir, &st); err != nil {
 			d.t.Fatal(err)
 		}
-		free := st.Bavail * uint64(st.Bsize) //nolint:gosec // never negative
+		free := st.Bavail * uint64(st.Bsize)
 		if free <= leave {
 			return
 		}
-		step := max(int64(free-leave)/2, 4096)             //nolint:gosec // small
-		err := syscall.Fallocate(int(f.Fd()), 0, at, step) //nolint:gosec // a descriptor
+		step := max(int64(free-leave)/2, 4096)
+		err := syscall.Fallocate(int(f.Fd()), 0, at, step)
 		if errors.Is(err, syscall.ENOSPC) {
 			return
 		}
@@ -89,7 +89,7 @@ func (d *disk) empty() {
 func (d *disk) freeze() (thaw func()) {
 	d.t.Helper()
 	const script = `trap '' INT TERM HUP; mountpoint -q "$0" && fsfreeze -f "$0" || exit 1; echo frozen; read -r _; fsfreeze -u "$0"`
-	holder := exec.Command("sh", "-c", script, d.dir) //nolint:gosec // our own folder
+	holder := exec.Command("sh", "-c", script, d.dir)
 	release, err := holder.StdinPipe()
 	require.NoError(d.t, err)
 	said, err := holder.StdoutPipe()
@@ -108,7 +108,7 @@ func (d *disk) cut() { cut(d.t, d.dir) }
 // again mounts it after a cut.
 func (d *disk) again() {
 	d.t.Helper()
-	if out, err := exec.Command("sh", "-c", "umount "+d.dir+" && mount -o loop "+d.image+" "+d.dir).CombinedOutput(); err != nil { //nolint:gosec // our own words
+	if out, err := exec.Command("sh", "-c", "umount "+d.dir+" && mount -o loop "+d.image+" "+d.dir).CombinedOutput(); err != nil {
 		d.t.Fatalf("mounting %s again: %v %s", d.dir, err, out)
 	}
 }

@@ -383,9 +383,9 @@ func (h *tidings) events(uuid string) []string {
 	}
 	slices.SortFunc(rows, func(a, b row) int {
 		if a.rev != b.rev {
-			return int(a.rev) - int(b.rev) //nolint:gosec // small
+			return int(a.rev) - int(b.rev)
 		}
-		return int(a.index) - int(b.index) //nolint:gosec // small
+		return int(a.index) - int(b.index)
 	})
 	var out []string
 	for _, r := range rows {

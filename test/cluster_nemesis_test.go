@@ -48,7 +48,7 @@ func TestClusterNemesis(t *testing.T) {
 	if inOwnNet(t) {
 		return
 	}
-	seed := uint64(time.Now().UnixNano()) //nolint:gosec // any
+	seed := uint64(time.Now().UnixNano())
 	if text := os.Getenv("NEMESIS_SEED"); text != "" {
 		var err error
 		if seed, err = strconv.ParseUint(text, 10, 64); err != nil {
@@ -84,7 +84,7 @@ func soak(t *testing.T, s size, l *lan, w *switched, seed uint64) {
 	e := preparedAt(t, hosts, "--nats-url", bus.url, "--nats-jetstream", "--automated-clean=false", "--sync-power-state-interval", "3s",
 		"--power-state-sync-max-retries", "60") // the sessions of dead conductors may fill a BMC for a minute: that is no reason for maintenance
 	e.http.Timeout = 8 * time.Second
-	n := &nemesis{ensemble: e, lan: l, rnd: rand.New(rand.NewPCG(seed, uint64(s.conductors))), size: s, done: map[string]int{}, full: map[*site]bool{}} //nolint:gosec // a test
+	n := &nemesis{ensemble: e, lan: l, rnd: rand.New(rand.NewPCG(seed, uint64(s.conductors))), size: s, done: map[string]int{}, full: map[*site]bool{}}
 	for i, x := range e.all {
 		if l != nil {
 			x.in, n.net = l.inside(i), l

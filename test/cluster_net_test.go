@@ -44,7 +44,7 @@ func inOwnNet(t *testing.T) bool {
 	}
 	var own []string // an unprivileged user can be root in a user namespace
 	for _, own = range [][]string{{"-n", "-m"}, {"-r", "-n", "-m"}} {
-		if out, err := exec.Command("unshare", append(own, "ip", "link", "add", "name", "probe0", "type", "bridge")...).CombinedOutput(); err != nil { //nolint:gosec // our own words
+		if out, err := exec.Command("unshare", append(own, "ip", "link", "add", "name", "probe0", "type", "bridge")...).CombinedOutput(); err != nil {
 			t.Logf("unshare %v: %v %s", own, err, out)
 			own = nil
 			continue
@@ -59,7 +59,7 @@ func inOwnNet(t *testing.T) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := exec.Command("unshare", append(own, self, "-test.run", "^"+t.Name()+"$", "-test.v", "-test.count=1", "-test.timeout=0")...) //nolint:gosec // ourselves
+	c := exec.Command("unshare", append(own, self, "-test.run", "^"+t.Name()+"$", "-test.v", "-test.count=1", "-test.timeout=0")...)
 	c.Env = append(os.Environ(), netVariable+"=1", "FERRITE_BIN="+absolute(t, binary))
 	log, err := os.CreateTemp("", "ferrite-nemesis-*.log")
 	if err != nil {
@@ -129,7 +129,7 @@ ip addr add %s/24 dev e%d scope global && ip link set e%d up && ip route add %s 
 
 func (l *lan) sh(script string) {
 	l.t.Helper()
-	if out, err := exec.Command("sh", "-ec", script).CombinedOutput(); err != nil { //nolint:gosec // our own scripts
+	if out, err := exec.Command("sh", "-ec", script).CombinedOutput(); err != nil {
 		l.t.Fatalf("%s: %v %s", script, err, out)
 	}
 }
@@ -142,7 +142,7 @@ func (l *lan) inside(i int) []string {
 func (l *lan) in(i int, script string) {
 	l.t.Helper()
 	args := append(l.inside(i)[1:], "sh", "-ec", script)
-	if out, err := exec.Command("nsenter", args...).CombinedOutput(); err != nil { //nolint:gosec // our own scripts
+	if out, err := exec.Command("nsenter", args...).CombinedOutput(); err != nil {
 		l.t.Fatalf("%s: %v %s", script, err, out)
 	}
 }

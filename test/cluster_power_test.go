@@ -161,7 +161,7 @@ func (o *operators) operate(m *machine, stop <-chan struct{}) {
 	}
 	if after, ok := o.epoch(m); ok {
 		// Each change of the commanding conductor takes a claim (S1, S4, S11); and one before the first command.
-		if switches := len(slices.Compact(slices.Clone(sources))) - 1; switches > 0 && uint64(switches) > after-epoch { //nolint:gosec // positive
+		if switches := len(slices.Compact(slices.Clone(sources))) - 1; switches > 0 && uint64(switches) > after-epoch {
 			o.violation("%s of %s: the commands %v came from %v, with %d claims between", target, m.name, names, sources, after-epoch)
 		}
 		o.judge(m, after)

@@ -290,7 +290,7 @@ func versionOf(t *testing.T, bin string) string {
 	if bin == "" {
 		bin = binary
 	}
-	out, err := exec.Command(bin, "version", "-o", "json").Output() //nolint:gosec // a binary under test
+	out, err := exec.Command(bin, "version", "-o", "json").Output()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -69,6 +69,6 @@ func (n *nemesis) olderFolder(_ int, s *site, outage time.Duration) {
 // copyFolder copies the content of a folder durably.
 func (n *nemesis) copyFolder(from, to string) {
 	n.t.Helper()
-	out, err := exec.Command("sh", "-c", `cp -a "$0/." "$1" && sync -f "$1"`, from, to).CombinedOutput() //nolint:gosec // our own folders
+	out, err := exec.Command("sh", "-c", `cp -a "$0/." "$1" && sync -f "$1"`, from, to).CombinedOutput()
 	require.NoError(n.t, err, "%s", out)
 }

@@ -63,7 +63,7 @@ func newSwitched(t *testing.T, conductors int) *switched {
 // build makes another binary of ferrite.
 func build(file string, flags ...string) error {
 	args := slices.Concat([]string{"build", "-o", file}, flags, []string{"ferrite/cmd/ferrite"})
-	if out, err := exec.Command("go", args...).CombinedOutput(); err != nil { //nolint:gosec // our own words
+	if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
 		return fmt.Errorf("go build: %w %s", err, lastLine(string(out)))
 	}
 	return nil

@@ -437,7 +437,7 @@ func wrapper(t *testing.T, command string) string {
 	path := filepath.Join(t.TempDir(), "ferrite-wrapper")
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
-	if err := os.WriteFile(path, []byte("#!/bin/sh\n"+command+"\n"), 0o700); err != nil { //nolint:gosec // must be run
+	if err := os.WriteFile(path, []byte("#!/bin/sh\n"+command+"\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	return path

@@ -91,7 +91,7 @@ func (x *secured) shows(i int, by *authority) {
 	}
 	for _, flag := range []string{"--raft-listen", "--remote-listen"} {
 		testwait.Until(x.t, s.name()+"'s "+flag+" to show its new certificate", func() bool {
-			c, err := tls.Dial("tcp", s.flag(flag), &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{pair}, NextProtos: []string{"h2"}}) //nolint:gosec // it is looked at
+			c, err := tls.Dial("tcp", s.flag(flag), &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{pair}, NextProtos: []string{"h2"}})
 			if err != nil {
 				return false
 			}
@@ -193,7 +193,7 @@ func TestACertificateThatIsNoGoodIsNotTaken(t *testing.T) {
 			}
 		}
 		testwait.Until(t, "the log to say what is wrong with it", func() bool { return strings.Contains(s.p.out.String(), why) })
-		c, err := tls.Dial("tcp", s.flag("--raft-listen"), &tls.Config{InsecureSkipVerify: true}) //nolint:gosec // it is looked at
+		c, err := tls.Dial("tcp", s.flag("--raft-listen"), &tls.Config{InsecureSkipVerify: true})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -140,7 +140,7 @@ func middle(all []soakSample, of func(soakSample) float64) float64 {
 
 // soakTrouble causes a disturbance every 50 ms and ignores refusals.
 func (s *site) soakTrouble(f *farm, nodes int, seed uint64, stop chan struct{}) {
-	r := rand.New(rand.NewPCG(seed, 5)) //nolint:gosec // which node is next
+	r := rand.New(rand.NewPCG(seed, 5))
 	for {
 		select {
 		case <-stop:

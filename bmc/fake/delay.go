@@ -42,7 +42,7 @@ func (s span) draw(u float64) time.Duration {
 
 // wait sleeps for the interface's delay, or less when the context ends.
 func (f *driver) wait(ctx context.Context, kind string) error {
-	d := f.delays[kind].draw(rand.Float64()) //nolint:gosec // plays time, no secret
+	d := f.delays[kind].draw(rand.Float64())
 	ctxtime.Sleep(ctx, d)
 	return ctx.Err()
 }

@@ -142,9 +142,9 @@ func (s sensor) shared(how, modifier byte) []sensor {
 	out := make([]sensor, 0, n)
 	for i := range n {
 		x := s
-		x.number = s.number + byte(i) //nolint:gosec // 14 at most
+		x.number = s.number + byte(i)
 		if modifier&0x80 != 0 {
-			x.inst = s.inst + byte(i) //nolint:gosec // as above
+			x.inst = s.inst + byte(i)
 		}
 		switch at := int(modifier&0x7f) + i; how >> 4 & 3 {
 		case 0:

@@ -35,9 +35,9 @@ func compactRecord(id uint16, name string, how, modifier byte) []byte {
 	b := make([]byte, compactName+1, 64)
 	binary.LittleEndian.PutUint16(b, id)
 	copy(b[2:], []byte{0x51, sdrCompact, 0, 0x20, 0, 0x40, 29, 1, 0x7f, 0x68, 4, 0x0a})
-	b[20], b[23], b[24], b[compactName] = 0xc0, how, modifier, 0xc0|byte(len(name)) //nolint:gosec // short
+	b[20], b[23], b[24], b[compactName] = 0xc0, how, modifier, 0xc0|byte(len(name))
 	b = append(b, name...)
-	b[4] = byte(len(b) - sdrHeader) //nolint:gosec // short
+	b[4] = byte(len(b) - sdrHeader)
 	return b
 }
 
@@ -61,7 +61,7 @@ func TestFactors(t *testing.T) {
 // TestLinearisation: y = L((M x + B 10^K1) 10^K2) for each L (IPMI v2.0, table 43-1 byte 24).
 func TestLinearisation(t *testing.T) {
 	for l, want := range []float64{2, math.Ln2, math.Log10(2), 1, math.E * math.E, 100, 4, 0.5, 4, 8, math.Sqrt2, math.Cbrt(2)} {
-		f := factors{linear: types.LinearizationFunc(l)} //nolint:gosec // a dozen
+		f := factors{linear: types.LinearizationFunc(l)}
 		if got := f.linearised(2); math.Abs(got-want) > 1e-12 {
 			t.Errorf("L %d of 2 is %v: wanted %v", l, got, want)
 		}
@@ -141,7 +141,7 @@ type scripted struct {
 func newScripted(records ...[]byte) *scripted {
 	s := &scripted{records: map[uint16][]byte{}, next: map[uint16]uint16{}, chunk: 255}
 	for i, r := range records {
-		id := uint16(i) //nolint:gosec // a handful
+		id := uint16(i)
 		s.records[id], s.next[id] = r, id+1
 		if i == len(records)-1 {
 			s.next[id] = lastRecord
@@ -154,7 +154,7 @@ func (s *scripted) ask(q rmcp.Request) ([]byte, error) {
 	s.asked++
 	switch {
 	case q.NetFn == rmcp.NetStorage && q.Cmd == 0x20:
-		return append([]byte{0x51, byte(s.claims), byte(s.claims >> 8)}, make([]byte, 11)...), nil //nolint:gosec // two halves
+		return append([]byte{0x51, byte(s.claims), byte(s.claims >> 8)}, make([]byte, 11)...), nil
 	case q.NetFn == rmcp.NetStorage && q.Cmd == 0x22:
 		s.reservation++
 		return binary.LittleEndian.AppendUint16(nil, s.reservation), nil

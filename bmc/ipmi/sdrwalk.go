@@ -211,7 +211,7 @@ func (r *sdrReader) whole(id uint16, careful bool) (next uint16, record []byte, 
 		}
 		record = append(record, b...)
 	}
-	record[4] = byte(len(record) - sdrHeader) //nolint:gosec // no more than it was
+	record[4] = byte(len(record) - sdrHeader)
 	return next, record, nil
 }
 
@@ -226,7 +226,7 @@ func lastByte(record []byte) int {
 
 // part is Get SDR.
 func (r *sdrReader) part(id uint16, at, n int) (next uint16, data []byte, err error) {
-	get := &storage.GetSDRRequest{ReservationID: r.reservation.ReservationID, RecordID: id, ReadOffset: byte(at), ReadBytes: byte(n)} //nolint:gosec // both below 256
+	get := &storage.GetSDRRequest{ReservationID: r.reservation.ReservationID, RecordID: id, ReadOffset: byte(at), ReadBytes: byte(n)}
 	req := types.Request(get)
 	if r.source == sdrDevice {
 		req = (*storage.GetDeviceSDRRequest)(get)

@@ -30,7 +30,7 @@ func (l *logbook) ask(q rmcp.Request) ([]byte, error) {
 	n := len(l.entries)
 	switch q.Cmd {
 	case 0x40: // Get SEL Info
-		return []byte{0x51, byte(n), byte(n >> 8), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2}, nil //nolint:gosec // a test's
+		return []byte{0x51, byte(n), byte(n >> 8), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2}, nil
 	case 0x43: // Get SEL Entry
 		if len(q.Data) != 6 || binary.LittleEndian.Uint16(q.Data) != 0 || q.Data[4] != 0 || q.Data[5] != 0xff {
 			return nil, rmcp.CodeError(0xcc)
@@ -53,14 +53,14 @@ func (l *logbook) ask(q rmcp.Request) ([]byte, error) {
 func newLogbook(n int) *logbook {
 	l := &logbook{entries: make([][16]byte, n)}
 	for i := range l.entries {
-		binary.LittleEndian.PutUint16(l.entries[i][:], uint16(i)) //nolint:gosec // a test's
+		binary.LittleEndian.PutUint16(l.entries[i][:], uint16(i))
 		l.entries[i][2] = systemKind
 	}
 	l.next = func(i int) uint16 {
 		if i == n-1 {
 			return lastRecord
 		}
-		return uint16(i + 1) //nolint:gosec // a test's
+		return uint16(i + 1)
 	}
 	return l
 }
@@ -85,7 +85,7 @@ func TestEvents(t *testing.T) {
 	}
 	at1 := time.Date(2026, 3, 4, 5, 6, 7, 0, time.UTC)
 	entry := func(more ...byte) (x [13]byte) {
-		binary.LittleEndian.PutUint32(x[:], uint32(at1.Unix())) //nolint:gosec // until 2106
+		binary.LittleEndian.PutUint32(x[:], uint32(at1.Unix()))
 		copy(x[4:], more)
 		return x
 	}

@@ -19,7 +19,7 @@ func TestManySensorsThatAreBusy(t *testing.T) {
 	const sensors = 40
 	all := make([]sensor, sensors)
 	for i := range all {
-		all[i] = sensor{name: "DIMM", owner: rmcp.BMCAddress, number: byte(i), reading: eventThreshold} //nolint:gosec // a few
+		all[i] = sensor{name: "DIMM", owner: rmcp.BMCAddress, number: byte(i), reading: eventThreshold}
 	}
 	fitted, asked, rests := 1, 0, 0
 	var before habits

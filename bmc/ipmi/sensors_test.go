@@ -99,7 +99,7 @@ func same(t *testing.T, got []bmc.Sensor, out string) {
 func curious() []sim.Sensor {
 	var out []sim.Sensor
 	add := func(s sim.Sensor) {
-		s.Number = byte(len(out) + 1) //nolint:gosec // a handful
+		s.Number = byte(len(out) + 1)
 		s.Name = fmt.Sprintf("S%d", s.Number)
 		s.Reading, s.Entity, s.Inst = 1, 7, 1
 		out = append(out, s)
@@ -136,7 +136,7 @@ func curious() []sim.Sensor {
 func kinds(from, to int) []sim.Sensor {
 	var out []sim.Sensor
 	for i := from; i < to; i++ {
-		b := byte(i) //nolint:gosec // below 256
+		b := byte(i)
 		out = append(out, sim.Sensor{Name: fmt.Sprintf("K%d", i), Number: b, Type: b, Reading: 1, Entity: b, Inst: 1, Units: [3]byte{0, b, 0}, M: 1, Raw: b})
 	}
 	return out
@@ -195,7 +195,7 @@ func TestMixedSensorsAsIpmitool(t *testing.T) {
 	}
 	var odd []sim.Sensor
 	for i := range 12 {
-		odd = append(odd, sim.Sensor{Name: fmt.Sprintf("M%d", i), Number: byte(i), Type: 4, Reading: 0x0a, Entity: 7, Inst: 1, Units: [3]byte{byte(i % 2), 6 * byte(i%3), 0}, M: 333 * (i - 2), RExp: i - 6, Raw: 7, States: 1}) //nolint:gosec // a dozen
+		odd = append(odd, sim.Sensor{Name: fmt.Sprintf("M%d", i), Number: byte(i), Type: 4, Reading: 0x0a, Entity: 7, Inst: 1, Units: [3]byte{byte(i % 2), 6 * byte(i%3), 0}, M: 333 * (i - 2), RExp: i - 6, Raw: 7, States: 1})
 	}
 	f.BMC(0).SetSensors(odd)
 	if got, err = e.Driver().Sensors.Sensors(t.Context(), n); err != nil {

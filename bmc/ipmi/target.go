@@ -200,7 +200,7 @@ func (t *target) unusable(who *rmcp.Login, version, bridging, kg string, given b
 	raw, err := hex.DecodeString(kg)
 	who.KG = string(raw)
 	if given && rmcp.Suites[byte(number&0xff)] != nil && number < 256 {
-		who.Suite = byte(number) //nolint:gosec // 3 or 17
+		who.Suite = byte(number)
 	}
 	if addr, err := netip.ParseAddr(t.Host); err == nil {
 		t.Addr = netip.AddrPortFrom(addr.Unmap(), t.Port)

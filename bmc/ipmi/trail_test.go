@@ -16,9 +16,9 @@ import (
 func numbered(n int) [][]byte {
 	out := make([][]byte, n)
 	for i := range out {
-		id := uint16(i) //nolint:gosec // a handful
+		id := uint16(i)
 		out[i] = fullRecord(id, func(b []byte) { b[7], b[fullName], b[fullName+1], b[fullName+2] = byte(id), 0xc2, 'S', '0'+byte(id) })[:fullName+3]
-		out[i][4] = byte(len(out[i]) - sdrHeader) //nolint:gosec // short
+		out[i][4] = byte(len(out[i]) - sdrHeader)
 	}
 	return out
 }
@@ -96,7 +96,7 @@ func TestNoRecordAtAll(t *testing.T) {
 	}
 	s = newScripted()
 	for i := range uint16(3 * maxRecords) {
-		s.records[i], s.next[i] = []byte{byte(i), byte(i >> 8), 0x51, 0x11, 0}, i+1 //nolint:gosec // two halves
+		s.records[i], s.next[i] = []byte{byte(i), byte(i >> 8), 0x51, 0x11, 0}, i+1
 	}
 	if r, err := s.walk(); err != nil || s.asked > maxRecords+3 {
 		t.Errorf("%v after %d commands", err, s.asked)

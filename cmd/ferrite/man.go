@@ -21,7 +21,7 @@ func newMan() *cobra.Command {
 		Long:    "Write a manual page for each command into DIR. SOURCE_DATE_EPOCH sets the date of the pages.",
 		Example: "  ferrite man /usr/local/share/man/man1",
 		RunE: func(_ *cobra.Command, args []string) error {
-			if err := os.MkdirAll(args[0], 0o755); err != nil { //nolint:gosec // manual pages are public
+			if err := os.MkdirAll(args[0], 0o755); err != nil {
 				return err
 			}
 			root := newRoot()

@@ -165,7 +165,7 @@ func renew(file string, keys [][]byte) (damage, err error) {
 
 // writeKey creates the file and syncs it before anything is sealed with the key. A partly written file is removed.
 func writeKey(file, text string) error {
-	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) //nolint:gosec // the operator names the folder
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}

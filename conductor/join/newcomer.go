@@ -111,7 +111,7 @@ func (n Newcomer) redeem(ctx context.Context, u *url.URL, t token) (g httpapi.Jo
 	}
 	q.Header.Set("Content-Type", "application/json")
 	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{
-		InsecureSkipVerify: true, //nolint:gosec // VerifyConnection checks chain and host against the token
+		InsecureSkipVerify: true, // VerifyConnection checks chain and host against the token
 		VerifyConnection:   func(c tls.ConnectionState) error { return t.verify(u.Hostname(), c.PeerCertificates) },
 	}}
 	r, err := transport.RoundTrip(q) // follows no redirect

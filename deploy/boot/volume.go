@@ -37,7 +37,7 @@ type SAN struct {
 }
 
 // SecretKey is the key of driver_internal_info that holds a SAN's Secret. The driver that has put it into the machine's DHCP options sets it.
-const SecretKey = "boot_url_secret" //nolint:gosec // the name of a key
+const SecretKey = "boot_url_secret"
 
 // SecretPath returns the folder of the scripts for a machine with that secret, which may be "".
 func SecretPath(secret string) string {

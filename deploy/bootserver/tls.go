@@ -70,7 +70,7 @@ func ServerTLS(shown *tls.Config) *tls.Config {
 	for _, s := range tls.CipherSuites() {
 		suites = append(suites, s.ID)
 	}
-	return &tls.Config{MinVersion: tls.VersionTLS12, CipherSuites: suites, Certificates: shown.Certificates, GetCertificate: shown.GetCertificate} //nolint:gosec // see above
+	return &tls.Config{MinVersion: tls.VersionTLS12, CipherSuites: suites, Certificates: shown.Certificates, GetCertificate: shown.GetCertificate}
 }
 
 // tlsURL is the TLS listener's URL for a client that finds the plain listener at another.

@@ -147,7 +147,7 @@ func TestOldClientsFindACipherSuite(t *testing.T) {
 	defer server.Close()
 	old, modern := tls.TLS_RSA_WITH_AES_128_CBC_SHA, tls.TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256
 	for want, offered := range map[uint16][]uint16{old: {old}, modern: {old, modern}} {
-		c, err := tls.Dial("tcp", server.Listener.Addr().String(), &tls.Config{InsecureSkipVerify: true, MaxVersion: tls.VersionTLS12, CipherSuites: offered}) //nolint:gosec // as iPXE
+		c, err := tls.Dial("tcp", server.Listener.Addr().String(), &tls.Config{InsecureSkipVerify: true, MaxVersion: tls.VersionTLS12, CipherSuites: offered}) // as iPXE does
 		require.NoError(t, err)
 		require.Equal(t, want, c.ConnectionState().CipherSuite)
 		require.NoError(t, c.Close())

@@ -29,7 +29,7 @@ func (s *Server) san(n *node.Node) (*boot.SAN, error) {
 		return t.VolumeType != node.VolumeISCSI
 	})
 	slices.SortFunc(targets, func(a, b *inventory.VolumeTarget) int { // negative indexes go last
-		return cmp.Compare(uint(a.BootIndex), uint(b.BootIndex)) //nolint:gosec // see above
+		return cmp.Compare(uint(a.BootIndex), uint(b.BootIndex))
 	})
 	if len(targets) == 0 || targets[0].BootIndex != 0 {
 		return nil, errors.New("the node has no iSCSI volume target with boot_index 0")

@@ -43,11 +43,11 @@ func image(files map[string][]byte) (iso []byte, err error) {
 	tree := filepath.Join(dir, "tree")
 	for _, v := range versions {
 		folder := filepath.Join(tree, "openstack", v)
-		if err := os.MkdirAll(folder, 0o755); err != nil { //nolint:gosec // modes are those on the drive; dir is closed to others
+		if err := os.MkdirAll(folder, 0o755); err != nil { // modes are those on the drive; dir is closed to others
 			return nil, err
 		}
 		for name, text := range files {
-			if err := os.WriteFile(filepath.Join(folder, name), text, 0o644); err != nil { //nolint:gosec // see above
+			if err := os.WriteFile(filepath.Join(folder, name), text, 0o644); err != nil {
 				return nil, err
 			}
 		}

@@ -150,7 +150,7 @@ func isAbsent(file string) bool {
 func Trust(setting, value string) (*tls.Config, error) {
 	switch {
 	case isOff(value):
-		return &tls.Config{InsecureSkipVerify: true}, nil //nolint:gosec // the site asks for it
+		return &tls.Config{InsecureSkipVerify: true}, nil
 	case isOn(value), isAbsent(value):
 		return nil, nil
 	}

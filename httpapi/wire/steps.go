@@ -28,7 +28,7 @@ func whole(v any) (int, bool) {
 		return int(v), v >= 0 && v == float64(int(v))
 	case string:
 		n, err := strconv.ParseUint(v, 10, 31)
-		return int(n), err == nil //nolint:gosec // of 31 bits
+		return int(n), err == nil
 	default:
 		return 0, false
 	}

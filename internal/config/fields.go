@@ -76,7 +76,7 @@ func (c *Config) fill(f field) {
 	case reflect.Int, reflect.Int64:
 		f.SetInt(c.product(f.keys))
 	case reflect.Uint64:
-		f.SetUint(uint64(c.product(f.keys))) //nolint:gosec // no such setting may be below 0
+		f.SetUint(uint64(c.product(f.keys)))
 	case reflect.Float64:
 		f.SetFloat(float64(c.product(f.keys)))
 	default:

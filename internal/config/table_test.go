@@ -52,7 +52,7 @@ func TestDocsAreTheTable(t *testing.T) {
 	path := filepath.Join("..", "..", "docs", "config.md")
 	want := page()
 	if *update {
-		if err := os.WriteFile(path, []byte(want), 0o644); err != nil { //nolint:gosec // a page for everybody
+		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		return

@@ -125,7 +125,7 @@ func ask(ctx context.Context, conn net.Conn, cmd byte, data ...byte) ([]byte, er
 // question is an IPMI 1.5 packet outside of a session (section 13.6) to the BMC's application.
 func question(seq, cmd byte, data []byte) []byte {
 	const bmc, application, us = 0x20, 6 << 2, 0x81
-	p := []byte{6, 0, 0xff, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, byte(7 + len(data)), bmc, application, sum(bmc, application), us, seq, cmd} //nolint:gosec // few
+	p := []byte{6, 0, 0xff, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, byte(7 + len(data)), bmc, application, sum(bmc, application), us, seq, cmd}
 	p = append(p, data...)
 	return append(p, sum(p[17:]...))
 }

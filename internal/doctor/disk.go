@@ -84,7 +84,7 @@ func space(dir string, minFree uint64) []Finding {
 	if err := unix.Statfs(dir, &st); err != nil {
 		return []Finding{folder.Warn("room", err.Error(), "to know how much room there is", "check the file system of "+dir)}
 	}
-	free, all := st.Bavail*uint64(st.Bsize), st.Blocks*uint64(st.Bsize)                                                //nolint:gosec // never negative
+	free, all := st.Bavail*uint64(st.Bsize), st.Blocks*uint64(st.Bsize)
 	return []Finding{room(free, all, Watermark(all, minFree)), inodes(st.Ffree, st.Files), fileSystem(int64(st.Type))} //nolint:unconvert // differs by platform
 }
 

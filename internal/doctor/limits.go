@@ -74,12 +74,12 @@ func receive(f Fleet, most int) Finding {
 		need = min(need, max(min((f.Nodes+f.Sockets-1)/f.Sockets, f.Window)*weight, 64<<10))
 	}
 	// The kernel doubles what is asked for, to pay for its own book-keeping.
-	found := fmt.Sprintf("net.core.rmem_max %s", bytesText(uint64(most))) //nolint:gosec // not negative
+	found := fmt.Sprintf("net.core.rmem_max %s", bytesText(uint64(most)))
 	if f.Nodes > 0 {
-		found += fmt.Sprintf(", %d nodes on %d sockets need %s", f.Nodes, f.Sockets, bytesText(uint64(need))) //nolint:gosec // not negative
+		found += fmt.Sprintf(", %d nodes on %d sockets need %s", f.Nodes, f.Sockets, bytesText(uint64(need)))
 	}
 	if 2*most < need {
-		return limits.Warn(check, found, bytesText(uint64(need))+" or more: what does not fit is lost, and sent again a second later", //nolint:gosec // not negative
+		return limits.Warn(check, found, bytesText(uint64(need))+" or more: what does not fit is lost, and sent again a second later",
 			fmt.Sprintf("sysctl -w net.core.rmem_max=%d, and in /etc/sysctl.d (the package does so)", f.Buffer))
 	}
 	return limits.OK(check, "%s", found)
@@ -89,8 +89,8 @@ func receive(f Fleet, most int) Finding {
 const bytesANode, bytesAlone = 12 << 10, 64 << 20
 
 func memory(f Fleet, group string) Finding {
-	all := uint64(meminfo("MemTotal")) << 10      //nolint:gosec // not negative
-	free := uint64(meminfo("MemAvailable")) << 10 //nolint:gosec // not negative
+	all := uint64(meminfo("MemTotal")) << 10
+	free := uint64(meminfo("MemAvailable")) << 10
 	if all == 0 {
 		return limits.Warn("memory", "/proc/meminfo is not readable", "to know how much there is", "see \"free -m\" yourself")
 	}
@@ -100,7 +100,7 @@ func memory(f Fleet, group string) Finding {
 		have = most
 		found = fmt.Sprintf("limited to %s (cgroup) of %s", bytesText(most), bytesText(all))
 	}
-	need := uint64(bytesAlone + f.Nodes*bytesANode) //nolint:gosec // not negative
+	need := uint64(bytesAlone + f.Nodes*bytesANode)
 	wanted := fmt.Sprintf("%s for %d nodes", bytesText(need), f.Nodes)
 	switch {
 	case have < need:
@@ -152,7 +152,7 @@ func cgroupOf(pid int) string {
 // upwards reads a file of a cgroup and of all groups above it.
 func upwards(group, file string, fn func(text string)) {
 	for dir := group; strings.HasPrefix(dir, cgroupRoot); dir = filepath.Dir(dir) {
-		if b, err := os.ReadFile(filepath.Join(dir, file)); err == nil { //nolint:gosec // of the kernel
+		if b, err := os.ReadFile(filepath.Join(dir, file)); err == nil {
 			fn(strings.TrimSpace(string(b)))
 		}
 	}
@@ -191,7 +191,7 @@ func quotaOf(text string) float64 {
 
 // number is what a file of /proc holds, 0 = not readable.
 func number(file string) int {
-	b, err := os.ReadFile(file) //nolint:gosec // of the kernel
+	b, err := os.ReadFile(file)
 	if err != nil {
 		return 0
 	}

@@ -107,7 +107,7 @@ func TestFolder(t *testing.T) {
 	if f := status(Folder(file, 1, true), "folder"); f.Status != Fail {
 		t.Errorf("a file: %+v", f)
 	}
-	if err := os.Chmod(dir, 0o755); err != nil { //nolint:gosec // what is tested
+	if err := os.Chmod(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
 	if f := status(Folder(dir, 1, false), "folder"); f.Status != Warn || f.Do != "chmod 0700 "+dir {

@@ -92,7 +92,7 @@ func command(pid int) string {
 func listeners(network string, port uint16, host netip.Addr) []string {
 	var out []string
 	for _, file := range []string{"/proc/net/" + network, "/proc/net/" + network + "6"} {
-		f, err := os.Open(file) //nolint:gosec // of the kernel
+		f, err := os.Open(file)
 		if err != nil {
 			continue
 		}
@@ -155,7 +155,7 @@ func holder(inodes []string) int {
 // Holder is the process that has locked a data folder, 0 = none: the id in its LOCK, if the kernel knows of that lock.
 func Holder(dir string) int {
 	file := filepath.Join(dir, "LOCK")
-	b, err := os.ReadFile(file) //nolint:gosec // the operator names the folder
+	b, err := os.ReadFile(file)
 	if err != nil {
 		return 0
 	}

@@ -79,7 +79,7 @@ func TestHolder(t *testing.T) {
 	if pid := Holder(dir); pid != 0 {
 		t.Errorf("a lock that nobody holds is held by %d", pid)
 	}
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX); err != nil { //nolint:gosec // a descriptor
+	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX); err != nil {
 		t.Fatal(err)
 	}
 	if pid := Holder(dir); pid != os.Getpid() {
@@ -182,12 +182,12 @@ func bmc(t *testing.T, lost int32, answers map[byte][]byte) (address string, ask
 				continue
 			}
 			q := buf[:n]
-			if len(q) < 21 || q[13] != byte(n-14) || sum(q[14:17]...) != 0 || sum(q[17:]...) != 0 { //nolint:gosec // small
+			if len(q) < 21 || q[13] != byte(n-14) || sum(q[14:17]...) != 0 || sum(q[17:]...) != 0 {
 				continue // a malformed question gets no answer
 			}
 			m := append([]byte{0x81, 7 << 2, sum(0x81, 7<<2), 0x20, q[18], q[19]}, answers[q[19]]...)
 			m = append(m, sum(m[3:]...))
-			p := append([]byte{6, 0, 0xff, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, byte(len(m))}, m...) //nolint:gosec // small
+			p := append([]byte{6, 0, 0xff, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, byte(len(m))}, m...)
 			for _, other := range [][]byte{{}, {6, 0, 0xff, 6}, p[:len(p)-1], append(append([]byte{}, p[:19]...), 0x01)} {
 				_, _ = conn.WriteTo(other, from)
 			}

@@ -85,5 +85,5 @@ func percentFor(live uint64, burst bool) int {
 		percent += min(maxExtraPercent, 100*maxExtraBytes/live)
 	}
 	percent = min(percent, 100*(max(live, budget)-min(live, budget))/live)
-	return int(max(percent/step*step, leastPercent)) //nolint:gosec // a few hundred at most
+	return int(max(percent/step*step, leastPercent))
 }

@@ -118,7 +118,7 @@ func pair() (near, inside net.Conn, err error) {
 	var ends [2]net.Conn
 	var wrong [2]error
 	for i, fd := range fds {
-		f := os.NewFile(uintptr(fd), "cut") //nolint:gosec // a descriptor
+		f := os.NewFile(uintptr(fd), "cut")
 		ends[i], wrong[i] = net.FileConn(f) // of a copy
 		_ = f.Close()
 	}

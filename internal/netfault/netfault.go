@@ -54,7 +54,7 @@ func Follow(self, file string, log *slog.Logger) (*Switch, error) {
 		return nil, fmt.Errorf("the switch of %q: wanted an IP address", self)
 	}
 	read := func() (string, error) {
-		b, err := os.ReadFile(file) //nolint:gosec // the test that starts the process names it
+		b, err := os.ReadFile(file)
 		if errors.Is(err, fs.ErrNotExist) {
 			return "", nil
 		}

@@ -166,7 +166,7 @@ func row(p *image.Paletted, y int) []byte { return p.Pix[y*p.Stride:][:p.Rect.Dx
 // appendWords appends the low 16 bits of each number.
 func appendWords(b []byte, words ...int) []byte {
 	for _, w := range words {
-		b = binary.BigEndian.AppendUint16(b, uint16(w)) //nolint:gosec // truncation is intended
+		b = binary.BigEndian.AppendUint16(b, uint16(w)) // truncation is intended
 	}
 	return b
 }

@@ -20,7 +20,7 @@ const mark = "\uFEFF"
 // Read returns the text of a file without its byte-order mark, nor those of files that were put together to make it; UTF-16
 // becomes UTF-8. Other bytes stay as they are: a comment in an old code page is harmless.
 func Read(name string) ([]byte, error) {
-	b, err := os.ReadFile(name) //nolint:gosec // the operator names it
+	b, err := os.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}

@@ -185,7 +185,7 @@ func (c *Conn) sendAll(uintptr) {
 			waited = false
 		case e == unix.EINTR:
 		case e == unix.EAGAIN && !waited:
-			_, _ = unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}}, full) //nolint:gosec // a descriptor
+			_, _ = unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}}, full)
 			waited = true
 		default: // the first one cannot be sent: leave it out
 			c.dropped.Add(1)

@@ -80,7 +80,7 @@ func (d *driver) plan(n *node.Node, flow string, r inventory.Records) (*stay, er
 	}
 	cards, errCards := d.cards(n, r.Ports)
 	if flow == "inspect" && (p.network == "" || errCards != nil) {
-		return nil, nil //nolint:nilnil,nilerr // see above
+		return nil, nil //nolint:nilerr // see above
 	}
 	if err := cmp.Or(errCards, errBoot); err != nil {
 		return nil, err

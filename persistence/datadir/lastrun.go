@@ -123,6 +123,6 @@ func writeNote(path string, note lastRunNote) (err error) {
 // identifyByStat returns an identity without a birth time.
 func identifyByStat(f *os.File) (fileIdentity, error) {
 	var st unix.Stat_t
-	err := unix.Fstat(int(f.Fd()), &st) //nolint:gosec // a descriptor
+	err := unix.Fstat(int(f.Fd()), &st)
 	return fileIdentity{Inode: st.Ino, Changed: st.Ctim.Nano()}, err
 }

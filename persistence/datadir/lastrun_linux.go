@@ -14,7 +14,7 @@ import (
 func identify(f *os.File) (fileIdentity, error) {
 	id, err := identifyByStat(f)
 	var st unix.Statx_t
-	unsupported := unix.Statx(int(f.Fd()), "", unix.AT_EMPTY_PATH, unix.STATX_BTIME, &st) //nolint:gosec // a descriptor
+	unsupported := unix.Statx(int(f.Fd()), "", unix.AT_EMPTY_PATH, unix.STATX_BTIME, &st)
 	if unsupported == nil && st.Mask&unix.STATX_BTIME != 0 {
 		id.Born = time.Unix(st.Btime.Sec, int64(st.Btime.Nsec)).UnixNano()
 	}

@@ -118,7 +118,7 @@ func (d Folder) CheckIdle() error {
 		return err
 	}
 	defer f.Close()
-	if err := unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB); err != nil { //nolint:gosec // a descriptor
+	if err := unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB); err != nil {
 		return fmt.Errorf("the data folder %s is in use by %s: verify a backup of it instead, or stop it", d, whoHolds(f))
 	}
 	return nil

@@ -57,7 +57,7 @@ func (d Folder) Repair() (*Repair, error) {
 	case exists(filepath.Join(d.Aside(), filepath.Base(d.Log()))):
 		return &Repair{From: Peers, Found: "its log was set aside"}, nil
 	case gone:
-		return nil, nil //nolint:nilnil // see above
+		return nil, nil
 	}
 	return &Repair{From: OwnLog, Found: "its state was found damaged"}, nil
 }

@@ -19,7 +19,7 @@ func Allocated(path string) (bytes uint64) {
 		}
 		if info, err := e.Info(); err == nil {
 			if st, ok := info.Sys().(*syscall.Stat_t); ok {
-				bytes += uint64(st.Blocks) * block //nolint:gosec // never negative
+				bytes += uint64(st.Blocks) * block
 			}
 		}
 		return nil

@@ -55,7 +55,7 @@ func keptFrom(dir string, keep uint64) (uint64, error) {
 	var kept uint64
 	for i, e := range slices.Backward(entries) {
 		if info, err := e.Info(); err == nil && i < len(entries)-1 {
-			kept += uint64(info.Size()) //nolint:gosec // never negative
+			kept += uint64(info.Size())
 		}
 		if kept >= keep && i > 0 {
 			var base uint64

@@ -174,7 +174,7 @@ func (c *compactor) logExceeds(may allowance) bool {
 	if datadir.Allocated(dir) > may.log && (may.log == 0 || logfile.CanCut(dir, may.keep)) { // no snapshot helps against a few large files
 		return true
 	}
-	return c.newestSnapshot().Size > int64(c.live.Load()+may.snapshot) //nolint:gosec // far below the sign bit
+	return c.newestSnapshot().Size > int64(c.live.Load()+may.snapshot)
 }
 
 func (c *compactor) stateSize() uint64 {

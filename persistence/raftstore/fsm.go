@@ -39,7 +39,7 @@ func (m fsm) ApplyBatch(logs []*raft.Log) []any {
 		if size < applyBytes && i < len(logs)-1 {
 			continue
 		}
-		m.s.entryBytes.Add(uint64(size)) //nolint:gosec // never negative
+		m.s.entryBytes.Add(uint64(size))
 		for _, o := range m.s.Apply(batch) {
 			out = append(out, o)
 		}

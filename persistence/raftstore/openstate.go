@@ -110,7 +110,7 @@ func (s *Store) behind(snaps raft.SnapshotStore) (index uint64, restored bool, e
 	if uint64(s.Applied()) >= index {
 		return index, false, nil
 	}
-	if need := uint64(list[0].Size) + copyRoom; s.lacks(need) { //nolint:gosec // never negative
+	if need := uint64(list[0].Size) + copyRoom; s.lacks(need) {
 		return 0, false, fmt.Errorf("%w: the state is made of a snapshot, which needs %d MB free", storage.ErrNoRoom, need>>20)
 	}
 	s.log.Warn("the state is older than the newest snapshot and is restored from it", "state", s.Applied(), "snapshot", index)

@@ -65,7 +65,7 @@ type pipeline struct {
 // AppendEntries implements raft.AppendPipeline. Raft's reader gets each message of a batch with an answer of its own.
 func (p *pipeline) AppendEntries(q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	if p.holdRepeat(q) {
-		return nil, nil //nolint:nilnil // raft ignores the future
+		return nil, nil // raft ignores the future
 	}
 	if fits(q) {
 		return p.send(q, r)

@@ -117,7 +117,7 @@ func decodeOutcome(b []byte) (node.Rev, error) {
 
 func frame(corr uint64, kind byte, body []byte) []byte {
 	b := make([]byte, 0, frameTop+len(body))
-	b = binary.BigEndian.AppendUint32(b, uint32(8+1+len(body))) //nolint:gosec // below maxFrame
+	b = binary.BigEndian.AppendUint32(b, uint32(8+1+len(body)))
 	b = binary.BigEndian.AppendUint64(b, corr)
 	b = append(b, kind)
 	return append(b, body...)

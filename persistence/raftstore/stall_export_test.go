@@ -45,7 +45,7 @@ const (
 
 // FakeDisk makes a store's disk slow, or makes it hang.
 type FakeDisk struct {
-	until   context.Context //nolint:containedctx // ends every hang with the test
+	until   context.Context // ends every hang with the test
 	hung    atomic.Int32
 	latency atomic.Int64
 }

@@ -76,7 +76,7 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, q
 	}
 	sent := 0
 	if r.LastLog > q.PrevLogEntry {
-		held := int(min(r.LastLog-q.PrevLogEntry, uint64(len(q.Entries)))) //nolint:gosec // at most a length
+		held := int(min(r.LastLog-q.PrevLogEntry, uint64(len(q.Entries))))
 		if err := send(message(q, held, nil)); err != nil {
 			return err
 		}

@@ -55,7 +55,7 @@ func BeginRotation(d datadir.Folder, old, key []byte, several bool) error {
 func readRotation(d datadir.Folder) (*Rotation, error) {
 	data, err := os.ReadFile(rotationPath(d))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil //nolint:nilnil // as said
+		return nil, nil
 	}
 	if err != nil {
 		return nil, err

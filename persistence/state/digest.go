@@ -103,7 +103,7 @@ func MarkComplete(tx storage.Tx, at DigestAt) error {
 		return err
 	}
 	value := append(make([]byte, 0, 34), valueVersionPlain, digestFormat)
-	for _, n := range [...]uint64{uint64(at.Rev), uint64(at.Pairs), at.Sum, at.Loaded} { //nolint:gosec // read back as it is
+	for _, n := range [...]uint64{uint64(at.Rev), uint64(at.Pairs), at.Sum, at.Loaded} {
 		value = binary.BigEndian.AppendUint64(value, n)
 	}
 	return tx.Set(digestPair, (&Stored{Rev: at.Rev, Created: at.Rev}).Encode(value))
@@ -116,7 +116,7 @@ func decodeDigest(record []byte) DigestAt {
 	if err != nil || r.byte() != valueVersionPlain || r.byte() != digestFormat {
 		return DigestAt{}
 	}
-	at := DigestAt{node.Rev(r.Uint64()), Digest{int64(r.Uint64()), r.Uint64(), r.Uint64()}} //nolint:gosec // see MarkComplete
+	at := DigestAt{node.Rev(r.Uint64()), Digest{int64(r.Uint64()), r.Uint64(), r.Uint64()}}
 	if r.bad {
 		return DigestAt{}
 	}

@@ -40,7 +40,7 @@ func setAll(v reflect.Value, path string) {
 	case reflect.Int, reflect.Int64, reflect.Int32:
 		v.SetInt(number)
 	case reflect.Uint64, reflect.Uint32, reflect.Uint16, reflect.Uint8:
-		v.SetUint(uint64(number % 200)) //nolint:gosec // positive
+		v.SetUint(uint64(number % 200))
 	case reflect.Float64:
 		v.SetFloat(float64(number) / 8)
 	case reflect.Pointer:
@@ -152,7 +152,7 @@ func TestEveryStoredFieldKeepsItsName(t *testing.T) {
 	if *update && !t.Failed() {
 		b, err := json.MarshalIndent(present, "", " ")
 		if err == nil {
-			err = os.WriteFile(file, append(b, '\n'), 0o644) //nolint:gosec // for everybody
+			err = os.WriteFile(file, append(b, '\n'), 0o644)
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -243,7 +243,7 @@ func mapped(file string, fn func(data []byte) error) (err error) {
 	if err != nil || info.Size() == 0 {
 		return errors.Join(err, fn(nil))
 	}
-	data, err := unix.Mmap(int(f.Fd()), 0, int(info.Size()), unix.PROT_READ, unix.MAP_SHARED) //nolint:gosec // a descriptor
+	data, err := unix.Mmap(int(f.Fd()), 0, int(info.Size()), unix.PROT_READ, unix.MAP_SHARED)
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}

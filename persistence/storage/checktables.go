@@ -114,7 +114,7 @@ func (s *stateFiles) entry(key []byte, version uint64, meta byte, value []byte) 
 	}
 	s.ends[p.file] = max(s.ends[p.file], p.offset+p.size)
 	if _, there := slices.BinarySearch(s.vlog, uint64(p.file)); there {
-		s.marks[p.file] = append(s.marks[p.file], mark{uint32(p.offset), uint32(p.size), keySum(key, version)}) //nolint:gosec // parsed with 32 bits
+		s.marks[p.file] = append(s.marks[p.file], mark{uint32(p.offset), uint32(p.size), keySum(key, version)})
 		return
 	}
 	if s.missing == nil {

@@ -35,7 +35,7 @@ const (
 func (s *stateFiles) valueLogs() error {
 	left := s.budget
 	for i, n := range slices.Backward(s.vlog) {
-		file, id := s.file(kindValues, n), uint32(n) //nolint:gosec // parsed with 32 bits
+		file, id := s.file(kindValues, n), uint32(n)
 		check := s.wholeValueLog
 		switch {
 		case i == len(s.vlog)-1:

@@ -107,7 +107,7 @@ func (in internals) shape() (n uint64) {
 	const prime = 1099511628211
 	for _, l := range in.levels {
 		l.lock.RLock()
-		n = (n*prime+uint64(len(*l.tables)))*prime + uint64(*l.bytes) //nolint:gosec // never negative
+		n = (n*prime+uint64(len(*l.tables)))*prime + uint64(*l.bytes)
 		l.lock.RUnlock()
 	}
 	return n

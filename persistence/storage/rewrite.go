@@ -69,7 +69,7 @@ func (r *Rewritable) Live() (size uint64) {
 		it := txn.NewIterator(badger.IteratorOptions{})
 		defer it.Close()
 		for it.Rewind(); it.Valid(); it.Next() {
-			size += uint64(it.Item().KeySize() + it.Item().ValueSize()) //nolint:gosec // never negative
+			size += uint64(it.Item().KeySize() + it.Item().ValueSize())
 		}
 		return nil
 	})
@@ -239,7 +239,7 @@ func (c *copier) pair(key, value []byte) error {
 	if bytes.Equal(key, c.to.Last) {
 		return nil
 	}
-	if c.done += uint64(len(key) + len(value)); c.done-c.reported >= 1<<20 { //nolint:gosec // never negative
+	if c.done += uint64(len(key) + len(value)); c.done-c.reported >= 1<<20 {
 		c.reported = c.done
 		if err := errors.Join(c.ctx.Err(), c.to.Copied(c.done)); err != nil {
 			return err

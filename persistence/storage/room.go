@@ -22,7 +22,7 @@ const spareRoom = 5 << 20
 // hasRoom reports whether the disk can take a write of that many bytes.
 func (b *Badger) hasRoom(bytes int) bool {
 	free, err := datadir.Disk{Dir: b.dir, Free: b.free}.Space()
-	return err != nil || free >= uint64(bytes)+spareRoom //nolint:gosec // never negative
+	return err != nil || free >= uint64(bytes)+spareRoom
 }
 
 // WaitForRoom makes commits on a full disk wait until there is room or stop is closed, instead of failing with ErrNoRoom at once. It must

@@ -204,7 +204,7 @@ func TestAFailedWriteEndsAll(t *testing.T) {
 // transaction reads what a storage that is written at once would answer.
 func TestTheStorageHoldsAPrefix(t *testing.T) {
 	for seed := range uint64(20) {
-		rnd := rand.New(rand.NewPCG(seed, 1)) //nolint:gosec // a walk that can be repeated
+		rnd := rand.New(rand.NewPCG(seed, 1))
 		s := newSlowKV()
 		w := WriteBehind(s, noFailure(t))
 		model := map[string]string{}

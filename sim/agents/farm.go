@@ -97,7 +97,7 @@ func newClient() *http.Client {
 	}}
 	return &http.Client{Transport: &http.Transport{
 		DialContext: d.DialContext, MaxIdleConnsPerHost: requests, IdleConnTimeout: 30 * time.Second,
-		TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, //nolint:gosec // loopback
+		TLSClientConfig: &tls.Config{InsecureSkipVerify: true},
 	}}
 }
 

@@ -103,7 +103,7 @@ func checkFaults(shares map[Fault]float64) error {
 
 // spread assigns each fault to its share of the machines, chosen by the seed alone.
 func (f *Farm) spread() {
-	order := rand.New(rand.NewPCG(uint64(f.cfg.Seed), 0)).Perm(len(f.machines)) //nolint:gosec // simulation
+	order := rand.New(rand.NewPCG(uint64(f.cfg.Seed), 0)).Perm(len(f.machines))
 	for _, fault := range slices.Sorted(maps.Keys(f.cfg.Faults)) {
 		n := min(int(f.cfg.Faults[fault]*float64(len(f.machines))+0.5), len(order))
 		for _, i := range order[:n] {

@@ -62,7 +62,7 @@ func (p *process) heartbeat() {
 }
 
 func between(d time.Duration, least, most float64) time.Duration {
-	return time.Duration(float64(d) * (least + (most-least)*rand.Float64())) //nolint:gosec // simulation
+	return time.Duration(float64(d) * (least + (most-least)*rand.Float64()))
 }
 
 // plan sets the time of the next heartbeat; the caller holds mu.

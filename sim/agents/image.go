@@ -8,7 +8,7 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
-	"crypto/md5" //nolint:gosec // old images have such sums
+	"crypto/md5" // old images have such sums
 	"crypto/sha256"
 	"crypto/sha512"
 	"encoding/base64"

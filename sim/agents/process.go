@@ -202,7 +202,7 @@ func (p *process) lookup(try int, since time.Time) {
 			return
 		}
 	}
-	pause := time.Duration(rand.Int64N(int64(min(time.Second<<min(try, 10), time.Minute)))) + time.Millisecond //nolint:gosec // simulation
+	pause := time.Duration(rand.Int64N(int64(min(time.Second<<min(try, 10), time.Minute)))) + time.Millisecond
 	if status == http.StatusConflict {
 		pause = []time.Duration{5, 10, 30}[min(try, 2)] * time.Second
 	}

@@ -174,7 +174,7 @@ func (p *process) survives() bool {
 		return false
 	}
 	m.steps++
-	turn := 1 + int(uint64(m.farm.cfg.Seed)+uint64(m.index))%3 //nolint:gosec // simulation
+	turn := 1 + int(uint64(m.farm.cfg.Seed)+uint64(m.index))%3
 	switch {
 	case m.steps == turn && m.harm(Dies), m.steps == 2 && m.harm(Upgraded):
 		m.endAgent()

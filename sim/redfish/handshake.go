@@ -52,7 +52,7 @@ func (b *BMC) handshake() Handshake {
 
 func (h Handshake) config(b *BMC, hello *tls.ClientHelloInfo) (_ *tls.Config, err error) {
 	ca, address := b.s.authority, b.s.fleet.Addr(b.index).Addr()
-	cfg, t := &tls.Config{MaxVersion: tls.VersionTLS12}, template(address.String()) //nolint:gosec // as old BMCs
+	cfg, t := &tls.Config{MaxVersion: tls.VersionTLS12}, template(address.String()) // as old BMCs do
 	t.IPAddresses, t.SerialNumber = []net.IP{address.AsSlice()}, big.NewInt(0x7e5e41a1)
 	var key crypto.Signer = ca.key
 	switch h {

@@ -5,7 +5,7 @@ package simcloud
 
 import (
 	"cmp"
-	"crypto/md5" //nolint:gosec // Glance's checksum is MD5
+	"crypto/md5" // Glance's checksum is MD5
 	"crypto/sha512"
 	"encoding/hex"
 	"fmt"
@@ -60,7 +60,7 @@ func (c *Cloud) AddImage(i Image) Image {
 	i.ID, i.Owner, i.Visibility = cmp.Or(i.ID, uuid.NewString()), cmp.Or(i.Owner, "admin"), cmp.Or(i.Visibility, "public")
 	i.DiskFormat = cmp.Or(i.DiskFormat, "raw")
 	if i.Data != nil {
-		short, long := md5.Sum(i.Data), sha512.Sum512(i.Data) //nolint:gosec // as above
+		short, long := md5.Sum(i.Data), sha512.Sum512(i.Data)
 		i.MD5, i.SHA512, i.Status = hex.EncodeToString(short[:]), hex.EncodeToString(long[:]), cmp.Or(i.Status, "active")
 	}
 	i.Status = cmp.Or(i.Status, "queued")

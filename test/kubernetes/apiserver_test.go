@@ -25,7 +25,7 @@ const patience = 3 * time.Minute
 func run(t *testing.T, name string, args ...string) string {
 	t.Helper()
 	var problems strings.Builder
-	c := exec.CommandContext(t.Context(), name, args...) //nolint:gosec // the test's own commands
+	c := exec.CommandContext(t.Context(), name, args...)
 	c.Stderr = &problems
 	out, err := c.Output()
 	require.NoError(t, err, "%s %v: %s%s", name, args, out, &problems)
@@ -43,7 +43,7 @@ func start(t *testing.T, label string, env []string, command ...string) *process
 	t.Helper()
 	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
 	require.NoError(t, err)
-	p := &process{exec.Command(command[0], command[1:]...), make(chan struct{})} //nolint:gosec // the test's own commands
+	p := &process{exec.Command(command[0], command[1:]...), make(chan struct{})}
 	p.cmd.Env, p.cmd.Stdout, p.cmd.Stderr = append([]string{}, env...), log, log
 	p.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	require.NoError(t, p.cmd.Start())
@@ -96,7 +96,7 @@ func startAPIServer(t *testing.T) *apiServer {
 	}}
 	testwait.Within(t, patience, "the API server to be ready", func() bool {
 		time.Sleep(time.Second)
-		return exec.CommandContext(t.Context(), "kubectl", append(a.flags, "get", "--raw", "/readyz")...).Run() == nil //nolint:gosec // the test's own command
+		return exec.CommandContext(t.Context(), "kubectl", append(a.flags, "get", "--raw", "/readyz")...).Run() == nil
 	})
 	return a
 }

@@ -201,14 +201,14 @@ func (k *kubelet) publishNames() {
 		}
 	}
 	for _, root := range k.roots {
-		require.NoError(k.t, os.WriteFile(root+"/etc/hosts", []byte(hosts), 0o644)) //nolint:gosec // the pod's user reads it
+		require.NoError(k.t, os.WriteFile(root+"/etc/hosts", []byte(hosts), 0o644)) // the pod's user reads it
 	}
 }
 
 // probe reports each success, and each failure from the threshold on, until the pod ends or result returns false.
 func (k *kubelet) probe(p *pod, how probe, result func(ok bool) bool) {
 	client := http.Client{Timeout: seconds(how.TimeoutSeconds), Transport: &http.Transport{
-		DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, //nolint:gosec // as a kubelet does
+		DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, // as a kubelet does
 	}}
 	url := strings.ToLower(how.HTTPGet.Scheme) + "://" + net.JoinHostPort(p.ip, k.port(how.HTTPGet.Port)) + how.HTTPGet.Path
 	for failures := 0; p.runs(); {

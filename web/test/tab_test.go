@@ -25,7 +25,7 @@ import (
 // tab is one page in the browser. An exception or a violation of the content security policy in it fails the test.
 type tab struct {
 	t   *testing.T
-	ctx context.Context //nolint:containedctx // chromedp's handle of a tab
+	ctx context.Context // chromedp's handle of a tab
 }
 
 // browse starts Chromium with an empty profile. It resolves only names below .test, and those to loopback.

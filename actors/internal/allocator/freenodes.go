@@ -71,9 +71,9 @@ func (f *freeNodes) add(n *node.Node) {
 	if !node.Free(n) {
 		return
 	}
-	list := append(f.byClass[n.ResourceClass], n) //nolint:gocritic // stored in the next line
+	list := append(f.byClass[n.ResourceClass], n)
 	f.byClass[n.ResourceClass] = list
-	i := rand.IntN(len(list)) //nolint:gosec // spreads nodes with equal traits
+	i := rand.IntN(len(list)) // spreads nodes with equal traits
 	f.set(len(list)-1, list[i])
 	f.set(i, n)
 }
@@ -94,7 +94,7 @@ func (f *freeNodes) set(i int, n *node.Node) {
 // ofClass starts at a random node, so that a node that fails is not every allocation's first try.
 func (f *freeNodes) ofClass(class string) iter.Seq[*node.Node] {
 	list := f.byClass[class]
-	start := rand.IntN(len(list) + 1) //nolint:gosec // no secret
+	start := rand.IntN(len(list) + 1)
 	return func(yield func(*node.Node) bool) {
 		for i := range list {
 			if !yield(list[(start+i)%len(list)]) {

@@ -149,5 +149,5 @@ func (s *reading) read(o *Op, d *bmc.Driver, limit time.Duration) {
 
 // longer returns the next pause of the backoff.
 func longer(pause time.Duration) time.Duration {
-	return time.Duration(float64(pause) * growth * (1 - jitter + 2*jitter*rand.Float64())) //nolint:gosec // spreads load, no secret
+	return time.Duration(float64(pause) * growth * (1 - jitter + 2*jitter*rand.Float64())) // spreads load
 }

@@ -66,7 +66,7 @@ var (
 
 func powerCode(p node.PowerState) uint64 { return uint64(max(0, slices.Index(powerStates, p))) }
 
-func healthCode(h string) uint32 { return uint32(max(0, slices.Index(healthValues, h))) } //nolint:gosec // one of four
+func healthCode(h string) uint32 { return uint32(max(0, slices.Index(healthValues, h))) }
 
 func (e *entry) mode() uint32 { return e.want.mode.Load() }
 
@@ -126,7 +126,7 @@ func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
 	e.want.refused.Store(refused)
 	e.want.health.Store(healthCode(n.Health))
 	e.want.power.Store(power)
-	e.want.fails.Store(uint32(n.SyncFails)) //nolint:gosec // a few
+	e.want.fails.Store(uint32(n.SyncFails))
 	e.want.rev.Store(uint64(n.Rev))
 	e.want.mode.Store(mode)
 }

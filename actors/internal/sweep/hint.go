@@ -42,7 +42,7 @@ func (e *entry) hint() bool {
 
 // hintTicks is hintEvery in ticks. mu is held.
 func (s *Sweep) hintTicks() uint64 {
-	return max(1, uint64((hintEvery+s.tick-1)/s.tick)) //nolint:gosec // positive
+	return max(1, uint64((hintEvery+s.tick-1)/s.tick))
 }
 
 // indexAddress files the entry under its BMC's new address, or nowhere if that is zero.

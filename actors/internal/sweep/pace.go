@@ -123,14 +123,14 @@ func (s *Sweep) nextDue(e *entry) uint64 {
 	if at.extra = extra; ticks > 0 {
 		return s.now + ticks
 	}
-	offset := drift(int(at.due) - int(at.base)) //nolint:gosec // ticks of a process's life
-	if at.base <= s.now+jitterTicks {           // otherwise an extra reading was due, and this turn is still to come
+	offset := drift(int(at.due) - int(at.base))
+	if at.base <= s.now+jitterTicks { // otherwise an extra reading was due, and this turn is still to come
 		at.base += roundTicks
 	}
 	for at.base <= s.now { // turns that a suspended process missed are not made up for
 		at.base += roundTicks
 	}
-	return uint64(max(int(at.base)+offset, int(s.now)+1)) //nolint:gosec // ticks of a process's life
+	return uint64(max(int(at.base)+offset, int(s.now)+1))
 }
 
 // outOfTurn returns the ticks until an entry's next reading, or 0 if it is settled. An extra reading comes between two turns; if it
@@ -143,7 +143,7 @@ func (s *Sweep) outOfTurn(e *entry) (ticks uint64, extra bool) {
 	case mode != modeSync:
 		return 0, false
 	case missed > steadyMisses:
-		u, most := e.net.silentIn(), max(uint64(maxBackoff/s.tick), roundTicks) //nolint:gosec // positive
+		u, most := e.net.silentIn(), max(uint64(maxBackoff/s.tick), roundTicks)
 		if u == nil || !u.down.Load() {
 			return s.untilProbe(e, u, jittered(min(roundTicks<<min(missed-steadyMisses, 10), most))), false
 		}
@@ -166,12 +166,12 @@ func (s *Sweep) outOfTurn(e *entry) (ticks uint64, extra bool) {
 // recoveryTicks is the pause between the beginnings of two readings of a node in power failure, however often its BMC has failed (spec
 // power.md section 7). mu is held.
 func (s *Sweep) recoveryTicks() uint64 {
-	return max(1, min(uint64(shortened(s.settings.Load().Recovery)/s.tick), 1<<40)) //nolint:gosec // positive
+	return max(1, min(uint64(shortened(s.settings.Load().Recovery)/s.tick), 1<<40))
 }
 
 // jittered changes a pause by up to an eighth.
 func jittered(ticks uint64) uint64 {
-	return max(1, ticks-ticks/8+rand.Uint64N(ticks/4+1)) //nolint:gosec // spreads load, no secret
+	return max(1, ticks-ticks/8+rand.Uint64N(ticks/4+1)) // spreads load
 }
 
 // drift returns an entry's next offset from its phase, given the current one: a random walk of small steps within jitterTicks.
@@ -181,7 +181,7 @@ func drift(offset int) int {
 	if offset < -jitterTicks || offset > jitterTicks {
 		offset = 0
 	}
-	offset += rand.IntN(2*driftTicks+1) - driftTicks              //nolint:gosec // spreads load, no secret
+	offset += rand.IntN(2*driftTicks+1) - driftTicks              // spreads load
 	return 2*min(max(offset, -jitterTicks), jitterTicks) - offset // the walk is reflected at the ends, where it would stick otherwise
 }
 

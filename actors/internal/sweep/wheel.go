@@ -135,12 +135,12 @@ func (s *Sweep) turnWheel(ctx context.Context) {
 
 // clock returns the tick that the time has reached. mu is held.
 func (s *Sweep) clock() uint64 {
-	return uint64(max(0, time.Since(s.started)/s.tick)) //nolint:gosec // never negative
+	return uint64(max(0, time.Since(s.started)/s.tick))
 }
 
 // until returns how long the wheel waits for a tick. mu is held.
 func (s *Sweep) until(tick uint64) time.Duration {
-	return max(time.Until(s.started.Add(time.Duration(tick)*s.tick)), minWake) //nolint:gosec // ticks of a process's life
+	return max(time.Until(s.started.Add(time.Duration(tick)*s.tick)), minWake)
 }
 
 // nextWork returns the next tick at which the wheel has anything to do, and lets it sleep if that is not the coming one. mu is held.
@@ -205,17 +205,17 @@ func (s *Sweep) Configure(settings Settings) {
 	s.settings.Store(&settings)
 	oldTick := s.tick
 	s.tick = tickOf(settings)
-	s.started = time.Now().Add(-time.Duration(s.now) * s.tick) //nolint:gosec // ticks of a process's life
+	s.started = time.Now().Add(-time.Duration(s.now) * s.tick)
 	for _, e := range s.all {
 		e.sched.hintFrom = min(e.sched.hintFrom, s.now+s.hintTicks())
 		if e.mode() != modeRecover || settings.Recovery <= 0 || e.sched.due <= s.now {
 			continue
 		}
-		left := time.Duration(e.sched.due-s.now) * oldTick //nolint:gosec // ticks of a process's life
+		left := time.Duration(e.sched.due-s.now) * oldTick
 		if most := shortened(settings.Recovery); left > most {
-			left = rand.N(most) //nolint:gosec // spreads load, no secret
+			left = rand.N(most) // spreads load
 		}
-		s.move(e, s.now+max(1, uint64(left/s.tick))) //nolint:gosec // positive
+		s.move(e, s.now+max(1, uint64(left/s.tick)))
 	}
 	s.nets.alarm.rung.signal()
 }

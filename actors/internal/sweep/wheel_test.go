@@ -49,7 +49,7 @@ func TestAnotherIntervalMovesNobody(t *testing.T) {
 		if s.tick != tickOf(Settings{Interval: c.to, Recovery: time.Minute}) || s.now != now || !maps.Equal(before, s.places()) {
 			t.Errorf("%s to %s: tick %s, at %d after %d, nodes moved: %v", c.from, c.to, s.tick, s.now, now, !maps.Equal(before, s.places()))
 		}
-		if at := s.started.Add(time.Duration(s.now) * s.tick); at.Before(earliest) || at.After(latest) { //nolint:gosec // small
+		if at := s.started.Add(time.Duration(s.now) * s.tick); at.Before(earliest) || at.After(latest) {
 			t.Errorf("%s to %s: the wheel stands at %s, wanted now: it would turn at once, or not for a while", c.from, c.to, at.Sub(latest))
 		}
 		for id, due := range s.places() {
@@ -68,11 +68,11 @@ func TestAnotherIntervalIsNotForWhoIsGivenUpOn(t *testing.T) {
 		s.move(e, s.now+200)
 		pause := 200 * s.tick
 		s.setInterval(5120*time.Second, 300*time.Second)
-		if got := time.Duration(e.sched.due-s.now) * s.tick; got > pause || got < pause-s.tick { //nolint:gosec // small
+		if got := time.Duration(e.sched.due-s.now) * s.tick; got > pause || got < pause-s.tick {
 			t.Errorf("%s left after another interval, wanted %s", got, pause)
 		}
 		s.setInterval(5120*time.Second, 20*time.Second)
-		if got := time.Duration(e.sched.due-s.now) * s.tick; got > max(20*time.Second, s.tick) { //nolint:gosec // small
+		if got := time.Duration(e.sched.due-s.now) * s.tick; got > max(20*time.Second, s.tick) {
 			t.Errorf("%s left after another pause of 20 s", got)
 		}
 	}
@@ -109,7 +109,7 @@ func TestTheWheelSleepsThroughEmptySlotsAndWakesForWork(t *testing.T) {
 		time.Sleep(testInterval * 5 / 2)
 		b.track(b.nodes[1], second)
 		wait := (second.e.sched.phase + roundTicks - 1 - s.clock()%roundTicks) % roundTicks
-		time.Sleep(time.Duration(wait) * s.tick) //nolint:gosec // small
+		time.Sleep(time.Duration(wait) * s.tick)
 		early, _ := look(second)
 		time.Sleep(2 * s.tick)
 		due, _ := look(second)

@@ -9,4 +9,4 @@ import (
 )
 
 // File flushes the file's data to disk, as the log does.
-func File(f *os.File) error { return syscall.Fdatasync(int(f.Fd())) } //nolint:gosec // a descriptor
+func File(f *os.File) error { return syscall.Fdatasync(int(f.Fd())) }

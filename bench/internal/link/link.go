@@ -57,7 +57,7 @@ func (*Link) Relay(address string) (string, error) { return address, nil }
 
 // cross counts bytes and waits for as long as they take.
 func (l *Link) cross(bytes int) {
-	l.bytes.Add(uint64(bytes)) //nolint:gosec // never negative
+	l.bytes.Add(uint64(bytes))
 	l.mu.Lock()
 	if earliest := time.Now().Add(-slack); l.free.Before(earliest) {
 		l.free = earliest

@@ -27,10 +27,10 @@ type machine struct {
 // newMachine seeds a machine. The part keeps the values of one machine independent of each other.
 func newMachine(index int, part string) machine {
 	var seed [32]byte
-	binary.LittleEndian.PutUint64(seed[:], uint64(index)) //nolint:gosec // any bits will do
+	binary.LittleEndian.PutUint64(seed[:], uint64(index))
 	copy(seed[8:], part)
 	source := rand.NewChaCha8(seed)
-	return machine{rand.New(source), source, index} //nolint:gosec // test data
+	return machine{rand.New(source), source, index}
 }
 
 func (m machine) bytes(n int) []byte {

@@ -24,7 +24,7 @@ func TestABMCIsSmall(t *testing.T) {
 		p := b.peerAt(netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)}).String())
 		p.s = nil // that is the BMC's side
 	}
-	if n := int64(heap()-before) / bmcs; n > 2500 { //nolint:gosec // it grows
+	if n := int64(heap()-before) / bmcs; n > 2500 {
 		t.Errorf("a BMC with a session takes %d bytes: wanted 2500 at most", n)
 	}
 	runtime.KeepAlive(b)

@@ -119,7 +119,7 @@ func (c Config) order() []*rmcp.Suite {
 		return append(out, rmcp.Suites[3])
 	}
 	for i := len(c.CipherSuiteVersions) - 1; i >= 0; i-- {
-		if s := rmcp.Suites[byte(c.CipherSuiteVersions[i])]; s != nil && s != out[0] { //nolint:gosec // validated
+		if s := rmcp.Suites[byte(c.CipherSuiteVersions[i])]; s != nil && s != out[0] {
 			out = append(out, s)
 		}
 	}

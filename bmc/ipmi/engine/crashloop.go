@@ -65,7 +65,7 @@ func (s startAccount) end() error {
 
 // readStarts reads the file. It skips malformed lines, which must not prevent a start.
 func readStarts(file string) ([]time.Time, error) {
-	b, err := os.ReadFile(file) //nolint:gosec // ours
+	b, err := os.ReadFile(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("account of starts: %w", err)
 	}

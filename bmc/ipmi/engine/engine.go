@@ -91,8 +91,8 @@ func (e *Engine) begin(six bool, rate float64) (*shard, error) {
 // Share limits this engine to 1/n of Rate, SubnetRate and Handshakes, for n engines that manage the same BMCs. The initial n is 1;
 // smaller values count as 1. Waiting readings are rescheduled at the new rate. Foreground calls are not slowed down.
 func (e *Engine) Share(n int) {
-	e.share.Store(int32(max(1, min(n, math.MaxInt16)))) //nolint:gosec // bounded
-	for _, sh := range e.shards() {                     // a shard being created reads it under mu
+	e.share.Store(int32(max(1, min(n, math.MaxInt16))))
+	for _, sh := range e.shards() { // a shard being created reads it under mu
 		sh.wanted.Store(e.share.Load())
 		sh.mu.Lock()
 		sh.rouseLocked()

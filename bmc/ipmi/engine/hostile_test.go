@@ -47,7 +47,7 @@ type forged struct {
 }
 
 func newHostile(s script) *hostile {
-	return &hostile{script: s, rng: rand.New(rand.NewPCG(1, 2))} //nolint:gosec // repeatable
+	return &hostile{script: s, rng: rand.New(rand.NewPCG(1, 2))}
 }
 
 var hostileNonce, hostileGUID = bytes.Repeat([]byte{0xab}, 16), bytes.Repeat([]byte{0xcd}, 16)

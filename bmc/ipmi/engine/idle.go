@@ -28,7 +28,7 @@ func (sh *shard) missing(r *record) {
 	}
 	r.flags |= flagLost
 	gap := max(time.Duration(sh.now-r.lastUse)-sh.patience(), tick)
-	r.short = uint32(min(gap, sh.cfg.SessionIdle) / 2 / time.Millisecond) //nolint:gosec // minutes at most
+	r.short = uint32(min(gap, sh.cfg.SessionIdle) / 2 / time.Millisecond)
 }
 
 // remembers updates the idle estimate after a successful reading: in a kept session, or in a new one after the old one timed out.
@@ -42,6 +42,6 @@ func (sh *shard) remembers(r *record) {
 		r.forgot++
 	default:
 		r.flags &^= flagSteady
-		r.forgot, r.shortTill = 0, uint32((sh.now+int64(shortTime))/int64(time.Second)) //nolint:gosec // a century
+		r.forgot, r.shortTill = 0, uint32((sh.now+int64(shortTime))/int64(time.Second))
 	}
 }

@@ -79,7 +79,7 @@ func (sh *shard) handshakeTimer(r *record) {
 			return
 		}
 		if !heard && sh.guesses(r) { // some BMCs are silent on a suite they do not know
-			r.suite = (r.suite + 1) % uint8(len(sh.order)) //nolint:gosec // a handful
+			r.suite = (r.suite + 1) % uint8(len(sh.order))
 		}
 		if !sh.retry(r, err, heard || r.fails == 0) {
 			sh.handshakeFailed(r, err)

@@ -95,7 +95,7 @@ func TestBookedTurnsMoveWithTheShare(t *testing.T) {
 	}
 	paced := b.sh.stats.paced.Load()
 	for _, x := range []struct{ share, want int }{{1, 10}, {5, 2}, {5, 2}, {1, 10}, {2, 5}, {1, 10}} {
-		b.share(int32(x.share)) //nolint:gosec // a handful
+		b.share(int32(x.share))
 		if n := b.pass(time.Second, peers); n < x.want-1 || n > x.want+1 {
 			t.Errorf("%d readings left in a second at one %d-th of the rate: wanted %d", n, x.share, x.want)
 		}

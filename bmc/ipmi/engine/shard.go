@@ -79,7 +79,7 @@ func newShard(cfg *Config, sock transport, rate float64) *shard {
 	sh := &shard{
 		cfg: cfg, log: cfg.Logger, order: cfg.order(), logins: logins{rate: rate, share: 1}, spread: cfg.shards(), window: cfg.Window, start: time.Now(), sock: sock,
 		stop: make(chan struct{}), ended: make(chan struct{}), slots: make([]*record, 1),
-		rng: rand.New(rand.NewChaCha8(seed)), //nolint:gosec // spreads load
+		rng: rand.New(rand.NewChaCha8(seed)),
 		all: newBucket(cfg.Rate/float64(cfg.shards()), 1), probing: map[netip.AddrPort]*record{}, nets: map[netip.Prefix]*bucket{},
 		handshakes: map[netip.AddrPort]*record{}, records: map[netip.AddrPort]*record{}, paced: map[netip.AddrPort]int64{},
 		lines: map[uint32]*line{}, newestLine: map[netip.AddrPort]*line{},
@@ -238,7 +238,7 @@ func (sh *shard) newID(r *record, before uint32) uint32 {
 			sh.free = sh.free[1:]
 			sh.slots[r.slot] = r
 		} else {
-			r.slot = uint32(len(sh.slots)) //nolint:gosec // memory ends before
+			r.slot = uint32(len(sh.slots))
 			sh.slots = append(sh.slots, r)
 		}
 	}

@@ -61,7 +61,7 @@ func (e *Engine) Stats() Stats {
 		s.SocketErrors += c.socketErrors.Load()
 		for i := range c.drops {
 			if n := c.drops[i].Load(); n > 0 {
-				s.Drops[rmcp.Reason(i).String()] += n //nolint:gosec // a handful
+				s.Drops[rmcp.Reason(i).String()] += n
 			}
 		}
 		sh.mu.Lock()

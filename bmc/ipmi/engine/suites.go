@@ -30,7 +30,7 @@ func (sh *shard) otherSuite(r *record) bool {
 		next = 0
 	}
 	r.flags &^= flagProven
-	r.suite = next % uint8(len(sh.order)) //nolint:gosec // a handful
+	r.suite = next % uint8(len(sh.order))
 	return int(next) < len(sh.order)
 }
 

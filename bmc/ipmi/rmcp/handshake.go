@@ -139,7 +139,7 @@ func (h *Handshake) Begin(tag byte) {
 	}
 	p := h.message(h.asked, h.Own)
 	for kind, alg := range []byte{h.Suite.Auth, h.Suite.Integrity, h.Suite.Cipher} {
-		p = append(p, byte(kind), 0, 0, 8, alg, 0, 0, 0) //nolint:gosec // 0..2
+		p = append(p, byte(kind), 0, 0, 8, alg, 0, 0, 0)
 	}
 	h.Size = Plain(h.Packet[:], PayloadOpenRequest, p)
 }
@@ -202,7 +202,7 @@ func (h *Handshake) opened(p []byte) error {
 	}
 	h.Phase = PhaseRAKP2
 	m := append(h.message(0, h.BMC), h.Console[:]...)
-	m = append(m, h.role(), 0, 0, byte(len(h.Login.User))) //nolint:gosec // at most 16
+	m = append(m, h.role(), 0, 0, byte(len(h.Login.User)))
 	m = append(m, h.Login.User...)
 	h.Size = Plain(h.Packet[:], PayloadRAKP1, m)
 	return nil
@@ -258,7 +258,7 @@ func (h *Handshake) recognises(code []byte, key *macKey) bool {
 
 // userHead is what precedes the user's name in codes and keys.
 func userHead(role byte, user []byte) []byte {
-	return []byte{role, byte(len(user))} //nolint:gosec // at most 16
+	return []byte{role, byte(len(user))}
 }
 
 // orUnlike adds the other possible cause of a refusal: a BMC of unspecified vendor that computes non-standard codes.

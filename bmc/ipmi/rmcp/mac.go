@@ -4,7 +4,7 @@
 package rmcp
 
 import (
-	"crypto/sha1" //nolint:gosec // cipher suite 3 is what most BMCs speak
+	"crypto/sha1" // cipher suite 3 is what most BMCs speak
 	"crypto/sha256"
 	"encoding"
 	"encoding/binary"
@@ -62,7 +62,7 @@ func (s *Suite) absorb(to *digest, block *[macBlock]byte) {
 		h.Write(block[:])
 		_, err = h.(encoding.BinaryAppender).AppendBinary(state[:0])
 	} else {
-		h := sha1.New() //nolint:gosec // see above
+		h := sha1.New()
 		h.Write(block[:])
 		_, err = h.(encoding.BinaryAppender).AppendBinary(state[:0])
 	}
@@ -89,7 +89,7 @@ func (s *Suite) resume(sum, from *digest, parts ...[]byte) {
 		h.Sum(sum[:0])
 	} else {
 		copy(room[:], "sha\x01")
-		h := sha1.New() //nolint:gosec // see above
+		h := sha1.New()
 		err = h.(encoding.BinaryUnmarshaler).UnmarshalBinary(state)
 		for _, p := range parts {
 			h.Write(p)

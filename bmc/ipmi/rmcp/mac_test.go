@@ -12,7 +12,7 @@ import (
 // TestMACMatchesCryptoHMAC covers every length of a packet, cut into two parts anywhere, and keys of every
 // length up to a block.
 func TestMACMatchesCryptoHMAC(t *testing.T) {
-	rng := rand.New(rand.NewPCG(2104, 1)) //nolint:gosec // a test
+	rng := rand.New(rand.NewPCG(2104, 1))
 	random := func(n int) []byte {
 		b := make([]byte, n)
 		for i := range b {

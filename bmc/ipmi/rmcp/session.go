@@ -6,7 +6,7 @@ package rmcp
 import (
 	"crypto/aes"
 	"crypto/cipher"
-	"crypto/sha1" //nolint:gosec // cipher suite 3 is what most BMCs speak
+	"crypto/sha1" // cipher suite 3 is what most BMCs speak
 	"crypto/sha256"
 	"crypto/subtle"
 	"encoding/binary"
@@ -183,7 +183,7 @@ func (s *Session) fresh(seq uint32) bool {
 	if seq == 0 {
 		return false
 	}
-	ahead := int32(seq - s.in) //nolint:gosec // serial number arithmetic (RFC 1982)
+	ahead := int32(seq - s.in) // serial number arithmetic (RFC 1982)
 	switch {
 	case ahead > 0:
 		if ahead >= 64 {

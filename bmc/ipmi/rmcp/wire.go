@@ -156,7 +156,7 @@ func putHeader(b []byte, kind byte, id, seq uint32, n int) {
 	b[4], b[5] = authRMCPPlus, kind
 	binary.LittleEndian.PutUint32(b[6:], id)
 	binary.LittleEndian.PutUint32(b[10:], seq)
-	binary.LittleEndian.PutUint16(b[14:], uint16(n)) //nolint:gosec // n is below maxPacket
+	binary.LittleEndian.PutUint16(b[14:], uint16(n))
 }
 
 // OnLUN addresses a command to a logical unit of the BMC: bits 7:6 of the network function, which has but six bits.

@@ -75,7 +75,7 @@ func (s *basicSessions) user(h *fasthttp.RequestHeader) (string, bool) {
 }
 
 func cookie(h *fasthttp.RequestHeader, overTLS bool, value string, maxAge int) string {
-	c := http.Cookie{Name: plainCookie, Value: value, Path: "/", MaxAge: maxAge, HttpOnly: true, SameSite: http.SameSiteStrictMode} //nolint:gosec // Secure needs HTTPS
+	c := http.Cookie{Name: plainCookie, Value: value, Path: "/", MaxAge: maxAge, HttpOnly: true, SameSite: http.SameSiteStrictMode}
 	// Origin shows that a proxy has terminated TLS, whatever headers the proxy adds.
 	if overTLS || bytes.HasPrefix(h.Peek("Origin"), []byte("https://")) {
 		c.Name, c.Secure = secureCookie, true

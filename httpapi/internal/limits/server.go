@@ -140,7 +140,7 @@ func stopAccepting(ln net.Listener) bool {
 		return false
 	}
 	done := false
-	err = raw.Control(func(fd uintptr) { done = syscall.Listen(int(fd), 0) == nil }) //nolint:gosec // a descriptor
+	err = raw.Control(func(fd uintptr) { done = syscall.Listen(int(fd), 0) == nil })
 	return err == nil && done
 }
 

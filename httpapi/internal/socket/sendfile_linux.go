@@ -53,7 +53,7 @@ func (f *frameFile) send(c net.Conn, frame []byte) (sent int) {
 	}
 	_ = from.Control(func(file uintptr) {
 		_ = to.Control(func(socket uintptr) {
-			sent, _ = unix.Sendfile(int(socket), int(file), new(int64), len(frame)) //nolint:gosec // descriptors
+			sent, _ = unix.Sendfile(int(socket), int(file), new(int64), len(frame))
 		})
 	})
 	return max(sent, 0)
@@ -71,7 +71,7 @@ func newFrameFile(frame []byte) *os.File {
 		<-frameFiles
 		return nil
 	}
-	file := os.NewFile(uintptr(fd), "watch") //nolint:gosec // a descriptor
+	file := os.NewFile(uintptr(fd), "watch")
 	time.AfterFunc(frameFileLife, func() { _ = file.Close(); <-frameFiles })
 	if _, err := file.Write(frame); err != nil {
 		return nil

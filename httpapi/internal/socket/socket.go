@@ -140,7 +140,7 @@ func (c *Conn) control(h ws.Header, payload io.Reader) error {
 // CloseFrame ends a WebSocket with the status of a failure, or with code if that is nil.
 func CloseFrame(code ws.StatusCode, failure *wire.Refusal) []byte {
 	if failure != nil {
-		code = ws.StatusCode(privateCloseCodes + failure.Status) //nolint:gosec // an HTTP status
+		code = ws.StatusCode(privateCloseCodes + failure.Status)
 	}
 	return ws.MustCompileFrame(ws.NewCloseFrame(ws.NewCloseFrameBody(code, "")))
 }

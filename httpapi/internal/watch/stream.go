@@ -36,7 +36,7 @@ type stream struct {
 // Watch streams the changes after a revision to a request's connection, once its handler has returned. The watch ends when its
 // credentials expire; zero = they do not.
 func (h *Hub) Watch(ctx *fasthttp.RequestCtx, conn *socket.Conn, project, requestID string, t *Topic, from node.Rev, expires time.Time) error {
-	life := watchLife + rand.N(watchLife) //nolint:gosec // spreads reconnects
+	life := watchLife + rand.N(watchLife) // spreads reconnects
 	if !expires.IsZero() {
 		life = min(life, time.Until(expires))
 	}

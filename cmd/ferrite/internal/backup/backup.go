@@ -165,7 +165,7 @@ func verify(c *cobra.Command, path string, keyFiles []string) error {
 }
 
 func verifyFile(path string, keys [][]byte, step func(done, about int)) (*archive.Report, error) {
-	f, err := os.Open(path) //nolint:gosec // the operator names it
+	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}

@@ -69,7 +69,7 @@ func (b *stepBars) show(step string, done, total uint64) {
 		b.step = step
 		b.move, b.finish = ui.ProgressEvery(b.w, fmt.Sprintf("%-8s MB", ui.Plain(step)), 1)
 	}
-	b.move(int(done>>20), int(total>>20)) //nolint:gosec // megabytes
+	b.move(int(done>>20), int(total>>20))
 }
 
 func (b *stepBars) end() {

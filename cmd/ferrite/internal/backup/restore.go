@@ -98,7 +98,7 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.Open(file) //nolint:gosec // the operator names it
+	f, err := os.Open(file)
 	if err != nil {
 		return err
 	}

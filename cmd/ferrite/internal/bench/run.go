@@ -67,7 +67,7 @@ func (f *benchFlags) check(c *cobra.Command, what string, bmcs int) error {
 		}
 	}
 	if f.out != "" {
-		err := os.MkdirAll(f.out, 0o755) //nolint:gosec // results are for everybody
+		err := os.MkdirAll(f.out, 0o755)
 		if err == nil {
 			err = writable(f.out)
 		}

@@ -42,7 +42,7 @@ type escaper struct {
 
 // feed takes one key. It returns the keys to send, or one of escapeKeys.
 func (e *escaper) feed(key byte) (send []byte, command byte) {
-	keys, upper := e.held+string([]byte{key}), byte(unicode.ToUpper(rune(key&0x7f))) //nolint:gosec // ASCII
+	keys, upper := e.held+string([]byte{key}), byte(unicode.ToUpper(rune(key&0x7f)))
 	e.held = ""
 	switch escaped := len(keys) == 2 && keys[0] == e.escape; {
 	case e.midLine:

@@ -56,7 +56,7 @@ func (o *consoleCommand) connect(c *cobra.Command, args []string) error {
 	defer leave(nil)
 	s := &consoleSession{consoleCommand: o, name: args[0], out: c.OutOrStdout(), notes: c.ErrOrStderr(), leave: leave, filter: stream.Filter{Level: stream.Live}}
 	in, _ := c.InOrStdin().(*os.File)
-	fd := int(in.Fd()) //nolint:gosec // a descriptor; -1 without a file
+	fd := int(in.Fd())
 	interactive := term.IsTerminal(fd)
 	if err := s.open(ctx, interactive); err != nil {
 		return err

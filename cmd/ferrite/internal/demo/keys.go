@@ -25,7 +25,7 @@ type keyboard struct {
 
 // listen puts the terminal into single-key mode; nil = no terminal.
 func (k *keyboard) listen() <-chan byte {
-	fd := int(os.Stdin.Fd()) //nolint:gosec // a descriptor
+	fd := int(os.Stdin.Fd())
 	was, err := unix.IoctlGetTermios(fd, unix.TCGETS)
 	if err != nil {
 		return nil
@@ -54,7 +54,7 @@ func (k *keyboard) listen() <-chan byte {
 func (k *keyboard) restore() {
 	k.once.Do(func() {
 		if k.was != nil {
-			_ = unix.IoctlSetTermios(int(os.Stdin.Fd()), unix.TCSETS, k.was) //nolint:gosec // a descriptor
+			_ = unix.IoctlSetTermios(int(os.Stdin.Fd()), unix.TCSETS, k.was)
 		}
 	})
 }

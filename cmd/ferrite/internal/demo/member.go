@@ -50,7 +50,7 @@ func launcher(work <-chan func()) {
 
 // start begins the process.
 func (m *demoMember) start() error {
-	cmd := exec.Command("/proc/self/exe", m.args...) //nolint:gosec // this very binary
+	cmd := exec.Command("/proc/self/exe", m.args...)
 	cmd.Args[0] = os.Args[0]
 	// The settings of the user's own conductor stay out.
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(kv string) bool { return strings.HasPrefix(kv, "FERRITE_") })
@@ -89,7 +89,7 @@ func (m *demoMember) attend(cmd *exec.Cmd, log io.Reader) {
 	var exit *exec.ExitError
 	switch {
 	case killed:
-	case errors.As(err, &exit) && exit.Sys().(syscall.WaitStatus).Signaled(): //nolint:forcetypeassert // on Linux it is one
+	case errors.As(err, &exit) && exit.Sys().(syscall.WaitStatus).Signaled():
 		m.cluster.struck(m)
 	default:
 		m.cluster.ended(m, err)

@@ -38,7 +38,7 @@ func readerGone(f *os.File) (gone bool) {
 	raw, err := f.SyscallConn()
 	if err == nil {
 		err = raw.Control(func(fd uintptr) {
-			state := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}} //nolint:gosec // descriptors are small
+			state := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}}
 			_, pollErr := unix.Poll(state, 0)
 			gone = pollErr == nil && state[0].Revents&(unix.POLLERR|unix.POLLHUP) != 0
 		})

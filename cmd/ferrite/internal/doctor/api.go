@@ -62,7 +62,7 @@ func newAPITarget(a *cmdutil.API, s *config.Config, version string) (t *apiTarge
 			trust.RootCAs, _ = textfile.Roots(s.String("tls_ca")) // a bad file is a finding of its own
 		}
 		if file := s.String("api_tls_cert"); file != "" {
-			trust.InsecureSkipVerify = true //nolint:gosec // exactly the certificate of the file is trusted, whatever its names
+			trust.InsecureSkipVerify = true // exactly the certificate of the file is trusted, whatever its names
 			trust.VerifyConnection = func(c tls.ConnectionState) error { return sameCertificate(file, c.PeerCertificates) }
 		}
 	}

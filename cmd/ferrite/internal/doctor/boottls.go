@@ -85,12 +85,12 @@ func (e *examination) endpoint(setting, address string, own *tls.Config) endpoin
 func chainAt(ctx context.Context, address string) ([]*x509.Certificate, error) {
 	ctx, cancel := context.WithTimeout(ctx, doctorTimeout)
 	defer cancel()
-	c, err := (&tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true}}).DialContext(ctx, "tcp", address) //nolint:gosec // the caller judges the chain, and nothing is sent
+	c, err := (&tls.Dialer{Config: &tls.Config{InsecureSkipVerify: true}}).DialContext(ctx, "tcp", address) // the caller judges the chain, and nothing is sent
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = c.Close() }()
-	return c.(*tls.Conn).ConnectionState().PeerCertificates, nil //nolint:forcetypeassert // the dialer documents the type
+	return c.(*tls.Conn).ConnectionState().PeerCertificates, nil
 }
 
 // judgeBootURL evaluates the TLS listener for those who are sent to it.

@@ -82,8 +82,8 @@ func doctorFlags(c *cobra.Command, a *cmdutil.API) {
 
 // examination is one run of all checks.
 type examination struct {
-	ctx      context.Context //nolint:containedctx // of one command
-	version  string          // of this binary
+	ctx      context.Context
+	version  string // of this binary
 	settings *config.Config
 	cfg      conductor.Config
 	valid    bool // settings and cfg are what the conductor would start with

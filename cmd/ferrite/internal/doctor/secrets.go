@@ -24,7 +24,7 @@ func knownSecrets(e *examination) *redact.Redactor {
 	lines := [][]string{os.Args, os.Environ()}
 	if e.pid != 0 { // its flags and environment may differ; only root and its user may read them
 		for _, f := range []string{"cmdline", "environ"} {
-			if b, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(e.pid), f)); err == nil { //nolint:gosec // of the kernel
+			if b, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(e.pid), f)); err == nil {
 				lines = append(lines, strings.Split(string(b), "\x00"))
 			}
 		}

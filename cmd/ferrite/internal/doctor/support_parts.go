@@ -114,7 +114,7 @@ func (b *bundle) machine() (string, error) {
 	}
 	var out strings.Builder
 	for _, f := range files {
-		text, err := os.ReadFile(f) //nolint:gosec // of the kernel
+		text, err := os.ReadFile(f)
 		if err != nil {
 			text = []byte(err.Error() + "\n")
 		}
@@ -206,7 +206,7 @@ func (b *bundle) readLog() (lines []string, err error) {
 	} else {
 		ctx, cancel := context.WithTimeout(b.e.ctx, 30*time.Second)
 		defer cancel()
-		text, err = exec.CommandContext(ctx, "journalctl", "--unit", "ferrite.service", "--no-pager", "--output", "short-iso", "--lines", strconv.Itoa(b.options.logLines)).Output() //nolint:gosec // a number
+		text, err = exec.CommandContext(ctx, "journalctl", "--unit", "ferrite.service", "--no-pager", "--output", "short-iso", "--lines", strconv.Itoa(b.options.logLines)).Output()
 		if err != nil {
 			err = fmt.Errorf("no log is known (systemd's journal: %w): name one with --log-file", err)
 		} else if !bytes.Contains(text, []byte("ferrite")) {
@@ -219,7 +219,7 @@ func (b *bundle) readLog() (lines []string, err error) {
 
 // readEnd reads the last bytes of a file, from the beginning of a line on.
 func readEnd(file string, most int64) ([]byte, error) {
-	f, err := os.Open(file) //nolint:gosec // the operator names it
+	f, err := os.Open(file)
 	if err != nil {
 		return nil, err
 	}

@@ -64,7 +64,7 @@ func (e *examination) shown(listen string) (cert *x509.Certificate, at string) {
 		return nil, ""
 	}
 	at = settings.LocalAddress(listen)
-	t := &tls.Config{InsecureSkipVerify: true} //nolint:gosec // it is looked at, and told nothing
+	t := &tls.Config{InsecureSkipVerify: true} // the certificate is only examined, and nothing is sent
 	if x := e.cfg.Cluster; x != nil && x.TLS != nil {
 		t.Certificates = x.TLS().Certificates // else the conductor logs an unknown peer
 	}

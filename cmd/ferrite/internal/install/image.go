@@ -69,7 +69,7 @@ func FindImage(ctx context.Context, log io.Writer, source, checksum string) (Ima
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
 		return i, cmdutil.Usagef("the image is %q: wanted an http or https URL, oci://REGISTRY/NAME:TAG, or file:///PATH of a file on the conductors", cmdutil.WithoutPassword(source))
 	}
-	t := http.DefaultTransport.(*http.Transport).Clone() //nolint:forcetypeassert // nobody has exchanged it
+	t := http.DefaultTransport.(*http.Transport).Clone()
 	t.ResponseHeaderTimeout = imageAnswers
 	web := &http.Client{Transport: t}
 	defer web.CloseIdleConnections()

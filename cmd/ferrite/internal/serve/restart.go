@@ -20,7 +20,7 @@ func restarter(ctx context.Context, log *slog.Logger) func() {
 		if ctx.Err() == nil && sdnotify.WatchdogInterval() == 0 {
 			binary, err := os.Executable() // it names the file of this version, or of the one that an upgrade has put in its place
 			if err == nil {
-				err = syscall.Exec(binary, os.Args, os.Environ()) //nolint:gosec // the same command again
+				err = syscall.Exec(binary, os.Args, os.Environ())
 			}
 			log.Error("the conductor cannot restart itself: start it again, and it repairs its data", "error", err)
 		}

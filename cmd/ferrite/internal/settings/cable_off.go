@@ -8,4 +8,4 @@ package settings
 import "ferrite/conductor"
 
 // cable leaves the network unchanged; see cable_on.go.
-func cable(string) (conductor.Cable, error) { return nil, nil } //nolint:nilnil // none is needed
+func cable(string) (conductor.Cable, error) { return nil, nil }

@@ -19,7 +19,7 @@ import (
 func cable(host string) (conductor.Cable, error) {
 	file := os.Getenv("CUTS_FILE")
 	if file == "" {
-		return nil, nil //nolint:nilnil // nobody wants to cut
+		return nil, nil
 	}
 	s, err := cables.Follow(host, file, slog.Default())
 	if err != nil {

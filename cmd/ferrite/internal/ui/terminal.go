@@ -20,7 +20,7 @@ func IsTerminal(w io.Writer) bool {
 // descriptor returns the file descriptor of w, or -1 if w is no file.
 func descriptor(w io.Writer) int {
 	f, _ := w.(*os.File)
-	return int(f.Fd()) //nolint:gosec // a descriptor
+	return int(f.Fd())
 }
 
 // TerminalSize returns the width and height of a terminal. Each falls back to that of 80 by 24 if the terminal reports none.

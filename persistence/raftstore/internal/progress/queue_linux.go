@@ -20,7 +20,7 @@ func sendQueue(c net.Conn) func() int {
 		}
 		if raw, err := socket.SyscallConn(); err == nil {
 			_ = raw.Control(func(fd uintptr) {
-				if n, err := unix.IoctlGetUint32(int(fd), unix.SIOCOUTQ); err == nil { //nolint:gosec // a descriptor fits an int
+				if n, err := unix.IoctlGetUint32(int(fd), unix.SIOCOUTQ); err == nil {
 					bytes = int(n)
 				}
 			})
