@@ -20,12 +20,6 @@ const (
 	VerbService     = "service"
 )
 
-// InUsePrefix begins the reason of a node that is retired because its machine was in use when it was enrolled.
-const InUsePrefix = "In use when it was enrolled: "
-
-// EnrolledInUse reports whether the machine may run a system that its provision state does not show.
-func (n *Node) EnrolledInUse() bool { return strings.HasPrefix(n.RetiredReason, InUsePrefix) }
-
 // apply is PUT states/provision, from the FSM check on (spec fsm.json request_check_order 4, 5, 14).
 func (m SetProvision) apply(s *step) (Decision, error) {
 	op, n := m.MsgName(), s.n
@@ -52,8 +46,8 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	if n.Protected && v.Destroys {
 		return s.d, s.protected(op)
 	}
-	if n.EnrolledInUse() && (v.Event == "clean" || v.Event == "inspect" && s.usesAgent(inspection)) {
-		return s.d, refuse(op, n, Invalid, "Node %s was in use when it was enrolled, and this would reboot it. Unset retired if it is free.", n.UUID)
+	if err := n.refuseInUse(m, s.usesAgent(inspection)); err != nil {
+		return s.d, err
 	}
 	if err := s.locked(op); err != nil {
 		return s.d, err
