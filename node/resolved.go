@@ -1,0 +1,78 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"crypto/sha256"
+	"fmt"
+)
+
+// ResolvedImage is what the request for a deployment has found at image_source: a disk image in a registry, or else a compressed file.
+type ResolvedImage struct {
+	Source          string // the ImageSourceID that it holds for
+	Manifest, Layer string // digests in the registry, which has shown them for the node's pull secret; "" = a compressed file
+	Size            int64  // of the layer
+}
+
+const (
+	// resolvedImage is the key of driver_internal_info with a ResolvedImage. Every owner of the flow writes that layer, wherever the tag moves.
+	resolvedImage = "resolved_image"
+	// addedLocal marks that record if it has put downloadSource into instance_info.
+	addedLocal     = "added_download_source"
+	downloadSource = "image_download_source"
+)
+
+// ImageSourceID stands for the value of image_source, which may hold a secret.
+func (n *Node) ImageSourceID() string {
+	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(str(n.InstanceInfo[ImageSource]))))
+}
+
+// ResolvedImage returns what a request has found at the present image_source; nil = nothing.
+func (n *Node) ResolvedImage() *ResolvedImage {
+	m, _ := n.DriverInternalInfo[resolvedImage].(map[string]any)
+	if m == nil || m["source"] != n.ImageSourceID() {
+		return nil
+	}
+	size, _ := m["size"].(float64)
+	return &ResolvedImage{Source: str(m["source"]), Manifest: str(m["manifest"]), Layer: str(m["layer"]), Size: int64(size)}
+}
+
+// RegistryImage returns the disk image that a request has found in the registry that image_source names.
+func (n *Node) RegistryImage() (ResolvedImage, bool) {
+	if found := n.ResolvedImage(); found != nil && found.Layer != "" {
+		return *found, true
+	}
+	return ResolvedImage{}, false
+}
+
+// HadRegistryImage reports whether the instance's last deployment was of a disk image in a registry, whatever image_source names now.
+func (n *Node) HadRegistryImage() bool {
+	m, _ := n.DriverInternalInfo[resolvedImage].(map[string]any)
+	return m["layer"] != nil
+}
+
+// recordResolved replaces what an earlier deployment has found. A compressed file gets image_download_source local, which every version
+// obeys: no owner of the flow can then give the file to an agent, which would write it to the disk as it is.
+func (m SetProvision) recordResolved(n *Node) {
+	if !m.Deploys() && m.fsmEvent() != "delete" {
+		return
+	}
+	if old, ok := n.DriverInternalInfo[resolvedImage].(map[string]any); ok {
+		n.DriverInternalInfo = Without(n.DriverInternalInfo, resolvedImage)
+		if old[addedLocal] == true && n.InstanceInfo[downloadSource] == "local" {
+			n.InstanceInfo = Without(n.InstanceInfo, downloadSource)
+		}
+	}
+	found := m.Resolved
+	if found == nil {
+		return
+	}
+	record := map[string]any{"source": found.Source}
+	if found.Layer != "" {
+		record["manifest"], record["layer"], record["size"] = found.Manifest, found.Layer, float64(found.Size)
+	} else if n.InstanceInfo[downloadSource] != "local" {
+		record[addedLocal], n.InstanceInfo = true, With(n.InstanceInfo, downloadSource, "local")
+	}
+	n.DriverInternalInfo = With(n.DriverInternalInfo, resolvedImage, record)
+}
