@@ -19,8 +19,8 @@ import (
 
 // Sender sends the request of a job to one node.
 type Sender interface {
-	// SendJobRequest handles the request as if the job's creator had sent it. It returns the HTTP status and, for a refusal, its text.
-	SendJobRequest(ctx context.Context, job *inventory.Job, body string, target inventory.JobTarget, ticket node.Ticket) (status int, text string)
+	// SendJobRequest handles the request as if the job's creator had sent it. It returns the HTTP status and the refusal, if any.
+	SendJobRequest(ctx context.Context, job *inventory.Job, body string, target inventory.JobTarget, ticket node.Ticket) (status int, refusal *node.Error)
 }
 
 // Runner works on the jobs of one conductor.

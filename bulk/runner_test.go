@@ -29,9 +29,10 @@ import (
 // rig runs jobs on a store in memory, in the virtual time of a synctest bubble.
 type rig struct {
 	*Jobs
-	t    *testing.T
-	mem  *memory.Store
-	send func(nodeUUID string, ticket node.Ticket) (int, string)
+	t      *testing.T
+	mem    *memory.Store
+	send   func(nodeUUID string, ticket node.Ticket) (int, string)
+	causes map[string]node.Error // of the refusals of send, by node
 
 	mu    sync.Mutex
 	taken map[string][]time.Time // when requests took effect, by node
@@ -47,9 +48,14 @@ func withRig(t *testing.T, test func(*testing.T, *rig)) {
 	})
 }
 
-func (r *rig) SendJobRequest(_ context.Context, _ *inventory.Job, _ string, target inventory.JobTarget, ticket node.Ticket) (int, string) {
-	nodeUUID := target.UUID
-	return r.send(nodeUUID, ticket)
+func (r *rig) SendJobRequest(_ context.Context, _ *inventory.Job, _ string, target inventory.JobTarget, ticket node.Ticket) (int, *node.Error) {
+	status, text := r.send(target.UUID, ticket)
+	if status < http.StatusMultipleChoices {
+		return status, nil
+	}
+	refusal := r.causes[target.UUID]
+	refusal.Text = text
+	return status, &refusal
 }
 
 // accept redeems a ticket as the actor of a node does.

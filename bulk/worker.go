@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 
 	"ferrite/command"
@@ -80,24 +79,24 @@ func (w *worker) send(ctx, limited context.Context) result {
 		if job.State == inventory.JobCanceling {
 			return w.untouched(inventory.ItemSkipped, 0, "")
 		}
-		status, text := w.run.Sender.SendJobRequest(limited, job, w.run.body, w.target, node.Ticket{ID: w.key.ID, Rev: w.ticket})
+		status, refusal := w.run.Sender.SendJobRequest(limited, job, w.run.body, w.target, node.Ticket{ID: w.key.ID, Rev: w.ticket})
 		switch {
 		case status < http.StatusMultipleChoices:
 			return ended(inventory.ItemAccepted, 0, "")
-		case command.PredatesJobs(text):
+		case command.PredatesJobs(refusal.Text):
 			return w.sendWithoutTicket(ctx)
-		case !transient(job.Spec, status, text) || time.Now().After(giveUp) || !ctxtime.Sleep(limited, pause):
-			return w.untouched(inventory.ItemFailed, status, text)
+		case !transient(job.Spec, status, refusal) || time.Now().After(giveUp) || !ctxtime.Sleep(limited, pause):
+			return w.untouched(inventory.ItemFailed, status, refusal.Text)
 		}
 		w.ticket = 0
 	}
 }
 
 // transient reports whether a refused request should be repeated. Only a patch waits for a busy node: a power or provision
-// request would undo the operation that it waited for. The texts are Ironic's; other conflicts, such as a taken name, are final.
-func transient(spec inventory.JobSpec, status int, text string) bool {
+// request would undo the operation that it waited for. Other conflicts, such as a taken name, are final.
+func transient(spec inventory.JobSpec, status int, refusal *node.Error) bool {
 	if status == http.StatusConflict && spec.Verb == inventory.JobPatch && !spec.DryRun {
-		return strings.Contains(text, "is locked by host") || strings.Contains(text, "state transition is in progress")
+		return refusal.Busy()
 	}
 	return status == http.StatusServiceUnavailable
 }
@@ -130,13 +129,13 @@ func (w *worker) sendWithoutTicket(ctx context.Context) result {
 	if err := w.mark(ctx, inventory.ItemSent); err != nil {
 		return result{err: err}
 	}
-	switch status, text := w.run.Sender.SendJobRequest(ctx, w.run.resumed, w.run.body, w.target, node.Ticket{}); {
+	switch status, refusal := w.run.Sender.SendJobRequest(ctx, w.run.resumed, w.run.body, w.target, node.Ticket{}); {
 	case status < http.StatusMultipleChoices:
 		return result{JobItem: inventory.JobItem{State: inventory.ItemAccepted}}
 	case status == http.StatusServiceUnavailable:
-		return ended(inventory.ItemUnconfirmed, status, text)
+		return ended(inventory.ItemUnconfirmed, status, refusal.Text)
 	default:
-		return ended(inventory.ItemFailed, status, text)
+		return ended(inventory.ItemFailed, status, refusal.Text)
 	}
 }
 

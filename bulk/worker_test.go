@@ -15,13 +15,14 @@ import (
 )
 
 func TestOnlyAPatchWaitsForABusyNode(t *testing.T) {
-	refusals := map[string]string{"0": "Node 0 is locked by host c1", "1": "Node 1 can not be updated while a state transition is in progress.", "2": "The name is taken."}
+	causes := map[string]node.Error{"0": {Kind: node.Locked}, "1": {Kind: node.Conflict, InTransition: true}, "2": {Kind: node.Exists}}
 	for verb, want := range map[string]int{inventory.JobPatch: 2, inventory.JobPower: 0} {
 		withRig(t, func(t *testing.T, r *rig) {
 			free := time.Now().Add(time.Minute)
+			r.causes = causes
 			r.send = func(id string, ticket node.Ticket) (int, string) {
 				if time.Now().Before(free) {
-					return http.StatusConflict, refusals[id]
+					return http.StatusConflict, `The name "is locked by host" is taken.`
 				}
 				return r.accept(id, ticket)
 			}

@@ -26,6 +26,7 @@ const DefaultVersion = "1.89"
 const (
 	headerExtensions = "Ferrite-Extensions"
 	headerStale      = "Ferrite-Stale"
+	headerUnchanged  = "Ferrite-Unchanged"
 	headerVersion    = "X-OpenStack-Ironic-API-Version"
 	headerMinVersion = "X-OpenStack-Ironic-API-Minimum-Version"
 	headerMaxVersion = "X-OpenStack-Ironic-API-Maximum-Version"

@@ -174,3 +174,16 @@ func TestImagesCannotBeOverlooked(t *testing.T) {
 		t.Errorf("an older conductor would run %s (%v)", b, err)
 	}
 }
+
+func TestARefusalSaysWhetherATransitionCausedIt(t *testing.T) {
+	const text = "Node a can not be updated while a state transition is in progress."
+	for _, want := range []bool{true, false} {
+		b, _ := EncodeReply(Reply{Err: &node.Error{Kind: node.Conflict, Text: text, InTransition: want}})
+		if r, err := DecodeReply(b); err != nil || r.Err.Busy() != want {
+			t.Errorf("%s: got %+v, %v", b, r.Err, err)
+		}
+	}
+	if r, err := DecodeReply([]byte(`{"Err":{"Kind":"conflict","Text":"` + text + `"}}`)); err != nil || !r.Err.Busy() {
+		t.Errorf("the refusal of e546c4e: got %+v, %v", r.Err, err)
+	}
+}

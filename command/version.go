@@ -6,6 +6,8 @@ package command
 import (
 	"errors"
 	"strings"
+
+	"ferrite/node"
 )
 
 // ErrOlderOwner is the cause of a refusal by an owner whose version lacks the request.
@@ -14,4 +16,12 @@ var ErrOlderOwner = errors.New("nothing was done, try again after that conductor
 // UnknownRequest reports whether an error text is DecodeRequest's refusal of a name. Version 0.1.0 marks it in no other way.
 func UnknownRequest(text string) bool {
 	return strings.HasPrefix(text, `a request "`) && strings.Contains(text, "from another conductor is not known here")
+}
+
+// inTransition returns the field of that name. Conductors up to e546c4e mark this refusal only by its text.
+func (e *wireError) inTransition() bool {
+	if e.InTransition != nil {
+		return *e.InTransition
+	}
+	return e.Kind == node.Conflict && strings.HasSuffix(e.Text, "while a state transition is in progress.")
 }

@@ -110,8 +110,8 @@ func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
 }
 
 // SendJobRequest sends a job's request to one node through the policy, the handler and the audit log of the single
-// request, at the newest microversion (J4). It returns the status and, for a refusal, its text.
-func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body string, target inventory.JobTarget, ticket node.Ticket) (status int, text string) {
+// request, at the newest microversion (J4). It returns the status and the refusal, if any, whose Text is all that a client would read.
+func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body string, target inventory.JobTarget, ticket node.Ticket) (status int, refusal *node.Error) {
 	nodeUUID := target.UUID
 	caller, _ := callerOf(job)
 	r := &request{
@@ -122,7 +122,7 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	defer func() {
 		if p := recover(); p != nil {
 			s.cfg.Logger.Error("panic in a request of a bulk job", "job", job.UUID, "node", nodeUUID, "panic", p, "stack", string(debug.Stack()))
-			status, text = http.StatusInternalServerError, "Internal error: the conductor's log has the details."
+			status, refusal = http.StatusInternalServerError, &node.Error{Kind: node.Internal, Text: "Internal error: the conductor's log has the details."}
 		}
 		if !job.Spec.DryRun {
 			r.ctx.SetStatusCode(status)
@@ -141,10 +141,15 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	if err == nil {
 		err = r.handleIfSelected(job.Spec, target)
 	}
-	if err != nil {
-		return r.statusOf(err)
+	if err == nil {
+		return r.ctx.Response.StatusCode(), nil
 	}
-	return r.ctx.Response.StatusCode(), ""
+	refusal = &node.Error{Kind: node.Internal}
+	if cause, ok := errors.AsType[*node.Error](err); ok {
+		refusal.Kind, refusal.InTransition = cause.Kind, cause.InTransition
+	}
+	status, refusal.Text = r.statusOf(err)
+	return status, refusal
 }
 
 // handleIfSelected runs a job's request only on a version of the node that satisfies the field terms (J5). If an earlier copy

@@ -163,8 +163,8 @@ func TestAProjectsJobNamesOnlyListedHosts(t *testing.T) { // J4
 	} {
 		id := c.want(202, "POST", "/v1/x/bulk", `{"selector":"shared",`+row.action+`}`, c.as("member@blue")).get("uuid")
 		job, _ := c.store.Get(persistence.Key{Kind: persistence.KindJob, ID: fmt.Sprint(id)})
-		status, text := c.api.SendJobRequest(t.Context(), job.Value.(*inventory.Job), row.body, inventory.JobTarget{UUID: sharedID}, node.Ticket{})
+		status, refusal := c.api.SendJobRequest(t.Context(), job.Value.(*inventory.Job), row.body, inventory.JobTarget{UUID: sharedID}, node.Ticket{})
 		assert.Equal(t, 403, status)
-		assert.Contains(t, text, "project_url_hosts")
+		assert.Contains(t, refusal.Text, "project_url_hosts")
 	}
 }

@@ -203,7 +203,9 @@ func TestWithoutQuorum(t *testing.T) {
 	if a := w.want(200, "GET", "/v1/nodes/rack7-u12", "", "Ferrite-Stale: 1"); a.Header.Get("Ferrite-Stale") == "" {
 		t.Error("a stale answer does not say so")
 	}
-	w.want(503, "PUT", "/v1/nodes/rack7-u12/maintenance", "", "Ferrite-Stale: 1")
+	if a := w.want(503, "PUT", "/v1/nodes/rack7-u12/maintenance", "", "Ferrite-Stale: 1"); a.Header.Get("Ferrite-Unchanged") == "" {
+		t.Error("a write that was refused before its handler ran does not say that nothing has changed")
+	}
 	w.want(200, "GET", "/v1/drivers", "")
 	w.store.SetQuorum(true)
 	if a := w.want(200, "GET", "/v1/nodes/rack7-u12", ""); a.Header.Get("Ferrite-Stale") != "" {

@@ -41,6 +41,8 @@ type Error struct {
 
 	// Ahead is the number of waiting requests if this one was refused for overload; 0 = refused for another reason.
 	Ahead int
+	// InTransition marks a Conflict that ends when the node reaches a stable provision state.
+	InTransition bool
 }
 
 // Error returns the text for clients, followed by the cause.
@@ -56,6 +58,9 @@ func (e *Error) Error() string {
 
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
+
+// Busy reports whether the request was refused only because other work on the node is under way.
+func (e *Error) Busy() bool { return e.Kind == Locked || e.InTransition }
 
 // kindOf is the kind of a refusal.
 func kindOf(err error) Kind {

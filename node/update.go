@@ -71,7 +71,9 @@ func (s *step) patchAllowed(op string, m UpdateNode) error {
 	n := s.old
 	onlyInstance := slices.Equal(m.Changed, []string{"instance_uuid"}) && m.Want.InstanceUUID == "" && n.Maintenance
 	if n.TargetProvisionState != "" && !fsm[n.ProvisionState].Patch && !onlyInstance {
-		return refuse(op, n, Conflict, "Node %s can not be updated while a state transition is in progress.", n.UUID)
+		refusal := refuse(op, n, Conflict, "Node %s can not be updated while a state transition is in progress.", n.UUID)
+		refusal.InTransition = true
+		return refusal
 	}
 	if n.ProvisionState == Inspecting && s.env.Meta.Minor >= 39 {
 		return refuse(op, n, Conflict, "Node %s can not be updated while it is in state %q.", n.UUID, n.ProvisionState)

@@ -171,8 +171,10 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 
 // mayHaveStarted reports whether a failed request may still have created its job. Single requests would then do everything twice.
 func mayHaveStarted(err error) bool {
-	if status := client.Status(err); status != 0 {
-		return status >= http.StatusInternalServerError && !strings.Contains(err.Error(), "Nothing can be changed now")
+	if answer, ok := errors.AsType[*client.Error](err); ok {
+		// Conductors up to e546c4e say it only in the text.
+		unchanged := answer.Unchanged || strings.HasPrefix(answer.Text, "Nothing can be changed now")
+		return answer.Status >= http.StatusInternalServerError && !unchanged
 	}
 	var op *net.OpError
 	unsent := errors.As(err, &op) && op.Op == "dial" || errors.As(err, new(*tls.CertificateVerificationError))
