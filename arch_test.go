@@ -9,9 +9,16 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/fstest"
 )
+
+// ourPackages parses the module once for the tests that only read its packages.
+var ourPackages = sync.OnceValues(func() (map[string][]source, error) {
+	packages, _, err := parse(os.DirFS("."))
+	return packages, err
+})
 
 // TestHouse checks every Go file of the module against the map in archmap_test.go.
 func TestHouse(t *testing.T) {
@@ -42,7 +49,7 @@ func TestMapPointsDown(t *testing.T) {
 
 // TestCheckSeesEveryPackage: a walk that found no packages would pass every check.
 func TestCheckSeesEveryPackage(t *testing.T) {
-	packages, _, err := parse(os.DirFS("."))
+	packages, err := ourPackages()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +76,10 @@ func TestPlantedViolations(t *testing.T) {
 		{"on another system", "bmc/a_windows.go", "package bmc\n\nimport _ \"ferrite/actors\"", "bmc may not import actors: "},
 		{"of the root", "a.go", "package ferrite\n\nimport _ \"ferrite/node\"", " may not import node: "},
 		{"internal may be used", "sim/a.go", "package sim\n\nimport _ \"ferrite/internal/config\"", ""},
-		{"internal uses nothing", "internal/config/a.go", "package config\n\nimport _ \"ferrite/node\"", "without a row imports nothing of ours"},
+		{"internal uses nothing", "internal/config/a.go", "package config\n\nimport _ \"ferrite/node\"", "internal/ imports no other top-level folder"},
+		{"nor with a row", "internal/lldp/a.go", "// Package lldp has a row.\npackage lldp\n\nimport _ \"ferrite/httpapi/internal/new\"", "internal/ imports no other top-level folder"},
+		{"nor in its tests", "internal/config/a_test.go", "package config\n\nimport _ \"ferrite/node\"", "internal/ imports no other top-level folder"},
+		{"its tests may use internal", "internal/config/a_test.go", "package config\n\nimport _ \"ferrite/internal/slow\"", ""},
 		{"internal uses no internal", "internal/config/a.go", "package config\n\nimport _ \"ferrite/internal/udpbatch\"", "without a row imports nothing of ours"},
 		{"a private package may be used", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/httpapi/internal/new\"", ""},
 		{"a private package needs a row to use ours", "sim/internal/new/doc.go", "// Package new is new.\npackage new\n\nimport _ \"ferrite/actors\"", "without a row imports nothing of ours"},

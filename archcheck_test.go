@@ -41,6 +41,7 @@ func check(tree fs.FS) ([]string, error) {
 	for pkg, files := range packages {
 		wrong = append(wrong, checkPackage(pkg, files)...)
 		for _, f := range files {
+			wrong = append(wrong, checkLibrary(pkg, f)...)
 			if !f.test {
 				wrong = append(wrong, checkImports(pkg, f)...)
 				wrong = append(wrong, checkPurity(pkg, f)...)
@@ -123,11 +124,27 @@ func checkImports(pkg string, f source) []string {
 		ours, ok := strings.CutPrefix(imported, module+"/")
 		switch {
 		case !ok:
+		case within(pkg, "internal") && !within(ours, "internal"): // checkLibrary reports it
 		case leaf(pkg):
 			say(s, "%s imports %s: an internal package without a row imports nothing of ours", pkg, ours)
 		case leaf(ours) || private(pkg, ours):
 		case !slices.Contains(house[rowOf(pkg)].may, rowOf(ours)):
 			say(s, "%s may not import %s: %s", pkg, ours, house[rowOf(pkg)].why)
+		}
+	}
+	return wrong
+}
+
+// checkLibrary keeps the top-level internal folder below all others, whatever the map allows, and in tests too.
+func checkLibrary(pkg string, f source) []string {
+	if !within(pkg, "internal") {
+		return nil
+	}
+	var wrong []string
+	for _, s := range f.ast.Imports {
+		imported, _ := strconv.Unquote(s.Path.Value)
+		if within(imported, module) && !within(imported, module+"/internal") {
+			wrong = append(wrong, fmt.Sprintf("%s: %s imports %s: internal/ imports no other top-level folder, so move the code to its subject", f.set.Position(s.Pos()), pkg, imported))
 		}
 	}
 	return wrong

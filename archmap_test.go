@@ -6,7 +6,7 @@ package ferrite_test
 // place is a package's position in the layering.
 type place struct {
 	layer int      // 0 is the ground; imports point down, or to a package of the same layer that this one lies in, or to a lower floor
-	may   []string // packages of ours that its files may import, besides its private ones and internal ones without a row; tests may import anything
+	may   []string // packages of ours that its files may import, besides its private ones and internal ones without a row; tests outside internal/ may import anything
 	why   string
 }
 
@@ -174,6 +174,26 @@ var floors = [][]string{
 	},
 	{"conductor/drivers", "conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
 	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/*"},
+}
+
+// largeType records the size of a type that has too many jobs. Its counts may only fall.
+type largeType struct {
+	pkg, name string
+	methods   int
+	// helpers are methods in all but form: the package's functions and methods that take the type and are called by name, and the
+	// methods of types that embed it. A function that only stands in a table, as a route's handler does, is no helper.
+	helpers int
+	entry   string // the method by which an interface hands the type to each of its implementations, which is no helper either
+}
+
+var largeTypes = []largeType{
+	{pkg: "node", name: "step", methods: 276, helpers: 0, entry: "apply"},
+
+	{pkg: "httpapi", name: "request", methods: 196, helpers: 43},
+
+	{pkg: "bmc/redfish", name: "machine", methods: 154, helpers: 8},
+
+	{pkg: "actors", name: "Fleet", methods: 95, helpers: 0},
 }
 
 // fence restricts a library to the packages that wrap it.

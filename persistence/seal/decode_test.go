@@ -1,17 +1,22 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package jsonvalue
+package seal_test
 
 import (
 	"bytes"
 	"encoding/json"
 	"errors"
 	"reflect"
+	"regexp"
 	"testing"
 
+	"ferrite/internal/jsonvalue"
 	"ferrite/node"
 )
+
+// longNumber matches the records whose numbers the decoder keeps as they are written.
+var longNumber = regexp.MustCompile(`[0-9]{16}`)
 
 // The decoder of records reads what encoding/json reads, and refuses what it refuses: members of two versions of ferrite must
 // reach the same state (L4).
@@ -29,8 +34,8 @@ func FuzzUnmarshal(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var want, got node.Node
-		werr, gerr := json.Unmarshal(data, &want), Unmarshal(data, &got)
-		if longNumber(data) {
+		werr, gerr := json.Unmarshal(data, &want), jsonvalue.Unmarshal(data, &got)
+		if longNumber.Match(data) {
 			var kept node.Node
 			kerr := keepingNumbers(data, &kept)
 			if (kerr == nil) != (gerr == nil) || kerr == nil && !reflect.DeepEqual(kept, got) {
@@ -97,11 +102,11 @@ func floatIn(v any) any {
 func TestUnmarshalRefusesWhatFollows(t *testing.T) {
 	for _, number := range []string{"1", "12345678901234567890"} {
 		for _, after := range []string{"x", "{}", "]", ",", "\x00", " 1"} {
-			if err := Unmarshal([]byte(`{"Extra":{"n":`+number+`}}`+after), &node.Node{}); err == nil {
+			if err := jsonvalue.Unmarshal([]byte(`{"Extra":{"n":`+number+`}}`+after), &node.Node{}); err == nil {
 				t.Errorf("%s with %q behind it was taken", number, after)
 			}
 		}
-		if err := Unmarshal([]byte(`{"Extra":{"n":`+number+"}} \r\n\t"), &node.Node{}); err != nil {
+		if err := jsonvalue.Unmarshal([]byte(`{"Extra":{"n":`+number+"}} \r\n\t"), &node.Node{}); err != nil {
 			t.Errorf("%s with space behind it: %v", number, err)
 		}
 	}

@@ -1,13 +1,14 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package jsonvalue
+package seal_test
 
 import (
 	"bytes"
 	"encoding/json"
 	"testing"
 
+	"ferrite/internal/jsonvalue"
 	"ferrite/node"
 )
 
@@ -17,7 +18,7 @@ func BenchmarkOwnedNode(b *testing.B) {
 		`"DriverInfo":{"ipmi_address":"192.0.2.7","ipmi_port":623,"ipmi_username":"admin"},"Properties":{"cpus":64,"cpu_arch":"x86_64"},` +
 		`"ProvisionUpdatedAt":"2026-01-02T03:04:05Z","Owner":{"Name":"c1","Incarnation":9083770076533076624,"Epoch":3}}`)
 	for name, decode := range map[string]func([]byte, any) error{
-		"ours": Unmarshal,
+		"ours": jsonvalue.Unmarshal,
 		"standard": func(data []byte, v any) error {
 			d := json.NewDecoder(bytes.NewReader(data))
 			d.UseNumber()
