@@ -9,11 +9,11 @@
 //	if s.Matches(n) { ... }
 //
 // Blanks separate terms. A node matches if one name term names it (or there is no name term), no !name term names it,
-// and every field term holds. docs/BULK.md has the grammar.
+// and every field term holds. docs/BULK.md has the grammar. A Review finds exclusions that are valid but may be mistyped.
 //
 // # Concurrency
 //
-// A Selector is immutable.
+// A Selector is immutable. A Review belongs to one goroutine.
 //
 // # Failure
 //
