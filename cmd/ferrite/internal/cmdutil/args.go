@@ -4,10 +4,8 @@
 package cmdutil
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -16,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/node"
 )
 
@@ -135,29 +132,4 @@ func OutputFlag(c *cobra.Command, output *string, forms ...string) *pflag.Flag {
 	c.Flags().StringVarP(output, "output", "o", forms[0], strings.Join(forms[:last], ", ")+" or "+forms[last])
 	c.PreRunE = func(*cobra.Command, []string) error { return OneOf("output", *output, forms...) }
 	return c.Flags().Lookup("output")
-}
-
-// Confirm asks for confirmation of an irreversible action. A non-interactive user must pass --yes.
-func Confirm(c *cobra.Command, yes bool, question string) error {
-	if yes {
-		return nil
-	}
-	return Ask(c, question, "this cannot be undone")
-}
-
-// Ask returns an error unless the user answers yes. Without a terminal the error gives the reason for the question.
-func Ask(c *cobra.Command, question, reason string) error {
-	in, out := c.InOrStdin(), c.ErrOrStderr()
-	if w, ok := in.(io.Writer); !ok || !ui.IsTerminal(out) || !ui.IsTerminal(w) {
-		return Usagef("%s: add --yes to confirm (there is no terminal to ask on)", reason)
-	}
-	fmt.Fprintf(out, "%s [y/N] ", question)
-	line, err := bufio.NewReader(in).ReadString('\n')
-	if err != nil && !errors.Is(err, io.EOF) {
-		return err
-	}
-	if answer := strings.ToLower(strings.TrimSpace(line)); answer != "y" && answer != "yes" {
-		return errors.New("nothing was changed: the answer was not yes")
-	}
-	return nil
 }
