@@ -4,22 +4,13 @@
 package httpapi
 
 import (
-	"bytes"
 	"errors"
-	"fmt"
-	"io"
-	"maps"
 	"net/http"
-	"slices"
 	"strings"
-
-	"github.com/google/uuid"
-	"go.yaml.in/yaml/v3"
 
 	"ferrite/bmc"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
-	"ferrite/internal/textfile"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -139,99 +130,4 @@ func (r *request) neutronVIF(n *node.Node, m node.Msg) error {
 	default:
 		return err
 	}
-}
-
-// ReadNetworkTraits reads and validates a file in the format of Ironic's trait-based networking.
-func ReadNetworkTraits(file string) (inventory.NetworkTraits, error) {
-	text, err := textfile.ReadUTF8(file)
-	if err != nil {
-		return nil, err
-	}
-	var traits inventory.NetworkTraits
-	d := yaml.NewDecoder(bytes.NewReader(text))
-	d.KnownFields(true)
-	if err := d.Decode(&traits); err != nil && !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("%s: wanted traits with order and actions (action, filter, min_count, max_count): %w", file, err)
-	}
-	for _, name := range slices.Sorted(maps.Keys(traits)) {
-		if len(traits[name].Actions) == 0 {
-			return nil, fmt.Errorf("%s: %s: wanted a list of actions, found none", file, name)
-		}
-		for i, a := range traits[name].Actions {
-			if err := a.Validate(); err != nil {
-				return nil, fmt.Errorf("%s: %s: action %d: %w", file, name, i+1, err)
-			}
-		}
-	}
-	return traits, nil
-}
-
-// applyNetworkTraits adds the actions for a node's instance to m, and the members of the body that their filters read.
-func (r *request) applyNetworkTraits(m *inventory.AttachVIF, n *node.Node, body map[string]any) error {
-	if m.Actions = r.s.networkTraits.Actions(n); len(m.Actions) == 0 {
-		return nil
-	}
-	name, ok := body["name"].(string)
-	if !ok && body["name"] != nil {
-		return invalid("Schema error for vif: name: wanted a string, found %s", wire.Shown(body["name"]))
-	}
-	m.NetworkName, m.NewPortgroup = name, uuid.NewString()
-	tags, ok := body["tags"].([]any)
-	if !ok && body["tags"] != nil {
-		tags = []any{body["tags"]} // the CLI's --vif-info cannot send a list
-	}
-	for _, v := range tags {
-		tag, ok := v.(string)
-		if !ok {
-			return invalid("Schema error for vif: tags: wanted strings, found %s", wire.Shown(v))
-		}
-		m.NetworkTags = append(m.NetworkTags, tag)
-	}
-	return nil
-}
-
-// maxVIFBytes bounds the ID of a recorded VIF. Neutron's are UUIDs.
-const maxVIFBytes = 255
-
-// vifRecordRoutes are for system admins only, because nobody checks whose VIFs these are.
-func vifRecordRoutes() []route {
-	return []route{{
-		method: put, path: "/x/nodes/{node}/vifs", rule: policy.Must("node:vif:record"), handle: strict(withNode(recordVIFs)), rank: node.RankBulk,
-		doc: openapi.NoContent("Record the VIFs that another service has attached", openapi.Object("vifs!", "object")),
-	}}
-}
-
-// recordVIFs replaces the VIFs of a node that is being moved here, and calls no network service. Each port or group is one commit, so a
-// request that failed is repeated.
-func recordVIFs(r *request, n *node.Node) error {
-	body, err := wire.DecodeObject(r.ctx.PostBody())
-	if err != nil {
-		return err
-	}
-	given, ok := body["vifs"].(map[string]any)
-	if !ok || len(body) > 1 {
-		return invalid(`Wanted only "vifs", an object with the UUIDs of ports or port groups as keys and the IDs of their VIFs as values.`)
-	}
-	vifs := map[string]string{}
-	for _, place := range slices.Sorted(maps.Keys(given)) {
-		id, _ := given[place].(string)
-		if id == "" || len(id) > maxVIFBytes {
-			return invalid("The VIF of %s: wanted an ID of 1 to %d bytes, found %s.", wire.Shown(place), maxVIFBytes, wire.Shown(given[place]))
-		}
-		vifs[place] = id
-	}
-	store := r.s.cfg.Reader
-	updates, err := inventory.RecordVIFs(inventory.Around{
-		Node: n, Ports: persistence.Of[inventory.Port](store, n.UUID), Groups: persistence.Of[inventory.Portgroup](store, n.UUID),
-	}, vifs)
-	if err != nil {
-		return err
-	}
-	for _, m := range updates {
-		if _, err := r.do(n.UUID, m); err != nil {
-			return err
-		}
-	}
-	r.empty(http.StatusNoContent)
-	return nil
 }

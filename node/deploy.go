@@ -3,10 +3,7 @@
 
 package node
 
-import (
-	"cmp"
-	"slices"
-)
+import "cmp"
 
 func (s *step) startDeploy(op string, m SetProvision) error {
 	n := s.n
@@ -40,55 +37,6 @@ func (s *step) startDeploy(op string, m SetProvision) error {
 		return err
 	}
 	return s.flow(m.fsmEvent(), Intent{Verb: verb, Agent: n.rootVolume() != "", Steps: steps})
-}
-
-// Keys of driver_internal_info that mark an instance which is not on the machine's disk.
-const (
-	ramdiskInstance = "ramdisk_instance" // true: it lives in memory
-	volumeInstance  = "volume_instance"  // the type of the volume that holds it
-)
-
-// Keys of driver_internal_info that storage drivers need.
-const (
-	// VolumesDeployed is set by a deployment that has switched the machine off and begun to attach. The next deployment removes it.
-	VolumesDeployed = "volumes_deployed"
-	// VolumesInstance keeps the instance's UUID until the driver removes it: a failed tear down forgets the instance, but not its volumes.
-	VolumesInstance = "volumes_instance_uuid"
-)
-
-// Types of volumes. iPXE attaches an iSCSI volume at every boot; the firmware sees a Fibre Channel volume as a disk.
-const (
-	VolumeISCSI        = "iscsi"
-	VolumeFibreChannel = "fibre_channel"
-)
-
-// Volumes is what a storage driver says about a node's volumes.
-type Volumes struct {
-	Root    string // type of the volume that replaces an image; "" = the instance needs an image
-	Used    bool   // the node has volumes, or some may still be attached
-	Settled bool   // they were attached as they are recorded now
-}
-
-func (n *Node) rootVolume() string { return str(n.DriverInternalInfo[volumeInstance]) }
-
-// netboots reports whether the instance boots from the network, or from a CD, at every start.
-func (n *Node) netboots() bool { return n.RunsFromRamdisk() || n.rootVolume() == VolumeISCSI }
-
-// BootsVolume reports whether iPXE is to boot the machine from its iSCSI volume now. It never is while the volume may be detached.
-func (n *Node) BootsVolume() bool {
-	idle := []State{DeployFailed, Deleting, ErrorState, AdoptFailed, Manageable, Available, Enroll}
-	return n.rootVolume() == VolumeISCSI && !n.BootsAgent() && !slices.Contains(idle, n.ProvisionState) && flowOf[n.ProvisionState] != cleaning
-}
-
-// markNetboot records how the new instance boots.
-func (s *step) markNetboot() {
-	n := s.n
-	n.DriverInternalInfo = Without(n.DriverInternalInfo, ramdiskInstance, volumeInstance, VolumesDeployed)
-	if s.env.Facts.Drivers.Of(n, "deploy").Netboot {
-		n.DriverInternalInfo = With(n.DriverInternalInfo, ramdiskInstance, true)
-	} else if root := s.env.Facts.Volumes.Root; root != "" {
-		n.DriverInternalInfo = With(n.DriverInternalInfo, volumeInstance, root)
-	}
 }
 
 // Asked returns the node with the request's config drive and images, for checks ahead of the request.

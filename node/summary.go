@@ -1,0 +1,69 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import "cmp"
+
+// Nameplate is what a BMC reports about its machine without a boot. A zero field is unknown.
+type Nameplate struct {
+	Vendor, Model, Serial string
+	CPUs, MemoryMB        int
+	BMCVersion            string // from a driver without a firmware interface
+	Board                 bool   // the machine has no name of its own, so these are the mainboard's
+	Missing               string // why it is incomplete
+}
+
+// Summary is the part of a machine's hardware that selectors and columns read. Every node keeps it in memory, so it is small and bounded.
+// A zero field is unknown.
+type Summary struct {
+	Vendor, Model, Serial string            `json:",omitzero"`
+	CPUs, MemoryMB        int               `json:",omitzero"` // CPUs counts threads
+	Firmware              []FirmwareVersion `json:",omitzero"` // sorted by Component
+}
+
+// FirmwareVersion is the version that one component runs.
+type FirmwareVersion struct {
+	Component, Version string
+	Device             string `json:",omitzero"` // model of a network adapter
+}
+
+// AnyNIC stands for the components of all network adapters.
+const AnyNIC = "nic"
+
+// IsNIC reports whether a component is a network adapter: nic:ID.
+func IsNIC(component string) bool {
+	return len(component) > len("nic:") && component[:len("nic:")] == "nic:"
+}
+
+// IsComponent reports whether a name has the form of a component with firmware.
+func IsComponent(name string) bool { return name == "bios" || name == "bmc" || IsNIC(name) }
+
+var unknownHardware Summary
+
+// Summary returns the node's Hardware, or an empty one. It must not be changed.
+func (n *Node) Summary() *Summary { return cmp.Or(n.Hardware, &unknownHardware) }
+
+type (
+	// RefreshHardware is POST x/nodes/NODE/hardware/refresh: the owner reads nameplate and firmware from the BMC, without the lock. Reply: nil.
+	RefreshHardware struct{}
+	// RecordHardware has the actor store such a reading, if there is one, and derive the Summary again. Reply: nil.
+	RecordHardware struct {
+		Base    uint64 // the node's Outer before the reading
+		Learned *Learned
+	}
+)
+
+// MsgName names the message.
+func (RefreshHardware) MsgName() string { return "RefreshHardware" }
+func (RecordHardware) MsgName() string  { return "RecordHardware" }
+
+func (RecordHardware) Manner() Manner { return told("refresh hardware") }
+
+// apply refuses a reading that an update or a new BMC address may have overtaken.
+func (m RecordHardware) apply(s *step) (Decision, error) {
+	if s.n.Outer != m.Base || s.n.Intent != nil || s.n.Paused != nil {
+		return Decision{}, refuse(m.MsgName(), s.n, Conflict, "Node %s changed while its hardware was read. Try again.", s.n.UUID)
+	}
+	return s.commit()
+}
