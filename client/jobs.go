@@ -25,6 +25,10 @@ type JobOptions struct {
 	DryRun      bool    `json:"dry_run,omitempty"`      // check the requests and change nothing
 
 	ConfirmActive bool `json:"confirm_active,omitempty"` // a firmware job may reboot the nodes that are active now; a retry does not inherit it
+
+	// ExpectInUse is the number of machines in use that the job may stop, tear down or delete; nil = any. With more, no job starts (409).
+	// The job leaves out machines that come into use later. A retry without it keeps to the machines that the first job counted.
+	ExpectInUse *int `json:"expect_in_use,omitempty"`
 }
 
 // JobRequest describes a new bulk job.

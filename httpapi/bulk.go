@@ -31,7 +31,7 @@ type Jobs interface {
 }
 
 func jobRoutes() []route {
-	options := []any{"uuid", "string", "concurrency", "int", "wave_size", "int", "interval", "any", "max_failures", "any", "timeout", "any", "wait", "bool", "dry_run", "bool", "confirm_active", "bool"}
+	options := []any{"uuid", "string", "concurrency", "int", "wave_size", "int", "interval", "any", "max_failures", "any", "timeout", "any", "wait", "bool", "dry_run", "bool", "confirm_active", "bool", "expect_in_use", "int"}
 	job := []any{"selector!", "string", "verb!", "string", "target", "any", "args", "object", "patch", "array of object"}
 	progress, results := openapi.For[wire.Job]("Job"), openapi.Object("nodes!", openapi.Array(openapi.For[wire.JobNode]("JobNode")), "next", "string")
 	return []route{{
@@ -172,7 +172,13 @@ func (r *request) prepareJob(job *inventory.Job, body string, args map[string]an
 }
 
 func (r *request) startJob(job *inventory.Job, body string, targets []inventory.JobTarget, args map[string]any) error {
-	if err := cmp.Or(r.checkJobCalls(job.Spec, targets), r.admitUpdate(job.Spec, body, targets, args)); err != nil {
+	find := func(uuid string) *node.Node {
+		if n, ok := r.s.cfg.Reader.Node(uuid); ok && r.sees(n) {
+			return n
+		}
+		return nil
+	}
+	if err := cmp.Or(r.checkJobCalls(job.Spec, targets), r.admitUpdate(job.Spec, body, targets, args, find), countInUse(&job.Spec, args, targets, find)); err != nil {
 		return err
 	}
 	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(targets), "dry_run", job.Spec.DryRun)

@@ -152,11 +152,11 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	return status, refusal
 }
 
-// handleIfSelected runs a job's request only on a version of the node that satisfies the field terms (J5). If an earlier copy
+// handleIfSelected runs a job's request only on a version of the node that satisfies the field terms (J5, J7). If an earlier copy
 // of the request is what changed the node, the ticket is used and the runner cannot record this refusal (J1).
 func (r *request) handleIfSelected(spec inventory.JobSpec, target inventory.JobTarget) error {
 	terms := spec.FieldTerms()
-	if terms == "" && !spec.UpdatesFirmware() {
+	if terms == "" && !spec.UpdatesFirmware() && !spec.Counted() {
 		return r.route.handle(r)
 	}
 	_, matches, err := r.parseSelector("* " + terms)
@@ -169,6 +169,9 @@ func (r *request) handleIfSelected(spec inventory.JobSpec, target inventory.JobT
 	}
 	if !matches(n) {
 		return refuse(node.PreconditionFailed, "Left out: the node no longer matches %.200q.", terms)
+	}
+	if err := spec.CheckCounted(n, target); err != nil {
+		return err
 	}
 	if spec.UpdatesFirmware() {
 		if err := r.chooseUpdate(n, target); err != nil {

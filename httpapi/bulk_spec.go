@@ -26,7 +26,7 @@ const (
 )
 
 // jobOptions are the keys that a new job and a retry have in common.
-var jobOptions = []string{"uuid", "concurrency", "wave_size", "interval", "max_failures", "timeout", "wait", "dry_run", "confirm_active"}
+var jobOptions = []string{"uuid", "concurrency", "wave_size", "interval", "max_failures", "timeout", "wait", "dry_run", "confirm_active", "expect_in_use"}
 
 // jobVerbs turn the target and the arguments of a job into the body of the single request. They refuse what would be wrong
 // for every node; the handler of that request checks the rest.
@@ -140,6 +140,15 @@ func parseJobOptions(spec *inventory.JobSpec, in map[string]any) error {
 		return invalid("The interval is the pause between waves: wanted a wave_size with it.")
 	}
 	return err
+}
+
+// countInUse applies expect_in_use to the targets of a new job (J7). A retry without it keeps the machines that the first job counted.
+func countInUse(spec *inventory.JobSpec, in map[string]any, targets []inventory.JobTarget, find func(uuid string) *node.Node) error {
+	expected := -1
+	if err := intOption(in, "expect_in_use", 0, math.MaxInt32, &expected); err != nil || expected < 0 {
+		return err
+	}
+	return spec.CountInUse(expected, targets, find)
 }
 
 func intOption(in map[string]any, key string, least, most float64, to *int) error {

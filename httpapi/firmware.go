@@ -66,7 +66,7 @@ func firmwareJobBody(_ string, args map[string]any, _ any) (any, error) {
 }
 
 // admitUpdate applies confirm_active to the targets of a firmware job. A dry run goes on to report the refusals by node.
-func (r *request) admitUpdate(spec inventory.JobSpec, body string, targets []inventory.JobTarget, args map[string]any) error {
+func (r *request) admitUpdate(spec inventory.JobSpec, body string, targets []inventory.JobTarget, args map[string]any, find func(uuid string) *node.Node) error {
 	var confirmed bool
 	switch err := boolOption(args, "confirm_active", &confirmed); {
 	case err != nil:
@@ -77,12 +77,6 @@ func (r *request) admitUpdate(spec inventory.JobSpec, body string, targets []inv
 		return nil
 	case !spec.Wait:
 		return invalid("A firmware job must wait for each node, or it could not stop after a failure. Remove the option wait.")
-	}
-	find := func(uuid string) *node.Node {
-		if n, ok := r.s.cfg.Reader.Node(uuid); ok && r.sees(n) {
-			return n
-		}
-		return nil
 	}
 	if err := hardware.Admit(r.s.cfg.Hardware.Drivers(), targets, confirmed, find); err != nil && !spec.DryRun {
 		return err

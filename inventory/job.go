@@ -55,6 +55,7 @@ type JobSpec struct {
 	Timeout     time.Duration // for each node; 0 = none
 	Wait        bool          // a node is finished when its operation ends, not when its request is accepted
 	DryRun      bool
+	ExpectInUse *int `json:",omitempty"` // machines in use that its creator expects to lose, for display; Counted says whether that is checked
 }
 
 // UpdatesFirmware reports whether the job has the verb JobFirmware in the API.
@@ -73,7 +74,7 @@ func (s *JobSpec) ShownSelector() string {
 
 // FieldTerms returns the terms that must still hold when a node gets its request.
 func (s *JobSpec) FieldTerms() string {
-	_, terms, _ := strings.Cut(s.Selector, "\n")
+	_, terms, _ := strings.Cut(strings.TrimSuffix(s.Selector, countedTerm), "\n")
 	return terms
 }
 
@@ -149,7 +150,8 @@ var JobRequestRules = resource(Resource[JobRequest]{
 // JobTarget is a node as the selector found it. UUID is empty if the selector named a node that does not exist.
 type JobTarget struct {
 	UUID, Name  string
-	ActiveSince *time.Time `json:",omitzero"` // J6: the ProvisionUpdatedAt of an active node whose update was confirmed
+	ActiveSince *time.Time `json:",omitzero"`  // J6: the ProvisionUpdatedAt of an active node whose update was confirmed
+	InUseSince  *time.Time `json:",omitempty"` // J7: the ProvisionUpdatedAt of a machine in use that the job may lose
 }
 
 // JobTargets is one page of a job's nodes.

@@ -28,6 +28,7 @@ type Job struct {
 	Timeout     float64 `json:"timeout"`      // seconds
 	Wait        bool    `json:"wait"`
 	DryRun      bool    `json:"dry_run"`
+	ExpectInUse *int    `json:"expect_in_use,omitempty"`
 
 	User       string    `json:"user,omitempty"`
 	Project    string    `json:"project,omitempty"`
@@ -62,7 +63,7 @@ func ShowJob(j *inventory.Job) Job {
 	out := Job{
 		UUID: j.UUID, State: j.State, Reason: j.Reason, Counts: c, Wave: min(1, j.Started), Waves: 1,
 		Selector: s.ShownSelector(), Verb: s.Verb, Target: s.Target, Concurrency: s.Concurrency, WaveSize: s.WaveSize,
-		Interval: s.Interval.Seconds(), Timeout: s.Timeout.Seconds(), Wait: s.Wait, DryRun: s.DryRun,
+		Interval: s.Interval.Seconds(), Timeout: s.Timeout.Seconds(), Wait: s.Wait, DryRun: s.DryRun, ExpectInUse: s.ExpectInUse,
 		User: j.User, Project: j.Project, RequestID: j.RequestID, Conductor: j.Runner.Name, RetryOf: j.RetryOf, RetriedBy: j.RetriedBy,
 		CreatedAt: j.CreatedAt, UpdatedAt: j.UpdatedAt, FinishedAt: j.FinishedAt,
 	}

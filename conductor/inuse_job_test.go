@@ -1,0 +1,62 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/client"
+	"ferrite/internal/testwait"
+	"ferrite/inventory"
+	"ferrite/persistence"
+	"ferrite/selector"
+)
+
+// deploy enrolls fake nodes and makes them active.
+func (u jobUser) deploy(names ...string) {
+	u.enroll(nil, names...)
+	for _, verb := range []string{"manage", "provide", "active"} {
+		require.NotContains(u.t, u.run(strings.Join(names, ","), "provision", verb), "failed")
+	}
+}
+
+func TestJobLosesOnlyTheMachinesThatItCounted(t *testing.T) { // J7
+	c := start(t, settings(t))
+	u, ctx := newJobUser(t, c), t.Context()
+	u.deploy("n1", "n2", "n3", "n4")
+	require.Equal(t, "n3:succeeded", u.run("n3", "provision", "undeploy"))
+	undeploy := func(o client.JobOptions) (*client.Job, error) {
+		return u.CreateJob(ctx, client.JobRequest{Selector: "n[1-4]", Verb: "provision", Target: "undeploy", JobOptions: o})
+	}
+	_, err := undeploy(client.JobOptions{ExpectInUse: new(2)})
+	require.ErrorContains(t, err, "expect_in_use is 2, found 3")
+	assert.Equal(t, http.StatusConflict, client.Status(err))
+	assert.Equal(t, http.StatusBadRequest, statusOf(undeploy(client.JobOptions{ExpectInUse: new(-1)})))
+	assert.Equal(t, "n1 n2 n4", u.selected("state=active"))
+
+	job, err := undeploy(client.JobOptions{ExpectInUse: new(3), WaveSize: 1, Interval: 3600})
+	require.NoError(t, err)
+	assert.Equal(t, new(3), job.ExpectInUse)
+	assert.Equal(t, "n[1-4]", job.Selector)
+	testwait.Until(t, "the first wave", func() bool { j, err := u.GetJob(ctx, job.UUID); return err == nil && j.Counts.Succeeded == 1 })
+	require.Equal(t, "n4:succeeded", u.run("n4", "provision", "undeploy"))
+	require.Equal(t, "n3:succeeded n4:succeeded", u.run("n3,n4", "provision", "active")) // somebody else's instances
+	u.results(u.CancelJob(ctx, job.UUID))
+
+	stored, _ := c.store.Get(persistence.Key{Kind: persistence.KindJob, ID: job.UUID})
+	_, terms, _ := strings.Cut(stored.Value.(*inventory.Job).Spec.Selector, "\n")
+	_, err = selector.Parse("* " + terms)
+	require.Error(t, err, "a conductor that does not know the count must refuse the job's requests")
+
+	job, err = u.RetryJob(ctx, job.UUID, client.JobOptions{WaveSize: 3})
+	assert.Equal(t, "n2:succeeded n3:failed:412 n4:failed:412", u.results(job, err))
+	_, err = u.RetryJob(ctx, job.UUID, client.JobOptions{ExpectInUse: new(1)})
+	require.ErrorContains(t, err, "found 2")
+	assert.Equal(t, "n3:succeeded n4:succeeded", u.results(u.RetryJob(ctx, job.UUID, client.JobOptions{ExpectInUse: new(2)})))
+}

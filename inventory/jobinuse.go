@@ -1,0 +1,75 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package inventory
+
+import (
+	"fmt"
+	"strings"
+
+	"ferrite/node"
+)
+
+// A job with JobSpec.ExpectInUse loses only machines that were counted when it was created (J7).
+
+// countedTerm ends the stored selector of such a job. An older conductor drops the fields that it does not know, but keeps the selector,
+// and refuses each node because it cannot parse this term.
+const countedTerm = "\nexpect_in_use=counted"
+
+// request returns the message that the job sends to each node, as far as node.HarmOf reads it; nil = it harms none.
+func (s *JobSpec) request() node.Msg {
+	switch {
+	case s.UpdatesFirmware():
+		return node.SetProvision{Verb: "service"}
+	case s.Verb == JobProvision:
+		return node.SetProvision{Verb: s.Target}
+	case s.Verb == JobPower:
+		return node.SetPower{Target: node.PowerState(s.Target)}
+	case s.Verb == JobDelete:
+		return node.DeleteNode{}
+	default:
+		return nil
+	}
+}
+
+// Loses reports whether the job's request would stop, tear down or delete a machine in use. These are the machines that ExpectInUse counts.
+func (s *JobSpec) Loses(n *node.Node) bool { return n.HarmOf(s.request()) != node.Harmless }
+
+// Counted reports whether the job may lose only the machines that CountInUse has recorded.
+func (s *JobSpec) Counted() bool { return strings.HasSuffix(s.Selector, countedTerm) }
+
+// CountInUse records in the targets of a new job which machines it may lose, and refuses if they are more than expected.
+// find returns nil for a node that does not exist.
+func (s *JobSpec) CountInUse(expected int, targets []JobTarget, find func(uuid string) *node.Node) error {
+	found := 0
+	for i, t := range targets {
+		targets[i].InUseSince = nil // a retry counts again
+		if n := find(t.UUID); n != nil && s.Loses(n) {
+			targets[i].InUseSince = new(n.ProvisionUpdatedAt)
+			found++
+		}
+	}
+	if found > expected {
+		return &node.Error{Op: "bulk", Kind: node.Conflict, Text: fmt.Sprintf(
+			"No job was started: it would hit more machines in use than expected. expect_in_use is %d, found %d. Check the selector with a dry run.", expected, found)}
+	}
+	s.ExpectInUse = &expected
+	if node.WorstHarm(s.request()) != node.Harmless && !s.Counted() {
+		s.Selector += countedTerm
+	}
+	return nil
+}
+
+// CheckCounted refuses the job's request to a machine in use that was not counted, or that may have got another instance since.
+// The caller must commit the request on this version of the node.
+func (s *JobSpec) CheckCounted(n *node.Node, t JobTarget) error {
+	if !s.Counted() || !s.Loses(n) {
+		return nil
+	}
+	failedTeardown := n.ProvisionState == node.ErrorState // which a retry repeats
+	if t.InUseSince != nil && (t.InUseSince.Equal(n.ProvisionUpdatedAt) || failedTeardown) {
+		return nil
+	}
+	return &node.Error{Op: "bulk", Node: n.UUID, Kind: node.PreconditionFailed,
+		Text: "Left out: the machine is in use, and has changed since the job counted such machines. Check it, then retry with a new expect_in_use."}
+}
