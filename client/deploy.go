@@ -65,6 +65,8 @@ type Deployment struct {
 	DNS      string `json:"dns,omitempty"`
 	MAC      string `json:"mac,omitempty"` // of the port that gets IP, if there are several
 	DryRun   bool   `json:"dry_run,omitempty"`
+
+	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
 }
 
 // Deployed describes a deployment that has begun.

@@ -11,8 +11,8 @@
 // Joliet and the label config-2, in the layout that cloud-init and Ignition look for. Or it gives the packed image itself, which is
 // checked and stays as it is, or an http(s) URL. User data that was packed in place of an image becomes a drive.
 //
-// [FromFile] reads the file that a user names on the command line. It is stricter than Pack: it refuses what is no file system, and user
-// data that cloud-init would ignore.
+// [FromFile] reads the file that a user names on the command line. It is stricter than Pack: it refuses evident mistakes, such as an
+// archive or a broken cloud-config, and warns of what cloud-init would ignore.
 //
 // # Concurrency
 //

@@ -22,9 +22,16 @@ const maxLayers = 4
 const gzipMagic = "\x1f\x8b"
 
 // FromFile returns the value for [Pack] that a user's file stands for. The file holds a file system image, user data, a JSON object
-// with the parts of a drive, or a URL, in any common encoding, gzipped or in base64. Anything else is refused, because an agent would
-// write it to the disk as it is.
-func FromFile(data []byte) (drive any, warnings []string, err error) {
+// with the parts of a drive, or a URL, in any common encoding, gzipped or in base64. It refuses what is evidently a mistake, and warns of
+// what only a reader that we do not know could use.
+func FromFile(data []byte) (drive any, warnings []string, err error) { return fromFile(data, false) }
+
+// FromFileForOtherReader is FromFile for a user who has said that another program reads the drive: no content is taken for a mistake.
+func FromFileForOtherReader(data []byte) (drive any, warnings []string, err error) {
+	return fromFile(data, true)
+}
+
+func fromFile(data []byte, otherReader bool) (drive any, warnings []string, err error) {
 	if data, err = unwrap(data); err != nil {
 		return nil, nil, err
 	}
@@ -35,6 +42,10 @@ func FromFile(data []byte) (drive any, warnings []string, err error) {
 	} else {
 		drive, warnings, err = fromText(data)
 	}
+	if unread, ok := errors.AsType[unreadError](err); ok && (otherReader || unread.foreign && marked(data)) {
+		warnings = []string{unread.error.Error()}
+		drive, err = asItIs(data)
+	}
 	if err == nil {
 		_, err = Pack(drive, Node{})
 	}
@@ -44,26 +55,52 @@ func FromFile(data []byte) (drive any, warnings []string, err error) {
 	return drive, warnings, nil
 }
 
-// UserDataFromFile returns the text of a file with user data, which may be encoded and packed as for [FromFile].
-func UserDataFromFile(data []byte) (string, error) {
-	data, err := unwrap(data)
-	if err != nil {
-		return "", err
-	} else if fileSystemOf(data) != nil {
-		return "", errWholeDrive
-	}
-	_, err = CheckUserData(string(data))
-	return string(data), err
+func beginsWith(data []byte, first string) bool {
+	return bytes.HasPrefix(bytes.TrimSpace(data), []byte(first))
 }
 
-var errWholeDrive = errors.New("wanted user data, found a whole config drive, its URL or other JSON")
+func isBinary(data []byte) bool { return bytes.IndexByte(data, 0) >= 0 }
 
-// CheckUserData refuses a text that neither cloud-init nor Ignition would read.
+// marked reports whether a file shows what it is meant to be: user data by "#", parts by "{", and an image by a zero byte.
+func marked(data []byte) bool {
+	return beginsWith(data, "#") || beginsWith(data, "{") || isBinary(data)
+}
+
+// asItIs returns the drive for a file that no known reader would use.
+func asItIs(data []byte) (drive any, err error) {
+	switch {
+	case beginsWith(data, "{"):
+		drive, _, err = fromJSON(data)
+		return drive, err
+	case isBinary(data) && !beginsWith(data, "#"):
+		return pack(data)
+	}
+	return map[string]any{"user_data": string(data)}, nil
+}
+
+// UserDataFromFile returns the text of a file with user data, which may be encoded and packed as for [FromFile]. [CheckUserData] judges it.
+func UserDataFromFile(data []byte) (string, error) {
+	data, err := unwrap(data)
+	switch {
+	case err != nil:
+		return "", err
+	case fileSystemOf(data) != nil:
+		return "", errWholeDrive
+	}
+	if unread, ok := errors.AsType[unreadError](checkText(data)); ok { // a request holds only text
+		return "", fmt.Errorf("%w; if another program reads it, give it with --config-drive", unread.error)
+	}
+	return string(data), checkText(data)
+}
+
+var errWholeDrive = errors.New("wanted user data, found a whole config drive or its URL")
+
+// CheckUserData refuses a text that none of cloud-init, Ignition and Talos would read.
 func CheckUserData(text string) (warnings []string, err error) {
 	text = strings.TrimPrefix(text, byteOrderMark) // as Pack does
 	drive, warnings, err := fromText([]byte(text))
 	if parts, _ := drive.(map[string]any); err == nil && parts["user_data"] != text {
-		return nil, errWholeDrive
+		return nil, unreadError{error: fmt.Errorf("%w, or other JSON", errWholeDrive)}
 	}
 	return warnings, err
 }
@@ -87,6 +124,9 @@ func unwrap(data []byte) (_ []byte, err error) {
 		if fileSystemOf(text) != nil {
 			return nil, errors.New(`the image was saved as text, as ">" does in PowerShell, which damages it: copy the original file`)
 		}
+		if isBinary(text) { // it is not text in any encoding
+			return data, nil
+		}
 		inner, ok := fromBase64(text)
 		if !ok {
 			return text, nil
@@ -98,7 +138,7 @@ func unwrap(data []byte) (_ []byte, err error) {
 
 // decode converts the encodings of Windows, and leaves other text byte for byte as it is: a script may depend on that.
 func decode(data []byte) ([]byte, error) {
-	if bytes.IndexByte(data, 0) < 0 && bytes.IndexByte(data, '\n') >= 0 {
+	if !isBinary(data) && bytes.IndexByte(data, '\n') >= 0 {
 		return bytes.TrimPrefix(data, []byte(byteOrderMark)), nil
 	}
 	return textfile.Decode(data)
@@ -130,23 +170,33 @@ func gunzip(r io.Reader) (data []byte, err error) {
 	return data, nil
 }
 
-func fromText(text []byte) (drive any, warnings []string, err error) {
+// checkText refuses a file that is empty or no text in UTF-8.
+func checkText(data []byte) error {
 	const wanted = "wanted user data, a JSON object, or an ISO 9660 or FAT image"
-	trimmed := string(bytes.TrimSpace(text))
-	if trimmed == "" {
-		return nil, nil, errors.New("the file is empty")
+	if len(bytes.TrimSpace(data)) == 0 {
+		return errors.New("the file is empty")
 	}
-	if err := textfile.CheckUTF8("the user data", text); err != nil {
-		for _, format := range otherFormats {
-			if format.matches(text) {
-				return nil, nil, fmt.Errorf("the file is %s: %s", format.name, wanted)
-			}
+	err := textfile.CheckUTF8("the user data", data)
+	if err == nil {
+		return nil
+	}
+	for _, format := range otherFormats {
+		if format.matches(data) {
+			return unreadError{error: fmt.Errorf("the file is %s: %s", format.name, wanted)}
 		}
-		if bytes.IndexByte(text, 0) >= 0 {
-			return nil, nil, errors.New("the file is neither text in UTF-8 or UTF-16 nor a file system: " + wanted)
-		}
+	}
+	if isBinary(data) {
+		err = errors.New("the file is neither text in UTF-8 or UTF-16 nor a file system that cloud-init reads: " + wanted)
+	}
+	blank := len(bytes.Trim(data, "\x00")) == 0
+	return unreadError{err, !blank && !cloudConfig.Match(data)}
+}
+
+func fromText(text []byte) (drive any, warnings []string, err error) {
+	if err := checkText(text); err != nil {
 		return nil, nil, err
 	}
+	trimmed := string(bytes.TrimSpace(text))
 	switch {
 	case strings.HasPrefix(trimmed, "{"):
 		return fromJSON(text)

@@ -168,3 +168,58 @@ func TestUserDataThatAClientPackedAsAnImageBecomesADrive(t *testing.T) {
 		assert.True(t, bytes.Contains(iso, []byte(someNode.UUID)), i)
 	}
 }
+
+const someTalos = "version: v1alpha1\nmachine:\n  type: worker\n"
+
+// Release da067ff took each of these files, and an instance with the right reader could use it.
+func TestWhatAnotherReaderMayUseIsPassedOnWithAWarning(t *testing.T) {
+	for text, want := range map[string]string{
+		"# worker of cloud a\n" + someTalos:                  "Talos",
+		"# Bottlerocket\n[settings]\nmotd = 'hi'\n":          "cloud-init would ignore",
+		"# ours\n[files]\nrun = <<E\n#!/bin/sh\nE\n":         "cloud-init would ignore",
+		"# by Ansible\n#cloud-config\ninstall:\n  auto: 1\n": "remove what is above line 2",
+		"#cloud-config\nstages: {}\n---\nk3s: {}\n":          "second YAML document",
+		"#ps1\n# M\xfcller\n":                                "not UTF-8",
+		"#!/bin/sh\nexit\n\x00\xff\n" + byteOrderMark:        "neither text",
+	} {
+		drive, warnings, err := FromFile([]byte(text))
+		require.NoError(t, err, text)
+		assert.Equal(t, map[string]any{"user_data": text}, drive)
+		require.Len(t, warnings, 1, text)
+		assert.Contains(t, warnings[0], want)
+	}
+	erofs, iso := strings.Repeat("\x00", 1024)+"\xe2\xe1\xf5\xe0\r", someISO(t)
+	for _, img := range []string{erofs, iso[:len(iso)-100]} {
+		for _, file := range []string{img, gzipped(img), inBase64(gzipped(img))} {
+			drive, _, err := FromFile([]byte(file))
+			require.NoError(t, err)
+			assert.Equal(t, img, string(unpacked(t, drive.(string))))
+		}
+	}
+	for _, file := range []string{"{\"user_data\": \"#!/bin/sh\\n# M\xfcller\"}", "#cloud-config\n%YAML 1.2\n---\na: 1\n"} {
+		drive, _, err := FromFile([]byte(file))
+		require.NoError(t, err, file)
+		assert.Contains(t, drive, "user_data")
+	}
+}
+
+func TestTalosIsKnownAndButaneIsNamed(t *testing.T) {
+	warnings, err := CheckUserData(someTalos)
+	require.NoError(t, err)
+	assert.Contains(t, warnings[0], "Talos")
+	_, err = CheckUserData("# Bottlerocket\n[settings]\n")
+	require.ErrorContains(t, err, "--other-reader")
+	_, _, err = FromFile([]byte("# web\nvariant: fcos\nversion: 1.5.0\n"))
+	require.ErrorContains(t, err, "butane --strict")
+}
+
+func TestNothingIsAMistakeForAnotherReader(t *testing.T) {
+	for _, file := range []string{"[settings]\n", "#cloud-config\n\ta: 1\n", "PK\x03\x04\x14\x00\x00\x00"} {
+		_, _, err := FromFile([]byte(file))
+		require.ErrorContains(t, err, "--other-reader")
+		drive, warnings, err := FromFileForOtherReader([]byte(file))
+		require.NoError(t, err)
+		assert.NotEmpty(t, drive)
+		assert.Len(t, warnings, 1)
+	}
+}

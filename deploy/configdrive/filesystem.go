@@ -58,7 +58,7 @@ var otherFormats = []signature{
 
 // fileSystemOf returns the file system of an image, or nil.
 func fileSystemOf(data []byte) *fileSystem {
-	if bytes.IndexByte(data, 0) < 0 { // a text may have "FAT" anywhere
+	if !isBinary(data) { // a text may have "FAT" anywhere
 		return nil
 	}
 	if i := slices.IndexFunc(fileSystems, func(fs fileSystem) bool { return fs.matches(data) }); i >= 0 {
@@ -69,7 +69,7 @@ func fileSystemOf(data []byte) *fileSystem {
 
 // check refuses an image that was cut short, and warns of a label under which no instance looks for its drive.
 func (fs *fileSystem) check(data []byte) (warnings []string, err error) {
-	if size := fs.size(data); size > int64(len(data)) {
+	if size := fs.size(data); size >= int64(len(data))+sector { // some programs do not pad the last sector
 		return nil, fmt.Errorf("the %s image is cut short: it has %d of %d bytes", fs.name, len(data), size)
 	}
 	if fs.labelSize == 0 || len(data) < fs.labelAt+fs.labelSize {
@@ -88,7 +88,7 @@ func (fs *fileSystem) size(data []byte) int64 {
 		return 0
 	}
 	if len(data) < isoVolume+sector {
-		return isoVolume + sector
+		return isoVolume + 2*sector // with the descriptor that ends the list
 	}
 	blocks, blockSize := binary.LittleEndian.Uint32(data[isoVolume+80:]), binary.LittleEndian.Uint16(data[isoVolume+128:])
 	return int64(blocks) * int64(blockSize)

@@ -29,10 +29,31 @@ var (
 	blankLine   = regexp.MustCompile(`\n\r?\n`)
 	ownHeader   = regexp.MustCompile(`^#[a-z][\w=.-]*$`) // like #kairos-config
 	lateHeader  = regexp.MustCompile(`(?im)^(#cloud-config\s*$|#!/)`)
+	preamble    = regexp.MustCompile(`^\s*((#.*|---)\s*)*$`)
+	misspelled  = regexp.MustCompile(`^#\W*cloud[-_ ]?(config|init)\W*$`)
 	cloudConfig = regexp.MustCompile(`(?i)^\s*#cloud-config(\s|$)`)
-	jsonEscape  = regexp.MustCompile(`\\(\\|/|u[dD])`) // cloud-init's parser takes \/ and surrogates, which ours refuses
+	jsonEscape  = regexp.MustCompile(`\\(\\|/|u[dD])`)   // cloud-init's parser takes \/ and surrogates, which ours refuses
+	yamlVersion = regexp.MustCompile(`(?m)^%YAML 1\.\d`) // and any such version
 	yamlLine    = regexp.MustCompile(`^yaml: line \d+: `)
 )
+
+// Other readers of a config drive, by keys at the top of their YAML.
+var (
+	talos  = regexp.MustCompile(`(?m)^(version|apiVersion):\s*["']?v1alpha1\b`)
+	butane = regexp.MustCompile(`(?m)^variant:\s*["']?(fcos|flatcar|rhcos|openshift|r4e|fiot)\b`)
+	// lookalike matches files for Kairos, Elemental, k3OS and coreos-cloudinit, which have cloud-init's header but not its parser.
+	lookalike = regexp.MustCompile(`(?m)^(stages|install|k3s|k3os|coreos|elemental):`)
+)
+
+// unreadError says that no known reader would use a user's file.
+type unreadError struct {
+	error
+	foreign bool // nothing shows that it is meant for one of them
+}
+
+func (e unreadError) Error() string {
+	return e.error.Error() + "; if another program reads it, use ferrite node deploy --other-reader"
+}
 
 // isUserData reports whether an instance knows a text as user data.
 func isUserData(text []byte) bool {
@@ -50,29 +71,43 @@ func isUserData(text []byte) bool {
 
 // checkUserData refuses a text that the instance would ignore, and so start without its keys and users.
 func checkUserData(text []byte) (warnings []string, err error) {
-	if cloudConfig.Match(text) {
-		return nil, checkCloudConfig(text)
-	} else if isUserData(text) {
+	const ignores = "cloud-init ignores this user data: "
+	if isUserData(text) && !cloudConfig.Match(text) {
 		return nil, nil
 	}
 	first, _, _ := strings.Cut(strings.ToLower(string(bytes.TrimSpace(text))), "\n")
 	first = strings.TrimSpace(first)
 	switch late := lateHeader.FindIndex(text); {
+	case cloudConfig.Match(text):
+		err = checkCloudConfig(text)
+	case talos.Match(text):
+		return []string{ignores + "it is a machine configuration for Talos, whose image must be for the platform openstack"}, nil
+	case butane.Match(text):
+		err = errors.New(`this is a Butane file, which Ignition does not read: convert it with "butane --strict FILE"`)
 	case strings.HasPrefix(first, "content-type:") || strings.HasPrefix(first, "mime-version:"):
-		return nil, errors.New(`cloud-init ignores a MIME file unless its headers begin on line 1 and include "MIME-Version: 1.0"`)
-	case late != nil:
+		err = errors.New(`cloud-init ignores a MIME file unless its headers begin on line 1 and include "MIME-Version: 1.0"`)
+	case ownHeader.MatchString(first) && !strings.Contains(first, "cloud") && late == nil:
+		return []string{ignores + "for it, " + wantedFirstLine}, nil
+	case late != nil && preamble.Match(text[:late[0]]):
 		line := bytes.Count(text[:late[0]], []byte("\n")) + 1
-		return nil, fmt.Errorf("cloud-init would ignore this user data: %s; remove what is above line %d", wantedFirstLine, line)
-	case ownHeader.MatchString(first) && !strings.Contains(first, "cloud"):
-		return []string{"cloud-init ignores this user data: for it, " + wantedFirstLine}, nil
+		err = fmt.Errorf("cloud-init would ignore this user data: %s; remove what is above line %d", wantedFirstLine, line)
+	default:
+		return nil, unreadError{errors.New("found text that cloud-init would ignore: " + wantedFirstLine), !misspelled.MatchString(first)}
 	}
-	return nil, fmt.Errorf(`found text that cloud-init would ignore: %s; for another reader, give a config drive as JSON, like {"user_data": "TEXT"}`, wantedFirstLine)
+	switch {
+	case err == nil:
+		return nil, nil
+	case lookalike.Match(text):
+		return []string{err.Error()}, nil
+	}
+	return nil, unreadError{error: err}
 }
 
 // checkCloudConfig finds the mistakes for which cloud-init drops the whole file.
 func checkCloudConfig(text []byte) error {
 	const ignored = "cloud-init would ignore this user data"
-	documents := yaml.NewDecoder(bytes.NewReader(jsonEscape.ReplaceAll(text, []byte("__"))))
+	text = yamlVersion.ReplaceAll(jsonEscape.ReplaceAll(text, []byte("__")), nil)
+	documents := yaml.NewDecoder(bytes.NewReader(text))
 	for count := 0; ; count++ {
 		var root yaml.Node
 		switch err := documents.Decode(&root); {

@@ -40,6 +40,8 @@ func TestRequestsThatSuitNoNode(t *testing.T) {
 		require.ErrorContains(t, q.Check(true), want)
 	}
 	require.NoError(t, Request{Image: "debian", UserData: `{"ignition": {}}`, Hostname: "{name}.example"}.Check(true))
+	require.NoError(t, Request{Image: "talos", UserData: "version: v1alpha1\n"}.Check(true))
+	require.NoError(t, Request{Image: "bottlerocket", UserData: "[settings]\n", OtherReader: true}.Check(true))
 }
 
 func machine() Machine {

@@ -30,6 +30,8 @@ type Request struct {
 	DNS      string `json:"dns,omitempty"`
 	MAC      string `json:"mac,omitempty"` // of the port that gets IP
 	DryRun   bool   `json:"dry_run,omitempty"`
+
+	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
 }
 
 // nodeName stands for the node's name in a host name.
@@ -98,11 +100,14 @@ func (q Request) drive(node string) (drive map[string]any, warnings []string, er
 		}
 		meta["public_keys"] = named
 	}
-	if q.UserData != "" {
-		if warnings, err = configdrive.CheckUserData(q.UserData); err != nil {
-			return nil, nil, fmt.Errorf("user data: %w", err)
-		}
-		drive["user_data"] = q.UserData
+	if q.UserData == "" {
+		return drive, nil, nil
+	}
+	if drive["user_data"] = q.UserData; q.OtherReader {
+		return drive, nil, nil
+	}
+	if warnings, err = configdrive.CheckUserData(q.UserData); err != nil {
+		return nil, nil, fmt.Errorf("user data: %w", err)
 	}
 	return drive, warnings, nil
 }

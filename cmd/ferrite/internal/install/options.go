@@ -40,7 +40,8 @@ func (o *Options) Bind(f *pflag.FlagSet) {
 	f.StringVar(&q.Image, "image", "", `name of an image (see "ferrite image"), or its URL`)
 	f.StringVar(&q.Checksum, "checksum", "", "with a URL: its SHA-256 or SHA-512, or the URL of a file with sums")
 	f.StringArrayVar(&o.keyFiles, "ssh-key", nil, "`file` with public SSH keys; may be repeated")
-	f.StringVar(&o.userFile, "user-data", "", "`file` for cloud-init or Ignition")
+	f.StringVar(&o.userFile, "user-data", "", "`file` for cloud-init, Ignition or Talos")
+	f.BoolVar(&q.OtherReader, "other-reader", false, "another program reads --user-data or --config-drive: do not refuse its content")
 	f.StringVar(&q.Hostname, "hostname", "", "host name, like {name}.example.org (default: the node's name)")
 	f.StringVar(&q.RootDisk, "root-disk", "", "disk to overwrite: its serial number, WWN, path, name or model, or smallest or largest")
 	f.StringVar(&q.IP, "ip", "", "static address of one node, like 192.0.2.7/24 (default: the node's own)")
@@ -109,9 +110,13 @@ func (o *Options) readFiles(order *Order, log io.Writer) error {
 	if o.driveFile == "" {
 		return nil
 	}
+	read := configdrive.FromFile
+	if order.Request.OtherReader {
+		read = configdrive.FromFileForOtherReader
+	}
 	return readFile("--config-drive", o.driveFile, maxDriveFile, func(data []byte) (err error) {
 		var warnings []string
-		order.Drive, warnings, err = configdrive.FromFile(data)
+		order.Drive, warnings, err = read(data)
 		for _, warning := range warnings {
 			ui.Warn(log, "--config-drive "+o.driveFile+": "+warning)
 		}
@@ -133,6 +138,9 @@ func (o *Order) addKeys(data []byte) error {
 func (o *Order) setUserData(data []byte) (err error) {
 	if o.Request.UserData, err = configdrive.UserDataFromFile(data); len(o.Request.UserData) > maxText {
 		return fmt.Errorf("it has more than %d KiB: give it with --config-drive", maxText>>10)
+	}
+	if err == nil && !o.Request.OtherReader {
+		_, err = configdrive.CheckUserData(o.Request.UserData)
 	}
 	return err
 }
