@@ -194,7 +194,7 @@ func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Pla
 	}
 	store, skills := r.s.cfg.Reader, r.s.cfg.Hardware.Drivers().Of(n, "deploy")
 	m := instance.Machine{
-		Node: n, WritesDisks: !skills.Pretends && !skills.Netboot, Ports: persistence.Of[inventory.Port](store, n.UUID),
+		Node: n, WritesDisks: !skills.Pretends && !skills.Netboot, FromMemory: skills.Netboot, Ports: persistence.Of[inventory.Port](store, n.UUID),
 		Holder: func(ip netip.Addr) string { return r.holderOf(ip, n) },
 	}
 	if r.require(policy.Must("node:inventory:get"), targetOf(n)) == nil {

@@ -4,11 +4,11 @@
 package main
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-
-	"ferrite/cmd/ferrite/internal/install"
+	"github.com/stretchr/testify/require"
 )
 
 func TestProvisionSaysWhenNoDiskIsTouched(t *testing.T) {
@@ -20,8 +20,20 @@ func TestProvisionSaysWhenNoDiskIsTouched(t *testing.T) {
 	assert.Contains(t, transcript("node provision undeploy n1 --wait"), "warning: nothing is erased from the disks of n1:")
 }
 
-func TestDeployRefusesANodeThatWouldBootARamdiskInstead(t *testing.T) {
-	api, _ := conductorWithNodes(t, 1)
-	assert.Regexp(t, "^0\n", transcript("node set n1 deploy_interface=ramdisk"))
-	assert.ErrorContains(t, install.Start(t.Context(), api, "n1", install.Image{}, nil), `"ramdisk", which writes nothing`)
+func TestDeployBootsARamdiskNodeAndWarnsThatTheImageIsNotUsed(t *testing.T) {
+	api, _ := conductorWithNodes(t, 2)
+	files := images(t, map[string]string{"/kernel": "a kernel"})
+	succeeds(t, "node set n[1-2] deploy_interface=ramdisk instance_info.kernel="+files+"/kernel instance_info.ramdisk="+files+"/kernel")
+	succeeds(t, "node provision manage n[1-2] --wait")
+	succeeds(t, "node provision provide n[1-2] --wait")
+	for i, line := range []string{"n1", "n2 --hostname web"} { // by Ironic's API, and in one step
+		name := line[:2]
+		n, err := api.GetNode(t.Context(), name)
+		require.NoError(t, err)
+		require.NoError(t, api.Do(t.Context(), "POST", "/v1/ports", map[string]any{"node_uuid": n.UUID, "address": fmt.Sprint("52:54:00:00:00:0", i)}, nil))
+		out := succeeds(t, "node deploy --wait --image file:///a.raw "+line)
+		assert.Contains(t, out, "the image is not used and no disk is written")
+		assert.Contains(t, out, "active: "+name)
+		assert.NotContains(t, out, "direct")
+	}
 }

@@ -22,6 +22,7 @@ import (
 type Machine struct {
 	*node.Node
 	WritesDisks bool  // its deploy interface does
+	FromMemory  bool  // its deploy interface boots the kernel and the ramdisk of instance_info instead
 	Disks       []any // of its inventory; nil = not known
 
 	// Only a request with an ip needs these.
@@ -58,7 +59,7 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 	p.Addresses, p.Warnings = []string{}, []string{}
 	name := cmp.Or(m.Name, m.UUID)
 	switch { // instance_info records what a machine runs and what a rebuild installs, so these come before any change
-	case !m.WritesDisks:
+	case !m.WritesDisks && !m.FromMemory:
 		return p, fmt.Errorf(`its deploy interface is %q, which writes nothing: run "ferrite node set %s deploy_interface=direct"`, m.Interfaces["deploy"], name)
 	case m.ProvisionState == node.Active && image.isIn(m.InstanceInfo):
 		if p.Unchanged = true; q.MakesDrive() || q.RootDisk != "" {
@@ -72,7 +73,10 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 		return p, errors.New("it is in maintenance and was left alone")
 	}
 	p.setImage(image, m.InstanceInfo)
-	if err := p.chooseDisk(q.RootDisk, m); err != nil {
+	if m.FromMemory {
+		p.Warnings = append(p.Warnings, fmt.Sprintf(`the image is not used and no disk is written: deploy interface %q boots the kernel and ramdisk, or the boot_iso, `+
+			`of instance_info; "ferrite node provision deploy" does that without an image`, m.Interfaces["deploy"]))
+	} else if err := p.chooseDisk(q.RootDisk, m); err != nil {
 		return p, err
 	}
 	network := m.NetworkData
@@ -83,7 +87,8 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 		p.Patch = append(p.Patch, Op{"add", "/network_data", network})
 	}
 	p.connect(image.User, network)
-	if q.SSHKeys == "" && q.UserData == "" && (q.MakesDrive() || m.InstanceInfo["configdrive"] == nil) {
+	keepsDrive := !q.MakesDrive() && m.InstanceInfo["configdrive"] != nil
+	if cmp.Or(q.SSHKeys, q.UserData) == "" && !keepsDrive && m.WritesDisks {
 		p.Warnings = append(p.Warnings, "without an SSH key or user data, a stock cloud image has no login")
 	}
 	if q.MakesDrive() {

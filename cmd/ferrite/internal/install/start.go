@@ -120,8 +120,9 @@ func (o Order) plan(ctx context.Context, api *client.Client, n *client.Node) (in
 	if o.Drive != nil {
 		known = known.WithDrive(o.Drive)
 	}
+	fromMemory := n.DeployInterface == "ramdisk"
 	return instance.Request(o.Request).Plan(instance.Image(o.Image), instance.Machine{
-		Node: known, Disks: found.Inventory.Disks, WritesDisks: !cmdutil.LeavesDisks(n.DeployInterface) && n.DeployInterface != "ramdisk",
+		Node: known, Disks: found.Inventory.Disks, WritesDisks: !cmdutil.LeavesDisks(n.DeployInterface) && !fromMemory, FromMemory: fromMemory,
 	})
 }
 

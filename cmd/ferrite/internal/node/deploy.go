@@ -26,14 +26,15 @@ const deployLong = `Install nodes from an image, and print where to connect. Thi
 smallest disk of at least 4 GiB is taken. --dry-run shows the choice.
 
 --ssh-key, --user-data, --hostname and --ip make a config drive, which also gets the node's address. User data that cloud-init
-would ignore is refused. --config-drive gives the whole drive instead: user data alone; a JSON object of meta_data, user_data,
-network_data and vendor_data; or an ISO 9660 or FAT image. It may be gzipped or in base64.
+would ignore is refused, unless it is for Ignition or Talos, or --other-reader is given. --config-drive gives the whole drive
+instead: user data alone; a JSON object of meta_data, user_data, network_data and vendor_data; or an ISO 9660 or FAT image. It
+may be gzipped or in base64.
 
 The image is a name or a URL. "ferrite image add --help" describes URLs and checksums.
 
 Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
-active with this image counts as done, whatever its keys. Nodes in maintenance, and those whose deploy interface writes nothing,
-are refused.`
+active with this image counts as done, whatever its keys. Nodes in maintenance, and those whose deploy interface is fake or noop,
+are refused. One with deploy interface ramdisk boots its own kernel and ramdisk, not the image.`
 
 type deployCommand struct {
 	batch.Runner
