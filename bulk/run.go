@@ -167,7 +167,9 @@ func (x *run) finish(ctx context.Context, tx persistence.Tx) error {
 		j.State = inventory.JobCanceled
 	case j.Succeeded == j.Total:
 		j.State = inventory.JobSucceeded
-		tx.Del = append(tx.Del, requestKey(j.UUID)) // no retry will need its secrets
+		if planned := j.Spec.DryRun && j.Spec.Verb == inventory.JobProvision; !planned { // its losses are worked out when they are read
+			tx.Del = append(tx.Del, requestKey(j.UUID)) // no retry will need its secrets
+		}
 	default:
 		j.State = inventory.JobFailed
 		if j.Started < j.Total {

@@ -111,6 +111,10 @@ func (o *JobOptions) identify() {
 // CreateJob starts a bulk job. A conductor without bulk jobs answers 404.
 func (c *Client) CreateJob(ctx context.Context, q JobRequest) (*Job, error) {
 	q.identify()
+	return c.job(ctx, http.MethodPost, jobsPath, q.body())
+}
+
+func (q JobRequest) body() any {
 	body := struct {
 		JobRequest
 		Ops []map[string]any `json:"patch,omitempty"`
@@ -118,7 +122,7 @@ func (c *Client) CreateJob(ctx context.Context, q JobRequest) (*Job, error) {
 	for _, op := range q.Patch {
 		body.Ops = append(body.Ops, op.body())
 	}
-	return c.job(ctx, http.MethodPost, jobsPath, body)
+	return body
 }
 
 // GetJob reads a job.

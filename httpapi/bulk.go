@@ -103,7 +103,7 @@ func retryJob(r *request) error {
 		return err
 	case !old.State.Finished():
 		return refuse(node.Conflict, "Job %s is %s: wait until it has finished, or cancel it.", old.UUID, old.State)
-	case (old.Spec.Verb == inventory.JobPatch || old.Spec.Verb == inventory.JobProvision) && !r.created(old):
+	case hidesBody(old.Spec) && !r.created(old):
 		// The body is never shown, so another user would lend their rights to a request that they cannot read.
 		return refuse(node.Forbidden, "Only its creator may retry a %s job: create a new job.", old.Spec.Verb)
 	}
@@ -129,6 +129,11 @@ func retryJob(r *request) error {
 		job.RetryOf = old.UUID
 	}
 	return r.startJob(job, body, targets, args)
+}
+
+// hidesBody reports whether a job's request has more in it than the job shows.
+func hidesBody(spec inventory.JobSpec) bool {
+	return spec.Verb == inventory.JobPatch || spec.Verb == inventory.JobProvision
 }
 
 // created reports whether the caller is the creator of a job. Jobs of earlier versions and of http_basic users have a name only.

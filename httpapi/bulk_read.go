@@ -17,6 +17,11 @@ import (
 // jobPage is the default and the largest number of jobs or results in one answer.
 const jobPage = 1000
 
+// itemStates are the states of a node in a job that the API shows.
+var itemStates = []inventory.ItemState{
+	inventory.ItemPending, inventory.ItemRunning, inventory.ItemSucceeded, inventory.ItemFailed, inventory.ItemUnconfirmed, inventory.ItemSkipped,
+}
+
 // listJobs is GET /v1/x/bulk?state=&limit=, newest first. The number of kept jobs is bounded, so there is one page.
 func listJobs(r *request) error {
 	states, err := wordsArg(r, "state", inventory.JobRunning, inventory.JobCanceling, inventory.JobSucceeded, inventory.JobFailed, inventory.JobCanceled)
@@ -51,7 +56,7 @@ func listJobNodes(r *request) error {
 	if err != nil {
 		return err
 	}
-	states, err := wordsArg(r, "state", inventory.ItemPending, inventory.ItemRunning, inventory.ItemSucceeded, inventory.ItemFailed, inventory.ItemUnconfirmed, inventory.ItemSkipped)
+	states, err := wordsArg(r, "state", itemStates...)
 	if err != nil {
 		return err
 	}

@@ -57,7 +57,7 @@ type request struct {
 	page         *listcache.LastPage // of a tagged list of nodes
 	parts        [][]byte            // the body of the answer, if it is sent as immutable parts
 	precondition node.Precondition   // of If-Match
-	unchanged    bool                // a heartbeat without news: it gets no audit line
+	unchanged    bool                // a heartbeat without news, or a plan: it gets no audit line
 }
 
 type pair struct{ key, value string }

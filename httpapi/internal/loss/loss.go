@@ -1,0 +1,75 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package loss
+
+import "ferrite/node"
+
+// Fate is what a request does to a disk.
+type Fate string
+
+// Fates of a disk.
+const (
+	Spared  Fate = "spared"
+	AtRisk  Fate = "at risk"
+	Erased  Fate = "erased"
+	Written Fate = "written"
+)
+
+// Disk is a disk of the inventory with its fate.
+type Disk struct {
+	Fate      Fate   `json:"fate"`
+	Protected bool   `json:"protected"`
+	Name      string `json:"name"`
+	Model     string `json:"model"`
+	SizeBytes int64  `json:"size_bytes"`
+	Serial    string `json:"serial"`
+	Transport string `json:"transport"`
+}
+
+// Loss is what a request costs one machine. Package client documents the fields.
+type Loss struct {
+	InUse        bool `json:"in_use"`
+	Lost         bool `json:"lost"`
+	StopsSystem  bool `json:"stops_system"`
+	DestroysData bool `json:"destroys_data"`
+
+	DisksKnown         bool   `json:"disks_known"`
+	Disks              []Disk `json:"disks"`
+	ErasesUnknownDisks bool   `json:"erases_unknown_disks"`
+
+	Firmware []string `json:"firmware"`
+	Warnings []string `json:"warnings"`
+	Refusal  string   `json:"refusal"`
+}
+
+// Work is what a request does to a machine.
+type Work struct {
+	EndsInstance bool // it tears the instance down, or replaces it
+	CutsPower    bool // it switches the machine off, or reboots it
+	Forgets      bool // it deletes the node, and leaves the machine as it is
+}
+
+// Refused is the loss of a node that refuses the request. n is nil if there is no such node.
+func Refused(n *node.Node, why string) Loss {
+	return Loss{InUse: n != nil && n.InUse(), Refusal: why}
+}
+
+// Of returns what some work costs a machine.
+func Of(n *node.Node, w Work) Loss {
+	l := Loss{InUse: n.InUse(), StopsSystem: w.CutsPower && runs(n)}
+	l.Lost = l.InUse && (w.EndsInstance || w.Forgets)
+	l.DestroysData, l.ErasesUnknownDisks = l.Lost, l.InUse && w.EndsInstance
+	if l.InUse && w.Forgets {
+		l.Warnings = append(l.Warnings, "The machine stays as it is, and nothing records any longer that it is in use.")
+	}
+	return l
+}
+
+// runs reports whether a machine runs a system other than an agent that waits for work.
+func runs(n *node.Node) bool {
+	if n.PowerState == node.PowerOn {
+		return n.Standby == nil
+	}
+	return n.PowerState != node.PowerOff && n.InUse()
+}

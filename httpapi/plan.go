@@ -1,0 +1,142 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"net/http"
+
+	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/wire"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/policy"
+)
+
+func planRoutes() []route {
+	job := openapi.Object("selector!", "string", "verb!", "string", "target", "any", "args", "object", "patch", "array of object", "confirm_active", "bool")
+	plan := openapi.For[loss.Plan]("Plan")
+	return []route{{
+		method: post, path: "/x/plan", rule: policy.Must("bulk:create"), handle: showPlan, rank: node.RankBulk, // each node needs the rule of its request
+		doc: openapi.Call("Show what a request would destroy", http.StatusOK, job, plan),
+	}, {
+		method: get, path: "/x/bulk/{job}/plan", rule: policy.Must("bulk:get"), handle: withJobs(strict(showJobPlan)), rank: node.RankBulk,
+		doc: openapi.OK("Show what a job's request would destroy now", plan, "state"),
+	}}
+}
+
+// showPlan is POST /v1/x/plan. It takes the body of a new job, and commits nothing.
+func showPlan(r *request) error {
+	args, err := r.jobArguments("selector", "verb", "target", "args", "patch")
+	if err != nil {
+		return err
+	}
+	var spec inventory.JobSpec
+	body, err := parseJobAction(&spec, args)
+	if err != nil {
+		return err
+	}
+	if err := r.authorizeJob(spec, body); err != nil {
+		return err
+	}
+	text, err := neededString(args, "selector")
+	if err != nil {
+		return err
+	}
+	targets, err := r.selectTargets(&spec, text)
+	if err != nil {
+		return err
+	}
+	plan, err := forecast{r: r, spec: spec, body: body}.plan(targets)
+	if err != nil {
+		return err
+	}
+	r.unchanged = true
+	return r.document(plan)
+}
+
+// showJobPlan is GET /v1/x/bulk/{job}/plan?state=. Nothing is stored for it, so a dry run costs no more, whichever version runs it.
+func showJobPlan(r *request) error {
+	job, err := r.theJob()
+	if err != nil {
+		return err
+	}
+	states, err := wordsArg(r, "state", itemStates...)
+	if err != nil {
+		return err
+	}
+	if hidesBody(job.Spec) && !r.created(job) { // a refusal may quote the body
+		return refuse(node.Forbidden, "Only its creator may see the plan of a %s job: ask for the plan of your own request.", job.Spec.Verb)
+	}
+	body, ok := r.s.cfg.Jobs.Body(job.UUID)
+	if !ok && hidesBody(job.Spec) {
+		return refuse(node.Conflict, "Job %s has succeeded, and its request is no longer stored: send the request to /v1/x/plan.", job.UUID)
+	}
+	if err := r.authorizeJob(job.Spec, body); err != nil {
+		return err
+	}
+	results, err := r.s.cfg.Jobs.Results(job, 0, job.Total, states...)
+	if err != nil {
+		return err
+	}
+	targets := make([]inventory.JobTarget, len(results))
+	for i, x := range results {
+		targets[i] = x.JobTarget
+	}
+	plan, err := forecast{r: r, spec: job.Spec, body: body}.plan(targets)
+	if err != nil {
+		return err
+	}
+	return r.document(plan)
+}
+
+// forecast works out what the request of a job would cost each node, from the local replica.
+type forecast struct {
+	r    *request
+	spec inventory.JobSpec
+	body string
+	args map[string]any // the body of a power or provision request
+}
+
+func (f forecast) plan(targets []inventory.JobTarget) (_ *loss.Plan, err error) {
+	if err := f.r.checkJobCalls(f.spec, targets); err != nil {
+		return nil, err
+	}
+	if f.spec.Verb == inventory.JobProvision {
+		if f.args, err = wire.DecodeObject([]byte(f.body)); err != nil {
+			return nil, err
+		}
+	}
+	single, _ := f.r.s.jobRoute(f.spec, "{node}")
+	var all loss.Folder
+	for _, t := range targets {
+		if n, ok := f.r.s.cfg.Reader.Node(t.UUID); !ok || !f.r.sees(n) {
+			all.Add(t.Name, t.UUID, false, loss.Refused(nil, "There is no such node."))
+		} else if l, err := f.of(n, single.rule); err != nil {
+			_, why := f.r.statusOf(err)
+			all.Add(n.Name, n.UUID, f.spec.Loses(n), loss.Refused(n, why))
+		} else {
+			all.Add(n.Name, n.UUID, f.spec.Loses(n), l)
+		}
+	}
+	return all.Plan(), nil
+}
+
+// of returns the loss of one node, or the refusal of its request.
+func (f forecast) of(n *node.Node, rule *policy.Rule) (loss.Loss, error) {
+	if err := f.r.require(f.r.s.rules.Of(rule), targetOf(n)); err != nil {
+		return loss.Loss{}, err
+	}
+	var w loss.Work
+	switch f.spec.Verb {
+	case inventory.JobPower:
+		w.CutsPower = node.PowerState(f.spec.Target) != node.PowerOn
+	case inventory.JobDelete:
+		w.Forgets = true
+	case inventory.JobProvision:
+		w.EndsInstance = node.VerbDestroys(f.spec.Target)
+		w.CutsPower = w.EndsInstance
+	}
+	return loss.Of(n, w), nil
+}
