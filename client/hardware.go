@@ -36,6 +36,8 @@ type Disk struct {
 	WWN    string `json:"wwn"`
 	Size   int64  `json:"size"` // bytes
 	Type   string `json:"type"` // hdd, ssd or nvme
+
+	Transport string `json:"transport"` // like sata, nvme, usb or iscsi
 }
 
 // NIC is a network interface and the switch port that it is connected to.

@@ -13,8 +13,19 @@ import (
 var identities = []string{"serial", "wwn_with_extension", "wwn", "by_path"}
 
 // Pick finds the one disk of an inventory that a user means, and returns hints that match no other. The choice is an identity, a name, a
-// model, "smallest" or "largest".
+// model, [Smallest] or "largest".
 func Pick(inventory []any, properties map[string]any, choice string) (disk, hints map[string]any, err error) {
+	return PickFor(inventory, properties, choice, 0)
+}
+
+// Smallest chooses the smallest disk that has room. It passes over external disks while a local one has room.
+const Smallest = "smallest"
+
+// IsSmallest reports whether a user's choice is [Smallest].
+func IsSmallest(choice string) bool { return plain(choice) == Smallest }
+
+// PickFor is Pick for an image that needs so many bytes. If no disk has room, [Smallest] chooses as if the size were not known.
+func PickFor(inventory []any, properties map[string]any, choice string, need int64) (disk, hints map[string]any, err error) {
 	skip, err := ParseSkipList(properties[SkipKey])
 	if err != nil {
 		return nil, nil, err
@@ -25,7 +36,7 @@ func Pick(inventory []any, properties map[string]any, choice string) (disk, hint
 			disks = append(disks, disk)
 		}
 	}
-	found := meant(disks, skip, plain(choice))
+	found := meant(disks, skip, plain(choice), need)
 	switch {
 	case len(found) == 0:
 		return nil, nil, fmt.Errorf("no disk matches %s: found %s", show(choice), labels(disks))
@@ -46,18 +57,35 @@ func Pick(inventory []any, properties map[string]any, choice string) (disk, hint
 	return nil, nil, fmt.Errorf("%s has no serial number, WWN or path of its own, and its name may change at the next boot: set properties.%s instead", Label(disk), HintsKey)
 }
 
-func meant(disks []map[string]any, skip SkipList, choice string) []map[string]any {
-	if extreme := map[string]func([]float64) float64{"smallest": slices.Min[[]float64], "largest": slices.Max[[]float64]}[choice]; extreme != nil {
-		usable := where(disks, func(d map[string]any) bool { return !skip.Skips(d) && number(d["size"]) >= smallest })
-		if len(usable) == 0 {
-			return nil
-		}
-		var sizes []float64
-		for _, d := range usable {
-			sizes = append(sizes, number(d["size"]))
-		}
-		size := extreme(sizes)
-		return where(usable, func(d map[string]any) bool { return number(d["size"]) == size })
+// bySize returns the disks of the least or the greatest size.
+func bySize(disks []map[string]any, extreme func([]int64) int64) []map[string]any {
+	if len(disks) == 0 {
+		return nil
+	}
+	var sizes []int64
+	for _, d := range disks {
+		sizes = append(sizes, Size(d))
+	}
+	size := extreme(sizes)
+	return where(disks, func(d map[string]any) bool { return Size(d) == size })
+}
+
+// prefer narrows disks, unless none would be left.
+func prefer(disks []map[string]any, keep func(map[string]any) bool) []map[string]any {
+	if kept := where(disks, keep); len(kept) > 0 {
+		return kept
+	}
+	return disks
+}
+
+func meant(disks []map[string]any, skip SkipList, choice string, need int64) []map[string]any {
+	usable := where(disks, func(d map[string]any) bool { return !skip.Skips(d) && Size(d) >= smallest })
+	switch choice {
+	case Smallest:
+		roomy := prefer(usable, func(d map[string]any) bool { return Size(d) >= need })
+		return bySize(prefer(roomy, func(d map[string]any) bool { return !External(d) }), slices.Min)
+	case "largest":
+		return bySize(usable, slices.Max)
 	}
 	keys := append([]string{"name", "model"}, identities...)
 	return where(disks, func(d map[string]any) bool {
@@ -90,17 +118,6 @@ func texts(field any) (all []string) {
 func HasHints(properties, instance map[string]any) bool {
 	_, value := inForce(properties, instance)
 	return !empty(value)
-}
-
-// Label describes a disk to a user: "/dev/sda (447 GiB, serial S4EV)".
-func Label(disk map[string]any) string {
-	text := fmt.Sprintf("%.80s (%.0f GiB", append(texts(disk["name"]), "a disk")[0], number(disk["size"])/gibibyte)
-	for _, key := range identities {
-		if values := texts(disk[key]); len(values) > 0 {
-			return fmt.Sprintf("%s, %s %.100s)", text, key, values[0])
-		}
-	}
-	return text + ")"
 }
 
 func labels(disks []map[string]any) string {

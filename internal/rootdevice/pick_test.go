@@ -42,3 +42,21 @@ func TestPickGivesHintsForExactlyOneDisk(t *testing.T) {
 		assert.ErrorContains(t, err, want, choice)
 	}
 }
+
+func TestSmallestIsALocalDiskWithRoom(t *testing.T) {
+	var disks []any
+	require.NoError(t, json.Unmarshal([]byte(`[
+		{"name": "/dev/sda", "size": 480e9, "serial": "A", "tran": "sata", "model": "MZ7LH480"},
+		{"name": "/dev/sdb", "size": 32e9, "serial": "B", "tran": "sata"},
+		{"name": "/dev/sdc", "size": 16e9, "serial": "C", "tran": "usb"},
+		{"name": "/dev/sdd", "size": 20e9, "serial": "D", "by_path": "/dev/disk/by-path/ip-192.0.2.1:3260-iscsi-iqn.2026-01.example:a-lun-1"},
+		{"name": "/dev/sde", "size": 900e9, "serial": "E", "tran": "fc"}]`), &disks))
+	for need, want := range map[int64]string{
+		0: "/dev/sdb (30 GiB, sata, serial B)", 32e9: "/dev/sdb (30 GiB, sata, serial B)", 32e9 + 1: "/dev/sda (447 GiB, sata, MZ7LH480, serial A)",
+		500e9: "/dev/sde (838 GiB, fc, serial E)", 1e12: "/dev/sdb (30 GiB, sata, serial B)",
+	} {
+		disk, _, err := PickFor(disks, nil, " Smallest", need)
+		require.NoError(t, err)
+		assert.Equal(t, want, Label(disk), need)
+	}
+}

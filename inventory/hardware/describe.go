@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/internal/lldp"
+	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -41,6 +42,8 @@ type Disk struct {
 	WWN    string `json:"wwn"`
 	Size   int64  `json:"size"` // bytes
 	Type   string `json:"type"` // hdd, ssd or nvme
+
+	Transport string `json:"transport"` // like sata, nvme, usb or iscsi
 }
 
 // NIC is a network interface and the switch port that it is connected to.
@@ -92,6 +95,8 @@ func disks(h *inventory.Hardware) []Disk {
 	all := []Disk{}
 	for _, x := range list(h.WithAgentTypes(), "disks") {
 		d := Disk{Name: text(x, "name"), Model: text(x, "model"), Serial: text(x, "serial"), WWN: text(x, "wwn"), Size: int64(count(x, "size"))}
+		fields, _ := x.(map[string]any)
+		d.Transport = text(rootdevice.Transport(fields))
 		switch rotates, known := at(x, "rotational").(bool); {
 		case strings.HasPrefix(d.Name, "/dev/nvme"):
 			d.Type = "nvme"

@@ -69,9 +69,9 @@ func printHardware(out io.Writer, h client.Hardware) error {
 	if !h.InspectedAt.IsZero() {
 		addKnown(machine, "Inspected", h.InspectedAt.UTC().Format(time.RFC3339))
 	}
-	disks := ui.NewTable("Disk", "Size", "Type", "Model", "Serial")
+	disks := ui.NewTable("Disk", "Size", "Type", "Model", "Serial", "Transport")
 	for _, d := range h.Disks {
-		addKnown(disks, d.Name, amount("%.0f GiB", float64(d.Size)/(1<<30)), d.Type, d.Model, d.Serial)
+		addKnown(disks, d.Name, amount("%.0f GiB", float64(d.Size)/(1<<30)), d.Type, d.Model, d.Serial, d.Transport)
 	}
 	nics := ui.NewTable("Network card", "MAC", "Speed", "Switch", "Port")
 	for _, n := range h.NICs {
