@@ -40,11 +40,11 @@ func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err er
 			}
 		}
 		x.Credential = cred.header
-		if err = c.send(ctx, x); err == nil {
-			c.accepted(ctx, cred)
+		if err = c.send(ctx, by.priority, x); err == nil {
+			c.accepted(ctx, by.priority, cred)
 			return nil
 		}
-		if !unauthorized(err) && (repeated || !c.forgotten(ctx, cred, err)) {
+		if !unauthorized(err) && (repeated || !c.forgotten(ctx, by.priority, cred, err)) {
 			return err
 		}
 		if err := c.rejected(ctx, by, cred, err, repeated); err != nil {
@@ -53,12 +53,12 @@ func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err er
 	}
 }
 
-func (c *Client) accepted(ctx context.Context, cred *credential) {
+func (c *Client) accepted(ctx context.Context, prio priority, cred *credential) {
 	if !cred.worked.Load() {
 		cred.worked.Store(true)
 		c.pardons.Store(maxPardon)
 	}
-	if !cred.token && ctx != sweep {
+	if !cred.token && prio == urgent {
 		cred.called.Store(time.Now().UnixNano())
 	}
 	if c.refusal.Load() != nil && c.credential.Load() == cred {
@@ -74,11 +74,11 @@ func unauthorized(err error) bool {
 
 // forgotten reports whether a 403 means that the session has ended. Most are about a licence or a privilege instead, so a resource that
 // every user may read decides.
-func (c *Client) forgotten(ctx context.Context, cred *credential, err error) bool {
+func (c *Client) forgotten(ctx context.Context, prio priority, cred *credential, err error) bool {
 	if resource.Status(err) != http.StatusForbidden || !cred.token || !cred.worked.Load() {
 		return false
 	}
-	_, err = c.direct(ctx, cred, http.MethodGet, c.service.Load().systems)
+	_, err = c.direct(ctx, prio, cred, http.MethodGet, c.service.Load().systems)
 	return refused(err)
 }
 
@@ -104,7 +104,7 @@ func (c *Client) rejected(ctx context.Context, by Caller, cred *credential, caus
 	}
 	c.auth.futile++
 	switch {
-	case c.logout(ctx): // it was alive
+	case c.logout(ctx, by.priority): // it was alive
 	case time.Since(cred.session.Opened) > shortSession:
 		c.auth.short = 0
 	default:
@@ -133,8 +133,8 @@ func (c *Client) mayReplace(by Caller, cred *credential) bool {
 // the two tries is spent at once: its success resets the BMC's count. The caller holds host.login.
 func (c *Client) passwordRejected(ctx context.Context, by Caller, cred *credential, cause, passing error) error {
 	again := false
-	if ctx != sweep && c.refusal.Load() == nil && time.Since(time.Unix(0, cred.called.Load())) < justNow {
-		_, err := c.tryBasic(ctx, c.service.Load())
+	if by.priority == urgent && c.refusal.Load() == nil && time.Since(time.Unix(0, cred.called.Load())) < justNow {
+		_, err := c.tryBasic(ctx, by.priority, c.service.Load())
 		if err == nil {
 			return passing
 		}
@@ -184,6 +184,6 @@ func (c *Client) judge(err error) {
 	defer c.host.login.release()
 	if c.credential.Load() == cred {
 		c.rescues.Add(1)
-		c.logout(ctx)
+		c.logout(ctx, urgent)
 	}
 }

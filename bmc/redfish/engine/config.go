@@ -82,4 +82,15 @@ type Caller struct {
 	Refused *node.Refusal // from the node's record
 	Budget  *int          // bytes of answers that the caller still accepts; nil = no bound
 	Until   time.Time     // ends the search for the system; zero = the context does
+
+	priority priority
 }
+
+// priority distinguishes the sweep's readings from requests that somebody waits for. It also applies to the logins and logouts that a
+// request causes.
+type priority int
+
+const (
+	urgent   priority = iota // a new connection counts against the connect rates, but does not wait for them
+	periodic                 // a reading: it waits for the connect rates, and never spends a try of the password to explain a 401
+)

@@ -86,13 +86,12 @@ func (e *Engine) ration(ctx context.Context, a netip.Addr, wait bool) error {
 	return nil
 }
 
-func (c *Client) dial(ctx context.Context, addresses []netip.Addr) (k *conn, err error) {
-	reading := ctx == sweep
+func (c *Client) dial(ctx context.Context, prio priority, addresses []netip.Addr) (k *conn, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.e.ctx, cancel)()
 	for _, a := range addresses {
-		if err := c.e.ration(ctx, a, reading); err != nil {
+		if err := c.e.ration(ctx, a, prio == periodic); err != nil {
 			return nil, err
 		}
 		old := c.oldSuites.Load()

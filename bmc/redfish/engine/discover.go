@@ -28,11 +28,11 @@ type service struct {
 }
 
 // discover reads the service root once, without credentials.
-func (c *Client) discover(ctx context.Context) (*service, error) {
+func (c *Client) discover(ctx context.Context, prio priority) (*service, error) {
 	if s := c.service.Load(); s != nil {
 		return s, nil
 	}
-	root, err := c.direct(ctx, &credential{}, http.MethodGet, c.place.Root)
+	root, err := c.direct(ctx, prio, &credential{}, http.MethodGet, c.place.Root)
 	if err != nil && !unauthorized(err) { // a proxy may guard even the root
 		return nil, err
 	}

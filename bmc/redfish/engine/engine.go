@@ -63,7 +63,7 @@ type host struct {
 type semaphore chan struct{}
 
 func (s semaphore) acquire(ctx context.Context) error {
-	if ctx == sweep { // it never ends, and a send is cheaper than a select
+	if ctx.Done() == nil { // it never ends, and a send is cheaper than a select
 		s <- struct{}{}
 		return nil
 	}
@@ -149,7 +149,7 @@ func (c *Client) retire() {
 	used := c.users > 0
 	e.mu.Unlock()
 	if !used || e.closing.Load() {
-		c.logout(ctx)
+		c.logout(ctx, urgent)
 		c.closeIdle(0, 0)
 	}
 }

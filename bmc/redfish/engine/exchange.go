@@ -73,7 +73,7 @@ func (x *exchange) free() {
 }
 
 // send follows redirects on the same BMC and turns a failure status into an error.
-func (c *Client) send(ctx context.Context, x *exchange) error {
+func (c *Client) send(ctx context.Context, prio priority, x *exchange) error {
 	if x.Target == "" {
 		return errors.New("the BMC has no link to the resource")
 	}
@@ -81,7 +81,7 @@ func (c *Client) send(ctx context.Context, x *exchange) error {
 		x.IfMatch = ""
 	}
 	for redirects := 0; ; redirects++ {
-		if err := c.roundTrip(ctx, x); err != nil {
+		if err := c.roundTrip(ctx, prio, x); err != nil {
 			return err
 		}
 		status := x.in.Status
@@ -131,7 +131,7 @@ func retryAfter(value string) time.Duration {
 
 // roundTrip sends a request and reads the answer. If the BMC had closed the kept connection, a request without a permit goes out
 // again on a new one.
-func (c *Client) roundTrip(ctx context.Context, x *exchange) error {
+func (c *Client) roundTrip(ctx context.Context, prio priority, x *exchange) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -145,7 +145,7 @@ func (c *Client) roundTrip(ctx context.Context, x *exchange) error {
 	}
 	x.out = x.Append(x.out[:0])
 	for {
-		k, err := c.connection(ctx, x.permit != nil)
+		k, err := c.connection(ctx, prio, x.permit != nil)
 		if err != nil {
 			return &ConnectionError{URL: c.url(x.Target), Err: err}
 		}

@@ -18,9 +18,6 @@ import (
 	"ferrite/node"
 )
 
-// sweep is the context of readings. It cannot be cancelled, which saves them an allocation; Engine.Close closes their connections.
-var sweep = context.WithoutCancel(context.Background())
-
 // Bounds of a reading's search for the only system, which may take many pages. The rest of a reading is a few requests.
 const (
 	searchReads = 5 // times Config.ReadTimeout
@@ -79,7 +76,7 @@ func (h namedHandle) Address() netip.Addr { return h.c.Address() }
 
 // Handle returns the sweep's handle for a system; wrap formats its errors.
 func (e *Engine) Handle(p Place, system string, refused *node.Refusal, wrap func(error) error) bmc.Handle {
-	h := &Handle{c: e.Open(p), system: system, by: Caller{Refused: refused}, wrap: wrap}
+	h := &Handle{c: e.Open(p), system: system, by: Caller{Refused: refused, priority: periodic}, wrap: wrap}
 	h.waiting, h.serving = h.sinks[0][:0], h.sinks[1][:0]
 	if h.c.named {
 		return namedHandle{h}
@@ -173,6 +170,7 @@ func (h *Handle) serve() {
 }
 
 // read makes one reading. A BMC whose $select fails while the plain GET works is read without it from then on.
+// Readings cannot be cancelled, which saves them an allocation; Engine.Close closes their connections.
 func (h *Handle) read() (state node.PowerState, err error) {
 	c := h.c
 	c.host.reading.Lock()
@@ -186,7 +184,7 @@ func (h *Handle) read() (state node.PowerState, err error) {
 	if h.target == "" {
 		by := h.by
 		by.Budget, by.Until = new(searchBytes), time.Now().Add(searchReads*min(c.e.cfg.ReadTimeout, time.Hour))
-		if h.path, err = c.systemPath(sweep, by, h.system); err != nil {
+		if h.path, err = c.systemPath(context.Background(), by, h.system); err != nil {
 			return node.PowerUnknown, err
 		}
 		if h.target, h.selected = h.path, c.service.Load().selects; h.selected {
@@ -213,7 +211,7 @@ func (h *Handle) read() (state node.PowerState, err error) {
 func (h *Handle) get(target string) (node.PowerState, error) {
 	x := newExchange(http.MethodGet, target)
 	defer x.free()
-	if err := h.c.authorized(sweep, h.by, x); err != nil {
+	if err := h.c.authorized(context.Background(), h.by, x); err != nil {
 		return node.PowerUnknown, err
 	}
 	power, health, err := x.scan.State(x.in.Body)

@@ -23,7 +23,7 @@ type conn struct {
 }
 
 // connection returns an idle connection or a new one. A command cannot be repeated, so its connection is probed first.
-func (c *Client) connection(ctx context.Context, command bool) (*conn, error) {
+func (c *Client) connection(ctx context.Context, prio priority, command bool) (*conn, error) {
 	addresses, err := c.resolve(ctx)
 	if err != nil {
 		return nil, err
@@ -34,7 +34,7 @@ func (c *Client) connection(ctx context.Context, command bool) (*conn, error) {
 		}
 		c.e.drop(k)
 	}
-	return c.dial(ctx, addresses)
+	return c.dial(ctx, prio, addresses)
 }
 
 func (c *Client) takeIdle() *conn {

@@ -78,3 +78,19 @@ func TestReadingsWaitForTheConnectRatesAndCommandsDoNot(t *testing.T) {
 		require.Equal(t, 2*time.Second-time.Second/4, waits("127.1.1.3", true), "the command was counted")
 	})
 }
+
+// The budget of the next hour is used up, so a request that has to wait for it sees at once that it cannot meet its deadline.
+func TestThePriorityAndNotTheContextDecidesWhoWaitsToConnect(t *testing.T) {
+	for prio, waits := range map[priority]bool{periodic: true, urgent: false} {
+		b := newBMC(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{}`) })
+		e := start(t, func(c *Config) { c.ConnectRate = 1 })
+		for range 3600 {
+			e.connects.Reserve()
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		_, err := e.Open(b.place(goodPassword)).Get(ctx, Caller{priority: prio}, systemPath)
+		cancel()
+		require.Equal(t, waits, err != nil, "%v", err)
+		require.Equal(t, waits, e.Stats().Connections == 0)
+	}
+}

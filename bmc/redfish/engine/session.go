@@ -53,7 +53,7 @@ func (c *Client) login(ctx context.Context, by Caller, stale *credential) (*cred
 	if err := c.mayConnect(by); err != nil {
 		return nil, err
 	}
-	svc, err := c.discover(ctx) // outside the lock: a dead BMC must not make callers wait in line
+	svc, err := c.discover(ctx, by.priority) // outside the lock: a dead BMC must not make callers wait in line
 	if err != nil {
 		return nil, err
 	}
@@ -71,14 +71,14 @@ func (c *Client) login(ctx context.Context, by Caller, stale *credential) (*cred
 	if c.loggedIn.Store(true); c.e.closing.Load() {
 		return nil, errClosed
 	}
-	cred, err := c.authenticate(ctx, svc)
+	cred, err := c.authenticate(ctx, by.priority, svc)
 	if refused(err) {
 		return nil, c.refuse(by, err, lockout.Ordinary)
 	} else if err != nil {
 		return nil, failedLogin{err}
 	}
 	c.auth.accepted, c.auth.basicWorks = true, !cred.token
-	c.deleteLeftovers(ctx, cred)
+	c.deleteLeftovers(ctx, by.priority, cred)
 	c.credential.Store(cred)
 	return cred, nil
 }
@@ -101,19 +101,19 @@ func refused(err error) bool {
 
 // authenticate chooses between a session and Basic. After a refused session, auth type auto keeps Basic for the next try: at once it
 // would be the second of the three failures that lock an account.
-func (c *Client) authenticate(ctx context.Context, svc *service) (*credential, error) {
+func (c *Client) authenticate(ctx context.Context, prio priority, svc *service) (*credential, error) {
 	auto, r := c.place.Auth == AuthAuto, c.refusal.Load()
 	if c.place.Auth == AuthBasic || auto && (c.place.User == "" || svc.sessions == "" || c.auth.short >= maxShort || r != nil && r.Times%2 == 1) {
 		c.auth.short = 0
-		return c.tryBasic(ctx, svc)
+		return c.tryBasic(ctx, prio, svc)
 	}
-	cred, err := c.openSession(ctx, svc)
-	if errors.Is(err, bmc.ErrNoSlot) && c.deleteLeftovers(ctx, c.basic()) {
-		cred, err = c.openSession(ctx, svc)
+	cred, err := c.openSession(ctx, prio, svc)
+	if errors.Is(err, bmc.ErrNoSlot) && c.deleteLeftovers(ctx, prio, c.basic()) {
+		cred, err = c.openSession(ctx, prio, svc)
 	}
 	answered := resource.Status(err) != 0 && !resource.Mentions(err, "SYS518") || errors.Is(err, errNoToken)
 	if auto && answered && (!refused(err) || c.auth.basicWorks) {
-		return c.tryBasic(ctx, svc)
+		return c.tryBasic(ctx, prio, svc)
 	}
 	return cred, err
 }
@@ -130,20 +130,20 @@ func (c *Client) basic() *credential {
 }
 
 // tryBasic proves the password with one request, before two callers could each be refused with it.
-func (c *Client) tryBasic(ctx context.Context, svc *service) (*credential, error) {
+func (c *Client) tryBasic(ctx context.Context, prio priority, svc *service) (*credential, error) {
 	cred := c.basic()
-	if _, err := c.direct(ctx, cred, http.MethodGet, svc.systems); err != nil && resource.Status(err) != http.StatusNotFound {
+	if _, err := c.direct(ctx, prio, cred, http.MethodGet, svc.systems); err != nil && resource.Status(err) != http.StatusNotFound {
 		return nil, err
 	}
 	return cred, nil
 }
 
-func (c *Client) openSession(ctx context.Context, svc *service) (*credential, error) {
+func (c *Client) openSession(ctx context.Context, prio priority, svc *service) (*credential, error) {
 	x := newExchange(http.MethodPost, cmp.Or(svc.sessions, c.place.Root+"SessionService/Sessions"))
 	defer x.free()
 	x.Body, _ = json.Marshal(map[string]string{"UserName": c.place.User, "Password": c.place.Password}) // strings cannot fail
 	c.e.logins.Add(1)
-	if err := c.send(ctx, x); resource.Mentions(err, "RAC0218", "SessionLimitExceeded", "CreateLimitReached", "maximum number of") {
+	if err := c.send(ctx, prio, x); resource.Mentions(err, "RAC0218", "SessionLimitExceeded", "CreateLimitReached", "maximum number of") {
 		return nil, fmt.Errorf("%w: %w", bmc.ErrNoSlot, err)
 	} else if err != nil {
 		return nil, err
@@ -167,11 +167,11 @@ func sessionMark(o resource.Object) string {
 }
 
 // direct sends a request without a body and without a login.
-func (c *Client) direct(ctx context.Context, cred *credential, method, path string) (resource.Object, error) {
+func (c *Client) direct(ctx context.Context, prio priority, cred *credential, method, path string) (resource.Object, error) {
 	x := newExchange(method, path)
 	defer x.free()
 	x.Credential = cred.header
-	if err := c.send(ctx, x); err != nil || method != http.MethodGet {
+	if err := c.send(ctx, prio, x); err != nil || method != http.MethodGet {
 		return nil, err
 	}
 	o, err := resource.Parse(x.in.Body)
@@ -183,12 +183,12 @@ func (c *Client) direct(ctx context.Context, cred *credential, method, path stri
 
 // logout ends the session, and reports whether the BMC still knew it. One that cannot be deleted now stays in the journal. The caller
 // holds host.login.
-func (c *Client) logout(ctx context.Context) (deleted bool) {
+func (c *Client) logout(ctx context.Context, prio priority) (deleted bool) {
 	cred := c.credential.Swap(nil)
 	if cred == nil || !cred.token {
 		return false
 	}
-	_, err := c.direct(ctx, cred, http.MethodDelete, cred.session.Path)
+	_, err := c.direct(ctx, prio, cred, http.MethodDelete, cred.session.Path)
 	if err == nil || resource.Status(err)/100 == 4 {
 		c.e.journal.closed(cred.session)
 	} else {
@@ -199,11 +199,11 @@ func (c *Client) logout(ctx context.Context) (deleted bool) {
 
 // deleteLeftovers deletes the sessions that an earlier process left on this BMC, and reports whether there were any. BMCs reuse
 // session paths, so a session goes only if it still has our user and the recorded mark.
-func (c *Client) deleteLeftovers(ctx context.Context, cred *credential) (deleted bool) {
+func (c *Client) deleteLeftovers(ctx context.Context, prio priority, cred *credential) (deleted bool) {
 	for _, s := range c.e.journal.leftovers(c.place.String()) {
-		o, err := c.direct(ctx, cred, http.MethodGet, s.Path)
+		o, err := c.direct(ctx, prio, cred, http.MethodGet, s.Path)
 		if err == nil && o.Text("UserName") == s.User && (s.Mark == "" || sessionMark(o) == s.Mark) {
-			_, err = c.direct(ctx, cred, http.MethodDelete, s.Path)
+			_, err = c.direct(ctx, prio, cred, http.MethodDelete, s.Path)
 			deleted = deleted || err == nil
 		}
 		if err == nil || resource.Status(err)/100 == 4 {
