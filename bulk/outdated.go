@@ -48,7 +48,11 @@ func (r *Runner) cancelOutdated(ctx context.Context, j stored, reason string) er
 // protect puts one target into maintenance. A node with a flow is left to the rules, which compare it with its machine.
 func (r *Runner) protect(ctx context.Context, j stored, uuid string) error {
 	n, found := r.Jobs.store.Node(uuid)
-	if !found || n.Suspect || n.InFlow() || !j.Endangers(n) {
+	if !found {
+		return nil
+	}
+	leftToTheRules := n.Suspect || n.InFlow()
+	if leftToTheRules || !j.Endangers(n) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)

@@ -98,7 +98,8 @@ func (s *step) sighted(i *Intent, v *Sight) {
 		return
 	}
 	tookDown := i.switches() == PowerOff || i.StaysOn && i.switches() == PowerOn
-	if v.Agent || s.n.Check.NewAgent || v.Power == PowerOff || tookDown {
+	runsOurAgent := v.Agent || s.n.Check.NewAgent
+	if runsOurAgent || v.Power == PowerOff || tookDown {
 		s.trustFlow()
 	}
 }

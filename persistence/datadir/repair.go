@@ -50,7 +50,9 @@ func (d Folder) Repair() (*Repair, error) {
 		return nil, err
 	}
 	var r Repair
-	if json.Unmarshal(data, &r) == nil && r.Format == repairFormat && (r.From == OwnLog || r.From == Peers) {
+	readable := json.Unmarshal(data, &r) == nil && r.Format == repairFormat
+	knownSource := r.From == OwnLog || r.From == Peers
+	if readable && knownSource {
 		return &r, nil
 	}
 	switch {

@@ -111,7 +111,8 @@ func (r *rebuild) reconsider(err error) error {
 	if errors.As(err, new(stateDamage)) && len(r.tried) == 0 {
 		from = datadir.OwnLog
 	}
-	if !isDamage(err) || slices.Contains(r.tried, from) || from == datadir.Peers && r.cfg.Net == nil {
+	lacksPeers := from == datadir.Peers && r.cfg.Net == nil
+	if !isDamage(err) || slices.Contains(r.tried, from) || lacksPeers {
 		return err
 	}
 	next := datadir.Repair{From: from, Found: datadir.Plain(err)}

@@ -47,7 +47,7 @@ func differ(a, b map[uint64]Digest) bool {
 	return false
 }
 
-// Order is what a member is told after a check.
+// Order is what a member must do after a check.
 type Order string
 
 // Orders. Each check gives at most one member an order that takes it out of service.
