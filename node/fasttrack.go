@@ -133,22 +133,65 @@ func (s *step) unfit(waiting *AgentBoot, found *FoundAgent) string {
 	return ""
 }
 
-// wantsAgentKept reports whether an operation knows what its machine has booted, and is to leave that running.
-func (s *step) wantsAgentKept(i *Intent) bool {
-	b := i.Boot
-	return b != nil && b.Digest != "" && s.mayKeepAgent() && !i.ChecksBoot && s.n.PowerState == PowerOn && (b.Certain || b.Op != i.ID || i.Seen.Stage >= BootScript)
+// needsRecognition reports whether the operation cannot know yet what its machine boots. A machine that the boot server does not
+// recognize gets the ramdisk of the settings, which is not this node's.
+func (i *Intent) needsRecognition() bool {
+	bootsNow := i.Boot != nil && i.Boot.Op == i.ID
+	return bootsNow && !i.Boot.Certain && i.Seen.Stage < BootScript
 }
 
-// keepsAgent reports whether an operation leaves its agent running. Only a certificate can prove later that the same agent answers.
+// AwaitsRecognition reports whether fast track keeps the agent of this boot only after the report of BootScript.
+func (n *Node) AwaitsRecognition() bool {
+	return n.Awaits(BootScript) && cmp.Or(n.Paused, n.Intent).needsRecognition()
+}
+
+// whyEndBoot says why what the operation has booted on node n cannot be left running; "" = it can. Boot must be set.
+func (i *Intent) whyEndBoot(n *Node) string {
+	switch {
+	case i.Boot.Digest == "":
+		return "a BIOS, firmware or RAID step may need a restart"
+	case i.ChecksBoot:
+		return "a new boot mode or secure boot needs a restart"
+	case n.PowerState != PowerOn:
+		return "the machine is not known to be on"
+	case i.needsRecognition():
+		return "the machine was not seen to fetch this node's boot script, so it may run another ramdisk: check that the card that boots has a port"
+	}
+	return ""
+}
+
+// whyEndAgent is whyEndBoot for an agent that has sent its heartbeat. Only a certificate can prove later that the same agent answers.
+func (i *Intent) whyEndAgent(n *Node) string {
+	why, info := i.whyEndBoot(n), n.DriverInternalInfo
+	provable := strings.HasPrefix(str(info[agentURL]), "https://") && str(info[agentCA]) != ""
+	if why == "" && !provable {
+		return "it has sent no TLS certificate: use a ramdisk whose agent has TLS on"
+	}
+	return why
+}
+
+// keepsAgent reports whether an operation leaves its agent running.
 func (s *step) keepsAgent(i *Intent) bool {
-	info := s.n.DriverInternalInfo
-	return s.wantsAgentKept(i) && strings.HasPrefix(str(info[agentURL]), "https://") && str(info[agentCA]) != ""
+	return i.Boot != nil && s.mayKeepAgent() && i.whyEndAgent(s.n) == ""
+}
+
+// planAgentEnd empties the plan of the step that ends the agent if fast track keeps it, and otherwise records why not.
+func (s *step) planAgentEnd(i *Intent) {
+	if i.Boot == nil || !s.mayKeepAgent() {
+		return
+	}
+	if why := i.whyEndAgent(s.n); why != "" {
+		s.history(s.n.ProvisionState.flow().history, "Fast track: the agent is not kept, because "+why+".", false)
+		return
+	}
+	i.Plan.Parts = nil
 }
 
 // awaitsFirstHeartbeat reports whether an inspection that has its inventory waits on. The agent looks its node up only afterwards, and
 // no lookup is answered outside a flow.
 func (s *step) awaitsFirstHeartbeat(i *Intent) bool {
-	return s.wantsAgentKept(i) && s.n.DriverInternalInfo[agentURL] == nil
+	wanted := i.Boot != nil && s.mayKeepAgent() && i.whyEndBoot(s.n) == ""
+	return wanted && s.n.DriverInternalInfo[agentURL] == nil
 }
 
 // agentNeverHeard ends such a wait without an agent to keep.

@@ -6,6 +6,7 @@ package node
 import (
 	"encoding/json"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -285,6 +286,42 @@ func TestNoAgentWaitsAfter(t *testing.T) {
 			flow(r)
 			require.Nil(t, r.n.Standby)
 			require.True(t, r.n.DriverInternalInfo[agentToken] == nil || r.n.ProvisionState == Rescue, "%q", r.actions)
+		})
+	}
+}
+
+func TestTheHistoryReportsWhyAnAgentIsNotKept(t *testing.T) {
+	lostReport := func(r *fastReplay) { r.ramdisk.Certain = false }
+	for name, c := range map[string]struct {
+		flow func(*fastReplay)
+		why  string // "" = the agent is kept
+	}{
+		"an inspection without the report of the script": {func(r *fastReplay) { lostReport(r); r.run("inspect") }, "boot script"},
+		"a cleaning without it":                          {func(r *fastReplay) { lostReport(r); r.run("provide") }, "boot script"},
+		"no certificate":                                 {func(r *fastReplay) { r.beat.Certificate = ""; r.run("inspect") }, "TLS certificate"},
+		"a BIOS step":                                    {func(r *fastReplay) { r.clean(StepSpec{Interface: "bios", Step: "flash"}) }, "BIOS"},
+		"the report has come": {flow: func(r *fastReplay) {
+			lostReport(r)
+			r.before = func() {
+				if r.n.AwaitsRecognition() {
+					r.send(BootProgress{Stage: BootScript})
+				}
+			}
+			r.run("inspect")
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newFastReplay(t, "ipxe")
+			c.flow(r)
+			lines := slices.DeleteFunc(r.history, func(text string) bool { return !strings.HasPrefix(text, "Fast track") })
+			if c.why == "" {
+				require.NotNil(t, r.n.Standby)
+				require.Empty(t, lines)
+				return
+			}
+			require.Nil(t, r.n.Standby)
+			require.Len(t, lines, 1)
+			require.Contains(t, lines[0], c.why)
 		})
 	}
 }

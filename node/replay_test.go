@@ -17,6 +17,7 @@ type replay struct {
 	t       *testing.T
 	fails   string   // the step that fails; "" = none
 	actions []string // the effects so far
+	history []string // the texts of the entries that send has seen
 }
 
 func newReplay(t *testing.T, n *Node, fails string) *replay {
@@ -45,6 +46,9 @@ func (r *replay) send(m Msg) {
 		r.n = d.Node
 	}
 	r.effects = append(r.effects, d.Effects...)
+	for _, e := range d.History {
+		r.history = append(r.history, e.Event)
+	}
 }
 
 func (r *replay) operation() *Intent { return cmp.Or(r.n.Paused, r.n.Intent) }

@@ -37,8 +37,8 @@ func (s *step) planStep(i *Intent) {
 		return
 	}
 	i.Plan = Plan{i.Steps[0].planName(), i.Part, i.expand(append(s.env.Facts.Drivers.hookParts(s.n), s.fastParts(i)...))}
-	if i.Steps[0].is("", stepEnd) && s.keepsAgent(i) {
-		i.Plan.Parts = nil
+	if i.Steps[0].is("", stepEnd) {
+		s.planAgentEnd(i)
 	}
 }
 

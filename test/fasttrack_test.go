@@ -73,3 +73,19 @@ func TestFastTrackBootsUnlessTheSameAgentAnswers(t *testing.T) {
 	require.Contains(t, b.request(200, "GET", "/v1/nodes/m/history", nil), "the waiting agent cannot be used")
 	cleanBoots(0, "the new agent waits")
 }
+
+// The simulated agent reports sooner after its boot script than a delayed report of that script would arrive.
+func TestFastTrackBootsANodesOwnRamdiskOnce(t *testing.T) {
+	slow.Test(t, "it waits for a real conductor")
+	t.Parallel()
+	b, farm, folder := newAgentSite(t, "ipxe", "", "--deploy-fast-track")
+	require.NoError(t, os.WriteFile(folder+"/own", []byte("bytes of the node's own ramdisk"), 0o600))
+	b.set("/driver_info/deploy_kernel", "file://"+folder+"/kernel")
+	b.set("/driver_info/deploy_ramdisk", "file://"+folder+"/own")
+	b.move("inspect", "manageable", nil)
+	b.move("provide", "available", nil)
+	b.set("/instance_info/image_source", "file://"+folder+"/disk")
+	b.move("active", "active", nil)
+	testwait.Until(t, "the instance", func() bool { return farm.Look(0).State == agents.System })
+	require.Equal(t, 2, farm.Look(0).Boots, "one boot of the agent, one of the instance: %s", b.request(200, "GET", "/v1/nodes/m/history", nil))
+}

@@ -84,13 +84,18 @@ func (b *bootSite) cd() string { return b.fleet.BMC(0).CD() }
 
 // newMediaSite has a machine that cannot boot from the network.
 func newMediaSite(t *testing.T, args ...string) (_ *bootSite, _ *agents.Farm, folder string) {
+	return newAgentSite(t, "redfish-virtual-media", "/nothing", args...)
+}
+
+// newAgentSite has a machine with a simulated agent. It looks for its boot script below this path of the boot server.
+func newAgentSite(t *testing.T, bootInterface, path string, args ...string) (_ *bootSite, _ *agents.Farm, folder string) {
 	folder = t.TempDir()
 	for _, name := range []string{"kernel", "ramdisk", "instance", "disk"} {
 		require.NoError(t, os.WriteFile(folder+"/"+name, []byte("bytes of the "+name), 0o600))
 	}
-	b := newBootSite(t, folder, "redfish-virtual-media", args...)
+	b := newBootSite(t, folder, bootInterface, args...)
 	cfg := agents.Defaults()
-	cfg.BootURL, cfg.Speed = "http://"+b.boot+"/nothing", 50
+	cfg.BootURL, cfg.Speed = "http://"+b.boot+path, 50
 	farm, err := agents.New(cfg, b.fleet)
 	require.NoError(t, err)
 	go farm.Run(t.Context())

@@ -48,7 +48,7 @@ func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (b
 	}
 	agent := n.BootsAgent()
 	s.Logger.Info("a machine has asked what to boot", "node", n.UUID, "mac", mac, "from", from, "agent", agent)
-	s.noteProgress(n, node.BootScript, from)
+	s.noteScript(ctx, n, from)
 	if n.BootsVolume() {
 		san, err := s.san(n)
 		return boot.Ramdisk{Node: n.UUID, SAN: san}, err

@@ -143,3 +143,30 @@ func TestProgressIsReportedOnceAndOnlyForTheSameOperation(t *testing.T) {
 		})
 	}
 }
+
+func TestAReportThatFastTrackNeedsPrecedesTheScript(t *testing.T) {
+	for name, row := range map[string]struct {
+		certain       bool
+		failure       error
+		before, total int
+	}{
+		"the node has a ramdisk of its own": {before: 1, total: 1},
+		"the commit fails":                  {failure: errors.New("no leader"), before: 1, total: 2},
+		"every card boots this ramdisk":     {certain: true, before: 0, total: 1},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			n := waiting(node.CleanWait, "")
+			n.Paused.Boot = &node.AgentBoot{Digest: "digest", Op: n.Paused.ID, Certain: row.certain}
+			r, reports := newRig(t, n), make(chan node.Msg, 3)
+			r.Do = func(_ context.Context, _ string, _ node.Meta, m node.Msg) (any, error) {
+				reports <- m
+				return nil, row.failure
+			}
+			_, urls := r.script(mac)
+			require.NotEmpty(t, urls, name)
+			require.Len(t, reports, row.before, name)
+			time.Sleep(2 * progressDelay)
+			require.Len(t, reports, row.total, name)
+		})
+	}
+}
