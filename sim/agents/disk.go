@@ -27,12 +27,21 @@ func (p *process) writes(change func(*Disk)) {
 
 func erase(how string) func(*process, fields) (any, *failure) {
 	return func(p *process, f fields) (any, *failure) {
-		p.writes(func(d *Disk) { *d = Disk{Erased: how, RAID: d.RAID} })
+		erased, system := p.eraseDrives(how, skipListOf(f))
+		if system {
+			p.writes(func(d *Disk) { *d = Disk{Erased: how, RAID: d.RAID} })
+		}
 		if how != "erase_devices" {
 			return nil, nil
 		}
-		p.writes(func(d *Disk) { d.EraseMethod = eraseMethod(f) })
-		return map[string]string{"/dev/sda": "erased"}, nil
+		if system {
+			p.writes(func(d *Disk) { d.EraseMethod = eraseMethod(f) })
+		}
+		result := map[string]string{}
+		for _, name := range erased {
+			result[name] = "erased"
+		}
+		return result, nil
 	}
 }
 
@@ -71,6 +80,7 @@ func applyRAID(key string) func(*process, fields) (any, *failure) {
 		if key != "" && config == nil {
 			return nil, &failure{"SoftwareRAIDError", 500, "Software RAID caused unknown error", "wanted " + key}
 		}
+		p.buildArrays(config)
 		p.writes(func(d *Disk) { *d = Disk{RAID: config, Erased: d.Erased} })
 		return config, nil
 	}

@@ -67,12 +67,9 @@ func writeImage(p *process, f fields) (any, *failure) {
 	if err := json.Unmarshal(f["image_info"], &info); err != nil || len(info.URLs) == 0 {
 		return nil, &failure{"InvalidCommandParamsError", 400, "Invalid command parameters", "image_info: wanted an image with urls"}
 	}
-	hints := rootHints(f)
-	if !truthy(hints) { // a real agent looks the node up again before it picks a disk without a hint
-		_, _, _ = p.call(http.MethodGet, p.lookupPath(), 62, nil) // without an answer it keeps the node that it has
-	}
-	if err := checkHints(hints); err != nil {
-		return nil, err
+	drive, missing := p.rootDrive(f)
+	if missing != nil {
+		return nil, missing
 	}
 	p.m.mu.Lock()
 	skip := p.kept[info.ID]
@@ -103,6 +100,7 @@ func writeImage(p *process, f fields) (any, *failure) {
 			return nil, &failure{"ImageWriteError", 500, "Error writing image to device.", "qemu-img: Could not open '/tmp/" + info.ID + "': Unknown driver 'gpt'"}
 		}
 		p.writes(func(to *Disk) { d.RAID = to.RAID; *to = d })
+		p.install(drive, "write_image")
 		p.m.mu.Lock()
 		p.wrote = true
 		if !streamed {
@@ -115,11 +113,14 @@ func writeImage(p *process, f fields) (any, *failure) {
 	}
 	p.m.mu.Lock()
 	defer p.m.mu.Unlock()
-	root := ""
+	root, device := "", "/dev/md0"
+	if drive < len(p.m.drives) {
+		device = p.m.drives[drive].Name
+	}
 	if p.m.disk != nil {
 		root = p.m.disk.RootUUID
 	}
-	return fmt.Sprintf("prepare_image: image (%s) written to device /dev/sda root_uuid=%s", info.ID, root), nil
+	return fmt.Sprintf("prepare_image: image (%s) written to device %s root_uuid=%s", info.ID, device, root), nil
 }
 
 // writeDrive writes the config drive of a step, if it has one.

@@ -26,6 +26,11 @@ func installContainer(p *process, f fields) (any, *failure) {
 	if keys := info["bootc_authorized_keys"]; truthy(keys) && keys[0] != '"' {
 		return nil, stepFailure("deploy", "AttributeError: bootc_authorized_keys is no string")
 	}
+	drive, missing := p.rootDrive(f)
+	if missing != nil {
+		return nil, missing
+	}
+	p.install(drive, "execute_bootc_install")
 	p.writes(func(d *Disk) {
 		*d = Disk{Image: source, Type: "bootc", Bootloader: true, RAID: d.RAID, Encrypted: truthy(info["bootc_tpm2_luks"])}
 	})

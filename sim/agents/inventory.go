@@ -51,7 +51,7 @@ func (p *process) inspect() {
 	}
 }
 
-// inventory describes the machine with the real agent's fields and types: it has one card and one disk.
+// inventory describes the machine with the real agent's fields and types: it has one card.
 func (p *process) inventory() map[string]any {
 	m := p.m
 	h := m.farm.fleet.Hardware(m.index).OrPlain(m.index)
@@ -61,9 +61,13 @@ func (p *process) inventory() map[string]any {
 		bmcAddress = "0.0.0.0"
 	}
 	m.mu.Unlock()
-	disk := map[string]any{
-		"name": "/dev/sda", "model": "Simulated disk", "size": 10 << 30, "rotational": false, "wwn": nil, "serial": fmt.Sprintf("SIM%06d", m.index), "vendor": "Ferrite",
-		"wwn_with_extension": nil, "wwn_vendor_extension": nil, "hctl": "0:0:0:0", "by_path": nil, "logical_sectors": 512, "physical_sectors": 512, "tran": "sata",
+	drives, disks := p.drives(), []device{}
+	for k, d := range drives {
+		disks = append(disks, d.device(k))
+	}
+	var root device
+	if k := chooseRoot(drives, nil, nil); k >= 0 {
+		root = disks[k]
 	}
 	report := map[string]any{
 		"inventory": map[string]any{
@@ -72,7 +76,7 @@ func (p *process) inventory() map[string]any {
 				"vendor": "0x1af4", "product": "0x0001", "client_id": nil, "biosdevname": nil, "speed_mbps": 10000, "pci_address": "0000:00:03.0", "driver": "virtio_net",
 			}},
 			"cpu":           map[string]any{"model_name": h.CPUModel, "frequency": "2000.0000", "count": h.CPUs, "architecture": "x86_64", "flags": []string{"lm"}, "socket_count": 1},
-			"disks":         []any{disk},
+			"disks":         disks,
 			"memory":        map[string]any{"total": h.MemoryMB << 20, "physical_mb": h.MemoryMB},
 			"bmc_address":   bmcAddress,
 			"bmc_v6address": nil,
@@ -83,7 +87,7 @@ func (p *process) inventory() map[string]any {
 			"boot":     map[string]any{"current_boot_mode": "uefi", "pxe_interface": m.mac()},
 			"hostname": "localhost",
 		},
-		"root_disk": disk, "boot_interface": m.mac(), "error": nil,
+		"root_disk": root, "boot_interface": m.mac(), "error": nil,
 		"configuration": map[string]any{"collectors": []string{"default"}, "managers": []any{map[string]string{"name": "generic_hardware_manager", "version": "1.0"}}},
 	}
 	addCollected(report, h)

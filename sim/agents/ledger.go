@@ -67,6 +67,7 @@ const LedgerHelp = `  state        off, firmware, lookup, agent, lost (silent un
   refused      the number of refused commands
   disk         image, checksum, checked, bytes, type, root_uuid, bootloader, config_drive (SHA-256, unpacked),
                config_drive_label, files, erased, erase_method, encrypted, raid and time; null if nothing was written
+  drives       name, model, size, serial, wwn, transport, rotational, partitions and changes (the steps that made them)
   rescue_hash  the password hash of a running rescue system
   volumes      the iSCSI volumes of a running system
 It also shows node, mac, fault, boots, heartbeats, last_heartbeat and started_at (by the agent's own clock).
@@ -87,6 +88,7 @@ type Ledger struct {
 	Fault         Fault      `json:"fault"`
 	Commands      []Command  `json:"commands"`
 	Disk          *Disk      `json:"disk"`
+	Drives        []Drive    `json:"drives,omitempty"`      // once an agent has listed them, or they were set
 	RescueHash    string     `json:"rescue_hash,omitempty"` // of the rescue user's password, while the rescue system runs
 	Volumes       []Volume   `json:"volumes,omitempty"`     // while the system runs from the first of them
 }
@@ -98,7 +100,7 @@ func (f *Farm) Look(i int) Ledger {
 	defer m.mu.Unlock()
 	l := Ledger{
 		Index: i, MAC: m.mac(), State: cmp.Or(m.state, Off), Note: m.note, Boots: m.boots, Node: m.node, Heartbeats: m.beats, Refused: m.refused,
-		Fault: m.fault, RescueHash: m.rescueHash, Volumes: m.volumes, Commands: append([]Command{}, m.told...),
+		Fault: m.fault, RescueHash: m.rescueHash, Volumes: m.volumes, Drives: slices.Clone(m.drives), Commands: append([]Command{}, m.told...),
 	}
 	if m.agent != nil {
 		l.StartedAt = new(m.agent.started)
@@ -128,22 +130,27 @@ func (f *Farm) SetFault(i int, fault Fault) error {
 
 func (f *Farm) get(w http.ResponseWriter, _ *http.Request, i int) { reply(w, http.StatusOK, f.Look(i)) }
 
-// put takes {"fault": "dies"}.
+// put takes {"fault": "dies"}, {"drives": [...]} or both.
 func (f *Farm) put(w http.ResponseWriter, r *http.Request, i int) {
 	var c struct {
-		Fault *Fault `json:"fault"`
+		Fault  *Fault  `json:"fault"`
+		Drives []Drive `json:"drives"`
 	}
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10))
 	dec.DisallowUnknownFields()
 	err := dec.Decode(&c)
-	if _, more := dec.Token(); err == nil && (more != io.EOF || c.Fault == nil) {
+	empty := c.Fault == nil && c.Drives == nil
+	if _, more := dec.Token(); err == nil && (more != io.EOF || empty) {
 		err = errors.New("found something else")
 	}
-	if err == nil {
+	if err == nil && c.Fault != nil {
 		err = f.SetFault(i, *c.Fault)
 	}
+	if err == nil && c.Drives != nil {
+		f.SetDrives(i, c.Drives)
+	}
 	if err != nil {
-		reply(w, http.StatusBadRequest, map[string]string{"error": fmt.Sprintf("wanted a JSON object with fault: %v", err)})
+		reply(w, http.StatusBadRequest, map[string]string{"error": fmt.Sprintf("wanted a JSON object with fault or drives: %v", err)})
 		return
 	}
 	f.get(w, r, i)

@@ -52,6 +52,9 @@ type machine struct {
 	harmed   bool // a one-time fault has fired
 	steps    int  // that were begun
 
+	drives      []Drive // nil = the usual one, still untouched
+	systemDrive int     // the one that holds disk
+
 	rescueHash string
 	volumes    []Volume // that the running system has booted from
 }

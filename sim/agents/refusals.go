@@ -23,7 +23,7 @@ func rootHints(f fields) json.RawMessage {
 	return properties["root_device"]
 }
 
-// checkHints fails as a real agent does on root device hints of an unknown form or name. It does not match them with a disk.
+// checkHints fails as a real agent does on root device hints of an unknown form or name.
 func checkHints(given json.RawMessage) *failure {
 	var hints fields
 	valid := !truthy(given) || json.Unmarshal(given, &hints) == nil

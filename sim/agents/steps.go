@@ -44,7 +44,7 @@ var steps = []step{
 	{iface: "deploy", name: "erase_pstore", kinds: "c", abortable: true, do: nothing},
 	{iface: "deploy", name: "clean_uefi_nvram", kinds: "cd", abortable: true, do: nothing, args: map[string]argument{"match_patterns": {"Entries to delete.", false}}},
 	{iface: "deploy", name: "burnin_cpu", kinds: "cs", abortable: true, do: nothing},
-	{iface: "deploy", name: "burnin_disk", kinds: "c", abortable: true, do: nothing},
+	{iface: "deploy", name: "burnin_disk", kinds: "c", abortable: true, do: burnInDrives},
 	{iface: "deploy", name: "burnin_memory", kinds: "cs", abortable: true, do: nothing},
 	{iface: "deploy", name: "write_image", kinds: "ds", do: writeImageStep, unlisted: []string{"image_info", "configdrive"}},
 	{iface: "deploy", name: "execute_bootc_install", kinds: "ds", do: installContainer, unlisted: []string{"image_source", "configdrive", "oci_pull_secret"}},
