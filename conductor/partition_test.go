@@ -25,12 +25,15 @@ func TestImageLayouts(t *testing.T) {
 			r.set(name, "/instance_info/image_type", `"partition"`)
 			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"active"}`, "no root_gb")
 			r.set(name, "/instance_info/root_gb", `"10"`)
+			r.set(name, "/instance_info/ephemeral_gb", "1")
 			r.move(name, "active", `,"configdrive":{"meta_data":{"hostname":"x"}}`, "active")
 			d := r.farm.Look(0).Disk
 			require.True(r.t, d.Type == "partition" && d.Bootloader && d.ConfigDrive != "", "%+v", d)
 			r.set(name, "/instance_info/root_gb", "20")
 			r.set(name, "/instance_info/preserve_ephemeral", "true")
 			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"rebuild"}`, "wanted the deployed 10")
+			r.set(name, "/instance_info/image_type", `"whole-disk"`)
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"rebuild"}`, "overwrites the whole disk")
 		},
 		"partition image and a reboot": func(r flowRig) {
 			name := r.available(1, "direct")

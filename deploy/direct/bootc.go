@@ -29,7 +29,7 @@ type bootcDeploy struct{ customDeploy }
 // ValidateImage requires a container reference, and options that the agent can read.
 func (d bootcDeploy) ValidateImage(n *node.Node) error {
 	_, err := bootcCall(bmc.StepCall{Node: withoutStoredDrive(n)})
-	return cmp.Or(err, d.validateInstall(n))
+	return cmp.Or(err, d.validateInstall(n), checkWholeDisk(n))
 }
 
 // RunStep fills in the arguments of the installation.

@@ -49,6 +49,8 @@ func (r *runner) ValidateImage(n *node.Node) error {
 		if _, err := readLayout(n); err != nil {
 			return err
 		}
+	} else if err := checkWholeDisk(n); err != nil {
+		return err
 	}
 	_, err := configdrive.Pack(withoutStoredDrive(n).InstanceInfo["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
 	return err

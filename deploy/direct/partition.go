@@ -41,10 +41,8 @@ type layout struct {
 // readLayout parses and checks the partition sizes. Nova sends numbers and booleans as strings.
 func readLayout(n *node.Node) (l layout, err error) {
 	info := n.InstanceInfo
-	if v := info["preserve_ephemeral"]; v != nil {
-		if l.preserve, err = strconv.ParseBool(fmt.Sprint(v)); err != nil {
-			return l, fmt.Errorf("preserve_ephemeral of instance_info is %.40q: wanted true or false", fmt.Sprint(v))
-		}
+	if l.preserve, err = preservesEphemeral(n); err != nil {
+		return l, err
 	}
 	if err := cmp.Or(readSize(info, "root_gb", &l.rootGB), readSize(info, "swap_mb", &l.swapMB), readSize(info, "ephemeral_gb", &l.ephemeralGB)); err != nil {
 		return l, err
@@ -63,6 +61,32 @@ func readLayout(n *node.Node) (l layout, err error) {
 		}
 	}
 	return l, nil
+}
+
+func preservesEphemeral(n *node.Node) (bool, error) {
+	v := n.InstanceInfo["preserve_ephemeral"]
+	if v == nil {
+		return false, nil
+	}
+	preserve, err := strconv.ParseBool(fmt.Sprint(v))
+	if err != nil {
+		return false, fmt.Errorf("preserve_ephemeral of instance_info is %.40q: wanted true or false", fmt.Sprint(v))
+	}
+	return preserve, nil
+}
+
+// checkWholeDisk refuses to overwrite a whole disk whose ephemeral partition is to be kept.
+func checkWholeDisk(n *node.Node) error {
+	deployed, _ := n.DriverInternalInfo[deployedLayout].(map[string]any)
+	var size float64
+	if readSize(deployed, "ephemeral_gb", &size) != nil || size == 0 {
+		return nil
+	}
+	if preserve, err := preservesEphemeral(n); !preserve {
+		return err
+	}
+	return errors.New("preserve_ephemeral of instance_info asks to keep the ephemeral partition, but this image overwrites the whole disk: " +
+		"use a partition image, or set preserve_ephemeral to false and lose that data")
 }
 
 func readSize(info map[string]any, key string, size *float64) (err error) {
@@ -99,9 +123,12 @@ func (l layout) imageInfo(n *node.Node, mode string) map[string]any {
 	return info
 }
 
-// writtenLayout records the sizes of a partition image that is now on the disk; nil for a whole-disk image.
+// writtenLayout records the sizes of a partition image that is now on the disk. A whole-disk image removes them.
 func writtenLayout(n *node.Node) *node.Learned {
 	l, err := readLayout(n)
+	if !partitions(n) && n.DriverInternalInfo[deployedLayout] != nil {
+		return &node.Learned{Internal: map[string]any{deployedLayout: nil}}
+	}
 	if err != nil || !partitions(n) {
 		return nil
 	}
