@@ -30,6 +30,7 @@ import (
 func (c *Conductor) listenBoot() error {
 	c.cfg.Direct.Drivers, c.cfg.Direct.MACs = c.catalog.Drivers, c.macs
 	c.cfg.Direct.Drives = &c.shelf
+	c.cfg.Direct.Disks = func(uuid string) []any { return persistence.DisksOf(c.store, uuid) }
 	s := &bootserver.Server{
 		Config: c.cfg.Boot, Store: c.servingStore, Keys: c.clusterKeys, Logger: c.log, Do: entry{c}.Do,
 		DefaultImage: c.cfg.Direct.DefaultImage,

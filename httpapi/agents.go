@@ -18,8 +18,10 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/persistence"
 )
 
 // heartbeatSeconds is the longest heartbeat interval that the lookup response allows agents.
@@ -124,9 +126,11 @@ func (r *request) outlastTakeover(try func() error) error {
 
 // showToAgent answers with the node and the agent's configuration. token is a string or nil.
 func (r *request) showToAgent(status int, n *node.Node, token any) {
+	// An agent without root device hints looks its node up again, and chooses the root disk by this copy of the skip list.
+	properties := rootdevice.ForAgent(n.Properties, func() []any { return persistence.DisksOf(r.s.cfg.Reader, n.UUID) })
 	r.json(status, wire.AppendValue(r.buffer(), map[string]any{
 		"node": map[string]any{
-			"uuid": n.UUID, "properties": node.MaskForAnyone(n.Properties), "instance_info": node.MaskForAnyone(n.InstanceInfo),
+			"uuid": n.UUID, "properties": node.MaskForAnyone(properties), "instance_info": node.MaskForAnyone(n.InstanceInfo),
 			"driver_internal_info": node.MaskForAnyone(n.DriverInternalInfo),
 			"links": []any{
 				map[string]any{"href": r.base + "/v1/nodes/" + n.UUID, "rel": "self"}, map[string]any{"href": r.base + "/nodes/" + n.UUID, "rel": "bookmark"},

@@ -30,6 +30,8 @@ type Config struct {
 	// MACs are the addresses of a node's ports, for the agent.
 	MACs func(node string) []string
 
+	// Disks are the disks of a node's inventory; nil = it has none.
+	Disks func(node string) []any
 	// Drives reads the config drives that lie outside their nodes' records.
 	Drives DriveReader
 
@@ -73,6 +75,9 @@ func New(cfg Config) *bmc.Driver { return deployDriver(newRunner(cfg)) }
 func newRunner(cfg Config) *runner {
 	if cfg.MACs == nil {
 		cfg.MACs = func(string) []string { return nil }
+	}
+	if cfg.Disks == nil {
+		cfg.Disks = func(string) []any { return nil }
 	}
 	return &runner{cfg: cfg, sources: sources{local: cfg.Cache, hosts: cfg.ProjectHosts, web: cfg.transport()}, agents: agent.New(agent.Defaults()), drives: byteshare.Pool{Share: driveShare}}
 }

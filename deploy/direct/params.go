@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"ferrite/deploy/agent"
+	"ferrite/internal/rootdevice"
 	"ferrite/node"
 )
 
@@ -21,8 +22,9 @@ func (r *runner) params(n *node.Node) map[string]any {
 	}
 	internal := maps.Clone(object(node.Mask(n.DriverInternalInfo)))
 	maps.Copy(internal, r.cfg.Erasure.internalInfo())
+	properties := rootdevice.ForAgent(n.Properties, func() []any { return r.cfg.Disks(n.UUID) })
 	return map[string]any{"ports": ports, "node": map[string]any{
-		"uuid": n.UUID, "name": n.Name, "properties": object(n.Properties), "extra": object(node.Mask(n.Extra)),
+		"uuid": n.UUID, "name": n.Name, "properties": object(properties), "extra": object(node.Mask(n.Extra)),
 		"instance_info": r.cfg.instanceInfo(n), "driver_info": agentSettings(n), "target_raid_config": object(n.TargetRaidConfig),
 		"driver_internal_info": internal,
 	}}

@@ -30,13 +30,13 @@ func ParseSkipList(value any) (SkipList, error) {
 	}
 	entries, ok := value.([]any)
 	if !ok {
-		return nil, fmt.Errorf(`properties.%s is %s: wanted a list such as [{"name": "/dev/sdb"}]`, SkipKey, show(value))
+		return nil, fmt.Errorf(`properties.%s is %s: wanted a list such as [{"serial": "S4EV"}]`, SkipKey, show(value))
 	}
 	var list SkipList
 	for k, entry := range entries {
 		object, _ := entry.(map[string]any)
 		if len(object) == 0 {
-			return nil, fmt.Errorf(`properties.%s, entry %d, is %s: wanted hints such as {"name": "/dev/sdb"}`, SkipKey, k+1, show(entry))
+			return nil, fmt.Errorf(`properties.%s, entry %d, is %s: wanted hints such as {"serial": "S4EV"}`, SkipKey, k+1, show(entry))
 		}
 		if _, ok := object["volume_name"]; ok {
 			continue
