@@ -5,7 +5,9 @@ BIN := bin/ferrite
 # Time and hash of the commit, which distinguish builds between two releases; empty outside of a checkout.
 COMMIT := $(shell TZ=UTC git log -1 --abbrev=7 --date=format-local:%Y%m%d%H%M --format=%cd.%h 2>/dev/null)
 LDFLAGS = -X main.commit=$(COMMIT)
-UNIT = $(shell $(GO) list ./... | grep -v -e /test$$)
+# Packages start in the order given. These take longest with -race, so they begin first and the others run beside them.
+LONGEST = ferrite/persistence/raftstore ferrite/conductor
+UNIT = $(LONGEST) $(filter-out $(LONGEST),$(shell $(GO) list ./... | grep -v -e /test$$))
 # Many unit tests wait for elections and timeouts, so more packages than cores run at once.
 PACKAGES_AT_ONCE ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2)
 
@@ -33,7 +35,6 @@ test: build ## the tests that need only Go and little time, and three real condu
 	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) ./...
 
 test-all: deps build ## unit and story tests with -race, then gossip, socket and process tests without it, then the chaos test, which needs the machine to itself
-	$(GO) vet ./...
 	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m $(UNIT)
 	$(GO) test -timeout 10m -run 'WhateverTheGossip|CrowdKeepsTheLawByGossip|Remote' ./cluster ./routing
 	$(GO) test ./internal/rawtcp

@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -58,13 +57,23 @@ func Try(path string, h Harm, rng *rand.Rand) (what string, err error) {
 		return "", err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(f)
+	data, err := os.ReadFile(path)
 	if err != nil {
 		return "", err
 	}
-	used := len(bytes.TrimRight(data, "\x00")) // files are preallocated
+	used := Used(data)
 	at := rng.IntN(max(used, 1))
 	return fmt.Sprintf("%s %s at %d of %d", filepath.Base(path), h.Name, at, used), h.do(f, data, at, rng)
+}
+
+// Used returns the length of a preallocated file without the zeros at its end. It compares whole pages, because the race detector
+// checks each step of a loop over bytes, and a value log has 64 MB.
+func Used(data []byte) int {
+	page := make([]byte, 4096)
+	for bytes.HasSuffix(data, page) {
+		data = data[:len(data)-len(page)]
+	}
+	return len(bytes.TrimRight(data, "\x00"))
 }
 
 // Copy returns a copy of a folder to damage.

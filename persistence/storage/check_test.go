@@ -308,7 +308,7 @@ func TestTornState(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		used := len(bytes.TrimRight(vlog, "\x00"))
+		used := harm.Used(vlog)
 		clear(vlog[used-1-rng.IntN(1500) : used])
 		if err := os.WriteFile(filepath.Join(copied, values), vlog, 0o600); err != nil {
 			t.Fatal(err)
