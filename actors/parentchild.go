@@ -17,7 +17,12 @@ import (
 // shutdown came first.
 func (f *Fleet) switchRelatedNodes(n *node.Node, e node.Effect) (refusal string, finished bool) {
 	if e.CutsPower() {
-		if why := f.family.MustStayOn(n, f.cfg.Machines.Sharers(n)); why != "" {
+		sharers := f.cfg.Machines.Sharers(n)
+		why := f.family.MustStayOn(n, sharers)
+		if why == "" && e.Kind == node.DrivePower {
+			why = f.family.SparesInUse(n, sharers)
+		}
+		if why != "" {
 			return why, true
 		}
 	}

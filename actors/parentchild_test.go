@@ -152,3 +152,21 @@ func TestARawCommandToAParentWaitsForItsChildsFlash(t *testing.T) { // S17
 		t.Errorf("last_error is %q", n.LastError)
 	}
 }
+
+func TestParentKeepsPowerForAChildThatWasEnrolledInUse(t *testing.T) {
+	f := newFamily(t, true)
+	f.power(f.parent, node.PowerOn)
+	f.machines["database"] = &machine{power: node.PowerOn}
+	id := f.create(func(n *node.Node) {
+		n.Name, n.ParentNode, n.Retired, n.RetiredReason = "database", f.parent, true, node.InUsePrefix+"yes"
+	})
+	for _, target := range []node.PowerState{node.Rebooting, node.PowerOff} {
+		if n := f.power(f.parent, target); n.PowerState != node.PowerOn || !strings.Contains(n.LastError, id+" was in use") {
+			t.Errorf("%s: %q, %s", target, n.PowerState, n.LastError)
+		}
+	}
+	f.power(id, node.PowerOff)
+	if n := f.power(f.parent, node.PowerOff); n.PowerState != node.PowerOff {
+		t.Errorf("after the child was switched off: %q, %s", n.PowerState, n.LastError)
+	}
+}

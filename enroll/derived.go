@@ -4,7 +4,6 @@
 package enroll
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -57,7 +56,7 @@ func (m *Machine) readDerived(r Record, defaults map[string]any) (err error) {
 		return err
 	}
 	m.maintenance = words(values["maintenance_reason"])
-	if use := words(values["in_use"]); !slices.Contains([]string{"", "no", "n", "false", "0"}, strings.ToLower(use)) {
+	if use := words(values["in_use"]); !MeansFree(use) {
 		m.hold(fmt.Sprintf("%.200s", use))
 	}
 	if m.maintenance != "" {
@@ -67,16 +66,6 @@ func (m *Machine) readDerived(r Record, defaults map[string]any) (err error) {
 		return errors.New("traits, in_use and maintenance_reason cannot be set for nodes from Ironic, which keep their own")
 	}
 	return m.readAddress(values)
-}
-
-// hold protects a machine that is in use, from the commit that creates its node. Maintenance stops the power sync, cleaning and
-// deployment, but only this retirement refuses "provide" and "inspect", which would reboot the machine into the ramdisk.
-func (m *Machine) hold(use string) {
-	m.InUse, m.maintenance = use, cmp.Or(m.maintenance, node.InUsePrefix+use)
-	if own := textOf(m.Body, "retired_reason"); own != "" {
-		use += "; " + own
-	}
-	m.Body["retired"], m.Body["retired_reason"] = true, node.InUsePrefix+use
 }
 
 // Unverified says why a machine must stay in state enroll; "" = its BMC login may be verified.
@@ -94,13 +83,6 @@ func (m *Machine) Unverified() string {
 func (m *Machine) planUpdates(e *Enrolled) {
 	if e == nil {
 		e = &Enrolled{State: node.Enroll, Maintenance: true}
-		if m.InUse != "" {
-			m.Warnings = append(m.Warnings, fmt.Sprintf(`in use (%s), so the node stays in state enroll, retired and in maintenance; `+
-				`"ferrite node set NAME retired=false maintenance=false" releases it`, m.InUse))
-		}
-	} else if m.InUse != "" && !e.Retired && slices.Contains([]node.State{node.Enroll, node.Manageable, node.Available}, e.State) {
-		m.Warnings = append(m.Warnings, `in use, but the node is already enrolled and can be erased: "ferrite node set NAME retired=true maintenance=true" `+
-			`protects it in state enroll or manageable`)
 	}
 	if e.State == node.Enroll && len(m.Traits) > 0 && len(e.Traits) == 0 {
 		m.Updates = append(m.Updates, wire.Update{Method: http.MethodPut, Path: "/traits", Body: map[string]any{"traits": m.Traits}})

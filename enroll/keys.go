@@ -49,6 +49,9 @@ func folded(name string) string {
 // Key returns the canonical name of a column: "BMC Address" is "bmc", and "IPMI Cipher Suite" is "driver_info.ipmi_cipher_suite". The
 // member of an object keeps its spelling, unless it is a setting, like properties.root_device.
 func Key(column string) string {
+	if meansInUse(column) {
+		return "in_use"
+	}
 	name, member, dotted := strings.Cut(strings.TrimSpace(column), ".")
 	if name = folded(name); dotted {
 		return name + "." + memberKey(name, member)

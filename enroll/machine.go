@@ -38,6 +38,9 @@ type Machine struct {
 	InUse   string        // what the input says of its use; "" = nothing, or that it is free
 	Updates []wire.Update // the requests that follow those for its ports
 
+	// Protection holds the requests that mark an enrolled node as in use. They go first, so that no other failure leaves it erasable.
+	Protection []wire.Update
+
 	file                    *input
 	power                   string // its interface
 	endpoint                string // host and port of the BMC

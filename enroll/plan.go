@@ -24,12 +24,17 @@ type Enrolled struct {
 	NetworkData       map[string]any `json:"network_data"`
 	Traits            []string       `json:"traits"`
 	Retired           bool           `json:"retired"`
+	RetiredReason     string         `json:"retired_reason"`
+	InstanceUUID      string         `json:"instance_uuid"`
 	Maintenance       bool           `json:"maintenance"`
 	MaintenanceReason string         `json:"maintenance_reason"`
 }
 
 // EnrolledFields are the fields of a node that Enrolled holds.
-var EnrolledFields = []string{"uuid", "name", "power_interface", "driver_info", "provision_state", "network_data", "traits", "retired", "maintenance", "maintenance_reason"}
+var EnrolledFields = []string{
+	"uuid", "name", "power_interface", "driver_info", "provision_state", "network_data", "traits", "retired", "retired_reason", "instance_uuid",
+	"maintenance", "maintenance_reason",
+}
 
 // probe returns enough of the node to ask a driver where its BMC is.
 func (e *Enrolled) probe() *node.Node {
@@ -87,6 +92,9 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 		}
 		if m.lacksPassword && (m.UUID == "" || len(m.Updates) > 0) {
 			found.add(m.Source, errNoPassword.Error())
+		}
+		if err := m.planProtection(existing["UUID "+m.UUID]); err != nil {
+			found.add(m.Source, err.Error())
 		}
 		m.planUpdates(existing["UUID "+m.UUID])
 		if id != "" {

@@ -53,7 +53,7 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 		enrolled[i] = Enrolled{
 			UUID: n.UUID, Name: n.Name, Power: n.Interfaces["power"], DriverInfo: n.DriverInfo, MACs: macs[n.UUID],
 			State: n.ProvisionState, NetworkData: n.NetworkData, Traits: n.Traits,
-			Retired: n.Retired, Maintenance: n.Maintenance, MaintenanceReason: n.MaintenanceReason,
+			Retired: n.Retired, RetiredReason: n.RetiredReason, InstanceUUID: n.InstanceUUID, Maintenance: n.Maintenance, MaintenanceReason: n.MaintenanceReason,
 		}
 	}
 	planned, err := Plan(records, defaults, enrolled, drivers)
@@ -64,6 +64,7 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 	for i, m := range planned {
 		machines[i] = wire.Machine{
 			Name: m.Name, BMC: m.BMC, MACs: m.MACs(), UUID: m.UUID, Unverified: m.Unverified(), Node: m.Body, Ports: m.Ports, Updates: m.Updates,
+			Protection: m.Protection,
 		}
 		if m.UUID == "" {
 			machines[i].Error = strings.Join(unsupported(m.Body, offered), "; ")

@@ -112,6 +112,11 @@ func (r *request) enrollMachine(m *wire.Machine, manage bool) (err error) {
 	} else if n, ok := r.s.cfg.Reader.Node(m.UUID); !ok || n.ProvisionState != node.Enroll {
 		manage = false
 	}
+	for _, u := range m.Protection {
+		if _, err := r.subrequest(u.Method, "/nodes/"+m.UUID+u.Path, u.Body); err != nil {
+			return err
+		}
+	}
 	for _, port := range m.Ports {
 		if _, err := r.subrequest(http.MethodPost, "/ports", node.With(port, "node_uuid", m.UUID)); err != nil {
 			return err

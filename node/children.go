@@ -31,6 +31,9 @@ func (m RunChildStep) apply(s *step) (Decision, error) {
 	if err := s.locked(op); err != nil {
 		return Decision{}, err
 	}
+	if err := n.refuseForParent(m); err != nil {
+		return Decision{}, err
+	}
 	switches, driver := st.switchesPower(), s.env.Facts.Drivers.Of(n, st.Interface)
 	switch {
 	case n.ParentNode != m.Parent:

@@ -3,13 +3,63 @@
 
 package node
 
-import "strings"
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
 
-// InUsePrefix begins the reason of a node that is retired because its machine was in use when it was enrolled.
-const InUsePrefix = "In use when it was enrolled: "
+// A machine that was in use when it was enrolled runs a system that its provision state does not show. Its node carries a mark, which
+// only a request that unsets retired lifts. Once the node is adopted, its state shows that use, and the rules for deployed nodes apply.
 
-// EnrolledInUse reports whether the machine may run a system that its provision state does not show.
-func (n *Node) EnrolledInUse() bool { return strings.HasPrefix(n.RetiredReason, InUsePrefix) }
+const (
+	// inUseKey is the mark. It is a key of driver_internal_info, which no request can write and every older conductor preserves.
+	inUseKey = "enrolled_in_use"
+
+	// InUsePrefix begins the retired_reason of a marked node. Clients set the mark with it, and e546c4e knows the mark by nothing else,
+	// so it stays in front of any later reason.
+	InUsePrefix = "In use when it was enrolled: "
+)
+
+// EnrolledInUse reports whether the node has the mark. A record that only e546c4e has written has just the prefix, and one in which it
+// has unset retired still has the key.
+func (n *Node) EnrolledInUse() bool {
+	return n.Retired && n.DriverInternalInfo[inUseKey] == true || strings.HasPrefix(n.RetiredReason, InUsePrefix)
+}
+
+// AwaitsAdoption reports whether the node has the mark and no instance. Nothing but a request to this node may switch its machine.
+func (n *Node) AwaitsAdoption() bool { return n.EnrolledInUse() && !n.Deployed() }
+
+// mark writes the mark into a copy of a node, in the forms that all versions read.
+func (n *Node) mark() {
+	n.Retired = true
+	if !strings.HasPrefix(n.RetiredReason, InUsePrefix) {
+		n.RetiredReason = InUsePrefix + n.RetiredReason
+	}
+	if n.DriverInternalInfo[inUseKey] != true {
+		n.DriverInternalInfo = With(n.DriverInternalInfo, inUseKey, true)
+	}
+}
+
+// keepMark runs in every commit, on the node that message m has made of old. It returns a line for the history, or "".
+func (n *Node) keepMark(old *Node, m Msg, user string) (note string) {
+	_, patched := m.(UpdateNode)
+	had := old != nil && old.EnrolledInUse()
+	switch {
+	case had && !n.Retired && patched:
+		n.DriverInternalInfo = Without(n.DriverInternalInfo, inUseKey)
+		return fmt.Sprintf("The machine no longer counts as in use: retired was unset by %s.", by(user))
+	case had && !n.Retired:
+		n.RetiredReason = old.RetiredReason
+		n.mark()
+		return "The node stays retired, because its machine was in use when it was enrolled. An inspection rule cannot release it."
+	case had, strings.HasPrefix(n.RetiredReason, InUsePrefix):
+		n.mark()
+	default:
+		n.DriverInternalInfo = Without(n.DriverInternalInfo, inUseKey)
+	}
+	return ""
+}
 
 // refuseInUse refuses a request that would reboot a machine that was enrolled as in use. agentInspects says that an inspection boots the ramdisk.
 func (n *Node) refuseInUse(m SetProvision, agentInspects bool) error {
@@ -19,4 +69,52 @@ func (n *Node) refuseInUse(m SetProvision, agentInspects bool) error {
 		return refuse(m.MsgName(), n, Invalid, "Node %s was in use when it was enrolled, and this would reboot it. Unset retired if it is free.", n.UUID)
 	}
 	return nil
+}
+
+// refuseForParent refuses a step of a parent's flow on a machine that awaits adoption, unless it only switches the machine on.
+func (n *Node) refuseForParent(m RunChildStep) error {
+	if n.AwaitsAdoption() && m.Step.Step != "power_on" {
+		return refuse(m.MsgName(), n, Conflict, "it was in use when it was enrolled: leave it out of the step, or unset its retired if it is free")
+	}
+	return nil
+}
+
+// SetsMark reports whether a request marks a node that has no mark yet.
+func (n *Node) SetsMark(m Msg) bool {
+	switch m := m.(type) {
+	case CreateNode:
+		return m.Node.EnrolledInUse()
+	case UpdateNode:
+		return m.Want != nil && !n.EnrolledInUse() && strings.HasPrefix(m.Want.RetiredReason, InUsePrefix)
+	default:
+		return false
+	}
+}
+
+// ForOtherOwner applies the rules of the mark to a request that goes to another conductor, which may be too old to have them. It returns
+// the request to send, or its refusal.
+func (n *Node) ForOtherOwner(m Msg, drivers Drivers) (Msg, error) {
+	if !n.EnrolledInUse() {
+		return m, nil
+	}
+	switch m := m.(type) {
+	case SetProvision:
+		return m, n.refuseInUse(m, drivers.Of(n, "inspect").Agent)
+	case RunChildStep:
+		return m, n.refuseForParent(m)
+	case CreateNode:
+		if m.Node.EnrolledInUse() {
+			m.Node = m.Node.Clone()
+			m.Node.mark()
+		}
+		return m, nil
+	case UpdateNode:
+		if m.Want != nil && m.Want.Retired && slices.Contains(m.Changed, "retired_reason") {
+			m.Want = m.Want.Clone()
+			m.Want.mark()
+		}
+		return m, nil
+	default:
+		return m, nil
+	}
 }

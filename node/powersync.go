@@ -84,6 +84,9 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 	case n.Standby != nil: // a power on would not bring the agent back, but start the system on the disk
 		n.SyncFails = 0
 		return s.believe(m.State, "it was only on for a waiting agent")
+	case n.AwaitsAdoption(): // its users switch it without Ferrite
+		n.SyncFails = 0
+		return s.believe(m.State, "it was in use when it was enrolled")
 	case s.old.Unproven && m.State == PowerOn && s.env.Facts.Shared == "": // S15: it may be in use by a node that has yet to log in there
 		n.SyncFails = 0
 		return s.believe(m.State, "it is the first reading at a new address")

@@ -107,16 +107,3 @@ func TestTheRefusalOfADeploymentIsKnownInAnyState(t *testing.T) {
 	require.Contains(t, DeployRefusal(r.env, r.n), "no provisioning network")
 	require.Equal(t, Enroll, r.n.ProvisionState)
 }
-
-func TestAMachineEnrolledInUseIsNotBootedIntoTheRamdisk(t *testing.T) {
-	r := installed(t, Manageable)
-	r.env.Facts.Drivers = Drivers{"agent": {Kinds: []string{"inspect"}, Agent: true}}
-	r.n.Retired, r.n.RetiredReason = true, InUsePrefix+"database"
-	for _, verb := range []string{"inspect", "clean"} {
-		_, err := Step(r.env, r.n, SetProvision{Verb: verb, FailFlow: true})
-		require.ErrorContains(t, err, "was in use", verb)
-	}
-	r.n.RetiredReason = "old"
-	_, err := Step(r.env, r.n, SetProvision{Verb: "inspect"})
-	require.NoError(t, err)
-}

@@ -26,7 +26,10 @@ func (n *Node) LoggedIn() bool {
 // maintenance, so that one does only while its machine may be in use.
 func (n *Node) Contends() bool {
 	idle := n.ProvisionState == Manageable || n.ProvisionState == Available
-	return n.LoggedIn() && (!n.Maintenance || !idle || n.BMCBusy() != "")
+	if !n.LoggedIn() {
+		return false
+	}
+	return !n.Maintenance || !idle || n.BMCBusy() != "" || n.EnrolledInUse()
 }
 
 // SharedNote is what a node's record says when the reason why holds: nothing, until it has logged in. Otherwise a project could find out

@@ -79,6 +79,9 @@ func (s *step) commit() (Decision, error) {
 			s.look(p) // the awaited event may have arrived during another operation, or in maintenance
 		}
 	}
+	if note := s.n.keepMark(s.old, s.msg, s.env.Meta.By); note != "" {
+		s.history("conductor", note, false)
+	}
 	s.endLease()
 	s.resumeReadings()
 	s.untouched()

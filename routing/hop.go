@@ -52,6 +52,9 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 			return h.Fleet.Do(ctx, uuid, meta, m) // the fleet builds the error
 		}
 		wanted := h.as(n, m)
+		if err := h.Place.refuseMark(n, wanted.ConductorGroup, m); err != nil {
+			return nil, err
+		}
 		to := h.Place.Owner(wanted)
 		if to == h.Place.self {
 			return h.Fleet.Do(ctx, uuid, meta, m)
@@ -59,12 +62,16 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 		if err := h.Place.Unserved(m.MsgName(), wanted); err != nil {
 			return nil, h.stuck(n, m, err)
 		}
+		forwarded, err := n.ForOtherOwner(m, h.Place.drivers)
+		if err != nil {
+			return nil, err
+		}
 		last = "conductor " + to + ", which should own the node, does not take requests"
 		if to == "" {
 			last = Nobody(h.Place.view.Load(), wanted.ConductorGroup)
 		}
 		if peer, ok := h.Place.view.Load().Find(to); ok && h.Place.answers(peer) { // the View may have changed since, or be about to
-			value, err, again := h.call(ctx, peer, command.Request{Node: uuid, Meta: meta, Msg: m, Owner: n.Owner, Serve: try > 0 || to != h.Place.Owner(n)})
+			value, err, again := h.call(ctx, peer, command.Request{Node: uuid, Meta: meta, Msg: forwarded, Owner: n.Owner, Serve: try > 0 || to != h.Place.Owner(n)})
 			if !again {
 				return value, err
 			}

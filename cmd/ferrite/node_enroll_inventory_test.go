@@ -67,7 +67,14 @@ func TestAMachineInUseIsNotErasedUntilItIsReleased(t *testing.T) {
 	require.Regexp(t, "^0\n", transcript("node provision manage n2 --wait"))
 	assert.Regexp(t, "(?s)^1\n.*retired", transcript("node provision provide n2 --wait --yes"))
 	require.Regexp(t, "^0\n", transcript("node set n2 retired=false maintenance=false"))
-	assert.Contains(t, transcript("node enroll -f maas.json"), "already enrolled and can be erased")
+	require.Regexp(t, "^0\n", transcript("node provision provide n2 --wait --yes"))
+	assert.Regexp(t, "(?s)^0\n.*the enrolled node is retired", transcript("node enroll -f maas.json"))
+	for _, change := range []string{"retired_reason=no maintenance=false", "--unset retired_reason"} {
+		require.Regexp(t, "^0\n", transcript("node set n2 "+change))
+		assert.Regexp(t, "(?s)^1\n.*was in use", transcript("node clean n2 --step deploy.erase_devices --yes"), change)
+		assert.Regexp(t, "in_use.*\nn2,.*,yes,", transcript("node list n2 -o csv"), change)
+	}
+	require.Regexp(t, "^0\n", transcript("node set n2 retired=false"))
 	assert.NotContains(t, transcript("node list n2 -o csv"), "in_use")
 	require.Regexp(t, "^0\n", transcript("node provision provide n2 --wait --yes"))
 	require.Regexp(t, "^0\n", transcript("node provision deploy n2 --wait --yes"))

@@ -26,7 +26,7 @@ var (
 	objectFields = []string{"extra", "properties", "driver_info"}
 
 	// Fields are those of a node that an export reads.
-	Fields = slices.Concat(plainFields, objectFields, []string{"automated_clean", "traits", "network_data", "provision_state", "instance_uuid", "fault"})
+	Fields = slices.Concat(plainFields, objectFields, []string{"automated_clean", "traits", "network_data", "provision_state", "instance_uuid", "fault", "driver_internal_info"})
 
 	// freeStates are those in which a machine runs no instance.
 	freeStates = []node.State{
@@ -79,12 +79,17 @@ func addLogin(row map[string]any, drivers node.Catalog) {
 
 // addUse marks a machine that must not be erased where the file is enrolled. It omits what Ferrite has set by itself.
 func addUse(row, n map[string]any) {
-	if use, held := strings.CutPrefix(textOf(n["retired_reason"]), node.InUsePrefix); held {
+	record := node.Node{Retired: n["retired"] == true, RetiredReason: textOf(n["retired_reason"]), DriverInternalInfo: objectOf(n["driver_internal_info"])}
+	if record.EnrolledInUse() {
+		use := strings.TrimSpace(strings.TrimPrefix(record.RetiredReason, node.InUsePrefix))
+		if enroll.MeansFree(use) { // the reason was removed or reworded
+			use = "yes"
+		}
 		row["in_use"], row["retired"], row["retired_reason"] = use, nil, nil
 	} else if state := textOf(n["provision_state"]); !slices.Contains(freeStates, node.State(state)) {
 		row["in_use"] = state
 	} else if n["instance_uuid"] != nil {
-		row["in_use"] = "allocated"
+		row["in_use"] = enroll.Allocated
 	}
 	if textOf(n["fault"]) == string(node.FaultPower) || row["in_use"] != nil && strings.HasPrefix(textOf(n["maintenance_reason"]), node.InUsePrefix) {
 		row["maintenance"], row["maintenance_reason"] = nil, nil

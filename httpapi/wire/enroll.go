@@ -37,6 +37,8 @@ type Machine struct {
 	Node    map[string]any   `json:"-"`
 	Ports   []map[string]any `json:"-"`
 	Updates []Update         `json:"-"`
+
+	Protection []Update `json:"-"` // they precede the ports and the other updates
 }
 
 // Update is a request that completes a node after its creation.

@@ -224,6 +224,13 @@ func enrolledNodes(ctx context.Context, api *client.Client) (nodes []enroll.Enro
 
 // create writes a machine's missing records and returns its outcome for the summary.
 func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.Machine) (end string, err error) {
+	for len(m.Protection) > 0 {
+		u := m.Protection[0]
+		if err := api.Do(ctx, u.Method, "/v1/nodes/"+m.UUID+u.Path, u.Body, nil); err != nil {
+			return "", fmt.Errorf("the machine is in use, and its node is not fully protected: %w", err)
+		}
+		m.Protection = m.Protection[1:] // a retry must not repeat it
+	}
 	var n *client.Node
 	if end = "enrolled"; m.UUID == "" {
 		n, err = api.CreateNode(ctx, client.NewNode{Fields: m.Body})

@@ -1,0 +1,102 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestAMachineEnrolledInUseIsNotBootedIntoTheRamdisk(t *testing.T) {
+	r := installed(t, Manageable)
+	r.env.Facts.Drivers = Drivers{"agent": {Kinds: []string{"inspect"}, Agent: true}}
+	r.n.Retired, r.n.RetiredReason = true, InUsePrefix+"database"
+	for _, verb := range []string{"inspect", "clean"} {
+		_, err := Step(r.env, r.n, SetProvision{Verb: verb, FailFlow: true})
+		require.ErrorContains(t, err, "was in use", verb)
+	}
+	r.n.RetiredReason = "old"
+	_, err := Step(r.env, r.n, SetProvision{Verb: "inspect"})
+	require.NoError(t, err)
+}
+
+// markedByPrefix returns a story about a node as e546c4e has marked it.
+func markedByPrefix(t *testing.T) *replay {
+	r := installed(t, Manageable)
+	r.n.Retired, r.n.RetiredReason = true, InUsePrefix+"database"
+	return r
+}
+
+func retirement(n *Node, retired bool, reason string, changed ...string) UpdateNode {
+	want := n.Clone()
+	want.Retired, want.RetiredReason = retired, reason
+	return UpdateNode{Base: n.Outer, Want: want, Changed: changed}
+}
+
+func TestOnlyUnsettingRetiredLiftsTheMark(t *testing.T) {
+	r := markedByPrefix(t)
+	for _, reason := range []string{"ticket 4711", ""} {
+		r.send(retirement(r.n, true, reason, "retired_reason"))
+		require.Equal(t, InUsePrefix+reason, r.n.RetiredReason, "e546c4e reads only the prefix")
+	}
+	r.n.RetiredReason = "reworded by e546c4e"
+	_, err := Step(r.env, r.n, SetProvision{Verb: "clean"})
+	require.ErrorContains(t, err, "was in use")
+
+	released := r.n.Clone()
+	r.send(retirement(r.n, false, "", "retired"))
+	require.False(t, r.n.EnrolledInUse())
+	require.NotContains(t, r.n.DriverInternalInfo, inUseKey)
+
+	r.n, released.Retired, released.RetiredReason = released, false, "" // as e546c4e leaves it
+	require.False(t, r.n.EnrolledInUse())
+	r.send(retirement(r.n, true, "too old", "retired", "retired_reason"))
+	require.False(t, r.n.EnrolledInUse())
+}
+
+func TestAnInspectionRuleDoesNotLiftTheMark(t *testing.T) {
+	for _, field := range []string{"retired", "retired_reason"} {
+		r := markedByPrefix(t)
+		r.n.ProvisionState, r.n.DriverInternalInfo = Enroll, map[string]any{AutoDiscovered: true}
+		m := retirement(r.n, field != "retired", "", field)
+		r.env.Facts.Findings = &Findings{Want: m.Want, Changed: m.Changed}
+		r.send(ContinueInspection{})
+		require.Empty(t, r.n.LastError)
+		require.True(t, r.n.Retired && r.n.EnrolledInUse(), field)
+	}
+}
+
+func TestThePowerSyncFollowsAMachineInUse(t *testing.T) {
+	for state, forced := range map[State]bool{Manageable: false, Active: true} {
+		r := markedByPrefix(t)
+		r.env.Policy.ForcePower, r.env.Facts.PowerSync = true, true
+		r.n.ProvisionState, r.n.PowerState = state, PowerOff
+		r.send(SyncSample{Rev: r.n.Rev, State: PowerOn})
+		require.Equal(t, forced, len(r.effects) > 0, state)
+	}
+}
+
+func TestTheMarkHoldsWhateverTheOwnersVersion(t *testing.T) {
+	r := markedByPrefix(t)
+	r.n.ParentNode = "parent"
+	drivers := Drivers{"agent": {Kinds: []string{"inspect"}, Agent: true}}
+	reboot := RunChildStep{Parent: "parent", Step: StepSpec{Interface: "power", Step: "reboot"}}
+	for _, m := range []Msg{SetProvision{Verb: "clean"}, SetProvision{Verb: "inspect"}, reboot} {
+		_, err := r.n.ForOtherOwner(m, drivers)
+		require.ErrorContains(t, err, "was in use", "%+v", m)
+	}
+	_, err := Step(r.env, r.n, reboot)
+	require.ErrorContains(t, err, "was in use")
+
+	forwarded := func(m Msg) Msg {
+		m, err := r.n.ForOtherOwner(m, drivers)
+		require.NoError(t, err)
+		return m
+	}
+	forwarded(SetProvision{Verb: "adopt"})
+	require.Equal(t, InUsePrefix+"ticket", forwarded(retirement(r.n, true, "ticket", "retired_reason")).(UpdateNode).Want.RetiredReason)
+	require.False(t, forwarded(retirement(r.n, false, "", "retired", "retired_reason")).(UpdateNode).Want.Retired)
+	require.Contains(t, forwarded(CreateNode{Node: r.n}).(CreateNode).Node.DriverInternalInfo, inUseKey)
+}
