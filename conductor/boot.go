@@ -78,6 +78,7 @@ func (c *Conductor) openImageCache(s *bootserver.Server) (err error) {
 	cfg := c.cfg.Images
 	cfg.Dir = cmp.Or(cfg.Dir, filepath.Join(c.cfg.DataDir, datadir.Images))
 	cfg.Folders, cfg.InUse, cfg.Logger = slices.Concat(s.Folders, bootserver.LoaderFolders()), s.ImagesInUse, c.log
+	cfg.Key = c.cfg.Key
 	cfg.KeepFree = 2 * int64(datadir.Disk{Dir: c.cfg.DataDir, MinFree: c.cfg.MinFree}.Watermark()) // images must never stop the log
 	if c.cfg.servesGlance() {
 		if c.glance, err = glance.New(c.cfg.Glance); err != nil {

@@ -6,6 +6,9 @@ package node
 import (
 	"crypto/sha256"
 	"fmt"
+	"strings"
+
+	"ferrite/internal/redact"
 )
 
 // ResolvedImage is what the request for a deployment has found at image_source: a disk image in a registry, or else a compressed file.
@@ -23,19 +26,49 @@ const (
 	downloadSource = "image_download_source"
 )
 
-// ImageSourceID stands for the value of image_source, which may hold a secret.
-func (n *Node) ImageSourceID() string {
-	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(str(n.InstanceInfo[ImageSource]))))
+// ImageSourceID stands for the value of image_source in a request. It would confirm a guess of the URL's password, so it must be neither
+// stored nor shown (L3).
+func (n *Node) ImageSourceID() string { return sourceDigest(str(n.InstanceInfo[ImageSource])) }
+
+func sourceDigest(source string) string { return fmt.Sprintf("%.16x", sha256.Sum256([]byte(source))) }
+
+// recordedSourceID stands for image_source in the record, and does not depend on the URL's secrets. Without any it is ImageSourceID,
+// which e546c4e needs to find a registry's layer. The URL of a registry has none.
+func (n *Node) recordedSourceID() string {
+	source := str(n.InstanceInfo[ImageSource])
+	if masked := redact.URLSecrets(source); masked != source {
+		return Masked + sourceDigest(masked)
+	}
+	return sourceDigest(source)
+}
+
+// WithoutSourceDigest returns the node without the ImageSourceID that e546c4e has recorded for a URL that may have a secret; n itself if
+// it has none.
+func (n *Node) WithoutSourceDigest() *Node {
+	record, _ := n.DriverInternalInfo[resolvedImage].(map[string]any)
+	if record == nil || record["layer"] != nil {
+		return n
+	}
+	stored, id := str(record["source"]), n.recordedSourceID()
+	if stored == id || strings.HasPrefix(stored, Masked) {
+		return n
+	}
+	if stored != n.ImageSourceID() { // it stands for an earlier URL
+		id = Masked
+	}
+	n = n.Clone()
+	n.DriverInternalInfo = With(n.DriverInternalInfo, resolvedImage, With(record, "source", id))
+	return n
 }
 
 // ResolvedImage returns what a request has found at the present image_source; nil = nothing.
 func (n *Node) ResolvedImage() *ResolvedImage {
 	m, _ := n.DriverInternalInfo[resolvedImage].(map[string]any)
-	if m == nil || m["source"] != n.ImageSourceID() {
+	if m == nil || m["source"] != n.recordedSourceID() {
 		return nil
 	}
 	size, _ := m["size"].(float64)
-	return &ResolvedImage{Source: str(m["source"]), Manifest: str(m["manifest"]), Layer: str(m["layer"]), Size: int64(size)}
+	return &ResolvedImage{Source: n.ImageSourceID(), Manifest: str(m["manifest"]), Layer: str(m["layer"]), Size: int64(size)}
 }
 
 // RegistryImage returns the disk image that a request has found in the registry that image_source names.
@@ -68,7 +101,10 @@ func (m SetProvision) recordResolved(n *Node) {
 	if found == nil {
 		return
 	}
-	record := map[string]any{"source": found.Source}
+	record := map[string]any{"source": n.recordedSourceID()}
+	if found.Source != n.ImageSourceID() { // the request will be refused
+		record["source"] = Masked
+	}
 	if found.Layer != "" {
 		record["manifest"], record["layer"], record["size"] = found.Manifest, found.Layer, float64(found.Size)
 	} else if n.InstanceInfo[downloadSource] != "local" {

@@ -55,3 +55,13 @@ func TestNoOwnerOfAFlowCanGiveACompressedImageToTheAgent(t *testing.T) {
 		assert.Equal(t, own, r.n.InstanceInfo[downloadSource], "the next image finds the node as its user has left it")
 	}
 }
+
+func TestTheRecordOfAnImageDoesNotDependOnItsPassword(t *testing.T) { // L3
+	recorded := func(password string) any {
+		r := resolvedReplay(t, "direct", "http://images:"+password+"@images.example/disk.xz")
+		r.send(SetProvision{Verb: "active", Resolved: &ResolvedImage{Source: r.n.ImageSourceID()}})
+		require.NotNil(t, r.n.ResolvedImage())
+		return r.n.DriverInternalInfo[resolvedImage]
+	}
+	assert.Equal(t, recorded("hunter2"), recorded("swordfish"))
+}

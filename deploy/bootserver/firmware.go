@@ -6,6 +6,7 @@ package bootserver
 import (
 	"cmp"
 	"context"
+	"crypto/hmac"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -13,16 +14,29 @@ import (
 	"net/url"
 	"os"
 	"path"
+	"slices"
 	"time"
 
 	"ferrite/deploy/image"
+	"ferrite/internal/redact"
 	"ferrite/node"
 )
 
 const firmwareWait = 30 * time.Second // for a download, until the rules decide whether it is still wanted
 
-func firmwareID(source, checksum string) string {
-	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(source+"\n"+checksum)))
+// firmwareIDs returns the names by which a BMC may ask for an image, beginning with the one for new URLs. The last is a plain digest, which
+// e546c4e gives out and serves. A source with a secret gets a keyed one, because BMCs log their URLs (L3).
+func (s *Server) firmwareIDs(source, checksum string) (ids []string) {
+	text := []byte(source + "\n" + checksum)
+	if redact.HasURLSecret(source) {
+		for _, key := range s.signingKeys() {
+			mac := hmac.New(sha256.New, key)
+			mac.Write([]byte("firmware id "))
+			mac.Write(text)
+			ids = append(ids, fmt.Sprintf("%.16x", mac.Sum(nil)))
+		}
+	}
+	return append(ids, fmt.Sprintf("%.16x", sha256.Sum256(text)))
 }
 
 func firmwareSubject(uuid, id string) string { return "firmware " + uuid + " " + id }
@@ -46,7 +60,7 @@ func (s *Server) FirmwareURL(n *node.Node, bmcHost, source, checksum string) (st
 		return "", errors.New("the URL is malformed")
 	}
 	_, name := path.Split(path.Clean("/" + u.Path))
-	id := firmwareID(source, checksum)
+	id := s.firmwareIDs(source, checksum)[0]
 	base, err := s.bmcBaseURL(n, bmcHost, s.bmcUsesTLS(n))
 	return base + path.Join("/firmware", s.sign(firmwareSubject(n.UUID, id), urlLifetime), n.UUID, id, url.PathEscape(cmp.Or(name, "image"))), err
 }
@@ -59,7 +73,7 @@ func (s *Server) serveFirmware(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	for _, step := range cmp.Or(n.Paused, n.Intent, &node.Intent{}).Steps {
-		if source, checksum := text(step.Args, "url"), text(step.Args, "checksum"); firmwareID(source, checksum) == id {
+		if source, checksum := text(step.Args, "url"), text(step.Args, "checksum"); slices.Contains(s.firmwareIDs(source, checksum), id) {
 			img, err := s.Cache.CachedFile(r.Context(), source, checksum, cacheWait)
 			s.serveToBMC(w, r, n, img, err)
 			return

@@ -107,8 +107,12 @@ func TestFirmwareIsServedOnlyWhileAStepNamesIt(t *testing.T) {
 	r.store.set(waiting(node.CleanWait, ""))
 	require.Equal(t, http.StatusNotFound, r.get(url).Code)
 
-	url = r.signed(r.FirmwareURL(n, "", "http://user:secret@127.0.0.1/bios.bin?signature=secret", sum))
+	source = "http://user:secret@127.0.0.1/bios.bin?signature=secret"
+	url = r.signed(r.FirmwareURL(n, "", source, sum))
 	require.NotContains(t, url, "secret")
+	plain := fmt.Sprintf("%.16x", sha256.Sum256([]byte(source+"\n"+sum)))
+	require.NotContains(t, url, plain)
+	require.Contains(t, r.firmwareIDs(source, sum), plain, "a URL from e546c4e is still served")
 }
 
 func TestTheMostSpecificBaseURLIsGivenToABMC(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/deploy/configdrive"
 	"ferrite/deploy/image"
+	"ferrite/internal/redact"
 	"ferrite/node"
 )
 
@@ -128,12 +129,12 @@ func formatByName(source string) any {
 }
 
 // imageID names an image by its checksum. An agent skips an id that it has written, and many images share a file name. It also uses
-// the id as a file name, so the URL of a checksum file is hashed.
+// the id as a file name, so the URL of a checksum file is hashed, without secrets (L3).
 func imageID(source, sum string) string {
 	if !strings.Contains(sum, "/") {
 		return sum
 	}
-	return fmt.Sprintf("%x", sha256.Sum256([]byte(source+" "+sum)))
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(redact.URLSecrets(source+" "+sum))))
 }
 
 func str(m map[string]any, key string) string { s, _ := m[key].(string); return s }

@@ -18,6 +18,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/image"
+	"ferrite/internal/redact"
 	"ferrite/node"
 )
 
@@ -46,7 +47,7 @@ func (m mediaBoot) share(n *node.Node) *share {
 	if s.folder == "" {
 		return nil
 	}
-	boot := fmt.Appendln(nil, cmp.Or(n.Paused, n.Intent, &node.Intent{}).ID, n.DriverInternalInfo["agent_secret_token"], m.cfg.ReadyISO(n), n.BootsInstance())
+	boot := fmt.Appendln(nil, cmp.Or(n.Paused, n.Intent, &node.Intent{}).ID, n.DriverInternalInfo["agent_secret_token"], redact.URLSecrets(m.cfg.ReadyISO(n)), n.BootsInstance())
 	s.stem = fmt.Sprintf("%s%.8x", s.prefix, sha256.Sum256(boot))
 	return s
 }

@@ -13,7 +13,7 @@ import (
 
 // Recipe describes a file that is made from other files.
 type Recipe struct {
-	Name     string   // identifies what Make does; another name is another entry
+	Name     string   // identifies what Make does; another name is another entry. See digestInName if it stands for a secret
 	Inputs   []string // URLs; a change of a file's size, ETag or date makes a new entry
 	Overhead int64    // bytes that Make needs beyond one more copy of the inputs
 	// Make writes the file out from the downloaded inputs. It may move them, and use the folder work, which is removed afterwards.
@@ -42,7 +42,7 @@ func (c *Cache) Build(ctx context.Context, r Recipe, wait time.Duration) (Image,
 		}
 		versions = append(versions, source, p.version)
 	}
-	return c.await(ctx, versionKey("built", versions...), r.Name, wait, func(ctx context.Context, e *entry) (Image, error) { return c.build(ctx, e, r) })
+	return c.await(ctx, c.recipeKey(versions...), r.Name, wait, func(ctx context.Context, e *entry) (Image, error) { return c.build(ctx, e, r) })
 }
 
 func (c *Cache) build(ctx context.Context, e *entry, r Recipe) (Image, error) {
@@ -63,5 +63,5 @@ func (c *Cache) build(ctx context.Context, e *entry, r Recipe) (Image, error) {
 	if err := r.Make(e.path(imageFile), work, inputs); err != nil {
 		return Image{}, err
 	}
-	return Image{Source: r.Name, Size: diskUsage(e.path(imageFile))}, os.RemoveAll(work)
+	return Image{Source: c.storedName(r.Name), Size: diskUsage(e.path(imageFile))}, os.RemoveAll(work)
 }

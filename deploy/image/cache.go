@@ -41,6 +41,8 @@ type Config struct {
 	InUse    func() []Source // images that must not be evicted; it must not call the Cache
 	Glance   *glance.Client  // nil = there is none
 	Logger   *slog.Logger
+
+	Key []byte // the cluster key; with another one, what was built is built again
 }
 
 // ErrPending says that a file is still being downloaded, converted or verified.
@@ -119,6 +121,7 @@ func Open(cfg Config) (*Cache, error) {
 	c.versions.asked = map[string]*versionCheck{}
 	c.client.CheckRedirect = urlhosts.List(cfg.ProjectHosts).CheckRedirect
 	c.timing.version, c.timing.patience, c.timing.unversioned = versionFresh, versionPatience, unversionedLife
+	c.rekeyAll()
 	if err := c.load(); err != nil {
 		return nil, fmt.Errorf("image_cache_dir: %w", err)
 	}

@@ -123,9 +123,9 @@ func (c *Cache) arriving(name string) string {
 // currentKey names the entry of a file's present version. Without an ETag or a date only the age of a copy can show a change.
 func (c *Cache) currentKey(name string, p probe, last string) string {
 	if p.versioned {
-		return versionKey("built", name, p.version, string(p.head))
+		return c.recipeKey(name, p.version, string(p.head))
 	}
-	key := versionKey("built", name, p.version, string(p.head), "unversioned")
+	key := c.recipeKey(name, p.version, string(p.head), "unversioned")
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if e := c.entries[key]; key == last && e != nil && !e.busy() && !e.verified.IsZero() && time.Since(e.verified) > c.timing.unversioned {

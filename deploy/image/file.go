@@ -43,6 +43,7 @@ func (c *Cache) CachedFile(ctx context.Context, source, checksum string, wait ti
 
 // builtKey returns the key of the complete entry of a recipe that was used last; "" = there is none.
 func (c *Cache) builtKey(name string) (key string) {
+	name = c.storedName(name)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, e := range c.entries {

@@ -122,7 +122,7 @@ func (c *Cache) openGlance(ctx context.Context, img glance.Image, header http.He
 // glanceFile returns an unchanged and verified copy of a Glance image, such as a kernel.
 func (c *Cache) glanceFile(ctx context.Context, id string, wait time.Duration) (Image, error) {
 	name := "copy of " + GlanceURL(id)
-	return c.await(ctx, versionKey("built", name), name, wait, func(ctx context.Context, e *entry) (Image, error) {
+	return c.await(ctx, c.recipeKey(name), name, wait, func(ctx context.Context, e *entry) (Image, error) {
 		path := e.path(partialFile)
 		sum, err := c.downloadGlance(ctx, e, id, path)
 		if err != nil {

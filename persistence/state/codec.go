@@ -139,6 +139,7 @@ func sealNode(c *Codec, id string, v any) (any, error) {
 	}
 	n = n.Clone()
 	nodeTexts.hide(reflect.ValueOf(n).Elem(), &n.DriverInternalInfo)
+	hideBootDigests(n)
 	for _, f := range nodeMaps(n) {
 		if len(*f.m) == 0 {
 			continue
@@ -192,6 +193,7 @@ func decodeNode(c *Codec, id string, data []byte) (any, error) {
 		}
 	}
 	nodeTexts.restore(reflect.ValueOf(n).Elem(), &n.DriverInternalInfo)
+	restoreBootDigests(n)
 	c.interned.summary(n.Hardware)
 	n.Driver, n.ResourceClass = c.interned.intern(n.Driver), c.interned.intern(n.ResourceClass)
 	n.ConductorGroup, n.Owner.Name = c.interned.intern(n.ConductorGroup), c.interned.intern(n.Owner.Name)

@@ -31,6 +31,9 @@ func (r *Replica) Exposed(ctx context.Context) ([]persistence.Key, error) {
 
 // suspect is a quick look at an encoded value, which spares most records the decoding.
 func suspect(body []byte, names bool) bool {
+	if bytes.Contains(body, []byte(`"resolved_image":`)) || bytes.Contains(body, []byte(`"Digest":`)) { // digests of what may be secret
+		return true
+	}
 	for start, end := range redact.JSONStrings(body) {
 		text := body[start:end]
 		if bytes.ContainsAny(text, "@?") || names && redact.SecretName(string(text)) && !seal.Marked(string(bytes.TrimLeft(body[end:min(end+32, len(body))], `:"`))) {
@@ -40,7 +43,10 @@ func suspect(body []byte, names bool) bool {
 	return false
 }
 
-func hiddenValues(body []byte) int { return seal.Count(body) + bytes.Count(body, []byte(node.Masked)) }
+func hiddenValues(body []byte) int {
+	// A record in which an older version has replaced a boot still has its bootsKey, so that does not count.
+	return seal.Count(body) + bytes.Count(body, []byte(node.Masked)) + bytes.Count(body, []byte(`"Digest":"`+sealedDigest+`"`)) - bytes.Count(body, []byte(bootsKey))
+}
 
 // community is the one secret key of Ironic's drivers that older versions did not mask, in a notification of either format.
 const community = "snmp_community"

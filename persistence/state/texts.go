@@ -64,9 +64,11 @@ func (all texts) restore(x reflect.Value, object *map[string]any) {
 	}
 }
 
-// withoutSecrets masks the records that only report: nobody needs their secrets again. It returns a copy, or v itself.
+// withoutSecrets masks the records that only report, whose secrets nobody needs again, and the digest of a secret in a node. It returns a copy, or v itself.
 func withoutSecrets(v any) any {
 	switch x := v.(type) {
+	case *node.Node:
+		return x.WithoutSourceDigest()
 	case *node.Entry:
 		y := *x
 		y.Event = redact.URLSecrets(x.Event)
