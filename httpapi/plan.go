@@ -52,6 +52,7 @@ func showPlan(r *request) error {
 	if err != nil {
 		return err
 	}
+	plan.Warnings = append(plan.Warnings, reviewSelector(text, r.who, r.s.cfg.Reader)...)
 	r.unchanged = true
 	return r.document(plan)
 }

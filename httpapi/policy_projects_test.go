@@ -132,4 +132,11 @@ func TestALesseeSeesFirmwareButNoInventory(t *testing.T) { // A2
 		assert.NotContains(t, get("member@green", "model%3DC1*"), "shared")
 	}
 	c.want(403, "GET", "/v1/x/nodes/"+sharedID+"/hardware", "", c.as("member@green"))
+
+	plan := func(who, selector string) string {
+		return c.want(200, "POST", "/v1/x/plan", `{"verb":"power","target":"power off","selector":"`+selector+`"}`, c.as(who)).text
+	}
+	assert.NotContains(t, plan(sysAdmin, "!priv*"), "excludes no node")
+	assert.Contains(t, plan("member@green", "!priv*"), "excludes no node", "another project's node does not exist")
+	assert.Contains(t, plan("member@green", "extra.role!=prod"), "is not known: shared.")
 }

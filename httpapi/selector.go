@@ -10,6 +10,7 @@ import (
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/policy"
 	"ferrite/selector"
 )
 
@@ -23,13 +24,34 @@ func (r *request) parseSelector(text string) (*selector.Selector, func(*node.Nod
 	if r.who.System {
 		return s, s.Matches, nil
 	}
-	who, fields := r.who, s.Fields()
-	return s, func(n *node.Node) bool {
-		return s.Matches(n) && !slices.ContainsFunc(fields, func(name string) bool {
+	readable := readableBy(r.who, s.Fields())
+	return s, func(n *node.Node) bool { return s.Matches(n) && readable(n) }, nil
+}
+
+// readableBy returns the predicate of the nodes on which a caller may read all of some fields.
+func readableBy(who policy.Principal, fields []string) func(*node.Node) bool {
+	return func(n *node.Node) bool {
+		return who.System || !slices.ContainsFunc(fields, func(name string) bool {
 			f, ok := redactedFields[name]
 			return ok && !f.rule.Allows(who, targetOf(n))
 		})
-	}, nil
+	}
+}
+
+// reviewSelector warns of exclusions that may be mistyped. It judges them only by what the caller may read (A2).
+func reviewSelector(text string, who policy.Principal, reader Reader) []string {
+	s, err := selector.Parse(text)
+	if err != nil || !s.Excludes() {
+		return nil
+	}
+	review, readable := s.NewReview(), readableBy(who, s.Fields())
+	reader.Nodes(nil, func(n *node.Node) bool {
+		if getNode.Allows(who, targetOf(n)) && readable(n) {
+			review.Add(n)
+		}
+		return true
+	})
+	return review.Warnings()
 }
 
 // selectorFilter is ?selector=, which Ironic's routes take only from clients that ask for extensions (P6).
