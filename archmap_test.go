@@ -153,11 +153,12 @@ var house = map[string]place{
 	"cmd/ferrite/internal/sdnotify": {0, nil, "reports readiness to systemd"},
 	"cmd/ferrite/internal/ui":       {5, nil, "output and progress know nothing of the API"},
 	"cmd/ferrite/internal/cmdutil":  {5, []string{"client", "cmd/ferrite/internal/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},
-	"cmd/ferrite/internal/batch":    {5, []string{"client", "httpapi/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "selector"}, "one request to many nodes"},
+	"cmd/ferrite/internal/consent":  {5, []string{"client", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node"}, "shows what a command would destroy, and asks"},
+	"cmd/ferrite/internal/batch":    {5, []string{"client", "httpapi/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/ui", "node", "selector"}, "one request to many nodes"},
 	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "node"}, "the deployment of an image, for node deploy and the demo"},
 	"cmd/ferrite/internal/settings": {5, []string{"conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
-	"cmd/ferrite/internal/*": {5, append([]string{"cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
+	"cmd/ferrite/internal/*": {5, append([]string{"cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
 	"cmd/ferrite":            {6, []string{"client", "httpapi/wire", "cmd/ferrite/internal/*", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/ui", "node", "persistence/raftstore"}, "the list of commands, signals, completion and the version"},
 	"test":                   {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
@@ -173,7 +174,7 @@ var floors = [][]string{
 		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
 	},
 	{"conductor/drivers", "conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
-	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/*"},
+	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/*"},
 }
 
 // largeType records the size of a type that has too many jobs. Its counts may only fall.
@@ -217,7 +218,7 @@ var fences = []fence{
 	{"oras.land/oras-go", []string{"deploy/imageserver/registry"}, "its errors may quote a login, and its default client knows none of the site's settings"},
 	{"github.com/gophercloud/gophercloud", []string{"openstack"}, "it signs in; its own calls would repeat a write after a 401 without a check of the permit"},
 	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
-	{"github.com/spf13/cobra", []string{"cmd/ferrite", "cmd/ferrite/internal/*", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings"}, "libraries do not parse command lines"},
+	{"github.com/spf13/cobra", []string{"cmd/ferrite", "cmd/ferrite/internal/*", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/settings"}, "libraries do not parse command lines"},
 	{"github.com/xuri/excelize", []string{"enroll/internal/workbook"}, "by default it unpacks gigabytes, also into temporary files"},
 	{"github.com/evanw/esbuild", []string{"web/bundle"}, "a build tool stays out of the binary"},
 	{"github.com/prometheus/client_golang", []string{"conductor"}, "parts offer Stats; the conductor turns them into metrics"},

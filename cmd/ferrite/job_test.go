@@ -8,9 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -46,16 +43,7 @@ func conductorWithNodes(t *testing.T, nodes int) (api *client.Client, address st
 // withoutJobs is a proxy that answers the routes of jobs with a status.
 func withoutJobs(t *testing.T, address string, status int) string {
 	t.Helper()
-	target, err := url.Parse(address)
-	require.NoError(t, err)
-	proxy := httputil.NewSingleHostReverseProxy(target)
-	proxy.Transport = &http.Transport{DisableKeepAlives: true}
-	mux := http.NewServeMux()
-	mux.Handle("/", proxy)
-	mux.HandleFunc("/v1/x/bulk", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) })
-	s := httptest.NewServer(mux)
-	t.Cleanup(s.Close)
-	return s.URL
+	return without(t, address, "/v1/x/bulk", status)
 }
 
 // transcript runs a command and returns its exit code and both outputs.
@@ -69,7 +57,11 @@ func TestJobsPrintWhatSingleRequestsPrint(t *testing.T) {
 	old := " --api " + withoutJobs(t, address, http.StatusNotFound)
 	lines := []string{"power on n[1-52] --wait", "power off n[3-54],n1 --wait -o json", "provision provide n[1-53]", "maintenance on n[1-52] --reason fan", "power on n[1-52]"}
 	for _, line := range lines {
-		assert.Equal(t, transcript("node "+line+" --yes"+old), transcript("node "+line+" --yes"))
+		single := transcript("node " + line + " --yes" + old)
+		if strings.HasPrefix(line, "power off") { // the warning names the machines that run
+			transcript("node " + lines[0] + " --yes" + old)
+		}
+		assert.Equal(t, single, transcript("node "+line+" --yes"))
 	}
 	jobs, err := api.ListJobs(t.Context())
 	require.NoError(t, err)

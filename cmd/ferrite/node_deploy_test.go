@@ -43,6 +43,10 @@ type installing struct {
 }
 
 func (i *installing) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == "/v1/x/plan" { // which changes nothing
+		http.NotFound(w, r)
+		return
+	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	name := strings.Split(strings.TrimPrefix(r.URL.Path, "/v1/nodes/"), "/")[0]

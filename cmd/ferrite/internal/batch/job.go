@@ -22,7 +22,6 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/httpapi/wire"
 	"ferrite/internal/hostrange"
 )
 
@@ -70,12 +69,15 @@ type jobFlags struct {
 	Pace
 	selector       string
 	fieldTerms     string // of the selector; the job checks them again for each node
+	review         string // the selector whose exclusions the plan shall judge; "" = it has none
 	dryRun, detach bool
 	required       bool // a flag was given that only a job can honor
 
-	api     *client.Client // nil = the command has no job form
-	request client.JobRequest
-	end     string // what the summary calls a success
+	api         *client.Client // nil = the command has neither a job nor a plan
+	request     client.JobRequest
+	never       bool   // the request serves only for the plan
+	end         string // what the summary calls a success
+	expectInUse *int   // from the plan; nil = there was none
 }
 
 // BindJob adds the flags of commands that can run as a job.
@@ -83,7 +85,7 @@ func (m *Runner) BindJob(c *cobra.Command) {
 	j, f := &m.job, c.Flags()
 	j.Bind(c)
 	f.StringVar(&j.selector, "select", "", SelectUsage)
-	f.BoolVar(&j.dryRun, "dry-run", false, "show which nodes would accept the request, and change nothing")
+	f.BoolVar(&j.dryRun, "dry-run", false, "show which nodes would accept the request and what they would lose, and change nothing")
 	f.BoolVar(&j.detach, "detach", false, "start a job, print its UUID and exit")
 }
 
@@ -119,10 +121,18 @@ func (m *Runner) Awaited(state string) string {
 	return "accepted"
 }
 
+// usesJob reports whether the change of these nodes is tried as a job.
+func (m *Runner) usesJob(names []string) bool {
+	if m.job.api == nil || m.job.never {
+		return false
+	}
+	return m.job.required || len(names) > ManyNodes && !m.watch
+}
+
 // asJob runs the change as a bulk job. If it returns false and no error, nothing has been changed and the caller sends the requests.
 func (m *Runner) asJob(c *cobra.Command, names []string, results *outcomes, notes io.Writer, step func()) (ran bool, err error) {
 	j := &m.job
-	if j.api == nil || !j.required && (len(names) <= ManyNodes || m.watch) {
+	if !m.usesJob(names) {
 		return false, nil
 	}
 	job, err := m.startJob(c.Context(), names)
@@ -147,7 +157,7 @@ func (m *Runner) asJob(c *cobra.Command, names []string, results *outcomes, note
 func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, error) {
 	j := &m.job
 	// In a selector, a target like * would mean more nodes than the user has confirmed.
-	if i := slices.IndexFunc(names, func(name string) bool { return !wire.IsName(name) && !wire.IsUUID(name) }); i >= 0 {
+	if i := slices.IndexFunc(names, func(name string) bool { return !isIdent(name) }); i >= 0 {
 		if !j.required {
 			return nil, nil
 		}
@@ -156,13 +166,18 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 	q := j.request
 	q.Selector, q.JobOptions = strings.TrimSpace(SelectorOf(names)+" "+j.fieldTerms), j.Options()
 	q.Concurrency, q.Timeout, q.Wait, q.DryRun = m.Fanout, m.Timeout.Seconds(), &m.Wait, j.dryRun
-	job, err := m.createJob(ctx, j.api, q)
+	job, err := Expecting(j.expectInUse, q.JobOptions, func(o client.JobOptions) (*client.Job, error) {
+		q.JobOptions = o
+		return m.createJob(ctx, j.api, q)
+	})
 	switch {
 	case err == nil:
 		return job, nil
 	case mayHaveStarted(err):
 		return nil, fmt.Errorf("%w; the job may have started: see \"ferrite job show %s\" before trying again", cmdutil.Explain(err, m.API), q.UUID)
 	case j.required, j.fieldTerms != "" && client.Status(err) == http.StatusBadRequest: // the nodes may no longer match
+		return nil, ExplainJob(err, m.API)
+	case j.hasMoreInUse(ctx, names, err):
 		return nil, ExplainJob(err, m.API)
 	default:
 		return nil, nil

@@ -130,7 +130,7 @@ func (m *Runner) report(c *cobra.Command, what string, names []string, o *outcom
 	switch {
 	case o.failed == 0:
 		return nil
-	case m.job.dryRun:
+	case m.job.dryRun && !m.job.never:
 		return fmt.Errorf("%s would fail for %d of %d nodes; nothing was changed", what, o.failed, len(names))
 	case o.failed == len(o.missing):
 		slices.Sort(o.missing)

@@ -38,6 +38,9 @@ type Runner struct {
 	Hint    func(failed []string) string // what to do about nodes that failed; nil = nothing is known
 	Labels  map[string]string            // the table's words for outcomes whose own name would mislead
 
+	Question    string // asked for any number of nodes, for a loss that no plan shows; "" = none
+	OnlyIfTyped bool   // a script does not get the Question, and needs no --yes for it
+
 	outage
 	watch  bool // print each change of an awaited node
 	states stateLog
@@ -65,7 +68,7 @@ func (m *Runner) Bind(c *cobra.Command) {
 	f.StringVarP(&m.Output, "output", "o", "table", "table, json or yaml; json and yaml list each node")
 	f.DurationVar(&m.Timeout, "timeout", cmp.Or(m.Timeout, 5*time.Minute), "longest time for each node, 0 = no limit; the operation continues after it")
 	f.IntVar(&m.Fanout, "fanout", cmp.Or(m.Fanout, 64), "how many nodes at once")
-	f.BoolVar(&m.Yes, "yes", false, fmt.Sprintf("do not ask before more than %d nodes are changed", ManyNodes))
+	f.BoolVar(&m.Yes, "yes", false, fmt.Sprintf("do not ask before a loss, or before more than %d nodes are changed", ManyNodes))
 }
 
 // Check validates the flags.
@@ -85,7 +88,7 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 	if err := m.Check(); err != nil {
 		return err
 	}
-	if err := ConfirmAbove(ManyNodes, c, what, names, m.Yes || m.job.dryRun); err != nil {
+	if err := m.confirm(c, what, names); err != nil {
 		return err
 	}
 	above, step, finish := nodeBar(c, what, len(names), m.Steps)

@@ -51,6 +51,12 @@ func (m *Runner) VerbAndNodes(c *cobra.Command, args, verbs []string) (verb stri
 	if err != nil {
 		return "", nil, err
 	}
+	if s.Excludes() {
+		m.job.review = m.job.selector
+		if !s.HasNames() { // otherwise the targets would widen the selector
+			m.job.review = strings.TrimSpace(selectorOfValid(names) + " " + m.job.selector)
+		}
+	}
 	if err := checkExcluded(c.Context(), m.API, s.Excluded()); err != nil {
 		return "", nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/consent"
 )
 
 // jobCommand holds what the subcommands of "ferrite job" share.
@@ -65,7 +66,7 @@ const jobWaitUsage = "wait for the end of the job; the exit code is 1 unless it 
 func (j *jobCommand) newShow() *cobra.Command {
 	c := &cobra.Command{
 		Use: "show JOB", Short: "Show a job and the results of its nodes", Args: oneJob,
-		Long:    "Show a job and the results of its nodes. Ctrl-C ends --wait and leaves the job running.",
+		Long:    "Show a job and the results of its nodes; for a dry run, also what they would lose now. Ctrl-C ends --wait and leaves the job running.",
 		Example: "  ferrite job show $job --wait\n  ferrite job show $job -o json | jq '.nodes[] | select(.error)'",
 	}
 	c.Flags().BoolVar(&j.wait, "wait", false, jobWaitUsage)
@@ -98,20 +99,22 @@ func (j *jobCommand) newCancel() *cobra.Command {
 
 func (j *jobCommand) newRetry() *cobra.Command {
 	var pace batch.Pace
+	var yes bool
 	c := &cobra.Command{
 		Use: "retry JOB", Short: "Start a new job for the failed and skipped nodes", Args: oneJob,
 		Long: `Start a new job for the failed and skipped nodes of a finished job, at the same pace unless flags change it.
-Unconfirmed nodes are left out, because their operation may have run.`,
+Unconfirmed nodes are left out, because their operation may have run. A retry erases and stops what the first job would have.` + consent.Help,
 		Example: "  ferrite job retry $job --max-failures 3 --wait",
 	}
 	pace.Bind(c)
 	pace.BindConfirmActive(c)
+	c.Flags().BoolVar(&yes, "yes", false, "do not ask before a loss, and include machines that have come into use since the first job")
 	c.Flags().BoolVar(&j.wait, "wait", false, jobWaitUsage)
 	return j.finish(c, func(api *client.Client, args []string) error {
 		if err := pace.Check(); err != nil {
 			return err
 		}
-		job, err := api.RetryJob(c.Context(), args[0], pace.Options())
+		job, err := retry(c, api, args[0], pace.Options(), yes)
 		if err != nil {
 			return err
 		}
@@ -134,6 +137,9 @@ func (j *jobCommand) show(c *cobra.Command, api *client.Client, job *client.Job)
 			return err
 		}
 		nodes = append(nodes, n)
+	}
+	if job.DryRun && j.output == "table" {
+		defer orderOf(api, job, nil).Show(c)
 	}
 	if err := printJob(c.OutOrStdout(), job, nodes, j.output); err != nil || !j.wait || job.State == "succeeded" {
 		return err

@@ -18,10 +18,12 @@ import (
 	"ferrite/internal/hostrange"
 )
 
+const dryRunMark = " (dry run)"
+
 func jobAction(j *client.Job) string {
 	action := strings.TrimSpace(j.Verb + " " + strings.TrimPrefix(j.Target, "power "))
 	if j.DryRun {
-		action += " (dry run)"
+		action += dryRunMark
 	}
 	return ui.Plain(action)
 }

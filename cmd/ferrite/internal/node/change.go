@@ -18,6 +18,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 	"ferrite/node"
@@ -36,7 +37,8 @@ func newPower(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a}
 	c := &cobra.Command{
 		Use: "power on|off|reboot|soft-off|soft-reboot TARGETS...", Short: "Switch nodes",
-		Long: `Switch nodes on or off, or reboot them, and print the results.
+		Long: `Switch nodes on or off, or reboot them, and print the results. "off" and "reboot" cut the power without a shutdown.
+If you type a command that stops more than ` + fmt.Sprint(consent.Handful) + ` running machines, it names them and asks first; --yes skips the question.
 
 Without --wait the command returns when the conductor has accepted the requests; a later failure shows in last_error.
 The exit code is 1 if any node failed.` + batch.JobHelp,
@@ -75,11 +77,15 @@ func newProvision(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a, Steps: &batch.Steps{}}
 	c := &cobra.Command{
 		Use: "provision VERB TARGETS...", Short: "Change the provision state of nodes",
-		Long: `Send a provision verb to nodes, and print the results.
+		Long: `Send a provision verb to nodes, and print the results. These verbs destroy data:
+
+  deleted (undeploy)   ends the instance, and automated cleaning erases all disks but those in skip_block_devices
+  provide              erases the same disks, if automated cleaning is on
+  active, rebuild      overwrite the root disk with the node's image
 
 Verbs: manage, provide, active (deploy), rebuild, deleted (undeploy), adopt, inspect. Ironic's other verbs, such as abort, work
 without --wait. With --wait, the steps of cleaning and deployment are shown as they run. "ferrite node deploy" installs from an
-image, and "ferrite node clean" runs steps. For rescue and service, use the "baremetal" CLI.` + batch.JobHelp,
+image, and "ferrite node clean" runs steps. For rescue and service, use the "baremetal" CLI.` + consent.Help + batch.JobHelp,
 		Example: "  ferrite node provision manage 'r[01-10]n[01-20]' --wait --yes\n" +
 			"  ferrite node provision provide node1,node2 --wait",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {

@@ -15,6 +15,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/textfile"
@@ -39,7 +40,7 @@ func newClean(a *cmdutil.API) *cobra.Command {
 		Long: `Run cleaning steps or a runbook on nodes. Steps can erase disks and delete RAID volumes.
 
 The nodes must be "manageable" ("ferrite node provision manage"), and return to that state. Steps with arguments need a JSON
-file, like [{"interface": "deploy", "step": "wait", "args": {"seconds": 5}}]. A runbook runs only on nodes that have its trait.` + batch.JobHelp,
+file, like [{"interface": "deploy", "step": "wait", "args": {"seconds": 5}}]. A runbook runs only on nodes that have its trait.` + consent.Help + batch.JobHelp,
 		Example: "  ferrite node clean 'r07n[01-20]' --step deploy.erase_devices_metadata --wait\n" +
 			"  ferrite node clean r07n09 --steps-file bios.json --wait\n" +
 			"  ferrite node clean --select 'r07* state=manageable' --runbook CUSTOM_BURN_IN --wave-size 5",

@@ -31,10 +31,7 @@ The command asks first, unless --yes is given. A deployed node must be put into 
 			if err != nil {
 				return err
 			}
-			if err := cmdutil.Confirm(c, m.Yes || m.DryRun(), fmt.Sprintf("Delete %s: %s?", prose.Count(len(names), "node"), ui.Plain(hostrange.Fold(names)))); err != nil {
-				return err
-			}
-			m.Yes = true
+			m.Question = fmt.Sprintf("Delete %s: %s?", prose.Count(len(names), "node"), ui.Plain(hostrange.Fold(names)))
 			m.OfferJob(api, client.JobRequest{Verb: "delete"}, "deleted")
 			return m.Run(c, "delete", names, func(ctx context.Context, name string) (string, error) {
 				return "deleted", cmdutil.Explain(m.Retry(ctx, false, func() error { return api.Delete(ctx, name) }), a)

@@ -14,6 +14,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/cmd/ferrite/internal/install"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
@@ -45,7 +46,7 @@ type deployCommand struct {
 func newDeploy(a *cmdutil.API) *cobra.Command {
 	d := &deployCommand{Runner: batch.Runner{API: a, Steps: &batch.Steps{}, Timeout: time.Hour, Fanout: 256}} // most of the time is spent waiting for machines
 	c := &cobra.Command{
-		Use: "deploy TARGETS... --image IMAGE", Short: "Install nodes from an image", Long: deployLong, RunE: d.run,
+		Use: "deploy TARGETS... --image IMAGE", Short: "Install nodes from an image", Long: deployLong + consent.Help, RunE: d.run,
 		Example: "  ferrite node deploy 'r07n[01-20]' --image debian-13 --ssh-key ~/.ssh/id_ed25519.pub --root-disk smallest --wait\n" +
 			"  ferrite node deploy r07n09 --image debian-13 --user-data web.yaml --ip 192.0.2.9/24 --gateway 192.0.2.1 --dry-run\n" +
 			"  ferrite node deploy r07n09 --image http://images.example/debian.raw --config-drive drive.json --wait",
@@ -82,7 +83,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return cmdutil.Explain(err, d.API)
 	}
-	d.Yes = d.Yes || order.Request.DryRun
+	d.Foresee(api, order.Job(), order.Request.DryRun)
 	err = d.Run(c, "deploy", names, func(ctx context.Context, name string) (end string, _ error) {
 		started, err := order.Start(ctx, api, name)
 		if err != nil {

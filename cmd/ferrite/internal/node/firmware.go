@@ -16,6 +16,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/prose"
 	"ferrite/inventory/hardware"
@@ -132,7 +133,7 @@ func newFirmwareUpdate(a *cmdutil.API) *cobra.Command {
 		Long: `Flash one firmware image on Redfish nodes. Machines reboot, unless the component is the BMC of an active node. No disk is erased.
 
 Nodes must be manageable, or active with --confirm-active. A node that becomes active later is never updated.
-The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more nodes and does not interrupt a flash.`,
+The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more nodes and does not interrupt a flash.` + consent.Help,
 		Example: "  ferrite node firmware update r07n09 --component bmc --url http://images.example/bmc-7.10.bin\n" +
 			"  ferrite node firmware update --select 'model=C100 firmware.bios<2.10' --wave-size 5 \\\n" +
 			"    --component bios --url http://images.example/bios-2.10.bin",

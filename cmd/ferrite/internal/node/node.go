@@ -4,12 +4,8 @@
 package node
 
 import (
-	"context"
-	"slices"
-
 	"github.com/spf13/cobra"
 
-	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 )
 
@@ -37,22 +33,6 @@ func New(env *cmdutil.Env) *cobra.Command {
 func oneNode(c *cobra.Command, args []string) error {
 	if len(args) != 1 {
 		return cmdutil.Usagef("%s: wanted one node by name or UUID, found %d arguments", c.CommandPath(), len(args))
-	}
-	return nil
-}
-
-// forNamed calls fn for each name or UUID that belongs to a node. It reads one further field of the nodes, by one list of all.
-func forNamed(ctx context.Context, api *client.Client, names []string, field string, fn func(ident string, n *client.Node)) error {
-	sorted := slices.Sorted(slices.Values(names))
-	for n, err := range api.Nodes(ctx, client.Query{Fields: []string{"uuid", "name", field}, Filter: map[string]string{"include_children": "true"}}) {
-		if err != nil {
-			return err
-		}
-		for _, ident := range []string{n.Name, n.UUID} {
-			if _, named := slices.BinarySearch(sorted, ident); named {
-				fn(ident, n)
-			}
-		}
 	}
 	return nil
 }

@@ -15,6 +15,9 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/hostrange"
+	"ferrite/internal/prose"
 	"ferrite/node"
 )
 
@@ -111,6 +114,7 @@ func newEvents(a *cmdutil.API) *cobra.Command {
 			case limit < 0:
 				return cmdutil.Usagef("--limit is %d: wanted 1 or more", limit)
 			case erase:
+				m.Question, m.OnlyIfTyped = fmt.Sprintf("Erase the BMC's event log of %s: %s?", prose.Count(len(names), "node"), ui.Plain(hostrange.Fold(names))), true
 				return m.Run(c, "clear events", names, func(ctx context.Context, name string) (string, error) {
 					return "events cleared", cmdutil.Explain(api.ClearEvents(ctx, name), a)
 				})
@@ -127,7 +131,7 @@ func newEvents(a *cmdutil.API) *cobra.Command {
 	}
 	c.Flags().IntVar(&limit, "limit", 0, "number of newest events for each node; 0 = up to 1000")
 	c.Flags().BoolVar(&erase, "clear", false, "erase them")
-	c.Flags().BoolVar(&m.Yes, "yes", false, fmt.Sprintf("with --clear: do not ask before more than %d nodes are changed", batch.ManyNodes))
+	c.Flags().BoolVar(&m.Yes, "yes", false, "with --clear: do not ask")
 	m.BindRead(c)
 	return c
 }

@@ -201,7 +201,7 @@ func (s *fieldChange) parse(args []string) (ops []client.Op, ranges []string, er
 // commonPowerInterface returns the power interface of the nodes. They must share it, because all get the same patch.
 func commonPowerInterface(ctx context.Context, api *client.Client, names []string) (string, error) {
 	found := map[string]bool{}
-	if err := forNamed(ctx, api, names, "power_interface", func(_ string, n *client.Node) { found[n.PowerInterface] = true }); err != nil {
+	if err := cmdutil.ForNamed(ctx, api, names, []string{"power_interface"}, func(_ string, n *client.Node) { found[n.PowerInterface] = true }); err != nil {
 		return "", err
 	}
 	switch kinds := slices.Sorted(maps.Keys(found)); len(kinds) {

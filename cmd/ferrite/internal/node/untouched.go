@@ -31,7 +31,7 @@ func warnUntouched(ctx context.Context, w io.Writer, api *client.Client, verb st
 			by[n.DeployInterface] = names
 		}
 	} else {
-		_ = forNamed(ctx, api, names, "deploy_interface", func(ident string, n *client.Node) {
+		_ = cmdutil.ForNamed(ctx, api, names, []string{"deploy_interface"}, func(ident string, n *client.Node) {
 			by[n.DeployInterface] = append(by[n.DeployInterface], ident)
 		})
 	}

@@ -1,0 +1,196 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/creack/pty"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
+)
+
+// session is a command that runs on a terminal of its own.
+type session struct {
+	t        *testing.T
+	command  *exec.Cmd
+	terminal *os.File
+}
+
+// typeCommand starts "ferrite LINE" as the leader of its process group.
+func typeCommand(t *testing.T, line string) session {
+	return onTerminal(t, "ferrite", strings.Fields(line)...)
+}
+
+func onTerminal(t *testing.T, program string, args ...string) session {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
+	t.Cleanup(cancel)
+	command := exec.CommandContext(ctx, program, args...)
+	command.Env = append(os.Environ(), "TERM=dumb", "GORACE=atexit_sleep_ms=0") // no bars and no colours
+	terminal, err := pty.Start(command)
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = terminal.Close() })
+	return session{t, command, terminal}
+}
+
+// question returns the screen up to the next question.
+func (s session) question() (screen string) {
+	s.t.Helper()
+	for buffer := make([]byte, 4096); !strings.HasSuffix(screen, "[y/N] "); {
+		n, err := s.terminal.Read(buffer)
+		require.NoError(s.t, err, "no question in %q", screen)
+		screen += string(buffer[:n])
+	}
+	return strings.ReplaceAll(screen, "\r", "")
+}
+
+func (s session) press(keys string) session {
+	_, err := s.terminal.WriteString(keys)
+	require.NoError(s.t, err)
+	return s
+}
+
+// end checks the exit code, and returns the rest of the screen.
+func (s session) end(code int) string {
+	s.t.Helper()
+	screen, _ := io.ReadAll(s.terminal) // it ends with EIO
+	_ = s.command.Wait()
+	require.Equal(s.t, code, s.command.ProcessState.ExitCode(), "%s", screen)
+	return strings.ReplaceAll(string(screen), "\r", "")
+}
+
+// intercepting returns the address of a proxy at which before sees each request first, and may answer it.
+func intercepting(t *testing.T, address string, before func(http.ResponseWriter, *http.Request) (answered bool)) string {
+	t.Helper()
+	target, err := url.Parse(address)
+	require.NoError(t, err)
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy.Transport = &http.Transport{DisableKeepAlives: true}
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !before(w, r) {
+			proxy.ServeHTTP(w, r)
+		}
+	}))
+	t.Cleanup(s.Close)
+	return s.URL
+}
+
+// without is a proxy that answers one path with a status.
+func without(t *testing.T, address, path string, status int) string {
+	t.Helper()
+	return intercepting(t, address, func(w http.ResponseWriter, r *http.Request) bool {
+		if r.URL.Path == path {
+			w.WriteHeader(status)
+		}
+		return r.URL.Path == path
+	})
+}
+
+func provisionAll(t *testing.T, nodes string, verbs ...string) {
+	t.Helper()
+	for _, verb := range verbs {
+		require.Regexp(t, "^0\n", transcript("node provision "+verb+" "+nodes+" --wait --yes"))
+	}
+}
+
+func activeNodes() string {
+	_, out, _ := ferrite("node", "list", "--select", "state=active", "--fold")
+	return out
+}
+
+func TestAPersonIsAskedBeforeALossAndAScriptIsWarned(t *testing.T) {
+	api, address := conductorWithNodes(t, 9)
+	provisionAll(t, "n[1-9]", "manage", "provide")
+	provisionAll(t, "n[1-8]", "deploy")
+	require.Regexp(t, "^0\n", transcript("node power on n[1-8] --wait"))
+
+	for _, no := range []string{"\n", "n\n", "\x03", "\x04"} {
+		s := typeCommand(t, "node provision undeploy n[1-2]")
+		assert.Regexp(t, `(?s)undeploy would destroy what runs on 2 machines in use.*n\[1-2\] \(2 nodes, in use\): each loses its instance.*\(2 in use\)\?`, s.question())
+		assert.Contains(t, s.press(no).end(1), "nothing was changed")
+	}
+	s := typeCommand(t, "node provision undeploy n[1-2] --select extra.rol!=prod")
+	assert.Regexp(t, `extra.rol!=prod excludes no node.*\n.*extra.rol is not known: n\[1-2\]\.`, s.question())
+	s.press("\n").end(1)
+	s = typeCommand(t, "node power off n[1-9]")
+	assert.Contains(t, s.question(), "power off would stop 8 running systems")
+	s.press("\n").end(1)
+	assert.Equal(t, "rebooted: n[1-5]\n", typeCommand(t, "node power reboot n[1-5] --wait").end(0))
+
+	older := " --api " + without(t, address, "/v1/x/plan", http.StatusNotFound)
+	s = typeCommand(t, "node provision undeploy n1 --wave-size 1"+older)
+	assert.Regexp(t, `(?s)n1 \(in use\): loses its instance.*too old`, s.question())
+	assert.Contains(t, activeNodes(), "n[1-8]")
+	assert.Contains(t, s.press("y\n").end(0), "available: n1")
+
+	code, out, log := ferrite("node", "provision", "undeploy", "--select", "n2 !m*", "--dry-run")
+	assert.Equal(t, []any{0, "would be accepted: n2\n"}, []any{code, out})
+	assert.Regexp(t, `(?s)n2 \(in use\): loses its instance.*!m\* excludes no node`, log)
+	jobs, err := api.ListJobs(t.Context())
+	require.NoError(t, err)
+	assert.Nil(t, jobs[1].ExpectInUse, "an older conductor would refuse it")
+	assert.Contains(t, transcript("job show "+jobs[0].UUID), "n2 (in use): loses its instance")
+
+	const warned = `(?s)warning: provision undeploy would destroy what runs on 1 machine in use.*available: n`
+	assert.Regexp(t, warned, onTerminal(t, "sh", "-c", "ferrite node provision undeploy n2 --wait; exit").end(0))
+	assert.Regexp(t, warned, typeCommand(t, "node provision undeploy n3 --wait --yes").end(0))
+
+	s = typeCommand(t, "node provision undeploy n[3-4] --wave-size 2")
+	assert.Contains(t, s.question(), "(1 in use)?")
+	provisionAll(t, "n3", "deploy")
+	assert.Regexp(t, `(?s)have changed.*\(2 in use\)\?`, s.press("y\n").question())
+	assert.Contains(t, s.press("y\n").end(0), "available: n[3-4]")
+	jobs, err = api.ListJobs(t.Context())
+	require.NoError(t, err)
+	assert.Equal(t, new(2), jobs[0].ExpectInUse)
+
+	id := strings.Fields(transcript("node provision undeploy n9,n5 --wave-size 1 --max-failures 0 --detach"))[1]
+	require.Contains(t, transcript("job show --wait "+id), "1 skipped: n5")
+	provisionAll(t, "n9", "deploy")
+	s = typeCommand(t, "job retry --wait "+id)
+	assert.Contains(t, s.question(), "n[5,9] (2 nodes, in use)")
+	assert.Contains(t, s.press("yes\n").end(0), "2 succeeded")
+
+	s = typeCommand(t, "node provision undeploy --select state=active")
+	assert.Contains(t, s.question(), "n[6-8] (3 nodes, in use)")
+	provisionAll(t, "n1", "deploy")
+	assert.Contains(t, s.press("y\n").end(0), "accepted: n[6-8]\n")
+}
+
+func TestSingleRequestsDoNotGetAroundTheExpectedNumber(t *testing.T) {
+	_, address := conductorWithNodes(t, 51)
+	provisionAll(t, "n[1-2]", "manage", "provide")
+	provisionAll(t, "n1", "deploy")
+	late := intercepting(t, address, func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.URL.Path == "/v1/x/bulk" {
+			assert.Regexp(t, "^0\n", transcript("node provision deploy n2 --wait"))
+		}
+		return false
+	})
+	assert.Regexp(t, `(?s)^1\n.*more machines in use than expected`, transcript("node provision undeploy n[1-51] --yes --api "+late))
+	assert.Contains(t, activeNodes(), "n[1-2]")
+
+	mixed := intercepting(t, address, func(w http.ResponseWriter, r *http.Request) bool {
+		body, _ := io.ReadAll(r.Body)
+		r.Body = io.NopCloser(strings.NewReader(string(body)))
+		unknown := strings.Contains(string(body), "expect_in_use")
+		if unknown {
+			http.Error(w, `{"error_message": "{\"faultstring\": \"Unexpected arguments: expect_in_use\"}"}`, http.StatusBadRequest)
+		}
+		return unknown
+	})
+	assert.Regexp(t, `^0\navailable: n\[1-2\]`, transcript("node provision undeploy n[1-2] --wave-size 2 --api "+mixed))
+}

@@ -1,0 +1,107 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package batch
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/consent"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/httpapi/wire"
+	"ferrite/internal/hostrange"
+)
+
+// Foresee says which job would do the same harm as a command that never runs as one.
+func (m *Runner) Foresee(api *client.Client, request client.JobRequest, dryRun bool) {
+	m.job.api, m.job.request, m.job.dryRun, m.job.never = api, request, dryRun, true
+}
+
+// confirm returns an error unless the request may be sent to the nodes. It asks at most one kind of question.
+func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
+	j := &m.job
+	order := consent.Order{What: what, Verb: j.request.Verb, Target: j.request.Target, Names: names, API: j.api}
+	order.Plan = func(ctx context.Context) (*client.Plan, error) { return j.plan(ctx, names) }
+	switch {
+	case j.api == nil:
+	case j.dryRun:
+		order.Show(c)
+		return nil
+	case order.MayHarm(), j.review != "", m.usesJob(names):
+		given, err := order.Obtain(c, m.Yes)
+		if j.expectInUse = given.InUse; err != nil || given.Asked {
+			return cmdutil.Explain(err, m.API)
+		}
+	}
+	switch {
+	case m.Question == "" || m.Yes:
+	case !m.OnlyIfTyped:
+		return cmdutil.Confirm(c, false, m.Question)
+	case ui.Typed(c.InOrStdin(), c.ErrOrStderr()):
+		return cmdutil.Prompt(c, m.Question)
+	}
+	return ConfirmAbove(ManyNodes, c, what, names, m.Yes)
+}
+
+// plan returns the plan for exactly these nodes, with the warnings about the selector that has found them.
+func (j *jobFlags) plan(ctx context.Context, names []string) (*client.Plan, error) {
+	q := j.request
+	q.ConfirmActive = j.confirmActive
+	var reviewed *client.Plan
+	if q.Selector = j.review; q.Selector != "" {
+		reviewed, _ = j.api.Plan(ctx, q) // the second request reports an error
+		if reviewed != nil && covers(reviewed, names) {
+			return reviewed, nil
+		}
+	}
+	q.Selector = selectorOfValid(names)
+	plan, err := j.api.Plan(ctx, q)
+	if err == nil && reviewed != nil {
+		plan.Warnings = append(slices.DeleteFunc(plan.Warnings, func(w string) bool { return slices.Contains(reviewed.Warnings, w) }), reviewed.Warnings...)
+	}
+	return plan, err
+}
+
+// covers reports whether a plan is that of exactly these nodes.
+func covers(plan *client.Plan, names []string) bool {
+	var ranges []string
+	for _, g := range plan.Groups {
+		ranges = append(ranges, g.Nodes)
+	}
+	planned, err := hostrange.Expand(strings.Join(ranges, ","), maxTargets)
+	return err == nil && slices.Equal(slices.Sorted(slices.Values(planned)), slices.Sorted(slices.Values(names)))
+}
+
+// isIdent reports whether a target can be a node. Any other, like *, would mean something else in a selector.
+func isIdent(target string) bool { return wire.IsName(target) || wire.IsUUID(target) }
+
+func selectorOfValid(targets []string) string {
+	return hostrange.Fold(slices.DeleteFunc(slices.Clone(targets), func(target string) bool { return !isIdent(target) }))
+}
+
+// hasMoreInUse reports whether a job may have been refused for its expected number. Single requests must not get around that.
+func (j *jobFlags) hasMoreInUse(ctx context.Context, names []string, refusal error) bool {
+	if j.expectInUse == nil || client.Status(refusal) != http.StatusConflict {
+		return false
+	}
+	plan, err := j.plan(ctx, names)
+	return err != nil || plan.InUse > *j.expectInUse
+}
+
+// Expecting starts a job with an expected number of machines in use, nil = none. Behind a load balancer, the conductor that gets
+// the job can be older than the one that has made the plan. It refuses the option, and then gets the job without it.
+func Expecting(inUse *int, o client.JobOptions, start func(client.JobOptions) (*client.Job, error)) (*client.Job, error) {
+	o.ExpectInUse = inUse
+	job, err := start(o)
+	if inUse != nil && client.Status(err) == http.StatusBadRequest && strings.Contains(err.Error(), "Unexpected arguments: expect_in_use") {
+		return Expecting(nil, o, start)
+	}
+	return job, err
+}

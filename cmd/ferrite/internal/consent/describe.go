@@ -1,0 +1,186 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package consent
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/hostrange"
+	"ferrite/internal/prose"
+)
+
+// detail bounds a description.
+type detail struct {
+	groups  int  // that are described
+	members int  // nodes whose serial numbers are listed
+	names   int  // bytes of a host range
+	refused bool // name the nodes that would refuse
+}
+
+var (
+	brief = detail{groups: 6, members: 10, names: 300, refused: true} // above a question
+	full  = detail{groups: 20, members: 100, names: 2000}             // a dry run reports refusals itself
+)
+
+// describe returns the losses of a plan: a summary, the groups of nodes, and the warnings.
+func describe(what string, plan *client.Plan, d detail) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s would %s:\n", ui.Plain(what), summary(plan.Groups))
+	harmed := slices.DeleteFunc(slices.Clone(plan.Groups), func(g client.PlanGroup) bool { return !harms(g) })
+	shown := harmed[:min(len(harmed), d.groups)]
+	serials := 0
+	for _, g := range shown {
+		if serials += len(g.Members); serials > d.members {
+			g.Members = nil
+		}
+		d.writeGroup(&b, g)
+	}
+	if rest := harmed[len(shown):]; len(rest) > 0 {
+		fmt.Fprintf(&b, "  %s: other losses; a --dry-run of fewer nodes shows them\n", d.nodes(merge(rest, harms)))
+	}
+	if g := merge(plan.Groups, func(g client.PlanGroup) bool { return g.Refusal == "" && !harms(g) }); g.Count > 0 {
+		fmt.Fprintf(&b, "  %s: nothing is lost\n", d.nodes(g))
+	}
+	if g := merge(plan.Groups, func(g client.PlanGroup) bool { return g.Refusal != "" }); g.Count > 0 && d.refused {
+		fmt.Fprintf(&b, "  %s: would refuse the request now\n", d.nodes(g))
+	}
+	return b.String() + notes(plan)
+}
+
+// notes returns the warnings about a plan as a whole, and those about the nodes that lose nothing.
+func notes(plan *client.Plan) string {
+	var b strings.Builder
+	quiet := slices.DeleteFunc(slices.Clone(plan.Groups), func(g client.PlanGroup) bool { return harms(g) || len(g.Warnings) == 0 })
+	for _, g := range quiet[:min(len(quiet), brief.groups)] {
+		ui.Warn(&b, hostrange.Shorten(g.Nodes, brief.names)+": "+strings.Join(g.Warnings, " "))
+	}
+	ui.Warn(&b, plan.Warnings...)
+	return b.String()
+}
+
+func summary(groups []client.PlanGroup) string {
+	var parts []string
+	add := func(format, noun string, counts func(client.PlanGroup) bool) {
+		if n := countNodes(groups, counts); n > 0 {
+			parts = append(parts, fmt.Sprintf(format, prose.Count(n, noun)))
+		}
+	}
+	add("destroy what runs on %s in use", "machine", func(g client.PlanGroup) bool { return g.Lost })
+	add("erase or overwrite disks of %s", "machine", changesDisks)
+	add("flash firmware on %s", "machine", func(g client.PlanGroup) bool { return len(g.Firmware) > 0 })
+	add("stop %s", "running system", func(g client.PlanGroup) bool { return g.StopsSystem })
+	return cmp.Or(prose.And(parts), "destroy data")
+}
+
+func changesDisks(g client.PlanGroup) bool {
+	return g.ErasesUnknownDisks || slices.ContainsFunc(g.Disks, func(d client.PlanDisk) bool { return d.Fate != client.DiskSpared })
+}
+
+// losses lists what each node of a group loses.
+func losses(g client.PlanGroup) (all []string) {
+	if g.Lost {
+		all = append(all, "its instance")
+	}
+	if changesDisks(g) || g.DestroysData && !g.Lost {
+		all = append(all, "data on disks")
+	}
+	if g.StopsSystem {
+		all = append(all, "power while it runs")
+	}
+	if len(g.Firmware) > 0 {
+		all = append(all, fmt.Sprintf("its present firmware (%s)", strings.Join(g.Firmware, ", ")))
+	}
+	return all
+}
+
+func (d detail) writeGroup(b *strings.Builder, g client.PlanGroup) {
+	loses := "each loses"
+	if g.Count == 1 {
+		loses = "loses"
+	}
+	fmt.Fprintf(b, "  %s: %s %s\n", d.nodes(g), loses, ui.Plain(prose.And(losses(g))))
+	var lines []string
+	if len(g.Disks) > 0 {
+		lines = strings.Split(diskTable(g), "\n")
+	}
+	for _, m := range g.Members {
+		lines = append(lines, fmt.Sprintf("serial numbers of %s: %s", m.Node, strings.Join(orUnknown(m.Serials...), ", ")))
+	}
+	switch {
+	case g.ErasesUnknownDisks && g.DisksKnown:
+		lines = append(lines, "further disks may be erased or written; which ones is not known")
+	case g.ErasesUnknownDisks:
+		lines = append(lines, "which disks are erased or written is not known")
+	}
+	for _, line := range append(lines, g.Warnings...) {
+		fmt.Fprintf(b, "    %s\n", ui.Plain(line))
+	}
+}
+
+func diskTable(g client.PlanGroup) string {
+	t := ui.NewTable()
+	for _, d := range g.Disks {
+		size := ""
+		if d.SizeBytes > 0 {
+			size = fmt.Sprintf("%.0f GiB", max(1, float64(d.SizeBytes)/(1<<30)))
+		}
+		cells := orUnknown(d.Fate, d.Name, d.Model, size, d.Transport)
+		if g.Count == 1 {
+			cells = append(cells, "serial "+orUnknown(d.Serial)[0])
+		}
+		if d.Protected {
+			cells = append(cells, "(skip_block_devices)")
+		}
+		var row []any
+		for _, cell := range cells {
+			row = append(row, ui.Plain(cell))
+		}
+		t.Add(row...)
+	}
+	return t.Render()
+}
+
+func orUnknown(texts ...string) (shown []string) {
+	for _, text := range texts {
+		shown = append(shown, cmp.Or(text, "?"))
+	}
+	return shown
+}
+
+// nodes names the nodes of a group.
+func (d detail) nodes(g client.PlanGroup) string {
+	var facts []string
+	if g.Count > 1 {
+		facts = append(facts, prose.Count(g.Count, "node"))
+	}
+	if g.InUse {
+		facts = append(facts, "in use")
+	}
+	names := ui.Plain(hostrange.Shorten(g.Nodes, d.names))
+	if facts == nil {
+		return names
+	}
+	return fmt.Sprintf("%s (%s)", names, strings.Join(facts, ", "))
+}
+
+// merge returns the nodes of some groups as one, which is in use if all of them are.
+func merge(groups []client.PlanGroup, wanted func(client.PlanGroup) bool) client.PlanGroup {
+	all := client.PlanGroup{InUse: true}
+	var ranges []string
+	for _, g := range groups {
+		if wanted(g) {
+			ranges, all.Count, all.InUse = append(ranges, g.Nodes), all.Count+g.Count, all.InUse && g.InUse
+		}
+	}
+	all.Nodes = strings.Join(ranges, ",")
+	if names, err := hostrange.Expand(all.Nodes, all.Count); err == nil && len(names) == all.Count {
+		all.Nodes = hostrange.Fold(names)
+	}
+	return all
+}

@@ -1,0 +1,62 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package job
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
+	"ferrite/cmd/ferrite/internal/consent"
+	"ferrite/cmd/ferrite/internal/ui"
+)
+
+// retried are the states of the nodes that a retry repeats.
+var retried = []string{"failed", "skipped"}
+
+// orderOf returns a job's request for its nodes in some states, nil = all.
+func orderOf(api *client.Client, job *client.Job, states []string) consent.Order {
+	return consent.Order{
+		What: strings.TrimSuffix(jobAction(job), dryRunMark), Verb: job.Verb, Target: job.Target, API: api,
+		Plan: func(ctx context.Context) (*client.Plan, error) { return api.JobPlan(ctx, job.UUID, states...) },
+	}
+}
+
+// retry obtains consent and starts the retry of a job. The conductor refuses one that is running or has been retried.
+func retry(c *cobra.Command, api *client.Client, id string, options client.JobOptions, yes bool) (*client.Job, error) {
+	first, err := api.GetJob(c.Context(), id)
+	if err != nil {
+		return nil, err
+	}
+	var inUse *int
+	if first.Finished() && first.RetriedBy == "" && !first.DryRun {
+		if inUse, err = confirmRetry(c, api, first, yes); err != nil {
+			return nil, err
+		}
+	}
+	return batch.Expecting(inUse, options, func(o client.JobOptions) (*client.Job, error) { return api.RetryJob(c.Context(), id, o) })
+}
+
+// confirmRetry returns the number of machines in use to expect; nil keeps the retry to those that the first job has counted.
+func confirmRetry(c *cobra.Command, api *client.Client, first *client.Job, yes bool) (*int, error) {
+	order := orderOf(api, first, retried)
+	for n, err := range api.JobNodes(c.Context(), first.UUID, retried...) {
+		if err != nil {
+			return nil, err
+		}
+		if n.UUID != "" {
+			order.Names = append(order.Names, cmp.Or(n.Name, n.UUID))
+		}
+	}
+	given, err := order.Obtain(c, yes)
+	unattended := !yes && !ui.Typed(c.InOrStdin(), c.ErrOrStderr())
+	if unattended && first.ExpectInUse != nil { // nobody has agreed to lose other machines
+		return nil, err
+	}
+	return given.InUse, err
+}
