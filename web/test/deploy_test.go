@@ -63,11 +63,12 @@ func TestDeployAUsableMachine(t *testing.T) {
 	r.move("r1n1", "provide", node.Available)
 	p := browse(t, r.url()+"/ui/#node=r1n1?tab=hardware")
 	p.sees(".hardware", `leaf1\s+Ethernet7[^]*10de:2330`)
-	eval[bool](p, `(send => window.fetch = (url, init) => (window.lastBody = init?.body ?? window.lastBody, send(url, init)))(fetch) && true`)
+	eval[bool](p, `(send => window.fetch = (url, init) => (init?.body && (url.endsWith("/plan") ? window.planned += init.body : window.lastBody = init.body), send(url, init)))(fetch) && true`)
 
 	p.press("v")
 	p.click("Deploy")
 	p.choose("image", "^debian")
+	p.fill("[name=typed_name]", "r1n1")
 	p.fill("[name=ssh_keys]", "-----BEGIN OPENSSH PRIVATE KEY-----")
 	p.click("Deploy")
 	p.sees("[role=alert]", "This is a private key")
@@ -89,6 +90,7 @@ func TestDeployAUsableMachine(t *testing.T) {
 	p.sees("dialog", `has started[^]*web1[^]*/dev/sda[^]*ssh debian@192.0.2.7`)
 	p.audit("deploy-started")
 	assert.Subset(t, eval[object](p, "JSON.parse(lastBody)"), object{"ssh_keys": publicKey + "\n", "user_data": userData})
+	assert.NotRegexp(t, "PRIVATE|ssh-|timezone", eval[string](p, "planned"), "a plan needs no keys and no user data")
 
 	p.click("Close")
 	p.sees(".connect", "ssh debian@192.0.2.7")
@@ -141,6 +143,7 @@ func TestAFailureIsShownOnceAndComesFirstOnAPhone(t *testing.T) {
 	p.click("Deploy")
 	p.choose("image", "URL")
 	p.fill("[name=url]", r.image)
+	p.fill("[name=typed_name]", "r1n3")
 	p.fill("[name=checksum]", strings.Repeat("0", 64)+kb.Enter)
 	p.sees("[role=alert]", "^Warning: ")
 	assert.Equal(t, "available", r.field("r1n3", "provision_state"), "nobody could log in, so the dialog asks again")
@@ -182,6 +185,7 @@ func TestTraitsRunbooksAndAllocations(t *testing.T) {
 	p.click("Clean")
 	p.choose("plan", "CUSTOM_PAUSE")
 	p.sees("dialog", regexp.QuoteMeta(markup)+"[^]*deploy.hold")
+	p.fill("[name=typed_name]", "r1n1")
 	p.audit("runbook")
 	p.click("Clean")
 	p.sees("#provision", "^clean hold$")
@@ -203,4 +207,40 @@ func TestTraitsRunbooksAndAllocations(t *testing.T) {
 	p.click("Release")
 	testwait.Within(t, patience, "the node is free", func() bool { return s.field("r1n1", "instance_uuid") == "<nil>" })
 	p.until(`!$("#allocation")`)
+}
+
+func TestUndeployShowsTheLossesAndNeedsTyping(t *testing.T) {
+	r := newRack(t, 2)
+	r.move("r1n1", "inspect", node.Manageable)
+	for _, name := range []string{"r1n1", "r1n2"} {
+		r.move(name, "provide", node.Available)
+		r.call("POST", "x/nodes/"+name+"/deploy", object{"image": "debian"})
+	}
+	p := browse(t, r.url()+"/ui/#nodes")
+	p.finds("provision:active", "r1n1 r1n2")
+	p.visit("node=r1n1")
+	p.sees("#provision", "^active$")
+	p.press("v")
+	p.click("Undeploy")
+	p.sees(".losses", `r1n1 \(in use\): loses its instance`)
+	for typed, valid := range map[string]bool{"r1n2": false, "r1n1": true} {
+		p.fill("[name=typed_name]", typed)
+		assert.Equal(t, valid, eval[bool](p, `$("dialog form").checkValidity()`), typed)
+	}
+	p.audit("undeploy")
+	p.auditOnPhone("undeploy")
+	p.click("Cancel")
+
+	dry := r.call("POST", "x/bulk", object{"selector": "r1n*", "verb": "provision", "target": "deleted", "dry_run": true})
+	p.visit(fmt.Sprint("job=", dry["uuid"]))
+	p.sees("main", "destroy what runs on 2 machines in use")
+	p.audit("dry-run")
+
+	p.finds("provision:active", "r1n1 r1n2")
+	p.press("a", "v")
+	p.click("Undeploy")
+	p.sees("dialog", "destroy what runs on 2 machines in use")
+	p.fill("[name=count]", "2"+kb.Enter)
+	p.sees(".notice", "job started")
+	assert.Contains(t, fmt.Sprint(r.call("GET", "x/bulk", nil)), "expect_in_use:2")
 }

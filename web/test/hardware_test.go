@@ -167,6 +167,7 @@ func TestAFirmwareJobLeavesActiveNodesOutUntilTheyAreConfirmed(t *testing.T) {
 	p.audit("firmware-job")
 
 	update("r1n[1-3]")
+	p.fill("[name=typed_name]", "r1n3")
 	p.click("Update 1 node")
 	p.sees("tbody", `^r1n3\s+succeeded`)
 
@@ -174,6 +175,8 @@ func TestAFirmwareJobLeavesActiveNodesOutUntilTheyAreConfirmed(t *testing.T) {
 	assert.False(t, eval[bool](p, `$("dialog form").checkValidity()`), "only an active node is left")
 	assert.NotContains(t, fmt.Sprint(bmcs.BMC(0).Stats().Log), image)
 	p.until(`$("[name=confirm_active]").click() ?? true`)
+	p.sees(".losses", `r1n1 \(in use\)`)
+	p.fill("[name=typed_name]", "r1n1")
 	p.click("Update 1 node")
 	p.sees("tbody", `^r1n1\s+succeeded`)
 	assert.Contains(t, fmt.Sprint(bmcs.BMC(0).Stats().Log), image)

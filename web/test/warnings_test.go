@@ -25,6 +25,7 @@ func TestANodeThatWritesNoDiskIsNotReportedAsInstalled(t *testing.T) {
 	p.press("v")
 	p.click("Provide")
 	p.sees("dialog", "Nothing is erased on r1n1")
+	p.fill("[name=typed_name]", "r1n1")
 	p.click("Provide")
 	p.sees("#provision", "^available$")
 

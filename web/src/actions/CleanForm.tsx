@@ -34,14 +34,24 @@ export function CleanForm({ order }: { order: Order }) {
   const [plan, setPlan] = useState("");
   const runbook = data?.runbooks.find(({ uuid }) => uuid === plan);
 
+  const argsOf = (values: Values) =>
+    runbook ? { runbook: runbook.uuid } : { clean_steps: parseSteps(plan === "steps" ? (values.steps ?? "") : plan) };
+
+  function planArgs(values: Values) {
+    try {
+      return argsOf(values);
+    } catch {
+      return undefined; // the user is still choosing or typing
+    }
+  }
+
   async function clean(values: Values) {
-    const args = runbook ? { runbook: runbook.uuid } : { clean_steps: parseSteps(values.steps ?? plan) };
-    await perform(order.action, order.rows, args, values);
+    await perform(order.action, order.rows, argsOf(values), values);
     closeDialog();
   }
 
   return (
-    <Confirmation order={order} onSubmit={clean}>
+    <Confirmation order={order} planArgs={planArgs} onSubmit={clean}>
       <label>
         Steps or runbook
         <select name="plan" required value={plan} onChange={(event) => setPlan(event.currentTarget.value)}>

@@ -2,11 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { ComponentChildren } from "preact";
-import { type Action, deployInterfaces, diskCaveat } from "../model/actions";
+import { useState } from "preact/hooks";
+import { type Args, planOf } from "../api/actions";
+import { type Action, canHarm, deployInterfaces, diskCaveat, needsTyping } from "../model/actions";
 import { count, number, some } from "../model/format";
 import type { Row } from "../model/row";
 import { closeDialog } from "../ui/Dialog";
-import { CountCheck, Field, Form } from "../ui/Form";
+import { CountCheck, Field, Form, NameCheck } from "../ui/Form";
+import { useShown } from "../ui/hooks";
+import { useForecast } from "./forecast";
+import { Losses } from "./Losses";
 import { perform, pick, type Values } from "./perform";
 
 /** An action with the nodes that get it, those that cannot do it, and the number whose state does not allow it. */
@@ -71,21 +76,40 @@ export function JobOptions({ wave = "all", failures = "any" }) {
   );
 }
 
+/** The field for the node's name, or for the number of nodes, if the action needs one. */
+export function TypedCheck({ action, rows }: { action: Action; rows: Row[] }) {
+  if (!needsTyping(action, rows)) return null;
+  return rows.length > 1 ? <CountCheck count={rows.length} /> : <NameCheck name={rows[0].name} />;
+}
+
 interface Props {
   order: Order;
   /** The label of the submit button, if it is not the action's. */
   submit?: string;
+  /** Returns the arguments that decide what is lost, or nothing while the user has not chosen them. */
+  planArgs: (values: Values) => Args | undefined;
   onSubmit: (values: Values) => Promise<unknown>;
   children: ComponentChildren;
 }
 
 /** The form around an action's fields. It says which nodes are affected and what they lose. */
-export function Confirmation({ order: { action, rows, refused, skipped }, submit = action.label, onSubmit, children }: Props) {
+export function Confirmation({ order: { action, rows, refused, skipped }, submit = action.label, planArgs, onSubmit, children }: Props) {
   const many = rows.length > 1;
   const caveat = diskCaveat(action, rows);
   const active = rows.filter((row) => row.provision === "active");
+  const [values, setValues] = useState<Values>({});
+  const args = canHarm(action) ? planArgs(values) : undefined;
+  const forecast = useForecast(JSON.stringify(args), () => planOf(action, rows, args!));
+  const shown = useShown();
+
+  async function send(values: Values) {
+    const expected = await forecast.agree();
+    // The user may have canceled during the check.
+    if (shown.current) await onSubmit({ ...values, ...expected });
+  }
+
   return (
-    <Form submit={submit} danger={!!action.warning} onCancel={closeDialog} onSubmit={onSubmit}>
+    <Form submit={submit} danger={!!action.warning} onCancel={closeDialog} onInput={setValues} onSubmit={send}>
       {many && <p class="mono">{someNames(rows, 6)}</p>}
       {skipped > 0 && <p class="muted">Left out because of their provision state: {number(skipped)}.</p>}
       {refused.length > 0 && <Refusal action={action} rows={refused} />}
@@ -97,7 +121,8 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
         </p>
       )}
       {children}
-      {many && action.warning && <CountCheck count={rows.length} />}
+      <Losses forecast={forecast} />
+      <TypedCheck action={action} rows={rows} />
       {many && <JobOptions />}
     </Form>
   );
@@ -107,8 +132,14 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
 export function InputsForm({ order }: { order: Order }) {
   const { inputs = [] } = order.action;
   const names = inputs.map((input) => input.name);
+  // No input changes the losses, and a password is sent only with the request itself.
+  const planArgs = () => Object.fromEntries(names.map((name) => [name, "unused"]));
   return (
-    <Confirmation order={order} onSubmit={(values) => perform(order.action, order.rows, pick(values, names), values).then(closeDialog)}>
+    <Confirmation
+      order={order}
+      planArgs={planArgs}
+      onSubmit={(values) => perform(order.action, order.rows, pick(values, names), values).then(closeDialog)}
+    >
       {inputs.map((input) => (
         <Field key={input.name} {...input} />
       ))}

@@ -68,9 +68,15 @@ export function DeployForm({ order }: { order: Order }) {
     else await perform(action, rows, { deployment }, values).then(closeDialog);
   }
 
+  function planArgs(values: Values) {
+    if (image === AS_SET) return {};
+    const source = image === BY_URL ? values.url : image;
+    return source ? { deployment: { image: source, ...pick(values, ["checksum", "root_disk"]) } } : undefined;
+  }
+
   if (deployed) return <Outcome deployed={deployed} />;
   return (
-    <Confirmation order={order} submit={warnings.length ? "Deploy anyway" : undefined} onSubmit={deploy}>
+    <Confirmation order={order} submit={warnings.length ? "Deploy anyway" : undefined} planArgs={planArgs} onSubmit={deploy}>
       <label>
         Image
         <select name="image" required value={image} onChange={(event) => setImage(event.currentTarget.value)}>

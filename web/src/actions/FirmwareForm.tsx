@@ -2,16 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { startJob } from "../api/actions";
+import { planOf, startJob } from "../api/actions";
 import { count, number, some } from "../model/format";
 import { componentName, modelName } from "../model/hardware";
 import { href } from "../model/route";
 import type { Row } from "../model/row";
 import { go } from "../state/route";
 import { closeDialog, Statement } from "../ui/Dialog";
-import { CountCheck, Field, Form } from "../ui/Form";
-import { JobOptions, type Order, someInstances, someNames } from "./Confirmation";
+import { Field, Form } from "../ui/Form";
+import { useShown } from "../ui/hooks";
+import { JobOptions, type Order, someInstances, someNames, TypedCheck } from "./Confirmation";
+import { useForecast } from "./forecast";
+import { Losses } from "./Losses";
 import { jobOptions, pick, type Values } from "./perform";
+
+const KEYS = ["component", "url", "checksum"];
 
 const isActive = (row: Row) => row.provision === "active";
 
@@ -24,11 +29,19 @@ export function FirmwareForm({ order: { action, rows, skipped }, component }: { 
   const chosen = confirmed ? [...idle, ...active] : idle;
   const models = [...new Set(rows.map((row) => modelName(row.machine)))];
   const components = component ? [component] : [...new Set(["bios", "bmc", ...rows.flatMap((row) => Object.keys(row.machine.firmware))])];
+  const [args, setArgs] = useState<Values>({});
+  const complete = !!args.component && !!args.url && chosen.length > 0;
+  const forecast = useForecast(complete ? JSON.stringify([args, confirmed]) : undefined, () =>
+    planOf(action, chosen, args, { confirm_active: confirmed }),
+  );
+  const shown = useShown();
 
   async function update(values: Values) {
     if (idle.some(isActive)) throw new Error(`${someNames(idle.filter(isActive), 3)} became active. Cancel and open this dialog again.`);
-    const job = await startJob(action, chosen, pick(values, ["component", "url", "checksum"]), {
-      ...jobOptions(values),
+    const expected = await forecast.agree();
+    if (!shown.current) return;
+    const job = await startJob(action, chosen, pick(values, KEYS), {
+      ...jobOptions({ ...values, ...expected }),
       confirm_active: confirmed,
     });
     go(href("job", {}, job.uuid));
@@ -44,7 +57,13 @@ export function FirmwareForm({ order: { action, rows, skipped }, component }: { 
       </Statement>
     );
   return (
-    <Form submit={chosen.length ? `Update ${count(chosen.length, "node")}` : "Update"} danger onCancel={closeDialog} onSubmit={update}>
+    <Form
+      submit={chosen.length ? `Update ${count(chosen.length, "node")}` : "Update"}
+      danger
+      onCancel={closeDialog}
+      onInput={(values) => setArgs(pick(values, KEYS))}
+      onSubmit={update}
+    >
       <p>
         {models[0]}: <span class="mono">{someNames(rows, 6)}</span>
       </p>
@@ -75,7 +94,8 @@ export function FirmwareForm({ order: { action, rows, skipped }, component }: { 
           Include {count(active.length, "active node")}: {someInstances(active)}. Any update but the BMC's reboots the running system.
         </label>
       )}
-      {chosen.length > 1 && <CountCheck count={chosen.length} />}
+      <Losses forecast={forecast} />
+      <TypedCheck action={action} rows={chosen} />
       {chosen.length > 1 && <JobOptions wave="1" failures="0" />}
     </Form>
   );

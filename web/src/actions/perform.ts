@@ -14,9 +14,11 @@ export type Values = Record<string, string>;
 export const pick = (values: Values, names: string[]): Values =>
   Object.fromEntries(Object.entries(values).filter(([name]) => names.includes(name)));
 
-/** Reads the fields of JobOptions. */
+/** Reads the fields of JobOptions, and the expected number of machines in use. */
 export const jobOptions = (values: Values) =>
-  Object.fromEntries(Object.entries(pick(values, ["wave_size", "interval", "max_failures"])).map(([name, value]) => [name, Number(value)]));
+  Object.fromEntries(
+    Object.entries(pick(values, ["wave_size", "interval", "max_failures", "expect_in_use"])).map(([name, value]) => [name, Number(value)]),
+  );
 
 /** Sends an action to one node, or starts a job for several. */
 export async function perform(action: Action, rows: Row[], args: Args = {}, values: Values = {}) {

@@ -3,8 +3,8 @@
 
 import { type Action, imagePatch, loginPatch, selectorOf } from "../model/actions";
 import type { Row } from "../model/row";
-import { get, request } from "./http";
-import type { Job, NodeDetail } from "./types";
+import { APIError, get, request } from "./http";
+import type { Job, NodeDetail, Plan } from "./types";
 
 /** The arguments of an action. */
 export type Args = Record<string, unknown>;
@@ -34,19 +34,25 @@ export async function sendAction({ verb, target, sets }: Action, row: Row, input
   }
 }
 
-/** Starts a bulk job that sends an action to many nodes. */
-export async function startJob(
-  { verb, target, sets }: Action,
-  rows: Row[],
-  inputs: Args,
-  options: Record<string, number | boolean>,
-): Promise<Job> {
+/** The options of a job. */
+type Options = Record<string, number | boolean>;
+
+async function jobBody({ verb, target, sets }: Action, rows: Row[], inputs: Args) {
   const args = Object.keys(inputs).length ? inputs : undefined;
-  return request("POST", "x/bulk", {
-    selector: selectorOf(rows),
-    verb,
-    target,
-    ...(verb === "patch" ? { patch: await patchOf(sets, rows, inputs) } : { args }),
-    ...options,
-  });
+  return { selector: selectorOf(rows), verb, target, ...(verb === "patch" ? { patch: await patchOf(sets, rows, inputs) } : { args }) };
 }
+
+/** Asks what an action would cost, and changes nothing. */
+export const planOf = async (action: Action, rows: Row[], inputs: Args, options: Options = {}) =>
+  request<Plan>("POST", "x/plan", { ...(await jobBody(action, rows, inputs)), ...options });
+
+/** Creates or retries a job. Behind a load balancer, an older conductor may get it than the one that has made the plan. */
+export const postJob = (path: string, body: object) =>
+  request<Job>("POST", path, body).catch((error) => {
+    if (!(error instanceof APIError && error.message === "Unexpected arguments: expect_in_use")) throw error;
+    return request<Job>("POST", path, { ...body, expect_in_use: undefined });
+  });
+
+/** Starts a bulk job that sends an action to many nodes. */
+export const startJob = async (action: Action, rows: Row[], inputs: Args, options: Options) =>
+  postJob("x/bulk", { ...(await jobBody(action, rows, inputs)), ...options });

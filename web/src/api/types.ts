@@ -142,6 +142,31 @@ export interface Job {
   counts: Record<"total" | "pending" | "running" | "succeeded" | "failed" | "unconfirmed" | "skipped", number>;
 }
 
+/** What a request would cost. Package client documents the fields. */
+export interface Plan {
+  in_use: number;
+  lost: number;
+  destroys_data: boolean;
+  groups: PlanGroup[];
+  warnings: string[];
+}
+
+export interface PlanGroup {
+  nodes: string;
+  count: number;
+  in_use: boolean;
+  lost: boolean;
+  stops_system: boolean;
+  destroys_data: boolean;
+  disks_known: boolean;
+  erases_unknown_disks: boolean;
+  disks: { fate: string; protected: boolean; name: string; model: string; size_bytes: number; serial: string; transport: string }[];
+  members?: { node: string; serials: string[] }[];
+  firmware: string[];
+  warnings: string[];
+  refusal: string;
+}
+
 export interface JobNode {
   uuid?: string;
   name?: string;

@@ -1,8 +1,12 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { request } from "../api/http";
-import type { Job, JobNode } from "../api/types";
+import { useForecast } from "../actions/forecast";
+import { Losses } from "../actions/Losses";
+import { jobOptions, type Values } from "../actions/perform";
+import { postJob } from "../api/actions";
+import { get } from "../api/http";
+import type { Job, JobNode, Plan } from "../api/types";
 import { requestLabel } from "../model/actions";
 import { count, number } from "../model/format";
 import { href, nodeHref } from "../model/route";
@@ -12,7 +16,7 @@ import { may } from "../state/session";
 import { Choice, chosen } from "../ui/Choice";
 import { closeDialog, openDialog } from "../ui/Dialog";
 import { CountCheck, Form } from "../ui/Form";
-import { useAPI } from "../ui/hooks";
+import { useAPI, useShown } from "../ui/hooks";
 import { Mark } from "../ui/Mark";
 import { Message } from "../ui/Message";
 import { JobProgress, jobStatus } from "./JobProgress";
@@ -20,11 +24,18 @@ import { JobProgress, jobStatus } from "./JobProgress";
 const STATES = ["all", "failed", "unconfirmed", "skipped", "running", "pending", "succeeded"];
 const LIMIT = 500;
 
-function retry(job: Job, nodes: number) {
-  const send = async ({ confirm_active }: Record<string, string>) =>
-    go(href("job", {}, (await request<Job>("POST", `x/bulk/${job.uuid}/retry`, confirm_active ? { confirm_active: true } : {})).uuid));
-  openDialog(
-    `${requestLabel(job.verb, job.target)}: ${count(nodes, "node")}`,
+const useJobForecast = (job: Job, query = "") => useForecast(job.uuid, () => get<Plan>(`x/bulk/${job.uuid}/plan${query}`));
+
+function RetryForm({ job, nodes }: { job: Job; nodes: number }) {
+  const forecast = useJobForecast(job, "?state=failed,skipped");
+  const shown = useShown();
+
+  async function send({ confirm_active }: Values) {
+    const options = { ...jobOptions(await forecast.agree()), ...(confirm_active && { confirm_active: true }) };
+    if (shown.current) go(href("job", {}, (await postJob(`x/bulk/${job.uuid}/retry`, options)).uuid));
+  }
+
+  return (
     <Form submit="Retry" onCancel={closeDialog} onSubmit={send}>
       <p>A new job repeats the request for the failed and skipped nodes.</p>
       {job.verb === "firmware" && (
@@ -33,8 +44,21 @@ function retry(job: Job, nodes: number) {
           Include active nodes. Any update but the BMC's reboots the running system.
         </label>
       )}
+      <Losses forecast={forecast} />
       <CountCheck count={nodes} />
-    </Form>,
+    </Form>
+  );
+}
+
+const retry = (job: Job, nodes: number) =>
+  openDialog(`${requestLabel(job.verb, job.target)}: ${count(nodes, "node")}`, <RetryForm job={job} nodes={nodes} />);
+
+/** What the nodes of a dry run would lose, as they are now. */
+function DryRunLosses({ job }: { job: Job }) {
+  return (
+    <div class="form">
+      <Losses forecast={useJobForecast(job)} />
+    </div>
   );
 }
 
@@ -65,6 +89,7 @@ export function JobPage({ id }: { id: string }) {
           <div class="card flush">
             <JobProgress job={job} />
           </div>
+          {job.dry_run && <DryRunLosses job={job} />}
           <div class="buttons">
             <Choice label="Results" param="state" options={STATES} />
             {retriable > 0 && (

@@ -180,6 +180,16 @@ export function recipients(action: Action, chosen: Row[]): { rows: Row[]; refuse
   return { rows: allowed.filter((row) => !unable(row)), refused: allowed.filter(unable) };
 }
 
+/** Reports whether an action can cost a machine its data, its firmware or its running system. */
+export const canHarm = (action: Action) => !!action.warning && action.verb !== "patch";
+
+/** Reports whether the user must type to confirm. One machine's power is switched with a click, and so is a flow aborted. */
+export function needsTyping(action: Action, rows: Row[]): boolean {
+  if (rows.length !== 1) return !!action.warning && rows.length > 1;
+  const reboots = ["inspect", "rescue", "unrescue"].includes(action.target ?? "") && rows[0].power !== "power off";
+  return !!action.disks || action.verb === "firmware" || reboots;
+}
+
 /** Names one node, or counts several. */
 export const subject = (rows: Row[]) => (rows.length === 1 ? rows[0].name : count(rows.length, "node"));
 

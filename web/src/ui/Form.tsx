@@ -11,12 +11,17 @@ interface Props {
   danger?: boolean;
   /** Receives the text fields that are not empty. What it throws is shown in the form. */
   onSubmit: (values: Record<string, string>, data: FormData) => Promise<unknown>;
+  /** Receives the same fields whenever the user changes one. */
+  onInput?: (values: Record<string, string>) => void;
   onCancel?: () => void;
   children: ComponentChildren;
 }
 
+const filled = (data: FormData) =>
+  Object.fromEntries([...data].filter((entry): entry is [string, string] => typeof entry[1] === "string" && entry[1] !== ""));
+
 /** A form that is submitted once at a time and shows its error. */
-export function Form({ submit, danger, onSubmit, onCancel, children }: Props) {
+export function Form({ submit, danger, onSubmit, onInput, onCancel, children }: Props) {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState("");
 
@@ -24,15 +29,14 @@ export function Form({ submit, danger, onSubmit, onCancel, children }: Props) {
     event.preventDefault();
     if (busy) return;
     const data = new FormData(event.target as HTMLFormElement);
-    const filled = [...data].filter((entry): entry is [string, string] => typeof entry[1] === "string" && entry[1] !== "");
     setBusy(true);
     setError("");
-    await onSubmit(Object.fromEntries(filled), data).catch((error) => setError(messageOf(error)));
+    await onSubmit(filled(data), data).catch((error) => setError(messageOf(error)));
     setBusy(false);
   }
 
   return (
-    <form class="form" onSubmit={send}>
+    <form class="form" onSubmit={send} onInput={(event) => onInput?.(filled(new FormData(event.currentTarget)))}>
       {children}
       {error && (
         <p class="error" role="alert">
@@ -61,6 +65,11 @@ export function CountCheck({ count }: { count: number }) {
       <input name="count" required pattern={String(count)} inputMode="numeric" autocomplete="off" />
     </label>
   );
+}
+
+/** A field that keeps its form from being submitted until the user types the name of the affected node. */
+export function NameCheck({ name }: { name: string }) {
+  return <Field name="typed_name" label={`Type ${name} to confirm`} required pattern={name.replace(/[$()*+./?[\\\]^{|}]/g, "\\$&")} />;
 }
 
 interface FieldProps {

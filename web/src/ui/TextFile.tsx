@@ -29,6 +29,7 @@ export function TextFile({ label, ...field }: { name: string; label: string; pla
     if (!file) return;
     try {
       area.current!.value = await readText(file);
+      area.current!.dispatchEvent(new Event("input", { bubbles: true }));
       setError("");
     } catch (error) {
       setError(messageOf(error));

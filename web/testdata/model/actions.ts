@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { diskCaveat, imagePatch, MENUS, recipients } from "../../src/model/actions";
+import { diskCaveat, imagePatch, MENUS, needsTyping, recipients } from "../../src/model/actions";
 import { equal, names, node, test } from "./harness";
 
 const action = (label: string) => MENUS.flatMap((menu) => menu.actions).find((action) => action.label === label)!;
@@ -32,4 +32,14 @@ test("a new image ends the ramdisk deployment of the previous instance", () => {
 
 test("a manual cleaning never promises that the data stays", () => {
   equal(diskCaveat(action("Clean"), nodesIn("manageable")).endsWith("still destroy data."), true);
+});
+
+test("one node needs a typed confirmation for a loss, and not for its power", () => {
+  const typed = (power_state: string) =>
+    MENUS.flatMap((menu) => menu.actions)
+      .filter((action) => needsTyping(action, [node("n1", { power_state })]))
+      .map((action) => action.label)
+      .join(" ");
+  equal(typed("power off"), "Provide Clean Deploy Rebuild Undeploy Update firmware");
+  equal(typed("power on"), "Inspect Provide Clean Deploy Rebuild Rescue Unrescue Undeploy Update firmware");
 });

@@ -1,0 +1,79 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import type { PlanGroup } from "../api/types";
+import { count, size } from "../model/format";
+import { lossesOf, summaryOf } from "../model/plan";
+import type { Forecast } from "./forecast";
+
+/** How many groups of nodes are shown, and how many characters of their host ranges. */
+const GROUPS = 20;
+const NAMES = 200;
+
+function Disks({ group }: { group: PlanGroup }) {
+  return (
+    <ul>
+      {group.disks.map((disk) => (
+        <li>
+          <strong class={disk.fate === "spared" ? "muted" : "bad"}>{disk.fate}</strong>
+          <span>
+            {[disk.name, disk.model, size(disk.size_bytes), disk.transport, disk.serial, disk.protected && "in skip_block_devices"]
+              .filter(Boolean)
+              .join(" · ")}
+          </span>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Group({ group }: { group: PlanGroup }) {
+  const losses = lossesOf(group);
+  const facts = [group.count > 1 && count(group.count, "node"), group.in_use && "in use"].filter(Boolean).join(", ");
+  return (
+    <div>
+      <p>
+        <strong class="mono">{group.nodes.length > NAMES ? `${group.nodes.slice(0, NAMES)}…` : group.nodes}</strong>
+        {facts && ` (${facts})`}:{" "}
+        {group.refusal ? "would refuse now." : losses ? `${group.count > 1 ? "each " : ""}loses ${losses}.` : "nothing is lost."}
+      </p>
+      {group.disks.length > 0 && <Disks group={group} />}
+      {group.members && (
+        <details>
+          <summary>Serial numbers</summary>
+          {group.members.map(({ node, serials }) => (
+            <p class="mono">
+              {node}: {serials.map((serial) => serial || "?").join(", ")}
+            </p>
+          ))}
+        </details>
+      )}
+      {group.erases_unknown_disks && <p>Which {group.disks_known && "further "}disks are erased or written is not known.</p>}
+      {[group.refusal, ...group.warnings].filter(Boolean).map((text) => (
+        <p class="muted">{text}</p>
+      ))}
+    </div>
+  );
+}
+
+/** Shows what a request would cost, by groups of nodes with the same loss. */
+export function Losses({ forecast: { wanted, plan, error } }: { forecast: Forecast }) {
+  if (!wanted) return null;
+  if (!plan) return <p class="muted">{error ? `What would be lost is not known. ${error}` : "Working out what would be lost…"}</p>;
+  const summary = summaryOf(plan);
+  const hidden = plan.groups.slice(GROUPS).reduce((sum, group) => sum + group.count, 0);
+  return (
+    <>
+      {summary && <p class="error">{summary}</p>}
+      {plan.warnings.map((warning) => (
+        <p class="error">{warning}</p>
+      ))}
+      <section class="losses" aria-label="Losses" tabIndex={0}>
+        {plan.groups.slice(0, GROUPS).map((group) => (
+          <Group key={group.nodes} group={group} />
+        ))}
+        {hidden > 0 && <p>Not shown: {count(hidden, "node")}. Select fewer nodes to see their losses.</p>}
+      </section>
+    </>
+  );
+}

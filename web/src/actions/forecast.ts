@@ -1,0 +1,56 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { messageOf } from "../api/http";
+import type { Plan } from "../api/types";
+import { exceeds } from "../model/plan";
+
+/** How long the user must pause before a changed form gets a new plan. */
+const PAUSE_MS = 250;
+
+/** The plan of a request that the user is about to confirm. */
+export interface Forecast {
+  /** Whether the form says enough for a plan. */
+  wanted: boolean;
+  plan?: Plan;
+  error?: string;
+  /** Returns the job's expected number of machines in use. It throws if more would be lost by now than was shown. */
+  agree: () => Promise<{ expect_in_use?: string }>;
+}
+
+/** Reads a plan, and again whenever key changes. Without a key there is none. */
+export function useForecast(key: string | undefined, read: () => Promise<Plan>): Forecast {
+  const [result, setResult] = useState<{ key?: string; plan?: Plan; error?: string }>({});
+  const pause = useRef(0);
+  useLayoutEffect(() => {
+    let current = true;
+    const load = async () => {
+      const outcome = await read().then(
+        (plan) => ({ plan }),
+        (error) => ({ error: messageOf(error) }),
+      );
+      if (current) setResult({ key, ...outcome });
+    };
+    const timer = key === undefined ? undefined : setTimeout(load, pause.current);
+    pause.current = PAUSE_MS;
+    return () => {
+      current = false;
+      clearTimeout(timer);
+    };
+  }, [key]);
+  const { plan, error } = result.key === key ? result : ({} as typeof result);
+
+  async function agree() {
+    // An older conductor makes no plan, and takes no expected number.
+    const now = key === undefined ? undefined : await read().catch(() => plan);
+    if (!now) return {};
+    if (plan && exceeds(now, plan)) {
+      setResult({ key, plan: now });
+      throw new Error("The nodes have changed, and more would be lost. Nothing was sent. Read the losses again.");
+    }
+    return { expect_in_use: String(now.in_use) };
+  }
+
+  return { wanted: key !== undefined, plan, error, agree };
+}

@@ -1,0 +1,43 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import type { Plan, PlanGroup } from "../api/types";
+import { count } from "./format";
+
+const changesDisks = (group: PlanGroup) => group.erases_unknown_disks || group.disks.some((disk) => disk.fate !== "spared");
+
+const and = (parts: string[]) => [parts.slice(0, -1).join(", "), ...parts.slice(-1)].filter(Boolean).join(" and ");
+
+const countNodes = (plan: Plan, counts: (group: PlanGroup) => boolean) =>
+  plan.groups.filter(counts).reduce((sum, group) => sum + group.count, 0);
+
+/** Says what each node of a group loses, or returns "". */
+export function lossesOf(group: PlanGroup): string {
+  const losses = [];
+  if (group.lost) losses.push("its instance");
+  if (changesDisks(group) || (group.destroys_data && !group.lost)) losses.push("data on disks");
+  if (group.stops_system) losses.push("power while it runs");
+  if (group.firmware.length) losses.push(`its present firmware (${group.firmware.join(", ")})`);
+  return and(losses);
+}
+
+/** Sums a plan up in one sentence, or returns "" if nothing is lost. */
+export function summaryOf(plan: Plan): string {
+  const part = (text: string, noun: string, counts: (group: PlanGroup) => boolean) => {
+    const nodes = countNodes(plan, counts);
+    return nodes ? [text.replace("#", count(nodes, noun))] : [];
+  };
+  const parts = [
+    ...part("destroy what runs on # in use", "machine", (group) => group.lost),
+    ...part("erase or overwrite disks of #", "machine", changesDisks),
+    ...part("flash firmware on #", "machine", (group) => group.firmware.length > 0),
+    ...part("stop #", "running system", (group) => group.stops_system),
+  ];
+  return parts.length || plan.destroys_data ? `This would ${and(parts) || "destroy data"}.` : "";
+}
+
+/** Reports whether a plan loses more than the one that the user has seen. */
+export function exceeds(plan: Plan, seen: Plan): boolean {
+  const harmed = (plan: Plan) => countNodes(plan, (group) => !!lossesOf(group));
+  return plan.in_use > seen.in_use || plan.lost > seen.lost || harmed(plan) > harmed(seen);
+}
