@@ -25,7 +25,7 @@ var (
 		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/image",
 		"enroll",
 		"httpapi",
-		"conductor/internal/doubt",
+		"conductor/internal/doubt", "conductor/internal/teardown",
 		"conductor/drivers",
 		"deploy/ramdisklogs",
 		"notify/embedded", "notify/nova",
@@ -127,7 +127,8 @@ var house = map[string]place{
 	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
 	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
-	"conductor/internal/doubt": {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
+	"conductor/internal/teardown": {2, []string{"node", "persistence"}, "counts teardowns in the log before it passes them on; it knows no peer and no actor"},
+	"conductor/internal/doubt":    {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
 
 	"httpapi/internal/*":       {2, contracts, "the parts of the API that need no request: authentication, limits, watches, sockets, caches"},
 	"httpapi/internal/openapi": {2, []string{"httpapi/wire"}, "sees descriptions of endpoints, and no handler or request"},

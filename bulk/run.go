@@ -40,9 +40,10 @@ type run struct {
 // result is how one node ended.
 type result struct {
 	inventory.JobItem
-	index  int
-	unused node.Rev // the result only holds if the ticket of this revision is still unused; 0 = it holds anyway
-	err    error    // there is no result, and the attempt must end
+	index   int
+	unused  node.Rev // the result only holds if the ticket of this revision is still unused; 0 = it holds anyway
+	atLimit bool     // the request met the limit on teardowns, which stops the job
+	err     error    // there is no result, and the attempt must end
 }
 
 // resume claims a job and continues it from what the log says.
@@ -138,6 +139,7 @@ func record(j *inventory.Job, batch []result) (tx persistence.Tx) {
 		}
 		tx.Put = append(tx.Put, persistence.Put{Key: key, Value: &r.JobItem})
 		j.Running = slices.DeleteFunc(j.Running, func(i int) bool { return i == r.index })
+		j.AtTeardownLimit = j.AtTeardownLimit || r.atLimit
 		switch r.State {
 		case inventory.ItemSucceeded:
 			j.Succeeded++
@@ -172,7 +174,9 @@ func (x *run) finish(ctx context.Context, tx persistence.Tx) error {
 		}
 	default:
 		j.State = inventory.JobFailed
-		if j.Started < j.Total {
+		if j.AtTeardownLimit {
+			j.Reason = `stopped by max_teardowns_per_hour: retry the job after an admin has run "ferrite teardown-limit lift"`
+		} else if j.Started < j.Total {
 			j.Reason = fmt.Sprintf("stopped because max_failures is %d and %d did not succeed", j.Spec.MaxFailures, j.Failed+j.Unconfirmed)
 		}
 	}

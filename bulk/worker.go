@@ -85,6 +85,10 @@ func (w *worker) send(ctx, limited context.Context) result {
 			return ended(inventory.ItemAccepted, 0, "")
 		case command.PredatesJobs(refusal.Text):
 			return w.sendWithoutTicket(ctx)
+		case refusal.Limit == node.TeardownLimit:
+			r := w.untouched(inventory.ItemFailed, status, refusal.Text)
+			r.atLimit = !job.Spec.DryRun
+			return r
 		case !transient(job.Spec, status, refusal) || time.Now().After(giveUp) || !ctxtime.Sleep(limited, pause):
 			return w.untouched(inventory.ItemFailed, status, refusal.Text)
 		}

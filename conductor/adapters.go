@@ -96,12 +96,13 @@ func (h *hardware) Console(n *node.Node) map[string]any {
 
 // member is this conductor as the API shows it; it is kept in the log, so that its creation time survives.
 type member struct {
-	Hostname  string
-	Group     string
-	Drivers   []string
-	CreatedAt time.Time
-	UpdatedAt time.Time
-	NotesRuns bool `json:",omitzero"` // this version notes in its data folder when it runs (L6)
+	Hostname     string
+	Group        string
+	Drivers      []string
+	CreatedAt    time.Time
+	UpdatedAt    time.Time
+	NotesRuns    bool `json:",omitzero"` // this version notes in its data folder when it runs (L6)
+	MaxTeardowns int  `json:",omitzero"` // its max_teardowns_per_hour
 	raftstore.Consent
 }
 

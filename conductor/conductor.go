@@ -23,6 +23,7 @@ import (
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/drivers"
 	"ferrite/conductor/founding"
+	"ferrite/conductor/internal/teardown"
 	"ferrite/console"
 	imagecache "ferrite/deploy/image"
 	"ferrite/deploy/ramdisklogs"
@@ -71,6 +72,7 @@ type Conductor struct {
 	answers     bool         // the API is served
 	placement   *routing.Placement
 	hop         *routing.Hop
+	teardowns   *teardown.Limiter
 
 	// The API's dependencies, filled in during startup; see waiting.go.
 	stage      atomic.Int32

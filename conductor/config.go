@@ -49,6 +49,7 @@ type Config struct {
 	History         actors.HistoryLimit
 	JobRetention    time.Duration `setting:"bulk_job_retention"`
 	MaxDowntime     time.Duration `setting:"max_downtime"`
+	MaxTeardowns    int           `setting:"max_teardowns_per_hour"`
 	JobsPerProject  int           `setting:"bulk_jobs_per_project"`
 
 	Cluster *Cluster // nil = a lone conductor

@@ -121,6 +121,7 @@ func (c *Conductor) ownMetrics(s scrape) {
 		return // there is no log to report on
 	}
 	s.add("conductor_doubt", "1 while the data folder may be older than the machines, so that none is erased, deployed or reset.", oneIf(doubt.Read(c.store).Open()), nil)
+	teardownLimit{c}.report(s)
 	f := c.figures()
 	for _, row := range metrics {
 		s.add(row.name, row.help, row.value(f), nil)

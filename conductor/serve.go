@@ -21,6 +21,7 @@ import (
 	"ferrite/conductor/admin"
 	"ferrite/conductor/founding"
 	"ferrite/conductor/internal/doubt"
+	"ferrite/conductor/internal/teardown"
 	"ferrite/enroll"
 	"ferrite/httpapi"
 	"ferrite/internal/ctxtime"
@@ -38,6 +39,7 @@ func (c *Conductor) makeAPI() error {
 	c.hardware.policy, c.hardware.catalog = c.cfg.Policy, c.catalog
 	c.jobs = bulk.NewJobs(&c.shelf, node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation})
 	c.jobs.PerProject = c.cfg.JobsPerProject
+	c.teardowns = teardown.NewLimiter(&c.shelf, c.cfg.MaxTeardowns, c.log)
 	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
 	api, err := c.cfg.newAPI(httpapi.Config{
@@ -52,7 +54,7 @@ func (c *Conductor) makeAPI() error {
 		NamedImages: &c.shelf, CacheState: c.cacheState,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Compactor: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
-		Doubts: doubts{&c.shelf}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",
+		Doubts: doubts{&c.shelf}, Teardowns: teardownLimit{c}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",
 		SharedBMC:  func(n *node.Node, sees func(*node.Node) bool) string { return c.sharedBMCs.Warning(n, sees) },
 		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
 		Glance:     c.glance, GlanceImages: func(n *node.Node, m node.SetProvision) map[string]string { return c.fleet.GlanceImages(n, m) },
@@ -139,7 +141,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 // register puts this conductor on the list of conductors. Where the disk has no room for that it serves readers meanwhile (R4).
 func (c *Conductor) register(ctx context.Context) error {
 	now := time.Now().UTC()
-	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes, CreatedAt: now, UpdatedAt: now, NotesRuns: true}
+	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes, CreatedAt: now, UpdatedAt: now, NotesRuns: true, MaxTeardowns: c.cfg.MaxTeardowns}
 	self.Consent = raftstore.ConsentOf(c.cfg.Bounds)
 	put := func(ctx context.Context) error {
 		return again(ctx, func() error { return register(ctx, c.store, self) })

@@ -272,7 +272,7 @@ func (c *Conductor) act(keeper *doubt.Keeper) (err error) {
 	c.spawn("fleet", f.Run)
 	c.spawn("shared BMCs", c.sharedBMCs.Run)
 	c.began("operations", f.Drain)
-	c.hop = &routing.Hop{Fleet: f, Place: c.placement, Store: c.store}
+	c.hop = &routing.Hop{Fleet: c.teardowns.Guard(f), Place: c.placement, Store: c.store} // for requests from conductors without the limit
 	if c.membership != nil {
 		c.spawn("keys", c.tellKeys)
 		c.router = cluster.NewRouter(c.transport, c.consoles.Serve(c.ramdiskLogs.Serve(admin.API(c.parts).Serve(c.cfg.Name, c.hop.Serve))))

@@ -134,7 +134,7 @@ func (e entry) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) 
 	if err := e.c.waits(false); err != nil {
 		return nil, err
 	}
-	return e.c.hop.Do(ctx, uuid, meta, m)
+	return e.c.teardowns.Guard(e.c.hop).Do(ctx, uuid, meta, m)
 }
 
 // notReady is why no request should come here, nil = one may.

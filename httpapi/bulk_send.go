@@ -146,7 +146,7 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	}
 	refusal = &node.Error{Kind: node.Internal}
 	if cause, ok := errors.AsType[*node.Error](err); ok {
-		refusal.Kind, refusal.InTransition = cause.Kind, cause.InTransition
+		refusal.Kind, refusal.InTransition, refusal.Limit = cause.Kind, cause.InTransition, cause.Limit
 	}
 	status, refusal.Text = r.statusOf(err)
 	return status, refusal

@@ -130,6 +130,7 @@ type Config struct {
 	Backups       Backups       // GET /v1/x/backup; nil = 404
 	Compactor     Compactor     // POST /v1/x/compact; nil = 404
 	Doubts        Doubts        // /v1/x/doubt; nil = 404
+	Teardowns     TeardownLimit // /v1/x/teardown-limit; nil = 404
 	Secrets       Secrets       // GET /v1/x/secrets, POST /v1/x/secrets/{rotate,drop}; nil = 404
 	Joins         Joins         // /v1/x/cluster/{tokens,join}; nil = refused
 	Cluster       Cluster       // below /v1/x/cluster; nil = 404

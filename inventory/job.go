@@ -93,6 +93,8 @@ type Job struct {
 	Reason string     // why it stopped early
 	Runner node.Owner // the conductor that runs it
 
+	AtTeardownLimit bool `json:",omitzero"` // a request has met the limit on teardowns, so no more nodes start
+
 	Total       int
 	Started     int   // nodes start in order: those below this index have a JobItem
 	Running     []int // indexes of the started nodes that have no result yet
@@ -122,7 +124,8 @@ func (j *Job) BetweenWaves() bool {
 
 // Startable returns how many nodes may start now, apart from the pause between waves.
 func (j *Job) Startable() int {
-	if j.State != JobRunning || j.TooManyFailures() || j.BetweenWaves() && len(j.Running) > 0 {
+	stopped := j.State != JobRunning || j.TooManyFailures() || j.AtTeardownLimit
+	if stopped || j.BetweenWaves() && len(j.Running) > 0 {
 		return 0
 	}
 	n := min(j.Total-j.Started, j.Spec.Concurrency-len(j.Running))

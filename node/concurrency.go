@@ -30,14 +30,20 @@ func (n *Node) Project() string { return cmp.Or(n.PlacedOwner, n.Lessee) }
 // Check refuses a request for n if the running flows, or those among them of n's project, have reached the limit.
 func (l FlowLimit) Check(n *Node, running, ofProject int) error {
 	if l.Share > 0 && n.Project() != "" && ofProject >= l.Share { // A5
-		return refuse(SetProvision{}.MsgName(), n, Unavailable,
+		return tooManyFlows(n,
 			"The concurrent action limit of this node's project has been reached: max_concurrent_per_project is %d, for nodes in the states %q. Try again when one has finished.",
 			l.Share, l.States)
 	}
 	if l.Max == 0 || running < l.Max {
 		return nil
 	}
-	return refuse(SetProvision{}.MsgName(), n, Unavailable,
+	return tooManyFlows(n,
 		"The concurrent action limit has been reached: %s is %d, and the number of nodes in the states %q is %d. Try again when one has finished, or raise the setting.",
 		l.Setting, l.Max, l.States, running)
+}
+
+func tooManyFlows(n *Node, format string, args ...any) error {
+	e := refuse(SetProvision{}.MsgName(), n, Unavailable, format, args...)
+	e.Limit = ConcurrencyLimit
+	return e
 }

@@ -43,7 +43,19 @@ type Error struct {
 	Ahead int
 	// InTransition marks a Conflict that ends when the node reaches a stable provision state.
 	InTransition bool
+	// Limit is the limit that an Unavailable request has met. Such a request has changed nothing.
+	Limit Limit
 }
+
+// Limit names a limit that settings put on requests. The numbers travel between conductors.
+type Limit uint8
+
+// The limits.
+const (
+	NoLimit          Limit = iota
+	ConcurrencyLimit       // of the flows that run at once; it ends when one of them does
+	TeardownLimit          // of the teardowns in an hour; it lasts until an admin lifts it
+)
 
 // Error returns the text for clients, followed by the cause.
 func (e *Error) Error() string {

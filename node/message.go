@@ -43,6 +43,8 @@ type Meta struct {
 	Ticket Ticket `json:",omitzero"` // makes a request of a bulk job take effect at most once (J1); zero = none
 	DryRun bool   `json:",omitzero"` // the rules check the request, and nothing is committed
 	Waits  bool   `json:",omitzero"` // a dry run waits for a locked node, as a real request does
+
+	TeardownChecked bool `json:",omitzero"` // a conductor has applied the limit on teardowns to the request (T1)
 }
 
 // Rank orders requests under overload: commands, records, bulk. Power sync results come last.

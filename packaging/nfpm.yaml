@@ -58,6 +58,7 @@ contents:
   - {src: bin/docs/SIMULATOR.md, dst: /usr/share/doc/ferrite/SIMULATOR.md, file_info: {mode: 0644}}
   - {src: bin/docs/WATCH.md, dst: /usr/share/doc/ferrite/WATCH.md, file_info: {mode: 0644}}
   - {src: bin/docs/BULK.md, dst: /usr/share/doc/ferrite/BULK.md, file_info: {mode: 0644}}
+  - {src: bin/docs/TEARDOWNS.md, dst: /usr/share/doc/ferrite/TEARDOWNS.md, file_info: {mode: 0644}}
   - {src: bin/docs/HARDWARE.md, dst: /usr/share/doc/ferrite/HARDWARE.md, file_info: {mode: 0644}}
   - {src: bin/docs/DASHBOARD.md, dst: /usr/share/doc/ferrite/DASHBOARD.md, file_info: {mode: 0644}}
   - {src: bin/docs/DISKS.md, dst: /usr/share/doc/ferrite/DISKS.md, file_info: {mode: 0644}}

@@ -19,6 +19,9 @@ var DoubtKey = Key{Kind: KindSetting, ID: "doubt"}
 // JoinTokensKey is the record of the join tokens. It is a setting, which every released version replicates without reading it.
 var JoinTokensKey = Key{Kind: KindSetting, ID: "join-tokens"}
 
+// TeardownsKey is the record of the limit on teardowns (T1). It is a setting, which every released version replicates without reading it.
+var TeardownsKey = Key{Kind: KindSetting, ID: "teardowns"}
+
 // HistoryKey is the key of an entry of a node's history. A node's keys sort by time.
 func HistoryKey(e *node.Entry) Key {
 	return Key{Kind: KindHistory, ID: fmt.Sprintf("%s/%020d-%s", e.Node, e.CreatedAt.UnixNano(), e.UUID)}

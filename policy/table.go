@@ -134,6 +134,8 @@ var Rules = []Rule{
 	{"folder:compact", Admin, None, None, NoService},
 	{"doubt:get", Reader, None, None, SystemService},
 	{"doubt:lift", Admin, None, None, NoService},
+	{"teardown_limit:get", Reader, None, None, SystemService},
+	{"teardown_limit:lift", Admin, None, None, NoService},
 	{"secrets:manage", Admin, None, None, NoService},
 	{"policy:explain", Reader, Reader, Reader, OwnerService},
 	{"session", Reader, Reader, Reader, OwnerService},

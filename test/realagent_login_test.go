@@ -23,7 +23,7 @@ import (
 // firstRack is the host that FIRST-LOGIN.md begins with, inside the current folder.
 const firstRack = `
 ip link set lo up; ip tuntap add guest mode tap; ip link set guest up; ip address add 10.0.0.1/24 dev guest
-ferrite cluster init --hosts 10.0.0.1
+ferrite cluster init --hosts 10.0.0.1 --max-teardowns-per-hour 10
 mkdir -p etc/dnsmasq.d .ssh
 cp -r ferrite-cluster/c1 etc/ferrite
 sed -i -e "s, /etc/, $PWD/etc/," -e "s, /var/lib/ferrite, $PWD/data," etc/ferrite/ferrite.yaml

@@ -26,6 +26,7 @@ import (
 	"ferrite/cmd/ferrite/internal/serve"
 	"ferrite/cmd/ferrite/internal/settings"
 	"ferrite/cmd/ferrite/internal/sim"
+	"ferrite/cmd/ferrite/internal/teardownlimit"
 )
 
 const rootLong = `Ferrite is a bare-metal conductor in one binary. It speaks OpenStack Ironic's Bare Metal API,
@@ -58,7 +59,8 @@ func newRoot() *cobra.Command {
 		serve.New(&env), demo.New(&env), sim.New(), boot.New(&env), config.New(&env), cluster.New(&env), node.New(&env), console.New(&env),
 		image.New(&env), allocation.New(&env),
 		job.New(&env), policy.New(&env), notifications.New(&env), backup.New(&env), backup.NewVerify(), backup.NewRestore(),
-		backup.NewCompact(&env), secrets.New(&env), doubt.New(&env), doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())
+		backup.NewCompact(&env), secrets.New(&env), doubt.New(&env), teardownlimit.New(&env),
+		doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())
 	complete(root)
 	root.PersistentPreRun = func(c *cobra.Command, _ []string) { settings.UseLocalAPI(c) }
 	return root

@@ -35,6 +35,8 @@ type Plan struct {
 	User     string   // the first admin
 	Password string   // "" = a random one
 	Keys     [][]byte // cluster keys of existing data; nil = a new key
+
+	MaxTeardowns int // max_teardowns_per_hour; 0 = it is not set
 }
 
 var userForm = regexp.MustCompile(`^\w[\w.@-]{0,63}$`)
@@ -84,12 +86,16 @@ func (p Plan) settings(h Host) map[string]string {
 	for _, peer := range p.Hosts {
 		peers = append(peers, peer.at(portGossip))
 	}
-	return map[string]string{
+	settings := map[string]string{
 		"name": h.Name, "data_dir": config.SystemDataDir,
 		"api_listen": h.at(portAPI), "api_tls_auto": "true", "auth_strategy": "http_basic", "agent.require_tls": "true",
 		"gossip_listen": h.at(portGossip), "nats_routes_listen": h.at(portRoutes),
 		"join": strings.Join(peers, ","), "bootstrap_expect": strconv.Itoa(len(peers)), "allow_join": "true",
 	}
+	if p.MaxTeardowns > 0 {
+		settings["max_teardowns_per_hour"] = strconv.Itoa(p.MaxTeardowns)
+	}
+	return settings
 }
 
 // environment is a shell script that signs in both ferrite and Ironic's baremetal client.

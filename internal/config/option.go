@@ -36,6 +36,7 @@ type Option struct {
 	Kind    Kind
 	Default string
 	Min     string   // least value of a Duration or Int, "" = none
+	Max     string   // greatest value of an Int, "" = none
 	Allowed []string // of an Enum
 	Zero    string   // what 0 means, "" = nothing special
 	Reload  Reload

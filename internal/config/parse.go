@@ -72,6 +72,9 @@ func (o Option) int(text string) (plain, want string) {
 	if least, _ := strconv.Atoi(o.Min); o.Min != "" && n < least {
 		return "", "at least " + o.Min
 	}
+	if most, _ := strconv.Atoi(o.Max); o.Max != "" && n > most {
+		return "", "at most " + o.Max
+	}
 	return strconv.Itoa(n), ""
 }
 

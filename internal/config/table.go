@@ -3,6 +3,11 @@
 
 package config
 
+import "strconv"
+
+// MostTeardowns is the greatest max_teardowns_per_hour. One record lists the machines that count, and each teardown rewrites it.
+const MostTeardowns = 1000
+
 const (
 	noWorkers = "Ferrite has no worker threads: operations wait in actors, and one sweep reads all BMCs"
 	noRing    = "placement is by rendezvous hashing over live members: there is no ring to set up"
@@ -288,6 +293,7 @@ var Options = []Option{
 	{Key: "max_concurrent_deploy", Kind: Int, Default: "250", Min: "1", OptIn: true, Reload: NextRequest, Help: "deployments at a time in the cluster; more get 503. There is no limit unless you set it"},
 	{Key: "max_concurrent_clean", Kind: Int, Default: "50", Min: "1", OptIn: true, Reload: NextRequest, Help: "teardowns and manual cleanings at a time in the cluster; more get 503. There is no limit unless you set it"},
 	{Key: "max_concurrent_per_project", Kind: Int, Default: "0", Min: "0", Zero: "no limit", Reload: NextOperation, Help: "deployments, and likewise cleanings, that the nodes of one project may run at once"},
+	{Key: "max_teardowns_per_hour", Kind: Int, Default: "0", Min: "0", Max: strconv.Itoa(MostTeardowns), Zero: "no limit", Help: "machines in use that the cluster may undeploy, rebuild or delete in an hour; after one request more, all get 503 until ferrite teardown-limit lift"},
 	{Key: "agent.deploy_logs_collect", Kind: Enum, Default: "on_failure", Allowed: []string{"on_failure", "always", "never"}, Help: "when the logs of a ramdisk are kept for ferrite node logs"},
 	{Key: "ramdisk_logs_max_mb", Kind: Int, Default: "256", Min: "10", Help: "disk space for those logs, in ramdisk-logs in data_dir; the oldest go first"},
 	{Key: "console_log_max", Kind: String, Default: "20GB", Help: "disk space for the recordings of serial consoles; the oldest go first; 0 = record nothing"},

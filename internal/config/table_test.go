@@ -153,6 +153,9 @@ func limits(o Option) string {
 	if o.Min != "" {
 		parts = append(parts, "≥ "+o.Min)
 	}
+	if o.Max != "" {
+		parts = append(parts, "≤ "+o.Max)
+	}
 	if len(o.Allowed) > 0 {
 		parts = append(parts, words(o.Allowed))
 	}

@@ -187,6 +187,13 @@ groups:
         annotations:
           summary: 'the data folder may be older than the machines'
           description: 'Nothing is erased, deployed, reset or switched off by force. Read `ferrite doubt show`, then run `ferrite doubt lift`: docs/BACKUP.md.'
+      - alert: FerriteTeardownLimit
+        expr: 'max by (job) (conductor_teardown_limit_tripped) == 1'
+        for: 0m
+        labels: {severity: critical}
+        annotations:
+          summary: 'the limit on teardowns has tripped'
+          description: 'No machine in use is undeployed, rebuilt or deleted. Find and stop the cause, then run `ferrite teardown-limit lift`: docs/TEARDOWNS.md.'
       - alert: FerriteDataDamaged
         expr: 'conductor_disk_trouble{kind="damaged"} == 1'
         for: 5m

@@ -388,6 +388,20 @@ tests:
               description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/DISKS.md.'
   - interval: 1m
     input_series:
+      - {series: 'conductor_teardown_limit_tripped{instance="c1"}', values: '0x4 1x5 0x5'}
+      - {series: 'conductor_teardown_limit_tripped{instance="c2"}', values: '0x4 1x5 0x5'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: FerriteTeardownLimit, exp_alerts: []}
+      - eval_time: 6m
+        alertname: FerriteTeardownLimit
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: 'the limit on teardowns has tripped'
+              description: 'No machine in use is undeployed, rebuilt or deleted. Find and stop the cause, then run `ferrite teardown-limit lift`: docs/TEARDOWNS.md.'
+      - {eval_time: 13m, alertname: FerriteTeardownLimit, exp_alerts: []}
+  - interval: 1m
+    input_series:
       - {series: 'conductor_doubt{instance="c1"}', values: '0x4 1x5'}
       - {series: 'conductor_doubt{instance="c2"}', values: '0x4 1x5'}
     alert_rule_test:

@@ -15,6 +15,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/join"
+	"ferrite/internal/config"
 	"ferrite/internal/textfile"
 )
 
@@ -26,11 +27,14 @@ func newInit() *cobra.Command {
 		Long: `Write a folder for each host with its settings, the cluster key, a certificate authority and the first user, and admin.env
 for clients. Conductors issue and renew their certificates from that authority. The command contacts no host and overwrites
 nothing. One host is enough to begin with: "ferrite cluster token" adds more. See docs/FORMING.md.`,
-		Example: "  ferrite cluster init --hosts 10.0.0.1,10.0.0.2,10.0.0.3\n" +
+		Example: "  ferrite cluster init --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --max-teardowns-per-hour 20\n" +
 			"  ferrite cluster init --hosts '127.0.0.[1-3]'    # try it on this machine",
 		RunE: func(c *cobra.Command, _ []string) (err error) {
 			if plan.Hosts, err = join.ParseHosts(hosts, names); err != nil {
 				return cmdutil.Usage(err)
+			}
+			if plan.MaxTeardowns < 0 || plan.MaxTeardowns > config.MostTeardowns {
+				return cmdutil.Usagef("--max-teardowns-per-hour is %d: wanted 1 to %d, or 0 for no limit", plan.MaxTeardowns, config.MostTeardowns)
 			}
 			if passwordFile != "" {
 				if plan.Password, err = textfile.ReadPassword(passwordFile); err != nil {
@@ -55,6 +59,7 @@ nothing. One host is enough to begin with: "ferrite cluster token" adds more. Se
 	f.StringVar(&out, "out", "ferrite-cluster", "folder to create")
 	f.StringVar(&plan.User, "user", "admin", "name of the first user")
 	f.StringVar(&passwordFile, "password-file", "", "file that holds that user's password (default: a random one)")
+	f.IntVar(&plan.MaxTeardowns, "max-teardowns-per-hour", 0, "machines in use that may be undeployed, rebuilt or deleted in an hour (default: no limit)")
 	f.StringVar(&keyFile, "cluster-key-file", "", "key of existing data to keep (default: a new key)")
 	return c
 }

@@ -63,6 +63,7 @@ func (e *examination) conductor() {
 	e.troubles(s.Members)
 	e.quorum(s)
 	e.doubt(s)
+	e.teardownLimit()
 	e.nodes()
 }
 

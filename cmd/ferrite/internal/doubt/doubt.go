@@ -46,24 +46,7 @@ available nodes into maintenance first.`,
 
 // command completes a command that makes one request and reports its answer.
 func command(a *cmdutil.API, request func(*client.Client, context.Context) (*client.Doubt, error), report func(io.Writer, *client.Doubt), c *cobra.Command) *cobra.Command {
-	var output string
-	c.Args = cmdutil.NoArgs
-	c.RunE = a.Run(func(c *cobra.Command, api *client.Client, _ []string) error {
-		d, err := request(api, c.Context())
-		switch {
-		case cmdutil.IsUnknownRoute(err):
-			return cmdutil.Reword(err, "this conductor runs a version that does not know doubt: name an upgraded one with --api")
-		case err != nil:
-			return err
-		case output != "table":
-			return ui.PrintRaw(c.OutOrStdout(), d.Raw, output)
-		}
-		report(c.OutOrStdout(), d)
-		return nil
-	})
-	cmdutil.BindAPI(c, a)
-	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
-	return c
+	return cmdutil.Report(a, c, "doubt", request, func(d *client.Doubt) []byte { return d.Raw }, report)
 }
 
 func printDoubt(w io.Writer, d *client.Doubt) {

@@ -14,6 +14,8 @@ says r07n01 env -i FERRITE_API_USER=ann FERRITE_API_PASSWORD=PASSWORD ferrite no
 @run ENROLL.md
 @edit 10.1.7. => 127.1.0.
 says '^64$' field r07n09 properties.cpus
+@run TEARDOWNS.md
+says '410 more' ferrite teardown-limit show
 @run FIRST-RACK.md backup.env
 @run BACKUP.md ferrite-backup.timer
 says '39 nodes' ferrite verify "$(ls /var/lib/ferrite-backups/* | tail -n 1)"

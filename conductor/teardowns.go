@@ -1,0 +1,59 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"ferrite/httpapi"
+	"ferrite/persistence"
+)
+
+// teardownLimit is the limit on teardowns as the API and the metrics see it.
+type teardownLimit struct{ c *Conductor }
+
+// Status implements httpapi.TeardownLimit.
+func (t teardownLimit) Status() httpapi.TeardownStatus {
+	s := httpapi.TeardownStatus{Limit: t.c.cfg.MaxTeardowns, Differing: t.differing()}
+	if s.Limit == 0 {
+		return s
+	}
+	r, now := t.c.teardowns.Read(), time.Now()
+	s.Counted, s.Remaining, s.Allowed = r.Counted(now), new(r.Room(s.Limit, now)), r.Allowance(now)
+	s.Tripped, s.TrippedAt, s.LiftedAt, s.LiftedBy = r.Tripped(), r.TrippedAt, r.LiftedAt, r.LiftedBy
+	if s.Allowed > 0 {
+		s.AllowedUntil = r.AllowedUntil
+	}
+	return s
+}
+
+// differing returns the living conductors that were started with another limit. An older version registers without one.
+func (t teardownLimit) differing() []httpapi.ConductorLimit {
+	view, others := t.c.living(), []httpapi.ConductorLimit{}
+	t.c.shelf.Scan(persistence.KindConductor, "", func(r persistence.Record) bool {
+		var m member
+		b, _ := r.Value.([]byte)
+		_ = json.Unmarshal(b, &m) // one that cannot be read is not known to have the limit
+		_, alive := view.Find(r.ID)
+		if alive && r.ID != t.c.cfg.Name && m.MaxTeardowns != t.c.cfg.MaxTeardowns {
+			others = append(others, httpapi.ConductorLimit{Conductor: r.ID, Limit: m.MaxTeardowns})
+		}
+		return true
+	})
+	return others
+}
+
+// Lift implements httpapi.TeardownLimit.
+func (t teardownLimit) Lift(ctx context.Context, user string, allow int, period time.Duration) error {
+	return t.c.teardowns.Lift(ctx, user, allow, period)
+}
+
+func (t teardownLimit) report(s scrape) {
+	status := t.Status()
+	s.add("conductor_teardown_limit", "The setting max_teardowns_per_hour; 0 = no limit.", float64(status.Limit), nil)
+	s.add("conductor_teardown_limit_counted", "Machines in use that count against that limit, in the whole cluster.", float64(status.Counted), nil)
+	s.add("conductor_teardown_limit_tripped", "1 while no machine in use is torn down, until an admin lifts the limit.", oneIf(status.Tripped), nil)
+}
