@@ -29,8 +29,11 @@ func TestTheLimitOnTeardownsHoldsOnEveryRouteUntilItIsLifted(t *testing.T) { // 
 	require.Equal(t, "n2:succeeded", u.run("n2", "maintenance", "on"))
 	require.Equal(t, "n2:succeeded", u.run("n2", "delete", ""))
 	require.NotContains(t, u.results(undeploy(client.JobOptions{DryRun: true})), "failed")
+	plan, err := u.Plan(ctx, client.JobRequest{Selector: "n[3-6]", Verb: "provision", Target: "undeploy"})
+	require.NoError(t, err)
+	assert.Regexp(t, "room for 1 more.*--allow 4", plan.Warnings)
 
-	job, err := undeploy(client.JobOptions{Concurrency: 1})
+	job, err := undeploy(client.JobOptions{Concurrency: 1, ExpectInUse: &plan.InUse})
 	assert.Equal(t, "n3:succeeded n4:failed:503 n5:skipped n6:skipped", u.results(job, err))
 	job, err = u.GetJob(ctx, job.UUID)
 	require.NoError(t, err)

@@ -111,6 +111,7 @@ func (f forecast) plan(targets []inventory.JobTarget) (_ *loss.Plan, err error) 
 	}
 	single, _ := f.r.s.jobRoute(f.spec, "{node}")
 	var all loss.Folder
+	teardowns := 0
 	for _, t := range targets {
 		if n, ok := f.r.s.cfg.Reader.Node(t.UUID); !ok || !f.r.sees(n) {
 			all.Add(t.Name, t.UUID, false, loss.Refused(nil, "There is no such node."))
@@ -119,9 +120,14 @@ func (f forecast) plan(targets []inventory.JobTarget) (_ *loss.Plan, err error) 
 			all.Add(n.Name, n.UUID, f.spec.Loses(n), loss.Refused(n, why))
 		} else {
 			all.Add(n.Name, n.UUID, f.spec.Loses(n), l)
+			if f.spec.TearsDown(n) {
+				teardowns++
+			}
 		}
 	}
-	return all.Plan(), nil
+	plan := all.Plan()
+	plan.Warnings = append(plan.Warnings, teardownWarnings(f.r.s.cfg.Teardowns, teardowns, f.r.who)...)
+	return plan, nil
 }
 
 // of returns the loss of one node, or the refusal of its request.

@@ -6,6 +6,7 @@ package httpapi
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"time"
 
@@ -96,4 +97,21 @@ func liftTeardownLimit(r *request) error {
 		return err
 	}
 	return r.document(limit.Status())
+}
+
+// teardownWarnings says in a plan that tearing down count machines would meet the limit. What is left of the limit reveals the work of
+// others, so a project learns only that it has tripped (A2).
+func teardownWarnings(limit TeardownLimit, count int, who policy.Principal) []string {
+	if limit == nil || count == 0 {
+		return nil
+	}
+	switch s := limit.Status(); {
+	case s.Tripped:
+		return []string{`The limit max_teardowns_per_hour has tripped: no machine in use is torn down until an admin runs "ferrite teardown-limit lift".`}
+	case who.System && s.Remaining != nil && count > *s.Remaining:
+		return []string{fmt.Sprintf(`The limit max_teardowns_per_hour has room for %d more, so this can trip it for the whole cluster. `+
+			`If it is planned, an admin should first run "ferrite teardown-limit lift --allow %d".`, *s.Remaining, count)}
+	default:
+		return nil
+	}
 }

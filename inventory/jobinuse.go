@@ -35,6 +35,9 @@ func (s *JobSpec) request() node.Msg {
 // Loses reports whether the job's request would stop, tear down or delete a machine in use. These are the machines that ExpectInUse counts.
 func (s *JobSpec) Loses(n *node.Node) bool { return n.HarmOf(s.request()) != node.Harmless }
 
+// TearsDown reports whether the job's request to a node counts against the limit on teardowns.
+func (s *JobSpec) TearsDown(n *node.Node) bool { return n.HarmOf(s.request()) == node.TearsDown }
+
 // Counted reports whether the job may lose only the machines that CountInUse has recorded.
 func (s *JobSpec) Counted() bool { return strings.HasSuffix(s.Selector, countedTerm) }
 
