@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/conductor"
+	"ferrite/internal/diskimage"
 	"ferrite/sim"
 	"ferrite/sim/agents"
 )
@@ -90,7 +91,7 @@ type imageWorker struct {
 	url    string
 }
 
-func smallImage() []byte { return []byte(strings.Repeat("a system ", 7000)) }
+func smallImage() []byte { return diskimage.Sample([]byte(strings.Repeat("a system ", 7000))) }
 
 func newImageWorker(context.Context, setup) (role, error) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/diskimage"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
@@ -51,7 +52,7 @@ func ramdisks(t *testing.T, c *Conductor, n int, change func(*agents.Config)) (*
 // image serves a small image, and returns its checksum.
 func image(t *testing.T) (url, sum string) {
 	t.Helper()
-	data := []byte(strings.Repeat("a disk ", 5000))
+	data := diskimage.Sample([]byte(strings.Repeat("a disk ", 5000)))
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Length", strconv.Itoa(len(data)))
 		_, _ = w.Write(data)

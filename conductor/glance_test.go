@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/diskimage"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/openstack"
@@ -33,7 +34,7 @@ func TestAMachineIsInstalledFromGlance(t *testing.T) {
 	t.Parallel()
 	cloud := simcloud.Start(t)
 	kernel, ramdisk := cloud.AddImage(simcloud.Image{Data: []byte("kernel")}), cloud.AddImage(simcloud.Image{Data: []byte("ramdisk")})
-	disk := cloud.AddImage(simcloud.Image{Data: []byte(strings.Repeat("disk ", 1000)), Visibility: "private", Owner: "demo"})
+	disk := cloud.AddImage(simcloud.Image{Data: diskimage.Sample([]byte(strings.Repeat("disk ", 1000))), Visibility: "private", Owner: "demo"})
 	root := cloud.AddImage(simcloud.Image{Data: []byte(strings.Repeat("root ", 900)), Properties: map[string]any{"kernel_id": kernel.ID, "os_hash_value": nil}})
 	r := newFlowRig(t, 1, func(c *Config) {
 		useGlance(c, cloud)

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/deploy/imageserver/registry/registrytest"
+	"ferrite/internal/diskimage"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
@@ -50,7 +51,7 @@ func TestDeployInterfaces(t *testing.T) {
 	reg := registrytest.New("me:hush")
 	server := httptest.NewServer(reg)
 	defer server.Close()
-	reg.Disk("disk", []byte("a disk in a registry"))
+	reg.Disk("disk", diskimage.Sample([]byte("a disk in a registry")))
 	reg.Container("container")
 	inRegistry := func(tag, secret string) string {
 		return fmt.Sprintf(`{"image_source":"oci://%s/os:%s","image_pull_secret":%q}`, server.Listener.Addr(), tag, secret)

@@ -18,6 +18,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"ferrite/internal/diskimage"
 )
 
 // yard is a site where machines boot agents: BMCs, agents, an image, and one address in front of all conductors, which agents need to
@@ -35,7 +37,7 @@ type yard struct {
 func newYard(t *testing.T, bin string, env func(*site) []string, machines int, simFlags ...string) *yard {
 	t.Helper()
 	y := &yard{ensemble: prepared(t, 3, "--sync-power-state-interval", "5s")}
-	disk := []byte(strings.Repeat("a system ", 5000))
+	disk := diskimage.Sample([]byte(strings.Repeat("a system ", 5000)))
 	images := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(disk) }))
 	t.Cleanup(images.Close)
 	sum := sha256.Sum256(disk)

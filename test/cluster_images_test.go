@@ -22,6 +22,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"ferrite/internal/diskimage"
 	"ferrite/internal/testwait"
 )
 
@@ -38,6 +39,7 @@ type imageSite struct {
 func newImageSite(t *testing.T, machines int) *imageSite {
 	x := &imageSite{dir: t.TempDir(), raw: make([]byte, 3<<20), killed: make(chan struct{})}
 	rand.Read(x.raw[:200_000])
+	copy(x.raw, diskimage.Sample(nil))
 	if err := os.WriteFile(x.dir+"/disk.raw", x.raw, 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/diskimage"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/agents"
@@ -90,9 +91,10 @@ func newMediaSite(t *testing.T, args ...string) (_ *bootSite, _ *agents.Farm, fo
 // newAgentSite has a machine with a simulated agent. It looks for its boot script below this path of the boot server.
 func newAgentSite(t *testing.T, bootInterface, path string, args ...string) (_ *bootSite, _ *agents.Farm, folder string) {
 	folder = t.TempDir()
-	for _, name := range []string{"kernel", "ramdisk", "instance", "disk"} {
+	for _, name := range []string{"kernel", "ramdisk", "instance"} {
 		require.NoError(t, os.WriteFile(folder+"/"+name, []byte("bytes of the "+name), 0o600))
 	}
+	require.NoError(t, os.WriteFile(folder+"/disk", diskimage.Sample([]byte("bytes of the disk")), 0o600))
 	b := newBootSite(t, folder, bootInterface, args...)
 	cfg := agents.Defaults()
 	cfg.BootURL, cfg.Speed = "http://"+b.boot+path, 50

@@ -20,6 +20,7 @@ import (
 	nics "github.com/gophercloud/gophercloud/v2/openstack/baremetal/v1/ports"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/diskimage"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
@@ -36,7 +37,7 @@ type metal3Machine struct {
 	opts  nodes.CreateOpts // what the operator derives from the scheme of the BMC's address
 }
 
-const metal3File = "the bytes of each file"
+var metal3File = string(diskimage.Sample([]byte("the bytes of each file")))
 
 // TestMetal3Hosts takes hosts of each kind through their life, with the operator's calls in the operator's order.
 func TestMetal3Hosts(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/diskimage"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/persistence/datadir"
@@ -31,7 +32,7 @@ type loneYard struct {
 
 func newLoneYard(t *testing.T, machines int) loneYard {
 	t.Helper()
-	disk := []byte(strings.Repeat("a system ", 5000))
+	disk := diskimage.Sample([]byte(strings.Repeat("a system ", 5000)))
 	images := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(disk) }))
 	t.Cleanup(images.Close)
 	sum := sha256.Sum256(disk)

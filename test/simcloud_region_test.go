@@ -24,6 +24,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/diskimage"
 	"ferrite/sim"
 	"ferrite/sim/agents"
 	"ferrite/sim/simcloud"
@@ -280,7 +281,7 @@ func (g *guest) equip() error {
 		g.cloud.AddNetwork(n)
 	}
 	for i := range 2 {
-		data := fmt.Appendf(nil, "system %d of machine %d%s", i, g.machine, bytes.Repeat([]byte{' '}, 2000))
+		data := diskimage.Sample(fmt.Appendf(nil, "system %d of machine %d%s", i, g.machine, bytes.Repeat([]byte{' '}, 2000)))
 		g.cloud.AddImage(simcloud.Image{ID: g.id(itsImage + i), Data: data})
 		g.images[i] = fmt.Sprintf("sha256:%x", sha256.Sum256(data))
 		g.cloud.AddPort(simcloud.Port{ID: g.id(itsVIF + i), NetworkID: g.id(itsTenantNetwork + i), DeviceID: g.id(itsInstance), DeviceOwner: "compute:nova"})

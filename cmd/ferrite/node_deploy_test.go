@@ -17,6 +17,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"ferrite/internal/diskimage"
 )
 
 // images is a web server with files by path, and what was asked for.
@@ -84,7 +86,7 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 	s := httptest.NewServer(api)
 	t.Cleanup(s.Close)
 	t.Setenv("FERRITE_API", s.URL)
-	image := images(t, map[string]string{"/disk.raw": "a disk"}) + "/disk.raw"
+	image := images(t, map[string]string{"/disk.raw": aDisk}) + "/disk.raw"
 	user := filepath.Join(t.TempDir(), "user-data")
 	if err := os.WriteFile(user, []byte("#cloud-config\n{}\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -117,8 +119,8 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 }
 
 func TestARefusedDeploymentKeepsTheNodesImage(t *testing.T) {
-	image := images(t, map[string]string{"/disk.raw": "a disk"}) + "/disk.raw"
-	api := &installing{asked: map[string]string{}, image: map[string]any{"image_source": image, "image_os_hash_value": fmt.Sprintf("%x", sha256.Sum256([]byte("a disk")))}}
+	image := images(t, map[string]string{"/disk.raw": aDisk}) + "/disk.raw"
+	api := &installing{asked: map[string]string{}, image: map[string]any{"image_source": image, "image_os_hash_value": fmt.Sprintf("%x", sha256.Sum256([]byte(aDisk)))}}
 	s := httptest.NewServer(api)
 	t.Cleanup(s.Close)
 	t.Setenv("FERRITE_API", s.URL)
@@ -132,3 +134,5 @@ func TestARefusedDeploymentKeepsTheNodesImage(t *testing.T) {
 		t.Errorf("%v: %s; sent %q", err, out.String(), api.asked)
 	}
 }
+
+var aDisk = string(diskimage.Sample([]byte("a disk")))

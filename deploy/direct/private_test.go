@@ -22,6 +22,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/configdrive"
 	"ferrite/deploy/image"
+	"ferrite/internal/diskimage"
 	"ferrite/internal/urlhosts"
 	"ferrite/node"
 )
@@ -39,7 +40,7 @@ func privateSource(t *testing.T) (Config, string) {
 		if strings.HasPrefix(r.URL.Path, "/far") {
 			w.WriteHeader(http.StatusForbidden)
 		}
-		_, _ = io.WriteString(w, r.URL.Path)
+		_, _ = w.Write(diskimage.Sample([]byte(r.URL.Path)))
 	}))
 	t.Cleanup(s.Close)
 	cache, err := image.Open(image.Config{Dir: t.TempDir(), MaxBytes: 1 << 20})
@@ -57,7 +58,7 @@ func TestAnAgentGetsAnImagesLoginOnlyIfItMustDownloadItself(t *testing.T) {
 		served     bool
 	}{{"/disk", "", true}, {"/disk", "local", true}, {"/disk", "http", false}, {"/far/disk", "", false}} {
 		n := &node.Node{InstanceInfo: map[string]any{
-			"image_source": source + row.path, "image_checksum": fmt.Sprintf("%x", sha256.Sum256([]byte(row.path))), "image_download_source": row.from,
+			"image_source": source + row.path, "image_checksum": fmt.Sprintf("%x", sha256.Sum256(diskimage.Sample([]byte(row.path)))), "image_download_source": row.from,
 		}}
 		if r.CachesImage(n) {
 			_, err := r.RunStep(t.Context(), bmc.StepCall{Node: n, Step: node.StepSpec{Step: node.StepImage}})
@@ -98,7 +99,7 @@ func TestNodesOfDifferentProjectsShareNoPrivateImage(t *testing.T) { // A6
 	cfg, source := privateSource(t)
 	get := func(owner, lessee, path string) error {
 		_, err := New(cfg).Steps.(*runner).getImage(t.Context(), &node.Node{PlacedOwner: owner, Lessee: lessee, InstanceInfo: map[string]any{
-			"image_source": source + path, "image_checksum": fmt.Sprintf("%x", sha256.Sum256([]byte("/disk"))),
+			"image_source": source + path, "image_checksum": fmt.Sprintf("%x", sha256.Sum256(diskimage.Sample([]byte("/disk")))),
 		}}, time.Minute)
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 
 	"ferrite/deploy/imageserver"
 	"ferrite/deploy/imageserver/registry"
+	"ferrite/internal/diskimage"
 	"ferrite/internal/urlhosts"
 	"ferrite/openstack/glance"
 )
@@ -72,6 +73,7 @@ type Cache struct {
 	streams    chan struct{} // one token for each stream at full speed
 	probes     memo[probe]
 	checksums  memo[string]
+	contents   memo[diskimage.Content]
 	versions   versions
 	identities identities
 	troubles   sync.Map // see Trouble

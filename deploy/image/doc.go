@@ -12,6 +12,7 @@
 //	cache.Serve(w, r, img)                       // raw bytes, with img.SHA256 as their checksum
 //
 // A qcow2 image is stored as gzip of its raw bytes, and so is one that comes compressed with gzip, xz, zstd or bzip2.
+// Examine and Cache.Content find the size and the partition table of an image without a download.
 // Build caches a file that is made from other files, such as an ISO template.
 //
 // # Concurrency

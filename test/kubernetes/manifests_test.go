@@ -23,6 +23,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/diskimage"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
@@ -31,7 +32,6 @@ import (
 
 const (
 	web        = "http://" + outside + ":8080" // it answers each path with diskImage
-	diskImage  = "the content of a disk"
 	operatorNS = "baremetal-operator-system"
 )
 
@@ -136,7 +136,7 @@ func newSite(t *testing.T, operator objects, machines int) *site {
 
 	l, err := net.Listen("tcp", strings.TrimPrefix(web, "http://"))
 	require.NoError(t, err)
-	files := &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(diskImage)) })}
+	files := &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(diskImage) })}
 	bmcs := sim.Defaults()
 	bmcs.BMCs = machines
 	s.fleet, err = sim.New(bmcs)
@@ -219,7 +219,7 @@ func (s *site) install(count int) (wait func()) {
 			require.NoError(s.t, err)
 		}
 	}
-	image := map[string]any{"image_source": web + "/disk.raw", "image_checksum": fmt.Sprintf("%x", sha256.Sum256([]byte(diskImage)))}
+	image := map[string]any{"image_source": web + "/disk.raw", "image_checksum": fmt.Sprintf("%x", sha256.Sum256(diskImage))}
 	for i := first; i < s.used; i++ {
 		_, err := s.api.Patch(ctx, name(i), client.Op{Op: "add", Path: "/instance_info", Value: image})
 		require.NoError(s.t, err)
@@ -235,3 +235,5 @@ func (s *site) install(count int) (wait func()) {
 		}
 	}
 }
+
+var diskImage = diskimage.Sample([]byte("the content of a disk"))

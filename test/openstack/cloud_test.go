@@ -21,6 +21,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/diskimage"
 	"ferrite/internal/testwait"
 )
 
@@ -232,6 +233,7 @@ func (u user) upload(t *testing.T, format string, size int) (i image) {
 	}
 	u.call(t, "POST", glance+"/images", fields, &i)
 	data := bytes.Repeat([]byte(i.ID[:8]), size/8)
+	copy(data, diskimage.Sample(nil))
 	u.call(t, "PUT", glance+"/images/"+i.ID+"/file", data, nil)
 	return image{i.ID, int64(size), fmt.Sprintf("sha256:%x", sha256.Sum256(data))}
 }

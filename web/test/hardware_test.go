@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/diskimage"
 	"ferrite/node"
 	"ferrite/sim"
 	"ferrite/sim/redfish"
@@ -25,7 +26,7 @@ import (
 type object = map[string]any
 
 // served is the content of every file of a fileServer.
-const served = "the bytes of an image"
+var served = string(diskimage.Sample([]byte("the bytes of an image")))
 
 func fileServer(t *testing.T) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, served) }))

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/diskimage"
 )
 
 // These are the name and the file of the image that the demo installs machines from.
@@ -48,6 +49,9 @@ func (d *demo) startSite() error {
 	for name, size := range map[string]int{demoImage: 1 << 20, "agent.kernel": 4 << 10, "agent.ramdisk": 4 << 10, biosFile: 4 << 10} {
 		data := make([]byte, size)
 		_, _ = rand.NewChaCha8(sha256.Sum256([]byte(name))).Read(data) // the same bytes each time; never fails
+		if name == demoImage {
+			data = diskimage.Sample(data)
+		}
 		sum := fmt.Sprintf("%x  %s\n", sha256.Sum256(data), name)
 		mux.HandleFunc("GET /images/"+name, func(w http.ResponseWriter, r *http.Request) {
 			http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(data))

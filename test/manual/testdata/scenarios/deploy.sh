@@ -1,6 +1,7 @@
 # Simulated machines are inspected, cleaned and installed, with the settings that BOOT.md shows.
 install_on c1
 for file in ipa.kernel ipa.initramfs debian.raw; do head -c 1M /dev/urandom >/srv/$file; done
+printf '\125\252' | dd of=/srv/debian.raw bs=1 seek=510 conv=notrunc status=none # the signature of a partition table
 (cd /srv; sha256sum debian.raw >SHA256SUMS)
 terminal images Serving python3 -um http.server 80 --bind 127.0.0.1 --directory /srv
 # Simulated machines follow only loopback addresses.
