@@ -60,7 +60,7 @@ type Deployment struct {
 	UserData string `json:"user_data,omitempty"`
 	Hostname string `json:"hostname,omitempty"`  // may contain {name}; "" = the node's name
 	RootDisk string `json:"root_disk,omitempty"` // serial number, WWN, path, name or model of one disk of the inventory; "smallest"; "largest"
-	IP       string `json:"ip,omitempty"`        // like 192.0.2.7/24; it is stored in the node's network_data
+	IP       string `json:"ip,omitempty"`        // like 192.0.2.7/24; it is stored in instance_info, and ends with the instance
 	Gateway  string `json:"gateway,omitempty"`
 	DNS      string `json:"dns,omitempty"`
 	MAC      string `json:"mac,omitempty"` // of the port that gets IP, if there are several

@@ -60,7 +60,7 @@ func newAddressBook(enrolled []Enrolled, except string, drivers node.Catalog) ad
 	for _, e := range enrolled {
 		name := "the enrolled node " + cmp.Or(e.Name, e.UUID)
 		book.addBMC(drivers.Endpoint(e.probe()), name)
-		for _, a := range hostaddr.Addresses(e.NetworkData) {
+		for _, a := range hostaddr.Held(e.NetworkData, e.InstanceInfo) {
 			if e.UUID != except {
 				book[a.IP.Addr()] = name
 			}

@@ -22,6 +22,7 @@ type Enrolled struct {
 
 	State             node.State     `json:"provision_state"`
 	NetworkData       map[string]any `json:"network_data"`
+	InstanceInfo      map[string]any `json:"instance_info"`
 	Traits            []string       `json:"traits"`
 	Retired           bool           `json:"retired"`
 	RetiredReason     string         `json:"retired_reason"`
@@ -33,7 +34,7 @@ type Enrolled struct {
 // EnrolledFields are the fields of a node that Enrolled holds.
 var EnrolledFields = []string{
 	"uuid", "name", "power_interface", "driver_info", "provision_state", "network_data", "traits", "retired", "retired_reason", "instance_uuid",
-	"maintenance", "maintenance_reason",
+	"maintenance", "maintenance_reason", "instance_info",
 }
 
 // probe returns enough of the node to ask a driver where its BMC is.

@@ -52,7 +52,7 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 	for i, n := range nodes {
 		enrolled[i] = Enrolled{
 			UUID: n.UUID, Name: n.Name, Power: n.Interfaces["power"], DriverInfo: n.DriverInfo, MACs: macs[n.UUID],
-			State: n.ProvisionState, NetworkData: n.NetworkData, Traits: n.Traits,
+			State: n.ProvisionState, NetworkData: n.NetworkData, InstanceInfo: n.InstanceInfo, Traits: n.Traits,
 			Retired: n.Retired, RetiredReason: n.RetiredReason, InstanceUUID: n.InstanceUUID, Maintenance: n.Maintenance, MaintenanceReason: n.MaintenanceReason,
 		}
 	}

@@ -169,6 +169,11 @@ func (r *request) deploy(body []byte) error {
 		} else if plan.Unchanged {
 			return n, nil
 		}
+		if q.IP != "" { // an address on the site's network is not a lessee's to choose
+			if err := r.require(policy.Must("node:update:network_data"), targetOf(n)); err != nil {
+				return nil, err
+			}
+		}
 		return r.prepareDeployment(n, plan.Patch, q.DryRun)
 	})
 	if err != nil {
@@ -222,7 +227,7 @@ func (r *request) namedImage(name string) (instance.Image, error) {
 func (r *request) holderOf(ip netip.Addr, n *node.Node) (name string) {
 	r.s.cfg.Reader.Nodes(nil, func(other *node.Node) bool {
 		if other.UUID != n.UUID && other.PlacedOwner == n.PlacedOwner && r.require(policy.Must("node:get"), targetOf(other)) == nil &&
-			slices.ContainsFunc(hostaddr.Addresses(other.NetworkData), func(a hostaddr.Address) bool { return a.IP.Addr() == ip }) {
+			slices.ContainsFunc(hostaddr.Held(other.NetworkData, other.InstanceInfo), func(a hostaddr.Address) bool { return a.IP.Addr() == ip }) {
 			name = cmp.Or(other.Name, other.UUID)
 		}
 		return name == ""

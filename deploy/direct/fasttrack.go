@@ -46,8 +46,12 @@ func (r *runner) identifyBoot(ctx context.Context, n *node.Node) (node.AgentBoot
 	what, files := c.agentSetup(n)
 	unknown, _ := c.agentSetup(&node.Node{}) // what a machine boots from a card that has no port
 	boot := node.AgentBoot{ReadyCD: c.agentISO(n, false) != "", Certain: c.bootsMedia(n) || what == unknown}
+	var network map[string]any
+	if c.bootsMedia(n) { // only a CD carries it
+		network = n.NetworkData
+	}
 	// The agent keeps the formats and the boot loader option from its lookup.
-	state := []any{what, n.DeployBootMode(c.DefaultBootMode), object(n.NetworkData), c.Formats, c.BIOSBootLoader}
+	state := []any{what, n.DeployBootMode(c.DefaultBootMode), object(network), c.Formats, c.BIOSBootLoader}
 	ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
 	defer cancel()
 	for _, file := range files {

@@ -14,10 +14,11 @@ import (
 	"ferrite/inventory"
 )
 
-// network returns the network_data for the request's ip. The node keeps its gateway, name servers and port unless the request has others.
+// network returns the network_data for the request's ip. Gateway, name servers and port are those that the instance would have had, unless
+// the request has others.
 func (q Request) network(m Machine) (map[string]any, error) {
-	old, mac, simple := hostaddr.Read(m.NetworkData)
-	if !simple && len(m.NetworkData) > 0 {
+	old, mac, simple := hostaddr.Read(m.network())
+	if !simple && len(m.network()) > 0 {
 		return nil, errors.New("an ip would replace its custom network_data: leave the ip out, or unset that field")
 	}
 	c, err := hostaddr.Parse(hostaddr.Text{IP: q.IP, Gateway: cmp.Or(q.Gateway, old.Text().Gateway), DNS: cmp.Or(q.DNS, old.Text().DNS)})
@@ -34,6 +35,8 @@ func (q Request) network(m Machine) (map[string]any, error) {
 	}
 	return c.NetworkData(mac), nil
 }
+
+func (m Machine) network() map[string]any { return hostaddr.OfInstance(m.NetworkData, m.InstanceInfo) }
 
 // choosePort returns the given MAC address, or else that of the only port, or of the only one that boots from the network.
 func choosePort(ports []*inventory.Port, given string) (string, error) {

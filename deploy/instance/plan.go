@@ -65,7 +65,7 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 		if p.Unchanged = true; q.MakesDrive() || q.RootDisk != "" {
 			p.Warnings = append(p.Warnings, "an active node keeps the keys, address and disk that it was deployed with")
 		}
-		p.connect(image.User, m.NetworkData)
+		p.connect(image.User, m.network())
 		return p, nil
 	case m.ProvisionState != node.Available && m.ProvisionState != node.DeployFailed:
 		return p, fmt.Errorf("it is %q and was left alone: wanted %q or %q", m.ProvisionState, node.Available, node.DeployFailed)
@@ -79,12 +79,12 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 	} else if err := p.chooseDisk(q.RootDisk, m); err != nil {
 		return p, err
 	}
-	network := m.NetworkData
+	network := m.network()
 	if q.IP != "" {
 		if network, err = q.network(m); err != nil {
 			return p, err
 		}
-		p.Patch = append(p.Patch, Op{"add", "/network_data", network})
+		p.Patch = append(p.Patch, Op{"add", "/instance_info/" + hostaddr.InstanceKey, network})
 	}
 	p.connect(image.User, network)
 	keepsDrive := !q.MakesDrive() && m.InstanceInfo["configdrive"] != nil

@@ -44,7 +44,7 @@ func (v *Inventory) Add(n map[string]any, ports []map[string]any) {
 		macs = append(macs, port["address"])
 	}
 	vars := map[string]any{"ferrite_bmc": login["bmc"]}
-	for _, a := range hostaddr.Addresses(objectOf(n["network_data"])) {
+	for _, a := range hostaddr.Addresses(hostaddr.OfInstance(objectOf(n["network_data"]), objectOf(n["instance_info"]))) {
 		if ips = append(ips, a.IP.String()); len(ips) == 1 {
 			vars["ansible_host"] = a.IP.Addr().String()
 		}

@@ -26,7 +26,7 @@ var (
 	objectFields = []string{"extra", "properties", "driver_info"}
 
 	// Fields are those of a node that an export reads.
-	Fields = slices.Concat(plainFields, objectFields, []string{"automated_clean", "traits", "network_data", "provision_state", "instance_uuid", "fault", "driver_internal_info"})
+	Fields = slices.Concat(plainFields, objectFields, []string{"automated_clean", "traits", "network_data", "instance_info", "provision_state", "instance_uuid", "fault", "driver_internal_info"})
 
 	// freeStates are those in which a machine runs no instance.
 	freeStates = []node.State{

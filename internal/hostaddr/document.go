@@ -101,3 +101,19 @@ func text(value any) string {
 	s, _ := value.(string)
 	return s
 }
+
+// InstanceKey is the key of instance_info with the document of one deployment. It ends with the instance, and no ramdisk gets it.
+const InstanceKey = "network_data"
+
+// OfInstance returns the document that a node's instance uses: its own, or else the node's.
+func OfInstance(networkData, instanceInfo map[string]any) map[string]any {
+	if own, _ := instanceInfo[InstanceKey].(map[string]any); len(own) > 0 {
+		return own
+	}
+	return networkData
+}
+
+// Held returns the addresses of a node, and then those of its instance.
+func Held(networkData, instanceInfo map[string]any) []Address {
+	return append(Addresses(networkData), Addresses(OfInstance(nil, instanceInfo))...)
+}

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { Hardware, NodeDetail } from "../api/types";
-import { addressesOf } from "../model/address";
+import { addressesOf, networkOf } from "../model/address";
 import { size, text } from "../model/format";
 import type { Row } from "../model/row";
 import { may } from "../state/session";
@@ -29,7 +29,7 @@ export function RootDisk({ row, node }: { row?: Row; node?: NodeDetail }) {
           const id = disk.name.startsWith("/dev/") ? disk.name : disk.serial || disk.wwn;
           return (
             <option value={id} disabled={!id}>
-              {[disk.name, size(disk.size), disk.model, disk.serial].filter(Boolean).join(" · ")}
+              {[disk.name, size(disk.size), disk.transport, disk.model, disk.serial].filter(Boolean).join(" · ")}
             </option>
           );
         })}
@@ -45,7 +45,7 @@ export function Address({ row, node }: { row: Row; node?: NodeDetail }) {
   return (
     <>
       <div class="fields">
-        <Field name="ip" label="Address/prefix length" placeholder={addressesOf(node?.network_data).join(" ") || "by DHCP"} />
+        <Field name="ip" label="Address/prefix length" placeholder={addressesOf(node && networkOf(node)).join(" ") || "by DHCP"} />
         <Field name="gateway" label="Gateway" />
         <Field name="dns" label="DNS servers" />
       </div>

@@ -71,7 +71,7 @@ export interface Hardware {
   cpu_model: string;
   architecture: string;
   memory_mb: number;
-  disks: { name: string; model: string; serial: string; wwn: string; size: number; type: string }[];
+  disks: { name: string; model: string; serial: string; wwn: string; size: number; type: string; transport?: string }[];
   nics: { name: string; mac: string; speed_mbps: number; switch: string; switch_port: string }[];
   accelerators: { vendor: string; model: string; pci_id: string; pci_address: string }[];
   firmware: { component: string; version: string; device: string }[];

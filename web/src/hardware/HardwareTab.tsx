@@ -86,6 +86,7 @@ export function HardwareTab({ uuid, version }: { uuid: string; version: number }
           Name: disk.name,
           Size: size(disk.size),
           Type: disk.type,
+          Transport: disk.transport ?? "",
           Model: disk.model,
           "Serial number": disk.serial,
           WWN: disk.wwn,

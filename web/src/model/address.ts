@@ -13,6 +13,15 @@ export function addressesOf(networkData: Record<string, unknown> | null | undefi
     .filter((ip) => isIPv4(ip) || /^([\da-f]{0,4}:){2,7}[\da-f]{0,4}$/i.test(ip));
 }
 
+/** Returns the network_data that a node's instance uses: its own, or else the node's. */
+export function networkOf(node: {
+  network_data: Record<string, unknown> | null;
+  instance_info: Record<string, unknown>;
+}): Record<string, unknown> | null {
+  const own = node.instance_info.network_data as Record<string, unknown> | undefined;
+  return addressesOf(own).length ? own! : node.network_data;
+}
+
 /** Returns the command that logs in to an instance, or "". It is pasted into shells, so a user name with other characters is left out. */
 export function sshCommand(networkData: Record<string, unknown> | null, user: unknown): string {
   const [address] = addressesOf(networkData);

@@ -3,7 +3,7 @@
 
 import type { NodeDetail } from "../api/types";
 import { leavesDisks } from "../model/actions";
-import { addressesOf } from "../model/address";
+import { addressesOf, networkOf } from "../model/address";
 import { size } from "../model/format";
 import { rackName } from "../model/place";
 import type { Row } from "../model/row";
@@ -60,7 +60,7 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
         facts={[
           ["Name", row.instance],
           ["UUID", node.instance_uuid],
-          ["Address", addressesOf(node.network_data).join("\n")],
+          ["Address", addressesOf(networkOf(node)).join("\n")],
           ["Owner", row.owner],
           ["Lessee", node.lessee],
           [leavesDisks(row) ? "Image (not written)" : "Image", node.instance_info.image_source],

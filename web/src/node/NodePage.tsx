@@ -7,7 +7,7 @@ import type { Allocation, NodeDetail } from "../api/types";
 import { ConsolePanel } from "../console/ConsolePanel";
 import { HardwareTab } from "../hardware/HardwareTab";
 import { leavesDisks } from "../model/actions";
-import { sshCommand } from "../model/address";
+import { networkOf, sshCommand } from "../model/address";
 import { duration } from "../model/format";
 import type { TimelineEvent } from "../model/timeline";
 import { findRow } from "../state/fleet";
@@ -63,7 +63,7 @@ export function NodePage({ id }: { id: string }) {
     );
 
   const events = timeline.data?.events ?? [];
-  const connect = node && row.provision === "active" && !leavesDisks(row) && sshCommand(node.network_data, node.instance_info.image_user);
+  const connect = node && row.provision === "active" && !leavesDisks(row) && sshCommand(networkOf(node), node.instance_info.image_user);
   const tabs = [
     ...(may("node:console:read") ? ["console"] : []),
     "events",

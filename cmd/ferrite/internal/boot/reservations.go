@@ -26,7 +26,7 @@ func readReservations(ctx context.Context, a *cmdutil.API, log io.Writer) (strin
 		return "", err
 	}
 	defer api.Close()
-	nodes, err := api.ListNodes(ctx, client.Query{Fields: []string{"uuid", "name", "network_data"}, Filter: map[string]string{"include_children": "true"}})
+	nodes, err := api.ListNodes(ctx, client.Query{Fields: []string{"uuid", "name", "network_data", "instance_info"}, Filter: map[string]string{"include_children": "true"}})
 	if err != nil {
 		return "", err
 	}
@@ -40,23 +40,31 @@ func readReservations(ctx context.Context, a *cmdutil.API, log io.Writer) (strin
 }
 
 // reservations gives each port the first IPv4 address that its own node has for it, so no project can direct another's machine (A6). An
-// address with several claims is left out, because dnsmasq would not start.
+// address with several claims is left out, because dnsmasq would not start. That of an instance yields to those of nodes, since a lessee
+// can write it.
 func reservations(nodes []*client.Node, ports []*client.Port) (_ string, warnings []string) {
 	type claim struct{ node, mac string }
 	nodeOf, served, claims := map[string]string{}, map[string]bool{}, map[netip.Addr][]claim{}
 	for _, p := range ports {
 		nodeOf[p.Address] = p.NodeUUID
 	}
-	for _, n := range nodes {
-		for _, a := range hostaddr.Addresses(n.NetworkData) {
+	add := func(n *client.Node, document map[string]any, taken map[netip.Addr][]claim) {
+		for _, a := range hostaddr.Addresses(document) {
 			switch ip, name := a.IP.Addr(), cmp.Or(n.Name, n.UUID); {
-			case !ip.Is4() || a.MAC == "":
+			case !ip.Is4() || a.MAC == "" || taken[ip] != nil:
 			case nodeOf[a.MAC] != n.UUID:
 				warnings = append(warnings, fmt.Sprintf("%s is not reserved: %s has no port %s", ip, name, a.MAC))
 			case !served[a.MAC]:
 				served[a.MAC], claims[ip] = true, append(claims[ip], claim{name, a.MAC})
 			}
 		}
+	}
+	for _, n := range nodes {
+		add(n, n.NetworkData, nil)
+	}
+	ofNodes := maps.Clone(claims)
+	for _, n := range nodes {
+		add(n, hostaddr.OfInstance(nil, n.InstanceInfo), ofNodes)
 	}
 	var lines strings.Builder
 	for _, ip := range slices.SortedFunc(maps.Keys(claims), netip.Addr.Compare) {
