@@ -156,7 +156,7 @@ var house = map[string]place{
 	"cmd/ferrite/internal/cmdutil":  {5, []string{"client", "cmd/ferrite/internal/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},
 	"cmd/ferrite/internal/consent":  {5, []string{"client", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node"}, "shows what a command would destroy, and asks"},
 	"cmd/ferrite/internal/batch":    {5, []string{"client", "httpapi/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/ui", "node", "selector"}, "one request to many nodes"},
-	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "node"}, "the deployment of an image, for node deploy and the demo"},
+	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "inventory", "node"}, "the deployment of an image, for node deploy and the demo"},
 	"cmd/ferrite/internal/settings": {5, []string{"conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
 	"cmd/ferrite/internal/*": {5, append([]string{"cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
@@ -191,7 +191,7 @@ type largeType struct {
 var largeTypes = []largeType{
 	{pkg: "node", name: "step", methods: 276, helpers: 0, entry: "apply"},
 
-	{pkg: "httpapi", name: "request", methods: 196, helpers: 43},
+	{pkg: "httpapi", name: "request", methods: 195, helpers: 43},
 
 	{pkg: "bmc/redfish", name: "machine", methods: 154, helpers: 8},
 

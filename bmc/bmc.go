@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"time"
 
+	"ferrite/internal/diskimage"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -227,6 +228,8 @@ type Driver struct {
 	Ramdisk RamdiskValidator
 	Image   ImageValidator // set together with Ramdisk
 	Agent   AgentValidator
+	// ExamineImage returns what the image of a node holds, as far as a few short reads show it; nil = the driver writes none.
+	ExamineImage func(ctx context.Context, n *node.Node) diskimage.Content
 	// CheckReturn reports that an instance lacks the files to boot again after a service or rescue; nil = it needs none.
 	CheckReturn func(ctx context.Context, n *node.Node) error
 

@@ -64,6 +64,9 @@ type Node struct {
 	ServiceStep    map[string]any `json:"service_step"`
 	RaidConfig     map[string]any `json:"raid_config"`
 
+	TargetRaidConfig     map[string]any `json:"target_raid_config"`
+	InspectionFinishedAt *time.Time     `json:"inspection_finished_at"`
+
 	BIOSInterface       string `json:"bios_interface"`
 	BootInterface       string `json:"boot_interface"`
 	ConsoleInterface    string `json:"console_interface"`

@@ -51,7 +51,7 @@ func (c *Conductor) makeAPI() error {
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
 		Changes: &c.shelf, Placement: func() uint64 { return c.placement.View().Digest() },
 		RamdiskLogs: c.ramdiskLogs, Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
-		NamedImages: &c.shelf, CacheState: c.cacheState,
+		NamedImages: &c.shelf, CacheState: c.cacheState, ExamineImage: c.hardware.examineImage,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Compactor: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 		Doubts: doubts{&c.shelf}, Teardowns: teardownLimit{c}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",

@@ -16,6 +16,7 @@ import (
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
+	"ferrite/internal/diskimage"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/openstack/glance"
@@ -154,6 +155,8 @@ type Config struct {
 
 	NamedImages namedimages.Store                 // below /v1/x/images; nil = 404
 	CacheState  func(url, checksum string) string // of an image on this conductor; needed with NamedImages
+	// ExamineImage returns what the image of a node holds; nil = none is read.
+	ExamineImage func(context.Context, *node.Node) diskimage.Content
 
 	Dashboard Files    // below /ui; nil = 404
 	Hosts     []string // further names by which browsers may reach a loopback API without users

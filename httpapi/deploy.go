@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
+	"time"
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/auth"
@@ -28,7 +29,7 @@ func deployRoutes() []route {
 	image := openapi.Object("name!", "string", "url!", "string", "checksum", "string", "format", "string", "user", "string")
 	return []route{{
 		method: post, path: "/x/nodes/{node}/deploy", rule: policy.Must("node:set_provision_state"), handle: strict(deployNode), asks: true, rank: node.RankCommand,
-		doc: openapi.Call("Deploy an image with SSH keys, root disk and address", http.StatusAccepted, openapi.For[instance.Request]("Deployment"), openapi.For[instance.Outcome]("Deployed")),
+		doc: openapi.Call("Deploy an image with SSH keys, root disk and address", http.StatusAccepted, openapi.For[instance.Request]("Deployment"), openapi.For[instance.Answer]("Deployed")),
 	}, {
 		method: get, path: "/x/images", rule: policy.Must("image:get"), handle: strict(withCatalog(listImages)),
 		doc: openapi.OK("List named images", openapi.For[imageList]("Images")),
@@ -121,7 +122,7 @@ func parseDeployment(body []byte, several bool) (q instance.Request, _ error) {
 	return q, nil
 }
 
-// deploymentArg is the argument that makes a provision job deploy in one step. An earlier version that runs such a job refuses each node.
+// deploymentArg is the argument that makes a provision job deploy in one step. Release da067ff refuses each node of such a job.
 const deploymentArg = "deployment"
 
 func checkDeploymentJob(target string, args map[string]any) error {
@@ -179,7 +180,7 @@ func (r *request) deploy(body []byte) error {
 	if err != nil {
 		return err
 	} else if q.DryRun || plan.Unchanged {
-		return r.document(plan.Outcome)
+		return r.document(plan.Answer)
 	}
 	r.params[0], r.precondition = prepared.UUID, node.Precondition{Kind: uint8(persistence.KindNode), UUID: prepared.UUID, Version: prepared.Outer}
 	if err := r.s.fresh(r); err != nil {
@@ -189,18 +190,28 @@ func (r *request) deploy(body []byte) error {
 	if err := r.provision("active", map[string]any{"configdrive": plan.Drive}); err != nil {
 		return err
 	}
-	return r.marshal(http.StatusAccepted, plan.Outcome)
+	return r.marshal(http.StatusAccepted, plan.Answer)
 }
 
 func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Plan, error) {
-	image, err := q.Source(r.namedImage)
+	image, err := q.Source(namedimages.Catalog{Store: r.s.cfg.NamedImages}.Find)
 	if err != nil {
 		return instance.Plan{}, err
 	}
 	store, skills := r.s.cfg.Reader, r.s.cfg.Hardware.Drivers().Of(n, "deploy")
 	m := instance.Machine{
-		Node: n, WritesDisks: !skills.Pretends && !skills.Netboot, FromMemory: skills.Netboot, Ports: persistence.Of[inventory.Port](store, n.UUID),
-		Holder: func(ip netip.Addr) string { return r.holderOf(ip, n) },
+		Node: n, WritesDisks: !skills.Pretends && !skills.Netboot, FromMemory: skills.Netboot, OwnSteps: skills.Install != nil,
+		Ports: persistence.Of[inventory.Port](store, n.UUID), Holder: func(ip netip.Addr) string { return r.holderOf(ip, n) }, Now: time.Now(),
+	}
+	asked := image.On(n)
+	barred := cmp.Or(r.require(policy.Must("node:update_instance_info"), targetOf(n)), r.guardMembers("instance_info", nil, asked.InstanceInfo))
+	if barred == nil && m.WritesDisks && r.s.cfg.ExamineImage != nil { // nothing is fetched for a caller who will be refused
+		r.leave()
+		ctx, _ := r.job.decorate(node.Meta{})
+		m.Image = r.s.cfg.ExamineImage(ctx, asked)
+	}
+	if !m.Image.Seen && q.Found != nil {
+		m.Image = q.Found.Content
 	}
 	if r.require(policy.Must("node:inventory:get"), targetOf(n)) == nil {
 		if h, ok := persistence.One[inventory.Hardware](store, n.UUID); ok {
@@ -214,13 +225,6 @@ func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Pla
 		err = errors.New("it is active with this image already")
 	}
 	return plan, err
-}
-
-func (r *request) namedImage(name string) (instance.Image, error) {
-	if r.s.cfg.NamedImages == nil {
-		return instance.Image{}, instance.UnknownImage(name)
-	}
-	return namedimages.Catalog{Store: r.s.cfg.NamedImages}.Find(name)
 }
 
 // holderOf names another node with an address. Only nodes of the same owner count: projects may use the same networks (A2, A6).

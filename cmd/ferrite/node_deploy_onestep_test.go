@@ -4,13 +4,15 @@
 package main
 
 import (
+	"bytes"
+	"compress/gzip"
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
 	"os"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -36,7 +38,7 @@ func succeeds(t *testing.T, line string) string {
 
 // inspectedRack has the available machines n1 to n3 with simulated agents, and the images "a" and "b".
 func inspectedRack(t *testing.T) *client.Client {
-	files := images(t, map[string]string{"/a.raw": strings.Repeat("a disk ", 5000), "/b.raw": strings.Repeat("b disk ", 5000)})
+	files := images(t, map[string]string{"/a.raw": aDisk, "/b.raw": aDisk + "b"})
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	require.NoError(t, free.Close())
@@ -71,6 +73,35 @@ func inspectedRack(t *testing.T) *client.Client {
 	return client.New(c.APIURL())
 }
 
+// refusesWhatCannotBootOrFit tries each way to a deployment on n1 and n3, and leaves them available and without an instance_info.
+func refusesWhatCannotBootOrFit(t *testing.T, api *client.Client) {
+	var packed bytes.Buffer
+	z := gzip.NewWriter(&packed)
+	_, _ = z.Write([]byte("hsqs\x00"))
+	require.NoError(t, z.Close())
+	huge := []byte{'Q', 'F', 'I', 0xfb, 7: 3, 23: 16, 26: 1, 38: 8, 45: 1, 103: 104, 128 << 10: 0} // a blank disk of 1 TiB
+	huge[64<<10+1] = 0xff                                                                          // whose first table is out of reach
+	content := map[string]string{"/bare": "hsqs\x00", "/huge": string(huge), "/bare.gz": packed.String()}
+	files := images(t, content)
+	require.NoError(t, os.WriteFile("user-data", []byte("#cloud-config\n"), 0o600))
+	for name, want := range map[string]string{"bare": "a SquashFS file system without a partition table", "huge": "more than the root disk /dev/sd"} {
+		succeeds(t, "image add "+name+" "+files+"/"+name)
+		for _, image := range []string{name, files + "/" + name} {
+			for _, options := range []string{"", " --dry-run", " --root-disk sda", " --config-drive user-data --dry-run", " n3 --yes"} {
+				assert.Regexp(t, "(?s)^1\n.*"+want, transcript("node deploy n1 --image "+image+options), image+options)
+			}
+		}
+		succeeds(t, "image delete "+name)
+		for _, way := range []string{"http", "local"} {
+			succeeds(t, fmt.Sprintf("node set n3 instance_info.image_source=%s/%s instance_info.image_checksum=%x instance_info.image_download_source=%s",
+				files, name, sha256.Sum256([]byte(content["/"+name])), way))
+			require.ErrorContains(t, api.SetProvisionWith(t.Context(), "n3", "active", map[string]any{}), want, way)
+		}
+	}
+	assert.Regexp(t, "(?s)^1\n.*without a partition table", transcript("node deploy n3 --wait --image "+files+"/bare.gz"))
+	succeeds(t, "node provision undeploy n3 --wait")
+}
+
 func TestDeploymentInOneStep(t *testing.T) {
 	slow.Test(t, "simulated machines boot three times")
 	api := inspectedRack(t)
@@ -83,11 +114,13 @@ func TestDeploymentInOneStep(t *testing.T) {
 	const row = `n1 +n1.example +/dev/sda \(\d+ GiB, .*\) +ssh debian@192.0.2.7\n`
 	assert.Regexp(t, row, succeeds(t, "node deploy n1 --dry-run"+options))
 	assert.Regexp(t, `(?s)^1\n.*no disk matches`, transcript("node deploy n1 --image a --root-disk sdz"))
+	refusesWhatCannotBootOrFit(t, api)
 	assert.Empty(t, info("n1"))
 	assert.Regexp(t, `\na .* absent `, succeeds(t, "image list"))
 
 	assert.Regexp(t, row, succeeds(t, "node deploy n1 --wait"+options))
 	assert.Contains(t, info("n1")["root_device"], "serial")
+	assert.Contains(t, info("n1"), "network_data")
 	assert.Regexp(t, `\na .* cached .*\nb .* absent `, succeeds(t, "image list"))
 	assert.Contains(t, succeeds(t, "node deploy n1"+options), "active with this image already")
 	assert.Contains(t, transcript("node deploy n1 --image b"), "left alone")

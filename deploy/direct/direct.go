@@ -15,6 +15,7 @@ import (
 	"ferrite/deploy/imageserver"
 	"ferrite/deploy/imageserver/registry"
 	"ferrite/internal/byteshare"
+	"ferrite/internal/diskimage"
 	"ferrite/node"
 )
 
@@ -89,10 +90,11 @@ type deployer interface {
 	bmc.AgentProber
 	bmc.RamdiskValidator
 	bmc.ImageValidator
+	examineImage(ctx context.Context, n *node.Node) diskimage.Content
 }
 
 func deployDriver(d deployer) *bmc.Driver {
-	return &bmc.Driver{Skills: &Skills, Steps: d, Follower: d, Prober: d, Ramdisk: d, Image: d}
+	return &bmc.Driver{Skills: &Skills, Steps: d, Follower: d, Prober: d, Ramdisk: d, Image: d, ExamineImage: d.examineImage}
 }
 
 // runner talks to the agents.

@@ -43,7 +43,10 @@ const (
 
 // fetchImage runs or follows StepImage. It changes no machine, so it needs no permit.
 func (r *runner) fetchImage(ctx context.Context, n *node.Node, wait time.Duration) (bmc.StepResult, error) {
-	_, err := r.getImage(ctx, n, wait)
+	img, err := r.getImage(ctx, n, wait)
+	if err == nil {
+		err = r.checkFetched(n, img)
+	}
 	return fileResult(err)
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
+	"ferrite/deploy/instance"
 	"ferrite/node"
 )
 
@@ -40,7 +41,7 @@ func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall)
 		return bmc.StepResult{}, err
 	}
 	result, err := r.installBootLoader(ctx, a, c)
-	if partitions(c.Node) { // a new agent would not know which partitions were written
+	if instance.HasPartitionImage(c.Node) { // a new agent would not know which partitions were written
 		return result, err
 	}
 	return result, gone(err, err)
@@ -49,7 +50,7 @@ func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall)
 // checkBootLoader refuses an installation that needs the image's grub-install, unless the operator allows that. Agents that honour
 // the option would refuse it only after the image is written, with UEFI too; older ones ignore the option.
 func (r *runner) checkBootLoader(n *node.Node) error {
-	if r.cfg.BIOSBootLoader || !partitions(n) && (!softwareRAID(n) || n.DeployBootMode(r.cfg.DefaultBootMode) == "uefi") {
+	if r.cfg.BIOSBootLoader || !instance.HasPartitionImage(n) && (!softwareRAID(n) || n.DeployBootMode(r.cfg.DefaultBootMode) == "uefi") {
 		return nil
 	}
 	return errors.New("partition images, and software RAID in legacy BIOS mode, may run the image's grub-install as root in the ramdisk: " +
@@ -58,7 +59,7 @@ func (r *runner) checkBootLoader(n *node.Node) error {
 
 func (r *runner) installBootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	mode := c.Node.DeployBootMode(r.cfg.DefaultBootMode)
-	if mode != "uefi" && !partitions(c.Node) && !softwareRAID(c.Node) {
+	if mode != "uefi" && !instance.HasPartitionImage(c.Node) && !softwareRAID(c.Node) {
 		return bmc.StepResult{}, nil
 	}
 	if c.Again {
@@ -78,7 +79,7 @@ func (r *runner) installBootLoader(ctx context.Context, a *agent.Agent, c bmc.St
 	if given := str(c.Node.InstanceInfo, "image_rootfs_uuid"); given != "" && softwareRAID(c.Node) {
 		root = given
 	}
-	if root == nil && partitions(c.Node) { // the agent would install nothing and report success
+	if root == nil && instance.HasPartitionImage(c.Node) { // the agent would install nothing and report success
 		return bmc.StepResult{}, errors.New("the agent has restarted since write_image and does not know the root partition: deploy again, without a reboot between priorities 80 and 60")
 	}
 	switch unknown := root == nil || root == noDiskID; {

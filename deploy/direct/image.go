@@ -14,6 +14,7 @@ import (
 
 	"ferrite/deploy/configdrive"
 	"ferrite/deploy/image"
+	"ferrite/deploy/instance"
 	"ferrite/internal/redact"
 	"ferrite/node"
 )
@@ -46,7 +47,7 @@ func (r *runner) ValidateImage(n *node.Node) error {
 	if err := r.checkBootLoader(n); err != nil {
 		return err
 	}
-	if partitions(n) {
+	if instance.HasPartitionImage(n) {
 		if _, err := readLayout(n); err != nil {
 			return err
 		}
@@ -100,7 +101,7 @@ func (c Config) imageArgs(n *node.Node, given map[string]any) (map[string]any, e
 		return nil, err
 	}
 	maps.Copy(info, proxies)
-	if partitions(n) {
+	if instance.HasPartitionImage(n) {
 		l, err := readLayout(n)
 		if err != nil {
 			return nil, err

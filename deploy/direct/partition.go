@@ -10,6 +10,7 @@ import (
 	"math"
 	"strconv"
 
+	"ferrite/deploy/instance"
 	"ferrite/node"
 )
 
@@ -19,17 +20,6 @@ const (
 	// largestSize bounds each partition size in its own unit.
 	largestSize = 1 << 24
 )
-
-// partitions reports whether the image is a partition image.
-func partitions(n *node.Node) bool {
-	if kind := str(n.InstanceInfo, "image_type"); kind != "" {
-		return kind == "partition"
-	}
-	if img, ok := n.CheckedImage(); ok {
-		return img.Partition
-	}
-	return str(n.InstanceInfo, "kernel") != "" && str(n.InstanceInfo, "ramdisk") != ""
-}
 
 // layout is the partitioning that instance_info asks for.
 type layout struct {
@@ -126,10 +116,10 @@ func (l layout) imageInfo(n *node.Node, mode string) map[string]any {
 // writtenLayout records the sizes of a partition image that is now on the disk. A whole-disk image removes them.
 func writtenLayout(n *node.Node) *node.Learned {
 	l, err := readLayout(n)
-	if !partitions(n) && n.DriverInternalInfo[deployedLayout] != nil {
+	if !instance.HasPartitionImage(n) && n.DriverInternalInfo[deployedLayout] != nil {
 		return &node.Learned{Internal: map[string]any{deployedLayout: nil}}
 	}
-	if err != nil || !partitions(n) {
+	if err != nil || !instance.HasPartitionImage(n) {
 		return nil
 	}
 	return &node.Learned{Internal: map[string]any{deployedLayout: l.sizes()}}

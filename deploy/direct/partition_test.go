@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/deploy/instance"
 	"ferrite/node"
 )
 
@@ -19,7 +20,7 @@ func TestPartitionSizes(t *testing.T) {
 	require.Subset(t, args["image_info"], map[string]any{
 		"root_mb": 10240.0, "swap_mb": 0.0, "ephemeral_mb": 2048.0, "ephemeral_format": "ext4", "preserve_ephemeral": false,
 	})
-	require.False(t, partitions(&node.Node{InstanceInfo: node.With(info, "image_type", "whole-disk")}))
+	require.False(t, instance.HasPartitionImage(&node.Node{InstanceInfo: node.With(info, "image_type", "whole-disk")}))
 
 	for _, key := range []string{"root_gb", "swap_mb", "ephemeral_gb", "preserve_ephemeral"} {
 		for _, bad := range []any{"10G", "NaN", "", -1.0, 1.5, 1e30, []any{}} {

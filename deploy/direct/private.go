@@ -69,7 +69,7 @@ func (s *sources) withFetchedDrive(ctx context.Context, n *node.Node) *node.Node
 	if !isPrivate(s.local, source) {
 		return n
 	}
-	drive, _ := s.shared(ctx, "drive "+source, func(ctx context.Context) (string, error) {
+	drive, _ := shared(ctx, &s.reads, "drive "+source, func(ctx context.Context) (string, error) {
 		if file, _ := s.readStart(ctx, source, maxFetchedDrive); len(file) < maxFetchedDrive {
 			return configdrive.Downloaded(file), nil
 		}

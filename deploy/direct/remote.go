@@ -41,7 +41,7 @@ func (s *sources) examined(ctx context.Context, n *node.Node, permitted image.Fo
 		})
 	}
 	if isWebURL(file) && toldByLength(algo) {
-		sum, errSum = s.shared(ctx, "sum "+file+" "+source, func(ctx context.Context) (string, error) { return s.readSum(ctx, file, source) })
+		sum, errSum = shared(ctx, &s.reads, "sum "+file+" "+source, func(ctx context.Context) (string, error) { return s.readSum(ctx, file, source) })
 	}
 	both.Wait()
 	switch {
@@ -62,25 +62,25 @@ func (s *sources) examined(ctx context.Context, n *node.Node, permitted image.Fo
 const answerKnown = 2 * time.Second
 
 // shared reads once for all nodes that ask at about the same time.
-func (s *sources) shared(ctx context.Context, key string, read func(context.Context) (string, error)) (string, error) {
-	first, _ := s.reads.LoadOrStore(key, sync.OnceValues(func() (answer string, err error) {
+func shared[T comparable](ctx context.Context, reads *sync.Map, key string, read func(context.Context) (T, error)) (T, error) {
+	first, _ := reads.LoadOrStore(key, sync.OnceValues(func() (answer T, err error) {
 		defer func() {
 			known := answerKnown
-			if answer == "" && err == nil { // each try at a server that only the machines reach may take sourceWait
+			if answer == *new(T) && err == nil { // each try at a server that only the machines reach may take sourceWait
 				known = sourceKnown
 			}
-			time.AfterFunc(known, func() { s.reads.Delete(key) })
+			time.AfterFunc(known, func() { reads.Delete(key) })
 		}()
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sourceWait) // others wait for it too
 		defer cancel()
 		return read(ctx)
 	}))
-	return first.(func() (string, error))()
+	return first.(func() (T, error))()
 }
 
 // head is readHead, shared between nodes.
 func (s *sources) head(ctx context.Context, source string) (string, error) {
-	return s.shared(ctx, "head "+source, func(ctx context.Context) (string, error) { return s.readHead(ctx, source) })
+	return shared(ctx, &s.reads, "head "+source, func(ctx context.Context) (string, error) { return s.readHead(ctx, source) })
 }
 
 // readHead returns the first bytes of an image, or "" if they cannot be read from here.

@@ -78,6 +78,9 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 		missing = cmp.Or(<-answers, missing)
 	}
 	if missing == nil && image {
+		if err := r.checkContent(n, r.examineImage(ctx, n), nil); err != nil {
+			return fmt.Errorf("%w; nothing was done to the machine", err)
+		}
 		return r.checkDrive(ctx, n, true)
 	}
 	return missing

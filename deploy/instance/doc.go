@@ -7,7 +7,7 @@
 //
 // [Request.Check] refuses what would be wrong for every node. [Request.Plan] applies the request to one [Machine], and returns the patch
 // and the config drive for Ironic's two requests. The API's deployment in one step sends them, and so does the command line where it needs
-// no such route.
+// no such route. [Machine.CheckImage] is the part that the deploy driver also applies to a plain provision request.
 //
 // # Concurrency
 //

@@ -13,7 +13,9 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/internal/diskimage"
 	"ferrite/internal/redact"
+	"ferrite/node"
 )
 
 // Image is a disk image. One in the site's catalog has a name.
@@ -100,6 +102,33 @@ func (i Image) info() map[string]string {
 		info["image_os_hash_value"], info["image_checksum"] = strings.ToLower(i.Checksum), ""
 	}
 	return info
+}
+
+// On returns a copy of a node that names this image.
+func (i Image) On(n *node.Node) *node.Node {
+	n = n.Clone()
+	for key, value := range i.info() {
+		if n.InstanceInfo = node.Without(n.InstanceInfo, key); value != "" {
+			n.InstanceInfo = node.With(n.InstanceInfo, key, value)
+		}
+	}
+	return n
+}
+
+// observed returns the image with the format that has been seen. One that is only declared may be a guess: release e546c4e has stored raw
+// for each image that its command could not read. An agent writes a raw image unseen, so the user is warned if nobody has seen it.
+func (i Image) observed(content diskimage.Content) (_ Image, warnings []string) {
+	path, _, _ := strings.Cut(i.URL, "?")
+	unseen := !content.Seen && isWeb(i.URL) && !strings.HasSuffix(path, ".raw")
+	switch {
+	case content.Seen && (i.Format != "" || isWeb(i.URL)): // a file or a tag may hold another format at the next rebuild
+		i.Format = content.Format
+	case unseen && i.Format == "raw":
+		warnings = append(warnings, "the image could not be read, and is written unseen because its format is given as raw: if it is qcow2, give that with --format")
+	case unseen && i.Format == "":
+		warnings = append(warnings, "the image could not be read, so the agent must find its format, which fails for a raw image: if it is one, give that with --format")
+	}
+	return i, warnings
 }
 
 // isIn reports whether an instance_info names this image.

@@ -11,9 +11,10 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
+	"ferrite/internal/diskimage"
 	"ferrite/internal/hostaddr"
-	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -23,7 +24,12 @@ type Machine struct {
 	*node.Node
 	WritesDisks bool  // its deploy interface does
 	FromMemory  bool  // its deploy interface boots the kernel and the ramdisk of instance_info instead
+	OwnSteps    bool  // its deploy interface leaves the image to other steps than write_image, so it need not be a disk
 	Disks       []any // of its inventory; nil = not known
+
+	Image diskimage.Content // as far as anybody has read it
+	Steps []node.StepSpec   // of the deployment, if they are known
+	Now   time.Time         // to judge the age of the inventory
 
 	// Only a request with an ip needs these.
 	Ports  []*inventory.Port
@@ -47,16 +53,22 @@ type Outcome struct {
 	Warnings  []string `json:"warnings"`
 }
 
+// Answer is the API's answer to a request.
+type Answer struct {
+	Outcome
+	Image diskimage.Content `json:"image"` // as the plan knows it
+}
+
 // Plan is a deployment of one node. Both requests must be conditional on the node's version, because the plan holds for that one only.
 type Plan struct {
-	Outcome
+	Answer
 	Patch []Op
 	Drive any // nil = none
 }
 
 // Plan applies a checked request to a machine.
 func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
-	p.Addresses, p.Warnings = []string{}, []string{}
+	p.Addresses, p.Warnings, p.Image = []string{}, []string{}, m.Image
 	name := cmp.Or(m.Name, m.UUID)
 	switch { // instance_info records what a machine runs and what a rebuild installs, so these come before any change
 	case !m.WritesDisks && !m.FromMemory:
@@ -72,12 +84,18 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 	case m.Maintenance:
 		return p, errors.New("it is in maintenance and was left alone")
 	}
+	image, unseen := image.observed(m.Image)
 	p.setImage(image, m.InstanceInfo)
 	if m.FromMemory {
 		p.Warnings = append(p.Warnings, fmt.Sprintf(`the image is not used and no disk is written: deploy interface %q boots the kernel and ramdisk, or the boot_iso, `+
 			`of instance_info; "ferrite node provision deploy" does that without an image`, m.Interfaces["deploy"]))
-	} else if err := p.chooseDisk(q.RootDisk, m); err != nil {
-		return p, err
+	} else {
+		if !m.OwnSteps {
+			p.Warnings = append(p.Warnings, unseen...)
+		}
+		if err := p.chooseDisk(q, m); err != nil {
+			return p, err
+		}
 	}
 	network := m.network()
 	if q.IP != "" {
@@ -119,31 +137,6 @@ func (p *Plan) makeDrive(q Request, name string, network map[string]any) error {
 		drive["network_data"] = network
 	}
 	p.Drive, p.Hostname, p.Warnings = drive, q.hostname(name), append(p.Warnings, warnings...)
-	return nil
-}
-
-// chooseDisk stores the user's choice as a hint. Without one, it only shows what the agent is expected to take.
-func (p *Plan) chooseDisk(choice string, m Machine) error {
-	if choice == "" {
-		disk, _ := rootdevice.Choose(m.Disks, m.Properties, m.InstanceInfo)     // hints may mean a RAID volume that is newer than the inventory
-		if name, _ := disk["name"].(string); strings.HasPrefix(name, "/dev/") { // a BMC lists drives that the agent may not see
-			p.RootDisk = rootdevice.Label(disk)
-		}
-		if len(m.Disks) > 1 && !rootdevice.HasHints(m.Properties, m.InstanceInfo) {
-			p.Warnings = append(p.Warnings, "no root disk is chosen, so the smallest of at least 4 GiB is overwritten")
-		} else if rootdevice.HasHints(m.Properties, nil) && rootdevice.HasHints(nil, m.InstanceInfo) {
-			p.Warnings = append(p.Warnings, "instance_info.root_device, which an earlier attempt may have left, overrides properties.root_device")
-		}
-		return nil
-	}
-	if len(m.Disks) == 0 {
-		return errors.New("its disks are not known: inspect it before you choose a root disk")
-	}
-	disk, hints, err := rootdevice.Pick(m.Disks, m.Properties, choice)
-	if err != nil {
-		return fmt.Errorf("root disk: %w", err)
-	}
-	p.RootDisk, p.Patch = rootdevice.Label(disk), append(p.Patch, Op{"add", "/instance_info/" + rootdevice.HintsKey, hints})
 	return nil
 }
 

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"ferrite/deploy/configdrive"
+	"ferrite/internal/diskimage"
 	"ferrite/internal/hostaddr"
 )
 
@@ -25,13 +26,28 @@ type Request struct {
 	UserData string `json:"user_data,omitempty"`
 	Hostname string `json:"hostname,omitempty"`  // may contain {name}; "" = the node's name
 	RootDisk string `json:"root_disk,omitempty"` // see rootdevice.Pick
-	IP       string `json:"ip,omitempty"`        // replaces the node's network_data
+	IP       string `json:"ip,omitempty"`        // of this instance; the node keeps its own network_data
 	Gateway  string `json:"gateway,omitempty"`
 	DNS      string `json:"dns,omitempty"`
 	MAC      string `json:"mac,omitempty"` // of the port that gets IP
 	DryRun   bool   `json:"dry_run,omitempty"`
 
 	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
+
+	Found *Found `json:"found,omitempty"` // with a URL. Release e546c4e refuses a request with it
+}
+
+// Found is what the sender of a request has found out about the image at its URL.
+type Found struct {
+	Name    string            `json:"name,omitempty"` // under which the catalog had it
+	User    string            `json:"user,omitempty"`
+	Content diskimage.Content `json:"content,omitzero"`
+}
+
+// Pinned returns the request for an image as it is now, whatever becomes of its name.
+func (q Request) Pinned(image Image, content diskimage.Content) Request {
+	q.Image, q.Checksum, q.Format, q.Found = image.URL, image.Checksum, image.Format, &Found{image.Name, image.User, content}
+	return q
 }
 
 // nodeName stands for the node's name in a host name.
@@ -69,7 +85,11 @@ func (q Request) Source(named func(name string) (Image, error)) (Image, error) {
 		return named(q.Image)
 	}
 	image := Image{URL: q.Image, Checksum: strings.TrimSpace(q.Checksum), Format: q.Format}
-	return image, image.check()
+	if q.Found == nil || q.Found.Name == "" {
+		return image, image.check()
+	}
+	image.Name, image.User = q.Found.Name, q.Found.User
+	return image, image.CheckNamed()
 }
 
 var (

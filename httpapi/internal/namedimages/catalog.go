@@ -29,13 +29,15 @@ type Store interface {
 	ReadIndex(context.Context) (node.Rev, error)
 }
 
-// Catalog is the named images in a store.
+// Catalog is the named images in a store. Without a store it is empty.
 type Catalog struct{ Store Store }
 
 type byName = map[string]instance.Image
 
 func (c Catalog) read() (all byName, _ node.Rev, err error) {
-	all = byName{}
+	if all = (byName{}); c.Store == nil {
+		return all, 0, nil
+	}
 	record, _ := c.Store.Get(key)
 	if data, ok := record.Value.([]byte); ok {
 		err = json.Unmarshal(data, &all)

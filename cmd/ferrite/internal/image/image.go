@@ -38,7 +38,7 @@ func explain(err error, a *cmdutil.API) error {
 }
 
 func newAdd(a *cmdutil.API) *cobra.Command {
-	var checksum, user string
+	var checksum, format, user string
 	var replace bool
 	c := &cobra.Command{
 		Use: "add IMAGE URL", Short: "Give an image a name", Args: cmdutil.ExactArgs("IMAGE", "URL"),
@@ -53,7 +53,7 @@ with --replace.`,
 		Example: "  ferrite image add debian-13 http://images.example/debian-13.qcow2 --ssh-user debian\n" +
 			"  ferrite image add web file:///srv/images/web.raw --replace",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			image, err := install.Name(c.Context(), c.ErrOrStderr(), client.Image{Name: args[0], URL: args[1], Checksum: checksum, User: user})
+			image, err := install.Name(c.Context(), c.ErrOrStderr(), client.Image{Name: args[0], URL: args[1], Checksum: checksum, Format: format, User: user})
 			if err != nil {
 				return err
 			}
@@ -67,6 +67,7 @@ with --replace.`,
 		}),
 	}
 	c.Flags().StringVar(&checksum, "checksum", "", "its SHA-256 or SHA-512, or the URL of a file with sums")
+	c.Flags().StringVar(&format, "format", "", "raw or qcow2, for an image that only the machines reach")
 	c.Flags().StringVar(&user, "ssh-user", "", "the image's default account, for the ssh command that a deployment prints")
 	c.Flags().BoolVar(&replace, "replace", false, "replace another image with this name")
 	return c

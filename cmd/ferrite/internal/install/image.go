@@ -4,6 +4,7 @@
 package install
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -12,6 +13,7 @@ import (
 	"net/http"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,6 +23,7 @@ import (
 	"ferrite/deploy/image"
 	"ferrite/deploy/imageserver/registry"
 	"ferrite/deploy/instance"
+	"ferrite/internal/diskimage"
 )
 
 // Image is what nodes are installed from, as instance_info names it.
@@ -35,21 +38,32 @@ var sumFiles = []string{"IMAGE.sha256", "SHA256SUMS", "SHA512SUMS", "IMAGE.SHA25
 // imageAnswers is how long a server may take to begin an answer.
 const imageAnswers = 20 * time.Second
 
-// Describe leaves a file:// or oci:// image to the conductors, which have the file and find its format and sum.
-func Describe(ctx context.Context, log io.Writer, source, checksum string) (Image, error) {
-	if registry.Names(source) {
-		if _, err := registry.Repository(source); err != nil {
-			return Image{}, cmdutil.Usagef("image: %w", err)
+// imageExamined is how long the few reads for an image's size and partition table may take.
+const imageExamined = 10 * time.Second
+
+// Describe completes an image from its URL, and returns what it holds. It leaves a file:// or oci:// image to the conductors, which have
+// the file and find its format and sum.
+func Describe(ctx context.Context, log io.Writer, given Image) (found Image, content diskimage.Content, err error) {
+	if !slices.Contains([]string{"", image.Raw, image.QCOW2}, given.Format) {
+		return given, content, cmdutil.Usagef("--format is %q: wanted raw or qcow2", given.Format)
+	}
+	if registry.Names(given.URL) {
+		if _, err := registry.Repository(given.URL); err != nil {
+			return given, content, cmdutil.Usagef("image: %w", err)
 		}
-		return Image{URL: source, Checksum: checksum}, nil
+		return given, content, nil
 	}
-	if !strings.HasPrefix(source, "file:///") {
-		return FindImage(ctx, log, source, checksum)
+	if strings.HasPrefix(given.URL, "file:///") {
+		if err := (image.Source{URL: given.URL, Checksum: given.Checksum}).Validate(); err != nil {
+			return given, content, cmdutil.Usage(err)
+		}
+		return given, content, nil
 	}
-	if err := (image.Source{URL: source, Checksum: checksum}).Validate(); err != nil {
-		return Image{}, cmdutil.Usage(err)
+	found, readable, err := findImage(ctx, log, given)
+	if err == nil && readable {
+		content = examine(ctx, given.URL)
 	}
-	return Image{URL: source, Checksum: checksum}, nil
+	return found, content, err
 }
 
 // Name completes an image for the catalog. It checks what it can before it reads the image, which may take minutes.
@@ -57,64 +71,104 @@ func Name(ctx context.Context, log io.Writer, given Image) (Image, error) {
 	if err := instance.Image(given).CheckPublic(); err != nil {
 		return given, cmdutil.Usage(err)
 	}
-	found, err := Describe(ctx, log, given.URL, given.Checksum)
-	found.Name, found.User = given.Name, given.User
+	found, content, err := Describe(ctx, log, given)
+	if content.Bare != "" { // a node may take it as a partition image
+		ui.Warn(log, "the image is "+content.Bare+" without a partition table: a deployment as a whole-disk image will be refused")
+	}
 	return found, err
+}
+
+func newWeb() *http.Client {
+	t := http.DefaultTransport.(*http.Transport).Clone()
+	t.ResponseHeaderTimeout = imageAnswers
+	return &http.Client{Transport: t}
+}
+
+// examine reads the size and the partition table of an image, if it is on a web server that answers here.
+func examine(ctx context.Context, source string) diskimage.Content {
+	web := newWeb()
+	defer web.CloseIdleConnections()
+	ctx, cancel := context.WithTimeout(ctx, imageExamined)
+	defer cancel()
+	return image.Examine(ctx, web, source)
 }
 
 // FindImage determines an image's format and checksum. If no checksum is given, it reads or computes one. It reports its progress to log.
 func FindImage(ctx context.Context, log io.Writer, source, checksum string) (Image, error) {
-	i := Image{URL: source, Format: "raw"}
-	u, err := url.Parse(source)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return i, cmdutil.Usagef("the image is %q: wanted an http or https URL, oci://REGISTRY/NAME:TAG, or file:///PATH of a file on the conductors", cmdutil.WithoutPassword(source))
-	}
-	t := http.DefaultTransport.(*http.Transport).Clone()
-	t.ResponseHeaderTimeout = imageAnswers
-	web := &http.Client{Transport: t}
+	i, _, err := findImage(ctx, log, Image{URL: source, Checksum: checksum})
+	return i, err
+}
+
+func findImage(ctx context.Context, log io.Writer, i Image) (_ Image, readable bool, _ error) {
+	web := newWeb()
 	defer web.CloseIdleConnections()
-	given := checksum != ""
-	switch algo := algoOf(checksum); {
-	case !given:
-	case algo != "":
-		i.Checksum = strings.ToLower(checksum)
-	case strings.HasPrefix(checksum, "http://"), strings.HasPrefix(checksum, "https://"):
-		if err := readSum(ctx, web, &i, checksum); err != nil {
-			return i, fmt.Errorf("--checksum: %w", err)
-		}
-	default:
-		return i, cmdutil.Usagef("--checksum is %q: wanted a SHA-256 or SHA-512 of 64 or 128 hexadecimal digits, or the URL of a file with sums", cmdutil.WithoutPassword(checksum))
+	if err := takeSum(ctx, web, &i); err != nil {
+		return i, false, err
 	}
-	head, err := firstOf(ctx, web, source, image.HeadSize)
+	head, err := firstOf(ctx, web, i.URL, image.HeadSize)
 	switch {
 	case err != nil && i.Checksum == "":
-		return i, fmt.Errorf("image: %w: if only the machines reach it, give its --checksum", err)
-	case err != nil: // the nodes may still reach it
+		return i, false, fmt.Errorf("image: %w: if only the machines reach it, give its --checksum", err)
+	case err != nil: // the conductors or the nodes may still reach it
 		fmt.Fprintf(log, "ferrite: the image cannot be read from here (%s); the machines will try\n", ui.Plain(err.Error()))
-		if strings.HasSuffix(u.Path, ".qcow2") {
-			i.Format = "qcow2"
+		if name, _, _ := strings.Cut(i.URL, "?"); strings.HasSuffix(name, ".raw") {
+			i.Format = cmp.Or(i.Format, image.Raw)
 		}
-	case image.Compression(head) != "":
-		i.Format = ""
+		return i, false, nil
+	}
+	if i.Format, err = formatOf(head, i.Format); err != nil {
+		return i, true, cmdutil.Usagef("image %s: %w", cmdutil.WithoutPassword(i.URL), err)
+	}
+	if i.Checksum == "" {
+		err = findSum(ctx, web, &i, log)
+	}
+	return i, true, err
+}
+
+// formatOf returns the format of an image by its first bytes; "" = it is compressed. declared may be "".
+func formatOf(head []byte, declared string) (string, error) {
+	if image.Compression(head) != "" {
+		return "", nil
+	}
+	format, err := image.Format(head)
+	if err == nil && cmp.Or(declared, format) != format {
+		err = fmt.Errorf("it is a %s image, but --format is %s: leave that flag out", format, declared)
+	}
+	return format, err
+}
+
+// takeSum checks the URL of an image, and replaces the checksum as the user has given it, if any, with its digits.
+func takeSum(ctx context.Context, web *http.Client, i *Image) error {
+	source, checksum := i.URL, i.Checksum
+	if u, err := url.Parse(source); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
+		return cmdutil.Usagef("the image is %q: wanted an http or https URL, oci://REGISTRY/NAME:TAG, or file:///PATH of a file on the conductors", cmdutil.WithoutPassword(source))
+	}
+	switch {
+	case checksum == "" || algoOf(checksum) != "":
+		i.Checksum = strings.ToLower(checksum)
+	case strings.HasPrefix(checksum, "http://"), strings.HasPrefix(checksum, "https://"):
+		if err := readSum(ctx, web, i, checksum); err != nil {
+			return fmt.Errorf("--checksum: %w", err)
+		}
 	default:
-		if i.Format, err = image.Format(head); err != nil {
-			return i, cmdutil.Usagef("image %s: %w", cmdutil.WithoutPassword(source), err)
-		}
+		return cmdutil.Usagef("--checksum is %q: wanted a SHA-256 or SHA-512 of 64 or 128 hexadecimal digits, or the URL of a file with sums", cmdutil.WithoutPassword(checksum))
 	}
-	if i.Checksum != "" {
-		return i, nil
-	}
+	return nil
+}
+
+// findSum looks for the checksum beside an image, or else computes it.
+func findSum(ctx context.Context, web *http.Client, i *Image, log io.Writer) error {
+	u, _ := url.Parse(i.URL) // it was parsed before
 	for _, beside := range sumFiles {
 		beside = strings.Replace(beside, "IMAGE", path.Base(u.Path), 1)
 		at := u.ResolveReference(&url.URL{Path: "./" + beside}).String()
-		if readSum(ctx, web, &i, at) == nil {
+		if readSum(ctx, web, i, at) == nil {
 			fmt.Fprintf(log, "ferrite: %s of the image, from %s: %s\n", algoOf(i.Checksum), cmdutil.WithoutPassword(at), i.Checksum)
-			return i, nil
+			return nil
 		}
 	}
 	fmt.Fprintln(log, "ferrite: no checksum is given: the image is read once to compute it, which does not show that it is the published one")
-	err = compute(ctx, web, &i, log)
-	return i, err
+	return compute(ctx, web, i, log)
 }
 
 // compute reads all of the image.

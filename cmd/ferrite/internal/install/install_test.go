@@ -4,6 +4,7 @@
 package install
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
@@ -52,7 +53,9 @@ func TestWhatIsLearntOfAnImage(t *testing.T) {
 		{"/c/disk.qcow2", "", "qcow2 sha512 " + long},
 		{"/d/disk.raw", "", "raw sha512 " + long},
 		{"/e/disk.raw", "", "raw sha256 " + long[:64]},
-		{"/gone.qcow2", long, "qcow2 sha512 " + long}, // the machines may reach what we do not
+		{"/gone.raw", long, "raw sha512 " + long}, // the machines may reach what we do not
+		{"/gone.img", long, "unknown sha512 " + long},
+		{"/gone.qcow2", long, "unknown sha512 " + long},
 		{"/gone.raw", "", "404"},
 		{"/a/disk.raw", "abc", "wanted a SHA-256"},
 		{"/a/disk.raw", base + "/c/SHA512SUMS", "has no SHA-256 or SHA-512 of disk.raw"},
@@ -61,7 +64,7 @@ func TestWhatIsLearntOfAnImage(t *testing.T) {
 		{"/page", long, "web page"},
 	} {
 		i, err := FindImage(t.Context(), io.Discard, base+row.image, row.checksum)
-		got := fmt.Sprintf("%s %s %s", i.Format, algoOf(i.Checksum), i.Checksum)
+		got := fmt.Sprintf("%s %s %s", cmp.Or(i.Format, "unknown"), algoOf(i.Checksum), i.Checksum)
 		if err != nil {
 			got = err.Error()
 		}
@@ -74,9 +77,9 @@ func TestWhatIsLearntOfAnImage(t *testing.T) {
 	}
 }
 
-// A rival's deployment begins after the command's first or second request. Whatever the command sends later must not take effect.
+// A rival's deployment begins after one of the command's first requests. Whatever the command sends later must not take effect.
 func TestADeploymentLeavesTheNodeToAQuickerRival(t *testing.T) {
-	for _, rivalAfter := range []int64{1, 2} {
+	for _, rivalAfter := range []int64{1, 2, 3, 4} {
 		var requests atomic.Int64
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			state, version := "available", `"1"`

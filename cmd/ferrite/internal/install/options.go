@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"sync"
 
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/pflag"
@@ -19,6 +20,7 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/deploy/configdrive"
 	"ferrite/deploy/instance"
+	"ferrite/internal/diskimage"
 	"ferrite/internal/textfile"
 )
 
@@ -29,7 +31,7 @@ const (
 
 // Options are the flags that describe a deployment.
 type Options struct {
-	request             client.Deployment
+	request             instance.Request
 	keyFiles            []string
 	userFile, driveFile string
 }
@@ -39,12 +41,13 @@ func (o *Options) Bind(f *pflag.FlagSet) {
 	q := &o.request
 	f.StringVar(&q.Image, "image", "", `name of an image (see "ferrite image"), or its URL`)
 	f.StringVar(&q.Checksum, "checksum", "", "with a URL: its SHA-256 or SHA-512, or the URL of a file with sums")
+	f.StringVar(&q.Format, "format", "", "with a URL that only the machines reach: raw or qcow2")
 	f.StringArrayVar(&o.keyFiles, "ssh-key", nil, "`file` with public SSH keys; may be repeated")
 	f.StringVar(&o.userFile, "user-data", "", "`file` for cloud-init, Ignition or Talos")
 	f.BoolVar(&q.OtherReader, "other-reader", false, "another program reads --user-data or --config-drive: do not refuse its content")
 	f.StringVar(&q.Hostname, "hostname", "", "host name, like {name}.example.org (default: the node's name)")
 	f.StringVar(&q.RootDisk, "root-disk", "", "disk to overwrite: its serial number, WWN, path, name or model, or smallest or largest")
-	f.StringVar(&q.IP, "ip", "", "static address of one node, like 192.0.2.7/24 (default: the node's own)")
+	f.StringVar(&q.IP, "ip", "", "static address of one instance, like 192.0.2.7/24 (default: the node's own)")
 	f.StringVar(&q.Gateway, "gateway", "", "with --ip: the default gateway")
 	f.StringVar(&q.DNS, "dns", "", "with --ip: name servers, separated by commas")
 	f.StringVar(&q.MAC, "mac", "", "with --ip: the port that gets it, if the node has several")
@@ -60,7 +63,7 @@ func (o *Options) Order(ctx context.Context, api *client.Client, log io.Writer, 
 	if err := o.readFiles(&order, log); err != nil {
 		return order, cmdutil.Usage(err)
 	}
-	q := instance.Request(order.Request)
+	q := order.Request
 	if order.Drive != nil && q.MakesDrive() {
 		return order, cmdutil.Usagef("--config-drive is the whole drive: with --ssh-key, --hostname or --ip, use --user-data instead")
 	}
@@ -69,8 +72,9 @@ func (o *Options) Order(ctx context.Context, api *client.Client, log io.Writer, 
 	}
 	if instance.IsImageName(q.Image) {
 		order.Image, err = named(ctx, api, q.Image)
+		order.examine = sync.OnceValue(func() diskimage.Content { return examine(ctx, order.Image.URL) })
 	} else {
-		order.Image, err = Describe(ctx, log, q.Image, q.Checksum)
+		order.Image, order.content, err = Describe(ctx, log, Image{URL: q.Image, Checksum: q.Checksum, Format: q.Format})
 	}
 	return order, err
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"ferrite/client"
@@ -15,7 +16,7 @@ import (
 	"ferrite/deploy/configdrive"
 	"ferrite/deploy/instance"
 	"ferrite/internal/byteshare"
-	"ferrite/node"
+	"ferrite/internal/diskimage"
 )
 
 // ErrHasImage is no failure: a repeated command succeeds once its last failed node is installed.
@@ -26,9 +27,12 @@ const deployTries = 3
 
 // Order is what one command installs on its nodes.
 type Order struct {
-	Request client.Deployment // with the image as the user has named it
-	Image   Image             // as it was found
-	Drive   any               // the user's own config drive; nil = none
+	Request instance.Request // with the image as the user has named it
+	Image   Image            // as it was found
+	Drive   any              // the user's own config drive; nil = none
+
+	content diskimage.Content        // of an image that was given by its URL, as it was read here
+	examine func() diskimage.Content // reads a named image here, once; nil = it is not named
 }
 
 // Start starts the deployment of a node from an image and a config drive, which may be nil.
@@ -42,30 +46,62 @@ func Start(ctx context.Context, api *client.Client, name string, image Image, dr
 
 // Start starts the deployment of a node. Of two commands with different images, one wins and the other leaves the node alone.
 func (o Order) Start(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
-	send := o.inOneStep
-	if q := instance.Request(o.Request); o.Drive != nil || o.Image.Name == "" && !q.MakesDrive() && q.RootDisk == "" && !q.DryRun {
-		send = o.byIronicAPI
+	q := o.Request.Pinned(instance.Image(o.Image), o.content)
+	plain := o.Image.Name == "" && !q.MakesDrive() && q.RootDisk == "" && !q.DryRun // needs only the routes and rights of Ironic's API
+	oneStep := o.Drive == nil && !plain
+	if oneStep {
+		answer, err := whileChanged(func() (*instance.Answer, error) { return inOneStep(ctx, api, name, q) })
+		if err == nil {
+			return (*client.Deployed)(&answer.Outcome), nil
+		} else if !errors.Is(err, errOlderConductor) {
+			return nil, err
+		}
+	} else if !o.content.Seen { // the conductor may reach the image
+		q.DryRun = true
+		answer, err := inOneStep(ctx, api, name, q)
+		if err == nil {
+			o.content, o.examine = answer.Image, nil
+		} else if errors.As(err, new(refusal)) {
+			return nil, err
+		}
 	}
+	if o.examine != nil {
+		o.content = o.examine()
+	}
+	return whileChanged(func() (*client.Deployed, error) { return o.byIronicAPI(ctx, api, name) })
+}
+
+// whileChanged repeats an attempt that has failed because somebody else has changed the node.
+func whileChanged[T any](attempt func() (*T, error)) (*T, error) {
 	for range deployTries {
-		if d, err := send(ctx, api, name); client.Status(err) != http.StatusPreconditionFailed {
-			return d, err
+		if done, err := attempt(); client.Status(err) != http.StatusPreconditionFailed {
+			return done, err
 		}
 	}
 	return nil, batch.NotSent(errors.New("somebody else keeps changing it, so it was not deployed"))
 }
 
-func (o Order) inOneStep(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
-	q := o.Request
-	if o.Image.Name == "" {
-		q.Checksum, q.Format = o.Image.Checksum, o.Image.Format
-	}
-	d, err := api.Deploy(ctx, name, q)
+// errOlderConductor says that a conductor does not check a deployment as this version does. It has done nothing.
+var errOlderConductor = errors.New("the conductor is older")
+
+// refusal is a conductor's reason not to deploy a node.
+type refusal struct{ error }
+
+// inOneStep lets the conductor make the plan. Release da067ff lacks the route, and e546c4e knows no key "found", which q always has.
+func inOneStep(ctx context.Context, api *client.Client, name string, q instance.Request) (*instance.Answer, error) {
+	var answer instance.Answer
+	err := api.Do(ctx, http.MethodPost, "/v1/x/nodes/"+url.PathEscape(name)+"/deploy", q, &answer)
 	if cmdutil.IsUnknownRoute(err) {
-		return nil, batch.NotSent(errors.New("the conductor is too old for these options: upgrade it, or use only --image URL and --config-drive"))
-	} else if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusBadRequest {
-		return nil, batch.NotSent(errors.New(strings.TrimSuffix(strings.TrimPrefix(refusal.Text, "Cannot deploy "+name+": "), ".")))
+		return nil, errOlderConductor
 	}
-	return d, err
+	bad, ok := errors.AsType[*client.Error](err)
+	switch {
+	case !ok || bad.Status != http.StatusBadRequest:
+		return &answer, err
+	case strings.HasPrefix(bad.Text, "Invalid deployment: json: unknown field"): // that release gives no other sign
+		return nil, errOlderConductor
+	}
+	return nil, batch.NotSent(refusal{errors.New(strings.TrimSuffix(strings.TrimPrefix(bad.Text, "Cannot deploy "+name+": "), "."))})
 }
 
 // byIronicAPI makes the plan here, which works with earlier conductors and with config drives of any size. Each write fails if the node has
@@ -75,7 +111,11 @@ func (o Order) byIronicAPI(ctx context.Context, api *client.Client, name string)
 	if err != nil {
 		return nil, err
 	}
-	plan, err := o.plan(ctx, api, n)
+	m, err := o.machine(ctx, api, n)
+	if err != nil {
+		return nil, err
+	}
+	plan, err := o.Request.Plan(instance.Image(o.Image), m)
 	if err != nil {
 		return nil, batch.NotSent(err)
 	}
@@ -83,12 +123,16 @@ func (o Order) byIronicAPI(ctx context.Context, api *client.Client, name string)
 	if plan.Unchanged || o.Request.DryRun {
 		return &outcome, nil
 	}
-	release, err := uploads.Take(ctx, "", driveSize(o.Drive))
+	drive := o.Drive
+	if drive == nil {
+		drive = plan.Drive
+	}
+	release, err := uploads.Take(ctx, "", driveSize(drive))
 	if err != nil {
 		return nil, batch.NotSent(err)
 	}
 	defer release()
-	packed, err := configdrive.Pack(o.Drive, configdrive.Node{UUID: n.UUID, Name: n.Name})
+	packed, err := configdrive.Pack(drive, configdrive.Node{UUID: n.UUID, Name: n.Name})
 	if err != nil {
 		return nil, err
 	}
@@ -104,26 +148,6 @@ func (o Order) byIronicAPI(ctx context.Context, api *client.Client, name string)
 		more["configdrive"] = packed
 	}
 	return &outcome, api.IfMatch(n.ETag).SetProvisionWith(ctx, n.UUID, "active", more)
-}
-
-func (o Order) plan(ctx context.Context, api *client.Client, n *client.Node) (instance.Plan, error) {
-	var found struct{ Inventory struct{ Disks []any } }
-	if o.Request.RootDisk != "" {
-		if err := api.Do(ctx, http.MethodGet, "/v1/nodes/"+n.UUID+"/inventory", nil, &found); err != nil && client.Status(err) != http.StatusNotFound {
-			return instance.Plan{}, err
-		}
-	}
-	known := &node.Node{
-		UUID: n.UUID, Name: n.Name, ProvisionState: n.ProvisionState, Maintenance: n.Maintenance, Interfaces: map[string]string{"deploy": n.DeployInterface},
-		Properties: n.Properties, InstanceInfo: n.InstanceInfo, NetworkData: n.NetworkData,
-	}
-	if o.Drive != nil {
-		known = known.WithDrive(o.Drive)
-	}
-	fromMemory := n.DeployInterface == "ramdisk"
-	return instance.Request(o.Request).Plan(instance.Image(o.Image), instance.Machine{
-		Node: known, Disks: found.Inventory.Disks, WritesDisks: !cmdutil.LeavesDisks(n.DeployInterface) && !fromMemory, FromMemory: fromMemory,
-	})
 }
 
 // uploads bounds the config drives that are on their way. A conductor takes no more from one caller, and each is a copy in memory.

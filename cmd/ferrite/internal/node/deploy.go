@@ -24,7 +24,9 @@ import (
 const deployLong = `Install nodes from an image, and print where to connect. This overwrites the root disk of each node.
 
 --root-disk must match exactly one disk of the node's inventory. Without it, the node's root_device hints decide, or else the
-smallest disk of at least 4 GiB is taken. --dry-run shows the choice.
+smallest disk of at least 4 GiB is taken. --dry-run shows the choice. "smallest" passes over disks that the image does not fit on,
+and over USB, Fibre Channel and iSCSI while a local disk fits. An image without a partition table, or one that is too large for
+the root disk, is refused.
 
 --ssh-key, --user-data, --hostname and --ip make a config drive, which also gets the node's address. User data that cloud-init
 would ignore is refused, unless it is for Ignition or Talos, or --other-reader is given. --config-drive gives the whole drive

@@ -1,0 +1,83 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package instance
+
+import (
+	"errors"
+	"fmt"
+
+	"ferrite/internal/diskimage"
+	"ferrite/internal/rootdevice"
+	"ferrite/node"
+)
+
+// chooseDisk stores the user's choice as a hint, names the disk that the agent is expected to take, and checks the image against it.
+func (p *Plan) chooseDisk(q Request, m Machine) error {
+	if m.OwnSteps {
+		m.Image = diskimage.Content{}
+	}
+	if q.MakesDrive() {
+		m.Node = m.WithDrive(map[string]any{}) // its content does not matter here
+	}
+	if q.RootDisk != "" {
+		hints, err := p.pickDisk(q.RootDisk, m)
+		if err != nil {
+			return err
+		}
+		p.Patch = append(p.Patch, Op{"add", "/instance_info/" + rootdevice.HintsKey, hints})
+		m.Node = m.Clone()
+		m.InstanceInfo = node.With(m.InstanceInfo, rootdevice.HintsKey, any(hints))
+	} else {
+		p.expectDisk(m)
+	}
+	warnings, err := m.CheckImage()
+	p.Warnings = append(p.Warnings, warnings...)
+	return err
+}
+
+func (p *Plan) pickDisk(choice string, m Machine) (hints map[string]any, _ error) {
+	if len(m.Disks) == 0 {
+		return nil, errors.New("its disks are not known: inspect it before you choose a root disk")
+	}
+	disk, hints, err := rootdevice.PickFor(m.Disks, m.Properties, choice, m.need())
+	if err != nil {
+		return nil, fmt.Errorf("root disk: %w", err)
+	}
+	p.RootDisk = rootdevice.Label(disk)
+	if usual, _, _ := rootdevice.Pick(m.Disks, m.Properties, choice); rootdevice.Size(usual) != rootdevice.Size(disk) {
+		p.warn("the image does not fit on a smaller local disk, so %s is overwritten", rootdevice.Kind(disk))
+	}
+	p.warnIfExternal(disk)
+	return hints, nil
+}
+
+// expectDisk names the disk that the hints or the agent's own rule choose.
+func (p *Plan) expectDisk(m Machine) {
+	hinted := rootdevice.HasHints(m.Properties, m.InstanceInfo)
+	if rootdevice.HasHints(m.Properties, nil) && rootdevice.HasHints(nil, m.InstanceInfo) {
+		p.warn("instance_info.root_device, which an earlier attempt may have left, overrides properties.root_device")
+	}
+	disk, err := rootdevice.Choose(m.Disks, m.Properties, m.InstanceInfo)
+	guesses, expected := len(m.Disks) > 1 && !hinted, ""
+	switch {
+	case seenByAgent(disk):
+		p.RootDisk, expected = rootdevice.Label(disk), ": "+rootdevice.Kind(disk)
+		p.warnIfExternal(disk)
+	case err != nil && len(m.Disks) > 0: // hints may mean a RAID volume that is newer than the inventory
+		p.warn("the root disk is not known: %s", err)
+	}
+	if guesses {
+		p.warn("no root disk is chosen, so the smallest of at least 4 GiB is overwritten%s", expected)
+	}
+}
+
+func (p *Plan) warnIfExternal(disk map[string]any) {
+	if rootdevice.External(disk) {
+		p.warn("the root disk %s is no local disk: it may be an SD card, a stick or a volume of a SAN", rootdevice.Kind(disk))
+	}
+}
+
+func (o *Outcome) warn(format string, args ...any) {
+	o.Warnings = append(o.Warnings, fmt.Sprintf(format, args...))
+}
