@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
@@ -183,7 +184,8 @@ func (r *request) startJob(job *inventory.Job, body string, targets []inventory.
 		}
 		return nil
 	}
-	if err := cmp.Or(r.checkJobCalls(job.Spec, targets), r.admitUpdate(job.Spec, body, targets, args, find), countInUse(&job.Spec, args, targets, find)); err != nil {
+	body, err := namedimages.Catalog{Store: r.s.cfg.NamedImages}.Pin(body)
+	if err := cmp.Or(err, r.checkJobCalls(job.Spec, targets), r.admitUpdate(job.Spec, body, targets, args, find), countInUse(&job.Spec, args, targets, find)); err != nil {
 		return err
 	}
 	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(targets), "dry_run", job.Spec.DryRun)

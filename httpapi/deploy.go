@@ -123,7 +123,7 @@ func parseDeployment(body []byte, several bool) (q instance.Request, _ error) {
 }
 
 // deploymentArg is the argument that makes a provision job deploy in one step. Release da067ff refuses each node of such a job.
-const deploymentArg = "deployment"
+const deploymentArg = namedimages.DeploymentKey
 
 func checkDeploymentJob(target string, args map[string]any) error {
 	q, err := parseDeployment(wire.AppendValue(nil, args[deploymentArg]), true)
@@ -158,6 +158,9 @@ func (r *request) deploy(body []byte) error {
 		return err
 	}
 	r.version.Minor = wire.MaxMinor // P6
+	if r.job != nil {
+		q.Found = namedimages.PinnedIn(r.ctx.PostBody())
+	}
 	q.DryRun = q.DryRun || r.job != nil && r.job.dryRun
 	var plan instance.Plan
 	prepared, err := patched(r, func() (*node.Node, error) {
