@@ -73,6 +73,8 @@ func (s *JobSpec) CheckCounted(n *node.Node, t JobTarget) error {
 	if t.InUseSince != nil && (t.InUseSince.Equal(n.ProvisionUpdatedAt) || failedTeardown) {
 		return nil
 	}
-	return &node.Error{Op: "bulk", Node: n.UUID, Kind: node.PreconditionFailed,
-		Text: "Left out: the machine is in use, and has changed since the job counted such machines. Check it, then retry with a new expect_in_use."}
+	return &node.Error{
+		Op: "bulk", Node: n.UUID, Kind: node.PreconditionFailed,
+		Text: "Left out: the machine is in use, and has changed since the job counted such machines. Check it, then retry with a new expect_in_use.",
+	}
 }

@@ -70,7 +70,7 @@ func checkWholeDisk(n *node.Node) error {
 	deployed, _ := n.DriverInternalInfo[deployedLayout].(map[string]any)
 	var size float64
 	if readSize(deployed, "ephemeral_gb", &size) != nil || size == 0 {
-		return nil
+		return nil //nolint:nilerr // a size that cannot be read has made no partition
 	}
 	if preserve, err := preservesEphemeral(n); !preserve {
 		return err

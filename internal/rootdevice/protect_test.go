@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/rootdevice"
 )
@@ -24,7 +25,7 @@ const protectedDisks = `[
 func sparedByAgent(t *testing.T, list string, inventory, present []any) (names []string) {
 	sent := rootdevice.ForAgent(decode[map[string]any](t, `{"skip_block_devices": `+list+`}`), func() []any { return inventory })
 	skip, err := rootdevice.ParseSkipList(sent[rootdevice.SkipKey])
-	assert.NoError(t, err)
+	require.NoError(t, err)
 	for _, disk := range rootdevice.AgentDisks(present) {
 		name := disk["name"].(string)
 		if skip.Skips(disk) {

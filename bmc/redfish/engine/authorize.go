@@ -41,7 +41,7 @@ func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err er
 		}
 		x.Credential = cred.header
 		if err = c.send(ctx, by.priority, x); err == nil {
-			c.accepted(ctx, by.priority, cred)
+			c.accepted(by.priority, cred)
 			return nil
 		}
 		if !unauthorized(err) && (repeated || !c.forgotten(ctx, by.priority, cred, err)) {
@@ -53,7 +53,7 @@ func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err er
 	}
 }
 
-func (c *Client) accepted(ctx context.Context, prio priority, cred *credential) {
+func (c *Client) accepted(prio priority, cred *credential) {
 	if !cred.worked.Load() {
 		cred.worked.Store(true)
 		c.pardons.Store(maxPardon)

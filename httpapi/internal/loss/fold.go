@@ -132,7 +132,9 @@ const unknownComponent = "unknown"
 func (f *Folder) Plan() *Plan {
 	p := &f.plan
 	p.Groups, p.Warnings = orEmpty(p.Groups), []string{}
-	slices.SortStableFunc(p.Groups, func(a, b *Group) int { return cmp.Or(cmp.Compare(b.harm(), a.harm()), cmp.Compare(len(b.names), len(a.names))) })
+	slices.SortStableFunc(p.Groups, func(a, b *Group) int {
+		return cmp.Or(cmp.Compare(b.harm(), a.harm()), cmp.Compare(len(b.names), len(a.names)))
+	})
 	room := memberBytes
 	for _, g := range p.Groups {
 		if room -= len(encoded(g.Members)); room < 0 && len(g.names) > 1 {

@@ -53,7 +53,7 @@ func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 	if yes || !ui.Typed(c.InOrStdin(), log) {
 		plan, err := o.plan(c.Context())
 		if err != nil {
-			return Given{}, nil // the request itself reports what is wrong
+			return Given{}, nil //nolint:nilerr // the request itself reports what is wrong
 		}
 		o.warn(c, plan)
 		return Given{InUse: &plan.InUse}, nil
