@@ -266,7 +266,7 @@ type Console interface {
 	ConsoleInfo(n *node.Node) map[string]any
 }
 
-// ErrLogin says that a BMC refused user, password or privilege level. Its text is in last_error, where nodes are counted by it.
+// ErrLogin says that a BMC refused user, password or privilege level.
 var ErrLogin = errors.New("the BMC refused the login")
 
 // ErrNoSlot says that a BMC's session table is full, so that it cannot be logged in to.

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/bmc"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/node"
 	"ferrite/policy"
@@ -123,7 +122,7 @@ func (s *summary) count(n *node.Node) {
 func (c *class) count(n *node.Node, at string) {
 	c.Nodes++
 	c.Power[powerWord(n)]++
-	if n.Refused != nil && n.SyncFails > 0 || strings.Contains(n.LastError, bmc.ErrLogin.Error()) { // the power sync sets last_error only when it gives up
+	if n.LoginFails() {
 		c.Refused++
 	}
 	well := false

@@ -81,6 +81,7 @@ type Done struct {
 	Vendor       string     // Verify
 	Address      string     // resolved address of the BMC's host name; "" = it has no host name
 	Err          string     // error of the command or of the wait
+	LoginRefused bool       // with Err or ReadErr: the BMC has refused the login
 	Taken        bool       // with Err: the BMC has accepted the command
 	Unknown      bool       // with Err: the command may or may not have been executed
 	Cause        Kind       // with Err: kind of refusal for a waiting requester, "" = Internal

@@ -43,7 +43,8 @@ func (s *step) settleBMCTask(i *Intent, cause Kind) {
 	}
 }
 
-// guardReason is the reason of a maintenance that only the guard needs, and that ends with it.
+// guardReason is the reason of a maintenance that only the guard needs, and that ends with it. Older conductors know that
+// maintenance only by this text. An operator who replaces it takes the maintenance over.
 const guardReason = "The BMC has unfinished work: see bmc_task in driver_internal_info. This maintenance ends with that work."
 
 // keepGuard runs in every commit. A node whose task has outlived its flow is in maintenance and has the key unfinishedTask, however the
@@ -80,6 +81,7 @@ func (s *step) raiseGuard(t BMCTask) {
 	if n.DriverInternalInfo[unfinishedTask] == nil {
 		n.DriverInternalInfo = With(n.DriverInternalInfo, unfinishedTask, t.Step)
 		warning := t.warning(n)
+		n.GuardWarning = warning
 		s.history(cmp.Or(flow.history, "conductor"), warning, true)
 		if n.LastError != "" && !strings.HasSuffix(n.LastError, ".") {
 			warning = ". " + warning
@@ -100,10 +102,22 @@ func (s *step) liftGuard(text string, failed bool) {
 	if n.MaintenanceReason == guardReason {
 		n.Maintenance, n.MaintenanceReason, n.Fault = false, "", ""
 	}
-	if before, _, found := strings.Cut(n.LastError, "The BMC of node "+n.UUID+" "); found && strings.Contains(n.LastError, "ferrite node release") {
+	if before, found := n.beforeGuardWarning(); found {
 		n.LastError = before + text
 	}
+	n.GuardWarning = ""
 	s.history("conductor", text, failed)
+}
+
+// beforeGuardWarning returns the part of last_error that precedes the guard's warning, and whether that is still there.
+func (n *Node) beforeGuardWarning() (before string, found bool) {
+	if n.GuardWarning != "" {
+		before, _, found = strings.Cut(n.LastError, n.GuardWarning)
+		return before, found
+	}
+	// A conductor up to e546c4e has written the record, and leaves only the text.
+	before, _, found = strings.Cut(n.LastError, "The BMC of node "+n.UUID+" ")
+	return before, found && strings.Contains(n.LastError, "ferrite node release")
 }
 
 // Guarded describes the work for which an idle node is guarded, which a release by force would give up; "" = there is none.

@@ -96,6 +96,9 @@ type Node struct {
 	Suspect     bool     `json:",omitzero"` // L6: the machine may be in use against its record; it ends with the maintenance
 	Check       Check    `json:",omitzero"` // L6: of the flow under way
 
+	ErrorCause   ErrorCause `json:",omitzero"` // of LastError
+	GuardWarning string     `json:",omitzero"` // S17: what the guard has added to LastError; "" = nothing
+
 	AgentStart time.Duration // from fetching the ramdisk to the lookup, at the last boot; 0 = unknown
 
 	Standby *AgentBoot `json:",omitzero"` // fast track: the agent that waits for the next flow; nil = none

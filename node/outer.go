@@ -22,7 +22,7 @@ func outer(n *Node) Node {
 	o := *n
 	o.Owner, o.Intent, o.Paused, o.SyncFails, o.Outer, o.UpdatedAt, o.Rev, o.Created = Owner{}, nil, nil, 0, 0, time.Time{}, 0, 0
 	o.ConsoleWanted, o.Quarantined, o.Fenced, o.Refused, o.Resolved, o.Shared, o.Overdue = false, "", 0, nil, "", "", nil
-	o.TimelineSeq, o.ConsoleError = 0, ""
+	o.TimelineSeq, o.ConsoleError, o.ErrorCause, o.GuardWarning = 0, "", "", ""
 	o.Unread, o.Doubted, o.Suspect, o.Check = false, false, false, Check{}
 	o.Unproven, o.StoredSteps, o.Standby, o.Hardware = false, nil, nil, nil
 	for _, m := range []*map[string]any{

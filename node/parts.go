@@ -207,12 +207,14 @@ func (s *step) usesAgent(f *flow) bool {
 
 // place is the phase as errors name it: the step and its part, without the flow and the count that nextStep adds to keep phases distinct.
 func (i *Intent) place() string {
-	end := strings.LastIndex(i.Phase, " (")
-	if end < 0 {
+	if len(i.Steps) == 0 {
 		return i.Phase
 	}
-	_, step, _ := strings.Cut(i.Phase[:end], " ")
-	return step
+	name := strings.TrimPrefix(i.Steps[0].name(), ".")
+	if p, _ := i.part(); p.name != "" {
+		name += ", " + p.name
+	}
+	return name
 }
 
 // nextStep returns the effect of the current part. For a wait or the flow's end it returns an empty effect, whose outcome decides.
@@ -225,15 +227,11 @@ func (s *step) nextStep(i *Intent) Effect {
 		return Effect{Kind: None, Phase: word + " end", Class: Repeat}
 	}
 	st := i.Steps[0]
-	name := strings.TrimPrefix(st.name(), ".")
 	p, ok := i.part()
 	if p.boot == MediaCD {
 		p.boot = cmp.Or(s.env.Facts.Drivers.Of(s.n, "boot").MediaDevice, p.boot)
 	}
-	if p.name != "" {
-		name += ", " + p.name
-	}
-	e := Effect{Phase: fmt.Sprintf("%s %s (%d left)", word, name, len(i.Steps)), Class: Repeat}
+	e := Effect{Phase: fmt.Sprintf("%s %s (%d left)", word, i.place(), len(i.Steps)), Class: Repeat}
 	switch {
 	case !ok || p.waits != "":
 		e.Kind = None

@@ -85,6 +85,7 @@ func (s *step) commit() (Decision, error) {
 	s.endLease()
 	s.resumeReadings()
 	s.untouched()
+	s.n.noteCause(s.old, s.msg)
 	s.own()
 	s.fence()
 	if s.old == nil || outerChanged(s.old, s.n) {

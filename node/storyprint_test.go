@@ -52,7 +52,10 @@ func (s *story) print(d Decision, err error) string {
 }
 
 // quiet are fields that change with every message and are printed in a better way, or not at all.
-var quiet = map[string]bool{"Rev": true, "Created": true, "Intent": true, "Paused": true, "UpdatedAt": true, "CreatedAt": true, "UUID": true}
+var quiet = map[string]bool{
+	"Rev": true, "Created": true, "Intent": true, "Paused": true, "UpdatedAt": true, "CreatedAt": true, "UUID": true,
+	"ErrorCause": true, "GuardWarning": true, // they only repeat LastError
+}
 
 // changes lists the fields that differ, old -> new.
 func changes(old, n *Node) string {

@@ -5,6 +5,7 @@ package operation
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"ferrite/actors/internal/latency"
@@ -97,7 +98,7 @@ func (o *Op) verify() (node.Done, bool) {
 		return node.Done{}, false
 	}
 	if err != nil {
-		return node.Done{ReadErr: err.Error()}, true
+		return node.Done{ReadErr: err.Error(), LoginRefused: errors.Is(err, bmc.ErrLogin)}, true
 	}
 	ctx, cancel := b.context(o.r.Waits)
 	defer cancel()

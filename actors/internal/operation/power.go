@@ -59,10 +59,10 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 		case err == nil && state == e.Want:
 			return node.Done{Already: true, State: state}, true
 		case err != nil && !e.Again:
-			return node.Done{ReadErr: err.Error()}, true
+			return node.Done{ReadErr: err.Error(), LoginRefused: errors.Is(err, bmc.ErrLogin)}, true
 		case err != nil && e.Act == node.SoftPowerOff, // the machine may be off, and its button would switch it on
 			err != nil && b.left() == 0:
-			return node.Done{Err: err.Error(), Unknown: true}, true
+			return node.Done{Err: err.Error(), Unknown: true, LoginRefused: errors.Is(err, bmc.ErrLogin)}, true
 		}
 	}
 	if act := actions[e.Act]; act != "" {
