@@ -40,7 +40,7 @@ func (f *Fleet) crowded(uuid string, r node.Rank, m node.Msg) error {
 }
 
 func full(uuid string, m node.Msg, ahead int, text string) error {
-	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Text: text, Ahead: ahead}
+	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Text: text, Ahead: ahead, Outcome: node.NotDone}
 }
 
 // enqueue puts a message behind the commit under way; a node that is asked faster than it can answer refuses.

@@ -301,7 +301,7 @@ func (a *nodeActor) retry(c actor.Context, p *pending, err error) {
 		if errors.Is(err, persistence.ErrDiskLow) { // the caller may be remote
 			text = "conductor " + a.f.cfg.Self.Name + ": " + text
 		}
-		p.c.answer(nil, &node.Error{Op: p.c.msg.MsgName(), Node: a.uuid, Kind: kind, Text: text})
+		p.c.answer(nil, &node.Error{Op: p.c.msg.MsgName(), Node: a.uuid, Kind: kind, Text: text, Outcome: persistence.OutcomeOf(err)})
 		if !closed && !big {
 			a.later(c, retryFirst, nil)
 		}

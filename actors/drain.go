@@ -15,7 +15,7 @@ import (
 )
 
 func errDraining(m node.Msg, uuid string) error {
-	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Text: "this conductor is shutting down: send the request again in a moment"}
+	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Outcome: node.NotDone, Text: "this conductor is shutting down: send the request again in a moment"}
 }
 
 // inflight counts the work that Drain waits for. Unlike with a sync.WaitGroup, the waiter may give up.

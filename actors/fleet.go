@@ -316,8 +316,8 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 			return r.value, r.err
 		default:
 		}
-		return nil, &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Text: "this conductor has shut down before the answer: the outcome of the request is not known, read the node before trying again"}
+		return nil, &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Outcome: node.NotKnown, Text: "this conductor has shut down before the answer: the outcome of the request is not known, read the node before trying again"}
 	case <-ctx.Done():
-		return nil, &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Text: "no answer in time: the outcome of the request is not known, read the node before trying again"}
+		return nil, &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Outcome: node.NotKnown, Text: "no answer in time: the outcome of the request is not known, read the node before trying again"}
 	}
 }

@@ -47,7 +47,7 @@ func (a *nodeActor) stolen() {
 	if len(a.waiters) == 0 || n == nil || n.Owner.Name == a.f.cfg.Self.Name && n.Owner.Incarnation == a.f.cfg.Self.Incarnation {
 		return
 	}
-	a.tell(&node.Error{Op: "wait", Node: a.uuid, Kind: node.Unavailable, Text: fmt.Sprintf(
+	a.tell(&node.Error{Op: "wait", Node: a.uuid, Kind: node.Unavailable, Outcome: node.NotKnown, Text: fmt.Sprintf(
 		"the operation was taken from conductor %s by conductor %s: its outcome is not known here, read the node", a.f.cfg.Self.Name, n.Owner.Name)})
 }
 

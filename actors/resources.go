@@ -61,7 +61,7 @@ func (r *Resources) Change(ctx context.Context, meta node.Meta, m inventory.Chan
 		case errors.Is(err, persistence.ErrDiskLow), errors.Is(err, persistence.ErrTooBig): // the API knows them
 			return nil, err
 		case err != nil:
-			return nil, &node.Error{Op: m.MsgName(), Kind: node.Unavailable, Text: err.Error()}
+			return nil, &node.Error{Op: m.MsgName(), Kind: node.Unavailable, Text: err.Error(), Outcome: persistence.OutcomeOf(err)}
 		case d.Delete:
 			return nil, nil
 		}

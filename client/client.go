@@ -27,6 +27,7 @@ const (
 	headerExtensions = "Ferrite-Extensions"
 	headerStale      = "Ferrite-Stale"
 	headerUnchanged  = "Ferrite-Unchanged"
+	headerUnknown    = "Ferrite-Outcome-Unknown"
 	headerVersion    = "X-OpenStack-Ironic-API-Version"
 	headerMinVersion = "X-OpenStack-Ironic-API-Minimum-Version"
 	headerMaxVersion = "X-OpenStack-Ironic-API-Maximum-Version"

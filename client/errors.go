@@ -23,6 +23,7 @@ type Error struct {
 
 	RetryAfter time.Duration // the Retry-After header, 0 = none
 	Unchanged  bool          // a 503 is known to have had no effect; false = it may have had one
+	Unknown    bool          // a 503 has interrupted the request, which may have been carried out
 
 	// MinVersion and MaxVersion are the supported microversions according to this response ("" = not stated). They explain a 406.
 	MinVersion, MaxVersion string
@@ -79,7 +80,7 @@ func readError(method, path string, r *http.Response, body []byte) error {
 	e := &Error{
 		Method: method, Path: path, Status: r.StatusCode, RequestID: r.Header.Get(headerRequest),
 		MinVersion: r.Header.Get(headerMinVersion), MaxVersion: r.Header.Get(headerMaxVersion),
-		Unchanged: r.Header.Get(headerUnchanged) != "",
+		Unchanged: r.Header.Get(headerUnchanged) != "", Unknown: r.Header.Get(headerUnknown) != "",
 	}
 	if s, err := strconv.Atoi(r.Header.Get("Retry-After")); err == nil && s > 0 {
 		e.RetryAfter = min(time.Duration(s), maxRetryAfter) * time.Second

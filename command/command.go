@@ -109,9 +109,10 @@ type wireReply struct {
 type wireError struct {
 	Op, Node, Text, Cause string
 	Kind                  node.Kind
-	Ahead                 int        `json:",omitempty"`
-	Limit                 node.Limit `json:",omitempty"`
-	InTransition          *bool      // nil = the sender's version lacks the field
+	Ahead                 int          `json:",omitempty"`
+	Limit                 node.Limit   `json:",omitempty"`
+	Outcome               node.Outcome `json:",omitempty"`
+	InTransition          *bool        // nil = the sender's version lacks the field
 }
 
 // conditional ends the name of a request with a precondition. An older conductor would ignore Meta.If, but refuses a name that it does not know.
@@ -174,7 +175,7 @@ func DecodeRequest(b []byte) (Request, error) {
 func EncodeReply(r Reply) ([]byte, error) {
 	w := wireReply{NotOwner: r.NotOwner}
 	if e := r.Err; e != nil {
-		w.Err = &wireError{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, InTransition: &e.InTransition}
+		w.Err = &wireError{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, Outcome: e.Outcome, InTransition: &e.InTransition}
 		if e.Err != nil {
 			w.Err.Cause = e.Err.Error()
 		}
@@ -209,7 +210,7 @@ func DecodeReply(b []byte) (Reply, error) {
 	}
 	r := Reply{NotOwner: w.NotOwner}
 	if e := w.Err; e != nil {
-		r.Err = &node.Error{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, InTransition: e.inTransition()}
+		r.Err = &node.Error{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, Outcome: e.Outcome, InTransition: e.inTransition()}
 		if e.Cause != "" {
 			r.Err.Err = errors.New(e.Cause)
 		}

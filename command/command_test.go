@@ -75,7 +75,7 @@ func TestRepliesComeBackAsSent(t *testing.T) {
 		{Value: node.Confirmed{All: map[string]time.Time{"v": time.Date(2026, 3, 4, 5, 6, 7, 8, time.UTC)}}},
 		{Value: node.Events{All: []node.Event{{ID: 1, Time: time.Date(2026, 3, 4, 5, 6, 7, 0, time.UTC), Data: []byte{1}}}}},
 		{Value: &inventory.Port{UUID: "p", Address: "52:54:00:00:00:01"}},
-		{Err: &node.Error{Op: "SetPower", Node: "u", Kind: node.Locked, Text: "busy", Err: errors.New("cause"), Ahead: 64}},
+		{Err: &node.Error{Op: "SetPower", Node: "u", Kind: node.Locked, Text: "busy", Err: errors.New("cause"), Ahead: 64, Outcome: node.NotDone}},
 	} {
 		b, err := EncodeReply(want)
 		if err != nil {

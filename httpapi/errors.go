@@ -83,6 +83,19 @@ func (r *request) statusOf(err error) (int, string) {
 	}
 }
 
+// outcomeHeaders say in a 503 what became of the request.
+var outcomeHeaders = map[node.Outcome]string{node.NotDone: "Ferrite-Unchanged", node.NotKnown: "Ferrite-Outcome-Unknown"}
+
+func outcomeOf(err error) node.Outcome {
+	if e, ok := errors.AsType[*node.Error](err); ok {
+		return e.Outcome
+	}
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
+		return node.NotKnown
+	}
+	return persistence.OutcomeOf(err)
+}
+
 // fail writes an error in the form that belongs to it.
 func (r *request) fail(err error) {
 	var e wire.Refusal
@@ -107,6 +120,9 @@ func (r *request) fail(err error) {
 		}
 	case http.StatusServiceUnavailable:
 		e.RetryAfter = limits.RetryAfter(r.rank(), e.Ahead)
+		if name := outcomeHeaders[outcomeOf(err)]; name != "" {
+			r.header(name, "1")
+		}
 	case http.StatusInternalServerError:
 		r.s.cfg.Logger.Error("request failed", "request_id", r.id, "method", r.method(), "path", r.path(), "err", err)
 	}

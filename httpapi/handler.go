@@ -138,7 +138,6 @@ func (s *Server) answer(r *request) error {
 	}
 	if !t.local {
 		if err := s.fresh(r); err != nil {
-			r.header(headerUnchanged, "1")
 			return err
 		}
 	}
@@ -196,9 +195,6 @@ func (s *Server) base(ctx *fasthttp.RequestCtx) string {
 // HeaderStale in a request asks for an answer from the local replica at once, even when it cannot be confirmed; in a response it gives the
 // seconds since the last contact with the leader (R4).
 const HeaderStale = replica.HeaderStale
-
-// headerUnchanged in a 503 says that the request was refused before it could have any effect.
-const headerUnchanged = "Ferrite-Unchanged"
 
 // fresh waits until the local replica holds every write that was acknowledged before this request, or marks the answer as stale.
 func (s *Server) fresh(r *request) error {

@@ -45,7 +45,20 @@ type Error struct {
 	InTransition bool
 	// Limit is the limit that an Unavailable request has met. Such a request has changed nothing.
 	Limit Limit
+
+	// Outcome says what became of an Unavailable request that met an election, a takeover or overload.
+	Outcome Outcome
 }
+
+// Outcome is what became of a request that was interrupted. The numbers travel between conductors.
+type Outcome uint8
+
+// The outcomes.
+const (
+	NotStated Outcome = iota
+	NotDone           // it may be sent again
+	NotKnown          // it may have been carried out
+)
 
 // Limit names a limit that settings put on requests. The numbers travel between conductors.
 type Limit uint8

@@ -6,6 +6,8 @@ package persistence
 import (
 	"errors"
 	"fmt"
+
+	"ferrite/node"
 )
 
 // Conflict says that a condition did not hold: the record has changed. Cur is the current record; Cur.Rev 0 = absent.
@@ -41,3 +43,15 @@ var (
 
 // ErrDamaged is the answer of a store that has found damage in its state. It is a kind of ErrClosed: the process is about to restart.
 var ErrDamaged = fmt.Errorf("%w, because its data is damaged: this conductor restarts to repair it; ask another one, or try again in a moment", ErrClosed)
+
+// OutcomeOf says what became of a request whose commit has failed with err.
+func OutcomeOf(err error) node.Outcome {
+	switch {
+	case errors.Is(err, ErrUnknown):
+		return node.NotKnown
+	case errors.Is(err, ErrNoQuorum):
+		return node.NotDone
+	default:
+		return node.NotStated
+	}
+}

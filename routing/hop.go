@@ -80,11 +80,11 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 			break
 		}
 		if !ctxtime.Sleep(ctx, 20*time.Millisecond) {
-			return nil, h.unavailable(m, uuid, "no conductor took the request in time")
+			return nil, h.unavailable(m, uuid, node.NotDone, "no conductor took the request in time")
 		}
 	}
 	h.refused.Add(1)
-	return nil, h.unavailable(m, uuid, last+": nothing was done, try again")
+	return nil, h.unavailable(m, uuid, node.NotDone, last+": nothing was done, try again")
 }
 
 // stuck returns the error for a node that no conductor serves. Changing its group is the remedy, unless an operation is open, which
@@ -107,8 +107,8 @@ func (h *Hop) as(n *node.Node, m node.Msg) *node.Node {
 	return u.Want
 }
 
-func (h *Hop) unavailable(m node.Msg, uuid, text string) error {
-	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Text: text}
+func (h *Hop) unavailable(m node.Msg, uuid string, outcome node.Outcome, text string) error {
+	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Outcome: outcome, Text: text}
 }
 
 // call asks the owner. again: it certainly did nothing, and another try may succeed.
@@ -126,9 +126,9 @@ func (h *Hop) call(ctx context.Context, to cluster.Member, q command.Request) (v
 	case errors.Is(err, cluster.ErrTooLarge):
 		return nil, &node.Error{Op: q.Msg.MsgName(), Node: q.Node, Kind: node.Invalid, Text: err.Error() + "; conductor " + to.Name + " manages the node: send the request there"}, false
 	case errors.Is(err, cluster.ErrBusy):
-		return nil, h.unavailable(q.Msg, q.Node, "conductor "+to.Name+" has too many requests under way: nothing was done, try again"), false
+		return nil, h.unavailable(q.Msg, q.Node, node.NotDone, "conductor "+to.Name+" has too many requests under way: nothing was done, try again"), false
 	case err != nil:
-		return nil, h.unavailable(q.Msg, q.Node, "conductor "+to.Name+" went away, or lost the log, before it answered: the outcome of the request is not known, read the node before trying again"), false
+		return nil, h.unavailable(q.Msg, q.Node, node.NotKnown, "conductor "+to.Name+" went away, or lost the log, before it answered: the outcome of the request is not known, read the node before trying again"), false
 	}
 	r, err := command.DecodeReply(b)
 	if err != nil {
@@ -153,7 +153,7 @@ func ownerError(owner string, q command.Request, refusal *node.Error) error {
 		request += " with If-Match"
 	}
 	return &node.Error{
-		Op: q.Msg.MsgName(), Node: q.Node, Kind: node.Unavailable, Err: command.ErrOlderOwner,
+		Op: q.Msg.MsgName(), Node: q.Node, Kind: node.Unavailable, Outcome: node.NotDone, Err: command.ErrOlderOwner,
 		Text: fmt.Sprintf("Node %s belongs to conductor %s, whose older version does not support %s", q.Node, owner, request),
 	}
 }
@@ -182,7 +182,7 @@ func (h *Hop) answer(ctx context.Context, body []byte) command.Reply {
 	_, err = h.Store.ReadIndex(sure) // R2
 	cancel()
 	if err != nil {
-		return command.Reply{Err: &node.Error{Op: q.Msg.MsgName(), Node: q.Node, Kind: node.Unavailable, Text: "conductor " + h.Place.self + ", which owns the node, has no contact to the leader of the log: nothing was done, try again"}}
+		return command.Reply{Err: &node.Error{Op: q.Msg.MsgName(), Node: q.Node, Kind: node.Unavailable, Outcome: node.NotDone, Text: "conductor " + h.Place.self + ", which owns the node, has no contact to the leader of the log: nothing was done, try again"}}
 	}
 	if ctx.Err() != nil {
 		return command.Reply{NotOwner: true}

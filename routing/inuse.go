@@ -24,7 +24,7 @@ func (p *Placement) refuseMark(n *node.Node, group string, m node.Msg) error {
 	for _, other := range v.Members {
 		if mayOwn := strings.EqualFold(other.Group, group) && !other.Draining; mayOwn && other.NewerNames == "" {
 			return &node.Error{
-				Op: m.MsgName(), Node: n.UUID, Kind: node.Unavailable, Err: command.ErrOlderOwner,
+				Op: m.MsgName(), Node: n.UUID, Kind: node.Unavailable, Outcome: node.NotDone, Err: command.ErrOlderOwner,
 				Text: fmt.Sprintf("The machine is in use, and conductor %s runs a version that cannot protect it", other.Name),
 			}
 		}

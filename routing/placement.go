@@ -120,7 +120,7 @@ func (p *Placement) PartsDiffer(n *node.Node) error {
 	for _, m := range v.Members {
 		if m.FlowParts != self.FlowParts && m.Group == n.ConductorGroup && !m.Draining {
 			return &node.Error{
-				Op: node.SetProvision{}.MsgName(), Node: n.UUID, Kind: node.Unavailable, Err: command.ErrOlderOwner,
+				Op: node.SetProvision{}.MsgName(), Node: n.UUID, Kind: node.Unavailable, Outcome: node.NotDone, Err: command.ErrOlderOwner,
 				Text: fmt.Sprintf("The drivers of node %s add actions to its flows, and conductor %s has another version or other settings for them", n.UUID, m.Name),
 			}
 		}

@@ -142,7 +142,7 @@ func hadNoEffect(err error) bool {
 		return false
 	}
 	if e.Kind == node.Unavailable {
-		return e.Ahead > 0 || e.Limit != node.NoLimit
+		return e.Ahead > 0 || e.Outcome == node.NotDone || e.Limit != node.NoLimit
 	}
 	return e.Kind != node.Internal
 }
@@ -155,6 +155,6 @@ func (l *Limiter) refusal(uuid string, m node.Msg) error {
 }
 
 func uncounted(uuid string, m node.Msg, cause error) error {
-	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Text: fmt.Sprintf(
+	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Outcome: node.NotDone, Text: fmt.Sprintf(
 		"The request could not be checked against max_teardowns_per_hour (%s): nothing was done, try again.", cause)}
 }

@@ -6,7 +6,6 @@ package teardown
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -112,7 +111,7 @@ func TestTheHourMovesButATripStays(t *testing.T) {
 		time.Sleep(48 * time.Hour)
 		free, before := r.put(uuid.NewString(), node.DeployFailed), r.store.Applied()
 		assert.True(t, limited(r.undeploy(first)))
-		assert.NoError(t, r.undeploy(free))
+		require.NoError(t, r.undeploy(free))
 		assert.Equal(t, before, r.store.Applied(), "neither writes to the log")
 		require.NoError(t, r.Lift(t.Context(), "ann", 0, 0))
 		assert.NoError(t, r.undeploy(first))
@@ -139,7 +138,7 @@ func TestAnAllowanceIsUsedFirstAndLapses(t *testing.T) {
 
 func TestOnlyARequestThatMayHaveTakenEffectCounts(t *testing.T) {
 	for want, refusals := range [][]error{
-		{&node.Error{Kind: node.Locked}, &node.Error{Kind: node.Unavailable, Limit: node.ConcurrencyLimit}, &node.Error{Kind: node.Unavailable, Ahead: 9}},
+		{&node.Error{Kind: node.Locked}, &node.Error{Kind: node.Unavailable, Limit: node.ConcurrencyLimit}, &node.Error{Kind: node.Unavailable, Ahead: 9}, &node.Error{Kind: node.Unavailable, Outcome: node.NotDone}},
 		{&node.Error{Kind: node.Unavailable}, &node.Error{Kind: node.Internal}, context.Canceled},
 	} {
 		for _, refusal := range refusals {
@@ -151,7 +150,7 @@ func TestOnlyARequestThatMayHaveTakenEffectCounts(t *testing.T) {
 				return refusal
 			}
 			require.ErrorIs(t, r.undeploy(r.active()), refusal)
-			assert.Equal(t, want, r.counted(), fmt.Sprintf("%#v", refusal))
+			assert.Equal(t, want, r.counted(), "%#v", refusal)
 		}
 	}
 }
@@ -176,10 +175,10 @@ func TestDryRunsAndInvalidRequestsDoNotTrip(t *testing.T) {
 	require.NoError(t, r.send(r.active(), ofJob))
 	require.NoError(t, r.undeploy(r.active()))
 	assert.True(t, limited(r.send(r.active(), ofJob)))
-	assert.NoError(t, r.send(r.active(), node.Meta{DryRun: true}), "the request that follows a rehearsal must trip the limit")
+	require.NoError(t, r.send(r.active(), node.Meta{DryRun: true}), "the request that follows a rehearsal must trip the limit")
 	invalid := &node.Error{Kind: node.Invalid}
 	r.answer = func(node.Meta) error { return invalid }
-	assert.ErrorIs(t, r.undeploy(r.active()), invalid)
+	require.ErrorIs(t, r.undeploy(r.active()), invalid)
 	assert.False(t, r.Read().Tripped())
 }
 

@@ -70,7 +70,7 @@ func (c *Checker) Confirm(requestID string, get, asked bool) (stale string, err 
 	if !get {
 		what = "Nothing can be changed now: "
 	}
-	return "", &node.Error{Op: "read", Kind: node.Unavailable, Text: what + c.explain(err, silent, get)}
+	return "", &node.Error{Op: "read", Kind: node.Unavailable, Outcome: node.NotDone, Text: what + c.explain(err, silent, get)}
 }
 
 // explain returns the error text and advice for a failed read index.

@@ -5,6 +5,7 @@ package batch
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"regexp"
 	"strings"
@@ -13,6 +14,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/ctxtime"
+	"ferrite/node"
 )
 
 const (
@@ -20,8 +22,26 @@ const (
 	outagePause = 250 * time.Millisecond
 )
 
-// notCarriedOut matches the 503 answers of an election or takeover that promise an unchanged node. Only the text says so.
-var notCarriedOut = regexp.MustCompile(`nothing was done|[Nn]othing can be (changed|written) now|cannot be confirmed now|is shutting down`)
+// saysUnchanged matches the 503 answers of an election or takeover that promise an unchanged node. Conductors up to e546c4e say so only in
+// the text.
+var saysUnchanged = regexp.MustCompile(`nothing was done|[Nn]othing can be (changed|written) now|cannot be confirmed now|is shutting down`)
+
+// outcomeOf says what became of a request that has met an outage.
+func outcomeOf(err error) node.Outcome {
+	answer, ok := errors.AsType[*client.Error](err)
+	switch {
+	case !ok || answer.Status != http.StatusServiceUnavailable:
+		return node.NotStated
+	case answer.Unknown:
+		return node.NotKnown
+	case answer.Unchanged, saysUnchanged.MatchString(err.Error()):
+		return node.NotDone
+	case strings.Contains(err.Error(), "is not known"): // up to e546c4e
+		return node.NotKnown
+	default:
+		return node.NotStated
+	}
+}
 
 // outage repeats the requests of one command while the cluster replaces a lost conductor.
 type outage struct {
@@ -35,11 +55,11 @@ func (o *outage) Retry(ctx context.Context, idempotent bool, request func() erro
 	for {
 		began := time.Now()
 		err := request()
-		switch status := client.Status(err); {
+		switch status, outcome := client.Status(err), outcomeOf(err); {
 		case err == nil:
 			return nil
-		case status == http.StatusServiceUnavailable && notCarriedOut.MatchString(err.Error()):
-		case status == http.StatusServiceUnavailable && idempotent && strings.Contains(err.Error(), "is not known"):
+		case outcome == node.NotDone:
+		case outcome == node.NotKnown && idempotent:
 			unknown = err
 		case unknown != nil && status == http.StatusConflict: // the earlier try may hold the node's lock
 		case unknown != nil && status == 0:

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/node"
 	"ferrite/persistence"
 )
 
@@ -33,5 +34,15 @@ func TestALastingOutageEndsTheCommand(t *testing.T) {
 
 func TestAnExplainedLossOfTheLeaderIsRetried(t *testing.T) {
 	err := cmdutil.Explain(&client.Error{Status: 503, Text: `no leader of the log; the header "Ferrite-Stale: 1" brings an answer`}, &cmdutil.API{})
-	assert.Regexp(t, notCarriedOut, err.Error())
+	assert.Equal(t, node.NotDone, outcomeOf(err))
+}
+
+func TestTheOutcomeOfARequestDoesNotDependOnItsText(t *testing.T) {
+	for answer, want := range map[client.Error]node.Outcome{
+		{Status: 503, Text: "reworded", Unchanged: true}:       node.NotDone,
+		{Status: 503, Text: "nothing was done", Unknown: true}: node.NotKnown,
+		{Status: 503, Text: "a limit is reached"}:              node.NotStated,
+	} {
+		assert.Equal(t, want, outcomeOf(&answer), answer.Text)
+	}
 }
