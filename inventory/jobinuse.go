@@ -75,6 +75,6 @@ func (s *JobSpec) CheckCounted(n *node.Node, t JobTarget) error {
 	}
 	return &node.Error{
 		Op: "bulk", Node: n.UUID, Kind: node.PreconditionFailed,
-		Text: "Left out: the machine is in use, and has changed since the job counted such machines. Check it, then retry with a new expect_in_use.",
+		Text: "Left out: the machine is in use, and has changed since the job counted such machines. Check it, then retry with a new expect_in_use (--expect-in-use).",
 	}
 }

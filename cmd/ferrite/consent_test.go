@@ -170,20 +170,25 @@ func TestAPersonIsAskedBeforeALossAndAScriptIsWarned(t *testing.T) {
 	assert.Contains(t, s.press("y\n").end(0), "accepted: n[6-8]\n")
 }
 
-func TestSingleRequestsDoNotGetAroundTheExpectedNumber(t *testing.T) {
-	_, address := conductorWithNodes(t, 51)
-	provisionAll(t, "n[1-2]", "manage", "provide")
+func TestOnlyAPersonOrAFlagBoundsAJob(t *testing.T) {
+	api, address := conductorWithNodes(t, 51)
+	provisionAll(t, "n[1-3]", "manage", "provide")
 	provisionAll(t, "n1", "deploy")
-	late := intercepting(t, address, func(_ http.ResponseWriter, r *http.Request) bool {
-		if r.URL.Path == "/v1/x/bulk" {
-			assert.Regexp(t, "^0\n", transcript("node provision deploy n2 --wait"))
-		}
-		return false
-	})
-	assert.Regexp(t, `(?s)^1\n.*more machines in use than expected`, transcript("node provision undeploy n[1-51] --yes --api "+late))
-	assert.Contains(t, activeNodes(), "n[1-2]")
+	deployedLate := func(name string) string {
+		return " --api " + intercepting(t, address, func(_ http.ResponseWriter, r *http.Request) bool {
+			if r.Method == http.MethodPost && strings.HasPrefix(r.URL.Path, "/v1/x/bulk") {
+				assert.Regexp(t, "^0\n", transcript("node provision deploy "+name+" --wait"))
+			}
+			return false
+		})
+	}
+	s := typeCommand(t, "node provision undeploy n[1-51]"+deployedLate("n2"))
+	s.question()
+	assert.Contains(t, s.press("y\n").end(1), "more machines in use than expected", "single requests must not get around that")
+	assert.Regexp(t, `(?s)^1\n.*expect_in_use is 1, found 2`, transcript("node provision undeploy n[1-2] --expect-in-use 1"))
+	assert.Regexp(t, `^2\n`, transcript("node provision undeploy n1 --expect-in-use -1"))
 
-	mixed := intercepting(t, address, func(w http.ResponseWriter, r *http.Request) bool {
+	older := " --api " + intercepting(t, address, func(w http.ResponseWriter, r *http.Request) bool {
 		body, _ := io.ReadAll(r.Body)
 		r.Body = io.NopCloser(strings.NewReader(string(body)))
 		unknown := strings.Contains(string(body), "expect_in_use")
@@ -192,5 +197,26 @@ func TestSingleRequestsDoNotGetAroundTheExpectedNumber(t *testing.T) {
 		}
 		return unknown
 	})
-	assert.Regexp(t, `^0\navailable: n\[1-2\]`, transcript("node provision undeploy n[1-2] --wave-size 2 --api "+mixed))
+	assert.Regexp(t, `(?s)^1\n.*too old for --expect-in-use`, transcript("node provision undeploy n[1-2] --expect-in-use 2"+older))
+	assert.Contains(t, activeNodes(), "n[1-2]")
+	s = typeCommand(t, "node provision undeploy n2 --wave-size 2"+older)
+	s.question()
+	assert.Contains(t, s.press("y\n").end(0), "available: n2")
+
+	assert.Regexp(t, `^0\navailable: n\[1-2\]`, transcript("node provision undeploy n[1-2] --wave-size 2"+deployedLate("n2")))
+	jobs, err := api.ListJobs(t.Context())
+	require.NoError(t, err)
+	assert.Nil(t, jobs[0].ExpectInUse, "an older conductor could not finish the job")
+
+	// The first jobs fail, because the node is not deployed yet.
+	failedJob := func(flags string) string {
+		id := strings.Fields(transcript("node provision undeploy n3 --max-failures 0 --detach" + flags))[1]
+		require.Regexp(t, "^1\n", transcript("job show --wait "+id))
+		return id
+	}
+	free, bounded, restated := failedJob(""), failedJob(" --expect-in-use 0"), failedJob(" --expect-in-use 0")
+	assert.Regexp(t, `(?s)^0\n.*1 succeeded`, transcript("job retry --wait "+free+deployedLate("n3")))
+	provisionAll(t, "n3", "deploy")
+	assert.Regexp(t, `(?s)^1\n.*Left out`, transcript("job retry --wait "+bounded))
+	assert.Regexp(t, `(?s)^0\n.*1 succeeded`, transcript("job retry --wait --expect-in-use 1 "+restated))
 }

@@ -36,7 +36,10 @@ func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
 		return nil
 	case order.MayHarm(), j.review != "", m.usesJob(names):
 		given, err := order.Obtain(c, m.Yes)
-		if j.expectInUse = given.InUse; err != nil || given.Asked {
+		if given.Typed {
+			j.expected.Shown = given.InUse
+		}
+		if err != nil || given.Asked {
 			return cmdutil.Explain(err, m.API)
 		}
 	}
@@ -88,20 +91,9 @@ func selectorOfValid(targets []string) string {
 
 // hasMoreInUse reports whether a job may have been refused for its expected number. Single requests must not get around that.
 func (j *jobFlags) hasMoreInUse(ctx context.Context, names []string, refusal error) bool {
-	if j.expectInUse == nil || client.Status(refusal) != http.StatusConflict {
+	if j.expected.Shown == nil || client.Status(refusal) != http.StatusConflict {
 		return false
 	}
 	plan, err := j.plan(ctx, names)
-	return err != nil || plan.InUse > *j.expectInUse
-}
-
-// Expecting starts a job with an expected number of machines in use, nil = none. Behind a load balancer, the conductor that gets
-// the job can be older than the one that has made the plan. It refuses the option, and then gets the job without it.
-func Expecting(inUse *int, o client.JobOptions, start func(client.JobOptions) (*client.Job, error)) (*client.Job, error) {
-	o.ExpectInUse = inUse
-	job, err := start(o)
-	if inUse != nil && client.Status(err) == http.StatusBadRequest && strings.Contains(err.Error(), "Unexpected arguments: expect_in_use") {
-		return Expecting(nil, o, start)
-	}
-	return job, err
+	return err != nil || plan.InUse > *j.expected.Shown
 }

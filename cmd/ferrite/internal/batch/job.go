@@ -73,11 +73,11 @@ type jobFlags struct {
 	dryRun, detach bool
 	required       bool // a flag was given that only a job can honor
 
-	api         *client.Client // nil = the command has neither a job nor a plan
-	request     client.JobRequest
-	never       bool   // the request serves only for the plan
-	end         string // what the summary calls a success
-	expectInUse *int   // from the plan; nil = there was none
+	api      *client.Client // nil = the command has neither a job nor a plan
+	request  client.JobRequest
+	never    bool   // the request serves only for the plan
+	end      string // what the summary calls a success
+	expected Expected
 }
 
 // BindJob adds the flags of commands that can run as a job.
@@ -96,9 +96,12 @@ func (m *Runner) checkJob() error {
 	j := &m.job
 	paced := j.waveSize > 0 || j.maxFailures >= 0
 	m.Wait, j.required = m.Wait || m.watch || paced, paced || j.dryRun || j.detach
+	j.required = j.required || j.expected.stated != nil
 	switch {
 	case j.interval > 0 && j.waveSize == 0:
 		return cmdutil.Usagef("--interval is the pause between waves: wanted --wave-size with it")
+	case j.expected.stated != nil && m.watch:
+		return cmdutil.Usagef("--watch does not go with --expect-in-use, which only a job can check")
 	case j.required && m.watch:
 		return cmdutil.Usagef("--watch does not go with --wave-size, --max-failures, --dry-run or --detach")
 	}
@@ -166,7 +169,7 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 	q := j.request
 	q.Selector, q.JobOptions = strings.TrimSpace(SelectorOf(names)+" "+j.fieldTerms), j.Options()
 	q.Concurrency, q.Timeout, q.Wait, q.DryRun = m.Fanout, m.Timeout.Seconds(), &m.Wait, j.dryRun
-	job, err := Expecting(j.expectInUse, q.JobOptions, func(o client.JobOptions) (*client.Job, error) {
+	job, err := j.expected.Start(q.JobOptions, func(o client.JobOptions) (*client.Job, error) {
 		q.JobOptions = o
 		return m.createJob(ctx, j.api, q)
 	})

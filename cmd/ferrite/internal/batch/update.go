@@ -19,6 +19,7 @@ func (p *Pace) BindConfirmActive(c *cobra.Command) {
 func (m *Runner) BindUpdate(c *cobra.Command) {
 	m.Bind(c)
 	m.BindJob(c)
+	m.BindExpected(c)
 	m.job.BindConfirmActive(c)
 	m.job.waveSize, m.job.maxFailures = 1, 0
 	c.Flags().Lookup("wave-size").DefValue = "1"

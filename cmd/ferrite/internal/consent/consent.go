@@ -43,6 +43,7 @@ type Order struct {
 
 // Given is the outcome of Obtain.
 type Given struct {
+	Typed bool // a person has typed the command, without --yes
 	Asked bool // a person has answered yes
 	InUse *int // machines in use among the nodes; nil = the conductor has made no plan
 }
@@ -66,9 +67,9 @@ func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 			return Given{}, err
 		case agreed == nil && !o.needsConsent(plan):
 			o.warn(c, plan)
-			return Given{InUse: inUse}, nil
+			return Given{Typed: true, InUse: inUse}, nil
 		case agreed != nil && !exceeds(plan, agreed):
-			return Given{Asked: true, InUse: inUse}, nil
+			return Given{Typed: true, Asked: true, InUse: inUse}, nil
 		case agreed != nil:
 			fmt.Fprintln(log, "\nThe nodes have changed meanwhile, and more would be lost. Nothing has been sent yet.")
 		}

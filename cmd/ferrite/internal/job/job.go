@@ -99,6 +99,7 @@ func (j *jobCommand) newCancel() *cobra.Command {
 
 func (j *jobCommand) newRetry() *cobra.Command {
 	var pace batch.Pace
+	var expected batch.Expected
 	var yes bool
 	c := &cobra.Command{
 		Use: "retry JOB", Short: "Start a new job for the failed and skipped nodes", Args: oneJob,
@@ -108,13 +109,14 @@ Unconfirmed nodes are left out, because their operation may have run. A retry er
 	}
 	pace.Bind(c)
 	pace.BindConfirmActive(c)
-	c.Flags().BoolVar(&yes, "yes", false, "do not ask before a loss, and include machines that have come into use since the first job")
+	expected.Bind(c)
+	c.Flags().BoolVar(&yes, "yes", false, "do not ask before a loss, and include machines in use that the first job did not expect")
 	c.Flags().BoolVar(&j.wait, "wait", false, jobWaitUsage)
 	return j.finish(c, func(api *client.Client, args []string) error {
 		if err := pace.Check(); err != nil {
 			return err
 		}
-		job, err := retry(c, api, args[0], pace.Options(), yes)
+		job, err := retry(c, api, args[0], pace.Options(), expected, yes)
 		if err != nil {
 			return err
 		}

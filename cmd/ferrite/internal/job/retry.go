@@ -13,7 +13,6 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/consent"
-	"ferrite/cmd/ferrite/internal/ui"
 )
 
 // retried are the states of the nodes that a retry repeats.
@@ -28,21 +27,20 @@ func orderOf(api *client.Client, job *client.Job, states []string) consent.Order
 }
 
 // retry obtains consent and starts the retry of a job. The conductor refuses one that is running or has been retried.
-func retry(c *cobra.Command, api *client.Client, id string, options client.JobOptions, yes bool) (*client.Job, error) {
+func retry(c *cobra.Command, api *client.Client, id string, options client.JobOptions, expected batch.Expected, yes bool) (*client.Job, error) {
 	first, err := api.GetJob(c.Context(), id)
 	if err != nil {
 		return nil, err
 	}
-	var inUse *int
 	if first.Finished() && first.RetriedBy == "" && !first.DryRun {
-		if inUse, err = confirmRetry(c, api, first, yes); err != nil {
+		if expected.Shown, err = confirmRetry(c, api, first, yes); err != nil {
 			return nil, err
 		}
 	}
-	return batch.Expecting(inUse, options, func(o client.JobOptions) (*client.Job, error) { return api.RetryJob(c.Context(), id, o) })
+	return expected.Start(options, func(o client.JobOptions) (*client.Job, error) { return api.RetryJob(c.Context(), id, o) })
 }
 
-// confirmRetry returns the number of machines in use to expect; nil keeps the retry to those that the first job has counted.
+// confirmRetry returns the number of machines in use to expect; with nil, the retry is as bounded or unbounded as the first job.
 func confirmRetry(c *cobra.Command, api *client.Client, first *client.Job, yes bool) (*int, error) {
 	order := orderOf(api, first, retried)
 	for n, err := range api.JobNodes(c.Context(), first.UUID, retried...) {
@@ -54,9 +52,8 @@ func confirmRetry(c *cobra.Command, api *client.Client, first *client.Job, yes b
 		}
 	}
 	given, err := order.Obtain(c, yes)
-	unattended := !yes && !ui.Typed(c.InOrStdin(), c.ErrOrStderr())
-	if unattended && first.ExpectInUse != nil { // nobody has agreed to lose other machines
-		return nil, err
+	if countsAgain := given.Typed || yes && first.ExpectInUse != nil; countsAgain {
+		return given.InUse, err
 	}
-	return given.InUse, err
+	return nil, err
 }

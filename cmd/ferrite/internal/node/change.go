@@ -67,6 +67,7 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 	}
 	m.BindWait(c)
 	m.BindJob(c)
+	m.BindExpected(c)
 	return c
 }
 
@@ -110,6 +111,7 @@ image, and "ferrite node clean" runs steps. For rescue and service, use the "bar
 	}
 	m.BindWait(c)
 	m.BindJob(c)
+	m.BindExpected(c)
 	return c
 }
 

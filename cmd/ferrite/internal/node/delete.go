@@ -41,5 +41,6 @@ The command asks first, unless --yes is given. A deployed node must be put into 
 	m.Bind(c)
 	c.Flags().Lookup("yes").Usage = "do not ask"
 	m.BindJob(c)
+	m.BindExpected(c)
 	return c
 }
