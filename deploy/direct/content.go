@@ -25,8 +25,11 @@ func (r *runner) examineImage(ctx context.Context, n *node.Node) diskimage.Conte
 	if cached || !isWebURL(source.URL) {
 		return diskimage.Content{}
 	}
-	if head, _ := r.sources.head(ctx, source.URL); head == "" { // a server that does not answer costs one wait
+	switch head, _ := r.sources.head(ctx, source.URL); {
+	case head == "": // a server that does not answer costs one wait
 		return diskimage.Content{}
+	case image.Compression([]byte(head)) != "" && r.cfg.Cache != nil: // it comes through the cache, whatever the node asks for
+		return r.cfg.Cache.Content(source)
 	}
 	content, _ := shared(ctx, &r.sources.reads, "content "+source.URL, func(ctx context.Context) (diskimage.Content, error) {
 		return image.Examine(ctx, &http.Client{Transport: r.sources.web, CheckRedirect: r.sources.hosts.CheckRedirect}, source.URL), nil

@@ -38,8 +38,8 @@ func (m Machine) CheckImage() (warnings []string, _ error) {
 			return nil, fmt.Errorf("the image has %s, which is more than its partition: raise root_gb in instance_info", inUnits(m.Image.Size))
 		}
 	} else if m.Image.Bare != "" {
-		return nil, fmt.Errorf("the image is %.80s without a partition table, so the machine could not boot from it: wanted a whole-disk image; "+
-			"a file system needs image_type partition in instance_info, and an installer needs deploy interface ramdisk", m.Image.Bare)
+		return nil, fmt.Errorf("the image is %.80s without a partition table, so the machine could not boot from it: wanted a whole-disk image, "+
+			"or a file system with image_type partition in instance_info", m.Image.Bare)
 	}
 	disk, _ := rootdevice.Choose(m.Disks, m.Properties, m.InstanceInfo) // other checks report bad hints
 	size := rootdevice.Size(disk)

@@ -124,9 +124,9 @@ func (i Image) observed(content diskimage.Content) (_ Image, warnings []string) 
 	case content.Seen && (i.Format != "" || isWeb(i.URL)): // a file or a tag may hold another format at the next rebuild
 		i.Format = content.Format
 	case unseen && i.Format == "raw":
-		warnings = append(warnings, "the image could not be read, and is written unseen because its format is given as raw: if it is qcow2, give that with --format")
+		warnings = append(warnings, "the image could not be read, and is written unseen because its format is given as raw: if it is qcow2, give --format qcow2 with its URL")
 	case unseen && i.Format == "":
-		warnings = append(warnings, "the image could not be read, so the agent must find its format, which fails for a raw image: if it is one, give that with --format")
+		warnings = append(warnings, "the image could not be read, so the agent must find its format, which fails for a raw image: if it is one, give --format raw with its URL")
 	}
 	return i, warnings
 }
