@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "inventory/hardware", "deploy/imageserver", "deploy/imageserver/registry", "deploy/instance", "openstack/keystone", "openstack", "openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
+	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "deploy/preflight", "httpapi/wire", "inventory/hardware", "deploy/instance", "openstack/keystone", "openstack", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bulk",
@@ -22,6 +22,7 @@ var (
 		"conductor/admin", "conductor/agreement", "conductor/certs", "conductor/clusterkey", "conductor/founding", "conductor/join",
 		"console",
 		"deploy/inspect", "deploy/webhook",
+		"deploy/imageserver", "deploy/imageserver/registry", "openstack/glance",
 		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/image",
 		"enroll",
 		"httpapi",
@@ -78,6 +79,7 @@ var house = map[string]place{
 	"deploy/boot":            {1, nil, "texts for firmware, made from data; whose machine it is comes by an interface"},
 	"deploy/image":           {1, []string{"deploy/imageserver", "deploy/imageserver/registry", "openstack", "openstack/glance"}, "files by URL and checksum; it knows no nodes"},
 	"deploy/configdrive":     {1, nil, "bytes for an instance, made from what its user gave"},
+	"deploy/preflight":       {1, []string{"bmc", "node", "openstack", "persistence"}, "asks other servers about the files of a plan; it knows no kind of server"},
 	"deploy/webhook":         {1, nil, "one HTTP request from the arguments of a rule"},
 	"deploy/inspect":         {2, append([]string{"httpapi/wire", "internal/lldp"}, rules...), "inventory to changes, without IO; rules name fields as the API does"},
 	"httpapi/wire":           {1, rules, "Ironic's JSON of nodes and ports, both ways"},
@@ -107,7 +109,7 @@ var house = map[string]place{
 	"bulk":              {2, contracts, "runs bulk jobs from their records; the API sends each request for it"},
 	"client":            {2, []string{"console/stream", "node"}, "the API from outside: its words, none of the server"},
 	"console":           {2, contracts, "shares and records serial lines; the actors decide when one opens"},
-	"deploy/direct":     {2, append([]string{"deploy/configdrive", "deploy/image"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
+	"deploy/direct":     {2, append([]string{"deploy/configdrive", "deploy/image", "deploy/imageserver", "deploy/imageserver/registry"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
 	"enroll":            {2, contracts, "reads lists of machines and checks them by the tables of the API; it sends nothing"},
 	"enroll/export":     {2, append([]string{"enroll"}, contracts...), "writes nodes in the columns that enroll reads"},
 	"httpapi":           {2, contracts, "reads the replica, hands commands over; it does not know that actors exist"},
@@ -127,8 +129,9 @@ var house = map[string]place{
 	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
 	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
-	"conductor/internal/teardown": {2, []string{"node", "persistence"}, "counts teardowns in the log before it passes them on; it knows no peer and no actor"},
-	"conductor/internal/doubt":    {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
+	"conductor/internal/teardown":     {2, []string{"node", "persistence"}, "counts teardowns in the log before it passes them on; it knows no peer and no actor"},
+	"conductor/internal/doubt":        {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
+	"conductor/internal/glancesource": {2, []string{"deploy/preflight", "node", "openstack/glance"}, "Glance as one source of the checks before a flow"},
 
 	"httpapi/internal/*":       {2, contracts, "the parts of the API that need no request: authentication, limits, watches, sockets, caches"},
 	"httpapi/internal/openapi": {2, []string{"httpapi/wire"}, "sees descriptions of endpoints, and no handler or request"},
@@ -170,6 +173,7 @@ var floors = [][]string{
 	{"bmc/internal/lockout", "bmc/redfish/http1", "bmc/redfish/resource", "bmc/redfish/engine", "bmc/redfish/internal/*", "bmc/redfish/kvm", "bmc/redfish"},
 	{"sim", "sim/redfish", "sim/simtest"},
 	{"deploy/configdrive", "deploy/instance"},
+	{"bmc", "persistence", "deploy/preflight"},
 	{
 		"persistence/datadir", "persistence/harm", "persistence/logfile", "persistence/seal", "persistence/storage",
 		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
@@ -189,13 +193,13 @@ type largeType struct {
 }
 
 var largeTypes = []largeType{
-	{pkg: "node", name: "step", methods: 276, helpers: 0, entry: "apply"},
+	{pkg: "node", name: "step", methods: 240, helpers: 0, entry: "apply"},
 
-	{pkg: "httpapi", name: "request", methods: 195, helpers: 43},
+	{pkg: "httpapi", name: "request", methods: 189, helpers: 43},
 
 	{pkg: "bmc/redfish", name: "machine", methods: 154, helpers: 8},
 
-	{pkg: "actors", name: "Fleet", methods: 95, helpers: 0},
+	{pkg: "actors", name: "Fleet", methods: 83, helpers: 0},
 }
 
 // fence restricts a library to the packages that wrap it.

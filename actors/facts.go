@@ -4,9 +4,6 @@
 package actors
 
 import (
-	"cmp"
-	"context"
-	"errors"
 	"slices"
 
 	"ferrite/bmc"
@@ -16,24 +13,7 @@ import (
 )
 
 // driver returns the driver of a node's interface kind; nil = there is none, or it is disabled.
-func (f *Fleet) driver(n *node.Node, kind string) *bmc.Driver {
-	if f.off(n, kind) != "" {
-		return nil
-	}
-	return f.cfg.Drivers[n.Interfaces[kind]]
-}
-
-// off says why an interface of a node is disabled, "" = it is not: see node.Policy.
-func (f *Fleet) off(n *node.Node, kind string) string { return f.live.Load().Policy.Off(n, kind) }
-
-// missing says why an interface of a node has no driver.
-func (f *Fleet) missing(n *node.Node, kind string) string {
-	why := "is not built yet"
-	if kind == "network" {
-		why = "needs Neutron: set auth_url in the section [neutron]"
-	}
-	return cmp.Or(f.off(n, kind), kind+" interface \""+n.Interfaces[kind]+"\" "+why)
-}
+func (f *Fleet) driver(n *node.Node, kind string) *bmc.Driver { return f.checks.Driver(n, kind) }
 
 // BootPlanner is a Boot that keeps something in driver_internal_info when a boot device is set (force_boot_device).
 type BootPlanner interface {
@@ -42,7 +22,7 @@ type BootPlanner interface {
 
 // facts asks the node's drivers, without IO, what the rules need to know for this message.
 func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
-	x := node.Facts{Drivers: f.skills, Shared: f.cfg.Machines.Shared(n), SerialLine: f.serial(n) != nil}
+	x := node.Facts{Drivers: f.skills, Checks: &f.checks, CallsGlance: f.cfg.Glance, Shared: f.cfg.Machines.Shared(n), SerialLine: f.serial(n) != nil}
 	x.Trust = f.cfg.Doubts.Trust()
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
 	if x.Shared == "" {
@@ -54,23 +34,17 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 			x.PowerInvalid = text(d.Validate(n))
 		}
 	} else {
-		x.PowerInvalid = f.missing(n, "power")
+		x.PowerInvalid = f.checks.Missing(n, "power")
 	}
-	x.RamdiskInvalid = f.ramdiskInvalid(n, bmc.RamdiskValidator.ValidateRamdisk)
+	x.RamdiskInvalid = f.checks.Ramdisk(n)
 	if p, ok := m.(node.SetProvision); ok {
-		asked := f.Detected(p.Asked(n))
-		if x.Volumes = f.volumes(asked); x.Volumes.Root != "" {
-			x.ImageInvalid = text(f.skills.CheckBootMode(asked))
-		} else if d := f.driver(asked, "deploy"); d != nil && d.Image != nil {
-			x.ImageInvalid, x.CachesImage = text(d.Image.ValidateImage(asked)), d.Image.CachesImage(asked)
+		asked := f.skills.Detected(p.Asked(n), &f.live.Load().Policy)
+		x.Volumes = f.volumes(asked)
+		if d := f.driver(asked, "deploy"); d != nil && d.Image != nil && x.Volumes.Root == "" {
+			x.CachesImage = d.Image.CachesImage(asked)
 		}
-		x.InspectInvalid, x.RescueInvalid = f.agentInvalid(n, "inspect"), f.agentInvalid(n, "rescue")
-		x.Portless, x.GlanceImages = f.portless(n), f.GlanceImages(n, p)
 		if f.cfg.PartsDiffer != nil {
 			x.PartsDiffer = f.cfg.PartsDiffer(n)
-		}
-		if flow := f.flowOf(n, p, x.RamdiskInvalid == ""); flow != "" {
-			x.PartsInvalid = cmp.Or(f.flowInvalid(asked, "network", flow), f.flowInvalid(asked, "storage", flow))
 		}
 		x.Templates, x.TemplateInvalid = f.templates(n)
 	}
@@ -81,18 +55,18 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		x.InNeutron = f.records(n.UUID).InNeutron()
 	}
 	if _, ok := m.(node.SetConsole); ok {
-		x.ConsoleInvalid = f.infoInvalid(n, "console")
+		x.ConsoleInvalid = f.checks.Info(n, "console")
 	}
 	x.CleanSteps = f.cleanSteps(n)
 	if _, ok := m.(node.SetProvision); ok || n.ProvisionState == node.Deleting {
-		x.Runbook, x.FilesInvalid = f.cleaningRunbook(n), f.ramdiskInvalid(n, bmc.RamdiskValidator.ValidateFiles)
+		x.Runbook, x.Portless = f.cleaningRunbook(n), f.portless(n)
 	}
 	if _, starts := m.(node.SetProvision); starts || n.Paused != nil || n.Intent != nil && len(n.Intent.Steps) > 0 {
 		x.ChildrenOn = f.family.ChildrenOn(n)
 	}
 	d := f.driver(n, "management")
 	if d == nil {
-		x.ManagementInvalid = f.missing(n, "management")
+		x.ManagementInvalid = f.checks.Missing(n, "management")
 		return x
 	}
 	if d.Validate != nil {
@@ -122,33 +96,6 @@ func (f *Fleet) volumes(n *node.Node) node.Volumes {
 		v.Root = ""
 	}
 	return v
-}
-
-// Detected returns the node with the deploy interface that would install its instance.
-func (f *Fleet) Detected(n *node.Node) *node.Node { return f.skills.Detected(n, &f.live.Load().Policy) }
-
-// GlanceImages returns the IDs of the Glance images that a provision request needs, by the keys that name them.
-func (f *Fleet) GlanceImages(n *node.Node, m node.SetProvision) map[string]string {
-	if !f.cfg.Glance {
-		return nil
-	}
-	return f.skills.GlanceImages(n, m, &f.live.Load().Policy)
-}
-
-// ResolveImage looks at the image of a deployment anew, whatever an earlier one has found. If only the machines may reach its server,
-// instance_info alone chooses the interface. An instance from a registry's disk image is not rebooted on that guess.
-func (f *Fleet) ResolveImage(ctx context.Context, n *node.Node) (*node.ResolvedImage, error) {
-	d := f.cfg.Drivers[n.ConfiguredDeploy()] // the interface that it chooses may not be enabled
-	asked := f.Detected(node.SetProvision{Verb: "active"}.Asked(n))
-	if d == nil || d.Image == nil || f.volumes(asked).Root != "" {
-		return nil, nil
-	}
-	found, err := d.Image.ResolveImage(ctx, asked)
-	if errors.Is(err, bmc.ErrImageUnseen) && !n.HadRegistryImage() {
-		f.cfg.Logger.Warn("an image could not be examined and is left to the machine", "node", n.UUID, "deploy_interface", asked.Interfaces["deploy"], "error", err)
-		return nil, nil
-	}
-	return found, err
 }
 
 // cleanSteps collects the automated clean steps of the node's drivers, each for its own interface.

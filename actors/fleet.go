@@ -14,6 +14,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"golang.org/x/sync/singleflight"
 
+	"ferrite/actors/internal/drivercheck"
 	"ferrite/actors/internal/family"
 	"ferrite/actors/internal/flow"
 	"ferrite/actors/internal/latency"
@@ -28,6 +29,7 @@ import (
 type Fleet struct {
 	cfg     Config
 	skills  node.Drivers // of cfg.Drivers
+	checks  drivercheck.Checks
 	system  *actor.ActorSystem
 	props   *actor.Props
 	sweep   *sweep.Sweep
@@ -72,6 +74,7 @@ func New(cfg Config) *Fleet {
 		}
 	}
 	f.live.Store(&cfg.Settings)
+	f.checks = drivercheck.Checks{Drivers: cfg.Drivers, Skills: f.skills, Policy: func() *node.Policy { return &f.live.Load().Policy }, Records: f.records}
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	commands, cut := context.WithCancel(context.Background())
 	f.cut = cut

@@ -235,6 +235,7 @@ func (endlessSensors) Sensors(ctx context.Context, _ *node.Node) (node.Sensors, 
 func TestAReadingOfSensorsEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &Fleet{cfg: Config{Drivers: map[string]*bmc.Driver{"ipmitool": {Skills: &ipmi.Skills, Sensors: endlessSensors{}}}}.Defaults(), ctx: t.Context(), readSlots: make(chan struct{}, 1)}
+		f.checks.Drivers, f.checks.Policy = f.cfg.Drivers, func() *node.Policy { return &f.cfg.Policy }
 		f.live.Store(&Settings{Policy: f.cfg.Policy})
 		_, err := f.readFromBMC(t.Context(), &node.Node{Interfaces: map[string]string{"management": "ipmitool"}}, node.GetSensors{})
 		if err == nil || !strings.Contains(err.Error(), "has not ended within 15m0s") {

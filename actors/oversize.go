@@ -39,8 +39,7 @@ func (p *pending) bringsData() bool {
 	case node.SetMaintenance:
 		return len(m.Reason) > longestReason
 	case node.SetProvision:
-		deploys := m.Verb == "active" || m.Verb == "deploy" || m.Verb == "rebuild" // templates may add steps
-		return deploys || m.RescuePassword != "" || len(m.CleanSteps)+len(m.ServiceSteps) > 0
+		return m.Deploys() || m.RescuePassword != "" || len(m.CleanSteps)+len(m.ServiceSteps) > 0 // templates may add steps to a deployment
 	default:
 		return false
 	}
@@ -60,7 +59,7 @@ func (p *pending) mayGoBare() bool {
 	case node.Lookup, node.Heartbeat, node.BootProgress, node.ContinueInspection, node.RenewPermit, node.TaskSeen, node.LoginRefused:
 		return true
 	case node.SetProvision:
-		return slices.Contains([]string{"deleted", "undeploy", "abort", "unhold"}, m.Verb)
+		return m.Ends()
 	default:
 		return false
 	}

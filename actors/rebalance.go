@@ -64,7 +64,7 @@ func (f *Fleet) abandoned(n *node.Node) bool {
 	if n.Paused != nil && (n.Owner.Incarnation != f.cfg.Self.Incarnation || n.Paused.Late(f.cfg.Clock())) {
 		return true
 	}
-	return f.skills.ConsoleLost(n, f.cfg.Self) && f.off(n, "console") == "" && f.serial(n) == nil // tendLine restores lines
+	return f.skills.ConsoleLost(n, f.cfg.Self) && f.live.Load().Policy.Off(n, "console") == "" && f.serial(n) == nil // tendLine restores lines
 }
 
 // reviewed resumes a former owner's open operation. For an unwanted node, see leave.

@@ -191,17 +191,21 @@ type ImageValidator interface {
 	CachesImage(n *node.Node) bool    // whether the conductors serve the image from their cache
 	// ResolveImage asks the image's server what a deployment must know before it begins; nil = nothing.
 	ResolveImage(ctx context.Context, n *node.Node) (*node.ResolvedImage, error)
-	// CheckSources checks that the ramdisk, and the image if image is set, exist on their servers. The error names the missing file;
-	// nil = none is known to be missing.
-	CheckSources(ctx context.Context, n *node.Node, image bool) error
 }
 
 // AgentValidator checks what interface kind "inspect" or "rescue" needs to boot its agent.
 type AgentValidator interface {
 	// ValidateAgent says why that agent cannot be booted. It does no IO.
 	ValidateAgent(n *node.Node, kind string) error
-	// CheckAgent checks that the agent's kernel and ramdisk exist on their servers.
-	CheckAgent(ctx context.Context, n *node.Node, kind string) error
+}
+
+// UseChecker knows the files of what flows boot and install.
+type UseChecker interface {
+	// Files returns the files of a use. It does no IO.
+	Files(n *node.Node, u node.Use) []node.File
+	// CheckUse reads of these files what shows that they cannot serve the use, such as a kernel's architecture or an image's format.
+	// It also reports a missing file that the conductor itself is to fetch.
+	CheckUse(ctx context.Context, n *node.Node, u node.Use) error
 }
 
 // Driver serves one interface name. A nil field is not supported.
@@ -228,10 +232,9 @@ type Driver struct {
 	Ramdisk RamdiskValidator
 	Image   ImageValidator // set together with Ramdisk
 	Agent   AgentValidator
+	Uses    UseChecker
 	// ExamineImage returns what the image of a node holds, as far as a few short reads show it; nil = the driver writes none.
 	ExamineImage func(ctx context.Context, n *node.Node) diskimage.Content
-	// CheckReturn reports that an instance lacks the files to boot again after a service or rescue; nil = it needs none.
-	CheckReturn func(ctx context.Context, n *node.Node) error
 
 	// CheckFlow says, without IO, why the parts of a network or storage driver would fail a flow, which is then refused. flow is "deploy",
 	// or one that boots a ramdisk: "clean", "inspect", "rescue", "service". For GET validate it is "".

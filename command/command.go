@@ -124,6 +124,9 @@ const withImages = " with images"
 // withFailure follows the name of a provision request that must only fail, which an older conductor would carry out.
 const withFailure = " with a failure"
 
+// withFailedCleaning follows the name of a tear down whose cleaning must fail, which an older conductor would begin.
+const withFailedCleaning = " with a failed cleaning"
+
 // EncodeRequest encodes a request.
 func EncodeRequest(r Request) ([]byte, error) {
 	if _, ok := messages[r.Msg.MsgName()]; !ok {
@@ -141,6 +144,9 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if m, ok := r.Msg.(node.SetProvision); ok && m.Failure != "" {
 		name += withFailure
 	}
+	if m, ok := r.Msg.(node.SetProvision); ok && m.CleaningFailure != "" {
+		name += withFailedCleaning
+	}
 	if r.Meta.If.UUID != "" {
 		name += conditional
 	}
@@ -157,7 +163,7 @@ func DecodeRequest(b []byte) (Request, error) {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
 	name := strings.TrimPrefix(w.Name, jobPrefix)
-	for _, suffix := range []string{conditional, withFailure, withImages} {
+	for _, suffix := range []string{conditional, withFailedCleaning, withFailure, withImages} {
 		name = strings.TrimSuffix(name, suffix)
 	}
 	t, ok := messages[name]

@@ -16,7 +16,6 @@ import (
 	"ferrite/bmc"
 	"ferrite/cluster"
 	"ferrite/httpapi"
-	"ferrite/internal/diskimage"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
@@ -67,14 +66,6 @@ func (h *hardware) Properties(driver string) (map[string]string, bool) {
 		return d.Properties, true
 	}
 	return nil, false // the drivers have not started
-}
-
-// examineImage asks the deploy driver that would install a node's instance.
-func (h *hardware) examineImage(ctx context.Context, n *node.Node) diskimage.Content {
-	if d := h.drivers[h.Detected(n).Interfaces["deploy"]]; d != nil && d.ExamineImage != nil {
-		return d.ExamineImage(ctx, n)
-	}
-	return diskimage.Content{}
 }
 
 func (h *hardware) screen(n *node.Node) bmc.Screen { return h.drivers[n.Interfaces["console"]].Screen }

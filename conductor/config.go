@@ -90,6 +90,8 @@ type Config struct {
 	drivers.Config
 	Boot   bootserver.Config // what agents are booted from
 	Images imagecache.Config // the cache of what they install
+	// ImageSources are further kinds of servers of disk images.
+	ImageSources []ImageSource
 
 	ImageServers imageserver.Config // where it comes from
 	Registries   registry.Config

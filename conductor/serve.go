@@ -51,16 +51,13 @@ func (c *Conductor) makeAPI() error {
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
 		Changes: &c.shelf, Placement: func() uint64 { return c.placement.View().Digest() },
 		RamdiskLogs: c.ramdiskLogs, Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
-		NamedImages: &c.shelf, CacheState: c.cacheState, ExamineImage: c.hardware.examineImage,
+		NamedImages: &c.shelf, CacheState: c.cacheState,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Compactor: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 		Doubts: doubts{&c.shelf}, Teardowns: teardownLimit{c}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",
 		SharedBMC:  func(n *node.Node, sees func(*node.Node) bool) string { return c.sharedBMCs.Warning(n, sees) },
 		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
-		Glance:     c.glance, GlanceImages: func(n *node.Node, m node.SetProvision) map[string]string { return c.fleet.GlanceImages(n, m) },
-		ResolveImage: func(ctx context.Context, n *node.Node) (*node.ResolvedImage, error) {
-			return c.fleet.ResolveImage(ctx, n)
-		},
+		Preflight:  c.preflight(),
 	})
 	if err != nil {
 		return err

@@ -10,9 +10,10 @@ import (
 	"testing"
 
 	"ferrite/internal/slow"
+	"ferrite/sim/agents"
 )
 
-func TestUndeployIsRefusedWhileTheRamdiskIsMissing(t *testing.T) {
+func TestAMissingRamdiskFailsTheCleaningAndNotTheUndeploy(t *testing.T) {
 	t.Parallel()
 	empty := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(empty.Close)
@@ -20,10 +21,12 @@ func TestUndeployIsRefusedWhileTheRamdiskIsMissing(t *testing.T) {
 	name := installable(t, r.c, r.bmcs, 0)
 	r.move(name, "adopt", "", "active")
 	r.set(name, "/driver_info/deploy_ramdisk", strconv.Quote(empty.URL))
-	r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"deleted"}`, "deploy_ramdisk: "+empty.URL+" says 404")
-	r.move(name, "service", `,"disable_ramdisk":true`+stepsOf("service", "power.power_off"), "active")
-	r.set(name, "/automated_clean", "false")
-	r.move(name, "deleted", "", "available")
+	r.move(name, "service", `,"disable_ramdisk":true`+stepsOf("service", "power.power_on"), "active")
+	r.move(name, "deleted", "", "clean failed", "deploy_ramdisk: "+empty.URL+" says 404", `"instance_info":{}`, `"power_state":"power off"`)
+	r.runs(0, agents.Off)
+	r.want(202, "DELETE", "nodes/"+name+"/maintenance", "")
+	r.move(name, "manage", "", "manageable")
+	r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"provide"}`, "deploy_ramdisk: "+empty.URL+" says 404")
 }
 
 func TestDeployIsRefusedWhileTheConfigDriveIsMissing(t *testing.T) {

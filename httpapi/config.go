@@ -13,13 +13,12 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/deploy/preflight"
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
-	"ferrite/internal/diskimage"
 	"ferrite/inventory"
 	"ferrite/node"
-	"ferrite/openstack/glance"
 	"ferrite/openstack/keystone"
 	"ferrite/persistence"
 )
@@ -55,16 +54,13 @@ type Resources interface {
 
 // Hardware provides the driver information that needs no BMC call.
 type Hardware interface {
+	preflight.Planner
 	// Types are the enabled hardware types.
 	Types() []node.HardwareType
 	// Enabled are the enabled interfaces by kind.
 	Enabled() map[string][]string
 	// Default is the interface of a kind that a new node of a hardware type gets when it names none.
 	Default(t node.HardwareType, kind string) string
-	// Validate reports by interface kind whether the node has what the driver needs.
-	Validate(n *node.Node) map[string]node.Validity
-	// Missing returns an error if another server is known to lack something that a provision verb needs.
-	Missing(ctx context.Context, n *node.Node, verb string) error
 	// CheckVolume returns a *node.Error unless a project may attach a volume to the node.
 	CheckVolume(ctx context.Context, n *node.Node, id, project string) error
 	// BootDevices are the boot devices that the node's driver can set.
@@ -147,16 +143,10 @@ type Config struct {
 	FailFlows      bool      // preflight_failure is fail
 	ImageFormats   []string  // agents are told that they may write these; none = the setting's default
 
-	Glance *glance.Client // nil = no image comes from there
-	// GlanceImages returns the IDs of the images that a provision request needs, by the keys that name them. It is needed with Glance.
-	GlanceImages func(*node.Node, node.SetProvision) map[string]string
-	// ResolveImage asks the server of a node's image what a deployment must know before it begins; nil = none is asked.
-	ResolveImage func(context.Context, *node.Node) (*node.ResolvedImage, error)
+	Preflight *preflight.Checker // asks other servers about the files of a request; nil = none is asked
 
 	NamedImages namedimages.Store                 // below /v1/x/images; nil = 404
 	CacheState  func(url, checksum string) string // of an image on this conductor; needed with NamedImages
-	// ExamineImage returns what the image of a node holds; nil = none is read.
-	ExamineImage func(context.Context, *node.Node) diskimage.Content
 
 	Dashboard Files    // below /ui; nil = 404
 	Hosts     []string // further names by which browsers may reach a loopback API without users
@@ -215,6 +205,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.StaleAfter <= 0 {
 		c.StaleAfter = 10 * time.Second
+	}
+	if c.Preflight == nil {
+		c.Preflight = &preflight.Checker{Planner: c.Hardware}
 	}
 	if c.Guards == nil {
 		c.Guards = new(config.Defaults(Guards{}))

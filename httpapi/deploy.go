@@ -127,7 +127,7 @@ const deploymentArg = namedimages.DeploymentKey
 
 func checkDeploymentJob(target string, args map[string]any) error {
 	q, err := parseDeployment(wire.AppendValue(nil, args[deploymentArg]), true)
-	if err == nil && (len(args) > 1 || q.DryRun || target != "active" && target != "deploy") {
+	if plain := len(args) == 1 && !q.DryRun && node.VerbEvent(target) == node.VerbEvent(node.TargetActive); err == nil && !plain {
 		return invalid(`A deployment needs the target "active" and no other args. For a dry run, set the job's dry_run.`)
 	}
 	return err
@@ -190,7 +190,7 @@ func (r *request) deploy(body []byte) error {
 		return err
 	}
 	r.ctx.SetUserValue(auditKey{}, []any{"root_disk", plan.RootDisk}) // a line has one action: the provision request replaces the PATCH
-	if err := r.provision("active", map[string]any{"configdrive": plan.Drive}); err != nil {
+	if err := r.provision(node.TargetActive, map[string]any{"configdrive": plan.Drive}); err != nil {
 		return err
 	}
 	return r.marshal(http.StatusAccepted, plan.Answer)
@@ -208,10 +208,10 @@ func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Pla
 	}
 	asked := image.On(n)
 	barred := cmp.Or(r.require(policy.Must("node:update_instance_info"), targetOf(n)), r.guardMembers("instance_info", nil, asked.InstanceInfo))
-	if barred == nil && m.WritesDisks && r.s.cfg.ExamineImage != nil { // nothing is fetched for a caller who will be refused
+	if barred == nil && m.WritesDisks { // nothing is fetched for a caller who will be refused
 		r.leave()
 		ctx, _ := r.job.decorate(node.Meta{})
-		m.Image = r.s.cfg.ExamineImage(ctx, asked)
+		m.Image = r.s.cfg.Preflight.Content(ctx, asked)
 	}
 	if !m.Image.Seen && q.Found != nil {
 		m.Image = q.Found.Content

@@ -13,7 +13,6 @@ import (
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
-	"ferrite/openstack"
 	"ferrite/persistence"
 )
 
@@ -61,24 +60,20 @@ func (r *request) keepEqualDrive(n, want *node.Node) *node.Node {
 	return want.WithDrive(ref)
 }
 
-// refuseMissing answers a provision request whose files or config drive have failed their check. The drive comes last in the order of
+// refuseChecked answers a provision request whose files or config drive have failed their check. The drive comes last in the order of
 // checks, so the owner's own refusal takes precedence.
-func (r *request) refuseMissing(n *node.Node, m node.SetProvision, err error) error {
-	if _, ok := errors.AsType[*openstack.Error](err); ok {
-		return glanceUnavailable(err)
+func (r *request) refuseChecked(n *node.Node, m node.SetProvision, err error) error {
+	drive, ofDrive := errors.AsType[node.DriveError](err)
+	switch {
+	case !ofDrive:
+		return r.refuseOrFail(n, m, err)
+	case drive.Busy:
+		return refuse(node.Unavailable, "The deployment of node %s has not begun: %s.", n.UUID, err)
 	}
-	if errors.Is(err, persistence.ErrDamaged) { // the drive is fine on the others, and here after the repair
-		return persistence.ErrDamaged
+	if err := r.rehearse(n, m, r.job == nil || !r.job.dryRun); err != nil && !errors.Is(err, command.ErrOlderOwner) {
+		return err
 	}
-	if drive, ok := errors.AsType[node.DriveError](err); ok {
-		if drive.Busy {
-			return refuse(node.Unavailable, "The deployment of node %s has not begun: %s.", n.UUID, err)
-		}
-		if err := r.rehearse(n, m, r.job == nil || !r.job.dryRun); err != nil && !errors.Is(err, command.ErrOlderOwner) {
-			return err
-		}
-	}
-	return r.refuseOrFail(n, m, invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err))
+	return r.refuseOrFail(n, m, node.FileRefusal(n, err.Error()))
 }
 
 // maxInlineDrive is the size of one log entry: no larger drive can be stored inside its record.

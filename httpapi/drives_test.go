@@ -164,19 +164,14 @@ func TestAPatchThatRepeatsAStoredDriveKeepsTheVersion(t *testing.T) {
 	assert.NotEqual(t, before, patch("/meta_data/a", "2"))
 }
 
-// failingDrive is hardware whose check of a config drive fails.
-type failingDrive struct {
-	httpapi.Hardware
-	busy bool
-}
-
-func (h failingDrive) Missing(context.Context, *node.Node, string) error {
-	return node.DriveError{Err: errors.New("the drive has failed its check"), Busy: h.busy}
+// withFailingDrive makes the check of a config drive fail.
+func withFailingDrive(busy bool) func(*httpapi.Config) {
+	return withFiles(false, func() error { return node.DriveError{Err: errors.New("the drive has failed its check"), Busy: busy} })
 }
 
 func TestABadDriveIsReportedAfterTheOwnersRefusal(t *testing.T) {
 	drives, drive := &countedDrives{}, strings.Repeat("AAAA", 1<<10)
-	w := driveWorld(t, drives, func(c *httpapi.Config) { c.Hardware = failingDrive{Hardware: c.Hardware} })
+	w := driveWorld(t, drives, withFailingDrive(false))
 	a := w.want(http.StatusBadRequest, http.MethodPut, provisionN, `{"target":"rebuild","configdrive":"`+drive+`"}`)
 	assert.Contains(t, a.text, "while it is in state")
 	a = w.want(http.StatusBadRequest, http.MethodPut, provisionN, deployWith(drive))
@@ -186,7 +181,7 @@ func TestABadDriveIsReportedAfterTheOwnersRefusal(t *testing.T) {
 }
 
 func TestABusyConductorDoesNotBlameTheDrive(t *testing.T) {
-	w := driveWorld(t, &countedDrives{}, func(c *httpapi.Config) { c.Hardware = failingDrive{c.Hardware, true} })
+	w := driveWorld(t, &countedDrives{}, withFailingDrive(true))
 	w.want(http.StatusServiceUnavailable, http.MethodPut, provisionN, `{"target":"active"}`)
 }
 

@@ -128,7 +128,7 @@ func (r *request) enrollMachine(m *wire.Machine, manage bool) (err error) {
 		}
 	}
 	if manage && m.Unverified == "" {
-		_, err = r.subrequest(http.MethodPut, "/nodes/"+m.UUID+"/states/provision", map[string]any{"target": "manage"})
+		_, err = r.subrequest(http.MethodPut, "/nodes/"+m.UUID+"/states/provision", map[string]any{"target": node.TargetManage})
 	}
 	return err
 }

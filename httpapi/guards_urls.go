@@ -5,13 +5,16 @@ package httpapi
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"strings"
 
+	"ferrite/deploy/preflight"
 	"ferrite/internal/urlhosts"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 // guardURL refuses a project's URL whose host is not in project_url_hosts. Any other text passes.
@@ -42,13 +45,38 @@ func (r *request) guardNodeURLs(old, next *node.Node) error {
 	return r.guardImages(node.InstanceImageKeys, old.InstanceInfo, next.InstanceInfo)
 }
 
+// guardImages refuses an image that a project writes into a node and may not use (A6).
+func (r *request) guardImages(keys []string, old, next map[string]any) error {
+	if r.who.System {
+		return nil
+	}
+	for _, key := range keys {
+		if text, _ := next[key].(string); text != "" && old[key] != text {
+			if err := r.s.cfg.Preflight.MayName(context.Background(), r.caller(), key, text); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// caller is the sender of the request, for the servers of images.
+func (r *request) caller() preflight.Caller {
+	who := preflight.Caller{Token: r.token, Admin: r.who.Role == policy.Admin || r.admin, Waits: r.leave}
+	if !r.who.System {
+		who.Project = r.who.Project
+	}
+	return who
+}
+
 func (r *request) guardMembers(field string, old, next map[string]any) error {
 	if r.who.System || len(r.s.cfg.Guards.URLHosts) == 0 {
 		return nil
 	}
 	for _, key := range slices.Sorted(maps.Keys(next)) {
 		text, _ := next[key].(string)
-		if old[key] == text || field == "driver_info" && r.namesNoFile(key) || r.s.cfg.Glance != nil && node.GlanceID(text) != "" {
+		noFile := field == "driver_info" && r.namesNoFile(key)
+		if old[key] == text || noFile || r.s.cfg.Preflight.Guards(text) {
 			continue
 		}
 		if err := r.guardURL(field+"."+key, text); err != nil {
@@ -66,7 +94,7 @@ func (r *request) namesNoFile(key string) bool {
 // guardProvisionURLs checks a provision request before anything is fetched for it. A deployment also checks the instance's stored URLs,
 // which may be older than the setting. runbook says that the steps are a runbook's, which runbookFor has checked.
 func (r *request) guardProvisionURLs(n *node.Node, m node.SetProvision, runbook bool) error {
-	if m.Verb == "active" || m.Verb == "deploy" || m.Verb == "rebuild" {
+	if m.Deploys() {
 		instance := n.InstanceInfo
 		if m.Configdrive != nil {
 			instance = node.With(instance, "configdrive", m.Configdrive)

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -237,7 +238,7 @@ func validateNode(r *request) error {
 	if err != nil {
 		return err
 	}
-	found, err := r.validity(n)
+	found, err := r.s.cfg.Preflight.Validate(context.Background(), r.caller(), n, r.guardProvisionURLs(n, node.SetProvision{Verb: node.TargetActive}, false))
 	if err != nil {
 		return err
 	}

@@ -15,24 +15,31 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/command"
+	"ferrite/deploy/preflight"
 	"ferrite/httpapi"
 	"ferrite/node"
 )
 
-// checkedFiles is hardware whose check of files is the test's.
-type checkedFiles struct {
-	httpapi.Hardware
-	check func() error
+// oneFile is a planner whose deployments need one file.
+type oneFile struct{}
+
+func (oneFile) Plan(n *node.Node, m node.SetProvision) node.FlowPlan {
+	if !m.Deploys() {
+		return node.FlowPlan{Node: n}
+	}
+	return node.FlowPlan{Node: n, Flows: []node.PlannedFlow{{Kind: node.FlowDeploy, Uses: []node.Use{node.UseImage}, Files: []node.File{{Use: node.UseImage}}}}}
 }
 
-func (h checkedFiles) Missing(context.Context, *node.Node, string) error { return h.check() }
-
-func (checkedFiles) Validate(*node.Node) map[string]node.Validity {
+func (oneFile) Validate(*node.Node) map[string]node.Validity {
 	return map[string]node.Validity{"boot": {OK: true}, "deploy": {OK: true}}
 }
 
+// withFiles makes the check of a deployment's files the test's.
 func withFiles(failFlows bool, check func() error) func(*httpapi.Config) {
-	return func(c *httpapi.Config) { c.Hardware, c.FailFlows = checkedFiles{c.Hardware, check}, failFlows }
+	find := func(context.Context, node.File) error { return check() }
+	return func(c *httpapi.Config) {
+		c.Preflight, c.FailFlows = &preflight.Checker{Planner: oneFile{}, Find: find}, failFlows
+	}
 }
 
 func noImage() error { return errors.New("the image is missing") }

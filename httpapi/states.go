@@ -16,7 +16,6 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
-	"ferrite/openstack"
 	"ferrite/policy"
 )
 
@@ -152,7 +151,7 @@ func (r *request) provision(target string, args map[string]any) error {
 	if known && since > r.minor() {
 		return tooNew("target "+target, since)
 	}
-	if n.Maintenance && (target == "active" || target == "deploy" || target == "rebuild") {
+	if n.Maintenance && node.ArgumentsOf(target) == node.FlowDeploy {
 		return invalid("The provisioning operation can't be performed on node %s because it's in maintenance mode.", n.UUID)
 	}
 	if !known {
@@ -176,26 +175,17 @@ func (r *request) provision(target string, args map[string]any) error {
 		return err
 	}
 	m.FailFlow = r.s.cfg.FailFlows && (r.job == nil || !r.job.dryRun) // a dry run is there to report refusals
-	if m, err = r.withImages(n, m); err != nil {
-		return r.refuseOrFail(n, m, err)
-	}
-	if r.s.cfg.Hardware.Drivers().BootsRamdisk(n, m) {
-		err := r.missing(m.Asked(n), target)
-		if undeploys := target == "deleted" || target == "undeploy"; err != nil && (!undeploys || !openstack.Temporary(err)) { // its cleaning can wait for Glance
-			return r.refuseMissing(n, m, err)
-		}
-	}
-	return r.startWithDrive(n, m)
-}
-
-// missing checks that other servers have what a verb needs. Those calls must not retain the request's own context.
-func (r *request) missing(n *node.Node, verb string) error {
-	if r.s.cfg.Glance != nil { // it may be slow
-		r.leave()
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	ctx, _ := r.job.decorate(node.Meta{})
+	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
 	defer cancel()
-	return r.s.cfg.Hardware.Missing(ctx, n, verb)
+	if m, err = r.s.cfg.Preflight.Check(ctx, r.caller(), n, m); err != nil {
+		return r.refuseChecked(n, m, err)
+	}
+	err = r.startWithDrive(n, m)
+	if m.CleaningFailure != "" && errors.Is(err, command.ErrOlderOwner) { // it would boot a ramdisk that is not there
+		return node.FileRefusal(n, m.CleaningFailure)
+	}
+	return err
 }
 
 // refuseOrFail answers a provision request whose files have failed a check. With preflight_failure fail, the owner turns a 400 into a

@@ -190,7 +190,9 @@ func (hardware) Validate(*node.Node) map[string]node.Validity {
 	return out
 }
 
-func (hardware) Missing(context.Context, *node.Node, string) error { return nil }
+func (hardware) Plan(n *node.Node, m node.SetProvision) node.FlowPlan {
+	return node.PlanFor(node.Env{Facts: node.Facts{Drivers: drivers}}, n, m)
+}
 
 func (hardware) BootDevices(n *node.Node) ([]string, error) {
 	if n.Driver == "ipmi" {

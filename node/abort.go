@@ -115,7 +115,7 @@ func (s *step) leaveRamdisk(from State, i *Intent, cut bool) {
 	if useBMC && i.Inserted {
 		steps = append(steps, *coreParts[partEject].step)
 	}
-	steps = append(steps, s.hookStep(AfterFailure, stepCleanUp)...)
+	steps = append(steps, s.env.Facts.Drivers.hookStep(s.n, AfterFailure, stepCleanUp)...)
 	switch {
 	case steps != nil:
 		if powerOff {

@@ -64,17 +64,6 @@ func (p *Policy) Undetectable(detected *Node) string {
 	return "instance_info calls for deploy interface \"" + name + "\", which is not enabled: add it to enabled_deploy_interfaces."
 }
 
-// detectDeploy switches to the interface that installs the instance. Each deployment chooses anew, since a rebuild may bring another
-// kind of image.
-func (s *step) detectDeploy(op string) error {
-	detected := s.env.Facts.Drivers.Detected(s.n, &s.env.Policy)
-	if why := s.env.Policy.Undetectable(detected); why != "" {
-		return refuse(op, s.n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", s.n.UUID, why)
-	}
-	s.n.Interfaces, s.n.DriverInternalInfo = detected.Interfaces, detected.DriverInternalInfo
-	return nil
-}
-
 // restoreDeploy gives a node that has lost its instance the deploy interface that it had before.
 func (s *step) restoreDeploy() {
 	n := s.n

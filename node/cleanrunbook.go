@@ -3,10 +3,7 @@
 
 package node
 
-import (
-	"fmt"
-	"strings"
-)
+import "strings"
 
 // Values of automated_cleaning_step_source that use runbooks. With any other, the steps' priorities make the list.
 const (
@@ -36,32 +33,4 @@ func (p *Policy) RunbookToClean(n *Node) string {
 		}
 	}
 	return p.CleanRunbook
-}
-
-// lacksRunbook says why automated cleaning cannot run the runbook that it should; "" = it can, or needs none.
-// It never falls back to other steps, which might leave what the runbook erases.
-func (s *step) lacksRunbook() string {
-	switch book := s.env.Facts.Runbook; {
-	case !s.autoCleans():
-		return ""
-	case book.Name == "" && s.env.Policy.CleanSource == cleanByRunbook:
-		return "automated_cleaning_step_source is runbook, and no setting names one for this node: set automated_cleaning_runbook"
-	default:
-		return book.Invalid
-	}
-}
-
-// planCleaning gives an operation the steps of automated cleaning, none where it is off (spec fsm.json automated_clean).
-func (s *step) planCleaning(i *Intent) {
-	switch book := s.env.Facts.Runbook; {
-	case !s.autoCleans():
-		i.Steps = nil
-	case book.Name == "":
-		i.Steps = s.withAgent(s.allowed(s.env.Policy.cleanBan(), s.driverCleanSteps()), stepEnd)
-	default:
-		s.history(cleaning.history, fmt.Sprintf("Automated cleaning runs runbook %s.", book.Name), false)
-		if i.Steps, i.Runbook = s.allowed(s.env.Policy.cleanBan(), book.Steps), true; !book.DisableRamdisk {
-			i.Steps = s.withAgent(i.Steps, stepEnd)
-		}
-	}
 }

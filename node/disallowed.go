@@ -40,41 +40,52 @@ func (b stepBan) covers(st StepSpec) bool {
 	})
 }
 
-// refuseBanned refuses a request that names a forbidden step, itself or by a runbook. Priority 0 only disables a deploy step.
-func (s *step) refuseBanned(m SetProvision) error {
-	p := &s.env.Policy
+// checkBanned refuses a request that names a forbidden step, itself or by a runbook. Priority 0 only disables a deploy step.
+func (p *planner) checkBanned(m SetProvision) {
 	deploys := slices.DeleteFunc(slices.Clone(m.DeploySteps), func(st StepSpec) bool { return st.Priority <= 0 })
 	for _, list := range []struct {
 		ban   stepBan
 		steps []StepSpec
-	}{{p.cleanBan(), m.CleanSteps}, {p.deployBan(), deploys}, {p.serviceBan(), m.ServiceSteps}} {
+	}{{p.policy.cleanBan(), m.CleanSteps}, {p.policy.deployBan(), deploys}, {p.policy.serviceBan(), m.ServiceSteps}} {
 		if i := slices.IndexFunc(list.steps, list.ban.covers); i >= 0 {
-			return refuse(m.MsgName(), s.n, Invalid, "Step %s.%s is not allowed: the setting %s forbids it. Leave it out, or ask an operator.",
-				list.steps[i].Interface, list.steps[i].Step, list.ban.setting)
+			p.report(ProblemSteps, "", plainly, fmt.Sprintf("Step %s.%s is not allowed: the setting %s forbids it. Leave it out, or ask an operator.",
+				list.steps[i].Interface, list.steps[i].Step, list.ban.setting))
 		}
 	}
-	return nil
 }
 
-// allowed returns the steps without the forbidden ones, which the history names.
-func (s *step) allowed(ban stepBan, steps []StepSpec) []StepSpec {
+// filter returns the steps without the forbidden ones, and a line for the history that names those; "" = there are none.
+func (b stepBan) filter(steps []StepSpec) (allowed []StepSpec, note string) {
 	var names []string
 	for _, st := range steps {
-		if ban.covers(st) {
+		if b.covers(st) {
 			names = append(names, st.Interface+"."+st.Step)
 		}
 	}
 	if names == nil {
-		return steps
+		return steps, ""
 	}
-	s.history(ban.flow.history, fmt.Sprintf("These steps are skipped, because the setting %s forbids them: %s.", ban.setting, strings.Join(names, ", ")), false)
-	return slices.DeleteFunc(slices.Clone(steps), ban.covers)
+	return slices.DeleteFunc(slices.Clone(steps), b.covers), fmt.Sprintf("These steps are skipped, because the setting %s forbids them: %s.", b.setting, strings.Join(names, ", "))
+}
+
+// allowed returns those of the steps that the flow may run.
+func (f *PlannedFlow) allowed(ban stepBan, steps []StepSpec) []StepSpec {
+	steps, note := ban.filter(steps)
+	if note != "" {
+		f.Notes = append(f.Notes, note)
+	}
+	return steps
 }
 
 // allowedOffers returns those of the agent's own steps that the running cleaning or deployment may add.
 func (s *step) allowedOffers(i *Intent, steps []StepSpec) []StepSpec {
+	ban := s.env.Policy.cleanBan()
 	if operations[i.Verb].flow == deploying {
-		return s.allowed(s.env.Policy.deployBan(), steps)
+		ban = s.env.Policy.deployBan()
 	}
-	return s.allowed(s.env.Policy.cleanBan(), steps)
+	steps, note := ban.filter(steps)
+	if note != "" {
+		s.history(ban.flow.history, note, false)
+	}
+	return steps
 }

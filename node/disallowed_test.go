@@ -42,7 +42,12 @@ func TestARequestForAForbiddenStepIsRefused(t *testing.T) {
 
 func TestAForbiddenStepFromAnyOtherSourceIsSkipped(t *testing.T) {
 	banned := StepSpec{Interface: "bios", Step: "factory_reset", Priority: 90}
-	cleans := func(s *step) []StepSpec { i := &Intent{Verb: VerbClean}; s.planCleaning(i); return i.Steps }
+	planned := func(s *step, verb string) []StepSpec {
+		f := PlanFor(s.env, s.n, SetProvision{Verb: verb}).Flows[0]
+		s.noteAll(cleaning, f.Notes)
+		return f.Steps
+	}
+	cleans := func(s *step) []StepSpec { return planned(s, "provide") }
 	offered := func(verb string) func(*step) []StepSpec {
 		return func(s *step) []StepSpec {
 			i := &Intent{Verb: verb, Steps: []StepSpec{{Step: StepPlan}}}
@@ -67,7 +72,7 @@ func TestAForbiddenStepFromAnyOtherSourceIsSkipped(t *testing.T) {
 		}},
 		"agent, cleaning":   {false, offered(VerbClean)},
 		"agent, undeploy":   {false, offered(VerbTearDown)},
-		"template":          {true, func(s *step) []StepSpec { s.env.Facts.Templates = []StepSpec{banned}; return s.deploySteps(nil) }},
+		"template":          {true, func(s *step) []StepSpec { s.env.Facts.Templates = []StepSpec{banned}; return planned(s, "active") }},
 		"agent, deployment": {true, offered(VerbDeploy)},
 		"agent, rebuild":    {true, offered(VerbRebuild)},
 	} {

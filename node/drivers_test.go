@@ -22,6 +22,9 @@ func init() {
 	node.RealDrivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "direct": &direct.Skills}
 	node.MoreDrivers = node.Drivers{"agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "autodetect": &direct.AutodetectSkills}
 	node.RealDrivers["redfish-virtual-media"] = &direct.MediaSkills
+	node.RealFiles = func(d node.Drivers, n *node.Node, u node.Use) []node.File {
+		return direct.Config{Drivers: d}.Files(n, u)
+	}
 }
 
 // A driver unknown to the rules gets exactly the skills that it declares.

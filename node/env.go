@@ -72,42 +72,38 @@ func (p *Policy) callback(s State) time.Duration {
 
 // Facts is what the node's driver says about it, computed by the caller before Step: pure, without asking the BMC.
 type Facts struct {
-	PowerInvalid      string            // why driver_info cannot work for power, "" = valid
-	ManagementInvalid string            // likewise for management
-	PowerTargets      []PowerState      // targets that the power interface takes
-	PowerSync         bool              // the driver takes part in the power sync
-	NoMachine         bool              // the driver has no machine: its power state is the recorded one
-	Outdated          bool              // Activated: the record is from before a recovery of the log, which may have lost later changes (L6)
-	Trust             Trust             // L6: what is known about the age of the log
-	Unconfirmed       bool              // L6: no reading has matched the record since a recent start that no running peer has confirmed
-	ConsoleInvalid    string            // SetConsole: why driver_info does not suit the console interface
-	SerialLine        bool              // the console has a serial line, which RestoreLine restores
-	Shared            string            // S15: which other node has the same machine, "" = none as far as is known
-	Unsure            bool              // S15: it is not known yet which machines some nodes have
-	BootDevices       []string          // supported ones
-	BootInvalid       string            // SetBootDevice: why the request is invalid, "" = valid
-	BootInternal      map[string]any    // SetBootDevice: driver_internal_info as it must be stored, nil = unchanged
-	CleanSteps        []StepSpec        // automated cleaning
-	Runbook           CleaningRunbook   // replaces them; known for SetProvision and during tear down
-	VerifySteps       []StepSpec        // run at the end of manage from enroll
-	ChildrenOn        []string          // UUIDs of the children that are on and have their power from this node
-	RamdiskInvalid    string            // why no agent can be booted on the machine, "" = one can
-	FilesInvalid      string            // SetProvision and tear down: why the files that are named for that agent cannot be fetched
-	ImageInvalid      string            // SetProvision: what is wrong with the image that the instance names, "" = nothing
-	Templates         []StepSpec        // SetProvision: steps of the deploy templates that the instance's traits name
-	TemplateInvalid   string            // SetProvision: why the node does not allow one of them; "" = it does
-	InspectInvalid    string            // SetProvision: why no inspection ramdisk can be booted, "" = one can
-	RescueInvalid     string            // likewise for rescue
-	Portless          bool              // SetProvision: the node has no port by which an agent could find it
-	Findings          *Findings         // result of hooks and rules for the inspection in the message; nil = it has none
-	CachesImage       bool              // SetProvision: the conductors fetch the image and serve it to the agent
-	GlanceImages      map[string]string // SetProvision: see Drivers.GlanceImages; nil = this conductor does not call Glance
-	PartsDiffer       error             // SetProvision: the refusal that names a conductor whose drivers declare other parts; nil = none does
-	PartsInvalid      string            // SetProvision: why the network or storage driver cannot serve this flow; "" = both can
-	InNeutron         string            // DeleteNode: a Neutron port that would stay, and how to end it; "" = none is known
-	Volumes           Volumes           // SetProvision and SetPower
-	Heard             time.Time         // of a waiting agent: its last heartbeat, or when this conductor took the node if none has come since
-	Drivers           Drivers           // the drivers' other capabilities
+	PowerInvalid      string          // why driver_info cannot work for power, "" = valid
+	ManagementInvalid string          // likewise for management
+	PowerTargets      []PowerState    // targets that the power interface takes
+	PowerSync         bool            // the driver takes part in the power sync
+	NoMachine         bool            // the driver has no machine: its power state is the recorded one
+	Outdated          bool            // Activated: the record is from before a recovery of the log, which may have lost later changes (L6)
+	Trust             Trust           // L6: what is known about the age of the log
+	Unconfirmed       bool            // L6: no reading has matched the record since a recent start that no running peer has confirmed
+	ConsoleInvalid    string          // SetConsole: why driver_info does not suit the console interface
+	SerialLine        bool            // the console has a serial line, which RestoreLine restores
+	Shared            string          // S15: which other node has the same machine, "" = none as far as is known
+	Unsure            bool            // S15: it is not known yet which machines some nodes have
+	BootDevices       []string        // supported ones
+	BootInvalid       string          // SetBootDevice: why the request is invalid, "" = valid
+	BootInternal      map[string]any  // SetBootDevice: driver_internal_info as it must be stored, nil = unchanged
+	CleanSteps        []StepSpec      // automated cleaning
+	Runbook           CleaningRunbook // replaces them; known for SetProvision and during tear down
+	VerifySteps       []StepSpec      // run at the end of manage from enroll
+	ChildrenOn        []string        // UUIDs of the children that are on and have their power from this node
+	RamdiskInvalid    string          // why no agent can be booted on the machine, "" = one can
+	Templates         []StepSpec      // SetProvision: steps of the deploy templates that the instance's traits name
+	TemplateInvalid   string          // SetProvision: why the node does not allow one of them; "" = it does
+	Portless          bool            // SetProvision and tear down: the node has no port by which an agent could find it
+	Findings          *Findings       // result of hooks and rules for the inspection in the message; nil = it has none
+	CachesImage       bool            // SetProvision: the conductors fetch the image and serve it to the agent
+	CallsGlance       bool            // this conductor serves images from Glance
+	PartsDiffer       error           // SetProvision: the refusal that names a conductor whose drivers declare other parts; nil = none does
+	InNeutron         string          // DeleteNode: a Neutron port that would stay, and how to end it; "" = none is known
+	Volumes           Volumes         // SetProvision and SetPower
+	Heard             time.Time       // of a waiting agent: its last heartbeat, or when this conductor took the node if none has come since
+	Drivers           Drivers         // the drivers' other capabilities
+	Checks            FlowChecks      // the drivers' checks of a plan; nil = all pass
 }
 
 // Env holds every external input of a Step: time, randomness, settings and the driver's facts.

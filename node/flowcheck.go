@@ -4,12 +4,9 @@
 package node
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-
-	"ferrite/internal/rootdevice"
 )
 
 // Limits of a list of steps.
@@ -59,18 +56,6 @@ func leastSize(v any) int {
 	return size
 }
 
-// checkLimits refuses a request whose steps exceed a limit. A deploy step with priority 0 never runs, so it does not count.
-func (s *step) checkLimits(m SetProvision) error {
-	steps := slices.Concat(m.CleanSteps, m.ServiceSteps)
-	if event := m.fsmEvent(); event == "deploy" || event == "rebuild" {
-		steps = slices.DeleteFunc(slices.Concat(s.env.Facts.Templates, m.DeploySteps), func(st StepSpec) bool { return st.Priority <= 0 })
-	}
-	if err := CheckSteps(steps); err != nil {
-		return refuse(m.MsgName(), s.n, Invalid, "Node %s cannot run these steps: %s.", s.n.UUID, err)
-	}
-	return nil
-}
-
 // checkChoice refuses a value that is neither empty nor, in any case, one of the allowed ones.
 func checkChoice(field string, value any, allowed ...string) error {
 	if value == nil || value == "" || slices.Contains(allowed, strings.ToLower(str(value))) {
@@ -106,37 +91,6 @@ func (d Drivers) CheckBootMode(n *Node) error {
 	if has != "" && has != wanted && d.Serves(n, "management") && !driver.BootMode && !driver.Pretends {
 		return fmt.Errorf("instance_info asks for boot mode %s, but properties.capabilities has boot_mode:%s, and management interface %s cannot change it: correct one of them",
 			wanted, has, n.Interfaces["management"])
-	}
-	return nil
-}
-
-// ramdiskFlowInvalid says why the agent of a cleaning or service would not boot, or would not know which disks to spare; "" = it would.
-func (s *step) ramdiskFlowInvalid() string {
-	if !s.agentWorks() {
-		return ""
-	}
-	_, skips := rootdevice.ParseSkipList(s.n.Properties[rootdevice.SkipKey])
-	if err := cmp.Or(s.env.Facts.Drivers.CheckBootMode(s.n), skips); err != nil {
-		return err.Error()
-	}
-	return s.env.Facts.FilesInvalid
-}
-
-// checkRamdiskFlow refuses such a flow.
-func (s *step) checkRamdiskFlow(op string) error {
-	if why := s.ramdiskFlowInvalid(); why != "" {
-		return refuse(op, s.n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", s.n.UUID, why)
-	}
-	return nil
-}
-
-// checkServiceSteps refuses a step that is bound to fail once the instance has been taken down for it.
-func (s *step) checkServiceSteps(op string, steps []StepSpec) error {
-	n, d := s.n, s.env.Facts.Drivers
-	builds := slices.ContainsFunc(steps, func(st StepSpec) bool { return st.is("raid", "create_configuration") && !st.OnChildren })
-	if builds && len(n.TargetRaidConfig) == 0 && s.agentWorks() && d.Serves(n, "raid") && !d.Of(n, "raid").Pretends {
-		return refuse(op, n, Invalid, "Step raid.create_configuration needs a target RAID configuration, and node %s has none: "+
-			"set one with baremetal node set --target-raid-config.", n.UUID)
 	}
 	return nil
 }

@@ -31,11 +31,26 @@ func glanceReplay(t *testing.T, from State, deploy, boot string, without ...stri
 	return r
 }
 
+// RealFiles is the deploy driver's list of the files of a use. The tests of the external package set it.
+var RealFiles func(Drivers, *Node, Use) []File
+
+// realFiles are drivers that name the files of each use, and object to nothing.
+type realFiles struct {
+	noChecks
+	drivers Drivers
+}
+
+func (c realFiles) Files(n *Node, u Use) []File { return RealFiles(c.drivers, n, u) }
+
 // checked returns a request as the API makes it, and sets the facts as the owner does.
 func (r *replay) checked(m SetProvision) SetProvision {
-	r.env.Facts.GlanceImages, m.Images = r.env.Facts.Drivers.GlanceImages(r.n, m, &r.env.Policy), map[string]Image{}
-	for key, id := range r.env.Facts.GlanceImages {
-		m.Images[key] = Image{ID: id, Size: 5, Sum: "sum", MD5: "sum"}
+	r.env.Facts.CallsGlance, r.env.Facts.Checks, m.Images = true, realFiles{drivers: r.env.Facts.Drivers}, map[string]Image{}
+	for _, flow := range PlanFor(r.env, r.n, m).Flows {
+		for _, f := range flow.Files {
+			if id := GlanceID(f.Value); id != "" && r.n.NeedsAccessCheck(&flow, f) {
+				m.Images[f.Key] = Image{ID: id, Size: 5, Sum: "sum", MD5: "sum"}
+			}
+		}
 	}
 	return m
 }

@@ -65,47 +65,11 @@ func (d Drivers) PartsDigest() string {
 
 // hookStep returns one of our steps that exist for a hook point, or none if no driver of the node has a part there. Version da067ff would
 // fail at such a step.
-func (s *step) hookStep(at, name string) []StepSpec {
-	if !slices.ContainsFunc(s.env.Facts.Drivers.hookParts(s.n), func(p HookPart) bool { return p.At == at }) {
+func (d Drivers) hookStep(n *Node, at, name string) []StepSpec {
+	if !slices.ContainsFunc(d.hookParts(n), func(p HookPart) bool { return p.At == at }) {
 		return nil
 	}
 	return []StepSpec{{Step: name}}
-}
-
-// checkIsolation refuses deploy steps that were disabled or moved so that the instance could end up in its agent's network.
-func (s *step) checkIsolation(op string, steps []StepSpec) error {
-	if !s.env.Facts.Drivers.Of(s.n, "network").Isolates || !slices.ContainsFunc(steps, func(st StepSpec) bool { return st.is("", StepPlan) }) {
-		return nil
-	}
-	own := slices.DeleteFunc(slices.Clone(steps), func(st StepSpec) bool { return st.OnChildren })
-	at := func(name string) int {
-		return slices.IndexFunc(own, func(st StepSpec) bool { return st.is("deploy", name) })
-	}
-	end, switches, boots := at("tear_down_agent"), at("switch_to_tenant_network"), at("boot_instance")
-	if end < 0 || switches < end || boots >= 0 && boots < switches ||
-		slices.ContainsFunc(own[end:], func(st StepSpec) bool { return st.needsAgent() || st.bootsAgent() }) {
-		return refuse(op, s.n, Invalid, "Node %s cannot run these steps with network interface %s: wanted tear_down_agent after all steps that need the agent, "+
-			"then switch_to_tenant_network, and then boot_instance. Give them their default priorities.", s.n.UUID, s.n.Interfaces["network"])
-	}
-	return nil
-}
-
-// checkHooks refuses to start a flow with declared parts while a conductor that may take it over declares others, or if they are bound to fail.
-func (s *step) checkHooks(op, event string) error {
-	size := 0
-	for _, p := range s.env.Facts.Drivers.hookParts(s.n) {
-		size += len(p.Interface + "." + p.Step)
-	}
-	switch {
-	case s.env.Facts.PartsInvalid != "":
-		return refuse(op, s.n, Invalid, "Failed to validate network or storage info for node %s. Error: %s", s.n.UUID, s.env.Facts.PartsInvalid)
-	case size == 0 || slices.Contains([]string{"manage", "adopt", "abort", "unhold"}, event): // these boot nothing, or act on a flow that has begun
-		return nil
-	case size > maxHookBytes:
-		return refuse(op, s.n, Internal, "The drivers of node %s declare parts whose names take %d bytes: wanted at most %d.", s.n.UUID, size, maxHookBytes)
-	default:
-		return s.env.Facts.PartsDiffer
-	}
 }
 
 // powerSteps returns the steps that precede a power action. A running machine whose volumes are settled needs none.
@@ -114,7 +78,7 @@ func (s *step) powerSteps(target PowerState) []StepSpec {
 	if s.n.ProvisionState != Active || target.Final() != PowerOn || !v.Used || v.Settled && s.n.PowerState == PowerOn {
 		return nil
 	}
-	return s.hookStep(BeforePowerOn, stepPowerOn)
+	return s.env.Facts.Drivers.hookStep(s.n, BeforePowerOn, stepPowerOn)
 }
 
 // preparesPower reports whether a power action still runs the drivers' parts.

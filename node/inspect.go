@@ -88,28 +88,6 @@ func (n *Node) TakesInventory() bool {
 	return n.Inspects() || n.Discovered() && n.InspectionFinishedAt.IsZero()
 }
 
-func (s *step) startInspect(op string, _ SetProvision) error {
-	if err := s.runs(op, "inspect"); err != nil {
-		return err
-	}
-	i := Intent{Verb: VerbInspect}
-	if s.usesAgent(inspection) {
-		if r := cmp.Or(s.env.Facts.PowerInvalid, s.env.Facts.InspectInvalid); r != "" {
-			return refuse(op, s.n, Invalid, "Failed to validate inspection or power info for node %s. Error: %s", s.n.UUID, r)
-		}
-		i.Steps = []StepSpec{{Step: stepBoot}}
-		if s.env.Policy.PreCreatePorts && s.env.Facts.Portless && s.env.Facts.Drivers.Of(s.n, "management").Runs(listCards) {
-			i.Steps = slices.Insert(i.Steps, 0, StepSpec{Step: "power_off", Args: map[string]any{forPorts: true}})
-		}
-		if s.env.Policy.InspectPowerOff {
-			i.Steps = append(i.Steps, StepSpec{Step: stepEnd})
-		} else {
-			i.Steps = append(i.Steps, s.hookStep(RamdiskStays, stepStay)...)
-		}
-	}
-	return s.flow("inspect", i)
-}
-
 // apply stores the result of an in-band inspection in one entry, before the agent gets its answer.
 func (m ContinueInspection) apply(s *step) (Decision, error) {
 	op, n := m.MsgName(), s.n

@@ -118,6 +118,8 @@ type (
 		FailFlow bool `json:",omitempty"`
 		// Failure is the text of such a refusal by the API's own checks. The flow never runs with it.
 		Failure string `json:",omitempty"`
+		// CleaningFailure is what the API's checks have against the cleaning after a tear down. The instance is removed, and the cleaning fails with it.
+		CleaningFailure string `json:",omitempty"`
 	}
 	// SetBootDevice is PUT management/boot_device. The reply (nil) comes when the BMC has answered.
 	SetBootDevice struct {

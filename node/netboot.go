@@ -32,6 +32,9 @@ type Volumes struct {
 	Settled bool   // they were attached as they are recorded now
 }
 
+// LiesOnVolume reports whether the instance is on a volume, and not on a disk of the machine.
+func (n *Node) LiesOnVolume() bool { return n.rootVolume() != "" }
+
 func (n *Node) rootVolume() string { return str(n.DriverInternalInfo[volumeInstance]) }
 
 // netboots reports whether the instance boots from the network, or from a CD, at every start.
@@ -41,15 +44,4 @@ func (n *Node) netboots() bool { return n.RunsFromRamdisk() || n.rootVolume() ==
 func (n *Node) BootsVolume() bool {
 	idle := []State{DeployFailed, Deleting, ErrorState, AdoptFailed, Manageable, Available, Enroll}
 	return n.rootVolume() == VolumeISCSI && !n.BootsAgent() && !slices.Contains(idle, n.ProvisionState) && flowOf[n.ProvisionState] != cleaning
-}
-
-// markNetboot records how the new instance boots.
-func (s *step) markNetboot() {
-	n := s.n
-	n.DriverInternalInfo = Without(n.DriverInternalInfo, ramdiskInstance, volumeInstance, VolumesDeployed)
-	if s.env.Facts.Drivers.Of(n, "deploy").Netboot {
-		n.DriverInternalInfo = With(n.DriverInternalInfo, ramdiskInstance, true)
-	} else if root := s.env.Facts.Volumes.Root; root != "" {
-		n.DriverInternalInfo = With(n.DriverInternalInfo, volumeInstance, root)
-	}
 }

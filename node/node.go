@@ -185,6 +185,8 @@ type Intent struct {
 	Tries   int           `json:",omitzero"` // how often the first of Steps has failed
 	Revived int           `json:",omitzero"` // how often a lost agent was booted again
 
+	CleaningFailure string `json:",omitzero"` // tear down: why the cleaning that follows must fail; see SetProvision
+
 	Inventoried bool `json:",omitzero"` // inspection: the agent's inventory is stored
 	Netboot     bool `json:",omitzero"` // the instance boots from the network, not from the disk
 	Media       bool `json:",omitzero"` // ramdisks boot from a virtual CD, not from the network

@@ -117,22 +117,7 @@ func (s *step) tornDown(m Done) (Decision, error) {
 	if err := s.event("clean", true, ""); err != nil {
 		return Decision{}, err
 	}
-	if s.autoCleans() && n.Maintenance && !s.env.Policy.ProvisionMaintenance { // spec fsm.json maintenance.provide
-		return s.failFlow(Unsupported, "Failed to clean node %s: it is in maintenance mode, wanted none (allow_provisioning_in_maintenance is false).", n.UUID)
-	}
-	// The conductor that accepted the request may have had other settings.
-	if s.lacksRamdisk() || s.autoCleans() && i.Agent && !i.Netboot && !s.agentWorks() {
-		return s.failFlow(Unsupported, "Failed to clean node %s on conductor %s: %s.", n.UUID, s.env.Self.Name, s.env.Facts.RamdiskInvalid)
-	}
-	if why := cmp.Or(s.lacksRunbook(), s.cleaningInvalid()); why != "" {
-		return s.failFlow(Unsupported, "Failed to clean node %s on conductor %s: %s.", n.UUID, s.env.Self.Name, why)
-	}
-	s.planCleaning(i)
-	i.Agent, i.Netboot = s.agentWorks(), false
-	s.startSteps(i, i.Steps)
-	s.showStep(i)
-	s.next(s.nextStep(i))
-	return s.commit()
+	return s.cleanAfterTearDown(i)
 }
 
 // restoreConsole announces that an enabled console is back, right before event done (spec console.md section 3). Its line has stayed

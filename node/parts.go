@@ -192,15 +192,10 @@ func (st StepSpec) Optional() bool {
 	return !st.Agent && (st.is("deploy", "take_over") || st.is("deploy", "tear_down"))
 }
 
-// agentWorks reports whether an agent is to install and clean the node: its driver has one, and there is a ramdisk to boot it from.
-func (s *step) agentWorks() bool {
-	return s.env.Facts.Drivers.Of(s.n, "deploy").Agent && s.env.Facts.RamdiskInvalid == ""
-}
-
 // usesAgent reports whether an agent does the work of a flow.
 func (s *step) usesAgent(f *flow) bool {
 	if f.driver == "" {
-		return s.agentWorks()
+		return s.env.Facts.agentWorks(s.n)
 	}
 	return s.env.Facts.Drivers.Of(s.n, f.driver).Agent
 }

@@ -57,9 +57,21 @@ func TestAFailedPreflightFailsTheFlowAndTouchesNothing(t *testing.T) {
 	}
 }
 
+// failingChecks are drivers that object to a node's image or to its network.
+type failingChecks struct {
+	noChecks
+	image, parts string
+}
+
+func (c failingChecks) Use(_ *Node, u Use) string {
+	return map[Use]string{UseImage: c.image}[u]
+}
+
+func (c failingChecks) Parts(*Node, string, FlowKind) string { return c.parts }
+
 func TestARefusalOfTheRulesBecomesTheErrorOfTheFlow(t *testing.T) {
 	r := installed(t, Available)
-	r.env.Facts.ImageInvalid = "the image has no checksum"
+	r.env.Facts.Checks = failingChecks{image: "the image has no checksum"}
 	r.env.Policy.AutomaticLessee, r.env.Policy.LesseeSource = true, "request"
 	m := SetProvision{Verb: "active", Configdrive: "drive", Project: "blue"}
 	_, refusal := Step(r.env, r.n, m)
@@ -100,10 +112,15 @@ func TestSomeRequestsAreRefusedAlsoWhereFlowsFail(t *testing.T) {
 func TestTheRefusalOfADeploymentIsKnownInAnyState(t *testing.T) {
 	r := installed(t, Enroll)
 	r.n.Maintenance = true
-	require.Empty(t, DeployRefusal(r.env, r.n))
+	verdict := func() Validity {
+		verdicts := map[string]Validity{"deploy": {OK: true}, "network": {OK: true}}
+		Judge(r.env, r.n, verdicts)
+		return verdicts["deploy"]
+	}
+	require.Equal(t, Validity{OK: true}, verdict())
 	r.env.Facts.Templates = []StepSpec{{Interface: "deploy", Step: "x", Priority: 1, Args: map[string]any{"a": string(make([]byte, maxListArgs))}}}
-	require.Contains(t, DeployRefusal(r.env, r.n), "cannot run these steps")
-	r.env.Facts.Templates, r.env.Facts.PartsInvalid = nil, "no provisioning network"
-	require.Contains(t, DeployRefusal(r.env, r.n), "no provisioning network")
+	require.Contains(t, verdict().Reason, "cannot run these steps")
+	r.env.Facts.Templates, r.env.Facts.Checks = nil, failingChecks{parts: "no provisioning network"}
+	require.Contains(t, verdict().Reason, "no provisioning network")
 	require.Equal(t, Enroll, r.n.ProvisionState)
 }

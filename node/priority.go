@@ -4,7 +4,6 @@
 package node
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -29,19 +28,4 @@ func (s *step) priority(st StepSpec) int {
 		}
 	}
 	return st.Priority
-}
-
-// driverCleanSteps are the drivers' steps of automated cleaning, with the operator's overrides.
-func (s *step) driverCleanSteps() []StepSpec {
-	if len(s.env.Policy.CleanPriorities) == 0 {
-		return s.env.Facts.CleanSteps
-	}
-	steps := slices.Clone(s.env.Facts.CleanSteps)
-	for _, o := range s.env.Policy.cleanOverrides() {
-		steps = slices.DeleteFunc(steps, func(st StepSpec) bool { return st.Interface == o.Interface && st.Step == o.Step })
-		if d := s.env.Facts.Drivers.Of(s.n, o.Interface); o.Priority > 0 && d.Runs(o) && !d.Agent {
-			steps = append(steps, o)
-		}
-	}
-	return inOrder(steps)
 }

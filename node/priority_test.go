@@ -22,8 +22,7 @@ func TestCleanStepPriorityOverride(t *testing.T) {
 	} {
 		story.env.Policy.CleanPriorities = strings.Fields(overrides)
 		s := &step{env: story.env, n: story.n}
-		i := &Intent{Verb: VerbClean}
-		s.planCleaning(i)
+		i := &Intent{Verb: VerbClean, Steps: PlanFor(s.env, s.n, SetProvision{Verb: "provide"}).Flows[0].Steps}
 		i.Steps = append([]StepSpec{{Step: StepPlan}}, i.Steps...)
 		if err := s.plan(i, offered); err != nil {
 			t.Fatal(err)
@@ -47,8 +46,7 @@ func TestOnlyOfferedStepsThatWouldRunCountTowardsTheLimit(t *testing.T) {
 			offered = append(offered, StepSpec{Interface: "deploy", Step: strconv.Itoa(k), Priority: priority})
 		}
 		s := &step{env: story.env, n: story.n}
-		i := &Intent{Verb: VerbClean}
-		s.planCleaning(i)
+		i := &Intent{Verb: VerbClean, Steps: PlanFor(s.env, s.n, SetProvision{Verb: "provide"}).Flows[0].Steps}
 		i.Steps = append([]StepSpec{{Step: StepPlan}}, i.Steps...)
 		if err := s.plan(i, offered); (err != nil) != refused || refused && !strings.Contains(err.Error(), "wanted at most 10000") {
 			t.Errorf("steps with priority %d: error %v", priority, err)

@@ -3,7 +3,11 @@
 
 package node
 
-import "strings"
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
 
 // Verbs of provision intents.
 const (
@@ -52,10 +56,11 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	if err := s.locked(op); err != nil {
 		return s.d, err
 	}
-	if err := s.checkLimits(m); err != nil {
-		return s.d, err
+	plan := PlanFor(s.env, n, m)
+	if len(plan.Problems) > 0 && plan.Problems[0].Kind == ProblemSize { // a failed flow would not hold such steps either
+		return s.d, plan.Refusal()
 	}
-	if err := s.startVerb(m); err != nil {
+	if err := s.startVerb(m, &plan); err != nil {
 		if m.FailFlow && kindOf(err) == Invalid && s.mayFailAtOnce(m) {
 			return s.failAtOnce(m, err.Error())
 		}
@@ -64,36 +69,82 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	return s.commit()
 }
 
-// startVerb starts the work of a verb that the node's state allows, unless that work cannot succeed.
-func (s *step) startVerb(m SetProvision) error {
-	op, n, v := m.MsgName(), s.n, verbs[m.Verb]
+// startVerb starts the plan of a verb that the node's state allows, unless that work cannot succeed.
+func (s *step) startVerb(m SetProvision, plan *FlowPlan) error {
+	op, n := m.MsgName(), s.n
 	if m.Failure != "" {
 		return refuse(op, n, Invalid, "%s", m.Failure)
 	}
-	if err := s.checkArguments(m); err != nil {
+	if len(plan.Flows) > 0 && len(plan.Flows[0].Parts) > 0 && s.env.Facts.PartsDiffer != nil { // that conductor may take the flow over
+		return s.env.Facts.PartsDiffer
+	}
+	if err := cmp.Or(s.barred(m), s.env.Facts.checkImages(n, m, plan), plan.Refusal()); err != nil {
 		return err
 	}
-	if err := s.checkHooks(op, v.Event); err != nil {
-		return err
-	}
-	if err := s.refuseBanned(m); err != nil {
-		return err
-	}
-	if v.Event == "deploy" && n.unreadAndAvailable(s.env.Facts) {
-		return s.unreadRefusal(op)
-	}
-	if err := s.takeImages(m); err != nil {
-		return err
-	}
-	start := map[string]func(string, SetProvision) error{
-		"manage": s.startManage, "provide": s.startProvide, "deploy": s.startDeploy, "rebuild": s.startDeploy,
-		"delete": s.startTearDown, "clean": s.startClean, "inspect": s.startInspect, "adopt": s.startAdopt,
-		"rescue": s.startRescue, "unrescue": s.startUnrescue, "service": s.startService,
-		"abort": s.startAbort, "unhold": s.startUnhold,
-	}[v.Event]
+	n.Interfaces, n.InstanceInfo, n.DriverInternalInfo = plan.Node.Interfaces, plan.Node.InstanceInfo, plan.Node.DriverInternalInfo
 	s.startLease(m)
 	s.forgetUnprovenAgent()
-	return start(op, m)
+	switch event := m.fsmEvent(); {
+	case len(plan.Flows) > 0:
+		return s.startFlow(m, &plan.Flows[0])
+	case event == "abort":
+		return s.startAbort(op, m)
+	case event == "unhold":
+		return s.startUnhold(op, m)
+	case n.ProvisionState == Enroll:
+		return s.flow(event, Intent{Verb: VerbVerify})
+	default:
+		return s.event(event, false, "")
+	}
+}
+
+// barred refuses a verb that an operator's marks on the node forbid, or that must wait for a reading of the machine (L6).
+func (s *step) barred(m SetProvision) error {
+	op, n := m.MsgName(), s.n
+	switch event := m.fsmEvent(); {
+	case event == "deploy" && n.unreadAndAvailable(s.env.Facts):
+		return s.unreadRefusal(op)
+	case event == "provide" && n.Retired:
+		return refuse(op, n, Invalid, "Node %s is retired: wanted a node in service; unset retired first.", n.UUID)
+	case !n.Maintenance:
+	case event == "provide" && !s.env.Policy.ProvisionMaintenance, slices.Contains([]string{"deploy", "rebuild", "clean", "service", "rescue", "unrescue"}, event):
+		return s.inMaintenance(op)
+	}
+	return nil
+}
+
+// flowVerbs are the operations of the flows that need no more than their steps.
+var flowVerbs = map[FlowKind]string{FlowService: VerbService, FlowInspect: VerbInspect, FlowRescue: VerbRescue, FlowUnrescue: VerbUnrescue, FlowAdopt: VerbAdopt}
+
+// startFlow opens the operation of a plan's first flow.
+func (s *step) startFlow(m SetProvision, f *PlannedFlow) error {
+	n, i := s.n, Intent{Verb: flowVerbs[f.Kind], Steps: f.Steps, Agent: f.Switches}
+	if f.WithoutAgent { // the record may name the agent of an earlier flow, and a reboot for the BMC would then go into the ramdisk
+		n.DriverInternalInfo = wipeAgent(n.DriverInternalInfo)
+	}
+	switch f.Kind {
+	case FlowClean:
+		return s.startCleaning(m, f)
+	case FlowTearDown:
+		s.forgetDisplaced()
+		return s.startTearDown(m, f)
+	case FlowDeploy:
+		i.Verb = opens(n.ProvisionState, m.fsmEvent())
+		s.pinBootMode()
+		s.forgetDisplaced()
+		s.noteAll(deploying, f.Notes)
+	case FlowService, FlowRescue:
+		s.leaveInstance()
+	default:
+	}
+	return s.flow(m.fsmEvent(), i)
+}
+
+// noteAll adds the notes of a plan to the history of a flow.
+func (s *step) noteAll(f *flow, notes []string) {
+	for _, note := range notes {
+		s.history(f.history, note, false)
+	}
 }
 
 // mayFailAtOnce reports whether a verb may be accepted only to fail. It may not if an operator has barred it, if the failure would
@@ -146,24 +197,6 @@ func (s *step) failAtOnce(m SetProvision, why string) (Decision, error) {
 	return s.commit()
 }
 
-// DeployRefusal returns the text of the 400 with which the rules would refuse to deploy the node once it is available and idle;
-// "" = there is none. env has the facts for that request.
-func DeployRefusal(env Env, n *Node) string {
-	n = n.Clone()
-	n.ProvisionState, n.Intent, n.Paused, n.Maintenance = Available, nil, nil, false
-	env.Facts.GlanceImages = nil // the API checks them
-	m := SetProvision{Verb: "active", Resolved: n.ResolvedImage()}
-	s := &step{env: env, old: n, n: n.Clone(), msg: m}
-	err := s.checkLimits(m)
-	if err == nil {
-		err = s.startVerb(m)
-	}
-	if err == nil || kindOf(err) != Invalid {
-		return ""
-	}
-	return err.Error()
-}
-
 // internalEvent reports events that share a verb's name but belong to a flow under way.
 func internalEvent(s State, event string) bool {
 	return s == Cleaning && event == "manage" || s == Deleting && event == "clean"
@@ -193,12 +226,24 @@ func (s *step) flow(event string, i Intent) error {
 	return nil
 }
 
-func (s *step) startManage(_ string, _ SetProvision) error {
-	if s.n.ProvisionState != Enroll {
-		return s.event("manage", false, "")
-	}
-	return s.flow("manage", Intent{Verb: VerbVerify})
-}
-
 // fsmEvent is the FSM event of the verb.
 func (m SetProvision) fsmEvent() string { return verbs[m.Verb].Event }
+
+// Deploys reports whether the request installs an instance.
+func (m SetProvision) Deploys() bool { return m.fsmEvent() == "deploy" || m.fsmEvent() == "rebuild" }
+
+// Ends reports whether the request removes an instance, or ends or continues a flow that waits.
+func (m SetProvision) Ends() bool {
+	return slices.Contains([]string{"delete", "abort", "unhold"}, m.fsmEvent())
+}
+
+// ArgumentsOf returns the kind of flow whose arguments a request with this verb takes; "" = it takes none.
+func ArgumentsOf(verb string) FlowKind { return flowsWithArguments[verbs[verb].Event] }
+
+var flowsWithArguments = map[string]FlowKind{"deploy": FlowDeploy, "rebuild": FlowDeploy, "clean": FlowClean, "service": FlowService, "rescue": FlowRescue}
+
+// Provision targets that the conductor's own requests use.
+const (
+	TargetActive = "active"
+	TargetManage = "manage"
+)

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -59,25 +60,26 @@ type StepRow struct {
 	Class           Class       // "" = Repeat
 	Tries           int         // retries after a failure
 	Arguments       string      // of an OutOfBand driver: the names that the step takes, separated by spaces
+	Downloads       string      // the argument that lists objects whose "url" the BMC or the conductor fetches; "" = none
 	Awaits          bool        // a follow-up that only waits for work which the BMC has begun
 	Ramdisk         RamdiskNeed // of an OutOfBand driver
 }
 
 // checkArguments refuses a misspelt argument at the request, before an earlier step has changed the machine.
-func (s *step) checkArguments(m SetProvision) error {
+func (p *planner) checkArguments(m SetProvision) {
 	for _, st := range slices.Concat(m.DeploySteps, m.CleanSteps, m.ServiceSteps) {
-		driver := s.env.Facts.Drivers.Of(s.n, st.Interface)
+		driver := p.drivers.Of(p.n, st.Interface)
 		row := driver.row(st)
 		if row == nil || !driver.OutOfBand || st.OnChildren {
 			continue
 		}
 		for _, name := range slices.Sorted(maps.Keys(st.Args)) {
 			if !slices.Contains(strings.Fields(row.Arguments), name) {
-				return refuse(m.MsgName(), s.n, Invalid, "Step %s.%s has no argument %.100q: it takes [%s].", st.Interface, st.Step, name, row.Arguments)
+				p.report(ProblemSteps, st.Interface, plainly, fmt.Sprintf("Step %s.%s has no argument %.100q: it takes [%s].", st.Interface, st.Step, name, row.Arguments))
+				return
 			}
 		}
 	}
-	return nil
 }
 
 // Runs reports whether it runs a step.
@@ -197,15 +199,7 @@ func (d Drivers) howToEnable(n *Node, kind string) string {
 	return "Set the node's " + kind + "_interface to " + strings.Join(names, " or ") + "."
 }
 
-// runs reports why a flow cannot run through the node's interface of a kind, nil = it can.
-func (s *step) runs(op, kind string) error {
-	switch d := s.env.Facts.Drivers; {
-	case d.Serves(s.n, kind):
-		return nil
-	case Absent(s.n.Interfaces[kind]):
-		return refuse(op, s.n, Unsupported, "Driver %s does not support %s (disabled or not implemented): its %s interface is %q. %s",
-			s.n.Driver, kind, kind, s.n.Interfaces[kind], d.howToEnable(s.n, kind))
-	default:
-		return refuse(op, s.n, Invalid, "%s", d.unbuilt(s.n, kind))
-	}
+// absent says that the node's interface of a kind is the one that stands for none.
+func (d Drivers) absent(n *Node, kind string) string {
+	return fmt.Sprintf("Driver %s does not support %s (disabled or not implemented): its %s interface is %q. %s", n.Driver, kind, kind, n.Interfaces[kind], d.howToEnable(n, kind))
 }

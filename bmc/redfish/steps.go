@@ -19,6 +19,7 @@ import (
 type step struct {
 	name      string // interface.step
 	arguments string // the names that it takes
+	downloads string // see node.StepRow
 	run       func(m *machine, args object) (*node.Learned, error)
 	waits     bool // run is repeated while it returns errPending
 	once      bool // S12
@@ -41,7 +42,7 @@ var steps = []step{
 	{name: "bios.cache_bios_settings", run: (*machine).cacheBIOS},
 	{name: "bios.await_settings", arguments: "attributes before", run: (*machine).awaitBIOS, waits: true, internal: true},
 
-	{name: "firmware.update", arguments: "settings", run: (*machine).updateFirmware, once: true},
+	{name: "firmware.update", arguments: "settings", downloads: "settings", run: (*machine).updateFirmware, once: true},
 	{name: "firmware.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
 	{name: "firmware.flash_image", arguments: "component " + imageArguments, run: (*machine).flashComponent, once: true, internal: true},
 	{name: "firmware.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},
@@ -64,7 +65,7 @@ var steps = []step{
 	{name: "management.clear_secure_boot_keys", run: resetKeys("DeleteAllKeys")},
 	{name: "management.set_bmc_clock", arguments: "target_datetime datetime_local_offset", run: (*machine).setClock},
 	{name: "management.verify_bmc_clock", run: (*machine).verifyClock},
-	{name: "management.update_firmware", arguments: "firmware_images", run: (*machine).updateImages},
+	{name: "management.update_firmware", arguments: "firmware_images", downloads: "firmware_images", run: (*machine).updateImages},
 	{name: "management.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
 	{name: "management.flash_image", arguments: imageArguments, run: (*machine).flashImage, once: true, internal: true},
 	{name: "management.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},

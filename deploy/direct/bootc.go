@@ -40,14 +40,6 @@ func (d bootcDeploy) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResul
 	return d.runStep(ctx, c, func(_ context.Context, c bmc.StepCall) (bmc.StepCall, error) { return bootcCall(c) })
 }
 
-// CheckSources also checks the config drive, which the agent is to write.
-func (d bootcDeploy) CheckSources(ctx context.Context, n *node.Node, deploys bool) error {
-	if err := d.runner.CheckSources(ctx, n, false); err != nil || !deploys {
-		return err
-	}
-	return d.checkDrive(ctx, n, true)
-}
-
 // bootcCall completes the user's arguments from the node. It makes bootc_tpm2_luks a boolean: the agent would encrypt for the string "False".
 func bootcCall(c bmc.StepCall) (bmc.StepCall, error) {
 	n, info := c.Node, c.Node.InstanceInfo

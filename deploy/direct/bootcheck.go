@@ -5,7 +5,6 @@ package direct
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"net/url"
 	"path/filepath"
@@ -61,16 +60,13 @@ func (c Config) checkFiles(n *node.Node, prefix, iso, kernel, ramdisk string) er
 
 // checkAgentBoot says why the agent of an interface kind could not be booted from the files that the node names, without IO.
 func (c Config) checkAgentBoot(n *node.Node, kind string) error {
-	rescue, prefix := kind == "rescue", "deploy_"
+	rescue := kind == "rescue"
 	if _, err := n.FastTrack(); err != nil && !rescue {
 		return err
 	}
 	iso := c.agentISO(n, rescue)
 	kernel, ramdisk := c.AgentFiles(n, rescue)
-	if k, r := c.AgentFiles(n, false); iso != c.agentISO(n, false) || iso == "" && (k != kernel || r != ramdisk) {
-		prefix = "rescue_"
-	}
-	return cmp.Or(c.checkChoice(n, rescue), c.checkFiles(n, prefix, iso, kernel, ramdisk), c.checkParams(n, kind))
+	return cmp.Or(c.checkChoice(n, rescue), c.checkFiles(n, c.agentPrefix(n, rescue), iso, kernel, ramdisk), c.checkParams(n, kind))
 }
 
 // ValidateBoot says why the agent that ValidateRamdisk has found could not be booted. The two are apart because a node without any
@@ -110,20 +106,4 @@ func diskLabel(n *node.Node) (string, error) {
 		return "", fmt.Errorf("disk_label in %s.capabilities is %.40q: wanted gpt or msdos", field, label)
 	}
 	return label, nil
-}
-
-// CheckReturn refuses to take a ramdisk instance down for a service or rescue if its files are gone, or if the node names none.
-// With virtual media, the CD in the drive may stand in for them: see noteDisplaced.
-func (d ramdiskDeploy) CheckReturn(ctx context.Context, n *node.Node) error {
-	switch {
-	case !n.RunsFromRamdisk():
-		return nil
-	case d.cfg.namesInstance(n):
-		if err := cmp.Or(d.ValidateImage(n), d.CheckSources(ctx, n, true)); err != nil {
-			return fmt.Errorf("the instance runs from memory and could not be booted again: %w", err)
-		}
-	case d.cfg.Server != nil && !d.cfg.bootsMedia(n) && !d.cfg.Drivers.Of(n, "boot").Pretends:
-		return errNoWayBack
-	}
-	return nil
 }

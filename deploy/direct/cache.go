@@ -35,6 +35,9 @@ func (c Config) cachedImage(n *node.Node) (image.Source, bool) {
 	i := n.InstanceInfo
 	_, sum := checksum(i)
 	s := image.Source{URL: str(i, "image_source"), Checksum: cmp.Or(sum, str(i, "image_os_hash_value")), Project: n.PlacedOwner + "\n" + n.Lessee}
+	if own, ok := c.Cache.FromOrigin(s); ok { // no agent knows its scheme
+		return own, true
+	}
 	return s, s.URL != "" && (c.downloadSource(n) == "local" || strings.HasPrefix(s.URL, "file:"))
 }
 

@@ -80,7 +80,7 @@ func newRunner(cfg Config) *runner {
 	if cfg.Disks == nil {
 		cfg.Disks = func(string) []any { return nil }
 	}
-	return &runner{cfg: cfg, sources: sources{local: cfg.Cache, hosts: cfg.ProjectHosts, web: cfg.transport()}, agents: agent.New(agent.Defaults()), drives: byteshare.Pool{Share: driveShare}}
+	return &runner{cfg: cfg, sources: cfg.sources(), agents: agent.New(agent.Defaults()), drives: byteshare.Pool{Share: driveShare}}
 }
 
 // deployer is a deploy interface that works through the agent.
@@ -90,18 +90,19 @@ type deployer interface {
 	bmc.AgentProber
 	bmc.RamdiskValidator
 	bmc.ImageValidator
+	bmc.UseChecker
 	examineImage(ctx context.Context, n *node.Node) diskimage.Content
 }
 
 func deployDriver(d deployer) *bmc.Driver {
-	return &bmc.Driver{Skills: &Skills, Steps: d, Follower: d, Prober: d, Ramdisk: d, Image: d, ExamineImage: d.examineImage}
+	return &bmc.Driver{Skills: &Skills, Steps: d, Follower: d, Prober: d, Ramdisk: d, Image: d, Uses: d, ExamineImage: d.examineImage}
 }
 
 // runner talks to the agents.
 type runner struct {
 	cfg     Config
 	agents  *agent.Agents
-	sources sources
+	sources *sources
 	drives  byteshare.Pool // bounds the stored config drives that are in memory
 	waited  sync.Map       // ids of commands that were polled closely; later a heartbeat prompts each poll
 }

@@ -102,8 +102,10 @@ func (m mediaBoot) noteDisplaced(ctx context.Context, n *node.Node, res bmc.Step
 	return res, nil
 }
 
-var errNoWayBack = errors.New("the instance runs from memory and could not be booted again: " +
-	"set kernel and ramdisk in instance_info, or boot_iso; nothing was done to the machine")
+var (
+	errUnnamedInstance = errors.New("set kernel and ramdisk in instance_info, or boot_iso; nothing was done to the machine")
+	errNoWayBack       = fmt.Errorf("the instance runs from memory and could not be booted again: %w", errUnnamedInstance)
+)
 
 // namesInstance reports whether instance_info says what a ramdisk instance boots. That of an adopted node may be empty.
 func (c Config) namesInstance(n *node.Node) bool {

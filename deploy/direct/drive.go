@@ -35,7 +35,7 @@ func (r *runner) withStoredDrive(n *node.Node) (*node.Node, error) {
 	return n.WithDrive(drive), nil
 }
 
-// withoutStoredDrive returns the node for a check that does no IO. CheckSources checks a stored drive instead.
+// withoutStoredDrive returns the node for a check that does no IO. CheckUse checks a stored drive instead.
 func withoutStoredDrive(n *node.Node) *node.Node {
 	if _, stored := n.StoredDrive(); stored {
 		return n.WithDrive(nil)

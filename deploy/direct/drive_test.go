@@ -91,7 +91,7 @@ func TestAnAgentGetsTheContentOfAStoredDrive(t *testing.T) {
 	for _, row := range installers {
 		n := rig.node(row.image, "good")
 		require.NoError(t, rig.drivers[row.driver].Image.ValidateImage(n), row)
-		require.NoError(t, rig.drivers[row.driver].Image.CheckSources(t.Context(), n, true), row)
+		require.NoError(t, rig.drivers[row.driver].Uses.CheckUse(t.Context(), n, node.UseImage), row)
 		require.Error(t, rig.run(t.Context(), row.driver, row.step, n, nil), "this agent refuses everything")
 		require.Len(t, rig.commands, 1, row)
 		command := <-rig.commands
@@ -105,11 +105,11 @@ func TestAnUnreadableDriveFailsBeforeAnAgentIsCommanded(t *testing.T) {
 	rig := newDriveRig(t, storedDrives{"text": "no drive"})
 	for _, row := range installers {
 		n := rig.node(row.image, "damaged")
-		require.ErrorContains(t, rig.drivers[row.driver].Image.CheckSources(t.Context(), n, true), "config drive cannot be read", row)
-		require.NoError(t, rig.drivers[row.driver].Image.CheckSources(t.Context(), n, false), "cleaning needs no drive")
+		require.ErrorContains(t, rig.drivers[row.driver].Uses.CheckUse(t.Context(), n, node.UseImage), "config drive cannot be read", row)
+		require.NoError(t, rig.drivers[row.driver].Uses.CheckUse(t.Context(), n, node.UseAgent), "cleaning needs no drive")
 		require.ErrorContains(t, rig.run(t.Context(), row.driver, row.step, n, nil), "config drive cannot be read", row)
 		assert.Empty(t, rig.commands, row)
-		err := rig.drivers[row.driver].Image.CheckSources(t.Context(), rig.node(row.image, "text"), true)
+		err := rig.drivers[row.driver].Uses.CheckUse(t.Context(), rig.node(row.image, "text"), node.UseImage)
 		assert.Equal(t, row.driver == "custom-agent", err == nil, "%v: %v", row, err)
 	}
 }
@@ -119,13 +119,13 @@ func TestADriveIsCheckedBeforeItIsStored(t *testing.T) {
 	rig := newDriveRig(t, nil)
 	n := rig.node("http://127.0.0.1:1/disk", "").WithDrive("AAAA")
 	var drive node.DriveError
-	require.ErrorAs(t, rig.drivers["direct"].Image.CheckSources(t.Context(), n, true), &drive)
+	require.ErrorAs(t, rig.drivers["direct"].Uses.CheckUse(t.Context(), n, node.UseImage), &drive)
 	require.ErrorContains(t, drive, "wanted gzipped")
 	assert.False(t, drive.Busy)
 	files := httptest.NewServer(http.NotFoundHandler())
 	defer files.Close()
 	n.InstanceInfo["image_source"] = files.URL + "/disk"
-	require.ErrorContains(t, rig.drivers["direct"].Image.CheckSources(t.Context(), n, true), "404", "a missing image is reported first")
+	require.ErrorContains(t, rig.drivers["direct"].Uses.CheckUse(t.Context(), n, node.UseImage), "404", "a missing image is reported first")
 }
 
 func TestAStepWaitsForRoomForItsDrive(t *testing.T) {
@@ -145,7 +145,7 @@ func TestAStepWaitsForRoomForItsDrive(t *testing.T) {
 	require.ErrorContains(t, rig.run(ctx, "direct", "site_step", n, nil), "busy with other large config drives")
 	assert.Empty(t, rig.commands)
 	var drive node.DriveError
-	require.ErrorAs(t, rig.drivers["custom-agent"].Image.CheckSources(ctx, n, true), &drive)
+	require.ErrorAs(t, rig.drivers["custom-agent"].Uses.CheckUse(ctx, n, node.UseImage), &drive)
 	assert.True(t, drive.Busy)
 	n.Lessee = "green"
 	require.Error(t, rig.run(t.Context(), "direct", "site_step", n, nil), "this agent refuses everything")

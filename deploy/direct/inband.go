@@ -54,24 +54,6 @@ func (b inBand) ValidateAgent(n *node.Node, kind string) error {
 	return cmp.Or(b.r.cfg.checkAgentBoot(n, kind), b.r.cfg.Drivers.CheckBootMode(n))
 }
 
-// CheckAgent reports a kernel or ramdisk that its server does not have. Only inspection works without a port.
-func (b inBand) CheckAgent(ctx context.Context, n *node.Node, kind string) error {
-	if kind == "rescue" && len(b.r.cfg.MACs(n.UUID)) == 0 {
-		return fmt.Errorf("the node has no port, so its agent cannot look it up. Wanted: baremetal port create MAC --node %s", n.UUID)
-	}
-	if err := b.r.cfg.checkParams(n, kind); err != nil {
-		return err
-	}
-	if err := b.r.cfg.checkAgentArch(n, kind == "rescue"); err != nil {
-		return err
-	}
-	if b.r.cfg.bootsMedia(n) {
-		return b.r.checkAgentMedia(ctx, n, kind == "rescue")
-	}
-	kernel, ramdisk := b.r.cfg.AgentFiles(n, kind == "rescue")
-	return cmp.Or(b.r.sources.check(ctx, kind+" kernel", kernel), b.r.sources.check(ctx, kind+" ramdisk", ramdisk))
-}
-
 // RunStep gives the agent the rescue password. The agent then closes its API, so a lost answer cannot be asked for: ErrGone makes the
 // rules boot the ramdisk again.
 func (b inBand) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {

@@ -82,25 +82,20 @@ func isRemote(iso string) bool {
 var errNoISOServer = errors.New("virtual media needs conductors that serve its ISO image: set boot_listen on each, or name a ready-made image's http URL in deploy_iso")
 
 // checkMedia refuses a request whose CD cannot be had.
-func (r *runner) checkMedia(ctx context.Context, n *node.Node, iso, kernel, ramdisk string) error {
-	if err := checkISO("the ISO image", r.cfg.unlessInGlance(iso)); err != nil {
+func (c Config) checkMedia(n *node.Node, iso, kernel, ramdisk string) error {
+	if err := checkISO("the ISO image", c.unlessInGlance(iso)); err != nil {
 		return err
 	}
 	switch {
 	case isRemote(iso):
-		_, err := r.cfg.servesISO(n, iso)
-		return cmp.Or(r.sources.check(ctx, "ISO image", iso), err)
-	case r.cfg.Server == nil:
+		_, err := c.servesISO(n, iso)
+		return err
+	case c.Server == nil:
 		return errNoISOServer
 	case iso != "":
-		return r.sources.check(ctx, "ISO image", iso)
+		return nil
 	}
-	return r.cfg.Server.CheckISO(n, kernel, ramdisk)
-}
-
-func (r *runner) checkAgentMedia(ctx context.Context, n *node.Node, rescue bool) error {
-	kernel, ramdisk := r.cfg.AgentFiles(n, rescue)
-	return r.checkMedia(ctx, n, r.cfg.agentISO(n, rescue), kernel, ramdisk)
+	return c.Server.CheckISO(n, kernel, ramdisk)
 }
 
 // RunStep runs one part of a boot from the CD.

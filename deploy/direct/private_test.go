@@ -89,7 +89,7 @@ func TestAMachineIsNotSentToAnISOImageOrAKernelWithALogin(t *testing.T) {
 	_, err = url("https", source+"/far.iso")
 	require.ErrorContains(t, err, "no machine is given")
 
-	err = (&sources{local: cfg.Cache}).check(t.Context(), "deploy_kernel", source+"/far")
+	err = (&sources{local: cfg.Cache}).find(t.Context(), node.File{Key: "deploy_kernel", Value: source+"/far"})
 	require.ErrorContains(t, err, "403 Forbidden")
 	assert.NotContains(t, err.Error(), "hush")
 }
@@ -197,8 +197,8 @@ func TestChecksOfASourceFollowNoRedirectOutOfTheListedHosts(t *testing.T) {
 	defer elsewhere.Close()
 	listed := httptest.NewServer(http.RedirectHandler(elsewhere.URL, http.StatusFound))
 	defer listed.Close()
-	s := &New(Config{ProjectHosts: []string{listed.Listener.Addr().String()}}).Steps.(*runner).sources
-	require.ErrorIs(t, s.check(t.Context(), "configdrive", listed.URL), urlhosts.ErrNotListed)
+	s := New(Config{ProjectHosts: []string{listed.Listener.Addr().String()}}).Steps.(*runner).sources
+	require.ErrorIs(t, s.find(t.Context(), node.File{Key: "configdrive", Value: listed.URL}), urlhosts.ErrNotListed)
 	_, err := s.examined(t.Context(), &node.Node{InstanceInfo: map[string]any{"image_source": listed.URL}}, nil)
 	require.ErrorIs(t, err, urlhosts.ErrNotListed)
 	assert.False(t, reached.Load())

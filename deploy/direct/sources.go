@@ -4,13 +4,11 @@
 package direct
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
 	"sync"
 	"time"
 
@@ -33,60 +31,16 @@ type sources struct {
 	reads sync.Map          // see shared
 }
 
-// CheckSources reports missing files that a node must fetch, before its machine is touched. Only an explicit response counts: a server that
-// does not answer the conductor may answer the machine.
-func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) error {
-	if len(r.cfg.MACs(n.UUID)) == 0 {
-		return fmt.Errorf("the node has no port: a machine that boots from the network is known by the address of its card. Wanted: baremetal port create MAC --node %s", n.UUID)
-	}
-	if err := r.cfg.checkAgentBoot(n, "deploy"); err != nil {
-		return err
-	}
-	if err := r.cfg.checkAgentArch(n, false); err != nil {
-		return err
-	}
-	kernel, ramdisk := r.cfg.AgentFiles(n, false)
-	files := map[string]string{"deploy_kernel": kernel, "deploy_ramdisk": ramdisk}
-	if r.cfg.bootsMedia(n) {
-		if err := r.checkAgentMedia(ctx, n, false); err != nil {
-			return err
-		}
-		clear(files)
-	}
-	if _, cached := r.cfg.cachedImage(n); image && cached {
-		if err := r.checkCache(n); err != nil {
-			return err
-		}
-	} else if image {
-		files["image_source"] = str(n.InstanceInfo, "image_source")
-		_, files["checksum file"] = checksum(n.InstanceInfo)
-	}
-	if drive := str(n.InstanceInfo, "configdrive"); image && strings.HasPrefix(drive, "http") { // fetched only after the disk is written
-		files["configdrive"] = drive
-	}
-	answers := make(chan error, len(files))
-	for key, source := range files {
-		go func() { answers <- r.sources.check(ctx, key, source) }()
-	}
-	var missing error
-	if files["image_source"] != "" {
-		if _, err := r.sources.examined(ctx, n, r.cfg.Formats); err != nil {
-			missing = fmt.Errorf("%w; nothing was done to the machine", err)
-		}
-	}
-	for range files {
-		missing = cmp.Or(<-answers, missing)
-	}
-	if missing == nil && image {
-		if err := r.checkContent(n, r.examineImage(ctx, n), nil); err != nil {
-			return fmt.Errorf("%w; nothing was done to the machine", err)
-		}
-		return r.checkDrive(ctx, n, true)
-	}
-	return missing
+func (c Config) sources() *sources {
+	return &sources{local: c.Cache, hosts: c.ProjectHosts, web: c.transport()}
 }
 
-func (s *sources) check(ctx context.Context, key, source string) error {
+// Finder returns a function that reports a file which its server is known to lack. Only an explicit response counts: a server that
+// does not answer the conductor may answer the machine or its BMC.
+func (c Config) Finder() func(context.Context, node.File) error { return c.sources().find }
+
+func (s *sources) find(ctx context.Context, f node.File) error {
+	key, source := f.Key, f.Value
 	if id := node.GlanceID(source); id != "" && s.local.CallsGlance() {
 		return s.local.Reachable(image.GlanceURL(id))
 	}
@@ -98,7 +52,7 @@ func (s *sources) check(ctx context.Context, key, source string) error {
 		return nil //nolint:nilerr // ValidateImage and the boot server say what is wrong with it
 	}
 	_, foundLately := s.there.Load(source)
-	if err := s.checkPrivate(key, source); err != nil || foundLately {
+	if err := s.checkPrivate(f); err != nil || foundLately {
 		return err
 	}
 	status, _, err := s.ask(ctx, http.MethodHead, source)

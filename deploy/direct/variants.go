@@ -53,14 +53,10 @@ func Describe(cfg *Config) bmc.Descriptor {
 	return bmc.Descriptor{
 		Start: func(bmc.Host) error { r = newRunner(*cfg); return nil },
 		Interfaces: []bmc.Interface{
-			{Name: "agent", Skills: &AgentSkills, New: func() *bmc.Driver { return &bmc.Driver{Steps: inBand{r}, Agent: inBand{r}} }},
+			{Name: "agent", Skills: &AgentSkills, New: func() *bmc.Driver { return &bmc.Driver{Steps: inBand{r}, Agent: inBand{r}, Uses: r} }},
 			{Name: "direct", Skills: &Skills, Late: true, New: direct},
 			{Name: "autodetect", Skills: &AutodetectSkills, Late: true, New: direct},
-			{Name: "ramdisk", Skills: &RamdiskSkills, Late: true, New: func() *bmc.Driver {
-				d := deployDriver(ramdiskDeploy{r})
-				d.CheckReturn = ramdiskDeploy{r}.CheckReturn
-				return d
-			}},
+			{Name: "ramdisk", Skills: &RamdiskSkills, Late: true, New: func() *bmc.Driver { return deployDriver(ramdiskDeploy{r}) }},
 			{Name: "bootc", Skills: &BootcSkills, OptIn: true, New: func() *bmc.Driver { return deployDriver(bootcDeploy{customDeploy{r}}) }},
 			{Name: "custom-agent", Skills: &CustomSkills, OptIn: true, New: func() *bmc.Driver { return deployDriver(customDeploy{r}) }},
 		},
@@ -90,25 +86,6 @@ func (d ramdiskDeploy) ValidateImage(n *node.Node) error {
 	return cmp.Or(d.cfg.checkFiles(n, "", "", str(n.InstanceInfo, "kernel"), str(n.InstanceInfo, "ramdisk")), d.cfg.checkParams(n, "instance"))
 }
 
-// CheckSources asks for the instance's files in a deployment, and for the agent's otherwise.
-func (d ramdiskDeploy) CheckSources(ctx context.Context, n *node.Node, deploys bool) error {
-	if deploys && d.cfg.instanceISO(n) == "" {
-		if err := d.cfg.checkArch(n, str(n.InstanceInfo, "kernel"), true, false); err != nil {
-			return err
-		}
-	}
-	if deploys && d.cfg.bootsMedia(n) {
-		return d.checkMedia(ctx, n, d.cfg.instanceISO(n), str(n.InstanceInfo, "kernel"), str(n.InstanceInfo, "ramdisk"))
-	}
-	if !deploys || len(d.cfg.MACs(n.UUID)) == 0 { // which reports a missing port, too
-		return d.runner.CheckSources(ctx, n, false)
-	}
-	if iso := d.cfg.instanceISO(n); iso != "" {
-		return d.sources.check(ctx, "boot_iso", iso)
-	}
-	return cmp.Or(d.sources.check(ctx, "kernel", str(n.InstanceInfo, "kernel")), d.sources.check(ctx, "ramdisk", str(n.InstanceInfo, "ramdisk")))
-}
-
 type customDeploy struct{ *runner }
 
 // ValidateImage checks no image: only the site's steps know what they need.
@@ -116,15 +93,6 @@ func (d customDeploy) ValidateImage(n *node.Node) error { return d.validateInsta
 
 // CachesImage is false: the steps fetch what they install.
 func (customDeploy) CachesImage(*node.Node) bool { return false }
-
-// CheckSources asks for the agent's files only. The config drive must be readable, but its form is the steps' business.
-func (d customDeploy) CheckSources(ctx context.Context, n *node.Node, deploys bool) error {
-	err := d.runner.CheckSources(ctx, n, false)
-	if err == nil && deploys {
-		err = d.checkDrive(ctx, n, false)
-	}
-	return err
-}
 
 // RunStep leaves the boot loader to the steps that wrote the disk.
 func (d customDeploy) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {

@@ -44,6 +44,9 @@ type Config struct {
 	Logger   *slog.Logger
 
 	Key []byte // the cluster key; with another one, what was built is built again
+
+	// Origins fetch the disk images of further URL schemes. They get GET requests, and may ignore a Range.
+	Origins map[string]http.RoundTripper
 }
 
 // ErrPending says that a file is still being downloaded, converted or verified.

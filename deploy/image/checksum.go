@@ -27,6 +27,7 @@ type Source struct {
 	Project string
 
 	glance        bool   // see FromGlance
+	origin        bool   // see FromOrigin
 	layer, secret string // see FromRegistry
 	size          int64  // of an image in Glance or in a registry
 }
@@ -39,9 +40,9 @@ func (s Source) Validate() error {
 		return nil
 	case s.layer != "":
 		return s.validateLayer()
-	case err != nil:
+	case err != nil && !s.origin:
 		return err
-	case s.Checksum == "" && u.Scheme == "file", Algorithm(s.Checksum) != "":
+	case s.Checksum == "" && !s.origin && u.Scheme == "file", Algorithm(s.Checksum) != "":
 		return nil
 	case s.Checksum == "":
 		return errors.New("the image has no checksum: wanted image_checksum, or image_os_hash_algo and image_os_hash_value")

@@ -60,13 +60,28 @@ type response struct {
 	validator string // ETag or date, "" = none
 }
 
+// originOf returns the origin of a URL's scheme, or nil. The cache may be nil.
+func (c *Cache) originOf(source string) http.RoundTripper {
+	if scheme, _, ok := strings.Cut(source, "://"); ok && c != nil {
+		return c.cfg.Origins[scheme]
+	}
+	return nil
+}
+
+// FromOrigin returns the source of a disk image whose scheme is one of Config.Origins; false = it has another. The cache may be nil.
+func (c *Cache) FromOrigin(s Source) (Source, bool) {
+	s.origin = c.originOf(s.URL) != nil
+	return s, s.origin
+}
+
 // request opens a URL. A local file ignores the header, as a server without ranges does.
 func (c *Cache) request(ctx context.Context, source string, header http.Header) (*response, error) {
-	u, err := parseURL(source)
-	if err != nil {
+	client := c.client
+	if origin := c.originOf(source); origin != nil {
+		client = &http.Client{Transport: origin}
+	} else if u, err := parseURL(source); err != nil {
 		return nil, err
-	}
-	if u.Scheme == "file" {
+	} else if u.Scheme == "file" {
 		f, info, err := confined.Open(u.Path, c.cfg.Folders)
 		if err != nil {
 			return nil, fmt.Errorf("%w; wanted a file below boot_folders on every conductor", err)
@@ -78,7 +93,7 @@ func (c *Cache) request(ctx context.Context, source string, header http.Header) 
 		return nil, err
 	}
 	maps.Copy(req.Header, header)
-	res, err := c.client.Do(req)
+	res, err := client.Do(req)
 	if errors.Is(err, urlhosts.ErrNotListed) {
 		return nil, errors.Unwrap(err)
 	}

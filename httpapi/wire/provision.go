@@ -19,9 +19,9 @@ import (
 func Provision(verb string, args map[string]any, minor int, find func(ident string) (*inventory.Runbook, error)) (node.SetProvision, error) {
 	m := node.SetProvision{Verb: verb}
 	for _, check := range []func(*node.SetProvision, map[string]any, int) error{
-		configdrive, runbook(find), ramdisk, steps("clean_steps", "clean", 15, func(m *node.SetProvision) *[]node.StepSpec { return &m.CleanSteps }),
-		steps("deploy_steps", "deploy", 69, func(m *node.SetProvision) *[]node.StepSpec { return &m.DeploySteps }),
-		steps("service_steps", "service", 87, func(m *node.SetProvision) *[]node.StepSpec { return &m.ServiceSteps }),
+		configdrive, runbook(find), ramdisk, steps("clean_steps", node.FlowClean, 15, func(m *node.SetProvision) *[]node.StepSpec { return &m.CleanSteps }),
+		steps("deploy_steps", node.FlowDeploy, 69, func(m *node.SetProvision) *[]node.StepSpec { return &m.DeploySteps }),
+		steps("service_steps", node.FlowService, 87, func(m *node.SetProvision) *[]node.StepSpec { return &m.ServiceSteps }),
 		password, missing,
 	} {
 		if err := check(&m, args, minor); err != nil {
@@ -31,15 +31,12 @@ func Provision(verb string, args map[string]any, minor int, find func(ident stri
 	return m, nil
 }
 
-// deploys reports verbs that deploy.
-func deploys(verb string) bool { return verb == "active" || verb == "deploy" || verb == "rebuild" }
-
 func configdrive(m *node.SetProvision, args map[string]any, minor int) error {
 	drive := args["configdrive"]
 	if drive == nil || drive == "" {
 		return nil
 	}
-	if !deploys(m.Verb) || m.Verb == "rebuild" && minor < 35 {
+	if !m.Deploys() || node.VerbDestroys(m.Verb) && minor < 35 {
 		return invalid("Adding a config drive is only supported when setting provision state to active or rebuild (rebuild from 1.35 on)")
 	}
 	switch d := drive.(type) {
@@ -92,7 +89,7 @@ func runbook(find func(ident string) (*inventory.Runbook, error)) func(*node.Set
 		if minor < 92 {
 			return notAcceptable("runbook", 92)
 		}
-		steps := map[string]*[]node.StepSpec{"clean": &m.CleanSteps, "service": &m.ServiceSteps}[m.Verb]
+		steps := map[node.FlowKind]*[]node.StepSpec{node.FlowClean: &m.CleanSteps, node.FlowService: &m.ServiceSteps}[node.ArgumentsOf(m.Verb)]
 		ident, ok := v.(string)
 		switch {
 		case steps == nil:
@@ -116,7 +113,7 @@ func ramdisk(m *node.SetProvision, args map[string]any, minor int) error {
 	if !given || v == nil {
 		return nil
 	}
-	since, ok := map[string]int{"clean": 70, "service": 108}[m.Verb]
+	since, ok := map[node.FlowKind]int{node.FlowClean: 70, node.FlowService: 108}[node.ArgumentsOf(m.Verb)]
 	if !ok {
 		return invalid("\"disable_ramdisk\" is only valid when setting target provision state to clean or service")
 	}
@@ -129,7 +126,7 @@ func ramdisk(m *node.SetProvision, args map[string]any, minor int) error {
 }
 
 // steps reads one kind of step list.
-func steps(name, verb string, since int, to func(*node.SetProvision) *[]node.StepSpec) func(*node.SetProvision, map[string]any, int) error {
+func steps(name string, flow node.FlowKind, since int, to func(*node.SetProvision) *[]node.StepSpec) func(*node.SetProvision, map[string]any, int) error {
 	return func(m *node.SetProvision, args map[string]any, minor int) error {
 		v, given := args[name]
 		if !given || v == nil {
@@ -138,18 +135,18 @@ func steps(name, verb string, since int, to func(*node.SetProvision) *[]node.Ste
 		if minor < since {
 			return notAcceptable(name, since)
 		}
-		if m.Verb != verb && (verb != "deploy" || !deploys(m.Verb)) {
-			return invalid("\"%s\" is only valid when setting target provision state to %s", name, verb)
+		if node.ArgumentsOf(m.Verb) != flow {
+			return invalid("\"%s\" is only valid when setting target provision state to %s", name, flow)
 		}
 		by := byPlace
-		if verb == "deploy" {
+		if flow == node.FlowDeploy {
 			by = byPriority
 		}
 		list, err := parseSteps(v, by)
 		if err != nil {
 			return invalid("Schema error for %s: %s", name, err)
 		}
-		if len(list) == 0 && verb != "deploy" { // a deployment has steps of its own
+		if len(list) == 0 && flow != node.FlowDeploy { // a deployment has steps of its own
 			return invalid("Schema error for %s: [] is too short, wanted at least one step", name)
 		}
 		*to(m) = list
@@ -166,7 +163,7 @@ func password(m *node.SetProvision, args map[string]any, _ int) error {
 	switch {
 	case !ok:
 		return invalid("rescue_password: found %s, wanted a string", kindOf(v))
-	case m.Verb != "rescue":
+	case node.ArgumentsOf(m.Verb) != node.FlowRescue:
 		return invalid("\"rescue_password\" is only valid when setting target provision state to rescue")
 	}
 	m.RescuePassword = s
@@ -175,12 +172,12 @@ func password(m *node.SetProvision, args map[string]any, _ int) error {
 
 // missing refuses a verb without its mandatory argument.
 func missing(m *node.SetProvision, _ map[string]any, _ int) error {
-	switch {
-	case m.Verb == "clean" && m.CleanSteps == nil:
+	switch flow := node.ArgumentsOf(m.Verb); {
+	case flow == node.FlowClean && m.CleanSteps == nil:
 		return invalid("\"clean_steps\" is required when setting target provision state to clean")
-	case m.Verb == "service" && m.ServiceSteps == nil:
+	case flow == node.FlowService && m.ServiceSteps == nil:
 		return invalid("\"service_steps\" is required when setting target provision state to service")
-	case m.Verb == "rescue" && strings.TrimSpace(m.RescuePassword) == "":
+	case flow == node.FlowRescue && strings.TrimSpace(m.RescuePassword) == "":
 		return invalid("A non-empty \"rescue_password\" is required when setting target provision state to rescue")
 	}
 	return nil

@@ -52,7 +52,7 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 	if len(more) > MaxSteps {
 		return fmt.Errorf("its agent adds %d steps: wanted at most %d; check the ramdisk's hardware managers", len(more), MaxSteps)
 	}
-	i.Steps = s.imageAgain(append(slices.Clone(done), inOrder(append(s.allowedOffers(i, more), rest...))...), StepSpec.WritesImage)
+	i.Steps = s.n.imageAgain(append(slices.Clone(done), inOrder(append(s.allowedOffers(i, more), rest...))...), StepSpec.WritesImage)
 	if s.n.ProvisionState == Cleaning && !slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return strings.HasPrefix(st.Step, "erase_devices") }) {
 		s.history(cleaning.history, "The disks may keep their data: this cleaning has no erase_devices step. Check deploy.erase_devices_priority, "+
 			"deploy.erase_devices_metadata_priority and clean_step_priority_override.", false)

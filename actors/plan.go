@@ -1,0 +1,37 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"context"
+
+	"ferrite/node"
+)
+
+// Plan returns what a provision request would do to a node. The node's actor makes the same plan again when it decides.
+func (f *Fleet) Plan(n *node.Node, m node.SetProvision) node.FlowPlan {
+	return node.PlanFor(node.Env{Policy: f.policy(), Facts: f.facts(n, m)}, n, m)
+}
+
+// Validate says of each interface whether it could work (GET validate). It never talks to a BMC or to another server.
+func (f *Fleet) Validate(n *node.Node) map[string]node.Validity {
+	n, unreadable := f.withSmallDrive(n)
+	facts := f.facts(n, node.SetProvision{Verb: node.TargetActive, Resolved: n.ResolvedImage()})
+	verdicts := f.checks.Validate(node.Env{Policy: f.policy(), Facts: facts}, n)
+	if unreadable != nil && verdicts["deploy"].OK && f.skills.Of(n, "deploy").Agent {
+		verdicts["deploy"] = node.Validity{Reason: unreadable.Error()}
+	}
+	return verdicts
+}
+
+// AutoCleans reports whether automated cleaning is on for a node under the current settings.
+func (f *Fleet) AutoCleans(n *node.Node) bool { return f.live.Load().Policy.AutoCleans(n) }
+
+// CheckVolume refuses a volume that a project may not attach to a node.
+func (f *Fleet) CheckVolume(ctx context.Context, n *node.Node, id, project string) error {
+	if d := f.driver(n, "storage"); d != nil && d.CheckVolume != nil {
+		return d.CheckVolume(ctx, id, project)
+	}
+	return nil
+}
