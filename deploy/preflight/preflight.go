@@ -118,7 +118,7 @@ const untouched = "; nothing was done to the machine"
 
 func unavailable(err error) error {
 	text := fmt.Sprintf("The node's images could not be checked, and nothing was done: %s. Try again later.", strings.TrimSuffix(err.Error(), "."))
-	return &node.Error{Kind: node.Unavailable, Text: text}
+	return &node.Error{Kind: node.Unavailable, Outcome: node.NotDone, Text: text}
 }
 
 // source returns the Source that a value belongs to, or nil.
