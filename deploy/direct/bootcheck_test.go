@@ -18,8 +18,8 @@ func TestAGetIsBelievedOverAHead(t *testing.T) {
 		w.WriteHeader(map[string]int{"HEAD/there": 404, "GET/there": 200, "HEAD/gone": 405, "GET/gone": 404}[r.Method+r.URL.Path])
 	}))
 	defer server.Close()
-	require.NoError(t, new(sources).find(t.Context(), node.File{Key: "kernel", Value: server.URL+"/there"}))
-	require.ErrorContains(t, new(sources).find(t.Context(), node.File{Key: "kernel", Value: server.URL+"/gone"}), "404")
+	require.NoError(t, new(sources).find(t.Context(), node.File{Key: "kernel", Value: server.URL + "/there"}))
+	require.ErrorContains(t, new(sources).find(t.Context(), node.File{Key: "kernel", Value: server.URL + "/gone"}), "404")
 }
 
 func TestAProxyNeedsNoScheme(t *testing.T) {

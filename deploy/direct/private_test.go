@@ -89,7 +89,7 @@ func TestAMachineIsNotSentToAnISOImageOrAKernelWithALogin(t *testing.T) {
 	_, err = url("https", source+"/far.iso")
 	require.ErrorContains(t, err, "no machine is given")
 
-	err = (&sources{local: cfg.Cache}).find(t.Context(), node.File{Key: "deploy_kernel", Value: source+"/far"})
+	err = (&sources{local: cfg.Cache}).find(t.Context(), node.File{Key: "deploy_kernel", Value: source + "/far"})
 	require.ErrorContains(t, err, "403 Forbidden")
 	assert.NotContains(t, err.Error(), "hush")
 }

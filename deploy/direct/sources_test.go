@@ -15,7 +15,7 @@ import (
 func TestMissingSourceHidesItsSignature(t *testing.T) {
 	empty := httptest.NewServer(http.NotFoundHandler())
 	defer empty.Close()
-	err := new(sources).find(t.Context(), node.File{Key: "image_source", Value: empty.URL+"/a.raw?sig=SECRET"})
+	err := new(sources).find(t.Context(), node.File{Key: "image_source", Value: empty.URL + "/a.raw?sig=SECRET"})
 	if err == nil || !strings.Contains(err.Error(), "/a.raw?****** says 404") {
 		t.Errorf("error = %v", err)
 	}
