@@ -19,6 +19,7 @@ import (
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/openstack"
+	"ferrite/sim/agents"
 	"ferrite/sim/simcloud"
 )
 
@@ -80,6 +81,28 @@ func TestAnInstanceIsRemovedWhileGlanceIsDown(t *testing.T) {
 	r.want(503, "PUT", fmt.Sprintf(provisionOf, "n"), `{"target":"provide"}`, "Glance answered")
 	r.move("n", "adopt", "", "active")
 	r.move("n", "deleted", "", "clean wait")
+}
+
+func TestAnInstanceIsRemovedWithoutItsOwnRamdisk(t *testing.T) {
+	t.Parallel()
+	cloud := simcloud.Start(t)
+	r := newFlowRig(t, 2, func(c *Config) { useGlance(c, cloud); c.Policy.AutomatedClean = true })
+	adopted := func(i int) (name, ramdisk string) {
+		name, ramdisk = installable(t, r.c, r.bmcs, i), cloud.AddImage(simcloud.Image{Data: []byte("ramdisk")}).ID
+		r.move(name, "adopt", "", "active")
+		r.set(name, "/driver_info/deploy_ramdisk", strconv.Quote(ramdisk))
+		r.bmcs.BMC(i).SetPower(true)
+		return name, ramdisk
+	}
+	name, ramdisk := adopted(0)
+	cloud.DeleteImage(ramdisk)
+	r.move(name, "deleted", "", "clean failed", "deploy_ramdisk: Image "+ramdisk+" can not be found")
+	r.runs(0, agents.Off)
+
+	name, _ = adopted(1)
+	cloud.Inject(simcloud.Fault{Service: simcloud.Glance, Status: http.StatusBadGateway, Times: simcloud.Always})
+	r.move(name, "deleted", "", "clean failed", "Glance answered")
+	r.runs(1, agents.Off)
 }
 
 func TestAProjectGetsNoImageOfAnother(t *testing.T) { // A6

@@ -21,7 +21,7 @@ func TestAMissingRamdiskFailsTheCleaningAndNotTheUndeploy(t *testing.T) {
 	name := installable(t, r.c, r.bmcs, 0)
 	r.move(name, "adopt", "", "active")
 	r.set(name, "/driver_info/deploy_ramdisk", strconv.Quote(empty.URL))
-	r.move(name, "service", `,"disable_ramdisk":true`+stepsOf("service", "power.power_on"), "active")
+	r.move(name, "service", `,"disable_ramdisk":true`+stepsOf("service", "power.power_on"), "active", `"power_state":"power on"`)
 	r.move(name, "deleted", "", "clean failed", "deploy_ramdisk: "+empty.URL+" says 404", `"instance_info":{}`, `"power_state":"power off"`)
 	r.runs(0, agents.Off)
 	r.want(202, "DELETE", "nodes/"+name+"/maintenance", "")
