@@ -84,6 +84,9 @@ func TestPlantedViolations(t *testing.T) {
 		{"a private package may be used", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/httpapi/internal/new\"", ""},
 		{"a private package needs a row to use ours", "sim/internal/new/doc.go", "// Package new is new.\npackage new\n\nimport _ \"ferrite/actors\"", "without a row imports nothing of ours"},
 		{"a command group by another", "cmd/ferrite/internal/job/doc.go", "// Package job is a group.\npackage job\n\nimport _ \"ferrite/cmd/ferrite/internal/node\"", "cmd/ferrite/internal/job may not import cmd/ferrite/internal/node: "},
+		{"Glance by the API", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/openstack/glance\"", "httpapi may not import openstack/glance: "},
+		{"a registry by the actors", "actors/a.go", "package actors\n\nimport _ \"ferrite/deploy/imageserver/registry\"", "actors may not import deploy/imageserver/registry: "},
+		{"a verb in the API", "httpapi/a.go", "package httpapi\n\nfunc f(verb string) bool { return verb == \"rebuild\" }", `compares with the verb "rebuild"`},
 		{"tests are exempt", "node/a_test.go", "package node\n\nimport _ \"ferrite/conductor\"\nimport _ \"os\"", ""},
 		{"testdata is no code", "node/testdata/a.go", "package rubbish", ""},
 

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"ferrite/conductor/drivers"
+	"ferrite/node"
 )
 
 const (
@@ -46,6 +47,7 @@ func check(tree fs.FS) ([]string, error) {
 				wrong = append(wrong, checkImports(pkg, f)...)
 				wrong = append(wrong, checkPurity(pkg, f)...)
 				wrong = append(wrong, checkNames(pkg, f)...)
+				wrong = append(wrong, checkVerbs(pkg, f)...)
 			}
 		}
 	}
@@ -210,14 +212,35 @@ func checkNames(pkg string, f source) []string {
 		return nil
 	}
 	var wrong []string
+	eachCompared(f, func(at token.Position, name string) {
+		if driverNames[name] || name == "no-" {
+			wrong = append(wrong, fmt.Sprintf("%s: compares with the name %q: %s", at, name, nameless.why))
+		}
+	})
+	return wrong
+}
+
+// checkVerbs finds provision verbs in the comparisons of actors and httpapi. Those that also name an interface cannot be recognized.
+func checkVerbs(pkg string, f source) []string {
+	if !within(pkg, "actors") && !within(pkg, "httpapi") {
+		return nil
+	}
+	var wrong []string
+	eachCompared(f, func(at token.Position, text string) {
+		if slices.Contains(node.Verbs(), text) && !slices.Contains(node.InterfaceKinds, text) {
+			wrong = append(wrong, fmt.Sprintf("%s: compares with the verb %q: only the request's plan says what a verb does (ADR 55)", at, text))
+		}
+	})
+	return wrong
+}
+
+// eachCompared calls found for each literal text in a comparison, lookup or search.
+func eachCompared(f source, found func(at token.Position, text string)) {
 	look := func(all ...ast.Expr) {
 		for _, x := range all {
-			lit, ok := x.(*ast.BasicLit)
-			if !ok || lit.Kind != token.STRING {
-				continue
-			}
-			if name, _ := strconv.Unquote(lit.Value); driverNames[name] || name == "no-" {
-				wrong = append(wrong, fmt.Sprintf("%s: compares with the name %s: %s", f.set.Position(lit.Pos()), lit.Value, nameless.why))
+			if lit, ok := x.(*ast.BasicLit); ok && lit.Kind == token.STRING {
+				text, _ := strconv.Unquote(lit.Value)
+				found(f.set.Position(lit.Pos()), text)
 			}
 		}
 	}
@@ -240,7 +263,6 @@ func checkNames(pkg string, f source) []string {
 		}
 		return true
 	})
-	return wrong
 }
 
 // within reports whether an import path is a module's or lies below it.

@@ -6,7 +6,7 @@ package node
 import "slices"
 
 // FlowPlan is what a provision request would do to a node, and what it needs for that. The rules run it, and validate, dry runs and
-// the checks at other servers read it, so none of them predicts a flow by itself (ADR 55). It is not stored.
+// the checks at other servers read it, so none of them predicts a flow by itself (F1). It is not stored.
 type FlowPlan struct {
 	Node     *Node         // as the flow sees it: with the request's config drive and images, and the interface that installs the instance
 	Flows    []PlannedFlow // in order; a tear down is followed by a cleaning. None = the verb starts no flow
