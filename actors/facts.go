@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"ferrite/bmc"
+	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -60,6 +61,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	x.CleanSteps = f.cleanSteps(n)
 	if _, ok := m.(node.SetProvision); ok || n.ProvisionState == node.Deleting {
 		x.Runbook, x.Portless = f.cleaningRunbook(n), f.portless(n)
+		if rootdevice.HasSkipList(n.Properties) {
+			x.Disks = persistence.DisksOf(f.cfg.Store, n.UUID)
+		}
 	}
 	if _, starts := m.(node.SetProvision); starts || n.Paused != nil || n.Intent != nil && len(n.Intent.Steps) > 0 {
 		x.ChildrenOn = f.family.ChildrenOn(n)

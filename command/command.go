@@ -127,6 +127,9 @@ const withFailure = " with a failure"
 // withFailedCleaning follows the name of a tear down whose cleaning must fail, which an older conductor would begin.
 const withFailedCleaning = " with a failed cleaning"
 
+// withProtection follows the name of a provision request whose protected disks an older conductor would not spare.
+const withProtection = " with protected disks"
+
 // EncodeRequest encodes a request.
 func EncodeRequest(r Request) ([]byte, error) {
 	if _, ok := messages[r.Msg.MsgName()]; !ok {
@@ -147,6 +150,9 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if m, ok := r.Msg.(node.SetProvision); ok && m.CleaningFailure != "" {
 		name += withFailedCleaning
 	}
+	if m, ok := r.Msg.(node.SetProvision); ok && m.ProtectsDisks {
+		name += withProtection
+	}
 	if r.Meta.If.UUID != "" {
 		name += conditional
 	}
@@ -163,7 +169,7 @@ func DecodeRequest(b []byte) (Request, error) {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
 	name := strings.TrimPrefix(w.Name, jobPrefix)
-	for _, suffix := range []string{conditional, withFailedCleaning, withFailure, withImages} {
+	for _, suffix := range []string{conditional, withProtection, withFailedCleaning, withFailure, withImages} {
 		name = strings.TrimSuffix(name, suffix)
 	}
 	t, ok := messages[name]

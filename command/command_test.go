@@ -187,3 +187,10 @@ func TestARefusalSaysWhetherATransitionCausedIt(t *testing.T) {
 		t.Errorf("the refusal of e546c4e: got %+v, %v", r.Err, err)
 	}
 }
+
+func TestProtectedDisksCannotBeOverlooked(t *testing.T) {
+	b, _ := EncodeRequest(Request{Msg: node.SetProvision{Verb: "provide", ProtectsDisks: true}})
+	if _, err := DecodeRequest(b); err != nil || !strings.Contains(string(b), `"SetProvision with protected disks"`) {
+		t.Errorf("%s: %v", b, err)
+	}
+}

@@ -8,7 +8,6 @@ import (
 
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/policy"
@@ -90,60 +89,4 @@ func showJobPlan(r *request) error {
 		return err
 	}
 	return r.document(plan)
-}
-
-// forecast works out what the request of a job would cost each node, from the local replica.
-type forecast struct {
-	r    *request
-	spec inventory.JobSpec
-	body string
-	args map[string]any // the body of a power or provision request
-}
-
-func (f forecast) plan(targets []inventory.JobTarget) (_ *loss.Plan, err error) {
-	if err := f.r.checkJobCalls(f.spec, targets); err != nil {
-		return nil, err
-	}
-	if f.spec.Verb == inventory.JobProvision {
-		if f.args, err = wire.DecodeObject([]byte(f.body)); err != nil {
-			return nil, err
-		}
-	}
-	single, _ := f.r.s.jobRoute(f.spec, "{node}")
-	var all loss.Folder
-	teardowns := 0
-	for _, t := range targets {
-		if n, ok := f.r.s.cfg.Reader.Node(t.UUID); !ok || !f.r.sees(n) {
-			all.Add(t.Name, t.UUID, false, loss.Refused(nil, "There is no such node."))
-		} else if l, err := f.of(n, single.rule); err != nil {
-			_, why := f.r.statusOf(err)
-			all.Add(n.Name, n.UUID, f.spec.Loses(n), loss.Refused(n, why))
-		} else {
-			all.Add(n.Name, n.UUID, f.spec.Loses(n), l)
-			if f.spec.TearsDown(n) {
-				teardowns++
-			}
-		}
-	}
-	plan := all.Plan()
-	plan.Warnings = append(plan.Warnings, teardownWarnings(f.r.s.cfg.Teardowns, teardowns, f.r.who)...)
-	return plan, nil
-}
-
-// of returns the loss of one node, or the refusal of its request.
-func (f forecast) of(n *node.Node, rule *policy.Rule) (loss.Loss, error) {
-	if err := f.r.require(f.r.s.rules.Of(rule), targetOf(n)); err != nil {
-		return loss.Loss{}, err
-	}
-	var w loss.Work
-	switch f.spec.Verb {
-	case inventory.JobPower:
-		w.CutsPower = node.PowerState(f.spec.Target) != node.PowerOn
-	case inventory.JobDelete:
-		w.Forgets = true
-	case inventory.JobProvision:
-		w.EndsInstance = node.VerbDestroys(f.spec.Target)
-		w.CutsPower = w.EndsInstance
-	}
-	return loss.Of(n, w), nil
 }

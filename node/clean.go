@@ -36,6 +36,7 @@ func (s *step) cleanAfterTearDown(i *Intent) (Decision, error) {
 		return s.failFlow(Unsupported, "Failed to clean node %s: it is in maintenance mode, wanted none (allow_provisioning_in_maintenance is false).", n.UUID)
 	}
 	p.automatedCleaning(true)
+	p.planDisks()
 	f, needsAgent := &p.flows[0], s.env.Policy.AutoCleans(n) && !s.env.Facts.Runbook.DisableRamdisk
 	if hadAgent := i.Agent && !i.Netboot; needsAgent && hadAgent { // the conductor that accepted the request had a ramdisk
 		p.report(ProblemRamdisk, "boot", uncleanable, s.env.Facts.RamdiskInvalid)

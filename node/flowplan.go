@@ -37,6 +37,10 @@ type PlannedFlow struct {
 	Parts []HookPart // what the network, storage and boot drivers may add to its steps
 	Notes []string   // for the node's history
 
+	OnDisks []DiskStep // what its steps, and those that the stock agent adds, do to the disks
+	// Protects says that skip_block_devices holds only because this version resolves and checks it.
+	Protects bool
+
 	AgentAdds bool // the agent adds the steps to which it gives a priority
 	Manual    bool // cleaning: the request gave the steps
 	Runbook   bool // automated cleaning: a runbook gave the steps
@@ -114,6 +118,7 @@ func planRecorded(env Env, n *Node, m SetProvision) FlowPlan {
 		p.checkBanned(m)
 		p.request(m)
 	}
+	p.planDisks()
 	return p.result()
 }
 

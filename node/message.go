@@ -114,6 +114,9 @@ type (
 		Images   map[string]Image `json:",omitempty"` // from Glance, by the keys that name them; the API has checked the sender's access
 		Resolved *ResolvedImage   `json:",omitempty"` // what the API has found at image_source for a deployment
 
+		// ProtectsDisks keeps the request from an older owner, which would erase a protected disk or its partitions.
+		ProtectsDisks bool `json:",omitempty"`
+
 		// FailFlow asks for a failed flow in place of a refusal for what the node names or lacks (preflight_failure).
 		FailFlow bool `json:",omitempty"`
 		// Failure is the text of such a refusal by the API's own checks. The flow never runs with it.

@@ -38,7 +38,7 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	if n.Maintenance && v.NoMaintenance {
 		return s.d, s.inMaintenance(op)
 	}
-	if _, legal := Next(n.ProvisionState, v.Event); !legal || internalEvent(n.ProvisionState, v.Event) {
+	if !n.allows(v.Event) {
 		if err := s.locked(op); err != nil {
 			return s.d, err
 		}
@@ -104,7 +104,7 @@ func (s *step) barred(m SetProvision) error {
 	switch event := m.fsmEvent(); {
 	case event == "deploy" && n.unreadAndAvailable(s.env.Facts):
 		return s.unreadRefusal(op)
-	case event == "provide" && n.Retired:
+	case n.retiredFor(m):
 		return refuse(op, n, Invalid, "Node %s is retired: wanted a node in service; unset retired first.", n.UUID)
 	case !n.Maintenance:
 	case event == "provide" && !s.env.Policy.ProvisionMaintenance, slices.Contains([]string{"deploy", "rebuild", "clean", "service", "rescue", "unrescue"}, event):

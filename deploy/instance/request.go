@@ -33,6 +33,7 @@ type Request struct {
 	DryRun   bool   `json:"dry_run,omitempty"`
 
 	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
+	AssumeDrive bool `json:"assume_drive,omitempty"` // for a plan: the root disk needs room for a config drive that this request leaves out
 
 	Found *Found `json:"found,omitempty"` // with a URL. Release e546c4e refuses a request with it
 }

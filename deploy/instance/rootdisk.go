@@ -17,7 +17,7 @@ func (p *Plan) chooseDisk(q Request, m Machine) error {
 	if m.OwnSteps {
 		m.Image = diskimage.Content{}
 	}
-	if q.MakesDrive() {
+	if q.MakesDrive() || q.AssumeDrive {
 		m.Node = m.WithDrive(map[string]any{}) // its content does not matter here
 	}
 	if q.RootDisk != "" {

@@ -55,11 +55,11 @@ func Refused(n *node.Node, why string) Loss {
 	return Loss{InUse: n != nil && n.InUse(), Refusal: why}
 }
 
-// Of returns what some work costs a machine.
+// Of returns what some work costs a machine, apart from its disks and firmware.
 func Of(n *node.Node, w Work) Loss {
 	l := Loss{InUse: n.InUse(), StopsSystem: w.CutsPower && runs(n)}
 	l.Lost = l.InUse && (w.EndsInstance || w.Forgets)
-	l.DestroysData, l.ErasesUnknownDisks = l.Lost, l.InUse && w.EndsInstance
+	l.DestroysData = l.Lost
 	if l.InUse && w.Forgets {
 		l.Warnings = append(l.Warnings, "The machine stays as it is, and nothing records any longer that it is in use.")
 	}

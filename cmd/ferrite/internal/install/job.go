@@ -3,13 +3,14 @@
 
 package install
 
-import "ferrite/client"
+import (
+	"ferrite/client"
+	"ferrite/deploy/instance"
+)
 
-// Job returns the job that would destroy the same as the order. It leaves out the config drive, which may be large and hold secrets.
+// Job returns the job that would destroy the same as the order. It has all that the choice of the root disk depends on, but not the
+// config drive, which may be large and hold secrets.
 func (o Order) Job() client.JobRequest {
-	d := client.Deployment{Image: o.Request.Image, RootDisk: o.Request.RootDisk}
-	if o.Image.Name == "" {
-		d.Checksum, d.Format = o.Image.Checksum, o.Image.Format
-	}
-	return client.JobRequest{Verb: "provision", Target: "active", Args: map[string]any{"deployment": d}}
+	q := instance.Request{RootDisk: o.Request.RootDisk, AssumeDrive: o.Request.MakesDrive() || o.Drive != nil}
+	return client.JobRequest{Verb: "provision", Target: "active", Args: map[string]any{"deployment": q.Pinned(instance.Image(o.Image), o.content)}}
 }

@@ -1,0 +1,151 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+
+	"ferrite/deploy/instance"
+	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/namedimages"
+	"ferrite/httpapi/wire"
+	"ferrite/inventory"
+	"ferrite/inventory/hardware"
+	"ferrite/node"
+	"ferrite/persistence"
+	"ferrite/policy"
+)
+
+// forecast works out what the request of a job would cost each node, from the local replica.
+type forecast struct {
+	r    *request
+	spec inventory.JobSpec
+	body string
+
+	args       map[string]any    // the body of a provision request
+	deployment *instance.Request // in that body; nil = there is none
+}
+
+func (f forecast) plan(targets []inventory.JobTarget) (_ *loss.Plan, err error) {
+	if err := f.r.checkJobCalls(f.spec, targets); err != nil {
+		return nil, err
+	}
+	if f.spec.Verb == inventory.JobProvision {
+		if f.args, err = wire.DecodeObject([]byte(f.body)); err != nil {
+			return nil, err
+		}
+	}
+	if body := deploymentOf([]byte(f.body)); body != nil {
+		q, err := parseDeployment(body, true)
+		if err != nil {
+			return nil, err
+		}
+		q.Found = cmp.Or(namedimages.PinnedIn([]byte(f.body)), q.Found)
+		f.deployment = &q
+	}
+	single, _ := f.r.s.jobRoute(f.spec, "{node}")
+	var all loss.Folder
+	teardowns := 0
+	for _, t := range targets {
+		n, ok := f.r.s.cfg.Reader.Node(t.UUID)
+		if !ok || !f.r.sees(n) {
+			all.Add(t.Name, t.UUID, false, loss.Refused(nil, "There is no such node."))
+			continue
+		}
+		l, err := f.of(n, single.rule)
+		if err != nil {
+			_, why := f.r.statusOf(err)
+			l = loss.Refused(n, why)
+		}
+		all.Add(n.Name, n.UUID, f.spec.Loses(n), l)
+		if l.Refusal == "" && f.spec.TearsDown(n) {
+			teardowns++
+		}
+	}
+	plan := all.Plan()
+	plan.Warnings = append(plan.Warnings, teardownWarnings(f.r.s.cfg.Teardowns, teardowns, f.r.who)...)
+	return plan, nil
+}
+
+// of returns the loss of one node, or the refusal of its request.
+func (f forecast) of(n *node.Node, rule *policy.Rule) (loss.Loss, error) {
+	if err := f.r.require(f.r.s.rules.Of(rule), targetOf(n)); err != nil {
+		return loss.Loss{}, err
+	}
+	switch {
+	case f.spec.Verb == inventory.JobPower:
+		return loss.Of(n, loss.Work{CutsPower: node.PowerState(f.spec.Target) != node.PowerOn}), nil
+	case f.spec.Verb == inventory.JobDelete:
+		return loss.Of(n, loss.Work{Forgets: f.spec.Loses(n)}), nil
+	case f.spec.Verb != inventory.JobProvision:
+		return loss.Of(n, loss.Work{}), nil
+	case f.spec.UpdatesFirmware():
+		return f.ofUpdate(n)
+	case f.deployment != nil:
+		plan, err := f.r.planDeployment(*f.deployment, n)
+		if err != nil {
+			return loss.Loss{}, invalid("Cannot deploy %s: %s.", n.UUID, err)
+		}
+		return f.ofDeployment(n, plan)
+	default:
+		return f.ofProvision(n, f.spec.Target, f.args)
+	}
+}
+
+// ofUpdate takes the update of an active node as confirmed: the plan is what its user confirms.
+func (f forecast) ofUpdate(n *node.Node) (loss.Loss, error) {
+	body, err := hardware.Update(f.args).Request(f.r.s.cfg.Hardware.Drivers(), n, inventory.JobTarget{ActiveSince: &n.ProvisionUpdatedAt})
+	if err != nil {
+		return loss.Loss{}, err
+	}
+	args, err := wire.DecodeObject(body)
+	if err != nil {
+		return loss.Loss{}, err
+	}
+	target, _ := args["target"].(string)
+	return f.ofProvision(n, target, args)
+}
+
+// ofDeployment applies the PATCH of a deployment to a copy of the node.
+func (f forecast) ofDeployment(n *node.Node, plan instance.Plan) (loss.Loss, error) {
+	if plan.Unchanged {
+		return loss.Of(n, loss.Work{}), nil
+	}
+	body, err := json.Marshal(plan.Patch)
+	if err != nil {
+		return loss.Loss{}, err
+	}
+	ops, err := wire.Nodes.ParsePatch(body, wire.MaxMinor)
+	if err != nil {
+		return loss.Loss{}, err
+	}
+	update, err := wire.PatchNode(n, ops, wire.MaxMinor)
+	if err != nil {
+		return loss.Loss{}, err
+	}
+	return f.ofProvision(update.Want, node.TargetActive, nil)
+}
+
+func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) (loss.Loss, error) {
+	// No loss depends on the config drive, which would be unpacked for each node.
+	m, err := wire.Provision(target, node.Without(args, "configdrive"), wire.MaxMinor, f.r.runbookFor(n))
+	if err != nil {
+		return loss.Loss{}, err
+	}
+	if err := authorizeSteps(f.r.who, n, slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps)); err != nil {
+		return loss.Loss{}, err
+	}
+	plan := f.r.s.cfg.Hardware.Plan(n, m)
+	if why := n.Refuses(m, &plan); why != "" {
+		return loss.Refused(n, why), nil
+	}
+	return loss.OfPlan(n, plan, node.VerbDestroys(target), func() []any {
+		if !getInventory.Allows(f.r.who, targetOf(n)) { // A2
+			return nil
+		}
+		return persistence.DisksOf(f.r.s.cfg.Reader, n.UUID)
+	}), nil
+}
