@@ -13,12 +13,14 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
 	"ferrite/deploy/boot"
 	"ferrite/deploy/image"
 	"ferrite/internal/cpuarch"
+	"ferrite/internal/hostaddr"
 	"ferrite/node"
 )
 
@@ -81,6 +83,17 @@ func (s *Server) PrepareISO(ctx context.Context, n *node.Node, wait time.Duratio
 	return cd.Close()
 }
 
+// networkOfCD returns the network data on a node's CD. The agent gets the node's own. Without DHCP it needs some address, so during a
+// deployment it borrows that of the instance, unless a lessee may have chosen that.
+func networkOfCD(n *node.Node) map[string]any {
+	deploys := slices.Contains([]node.State{node.Deploying, node.WaitCallBack, node.DeployHold}, n.ProvisionState)
+	borrows := deploys && len(n.NetworkData) == 0 && n.Lessee == ""
+	if borrows || n.BootsInstance() {
+		return hostaddr.OfInstance(n.NetworkData, n.InstanceInfo)
+	}
+	return n.NetworkData
+}
+
 // template returns the ISO template that all nodes with the same files share.
 func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration) (image.Image, error) {
 	kernel, ramdisk := s.BootFiles(n)
@@ -92,7 +105,7 @@ func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration)
 	if err != nil {
 		return image.Image{}, err
 	}
-	name, network := "ISO template 2", len(n.NetworkData) > 0 // raise the number when the layout changes
+	name, network := "ISO template 2", len(networkOfCD(n)) > 0 // raise the number when the layout changes
 	if network {
 		name += " with network data"
 	}
@@ -142,7 +155,7 @@ func (s *Server) OpenISO(ctx context.Context, n *node.Node, wait time.Duration) 
 		}
 		return f.Content, err
 	}
-	network, err := json.Marshal(n.NetworkData)
+	network, err := json.Marshal(networkOfCD(n))
 	if err != nil {
 		return nil, err
 	}

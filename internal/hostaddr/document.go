@@ -102,7 +102,7 @@ func text(value any) string {
 	return s
 }
 
-// InstanceKey is the key of instance_info with the document of one deployment. It ends with the instance, and no ramdisk gets it.
+// InstanceKey is the key of instance_info with the document of one deployment. It ends with the instance.
 const InstanceKey = "network_data"
 
 // OfInstance returns the document that a node's instance uses: its own, or else the node's.
