@@ -166,16 +166,21 @@ func (f *PlannedFlow) CutsPower() bool {
 func (st StepSpec) restarts() bool {
 	reconfigures := slices.Contains([]string{"bios", "raid", "firmware"}, st.Interface) && !strings.HasPrefix(st.Step, "cache_")
 	switchesOff := slices.Contains(builtIn[st.Step], partOff) || slices.Contains(agentSteps[st.name()], partOff)
-	return !st.OnChildren && (reconfigures || switchesOff)
+	return !st.OnChildren && (reconfigures || switchesOff || st.flashes())
 }
 
-// Flashes returns the components whose firmware the flow updates.
+// firmwareArguments gives, for each step that updates firmware, the argument with its images.
+var firmwareArguments = map[string]string{"firmware.update": "settings", "management.update_firmware": "firmware_images"}
+
+func (st StepSpec) flashes() bool { return firmwareArguments[st.name()] != "" }
+
+// Flashes returns the components whose firmware the flow updates; "" = an image names none.
 func (f *PlannedFlow) Flashes() (components []string) {
 	for _, st := range f.Steps {
-		if !st.is("firmware", "update") || st.OnChildren {
+		if !st.flashes() || st.OnChildren {
 			continue
 		}
-		images, _ := st.Args["settings"].([]any)
+		images, _ := st.Args[firmwareArguments[st.name()]].([]any)
 		for _, image := range images {
 			entry, _ := image.(map[string]any)
 			components = append(components, str(entry["component"]))

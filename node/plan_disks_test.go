@@ -1,0 +1,21 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestBothFirmwareStepsFlashAndReboot(t *testing.T) {
+	for component, st := range map[string]StepSpec{
+		"bios": {Interface: "firmware", Step: "update", Args: map[string]any{"settings": []any{map[string]any{"component": "bios"}}}},
+		"":     {Interface: "management", Step: "update_firmware", Args: map[string]any{"firmware_images": []any{map[string]any{"url": "http://h/a.bin"}}}},
+	} {
+		f := PlannedFlow{Steps: []StepSpec{st}}
+		assert.Equal(t, []string{component}, f.Flashes())
+		assert.True(t, f.CutsPower(), st.Step)
+	}
+}
