@@ -224,9 +224,16 @@ func (h *metal3Machine) provision() {
 
 func (h *metal3Machine) deprovision() {
 	ctx := h.t.Context()
-	h.failsUntouched(nodes.TargetDeleted, nodes.Error)
+	h.set(map[string]any{"/driver_info/deploy_ramdisk": h.images + "/typo"})
+	boots := h.farm.Look(h.index).Boots
+	n := h.reach(nodes.ProvisionStateOpts{Target: nodes.TargetDeleted}, nodes.CleanFail) // the instance ends without the ramdisk
+	h.Contains(n.LastError, "/typo")
+	h.Equal([]any{"power off", "", "", boots}, []any{n.PowerState, n.InstanceUUID, n.Fault, h.farm.Look(h.index).Boots})
 	h.NotEmpty(h.farm.Look(h.index).Disk.Image)
-	h.Empty(h.reach(nodes.ProvisionStateOpts{Target: nodes.TargetDeleted}, nodes.Available).InstanceUUID)
+
+	h.set(map[string]any{"/driver_info/deploy_ramdisk": h.images + "/ramdisk"})
+	h.reach(nodes.ProvisionStateOpts{Target: nodes.TargetManage}, nodes.Manageable) // how the operator repeats a cleaning
+	h.reach(nodes.ProvisionStateOpts{Target: nodes.TargetProvide}, nodes.Available)
 	h.Empty(h.farm.Look(h.index).Disk.Image)
 	h.NoError(nodes.Delete(ctx, h.api, h.id).ExtractErr())
 	h.notFound(nodes.Get(ctx, h.api, h.id).Err)
