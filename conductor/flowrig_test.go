@@ -59,8 +59,8 @@ func (r flowRig) together(scenarios map[string]func(flowRig)) {
 	all.Wait()
 }
 
-// want sends a request at the newest microversion and checks the status and parts of the answer.
-func (r flowRig) want(status int, method, path, body string, parts ...string) string {
+// send sends a request at the newest microversion.
+func (r flowRig) send(method, path, body string) (status int, answer string) {
 	r.t.Helper()
 	q, err := http.NewRequest(method, r.c.apiURL+"/v1/"+path, strings.NewReader(body))
 	if err != nil {
@@ -76,10 +76,17 @@ func (r flowRig) want(status int, method, path, body string, parts ...string) st
 	}
 	defer a.Body.Close()
 	data, _ := io.ReadAll(a.Body)
-	if a.StatusCode != status || slices.ContainsFunc(parts, func(p string) bool { return !strings.Contains(string(data), p) }) {
-		r.t.Fatalf("%s %s: %d %.4000s\nwanted %d with %q", method, path, a.StatusCode, data, status, parts)
+	return a.StatusCode, string(data)
+}
+
+// want sends a request, and checks the status and parts of the answer.
+func (r flowRig) want(status int, method, path, body string, parts ...string) string {
+	r.t.Helper()
+	got, answer := r.send(method, path, body)
+	if got != status || slices.ContainsFunc(parts, func(p string) bool { return !strings.Contains(answer, p) }) {
+		r.t.Fatalf("%s %s: %d %.4000s\nwanted %d with %q", method, path, got, answer, status, parts)
 	}
-	return string(data)
+	return answer
 }
 
 // settles waits until a node is in a state and unlocked.
