@@ -94,6 +94,7 @@ type Store interface {
 
 	Stasher
 	LargeReader
+	DiskReader
 
 	// Node is the local replica's copy, with Rev and Created filled.
 	Node(uuid string) (*node.Node, bool)

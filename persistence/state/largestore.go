@@ -118,6 +118,11 @@ func largeHead(from getter, id string) (LargeHead, error) {
 
 // readLarge reads and verifies a large value, and decodes it into a pointer.
 func readLarge(from getter, ref node.Large, into any) error {
+	return decodeLarge(from, ref, func(plain []byte) error { return jsonvalue.Unmarshal(plain, into) })
+}
+
+// decodeLarge hands the JSON of a large value to decode.
+func decodeLarge(from getter, ref node.Large, decode func([]byte) error) error {
 	head, err := largeHead(from, ref.ID)
 	if err != nil {
 		return err
@@ -138,7 +143,7 @@ func readLarge(from getter, ref node.Large, into any) error {
 	}
 	plain, err := seal.Unpack(ref, packed)
 	if err == nil {
-		err = jsonvalue.Unmarshal(plain, into)
+		err = decode(plain)
 	}
 	if err != nil {
 		return datadir.Damaged("large value "+ref.ID+" in the data folder", "%v", err)

@@ -1,0 +1,50 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package jsonvalue
+
+import (
+	"bytes"
+
+	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// Member decodes the value at a path of names in nested objects, and reads nothing after it. It returns nil if there is no such value.
+func Member(data []byte, path ...string) (value any, _ error) {
+	d := jsontext.NewDecoder(bytes.NewBuffer(data), jsontext.AllowDuplicateNames(true))
+	for _, name := range path {
+		if found, err := enter(d, name); !found {
+			return nil, err
+		}
+	}
+	text, err := d.ReadValue()
+	if err != nil {
+		return nil, err
+	}
+	if longNumber(text) {
+		err = Unmarshal(text, &value)
+		return Settle(value), err
+	}
+	err = jsonv2.Unmarshal(text, &value) // several times as fast as with the rules of encoding/json
+	return value, err
+}
+
+// enter reads an object up to the value of a name.
+func enter(d *jsontext.Decoder, name string) (found bool, _ error) {
+	if start, err := d.ReadToken(); err != nil || start.Kind() != '{' {
+		return false, err
+	}
+	for {
+		key, err := d.ReadToken()
+		if err != nil || key.Kind() == '}' {
+			return false, err
+		}
+		if key.String() == name {
+			return true, nil
+		}
+		if _, err := d.ReadValue(); err != nil {
+			return false, err
+		}
+	}
+}
