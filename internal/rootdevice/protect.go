@@ -187,13 +187,34 @@ func ForAgent(properties map[string]any, inventory func() []any) map[string]any 
 		return properties
 	}
 	p := Protect(properties, inventory())
-	more := p.Additions()
-	if more == nil {
+	entries := slices.Concat(p.entries, p.Additions())
+	if entries = append(entries, forLists(entries)...); len(entries) == len(p.entries) {
 		return properties
 	}
 	properties = maps.Clone(properties)
-	properties[SkipKey] = slices.Concat(p.entries, more)
+	properties[SkipKey] = entries
 	return properties
+}
+
+// forLists returns the entries with a serial number or WWN in a second form. When agent 10.2 chooses the root disk, it has a list of
+// each for a disk, and compares the entry with that list's text, like ['S1', 'S1']. So it would write the image to a protected disk.
+func forLists(entries []any) (more []any) {
+	for _, e := range entries {
+		entry, _ := e.(map[string]any)
+		quoted := maps.Clone(entry)
+		for _, key := range []string{"serial", "wwn"} {
+			if entry[key] == nil {
+				continue
+			}
+			if operator, values := split(plain(entry[key])); len(values) == 1 && (operator == "" || operator == "s==") {
+				quoted[key] = "<in> '" + values[0] + "'"
+			}
+		}
+		if show(quoted) != show(entry) {
+			more = append(more, quoted)
+		}
+	}
+	return more
 }
 
 // Labels describes the disks to a user.

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -161,12 +162,24 @@ func (p *process) buildArrays(config any) {
 	}
 }
 
+// withLists is a disk as agent 10.2 matches it against the skip list when it chooses the root disk: its serial number and its WWN are
+// the texts of Python lists.
+func (d device) withLists() device {
+	d = maps.Clone(d)
+	for _, key := range []string{"serial", "wwn"} {
+		if d[key] != nil {
+			d[key] = fmt.Sprintf("['%s', None]", d[key])
+		}
+	}
+	return d
+}
+
 // chooseRoot returns the number of the first disk that matches the hints, or without hints the smallest of at least 4 GiB; -1 = none.
 func chooseRoot(drives []Drive, hints map[string]any, skip skipList) int {
 	best := -1
 	for k, d := range drives {
 		switch {
-		case skip.skips(d.device(k)):
+		case skip.skips(d.device(k).withLists()):
 		case len(hints) > 0:
 			if d.device(k).matches(hints) {
 				return k
