@@ -22,7 +22,7 @@ const childStepLimit = 10 * time.Minute
 
 // runOnChildren runs a step on each child in turn, through the child's owner, and stops at the first failure.
 func (f *Fleet) runOnChildren(self *actor.PID, n *node.Node, st node.StepSpec) (node.Done, bool) {
-	children := f.family.Children(n.UUID)
+	children := f.Family.Children(n.UUID)
 	if len(st.Children) > 0 { // a runbook may list the children of many parents
 		children = slices.DeleteFunc(children, func(id string) bool { return !slices.Contains(st.Children, id) })
 	}
@@ -58,7 +58,7 @@ func (f *Fleet) runOnChild(p bmc.Permit, parent *node.Node, child string, st nod
 	meta := node.Meta{By: parent.Intent.By, RequestID: parent.Intent.Request, Rank: node.RankCommand}
 	if _, err := f.cfg.Do(ctx, child, meta, node.RunChildStep{Parent: parent.UUID, Step: st}); err != nil {
 		err = fmt.Errorf("child node %s: %w", child, err)
-		return redactedError{err, f.family.Redact(parent, child, err.Error(), "the step failed on a child outside this project")}
+		return redactedError{err, f.Family.Redact(parent, child, err.Error(), "the step failed on a child outside this project")}
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ func (f *Fleet) cleaningRunbook(n *node.Node) node.CleaningRunbook {
 
 // beyondOwner reports whether the project that owns n would be refused a step in a request.
 func (f *Fleet) beyondOwner(n *node.Node, st node.StepSpec) bool {
-	return st.Interface == "vendor" || st.OnChildren && slices.ContainsFunc(f.family.Children(n.UUID), func(id string) bool {
+	return st.Interface == "vendor" || st.OnChildren && slices.ContainsFunc(f.Family.Children(n.UUID), func(id string) bool {
 		child, ok := f.cfg.Store.Node(id)
 		return (len(st.Children) == 0 || slices.Contains(st.Children, id)) && ok && !n.MayName(child)
 	})

@@ -66,7 +66,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		}
 	}
 	if _, starts := m.(node.SetProvision); starts || n.Paused != nil || n.Intent != nil && len(n.Intent.Steps) > 0 {
-		x.ChildrenOn = f.family.ChildrenOn(n)
+		x.ChildrenOn = f.Family.ChildrenOn(n)
 	}
 	d := f.driver(n, "management")
 	if d == nil {

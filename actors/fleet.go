@@ -27,6 +27,9 @@ import (
 
 // Fleet holds the actors of the nodes that this conductor owns.
 type Fleet struct {
+	// Family knows the children of each node.
+	Family *family.Index
+
 	cfg     Config
 	skills  node.Drivers // of cfg.Drivers
 	checks  drivercheck.Checks
@@ -52,7 +55,6 @@ type Fleet struct {
 	updating sync.Mutex               // one Update at a time
 
 	lineRetries sync.Map // operation id -> context.CancelFunc
-	family      *family.Index
 	workers     dispatcher
 	flows       *flow.Control
 	reads       singleflight.Group // readings of machines, by node, revision and message
@@ -90,7 +92,7 @@ func New(cfg Config) *Fleet {
 		Self: node.Owner{Name: cfg.Self.Name, Incarnation: cfg.Self.Incarnation}, Members: cfg.Members, Wanted: wanted, Shared: cfg.Machines.Shared,
 		Settle: cfg.SubnetSettle, Hints: cfg.Hints,
 	}, cfg.forSweep())
-	f.family = family.New(cfg.Store, cfg.Logger)
+	f.Family = family.New(cfg.Store, cfg.Logger)
 	if cfg.Do == nil {
 		f.cfg.Do = f.Do
 	}
@@ -171,7 +173,7 @@ func (f *Fleet) follow(ctx context.Context, from node.Rev) (node.Rev, error) {
 			from = c.Rev
 			if c.Key.Kind == persistence.KindNode {
 				n, _ := c.Value.(*node.Node)
-				f.family.Observe(c.Key.ID, n)
+				f.Family.Observe(c.Key.ID, n)
 				f.follows(c.Key.ID, &changed{n, c.Rev})
 			} else if c.Key == persistence.DoubtKey { // L6: the nodes record that doubt was raised or lifted
 				f.Reconcile()
@@ -186,7 +188,7 @@ const reconcileEvery = 30 * time.Second
 // catchUp sends every actor its stored record.
 func (f *Fleet) catchUp() {
 	applied, known := f.cfg.Store.Applied(), map[string]bool{}
-	f.family.Load()
+	f.Family.Load()
 	f.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		known[n.UUID] = true
 		f.follows(n.UUID, &changed{n, n.Rev})

@@ -47,7 +47,7 @@ func TestAProjectsRunbookCleansOnlyWhatItCouldAskFor(t *testing.T) { // A6
 	live.Policy.CleanRunbookTraits = false
 	f.f.live.Store(&live)
 	parent := f.giveTo("blue", f.parent)
-	f.wait(f.parent, "its children in the index", func(*node.Node) bool { return len(f.f.family.Children(f.parent)) == 2 })
+	f.wait(f.parent, "its children in the index", func(*node.Node) bool { return len(f.f.Family.Children(f.parent)) == 2 })
 	erase, raw := node.StepSpec{Interface: "deploy", Step: "erase_devices"}, node.StepSpec{Interface: "vendor", Step: "send_raw"}
 	onChildren := node.StepSpec{Interface: "power", Step: "reboot", OnChildren: true}
 	for _, c := range []struct {

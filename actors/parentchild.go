@@ -18,9 +18,9 @@ import (
 func (f *Fleet) switchRelatedNodes(n *node.Node, e node.Effect) (refusal string, finished bool) {
 	if e.CutsPower() {
 		sharers := f.cfg.Machines.Sharers(n)
-		why := f.family.MustStayOn(n, sharers)
+		why := f.Family.MustStayOn(n, sharers)
 		if why == "" && e.Kind == node.DrivePower {
-			why = f.family.SparesInUse(n, sharers)
+			why = f.Family.SparesInUse(n, sharers)
 		}
 		if why != "" {
 			return why, true
@@ -29,7 +29,7 @@ func (f *Fleet) switchRelatedNodes(n *node.Node, e node.Effect) (refusal string,
 	if e.Kind != node.DrivePower {
 		return "", true
 	}
-	others, want := f.family.SwitchFirst(n, e)
+	others, want := f.Family.SwitchFirst(n, e)
 	errs := make([]error, len(others))
 	var all sync.WaitGroup
 	for i, id := range others {
@@ -41,7 +41,7 @@ func (f *Fleet) switchRelatedNodes(n *node.Node, e node.Effect) (refusal string,
 	}
 	for i, err := range errs {
 		if err != nil {
-			return f.family.Redact(n, others[i], fmt.Sprintf("node %s must be %q first: %s", others[i], want, err),
+			return f.Family.Redact(n, others[i], fmt.Sprintf("node %s must be %q first: %s", others[i], want, err),
 				fmt.Sprintf("a parent or child outside this project must be %q first, and could not be switched", want)), true
 		}
 	}
@@ -92,7 +92,7 @@ func switchingTo(n *node.Node, want node.PowerState) bool {
 // releaseOrphans clears parent_node of this conductor's nodes whose parent is gone. The deletion cannot do that, because only a node's
 // owner writes it (S2).
 func (f *Fleet) releaseOrphans(ctx context.Context) {
-	f.family.WatchOrphans(ctx, reconcileEvery, func(n *node.Node) {
+	f.Family.WatchOrphans(ctx, reconcileEvery, func(n *node.Node) {
 		if f.cfg.Wanted(n) {
 			_, _ = f.Do(ctx, n.UUID, node.Meta{Rank: node.RankCommand}, node.ParentDeleted{Parent: n.ParentNode}) // the next round tries again
 		}

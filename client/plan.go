@@ -20,7 +20,7 @@ type Plan struct {
 	// DestroysData says that a machine in use is lost, or that a disk of any machine is or may be erased or written.
 	DestroysData bool `json:"destroys_data"`
 
-	Groups   []PlanGroup `json:"groups"`   // the most harmful first; each node is in one
+	Groups   []PlanGroup `json:"groups"`   // the most harmful first; each node is in one, and a child that stops with its parent may be in a second
 	Warnings []string    `json:"warnings"` // about the plan as a whole; whole sentences
 }
 

@@ -60,3 +60,40 @@ func TestJobLosesOnlyTheMachinesThatItCounted(t *testing.T) { // J7
 	require.ErrorContains(t, err, "found 2")
 	assert.Equal(t, "n3:succeeded n4:succeeded", u.results(u.RetryJob(ctx, job.UUID, client.JobOptions{ExpectInUse: new(2)})))
 }
+
+func TestChildrenThatLosePowerAreNamedAndCounted(t *testing.T) { // J7
+	u, ctx := newJobUser(t, start(t, settings(t))), t.Context()
+	u.deploy("c1", "c2", "own", "below")
+	u.enroll(nil, "parent")
+	u.run("parent", "provision", "manage")
+	u.run("parent,c1,own,below", "power", "power on")
+	u.run("c2", "power", "power off")
+	u.run("own", "patch", "", client.Op{Op: "add", Path: "/driver_info/has_dedicated_power_supply", Value: true})
+	for children, name := range map[string]string{"c1,c2,own": "parent", "below": "c1"} {
+		parent, err := u.GetNode(ctx, name)
+		require.NoError(t, err)
+		require.NotContains(t, u.run(children, "patch", "", client.Op{Op: "add", Path: "/parent_node", Value: parent.UUID}), "failed")
+	}
+
+	off := u.plan("parent", "power", "power off", nil)
+	assert.Equal(t, "nodes 1, refused 0, in use 2, lost 0, running 3, destroys false", totals(off))
+	assert.Equal(t, "below,c1", off.Groups[0].Nodes)
+	assert.Equal(t, "nodes 2, refused 0, in use 2, lost 0, running 3, destroys false", totals(u.plan("parent,c1", "power", "power off", nil)))
+	for step, want := range map[string]int{"power_off": 3, "power_on": 0} {
+		steps := []any{map[string]any{"interface": "power", "step": step, "execute_on_child_nodes": true}}
+		assert.Equal(t, want, u.plan("parent", "provision", "clean", map[string]any{"clean_steps": steps}).InUse, step)
+	}
+
+	powerOff := func(o client.JobOptions) (*client.Job, error) {
+		return u.CreateJob(ctx, client.JobRequest{Selector: "own,parent", Verb: "power", Target: "power off", JobOptions: o})
+	}
+	_, err := powerOff(client.JobOptions{ExpectInUse: new(1)})
+	require.ErrorContains(t, err, "expect_in_use is 1, found 3")
+	job, err := powerOff(client.JobOptions{ExpectInUse: new(3), WaveSize: 1, Interval: 3600})
+	require.NoError(t, err)
+	testwait.Until(t, "the first wave", func() bool { j, err := u.GetJob(ctx, job.UUID); return err == nil && j.Counts.Succeeded == 1 })
+	u.run("c2", "power", "power on")
+	u.results(u.CancelJob(ctx, job.UUID))
+	assert.Equal(t, "parent:failed:412", u.results(u.RetryJob(ctx, job.UUID, client.JobOptions{})))
+	assert.Equal(t, "c1 c2 below parent", u.selected("power=on"))
+}

@@ -57,6 +57,7 @@ func (c *Conductor) makeAPI() error {
 		Doubts: doubts{&c.shelf}, Teardowns: teardownLimit{c}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",
 		SharedBMC:  func(n *node.Node, sees func(*node.Node) bool) string { return c.sharedBMCs.Warning(n, sees) },
 		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
+		Children:   func(uuid string) []string { return c.fleet.Family.Children(uuid) },
 		Preflight:  c.preflight(),
 	})
 	if err != nil {

@@ -185,7 +185,8 @@ func (r *request) startJob(job *inventory.Job, body string, targets []inventory.
 		return nil
 	}
 	body, err := namedimages.Catalog{Store: r.s.cfg.NamedImages}.Pin(body)
-	if err := cmp.Or(err, r.checkJobCalls(job.Spec, targets), r.admitUpdate(job.Spec, body, targets, args, find), countInUse(&job.Spec, args, targets, find)); err != nil {
+	machines := inventory.Machines{Find: find, ChildrenInUse: forecast{r: r, spec: job.Spec, body: body}.childrenInUse}
+	if err := cmp.Or(err, r.checkJobCalls(job.Spec, targets), r.admitUpdate(job.Spec, body, targets, args, find), countInUse(&job.Spec, args, targets, machines)); err != nil {
 		return err
 	}
 	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(targets), "dry_run", job.Spec.DryRun)

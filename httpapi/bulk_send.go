@@ -155,6 +155,13 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 // handleIfSelected runs a job's request only on a version of the node that satisfies the field terms (J5, J7). If an earlier copy
 // of the request is what changed the node, the ticket is used and the runner cannot record this refusal (J1).
 func (r *request) handleIfSelected(spec inventory.JobSpec, target inventory.JobTarget) error {
+	if spec.ExpectInUse != nil {
+		if n, ok := r.s.cfg.Reader.Node(target.UUID); ok {
+			if err := target.CheckChildren(forecast{r: r, spec: spec, body: string(r.ctx.PostBody())}.childrenInUse(n)); err != nil {
+				return err
+			}
+		}
+	}
 	terms := spec.FieldTerms()
 	if terms == "" && !spec.UpdatesFirmware() && !spec.Counted() {
 		return r.route.handle(r)

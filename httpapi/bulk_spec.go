@@ -143,12 +143,12 @@ func parseJobOptions(spec *inventory.JobSpec, in map[string]any) error {
 }
 
 // countInUse applies expect_in_use to the targets of a new job (J7). A retry without it keeps the machines that the first job counted.
-func countInUse(spec *inventory.JobSpec, in map[string]any, targets []inventory.JobTarget, find func(uuid string) *node.Node) error {
+func countInUse(spec *inventory.JobSpec, in map[string]any, targets []inventory.JobTarget, machines inventory.Machines) error {
 	expected := -1
 	if err := intOption(in, "expect_in_use", 0, math.MaxInt32, &expected); err != nil || expected < 0 {
 		return err
 	}
-	return spec.CountInUse(expected, targets, find)
+	return spec.CountInUse(expected, targets, machines)
 }
 
 func intOption(in map[string]any, key string, least, most float64, to *int) error {

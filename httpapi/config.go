@@ -143,6 +143,8 @@ type Config struct {
 	FailFlows      bool      // preflight_failure is fail
 	ImageFormats   []string  // agents are told that they may write these; none = the setting's default
 
+	Children func(uuid string) []string // the UUIDs of the children of a node; nil = none has any
+
 	Preflight *preflight.Checker // asks other servers about the files of a request; nil = none is asked
 
 	NamedImages namedimages.Store                 // below /v1/x/images; nil = 404
@@ -205,6 +207,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.StaleAfter <= 0 {
 		c.StaleAfter = 10 * time.Second
+	}
+	if c.Children == nil {
+		c.Children = func(string) []string { return nil }
 	}
 	if c.Preflight == nil {
 		c.Preflight = &preflight.Checker{Planner: c.Hardware}

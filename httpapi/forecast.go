@@ -25,28 +25,36 @@ type forecast struct {
 	spec inventory.JobSpec
 	body string
 
+	rule       *policy.Rule      // of the request to one node
 	args       map[string]any    // the body of a provision request
 	deployment *instance.Request // in that body; nil = there is none
 }
 
-func (f forecast) plan(targets []inventory.JobTarget) (_ *loss.Plan, err error) {
-	if err := f.r.checkJobCalls(f.spec, targets); err != nil {
-		return nil, err
-	}
+// read parses the body.
+func (f *forecast) read() (err error) {
 	if f.spec.Verb == inventory.JobProvision {
 		if f.args, err = wire.DecodeObject([]byte(f.body)); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	if body := deploymentOf([]byte(f.body)); body != nil {
 		q, err := parseDeployment(body, true)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		q.Found = cmp.Or(namedimages.PinnedIn([]byte(f.body)), q.Found)
 		f.deployment = &q
 	}
 	single, _ := f.r.s.jobRoute(f.spec, "{node}")
+	f.rule = single.rule
+	return nil
+}
+
+func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
+	if err := cmp.Or(f.r.checkJobCalls(f.spec, targets), f.read()); err != nil {
+		return nil, err
+	}
+	var family loss.Family
 	var all loss.Folder
 	teardowns := 0
 	for _, t := range targets {
@@ -55,24 +63,27 @@ func (f forecast) plan(targets []inventory.JobTarget) (_ *loss.Plan, err error) 
 			all.Add(t.Name, t.UUID, false, loss.Refused(nil, "There is no such node."))
 			continue
 		}
-		l, err := f.of(n, single.rule)
+		l, err := f.of(n)
 		if err != nil {
 			_, why := f.r.statusOf(err)
 			l = loss.Refused(n, why)
 		}
 		all.Add(n.Name, n.UUID, f.spec.Loses(n), l)
+		family.Selected(n, f.spec.Loses(n), l)
+		family.Stopped(f.children(n, l))
 		if l.Refusal == "" && f.spec.TearsDown(n) {
 			teardowns++
 		}
 	}
+	family.AddTo(&all)
 	plan := all.Plan()
 	plan.Warnings = append(plan.Warnings, teardownWarnings(f.r.s.cfg.Teardowns, teardowns, f.r.who)...)
 	return plan, nil
 }
 
 // of returns the loss of one node, or the refusal of its request.
-func (f forecast) of(n *node.Node, rule *policy.Rule) (loss.Loss, error) {
-	if err := f.r.require(f.r.s.rules.Of(rule), targetOf(n)); err != nil {
+func (f forecast) of(n *node.Node) (loss.Loss, error) {
+	if err := f.r.require(f.r.s.rules.Of(f.rule), targetOf(n)); err != nil {
 		return loss.Loss{}, err
 	}
 	switch {
@@ -147,5 +158,5 @@ func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) 
 			return nil
 		}
 		return persistence.DisksOf(f.r.s.cfg.Reader, n.UUID)
-	}), nil
+	}).WithStepsOf(&plan), nil
 }

@@ -155,6 +155,8 @@ type JobTarget struct {
 	UUID, Name  string
 	ActiveSince *time.Time `json:",omitzero"`  // J6: the ProvisionUpdatedAt of an active node whose update was confirmed
 	InUseSince  *time.Time `json:",omitempty"` // J7: the ProvisionUpdatedAt of a machine in use that the job may lose
+
+	ChildrenInUse int `json:",omitempty"` // J7: how many other machines in use its request may stop
 }
 
 // JobTargets is one page of a job's nodes.

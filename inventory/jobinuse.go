@@ -41,17 +41,30 @@ func (s *JobSpec) TearsDown(n *node.Node) bool { return n.HarmOf(s.request()) ==
 // Counted reports whether the job may lose only the machines that CountInUse has recorded.
 func (s *JobSpec) Counted() bool { return strings.HasSuffix(s.Selector, countedTerm) }
 
+// Machines is what CountInUse reads.
+type Machines struct {
+	Find          func(uuid string) *node.Node // nil for a node that does not exist
+	ChildrenInUse func(*node.Node) []string    // the UUIDs of the other machines in use that the request to a node stops
+}
+
 // CountInUse records in the targets of a new job which machines it may lose, and refuses if they are more than expected.
-// find returns nil for a node that does not exist.
-func (s *JobSpec) CountInUse(expected int, targets []JobTarget, find func(uuid string) *node.Node) error {
-	found := 0
+func (s *JobSpec) CountInUse(expected int, targets []JobTarget, machines Machines) error {
+	hit := map[string]bool{}
 	for i, t := range targets {
-		targets[i].InUseSince = nil // a retry counts again
-		if n := find(t.UUID); n != nil && s.Loses(n) {
-			targets[i].InUseSince = new(n.ProvisionUpdatedAt)
-			found++
+		targets[i].InUseSince, targets[i].ChildrenInUse = nil, 0 // a retry counts again
+		n := machines.Find(t.UUID)
+		if n == nil {
+			continue
+		}
+		if s.Loses(n) {
+			targets[i].InUseSince, hit[n.UUID] = new(n.ProvisionUpdatedAt), true
+		}
+		for _, child := range machines.ChildrenInUse(n) {
+			targets[i].ChildrenInUse++
+			hit[child] = true
 		}
 	}
+	found := len(hit)
 	if found > expected {
 		return &node.Error{Op: "bulk", Kind: node.Conflict, Text: fmt.Sprintf(
 			"No job was started: it would hit more machines in use than expected. expect_in_use is %d, found %d. Check the selector with a dry run.", expected, found)}
@@ -76,5 +89,16 @@ func (s *JobSpec) CheckCounted(n *node.Node, t JobTarget) error {
 	return &node.Error{
 		Op: "bulk", Node: n.UUID, Kind: node.PreconditionFailed,
 		Text: "Left out: the machine is in use, and has changed since the job counted such machines. Check it, then retry with a new expect_in_use (--expect-in-use).",
+	}
+}
+
+// CheckChildren refuses the job's request to a node if it would now stop more children in use than were counted.
+func (t JobTarget) CheckChildren(inUse []string) error {
+	if len(inUse) <= t.ChildrenInUse {
+		return nil
+	}
+	return &node.Error{
+		Op: "bulk", Node: t.UUID, Kind: node.PreconditionFailed,
+		Text: "Left out: more of its child nodes are in use than the job has counted, and they would lose power. Check them, then retry with a new expect_in_use (--expect-in-use).",
 	}
 }

@@ -98,3 +98,17 @@ func (m ParentDeleted) apply(s *step) (Decision, error) {
 	s.history("conductor", fmt.Sprintf("Parent node %s was deleted, so parent_node is cleared.", m.Parent), false)
 	return s.commit()
 }
+
+// RunsOnChildren reports whether a step of the flow runs on child nodes.
+func (f *PlannedFlow) RunsOnChildren() bool {
+	return slices.ContainsFunc(f.Steps, func(st StepSpec) bool { return st.OnChildren })
+}
+
+// StopsChild reports whether a step of the plan may stop the system of a child. Any step on it may, unless it only switches it on.
+func (p *FlowPlan) StopsChild(uuid string) bool {
+	stops := func(st StepSpec) bool {
+		reaches := st.OnChildren && (len(st.Children) == 0 || slices.Contains(st.Children, uuid))
+		return reaches && st.Step != "power_on"
+	}
+	return slices.ContainsFunc(p.Flows, func(f PlannedFlow) bool { return slices.ContainsFunc(f.Steps, stops) })
+}

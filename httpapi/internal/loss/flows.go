@@ -83,8 +83,8 @@ func (l *Loss) addFlow(n *node.Node, f *node.PlannedFlow, inventory func() []any
 			l.Firmware = append(l.Firmware, component)
 		}
 	}
-	if slices.ContainsFunc(f.Steps, func(st node.StepSpec) bool { return st.OnChildren }) {
-		l.warn("Some steps run on the node's children, whose losses are not shown.")
+	if f.RunsOnChildren() {
+		l.warn("Some steps run on the node's children. Of their losses, only that of power is shown.")
 	}
 	erases := f.Does(node.ErasesDisks) || f.Does(node.OverwritesDisks) || l.ErasesUnknownDisks
 	if f.Kind == node.FlowClean && !f.Manual && !erases {

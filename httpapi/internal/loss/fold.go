@@ -131,7 +131,7 @@ const unknownComponent = "unknown"
 // Plan ends the folding.
 func (f *Folder) Plan() *Plan {
 	p := &f.plan
-	p.Groups, p.Warnings = orEmpty(p.Groups), []string{}
+	p.Groups, p.Warnings = orEmpty(p.Groups), orEmpty(p.Warnings)
 	slices.SortStableFunc(p.Groups, func(a, b *Group) int {
 		return cmp.Or(cmp.Compare(b.harm(), a.harm()), cmp.Compare(len(b.names), len(a.names)))
 	})

@@ -41,6 +41,9 @@ type Loss struct {
 	Firmware []string `json:"firmware"`
 	Warnings []string `json:"warnings"`
 	Refusal  string   `json:"refusal"`
+
+	cutsPower bool                    // even of a machine that runs no system
+	stepsStop func(child string) bool // by UUID; nil = the request has no steps
 }
 
 // Work is what a request does to a machine.
@@ -57,7 +60,7 @@ func Refused(n *node.Node, why string) Loss {
 
 // Of returns what some work costs a machine, apart from its disks and firmware.
 func Of(n *node.Node, w Work) Loss {
-	l := Loss{InUse: n.InUse(), StopsSystem: w.CutsPower && runs(n)}
+	l := Loss{InUse: n.InUse(), StopsSystem: w.CutsPower && runs(n), cutsPower: w.CutsPower}
 	l.Lost = l.InUse && (w.EndsInstance || w.Forgets)
 	l.DestroysData = l.Lost
 	if l.InUse && w.Forgets {

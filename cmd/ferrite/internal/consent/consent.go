@@ -94,11 +94,9 @@ func (o Order) Show(c *cobra.Command) {
 	}
 }
 
-// MayHarm reports whether the order can need consent. The conductor judges every provision verb.
+// MayHarm reports whether the order can need consent. The conductor judges every provision verb, and even one
+// node can have more than a handful of children.
 func (o Order) MayHarm() bool {
-	if o.Verb == "power" && len(o.Names) <= Handful {
-		return false
-	}
 	return o.Verb == "provision" || o.worstCase() != harmless
 }
 
