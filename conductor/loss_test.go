@@ -49,6 +49,11 @@ func TestAnEntryWithoutADiskHoldsTheErasure(t *testing.T) {
 		u.plan(name, "provision", "provide", nil).Groups[0].Disks[1])
 	r.move(name, "provide", "", "available")
 
+	r.set(name, "/properties/skip_block_devices", `[{"serial":"ROOT1"}]`)
+	r.set(name, "/instance_info", fmt.Sprintf(`{"image_source":%q,"image_checksum":%q,"root_device":{"serial":"ROOT1"}}`, r.url, r.sum))
+	r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"active"}`, "the root_device hints name /dev/sda")
+	r.set(name, "/instance_info", `{}`)
+
 	r.set(name, "/properties/skip_block_devices", `[{"model":"VolumeA"}]`)
 	for _, choice := range []string{"", "largest", "ROOT1"} {
 		d := client.Deployment{Image: r.url, Checksum: r.sum, RootDisk: choice}

@@ -130,6 +130,10 @@ func (p *planner) checkProtection(f *PlannedFlow, skip rootdevice.Protection) {
 			"Correct the entry, best by a serial number, or inspect the node again. If that disk is meant to be absent, set driver_info.%s to true",
 			strings.Join(skip.Unmatched, " and "), rootdevice.SkipKey, skip.Labels(), AllowUnmatchedSkips))
 	}
+	if disk := skip.NamedAsRoot(p.n.Properties, p.n.InstanceInfo); disk != nil && f.Does(WritesRootDisk) {
+		p.report(ProblemProtection, "", unprotected, fmt.Sprintf("the root_device hints name %s, which properties.%s protects. "+
+			"Choose another root disk, or remove the disk from the list", rootdevice.Label(disk), rootdevice.SkipKey))
+	}
 	for _, st := range f.OnDisks {
 		members := rootdevice.ArrayMembers(st.RAID, skip.Disks)
 		for k, disk := range skip.Disks {

@@ -77,6 +77,19 @@ func Protect(properties map[string]any, inventory []any) Protection {
 // Unchecked reports whether the list has entries for disks, and there is no inventory to resolve them.
 func (p Protection) Unchecked() bool { return p.Disks == nil && len(p.entries) > len(p.Arrays) }
 
+// NamedAsRoot returns the spared disk that the root device hints identify, unless they match another disk too; nil = there is none.
+// The agent would find no disk for the image.
+func (p Protection) NamedAsRoot(properties, instance map[string]any) map[string]any {
+	hints, _, err := read(properties, instance)
+	if err != nil || !Identifies(properties, instance) || p.matchesOthers(hints) {
+		return nil
+	}
+	if k := slices.IndexFunc(p.Disks, hints.Matches); k >= 0 {
+		return p.Disks[k]
+	}
+	return nil
+}
+
 // partitionKeys are the hints that a partition shares with its disk.
 var partitionKeys = []string{"serial", "wwn", "wwn_with_extension"}
 
