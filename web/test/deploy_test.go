@@ -214,6 +214,7 @@ func TestUndeployShowsTheLossesAndNeedsTyping(t *testing.T) {
 	r.move("r1n1", "inspect", node.Manageable)
 	for _, name := range []string{"r1n1", "r1n2"} {
 		r.move(name, "provide", node.Available)
+		r.call("PATCH", "nodes/"+name, []object{{"op": "add", "path": "/automated_clean", "value": true}})
 		r.call("POST", "x/nodes/"+name+"/deploy", object{"image": "debian"})
 	}
 	p := browse(t, r.url()+"/ui/#nodes")
@@ -223,6 +224,7 @@ func TestUndeployShowsTheLossesAndNeedsTyping(t *testing.T) {
 	p.press("v")
 	p.click("Undeploy")
 	p.sees(".losses", `r1n1 \(in use\): loses its instance`)
+	p.sees(".losses", `erased\s+/dev/sda · Simulated disk · 10.* · sata · SIM000000`)
 	for typed, valid := range map[string]bool{"r1n2": false, "r1n1": true} {
 		p.fill("[name=typed_name]", typed)
 		assert.Equal(t, valid, eval[bool](p, `$("dialog form").checkValidity()`), typed)
