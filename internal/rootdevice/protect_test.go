@@ -81,3 +81,8 @@ func TestArrayMembers(t *testing.T) {
 		assert.Equal(t, want, rootdevice.ArrayMembers(decode[map[string]any](t, `{"logical_disks": [`+volume+`]}`), disks), volume)
 	}
 }
+
+func TestAnEntryMatchesTheListsOfAgent10(t *testing.T) {
+	listed := decode[[]any](t, `[{"name": "/dev/sdb", "serial": "['DATA1', None]"}, {"name": "/dev/sdc", "serial": "['DATA12', None]"}]`)
+	assert.Equal(t, []string{"sdb", "sdb1", "sdb12"}, sparedByAgent(t, `[{"serial": "DATA1"}]`, nil, listed))
+}
