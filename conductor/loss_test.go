@@ -4,6 +4,7 @@
 package conductor
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 

@@ -38,7 +38,8 @@ func TestCommandsOutlastATakeover(t *testing.T) {
 	} {
 		var writes atomic.Int32
 		unsteady := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if r.Method == http.MethodGet || writes.Add(1) > 1 {
+			reads := r.Method == http.MethodGet || r.URL.Path == "/v1/x/plan"
+			if reads || writes.Add(1) > 1 {
 				proxy.ServeHTTP(w, r)
 				return
 			}
