@@ -96,9 +96,6 @@ func (s *Ring) Pack(plain []byte) (ref node.Large, packed []byte, err error) {
 // LargeID returns the ID of the packed bytes that have this SHA-256. They can therefore be verified without any key.
 func LargeID(sum []byte) string { return base64.RawURLEncoding.EncodeToString(sum[:20]) }
 
-// decoders saves their tables between the values of many nodes. They run no goroutine, so none needs closing.
-var decoders sync.Pool
-
 // Unpack verifies, decrypts and decompresses a large value. It overwrites packed.
 func Unpack(ref node.Large, packed []byte) ([]byte, error) {
 	key, err := base64.RawURLEncoding.DecodeString(ref.Key)
@@ -112,13 +109,11 @@ func Unpack(ref node.Large, packed []byte) ([]byte, error) {
 	if packed, err = aead.Open(packed[:0], make([]byte, aead.NonceSize()), packed, nil); err != nil {
 		return nil, errors.New("its checksum does not match")
 	}
-	decoder, reused := decoders.Get().(*zstd.Decoder)
-	if !reused {
-		if decoder, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(MaxLarge)); err != nil {
-			return nil, err
-		}
+	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(MaxLarge)) // it is cheap to make
+	if err != nil {
+		return nil, err
 	}
-	defer decoders.Put(decoder)
+	defer decoder.Close()
 	plain, err := decoder.DecodeAll(packed, make([]byte, 0, ref.Size))
 	if err != nil {
 		return nil, fmt.Errorf("it cannot be decompressed: %w", err)
