@@ -3,11 +3,10 @@
 
 import type { PlanGroup } from "../api/types";
 import { count, size } from "../model/format";
-import { lossesOf, summaryOf } from "../model/plan";
+import { heaviestFirst, lossesOf, summaryOf } from "../model/plan";
 import type { Forecast } from "./forecast";
 
-/** How many groups of nodes are shown, and how many characters of their host ranges. */
-const GROUPS = 20;
+/** How many characters of a group's host ranges are shown. The conductor bounds the number of groups. */
 const NAMES = 200;
 
 function Disks({ group }: { group: PlanGroup }) {
@@ -61,7 +60,6 @@ export function Losses({ forecast: { wanted, plan, error } }: { forecast: Foreca
   if (!wanted) return null;
   if (!plan) return <p class="muted">{error ? `What would be lost is not known. ${error}` : "Working out what would be lost…"}</p>;
   const summary = summaryOf(plan);
-  const hidden = plan.groups.slice(GROUPS).reduce((sum, group) => sum + group.count, 0);
   return (
     <>
       {summary && <p class="error">{summary}</p>}
@@ -69,10 +67,9 @@ export function Losses({ forecast: { wanted, plan, error } }: { forecast: Foreca
         <p class="error">{warning}</p>
       ))}
       <section class="losses" aria-label="Losses" tabIndex={0}>
-        {plan.groups.slice(0, GROUPS).map((group) => (
+        {[...plan.groups].sort(heaviestFirst).map((group) => (
           <Group key={group.nodes} group={group} />
         ))}
-        {hidden > 0 && <p>Not shown: {count(hidden, "node")}. Select fewer nodes to see their losses.</p>}
       </section>
     </>
   );

@@ -4,7 +4,9 @@
 import type { Plan, PlanGroup } from "../api/types";
 import { count } from "./format";
 
-const changesDisks = (group: PlanGroup) => group.erases_unknown_disks || group.disks.some((disk) => disk.fate !== "spared");
+const changedDisks = (group: PlanGroup) => group.disks.filter((disk) => disk.fate !== "spared").length;
+
+const changesDisks = (group: PlanGroup) => group.erases_unknown_disks || changedDisks(group) > 0;
 
 const and = (parts: string[]) => [parts.slice(0, -1).join(", "), ...parts.slice(-1)].filter(Boolean).join(" and ");
 
@@ -19,6 +21,17 @@ export function lossesOf(group: PlanGroup): string {
   if (group.stops_system) losses.push("power while it runs");
   if (group.firmware.length) losses.push(`its present firmware (${group.firmware.join(", ")})`);
   return and(losses);
+}
+
+/** Orders groups: harmed machines in use, then those that lose unknown disks, then by the number of disks that they lose. */
+export function heaviestFirst(a: PlanGroup, b: PlanGroup): number {
+  const by = (weight: (group: PlanGroup) => number | boolean) => Number(weight(b)) - Number(weight(a));
+  return (
+    by((group) => group.lost) ||
+    by((group) => group.in_use && !!lossesOf(group)) ||
+    by((group) => group.erases_unknown_disks) ||
+    by(changedDisks)
+  );
 }
 
 /** Sums a plan up in one sentence, or returns "" if nothing is lost. */

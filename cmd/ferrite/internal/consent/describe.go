@@ -6,6 +6,7 @@ package consent
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ type detail struct {
 
 var (
 	brief = detail{groups: 6, members: 10, names: 300, refused: true} // above a question
-	full  = detail{groups: 20, members: 100, names: 2000}             // a dry run reports refusals itself
+	full  = detail{groups: math.MaxInt, members: 100, names: 2000}    // the conductor bounds the groups; a dry run reports refusals itself
 )
 
 // describe returns the losses of a plan: a summary, the groups of nodes, and the warnings.
@@ -33,6 +34,7 @@ func describe(what string, plan *client.Plan, d detail) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s would %s:\n", ui.Plain(what), summary(plan.Groups))
 	harmed := slices.DeleteFunc(slices.Clone(plan.Groups), func(g client.PlanGroup) bool { return !harms(g) })
+	slices.SortStableFunc(harmed, heaviestFirst)
 	shown := harmed[:min(len(harmed), d.groups)]
 	serials := 0
 	for _, g := range shown {
@@ -41,9 +43,7 @@ func describe(what string, plan *client.Plan, d detail) string {
 		}
 		d.writeGroup(&b, g)
 	}
-	if rest := harmed[len(shown):]; len(rest) > 0 {
-		fmt.Fprintf(&b, "  %s: other losses; a --dry-run of fewer nodes shows them\n", d.nodes(merge(rest, harms)))
-	}
+	d.writeRest(&b, harmed[len(shown):])
 	if g := merge(plan.Groups, func(g client.PlanGroup) bool { return g.Refusal == "" && !harms(g) }); g.Count > 0 {
 		fmt.Fprintf(&b, "  %s: nothing is lost\n", d.nodes(g))
 	}
@@ -78,17 +78,36 @@ func summary(groups []client.PlanGroup) string {
 	return cmp.Or(prose.And(parts), "destroy data")
 }
 
-func changesDisks(g client.PlanGroup) bool {
-	return g.ErasesUnknownDisks || slices.ContainsFunc(g.Disks, func(d client.PlanDisk) bool { return d.Fate != client.DiskSpared })
+func changesDisks(g client.PlanGroup) bool { return g.ErasesUnknownDisks || changedDisks(g) > 0 }
+
+func changedDisks(g client.PlanGroup) (count int) {
+	for _, d := range g.Disks {
+		if d.Fate != client.DiskSpared {
+			count++
+		}
+	}
+	return count
+}
+
+// heaviestFirst orders groups: machines in use, then those that lose unknown disks, then by the number of disks that they lose.
+func heaviestFirst(a, b client.PlanGroup) int {
+	rank := map[bool]int{true: 1}
+	weight := func(g client.PlanGroup) []int {
+		return []int{rank[g.Lost], rank[g.InUse], rank[g.ErasesUnknownDisks], changedDisks(g)}
+	}
+	return slices.Compare(weight(b), weight(a))
 }
 
 // losses lists what each node of a group loses.
-func losses(g client.PlanGroup) (all []string) {
+func losses(g client.PlanGroup) []string { return lossesWith(g, "disks") }
+
+// lossesWith is losses with other words for the disks.
+func lossesWith(g client.PlanGroup, disks string) (all []string) {
 	if g.Lost {
 		all = append(all, "its instance")
 	}
 	if changesDisks(g) || g.DestroysData && !g.Lost {
-		all = append(all, "data on disks")
+		all = append(all, "data on "+disks)
 	}
 	if g.StopsSystem {
 		all = append(all, "power while it runs")
@@ -99,12 +118,47 @@ func losses(g client.PlanGroup) (all []string) {
 	return all
 }
 
-func (d detail) writeGroup(b *strings.Builder, g client.PlanGroup) {
+// lossKind is what groups share whose details are left out.
+type lossKind struct {
+	inUse  bool
+	losses string
+}
+
+func kindOf(g client.PlanGroup) lossKind {
+	disks := "some of its disks"
+	switch {
+	case g.ErasesUnknownDisks:
+		disks = "disks that are not known"
+	case changedDisks(g) == len(g.Disks):
+		disks = "all of its disks"
+	}
+	return lossKind{g.InUse, prose.And(lossesWith(g, disks))}
+}
+
+// writeRest sums groups up, with one line for each kind of loss.
+func (d detail) writeRest(b *strings.Builder, rest []client.PlanGroup) {
+	written := map[lossKind]bool{}
+	for _, g := range rest {
+		if kind := kindOf(g); !written[kind] {
+			written[kind] = true
+			d.writeLosses(b, merge(rest, func(other client.PlanGroup) bool { return kindOf(other) == kind }), kind.losses)
+		}
+	}
+	if len(rest) > 0 {
+		fmt.Fprintln(b, "    a --dry-run for the same nodes shows the details of all of them")
+	}
+}
+
+func (d detail) writeLosses(b *strings.Builder, g client.PlanGroup, losses string) {
 	loses := "each loses"
 	if g.Count == 1 {
 		loses = "loses"
 	}
-	fmt.Fprintf(b, "  %s: %s %s\n", d.nodes(g), loses, ui.Plain(prose.And(losses(g))))
+	fmt.Fprintf(b, "  %s: %s %s\n", d.nodes(g), loses, ui.Plain(losses))
+}
+
+func (d detail) writeGroup(b *strings.Builder, g client.PlanGroup) {
+	d.writeLosses(b, g, prose.And(losses(g)))
 	var lines []string
 	if len(g.Disks) > 0 {
 		lines = strings.Split(diskTable(g), "\n")

@@ -5,6 +5,7 @@ package consent
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -32,11 +33,11 @@ func TestADescriptionNamesEachDisk(t *testing.T) {
     erased  /dev/sda  PM893 [2J  894 GiB  sata
     serial numbers of n1: S1
     serial numbers of n2: ?
+  n4: loses data on disks
+    which disks are erased or written is not known
   n3: loses its present firmware (bios)
     spared  /dev/nvme0n1  ?  ?  ?  serial N7  (skip_block_devices)
     The inventory is old.
-  n4: loses data on disks
-    which disks are erased or written is not known
   n5: nothing is lost
   n[6-7] (2 nodes): would refuse the request now
 warning: The term !r4* excludes no node.
@@ -53,7 +54,27 @@ func TestAQuestionAboutManyNodesFitsAScreen(t *testing.T) {
 	text := describe("undeploy", plan, brief)
 	assert.Less(t, strings.Count(text, "\n"), 24)
 	assert.Contains(t, text, "10000 machines in use")
-	assert.Contains(t, text, "r[006-199]n[01-50] (9700 nodes, in use): other losses")
+	assert.Contains(t, text, "r[006-199]n[01-50] (9700 nodes, in use): each loses its instance and data on all of its disks\n")
+	assert.Equal(t, 200, strings.Count(describe("undeploy", plan, full), "each loses"), "a dry run shows every group")
+}
+
+func TestTheHeaviestLossesComeFirstAndTheRestHasItsKind(t *testing.T) {
+	plan := &client.Plan{}
+	add := func(name string, erased, spared int) {
+		disks := slices.Concat(slices.Repeat([]client.PlanDisk{{Fate: client.DiskErased}}, erased), slices.Repeat([]client.PlanDisk{{Fate: client.DiskSpared}}, spared))
+		plan.Groups = append(plan.Groups, client.PlanGroup{Nodes: name, Count: 1, Disks: disks, ErasesUnknownDisks: disks == nil})
+	}
+	add("small", 1, 0)
+	for k := range 6 {
+		add(fmt.Sprint("n", k), 2, 1)
+	}
+	add("whole", 3, 0)
+	add("unknown", 0, 0)
+	plan.Groups = append(plan.Groups, client.PlanGroup{Nodes: "used", Count: 1, InUse: true, StopsSystem: true})
+	assert.Regexp(t, `(?s):\n  used .*\n  unknown: .*\n  whole: .*\n  n0: .*
+  n\[3-5\] \(3 nodes\): each loses data on some of its disks
+  small: loses data on all of its disks
+    a --dry-run for the same nodes`, describe("provide", plan, brief))
 }
 
 func TestOnlyANewLossNeedsNewConsent(t *testing.T) {
