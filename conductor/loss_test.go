@@ -36,6 +36,8 @@ func TestAnEntryWithoutADiskHoldsTheErasure(t *testing.T) {
 	t.Parallel()
 	r := newFlowRig(t, 1, func(c *Config) { c.Policy.AutomatedClean = true })
 	u, name := newJobUser(t, r.c), r.inspected(0, lossDrives)
+	r.set(name, "/properties/skip_block_devices", `[{"size":3577}]`)
+	r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"provide"}`, "3577 GiB", "These sizes are rounded")
 	r.set(name, "/properties/skip_block_devices", `[{"serial":"DATAl"}]`)
 	r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"provide"}`, "DATAl", "DATA1", "allow_unmatched_skip_block_devices")
 	r.move(name, "adopt", "", "active")

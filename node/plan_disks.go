@@ -126,9 +126,13 @@ func (p *planner) checkProtection(f *PlannedFlow, skip rootdevice.Protection) {
 		f.Notes = append(f.Notes, UncheckedSkips)
 	}
 	if len(skip.Unmatched) > 0 && f.Does(ErasesDisks) && !p.allowsUnmatched() {
+		disks := skip.Labels()
+		if skip.BySize {
+			disks += `. These sizes are rounded and the agent's are not, so a size needs a comparison such as ">= 400"`
+		}
 		p.report(ProblemProtection, "", unprotected, fmt.Sprintf("%.400s of properties.%s matches no disk of its inventory, which has %s. "+
 			"Correct the entry, best by a serial number, or inspect the node again. If that disk is meant to be absent, set driver_info.%s to true",
-			strings.Join(skip.Unmatched, " and "), rootdevice.SkipKey, skip.Labels(), AllowUnmatchedSkips))
+			strings.Join(skip.Unmatched, " and "), rootdevice.SkipKey, disks, AllowUnmatchedSkips))
 	}
 	if disk := skip.NamedAsRoot(p.n.Properties, p.n.InstanceInfo); disk != nil && f.Does(WritesRootDisk) {
 		p.report(ProblemProtection, "", unprotected, fmt.Sprintf("the root_device hints name %s, which properties.%s protects. "+
@@ -170,7 +174,13 @@ func (f *PlannedFlow) CutsPower() bool {
 func (st StepSpec) restarts() bool {
 	reconfigures := slices.Contains([]string{"bios", "raid", "firmware"}, st.Interface) && !strings.HasPrefix(st.Step, "cache_")
 	switchesOff := slices.Contains(builtIn[st.Step], partOff) || slices.Contains(agentSteps[st.name()], partOff)
-	return !st.OnChildren && (reconfigures || switchesOff || st.flashes())
+	restarts := reconfigures || switchesOff || st.flashes()
+	return restarts && !st.OnChildren && !st.flashesOnlyBMC()
+}
+
+func (st StepSpec) flashesOnlyBMC() bool {
+	components := slices.Compact(st.components())
+	return st.name() == "firmware.update" && slices.Equal(components, []string{"bmc"})
 }
 
 // firmwareArguments gives, for each step that updates firmware, the argument with its images.
@@ -178,16 +188,21 @@ var firmwareArguments = map[string]string{"firmware.update": "settings", "manage
 
 func (st StepSpec) flashes() bool { return firmwareArguments[st.name()] != "" }
 
+// components returns those whose firmware the step updates; "" = an image names none.
+func (st StepSpec) components() (components []string) {
+	images, _ := st.Args[firmwareArguments[st.name()]].([]any)
+	for _, image := range images {
+		entry, _ := image.(map[string]any)
+		components = append(components, str(entry["component"]))
+	}
+	return components
+}
+
 // Flashes returns the components whose firmware the flow updates; "" = an image names none.
 func (f *PlannedFlow) Flashes() (components []string) {
 	for _, st := range f.Steps {
-		if !st.flashes() || st.OnChildren {
-			continue
-		}
-		images, _ := st.Args[firmwareArguments[st.name()]].([]any)
-		for _, image := range images {
-			entry, _ := image.(map[string]any)
-			components = append(components, str(entry["component"]))
+		if st.flashes() && !st.OnChildren {
+			components = append(components, st.components()...)
 		}
 	}
 	return components

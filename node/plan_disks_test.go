@@ -19,3 +19,15 @@ func TestBothFirmwareStepsFlashAndReboot(t *testing.T) {
 		assert.True(t, f.CutsPower(), st.Step)
 	}
 }
+
+func TestOnlyAnUpdateOfTheBMCAloneLeavesTheMachineRunning(t *testing.T) {
+	update := func(components ...string) *PlannedFlow {
+		var settings []any
+		for _, c := range components {
+			settings = append(settings, map[string]any{"component": c})
+		}
+		return &PlannedFlow{Steps: []StepSpec{{Interface: "firmware", Step: "update", Args: map[string]any{"settings": settings}}}}
+	}
+	assert.False(t, update("bmc", "bmc").CutsPower())
+	assert.True(t, update("bmc", "bios").CutsPower())
+}

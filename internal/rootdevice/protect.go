@@ -19,6 +19,7 @@ type Protection struct {
 	Spared    []bool           // for each of Disks
 	Unmatched []string         // the entries that match none of Disks, as JSON
 	Arrays    []string         // the software RAID volumes that the list names, as JSON
+	BySize    bool             // one of those names a size, which must be exact
 	ByName    bool             // an entry names a device, which may be another disk at the next boot
 
 	entries []any
@@ -67,7 +68,7 @@ func Protect(properties map[string]any, inventory []any) Protection {
 			}
 		}
 		if !found && p.Disks != nil {
-			p.Unmatched = append(p.Unmatched, show(entry))
+			p.Unmatched, p.BySize = append(p.Unmatched, show(entry)), p.BySize || entry["size"] != nil
 		}
 		p.ByName, list = p.ByName || entry["name"] != nil, list[1:]
 	}
