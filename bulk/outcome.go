@@ -31,6 +31,8 @@ func judge(job *inventory.Job, n *node.Node, done bool) result {
 	text := fmt.Sprintf("wanted %s, found provision state %q and power state %q", wanted, n.ProvisionState, n.PowerState)
 	if n.LastError != "" {
 		text += ": " + n.LastError
+	} else if n.Retired && n.ProvisionState == node.Manageable {
+		text += ": " + node.RetiredStays
 	}
 	switch {
 	case done:

@@ -29,15 +29,21 @@ func (c *Client) SetProvisionWith(ctx context.Context, ident, verb string, more 
 }
 
 // WaitProvision polls a node until it is in the wanted provision state and returns it. It gives up as soon as the
-// node has settled in another state with a last_error, or in a failed state. A node whose work has not begun yet
+// node has settled in another state with a last_error, in a failed state, or retired instead of available. A node whose work has not begun yet
 // must not carry an old last_error; the service clears it when it accepts a verb.
 func (c *Client) WaitProvision(ctx context.Context, ident string, want node.State) (*Node, error) {
 	return c.wait(ctx, ident, fmt.Sprintf("provision state %q", want), func(n *Node) (bool, bool) {
 		state := string(n.ProvisionState)
 		failed := strings.HasSuffix(state, "failed") || state == string(node.ErrorState)
 		rest := n.TargetProvisionState == "" && n.LastError != ""
-		return n.ProvisionState == want && n.Reservation == "", failed || rest
+		stays := want == node.Available && isRetired(n)
+		return n.ProvisionState == want && n.Reservation == "", failed || rest || stays
 	})
+}
+
+// isRetired reports whether a node rests where retired nodes end instead of becoming available.
+func isRetired(n *Node) bool {
+	return n.Retired && n.ProvisionState == node.Manageable && n.TargetProvisionState == ""
 }
 
 // SetPower asks for a power change: node.PowerOn, PowerOff, Rebooting, SoftPowerOff or SoftRebooting. timeout limits
@@ -88,6 +94,8 @@ func notReached(n *Node, ident, wanted string, cause error) error {
 	text := fmt.Sprintf("node %s: wanted %s, found provision state %q and power state %q", ident, wanted, n.ProvisionState, n.PowerState)
 	if n.LastError != "" {
 		text += ": " + n.LastError
+	} else if isRetired(n) {
+		text += ": " + node.RetiredStays
 	}
 	if cause != nil {
 		return fmt.Errorf("%s: %w", text, cause)

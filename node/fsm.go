@@ -97,6 +97,9 @@ func Verbs() []string { return slices.Sorted(maps.Keys(verbs)) }
 // VerbEnd returns the state in which a provision verb succeeds. Abort and unhold have none, because their end depends on the flow.
 func VerbEnd(target string) State { return verbs[target].End }
 
+// RetiredStays explains why a node has not reached the end of its verb.
+const RetiredStays = "the node is retired, so it stays manageable until retired is unset"
+
 // VerbEvent returns the event of the state machine that a provision verb stands for. Verbs with one event are synonyms.
 func VerbEvent(target string) string { return verbs[target].Event }
 
