@@ -17,7 +17,7 @@ type Plan struct {
 	Lost    int `json:"lost"`    // machines in use whose instance ends, whose node is deleted, or whose disks change
 	Running int `json:"running"` // running systems that lose power or are rebooted
 
-	// DestroysData says that a machine in use is lost, or that a disk of any machine is or may be erased or written.
+	// DestroysData says that an instance ends, or that a disk of any machine is or may be erased or written.
 	DestroysData bool `json:"destroys_data"`
 
 	Groups   []PlanGroup `json:"groups"`   // the most harmful first; each node is in one, and a child that stops with its parent may be in a second

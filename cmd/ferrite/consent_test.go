@@ -170,6 +170,28 @@ func TestAPersonIsAskedBeforeALossAndAScriptIsWarned(t *testing.T) {
 	assert.Contains(t, s.press("y\n").end(0), "accepted: n[6-8]\n")
 }
 
+func TestTheWordsAboutALossFitTheRequest(t *testing.T) {
+	conductorWithNodes(t, 3)
+	provisionAll(t, "n[1-3]", "manage", "provide")
+	provisionAll(t, "n[1-2]", "deploy")
+
+	require.Regexp(t, "^0\n", transcript("node maintenance on n1"))
+	s := typeCommand(t, "node delete n1,n3")
+	question := s.question()
+	assert.Regexp(t, `(?s)delete would forget 1 machine in use.*n1 \(in use\): loses its node.*stays as it is.*2 nodes \(1 in use\)\?`, question)
+	assert.NotContains(t, question, "destroy")
+	s.press("\n").end(1)
+
+	assert.NotContains(t, transcript("node provision undeploy n2 --dry-run"), "data on disks", "the fake driver erases nothing")
+	assert.NotContains(t, transcript("node provision provide n2"), "clean failed", "a refused request has not cleaned")
+	require.Regexp(t, "^0\n", transcript("node set n2 retired=true"))
+	assert.Regexp(t, `(?s)^1\n.*is retired, so it stays manageable`, transcript("node provision undeploy n2 --wait"))
+
+	missing := transcript("node clean n2 --runbook CUSTOM_NONE")
+	assert.Contains(t, missing, "CUSTOM_NONE could not be found")
+	assert.NotContains(t, missing, "there is no n2")
+}
+
 func TestOnlyAPersonOrAFlagBoundsAJob(t *testing.T) {
 	api, address := conductorWithNodes(t, 51)
 	provisionAll(t, "n[1-3]", "manage", "provide")

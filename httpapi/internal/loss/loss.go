@@ -62,7 +62,7 @@ func Refused(n *node.Node, why string) Loss {
 func Of(n *node.Node, w Work) Loss {
 	l := Loss{InUse: n.InUse(), StopsSystem: w.CutsPower && runs(n), cutsPower: w.CutsPower}
 	l.Lost = l.InUse && (w.EndsInstance || w.Forgets)
-	l.DestroysData = l.Lost
+	l.DestroysData = l.InUse && w.EndsInstance
 	if l.InUse && w.Forgets {
 		l.Warnings = append(l.Warnings, "The machine stays as it is, and nothing records any longer that it is in use.")
 	}

@@ -16,7 +16,7 @@ const countNodes = (plan: Plan, counts: (group: PlanGroup) => boolean) =>
 /** Says what each node of a group loses, or returns "". */
 export function lossesOf(group: PlanGroup): string {
   const losses = [];
-  if (group.lost) losses.push("its instance");
+  if (group.lost) losses.push(group.destroys_data ? "its instance" : "its node");
   if (changesDisks(group) || (group.destroys_data && !group.lost)) losses.push("data on disks");
   if (group.stops_system) losses.push("power while it runs");
   if (group.firmware.length) losses.push(`its present firmware (${group.firmware.join(", ")})`);
@@ -41,7 +41,8 @@ export function summaryOf(plan: Plan): string {
     return nodes ? [text.replace("#", count(nodes, noun))] : [];
   };
   const parts = [
-    ...part("destroy what runs on # in use", "machine", (group) => group.lost),
+    ...part("destroy what runs on # in use", "machine", (group) => group.lost && group.destroys_data),
+    ...part("forget # in use", "machine", (group) => group.lost && !group.destroys_data),
     ...part("erase or overwrite disks of #", "machine", changesDisks),
     ...part("flash firmware on #", "machine", (group) => group.firmware.length > 0),
     ...part("stop #", "running system", (group) => group.stops_system),

@@ -36,6 +36,7 @@ type outcomes struct {
 	missing  []string // failed because there is no such node
 	recorded []string // failed in a way that the node's record may explain
 	again    []string // failed although they exist
+	accepted []string // of those, the ones whose request was not refused
 }
 
 func newOutcomes() *outcomes {
@@ -48,12 +49,15 @@ func (o *outcomes) add(name, end string, err error) string {
 	defer o.mu.Unlock()
 	if err != nil {
 		o.failed++
-		if cmdutil.IsMissing(err) {
+		if cmdutil.IsMissingNode(err) {
 			o.missing = append(o.missing, name)
 		} else {
 			o.again = append(o.again, name)
 			if isRecorded(err) {
 				o.recorded = append(o.recorded, name)
+			}
+			if isRecorded(err) && client.Status(err) == 0 {
+				o.accepted = append(o.accepted, name)
 			}
 		}
 		end = failure + nodeReason(err, name)
@@ -141,13 +145,18 @@ func (m *Runner) report(c *cobra.Command, what string, names []string, o *outcom
 	if len(o.recorded) > 0 {
 		text += fmt.Sprintf(": \"ferrite node show %s\" has the details", slices.Min(o.recorded))
 	}
-	if m.Hint != nil && len(o.again) > 0 {
-		slices.Sort(o.again)
-		if next := m.Hint(o.again); next != "" {
-			text += "; " + next
-		}
+	return errors.New(text + advice(m.Hint, o.again) + advice(m.FlowHint, o.accepted))
+}
+
+func advice(hint func([]string) string, failed []string) string {
+	if hint == nil || len(failed) == 0 {
+		return ""
 	}
-	return errors.New(text)
+	slices.Sort(failed)
+	if next := hint(failed); next != "" {
+		return "; " + next
+	}
+	return ""
 }
 
 // GroupJobNodes groups the names of nodes by state and cause, without the details of a failure.

@@ -48,7 +48,7 @@ func Explain(err error, a *API) error {
 		return nil
 	case status == 401:
 		return Reword(err, strings.TrimSuffix(err.Error(), ".")+": "+howToSignIn())
-	case IsMissing(err):
+	case IsMissingNode(err):
 		return Reword(err, strings.TrimSuffix(apiText(err), ".")+`: "ferrite node list" lists the nodes`)
 	case status == 409:
 		return Reword(err, apiText(err))
@@ -106,9 +106,15 @@ func allRefused(err error) bool {
 	return errors.Is(err, syscall.ECONNREFUSED)
 }
 
-// IsMissing reports whether an error says that there is no such node. That no conductor serves a node is a 404, too.
+// IsMissing reports whether an error says that there is no such record. That no conductor serves a node is a 404, too.
 func IsMissing(err error) bool {
 	return client.Status(err) == http.StatusNotFound && strings.Contains(err.Error(), "could not be found")
+}
+
+// IsMissingNode is IsMissing for a request that names other things too, such as a runbook.
+func IsMissingNode(err error) bool {
+	answer, ok := errors.AsType[*client.Error](err)
+	return ok && IsMissing(err) && strings.HasPrefix(answer.Text, "Node ")
 }
 
 // Fault returns the faultstring in the body of an error response, and the error_message that holds it. Either may be empty.

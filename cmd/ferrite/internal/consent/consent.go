@@ -94,10 +94,10 @@ func (o Order) Show(c *cobra.Command) {
 	}
 }
 
-// MayHarm reports whether the order can need consent. The conductor judges every provision verb, and even one
+// MayHarm reports whether the order can need consent. The conductor judges every provision verb and deletion, and even one
 // node can have more than a handful of children.
 func (o Order) MayHarm() bool {
-	return o.Verb == "provision" || o.worstCase() != harmless
+	return o.Verb == "provision" || o.Verb == "delete" || o.worstCase() != harmless
 }
 
 func (o Order) plan(ctx context.Context) (*client.Plan, error) {

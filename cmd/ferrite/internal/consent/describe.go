@@ -71,12 +71,18 @@ func summary(groups []client.PlanGroup) string {
 			parts = append(parts, fmt.Sprintf(format, prose.Count(n, noun)))
 		}
 	}
-	add("destroy what runs on %s in use", "machine", func(g client.PlanGroup) bool { return g.Lost })
+	add("destroy what runs on %s in use", "machine", endsInstance)
+	add("forget %s in use", "machine", isForgotten)
 	add("erase or overwrite disks of %s", "machine", changesDisks)
 	add("flash firmware on %s", "machine", func(g client.PlanGroup) bool { return len(g.Firmware) > 0 })
 	add("stop %s", "running system", func(g client.PlanGroup) bool { return g.StopsSystem })
 	return cmp.Or(prose.And(parts), "destroy data")
 }
+
+func endsInstance(g client.PlanGroup) bool { return g.Lost && !isForgotten(g) }
+
+// isForgotten reports whether machines in use lose their nodes, and stay as they are.
+func isForgotten(g client.PlanGroup) bool { return g.Lost && !g.DestroysData && !changesDisks(g) }
 
 func changesDisks(g client.PlanGroup) bool { return g.ErasesUnknownDisks || changedDisks(g) > 0 }
 
@@ -103,8 +109,11 @@ func losses(g client.PlanGroup) []string { return lossesWith(g, "disks") }
 
 // lossesWith is losses with other words for the disks.
 func lossesWith(g client.PlanGroup, disks string) (all []string) {
-	if g.Lost {
+	if endsInstance(g) {
 		all = append(all, "its instance")
+	}
+	if isForgotten(g) {
+		all = append(all, "its node")
 	}
 	if changesDisks(g) || g.DestroysData && !g.Lost {
 		all = append(all, "data on "+disks)

@@ -100,6 +100,7 @@ func machineOf(n *client.Node) machine {
 
 func (m machine) loss(worst harm) client.PlanGroup {
 	g := client.PlanGroup{InUse: m.inUse, StopsSystem: m.running, Lost: m.inUse && worst == tearsDown, ErasesUnknownDisks: m.hasDisks && worst >= erases}
+	g.DestroysData = g.Lost
 	if worst == flashes {
 		g.Firmware = []string{"unknown"}
 	}

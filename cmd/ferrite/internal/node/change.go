@@ -100,7 +100,7 @@ image, and "ferrite node clean" runs steps. For rescue and service, use the "bar
 			}
 			warnUntouched(c.Context(), c.ErrOrStderr(), api, verb, names)
 			m.OfferJob(api, client.JobRequest{Verb: "provision", Target: verb}, m.Awaited(string(want)))
-			m.Hint = func(failed []string) string { return provisionHint(verb, hostrange.Fold(failed)) }
+			setProvisionHint(m, verb)
 			return m.Run(c, "provision "+verb, names, func(ctx context.Context, name string) (string, error) {
 				if err := m.Retry(ctx, false, func() error { return api.SetProvision(ctx, name, verb) }); err != nil {
 					return "", cmdutil.Explain(err, a)
@@ -115,15 +115,17 @@ image, and "ferrite node clean" runs steps. For rescue and service, use the "bar
 	return c
 }
 
-// provisionHint returns advice for nodes whose provisioning failed, "" = none.
-func provisionHint(verb, nodes string) string {
+// setProvisionHint sets the advice for nodes whose provisioning fails.
+func setProvisionHint(m *batch.Runner, verb string) {
 	switch verb {
 	case "provide", "deleted", "undeploy":
-		return fmt.Sprintf("for nodes in \"clean failed\", fix the cause, then run \"ferrite node provision manage '%s'\" and \"provide\"", nodes)
+		m.FlowHint = func(failed []string) string {
+			return fmt.Sprintf(`for nodes in "clean failed", fix the cause, then run "ferrite node provision manage '%s'" and "provide"`, hostrange.Fold(failed))
+		}
 	case "active", "deploy", "rebuild":
-		return fmt.Sprintf("fix the cause, then run the command again for '%s'", nodes)
-	default:
-		return ""
+		m.Hint = func(failed []string) string {
+			return fmt.Sprintf("fix the cause, then run the command again for '%s'", hostrange.Fold(failed))
+		}
 	}
 }
 
