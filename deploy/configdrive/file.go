@@ -42,7 +42,8 @@ func fromFile(data []byte, otherReader bool) (drive any, warnings []string, err 
 	} else {
 		drive, warnings, err = fromText(data)
 	}
-	if unread, ok := errors.AsType[unreadError](err); ok && (otherReader || unread.foreign && marked(data)) {
+	unread, isUnread := errors.AsType[unreadError](err)
+	if forOthers := otherReader || unread.foreign && marked(data); isUnread && forOthers {
 		warnings = []string{unread.error.Error()}
 		drive, err = asItIs(data)
 	}

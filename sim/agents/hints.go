@@ -21,7 +21,11 @@ func (d device) matches(hints map[string]any) bool {
 		if d[name] != nil {
 			have = strings.ToLower(fmt.Sprint(d[name]))
 		}
-		if size, _ := d["size"].(int64); name == "size" && !sizeMatches(size, want) || name != "size" && !textMatches(have, want) {
+		matches := name != "size" && textMatches(have, want)
+		if size, _ := d["size"].(int64); name == "size" {
+			matches = sizeMatches(size, want)
+		}
+		if !matches {
 			return false
 		}
 	}

@@ -48,7 +48,7 @@ reordered apply to it too. GET /bmcs/3/console shows its session and what was ty
 With --agents each machine has a disk, and runs an agent when it boots from network or CD. The steps example_sleep,
 example_fail, example_reboot and example_install stand for a site's own. GET /bmcs/3/agent shows:
 ` + agents.LedgerHelp + `
-Faults for --agent-fault and PUT /bmcs/3/agent:
+PUT /bmcs/3/agent takes {"drives":[...]} with the keys above, and {"fault":NAME}. Faults for that and --agent-fault:
 ` + faultLines(agents.Faults()) + `
 ` + simRedfishHelp() + `
 --nodes-file writes all machines, with their MAC addresses and passwords, for "ferrite node enroll --file" or

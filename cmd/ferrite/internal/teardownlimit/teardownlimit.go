@@ -42,7 +42,7 @@ func newLift(a *cmdutil.API) *cobra.Command {
 		Use: "lift", Short: "Let teardowns go on, or allow a large one",
 		Long: `Let teardowns go on, and start a new count. Stop whatever tripped the limit first: Metal3 and scripts repeat their requests.
 
-With --allow, that many further machines do not count, whoever tears them down. Each lift replaces the allowance before it.`,
+With --allow, that many further machines do not count, no matter who tears them down. Each lift replaces the allowance before it.`,
 		Example: "  ferrite teardown-limit lift\n  ferrite teardown-limit lift --allow 400 --for 4h",
 	}
 	c.Flags().IntVar(&allow, "allow", 0, "machines in use that may be torn down beyond the limit")
