@@ -38,8 +38,8 @@ func (c *Checks) Missing(n *node.Node, kind string) string {
 
 // Info says why driver_info does not suit the driver of an interface.
 func (c *Checks) Info(n *node.Node, kind string) string {
-	d, real := c.Driver(n, kind), c.Skills.Serves(n, kind) && !c.Skills.Of(n, kind).Pretends
-	if d == nil || d.Validate == nil || !real {
+	d, served := c.Driver(n, kind), c.Skills.Serves(n, kind) && !c.Skills.Of(n, kind).Pretends
+	if d == nil || d.Validate == nil || !served {
 		return ""
 	}
 	return text(d.Validate(n))

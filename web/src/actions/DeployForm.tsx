@@ -73,7 +73,9 @@ export function DeployForm({ order }: { order: Order }) {
     const source = image === BY_URL ? values.url : image;
     // "smallest" leaves room for a config drive, whose content the plan does not get.
     const drive = values.root_disk === "smallest" && ["ssh_keys", "user_data", "hostname"].some((key) => values[key]);
-    return source ? { deployment: { image: source, ...pick(values, ["checksum", "root_disk"]), assume_drive: drive || undefined } } : undefined;
+    return source
+      ? { deployment: { image: source, ...pick(values, ["checksum", "root_disk"]), assume_drive: drive || undefined } }
+      : undefined;
   }
 
   if (deployed) return <Outcome deployed={deployed} />;
