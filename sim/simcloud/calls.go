@@ -75,7 +75,8 @@ type Fault struct {
 	Skip    int             // matching calls that pass first
 	Times   int             // calls that are hit; 0 means one
 
-	// Status is the answer, in the service's format for errors. The call has no effect, unless Lost or Late is set.
+	// Status is the answer, in the service's format for errors. The call has no effect, unless Lost or Late is set: then it is a
+	// proxy's page, if Type is empty.
 	Status        int
 	Type, Message string
 	Header        http.Header     // of that answer, such as Retry-After
@@ -122,6 +123,9 @@ func (c *Cloud) faultFor(call Call) Fault {
 // answer is the error that the fault's Status stands for.
 func (f Fault) answer(s *service) answer {
 	kind, message := f.Type, f.Message
+	if kind == "" && (f.Lost || f.Late != nil) {
+		return answer{f.Status, []byte("<h1>" + http.StatusText(f.Status) + "</h1>"), http.Header{"Content-Type": {"text/html"}}}
+	}
 	if kind == "" && f.Status == http.StatusPreconditionFailed {
 		kind = "RevisionNumberConstraintFailed"
 	} else if kind == "" {

@@ -39,6 +39,7 @@ type Cloud struct {
 	services []*service
 	closed   context.Context // ends calls that a hook or a fault holds
 	stop     context.CancelFunc
+	fabric   *Switch
 
 	mu            sync.Mutex
 	url           string
@@ -56,6 +57,7 @@ type Cloud struct {
 func New() *Cloud {
 	c := &Cloud{url: "http://cloud.test"}
 	c.closed, c.stop = context.WithCancel(context.Background())
+	c.fabric = &Switch{closed: c.closed, networks: map[string]string{}, history: map[string][]*SwitchOp{}}
 	c.services = []*service{c.newKeystone(), c.newGlance(), c.newNeutron(), c.newCinder()}
 	return c
 }

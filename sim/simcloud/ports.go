@@ -105,6 +105,7 @@ func (c *Cloud) AddPort(p Port) Port {
 	}
 	n.complete(&p, network)
 	n.ports[p.ID] = &p
+	c.fabric.preset(ifBound(&p))
 	return convert[Port](p)
 }
 
@@ -131,7 +132,7 @@ func (c *Cloud) Ports(conditions ...func(Port) bool) (ports []Port) {
 	return ports
 }
 
-// ChangePort changes a port as another client or an agent does, and raises its revision. The function must not use the cloud.
+// ChangePort changes only Neutron's record of a port, and raises its revision. The function must not use the cloud.
 func (c *Cloud) ChangePort(id string, change func(*Port)) {
 	c.locked(func() {
 		if p := c.neutron.ports[id]; p != nil {
@@ -141,10 +142,17 @@ func (c *Cloud) ChangePort(id string, change func(*Port)) {
 	})
 }
 
-// DeletePort removes a port, as its owner may at any time.
-func (c *Cloud) DeletePort(id string) { c.locked(func() { delete(c.neutron.ports, id) }) }
+// DeletePort removes a port, as its owner may at any time. It returns when the switch is configured.
+func (c *Cloud) DeletePort(id string) {
+	var was Port
+	c.locked(func() {
+		was = ifBound(c.neutron.ports[id])
+		delete(c.neutron.ports, id)
+	})
+	c.fabric.configure(Unplug, was)
+}
 
-// SetActiveAfter sets how long ports that are bound from now on stay DOWN. The default is 20 ms; if d is negative, they stay DOWN.
+// SetActiveAfter sets how long ports that are bound from now on stay DOWN after their plug. The default is 20 ms; if d is negative, they stay DOWN.
 func (c *Cloud) SetActiveAfter(d time.Duration) { c.locked(func() { c.neutron.activeAfter = d }) }
 
 // Conflicts describes each binding so far that put a host's switch port, or its MAC address, into a second network.
@@ -214,16 +222,6 @@ func (c *Cloud) bind(p *Port, fail bool) (tried bool) {
 			n.conflicts = append(n.conflicts, fmt.Sprintf("the card %s of %s was bound in %s while it was bound in %s",
 				p.MAC, p.Host, n.networks[p.NetworkID].Name, n.networks[other.NetworkID].Name))
 		}
-	}
-	if binding := p.binding; n.activeAfter >= 0 {
-		time.AfterFunc(n.activeAfter, func() {
-			c.locked(func() {
-				if p.binding == binding {
-					p.Status = "ACTIVE"
-					p.Revision++
-				}
-			})
-		})
 	}
 	return true
 }

@@ -61,6 +61,7 @@ func (c *Cloud) updatePort(r *request) answer {
 	if next.Host != p.Host || next.VNICType != p.VNICType || len(next.Profile)+len(p.Profile) > 0 && !reflect.DeepEqual(next.Profile, p.Profile) {
 		next.VIFType, next.Status = unbound, "DOWN"
 		next.binding++
+		r.rewiring.unplug = ifBound(p)
 	}
 	next.Revision++
 	*p = next
@@ -74,6 +75,9 @@ func (c *Cloud) finish(r *request, p *Port, status int) answer {
 	if tried {
 		p.Revision++
 	}
+	if p.Status != "ACTIVE" { // the switch driver acts on any write to such a port
+		r.rewiring.plug, r.rewiring.created = ifBound(p), status == http.StatusCreated
+	}
 	return a
 }
 
@@ -83,6 +87,7 @@ func (c *Cloud) deletePort(r *request) answer {
 		return refusal
 	}
 	delete(c.neutron.ports, p.ID)
+	r.rewiring.unplug = ifBound(p)
 	return reply(http.StatusNoContent, nil)
 }
 

@@ -31,6 +31,8 @@ type request struct {
 	token  *token      // nil only for Keystone's sign-in
 	args   []string    // the variable elements of the path
 	fault  Fault
+
+	rewiring rewiring // a handler sets it
 }
 
 // answer is what a handler returns.
@@ -115,12 +117,14 @@ func (c *Cloud) serve(w http.ResponseWriter, r *http.Request, body []byte) bool 
 	return write(w, r, a, f.Cut)
 }
 
-// apply runs a handler, and encodes its answer while the state cannot change.
+// apply runs a handler, and encodes its answer while the state cannot change. The answer is complete when the switch is configured.
 func (c *Cloud) apply(req *request, handle func(*request) answer) answer {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	a := handle(req).encoded()
-	req.Status = a.status
+	var a answer
+	c.locked(func() { a = handle(req).encoded() })
+	if failure := c.rewire(req.rewiring); failure.status != 0 {
+		a = failure.encoded()
+	}
+	c.locked(func() { req.Status = a.status })
 	return a
 }
 
