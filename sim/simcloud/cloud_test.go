@@ -102,7 +102,7 @@ func TestGlanceShowsAnImageOnlyToThoseWhoMaySeeIt(t *testing.T) {
 func TestNeutronBindsPortsAndRefusesWhatTheRealOneRefuses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cloud := simcloud.New()
-		admin, demo := as(t, cloud, "admin"), as(t, cloud, "demo")
+		admin, demo := as(t, cloud, simcloud.ServiceUser), as(t, cloud, "demo")
 		tenant, other := cloud.AddNetwork(simcloud.Network{Name: "tenant", Shared: true}), cloud.AddNetwork(simcloud.Network{Name: "cleaning"})
 		id := cloud.AddPort(simcloud.Port{NetworkID: tenant.ID}).ID
 		path := ports + "/" + id

@@ -9,7 +9,7 @@
 //	... // sign in at cloud.AuthURL() as ServiceUser, with Password, in ServiceProject
 //	writes := cloud.Count(simcloud.Neutron, "POST ports", "PUT ports/{id}")
 //
-// It shares no code with the clients, so that each checks the other. Answers, errors and default policies follow Keystone 22, Glance 25
+// It shares no code with the clients, so that each checks the other. For who may do what, see [Policies]. Answers and errors follow Keystone 22, Glance 25
 // and Neutron 21 with ML2. As there, nothing prevents a switch port from being bound in two networks; [Cloud.Conflicts] reports it.
 //
 // Neutron stores a change, then configures the [Switch] as networking-generic-switch does, and then answers. It goes on when its caller has

@@ -27,6 +27,7 @@ type Image struct {
 	DiskFormat string            // the default is raw
 	Data       []byte
 	Tags       []string
+	Store      string // file (the default) and cinder can seek; rbd, swift, s3 and http answer a range with 400
 	// Properties appear at the top level of the answer, where they replace what Glance would show, such as os_hash_value.
 	Properties map[string]any
 
@@ -58,7 +59,7 @@ func (c *Cloud) newGlance() *service {
 // AddImage adds an image, or replaces the one with its ID, and returns it. The cloud keeps its data and maps, which must not change.
 func (c *Cloud) AddImage(i Image) Image {
 	i.ID, i.Owner, i.Visibility = cmp.Or(i.ID, uuid.NewString()), cmp.Or(i.Owner, "admin"), cmp.Or(i.Visibility, "public")
-	i.DiskFormat = cmp.Or(i.DiskFormat, "raw")
+	i.DiskFormat, i.Store = cmp.Or(i.DiskFormat, "raw"), cmp.Or(i.Store, "file")
 	if i.Data != nil {
 		short, long := md5.Sum(i.Data), sha512.Sum512(i.Data)
 		i.MD5, i.SHA512, i.Status = hex.EncodeToString(short[:]), hex.EncodeToString(long[:]), cmp.Or(i.Status, "active")
@@ -89,7 +90,7 @@ func (i Image) view() object {
 		"self": "/v2/images/" + i.ID, "file": "/v2/images/" + i.ID + "/file", "schema": "/v2/schemas/image",
 	}
 	if i.Data != nil {
-		maps.Copy(v, object{"size": len(i.Data), "virtual_size": len(i.Data), "checksum": i.MD5, "os_hash_algo": "sha512", "os_hash_value": i.SHA512, "stores": "file"})
+		maps.Copy(v, object{"size": len(i.Data), "virtual_size": len(i.Data), "checksum": i.MD5, "os_hash_algo": "sha512", "os_hash_value": i.SHA512, "stores": i.Store})
 	}
 	maps.Copy(v, i.Properties)
 	return v
@@ -159,6 +160,9 @@ func download(r *request, i Image) answer {
 	}
 	if last = min(last, size-1); err != nil || err2 != nil || first > last {
 		return glanceError(http.StatusRequestedRangeNotSatisfiable, "", "The Range requested is not available.")
+	}
+	if i.Store != "file" && i.Store != "cinder" {
+		return glanceError(http.StatusBadRequest, "", "This store cannot read from an offset.")
 	}
 	header.Set("Content-Range", fmt.Sprintf("bytes %d-%d/%d", first, last, size))
 	return answer{http.StatusPartialContent, i.Data[first : last+1], header}

@@ -51,6 +51,7 @@ type token struct {
 	credential      *Credential
 	unscoped        bool
 	issued, expires time.Time
+	policies        *Policies // the cloud's
 }
 
 type keystone struct {
@@ -58,6 +59,7 @@ type keystone struct {
 	credentials []*Credential
 	tokens      map[string]*token
 	life        time.Duration
+	policies    Policies
 }
 
 func (c *Cloud) newKeystone() *service {
@@ -124,7 +126,7 @@ const TokenPrefix = "gAAAAA"
 
 func (k *keystone) add(t *token) string {
 	t.issued = time.Now().UTC().Truncate(time.Second)
-	t.expires = t.issued.Add(k.life)
+	t.expires, t.policies = t.issued.Add(k.life), &k.policies
 	if cr := t.credential; cr != nil && !cr.Expires.IsZero() && cr.Expires.Before(t.expires) {
 		t.expires = cr.Expires.UTC()
 	}

@@ -27,6 +27,7 @@ type Network struct {
 	Segments       []Segment // of a network with several; only then does Neutron offer the resource "segments"
 	Subnets        []Subnet  // nil means one IPv4 subnet
 	NoPortSecurity bool
+	MTU            int // the default is 1500
 }
 
 // Segment is a part of a network on one physical network.
@@ -37,6 +38,16 @@ type Subnet struct {
 	ID, CIDR  string
 	SegmentID string // in a routed network
 	IPv6Mode  string // such as dhcpv6-stateful
+
+	NoDHCP, NoGateway bool
+	DNS               []string
+	Routes            []Route
+}
+
+// Route is one of a subnet's host routes.
+type Route struct {
+	Destination string `json:"destination"`
+	NextHop     string `json:"nexthop"`
 }
 
 // SecurityGroup is a security group, without rules.
@@ -58,7 +69,7 @@ func (c *Cloud) newNeutron() *service {
 	n := &c.neutron
 	routes := []route{{"POST ports", c.createPort}, {"PUT ports/{id}", c.updatePort}, {"DELETE ports/{id}", c.deletePort}}
 	for _, k := range []collection{
-		{"networks", "Network", "name project_id tenant_id shared status provider:physical_network", n.networkViews},
+		{"networks", "Network", "name project_id tenant_id shared router:external status provider:physical_network", n.networkViews},
 		{"subnets", "Subnet", "name project_id tenant_id network_id segment_id ip_version", n.subnetViews},
 		{"segments", "Segment", "name network_id physical_network", n.segmentViews},
 		{"security-groups", "SecurityGroup", "name project_id tenant_id", n.groupViews},
@@ -89,6 +100,9 @@ func (c *Cloud) AddNetwork(n Network) Network {
 	c.neutron.segmented = c.neutron.segmented || len(n.Segments) > 0
 	return n
 }
+
+// DeleteNetwork removes a network, which must have no ports.
+func (c *Cloud) DeleteNetwork(id string) { c.locked(func() { delete(c.neutron.networks, id) }) }
 
 // AddSecurityGroup adds a security group, by default to ServiceProject, and returns it.
 func (c *Cloud) AddSecurityGroup(g SecurityGroup) SecurityGroup {
@@ -195,7 +209,7 @@ func page(all []object, query url.Values, size int) (views []object, next string
 	return views[:size], query.Encode()
 }
 
-func (n Network) visibleTo(t *token) bool { return n.Shared || t.sees(n.Project) }
+func (n Network) visibleTo(t *token) bool { return n.Shared || t.runsNeutron() || t.sees(n.Project) }
 
 func owned(id, name, project string) object {
 	return object{"id": id, "name": name, "project_id": project, "tenant_id": project, "description": "", "tags": []string{}, "created_at": created, "updated_at": created}
@@ -226,7 +240,7 @@ func (n *neutron) networkViews(r *request) (views []object) {
 			subnets = append(subnets, s.ID)
 		}
 		v := owned(network.ID, network.Name, network.Project)
-		maps.Copy(v, object{"status": "ACTIVE", "admin_state_up": true, "mtu": 1500, "shared": network.Shared, "subnets": subnets, "port_security_enabled": !network.NoPortSecurity, "revision_number": 2})
+		maps.Copy(v, object{"status": "ACTIVE", "admin_state_up": true, "mtu": cmp.Or(network.MTU, 1500), "router:external": false, "shared": network.Shared, "subnets": subnets, "port_security_enabled": !network.NoPortSecurity, "revision_number": 2})
 		switch {
 		case !r.token.has("admin"):
 		case len(network.Segments) > 1:
@@ -254,9 +268,13 @@ func (n *neutron) subnetViews(r *request) (views []object) {
 			prefix := netip.MustParsePrefix(s.CIDR)
 			v := owned(s.ID, network.Name, network.Project)
 			maps.Copy(v, object{
-				"network_id": network.ID, "cidr": s.CIDR, "ip_version": 4, "enable_dhcp": true, "gateway_ip": prefix.Addr().Next(),
-				"ipv6_address_mode": orNull(s.IPv6Mode), "ipv6_ra_mode": orNull(s.IPv6Mode), "host_routes": []string{}, "dns_nameservers": []string{},
+				"network_id": network.ID, "cidr": s.CIDR, "ip_version": 4, "enable_dhcp": !s.NoDHCP, "gateway_ip": prefix.Addr().Next(),
+				"ipv6_address_mode": orNull(s.IPv6Mode), "ipv6_ra_mode": orNull(s.IPv6Mode),
+				"host_routes": append([]Route{}, s.Routes...), "dns_nameservers": append([]string{}, s.DNS...),
 			})
+			if s.NoGateway {
+				v["gateway_ip"] = nil
+			}
 			if prefix.Addr().Is6() {
 				v["ip_version"] = 6
 			}

@@ -227,7 +227,7 @@ func (c *Cloud) bind(p *Port, fail bool) (tried bool) {
 }
 
 func (n *neutron) sees(t *token, p *Port) bool {
-	return t.sees(p.Project) || t.sees(n.networks[p.NetworkID].Project)
+	return t.runsNeutron() || t.sees(p.Project) || t.sees(n.networks[p.NetworkID].Project)
 }
 
 func (n *neutron) portViews(r *request) (views []object) {
@@ -252,7 +252,7 @@ func (p Port) view(t *token) object {
 			v[key] = empty
 		}
 	}
-	if !t.has("admin") {
+	if !t.runsNeutron() {
 		maps.DeleteFunc(v, func(key string, _ any) bool { return strings.HasPrefix(key, "binding:") && key != "binding:vnic_type" })
 	}
 	return v

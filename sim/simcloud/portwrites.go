@@ -147,8 +147,7 @@ func (n *neutron) change(r *request, p *Port, given attributes) answer {
 		if json.Unmarshal(given[key], field) != nil || string(given[key]) == "null" && !slices.Contains(nullable, key) {
 			return badRequest(fmt.Sprintf("Invalid input for %s. Reason: %s is not valid.", key, given[key]))
 		}
-		forAdmin := key == "binding:host_id" || key == "binding:profile" || key == "mac_address" && (!creating || !r.token.sees(network.Project))
-		if !r.token.has("admin") && (forAdmin || !r.token.sees(p.Project)) {
+		if !r.token.maySet(key, p, network, creating) {
 			return neutronError(http.StatusForbidden, "PolicyNotAuthorized", "(rule:update_port and rule:update_port:"+key+") is disallowed by policy")
 		}
 	}

@@ -175,6 +175,8 @@ func (c *Cloud) resolve(s *service, r *http.Request, path string, body []byte) (
 	case req.Route == signIn && s.name == Keystone:
 	case req.token == nil, second == nil && r.Header.Get("X-Service-Token") != "", !req.token.allows(s, r.Method, "/"+path) && second == nil:
 		handle = func(*request) answer { return unauthorized() }
+	case !req.admitted():
+		handle = refuse(http.StatusForbidden, "PolicyNotAuthorized", "The policy does not allow "+req.Route+".")
 	}
 	return req, handle
 }
