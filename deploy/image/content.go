@@ -19,6 +19,7 @@ import (
 
 	"ferrite/internal/confined"
 	"ferrite/internal/diskimage"
+	"ferrite/internal/httprange"
 )
 
 // Examine reads what an image on a web server holds, with a few short requests. What the server does not deliver stays unknown.
@@ -92,7 +93,7 @@ func getRange(ctx context.Context, web *http.Client, source string, offset int64
 		return nil, err
 	}
 	req.Header.Set("Range", fmt.Sprintf("bytes=%d-%d", offset, offset+blockSize-1))
-	res, err := web.Do(req)
+	res, err := httprange.Do(web.Do, req)
 	if err != nil {
 		return nil, err
 	}

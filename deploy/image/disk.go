@@ -101,12 +101,7 @@ func (c *Cache) Get(ctx context.Context, s Source, wait time.Duration) (Image, e
 		c.mu.Lock()
 		e.project = s.Project
 		c.mu.Unlock()
-		resumed := diskUsage(e.path(partialFile)) > 0
-		img, err := c.fetch(ctx, e, s, key)
-		if resumed && errors.Is(err, errChecksum) { // the first part may be damaged, or from another server
-			return c.fetch(ctx, e, s, key)
-		}
-		return img, err
+		return e.resume(func() (Image, error) { return c.fetch(ctx, e, s, key) })
 	})
 	if err == nil {
 		err = Formats(c.cfg.Formats).checkCached(img)

@@ -25,12 +25,24 @@ type transfer struct {
 	source    string
 	file      *os.File
 	offset    int64 // bytes in the file
+	size      int64 // of the whole file by the last answer; 0 or less = unknown
 	validator string
 	request   requester
 }
 
 // requester opens a file at its source.
 type requester func(ctx context.Context, source string, header http.Header) (*response, error)
+
+// resume runs fetch, which continues the entry's partial file and removes it if its checksum is wrong. A part that was there before may be
+// damaged, or from another server, so a wrong checksum then leads to a second run.
+func (e *entry) resume(fetch func() (Image, error)) (Image, error) {
+	resumed := diskUsage(e.path(partialFile)) > 0
+	img, err := fetch()
+	if resumed && errors.Is(err, errChecksum) {
+		return fetch()
+	}
+	return img, err
+}
 
 // download appends the rest of source to the file at path.
 func (c *Cache) download(ctx context.Context, e *entry, source, path string, request requester) error {
@@ -102,6 +114,10 @@ func (t *transfer) open(ctx context.Context) (*response, error) {
 		}
 	}
 	r, err := t.request(ctx, t.source, header)
+	if err == nil && r.offset > 0 && !t.continuedBy(r) {
+		r.Close()
+		err = errRange
+	}
 	if errors.Is(err, errRange) {
 		r, err = t.request(ctx, t.source, nil)
 	}
@@ -120,6 +136,13 @@ func (t *transfer) open(ctx context.Context) (*response, error) {
 		r.Close()
 		return nil, err
 	}
-	t.offset, t.validator = r.offset, r.validator
+	t.offset, t.size, t.validator = r.offset, r.size, r.validator
 	return r, nil
+}
+
+// continuedBy reports whether a range is the rest of what the file holds. Not every server has validators or obeys If-Range.
+func (t *transfer) continuedBy(r *response) bool {
+	resized := t.size > 0 && r.size > 0 && r.size != t.size
+	replaced := t.validator != "" && r.validator != "" && r.validator != t.validator
+	return r.offset == t.offset && !resized && !replaced
 }

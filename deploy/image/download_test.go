@@ -4,11 +4,14 @@
 package image
 
 import (
+	"bytes"
 	"errors"
 	"net/http"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/testwait"
 )
@@ -81,4 +84,50 @@ func TestAbandonedDownloadEnds(t *testing.T) {
 		defer c.mu.Unlock()
 		return !c.entries[checksumKey(sumOf(nil))].busy()
 	})
+}
+
+func TestServerThatRefusesRangesIsReadFromTheStart(t *testing.T) {
+	data := noise(1, 20_000)
+	for _, status := range []int{http.StatusBadRequest, http.StatusForbidden, http.StatusNotImplemented} {
+		var whole atomic.Int32
+		url := serve(t, func(w http.ResponseWriter, r *http.Request) {
+			if r.Header.Get("Range") != "" {
+				w.WriteHeader(status)
+				return
+			}
+			if whole.Add(1) == 1 {
+				w = cutOff{w}
+			}
+			w.Write(data)
+		})
+		c := newCache(t, Config{})
+		delivers(t, c, Source{URL: url, Checksum: sumOf(data)}, data)
+		require.NoError(t, c.Reachable(url))
+	}
+}
+
+func TestARangeThatDoesNotContinueTheFileIsNotAppended(t *testing.T) {
+	data := noise(1, 20_000)
+	for name, c := range map[string]struct {
+		first      []byte
+		etag, span string
+	}{
+		"another size":   {first: noise(2, 30_000)},
+		"another ETag":   {first: noise(2, 20_000), etag: `"old"`},
+		"another offset": {first: data, span: "bytes=512-"},
+	} {
+		var requests atomic.Int32
+		url := serve(t, func(w http.ResponseWriter, r *http.Request) {
+			r.Header.Del("If-Range")
+			file, etag := data, `"new"`
+			if n := requests.Add(1); n == 1 {
+				file, etag, w = c.first, c.etag, cutOff{w}
+			} else if n == 2 && c.span != "" {
+				r.Header.Set("Range", c.span)
+			}
+			w.Header().Set("ETag", etag)
+			http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(file))
+		})
+		t.Run(name, func(t *testing.T) { delivers(t, newCache(t, Config{}), Source{URL: url, Checksum: sumOf(data)}, data) })
+	}
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/httprange"
 	"ferrite/openstack"
 	"ferrite/openstack/glance"
 )
@@ -68,11 +69,17 @@ func (c *Cache) downloadGlance(ctx context.Context, e *entry, id, path string) (
 	defer f.Close()
 	var img glance.Image
 	t := transfer{cache: c, entry: e, source: GlanceURL(id), file: f, offset: diskUsage(path)}
-	t.request = func(ctx context.Context, _ string, header http.Header) (_ *response, err error) {
+	inherited := t.offset > 0
+	t.request = func(ctx context.Context, _ string, header http.Header) (r *response, err error) {
 		if img, err = c.activeImage(ctx, id); err != nil {
 			return nil, err
 		}
-		return c.openGlance(ctx, img, header)
+		if inherited && img.Sum() == "" { // nothing would show that a crash has damaged the first part
+			header = nil
+		}
+		r, err = c.openGlance(ctx, img, header)
+		inherited = inherited && err != nil
+		return r, err
 	}
 	defer c.troubles.Delete(t.source)
 	began, furthest := time.Now(), t.offset
@@ -104,7 +111,7 @@ func (c *Cache) downloadGlance(ctx context.Context, e *entry, id, path string) (
 
 func (c *Cache) openGlance(ctx context.Context, img glance.Image, header http.Header) (*response, error) {
 	res, err := c.cfg.Glance.Open(ctx, img.ID, header)
-	if openstack.Status(err) == http.StatusRequestedRangeNotSatisfiable {
+	if status := openstack.Status(err); status == http.StatusRequestedRangeNotSatisfiable || header.Get("Range") != "" && httprange.Refuses(status) {
 		return nil, errRange
 	}
 	if err != nil {
@@ -123,16 +130,21 @@ func (c *Cache) openGlance(ctx context.Context, img glance.Image, header http.He
 func (c *Cache) glanceFile(ctx context.Context, id string, wait time.Duration) (Image, error) {
 	name := "copy of " + GlanceURL(id)
 	return c.await(ctx, c.recipeKey(name), name, wait, func(ctx context.Context, e *entry) (Image, error) {
-		path := e.path(partialFile)
-		sum, err := c.downloadGlance(ctx, e, id, path)
-		if err != nil {
-			return Image{}, err
-		}
-		if err := verifyFile(path, sum); err != nil {
-			_ = os.Remove(path) // the next try starts over
-			return Image{}, fmt.Errorf("%s: %w", GlanceURL(id), err)
-		}
-		return Image{Source: name, Size: diskUsage(path)}, os.Rename(path, e.path(imageFile))
+		return e.resume(func() (Image, error) {
+			path := e.path(partialFile)
+			sum, err := c.downloadGlance(ctx, e, id, path)
+			if err != nil {
+				return Image{}, err
+			}
+			size := diskUsage(path)
+			if err := verifyFile(path, sum); err != nil {
+				if os.Remove(path) == nil { // the next try starts over
+					c.wrote(e, -size)
+				}
+				return Image{}, fmt.Errorf("%s: %w", GlanceURL(id), err)
+			}
+			return Image{Source: name, Size: size}, os.Rename(path, e.path(imageFile))
+		})
 	})
 }
 

@@ -4,8 +4,10 @@
 package image
 
 import (
+	"errors"
 	"net/http"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -103,4 +105,44 @@ func TestACachedKernelNeedsNoGlance(t *testing.T) {
 		cloud.Close()
 	}
 	assert.Equal(t, 1, cloud.Count(simcloud.Glance, glanceData))
+}
+
+func TestADownloadFromAStoreThatCannotSeekStartsOver(t *testing.T) {
+	c, cloud := glanceCache(t, time.Minute)
+	img := cloud.AddImage(simcloud.Image{Store: "rbd", Data: noise(1, 100000)})
+	cloud.Inject(simcloud.Fault{Route: glanceData, Cut: 50000, Times: 2})
+	delivers(t, c, sourceOf(img), img.Data)
+}
+
+func TestAPartialFileFromBeforeARestartDoesNotFailADownloadFromGlance(t *testing.T) {
+	unsummed := map[string]any{"checksum": nil, "os_hash_value": nil}
+	for name, img := range map[string]simcloud.Image{"rbd": {Store: "rbd"}, "file": {}, "no checksum": {Properties: unsummed}} {
+		for kind, get := range map[string]func(*Cache, simcloud.Image) (Image, error){
+			"kernel": func(c *Cache, img simcloud.Image) (Image, error) {
+				return c.Current(t.Context(), GlanceURL(img.ID), time.Minute)
+			},
+			"disk": func(c *Cache, img simcloud.Image) (Image, error) {
+				s := sourceOf(img)
+				if img.Properties != nil {
+					s.Checksum = ""
+				}
+				return c.Get(t.Context(), s, time.Minute)
+			},
+		} {
+			c, cloud := glanceCache(t, time.Minute)
+			img.Data = noise(1, 100000)
+			img = cloud.AddImage(img)
+			first, err := get(c, img)
+			require.NoError(t, err)
+			c.Close()
+			dir := filepath.Dir(first.Path)
+			require.NoError(t, errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, partialFile), make([]byte, 50000), 0o600)))
+
+			again, err := get(newCache(t, c.cfg), img)
+			require.NoError(t, err, "%s, %s", name, kind)
+			data, err := os.ReadFile(again.Path)
+			require.NoError(t, err)
+			assert.Equal(t, sumOf(img.Data), sumOf(data), "%s, %s", name, kind)
+		}
+	}
 }

@@ -17,6 +17,7 @@ import (
 
 	"ferrite/deploy/imageserver/registry"
 	"ferrite/internal/confined"
+	"ferrite/internal/httprange"
 	"ferrite/internal/redact"
 	"ferrite/internal/urlhosts"
 	"ferrite/openstack"
@@ -31,7 +32,7 @@ func isTransient(err error) bool {
 	return errors.As(err, &transient{}) || openstack.Temporary(err) || registry.Temporary(err)
 }
 
-// errRange says that the server's file ends before the requested offset.
+// errRange says that the server does not send the requested range, usually because its file ends before it.
 var errRange = errors.New("the file is empty or shorter than before")
 
 func parseURL(text string) (*url.URL, error) {
@@ -93,7 +94,7 @@ func (c *Cache) request(ctx context.Context, source string, header http.Header) 
 		return nil, err
 	}
 	maps.Copy(req.Header, header)
-	res, err := client.Do(req)
+	res, err := httprange.Do(client.Do, req)
 	if errors.Is(err, urlhosts.ErrNotListed) {
 		return nil, errors.Unwrap(err)
 	}

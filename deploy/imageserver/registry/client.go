@@ -24,6 +24,7 @@ import (
 	"oras.land/oras-go/v2/registry/remote/errcode"
 
 	"ferrite/deploy/imageserver"
+	"ferrite/internal/httprange"
 	"ferrite/internal/urlhosts"
 )
 
@@ -156,10 +157,11 @@ func (s *session) get(ctx context.Context, path string, header http.Header) (*ht
 		return nil, err
 	}
 	maps.Copy(req.Header, header)
-	res, err := (&auth.Client{
+	client := &auth.Client{
 		Client: &http.Client{Transport: s, CheckRedirect: s.hosts.CheckRedirect}, Header: http.Header{"User-Agent": {"ferrite"}},
 		Credential: auth.StaticCredential(s.ref.Host(), s.login), Cache: s.tokens,
-	}).Do(req)
+	}
+	res, err := httprange.Do(client.Do, req)
 	switch {
 	case errors.Is(err, http.ErrSchemeMismatch) && s.client.cfg.PlainHTTP && s.scheme == "https":
 		s.scheme = "http"

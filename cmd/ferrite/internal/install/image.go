@@ -24,6 +24,7 @@ import (
 	"ferrite/deploy/imageserver/registry"
 	"ferrite/deploy/instance"
 	"ferrite/internal/diskimage"
+	"ferrite/internal/httprange"
 )
 
 // Image is what nodes are installed from, as instance_info names it.
@@ -231,7 +232,7 @@ func openWeb(ctx context.Context, web *http.Client, from string, most int64) (*h
 	if most > 0 {
 		req.Header.Set("Range", fmt.Sprintf("bytes=0-%d", most-1))
 	}
-	res, err := web.Do(req)
+	res, err := httprange.Do(web.Do, req)
 	if err != nil {
 		return nil, err
 	}
