@@ -59,10 +59,21 @@ type Host struct {
 	Hint   func(from netip.Addr) (nodes int, joined bool)
 	Demand func() Demand
 
+	// Networks holds what the names of networks have led to. It is for Start and later.
+	Networks Record
+
 	// Go runs a loop, and Serve a server, until the conductor stops. Those and the functions of OnStop end in reverse order.
 	Go     func(name string, run func(context.Context) error)
 	Serve  func(name string, s *http.Server, ln net.Listener)
 	OnStop func(name string, stop func(context.Context) error)
+}
+
+// Record is a small value that a driver shares with all conductors. It belongs to no node, and outlives restarts.
+type Record interface {
+	// Read returns the value in the local replica; nil = there is none. The caller must not change it.
+	Read() []byte
+	// Update commits what change makes of the current value, unless that is nil. It may call change several times.
+	Update(ctx context.Context, change func(current []byte) []byte) error
 }
 
 // Demand is what the power sweep asks for: one reading of each of its nodes in each interval.

@@ -21,6 +21,7 @@ type Kind struct {
 	Types   []string // in the catalog, best first
 	Version string   // of its API, as a path names it
 	Project bool     // the ID of the account's project follows the version
+	Roles   []string // that the account needs in a project, under the default policies from Zed until today
 
 	// Microversion is the oldest one that Ferrite can use, and is sent with every call; "" = none. Such a service is asked for its versions.
 	Microversion string
@@ -29,10 +30,10 @@ type Kind struct {
 // The services that Ferrite calls.
 var (
 	Identity = Kind{Name: "Keystone", Section: "keystone_authtoken", Types: []string{"identity"}, Version: "v3"}
-	Compute  = Kind{Name: "Nova", Section: "nova", Types: []string{"compute"}, Version: "v2.1", Microversion: "2.76"} // the first with power updates
-	Image    = Kind{Name: "Glance", Section: "glance", Types: []string{"image"}, Version: "v2"}
-	Network  = Kind{Name: "Neutron", Section: "neutron", Types: []string{"network"}, Version: "v2.0"}
-	Volume   = Kind{Name: "Cinder", Section: "cinder", Types: []string{"block-storage", "volumev3"}, Version: "v3", Project: true}
+	Compute  = Kind{Name: "Nova", Section: "nova", Types: []string{"compute"}, Version: "v2.1", Roles: adminAndService, Microversion: "2.76"} // the first with power updates
+	Image    = Kind{Name: "Glance", Section: "glance", Types: []string{"image"}, Version: "v2", Roles: []string{RoleAdmin}}
+	Network  = Kind{Name: "Neutron", Section: "neutron", Types: []string{"network"}, Version: "v2.0", Roles: adminAndService}
+	Volume   = Kind{Name: "Cinder", Section: "cinder", Types: []string{"block-storage", "volumev3"}, Version: "v3", Project: true, Roles: adminAndService}
 )
 
 // Values of auth_type, with keystoneauth's names.

@@ -25,6 +25,7 @@ type Error struct {
 	Status  int    // of the answer; 0 = there was none
 	Type    string // the service's name for the error, like "MacAddressInUse"; it may be empty
 	Message string // the service's text, as one short line
+	Advice  string // the next step; it may be empty
 	Err     error  // why there was no usable answer
 }
 
@@ -35,6 +36,9 @@ func (e *Error) Error() string {
 	text := fmt.Sprintf("%s answered %s with %d %s", e.Service, e.Call, e.Status, http.StatusText(e.Status))
 	if e.Message != "" {
 		text += ": " + e.Message
+	}
+	if e.Advice != "" {
+		text += " (" + e.Advice + ")"
 	}
 	return text
 }

@@ -213,7 +213,11 @@ func (s *Service) send(ctx context.Context, c Call, own *session) (*http.Respons
 	stop := time.AfterFunc(s.account.Timeout, func() { _ = r.Body.Close() })
 	defer stop.Stop()
 	body, _ := io.ReadAll(io.LimitReader(r.Body, 64<<10)) // the status is enough
-	return nil, refusal(s.kind.Name, c.String(), r.StatusCode, c.hideTokens(body, own))
+	refused := refusal(s.kind.Name, c.String(), r.StatusCode, c.hideTokens(body, own))
+	if r.StatusCode == http.StatusForbidden && c.As == "" {
+		refused.Advice = own.token.afterForbidden(s.kind)
+	}
+	return nil, refused
 }
 
 func (s *Service) failed(c Call, err error) error {

@@ -22,6 +22,9 @@ var JoinTokensKey = Key{Kind: KindSetting, ID: "join-tokens"}
 // TeardownsKey is the record of the limit on teardowns (T1). It is a setting, which every released version replicates without reading it.
 var TeardownsKey = Key{Kind: KindSetting, ID: "teardowns"}
 
+// NetworksKey is the record of what the names of Neutron networks have led to (A6). Released versions replicate it without reading it.
+var NetworksKey = Key{Kind: KindSetting, ID: "networks"}
+
 // HistoryKey is the key of an entry of a node's history. A node's keys sort by time.
 func HistoryKey(e *node.Entry) Key {
 	return Key{Kind: KindHistory, ID: fmt.Sprintf("%s/%020d-%s", e.Node, e.CreatedAt.UnixNano(), e.UUID)}

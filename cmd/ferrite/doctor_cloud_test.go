@@ -42,6 +42,10 @@ func TestDoctorChecksTheCloud(t *testing.T) {
 		cloud.AddNetwork(simcloud.Network{Name: name})
 	}
 	cloud.AddUser(simcloud.User{Name: "weak", Project: simcloud.ServiceProject, Roles: []string{"service"}})
+	cloud.AddUser(simcloud.User{Name: "old", Project: simcloud.ServiceProject, Roles: []string{"admin"}})
+	cloud.AddUser(simcloud.User{Name: "member", Project: simcloud.ServiceProject, Roles: []string{"member"}})
+	cloud.AddUser(simcloud.User{Name: "system", Roles: []string{"admin", "service"}})
+	byUUID := cloud.AddNetwork(simcloud.Network{}).ID
 	account := func(section, user, password string) string {
 		return fmt.Sprintf("[%s]\nauth_url = %s\nusername = %s\npassword = %s\nproject_name = %s\n", section, cloud.AuthURL(), user, password, simcloud.ServiceProject)
 	}
@@ -54,13 +58,20 @@ func TestDoctorChecksTheCloud(t *testing.T) {
 		want map[string]string
 	}{
 		"no sections": {"", map[string]string{"Glance: sign-in": "^$", "Nova: sees the nodes": "^$"}},
-		"networks": {good("neutron") + "provisioning_network = provisioning\ncleaning_network = twice\nrescuing_network = absent\n" + good("glance"), map[string]string{
-			"Neutron: sign-in": "^ok", "Neutron: roles": "^ok", "Neutron: reachable": "^ok", "Neutron: provisioning_network": "^ok",
-			"Neutron: cleaning_network": "^fail.*twice", "Neutron: rescuing_network": "^fail.*absent", "Glance: images": "^fail: boot_listen is empty",
+		"networks": {good("neutron") + "provisioning_network = provisioning\ncleaning_network = twice\nrescuing_network = absent\nservicing_network = " + byUUID + "\n" + good("glance"), map[string]string{
+			"Neutron: sign-in": "^ok", "Neutron: roles": "^ok", "Neutron: reachable": "^ok", "Neutron: servicing_network": "^ok",
+			"Neutron: provisioning_network": "^warn.*of project admin.*given by a name",
+			"Neutron: cleaning_network":     "^fail.*twice", "Neutron: rescuing_network": "^fail.*absent", "Glance: images": "^fail: boot_listen is empty",
 		}},
 		"accounts": {account("cinder", simcloud.ServiceUser, "mistyped") + account("neutron", "weak", simcloud.Password) + good("glance") + "endpoint_override = " + healthy.URL + "\n" + good("nova") + "region_name = Nowhere\n", map[string]string{
-			"Cinder: sign-in": "^fail.*401", "Neutron: roles": "^fail: service", "Neutron: cleaning_network": "^warn: none is set",
+			"Cinder: sign-in": "^fail.*401", "Neutron: roles": "^warn: service: Neutron hides", "Neutron: other projects": "^$", "Neutron: cleaning_network": "^warn: none is set",
 			"Glance: reachable": "^fail.*404", "Nova: sign-in": "^warn.*Nowhere",
+		}},
+		"roles": {account("neutron", "old", simcloud.Password) + account("glance", "old", simcloud.Password) + account("cinder", "member", simcloud.Password), map[string]string{
+			"Neutron: roles": "^warn: admin.*refuses to bind", "Glance: roles": "^ok", "Cinder: roles": "^fail: member",
+		}},
+		"system scope": {"[neutron]\nauth_url = " + cloud.AuthURL() + "\nusername = system\npassword = secret\nsystem_scope = all\n", map[string]string{
+			"Neutron: roles": "^warn.*system scope", "Neutron: reachable": "^fail.*403.*set neutron.project_name",
 		}},
 		"half an account": {"[DEFAULT]\nboot_listen = 127.0.0.1:0\n[glance]\nauth_url = " + cloud.AuthURL(), map[string]string{"settings: valid": "^fail: glance.username is empty"}},
 		"no elevation":    {keystone, map[string]string{"Nova: sees the nodes": "^warn: rbac_service_role_elevated_access is off", "Glance: images": "^$"}},
@@ -73,6 +84,13 @@ func TestDoctorChecksTheCloud(t *testing.T) {
 		}
 	}
 	assert.Empty(t, cloud.Writes(simcloud.Neutron))
+
+	kept := cloud.AddNetwork(simcloud.Network{Name: "twice", Project: "operators"}).ID
+	remembers := httptest.NewServer(ward{metrics: `conductor_neutron_network_info{name="twice",network="` + kept + `",project="operators"} 1` + "\n"})
+	defer remembers.Close()
+	assert.Regexp(t, "^warn: network "+kept, examined(t, remembers.URL, good("neutron")+"cleaning_network = twice\n")["Neutron: cleaning_network"])
+	cloud.SetPolicies(simcloud.Zed)
+	assert.Regexp(t, "^fail.*wanted admin", examined(t, healthy.URL, account("neutron", "weak", simcloud.Password))["Neutron: other projects"])
 
 	blind := httptest.NewServer(ward{metrics: "conductor_api_blind_lists_total 3\n"})
 	defer blind.Close()

@@ -59,10 +59,10 @@ func (m Metrics) Count(name string, labels ...string) int {
 	return int(v)
 }
 
-// Label is a label of the first series of that name.
-func (m Metrics) Label(name, key string) string {
+// Label is a label of the first series of that name with these labels.
+func (m Metrics) Label(name, key string, labels ...string) string {
 	for _, s := range m {
-		if matches(s, name, nil) {
+		if matches(s, name, labels) {
 			return label(s, key)
 		}
 	}

@@ -155,11 +155,10 @@ func (w *work) unlessGone(ctx context.Context, id, project string, failure error
 		return failure
 	}
 	t, err := w.service.Session(ctx)
-	admin := slices.ContainsFunc(t.Roles, func(role string) bool { return strings.EqualFold(role, "admin") })
-	if err != nil || admin || t.UserID == "" || project != "" && project == t.ProjectID { // without Keystone there is no user
+	if err != nil || t.Has(openstack.RoleAdmin) || t.UserID == "" || project != "" && project == t.ProjectID { // without Keystone there is no user
 		return err
 	}
-	return fmt.Errorf("%w, which does not show that the volume is gone: user %s of [cinder] has the roles %q: wanted admin", failure, t.User, t.Roles)
+	return fmt.Errorf("%w, which does not show that the volume is gone: user %s of [cinder] has the roles %s: wanted admin", failure, t.User, t.RoleList())
 }
 
 // detach ends an attachment that was made with os-attach.

@@ -4,10 +4,12 @@
 package neutron
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"ferrite/openstack"
 )
@@ -16,6 +18,7 @@ import (
 type Finding struct {
 	Subject string // "account", or the key of a setting
 	Text    string // what was found, if Err is nil
+	UUID    string // of a network that the setting gives by its name, if Err is nil
 	Err     error  // what is wrong, with the next step
 }
 
@@ -34,33 +37,40 @@ func Check(ctx context.Context, cfg Config) []Finding {
 	all := []Finding{{Subject: "account", Text: "Neutron accepts it", Err: c.seesAll(ctx)}}
 	for _, p := range cfg.purposes() {
 		if p.network != "" {
-			text, err := c.checkNetwork(ctx, p)
-			all = append(all, Finding{"neutron." + p.key(), text, err})
+			f := Finding{Subject: "neutron." + p.key()}
+			var found *network
+			if found, f.Err = c.checkNetwork(ctx, p); f.Err == nil {
+				f.Text = fmt.Sprintf("network %s of project %s, on the physical networks: %s", found.ID, found.Project, cmp.Or(strings.Join(found.physnets(), ", "), "none"))
+			}
+			if f.Err == nil && !isUUID(p.network) {
+				f.UUID = found.ID
+			}
+			all = append(all, f)
 		}
 	}
 	if cfg.DHCP.Provider == "neutron" {
 		base, err := cfg.DHCP.baseURL()
-		all = append(all, Finding{"dhcp.dhcp_provider", "Neutron sends machines to " + base, err})
+		all = append(all, Finding{Subject: "dhcp.dhcp_provider", Text: "Neutron sends machines to " + base, Err: err})
 	}
 	return all
 }
 
-func (c *client) checkNetwork(ctx context.Context, p purpose) (string, error) {
+func (c *client) checkNetwork(ctx context.Context, p purpose) (*network, error) {
 	found, err := c.network(ctx, p.network)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	subnets, err := list[subnet](ctx, c, "subnets", url.Values{"network_id": {found.ID}})
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	if len(subnets) == 0 {
-		return "", fmt.Errorf("network %s has no subnet, so a ramdisk gets no address: create one", found.ID)
+		return nil, fmt.Errorf("network %s has no subnet, so a ramdisk gets no address: create one", found.ID)
 	}
 	for _, id := range p.groups {
 		if err := c.service.Do(ctx, openstack.Call{Method: http.MethodGet, Path: "security-groups/" + url.PathEscape(id)}, nil); err != nil {
-			return "", fmt.Errorf("neutron.%s_security_groups: %w", p.key(), err)
+			return nil, fmt.Errorf("neutron.%s_security_groups: %w", p.key(), err)
 		}
 	}
-	return fmt.Sprintf("network %s, on the physical networks %q", found.ID, found.physnets()), nil
+	return found, nil
 }

@@ -27,6 +27,7 @@ const (
 type client struct {
 	service *openstack.Service
 	cfg     *Config
+	memory  Memory // nil = names are not remembered
 }
 
 func newClient(cfg *Config) (*client, error) {
@@ -37,7 +38,7 @@ func newClient(cfg *Config) (*client, error) {
 	if cfg.Transport != nil {
 		s.Via(cfg.Transport)
 	}
-	return &client{s, cfg}, nil
+	return &client{s, cfg, cfg.Memory}, nil
 }
 
 // list returns all pages of a collection. Only the marker is taken from a link, whose host may be one behind a proxy.
@@ -115,42 +116,9 @@ func (n *network) physnets() []string {
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" })
 }
 
-// network finds a network by its UUID or name. Any project may give its own network the same name, so several matches are an error.
-func (c *client) network(ctx context.Context, nameOrID string) (*network, error) {
-	if isUUID(nameOrID) {
-		var answer struct{ Network network }
-		err := c.service.Do(ctx, openstack.Call{Method: http.MethodGet, Path: "networks/" + strings.ToLower(nameOrID)}, &answer)
-		return &answer.Network, err
-	}
-	filter := url.Values{"name": {nameOrID}}
-	found, err := list[network](ctx, c, "networks", filter)
-	switch {
-	case err != nil:
-		return nil, err
-	case len(found) == 0:
-		return nil, fmt.Errorf("the answer of Neutron to GET /networks?%s has no network: check the name, and that the account has the role admin", filter.Encode())
-	case len(found) > 1:
-		return nil, fmt.Errorf("the answer of Neutron to GET /networks?%s has %d networks, such as %s and %s: name the right one by its UUID",
-			filter.Encode(), len(found), found[0].ID, found[1].ID)
-	}
-	return found[0], nil
-}
-
 // subnet is what Neutron shows of a subnet.
 type subnet struct {
 	ID      string `json:"id"`
 	Version int    `json:"ip_version"`
 	V6Mode  string `json:"ipv6_address_mode"`
-}
-
-// seesAll returns an error unless the account sees the ports of all projects. Neutron answers 404 for a port that it hides, too.
-func (c *client) seesAll(ctx context.Context) error {
-	if c.cfg.Account.Auth == openstack.None {
-		return nil
-	}
-	t, err := c.service.Session(ctx)
-	if err == nil && !slices.ContainsFunc(t.Roles, func(role string) bool { return strings.EqualFold(role, "admin") }) {
-		return fmt.Errorf("user %s of [neutron] has the roles %q: wanted admin, to see and bind the ports of other projects", t.User, t.Roles)
-	}
-	return err
 }

@@ -43,6 +43,7 @@ type Config struct {
 
 	DHCP DHCP
 
+	Memory    Memory            // for Check; a conductor uses its log
 	Transport http.RoundTripper // nil = the network
 }
 
@@ -84,6 +85,16 @@ func (c *Config) purposes() []purpose {
 		{"inspect", "inspection", c.Inspection, c.InspectionGroups},
 		{"service", "servicing", c.Servicing, c.ServicingGroups},
 	}
+}
+
+// networkNames returns the settings' networks that are not given by UUID.
+func (c *Config) networkNames() (names []string) {
+	for _, p := range c.purposes() {
+		if p.network != "" && !isUUID(p.network) && !slices.Contains(names, p.network) {
+			names = append(names, p.network)
+		}
+	}
+	return names
 }
 
 // purpose returns the network of a node's flow.

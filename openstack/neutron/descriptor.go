@@ -28,6 +28,7 @@ func Describe(cfg *Config) bmc.Descriptor {
 		skills.OperatorKeys = append(skills.OperatorKeys, p.key())
 	}
 	var c *client
+	memory := &origins{names: cfg.networkNames()}
 	flat.New = func() *bmc.Driver { return (&driver{client: c}).serve() }
 	isolating := skills
 	isolating.Isolates = true
@@ -35,11 +36,13 @@ func Describe(cfg *Config) bmc.Descriptor {
 	return bmc.Descriptor{
 		Interfaces: []bmc.Interface{flat, isolated},
 		Validate:   cfg.Validate,
+		Metrics:    memory.metrics,
 		Start: func(h bmc.Host) (err error) {
 			if c, err = newClient(cfg); err != nil {
 				return err
 			}
 			h.OnStop("Neutron", func(context.Context) error { c.service.Close(); return nil })
+			memory.start(h, c)
 			return nil
 		},
 	}

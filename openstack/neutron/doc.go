@@ -12,6 +12,8 @@
 // and only then adds what is missing. So any owner may repeat it, whatever has changed since. The conductor's own ports are found by the
 // node that they are bound to, and not by a record that a crash could lose.
 //
+// A network that is given by name is looked up only in projects that the operator has chosen; the log remembers them (see [Origin]).
+//
 // # Concurrency
 //
 // The drivers keep no state about nodes. Each write follows a check of the permit, and PUT and DELETE name the revision that they have

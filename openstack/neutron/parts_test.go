@@ -325,7 +325,7 @@ func TestARunningInstanceStaysWhereItIsIfItsFlowCannotBegin(t *testing.T) {
 		r.attach("tenant")
 		r.run(node.Deploying, partTenant)
 		r.node.PowerState = node.PowerOn
-		r.cloud.AddNetwork(simcloud.Network{Name: "rescuing", Project: "demo"})
+		r.cloud.AddNetwork(simcloud.Network{Name: "rescuing"})
 		r.fails(node.Rescuing, partFind, "has 2 networks")
 		r.run(node.RescueFailed, partLeave)
 		r.in("tenant")

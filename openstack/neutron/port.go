@@ -86,7 +86,7 @@ func (c *client) portCall(ctx context.Context, call openstack.Call) (*port, erro
 		return nil, err
 	}
 	if answer.Port.ID == "" || answer.Port.VIFType == "" {
-		return nil, fmt.Errorf("the answer of Neutron to %s shows no binding: wanted the role admin for the account of [neutron]", call)
+		return nil, fmt.Errorf("the answer of Neutron to %s shows no binding: wanted the roles admin and service for the account of [neutron]", call)
 	}
 	return &answer.Port, nil
 }

@@ -28,15 +28,15 @@ type Commands interface {
 
 // Limiter applies one conductor's max_teardowns_per_hour to the cluster's count (T1).
 type Limiter struct {
-	limit int // 0 = off
-	store persistence.Store
-	log   *slog.Logger
-	turn  chan struct{} // held during a commit, so that only other conductors cause conflicts
+	limit  int // 0 = off
+	store  persistence.Store
+	log    *slog.Logger
+	record *persistence.Setting
 }
 
 // NewLimiter returns a Limiter that keeps its count in a store.
 func NewLimiter(store persistence.Store, limit int, log *slog.Logger) *Limiter {
-	return &Limiter{limit: limit, store: store, log: log, turn: make(chan struct{}, 1)}
+	return &Limiter{limit: limit, store: store, log: log, record: persistence.NewSetting(store, persistence.TeardownsKey)}
 }
 
 // Guard returns next behind the limit. The replica must be fresh when a request arrives (R2).

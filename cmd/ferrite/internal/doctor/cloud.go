@@ -22,7 +22,6 @@ type cloudService struct {
 	kind    openstack.Kind
 	account openstack.Account
 	list    string // a collection that every account may read
-	admin   string // what fails without the role admin
 
 	token    openstack.Token // zero if the sign-in has failed, or none is needed
 	findings []doctor.Finding
@@ -40,10 +39,10 @@ func (e *examination) cloud() {
 		}
 		e.settings.Fill(&a)
 		services = slices.DeleteFunc([]*cloudService{
-			{kind: openstack.Image, account: a.Glance, list: "images", admin: "the private images of other projects cannot be deployed"},
-			{kind: openstack.Network, account: a.Neutron, list: "networks", admin: "ports cannot be bound"},
-			{kind: openstack.Volume, account: a.Cinder, list: "volumes", admin: "the volumes of other projects cannot be attached"},
-			{kind: openstack.Compute, account: a.Nova, list: "flavors", admin: "power updates are refused"},
+			{kind: openstack.Image, account: a.Glance, list: "images"},
+			{kind: openstack.Network, account: a.Neutron, list: "networks"},
+			{kind: openstack.Volume, account: a.Cinder, list: "volumes"},
+			{kind: openstack.Compute, account: a.Nova, list: "flavors"},
 		}, func(s *cloudService) bool {
 			return !s.account.Enabled() || s.kind.Section == "nova" && !e.cfg.NovaPower
 		})
@@ -95,12 +94,12 @@ func (e *examination) service(s *cloudService) {
 		err = fmt.Errorf("the answer has no list of %s", s.list)
 	}
 	if err != nil {
-		add(fail("reachable", endpoint+": "+err.Error(), s.kind.Name+" there", endpointAdvice(section, err)))
+		add(fail("reachable", endpoint+": "+err.Error(), s.kind.Name+" there", endpointAdvice(s.kind, err)))
 		return
 	}
 	add(area.OK("reachable", "%s answers", endpoint))
 	if section == "neutron" {
-		add(e.networks(ctx)...)
+		add(e.networks(ctx, s.token)...)
 	}
 }
 
@@ -122,44 +121,26 @@ func signInAdvice(section string, err error) string {
 	}
 }
 
-func endpointAdvice(section string, err error) string {
+func endpointAdvice(k openstack.Kind, err error) string {
 	if status := openstack.Status(err); status == http.StatusUnauthorized || status == http.StatusForbidden {
-		return fmt.Sprintf("give [%s] an account with the role admin in a project, and an application credential no access rules", section)
+		return fmt.Sprintf("give [%s] an account with the role %s in a project, and an application credential no access rules", k.Section, strings.Join(k.Roles, " and the role "))
 	}
-	return fmt.Sprintf(`check the service and the network to it, and correct its endpoint ("openstack endpoint list"), %[1]s.endpoint_override or %[1]s.cafile`, section)
-}
-
-// roles judges the account's roles by the services' default policies.
-func (s *cloudService) roles(area doctor.Area, fail func(check, found, wanted, do string) doctor.Finding) doctor.Finding {
-	t := s.token
-	has := func(role string) bool {
-		return slices.ContainsFunc(t.Roles, func(r string) bool { return strings.EqualFold(r, role) })
-	}
-	grant := func(role string) string {
-		if t.System {
-			return fmt.Sprintf("openstack role add --user %s --system all %s", t.UserID, role)
-		}
-		return fmt.Sprintf("openstack role add --user %s --project %s %s", t.UserID, t.ProjectID, role)
-	}
-	found := strings.Join(slices.Sorted(slices.Values(t.Roles)), ", ")
-	switch {
-	case !has("admin") && (!has("service") || s.kind.Section == "neutron"): // only an admin can tell a deleted port from a hidden one
-		return fail("roles", found+": "+s.admin, "admin", grant("admin"))
-	case !has("admin"):
-		return area.Warn("roles", found+": "+s.admin+", unless the policy of "+s.kind.Name+" trusts the role service", "admin", grant("admin"))
-	case s.kind.Section == "cinder" && !has("service"):
-		return area.Warn("roles", found+": Cinder may refuse to detach volumes", "admin and service", grant("service"))
-	}
-	return area.OK("roles", "%s", found)
+	return fmt.Sprintf(`check the service and the network to it, and correct its endpoint ("openstack endpoint list"), %[1]s.endpoint_override or %[1]s.cafile`, k.Section)
 }
 
 // networks reports what Neutron says about the networks of the settings, and whether its DHCP options can name a boot server.
-func (e *examination) networks(ctx context.Context) (all []doctor.Finding) {
+func (e *examination) networks(ctx context.Context, t openstack.Token) (all []doctor.Finding) {
 	const area doctor.Area = "Neutron"
-	for _, f := range neutron.Check(ctx, e.cfg.Neutron) {
+	cfg := e.cfg.Neutron
+	cfg.Memory = reportedOrigins{e.metrics}
+	for _, f := range neutron.Check(ctx, cfg) {
 		_, check, _ := strings.Cut(f.Subject, ".")
 		switch {
+		case f.Subject == "account" && f.Err != nil && t.Has(openstack.RoleService):
+			all = append(all, area.Fail("other projects", f.Err.Error(), "an account that sees all ports", grant(t, openstack.RoleAdmin)))
 		case f.Subject == "account": // the sign-in and the roles have findings of their own
+		case f.Err == nil && f.UUID != "":
+			all = append(all, area.Warn(check, f.Text+"; it is given by a name, which any project can use too", "a UUID", fmt.Sprintf("check the project, and set %s = %s", f.Subject, f.UUID)))
 		case f.Err == nil:
 			all = append(all, area.OK(check, "%s", f.Text))
 		case strings.HasSuffix(check, "_network"):
@@ -179,3 +160,13 @@ func (e *examination) networks(ctx context.Context) (all []doctor.Finding) {
 	}
 	return all
 }
+
+// reportedOrigins is what the running conductor remembers about the names of networks. Without one it is empty.
+type reportedOrigins struct{ metrics doctor.Metrics }
+
+func (r reportedOrigins) Recall(name string) neutron.Origin {
+	label := func(key string) string { return r.metrics.Label(neutron.OriginMetric, key, "name", name) }
+	return neutron.Origin{Network: label("network"), Project: label("project")}
+}
+
+func (reportedOrigins) Remember(context.Context, string, neutron.Origin) {}
