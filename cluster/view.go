@@ -21,6 +21,7 @@ type Member struct {
 	Group       string `json:"g,omitempty"` // conductor_group that it serves
 	Draining    bool   `json:"d,omitempty"` // gets nothing new and hands over what it has
 	Cordoned    bool   `json:"c,omitempty"` // gets nothing new and keeps what it has
+	CDNetworks  bool   `json:"h,omitempty"` // it puts a network driver's addresses on CDs; false = an old version
 	Kept        string `json:"k,omitempty"` // a cordoned member's share, as encoded by View.Hold
 	Cut         bool   `json:"x,omitempty"` // has no contact to the log's leader: what it holds may be claimed (S7)
 	Full        bool   `json:"u,omitempty"` // its disk is nearly full: it refuses changes of its nodes

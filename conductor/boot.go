@@ -29,12 +29,12 @@ import (
 // listenBoot starts the boot server and its image cache.
 func (c *Conductor) listenBoot() error {
 	c.cfg.Direct.Drivers, c.cfg.Direct.MACs = c.catalog.Drivers, c.macs
-	c.cfg.Direct.Drives = &c.shelf
+	c.cfg.Direct.Drives, c.cfg.Direct.InstanceNetwork = &c.shelf, c.instanceNetwork
 	c.cfg.Direct.Disks = func(uuid string) []any { return persistence.DisksOf(c.store, uuid) }
 	s := &bootserver.Server{
 		Config: c.cfg.Boot, Store: c.servingStore, Keys: c.clusterKeys, Logger: c.log, Do: entry{c}.Do,
-		DefaultImage: c.cfg.Direct.DefaultImage,
-		BootFiles:    c.cfg.Direct.BootFiles, ReadyISO: c.cfg.Direct.ReadyISO, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
+		DefaultImage: c.cfg.Direct.DefaultImage, Drivers: c.catalog.Drivers,
+		BootFiles: c.cfg.Direct.BootFiles, ReadyISO: c.cfg.Direct.ReadyISO, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
 	}
 	s.DiskImage = func(n *node.Node) (imagecache.Source, bool) { return c.cfg.Direct.ImageInUse(n) } // with the cache that is set below
 	c.cfg.Redfish.Firmware = s

@@ -48,7 +48,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 		return nil, errors.Join(err, raft.Close())
 	}
 	m := cluster.Member{
-		Name: c.cfg.Name, Incarnation: c.incarnation, Group: c.cfg.Group, API: c.advertisedAPI(),
+		Name: c.cfg.Name, Incarnation: c.incarnation, Group: c.cfg.Group, API: c.advertisedAPI(), CDNetworks: true,
 		Raft: c.reach(raft.Addr().String()), Remote: c.transport.Addr(), Joining: true, Fresh: fresh, Expect: x.Expect, Version: c.cfg.Version,
 		FlowParts: c.flowParts(),
 	}

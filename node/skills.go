@@ -31,6 +31,7 @@ type Skills struct {
 	Steps         []StepRow // the flow steps that it runs
 	VIFs          bool      // network: it keeps where virtual interfaces are attached
 	Isolates      bool      // network: agents run in networks that an instance must never be in
+	Addresses     bool      // network: it knows the addresses of agents and instances, and is a bmc.NetworkDescriber
 	Volumes       bool      // storage: it attaches volumes in a service, with the conductors' account
 	Reach         Reach     // power
 

@@ -80,12 +80,24 @@ func (s *Server) PrepareISO(ctx context.Context, n *node.Node, wait time.Duratio
 	if err != nil {
 		return err
 	}
-	return cd.Close()
+	if s.expectsNetwork(n) {
+		_, err = s.template(ctx, n, true, wait)
+	}
+	return errors.Join(err, cd.Close())
 }
 
-// networkOfCD returns the network data on a node's CD. The agent gets the node's own. Without DHCP it needs some address, so during a
-// deployment it borrows that of the instance, unless a lessee may have chosen that.
+// expectsNetwork reports whether a network driver may add network data to a node's CD, which it does only once the machine is off.
+func (s *Server) expectsNetwork(n *node.Node) bool {
+	forAgent := !n.BootsInstance() && s.ReadyISO(n) == ""
+	return forAgent && n.NeedsCDNetwork() && s.Drivers.Of(n, "network").Addresses
+}
+
+// networkOfCD returns the network data on a node's CD. The agent gets the node's own, or else that of its network driver. Without DHCP
+// it needs some address, so during a deployment it borrows that of the instance, unless a lessee may have chosen that.
 func networkOfCD(n *node.Node) map[string]any {
+	if made := n.CDNetwork(); made != nil && !n.BootsInstance() {
+		return made
+	}
 	deploys := slices.Contains([]node.State{node.Deploying, node.WaitCallBack, node.DeployHold}, n.ProvisionState)
 	borrows := deploys && len(n.NetworkData) == 0 && n.Lessee == ""
 	if borrows || n.BootsInstance() {
@@ -95,7 +107,7 @@ func networkOfCD(n *node.Node) map[string]any {
 }
 
 // template returns the ISO template that all nodes with the same files share.
-func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration) (image.Image, error) {
+func (s *Server) template(ctx context.Context, n *node.Node, network bool, wait time.Duration) (image.Image, error) {
 	kernel, ramdisk := s.BootFiles(n)
 	loaders, err := s.bootloaders(n)
 	if err != nil {
@@ -105,7 +117,7 @@ func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration)
 	if err != nil {
 		return image.Image{}, err
 	}
-	name, network := "ISO template 2", len(networkOfCD(n)) > 0 // raise the number when the layout changes
+	name := "ISO template 2" // raise the number when the layout changes
 	if network {
 		name += " with network data"
 	}
@@ -159,7 +171,7 @@ func (s *Server) OpenISO(ctx context.Context, n *node.Node, wait time.Duration) 
 	if err != nil {
 		return nil, err
 	}
-	template, err := s.template(ctx, n, wait)
+	template, err := s.template(ctx, n, len(networkOfCD(n)) > 0, wait)
 	if err != nil {
 		return nil, err
 	}

@@ -76,6 +76,8 @@ type Server struct {
 	BootFiles func(*node.Node) (kernel, ramdisk string)
 	// ReadyISO returns the URL of a ready-made ISO image that a node boots instead, or "".
 	ReadyISO func(*node.Node) string
+	// Drivers say whether a node's network driver adds network data to its CD.
+	Drivers node.Drivers
 	// DiskImage returns the image that a node is being deployed from, if the cache serves it.
 	DiskImage func(*node.Node) (image.Source, bool)
 	// DefaultImage reports whether the settings name a Glance image as a kernel or a ramdisk; nil = they name none.

@@ -35,6 +35,10 @@ type Config struct {
 	Disks func(node string) []any
 	// Drives reads the config drives that lie outside their nodes' records.
 	Drives DriveReader
+	// InstanceNetwork returns the network data of a node whose network driver has the skill Addresses; nil = it has no address.
+	InstanceNetwork func(ctx context.Context, n *node.Node) (map[string]any, error)
+	// KeepDrives leaves a config drive without network data as it is.
+	KeepDrives bool `setting:"disable_configdrive_check"`
 
 	// StepFailed gets the archive of logs that was fetched after a failed step, or why there is none. It may be nil.
 	StepFailed func(n *node.Node, archive string, problem error)
@@ -100,11 +104,12 @@ func deployDriver(d deployer) *bmc.Driver {
 
 // runner talks to the agents.
 type runner struct {
-	cfg     Config
-	agents  *agent.Agents
-	sources *sources
-	drives  byteshare.Pool // bounds the stored config drives that are in memory
-	waited  sync.Map       // ids of commands that were polled closely; later a heartbeat prompts each poll
+	cfg      Config
+	agents   *agent.Agents
+	sources  *sources
+	drives   byteshare.Pool // bounds the stored config drives that are in memory
+	networks sync.Map       // the network data for config drives, by StepCall.Run
+	waited   sync.Map       // ids of commands that were polled closely; later a heartbeat prompts each poll
 }
 
 // flows maps a node's state to the agent's name for the flow, which is part of its command names.

@@ -37,6 +37,9 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall, co
 		if c.Node, err = r.withStoredDrive(r.sources.withFetchedDrive(ctx, c.Node)); err != nil {
 			return bmc.StepResult{}, bmc.LastingError{Err: err}
 		}
+		if c.Node, err = r.withDriveNetwork(ctx, c); err != nil {
+			return bmc.StepResult{}, err
+		}
 	}
 	if c, err = complete(ctx, c); err != nil {
 		return bmc.StepResult{}, err

@@ -250,6 +250,7 @@ var Options = []Option{
 	{Key: "tftp_listen", Kind: String, Help: "UDP address at which iPXE is served by TFTP, like 0.0.0.0:69 (default: none)"},
 	{Key: "proxy_dhcp_interfaces", Kind: List, Help: "network interfaces on which proxy-DHCP names boot files, beside the site's DHCP server; needs tftp_listen (default: none)"},
 	{Key: "image_download_source", Kind: Enum, Default: "http", Allowed: []string{"http", "local", "swift"}, Help: "where agents get images, unless a node says otherwise: http = from image_source, local = from the conductors' cache, which needs boot_listen; swift is treated as http. Images in Glance always come from the cache"},
+	{Key: "disable_configdrive_check", Kind: Bool, Default: "false", Help: "leave a config drive without network data as it is, instead of adding the addresses of the node's Neutron ports"},
 	{Key: "ignore_project_check_for_admin_tasks", Kind: Bool, Default: "true", Help: "callers with the role admin may use the Glance images of any project"},
 	{Key: "allow_image_access_via_auth_token", Kind: Bool, Default: "false", Help: "callers may use every image that Glance shows them, such as their project's private ones"},
 	{Key: "permitted_image_formats", Kind: List, Default: "raw,gpt,qcow2,iso", Help: "formats of disk images that may be deployed; gpt is a raw image with a partition table, which raw includes"},

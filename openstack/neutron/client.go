@@ -28,6 +28,8 @@ type client struct {
 	service *openstack.Service
 	cfg     *Config
 	memory  Memory // nil = names are not remembered
+
+	mixedCDs func() bool // see bmc.Host; it may be nil
 }
 
 func newClient(cfg *Config) (*client, error) {
@@ -38,7 +40,7 @@ func newClient(cfg *Config) (*client, error) {
 	if cfg.Transport != nil {
 		s.Via(cfg.Transport)
 	}
-	return &client{s, cfg, cfg.Memory}, nil
+	return &client{service: s, cfg: cfg, memory: cfg.Memory}, nil
 }
 
 // list returns all pages of a collection. Only the marker is taken from a link, whose host may be one behind a proxy.
@@ -100,6 +102,7 @@ func refused(err error, kind string) bool {
 type network struct {
 	ID       string `json:"id"`
 	Project  string `json:"project_id"`
+	MTU      int    `json:"mtu"`
 	Physnet  string `json:"provider:physical_network"`
 	Segments []struct {
 		Physnet string `json:"provider:physical_network"`

@@ -27,6 +27,7 @@ func Describe(cfg *Config) bmc.Descriptor {
 	for _, p := range cfg.purposes() {
 		skills.OperatorKeys = append(skills.OperatorKeys, p.key())
 	}
+	skills.Addresses = true
 	var c *client
 	memory := &origins{names: cfg.networkNames()}
 	flat.New = func() *bmc.Driver { return (&driver{client: c}).serve() }
@@ -42,6 +43,7 @@ func Describe(cfg *Config) bmc.Descriptor {
 				return err
 			}
 			h.OnStop("Neutron", func(context.Context) error { c.service.Close(); return nil })
+			c.mixedCDs = h.MixedCDs
 			memory.start(h, c)
 			return nil
 		},

@@ -86,6 +86,9 @@ func (d *driver) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 	calls, cancel := d.service.Deadline(ctx)
 	defer cancel()
 	err := step(j, calls)
+	if err == nil {
+		err = j.noteCDNetwork(calls, c.Step.Step)
+	}
 	if err == nil && j.pause > 0 && !ctxtime.Sleep(ctx, j.pause) {
 		err = ctx.Err()
 	}
