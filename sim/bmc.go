@@ -50,6 +50,9 @@ type BMC struct {
 	httpBoot   string    // URL that a network boot fetches instead of asking DHCP
 	solFault   SOLFault
 	serial     *serial // nil until the console is used
+
+	bridgeFault BridgeFault
+	relayed     uint32 // messages for the blade since that was set
 }
 
 // boot is the system boot options that matter (IPMI 28.13): parameter 5 and what keeps it.
@@ -181,6 +184,9 @@ func (b *BMC) switchPower(on bool) {
 	if !on && b.serial != nil {
 		b.serial.machine.Off()
 	}
+	if b.isController() { // it has no machine
+		return
+	}
 	if changed := b.f.onPower.Load(); changed != nil && on != was {
 		(*changed)(b.index, on)
 	}
@@ -199,7 +205,7 @@ func (b *BMC) start() {
 		device, _ := b.bootDevice()
 		b.serial.boot(device)
 	}
-	if b.f.machines != nil {
+	if b.f.machines != nil && !b.isController() {
 		b.f.machines.Boot(b.index, b.firmwareBoots())
 	}
 	if d := b.flags(); d[0]&0x80 != 0 && d[0]&0x40 == 0 && b.heeds() {

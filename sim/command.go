@@ -45,7 +45,7 @@ const (
 
 // message executes one IPMI message and writes the reply message; 0 = malformed. s is nil outside of a session.
 func (b *BMC) message(s *session, from netip.AddrPort, m, out []byte) int {
-	if len(m) < 7 || sum(m[:3]) != 0 || sum(m[3:]) != 0 {
+	if !wellFormed(m) {
 		return 0
 	}
 	netfn, cmd, data := m[1]>>2, m[5], m[6:len(m)-1]

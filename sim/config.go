@@ -4,6 +4,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"net/netip"
@@ -30,6 +31,10 @@ type Config struct {
 
 	SOLFaults  map[SOLFault]float64 // share of BMCs with each fault of the console; independent of Faults
 	SOLRetries int                  // how often unacknowledged console output is repeated; 0 = as the kind of BMC does
+
+	Blades       int                     // BMCs in each chassis, behind one controller; 0 = each BMC has an address of its own
+	Dual         bool                    // a transit controller stands between the chassis controller and each blade
+	BridgeFaults map[BridgeFault]float64 // share of blades with each fault of the way there
 
 	Hardware func(i int) Hardware // describes machine i; nil = all are plain
 
@@ -76,13 +81,16 @@ func (c Config) validate() error {
 	if err := checkFaults(c.SOLFaults); err != nil {
 		return err
 	}
-	last := add(c.AddressBase, c.BMCs-1)
+	if err := c.validateBlades(); err != nil {
+		return err
+	}
+	last := add(c.AddressBase, cmp.Or(c.controllers(), c.BMCs)-1)
 	if !last.IsLoopback() {
 		return fmt.Errorf("%d BMCs from %s end at %s: wanted all in 127.0.0.0/8", c.BMCs, c.AddressBase, last)
 	}
 	if host, _, err := net.SplitHostPort(c.Listen); err == nil { // a wrong one fails when it is used
 		ip, err := netip.ParseAddr(host)
-		if err == nil && !ip.IsUnspecified() && (ip != c.AddressBase || c.BMCs > 1) {
+		if err == nil && !ip.IsUnspecified() && (ip != c.AddressBase || last != c.AddressBase) {
 			return fmt.Errorf("listen is %q, and no datagram to the BMCs %s to %s arrives there: wanted 0.0.0.0:PORT", c.Listen, c.AddressBase, last)
 		}
 	}

@@ -42,6 +42,7 @@ type bmcDoc struct {
 	Fault          Fault        `json:"fault"`
 	Polls          uint64       `json:"polls"`
 	Commands       []commandDoc `json:"commands"`
+	BridgeFault    BridgeFault  `json:"bridge_fault,omitempty"`
 }
 
 // ControlHelp describes the keys of PUT /bmcs/{i} to users.
@@ -54,6 +55,7 @@ const ControlHelp = `  power         "on" or "off", as if by the power button
                 ignore, silence and lose-answer; [] ends it
   password      a new password of up to 20 bytes; open sessions stay, and "" restores the first one
   fault         a fault's name, or "" for none; this also unlocks the account
+  bridge_fault  the name of a fault on the way to a blade, or "" for none
   event         an entry for the event log (IPMI 32.1) in hex: time (little-endian, 0 = now), generator, format, sensor type,
                 sensor number, event type and data. "00000000 2000 04 01 05 01 593c2f" is a critical inlet temperature
 `
@@ -69,6 +71,8 @@ type change struct {
 	Password    *string     `json:"password"`
 	Event       *string     `json:"event"` // a system event for the log, see parseLogged
 	Fault       *Fault      `json:"fault"`
+
+	BridgeFault *BridgeFault `json:"bridge_fault"`
 }
 
 func onOff(on bool) string {
@@ -83,7 +87,7 @@ func (f *Fleet) document(b *BMC) bmcDoc {
 	d.BootDevice, d.BootPersistent = b.BootDevice()
 	b.mu.Lock()
 	d.Dead, d.RefusePower, d.LoseReplies, d.Fault = b.dead, b.refuse, b.mute, b.fault
-	d.Latency = b.delay().String()
+	d.Latency, d.BridgeFault = b.delay().String(), b.bridgeFault
 	b.mu.Unlock()
 	for _, c := range b.Commands() {
 		d.Commands = append(d.Commands, commandDoc{c.Time, c.Source.String(), fmt.Sprintf("0x%08x", c.Session), c.NetFn, c.Cmd, c.Name, hex.EncodeToString(c.Data), c.Completion})
@@ -152,13 +156,18 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&c); err != nil {
-		return fmt.Errorf("wanted a JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, event or fault: %w", err)
+		return fmt.Errorf("wanted a JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, event, fault or bridge_fault: %w", err)
 	}
 	if _, err := dec.Token(); err != io.EOF {
-		return errors.New("wanted one JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, event or fault, found more behind it")
+		return errors.New("wanted one JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, event, fault or bridge_fault, found more behind it")
 	}
 	if c.Fault != nil {
 		if err := c.Fault.valid(); err != nil {
+			return err
+		}
+	}
+	if c.BridgeFault != nil {
+		if err := c.BridgeFault.valid(); err != nil {
 			return err
 		}
 	}
@@ -195,6 +204,9 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	}
 	if c.Fault != nil {
 		_ = b.SetFault(*c.Fault) // checked above
+	}
+	if c.BridgeFault != nil {
+		_ = b.SetBridgeFault(*c.BridgeFault) // checked above
 	}
 	if c.Reactions != nil {
 		b.SetReactions(*c.Reactions...)

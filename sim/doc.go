@@ -22,6 +22,8 @@
 //
 // Each BMC has Serial over LAN with a toy shell behind it, and faults of its own for that (SOLFault).
 //
+// With Config.Blades, the BMCs are blades behind chassis controllers, which pass Send Message on in the forms of [BridgeFault].
+//
 // # What a client can rely on
 //
 // Each message of a handshake is a new one, also when it is sent again: Open Session takes another slot, RAKP 1 gets another random

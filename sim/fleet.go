@@ -33,6 +33,7 @@ type Fleet struct {
 	cfg      Config
 	conn     Socket
 	bmcs     []BMC
+	front    []BMC    // those with network addresses: bmcs, or the controllers of their chassis
 	machines Machines // nil = nothing runs on them
 	onPower  atomic.Pointer[func(i int, on bool)]
 	control  net.Listener
@@ -80,6 +81,13 @@ func New(cfg Config) (*Fleet, error) {
 	for i := range f.bmcs {
 		f.bmcs[i].f, f.bmcs[i].index = f, i
 	}
+	if f.front = f.bmcs; cfg.Blades > 0 {
+		f.front = make([]BMC, cfg.controllers())
+		for i := range f.front {
+			f.front[i].f, f.front[i].index = f, cfg.BMCs+i
+		}
+		spread(cfg.BridgeFaults, cfg.BMCs, cfg.Seed+3, func(i int, x BridgeFault) { f.bmcs[i].bridgeFault = x })
+	}
 	for _, i := range rand.New(rand.NewSource(cfg.Seed)).Perm(cfg.BMCs)[:int(cfg.Dead*float64(cfg.BMCs)+0.5)] {
 		f.bmcs[i].dead = true
 	}
@@ -98,9 +106,9 @@ func New(cfg Config) (*Fleet, error) {
 	return f, nil
 }
 
-// Addr is where BMC i answers.
+// Addr is where BMC i answers, or its chassis controller.
 func (f *Fleet) Addr(i int) netip.AddrPort {
-	return netip.AddrPortFrom(add(f.cfg.AddressBase, i), f.conn.LocalAddr().Port())
+	return netip.AddrPortFrom(add(f.cfg.AddressBase, i/max(f.cfg.Blades, 1)), f.conn.LocalAddr().Port())
 }
 
 // ControlAddr is where the control API answers, "" = nowhere.
@@ -120,8 +128,8 @@ func (f *Fleet) Len() int { return len(f.bmcs) }
 // Sessions counts the live sessions of all BMCs.
 func (f *Fleet) Sessions() int {
 	n := 0
-	for i := range f.bmcs {
-		n += f.bmcs[i].Sessions()
+	for i := range f.front {
+		n += f.front[i].Sessions()
 	}
 	return n
 }
@@ -215,6 +223,9 @@ func (b *BMC) delay() time.Duration {
 	if b.latency != nil {
 		return *b.latency
 	}
+	if b.isBlade() { // the fleet's latency is that of the network, and so of its controller
+		return 0
+	}
 	return b.f.cfg.Latency
 }
 
@@ -247,10 +258,10 @@ func (f *Fleet) find(to netip.Addr) *BMC {
 		return nil
 	}
 	i := int(number(to)) - int(number(f.cfg.AddressBase))
-	if i < 0 || i >= len(f.bmcs) {
+	if i < 0 || i >= len(f.front) {
 		return nil
 	}
-	return &f.bmcs[i]
+	return &f.front[i]
 }
 
 func (f *Fleet) lost() bool { return f.cfg.Loss > 0 && f.rnd.Float64() < f.cfg.Loss }

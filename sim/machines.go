@@ -5,6 +5,7 @@ package sim
 
 import (
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"strconv"
@@ -75,6 +76,7 @@ func (f *Fleet) Nodes() []EnrollNode {
 			Name: f.name(i), Driver: "ipmi", Ports: []EnrollPort{{f.MAC(i)}},
 			DriverInfo: map[string]any{"ipmi_address": a.Addr().String(), "ipmi_port": int(a.Port()), "ipmi_username": f.cfg.User, "ipmi_password": f.cfg.Password},
 		}
+		maps.Copy(out[i].DriverInfo, f.Bridging(i))
 	}
 	return out
 }

@@ -31,7 +31,7 @@ const (
 	nextHeader             = 7 // ends the integrity pad
 )
 
-// handled is what answer returns for a SOL packet, whose replies travel by push.
+// handled is what answer returns for a SOL packet or a bridged request, whose replies travel by push.
 const handled = -1
 
 // answer reads one datagram and writes the reply; 0 = there is none. The BMC is locked.
@@ -143,6 +143,10 @@ func (b *BMC) inSession(from netip.AddrPort, typ byte, id uint32, in, payload, o
 		return handled
 	}
 	b.f.stats.commands.Add(1)
+	if b.isController() && isSendMessage(msg) {
+		b.relay(s, from, msg)
+		return handled
+	}
 	const room = plusLen + 16
 	k := b.message(s, from, msg, out[room:])
 	if k == 0 {

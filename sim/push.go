@@ -33,7 +33,7 @@ func (b *BMC) push(s *session, kind byte, header, body []byte) {
 	room := out.Buf()[plusLen+16:]
 	n := copy(room, header)
 	out.Len(s.seal(out.Buf(), kind, n+copy(room[n:], body), b.fault))
-	out.Peer, out.Local = s.peer, add(f.cfg.AddressBase, b.index)
+	out.Peer, out.Local = s.peer, b.address().Addr()
 	fault := b.fault
 	if fault == Garbage { // it needs rnd.Read, which timers may not call; the packet is as useless this way
 		fault = Truncated

@@ -73,7 +73,7 @@ func (l *serial) activate(s *session, flags byte, out []byte) (byte, int) {
 	clear(out[:4])
 	le.PutUint16(out[4:], size)
 	le.PutUint16(out[6:], solChars)
-	le.PutUint16(out[8:], b.f.Addr(b.index).Port())
+	le.PutUint16(out[8:], b.address().Port())
 	le.PutUint16(out[10:], 0xffff) // no VLAN
 	return ok, 12
 }

@@ -24,7 +24,7 @@ import (
 func New() *cobra.Command {
 	cfg := sim.Defaults()
 	base := cfg.AddressBase.String()
-	var faults, solFaults map[string]string
+	var faults, solFaults, bridgeFaults map[string]string
 	var ramdisk simAgents
 	var rf simRedfish
 	var nodesFile string
@@ -45,6 +45,10 @@ Each BMC has a serial console (SOL) with a small shell behind it. --loss, --late
 reordered apply to it too. GET /bmcs/3/console shows its session and what was typed. PUT takes any of
 {"fault":"silent", "print":"text", "stolen":true, "reset":true}. Faults for --sol-fault and PUT:
 ` + faultLines(sim.SOLFaults()) + `
+With --blades, the machines are blades, that many behind each chassis controller, which has the address. They are on
+channel 7 at 0x82, 0x84 and so on. With --dual-bridging, those are transit addresses on channel 0, and each blade is at
+0x72 on channel 7. A blade hangs while it is dead. With a fault of --bridge-fault or PUT, its controller:
+` + faultLines(sim.BridgeFaults()) + `
 With --agents each machine has a disk, and runs an agent when it boots from network or CD. The steps example_sleep,
 example_fail, example_reboot and example_install stand for a site's own. GET /bmcs/3/agent shows:
 ` + agents.LedgerHelp + `
@@ -68,6 +72,12 @@ PUT /bmcs/3/agent takes {"drives":[...]} with the keys above, and {"fault":NAME}
 			}
 			if cfg.SOLFaults, err = shares[sim.SOLFault]("sol-fault", solFaults); err != nil {
 				return cmdutil.Usage(err)
+			}
+			if cfg.BridgeFaults, err = shares[sim.BridgeFault]("bridge-fault", bridgeFaults); err != nil {
+				return cmdutil.Usage(err)
+			}
+			if cfg.Blades > 0 && rf.cfg.Listen != "" {
+				return cmdutil.Usagef("--blades with --redfish: wanted one of them, because only IPMI bridges")
 			}
 			if err := cfg.Validate(); err != nil {
 				return cmdutil.Usage(err)
@@ -98,6 +108,10 @@ PUT /bmcs/3/agent takes {"drives":[...]} with the keys above, and {"fault":NAME}
 	_ = c.RegisterFlagCompletionFunc("fault", completeShares(sim.Faults())) // the flag is there
 	f.StringToStringVar(&solFaults, "sol-fault", nil, "shares of BMCs with a console fault each, like silent=0.5,reset=0.1 (listed above)")
 	_ = c.RegisterFlagCompletionFunc("sol-fault", completeShares(sim.SOLFaults()))
+	f.IntVar(&cfg.Blades, "blades", 0, "put this many machines into each chassis, to be reached by IPMI bridging")
+	f.BoolVar(&cfg.Dual, "dual-bridging", false, "put a transit controller before each blade")
+	f.StringToStringVar(&bridgeFaults, "bridge-fault", nil, "shares of blades with a fault of the way there, like embedded=0.5,absent=0.1 (listed above)")
+	_ = c.RegisterFlagCompletionFunc("bridge-fault", completeShares(sim.BridgeFaults()))
 	f.BoolVar(&mixed, "mixed-hardware", false, "give the machines different models and firmware versions, switch ports and GPUs")
 	f.Int64Var(&cfg.Seed, "seed", cfg.Seed, "seed of all random choices")
 	f.StringVar(&cfg.Control, "control", cfg.Control, "loopback address of the control API, none when empty")
@@ -139,6 +153,9 @@ func runSim(c *cobra.Command, cfg sim.Config, ramdisk simAgents, rf simRedfish, 
 	first, last := fleet.Addr(0), fleet.Addr(fleet.Len()-1)
 	out := c.OutOrStdout()
 	fmt.Fprintf(out, "%d BMCs answer at %s to %s, UDP port %d (user %s)\n", fleet.Len(), first.Addr(), last.Addr(), first.Port(), cfg.User)
+	if cfg.Blades > 0 {
+		fmt.Fprintf(out, "they are blades, up to %d behind each address; --nodes-file writes the keys that lead to them\n", cfg.Blades)
+	}
 	if web != nil {
 		fmt.Fprintf(out, "Redfish at %s/redfish/v1/ and so on\n", web.URL(0))
 	}
