@@ -51,7 +51,7 @@ func (a *nodeActor) trackLine() {
 	n, had := a.n, a.hasLine
 	a.hasLine = n != nil && (n.ConsoleWanted || n.ConsoleEnabled) && a.f.serial(n) != nil
 	if a.hasLine {
-		a.f.cfg.Lines.Track(n, fmt.Sprintln(n.Owner.Epoch, n.Interfaces["console"], a.f.skills.Endpoint(n)))
+		a.f.cfg.Lines.Track(n, fmt.Sprintln(n.Owner.Epoch, n.Interfaces["console"], a.f.skills.Endpoint(n)+a.f.skills.Behind(n)))
 	} else if had {
 		a.restoreOwed.Store(false)
 		a.f.cfg.Lines.Release(a.uuid)

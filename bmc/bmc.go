@@ -256,6 +256,9 @@ type Driver struct {
 	Validate func(n *node.Node) error
 	// Locate resolves the host name of a node's BMC as its commands do; zero = no name, or address unknown. nil = BMCs have no names.
 	Locate func(ctx context.Context, n *node.Node) netip.Addr
+	// AwaitTurn returns when a BMC that the node shares with other blades is free for its next change, or the error of ctx. That time does
+	// not count against an operation's deadline (S9). nil = no node has to wait for another.
+	AwaitTurn func(ctx context.Context, n *node.Node) error
 	// NewLogin reports whether changed has different credentials for the same BMC; nil = there is no login.
 	NewLogin   func(n, changed *node.Node) bool
 	Properties map[string]string // GET /v1/drivers/NAME/properties
@@ -307,6 +310,7 @@ type Error struct {
 	Unknown bool   // the command may have been executed
 	Auth    bool   // the BMC refused user, password or privilege
 	Unasked bool   // nothing was sent: the BMC is in back-off after the earlier failure in Err
+	Reached bool   // the BMC has answered, and the failure is that of a blade behind it
 	Later   bool   // a retry in a few seconds may succeed: the BMC refused temporarily or did not respond
 	Tries   int    // how often the request was sent; 0 = never, or the driver does not count
 	Err     error
@@ -318,6 +322,12 @@ type Error struct {
 func Denied(err error) bool {
 	b, ok := errors.AsType[*Error](err)
 	return ok && b.Auth
+}
+
+// Reached reports whether an error proves that the network to the BMC works.
+func Reached(err error) bool {
+	b, ok := errors.AsType[*Error](err)
+	return ok && (b.Auth || b.Reached)
 }
 
 // Error reads like Ironic's text, with the cause behind it.

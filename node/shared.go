@@ -57,17 +57,26 @@ func (d Drivers) MachineOf(n *Node) string {
 	if !ip && n.Resolved != "" {
 		at, _ = spelled(n.Resolved)
 	}
-	at += ":" + port
+	at += ":" + port + d.Behind(n)
 	r := d.of(n, "power").Reach
-	kind, _ := n.DriverInfo[r.Bridge].(string)
-	for _, key := range r.Behind[kind] {
-		at += "/" + number(n.DriverInfo[key])
-	}
 	system := strings.TrimRight(strings.ToLower(str(n.DriverInfo[r.System])), "/ ")
 	if system = system[strings.LastIndexByte(system, '/')+1:]; r.System != "" && system != "" && !slices.Contains(r.FirstSystems, system) {
 		at += "/" + system
 	}
 	return at
+}
+
+// Behind is the way from a node's BMC to its blade, like "/7/130"; "" = the machine is the BMC's own.
+func (d Drivers) Behind(n *Node) (way string) {
+	s := d.of(n, "power")
+	if s == nil {
+		return ""
+	}
+	kind, _ := n.DriverInfo[s.Reach.Bridge].(string)
+	for _, key := range s.Reach.Behind[kind] {
+		way += "/" + number(n.DriverInfo[key])
+	}
+	return way
 }
 
 // number normalizes a channel or an address: "0x20", "32" and 32 are equal.

@@ -72,7 +72,7 @@ func (e *SharedBMCs) describe(n *node.Node, others []*node.Node, mayName func(*n
 	if len(others) == 0 {
 		return ""
 	}
-	text := "BMC " + e.drivers.Endpoint(n)
+	text := "BMC " + e.drivers.Endpoint(n) + e.drivers.Behind(n)
 	if n.Resolved != "" {
 		text += " (" + n.Resolved + ")"
 	}

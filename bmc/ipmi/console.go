@@ -20,12 +20,20 @@ var ConsoleSkills = node.Skills{Kinds: []string{"console"}}
 // ConsoleDriver is the console interface that Ironic calls "ipmitool-socat": Serial over LAN, here without either program.
 func (e *Client) ConsoleDriver() *bmc.Driver {
 	d := driver{e}
-	return &bmc.Driver{Skills: &ConsoleSkills, Validate: validate, Console: d, Serial: d}
+	return &bmc.Driver{Skills: &ConsoleSkills, Validate: validateConsole, Console: d, Serial: d}
 }
 
 // StartConsole only checks driver_info: OpenLine talks to the BMC.
 func (driver) StartConsole(_ context.Context, n *node.Node, _ bmc.Permit) error {
-	return validate(n)
+	return validateConsole(n)
+}
+
+func validateConsole(n *node.Node) error {
+	err := validate(n)
+	if err == nil && bridged(n) {
+		err = invalid(n, "%s.", engine.ErrBladeConsole)
+	}
+	return err
 }
 
 // StopConsole has nothing to do: closing the line releases the BMC.

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package ipmi is the hardware type "ipmi": the commands for a machine's BMC, and the driver_info that configures them.
+// The BMC may be that of a blade behind a chassis controller (bridging.go).
 //
 // It builds on three packages: engine keeps sessions with tens of thousands of BMCs, sol is the protocol of serial consoles, rmcp
 // encodes and decodes their packets. The commands are types of go-ipmi, behind the guard in command.go (docs/adr/0007).

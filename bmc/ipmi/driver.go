@@ -29,7 +29,7 @@ func (e *Client) Driver() *bmc.Driver {
 			PowerSync:    true, BootDevices: bootDevices, Retry: e.cfg.CommandRetryTimeout, Finish: eraseTime,
 		},
 		Validate: validate, Power: d, Boot: d, Identity: d, Poller: poller{e}, NewLogin: newLogin, Properties: properties,
-		Sensors: d, Events: d, Manager: d, Nameplate: d, Locate: d.locate,
+		Sensors: d, Events: d, Manager: d, Nameplate: d, Locate: d.locate, AwaitTurn: d.awaitTurn,
 	}
 }
 
@@ -157,7 +157,9 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 		}
 		return err
 	}
-	_, err := d.send(ctx, n, ctl.name, &engine.Call{Priv: rmcp.PrivOperator, Mutating: true, Careful: true, Once: a.Class() == node.Once, Permit: p},
+	// A blade cannot recognize a request that was sent again, and would press the power button twice.
+	once := a.Class() == node.Once || a == bmc.SoftOff && bridged(n)
+	_, err := d.send(ctx, n, ctl.name, &engine.Call{Priv: rmcp.PrivOperator, Mutating: true, Careful: true, Once: once, Permit: p},
 		encode(&chassis.ChassisControlRequest{ChassisControl: ctl.value}))
 	return err
 }

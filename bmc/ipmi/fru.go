@@ -46,7 +46,7 @@ func (d driver) Nameplate(ctx context.Context, n *node.Node) (*node.Nameplate, e
 	if err != nil {
 		return nil, err
 	}
-	p, err := readFRU(ask)
+	p, err := readFRU(chunkFor(n, fruChunk), ask)
 	if errors.Is(err, errMalformed) {
 		err = errDamagedFRU
 	}
@@ -69,12 +69,12 @@ type fruReader struct {
 }
 
 // readFRU reads the product area, and the board area for what that lacks. Each read is a round trip, so the rest stays unread.
-func readFRU(ask asker) (p node.Nameplate, _ error) {
+func readFRU(chunk int, ask asker) (p node.Nameplate, _ error) {
 	var info storage.GetFRUInventoryAreaInfoResponse
 	if err := ask.call(&storage.GetFRUInventoryAreaInfoRequest{}, &info); err != nil {
 		return p, err
 	}
-	r := &fruReader{ask: ask, size: int(info.AreaSizeBytes), chunk: fruChunk}
+	r := &fruReader{ask: ask, size: int(info.AreaSizeBytes), chunk: chunk}
 	if info.DeviceAccessedByWords {
 		r.shift = 1
 	}

@@ -100,7 +100,7 @@ func FuzzFRU(f *testing.F) {
 	f.Add(acme.FRUData())
 	f.Fuzz(func(t *testing.T, data []byte) {
 		reads := 0
-		_, _ = readFRU(func(q rmcp.Request) ([]byte, error) {
+		_, _ = readFRU(fruChunk, func(q rmcp.Request) ([]byte, error) {
 			if reads++; len(q.Data) == 1 {
 				return []byte{0xff, 0xff, 0}, nil
 			}

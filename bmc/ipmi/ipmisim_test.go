@@ -32,6 +32,12 @@ type openipmi struct {
 // more is put into the LAN section of its configuration, and commands follow the creation of its BMC.
 func startOpenIPMI(t *testing.T, more string, commands ...string) openipmi {
 	t.Helper()
+	return startOpenIPMIChassis(t, nil, more, commands...)
+}
+
+// startOpenIPMIChassis adds a controller at each of the addresses, with the BMC's sensors and events, and a machine of its own.
+func startOpenIPMIChassis(t *testing.T, blades []string, more string, commands ...string) openipmi {
+	t.Helper()
 	slow.Test(t, "it needs ipmi_sim")
 	tool, err := exec.LookPath("ipmi_sim")
 	if err != nil {
@@ -66,6 +72,9 @@ func startOpenIPMI(t *testing.T, more string, commands ...string) openipmi {
 		if err := os.Mkdir(d, 0o700); err != nil {
 			t.Fatal(err)
 		}
+	}
+	for _, address := range blades {
+		addOpenIPMIBlade(t, dir, address)
 	}
 	cmd := exec.Command(tool, "-c", filepath.Join(dir, "lan.conf"), "-f", filepath.Join(dir, "min.emu"), "-s", filepath.Join(dir, "state"), "-n")
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "BMC_STATE="+o.state)

@@ -56,6 +56,9 @@ func (d driver) SendRaw(ctx context.Context, n *node.Node, request []byte, p bmc
 	if len(request) < 2 || len(request) > maxRaw || request[0] > 0x3f || request[0]&1 != 0 {
 		return nil, invalid(n, "A raw request has an even network function below 0x40, a command and up to %d bytes of data: found %s.", maxRaw-2, hexBytes(request))
 	}
+	if request[0] == rmcp.NetApp && request[1] == rmcp.CmdSendMessage && bridged(n) {
+		return nil, invalid(n, "A raw Send Message cannot go to a blade, because its answer would look like the chassis controller's: use ipmi_bridging=dual for a second hop.")
+	}
 	return d.send(ctx, n, "raw "+shown(request), &engine.Call{Priv: rmcp.PrivAdmin, Mutating: true, Once: true, Permit: p},
 		rmcp.Request{NetFn: request[0], Cmd: request[1], Data: request[2:]})
 }

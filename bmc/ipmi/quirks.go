@@ -135,9 +135,14 @@ func (e *Client) target(n *node.Node) (target, error) {
 		return t, err
 	}
 	who := t.Login.Value()
-	if who.Quirks, err = nodeQuirks(n, e.quirks); err != nil {
+	vendors, others := e.quirks, rmcp.Quirk(0)
+	if t.Route.Bridged() { // blades of all vendors share one session
+		vendors, others = nil, sensorQuirks
+	}
+	if who.Quirks, err = nodeQuirks(n, vendors); err != nil {
 		return t, err
 	}
+	who.Quirks &^= others
 	if who.Quirks&rmcp.QuirkShort != 0 && len(who.Password) > 16 {
 		who.Password = who.Password[:16]
 	}

@@ -190,7 +190,7 @@ func (s *scripted) walk() (repository, error) {
 	if err != nil {
 		return repository{}, err
 	}
-	return readRepository(place, stamp, s.ask)
+	return readRepository(place, stamp, firstChunk, s.ask)
 }
 
 func TestWalk(t *testing.T) {
@@ -243,7 +243,7 @@ func TestDeviceRecords(t *testing.T) {
 	if err != nil || place != sdrDevice {
 		t.Fatalf("found %+v, %v: wanted the device's own", place, err)
 	}
-	r, err := readRepository(place, stamp, func(q rmcp.Request) ([]byte, error) {
+	r, err := readRepository(place, stamp, firstChunk, func(q rmcp.Request) ([]byte, error) {
 		if q.NetFn != rmcp.NetSensor || q.Cmd != 0x21 && q.Cmd != 0x22 {
 			t.Errorf("asked %+v: wanted Get Device SDR and its reservation only", q)
 		}

@@ -115,7 +115,7 @@ func FuzzSDR(f *testing.F) {
 			if err != nil {
 				continue
 			}
-			r, err := readRepository(place, stamp, p.ask)
+			r, err := readRepository(place, stamp, firstChunk, p.ask)
 			if p.asked > maxAsked+2 || len(r.image) > maxImage {
 				t.Fatalf("%d commands were sent and %d bytes kept", p.asked, len(r.image))
 			}

@@ -75,8 +75,8 @@ func sdrPlace(ask asker) (sdrSource, sdrStamp, error) {
 }
 
 // readRepository reads all records that can be read. Whatever the BMC answers, it ends after maxAsked commands at most.
-func readRepository(where sdrSource, stamp sdrStamp, ask asker) (repository, error) {
-	r := sdrReader{source: where, chunk: firstChunk}
+func readRepository(where sdrSource, stamp sdrStamp, chunk int, ask asker) (repository, error) {
+	r := sdrReader{source: where, chunk: chunk}
 	r.ask = func(q rmcp.Request) ([]byte, error) {
 		if r.asked++; r.asked > maxAsked {
 			return nil, fmt.Errorf("%w: it has made us ask %d times and is not through", errMalformed, maxAsked)

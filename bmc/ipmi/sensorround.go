@@ -89,7 +89,7 @@ func (s *sensor) unread(why error) bmc.Sensor {
 	return x
 }
 
-// readSensor reads one sensor. One that is behind another controller has no reading, since bridging is not supported. The error is
+// readSensor reads one sensor. One that is behind another controller has no reading: that may be another machine's. The error is
 // the reason, which is also stored in the sensor.
 func readSensor(s *sensor, ask asker) (bmc.Sensor, error) {
 	if s.owner != rmcp.BMCAddress || s.channel != 0 {

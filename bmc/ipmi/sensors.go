@@ -96,13 +96,17 @@ func (d driver) asking(ctx context.Context, n *node.Node, name string, spare int
 	if err != nil {
 		return nil, engine.BMC{}, err
 	}
-	return func(q rmcp.Request) ([]byte, error) {
+	ask := func(q rmcp.Request) ([]byte, error) {
 		data, err := d.e.Do(ctx, name, k, &engine.Call{Slow: true, Look: true, Known: n.Refused, By: bmc.Insists(ctx), Spare: &spare, Request: q, Patient: reserves(q)})
 		if rmcp.RefusedWith(err, rmcp.CodeReservation) { // one of the concurrent readers must make progress
 			ctxtime.Sleep(ctx, rand.N(d.e.cfg.BusyDelay+1))
 		}
 		return data, err
-	}, k, nil
+	}
+	if k.Route.Bridged() {
+		return stillThere(ask), k, nil
+	}
+	return ask, k, nil
 }
 
 // Sensors reads all sensors: their records when they have changed, then one reading each.
@@ -111,7 +115,7 @@ func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error)
 	if err != nil {
 		return node.Sensors{}, err
 	}
-	r, err := d.repository(k, ask)
+	r, err := d.repository(k, ask, chunkFor(n, firstChunk))
 	if err != nil {
 		return node.Sensors{}, err
 	}
@@ -120,8 +124,10 @@ func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error)
 		return node.Sensors{}, err
 	}
 	known, bad := r.sensors()
+	quirks, _ := nodeQuirks(n, d.e.quirks) // asking has checked them
 	for i := range known {
-		known[i].known(k.Login.Value().Quirks)
+		known[i].known(quirks)
+		known[i].onBlade(k.Route)
 	}
 	all, learnt, err := readSensors(known, once, func() bool { return ctxtime.Sleep(ctx, d.e.cfg.BusyDelay) }, d.e.sensors.habits(k))
 	if err != nil {
@@ -132,7 +138,7 @@ func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error)
 }
 
 // repository returns the BMC's sensor records, from the cache if they are unchanged.
-func (d driver) repository(k engine.BMC, ask asker) (repository, error) {
+func (d driver) repository(k engine.BMC, ask asker, chunk int) (repository, error) {
 	known, ok := d.e.sensors.get(k)
 	place, stamp, err := sdrPlace(ask)
 	if err != nil {
@@ -141,7 +147,7 @@ func (d driver) repository(k engine.BMC, ask asker) (repository, error) {
 	if ok && known.place == place && known.stamp == stamp && known.fresh() {
 		return known.repository, nil
 	}
-	r, err := readRepository(place, stamp, ask)
+	r, err := readRepository(place, stamp, chunk, ask)
 	if err != nil {
 		return repository{}, asBMCError(k, "sdr", err)
 	}

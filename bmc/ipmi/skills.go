@@ -10,10 +10,10 @@ var Skills = node.Skills{
 	Kinds: []string{"power", "management", "vendor"},
 	NMI:   true, Identify: true, EventLog: true, VendorMethods: []string{node.VerbResetBMC, node.VerbRaw},
 	Reach: node.Reach{
-		Address: "ipmi_address", Port: "ipmi_port", DefaultPort: "623", Bridge: "ipmi_bridging",
+		Address: "ipmi_address", Port: "ipmi_port", DefaultPort: "623", Bridge: keyBridging,
 		Behind: map[string][]string{
-			"single": {"ipmi_target_channel", "ipmi_target_address"},
-			"dual":   {"ipmi_transit_channel", "ipmi_transit_address", "ipmi_target_channel", "ipmi_target_address"},
+			"single": {keyTargetChannel, keyTargetAddress},
+			"dual":   {keyTransitChannel, keyTransitAddress, keyTargetChannel, keyTargetAddress},
 		},
 		Login: []string{
 			"ipmi_address", "ipmi_port", "ipmi_username", "ipmi_password", "ipmi_priv_level", "ipmi_hex_kg_key", "ipmi_cipher_suite",

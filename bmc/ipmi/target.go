@@ -4,6 +4,7 @@
 package ipmi
 
 import (
+	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -190,13 +191,14 @@ func parseInfo(n *node.Node) (target, error) {
 	if who.Quirks, err = nodeQuirks(n, builtIn); err != nil {
 		return t, err
 	}
-	t.why = t.unusable(&who, version, bridging, kg, given, number)
+	t.Route, err = parseRoute(info, bridging)
+	t.why = cmp.Or(t.unusable(&who, version, kg, given, number), err)
 	t.Login = unique.Make(who)
 	return t, nil
 }
 
 // unusable finds settings that are valid for Ironic but unsupported here, and completes the login.
-func (t *target) unusable(who *rmcp.Login, version, bridging, kg string, given bool, number int) error {
+func (t *target) unusable(who *rmcp.Login, version, kg string, given bool, number int) error {
 	raw, err := hex.DecodeString(kg)
 	who.KG = string(raw)
 	if given && rmcp.Suites[byte(number&0xff)] != nil && number < 256 {
@@ -208,8 +210,6 @@ func (t *target) unusable(who *rmcp.Login, version, bridging, kg string, given b
 	switch {
 	case version == "1.5":
 		return errors.New(`IPMI 1.5 is not built (ipmi_protocol_version is "1.5"): wanted "2.0"`)
-	case bridging != "no":
-		return fmt.Errorf("bridging is not built (ipmi_bridging is %q): wanted no", bridging)
 	case given && who.Suite == 0:
 		return fmt.Errorf("cipher suite %d is not supported: wanted 17 or 3, the others do not protect the session", number)
 	case err != nil:
@@ -225,33 +225,4 @@ func (t *target) unusable(who *rmcp.Login, version, bridging, kg string, given b
 	default:
 		return wrongAddress(t.Host)
 	}
-}
-
-// bridge is rule 7.
-func bridge(n *node.Node) (string, error) {
-	v, there := n.DriverInfo["ipmi_bridging"]
-	if !there {
-		return "no", nil
-	}
-	kind, ok := str(v)
-	need, known := map[string][]string{
-		"no": nil, "single": {"ipmi_target_channel", "ipmi_target_address"},
-		"dual": {"ipmi_target_channel", "ipmi_target_address", "ipmi_transit_channel", "ipmi_transit_address"},
-	}[kind]
-	if !ok {
-		kind = "None"
-	}
-	if !known {
-		return "", invalid(n, "Invalid value for ipmi_bridging: %s, the valid value can be one of: ['no', 'single', 'dual']", kind)
-	}
-	var missing []string
-	for _, key := range need {
-		if n.DriverInfo[key] == nil {
-			missing = append(missing, "'"+key+"'")
-		}
-	}
-	if len(missing) > 0 {
-		return "", invalid(n, "[%s] not provided", strings.Join(missing, ", "))
-	}
-	return kind, nil
 }

@@ -41,9 +41,16 @@ var rules = []struct{ info, refused string }{
 	{`{"ipmi_address": "a", "ipmi_bridging": null}`, "Invalid value for ipmi_bridging: None, the valid value can be one of: ['no', 'single', 'dual']"},
 	{`{"ipmi_address": "a", "ipmi_bridging": "triple"}`, "Invalid value for ipmi_bridging: triple, the valid value can be one of: ['no', 'single', 'dual']"},
 	{`{"ipmi_address": "a", "ipmi_bridging": "single", "ipmi_target_channel": "0", "ipmi_target_address": null}`, "['ipmi_target_address'] not provided"},
-	{`{"ipmi_address": "a", "ipmi_bridging": "single", "ipmi_target_channel": "0", "ipmi_target_address": "0x20"}`, `bridging is not built (ipmi_bridging is "single"): wanted no.`},
+	{`{"ipmi_address": "a", "ipmi_bridging": "single", "ipmi_target_channel": "0", "ipmi_target_address": "0x82"}`, ""},
 	{`{"ipmi_address": "a", "ipmi_bridging": "dual", "ipmi_target_channel": "0", "ipmi_target_address": "0x20"}`, "['ipmi_transit_channel', 'ipmi_transit_address'] not provided"},
-	{`{"ipmi_address": "a", "ipmi_bridging": "dual", "ipmi_target_channel": "0", "ipmi_target_address": "0x20", "ipmi_transit_channel": "0", "ipmi_transit_address": "0x82"}`, `bridging is not built (ipmi_bridging is "dual"): wanted no.`},
+	{`{"ipmi_address": "a", "ipmi_bridging": "dual", "ipmi_target_channel": "0", "ipmi_target_address": "0x20", "ipmi_transit_channel": "0", "ipmi_transit_address": "0x82"}`, "ipmi_target_address 0x20 is the controller's own address, to which ipmitool does not bridge: set ipmi_bridging=no to do as it does, or ipmi_local_address to the controller's real address."},
+	{`{"ipmi_address": "a", "ipmi_bridging": "dual", "ipmi_target_channel": 7, "ipmi_target_address": 114, "ipmi_transit_channel": 0, "ipmi_transit_address": 32}`, "ipmi_transit_address 0x20 is the controller's own address, to which ipmitool does not bridge: set ipmi_bridging=single to do as it does, or ipmi_local_address to the controller's real address."},
+	{`{"ipmi_address": "a", "ipmi_bridging": "dual", "ipmi_target_channel": "0", "ipmi_target_address": "1", "ipmi_transit_channel": "2", "ipmi_transit_address": "3"}`, ""},
+	{`{"ipmi_address": "a", "ipmi_bridging": "single", "ipmi_target_channel": 0, "ipmi_target_address": "0x20", "ipmi_local_address": "0x10", "ipmi_transit_address": "x"}`, ""},
+	{`{"ipmi_address": "a", "ipmi_bridging": "single", "ipmi_target_channel": 0, "ipmi_target_address": 0}`, `ipmi_target_address is "0": wanted a number from 1 to 255 (0xff).`},
+	{`{"ipmi_address": "a", "ipmi_bridging": "single", "ipmi_target_channel": 0, "ipmi_target_address": "0x182"}`, `ipmi_target_address is "0x182": wanted a number from 1 to 255 (0xff).`},
+	{`{"ipmi_address": "a", "ipmi_bridging": "single", "ipmi_target_channel": 16, "ipmi_target_address": "0x82"}`, `ipmi_target_channel is "16": wanted a number from 0 to 15 (0xf).`},
+	{`{"ipmi_address": "a", "ipmi_bridging": "single", "ipmi_target_channel": "", "ipmi_target_address": "82h"}`, `ipmi_target_channel is "": wanted a number from 0 to 15 (0xf).`},
 	{`{"ipmi_address": "a", "ipmi_priv_level": "OPERATOR"}`, ""},
 	{`{"ipmi_address": "a", "ipmi_priv_level": "operator", "ipmi_hex_kg_key": "abc"}`, "Invalid privilege level value:operator, the valid value can be one of ADMINISTRATOR, CALLBACK, OPERATOR, USER"},
 	{`{"ipmi_address": "a", "ipmi_hex_kg_key": "abc", "ipmi_cipher_suite": "x"}`, "Number of ipmi_hex_kg_key characters is not even"},
@@ -69,6 +76,7 @@ func TestDriverInfo(t *testing.T) {
 		for name, err := range map[string]error{"power": d.Validate(n), "console": new(Client).ConsoleDriver().Validate(n)} {
 			var refused *node.Error
 			switch {
+			case r.refused == "" && name == "console" && bridged(n): // see TestABladeHasNoConsoleAndSendsNoMessages
 			case r.refused == "" && err != nil:
 				t.Errorf("%s: %s refuses it: %v", r.info, name, err)
 			case r.refused != "" && (!errors.As(err, &refused) || refused.Kind != node.Invalid || refused.Text != r.refused):
@@ -109,7 +117,7 @@ func TestNotBuilt(t *testing.T) {
 	d := e.Driver()
 	for info, want := range map[string]string{
 		`{"ipmi_protocol_version": "1.5"}`: "IPMI 1.5 is not built",
-		`{"ipmi_bridging": "single", "ipmi_target_channel": "0", "ipmi_target_address": "0x20"}`: "bridging is not built",
+		`{"ipmi_bridging": "single", "ipmi_target_channel": "0", "ipmi_target_address": "0x20"}`: "own address",
 		`{"ipmi_cipher_suite": 0}`:                   "cipher suite 0 is not supported",
 		`{"ipmi_cipher_suite": 1}`:                   "cipher suite 1 is not supported",
 		`{"ipmi_cipher_suite": 2}`:                   "cipher suite 2 is not supported",

@@ -118,7 +118,7 @@ func TestRecordsWithoutSummary(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := readRepository(place, stamp, ask)
+	r, err := readRepository(place, stamp, firstChunk, ask)
 	if all, _ := r.sensors(); err != nil || len(all) != 3 {
 		t.Errorf("read %+v, %v: wanted three sensors", all, err)
 	}

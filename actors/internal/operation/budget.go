@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/node"
 )
 
 // endless stands for no limit. It leaves room for sums.
@@ -25,6 +26,8 @@ type budget struct {
 	total time.Duration // a request that is still open then is cut off
 	tries int           // of the command
 	last  error         // of the last try that reached for the BMC
+
+	turn func(context.Context, *node.Node) error // see bmc.Driver.AwaitTurn
 }
 
 // newBudget starts the clock: the driver's time for retries, and then wait.
@@ -33,7 +36,7 @@ func newBudget(d *bmc.Driver, wait time.Duration) *budget {
 		return unlimited()
 	}
 	retry := min(d.Caps.Retry, endless)
-	return &budget{began: time.Now(), retry: retry, total: retry + min(wait, endless)}
+	return &budget{began: time.Now(), retry: retry, total: retry + min(wait, endless), turn: d.AwaitTurn}
 }
 
 // unlimited is the budget of work that has a deadline of its own.
@@ -50,7 +53,7 @@ func (b *budget) context(parent context.Context) (context.Context, context.Cance
 	return context.WithDeadlineCause(bmc.RetryUntil(parent, b.began.Add(b.retry)), b.began.Add(b.total), errOutOfTime)
 }
 
-// refund takes time off the clock that was spent waiting for the log. Nothing was sent in it, and no outcome could have been committed.
+// refund takes time off the clock that was spent waiting for the log, or for a blade's turn. Nothing was sent in it.
 func (b *budget) refund(d time.Duration) { b.began = b.began.Add(d) }
 
 // count notes a failed try, and returns the error to report: a try that the deadline ended before it sent anything says less than

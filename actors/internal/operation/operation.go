@@ -122,6 +122,13 @@ func (o *Op) change(op latency.Op, b *budget, command mutation) (node.Done, bool
 // of class once that may have been sent is not sent again, whatever became of its permit (S12). A power command that may have been
 // carried out returns to the caller, which reads the state first.
 func (o *Op) send(op latency.Op, b *budget, command mutation) (node.Done, bool) {
+	if b.turn != nil {
+		began := time.Now()
+		if b.turn(o.r.Waits, o.n) != nil {
+			return node.Done{}, false
+		}
+		b.refund(time.Since(began))
+	}
 	for lost := 0; ; {
 		stalled, err := o.try(op, b, command)
 		if err == nil {

@@ -83,7 +83,7 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 		again = func(left time.Duration) bool { // one try, whose response decides nothing either: the BMC accepted the first command
 			once := newBudget(d, 0)
 			if d.Caps.Retry > 0 {
-				once.retry, once.total = 0, left
+				once.retry, once.total, once.turn = 0, left, nil // the wait for the state goes on meanwhile
 			}
 			_, finished := o.send(requestKinds[actions[e.Act]], once, o.setPower(d, actions[e.Act]))
 			return finished

@@ -126,7 +126,7 @@ func (e *entry) observeFailure(r *result, err error) (frozen bool) {
 			return frozen
 		}
 	}
-	return e.net.observe(bmc.Denied(err)) // a refused login proves that the network works
+	return e.net.observe(bmc.Reached(err))
 }
 
 // mayBeOutage reports whether it is too soon to distinguish a node's failure from a network outage, given enough nodes for one. That
@@ -135,7 +135,7 @@ func (e *entry) observeFailure(r *result, err error) (frozen bool) {
 func (e *entry) mayBeOutage(r *result, err error) bool {
 	if !r.named || r.addr.IsValid() {
 		u := e.net.subnet.Load()
-		return u != nil && r.lostTurns < 2 && !bmc.Denied(err) && u.largeEnough()
+		return u != nil && r.lostTurns < 2 && !bmc.Reached(err) && u.largeEnough()
 	}
 	host := e.net.host.Load()
 	if host == nil {

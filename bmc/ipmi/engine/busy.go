@@ -42,6 +42,15 @@ func (u Unheard) Unwrap() error { return u.Err }
 // sessionless probe in between.
 func Silent(err error) bool { var u Unheard; return errors.As(err, &u) }
 
+// Lasting returns the error of a command that a blade has not answered, without the suggestion that it answers others.
+func Lasting(err error) error {
+	b, ok := errors.AsType[*bmc.Error](err)
+	if u, silent := errors.AsType[Unheard](err); ok && silent {
+		b.Err = u.Err
+	}
+	return err
+}
+
 // pauses reports whether the call keeps its turn while the BMC is busy, and is then resent.
 func (c *Call) pauses() bool { return c.Mutating && !c.Once && c.Spare == nil }
 

@@ -35,6 +35,8 @@ type Call struct {
 	By       any  // the user request behind the call, which may retry a recently refused login; nil = internal
 	Spare    *int // retry budget for "busy", shared between calls; nil = retry until the caller gives up
 
+	bladeTurn
+	due        int64 // shard time before which a call that has given up its turn is not sent again
 	next       *Call
 	opening    *opening     // set if the call opens a serial line
 	lost       bool         // a packet got no response, or an ambiguous one

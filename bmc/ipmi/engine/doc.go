@@ -25,6 +25,9 @@
 // foreground calls first. Several engines split the three rates (Share). A BMC that is polled less often than its sessions expire
 // keeps no session. Close Session is an ordinary command: the next one waits for its response (closesession.go).
 //
+// A blade behind a BMC (BMC.Route) shares all of this. It gives up the turn after each unanswered try (bladeturns.go), and its answers
+// are matched by sequence numbers that rest between uses (sequences.go). A failure that is only the blade's is *bmc.Error with Reached.
+//
 // A serial console (OpenLine) has a second session on the same socket and goroutine; package sol decides what it sends.
 //
 // # Failure

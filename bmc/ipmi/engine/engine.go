@@ -29,6 +29,7 @@ type Engine struct {
 	four  []*shard // share the BMCs with an IPv4 address
 	seed  maphash.Seed
 	names *resolver
+	turns turnstiles
 
 	starts startAccount
 	share  atomic.Int32 // see Share
@@ -188,7 +189,7 @@ func (e *Engine) limited(ctx context.Context) (context.Context, context.CancelFu
 // once hands a call to its BMC's shard and waits for the outcome, until limit ends.
 func (e *Engine) once(limit context.Context, name string, k BMC, c *Call) ([]byte, error) {
 	wrap := func(o outcome) error {
-		return &bmc.Error{By: Protocol, Command: name, Address: k.Addr.String(), Unknown: o.unknown, Auth: o.auth, Unasked: o.unasked, Later: passes(o.err), Tries: int(c.sent.Load()), Err: o.err}
+		return &bmc.Error{By: Protocol, Command: name, Address: k.Addr.String(), Unknown: o.unknown, Auth: o.auth, Unasked: o.unasked, Reached: reached(o.err), Later: passes(o.err), Tries: int(c.sent.Load()), Err: o.err}
 	}
 	sh, err := e.shard(k.Addr)
 	if err != nil {
@@ -215,7 +216,7 @@ func (e *Engine) once(limit context.Context, name string, k BMC, c *Call) ([]byt
 		sh.mu.Unlock()
 		return nil, wrap(outcome{err: ErrClosed})
 	}
-	sh.inbox = append(sh.inbox, request{rec: sh.recordLocked(k), call: c})
+	sh.inbox = append(sh.inbox, request{rec: sh.recordLocked(k), call: c, via: k.Route})
 	sh.rouseLocked()
 	select {
 	case o := <-c.done:
@@ -241,20 +242,8 @@ func (e *Engine) permitted(ctx context.Context, sh *shard, k BMC, c *Call) error
 	if p == nil {
 		return fmt.Errorf("%w: none was given", bmc.ErrPermit)
 	}
-	for c.Mutating && !c.Follows {
-		sh.mu.Lock()
-		left := sh.pauseLocked(k, sh.clock())
-		sh.mu.Unlock()
-		if left <= 0 {
-			break
-		}
-		t := time.NewTimer(left)
-		select {
-		case <-t.C:
-		case <-ctx.Done():
-			t.Stop()
-			return context.Cause(ctx)
-		}
+	if c.Mutating && !c.Follows && !sh.awaitPause(ctx, k.Addr) {
+		return context.Cause(ctx)
 	}
 	if err := p.OK(ctx); err != nil {
 		if errors.Is(err, bmc.ErrPermit) {

@@ -15,8 +15,11 @@ import (
 	"ferrite/node"
 )
 
-// errWithdrawn ends a call whose caller has gone.
-var errWithdrawn = errors.New("withdrawn")
+var (
+	// errWithdrawn ends a call whose caller has gone.
+	errWithdrawn = errors.New("withdrawn")
+	errSentOnce  = errors.New("no answer; it is not sent twice, so whether it was executed is unknown")
+)
 
 // command sends the job's next command under a new rqSeq.
 func (sh *shard) command(r *record) {
@@ -25,23 +28,41 @@ func (sh *shard) command(r *record) {
 		// A command of class once is sent in a session that has just answered, so it is rarely lost.
 		r.flags |= flagPriv
 	}
-	r.sess.RqSeq = (r.sess.RqSeq + 1) & 0x3f
+	if r.bridge != nil && !r.has(flagPriv|flagClosing) {
+		r.sess.RqSeq = r.bridge.number(sh.now)
+	} else {
+		r.sess.RqSeq = (r.sess.RqSeq + 1) & 0x3f
+	}
 	r.try, r.stage = 0, exchanging
 	sh.transmit(r)
 }
 
 // outstanding is the command that the record waits for.
 func (r *record) outstanding() (netfn, cmd byte) {
-	switch c := r.cur; {
+	switch {
 	case r.has(flagClosing):
 		return rmcp.NetApp, rmcp.CmdCloseSession
 	case r.has(flagPriv):
 		return rmcp.NetApp, rmcp.CmdSetPrivilege
-	case c == nil:
-		return rmcp.NetChassis, rmcp.CmdChassisStatus
 	default:
-		return c.Request.NetFn, c.Request.Cmd
+		return r.job()
 	}
+}
+
+// job is the command that the running job is about.
+func (r *record) job() (netfn, cmd byte) {
+	if r.cur == nil {
+		return rmcp.NetChassis, rmcp.CmdChassisStatus
+	}
+	return r.cur.Request.NetFn, r.cur.Request.Cmd
+}
+
+// awaits reports whether a reply is the one to the outstanding command. The stage is what distinguishes it from a late duplicate: rqSeq
+// only moves with the next command.
+func (r *record) awaits(p rmcp.Reply) bool {
+	netfn, cmd := r.outstanding()
+	same := p.NetFn == netfn&0x3f|1 && p.Cmd == cmd
+	return same && r.stage == exchanging && p.RqSeq == r.sess.RqSeq
 }
 
 // transmit sends the outstanding command, for the first time or again: same rqSeq, new session sequence. Nothing mutating
@@ -49,7 +70,11 @@ func (r *record) outstanding() (netfn, cmd byte) {
 func (sh *shard) transmit(r *record) {
 	var data []byte
 	var room [4]byte
-	wait := sh.cfg.Timeouts[min(int(r.try), len(sh.cfg.Timeouts)-1)]
+	try, relaying := r.try, r.relaying()
+	if relaying {
+		try = r.bridge.misses
+	}
+	wait := sh.cfg.Timeouts[min(int(try), len(sh.cfg.Timeouts)-1)]
 	c := r.cur
 	switch {
 	case r.has(flagClosing):
@@ -84,8 +109,11 @@ func (sh *shard) transmit(r *record) {
 		sh.stats.retransmits.Add(1)
 	}
 	netfn, cmd := r.outstanding()
-	n := r.sess.Seal(sh.sock.room(), netfn, cmd, data, sh.iv())
-	sh.sock.push(n, r.Addr)
+	if relaying {
+		sh.sock.push(r.sess.SealVia(sh.sock.room(), r.bridge.via, netfn, cmd, data, sh.iv()), r.Addr)
+	} else {
+		sh.sock.push(r.sess.Seal(sh.sock.room(), netfn, cmd, data, sh.iv()), r.Addr)
+	}
 	sh.stats.sent.Add(1)
 	r.try++
 	sh.wheel.set(r, sh.now, sh.within(c, sh.jittered(wait)))
@@ -155,6 +183,10 @@ func (sh *shard) timer(r *record) {
 // exchangeTimer handles a response timeout. A job that times out also ends its session: the BMC may have dropped it, and the next
 // job should not have to discover that again.
 func (sh *shard) exchangeTimer(r *record) {
+	if r.relaying() {
+		sh.missed(r)
+		return
+	}
 	c := r.cur
 	if c != nil && !r.has(flagPriv|flagClosing) {
 		c.lost = true
@@ -171,7 +203,7 @@ func (sh *shard) exchangeTimer(r *record) {
 		sh.endJob(r, withdrawn(c))
 	case c != nil && c.Once && !r.has(flagPriv): // S12
 		sh.closeSession(r)
-		sh.fail(r, fmt.Errorf("no answer; it is not sent twice, so whether it was executed is unknown%s", sh.dropped.take(r.Addr)))
+		sh.fail(r, fmt.Errorf("%w%s", errSentOnce, sh.dropped.take(r.Addr)))
 	case sh.again(r):
 		sh.transmit(r)
 	case c != nil && c.Slow: // this command may be the cause: others go first, and the caller retries
@@ -241,13 +273,15 @@ func (sh *shard) sessionPacket(b []byte, h rmcp.Header, from netip.AddrPort) rmc
 	if why != rmcp.Accepted {
 		return why
 	}
+	if r.bridge != nil {
+		return sh.bridgePacket(r, msg)
+	}
 	p, ok := rmcp.ParseReply(msg, true)
 	if !ok {
 		return rmcp.DropMessage
 	}
 	r.lastUse, r.fails = sh.now, 0
-	// The stage is what tells an answer from a late duplicate: rqSeq only moves with the next command.
-	if netfn, cmd := r.outstanding(); r.stage != exchanging || p.NetFn != netfn&0x3f|1 || p.Cmd != cmd || p.RqSeq != r.sess.RqSeq {
+	if !r.awaits(p) {
 		return rmcp.DropLate
 	}
 	sh.dropped.clear(from)
@@ -278,7 +312,7 @@ func (sh *shard) replied(r *record, p rmcp.Reply) {
 	case p.Code == 0:
 		sh.endJob(r, outcome{data: append([]byte(nil), p.Data...)})
 	case rmcp.Completion(p.Code).Busy() && c.pauses() && !(c.Careful && rmcp.Completion(p.Code).Vague()):
-		sh.putOff(r, p.Code)
+		sh.putOff(r, rmcp.CodeError(p.Code), rmcp.Completion(p.Code).Vague())
 	default:
 		c.lost = c.lost || rmcp.Completion(p.Code).Vague()
 		sh.fail(r, rmcp.CodeError(p.Code))

@@ -25,6 +25,9 @@ const openTries = 3
 
 var errCrowded = fmt.Errorf("%w for a console: power management needs the last one", bmc.ErrNoSlot)
 
+// ErrBladeConsole refuses a line to a blade. Only commands can be bridged, not the characters of a console.
+var ErrBladeConsole = errors.New("a blade behind ipmi_bridging has no serial console, because Serial over LAN would reach that of its chassis controller: use the console of the chassis' own tools")
+
 // opening is the state of a call that opens a line.
 type opening struct {
 	sol.Activation
@@ -35,6 +38,9 @@ type opening struct {
 
 // OpenLine opens the serial line of a BMC as bmc.Serial describes. It uses only as.Permit, as.Known and as.By.
 func (e *Engine) OpenLine(ctx context.Context, k BMC, as *Call, sink bmc.LineSink, force bool) (bmc.Line, error) {
+	if k.Route.Bridged() {
+		return nil, &bmc.Error{By: Protocol, Command: SOLActivate, Address: k.Addr.String(), Err: ErrBladeConsole}
+	}
 	ctx, cancel := e.limited(ctx)
 	defer cancel()
 	sh, err := e.shard(k.Addr)

@@ -18,7 +18,7 @@ import (
 
 // sibling makes a peer at the same BMC under another login.
 func (p *peer) sibling(user string) *peer {
-	r := p.b.sh.recordLocked(BMC{p.r.Addr, unique.Make(rmcp.Login{User: user, Password: "password", Priv: 4})})
+	r := p.b.sh.recordLocked(BMC{Addr: p.r.Addr, Login: unique.Make(rmcp.Login{User: user, Password: "password", Priv: 4})})
 	r.users = 1
 	return &peer{b: p.b, r: r}
 }

@@ -145,6 +145,9 @@ func (sh *shard) opened(r *record, s *rmcp.Session) {
 	s.Most = r.Login.Value().Priv
 	s.Priv = min(rmcp.PrivUser, s.Most)
 	sh.stats.sessions.Add(1)
+	if r.bridge != nil {
+		r.bridge.opened()
+	}
 	if r.has(flagLogged) {
 		sh.log.Info("BMC accepts the login again", "bmc", r.Addr.String())
 	}
@@ -202,14 +205,8 @@ func (sh *shard) handshakeFailed(r *record, err error) {
 		if c := r.cur; c != nil { // its turn comes again
 			r.cur = nil
 			c.held.Store(&err)
-			switch {
-			case c.Mutating:
-				c.next, r.mut = r.mut, c
-			case c.Slow:
-				c.next, r.slow = r.slow, c
-			default:
-				c.next, r.reads = r.reads, c
-			}
+			q := r.queueOf(c)
+			c.next, *q = *q, c
 		}
 		sh.endJob(r, outcome{})
 		return

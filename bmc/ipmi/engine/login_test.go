@@ -227,7 +227,7 @@ func TestSuiteFallsBackAndIsRemembered(t *testing.T) {
 
 func TestSuiteOfTheNodeIsNotChanged(t *testing.T) {
 	b := onTable(t, nil)
-	r := b.sh.recordLocked(BMC{netip.MustParseAddrPort("192.0.2.9:623"), unique.Make(rmcp.Login{User: "admin", Password: "password", Priv: rmcp.PrivAdmin, Suite: 17})})
+	r := b.sh.recordLocked(BMC{Addr: netip.MustParseAddrPort("192.0.2.9:623"), Login: unique.Make(rmcp.Login{User: "admin", Password: "password", Priv: rmcp.PrivAdmin, Suite: 17})})
 	r.users = 1
 	s := &one{}
 	b.sh.request(&request{rec: r, sink: s})

@@ -28,7 +28,7 @@ func (b *table) probes() int {
 
 // peerAt makes a BMC with an open session anywhere.
 func (b *table) peerAt(a string) *peer {
-	k := BMC{netip.AddrPortFrom(netip.MustParseAddr(a), 623), unique.Make(rmcp.Login{User: "admin", Password: "password", Priv: 4})}
+	k := BMC{Addr: netip.AddrPortFrom(netip.MustParseAddr(a), 623), Login: unique.Make(rmcp.Login{User: "admin", Password: "password", Priv: 4})}
 	r := b.sh.recordLocked(k)
 	r.users = 1
 	p := &peer{b: b, r: r}

@@ -20,6 +20,7 @@ type Place struct {
 	Port  uint16
 	Addr  netip.AddrPort // when host is an IP address
 	Login unique.Handle[rmcp.Login]
+	Route rmcp.Route // to a blade behind the BMC
 	// Known is the login refusal from the node's record, nil = none.
 	Known *node.Refusal
 }
@@ -41,5 +42,5 @@ func (e *Engine) Find(ctx context.Context, t Place) (BMC, error) {
 		}
 		t.Addr = netip.AddrPortFrom(a, t.Port)
 	}
-	return BMC{t.Addr, t.Login}, nil
+	return BMC{t.Addr, t.Login, t.Route}, nil
 }

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"ferrite/bmc"
+	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/node"
 )
 
@@ -22,13 +23,14 @@ var errReleased = errors.New("this BMC's handle was closed")
 type handle struct {
 	sh     *shard
 	rec    *record
+	via    rmcp.Route
 	closed bool // guarded by sh.mu
 }
 
 // Handle returns a poll handle for the BMC at t.
 func (e *Engine) Handle(t Place) (bmc.Handle, error) {
 	if t.Addr.IsValid() {
-		return e.hold(BMC{t.Addr, t.Login}, t.Known)
+		return e.hold(BMC{t.Addr, t.Login, t.Route}, t.Known)
 	}
 	return &named{e: e, t: t}, nil
 }
@@ -47,7 +49,7 @@ func (e *Engine) hold(k BMC, known *node.Refusal) (bmc.Handle, error) {
 		sh.inbox = append(sh.inbox, request{rec: r, known: known})
 		sh.rouseLocked()
 	}
-	return &handle{sh: sh, rec: r}, nil
+	return &handle{sh: sh, rec: r, via: k.Route}, nil
 }
 
 // Poll asks for the power state.
@@ -63,7 +65,7 @@ func (h *handle) Poll(s bmc.Sink) {
 		s.PowerPolled(node.PowerUnknown, &bmc.Error{By: Protocol, Command: PowerStatus, Address: h.rec.Addr.String(), Unasked: true, Err: err})
 		return
 	}
-	sh.inbox = append(sh.inbox, request{rec: h.rec, sink: s})
+	sh.inbox = append(sh.inbox, request{rec: h.rec, sink: s, via: h.via})
 	sh.rouseLocked()
 }
 
@@ -138,7 +140,7 @@ func (h *named) moved(a netip.Addr, err error) (bmc.Handle, error) {
 	if h.closed {
 		return nil, errReleased
 	}
-	k := BMC{netip.AddrPortFrom(a, h.t.Port), h.t.Login}
+	k := BMC{netip.AddrPortFrom(a, h.t.Port), h.t.Login, h.t.Route}
 	if h.at != nil && h.key != k {
 		h.at.Close()
 		h.at = nil

@@ -12,10 +12,11 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// BMC is one BMC as one login sees it: nodes with equal keys share session and turn.
+// BMC is one BMC as one login sees it, or a blade behind it. Nodes with equal addresses and logins share session and turn.
 type BMC struct {
 	Addr  netip.AddrPort
 	Login unique.Handle[rmcp.Login]
+	Route rmcp.Route
 }
 
 // stage is what a record is doing.
@@ -36,7 +37,8 @@ const (
 // record is a BMC. An idle one is a few hundred bytes; session and handshake are allocated only while they exist. All fields belong
 // to the shard's goroutine but users, which the shard's mutex guards, and sibling.
 type record struct {
-	BMC
+	Addr  netip.AddrPort
+	Login unique.Handle[rmcp.Login]
 	users int32 // handles
 
 	shortTill uint32 // second of shard time until which short is its idle time
@@ -52,6 +54,7 @@ type record struct {
 	sess    *rmcp.Session
 	closing closingSession // the previous session
 	hs      *rmcp.Handshake
+	bridge  *bridge // nil = the BMC has not been asked about a blade
 
 	polls  *waiter // ask for the next reading
 	asking *waiter // are answered by the outstanding reading
@@ -108,4 +111,17 @@ func (r *record) has(f flag) bool { return r.flags&f != 0 }
 type waiter struct {
 	next *waiter
 	sink bmc.Sink
+	bladeTurn
+}
+
+// queueOf returns the queue in which a call waits.
+func (r *record) queueOf(c *Call) **Call {
+	switch {
+	case c.Mutating:
+		return &r.mut
+	case c.Slow:
+		return &r.slow
+	default:
+		return &r.reads
+	}
 }

@@ -17,6 +17,7 @@ type request struct {
 	sink    bmc.Sink
 	call    *Call
 	known   *node.Refusal // login refusal from the node's record
+	via     rmcp.Route
 	release bool
 }
 
@@ -25,6 +26,9 @@ func (sh *shard) request(q *request) {
 	sh.at = q.rec
 	defer sh.rescue()
 	r := q.rec
+	if r.bridge == nil && (q.via.Bridged() || r.sibling.Load() != nil) {
+		sh.attachBridge(r, q.via)
+	}
 	switch {
 	case q.release:
 		r.flags |= flagReleased
@@ -39,17 +43,13 @@ func (sh *shard) request(q *request) {
 			q.call.end(outcome{err: sh.later(r, err), auth: denied(err), unasked: true})
 			return
 		}
-		switch {
+		switch q.call.via = q.via; {
 		case q.call.opening != nil && r.crowdedTill > sh.now:
 			q.call.end(outcome{err: errCrowded, unasked: true})
 		case q.call.Follows: // ahead of other calls
 			q.call.next, r.mut = r.mut, q.call
-		case q.call.Mutating:
-			push(&r.mut, q.call)
-		case q.call.Slow:
-			push(&r.slow, q.call)
 		default:
-			push(&r.reads, q.call)
+			push(r.queueOf(q.call), q.call)
 		}
 		if !q.call.Slow {
 			sh.prioritise(r)
@@ -72,7 +72,7 @@ func (sh *shard) request(q *request) {
 		} else {
 			sh.spare = w.next
 		}
-		w.sink, w.next = q.sink, r.polls
+		*w = waiter{next: r.polls, sink: q.sink, bladeTurn: bladeTurn{via: q.via}}
 		r.polls = w
 		sh.want(r, false)
 	}
@@ -114,7 +114,7 @@ func (sh *shard) answerAll(list **waiter, state node.PowerState, err error) {
 
 // failure is the error of a reading.
 func (sh *shard) failure(r *record, err error) *bmc.Error {
-	return &bmc.Error{By: Protocol, Command: PowerStatus, Address: r.Addr.String(), Auth: denied(err), Err: err, Refused: r.last}
+	return &bmc.Error{By: Protocol, Command: PowerStatus, Address: r.Addr.String(), Auth: denied(err), Reached: reached(err), Err: err, Refused: r.last}
 }
 
 // unasked is the error of a reading for which nothing is sent.

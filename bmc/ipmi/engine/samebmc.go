@@ -29,7 +29,7 @@ func (sh *shard) recordLocked(k BMC) *record {
 			}
 		}
 	}
-	r := &record{BMC: k, net: sh.subnetLocked(k.Addr.Addr()), flags: flagAnonymous}
+	r := &record{Addr: k.Addr, Login: k.Login, net: sh.subnetLocked(k.Addr.Addr()), flags: flagAnonymous}
 	if who := k.Login.Value(); who.Suite != 0 {
 		r.flags |= flagProven
 	}

@@ -16,7 +16,7 @@ import (
 
 // other is another login at the peer's BMC, without a session.
 func (p *peer) other(user string) *peer {
-	r := p.b.sh.recordLocked(BMC{p.r.Addr, unique.Make(rmcp.Login{User: user, Password: "password", Priv: 4})})
+	r := p.b.sh.recordLocked(BMC{Addr: p.r.Addr, Login: unique.Make(rmcp.Login{User: user, Password: "password", Priv: 4})})
 	r.users = 1
 	return &peer{b: p.b, r: r}
 }
@@ -86,7 +86,7 @@ func TestRecordsOfOneBMC(t *testing.T) {
 	}
 	for len(all) > 0 {
 		for _, r := range all {
-			if b.sh.recordLocked(r.BMC) != r {
+			if b.sh.recordLocked(BMC{Addr: r.Addr, Login: r.Login}) != r {
 				t.Fatalf("with %d records one is not found", len(all))
 			}
 			if n := siblings(r); n != len(all)-1 {
@@ -169,7 +169,7 @@ func TestRestIsRemembered(t *testing.T) {
 	b.sh.request(&request{rec: p.r, release: true})
 	b.sh.pump()
 	b.advance(30 * time.Minute)
-	if b.sh.recordLocked(p.r.BMC) != p.r {
+	if b.sh.recordLocked(BMC{Addr: p.r.Addr, Login: p.r.Login}) != p.r {
 		t.Fatal("a login that must rest was forgotten")
 	}
 	b.advance(30 * time.Minute)

@@ -6,6 +6,7 @@ package engine
 import (
 	"errors"
 	"fmt"
+	"net/netip"
 	"time"
 
 	"ferrite/bmc/ipmi/rmcp"
@@ -82,6 +83,10 @@ func (sh *shard) begin(r *record) {
 		sh.wheel.set(r, sh.now, siblingPause)
 		return
 	}
+	if r.bridge != nil {
+		sh.beginBridged(r)
+		return
+	}
 	pause := time.Duration(0)
 	if r.mut != nil {
 		if pause = sh.pause(r); pause <= 0 || r.mut.Follows {
@@ -114,7 +119,15 @@ func (sh *shard) begin(r *record) {
 		sh.settle(r)
 		return
 	}
+	sh.startJob(r)
+}
+
+// startJob starts the job that was picked.
+func (sh *shard) startJob(r *record) {
 	r.flags &^= flagFresh | flagPriv | flagProbed | flagDoubt | flagSilent | flagLost | flagRaise
+	if r.forBlade() { // as ipmitool does: controllers differ in the level that they want for Send Message
+		r.flags |= flagRaise
+	}
 	sh.inflight++
 	sh.stats.inflight.Store(int64(sh.inflight))
 	sh.proceed(r)
@@ -124,17 +137,17 @@ func (sh *shard) begin(r *record) {
 func (sh *shard) pause(r *record) time.Duration {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
-	return sh.pauseLocked(r.BMC, sh.now)
+	return sh.pauseLocked(r.Addr, sh.now)
 }
 
-func (sh *shard) pauseLocked(k BMC, now int64) time.Duration {
-	last, ok := sh.paced[k.Addr]
+func (sh *shard) pauseLocked(a netip.AddrPort, now int64) time.Duration {
+	last, ok := sh.paced[a]
 	if !ok {
 		return 0
 	}
 	left := sh.cfg.MinCommandInterval - time.Duration(now-last)
 	if left <= 0 {
-		delete(sh.paced, k.Addr)
+		delete(sh.paced, a)
 	}
 	return left
 }
@@ -235,6 +248,7 @@ func (sh *shard) endJob(r *record, o outcome) {
 
 // fail ends the job with an error.
 func (sh *shard) fail(r *record, err error) {
+	err = r.named(err)
 	o := outcome{err: err, auth: denied(err)}
 	if c := r.cur; c != nil {
 		o.unknown = c.Mutating && c.state.Load() == callSent && (c.lost || !errors.Is(err, rmcp.ErrAnswered))

@@ -106,7 +106,7 @@ type peer struct {
 
 // peer makes a BMC with an open session.
 func (b *table) peer(i byte) *peer {
-	k := BMC{netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 0, 2, i}), 623), unique.Make(rmcp.Login{User: "admin", Password: "password", Priv: 4})}
+	k := BMC{Addr: netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 0, 2, i}), 623), Login: unique.Make(rmcp.Login{User: "admin", Password: "password", Priv: 4})}
 	r := b.sh.recordLocked(k)
 	r.users = 1
 	p := &peer{b: b, r: r}

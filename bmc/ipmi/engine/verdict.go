@@ -19,6 +19,9 @@ var lasting = []error{rmcp.ErrLogin, rmcp.ErrPrivilege, rmcp.ErrSuite, rmcp.ErrR
 // passes reports whether err is transient: a temporary refusal, a busy BMC or a timeout.
 func passes(err error) bool {
 	var c rmcp.Completion
+	if way, ok := errors.AsType[rmcp.BridgeError](err); ok {
+		return !way.Final()
+	}
 	if err == nil || errors.As(err, &c) && c.Final() {
 		return false
 	}
@@ -26,12 +29,13 @@ func passes(err error) bool {
 }
 
 // putOff sends the outstanding command once more when the BMC has had time to become less busy. Unless a packet of it was lost
-// before, it has done nothing, so that its caller may still withdraw it.
-func (sh *shard) putOff(r *record, code byte) {
-	c, why := r.cur, rmcp.CodeError(code)
+// before, it has done nothing, so that its caller may still withdraw it. vague says that the refusal leaves that open.
+func (sh *shard) putOff(r *record, why error, vague bool) {
+	c := r.cur
+	why = r.named(why)
 	c.held.Store(&why)
 	if !r.has(flagPriv) {
-		if c.lost = c.lost || rmcp.Completion(code).Vague(); !c.lost {
+		if c.lost = c.lost || vague; !c.lost {
 			c.state.CompareAndSwap(callSent, callQueued)
 		}
 	}
@@ -41,6 +45,10 @@ func (sh *shard) putOff(r *record, code byte) {
 			sh.fail(r, why)
 			return
 		}
+	}
+	if r.forBlade() { // its neighbours need not wait
+		sh.yield(r, pause)
+		return
 	}
 	r.stage = pausing
 	sh.wheel.set(r, sh.now, sh.within(c, pause))
@@ -67,7 +75,7 @@ func (sh *shard) notRaised(r *record, code byte) {
 			sh.fail(r, err)
 		}
 	case r.cur != nil && r.cur.Mutating && passes(err): // others are retried by their callers
-		sh.putOff(r, code)
+		sh.putOff(r, rmcp.CodeError(code), false)
 	default:
 		sh.fail(r, err)
 	}

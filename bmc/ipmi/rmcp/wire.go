@@ -164,9 +164,13 @@ func OnLUN(netfn, lun byte) byte { return netfn | lun<<6 }
 
 // PutMessage writes an IPMI request message and returns its length (IPMI v2.0, section 13.8).
 func PutMessage(b []byte, netfn, cmd, rqSeq byte, data []byte) int {
-	b[0], b[1] = BMCAddress, netfn<<2|netfn>>6
+	return putMessage(b, BMCAddress, ConsoleAddress, netfn, cmd, rqSeq, data)
+}
+
+func putMessage(b []byte, to, from, netfn, cmd, rqSeq byte, data []byte) int {
+	b[0], b[1] = to, netfn<<2|netfn>>6
 	b[2] = Checksum(b[:2])
-	b[3], b[4], b[5] = ConsoleAddress, rqSeq<<2, cmd
+	b[3], b[4], b[5] = from, rqSeq<<2, cmd
 	n := 6 + copy(b[6:], data)
 	b[n] = Checksum(b[3:n])
 	return n + 1
@@ -189,7 +193,11 @@ func ParseReply(b []byte, proved bool) (r Reply, ok bool) {
 	if len(b) < 8 || !proved && (Checksum(b[:3]) != 0 || Checksum(b[3:]) != 0) || b[0] != ConsoleAddress || b[3] != BMCAddress {
 		return r, false
 	}
-	return Reply{NetFn: b[1] >> 2, RqSeq: b[4] >> 2, Cmd: b[5], Code: b[6], Data: b[7 : len(b)-1]}, true
+	return replyOf(b), true
+}
+
+func replyOf(b []byte) Reply {
+	return Reply{NetFn: b[1] >> 2, RqSeq: b[4] >> 2, Cmd: b[5], Code: b[6], Data: b[7 : len(b)-1]}
 }
 
 // Checksum is the two's complement checksum: it makes the sum of all bytes 0.
