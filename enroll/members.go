@@ -157,6 +157,8 @@ func (b body) checkHints() error {
 
 // warnings name the members that will not do what their names promise: secrets that the API shows, and settings that nothing reads.
 func (b body) warnings(reach node.Reach) (all []string) {
+	info, _ := b["driver_info"].(map[string]any)
+	all = unusedHops(info, reach)
 	for _, field := range []string{"driver_info", "extra", "instance_info", "properties"} {
 		object, _ := b[field].(map[string]any)
 		for _, member := range slices.Sorted(maps.Keys(object)) {

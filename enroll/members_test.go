@@ -107,6 +107,7 @@ func TestTheKeysOfADriverAreColumns(t *testing.T) {
 		withColumn("redfish_password", "hunter2"):   "driver ipmi does not log in with redfish_password",
 		withColumn("ipmi_ciper_suite", "3"):         "driver_info.ipmi_ciper_suite is no key that the driver reads",
 		withColumn("extra.ipmi_cipher_suite", "17"): "is only a note",
+		withColumn("ipmi_target_address", "0x82"):   "commands may go to the chassis instead of the blade",
 	})
 	refused(t, "f", map[string]string{"name,redfish_address\na1,192.0.2.1\n": "the BMC address is in redfish_address, which driver ipmi does not read"})
 }
