@@ -180,6 +180,7 @@ func TestEachBladeHasItsOwnSensors(t *testing.T) {
 				all[0].Owner = []byte{0x72, 0x82}[i]
 			}
 			c.BMC(i).SetSensors(all)
+			c.BMC(i).SetLatency(31500 * time.Microsecond) // 64 requests take as long as a repetition
 			want, err := c.driver.Sensors.Sensors(t.Context(), at(plain.Addr(i)))
 			if err != nil {
 				t.Fatal(err)

@@ -46,4 +46,4 @@ says suite3 field r01n01 driver_info.ipmi_quirks
 @run BMCS.md ipmi_bridging
 @edit 192.0.2.9 => 127.2.0.1 --set bmc_port=6230
 @edit 0x72 => 0x84
-eventually says 'power off' field b1 power_state
+says 'power off' field b1 power_state
