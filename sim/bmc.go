@@ -47,6 +47,7 @@ type BMC struct {
 	boots      int
 	cut        time.Time // when the running machine last lost its power or was reset
 	cd         string    // URL of the virtual CD
+	usb        string    // URL of the virtual USB drive
 	httpBoot   string    // URL that a network boot fetches instead of asking DHCP
 	solFault   SOLFault
 	serial     *serial // nil until the console is used
@@ -208,7 +209,7 @@ func (b *BMC) start() {
 	if b.f.machines != nil && !b.isController() {
 		b.f.machines.Boot(b.index, b.firmwareBoots())
 	}
-	if d := b.flags(); d[0]&0x80 != 0 && d[0]&0x40 == 0 && b.heeds() {
+	if once := b.flags()[0]&0xc0 == 0x80; once && b.heeds() && b.fault != KeepsBoot {
 		b.boot.data[0] &^= 0x80 // the rest stays, and means nothing
 	}
 	b.ack.write(handledByBIOS, 0)

@@ -31,6 +31,7 @@ const (
 	Truncated   Fault = "truncated"
 	SoftOffLag  Fault = "soft-off-lag"
 	ForgetsBoot Fault = "forgets-boot"
+	KeepsBoot   Fault = "keeps-boot"
 
 	// BMCs that fail in one sensor, record or event, and BIOSes that want more than boot flags.
 	BusySensor      Fault = "busy-sensor"
@@ -93,6 +94,7 @@ var faults = []struct {
 	{Truncated, "cuts every other reply short"},
 	{SoftOffLag, "reports power on for 3 s after soft off"},
 	{ForgetsBoot, "accepts boot flags and forgets them"},
+	{KeepsBoot, "keeps a boot device that was set for one boot"},
 	{BusySensor, "always reports one sensor as busy (C0h)"},
 	{SilentSensor, "never answers a request for one of its sensors"},
 	{LostRecord, "reports one sensor record as absent (CBh) or out of range (C9h)"},

@@ -75,6 +75,12 @@ func (b *BMC) CD() string { b.mu.Lock(); defer b.mu.Unlock(); return b.cd }
 // SetCD puts an image into the virtual CD drive; "" ejects.
 func (b *BMC) SetCD(url string) { b.mu.Lock(); defer b.mu.Unlock(); b.cd = url }
 
+// USB returns the URL of the image in the virtual USB drive, "" if it is empty.
+func (b *BMC) USB() string { b.mu.Lock(); defer b.mu.Unlock(); return b.usb }
+
+// SetUSB puts an image into the virtual USB drive; "" ejects.
+func (b *BMC) SetUSB(url string) { b.mu.Lock(); defer b.mu.Unlock(); b.usb = url }
+
 // HTTPBoot returns the URL of the image that the firmware fetches in a network boot, "" if it asks DHCP.
 func (b *BMC) HTTPBoot() string { b.mu.Lock(); defer b.mu.Unlock(); return b.httpBoot }
 

@@ -259,6 +259,13 @@ func TestPersonalities(t *testing.T) {
 			}
 		},
 
+		sim.KeepsBoot: func(t *testing.T, e *Client, f *sim.Fleet) {
+			f.BMC(0).SetBootDevice("pxe", false)
+			unnoticed(t, e, f)
+			if device, _ := f.BMC(0).BootDevice(); device != "pxe" {
+				t.Errorf("after its boot the machine has boot device %q", device)
+			}
+		},
 		sim.ForgetsBoot: func(t *testing.T, e *Client, f *sim.Fleet) {
 			d, n := e.Driver(), at(f.Addr(0), "ipmi_force_boot_device", true)
 			plan, err := BootPlan(n, "pxe", true, quick())

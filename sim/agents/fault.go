@@ -33,6 +33,7 @@ const (
 	StaysOn     Fault = "stays-on"
 
 	NoBMCAddress Fault = "no-bmc-address"
+	FixedOrder   Fault = "fixed-order"
 )
 
 var faults = []struct {
@@ -55,6 +56,7 @@ var faults = []struct {
 	{Deaf, "answers nothing once a request waits for a command, until that has ended, like agent 10.2"},
 	{StaysOn, "fails the command to power off, before it has flushed the disks"},
 	{NoBMCAddress, "cannot ask its BMC in band, so its inventory has the BMC address 0.0.0.0"},
+	{FixedOrder, "is in a machine that tries its CD, the network and then its disk, whatever boot device is set"},
 }
 
 // Faults lists all faults.

@@ -150,6 +150,10 @@ func TestFaults(t *testing.T) {
 				t.Errorf("%+v, %v", said, err)
 			}
 		},
+		FixedOrder: func(_ *testing.T, r *rig, _ *agent.Agent) {
+			r.fleet.BMC(0).SetBootDevice("disk", true)
+			r.restart(0) // into the ramdisk
+		},
 		Clock: func(t *testing.T, r *rig, a *agent.Agent) {
 			first, err := a.Commands(t.Context())
 			if err != nil {

@@ -61,7 +61,7 @@ type Disk struct {
 func (d *Disk) bootable() bool { return d != nil && d.Image != "" }
 
 // LedgerHelp describes the keys of a Ledger to users.
-const LedgerHelp = `  state        off, firmware, lookup, agent, lost (silent until a restart), rescue, locked, system (from disk) or nothing
+const LedgerHelp = `  state        off, firmware, lookup, agent, lost (silent until a restart), rescue, locked, installer, system (from disk) or nothing
   note         why the machine is stuck
   commands     id, time, ended, boot, name, interface, step, run, error and status (CUT: the agent stopped meanwhile)
   refused      the number of refused commands
@@ -70,7 +70,7 @@ const LedgerHelp = `  state        off, firmware, lookup, agent, lost (silent un
   drives       name, model, size, serial, wwn, transport, rotational, partitions and changes (the steps that made them)
   rescue_hash  the password hash of a running rescue system
   volumes      the iSCSI volumes of a running system
-It also shows node, mac, fault, boots, heartbeats, last_heartbeat and started_at (by the agent's own clock).
+It also shows node, mac, fault, boots, installs, heartbeats, last_heartbeat and started_at (by the agent's own clock).
 `
 
 // Ledger is the recorded state of a machine and its agents.
@@ -80,8 +80,9 @@ type Ledger struct {
 	State         State      `json:"state"`
 	Note          string     `json:"note"`
 	Boots         int        `json:"boots"`
-	Node          string     `json:"node"`       // result of the last lookup
-	StartedAt     *time.Time `json:"started_at"` // of the agent, by its own clock
+	Installs      int        `json:"installs,omitempty"` // how often an installer has erased the disk
+	Node          string     `json:"node"`               // result of the last lookup
+	StartedAt     *time.Time `json:"started_at"`         // of the agent, by its own clock
 	Heartbeats    int        `json:"heartbeats"`
 	LastHeartbeat *time.Time `json:"last_heartbeat"`
 	Refused       int        `json:"refused"` // commands
@@ -100,7 +101,7 @@ func (f *Farm) Look(i int) Ledger {
 	defer m.mu.Unlock()
 	l := Ledger{
 		Index: i, MAC: m.mac(), State: cmp.Or(m.state, Off), Note: m.note, Boots: m.boots, Node: m.node, Heartbeats: m.beats, Refused: m.refused,
-		Fault: m.fault, RescueHash: m.rescueHash, Volumes: m.volumes, Drives: slices.Clone(m.drives), Commands: append([]Command{}, m.told...),
+		Installs: m.installs, Fault: m.fault, RescueHash: m.rescueHash, Volumes: m.volumes, Drives: slices.Clone(m.drives), Commands: append([]Command{}, m.told...),
 	}
 	if m.agent != nil {
 		l.StartedAt = new(m.agent.started)

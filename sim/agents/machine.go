@@ -29,6 +29,8 @@ const (
 	Locked   State = "locked"   // the agent has ended, and the network is down
 	System   State = "system"   // booted from its disk
 	Nothing  State = "nothing"  // there was nothing to boot
+
+	Installer State = "installer" // a system's own setup program runs
 )
 
 // machine is one machine. No method of its BMC is called while it is locked: the BMC calls Boot and Off under its own lock.
@@ -41,6 +43,7 @@ type machine struct {
 	state    State      // "" = off
 	note     string     // why it is stuck, or the last event
 	boots    int
+	installs int      // how often an installer has erased the disk
 	agent    *process // nil = none
 	node     string
 	disk     *Disk // nil = empty
@@ -107,6 +110,9 @@ const (
 func (m *machine) boot(life int, device string, try int) {
 	m.mu.Lock()
 	written := m.disk.bootable()
+	if m.fault == FixedOrder {
+		device = "cdrom" // an empty drive leads to the network
+	}
 	m.mu.Unlock()
 	switch device {
 	case "pxe", "cdrom":
@@ -134,6 +140,8 @@ func (m *machine) boot(life int, device string, try int) {
 		m.fromDisk(life, "the boot server has nothing for "+m.mac())
 	case r.volumes != nil:
 		m.fromVolume(life, r.volumes)
+	case r.params[kickstartParam] != "" || r.params[stage2Param] != "":
+		m.runInstaller(life, r.params)
 	case r.params["root"] == "/dev/ram0" && r.params["ipa-api-url"] == "":
 		m.moves(life, System, "runs from a ramdisk")
 	default:

@@ -67,7 +67,7 @@ func options(words []string) (rest []string, where string) {
 func parameters(words []string) map[string]string {
 	out := map[string]string{}
 	for _, w := range words {
-		if key, value, _ := strings.Cut(w, "="); strings.HasPrefix(key, "ipa-") || key == "root" {
+		if key, value, _ := strings.Cut(w, "="); strings.HasPrefix(key, "ipa-") || strings.HasPrefix(key, "inst.") || key == "root" {
 			out[strings.Clone(key)] = strings.Clone(value)
 		}
 	}

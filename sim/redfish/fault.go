@@ -75,6 +75,7 @@ const (
 	RAIDAtReset  Fault = "raid-at-reset"
 	DisplayNames Fault = "display-names"
 	UnlinkedSD   Fault = "unlinked-sd"
+	KeepsCD      Fault = "keeps-cd"
 )
 
 var faults = map[Fault]string{
@@ -133,6 +134,7 @@ var faults = map[Fault]string{
 	RAIDAtReset:  "answers changes of volumes with 200 SystemResetRequired, and makes them at the next boot",
 	DisplayNames: "has digits as value names in the BIOS registry, and display names in the BIOS",
 	UnlinkedSD:   "does not link to its pending BIOS settings",
+	KeepsCD:      "shows an empty drive after an eject, while the machine still has the CD",
 }
 
 // Faults lists them all.

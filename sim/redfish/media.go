@@ -35,7 +35,7 @@ func (v *vendor) mediaRoutes(r routes) {
 }
 
 func (c *call) image(slot int) string {
-	if c.isCD(slot) {
+	if c.isCD(slot) && c.fault != KeepsCD {
 		return c.machine.CD()
 	}
 	return c.images[slot]
@@ -43,7 +43,10 @@ func (c *call) image(slot int) string {
 
 func (c *call) setImage(slot int, url string) answer {
 	return c.accept(func() {
-		if c.images[slot] = url; c.isCD(slot) {
+		switch c.images[slot] = url; {
+		case !c.isCD(slot):
+			c.machine.SetUSB(url)
+		case url != "" || c.fault != KeepsCD:
 			c.machine.SetCD(url)
 		}
 	})
