@@ -126,6 +126,11 @@ qemu: build ## real firmware and a real kernel under emulation boot from a condu
 	scripts/test-deps qemu && scripts/qemu-guest
 	QEMU_GUEST=$(CURDIR)/bin/qemu FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 60m -count 1 -v -run '^TestQemu' ./test
 
+.PHONY: qemu-installer
+qemu-installer: build ## Debian's network installer under emulation fetches its answer file and makes its call, a few minutes; not in CI
+	scripts/test-deps qemu && scripts/qemu-installer
+	QEMU_INSTALLER=$(CURDIR)/bin/qemu-installer FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 60m -count 1 -v -run '^TestDebiansInstaller' ./test
+
 .PHONY: agent
 agent: build ## the real ironic-python-agent inspects, cleans and installs an emulated machine while conductors are killed; 20 minutes, needs root
 	scripts/test-deps agent && scripts/agent-ramdisk

@@ -32,6 +32,8 @@ type Config struct {
 	Logger  *slog.Logger
 	// PartsDiffer refuses a flow with parts that drivers declare, while another conductor declares others; nil = none does.
 	PartsDiffer func(*node.Node) error
+	// NoInstallers names a conductor that may take a node over and cannot continue an installation; nil or "" = there is none.
+	NoInstallers func(*node.Node) string
 	// Glance says that this conductor serves images from Glance.
 	Glance bool
 	// Lines holds the serial lines; nil = consoles carry no bytes.

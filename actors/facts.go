@@ -47,6 +47,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		if f.cfg.PartsDiffer != nil {
 			x.PartsDiffer = f.cfg.PartsDiffer(n)
 		}
+		if p.Installer != nil && f.cfg.NoInstallers != nil {
+			x.NoInstallers = f.cfg.NoInstallers(n)
+		}
 		x.Templates, x.TemplateInvalid = f.templates(n)
 	}
 	if _, ok := m.(node.SetPower); ok {

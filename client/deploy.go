@@ -50,7 +50,7 @@ func (c *Client) DeleteImage(ctx context.Context, name string) error {
 	return c.call(ctx, http.MethodDelete, "/v1/x/images/"+url.PathEscape(name), nil, nil)
 }
 
-// Deployment is what Deploy installs. Only Image is required. Any of SSHKeys, UserData, Hostname and IP makes a config drive, which also
+// Deployment is what Deploy installs. Only Image, or else Installer, is required. Any of SSHKeys, UserData, Hostname and IP makes a config drive, which also
 // gets the node's network_data.
 type Deployment struct {
 	Image    string `json:"image"`              // a name or a URL
@@ -67,6 +67,23 @@ type Deployment struct {
 	DryRun   bool   `json:"dry_run,omitempty"`
 
 	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
+
+	Installer *Installer `json:"installer,omitempty"` // replaces Image; Hostname and IP then fill its placeholders
+}
+
+// Installer is a system's own setup program, which boots once and may erase all disks. It needs Kernel and Initrd, or ISO.
+type Installer struct {
+	Kernel     string `json:"kernel,omitempty"` // an http, https or file URL, like the next two
+	Initrd     string `json:"initrd,omitempty"`
+	ISO        string `json:"iso,omitempty"`
+	Arguments  string `json:"kernel_arguments,omitempty"` // with Kernel; they name the answer file as __FERRITE_ANSWER_URL__
+	AnswerFile []byte `json:"answer_file,omitempty"`      // up to 128 KiB; it fetches __FERRITE_DONE_URL__ at its end
+	AnswerName string `json:"answer_name,omitempty"`      // with ISO: the name by which the installer finds the file, like ks.cfg
+	Timeout    int    `json:"timeout,omitempty"`          // seconds; 0 = the setting deploy.installer_timeout
+
+	UntilPowerOff      bool `json:"until_power_off,omitempty"`      // a power-off completes the installation too
+	Reinstall          bool `json:"reinstall,omitempty"`            // it may follow an installer that has failed
+	RiskProtectedDisks bool `json:"risk_protected_disks,omitempty"` // it may run although the node has skip_block_devices
 }
 
 // Deployed describes a deployment that has begun.

@@ -71,6 +71,7 @@ var messages = func() map[string]reflect.Type {
 		node.Heartbeat{},
 		node.ContinueInspection{},
 		node.BootProgress{},
+		node.InstallerSign{},
 		node.RunChildStep{},
 	}...) {
 		m[x.MsgName()] = reflect.TypeOf(x)
@@ -82,7 +83,7 @@ var messages = func() map[string]reflect.Type {
 var values = func() map[string]reflect.Type {
 	m := map[string]reflect.Type{}
 	_, things := inventory.Travelling()
-	for _, x := range append(things, node.Node{}, node.BootDevice{}, node.Sensors{}, node.Events{}, node.Confirmed{}, node.AgentToken{}, node.MediaSlots{}, node.Indicators{}, node.PassthruResult{}) {
+	for _, x := range append(things, node.Node{}, node.BootDevice{}, node.Sensors{}, node.Events{}, node.Confirmed{}, node.AgentToken{}, node.MediaSlots{}, node.Indicators{}, node.PassthruResult{}, node.InstallerWithheld{}) {
 		m[reflect.TypeOf(x).Name()] = reflect.TypeOf(x)
 	}
 	return m
@@ -130,6 +131,9 @@ const withFailedCleaning = " with a failed cleaning"
 // withProtection follows the name of a provision request whose protected disks an older conductor would not spare.
 const withProtection = " with protected disks"
 
+// withInstaller follows the name of a deployment by an installer, in whose place an older conductor would write an image.
+const withInstaller = " with an installer"
+
 // EncodeRequest encodes a request.
 func EncodeRequest(r Request) ([]byte, error) {
 	if _, ok := messages[r.Msg.MsgName()]; !ok {
@@ -153,6 +157,9 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if m, ok := r.Msg.(node.SetProvision); ok && m.ProtectsDisks {
 		name += withProtection
 	}
+	if m, ok := r.Msg.(node.SetProvision); ok && m.Installer != nil {
+		name += withInstaller
+	}
 	if r.Meta.If.UUID != "" {
 		name += conditional
 	}
@@ -169,7 +176,7 @@ func DecodeRequest(b []byte) (Request, error) {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
 	name := strings.TrimPrefix(w.Name, jobPrefix)
-	for _, suffix := range []string{conditional, withProtection, withFailedCleaning, withFailure, withImages} {
+	for _, suffix := range []string{conditional, withInstaller, withProtection, withFailedCleaning, withFailure, withImages} {
 		name = strings.TrimSuffix(name, suffix)
 	}
 	t, ok := messages[name]

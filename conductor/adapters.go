@@ -103,6 +103,7 @@ type member struct {
 	UpdatedAt    time.Time
 	NotesRuns    bool `json:",omitzero"` // this version notes in its data folder when it runs (L6)
 	MaxTeardowns int  `json:",omitzero"` // its max_teardowns_per_hour
+	Installers   bool `json:",omitzero"` // it serves installers, and continues their flows
 	raftstore.Consent
 }
 

@@ -139,7 +139,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 // register puts this conductor on the list of conductors. Where the disk has no room for that it serves readers meanwhile (R4).
 func (c *Conductor) register(ctx context.Context) error {
 	now := time.Now().UTC()
-	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes, CreatedAt: now, UpdatedAt: now, NotesRuns: true, MaxTeardowns: c.cfg.MaxTeardowns}
+	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes, CreatedAt: now, UpdatedAt: now, NotesRuns: true, MaxTeardowns: c.cfg.MaxTeardowns, Installers: c.cfg.Boot.Listen != ""}
 	self.Consent = raftstore.ConsentOf(c.cfg.Bounds)
 	put := func(ctx context.Context) error {
 		return again(ctx, func() error { return register(ctx, c.store, self) })

@@ -6,6 +6,7 @@ package httpapi
 import (
 	"bytes"
 	"cmp"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -29,7 +30,7 @@ func deployRoutes() []route {
 	image := openapi.Object("name!", "string", "url!", "string", "checksum", "string", "format", "string", "user", "string")
 	return []route{{
 		method: post, path: "/x/nodes/{node}/deploy", rule: policy.Must("node:set_provision_state"), handle: strict(deployNode), asks: true, rank: node.RankCommand,
-		doc: openapi.Call("Deploy an image with SSH keys, root disk and address", http.StatusAccepted, openapi.For[instance.Request]("Deployment"), openapi.For[instance.Answer]("Deployed")),
+		doc: openapi.Call("Deploy an image with SSH keys, root disk and address, or boot an installer", http.StatusAccepted, openapi.For[instance.Request]("Deployment"), openapi.For[instance.Answer]("Deployed")),
 	}, {
 		method: get, path: "/x/images", rule: policy.Must("image:get"), handle: strict(withCatalog(listImages)),
 		doc: openapi.OK("List named images", openapi.For[imageList]("Images")),
@@ -173,10 +174,17 @@ func (r *request) deploy(body []byte) error {
 		} else if plan.Unchanged {
 			return n, nil
 		}
-		if q.IP != "" { // an address on the site's network is not a lessee's to choose
-			if err := r.require(policy.Must("node:update:network_data"), targetOf(n)); err != nil {
+		for _, rule := range furtherRules(q, r.s.cfg.Hardware.Drivers().Of(n, "network")) {
+			if err := r.require(rule, targetOf(n)); err != nil {
 				return nil, err
 			}
+		}
+		if i := plan.Installer; i != nil { // before the PATCH, and for a dry run
+			flows := r.s.cfg.Hardware.Plan(instance.Image{}.On(n), node.SetProvision{Verb: node.TargetActive, Installer: i})
+			if err := cmp.Or(r.guardArgument("the installer", []any{i.Kernel, i.Initrd, i.ISO}), flows.Refusal()); err != nil {
+				return nil, err
+			}
+			i.Secret = rand.Text()
 		}
 		return r.prepareDeployment(n, plan.Patch, q.DryRun)
 	})
@@ -190,10 +198,27 @@ func (r *request) deploy(body []byte) error {
 		return err
 	}
 	r.ctx.SetUserValue(auditKey{}, []any{"root_disk", plan.RootDisk}) // a line has one action: the provision request replaces the PATCH
-	if err := r.provision(node.TargetActive, map[string]any{"configdrive": plan.Drive}); err != nil {
+	if err := r.provision(node.TargetActive, map[string]any{"configdrive": plan.Drive, wire.InstallerArg: plan.Installer}); err != nil {
 		return err
 	}
 	return r.marshal(http.StatusAccepted, plan.Answer)
+}
+
+// furtherRules returns the rules that a deployment needs beyond those of its two requests.
+func furtherRules(q instance.Request, network node.Skills) (rules []*policy.Rule) {
+	if q.IP != "" { // an address on the site's network is not a lessee's to choose
+		rules = append(rules, policy.Must("node:update:network_data"))
+	}
+	if q.Installer != nil { // its PATCH may be empty
+		rules = append(rules, policy.Must("node:update_instance_info"))
+	}
+	if q.Installer != nil && network.Isolates { // what runs in the provisioning network, as deploy_kernel says
+		rules = append(rules, policy.Must("node:update:driver_info"))
+	}
+	if q.Installer != nil && q.Installer.RiskProtectedDisks { // the end of skip_block_devices
+		rules = append(rules, policy.Must("node:update:properties"))
+	}
+	return rules
 }
 
 func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Plan, error) {
@@ -208,7 +233,7 @@ func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Pla
 	}
 	asked := image.On(n)
 	barred := cmp.Or(r.require(policy.Must("node:update_instance_info"), targetOf(n)), r.guardMembers("instance_info", nil, asked.InstanceInfo))
-	if barred == nil && m.WritesDisks { // nothing is fetched for a caller who will be refused
+	if barred == nil && m.WritesDisks && q.Installer == nil { // nothing is fetched for a caller who will be refused
 		r.leave()
 		ctx, _ := r.job.decorate(node.Meta{})
 		m.Image = r.s.cfg.Preflight.Content(ctx, asked)

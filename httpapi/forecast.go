@@ -137,7 +137,7 @@ func (f forecast) ofDeployment(n *node.Node, plan instance.Plan) (loss.Loss, err
 	if err != nil {
 		return loss.Loss{}, err
 	}
-	return f.ofProvision(update.Want, node.TargetActive, nil)
+	return f.ofProvision(update.Want, node.TargetActive, map[string]any{wire.InstallerArg: plan.Installer})
 }
 
 func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) (loss.Loss, error) {

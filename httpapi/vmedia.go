@@ -64,12 +64,12 @@ func listMedia(r *request) error {
 	return nil
 }
 
-// isoSignature is the secret part of the URL of a conductor's ISO image, which holds the agent's token.
-var isoSignature = regexp.MustCompile(`/media/\d+\.[\w-]{43}/`)
+// isoSignature is the secret part of the URL of a conductor's ISO image, which holds the agent's token, or of an installer's media.
+var isoSignature = regexp.MustCompile(`(/media/|/install/)\d+\.[\w-]{43}/`)
 
 // maskedMediaURL hides the password and the query, where signed URLs keep their signature.
 func maskedMediaURL(image string) string {
-	image = isoSignature.ReplaceAllString(image, "/media/"+node.Masked+"/")
+	image = isoSignature.ReplaceAllString(image, "${1}"+node.Masked+"/")
 	if !strings.ContainsAny(image, "@?") {
 		return image
 	}

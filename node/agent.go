@@ -50,7 +50,7 @@ func (s State) MayLookUp() bool { return fsm[s].Lookup }
 // apply gives the token to the first agent that asks after a boot.
 func (m Lookup) apply(s *step) (Decision, error) {
 	n := s.n
-	if !n.ProvisionState.MayLookUp() {
+	if !n.ProvisionState.MayLookUp() || n.Installing() { // the heartbeat of a stray agent must not end an installer's wait
 		return Decision{}, refuse(m.MsgName(), n, NotFound, "Resource could not be found.")
 	}
 	n.Check.NewAgent = n.Check.Caution != Trusted // L6
@@ -99,7 +99,7 @@ func (m Heartbeat) Check(n *Node, now time.Time) (news bool, _ error) {
 func (n *Node) awaitsHeartbeat() bool {
 	p := n.Paused
 	switch {
-	case n.Intent != nil || p == nil:
+	case n.Intent != nil || p == nil || p.Waits.forInstaller():
 		return false
 	case n.ProvisionState.flow().inventory: // see awaitsFirstHeartbeat
 		return p.Inventoried && p.Waits == WaitAgent

@@ -76,7 +76,7 @@ const KeepBootDevice = "unchanged"
 // entry for damage to its NVRAM, and waits at a restoration screen. It boots that entry by itself.
 func (s *step) bootDevice(st StepSpec, p part) string {
 	n := s.n
-	installs := st.is("deploy", "prepare_instance_boot") || st.is("deploy", "set_boot_to_disk")
+	installs := st.is("deploy", "prepare_instance_boot") || st.is("deploy", "set_boot_to_disk") || n.installerHasWritten()
 	switch {
 	case !slices.Contains(s.env.Facts.BootDevices, p.boot): // the operator must set it
 		return ""

@@ -15,7 +15,9 @@ func (s *step) wait(i *Intent) {
 		return
 	}
 	i.Till = time.Time{}
-	if limit := s.patience(i); limit > 0 {
+	if i.Waits.forInstaller() {
+		i.Till = s.n.installerDeadline(i, s.env.Now)
+	} else if limit := s.patience(i); limit > 0 {
 		i.Till = s.env.Now.Add(limit)
 	} else if i.Stop {
 		i.Till = s.env.Now.Add(abortTimeout)
@@ -64,6 +66,8 @@ func (s *step) waited(p *Intent) (Decision, error) {
 		return s.commit()
 	case p.Stop:
 		return s.failFlow("", "%s was aborted: step %s.%s did not end in time, and may still be running.", n.ProvisionState.flow().title, p.underWay().Interface, p.underWay().Step)
+	case p.Waits == WaitInstallerEnd:
+		return s.woken(Done{})
 	case p.Probed:
 		return s.revive(s.lastSign(p))
 	case p.inBand():

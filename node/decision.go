@@ -35,6 +35,7 @@ const (
 	SwitchConsole EffectKind = "switch console"
 	HoldOff       EffectKind = "hold off"    // wait for Hold, touch nothing: permits of a former owner end (S13), or a step waits
 	FollowStep    EffectKind = "follow step" // poll a step that runs remotely; read-only
+	AwaitOff      EffectKind = "await off"   // read the power state every Pause, until it stays off or Timeout has passed; read-only
 	None          EffectKind = "none"        // continue at once: a flow's next phase is decided by its outcome
 )
 

@@ -25,6 +25,8 @@ type Policy struct {
 	InspectPowerOff      bool             `setting:"inspector.power_off"`
 	FastTrack            bool             `setting:"deploy.fast_track"`
 	FastTrackTimeout     time.Duration    `setting:"deploy.fast_track_timeout"`
+	InstallerTimeout     time.Duration    `setting:"deploy.installer_timeout"`
+	InstallerSettle      time.Duration    `setting:"deploy.installer_settle_time"`
 	PreCreatePorts       bool             `setting:"inspector.pre_create_ports"`
 	OffInCleanFail       bool             `setting:"poweroff_in_cleanfail"`
 	OffInServiceFail     bool             `setting:"poweroff_in_servicefail"`
@@ -101,6 +103,7 @@ type Facts struct {
 	CachesImage       bool            // SetProvision: the conductors fetch the image and serve it to the agent
 	CallsGlance       bool            // this conductor serves images from Glance
 	PartsDiffer       error           // SetProvision: the refusal that names a conductor whose drivers declare other parts; nil = none does
+	NoInstallers      string          // SetProvision: a conductor that may take the node over and cannot continue an installation; "" = there is none
 	InNeutron         string          // DeleteNode: a Neutron port that would stay, and how to end it; "" = none is known
 	Volumes           Volumes         // SetProvision and SetPower
 	Heard             time.Time       // of a waiting agent: its last heartbeat, or when this conductor took the node if none has come since

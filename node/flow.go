@@ -39,6 +39,8 @@ func (s *step) stepDone(m Done) (Decision, error) {
 		i.Tries++
 		s.history(n.ProvisionState.flow().history, fmt.Sprintf("step %s.%s has failed and is run again: %s", i.Steps[0].Interface, i.Steps[0].Step, failed), true)
 		return s.proceed()
+	case failed != "" && p.optional:
+		s.history(n.ProvisionState.flow().history, fmt.Sprintf("phase %q has failed, and is passed over: %s", i.place(), failed), true)
 	case failed != "":
 		return s.failFlow(m.Cause, "Failed to %s node %s in phase %q: %s", i.Verb, n.UUID, i.place(), failed)
 	case m.Task != "" && p.runs():
@@ -150,10 +152,16 @@ func (s *step) showStep(i *Intent) {
 			shown["args"] = shownArgument(st.Args)
 		}
 	}
-	if len(i.Steps) > 0 && i.Steps[0].is("", StepImage) { // without a step, clients take the wait for the agent's boot
-		shown = map[string]any{"interface": "deploy", "step": "fetch_image", "priority": 0.0}
+	if len(i.Steps) > 0 && shownSteps[i.Steps[0].name()] != "" {
+		shown = map[string]any{"interface": "deploy", "step": shownSteps[i.Steps[0].name()], "priority": 0.0}
 	}
 	*operations[i.Verb].flow.shown(s.n) = shown
+}
+
+// shownSteps names those of our own steps that clients see. Without a step, they take a wait for the agent's boot.
+var shownSteps = map[string]string{
+	"." + StepImage: "fetch_image", "." + stepBootInstaller: "boot_installer", "." + stepRunInstaller: "run_installer",
+	"." + stepSettle: "let_installer_end", "." + stepShutDown: "shut_down_instance", "." + stepBootInstalled: "boot_instance",
 }
 
 // forgetAgent drops what was known of the last boot.

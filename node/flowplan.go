@@ -62,6 +62,7 @@ const (
 	UseInstance   Use = "a new instance that runs from memory"
 	UseReturn     Use = "the instance that runs from memory, afterwards"
 	UseNextStart  Use = "the instance that runs from memory, if the machine restarts"
+	UseInstaller  Use = "an installer"
 	UseFirmware   Use = "a firmware image"
 )
 

@@ -173,13 +173,13 @@ func (n *Node) guardsSync() bool {
 	return n.Paused.onBMC() || n.Paused.rebootsForBMC() || n.Intent == nil && n.DriverInternalInfo[BMCTaskKey] != nil
 }
 
-// mayBeCut reports whether an abort powers the machine off: it is in a step of the agent, or on its first way into the ramdisk. At any other
+// mayBeCut reports whether an abort powers the machine off: it is in a step of the agent or an installer, or on its first way into the ramdisk. At any other
 // point it may still run its instance, or write firmware.
 func (i *Intent) mayBeCut() bool {
 	switch {
 	case i == nil || len(i.Steps) == 0 || i.Waits == WaitPerson:
 		return false
-	case i.Steps[0].Agent:
+	case i.Steps[0].Agent, i.Waits.installerRuns():
 		return true
 	default:
 		return i.Waits == WaitAgent && i.firstBoot()

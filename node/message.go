@@ -114,6 +114,8 @@ type (
 		Images   map[string]Image `json:",omitempty"` // from Glance, by the keys that name them; the API has checked the sender's access
 		Resolved *ResolvedImage   `json:",omitempty"` // what the API has found at image_source for a deployment
 
+		Installer *Installer `json:",omitempty"` // a deployment boots it instead of an agent
+
 		// ProtectsDisks keeps the request from an older owner, which would erase a protected disk or its partitions.
 		ProtectsDisks bool `json:",omitempty"`
 

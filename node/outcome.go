@@ -154,7 +154,7 @@ func (s *step) flowDone(m Done) (Decision, error) {
 func (s *step) clearInstance() {
 	n := s.n
 	n.InstanceInfo, n.InstanceUUID, n.InstanceName, n.AllocationUUID = map[string]any{}, "", "", ""
-	n.DriverInternalInfo = Without(n.DriverInternalInfo, "instance", "root_uuid_or_disk_id", "deploy_boot_mode", "is_whole_disk_image", ramdiskInstance, volumeInstance, leftInRamdisk)
+	n.DriverInternalInfo = Without(n.DriverInternalInfo, "instance", "root_uuid_or_disk_id", "deploy_boot_mode", "is_whole_disk_image", ramdiskInstance, volumeInstance, leftInRamdisk, installationKey)
 }
 
 // DetailsMark separates the short cause in a last_error from its details, so that clients can show them apart.

@@ -22,6 +22,8 @@ type part struct {
 	waits   Wait          // nothing is done: the operation waits for this
 	step    *StepSpec     // a driver runs this step of ours, which needs no agent
 
+	soft     bool // power off: the system is asked to shut down, and its power is never cut
+	optional bool // the flow goes on if it fails
 	checks   bool // it reads boot settings back, and is skipped unless the flow has changed them
 	declared bool // it is not in coreParts, so Intent.Part does not count it
 }
@@ -60,6 +62,9 @@ const (
 	partCheckAgent, partCheckInstance = "check agent", "check instance"
 	partISO, partToken, partInsert    = "iso", "token", "insert"
 	partCD, partCDAlways, partEject   = "cd", "cd always", "eject"
+	partSoftOff, partDiskNext         = "soft off", "disk next"
+
+	partInstallerBoot, partInstallerCall, partInstallerEnd = "installer boot", "installer call", "installer end"
 )
 
 var coreParts = map[string]part{
@@ -85,6 +90,11 @@ var coreParts = map[string]part{
 	partToken:         driverPart("boot", StepToken),
 	partInsert:        driverPart("boot", StepInsert),
 	partEject:         driverPart("boot", StepEject),
+	partSoftOff:       {name: "soft power off", power: PowerOff, soft: true},
+	partDiskNext:      {name: "boot from the disk next time", boot: "disk", persist: true, optional: true}, // some BMCs refuse it until a kernel runs
+	partInstallerBoot: {name: "wait for its boot", waits: WaitInstallerBoot},
+	partInstallerCall: {name: "wait for its call", waits: WaitInstallerCall},
+	partInstallerEnd:  {name: "wait", waits: WaitInstallerEnd},
 }
 
 func driverPart(kind, step string) part {
@@ -156,6 +166,11 @@ var agentSteps = map[string][]string{
 	"." + stepTearDown:                {"deploy.tear_down", TearDown},
 	"." + stepCleanUp:                 {AfterFailure},
 	"." + stepPowerOn:                 {BeforePowerOn},
+	"." + stepBootInstaller:           {PrepareBoot, partOff, BeforeRamdisk, LoadRamdisk, partNet, partOn, partInstallerBoot},
+	"." + stepRunInstaller:            {partDiskNext, partInstallerCall},
+	"." + stepSettle:                  {partInstallerEnd},
+	"." + stepShutDown:                {partSoftOff},
+	"." + stepBootInstalled:           {AfterRamdisk, BeforeInstance, partDisk, partOn, partCheckInstance},
 	"deploy.deploy":                   bootAgent,
 	"deploy.prepare_instance_boot":    {partLoader, partDisk},
 	"deploy.tear_down_agent":          {partTell, partShutdown, AfterRamdisk},
@@ -236,6 +251,8 @@ func (s *step) nextStep(i *Intent) Effect {
 		e.Kind = None
 	case i.StaysOn && p.power == PowerOn && s.n.PowerState == PowerOn && (st.Step != "power_on" || st.Reboot):
 		e.Kind, e.Act, e.Class, e.Timeout = DrivePower, Rebooting, Once, s.env.Policy.ChangeTimeout
+	case p.soft:
+		e.Kind, e.Act, e.Want, e.Read, e.Timeout = DrivePower, SoftPowerOff, PowerOff, true, s.env.Policy.SoftTimeout
 	case p.power != "":
 		e.Kind, e.Act, e.Want, e.Read, e.Grace = DrivePower, p.power, p.power, true, p.grace
 		e.Timeout = s.env.Policy.ChangeTimeout

@@ -51,6 +51,10 @@ func (s *step) look(i *Intent) {
 	e := Effect{Kind: None, Op: i.ID, Count: i.Count, Phase: i.Phase, Class: Repeat}
 	heard := str(s.n.DriverInternalInfo[agentURL]) != ""
 	switch {
+	case i.Waits.forInstaller():
+		if !s.n.watchInstaller(i.Waits, &e) {
+			return
+		}
 	case i.Waits == WaitFile:
 		e.Kind, e.Step = FollowStep, s.nextStep(i).Step
 	case i.Waits == WaitTask:
@@ -106,6 +110,13 @@ func (s *step) woken(m Done) (Decision, error) {
 		return s.commit()
 	case !s.mine(s.n.Owner), s.n.pausedByMaintenance() && (m.Err == "" || !p.onBMC()): // a BMC may forget that its task has failed
 		return Decision{}, nil
+	case p.Waits.forInstaller():
+		var over bool
+		if m, over = s.n.installerWatched(m, s.env.Now); !over {
+			p.Count++ // only one watch goes on
+			s.look(p)
+			return s.commit()
+		}
 	case m.Task != "":
 		return s.stillRunning(p)
 	case m.Gone:

@@ -22,6 +22,10 @@ var coreSteps = []StepSpec{
 // deployment plans the installation of an instance.
 func (p *planner) deployment(m SetProvision) {
 	f := p.begin(FlowDeploy)
+	if m.Installer != nil {
+		p.installation(f, *m.Installer)
+		return
+	}
 	p.takeInstance()
 	if m.Configdrive != nil {
 		p.n.InstanceInfo = With(p.n.InstanceInfo, "configdrive", m.Configdrive)
@@ -58,7 +62,7 @@ func (p *planner) takeInstance() {
 // markNetboot records how the new instance boots.
 func (p *planner) markNetboot() {
 	n := p.n
-	n.DriverInternalInfo = Without(n.DriverInternalInfo, ramdiskInstance, volumeInstance, VolumesDeployed)
+	n.DriverInternalInfo = Without(n.DriverInternalInfo, ramdiskInstance, volumeInstance, VolumesDeployed, installationKey)
 	if p.drivers.Of(n, "deploy").Netboot {
 		n.DriverInternalInfo = With(n.DriverInternalInfo, ramdiskInstance, true)
 	} else if root := p.facts.Volumes.Root; root != "" {

@@ -23,6 +23,7 @@ const (
 	BuildsArrays                        // on the disks that DiskStep.RAID names
 	ChangesArrays                       // on disks that no inventory names
 	UnknownWork                         // the stock agent has no such step
+	Installs                            // an installer may erase any disk
 )
 
 // DiskStep is a step of a flow that changes disks, or may.

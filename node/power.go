@@ -63,6 +63,7 @@ func (m SetPower) apply(s *step) (Decision, error) {
 		s.history("conductor", fmt.Sprintf("Switching to %q ahead of node %s, because a child has its power from its parent.", m.Target, m.For), false)
 	}
 	n.LastError = ""
+	n.interruptInstaller(m.Target)
 	s.openPower(m.Target, m.Timeout, false)
 	return s.commit()
 }

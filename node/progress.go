@@ -96,7 +96,9 @@ func (s *step) lastSign(p *Intent) string {
 	if s.n.Inspects() {
 		next = "inventory"
 	}
-	switch {
+	switch in, _ := s.n.Installation(); {
+	case p.Waits.forInstaller():
+		return in.overdue()
 	case p.Waits == WaitTask && !p.inBand():
 		return "the task has not ended after " + since(p.Phased) + ": check the BMC's jobs"
 	case s.n.Inspects() && info[agentURL] != nil:

@@ -3,7 +3,10 @@
 
 package node
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // apply decides what to do with what a former owner left behind, ourselves before a restart included (S3, S11, S12).
 // With an open intent the decision is the claim; its effect waits until every permit of the old owner has ended.
@@ -86,7 +89,7 @@ func (s *step) resume() (Decision, error) {
 
 // Commands reports whether an effect may send mutating commands, for which a foreign permit must have ended.
 func Commands(e Effect) bool {
-	return e.Kind != None && e.Kind != Verify && e.Kind != HoldOff && e.Kind != FollowStep
+	return !slices.Contains([]EffectKind{None, Verify, HoldOff, FollowStep, AwaitOff}, e.Kind)
 }
 
 // effectAgain is the effect of the phase that the intent is in, with a read first wherever that is possible.

@@ -72,7 +72,7 @@ func message(t *testing.T, name string, f map[string]any) Msg {
 		&CreateNode{Node: &Node{}}, &DeleteNode{}, &SetMaintenance{}, &SetPower{}, &SetProvision{}, &SetBootDevice{}, &InjectNMI{},
 		&SetConsole{}, &SetTraits{}, &Release{}, &Activated{}, &RenewPermit{}, &GetBootDevice{},
 		&AttachMedia{}, &DetachMedia{}, &SetIndicator{}, &SetBootMode{}, &SetSecureBoot{},
-		&CallVendor{}, &Identify{}, &Lookup{}, &Heartbeat{}, &ContinueInspection{}, &BootProgress{}, &RunChildStep{},
+		&CallVendor{}, &Identify{}, &Lookup{}, &Heartbeat{}, &ContinueInspection{}, &BootProgress{}, &RunChildStep{}, &InstallerSign{},
 	} {
 		if m.MsgName() != name {
 			continue

@@ -52,6 +52,7 @@ contents:
   - {src: bin/docs/REDFISH.md, dst: /usr/share/doc/ferrite/REDFISH.md, file_info: {mode: 0644}}
   - {src: bin/docs/DEPLOY.md, dst: /usr/share/doc/ferrite/DEPLOY.md, file_info: {mode: 0644}}
   - {src: bin/docs/INSPECTION.md, dst: /usr/share/doc/ferrite/INSPECTION.md, file_info: {mode: 0644}}
+  - {src: bin/docs/INSTALLERS.md, dst: /usr/share/doc/ferrite/INSTALLERS.md, file_info: {mode: 0644}}
   - {src: bin/docs/STEPS.md, dst: /usr/share/doc/ferrite/STEPS.md, file_info: {mode: 0644}}
   - {src: bin/docs/IMAGES.md, dst: /usr/share/doc/ferrite/IMAGES.md, file_info: {mode: 0644}}
   - {src: bin/docs/BOOT.md, dst: /usr/share/doc/ferrite/BOOT.md, file_info: {mode: 0644}}

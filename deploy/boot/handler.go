@@ -31,6 +31,9 @@ type Ramdisk struct {
 	Params   Params
 	SAN      *SAN // it replaces the ramdisk; nil = none
 	LiveISO  bool // an ISO image replaces the ramdisk
+
+	// Script returns the whole script, for the base URL of its files; nil = the handler makes it.
+	Script func(base string) (string, error)
 }
 
 // Part is a file that a machine boots.
@@ -111,6 +114,8 @@ func (h Handler) machine(w http.ResponseWriter, r *http.Request, text, secret st
 	again := base + SecretPath(secret) + "mac/" + strings.ReplaceAll(card.String(), ":", "-") + from.query()
 	if err == nil && ramdisk.SAN != nil {
 		out = ramdisk.SAN.script(again)
+	} else if err == nil && ramdisk.Script != nil {
+		out, err = ramdisk.Script(base)
 	} else if err == nil && ramdisk.LiveISO {
 		at := base + "/boot/" + ramdisk.Node + "/" + Sign(keys[0], ramdisk.Node, time.Now().Add(isoGoodFor)) + "/"
 		out, err = h.liveISO(r.Context(), ramdisk.Node, from, at+string(LiveISO), again)

@@ -42,10 +42,8 @@ func Script(kernel, ramdisk string, p Params) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	for _, u := range []string{kernel, ramdisk} {
-		if u == "" || strings.ContainsAny(u, " \t\r\n\"'\\") || strings.Contains(u, "${") {
-			return "", fmt.Errorf("boot: the URL %q cannot be in a script", u)
-		}
+	if err := checkScriptURLs(kernel, ramdisk); err != nil {
+		return "", err
 	}
 	forAgent := " selinux=0 troubleshoot=0"
 	if p.Instance {
@@ -66,6 +64,15 @@ initrd --name ramdisk %s || goto again
 sleep 5
 goto go
 `, kernel, strings.Join(words, " "), initrds+forAgent, ramdisk, fetchTrust), nil
+}
+
+func checkScriptURLs(urls ...string) error {
+	for _, u := range urls {
+		if u == "" || strings.ContainsAny(u, " \t\r\n\"'\\") || strings.Contains(u, "${") {
+			return fmt.Errorf("boot: the URL %q cannot be in a script", u)
+		}
+	}
+	return nil
 }
 
 // later sends a machine back to a URL after some seconds, and says why on its screen.

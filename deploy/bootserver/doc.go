@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package bootserver answers machines and BMCs from the node records: boot scripts, kernels, ISO images, disk images and firmware.
+// Package bootserver answers machines and BMCs from the node records: boot scripts, kernels, ISO images, disk images, firmware and installers.
 //
 // # Usage
 //
@@ -9,7 +9,7 @@
 //	go http.Serve(listener, s.Handler())
 //	url, err := s.ImageURL(n, img) // for the node's agent
 //
-// The server keeps nothing per node, so any conductor answers a URL that another one has signed.
+// The server keeps nothing per node but a count of what was read of an installer's CD, so any conductor answers a URL that another one has signed.
 //
 // # Concurrency
 //

@@ -48,6 +48,9 @@ func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (b
 	}
 	agent := n.BootsAgent()
 	s.Logger.Info("a machine has asked what to boot", "node", n.UUID, "mac", mac, "from", from, "agent", agent)
+	if n.OffersInstaller() {
+		return (&installers{s: s}).script(ctx, n, from)
+	}
 	s.noteScript(ctx, n, from)
 	if n.BootsVolume() {
 		san, err := s.san(n)

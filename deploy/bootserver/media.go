@@ -81,7 +81,8 @@ func (s *Server) PrepareISO(ctx context.Context, n *node.Node, wait time.Duratio
 		return err
 	}
 	if s.expectsNetwork(n) {
-		_, err = s.template(ctx, n, true, wait)
+		kernel, ramdisk := s.BootFiles(n)
+		_, err = s.template(ctx, n, bootFiles{kernel, ramdisk}, true, true, wait)
 	}
 	return errors.Join(err, cd.Close())
 }
@@ -106,14 +107,16 @@ func networkOfCD(n *node.Node) map[string]any {
 	return n.NetworkData
 }
 
+// bootFiles are the URLs of what a CD of our own boots.
+type bootFiles struct{ kernel, ramdisk string }
+
 // template returns the ISO template that all nodes with the same files share.
-func (s *Server) template(ctx context.Context, n *node.Node, network bool, wait time.Duration) (image.Image, error) {
-	kernel, ramdisk := s.BootFiles(n)
+func (s *Server) template(ctx context.Context, n *node.Node, files bootFiles, forAgent, network bool, wait time.Duration) (image.Image, error) {
 	loaders, err := s.bootloaders(n)
 	if err != nil {
 		return image.Image{}, err
 	}
-	inputs, err := s.allAdmitted(n, append([]string{kernel, ramdisk}, loaders...)...)
+	inputs, err := s.allAdmitted(n, append([]string{files.kernel, files.ramdisk}, loaders...)...)
 	if err != nil {
 		return image.Image{}, err
 	}
@@ -121,7 +124,7 @@ func (s *Server) template(ctx context.Context, n *node.Node, network bool, wait 
 	if network {
 		name += " with network data"
 	}
-	trust := s.AgentTrust != nil && !n.BootsInstance()
+	trust := s.AgentTrust != nil && forAgent
 	if trust {
 		name += " with authorities"
 	}
@@ -167,21 +170,27 @@ func (s *Server) OpenISO(ctx context.Context, n *node.Node, wait time.Duration) 
 		}
 		return f.Content, err
 	}
+	params := s.params(n, n.Inspects())
+	if !params.Instance {
+		params.Token, params.Media = text(n.DriverInternalInfo, "agent_secret_token"), n.UUID
+	}
+	kernel, ramdisk := s.BootFiles(n)
+	return s.openMadeISO(ctx, n, bootFiles{kernel, ramdisk}, params, wait)
+}
+
+// openMadeISO returns a CD of our own.
+func (s *Server) openMadeISO(ctx context.Context, n *node.Node, files bootFiles, params boot.Params, wait time.Duration) (io.ReadSeekCloser, error) {
 	network, err := json.Marshal(networkOfCD(n))
 	if err != nil {
 		return nil, err
 	}
-	template, err := s.template(ctx, n, len(networkOfCD(n)) > 0, wait)
+	template, err := s.template(ctx, n, files, !params.Instance, len(networkOfCD(n)) > 0, wait)
 	if err != nil {
 		return nil, err
 	}
 	f, err := os.Open(template.Path)
 	if err != nil {
 		return nil, err
-	}
-	params := s.params(n, n.Inspects())
-	if !params.Instance {
-		params.Token, params.Media = text(n.DriverInternalInfo, "agent_secret_token"), n.UUID
 	}
 	cd, err := boot.OpenISO(f, template.Size, params, network)
 	if err != nil {

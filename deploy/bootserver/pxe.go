@@ -108,7 +108,7 @@ func (s *Server) bootsFromNetwork(ctx context.Context, mac string) bool {
 	if err != nil {
 		return s.Discovery && errors.Is(err, boot.ErrUnknown)
 	}
-	return n.BootsAgent() || n.BootsInstance()
+	return n.BootsAgent() || n.BootsInstance() || n.OffersInstaller()
 }
 
 func (p *PXE) add(conn net.PacketConn, serve func(context.Context) error) {

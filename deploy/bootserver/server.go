@@ -94,7 +94,7 @@ const (
 	cacheWait   = 45 * time.Second // for a file that this conductor still lacks: an agent gives up after 60 s of silence
 )
 
-// Handler answers below /boot/, /images/, /media/ and /firmware/.
+// Handler answers below /boot/, /images/, /media/, /firmware/ and /install/.
 func (s *Server) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/boot/", s.byListener(boot.Handler{Machines: s, Keys: s.signingKeys, URL: s.URL, EFI: s.ipxeByHTTP()}))
@@ -102,6 +102,9 @@ func (s *Server) Handler() http.Handler {
 	mux.HandleFunc("GET /media/{signature}/{file}", s.serveISO)
 	mux.HandleFunc("GET /media/{signature}/removable/{file}", s.serveRemovable)
 	mux.HandleFunc("GET /firmware/{signature}/{node}/{id}/{file}", s.serveFirmware)
+	install := &installers{s: s}
+	mux.Handle("/install/{signature}/{node}/{what}", install)
+	mux.Handle("/install/{signature}/{node}/{what}/{file...}", install)
 	return mux
 }
 

@@ -30,7 +30,7 @@ const (
 
 // devices are the drives that a boot of the agent empties.
 func (m mediaBoot) devices(n *node.Node) []string {
-	if m.removable(n) != nil {
+	if m.removable(n) != nil || n.DriverInternalInfo[node.InstallerDrive] != nil {
 		return node.MediaDevices
 	}
 	return []string{node.MediaCD}
@@ -76,6 +76,7 @@ func deviceOf(slot node.MediaSlot) string {
 // fromFlow reports whether an image is one that conductors make for the node, or a ready-made one of its agent.
 func (m mediaBoot) fromFlow(n *node.Node, image string) bool {
 	made := strings.Contains(image, "/ferrite-"+n.UUID+"-") || strings.Contains(image, "/media/") && strings.Contains(image, "/"+n.UUID+".")
+	made = made || strings.Contains(image, "/install/") && strings.Contains(image, "/"+n.UUID+"/")
 	return made || image != "" && (image == m.cfg.agentISO(n, false) || image == m.cfg.agentISO(n, true))
 }
 

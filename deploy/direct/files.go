@@ -16,6 +16,7 @@ import (
 
 // FileServer serves files to machines.
 type FileServer interface {
+	InstallerServer
 	ImageURL(n *node.Node, img image.Image) (string, error)
 	ISOURL(n *node.Node, bmcHost string) (string, error)
 	RemovableURL(n *node.Node, bmcHost string) (string, error)

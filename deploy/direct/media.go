@@ -101,6 +101,9 @@ func (c Config) checkMedia(n *node.Node, iso, kernel, ramdisk string) error {
 // RunStep runs one part of a boot from the CD.
 func (m mediaBoot) RunStep(ctx context.Context, c bmc.StepCall) (res bmc.StepResult, err error) {
 	n := c.Node
+	if n.Installing() && c.Step.Step != node.StepEject {
+		return installerMedia{m}.run(ctx, c)
+	}
 	switch c.Step.Step {
 	case node.StepMakeISO:
 		if drive, ok := m.drive.(bootChecker); ok {
@@ -130,6 +133,8 @@ func (m mediaBoot) RunStep(ctx context.Context, c bmc.StepCall) (res bmc.StepRes
 		}
 		if err == nil && n.ReturnsToInstance() {
 			res.Learned, err = m.putBack(ctx, n, c.Permit)
+		} else if err == nil && n.DriverInternalInfo[node.InstallerDrive] != nil {
+			res.Learned = &node.Learned{Internal: map[string]any{node.InstallerDrive: nil}}
 		}
 		return res, err
 	}
@@ -138,6 +143,9 @@ func (m mediaBoot) RunStep(ctx context.Context, c bmc.StepCall) (res bmc.StepRes
 
 // FollowStep waits for the ISO template.
 func (m mediaBoot) FollowStep(ctx context.Context, n *node.Node, _ node.StepSpec, _ string) (bmc.StepResult, error) {
+	if n.Installing() {
+		return installerMedia{m}.prepareCD(ctx, n, pausedWait)
+	}
 	return m.prepareAndNote(ctx, n, pausedWait)
 }
 

@@ -17,6 +17,8 @@ func (c Config) Files(n *node.Node, u node.Use) []node.File {
 	switch {
 	case u == node.UseImage:
 		return c.imageFiles(n)
+	case u == node.UseInstaller:
+		return c.installerFiles(n)
 	case c.Drivers.Of(n, "boot").Pretends: // the operator starts what the machine runs
 		return nil
 	case u == node.UseAgent || u == node.UseInspection || u == node.UseRescue:
@@ -98,6 +100,8 @@ func (r *runner) CheckUse(ctx context.Context, n *node.Node, u node.Use) error {
 	switch u {
 	case node.UseImage:
 		return r.checkImage(ctx, n)
+	case node.UseInstaller:
+		return r.cfg.checkInstaller(n)
 	case node.UseAgent:
 		return r.cfg.checkAgent(n, u.Interface())
 	case node.UseInspection, node.UseRescue:

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package instance turns what a user wants installed into a node's fields and a config drive.
+// Package instance turns what a user wants installed into a node's fields and a config drive, or into an installer with its answers.
 //
 // # Usage
 //

@@ -64,10 +64,15 @@ type Plan struct {
 	Answer
 	Patch []Op
 	Drive any // nil = none
+
+	Installer *node.Installer // for the provision request; nil = it writes an image
 }
 
 // Plan applies a checked request to a machine.
 func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
+	if q.Installer != nil {
+		return q.planInstaller(m)
+	}
 	p.Addresses, p.Warnings, p.Image = []string{}, []string{}, m.Image
 	name := cmp.Or(m.Name, m.UUID)
 	switch { // instance_info records what a machine runs and what a rebuild installs, so these come before any change
@@ -79,10 +84,9 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 		}
 		p.connect(image.User, m.network())
 		return p, nil
-	case m.ProvisionState != node.Available && m.ProvisionState != node.DeployFailed:
-		return p, fmt.Errorf("it is %q and was left alone: wanted %q or %q", m.ProvisionState, node.Available, node.DeployFailed)
-	case m.Maintenance:
-		return p, errors.New("it is in maintenance and was left alone")
+	}
+	if err := m.checkFree(); err != nil {
+		return p, err
 	}
 	image, unseen := image.observed(m.Image)
 	p.setImage(image, m.InstanceInfo)
@@ -97,12 +101,9 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 			return p, err
 		}
 	}
-	network := m.network()
-	if q.IP != "" {
-		if network, err = q.network(m); err != nil {
-			return p, err
-		}
-		p.Patch = append(p.Patch, Op{"add", "/instance_info/" + hostaddr.InstanceKey, network})
+	network, err := p.setNetwork(q, m)
+	if err != nil {
+		return p, err
 	}
 	p.connect(image.User, network)
 	keepsDrive := !q.MakesDrive() && m.InstanceInfo["configdrive"] != nil
@@ -115,6 +116,29 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 		p.Warnings = append(p.Warnings, "the address is not written to a config drive, so it holds only with a DHCP reservation or your own network_data")
 	}
 	return p, err
+}
+
+// checkFree refuses a node that takes no deployment now.
+func (m Machine) checkFree() error {
+	switch {
+	case m.ProvisionState != node.Available && m.ProvisionState != node.DeployFailed:
+		return fmt.Errorf("it is %q and was left alone: wanted %q or %q", m.ProvisionState, node.Available, node.DeployFailed)
+	case m.Maintenance:
+		return errors.New("it is in maintenance and was left alone")
+	}
+	return nil
+}
+
+// setNetwork returns the network_data of the instance, and records it if the request gives the address.
+func (p *Plan) setNetwork(q Request, m Machine) (map[string]any, error) {
+	if q.IP == "" {
+		return m.network(), nil
+	}
+	network, err := q.network(m)
+	if err == nil {
+		p.Patch = append(p.Patch, Op{"add", "/instance_info/" + hostaddr.InstanceKey, network})
+	}
+	return network, err
 }
 
 func (p *Plan) setImage(image Image, old map[string]any) {

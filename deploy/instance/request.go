@@ -17,7 +17,7 @@ import (
 	"ferrite/internal/hostaddr"
 )
 
-// Request is a deployment as a user asks for it. Only Image is required.
+// Request is a deployment as a user asks for it. Only Image, or else Installer, is required.
 type Request struct {
 	Image    string `json:"image"`              // a name in the catalog, or a URL
 	Checksum string `json:"checksum,omitempty"` // with a URL
@@ -34,6 +34,8 @@ type Request struct {
 
 	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
 	AssumeDrive bool `json:"assume_drive,omitempty"` // for a plan: the root disk needs room for a config drive that this request leaves out
+
+	Installer *Installer `json:"installer,omitempty"` // replaces Image. Release e546c4e refuses a request with it
 
 	Found *Found `json:"found,omitempty"` // with a URL. Release e546c4e refuses a request with it
 }
@@ -60,7 +62,7 @@ func (q Request) MakesDrive() bool { return cmp.Or(q.SSHKeys, q.UserData, q.Host
 // Check refuses what would be wrong for any node. several says that the request may go to more than one.
 func (q Request) Check(several bool) error {
 	switch {
-	case q.Image == "":
+	case q.Image == "" && q.Installer == nil:
 		return errors.New("the image is missing: wanted its name or URL")
 	case IsImageName(q.Image) && cmp.Or(q.Checksum, q.Format) != "":
 		return errors.New("a named image has its own checksum and format: leave them out")
@@ -76,12 +78,17 @@ func (q Request) Check(several bool) error {
 			return err
 		}
 	}
-	_, _, err := q.drive("node")
-	return err
+	if _, _, err := q.drive("node"); err != nil || q.Installer == nil {
+		return err
+	}
+	return q.checkInstaller()
 }
 
-// Source returns the request's image. named looks in the catalog.
+// Source returns the request's image, which is empty for an installer. named looks in the catalog.
 func (q Request) Source(named func(name string) (Image, error)) (Image, error) {
+	if q.Installer != nil {
+		return Image{}, nil
+	}
 	if IsImageName(q.Image) {
 		return named(q.Image)
 	}
@@ -102,11 +109,18 @@ func (q Request) hostname(node string) string {
 	return strings.ReplaceAll(cmp.Or(q.Hostname, nodeName), nodeName, notInLabels.Replace(node))
 }
 
+func checkHostname(host string) error {
+	if len(host) > 253 || !hostLabels.MatchString(host+".") {
+		return fmt.Errorf("the host name is %.80q: wanted letters, digits and hyphens, at most 63 between two dots", host)
+	}
+	return nil
+}
+
 // drive returns the parts of a node's config drive, except its network.
 func (q Request) drive(node string) (drive map[string]any, warnings []string, err error) {
 	host := q.hostname(node)
-	if len(host) > 253 || !hostLabels.MatchString(host+".") {
-		return nil, nil, fmt.Errorf("the host name is %.80q: wanted letters, digits and hyphens, at most 63 between two dots", host)
+	if err := checkHostname(host); err != nil {
+		return nil, nil, err
 	}
 	meta := map[string]any{"hostname": host}
 	drive = map[string]any{"meta_data": meta}

@@ -150,6 +150,8 @@ var Options = []Option{
 	{Key: "ipmi.pet_listen", Kind: String, Help: "UDP address for BMCs' platform event traps, like 0.0.0.0:162: each triggers a reading of that BMC (default: none are received)"},
 	{Key: "ipmi.disable_boot_timeout", Kind: Bool, Default: "true", Help: "tell the BMC not to forget boot flags after 60 s"},
 	{Key: "deploy.fast_track", Kind: Bool, Default: "false", Reload: NextRequest, Help: "keep the agent running after an inspection or a cleaning, and use it for the next cleaning or deployment; a node's fast_track in driver_info comes first"},
+	{Key: "deploy.installer_timeout", Kind: Duration, Default: "2h", Min: "1s", Reload: NextRequest, Help: "how long an installer may take, from the request to its call, unless the request says otherwise"},
+	{Key: "deploy.installer_settle_time", Kind: Duration, Default: "300s", Min: "100ms", Reload: NextRequest, Help: "how long a machine that stays on keeps its CD and its power after its installer's call"},
 	{Key: "deploy.fast_track_timeout", Kind: Duration, Default: "300s", Min: "0", Zero: "no fast track", Reload: NextRequest, Help: "a waiting agent is not used after this long without a heartbeat; agents send one every 90 to 180 s"},
 	{Key: "deploy.default_boot_mode", Kind: Enum, Default: "uefi", Allowed: []string{"uefi", "bios"}, Help: "boot mode of nodes that name none"},
 	{Key: "ipmi.use_ipmitool_retries", Kind: Bool, Default: "false", Help: "let ipmitool retry", Note: noTool},

@@ -22,8 +22,17 @@ var (
 // longValue is the length from which a parameter may be a signature, whatever its name.
 const longValue = 16
 
-// URLs masks the login and the whole query of every URL in a text. It suits errors and logs, which nobody compares.
+// installPath begins the URLs of an installation. The signature that follows it gives access to the answer file.
+const installPath = "/install"
+
+var installSignature = regexp.MustCompile(installPath + pathSignature.String())
+
+// URLs masks the login and the whole query of every URL in a text, and the signatures of an installation. It suits errors and logs, which
+// nobody compares.
 func URLs(text string) string {
+	if strings.Contains(text, installPath) {
+		text = installSignature.ReplaceAllString(text, installPath+"/"+Mask)
+	}
 	return maskURLs(text, func(string) string { return Mask })
 }
 

@@ -3,7 +3,11 @@
 
 package operation
 
-import "ferrite/node"
+import (
+	"time"
+
+	"ferrite/node"
+)
 
 // Look reads the machine's power state and boot device. It sends no command, and leaves out what the BMC does not tell.
 func (o *Op) Look() node.Sight {
@@ -27,4 +31,25 @@ func (o *Op) Look() node.Sight {
 		v.BootsDisk = err == nil && boot.Persistent && boot.Device == "disk"
 	}
 	return v
+}
+
+// awaitOff reads the power state until the effect's time has passed. It reports "off" only after two such readings in a row, because some
+// machines are off for a moment when they reboot.
+func (o *Op) awaitOff(e node.Effect) (done node.Done, finished bool) {
+	d, end := o.r.Driver(o.n, "power"), time.Now().Add(e.Timeout)
+	for wasOff := false; wasOff || time.Now().Before(end); {
+		if !o.r.Sleep(e.Pause) {
+			return node.Done{}, false
+		}
+		if d == nil || d.Power == nil {
+			continue
+		}
+		state, err := o.ask(d, newBudget(d, d.Caps.Finish))
+		off := err == nil && state == node.PowerOff
+		if off && wasOff {
+			return node.Done{State: node.PowerOff}, true
+		}
+		wasOff = off
+	}
+	return node.Done{}, o.r.Waits.Err() == nil
 }

@@ -67,6 +67,8 @@ func (o *Op) Perform(e node.Effect) (done node.Done, finished bool) {
 		return o.drivePower(e)
 	case node.Verify:
 		return o.verify()
+	case node.AwaitOff:
+		return o.awaitOff(e)
 	case node.SetBoot:
 		return o.setBootDevice(e)
 	case node.CallPassthru:

@@ -99,6 +99,11 @@ func (d *disks) apply(st node.DiskStep) {
 	case node.ChangesArrays:
 		d.rebuilt = true
 		d.risk(every, "Step %s can destroy the data of RAID arrays, also on protected disks. The inventory does not show their members.", name)
+	case node.Installs:
+		d.risk(every, "The installer may erase all disks: only its answer file decides which.")
+		if rootdevice.HasSkipList(d.node.Properties) {
+			d.warn("No installer reads skip_block_devices, so it protects nothing here.")
+		}
 	case node.UnknownWork:
 		d.risk(every, "It is not known what the step %s does to the disks.", name)
 	}

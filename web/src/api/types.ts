@@ -45,6 +45,7 @@ export interface NodeDetail {
   extra: Record<string, unknown>;
   driver_info: Record<string, unknown>;
   instance_info: Record<string, unknown>;
+  driver_internal_info?: { installer?: { kernel?: string; iso?: string; stage: string } };
 }
 
 export interface Allocation {

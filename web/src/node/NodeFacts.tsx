@@ -12,6 +12,15 @@ import { portsVersion } from "../state/watch";
 import { Facts } from "../ui/Facts";
 import { useAPI } from "../ui/hooks";
 
+/** The stages of an installation. */
+const INSTALLER_STAGES: Record<string, string> = {
+  offered: "has not booted",
+  asked: "is being loaded",
+  booted: "has booted",
+  running: "has started",
+  finished: "has finished",
+};
+
 /** What the record says about the machine, its BMC and its instance. */
 export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
   // A project cannot watch ports.
@@ -19,6 +28,7 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
     useAPI<{ ports: { address: string }[] }>(`nodes/${row.uuid}/ports`, me.value?.system ? 10_000 : 700, portsVersion.value).data?.ports ??
     [];
   const { vendor, cpus, cpu_arch, memory_mb, local_gb } = node.properties;
+  const installer = node.driver_internal_info?.installer;
   // Each driver has its own prefix for the same keys.
   const bmc = (key: string) => Object.entries(node.driver_info).find(([name]) => name.slice(name.indexOf("_") + 1) === key)?.[1];
   return (
@@ -64,6 +74,7 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
           ["Owner", row.owner],
           ["Lessee", node.lessee],
           [leavesDisks(row) ? "Image (not written)" : "Image", node.instance_info.image_source],
+          ["Installer", installer && `${installer.iso ?? installer.kernel}\n${INSTALLER_STAGES[installer.stage] ?? installer.stage}`],
           ["Protected", node.protected ? "yes" : ""],
         ]}
       />

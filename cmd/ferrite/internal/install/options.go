@@ -34,6 +34,7 @@ type Options struct {
 	request             instance.Request
 	keyFiles            []string
 	userFile, driveFile string
+	installer           installerOptions
 }
 
 // Bind adds the flags.
@@ -53,22 +54,33 @@ func (o *Options) Bind(f *pflag.FlagSet) {
 	f.StringVar(&q.MAC, "mac", "", "with --ip: the port that gets it, if the node has several")
 	f.StringVar(&o.driveFile, "config-drive", "", "`file` with a config drive of your own, or with user data")
 	f.BoolVar(&q.DryRun, "dry-run", false, "show each node's root disk, host name and address, and change nothing")
+	o.installer.bind(f)
 }
 
 // Order reads the files and finds the image. several says that it is for more than one node.
 func (o *Options) Order(ctx context.Context, api *client.Client, log io.Writer, several bool) (order Order, err error) {
-	if order.Request = o.request; o.request.Image == "" {
+	order.Request = o.request
+	if order.Request.Installer, err = o.installer.read(); err != nil {
+		return order, cmdutil.Usage(err)
+	}
+	if o.request.Image == "" && order.Request.Installer == nil {
 		return order, cmdutil.Usagef(`--image is missing: wanted a URL, or a name from "ferrite image list"`)
 	}
 	if err := o.readFiles(&order, log); err != nil {
 		return order, cmdutil.Usage(err)
 	}
 	q := order.Request
+	if order.Drive != nil && q.Installer != nil {
+		return order, cmdutil.Usagef("an installer gets no config drive: leave --config-drive out, and use --answer-file")
+	}
 	if order.Drive != nil && q.MakesDrive() {
 		return order, cmdutil.Usagef("--config-drive is the whole drive: with --ssh-key, --hostname or --ip, use --user-data instead")
 	}
 	if err := q.Check(several); err != nil {
 		return order, cmdutil.Usage(err)
+	}
+	if q.Installer != nil {
+		return order, nil
 	}
 	if instance.IsImageName(q.Image) {
 		order.Image, err = named(ctx, api, q.Image)

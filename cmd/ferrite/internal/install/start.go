@@ -46,6 +46,9 @@ func Start(ctx context.Context, api *client.Client, name string, image Image, dr
 
 // Start starts the deployment of a node. Of two commands with different images, one wins and the other leaves the node alone.
 func (o Order) Start(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
+	if o.Request.Installer != nil {
+		return o.startInstaller(ctx, api, name)
+	}
 	q := o.Request.Pinned(instance.Image(o.Image), o.content)
 	plain := o.Image.Name == "" && !q.MakesDrive() && q.RootDisk == "" && !q.DryRun // needs only the routes and rights of Ironic's API
 	oneStep := o.Drive == nil && !plain

@@ -37,7 +37,12 @@ The image is a name or a URL. "ferrite image add --help" describes URLs and chec
 
 Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
 active with this image counts as done, whatever its keys. Nodes in maintenance, and those whose deploy interface is fake or noop,
-are refused. One with deploy interface ramdisk boots its own kernel and ramdisk, not the image.`
+are refused. One with deploy interface ramdisk boots its own kernel and ramdisk, not the image.
+
+An installer replaces the image: --installer-kernel with --installer-initrd, or --installer-iso. It boots once, and MAY ERASE ALL
+DISKS. Its --answer-file and --installer-args may contain __FERRITE_HOSTNAME__, __FERRITE_IP__ and further placeholders, which
+INSTALLERS.md lists. The node becomes active after the installer has fetched __FERRITE_DONE_URL__. A node whose installer has
+failed is retried only with --reinstall.`
 
 type deployCommand struct {
 	batch.Runner
@@ -48,10 +53,11 @@ type deployCommand struct {
 func newDeploy(a *cmdutil.API) *cobra.Command {
 	d := &deployCommand{Runner: batch.Runner{API: a, Steps: &batch.Steps{}, Timeout: time.Hour, Fanout: 256}} // most of the time is spent waiting for machines
 	c := &cobra.Command{
-		Use: "deploy TARGETS... --image IMAGE", Short: "Install nodes from an image", Long: deployLong + consent.Help, RunE: d.run,
+		Use: "deploy TARGETS... --image IMAGE", Short: "Install nodes from an image, or by an installer", Long: deployLong + consent.Help, RunE: d.run,
 		Example: "  ferrite node deploy 'r07n[01-20]' --image debian-13 --ssh-key ~/.ssh/id_ed25519.pub --root-disk smallest --wait\n" +
 			"  ferrite node deploy r07n09 --image debian-13 --user-data web.yaml --ip 192.0.2.9/24 --gateway 192.0.2.1 --dry-run\n" +
-			"  ferrite node deploy r07n09 --image http://images.example/debian.raw --config-drive drive.json --wait",
+			"  ferrite node deploy r07n09 --image http://images.example/debian.raw --config-drive drive.json --wait\n" +
+			"  ferrite node deploy r07n09 --installer-iso http://images.example/rhel.iso --answer-file ks.cfg --wait",
 	}
 	d.Hint = func(failed []string) string {
 		return fmt.Sprintf("fix the cause, then deploy '%s' again with the same command", hostrange.Fold(failed))
@@ -66,7 +72,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	for _, flag := range []string{"root-disk", "ip", "user-data"} {
+	for _, flag := range []string{"root-disk", "ip", "user-data", "answer-file"} {
 		if f := c.Flags().Lookup(flag); f.Changed && f.Value.String() == "" { // often an unset shell variable
 			return cmdutil.Usagef("--%s is empty: give a value, or leave it out", flag)
 		}
@@ -84,6 +90,14 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	order, err := d.options.Order(c.Context(), api, log, len(names) > 1)
 	if err != nil {
 		return cmdutil.Explain(err, d.API)
+	}
+	if !c.Flags().Changed("timeout") {
+		d.Timeout = order.Wait(d.Timeout)
+	}
+	if order.Request.Installer != nil {
+		d.Hint = func(failed []string) string {
+			return fmt.Sprintf("check the machines and fix the cause, then deploy '%s' again; where an installer has failed, add --reinstall", hostrange.Fold(failed))
+		}
 	}
 	d.Foresee(api, order.Job(), order.Request.DryRun)
 	err = d.Run(c, "deploy", names, func(ctx context.Context, name string) (end string, _ error) {

@@ -26,3 +26,10 @@ ferrite node enroll --file rack.csv --bmc-user admin --bmc-password-file pw --wa
 @run DEPLOY.md ferrite node deploy
 @edit images.example => 127.0.0.1
 says active field r07n20 provision_state
+
+ferrite node provision provide web1 --wait
+mkdir /srv/rocky; cp /srv/ipa.kernel /srv/rocky/vmlinuz; cp /srv/ipa.initramfs /srv/rocky/initrd.img
+sed -n '/^```text/,/^```$/{/^```/!p}' /source/docs/INSTALLERS.md >ks.cfg
+@run INSTALLERS.md
+@edit images.example => 127.0.0.1
+says active field web1 provision_state

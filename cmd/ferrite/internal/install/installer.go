@@ -1,0 +1,84 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package install
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
+	"ferrite/deploy/instance"
+	"ferrite/internal/answerfile"
+)
+
+// installerOptions are the flags of a deployment by an installer.
+type installerOptions struct {
+	asked      instance.Installer
+	answerFile string
+	timeout    time.Duration
+}
+
+func (o *installerOptions) bind(f *pflag.FlagSet) {
+	i := &o.asked
+	f.StringVar(&i.Kernel, "installer-kernel", "", "`URL` of the kernel of an installer, which replaces --image")
+	f.StringVar(&i.Initrd, "installer-initrd", "", "`URL` of that installer's initrd")
+	f.StringVar(&i.Arguments, "installer-args", "", "that kernel's arguments, like inst.ks="+string(answerfile.AnswerURL))
+	f.StringVar(&i.ISO, "installer-iso", "", "`URL` of an installer's ISO image, which replaces --image")
+	f.StringVar(&o.answerFile, "answer-file", "", "`file` with the installer's answers; beside an ISO image it keeps its name, like ks.cfg")
+	f.DurationVar(&o.timeout, "installer-timeout", 0, "how long the installer may take (default: the setting deploy.installer_timeout)")
+	f.BoolVar(&i.UntilPowerOff, "until-power-off", false, "the installation is also complete when the installer switches the machine off")
+	f.BoolVar(&i.Reinstall, "reinstall", false, "run the installer also on nodes whose last installer has failed, and may have left a system")
+	f.BoolVar(&i.RiskProtectedDisks, "risk-protected-disks", false, "run the installer although it ignores the node's skip_block_devices")
+}
+
+// read returns the installer with its answer file; nil = no flag asks for one.
+func (o *installerOptions) read() (*instance.Installer, error) {
+	i := o.asked
+	switched := i.UntilPowerOff || i.Reinstall || i.RiskProtectedDisks
+	if cmp.Or(i.Kernel, i.Initrd, i.Arguments, i.ISO, o.answerFile) == "" && o.timeout == 0 && !switched {
+		return nil, nil // the deployment is one of an image
+	}
+	if o.timeout != 0 && o.timeout < time.Second {
+		return nil, fmt.Errorf("--installer-timeout is %s: wanted a second or more", o.timeout)
+	}
+	if i.Timeout = int(o.timeout / time.Second); o.answerFile == "" {
+		return &i, nil
+	}
+	i.AnswerName = filepath.Base(o.answerFile)
+	return &i, readFile("--answer-file", o.answerFile, answerfile.MaxSize, func(data []byte) error {
+		if i.AnswerFile = data; len(data) == 0 {
+			return errors.New("the file is empty")
+		}
+		return nil
+	})
+}
+
+// startInstaller has no other way than the conductor's own plan.
+func (o Order) startInstaller(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
+	answer, err := whileChanged(func() (*instance.Answer, error) { return inOneStep(ctx, api, name, o.Request) })
+	if errors.Is(err, errOlderConductor) {
+		return nil, batch.NotSent(errors.New("the conductor is too old for installers: upgrade all conductors"))
+	} else if err != nil {
+		return nil, err
+	}
+	return (*client.Deployed)(&answer.Outcome), nil
+}
+
+// installerWait is the wait for an installer whose request names no timeout. The conductors' own deadline usually ends it earlier.
+const installerWait = 6 * time.Hour
+
+// Wait returns how long a command should wait for the order, given the time that suits an image.
+func (o Order) Wait(forImage time.Duration) time.Duration {
+	if i := o.Request.Installer; i != nil {
+		return forImage + cmp.Or(time.Duration(i.Timeout)*time.Second, installerWait)
+	}
+	return forImage
+}

@@ -1,0 +1,77 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"encoding/base64"
+	"fmt"
+
+	"ferrite/internal/rootdevice"
+)
+
+// ProblemInstaller is the kind of a problem that keeps an installer from a node.
+const ProblemInstaller ProblemKind = "installer"
+
+var noInstaller = wording{Invalid, "Node %s cannot run an installer: %s."}
+
+// installation plans a deployment by an installer. It needs no agent.
+func (p *planner) installation(f *PlannedFlow, asked Installer) {
+	last, failed := p.n.Installation()
+	failed = failed && p.n.ProvisionState == DeployFailed
+	p.takeInstance()
+	p.useParts(f, true)
+	p.report(ProblemPower, "power", badDeployInfo, p.facts.PowerInvalid)
+	p.report(ProblemInstaller, "deploy", noInstaller, p.unfitForInstaller(asked))
+	if failed && !asked.Reinstall { // a script or a job may repeat its request unseen, and a restored record does not know what came after it
+		p.report(ProblemInstaller, "deploy", noInstaller, fmt.Sprintf("its last installer may have run, and another would erase what that has installed (%s). "+
+			"Check the machine, and repeat the request with --reinstall", last.lastSign()))
+	}
+	media := p.drivers.Of(p.n, "boot").BootMedia
+	if !media {
+		p.needsPort(badDeployInfo)
+	}
+	Installation{
+		Kernel: asked.Kernel, Initrd: asked.Initrd, ISO: asked.ISO, Arguments: asked.Arguments, AnswerName: asked.AnswerName, Secret: asked.Secret,
+		UntilOff: asked.UntilOff, Fetches: len(asked.Answers) > 0 && asked.ISO == "", Timeout: cmp.Or(asked.Timeout, p.policy.InstallerTimeout),
+		Settle: p.policy.InstallerSettle, Stage: InstallOffered,
+	}.keepIn(p.n)
+	if media && asked.AnswerName != "" {
+		p.n.DriverInternalInfo = With(p.n.DriverInternalInfo, InstallerDrive, true)
+	}
+	p.use(f, UseInstaller)
+	f.Switches, f.OnDisks = true, []DiskStep{{Name: "the installer", Work: Installs}}
+	f.Steps = []StepSpec{
+		{Step: stepBootInstaller},
+		{Step: stepRunInstaller, Args: map[string]any{answersArg: base64.StdEncoding.EncodeToString(asked.Answers)}},
+		{Step: stepSettle},
+	}
+	if len(f.Parts) > 0 { // drivers move a machine between networks, and attach its volumes, only while it is off
+		f.Steps = append(f.Steps, StepSpec{Step: stepShutDown})
+	}
+	f.Steps = append(f.Steps, StepSpec{Step: stepBootInstalled})
+}
+
+// unfitForInstaller says why the node or the cluster cannot run an installer; "" = both can.
+func (p *planner) unfitForInstaller(asked Installer) string {
+	n, deploy, boot := p.n, p.drivers.Of(p.n, "deploy"), p.drivers.Of(p.n, "boot")
+	switch hasDrive := boot.BootMedia && boot.MediaDevice == ""; {
+	case p.facts.NoInstallers != "":
+		return fmt.Sprintf("conductor %s could take the node over, and is too old for installers or has no boot_listen. "+
+			"Upgrade it, set boot_listen, or evict it if it is gone for good", p.facts.NoInstallers)
+	case !deploy.Agent || deploy.Netboot:
+		return fmt.Sprintf(`its deploy interface is %q, which installs nothing on a disk. Set deploy_interface to "direct"`, n.Interfaces["deploy"])
+	case asked.ISO != "" && !hasDrive:
+		return fmt.Sprintf(`an ISO image needs a virtual CD drive, and its boot interface is %q. Set boot_interface to "redfish-virtual-media", or give a kernel and an initrd`, n.Interfaces["boot"])
+	case n.DisablePowerOff:
+		return "it has disable_power_off, so a boot of the installer could not be told from an earlier one. Unset it, or deploy an image"
+	case n.rootVolume() != "":
+		return "it boots from a volume. Remove that volume target, or deploy without an installer"
+	case len(p.facts.Templates) > 0 || p.facts.TemplateInvalid != "":
+		return "instance_info.traits names deploy templates, whose steps an installation does not run. Run them in a manual cleaning, and remove the traits"
+	case rootdevice.HasSkipList(n.Properties) && !asked.RiskProtected:
+		return "it has properties." + rootdevice.SkipKey + ", which no installer reads. Spare those disks in the answer file, and repeat the request with --risk-protected-disks"
+	}
+	return errorText(p.drivers.CheckBootMode(n))
+}
