@@ -114,13 +114,16 @@ func (in Installation) overdue() string {
 
 // ends reports whether the record ends a wait.
 func (in Installation) ends(w Wait) bool {
-	return in.Failure != "" || w == WaitInstallerBoot && in.Stage.Reached(InstallBooted) || w == WaitInstallerCall && in.Stage.Reached(InstallFinished)
+	booted := w == WaitInstallerBoot && in.Stage.Reached(InstallBooted)
+	finished := w == WaitInstallerCall && in.Stage.Reached(InstallFinished)
+	return in.Failure != "" || booted || finished
 }
 
 // endsByPowerOff reports whether a machine that is found off ends a wait. An installer that has not read its answers has installed nothing.
 func (in Installation) endsByPowerOff(w Wait) bool {
 	started := in.Stage.Reached(InstallRunning) || in.Stage == InstallBooted && !in.Fetches
-	return w == WaitInstallerEnd || w == WaitInstallerCall && in.UntilOff && started
+	completes := w == WaitInstallerCall && in.UntilOff && started
+	return w == WaitInstallerEnd || completes
 }
 
 // watchInstaller completes the effect that attends to a wait; false = only a sign or the deadline ends the wait.

@@ -27,15 +27,17 @@ func TestDebiansInstallerUnderEmulation(t *testing.T) {
 	preseed := t.TempDir() + "/preseed.cfg"
 	require.NoError(t, os.WriteFile(preseed, []byte("d-i preseed/early_command string "+
 		`[ "$(debconf-get netcfg/get_hostname)" = __FERRITE_HOSTNAME__ ] && wget -O- __FERRITE_DONE_URL__ && wget -O- __FERRITE_DONE_URL__ && echo both calls have succeeded >/dev/ttyS0`+"\n"), 0o600))
-	out, err := exec.Command(binary, "node", "deploy", "m", "--api", b.api, "--hostname", "{name}-one", "--answer-file", preseed,
+	deploy := exec.Command(binary, "node", "deploy", "m", "--api", b.api, "--hostname", "{name}-one", "--answer-file", preseed,
 		"--installer-kernel", "file://"+folder+"/linux", "--installer-initrd", "file://"+folder+"/initrd.gz", "--installer-args",
-		"auto=true priority=critical url=__FERRITE_ANSWER_URL__ hostname=__FERRITE_HOSTNAME__ domain=example console=ttyS0 no_timer_check").CombinedOutput()
+		"auto=true priority=critical url=__FERRITE_ANSWER_URL__ hostname=__FERRITE_HOSTNAME__ domain=example "+
+			"netcfg/no_default_route=true netcfg/get_nameservers=10.0.2.3 console=ttyS0 no_timer_check") // the guest has no way out
+	out, err := deploy.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	b.await("m", map[string]any{"provision_state": "wait call-back", "reservation": nil})
 
-	machine := []string{"-netdev", b.userNetwork("n"), "-device", b.card() + ",bootindex=1"}
+	machine := []string{"-m", "1536", "-netdev", b.userNetwork("n"), "-device", b.card() + ",bootindex=1"} // with less memory, it asks a question
 	guest := b.startGuest("bios", machine...)
-	testwait.Within(t, 20*time.Minute, "the installer's calls", func() bool { return strings.Contains(guest.out.String(), "both calls have succeeded") })
+	testwait.Within(t, 10*time.Minute, "the installer's calls", func() bool { return strings.Contains(guest.out.String(), "both calls have succeeded") })
 	b.requireNextDevice("bios", machine...)
 	b.await("m", map[string]any{"provision_state": "active"})
 	require.Contains(t, b.request(200, "GET", "/v1/nodes/m/history", nil), "the installer runs at")

@@ -61,7 +61,8 @@ func (b *bootSite) startGuest(firmware string, args ...string) *process {
 	if firmware == "arm64" {
 		return b.startARM64(args...)
 	}
-	args = append(args, "-accel", "tcg", "-machine", "q35", "-m", "768", "-nographic", "-no-reboot", "-nodefaults", "-serial", "stdio", "-device", "virtio-rng-pci")
+	args = append([]string{"-m", "768"}, args...) // a later size wins
+	args = append(args, "-accel", "tcg", "-machine", "q35", "-nographic", "-no-reboot", "-nodefaults", "-serial", "stdio", "-device", "virtio-rng-pci")
 	if firmware == "uefi" {
 		args = append(args, "-drive", "if=pflash,format=raw,readonly=on,file=/usr/share/OVMF/OVMF_CODE_4M.fd",
 			"-drive", "if=pflash,format=raw,snapshot=on,file=/usr/share/OVMF/OVMF_VARS_4M.fd")
