@@ -13,7 +13,9 @@ db1:
 second:
   name: db2
   driver: redfish
-  driver_info: {redfish_address: "https://192.0.2.2"}
+  driver_info: {redfish_address: "https://192.0.2.2", deploy_ramdisk: "http://192.0.2.9/own.initramfs"}
+  ipa_kernel_url: http://192.0.2.9/ipa.kernel
+  ipa_ramdisk_url: http://192.0.2.9/ipa.initramfs
   nics: [{address: "52:54:00:00:00:02"}]
   ipv4_address: 198.51.100.2
   vlan_id: 7

@@ -23,6 +23,7 @@ func bifrost(m *Machine) {
 		maps.DeleteFunc(flat, func(_ string, value any) bool { return value == nil })
 		m.Values["driver_info"] = flat
 	}
+	bifrostRamdisk(m)
 	if properties, ok := m.Values["properties"].(Object); ok {
 		m.Values["properties"] = renamed(properties, map[string]string{"ram": "memory_mb", "disk_size": "local_gb"})
 	}
@@ -37,6 +38,15 @@ func bifrost(m *Machine) {
 	}
 	m.move(map[string]string{"nics": "ports", "host_groups": "extra.host_groups", "node_network_data": "network_data"})
 	bifrostAddress(m, len(ports) > 0)
+}
+
+// bifrostRamdisk takes a host's own agent. What driver_info names itself wins.
+func bifrostRamdisk(m *Machine) {
+	for from, to := range map[string]string{"ipa_kernel_url": "deploy_kernel", "ipa_ramdisk_url": "deploy_ramdisk"} {
+		if url := m.take(from); at(m.Values, "driver_info", to) == nil {
+			m.set("driver_info."+to, url)
+		}
+	}
 }
 
 func bifrostAddress(m *Machine, hasPorts bool) {
