@@ -4,6 +4,7 @@
 package boot
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/insomniacslk/dhcp/iana"
@@ -27,6 +28,13 @@ func TestProxyDHCPNamesIPXEByArchitecture(t *testing.T) {
 	require.Empty(t, named(p, "PXEClient", iana.EFI_RISCV64))
 	p.Names = IPXENames{"arm64:own.efi", "x86_64:x.efi"}
 	require.Equal(t, []string{"own.efi", "x.efi", IPXEForBIOS}, []string{named(p, "PXEClient", 11), named(p, "PXEClient", 9), named(p, "PXEClient", 0)})
+}
+
+func TestDnsmasqNamesNoServerForItsOwnTFTP(t *testing.T) {
+	text, err := Dnsmasq("http://boot.example:6386", OwnTFTP, nil)
+	if err != nil || !strings.Contains(text, "tag:bios,undionly.kpxe\n") || strings.Contains(text, OwnTFTP) {
+		t.Errorf("%v\n%s", err, text)
+	}
 }
 
 func TestDnsmasqGivesTheX86FileOnlyToX86(t *testing.T) {

@@ -63,7 +63,7 @@ BOOT-URL is the setting boot_url, from a flag, the environment or the file, as f
 	settings.Bind(c)
 	settings.Hide(c)
 	c.Flags().Lookup("boot-url").Hidden = false
-	c.Flags().StringVar(&tftp, "tftp", "", "IPv4 address of the TFTP server that has the files of iPXE")
+	c.Flags().StringVar(&tftp, "tftp", "", `IPv4 address of the TFTP server that has the files of iPXE, or "self" if dnsmasq serves them`)
 	c.Flags().BoolVar(&reserve, "reservations", false, "also reserve the addresses of the nodes")
 	a.Bind(c.Flags())
 	return c
