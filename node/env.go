@@ -30,6 +30,7 @@ type Policy struct {
 	PreCreatePorts       bool             `setting:"inspector.pre_create_ports"`
 	OffInCleanFail       bool             `setting:"poweroff_in_cleanfail"`
 	OffInServiceFail     bool             `setting:"poweroff_in_servicefail"`
+	NoServiceFault       bool             `setting:"service_failure_sets_no_fault"`
 	BootRetry            time.Duration    `setting:"pxe.boot_retry_timeout"`
 	MaxDeploys           int              `setting:"max_concurrent_deploy"`
 	MaxCleans            int              `setting:"max_concurrent_clean"`

@@ -199,6 +199,7 @@ func TestNothingCutsThePowerDuringAFlash(t *testing.T) {
 		w.env.Facts.Drivers["redfish"] = &flashSkills
 		p := &w.env.Policy
 		p.ForcePower, p.OffInCleanFail, p.OffInServiceFail, p.BootRetry = true, true, true, 10*time.Minute
+		p.NoServiceFault = seed%3 == 0
 		w.n = w.fresh("ipmi")
 		w.n.ProvisionState, w.n.DisablePowerOff = Manageable, seed%7 == 0
 		maps.Copy(w.n.Interfaces, map[string]string{"deploy": "direct", "firmware": "redfish", "boot": []string{"ipxe", "redfish-virtual-media"}[seed%2]})

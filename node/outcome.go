@@ -184,13 +184,20 @@ func (s *step) failFlow(cause Kind, format string, args ...any) (Decision, error
 	}
 	n.CleanStep, n.DeployStep, n.ServiceStep = nil, nil, nil
 	s.fail(from.flow().history, format, args...)
-	if fault := from.flow().fault; running && fault != "" && !n.Maintenance {
+	if fault := from.flow().fault; running && !n.Maintenance && s.env.Policy.setsFault(fault, i.Steps[0]) {
 		n.Maintenance, n.MaintenanceReason, n.Fault = true, n.LastError, fault
 	}
 	s.settleBMCTask(i, cause)
 	s.d.Notices[len(s.d.Notices)-1].Node = nil // the error notice includes last_error too
 	s.leaveRamdisk(from, i, false)
 	return s.commit()
+}
+
+// setsFault reports whether the failure of a step gives its node the fault of the flow. The guard covers what a BMC may still do (S17),
+// but only the maintenance covers what an agent may still do.
+func (p *Policy) setsFault(fault string, failed StepSpec) bool {
+	waived := p.NoServiceFault && fault == FaultService && !failed.Agent
+	return fault != "" && !waived
 }
 
 func verifyEffect(_ *step, i *Intent) Effect {

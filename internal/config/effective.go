@@ -3,7 +3,10 @@
 
 package config
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // Row is one line of "ferrite config show --effective".
 type Row struct {
@@ -30,10 +33,10 @@ func (c *Config) Effective() []Row {
 	return out
 }
 
-// Notes explains settings that were given but have no effect, in the table's order, and then what an INI file holds that is no
-// option.
+// Notes explains what was given but has no effect: the Losses, then settings in the table's order, and then what else an INI file holds
+// that is no option.
 func (c *Config) Notes() []string {
-	var out []string
+	out := slices.Clone(c.losses)
 	for _, o := range Options {
 		if o.Note != "" && c.Given(o.Key) {
 			out = append(out, fmt.Sprintf("%s has no effect: %s", o.Key, o.Note))

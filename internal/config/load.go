@@ -18,6 +18,7 @@ type Config struct {
 	ignored map[string]value // keys of an INI file that are no options
 	folder  string           // of the settings file
 	notes   []string         // about unused keys in the file
+	losses  []string         // about those of them whose loss changes behavior
 	flaws   []serviceFlaw    // of INI files
 
 	ironic   map[string]entry // all that was given under Ironic's names, by key in lower case

@@ -209,6 +209,7 @@ var Options = []Option{
 	{Key: "conductor_cleanup_timeout", Kind: Duration, Default: "1209600s", Min: "0", Help: "silence before such a row is deleted", Note: noDB},
 	{Key: "conductor_cleanup_batch_size", Kind: Int, Default: "50", Min: "0", Help: "rows deleted at a time", Note: noDB},
 	{Key: "poweroff_in_cleanfail", Kind: Bool, Default: "false", Help: "switch a node off when its cleaning fails", Reload: NextRequest},
+	{Key: "service_failure_sets_no_fault", Kind: Bool, Default: "false", Help: "a service step that fails on the BMC causes maintenance and a fault only while the BMC may still be at work; Metal3 cannot abort a service with a fault", Reload: NextRequest},
 	{Key: "poweroff_in_servicefail", Kind: Bool, Default: "false", Help: "switch a node off when its servicing fails", Reload: NextRequest},
 	{Key: "deploy_kernel", Kind: String, Help: "URL, file or Glance UUID of the agent's kernel, for nodes whose driver_info names none"},
 	{Key: "deploy_ramdisk", Kind: String, Help: "URL, file or Glance UUID of the agent's ramdisk; with deploy_kernel, it gives new ipmi nodes the deploy interface direct"},
@@ -338,12 +339,28 @@ var Options = []Option{
 }
 
 // kinds of driver interface; each has an enabled_X_interfaces and a default_X_interface.
-var kinds = []string{"bios", "boot", "console", "deploy", "firmware", "inspect", "management", "network", "power", "raid", "rescue", "storage", "vendor"}
+// enabled only describes the default, which the drivers decide. A test of package settings compares the two.
+var kinds = []struct{ name, enabled string }{
+	{"bios", "no-bios, fake, redfish, idrac-redfish"},
+	{"boot", "ipxe, pxe, http-ipxe, http, fake, redfish-virtual-media, idrac-redfish-virtual-media"},
+	{"console", "no-console, fake, ipmitool-socat, fake-graphical, redfish-graphical"},
+	{"deploy", "fake, direct, autodetect, ramdisk"},
+	{"firmware", "no-firmware, fake, redfish"},
+	{"inspect", "no-inspect, agent, fake, redfish, idrac-redfish"},
+	{"management", "ipmitool, noop, fake, redfish, idrac-redfish"},
+	{"network", "noop, flat"},
+	{"power", "ipmitool, fake, redfish, idrac-redfish"},
+	{"raid", "no-raid, agent, fake, redfish, idrac-redfish"},
+	{"rescue", "no-rescue, agent, fake"},
+	{"storage", "noop, cinder, fake"},
+	{"vendor", "ipmitool, no-vendor, fake, redfish, idrac-redfish"},
+}
 
 func init() {
-	for _, k := range kinds {
+	for _, kind := range kinds {
+		k := kind.name
 		Options = append(Options,
-			Option{Key: "enabled_" + k + "_interfaces", Kind: List, Help: k + " interfaces to serve; others are not used, even by existing nodes (default: all that Ferrite knows)"},
+			Option{Key: "enabled_" + k + "_interfaces", Kind: List, Help: k + " interfaces to serve; others are not used, even by existing nodes (default: " + kind.enabled + ")"},
 			Option{Key: "default_" + k + "_interface", Kind: String, Help: k + " interface of a node that names none (default: the hardware type's)"})
 	}
 }

@@ -92,7 +92,8 @@ An unknown key, an unknown variable ` + "`FERRITE_…`" + ` and a bad value are 
 ## Ironic's file
 
 A file that begins with a ` + "`[section]`" + ` is read as an ironic.conf. Variables like ` + "`OS_CONDUCTOR__AUTOMATED_CLEAN`" + ` override such a file, but not YAML, and
-` + "`FERRITE_…`" + ` overrides them. In both, options, hardware types and interfaces that Ferrite lacks get a note. ` + "`$my_ip`" + ` and other references
+` + "`FERRITE_…`" + ` overrides them. In both, options, hardware types and interfaces that Ferrite lacks get a note.
+"ferrite config check" begins with those whose loss changes behavior, as warnings with the consequence. ` + "`$my_ip`" + ` and other references
 work if that option is set. So do ` + "`auth_section` and `inspector.default_hooks`" + `. With ` + "`keystone_authtoken.auth_url`" + ` and without
 ` + "`insecure`, `auth_strategy` defaults to `keystone`" + ` if the API listens beyond loopback.
 

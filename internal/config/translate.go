@@ -173,12 +173,14 @@ func (c *Config) mediaServer() {
 // noteUnused notes the options of Ironic's that have set nothing. reasons has the cause for those with a counterpart.
 func (c *Config) noteUnused(reasons map[string]error) {
 	var plain []entry
+	lost := make([][]string, len(losses))
 	for _, e := range c.others {
 		key := strings.ToLower(e.key)
 		reason, known := reasons[key]
 		_, option := Find(key)
 		hidden, refused := errors.AsType[withheld](reason)
 		why, _ := errors.AsType[unused](reason)
+		row := c.lossOf(key)
 		switch {
 		case c.used[key] && !refused, option && !known, !known && e.isEmpty() && hasCounterpart(key):
 		case refused && key == "api.port" && c.ignored["api.host_ip"].text != "": // one line is enough for an address
@@ -186,12 +188,15 @@ func (c *Config) noteUnused(reasons map[string]error) {
 			c.withheld = append(c.withheld, fmt.Sprintf("%s: %s is not applied: %s", e.at, e.key, hidden))
 		case errors.Is(reason, errReference):
 			c.notes = append(c.notes, fmt.Sprintf("%s (%s) has no effect: it %v", e.key, e.at, errReference))
+		case row >= 0:
+			lost[row] = append(lost[row], fmt.Sprintf("%s (%s) has no effect: %s", e.key, e.at, losses[row].consequence))
 		case known || instead[key] != "":
 			c.notes = append(c.notes, fmt.Sprintf("%s (%s) has no effect: %s", e.key, e.at, string(why)+instead[key]))
 		default:
 			plain = append(plain, e)
 		}
 	}
+	c.losses = slices.Concat(lost...)
 	c.foreign(plain)
 }
 
@@ -219,7 +224,8 @@ func (c *Config) KeepKnown(key string, known []string) {
 		return
 	}
 	lacking := slices.DeleteFunc(slices.Clone(v.list), func(name string) bool { return slices.Contains(known, name) })
-	c.notes = append(c.notes, fmt.Sprintf("%s in %s (%s) has no effect: Ferrite has only %s", strings.Join(lacking, ", "), key, v.source, strings.Join(known, ", ")))
+	c.losses = append(c.losses, fmt.Sprintf("%s in %s (%s) has no effect: no node can use it, because Ferrite has only %s",
+		strings.Join(lacking, ", "), key, v.source, strings.Join(known, ", ")))
 	v.list, v.text = kept, strings.Join(kept, ",")
 	c.values[key] = v
 }

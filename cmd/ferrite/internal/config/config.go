@@ -98,10 +98,13 @@ For each option of Ironic's that has another name here, it says which key it bec
 				}
 				return cmdutil.Usagef("%d errors in the settings", len(lines))
 			}
+			for _, loss := range s.Losses() {
+				fmt.Fprintln(c.OutOrStdout(), "warning:", loss)
+			}
 			for _, what := range s.Taken() {
 				fmt.Fprintln(c.OutOrStdout(), "taken:", what)
 			}
-			for _, note := range s.Notes() {
+			for _, note := range s.Notes()[len(s.Losses()):] {
 				fmt.Fprintln(c.OutOrStdout(), "note:", note)
 			}
 			for _, f := range files {

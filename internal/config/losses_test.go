@@ -1,0 +1,51 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package config
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestOnlyAValueThatChangesBehaviorIsALoss(t *testing.T) {
+	for _, row := range []struct{ file, env, says string }{
+		{"[deploy]\nramdisk_image_download_source = local", "", "reaches that server"},
+		{"[deploy]\nramdisk_image_download_source = http", "", ""},
+		{"", "OS_AGENT__MAX_COMMAND_ATTEMPTS=30", "one minute"},
+		{"[agent]\nmax_command_attempts = 3", "", ""},
+		{"[conductor]\nverify_step_priority_override = management.clear_job_queue:90", "", "old jobs"},
+		{"[deploy]\ndelete_configuration_priority = 0", "", ""},
+		{"[deploy]\nhttp_url = http://192.0.2.1:8080", "", "set boot_listen"},
+		{"[deploy]\nhttp_url = http://192.0.2.1:8080", "FERRITE_BOOT_LISTEN=:6386", ""},
+		{"[pxe]\nipxe_fallback_script = a.ipxe\n[auto_discovery]\nenabled = true", "", ""},
+		{"[database]\nconnection = sqlite://", "", ""},
+	} {
+		c := mustLoad(t, nil, []string{row.env}, row.file)
+		if row.says == "" {
+			assert.Empty(t, c.Losses(), row.file)
+		} else {
+			assert.Contains(t, strings.Join(c.Losses(), "\n"), row.says, row.file)
+		}
+	}
+}
+
+func TestLossesComeFirstAndOnce(t *testing.T) {
+	notes := mustLoad(t, nil, nil, "[DEFAULT]\nworkers_pool_size = 8\nmy_ip = 192.0.2.1\nenable_mdns = true\n[agent]\nmanage_agent_boot = false").Notes()
+	require.Len(t, notes, 4)
+	for i, key := range keys("agent.manage_agent_boot enable_mdns workers_pool_size my_ip") {
+		assert.True(t, strings.HasPrefix(notes[i], key+" "), notes[i])
+	}
+}
+
+func TestNoLossIsASetting(t *testing.T) {
+	for _, l := range losses {
+		for _, key := range l.keys {
+			_, found := Find(key)
+			assert.False(t, found, "%s has an effect now: remove its row", key)
+		}
+	}
+}
