@@ -10,6 +10,7 @@
 // A real kube-apiserver with etcd validates the manifests and returns them with its defaults. There is no kubelet and no image. The test
 // gives each pod a root folder and a network namespace, and runs the static binary there with the pod's user, command, environment, files
 // and probes. A TCP proxy stands for the load balancer, and /etc/hosts for the cluster's DNS. Machines are simulated.
+// The overlays and components are only validated, and dnsmasq checks its settings.
 //
 // # Concurrency
 //

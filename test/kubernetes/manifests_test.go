@@ -113,6 +113,8 @@ func applyManifests(t *testing.T) (conductors, operator objects) {
 	for _, part := range []string{"conductors", "operator"} {
 		t.Log(server.kubectl("apply", "--server-side", "--validate=strict", "-k", filepath.Join(dir, part)))
 	}
+	checkOverlays(t, server, dir)
+	checkDnsmasq(t, dir)
 	return server.read("ferrite"), server.read(operatorNS)
 }
 

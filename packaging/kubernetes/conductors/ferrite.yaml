@@ -23,17 +23,27 @@ agent.api_ca_file: /etc/ferrite/ca.pem
 boot_tls_listen: 0.0.0.0:6387
 
 # What the operator expects of Ironic. As in Metal3, cleaning erases only the partition tables.
-enabled_hardware_types: [ipmi, redfish, idrac, fake-hardware]
+# A change of the three lists needs a full restart: see docs/METAL3.md.
+enabled_hardware_types: [ipmi, redfish, idrac, fake-hardware, manual-management]
+enabled_boot_interfaces: [ipxe, pxe, http-ipxe, http, fake, redfish-virtual-media, idrac-redfish-virtual-media, redfish-https]
+enabled_deploy_interfaces: [fake, direct, autodetect, ramdisk, custom-agent, bootc]
 default_deploy_interface: autodetect
 default_inspect_interface: agent
+default_network_interface: noop
 deploy.erase_devices_priority: 0
 deploy.erase_devices_metadata_priority: 10
 inspector.hooks: $default_hooks,parse-lldp
 inspector.keep_ports: present
-inspector.extra_kernel_params: ipa-inspection-collectors=default,logs ipa-inspection-dhcp-all-interfaces=1 ipa-collect-lldp=1
-preflight_failure: fail
+inspector.extra_kernel_params: ipa-inspection-collectors=default,logs ipa-enable-vlan-interfaces=all ipa-inspection-dhcp-all-interfaces=1 ipa-collect-lldp=1
+kernel_append_params: nofb nomodeset vga=normal systemd.journald.forward_to_console=yes
 deploy.fast_track: true
 inspector.power_off: false
 agent.deploy_logs_collect: always
+power_state_change_timeout: 2m
+deploy_callback_timeout: 80m
 # A machine that boots while no conductor answers starts from its disk. It is booted again after this time, as in Metal3.
 pxe.boot_retry_timeout: 20m
+
+# The operator shows no refusal, and aborts no service while the node has a fault.
+preflight_failure: fail
+service_failure_sets_no_fault: true

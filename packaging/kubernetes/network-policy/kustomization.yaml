@@ -1,0 +1,5 @@
+# Keeps other pods away from the ports that conductors use among themselves.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+resources:
+  - policy.yaml

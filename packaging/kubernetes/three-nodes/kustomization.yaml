@@ -1,0 +1,11 @@
+# Three conductors. Uncomment the parts that you want; docs/METAL3.md describes them.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - ../conductors
+components:
+  # - ../network-boot
+  # - ../backup
+  # - ../restore
+  # - ../network-policy
+  # - ../control-plane
