@@ -71,6 +71,8 @@ type call struct {
 	bare   bool        // its entry was too big: it goes without notices and history
 	steps  int         // how often it was stepped again after a conflict (S5)
 
+	unclean error // the refusal for which a clean-up was begun; nil = none was
+
 	shows *persistence.Key // the record that answers it once its operation has succeeded; nil = none
 }
 
@@ -128,6 +130,8 @@ type nodeActor struct {
 	hasLine               bool        // Lines tracks its console
 	lineBusy, restoreOwed atomic.Bool // shared with the goroutine of beforeRestore
 
+	cleanUp *cleanUpClock // nil = none is open
+
 	unstorable error // why the store refused the inspection that is being stepped again; nil otherwise
 }
 
@@ -144,7 +148,7 @@ func (a *nodeActor) Receive(c actor.Context) {
 	case *committed:
 		a.committed(c, m)
 		a.work(c)
-	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold, *taskWatched, *lineDue:
+	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold, *taskWatched, *lineDue, *cleanUpDue:
 		if o, ok := m.(*outcome); ok && o.sample && a.commit != nil {
 			a.f.settled(o) // the sweep will read again; the reading may be older than the commit (P3)
 			return
@@ -168,6 +172,7 @@ func (a *nodeActor) work(c actor.Context) {
 	}
 	a.tendLine(c)
 	a.watchTask(c)
+	a.tendCleanUp(c)
 	a.now = nil
 	a.leave(c)
 	a.retire(c)
@@ -196,6 +201,8 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 		a.reviewed(c)
 	case *taskWatched:
 		a.watching = false
+	case *cleanUpDue:
+		a.cleanUpNow(c)
 	case *retold:
 		a.retold()
 	case *expired:
@@ -256,7 +263,10 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		q.answer(d.Reply, err)
 		return
 	}
-	if isLocked(err) {
+	if q.late && q.unclean != nil && isLocked(err) { // it says more
+		err = q.unclean
+	}
+	if isLocked(err) || a.cleansUpFor(c, q, err) {
 		a.wait(c, q, d, err)
 		return
 	}
@@ -336,6 +346,11 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 	if a.n != nil && a.n.Quarantined == "" && !releases(a.n) { // it may be the driver's own code that fails on this node
 		env.Facts = a.f.facts(a.n, m)
 		env.Facts.Findings, env.Facts.Heard = a.findings(env, m), a.heard
+	} else if a.n != nil {
+		env.Facts.Wiring = wiring(a.f.cfg.Store, a.f.skills, a.n)
+	}
+	if a.n != nil {
+		env.Facts.Wiring.Waited = a.waited(node.CleanUpOf(a.n.DriverInternalInfo))
 	}
 	if _, ok := m.(node.Activated); ok {
 		env.Facts.Outdated = a.f.outdated(a.n)

@@ -24,7 +24,7 @@ type BootPlanner interface {
 // facts asks the node's drivers, without IO, what the rules need to know for this message.
 func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	x := node.Facts{Drivers: f.skills, Checks: &f.checks, CallsGlance: f.cfg.Glance, Shared: f.cfg.Machines.Shared(n), SerialLine: f.serial(n) != nil}
-	x.Trust = f.cfg.Doubts.Trust()
+	x.Trust, x.Wiring = f.cfg.Doubts.Trust(), wiring(f.cfg.Store, f.skills, n)
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()

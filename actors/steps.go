@@ -26,16 +26,11 @@ func (f *Fleet) stepDriver(n *node.Node, s node.StepSpec) *bmc.Driver {
 	return f.driver(n, s.Interface)
 }
 
-// callsService reports whether a step belongs to a network or storage driver, which talks to a service and not to the BMC.
-func callsService(s node.StepSpec) bool {
-	return (s.Interface == "network" || s.Interface == "storage") && !s.Agent && !s.OnChildren
-}
-
 // mayRun keeps a request from naming a part of a network or storage driver as a step: a part is safe only at its hook point.
 func (f *Fleet) mayRun(n *node.Node, s node.StepSpec) bool {
 	steps := n.Intent.Steps
 	named := len(steps) > 0 && steps[0].Interface == s.Interface && steps[0].Step == s.Step
-	return !named || !callsService(s) || f.skills.Of(n, s.Interface).Runs(s)
+	return !named || !s.CallsService() || f.skills.Of(n, s.Interface).Runs(s)
 }
 
 // records returns the resources of a node that network and storage drivers work on.
@@ -74,8 +69,10 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 		if err := f.checkVIFFree(n, e.Step); err != nil {
 			return node.Done{Err: err.Error(), Cause: node.Invalid}, true
 		}
+	}
+	if limit := stepTime(n.Intent, e.Step, &f.live.Load().Policy); limit > 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, vifTime) // a new permit buys no time (S9)
+		ctx, cancel = context.WithTimeout(ctx, limit) // a new permit buys no time (S9)
 		defer cancel()
 	}
 	failpoint.Reach("in-step", n.UUID)
@@ -83,7 +80,7 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 	var failed error
 	done, finished := f.operate(self, n).Step(func(_ context.Context, p bmc.Permit) (err error) {
 		call := bmc.StepCall{Node: n, Step: e.Step, Permit: p, Run: fmt.Sprintf("%s/%d", e.Op, len(n.Intent.Steps)), Again: e.Again}
-		if callsService(e.Step) {
+		if e.Step.CallsService() {
 			call.Records, call.NodeOf = f.records(n.UUID), f.nodeOf
 		}
 		r, err = d.Steps.RunStep(ctx, call)
@@ -122,7 +119,7 @@ func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 
 // stepped fills in a step's outcome from its driver's result.
 func stepped(done node.Done, r bmc.StepResult, err error) node.Done {
-	done.Task, done.Learned, done.Poll = r.Task, r.Learned, r.Poll
+	done.Task, done.Learned, done.Poll, done.Unsettled = r.Task, r.Learned, r.Poll, r.Unsettled
 	done.LoginRefused = done.LoginRefused || errors.Is(err, bmc.ErrLogin)
 	done.Unknown = done.Unknown || errors.Is(err, bmc.ErrLost)
 	done.Gone, done.StepsChanged = errors.Is(err, bmc.ErrGone), errors.Is(err, bmc.ErrStepsChanged)

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -55,9 +54,6 @@ func (a *nodeActor) addChange(tx *persistence.Tx, env node.Env, at inventory.Aro
 	addOutcome(tx, key, d)
 	return nil
 }
-
-// vifTime is the deadline of one phase of a VIF operation. It is short, because a caller waits and the node is locked.
-const vifTime = 30 * time.Second
 
 // checkVIFSender refuses a request from a conductor that disagrees about Neutron. Either nobody has checked the caller's access to the
 // Neutron port, or this conductor cannot bind it.

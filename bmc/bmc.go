@@ -162,6 +162,8 @@ type StepResult struct {
 	Poll    time.Duration // FollowStep, with Task: when to ask again; 0 = at the next heartbeat
 
 	Edits *inventory.Edits // RunStep: committed with the outcome, also if the step returns an error; nil = none
+
+	Unsettled time.Duration // RunStep, with an error: for how long a write to a switch port may still be under way
 }
 
 // StepRunner runs one deploy, clean, inspect, rescue or service step. An unknown step is *node.Error of kind Unsupported. ErrLost

@@ -5,9 +5,14 @@ package bmc
 
 import (
 	"context"
+	"time"
 
 	"ferrite/node"
 )
+
+// BriefStep is how long a network driver tries a request about a VIF, or a clean-up, apart from the time that the switch takes. It is
+// short, because a caller may wait and the node is locked.
+const BriefStep = 30 * time.Second
 
 // VIFFinder is the StepRunner of a network driver that passes VIFs on to Neutron.
 type VIFFinder interface {

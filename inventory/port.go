@@ -76,6 +76,10 @@ var PortRules = resource(Resource[Port]{
 				return err
 			}
 		}
+		leaves := next == nil || next.NodeUUID != old.NodeUUID || !sameObject(old.LocalLinkConnection, next.LocalLinkConnection)
+		if why := at.Node.SwitchBusy(); why != "" && leaves {
+			return no(node.Conflict, "%s", why)
+		}
 		if at.Node.Maintenance {
 			return nil
 		}

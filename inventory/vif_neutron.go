@@ -150,6 +150,16 @@ func (r Records) InNeutron() string {
 	return ""
 }
 
+// Wiring returns what the records say about the node's place in Neutron.
+func (r Records) Wiring() node.Wiring {
+	w := node.Wiring{VIFs: VIFs(r.Ports, r.Groups)}
+	for _, p := range r.Ports {
+		_, own := p.ownVIF()
+		w.Cabled, w.OwnPorts = w.Cabled || len(p.LocalLinkConnection) > 0, w.OwnPorts || own != ""
+	}
+	return w
+}
+
 // holder returns the port or port group to which a VIF is attached.
 func holder(at Around, vif string) (plug, bool) {
 	all := plugs(at.Ports, at.Groups)

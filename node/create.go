@@ -100,6 +100,13 @@ func (DeleteNode) apply(s *step) (Decision, error) {
 	if left := s.env.Facts.InNeutron; left != "" && !n.Maintenance {
 		return s.refused("delete", refuse(op, n, Conflict, "Cannot delete node %s: %s, or set maintenance to delete the node and leave that port in Neutron as it is.", n.UUID, left))
 	}
+	if why := n.SwitchBusy(); why != "" {
+		return s.refused("delete", refuse(op, n, Conflict, "%s", why))
+	}
+	if c := CleanUpOf(n.DriverInternalInfo); c.Ports && !n.Maintenance {
+		return s.refused("delete", refuse(op, n, Conflict, "Cannot delete node %s, which may still be in the agent's network (%s). "+
+			"Wait for the clean-up, or set maintenance to delete the node and leave its ports in Neutron as they are.", n.UUID, c.Reason()))
+	}
 	if n.Fenced != 0 && !s.env.Quiet { // deleting would drop the fence, so the next node enrolled at this BMC would not wait (S11)
 		return s.refused("delete", refuse(op, n, Conflict, "Node %s was taken over in the middle of an operation: a command of its former conductor may reach the BMC for up to %s more. Try again then.", n.UUID, s.env.Policy.Valid+s.env.Policy.Valid/10))
 	}

@@ -67,10 +67,14 @@ type Effect struct {
 	Cold    bool          // ResetBMC
 	Raw     []byte        // SendRaw
 	Hold    time.Duration // wait before touching the BMC: a foreign permit may still be good (S11)
+
+	Postponed bool // None: it stands for a clean-up that must wait for an earlier write to the switch
 }
 
 // Done returns the effect's outcome with only the identifying fields set.
-func (e Effect) Done() Done { return Done{Op: e.Op, Phase: e.Phase, Count: e.Count} }
+func (e Effect) Done() Done {
+	return Done{Op: e.Op, Phase: e.Phase, Count: e.Count, Postponed: e.Postponed}
+}
 
 // Done is the outcome of an effect.
 type Done struct {
@@ -95,6 +99,9 @@ type Done struct {
 
 	Poll   time.Duration  // FollowStep, with Task: poll again after this time; 0 = at the next heartbeat
 	Result map[string]any // CallPassthru
+
+	Unsettled time.Duration // RunStep, with Err: for how long a write to a switch port may still be under way
+	Postponed bool          // as in the effect
 
 	NotBegun bool   // doubt, or an objection to Sight, has kept the effect from running (L6)
 	Sight    *Sight // what the machine has shown before the effect, or after a failed poll; nil = it was not looked at

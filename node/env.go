@@ -31,6 +31,7 @@ type Policy struct {
 	OffInCleanFail       bool             `setting:"poweroff_in_cleanfail"`
 	OffInServiceFail     bool             `setting:"poweroff_in_servicefail"`
 	NoServiceFault       bool             `setting:"service_failure_sets_no_fault"`
+	SwitchTimeout        time.Duration    `setting:"neutron.switch_timeout"`
 	BootRetry            time.Duration    `setting:"pxe.boot_retry_timeout"`
 	MaxDeploys           int              `setting:"max_concurrent_deploy"`
 	MaxCleans            int              `setting:"max_concurrent_clean"`
@@ -106,6 +107,7 @@ type Facts struct {
 	PartsDiffer       error           // SetProvision: the refusal that names a conductor whose drivers declare other parts; nil = none does
 	NoInstallers      string          // SetProvision: a conductor that may take the node over and cannot continue an installation; "" = there is none
 	InNeutron         string          // DeleteNode: a Neutron port that would stay, and how to end it; "" = none is known
+	Wiring            Wiring          // of a node whose network driver calls Neutron
 	Volumes           Volumes         // SetProvision and SetPower
 	Heard             time.Time       // of a waiting agent: its last heartbeat, or when this conductor took the node if none has come since
 	Drivers           Drivers         // the drivers' other capabilities

@@ -92,6 +92,9 @@ func (s *step) keepAgent(i *Intent) {
 	}
 	st, heard := i.Steps[0], str(s.n.DriverInternalInfo[agentURL]) != ""
 	next := slices.IndexFunc(i.Steps, func(st StepSpec) bool { return st.needsAgent() || st.bootsAgent() })
+	if next < 0 && s.env.Facts.Wiring.OwnPorts && st.switchesPower() { // nor in the agent's network after the last in-band step
+		next = slices.IndexFunc(i.Steps, func(st StepSpec) bool { return st.is("", stepBack) || st.is("", stepEnd) })
+	}
 	switch {
 	case next < 0 || i.Steps[next].bootsAgent() || st.OnChildren:
 	case next == 0 && !heard && p.runs():

@@ -103,6 +103,10 @@ type Node struct {
 
 	Standby *AgentBoot `json:",omitzero"` // fast track: the agent that waits for the next flow; nil = none
 
+	// Undo holds the failed changes of VIFs that are still to be undone, one for each VIF. An older conductor drops it, which is right:
+	// it may attach the VIF again.
+	Undo []ChangeVIF `json:",omitempty"`
+
 	// Hardware follows from the inventory and the firmware record; nil = unknown. An older conductor drops it, and the next owner restores it.
 	Hardware *Summary
 
@@ -199,7 +203,7 @@ type Intent struct {
 
 	ChecksBoot  bool     `json:",omitzero"` // boot mode or secure boot are to be read back after the next boot
 	Inserted    bool     `json:",omitzero"` // the virtual drive may hold this flow's CD
-	Cleanup     bool     `json:",omitzero"` // VerbSteps: it follows a failed flow, and its own failures go to the history only
+	Cleanup     bool     `json:",omitzero"` // it follows a failed flow or repeats an undo, and its own failures leave last_error alone
 	ChildrenOff []string `json:",omitzero"` // UUIDs of the children that were on when the flow switched the machine off
 
 	Boot *AgentBoot `json:",omitzero"` // fast track: what the flow's agent was booted from; nil = it must not be kept

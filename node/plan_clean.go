@@ -44,6 +44,7 @@ func (p *planner) automatedCleaning(follows bool) {
 	f.Follows = follows
 	if !p.policy.AutoCleans(p.n) {
 		p.useParts(f, false)
+		p.cleanUpFirst(f)
 		return
 	}
 	boots := !book.DisableRamdisk && p.agentWorks()
@@ -60,6 +61,7 @@ func (p *planner) automatedCleaning(follows bool) {
 		p.withAgent(f, stepEnd, uncleanable)
 		f.AgentAdds = !f.Runbook
 	}
+	p.cleanUpFirst(f)
 	p.useFirmware(f)
 }
 
@@ -108,6 +110,7 @@ func (p *planner) manualCleaning(m SetProvision) {
 	case !m.DisableRamdisk:
 		f.Steps = offAgain(p.n, f.Steps)
 	}
+	p.cleanUpFirst(f)
 	p.useFirmware(f)
 }
 
@@ -125,6 +128,7 @@ func (p *planner) service(m SetProvision) {
 	case !needsRamdisk && inRamdisk:
 		f.Steps, f.Switches = append(slices.Clone(f.Steps), StepSpec{Step: stepBack}), true
 	}
+	p.cleanUpFirst(f)
 	p.useInstanceAgain(f, needsRamdisk)
 	p.useFirmware(f)
 }

@@ -97,6 +97,9 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 	case s.env.Facts.Shared != "": // S15
 		n.SyncFails = 0
 		return s.believe(m.State, "another node has the same BMC")
+	case n.PowerState == PowerOn && s.env.Facts.Wiring.inOwnNetwork(n):
+		n.SyncFails = 0
+		return s.believe(m.State, "a power on could start the system on its disk in the agent's network")
 	case exhausted: // row 5
 		return s.retriesExceeded(m.State, "", fails)
 	case s.env.Policy.ForcePower && s.env.Facts.PowerSync && !n.DisablePowerOff: // row 6, P4

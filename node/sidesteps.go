@@ -29,7 +29,9 @@ func (s *step) stepsDone(m Done) (Decision, error) {
 		}
 	}
 	if failed != "" && i.Cleanup { // last_error keeps the flow's failure
-		s.history("conductor", fmt.Sprintf("Failed to clean up in phase %q: %s", i.place(), MaskURLs(failed)), true)
+		if CleanUpOf(n.DriverInternalInfo).Failed[i.service()] == "" { // repetitions would fill the history
+			s.history("conductor", fmt.Sprintf("Failed to clean up in phase %q: %s", i.place(), MaskURLs(failed)), true)
+		}
 	} else if failed != "" {
 		n.Intent = nil
 		s.fail("conductor", "Failed on node %s in phase %q: %s", n.UUID, i.place(), failed)
@@ -129,10 +131,13 @@ func vifOperation(do, undo string) operation {
 
 // endVIF ends a VIF operation whose last step was st. The caller gets the failure, so last_error changes only if something is left to do.
 func (s *step) endVIF(st StepSpec, m Done) (Decision, error) {
-	n, verb, vif := s.n, s.n.Intent.Verb, str(st.Args[VIFID])
+	n, verb, vif, repeats := s.n, s.n.Intent.Verb, str(st.Args[VIFID]), s.n.Intent.Cleanup
 	n.Intent = nil
 	if st.Step == StepDetachVIF && m.Err == "" {
 		s.d.VIF = &VIFEdit{VIF: vif}
+	}
+	if repeats { // the failure was reported the first time
+		return s.commit()
 	}
 	failure, cause, undoing := m.Err, m.Cause, st.Args[VIFFailure] != nil
 	if undoing {
@@ -150,7 +155,7 @@ func (s *step) endVIF(st StepSpec, m Done) (Decision, error) {
 		text += " The address and the client-id keep their former values."
 	}
 	if undoing && m.Err != "" {
-		text += fmt.Sprintf(" Neutron may hold a part of the change, so attach the VIF again or detach it. Undoing failed: %s", m.Err)
+		text += fmt.Sprintf(" Neutron may hold a part of the change. The undoing is repeated, unless you attach the VIF again or detach it. It has failed with: %s", m.Err)
 		s.fail("conductor", "%s", text)
 	} else {
 		s.history("conductor", text, true)

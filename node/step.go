@@ -47,6 +47,9 @@ func Step(env Env, n *Node, m Msg) (Decision, error) {
 		if err := s.refuseInDoubt(m); err != nil {
 			return Decision{}, err
 		}
+		if err := env.Facts.Wiring.refuseStart(n, m); err != nil {
+			return Decision{}, err
+		}
 	}
 	return d, err
 }
@@ -71,6 +74,9 @@ func (s *step) commit() (Decision, error) {
 	}
 	if s.old != nil {
 		s.keepGuard()
+		if note := keepCleanUp(&s.env, s.old, s.n, s.msg, s.d.Effects); note != "" {
+			s.history("conductor", note, false)
+		}
 		s.keepCaution()
 		s.reviewStandby()
 	}

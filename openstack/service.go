@@ -33,6 +33,7 @@ type Service struct {
 
 	transport      *http.Transport
 	plain, bounded *http.Client
+	patient        *http.Client // for calls with Patience
 	places         chan struct{}
 
 	own       atomic.Pointer[session]
@@ -51,6 +52,10 @@ type Call struct {
 	Service bool                        // our token also goes as X-Service-Token, by which Cinder knows a service from a user
 	Before  func(context.Context) error // runs right before each try; its error ends the call, and is returned as it is
 	Once    bool                        // a temporary failure is returned at once, so that the caller can look at what has happened
+
+	// Patience is how long Do waits for an answer, if that is longer than the account's timeout. Such a call gets a new connection, so
+	// that one which has broken while it was idle cannot leave it unknown whether the call was sent.
+	Patience time.Duration
 }
 
 func (c Call) String() string {
@@ -73,12 +78,14 @@ func New(k Kind, a Account) (*Service, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s.cafile: %w", k.Section, err)
 	}
-	return &Service{kind: k, account: a, transport: t, plain: newClient(t), bounded: newClient(bounded{t}), places: make(chan struct{}, a.MaxCalls)}, nil
+	patient := t.Clone()
+	patient.ResponseHeaderTimeout, patient.DisableKeepAlives = 0, true
+	return &Service{kind: k, account: a, transport: t, plain: newClient(t), bounded: newClient(bounded{t}), patient: newClient(patient), places: make(chan struct{}, a.MaxCalls)}, nil
 }
 
 // Via sends all requests through t instead of the network. Tests on a fake clock call it before the first request.
 func (s *Service) Via(t http.RoundTripper) *Service {
-	s.plain, s.bounded = newClient(t), newClient(bounded{t})
+	s.plain, s.bounded, s.patient = newClient(t), newClient(bounded{t}), newClient(t)
 	return s
 }
 
@@ -116,7 +123,7 @@ func (s *Service) Try(ctx context.Context, c Call, out any) error {
 
 // exchange sends a request once, and decodes its answer.
 func (s *Service) exchange(ctx context.Context, c Call, own *session, out any) error {
-	ctx, cancel := context.WithTimeout(ctx, s.account.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, max(s.account.Timeout, c.Patience))
 	defer cancel()
 	r, err := s.send(ctx, c, own)
 	if err != nil {
@@ -202,7 +209,11 @@ func (s *Service) send(ctx context.Context, c Call, own *session) (*http.Respons
 	if v := s.kind.Microversion; v != "" {
 		q.Header.Set("OpenStack-API-Version", s.kind.Types[0]+" "+v)
 	}
-	r, err := s.plain.Do(q)
+	client := s.plain
+	if c.Patience > 0 {
+		client = s.patient
+	}
+	r, err := client.Do(q)
 	if err != nil {
 		return nil, s.failed(c, cause(err))
 	}

@@ -22,6 +22,7 @@ func networkOptions() (all []Option) {
 	return append(all,
 		Option{Key: "neutron.add_all_ports", Kind: Bool, Default: "false", Help: "ports without pxe_enabled join those networks too, without an address"},
 		Option{Key: "neutron.fail_on_port_binding_failure", Kind: Bool, Default: "true", Help: "retry a failed binding, and with network interface neutron boot only once it is active; fail_on_binding_failure in driver_info takes precedence"},
+		Option{Key: "neutron.switch_timeout", Kind: Duration, Default: "300s", Min: "100ms", Help: "the longest that Neutron may need to configure a machine's switch ports; such a write is awaited that long, and if its answer is lost, no other follows it sooner"},
 		Option{Key: "neutron.port_setup_delay", Kind: Duration, Default: "0", Min: "0", Zero: "no pause", Help: "pause between setting DHCP options and booting"},
 		Option{Key: "neutron.dhcpv6_stateful_address_count", Kind: Int, Default: "4", Min: "0", Help: "addresses of a ramdisk's port in a subnet with stateful DHCPv6"},
 		Option{Key: "neutron.allow_disabling_power_off", Kind: Bool, Default: "false", Help: "let network interface neutron move machines that run, for nodes with disable_power_off"},

@@ -35,6 +35,8 @@ type Config struct {
 	InspectionGroups   []string `setting:"neutron.inspection_network_security_groups"`
 	ServicingGroups    []string `setting:"neutron.servicing_network_security_groups"`
 
+	SwitchTimeout time.Duration `setting:"neutron.switch_timeout"`
+
 	AllPorts     bool          `setting:"neutron.add_all_ports"`
 	Confirm      bool          `setting:"neutron.fail_on_port_binding_failure"`
 	SetupDelay   time.Duration `setting:"neutron.port_setup_delay"`

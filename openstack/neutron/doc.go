@@ -19,6 +19,9 @@
 // The drivers keep no state about nodes. Each write follows a check of the permit, and PUT and DELETE name the revision that they have
 // read, so a former owner's late write is refused. A late POST cannot be fenced: each part removes what it finds of one.
 //
+// A revision does not fence the switch. So a write that reaches one is awaited for neutron.switch_timeout, and if its answer is lost, no
+// other is sent until that time has passed. A step that ends sooner reports the rest, and the rules make the next step wait.
+//
 // # Failure
 //
 // Temporary failures are retried until neutron.retry_timeout has passed. Errors name the call and Neutron's answer.

@@ -136,7 +136,7 @@ func (j *job) add(ctx context.Context, s *stay, card *inventory.Port) (*port, er
 	}
 	const mostTries = 3
 	for try := 1; ; try++ {
-		p, taken := j.portCall(ctx, j.write(http.MethodPost, nil, body))
+		p, taken := j.write(ctx, http.MethodPost, nil, body)
 		if !refused(taken, "MacAddressInUse") || try == mostTries {
 			return p, taken
 		}

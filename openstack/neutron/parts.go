@@ -64,6 +64,8 @@ type job struct {
 	edits   *inventory.Edits
 	learned *node.Learned
 
+	switches *switchWriter
+
 	vifs  []plug            // those of the records that have one
 	noted map[string][]note // our own Neutron ports that the records name
 	pause time.Duration     // after the step, for the DHCP server
@@ -85,14 +87,21 @@ func (d *driver) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 	}
 	calls, cancel := d.service.Deadline(ctx)
 	defer cancel()
-	err := step(j, calls)
+	cleansUp := c.Node.Intent != nil && c.Node.Intent.Cleanup // the node's owner repeats that
+	j.switches = &switchWriter{service: d.service, timeout: d.cfg.SwitchTimeout, step: calls, waits: !cleansUp}
+	var err error
+	if cleansUp || vifSteps[c.Step.Step] != nil {
+		err = j.switches.briefly(func(round context.Context) error { return step(j, round) })
+	} else {
+		err = step(j, calls)
+	}
 	if err == nil {
 		err = j.noteCDNetwork(calls, c.Step.Step)
 	}
 	if err == nil && j.pause > 0 && !ctxtime.Sleep(ctx, j.pause) {
 		err = ctx.Err()
 	}
-	return bmc.StepResult{Edits: j.edits, Learned: j.learned}, err
+	return bmc.StepResult{Edits: j.edits, Learned: j.learned, Unsettled: j.switches.unsettled()}, err
 }
 
 func (j *job) isVIF(id string) bool {

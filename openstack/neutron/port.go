@@ -76,13 +76,16 @@ func isGone(err error) bool { return refused(err, "PortNotFound") }
 
 // port reads a port.
 func (c *client) port(ctx context.Context, id string) (*port, error) {
-	return c.portCall(ctx, openstack.Call{Method: http.MethodGet, Path: portPath(id)})
+	return portCall(ctx, c.service.Do, openstack.Call{Method: http.MethodGet, Path: portPath(id)})
 }
 
+// sender makes a call, and decodes its answer.
+type sender func(ctx context.Context, call openstack.Call, out any) error
+
 // portCall makes a call that is answered with a port.
-func (c *client) portCall(ctx context.Context, call openstack.Call) (*port, error) {
+func portCall(ctx context.Context, send sender, call openstack.Call) (*port, error) {
 	var answer struct{ Port port }
-	if err := c.service.Do(ctx, call, &answer); err != nil {
+	if err := send(ctx, call, &answer); err != nil {
 		return nil, err
 	}
 	if answer.Port.ID == "" || answer.Port.VIFType == "" {
@@ -91,9 +94,9 @@ func (c *client) portCall(ctx context.Context, call openstack.Call) (*port, erro
 	return &answer.Port, nil
 }
 
-// write returns a call that needs the permit. With the port as it was read, Neutron refuses the call once the port has changed, so it
-// can be sent again, and does no harm if it arrives late.
-func (j *job) write(method string, read *port, body attrs) openstack.Call {
+// write makes a call that needs the permit, and returns the port unless it is deleted. With the port as it was read, Neutron refuses the
+// call once the port has changed, so it can be sent again. That fences Neutron's database, but not the switch.
+func (j *job) write(ctx context.Context, method string, read *port, body attrs) (*port, error) {
 	call := openstack.Call{Method: method, Path: "ports", Before: func(ctx context.Context) error { return bmc.CheckPermit(ctx, j.permit) }}
 	if body != nil {
 		call.Body = attrs{"port": body}
@@ -104,7 +107,14 @@ func (j *job) write(method string, read *port, body attrs) openstack.Call {
 			call.Header = http.Header{"If-Match": {fmt.Sprint("revision_number=", *read.Revision)}}
 		}
 	}
-	return call
+	send := j.service.Do
+	if reachesSwitch(read, body) {
+		send = j.switches.do
+	}
+	if method == http.MethodDelete {
+		return nil, send(ctx, call, nil)
+	}
+	return portCall(ctx, send, call)
 }
 
 // update reads a port and writes what change returns for it, unless that is nothing. It starts again if the port has changed in between,
@@ -120,7 +130,7 @@ func (j *job) update(ctx context.Context, id string, change func(*port) (attrs, 
 		if err != nil || len(difference) == 0 {
 			return p, err
 		}
-		p, err = j.portCall(ctx, j.write(http.MethodPut, p, difference))
+		p, err = j.write(ctx, http.MethodPut, p, difference)
 		if refused(err, "PortBound") && conflicts < mostConflicts {
 			conflicts++
 		} else if openstack.Status(err) != http.StatusPreconditionFailed {
@@ -136,7 +146,7 @@ func (j *job) update(ctx context.Context, id string, change func(*port) (attrs, 
 func (j *job) remove(ctx context.Context, p *port) error {
 	id := p.ID
 	for pause := firstPause; j.owns(p); pause = min(2*pause, longestPause) {
-		err := j.service.Do(ctx, j.write(http.MethodDelete, p, nil), nil)
+		_, err := j.write(ctx, http.MethodDelete, p, nil)
 		if err == nil {
 			break
 		}

@@ -6,6 +6,7 @@ package neutron
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -54,12 +55,13 @@ func inCloud(t *testing.T, iface string, test func(r *rig)) {
 				Auth: openstack.Password, AuthURL: r.cloud.AuthURL(), User: simcloud.ServiceUser, Password: simcloud.Password, Project: simcloud.ServiceProject,
 			},
 			Provisioning: "provisioning", Cleaning: "cleaning", Rescuing: "rescuing", Inspection: "inspection", Servicing: r.networks["servicing"],
-			Confirm: true, V6Addresses: 4, DHCP: DHCP{Provider: "neutron", BootURL: "http://192.0.2.1:6386/"}, Transport: r.cloud,
+			SwitchTimeout: 10 * time.Second, Confirm: true, V6Addresses: 4, DHCP: DHCP{Provider: "neutron", BootURL: "http://192.0.2.1:6386/"}, Transport: r.cloud,
 		}
 		r.connect(iface == "neutron")
 		r.node = &node.Node{UUID: nodeID, Interfaces: map[string]string{"network": iface, "boot": "ipxe"}, Intent: &node.Intent{}}
 		r.addCard()
 		test(r)
+		require.Empty(t, r.cloud.Switch().Overtaken())
 	})
 }
 
@@ -138,6 +140,9 @@ func (r *rig) in(networks ...string) {
 	require.ElementsMatch(r, want, got, "wanted in %q", networks)
 	require.Empty(r, r.cloud.Ports(func(p simcloud.Port) bool { return p.DeviceOwner == ownDevice && p.Host == "" }))
 	require.Empty(r, r.cloud.Conflicts())
+	if r.driver.isolates {
+		require.ElementsMatch(r, slices.Compact(slices.Sorted(slices.Values(want))), slices.Compact(slices.Sorted(maps.Values(r.cloud.Switch().Networks()))), "the switch")
+	}
 }
 
 func (r *rig) port(id string) simcloud.Port {

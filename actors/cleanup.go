@@ -1,0 +1,135 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"errors"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"ferrite/bmc"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// Pauses between the tries of an open clean-up.
+const (
+	cleanUpFirst = 10 * time.Second
+	cleanUpMost  = 5 * time.Minute
+)
+
+// volumeCleanUpTime is the deadline of one try of a storage driver's clean-up, during which the node is locked.
+const volumeCleanUpTime = 2 * time.Minute
+
+// cleanUpDue ends such a pause.
+type cleanUpDue struct{}
+
+// cleanUpClock is what an owner times of a node's open clean-up. The next owner starts again, so no two clocks are compared.
+type cleanUpClock struct {
+	write string    // see node.CleanUp
+	seen  time.Time // when that was first seen here
+	asked time.Time // when a request has last begun a try
+	pause time.Duration
+	timer *time.Timer // nil = no try is scheduled
+}
+
+// waited returns for how long this owner has known of the write that a node's record names.
+func (a *nodeActor) waited(c node.CleanUp) time.Duration {
+	if !c.Open() {
+		return 0
+	}
+	if a.cleanUp == nil {
+		a.cleanUp = &cleanUpClock{}
+	}
+	if k := a.cleanUp; k.write != c.Write || k.seen.IsZero() {
+		k.write, k.seen = c.Write, time.Now()
+	}
+	return time.Since(a.cleanUp.seen)
+}
+
+// wiring returns the facts about a node's ports, if its network driver calls Neutron.
+func wiring(store persistence.Reader, drivers node.Drivers, n *node.Node) node.Wiring {
+	driver := drivers.Of(n, "network")
+	if !driver.BindsVIFs() {
+		return node.Wiring{}
+	}
+	w := inventory.Records{Ports: persistence.Of[inventory.Port](store, n.UUID), Groups: persistence.Of[inventory.Portgroup](store, n.UUID)}.Wiring()
+	w.Cabled = w.Cabled || driver.Isolates // the binding of a port that was deleted in maintenance still names its switch port
+	return w
+}
+
+// tendCleanUp schedules the next try of an idle node's clean-up. It follows the records and not an event, so it also finds what a
+// takeover, a restore or an older conductor has left.
+func (a *nodeActor) tendCleanUp(c actor.Context) {
+	n, f := a.n, a.f
+	if !a.mayCleanUp() {
+		return
+	}
+	open := node.CleanUpOf(n.DriverInternalInfo)
+	if open.Ports = open.Ports || wiring(f.cfg.Store, f.skills, n).OwnPorts; !open.Open() {
+		if a.cleanUp != nil && a.cleanUp.timer != nil {
+			a.cleanUp.timer.Stop()
+		}
+		a.cleanUp = nil
+		return
+	}
+	left := open.Wait - a.waited(open)
+	k := a.cleanUp
+	if k.timer != nil || !f.cfg.Wanted(n) {
+		return
+	}
+	if left <= 0 {
+		k.pause = min(max(2*k.pause, cleanUpFirst), cleanUpMost)
+		left = k.pause
+	}
+	self, uuid := c.Self(), a.uuid
+	k.timer = time.AfterFunc(left, func() { f.post(uuid, self, &cleanUpDue{}) })
+}
+
+// mayCleanUp reports whether the actor is in charge of a node on which no operation is under way.
+func (a *nodeActor) mayCleanUp() bool {
+	n := a.n
+	inCharge := n != nil && !a.gone && !a.guest
+	return inCharge && a.commit == nil && !n.Busy() && !a.f.running.draining.Load()
+}
+
+// cleanUpNow begins a try, unless the node is busy: the end of that operation schedules the next one.
+func (a *nodeActor) cleanUpNow(c actor.Context) {
+	if k := a.cleanUp; k != nil && k.timer != nil {
+		k.timer.Stop()
+		k.timer = nil
+	}
+	if a.mayCleanUp() && a.reading == nil && a.f.cfg.Wanted(a.n) {
+		a.outcome(c, &outcome{msg: node.RepeatCleanUp{}})
+	}
+}
+
+// cleansUpFor begins a try for a request that an open clean-up has refused, and reports whether the request should wait for it.
+// Neutron may have recovered since the last try. A client that repeats its request must not keep the node locked.
+func (a *nodeActor) cleansUpFor(c actor.Context, q *call, refusal error) bool {
+	k := a.cleanUp
+	if k == nil || q.late || !errors.Is(refusal, node.ErrNotCleanedUp) {
+		return false
+	}
+	if time.Since(k.asked) < 2*bmc.BriefStep {
+		return false
+	}
+	q.unclean, k.asked = refusal, time.Now()
+	a.cleanUpNow(c)
+	return a.commit != nil
+}
+
+// stepTime returns the deadline of a step that locks a node outside a flow; 0 = only its driver has one.
+func stepTime(i *node.Intent, st node.StepSpec, p *node.Policy) time.Duration {
+	switch {
+	case !st.CallsService() || !i.ChangesVIF() && !i.Cleanup:
+		return 0
+	case st.Interface == "storage":
+		return volumeCleanUpTime
+	default:
+		return bmc.BriefStep + p.SwitchTimeout
+	}
+}

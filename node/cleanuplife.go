@@ -1,0 +1,206 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// keeper brings a node's CleanUp up to date for one decision.
+//
+// The intent of a phase that calls Neutron is committed before its writes, so it is their record. If the phase is left in any way but by
+// its own outcome, a write may be under way. So a takeover, a release and any new way to end an operation need no code for that.
+type keeper struct {
+	CleanUp
+	env    *Env
+	old, n *Node
+	wait   time.Duration // what is left of Wait
+}
+
+func newKeeper(env *Env, old, n *Node) *keeper {
+	c := CleanUpOf(n.DriverInternalInfo)
+	return &keeper{CleanUp: c, env: env, old: old, n: n, wait: c.Wait - env.Facts.Wiring.Waited}
+}
+
+// keepCleanUp runs in every commit that message m makes of an existing node. It makes the effects wait for the switch, and returns what
+// the history is to say.
+func keepCleanUp(env *Env, old, n *Node, m Msg, effects []Effect) (note string) {
+	recorded := old.DriverInternalInfo[CleanUpKey] != nil || len(n.Undo) > 0
+	if !recorded && old.Intent.service() == "" {
+		return ""
+	}
+	k := newKeeper(env, old, n)
+	if was := old.Intent; was.service() != "" && !was.samePhase(n.Intent) {
+		k.phaseEnds(was, m)
+	}
+	k.prune()
+	k.store()
+	for at, e := range effects {
+		if k.Write == "" || e.Kind != RunStep || n.Intent.service() != "network" {
+			continue
+		}
+		if n.Intent.Cleanup { // it is repeated anyway, and must not lock the node for minutes
+			e.Kind, e.Postponed = None, true
+		} else {
+			e.Hold = max(e.Hold, k.wait)
+		}
+		effects[at] = e
+	}
+	return k.ending()
+}
+
+// service returns the kind of interface whose service the operation's current phase calls; "" = it calls none. The operation may be nil.
+func (i *Intent) service() string {
+	switch {
+	case i == nil || i.Released != nil || len(i.Steps) == 0:
+		return ""
+	case i.ChangesVIF():
+		return "network"
+	}
+	p, open := i.part()
+	st := i.Steps[0]
+	if p.step != nil {
+		st = *p.step
+	}
+	if open && (p.runs() || p.declared) && st.CallsService() {
+		return st.Interface
+	}
+	return ""
+}
+
+// CallsService reports whether a step belongs to a network or storage driver, which talks to a service and not to the BMC.
+func (st StepSpec) CallsService() bool {
+	return (st.Interface == "network" || st.Interface == "storage") && !st.Agent && !st.OnChildren
+}
+
+func (i *Intent) samePhase(next *Intent) bool {
+	return next != nil && next.ID == i.ID && next.Count == i.Count
+}
+
+// phaseEnds records what a phase that calls a service has left.
+func (k *keeper) phaseEnds(was *Intent, m Msg) {
+	kind := was.service()
+	done, seen := m.(Done)
+	if !seen || done.Op != was.ID || done.Count != was.Count {
+		done = Done{Err: "the operation was cut short", Unknown: true}
+	}
+	if done.Postponed {
+		done.Err = k.Reason()
+	} else if done.NotBegun {
+		done.Err = doubtCause
+	}
+	switch {
+	case was.ChangesVIF():
+		k.vifEnds(was, done)
+	case !was.Cleanup:
+	case done.Err != "":
+		k.fail(kind, MaskURLs(done.Err))
+	default:
+		delete(k.Failed, kind)
+	}
+	if kind == "network" && !done.Postponed && !k.onlyReads(was) {
+		k.switchEnds(was, done)
+	}
+}
+
+// onlyReads reports whether the current part runs while the instance does, to see whether Neutron can serve the flow.
+func (k *keeper) onlyReads(i *Intent) bool {
+	p, _ := i.part()
+	return p.declared && slices.Contains(k.env.Facts.Drivers.Of(k.old, "network").Parts, HookPart{PrepareBoot, "network", p.step.Step})
+}
+
+// switchEnds records what a phase may have done to the switch. Its effect has waited for any earlier write.
+func (k *keeper) switchEnds(was *Intent, done Done) {
+	cabled, policy := k.env.Facts.Wiring.Cabled, &k.env.Policy
+	if done.Unknown && cabled {
+		done.Unsettled = policy.SwitchTimeout + policy.Valid // a former owner may write as long as its permit lasts
+	}
+	if done.Unsettled > 0 {
+		k.Write, k.Wait = fmt.Sprint(was.ID, "/", was.Count), (done.Unsettled + time.Second - 1).Truncate(time.Second)
+		k.wait = k.Wait
+	} else if !done.Unknown && !done.NotBegun {
+		k.wait = 0
+	}
+	p, _ := was.part()
+	switch movesMachine := p.declared && !was.IsPowerAction(); {
+	case !movesMachine:
+	case done.Err == "":
+		k.Ports = false // the records of the ports name all that are left
+		delete(k.Failed, "network")
+	case !was.Cleanup && cabled:
+		k.Ports = true
+	}
+}
+
+// vifEnds remembers a change of a VIF that could not be undone. Any later request for that VIF that succeeds takes its place.
+func (k *keeper) vifEnds(was *Intent, done Done) {
+	change := ChangeVIF{Verb: was.Verb, Args: was.Steps[0].Args}
+	undoing := change.Args[VIFFailure] != nil
+	if done.Err == "" || undoing {
+		k.n.Undo = slices.DeleteFunc(slices.Clone(k.n.Undo), func(u ChangeVIF) bool { return u.vif() == change.vif() })
+	}
+	if done.Err != "" && undoing {
+		k.n.Undo = append(k.n.Undo, change)
+	}
+}
+
+func (m ChangeVIF) vif() string { return str(m.Args[VIFID]) }
+
+// prune drops what has ended by time, and what no longer applies.
+func (k *keeper) prune() {
+	n, f := k.n, &k.env.Facts
+	if k.wait <= 0 {
+		k.Write, k.Wait = "", 0
+	}
+	for _, kind := range hookKinds {
+		if k.givenUp(kind) {
+			delete(k.Failed, kind)
+		}
+	}
+	k.Ports = k.Ports && !k.givenUp("network")
+	// A flow binds the VIFs that are listed, and a restored record may not know of a later attach (L6).
+	outdated := n.ProvisionState != k.old.ProvisionState || n.Unread || k.givenUp("network")
+	var undo []ChangeVIF
+	k.VIFs = nil
+	for _, u := range n.Undo {
+		if !outdated && slices.Contains(f.Wiring.VIFs, u.vif()) {
+			undo, k.VIFs = append(undo, u), append(k.VIFs, u.vif())
+		}
+	}
+	n.Undo = undo
+}
+
+// givenUp reports whether the node now has an interface of that kind that calls no service.
+func (k *keeper) givenUp(kind string) bool {
+	d := k.env.Facts.Drivers
+	return d.Serves(k.n, kind) && len(d.Of(k.n, kind).Parts) == 0
+}
+
+func (k *keeper) store() {
+	n := k.n
+	if !k.Open() {
+		n.DriverInternalInfo = Without(n.DriverInternalInfo, CleanUpKey)
+		return
+	}
+	k.Since = cmp.Or(k.Since, k.env.Now)
+	n.DriverInternalInfo = With(n.DriverInternalInfo, CleanUpKey, k.stored())
+}
+
+// ending describes the end of a clean-up that has outlived its operation; "" = none has ended.
+func (k *keeper) ending() string {
+	before := CleanUpOf(k.old.DriverInternalInfo)
+	switch i := k.old.Intent; {
+	case !before.needsCalls() || k.needsCalls():
+		return ""
+	case i == nil && before.needsParts():
+		return "The clean-up is given up, so check the switch ports and volumes by hand. It was open because " + before.Reason()
+	case i != nil && i.Cleanup:
+		return "The clean-up has succeeded."
+	default:
+		return ""
+	}
+}
