@@ -23,6 +23,7 @@ type Stats struct {
 	ByPower      map[string]int // "power on", "power off", "error", "unknown"
 	ByProvision  map[string]int
 	Guarded      int    // nodes whose BMC has work that has outlived its flow
+	CleanUps     int    // nodes with an open clean-up that no flow will do
 	Syncs        uint64 // answered readings of the power sweep since start
 	SyncFailures uint64
 	Published    uint64 // notifications confirmed by NATS
@@ -39,6 +40,9 @@ func (c *Conductor) Stats() Stats {
 		s.ByProvision[string(n.ProvisionState)]++
 		if n.Maintenance && n.Guarded() != "" {
 			s.Guarded++
+		}
+		if n.DriverInternalInfo[node.CleanUpKey] != nil && !n.InFlow() {
+			s.CleanUps++
 		}
 		return true
 	})

@@ -324,6 +324,11 @@ func (g *guest) checkFree(erased bool) error {
 	if disk := g.machines.Look(g.machine).Disk; erased && (disk == nil || disk.Erased == "" || disk.Image != "") {
 		return fmt.Errorf("wanted an erased disk, and found %+v", disk)
 	}
+	for card := range 2 {
+		if in := g.cloud.Switch().Network(g.switchPort(card)); in != "" {
+			return fmt.Errorf("wanted the switch port of card %d in no network, and found it in %s", card, in)
+		}
+	}
 	return inTurn(func() error { return g.checkPorts(0) }, func() error { return g.checkVolume(0) })
 }
 

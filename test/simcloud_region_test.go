@@ -60,7 +60,7 @@ func newRegion(t *testing.T, conductors, machines int, flags func(i int) []strin
 		boot := fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))
 		r.boots = append(r.boots, "http://"+boot)
 		s.args = append(s.args, "--boot-listen", boot, "--boot-url", front.URL, "--agent-api-url", front.URL, "--deploy-kernel", ramdisk.URL, "--deploy-ramdisk", ramdisk.URL,
-			"--enabled-network-interfaces", "noop,flat,neutron", "--auth-strategy", "keystone", "--rbac-service-role-elevated-access", "--ipmi-subnet-rate", "0", "--sync-power-state-interval", "1h", "--log-level", "warn")
+			"--enabled-network-interfaces", "noop,flat,neutron", "--neutron-switch-timeout", "2s", "--auth-strategy", "keystone", "--rbac-service-role-elevated-access", "--ipmi-subnet-rate", "0", "--sync-power-state-interval", "1h", "--log-level", "warn")
 		for _, section := range []string{"--keystone-authtoken", "--glance", "--neutron", "--cinder"} {
 			s.args = append(s.args, section+"-auth-url", r.cloud.AuthURL(), section+"-username", simcloud.ServiceUser,
 				section+"-password", simcloud.Password, section+"-project-name", simcloud.ServiceProject)
@@ -71,6 +71,7 @@ func newRegion(t *testing.T, conductors, machines int, flags func(i int) []strin
 	r.startMachines(machines, front.URL)
 	t.Cleanup(func() {
 		assert.Empty(t, r.cloud.Conflicts())
+		assert.Empty(t, r.cloud.Switch().Overtaken())
 		for _, s := range r.all {
 			assert.NotContains(t, s.p.out.String(), simcloud.TokenPrefix, "%s has logged a token", s.name())
 		}
@@ -188,6 +189,11 @@ func (g *guest) mac(card int) string {
 		return g.fleet.MAC(g.machine)
 	}
 	return fmt.Sprintf("02:00:00:00:%02x:%02x", g.machine>>8, g.machine&0xff)
+}
+
+// switchPort names the place of a card at the simulated switch.
+func (g *guest) switchPort(card int) string {
+	return fmt.Sprintf("0a:00:00:00:00:01/%d/%d", g.machine, card)
 }
 
 func (g *guest) initiator() string { return "iqn.2026-01.test:" + g.id(itsNode) }
@@ -325,6 +331,9 @@ func (g *guest) checkStart(device string) {
 		network = itsRescuingNetwork
 	case g.kind == "neutron" && device == "pxe":
 		network = itsProvisioningNetwork
+	}
+	if in := g.cloud.Switch().Network(g.switchPort(0)); g.kind == "neutron" && in != g.id(network) {
+		g.t.Errorf("%v started from %q during %s: wanted its switch port in %s, and found it in %q", g, device, stage, g.id(network), in)
 	}
 	ports := g.bound()
 	wrong := func(p simcloud.Port) bool {

@@ -112,3 +112,20 @@ func TestDoctorNamesServersWithEmptyDisks(t *testing.T) {
 	}
 	assert.Regexp(t, "^fail: n1: Nova's server is ACTIVE", examined(t, address, "")["Nova: empty servers"])
 }
+
+func TestDoctorListsOpenCleanUps(t *testing.T) {
+	open := func(name, record string) string {
+		return `{"name":"` + name + `","driver_internal_info":{"open_clean_up":{` + record + `}}}`
+	}
+	waits := open("n1", `"since":"2026-01-02T00:00:00Z","unanswered_write":"op/1","wait":"5m"`)
+	bound := open("n2", `"since":"2026-01-01T00:00:00Z","ports_may_be_bound":true,"failed":{"network":"Neutron is down"}`)
+	for nodes, want := range map[string]string{
+		`{"name":"n3"}`:     "^$",
+		waits:               "^warn: n1; .*got no answer",
+		waits + "," + bound: `^fail: n\[1-2\]; n2 since 2026-01-01T00:00:00Z: Neutron is down`,
+	} {
+		api := httptest.NewServer(ward{metrics: "conductor_open_clean_ups 2\n", nodes: nodes})
+		assert.Regexp(t, want, examined(t, api.URL, "")["conductor: open clean-ups"])
+		api.Close()
+	}
+}

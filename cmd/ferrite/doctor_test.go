@@ -26,6 +26,7 @@ type ward struct {
 	ready    string // "" = ready
 	metrics  string // further lines
 	fleet    string // of the summary; "" = an empty one
+	nodes    string // the elements of the list
 	read     int    // status of a read, 0 = 200
 	stale    string // what a read says of its age
 	notTold  int    // status of the summary, 0 = 200
@@ -45,7 +46,7 @@ func (w ward) ServeHTTP(rw http.ResponseWriter, q *http.Request) {
 			body += "conductor_notify_outbox 0\nconductor_notify_up 1\nconductor_notify_publisher 1\n"
 		}
 	case "/v1/nodes":
-		body = `{"nodes":[]}`
+		body = `{"nodes":[` + w.nodes + `]}`
 		if w.stale != "" && q.Header.Get("Ferrite-Stale") != "" {
 			rw.Header().Set("Ferrite-Stale", w.stale)
 		}

@@ -116,6 +116,7 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.add(told...)
 	e.nats()
 	e.cloud()
+	e.cleanUps()
 	e.classes()
 	e.known = knownSecrets(e)
 	for i := range e.findings { // errors may quote their input
