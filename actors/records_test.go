@@ -95,10 +95,19 @@ func TestASlowServiceTakesNoSlotOfTheBMCs(t *testing.T) {
 func TestARequestCannotNameAPartAsAStep(t *testing.T) {
 	t.Parallel()
 	d := &tenantNetwork{machine: &machine{}}
-	w := newWorld(t, d.declaring("unbind"))
+	unbind := node.StepSpec{Interface: "network", Step: "unbind"}
+	w := newWorld(t, func(c *Config) {
+		d.declaring("unbind")(c)
+		c.Drivers["flat"].Caps.CleanSteps = []node.StepSpec{unbind} // as a runbook would name it
+	})
 	id := w.activeOnFlat()
-	w.must(id, node.SetProvision{Verb: "service", DisableRamdisk: true, ServiceSteps: []node.StepSpec{{Interface: "network", Step: "unbind"}}})
-	require.Contains(t, w.wait(id, "the end of the service", idle).LastError, "does not support this step: network.unbind")
+	_, err := w.do(id, node.SetProvision{Verb: "service", DisableRamdisk: true, ServiceSteps: []node.StepSpec{unbind}})
+	require.ErrorContains(t, err, "found step network.unbind")
+
+	id = w.create(func(n *node.Node) { n.Interfaces = map[string]string{"network": "flat"} })
+	w.provision(id, node.SetProvision{Verb: "manage"}, node.Manageable)
+	w.must(id, node.SetProvision{Verb: "provide"})
+	require.Contains(t, w.wait(id, "the end of the cleaning", idle).LastError, "does not support this step: network.unbind")
 	d.set(func() { require.Empty(t, d.calls) })
 }
 

@@ -245,3 +245,36 @@ func TestAnUndoIsRepeatedUnlessTheVIFIsAttachedAgain(t *testing.T) {
 		})
 	}
 }
+
+func TestAServiceRenewsTheBindingsOfARunningInstance(t *testing.T) {
+	reattach := node.StepSpec{Interface: "network", Step: node.StepReattach}
+	inBay(t, func(r *bay) {
+		r.deploy()
+		r.cloud.DeletePort(r.cloud.AddPort(simcloud.Port{NetworkID: r.networks["second"], Host: "another", Profile: r.cloud.Ports(simcloud.Port.Bound)[0].Profile}).ID)
+		require.Empty(r.t, r.in(0), "the switch has lost its configuration")
+
+		r.must(r.id, node.SetProvision{Verb: "service", ServiceSteps: []node.StepSpec{reattach}})
+		r.ends(node.Active)
+		require.Equal(r.t, "tenant", r.in(0))
+		require.Empty(r.t, r.booted())
+
+		r.must(r.id, node.SetProvision{Verb: "service", ServiceSteps: []node.StepSpec{reattach, {Interface: "deploy", Step: "burnin_cpu"}}})
+		r.ends(node.Active)
+		require.Equal(r.t, []string{"pxe in ours", "disk in tenant"}, r.booted())
+		require.Len(r.t, r.sw.History("s/0"), 10, "the agent was never in the tenant's network")
+
+		for _, m := range []node.SetProvision{
+			{Verb: "rebuild", DeploySteps: []node.StepSpec{{Interface: "network", Step: node.StepReattach, Priority: 90}}},
+			{Verb: "service", ServiceSteps: []node.StepSpec{{Interface: "network", Step: "leave_all_networks"}}},
+		} {
+			_, err := r.do(r.id, m)
+			require.ErrorContains(r.t, err, "the only such step is reattach_networking")
+		}
+
+		r.must(r.id, r.attach(1))
+		r.cloud.DeletePort(r.vifs[1])
+		r.must(r.id, node.SetProvision{Verb: "service", ServiceSteps: []node.StepSpec{reattach}})
+		require.Contains(r.t, r.ends(node.ServiceFailed).LastError, "no binding was changed")
+		require.Equal(r.t, "tenant", r.in(0))
+	})
+}

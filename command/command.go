@@ -134,6 +134,9 @@ const withProtection = " with protected disks"
 // withInstaller follows the name of a deployment by an installer, in whose place an older conductor would write an image.
 const withInstaller = " with an installer"
 
+// withNetworkSteps follows the name of a provision request for which an older conductor would boot the agent, and then fail.
+const withNetworkSteps = " with network steps"
+
 // EncodeRequest encodes a request.
 func EncodeRequest(r Request) ([]byte, error) {
 	if _, ok := messages[r.Msg.MsgName()]; !ok {
@@ -160,6 +163,9 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if m, ok := r.Msg.(node.SetProvision); ok && m.Installer != nil {
 		name += withInstaller
 	}
+	if m, ok := r.Msg.(node.SetProvision); ok && m.HasNetworkSteps() {
+		name += withNetworkSteps
+	}
 	if r.Meta.If.UUID != "" {
 		name += conditional
 	}
@@ -176,7 +182,7 @@ func DecodeRequest(b []byte) (Request, error) {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
 	name := strings.TrimPrefix(w.Name, jobPrefix)
-	for _, suffix := range []string{conditional, withInstaller, withProtection, withFailedCleaning, withFailure, withImages} {
+	for _, suffix := range []string{conditional, withNetworkSteps, withInstaller, withProtection, withFailedCleaning, withFailure, withImages} {
 		name = strings.TrimSuffix(name, suffix)
 	}
 	t, ok := messages[name]

@@ -188,6 +188,13 @@ func TestARefusalSaysWhetherATransitionCausedIt(t *testing.T) {
 	}
 }
 
+func TestAnOlderOwnerGetsNoNetworkStep(t *testing.T) {
+	b, _ := EncodeRequest(Request{Msg: node.SetProvision{Verb: "service", ServiceSteps: []node.StepSpec{{Interface: "network", Step: node.StepReattach}}}})
+	if _, err := DecodeRequest(b); err != nil || !strings.Contains(string(b), `"SetProvision with network steps"`) {
+		t.Errorf("%s: %v", b, err)
+	}
+}
+
 func TestProtectedDisksCannotBeOverlooked(t *testing.T) {
 	b, _ := EncodeRequest(Request{Msg: node.SetProvision{Verb: "provide", ProtectsDisks: true}})
 	if _, err := DecodeRequest(b); err != nil || !strings.Contains(string(b), `"SetProvision with protected disks"`) {

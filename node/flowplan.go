@@ -116,6 +116,7 @@ func planRecorded(env Env, n *Node, m SetProvision) FlowPlan {
 	p := newPlanner(&env, n)
 	if p.checkLimits(m) {
 		p.checkArguments(m)
+		p.checkNetworkSteps(m)
 		p.checkBanned(m)
 		p.request(m)
 	}

@@ -37,7 +37,7 @@ type Skills struct {
 
 	Protocol  string           // power: label of request metrics; "" = ipmi
 	SoftReset bool             // power: a soft reboot is one command
-	OutOfBand bool             // its steps run on the BMC, even if an agent offers steps of the same names
+	OutOfBand bool             // its steps run on the BMC or in a service, even if an agent offers steps of the same names
 	NoSCSI    bool             // raid: it cannot select disks by interface_type scsi
 	Passthru  []PassthruMethod // vendor: methods that the driver defines
 

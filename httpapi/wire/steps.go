@@ -12,7 +12,7 @@ import (
 	"ferrite/node"
 )
 
-var stepInterfaces = []string{"bios", "deploy", "firmware", "management", "power", "raid", "vendor"}
+var stepInterfaces = []string{"bios", "deploy", "firmware", "management", "network", "power", "raid", "vendor"}
 
 // stepKeys describe the expected value of each key of a step.
 var stepKeys = map[string]string{

@@ -32,7 +32,8 @@ func Describe(cfg *Config) bmc.Descriptor {
 	memory := &origins{names: cfg.networkNames()}
 	flat.New = func() *bmc.Driver { return (&driver{client: c}).serve() }
 	isolating := skills
-	isolating.Isolates = true
+	isolating.Isolates, isolating.OutOfBand = true, true
+	isolating.Steps = []node.StepRow{{Interface: "network", Step: node.StepReattach, Ramdisk: node.RamdiskNever}}
 	isolated.Skills, isolated.New = &isolating, func() *bmc.Driver { return (&driver{client: c, isolates: true}).serve() }
 	return bmc.Descriptor{
 		Interfaces: []bmc.Interface{flat, isolated},

@@ -48,6 +48,8 @@ var steps = map[string]func(*job, context.Context) error{
 	partStay:    (*job).handOverRamdisk,
 	partRelease: (*job).leaveAllNetworks,
 	partOptions: (*job).takeOverBootOptions,
+
+	node.StepReattach: (*job).reattach,
 }
 
 // flows names the flow that boots a ramdisk in a state.

@@ -126,7 +126,7 @@ func (c *cloud) startConductors(t *testing.T) {
 		--enabled-network-interfaces noop,flat,neutron --console-tcp --console-tcp-from 127.0.0.0/8 --ipmi-min-command-interval 0
 		--sync-power-state-interval 3s --force-power-state-during-sync=false
 		--deploy-kernel ` + c.kernel.ID + ` --deploy-ramdisk ` + c.ramdisk.ID + `
-		--neutron-provisioning-network provisioning --neutron-cleaning-network provisioning --neutron-rescuing-network provisioning`
+		--neutron-provisioning-network provisioning --neutron-cleaning-network provisioning --neutron-rescuing-network provisioning --neutron-switch-timeout 15s`
 	for _, section := range []string{"keystone-authtoken", "nova", "glance", "neutron", "cinder"} {
 		settings += strings.ReplaceAll(" --S-auth-url "+keystone+" --S-username ironic --S-password secret --S-project-name service", "S", section)
 	}
