@@ -229,8 +229,9 @@ func TestAnUndoIsRepeatedUnlessTheVIFIsAttachedAgain(t *testing.T) {
 	for _, want := range []string{"", "second"} {
 		inBay(t, func(r *bay) {
 			r.deploy()
-			recovers := r.cloud.Inject(simcloud.Fault{Service: simcloud.Neutron, Status: http.StatusServiceUnavailable, Times: simcloud.Always,
-				Match: func(simcloud.Call) bool { return r.in(1) != "" }})
+			recovers := r.cloud.Inject(simcloud.Fault{
+				Service: simcloud.Neutron, Status: http.StatusServiceUnavailable, Times: simcloud.Always, Match: func(simcloud.Call) bool { return r.in(1) != "" },
+			})
 			_, _ = r.do(r.id, r.attach(1))
 			time.Sleep(20 * time.Minute)
 			r.ends(node.Active)

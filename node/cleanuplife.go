@@ -66,7 +66,7 @@ func (i *Intent) service() string {
 	if p.step != nil {
 		st = *p.step
 	}
-	if open && (p.runs() || p.declared) && st.CallsService() {
+	if byDriver := p.runs() || p.declared; open && byDriver && st.CallsService() {
 		return st.Interface
 	}
 	return ""
