@@ -4,11 +4,15 @@
 package main
 
 import (
+	"crypto/x509"
 	"encoding/json"
+	"encoding/pem"
 	"fmt"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -23,8 +27,14 @@ import (
 // examined runs doctor with the settings of an INI text, and returns each finding as "status: found" by "area: check".
 func examined(t *testing.T, api, ini string) map[string]string {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "ironic.conf")
-	require.NoError(t, os.WriteFile(file, []byte(ini), 0o600))
+	return examinedAs(t, api, "ironic.conf", ini)
+}
+
+// examinedAs is examined for a file of any name.
+func examinedAs(t *testing.T, api, name, settings string) map[string]string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), name)
+	require.NoError(t, os.WriteFile(file, []byte(settings), 0o600))
 	_, out, errOut := ferrite("doctor", "--api", api, "--config", file, "--no-probe", "-o", "json", "--data-dir", t.TempDir(), "--api-listen", "127.0.0.1:0", "--nats-listen", "")
 	var r doctorReport
 	require.NoError(t, json.Unmarshal([]byte(out), &r), errOut)
@@ -95,6 +105,40 @@ func TestDoctorChecksTheCloud(t *testing.T) {
 	blind := httptest.NewServer(ward{metrics: "conductor_api_blind_lists_total 3\n"})
 	defer blind.Close()
 	assert.Regexp(t, "^warn: 3 times", examined(t, blind.URL, "")["Nova: sees the nodes"])
+}
+
+func TestTheManualsSettingsForACloudAreComplete(t *testing.T) {
+	page, err := os.ReadFile("../../docs/OPENSTACK.md")
+	require.NoError(t, err)
+	block := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindSubmatch(page)
+	require.NotNil(t, block)
+	dir, secure := t.TempDir(), httptest.NewTLSServer(nil)
+	secure.Close() // only its certificate is needed
+	key, err := x509.MarshalPKCS8PrivateKey(secure.TLS.Certificates[0].PrivateKey)
+	require.NoError(t, err)
+	settings, file := strings.ReplaceAll(string(block[1]), "/etc/ferrite", dir), filepath.Join(dir, "ferrite.yaml")
+	for name, data := range map[string][]byte{
+		"ferrite.yaml": []byte(settings),
+		"tls.crt":      pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: secure.Certificate().Raw}),
+		"tls.key":      pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}),
+	} {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), data, 0o600))
+	}
+	code, out, errOut := ferrite("config", "check", "--config", file, "--data-dir", t.TempDir())
+	require.Zero(t, code, out+errOut)
+
+	cloud := simcloud.Start(t)
+	cloud.AddNetwork(simcloud.Network{ID: string(regexp.MustCompile(`provisioning_network: (\S+)`).FindSubmatch(block[1])[1])})
+	local := strings.NewReplacer("https://keystone.example:5000", cloud.AuthURL(), "0.0.0.0:6386", "127.0.0.1:0", "0.0.0.0:69", "127.0.0.1:0",
+		"192.0.2.10", "127.0.0.1", "ironic.example", "127.0.0.1")
+	healthy := httptest.NewServer(ward{})
+	defer healthy.Close()
+	found := examinedAs(t, healthy.URL, "ferrite.yaml", local.Replace(settings))
+	for _, check := range []string{
+		"Glance: roles", "Cinder: roles", "Neutron: roles", "Neutron: provisioning_network", "Neutron: cleaning_network", "Neutron: dhcp_provider", "Nova: sees the nodes",
+	} {
+		assert.Regexp(t, "^ok", found[check], check)
+	}
 }
 
 func TestDoctorNamesServersWithEmptyDisks(t *testing.T) {

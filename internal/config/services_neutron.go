@@ -16,7 +16,7 @@ func networkOptions() (all []Option) {
 	} {
 		key := "neutron." + n.name + "_network"
 		all = append(all,
-			Option{Key: key, Kind: String, Help: "name or UUID of the network in which an agent " + n.use + ", unless its driver_info names one"},
+			Option{Key: key, Kind: String, Help: "UUID or, less safely, name of the network in which an agent " + n.use + ", unless its driver_info names one"},
 			Option{Key: key + "_security_groups", Kind: List, Help: "UUIDs of the security groups of its ports, for network interface neutron (default: the project's)"})
 	}
 	return append(all,
