@@ -43,7 +43,7 @@ func TestAddedNamesMustAgreeAmongNewConductors(t *testing.T) { // L4
 	if err == nil {
 		stop(t, c)
 	}
-	if err == nil || !strings.Contains(err.Error(), "enabled_hardware_types includes [redfish] there and [] here") {
+	if err == nil || !strings.Contains(err.Error(), "enabled_hardware_types includes redfish there and none here") {
 		t.Errorf("a member that returns without redfish: %v", err)
 	}
 }

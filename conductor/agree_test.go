@@ -78,7 +78,7 @@ func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
 		cfgs[i].Policy.HardwareTypes = slices.DeleteFunc(slices.Clone(cfgs[i].Policy.HardwareTypes), func(h string) bool { return h == "ipmi" })
 	}
 	stop(t, cs[2])
-	alone(cfgs[2], "enabled_hardware_types is [fake-hardware ipmi] there and [fake-hardware] here")
+	alone(cfgs[2], "enabled_hardware_types is fake-hardware,ipmi there and fake-hardware here")
 	stop(t, cs[1])
 	stop(t, cs[0])
 	cs = all()
@@ -88,7 +88,7 @@ func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
 		}
 	}
 	stop(t, cs[2])
-	alone(old, "enabled_hardware_types is [fake-hardware] there and [fake-hardware ipmi] here")
+	alone(old, "enabled_hardware_types is fake-hardware there and fake-hardware,ipmi here")
 }
 
 // During a rolling upgrade the log holds the settings in another version's encoding. A conductor joins if they mean the same; if not,

@@ -333,7 +333,7 @@ func TestSettingsMustAgree(t *testing.T) { // L4
 	if err == nil {
 		stop(t, c)
 	}
-	if err == nil || !strings.Contains(err.Error(), "enabled_hardware_types is [fake-hardware ipmi] there and [fake-hardware] here") {
+	if err == nil || !strings.Contains(err.Error(), "enabled_hardware_types is fake-hardware,ipmi there and fake-hardware here") {
 		t.Errorf("a conductor with other settings: %v", err)
 	}
 	if n := told.count("its settings differ"); n != 1 {

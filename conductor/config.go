@@ -24,6 +24,7 @@ import (
 	"ferrite/deploy/ramdisklogs"
 	"ferrite/httpapi"
 	"ferrite/internal/config"
+	"ferrite/internal/prose"
 	"ferrite/internal/urlhosts"
 	"ferrite/notify/nova"
 	"ferrite/openstack"
@@ -159,7 +160,7 @@ func (c Config) Validate() error {
 		return err
 	}
 	if types := c.Policy.HardwareTypes; c.Discovery.Enabled && len(types) > 0 && !slices.Contains(types, c.Discovery.Driver) {
-		return fmt.Errorf("auto_discovery.driver is %q: wanted one of enabled_hardware_types %q", c.Discovery.Driver, types)
+		return fmt.Errorf("auto_discovery.driver is %q: wanted one of enabled_hardware_types, which has %s", c.Discovery.Driver, prose.And(types))
 	}
 	if err := c.Descriptors().Validate(); err != nil {
 		return err

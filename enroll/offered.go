@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/prose"
 	"ferrite/node"
 )
 
@@ -51,7 +52,7 @@ func unsupported(values map[string]any, offered []wire.Driver) (problems []strin
 	for _, kind := range node.InterfaceKinds {
 		key, enabled := kind+"_interface", offered[i].Enabled[kind]
 		if name := textOf(values, key); name != "" && !slices.Contains(enabled, name) {
-			problems = append(problems, fmt.Sprintf("%s %.40q is not enabled in Ferrite: choose one of %v with --set %s=NAME", key, name, enabled, key))
+			problems = append(problems, fmt.Sprintf("%s %.40q is not enabled in Ferrite: add it to enabled_%ss, or choose %s with --set %s=NAME", key, name, key, prose.Or(enabled), key))
 		}
 	}
 	return problems

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/prose"
 	"ferrite/inventory"
 )
 
@@ -97,7 +98,7 @@ func wordsArg[S ~string](r *request, name string, allowed ...S) (words []S, err 
 	for _, list := range r.args(name) {
 		for word := range strings.SplitSeq(list, ",") {
 			if !slices.Contains(allowed, S(word)) {
-				return nil, invalid("Invalid %s: wanted some of %q, found %.80q", name, allowed, word)
+				return nil, invalid("Invalid %s: wanted some of %s, found %.80q", name, prose.And(prose.Quoted(allowed)), word)
 			}
 			words = append(words, S(word))
 		}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/prose"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -49,7 +50,7 @@ func parseJobAction(spec *inventory.JobSpec, in map[string]any) (body string, er
 	}
 	verb, ok := jobVerbs[spec.Verb]
 	if !ok {
-		return "", invalid("Invalid verb: wanted one of %q, found %.80q", slices.Sorted(maps.Keys(jobVerbs)), spec.Verb)
+		return "", invalid("Invalid verb: wanted one of %s, found %.80q", prose.OneOf(slices.Sorted(maps.Keys(jobVerbs))), spec.Verb)
 	}
 	for _, key := range []string{"target", "args", "patch"} {
 		if in[key] != nil && !slices.Contains(verb.keys, key) {
@@ -85,14 +86,14 @@ func onlyArgs(args map[string]any, allowed ...string) error {
 
 func powerJobBody(target string, args map[string]any, _ any) (any, error) {
 	if !slices.Contains(powerTargets, node.PowerState(target)) {
-		return nil, invalid("Invalid target: wanted one of %q, found %.80q", powerTargets, target)
+		return nil, invalid("Invalid target: wanted one of %s, found %.80q", prose.OneOf(powerTargets), target)
 	}
 	return node.With(args, "target", target), cmp.Or(onlyArgs(args, "timeout"), intOption(args, "timeout", 1, maxSeconds, new(int)))
 }
 
 func provisionJobBody(target string, args map[string]any, _ any) (any, error) {
 	if _, known := node.VerbSince(target, ""); !known {
-		return nil, invalid("Invalid target: wanted one of %q, found %.80q", node.Verbs(), target)
+		return nil, invalid("Invalid target: wanted one of %s, found %.80q", prose.OneOf(node.Verbs()), target)
 	}
 	if args[deploymentArg] != nil {
 		return node.With(args, "target", target), checkDeploymentJob(target, args)

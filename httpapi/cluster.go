@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/internal/prose"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -221,7 +222,7 @@ func setSelf(r *request) error {
 		}
 	}
 	if !slices.Contains(SelfStates, state) {
-		return invalid("Invalid state: wanted one of %v, found %q", SelfStates, state)
+		return invalid("Invalid state: wanted one of %s, found %q", prose.OneOf(SelfStates), state)
 	}
 	ctx, cancel := r.waitContext()
 	defer cancel()
@@ -258,7 +259,7 @@ func setMember(r *request) error {
 		return err
 	}
 	if !slices.Contains(SelfStates, state) {
-		return invalid("Invalid state: wanted one of %v, found %.100q", SelfStates, state)
+		return invalid("Invalid state: wanted one of %s, found %.100q", prose.OneOf(SelfStates), state)
 	}
 	name := r.param(0)
 	r.tell("action", "cluster", "state", state, "conductor", name)

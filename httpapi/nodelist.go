@@ -11,6 +11,7 @@ import (
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/prose"
 	"ferrite/internal/redact"
 	"ferrite/node"
 	"ferrite/policy"
@@ -104,7 +105,7 @@ func stateFilter(_ *request, value string) (func(*node.Node) bool, error) {
 func faultFilter(_ *request, value string) (func(*node.Node) bool, error) {
 	known := []string{node.FaultPower, node.FaultClean, node.FaultRescueAbort, node.FaultService}
 	if !slices.Contains(known, value) {
-		return nil, invalid("Unrecognized fault value %q, wanted one of %q.", value, known)
+		return nil, invalid("Unrecognized fault value %q, wanted one of %s.", value, prose.OneOf(known))
 	}
 	return func(n *node.Node) bool { return n.Fault == value }, nil
 }

@@ -15,6 +15,7 @@ import (
 	"ferrite/command"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/prose"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -93,7 +94,7 @@ func setPower(r *request) error {
 	}
 	m := node.SetPower{Target: target, Timeout: time.Duration(timeout) * time.Second}
 	if !slices.Contains(powerTargets, target) {
-		return invalid("Invalid power state '%s': wanted one of %q.", text, powerTargets)
+		return invalid("Invalid power state '%s': wanted one of %s.", text, prose.OneOf(powerTargets))
 	}
 	return r.start(n, m, "/states")
 }

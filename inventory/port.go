@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/prose"
 	"ferrite/node"
 )
 
@@ -169,7 +170,7 @@ func changeable(n *node.Node, old, p *Port) error {
 	}
 	slices.Sort(moved)
 	if len(moved) > 0 && !slices.Contains(wiring, n.ProvisionState) {
-		return no(node.Conflict, "Port %s can not have %q changed while node %s is in state %q: wanted one of %q, or maintenance.", old.UUID, moved, n.UUID, n.ProvisionState, wiring)
+		return no(node.Conflict, "Port %s can not have %q changed while node %s is in state %q: wanted one of %s, or maintenance.", old.UUID, moved, n.UUID, n.ProvisionState, prose.OneOf(wiring))
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/internal/prose"
 	"ferrite/node"
 )
 
@@ -76,8 +77,8 @@ var PortgroupRules = resource(Resource[Portgroup]{
 			return no(node.Invalid, "Cannot complete the requested action because portgroup %s contains ports.", old.UUID)
 		case next == nil, at.Node.Maintenance, slices.Contains(wiring, at.Node.ProvisionState):
 		case old.Address != next.Address, old.NodeUUID != next.NodeUUID, old.PhysicalNetwork != next.PhysicalNetwork:
-			return no(node.Conflict, "Portgroup %s can not have its address, node or physical network changed while node %s is in state %q: wanted one of %q, or maintenance.",
-				old.UUID, at.Node.UUID, at.Node.ProvisionState, wiring)
+			return no(node.Conflict, "Portgroup %s can not have its address, node or physical network changed while node %s is in state %q: wanted one of %s, or maintenance.",
+				old.UUID, at.Node.UUID, at.Node.ProvisionState, prose.OneOf(wiring))
 		}
 		if next == nil {
 			return nil

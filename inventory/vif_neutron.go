@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/internal/prose"
 	"ferrite/node"
 )
 
@@ -57,7 +58,7 @@ func (m DetachNeutronVIF) Change(at Around) (Change, error) {
 // needs names what Neutron asks of a port, as the end of a refusal.
 func (m AttachVIF) needs() (text string) {
 	if len(m.Networks) > 0 {
-		text = fmt.Sprintf(" The port's physical_network must be unset or one of %q.", m.Networks)
+		text = fmt.Sprintf(" The port's physical_network must be unset or one of %s.", prose.OneOf(m.Networks))
 	}
 	if m.Cabled {
 		text += " The port must have a local_link_connection."

@@ -37,7 +37,7 @@ func TestWhereVIFsGo(t *testing.T) {
 		{"the network's port before a group", "a@red b/G G", AttachVIF{PhysicalNetwork: "red"}, "a"},
 		{"the network's group", "a@red b/G@red G", AttachVIF{PhysicalNetwork: "red"}, "G"},
 		{"one of Neutron's segments", "a b@blue c@red", AttachVIF{Networks: []string{"green", "red"}}, "c"},
-		{"Neutron overrules the caller", "b@blue", AttachVIF{PhysicalNetwork: "blue", Networks: []string{"red"}}, `unset or one of ["red"]`},
+		{"Neutron overrules the caller", "b@blue", AttachVIF{PhysicalNetwork: "blue", Networks: []string{"red"}}, `unset or one of "red"`},
 		{"no port that Neutron cannot locate", "a b/G G", AttachVIF{Cabled: true}, "must have a local_link_connection"},
 		{"the port that was asked for", "a b-", AttachVIF{Port: "b"}, "b"},
 		{"the same, in a group", "a/G b/G G", AttachVIF{Port: "b"}, "b"},

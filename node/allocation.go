@@ -3,7 +3,11 @@
 
 package node
 
-import "slices"
+import (
+	"slices"
+
+	"ferrite/internal/prose"
+)
 
 // Requests about the allocation that a node is given to. Its record is written in the entry of the node's own change: both or neither.
 type (
@@ -67,7 +71,7 @@ func (m Deallocate) apply(s *step) (Decision, error) {
 		return Decision{}, err
 	}
 	if !slices.Contains(loose, n.ProvisionState) && !n.Maintenance {
-		return Decision{}, refuse(op, n, Conflict, "Cannot remove allocation %s of node %s while it is in state %q: wanted one of %q, or maintenance.", m.Allocation, n.UUID, n.ProvisionState, loose)
+		return Decision{}, refuse(op, n, Conflict, "Cannot remove allocation %s of node %s while it is in state %q: wanted one of %s, or maintenance.", m.Allocation, n.UUID, n.ProvisionState, prose.OneOf(loose))
 	}
 	n.InstanceUUID, n.AllocationUUID = "", ""
 	return s.commit()

@@ -3,7 +3,11 @@
 
 package node
 
-import "cmp"
+import (
+	"cmp"
+
+	"ferrite/internal/prose"
+)
 
 // FlowLimit bounds how many nodes of the cluster may be in some provision states (spec fsm.json concurrency).
 type FlowLimit struct {
@@ -31,15 +35,15 @@ func (n *Node) Project() string { return cmp.Or(n.PlacedOwner, n.Lessee) }
 func (l FlowLimit) Check(n *Node, running, ofProject int) error {
 	if l.Share > 0 && n.Project() != "" && ofProject >= l.Share { // A5
 		return tooManyFlows(n,
-			"The concurrent action limit of this node's project has been reached: max_concurrent_per_project is %d, for nodes in the states %q. Try again when one has finished.",
-			l.Share, l.States)
+			"The concurrent action limit of this node's project has been reached: max_concurrent_per_project is %d, for nodes in the states %s. Try again when one has finished.",
+			l.Share, prose.OneOf(l.States))
 	}
 	if l.Max == 0 || running < l.Max {
 		return nil
 	}
 	return tooManyFlows(n,
-		"The concurrent action limit has been reached: %s is %d, and the number of nodes in the states %q is %d. Try again when one has finished, or raise the setting.",
-		l.Setting, l.Max, l.States, running)
+		"The concurrent action limit has been reached: %s is %d, and the number of nodes in the states %s is %d. Try again when one has finished, or raise the setting.",
+		l.Setting, l.Max, prose.OneOf(l.States), running)
 }
 
 func tooManyFlows(n *Node, format string, args ...any) error {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"ferrite/internal/prose"
 )
 
 // apply fills a new node in and stores it in enroll (available below 1.11, as the API asks for).
@@ -73,7 +75,8 @@ func (s *step) hardware(op string, n *Node, changed []string) error {
 			return refuse(op, n, Invalid, "%s", p.notFound(kind, name))
 		}
 		if supported := h.Supported(kind, p.Enabled); !slices.Contains(supported, name) {
-			return refuse(op, n, Invalid, "The %s interface %q is not compatible with driver %q; supported are %q.", kind, name, n.Driver, supported)
+			return refuse(op, n, Invalid, "The %s interface %q is not compatible with driver %q; supported are %s. Only those in enabled_%s_interfaces are offered.",
+				kind, name, n.Driver, cmp.Or(prose.And(supported), "none"), kind)
 		}
 	}
 	n.Interfaces = in

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"ferrite/internal/prose"
 )
 
 // Refuses returns an error unless these interfaces of the node are enabled. enabled_hardware_types and enabled_X_interfaces also apply
@@ -34,7 +36,8 @@ func (p *Policy) Off(n *Node, kind string) string {
 }
 
 func (p *Policy) notFound(kind, name string) string {
-	return fmt.Sprintf("Could not find the following interface in the 'ironic.hardware.interfaces.%s' entrypoint: %s. Valid interfaces are %q.", kind, name, p.Enabled[kind])
+	return fmt.Sprintf("Could not find the following interface in the 'ironic.hardware.interfaces.%s' entrypoint: %s. Valid interfaces are %s. The setting enabled_%s_interfaces lists them.",
+		kind, name, prose.And(p.Enabled[kind]), kind)
 }
 
 // NoConductor returns the error for a node that no conductor serves.

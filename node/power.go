@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"ferrite/internal/prose"
 )
 
 // Verbs of power and management intents.
@@ -54,7 +56,7 @@ func (m SetPower) apply(s *step) (Decision, error) {
 		return s.d, refuse(op, n, Invalid, "%s", r)
 	}
 	if !slices.Contains(s.env.Facts.PowerTargets, m.Target) {
-		return s.d, refuse(op, n, Invalid, "The power interface %q of node %s does not support %q; it supports %q.", n.Interfaces["power"], n.UUID, m.Target, s.env.Facts.PowerTargets)
+		return s.d, refuse(op, n, Invalid, "The power interface %q of node %s does not support %q; it supports %s.", n.Interfaces["power"], n.UUID, m.Target, prose.OneOf(s.env.Facts.PowerTargets))
 	}
 	if m.Target == SoftRebooting && n.DisablePowerOff && !s.env.Facts.Drivers.Of(n, "power").SoftReset {
 		return s.d, refuse(op, n, Unsupported, "Node %s has disable_power_off set, and a soft reboot needs power off: the hardware does not support feature soft power off.", n.UUID)

@@ -8,6 +8,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"ferrite/internal/prose"
 )
 
 // patchable are the fields that PATCH may touch.
@@ -99,7 +101,7 @@ func (s *step) patchRules(op string, m UpdateNode) error {
 		}
 	}
 	if len(kinds) > 0 && !free && !a.Maintenance {
-		return refuse(op, a, Conflict, "Cannot change interfaces of node %s while it is in state %q: wanted one of %q, or maintenance.", a.UUID, a.ProvisionState, loose)
+		return refuse(op, a, Conflict, "Cannot change interfaces of node %s while it is in state %q: wanted one of %s, or maintenance.", a.UUID, a.ProvisionState, prose.OneOf(loose))
 	}
 	if changed("driver") {
 		if m.ResetInterfaces {
@@ -113,7 +115,7 @@ func (s *step) patchRules(op string, m UpdateNode) error {
 		}
 	}
 	if a.ResourceClass != "" && a.ResourceClass != b.ResourceClass && !free {
-		return refuse(op, a, Conflict, "Cannot change resource_class of node %s while it is in state %q: wanted one of %q.", a.UUID, a.ProvisionState, loose)
+		return refuse(op, a, Conflict, "Cannot change resource_class of node %s while it is in state %q: wanted one of %s.", a.UUID, a.ProvisionState, prose.OneOf(loose))
 	}
 	if a.InstanceUUID != "" && b.InstanceUUID != "" && a.InstanceUUID != b.InstanceUUID {
 		return refuse(op, a, Conflict, "Node %s is associated with instance %s.", a.UUID, a.InstanceUUID)

@@ -16,8 +16,8 @@ func (s *Service) locate(ctx context.Context, catalog []catalogEntry, projectID 
 	at := a.Endpoint
 	if at == "" {
 		if at = a.pick(k, catalog); at == "" {
-			return "", lasting("Keystone's catalog has no endpoint of type %s for interfaces %v in region %q: set %[4]s.endpoint_override, %[4]s.region_name or %[4]s.valid_interfaces",
-				k.Types[0], a.interfaces(), a.Region, k.Section)
+			return "", lasting("Keystone's catalog has no endpoint of type %s for interface %s in region %q: set %[4]s.endpoint_override, %[4]s.region_name or %[4]s.valid_interfaces",
+				k.Types[0], strings.Join(a.interfaces(), " or "), a.Region, k.Section)
 		}
 	}
 	u, err := url.Parse(at)

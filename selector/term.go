@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"ferrite/internal/fwversion"
+	"ferrite/internal/prose"
 	"ferrite/internal/redact"
 	"ferrite/node"
 )
@@ -70,7 +71,7 @@ func parseTerm(word string) (term, error) {
 		}
 		p := newPattern(value)
 		if f.allowed != nil && !slices.ContainsFunc(f.allowed, p.matches) {
-			return t, fmt.Errorf("%s is never %.80q: wanted one of %q", name, value, f.allowed)
+			return t, fmt.Errorf("%s is never %.80q: wanted one of %s", name, value, prose.OneOf(f.allowed))
 		}
 		t.values = append(t.values, p)
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"ferrite/bmc"
+	"ferrite/internal/prose"
 	"ferrite/node"
 )
 
@@ -67,7 +68,7 @@ func (f *driver) SetIndicator(ctx context.Context, n *node.Node, name, state str
 	case all[at].ReadOnly:
 		return invalid(n, "Indicator %s of node %s is read-only.", name, n.UUID)
 	case !slices.Contains(all[at].States, state):
-		return invalid(n, "Invalid state of indicator %s: wanted one of %q, found %q.", name, all[at].States, state)
+		return invalid(n, "Invalid state of indicator %s: wanted one of %s, found %q.", name, prose.OneOf(all[at].States), state)
 	}
 	return f.set(ctx, p)
 }

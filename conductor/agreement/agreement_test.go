@@ -124,9 +124,9 @@ func TestAgreementWithTheReleases(t *testing.T) { // L4
 		refusal string
 	}{
 		{"0434569 does not know redfish", cluster.Member{Settings: firstHash}, version(nil, withoutRedfish), ""},
-		{"0434569 knows ipmi", cluster.Member{Settings: firstHash}, version(nil, withoutIPMI), "enabled_hardware_types is [fake-hardware ipmi] there and [fake-hardware] here"},
+		{"0434569 knows ipmi", cluster.Member{Settings: firstHash}, version(nil, withoutIPMI), "enabled_hardware_types is fake-hardware,ipmi there and fake-hardware here"},
 		{"da067ff does not know pdu", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(map[string]bool{"pdu": true}), ""},
-		{"da067ff knows redfish", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(nil, withoutRedfish), "enabled_hardware_types includes [redfish] there and [] here"},
+		{"da067ff knows redfish", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(nil, withoutRedfish), "enabled_hardware_types includes redfish there and none here"},
 	} {
 		s := newSite(t)
 		require.NoError(t, s.start("old", version(nil)))
@@ -153,7 +153,7 @@ func TestALaterDriverJoinsTheReleases(t *testing.T) { // L4
 		{
 			"a known name that is switched on",
 			bmc.Descriptor{Interfaces: []bmc.Interface{{Name: "neutron", Skills: network}}},
-			"enabled_network_interfaces is [noop flat] there and [noop flat neutron] here",
+			"enabled_network_interfaces is noop,flat there and noop,flat,neutron here",
 		},
 	} {
 		p := config.Defaults(append(drivers.Builtin(), row.driver).Policy())

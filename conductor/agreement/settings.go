@@ -140,16 +140,16 @@ func decode(b []byte) (a Settings, err error) {
 // version and does not count.
 func difference(theirs, mine Settings) string {
 	if theirs.HardwareTypes != nil && !slices.Equal(theirs.HardwareTypes, mine.HardwareTypes) {
-		return differs(setting(hardware), theirs.HardwareTypes, mine.HardwareTypes)
+		return differs(setting(hardware), listed(theirs.HardwareTypes), listed(mine.HardwareTypes))
 	}
 	for _, kind := range slices.Sorted(maps.Keys(theirs.Enabled)) {
 		if here, known := mine.Enabled[kind]; known && !slices.Equal(theirs.Enabled[kind], here) {
-			return differs(setting(kind), theirs.Enabled[kind], here)
+			return differs(setting(kind), listed(theirs.Enabled[kind]), listed(here))
 		}
 	}
 	for _, setting := range slices.Sorted(maps.Keys(theirs.Added)) {
 		if here, known := mine.Added[setting]; known && !slices.Equal(theirs.Added[setting], here) {
-			return fmt.Sprintf("%s includes %v there and %v here", setting, theirs.Added[setting], here)
+			return fmt.Sprintf("%s includes %s there and %s here", setting, listed(theirs.Added[setting]), listed(here))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(theirs.Newer)) {
@@ -166,4 +166,12 @@ func difference(theirs, mine Settings) string {
 
 func differs(name string, theirs, mine any) string {
 	return fmt.Sprintf("%s is %v there and %v here", name, theirs, mine)
+}
+
+// listed writes names as a setting takes them, since their order must agree too.
+func listed(names []string) string {
+	if len(names) == 0 {
+		return "none"
+	}
+	return strings.Join(names, ",")
 }

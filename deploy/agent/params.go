@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"ferrite/internal/prose"
 )
 
 // known are the parameters that every agent with a token takes for its synchronous commands. One that it does not know
@@ -33,7 +35,7 @@ func check(name string, params map[string]any) error {
 	may, listed := known[name]
 	for p := range params {
 		if listed && !slices.Contains(may, p) {
-			return fmt.Errorf("parameter %q: older agents do not know it, and stop telling their commands when they get it; wanted one of %q", p, may)
+			return fmt.Errorf("parameter %q: older agents do not know it, and stop telling their commands when they get it; wanted one of %s", p, prose.OneOf(may))
 		}
 	}
 	return nil

@@ -5,7 +5,9 @@
 package prose
 
 import (
+	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 )
 
@@ -18,9 +20,26 @@ func Count(n int, what string) string {
 }
 
 // And lists names: "a, b and c".
-func And(names []string) string {
+func And(names []string) string { return join(names, " and ") }
+
+// Or lists alternatives: "a, b or c".
+func Or(names []string) string { return join(names, " or ") }
+
+// Quoted puts each of the values in quotes, for And and Or. Values that may hold blanks, or come from users, need them.
+func Quoted[S ~string](values []S) []string {
+	quoted := make([]string, len(values))
+	for i, v := range values {
+		quoted[i] = strconv.Quote(string(v))
+	}
+	return quoted
+}
+
+// OneOf lists the allowed values in quotes: `"a", "b" or "c"`.
+func OneOf[S ~string](values []S) string { return cmp.Or(Or(Quoted(values)), "none") }
+
+func join(names []string, last string) string {
 	if n := len(names); n > 1 {
-		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
+		return strings.Join(names[:n-1], ", ") + last + names[n-1]
 	}
 	return strings.Join(names, "")
 }

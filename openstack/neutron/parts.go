@@ -14,6 +14,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/prose"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -147,7 +148,7 @@ func (j *job) findStay(ctx context.Context) (*stay, error) {
 		return p.PhysicalNetwork != "" && len(physnets) > 0 && !slices.Contains(physnets, p.PhysicalNetwork)
 	})
 	if len(s.cards) == 0 {
-		return nil, fmt.Errorf("%s %s lies on the physical networks %q, and no port that the node boots from does: correct their physical_network", s.key(), s.found.ID, physnets)
+		return nil, fmt.Errorf("%s %s lies on the physical networks %s, and no port that the node boots from does: correct their physical_network", s.key(), s.found.ID, prose.And(prose.Quoted(physnets)))
 	}
 	s.subnets, err = list[subnet](ctx, j.client, "subnets", url.Values{"network_id": {s.found.ID}})
 	return s, err
