@@ -5,7 +5,6 @@ package configdrive
 
 import (
 	"bytes"
-	"compress/gzip"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -13,6 +12,7 @@ import (
 	"io"
 	"strings"
 
+	"ferrite/deploy/internal/gunzip"
 	"ferrite/internal/textfile"
 )
 
@@ -110,7 +110,7 @@ func CheckUserData(text string) (warnings []string, err error) {
 func unwrap(data []byte) (_ []byte, err error) {
 	for range maxLayers + 1 {
 		if bytes.HasPrefix(data, []byte(gzipMagic)) {
-			if data, err = gunzip(bytes.NewReader(data)); err != nil {
+			if data, err = unpack(bytes.NewReader(data)); err != nil {
 				return nil, err
 			}
 			continue
@@ -157,8 +157,8 @@ func fromBase64(text []byte) ([]byte, bool) {
 	return data, bytes.HasPrefix(data, []byte(gzipMagic)) || fileSystemOf(data) != nil || isUserData(inner) || json.Valid(inner)
 }
 
-func gunzip(r io.Reader) (data []byte, err error) {
-	z, err := gzip.NewReader(r)
+func unpack(r io.Reader) (data []byte, err error) {
+	z, err := gunzip.NewReader(r)
 	if err == nil {
 		data, err = io.ReadAll(io.LimitReader(z, Largest+1))
 	}

@@ -14,9 +14,10 @@ import (
 	"io"
 	"os"
 
-	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
 	"github.com/mikelolasagasti/xz"
+
+	"ferrite/deploy/internal/gunzip"
 )
 
 // maxWindow bounds the history that a decoder keeps in memory. It covers xz -9, and zstd --long and --ultra.
@@ -24,7 +25,10 @@ const maxWindow = 128 << 20
 
 // decoders read the compressed files that the cache unpacks. Each continues through concatenated streams.
 var decoders = map[string]func(io.Reader) (io.ReadCloser, error){
-	"gzip":  func(r io.Reader) (io.ReadCloser, error) { return gzip.NewReader(r) },
+	"gzip": func(r io.Reader) (io.ReadCloser, error) {
+		d, err := gunzip.NewReader(r)
+		return io.NopCloser(d), err
+	},
 	"bzip2": func(r io.Reader) (io.ReadCloser, error) { return io.NopCloser(bzip2.NewReader(r)), nil },
 	"xz": func(r io.Reader) (io.ReadCloser, error) {
 		d, err := xz.NewReader(r, maxWindow)
@@ -38,6 +42,9 @@ var decoders = map[string]func(io.Reader) (io.ReadCloser, error){
 		return d.IOReadCloser(), nil
 	},
 }
+
+// errAfterBzip2 is how the library reports bytes after a complete stream that begin no other. The program bzip2 ignores them.
+const errAfterBzip2 = bzip2.StructuralError("bad magic value in continuation file")
 
 // Compression names the compression of a file by its first bytes; "" = it has none that the cache unpacks.
 func Compression(head []byte) string {
@@ -126,8 +133,8 @@ func (d *decoded) Read(p []byte) (n int, _ error) {
 	switch d.read += int64(n); {
 	case d.read > d.most:
 		n, d.err = 0, fmt.Errorf("it unpacks to more than %d MB: raise image_unpack_max_mb", d.most>>20)
-	case err == io.EOF:
-		d.err = err
+	case err == io.EOF || errors.Is(err, errAfterBzip2):
+		d.err = io.EOF
 	case err != nil:
 		d.err = d.explain(err)
 	}
@@ -137,6 +144,9 @@ func (d *decoded) Read(p []byte) (n int, _ error) {
 func (d *decoded) explain(err error) error {
 	if errors.Is(err, xz.ErrMemlimit) || errors.Is(err, zstd.ErrWindowSizeExceeded) || errors.Is(err, zstd.ErrDecoderSizeExceeded) {
 		return fmt.Errorf("unpacking it needs a window of more than %d MiB: compress it with xz -9, zstd --long=27 or less", maxWindow>>20)
+	}
+	if errors.Is(err, xz.ErrOptions) || errors.Is(err, xz.ErrUnsupportedCheck) {
+		return errors.New("it uses a filter or check of xz that Ferrite cannot unpack, such as --arm64 or --riscv: compress it with plain xz")
 	}
 	// The text alone: readers take a wrapped io.EOF or io.ErrUnexpectedEOF for the end of the disk.
 	return fmt.Errorf("its %[1]s compression is damaged or cut off after %[2]d unpacked bytes: %[3]s; examine it with %[1]s -t", d.compression, d.read, err.Error())

@@ -56,7 +56,10 @@ func TestFilesOfTheRealCompressorsAreUnpacked(t *testing.T) {
 			delivers(t, c, s, raw)
 		}
 	}
-	for _, line := range []string{"pzstd -q -p 2 -c raw", "xz -T2 --block-size=64KiB --check=sha256 --x86 --lzma2=preset=1 <raw; head -c 8 /dev/zero"} {
+	for _, line := range []string{
+		"pzstd -q -p 2 -c raw", "xz -T2 --block-size=64KiB --check=sha256 --x86 --lzma2=preset=1 <raw; head -c 8 /dev/zero",
+		"gzip <raw | dd bs=10k iflag=fullblock conv=sync", "gzip <raw; echo signature", "bzip2 <raw | dd bs=10k iflag=fullblock conv=sync",
+	} {
 		delivers(t, c, publish(t, madeBy(t, line, raw)), raw)
 	}
 	for line, want := range map[string]string{
@@ -65,6 +68,7 @@ func TestFilesOfTheRealCompressorsAreUnpacked(t *testing.T) {
 		"qemu-img convert -f raw -O vmdk raw q; bzip2 <q":       "it is a VMDK image",
 		"tar cz raw":                         "inside its gzip compression: it is packed by tar",
 		"gzip <raw | xz -1":                  "inside its xz compression: it is packed by gzip",
+		"xz --arm64 --lzma2=preset=1 <raw":   "a filter or check of xz",
 		"xz -1 </dev/null":                   "it is empty",
 		"cat raw | zstd --long=28":           "a window of more than 128 MiB",
 		"xz --lzma2=dict=192MiB,mf=hc3 <raw": "a window of more than 128 MiB",
@@ -86,7 +90,7 @@ func TestACutOffFileIsNeverTakenForAShorterDisk(t *testing.T) {
 			if err == nil {
 				_, err = io.Copy(io.Discard, &decoded{ctx: t.Context(), from: decoder, compression: tool, most: 1 << 20})
 				require.NotErrorIs(t, err, io.ErrUnexpectedEOF, "copySparse would take it for the end")
-				_ = decoder.Close() // gzip repeats its error
+				require.NoError(t, decoder.Close())
 			}
 			assert.Equal(t, size == len(whole), err == nil, "%s, %d of 2 times %d bytes: %v", tool, size, len(whole), err)
 		}
