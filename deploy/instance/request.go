@@ -10,8 +10,6 @@ import (
 	"regexp"
 	"strings"
 
-	"golang.org/x/crypto/ssh"
-
 	"ferrite/deploy/configdrive"
 	"ferrite/internal/diskimage"
 	"ferrite/internal/hostaddr"
@@ -129,6 +127,9 @@ func (q Request) drive(node string) (drive map[string]any, warnings []string, er
 		if err != nil {
 			return nil, nil, fmt.Errorf("SSH keys: %w", err)
 		}
+		if warnings, err = q.checkLogin(keys); err != nil {
+			return nil, nil, err
+		}
 		named := map[string]any{}
 		for i, key := range keys {
 			named[fmt.Sprint("key", i)] = key
@@ -136,41 +137,14 @@ func (q Request) drive(node string) (drive map[string]any, warnings []string, er
 		meta["public_keys"] = named
 	}
 	if q.UserData == "" {
-		return drive, nil, nil
+		return drive, warnings, nil
 	}
 	if drive["user_data"] = q.UserData; q.OtherReader {
-		return drive, nil, nil
+		return drive, warnings, nil
 	}
-	if warnings, err = configdrive.CheckUserData(q.UserData); err != nil {
+	more, err := configdrive.CheckUserData(q.UserData)
+	if err != nil {
 		return nil, nil, fmt.Errorf("user data: %w", err)
 	}
-	return drive, warnings, nil
+	return drive, append(warnings, more...), nil
 }
-
-// ParseKeys returns the lines of a file like authorized_keys. It refuses any that sshd would ignore.
-func ParseKeys(text string) (keys []string, _ error) {
-	switch {
-	case strings.Contains(text, "PRIVATE KEY--") || strings.Contains(text, "PuTTY-User-Key-File"):
-		return nil, errors.New("this is a private key: wanted the public one, whose file ends in .pub")
-	case strings.Contains(text, "BEGIN SSH2 PUBLIC KEY"):
-		return nil, errors.New(`this key is not in OpenSSH's format: convert it with "ssh-keygen -i -f FILE"`)
-	}
-	for i, line := range strings.Split(strings.TrimPrefix(text, "\uFEFF"), "\n") {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
-			continue
-		}
-		key, comment, options, _, err := ssh.ParseAuthorizedKey([]byte(line))
-		joined := strings.Contains(comment, " AAAA") // files without a final line break
-		if err != nil || joined || !strings.Contains(line, key.Type()) || len(options) > 0 && !keyOption.MatchString(options[0]) {
-			return nil, fmt.Errorf(`line %d is not a public key: wanted one on each line, like "ssh-ed25519 AAAA... ann@desk"`, i+1)
-		}
-		keys = append(keys, line)
-	}
-	if len(keys) == 0 {
-		return nil, errors.New("there is no key in it")
-	}
-	return keys, nil
-}
-
-// keyOption tells sshd's options from the host at the start of a line of known_hosts, or the dash of a YAML list.
-var keyOption = regexp.MustCompile(`(?i)^([a-z-]+=".*|restrict|cert-authority|(no-)?(pty|user-rc|\w+-forwarding|\w+-required))$`)
