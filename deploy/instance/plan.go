@@ -158,7 +158,7 @@ func (p *Plan) makeDrive(q Request, name string, network map[string]any) error {
 		return err
 	}
 	if len(network) > 0 {
-		drive["network_data"] = network
+		drive["network_data"] = hostaddr.ForReaders(network)
 	}
 	p.Drive, p.Hostname, p.Warnings = drive, q.hostname(name), append(p.Warnings, warnings...)
 	return nil

@@ -15,6 +15,7 @@ import (
 	"net/url"
 	"slices"
 
+	"ferrite/internal/hostaddr"
 	"ferrite/inventory"
 	"ferrite/openstack"
 )
@@ -105,7 +106,7 @@ func (c *client) describe(ctx context.Context, all []connection) (map[string]any
 	}
 	var decoded map[string]any
 	err = json.Unmarshal(text, &decoded)
-	return decoded, err
+	return hostaddr.ForReaders(decoded), err
 }
 
 // addLink adds a card or a bond, and returns its ID. IDs are short, because some readers name a device after them.

@@ -41,7 +41,8 @@ func TestNetworkDataDescribesBondsRoutesAndBothIPVersions(t *testing.T) {
 				{"id": "iface2", "type": "bond", "mtu": 9000, "ethernet_mac_address": "fa:16:3e:00:00:01", "vif_id": %[1]q,
 					"bond_links": ["iface0", "iface1"], "bond_mode": "802.3ad", "bond_miimon": 100}],
 			"networks": [
-				{"id": "network0", "network_id": %[2]q, "link": "iface2", "type": "ipv4", "ip_address": "192.0.2.7", "netmask": "255.255.255.128", "routes": [
+				{"id": "network0", "network_id": %[2]q, "link": "iface2", "type": "ipv4", "ip_address": "192.0.2.7", "netmask": "255.255.255.128",
+					"dns_nameservers": ["192.0.2.53"], "routes": [
 					{"network": "10.0.0.0", "netmask": "255.0.0.0", "gateway": "192.0.2.2"}, {"network": "0.0.0.0", "netmask": "0.0.0.0", "gateway": "192.0.2.1"}]},
 				{"id": "network1", "network_id": %[2]q, "link": "iface2", "type": "ipv4", "ip_address": "192.0.2.8", "netmask": "255.255.255.128", "routes": []},
 				{"id": "network2", "network_id": %[2]q, "link": "iface2", "type": "ipv6", "ip_address": "2001:db8::7", "netmask": "ffff:ffff:ffff:ffff::", "routes": []}],
