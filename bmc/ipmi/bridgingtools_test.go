@@ -132,8 +132,12 @@ func TestBridgedPacketsAsIpmitool(t *testing.T) {
 		dual  bool
 		local string
 	}{
-		{"", false, "0x20"}, {"", true, "0x20"}, {sim.BridgeEmbedded, false, "0x10"}, {sim.BridgeWrapped, true, "0x10"},
-		{sim.BridgeAnonymous, false, "0x20"}, {sim.BridgeAnonymous, true, "0x20"},
+		{"", false, "0x20"},
+		{"", true, "0x20"},
+		{sim.BridgeEmbedded, false, "0x10"},
+		{sim.BridgeWrapped, true, "0x10"},
+		{sim.BridgeAnonymous, false, "0x20"},
+		{sim.BridgeAnonymous, true, "0x20"},
 	} {
 		c := newEnclosure(t, 2, x.dual, x.form)
 		n, args := c.node(1), []string{"-m", x.local, "-b", "7", "-t", "0x84"}

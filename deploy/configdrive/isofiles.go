@@ -106,7 +106,7 @@ func (iso isoImage) replace(files []isoRecord, data []byte) isoImage {
 	sectorsOf := func(size int) int { return (size + sector - 1) / sector }
 	place := sectorsOf(len(iso))
 	end := place + sectorsOf(len(data))
-	out := isoImage(slices.Concat(iso, make([]byte, end*sector-len(iso))))
+	out := slices.Concat(iso, make([]byte, end*sector-len(iso)))
 	copy(out[place*sector:], data)
 	put := func(at, value int) { // the format has each number in both byte orders
 		binary.LittleEndian.PutUint32(out[at:], uint32(value))

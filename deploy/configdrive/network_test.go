@@ -43,7 +43,8 @@ func TestOnlyEmptyNetworkDataIsReplaced(t *testing.T) {
 	failing := func() (map[string]any, error) { return nil, down }
 	for i, drive := range []any{
 		nil, "", "https://example.test/drive", packedWith(t, given), packedWith(t, nil),
-		map[string]any{"network_data": given}, map[string]any{"network_data": map[string]any{"version": 2}},
+		map[string]any{"network_data": given},
+		map[string]any{"network_data": map[string]any{"version": 2}},
 	} {
 		got, err := WithNetwork(drive, failing)
 		require.NoError(t, err, i)
