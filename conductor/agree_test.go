@@ -125,7 +125,7 @@ func TestSettingsInTheWordsOfAnotherVersion(t *testing.T) { // L4
 	if err == nil {
 		stop(t, c)
 	}
-	for _, want := range []string{"enabled_power_interfaces is [other ", "c1: version 0.1.0, this one: 0.2.0"} {
+	for _, want := range []string{"enabled_power_interfaces is other,", "c1: version 0.1.0, this one: 0.2.0"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("wanted %q, found %v", want, err)
 		}

@@ -117,7 +117,9 @@ func TestTheManualsSettingsForACloudAreComplete(t *testing.T) {
 	key, err := x509.MarshalPKCS8PrivateKey(secure.TLS.Certificates[0].PrivateKey)
 	require.NoError(t, err)
 	settings, file := strings.ReplaceAll(string(block[1]), "/etc/ferrite", dir), filepath.Join(dir, "ferrite.yaml")
+	settings += "boot_folders: [" + dir + "]\n" // in place of the package ipxe
 	for name, data := range map[string][]byte{
+		"snponly.efi":  []byte("MZ"),
 		"ferrite.yaml": []byte(settings),
 		"tls.crt":      pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: secure.Certificate().Raw}),
 		"tls.key":      pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}),

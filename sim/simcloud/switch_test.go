@@ -22,7 +22,7 @@ const (
 func TestASlowPlugLandsAfterTheUnplugThatFollowsIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cloud := simcloud.New()
-		admin, sw, network := as(t, cloud, "admin"), cloud.Switch(), cloud.AddNetwork(simcloud.Network{}).ID
+		admin, sw, network := as(t, cloud, simcloud.ServiceUser), cloud.Switch(), cloud.AddNetwork(simcloud.Network{}).ID
 		path := ports + "/" + cloud.AddPort(simcloud.Port{NetworkID: network}).ID
 		sw.Inject(simcloud.SwitchFault{Action: simcloud.Plug, Delay: 10 * time.Minute})
 		admin.want(0, "", "PUT", path, bindPort)
@@ -44,7 +44,7 @@ func TestASlowPlugLandsAfterTheUnplugThatFollowsIt(t *testing.T) {
 func TestNeutronReportsAFailedPlugAndHidesAFailedUnplug(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cloud := simcloud.New()
-		admin, sw, network := as(t, cloud, "admin"), cloud.Switch(), cloud.AddNetwork(simcloud.Network{}).ID
+		admin, sw, network := as(t, cloud, simcloud.ServiceUser), cloud.Switch(), cloud.AddNetwork(simcloud.Network{}).ID
 		sw.Inject(simcloud.SwitchFault{Action: simcloud.Plug, Fail: true, Times: 2})
 		admin.want(500, "MechanismDriverError", "POST", ports, `{"port":{"network_id":"`+network+`",`+cable+`}}`)
 		assert.Empty(t, cloud.Ports())
