@@ -12,7 +12,7 @@ import (
 	"io"
 	"strings"
 
-	"ferrite/deploy/internal/gunzip"
+	"ferrite/deploy/internal/padded"
 	"ferrite/internal/textfile"
 )
 
@@ -158,7 +158,7 @@ func fromBase64(text []byte) ([]byte, bool) {
 }
 
 func unpack(r io.Reader) (data []byte, err error) {
-	z, err := gunzip.NewReader(r)
+	z, err := padded.Gzip(r)
 	if err == nil {
 		data, err = io.ReadAll(io.LimitReader(z, Largest+1))
 	}

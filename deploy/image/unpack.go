@@ -7,7 +7,6 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"compress/bzip2"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +16,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/mikelolasagasti/xz"
 
-	"ferrite/deploy/internal/gunzip"
+	"ferrite/deploy/internal/padded"
 )
 
 // maxWindow bounds the history that a decoder keeps in memory. It covers xz -9, and zstd --long and --ultra.
@@ -26,10 +25,10 @@ const maxWindow = 128 << 20
 // decoders read the compressed files that the cache unpacks. Each continues through concatenated streams.
 var decoders = map[string]func(io.Reader) (io.ReadCloser, error){
 	"gzip": func(r io.Reader) (io.ReadCloser, error) {
-		d, err := gunzip.NewReader(r)
+		d, err := padded.Gzip(r)
 		return io.NopCloser(d), err
 	},
-	"bzip2": func(r io.Reader) (io.ReadCloser, error) { return io.NopCloser(bzip2.NewReader(r)), nil },
+	"bzip2": func(r io.Reader) (io.ReadCloser, error) { return io.NopCloser(padded.Bzip2(r)), nil },
 	"xz": func(r io.Reader) (io.ReadCloser, error) {
 		d, err := xz.NewReader(r, maxWindow)
 		return io.NopCloser(d), err
@@ -42,9 +41,6 @@ var decoders = map[string]func(io.Reader) (io.ReadCloser, error){
 		return d.IOReadCloser(), nil
 	},
 }
-
-// errAfterBzip2 is how the library reports bytes after a complete stream that begin no other. The program bzip2 ignores them.
-const errAfterBzip2 = bzip2.StructuralError("bad magic value in continuation file")
 
 // Compression names the compression of a file by its first bytes; "" = it has none that the cache unpacks.
 func Compression(head []byte) string {
@@ -133,8 +129,8 @@ func (d *decoded) Read(p []byte) (n int, _ error) {
 	switch d.read += int64(n); {
 	case d.read > d.most:
 		n, d.err = 0, fmt.Errorf("it unpacks to more than %d MB: raise image_unpack_max_mb", d.most>>20)
-	case err == io.EOF || errors.Is(err, errAfterBzip2):
-		d.err = io.EOF
+	case err == io.EOF:
+		d.err = err
 	case err != nil:
 		d.err = d.explain(err)
 	}

@@ -69,6 +69,7 @@ func TestFilesOfTheRealCompressorsAreUnpacked(t *testing.T) {
 		"tar cz raw":                         "inside its gzip compression: it is packed by tar",
 		"gzip <raw | xz -1":                  "inside its xz compression: it is packed by gzip",
 		"xz --arm64 --lzma2=preset=1 <raw":   "a filter or check of xz",
+		"bzip2 <raw; printf x; bzip2 <raw":   "neither another part nor a signature",
 		"xz -1 </dev/null":                   "it is empty",
 		"cat raw | zstd --long=28":           "a window of more than 128 MiB",
 		"xz --lzma2=dict=192MiB,mf=hc3 <raw": "a window of more than 128 MiB",

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package gunzip
+package padded
 
 import (
 	"bufio"
@@ -12,8 +12,8 @@ import (
 	"github.com/klauspost/compress/gzip"
 )
 
-// magic begins every member.
-var magic = []byte{0x1f, 0x8b}
+// magic begins every member: two bytes of the format, and one of its only method.
+var magic = []byte{0x1f, 0x8b, 8}
 
 // members is the content of a file's members, one after the other.
 type members struct {
@@ -22,8 +22,8 @@ type members struct {
 	err    error
 }
 
-// NewReader reads the header of the first member, and returns the file's content.
-func NewReader(file io.Reader) (io.Reader, error) {
+// Gzip reads the header of the first member, and returns the file's content.
+func Gzip(file io.Reader) (io.Reader, error) {
 	m := &members{file: bufio.NewReader(file), member: new(gzip.Reader)}
 	return m, m.open()
 }
@@ -58,8 +58,21 @@ func (m *members) next() error {
 			_, _ = m.file.Discard(len(buffered) - len(bytes.TrimLeft(buffered, "\x00")))
 		case len(head) > 0 && bytes.HasPrefix(magic, head):
 			return m.open()
+		case resemblesMagic(head):
+			return errDamagedMember
 		default:
-			return io.EOF
+			return endOf(m.file)
 		}
 	}
+}
+
+// resemblesMagic reports whether bytes are the magic with one of them changed, or with the first one zeroed and skipped.
+func resemblesMagic(head []byte) bool {
+	same := 0
+	for i, b := range head {
+		if b == magic[i] {
+			same++
+		}
+	}
+	return same == len(magic)-1 || bytes.HasPrefix(head, magic[1:])
 }

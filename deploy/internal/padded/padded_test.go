@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package gunzip
+package padded
 
 import (
 	"bytes"
@@ -27,7 +27,7 @@ func member(t *testing.T, text string) string {
 }
 
 func content(file io.Reader) (string, error) {
-	r, err := NewReader(file)
+	r, err := Gzip(file)
 	if err != nil {
 		return "", err
 	}
@@ -52,4 +52,12 @@ func TestAFileThatEndsInsideAMemberIsAnError(t *testing.T) {
 	}
 	_, err := content(io.MultiReader(strings.NewReader(a+"\x00\x00\x00"), iotest.ErrReader(io.ErrClosedPipe)))
 	require.ErrorIs(t, err, io.ErrClosedPipe)
+}
+
+func TestADamagedMemberIsNotTakenForASignature(t *testing.T) {
+	a := member(t, "a")
+	for i, tail := range []string{"\x1e" + a[1:], "\x00" + a[1:], a[:1] + "x" + a[2:], a[:2] + "x" + a[3:], "\x00\x00\x00" + strings.Repeat("x", longestSignature+1)} {
+		_, err := content(strings.NewReader(a + tail))
+		require.ErrorIs(t, err, errDamagedMember, i)
+	}
 }
