@@ -7,6 +7,8 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 )
@@ -147,4 +149,22 @@ func (w *watched) read(want string) {
 func (w *watched) end() error {
 	go func() { _, _ = io.Copy(io.Discard, w.out) }()
 	return <-w.done
+}
+
+func TestAnAbortAsksForAVersionThatEndsAWaitingDeployment(t *testing.T) {
+	asked := make(chan string, 1)
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodPut {
+			http.NotFound(w, r)
+			return
+		}
+		asked <- r.Header.Get("X-OpenStack-Ironic-API-Version")
+		w.WriteHeader(http.StatusAccepted)
+	}))
+	defer api.Close()
+	t.Setenv("FERRITE_API", api.URL)
+	code, _, errOut := ferrite("node", "provision", "abort", "n1")
+	if code != 0 || len(asked) == 0 || <-asked != "1.110" {
+		t.Errorf("wanted a request at version 1.110, found exit code %d: %s", code, errOut)
+	}
 }

@@ -74,6 +74,9 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 // awaitable are the provision verbs that --wait accepts.
 var awaitable = []string{"active", "adopt", "deleted", "deploy", "inspect", "manage", "provide", "rebuild", "undeploy"}
 
+// abortVersion is the first microversion in which a deployment that waits can be aborted.
+const abortVersion = "1.110"
+
 func newProvision(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a, Steps: &batch.Steps{}}
 	c := &cobra.Command{
@@ -107,7 +110,7 @@ image, and "ferrite node clean" runs steps. For rescue and service, use the "bar
 				}
 				return m.Await(ctx, string(want), func() (*client.Node, error) { return api.WaitProvision(ctx, name, want) })
 			})
-		}, client.WithLook(m.Observe)),
+		}, client.WithLook(m.Observe), client.WithVersion(abortVersion)),
 	}
 	m.BindWait(c)
 	m.BindJob(c)
