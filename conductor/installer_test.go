@@ -118,7 +118,7 @@ func (r flowRig) restarted(i int, state agents.State) {
 func TestAnInstallerBootsOnce(t *testing.T) {
 	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
-	rig := newInstallerRig(t, 12, nil)
+	rig := newInstallerRig(t, 13, nil)
 	bmcs, oneDrive := simtest.Redfish(t, rig.bmcs, "dell"), simtest.Redfish(t, rig.bmcs, "supermicro")
 	withCD := func(r flowRig, bmcs *simredfish.Server, i int) string {
 		name := r.redfishNode(bmcs, i, `,"boot_interface":"redfish-virtual-media","deploy_interface":"direct"`)
@@ -151,6 +151,15 @@ func TestAnInstallerBootsOnce(t *testing.T) {
 			r.install(202, name, client.Deployment{Installer: again})
 			r.settles(name, "active")
 			require.Equal(r.t, 2, r.farm.Look(1).Installs)
+		},
+		"an abort after the call": func(r flowRig) {
+			name := r.free(12)
+			r.install(202, name, client.Deployment{Installer: r.byKernel(callsDone + takesASecond + "poweroff\n")})
+			r.settles(name, "wait call-back", `"stage":"finished"`)
+			r.move(name, "abort", "", "deploy failed")
+			testwait.Until(r.t, "the power-off", func() bool { return r.farm.Look(12).State == agents.Off })
+			r.move(name, "active", "", "active")
+			r.installedOnce(12, name)
 		},
 		"a power-off that the request names": func(r flowRig) {
 			name, installer := r.free(2), r.byKernel("poweroff\n")

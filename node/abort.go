@@ -109,7 +109,8 @@ func (s *step) leaveRamdisk(from State, i *Intent, cut bool) {
 	untouched := (flowOf[from] == servicing || flowOf[from] == rescue) && i.preparesBoot() && !i.Inserted
 	// A BMC that has just failed would fail again and overwrite last_error.
 	useBMC := s.mayPowerOffAfter(i) && !untouched && i.switches() == "" && s.env.Facts.PowerInvalid == ""
-	wanted := cut || off != nil && off(&s.env.Policy) && !i.Stop
+	bySettings := off != nil && off(&s.env.Policy) && !i.Stop
+	wanted := cut || bySettings || n.strandsInstaller(i, s.env.Facts.Drivers)
 	powerOff := useBMC && wanted && n.PowerState == PowerOn && !n.DisablePowerOff
 	var steps []StepSpec
 	if useBMC && i.Inserted {

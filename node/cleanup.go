@@ -135,6 +135,9 @@ func (w Wiring) refuseStart(n *Node, m Msg) error {
 	switch {
 	case !startsMachine(m) || !w.inOwnNetwork(n):
 		return nil
+	case n.Installing():
+		return refuse(m.MsgName(), n, Conflict, "Node %s is not switched on during its installation, because the system on its disk would start in the provisioning network. "+
+			"Abort the deployment, and repeat it with --reinstall.", n.UUID)
 	case n.Paused != nil:
 		return refuse(m.MsgName(), n, Conflict, "Node %s is not switched on in state %q, because the system on its disk would start in the agent's network. "+
 			"Abort the work, or let it go on: it starts the machine when it needs to.", n.UUID, n.ProvisionState)

@@ -124,8 +124,8 @@ func (n *Node) Installing() bool {
 	return flowOf[n.ProvisionState] == deploying && n.stepAt(stepBootInstalled) >= 0
 }
 
-// NeedsInstallerMedia reports whether the installer may still read its CD. It does for a while after its call.
-func (n *Node) NeedsInstallerMedia() bool { return n.Installing() && n.stepAt(stepSettle) >= 0 }
+// InstallerMayRun reports whether the installer is about to run, or may still use its CD and the disks. It does for a while after its call.
+func (n *Node) InstallerMayRun() bool { return n.Installing() && n.stepAt(stepSettle) >= 0 }
 
 // StartedForInstaller reports whether the machine is being switched on for its installer, or has been. No earlier request can be the installer's.
 func (n *Node) StartedForInstaller() bool {

@@ -147,13 +147,41 @@ func TestWhichPowerOffCompletesAnInstallation(t *testing.T) {
 	}
 }
 
-func TestAnInstalledSystemIsShutDownBeforeItChangesNetworks(t *testing.T) {
-	s := newInstalling(t)
+// onASwitch gives the node a network driver that moves it between networks.
+func (s *installing) onASwitch() *installing {
 	s.env.Facts.Drivers = maps.Clone(RealDrivers)
-	s.env.Facts.Drivers["switch"] = &Skills{Kinds: []string{"network"}, Parts: []HookPart{
+	s.env.Facts.Drivers["switch"] = &Skills{Kinds: []string{"network"}, Isolates: true, Parts: []HookPart{
 		{BeforeRamdisk, "network", "provisioning"}, {AfterRamdisk, "network", "unbind"}, {BeforeInstance, "network", "tenant"},
 	}}
 	s.n.Interfaces["network"] = "switch"
+	return s
+}
+
+func TestAFailedInstallerIsSwitchedOffOnlyInOurNetwork(t *testing.T) {
+	for want, s := range map[PowerState]*installing{PowerOn: newInstalling(t), PowerOff: newInstalling(t).onASwitch()} {
+		s.reach(InstallRunning).must(InstallerSign{Secret: "s", Failure: "no disk"})
+		require.Equal(t, []any{DeployFailed, want}, []any{s.n.ProvisionState, s.n.PowerState})
+	}
+}
+
+func TestAFinishedInstallationKeepsItsPowerAndCanBeStartedAfterAFailure(t *testing.T) {
+	s := newInstalling(t).onASwitch().reach(InstallFinished)
+	for _, target := range []PowerState{PowerOff, Rebooting} {
+		_, err := s.send(SetPower{Target: target})
+		require.ErrorContains(t, err, "may still be writing")
+	}
+	s.must(SetProvision{Verb: "abort"})
+	require.Equal(t, []any{DeployFailed, PowerOn}, []any{s.n.ProvisionState, s.n.PowerState})
+	_, err := s.send(SetProvision{Verb: TargetActive, Installer: &s.asked})
+	require.ErrorContains(t, err, "ferrite node provision active")
+	s.done = nil
+	s.must(SetProvision{Verb: TargetActive})
+	require.Equal(t, Active, s.n.ProvisionState)
+	require.Equal(t, []string{"soft power off", "unbind", "tenant", "disk", "power on"}, s.acts())
+}
+
+func TestAnInstalledSystemIsShutDownBeforeItChangesNetworks(t *testing.T) {
+	s := newInstalling(t).onASwitch()
 	s.reach(InstallFinished).env.Now = s.env.Now.Add(time.Hour)
 	s.watched(PowerUnknown)
 	require.Equal(t, []string{"power off", "provisioning", "pxe", "power on", "disk", "soft power off", "unbind", "tenant", "disk", "power on"}, s.acts())

@@ -5,6 +5,7 @@ package node
 
 import (
 	"crypto/subtle"
+	"slices"
 	"time"
 )
 
@@ -174,4 +175,12 @@ func (n *Node) interruptInstaller(target PowerState) {
 func (n *Node) installerHasWritten() bool {
 	in, _ := n.Installation()
 	return n.Installing() && in.Stage == InstallFinished
+}
+
+// strandsInstaller reports whether the end of a flow leaves an unfinished installer in a network of ours. If the clean-up of that network
+// fails, whatever the installer has written could start there.
+func (n *Node) strandsInstaller(i *Intent, drivers Drivers) bool {
+	in, _ := n.Installation()
+	installs := slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.is("", stepBootInstalled) })
+	return installs && in.Stage != InstallFinished && drivers.Of(n, "network").Isolates
 }

@@ -26,6 +26,13 @@ func (p *planner) deployment(m SetProvision) {
 		p.installation(f, *m.Installer)
 		return
 	}
+	if p.continuesInstallation(m) {
+		p.useParts(f, true)
+		p.report(ProblemPower, "power", badDeployInfo, p.facts.PowerInvalid)
+		f.Switches, f.Steps = true, afterInstaller(f)
+		p.cleanUpFirst(f)
+		return
+	}
 	p.takeInstance()
 	if m.Configdrive != nil {
 		p.n.InstanceInfo = With(p.n.InstanceInfo, "configdrive", m.Configdrive)

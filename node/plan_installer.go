@@ -24,7 +24,10 @@ func (p *planner) installation(f *PlannedFlow, asked Installer) {
 	p.useParts(f, true)
 	p.report(ProblemPower, "power", badDeployInfo, p.facts.PowerInvalid)
 	p.report(ProblemInstaller, "deploy", noInstaller, p.unfitForInstaller(asked))
-	if failed && !asked.Reinstall { // a script or a job may repeat its request unseen, and a restored record does not know what came after it
+	if failed && !asked.Reinstall && last.Stage == InstallFinished {
+		p.report(ProblemInstaller, "deploy", noInstaller, `its last installer has finished, and another would erase that system. `+
+			`Start the system with "ferrite node provision active", or repeat the request with --reinstall`)
+	} else if failed && !asked.Reinstall { // a script or a job may repeat its request unseen, and a restored record does not know what came after it
 		p.report(ProblemInstaller, "deploy", noInstaller, fmt.Sprintf("its last installer may have run, and another would erase what that has installed (%s). "+
 			"Check the machine, and repeat the request with --reinstall", last.lastSign()))
 	}
@@ -47,10 +50,26 @@ func (p *planner) installation(f *PlannedFlow, asked Installer) {
 		{Step: stepRunInstaller, Args: map[string]any{answersArg: base64.StdEncoding.EncodeToString(asked.Answers)}},
 		{Step: stepSettle},
 	}
+	f.Steps = append(f.Steps, afterInstaller(f)...)
+}
+
+// afterInstaller returns the steps that start the installed system.
+func afterInstaller(f *PlannedFlow) []StepSpec {
 	if len(f.Parts) > 0 { // drivers move a machine between networks, and attach its volumes, only while it is off
-		f.Steps = append(f.Steps, StepSpec{Step: stepShutDown})
+		return []StepSpec{{Step: stepShutDown}, {Step: stepBootInstalled}}
 	}
-	f.Steps = append(f.Steps, StepSpec{Step: stepBootInstalled})
+	return []StepSpec{{Step: stepBootInstalled}}
+}
+
+// continuesInstallation reports whether a request is to start the system of an installer that had finished when its deployment failed.
+// That is all that a request can mean which has nothing else to deploy.
+func (p *planner) continuesInstallation(m SetProvision) bool {
+	n, deploy := p.n, p.drivers.Of(p.n, "deploy")
+	last, _ := n.Installation()
+	installed := n.ProvisionState == DeployFailed && last.Stage == InstallFinished && last.Failure == ""
+	hasSteps := len(m.DeploySteps)+len(p.facts.Templates) > 0 || m.Configdrive != nil
+	hasSystem := str(n.InstanceInfo[ImageSource]) != "" || deploy.Netboot || p.facts.Volumes.Root != ""
+	return installed && !hasSteps && !hasSystem
 }
 
 // unfitForInstaller says why the node or the cluster cannot run an installer; "" = both can.

@@ -191,7 +191,7 @@ func (h *installers) serveAnswers(q installerRequest, file string) error {
 // serveDrive serves the drive beside an ISO image. Once the installer has called, it is empty: another boot of the CD then finds no
 // answers, while the running installer meets no read error.
 func (q installerRequest) serveDrive() error {
-	if !q.n.NeedsInstallerMedia() {
+	if !q.n.InstallerMayRun() {
 		return errOver
 	}
 	var file []byte

@@ -59,7 +59,7 @@ func (s *Server) openInstallerCD(ctx context.Context, in installation, base stri
 // because that is in memory by then.
 func (h *installers) serveCD(q installerRequest) error {
 	inMemory := q.ISO == "" && q.Stage.Reached(node.InstallRunning)
-	if !q.n.NeedsInstallerMedia() || inMemory {
+	if !q.n.InstallerMayRun() || inMemory {
 		return errOver
 	}
 	cd, err := h.s.openInstallerCD(q.r.Context(), q.installation, q.base, cacheWait)

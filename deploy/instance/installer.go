@@ -15,6 +15,7 @@ import (
 
 	"ferrite/internal/answerfile"
 	"ferrite/internal/hostaddr"
+	"ferrite/internal/prose"
 	"ferrite/internal/redact"
 	"ferrite/node"
 )
@@ -81,7 +82,7 @@ func (i *Installer) checkPlaceholders() error {
 	used, fetches := i.placeholders(), len(i.AnswerFile) > 0 && i.ISO == ""
 	for _, name := range used {
 		if !slices.Contains(answerfile.All(), name) {
-			return fmt.Errorf("%.60s is no placeholder: wanted one of %v", name, answerfile.All())
+			return fmt.Errorf("%.60s is no placeholder: wanted one of %s", name, prose.OneOf(answerfile.All()))
 		}
 	}
 	switch {
@@ -135,12 +136,24 @@ func (q Request) planInstaller(m Machine) (p Plan, err error) {
 	if p.connect("", network); p.Connect != "" && !slices.Contains(used, answerfile.IP) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("the answer file lacks %s, so the address holds only with a DHCP reservation", answerfile.IP))
 	}
-	if i.ISO != "" && !slices.Contains(used, answerfile.StartedURL) {
+	if i.hasDrive() && !slices.Contains(knownAnswerNames, strings.ToLower(i.AnswerName)) {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("the installer finds the answer file %q only if its image names that file: the usual names are %s",
+			i.AnswerName, prose.OneOf(knownAnswerNames)))
+	}
+	if i.staysOnCD(m.Node) && !slices.Contains(used, answerfile.StartedURL) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("if the firmware ignores the boot device and boots the CD again, the installer starts over: "+
-			"an answer file prevents that by fetching %s first", answerfile.StartedURL))
+			"the installer prevents that by fetching %s first", answerfile.StartedURL))
 	}
 	p.Installer, err = i.filled(values)
 	return p, err
+}
+
+// knownAnswerNames are the files that installers look for on a drive.
+var knownAnswerNames = []string{"ks.cfg", "autounattend.xml", answerfile.NoCloudFile}
+
+// staysOnCD reports whether the installer boots from a CD, and has no answer file whose download would withdraw that CD.
+func (i *Installer) staysOnCD(n *node.Node) bool {
+	return i.ISO != "" || len(i.AnswerFile) == 0 && strings.HasSuffix(n.Interfaces["boot"], "virtual-media")
 }
 
 // addressValues returns what a node's first address gives to the placeholders; "" = nothing.

@@ -36,6 +36,7 @@ func TestAnInstallerThatCouldNotSucceedIsRefused(t *testing.T) {
 		"stands for nothing":          func(q *Request) { q.Installer.AnswerFile = nil },
 		"nothing would end":           func(q *Request) { q.Installer.AnswerFile = []byte("reboot") },
 		"__FERRITE_HOST__ is no":      func(q *Request) { *q = kickstart("__FERRITE_HOST__ ") },
+		"__ferrite_ip__ is no":        func(q *Request) { *q = kickstart("__ferrite_ip__ ") },
 		`name is "../ks.cfg"`:         func(q *Request) { iso(q, "../ks.cfg") },
 	} {
 		q := kickstart("")
@@ -66,4 +67,17 @@ func TestAnInstallerGetsTheNodesValues(t *testing.T) {
 	q.Hostname = "a-name-that-is-longer-than-its-placeholder"
 	_, err = q.Plan(Image{}, m)
 	require.ErrorContains(t, err, "with its values")
+}
+
+func TestAnInstallerOnACDIsWarnedOfWhatFerriteCannotPrevent(t *testing.T) {
+	m := Machine{Node: &node.Node{ProvisionState: node.Available, Interfaces: map[string]string{"boot": "redfish-virtual-media"}}}
+	for want, i := range map[string]*Installer{
+		"the installer starts over": {Kernel: "http://k", Initrd: "http://i", UntilPowerOff: true},
+		`answer file "web1.ks"`:     {ISO: "http://iso", AnswerName: "web1.ks", AnswerFile: []byte("__FERRITE_STARTED_URL__")},
+	} {
+		p, err := Request{Installer: i}.Plan(Image{}, m)
+		require.NoError(t, err)
+		require.Len(t, p.Warnings, 1)
+		require.Contains(t, p.Warnings[0], want)
+	}
 }

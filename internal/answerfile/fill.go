@@ -39,7 +39,7 @@ const MaxSize = 128 << 10
 const start = "__FERRITE_"
 
 // placeholder also matches a misspelled one, so that it can be refused.
-var placeholder = regexp.MustCompile(start + `(?:[A-Za-z0-9]+_)*[A-Za-z0-9]+_{0,2}`)
+var placeholder = regexp.MustCompile(`(?i:__FERR?ITE_)(?:[A-Za-z0-9]+_)*[A-Za-z0-9]+_{0,2}`)
 
 // encoding says how a file stores an ASCII character: in width bytes, of which all but the one at offset are zero.
 type encoding struct{ width, offset int }

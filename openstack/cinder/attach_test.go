@@ -217,3 +217,18 @@ func TestAgentsThatServeNoInstanceGetNoVolumes(t *testing.T) {
 		require.Empty(r.t, r.writes())
 	})
 }
+
+func TestVolumesAreAttachedOnlyAfterAnInstaller(t *testing.T) {
+	onRig(t, func(r *rig) {
+		r.target(simcloud.Volume{})
+		r.n.Intent = &node.Intent{Steps: []node.StepSpec{{Step: "let the installer end"}, {Step: "boot the installed system"}}}
+		require.NoError(r.t, r.deploy())
+		require.Empty(r.t, r.writes())
+		r.n.Intent.Steps = r.n.Intent.Steps[1:]
+		require.NoError(r.t, r.deploy())
+		require.NotEmpty(r.t, r.writes())
+
+		r.n.Intent.Steps = []node.StepSpec{{Step: "let the installer end"}, {Step: "boot the installed system"}}
+		require.ErrorContains(r.t, r.deploy(), "an installer could erase it")
+	})
+}

@@ -68,7 +68,7 @@ func (w *work) checkDetached(ctx context.Context) error {
 		}
 		err := w.settle(ctx, id, func(v volume) error {
 			if v.attachedTo(w.servers()) != nil {
-				return fmt.Errorf("volume %s is attached to this machine, and a cleaning could erase it: adopt and undeploy the node, or detach the volume", id)
+				return fmt.Errorf("volume %s is attached to this machine, and a cleaning or an installer could erase it: adopt and undeploy the node, or detach the volume", id)
 			}
 			return nil
 		})

@@ -92,12 +92,13 @@ func (d *driver) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 	}[c.Step.Step]
 	ctx, cancel := d.service.Deadline(ctx)
 	defer cancel()
-	switch state := c.Node.ProvisionState; {
+	erases := c.Node.ProvisionState == node.Cleaning || c.Node.InstallerMayRun()
+	switch {
 	case part == nil:
 		return bmc.StepResult{}, &node.Error{Op: "RunStep", Node: c.Node.UUID, Kind: node.Unsupported, Text: "node does not support this step: storage." + c.Step.Step}
-	case state == node.Cleaning && c.Step.Step == partNote:
+	case erases && c.Step.Step == partNote:
 		return bmc.StepResult{}, w.checkDetached(ctx)
-	case state == node.Cleaning || state == node.Inspecting: // these agents serve no instance, and would erase or list its volumes
+	case erases || c.Node.ProvisionState == node.Inspecting: // these agents and installers would erase or list the volumes of an instance
 		return bmc.StepResult{}, nil
 	}
 	if err := part(ctx); err != nil {
