@@ -94,7 +94,7 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 		panic(http.ErrAbortHandler)
 	}
 	reply(w, status, answer)
-	if c != nil && c.then != nil && r.Method == http.MethodPost {
+	if r.Method == http.MethodPost && c != nil && c.then != nil { // only the request that has set it may read it
 		c.then(p)
 	}
 }
