@@ -58,7 +58,8 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 			return
 		}
 		// A forced release must not queue behind the operations it ends, and neither a long download nor a slow service may take their slots.
-		if waits := e.Kind == node.HoldOff || e.Kind == node.AwaitOff; !waits && !e.Step.PreparesFile() && !e.Step.CallsService() {
+		waits := e.Kind == node.HoldOff || e.Kind == node.AwaitOff
+		if !waits && !e.Step.PreparesFile() && !e.Step.CallsService() {
 			select {
 			case f.slots <- struct{}{}:
 				defer func() { <-f.slots }()

@@ -128,7 +128,8 @@ const deploymentArg = namedimages.DeploymentKey
 
 func checkDeploymentJob(target string, args map[string]any) error {
 	q, err := parseDeployment(wire.AppendValue(nil, args[deploymentArg]), true)
-	if plain := len(args) == 1 && !q.DryRun && node.VerbEvent(target) == node.VerbEvent(node.TargetActive); err == nil && !plain {
+	plain := len(args) == 1 && !q.DryRun && node.VerbEvent(target) == node.VerbEvent(node.TargetActive)
+	if err == nil && !plain {
 		return invalid(`A deployment needs the target "active" and no other args. For a dry run, set the job's dry_run.`)
 	}
 	return err

@@ -66,7 +66,8 @@ func (i *Intent) service() string {
 	if p.step != nil {
 		st = *p.step
 	}
-	if byDriver := p.runs() || p.declared; open && byDriver && st.CallsService() {
+	byDriver := p.runs() || p.declared
+	if open && byDriver && st.CallsService() {
 		return st.Interface
 	}
 	return ""

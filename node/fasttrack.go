@@ -77,7 +77,8 @@ func (s *step) mayKeepAgent() bool {
 // fastParts returns the part that fast track adds to the boots of an operation, or none.
 func (s *step) fastParts(i *Intent) []HookPart {
 	noAgent := i.Netboot || i.Steps[0].is("", stepBootInstaller)
-	if unused := s.n.Standby == nil && i.Boot == nil && !s.mayKeepAgent(); noAgent || unused {
+	unused := s.n.Standby == nil && i.Boot == nil && !s.mayKeepAgent()
+	if noAgent || unused {
 		return nil
 	}
 	return []HookPart{{At: PrepareBoot, Interface: "deploy", Step: StepFindAgent}}

@@ -66,7 +66,8 @@ func (st StepSpec) WritesImage() bool { return st.Interface == "deploy" && st.St
 func (n *Node) imageAgain(steps []StepSpec, before func(StepSpec) bool) []StepSpec {
 	at := slices.IndexFunc(steps, before)
 	_, checked := n.CheckedImage()
-	if asked := checked || n.ResolvedImage() != nil; !asked || at <= 0 || steps[at-1].Step == StepPlan {
+	asked := checked || n.ResolvedImage() != nil
+	if !asked || at <= 0 || steps[at-1].Step == StepPlan {
 		return steps
 	}
 	return slices.Insert(steps, at, StepSpec{Step: StepImage})

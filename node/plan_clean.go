@@ -30,7 +30,8 @@ func (p *planner) tearDown() {
 	p.report(ProblemPower, "power", badPowerDriver, p.facts.PowerInvalid)
 	installed := p.expectsAgent() && (p.drivers.Of(p.n, "deploy").Agent || !p.drivers.Serves(p.n, "deploy"))
 	_, byInstaller := p.n.Installation()
-	if installed = installed || byInstaller; installed || p.agentWorks() || p.n.netboots() {
+	installed = installed || byInstaller
+	if installed || p.agentWorks() || p.n.netboots() {
 		f.Steps, f.Switches = []StepSpec{{Step: stepEnd}}, true // the instance ends, also if there is no ramdisk to clean after it
 	} else if p.facts.Volumes.Used { // they are detached only from a machine that is off
 		f.Steps = []StepSpec{{Interface: "power", Step: "power_off"}}

@@ -84,7 +84,7 @@ func (p *planner) unfitForInstaller(asked Installer) string {
 	case asked.ISO != "" && !hasDrive:
 		return fmt.Sprintf(`an ISO image needs a virtual CD drive, and its boot interface is %q. Set boot_interface to "redfish-virtual-media", or give a kernel and an initrd`, n.Interfaces["boot"])
 	case n.DisablePowerOff:
-		return "it has disable_power_off, so a boot of the installer could not be told from an earlier one. Unset it, or deploy an image"
+		return "it has disable_power_off, so a boot of the installer could not be distinguished from an earlier one. Unset it, or deploy an image"
 	case n.rootVolume() != "":
 		return "it boots from a volume. Remove that volume target, or deploy without an installer"
 	case len(p.facts.Templates) > 0 || p.facts.TemplateInvalid != "":

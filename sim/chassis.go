@@ -73,7 +73,8 @@ func (b *BMC) slot(address byte) *BMC {
 	f := b.f
 	slot := (int(address) - firstSlot) / 2
 	i := (b.index-len(f.bmcs))*f.cfg.Blades + slot
-	if inChassis := address >= firstSlot && address%2 == 0 && slot < f.cfg.Blades; !inChassis || i >= len(f.bmcs) {
+	inChassis := address >= firstSlot && address%2 == 0 && slot < f.cfg.Blades
+	if !inChassis || i >= len(f.bmcs) {
 		return nil
 	}
 	return &f.bmcs[i]

@@ -72,7 +72,8 @@ func parseRoute(info map[string]any, kind string) (t rmcp.Route, err error) {
 	read := func(key string, least, most uint64) byte {
 		s, _ := str(info[key])
 		v, bad := strconv.ParseUint(strings.TrimSpace(s), 0, 8) // as in node.MachineOf
-		if wrong := bad != nil || v < least || v > most; wrong && err == nil {
+		wrong := bad != nil || v < least || v > most
+		if wrong && err == nil {
 			err = fmt.Errorf("%s is %.40q: wanted a number from %d to %d (%#x)", key, s, least, most, most)
 		}
 		return byte(v)
@@ -144,7 +145,8 @@ func stillThere(ask asker) asker {
 // onBlade makes the sensors of a blade's own controller count as the BMC's. Its records name it by its address on the bus, or as a BMC.
 func (s *sensor) onBlade(t rmcp.Route) {
 	own := s.owner == t.Target.Address || s.owner == rmcp.BMCAddress
-	if t.Bridged() && own && (s.channel == 0 || s.channel == t.Target.Channel) {
+	onItsBus := s.channel == 0 || s.channel == t.Target.Channel
+	if t.Bridged() && own && onItsBus {
 		s.owner, s.channel = rmcp.BMCAddress, 0
 	}
 }

@@ -43,7 +43,8 @@ func fromFile(data []byte, otherReader bool) (drive any, warnings []string, err 
 		drive, warnings, err = fromText(data)
 	}
 	unread, isUnread := errors.AsType[unreadError](err)
-	if forOthers := otherReader || unread.foreign && marked(data); isUnread && forOthers {
+	forOthers := otherReader || unread.foreign && marked(data)
+	if isUnread && forOthers {
 		warnings = []string{unread.error.Error()}
 		drive, err = asItIs(data)
 	}

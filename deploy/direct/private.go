@@ -85,7 +85,8 @@ func (s *sources) withFetchedDrive(ctx context.Context, n *node.Node) *node.Node
 // checkPrivate refuses a kernel, a ramdisk or a live ISO that the machine would wait for in vain: it is not sent to such a URL.
 func (s *sources) checkPrivate(f node.File) error {
 	key, source := f.Key, f.Value
-	if boots := f.Reader == node.ByMachine && f.Use != node.UseImage; s.local == nil || !boots || !isPrivate(s.local, source) {
+	boots := f.Reader == node.ByMachine && f.Use != node.UseImage
+	if s.local == nil || !boots || !isPrivate(s.local, source) {
 		return nil
 	}
 	if err := s.local.Reachable(source); err != nil {

@@ -60,7 +60,8 @@ func (q Request) checkInstaller() error {
 		return fmt.Errorf("the installer's timeout is %d s: wanted at most a week", i.Timeout)
 	}
 	for _, url := range []string{i.Kernel, i.Initrd, i.ISO} {
-		if usable := url == "" || isWeb(url) || strings.HasPrefix(url, "file:///"); !usable || len(url) > maxURL {
+		usable := url == "" || isWeb(url) || strings.HasPrefix(url, "file:///")
+		if !usable || len(url) > maxURL {
 			return fmt.Errorf("the installer's URL %.100q is invalid: wanted http://, https:// or file:///, and at most %d bytes", redact.URLs(url), maxURL)
 		}
 	}

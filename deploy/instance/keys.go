@@ -29,7 +29,9 @@ func ParseKeys(text string) (keys []string, _ error) {
 		}
 		key, comment, options, _, err := ssh.ParseAuthorizedKey([]byte(line))
 		joined := strings.Contains(comment, " AAAA") // files without a final line break
-		if err != nil || joined || !strings.Contains(line, key.Type()) || len(options) > 0 && !keyOption.MatchString(options[0]) {
+		strayPrefix := len(options) > 0 && !keyOption.MatchString(options[0])
+		unreadable := err != nil || !strings.Contains(line, key.Type())
+		if unreadable || joined || strayPrefix {
 			return nil, fmt.Errorf(`line %d is not a public key: wanted one on each line, like "ssh-ed25519 AAAA... ann@desk"`, i+1)
 		}
 		keys = append(keys, line)

@@ -155,7 +155,9 @@ func (w *work) unlessGone(ctx context.Context, id, project string, failure error
 		return failure
 	}
 	t, err := w.service.Session(ctx)
-	if err != nil || t.Has(openstack.RoleAdmin) || t.UserID == "" || project != "" && project == t.ProjectID { // without Keystone there is no user
+	ownVolume := project != "" && project == t.ProjectID
+	seesIt := t.Has(openstack.RoleAdmin) || t.UserID == "" || ownVolume // without Keystone there is no user
+	if err != nil || seesIt {
 		return err
 	}
 	return fmt.Errorf("%w, which does not show that the volume is gone: user %s of [cinder] has the roles %s: wanted admin", failure, t.User, t.RoleList())

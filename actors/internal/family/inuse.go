@@ -36,7 +36,8 @@ func (x *Index) SparesInUse(n *node.Node, sharers []string) string {
 func (x *Index) fedInUse(n *node.Node) string {
 	for _, id := range x.Children(n.UUID) {
 		c, ok := x.store.Node(id)
-		if fed := ok && c.Fed() && c.ParentNode == n.UUID; !fed || x.inCycle(c) {
+		fed := ok && c.Fed() && c.ParentNode == n.UUID
+		if !fed || x.inCycle(c) {
 			continue
 		}
 		if c.AwaitsAdoption() && c.PowerState != node.PowerOff {
