@@ -168,6 +168,7 @@ var Options = []Option{
 	{Key: "redfish.use_proxy", Kind: Bool, Default: "false", Help: "reach BMCs through the proxy that HTTP_PROXY, HTTPS_PROXY and NO_PROXY name, as Ironic does"},
 	{Key: "redfish.connect_timeout", Kind: Duration, Default: "30s", Min: "1s", Help: "time for a connection to a BMC, with its TLS handshake"},
 	{Key: "redfish.read_timeout", Kind: Duration, Default: "60s", Min: "1s", Help: "time for one whole answer of a BMC"},
+	{Key: "redfish.upload_timeout", Kind: Duration, Default: "1800s", Min: "1s", Help: "time for the upload of one firmware image to a BMC, with its answer"},
 	{Key: "redfish.command_retry_timeout", Kind: Duration, Default: "90s", Min: "1s", Help: "total time for the retries of one operation while a BMC is busy, has a server error or refuses temporarily"},
 	{Key: "redfish.firmware_update_status_interval", Kind: Duration, Default: "60s", Min: "0", Zero: "a second", Help: "longest pause between two polls of a BIOS, RAID or firmware task; the first polls come sooner"},
 	{Key: "redfish.task_timeout", Kind: Duration, Default: "7200s", Min: "1s", Help: "how long a BIOS, RAID or firmware task may take"},

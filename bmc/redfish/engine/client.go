@@ -117,6 +117,12 @@ func (c *Client) Do(ctx context.Context, by Caller, r Request) (Response, error)
 			return Response{}, err
 		}
 	}
+	return c.perform(ctx, by, x)
+}
+
+// perform sends a request and parses its answer.
+func (c *Client) perform(ctx context.Context, by Caller, x *exchange) (Response, error) {
+	path := x.Target
 	err := c.authorized(ctx, by, x)
 	if by.Budget != nil {
 		*by.Budget -= max(len(x.in.Body), minCharge)
@@ -125,8 +131,8 @@ func (c *Client) Do(ctx context.Context, by Caller, r Request) (Response, error)
 		return Response{}, err
 	}
 	o, err := resource.Parse(x.in.Body)
-	if err != nil && r.Method == http.MethodGet && x.in.Status == http.StatusOK {
-		return Response{}, fmt.Errorf("GET %s: %w", c.url(r.Path), err)
+	if err != nil && x.Method == http.MethodGet && x.in.Status == http.StatusOK {
+		return Response{}, fmt.Errorf("GET %s: %w", c.url(path), err)
 	}
 	return Response{Status: x.in.Status, Object: o, Location: resource.Path(x.in.Header("Location")), ETag: x.in.Header("ETag")}, nil
 }

@@ -19,6 +19,7 @@ import (
 type Config struct {
 	ConnectTimeout    time.Duration `setting:"redfish.connect_timeout"`
 	ReadTimeout       time.Duration `setting:"redfish.read_timeout"`
+	UploadTimeout     time.Duration `setting:"redfish.upload_timeout"`
 	KeptConnections   int           `setting:"redfish.kept_connections"`
 	ConnectRate       int           `setting:"redfish.connect_rate"`
 	SubnetConnectRate int           `setting:"redfish.subnet_connect_rate"`

@@ -19,6 +19,10 @@ import (
 const (
 	resolveEvery = time.Minute
 	maxAddresses = 4 // of one host name
+
+	// A permit has at least 5 s left when a command is written. Without this limit TCP could deliver the command minutes later, after a
+	// takeover (S10).
+	commandRetransmission = 4 * time.Second
 )
 
 func limiter(perSecond int) *rate.Limiter {
@@ -141,8 +145,6 @@ func (c *Client) connect(ctx context.Context, a netip.Addr, oldSuites bool) (*co
 		_ = raw.Close()
 		return nil, err
 	}
-	if tcp, ok := raw.(*net.TCPConn); ok {
-		limitRetransmission(tcp)
-	}
+	limitRetransmission(raw, commandRetransmission)
 	return k, nil
 }

@@ -9,11 +9,12 @@
 //	c := e.Open(place)                    // one Client for each address and login
 //	defer c.Release()
 //	system, err := c.System(ctx, caller, "")
+//	answer, err := c.Upload(ctx, caller, permit, upload)   // streams a file
 //	h := e.Handle(place, ...)             // for the power sweep: one GET a reading
 //
 // # Concurrency
 //
-// Everything may be called from any goroutine. A BMC has at most two requests in flight, and the sweep uses only one of the two.
+// Everything may be called from any goroutine. A BMC has at most two requests in flight, and the sweep uses only one of the two, as do uploads.
 // A goroutine exists for each reading in flight, none for an idle BMC.
 //
 // # Failure

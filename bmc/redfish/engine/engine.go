@@ -57,6 +57,7 @@ type host struct {
 	slots   semaphore  // requests in flight
 	reading sync.Mutex // leaves one slot to commands
 	login   semaphore  // one login or logout at a time, so that refusals are counted exactly
+	upload  semaphore  // one upload at a time; nil until the first, guarded by Engine.mu
 	clients []*Client
 }
 

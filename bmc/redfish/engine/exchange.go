@@ -51,6 +51,7 @@ func (e *ConnectionError) Unwrap() error { return e.Err }
 type exchange struct {
 	http1.Request
 	permit bmc.Permit // nil = the request does not touch the machine and may be repeated
+	upload *stream    // nil = the body is in Request
 	limit  int
 	out    []byte
 	in     http1.Reader
@@ -67,10 +68,13 @@ func newExchange(method, path string) *exchange {
 
 func (x *exchange) free() {
 	if cap(x.in.Body) <= maxPooled {
-		x.Request, x.permit = http1.Request{}, nil
+		x.Request, x.permit, x.upload = http1.Request{}, nil, nil
 		exchanges.Put(x)
 	}
 }
+
+// commanded reports whether the BMC has got the whole of a request that changes something.
+func (x *exchange) commanded() bool { return x.permit != nil && (x.upload == nil || x.upload.whole) }
 
 // send follows redirects on the same BMC and turns a failure status into an error.
 func (c *Client) send(ctx context.Context, prio priority, x *exchange) error {
@@ -99,7 +103,7 @@ func (c *Client) send(ctx context.Context, prio priority, x *exchange) error {
 			err.Message = c.redirection(location)
 		}
 		err.RetryAfter = retryAfter(x.in.Header("Retry-After"))
-		if x.permit != nil && status >= 500 && status != http.StatusNotImplemented && status != http.StatusServiceUnavailable {
+		if x.commanded() && status >= 500 && status != http.StatusNotImplemented && status != http.StatusServiceUnavailable {
 			return fmt.Errorf("%w; %w", err, errUnknown)
 		}
 		return err
@@ -152,6 +156,9 @@ func (c *Client) roundTrip(ctx context.Context, prio priority, x *exchange) erro
 		if err := permitted(ctx, x.permit); err != nil {
 			c.keep(k)
 			return err
+		}
+		if x.upload != nil {
+			return c.stream(ctx, k, x)
 		}
 		err = c.transfer(ctx, k, x)
 		if err == nil && !x.in.Close {

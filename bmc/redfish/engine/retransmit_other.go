@@ -5,7 +5,16 @@
 
 package engine
 
-import "net"
+import (
+	"net"
+	"time"
+)
 
 // limitRetransmission discards unsent data when the connection is closed, which is all that other systems offer.
-func limitRetransmission(c *net.TCPConn) { _ = c.SetLinger(0) }
+func limitRetransmission(c net.Conn, _ time.Duration) {
+	if tcp, ok := c.(*net.TCPConn); ok {
+		_ = tcp.SetLinger(0)
+	}
+}
+
+func unacknowledged(net.Conn) int { return 0 }

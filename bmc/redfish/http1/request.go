@@ -14,6 +14,8 @@ type Request struct {
 	Credential           string // a whole header line without its line end; "" = none
 	IfMatch              string
 	Body                 []byte
+	StreamType           string // Content-Type of a body that the caller writes after the head, in place of Body; "" = none
+	StreamLength         int64
 	Proxied              bool   // it goes to an HTTP proxy, which needs the whole URL
 	ProxyLogin           string // value of Proxy-Authorization; "" = none
 }
@@ -32,6 +34,9 @@ func (r *Request) Append(b []byte) []byte {
 	}
 	if r.IfMatch != "" {
 		b = appendAll(b, "If-Match: ", r.IfMatch, "\r\n")
+	}
+	if r.StreamType != "" {
+		return appendAll(b, "Content-Type: ", r.StreamType, "\r\nContent-Length: ", strconv.FormatInt(r.StreamLength, 10), "\r\n\r\n")
 	}
 	if r.Body != nil {
 		b = append(b, "Content-Type: application/json\r\n"...)
