@@ -27,6 +27,7 @@ type BMC struct {
 
 	mu          sync.Mutex // guards below; taken before the machine's lock
 	fault       Fault
+	updates     Updates
 	stats       Stats
 	certificate []byte
 	lastID      int

@@ -17,6 +17,8 @@ type Config struct {
 	Plain  bool              // HTTP without TLS
 	Faults map[Fault]float64 // share of BMCs with each fault
 
+	Updates Updates // of all BMCs
+
 	Listener net.Listener // replaces the port of Listen, so that tests can run on a fake clock; nil = none
 }
 
@@ -27,6 +29,9 @@ func (c Config) Validate() error {
 	}
 	if c.Vendor != "" && !slices.Contains(Vendors(), c.Vendor) {
 		return fmt.Errorf("redfish-vendor is %q: wanted one of %s", c.Vendor, strings.Join(Vendors(), ", "))
+	}
+	if !slices.Contains(AllUpdates, c.Updates) {
+		return fmt.Errorf("redfish-updates is %q: wanted one of %q", c.Updates, AllUpdates)
 	}
 	sum := 0.0
 	for f, share := range c.Faults {

@@ -76,6 +76,11 @@ const (
 	DisplayNames Fault = "display-names"
 	UnlinkedSD   Fault = "unlinked-sd"
 	KeepsCD      Fault = "keeps-cd"
+
+	// BMCs that have trouble with a pushed image. Mishaps spoil the answer to one that has arrived.
+	UploadCut      Fault = "upload-cut"
+	UploadSlow     Fault = "upload-slow"
+	UploadTooLarge Fault = "upload-too-large"
 )
 
 var faults = map[Fault]string{
@@ -135,6 +140,10 @@ var faults = map[Fault]string{
 	DisplayNames: "has digits as value names in the BIOS registry, and display names in the BIOS",
 	UnlinkedSD:   "does not link to its pending BIOS settings",
 	KeepsCD:      "shows an empty drive after an eject, while the machine still has the CD",
+
+	UploadCut:      "closes the connection in the middle of an upload",
+	UploadSlow:     "reads an upload at one megabyte a second",
+	UploadTooLarge: "answers an upload with 413 before it has read the body",
 }
 
 // Faults lists them all.

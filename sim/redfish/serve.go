@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
-	"io"
 	"maps"
 	"net"
 	"net/http"
@@ -30,6 +29,7 @@ type call struct {
 	path   string      // without a final slash
 	id     string      // its last segment
 	body   object      // nil = none
+	upload *upload     // nil = the request pushes no image
 }
 
 type answer struct {
@@ -63,7 +63,10 @@ func text(o object, key string) string { s, _ := o[key].(string); return s }
 
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	b := s.at(r.Context().Value(http.LocalAddrContextKey).(net.Addr))
-	raw, _ := io.ReadAll(io.LimitReader(r.Body, maxBody)) // a cut body is malformed JSON
+	raw, pushed, ok := b.receive(w, r)
+	if !ok {
+		return
+	}
 	condition := b.machine.Condition()
 	if condition.Dead {
 		b.restart(0)
@@ -75,7 +78,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	flying := b.inFlight.Add(1)
 	time.Sleep(condition.Latency)
-	c := &call{BMC: b, r: r, header: w.Header(), path: strings.TrimSuffix(r.URL.Path, "/"), id: path.Base(r.URL.Path)}
+	c := &call{BMC: b, r: r, upload: pushed, header: w.Header(), path: strings.TrimSuffix(r.URL.Path, "/"), id: path.Base(r.URL.Path)}
 	status, body, fault := c.respond(raw, int(flying))
 	b.inFlight.Add(-1)
 	if status == 0 || condition.LoseReplies && c.mutates() {
@@ -142,9 +145,14 @@ func (c *call) admit(raw []byte) answer {
 	}
 	if c.mutates() {
 		c.stats.Mutations++
-		c.stats.Log = append(last(c.stats.Log, 63), strings.TrimSpace(fmt.Sprintf("%s %s %.1000s", method, c.r.URL.Path, raw)))
+		shown := string(raw)
+		if c.upload != nil {
+			shown = c.upload.String()
+		}
+		c.stats.Log = append(last(c.stats.Log, 63), strings.TrimSpace(fmt.Sprintf("%s %s %.1000s", method, c.r.URL.Path, shown)))
 	}
 	switch {
+	case c.upload != nil:
 	case len(raw) > 0 && json.Unmarshal(raw, &c.body) != nil:
 		return failure(http.StatusBadRequest, "Base.1.8.MalformedJSON", "The body is not a JSON object.")
 	case method == http.MethodPost && c.emptyBody && c.body == nil:
@@ -155,7 +163,7 @@ func (c *call) admit(raw []byte) answer {
 
 func (c *call) dispatch() answer {
 	methods := c.s.routes[c.vendor].find(c.path)
-	if methods == nil {
+	if methods == nil || !c.offers(c.path) {
 		return notFound
 	}
 	c.header.Set("Allow", strings.Join(slices.Sorted(maps.Keys(methods)), ", "))

@@ -57,6 +57,9 @@ func (c *call) accepts(user, password string) bool {
 }
 
 func (c *call) authenticated() bool {
+	if c.upload != nil {
+		return c.upload.admitted
+	}
 	c.expireSessions()
 	if user, password, ok := c.r.BasicAuth(); ok {
 		return c.accepts(user, password)

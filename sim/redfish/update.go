@@ -33,7 +33,11 @@ func (c *call) update() answer {
 	if !c.reach(http.MethodGet, image, nil) {
 		return c.startTask(false, nil)
 	}
-	name := strings.TrimSuffix(path.Base(u.Path), path.Ext(u.Path))
+	return c.install(strings.TrimSuffix(path.Base(u.Path), path.Ext(u.Path)))
+}
+
+// install starts the task for an image that has arrived in any way.
+func (c *call) install(name string) answer {
 	version, installed, own := name[strings.IndexByte(name, '-')+1:], &c.biosVersion, strings.HasPrefix(name, "bmc")
 	if own {
 		installed = &c.bmcVersion
