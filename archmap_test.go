@@ -238,7 +238,7 @@ var purity = struct {
 	[]string{"node", "inventory", "policy"},
 	[]string{
 		"bytes", "cmp", "crypto/sha1", "crypto/sha256", "crypto/subtle", "encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math", "math/bits", "net/netip", "reflect",
-		"regexp", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8",
+		"regexp", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8", "unique",
 	},
 	[]string{"After", "AfterFunc", "NewTicker", "NewTimer", "Now", "Since", "Sleep", "Tick", "Until"},
 	"the rules see no disk, no network, no clock and no chance: these arrive in Env",

@@ -36,7 +36,7 @@ func (a *nodeActor) recordHardware(tx *persistence.Tx, p *pending) {
 		}
 	}
 	l := record.Learned
-	reported := l != nil && (len(l.Firmware) > 0 || l.Nameplate != nil)
+	reported := l != nil && (len(l.Firmware) > 0 || l.Nameplate != nil || l.Inventory != nil)
 	if !asked && !reported && inspected == nil {
 		return
 	}
@@ -44,6 +44,9 @@ func (a *nodeActor) recordHardware(tx *persistence.Tx, p *pending) {
 	if now := a.f.cfg.Clock().UTC(); reported {
 		if firmware = firmware.Merge(a.uuid, l.Firmware, now); l.Nameplate != nil {
 			firmware.SetNameplate(*l.Nameplate, now)
+		}
+		if l.Inventory != nil {
+			firmware.SetInventory(*l.Inventory, now)
 		}
 		tx.Put = append(tx.Put, persistence.Put{Key: persistence.Key{Kind: persistence.KindFirmware, ID: a.uuid}, Value: firmware})
 	}

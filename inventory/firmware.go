@@ -21,6 +21,10 @@ type Firmware struct {
 	Nameplate node.Nameplate // kept here because an older conductor rewrites this record far less often than the node
 	ReadAt    time.Time      // of the nameplate
 
+	// An older conductor drops these two when it stores versions, so they never outlive an update that it has made.
+	Inventory       node.FirmwareInventory `json:",omitzero"` // Ironic's route does not show it
+	InventoryReadAt time.Time              `json:",omitzero"`
+
 	Rev     node.Rev // filled by the store
 	Created node.Rev // filled by the store
 }
@@ -50,7 +54,7 @@ func (x *Firmware) Merge(uuid string, reported []node.FirmwareComponent, now tim
 	y := &Firmware{UUID: uuid, CreatedAt: now}
 	if x != nil {
 		y.Components, y.CreatedAt, y.UpdatedAt = slices.Clone(x.Components), x.CreatedAt, now
-		y.Nameplate, y.ReadAt = x.Nameplate, x.ReadAt
+		y.Nameplate, y.ReadAt, y.Inventory, y.InventoryReadAt = x.Nameplate, x.ReadAt, x.Inventory, x.InventoryReadAt
 	}
 	for _, r := range reported {
 		at := slices.IndexFunc(y.Components, func(c FirmwareComponent) bool { return c.Component == r.Component })
@@ -70,6 +74,9 @@ func (x *Firmware) SetNameplate(p node.Nameplate, now time.Time) {
 	old := x.Nameplate
 	if p.Model+p.Serial == "" && old.Model+old.Serial != "" {
 		p.Vendor, p.Model, p.Serial, p.Board = old.Vendor, old.Model, old.Serial, old.Board
+	}
+	if p.Serial == old.Serial { // another machine has another board
+		p.BoardID, p.PartNumber = cmp.Or(p.BoardID, old.BoardID), cmp.Or(p.PartNumber, old.PartNumber)
 	}
 	p.CPUs, p.MemoryMB = cmp.Or(p.CPUs, old.CPUs), cmp.Or(p.MemoryMB, old.MemoryMB)
 	x.Nameplate, x.ReadAt = p, now

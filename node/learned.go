@@ -12,6 +12,7 @@ type Learned struct {
 	BIOS       []BIOSSetting  // the complete list; nil = unknown
 
 	Firmware   []FirmwareComponent // merged into the known ones by Component
+	Inventory  *FirmwareInventory  // all firmware that the BMC lists; nil = not read
 	Nameplate  *Nameplate          // nil = unknown
 	BootMode   string              // "" = unknown
 	SecureBoot *bool               // nil = unknown

@@ -3,11 +3,15 @@
 
 package node
 
-import "cmp"
+import (
+	"cmp"
+	"time"
+)
 
 // Nameplate is what a BMC reports about its machine without a boot. A zero field is unknown.
 type Nameplate struct {
 	Vendor, Model, Serial string
+	BoardID, PartNumber   string `json:",omitzero"` // of the mainboard; they tell apart machines with a generic Model
 	CPUs, MemoryMB        int
 	BMCVersion            string // from a driver without a firmware interface
 	Board                 bool   // the machine has no name of its own, so these are the mainboard's
@@ -19,7 +23,14 @@ type Nameplate struct {
 type Summary struct {
 	Vendor, Model, Serial string            `json:",omitzero"`
 	CPUs, MemoryMB        int               `json:",omitzero"` // CPUs counts threads
-	Firmware              []FirmwareVersion `json:",omitzero"` // sorted by Component
+	Firmware              []FirmwareVersion `json:",omitzero"` // BIOS, BMC and network adapters, sorted by Component
+
+	// An older conductor drops the following fields when it writes the node.
+	BoardID, PartNumber string        `json:",omitzero"`
+	Inventory           ComponentList `json:",omitzero"` // Components and Component join it with Firmware
+	Partial             bool          `json:",omitzero"` // the last reading of Inventory failed in part or in whole, or the machine was off
+	Ways                UpdateWays    `json:",omitzero"`
+	ReadAt              time.Time     `json:",omitzero"` // when the BMC last reported its firmware inventory, or that it has none
 }
 
 // FirmwareVersion is the version that one component runs.
@@ -36,7 +47,7 @@ func IsNIC(component string) bool {
 	return len(component) > len("nic:") && component[:len("nic:")] == "nic:"
 }
 
-// IsComponent reports whether a name has the form of a component with firmware.
+// IsComponent reports whether a name has the form of one of Ironic's components. IsInventoryName covers the others.
 func IsComponent(name string) bool { return name == "bios" || name == "bmc" || IsNIC(name) }
 
 var unknownHardware Summary

@@ -31,6 +31,9 @@ func Summarize(h *inventory.Hardware, f *inventory.Firmware) *node.Summary {
 		CPUs:     cmp.Or(count(h.Inventory, "cpu", "count"), plate.CPUs),
 		MemoryMB: cmp.Or(count(h.Inventory, "memory", "physical_mb"), plate.MemoryMB, count(h.Inventory, "memory", "total")>>20),
 	}
+	s.BoardID, s.PartNumber = label(plate.BoardID), label(plate.PartNumber)
+	s.Inventory, s.Partial = node.PackComponents(f.Inventory.Components), f.Inventory.Missing != "" || f.Inventory.Off
+	s.Ways, s.ReadAt = f.Inventory.Ways, f.InventoryReadAt
 	all := versions(h, f)
 	s.Firmware = slices.Clone(all[:min(len(all), maxComponents)])
 	return s

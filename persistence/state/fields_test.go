@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/storetest"
@@ -27,6 +28,11 @@ func setAll(v reflect.Value, path string) {
 	switch v.Interface().(type) {
 	case time.Time:
 		v.Set(reflect.ValueOf(storetest.GoldenTime.Add(time.Duration(number) * time.Second)))
+		return
+	case node.ComponentList:
+		v.Set(reflect.ValueOf(node.PackComponents([]node.Component{
+			{Name: "gpu_0", Version: "1"}, {Name: "gpu_1", Version: "1"}, {Name: "psu", Version: "2", Pending: "3", ReadOnly: true, Stale: true},
+		})))
 		return
 	case map[string]any:
 		v.Set(reflect.ValueOf(map[string]any{"in": path}))

@@ -99,6 +99,7 @@ func (i *interned) summary(h *node.Summary) {
 	}
 	share := func(s string) string { return i.text(s, s).(string) }
 	h.Vendor, h.Model = share(h.Vendor), share(h.Model)
+	h.BoardID, h.PartNumber = share(h.BoardID), share(h.PartNumber)
 	for k, f := range h.Firmware {
 		h.Firmware[k] = node.FirmwareVersion{Component: share(f.Component), Version: share(f.Version), Device: share(f.Device)}
 	}

@@ -1,0 +1,130 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"bytes"
+	"errors"
+	"iter"
+	"strings"
+	"unique"
+)
+
+// ComponentList is a firmware inventory without labels and URIs, packed because every node keeps it in memory and in each write of its
+// record. It is immutable and comparable. Machines of one make share their names, and those with the same versions share these too.
+type ComponentList struct {
+	// Both texts have a line for each component. A line of states is a digit of flags, the version, and a tab before a pending version.
+	// An empty one repeats the line before, because neighbours are often parts of one kind.
+	names, states unique.Handle[string]
+}
+
+// Flags of a line of states, and the characters that stand for zero in the packed forms.
+const (
+	flagReadOnly = 1
+	flagStale    = 2
+	noFlags      = '0'
+	nothingSame  = '0'
+)
+
+// PackComponents packs components that are sorted by name. Their texts must hold no control characters.
+func PackComponents(all []Component) ComponentList {
+	if len(all) == 0 {
+		return ComponentList{}
+	}
+	var names, states strings.Builder
+	previous := ""
+	for _, c := range all {
+		state := c.state()
+		if state != previous {
+			states.WriteString(state)
+		}
+		previous = state
+		states.WriteByte('\n')
+		names.WriteString(c.Name + "\n")
+	}
+	return ComponentList{unique.Make(names.String()), unique.Make(states.String())}
+}
+
+func (c Component) state() string {
+	flags := noFlags
+	if c.ReadOnly {
+		flags += flagReadOnly
+	}
+	if c.Stale {
+		flags += flagStale
+	}
+	return strings.TrimSuffix(string(flags)+c.Version+"\t"+c.Pending, "\t")
+}
+
+// IsZero reports whether the list is empty.
+func (l ComponentList) IsZero() bool { return l == ComponentList{} }
+
+// All yields the components by name.
+func (l ComponentList) All() iter.Seq[Component] {
+	return func(yield func(Component) bool) {
+		if l.IsZero() {
+			return
+		}
+		var c Component
+		for names, states := l.names.Value(), l.states.Value(); names != ""; {
+			var state string
+			c.Name, names, _ = strings.Cut(names, "\n")
+			if state, states, _ = strings.Cut(states, "\n"); state != "" {
+				flags := state[0] - noFlags
+				c.ReadOnly, c.Stale = flags&flagReadOnly != 0, flags&flagStale != 0
+				c.Version, c.Pending, _ = strings.Cut(state[1:], "\t")
+			}
+			if !yield(c) {
+				return
+			}
+		}
+	}
+}
+
+// Find returns the component of a name.
+func (l ComponentList) Find(name string) (Component, bool) {
+	for c := range l.All() {
+		if c.Name == name {
+			return c, true
+		}
+		if c.Name > name {
+			break
+		}
+	}
+	return Component{}, false
+}
+
+// MarshalText returns the stored form: a word for each name, a tab, and the lines of states. A word is a character that counts the bytes
+// that the name shares with the one before, and the rest of the name.
+func (l ComponentList) MarshalText() (text []byte, _ error) {
+	if l.IsZero() {
+		return nil, nil
+	}
+	previous := ""
+	for c := range l.All() {
+		same := 0
+		for same < min(len(c.Name), len(previous), MaxInventoryName) && c.Name[same] == previous[same] {
+			same++
+		}
+		text, previous = append(append(append(text, nothingSame+byte(same)), c.Name[same:]...), ' '), c.Name
+	}
+	return append(append(text, '\t'), l.states.Value()...), nil
+}
+
+// UnmarshalText is the inverse of MarshalText.
+func (l *ComponentList) UnmarshalText(text []byte) error {
+	words, states, _ := bytes.Cut(text, []byte{'\t'})
+	names, last := make([]byte, 0, 4*len(words)), 0 // last is where the name before begins
+	for word := range bytes.FieldsSeq(words) {
+		same, next := int(word[0]-nothingSame), len(names)
+		if same > max(next-last-1, 0) {
+			return errors.New("the list of firmware components is damaged")
+		}
+		names, last = append(append(append(names, names[last:last+same]...), word[1:]...), '\n'), next
+	}
+	if *l = (ComponentList{}); len(names) > 0 {
+		*l = ComponentList{unique.Make(string(names)), unique.Make(string(states))}
+	}
+	return nil
+}
