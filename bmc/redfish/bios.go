@@ -27,6 +27,9 @@ import (
 // biosTime is how long a machine may take from power on until its new settings show.
 const biosTime = 15 * time.Minute
 
+// unchangedTime is how long a boot that should change the settings may show no change.
+const unchangedTime = 5 * time.Minute
+
 // maxBIOSBytes bounds the cached settings, which must fit into one entry of the log.
 const maxBIOSBytes = 360 << 10
 
@@ -230,7 +233,7 @@ func (m *machine) awaitBIOS(args object) (*node.Learned, error) {
 			strings.Join(missing, "', '"), rejected) // without the values, which may be passwords
 	case bios.Bool("ResetBiosToDefaultsPending") && !m.within(biosTime):
 		return nil, refusal(m.node, node.Internal, "The reset of the BIOS settings is still pending %s after the reboot. Check that the machine boots.", biosTime)
-	case len(missing) > 0, bios.Bool("ResetBiosToDefaultsPending"), unchanged && m.within(activationTime):
+	case len(missing) > 0, bios.Bool("ResetBiosToDefaultsPending"), unchanged && m.within(unchangedTime):
 		return nil, errPending
 	case rejected != "" && args.Has("attributes") && before != "" && !unchanged:
 		return nil, refusal(m.node, node.Internal, "Redfish BIOS apply_configuration step failed. The BIOS reports: %s.", rejected)

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/tasks"
+	"ferrite/bmc/redfish/internal/update"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/internal/ctxtime"
 	"ferrite/node"
@@ -209,7 +210,10 @@ func (m *machine) modify(o, body object) (engine.Response, error) {
 
 // taskOutcome looks at a task once.
 func (m *machine) taskOutcome(task *node.BMCTask) error {
-	err := m.checkTask(task, "")
+	d, err := m.work().Follow(update.State{Phase: update.Writing, Task: task})
+	if err == nil {
+		err = outcome(m.node, d, taskFailed)
+	}
 	if verdict, failed := errors.AsType[*node.Error](err); failed {
 		return quoting{errors.New("the BMC has accepted the change, and then failed to make it"), node.MaskURLs(verdict.Text)}
 	}

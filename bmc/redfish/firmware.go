@@ -5,71 +5,17 @@ package redfish
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/internal/tasks"
+	"ferrite/bmc/redfish/internal/update"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
-
-// activationTime is how long a new version may take to show.
-const activationTime = 5 * time.Minute
-
-// FirmwareComponents reads the versions of BIOS, BMC and network adapters.
-func (d driver) FirmwareComponents(ctx context.Context, n *node.Node) ([]node.FirmwareComponent, error) {
-	return query(ctx, d, n, "get firmware", (*machine).firmware)
-}
-
-func (m *machine) adapters() ([]object, error) {
-	chassis, err := m.chassis()
-	if err != nil {
-		return nil, err
-	}
-	return m.Members(chassis.Link("NetworkAdapters"))
-}
-
-func (m *machine) firmware() (all []node.FirmwareComponent, _ error) {
-	manager, err := m.Optional(m.managerPaths()...)
-	if err != nil {
-		return nil, err
-	}
-	add := func(name, version string, o object) {
-		if clip := func(s string) string { return strings.TrimSpace(resource.Clip(s)) }; clip(version) != "" {
-			all = append(all, node.FirmwareComponent{
-				Component: clip(name), Version: clip(version), Vendor: clip(o.Text("Manufacturer")), Model: clip(o.Text("Model")), SerialNumber: clip(o.Text("SerialNumber")),
-			})
-		}
-	}
-	add("bios", m.system.Text("BiosVersion"), nil)
-	add("bmc", manager.Text("FirmwareVersion"), manager)
-	adapters, _ := m.adapters() // many BMCs fail here while the machine is off
-	for _, a := range adapters[:min(len(adapters), 64)] {
-		if controllers := a.Objects("Controllers"); controllers != nil {
-			add(adapterName(a), controllers[0].Text("FirmwarePackageVersion"), a)
-		}
-	}
-	return all, nil
-}
-
-// versionOf returns a component's version. For an update that names no component, it returns those of BIOS and BMC.
-func versionOf(all []node.FirmwareComponent, component string) string {
-	if component == "" {
-		if bios, manager := versionOf(all, "bios"), versionOf(all, "bmc"); bios != "" && manager != "" {
-			return bios + ", " + manager
-		}
-		return ""
-	}
-	if i := slices.IndexFunc(all, func(c node.FirmwareComponent) bool { return c.Component == strings.TrimSpace(component) }); i >= 0 {
-		return all[i].Version
-	}
-	return ""
-}
 
 func (m *machine) checkUpdates(list []any) (images []firmwareImage, _ error) {
 	if len(list) == 0 {
@@ -110,11 +56,6 @@ func (m *machine) checkAdapter(index int, component string) error {
 	return m.badArgument("settings[%d] has the component %.100q, which the BMC does not list: wanted one of %s", index, component, resource.Clip(strings.Join(known, ", ")))
 }
 
-// adapterName returns an adapter's name as a component. Some BMCs pad serial numbers with spaces.
-func adapterName(a object) string {
-	return "nic:" + cmp.Or(strings.TrimSpace(a.Text("SerialNumber")), strings.TrimSpace(a.Text("Id")))
-}
-
 // updateFirmware has the images fetched first. If none needs that, it starts the first update itself.
 func (m *machine) updateFirmware(args object) (*node.Learned, error) {
 	list, _ := args["settings"].([]any)
@@ -145,63 +86,69 @@ func (m *machine) flashComponent(args object) (*node.Learned, error) {
 	if err != nil {
 		return nil, err
 	}
-	l.Then = append(l.Then, spec("firmware.await_version", object{"component": component, "before": versionOf(l.Firmware, component), "wait": resource.Text(args["wait"])}))
+	l.Then = append(l.Then, spec("firmware.await_version", object{"component": component, "before": resource.Object(l.Internal).Text(node.BMCTaskKey, "version_before"), "wait": resource.Text(args["wait"])}))
 	return l, nil
 }
 
-func (m *machine) simpleUpdate(image firmwareImage, component string) (task string, _ error) {
-	url, err := m.imageURI(image)
-	if err != nil {
-		return "", err
-	}
-	service, err := m.service("UpdateService")
-	target := service.Action("UpdateService.SimpleUpdate")
-	if target == "" {
-		return "", cmp.Or(err, m.unsupported("UpdateService.SimpleUpdate"))
-	}
-	systems, err := m.service("Systems")
-	if err != nil {
-		return "", err
-	}
-	scheme, _, _ := strings.Cut(url, ":")
-	body := object{"ImageURI": url, "TransferProtocol": strings.ToUpper(scheme)}
-	if len(systems.Links("Members")) > 1 && component != "bmc" && m.takesTargets(service) { // a BMC is no part of a system
-		body["Targets"] = []string{m.system.Link()}
-	}
-	r, err := m.post(target, body)
-	if err == nil && tasks.Path(r) == "" { // without a task nobody can tell when a reboot is safe
-		err = fmt.Errorf("the BMC has accepted the firmware but names no task to follow: %w", bmc.ErrLost)
-	}
-	return tasks.Path(r), err
-}
-
-// takesTargets reports whether SimpleUpdate has the parameter Targets, as far as the BMC says.
-func (m *machine) takesTargets(service object) bool {
-	info, _ := m.Optional(resource.Path(service.Text("Actions", "#UpdateService.SimpleUpdate", "@Redfish.ActionInfo"))) // without it, the BMC decides
-	parameters := info.Objects("Parameters")
-	return parameters == nil || slices.ContainsFunc(parameters, func(p object) bool { return p.Text("Name") == "Targets" })
-}
-
-// awaitVersion checks the result of an update: the version has changed, or the BMC has said that the image has the same one.
-func (m *machine) awaitVersion(args object) (*node.Learned, error) {
-	all, err := m.firmware()
+// flash sends an update. It returns the versions before it, its task, and the follow-ups that see the task to the end.
+func (m *machine) flash(kind, component string, args object) (*node.Learned, error) {
+	reboot := component != "bmc"
+	image, err := m.parseImage("the step", args)
 	if err != nil {
 		return nil, err
 	}
+	before, err := m.firmware()
+	if err != nil {
+		return nil, err
+	}
+	version, err := m.version(component)
+	if err != nil {
+		return nil, err
+	}
+	answer, err := m.sender().send(image, component)
+	if err != nil {
+		return nil, err
+	}
+	task := tasks.Path(answer)
+	if task == "" { // without a task nobody can tell when a reboot is safe
+		return nil, fmt.Errorf("the BMC has accepted the firmware but names no task to follow: %w", bmc.ErrLost)
+	}
+	var steps []node.StepSpec
+	shown := node.MaskURLs(image.url)
+	if reboot {
+		steps = append(steps, spec(kind+".await_task", object{"task": task, "firmware": shown, "staged": true}), node.RebootStep)
+	}
+	last := object{"task": task, "firmware": shown}
+	if image.source == sourceLocal { // keeps the image served until the task has ended
+		last["url"], last["checksum"] = image.url, image.checksum
+	}
+	steps = append(steps, spec(kind+".await_task", last))
+	if m.quiet > 0 {
+		steps[0].Args["quiet"] = strconv.Itoa(m.quiet)
+	}
 	t, _ := m.node.BMCTask()
-	wait, _ := strconv.Atoi(args.Text("wait")) // none = 0
-	component, before := args.Text("component"), args.Text("before")
-	now := versionOf(all, component)
-	unchanged := (now == "" || now == before) && !t.Same
-	if waited(m.node).Seconds() < float64(wait) || unchanged && m.within(activationTime) {
+	l := keep(node.BMCTask{Step: cmp.Or(t.Step, kind+".flash_image"), Path: task, Component: component, Before: version})
+	l.Firmware, l.Then = before, steps
+	return l, nil
+}
+
+// awaitVersion checks the result of an update.
+func (m *machine) awaitVersion(args object) (*node.Learned, error) {
+	if wait, _ := waitTime(args["wait"]); waited(m.node).Seconds() < float64(wait) {
 		return nil, errPending
 	}
-	if other, found, _ := m.openWork(aboutUpdate); found && other.Progress == tasks.Running { // the task has ended, so lists that fail hold nothing up
-		return nil, fmt.Errorf("the update is %w: %s", errPending, other.State)
+	t, _ := m.node.BMCTask()
+	t.Component, t.Before = args.Text("component"), args.Text("before")
+	d, err := m.work().Follow(update.State{Phase: update.Verifying, Task: &t, Waited: m.waited})
+	if err == nil {
+		err = outcome(m.node, d, "Firmware update failed for node "+m.node.UUID+": ")
 	}
-	if unchanged && before != "" { // a BMC that shows no version leaves only its task to go by
-		return nil, refusal(m.node, node.Internal, "Firmware update failed for node %s: %s had version %q, and has %q %s after the update's task%s. "+
-			"The image has the same version, does not suit the component, or must be activated on the BMC.", m.node.UUID, component, before, now, activationTime, quoteWords(&t))
+	if err != nil {
+		return nil, err
+	}
+	all, err := m.firmware()
+	if err != nil {
+		return nil, err
 	}
 	return countAnswer(all, args), nil
 }

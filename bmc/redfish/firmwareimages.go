@@ -40,40 +40,6 @@ func (m *machine) flashImage(args object) (*node.Learned, error) {
 	return l, nil
 }
 
-// flash sends an update. It returns the versions before it, its task, and the follow-ups that see the task to the end.
-func (m *machine) flash(kind, component string, args object) (*node.Learned, error) {
-	reboot := component != "bmc"
-	image, err := m.parseImage("the step", args)
-	if err != nil {
-		return nil, err
-	}
-	before, err := m.firmware()
-	if err != nil {
-		return nil, err
-	}
-	task, err := m.simpleUpdate(image, component)
-	if err != nil {
-		return nil, err
-	}
-	var steps []node.StepSpec
-	shown := node.MaskURLs(image.url)
-	if reboot {
-		steps = append(steps, spec(kind+".await_task", object{"task": task, "firmware": shown, "staged": true}), node.RebootStep)
-	}
-	last := object{"task": task, "firmware": shown}
-	if image.source == sourceLocal { // keeps the image served until the task has ended
-		last["url"], last["checksum"] = image.url, image.checksum
-	}
-	steps = append(steps, spec(kind+".await_task", last))
-	if m.quiet > 0 {
-		steps[0].Args["quiet"] = strconv.Itoa(m.quiet)
-	}
-	t, _ := m.node.BMCTask()
-	l := keep(node.BMCTask{Step: cmp.Or(t.Step, kind+".flash_image"), Path: task, Component: component, Before: versionOf(before, component)})
-	l.Firmware, l.Then = before, steps
-	return l, nil
-}
-
 func (m *machine) cacheFirmware(object) (*node.Learned, error) {
 	all, err := m.firmware()
 	return &node.Learned{Firmware: all}, err
