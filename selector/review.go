@@ -18,12 +18,14 @@ import (
 const shownNames = 200
 
 // Review looks for exclusions that may be mistyped. Such a term is valid, and selects the nodes that it was meant to protect.
-// An exclusion is judged on the nodes that the selector would pick without any of its exclusions.
+// An exclusion is judged on the nodes that the selector would pick without any of its exclusions. It also names the nodes that are left
+// out because their firmware versions cannot be compared.
 type Review struct {
-	selector *Selector
 	names    map[string]bool // the !names that have excluded a node
 	patterns []bool          // the same for each !pattern
 	terms    []termReview    // one for each != term
+
+	Incomparables
 }
 
 // termReview is what one != term has done so far.
@@ -33,7 +35,7 @@ type termReview struct {
 	unknown []string // selected nodes on which the field has no value
 }
 
-// Excludes reports whether the selector has a ! or != term. Without one, a Review finds nothing.
+// Excludes reports whether the selector has a ! or != term.
 func (s *Selector) Excludes() bool {
 	return !s.exclude.empty() || slices.ContainsFunc(s.terms, func(t term) bool { return t.excludes() })
 }
@@ -45,7 +47,7 @@ func (t *term) excludes() bool { return t.operator == "!=" }
 
 // NewReview starts a review. Pass it every node that the caller may see.
 func (s *Selector) NewReview() *Review {
-	r := &Review{selector: s, names: map[string]bool{}, patterns: make([]bool, len(s.exclude.patterns))}
+	r := &Review{names: map[string]bool{}, patterns: make([]bool, len(s.exclude.patterns)), Incomparables: *s.NewIncomparables()}
 	for i := range s.terms {
 		if t := &s.terms[i]; t.excludes() {
 			r.terms = append(r.terms, termReview{term: t, used: make([]bool, len(t.values))})
@@ -56,6 +58,7 @@ func (s *Selector) NewReview() *Review {
 
 // Add records what the exclusions do to a node.
 func (r *Review) Add(n *node.Node) {
+	r.Incomparables.Add(n)
 	s := r.selector
 	named := s.include.empty() || s.include.has(n.Name, n.UUID)
 	if !named || slices.ContainsFunc(s.terms, func(t term) bool { return !t.excludes() && !t.holds(n) }) {
@@ -120,7 +123,7 @@ func (r *Review) Warnings() (warnings []string) {
 	for _, t := range r.terms {
 		warnings = append(warnings, t.warnings()...)
 	}
-	return warnings
+	return append(warnings, r.Incomparables.Warnings()...)
 }
 
 func (t *termReview) warnings() (warnings []string) {

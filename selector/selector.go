@@ -144,7 +144,7 @@ func splitUnquoted(text string, separator func(rune) bool) []string {
 
 // Matches reports whether the selector picks a node.
 func (s *Selector) Matches(n *node.Node) bool {
-	if !s.include.empty() && !s.include.has(n.Name, n.UUID) || s.exclude.has(n.Name, n.UUID) {
+	if !s.picksByName(n) {
 		return false
 	}
 	for i := range s.terms {
@@ -153,6 +153,11 @@ func (s *Selector) Matches(n *node.Node) bool {
 		}
 	}
 	return true
+}
+
+// picksByName reports whether the name terms pick a node.
+func (s *Selector) picksByName(n *node.Node) bool {
+	return (s.include.empty() || s.include.has(n.Name, n.UUID)) && !s.exclude.has(n.Name, n.UUID)
 }
 
 // Names returns the names and UUIDs that the selector spells out and does not exclude, in the order written.

@@ -13,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/internal/fwversion"
 	"ferrite/internal/prose"
 	"ferrite/internal/redact"
 	"ferrite/node"
@@ -95,7 +94,12 @@ func (t *term) parseBound(text string) (err error) {
 	return nil
 }
 
-func (t *term) holds(n *node.Node) bool { return t.finds(n) != (t.operator == "!=") }
+func (t *term) holds(n *node.Node) bool {
+	if t.component != "" {
+		return t.readFirmware(n).satisfies(t)
+	}
+	return t.finds(n) != t.excludes()
+}
 
 // finds is holds with != read as =.
 func (t *term) finds(n *node.Node) bool {
@@ -107,7 +111,7 @@ func (t *term) finds(n *node.Node) bool {
 	case t.count != nil:
 		return t.counts(t.count(n))
 	case t.component != "":
-		return t.runsVersion(n)
+		return t.readFirmware(n).found
 	case t.values == nil:
 		return slices.ContainsFunc(t.list(n), t.compares)
 	}
@@ -118,20 +122,6 @@ func (t *term) finds(n *node.Node) bool {
 // equals reports whether one of the term's values matches. A wildcard does not match an unset field: owner=* means "has an owner".
 func (t *term) equals(text string) bool {
 	return slices.ContainsFunc(t.values, func(p pattern) bool { return (text != "" || len(p) == 1) && p.matches(text) })
-}
-
-// runsVersion tests the firmware of the term's component, or of any network adapter.
-func (t *term) runsVersion(n *node.Node) bool {
-	known := false
-	for _, f := range n.Summary().Firmware {
-		if f.Component != t.component && (t.component != node.AnyNIC || !node.IsNIC(f.Component)) {
-			continue
-		}
-		if known = true; t.equals(f.Version) || t.values == nil && t.accepts(fwversion.CompareTo(f.Version, t.version)) {
-			return true
-		}
-	}
-	return !known && t.equals("")
 }
 
 func (t *term) counts(count int) bool {

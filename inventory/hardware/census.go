@@ -104,9 +104,8 @@ func (c *Census) Report() Report {
 		for version, nodes := range t.byVersion {
 			g.Versions = append(g.Versions, c.version(version, slices.Compact(nodes)))
 		}
-		slices.SortFunc(g.Versions, func(a, b Version) int {
-			return cmp.Or(a.Count-b.Count, fwversion.Compare(a.Version, b.Version), strings.Compare(a.Version, b.Version))
-		})
+		slices.SortFunc(g.Versions, func(a, b Version) int { return strings.Compare(a.Version, b.Version) })
+		slices.SortStableFunc(g.Versions, rarerOrOlder)
 		g.Versions[len(g.Versions)-1].Odd = false
 		r.Groups = append(r.Groups, g)
 	}
@@ -115,6 +114,13 @@ func (c *Census) Report() Report {
 			strings.Compare(a.Vendor, b.Vendor), strings.Compare(a.Model, b.Model), strings.Compare(a.Component, b.Component), strings.Compare(a.Device, b.Device))
 	})
 	return r
+}
+
+func rarerOrOlder(a, b Version) int {
+	if order := fwversion.Compare(a.Version, b.Version); a.Count == b.Count && order != fwversion.Incomparable {
+		return int(order)
+	}
+	return a.Count - b.Count
 }
 
 func (c *Census) version(version string, nodes []*node.Node) Version {
