@@ -5,6 +5,7 @@ package bulk
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"ferrite/inventory"
@@ -19,13 +20,18 @@ func inProgress(job *inventory.Job, n *node.Node) bool {
 	return job.Spec.Verb == inventory.JobProvision && (n.Paused != nil || n.ProvisionState.Unstable())
 }
 
+const notReturned = `the steps have succeeded, but the node stays manageable, as it does after a takeover by an older conductor: run "ferrite node provision provide"`
+
 // judge gives the result of a power or provision request from the node after it; done is false if the job stopped waiting.
-func judge(job *inventory.Job, n *node.Node, done bool) result {
+func judge(job *inventory.Job, target inventory.JobTarget, n *node.Node, done bool) result {
 	if n == nil {
 		return ended(inventory.ItemUnconfirmed, 0, "the node was deleted during the operation")
 	}
 	wanted, reached := goal(job.Spec, n)
 	if done && reached {
+		if target.Free && n.ProvisionState == node.Manageable {
+			return ended(inventory.ItemFailed, 0, notReturned)
+		}
 		return ended(inventory.ItemSucceeded, 0, "")
 	}
 	text := fmt.Sprintf("wanted %s, found provision state %q and power state %q", wanted, n.ProvisionState, n.PowerState)
@@ -51,7 +57,7 @@ func goal(spec inventory.JobSpec, n *node.Node) (wanted string, reached bool) {
 		return fmt.Sprintf("power state %q", want), n.PowerState == want && (n.LastError == "" || n.LastError == n.Shared)
 	}
 	if spec.UpdatesFirmware() { // an aborted update can end in the same state, with an error
-		back := n.ProvisionState == node.Manageable || n.ProvisionState == node.Active
+		back := slices.Contains([]node.State{node.Manageable, node.Available, node.Active}, n.ProvisionState)
 		return "a finished update", back && (n.LastError == "" || n.LastError == n.Shared)
 	}
 	if want := node.VerbEnd(spec.Target); want != "" {

@@ -5,6 +5,7 @@ package bulk
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -64,7 +65,7 @@ func (w *worker) work(ctx context.Context) result {
 		return result{err: err}
 	}
 	n, done := w.run.observer.await(limited, w.target.UUID)
-	return judge(job, n, done)
+	return judge(job, w.target, n, done)
 }
 
 // send gets the request accepted, unless the log says that it already is. limited is ctx with the node's timeout.
@@ -102,7 +103,8 @@ func transient(spec inventory.JobSpec, status int, refusal *node.Error) bool {
 	if status == http.StatusConflict && spec.Verb == inventory.JobPatch && !spec.DryRun {
 		return refusal.Busy()
 	}
-	return status == http.StatusServiceUnavailable
+	needsUpgrade := spec.ReturnsFreeNodes() && errors.Is(refusal.Err, command.ErrOlderOwner)
+	return status == http.StatusServiceUnavailable && !needsUpgrade
 }
 
 // readTicket loads the ticket, or returns what became of the request if the ticket has been used.

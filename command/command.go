@@ -137,6 +137,9 @@ const withInstaller = " with an installer"
 // withNetworkSteps follows the name of a provision request for which an older conductor would boot the agent, and then fail.
 const withNetworkSteps = " with network steps"
 
+// withReturn follows the name of a cleaning of an available node, which an older conductor would refuse for the node's state.
+const withReturn = " with a return"
+
 // EncodeRequest encodes a request.
 func EncodeRequest(r Request) ([]byte, error) {
 	if _, ok := messages[r.Msg.MsgName()]; !ok {
@@ -166,6 +169,9 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if m, ok := r.Msg.(node.SetProvision); ok && m.HasNetworkSteps() {
 		name += withNetworkSteps
 	}
+	if m, ok := r.Msg.(node.SetProvision); ok && m.Returns {
+		name += withReturn
+	}
 	if r.Meta.If.UUID != "" {
 		name += conditional
 	}
@@ -182,7 +188,7 @@ func DecodeRequest(b []byte) (Request, error) {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
 	name := strings.TrimPrefix(w.Name, jobPrefix)
-	for _, suffix := range []string{conditional, withNetworkSteps, withInstaller, withProtection, withFailedCleaning, withFailure, withImages} {
+	for _, suffix := range []string{conditional, withReturn, withNetworkSteps, withInstaller, withProtection, withFailedCleaning, withFailure, withImages} {
 		name = strings.TrimSuffix(name, suffix)
 	}
 	t, ok := messages[name]

@@ -9,7 +9,8 @@ import "strings"
 // both and carry the request out; the unknown name makes it refuse.
 const jobPrefix = "Job/"
 
-// PredatesJobs reports whether the text of an error is that refusal. Such a conductor has done nothing.
+// PredatesJobs reports whether the text of an error is that refusal. Such a conductor has done nothing. A request with a return does not
+// count, because no older conductor would take it without a ticket either.
 func PredatesJobs(text string) bool {
-	return strings.HasPrefix(text, `a request "`+jobPrefix) && UnknownRequest(text)
+	return strings.HasPrefix(text, `a request "`+jobPrefix) && UnknownRequest(text) && !strings.Contains(text, withReturn)
 }

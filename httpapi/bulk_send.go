@@ -13,6 +13,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/command"
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
@@ -26,6 +27,8 @@ type jobCall struct {
 	ctx    context.Context // handlers take no context
 	ticket node.Ticket
 	dryRun bool
+
+	returnsFree bool // see JobSpec.ReturnsFreeNodes
 }
 
 // decorate returns the context and the metadata for the command of a request. c is nil for a client's request.
@@ -117,7 +120,7 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	r := &request{
 		s: s, ctx: &fasthttp.RequestCtx{}, params: []string{nodeUUID}, version: wire.Version{Minor: wire.MaxMinor},
 		id: job.RequestID, global: job.RequestID, user: job.User, userID: caller.UserID, who: s.creatorOf(job),
-		job: &jobCall{ctx: ctx, ticket: ticket, dryRun: job.Spec.DryRun},
+		job: &jobCall{ctx: ctx, ticket: ticket, dryRun: job.Spec.DryRun, returnsFree: job.Spec.ReturnsFreeNodes()},
 	}
 	defer func() {
 		if p := recover(); p != nil {
@@ -147,6 +150,9 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	refusal = &node.Error{Kind: node.Internal}
 	if cause, ok := errors.AsType[*node.Error](err); ok {
 		refusal.Kind, refusal.InTransition, refusal.Limit = cause.Kind, cause.InTransition, cause.Limit
+	}
+	if errors.Is(err, command.ErrOlderOwner) {
+		refusal.Err = command.ErrOlderOwner
 	}
 	status, refusal.Text = r.statusOf(err)
 	return status, refusal

@@ -149,6 +149,7 @@ func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) 
 	if err := authorizeSteps(f.r.who, n, slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps)); err != nil {
 		return loss.Loss{}, err
 	}
+	m.Returns = f.spec.ReturnsFreeNodes()
 	plan := f.r.s.cfg.Hardware.Plan(n, m)
 	if why := n.Refuses(m, &plan); why != "" {
 		return loss.Refused(n, why), nil

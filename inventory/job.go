@@ -61,6 +61,9 @@ type JobSpec struct {
 // UpdatesFirmware reports whether the job has the verb JobFirmware in the API.
 func (s *JobSpec) UpdatesFirmware() bool { return s.Verb == JobProvision && s.Target == JobFirmware }
 
+// ReturnsFreeNodes reports whether the job's manual cleaning may take an available node, which it then returns (F3).
+func (s *JobSpec) ReturnsFreeNodes() bool { return s.UpdatesFirmware() }
+
 // SetSelector stores the selector as it is shown, on one line, followed by its field terms in full (J5).
 func (s *JobSpec) SetSelector(shown, fieldTerms string) {
 	s.Selector = strings.ReplaceAll(shown, "\n", " ") + "\n" + fieldTerms
@@ -155,6 +158,8 @@ type JobTarget struct {
 	UUID, Name  string
 	ActiveSince *time.Time `json:",omitzero"`  // J6: the ProvisionUpdatedAt of an active node whose update was confirmed
 	InUseSince  *time.Time `json:",omitempty"` // J7: the ProvisionUpdatedAt of a machine in use that the job may lose
+
+	Free bool `json:",omitzero"` // F3: it was available when the job was created, and must be so afterwards
 
 	ChildrenInUse int `json:",omitempty"` // J7: how many other machines in use its request may stop
 }

@@ -16,14 +16,18 @@ func (p *Policy) AutoCleans(n *Node) bool {
 // startCleaning starts an automated or a manual cleaning.
 func (s *step) startCleaning(m SetProvision, f *PlannedFlow) error {
 	target := State("")
-	if f.Manual {
+	if f.Returns {
+		if err := s.event("manage", false, ""); err != nil {
+			return err
+		}
+	} else if f.Manual {
 		target = Manageable
 	}
 	if err := s.event(m.fsmEvent(), true, target); err != nil {
 		return err
 	}
 	s.noteAll(cleaning, f.Notes)
-	i := Intent{Verb: VerbClean, Steps: f.Steps, Manual: f.Manual, Runbook: f.Runbook}
+	i := Intent{Verb: VerbClean, Steps: f.Steps, Manual: f.Manual, Returns: f.Returns, Runbook: f.Runbook}
 	s.begin(i)
 	s.showStep(&i)
 	return nil

@@ -86,6 +86,9 @@ func (f *Facts) cautious(n *Node, m Msg) *Node {
 	if caution == AfterDoubt && !n.Unread {
 		n.Unread, n.Doubted = true, true
 	}
+	if caution == AfterDoubt {
+		n.forgetReturn()
+	}
 	if inFlow && !f.NoMachine {
 		c := &n.Check
 		c.Caution, c.InRamdisk, c.NewAgent = max(c.Caution, caution), c.InRamdisk || n.inRamdisk(), false

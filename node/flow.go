@@ -102,7 +102,7 @@ func (s *step) flowEnds() (Decision, error) {
 	n.Intent = nil
 	n.DriverInternalInfo = Without(n.DriverInternalInfo, leftInRamdisk, BMCTaskKey)
 	event := "done"
-	if n.ProvisionState == Cleaning && (i.Manual || n.Retired) {
+	if staysOut := i.Manual && !i.Returns || n.Retired; n.ProvisionState == Cleaning && staysOut {
 		event = "manage"
 	}
 	if n.ProvisionState.flow().console {

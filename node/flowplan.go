@@ -43,6 +43,7 @@ type PlannedFlow struct {
 
 	AgentAdds bool // the agent adds the steps to which it gives a priority
 	Manual    bool // cleaning: the request gave the steps
+	Returns   bool // manual cleaning: it takes an available node out, and returns it without another cleaning
 	Runbook   bool // automated cleaning: a runbook gave the steps
 	Switches  bool // the conductor switches the machine, even if it boots no agent
 	Follows   bool // it is the cleaning after a tear down, which is planned again when it begins

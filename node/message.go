@@ -116,6 +116,9 @@ type (
 
 		Installer *Installer `json:",omitempty"` // a deployment boots it instead of an agent
 
+		// Returns lets a manual cleaning take an available node, which is available again if it succeeds. Only jobs set it.
+		Returns bool `json:",omitempty"`
+
 		// ProtectsDisks keeps the request from an older owner, which would erase a protected disk or its partitions.
 		ProtectsDisks bool `json:",omitempty"`
 

@@ -191,6 +191,10 @@ type Intent struct {
 
 	CleaningFailure string `json:",omitzero"` // tear down: why the cleaning that follows must fail; see SetProvision
 
+	// Returns says that a manual cleaning has taken the node from available, and ends there. An older conductor drops it, and leaves the
+	// node manageable.
+	Returns bool `json:",omitzero"`
+
 	Inventoried bool `json:",omitzero"` // inspection: the agent's inventory is stored
 	Netboot     bool `json:",omitzero"` // the instance boots from the network, not from the disk
 	Media       bool `json:",omitzero"` // ramdisks boot from a virtual CD, not from the network

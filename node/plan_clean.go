@@ -111,6 +111,9 @@ func (p *planner) manualCleaning(m SetProvision) {
 	case !m.DisableRamdisk:
 		f.Steps = offAgain(p.n, f.Steps)
 	}
+	if p.n.TakesOut(m) {
+		p.planReturn(f)
+	}
 	p.cleanUpFirst(f)
 	p.useFirmware(f)
 }

@@ -10,7 +10,7 @@ import "fmt"
 func (n *Node) Refuses(m SetProvision, plan *FlowPlan) string {
 	v, inspection := verbs[m.Verb], plan.Flow(FlowInspect)
 	switch {
-	case !n.allows(v.Event) && n.Intent == nil:
+	case !n.allows(m) && n.Intent == nil:
 		return fmt.Sprintf("The action %q cannot be performed in state %q.", m.Verb, n.ProvisionState)
 	case n.Protected && v.Destroys:
 		return "The node is protected."
@@ -23,10 +23,10 @@ func (n *Node) Refuses(m SetProvision, plan *FlowPlan) string {
 	}
 }
 
-// allows reports whether a request may cause an event in the node's state.
-func (n *Node) allows(event string) bool {
-	_, legal := Next(n.ProvisionState, event)
-	return legal && !internalEvent(n.ProvisionState, event)
+// allows reports whether the node's state allows a request.
+func (n *Node) allows(m SetProvision) bool {
+	_, legal := Next(n.ProvisionState, m.fsmEvent())
+	return legal && !internalEvent(n.ProvisionState, m.fsmEvent()) || n.TakesOut(m)
 }
 
 // retiredFor reports whether a request would make a retired node available.

@@ -31,6 +31,7 @@ const (
 	ProblemBoot     ProblemKind = "boot"
 	ProblemImage    ProblemKind = "image"
 	ProblemPort     ProblemKind = "no port"
+	ProblemReserved ProblemKind = "reserved"
 	ProblemPassword ProblemKind = "rescue password"
 )
 
@@ -43,6 +44,7 @@ type wording struct {
 var (
 	plainly        = wording{Invalid, "%[2]s"}
 	unsupported    = wording{Unsupported, "%[2]s"}
+	conflict       = wording{Conflict, "%[2]s"}
 	defect         = wording{Internal, "%[2]s"}
 	badSteps       = wording{Invalid, "Node %s cannot run these steps: %s."}
 	badDeployInfo  = wording{Invalid, "Failed to validate deploy or power info for node %s. Error: %s"}

@@ -38,7 +38,7 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	if n.Maintenance && v.NoMaintenance {
 		return s.d, s.inMaintenance(op)
 	}
-	if !n.allows(v.Event) {
+	if !n.allows(m) {
 		if err := s.locked(op); err != nil {
 			return s.d, err
 		}
@@ -102,7 +102,7 @@ func (s *step) startVerb(m SetProvision, plan *FlowPlan) error {
 func (s *step) barred(m SetProvision) error {
 	op, n := m.MsgName(), s.n
 	switch event := m.fsmEvent(); {
-	case event == "deploy" && n.unreadAndAvailable(s.env.Facts):
+	case event != "manage" && n.unreadAndAvailable(s.env.Facts):
 		return s.unreadRefusal(op)
 	case n.retiredFor(m):
 		return refuse(op, n, Invalid, "Node %s is retired: wanted a node in service; unset retired first.", n.UUID)
@@ -158,7 +158,7 @@ func (s *step) mayFailAtOnce(m SetProvision) bool {
 	case "deploy":
 		return !n.Maintenance && !n.unreadAndAvailable(s.env.Facts) // L6
 	case "rebuild", "clean", "service":
-		return !n.Maintenance
+		return !n.Maintenance && !n.TakesOut(m)
 	case "provide":
 		return !n.Retired && (!n.Maintenance || s.env.Policy.ProvisionMaintenance)
 	case "delete", "adopt":

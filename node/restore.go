@@ -39,6 +39,7 @@ func (s *step) distrust(how string) (Decision, error) {
 	n.Unread, n.Overdue, n.SyncFails = true, nil, 0
 	n.Doubted, n.Check = false, Check{}
 	s.distrustAgent()
+	n.forgetReturn()
 	i := n.Intent
 	if i != nil && i.Released != nil {
 		i.Verb, i.Phase, i.Class, i.Released = i.Released.Verb, i.Released.Phase, i.Released.Class, nil

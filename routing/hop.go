@@ -149,7 +149,9 @@ func ownerError(owner string, q command.Request, refusal *node.Error) error {
 		return refusal
 	}
 	request := "this request"
-	if q.Meta.If.UUID != "" {
+	if m, ok := q.Msg.(node.SetProvision); ok && m.Returns {
+		request = "jobs for available nodes"
+	} else if q.Meta.If.UUID != "" {
 		request += " with If-Match"
 	}
 	return &node.Error{

@@ -76,7 +76,7 @@ func server(name string, state node.State, bmc string) *node.Node {
 func TestOddVersionsComeFirst(t *testing.T) {
 	c := NewCensus(drivers)
 	for i, bmc := range []string{"2.10", "2.10", "2.9", "2.9", "3.0"} {
-		c.Add(server(fmt.Sprint("n", i), []node.State{node.Active, node.Available}[i%2], bmc), true)
+		c.Add(server(fmt.Sprint("n", i), []node.State{node.Active, node.Enroll}[i%2], bmc), true)
 	}
 	c.Add(&node.Node{UUID: "u"}, true)
 	assert.Equal(t, "{[{ M bmc  5 [{3.0 1 n4 true 1 n4 1} {2.9 2 n[2-3] true 1 n2 1} {2.10 2 n[0-1] false 1 n0 1}]} "+

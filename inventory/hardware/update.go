@@ -85,6 +85,9 @@ func (u Update) Request(drivers node.Drivers, n *node.Node, target inventory.Job
 			why = cmp.Or(why, unconfirmed)
 		}
 	}
+	if target.Free && n.ProvisionState == node.Manageable {
+		why = cmp.Or(why, "it was available when the job was created, and has been taken out since; retry the job to update it as it is")
+	}
 	if why != "" {
 		return nil, &node.Error{Op: "firmware", Node: n.UUID, Kind: node.Conflict, Text: "Not updated: " + why + "."}
 	}
@@ -103,12 +106,14 @@ func obstacle(drivers node.Drivers, n *node.Node) string {
 		return "in use when it was enrolled; adopt it, or unset retired if it is free"
 	case n.Maintenance:
 		return "in maintenance; end that first"
-	case n.ProvisionState == node.Manageable || n.ProvisionState == node.Active:
+	case n.Reserved():
+		return "reserved for an instance; wait for its deployment, or remove its allocation or instance_uuid"
+	case n.ProvisionState == node.Manageable, n.ProvisionState == node.Available, n.ProvisionState == node.Active:
 		return ""
-	case n.ProvisionState == node.Available || n.ProvisionState == node.Enroll || n.ProvisionState == node.CleanFailed:
+	case n.ProvisionState == node.Enroll || n.ProvisionState == node.CleanFailed:
 		return `in state "` + string(n.ProvisionState) + `"; run "ferrite node provision manage" first`
 	default:
-		return `in state "` + string(n.ProvisionState) + `"; wanted manageable or active`
+		return `in state "` + string(n.ProvisionState) + `"; wanted available, manageable or active`
 	}
 }
 
@@ -120,7 +125,7 @@ func Admit(drivers node.Drivers, targets []inventory.JobTarget, confirmed bool, 
 		targets[i].ActiveSince = nil // a retry needs a confirmation of its own
 		n, why := find(t.UUID), "no such node"
 		if n != nil {
-			why = obstacle(drivers, n)
+			why, targets[i].Free = obstacle(drivers, n), n.ProvisionState == node.Available
 		}
 		switch {
 		case why != "" || n.ProvisionState != node.Active:
