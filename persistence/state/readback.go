@@ -50,6 +50,9 @@ func detach(v reflect.Value) bool {
 		if v.Type() == reflect.TypeFor[time.Time]() {
 			return v.Addr().Interface().(*time.Time).Location() == time.UTC
 		}
+		if v.Type() == reflect.TypeFor[node.ComponentList]() { // immutable, and printable
+			return true
+		}
 		return detachEach(v.NumField(), v.Field)
 	case reflect.Pointer:
 		if v.IsNil() {
