@@ -27,8 +27,20 @@ func (b *BMC) SetFRU(f FRU) {
 
 // FRUData encodes a board area and a product area (Platform Management FRU Information Storage Definition, sections 8, 11 and 12).
 func (h Hardware) FRUData() []byte {
+	return h.fruWith(fruArea([]byte{1, 0, 0}, h.Vendor, h.Model, "", "", h.Serial, "", ""))
+}
+
+// UnicodeFRUData is FRUData with a product area in German, whose texts have two bytes a character (section 13).
+func (h Hardware) UnicodeFRUData() []byte {
+	const german = 22
+	wide := func(text string) string {
+		return strings.Join(strings.Split(text[:min(len(text), 31)], ""), "\x00") + "\x00"
+	}
+	return h.fruWith(fruArea([]byte{1, 0, german}, wide(h.Vendor), wide(h.Model), "", "", wide(h.Serial), "", ""))
+}
+
+func (h Hardware) fruWith(product []byte) []byte {
 	board := fruArea([]byte{1, 0, 0, 0, 0, 0}, h.Vendor, "Mainboard", "MB-"+h.Serial, "", "")
-	product := fruArea([]byte{1, 0, 0}, h.Vendor, h.Model, "", "", h.Serial, "", "")
 	header := []byte{1, 0, 0, 1, byte(1 + len(board)/8), 0, 0}
 	return slices.Concat(header, []byte{-sum(header)}, board, product)
 }

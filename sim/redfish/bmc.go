@@ -55,6 +55,7 @@ type BMC struct {
 	volumes, subscriptions              []object
 	tasks                               []*task
 	biosVersion, bmcVersion, nicVersion string
+	partVersions                        []string // of a GPU server, like partKinds
 }
 
 // Stats are the counters of a BMC.

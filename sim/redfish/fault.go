@@ -59,6 +59,8 @@ const (
 	UpdateIgnored    Fault = "update-ignored"
 	WritesInBoot     Fault = "writes-in-boot"
 	SecondHand       Fault = "second-hand"
+	NamelessSystem   Fault = "nameless-system"
+	NoFirmwareList   Fault = "no-firmware-list"
 
 	// BMCs whose changes are not done when they are accepted, and that show less than there is.
 	SlowPower    Fault = "slow-power"
@@ -124,6 +126,8 @@ var faults = map[Fault]string{
 	UpdateIgnored:    "completes each firmware update and installs nothing",
 	WritesInBoot:     "completes a firmware update at once, and writes the image in the next boot without a task",
 	SecondHand:       "Dell only: controller in HBA mode, a foreign and two non-RAID drives, PXE on the second card, LLDP only in Dell's form",
+	NamelessSystem:   "has vendor, model and serial number only in its chassis",
+	NoFirmwareList:   "answers 500 for the firmware inventory of a GPU server",
 
 	SlowPower:    "shows PoweringOn or PoweringOff for 4 s, and drops a power on meanwhile",
 	HungShutdown: "stays PoweringOff after a graceful shutdown, until the power is forced off",

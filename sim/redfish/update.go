@@ -43,6 +43,8 @@ func (c *call) install(name string) answer {
 		installed = &c.bmcVersion
 	} else if strings.HasPrefix(name, "nic") {
 		installed = &c.nicVersion
+	} else if part := c.partVersion(name); part != nil {
+		installed = part
 	}
 	install := func() { *installed = version }
 	idle := func(messages ...object) answer { return c.start(&task{apply: func() {}, messages: messages}, false) }
