@@ -4,12 +4,17 @@
 package ipmi
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
+	"unicode/utf16"
 
 	"github.com/bougou/go-ipmi/pkg/command/app"
 	"github.com/bougou/go-ipmi/pkg/command/storage"
@@ -18,6 +23,7 @@ import (
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/internal/placeholder"
+	"ferrite/internal/prose"
 	"ferrite/node"
 )
 
@@ -27,6 +33,9 @@ const (
 
 	fruUnit  = 8  // bytes; of offsets and lengths, and the smallest read
 	fruChunk = 32 // bytes in the first read; a BMC may want fewer
+
+	fruPlainText = 3  // type code of a text in its area's language
+	fruEnglish   = 25 // language code, beside 0
 )
 
 var errDamagedFRU = errors.New("its content is empty or damaged")
@@ -86,9 +95,9 @@ func readFRU(chunk int, ask asker) (p node.Nameplate, _ error) {
 	var product types.FRUProductInfoArea
 	switch err = r.area(header.ProductOffset8B, &product); {
 	case err == nil:
-		p.Vendor = fruText(product.ManufacturerTypeLength, product.Manufacturer)
-		p.Model = cmp.Or(fruText(product.NameTypeLength, product.Name), fruText(product.PartModelTypeLength, product.PartModel))
-		p.Serial = fruText(product.SerialNumberTypeLength, product.SerialNumber)
+		p.Vendor = fruText(product.LanguageCode, product.ManufacturerTypeLength, product.Manufacturer)
+		p.Model = cmp.Or(fruText(product.LanguageCode, product.NameTypeLength, product.Name), fruText(product.LanguageCode, product.PartModelTypeLength, product.PartModel))
+		p.Serial = fruText(product.LanguageCode, product.SerialNumberTypeLength, product.SerialNumber)
 	case !errors.Is(err, errDamagedFRU):
 		return p, err
 	}
@@ -98,9 +107,9 @@ func readFRU(chunk int, ask asker) (p node.Nameplate, _ error) {
 	var board types.FRUBoardInfoArea
 	if err = r.area(header.BoardOffset8B, &board); err == nil {
 		p.Board = p.Model == "" || p.Serial == ""
-		p.Vendor = cmp.Or(p.Vendor, fruText(board.ManufacturerTypeLength, board.Manufacturer))
-		p.Model = cmp.Or(p.Model, fruText(board.ProductNameTypeLength, board.ProductName), fruText(board.PartNumberTypeLength, board.PartNumber))
-		p.Serial = cmp.Or(p.Serial, fruText(board.SerialNumberTypeLength, board.SerialNumber))
+		p.Vendor = cmp.Or(p.Vendor, fruText(board.LanguageCode, board.ManufacturerTypeLength, board.Manufacturer))
+		p.Model = cmp.Or(p.Model, fruText(board.LanguageCode, board.ProductNameTypeLength, board.ProductName), fruText(board.LanguageCode, board.PartNumberTypeLength, board.PartNumber))
+		p.Serial = cmp.Or(p.Serial, fruText(board.LanguageCode, board.SerialNumberTypeLength, board.SerialNumber))
 	}
 	if p.Model+p.Serial == "" {
 		return p, cmp.Or(err, errDamagedFRU)
@@ -161,10 +170,27 @@ func unpackFRU(data []byte, into response) error {
 	return nil
 }
 
-// fruText decodes a field as ipmitool does. go-ipmi swaps the digits of BCD.
-func fruText(form types.TypeLength, raw []byte) string {
+// fruText decodes a field as ipmitool does, except for Unicode. go-ipmi swaps the digits of BCD.
+func fruText(language uint8, form types.TypeLength, raw []byte) string {
 	if form.TypeCode() == 0 {
 		return placeholder.Drop(hex.EncodeToString(raw))
 	}
+	if form.TypeCode() == fruPlainText && isUnicode(language, raw) {
+		units := make([]uint16, len(raw)/2)
+		for i := range units {
+			units[i] = binary.LittleEndian.Uint16(raw[2*i:])
+		}
+		text, _, _ := strings.Cut(string(utf16.Decode(units)), "\x00")
+		return placeholder.Drop(prose.Printable(text))
+	}
 	return placeholder.Drop(decodeText(form.TypeCode(), len(raw), raw))
+}
+
+// isUnicode reports whether a text has two bytes a character, as in all languages but English (FRU specification, section 13). Serial
+// numbers are English in any area, and some makers set a language and write ASCII, so a text that reads as ASCII is taken for that.
+func isUnicode(language uint8, raw []byte) bool {
+	if english := language == 0 || language == fruEnglish; english || len(raw)%2 != 0 {
+		return false
+	}
+	return slices.ContainsFunc(bytes.TrimRight(raw, "\x00"), func(b byte) bool { return b < ' ' || b > '~' })
 }

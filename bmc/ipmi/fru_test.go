@@ -37,6 +37,7 @@ func TestNoFRUFailsOrHoldsUpAVerification(t *testing.T) {
 		"wrong checksum": {sim.FRU{Data: flipped}, "MB-S123"},
 		"cut off":        {sim.FRU{Data: good[:len(good)-9]}, "MB-S123"},
 		"placeholder":    {sim.FRU{Data: sim.Hardware{Serial: "0123456789"}.FRUData()}, "MB-0123456789"},
+		"unicode":        {sim.FRU{Data: acme.UnicodeFRUData()}, "S123"},
 		"none":           {},
 		"erased":         {fru: sim.FRU{Data: bytes.Repeat([]byte{0xff}, 256)}},
 		"zeros":          {fru: sim.FRU{Data: make([]byte, 256)}},
