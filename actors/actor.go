@@ -218,7 +218,7 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 // activate loads the node and resumes what a former owner left open (S3).
 func (a *nodeActor) activate(c actor.Context) {
 	a.reload()
-	if a.n != nil && a.n.Hardware == nil {
+	if a.n != nil && maySummarizeMore(a.n) {
 		a.f.unsummarized.add(a.uuid)
 	}
 	if !a.guest && a.n != nil && a.f.cfg.Wanted(a.n) && (a.n.Intent != nil || a.n.TargetPowerState != "" || a.n.ProvisionState.Unstable() || a.f.abandoned(a.n) || a.f.outdated(a.n)) {

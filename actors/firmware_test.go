@@ -66,6 +66,17 @@ func TestTheSummaryOfAnOlderVersionsNodeIsRestored(t *testing.T) {
 	assert.Equal(t, &node.Summary{CPUs: 8, Firmware: []node.FirmwareVersion{{Component: "bmc", Version: "7"}}}, n.Hardware)
 	assert.Equal(t, old.Outer, n.Outer) // P7
 
+	// An older conductor that writes a node drops the components from its summary.
+	old = n.Clone()
+	old.UUID, old.Owner = "7d0c9a3e-5b1f-4c62-9e84-2a6f0b3d1c58", node.Owner{Name: "older", Epoch: 1}
+	firmware := &inventory.Firmware{UUID: old.UUID}
+	firmware.SetInventory(node.FirmwareInventory{Components: []node.Component{{Name: "gpu", Version: "9"}}}, old.CreatedAt)
+	_, err = w.store.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key(persistence.KindNode)}}, Put: []persistence.Put{
+		{Key: key(persistence.KindNode), Value: old}, {Key: key(persistence.KindFirmware), Value: firmware},
+	}})
+	require.NoError(t, err)
+	w.wait(old.UUID, "its components", func(n *node.Node) bool { return n.Summary().Complete() })
+
 	_, err = w.do(old.UUID, node.RecordHardware{Base: n.Outer - 1})
 	assert.ErrorContains(t, err, "changed while its hardware was read")
 }

@@ -83,6 +83,9 @@ func (f *Fleet) readHardware(ctx context.Context, n *node.Node) (l *node.Learned
 	if d := f.driver(n, "firmware"); err == nil && d != nil && d.Firmware != nil {
 		l.Firmware, err = d.Firmware.FirmwareComponents(ctx, n)
 	}
+	if err == nil && d.Inventory != nil {
+		l.Inventory, err = d.Inventory.FirmwareInventory(ctx, n)
+	}
 	return l, err
 }
 
@@ -109,22 +112,36 @@ func (f *Fleet) restoreSummaries(ctx context.Context) {
 	}
 }
 
+// maySummarizeMore reports whether an older conductor may have left a node without its summary, or without the components in it.
+func maySummarizeMore(n *node.Node) bool { return n.Summary().ReadAt.IsZero() }
+
+// lacksSummary reports whether the node's records hold what its summary lacks.
+func lacksSummary(store persistence.Store, n *node.Node) bool {
+	if !maySummarizeMore(n) {
+		return false
+	}
+	firmware, stored := persistence.One[inventory.Firmware](store, n.UUID)
+	if n.Hardware != nil {
+		return stored && !firmware.InventoryReadAt.IsZero()
+	}
+	if !stored {
+		_, stored = store.Get(persistence.Key{Kind: persistence.KindInventory, ID: n.UUID})
+	}
+	return stored
+}
+
 // restoreSummary returns false if it must be tried again.
 func (f *Fleet) restoreSummary(ctx context.Context, uuid string) bool {
-	stored := func(kind persistence.Kind) bool {
-		_, ok := f.cfg.Store.Get(persistence.Key{Kind: kind, ID: uuid})
-		return ok
-	}
 	n, ok := f.cfg.Store.Node(uuid)
 	switch {
-	case !ok || n.Hardware != nil || n.Quarantined != "" || !f.cfg.Wanted(n):
+	case !ok || n.Quarantined != "" || !f.cfg.Wanted(n):
+		return true
+	case !lacksSummary(f.cfg.Store, n):
 		return true
 	case n.Intent != nil || n.Paused != nil:
 		return false
 	case n.ConsoleWanted && n.Owner.Incarnation != f.cfg.Self.Incarnation: // N4: this write's claim would hide that the console is lost
 		return false
-	case !stored(persistence.KindFirmware) && !stored(persistence.KindInventory):
-		return true
 	}
 	_, err := f.Do(ctx, uuid, node.Meta{Rank: node.RankBulk}, node.RecordHardware{Base: n.Outer})
 	if err != nil {

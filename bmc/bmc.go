@@ -252,7 +252,8 @@ type Driver struct {
 	SecureBoot SecureBoot
 	BIOS       BIOS
 	Firmware   Firmware
-	Nameplate  Nameplate // of the power interface
+	Nameplate  Nameplate         // of the power interface
+	Inventory  FirmwareInventory // likewise
 
 	// Validate checks driver_info without talking to the BMC; nil = any will do. The error is *node.Error of kind Invalid.
 	Validate func(n *node.Node) error

@@ -60,6 +60,11 @@ type Firmware interface {
 	FirmwareComponents(ctx context.Context, n *node.Node) ([]node.FirmwareComponent, error)
 }
 
+// FirmwareInventory reads all firmware that a BMC lists. What fails after the BMC's first answer is no error: Missing says what it is.
+type FirmwareInventory interface {
+	FirmwareInventory(ctx context.Context, n *node.Node) (*node.FirmwareInventory, error)
+}
+
 // Nameplate reads what a machine is, without a boot.
 type Nameplate interface {
 	Nameplate(ctx context.Context, n *node.Node) (*node.Nameplate, error)

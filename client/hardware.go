@@ -22,10 +22,16 @@ type Hardware struct {
 	Disks        []Disk        `json:"disks"`
 	NICs         []NIC         `json:"nics"`
 	Accelerators []Accelerator `json:"accelerators"`
-	Firmware     []Firmware    `json:"firmware"`
-	Missing      []string      `json:"missing"` // what could not be read, and why
+	Firmware     []Firmware    `json:"firmware"`   // BIOS, BMC and network adapters
+	Components   []Component   `json:"components"` // those, and all others that have firmware
+	Unknown      []string      `json:"unknown"`    // the lists that may lack something: disks, nics, accelerators, components
+	Missing      []string      `json:"missing"`    // what could not be read, and why
 	InspectedAt  time.Time     `json:"inspected_at,omitzero"`
 	ReadAt       time.Time     `json:"read_at,omitzero"` // when the BMC last reported the model
+
+	BoardID        string    `json:"board_id"`
+	PartNumber     string    `json:"part_number"`
+	FirmwareReadAt time.Time `json:"firmware_read_at,omitzero"` // when the BMC last reported its firmware inventory
 }
 
 // Disk is a drive of a machine.
@@ -64,10 +70,22 @@ type Firmware struct {
 	Device    string `json:"device"` // model of a network adapter
 }
 
+// Component is a part of a machine that has firmware. An empty text is unknown.
+type Component struct {
+	Name     string `json:"name"`  // for selectors and updates
+	Label    string `json:"label"` // the BMC's own name, or the model of a network adapter
+	Version  string `json:"version"`
+	Pending  string `json:"pending"`   // a version that waits to be activated
+	ReadOnly bool   `json:"read_only"` // the BMC says that it cannot update it
+	Stale    bool   `json:"stale"`     // the last reading did not show it
+	URI      string `json:"uri"`       // in the BMC's firmware inventory
+}
+
 // FirmwareReport is the firmware of many nodes. Groups with several versions come first.
 type FirmwareReport struct {
-	Groups  []FirmwareGroup `json:"groups"`
-	Unknown NodeRange       `json:"unknown"` // nodes without any known version
+	Groups     []FirmwareGroup `json:"groups"`
+	Unknown    NodeRange       `json:"unknown"`    // nodes without any known version
+	Incomplete NodeRange       `json:"incomplete"` // other nodes, whose BMC has a firmware inventory that was not read in full
 }
 
 // FirmwareGroup is one component of one model. Its odd versions come first, the rarest at the top.
@@ -78,6 +96,7 @@ type FirmwareGroup struct {
 	Device    string            `json:"device"`    // model of a network adapter
 	Count     int               `json:"count"`
 	Versions  []FirmwareVersion `json:"versions"`
+	ReadOnly  bool              `json:"read_only,omitempty"` // all BMCs say that they cannot update it
 }
 
 // FirmwareVersion is the nodes of a group that run one version.

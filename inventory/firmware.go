@@ -75,12 +75,16 @@ func (x *Firmware) SetNameplate(p node.Nameplate, now time.Time) {
 	if p.Model+p.Serial == "" && old.Model+old.Serial != "" {
 		p.Vendor, p.Model, p.Serial, p.Board = old.Vendor, old.Model, old.Serial, old.Board
 	}
-	if p.Serial == old.Serial { // another machine has another board
+	if !differ(p.Serial, old.Serial) && !differ(p.Model, old.Model) {
+		p.Vendor, p.Model, p.Serial = cmp.Or(p.Vendor, old.Vendor), cmp.Or(p.Model, old.Model), cmp.Or(p.Serial, old.Serial)
 		p.BoardID, p.PartNumber = cmp.Or(p.BoardID, old.BoardID), cmp.Or(p.PartNumber, old.PartNumber)
 	}
 	p.CPUs, p.MemoryMB = cmp.Or(p.CPUs, old.CPUs), cmp.Or(p.MemoryMB, old.MemoryMB)
 	x.Nameplate, x.ReadAt = p, now
 }
+
+// differ reports whether two texts are known and different.
+func differ(a, b string) bool { return a != "" && b != "" && a != b }
 
 func (c FirmwareComponent) with(r node.FirmwareComponent) FirmwareComponent {
 	c.InitialVersion, c.CurrentVersion = cmp.Or(c.InitialVersion, r.Version), cmp.Or(r.Version, c.CurrentVersion)

@@ -13,7 +13,7 @@ import (
 	"ferrite/node"
 )
 
-// Bounds of a stored firmware inventory, in bytes. With maxComponents, they keep the record under 100 KB.
+// Bounds of a stored firmware inventory, in bytes. With maxComponents, they keep the record small.
 const (
 	maxComponentText = 80
 	maxComponentURI  = 256
@@ -24,10 +24,13 @@ const (
 // SetInventory stores a reading of the firmware inventory. A component that it lacks keeps its version and becomes stale. It is dropped
 // only if it is stale already and a complete reading of a running machine does not list it.
 func (x *Firmware) SetInventory(read node.FirmwareInventory, now time.Time) {
-	old, all := x.Inventory, map[string]node.Component{}
+	old, all, versions := x.Inventory, map[string]node.Component{}, map[string]string{}
+	if len(read.Components) == 0 && len(old.Components) > 0 {
+		read.Missing = cmp.Or(read.Missing, "firmware inventory: the BMC lists nothing")
+	}
 	complete := read.Missing == "" && !read.Off && len(read.Components) > 0
 	for _, c := range old.Components {
-		if !c.Stale || !complete {
+		if versions[c.Name] = c.Version; !c.Stale || !complete {
 			c.Stale = true
 			all[c.Name] = c
 		}
@@ -37,7 +40,7 @@ func (x *Firmware) SetInventory(read node.FirmwareInventory, now time.Time) {
 			continue
 		}
 		c = storable(c)
-		if earlier := all[c.Name].Version; c.Version == "" && earlier != "" {
+		if earlier := versions[c.Name]; c.Version == "" && earlier != "" {
 			c.Version, c.Stale = earlier, true
 		}
 		all[c.Name] = c

@@ -11,7 +11,7 @@ import (
 // Nameplate is what a BMC reports about its machine without a boot. A zero field is unknown.
 type Nameplate struct {
 	Vendor, Model, Serial string
-	BoardID, PartNumber   string `json:",omitzero"` // of the mainboard; they tell apart machines with a generic Model
+	BoardID, PartNumber   string `json:",omitzero"` // they distinguish machines with a generic Model; one model may have several part numbers
 	CPUs, MemoryMB        int
 	BMCVersion            string // from a driver without a firmware interface
 	Board                 bool   // the machine has no name of its own, so these are the mainboard's

@@ -102,7 +102,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime,
 			},
 			Validate: d.validate, Power: d, Poller: d, Boot: d, Identity: d, Nameplate: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
-			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, Firmware: d, Steps: d, Follower: d, Watcher: d, Passthru: d,
+			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, Firmware: d, Inventory: d, Steps: d, Follower: d, Watcher: d, Passthru: d,
 		}
 		if c.cfg.VerifyClock {
 			all[name].Caps.VerifySteps = []node.StepSpec{{Interface: "management", Step: "verify_bmc_clock", Priority: 1}}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/survey"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
@@ -30,17 +31,30 @@ func (m *machine) forSurvey() survey.Machine {
 // Sensors reads the sensors of all the machine's chassis, and its drives.
 func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error) {
 	return query(ctx, d, n, "get sensors", func(m *machine) (node.Sensors, error) {
-		limit := m.cfg.SensorTime
-		if m.by.Request == nil { // No user waits.
-			limit *= backgroundFactor
-		}
-		return survey.Sensors(m.hasty().forSurvey(), limit)
+		return survey.Sensors(m.hasty().forSurvey(), d.surveyTime(m.by))
 	})
 }
 
-// Nameplate needs only the system's own resource.
+// surveyTime is how long a reading of many resources may take.
+func (d driver) surveyTime(by engine.Caller) time.Duration {
+	if by.Request == nil { // No user waits.
+		return d.cfg.SensorTime * backgroundFactor
+	}
+	return d.cfg.SensorTime
+}
+
+// FirmwareInventory reads all firmware that the BMC lists, one request at a time. It pauses when the BMC asks for that.
+func (d driver) FirmwareInventory(ctx context.Context, n *node.Node) (*node.FirmwareInventory, error) {
+	return query(ctx, d, n, "get firmware inventory", func(m *machine) (*node.FirmwareInventory, error) {
+		return survey.Firmware(m.hasty().forSurvey(), n.Summary(), d.surveyTime(m.by)), nil
+	})
+}
+
+// Nameplate reads what the machine is.
 func (d driver) Nameplate(ctx context.Context, n *node.Node) (*node.Nameplate, error) {
-	return query(ctx, d, n, "get system", func(m *machine) (*node.Nameplate, error) { return survey.Nameplate(m.system), nil })
+	return query(ctx, d, n, "get system", func(m *machine) (*node.Nameplate, error) {
+		return survey.Nameplate(m.hasty().forSurvey(), d.surveyTime(m.by)), nil
+	})
 }
 
 // inspect reads the inventory from the BMC. It fails without the properties that scheduling needs.

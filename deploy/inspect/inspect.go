@@ -120,6 +120,7 @@ func (r *run) store() error {
 	if room < 0 {
 		return fmt.Errorf("the inventory has %d bytes: wanted at most %d", maxStored-room, maxStored)
 	}
+	r.plugin = (&inventory.Hardware{Inventory: r.inventory, PluginData: r.plugin}).WithEarlierParts(r.previous)
 	sizes, kept := map[string]int{}, map[string]any{}
 	for key, v := range r.plugin {
 		sizes[key] = size(key) + size(v) + 2

@@ -5,6 +5,7 @@ package hardware
 
 import (
 	"cmp"
+	"hash/maphash"
 	"slices"
 	"strings"
 
@@ -15,8 +16,9 @@ import (
 
 // Report is the firmware of many nodes. Groups with several versions come first.
 type Report struct {
-	Groups  []Group   `json:"groups"`
-	Unknown NodeRange `json:"unknown"` // nodes without any known version
+	Groups     []Group   `json:"groups"`
+	Unknown    NodeRange `json:"unknown"`    // nodes without any known version
+	Incomplete NodeRange `json:"incomplete"` // other nodes, whose BMC has a firmware inventory that was not read in full
 }
 
 // Group is one component of one model. Its odd versions come first, the rarest at the top.
@@ -27,6 +29,7 @@ type Group struct {
 	Device    string    `json:"device"`    // model of a network adapter
 	Count     int       `json:"count"`
 	Versions  []Version `json:"versions"`
+	ReadOnly  bool      `json:"read_only,omitempty"` // all BMCs say that they cannot update it
 }
 
 // Version is the nodes of a group that run one version.
@@ -48,61 +51,73 @@ type NodeRange struct {
 
 // Census collects the firmware versions of nodes by model and component.
 type Census struct {
-	drivers node.Drivers
-	groups  map[groupKey]*tally
-	unknown []*node.Node
+	drivers    node.Drivers
+	groups     map[groupKey]*tally
+	unknown    []*node.Node
+	incomplete []*node.Node
+	ranges     map[uint64]Version // by a hash of their nodes, since most components of a model divide its nodes alike
+	seed       maphash.Seed
 }
 
 type groupKey struct{ vendor, model, kind, device string }
 
 type tally struct {
-	component string
-	count     int
-	last      *node.Node // a node with two adapters of one model counts once
-	byVersion map[string][]*node.Node
+	component  string
+	count      int
+	changeable bool       // on some node it is not read-only
+	last       *node.Node // a node with two adapters of one model counts once
+	byVersion  map[string][]*node.Node
 }
 
 // NewCensus returns an empty census.
 func NewCensus(drivers node.Drivers) *Census {
-	return &Census{drivers: drivers, groups: map[groupKey]*tally{}}
+	return &Census{drivers: drivers, groups: map[groupKey]*tally{}, ranges: map[uint64]Version{}, seed: maphash.MakeSeed()}
 }
 
 // Add counts a node. withModel is false if the reader may not see its inventory.
 func (c *Census) Add(n *node.Node, withModel bool) {
 	s := n.Summary()
-	if len(s.Firmware) == 0 {
-		c.unknown = append(c.unknown, n)
-	}
-	for _, f := range s.Firmware {
-		key := groupKey{kind: f.Component, device: f.Device}
+	known := false
+	for f := range s.Components() {
+		if f.Version == "" {
+			continue
+		}
+		known = true
+		key := groupKey{kind: f.Name, device: f.Label}
 		if withModel {
 			key.vendor, key.model = s.Vendor, s.Model
 		}
-		if node.IsNIC(f.Component) { // its ID is often a serial number
+		if node.IsNIC(f.Name) { // its ID is often a serial number
 			key.kind = node.AnyNIC
 		}
 		t := c.groups[key]
 		if t == nil {
-			t = &tally{component: f.Component, byVersion: map[string][]*node.Node{}}
+			t = &tally{component: f.Name, byVersion: map[string][]*node.Node{}}
 			c.groups[key] = t
 		}
-		if t.component != f.Component {
+		if t.component != f.Name {
 			t.component = key.kind
 		}
 		if t.last != n {
 			t.last, t.count = n, t.count+1
 		}
 		t.byVersion[f.Version] = append(t.byVersion[f.Version], n)
+		t.changeable = t.changeable || !f.ReadOnly
+	}
+	if !known {
+		c.unknown = append(c.unknown, n)
+	} else if s.Partial {
+		c.incomplete = append(c.incomplete, n)
 	}
 }
 
 // Report ends the census.
 func (c *Census) Report() Report {
-	r := Report{Groups: []Group{}, Unknown: NodeRange{len(c.unknown), fold(c.unknown)}}
+	r := Report{Groups: []Group{}, Unknown: NodeRange{len(c.unknown), fold(c.unknown)}, Incomplete: NodeRange{len(c.incomplete), fold(c.incomplete)}}
 	for key, t := range c.groups {
-		g := Group{Vendor: key.vendor, Model: key.model, Component: t.component, Device: key.device, Count: t.count}
+		g := Group{Vendor: key.vendor, Model: key.model, Component: t.component, Device: key.device, Count: t.count, ReadOnly: !t.changeable}
 		for version, nodes := range t.byVersion {
-			g.Versions = append(g.Versions, c.version(version, slices.Compact(nodes)))
+			g.Versions = append(g.Versions, c.sharedVersion(version, slices.Compact(nodes)))
 		}
 		slices.SortFunc(g.Versions, func(a, b Version) int { return strings.Compare(a.Version, b.Version) })
 		slices.SortStableFunc(g.Versions, rarerOrOlder)
@@ -121,6 +136,22 @@ func rarerOrOlder(a, b Version) int {
 		return int(order)
 	}
 	return a.Count - b.Count
+}
+
+// sharedVersion is version, computed once for each set of nodes.
+func (c *Census) sharedVersion(version string, nodes []*node.Node) Version {
+	var h maphash.Hash
+	h.SetSeed(c.seed)
+	for _, n := range nodes {
+		maphash.WriteComparable(&h, n)
+	}
+	v, found := c.ranges[h.Sum64()]
+	if !found {
+		v = c.version(version, nodes)
+		c.ranges[h.Sum64()] = v
+	}
+	v.Version = version
+	return v
 }
 
 func (c *Census) version(version string, nodes []*node.Node) Version {

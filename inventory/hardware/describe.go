@@ -5,6 +5,7 @@ package hardware
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -28,10 +29,16 @@ type Description struct {
 	Disks        []Disk        `json:"disks"`
 	NICs         []NIC         `json:"nics"`
 	Accelerators []Accelerator `json:"accelerators"`
-	Firmware     []Firmware    `json:"firmware"`
-	Missing      []string      `json:"missing"` // what could not be read, and why
+	Firmware     []Firmware    `json:"firmware"`   // BIOS, BMC and network adapters
+	Components   []Component   `json:"components"` // those, and all others that have firmware
+	Unknown      []string      `json:"unknown"`    // the lists that may lack something: disks, nics, accelerators, components
+	Missing      []string      `json:"missing"`    // what could not be read, and why
 	InspectedAt  time.Time     `json:"inspected_at,omitzero"`
 	ReadAt       time.Time     `json:"read_at,omitzero"` // when the BMC last reported the model
+
+	BoardID        string    `json:"board_id"`
+	PartNumber     string    `json:"part_number"`
+	FirmwareReadAt time.Time `json:"firmware_read_at,omitzero"` // when the BMC last reported its firmware inventory
 }
 
 // Disk is a drive of a machine.
@@ -77,16 +84,27 @@ func Describe(n *node.Node, h *inventory.Hardware, f *inventory.Firmware, ports 
 	d := Description{
 		Vendor: s.Vendor, Model: s.Model, Serial: s.Serial, CPUs: s.CPUs, MemoryMB: s.MemoryMB,
 		CPUModel: label(h.Inventory, "cpu", "model_name"), Architecture: text(h.Inventory, "cpu", "architecture"),
-		Disks: disks(h), NICs: nics(h, ports), Accelerators: accelerators(n, h), Firmware: []Firmware{}, Missing: []string{},
-		InspectedAt: h.CreatedAt, ReadAt: f.ReadAt,
+		Disks: disks(h.Best(inventory.PartDisks)), NICs: nics(h.Best(inventory.PartNICs), ports), Accelerators: accelerators(n, h.Best(inventory.PartAccelerators)),
+		Firmware: []Firmware{}, Components: components(h, f), Unknown: []string{}, Missing: []string{},
+		InspectedAt: h.CreatedAt, ReadAt: f.ReadAt, FirmwareReadAt: f.InventoryReadAt, BoardID: s.BoardID, PartNumber: s.PartNumber,
 	}
 	for _, v := range versions(h, f) {
 		d.Firmware = append(d.Firmware, Firmware(v))
 	}
-	for _, item := range slices.Concat([]any{f.Nameplate.Missing}, list(h.PluginData, "missing")) {
+	for _, item := range slices.Concat([]any{f.Nameplate.Missing, f.Inventory.Missing}, list(h.PluginData, "missing")) {
 		if why, _ := item.(string); why != "" {
 			d.Missing = append(d.Missing, node.MaskURLs(why))
 		}
+	}
+	for _, part := range []inventory.Part{inventory.PartDisks, inventory.PartNICs, inventory.PartAccelerators} {
+		if best := h.Best(part); best != h {
+			d.Missing = append(d.Missing, fmt.Sprintf("%s: the last inspection could not list them, so they are from that of %s", part, best.CreatedAt.Format(time.DateOnly)))
+		} else if !h.Lists(part) {
+			d.Unknown = append(d.Unknown, string(part))
+		}
+	}
+	if !s.Complete() {
+		d.Unknown = append(d.Unknown, "components")
 	}
 	return d
 }
@@ -139,33 +157,4 @@ func nics(h *inventory.Hardware, ports []*inventory.Port) []NIC {
 func (c *NIC) connect(facts any) bool {
 	c.Switch, c.SwitchPort = cmp.Or(text(facts, "switch_system_name"), text(facts, "switch_chassis_id")), text(facts, "switch_port_id")
 	return c.Switch+c.SwitchPort != ""
-}
-
-const nvidia = "10de"
-
-var pciVendors = map[string]string{nvidia: "NVIDIA", "1002": "AMD", "8086": "Intel", "10ee": "Xilinx", "1da3": "Habana Labs"}
-
-// accelerators are the PCI devices of a fitting class, and those that the hook of that name has put into the node's properties.
-func accelerators(n *node.Node, h *inventory.Hardware) []Accelerator {
-	hex := func(v any, key string) string { return strings.TrimPrefix(strings.ToLower(text(v, key)), "0x") }
-	models := map[string]string{}
-	for _, x := range list(n.Properties, "accelerators") {
-		models[hex(x, "vendor_id")+":"+hex(x, "device_id")] = cmp.Or(text(x, "device_info"), text(x, "type"))
-	}
-	all := []Accelerator{}
-	for _, x := range slices.Concat(list(h.Inventory, "pci_devices"), list(h.PluginData, "pci_devices")) {
-		vendor := hex(x, "vendor_id")
-		id := vendor + ":" + hex(x, "product_id")
-		if model, known := models[id]; known || accelerates(hex(x, "class"), vendor) {
-			all = append(all, Accelerator{Vendor: pciVendors[vendor], Model: model, PCIID: id, PCIAddress: text(x, "bus")})
-		}
-	}
-	return all
-}
-
-// accelerates judges by the PCI class. Every server has a VGA controller for its console, so only NVIDIA's count.
-func accelerates(class, vendor string) bool {
-	const vga, threeD, otherDisplay, coprocessor, processing = "0300", "0302", "0380", "0b40", "1200"
-	class = class[:min(len(class), 4)]
-	return slices.Contains([]string{threeD, otherDisplay, coprocessor, processing}, class) || class == vga && vendor == nvidia
 }

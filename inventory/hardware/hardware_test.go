@@ -38,6 +38,7 @@ func TestAnAgentsInventoryIsDescribed(t *testing.T) {
 		NICs:         []NIC{{Name: "a", Switch: "s1", SwitchPort: "p1"}, {Name: "b", MAC: "aa", Switch: "s2", SwitchPort: "p2"}, {Name: "c", Switch: "s3"}},
 		Accelerators: []Accelerator{{Vendor: "NVIDIA", PCIID: "10de:2330"}},
 		Firmware:     []Firmware{{Component: "bios", Version: "2.1"}},
+		Components:   []Component{{Name: "bios", Version: "2.1"}}, Unknown: []string{"components"},
 	}, d)
 
 	f := &inventory.Firmware{Nameplate: node.Nameplate{Serial: "BMC"}, Components: []inventory.FirmwareComponent{{Component: "bios", CurrentVersion: "2.2"}}}
@@ -79,8 +80,8 @@ func TestOddVersionsComeFirst(t *testing.T) {
 		c.Add(server(fmt.Sprint("n", i), []node.State{node.Active, node.Enroll}[i%2], bmc), true)
 	}
 	c.Add(&node.Node{UUID: "u"}, true)
-	assert.Equal(t, "{[{ M bmc  5 [{3.0 1 n4 true 1 n4 1} {2.9 2 n[2-3] true 1 n2 1} {2.10 2 n[0-1] false 1 n0 1}]} "+
-		"{ M bios  5 [{1 5 n[0-4] false 3 n[0,2,4] 3}]} { M nic  5 [{5 5 n[0-4] false 3 n[0,2,4] 3}]}] {1 u}}", fmt.Sprint(c.Report()))
+	assert.Equal(t, "{[{ M bmc  5 [{3.0 1 n4 true 1 n4 1} {2.9 2 n[2-3] true 1 n2 1} {2.10 2 n[0-1] false 1 n0 1}] false} "+
+		"{ M bios  5 [{1 5 n[0-4] false 3 n[0,2,4] 3}] false} { M nic  5 [{5 5 n[0-4] false 3 n[0,2,4] 3}] false}] {1 u} {0 }}", fmt.Sprint(c.Report()))
 }
 
 func TestAConfirmationCoversOneInstanceAndOneJob(t *testing.T) { // J6

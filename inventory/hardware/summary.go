@@ -51,7 +51,12 @@ func versions(h *inventory.Hardware, f *inventory.Firmware) (all []node.Firmware
 		if !node.IsNIC(c.Component) {
 			c.Model = ""
 		}
-		add(text(c.Component), text(c.CurrentVersion), label(c.Model))
+		add(text(c.Component), label(c.CurrentVersion), label(c.Model))
+	}
+	for _, c := range f.Inventory.Components { // NVIDIA's systems show their BIOS only there
+		if node.IsComponent(c.Name) {
+			add(c.Name, c.Version, "")
+		}
 	}
 	add("bios", label(h.Inventory, "system_vendor", "firmware", "version"), "")
 	slices.SortStableFunc(all, func(a, b node.FirmwareVersion) int { return strings.Compare(a.Component, b.Component) })

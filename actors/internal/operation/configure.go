@@ -111,5 +111,8 @@ func (o *Op) verify() (node.Done, bool) {
 	if d.Nameplate != nil {
 		done.Learned.Nameplate = readOptional(ctx, o, "model and serial number", d.Nameplate.Nameplate)
 	}
+	if d.Inventory != nil {
+		done.Learned.Inventory = readOptional(ctx, o, "firmware inventory", d.Inventory.FirmwareInventory)
+	}
 	return done, true
 }

@@ -76,6 +76,11 @@ export interface Hardware {
   nics: { name: string; mac: string; speed_mbps: number; switch: string; switch_port: string }[];
   accelerators: { vendor: string; model: string; pci_id: string; pci_address: string }[];
   firmware: { component: string; version: string; device: string }[];
+  /** An older conductor sends neither these nor `unknown`. */
+  components?: { name: string; label: string; version: string; pending: string; read_only: boolean; stale: boolean }[];
+  /** The lists that may lack something. */
+  unknown?: string[];
+  board_id?: string;
   missing: string[];
   inspected_at?: string;
   read_at?: string;
@@ -97,11 +102,13 @@ export interface FirmwareGroup {
   device: string;
   count: number;
   versions: FirmwareVersion[];
+  read_only?: boolean;
 }
 
 export interface FirmwareReport {
   groups: FirmwareGroup[];
   unknown: { count: number; nodes: string };
+  incomplete?: { count: number; nodes: string };
 }
 
 export interface Image {

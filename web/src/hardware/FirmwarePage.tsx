@@ -23,6 +23,9 @@ const LIMIT = 100;
 
 const mayUpdate = () => may(UPDATE_FIRMWARE.rule) && may("bulk:create");
 
+/** Cards with different IDs cannot share a job. */
+const takesImage = (group: FirmwareGroup) => group.component !== "nic" && !group.read_only;
+
 function update({ component }: FirmwareGroup, version: FirmwareVersion) {
   const names = new Set(expandNames(version.updatable_nodes));
   const rows = roster.value.filter((row) => names.has(row.name) || names.has(row.uuid));
@@ -45,8 +48,7 @@ function Version({ group, version }: { group: FirmwareGroup; version: FirmwareVe
         {count(version.count, "node")}
       </a>
       <span class="mono brief">{version.nodes}</span>
-      {/* Cards with different IDs cannot share a job. */}
-      {mayUpdate() && version.updatable > 0 && component !== "nic" && (
+      {mayUpdate() && version.updatable > 0 && takesImage(group) && (
         <button
           aria-label={`Update ${componentName(component)} ${version.version} of ${modelName(group)}`}
           onClick={() => update(group, version)}
@@ -99,6 +101,13 @@ export function FirmwarePage() {
       {groups.length > limit && (
         <div>
           <button onClick={() => setLimit(Infinity)}>Show {number(groups.length - limit)} more</button>
+        </div>
+      )}
+      {data?.incomplete && data.incomplete.count > 0 && (
+        <div class="card">
+          <h2>Some firmware may be unknown for {count(data.incomplete.count, "node")}</h2>
+          <p class="mono brief">{data.incomplete.nodes}</p>
+          <p class="muted">Their last reading failed, or the machine was off. A node's Hardware tab gives the cause of a failure.</p>
         </div>
       )}
       {data && data.unknown.count > 0 && (

@@ -38,6 +38,25 @@ function Parts({ title, parts }: { title: string; parts: Record<string, string>[
   );
 }
 
+/** Says what a list's table cannot: that it is empty, or may lack something. */
+function extent(data: Hardware, list: "disks" | "nics" | "accelerators"): string {
+  const { length } = data[list];
+  if (!length) return (data.unknown?.includes(list) ?? true) ? "unknown" : "none";
+  return data.unknown?.includes(list) ? `${length} or more` : "";
+}
+
+function firmwareRows({ components, firmware }: Hardware): Record<string, string>[] {
+  if (!components)
+    return firmware.map((part) => ({ Component: componentName(part.component), Version: part.version, Device: part.device }));
+  return components.map((part) => ({
+    Component: componentName(part.name),
+    Version: part.version || "unknown",
+    Pending: part.pending,
+    Device: part.label,
+    Notes: [part.stale && "not in the last reading", part.read_only && "cannot be updated"].filter(Boolean).join(", "),
+  }));
+}
+
 /** What inspection and the BMC have reported about a machine. It is read again when version changes. */
 export function HardwareTab({ uuid, version }: { uuid: string; version: number }) {
   const path = `x/nodes/${uuid}/hardware`;
@@ -75,9 +94,13 @@ export function HardwareTab({ uuid, version }: { uuid: string; version: number }
           ["Vendor", data.vendor],
           ["Model", data.model],
           ["Serial number", data.serial],
+          ["Board", data.board_id],
           ["CPUs", [data.cpus && `${data.cpus} logical`, data.cpu_model].filter(Boolean).join(", ")],
           ["Architecture", data.architecture],
           ["Memory", size(data.memory_mb * 2 ** 20)],
+          ["Disks", extent(data, "disks")],
+          ["Network cards", extent(data, "nics")],
+          ["Accelerators", extent(data, "accelerators")],
         ]}
       />
       <Parts
@@ -106,15 +129,15 @@ export function HardwareTab({ uuid, version }: { uuid: string; version: number }
         title="Accelerators"
         parts={data.accelerators.map((card) => ({
           Vendor: card.vendor,
-          Model: card.model,
+          Model: card.model || (card.pci_id ? "" : "unknown"),
           "PCI ID": card.pci_id,
           "PCI address": card.pci_address,
         }))}
       />
-      <Parts
-        title="Firmware"
-        parts={data.firmware.map((part) => ({ Component: componentName(part.component), Version: part.version, Device: part.device }))}
-      />
+      <Parts title="Firmware" parts={firmwareRows(data)} />
+      {data.unknown?.includes("components") && (
+        <p class="note">The machine may have more firmware than is listed. A Redfish BMC can list all of it while the machine is on.</p>
+      )}
     </div>
   );
 }

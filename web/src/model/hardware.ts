@@ -38,8 +38,10 @@ export function machineOf(fields: Fields): Machine {
 export const modelName = ({ vendor, model }: { vendor: string; model: string }) => `${vendor} ${model || "(unknown model)"}`.trim();
 
 /** Names a firmware component for people. */
-export const componentName = (component: string) =>
-  component.startsWith("nic") ? `Network card ${component.slice("nic:".length)}`.trim() : component.toUpperCase();
+export function componentName(component: string): string {
+  if (component === "nic" || component.startsWith("nic:")) return `Network card ${component.slice("nic:".length)}`.trim();
+  return component === "bios" || component === "bmc" ? component.toUpperCase() : component;
+}
 
 /** Lists the versions of a component, whose name is in lower case. "nic" stands for every network card. */
 export function versionsOf(firmware: Machine["firmware"], component: string): string[] {

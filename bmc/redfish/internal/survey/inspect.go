@@ -35,6 +35,9 @@ var (
 	x86Model = regexp.MustCompile(`(?i)\b(xeon|epyc)\b`)
 )
 
+// virtualMedium matches the models of the USB drives that a BMC emulates for virtual media.
+var virtualMedium = regexp.MustCompile(`(?i)^\s*virtual (cd|dvd|hdisk|floppy)`)
+
 // pick copies properties under the inventory's names; pairs are like "name=Id size#CapacityBytes". Clients decode the agent's types, so
 // "=" gives a text without padding and "#" a whole number, whatever type the BMC has used. A value that is neither is left out.
 func pick(o object, pairs string) map[string]any {
@@ -64,7 +67,7 @@ func pickEach(all []object, pairs string) []any {
 
 // Inspect reads the inventory (spec redfish-driver.md section 10). A part that cannot be read sets no property.
 func Inspect(m Machine, bootMode func() (string, error)) (*node.Inspection, error) {
-	s := &survey{Machine: m}
+	s := &survey{Machine: m, processors: map[string]processors{}}
 	x := &node.Inspection{Properties: map[string]any{}, Inventory: map[string]any{}, PluginData: map[string]any{}}
 	s.inspectSystem(x, bootMode)
 	s.inspectProcessors(x)
@@ -79,34 +82,63 @@ func Inspect(m Machine, bootMode func() (string, error)) (*node.Inspection, erro
 	return x, nil
 }
 
-// Nameplate describes a system by its own properties.
-func Nameplate(system object) *node.Nameplate {
-	text := func(key string) string { return strings.TrimSpace(resource.Clip(system.Text(key))) }
-	p := &node.Nameplate{Vendor: text("Manufacturer"), Model: text("Model"), Serial: text("SerialNumber")}
-	if strings.HasPrefix(strings.ToLower(p.Vendor), "dell") { // the service tag is on the label, and SMBIOS has it as the serial number
-		p.Serial = cmp.Or(text("SKU"), p.Serial)
+// processors are those of one system that are present.
+type processors struct {
+	system   object
+	all      []object
+	complete bool // nothing has failed
+}
+
+func (s *survey) processorsOf(system object) processors {
+	link := system.Link("Processors")
+	if known, ok := s.processors[link]; ok && link != "" {
+		return known
 	}
-	if threads, _ := system.Number("ProcessorSummary", "LogicalProcessorCount"); threads > 0 && threads < 1<<20 {
-		p.CPUs = int(threads)
-	}
-	if gib, _ := system.Number("MemorySummary", "TotalSystemMemoryGiB"); gib > 0 && gib < 1<<20 {
-		p.MemoryMB = int(math.Round(gib * 1024))
-	}
+	failures := s.failures
+	p := processors{system: system, all: slices.DeleteFunc(s.list("processors", link), object.IsAbsent)}
+	p.complete = s.failures == failures
+	s.processors[link] = p
 	return p
 }
 
+func (p processors) cpus() []object {
+	return slices.DeleteFunc(slices.Clone(p.all), func(o object) bool { return cmp.Or(o.Text("ProcessorType"), "CPU") != "CPU" })
+}
+
+func (p processors) architecture() string {
+	return architecture(p.cpus(), p.system.Object("ProcessorSummary"))
+}
+
+// host returns the processors of the system that describes the CPUs and their memory: the machine's own, or else a baseboard's. If the own
+// system has the CPUs, a baseboard's memory is that of its GPUs.
+func (s *survey) host() processors {
+	own := s.processorsOf(s.System())
+	if own.architecture() != "" || !own.complete {
+		return own
+	}
+	for _, board := range s.systems().baseboards {
+		if p := s.processorsOf(board); p.architecture() != "" {
+			return p
+		}
+	}
+	return own
+}
+
 func (s *survey) inspectSystem(x *node.Inspection, bootMode func() (string, error)) {
-	if gib, _ := s.System().Number("MemorySummary", "TotalSystemMemoryGiB"); gib > 0 && gib < gibibyte {
-		x.Properties["memory_mb"] = math.Round(gib * 1024)
-		x.Inventory["memory"] = map[string]any{"physical_mb": x.Properties["memory_mb"]}
+	mb := memoryMB(s.System())
+	if mb == 0 {
+		mb = memoryMB(s.host().system)
+	}
+	if mb > 0 {
+		x.Properties["memory_mb"], x.Inventory["memory"] = mb, map[string]any{"physical_mb": mb}
 	} else {
 		s.note("memory: the BMC shows no size")
 	}
-	pairs := "product_name=Model serial_number=SerialNumber manufacturer=Manufacturer system_uuid=UUID"
+	p, vendor := s.identity(), pick(s.System(), "product_name=Model serial_number=SerialNumber manufacturer=Manufacturer system_uuid=UUID")
+	maps.Copy(vendor, pick(object{"Model": p.Model, "Serial": p.Serial, "Vendor": p.Vendor}, "product_name=Model serial_number=Serial manufacturer=Vendor"))
 	if s.Dell {
-		pairs += " serial_number=SKU" // the service tag
+		maps.Copy(vendor, pick(s.System(), "serial_number=SKU")) // the service tag
 	}
-	vendor := pick(s.System(), pairs)
 	if firmware := pick(s.System(), "version=BiosVersion"); len(firmware) > 0 {
 		vendor["firmware"] = firmware
 	}
@@ -120,10 +152,8 @@ func (s *survey) inspectSystem(x *node.Inspection, bootMode func() (string, erro
 }
 
 func (s *survey) inspectProcessors(x *node.Inspection) {
-	gaps, summary := len(s.gaps), s.System().Object("ProcessorSummary")
-	all := slices.DeleteFunc(s.list("processors", s.System().Link("Processors")), func(p object) bool {
-		return cmp.Or(p.Text("ProcessorType"), "CPU") != "CPU" || p.IsAbsent()
-	})
+	host := s.host()
+	all, summary := host.cpus(), host.system.Object("ProcessorSummary")
 	cpu, threads := pick(summary, "model_name=Model"), 0.0
 	for _, p := range slices.Backward(all) { // the first one has the last word
 		maps.Copy(cpu, pick(p, "model_name=Model"))
@@ -133,13 +163,13 @@ func (s *survey) inspectProcessors(x *node.Inspection) {
 		n, _ := p.Number("TotalThreads")
 		threads += min(max(n, 0), 1<<20)
 	}
-	if threads == 0 || len(s.gaps) > gaps { // the sum of some processors is not the count
+	if threads == 0 || !host.complete { // the sum of some processors is not the count
 		threads, _ = summary.Number("LogicalProcessorCount")
 	}
 	if threads >= 1 && threads <= maxWhole {
 		cpu["count"] = math.Round(threads)
 	}
-	if arch := architecture(all, summary); arch != "" {
+	if arch := host.architecture(); arch != "" {
 		cpu["architecture"], x.Properties["cpu_arch"] = arch, arch
 	} else {
 		s.note("processors: the BMC shows no architecture")
@@ -183,6 +213,12 @@ func disk(drive object) map[string]any {
 func (s *survey) inspectDisks(x *node.Inspection) {
 	var all []resource.Storage
 	complete := s.try("disks", func() (err error) { all, err = s.Storage(s.System()); return err })
+	for i := range all {
+		all[i].Drives = slices.DeleteFunc(all[i].Drives, func(d object) bool { return virtualMedium.MatchString(d.Text("Model")) })
+	}
+	if !complete {
+		markUnknown(x, inventory.PartDisks)
+	}
 	disks, controllers, root := []any{}, []any{}, int64(0)
 	diskless := s.System().Text("PowerState") == "On" && slices.ContainsFunc(all, func(st resource.Storage) bool {
 		return len(st.Drives)+len(st.Objects("StorageControllers")) > 0
@@ -215,5 +251,15 @@ func (s *survey) inspectDisks(x *node.Inspection) {
 		s.note("disks: the BMC shows none while the machine is off; switch it on and inspect again")
 	default:
 		s.note("disks: the BMC shows none with a size")
+	}
+	if len(disks) == 0 && !diskless {
+		markUnknown(x, inventory.PartDisks)
+	}
+}
+
+// markUnknown records that the machine may have more of a part than the inventory lists.
+func markUnknown(x *node.Inspection, part inventory.Part) {
+	if parts, _ := x.PluginData[inventory.UnknownKey].([]any); !slices.Contains(parts, any(string(part))) {
+		x.PluginData[inventory.UnknownKey] = append(parts, string(part))
 	}
 }

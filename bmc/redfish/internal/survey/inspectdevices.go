@@ -5,8 +5,11 @@ package survey
 
 import (
 	"cmp"
+	"encoding/hex"
 	"net"
+	"regexp"
 	"slices"
+	"strings"
 
 	"ferrite/bmc/redfish/resource"
 	"ferrite/inventory"
@@ -15,13 +18,13 @@ import (
 
 // NetworkCards reads only the addresses for a node's ports.
 func NetworkCards(m Machine) (*node.Inspection, error) {
-	s, x := &survey{Machine: m}, &node.Inspection{Inventory: map[string]any{}}
+	s, x := &survey{Machine: m}, &node.Inspection{Inventory: map[string]any{}, PluginData: map[string]any{}}
 	s.inspectInterfaces(x)
 	return &node.Inspection{PortsOnly: true, NICs: x.NICs, Missing: s.gaps}, s.lost
 }
 
 func (s *survey) inspectInterfaces(x *node.Inspection) {
-	gaps, interfaces := len(s.gaps), []any{}
+	failures, interfaces := s.failures, []any{}
 	all := s.list("network cards", s.System().Link("EthernetInterfaces"))
 	var pxe []string
 	if s.lost == nil {
@@ -37,7 +40,10 @@ func (s *survey) inspectInterfaces(x *node.Inspection) {
 			x.NICs = append(x.NICs, node.NIC{Address: mac, PXE: resource.Permits(pxe, o.Text("Id"))})
 		}
 	}
-	if x.Inventory["interfaces"] = interfaces; len(x.NICs) == 0 && len(s.gaps) == gaps {
+	if s.failures > failures {
+		markUnknown(x, inventory.PartNICs)
+	}
+	if x.Inventory["interfaces"] = interfaces; len(x.NICs) == 0 && s.failures == failures {
 		s.note("network cards: the BMC shows none that could be a port")
 	}
 }
@@ -57,17 +63,23 @@ func leadsToBMC(o object) bool {
 	return o.Link("Links", "HostInterface") != "" || o.Text("Id") == "ToManager"
 }
 
-// inspectDevices adds PCI devices and LLDP neighbours. Many BMCs have them only while the machine is on.
+// inspectDevices adds PCI devices, GPUs and LLDP neighbours. Many BMCs have them only while the machine is on.
 func (s *survey) inspectDevices(x *node.Inspection) {
 	all := s.allChassis()
-	x.Inventory["pci_devices"] = pickEach(s.pciFunctions(all),
+	pci := s.pciDevices(all)
+	x.Inventory["pci_devices"] = pickEach(pci.functions(),
 		"class=ClassCode product_id=DeviceId vendor_id=VendorId subsystem_id=SubsystemId subsystem_vendor_id=SubsystemVendorId revision=RevisionId")
+	gpus, known := s.findGPUs(s.processorsOf(s.System()), pci)
+	if x.PluginData[inventory.GPUsKey] = asJSON(gpus); !known {
+		markUnknown(x, inventory.PartAccelerators)
+	}
 	const part = "LLDP neighbours"
+	interfaces, _ := x.Inventory["interfaces"].([]any)
 	neighbours := map[string]any{}
 	for _, chassis := range all {
 		for _, adapter := range s.list(part, chassis.Link("NetworkAdapters")) {
 			for _, p := range s.list(part, adapter.Link("Ports")) {
-				name, lldp := p.Text("Id"), neighbour(p.Object("Ethernet", "LLDPReceive"))
+				name, lldp := cmp.Or(interfaceOf(p, interfaces), p.Text("Id")), neighbour(p.Object("Ethernet", "LLDPReceive"))
 				if neighbours[name] != nil { // each adapter may number its ports from the start
 					name = adapter.Text("Id") + "/" + name
 				}
@@ -86,6 +98,11 @@ const noVLAN = 4095.0
 func neighbour(received object) map[string]any {
 	lldp := pick(received,
 		"switch_chassis_id=ChassisId switch_port_id=PortId switch_system_name=SystemName switch_system_description=SystemDescription switch_vlan_id#ManagementVlanId")
+	for name, key := range map[string]string{"switch_chassis_id": "ChassisId", "switch_port_id": "PortId"} {
+		if lldp[name] != nil {
+			lldp[name] = lldpText(received, key)
+		}
+	}
 	if lldp["switch_vlan_id"] == noVLAN {
 		delete(lldp, "switch_vlan_id")
 	}
@@ -95,27 +112,36 @@ func neighbour(received object) map[string]any {
 	return lldp
 }
 
-// pciFunctions reads the functions of the system's PCI devices, or else of those in its chassis.
-func (s *survey) pciFunctions(allChassis []object) (functions []object) {
-	const part = "PCI devices"
-	devices := s.System().Links("PCIeDevices")
-	if len(devices) == 0 {
-		for _, chassis := range allChassis {
-			devices = slices.Concat(devices, s.paths(part, chassis.Link("PCIeDevices")), chassis.Links("Links", "PCIeDevices"))
+// lldpText decodes an ID that Redfish shows as bytes in hexadecimal although its subtype makes it a text.
+func lldpText(received object, key string) string {
+	given := strings.TrimSpace(received.Text(key))
+	if !slices.Contains(textSubtypes, received.Text(key+"Subtype")) || !hexBytes.MatchString(given) {
+		return given
+	}
+	raw, _ := hex.DecodeString(strings.ReplaceAll(given, ":", ""))
+	text := strings.TrimRight(string(raw), "\x00")
+	if text == "" || strings.ContainsFunc(text, func(c rune) bool { return c < ' ' || c > '~' }) {
+		return given
+	}
+	return text
+}
+
+// textSubtypes are those of LLDP's IDs that are texts.
+var textSubtypes = []string{"IfName", "IfAlias", "LocalAssign", "PortComp", "ChassisComp"}
+
+// hexBytes needs three bytes, because a port may be named 41 or 49:51.
+var hexBytes = regexp.MustCompile(`^[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){2,}$`)
+
+// interfaceOf returns the name of the interface that has one of a port's addresses; "" = none has.
+func interfaceOf(port object, interfaces []any) string {
+	for _, given := range port.Texts("Ethernet", "AssociatedMACAddresses") {
+		for _, x := range interfaces {
+			if fields, _ := x.(map[string]any); fields["mac_address"] == ethernetAddress(given) {
+				return resource.Text(fields["name"])
+			}
 		}
 	}
-	var paths []string
-	for _, d := range s.each(part, distinct(devices)) {
-		listed := s.paths(part, d.Link("PCIeFunctions"))
-		if len(listed) == 0 {
-			listed = d.Links("Links", "PCIeFunctions")
-		}
-		paths = append(paths, listed...)
-	}
-	if len(paths) == 0 {
-		paths = s.System().Links("PCIeFunctions")
-	}
-	return slices.DeleteFunc(s.each(part, distinct(paths)), func(f object) bool { return f.IsAbsent() || f.Text("VendorId")+f.Text("DeviceId") == "" })
+	return ""
 }
 
 // distinct removes repeated paths and keeps the order.

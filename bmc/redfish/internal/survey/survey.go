@@ -17,6 +17,7 @@ const (
 	maxGaps     = 12  // lines about what could not be read
 	maxFailures = 3   // members of one collection that may fail before the rest is left out
 	maxChassis  = 256 // of one machine
+	maxGPUs     = 128 // of one machine
 	maxSiblings = 16  // other systems that are read to see whether the BMC has only one machine
 )
 
@@ -34,14 +35,23 @@ type Machine struct {
 // survey reads many resources of which any may fail. It keeps what it gets and notes the gaps.
 type survey struct {
 	Machine
-	gaps    []string
-	lost    error     // the BMC has stopped answering, so nothing more is asked
-	until   time.Time // no list is read further after it; zero = no limit
-	expands *bool     // whether collections can be read with their members in one request; nil = not known yet
+	gaps     []string
+	failures int       // counts the gaps, repeated ones too
+	lost     error     // the BMC has stopped answering, so nothing more is asked
+	until    time.Time // no list is read further after it; zero = no limit
+	expands  *bool     // whether collections can be read with their members in one request; nil = not known yet
+
+	// What several parts need is read once.
+	root         object
+	chassis      []object
+	lacksChassis bool // some could not be read
+	siblings     *siblings
+	processors   map[string]processors // by the path of their collection
 }
 
 // note records a gap.
 func (s *survey) note(format string, args ...any) {
+	s.failures++
 	switch line := fmt.Sprintf(format, args...); {
 	case len(s.gaps) < maxGaps && !slices.Contains(s.gaps, line):
 		s.gaps = append(s.gaps, line)
@@ -54,6 +64,7 @@ func (s *survey) note(format string, args ...any) {
 // because otherwise each further part would wait for its own timeout.
 func (s *survey) try(part string, read func() error) bool {
 	if s.lost != nil {
+		s.failures++
 		return false
 	}
 	err := read()
@@ -86,6 +97,12 @@ func (s *survey) one(part, path string) (o object) {
 
 // each reads those of the resources that can be read.
 func (s *survey) each(part string, paths []string) (found []object) {
+	s.visit(part, paths, func(_ string, o object) { found = append(found, o) })
+	return found
+}
+
+// visit is each for a caller that needs the path of each resource.
+func (s *survey) visit(part string, paths []string, found func(path string, o object)) {
 	failures := 0
 	for i, path := range paths {
 		if i > 0 && s.late(part) {
@@ -99,10 +116,9 @@ func (s *survey) each(part string, paths []string) (found []object) {
 		if !s.try(part, func() (err error) { o, err = s.Optional(path); return err }) {
 			failures++
 		} else if o != nil {
-			found = append(found, o)
+			found(path, o)
 		}
 	}
-	return found
 }
 
 // paths lists the members of a collection; a missing collection has none.
@@ -120,28 +136,49 @@ func (s *survey) list(part, collection string) []object {
 	return s.each(part, s.paths(part, collection))
 }
 
-// listAtOnce is list for long collections. It asks for the members in the same answer if the BMC offers that.
+// serviceRoot returns the root; nil = it cannot be read.
+func (s *survey) serviceRoot(part string) object {
+	if s.root == nil {
+		s.root = s.one(part, s.Root)
+	}
+	return s.root
+}
+
+// listAtOnce is list for long collections.
 func (s *survey) listAtOnce(part, collection string) []object {
+	members := s.membersAtOnce(part, collection)
+	var paths []string
+	for _, o := range members {
+		if o.Link() != "" {
+			paths = append(paths, o.Link())
+		}
+	}
+	if slices.ContainsFunc(members, func(o object) bool { return !o.Has("Id") }) {
+		return s.each(part, paths)
+	}
+	return members
+}
+
+// membersAtOnce lists a collection, and asks for the members in the same answer if the BMC offers that. A member without an Id is only a link.
+func (s *survey) membersAtOnce(part, collection string) []object {
 	if collection == "" || s.lost != nil {
 		return nil
 	}
 	if s.expands == nil {
-		root, _ := s.Get(s.Root) // without it, the members are read one by one
-		s.expands = new(root.Bool("ProtocolFeaturesSupported", "ExpandQuery", "NoLinks"))
+		if s.root == nil {
+			s.root, _ = s.Get(s.Root) // without it, the members are read one by one
+		}
+		s.expands = new(s.root.Bool("ProtocolFeaturesSupported", "ExpandQuery", "NoLinks"))
 	}
-	if !*s.expands || strings.Contains(collection, "?") {
-		return s.list(part, collection)
-	}
-	all, err := s.Expand(collection + "?$expand=.")
-	if err != nil {
+	if *s.expands && !strings.Contains(collection, "?") {
+		if all, err := s.Expand(collection + "?$expand=."); err == nil {
+			return all.Objects("Members")
+		}
 		s.expands = new(false)
-		return s.list(part, collection)
 	}
-	members := all.Objects("Members")
-	if slices.ContainsFunc(members, func(o object) bool { return !o.Has("Id") }) { // the query was ignored
-		return s.each(part, all.Links("Members"))
-	}
-	return members
+	var all object
+	s.try(part, func() (err error) { all, err = s.Collection(collection); return err })
+	return all.Objects("Members")
 }
 
 func hasPath(paths []string, path string) bool {
@@ -150,7 +187,16 @@ func hasPath(paths []string, path string) bool {
 
 // allChassis reads the chassis of the machine, first those that its system links to. GPU machines spread their parts over dozens
 // that it does not link to, so all chassis count unless the BMC has other machines.
-func (s *survey) allChassis() (all []object) {
+func (s *survey) allChassis() []object {
+	if s.chassis == nil {
+		failures := s.failures
+		s.chassis = s.readChassis()
+		s.lacksChassis = s.failures > failures
+	}
+	return s.chassis
+}
+
+func (s *survey) readChassis() (all []object) {
 	const part = "chassis"
 	var seen []string
 	read := func(paths []string) []object {
@@ -163,8 +209,7 @@ func (s *survey) allChassis() (all []object) {
 		return s.each(part, fresh)
 	}
 	all = read(s.System().Links("Links", "Chassis"))
-	root := s.one(part, s.Root)
-	if s.onlyMachine(root) {
+	if root := s.serviceRoot(part); root != nil && s.systems().alone {
 		return append(all, read(s.paths(part, root.Link("Chassis")))...)
 	}
 	for i := 0; i < len(all); i++ {
@@ -177,15 +222,31 @@ func (s *survey) allChassis() (all []object) {
 	return all
 }
 
-// onlyMachine reports whether the BMC shows that it has no other system that can be reset.
-func (s *survey) onlyMachine(root object) bool {
-	all := s.paths("systems", root.Link("Systems"))
-	others := slices.DeleteFunc(slices.Clone(all), func(p string) bool { return resource.SamePath(p, s.System().Link()) })
-	if len(others) == len(all) || len(others) > maxSiblings {
-		return false
+// siblings are the BMC's other systems.
+type siblings struct {
+	others     []string // their paths
+	alone      bool     // the BMC shows that none of them can be reset, so they are parts of this machine
+	baseboards []object // the others, if the machine is alone
+	complete   bool     // nothing has failed
+}
+
+// systems reads the other systems.
+func (s *survey) systems() *siblings {
+	if s.siblings != nil {
+		return s.siblings
 	}
-	return !slices.ContainsFunc(others, func(path string) bool {
-		o := s.one("systems", path)
+	const part = "systems"
+	failures, x := s.failures, &siblings{}
+	all := s.paths(part, s.serviceRoot(part).Link("Systems"))
+	x.others = slices.DeleteFunc(slices.Clone(all), func(p string) bool { return resource.SamePath(p, s.System().Link()) })
+	var boards []object
+	x.alone = len(x.others) < len(all) && len(x.others) <= maxSiblings && !slices.ContainsFunc(x.others, func(path string) bool {
+		o := s.one(part, path)
+		boards = append(boards, o)
 		return o == nil || o.Action("ComputerSystem.Reset") != ""
 	})
+	if x.complete, s.siblings = s.failures == failures, x; x.alone {
+		x.baseboards = boards
+	}
+	return x
 }

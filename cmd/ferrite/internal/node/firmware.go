@@ -20,16 +20,18 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/prose"
 	"ferrite/inventory/hardware"
+	"ferrite/node"
 )
 
 func newFirmware(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a}
 	var terms string
-	var refresh bool
+	var refresh, all bool
 	c := &cobra.Command{
 		Use: "firmware [TARGETS...]", Short: "Show firmware versions by model, and update them", Args: cobra.ArbitraryArgs,
 		Long: `Show the firmware versions of all nodes or of some, by model and component. Versions that differ from the most common one
-come first and are marked as odd. json and yaml have the host ranges in full.`,
+come first and are marked as odd. Beside BIOS, BMC and network cards, the table has only the components whose versions
+differ, unless you add --all. json and yaml have all components, and the host ranges in full.`,
 		Example: "  ferrite node firmware\n  ferrite node firmware --select 'firmware.bios<2.10'\n  ferrite node firmware 'r07n[01-20]' --refresh",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			if err := m.Check(); err != nil {
@@ -47,7 +49,7 @@ come first and are marked as odd. json and yaml have the host ranges in full.`,
 			if err != nil {
 				return explainHardware(err, a)
 			}
-			if err := printFirmware(c, report, m.Output); err != nil {
+			if err := printFirmware(c, report, m.Output, all); err != nil {
 				return err
 			}
 			return unread
@@ -55,6 +57,7 @@ come first and are marked as odd. json and yaml have the host ranges in full.`,
 	}
 	c.Flags().StringVar(&terms, "select", "*", batch.SelectUsage)
 	c.Flags().BoolVar(&refresh, "refresh", false, refreshUsage)
+	c.Flags().BoolVar(&all, "all", false, "also list the GPUs, disks and other components that have one version within their model")
 	m.BindRead(c)
 	c.AddCommand(newFirmwareUpdate(a))
 	return c
@@ -97,12 +100,17 @@ func refreshHardware(c *cobra.Command, m *batch.Runner, api *client.Client, sele
 	})
 }
 
-func printFirmware(c *cobra.Command, report client.FirmwareReport, output string) error {
+func printFirmware(c *cobra.Command, report client.FirmwareReport, output string, all bool) error {
 	if output != "table" {
 		return ui.Print(c.OutOrStdout(), report, output)
 	}
 	t := ui.NewTable("Model", "Component", "Version", "Count", "Nodes")
+	hidden := 0
 	for _, g := range report.Groups {
+		if !all && len(g.Versions) == 1 && node.IsInventoryName(g.Component) {
+			hidden++
+			continue
+		}
 		for _, v := range g.Versions {
 			if v.Odd {
 				v.Version += " (odd)"
@@ -111,6 +119,12 @@ func printFirmware(c *cobra.Command, report client.FirmwareReport, output string
 		}
 	}
 	err := t.Print(c.OutOrStdout())
+	if hidden > 0 {
+		fmt.Fprintf(c.ErrOrStderr(), "Add --all to see %s whose versions do not differ.\n", prose.Count(hidden, "more component"))
+	}
+	if u := report.Incomplete; u.Count > 0 {
+		fmt.Fprintf(c.ErrOrStderr(), "Some firmware of %s may be unknown, because a reading failed or the machine was off: %s.\n", prose.Count(u.Count, "node"), shortRange(ui.Plain(u.Nodes)))
+	}
 	if u := report.Unknown; u.Count > 0 {
 		fmt.Fprintf(c.ErrOrStderr(), "No version is known of %s: %s. --refresh asks the BMCs.\n", prose.Count(u.Count, "node"), shortRange(ui.Plain(u.Nodes)))
 	}

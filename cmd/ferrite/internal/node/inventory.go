@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -64,6 +65,9 @@ func printHardware(out io.Writer, h client.Hardware) error {
 	addKnown(machine, "Vendor", h.Vendor)
 	addKnown(machine, "Model", h.Model)
 	addKnown(machine, "Serial", h.Serial)
+	if h.BoardID != "" {
+		addKnown(machine, "Board", h.BoardID)
+	}
 	addKnown(machine, "CPUs", strings.TrimSpace(strings.Join([]string{amount("%.0f threads", float64(h.CPUs)), h.CPUModel, h.Architecture}, "  ")))
 	addKnown(machine, "Memory", amount("%.5g GiB", float64(h.MemoryMB)/1024))
 	if !h.InspectedAt.IsZero() {
@@ -79,12 +83,12 @@ func printHardware(out io.Writer, h client.Hardware) error {
 	}
 	accelerators := ui.NewTable("Accelerator", "PCI ID", "Address")
 	for _, x := range h.Accelerators {
-		addKnown(accelerators, strings.TrimSpace(x.Vendor+" "+x.Model), x.PCIID, x.PCIAddress)
+		addKnown(accelerators, acceleratorName(x), x.PCIID, x.PCIAddress)
 	}
-	firmware := ui.NewTable("Firmware", "Version")
-	for _, f := range h.Firmware {
-		addKnown(firmware, componentLabel(f.Component, f.Device), f.Version)
-	}
+	addExtent(machine, h, "Disks", "disks", len(h.Disks))
+	addExtent(machine, h, "Network cards", "nics", len(h.NICs))
+	addExtent(machine, h, "Accelerators", "accelerators", len(h.Accelerators))
+	firmware := firmwareTable(h)
 	err := machine.Print(out)
 	for _, t := range []ui.Table{disks, nics, accelerators, firmware} {
 		if err == nil && t.Length() > 0 {
@@ -93,6 +97,43 @@ func printHardware(out io.Writer, h client.Hardware) error {
 		}
 	}
 	return err
+}
+
+// addExtent says what a list's table cannot: that it is empty, or may lack something.
+func addExtent(t ui.Table, h client.Hardware, title, list string, count int) {
+	switch unknown := h.Unknown == nil || slices.Contains(h.Unknown, list); { // an older conductor does not say
+	case count == 0 && unknown:
+		addKnown(t, title, "unknown")
+	case count == 0:
+		addKnown(t, title, "none")
+	case slices.Contains(h.Unknown, list):
+		addKnown(t, title, fmt.Sprint(count, " or more"))
+	}
+}
+
+func firmwareTable(h client.Hardware) ui.Table {
+	if h.FirmwareReadAt.IsZero() {
+		t := ui.NewTable("Firmware", "Version")
+		for _, f := range h.Firmware {
+			addKnown(t, componentLabel(f.Component, f.Device), f.Version)
+		}
+		return t
+	}
+	t := ui.NewTable("Firmware", "Version", "Name", "Notes")
+	for _, c := range h.Components {
+		var notes []string
+		if c.Pending != "" {
+			notes = append(notes, c.Pending+" is pending")
+		}
+		if c.Stale {
+			notes = append(notes, "not in the last reading")
+		}
+		if c.ReadOnly {
+			notes = append(notes, "cannot be updated")
+		}
+		addKnown(t, c.Name, cmp.Or(c.Version, "unknown"), c.Label, strings.Join(notes, ", "))
+	}
+	return t
 }
 
 // addKnown adds a row of texts from a machine, with a dash for each unknown one.
@@ -112,6 +153,13 @@ func amount(format string, x float64) string {
 	return fmt.Sprintf(format, x)
 }
 
+func acceleratorName(x client.Accelerator) string {
+	if x.Model+x.PCIID == "" {
+		x.Model = "(unknown model)"
+	}
+	return strings.TrimSpace(x.Vendor + " " + x.Model)
+}
+
 func componentLabel(component, device string) string {
 	if device == "" {
 		return component
@@ -125,6 +173,8 @@ func adviseOnGaps(w io.Writer, name string, h client.Hardware) {
 	}
 	if h.ReadAt.IsZero() {
 		fmt.Fprintln(w, "The BMC has not reported the model and the serial number yet. Add --refresh to ask it.")
+	} else if slices.Contains(h.Unknown, "components") {
+		fmt.Fprintln(w, "The machine may have more firmware than is listed. A Redfish BMC can list all of it to --refresh while the machine is on.")
 	}
 	if h.InspectedAt.IsZero() {
 		fmt.Fprintf(w, "To see disks and network cards, inspect the node while it is manageable: ferrite node provision inspect %s\n", name)
