@@ -149,7 +149,7 @@ func (h Heft) describe(r *Report) {
 }
 
 func realParts(driveKB int) string {
-	return fmt.Sprintf("four ports, an inventory of 100 KB, 400 BIOS settings and a config drive of %d KB of base64 with random content", driveKB)
+	return fmt.Sprintf("four ports, an inventory of 100 KB, 400 BIOS settings, 100 firmware components and a config drive of %d KB of base64 with random content", driveKB)
 }
 
 // equip makes seeded nodes real, if that is wanted.

@@ -30,7 +30,7 @@ const (
 type Order struct {
 	Names  []string `json:"names"`            // of nodes that are available
 	First  int      `json:"first"`            // the number of the first one's machine; the others follow
-	Drive  int      `json:"drive,omitempty"`  // bytes of a config drive; 0 = bare nodes, without drive, inventory and BIOS settings
+	Drive  int      `json:"drive,omitempty"`  // bytes of a config drive; 0 = bare nodes, without drive, inventory, BIOS settings and firmware
 	Deploy bool     `json:"deploy,omitempty"` // false = the nodes stay available, and get their drives by PATCH
 }
 
@@ -78,7 +78,7 @@ func (f filler) fill(ctx context.Context, name string, machine int) error {
 	return nil
 }
 
-// hardware creates a node's ports and, unless it is bare, its inventory and BIOS settings.
+// hardware creates a node's ports and, unless it is bare, its inventory, BIOS settings and firmware.
 func (f filler) hardware(id string, machine int) (tx persistence.Tx) {
 	now := time.Now().UTC()
 	create := func(id string, value any) {
@@ -98,6 +98,11 @@ func (f filler) hardware(id string, machine int) (tx persistence.Tx) {
 		h.Inventory, h.PluginData = machines.Inventory(machine)
 		create(id, h)
 		create(id, (*inventory.BIOS)(nil).Learnt(id, machines.BIOS(machine), now))
+		firmware := &inventory.Firmware{UUID: id, CreatedAt: now} // the node's owner derives its summary when the node is next used
+		plate, components := machines.Firmware(machine)
+		firmware.SetNameplate(plate, now)
+		firmware.SetInventory(components, now)
+		create(id, firmware)
 	}
 	return tx
 }

@@ -21,7 +21,7 @@ func newWeight(env *cmdutil.Env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "weight", Short: "What real nodes cost beside bare ones", Args: cmdutil.NoArgs,
 		Long: `Fills conductors with bare and with real nodes, and reports each figure with its goal. A real node has four ports, an inventory
-of 100 KB, 400 BIOS settings and a config drive; a bare one has the ports alone. Both are deployed.
+of 100 KB, 400 BIOS settings, 100 firmware components and a config drive; a bare one has the ports alone. Both are deployed.
 
 The part "fleets" measures memory, the data folder at rest, the time to start and a small PATCH. "drive" measures what a config
 drive adds to the log of a deployment by an agent. "catch-up" measures what a returning conductor is sent over a slow link.
