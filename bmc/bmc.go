@@ -212,19 +212,20 @@ type UseChecker interface {
 
 // Driver serves one interface name. A nil field is not supported.
 type Driver struct {
-	Caps     Capabilities
-	Skills   *node.Skills // what the rules and the API may ask of it; nil = nothing
-	Power    Power
-	Boot     Boot
-	Console  Console
-	Serial   Serial // nil = the console carries no bytes
-	Screen   Screen // set if Skills.Graphical
-	Identity Identity
-	Poller   Poller
-	Sensors  Sensors
-	Events   EventLog
-	Manager  Manager
-	Passthru Passthru
+	Caps      Capabilities
+	Skills    *node.Skills // what the rules and the API may ask of it; nil = nothing
+	Power     Power
+	Boot      Boot
+	Console   Console
+	Serial    Serial // nil = the console carries no bytes
+	Screen    Screen // set if Skills.Graphical
+	Identity  Identity
+	Poller    Poller
+	Sensors   Sensors
+	Events    EventLog
+	Manager   Manager
+	Restarter Restarter
+	Passthru  Passthru
 
 	Steps    StepRunner
 	Follower StepFollower

@@ -31,10 +31,14 @@ type EventLog interface {
 	Events(ctx context.Context, n *node.Node, limit int) (node.Events, error)
 }
 
-// Manager commands the BMC itself.
-type Manager interface {
+// Restarter restarts the BMC itself.
+type Restarter interface {
 	// ResetBMC restarts the BMC, cold with all its settings. It is of class Once.
 	ResetBMC(ctx context.Context, n *node.Node, cold bool, p Permit) error
+}
+
+// Manager sends IPMI's other commands to the BMC itself.
+type Manager interface {
 	// Identify turns the identify light on for span (255 s at most), off (0), or on indefinitely (below 0).
 	Identify(ctx context.Context, n *node.Node, span time.Duration, p Permit) error
 	// ClearEvents empties the machine's event log and returns when it is empty. It is of class Once.

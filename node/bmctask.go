@@ -43,6 +43,20 @@ type BMCTask struct {
 	Ended     bool      // the task has ended
 	InBoot    bool      // the next boot may write the image although no task shows that
 	Same      bool      // the BMC has said that the image has the installed version
+
+	// What an update is for, and the resets that it needs (ADR 60).
+	Wanted      string    // the version that the component must have afterwards; "" = any other than Before
+	MayReboot   bool      // the request's plan reboots the machine, even if this update is for the BMC
+	AsksReboot  bool      // the BMC has asked for a reset of the machine
+	AsksRestart bool      // it has asked for its own restart
+	RestartType string    // the ResetType that it has named for that; "" = none
+	AsksOther   string    // a reset that it has asked for, and that Ferrite never does
+	Restarted   time.Time // when the BMC's restart was committed; zero = it was not
+	Booting     bool      // the BMC shows the firmware's part of a boot
+	BootEnded   time.Time // when it stopped showing that; zero = it has not
+
+	Deferred bool      // the flow sends its next image first, so that one reboot serves both
+	Earlier  []BMCTask // the deferred updates before this one, in their order; they have no Earlier themselves
 }
 
 // fields maps the stored names to the fields.
@@ -51,6 +65,9 @@ func (t *BMCTask) fields() map[string]any {
 		"step": &t.Step, "task": &t.Path, "booted_at": &t.Booted, "job": &t.Job, "component": &t.Component, "version_before": &t.Before,
 		"state": &t.State, "state_since": &t.Since, "messages": &t.Words, "failure": &t.Failure, "seen": &t.Seen, "resource": &t.Resource,
 		"staged": &t.Staged, "ended": &t.Ended, "writes_in_boot": &t.InBoot, "same_version": &t.Same,
+		"version_wanted": &t.Wanted, "may_reboot": &t.MayReboot, "asks_reboot": &t.AsksReboot, "asks_restart": &t.AsksRestart,
+		"restart_type": &t.RestartType, "asks_other": &t.AsksOther, "restarted_at": &t.Restarted, "booting": &t.Booting,
+		"boot_ended_at": &t.BootEnded, "deferred": &t.Deferred, "earlier": &t.Earlier,
 	}
 }
 
@@ -72,6 +89,12 @@ func readBMCTask(stored map[string]any) (t BMCTask) {
 			*field = stored[name] == true
 		case *time.Time:
 			*field, _ = time.Parse(time.RFC3339Nano, str(stored[name])) // none = zero
+		case *[]BMCTask:
+			list, _ := stored[name].([]any)
+			for _, item := range list {
+				earlier, _ := item.(map[string]any)
+				*field = append(*field, readBMCTask(earlier))
+			}
 		}
 	}
 	return t
@@ -94,9 +117,35 @@ func (t BMCTask) Stored() map[string]any {
 			if !field.IsZero() {
 				stored[name] = field.UTC().Format(time.RFC3339Nano)
 			}
+		case *[]BMCTask:
+			for _, earlier := range *field {
+				list, _ := stored[name].([]any)
+				stored[name] = append(list, earlier.Stored())
+			}
 		}
 	}
 	return stored
+}
+
+// followedBy returns the record for the request of a step. Updates that wait for the flow's reboot stay in it.
+func (t BMCTask) followedBy(step string) BMCTask {
+	next := BMCTask{Step: step, Earlier: t.Earlier}
+	if t.Earlier = nil; t.Deferred {
+		next.Earlier = append(slices.Clone(next.Earlier), t)
+	}
+	return next
+}
+
+// Previous returns the record that remains when this task is over: that of the last deferred update, which shares its boot.
+func (t BMCTask) Previous() (previous BMCTask, ok bool) {
+	if len(t.Earlier) == 0 {
+		return previous, false
+	}
+	last := len(t.Earlier) - 1
+	previous = t.Earlier[last]
+	previous.Earlier, previous.Deferred, previous.Staged = t.Earlier[:last], false, false
+	previous.Booted, previous.Booting, previous.BootEnded = t.Booted, t.Booting, t.BootEnded
+	return previous, true
 }
 
 // Interface returns the kind of interface whose driver can look at the task.
@@ -239,7 +288,8 @@ func (s *step) noteEffect(i *Intent, e Effect) {
 	}
 	switch {
 	case e.Kind == RunStep && !e.Again && s.n.runningFlow() == i && s.beginsBMCTask(i):
-		s.setBMCTask(BMCTask{Step: i.Steps[0].name()})
+		t, _ := s.n.BMCTask()
+		s.setBMCTask(t.followedBy(i.Steps[0].name()))
 	case e.Kind == DrivePower && e.Act.Final() == PowerOn:
 		if e.Act != PowerOn || !e.Read || s.n.PowerState != PowerOn { // else it should find the machine on: see noteLateBoot
 			s.noteBoot()
@@ -271,7 +321,7 @@ func (s *step) noteLateBoot() {
 
 func (s *step) noteBoot() {
 	if t, ok := s.n.BMCTask(); ok {
-		t.Staged, t.Booted = false, s.env.Now
+		t.Staged, t.Booted, t.BootEnded = false, s.env.Now, time.Time{}
 		s.setBMCTask(t)
 	}
 }

@@ -53,6 +53,7 @@ type Effect struct {
 	Want    PowerState    // DrivePower: the state to wait for
 	Again   bool          // DrivePower, RunStep: a former owner may have sent the command already
 	Grace   time.Duration // DrivePower: time allowed for the machine to reach the state by itself
+	AskFor  time.Duration // DrivePower: the system is first asked to shut down, and gets this long before its power is cut
 	Insist  bool          // DrivePower: the BMC must accept the command; the machine was never seen in another state, so a match may be stale
 	Pause   time.Duration // DrivePower: wait this long after the command before the first read
 	Timeout time.Duration // DrivePower: limit of the wait; Light: duration

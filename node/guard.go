@@ -63,6 +63,8 @@ func (n *Node) BMCBusy() string {
 func (t BMCTask) warning(n *Node) string {
 	release := fmt.Sprintf(`If you have checked on the BMC that nothing is written, run "ferrite node release %s --guard --force"`, n.UUID)
 	switch {
+	case t.Staged && t.AsksRestart:
+		return fmt.Sprintf(`The BMC of node %s keeps %s until it restarts. Run "ferrite node bmc-reset warm %s", or cancel it on the BMC: the guard ends with it. %s.`, n.UUID, t, n.UUID, release)
 	case t.Staged:
 		return fmt.Sprintf("The BMC of node %s keeps %s for the next boot. Reboot the machine to have it done, or cancel it on the BMC: the guard ends with it. %s.", n.UUID, t, release)
 	case t.untraced():
@@ -74,7 +76,7 @@ func (t BMCTask) warning(n *Node) string {
 }
 
 // untraced reports whether the BMC has neither named nor shown the task. The request may never have arrived, so no proof may ever come.
-func (t BMCTask) untraced() bool { return t.Path == "" && !t.Seen }
+func (t BMCTask) untraced() bool { return t.Path == "" && !t.Seen && len(t.Earlier) == 0 }
 
 // untracedTime is how long after its flow an untraced task outlasts a request to unset maintenance. Metal3 sends one after every failure,
 // and nobody has looked at the BMC then.
@@ -120,10 +122,13 @@ func (s *step) switchesMachine(m Msg) bool {
 	}
 }
 
-// ownGuard is BMCBusy, except that a machine whose work waits for a boot may be switched. Its driver looks again before it sends the command.
+// ownGuard is BMCBusy, except that a machine whose work waits for a boot may be switched, and a BMC that asks for its restart may be reset.
+// Its driver looks again before it sends the command.
 func (s *step) ownGuard(m Msg) string {
+	t, kept := s.n.KeptBMCTask()
 	_, power := m.(SetPower)
-	if t, kept := s.n.KeptBMCTask(); power && kept && t.Staged {
+	call, _ := m.(CallVendor)
+	if awaited := power || call.Method == VerbResetBMC && t.AsksRestart; awaited && kept && t.Staged {
 		return ""
 	}
 	return s.n.BMCBusy()
@@ -164,9 +169,12 @@ func (s *step) sameMachine(b *Node, kind string) bool {
 // feeds, or another node with the same machine, has a busy BMC.
 func (e Effect) CutsPower() bool {
 	byAgent := e.Kind == RunStep && e.Step.is("deploy", "tear_down_agent") // the agent powers the machine off
-	byStep := e.Kind == RunStep && (e.Step.is("management", "reset_idrac") || e.Step.is("management", "clear_job_queue"))
+	byStep := e.Kind == RunStep && !e.Step.Agent && slices.Contains(resettingSteps, e.Step.name())
 	return e.Kind == DrivePower && e.Act != "" && e.Act != PowerOn || e.Kind == SendRaw || e.Kind == ResetBMC || byAgent || byStep
 }
+
+// resettingSteps restart a BMC, or end its work.
+var resettingSteps = []string{"management.reset_idrac", "management.clear_job_queue", "firmware.restart_bmc", "management.restart_bmc"}
 
 // guardsSync reports whether the power sync must leave the machine alone.
 func (n *Node) guardsSync() bool {

@@ -38,7 +38,11 @@ func (s *step) settleBMCTask(i *Intent, cause Kind) {
 	case s.awaits(i.Steps[0]): // the driver has seen the work fail
 		proven = cause == Internal && done.Err != ""
 	}
-	if proven {
+	switch previous, remains := t.Previous(); {
+	case !proven, t.Deferred:
+	case remains:
+		s.setBMCTask(previous)
+	default:
 		s.n.DriverInternalInfo = Without(s.n.DriverInternalInfo, BMCTaskKey)
 	}
 }
@@ -154,7 +158,10 @@ func (m TaskSeen) apply(s *step) (Decision, error) {
 		return Decision{}, nil
 	}
 	m.Is.Path, m.Is.Job = cmp.Or(m.Is.Job, m.Is.Path), ""
-	switch {
+	switch previous, remains := m.Is.Previous(); {
+	case m.Over && remains:
+		s.history("conductor", strings.TrimSpace(fmt.Sprintf("The guard stays for %s, although %s has ended. %s", previous, m.Is, m.Is.Failure)), m.Is.Failure != "")
+		s.setBMCTask(previous)
 	case m.Over && m.Is.Failure != "":
 		s.liftGuard(fmt.Sprintf("The guard is lifted, because %s has failed: %s", m.Is, m.Is.Failure), true)
 	case m.Over:

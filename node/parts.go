@@ -255,7 +255,9 @@ func (s *step) nextStep(i *Intent) Effect {
 		e.Kind, e.Act, e.Want, e.Read, e.Timeout = DrivePower, SoftPowerOff, PowerOff, true, s.env.Policy.SoftTimeout
 	case p.power != "":
 		e.Kind, e.Act, e.Want, e.Read, e.Grace = DrivePower, p.power, p.power, true, p.grace
-		e.Timeout = s.env.Policy.ChangeTimeout
+		if e.Timeout = s.env.Policy.ChangeTimeout; p.power == PowerOff && s.n.shutsDownFirst(i) {
+			e.AskFor = s.env.Policy.SoftTimeout
+		}
 	case p.boot != "" && s.bootDevice(st, p) == "":
 		e.Kind = None
 	case p.boot != "":

@@ -169,10 +169,11 @@ func (p *planner) allowsUnmatched() bool {
 
 // CutsPower reports whether the flow switches the machine off or reboots it. A BMC may do so to apply the work of its steps.
 func (f *PlannedFlow) CutsPower() bool {
-	return f.Switches || len(f.Uses) > 0 && !slices.Equal(f.Uses, []Use{UseNextStart}) || slices.ContainsFunc(f.Steps, StepSpec.restarts)
+	return f.Switches || len(f.Uses) > 0 && !slices.Equal(f.Uses, []Use{UseNextStart}) || slices.ContainsFunc(f.Steps, StepSpec.Restarts)
 }
 
-func (st StepSpec) restarts() bool {
+// Restarts reports whether a plan with this step allows the machine to be switched off or rebooted.
+func (st StepSpec) Restarts() bool {
 	reconfigures := slices.Contains([]string{"bios", "raid", "firmware"}, st.Interface) && !strings.HasPrefix(st.Step, "cache_")
 	switchesOff := slices.Contains(builtIn[st.Step], partOff) || slices.Contains(agentSteps[st.name()], partOff)
 	restarts := reconfigures || switchesOff || st.flashes()

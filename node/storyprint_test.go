@@ -146,6 +146,9 @@ func effect(e Effect) string {
 		if e.Grace > 0 {
 			text += fmt.Sprintf(", by itself within %s", e.Grace)
 		}
+		if e.AskFor > 0 {
+			text += fmt.Sprintf(", after %s for a shutdown", e.AskFor)
+		}
 		if e.Pause > 0 {
 			text += fmt.Sprintf(", pause %s", e.Pause)
 		}

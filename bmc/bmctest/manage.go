@@ -51,19 +51,19 @@ func sensors(t *testing.T, h Harness) {
 
 // manages: commands to the BMC itself need a permit like all others (S10), and are refused for a node that cannot work.
 func manages(t *testing.T, h Harness) {
-	m := h.Driver.Manager
-	if m == nil {
-		return
+	commands := map[string]func(context.Context, *node.Node, bmc.Permit) error{}
+	if r := h.Driver.Restarter; r != nil {
+		commands["reset"] = func(ctx context.Context, n *node.Node, p bmc.Permit) error { return r.ResetBMC(ctx, n, true, p) }
 	}
-	for name, command := range map[string]func(context.Context, *node.Node, bmc.Permit) error{
-		"reset": func(ctx context.Context, n *node.Node, p bmc.Permit) error { return m.ResetBMC(ctx, n, true, p) },
-		"light": func(ctx context.Context, n *node.Node, p bmc.Permit) error { return m.Identify(ctx, n, 0, p) },
-		"clear": func(ctx context.Context, n *node.Node, p bmc.Permit) error { return m.ClearEvents(ctx, n, p) },
-		"raw": func(ctx context.Context, n *node.Node, p bmc.Permit) error {
+	if m := h.Driver.Manager; m != nil {
+		commands["light"] = func(ctx context.Context, n *node.Node, p bmc.Permit) error { return m.Identify(ctx, n, 0, p) }
+		commands["clear"] = m.ClearEvents
+		commands["raw"] = func(ctx context.Context, n *node.Node, p bmc.Permit) error {
 			_, err := m.SendRaw(ctx, n, []byte{6, 1}, p)
 			return err
-		},
-	} {
+		}
+	}
+	for name, command := range commands {
 		for _, p := range []bmc.Permit{nil, Permit{Refuse: bmc.ErrPermit}, Permit{Dead: true}} {
 			require.ErrorIs(t, command(t.Context(), h.Node, p), bmc.ErrPermit, "%s with permit %+v", name, p)
 		}
@@ -91,7 +91,8 @@ func skills(t *testing.T, h Harness) {
 		{"console", slices.Contains(d.Skills.Kinds, "console"), d.Console != nil},
 		{"identify", d.Skills.Identify, d.Manager != nil},
 		{"an event log", d.Skills.EventLog, d.Events != nil},
-		{"vendor methods", len(d.Skills.VendorMethods) > 0, d.Manager != nil},
+		{"raw requests", slices.Contains(d.Skills.VendorMethods, node.VerbRaw), d.Manager != nil},
+		{"a reset of the BMC", slices.Contains(d.Skills.VendorMethods, node.VerbResetBMC), d.Restarter != nil},
 	} {
 		assert.Equal(t, c.have, c.said, "%s: the skills differ from the driver's fields", c.what)
 	}

@@ -140,7 +140,7 @@ func TestEveryCommandReachesOnlyItsBlade(t *testing.T) {
 		if got := <-c.poll(n); got.state != node.PowerOn {
 			t.Errorf("the sync read %+v", got)
 		}
-		must("BMC reset", d.Manager.ResetBMC(ctx, n, true, p))
+		must("BMC reset", d.Restarter.ResetBMC(ctx, n, true, p))
 		if got, err := d.Manager.SendRaw(ctx, n, []byte{rmcp.NetApp, 0x04}, p); err != nil || !slices.Equal(got, []byte{0x55, 0}) || len(commandsOf(b, "cold reset")) != 1 {
 			t.Errorf("the self test gave % x, %v, after %v", got, err, b.Commands())
 		}
@@ -336,7 +336,7 @@ func TestAcceptedIsNotDone(t *testing.T) {
 				func(n *node.Node) error {
 					return c.driver.Power.SetPower(t.Context(), n, bmc.SoftOff, bmctest.Permit{})
 				},
-				func(n *node.Node) error { return c.driver.Manager.ResetBMC(t.Context(), n, true, bmctest.Permit{}) },
+				func(n *node.Node) error { return c.driver.Restarter.ResetBMC(t.Context(), n, true, bmctest.Permit{}) },
 			} {
 				c.BMC(i).SetPower(true)
 				x.spoil(c.BMC(i))

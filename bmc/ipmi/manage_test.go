@@ -32,7 +32,7 @@ func count(b *sim.BMC, name string) int {
 
 func TestResetBMC(t *testing.T) {
 	f, e := fleet(t, nil), started(t, quick())
-	b, n, m := f.BMC(0), at(f.Addr(0)), e.Driver().Manager
+	b, n, m := f.BMC(0), at(f.Addr(0)), e.Driver().Restarter
 	for name, cold := range map[string]bool{"cold reset": true, "warm reset": false} {
 		if err := m.ResetBMC(t.Context(), n, cold, bmctest.Permit{}); err != nil || count(b, name) != 1 {
 			t.Errorf("%s: %v, done %d times: wanted once", name, err, count(b, name))
@@ -55,7 +55,7 @@ func TestResetBMC(t *testing.T) {
 func TestResetIsSentOnce(t *testing.T) {
 	for name, send := range map[string]func(bmc.Manager, context.Context, *node.Node) error{
 		"bmc reset cold": func(m bmc.Manager, ctx context.Context, n *node.Node) error {
-			return m.ResetBMC(ctx, n, true, bmctest.Permit{})
+			return m.(bmc.Restarter).ResetBMC(ctx, n, true, bmctest.Permit{})
 		},
 		"raw 0x06 0x02": func(m bmc.Manager, ctx context.Context, n *node.Node) error {
 			_, err := m.SendRaw(ctx, n, []byte{6, 2}, bmctest.Permit{})

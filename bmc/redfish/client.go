@@ -33,6 +33,7 @@ type Config struct {
 
 	PollInterval  time.Duration `setting:"redfish.firmware_update_status_interval"`
 	TaskTimeout   time.Duration `setting:"redfish.task_timeout"`
+	Activation    time.Duration `setting:"redfish.firmware_activation_time"`
 	FirmwareQuiet time.Duration `setting:"redfish.firmware_update_wait_unresponsive_bmc"`
 	VerifyClock   bool          `setting:"redfish.enable_verify_bmc_clock"`
 	EventListen   string        `setting:"redfish.event_listen"`
@@ -103,6 +104,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 			},
 			Validate: d.validate, Power: d, Poller: d, Boot: d, Identity: d, Nameplate: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
 			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, Firmware: d, Inventory: d, Steps: d, Follower: d, Watcher: d, Passthru: d,
+			Restarter: d,
 		}
 		if c.cfg.VerifyClock {
 			all[name].Caps.VerifySteps = []node.StepSpec{{Interface: "management", Step: "verify_bmc_clock", Priority: 1}}

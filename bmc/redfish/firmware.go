@@ -6,12 +6,12 @@ package redfish
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"ferrite/bmc"
-	"ferrite/bmc/redfish/internal/tasks"
+	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/update"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
@@ -63,37 +63,49 @@ func (m *machine) updateFirmware(args object) (*node.Learned, error) {
 	if err != nil {
 		return nil, err
 	}
-	var flashes []node.StepSpec
+	entries, running := make([]update.Entry, len(images)), map[string]string{}
 	for i, setting := range args.Objects("settings") {
-		flash := spec("firmware.flash_image", images[i].args())
-		flash.Args["component"] = strings.TrimSpace(setting.Text("component"))
-		flashes = append(flashes, flash)
+		if _, text := setting[argVersion].(string); !text && setting[argVersion] != nil { // as a number, 2.10 would be 2.1
+			return nil, m.badArgument("settings[%d] has a version that is no string: wanted text in quotes", i)
+		}
+		wait, _ := waitTime(images[i].wait)
+		e := update.Entry{Component: strings.TrimSpace(setting.Text("component")), Wanted: strings.TrimSpace(setting.Text(argVersion)), Pauses: wait > 0}
+		if entries[i] = e; e.Wanted != "" {
+			if running[e.Component], err = m.version(e.Component); err != nil {
+				return nil, err
+			}
+		}
 	}
-	if fetches := fetchSteps("firmware", images); fetches != nil {
+	var flashes []node.StepSpec
+	var needed []firmwareImage
+	mayReboot := spec("firmware.update", args).Restarts()
+	for _, p := range update.Order(entries, func(component string) string { return running[component] }) {
+		e, flash := entries[p.Index], images[p.Index].args()
+		maps.Copy(flash, object{"component": e.Component, argVersion: e.Wanted, argMore: p.More, argMayReboot: mayReboot})
+		flashes, needed = append(flashes, spec("firmware.flash_image", flash)), append(needed, images[p.Index])
+	}
+	if flashes == nil {
+		return m.cacheFirmware(nil)
+	}
+	if fetches := fetchSteps("firmware", needed); fetches != nil {
 		return then(append(fetches, flashes...)...), nil
 	}
-	l, err := m.flashComponent(flashes[0].Args)
+	l, err := m.flash("firmware", flashes[0].Args)
 	if err == nil {
 		l.Then = append(l.Then, flashes[1:]...)
 	}
 	return l, err
 }
 
-// flashComponent starts one update. The machine is never rebooted while the task runs, because the BMC may be writing the flash.
-func (m *machine) flashComponent(args object) (*node.Learned, error) {
-	component := args.Text("component")
-	l, err := m.flash("firmware", component, args)
-	if err != nil {
-		return nil, err
-	}
-	l.Then = append(l.Then, spec("firmware.await_version", object{"component": component, "before": resource.Object(l.Internal).Text(node.BMCTaskKey, "version_before"), "wait": resource.Text(args["wait"])}))
-	return l, nil
+// flashStep returns the step of an interface that starts one update.
+func flashStep(kind string) func(*machine, object) (*node.Learned, error) {
+	return func(m *machine, args object) (*node.Learned, error) { return m.flash(kind, args) }
 }
 
 // flash sends an update. It returns the versions before it, its task, and the follow-ups that see the task to the end.
-func (m *machine) flash(kind, component string, args object) (*node.Learned, error) {
-	reboot := component != "bmc"
-	image, err := m.parseImage("the step", args)
+// The machine is never rebooted while the task runs, because the BMC may be writing the flash.
+func (m *machine) flash(kind string, args object) (*node.Learned, error) {
+	image, err := m.parseImage("the step", node.Without(args, argMore, argMayReboot))
 	if err != nil {
 		return nil, err
 	}
@@ -101,54 +113,60 @@ func (m *machine) flash(kind, component string, args object) (*node.Learned, err
 	if err != nil {
 		return nil, err
 	}
-	version, err := m.version(component)
+	record, _ := m.node.BMCTask()
+	t := node.BMCTask{
+		Step: cmp.Or(record.Step, kind+".flash_image"), Earlier: record.Earlier,
+		Component: args.Text("component"), Wanted: args.Text(argVersion), MayReboot: args.Bool(argMayReboot),
+	}
+	if t.Before, err = m.version(t.Component); err != nil {
+		return nil, err
+	}
+	if update.Runs(t.Before, t.Wanted) { // an earlier image, or an earlier try, has brought it
+		return withoutImage(t), nil
+	}
+	answer, err := m.sender().send(image, t.Component)
+	if refused := resource.Status(err) != 0 && !engine.Describe(err).Unknown; refused && len(t.Earlier) > 0 { // it may take one image for each boot
+		l := withoutImage(t)
+		l.Then = append(l.Then, spec(kind+".flash_image", args))
+		return l, nil
+	}
 	if err != nil {
 		return nil, err
 	}
-	answer, err := m.sender().send(image, component)
-	if err != nil {
-		return nil, err
-	}
-	task := tasks.Path(answer)
-	if task == "" { // without a task nobody can tell when a reboot is safe
+	if t.Path = m.work().Track(answer); t.Path == "" { // nobody can tell when a reboot is safe
 		return nil, fmt.Errorf("the BMC has accepted the firmware but names no task to follow: %w", bmc.ErrLost)
 	}
-	var steps []node.StepSpec
-	shown := node.MaskURLs(image.url)
-	if reboot {
-		steps = append(steps, spec(kind+".await_task", object{"task": task, "firmware": shown, "staged": true}), node.RebootStep)
+	about := object{"firmware": node.MaskURLs(image.url), "wait": image.wait}
+	if image.source == sourceLocal {
+		about["url"], about["checksum"] = image.url, image.checksum
 	}
-	last := object{"task": task, "firmware": shown}
-	if image.source == sourceLocal { // keeps the image served until the task has ended
-		last["url"], last["checksum"] = image.url, image.checksum
-	}
-	steps = append(steps, spec(kind+".await_task", last))
-	if m.quiet > 0 {
-		steps[0].Args["quiet"] = strconv.Itoa(m.quiet)
-	}
-	t, _ := m.node.BMCTask()
-	l := keep(node.BMCTask{Step: cmp.Or(t.Step, kind+".flash_image"), Path: task, Component: component, Before: version})
-	l.Firmware, l.Then = before, steps
+	l := keep(t)
+	l.Firmware, l.Then = before, firstSteps(t, about, args.Bool(argMore), m.quiet)
 	return l, nil
 }
 
-// awaitVersion checks the result of an update.
+// awaitVersion checks the result of an update, and then turns to the one that was deferred for it.
 func (m *machine) awaitVersion(args object) (*node.Learned, error) {
 	if wait, _ := waitTime(args["wait"]); waited(m.node).Seconds() < float64(wait) {
 		return nil, errPending
 	}
 	t, _ := m.node.BMCTask()
-	t.Component, t.Before = args.Text("component"), args.Text("before")
+	t.Step, t.Component, t.Before = cmp.Or(t.Step, "firmware.await_version"), args.Text("component"), args.Text("before")
 	d, err := m.work().Follow(update.State{Phase: update.Verifying, Task: &t, Waited: m.waited})
 	if err == nil {
 		err = outcome(m.node, d, "Firmware update failed for node "+m.node.UUID+": ")
 	}
-	if err != nil {
-		return nil, err
+	l := keep(t)
+	if l.Then = afterReset(d, t, "await_version", args); err != nil || l.Then != nil {
+		return l, err
 	}
 	all, err := m.firmware()
 	if err != nil {
 		return nil, err
 	}
-	return countAnswer(all, args), nil
+	l = countAnswer(all, args)
+	if previous, deferred := t.Previous(); deferred {
+		l.Internal, l.Then = keep(previous).Internal, untilVerified(previous, nil)
+	}
+	return l, nil
 }

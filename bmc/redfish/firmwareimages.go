@@ -31,15 +31,6 @@ func (m *machine) updateImages(args object) (*node.Learned, error) {
 	return then(append(fetchSteps("management", images), flashes...)...), nil
 }
 
-func (m *machine) flashImage(args object) (*node.Learned, error) {
-	l, err := m.flash("management", "", args)
-	if err != nil {
-		return nil, err
-	}
-	l.Then = append(l.Then, spec("management.await_firmware", object{"quiet": args.Text("wait")}))
-	return l, nil
-}
-
 func (m *machine) cacheFirmware(object) (*node.Learned, error) {
 	all, err := m.firmware()
 	return &node.Learned{Firmware: all}, err

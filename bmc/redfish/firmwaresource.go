@@ -54,7 +54,7 @@ func (m *machine) parseImage(name string, entry object) (firmwareImage, error) {
 		source: cmp.Or(resource.Text(entry["source"]), m.cfg.FirmwareSource), wait: resource.Text(entry["wait"]),
 	}
 	for _, key := range slices.Sorted(maps.Keys(entry)) { // a misspelt checksum would leave the image unverified
-		if key != "component" && !slices.Contains(strings.Fields(imageArguments), key) {
+		if key != "component" && key != argVersion && !slices.Contains(strings.Fields(imageArguments), key) {
 			return f, m.badArgument("%s has the unknown key %.40q: wanted url, checksum, source or wait", name, key)
 		}
 	}

@@ -5,11 +5,15 @@ package redfish
 
 import (
 	"cmp"
+	"context"
+	"net/http"
 	"path"
 	"slices"
 	"time"
 
+	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/update"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -114,6 +118,35 @@ func (m *machine) clearJobQueue(object) (*node.Learned, error) {
 		}
 		return nil
 	})
+}
+
+// restartManager restarts the BMC with the wanted ResetType, if it allows that. Like a power cut, it looks at the node's task first (S17).
+func (m *machine) restartManager(wanted string) error {
+	manager, err := m.Optional(m.managerPaths()...)
+	target := manager.Action("Manager.Reset")
+	if target == "" {
+		return cmp.Or(err, m.unsupported("Manager.Reset"))
+	}
+	info, _ := m.hasty().Optional(resource.Path(manager.Text("Actions", "#Manager.Reset", "@Redfish.ActionInfo"))) // without it, the BMC decides
+	r := engine.Request{Method: http.MethodPost, Path: target, Body: object{"ResetType": update.RestartType(manager, info, wanted)}}
+	answer, err := m.sendIf(r, func() error { return m.mayCut(bmc.Reset) })
+	return cmp.Or(err, m.rejection(answer)) // a task would end with the BMC
+}
+
+// ResetBMC restarts a BMC gracefully, or cold by force.
+func (d driver) ResetBMC(ctx context.Context, n *node.Node, cold bool, p bmc.Permit) error {
+	return d.call(ctx, n, node.VerbResetBMC, p, func(m *machine) error {
+		return m.restartManager(map[bool]string{true: "ForceRestart"}[cold])
+	})
+}
+
+// restartForUpdate does the restart that a task has asked for. A BMC may go down before it answers, and the next step sees the result.
+func restartForUpdate(m *machine, _ object) (*node.Learned, error) {
+	t, _ := m.node.BMCTask()
+	if err := m.restartManager(t.RestartType); err != nil && !engine.Describe(err).Unknown {
+		return nil, err
+	}
+	return nil, nil
 }
 
 func (m *machine) resetManager(object) (*node.Learned, error) {

@@ -14,6 +14,7 @@ func skills(dell bool) *node.Skills {
 	k := &node.Skills{
 		Kinds: []string{"power", "management", "bios", "firmware", "inspect", "raid", "vendor"}, OutOfBand: true, NoSCSI: true,
 		Protocol: "redfish", SoftReset: true, NMI: true, VirtualMedia: true, Indicators: true, BootMode: true, SecureBoot: true,
+		VendorMethods: []string{node.VerbResetBMC},
 		Reach: node.Reach{
 			Address: "redfish_address", URL: true, DefaultPort: "443", System: "redfish_system_id",
 			FirstSystems: []string{"1", "system", "system.embedded.1", "self", "host"},
@@ -25,7 +26,7 @@ func skills(dell bool) *node.Skills {
 		if st := spec(s.name, nil); dell || !s.dell {
 			k.Steps = append(k.Steps, node.StepRow{
 				Interface: st.Interface, Step: st.Step, Class: map[bool]node.Class{true: node.Once}[s.once], Arguments: s.arguments,
-				Downloads: s.downloads, Awaits: s.waits && s.internal, Ramdisk: ramdiskNeed(st),
+				Downloads: s.downloads, Awaits: s.waits && s.internal || s.resets, Ramdisk: ramdiskNeed(st),
 			})
 		}
 	}

@@ -31,7 +31,8 @@ func stableCounts(args object) (answers, outages float64) {
 
 // awaitStable counts one answer of system, manager and chassis.
 func (m *machine) awaitStable(args object) (*node.Learned, error) {
-	if m.within(stableInterval) && waited(m.node) < m.cfg.PollInterval {
+	t, _ := m.node.BMCTask()
+	if early := m.within(stableInterval) && waited(m.node) < m.cfg.PollInterval; early || m.work().StillBoots(t) {
 		return nil, errPending
 	}
 	if _, err := m.chassis(); err != nil {

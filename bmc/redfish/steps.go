@@ -23,13 +23,15 @@ type step struct {
 	run       func(m *machine, args object) (*node.Learned, error)
 	waits     bool // run is repeated while it returns errPending
 	once      bool // S12
+	resets    bool // it is a reset within an update: the guard stays, and after a takeover it counts as sent (S12)
 	dell      bool // only for idrac-redfish
 	internal  bool // only as a follow-up: it relies on the checks of the step that names it
 }
 
 const (
 	imageArguments = "url checksum source wait"
-	awaitArguments = "task staged firmware quiet url checksum " + node.NeedsGuard
+	flashArguments = "component " + argVersion + " " + argMore + " " + argMayReboot + " " + imageArguments
+	awaitArguments = "task staged firmware quiet url checksum " + argMore + " " + argRules + " " + node.NeedsGuard
 )
 
 var steps = []step{
@@ -44,9 +46,10 @@ var steps = []step{
 
 	{name: "firmware.update", arguments: "settings", downloads: "settings", run: (*machine).updateFirmware, once: true},
 	{name: "firmware.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
-	{name: "firmware.flash_image", arguments: "component " + imageArguments, run: (*machine).flashComponent, once: true, internal: true},
+	{name: "firmware.flash_image", arguments: flashArguments, run: flashStep("firmware"), once: true, internal: true},
 	{name: "firmware.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},
-	{name: "firmware.await_version", arguments: "component before wait", run: (*machine).awaitVersion, waits: true, internal: true},
+	{name: "firmware.await_version", arguments: "component before wait " + argRules, run: (*machine).awaitVersion, waits: true, internal: true},
+	{name: "firmware.restart_bmc", run: restartForUpdate, resets: true, internal: true},
 	{name: stableStep, arguments: "component answers outages", run: (*machine).awaitStable, waits: true, internal: true},
 
 	{name: "raid.create_configuration", arguments: raidOptions, run: (*machine).createRAID},
@@ -67,8 +70,9 @@ var steps = []step{
 	{name: "management.verify_bmc_clock", run: (*machine).verifyClock},
 	{name: "management.update_firmware", arguments: "firmware_images", downloads: "firmware_images", run: (*machine).updateImages},
 	{name: "management.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
-	{name: "management.flash_image", arguments: imageArguments, run: (*machine).flashImage, once: true, internal: true},
+	{name: "management.flash_image", arguments: imageArguments, run: flashStep("management"), once: true, internal: true},
 	{name: "management.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},
+	{name: "management.restart_bmc", run: restartForUpdate, resets: true, internal: true},
 	{name: "management.await_firmware", arguments: "quiet", run: (*machine).cacheFirmware, waits: true, internal: true},
 	{name: "management.clear_job_queue", run: (*machine).clearJobQueue, dell: true},
 	{name: "management.reset_idrac", run: (*machine).resetManager, once: true, dell: true},
@@ -129,7 +133,10 @@ func (d driver) RunStep(ctx context.Context, c bmc.StepCall) (r bmc.StepResult, 
 	if s.waits {
 		return bmc.StepResult{Task: s.name}, nil
 	}
-	if s.once { // a shutdown waits for the answer, which names the task
+	if s.resets && c.Again {
+		return r, nil
+	}
+	if s.once || s.resets { // a shutdown waits for the answer, which names the task
 		var cancel context.CancelFunc
 		ctx, cancel = graceful(ctx)
 		defer cancel()

@@ -19,7 +19,7 @@ func (m *machine) scaled(d time.Duration) time.Duration { return d / defaultPaus
 // work returns the reader of the BMC's tasks, with the rules for this moment.
 func (m *machine) work() update.BMC {
 	return update.BMC{
-		Reader: m.Reader, Rules: update.Rules{Now: time.Now(), Scale: m.scaled},
+		Reader: m.Reader, Rules: update.Rules{Now: time.Now(), Scale: m.scaled, Activation: m.cfg.Activation},
 		Root: m.Root, System: m.system, Managers: m.managerPaths(), Busy: busy, Version: m.version,
 		Poll: func(path string) (engine.Response, error) {
 			return m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: path})
@@ -64,9 +64,9 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 		return nil, nil
 	}
 	t := taskFor(m.node, args)
-	state, subject := update.State{Phase: update.Writing, Task: &t}, taskFailed
+	state, subject := update.State{Phase: update.Writing, Task: &t, More: args.Bool(argMore)}, taskFailed
 	if args.Bool("staged") {
-		state.Phase = update.Staging
+		state.Phase, state.Aborted = update.Staging, m.node.Paused != nil && m.node.Paused.Stop
 	}
 	if image := args.Text("firmware"); image != "" {
 		subject = m.updateFailed(image)
@@ -78,7 +78,11 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 	if known, ok := m.node.BMCTask(); !ok || known.Path != t.Path {
 		return nil, err
 	}
-	return keep(t), err
+	l := keep(t)
+	if l.Then = afterReset(d, t, "await_task", args); d.Action == update.Proceed && state.More {
+		l.Then = append([]node.StepSpec{node.RebootStep}, untilVerified(t, args)...)
+	}
+	return l, err
 }
 
 const taskFailed = "The BMC's task has failed. Error: "

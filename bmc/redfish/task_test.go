@@ -75,7 +75,7 @@ func TestAnUpdateThatInstallsNothingFails(t *testing.T) {
 		simredfish.NotApplicable:  {"The image does not suit this machine.", 1},
 		simredfish.MonitorRefuses: {"The image has a bad signature.", 1},
 		simredfish.MonitorFails:   {"The controller has rejected the change.", 1},
-		simredfish.UpdateIgnored:  {`bios had version "1.0.0", and has "1.0.0" 5m0s after the update's task; the BMC's last words: The request has succeeded.`, 2},
+		simredfish.UpdateIgnored:  {`bios had version "1.0.0", and has "1.0.0" when redfish.firmware_activation_time has passed; the BMC's last words: The request has succeeded.`, 2},
 	} {
 		t.Run(string(fault), func(t *testing.T) {
 			t.Parallel()

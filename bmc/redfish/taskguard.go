@@ -54,7 +54,8 @@ var errWriting = errors.New("the power was not cut, because the BMC may be writi
 // the task may have started since (S17).
 func (m *machine) mayCut(a bmc.Action) error {
 	t, known := m.node.BMCTask()
-	if _, kept := m.node.KeptBMCTask(); !known || a == bmc.On || !kept && !update.Flashes(&t) { // a flow's own settings and volumes need this reboot
+	_, kept := m.node.KeptBMCTask()
+	if ownReboot := !kept && !update.Flashes(&t); !known || a == bmc.On || ownReboot { // a flow's own settings and volumes need theirs
 		return nil
 	}
 	work := m.work()
@@ -63,6 +64,8 @@ func (m *machine) mayCut(a bmc.Action) error {
 	switch err := m.whileBusy(func() (err error) { l, err = work.Glance(&t); return err }); {
 	case err != nil:
 		return fmt.Errorf("%w: %s cannot be read: %s", errWriting, t, err.Error()) // not wrapped: it is not the command's failure
+	case kept && l.Booting && update.Flashes(&t):
+		return fmt.Errorf("%w: the machine boots, which may install %s", errWriting, t)
 	case !update.MayCut(&t, l):
 		return fmt.Errorf("%w: %s is in state %.200q", errWriting, t, l.Task.State)
 	default:

@@ -172,6 +172,7 @@ var Options = []Option{
 	{Key: "redfish.command_retry_timeout", Kind: Duration, Default: "90s", Min: "1s", Help: "total time for the retries of one operation while a BMC is busy, has a server error or refuses temporarily"},
 	{Key: "redfish.firmware_update_status_interval", Kind: Duration, Default: "60s", Min: "0", Zero: "a second", Help: "longest pause between two polls of a BIOS, RAID or firmware task; the first polls come sooner"},
 	{Key: "redfish.task_timeout", Kind: Duration, Default: "7200s", Min: "1s", Help: "how long a BIOS, RAID or firmware task may take"},
+	{Key: "redfish.firmware_activation_time", Kind: Duration, Default: "900s", Min: "30s", Help: "how long a boot or a BMC's restart may write firmware while the BMC shows neither a boot nor a write; the node is guarded meanwhile"},
 	{Key: "redfish.firmware_update_wait_unresponsive_bmc", Kind: Duration, Default: "0s", Min: "0", Zero: "no pause", Help: "how long a BMC is left alone after it has accepted a firmware update; a node's firmware_update_unresponsive_bmc_wait comes first"},
 	{Key: "redfish.firmware_source", Kind: Enum, Default: "http", Allowed: []string{"http", "local"}, Help: "where BMCs fetch firmware images unless a step says otherwise: http = at the given URL, local = from the image cache, by boot_listen"},
 	{Key: "redfish.enable_verify_bmc_clock", Kind: Bool, Default: "false", Help: "at manage from enroll, set a BMC's clock if it is off by more than a second"},

@@ -49,6 +49,8 @@ type BMC struct {
 	secureBoot   bool
 	blinking     bool
 	staging      []func() // changes for the next boot
+	atRestart    func()   // the change for the BMC's next reset; nil = none
+	serviceState string   // of the latest update without a task
 
 	images                              [2]string // by slot; the CD is the machine's
 	attributes, pending                 object    // of the BIOS, where they differ from the defaults

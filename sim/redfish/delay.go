@@ -84,6 +84,14 @@ func (c *call) powerState() string {
 func (c *call) switchSlowly(command string, from netip.AddrPort) bool {
 	state, goesOff := c.powerState(), command == "power off" || command == "soft off"
 	switch {
+	case c.fault == NoShutdown && command == "soft off" && state != "Off":
+	case c.fault == SlowShutdown && command == "soft off" && state != "Off":
+		boots := c.boots
+		c.after(shutdownTime, func() {
+			if c.machine.Condition().Boots == boots {
+				c.machine.Control(command, from)
+			}
+		})
 	case c.fault == HungShutdown && command == "soft off" && state != "Off":
 		c.transition = "PoweringOff"
 	case state == "PoweringOff" && (command == "power on" || c.fault == SlowPower):

@@ -62,6 +62,18 @@ const (
 	NamelessSystem   Fault = "nameless-system"
 	NoFirmwareList   Fault = "no-firmware-list"
 
+	// Updates that need more than a task and a reboot.
+	SlowBoot     Fault = "slow-boot"
+	SilentBoot   Fault = "silent-boot"
+	AsksReboot   Fault = "asks-reboot"
+	AsksDrain    Fault = "asks-drain"
+	AsksRestart  Fault = "asks-restart"
+	NoTask       Fault = "no-task"
+	SlowDownload Fault = "slow-download"
+	OneImage     Fault = "one-image"
+	SlowShutdown Fault = "slow-shutdown"
+	NoShutdown   Fault = "no-shutdown"
+
 	// BMCs whose changes are not done when they are accepted, and that show less than there is.
 	SlowPower    Fault = "slow-power"
 	HungShutdown Fault = "hung-shutdown"
@@ -128,6 +140,17 @@ var faults = map[Fault]string{
 	SecondHand:       "Dell only: controller in HBA mode, a foreign and two non-RAID drives, PXE on the second card, LLDP only in Dell's form",
 	NamelessSystem:   "has vendor, model and serial number only in its chassis",
 	NoFirmwareList:   "answers 500 for the firmware inventory of a GPU server",
+
+	SlowBoot:     "writes an update for 20 minutes of the next boot, which it shows in BootProgress or, as HPE, in PostState",
+	SilentBoot:   "writes an update for 8 minutes of the next boot, and shows nothing of that",
+	AsksReboot:   "leaves each update in UserIntervention until the machine is reset, as its message asks",
+	AsksDrain:    "leaves each update in UserIntervention, and asks for a power cycle of the chassis",
+	AsksRestart:  "completes its own update with AwaitToActivate, and runs the new version after Manager.Reset",
+	NoTask:       "names no task for an update, and shows its progress in the update service, as an iLO does",
+	SlowDownload: "keeps an update Pending, while Dell's JobState is Downloading for 55 s and then Scheduled",
+	OneImage:     "refuses an update while another one waits for the next boot",
+	SlowShutdown: "has a system that takes 90 s to shut down",
+	NoShutdown:   "has a system that ignores a graceful shutdown",
 
 	SlowPower:    "shows PoweringOn or PoweringOff for 4 s, and drops a power on meanwhile",
 	HungShutdown: "stays PoweringOff after a graceful shutdown, until the power is forced off",

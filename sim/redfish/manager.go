@@ -40,6 +40,10 @@ func (v *vendor) managerRoutes(r routes) {
 			return badValue("ResetType", kind)
 		}
 		c.restarted = time.Now()
+		if c.atRestart != nil {
+			c.atRestart()
+			c.atRestart = nil
+		}
 		c.reboot(restartTime)
 		return done
 	})

@@ -79,6 +79,7 @@ func (c *call) getSystem() answer {
 		o["PCIeDevices"] = links(c.pciDevices()...)
 	}
 	c.addDetail(o)
+	c.addBootProgress(o)
 	return found(c.withLED(o))
 }
 

@@ -4,6 +4,7 @@
 package redfish
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"time"
@@ -14,6 +15,8 @@ const (
 	monitors = root + "/TaskService/TaskMonitors"
 	jobList  = root + "/JobService/Jobs"
 	taskTime = 3 * time.Second
+
+	intervention = "UserIntervention" // a state
 )
 
 type task struct {
@@ -26,9 +29,18 @@ type task struct {
 	hidden    bool     // no resource shows it
 	fault     Fault    // that the BMC had when the task was made
 	looks     int      // how often it was asked for
+
+	takes     time.Duration // 0 = taskTime
+	downloads bool          // Dell's job has yet to fetch its image
+	dell      bool          // it shows the state of its job
 }
 
+func (t *task) begin() { t.state, t.started = "Running", time.Now() }
+
 func (t *task) active() bool { return t.state == "Starting" || t.state == "Running" }
+
+// awaitsBoot reports whether it is the part of a completed update that a slow boot does.
+func (t *task) awaitsBoot() bool { return t.takes > 0 && t.state == "Starting" }
 
 func message(id, text string, args ...string) object {
 	return object{"MessageId": id, "Message": text, "MessageArgs": append([]string{}, args...)}
@@ -42,7 +54,7 @@ func (t *task) resource(kind, collection string) object {
 		o[kind+"State"], o["Messages"] = "Cancelled", []object{message("TaskEvent.1.0.TaskAborted", "The task has been aborted.")}
 	case t.state == "Exception":
 		o[kind+"Status"], o["Messages"] = "Critical", []object{message("Base.1.8.GeneralError", "The job could not be completed.")}
-	case t.state == "Completed":
+	case t.state == "Completed", t.state == intervention:
 		if o["Messages"] = t.messages; t.fault == NotApplicable {
 			o[kind+"Status"] = "Warning"
 		}
@@ -54,6 +66,12 @@ func (t *task) resource(kind, collection string) object {
 
 func (t *task) asTask() object {
 	o := t.resource("Task", tasks)
+	switch {
+	case t.downloads:
+		o["Oem"] = object{"Dell": object{"JobState": "Downloading"}}
+	case t.state == "Pending", t.state == "Starting" && t.dell:
+		o["Oem"] = object{"Dell": object{"JobState": "Scheduled"}}
+	}
 	if job := jobList + "/" + t.id; t.fault == TaskToJob {
 		o["TaskState"], o["TaskStatus"] = "Completed", "OK"
 		o["Messages"] = []object{message("Update.1.0.OperationTransitionedToJob", "The work goes on in job "+job+".", job)}
@@ -117,7 +135,10 @@ func (c *call) startTask(atBoot bool, apply func()) answer {
 }
 
 func (c *call) start(t *task, atBoot bool) answer {
-	if slices.ContainsFunc(c.tasks, (*task).active) {
+	t.dell = c.jobService
+	collects := t.dell && t.writes // an iDRAC collects updates for a boot
+	queues := func(other *task) bool { return collects && other.writes && other.state == "Starting" }
+	if slices.ContainsFunc(c.tasks, func(other *task) bool { return other.active() && !other.awaitsBoot() && !queues(other) }) {
 		return failure(http.StatusConflict, "Base.1.8.ResourceInUse", "Another job has not ended yet.")
 	}
 	t.target, t.fault = c.path, c.fault
@@ -133,10 +154,10 @@ func (c *call) start(t *task, atBoot bool) answer {
 
 func (b *BMC) schedule(t *task, atBoot bool) {
 	t.id, t.state = b.newID(), "Starting"
-	if start := func() { t.state, t.started = "Running", time.Now() }; atBoot {
-		b.atBoot(start)
+	if atBoot {
+		b.atBoot(t.begin)
 	} else {
-		start()
+		t.begin()
 	}
 	b.tasks = append(last(b.tasks, 15), t)
 }
@@ -151,7 +172,7 @@ func (b *BMC) advance(t *task) bool {
 
 // run lets a task work. If the machine loses power or the BMC restarts while it writes flash, the board is destroyed.
 func (b *BMC) run(t *task) {
-	end := t.started.Add(b.s.hurried(taskTime))
+	end := t.started.Add(b.s.hurried(cmp.Or(t.takes, taskTime)))
 	if b.fault == TaskStalls {
 		end = time.Now().Add(time.Hour)
 	}

@@ -21,6 +21,7 @@ func (v *vendor) updateRoutes(r routes) {
 	r.static(root+"/UpdateService", object{"ServiceEnabled": true, "Actions": object{"#UpdateService.SimpleUpdate": action}})
 	r.post(target, (*call).update)
 	v.taskRoutes(r)
+	v.activationRoutes(r)
 }
 
 // update takes component and version from the image's file name: bmc-7.0.bin, nic-23.1.bin, and anything else is a BIOS.
@@ -57,6 +58,11 @@ func (c *call) install(name string) answer {
 		return idle(message("Base.1.8.Success", "The request has succeeded."))
 	case *installed == version:
 		return idle(message("Update.1.2.UpdateSkippedSameVersion", "This version is installed already."))
+	}
+	if a, started := c.installLate(install, own); started {
+		return a
+	}
+	switch {
 	case own:
 		return c.start(&task{writes: true, apply: func() { install(); c.reboot(restartTime) }}, false)
 	case c.fault == WritesInBoot:

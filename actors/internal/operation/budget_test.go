@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -32,6 +33,7 @@ type stubborn struct {
 	reads, commands []reaction
 	read            int
 	sent            []time.Time
+	actions         []bmc.Action
 	on              bool
 }
 
@@ -68,7 +70,7 @@ func (s *stubborn) SetPower(ctx context.Context, _ *node.Node, a bmc.Action, _ b
 		return &bmc.Error{Later: true, Err: context.Cause(ctx)}
 	}
 	r := s.commands[len(s.sent)%len(s.commands)]
-	s.sent = append(s.sent, time.Now())
+	s.sent, s.actions = append(s.sent, time.Now()), append(s.actions, a)
 	if r.Does == "obey" {
 		s.on = a == bmc.On || a == bmc.Reset
 	}
@@ -164,6 +166,17 @@ func TestEveryOperationEndsWithinItsLimits(t *testing.T) { // S9
 				r.Fatalf("%d commands in %s: wanted %d in %s at most; %+v", len(m.sent), took, most, limit, done)
 			}
 		})
+	}
+}
+
+func TestASystemIsAskedToShutDownBeforeItsPowerIsCut(t *testing.T) {
+	e := node.Effect{Kind: node.DrivePower, Act: node.PowerOff, Want: node.PowerOff, Read: true, AskFor: 10 * time.Minute, Timeout: time.Minute}
+	for first, want := range map[string][]bmc.Action{"obey": {bmc.SoftOff}, "ignore": {bmc.SoftOff, bmc.Off}} {
+		m := &stubborn{on: true, reads: []reaction{{Does: "obey"}}, commands: []reaction{{Does: first}, {Does: "obey"}}}
+		done, took := performOn(t, &bmc.Driver{Caps: bmc.Capabilities{Retry: time.Minute}, Power: m}, e, 0)
+		if waited := took >= e.AskFor; done.Err != "" || !slices.Equal(m.actions, want) || waited != (first == "ignore") {
+			t.Errorf("the system does %q: found %s after %s, %+v: wanted %s", first, m.actions, took, done, want)
+		}
 	}
 }
 

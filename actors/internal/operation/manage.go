@@ -19,13 +19,13 @@ func (o *Op) manage(e node.Effect) (node.Done, bool) {
 		kind = "management"
 	}
 	d := o.r.Driver(o.n, kind)
-	if d == nil || d.Manager == nil {
+	if d == nil || !manages(d, e.Kind) {
 		return NotBuilt(o.n, kind), true
 	}
 	return o.change(latency.Other, newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) error {
 		switch e.Kind {
 		case node.ResetBMC:
-			return d.Manager.ResetBMC(ctx, o.n, e.Cold, p)
+			return d.Restarter.ResetBMC(ctx, o.n, e.Cold, p)
 		case node.Light:
 			return d.Manager.Identify(ctx, o.n, e.Timeout, p)
 		case node.ClearLog:
@@ -38,6 +38,13 @@ func (o *Op) manage(e node.Effect) (node.Done, bool) {
 			return err
 		}
 	})
+}
+
+func manages(d *bmc.Driver, kind node.EffectKind) bool {
+	if kind == node.ResetBMC {
+		return d.Restarter != nil
+	}
+	return d.Manager != nil
 }
 
 // setBootDevice sets the boot device, and hands back what the driver wants stored about it.

@@ -43,6 +43,15 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 			return node.Done{State: s.state}, true
 		}
 	}
+	if e.AskFor > 0 {
+		soft := e
+		soft.Act, soft.Class, soft.Timeout, soft.AskFor = node.SoftPowerOff, node.Repeat, e.AskFor, 0
+		done, finished := o.drivePower(soft)
+		if !finished || done.Err == "" { // a machine that cannot be read is not cut either
+			return done, finished
+		}
+		o.r.Logger.Warn("a system has not shut down as asked, so its power is cut", "node", o.n.UUID, "error", done.Err)
+	}
 	b := newBudget(d, e.Pause+min(e.Timeout, endless))
 	if e.Read {
 		state, err := o.ask(d, b)

@@ -83,6 +83,9 @@ func (l *Loss) addFlow(n *node.Node, f *node.PlannedFlow, inventory func() []any
 			l.Firmware = append(l.Firmware, component)
 		}
 	}
+	if how := f.Resets(n); how != "" && l.StopsSystem {
+		l.warn("%s", how)
+	}
 	if f.RunsOnChildren() {
 		l.warn("Some steps run on the node's children. Of their losses, only that of power is shown.")
 	}

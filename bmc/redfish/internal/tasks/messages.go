@@ -21,7 +21,6 @@ var (
 		"PropertyValueError", "PropertyValueIncorrect", "PropertyValueOutOfRange", "PropertyValueConflict", "PropertyValueExternalConflict",
 		"PropertyValueResourceConflict", "ActionNotSupported", "OperationFailed", "SettingsFailed",
 	}
-	rebootIDs = []string{"ResetRequired", "SystemResetRequired", "RebootRequired"}
 )
 
 // Messages returns the messages of a task, a job or an answer, the oldest first, including those at its properties.
@@ -60,4 +59,4 @@ func Rejections(messages []resource.Object) []resource.Object {
 }
 
 // NeedsReboot reports whether an answer or a task says that the change applies at the next boot.
-func NeedsReboot(o object) bool { return Observation{messages: Messages(o)}.says(rebootIDs...) }
+func NeedsReboot(o object) bool { return Observation{messages: Messages(o)}.says(resetMessages...) }

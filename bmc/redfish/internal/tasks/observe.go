@@ -37,6 +37,9 @@ type Observation struct {
 	Failed   bool   // only with Finished
 	Job      string // path of the job that continues the work
 	Listed   string // path of the task, if it was found in the BMC's lists
+	Shared   bool   // the state is that of the BMC's latest update, which may be an earlier one
+
+	scheduled bool // the job has its image, and runs in the next boot
 }
 
 // States of the Task and Job schemas, and of Dell's jobs. Interrupted and Suspended tasks are expected to restart, and those that are
@@ -55,8 +58,10 @@ var (
 )
 
 const (
-	jobMessage  = "OperationTransitionedToJob"
-	sameMessage = "UpdateSkippedSameVersion"
+	jobMessage   = "OperationTransitionedToJob"
+	sameMessage  = "UpdateSkippedSameVersion"
+	pauseMessage = "TaskPaused"
+	intervention = "UserIntervention" // a state
 )
 
 var (
@@ -85,9 +90,6 @@ func IsResource(path string) bool { return taskPath.MatchString(path) }
 
 // SameVersion reports whether an update was skipped because the component has that version already.
 func (s Observation) SameVersion() bool { return s.says(sameMessage) && !s.says("UpdateSuccessful") }
-
-// AwaitsBoot reports whether the next boot writes or activates the image.
-func (s Observation) AwaitsBoot() bool { return s.says(awaitMessages...) }
 
 func (s Observation) says(keys ...string) bool {
 	return slices.ContainsFunc(s.messages, func(message object) bool { return is(message, keys...) })
@@ -132,13 +134,16 @@ func jobOf(o object) string {
 // Observe judges a task, a job, or the answer of a monitor. With isResource, an answer without a state proves nothing.
 func Observe(r engine.Response, isResource bool) Observation {
 	o := r.Object
+	if s, shown := ObserveService(o); shown {
+		return s
+	}
 	s := Observation{State: resource.Clip(cmp.Or(o.Text("TaskState"), o.Text("JobState"))), Status: r.Status, messages: Messages(o), Job: jobOf(o)}
 	switch {
-	case slices.Contains(waitingStates, s.State):
+	case slices.Contains(waitingStates, s.State), s.State == intervention && s.AwaitsReset():
 		if !s.saysLast(workMessages...) {
 			s.Progress = Waiting
 		}
-	case s.State == "Stopping" && s.saysLast("TaskPaused"): // OpenBMC has staged the image
+	case s.State == "Stopping" && s.saysLast(pauseMessage): // OpenBMC has staged the image
 		s.Progress = Waiting
 	case s.Job == "" && s.says(jobMessage) && !o.Has("JobState"): // a job goes on, and only the BMC's lists can show it
 		s.Progress, s.State = Missing, "handed to a job that is not named"
@@ -150,6 +155,7 @@ func Observe(r engine.Response, isResource bool) Observation {
 	default: // a monitor gives the answer of the operation itself
 		s.Progress, s.State = Finished, "Completed"
 	}
+	s.refine(o)
 	skipped := s.says(skipMessages...) && !s.says(slices.Concat(awaitMessages, []string{"UpdateSuccessful", sameMessage})...)
 	s.Failed = s.State != "Completed" || cmp.Or(o.Text("TaskStatus"), o.Text("JobStatus")) == "Critical" || s.says(failureMessages...) || skipped
 	return s

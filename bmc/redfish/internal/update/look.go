@@ -40,6 +40,8 @@ type Look struct {
 	OtherStaged bool              // other work waits for the next boot
 	Version     string            // of the task's component; "" = not shown, or not needed
 	Off         bool              // the machine is off
+	Booting     bool              // its firmware is starting it
+	Asks        Asks              // only of an update
 }
 
 // Look looks at a task once. It notes in the task only where the work has gone. An error says nothing about the work.
@@ -48,7 +50,8 @@ func (b BMC) Look(t *node.BMCTask) (l Look, err error) {
 		return l, err
 	}
 	mayBeOver := l.Task.Progress == tasks.Missing || l.Task.Progress == tasks.Finished
-	if !mayBeOver || t.Before == "" {
+	hadItsReset := l.Task.Progress == tasks.Waiting && !lastReset(t).IsZero()
+	if !mayBeOver && !hadItsReset || t.Before+t.Wanted == "" {
 		return l, nil
 	}
 	if l.Version, err = b.Version(t.Component); l.Task.Progress == tasks.Finished { // a monitor may not give its result again
@@ -59,8 +62,10 @@ func (b BMC) Look(t *node.BMCTask) (l Look, err error) {
 
 // Glance is Look without the version.
 func (b BMC) Glance(t *node.BMCTask) (l Look, err error) {
-	l.Off = b.System.Text("PowerState") == "Off"
-	l.Task, err = b.readTask(t)
+	l.Off, l.Booting = b.System.Text("PowerState") == "Off", showsBoot(b.System)
+	if l.Task, err = b.readTask(t); Flashes(t) {
+		l.Asks = b.asks(t, l.Task)
+	}
 	if matters := Flashes(t) || t.Path == "" || b.Wary; err == nil && l.Task.Progress != tasks.Running && matters {
 		err = b.amongOthers(t, &l)
 	}
@@ -73,11 +78,25 @@ func (b BMC) LookAtResult(t *node.BMCTask) (l Look, err error) {
 	if l.Version, err = b.Version(t.Component); err != nil {
 		return l, err
 	}
-	l.Task.Progress = tasks.Finished
+	l.At, l.Task.Progress, l.Booting = time.Now(), tasks.Finished, showsBoot(b.System)
 	if other, found, _ := b.openWork(aboutUpdate); found { // lists that fail hold nothing up now
 		l.Task = other
 	}
 	return l, nil
+}
+
+// Track returns the path at which an update can be followed after the BMC's answer to it; "" = there is none. Without a task, it is
+// that of an update service which shows its progress.
+func (b BMC) Track(answer engine.Response) string {
+	if task := tasks.Path(answer); task != "" {
+		return task
+	}
+	root, _ := b.Get(b.Root) // the outcome stays unknown then
+	service, _ := b.Optional(root.Link("UpdateService"))
+	if _, shown := tasks.ObserveService(service); shown {
+		return root.Link("UpdateService")
+	}
+	return ""
 }
 
 // maxJobHops bounds a chain of jobs within one look.
@@ -117,7 +136,9 @@ func (b BMC) readOnce(t *node.BMCTask) (tasks.Observation, error) {
 		return tasks.ObserveError(err), nil
 	}
 	t.Resource = t.Resource || r.Status == http.StatusOK && (r.Object.Has("TaskState") || r.Object.Has("JobState")) && tasks.IsResource(path)
-	return tasks.Observe(r, t.Resource || tasks.IsResource(path)), nil
+	s := tasks.Observe(r, t.Resource || tasks.IsResource(path))
+	t.Resource = t.Resource || s.Shared
+	return s, nil
 }
 
 // isResult reports whether a status can be the result of an operation. The others are about the request that has asked for it.

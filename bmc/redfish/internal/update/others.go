@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"path"
 	"regexp"
-	"slices"
 
 	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
@@ -21,8 +20,6 @@ var (
 	// What the name, the request or the messages of a task say if it matters. BMCs also list jobs that never end, such as power schedules.
 	aboutUpdate = regexp.MustCompile(`(?i)update|firmware|flash`)
 	aboutChange = regexp.MustCompile(`(?i)update|firmware|flash|bios|raid|storage|volume|config`)
-	// iloWriting are the values of Oem.Hpe.State in which an iLO works on an image.
-	iloWriting = []string{"Uploading", "Verifying", "Writing", "Updating"}
 )
 
 // amongOthers corrects a look at a task by what else the BMC shows: the work may go on under another address, or somebody else's may run.
@@ -52,7 +49,7 @@ func (b BMC) amongOthers(t *node.BMCTask, l *Look) error {
 
 // hadItsBoot reports whether the machine has run long enough to apply what was staged. Settings that a BIOS rejects can stay pending for ever.
 func (b BMC) hadItsBoot(t *node.BMCTask) bool {
-	return !t.Booted.IsZero() && b.lasted(t.Booted, bootWriteTime) && b.System.Text("PowerState") == "On"
+	return !t.Booted.IsZero() && b.lasted(t.Booted, b.Activation) && b.System.Text("PowerState") == "On"
 }
 
 // openWork returns the most active of the BMC's open tasks and jobs that are about a subject.
@@ -62,7 +59,8 @@ func (b BMC) openWork(about *regexp.Regexp) (most tasks.Observation, found bool,
 		return most, false, err
 	}
 	service, err := b.Optional(root.Link("UpdateService"))
-	if service.Text("Status", "State") == "Updating" || b.System.Text("Status", "State") == "Updating" || slices.Contains(iloWriting, service.Text("Oem", "Hpe", "State")) {
+	latest, _ := tasks.ObserveService(service)
+	if service.Text("Status", "State") == "Updating" || b.System.Text("Status", "State") == "Updating" || latest.Progress == tasks.Running {
 		return tasks.Observation{State: "the BMC reports an update"}, true, nil
 	}
 	for _, list := range [][2]string{{"Tasks", "Tasks"}, {"JobService", "Jobs"}} {

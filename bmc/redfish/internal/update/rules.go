@@ -18,17 +18,19 @@ import (
 
 // How long a BMC must show the same thing before it is believed.
 const (
-	stagingTime    = 30 * time.Second // a task that is about to start waits for a reboot
-	vanishingTime  = 30 * time.Second // a firmware task that has failed is gone, or its monitor's error is its result
-	lateTime       = 2 * time.Minute  // a task that writes no firmware will not appear any more
-	activationTime = 5 * time.Minute  // a new version will not appear any more
-	bootWriteTime  = 15 * time.Minute // a boot, or the work of an abandoned or vanished task, writes no firmware
+	stagingTime   = 30 * time.Second // a task that is about to start waits for a reboot
+	vanishingTime = 30 * time.Second // a firmware task that has failed is gone, or its monitor's error is its result
+	lateTime      = 2 * time.Minute  // a task that writes no firmware will not appear any more
+	settlingTime  = 5 * time.Minute  // a boot is followed by no other, and a task that is stuck stays so
 )
 
 // Rules decide about a task at one moment.
 type Rules struct {
 	Now   time.Time                         // taken before the look, because one look shows no duration, however slow it is
 	Scale func(time.Duration) time.Duration // tests shorten all times through it
+
+	// Activation is how long a reset, or the work of an abandoned or vanished task, may write firmware without a sign.
+	Activation time.Duration
 }
 
 func (r Rules) lasted(since time.Time, d time.Duration) bool { return r.Now.Sub(since) >= r.Scale(d) }
@@ -61,8 +63,16 @@ func (r Rules) Note(t *node.BMCTask, l Look) {
 		t.Path, t.Resource = s.Listed, true
 	}
 	noteState(t, s.State, l.At)
+	noteBoot(t, l)
+	if mayBeOld := s.Shared && s.Progress == tasks.Finished && !t.Seen; mayBeOld && !r.lasted(t.Since, lateTime) {
+		return
+	}
+	noteAsks(t, l.Asks)
 	t.Words = cmp.Or(s.Words(), t.Words)
-	if Flashes(t) && s.Abandoned() && !r.lasted(t.Since, bootWriteTime) {
+	if s.Progress == tasks.Waiting && !lastReset(t).IsZero() && changed(t, l) { // it asks for a reset that it has had
+		s = tasks.Observation{Progress: tasks.Finished}
+	}
+	if Flashes(t) && s.Abandoned() && !r.lasted(t.Since, r.Activation) {
 		s.Progress = tasks.Running
 	}
 	t.Staged = s.Progress == tasks.Waiting && r.lasted(t.Since, stagingTime)
@@ -73,7 +83,7 @@ func (r Rules) Note(t *node.BMCTask, l Look) {
 		}
 	case tasks.Finished:
 		t.Seen, t.Ended, t.Failure, t.Same = true, true, "", s.SameVersion()
-		if t.InBoot = t.InBoot || s.AwaitsBoot() || l.OtherStaged; s.Failed {
+		if t.InBoot = t.InBoot || s.AwaitsReset() && Flashes(t) || l.OtherStaged; s.Failed {
 			t.Failure, t.InBoot = fmt.Sprintf("%s (%s, task %s)", s.Words(), s.State, cmp.Or(t.Job, t.Path)), false
 		}
 	case tasks.Refused: // a 500 may also be the BMC's own trouble, while it writes on
@@ -93,43 +103,33 @@ func (r Rules) noteMissing(t *node.BMCTask, l Look) {
 	switch {
 	case !Flashes(t): // its step reads the result back
 		t.Ended = t.Seen || t.Interface() == "bios" || r.lasted(t.Since, lateTime)
-	case installed(t, l):
+	case changed(t, l):
 		t.Ended, t.Failure = true, ""
-	case t.Ended || !t.Seen:
+	case t.Ended, !t.Seen && !l.Task.Shared:
 	case t.Failure != "" && r.lasted(t.Since, vanishingTime):
 		t.Ended, t.InBoot = true, false
-	case r.lasted(t.Since, bootWriteTime): // a web service that restarts forgets its tasks, and the write goes on
+	case r.lasted(t.Since, r.Activation): // a web service that restarts forgets its tasks, and the write goes on
 		t.Ended, t.InBoot = true, true
 	}
-}
-
-// installed reports whether the component of an update has another version than before.
-func installed(t *node.BMCTask, l Look) bool {
-	return t.Before != "" && l.Version != "" && l.Version != t.Before
-}
-
-// writesInBoot reports whether a task has ended, and the boot since then may still be writing its image.
-func (r Rules) writesInBoot(t *node.BMCTask, l Look) bool {
-	booting := !t.Booted.IsZero() && !r.lasted(t.Booted, bootWriteTime)
-	return t.InBoot && Flashes(t) && booting && !installed(t, l)
 }
 
 // Over notes a look at a task that no flow follows, and reports whether nothing is written for it any more, now or in a later boot.
 func (r Rules) Over(t *node.BMCTask, l Look) (over bool) {
 	r.Note(t, l)
-	switch {
-	case !t.Ended || !t.InBoot:
-		over = t.Ended
-	case installed(t, l), t.Component == "bmc":
-		over = true
-	default:
-		if l.Off { // a power on has failed
-			t.Booted = time.Time{}
-		}
-		t.Staged = t.Booted.IsZero()
-		over = !t.Staged && r.lasted(t.Booted, bootWriteTime)
+	needsBoot := t.InBoot && !changed(t, l) && (t.Component != "bmc" || t.AsksReboot)
+	if t.Ended && needsBoot && l.Off { // a power on has failed
+		t.Booted = time.Time{}
 	}
-	if !r.lasted(t.Booted, bootWriteTime) { // it may start at any moment of this boot
+	switch {
+	case !t.Ended:
+	case needsBoot && t.Booted.IsZero():
+		t.Staged = true
+	case Flashes(t):
+		over = !r.writesAfterReset(t, l)
+	default:
+		over = !needsBoot || r.lasted(t.Booted, r.Activation)
+	}
+	if t.Booting || !r.lasted(lastReset(t), r.Activation) { // it may start at any moment of this boot
 		t.Staged = false
 	}
 	return over
@@ -141,7 +141,7 @@ func MayCut(t *node.BMCTask, l Look) bool {
 	case tasks.Waiting:
 		return true
 	case tasks.Finished:
-		return t.Ended || !l.Task.Abandoned()
+		return t.Ended || !l.Task.Abandoned() && !l.Task.Shared
 	case tasks.Missing:
 		return t.Ended || !Flashes(t)
 	default:

@@ -1,0 +1,81 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"strconv"
+
+	"ferrite/bmc/redfish/internal/update"
+	"ferrite/node"
+)
+
+// This file turns the phases and decisions of an update into steps, which the log holds before they run (ADR 60).
+
+// Arguments of those steps that version e546c4e does not know. It fails a flow at such a step, and keeps the node guarded.
+const (
+	argVersion   = "version"            // see node.BMCTask.Wanted
+	argMayReboot = "may_reboot"         // see node.BMCTask.MayReboot
+	argMore      = "more"               // see update.State.More
+	argRules     = "needs_update_rules" // every wait has it, because that version neither resets as asked nor waits for a boot
+)
+
+// firstSteps returns the follow-ups of an image that the BMC has accepted. about has the arguments of its waits for the task.
+func firstSteps(t node.BMCTask, about object, more bool, quiet int) (steps []node.StepSpec) {
+	staging := spec(t.Interface()+".await_task", waitArgs(t, about))
+	switch staging.Args["staged"] = true; {
+	case t.Component == "bmc":
+		steps = untilVerified(t, about)
+	case more: // Staging decides whether the reboot follows
+		staging.Args[argMore], steps = true, []node.StepSpec{staging}
+	default:
+		steps = append([]node.StepSpec{staging, node.RebootStep}, untilVerified(t, about)...)
+	}
+	if quiet > 0 {
+		steps[0].Args["quiet"] = strconv.Itoa(quiet)
+	}
+	return steps
+}
+
+func waitArgs(t node.BMCTask, about object) object {
+	args := object{"task": t.Path, "firmware": t.Component, argRules: true}
+	for _, name := range []string{"firmware", "url", "checksum"} { // the last two keep a local image served
+		if about.Has(name) {
+			args[name] = about[name]
+		}
+	}
+	return args
+}
+
+// untilVerified returns the steps of the phases Writing and Verifying.
+func untilVerified(t node.BMCTask, about object) []node.StepSpec {
+	last := spec("firmware.await_version", object{"component": t.Component, "before": t.Before, "wait": about.Text("wait"), argRules: true})
+	if t.Interface() == "management" {
+		last = spec("management.await_firmware", object{"quiet": about.Text("wait")})
+	}
+	return []node.StepSpec{spec(t.Interface()+".await_task", waitArgs(t, about)), last}
+}
+
+// afterReset returns the steps of a decision's reset, followed by the step that has decided on it.
+func afterReset(d update.Decision, t node.BMCTask, step string, args object) []node.StepSpec {
+	again := spec(t.Interface()+"."+step, node.With(node.Without(args, "quiet", "wait"), argRules, true))
+	switch d.Action {
+	case update.Reboot:
+		return []node.StepSpec{node.RebootStep, again}
+	case update.Restart:
+		return []node.StepSpec{spec(t.Interface()+".restart_bmc", nil), again}
+	default:
+		return nil
+	}
+}
+
+// withoutImage ends a step that has sent nothing. Updates that were deferred for it get their reboot now.
+func withoutImage(t node.BMCTask) *node.Learned {
+	previous, deferred := t.Previous()
+	if !deferred {
+		return &node.Learned{}
+	}
+	l := keep(previous)
+	l.Then = append([]node.StepSpec{node.RebootStep}, untilVerified(previous, nil)...)
+	return l
+}

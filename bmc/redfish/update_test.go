@@ -1,0 +1,209 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"ferrite/node"
+	simredfish "ferrite/sim/redfish"
+)
+
+const reboot = " GracefulShutdown On"
+
+func walkTest(t *testing.T, name, vendor string, fault simredfish.Fault, dies death, test func(*testing.T, *updateWalk)) {
+	t.Run(name, func(t *testing.T) {
+		t.Parallel()
+		onFakeClock(t, func(t *testing.T) {
+			w := newUpdateWalk(t, vendor, dies)
+			ok(t, w.bmc.SetFault(fault))
+			test(t, w)
+			w.checkGuard()
+		})
+	})
+}
+
+// Each update ends with its version and exactly the resets that it needs, and destroys no board, whenever its owner dies.
+func TestAnUpdateDoesWhatItsBMCAsksOnce(t *testing.T) { // S12, S17
+	t.Parallel()
+	for _, c := range []struct {
+		vendor   string
+		fault    simredfish.Fault
+		images   string
+		commands string
+	}{
+		{"hpe", simredfish.SlowBoot, "bios-2.1", "image" + reboot},
+		{"lenovo", simredfish.SlowBoot, "bios-2.1=2.1 nic-23", "image image" + reboot},
+		{"lenovo", simredfish.SilentBoot, "bios-2.1", "image" + reboot},
+		{"dell", simredfish.AsksReboot, "nic-23", "image" + reboot},
+		{"dell", simredfish.AsksReboot, "bmc-7 bios-2.1", "image" + reboot + " image" + reboot},
+		{"lenovo", simredfish.AsksRestart, "bmc-7=7", "image bmc:GracefulRestart"},
+		{"hpe", simredfish.NoTask, "bios-2.1 nic-23", "image image" + reboot},
+		{"hpe", simredfish.NoTask, "bmc-7", "image"},
+		{"dell", simredfish.SlowDownload, "bios-2.1", "image" + reboot},
+		{"dell", "", "bmc-7=7 bios-2.1=2.1 nic-23=23", "image image image" + reboot},
+		{"hpe", simredfish.WritesInBoot, "bios-2.1 nic-23", "image" + reboot + " image" + reboot},
+		{"hpe", simredfish.OneImage, "bios-2.1 nic-23", "image image" + reboot + " image" + reboot},
+		{"hpe", "", "bios-2.0 bios-2.1", "image" + reboot + " image" + reboot},
+		{"hpe", "", "bios-1.0.0=1.0.0 nic-23=23", "image" + reboot},
+		{"hpe", "", "bios-1.0.0=1.0.0", ""},
+		{"hpe", simredfish.SlowShutdown, "bios-2.1", "image" + reboot},
+		{"hpe", simredfish.NoShutdown, "bios-2.1", "image GracefulShutdown ForceOff On"},
+	} {
+		for _, dies := range []death{nobodyDies, diesBefore, diesAfter} {
+			name := strings.Join([]string{c.vendor, string(c.fault), c.images, string(dies)}, " ")
+			walkTest(t, name, c.vendor, c.fault, dies, func(t *testing.T, w *updateWalk) {
+				entries := strings.Fields(c.images)
+				w.update("firmware.update", images(entries...))
+				equal(t, "state, error, guard", []any{w.n.ProvisionState, w.n.LastError, w.n.BMCBusy()}, []any{node.Active, "", ""})
+				equal(t, "commands", w.commands(), c.commands)
+				_, version, _ := strings.Cut(strings.Split(entries[len(entries)-1], "=")[0], "-")
+				equal(t, "the last version runs", slices.Contains(strings.Fields(w.versions()), version), true)
+			})
+		}
+	}
+}
+
+func TestAnImageWithoutAComponentGetsItsResetsToo(t *testing.T) {
+	t.Parallel()
+	for fault, c := range map[simredfish.Fault][2]string{
+		simredfish.SlowBoot:    {"nic-23", "image" + reboot},
+		simredfish.AsksRestart: {"bmc-7", "image" + reboot + " bmc:GracefulRestart"},
+	} {
+		walkTest(t, string(fault), "lenovo", fault, diesAfter, func(t *testing.T, w *updateWalk) {
+			w.update("management.update_firmware", `{"firmware_images":[{"url":"nfs://h/`+c[0]+`.bin"}]}`)
+			equal(t, "state, commands", []any{w.n.ProvisionState, w.commands()}, []any{node.Active, c[1]})
+		})
+	}
+}
+
+func TestAResetThatThePlanLacksIsLeftToTheOperator(t *testing.T) {
+	t.Parallel()
+	walkTest(t, "a reboot for the BMC", "dell", simredfish.AsksReboot, nobodyDies, func(t *testing.T, w *updateWalk) {
+		w.update("firmware.update", images("bmc-7"))
+		says(t, w.n.LastError, "asks for a reboot of the machine, which the plan of a BMC update does not allow")
+		equal(t, "commands", w.commands(), "image")
+		w.reboot()
+		w.watchFor(2 * time.Minute)
+		equal(t, "guard", w.n.BMCBusy(), "")
+	})
+	walkTest(t, "the chassis", "dell", simredfish.AsksDrain, nobodyDies, func(t *testing.T, w *updateWalk) {
+		w.update("firmware.update", images("nic-23"))
+		says(t, w.n.LastError, "asks for PowerCycle at /redfish/v1/Chassis/System.Embedded.1/Actions/Chassis.Reset, which Ferrite never does")
+		equal(t, "commands", w.commands(), "image")
+	})
+}
+
+func TestAnotherVersionThanTheWantedOneFailsTheUpdate(t *testing.T) {
+	t.Parallel()
+	walkTest(t, "the first of two", "dell", "", nobodyDies, func(t *testing.T, w *updateWalk) {
+		w.update("firmware.update", images("bios-2.1=2.2", "nic-23=23"))
+		says(t, w.n.LastError, `bios has version "2.1" after the update, and "2.2" was wanted`)
+		equal(t, "guard", w.n.BMCBusy(), "")
+	})
+	walkTest(t, "a number", "dell", "", nobodyDies, func(t *testing.T, w *updateWalk) {
+		w.update("firmware.update", `{"settings":[{"component":"bios","url":"nfs://h/bios-2.10.bin","version":2.10}]}`)
+		says(t, w.n.LastError, "wanted text")
+	})
+}
+
+func TestTheRestartOfABMCIsNeverSentTwice(t *testing.T) { // S12
+	t.Parallel()
+	walkTest(t, "its answer is lost", "lenovo", simredfish.AsksRestart, nobodyDies, func(t *testing.T, w *updateWalk) {
+		w.bmc.SetMishaps(times(1, simredfish.LosesAnswer, func(method, path string) bool {
+			return method == http.MethodPost && strings.Contains(path, "Manager.Reset")
+		}))
+		w.update("firmware.update", images("bmc-7"))
+		equal(t, "state, commands", []any{w.n.ProvisionState, w.commands()}, []any{node.Active, "image bmc:GracefulRestart"})
+	})
+	walkTest(t, "its owner dies before it", "lenovo", simredfish.AsksRestart, nobodyDies, func(t *testing.T, w *updateWalk) {
+		w.meddle = func(w *updateWalk) {
+			if e := w.effects[0]; e.Step.Step == "restart_bmc" && !e.Again {
+				w.takeOver()
+			}
+		}
+		w.update("firmware.update", images("bmc-7"))
+		says(t, w.n.LastError, "ferrite node bmc-reset")
+		ok(t, w.tell(node.CallVendor{Method: node.VerbResetBMC, Cold: true}))
+		w.run()
+		equal(t, "commands", w.commands(), "image bmc:ForceRestart")
+		says(t, w.versions(), " 7 ")
+	})
+}
+
+// An abort at any call ends the flow soon. What is staged by then stays guarded through the boot that writes it.
+func TestAnAbortedUpdateEndsAndStaysGuarded(t *testing.T) { // S17
+	t.Parallel()
+	for _, fault := range []simredfish.Fault{simredfish.AsksReboot, simredfish.SlowBoot, simredfish.SlowDownload} {
+		for before := range 2 {
+			walkTest(t, string(fault)+strings.Repeat(" later", before), "dell", fault, nobodyDies, func(t *testing.T, w *updateWalk) {
+				began := time.Now()
+				w.meddle = func(w *updateWalk) {
+					if w.n.Paused != nil && strings.Count(w.commands(), "image") > before {
+						ok(t, w.tell(node.SetProvision{Verb: "abort"}))
+						w.meddle = nil
+					}
+				}
+				w.update("firmware.update", images("bios-2.1", "nic-23"))
+				says(t, w.n.LastError, "Service was aborted")
+				equal(t, "commands", w.commands(), "image"+strings.Repeat(" image", before))
+				equal(t, "it has ended within five minutes", time.Since(began) < 5*time.Minute, true)
+				w.watchFor(2 * time.Minute)
+				says(t, w.n.BMCBusy(), "for the next boot")
+				w.reboot()
+				w.watchFor(time.Hour)
+				equal(t, "guard", w.n.BMCBusy(), "")
+				says(t, w.versions(), "2.1 ")
+			})
+		}
+	}
+}
+
+func TestAFailedImageLeavesTheGuardOfAnEarlierOne(t *testing.T) { // S17
+	t.Parallel()
+	walkTest(t, "hpe", "hpe", simredfish.SlowBoot, nobodyDies, func(t *testing.T, w *updateWalk) {
+		w.meddle = func(w *updateWalk) {
+			if w.effects[0].Step.Step == "flash_image" {
+				ok(t, w.bmc.SetFault(simredfish.NotApplicable))
+			}
+		}
+		w.update("firmware.update", images("bios-2.1", "nic-23"))
+		says(t, w.n.LastError, "does not suit this machine")
+		ok(t, w.bmc.SetFault(simredfish.SlowBoot))
+		w.watchFor(2 * time.Minute)
+		w.reboot()
+		w.watchFor(time.Hour)
+		equal(t, "guard, writing", []any{w.n.BMCBusy(), w.bmc.Writing()}, []any{"", false})
+	})
+}
+
+// Version e546c4e has stored the steps without the newer arguments, and drops the newer keys of the task.
+func TestAnUpdateOfTheLastReleaseIsFinishedByTheseRules(t *testing.T) {
+	t.Parallel()
+	for fault, c := range map[simredfish.Fault][2]string{
+		simredfish.SlowBoot:    {"bios-2.1", "image" + reboot},
+		simredfish.AsksReboot:  {"nic-23", "image" + reboot},
+		simredfish.AsksRestart: {"bmc-7", "image bmc:GracefulRestart"},
+	} {
+		walkTest(t, string(fault), "lenovo", fault, nobodyDies, func(t *testing.T, w *updateWalk) {
+			w.meddle = func(w *updateWalk) {
+				if p := w.n.Paused; p != nil {
+					for _, st := range p.Steps {
+						delete(st.Args, argRules)
+					}
+					task, _ := w.n.BMCTask()
+					w.learn(keep(node.BMCTask{Step: task.Step, Path: task.Path, Component: task.Component, Before: task.Before}))
+					w.meddle = nil
+					w.takeOver()
+				}
+			}
+			w.update("firmware.update", images(c[0]))
+			equal(t, "state, commands", []any{w.n.ProvisionState, w.commands()}, []any{node.Active, c[1]})
+		})
+	}
+}
