@@ -46,9 +46,10 @@ func TestComponentsHaveLastingNames(t *testing.T) {
 			`Installed-159-2__BIOS.Setup.1-1 "Version":"2"`, `Current-159-2__BIOS.Setup.1-1 "Version":"2"`, `Previous-159-1__BIOS.Setup.1-1 "Version":"1"`,
 			`Installed-25227-7__iDRAC.Embedded.1-1 "Version":"7"`, `Installed-0-3__Disk.Bay.0:Enclosure.0-1 "Version":"3"`,
 		},
-		"bios=2 bmc=1 power-supply-bay-1=4 riser=5 riser-2=6": {
+		"bios=2 bmc=1 power-supply-bay-1=4 riser=5 riser-2=7 riser-3=6": {
 			`1 "Name":"iLO 5","Version":"1"`, `2 "Name":"System ROM","Version":"2"`, `3 "Name":"Redundant System ROM","Version":"1"`,
 			`4 "Name":"Power Supply","Version":"4","Oem":{"Hpe":{"DeviceContext":"Bay 1"}}`, `10 "Name":"Riser","Version":"6"`, `9 "Name":"Riser","Version":"5"`,
+			`5 "Name":"Riser 2","Version":"7"`,
 		},
 		"bios=1>2 bmc=3": {
 			`UEFI "Version":"1"`, `UEFI-Pending "Version":"2","Status":{"State":"Disabled"}`,
@@ -139,7 +140,7 @@ func TestEachGPUCountsOnce(t *testing.T) {
 	}{
 		"baseboard":    {want: `[{"model":"B200","pci_id":"","vendor":"NVIDIA"}]`},
 		"both":         {changes: withDevice(`"Name":"00_1B_00"`, function), want: `[{"model":"B200","pci_id":"10de:2321","vendor":"NVIDIA"}]`},
-		"part number":  {processor: `{"ProcessorType":"GPU","Name":"H100 NVL","Model":"900","PartNumber":"900"}`, want: `[{"model":"H100 NVL","pci_id":"","vendor":"NVIDIA"}]`},
+		"part number":  {processor: `{"ProcessorType":"GPU","Name":"A100","Model":"900","PartNumber":"900"}`, want: `[{"model":"A100","pci_id":"","vendor":"NVIDIA"}]`},
 		"device":       {withDevice(`"Name":"L40","Model":"N/A"`, function), `{}`, `[{"model":"L40","pci_id":"10de:2321","vendor":""}]`, false},
 		"blank device": {withDevice(`"Id":"GPU1","Model":"H100"`, `{"VendorId":"0x0000"}`), `{}`, `[{"model":"H100","pci_id":"","vendor":""}]`, false},
 		"firmware": {
@@ -167,13 +168,19 @@ func TestRawValuesAreNotShownAsFacts(t *testing.T) {
 	r, _ := treeRig(t, smallTree(map[string]any{
 		"/st": `{"Devices":[{"Model":"Virtual Cdrom Device","CapacityBytes":2048}],"StorageControllers":[{}]}`,
 		"/e1": `{"Id":"13","MACAddress":"00:11:22:00:00:01"}`,
-		"/c":  `{"NetworkAdapters":</as>}`, "/as": `{"Members":[</a>]}`, "/a": `{"Ports":</ps>}`, "/ps": `{"Members":[</p>]}`,
+		"/c":  `{"NetworkAdapters":</as>}`, "/as": `{"Members":[</a>]}`, "/a": `{"Id":"A","Ports":</ps>}`, "/ps": `{"Members":[</p>,</q>,</r>]}`,
+		"/Cards": `{"Members":[</e1>,</e2>]}`, "/e2": `{"Id":"14","MACAddress":"00:11:22:00:00:02"}`,
+		"/q": `{"Id":"1","Ethernet":{"AssociatedMACAddresses":["00:11:22:00:00:01"],"LLDPTransmit":{"PortId":"00:11:22:00:00:02"},"LLDPReceive":{"PortId":"q"}}}`,
+		"/r": `{"Id":"14","Ethernet":{"AssociatedMACAddresses":["00:11:22:00:00:09"],"LLDPReceive":{"PortId":"r"}}}`,
 		"/p": `{"Id":"0","Ethernet":{"AssociatedMACAddresses":["00:11:22:00:00:01"],
 			"LLDPReceive":{"ChassisId":"41:42:43:44:45:46","ChassisIdSubtype":"MacAddr","PortId":"31:2F:31:2F:31:3A:34","PortIdSubtype":"IfName"}}}`,
 	}))
 	x := r.inspection()
 	require.Empty(t, x.Inventory["disks"])
-	require.Equal(t, map[string]any{"13": map[string]any{"switch_chassis_id": "41:42:43:44:45:46", "switch_port_id": "1/1/1:4"}}, x.PluginData["parsed_lldp"])
+	require.Equal(t, map[string]any{
+		"13": map[string]any{"switch_chassis_id": "41:42:43:44:45:46", "switch_port_id": "1/1/1:4"},
+		"14": map[string]any{"switch_port_id": "q"}, "A/14": map[string]any{"switch_port_id": "r"},
+	}, x.PluginData["parsed_lldp"])
 }
 
 func TestASimulatedGPUServerIsSeenWhole(t *testing.T) {

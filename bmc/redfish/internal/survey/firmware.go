@@ -119,9 +119,10 @@ func components(entries []object, system string) (all []node.Component) {
 			waiting[name] = version
 		case is == spare, version == "" && entry.IsAbsent():
 		default:
-			if taken[name]++; taken[name] > 1 {
-				name = shortened(fmt.Sprint(name, "-", taken[name]))
+			for first := name; taken[name] > 0; name = shortened(fmt.Sprint(first, "-", taken[first])) {
+				taken[first]++
 			}
+			taken[name]++
 			all = append(all, node.Component{
 				Name: name, Version: version, Pending: stagedVersion(entry), Label: labelOf(entry), URI: entry.Link(),
 				ReadOnly: entry.Value("Updateable") == false || entry.Bool("WriteProtected"),

@@ -16,7 +16,7 @@ var (
 	// gpuID matches the IDs of a GPU's PCI device and of its main firmware, not those of its root of trust or its InfoROM.
 	gpuID = regexp.MustCompile(`^((hgx_)?(fw_)?gpu(_sxm)?_?)[0-9]+$`)
 	// anonymous matches names that say only that something is a GPU, or where it is.
-	anonymous    = regexp.MustCompile(`(?i)^(processor|pcie (device|function)|gpu[ _]?[0-9]*|video\..*|devtype.*|[0-9a-f_]+)$`)
+	anonymous    = regexp.MustCompile(`(?i)^(processor|pcie (device|function)|gpu[ _]?[0-9]*|video\..*|devtype.*|[0-9]+|[0-9a-f]{2}(_[0-9a-f]{2})+)$`)
 	consoleVideo = regexp.MustCompile(`(?i)matrox|aspeed|embedded video`)
 )
 

@@ -79,9 +79,9 @@ func (s *survey) inspectDevices(x *node.Inspection) {
 	for _, chassis := range all {
 		for _, adapter := range s.list(part, chassis.Link("NetworkAdapters")) {
 			for _, p := range s.list(part, adapter.Link("Ports")) {
-				name, lldp := cmp.Or(interfaceOf(p, interfaces), p.Text("Id")), neighbour(p.Object("Ethernet", "LLDPReceive"))
+				name, lldp := portName(adapter, p, interfaces), neighbour(p.Object("Ethernet", "LLDPReceive"))
 				if neighbours[name] != nil { // each adapter may number its ports from the start
-					name = adapter.Text("Id") + "/" + name
+					name = adapter.Text("Id") + "/" + p.Text("Id")
 				}
 				if lldp != nil {
 					neighbours[name], x.PluginData["parsed_lldp"] = lldp, neighbours
@@ -132,16 +132,27 @@ var textSubtypes = []string{"IfName", "IfAlias", "LocalAssign", "PortComp", "Cha
 // hexBytes needs three bytes, because a port may be named 41 or 49:51.
 var hexBytes = regexp.MustCompile(`^[0-9A-Fa-f]{2}(:[0-9A-Fa-f]{2}){2,}$`)
 
-// interfaceOf returns the name of the interface that has one of a port's addresses; "" = none has.
-func interfaceOf(port object, interfaces []any) string {
-	for _, given := range port.Texts("Ethernet", "AssociatedMACAddresses") {
+// portName returns the name of the interface that has a port's address. The address that the port announces by LLDP comes first, because
+// an iLO may associate one address with two ports. A port with other addresses must not pass for an interface that has its ID.
+func portName(adapter, port object, interfaces []any) string {
+	find := func(key, value string) string {
 		for _, x := range interfaces {
-			if fields, _ := x.(map[string]any); fields["mac_address"] == ethernetAddress(given) {
+			if fields, _ := x.(map[string]any); fields[key] == value {
 				return resource.Text(fields["name"])
 			}
 		}
+		return ""
 	}
-	return ""
+	associated := port.Texts("Ethernet", "AssociatedMACAddresses")
+	for _, given := range append([]string{port.Text("Ethernet", "LLDPTransmit", "PortId")}, associated...) {
+		if name := find("mac_address", ethernetAddress(given)); name != "" {
+			return name
+		}
+	}
+	if len(associated) > 0 && find("name", port.Text("Id")) != "" {
+		return adapter.Text("Id") + "/" + port.Text("Id")
+	}
+	return port.Text("Id")
 }
 
 // distinct removes repeated paths and keeps the order.
