@@ -22,6 +22,7 @@ import (
 // guardFaults are the ways in which a BMC reports its tasks. Their number and that of the vendors have no common divisor.
 var guardFaults = []simredfish.Fault{
 	"", simredfish.TaskToJob, simredfish.TaskLate, simredfish.TaskFlickers, simredfish.TaskInterrupted, simredfish.TaskVanishes, simredfish.WritesInBoot,
+	simredfish.AsksReboot, simredfish.AsksRestart, simredfish.NoTask, simredfish.SlowBoot,
 }
 
 // guardWalk sends random requests to one node.
@@ -48,7 +49,10 @@ func (w *guardWalk) pick(choices ...string) string { return choices[w.random.Int
 func (w *guardWalk) startFlow(n *node.Node) {
 	w.updates++
 	update := updateStep(w.pick("bios", "bios", "bmc"), strconv.Itoa(w.updates))
-	if w.random.IntN(5) == 0 {
+	switch w.random.IntN(5) {
+	case 1, 2: // they may share a reboot
+		update = strings.Replace(update, `}]`, fmt.Sprintf(`},{"component":"nic:NIC.1","url":"nfs://h/nic-%d.bin","version":"%[1]d"}]`, w.updates), 1)
+	case 0:
 		update = fmt.Sprintf(`{"interface":"management","step":"update_firmware","args":{"firmware_images":[{"url":"nfs://h/bios-%d.bin"}]}}`, w.updates)
 	}
 	steps := fmt.Sprintf(`[%s,{"interface":"power","step":%q}],"disable_ramdisk":%s`, update, w.pick("reboot", "power_off"), w.pick("true", "false"))
@@ -89,6 +93,8 @@ func (w *guardWalk) act() {
 		w.send("DELETE", "/maintenance", "")
 	case n.Paused == nil && luck < 11:
 		w.startFlow(n)
+	case n.BMCBusy() != "" && luck == 19:
+		w.send("POST", "/vendor_passthru/bmc_reset", `{}`)
 	case n.Paused == nil || n.BMCBusy() != "":
 		w.send("PUT", "/states/power", `{"target":"`+w.pick("power off", "rebooting", "soft rebooting", "power on")+`"}`)
 	}
@@ -98,7 +104,7 @@ func (w *guardWalk) act() {
 func TestNoBoardIsDestroyed(t *testing.T) { // S17
 	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
-	const machines, rounds, moves = 21, 3, 50
+	const machines, rounds, moves = 22, 3, 50
 	r := newGuardRig(t, machines, "")
 	var walks []*guardWalk
 	for i := range machines {

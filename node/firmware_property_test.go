@@ -15,20 +15,28 @@ import (
 // flashWalk takes a node through flows that update firmware, and keeps track of what its machine really does.
 type flashWalk struct {
 	flowWalk
-	staged  bool // the next boot writes firmware
-	writing bool
-	flashes int
-	kept    int // moments in which a task had outlived its flow
+	staged           bool // the next boot writes firmware
+	writing          bool
+	held             bool // an earlier image of the step waits for that boot
+	flashes          int
+	shared, restarts int // images that were deferred, and restarts of the BMC
+	kept             int // moments in which a task had outlived its flow
 }
 
-var flashSkills = Skills{Kinds: []string{"firmware"}, OutOfBand: true, Steps: []StepRow{
+var flashSkills = Skills{Kinds: []string{"firmware", "vendor"}, OutOfBand: true, VendorMethods: []string{VerbResetBMC}, Steps: []StepRow{
 	{Interface: "firmware", Step: "update", Class: Once},
 	{Interface: "firmware", Step: "await_task", Awaits: true, Arguments: "task staged " + NeedsGuard},
 	{Interface: "firmware", Step: "await_version", Awaits: true},
+	{Interface: "firmware", Step: "flash_image", Class: Once},
+	{Interface: "firmware", Step: "restart_bmc", Awaits: true},
 }}
 
 func awaitTask(staged bool) StepSpec {
 	return StepSpec{Interface: "firmware", Step: "await_task", Kept: true, Args: map[string]any{"task": "/t", "staged": staged}}
+}
+
+func firmwareStep(name string) StepSpec {
+	return StepSpec{Interface: "firmware", Step: name, Kept: true}
 }
 
 func (i *Intent) awaitsVersion() bool {
@@ -40,11 +48,12 @@ func (w *flashWalk) tell(m Msg) {
 	known := len(w.effects)
 	w.send(m)
 	for _, e := range w.effects[known:] {
-		w.must(!w.writing || e.Kind != DrivePower || e.Act == PowerOn || e.Act == "", fmt.Sprintf("%s while firmware is written, in phase %q", e.Act, e.Phase))
+		cuts := e.Kind == DrivePower && e.Act != PowerOn && e.Act != "" || e.Kind == ResetBMC || e.Step.Step == "restart_bmc"
+		w.must(!w.writing || !cuts, fmt.Sprintf("%s %s while firmware is written, in phase %q", e.Kind, e.Act, e.Phase))
 	}
 	w.must(!fsm[w.n.ProvisionState].Hold || w.n.Maintenance || w.n.BMCBusy() == "", "nobody can end the hold")
 	_, recorded := w.n.BMCTask()
-	w.must(recorded || !w.staged && !w.writing, "the node has forgotten the BMC's task")
+	w.must(recorded || !w.staged && !w.writing && !w.held, "the node has forgotten the BMC's task")
 	_, kept := w.n.KeptBMCTask()
 	w.must(!kept || w.n.Maintenance && w.n.DriverInternalInfo[unfinishedTask] != nil, "an older conductor would not guard the node")
 	if p := w.n.Paused; p != nil && p.Waits == WaitTask && p.Steps[0].Step == "await_task" {
@@ -62,12 +71,13 @@ func (w *flashWalk) tell(m Msg) {
 func (w *flashWalk) perform(e Effect) Done {
 	m, luck := e.Done(), w.random.IntN(12)
 	m.State = e.Want
+	sends := e.Step.Step == "update" || e.Step.Step == "flash_image"
 	switch {
 	case e.Kind == DrivePower && luck == 0:
 		m.Err = "refused"
 	case e.Kind == DrivePower:
-		if e.Act != PowerOff && w.staged {
-			w.staged, w.writing = false, true
+		if e.Act != PowerOff && (w.staged || w.held) {
+			w.staged, w.held, w.writing = false, false, true
 			w.flashes++
 		}
 		if luck == 1 {
@@ -77,16 +87,23 @@ func (w *flashWalk) perform(e Effect) Done {
 		m.Learned = &Learned{Steps: walkSteps[:3]}
 	case e.Step.Agent && luck < 6:
 		m.Task = "task"
-	case e.Step.Step == "update" && luck == 0:
+	case sends && luck == 0:
 		m.Err = "refused"
-	case e.Step.Step == "update":
+	case sends:
 		w.writing = true
-		m.Learned = &Learned{Then: []StepSpec{awaitTask(false)}}
-		if luck == 1 {
+		m.Learned = &Learned{Then: []StepSpec{awaitTask(true), RebootStep, awaitTask(false), firmwareStep("await_version")}}
+		switch {
+		case luck == 1:
 			m.Err, m.Unknown, m.Learned = "no answer", true, nil
-		} else if luck > 4 {
-			m.Learned.Then = []StepSpec{awaitTask(true), RebootStep, awaitTask(false), {Interface: "firmware", Step: "await_version", Kept: true}}
+		case w.held:
+		case luck < 5:
+			m.Learned.Then = []StepSpec{awaitTask(false)}
+		case luck < 8:
+			m.Learned.Then = []StepSpec{awaitTask(true), firmwareStep("flash_image")}
+			m.Learned.Then[0].Args["more"] = true
 		}
+	case e.Step.Step == "restart_bmc":
+		w.restarts++
 	case e.Step.Interface != "firmware":
 	case e.Kind == RunStep:
 		m.Task = "task"
@@ -97,6 +114,13 @@ func (w *flashWalk) perform(e Effect) Done {
 	case luck < 6:
 		m.Task, m.Poll = "task", time.Second
 	case luck == 6 && e.Step.Args["staged"] == false && w.n.Paused.awaitsVersion(): // the task has vanished in the reboot
+	case e.Step.Args["more"] == true:
+		t, _ := w.n.BMCTask()
+		t.Deferred, w.writing, w.held = true, false, true
+		m.Learned = &Learned{Internal: map[string]any{BMCTaskKey: t.Stored()}}
+		w.shared++
+	case luck > 9 && e.Step.Args["staged"] == false:
+		w.writing, m.Learned = false, &Learned{Then: []StepSpec{firmwareStep("restart_bmc"), awaitTask(false)}}
 	default:
 		w.writing, w.staged = false, e.Step.Args["staged"] == true
 	}
@@ -134,6 +158,7 @@ func (w *flashWalk) disturb() {
 		}
 	case 2:
 		w.tell(SetPower{Target: []PowerState{PowerOff, Rebooting, PowerOn}[w.random.IntN(3)]})
+		w.tell(CallVendor{Method: VerbResetBMC})
 	case 3:
 		w.tell(SyncSample{Rev: w.n.Rev, State: PowerOn})
 	case 4:
@@ -163,8 +188,8 @@ func (w *flashWalk) disturb() {
 func (w *flashWalk) watch() {
 	if t, kept := w.n.KeptBMCTask(); kept && w.n.Intent == nil {
 		w.writing = w.writing && w.random.IntN(2) == 0
-		seen := TaskSeen{Was: t, Is: t, Over: !w.writing && !w.staged}
-		seen.Is.Staged = w.staged
+		seen := TaskSeen{Was: t, Is: t, Over: !w.writing && !w.staged && (!w.held || len(t.Earlier) > 0)}
+		seen.Is.Staged = !w.writing && (w.staged || w.held)
 		w.tell(seen)
 	}
 }
@@ -192,7 +217,7 @@ func (w *flashWalk) act() {
 
 // No request, failure, timeout or takeover switches a machine off while its firmware is written, in its flow or after it (S17).
 func TestNothingCutsThePowerDuringAFlash(t *testing.T) {
-	flashes, kept := 0, 0
+	flashes, kept, shared, restarts := 0, 0, 0, 0
 	for seed := range uint64(200) {
 		w := &flashWalk{flowWalk: flowWalk{story: newStory(), t: t, random: rand.New(rand.NewPCG(seed, 1)), unwiped: true}}
 		w.env.Facts.Drivers = maps.Clone(RealDrivers)
@@ -202,13 +227,13 @@ func TestNothingCutsThePowerDuringAFlash(t *testing.T) {
 		p.NoServiceFault = seed%3 == 0
 		w.n = w.fresh("ipmi")
 		w.n.ProvisionState, w.n.DisablePowerOff = Manageable, seed%7 == 0
-		maps.Copy(w.n.Interfaces, map[string]string{"deploy": "direct", "firmware": "redfish", "boot": []string{"ipxe", "redfish-virtual-media"}[seed%2]})
+		maps.Copy(w.n.Interfaces, map[string]string{"deploy": "direct", "firmware": "redfish", "vendor": "redfish", "boot": []string{"ipxe", "redfish-virtual-media"}[seed%2]})
 		for range 400 {
 			w.act()
 		}
-		flashes, kept = flashes+w.flashes, kept+w.kept
+		flashes, kept, shared, restarts = flashes+w.flashes, kept+w.kept, shared+w.shared, restarts+w.restarts
 	}
-	if flashes < 50 || kept < 50 {
-		t.Errorf("the walks reached only %d boots that write firmware, and %d moments with a task after its flow", flashes, kept)
+	if min(flashes, kept, shared, restarts) < 50 {
+		t.Errorf("the walks reached only %d boots that write firmware, %d moments with a task after its flow, %d deferred images and %d restarts", flashes, kept, shared, restarts)
 	}
 }

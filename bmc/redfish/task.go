@@ -66,8 +66,9 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 	t := taskFor(m.node, args)
 	state, subject := update.State{Phase: update.Writing, Task: &t, More: args.Bool(argMore)}, taskFailed
 	if args.Bool("staged") {
-		state.Phase, state.Aborted = update.Staging, m.node.Paused != nil && m.node.Paused.Stop
+		state.Phase = update.Staging
 	}
+	state.Aborted = m.node.Paused != nil && m.node.Paused.Stop
 	if image := args.Text("firmware"); image != "" {
 		subject = m.updateFailed(image)
 	}

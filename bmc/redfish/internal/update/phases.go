@@ -49,7 +49,7 @@ type State struct {
 	Task    *node.BMCTask
 	Waited  time.Duration // in this phase, since its last reset
 	More    bool          // another image follows, which may share the reboot
-	Aborted bool          // the flow ends before its next reboot
+	Aborted bool          // the flow ends before its next reboot, and waits only for work
 }
 
 // Next notes a look in the state's task, and decides. The caller commits the task before it acts.
@@ -65,6 +65,7 @@ func (r Rules) Next(s State, l Look) Decision {
 		patience = settlingTime
 	}
 	restartsHere := t.Component == "" && t.AsksRestart && t.Restarted.IsZero() // such an update has no phase Verifying
+	idle := Flashes(t) && (t.Staged && !t.Booting || l.Task.NeedsPerson())
 	serverError := t.Failure != "" && t.State == http.StatusText(http.StatusInternalServerError)
 	switch {
 	case t.Ended && r.writesAfterReset(t, l):
@@ -77,6 +78,8 @@ func (r Rules) Next(s State, l Look) Decision {
 		return Decision{Action: r.reset(t)}
 	case t.Ended:
 		return Decision{Action: Proceed}
+	case s.Aborted && idle:
+		return Decision{GiveUp, pending(t) + ". The flow was aborted."}
 	case t.Staged && Flashes(t):
 		return r.unblock(t)
 	case serverError && r.lasted(t.Since, patience):

@@ -22,7 +22,8 @@ func changed(t *node.BMCTask, l Look) bool {
 }
 
 // shown reports whether no other version will appear: one has, or the BMC has said that the image has the installed one.
-func shown(t *node.BMCTask, l Look) bool { return changed(t, l) || t.Same }
+// If a wanted version does not run yet, that word may be about an image which the boot has yet to activate.
+func shown(t *node.BMCTask, l Look) bool { return changed(t, l) || t.Same && t.Wanted == "" }
 
 // expectsVersion reports whether an update has failed unless its version appears. An image without a component may be for any device.
 func expectsVersion(t *node.BMCTask) bool {
