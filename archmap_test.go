@@ -198,7 +198,7 @@ var largeTypes = []largeType{
 
 	{pkg: "httpapi", name: "request", methods: 189, helpers: 43},
 
-	{pkg: "bmc/redfish", name: "machine", methods: 138, helpers: 8},
+	{pkg: "bmc/redfish", name: "machine", methods: 135, helpers: 8},
 
 	{pkg: "actors", name: "Fleet", methods: 83, helpers: 0},
 }

@@ -37,6 +37,8 @@ type PlannedFlow struct {
 	Parts []HookPart // what the network, storage and boot drivers may add to its steps
 	Notes []string   // for the node's history
 
+	Warnings []string // for a dry run: what may fail a step, and is not known
+
 	OnDisks []DiskStep // what its steps, and those that the stock agent adds, do to the disks
 	// Protects says that skip_block_devices holds only because this version resolves and checks it.
 	Protects bool

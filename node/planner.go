@@ -82,7 +82,8 @@ func (p *planner) use(f *PlannedFlow, u Use) {
 	}
 }
 
-// useFirmware records the images that a flow's steps hand to the BMC. What follows a hold may be provided during it.
+// useFirmware records the images that a flow's steps hand to the BMC, and what their driver knows against them.
+// What follows a hold may be provided during it.
 func (p *planner) useFirmware(f *PlannedFlow) {
 	for _, st := range f.Steps {
 		if st.Step == "hold" {
@@ -91,6 +92,12 @@ func (p *planner) useFirmware(f *PlannedFlow) {
 		row := p.drivers.Of(p.n, st.Interface).row(st)
 		if row == nil || st.OnChildren {
 			continue
+		}
+		if row.Check != nil {
+			v := row.Check(p.n, st.Args)
+			if f.Warnings = append(f.Warnings, v.Warnings...); v.Refusal != "" {
+				p.report(ProblemSteps, st.Interface, badSteps, "step "+st.name()+": "+v.Refusal)
+			}
 		}
 		images, _ := st.Args[row.Downloads].([]any)
 		for _, image := range images {

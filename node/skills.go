@@ -64,6 +64,15 @@ type StepRow struct {
 	Downloads       string      // the argument that lists objects whose "url" the BMC or the conductor fetches; "" = none
 	Awaits          bool        // a follow-up that only waits for work which the BMC has begun
 	Ramdisk         RamdiskNeed // of an OutOfBand driver
+
+	// Check judges the arguments of a step with Downloads by the node's record. It does no IO. nil = any will do
+	Check func(n *Node, args map[string]any) StepVerdict
+}
+
+// StepVerdict is what is known of a step before it runs.
+type StepVerdict struct {
+	Refusal  string   // why it is bound to fail; "" = it is not
+	Warnings []string // sentences on what is not known
 }
 
 // checkArguments refuses a misspelt argument at the request, before an earlier step has changed the machine.

@@ -33,6 +33,9 @@ type Summary struct {
 	ReadAt              time.Time     `json:",omitzero"` // when the BMC last reported its firmware inventory, or that it has none
 }
 
+// MaxSummaryFirmware bounds Summary.Firmware. BIOS and BMC sort before the adapters.
+const MaxSummaryFirmware = 16
+
 // FirmwareVersion is the version that one component runs.
 type FirmwareVersion struct {
 	Component, Version string

@@ -5,6 +5,8 @@ package test
 
 import (
 	"crypto/sha1"
+	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -36,11 +38,15 @@ func TestRedfishFirmwareChecksums(t *testing.T) {
 	s, _, bmcs := redfishSite(t, "--redfish-firmware-update-status-interval", "1s")
 	url := firmwareOrigin(t) + "/bios-2.1.bin"
 	good := fmt.Sprintf(`{"url":%q,"checksum":%q}`, url, strings.ToUpper(firmwareSum))
+	bmcs.BMC(3).SetUpdates(redfish.UpdatesSimple)
+	bmcs.BMC(4).SetUpdates(redfish.UpdatesPush)
+	misspelt := json.RawMessage(fmt.Sprintf(`[{"interface":"management","step":"update_firmware","args":{"firmware_images":[{"url":%q,"sha1":"0"}]}}]`, url))
+	require.Contains(t, fmt.Sprint(s.expect(400, "PUT", "/v1/nodes/ami/states/provision", map[string]any{"target": "clean", "clean_steps": misspelt})), "unknown key")
 	for name, images := range map[string]string{
 		"hpe":        good,
 		"lenovo":     fmt.Sprintf(`%s,{"url":%q,"checksum":"%064d"}`, good, url, 0),
 		"supermicro": fmt.Sprintf(`{"url":%q,"source":"local"}`, url),
-		"ami":        fmt.Sprintf(`{"url":%q,"sha1":"%040d"}`, url, 0),
+		"ami":        good,
 	} {
 		s.cleanWith(name, `[{"interface":"management","step":"update_firmware","args":{"firmware_images":[`+images+`]}}]`)
 	}
@@ -55,7 +61,8 @@ func TestRedfishFirmwareChecksums(t *testing.T) {
 	require.Contains(t, s.await("lenovo", failed)["last_error"], "firmware "+url+". Error: wrong checksum: wanted 0000")
 	require.Empty(t, bmcs.BMC(2).Stats().Log)
 	require.Contains(t, s.await("supermicro", failed)["last_error"], "set boot_listen")
-	require.Contains(t, s.await("ami", failed)["last_error"], `unknown key "sha1"`)
+	s.await("ami", map[string]any{"provision_state": "manageable", "last_error": nil})
+	require.Contains(t, bmcs.BMC(4).Stats().Log[0], fmt.Sprintf(`"bios-2.1.bin" of %d bytes, SHA-256 %x`, len(firmwareBytes), sha256.Sum256([]byte(firmwareBytes))))
 	s.await("hpe", map[string]any{"provision_state": "manageable", "last_error": nil})
 	require.Contains(t, bmcs.BMC(1).Stats().Log[0], url)
 }

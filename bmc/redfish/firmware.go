@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	"ferrite/bmc"
@@ -23,37 +22,17 @@ func (m *machine) checkUpdates(list []any) (images []firmwareImage, _ error) {
 	}
 	for i, item := range list {
 		s, _ := item.(map[string]any)
-		image, err := m.parseImage(fmt.Sprintf("settings[%d]", i), s)
-		if err := cmp.Or(m.checkComponent(i, resource.Text(s["component"])), err); err != nil {
+		name, component := fmt.Sprintf("settings[%d]", i), resource.Text(s["component"])
+		image, err := m.parseImage(name, s)
+		if err = cmp.Or(m.sender().checkComponent(name, component), err); err == nil {
+			image, err = m.sender().prepare(name, image, strings.TrimSpace(component))
+		}
+		if err != nil {
 			return nil, err
 		}
 		images = append(images, image)
 	}
 	return images, nil
-}
-
-func (m *machine) checkComponent(index int, component string) error {
-	switch {
-	case component == "bmc", component == "bios":
-		return nil
-	case strings.HasPrefix(component, "nic:"):
-		return m.checkAdapter(index, component)
-	default:
-		return m.badArgument("settings[%d] has the component %.100q: wanted bios, bmc or nic:ID", index, component)
-	}
-}
-
-// checkAdapter refuses an unknown adapter. Any ID passes if the BMC lists none, as many do while the machine is off.
-func (m *machine) checkAdapter(index int, component string) error {
-	adapters, _ := m.adapters()
-	var known []string
-	for _, a := range adapters {
-		known = append(known, adapterName(a))
-	}
-	if len(known) == 0 || slices.Contains(known, strings.TrimSpace(component)) {
-		return nil
-	}
-	return m.badArgument("settings[%d] has the component %.100q, which the BMC does not list: wanted one of %s", index, component, resource.Clip(strings.Join(known, ", ")))
 }
 
 // updateFirmware has the images fetched first. If none needs that, it starts the first update itself.
@@ -65,9 +44,6 @@ func (m *machine) updateFirmware(args object) (*node.Learned, error) {
 	}
 	entries, running := make([]update.Entry, len(images)), map[string]string{}
 	for i, setting := range args.Objects("settings") {
-		if _, text := setting[argVersion].(string); !text && setting[argVersion] != nil { // as a number, 2.10 would be 2.1
-			return nil, m.badArgument("settings[%d] has a version that is no string: wanted text in quotes", i)
-		}
 		wait, _ := waitTime(images[i].wait)
 		e := update.Entry{Component: strings.TrimSpace(setting.Text("component")), Wanted: strings.TrimSpace(setting.Text(argVersion)), Pauses: wait > 0}
 		if entries[i] = e; e.Wanted != "" {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"ferrite/bmc/redfish/internal/survey"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -22,7 +23,11 @@ func (m *machine) updateImages(args object) (*node.Learned, error) {
 	var flashes []node.StepSpec
 	for i, item := range list {
 		entry, _ := item.(map[string]any)
-		image, err := m.parseImage(fmt.Sprintf("firmware_images[%d]", i), entry)
+		name := fmt.Sprintf("firmware_images[%d]", i)
+		image, err := m.parseImage(name, entry)
+		if err == nil {
+			image, err = m.sender().prepare(name, image, "")
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -33,7 +38,10 @@ func (m *machine) updateImages(args object) (*node.Learned, error) {
 
 func (m *machine) cacheFirmware(object) (*node.Learned, error) {
 	all, err := m.firmware()
-	return &node.Learned{Firmware: all}, err
+	if err != nil {
+		return nil, err
+	}
+	return &node.Learned{Firmware: all, Inventory: survey.Firmware(m.hasty().forSurvey(), m.node.Summary(), inventoryTime)}, nil
 }
 
 // waitTime reads a number of seconds up to an hour; none is 0.

@@ -5,55 +5,175 @@ package redfish
 
 import (
 	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/delivery"
+	"ferrite/bmc/redfish/internal/survey"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
 )
 
 // sender hands an image to a BMC.
 type sender struct {
 	resource.Reader
-	system      object
-	service     func(name string) (object, error)
-	post        func(target string, body any) (engine.Response, error)
-	imageURI    func(firmwareImage) (string, error)
-	unsupported func(feature string) error
+	ctx        context.Context
+	node       *node.Node
+	store      FirmwareStore // nil = there is no image cache
+	host, root string
+	bmc        delivery.BMC // as far as the system shows it
+
+	adapters  func() ([]object, error)
+	component func(name string) (node.Component, error)
+	post      func(target string, body any) (engine.Response, error)
+	upload    func(engine.Upload) (engine.Response, error) // it passes no layer that repeats requests (S12)
 }
 
 // sender returns the sender for the length of the call.
 func (m *machine) sender() sender {
-	return sender{Reader: m.Reader, system: m.system, service: m.service, post: m.post, imageURI: m.imageURI, unsupported: m.unsupported}
+	return sender{
+		Reader: m.Reader, ctx: m.ctx, node: m.node, store: m.cfg.Firmware, host: m.Host, root: m.Root,
+		bmc:      delivery.BMC{Vendor: m.vendorWords(), System: m.system.Link(), Manager: cmp.Or(m.managerPaths()...)},
+		adapters: m.adapters, post: m.post,
+		component: func(name string) (node.Component, error) { return survey.Component(m.forSurvey(), name, inventoryTime) },
+		upload:    func(u engine.Upload) (engine.Response, error) { return m.client.Upload(m.ctx, m.by, m.permit, u) },
+	}
+}
+
+// prepare refuses an image that cannot be sent, and gives one that must be uploaded that source, so that it is fetched first.
+// name is what errors call it.
+func (s sender) prepare(name string, image firmwareImage, component string) (firmwareImage, error) {
+	r, err := s.request(name, image, component)
+	if err == nil && r.Uploads() {
+		image.source = sourceUpload
+	}
+	return image, err
 }
 
 // send starts one update and returns the BMC's answer, in which the caller looks for the task. component may be empty.
 // An error must describe an unknown outcome (engine.Describe) unless the BMC has certainly not taken the image.
 func (s sender) send(image firmwareImage, component string) (none engine.Response, _ error) {
-	url, err := s.imageURI(image)
+	r, err := s.request("the image", image, component)
 	if err != nil {
 		return none, err
 	}
-	service, err := s.service("UpdateService")
-	target := service.Action("UpdateService.SimpleUpdate")
-	if target == "" {
-		return none, cmp.Or(err, s.unsupported("UpdateService.SimpleUpdate"))
+	if !r.Uploads() {
+		return s.post(r.Path, r.Parameters)
 	}
-	systems, err := s.service("Systems")
+	file, err := s.store.OpenFirmware(s.ctx, image.url, image.checksum)
+	if err != nil {
+		return none, s.refuse("the image %s was not uploaded: %v", node.MaskURLs(image.url), err)
+	}
+	defer file.Close()
+	info, err := file.Stat()
 	if err != nil {
 		return none, err
 	}
-	scheme, _, _ := strings.Cut(url, ":")
-	body := object{"ImageURI": url, "TransferProtocol": strings.ToUpper(scheme)}
-	if len(systems.Links("Members")) > 1 && component != "bmc" && s.takesTargets(service) { // a BMC is no part of a system
-		body["Targets"] = []string{s.system.Link()}
+	u, err := r.Upload(image.url, file, info.Size())
+	if err != nil {
+		return none, s.refuse("nothing was uploaded: %v", err)
 	}
-	return s.post(target, body)
+	answer, err := s.upload(u)
+	if _, cut := errors.AsType[*engine.CutError](err); cut {
+		err = fmt.Errorf("%w; nothing was installed, so the update can be run again", err)
+	} else if resource.Status(err) == http.StatusRequestEntityTooLarge {
+		err = s.refuse("the BMC refuses an image of %d bytes as too large: check that it is meant for this BMC", u.Size)
+	}
+	return answer, err
 }
 
-// takesTargets reports whether SimpleUpdate has the parameter Targets, as far as the BMC says.
-func (s sender) takesTargets(service object) bool {
-	info, _ := s.Optional(resource.Path(service.Text("Actions", "#UpdateService.SimpleUpdate", "@Redfish.ActionInfo"))) // without it, the BMC decides
-	parameters := info.Objects("Parameters")
-	return parameters == nil || slices.ContainsFunc(parameters, func(p object) bool { return p.Text("Name") == "Targets" })
+// refuse fails a step that has changed nothing, which keeps the node out of maintenance.
+func (s sender) refuse(format string, args ...any) error {
+	return refusal(s.node, node.Unsupported, format, args...)
+}
+
+// request reads what the BMC offers, and chooses the way for an image.
+func (s sender) request(name string, image firmwareImage, component string) (r delivery.Request, err error) {
+	b, err := s.describe()
+	if err != nil {
+		return r, err
+	}
+	want := delivery.Image{Options: image.options, Component: component, Cached: s.store != nil && image.downloadable()}
+	var unserved error
+	switch image.source {
+	case sourceHTTP:
+		want.URL = image.url
+	case sourceLocal:
+		want.URL, unserved = s.store.FirmwareURL(s.node, s.host, image.url, image.checksum)
+	}
+	if unserved != nil {
+		want.URL = ""
+	}
+	r, err = delivery.Choose(b, want)
+	if listed := node.IsInventoryName(component); err == nil && (listed || r.Way == node.MultipartPush && component != "") {
+		if want.Entry, err = s.entry(want); err != nil {
+			return r, s.refuse("%s %v", name, err)
+		}
+		r, err = delivery.Choose(b, want)
+	}
+	switch {
+	case errors.Is(err, delivery.ErrNoWay):
+		return r, s.refuse("Driver %s does not support firmware updates (disabled or not implemented) on node %s: %v.", s.node.Driver, s.node.UUID, err)
+	case err != nil:
+		return r, s.refuse("%s: %v", name, cmp.Or(unserved, err))
+	default:
+		return r, nil
+	}
+}
+
+func (s sender) describe() (delivery.BMC, error) {
+	b := s.bmc
+	root, err := s.Get(s.root)
+	if err != nil {
+		return b, err
+	}
+	if b.Service, err = s.Optional(root.Link("UpdateService")); b.Service == nil {
+		return b, err
+	}
+	systems, err := s.Optional(root.Link("Systems"))
+	b.OtherSystems, b.Vendor = len(systems.Links("Members")) > 1, slices.Concat(b.Vendor, words(root.Text("Product")))
+	b.ActionInfo, _ = s.Optional(delivery.ActionInfoPath(b.Service)) // without it, the BMC decides
+	return b, err
+}
+
+// entry returns the path of a component in the firmware inventory; "" = it has none that the BMC can update.
+func (s sender) entry(image delivery.Image) (string, error) {
+	c, err := s.component(image.Component)
+	switch listed := node.IsInventoryName(image.Component); {
+	case c.Name != "" && !c.ReadOnly:
+		return c.URI, nil
+	case !listed, c.ReadOnly && image.Targets != nil:
+		return "", nil
+	case c.ReadOnly:
+		return "", readOnly(image.Component)
+	case err != nil:
+		return "", fmt.Errorf("has the component %q, which is not in the part of the BMC's list that could be read (%w): try again", image.Component, err)
+	default:
+		return "", notListed(image.Component, nil)
+	}
+}
+
+// checkComponent refuses a name that is none, and an unknown adapter. Any ID passes if the BMC lists no adapter, as many do while the
+// machine is off.
+func (s sender) checkComponent(name, component string) error {
+	err := checkComponentName(component)
+	if err == nil && node.IsNIC(component) {
+		adapters, _ := s.adapters()
+		var known []string
+		for _, a := range adapters {
+			known = append(known, adapterName(a))
+		}
+		if len(known) > 0 && !slices.Contains(known, strings.TrimSpace(component)) {
+			err = notListed(component, known)
+		}
+	}
+	if err != nil {
+		return s.refuse("%s %v", name, err)
+	}
+	return nil
 }

@@ -10,10 +10,12 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
 
+	"ferrite/bmc/redfish/internal/delivery"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -24,12 +26,15 @@ type FirmwareStore interface {
 	FetchFirmware(ctx context.Context, url, checksum string) (cached bool, err error)
 	// FirmwareURL returns where a BMC reads an image. It works while a step of the node has the arguments url and checksum.
 	FirmwareURL(n *node.Node, bmcHost, url, checksum string) (string, error)
+	// OpenFirmware opens the verified copy of an image. If the cache lacks it, it waits for the download.
+	OpenFirmware(ctx context.Context, url, checksum string) (*os.File, error)
 }
 
-// Firmware sources (spec redfish-driver.md section 9).
+// Firmware sources (spec redfish-driver.md section 9, which lacks the last).
 const (
-	sourceHTTP  = "http"  // the BMC gets the URL as given
-	sourceLocal = "local" // the conductor serves a copy
+	sourceHTTP   = "http"   // the BMC gets the URL as given
+	sourceLocal  = "local"  // the conductor serves a copy
+	sourceUpload = "upload" // the conductor sends a copy; an older one refuses a step that says so
 )
 
 var (
@@ -38,62 +43,73 @@ var (
 )
 
 // firmwareImage is one entry of an update step.
-type firmwareImage struct{ url, checksum, source, wait string }
-
-// fetched reports whether the conductor downloads the image.
-func (f firmwareImage) fetched() bool { return f.source == sourceLocal || f.checksum != "" }
-
-func (f firmwareImage) args() object {
-	return object{"url": f.url, "checksum": f.checksum, "source": f.source, "wait": f.wait}
+type firmwareImage struct {
+	url, checksum, source, wait string
+	options                     delivery.Options
 }
 
-// parseImage checks an entry. name is what errors call it.
-func (m *machine) parseImage(name string, entry object) (firmwareImage, error) {
-	f := firmwareImage{
+// fetched reports whether the conductor downloads the image.
+func (f firmwareImage) fetched() bool { return f.source != sourceHTTP || f.checksum != "" }
+
+// downloadable reports whether the conductor could.
+func (f firmwareImage) downloadable() bool {
+	scheme, _, _ := strings.Cut(strings.ToLower(f.url), ":")
+	return slices.Contains([]string{"http", "https", "file"}, scheme)
+}
+
+func (f firmwareImage) args() object {
+	return f.options.AddTo(object{"url": f.url, "checksum": f.checksum, "source": f.source, "wait": f.wait})
+}
+
+// readImage checks the form of an entry. source is the default. An error continues a sentence that begins with the entry's name.
+func readImage(entry object, source string) (f firmwareImage, err error) {
+	f = firmwareImage{
 		url: resource.Text(entry["url"]), checksum: strings.ToLower(strings.TrimSpace(resource.Text(entry["checksum"]))),
-		source: cmp.Or(resource.Text(entry["source"]), m.cfg.FirmwareSource), wait: resource.Text(entry["wait"]),
+		source: cmp.Or(resource.Text(entry["source"]), source), wait: resource.Text(entry["wait"]),
 	}
 	for _, key := range slices.Sorted(maps.Keys(entry)) { // a misspelt checksum would leave the image unverified
 		if key != "component" && key != argVersion && !slices.Contains(strings.Fields(imageArguments), key) {
-			return f, m.badArgument("%s has the unknown key %.40q: wanted url, checksum, source or wait", name, key)
+			return f, fmt.Errorf("has the unknown key %.40q: wanted url, version, checksum, source, wait, targets or parameters", key)
 		}
 	}
 	u, err := url.Parse(f.url)
 	file := strings.HasPrefix(f.url, "file:///")
 	_, validWait := waitTime(f.wait)
+	_, textVersion := entry[argVersion].(string)
+	switch {
+	case entry[argVersion] != nil && !textVersion: // as a number, 2.10 would be 2.1
+		return f, errors.New("has a version that is no string: wanted text in quotes")
+	case err != nil || !file && !isURL(f.url):
+		return f, errors.New("needs a url like http://host/image.bin or file:///folder/image.bin")
+	case f.source == "swift" || u.Scheme == "swift":
+		return f, errors.New(`has source "swift", and Ferrite does not call Swift: use source http or local with an http URL, such as a temporary URL`)
+	case !slices.Contains([]string{sourceHTTP, sourceLocal, sourceUpload}, f.source):
+		return f, fmt.Errorf("has source %.100q: wanted http, local or upload", f.source)
+	case !validWait:
+		return f, fmt.Errorf("has wait %.100q: wanted 0 to 3600 seconds", f.wait)
+	case !hexChecksum.MatchString(f.checksum):
+		return f, fmt.Errorf("has checksum %.140q: wanted the hexadecimal digits of an MD5, SHA-1, SHA-256 or SHA-512", f.checksum)
+	case f.fetched() && !f.downloadable():
+		return f, fmt.Errorf("has a %.20q URL, which the conductor cannot download: wanted http, https or file, or source http without a checksum", u.Scheme)
+	case file && f.source == sourceHTTP:
+		f.source = sourceLocal
+	}
+	f.options, err = delivery.ParseOptions(entry)
+	return f, err
+}
+
+// parseImage checks an entry. name is what errors call it.
+func (m *machine) parseImage(name string, entry object) (firmwareImage, error) {
+	f, err := readImage(entry, m.cfg.FirmwareSource)
 	switch {
 	case m.node.Intent != nil && m.node.Intent.Verb == node.VerbSteps: // nothing would follow or guard the task
 		return f, m.badArgument("a firmware update needs a wait state: clean or service the child itself")
-	case err != nil || !file && !isURL(f.url):
-		return f, m.badArgument("%s needs a url like http://host/image.bin or file:///folder/image.bin", name)
-	case f.source == "swift" || u.Scheme == "swift":
-		return f, m.badArgument(`%s has source "swift", and Ferrite does not call Swift: use source http or local with an http URL, such as a temporary URL`, name)
-	case f.source != sourceHTTP && f.source != sourceLocal:
-		return f, m.badArgument("%s has source %.100q: wanted http or local", name, f.source)
-	case !validWait:
-		return f, m.badArgument("%s has wait %.100q: wanted 0 to 3600 seconds", name, f.wait)
-	case !hexChecksum.MatchString(f.checksum):
-		return f, m.badArgument("%s has checksum %.140q: wanted the hexadecimal digits of an MD5, SHA-1, SHA-256 or SHA-512", name, f.checksum)
-	case file:
-		f.source = sourceLocal
-	case f.fetched() && u.Scheme != "http" && u.Scheme != "https":
-		return f, m.badArgument("%s has a %.20q URL, which the conductor cannot download: wanted http, https or file, or source http without a checksum", name, u.Scheme)
-	}
-	if _, err := m.imageURI(f); err != nil {
-		return f, m.badArgument("%s: %v", name, err)
-	}
-	return f, nil
-}
-
-// imageURI returns the URL that the BMC gets.
-func (m *machine) imageURI(f firmwareImage) (string, error) {
-	switch {
+	case err != nil:
+		return f, m.badArgument("%s %v", name, err)
 	case f.fetched() && m.cfg.Firmware == nil:
-		return "", errors.New("the conductor has no image cache")
-	case f.source == sourceLocal:
-		return m.cfg.Firmware.FirmwareURL(m.node, m.Host, f.url, f.checksum)
+		return f, m.badArgument("%s: the conductor has no image cache", name)
 	default:
-		return f.url, nil
+		return f, nil
 	}
 }
 

@@ -8,10 +8,15 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
+	"ferrite/bmc/redfish/internal/survey"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
+
+// inventoryTime bounds a reading of the firmware inventory within an update.
+const inventoryTime = 5 * time.Minute
 
 // FirmwareComponents reads the versions of BIOS, BMC and network adapters.
 func (d driver) FirmwareComponents(ctx context.Context, n *node.Node) ([]node.FirmwareComponent, error) {
@@ -70,6 +75,10 @@ func adapterName(a object) string {
 
 // version reads the version of one component; "" = the BMC shows none. An update reads its versions only through it.
 func (m *machine) version(component string) (string, error) {
+	if node.IsInventoryName(component) {
+		c, err := survey.Component(m.forSurvey(), component, inventoryTime)
+		return c.Version, err
+	}
 	all, err := m.firmware()
 	return versionOf(all, component), err
 }

@@ -6,6 +6,7 @@ package redfish
 import (
 	"context"
 	"fmt"
+	"math"
 	"net/http"
 	"strings"
 	"time"
@@ -22,7 +23,12 @@ const (
 	maxCallTime  = 15 * time.Minute
 )
 
-var errLongCall = fmt.Errorf("the BMC has not answered all requests within %s", maxCallTime)
+// longCall is the error of a call that has used up its time.
+type longCall time.Duration
+
+func (d longCall) Error() string {
+	return fmt.Sprintf("the BMC has not answered all requests within %s", time.Duration(d))
+}
 
 type object = resource.Object
 
@@ -58,7 +64,11 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, maxCallTime, errLongCall)
+	limit := maxCallTime
+	if strings.HasSuffix(command, ".flash_image") { // an upload has a deadline of its own
+		limit += min(d.cfg.UploadTimeout, math.MaxInt64-limit)
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, longCall(limit))
 	defer cancel()
 	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p, waited: waited(n)}
 	defer m.client.Release()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/bmc/redfish/internal/survey"
 	"ferrite/node"
 )
 
@@ -42,7 +43,11 @@ func (m *machine) awaitStable(args object) (*node.Learned, error) {
 	if err != nil {
 		return nil, err
 	}
-	return countAnswer(all, args), nil
+	l := countAnswer(all, args)
+	if l.Then == nil { // an image may have changed other components too
+		l.Inventory = survey.Firmware(m.hasty().forSurvey(), m.node.Summary(), inventoryTime)
+	}
+	return l, nil
 }
 
 // countAnswer records the versions and asks for the next answer, if one is still needed.

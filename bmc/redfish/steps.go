@@ -17,9 +17,10 @@ import (
 
 // step is a row of the driver's steps. It either sends at most one change and names its follow-ups, or waits and only reads.
 type step struct {
-	name      string // interface.step
-	arguments string // the names that it takes
-	downloads string // see node.StepRow
+	name      string                                            // interface.step
+	arguments string                                            // the names that it takes
+	downloads string                                            // see node.StepRow
+	check     func(*node.Node, map[string]any) node.StepVerdict // likewise
 	run       func(m *machine, args object) (*node.Learned, error)
 	waits     bool // run is repeated while it returns errPending
 	once      bool // S12
@@ -29,7 +30,7 @@ type step struct {
 }
 
 const (
-	imageArguments = "url checksum source wait"
+	imageArguments = "url checksum source wait targets parameters"
 	flashArguments = "component " + argVersion + " " + argMore + " " + argMayReboot + " " + imageArguments
 	awaitArguments = "task staged firmware quiet url checksum " + argMore + " " + argRules + " " + node.NeedsGuard
 )
@@ -44,7 +45,7 @@ var steps = []step{
 	{name: "bios.cache_bios_settings", run: (*machine).cacheBIOS},
 	{name: "bios.await_settings", arguments: "attributes before", run: (*machine).awaitBIOS, waits: true, internal: true},
 
-	{name: "firmware.update", arguments: "settings", downloads: "settings", run: (*machine).updateFirmware, once: true},
+	{name: "firmware.update", arguments: "settings", downloads: "settings", check: checkImages("settings", true), run: (*machine).updateFirmware, once: true},
 	{name: "firmware.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
 	{name: "firmware.flash_image", arguments: flashArguments, run: flashStep("firmware"), once: true, internal: true},
 	{name: "firmware.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},
@@ -68,7 +69,7 @@ var steps = []step{
 	{name: "management.clear_secure_boot_keys", run: resetKeys("DeleteAllKeys")},
 	{name: "management.set_bmc_clock", arguments: "target_datetime datetime_local_offset", run: (*machine).setClock},
 	{name: "management.verify_bmc_clock", run: (*machine).verifyClock},
-	{name: "management.update_firmware", arguments: "firmware_images", downloads: "firmware_images", run: (*machine).updateImages},
+	{name: "management.update_firmware", arguments: "firmware_images", downloads: "firmware_images", check: checkImages("firmware_images", false), run: (*machine).updateImages},
 	{name: "management.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
 	{name: "management.flash_image", arguments: imageArguments, run: flashStep("management"), once: true, internal: true},
 	{name: "management.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},

@@ -114,7 +114,7 @@ func TestFirmware(t *testing.T) {
 	empty := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(empty.Close)
 	eachVendor(t, func(t *testing.T, vendor string, r *rig) {
-		r.fails("firmware.update", `{"settings":[{"component":"bmc","url":"nfs://h/bmc-9.bin"},{"component":"gpu"}]}`, `settings[1] has the component "gpu"`)
+		r.fails("firmware.update", `{"settings":[{"component":"bmc","url":"nfs://h/bmc-9.bin"},{"component":"gpu","url":"nfs://h/g.bin"}]}`, `settings[1] has the component "gpu"`)
 		r.fails("firmware.update", `{"settings":[{"component":"bios","url":"`+empty.URL+`"}]}`, empty.URL+". Error: The job could not be completed. (Exception, task ")
 		r.fails("firmware.update", `{"settings":[{"component":"nic:NIC.1","url":"nfs://h/n.bin"},{"component":"nic:typo","url":"nfs://h/n.bin"}]}`,
 			`"nic:typo", which the BMC does not list: wanted one of nic:NIC.1`)

@@ -106,10 +106,6 @@ func TestAnotherVersionThanTheWantedOneFailsTheUpdate(t *testing.T) {
 		says(t, w.n.LastError, `bios has version "2.1" after the update, and "2.2" was wanted`)
 		equal(t, "guard", w.n.BMCBusy(), "")
 	})
-	walkTest(t, "a number", "dell", "", nobodyDies, func(t *testing.T, w *updateWalk) {
-		w.update("firmware.update", `{"settings":[{"component":"bios","url":"nfs://h/bios-2.10.bin","version":2.10}]}`)
-		says(t, w.n.LastError, "wanted text")
-	})
 }
 
 func TestTheRestartOfABMCIsNeverSentTwice(t *testing.T) { // S12

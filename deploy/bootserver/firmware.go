@@ -22,7 +22,10 @@ import (
 	"ferrite/node"
 )
 
-const firmwareWait = 30 * time.Second // for a download, until the rules decide whether it is still wanted
+const (
+	firmwareWait   = 30 * time.Second // for a download, until the rules decide whether it is still wanted
+	firmwareReload = 10 * time.Minute // for an image that is about to be uploaded, and is not in this cache
+)
 
 // firmwareIDs returns the names by which a BMC may ask for an image, beginning with the one for new URLs. The last is a plain digest, which
 // e546c4e gives out and serves. A source with a secret gets a keyed one, because BMCs log their URLs (L3).
@@ -48,6 +51,16 @@ func (s *Server) FetchFirmware(ctx context.Context, source, checksum string) (bo
 		return false, nil
 	}
 	return err == nil, err
+}
+
+// OpenFirmware opens the verified copy of a firmware image. A conductor that has taken an update over may have to download it first.
+// An open file outlasts its eviction.
+func (s *Server) OpenFirmware(ctx context.Context, source, checksum string) (*os.File, error) {
+	img, err := s.Cache.CachedFile(ctx, source, checksum, firmwareReload)
+	if err != nil {
+		return nil, err
+	}
+	return os.Open(img.Path)
 }
 
 // FirmwareURL is the signed URL from which a node's BMC reads a firmware image. It keeps the file's name, by which BMCs tell the format.

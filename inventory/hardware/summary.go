@@ -12,7 +12,7 @@ import (
 	"ferrite/node"
 )
 
-const maxComponents = 16 // in a summary; BIOS and BMC sort before the adapters
+const maxComponents = node.MaxSummaryFirmware
 
 // Summarize joins a node's records, either of which may be nil. The BMC's names come first, so that inspected machines and others of
 // one model have the same. The inventory counts CPUs and memory better.

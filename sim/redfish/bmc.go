@@ -70,6 +70,7 @@ type Stats struct {
 	RefusedLogins  int      `json:"refused_logins"`
 	Sessions       int      `json:"sessions"`
 	Mutations      int      `json:"mutations"` // requests other than GET, sessions aside
+	Uploads        int      `json:"uploads"`   // that have begun, whatever became of them
 	Destroyed      bool     `json:"destroyed"` // the machine lost its power, or the BMC restarted, while flash was written
 	Log            []string `json:"log"`       // the last 64 of those: method, path and body
 }

@@ -22,14 +22,17 @@ type Updates string
 
 // The ways. Uploads are handled as bmcweb does, except that a Supermicro has targets and options of its own.
 const (
-	UpdatesBoth Updates = ""     // SimpleUpdate and multipart push
-	UpdatesPush Updates = "push" // multipart push and HttpPushUri, as on a GB200
-	UpdatesRaw  Updates = "raw"  // only HttpPushUri
-	UpdatesNone Updates = "none" // there is no update service
+	UpdatesBoth   Updates = ""       // SimpleUpdate and multipart push
+	UpdatesSimple Updates = "simple" // only SimpleUpdate
+	UpdatesPush   Updates = "push"   // multipart push and HttpPushUri, as on a GB200
+	UpdatesRaw    Updates = "raw"    // only HttpPushUri
+	UpdatesNone   Updates = "none"   // there is no update service
 )
 
 // AllUpdates lists them.
-var AllUpdates = []Updates{UpdatesBoth, UpdatesPush, UpdatesRaw, UpdatesNone}
+var AllUpdates = []Updates{UpdatesBoth, UpdatesSimple, UpdatesPush, UpdatesRaw, UpdatesNone}
+
+func (u Updates) fetches() bool { return u == UpdatesBoth || u == UpdatesSimple }
 
 const (
 	updateService = root + "/UpdateService"
@@ -52,11 +55,11 @@ func (b *BMC) offers(p string) bool {
 	case b.updates == UpdatesNone:
 		return !strings.HasPrefix(p, updateService)
 	case p == rawPush:
-		return b.updates != UpdatesBoth
+		return !b.updates.fetches()
 	case p == multipartPush:
-		return b.updates != UpdatesRaw
+		return b.updates == UpdatesBoth || b.updates == UpdatesPush
 	default:
-		return b.updates == UpdatesBoth || !strings.HasPrefix(p, updateService+"/Actions/")
+		return b.updates.fetches() || !strings.HasPrefix(p, updateService+"/Actions/")
 	}
 }
 
@@ -73,7 +76,7 @@ func (v *vendor) pushRoutes(r routes) {
 				o[name] = p
 			}
 		}
-		if c.updates != UpdatesBoth {
+		if !c.updates.fetches() {
 			delete(o, "Actions")
 		}
 	})
@@ -105,6 +108,7 @@ func (b *BMC) receive(w http.ResponseWriter, r *http.Request) (raw []byte, u *up
 	}
 	b.mu.Lock()
 	u, fault := &upload{admitted: (&call{BMC: b, r: r}).authenticated()}, b.fault
+	b.stats.Uploads++
 	b.mu.Unlock()
 	if r.ContentLength > maxUpload || fault == UploadTooLarge {
 		w.Header().Set("Connection", "close")

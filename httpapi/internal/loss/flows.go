@@ -86,6 +86,9 @@ func (l *Loss) addFlow(n *node.Node, f *node.PlannedFlow, inventory func() []any
 	if how := f.Resets(n); how != "" && l.StopsSystem {
 		l.warn("%s", how)
 	}
+	for _, warning := range f.Warnings {
+		l.warn("%s", warning)
+	}
 	if f.RunsOnChildren() {
 		l.warn("Some steps run on the node's children. Of their losses, only that of power is shown.")
 	}

@@ -37,7 +37,7 @@ func (r *simRedfish) register(c *cobra.Command) {
 	f.StringVar(&r.cfg.Listen, "redfish", "", "serve Redfish too, at this TCP port, like :8443")
 	f.StringVar(&r.cfg.Vendor, "redfish-vendor", "", "one vendor for all BMCs: "+strings.Join(redfish.Vendors(), ", "))
 	f.StringVar((*string)(&r.cfg.Updates), "redfish-updates", "",
-		"how BMCs take firmware: push (uploads only), raw (HttpPushUri only; the image's first line is its name) or none (default: SimpleUpdate and multipart push)")
+		"how BMCs take firmware: simple, push (uploads only), raw (HttpPushUri only; the image's first line is its name) or none (default: SimpleUpdate and multipart push)")
 	f.BoolVar(&r.cfg.Plain, "redfish-plain", false, "serve Redfish over HTTP without TLS")
 	f.StringVar(&r.caFile, "redfish-ca-file", "", "write the authority of the BMCs' certificates to this file, for redfish_verify_ca")
 	f.StringToStringVar(&r.faults, "redfish-fault", nil, "shares of BMCs with a Redfish fault each, like drip=0.1,full=0.01 (listed above)")

@@ -1,0 +1,188 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package delivery
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
+)
+
+const simpleUpdate = "UpdateService.SimpleUpdate"
+
+// BMC is what a BMC shows about its updates.
+type BMC struct {
+	Service    object   // UpdateService; nil = it has none
+	ActionInfo object   // of SimpleUpdate; nil = it has none
+	Vendor     []string // words of the names of vendor and product, in lower case
+
+	System, Manager string // paths
+	OtherSystems    bool
+}
+
+// Image is an image for a component.
+type Image struct {
+	Options
+	Component string // "" = not named
+	Entry     string // path of the component in the firmware inventory; "" = it has none that the BMC can update
+	URL       string // at which the BMC can fetch it; "" = at none
+	Cached    bool   // the conductor can have a copy
+}
+
+// Request is the request that hands an image over.
+type Request struct {
+	Way        node.UpdateWays
+	Path       string
+	Parameters object // the body of SimpleUpdate, or the other parts of a multipart push
+	MaxSize    int64  // of an uploaded image; 0 = unknown
+}
+
+// Uploads reports whether the request carries the image.
+func (r Request) Uploads() bool { return r.Way != node.SimpleUpdate }
+
+// ErrNoWay says that the BMC has no update service, or one without any way.
+var ErrNoWay = errors.New("the BMC offers neither SimpleUpdate nor an upload")
+
+// ActionInfoPath returns the path of BMC.ActionInfo.
+func ActionInfoPath(service object) string {
+	return resource.Path(service.Text("Actions", "#"+simpleUpdate, "@Redfish.ActionInfo"))
+}
+
+// Choose returns the request for an image. SimpleUpdate comes first, unless the BMC says that it cannot serve this image and an upload can.
+func Choose(b BMC, image Image) (Request, error) {
+	h := habitOf(b.Vendor, image.Component)
+	upload, noUpload := b.upload(image, h)
+	if b.Service.Action(simpleUpdate) == "" || image.URL == "" {
+		return upload, noUpload
+	}
+	fetch := b.fetch(image, h)
+	scheme := fetch.Parameters.Text("TransferProtocol")
+	untargeted := !b.takes("Targets", "")
+	switch {
+	case image.hasParts(), len(image.Targets) > 0 && untargeted: // a BMC that ignores targets would update more than was asked
+		return upload, noUpload
+	case noUpload != nil:
+		return fetch, nil
+	case !b.takes("TransferProtocol", scheme), image.needsTarget(h) && fetch.Parameters["Targets"] == nil && upload.Way == node.MultipartPush:
+		return upload, nil
+	default:
+		return fetch, nil
+	}
+}
+
+// Possible is the error of Choose, as far as it follows from the ways that a BMC has offered.
+func Possible(ways node.UpdateWays, vendor []string, image Image) error {
+	service := object{}
+	if ways.Has(node.SimpleUpdate) {
+		service["Actions"] = map[string]any{"#" + simpleUpdate: map[string]any{"target": "/"}}
+	}
+	if ways.Has(node.MultipartPush) {
+		service["MultipartHttpPushUri"] = "/"
+	}
+	if ways.Has(node.HTTPPush) {
+		service["HttpPushUri"] = "/"
+	}
+	image.Targets = nil // only the BMC can judge them
+	_, err := Choose(BMC{Service: service, Vendor: vendor}, image)
+	return err
+}
+
+// needsTarget reports whether the image is for one entry of the firmware inventory, of which a machine may have many alike.
+func (i Image) needsTarget(h habit) bool {
+	return node.IsInventoryName(i.Component) && i.Targets == nil && i.Entry != "" && h.targets != ""
+}
+
+func (b BMC) fetch(image Image, h habit) Request {
+	scheme, _, _ := strings.Cut(image.URL, ":")
+	body := merged(nil, image.Parameters)
+	body["ImageURI"], body["TransferProtocol"] = image.URL, strings.ToUpper(scheme)
+	switch {
+	case len(image.Targets) > 0:
+		body["Targets"] = image.Targets
+	case image.Targets != nil:
+	case image.needsTarget(h):
+		if b.takes("Targets", image.Entry) {
+			body["Targets"] = []string{image.Entry}
+		}
+	case b.OtherSystems && image.Component != "bmc" && b.takes("Targets", ""): // a BMC is no part of a system
+		body["Targets"] = []string{b.System}
+	}
+	return Request{Way: node.SimpleUpdate, Path: b.Service.Action(simpleUpdate), Parameters: body}
+}
+
+// takes reports whether SimpleUpdate has a parameter, and allows a value unless that is empty. What the BMC does not say counts as yes.
+func (b BMC) takes(name, value string) bool {
+	allowed := b.Service.Texts("Actions", "#"+simpleUpdate, name+"@Redfish.AllowableValues")
+	if listed := b.ActionInfo.Objects("Parameters"); listed != nil {
+		i := slices.IndexFunc(listed, func(p object) bool { return p.Text("Name") == name })
+		if i < 0 {
+			return name != "Targets" // the protocol also follows from the URL
+		}
+		allowed = append(allowed, listed[i].Texts("AllowableValues")...)
+	}
+	return value == "" || len(allowed) == 0 || slices.ContainsFunc(allowed, func(a string) bool { return strings.EqualFold(a, value) })
+}
+
+func (b BMC) upload(image Image, h habit) (r Request, _ error) {
+	form, raw := resource.Path(b.Service.Text("MultipartHttpPushUri")), resource.Path(b.Service.Text("HttpPushUri"))
+	if h.ownPush {
+		raw = ""
+	}
+	size, _ := b.Service.Number("MaxImageSizeBytes") // none = 0
+	r.MaxSize = int64(size)
+	switch {
+	case form+raw == "" && b.Service.Action(simpleUpdate) == "":
+		return r, ErrNoWay
+	case form+raw == "":
+		return r, errors.New("the BMC takes no upload, and SimpleUpdate cannot carry this request: leave out source upload, targets and parameters")
+	case !image.Cached:
+		return r, errors.New("the image must be uploaded to this BMC, and the conductor cannot download it: wanted an http, https or file URL")
+	case form == "":
+		r.Way, r.Path = node.HTTPPush, raw
+		return r, b.checkRaw(image)
+	}
+	r.Way, r.Path, r.Parameters = node.MultipartPush, form, merged(b.supported(h.parameters), image.Parameters)
+	if targets := b.targets(image, h); len(targets) > 0 {
+		r.Parameters["Targets"] = targets
+	}
+	return r, nil
+}
+
+// supported leaves out an apply time that the BMC is known to refuse.
+func (b BMC) supported(defaults map[string]any) map[string]any {
+	times := b.Service.Texts("MultipartHttpPushUri@Redfish.OperationApplyTimeSupport", "SupportedValues")
+	if len(times) == 0 || slices.Contains(times, resource.Text(defaults[applyTime])) {
+		return defaults
+	}
+	return merged(defaults, map[string]any{applyTime: nil})
+}
+
+func (b BMC) targets(image Image, h habit) []string {
+	if image.Targets != nil {
+		return image.Targets
+	}
+	own := strings.NewReplacer(ownEntry, image.Entry, ownManager, b.Manager, ownBIOS, strings.TrimSuffix(b.System, "/")+"/Bios")
+	targets := strings.Fields(own.Replace(h.targets))
+	return targets[:min(len(targets), 1)]
+}
+
+// checkRaw checks a push to HttpPushUri. It has no parameters, and its targets are a setting of the BMC that all clients share.
+func (b BMC) checkRaw(image Image) error {
+	set := b.Service.Texts("HttpPushUriTargets")
+	switch {
+	case len(image.Parameters) > 0:
+		return errors.New("the BMC takes uploads only at HttpPushUri, which has no parameters: leave them out")
+	case !slices.Equal(set, image.Targets):
+		return fmt.Errorf("the BMC takes uploads only at HttpPushUri, and would apply the image to its HttpPushUriTargets %s: change those on the BMC, or give the same as targets",
+			resource.Clip(fmt.Sprintf("%q", set)))
+	case b.Service.Bool("HttpPushUriTargetsBusy") && len(set) == 0:
+		return errors.New("another client has reserved the BMC's HttpPushUriTargets: try again when its update has ended")
+	default:
+		return nil
+	}
+}

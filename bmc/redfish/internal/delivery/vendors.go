@@ -1,0 +1,59 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package delivery
+
+import (
+	"slices"
+	"strings"
+)
+
+// Targets that stand for a resource of the machine.
+const (
+	ownEntry   = "{entry}" // the component's entry of the firmware inventory, if the BMC can update that
+	ownManager = "{manager}"
+	ownBIOS    = "{bios}"
+)
+
+// habit is how some BMCs want a component's image. The rows follow the requests of NVIDIA's libredfish and of bmclib.
+type habit struct {
+	words     string // any of them is in the names of vendor or product; "" = all BMCs
+	component string // "" = all
+
+	targets    string         // of a multipart push: the first of these that the machine has; "" = the image says what it is for
+	parameters map[string]any // of a multipart push
+	ownPush    bool           // HttpPushUri expects a protocol of the vendor
+}
+
+func at(time string) map[string]any { return map[string]any{applyTime: time} }
+
+// supermicro returns options without which these BMCs return to their factory settings.
+func supermicro(part string, options map[string]any) map[string]any {
+	return map[string]any{applyTime: "Immediate", "Oem": map[string]any{"Supermicro": map[string]any{part: options}}}
+}
+
+// habits are searched from the top.
+var habits = []habit{
+	{words: "supermicro", component: "bios", targets: ownBIOS, parameters: supermicro("BIOS", map[string]any{
+		"PreserveME": true, "PreserveNVRAM": true, "PreserveSMBIOS": true,
+	})},
+	{words: "supermicro", component: "bmc", targets: ownManager, parameters: supermicro("BMC", map[string]any{
+		"PreserveCfg": true, "PreserveSdr": true, "PreserveSsl": true,
+	})},
+	{words: "supermicro", targets: ownEntry, parameters: at("Immediate")},
+	{words: "dell", component: "bmc", parameters: at("Immediate"), ownPush: true},
+	{words: "dell", parameters: at("OnReset"), ownPush: true}, // Immediate would reboot the machine
+	{words: "hpe hp", ownPush: true},
+	{words: "lenovo", parameters: at("Immediate")},
+	{words: "gb200 gb300", component: "bios", targets: "/redfish/v1/Chassis/HGX_Chassis_0"},
+	{words: "ami", targets: ownEntry},
+	{component: "bmc", targets: ownEntry + " " + ownManager, parameters: at("Immediate")}, // bmcweb's default waits for a reset that nothing asks for
+	{targets: ownEntry},
+}
+
+func habitOf(vendor []string, component string) habit {
+	return habits[slices.IndexFunc(habits, func(h habit) bool {
+		named := h.words == "" || slices.ContainsFunc(strings.Fields(h.words), func(w string) bool { return slices.Contains(vendor, w) })
+		return named && (h.component == "" || h.component == component)
+	})]
+}
