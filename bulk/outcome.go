@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"ferrite/inventory"
+	"ferrite/inventory/hardware"
 	"ferrite/node"
 )
 
@@ -23,12 +24,17 @@ func inProgress(job *inventory.Job, n *node.Node) bool {
 const notReturned = `the steps have succeeded, but the node stays manageable, as it does after a takeover by an older conductor: run "ferrite node provision provide"`
 
 // judge gives the result of a power or provision request from the node after it; done is false if the job stopped waiting.
-func judge(job *inventory.Job, target inventory.JobTarget, n *node.Node, done bool) result {
+func judge(job *inventory.Job, body string, target inventory.JobTarget, n *node.Node, done bool) result {
 	if n == nil {
 		return ended(inventory.ItemUnconfirmed, 0, "the node was deleted during the operation")
 	}
 	wanted, reached := goal(job.Spec, n)
 	if done && reached {
+		if job.Spec.WantsVersion() {
+			if err := hardware.UpdateOf(job.Spec, body).Verify(n); err != nil {
+				return ended(inventory.ItemFailed, 0, err.Error())
+			}
+		}
 		if target.Free && n.ProvisionState == node.Manageable {
 			return ended(inventory.ItemFailed, 0, notReturned)
 		}

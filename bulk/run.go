@@ -97,7 +97,7 @@ func (x *run) loop(ctx context.Context) error {
 	var batch []result
 	nextWave := time.Now().Add(j.Spec.Interval) // a pause starts over after a takeover: clocks are never compared
 	for {
-		if len(batch) > 0 {
+		if slices.ContainsFunc(batch, func(r result) bool { return !r.Unchanged }) { // no pause follows a wave that has done nothing
 			nextWave = time.Now().Add(j.Spec.Interval)
 		}
 		tx, first := record(j, batch), j.Started

@@ -65,7 +65,7 @@ func (w *worker) work(ctx context.Context) result {
 		return result{err: err}
 	}
 	n, done := w.run.observer.await(limited, w.target.UUID)
-	return judge(job, w.target, n, done)
+	return judge(job, w.run.body, w.target, n, done)
 }
 
 // send gets the request accepted, unless the log says that it already is. limited is ctx with the node's timeout.
@@ -84,6 +84,10 @@ func (w *worker) send(ctx, limited context.Context) result {
 		switch {
 		case status < http.StatusMultipleChoices:
 			return ended(inventory.ItemAccepted, 0, "")
+		case status == http.StatusNotModified:
+			r := w.untouched(inventory.ItemSucceeded, 0, "")
+			r.Unchanged = true
+			return r
 		case command.PredatesJobs(refusal.Text):
 			return w.sendWithoutTicket(ctx)
 		case refusal.Limit == node.TeardownLimit:

@@ -132,3 +132,13 @@ func (c *Client) FleetFirmware(ctx context.Context, selector string) (r Firmware
 	err = c.call(ctx, http.MethodGet, "/v1/x/firmware?selector="+url.QueryEscape(selector), nil, &r)
 	return r, err
 }
+
+// IncomparableFirmware returns sentences that name the nodes which a selector leaves out because their versions cannot be compared with
+// its own. An older conductor answers 404.
+func (c *Client) IncomparableFirmware(ctx context.Context, selector string) (warnings []string, err error) {
+	var out struct {
+		Warnings []string `json:"warnings"`
+	}
+	err = c.call(ctx, http.MethodGet, "/v1/x/firmware/incomparable?selector="+url.QueryEscape(selector), nil, &out)
+	return out.Warnings, err
+}

@@ -36,7 +36,7 @@ type JobRequest struct {
 	Selector string         `json:"selector"`         // like "r[01-40]n[1-9] power=on"
 	Verb     string         `json:"verb"`             // power, provision, maintenance, patch, delete or firmware
 	Target   string         `json:"target,omitempty"` // power target, provision verb, or "on" or "off" for maintenance
-	Args     map[string]any `json:"args,omitempty"`   // further keys of the single request, like reason or clean_steps
+	Args     map[string]any `json:"args,omitempty"`   // further keys of the single request, like reason or clean_steps; docs/HARDWARE.md has those of firmware
 	Patch    []Op           `json:"-"`
 	JobOptions
 }
@@ -83,8 +83,9 @@ type JobNode struct {
 	Index      int       `json:"index"`
 	UUID       string    `json:"uuid,omitempty"` // "" = the selector named a node that does not exist
 	Name       string    `json:"name,omitempty"`
-	State      string    `json:"state"`            // pending, running, succeeded, failed, unconfirmed or skipped
-	Status     int       `json:"status,omitempty"` // of a refused request
+	State      string    `json:"state"`               // pending, running, succeeded, failed, unconfirmed or skipped
+	Unchanged  bool      `json:"unchanged,omitempty"` // it has succeeded without a request: it had the wanted firmware
+	Status     int       `json:"status,omitempty"`    // of a refused request
 	Error      string    `json:"error,omitempty"`
 	FinishedAt time.Time `json:"finished_at,omitzero"`
 }

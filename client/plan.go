@@ -22,6 +22,8 @@ type Plan struct {
 
 	Groups   []PlanGroup `json:"groups"`   // the most harmful first; each node is in one, and a child that stops with its parent may be in a second
 	Warnings []string    `json:"warnings"` // about the plan as a whole; whole sentences
+
+	Refusal string `json:"refusal,omitempty"` // why no job would start, whatever its single nodes say: its image is for machines that differ
 }
 
 // PlanGroup is the loss of each of some nodes. Its texts come from users and machines: show them as text.
@@ -48,6 +50,8 @@ type PlanGroup struct {
 	// Refusal says why the request would be refused now; such a group loses nothing. "" is no promise: other servers are not asked.
 	// In a group of several nodes, NODE stands for each one's name or UUID.
 	Refusal string `json:"refusal"`
+
+	Unchanged bool `json:"unchanged,omitempty"` // the nodes have the wanted firmware, and get no request
 }
 
 // Fates of a disk.

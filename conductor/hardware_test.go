@@ -93,3 +93,32 @@ func TestAFirmwareJobSparesActiveNodesAndStopsAtAFailure(t *testing.T) { // J6
 
 	assert.Equal(t, "m4:failed m2:skipped", u.results(update("m4,m2", strings.Repeat("0", 32), client.JobOptions{})))
 }
+
+func TestAFirmwareJobReturnsFreeNodesWithTheWantedVersion(t *testing.T) { // F3
+	c, u, _ := mixedSite(t, 1, 2, 3, 8)
+	images := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "image") }))
+	defer images.Close()
+	request := func(selector, file, version string) client.JobRequest {
+		args := map[string]any{"component": "bios", "url": images.URL + "/" + file, "version": version}
+		return client.JobRequest{Selector: selector, Verb: "firmware", Args: args, JobOptions: client.JobOptions{ExpectInUse: new(0)}}
+	}
+	require.NotContains(t, u.run("m[1-3]", "provision", "provide"), "failed")
+	assert.Equal(t, "m1:succeeded", u.results(u.CreateJob(t.Context(), request("m1", "bios-3.0.bin", "3.0"))))
+	provision(t, c, "m1", `{"target":"active"}`, "active")
+
+	both := request("m[1-2]", "bios-3.0.bin", "v3.0.0")
+	plan, err := u.Plan(t.Context(), both)
+	require.NoError(t, err)
+	assert.Equal(t, []any{0, false, "m1", true}, []any{plan.InUse, plan.DestroysData, plan.Groups[1].Nodes, plan.Groups[1].Unchanged})
+	job, err := u.CreateJob(t.Context(), both)
+	assert.Equal(t, "m1:succeeded m2:succeeded", u.results(job, err))
+	for n, err := range u.JobNodes(t.Context(), job.UUID) {
+		require.NoError(t, err)
+		assert.Equal(t, n.Name == "m1", n.Unchanged, n.Name)
+	}
+	assert.Equal(t, "m2", u.selected("state=available power=off firmware.bios=3.0"))
+
+	plan, err = u.Plan(t.Context(), request("m3,m8", "bios-3.0.bin", "3.0"))
+	require.NoError(t, err)
+	assert.Contains(t, plan.Refusal, "different models")
+}

@@ -17,6 +17,7 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/inventory/hardware"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -178,15 +179,13 @@ func (r *request) prepareJob(job *inventory.Job, body string, args map[string]an
 }
 
 func (r *request) startJob(job *inventory.Job, body string, targets []inventory.JobTarget, args map[string]any) error {
-	find := func(uuid string) *node.Node {
-		if n, ok := r.s.cfg.Reader.Node(uuid); ok && r.sees(n) {
-			return n
-		}
-		return nil
-	}
 	body, err := namedimages.Catalog{Store: r.s.cfg.NamedImages}.Pin(body)
-	machines := inventory.Machines{Find: find, ChildrenInUse: forecast{r: r, spec: job.Spec, body: body}.childrenInUse}
-	if err := cmp.Or(err, r.checkJobCalls(job.Spec, targets), r.admitUpdate(job.Spec, body, targets, args, find), countInUse(&job.Spec, args, targets, machines)); err != nil {
+	f, wanted := forecast{r: r, spec: job.Spec, body: body}, hardware.UpdateOf(job.Spec, body)
+	if wanted.Version() != "" {
+		job.Spec.WantVersion()
+	}
+	machines := inventory.Machines{Find: f.find, ChildrenInUse: f.childrenInUse, Skips: wanted.Installed}
+	if err := cmp.Or(err, r.checkJobCalls(job.Spec, targets), r.admitUpdate(job.Spec, body, targets, args, f.find), countInUse(&job.Spec, args, targets, machines)); err != nil {
 		return err
 	}
 	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(targets), "dry_run", job.Spec.DryRun)

@@ -75,7 +75,7 @@ func listJobNodes(r *request) error {
 	}
 	nodes := make([]wire.JobNode, len(results))
 	for i, x := range results {
-		nodes[i] = wire.JobNode{Index: x.Index, UUID: x.UUID, Name: x.Name, State: x.State, Status: x.Status, Error: r.jobError(x), FinishedAt: x.FinishedAt}
+		nodes[i] = wire.JobNode{Index: x.Index, UUID: x.UUID, Name: x.Name, State: x.State, Unchanged: x.Unchanged, Status: x.Status, Error: r.jobError(x), FinishedAt: x.FinishedAt}
 	}
 	page := map[string]any{"nodes": nodes}
 	if len(results) == limit && results[limit-1].Index < job.Total-1 {

@@ -17,6 +17,7 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/inventory/hardware"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/policy"
@@ -114,6 +115,7 @@ func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
 
 // SendJobRequest sends a job's request to one node through the policy, the handler and the audit log of the single
 // request, at the newest microversion (J4). It returns the status and the refusal, if any, whose Text is all that a client would read.
+// The status 304 says that the node has what the job wants, and has got no request.
 func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body string, target inventory.JobTarget, ticket node.Ticket) (status int, refusal *node.Error) {
 	nodeUUID := target.UUID
 	caller, _ := callerOf(job)
@@ -179,6 +181,10 @@ func (r *request) handleIfSelected(spec inventory.JobSpec, target inventory.JobT
 	n, err := r.theNode()
 	if err != nil {
 		return err
+	}
+	if spec.WantsVersion() && hardware.UpdateOf(spec, string(r.ctx.PostBody())).Installed(n) {
+		r.ctx.SetStatusCode(http.StatusNotModified)
+		return nil
 	}
 	if !matches(n) {
 		return refuse(node.PreconditionFailed, "Left out: the node no longer matches %.200q.", terms)

@@ -22,6 +22,9 @@ func firmwareRoutes() []route {
 	}, {
 		method: get, path: "/x/firmware", rule: policy.Must("node:list"), handle: strict(showFleetFirmware), rank: node.RankBulk,
 		doc: openapi.OK("List firmware versions by model", openapi.For[hardware.Report]("FirmwareReport"), "selector"),
+	}, {
+		method: get, path: "/x/firmware/incomparable", rule: policy.Must("node:list"), handle: strict(showIncomparable), rank: node.RankBulk,
+		doc: openapi.OK("Name the nodes whose versions a selector cannot compare", openapi.Object("warnings!", "array of string"), "selector"),
 	}}
 }
 
@@ -78,14 +81,12 @@ func (r *request) admitUpdate(spec inventory.JobSpec, body string, targets []inv
 	case !spec.Wait:
 		return invalid("A firmware job must wait for each node, or it could not stop after a failure. Remove the option wait.")
 	}
-	if err := hardware.Admit(r.s.cfg.Hardware.Drivers(), targets, confirmed, find); err != nil && !spec.DryRun {
+	update := hardware.UpdateOf(spec, body)
+	if err := update.Admit(r.s.cfg.Hardware.Drivers(), targets, confirmed, find); err != nil && !spec.DryRun {
 		return err
 	}
-	update, err := wire.DecodeObject([]byte(body))
-	if err != nil {
-		return err
-	}
-	return hardware.Update(update).CheckModels(targets, find)
+	_, err := update.CheckModels(targets, find)
+	return err
 }
 
 // chooseUpdate replaces the body of a firmware job's request by the cleaning or service that suits the node (J6).

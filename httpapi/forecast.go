@@ -58,8 +58,8 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	var all loss.Folder
 	teardowns := 0
 	for _, t := range targets {
-		n, ok := f.r.s.cfg.Reader.Node(t.UUID)
-		if !ok || !f.r.sees(n) {
+		n := f.find(t.UUID)
+		if n == nil {
 			all.Add(t.Name, t.UUID, false, loss.Refused(nil, "There is no such node."))
 			continue
 		}
@@ -68,8 +68,9 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 			_, why := f.r.statusOf(err)
 			l = loss.Refused(n, why)
 		}
-		all.Add(n.Name, n.UUID, f.spec.Loses(n), l)
-		family.Selected(n, f.spec.Loses(n), l)
+		counted := f.spec.Loses(n) && !l.Unchanged
+		all.Add(n.Name, n.UUID, counted, l)
+		family.Selected(n, counted, l)
 		family.Stopped(f.children(n, l))
 		if l.Refusal == "" && f.spec.TearsDown(n) {
 			teardowns++
@@ -78,7 +79,28 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	family.AddTo(&all)
 	plan := all.Plan()
 	plan.Warnings = append(plan.Warnings, teardownWarnings(f.r.s.cfg.Teardowns, teardowns, f.r.who)...)
+	if f.spec.UpdatesFirmware() {
+		f.compareModels(targets, plan)
+	}
 	return plan, nil
+}
+
+// find returns a node that the caller may see; nil = there is none.
+func (f forecast) find(uuid string) *node.Node {
+	if n, ok := f.r.s.cfg.Reader.Node(uuid); ok && f.r.sees(n) {
+		return n
+	}
+	return nil
+}
+
+// compareModels adds to the plan of a firmware job whether its image goes to one kind of machine.
+func (f forecast) compareModels(targets []inventory.JobTarget, plan *loss.Plan) {
+	warning, err := hardware.Update(f.args).CheckModels(targets, f.find)
+	if err != nil {
+		_, plan.Refusal = f.r.statusOf(err)
+	} else if warning != "" {
+		plan.Warnings = append(plan.Warnings, warning)
+	}
 }
 
 // of returns the loss of one node, or the refusal of its request.
@@ -108,6 +130,9 @@ func (f forecast) of(n *node.Node) (loss.Loss, error) {
 
 // ofUpdate takes the update of an active node as confirmed: the plan is what its user confirms.
 func (f forecast) ofUpdate(n *node.Node) (loss.Loss, error) {
+	if hardware.Update(f.args).Installed(n) {
+		return loss.Loss{InUse: n.InUse(), Unchanged: true}, nil
+	}
 	body, err := hardware.Update(f.args).Request(f.r.s.cfg.Hardware.Drivers(), n, inventory.JobTarget{ActiveSince: &n.ProvisionUpdatedAt})
 	if err != nil {
 		return loss.Loss{}, err

@@ -132,6 +132,9 @@ func TestALesseeSeesFirmwareButNoInventory(t *testing.T) { // A2
 		assert.NotContains(t, get("member@green", "model%3DC1*"), "shared")
 	}
 	c.want(403, "GET", "/v1/x/nodes/"+sharedID+"/hardware", "", c.as("member@green"))
+	const incomparable = "/v1/x/firmware/incomparable?selector=firmware.bios%3CA10+model%3DC100"
+	assert.Contains(t, c.want(200, "GET", incomparable, "", c.as("member@blue")).text, "shared")
+	assert.NotContains(t, c.want(200, "GET", incomparable, "", c.as("member@green")).text, "shared")
 
 	plan := func(who, selector string) string {
 		return c.want(200, "POST", "/v1/x/plan", `{"verb":"power","target":"power off","selector":"`+selector+`"}`, c.as(who)).text

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 
@@ -38,20 +39,38 @@ func readableBy(who policy.Principal, fields []string) func(*node.Node) bool {
 	}
 }
 
-// reviewSelector warns of exclusions that may be mistyped. It judges them only by what the caller may read (A2).
+// reviewSelector warns of exclusions that may be mistyped, and of versions that cannot be compared.
 func reviewSelector(text string, who policy.Principal, reader Reader) []string {
 	s, err := selector.Parse(text)
-	if err != nil || !s.Excludes() {
+	if err != nil || !s.Excludes() && !s.ComparesFirmware() {
 		return nil
 	}
-	review, readable := s.NewReview(), readableBy(who, s.Fields())
+	review := s.NewReview()
+	eachReadable(s, who, reader, review.Add)
+	return review.Warnings()
+}
+
+// eachReadable passes on the nodes on which a caller may read the fields of a selector (A2).
+func eachReadable(s *selector.Selector, who policy.Principal, reader Reader, add func(*node.Node)) {
+	readable := readableBy(who, s.Fields())
 	reader.Nodes(nil, func(n *node.Node) bool {
 		if getNode.Allows(who, targetOf(n)) && readable(n) {
-			review.Add(n)
+			add(n)
 		}
 		return true
 	})
-	return review.Warnings()
+}
+
+// showIncomparable is GET /v1/x/firmware/incomparable?selector=.
+func showIncomparable(r *request) error {
+	text, _ := r.arg("selector")
+	s, _, err := r.parseSelector(text)
+	if err != nil {
+		return err
+	}
+	left := s.NewIncomparables()
+	eachReadable(s, r.who, r.s.cfg.Reader, left.Add)
+	return r.marshal(http.StatusOK, map[string]any{"warnings": append([]string{}, left.Warnings()...)})
 }
 
 // selectorFilter is ?selector=, which Ironic's routes take only from clients that ask for extensions (P6).

@@ -77,7 +77,7 @@ func (s *JobSpec) ShownSelector() string {
 
 // FieldTerms returns the terms that must still hold when a node gets its request.
 func (s *JobSpec) FieldTerms() string {
-	_, terms, _ := strings.Cut(strings.TrimSuffix(s.Selector, countedTerm), "\n")
+	_, terms, _ := strings.Cut(strings.TrimSuffix(strings.TrimSuffix(s.Selector, countedTerm), versionTerm), "\n")
 	return terms
 }
 
@@ -187,6 +187,7 @@ type JobItem struct {
 	State      ItemState
 	Status     int    // HTTP status of a refused request, otherwise 0
 	Error      string // why it did not succeed
+	Unchanged  bool   `json:",omitzero"` // it has succeeded without a request, because it had what the job wants
 	FinishedAt time.Time
 }
 

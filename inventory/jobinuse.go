@@ -45,6 +45,7 @@ func (s *JobSpec) Counted() bool { return strings.HasSuffix(s.Selector, countedT
 type Machines struct {
 	Find          func(uuid string) *node.Node // nil for a node that does not exist
 	ChildrenInUse func(*node.Node) []string    // the UUIDs of the other machines in use that the request to a node stops
+	Skips         func(*node.Node) bool        // the node would get no request; nil = all do
 }
 
 // CountInUse records in the targets of a new job which machines it may lose, and refuses if they are more than expected.
@@ -53,7 +54,7 @@ func (s *JobSpec) CountInUse(expected int, targets []JobTarget, machines Machine
 	for i, t := range targets {
 		targets[i].InUseSince, targets[i].ChildrenInUse = nil, 0 // a retry counts again
 		n := machines.Find(t.UUID)
-		if n == nil {
+		if n == nil || machines.Skips != nil && machines.Skips(n) {
 			continue
 		}
 		if s.Loses(n) {

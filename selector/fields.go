@@ -87,8 +87,8 @@ func findField(text string) (string, field, error) {
 		return name, f, nil
 	}
 	if component, ok := strings.CutPrefix(name, "firmware."); ok {
-		if component != node.AnyNIC && !node.IsComponent(component) {
-			return "", field{}, fmt.Errorf("unknown component %.80q: wanted bios, bmc, nic or nic:ID", component)
+		if !isComponent(component) {
+			return "", field{}, fmt.Errorf(`unknown component %.80q: wanted bios, bmc, nic, nic:ID or a name that "ferrite node firmware --all" lists`, component)
 		}
 		return "firmware", field{component: component}, nil
 	}

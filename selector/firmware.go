@@ -4,6 +4,8 @@
 package selector
 
 import (
+	"slices"
+
 	"ferrite/internal/fwversion"
 	"ferrite/node"
 )
@@ -11,15 +13,18 @@ import (
 // firmwareReading is what a term finds in the versions of a node's component, or of all its network adapters.
 type firmwareReading struct {
 	found        bool // a version fits the term, with != read as =
+	lacks        bool // the component is one that only some machines have, and this one lists none
 	versions     int
 	incomparable int    // versions that can be compared with none of the term's
 	example      string // the last of those
 }
 
-// satisfies reports whether the term holds. A version that cannot be compared is not known to differ either.
+// satisfies reports whether the term holds. A version that cannot be compared is not known to differ either,
+// and neither is that of a GPU in a machine without one.
 func (r firmwareReading) satisfies(t *term) bool {
 	if t.excludes() {
-		return !r.found && (r.versions == 0 || r.incomparable < r.versions)
+		mayDiffer := r.versions == 0 && !r.lacks || r.incomparable < r.versions
+		return mayDiffer && !r.found
 	}
 	return r.found
 }
@@ -29,19 +34,38 @@ func (r firmwareReading) undecided(t *term) bool {
 	return r.incomparable > 0 && !r.found && !r.satisfies(t)
 }
 
+// isComponent reports whether a term may name a component. The letters of a usual one in another order are a typing error.
+func isComponent(name string) bool {
+	if name == node.AnyNIC || node.IsComponent(name) {
+		return true
+	}
+	sorted := string(slices.Sorted(slices.Values([]byte(name))))
+	return node.IsInventoryName(name) && !slices.Contains([]string{"bios", "bcm", "cin"}, sorted)
+}
+
 func (t *term) readFirmware(n *node.Node) (r firmwareReading) {
-	for _, f := range n.Summary().Firmware {
-		if f.Component != t.component && (t.component != node.AnyNIC || !node.IsNIC(f.Component)) {
-			continue
+	s := n.Summary()
+	if t.component == node.AnyNIC {
+		for _, f := range s.Firmware {
+			if node.IsNIC(f.Component) {
+				r.add(t, f.Version)
+			}
 		}
-		fits, decided := t.testVersion(f.Version)
-		r.found = r.found || fits
-		if r.versions++; !decided {
-			r.incomparable, r.example = r.incomparable+1, f.Version
-		}
+	} else if c, listed := s.Component(t.component); c.Version != "" {
+		r.add(t, c.Version)
+	} else {
+		r.lacks = !listed && node.IsInventoryName(t.component)
 	}
 	r.found = r.found || r.versions == 0 && t.equals("")
 	return r
+}
+
+func (r *firmwareReading) add(t *term, version string) {
+	fits, decided := t.testVersion(version)
+	r.found = r.found || fits
+	if r.versions++; !decided {
+		r.incomparable, r.example = r.incomparable+1, version
+	}
 }
 
 // testVersion tests one version. Values with a wildcard or without a digit are compared as text.

@@ -66,3 +66,23 @@ func TestNodesThatCannotBeComparedAreNamed(t *testing.T) {
 		assert.Equal(t, want[1] != "", strings.Contains(warnings, "cannot be compared"), text)
 	}
 }
+
+func TestEveryComponentCanBeSelected(t *testing.T) {
+	gpu, plain := machine("gpu", "G", 1, "1.0"), machine("plain", "C", 1, "1.0")
+	gpu.Hardware.Inventory = node.PackComponents([]node.Component{{Name: "hgx_fw_gpu.0", Version: "96.00.9F.00.01"}, {Name: "nic.slot.1", Version: "5.0"}})
+	for text, want := range map[string]string{
+		"firmware.hgx_fw_gpu.0>96.00.74.00.01": "gpu", "firmware.hgx_fw_gpu.0!=96.00.74.00.01": "gpu", `firmware.hgx_fw_gpu.0=""`: "plain",
+		"firmware.nic=5.0": "", "firmware.nic.slot.1=5": "gpu", "firmware.gpu9!=1.0": "No node reports a component gpu9",
+	} {
+		s, err := Parse(text)
+		require.NoError(t, err)
+		found, left := "", s.NewIncomparables()
+		for _, n := range []*node.Node{gpu, plain} {
+			if left.Add(n); s.Matches(n) {
+				found += n.Name
+			}
+		}
+		warning, _, _ := strings.Cut(strings.Join(left.Warnings(), ""), ":")
+		assert.Equal(t, want, found+warning, text)
+	}
+}

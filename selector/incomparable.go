@@ -21,6 +21,8 @@ type Incomparables struct {
 type leftOut struct {
 	nodes   []string
 	example string // a version that the first of them reports
+
+	listed bool // some node has the component
 }
 
 // ComparesFirmware reports whether the selector has a firmware term. Without one, there are no Incomparables.
@@ -36,6 +38,11 @@ func (s *Selector) NewIncomparables() *Incomparables {
 // Add records a node, if nothing else keeps the selector from picking it.
 func (x *Incomparables) Add(n *node.Node) {
 	s := x.selector
+	for i := range s.terms {
+		if t, l := &s.terms[i], &x.byTerm[i]; !l.listed {
+			l.listed = t.component == "" || !t.readFirmware(n).lacks
+		}
+	}
 	if !s.picksByName(n) {
 		return
 	}
@@ -61,9 +68,12 @@ func (x *Incomparables) Add(n *node.Node) {
 	}
 }
 
-// Warnings returns a sentence for each term that leaves nodes out.
+// Warnings returns a sentence for each term that leaves nodes out, or whose component no node has.
 func (x *Incomparables) Warnings() (warnings []string) {
 	for i, l := range x.byTerm {
+		if t := &x.selector.terms[i]; !l.listed && node.IsInventoryName(t.component) {
+			warnings = append(warnings, fmt.Sprintf(`No node reports a component %s: "ferrite node firmware --all" lists the names.`, t.component))
+		}
 		if len(l.nodes) > 0 {
 			warnings = append(warnings, fmt.Sprintf("The term %.200s leaves out %s whose version, like %q, cannot be compared with it: %s.",
 				x.selector.terms[i].text, prose.Count(len(l.nodes), "node"), l.example, shortFold(l.nodes)))

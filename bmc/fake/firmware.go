@@ -4,6 +4,7 @@
 package fake
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -13,7 +14,7 @@ import (
 	"ferrite/node"
 )
 
-// firmware is the result of firmware.update: each component gets the file name of its image as its version.
+// firmware is the result of firmware.update: each component gets the version of its entry, or else the file name of its image.
 func firmware(s node.StepSpec) ([]node.FirmwareComponent, error) {
 	list, ok := s.Args["settings"].([]any)
 	if !ok {
@@ -28,7 +29,8 @@ func firmware(s node.StepSpec) ([]node.FirmwareComponent, error) {
 		if component == "" || image == "" || err != nil {
 			return nil, fmt.Errorf("firmware.update: settings[%d] needs a component and a valid url", i)
 		}
-		version := path.Base(strings.TrimSuffix(u.Host+u.Path, "/"))
+		version, _ := m["version"].(string)
+		version = cmp.Or(version, path.Base(strings.TrimSuffix(u.Host+u.Path, "/")))
 		out = append(out, node.FirmwareComponent{Component: component, Version: version, Flashed: true})
 	}
 	return out, nil

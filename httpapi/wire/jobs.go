@@ -85,6 +85,7 @@ type JobNode struct {
 	UUID       string              `json:"uuid,omitempty"`
 	Name       string              `json:"name,omitempty"`
 	State      inventory.ItemState `json:"state"`
+	Unchanged  bool                `json:"unchanged,omitempty"`
 	Status     int                 `json:"status,omitempty"`
 	Error      string              `json:"error,omitempty"`
 	FinishedAt time.Time           `json:"finished_at,omitzero"`

@@ -87,7 +87,7 @@ func TestOddVersionsComeFirst(t *testing.T) {
 func TestAConfirmationCoversOneInstanceAndOneJob(t *testing.T) { // J6
 	n, targets := server("n", node.Active, "1"), []inventory.JobTarget{{UUID: "n"}}
 	find := func(string) *node.Node { return n }
-	require.NoError(t, Admit(drivers, targets, true, find))
+	require.NoError(t, Update{}.Admit(drivers, targets, true, find))
 	body, err := Update{}.Request(drivers, n, targets[0])
 	require.NoError(t, err)
 	assert.Contains(t, string(body), `"target":"service"`)
@@ -97,14 +97,14 @@ func TestAConfirmationCoversOneInstanceAndOneJob(t *testing.T) { // J6
 	_, err = Update{}.Request(drivers, redeployed, targets[0])
 	require.ErrorContains(t, err, "confirm_active")
 
-	require.ErrorContains(t, Admit(drivers, targets, false, find), "n: active")
+	require.ErrorContains(t, Update{}.Admit(drivers, targets, false, find), "n: active")
 	assert.Nil(t, targets[0].ActiveSince)
 }
 
 func TestBadUpdatesAreRefused(t *testing.T) {
 	good := Update{"component": "nic:1", "url": "file:///images/a.bin", "wait": 30.0}
 	require.NoError(t, good.Check())
-	for key, value := range map[string]any{"component": "nic", "url": "a.bin", "checksum": "", "source": []any{}, "wait": 1.5, "disable_ramdisk": "no"} {
+	for key, value := range map[string]any{"component": "nic", "url": "a.bin", "checksum": "", "source": []any{}, "wait": 1.5, "disable_ramdisk": "no", "version": "latest", mixedModels: "yes"} {
 		require.ErrorContains(t, Update(node.With(good, key, value)).Check(), key)
 	}
 	byBMC := Update{"component": "bios", "url": "ftp://images.example/a.bin"}
@@ -116,18 +116,7 @@ func TestAMachineEnrolledInUseIsUpdatedOnlyOnceAdopted(t *testing.T) {
 	n, targets := server("n", node.Manageable, "1"), []inventory.JobTarget{{UUID: "n"}}
 	n.Retired, n.RetiredReason = true, node.InUsePrefix+"database"
 	find := func(string) *node.Node { return n }
-	require.ErrorContains(t, Admit(drivers, targets, true, find), "n: in use")
+	require.ErrorContains(t, Update{}.Admit(drivers, targets, true, find), "n: in use")
 	n.ProvisionState = node.Active
-	require.NoError(t, Admit(drivers, targets, true, find))
-}
-
-func TestUnreadModelsDoNotShareABIOSImage(t *testing.T) {
-	u, targets := Update{"component": "bios"}, []inventory.JobTarget{{UUID: "a"}, {UUID: "b"}}
-	find := func(name string) *node.Node {
-		n := server(name, node.Manageable, "1")
-		n.Hardware.Model = ""
-		return n
-	}
-	require.ErrorContains(t, u.CheckModels(targets, find), "--refresh")
-	require.NoError(t, u.CheckModels(targets[:1], find))
+	require.NoError(t, Update{}.Admit(drivers, targets, true, find))
 }

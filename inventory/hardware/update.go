@@ -20,11 +20,21 @@ import (
 	"ferrite/node"
 )
 
-// UpdateArgs are the arguments of a firmware job. All but the last go to the step firmware.update.
-var UpdateArgs = []string{"component", "url", "checksum", "source", "wait", "disable_ramdisk"}
+// UpdateArgs are the arguments of a firmware job. All but jobArgs go to the step firmware.update.
+var UpdateArgs = []string{"component", "url", "checksum", "source", "wait", "version", "disable_ramdisk", mixedModels}
+
+var jobArgs = []string{"disable_ramdisk", mixedModels}
 
 // Update is the arguments of a firmware job. They have no target, so an older conductor that takes the job over can start nothing with them.
 type Update map[string]any
+
+// UpdateOf reads the body of a firmware job. For any other job it returns nil, which wants no version.
+func UpdateOf(spec inventory.JobSpec, body string) (u Update) {
+	if !spec.UpdatesFirmware() || json.Unmarshal([]byte(body), &u) != nil {
+		return nil
+	}
+	return u
+}
 
 var checksumForm = regexp.MustCompile(`^(?i)([0-9a-f]{32}|[0-9a-f]{40}|[0-9a-f]{64}|[0-9a-f]{128})$`)
 
@@ -51,35 +61,12 @@ func (u Update) Check() error {
 	case u["disable_ramdisk"] != nil && !isBool:
 		return errors.New("wanted true or false for disable_ramdisk")
 	}
-	return nil
-}
-
-// CheckModels refuses one BIOS image for several models, which is what a selector by version alone asks for.
-func (u Update) CheckModels(targets []inventory.JobTarget, find func(uuid string) *node.Node) error {
-	var first *node.Node
-	for _, t := range targets {
-		n := find(t.UUID)
-		if u["component"] != "bios" || n == nil {
-			continue
-		}
-		if s := n.Summary(); len(targets) > 1 && len(s.Firmware) > 0 && s.Vendor+s.Model+s.Serial == "" { // earlier releases stored only versions
-			return &node.Error{Op: "firmware", Kind: node.Conflict, Text: fmt.Sprintf(
-				`No update was started. The model of %s is not known: run "ferrite node firmware --refresh", or update it alone.`, cmp.Or(n.Name, n.UUID))}
-		} else if s.Model == "" {
-			continue
-		}
-		if first = cmp.Or(first, n); !strings.EqualFold(n.Summary().Model, first.Summary().Model) {
-			return &node.Error{Op: "firmware", Kind: node.Conflict, Text: fmt.Sprintf(
-				"No update was started. %s and %s are different models: update the BIOS of one model at a time, with model=NAME in the selector.",
-				cmp.Or(first.Name, first.UUID), cmp.Or(n.Name, n.UUID))}
-		}
-	}
-	return nil
+	return cmp.Or(u.checkVersion(), u.checkMixedModels())
 }
 
 // Request returns the body of the provision request that updates a job's node. The caller must commit it on this version of the node.
 func (u Update) Request(drivers node.Drivers, n *node.Node, target inventory.JobTarget) ([]byte, error) {
-	why, verb := obstacle(drivers, n), "clean"
+	why, verb := cmp.Or(obstacle(drivers, n), u.incomparable(n)), "clean"
 	if n.ProvisionState == node.Active {
 		if verb = "service"; target.ActiveSince == nil || !target.ActiveSince.Equal(n.ProvisionUpdatedAt) {
 			why = cmp.Or(why, unconfirmed)
@@ -91,7 +78,7 @@ func (u Update) Request(drivers node.Drivers, n *node.Node, target inventory.Job
 	if why != "" {
 		return nil, &node.Error{Op: "firmware", Node: n.UUID, Kind: node.Conflict, Text: "Not updated: " + why + "."}
 	}
-	step := map[string]any{"interface": "firmware", "step": "update", "args": map[string]any{"settings": []any{node.Without(u, "disable_ramdisk")}}}
+	step := map[string]any{"interface": "firmware", "step": "update", "args": map[string]any{"settings": []any{node.Without(u, jobArgs...)}}}
 	return json.Marshal(map[string]any{"target": verb, verb + "_steps": []any{step}, "disable_ramdisk": u["disable_ramdisk"] == true})
 }
 
@@ -119,15 +106,17 @@ func obstacle(drivers node.Drivers, n *node.Node) string {
 
 // Admit records in the targets of a new job which active nodes the user has confirmed (J6). The error names the nodes that the job could
 // not update: it would stop at the first of them. find returns nil for a node that does not exist.
-func Admit(drivers node.Drivers, targets []inventory.JobTarget, confirmed bool, find func(uuid string) *node.Node) error {
+func (u Update) Admit(drivers node.Drivers, targets []inventory.JobTarget, confirmed bool, find func(uuid string) *node.Node) error {
 	refused := map[string][]string{}
 	for i, t := range targets {
 		targets[i].ActiveSince = nil // a retry needs a confirmation of its own
 		n, why := find(t.UUID), "no such node"
 		if n != nil {
-			why, targets[i].Free = obstacle(drivers, n), n.ProvisionState == node.Available
+			why, targets[i].Free = cmp.Or(obstacle(drivers, n), u.incomparable(n)), n.ProvisionState == node.Available
 		}
 		switch {
+		case n != nil && u.Installed(n):
+			why = ""
 		case why != "" || n.ProvisionState != node.Active:
 		case confirmed:
 			targets[i].ActiveSince = new(n.ProvisionUpdatedAt)
@@ -144,8 +133,8 @@ func Admit(drivers node.Drivers, targets []inventory.JobTarget, confirmed bool, 
 	lines := []string{"No update was started."}
 	for _, why := range slices.Sorted(maps.Keys(refused)) {
 		names := hostrange.Fold(refused[why])
-		if len(names) > 300 {
-			names = fmt.Sprintf("%.300s... (%d nodes)", names, len(refused[why]))
+		if len(names) > maxNames {
+			names = fmt.Sprintf("%.*s... (%d nodes)", maxNames, names, len(refused[why]))
 		}
 		lines = append(lines, names+": "+why+".")
 	}

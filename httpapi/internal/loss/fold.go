@@ -36,6 +36,7 @@ type Plan struct {
 	DestroysData bool     `json:"destroys_data"`
 	Groups       []*Group `json:"groups"`
 	Warnings     []string `json:"warnings"`
+	Refusal      string   `json:"refusal,omitempty"`
 }
 
 // Group is some nodes with the same loss, apart from serial numbers.

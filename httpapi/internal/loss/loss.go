@@ -42,6 +42,8 @@ type Loss struct {
 	Warnings []string `json:"warnings"`
 	Refusal  string   `json:"refusal"`
 
+	Unchanged bool `json:"unchanged,omitempty"`
+
 	cutsPower bool                    // even of a machine that runs no system
 	stepsStop func(child string) bool // by UUID; nil = the request has no steps
 }

@@ -60,6 +60,9 @@ func (j *jobFlags) plan(ctx context.Context, names []string) (*client.Plan, erro
 	var reviewed *client.Plan
 	if q.Selector = j.review; q.Selector != "" {
 		reviewed, _ = j.api.Plan(ctx, q) // the second request reports an error
+		if reviewed != nil {
+			reviewed.Warnings = slices.DeleteFunc(reviewed.Warnings, func(w string) bool { return slices.Contains(j.warned, w) })
+		}
 		if reviewed != nil && covers(reviewed, names) {
 			return reviewed, nil
 		}

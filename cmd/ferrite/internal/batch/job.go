@@ -68,8 +68,9 @@ func (p *Pace) Options() client.JobOptions {
 type jobFlags struct {
 	Pace
 	selector       string
-	fieldTerms     string // of the selector; the job checks them again for each node
-	review         string // the selector whose exclusions the plan shall judge; "" = it has none
+	fieldTerms     string   // of the selector; the job checks them again for each node
+	review         string   // the selector whose exclusions the plan shall judge; "" = it has none
+	warned         []string // what has been said about the selector
 	dryRun, detach bool
 	required       bool // a flag was given that only a job can honor
 
@@ -208,6 +209,9 @@ func SelectorOf(names []string) string {
 	return strings.Join(names, ",")
 }
 
+// upToDate is the outcome of a node that needed no request.
+const upToDate = "already up to date"
+
 // followJob waits for a job and records its results under the names that the user gave. It cancels the job if ctx ends.
 func (m *Runner) followJob(ctx context.Context, id string, names []string, results *outcomes, step func()) error {
 	api, advance := m.job.api, JobProgress(step)
@@ -237,6 +241,8 @@ func (m *Runner) followJob(ctx context.Context, id string, names []string, resul
 		switch n := byName[name]; {
 		case n == nil:
 			results.skip("renamed or no longer selected when the job was created", name)
+		case n.Unchanged:
+			results.add(name, upToDate, nil)
 		case n.State == "skipped" && interrupted:
 			results.skip(neverAsked, name)
 		case n.State == "skipped":

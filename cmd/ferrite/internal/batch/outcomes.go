@@ -164,6 +164,9 @@ func GroupJobNodes(nodes []*client.JobNode) map[string][]string {
 	groups, whole := map[string][]string{}, map[string]string{}
 	for _, n := range nodes {
 		name, end := cmp.Or(n.Name, n.UUID), n.State
+		if n.Unchanged {
+			end += " (" + upToDate + ")"
+		}
 		if err := jobNodeError(n); err != nil {
 			common, _ := splitFailure(nodeReason(err, name))
 			own, _ := splitFailure(wholeReason(err, name))

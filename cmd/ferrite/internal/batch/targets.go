@@ -60,6 +60,7 @@ func (m *Runner) VerbAndNodes(c *cobra.Command, args, verbs []string) (verb stri
 	if err := checkExcluded(c.Context(), m.API, s.Excluded()); err != nil {
 		return "", nil, err
 	}
+	m.job.warned = WarnOfIncomparable(c, m.API, m.job.selector, names)
 	all, matches, err := SelectNodes(c.Context(), m.API, m.job.selector)
 	if err != nil {
 		return "", nil, cmdutil.Explain(err, m.API)

@@ -85,7 +85,7 @@ func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 func (o Order) Show(c *cobra.Command) {
 	plan, err := o.plan(c.Context())
 	switch {
-	case err == nil && isHarmful(plan):
+	case err == nil && isHarmful(plan) && plan.Refusal == "":
 		fmt.Fprint(c.ErrOrStderr(), describe(o.What, plan, full))
 	case err == nil:
 		fmt.Fprint(c.ErrOrStderr(), notes(plan))
@@ -133,6 +133,9 @@ func (o Order) warn(c *cobra.Command, plan *client.Plan) {
 }
 
 func (o Order) needsConsent(plan *client.Plan) bool {
+	if plan.Refusal != "" { // the job is about to say why
+		return false
+	}
 	if o.Verb == "power" {
 		return plan.Running > Handful
 	}

@@ -44,8 +44,11 @@ func describe(what string, plan *client.Plan, d detail) string {
 		d.writeGroup(&b, g)
 	}
 	d.writeRest(&b, harmed[len(shown):])
-	if g := merge(plan.Groups, func(g client.PlanGroup) bool { return g.Refusal == "" && !harms(g) }); g.Count > 0 {
+	if g := merge(plan.Groups, func(g client.PlanGroup) bool { return g.Refusal == "" && !g.Unchanged && !harms(g) }); g.Count > 0 {
 		fmt.Fprintf(&b, "  %s: nothing is lost\n", d.nodes(g))
+	}
+	if g := merge(plan.Groups, func(g client.PlanGroup) bool { return g.Unchanged }); g.Count > 0 {
+		fmt.Fprintf(&b, "  %s: already up to date\n", d.nodes(g))
 	}
 	if g := merge(plan.Groups, func(g client.PlanGroup) bool { return g.Refusal != "" }); g.Count > 0 && d.refused {
 		fmt.Fprintf(&b, "  %s: would refuse the request now\n", d.nodes(g))

@@ -37,6 +37,8 @@ differ, unless you add --all. json and yaml have all components, and the host ra
 			if err := m.Check(); err != nil {
 				return err
 			}
+			targets, _ := batch.Targets(args) // firmwareSelector reports an error
+			batch.WarnOfIncomparable(c, a, terms, targets)
 			selector, err := firmwareSelector(c.Context(), a, args, terms)
 			if err != nil {
 				return err
@@ -141,22 +143,26 @@ func shortRange(nodes string) string {
 
 func newFirmwareUpdate(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a, Timeout: 2 * time.Hour, Steps: &batch.Steps{}}
-	var withoutRamdisk bool
+	var withoutRamdisk, mixedModels bool
 	c := &cobra.Command{
 		Use: "update TARGETS...", Short: "Flash a firmware image in waves, and stop at the first failure",
 		Long: `Flash one firmware image on Redfish nodes. Machines reboot, unless the component is the BMC of an active node. No disk is erased.
 
-Nodes must be manageable, or active with --confirm-active. A node that becomes active later is never updated.
+Nodes must be available, manageable, or active with --confirm-active. A node that becomes active later is never updated.
+An available node is taken out for its update, and is available again afterwards without another cleaning.
 The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more nodes and does not interrupt a flash.` + consent.Help,
 		Example: "  ferrite node firmware update r07n09 --component bmc --url http://images.example/bmc-7.10.bin\n" +
 			"  ferrite node firmware update --select 'model=C100 firmware.bios<2.10' --wave-size 5 \\\n" +
-			"    --component bios --url http://images.example/bios-2.10.bin",
+			"    --component bios --version 2.10 --url http://images.example/bios-2.10.bin",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			update := hardware.Update{"disable_ramdisk": withoutRamdisk}
-			for _, name := range []string{"component", "url", "checksum", "source"} {
+			for _, name := range []string{"component", "url", "checksum", "source", "version"} {
 				if f := c.Flags().Lookup(name); f.Changed {
 					update[name] = f.Value.String()
 				}
+			}
+			if mixedModels {
+				update["allow_mixed_models"] = true
 			}
 			if update["component"] == nil || update["url"] == nil {
 				return cmdutil.Usagef("an update needs --component and --url")
@@ -170,9 +176,11 @@ The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more node
 	f := c.Flags()
 	f.String("component", "", "bios, bmc or nic:ID")
 	f.String("url", "", "address of the firmware image")
+	f.String("version", "", "version that the image holds: nodes that have it are skipped, and the others must report it afterwards")
+	f.BoolVar(&mixedModels, "allow-mixed-models", false, "the image suits all these nodes, although their vendors, models or boards differ")
 	f.String("checksum", "", "hexadecimal checksum of the image, which is verified before the flash")
 	f.String("source", "", "http: the BMC fetches the URL; local: it fetches a copy from the conductor")
-	f.BoolVar(&withoutRamdisk, "disable-ramdisk", false, "do not boot the agent on manageable nodes; some devices take firmware only while a system runs")
+	f.BoolVar(&withoutRamdisk, "disable-ramdisk", false, "do not boot the agent on available and manageable nodes; some devices take firmware only while a system runs")
 	m.BindUpdate(c)
 	return c
 }

@@ -125,6 +125,7 @@ func (l *listing) run(c *cobra.Command, args []string) (err error) {
 		if err := batch.CheckSelector(l.selector); err != nil {
 			return err
 		}
+		batch.WarnOfIncomparable(c, l.flags, l.selector, nil)
 	}
 	options := []client.Option{client.WithExtensions()}
 	if l.exports() {
