@@ -95,6 +95,7 @@ func TestTheSearchAndSelectorsFindTheSameHardware(t *testing.T) {
 		sim.Hardware{Vendor: "Acme", Model: "R650", Serial: "SN-A", CPUs: 8, MemoryMB: 32768, BIOS: "2.9"},
 		sim.Hardware{Vendor: "Acme", Model: "R750 xs", Serial: "SN-B", CPUs: 64, MemoryMB: 262144, BIOS: "2.10.0"},
 		sim.Hardware{Vendor: "Initech", Model: "G10", Serial: "SN-C", CPUs: 128, MemoryMB: 524288, BIOS: "U30 v2.54 (04/2022)"},
+		sim.Hardware{BIOS: "U8E122J"},
 	)
 	p := browse(t, s.url()+"/ui/")
 	api := client.New(s.url(), client.WithExtensions())
@@ -104,12 +105,14 @@ func TestTheSearchAndSelectorsFindTheSameHardware(t *testing.T) {
 		`model="R750 xs"`:            "r1n2",
 		"model=R*":                   "r1n1 r1n2",
 		"serial=*":                   "r1n1 r1n2 r1n3",
-		"vendor!=acme":               "r1n3 unknown",
+		"vendor!=acme":               "r1n3 r1n4 unknown",
 		"cpus>8 cpus<128":            "r1n2",
 		"memory_mb<=262144":          "r1n1 r1n2",
 		"firmware.bios<2.10":         "r1n1",
 		"firmware.bios<=v2.10":       "r1n1 r1n2",
-		"firmware.bios>2.10a":        "r1n2 r1n3",
+		"firmware.bios>2.9a":         "r1n2 r1n3",
+		"firmware.bios=2.54":         "r1n3",
+		"firmware.bios!=2.54,2.10":   "r1n1 unknown",
 		`firmware.bios<"U30 v2.60"`:  "r1n3",
 		`firmware.bios=""`:           "unknown",
 		"firmware.bios=2.* cpus>=64": "r1n2",
@@ -123,6 +126,9 @@ func TestTheSearchAndSelectorsFindTheSameHardware(t *testing.T) {
 		assert.ElementsMatch(t, strings.Fields(want), selected, query)
 		p.finds(query, want)
 	}
+	p.finds("firmware.bios<2.10", "r1n1")
+	p.sees("#incomparable", "cannot be compared: r1n4$")
+	p.audit("incomparable")
 
 	p.fill("#find", "sn-c")
 	p.until(`$$("tbody a").map(e => e.innerText).join() === "r1n3"`)
@@ -139,13 +145,19 @@ func TestAFirmwareJobLeavesActiveNodesOutUntilTheyAreConfirmed(t *testing.T) {
 	bmcs := s.enrollRedfish(old, old, old, usual, usual, usual, usual, sim.Hardware{Vendor: "Acme", Model: "G10"})
 	s.move("r1n1", "provide", node.Available)
 	s.move("r1n1", "active", node.Active)
+	s.move("r1n3", "provide", node.Available)
 	image := fileServer(t) + "/bios-2.10.bin"
 
 	p := browse(t, s.url()+"/ui/#nodes?q=vendor:acme")
 	p.sees("#total", "^8 of 8")
 	p.press("a", "m")
 	p.click("Update firmware")
-	p.sees("dialog", "fits one model")
+	p.fill("[name=url]", image)
+	p.until(`($("[name=component]").value = "bios") && $("[name=component]").dispatchEvent(new Event("input", {bubbles: true}))`)
+	p.sees("dialog [role=alert]", "r1n2 and r1n8 have different models")
+	p.audit("firmware-mixed")
+	p.until(`$("[name=allow_mixed_models]").click() ?? true`)
+	p.sees("dialog", "One image goes to machines that differ")
 
 	update := func(nodes string) {
 		p.visit("firmware")
@@ -168,9 +180,13 @@ func TestAFirmwareJobLeavesActiveNodesOutUntilTheyAreConfirmed(t *testing.T) {
 	p.audit("firmware-job")
 
 	update("r1n[1-3]")
+	p.sees("dialog .refusals", `1 node \(r1n2\): .*in maintenance`)
+	p.fill("[name=version]", "2.10")
 	p.fill("[name=typed_name]", "r1n3")
+	p.audit("firmware-left-out")
 	p.click("Update 1 node")
 	p.sees("tbody", `^r1n3\s+succeeded`)
+	assert.Equal(t, "available", s.call("GET", "nodes/r1n3", nil)["provision_state"])
 
 	update("r1n[1-2]")
 	assert.False(t, eval[bool](p, `$("dialog form").checkValidity()`), "only an active node is left")
@@ -182,4 +198,8 @@ func TestAFirmwareJobLeavesActiveNodesOutUntilTheyAreConfirmed(t *testing.T) {
 	p.sees("tbody", `^r1n1\s+succeeded`)
 	assert.Contains(t, fmt.Sprint(bmcs.BMC(0).Stats().Log), image)
 	p.finds("model:R650 firmware.bios<2.10", "r1n2")
+
+	p.visit("firmware")
+	p.sees(".firmware li:has(button:disabled) .refusals", `1 node \(r1n2\): .*in maintenance`)
+	p.audit("firmware-disabled")
 }

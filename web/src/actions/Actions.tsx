@@ -13,7 +13,7 @@ import { DeployForm } from "./DeployForm";
 import { FirmwareForm } from "./FirmwareForm";
 import { perform } from "./perform";
 
-const FORMS = { clean: CleanForm, deploy: DeployForm, firmware: FirmwareForm, inputs: InputsForm };
+const FORMS = { clean: CleanForm, deploy: DeployForm, inputs: InputsForm };
 
 function begin(action: Action, chosen: Row[]) {
   const { rows, refused } = recipients(action, chosen);
@@ -25,6 +25,8 @@ function begin(action: Action, chosen: Row[]) {
         <Refusal action={action} rows={refused} />
       </Statement>,
     );
+  if (action.form === "firmware")
+    return openDialog(`${action.label}: ${subject(chosen)}`, <FirmwareForm selected={chosen} candidates={rows} />);
   const Form = FORMS[action.form ?? "inputs"];
   openDialog(
     `${action.label}: ${subject(rows)}`,

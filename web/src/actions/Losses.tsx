@@ -28,13 +28,14 @@ function Disks({ group }: { group: PlanGroup }) {
 
 function Group({ group }: { group: PlanGroup }) {
   const losses = lossesOf(group);
+  const harmless = group.unchanged ? "already up to date." : "nothing is lost.";
   const facts = [group.count > 1 && count(group.count, "node"), group.in_use && "in use"].filter(Boolean).join(", ");
   return (
     <div>
       <p>
         <strong class="mono">{group.nodes.length > NAMES ? `${group.nodes.slice(0, NAMES)}…` : group.nodes}</strong>
         {facts && ` (${facts})`}:{" "}
-        {group.refusal ? "would refuse now." : losses ? `${group.count > 1 ? "each " : ""}loses ${losses}.` : "nothing is lost."}
+        {group.refusal ? "would refuse now." : losses ? `${group.count > 1 ? "each " : ""}loses ${losses}.` : harmless}
       </p>
       {group.disks.length > 0 && <Disks group={group} />}
       {group.members && (

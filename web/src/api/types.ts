@@ -86,6 +86,13 @@ export interface Hardware {
   read_at?: string;
 }
 
+/** Nodes that cannot be updated for one reason. */
+export interface Refused {
+  reason: string;
+  count: number;
+  nodes: string;
+}
+
 export interface FirmwareVersion {
   version: string;
   count: number;
@@ -93,6 +100,8 @@ export interface FirmwareVersion {
   odd: boolean;
   updatable: number;
   updatable_nodes: string;
+  /** Why the other nodes cannot be updated. An older conductor leaves it out. */
+  refusals?: Refused[];
 }
 
 export interface FirmwareGroup {
@@ -156,6 +165,8 @@ export interface Plan {
   lost: number;
   destroys_data: boolean;
   groups: PlanGroup[];
+  /** Why no job would start: its image is for machines that differ. */
+  refusal?: string;
   warnings: string[];
 }
 
@@ -173,9 +184,11 @@ export interface PlanGroup {
   firmware: string[];
   warnings: string[];
   refusal: string;
+  unchanged?: boolean;
 }
 
 export interface JobNode {
+  unchanged?: boolean;
   uuid?: string;
   name?: string;
   state: string;

@@ -3,8 +3,8 @@
 
 import type { Colouring } from "../model/colouring";
 import { termsOf, toggleTerm } from "../model/filter";
-import { count, number } from "../model/format";
-import { matching } from "../state/derived";
+import { count, number, some } from "../model/format";
+import { incomparable, matching } from "../state/derived";
 import { rows } from "../state/fleet";
 import { go, hrefWith, query } from "../state/route";
 import { useKeys } from "../ui/keys";
@@ -14,6 +14,7 @@ import { Mark } from "../ui/Mark";
 export function Legend({ colouring: { categories, counts } }: { colouring: Colouring }) {
   const terms = termsOf(query.value);
   const links = categories.map(({ term }) => term && hrefWith({ q: toggleTerm(query.value, term) }));
+  const leftOut = incomparable.value.map((row) => row.name);
   useKeys(Object.fromEntries(links.map((link, n) => [n + 1, () => link && go(link)])));
   return (
     <ul class="legend" aria-label="Node counts">
@@ -23,6 +24,13 @@ export function Legend({ colouring: { categories, counts } }: { colouring: Colou
           {count(rows.value.length, "node")}
         </strong>
       </li>
+      {leftOut.length > 0 && (
+        <li>
+          <span id="incomparable" class="muted" title={some(leftOut, 100)}>
+            Left out, because the version cannot be compared: {some(leftOut, 3)}
+          </span>
+        </li>
+      )}
       {categories.map(({ label, token, shape, term = "" }, n) => (
         <li key={term}>
           <a href={links[n]} aria-current={terms.includes(term)} title={label}>

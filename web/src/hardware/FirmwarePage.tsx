@@ -1,12 +1,13 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { useState } from "preact/hooks";
+import { useId, useState } from "preact/hooks";
 import { FirmwareForm } from "../actions/FirmwareForm";
-import type { FirmwareGroup, FirmwareReport, FirmwareVersion } from "../api/types";
+import { Refusals } from "../actions/Refusals";
+import type { FirmwareGroup, FirmwareReport, FirmwareVersion, Refused } from "../api/types";
 import { JobProgress } from "../jobs/JobProgress";
 import { subject, UPDATE_FIRMWARE } from "../model/actions";
-import { term } from "../model/filter";
+import { isFirmware, term } from "../model/filter";
 import { count, number } from "../model/format";
 import { componentName, modelName } from "../model/hardware";
 import { expandNames } from "../model/names";
@@ -23,21 +24,33 @@ const LIMIT = 100;
 
 const mayUpdate = () => may(UPDATE_FIRMWARE.rule) && may("bulk:create");
 
-/** Cards with different IDs cannot share a job. */
-const takesImage = (group: FirmwareGroup) => group.component !== "nic" && !group.read_only;
+function rowsOf(ranges: string) {
+  const names = new Set(expandNames(ranges));
+  return roster.value.filter((row) => names.has(row.name) || names.has(row.uuid));
+}
 
 function update({ component }: FirmwareGroup, version: FirmwareVersion) {
-  const names = new Set(expandNames(version.updatable_nodes));
-  const rows = roster.value.filter((row) => names.has(row.name) || names.has(row.uuid));
+  const selected = rowsOf(version.nodes);
   openDialog(
-    `Update ${componentName(component)} from ${version.version}: ${subject(rows)}`,
-    <FirmwareForm order={{ action: UPDATE_FIRMWARE, rows, refused: [], skipped: version.count - rows.length }} component={component} />,
+    `Update ${componentName(component)} from ${version.version}: ${subject(selected)}`,
+    <FirmwareForm selected={selected} candidates={rowsOf(version.updatable_nodes)} component={component} />,
   );
+}
+
+/** Says why no node with a version can be updated; the list is empty if one can. */
+function refusalsOf(group: FirmwareGroup, { count, nodes, updatable, refusals = [] }: FirmwareVersion): Refused[] {
+  if (group.read_only) return [{ reason: "The BMC cannot update this component by itself.", count, nodes }];
+  if (updatable === 0) return refusals;
+  return group.component === "nic" ? [{ reason: "The cards have different IDs, so each needs its own job.", count, nodes }] : [];
 }
 
 function Version({ group, version }: { group: FirmwareGroup; version: FirmwareVersion }) {
   const { vendor, model, component } = group;
-  const q = [term("vendor", vendor), term("model", model), term(`firmware.${component.split(":")[0]}`, version.version)].join(" ");
+  const key = `firmware.${component.split(":")[0]}`;
+  const q = isFirmware(key)
+    ? [term("vendor", vendor), term("model", model), term(key, version.version)].join(" ")
+    : `name:${version.nodes}`;
+  const [refusals, id] = [refusalsOf(group, version), useId()];
   return (
     <li>
       <span>
@@ -48,14 +61,17 @@ function Version({ group, version }: { group: FirmwareGroup; version: FirmwareVe
         {count(version.count, "node")}
       </a>
       <span class="mono brief">{version.nodes}</span>
-      {mayUpdate() && version.updatable > 0 && takesImage(group) && (
+      {mayUpdate() && (
         <button
           aria-label={`Update ${componentName(component)} ${version.version} of ${modelName(group)}`}
+          aria-describedby={refusals.length ? id : undefined}
+          disabled={refusals.length > 0 || version.updatable === 0}
           onClick={() => update(group, version)}
         >
           Update
         </button>
       )}
+      {mayUpdate() && refusals.length > 0 && <Refusals id={id} refusals={refusals} />}
     </li>
   );
 }
@@ -76,7 +92,7 @@ export function FirmwarePage() {
       )}
       <p class="muted">
         Versions that differ from the most common one of their model come first.{" "}
-        {mayUpdate() && "Ferrite can update Redfish nodes that are manageable or active, and not in maintenance."}
+        {mayUpdate() && "Ferrite can update Redfish nodes that are available, manageable or active, and not in maintenance."}
       </p>
       {running.length > 0 && (
         <div class="card flush">

@@ -122,6 +122,7 @@ export function JobPage({ id }: { id: string }) {
                   <td>
                     <Mark status={jobStatus(node.state)} />
                     {node.state}
+                    {node.unchanged && " (already up to date)"}
                   </td>
                   <td class="wide">
                     <Message text={node.error ?? ""} />

@@ -60,8 +60,8 @@ export const UPDATE_FIRMWARE: Action = {
   label: "Update firmware",
   verb: "firmware",
   rule: "node:set_provision_state",
-  from: ["manageable", "active"],
-  warning: "The firmware is overwritten and the machine may reboot. The disks are not erased.",
+  from: ["available", "manageable", "active"],
+  warning: "The firmware is overwritten and the machine may reboot. The disks are not erased. An available node is taken out meanwhile.",
   form: "firmware",
 };
 

@@ -4,12 +4,11 @@
 import { causeOf } from "./attention";
 import { hostOf, isIPv4 } from "./bmc";
 import { idOf } from "./columns";
+import { COMPARISONS, firmwareTerm } from "./firmwareTerm";
 import { AGE_LABELS, ageClass } from "./freshness";
-import { versionsOf } from "./hardware";
 import { namePattern } from "./names";
 import type { Row } from "./row";
 import { PHASE_LABELS, powerLabel, STATUS_LABELS } from "./status";
-import { versionOrder } from "./version";
 
 type Predicate = (row: Row) => boolean;
 
@@ -38,11 +37,9 @@ const KEYS = new Map<string, (row: Row) => string>([
   ["memory_mb", (row) => row.machine.memory],
 ]);
 
-const isFirmware = (key: string) => /^firmware\.(bios|bmc|nic|nic:.+)$/.test(key);
+/** Reports whether a key is that of a firmware version which the dashboard keeps of every node. */
+export const isFirmware = (key: string) => /^firmware\.(bios|bmc|nic|nic:.+)$/.test(key);
 const isOrdered = (key: string) => key === "cpus" || key === "memory_mb" || isFirmware(key);
-
-/** The signs of a difference that each comparison accepts. */
-const COMPARISONS: Record<string, number[]> = { "<": [-1], "<=": [-1, 0], ">": [1], ">=": [0, 1] };
 
 /** The parts of a term: "!", key, operator and value. The key of a network card's firmware has a colon of its own. */
 const TERM = /^(!?)(?:(firmware\.nic:[^<>=!"]+(?=[<>=!])|firmware\.\w*|[a-z_]+)([<>]=?|!=|[:=]))?(.*)$/s;
@@ -88,41 +85,31 @@ function contains(word: string): Predicate {
     (id.length >= 8 && row.id.startsWith(id));
 }
 
-/** Tests the versions of a component. A fleet has few distinct versions, so each is tested once. */
-function byFirmware(key: string, fits: (version: string) => boolean): Predicate {
-  const component = key.slice("firmware.".length);
-  const known = new Map<string, boolean>();
-  const test = (version: string) => known.get(version) ?? known.set(version, fits(version.toLowerCase())).get(version)!;
-  return (row) => {
-    const versions = versionsOf(row.machine.firmware, component);
-    return versions.length ? versions.some(test) : test("");
-  };
-}
-
 /** Compiles a comparison, which no unknown value passes. It returns a hint if the term is wrong. */
 function comparison(key: string, operator: string, operand: string): Predicate | string {
   if (!isOrdered(key)) return `Only cpus, memory_mb and firmware versions can be compared with ${operator}.`;
   const holds = (difference: number) => COMPARISONS[operator].includes(Math.sign(difference));
-  if (isFirmware(key)) return byFirmware(key, (version) => version !== "" && holds(versionOrder(version, operand)));
   const [read, limit] = [KEYS.get(key)!, Number(operand)];
   if (Number.isNaN(limit)) return `Compare ${key} with a number, not with "${operand}".`;
   return (row) => read(row) !== "" && holds(Number(read(row)) - limit);
 }
 
+/** Splits a value at commas outside quotes and brackets, as in a host list. */
+const alternativesOf = (source: string) => (source.startsWith('"') ? [source] : source.split(/,(?![\d,-]*\])/).filter(Boolean));
+
+const valueOf = (source: string) => ({ text: unquote(source), isPattern: !source.startsWith('"') && /[*[]/.test(source) });
+
 function predicate(key: string | undefined, source: string): Predicate {
-  // Commas outside quotes and brackets separate alternatives, as in a host list.
-  const listed = source.startsWith('"') ? [] : source.split(/,(?![\d,-]*\])/).filter(Boolean);
+  const listed = alternativesOf(source);
   if (listed.length > 1) {
     const tests = listed.map((item) => predicate(key ?? "name", item));
     return (row) => tests.some((test) => test(row));
   }
-  const value = unquote(source);
-  const isPattern = value === source && /[*[]/.test(value);
+  const { text: value, isPattern } = valueOf(source);
   if (!key && !isPattern) return contains(value);
   const pattern = isPattern && namePattern(value);
   // As in selectors, "*" finds the nodes that have a value.
   const fits = (text: string) => (pattern ? text !== "" && pattern(text) : text === value);
-  if (key && isFirmware(key)) return byFirmware(key, fits);
   const read = KEYS.get(key ?? "name")!;
   // The command line's selectors call the provision state "state", so both meanings work.
   if (key === "state") return (row) => fits(read(row)) || fits(row.status) || fits(row.provision);
@@ -140,15 +127,44 @@ function parseTerm(source: string) {
   const [, not, key, operator, value] = TERM.exec(source)!;
   // cpus:>=64 means cpus>=64, whereas age:>15m names an entry of the legend.
   const inner = operator === ":" && isOrdered(key) && /^([<>]=?)(.*)$/s.exec(value);
-  return { negated: !!not !== (operator === "!="), prefix: key, operator: inner ? inner[1] : operator, value: inner ? inner[2] : value };
+  // "!=" is not the opposite of "=" for a version that cannot be compared.
+  const differs = operator === "!=" && !isFirmware(key);
+  return { negated: !!not !== differs, prefix: key, operator: inner ? inner[1] : operator, value: inner ? inner[2] : value };
+}
+
+/** A compiled query. */
+interface Filter {
+  matches: Predicate;
+  /** Says what is wrong with the query. */
+  hint?: string;
+  /** Finds the nodes that are left out only because their versions cannot be compared. It is missing without a firmware term. */
+  incomparable?: Predicate;
+}
+
+/** A compiled term. It gives undefined for a node whose version cannot be compared. */
+type Test = (row: Row) => boolean | undefined;
+
+function compileTerm(key: string | undefined, operator: string, value: string): Test | string {
+  const compares = operator in COMPARISONS;
+  if (key && isFirmware(key))
+    return firmwareTerm(key.slice("firmware.".length), operator, (compares ? [value] : alternativesOf(value)).map(valueOf));
+  return compares ? comparison(key!, operator, unquote(value)) : predicate(key, value);
+}
+
+function opposite(test: Test): Test {
+  return (row) => {
+    const verdict = test(row);
+    return verdict === undefined ? undefined : !verdict;
+  };
 }
 
 const refuse = (hint: string) => ({ matches: () => false, hint });
 
 /** Compiles a query. Values of the same key are alternatives, comparisons and all other terms must hold, and "!" negates one. */
-export function compileFilter(query: string): { matches: Predicate; hint?: string } {
+export function compileFilter(query: string): Filter {
   if (isMAC(query)) return refuse("Press Enter to open the node with this MAC address.");
-  const clauses = new Map<string, Predicate[]>();
+  const clauses = new Map<string, Test[]>();
+  let comparesFirmware = false;
   for (const source of termsOf(query.toLowerCase())) {
     const { negated, prefix, operator, value } = parseTerm(source);
     const known = !!prefix && (KEYS.has(prefix) || isFirmware(prefix));
@@ -157,12 +173,15 @@ export function compileFilter(query: string): { matches: Predicate; hint?: strin
       return refuse(`Unknown filter "${prefix}". Use one of ${[...KEYS.keys()].join(", ")}, firmware.bios, firmware.bmc, firmware.nic.`);
     if (!value) continue;
     const key = address ? "bmc" : prefix;
-    const compares = operator in COMPARISONS;
-    const test = address ?? (compares ? comparison(key, operator, unquote(value)) : predicate(key, value));
+    const test = address ?? compileTerm(key, operator, value);
     if (typeof test === "string") return refuse(test);
-    const clause = key && !negated && !compares ? `${key}:` : source;
-    clauses.set(clause, [...(clauses.get(clause) ?? []), negated ? (row) => !test(row) : test]);
+    comparesFirmware ||= known && isFirmware(prefix);
+    const isAlternative = !negated && operator !== "!=" && !(operator in COMPARISONS);
+    const clause = key && isAlternative ? `${key}:` : source;
+    clauses.set(clause, [...(clauses.get(clause) ?? []), negated ? opposite(test) : test]);
   }
   const all = [...clauses.values()];
-  return { matches: (row) => all.every((alternatives) => alternatives.some((test) => test(row))) };
+  const matches = (row: Row) => all.every((alternatives) => alternatives.some((test) => test(row)));
+  const mayMatch = (row: Row) => all.every((alternatives) => alternatives.some((test) => test(row) !== false));
+  return { matches, incomparable: comparesFirmware ? (row) => mayMatch(row) && !matches(row) : undefined };
 }

@@ -1,35 +1,72 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// The order of firmware versions. It is that of internal/fwversion, so that a search and a job pick the same nodes.
+// The comparison of firmware versions. It is that of internal/fwversion, so that a search and a job pick the same nodes.
 
 import { compare } from "./collections";
 
-const runsOf = (version: string) => (version.toLowerCase().match(/\d+|[a-z]+/g) ?? []).map((run) => run.replace(/^0+(?=\d)/, ""));
-const isNumber = (run: string) => /^\d/.test(run);
+/** The sign of a difference, or NaN if two versions cannot be compared. */
+type Order = number;
 
-function compareRuns(a: string, b: string): number {
-  if (isNumber(a) !== isNumber(b)) return isNumber(a) ? 1 : -1;
-  return (isNumber(a) && a.length - b.length) || compare(a, b);
+/** Reports whether a text can be a version. Placeholders like "nil" have no digit. */
+export const isVersion = (text: string) => /\d/.test(text);
+
+const isWhole = (text = "") => /^\d+$/.test(text);
+const isBuild = (number: string) => /^\d{4,}$/.test(number);
+
+function compareWhole(x: string, y: string): Order {
+  const [a, b] = [x, y].map((digits) => digits.replace(/^0+/, ""));
+  return Math.sign(a.length - b.length) || compare(a, b);
 }
 
-function compareVersions(a: string, b: string): number {
-  const [left, right] = [runsOf(a), runsOf(b)];
-  const shared = Math.min(left.length, right.length);
-  for (let n = 0; n < shared; n++) {
-    const order = compareRuns(left[n], right[n]);
-    if (order) return order;
+/** Orders texts of the same form, like u8e122j and u8e124a, by their first difference. Dates with slashes have no one order. */
+function compareNames(a: string, b: string): Order {
+  const [left, right] = [a, b].map((name): string[] => name.match(/\d+|[a-z]+/g) ?? []);
+  const alike = (x: string, y: string) => (isWhole(x) ? isWhole(y) : !isWhole(y) && x.length === y.length);
+  if (left.length !== right.length || !left.every((run, n) => alike(run, right[n]))) return NaN;
+  const order = left.map((run, n) => (isWhole(run) ? compareWhole : compare)(run, right[n])).find(Boolean) ?? 0;
+  return order && a.includes("/") ? NaN : order;
+}
+
+/** Orders 4 before 4a and 4a before 10. Other letters, as in rc1, have an order only among parts of the same form. */
+function compareParts(x: string, y: string, mayBeHex: boolean): Order {
+  if (mayBeHex && x.length === y.length && /^[\da-f]*$/.test(x + y)) return compare(x, y);
+  const [[, numberX, lettersX], [, numberY, lettersY]] = [x, y].map((part) => /^(\d*)(.*)$/s.exec(part)!);
+  if (!numberX || !numberY) return compareNames(x, y);
+  const compareLetters = lettersX.length <= 1 && lettersY.length <= 1 ? compare : compareNames;
+  return compareWhole(numberX, numberY) || compareLetters(lettersX, lettersY);
+}
+
+/** Joins the end of 24.40.10.00, which is how Dell writes 24.40.1000, if the other number has that form. */
+function joined(number: string, other: string): string {
+  return /^([^._+-]*[._+-]){2}\d{4}$/.test(other) ? number.replace(/^((?:[^._+-]*[._+-]){2}\d\d)\.(\d\d)$/, "$1$2") : number;
+}
+
+function compareNumbers(a: string, b: string): Order {
+  if ((isBuild(a) && b.includes(".")) || (isBuild(b) && a.includes("."))) return NaN;
+  const mayBeHex = [a, b].every((number) => number.split(".").length > 3);
+  const [left, right] = [joined(a, b), joined(b, a)].map((number) => number.split(/[._+-]/));
+  for (let n = 0; n < Math.max(left.length, right.length); n++) {
+    const order = compareParts(left[n] || "0", right[n] || "0", mayBeHex);
+    if (order !== 0) return order;
   }
-  const goesOn = (runs: string[]) => Number(runs.slice(shared).some((run) => run !== "0"));
-  return goesOn(left) - goesOn(right);
+  return 0;
 }
 
-const withoutV = (version: string) => version.replace(/^v(?=\d)/i, "");
-const numberIn = (version: string) => /\d+\.\d\S*/.exec(version)?.[0] ?? withoutV(version);
+/** Splits a text around its first dotted number, or else around a first word that is a whole number. */
+function parse(text: string) {
+  const match = /^(.*?)(\d+\.\d[^ (,]*)(.*)$/s.exec(text) ?? /^(v?)(\d+)($|[ (,].*)$/s.exec(text);
+  return match && { name: match[1].replace(/[ _-]*v?$/, ""), number: match[2], rest: match[3].trim() };
+}
 
 /** Compares a node's version with one that the user wrote. Against a bare number, "U30 v2.54 (04/2022)" counts as 2.54. */
-export function versionOrder(found: string, operand: string): number {
-  const wanted = withoutV(operand);
-  if (!isNumber(wanted)) return compareVersions(found, wanted);
-  return compareVersions(numberIn(found), numberIn(wanted));
+export function versionOrder(found: string, operand: string): Order {
+  const [reported, written] = [found, operand].map((text) => text.trim().toLowerCase());
+  if (reported && reported === written) return 0;
+  if (!isVersion(reported) || !isVersion(written)) return NaN;
+  const [a, b] = [parse(reported), parse(written)];
+  if (!a && !b) return compareNames(reported, written);
+  if (!a || !b || (b.name && a.name !== b.name)) return NaN;
+  const order = compareNumbers(a.number, b.number);
+  return order === 0 && b.rest ? compareNames(a.rest, b.rest) : order;
 }

@@ -7,6 +7,9 @@ import { expandNames } from "../../src/model/names";
 import { versionOrder } from "../../src/model/version";
 import { equal, names, node, test } from "./harness";
 
+/** The cases of internal/fwversion, which TestDashboardModel puts in. */
+declare const VERSION_PAIRS: [string, string, string][];
+
 const machine = (name: string, fields: Record<string, unknown>) => Object.assign(node(name), { machine: machineOf(fields) });
 
 const fleet = [
@@ -16,9 +19,19 @@ const fleet = [
 ];
 
 test("versions are ordered by their numbers", () => {
-  const ascending = ["1.99", "2.1", "2.1a", "2.1B", "2.1.1", "2.09", "v2.10", "2.9007199254740992", "2.9007199254740993"];
+  const ascending = ["1.99", "2.1", "2.1.1", "2.1a", "2.1B", "2.09", "v2.10", "2.9007199254740992", "2.9007199254740993"];
   ascending.forEach((a, i) => ascending.forEach((b, j) => equal(Math.sign(versionOrder(a, b)), Math.sign(i - j), `${a} ${b}`)));
   equal([versionOrder("2.1.00", "2.1"), versionOrder("iLO 5 v2.72", "2.72"), versionOrder("2.5 (2022)", "2.5 (2022)")], [0, 0, 0]);
+});
+
+test("versions compare as they do in selectors, and all six operators agree", () => {
+  const holding: Record<string, string> = { "<": "!= < <=", "=": "= <= >=", ">": "!= > >=", "?": "" };
+  for (const [reported, sign, written] of VERSION_PAIRS.filter(([reported]) => reported)) {
+    const row = machine("a", { firmware_versions: { bios: reported } });
+    const filterOf = (operator: string) => compileFilter(`firmware.bios${operator}"${written}"`);
+    const found = ["=", "!=", "<", "<=", ">", ">="].filter((operator) => filterOf(operator).matches(row));
+    equal([found.join(" "), filterOf("!=").incomparable!(row)], [holding[sign], sign === "?"], `${reported} and ${written}`);
+  }
 });
 
 test("queries select hardware", () => {
@@ -31,6 +44,8 @@ test("queries select hardware", () => {
     ["firmware.nic:9.1", "a"],
     ["firmware.nic:NIC.1<21", "b"],
     ["firmware.nic:NIC.1!=22.3", "b c"],
+    ["firmware.nic:NIC.2!=9.1,10", "c"],
+    ["!firmware.nic:NIC.2<5", "a c"],
     [term("firmware.nic", "rev=7"), "b"],
     [term("firmware.bmc", "<none>"), "a"],
   ])
