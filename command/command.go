@@ -140,6 +140,9 @@ const withNetworkSteps = " with network steps"
 // withReturn follows the name of a cleaning of an available node, which an older conductor would refuse for the node's state.
 const withReturn = " with a return"
 
+// withVersion follows the name of a firmware update with a wanted version, for which an older conductor would put the node into maintenance.
+const withVersion = " with a firmware version"
+
 // EncodeRequest encodes a request.
 func EncodeRequest(r Request) ([]byte, error) {
 	if _, ok := messages[r.Msg.MsgName()]; !ok {
@@ -172,6 +175,9 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if m, ok := r.Msg.(node.SetProvision); ok && m.Returns {
 		name += withReturn
 	}
+	if m, ok := r.Msg.(node.SetProvision); ok && m.WantsFirmwareVersion() {
+		name += withVersion
+	}
 	if r.Meta.If.UUID != "" {
 		name += conditional
 	}
@@ -188,7 +194,7 @@ func DecodeRequest(b []byte) (Request, error) {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
 	name := strings.TrimPrefix(w.Name, jobPrefix)
-	for _, suffix := range []string{conditional, withReturn, withNetworkSteps, withInstaller, withProtection, withFailedCleaning, withFailure, withImages} {
+	for _, suffix := range []string{conditional, withVersion, withReturn, withNetworkSteps, withInstaller, withProtection, withFailedCleaning, withFailure, withImages} {
 		name = strings.TrimSuffix(name, suffix)
 	}
 	t, ok := messages[name]

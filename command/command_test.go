@@ -195,14 +195,17 @@ func TestAnOlderOwnerGetsNoNetworkStep(t *testing.T) {
 	}
 }
 
-func TestAnOlderOwnerGetsNoAvailableNodeOfAJob(t *testing.T) { // F3
-	b, _ := EncodeRequest(Request{Msg: node.SetProvision{Verb: "clean", Returns: true}, Meta: node.Meta{DryRun: true}})
-	if _, err := DecodeRequest(b); err != nil {
-		t.Fatal(err)
-	}
-	_, err := DecodeRequest([]byte(strings.Replace(string(b), "SetProvision with a return", "Unknown with a return", 1)))
-	if err == nil || !UnknownRequest(err.Error()) || PredatesJobs(err.Error()) {
-		t.Errorf("wanted a refusal after which the job does not send the request without a ticket, found %v", err)
+func TestAnOlderOwnerGetsNeitherAFreeNodeNorAWantedVersion(t *testing.T) { // F3
+	update := node.StepSpec{Interface: "firmware", Step: "update", Args: map[string]any{"settings": []any{map[string]any{"version": "2.60"}}}}
+	for _, m := range []node.SetProvision{{Returns: true}, {ServiceSteps: []node.StepSpec{update}}, {Returns: true, CleanSteps: []node.StepSpec{update}}} {
+		b, _ := EncodeRequest(Request{Msg: m, Meta: node.Meta{DryRun: true}})
+		if _, err := DecodeRequest(b); err != nil {
+			t.Fatal(err)
+		}
+		_, err := DecodeRequest([]byte(strings.Replace(string(b), "SetProvision with", "Unknown with", 1)))
+		if err == nil || !UnknownRequest(err.Error()) || PredatesJobs(err.Error()) {
+			t.Errorf("wanted a refusal after which the job does not send the request without a ticket, found %v", err)
+		}
 	}
 }
 

@@ -149,9 +149,12 @@ func ownerError(owner string, q command.Request, refusal *node.Error) error {
 		return refusal
 	}
 	request := "this request"
-	if m, ok := q.Msg.(node.SetProvision); ok && m.Returns {
+	switch m, _ := q.Msg.(node.SetProvision); {
+	case m.Returns:
 		request = "jobs for available nodes"
-	} else if q.Meta.If.UUID != "" {
+	case m.WantsFirmwareVersion():
+		request = "a wanted firmware version"
+	case q.Meta.If.UUID != "":
 		request += " with If-Match"
 	}
 	return &node.Error{
