@@ -38,7 +38,10 @@ func listFirmware(r *request, n *node.Node) error {
 	return l.answerUnpaged(r, components)
 }
 
-// showFleetFirmware is GET /v1/x/firmware. It reads only the summaries in memory.
+// anyImage is the body of a firmware job whose plan stands for that of any other. A plan asks no server.
+const anyImage = `{"component": "bios", "url": "http://image.invalid/firmware"}`
+
+// showFleetFirmware is GET /v1/x/firmware. It asks no BMC.
 func showFleetFirmware(r *request) error {
 	text, given := r.arg("selector")
 	if !given {
@@ -49,6 +52,11 @@ func showFleetFirmware(r *request) error {
 		return err
 	}
 	census, getFirmware := hardware.NewCensus(r.s.cfg.Hardware.Drivers()), policy.Must("node:firmware:get")
+	anyUpdate := forecast{r: r, spec: inventory.JobSpec{Verb: inventory.JobProvision, Target: inventory.JobFirmware}, body: anyImage}
+	if err := anyUpdate.read(); err != nil {
+		return err
+	}
+	census.Planned = anyUpdate.refusal
 	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
 		if t := targetOf(n); getFirmware.Allows(r.who, t) && matches(n) { // A2
 			census.Add(n, getInventory.Allows(r.who, t))

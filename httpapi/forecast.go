@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/loss"
@@ -101,6 +102,18 @@ func (f forecast) compareModels(targets []inventory.JobTarget, plan *loss.Plan) 
 	} else if warning != "" {
 		plan.Warnings = append(plan.Warnings, warning)
 	}
+}
+
+// refusal says why a node would refuse the request, in words that nodes can share. It is "" also if the caller may not send the request.
+func (f forecast) refusal(n *node.Node) string {
+	if !f.r.s.rules.Of(f.rule).Allows(f.r.who, targetOf(n)) {
+		return ""
+	}
+	l, err := f.of(n)
+	if err != nil {
+		_, l.Refusal = f.r.statusOf(err)
+	}
+	return strings.ReplaceAll(l.Refusal, n.UUID, "NODE")
 }
 
 // of returns the loss of one node, or the refusal of its request.

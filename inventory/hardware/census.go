@@ -41,6 +41,8 @@ type Version struct {
 	Updatable      int    `json:"updatable"` // nodes that a firmware job would accept now
 	UpdatableNodes string `json:"updatable_nodes"`
 	Active         int    `json:"active"` // of the updatable ones
+
+	Refusals []Refusal `json:"refusals,omitempty"` // why the others cannot be updated, the most common reason first
 }
 
 // NodeRange is a set of nodes as host ranges.
@@ -51,6 +53,10 @@ type NodeRange struct {
 
 // Census collects the firmware versions of nodes by model and component.
 type Census struct {
+	// Planned returns why the plan of an update refuses a node; "" = it does not. It is asked once for each node. nil = there are no plans.
+	Planned func(*node.Node) string
+
+	reasons    map[*node.Node]string
 	drivers    node.Drivers
 	groups     map[groupKey]*tally
 	unknown    []*node.Node
@@ -71,7 +77,7 @@ type tally struct {
 
 // NewCensus returns an empty census.
 func NewCensus(drivers node.Drivers) *Census {
-	return &Census{drivers: drivers, groups: map[groupKey]*tally{}, ranges: map[uint64]Version{}, seed: maphash.MakeSeed()}
+	return &Census{drivers: drivers, reasons: map[*node.Node]string{}, groups: map[groupKey]*tally{}, ranges: map[uint64]Version{}, seed: maphash.MakeSeed()}
 }
 
 // Add counts a node. withModel is false if the reader may not see its inventory.
@@ -156,7 +162,8 @@ func (c *Census) sharedVersion(version string, nodes []*node.Node) Version {
 
 func (c *Census) version(version string, nodes []*node.Node) Version {
 	v := Version{Version: version, Count: len(nodes), Nodes: fold(nodes), Odd: true}
-	nodes = slices.DeleteFunc(nodes, func(n *node.Node) bool { return obstacle(c.drivers, n) != "" })
+	v.Refusals = c.refusals(nodes)
+	nodes = slices.DeleteFunc(nodes, func(n *node.Node) bool { return c.reason(n) != "" })
 	if v.Updatable, v.UpdatableNodes = len(nodes), v.Nodes; v.Updatable < v.Count {
 		v.UpdatableNodes = fold(nodes)
 	}

@@ -6,6 +6,7 @@ package hardware
 import (
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -80,8 +81,9 @@ func TestOddVersionsComeFirst(t *testing.T) {
 		c.Add(server(fmt.Sprint("n", i), []node.State{node.Active, node.Enroll}[i%2], bmc), true)
 	}
 	c.Add(&node.Node{UUID: "u"}, true)
+	refusals := regexp.MustCompile(` \[(\{Not updated.*?\})?\]\}`)
 	assert.Equal(t, "{[{ M bmc  5 [{3.0 1 n4 true 1 n4 1} {2.9 2 n[2-3] true 1 n2 1} {2.10 2 n[0-1] false 1 n0 1}] false} "+
-		"{ M bios  5 [{1 5 n[0-4] false 3 n[0,2,4] 3}] false} { M nic  5 [{5 5 n[0-4] false 3 n[0,2,4] 3}] false}] {1 u} {0 }}", fmt.Sprint(c.Report()))
+		"{ M bios  5 [{1 5 n[0-4] false 3 n[0,2,4] 3}] false} { M nic  5 [{5 5 n[0-4] false 3 n[0,2,4] 3}] false}] {1 u} {0 }}", refusals.ReplaceAllString(fmt.Sprint(c.Report()), "}"))
 }
 
 func TestAConfirmationCoversOneInstanceAndOneJob(t *testing.T) { // J6

@@ -76,7 +76,7 @@ func (u Update) Request(drivers node.Drivers, n *node.Node, target inventory.Job
 		why = cmp.Or(why, "it was available when the job was created, and has been taken out since; retry the job to update it as it is")
 	}
 	if why != "" {
-		return nil, &node.Error{Op: "firmware", Node: n.UUID, Kind: node.Conflict, Text: "Not updated: " + why + "."}
+		return nil, &node.Error{Op: "firmware", Node: n.UUID, Kind: node.Conflict, Text: notUpdated(why)}
 	}
 	step := map[string]any{"interface": "firmware", "step": "update", "args": map[string]any{"settings": []any{node.Without(u, jobArgs...)}}}
 	return json.Marshal(map[string]any{"target": verb, verb + "_steps": []any{step}, "disable_ramdisk": u["disable_ramdisk"] == true})

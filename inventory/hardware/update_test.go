@@ -99,3 +99,18 @@ func TestAFreeNodeIsLeftToWhoeverTakesItFirst(t *testing.T) { // F3
 		assert.ErrorContains(t, err, why)
 	}
 }
+
+func TestACensusCountsTheReasonsOfThePlan(t *testing.T) {
+	c, asked := NewCensus(drivers), 0
+	c.Planned = func(n *node.Node) string {
+		asked++
+		return map[string]string{"n3": "The BMC takes no image."}[n.Name]
+	}
+	for i, state := range []node.State{node.Available, node.Enroll, node.Enroll, node.Available} {
+		c.Add(server(fmt.Sprint("n", i), state, "1"), true)
+	}
+	v := c.Report().Groups[0].Versions[0]
+	assert.Equal(t, "n0", v.UpdatableNodes)
+	assert.Equal(t, []Refusal{{`Not updated: in state "enroll"; run "ferrite node provision manage" first.`, 2, "n[1-2]"}, {"The BMC takes no image.", 1, "n3"}}, v.Refusals)
+	assert.Equal(t, 2, asked)
+}

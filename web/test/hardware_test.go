@@ -153,7 +153,7 @@ func TestAFirmwareJobLeavesActiveNodesOutUntilTheyAreConfirmed(t *testing.T) {
 	p.press("a", "m")
 	p.click("Update firmware")
 	p.fill("[name=url]", image)
-	p.until(`($("[name=component]").value = "bios") && $("[name=component]").dispatchEvent(new Event("input", {bubbles: true}))`)
+	p.choose("component", "BIOS")
 	p.sees("dialog [role=alert]", "r1n2 and r1n8 have different models")
 	p.audit("firmware-mixed")
 	p.until(`$("[name=allow_mixed_models]").click() ?? true`)
