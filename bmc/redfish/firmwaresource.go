@@ -79,6 +79,8 @@ func readImage(entry object, source string) (f firmwareImage, err error) {
 	switch {
 	case entry[argVersion] != nil && !textVersion: // as a number, 2.10 would be 2.1
 		return f, errors.New("has a version that is no string: wanted text in quotes")
+	case entry[argVersion] != nil && entry["component"] == nil:
+		return f, errors.New("has a version but no component, so it cannot be verified: use the step firmware.update")
 	case err != nil || !file && !isURL(f.url):
 		return f, errors.New("needs a url like http://host/image.bin or file:///folder/image.bin")
 	case f.source == "swift" || u.Scheme == "swift":

@@ -203,3 +203,56 @@ func TestAnUpdateOfTheLastReleaseIsFinishedByTheseRules(t *testing.T) {
 		})
 	}
 }
+
+func uploaded(entries ...string) string {
+	return strings.ReplaceAll(images(entries...), "nfs:", "http:")
+}
+
+func TestAnUploadedImageIsFollowedInTheSameWay(t *testing.T) { // S12, S17
+	t.Parallel()
+	for _, c := range []struct {
+		updates          simredfish.Updates
+		fault            simredfish.Fault
+		images, commands string
+	}{
+		{simredfish.UpdatesPush, simredfish.SlowBoot, "bios-2.1=2.1 nic-23=23", "image image" + reboot},
+		{simredfish.UpdatesRaw, simredfish.AsksRestart, "bmc-7=7", "image bmc:GracefulRestart"},
+	} {
+		for _, dies := range []death{diesBefore, diesAfter} {
+			walkTest(t, string(c.updates)+" "+string(dies), "lenovo", c.fault, dies, func(t *testing.T, w *updateWalk) {
+				w.bmc.SetUpdates(c.updates)
+				w.update("firmware.update", uploaded(strings.Fields(c.images)...))
+				equal(t, "state, error, commands", []any{w.n.ProvisionState, w.n.LastError, w.commands()}, []any{node.Active, "", c.commands})
+			})
+		}
+	}
+}
+
+// The owner dies when the BMC has taken the second image. Nothing is sent again, and both images are guarded through their boot.
+func TestAnImageWhoseOwnerDiesIsHeldAndGuarded(t *testing.T) { // S12, S17
+	t.Parallel()
+	for _, updates := range []simredfish.Updates{simredfish.UpdatesBoth, simredfish.UpdatesPush} {
+		walkTest(t, "way "+string(updates), "lenovo", simredfish.SlowBoot, nobodyDies, func(t *testing.T, w *updateWalk) {
+			w.bmc.SetUpdates(updates)
+			w.meddle = func(w *updateWalk) {
+				if e := w.effects[0]; e.Step.Step == "flash_image" && w.commands() == "image" {
+					w.perform(e)
+					w.takeOver()
+				}
+			}
+			entries := map[bool]func(...string) string{true: images, false: uploaded}[updates == simredfish.UpdatesBoth]
+			w.update("firmware.update", entries("bios-2.1", "nic-23"))
+			equal(t, "state, commands", []any{w.n.ProvisionState, w.commands()}, []any{node.ServiceHold, "image image"})
+			w.watchFor(3 * time.Minute)
+			says(t, w.n.BMCBusy(), "for the next boot")
+			w.reboot()
+			w.watchFor(time.Hour)
+			equal(t, "guard, versions", []string{w.n.BMCBusy(), w.versions()}, []string{"", "2.1 8.40 23"})
+		})
+	}
+}
+
+func TestAVersionNeedsAComponent(t *testing.T) {
+	_, err := readImage(object{"url": "nfs://h/bios-2.1.bin", "version": "2.1"}, sourceHTTP)
+	says(t, err, "has a version but no component")
+}

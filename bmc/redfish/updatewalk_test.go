@@ -37,9 +37,9 @@ type updateWalk struct {
 	meddle  func(w *updateWalk) // runs before each call; may be nil
 }
 
-func newUpdateWalk(t *testing.T, vendor string, dies death, changes ...func(*Config)) *updateWalk {
+func newUpdateWalk(t *testing.T, vendor string, dies death) *updateWalk {
 	fleet, s := simulate(t, vendor, 1)
-	d := newDriver(t, append(changes, func(c *Config) { c.Pause = defaultPause })...)
+	d := newDriver(t, func(c *Config) { c.Pause, c.Firmware = defaultPause, madeImages(t.TempDir()) })
 	n := &node.Node{
 		UUID: "U", Driver: "redfish", DriverInfo: s.DriverInfo(0), ProvisionState: node.Active, PowerState: node.PowerOn,
 		Owner: node.Owner{Name: "c", Incarnation: 1, Epoch: 1}, Interfaces: map[string]string{},
@@ -77,7 +77,9 @@ func (w *updateWalk) update(step, args string) {
 func (w *updateWalk) run() {
 	for len(w.effects) > 0 {
 		if w.meddle != nil {
-			w.meddle(w)
+			if w.meddle(w); len(w.effects) == 0 {
+				return
+			}
 		}
 		w.checkGuard()
 		e := w.effects[0]

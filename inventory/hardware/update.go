@@ -82,7 +82,7 @@ func (u Update) Request(drivers node.Drivers, n *node.Node, target inventory.Job
 	return json.Marshal(map[string]any{"target": verb, verb + "_steps": []any{step}, "disable_ramdisk": u["disable_ramdisk"] == true})
 }
 
-const unconfirmed = "active, and an update can reboot the instance; allow that with --confirm-active (confirm_active in the API)"
+const unconfirmed = "active, and an update can reboot the instance, by a power cut if it does not shut down; allow that with --confirm-active (confirm_active in the API)"
 
 // obstacle says why no confirmation would let a job update a node now; "" = nothing is in the way.
 func obstacle(drivers node.Drivers, n *node.Node) string {

@@ -126,7 +126,8 @@ export function FirmwareForm({ selected, candidates, component }: Props) {
             checked={confirmed}
             onChange={(event) => setConfirmed(event.currentTarget.checked)}
           />
-          Include {count(active.length, "active node")}: {someInstances(active)}. Any update but the BMC's reboots the running system.
+          Include {count(active.length, "active node")}: {someInstances(active)}. Any update but the BMC's reboots the running system, and
+          cuts its power if it does not shut down in time.
         </label>
       )}
       {forecast.plan?.refusal && (

@@ -41,7 +41,7 @@ function RetryForm({ job, nodes }: { job: Job; nodes: number }) {
       {job.verb === "firmware" && (
         <label class="inline error">
           <input type="checkbox" name="confirm_active" />
-          Include active nodes. Any update but the BMC's reboots the running system.
+          Include active nodes. Any update but the BMC's reboots the running system, and cuts its power if it does not shut down in time.
         </label>
       )}
       <Losses forecast={forecast} />
