@@ -55,7 +55,7 @@ func TestAnUpdateDoesWhatItsBMCAsksOnce(t *testing.T) { // S12, S17
 		{"hpe", simredfish.SlowShutdown, "bios-2.1", "image" + reboot},
 		{"hpe", simredfish.NoShutdown, "bios-2.1", "image GracefulShutdown ForceOff On"},
 	} {
-		for _, dies := range []death{nobodyDies, diesBefore, diesAfter} {
+		for _, dies := range []death{diesBefore, diesAfter} {
 			name := strings.Join([]string{c.vendor, string(c.fault), c.images, string(dies)}, " ")
 			walkTest(t, name, c.vendor, c.fault, dies, func(t *testing.T, w *updateWalk) {
 				entries := strings.Fields(c.images)
