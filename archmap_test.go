@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "deploy/preflight", "httpapi/wire", "inventory/hardware", "deploy/instance", "openstack/keystone", "openstack", "notify", "persistence", "policy", "selector"}, rules...)
+	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "deploy/preflight", "httpapi/wire", "inventory/baseline", "inventory/hardware", "deploy/instance", "openstack/keystone", "openstack", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bulk",
@@ -24,6 +24,7 @@ var (
 		"deploy/inspect", "deploy/webhook",
 		"deploy/imageserver", "deploy/imageserver/registry", "openstack/glance",
 		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/image",
+		"drift",
 		"enroll",
 		"httpapi",
 		"conductor/internal/doubt", "conductor/internal/teardown",
@@ -111,6 +112,7 @@ var house = map[string]place{
 	"client":            {2, []string{"console/stream", "node"}, "the API from outside: its words, none of the server"},
 	"console":           {2, contracts, "shares and records serial lines; the actors decide when one opens"},
 	"deploy/direct":     {2, append([]string{"deploy/configdrive", "deploy/image", "deploy/imageserver", "deploy/imageserver/registry"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
+	"drift":             {2, contracts, "keeps baselines and compares nodes with them; its caller supplies the readers of BMCs"},
 	"enroll":            {2, contracts, "reads lists of machines and checks them by the tables of the API; it sends nothing"},
 	"enroll/export":     {2, append([]string{"enroll"}, contracts...), "writes nodes in the columns that enroll reads"},
 	"httpapi":           {2, contracts, "reads the replica, hands commands over; it does not know that actors exist"},
@@ -140,6 +142,7 @@ var house = map[string]place{
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
 
 	"inventory/hardware": {1, append([]string{"internal/lldp"}, rules...), "describes machines from their records, and says which may be flashed; it reads no store"},
+	"inventory/baseline": {1, append([]string{"inventory/hardware", "selector"}, rules...), "compares readings with baselines, and says what would fix them; it reads no store"},
 	"internal/lldp":      {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
 
 	"deploy/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
@@ -174,6 +177,7 @@ var floors = [][]string{
 	{"bmc/internal/lockout", "bmc/redfish/http1", "bmc/redfish/resource", "bmc/redfish/engine", "bmc/redfish/internal/*", "bmc/redfish/kvm", "bmc/redfish"},
 	{"sim", "sim/redfish", "sim/simtest"},
 	{"deploy/configdrive", "deploy/instance"},
+	{"selector", "inventory/hardware", "inventory/baseline"},
 	{"bmc", "persistence", "deploy/preflight"},
 	{
 		"persistence/datadir", "persistence/harm", "persistence/logfile", "persistence/seal", "persistence/storage",

@@ -300,8 +300,8 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 	if n, ok := f.cfg.Store.Node(uuid); ok && readsSensors(m) {
 		return f.readSensors(ctx, n, meta, m)
 	}
-	if _, ok := m.(node.RefreshHardware); ok {
-		return f.refreshHardware(ctx, uuid, meta)
+	if q, ok := m.(node.RefreshHardware); ok {
+		return f.refreshHardware(ctx, uuid, meta, q)
 	}
 	f.stats.waiting.Add(1)
 	defer f.stats.waiting.Add(-1)

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"ferrite/actors/internal/operation"
+	"ferrite/actors/internal/reread"
 	"ferrite/internal/ctxtime"
 	"ferrite/inventory"
 	"ferrite/inventory/hardware"
@@ -42,13 +43,11 @@ func (a *nodeActor) recordHardware(tx *persistence.Tx, p *pending) {
 	}
 	firmware, _ := persistence.One[inventory.Firmware](a.f.cfg.Store, a.uuid)
 	if now := a.f.cfg.Clock().UTC(); reported {
-		if firmware = firmware.Merge(a.uuid, l.Firmware, now); l.Nameplate != nil {
-			firmware.SetNameplate(*l.Nameplate, now)
-		}
-		if l.Inventory != nil {
-			firmware.SetInventory(*l.Inventory, now)
-		}
+		firmware = firmware.Learnt(a.uuid, l, now)
 		tx.Put = append(tx.Put, persistence.Put{Key: persistence.Key{Kind: persistence.KindFirmware, ID: a.uuid}, Value: firmware})
+	}
+	if asked && l != nil {
+		a.recordBIOS(tx, l)
 	}
 	if inspected == nil {
 		inspected, _ = persistence.One[inventory.Hardware](a.f.cfg.Store, a.uuid)
@@ -57,8 +56,7 @@ func (a *nodeActor) recordHardware(tx *persistence.Tx, p *pending) {
 }
 
 // refreshHardware reads an idle node's BMC and has its actor store the result. A BMC that may be writing flash is left alone.
-func (f *Fleet) refreshHardware(ctx context.Context, uuid string, meta node.Meta) (any, error) {
-	m := node.RefreshHardware{}
+func (f *Fleet) refreshHardware(ctx context.Context, uuid string, meta node.Meta, m node.RefreshHardware) (any, error) {
 	n, ok := f.cfg.Store.Node(uuid)
 	switch {
 	case !ok:
@@ -70,10 +68,14 @@ func (f *Fleet) refreshHardware(ctx context.Context, uuid string, meta node.Meta
 	if err != nil {
 		return nil, err
 	}
-	return f.Do(ctx, uuid, meta, node.RecordHardware{Base: n.Outer, Learned: learned.(*node.Learned)})
+	l := learned.(*node.Learned)
+	if m.Routine && reread.Unchanged(f.cfg.Store, n, l, m.Settings) {
+		return node.HardwareUnchanged{Settings: l.BIOS != nil}, nil
+	}
+	return f.Do(ctx, uuid, meta, node.RecordHardware{Base: n.Outer, Learned: l})
 }
 
-func (f *Fleet) readHardware(ctx context.Context, n *node.Node) (l *node.Learned, err error) {
+func (f *Fleet) readHardware(ctx context.Context, n *node.Node, m node.RefreshHardware) (l *node.Learned, err error) {
 	d := f.driver(n, "power")
 	if d == nil || d.Nameplate == nil {
 		return nil, operation.Unsupported("", n, "reading its hardware from a BMC")
@@ -85,6 +87,11 @@ func (f *Fleet) readHardware(ctx context.Context, n *node.Node) (l *node.Learned
 	}
 	if err == nil && d.Inventory != nil {
 		l.Inventory, err = d.Inventory.FirmwareInventory(ctx, n)
+	}
+	if wanted := !m.Routine || len(m.Settings) > 0; err == nil && wanted {
+		if err := reread.Settings(ctx, f.driver(n, "bios"), f.cfg.Store, n, l); err != nil { // many BMCs have none, and the versions count without them
+			f.cfg.Logger.Info("the BMC did not report its BIOS settings", "node", n.UUID, "error", err)
+		}
 	}
 	return l, err
 }

@@ -23,11 +23,22 @@ func (a *nodeActor) recordLearned(tx *persistence.Tx, o *outcome) {
 	if edits, ok := done.Learned.Edits.(*inventory.Edits); ok {
 		a.recordEdits(tx, edits)
 	}
-	if done.Err == "" && done.Learned.BIOS != nil {
-		old, _ := persistence.One[inventory.BIOS](a.f.cfg.Store, a.uuid)
-		bios := old.Learnt(a.uuid, done.Learned.BIOS, a.f.cfg.Clock().UTC())
-		tx.Put = append(tx.Put, persistence.Put{Key: persistence.Key{Kind: persistence.KindBIOS, ID: a.uuid}, Value: bios})
+	if done.Err == "" {
+		a.recordBIOS(tx, done.Learned)
 	}
+}
+
+// recordBIOS adds the BIOS settings of a reading, if it has them.
+func (a *nodeActor) recordBIOS(tx *persistence.Tx, l *node.Learned) {
+	if l.BIOS == nil {
+		return
+	}
+	old, _ := persistence.One[inventory.BIOS](a.f.cfg.Store, a.uuid)
+	bios := old.Learnt(a.uuid, l.BIOS, a.f.cfg.Clock().UTC())
+	if len(l.PendingBIOS) > 0 {
+		bios.Pending = l.PendingBIOS
+	}
+	tx.Put = append(tx.Put, persistence.Put{Key: persistence.Key{Kind: persistence.KindBIOS, ID: a.uuid}, Value: bios})
 }
 
 // recordEdits adds a step's changes to the node's ports, port groups and volume targets (S2). The entry may already write some of them.

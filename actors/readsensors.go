@@ -82,8 +82,8 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (any,
 		}
 		return nil, errLongRead
 	}
-	if _, ok := m.(node.RefreshHardware); ok {
-		return f.readHardware(ctx, n)
+	if q, ok := m.(node.RefreshHardware); ok {
+		return f.readHardware(ctx, n, q)
 	}
 	if err := f.live.Load().Policy.Refuses(op, n, "management"); err != nil {
 		return nil, err

@@ -252,6 +252,7 @@ type Driver struct {
 	BootMode   BootMode
 	SecureBoot SecureBoot
 	BIOS       BIOS
+	BIOSValues BIOSValueReader // only together with BIOS
 	Firmware   Firmware
 	Nameplate  Nameplate         // of the power interface
 	Inventory  FirmwareInventory // likewise

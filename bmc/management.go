@@ -55,6 +55,17 @@ type BIOS interface {
 	BIOSSettings(ctx context.Context, n *node.Node) ([]node.BIOSSetting, error)
 }
 
+// BIOSValues are the values of a machine's BIOS settings, by name.
+type BIOSValues struct {
+	Current map[string]string
+	Next    map[string]string // those that the BMC holds for the next boot; they may equal the current ones
+}
+
+// BIOSValueReader reads them at less cost than BIOS does.
+type BIOSValueReader interface {
+	BIOSValues(ctx context.Context, n *node.Node) (BIOSValues, error)
+}
+
 // Firmware reads the versions of a machine's firmware. Steps change them.
 type Firmware interface {
 	FirmwareComponents(ctx context.Context, n *node.Node) ([]node.FirmwareComponent, error)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"ferrite/inventory"
+	"ferrite/inventory/baseline"
 	"ferrite/inventory/hardware"
 	"ferrite/node"
 )
@@ -34,6 +35,9 @@ func judge(job *inventory.Job, body string, target inventory.JobTarget, n *node.
 			if err := hardware.UpdateOf(job.Spec, body).Verify(n); err != nil {
 				return ended(inventory.ItemFailed, 0, err.Error())
 			}
+		}
+		if err := baseline.JobIn(job.Spec, body).Verify(n, target); err != nil {
+			return ended(inventory.ItemFailed, 0, err.Error())
 		}
 		if target.Free && n.ProvisionState == node.Manageable {
 			return ended(inventory.ItemFailed, 0, notReturned)

@@ -176,6 +176,8 @@ func (x *run) finish(ctx context.Context, tx persistence.Tx) error {
 		j.State = inventory.JobFailed
 		if j.AtTeardownLimit {
 			j.Reason = `stopped by max_teardowns_per_hour: retry the job after an admin has run "ferrite teardown-limit lift"`
+		} else if j.FirstFailed() && j.Started < j.Total {
+			j.Reason = "stopped because a machine that was to try the baseline first did not succeed"
 		} else if j.Started < j.Total {
 			j.Reason = fmt.Sprintf("stopped because max_failures is %d and %d did not succeed", j.Spec.MaxFailures, j.Failed+j.Unconfirmed)
 		}

@@ -82,6 +82,7 @@ type Conductor struct {
 	shelf      shelf
 	hardware   hardware // from serving on
 	jobs       *bulk.Jobs
+	baselines  baselines
 	resources  actors.Resources // likewise
 
 	// Cluster only; nil in a lone conductor.

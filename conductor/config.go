@@ -45,13 +45,14 @@ type Config struct {
 	Version string   // of the binary, for metrics and responses
 	Logger  *slog.Logger
 
-	actors.Settings // power sync and operations; SubnetTopic follows from Topics
-	state.Bounds    // outbox and disk
-	History         actors.HistoryLimit
-	JobRetention    time.Duration `setting:"bulk_job_retention"`
-	MaxDowntime     time.Duration `setting:"max_downtime"`
-	MaxTeardowns    int           `setting:"max_teardowns_per_hour"`
-	JobsPerProject  int           `setting:"bulk_jobs_per_project"`
+	actors.Settings  // power sync and operations; SubnetTopic follows from Topics
+	state.Bounds     // outbox and disk
+	History          actors.HistoryLimit
+	JobRetention     time.Duration `setting:"bulk_job_retention"`
+	MaxDowntime      time.Duration `setting:"max_downtime"`
+	MaxTeardowns     int           `setting:"max_teardowns_per_hour"`
+	BaselineInterval time.Duration `setting:"baseline_read_interval"`
+	JobsPerProject   int           `setting:"bulk_jobs_per_project"`
 
 	Cluster *Cluster // nil = a lone conductor
 	// Waiting is called every few seconds with what is missing while startup waits for other conductors; it may be nil.

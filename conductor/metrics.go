@@ -200,7 +200,7 @@ func (c *Conductor) metricsHandler() http.Handler {
 	r := prometheus.NewRegistry()
 	r.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	r.MustRegister(prometheus.CollectorFunc(func(ch chan<- prometheus.Metric) {
-		for _, collect := range []func(scrape){c.ownMetrics, c.front.metrics, c.certificateMetrics, c.driverMetrics, c.consoleMetrics, c.sensorMetrics} {
+		for _, collect := range []func(scrape){c.ownMetrics, c.front.metrics, c.certificateMetrics, c.driverMetrics, c.consoleMetrics, c.sensorMetrics, c.baselines.metrics} {
 			collect(ch)
 		}
 	}))

@@ -22,6 +22,7 @@ import (
 	"ferrite/conductor/founding"
 	"ferrite/conductor/internal/doubt"
 	"ferrite/conductor/internal/teardown"
+	"ferrite/drift"
 	"ferrite/enroll"
 	"ferrite/httpapi"
 	"ferrite/internal/ctxtime"
@@ -39,6 +40,7 @@ func (c *Conductor) makeAPI() error {
 	c.hardware.policy, c.hardware.catalog = c.cfg.Policy, c.catalog
 	c.jobs = bulk.NewJobs(&c.shelf, node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation})
 	c.jobs.PerProject = c.cfg.JobsPerProject
+	c.baselines.Watcher = drift.New(&c.shelf)
 	c.teardowns = teardown.NewLimiter(&c.shelf, c.cfg.MaxTeardowns, c.log)
 	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
@@ -51,7 +53,7 @@ func (c *Conductor) makeAPI() error {
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
 		Changes: &c.shelf, Placement: func() uint64 { return c.placement.View().Digest() },
 		RamdiskLogs: c.ramdiskLogs, Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
-		NamedImages: &c.shelf, CacheState: c.cacheState,
+		NamedImages: &c.shelf, CacheState: c.cacheState, Baselines: c.baselines.Watcher,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Compactor: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 		Doubts: doubts{&c.shelf}, Teardowns: teardownLimit{c}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",

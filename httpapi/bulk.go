@@ -179,7 +179,11 @@ func (r *request) prepareJob(job *inventory.Job, body string, args map[string]an
 }
 
 func (r *request) startJob(job *inventory.Job, body string, targets []inventory.JobTarget, args map[string]any) error {
-	body, err := namedimages.Catalog{Store: r.s.cfg.NamedImages}.Pin(body)
+	body, targets, err := r.s.baselineCreator(r.who).Prepare(&job.Spec, body, targets)
+	if err != nil {
+		return err
+	}
+	body, err = namedimages.Catalog{Store: r.s.cfg.NamedImages}.Pin(body)
 	f, wanted := forecast{r: r, spec: job.Spec, body: body}, hardware.UpdateOf(job.Spec, body)
 	if wanted.Version() != "" {
 		job.Spec.WantVersion()

@@ -17,7 +17,6 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
-	"ferrite/inventory/hardware"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/policy"
@@ -182,7 +181,8 @@ func (r *request) handleIfSelected(spec inventory.JobSpec, target inventory.JobT
 	if err != nil {
 		return err
 	}
-	if spec.WantsVersion() && hardware.UpdateOf(spec, string(r.ctx.PostBody())).Installed(n) {
+	work := r.s.firmwareWorkOf(spec, string(r.ctx.PostBody()))
+	if work.Installed(n) && !target.First { // J8: a first machine that is skipped has tried nothing
 		r.ctx.SetStatusCode(http.StatusNotModified)
 		return nil
 	}
@@ -193,7 +193,7 @@ func (r *request) handleIfSelected(spec inventory.JobSpec, target inventory.JobT
 		return err
 	}
 	if spec.UpdatesFirmware() {
-		if err := r.chooseUpdate(n, target); err != nil {
+		if err := r.chooseUpdate(work, n, target); err != nil {
 			return err
 		}
 	}

@@ -39,6 +39,7 @@ var jobVerbs = map[string]struct {
 	inventory.JobProvision:   {[]string{"target", "args"}, provisionJobBody},
 	inventory.JobMaintenance: {[]string{"target", "args"}, maintenanceJobBody},
 	inventory.JobFirmware:    {[]string{"args"}, firmwareJobBody},
+	inventory.JobBaseline:    {[]string{"target", "args"}, baselineJobBody},
 	inventory.JobPatch:       {[]string{"patch"}, patchJobBody},
 	inventory.JobDelete:      {nil, func(string, map[string]any, any) (any, error) { return nil, nil }},
 }
@@ -66,10 +67,10 @@ func parseJobAction(spec *inventory.JobSpec, in map[string]any) (body string, er
 	if !ok && in["args"] != nil {
 		return "", invalid("Invalid args: wanted an object.")
 	}
-	if spec.Verb == inventory.JobFirmware { // a bad image must not reach a second machine
+	value, err := verb.body(spec.Target, args, in["patch"])
+	if spec.Verb == inventory.JobFirmware || spec.Verb == inventory.JobBaseline { // a bad image must not reach a second machine
 		spec.Verb, spec.Target, spec.WaveSize, spec.MaxFailures = inventory.JobProvision, inventory.JobFirmware, 1, 0
 	}
-	value, err := verb.body(spec.Target, args, in["patch"])
 	if err != nil || value == nil {
 		return "", err
 	}

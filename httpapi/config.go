@@ -147,6 +147,7 @@ type Config struct {
 
 	Preflight *preflight.Checker // asks other servers about the files of a request; nil = none is asked
 
+	Baselines   Baselines                         // below /v1/x/baselines; nil = 404
 	NamedImages namedimages.Store                 // below /v1/x/images; nil = 404
 	CacheState  func(url, checksum string) string // of an image on this conductor; needed with NamedImages
 

@@ -89,7 +89,7 @@ func (r *request) admitUpdate(spec inventory.JobSpec, body string, targets []inv
 	case !spec.Wait:
 		return invalid("A firmware job must wait for each node, or it could not stop after a failure. Remove the option wait.")
 	}
-	update := hardware.UpdateOf(spec, body)
+	update := r.s.firmwareWorkOf(spec, body)
 	if err := update.Admit(r.s.cfg.Hardware.Drivers(), targets, confirmed, find); err != nil && !spec.DryRun {
 		return err
 	}
@@ -98,12 +98,8 @@ func (r *request) admitUpdate(spec inventory.JobSpec, body string, targets []inv
 }
 
 // chooseUpdate replaces the body of a firmware job's request by the cleaning or service that suits the node (J6).
-func (r *request) chooseUpdate(n *node.Node, target inventory.JobTarget) error {
-	args, err := wire.DecodeObject(r.ctx.PostBody())
-	if err != nil {
-		return err
-	}
-	body, err := hardware.Update(args).Request(r.s.cfg.Hardware.Drivers(), n, target)
+func (r *request) chooseUpdate(work firmwareWork, n *node.Node, target inventory.JobTarget) error {
+	body, err := work.Request(r.s.cfg.Hardware.Drivers(), n, target)
 	r.ctx.Request.SetBodyRaw(body)
 	return err
 }

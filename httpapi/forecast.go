@@ -14,7 +14,6 @@ import (
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
-	"ferrite/inventory/hardware"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/policy"
@@ -28,6 +27,7 @@ type forecast struct {
 
 	rule       *policy.Rule      // of the request to one node
 	args       map[string]any    // the body of a provision request
+	firmware   firmwareWork      // of a firmware job
 	deployment *instance.Request // in that body; nil = there is none
 }
 
@@ -46,6 +46,7 @@ func (f *forecast) read() (err error) {
 		q.Found = cmp.Or(namedimages.PinnedIn([]byte(f.body)), q.Found)
 		f.deployment = &q
 	}
+	f.firmware = f.r.s.firmwareWorkOf(f.spec, f.body)
 	single, _ := f.r.s.jobRoute(f.spec, "{node}")
 	f.rule = single.rule
 	return nil
@@ -96,7 +97,7 @@ func (f forecast) find(uuid string) *node.Node {
 
 // compareModels adds to the plan of a firmware job whether its image goes to one kind of machine.
 func (f forecast) compareModels(targets []inventory.JobTarget, plan *loss.Plan) {
-	warning, err := hardware.Update(f.args).CheckModels(targets, f.find)
+	warning, err := f.firmware.CheckModels(targets, f.find)
 	if err != nil {
 		_, plan.Refusal = f.r.statusOf(err)
 	} else if warning != "" {
@@ -143,10 +144,10 @@ func (f forecast) of(n *node.Node) (loss.Loss, error) {
 
 // ofUpdate takes the update of an active node as confirmed: the plan is what its user confirms.
 func (f forecast) ofUpdate(n *node.Node) (loss.Loss, error) {
-	if hardware.Update(f.args).Installed(n) {
+	if f.firmware.Installed(n) {
 		return loss.Loss{InUse: n.InUse(), Unchanged: true}, nil
 	}
-	body, err := hardware.Update(f.args).Request(f.r.s.cfg.Hardware.Drivers(), n, inventory.JobTarget{ActiveSince: &n.ProvisionUpdatedAt})
+	body, err := f.firmware.Request(f.r.s.cfg.Hardware.Drivers(), n, inventory.JobTarget{ActiveSince: &n.ProvisionUpdatedAt})
 	if err != nil {
 		return loss.Loss{}, err
 	}

@@ -6,6 +6,7 @@ package httpapi
 import (
 	"net/http"
 
+	"ferrite/httpapi/internal/baselinejob"
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/inventory"
@@ -47,11 +48,15 @@ func showPlan(r *request) error {
 	if err != nil {
 		return err
 	}
+	if body, targets, err = r.s.baselineCreator(r.who).Prepare(&spec, body, targets); err != nil {
+		return err
+	}
 	plan, err := forecast{r: r, spec: spec, body: body}.plan(targets)
 	if err != nil {
 		return err
 	}
-	plan.Warnings = append(plan.Warnings, reviewSelector(text, r.who, r.s.cfg.Reader)...)
+	plan.Warnings = append(plan.Warnings, baselinejob.Remarks(targets)...)
+	plan.Warnings = append(plan.Warnings, reviewSelector(text, r.who, r.s.cfg.Reader, r.s.cfg.Baselines)...)
 	r.unchanged = true
 	return r.document(plan)
 }

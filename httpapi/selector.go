@@ -22,6 +22,9 @@ func (r *request) parseSelector(text string) (*selector.Selector, func(*node.Nod
 	if err != nil {
 		return nil, nil, invalid("Invalid selector: %s", err)
 	}
+	if s, err = bindBaselines(s, r.s.cfg.Baselines, r.who); err != nil {
+		return nil, nil, err
+	}
 	if r.who.System {
 		return s, s.Matches, nil
 	}
@@ -40,8 +43,11 @@ func readableBy(who policy.Principal, fields []string) func(*node.Node) bool {
 }
 
 // reviewSelector warns of exclusions that may be mistyped, and of versions that cannot be compared.
-func reviewSelector(text string, who policy.Principal, reader Reader) []string {
+func reviewSelector(text string, who policy.Principal, reader Reader, baselines Baselines) []string {
 	s, err := selector.Parse(text)
+	if err == nil {
+		s, err = bindBaselines(s, baselines, who)
+	}
 	if err != nil || !s.Excludes() && !s.ComparesFirmware() {
 		return nil
 	}

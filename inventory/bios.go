@@ -20,6 +20,8 @@ type BIOS struct {
 	CreatedAt time.Time
 	UpdatedAt time.Time
 
+	Pending map[string]string `json:",omitzero"` // the values that the next boot changes, as far as a refresh has seen them
+
 	Parts []node.Large // stand for the content where the store has not read it, as in a change; nil after Get
 
 	Rev     node.Rev // filled by the store

@@ -37,6 +37,8 @@ type FirmwareComponent struct {
 	LastVersionFlashed          string // by a step
 	Vendor, Model, SerialNumber string
 	CreatedAt, UpdatedAt        time.Time
+
+	Unlisted bool `json:",omitzero"` // the last reading of the whole machine did not show it
 }
 
 // FirmwareRules only describe the record: no request changes it.

@@ -78,7 +78,7 @@ func (s *JobSpec) ShownSelector() string {
 // FieldTerms returns the terms that must still hold when a node gets its request.
 func (s *JobSpec) FieldTerms() string {
 	_, terms, _ := strings.Cut(strings.TrimSuffix(strings.TrimSuffix(s.Selector, countedTerm), versionTerm), "\n")
-	return terms
+	return withoutBaseline(terms)
 }
 
 // Job sends one request to many nodes. Its size does not depend on their number, because each step rewrites it.
@@ -122,20 +122,19 @@ func (j *Job) TooManyFailures() bool {
 
 // BetweenWaves reports whether the next node to start is the first of a later wave.
 func (j *Job) BetweenWaves() bool {
-	return j.Spec.WaveSize > 0 && j.Started > 0 && j.Started%j.Spec.WaveSize == 0
+	number, begin, _ := j.WaveOf(j.Started)
+	return number > 1 && j.Started == begin
 }
 
 // Startable returns how many nodes may start now, apart from the pause between waves.
 func (j *Job) Startable() int {
-	stopped := j.State != JobRunning || j.TooManyFailures() || j.AtTeardownLimit
+	failing := j.TooManyFailures() || j.FirstFailed()
+	stopped := j.State != JobRunning || failing || j.AtTeardownLimit
 	if stopped || j.BetweenWaves() && len(j.Running) > 0 {
 		return 0
 	}
-	n := min(j.Total-j.Started, j.Spec.Concurrency-len(j.Running))
-	if size := j.Spec.WaveSize; size > 0 {
-		n = min(n, size-j.Started%size)
-	}
-	return n
+	_, _, end := j.WaveOf(j.Started)
+	return min(j.Total-j.Started, end-j.Started, j.Spec.Concurrency-len(j.Running))
 }
 
 // JobRequest is the body that a job sends to each node. It is a resource so that the store seals it (L3).
@@ -162,6 +161,9 @@ type JobTarget struct {
 	Free bool `json:",omitzero"` // F3: it was available when the job was created, and must be so afterwards
 
 	ChildrenInUse int `json:",omitempty"` // J7: how many other machines in use its request may stop
+
+	Changes []byte `json:",omitempty"` // J8: which parts of its baseline the job may change here, as a set of bits
+	First   bool   `json:",omitzero"`  // J8: it tries these changes for its model
 }
 
 // JobTargets is one page of a job's nodes.

@@ -11,6 +11,8 @@ type Learned struct {
 	RaidConfig map[string]any // current disk configuration; nil = unknown
 	BIOS       []BIOSSetting  // the complete list; nil = unknown
 
+	PendingBIOS map[string]string // with BIOS: the values that the next boot changes
+
 	Firmware   []FirmwareComponent // merged into the known ones by Component
 	Inventory  *FirmwareInventory  // all firmware that the BMC lists; nil = not read
 	Nameplate  *Nameplate          // nil = unknown

@@ -59,8 +59,13 @@ var unknownHardware Summary
 func (n *Node) Summary() *Summary { return cmp.Or(n.Hardware, &unknownHardware) }
 
 type (
-	// RefreshHardware is POST x/nodes/NODE/hardware/refresh: the owner reads nameplate and firmware from the BMC, without the lock. Reply: nil.
-	RefreshHardware struct{}
+	// RefreshHardware is POST x/nodes/NODE/hardware/refresh: the owner reads nameplate, firmware and BIOS settings from the BMC, without the lock. Reply: nil.
+	RefreshHardware struct {
+		Routine  bool     `json:",omitzero"` // a reading without news is not stored, and its reply is HardwareUnchanged
+		Settings []string `json:",omitzero"` // with Routine: the sorted names of the BIOS settings that matter; none = they are not read
+	}
+	// HardwareUnchanged says whether the BIOS settings were among what is unchanged.
+	HardwareUnchanged struct{ Settings bool }
 	// RecordHardware has the actor store such a reading, if there is one, and derive the Summary again. Reply: nil.
 	RecordHardware struct {
 		Base    uint64 // the node's Outer before the reading

@@ -48,6 +48,7 @@ contents:
   - {src: bin/docs/BACKUP.md, dst: /usr/share/doc/ferrite/BACKUP.md, file_info: {mode: 0644}}
   - {src: bin/docs/AUTH.md, dst: /usr/share/doc/ferrite/AUTH.md, file_info: {mode: 0644}}
   - {src: bin/docs/policy.md, dst: /usr/share/doc/ferrite/policy.md, file_info: {mode: 0644}}
+  - {src: bin/docs/BASELINES.md, dst: /usr/share/doc/ferrite/BASELINES.md, file_info: {mode: 0644}}
   - {src: bin/docs/BMCS.md, dst: /usr/share/doc/ferrite/BMCS.md, file_info: {mode: 0644}}
   - {src: bin/docs/REDFISH.md, dst: /usr/share/doc/ferrite/REDFISH.md, file_info: {mode: 0644}}
   - {src: bin/docs/DEPLOY.md, dst: /usr/share/doc/ferrite/DEPLOY.md, file_info: {mode: 0644}}

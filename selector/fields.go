@@ -27,10 +27,12 @@ type field struct {
 }
 
 var fields = map[string]field{
+	"baseline":               {list: noBaseline},
 	"chassis_uuid":           {value: func(n *node.Node) string { return strings.ToLower(n.ChassisUUID) }, normalize: strings.ToLower},
 	"conductor_group":        {value: func(n *node.Node) string { return n.ConductorGroup }, normalize: strings.ToLower},
 	"cpus":                   {count: func(n *node.Node) int { return n.Summary().CPUs }},
 	"description":            {value: func(n *node.Node) string { return redact.URLSecrets(n.Description) }},
+	"drift":                  {list: noBaseline, allowed: driftStates, normalize: strings.ToLower},
 	"driver":                 {value: func(n *node.Node) string { return n.Driver }},
 	"fault":                  {value: func(n *node.Node) string { return n.Fault }, allowed: faults},
 	"instance_name":          {value: func(n *node.Node) string { return redact.URLSecrets(n.InstanceName) }},

@@ -103,7 +103,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime,
 			},
 			Validate: d.validate, Power: d, Poller: d, Boot: d, Identity: d, Nameplate: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
-			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, Firmware: d, Inventory: d, Steps: d, Follower: d, Watcher: d, Passthru: d,
+			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, BIOSValues: d, Firmware: d, Inventory: d, Steps: d, Follower: d, Watcher: d, Passthru: d,
 			Restarter: d,
 		}
 		if c.cfg.VerifyClock {

@@ -61,7 +61,7 @@ func ShowJob(j *inventory.Job) Job {
 	}
 	c.Skipped = c.Total - c.Pending - c.Running - c.Succeeded - c.Failed - c.Unconfirmed
 	out := Job{
-		UUID: j.UUID, State: j.State, Reason: j.Reason, Counts: c, Wave: min(1, j.Started), Waves: 1,
+		UUID: j.UUID, State: j.State, Reason: j.Reason, Counts: c,
 		Selector: s.ShownSelector(), Verb: s.Verb, Target: s.Target, Concurrency: s.Concurrency, WaveSize: s.WaveSize,
 		Interval: s.Interval.Seconds(), Timeout: s.Timeout.Seconds(), Wait: s.Wait, DryRun: s.DryRun, ExpectInUse: s.ExpectInUse,
 		User: j.User, Project: j.Project, RequestID: j.RequestID, Conductor: j.Runner.Name, RetryOf: j.RetryOf, RetriedBy: j.RetriedBy,
@@ -73,9 +73,13 @@ func ShowJob(j *inventory.Job) Job {
 	if s.MaxFailures >= 0 {
 		out.MaxFailures = &s.MaxFailures
 	}
-	if s.WaveSize > 0 {
-		out.Wave, out.Waves = (j.Started+s.WaveSize-1)/s.WaveSize, (j.Total+s.WaveSize-1)/s.WaveSize
+	if name, _ := s.Baseline(); name != "" {
+		out.Verb, out.Target = inventory.JobBaseline, name
 	}
+	if j.Started > 0 {
+		out.Wave, _, _ = j.WaveOf(j.Started - 1)
+	}
+	out.Waves, _, _ = j.WaveOf(max(j.Total-1, 0))
 	return out
 }
 

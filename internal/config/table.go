@@ -325,6 +325,7 @@ var Options = []Option{
 	{Key: "vnc.public_url", Kind: String, Help: "URL of the viewer page of graphical consoles (default: /ui/vnc of the API)"},
 	{Key: "vnc.token_timeout", Kind: Duration, Default: "600s", Min: "10s", Help: "how long the URL of a graphical console and its connections last"},
 	{Key: "vnc.expire_console_session_interval", Kind: Duration, Default: "120s", Min: "0", Help: "how often expired ones are closed", Note: "has no effect: a connection ends with its token"},
+	{Key: "baseline_read_interval", Kind: Duration, Default: "12h", Min: "0", Zero: "never", Help: "how often the firmware versions and BIOS settings of each node with a baseline are read again"},
 	{Key: "sensor_data.send_sensor_data", Kind: Bool, Default: "false", Help: "read the machines' sensors, publish them to NATS and show them at /metrics/sensors"},
 	{Key: "sensor_data.interval", Kind: Duration, Default: "600s", Min: "1s", Help: "how often the sensors are read"},
 	{Key: "sensor_data.workers", Kind: Int, Default: "4", Min: "1", Help: "machines read at a time"},

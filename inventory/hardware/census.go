@@ -51,6 +51,9 @@ type NodeRange struct {
 	Nodes string `json:"nodes"`
 }
 
+// RangeOf returns nodes as host ranges.
+func RangeOf(nodes []*node.Node) NodeRange { return NodeRange{len(nodes), fold(nodes)} }
+
 // Census collects the firmware versions of nodes by model and component.
 type Census struct {
 	// Planned returns why the plan of an update refuses a node; "" = it does not. It is asked once for each node. nil = there are no plans.
@@ -119,7 +122,7 @@ func (c *Census) Add(n *node.Node, withModel bool) {
 
 // Report ends the census.
 func (c *Census) Report() Report {
-	r := Report{Groups: []Group{}, Unknown: NodeRange{len(c.unknown), fold(c.unknown)}, Incomplete: NodeRange{len(c.incomplete), fold(c.incomplete)}}
+	r := Report{Groups: []Group{}, Unknown: RangeOf(c.unknown), Incomplete: NodeRange{len(c.incomplete), fold(c.incomplete)}}
 	for key, t := range c.groups {
 		g := Group{Vendor: key.vendor, Model: key.model, Component: t.component, Device: key.device, Count: t.count, ReadOnly: !t.changeable}
 		for version, nodes := range t.byVersion {

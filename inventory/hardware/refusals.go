@@ -33,7 +33,7 @@ func (c *Census) reason(n *node.Node) string {
 	if known {
 		return reason
 	}
-	if why := obstacle(c.drivers, n); why != "" { // a plan begins with the same rule
+	if why := Obstacle(c.drivers, n); why != "" { // a plan begins with the same rule
 		reason = notUpdated(why)
 	} else if c.Planned != nil {
 		reason = c.Planned(n)

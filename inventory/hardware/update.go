@@ -66,7 +66,13 @@ func (u Update) Check() error {
 
 // Request returns the body of the provision request that updates a job's node. The caller must commit it on this version of the node.
 func (u Update) Request(drivers node.Drivers, n *node.Node, target inventory.JobTarget) ([]byte, error) {
-	why, verb := cmp.Or(obstacle(drivers, n), u.incomparable(n)), "clean"
+	step := map[string]any{"interface": "firmware", "step": "update", "args": map[string]any{"settings": []any{node.Without(u, jobArgs...)}}}
+	return u.RequestSteps(drivers, n, target, []any{step})
+}
+
+// RequestSteps is Request with other steps.
+func (u Update) RequestSteps(drivers node.Drivers, n *node.Node, target inventory.JobTarget, steps []any) ([]byte, error) {
+	why, verb := cmp.Or(Obstacle(drivers, n), u.incomparable(n)), "clean"
 	if n.ProvisionState == node.Active {
 		if verb = "service"; target.ActiveSince == nil || !target.ActiveSince.Equal(n.ProvisionUpdatedAt) {
 			why = cmp.Or(why, unconfirmed)
@@ -78,14 +84,13 @@ func (u Update) Request(drivers node.Drivers, n *node.Node, target inventory.Job
 	if why != "" {
 		return nil, &node.Error{Op: "firmware", Node: n.UUID, Kind: node.Conflict, Text: notUpdated(why)}
 	}
-	step := map[string]any{"interface": "firmware", "step": "update", "args": map[string]any{"settings": []any{node.Without(u, jobArgs...)}}}
-	return json.Marshal(map[string]any{"target": verb, verb + "_steps": []any{step}, "disable_ramdisk": u["disable_ramdisk"] == true})
+	return json.Marshal(map[string]any{"target": verb, verb + "_steps": steps, "disable_ramdisk": u["disable_ramdisk"] == true})
 }
 
 const unconfirmed = "active, and an update can reboot the instance, by a power cut if it does not shut down; allow that with --confirm-active (confirm_active in the API)"
 
-// obstacle says why no confirmation would let a job update a node now; "" = nothing is in the way.
-func obstacle(drivers node.Drivers, n *node.Node) string {
+// Obstacle says why no confirmation would let a job update a node now; "" = nothing is in the way.
+func Obstacle(drivers node.Drivers, n *node.Node) string {
 	switch {
 	case !drivers.Serves(n, "firmware"):
 		return "no firmware interface; updates need a Redfish driver"
@@ -112,7 +117,7 @@ func (u Update) Admit(drivers node.Drivers, targets []inventory.JobTarget, confi
 		targets[i].ActiveSince = nil // a retry needs a confirmation of its own
 		n, why := find(t.UUID), "no such node"
 		if n != nil {
-			why, targets[i].Free = cmp.Or(obstacle(drivers, n), u.incomparable(n)), n.ProvisionState == node.Available
+			why, targets[i].Free = cmp.Or(Obstacle(drivers, n), u.incomparable(n)), n.ProvisionState == node.Available
 		}
 		switch {
 		case n != nil && u.Installed(n):

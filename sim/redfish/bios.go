@@ -84,6 +84,13 @@ func (b *BMC) currentBIOS() object {
 	return merged(defaults, b.attributes)
 }
 
+// SetBIOS changes a setting at once, as a person does in the BIOS setup.
+func (b *BMC) SetBIOS(name string, value any) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.attributes = merged(b.attributes, object{name: value})
+}
+
 // applyBIOS is what a boot does with the pending settings.
 func (b *BMC) applyBIOS() {
 	if b.pending != nil && b.fault != TaskFails {

@@ -76,6 +76,11 @@ func (m *Runner) VerbAndNodes(c *cobra.Command, args, verbs []string) (verb stri
 
 // checkExcluded refuses a mistyped !name, which would leave the intended node unprotected.
 func checkExcluded(ctx context.Context, a *cmdutil.API, names []string) error {
+	return checkExist(ctx, a, names, "--select excludes %q, but there is no such node: nothing was changed")
+}
+
+// checkExist refuses the first name that no node has, with a message whose format takes the name.
+func checkExist(ctx context.Context, a *cmdutil.API, names []string, format string) error {
 	if len(names) == 0 {
 		return nil
 	}
@@ -85,7 +90,7 @@ func checkExcluded(ctx context.Context, a *cmdutil.API, names []string) error {
 	}
 	for _, name := range names {
 		if !exists[name] {
-			return fmt.Errorf("--select excludes %q, but there is no such node: nothing was changed", name)
+			return fmt.Errorf(format, name)
 		}
 	}
 	return nil

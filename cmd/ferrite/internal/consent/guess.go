@@ -37,7 +37,7 @@ func (o Order) worstCase() harm {
 	switch {
 	case o.Verb == "provision":
 		return provisionHarm[o.Target]
-	case o.Verb == "firmware":
+	case o.Verb == "firmware", o.Verb == "baseline":
 		return flashes
 	case o.Verb == "power" && o.Target != string(node.PowerOn):
 		return reboots

@@ -1,0 +1,23 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package drift keeps a cluster's baselines in the log, compares the nodes with them, and has their BMCs read again now and then.
+//
+// # Usage
+//
+//	w := drift.New(store)
+//	err := w.Put(ctx, b, false)          // store a baseline
+//	report := w.Report(drivers, "", all) // compare
+//	go drift.Rounds{Watcher: w, ...}.Run(ctx)
+//
+// Package baseline has the rules, and docs/adr/0061 explains the design.
+//
+// # Concurrency
+//
+// A Watcher may be used from any goroutine. Each conductor has its own, which reads the local replica and remembers each node's findings
+// until the node or its baseline changes.
+//
+// # Failure
+//
+// Refusals are *node.Error. A machine that cannot be read keeps its last reading, whose age grows, and is tried again in the next round.
+package drift

@@ -1,0 +1,184 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package drift
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/inventory"
+	"ferrite/inventory/baseline"
+	"ferrite/inventory/hardware"
+	"ferrite/node"
+	"ferrite/persistence"
+	"ferrite/persistence/memory"
+)
+
+// counting is a store that counts its reads from the disk.
+type counting struct {
+	persistence.Store
+	fromDisk int
+}
+
+func (c *counting) Get(k persistence.Key) (persistence.Record, bool) {
+	if k.Kind.Info().OnDisk {
+		c.fromDisk++
+	}
+	return c.Store.Get(k)
+}
+
+func newStore(t testing.TB) persistence.Store {
+	s := memory.New(memory.Options{})
+	t.Cleanup(func() { _ = s.Close() })
+	return s
+}
+
+// put stores the node n<i> with a BIOS version, as its owner does.
+func put(t testing.TB, s persistence.Store, i int, version string, settings ...node.BIOSSetting) *node.Node {
+	id, now := uuid.NewSHA1(uuid.Nil, fmt.Append(nil, i)).String(), time.Now()
+	f := (*inventory.Firmware)(nil).Learnt(id, &node.Learned{Nameplate: &node.Nameplate{}, Firmware: []node.FirmwareComponent{{Component: "bios", Version: version}}}, now)
+	key := persistence.Key{Kind: persistence.KindNode, ID: id}
+	old, _ := s.Get(key)
+	_, err := s.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key, Rev: old.Rev}}, Put: []persistence.Put{
+		{Key: key, Value: &node.Node{UUID: id, Name: fmt.Sprint("n", i), ProvisionState: node.Manageable, Hardware: hardware.Summarize(nil, f)}},
+		{Key: persistence.Key{Kind: persistence.KindFirmware, ID: id}, Value: f},
+		{Key: persistence.Key{Kind: persistence.KindBIOS, ID: id}, Value: (*inventory.BIOS)(nil).Learnt(id, settings, now)},
+	}})
+	require.NoError(t, err)
+	n, _ := s.Node(id)
+	return n
+}
+
+func wanting(name, selector, version string) *baseline.Baseline {
+	return &baseline.Baseline{Name: name, Selector: selector, Firmware: []baseline.Component{{Component: "bios", Version: version}}}
+}
+
+func never() bool { return false }
+
+func TestVerdictsFollowNodesAndBaselinesWithoutReadingTheDiskAgain(t *testing.T) {
+	s, ctx := &counting{Store: newStore(t)}, t.Context()
+	w, other := New(s), New(s)
+	n := put(t, s, 1, "1")
+	assert.Empty(t, w.DriftOf(n))
+	require.NoError(t, other.Put(ctx, wanting("a", "n*", "2"), false))
+	assert.Equal(t, "different", w.DriftOf(n))
+	n = put(t, s, 1, "2")
+	assert.Equal(t, "equal", w.DriftOf(n))
+
+	s.fromDisk = 0
+	counts, _ := w.Count(never)
+	assert.Equal(t, map[baseline.State]int{baseline.Equal: 1}, counts["a"].Nodes)
+	assert.Zero(t, s.fromDisk)
+
+	require.NoError(t, other.Put(ctx, wanting("a", "n*", "2"), false), "a request may be repeated")
+	require.ErrorContains(t, other.Put(ctx, wanting("a", "n*", "3"), false), "Another baseline is named a")
+	require.NoError(t, other.Put(ctx, wanting("b", "n1", "2"), false))
+	assert.Equal(t, "unknown", w.DriftOf(n), "two baselines select it")
+	require.NoError(t, other.Delete(ctx, "b"))
+	require.NoError(t, other.Put(ctx, wanting("a", "n*", "3"), true))
+	assert.Equal(t, "different", w.DriftOf(n))
+}
+
+func TestTheNumberOfBaselinesIsBounded(t *testing.T) {
+	w := New(newStore(t))
+	for i := range maxBaselines {
+		require.NoError(t, w.Put(t.Context(), wanting(fmt.Sprint("b", i), "*", "1"), false))
+	}
+	require.ErrorContains(t, w.Put(t.Context(), wanting("more", "*", "1"), false), "delete some")
+	require.NoError(t, w.Put(t.Context(), wanting("b0", "*", "2"), true))
+}
+
+// unchangedFleet records when each node is read, and finds no news.
+type unchangedFleet struct {
+	mu    sync.Mutex
+	reads map[string][]time.Time
+}
+
+func (f *unchangedFleet) Do(_ context.Context, uuid string, _ node.Meta, m node.Msg) (any, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.reads[uuid] = append(f.reads[uuid], time.Now())
+	return node.HardwareUnchanged{Settings: len(m.(node.RefreshHardware).Settings) > 0}, nil
+}
+
+func TestARoundIsSpreadOutAndCostsFewCommits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const nodes, interval = 400, 8 * time.Hour
+		s := newStore(t)
+		w, fleet, begin := New(s), &unchangedFleet{reads: map[string][]time.Time{}}, time.Now()
+		var silent string
+		for i := range nodes {
+			silent = put(t, s, i, "1", node.BIOSSetting{Name: "A", Value: "1"}, node.BIOSSetting{Name: "B", Value: "1"}).UUID
+		}
+		b := wanting("a", "!n0", "1")
+		b.BIOS = map[string]string{"A": "1"}
+		require.NoError(t, w.Put(t.Context(), b, false))
+		before := s.Stats().Transactions
+
+		ctx, cancel := context.WithTimeout(t.Context(), interval+interval/slots-time.Second)
+		defer cancel()
+		r := &Rounds{
+			Watcher: w, Interval: interval, Fleet: fleet, Logger: slog.Default(),
+			Mine: func(*node.Node) bool { return true }, Silent: func(uuid string) bool { return uuid == silent },
+		}
+		require.NoError(t, r.Run(ctx))
+
+		assert.Len(t, fleet.reads, nodes-2, "all but the silent one, and the one without a baseline")
+		inHour := map[time.Duration]int{}
+		for _, times := range fleet.reads {
+			require.Len(t, times, 1)
+			inHour[times[0].Sub(begin).Truncate(time.Hour)]++
+		}
+		for _, count := range inHour {
+			assert.Less(t, count, nodes/5)
+		}
+		assert.LessOrEqual(t, s.Stats().Transactions-before, uint64(slots))
+
+		oldest := func(filter func(*node.Node) bool) time.Time { // as another conductor sees it
+			states := New(s).Report(nil, w.Set(), filter).Baselines[0].States
+			return states[len(states)-1].ReadAt
+		}
+		answers := func(n *node.Node) bool { return n.UUID != silent }
+		assert.True(t, oldest(answers).After(begin))
+		assert.True(t, oldest(func(*node.Node) bool { return true }).Equal(begin))
+		b.BIOS["B"] = "1"
+		require.NoError(t, w.Put(t.Context(), b, true))
+		assert.True(t, oldest(answers).Equal(begin), "nobody has compared the new setting")
+	})
+}
+
+// BenchmarkCount measures one node with 500 BIOS settings, the first time and later.
+func BenchmarkCount(b *testing.B) {
+	const nodes = 500
+	s, wanted := newStore(b), wanting("a", "n*", "1")
+	var settings []node.BIOSSetting
+	wanted.BIOS = map[string]string{}
+	for i := range 500 {
+		settings = append(settings, node.BIOSSetting{Name: fmt.Sprint("Setting", i), Value: "Enabled", Type: "Enumeration", Allowed: []string{"Enabled", "Disabled"}})
+		wanted.BIOS[settings[i].Name] = "Enabled"
+	}
+	for i := range nodes {
+		put(b, s, i, "1", settings...)
+	}
+	w := New(s)
+	require.NoError(b, w.Put(b.Context(), wanted, false))
+	w.Count(never)
+	for name, watcher := range map[string]func() *Watcher{"first": func() *Watcher { return New(s) }, "later": func() *Watcher { return w }} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				watcher().Count(never)
+			}
+			b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N*nodes), "µs/node")
+		})
+	}
+}

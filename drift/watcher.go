@@ -1,0 +1,178 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package drift
+
+import (
+	"encoding/json"
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+	"unique"
+
+	"ferrite/inventory"
+	"ferrite/inventory/baseline"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// Watcher is the baselines of a store, and how its nodes compare with them.
+type Watcher struct {
+	store persistence.Store
+	known atomic.Pointer[catalog]
+
+	mu       sync.Mutex // guards verdicts
+	verdicts map[string]verdict
+}
+
+// verdict is the comparison of one version of a node with one version of a baseline. A node's other records change only together with it (S2).
+type verdict struct {
+	rev      node.Rev
+	digest   string
+	state    baseline.State
+	findings unique.Handle[string] // as JSON, so that nodes with the same findings share them
+	times    baseline.Times
+}
+
+func newVerdict(findings []baseline.Finding) verdict {
+	data, _ := json.Marshal(findings) // plain fields
+	return verdict{state: baseline.StateOf(findings), findings: unique.Make(string(data))}
+}
+
+func decodeFindings(encoded unique.Handle[string]) (findings []baseline.Finding) {
+	_ = json.Unmarshal([]byte(encoded.Value()), &findings) // newVerdict has encoded them
+	return findings
+}
+
+// New returns the watcher of a store. It reads nothing yet.
+func New(store persistence.Store) *Watcher {
+	return &Watcher{store: store, verdicts: map[string]verdict{}}
+}
+
+// Reading reads a node's records from the disk. Its BIOS settings cost most of the time.
+func (w *Watcher) Reading(n *node.Node, withSettings bool) baseline.Reading {
+	firmware, _ := persistence.One[inventory.Firmware](w.store, n.UUID)
+	var bios *inventory.BIOS
+	if withSettings {
+		bios, _ = persistence.One[inventory.BIOS](w.store, n.UUID)
+	}
+	return baseline.ReadingOf(n, firmware, bios)
+}
+
+// judge compares a node with the baselines that select it, of which there is at least one.
+func (w *Watcher) judge(n *node.Node, selecting baseline.Set) verdict {
+	if len(selecting) > 1 {
+		return newVerdict([]baseline.Finding{baseline.Conflict(selecting)})
+	}
+	b := selecting[0]
+	w.mu.Lock()
+	v, ok := w.verdicts[n.UUID]
+	w.mu.Unlock()
+	if ok && v.rev == n.Rev && v.digest == b.Digest {
+		return v
+	}
+	r := w.Reading(n, len(b.BIOS) > 0)
+	v = newVerdict(b.Compare(r))
+	v.rev, v.digest, v.times = n.Rev, b.Digest, r.Times
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.verdicts[n.UUID] = v
+	return v
+}
+
+// readAt returns the time of the oldest reading behind a verdict, or of a later one that has confirmed it.
+func (w *Watcher) readAt(n *node.Node, b *baseline.Compiled, v verdict) time.Time {
+	c := confirmationOf(w.store, n.UUID)
+	if c.at.After(v.times.Firmware) && !v.times.Firmware.IsZero() {
+		v.times.Firmware = c.at
+	}
+	if c.at.After(v.times.Settings) && c.settings == b.SettingsKey {
+		v.times.Settings = c.at
+	}
+	return b.ReadAt(v.times)
+}
+
+// NamesOf returns the names of the baselines that select a node.
+func (w *Watcher) NamesOf(n *node.Node) []string { return w.Set().Of(n).Names() }
+
+// DriftOf returns a node's state; "" = no baseline selects it.
+func (w *Watcher) DriftOf(n *node.Node) string {
+	selecting := w.Set().Of(n)
+	if len(selecting) == 0 {
+		return ""
+	}
+	return string(w.judge(n, selecting).state)
+}
+
+// Changes returns what applying a baseline would do to a node.
+func (w *Watcher) Changes(n *node.Node, b *baseline.Compiled) baseline.Changes {
+	return b.ChangesOf(w.Reading(n, false).Components, decodeFindings(w.judge(n, baseline.Set{b}).findings))
+}
+
+// Report compares the nodes that pass a filter with some of the baselines.
+func (w *Watcher) Report(drivers node.Drivers, shown baseline.Set, filter func(*node.Node) bool) baseline.Report {
+	report, all := baseline.Report{Baselines: []baseline.Drift{}}, w.Set()
+	alike := map[string]map[unique.Handle[string]]*baseline.Alike{}
+	for _, b := range shown {
+		alike[b.Name] = map[unique.Handle[string]]*baseline.Alike{}
+	}
+	w.store.Nodes(nil, func(n *node.Node) bool {
+		if !filter(n) {
+			return true
+		}
+		selecting := all.Of(n)
+		if len(selecting) == 0 {
+			report.Uncovered++
+		}
+		for _, b := range selecting {
+			if groups := alike[b.Name]; groups != nil {
+				v := w.judge(n, selecting)
+				if groups[v.findings] == nil {
+					groups[v.findings] = &baseline.Alike{}
+				}
+				groups[v.findings].Add(n, w.readAt(n, b, v))
+			}
+		}
+		return true
+	})
+	for _, b := range shown {
+		tally := baseline.NewTally(b, drivers)
+		for encoded, nodes := range alike[b.Name] {
+			tally.Add(nodes, decodeFindings(encoded))
+		}
+		report.Baselines = append(report.Baselines, tally.Drift())
+	}
+	return report
+}
+
+// Count is the nodes of one baseline.
+type Count struct {
+	Nodes  map[baseline.State]int
+	Oldest time.Time // of the readings that exist
+}
+
+// Count counts the nodes of each baseline, and forgets the verdicts of all other nodes. It ends early, with false, when stop returns true.
+func (w *Watcher) Count(stop func() bool) (counts map[string]*Count, complete bool) {
+	all, selected := w.Set(), map[string]bool{}
+	counts = map[string]*Count{}
+	for _, b := range all {
+		counts[b.Name] = &Count{Nodes: map[baseline.State]int{}}
+	}
+	w.store.Nodes(nil, func(n *node.Node) bool {
+		selecting := all.Of(n)
+		for _, b := range selecting {
+			v, c := w.judge(n, selecting), counts[b.Name]
+			selected[n.UUID] = true
+			c.Nodes[v.state]++
+			if at := w.readAt(n, b, v); c.Oldest.IsZero() || !at.IsZero() && at.Before(c.Oldest) {
+				c.Oldest = at
+			}
+		}
+		return len(all) > 0 && !stop()
+	})
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	maps.DeleteFunc(w.verdicts, func(uuid string, _ verdict) bool { return !selected[uuid] })
+	return counts, !stop()
+}

@@ -1,0 +1,183 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+
+	"ferrite/httpapi/internal/baselinejob"
+	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/wire"
+	"ferrite/inventory"
+	"ferrite/inventory/baseline"
+	"ferrite/inventory/hardware"
+	"ferrite/node"
+	"ferrite/policy"
+	"ferrite/selector"
+)
+
+// Baselines stores baselines and compares nodes with them; drift.Watcher implements it and documents the methods.
+type Baselines interface {
+	selector.Baselines
+	baselinejob.Source
+	Put(ctx context.Context, b *baseline.Baseline, replace bool) error
+	Delete(ctx context.Context, name string) error
+	Reading(n *node.Node, withSettings bool) baseline.Reading
+	Report(drivers node.Drivers, shown baseline.Set, filter func(*node.Node) bool) baseline.Report
+}
+
+// getBaseline is for the system scope alone, because a baseline's selector can name the nodes of any project (A2).
+var getBaseline = policy.Must("baseline:get")
+
+type baselineList struct {
+	Baselines []*baseline.Baseline `json:"baselines"`
+}
+
+func baselineRoutes() []route {
+	one := openapi.For[baseline.Baseline]("Baseline")
+	return []route{{
+		method: get, path: "/x/baselines", rule: getBaseline, handle: withBaselines(listBaselines),
+		doc: openapi.OK("List baselines", openapi.For[baselineList]("Baselines")),
+	}, {
+		method: post, path: "/x/baselines", rule: policy.Must("baseline:create"), handle: withBaselines(addBaseline),
+		doc: openapi.Call("Store a baseline", http.StatusCreated, one, one, "replace"),
+	}, {
+		method: get, path: "/x/baselines/{baseline}", rule: getBaseline, handle: withBaselines(showBaseline),
+		doc: openapi.OK("Show a baseline", one),
+	}, {
+		method: del, path: "/x/baselines/{baseline}", rule: policy.Must("baseline:delete"), handle: withBaselines(deleteBaseline),
+		doc: openapi.NoContent("Delete a baseline", nil),
+	}, {
+		method: get, path: "/x/drift", rule: getBaseline, handle: withBaselines(showDrift), rank: node.RankBulk,
+		doc: openapi.OK("Compare nodes with their baselines", openapi.For[baseline.Report]("DriftReport"), "baseline", "selector"),
+	}, {
+		method: get, path: "/x/nodes/{node}/baseline", rule: getBaseline, handle: withBaselines(withNode(captureBaseline)),
+		doc: openapi.OK("Describe a node as a baseline", openapi.For[baseline.Captured]("CapturedBaseline")),
+	}}
+}
+
+// withBaselines hides a route of a server that has no baselines.
+func withBaselines(handle func(*request) error) func(*request) error {
+	return strict(func(r *request) error {
+		if r.s.cfg.Baselines == nil {
+			return errNoRoute
+		}
+		return handle(r)
+	})
+}
+
+func listBaselines(r *request) error {
+	list := baselineList{Baselines: []*baseline.Baseline{}}
+	for _, b := range r.s.cfg.Baselines.Set() {
+		list.Baselines = append(list.Baselines, b.Baseline)
+	}
+	return r.marshal(http.StatusOK, list)
+}
+
+func showBaseline(r *request) error {
+	b, err := r.s.cfg.Baselines.Set().Get(r.param(0))
+	if err != nil {
+		return err
+	}
+	return r.marshal(http.StatusOK, b.Baseline)
+}
+
+func addBaseline(r *request) error {
+	b := new(baseline.Baseline)
+	given, _ := r.arg("replace")
+	replace, err := wire.ParseBool("replace", cmp.Or(given, "false"))
+	if err := cmp.Or(err, decodeKnown("baseline", r.ctx.PostBody(), b)); err != nil {
+		return err
+	}
+	ctx, cancel := r.waitContext()
+	defer cancel()
+	if err := r.s.cfg.Baselines.Put(ctx, b, replace); err != nil {
+		return err
+	}
+	r.tell("baseline", b.Name, "digest", b.Digest())
+	return r.marshal(http.StatusCreated, b)
+}
+
+func deleteBaseline(r *request) error {
+	ctx, cancel := r.waitContext()
+	defer cancel()
+	if err := r.s.cfg.Baselines.Delete(ctx, r.param(0)); err != nil {
+		return err
+	}
+	r.empty(http.StatusNoContent)
+	return nil
+}
+
+// showDrift is GET /v1/x/drift. It asks no BMC.
+func showDrift(r *request) error {
+	shown := r.s.cfg.Baselines.Set()
+	if name, given := r.arg("baseline"); given {
+		b, err := shown.Get(name)
+		if err != nil {
+			return err
+		}
+		shown = baseline.Set{b}
+	}
+	text, given := r.arg("selector")
+	if !given {
+		text = "*"
+	}
+	_, matches, err := r.parseSelector(text)
+	if err != nil {
+		return err
+	}
+	return r.marshal(http.StatusOK, r.s.cfg.Baselines.Report(r.s.cfg.Hardware.Drivers(), shown, matches))
+}
+
+// captureBaseline is GET /v1/x/nodes/{node}/baseline. It stores nothing.
+func captureBaseline(r *request, n *node.Node) error {
+	return r.marshal(http.StatusOK, baseline.Capture(n, r.s.cfg.Baselines.Reading(n, true)))
+}
+
+// baselineJobBody names the baseline. baselinejob adds its content.
+func baselineJobBody(name string, args map[string]any, _ any) (any, error) {
+	if err := baseline.CheckName(name); err != nil {
+		return nil, invalid("Invalid target: %s.", err)
+	}
+	if _, isText := args["digest"].(string); !isText && args["digest"] != nil {
+		return nil, invalid("Invalid digest: wanted a string, found %s", wire.Shown(args["digest"]))
+	}
+	var withoutRamdisk, mixed bool
+	err := cmp.Or(onlyArgs(args, "digest", "disable_ramdisk", "allow_mixed_models"), boolOption(args, "disable_ramdisk", &withoutRamdisk), boolOption(args, "allow_mixed_models", &mixed))
+	return map[string]any{"baseline": name, "digest": args["digest"], "disable_ramdisk": withoutRamdisk, "allow_mixed_models": mixed}, err
+}
+
+// firmwareWork is what a firmware job does: one update, or what a baseline asks for. hardware.Update documents the methods.
+type firmwareWork interface {
+	Installed(n *node.Node) bool
+	Request(drivers node.Drivers, n *node.Node, target inventory.JobTarget) ([]byte, error)
+	Admit(drivers node.Drivers, targets []inventory.JobTarget, confirmed bool, find func(uuid string) *node.Node) error
+	CheckModels(targets []inventory.JobTarget, find func(uuid string) *node.Node) (warning string, _ error)
+}
+
+// firmwareWorkOf reads the body of a job. The work of any other job than a firmware job is installed nowhere.
+func (s *Server) firmwareWorkOf(spec inventory.JobSpec, body string) firmwareWork {
+	if job := baselinejob.Open(s.cfg.Baselines, spec, body); job != nil {
+		return job
+	}
+	return hardware.UpdateOf(spec, body)
+}
+
+func (s *Server) baselineCreator(who policy.Principal) baselinejob.Creator {
+	return baselinejob.Creator{Source: s.cfg.Baselines, Who: who, Find: s.cfg.Reader.Node}
+}
+
+// bindBaselines lets a selector read the fields baseline and drift, if the caller may.
+func bindBaselines(s *selector.Selector, baselines Baselines, who policy.Principal) (*selector.Selector, error) {
+	switch {
+	case !s.ReadsBaselines() || baselines == nil:
+		return s, nil
+	case !getBaseline.Allows(who, policy.Target{}):
+		return nil, denied(getBaseline, who.String())
+	default:
+		return s.Bind(baselines), nil
+	}
+}

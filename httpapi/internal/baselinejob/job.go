@@ -1,0 +1,144 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package baselinejob
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+
+	"ferrite/internal/hostrange"
+	"ferrite/inventory"
+	"ferrite/inventory/baseline"
+	"ferrite/inventory/hardware"
+	"ferrite/node"
+	"ferrite/policy"
+)
+
+// Source has the baselines, and compares nodes with them.
+type Source interface {
+	Set() baseline.Set
+	Changes(n *node.Node, b *baseline.Compiled) baseline.Changes
+}
+
+// Creator is who asks for a job, and what they see.
+type Creator struct {
+	Source Source // nil = there are no baselines
+	Who    policy.Principal
+	Find   func(uuid string) (*node.Node, bool)
+}
+
+var mayApply = policy.Must("baseline:apply")
+
+// Prepare returns the body and the targets of a new job, and marks its spec. It leaves out the targets that the job would not change.
+// It returns those of any other job as they are.
+func (c Creator) Prepare(spec *inventory.JobSpec, body string, targets []inventory.JobTarget) (string, []inventory.JobTarget, error) {
+	job := baseline.JobIn(*spec, body)
+	switch {
+	case job == nil:
+		return body, targets, nil
+	case c.Source == nil || !mayApply.Allows(c.Who, policy.Target{}):
+		return "", nil, refuse(node.Forbidden, "Applying a baseline needs the role member in the system scope (rule baseline:apply).")
+	}
+	b, concerns, err := c.content(job)
+	if err != nil {
+		return "", nil, err
+	}
+	find := func(uuid string) *node.Node { n, _ := c.Find(uuid); return n }
+	var changed []inventory.JobTarget
+	for _, t := range targets {
+		if n := find(t.UUID); n == nil {
+			changed = append(changed, t) // the job's admission names it
+		} else if concerns(n) {
+			changes := c.Source.Changes(n, b).Within(t)
+			if t.Changes = changes.Mask(); !changes.None() {
+				changed = append(changed, t)
+			}
+		}
+	}
+	if len(changed) == 0 {
+		return "", nil, refuse(node.Conflict, `No job was started: the baseline %s has nothing to change on these nodes. See "ferrite baseline diff %[1]s".`, job.Name)
+	}
+	changed, first := baseline.Order(changed, find)
+	spec.SetBaseline(job.Name, first)
+	job.Content = b.Baseline
+	pinned, err := json.Marshal(job)
+	return string(pinned), changed, err
+}
+
+// content returns the baseline of a job, and which nodes it is for. A retry keeps those of the first job.
+func (c Creator) content(job *baseline.Job) (_ *baseline.Compiled, concerns func(*node.Node) bool, _ error) {
+	if job.Content != nil {
+		return baseline.Compile(job.Content), func(*node.Node) bool { return true }, nil
+	}
+	all := c.Source.Set()
+	b, err := all.Get(job.Name)
+	if err == nil && job.Digest != "" && job.Digest != b.Digest {
+		err = refuse(node.Conflict, "No job was started: the baseline %s has been replaced meanwhile. Check it, and apply it again.", job.Name)
+	}
+	return b, func(n *node.Node) bool { selecting := all.Of(n); return len(selecting) == 1 && selecting[0] == b }, err
+}
+
+// Remarks says for a plan with which machines a prepared job begins.
+func Remarks(targets []inventory.JobTarget) []string {
+	var names []string
+	for _, t := range targets {
+		if t.First {
+			names = append(names, cmp.Or(t.Name, t.UUID))
+		}
+	}
+	if len(names) == 0 || len(names) == len(targets) {
+		return nil
+	}
+	return []string{"The job begins with " + hostrange.Shorten(hostrange.Fold(names), 300) + ", and starts no other node unless that succeeds."}
+}
+
+// Job is a prepared job.
+type Job struct {
+	source  Source
+	content *baseline.Compiled
+	options hardware.Update // without a component
+}
+
+// Open reads the body of a job; nil = it applies no baseline.
+func Open(source Source, spec inventory.JobSpec, body string) *Job {
+	job := baseline.JobIn(spec, body)
+	if job == nil || job.Content == nil {
+		return nil
+	}
+	return &Job{source, baseline.Compile(job.Content), hardware.Update{"disable_ramdisk": job.DisableRamdisk, "allow_mixed_models": job.MixedModels}}
+}
+
+// Installed reports whether a node is equal to the job's baseline.
+func (j *Job) Installed(n *node.Node) bool { return j.source.Changes(n, j.content).Equal }
+
+// Request returns the body of the provision request for one node. The caller must commit it on this version of the node.
+func (j *Job) Request(drivers node.Drivers, n *node.Node, target inventory.JobTarget) ([]byte, error) {
+	changes := j.source.Changes(n, j.content).Within(target)
+	if changes.None() {
+		return nil, refuse(node.Conflict, "Left out: what the job was to change is no longer known to differ. Apply the baseline again for the other nodes.")
+	}
+	return j.options.RequestSteps(drivers, n, target, changes.Steps())
+}
+
+// Admit is that of a single update.
+func (j *Job) Admit(drivers node.Drivers, targets []inventory.JobTarget, confirmed bool, find func(uuid string) *node.Node) error {
+	return j.options.Admit(drivers, targets, confirmed, find)
+}
+
+// CheckModels judges each image on the targets that get it, and returns the first warning.
+func (j *Job) CheckModels(targets []inventory.JobTarget, find func(uuid string) *node.Node) (warning string, _ error) {
+	for _, image := range j.content.Images(targets) {
+		found, err := hardware.Update(node.With(j.options, "component", any(image.Component))).CheckModels(image.Targets, find)
+		if err != nil {
+			return "", err
+		}
+		warning = cmp.Or(warning, found)
+	}
+	return warning, nil
+}
+
+func refuse(kind node.Kind, format string, args ...any) error {
+	return &node.Error{Op: "baseline", Kind: kind, Text: fmt.Sprintf(format, args...)}
+}

@@ -1,0 +1,52 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package inventory
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/selector"
+)
+
+func TestTheFirstTargetsOfABaselineJobHaveWavesOfTheirOwn(t *testing.T) { // J8
+	waves := func(size int) (all []int) {
+		j := &Job{State: JobRunning, Total: 9, Spec: JobSpec{Concurrency: 64, WaveSize: size, MaxFailures: -1}}
+		j.Spec.SetBaseline("a", 3)
+		for n := j.Startable(); n > 0; n = j.Startable() {
+			all, j.Started, j.Running = append(all, n), j.Started+n, []int{j.Started}
+			require.Zero(t, j.Startable())
+			j.Succeeded, j.Running = j.Started, nil
+		}
+		last, _, _ := j.WaveOf(j.Total - 1)
+		assert.Len(t, all, last)
+		return all
+	}
+	assert.Equal(t, []int{3, 6}, waves(0))
+	assert.Equal(t, []int{2, 1, 2, 2, 2}, waves(2))
+	assert.Equal(t, []int{3, 5, 1}, waves(5))
+
+	j := &Job{State: JobRunning, Total: 9, Started: 3, Succeeded: 2, Failed: 1, Spec: JobSpec{Concurrency: 64, MaxFailures: 5}}
+	j.Spec.SetBaseline("a", 3)
+	assert.Zero(t, j.Startable(), "max_failures does not cover the first targets")
+	j.Started, j.Succeeded = 4, 3
+	assert.Equal(t, 5, j.Startable())
+}
+
+func TestAnOlderRunnerCannotParseTheSelectorOfABaselineJob(t *testing.T) { // J8
+	var s JobSpec
+	s.SetSelector("r1* power=on", "power=on")
+	s.SetBaseline("a", 2)
+	s.Selector += countedTerm
+	s.SetBaseline("a", 1) // a retry
+	name, first := s.Baseline()
+	assert.Equal(t, []any{"a", 1, "r1* power=on", "power=on", true}, []any{name, first, s.ShownSelector(), s.FieldTerms(), s.Counted()})
+
+	_, olderTerms, _ := strings.Cut(strings.TrimSuffix(s.Selector, countedTerm), "\n")
+	_, err := selector.Parse("* " + olderTerms)
+	require.ErrorContains(t, err, "unknown field")
+}
