@@ -18,6 +18,7 @@ import { may } from "../state/session";
 import { openDialog } from "../ui/Dialog";
 import { useAPI } from "../ui/hooks";
 import { Mark } from "../ui/Mark";
+import { Baselines } from "./Baselines";
 
 /** The number of groups that are shown at first. */
 const LIMIT = 100;
@@ -78,7 +79,7 @@ function Version({ group, version }: { group: FirmwareGroup; version: FirmwareVe
 
 /** The fleet's firmware versions by model, with the odd ones first. */
 export function FirmwarePage() {
-  const running = jobs.value.filter((job) => job.verb === "firmware" && isRunning(job));
+  const running = jobs.value.filter((job) => ["firmware", "baseline"].includes(job.verb) && isRunning(job));
   const { data, error } = useAPI<FirmwareReport>("x/firmware", Math.max(5000, roster.value.length), running.length);
   const [limit, setLimit] = useState(LIMIT);
   const groups = data?.groups ?? [];
@@ -90,6 +91,7 @@ export function FirmwarePage() {
           {error}
         </p>
       )}
+      <Baselines version={running.length} />
       <p class="muted">
         Versions that differ from the most common one of their model come first.{" "}
         {mayUpdate() && "Ferrite can update Redfish nodes that are available, manageable or active, and not in maintenance."}

@@ -38,7 +38,7 @@ function RetryForm({ job, nodes }: { job: Job; nodes: number }) {
   return (
     <Form submit="Retry" onCancel={closeDialog} onSubmit={send}>
       <p>A new job repeats the request for the failed and skipped nodes.</p>
-      {job.verb === "firmware" && (
+      {["firmware", "baseline"].includes(job.verb) && (
         <label class="inline error">
           <input type="checkbox" name="confirm_active" />
           Include active nodes. Any update but the BMC's reboots the running system, and cuts its power if it does not shut down in time.

@@ -209,6 +209,7 @@ export function diskCaveat(action: Action, rows: Row[]): string {
 /** Names a job's request as the menus do. */
 export function requestLabel(verb: string, target?: string): string {
   if (verb === "patch") return "Update";
+  if (verb === "baseline") return `Apply baseline ${target}`;
   return MENUS.flatMap((menu) => menu.actions).find((action) => action.verb === verb && action.target === target)?.label ?? target ?? verb;
 }
 
