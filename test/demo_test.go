@@ -27,10 +27,15 @@ func TestDemoShowsHardwareAndInstallsAnyMachine(t *testing.T) {
 	ask := func(line, want string) string {
 		return must(t, want, strings.Fields("node "+strings.ReplaceAll(line, "'", "")+" --api "+suggested[0][2])...)
 	}
+	baseline := func(line, want string) { must(t, want, strings.Fields("baseline "+line+" --api "+suggested[0][2])...) }
+	baseline("diff", "2 different")
+	baseline("apply c100 --dry-run", "would be accepted: r01n[19-20]")
+	baseline("capture mine r01n16", `version: "2.10.1"`)
 	for i, m := range suggested {
 		ask(m[1], wanted[i])
 	}
 	require.NotContains(t, ask("firmware", "2.10.1"), "2.9.4")
+	baseline("diff --refresh --exit-code", "5 equal")
 	ask("events r01n01", "Power Supply input lost")
 	ask("provision manage r01n02 --wait", "manageable")
 	ask("provision inspect r01n02,r01n19 --wait", "manageable: r01n[02,19]")

@@ -51,6 +51,9 @@ func (d *demo) enroll(ctx context.Context) error {
 	if err := d.addImage(ctx, api); err != nil {
 		return fmt.Errorf("adding the image: %w", err)
 	}
+	if err := d.addBaselines(ctx, api); err != nil {
+		return fmt.Errorf("adding the baselines: %w", err)
+	}
 
 	count, finish := d.progress(int64(d.o.bmcs))
 	var installs sync.WaitGroup

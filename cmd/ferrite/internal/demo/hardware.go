@@ -16,6 +16,20 @@ const (
 	biosFile = "bios-" + newBIOS + ".bin"
 )
 
+// These are the other versions of the baselines. The site serves the images of the new ones.
+const (
+	gpuBIOS = "1.6.0"
+	newBMC  = "7.10"
+	bmcFile = "bmc-" + newBMC + ".bin"
+	oldGPU  = "96.00.89.00.01"
+	newGPU  = "96.00.99.00.01"
+	gpuFile = "gpu-" + newGPU + ".bin"
+)
+
+// gpuDrift is the last machine of the first rack of GPU servers. It and the one before it have old GPU firmware, and it has a BIOS setting
+// that somebody has changed.
+const gpuDrift = 5*rackSize - 1
+
 // The machines from staleFrom up to staleTo have the old BIOS. They speak Redfish, so they can be updated.
 const staleFrom, staleTo = rackSize - 2, rackSize
 
@@ -23,16 +37,20 @@ const staleFrom, staleTo = rackSize - 2, rackSize
 func demoHardware(i int) sim.Hardware {
 	rack, unit := i/rackSize+1, i%rackSize+1
 	h := sim.Hardware{
-		Vendor: "Acme", Model: "C100", Serial: fmt.Sprintf("AC%06d", i+1), CPUs: 64, MemoryMB: 256 << 10, BIOS: newBIOS, BMC: "7.10",
+		Vendor: "Acme", Model: "C100", Serial: fmt.Sprintf("AC%06d", i+1), CPUs: 64, MemoryMB: 256 << 10, BIOS: newBIOS, BMC: newBMC,
 		Switch: fmt.Sprintf("leaf%02d", rack), SwitchPort: fmt.Sprint("Ethernet", unit),
 	}
 	if rack%5 == 0 {
-		h.Model, h.CPUs, h.MemoryMB, h.GPUs, h.BIOS = "G400", 128, 1024<<10, 4, "1.6.0"
+		h.BIOS, h.GPUFirmware = gpuBIOS, newGPU
+		h = h.AsGPUServer()
+	}
+	if i == gpuDrift-1 || i == gpuDrift {
+		h.GPUFirmware = oldGPU
 	}
 	if i >= staleFrom && i < staleTo {
 		h.BIOS = oldBIOS
 	}
-	if i%47 == 2 {
+	if i%47 == 2 || i == gpuDrift {
 		h.BMC = "7.02"
 	}
 	return h

@@ -20,6 +20,9 @@ func byRedfish(i int) bool { return i < 4000 && i%rackSize >= rackSize-len(redfi
 
 func (d *demo) startRedfish(ctx context.Context) (err error) {
 	if d.redfish, err = redfish.New(redfish.Config{Listen: ":0"}, d.fleet); err == nil {
+		if gpuDrift < d.fleet.Len() {
+			d.redfish.BMC(gpuDrift).SetBIOS("ProcVirtualization", "Disabled")
+		}
 		d.simEnded.Go(func() { d.failed <- d.redfish.Run(ctx) })
 	}
 	return err

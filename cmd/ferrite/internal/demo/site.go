@@ -46,9 +46,8 @@ func (d *demo) startSite() error {
 		return fmt.Errorf("the web server with images: %w", err)
 	}
 	mux := http.NewServeMux()
-	for name, size := range map[string]int{demoImage: 1 << 20, "agent.kernel": 4 << 10, "agent.ramdisk": 4 << 10, biosFile: 4 << 10} {
-		data := make([]byte, size)
-		_, _ = rand.NewChaCha8(sha256.Sum256([]byte(name))).Read(data) // the same bytes each time; never fails
+	for name, size := range map[string]int{demoImage: 1 << 20, "agent.kernel": 4 << 10, "agent.ramdisk": 4 << 10, biosFile: firmwareSize, bmcFile: firmwareSize, gpuFile: firmwareSize} {
+		data := filler(name, size)
 		if name == demoImage {
 			data = diskimage.Sample(data)
 		}
@@ -70,6 +69,15 @@ func (d *demo) startSite() error {
 	d.site = &demoSite{url: "http://" + ln.Addr().String(), server: &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second}}
 	go func() { _ = d.site.server.Serve(ln) }() // ends with the demo
 	return nil
+}
+
+const firmwareSize = 4 << 10
+
+// filler returns the content of one of the site's files, which is the same each time.
+func filler(name string, size int) []byte {
+	data := make([]byte, size)
+	_, _ = rand.NewChaCha8(sha256.Sum256([]byte(name))).Read(data) // never fails
+	return data
 }
 
 // anyConductor sends a request to a live conductor, and retries on another if that one dies.

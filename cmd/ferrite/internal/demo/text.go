@@ -60,7 +60,7 @@ func (d *demo) introduce(took time.Duration) {
 	}
 	d.say("")
 	d.say("Try, in another terminal:")
-	for _, t := range slices.Concat(d.installs(), d.hardware(), d.tries(), d.consoles()) {
+	for _, t := range slices.Concat(d.installs(), d.hardware(), d.baselines(), d.tries(), d.consoles()) {
 		d.say("  %s", d.colour.Paint(ui.Dim, "# "+t.why))
 		d.say("  %s", t.command)
 	}
