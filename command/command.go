@@ -140,8 +140,8 @@ const withNetworkSteps = " with network steps"
 // withReturn follows the name of a cleaning of an available node, which an older conductor would refuse for the node's state.
 const withReturn = " with a return"
 
-// withVersion follows the name of a firmware update with a wanted version, for which an older conductor would put the node into maintenance.
-const withVersion = " with a firmware version"
+// withNewerUpdate follows the name of a firmware update whose options or component would make an older conductor fail the flow.
+const withNewerUpdate = " with newer firmware options"
 
 // EncodeRequest encodes a request.
 func EncodeRequest(r Request) ([]byte, error) {
@@ -175,8 +175,8 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if m, ok := r.Msg.(node.SetProvision); ok && m.Returns {
 		name += withReturn
 	}
-	if m, ok := r.Msg.(node.SetProvision); ok && m.WantsFirmwareVersion() {
-		name += withVersion
+	if m, ok := r.Msg.(node.SetProvision); ok && m.NeedsNewerUpdate() {
+		name += withNewerUpdate
 	}
 	if r.Meta.If.UUID != "" {
 		name += conditional
@@ -194,7 +194,7 @@ func DecodeRequest(b []byte) (Request, error) {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
 	name := strings.TrimPrefix(w.Name, jobPrefix)
-	for _, suffix := range []string{conditional, withVersion, withReturn, withNetworkSteps, withInstaller, withProtection, withFailedCleaning, withFailure, withImages} {
+	for _, suffix := range []string{conditional, withNewerUpdate, withReturn, withNetworkSteps, withInstaller, withProtection, withFailedCleaning, withFailure, withImages} {
 		name = strings.TrimSuffix(name, suffix)
 	}
 	t, ok := messages[name]

@@ -152,8 +152,8 @@ func ownerError(owner string, q command.Request, refusal *node.Error) error {
 	switch m, _ := q.Msg.(node.SetProvision); {
 	case m.Returns:
 		request = "jobs for available nodes"
-	case m.WantsFirmwareVersion():
-		request = "a wanted firmware version"
+	case m.NeedsNewerUpdate():
+		request = "the version, source, targets, parameters or component of this firmware update"
 	case q.Meta.If.UUID != "":
 		request += " with If-Match"
 	}

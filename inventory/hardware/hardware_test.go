@@ -109,6 +109,7 @@ func TestBadUpdatesAreRefused(t *testing.T) {
 	for key, value := range map[string]any{"component": "nic", "url": "a.bin", "checksum": "", "source": []any{}, "wait": 1.5, "disable_ramdisk": "no", "version": "latest", mixedModels: "yes"} {
 		require.ErrorContains(t, Update(node.With(good, key, value)).Check(), key)
 	}
+	require.NoError(t, Update{"component": "psu.slot.1", "url": "http://h/a.bin", "source": "upload"}.Check())
 	byBMC := Update{"component": "bios", "url": "ftp://images.example/a.bin"}
 	require.NoError(t, byBMC.Check())
 	assert.ErrorContains(t, Update(node.With(byBMC, "source", "local")).Check(), "cannot download")

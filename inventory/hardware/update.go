@@ -21,7 +21,7 @@ import (
 )
 
 // UpdateArgs are the arguments of a firmware job. All but jobArgs go to the step firmware.update.
-var UpdateArgs = []string{"component", "url", "checksum", "source", "wait", "version", "disable_ramdisk", mixedModels}
+var UpdateArgs = []string{"component", "url", "checksum", "source", "wait", "version", "targets", "parameters", "disable_ramdisk", mixedModels}
 
 var jobArgs = []string{"disable_ramdisk", mixedModels}
 
@@ -38,24 +38,25 @@ func UpdateOf(spec inventory.JobSpec, body string) (u Update) {
 
 var checksumForm = regexp.MustCompile(`^(?i)([0-9a-f]{32}|[0-9a-f]{40}|[0-9a-f]{64}|[0-9a-f]{128})$`)
 
-// Check refuses what a driver would only refuse in the flow, where a failure puts the node into maintenance.
+// Check refuses a job that no node could run. The plan of each request judges targets and parameters, which only the driver knows.
 func (u Update) Check() error {
 	component, _ := u["component"].(string)
 	address, _ := u["url"].(string)
 	checksum, _ := u["checksum"].(string)
 	wait, isNumber := u["wait"].(float64)
 	_, isBool := u["disable_ramdisk"].(bool)
+	copied := u["source"] == "local" || u["source"] == "upload"
 	switch image, err := url.Parse(address); {
-	case !node.IsComponent(component):
-		return fmt.Errorf("the component is %.80q: wanted bios, bmc or nic:ID", component)
+	case !node.IsComponent(component) && !node.IsInventoryName(component):
+		return fmt.Errorf(`the component is %.80q: wanted bios, bmc, nic:ID or a name that "ferrite node firmware" lists`, component)
 	case err != nil || (image.Scheme == "" || image.Host == "") && !strings.HasPrefix(address, "file:///"):
 		return errors.New("wanted a url like http://host/image.bin or file:///folder/image.bin")
-	case image.Scheme == "swift" || (checksum != "" || u["source"] == "local") && !slices.Contains([]string{"http", "https", "file"}, image.Scheme):
+	case image.Scheme == "swift" || (checksum != "" || copied) && !slices.Contains([]string{"http", "https", "file"}, image.Scheme):
 		return fmt.Errorf("the conductor cannot download a %.20q url: wanted http, https or file", image.Scheme)
 	case u["checksum"] != nil && !checksumForm.MatchString(checksum):
 		return errors.New("wanted the hexadecimal digits of an MD5, SHA-1, SHA-256 or SHA-512 as the checksum")
-	case u["source"] != nil && u["source"] != "http" && u["source"] != "local":
-		return errors.New("wanted http or local as the source")
+	case u["source"] != nil && u["source"] != "http" && !copied:
+		return errors.New("wanted http, local or upload as the source")
 	case u["wait"] != nil && (!isNumber || wait < 0 || wait > 3600 || wait != math.Trunc(wait)):
 		return errors.New("wanted 0 to 3600 seconds for wait")
 	case u["disable_ramdisk"] != nil && !isBool:

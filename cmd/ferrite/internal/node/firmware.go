@@ -5,6 +5,7 @@ package node
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -144,6 +145,8 @@ func shortRange(nodes string) string {
 func newFirmwareUpdate(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a, Timeout: 2 * time.Hour, Steps: &batch.Steps{}}
 	var withoutRamdisk, mixedModels bool
+	var targets []string
+	var parameters string
 	c := &cobra.Command{
 		Use: "update TARGETS...", Short: "Flash a firmware image in waves, and stop at the first failure",
 		Long: `Flash one firmware image on Redfish nodes. Machines reboot, unless the component is the BMC of an active node. No disk is erased.
@@ -161,6 +164,16 @@ The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more node
 					update[name] = f.Value.String()
 				}
 			}
+			if c.Flags().Changed("redfish-targets") {
+				update["targets"] = append([]string{}, targets...)
+			}
+			if parameters != "" {
+				var object map[string]any
+				if json.Unmarshal([]byte(parameters), &object) != nil {
+					return cmdutil.Usagef(`--parameters is %.80q: wanted a JSON object like {"ForceUpdate":true}`, parameters)
+				}
+				update["parameters"] = object
+			}
 			if mixedModels {
 				update["allow_mixed_models"] = true
 			}
@@ -174,12 +187,14 @@ The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more node
 		}),
 	}
 	f := c.Flags()
-	f.String("component", "", "bios, bmc or nic:ID")
+	f.String("component", "", `bios, bmc, nic:ID or another name that "ferrite node firmware" lists`)
 	f.String("url", "", "address of the firmware image")
 	f.String("version", "", "version that the image holds: nodes that have it are skipped, and the others must report it afterwards")
 	f.BoolVar(&mixedModels, "allow-mixed-models", false, "the image suits all these nodes, although their vendors, models or boards differ")
 	f.String("checksum", "", "hexadecimal checksum of the image, which is verified before the flash")
-	f.String("source", "", "http: the BMC fetches the URL; local: it fetches a copy from the conductor")
+	f.String("source", "", "http: the BMC fetches the URL; local: it fetches a copy from the conductor; upload: the conductor sends it, as it does anyway where the BMC needs that")
+	f.StringSliceVar(&targets, "redfish-targets", nil, `Redfish paths to apply the image to, in place of the component's; "" lets the BMC choose`)
+	f.StringVar(&parameters, "parameters", "", `JSON object that is added to the BMC's request, like {"ForceUpdate":true}`)
 	f.BoolVar(&withoutRamdisk, "disable-ramdisk", false, "do not boot the agent on available and manageable nodes; some devices take firmware only while a system runs")
 	m.BindUpdate(c)
 	return c
