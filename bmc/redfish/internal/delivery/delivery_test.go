@@ -56,9 +56,10 @@ func TestChoose(t *testing.T) {
 		"no targets":                {service: form, entry: "/e", options: `"targets":[]`, want: `/form {}`},
 		"a part of its own":         {service: both, options: `"parameters":{"OemParameters":{}}`, want: `/form {"OemParameters":{}}`},
 
-		"bmcweb's BMC":   {service: form, component: "bmc", want: `/form {"@Redfish.OperationApplyTime":"Immediate","Targets":["/manager"]}`},
-		"no such time":   {service: form + `,"MultipartHttpPushUri@Redfish.OperationApplyTimeSupport":{"SupportedValues":["OnReset"]}`, component: "bmc", want: `/form {"Targets"`},
-		"a GB200's BIOS": {service: form, vendor: "nvidia gb200", want: `/form {"Targets":["/redfish/v1/Chassis/HGX_Chassis_0"]}`},
+		"bmcweb's BMC":           {service: form, component: "bmc", want: `/form {"@Redfish.OperationApplyTime":"Immediate","Targets":["/manager"]}`},
+		"no such time":           {service: form + `,"MultipartHttpPushUri@Redfish.OperationApplyTimeSupport":{"SupportedValues":["OnReset"]}`, component: "bmc", want: `/form {"Targets"`},
+		"a Dell does not reboot": {service: form, vendor: "dell", entry: "/e", want: `/form {"@Redfish.OperationApplyTime":"OnReset","Targets":[]}`},
+		"a GB200's BIOS":         {service: form, vendor: "nvidia gb200", want: `/form {"Targets":["/redfish/v1/Chassis/HGX_Chassis_0"]}`},
 		"Supermicro's options, changed": {
 			service: form, vendor: "supermicro", options: `"parameters":{"Oem":{"Supermicro":{"BIOS":{"PreserveME":null,"BackupBIOS":true}}}}`,
 			want: `"Oem":{"Supermicro":{"BIOS":{"BackupBIOS":true,"PreserveNVRAM":true,"PreserveSMBIOS":true}}},"Targets":["/system/Bios"]}`,

@@ -27,6 +27,11 @@ type habit struct {
 
 func at(time string) map[string]any { return map[string]any{applyTime: time} }
 
+// anywhereAt also has the empty list of targets that these vendors' BMCs are known to take.
+func anywhereAt(time string) map[string]any {
+	return map[string]any{applyTime: time, "Targets": []string{}}
+}
+
 // supermicro returns options without which these BMCs return to their factory settings.
 func supermicro(part string, options map[string]any) map[string]any {
 	return map[string]any{applyTime: "Immediate", "Oem": map[string]any{"Supermicro": map[string]any{part: options}}}
@@ -41,10 +46,10 @@ var habits = []habit{
 		"PreserveCfg": true, "PreserveSdr": true, "PreserveSsl": true,
 	})},
 	{words: "supermicro", targets: ownEntry, parameters: at("Immediate")},
-	{words: "dell", component: "bmc", parameters: at("Immediate"), ownPush: true},
-	{words: "dell", parameters: at("OnReset"), ownPush: true}, // Immediate would reboot the machine
+	{words: "dell", component: "bmc", parameters: anywhereAt("Immediate"), ownPush: true},
+	{words: "dell", parameters: anywhereAt("OnReset"), ownPush: true}, // Immediate would reboot the machine
 	{words: "hpe hp", ownPush: true},
-	{words: "lenovo", parameters: at("Immediate")},
+	{words: "lenovo", parameters: anywhereAt("Immediate")},
 	{words: "gb200 gb300", component: "bios", targets: "/redfish/v1/Chassis/HGX_Chassis_0"},
 	{words: "ami", targets: ownEntry},
 	{component: "bmc", targets: ownEntry + " " + ownManager, parameters: at("Immediate")}, // bmcweb's default waits for a reset that nothing asks for
