@@ -110,7 +110,8 @@ func (s sender) request(name string, image firmwareImage, component string) (r d
 		want.URL = ""
 	}
 	r, err = delivery.Choose(b, want)
-	if listed := node.IsInventoryName(component); err == nil && (listed || r.Way == node.MultipartPush && component != "") {
+	needsEntry := node.IsInventoryName(component) || r.Way == node.MultipartPush && component != "" // finding it may take many requests
+	if err == nil && needsEntry {
 		if want.Entry, err = s.entry(want); err != nil {
 			return r, s.refuse("%s %v", name, err)
 		}
