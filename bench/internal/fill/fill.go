@@ -37,7 +37,7 @@ type Order struct {
 // Nodes carries out an order.
 func Nodes(ctx context.Context, c *conductor.Conductor, o Order) error {
 	api := client.New(c.APIURL(), client.WithConnections(atOnce), client.WithVersion("1.89"), client.WithRetry(30, time.Second))
-	f := filler{Order: o, store: c.Store(), api: api}
+	f := filler{Order: o, store: c.Store(), api: api, conductor: c}
 	defer f.api.Close()
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(atOnce)
@@ -54,8 +54,9 @@ func Nodes(ctx context.Context, c *conductor.Conductor, o Order) error {
 
 type filler struct {
 	Order
-	store persistence.Store
-	api   *client.Client
+	store     persistence.Store
+	api       *client.Client
+	conductor *conductor.Conductor
 }
 
 func (f filler) fill(ctx context.Context, name string, machine int) error {
@@ -68,6 +69,11 @@ func (f filler) fill(ctx context.Context, name string, machine int) error {
 	if _, err := f.store.Commit(ctx, f.hardware(key.ID, machine)); err != nil {
 		return err
 	}
+	if f.Drive > 0 {
+		if err := f.firmware(ctx, key.ID, machine); err != nil {
+			return err
+		}
+	}
 	switch {
 	case f.Deploy:
 		return f.deploy(ctx, key.ID, machine)
@@ -78,7 +84,7 @@ func (f filler) fill(ctx context.Context, name string, machine int) error {
 	return nil
 }
 
-// hardware creates a node's ports and, unless it is bare, its inventory, BIOS settings and firmware.
+// hardware creates a node's ports and, unless it is bare, its inventory and BIOS settings.
 func (f filler) hardware(id string, machine int) (tx persistence.Tx) {
 	now := time.Now().UTC()
 	create := func(id string, value any) {
@@ -98,13 +104,23 @@ func (f filler) hardware(id string, machine int) (tx persistence.Tx) {
 		h.Inventory, h.PluginData = machines.Inventory(machine)
 		create(id, h)
 		create(id, (*inventory.BIOS)(nil).Learnt(id, machines.BIOS(machine), now))
-		firmware := &inventory.Firmware{UUID: id, CreatedAt: now} // the node's owner derives its summary when the node is next used
-		plate, components := machines.Firmware(machine)
-		firmware.SetNameplate(plate, now)
-		firmware.SetInventory(components, now)
-		create(id, firmware)
 	}
 	return tx
+}
+
+// firmware has the node's actor store a reading of its BMC, so that the node has its summary before anything is measured.
+func (f filler) firmware(ctx context.Context, id string, machine int) error {
+	plate, components := machines.Firmware(machine)
+	for {
+		n, found := f.store.Node(id)
+		if !found {
+			return errors.New("it was deleted")
+		}
+		_, err := f.conductor.Fleet().Do(ctx, id, node.Meta{}, node.RecordHardware{Base: n.Outer, Learned: &node.Learned{Nameplate: &plate, Inventory: &components}})
+		if refused, ok := errors.AsType[*node.Error](err); !ok || refused.Kind != node.Conflict || !ctxtime.Sleep(ctx, 5*time.Millisecond) {
+			return err
+		}
+	}
 }
 
 // deploy gives a node an instance, as Nova does, and waits until it is active. The deploy interface is fake, so the image is never fetched.

@@ -48,6 +48,8 @@ func TestTheAPIShowsWhatANodeWasFilledWith(t *testing.T) {
 		require.NoError(t, api.Do(t.Context(), http.MethodGet, "/v1/nodes/"+x.name+"/bios", nil, &bios))
 		inspected := api.Do(t.Context(), http.MethodGet, "/v1/nodes/"+x.name+"/inventory", nil, nil) == nil
 		heavy := x.order.Drive > 0
+		stored, _ := c.Store().Node(n.UUID)
+		require.Equal(t, heavy, stored.Summary().Complete(), "it has its components in memory")
 		require.Equal(t, []bool{heavy, heavy, heavy}, []bool{n.InstanceInfo["configdrive"] != nil, len(bios.BIOS) == 400, inspected}, x.name)
 	}
 	require.ErrorContains(t, fill.Nodes(t.Context(), c, fill.Order{Names: []string{"missing"}}), "node missing: there is no such node")
