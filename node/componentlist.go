@@ -5,21 +5,28 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"iter"
+	"slices"
 	"strings"
 	"unique"
 )
 
 // ComponentList is a firmware inventory without labels and URIs, packed because every node keeps it in memory and in each write of its
-// record. It is immutable and comparable. Machines of one make share their names, and those with the same versions share these too.
+// record. It is immutable. All its texts are shared: the names by machines of one make, and each run by all machines that have it.
 type ComponentList struct {
-	// Both texts have a line for each component. A line of states is a digit of flags, the version, and a tab before a pending version.
-	// An empty one repeats the line before, because neighbours are often parts of one kind.
-	names, states unique.Handle[string]
+	names unique.Handle[string] // a line for each component
+	runs  []unique.Handle[sameState]
 }
 
-// Flags of a line of states, and the characters that stand for zero in the packed forms.
+// sameState is a run of neighbours in the list that are in the same state, as parts of one kind often are.
+type sameState struct {
+	state  string // a digit of flags, the version, and a tab before a pending version
+	length int
+}
+
+// Flags of a state, and the characters that stand for zero in the packed forms.
 const (
 	flagReadOnly = 1
 	flagStale    = 2
@@ -43,7 +50,18 @@ func PackComponents(all []Component) ComponentList {
 		states.WriteByte('\n')
 		names.WriteString(c.Name + "\n")
 	}
-	return ComponentList{unique.Make(names.String()), unique.Make(states.String())}
+	return ComponentList{unique.Make(names.String()), runsOf(states.String())}
+}
+
+// runsOf reads a line for each component: its state, or nothing if that is the one before.
+func runsOf(lines string) []unique.Handle[sameState] {
+	var runs []unique.Handle[sameState]
+	for lines != "" {
+		state, rest, _ := strings.Cut(lines, "\n")
+		lines = strings.TrimLeft(rest, "\n")
+		runs = append(runs, unique.Make(sameState{cmp.Or(state, string(noFlags)), 1 + len(rest) - len(lines)}))
+	}
+	return slices.Clone(runs) // without spare room
 }
 
 func (c Component) state() string {
@@ -58,7 +76,7 @@ func (c Component) state() string {
 }
 
 // IsZero reports whether the list is empty.
-func (l ComponentList) IsZero() bool { return l == ComponentList{} }
+func (l ComponentList) IsZero() bool { return len(l.runs) == 0 }
 
 // All yields the components by name.
 func (l ComponentList) All() iter.Seq[Component] {
@@ -66,17 +84,16 @@ func (l ComponentList) All() iter.Seq[Component] {
 		if l.IsZero() {
 			return
 		}
-		var c Component
-		for names, states := l.names.Value(), l.states.Value(); names != ""; {
-			var state string
-			c.Name, names, _ = strings.Cut(names, "\n")
-			if state, states, _ = strings.Cut(states, "\n"); state != "" {
-				flags := state[0] - noFlags
-				c.ReadOnly, c.Stale = flags&flagReadOnly != 0, flags&flagStale != 0
-				c.Version, c.Pending, _ = strings.Cut(state[1:], "\t")
-			}
-			if !yield(c) {
-				return
+		names := l.names.Value()
+		for _, shared := range l.runs {
+			r := shared.Value()
+			flags := r.state[0] - noFlags
+			c := Component{ReadOnly: flags&flagReadOnly != 0, Stale: flags&flagStale != 0}
+			c.Version, c.Pending, _ = strings.Cut(r.state[1:], "\t")
+			for range r.length {
+				if c.Name, names, _ = strings.Cut(names, "\n"); !yield(c) {
+					return
+				}
 			}
 		}
 	}
@@ -95,7 +112,7 @@ func (l ComponentList) Find(name string) (Component, bool) {
 	return Component{}, false
 }
 
-// MarshalText returns the stored form: a word for each name, a tab, and the lines of states. A word is a character that counts the bytes
+// MarshalText returns the stored form: a word for each name, a tab, and the lines of runsOf. A word is a character that counts the bytes
 // that the name shares with the one before, and the rest of the name.
 func (l ComponentList) MarshalText() (text []byte, _ error) {
 	if l.IsZero() {
@@ -109,7 +126,12 @@ func (l ComponentList) MarshalText() (text []byte, _ error) {
 		}
 		text, previous = append(append(append(text, nothingSame+byte(same)), c.Name[same:]...), ' '), c.Name
 	}
-	return append(append(text, '\t'), l.states.Value()...), nil
+	text = append(text, '\t')
+	for _, shared := range l.runs {
+		r := shared.Value()
+		text = append(append(text, r.state...), strings.Repeat("\n", r.length)...)
+	}
+	return text, nil
 }
 
 // UnmarshalText is the inverse of MarshalText.
@@ -124,7 +146,7 @@ func (l *ComponentList) UnmarshalText(text []byte) error {
 		names, last = append(append(append(names, names[last:last+same]...), word[1:]...), '\n'), next
 	}
 	if *l = (ComponentList{}); len(names) > 0 {
-		*l = ComponentList{unique.Make(string(names)), unique.Make(string(states))}
+		*l = ComponentList{unique.Make(string(names)), runsOf(string(states))}
 	}
 	return nil
 }

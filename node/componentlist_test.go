@@ -24,7 +24,8 @@ func TestComponentsSurviveTheirStoredFormAndAreShared(t *testing.T) {
 	var s Summary
 	require.NoError(t, json.Unmarshal(data, &s))
 	require.Equal(t, all, slices.Collect(s.Inventory.All()))
-	require.True(t, s.Inventory == list, "equal lists are one in memory")
+	require.True(t, s.Inventory.names == list.names && slices.Equal(s.Inventory.runs, list.runs), "equal texts are one in memory")
+	require.Len(t, list.runs, 17)
 	require.Zero(t, testing.AllocsPerRun(10, func() { s.Component("hgx_fw_gpu_sxm_96") }))
 	require.Error(t, new(ComponentList).UnmarshalText([]byte("0a 5b \t")))
 }
