@@ -95,7 +95,7 @@ func TestTheSearchAndSelectorsFindTheSameHardware(t *testing.T) {
 		sim.Hardware{Vendor: "Acme", Model: "R650", Serial: "SN-A", CPUs: 8, MemoryMB: 32768, BIOS: "2.9"},
 		sim.Hardware{Vendor: "Acme", Model: "R750 xs", Serial: "SN-B", CPUs: 64, MemoryMB: 262144, BIOS: "2.10.0"},
 		sim.Hardware{Vendor: "Initech", Model: "G10", Serial: "SN-C", CPUs: 128, MemoryMB: 524288, BIOS: "U30 v2.54 (04/2022)"},
-		sim.Hardware{CPUs: 256, MemoryMB: 1 << 20, BIOS: "U8E122J"},
+		sim.Hardware{Vendor: "Initech", Model: "X1", Serial: "SN-D", CPUs: 256, MemoryMB: 1 << 20, BIOS: "U8E122J"},
 	)
 	p := browse(t, s.url()+"/ui/")
 	api := client.New(s.url(), client.WithExtensions())
@@ -104,7 +104,7 @@ func TestTheSearchAndSelectorsFindTheSameHardware(t *testing.T) {
 		"serial=sn-b":                "r1n2",
 		`model="R750 xs"`:            "r1n2",
 		"model=R*":                   "r1n1 r1n2",
-		"serial=*":                   "r1n1 r1n2 r1n3",
+		"serial=*":                   "r1n1 r1n2 r1n3 r1n4",
 		"vendor!=acme":               "r1n3 r1n4 unknown",
 		"cpus>8 cpus<128":            "r1n2",
 		"memory_mb<=262144":          "r1n1 r1n2",
