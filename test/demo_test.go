@@ -22,7 +22,7 @@ func TestDemoShowsHardwareAndInstallsAnyMachine(t *testing.T) {
 		"--api-listen", "127.0.0.1:0", "--nats-listen", "127.0.0.1:0", "--sim-listen", "0.0.0.0:0", "--sim-control", "127.0.0.1:0")
 	testwait.Within(t, longPatience, "the demo is ready", func() bool { return strings.Contains(p.out.String(), "Ctrl-C ends") })
 	suggested := regexp.MustCompile(`(?m) node (.*) --api (\S+)$`).FindAllStringSubmatch(p.out.String(), -1)
-	wanted := []string{"active: r01n01", "leaf01", "2.9.4", "manageable: r01n[19-20]", "r01n[19-20]"}
+	wanted := []string{"active: r01n01", "leaf01", "2.9.4", "r01n[19-20]"}
 	require.Len(t, suggested, len(wanted))
 	ask := func(line, want string) string {
 		return must(t, want, strings.Fields("node "+strings.ReplaceAll(line, "'", "")+" --api "+suggested[0][2])...)
@@ -37,7 +37,8 @@ func TestDemoShowsHardwareAndInstallsAnyMachine(t *testing.T) {
 	require.NotContains(t, ask("firmware", "2.10.1"), "2.9.4")
 	baseline("diff --refresh --exit-code", "5 equal")
 	ask("events r01n01", "Power Supply input lost")
-	ask("provision manage r01n02 --wait", "manageable")
+	ask("show r01n19", "available")
+	ask("provision manage r01n02,r01n19 --wait", "manageable")
 	ask("provision inspect r01n02,r01n19 --wait", "manageable: r01n[02,19]")
 	ask("deploy r01n16 --image tiny --wait", "active: r01n16")
 }

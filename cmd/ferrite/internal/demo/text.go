@@ -86,10 +86,8 @@ func (d *demo) hardware() []try {
 	if d.o.bmcs < staleTo {
 		return all
 	}
-	stale := nodesOf(staleFrom, staleTo)
 	return append(all, try{
-		d.nodeCommand("provision manage '%s' --wait", stale) + "\n  " +
-			d.nodeCommand("firmware update '%s' --component bios --url %s", stale, d.site.image(biosFile)),
+		d.nodeCommand("firmware update '%s' --component bios --url %s", nodesOf(staleFrom, staleTo), d.site.image(biosFile)),
 		"update the machines that have an old BIOS",
 	})
 }
