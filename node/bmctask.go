@@ -54,6 +54,7 @@ type BMCTask struct {
 	Restarted   time.Time // when the BMC's restart was committed; zero = it was not
 	Booting     bool      // the BMC shows the firmware's part of a boot
 	BootEnded   time.Time // when it stopped showing that; zero = it has not
+	BootUnsure  bool      // the reboot behind Booted has failed, so the machine may or may not have started
 
 	Deferred bool      // the flow sends its next image first, so that one reboot serves both
 	Earlier  []BMCTask // the deferred updates before this one, in their order; they have no Earlier themselves
@@ -67,7 +68,7 @@ func (t *BMCTask) fields() map[string]any {
 		"staged": &t.Staged, "ended": &t.Ended, "writes_in_boot": &t.InBoot, "same_version": &t.Same,
 		"version_wanted": &t.Wanted, "may_reboot": &t.MayReboot, "asks_reboot": &t.AsksReboot, "asks_restart": &t.AsksRestart,
 		"restart_type": &t.RestartType, "asks_other": &t.AsksOther, "restarted_at": &t.Restarted, "booting": &t.Booting,
-		"boot_ended_at": &t.BootEnded, "deferred": &t.Deferred, "earlier": &t.Earlier,
+		"boot_ended_at": &t.BootEnded, "boot_unsure": &t.BootUnsure, "deferred": &t.Deferred, "earlier": &t.Earlier,
 	}
 }
 
@@ -144,7 +145,7 @@ func (t BMCTask) Previous() (previous BMCTask, ok bool) {
 	last := len(t.Earlier) - 1
 	previous = t.Earlier[last]
 	previous.Earlier, previous.Deferred, previous.Staged = t.Earlier[:last], false, false
-	previous.Booted, previous.Booting, previous.BootEnded = t.Booted, t.Booting, t.BootEnded
+	previous.Booted, previous.Booting, previous.BootEnded, previous.BootUnsure = t.Booted, t.Booting, t.BootEnded, t.BootUnsure
 	return previous, true
 }
 
@@ -307,6 +308,7 @@ func (s *step) rebootsForFirmware(i *Intent) bool {
 func (i *Intent) AtMostOnce() bool { return i.Class == Once && (i.StaysOn || !i.rebootsForBMC()) }
 
 // noteLateBoot records the end of a power on, which may come long after its commit, or find the machine off against the record.
+// A reboot that has failed, or has never seen the machine off, proves no boot.
 func (s *step) noteLateBoot() {
 	done, ok := s.msg.(Done)
 	i := s.old.Intent
@@ -317,11 +319,16 @@ func (s *step) noteLateBoot() {
 	if rebooted || i.IsPowerAction() && i.Target == PowerOn || i.switches() == PowerOn {
 		s.noteBoot()
 	}
+	reboots, failed := i.IsPowerAction() && i.Target.IsReboot() || i.rebootsForBMC(), done.Err != "" || i.OffErr != ""
+	if t, _ := s.n.BMCTask(); reboots && failed && !t.Booted.IsZero() {
+		t.BootUnsure = true
+		s.setBMCTask(t)
+	}
 }
 
 func (s *step) noteBoot() {
 	if t, ok := s.n.BMCTask(); ok {
-		t.Staged, t.Booted, t.BootEnded = false, s.env.Now, time.Time{}
+		t.Staged, t.Booted, t.BootEnded, t.BootUnsure = false, s.env.Now, time.Time{}, false
 		s.setBMCTask(t)
 	}
 }

@@ -112,6 +112,34 @@ func TestTheBootThatWritesFirmwareCountsFromTheEndOfItsPowerOn(t *testing.T) { /
 	}
 }
 
+func TestAFailedRebootProvesNoBoot(t *testing.T) { // S17
+	for name, c := range map[string]struct {
+		staysOn  bool
+		outcomes []Done
+		unsure   bool
+	}{
+		"it works":                      {false, []Done{{State: PowerOff}, {State: PowerOn}}, false},
+		"the machine ignores the order": {false, []Done{{Err: "still on", Taken: true, State: PowerOn}, {State: PowerOn}}, true},
+		"the BMC refuses the reset":     {true, []Done{{Err: "refused"}}, true},
+	} {
+		w := newStory()
+		n := w.fresh("ipmi")
+		n.PowerState, n.DisablePowerOff = PowerOn, c.staysOn
+		n.DriverInternalInfo = With(n.DriverInternalInfo, BMCTaskKey, any(BMCTask{Step: "firmware.update", Path: "/t", Ended: true, InBoot: true, Staged: true}.Stored()))
+		d, err := Step(w.env, n, SetPower{Target: Rebooting})
+		for _, done := range c.outcomes {
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+			done.Op, done.Count = d.Node.Intent.ID, d.Node.Intent.Count
+			d, err = Step(w.env, d.Node, done)
+		}
+		if task, _ := d.Node.KeptBMCTask(); err != nil || task.Booted.IsZero() || task.BootUnsure != c.unsure {
+			t.Errorf("%s: found %+v, %v", name, task, err)
+		}
+	}
+}
+
 func TestStepsThatResetABMCHeedItsOtherNodes(t *testing.T) { // S17
 	for step, want := range map[string]bool{"reset_idrac": true, "clear_job_queue": true, "set_bmc_clock": false} {
 		if got := (Effect{Kind: RunStep, Step: StepSpec{Interface: "management", Step: step}}).CutsPower(); got != want {

@@ -88,6 +88,22 @@ func TestDecisions(t *testing.T) {
 	}
 }
 
+func TestAFailedRebootDoesNotEndTheGuard(t *testing.T) { // S17
+	for _, unsure := range []bool{false, true} {
+		task := node.BMCTask{Step: "firmware.update", Component: "bios", Before: "1", Ended: true, InBoot: true, Booted: start, BootUnsure: unsure}
+		look := func(after time.Duration) (over bool) {
+			r := Rules{Now: start.Add(after), Scale: func(d time.Duration) time.Duration { return d }, Activation: 15 * time.Minute}
+			return r.Over(&task, Look{At: r.Now, Task: tasks.Observation{Progress: tasks.Finished}, Version: "1"})
+		}
+		if look(time.Minute) || task.Staged {
+			t.Errorf("unsure %v: the power may be cut while the machine may be booting: %+v", unsure, task)
+		}
+		if over := look(time.Hour); over == unsure || task.Staged != unsure {
+			t.Errorf("unsure %v: found over %v with %+v", unsure, over, task)
+		}
+	}
+}
+
 func TestARestartTakesATypeThatTheBMCAllows(t *testing.T) {
 	only := func(kind string) object {
 		return parse(t, `{"Parameters":[{"Name":"ResetType","AllowableValues":["ForceOff","`+kind+`"]}]}`)

@@ -117,8 +117,9 @@ func (r Rules) noteMissing(t *node.BMCTask, l Look) {
 func (r Rules) Over(t *node.BMCTask, l Look) (over bool) {
 	r.Note(t, l)
 	needsBoot := t.InBoot && !changed(t, l) && (t.Component != "bmc" || t.AsksReboot)
-	if t.Ended && needsBoot && l.Off { // a power on has failed
-		t.Booted = time.Time{}
+	missedBoot := l.Off || t.BootUnsure && !r.mayStillWrite(t) // a power on or a reboot has failed
+	if t.Ended && needsBoot && missedBoot {
+		t.Booted, t.BootUnsure = time.Time{}, false
 	}
 	switch {
 	case !t.Ended:
