@@ -108,15 +108,6 @@ type FirmwareVersion struct {
 	Updatable      int    `json:"updatable"` // nodes that a firmware job would accept now
 	UpdatableNodes string `json:"updatable_nodes"`
 	Active         int    `json:"active"` // of the updatable ones
-
-	Refusals []FirmwareRefusal `json:"refusals,omitempty"` // why the others cannot be updated, the most common reason first
-}
-
-// FirmwareRefusal is the nodes that cannot be updated for one reason.
-type FirmwareRefusal struct {
-	Reason string `json:"reason"`
-	Count  int    `json:"count"`
-	Nodes  string `json:"nodes"`
 }
 
 // NodeRange is a set of nodes as host ranges.
