@@ -5,6 +5,7 @@ package consent
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -65,6 +66,8 @@ func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 		switch {
 		case err != nil:
 			return Given{}, err
+		case plan.Refusal != "": // if the cause ended before the request, the job would start without a question
+			return Given{}, errors.New(ui.Plain(plan.Refusal))
 		case agreed == nil && !o.needsConsent(plan):
 			o.warn(c, plan)
 			return Given{Typed: true, InUse: inUse}, nil
