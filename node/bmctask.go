@@ -319,7 +319,8 @@ func (s *step) noteLateBoot() {
 	if rebooted || i.IsPowerAction() && i.Target == PowerOn || i.switches() == PowerOn {
 		s.noteBoot()
 	}
-	reboots, failed := i.IsPowerAction() && i.Target.IsReboot() || i.rebootsForBMC(), done.Err != "" || i.OffErr != ""
+	reboots := i.IsPowerAction() && i.Target.IsReboot() || i.rebootsForBMC()
+	failed := done.Err != "" || i.OffErr != ""
 	if t, _ := s.n.BMCTask(); reboots && failed && !t.Booted.IsZero() {
 		t.BootUnsure = true
 		s.setBMCTask(t)

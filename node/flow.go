@@ -102,7 +102,8 @@ func (s *step) flowEnds() (Decision, error) {
 	n.Intent = nil
 	n.DriverInternalInfo = Without(n.DriverInternalInfo, leftInRamdisk, BMCTaskKey)
 	event := "done"
-	if staysOut := i.Manual && !i.Returns || n.Retired; n.ProvisionState == Cleaning && staysOut {
+	staysOut := i.Manual && !i.Returns || n.Retired
+	if n.ProvisionState == Cleaning && staysOut {
 		event = "manage"
 	}
 	if n.ProvisionState.flow().console {

@@ -128,7 +128,8 @@ func (s *step) ownGuard(m Msg) string {
 	t, kept := s.n.KeptBMCTask()
 	_, power := m.(SetPower)
 	call, _ := m.(CallVendor)
-	if awaited := power || call.Method == VerbResetBMC && t.AsksRestart; awaited && kept && t.Staged {
+	awaited := power || call.Method == VerbResetBMC && t.AsksRestart
+	if awaited && kept && t.Staged {
 		return ""
 	}
 	return s.n.BMCBusy()

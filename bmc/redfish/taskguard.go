@@ -55,7 +55,8 @@ var errWriting = errors.New("the power was not cut, because the BMC may be writi
 func (m *machine) mayCut(a bmc.Action) error {
 	t, known := m.node.BMCTask()
 	_, kept := m.node.KeptBMCTask()
-	if ownReboot := !kept && !update.Flashes(&t); !known || a == bmc.On || ownReboot { // a flow's own settings and volumes need theirs
+	ownReboot := !kept && !update.Flashes(&t) // a flow's own settings and volumes need theirs
+	if !known || a == bmc.On || ownReboot {
 		return nil
 	}
 	work := m.work()

@@ -86,7 +86,7 @@ func dottedNumber(text string) (start int, found bool) {
 // compareNumbers compares part by part. A part that is missing counts as 0.
 func compareNumbers(a, b string) Order {
 	dotsA, dotsB := strings.Count(a, "."), strings.Count(b, ".")
-	if isBuild(a) && dotsB > 0 || isBuild(b) && dotsA > 0 {
+	if hasBuild := isBuild(a) || isBuild(b); hasBuild && dotsA+dotsB > 0 {
 		return Incomparable
 	}
 	mayBeHex := min(dotsA, dotsB) >= 3 // a GPU's 96.00.9F.00.01
@@ -126,7 +126,7 @@ func nextPart(number string) (part, rest string) {
 
 // compareParts orders 4 before 4a and 4a before 10. Other letters, as in rc1, have an order only among parts of the same form.
 func compareParts(x, y string, mayBeHex bool) Order {
-	if mayBeHex && len(x) == len(y) && isHex(x) && isHex(y) {
+	if mayBeHex && len(x) == len(y) && isHex(x+y) {
 		return compareLetters(x, y)
 	}
 	lettersX, lettersY := strings.TrimLeft(x, digits), strings.TrimLeft(y, digits)

@@ -46,12 +46,13 @@ func (u Update) Check() error {
 	wait, isNumber := u["wait"].(float64)
 	_, isBool := u["disable_ramdisk"].(bool)
 	copied := u["source"] == "local" || u["source"] == "upload"
+	downloaded := checksum != "" || copied
 	switch image, err := url.Parse(address); {
 	case !node.IsComponent(component) && !node.IsInventoryName(component):
 		return fmt.Errorf(`the component is %.80q: wanted bios, bmc, nic:ID or a name that "ferrite node firmware" lists`, component)
 	case err != nil || (image.Scheme == "" || image.Host == "") && !strings.HasPrefix(address, "file:///"):
 		return errors.New("wanted a url like http://host/image.bin or file:///folder/image.bin")
-	case image.Scheme == "swift" || (checksum != "" || copied) && !slices.Contains([]string{"http", "https", "file"}, image.Scheme):
+	case image.Scheme == "swift" || downloaded && !slices.Contains([]string{"http", "https", "file"}, image.Scheme):
 		return fmt.Errorf("the conductor cannot download a %.20q url: wanted http, https or file", image.Scheme)
 	case u["checksum"] != nil && !checksumForm.MatchString(checksum):
 		return errors.New("wanted the hexadecimal digits of an MD5, SHA-1, SHA-256 or SHA-512 as the checksum")

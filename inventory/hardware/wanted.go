@@ -23,7 +23,9 @@ func (u Update) component() string {
 }
 
 func (u Update) checkVersion() error {
-	if v := u.Version(); u["version"] != nil && (!fwversion.IsVersion(v) || len(v) > maxText || strings.Contains(v, "*")) {
+	v := u.Version()
+	valid := fwversion.IsVersion(v) && len(v) <= maxText && !strings.Contains(v, "*")
+	if u["version"] != nil && !valid {
 		return fmt.Errorf("wanted one version like 2.10.1, of at most %d bytes", maxText)
 	}
 	return nil

@@ -220,7 +220,8 @@ func (c *call) pushForm() answer {
 	}
 	a := c.unlessBusy(c.install(strings.TrimSuffix(c.upload.file, path.Ext(c.upload.file))))
 	preserves := p.Oem != nil && p.Oem.Supermicro["BIOS"]["PreserveNVRAM"]
-	if newBIOS := supermicro && a.status == http.StatusAccepted && p.Targets[0] == c.bios; newBIOS && !preserves {
+	newBIOS := supermicro && a.status == http.StatusAccepted && p.Targets[0] == c.bios
+	if newBIOS && !preserves {
 		c.atBoot(func() { c.attributes = nil })
 	}
 	return a

@@ -103,7 +103,8 @@ func (c *Client) send(ctx context.Context, prio priority, x *exchange) error {
 			err.Message = c.redirection(location)
 		}
 		err.RetryAfter = retryAfter(x.in.Header("Retry-After"))
-		if x.commanded() && status >= 500 && status != http.StatusNotImplemented && status != http.StatusServiceUnavailable {
+		mayHaveActed := status >= 500 && status != http.StatusNotImplemented && status != http.StatusServiceUnavailable
+		if x.commanded() && mayHaveActed {
 			return fmt.Errorf("%w; %w", err, errUnknown)
 		}
 		return err

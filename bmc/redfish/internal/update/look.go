@@ -66,7 +66,8 @@ func (b BMC) Glance(t *node.BMCTask) (l Look, err error) {
 	if l.Task, err = b.readTask(t); Flashes(t) {
 		l.Asks = b.asks(t, l.Task)
 	}
-	if matters := Flashes(t) || t.Path == "" || b.Wary; err == nil && l.Task.Progress != tasks.Running && matters {
+	othersMatter := Flashes(t) || t.Path == "" || b.Wary
+	if err == nil && l.Task.Progress != tasks.Running && othersMatter {
 		err = b.amongOthers(t, &l)
 	}
 	l.At = time.Now()
@@ -119,6 +120,7 @@ func (b BMC) readOnce(t *node.BMCTask) (tasks.Observation, error) {
 		return tasks.Observation{Progress: tasks.Missing, State: "not named"}, nil
 	}
 	r, err := b.Poll(path)
+	succeeded := t.Ended && t.Failure == ""
 	switch status := resource.Status(err); {
 	case err == nil:
 	case status == http.StatusNotFound || status == http.StatusGone:
@@ -128,14 +130,15 @@ func (b BMC) readOnce(t *node.BMCTask) (tasks.Observation, error) {
 		r.Status = http.StatusOK
 	case tasks.ObserveError(err).Failed:
 		return tasks.ObserveError(err), nil
-	case t.Ended && t.Failure == "" && isResult(status) && !b.Busy(err): // a monitor has given its result, and may answer anything since
+	case succeeded && isResult(status) && !b.Busy(err): // a monitor has given its result, and may answer anything since
 		return tasks.Observation{Progress: tasks.Missing, State: "not found"}, nil
 	case t.Resource || !isResult(status) || b.Busy(err):
 		return tasks.Observation{}, err
 	default:
 		return tasks.ObserveError(err), nil
 	}
-	t.Resource = t.Resource || r.Status == http.StatusOK && (r.Object.Has("TaskState") || r.Object.Has("JobState")) && tasks.IsResource(path)
+	showsState := r.Status == http.StatusOK && (r.Object.Has("TaskState") || r.Object.Has("JobState"))
+	t.Resource = t.Resource || showsState && tasks.IsResource(path)
 	s := tasks.Observe(r, t.Resource || tasks.IsResource(path))
 	t.Resource = t.Resource || s.Shared
 	return s, nil

@@ -64,7 +64,8 @@ func (r Rules) Note(t *node.BMCTask, l Look) {
 	}
 	noteState(t, s.State, l.At)
 	noteBoot(t, l)
-	if mayBeOld := s.Shared && s.Progress == tasks.Finished && !t.Seen; mayBeOld && !r.lasted(t.Since, lateTime) {
+	mayBeOld := s.Shared && s.Progress == tasks.Finished && !t.Seen
+	if mayBeOld && !r.lasted(t.Since, lateTime) {
 		return
 	}
 	noteAsks(t, l.Asks)
@@ -83,7 +84,8 @@ func (r Rules) Note(t *node.BMCTask, l Look) {
 		}
 	case tasks.Finished:
 		t.Seen, t.Ended, t.Failure, t.Same = true, true, "", s.SameVersion()
-		if t.InBoot = t.InBoot || s.AwaitsReset() && Flashes(t) || l.OtherStaged; s.Failed {
+		staged := s.AwaitsReset() && Flashes(t) || l.OtherStaged
+		if t.InBoot = t.InBoot || staged; s.Failed {
 			t.Failure, t.InBoot = fmt.Sprintf("%s (%s, task %s)", s.Words(), s.State, cmp.Or(t.Job, t.Path)), false
 		}
 	case tasks.Refused: // a 500 may also be the BMC's own trouble, while it writes on
