@@ -25,8 +25,16 @@ type Firmware struct {
 	Inventory       node.FirmwareInventory `json:",omitzero"` // Ironic's route does not show it
 	InventoryReadAt time.Time              `json:",omitzero"`
 
+	Packed PackedComponents `json:",omitzero"` // stands for Inventory.Components where the store has not read them, as in a change; zero after Get
+
 	Rev     node.Rev // filled by the store
 	Created node.Rev // filled by the store
+}
+
+// PackedComponents is the stored form of the components of a firmware inventory.
+type PackedComponents struct {
+	List         node.ComponentList
+	Labels, URIs string
 }
 
 // FirmwareComponent is the version record of one component. "" is the wire's null.

@@ -18,7 +18,7 @@ const (
 	maxComponentText = 80
 	maxComponentURI  = 256
 	maxMissing       = 400
-	maxListed        = 12 << 10 // all names and versions, which the node's record holds too
+	maxListed        = 12 << 10 // all names and versions, which the node keeps in memory
 )
 
 // SetInventory stores a reading of the firmware inventory. A component that it lacks keeps its version and becomes stale. It is dropped
@@ -80,7 +80,7 @@ func fitting(all map[string]node.Component) (kept []node.Component) {
 
 func storable(c node.Component) node.Component {
 	c.Version, c.Pending, c.Label = clean(c.Version, maxComponentText), clean(c.Pending, maxComponentText), clean(c.Label, maxComponentText)
-	if len(c.URI) > maxComponentURI { // a part of it would name another resource
+	if len(c.URI) > maxComponentURI || strings.Contains(c.URI, "\n") { // a part of it would name another resource
 		c.URI = ""
 	}
 	return c

@@ -13,8 +13,8 @@ import (
 	"unique"
 )
 
-// ComponentList is a firmware inventory without labels and URIs, packed because every node keeps it in memory and in each write of its
-// record. It is immutable. All its texts are shared: the names by machines of one make, and each run by all machines that have it.
+// ComponentList is a firmware inventory without labels and URIs, packed because every node keeps it in memory. It is immutable.
+// All its texts are shared: the names by machines of one make, and each run by all machines that have it.
 type ComponentList struct {
 	names unique.Handle[string] // a line for each component
 	runs  []unique.Handle[sameState]

@@ -18,11 +18,11 @@ func TestComponentsSurviveTheirStoredFormAndAreShared(t *testing.T) {
 		all = append(all, Component{Name: fmt.Sprintf("hgx_fw_gpu_sxm_%02d", i), Version: fmt.Sprint("96.00.89.00.", i/8), ReadOnly: i > 90})
 	}
 	list := PackComponents(all)
-	data, err := json.Marshal(Summary{Inventory: list})
+	data, err := json.Marshal(list)
 	require.NoError(t, err)
 	require.Less(t, len(data), 900)
 	var s Summary
-	require.NoError(t, json.Unmarshal(data, &s))
+	require.NoError(t, json.Unmarshal(data, &s.Inventory))
 	require.Equal(t, all, slices.Collect(s.Inventory.All()))
 	require.True(t, s.Inventory.names == list.names && slices.Equal(s.Inventory.runs, list.runs), "equal texts are one in memory")
 	require.Len(t, list.runs, 17)

@@ -27,7 +27,7 @@ type Summary struct {
 
 	// An older conductor drops the following fields when it writes the node.
 	BoardID, PartNumber string        `json:",omitzero"`
-	Inventory           ComponentList `json:",omitzero"` // Components and Component join it with Firmware
+	Inventory           ComponentList `json:"-"`         // the store fills it from the firmware record; Components and Component join it with Firmware
 	Partial             bool          `json:",omitzero"` // the last reading of Inventory failed in part or in whole, or the machine was off
 	Ways                UpdateWays    `json:",omitzero"`
 	ReadAt              time.Time     `json:",omitzero"` // when the BMC last reported its firmware inventory, or that it has none

@@ -4,6 +4,7 @@
 package state
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -196,7 +197,7 @@ func (a *applying) transaction(le LogEntry, e *Entry) (refused, err error) {
 		r.conflicts.Add(1)
 		return refused, err
 	}
-	if err := large.joinSteps(p.puts); err != nil {
+	if err := cmp.Or(large.joinSteps(p.puts), a.joinComponents(p.puts)); err != nil {
 		return nil, err
 	}
 	if len(e.Puts)+len(e.Dels)+len(e.prefix)+len(e.events)+len(e.Conds) > 0 {

@@ -15,7 +15,8 @@
 // the digest of the state (digest.go).
 //
 // Large values lie outside their records (L7): largeparts.go says which parts of a kind these are, largepropose.go sends them through the
-// log, largeapply.go counts their users, and largestore.go reads them.
+// log, largeapply.go counts their users, and largestore.go reads them. A node's firmware components lie in its firmware record
+// (components.go).
 //
 // # Concurrency
 //

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
@@ -134,6 +135,9 @@ func TestEveryStoredFieldKeepsItsName(t *testing.T) {
 			if refs := v.Elem().FieldByName(name); refs.IsValid() {
 				refs.SetZero()
 			}
+		}
+		if firmware, ok := v.Interface().(*inventory.Firmware); ok { // encoding fills it
+			firmware.Packed = inventory.PackedComponents{}
 		}
 		now := object(key, v.Interface())
 		if was := golden[info.Name]; was != nil {

@@ -27,6 +27,8 @@ var forms = func() map[persistence.Kind]form {
 		switch info := k.Info(); {
 		case k == persistence.KindNode:
 			all[k] = form{sealNode, decodeNode}
+		case k == persistence.KindFirmware:
+			all[k] = firmwareForm(info)
 		case info.Head != nil:
 			all[k] = resourceForm(info)
 		case info.Value.Kind() == reflect.Pointer:

@@ -102,11 +102,11 @@ type storedRec struct {
 
 func (r *Replica) loadRecords(v storage.View, l *Loaded) error {
 	const batch = 64
-	x := l.x
+	x, components := l.x, loadedComponents{}
 	work := make(chan []storedRec, 2*runtime.GOMAXPROCS(0))
 	var (
 		wg     sync.WaitGroup
-		mu     sync.Mutex // guards l and failed
+		mu     sync.Mutex // guards l, components and failed
 		failed error
 	)
 	for range runtime.GOMAXPROCS(0) {
@@ -126,6 +126,10 @@ func (r *Replica) loadRecords(v storage.View, l *Loaded) error {
 					failed = err
 				}
 				for _, c := range recs {
+					if c.Key.Kind == persistence.KindFirmware {
+						components[c.Key.ID] = componentsOf(c)
+						continue
+					}
 					x.put(c)
 					l.loaded += c.hash
 				}
@@ -150,11 +154,13 @@ func (r *Replica) loadRecords(v storage.View, l *Loaded) error {
 			x.count[k.Kind]++
 			l.loaded += hash
 			mu.Unlock()
-			return true, nil
+			if k.Kind != persistence.KindFirmware {
+				return true, nil
+			}
 		}
 		data, err := value()
-		if err != nil {
-			return false, err
+		if err != nil || k.Kind == persistence.KindFirmware && !mayHoldComponents(data) {
+			return err == nil, err
 		}
 		list = append(list, storedRec{k, append([]byte(nil), data...)})
 		if len(list) == batch {
@@ -166,6 +172,7 @@ func (r *Replica) loadRecords(v storage.View, l *Loaded) error {
 	work <- list
 	close(work)
 	wg.Wait()
+	components.join(x)
 	if err == nil {
 		err = failed
 	}

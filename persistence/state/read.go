@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/btree"
 
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/storage"
@@ -79,8 +80,11 @@ func (r *Replica) fromDisk(k persistence.Key) *Stored {
 	return c
 }
 
-// join reads the large parts of a record that is kept on disk only.
+// join reads the large and the packed parts of a record that is kept on disk only.
 func (r *Stored) join(from getter) error {
+	if firmware, ok := r.Value.(*inventory.Firmware); ok {
+		return unpackComponents(firmware)
+	}
 	if of := partsOf[r.Key.Kind]; of != nil && of.join != nil {
 		return of.join(r.Value, from)
 	}

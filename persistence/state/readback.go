@@ -50,7 +50,8 @@ func detach(v reflect.Value) bool {
 		if v.Type() == reflect.TypeFor[time.Time]() {
 			return v.Addr().Interface().(*time.Time).Location() == time.UTC
 		}
-		if v.Type() == reflect.TypeFor[node.ComponentList]() { // immutable, and printable
+		if v.Type() == reflect.TypeFor[node.ComponentList]() { // it is not in the node's record: see joinComponents
+			v.SetZero()
 			return true
 		}
 		return detachEach(v.NumField(), v.Field)

@@ -24,6 +24,7 @@ func fullNode() *node.Node {
 	n := &node.Node{}
 	setAll(reflect.ValueOf(n).Elem(), "node")
 	n.StoredSteps.Ref.ID, n.StoredSteps.List = strings.Repeat("0", seal.LargeIDLen), nil // as it is encoded
+	n.Hardware.Inventory = node.ComponentList{}
 	return n
 }
 

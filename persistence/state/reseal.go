@@ -4,6 +4,7 @@
 package state
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -54,7 +55,7 @@ func (a *applying) reseal(e *Entry, size int) (refused, err error) {
 	if refused := large.fits(e, size); refused != nil {
 		return refused, nil
 	}
-	if err := large.joinSteps(puts); err != nil {
+	if err := cmp.Or(large.joinSteps(puts), a.joinComponents(puts)); err != nil {
 		return nil, err
 	}
 	if err := a.makeRoom(e.cost(size) + large.cost()); err != nil {
