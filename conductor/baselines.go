@@ -31,7 +31,7 @@ func (c *Conductor) watchBaselines(context.Context) error {
 	b := &c.baselines
 	c.spawn("drift", func(ctx context.Context) error {
 		for going := true; going; going = ctxtime.Sleep(ctx, ctxtime.ToBeat(countDriftEvery)) {
-			if counts, complete := b.Count(func() bool { return ctx.Err() != nil }); complete {
+			if counts, err := b.Count(ctx); err == nil {
 				b.counts.Store(&counts)
 			}
 		}

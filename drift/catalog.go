@@ -59,6 +59,9 @@ func (w *Watcher) catalog() *catalog {
 // Set returns the baselines in the local replica.
 func (w *Watcher) Set() baseline.Set { return w.catalog().set }
 
+// ChangedAt returns the revision of the last change to any baseline.
+func (w *Watcher) ChangedAt() node.Rev { return w.catalog().rev }
+
 // Put stores a baseline. Storing the same one again succeeds, so that a request with an unknown outcome can be repeated.
 func (w *Watcher) Put(ctx context.Context, b *baseline.Baseline, replace bool) error {
 	if err := b.Check(); err != nil {

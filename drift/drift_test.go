@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -22,17 +23,21 @@ import (
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
+	"ferrite/persistence/state"
 )
 
 // counting is a store that counts its reads from the disk.
 type counting struct {
 	persistence.Store
 	fromDisk int
+	onRead   func()
 }
 
 func (c *counting) Get(k persistence.Key) (persistence.Record, bool) {
 	if k.Kind.Info().OnDisk {
-		c.fromDisk++
+		if c.fromDisk++; c.onRead != nil {
+			c.onRead()
+		}
 	}
 	return c.Store.Get(k)
 }
@@ -45,8 +50,12 @@ func newStore(t testing.TB) persistence.Store {
 
 // put stores the node n<i> with a BIOS version, as its owner does.
 func put(t testing.TB, s persistence.Store, i int, version string, settings ...node.BIOSSetting) *node.Node {
+	return putWith(t, s, i, version, nil, settings)
+}
+
+func putWith(t testing.TB, s persistence.Store, i int, version string, all *node.FirmwareInventory, settings []node.BIOSSetting) *node.Node {
 	id, now := uuid.NewSHA1(uuid.Nil, fmt.Append(nil, i)).String(), time.Now()
-	f := (*inventory.Firmware)(nil).Learnt(id, &node.Learned{Nameplate: &node.Nameplate{}, Firmware: []node.FirmwareComponent{{Component: "bios", Version: version}}}, now)
+	f := (*inventory.Firmware)(nil).Learnt(id, &node.Learned{Nameplate: &node.Nameplate{}, Inventory: all, Firmware: []node.FirmwareComponent{{Component: "bios", Version: version}}}, now)
 	key := persistence.Key{Kind: persistence.KindNode, ID: id}
 	old, _ := s.Get(key)
 	_, err := s.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key, Rev: old.Rev}}, Put: []persistence.Put{
@@ -63,8 +72,6 @@ func wanting(name, selector, version string) *baseline.Baseline {
 	return &baseline.Baseline{Name: name, Selector: selector, Firmware: []baseline.Component{{Component: "bios", Version: version}}}
 }
 
-func never() bool { return false }
-
 func TestVerdictsFollowNodesAndBaselinesWithoutReadingTheDiskAgain(t *testing.T) {
 	s, ctx := &counting{Store: newStore(t)}, t.Context()
 	w, other := New(s), New(s)
@@ -76,7 +83,7 @@ func TestVerdictsFollowNodesAndBaselinesWithoutReadingTheDiskAgain(t *testing.T)
 	assert.Equal(t, "equal", w.DriftOf(n))
 
 	s.fromDisk = 0
-	counts, _ := w.Count(never)
+	counts, _ := w.Count(ctx)
 	assert.Equal(t, map[baseline.State]int{baseline.Equal: 1}, counts["a"].Nodes)
 	assert.Zero(t, s.fromDisk)
 
@@ -157,26 +164,65 @@ func TestARoundIsSpreadOutAndCostsFewCommits(t *testing.T) {
 	})
 }
 
-// BenchmarkCount measures one node with 500 BIOS settings, the first time and later.
+func TestAWaitForTheComparisonEndsAtItsDeadlineAndKeepsItsWork(t *testing.T) {
+	s := &counting{Store: newStore(t)}
+	w := New(s)
+	for i := range 10 {
+		put(t, s, i, "1")
+	}
+	assert.True(t, w.Ready(), "there is no baseline")
+	require.NoError(t, w.Put(t.Context(), wanting("a", "n*", "1"), false))
+	require.False(t, w.Ready())
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	s.fromDisk, s.onRead = 0, func() {
+		if s.fromDisk == 4 {
+			cancel()
+			assert.ErrorContains(t, w.Await(ctx), "still comparing", "a second caller does not wait for the first")
+		}
+	}
+	require.ErrorContains(t, w.Await(ctx), "still comparing")
+	assert.Equal(t, 4, s.fromDisk)
+	require.NoError(t, w.Await(t.Context()))
+	assert.Equal(t, 10, s.fromDisk)
+	assert.True(t, w.Ready())
+
+	require.NoError(t, w.Put(t.Context(), wanting("a", "n*", "2"), true))
+	assert.False(t, w.Ready())
+}
+
+// BenchmarkCount measures one node of 20 models, with 100 components and 500 BIOS settings that its baseline all names, the first time and later.
 func BenchmarkCount(b *testing.B) {
-	const nodes = 500
+	const nodes, models = 1000, 20
 	s, wanted := newStore(b), wanting("a", "n*", "1")
+	_, err := s.Commit(b.Context(), state.SwitchFormats()) // as a cluster does once it has such records
+	require.NoError(b, err)
 	var settings []node.BIOSSetting
+	var parts []node.Component
 	wanted.BIOS = map[string]string{}
 	for i := range 500 {
 		settings = append(settings, node.BIOSSetting{Name: fmt.Sprint("Setting", i), Value: "Enabled", Type: "Enumeration", Allowed: []string{"Enabled", "Disabled"}})
 		wanted.BIOS[settings[i].Name] = "Enabled"
 	}
+	for i := range 100 {
+		name := fmt.Sprintf("hgx_fw_device_%02d", i)
+		parts = append(parts, node.Component{Name: name, Version: "1", Label: name, URI: "/redfish/v1/UpdateService/FirmwareInventory/" + name})
+		wanted.Firmware = append(wanted.Firmware, baseline.Component{Component: name, Version: "1"})
+	}
 	for i := range nodes {
-		put(b, s, i, "1", settings...)
+		own, ownParts := slices.Clone(settings), slices.Clone(parts)
+		own[0].Allowed, own[i%len(own)].Value, ownParts[i%97].Version = []string{fmt.Sprint(i % models)}, "Disabled", "2"
+		putWith(b, s, i, "1", &node.FirmwareInventory{Components: ownParts}, own)
 	}
 	w := New(s)
 	require.NoError(b, w.Put(b.Context(), wanted, false))
-	w.Count(never)
+	require.NoError(b, w.Await(b.Context()))
 	for name, watcher := range map[string]func() *Watcher{"first": func() *Watcher { return New(s) }, "later": func() *Watcher { return w }} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
-				watcher().Count(never)
+				_, err := watcher().Count(b.Context())
+				require.NoError(b, err)
 			}
 			b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N*nodes), "µs/node")
 		})

@@ -5,7 +5,6 @@ package drift
 
 import (
 	"encoding/json"
-	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -21,6 +20,10 @@ import (
 type Watcher struct {
 	store persistence.Store
 	known atomic.Pointer[catalog]
+
+	registries persistence.Registries // cleared by each count
+	turn       chan struct{}          // held while all nodes are compared, so that this is not done twice at once
+	compared   atomic.Pointer[pass]   // nil = they never were
 
 	mu       sync.Mutex // guards verdicts
 	verdicts map[string]verdict
@@ -47,7 +50,7 @@ func decodeFindings(encoded unique.Handle[string]) (findings []baseline.Finding)
 
 // New returns the watcher of a store. It reads nothing yet.
 func New(store persistence.Store) *Watcher {
-	return &Watcher{store: store, verdicts: map[string]verdict{}}
+	return &Watcher{store: store, turn: make(chan struct{}, 1), verdicts: map[string]verdict{}}
 }
 
 // Reading reads a node's records from the disk. Its BIOS settings cost most of the time.
@@ -55,7 +58,7 @@ func (w *Watcher) Reading(n *node.Node, withSettings bool) baseline.Reading {
 	firmware, _ := persistence.One[inventory.Firmware](w.store, n.UUID)
 	var bios *inventory.BIOS
 	if withSettings {
-		bios, _ = persistence.One[inventory.BIOS](w.store, n.UUID)
+		bios = w.store.StoredBIOS(n.UUID, &w.registries)
 	}
 	return baseline.ReadingOf(n, firmware, bios)
 }
@@ -144,35 +147,4 @@ func (w *Watcher) Report(drivers node.Drivers, shown baseline.Set, filter func(*
 		report.Baselines = append(report.Baselines, tally.Drift())
 	}
 	return report
-}
-
-// Count is the nodes of one baseline.
-type Count struct {
-	Nodes  map[baseline.State]int
-	Oldest time.Time // of the readings that exist
-}
-
-// Count counts the nodes of each baseline, and forgets the verdicts of all other nodes. It ends early, with false, when stop returns true.
-func (w *Watcher) Count(stop func() bool) (counts map[string]*Count, complete bool) {
-	all, selected := w.Set(), map[string]bool{}
-	counts = map[string]*Count{}
-	for _, b := range all {
-		counts[b.Name] = &Count{Nodes: map[baseline.State]int{}}
-	}
-	w.store.Nodes(nil, func(n *node.Node) bool {
-		selecting := all.Of(n)
-		for _, b := range selecting {
-			v, c := w.judge(n, selecting), counts[b.Name]
-			selected[n.UUID] = true
-			c.Nodes[v.state]++
-			if at := w.readAt(n, b, v); c.Oldest.IsZero() || !at.IsZero() && at.Before(c.Oldest) {
-				c.Oldest = at
-			}
-		}
-		return len(all) > 0 && !stop()
-	})
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	maps.DeleteFunc(w.verdicts, func(uuid string, _ verdict) bool { return !selected[uuid] })
-	return counts, !stop()
 }

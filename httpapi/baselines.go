@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"time"
 
 	"ferrite/httpapi/internal/baselinejob"
 	"ferrite/httpapi/internal/openapi"
@@ -23,6 +24,9 @@ import (
 type Baselines interface {
 	selector.Baselines
 	baselinejob.Source
+	Ready() bool
+	Await(ctx context.Context) error
+	ChangedAt() node.Rev
 	Put(ctx context.Context, b *baseline.Baseline, replace bool) error
 	Delete(ctx context.Context, name string) error
 	Reading(n *node.Node, withSettings bool) baseline.Reading
@@ -126,6 +130,9 @@ func showDrift(r *request) error {
 		text = "*"
 	}
 	_, matches, err := r.parseSelector(text)
+	if err == nil {
+		err = awaitDrift(r.s.cfg.Baselines, r.waitContext)
+	}
 	if err != nil {
 		return err
 	}
@@ -166,8 +173,36 @@ func (s *Server) firmwareWorkOf(spec inventory.JobSpec, body string) firmwareWor
 	return hardware.UpdateOf(spec, body)
 }
 
-func (s *Server) baselineCreator(who policy.Principal) baselinejob.Creator {
-	return baselinejob.Creator{Source: s.cfg.Baselines, Who: who, Find: s.cfg.Reader.Node}
+func (s *Server) baselineCreator(who policy.Principal, wait waiter) baselinejob.Creator {
+	return baselinejob.Creator{Source: s.cfg.Baselines, Who: who, Find: s.cfg.Reader.Node, Await: func() error { return awaitDrift(s.cfg.Baselines, wait) }}
+}
+
+// waiter gives up a request's place among those that are served, and returns its deadline.
+type waiter func() (context.Context, context.CancelFunc)
+
+// driftWait leaves a request most of its time for its own work.
+const driftWait = 30 * time.Second
+
+// awaitDrift comes before a request asks for the drift of many nodes, which would otherwise read their records without a deadline.
+func awaitDrift(baselines Baselines, wait waiter) error {
+	if baselines == nil || baselines.Ready() {
+		return nil
+	}
+	ctx, cancel := wait()
+	defer cancel()
+	ctx, stop := context.WithTimeout(ctx, driftWait)
+	defer stop()
+	return baselines.Await(ctx)
+}
+
+// baselinesChangedAt returns the watch.Topic.ChangedAt of some valid selectors.
+func baselinesChangedAt(baselines Baselines, selectors []string) func() node.Rev {
+	for _, text := range selectors {
+		if s, err := selector.Parse(text); err == nil && baselines != nil && s.ReadsBaselines() {
+			return baselines.ChangedAt
+		}
+	}
+	return nil
 }
 
 // bindBaselines lets a selector read the fields baseline and drift, if the caller may.

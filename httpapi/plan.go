@@ -48,7 +48,7 @@ func showPlan(r *request) error {
 	if err != nil {
 		return err
 	}
-	if body, targets, err = r.s.baselineCreator(r.who).Prepare(&spec, body, targets); err != nil {
+	if body, targets, err = r.s.baselineCreator(r.who, r.waitContext).Prepare(&spec, body, targets); err != nil {
 		return err
 	}
 	plan, err := forecast{r: r, spec: spec, body: body}.plan(targets)

@@ -15,20 +15,29 @@ import (
 	"ferrite/selector"
 )
 
-// parseSelector returns a selector and its predicate for the caller. A term on a redacted field would reveal the field,
-// so it matches no node on which the caller may not read it. The predicate may outlive the request.
+// parseSelector is selectorFor for a request that tries the predicate on many nodes.
 func (r *request) parseSelector(text string) (*selector.Selector, func(*node.Node) bool, error) {
+	s, matches, err := selectorFor(r.who, r.s.cfg.Baselines, text)
+	if err == nil && slices.Contains(s.Fields(), "drift") {
+		err = awaitDrift(r.s.cfg.Baselines, r.waitContext)
+	}
+	return s, matches, err
+}
+
+// selectorFor returns a selector and its predicate for a caller. A term on a redacted field would reveal the field,
+// so it matches no node on which the caller may not read it. The predicate may outlive the request.
+func selectorFor(who policy.Principal, baselines Baselines, text string) (*selector.Selector, func(*node.Node) bool, error) {
 	s, err := selector.Parse(text)
 	if err != nil {
 		return nil, nil, invalid("Invalid selector: %s", err)
 	}
-	if s, err = bindBaselines(s, r.s.cfg.Baselines, r.who); err != nil {
+	if s, err = bindBaselines(s, baselines, who); err != nil {
 		return nil, nil, err
 	}
-	if r.who.System {
+	if who.System {
 		return s, s.Matches, nil
 	}
-	readable := readableBy(r.who, s.Fields())
+	readable := readableBy(who, s.Fields())
 	return s, func(n *node.Node) bool { return s.Matches(n) && readable(n) }, nil
 }
 

@@ -119,6 +119,7 @@ func (r *request) topic() (*watch.Topic, error) {
 	t := &watch.Topic{Kinds: map[persistence.Kind]watch.Kind{}, Redact: r.view.Redact, MayWrite: r.view.MayWrite}
 	if len(keep) > 0 {
 		t.KeepNode = func(n *node.Node) bool { return keepsAll(keep, n) }
+		t.ChangedAt = baselinesChangedAt(r.s.cfg.Baselines, r.args("selector"))
 	}
 	who := r.who
 	t.KeepJob = func(j *inventory.Job) bool { return getJob.Allows(who, policy.Target{Owner: j.Project}) } // A2

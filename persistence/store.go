@@ -95,6 +95,7 @@ type Store interface {
 	Stasher
 	LargeReader
 	DiskReader
+	BIOSReader
 
 	// Node is the local replica's copy, with Rev and Created filled.
 	Node(uuid string) (*node.Node, bool)

@@ -6,6 +6,7 @@ package baseline
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	"ferrite/internal/prose"
@@ -63,14 +64,16 @@ func Conflict(selecting Set) Finding {
 
 // Compare returns what is not known to be equal.
 func (b *Baseline) Compare(r Reading) (findings []Finding) {
+	byName := slices.Clone(r.Components)
+	slices.SortStableFunc(byName, func(x, y Installed) int { return strings.Compare(x.Component, y.Component) })
 	for _, c := range b.Firmware {
-		findings = append(findings, c.compare(r)...)
+		findings = append(findings, c.compare(byName)...)
 	}
 	if len(b.BIOS) > 0 && len(r.Settings) == 0 {
 		return append(findings, Finding{State: Unknown, Subject: OfSetting, Note: "no BIOS settings have been read"})
 	}
 	from := len(findings)
-	for name, wanted := range b.BIOS {
+	for name, wanted := range b.unmet(r) {
 		if f := compareSetting(name, wanted, r); f.State != Equal {
 			findings = append(findings, f)
 		}
@@ -79,12 +82,43 @@ func (b *Baseline) Compare(r Reading) (findings []Finding) {
 	return findings
 }
 
+// unmet returns the wanted settings without those that are plainly equal. One walk is much cheaper than a search for each.
+func (b *Baseline) unmet(r Reading) map[string]string {
+	unmet, found := map[string]string{}, 0
+	for i := range r.Settings {
+		s := &r.Settings[i]
+		wanted, named := b.BIOS[s.Name]
+		if !named || i > 0 && r.Settings[i-1].Name == s.Name {
+			continue
+		}
+		found++
+		if _, staged := r.Pending[s.Name]; staged || s.Value != wanted || isSecret(*s) {
+			unmet[s.Name] = wanted
+		}
+	}
+	if found < len(b.BIOS) {
+		return b.BIOS
+	}
+	return unmet
+}
+
 const onlyWhileOn = "; some BMCs need the machine on"
 
-func (c Component) compare(r Reading) (findings []Finding) {
+// candidates returns the components whose names begin like those that c means.
+func (c Component) candidates(byName []Installed) []Installed {
+	stem := strings.TrimSuffix(c.Component, "*")
+	from := sort.Search(len(byName), func(i int) bool { return byName[i].Component >= stem })
+	end := from
+	for end < len(byName) && strings.HasPrefix(byName[end].Component, stem) {
+		end++
+	}
+	return byName[from:end]
+}
+
+func (c Component) compare(byName []Installed) (findings []Finding) {
 	base := Finding{Subject: OfFirmware, Name: strings.TrimSpace(c.Component + " " + c.Device), Wanted: strings.Join(append([]string{c.Version}, c.AlsoAccept...), " or ")}
 	count := 0
-	for _, i := range r.Components {
+	for _, i := range c.candidates(byName) {
 		if !c.means(i) {
 			continue
 		}
@@ -100,7 +134,7 @@ func (c Component) compare(r Reading) (findings []Finding) {
 	switch {
 	case count >= max(1, c.Count):
 		return findings
-	case len(r.Components) == 0:
+	case len(byName) == 0:
 		base.Note = "no versions have been read"
 	case count == 0:
 		base.Note = "the BMC does not list it" + onlyWhileOn

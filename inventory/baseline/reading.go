@@ -44,6 +44,7 @@ func ReadingOf(n *node.Node, firmware *inventory.Firmware, bios *inventory.BIOS)
 	r.Times.Firmware = cmp.Or(firmware.InventoryReadAt, firmware.ReadAt, firmware.UpdatedAt, firmware.CreatedAt)
 	r.Times.Settings = cmp.Or(bios.UpdatedAt, bios.CreatedAt)
 	task, _ := n.BMCTask()
+	r.Components = make([]Installed, 0, len(firmware.Components)+len(firmware.Inventory.Components))
 	for c := range n.Summary().Components() {
 		if node.IsNIC(c.Name) { // the summary has room for only some adapters
 			continue

@@ -80,6 +80,19 @@ func (r *Replica) fromDisk(k persistence.Key) *Stored {
 	return c
 }
 
+// unjoined returns a value on the disk with references in place of its large parts; nil = it is missing, or cannot be read.
+func (r *Replica) unjoined(from getter, k persistence.Key) any {
+	data, err := from.Get(RecordKey(k))
+	if err != nil || data == nil {
+		return nil
+	}
+	c, body, err := DecodeRecord(k, data)
+	if err != nil || r.fill(c, body, nil) != nil {
+		return nil
+	}
+	return c.Value
+}
+
 // join reads the large and the packed parts of a record that is kept on disk only.
 func (r *Stored) join(from getter) error {
 	if firmware, ok := r.Value.(*inventory.Firmware); ok {

@@ -107,12 +107,23 @@ func testLargeParts(t *testing.T, s *suite) {
 	for i := range 400 {
 		bios.Settings = append(bios.Settings, node.BIOSSetting{Name: fmt.Sprint("Setting", i), Value: fmt.Sprint(i), Allowed: []string{"On", "Off"}, Upper: new(i), CreatedAt: GoldenTime})
 	}
+	bios.Settings[1].Value, bios.Settings[2].Value, bios.Settings[3].Value = "", `{"Value":"<ä>\`, "{"
 	keys := []persistence.Key{{Kind: persistence.KindInventory, ID: uuid(1)}, {Kind: persistence.KindBIOS, ID: uuid(1)}}
 	rev := s.must(persistence.Tx{If: cond(keys[0], 0), Put: []persistence.Put{{Key: keys[0], Value: hardware}, {Key: keys[1], Value: bios}}})
 	hardware.Rev, hardware.Created, bios.Rev, bios.Created = rev, rev, rev, rev
 	for i, want := range []any{hardware, bios} {
 		if got, _ := s.s.Get(keys[i]); !reflect.DeepEqual(got.Value, want) {
 			t.Errorf("the %s record does not come back whole", keys[i].Kind.Info().Name)
+		}
+	}
+	var known persistence.Registries
+	for range 2 {
+		got := s.s.StoredBIOS(uuid(1), &known)
+		for i := range got.Settings {
+			got.Settings[i].CreatedAt = GoldenTime
+		}
+		if !reflect.DeepEqual(got, bios) || s.s.StoredBIOS(uuid(2), &known) != nil {
+			t.Error("StoredBIOS differs from Get")
 		}
 	}
 }

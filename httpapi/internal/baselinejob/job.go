@@ -27,6 +27,7 @@ type Creator struct {
 	Source Source // nil = there are no baselines
 	Who    policy.Principal
 	Find   func(uuid string) (*node.Node, bool)
+	Await  func() error // returns once the nodes have been compared with their baselines
 }
 
 var mayApply = policy.Must("baseline:apply")
@@ -42,6 +43,9 @@ func (c Creator) Prepare(spec *inventory.JobSpec, body string, targets []invento
 		return "", nil, refuse(node.Forbidden, "Applying a baseline needs the role member in the system scope (rule baseline:apply).")
 	}
 	b, concerns, err := c.content(job)
+	if err == nil {
+		err = c.Await()
+	}
 	if err != nil {
 		return "", nil, err
 	}

@@ -32,6 +32,11 @@ var ErrCutOff = &wire.Refusal{
 	Text:   "This conductor has no contact to the leader of the log, so it would miss changes. Watch another one from the same revision.",
 }
 
+var errOutdated = &wire.Refusal{
+	Status: http.StatusGone,
+	Text:   "A baseline has changed, so the selector may match other nodes. Read GET /v1/x/fleet or the list again, and watch from its revision.",
+}
+
 func errNotHeld(from node.Rev) *wire.Refusal {
 	return &wire.Refusal{Status: http.StatusGone, Text: fmt.Sprintf(
 		"This conductor does not hold the changes after revision %d. Read GET /v1/x/fleet or the list again, and watch from its revision.", from)}
@@ -59,6 +64,19 @@ type Topic struct {
 	KeepJob  func(*inventory.Job) bool
 	Redact   func(x any, field string) string
 	MayWrite func(x any, field string) bool
+
+	// ChangedAt is set if KeepNode reads baselines too, and returns the revision of their last change. Only the system scope can do so.
+	ChangedAt func() node.Rev
+}
+
+// outdates reports whether unchanged nodes may have entered or left the view after a revision.
+func (t *Topic) outdates(rev node.Rev) bool { return t.ChangedAt != nil && t.ChangedAt() > rev }
+
+// showed reports whether the value that a change has replaced may have been part of the view. A node's earlier drift cannot be worked out,
+// because its other records have been replaced with it.
+func (t *Topic) showed(old any) bool {
+	_, isNode := old.(*node.Node)
+	return isNode && t.ChangedAt != nil || t.shows(old)
 }
 
 // shows reports whether a value, which may be nil, is part of the watcher's view.
@@ -114,7 +132,7 @@ func (h *Hub) encodeMessage(t *Topic, f framing, from node.Rev, at Position) *me
 		}
 		k, watched := t.Kinds[d.Key.Kind]
 		shown := watched && t.shows(d.Value)
-		if !watched || !shown && !coalesced && !t.shows(d.Old) {
+		if !watched || !shown && !coalesced && !t.showed(d.Old) {
 			continue
 		}
 		b = wire.AppendString(append(b, `,{"kind":`...), k.Name)

@@ -43,6 +43,8 @@ func (h *Hub) Watch(ctx *fasthttp.RequestCtx, conn *socket.Conn, project, reques
 	w := &stream{life: life, hub: h, conn: conn, topic: t, framing: eventStream{}, requestID: requestID, at: from}
 	if _, _, ok := h.changes(t, from, from); !ok || from > h.cfg.Changes.Applied() { // after a read index, a future revision is of another cluster
 		w.failure = errNotHeld(from)
+	} else if t.outdates(from) {
+		w.failure = errOutdated
 	}
 	if conn.WebSocket { // a browser cannot read the status of a refused WebSocket, so the stream carries its 410
 		w.framing = webSocket{}
@@ -88,6 +90,8 @@ func (w *stream) follow(ctx context.Context) error {
 			return nil
 		case now.CutOff:
 			w.failure = ErrCutOff
+		case w.topic.outdates(w.at):
+			w.failure = errOutdated
 		case due || now.Placement != placement:
 			due, placement = false, now.Placement
 			_, err = w.conn.Write(w.framing.message(w.at, messageJSON(w.at, placement, false, nil)))
