@@ -130,7 +130,7 @@ func TestUploadIsNotCompletedWithoutItsPermit(t *testing.T) { // S10
 	c := start(t, func(c *Config) { c.UploadTimeout = time.Second }).Open(b.place(goodPassword))
 	_, err := c.Upload(t.Context(), Caller{}, p, Upload{Path: systemPath, ContentType: "a/b", File: blankFile{func(int64) { p.ended.Store(true) }}, Size: 1000})
 	require.ErrorContains(t, err, "has ended after 488 of 1000 bytes: redfish.upload_timeout (1s) is over")
-	assert.NotErrorIs(t, err, bmc.ErrPermit, "the operation would send it again")
+	require.NotErrorIs(t, err, bmc.ErrPermit, "the operation would send it again")
 	assert.ErrorIs(t, <-read, io.ErrUnexpectedEOF)
 }
 
@@ -150,8 +150,8 @@ func TestUploadsLeaveASlotToReadings(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	_, err := upload(ctx, c, blankFile{}, 1)
-	assert.ErrorContains(t, err, "another upload to this BMC has not ended")
-	assert.NoError(t, get(t, c, Caller{}))
+	require.ErrorContains(t, err, "another upload to this BMC has not ended")
+	require.NoError(t, get(t, c, Caller{}))
 	close(proceed)
 	assert.NoError(t, <-first)
 }

@@ -62,11 +62,11 @@ func Choose(b BMC, image Image) (Request, error) {
 	}
 	fetch := b.fetch(image, h)
 	scheme := fetch.Parameters.Text("TransferProtocol")
-	untargeted := !b.takes("Targets", "")
+	untargeted, canUpload := !b.takes("Targets", ""), noUpload == nil
 	switch {
 	case image.hasParts(), len(image.Targets) > 0 && untargeted: // a BMC that ignores targets would update more than was asked
 		return upload, noUpload
-	case noUpload != nil:
+	case !canUpload:
 		return fetch, nil
 	case !b.takes("TransferProtocol", scheme), image.needsTarget(h) && fetch.Parameters["Targets"] == nil && upload.Way == node.MultipartPush:
 		return upload, nil

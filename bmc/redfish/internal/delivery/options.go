@@ -66,7 +66,7 @@ func ParseOptions(entry object) (o Options, _ error) {
 }
 
 // AddTo adds the options to the arguments of a step. An older conductor refuses a step that has any, and does not send it without them.
-func (o Options) AddTo(args object) object {
+func (o Options) AddTo(args resource.Object) resource.Object {
 	if o.Targets != nil {
 		targets := make([]any, len(o.Targets))
 		for i, target := range o.Targets {

@@ -34,7 +34,7 @@ func newDiff(a *cmdutil.API) *cobra.Command {
 		Long: `Compare the last reading of each node with its baseline. A node is different if anything differs, else unknown if something was
 not read or is missing, else pending if a change waits for a boot or for the BMC, else equal. "Read" is the age of the oldest reading.`,
 		Example: "  ferrite baseline diff\n  ferrite baseline diff c100 --select 'r07*' --refresh\n  ferrite node list --select drift=different",
-		Args: func(c *cobra.Command, args []string) error {
+		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
 				return cmdutil.Usagef("wanted at most one baseline; nodes go into --select")
 			}
