@@ -67,6 +67,12 @@ func TestABaselineJobKeepsItsContentAndBeginsWithOneMachine(t *testing.T) { // J
 	assert.Equal(t, "m1 m2 m4", u.selected("drift=different"))
 	_, err := apply(nil, client.JobOptions{})
 	require.ErrorContains(t, err, "different models")
+	add("m0,m4", sum)
+	_, err = apply(nil, client.JobOptions{})
+	require.ErrorContains(t, err, "different models", "only the machine of the wrong model differs")
+	add("model=C100 !m01", sum)
+	_, err = apply(nil, client.JobOptions{})
+	require.ErrorContains(t, err, `excludes "m01", but there is no such node`)
 	add("model=C100", sum)
 	assert.Equal(t, "m4", u.selected(`baseline=""`))
 	_, err = apply(map[string]any{"digest": "earlier"}, client.JobOptions{})
@@ -97,6 +103,32 @@ func TestABaselineJobKeepsItsContentAndBeginsWithOneMachine(t *testing.T) { // J
 	bad := client.BaselineComponent{Component: "bios", Version: "3.0", URL: images.URL + "/bios-3.0.bin", Checksum: strings.Repeat("0", 32)}
 	require.NoError(t, u.AddBaseline(ctx, client.Baseline{Name: "a", Selector: "m0,m3", Firmware: []client.BaselineComponent{bad}}, true))
 	assert.Equal(t, "m0:failed m3:skipped", u.results(apply(nil, client.JobOptions{WaveSize: 10, MaxFailures: new(10), ConfirmActive: true})))
+}
+
+func TestABaselineJobLooksAgainBeforeItFlashes(t *testing.T) { // J8
+	c100 := modelWith("C100", "1.0")
+	_, u, bmcs := baselineSite(t, 0, c100, c100, c100, c100, modelWith("G400", "1.0"))
+	ctx, asked := t.Context(), make(chan struct{})
+	images := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		<-asked
+		fmt.Fprint(w, "a")
+	}))
+	defer images.Close()
+	bios := client.BaselineComponent{Component: "bios", Version: "2.0", AlsoAccept: []string{"3.0"}, URL: images.URL + "/bios-2.0.bin", Checksum: "0cc175b9c0f1b6a831c399e269772661"}
+	require.NoError(t, u.AddBaseline(ctx, client.Baseline{Name: "a", Selector: "model=C100 extra.pin!=yes", Firmware: []client.BaselineComponent{bios}}, false))
+	require.NoError(t, u.Delete(ctx, "m4"))
+	bmcs.BMC(1).SetBIOSVersion("3.0")
+	_, err := u.Patch(ctx, "m2", client.Op{Op: "replace", Path: "/driver_info", Value: bmcs.DriverInfo(4)})
+	require.NoError(t, err)
+
+	job, err := u.CreateJob(ctx, client.JobRequest{Selector: "*", Verb: "baseline", Target: "a", JobOptions: client.JobOptions{MaxFailures: new(10)}})
+	require.NoError(t, err)
+	_, err = u.Patch(ctx, "m3", client.Op{Op: "add", Path: "/extra/pin", Value: "yes"})
+	close(asked)
+	require.NoError(t, err)
+	assert.Equal(t, "m0:succeeded m1:succeeded m2:failed m3:failed:412", u.results(job, nil))
+	assert.Equal(t, "m1", u.selected("firmware.bios=3.0"), "it got an accepted version after its reading")
+	assert.Equal(t, "m2 m3", u.selected("firmware.bios=1.0"), "one has been replaced by another model, and one has left the baseline")
 }
 
 func TestDriftIsFoundWithoutARequestAndWithoutCommitsForUnchangedNodes(t *testing.T) {

@@ -20,11 +20,15 @@ func (n *Node) shutsDownFirst(i *Intent) bool {
 	}
 }
 
-// Resets describes what the flow's firmware updates do to a system that runs; "" = they leave it running.
+// Resets describes what the flow's firmware updates do to the node's system; "" = they leave it as it is.
 func (f *PlannedFlow) Resets(n *Node) string {
 	reboots := func(st StepSpec) bool { return st.flashes() && st.Restarts() }
 	switch {
 	case !slices.ContainsFunc(f.Steps, reboots):
+		return ""
+	case n.PowerState == PowerOff && f.Kind == FlowService:
+		return "The update switches the machine on, and its system runs afterwards."
+	case n.PowerState == PowerOff:
 		return ""
 	case n.DisablePowerOff:
 		return "The update resets the machine without a shutdown, because disable_power_off is set."

@@ -11,6 +11,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/survey"
 	"ferrite/bmc/redfish/internal/update"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
@@ -45,21 +46,31 @@ func (m *machine) updateFirmware(args object) (*node.Learned, error) {
 	entries, running := make([]update.Entry, len(images)), map[string]string{}
 	for i, setting := range args.Objects("settings") {
 		wait, _ := waitTime(images[i].wait)
-		e := update.Entry{Component: strings.TrimSpace(setting.Text("component")), Wanted: strings.TrimSpace(setting.Text(argVersion)), Pauses: wait > 0}
+		e := update.Entry{
+			Component: strings.TrimSpace(setting.Text("component")), Wanted: strings.TrimSpace(setting.Text(argVersion)),
+			Accepted: setting.Texts(argAccepted), Pauses: wait > 0, Request: images[i].request,
+		}
 		if entries[i] = e; e.Wanted != "" {
 			if running[e.Component], err = m.version(e.Component); err != nil {
 				return nil, err
 			}
 		}
 	}
+	if namesVersions := len(running) > 0; namesVersions {
+		if err := checkModel(m.node, survey.Nameplate(m.forSurvey(), inventoryTime)); err != nil {
+			return nil, err
+		}
+	}
 	var flashes []node.StepSpec
 	var needed []firmwareImage
 	mayReboot := spec("firmware.update", args).Restarts()
-	for _, p := range update.Order(entries, func(component string) string { return running[component] }) {
+	planned, carried := update.Order(entries, func(component string) string { return running[component] })
+	for _, p := range planned {
 		e, flash := entries[p.Index], images[p.Index].args()
 		maps.Copy(flash, object{"component": e.Component, argVersion: e.Wanted, argMore: p.More, argMayReboot: mayReboot})
 		flashes, needed = append(flashes, spec("firmware.flash_image", flash)), append(needed, images[p.Index])
 	}
+	flashes = append(flashes, checkSteps(carried)...)
 	if flashes == nil {
 		return m.cacheFirmware(nil)
 	}

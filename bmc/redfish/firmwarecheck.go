@@ -149,3 +149,18 @@ func notListed(component string, known []string) error {
 func readOnly(component string) error {
 	return errors.New("has the component " + component + ", which the BMC cannot update by itself: give the targets of the bundle that contains it")
 }
+
+// checkModel refuses an update if the BMC shows another machine than the record for which its images were chosen. A baseboard's name
+// says nothing, because the record may have the system's from an inspection.
+func checkModel(n *node.Node, shown *node.Nameplate) error {
+	known := n.Summary()
+	start := func(text string) string { return strings.ToLower(fmt.Sprintf("%.60s", text)) } // the record's text may be cut
+	for _, pair := range [][2]string{{known.Model, shown.Model}, {known.BoardID, shown.BoardID}} {
+		bothKnown := pair[0] != "" && pair[1] != "" && !shown.Board
+		if bothKnown && start(pair[0]) != start(pair[1]) {
+			return refusal(n, node.Unsupported, "No firmware was sent to node %s: its record has the model or board %q, and its BMC shows %.80q. If the machine was replaced, %s, and choose the image again.",
+				n.UUID, pair[0], pair[1], refreshAdvice)
+		}
+	}
+	return nil
+}

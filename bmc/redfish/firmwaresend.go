@@ -52,6 +52,7 @@ func (s sender) prepare(name string, image firmwareImage, component string) (fir
 	if err == nil && r.Uploads() {
 		image.source = sourceUpload
 	}
+	image.request = fmt.Sprint(image.url, image.checksum, r.Way, r.Parameters["Targets"], image.options.Parameters)
 	return image, err
 }
 
@@ -137,7 +138,8 @@ func (s sender) describe() (delivery.BMC, error) {
 		return b, err
 	}
 	systems, err := s.Optional(root.Link("Systems"))
-	b.OtherSystems, b.Vendor = len(systems.Links("Members")) > 1, slices.Concat(b.Vendor, words(root.Text("Product")))
+	manager, _ := s.Optional(b.Manager) // a reseller's machine may name the maker of its board only there
+	b.OtherSystems, b.Vendor = len(systems.Links("Members")) > 1, slices.Concat(b.Vendor, words(root.Text("Product")+" "+manager.Text("Manufacturer")))
 	b.ActionInfo, _ = s.Optional(delivery.ActionInfoPath(b.Service)) // without it, the BMC decides
 	return b, err
 }

@@ -46,6 +46,7 @@ var (
 type firmwareImage struct {
 	url, checksum, source, wait string
 	options                     delivery.Options
+	request                     string // see update.Entry; sender.prepare sets it
 }
 
 // fetched reports whether the conductor downloads the image.
@@ -68,15 +69,19 @@ func readImage(entry object, source string) (f firmwareImage, err error) {
 		source: cmp.Or(resource.Text(entry["source"]), source), wait: resource.Text(entry["wait"]),
 	}
 	for _, key := range slices.Sorted(maps.Keys(entry)) { // a misspelt checksum would leave the image unverified
-		if key != "component" && key != argVersion && !slices.Contains(strings.Fields(imageArguments), key) {
-			return f, fmt.Errorf("has the unknown key %.40q: wanted url, version, checksum, source, wait, targets or parameters", key)
+		if !slices.Contains(append(strings.Fields(imageArguments), "component", argVersion, argAccepted), key) {
+			return f, fmt.Errorf("has the unknown key %.40q: wanted url, version, also_accept, checksum, source, wait, targets or parameters", key)
 		}
 	}
 	u, err := url.Parse(f.url)
 	file := strings.HasPrefix(f.url, "file:///")
 	_, validWait := waitTime(f.wait)
 	_, textVersion := entry[argVersion].(string)
+	accepted, _ := entry[argAccepted].([]any)
+	validAccepted := textVersion && len(accepted) > 0 && !slices.ContainsFunc(accepted, isNoText)
 	switch {
+	case entry[argAccepted] != nil && !validAccepted:
+		return f, errors.New("has also_accept, which needs a version, and a list of further ones in quotes")
 	case entry[argVersion] != nil && !textVersion: // as a number, 2.10 would be 2.1
 		return f, errors.New("has a version that is no string: wanted text in quotes")
 	case entry[argVersion] != nil && entry["component"] == nil:
@@ -98,6 +103,11 @@ func readImage(entry object, source string) (f firmwareImage, err error) {
 	}
 	f.options, err = delivery.ParseOptions(entry)
 	return f, err
+}
+
+func isNoText(value any) bool {
+	text, _ := value.(string)
+	return text == ""
 }
 
 // parseImage checks an entry. name is what errors call it.

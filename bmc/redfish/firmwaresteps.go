@@ -15,6 +15,7 @@ import (
 // Arguments of those steps that version e546c4e does not know. It fails a flow at such a step, and keeps the node guarded.
 const (
 	argVersion   = "version"            // see node.BMCTask.Wanted
+	argAccepted  = "also_accept"        // see update.Entry.Accepted
 	argMayReboot = "may_reboot"         // see node.BMCTask.MayReboot
 	argMore      = "more"               // see update.State.More
 	argRules     = "needs_update_rules" // every wait has it, because that version neither resets as asked nor waits for a boot
@@ -67,6 +68,18 @@ func afterReset(d update.Decision, t node.BMCTask, step string, args object) []n
 	default:
 		return nil
 	}
+}
+
+// checkSteps returns the step that checks the versions of components whose image was sent for another one, if there are any.
+func checkSteps(carried map[string]string) []node.StepSpec {
+	if len(carried) == 0 {
+		return nil
+	}
+	versions := map[string]any{}
+	for component, wanted := range carried {
+		versions[component] = wanted
+	}
+	return []node.StepSpec{spec("firmware.check_versions", object{"versions": versions})}
 }
 
 // withoutImage ends a step that has sent nothing. Updates that were deferred for it get their reboot now.

@@ -6,11 +6,13 @@ package redfish
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"ferrite/bmc/redfish/internal/survey"
+	"ferrite/bmc/redfish/internal/update"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -81,4 +83,20 @@ func (m *machine) version(component string) (string, error) {
 	}
 	all, err := m.firmware()
 	return versionOf(all, component), err
+}
+
+// checkVersions fails unless the components of a bundle have their versions.
+func checkVersions(m *machine, args object) (*node.Learned, error) {
+	wanted := args.Object("versions")
+	for _, component := range slices.Sorted(maps.Keys(wanted)) {
+		found, err := m.version(component)
+		if err != nil {
+			return nil, err
+		}
+		if !update.Runs(found, wanted.Text(component)) {
+			return nil, refusal(m.node, node.Internal, "Firmware update failed for node %s: %s has version %q, and %q was wanted. Its image was sent once for several components: "+
+				"check that it has firmware for this one, or give this one targets of its own.", m.node.UUID, component, found, wanted.Text(component))
+		}
+	}
+	return nil, nil
 }

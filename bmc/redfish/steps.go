@@ -50,6 +50,7 @@ var steps = []step{
 	{name: "firmware.flash_image", arguments: flashArguments, run: flashStep("firmware"), once: true, internal: true},
 	{name: "firmware.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},
 	{name: "firmware.await_version", arguments: "component before wait " + argRules, run: (*machine).awaitVersion, waits: true, internal: true},
+	{name: "firmware.check_versions", arguments: "versions", run: checkVersions, internal: true},
 	{name: "firmware.restart_bmc", run: restartForUpdate, resets: true, internal: true},
 	{name: stableStep, arguments: "component answers outages", run: (*machine).awaitStable, waits: true, internal: true},
 

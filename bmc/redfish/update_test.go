@@ -108,6 +108,22 @@ func TestAnotherVersionThanTheWantedOneFailsTheUpdate(t *testing.T) {
 	})
 }
 
+func TestAnImageForSeveralComponentsIsSentOnce(t *testing.T) {
+	t.Parallel()
+	bundle := func(nic string) string {
+		return `{"settings":[{"component":"bios","url":"nfs://h/all-3.0.bin","version":"3.0"},{"component":"nic:NIC.1","url":"nfs://h/all-3.0.bin","version":"` + nic + `"}]}`
+	}
+	walkTest(t, "it has firmware for both", "hpe", "", diesAfter, func(t *testing.T, w *updateWalk) {
+		w.update("firmware.update", bundle("3.0"))
+		equal(t, "state, error, commands", []any{w.n.ProvisionState, w.n.LastError, w.commands()}, []any{node.Active, "", "image" + reboot})
+	})
+	walkTest(t, "it leaves one at another version", "hpe", "", diesAfter, func(t *testing.T, w *updateWalk) {
+		w.update("firmware.update", bundle("4.0"))
+		says(t, w.n.LastError, `nic:NIC.1 has version "3.0", and "4.0" was wanted`)
+		equal(t, "guard, commands", []any{w.n.BMCBusy(), w.commands()}, []any{"", "image" + reboot})
+	})
+}
+
 func TestTheRestartOfABMCIsNeverSentTwice(t *testing.T) { // S12
 	t.Parallel()
 	walkTest(t, "its answer is lost", "lenovo", simredfish.AsksRestart, nobodyDies, func(t *testing.T, w *updateWalk) {

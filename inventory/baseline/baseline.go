@@ -176,6 +176,9 @@ func (c Component) update(component string) map[string]any {
 			args[key] = value
 		}
 	}
+	if len(c.AlsoAccept) > 0 { // the machine may have got one of them since its last reading
+		args["also_accept"] = c.AlsoAccept
+	}
 	if c.Targets != nil {
 		args["targets"] = *c.Targets
 	}

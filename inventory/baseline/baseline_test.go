@@ -175,7 +175,7 @@ func TestChangesBeginWithTheBMCAndKeepToThePlan(t *testing.T) { // J8
 	assert.Equal(t, planned.Steps(), all.Within(inventory.JobTarget{Changes: planned.Mask()}).Steps())
 }
 
-func TestABundleIsSentOnceAndAllOfItsComponentsAreVerified(t *testing.T) {
+func TestAllComponentsOfABundleAreNamedAndVerified(t *testing.T) {
 	gpus := withImage("gpu*", "2.0")
 	gpus.Targets = &[]string{}
 	b := &Baseline{Firmware: []Component{gpus}}
@@ -183,7 +183,7 @@ func TestABundleIsSentOnceAndAllOfItsComponentsAreVerified(t *testing.T) {
 		return &node.Node{Hardware: &node.Summary{Inventory: node.PackComponents([]node.Component{{Name: "gpu0", Version: first}, {Name: "gpu1", Version: second}})}}
 	}
 	changes := b.ChangesOf(ReadingOf(running("1", "1"), nil, nil).Components, nil)
-	assert.Equal(t, 1, strings.Count(fmt.Sprint(changes.Steps()), "url:"))
+	assert.Equal(t, 2, strings.Count(fmt.Sprint(changes.Steps()), "component:"), "the driver sends the image once")
 
 	job, target := &Job{Content: b}, inventory.JobTarget{Changes: changes.Mask()}
 	require.NoError(t, job.Verify(running("2.0", "2.0"), target))
@@ -203,7 +203,9 @@ func TestEachModelAndEachImageIsTriedFirst(t *testing.T) { // J8
 	add("a-other", "A", node.Available, 0b100)
 	add("b1", "B", node.Active, 0b010)
 	add("b2", "B", node.Active, 0b010)
-	ordered, first := Order(targets, func(uuid string) *node.Node { return nodes[uuid] })
+	ordered, trial := Order(targets, func(uuid string) *node.Node { return nodes[uuid] })
+	first := trial.All
+	assert.Equal(t, 2, trial.Together)
 	var names []string
 	for i, target := range ordered {
 		names = append(names, target.UUID)

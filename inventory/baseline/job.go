@@ -123,17 +123,8 @@ func (c Changes) Steps() (steps []any) {
 		}
 	}
 	var images, values []any
-	sent := map[string]bool{}
 	for _, f := range c.flashes {
-		entry := c.baseline.Firmware[f.entry]
-		if entry.Targets != nil { // the request is the same for all components of a bundle
-			request := fmt.Sprint(entry.URL, *entry.Targets, entry.Parameters)
-			if sent[request] {
-				continue
-			}
-			sent[request] = true
-		}
-		images = append(images, entry.update(f.component))
+		images = append(images, c.baseline.Firmware[f.entry].update(f.component))
 	}
 	for _, name := range c.settings {
 		values = append(values, map[string]any{"name": name, "value": c.baseline.BIOS[name]})
@@ -177,7 +168,7 @@ type candidate struct {
 
 // Order moves one machine of each model to the front, and marks it as First. It prefers a machine that is not in use, and then the one with
 // the most changes. Further machines of a model follow if they get an image or settings that none before them gets.
-func Order(targets []inventory.JobTarget, find func(uuid string) *node.Node) (ordered []inventory.JobTarget, first int) {
+func Order(targets []inventory.JobTarget, find func(uuid string) *node.Node) (ordered []inventory.JobTarget, _ inventory.Trial) {
 	rounds := make([]int, len(targets)) // in which a target was picked, from 1
 	for _, candidates := range candidatesByModel(targets, find) {
 		for round, tried := 1, new(big.Int); ; round++ {
@@ -201,7 +192,7 @@ func Order(targets []inventory.JobTarget, find func(uuid string) *node.Node) (or
 			further = append(further, t)
 		}
 	}
-	return slices.Concat(ones, further, rest), len(ones) + len(further)
+	return slices.Concat(ones, further, rest), inventory.Trial{Together: len(ones), All: len(ones) + len(further)}
 }
 
 func candidatesByModel(targets []inventory.JobTarget, find func(uuid string) *node.Node) map[string][]candidate {

@@ -49,7 +49,7 @@ func (s Set) Get(name string) (*Compiled, error) {
 // Of returns the baselines that select a node.
 func (s Set) Of(n *node.Node) (selecting Set) {
 	for _, b := range s {
-		if b.selector != nil && b.selector.Matches(n) {
+		if b.Selects(n) {
 			selecting = append(selecting, b)
 		}
 	}

@@ -91,6 +91,13 @@ func (b *BMC) SetBIOS(name string, value any) {
 	b.attributes = merged(b.attributes, object{name: value})
 }
 
+// SetBIOSVersion changes the version as an update by somebody else does.
+func (b *BMC) SetBIOSVersion(version string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.biosVersion = version
+}
+
 // applyBIOS is what a boot does with the pending settings.
 func (b *BMC) applyBIOS() {
 	if b.pending != nil && b.fault != TaskFails {

@@ -24,7 +24,8 @@ func (v *vendor) updateRoutes(r routes) {
 	v.activationRoutes(r)
 }
 
-// update takes component and version from the image's file name: bmc-7.0.bin, nic-23.1.bin, and anything else is a BIOS.
+// update takes component and version from the image's file name: bmc-7.0.bin, nic-23.1.bin, all-3.0.bin for BIOS and adapter,
+// and anything else is a BIOS.
 func (c *call) update() answer {
 	image := text(c.body, "ImageURI")
 	u, err := url.Parse(image)
@@ -47,7 +48,11 @@ func (c *call) install(name string) answer {
 	} else if part := c.partVersion(name); part != nil {
 		installed = part
 	}
-	install := func() { *installed = version }
+	install := func() {
+		if *installed = version; strings.HasPrefix(name, "all") { // a bundle
+			c.nicVersion = version
+		}
+	}
 	idle := func(messages ...object) answer { return c.start(&task{apply: func() {}, messages: messages}, false) }
 	switch {
 	case own && c.body["Targets"] != nil: // a system is no target for the BMC's own image

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"ferrite/internal/hostrange"
 	"ferrite/inventory"
@@ -20,6 +21,7 @@ import (
 type Source interface {
 	Set() baseline.Set
 	Changes(n *node.Node, b *baseline.Compiled) baseline.Changes
+	Selection(b *baseline.Compiled) baseline.Selection
 }
 
 // Creator is who asks for a job, and what they see.
@@ -49,6 +51,9 @@ func (c Creator) Prepare(spec *inventory.JobSpec, body string, targets []invento
 	if err != nil {
 		return "", nil, err
 	}
+	if missing := c.Source.Selection(b).Missing; len(missing) > 0 {
+		return "", nil, refuse(node.Conflict, "No job was started: the baseline %s excludes %q, but there is no such node. Correct its selector, so that it spares the machine that was meant.", job.Name, missing[0])
+	}
 	find := func(uuid string) *node.Node { n, _ := c.Find(uuid); return n }
 	var changed []inventory.JobTarget
 	for _, t := range targets {
@@ -64,17 +69,18 @@ func (c Creator) Prepare(spec *inventory.JobSpec, body string, targets []invento
 	if len(changed) == 0 {
 		return "", nil, refuse(node.Conflict, `No job was started: the baseline %s has nothing to change on these nodes. See "ferrite baseline diff %[1]s".`, job.Name)
 	}
-	changed, first := baseline.Order(changed, find)
-	spec.SetBaseline(job.Name, first)
+	changed, trial := baseline.Order(changed, find)
+	spec.SetBaseline(job.Name, trial)
 	job.Content = b.Baseline
 	pinned, err := json.Marshal(job)
 	return string(pinned), changed, err
 }
 
-// content returns the baseline of a job, and which nodes it is for. A retry keeps those of the first job.
+// content returns the baseline of a job, and which nodes it is for. A retry keeps the baseline of the first job.
 func (c Creator) content(job *baseline.Job) (_ *baseline.Compiled, concerns func(*node.Node) bool, _ error) {
 	if job.Content != nil {
-		return baseline.Compile(job.Content), func(*node.Node) bool { return true }, nil
+		b := baseline.Compile(job.Content)
+		return b, b.Selects, nil
 	}
 	all := c.Source.Set()
 	b, err := all.Get(job.Name)
@@ -119,6 +125,9 @@ func (j *Job) Installed(n *node.Node) bool { return j.source.Changes(n, j.conten
 
 // Request returns the body of the provision request for one node. The caller must commit it on this version of the node.
 func (j *Job) Request(drivers node.Drivers, n *node.Node, target inventory.JobTarget) ([]byte, error) {
+	if !j.content.Selects(n) {
+		return nil, refuse(node.PreconditionFailed, "Left out: the node no longer matches the baseline's selector %.200q.", j.content.Selector)
+	}
 	changes := j.source.Changes(n, j.content).Within(target)
 	if changes.None() {
 		return nil, refuse(node.Conflict, "Left out: what the job was to change is no longer known to differ. Apply the baseline again for the other nodes.")
@@ -131,16 +140,26 @@ func (j *Job) Admit(drivers node.Drivers, targets []inventory.JobTarget, confirm
 	return j.options.Admit(drivers, targets, confirmed, find)
 }
 
-// CheckModels judges each image on the targets that get it, and returns the first warning.
+// CheckModels judges each image on the targets that get it, and returns the first warning. The baseline's other nodes count too: if
+// all machines of the right model are equal, the only one that differs may be of another.
 func (j *Job) CheckModels(targets []inventory.JobTarget, find func(uuid string) *node.Node) (warning string, _ error) {
+	models := j.source.Selection(j.content).Models
 	for _, image := range j.content.Images(targets) {
-		found, err := hardware.Update(node.With(j.options, "component", any(image.Component))).CheckModels(image.Targets, find)
+		found, err := hardware.Update(node.With(j.options, "component", any(image.Component))).CheckModels(withOthers(image.Targets, models), find)
 		if err != nil {
 			return "", err
 		}
 		warning = cmp.Or(warning, found)
 	}
 	return warning, nil
+}
+
+func withOthers(targets, others []inventory.JobTarget) []inventory.JobTarget {
+	listed := map[string]bool{}
+	for _, t := range targets {
+		listed[t.UUID] = true
+	}
+	return slices.Concat(targets, slices.DeleteFunc(slices.Clone(others), func(t inventory.JobTarget) bool { return listed[t.UUID] }))
 }
 
 func refuse(kind node.Kind, format string, args ...any) error {

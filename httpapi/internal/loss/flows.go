@@ -83,7 +83,7 @@ func (l *Loss) addFlow(n *node.Node, f *node.PlannedFlow, inventory func() []any
 			l.Firmware = append(l.Firmware, component)
 		}
 	}
-	if how := f.Resets(n); how != "" && l.StopsSystem {
+	if how := f.Resets(n); how != "" && (l.StopsSystem || n.PowerState == node.PowerOff) {
 		l.warn("%s", how)
 	}
 	for _, warning := range f.Warnings {

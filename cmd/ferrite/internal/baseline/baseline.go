@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/prose"
@@ -118,6 +119,7 @@ func newAdd(a *cmdutil.API) *cobra.Command {
 				return explain(err, a)
 			}
 			fmt.Fprintf(c.OutOrStdout(), "added: %s\n", b.Name)
+			batch.WarnOfUnknownExclusions(c, a, b.Selector)
 			if report, err := api.Drift(c.Context(), b.Name, "*"); err == nil { // the baseline is stored, whatever becomes of this
 				review(c.ErrOrStderr(), report.Baselines[0])
 			}

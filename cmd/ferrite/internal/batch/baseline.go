@@ -11,6 +11,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/selector"
 )
 
@@ -48,6 +49,17 @@ func (m *Runner) Selection(c *cobra.Command, targets []string) (string, error) {
 		m.job.review = strings.TrimSpace(names + " " + m.job.selector)
 	}
 	return strings.TrimSpace(names + " " + m.job.selector), checkExcluded(ctx, m.API, s.Excluded())
+}
+
+// WarnOfUnknownExclusions names a node that a baseline's selector excludes and that does not exist.
+func WarnOfUnknownExclusions(c *cobra.Command, a *cmdutil.API, text string) {
+	s, err := selector.Parse(text)
+	if err == nil {
+		err = checkExist(c.Context(), a, s.Excluded(), "Its selector excludes %q, but there is no such node, so it cannot be applied.")
+	}
+	if err != nil {
+		ui.Warn(c.ErrOrStderr(), err.Error())
+	}
 }
 
 // ConfirmsActive reports whether the user lets the job update active nodes.
