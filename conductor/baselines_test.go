@@ -102,7 +102,13 @@ func TestABaselineJobKeepsItsContentAndBeginsWithOneMachine(t *testing.T) { // J
 
 	bad := client.BaselineComponent{Component: "bios", Version: "3.0", URL: images.URL + "/bios-3.0.bin", Checksum: strings.Repeat("0", 32)}
 	require.NoError(t, u.AddBaseline(ctx, client.Baseline{Name: "a", Selector: "m0,m3", Firmware: []client.BaselineComponent{bad}}, true))
-	assert.Equal(t, "m0:failed m3:skipped", u.results(apply(nil, client.JobOptions{WaveSize: 10, MaxFailures: new(10), ConfirmActive: true})))
+	job, err = apply(nil, client.JobOptions{WaveSize: 10, MaxFailures: new(10), ConfirmActive: true})
+	assert.Equal(t, "m0:failed m3:skipped", u.results(job, err))
+	_, err = u.RetryJob(ctx, job.UUID, client.JobOptions{})
+	require.ErrorContains(t, err, "m3: active", "the unchanged baseline gets as far as the nodes")
+	add("m0,m3", sum)
+	_, err = u.RetryJob(ctx, job.UUID, client.JobOptions{ConfirmActive: true})
+	require.ErrorContains(t, err, "has been replaced")
 }
 
 func TestABaselineJobLooksAgainBeforeItFlashes(t *testing.T) { // J8

@@ -127,6 +127,8 @@ func (h *Hop) call(ctx context.Context, to cluster.Member, q command.Request) (v
 		return nil, &node.Error{Op: q.Msg.MsgName(), Node: q.Node, Kind: node.Invalid, Text: err.Error() + "; conductor " + to.Name + " manages the node: send the request there"}, false
 	case errors.Is(err, cluster.ErrBusy):
 		return nil, h.unavailable(q.Msg, q.Node, node.NotDone, "conductor "+to.Name+" has too many requests under way: nothing was done, try again"), false
+	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
+		return nil, h.unavailable(q.Msg, q.Node, node.NotKnown, "conductor "+to.Name+" has not answered in time, and may be waiting for the BMC: the outcome of the request is not known, read the node before trying again"), false
 	case err != nil:
 		return nil, h.unavailable(q.Msg, q.Node, node.NotKnown, "conductor "+to.Name+" went away, or lost the log, before it answered: the outcome of the request is not known, read the node before trying again"), false
 	}

@@ -53,8 +53,10 @@ func (t *term) readFirmware(n *node.Node) (r firmwareReading) {
 		}
 	} else if c, listed := s.Component(t.component); c.Version != "" {
 		r.add(t, c.Version)
-	} else {
-		r.lacks = !listed && node.IsInventoryName(t.component)
+	} else if node.IsInventoryName(t.component) {
+		if r.lacks = !listed; listed && !t.equals("") { // the BMC shows a placeholder, like nil
+			r.versions, r.incomparable = 1, 1
+		}
 	}
 	r.found = r.found || r.versions == 0 && t.equals("")
 	return r

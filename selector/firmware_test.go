@@ -69,10 +69,11 @@ func TestNodesThatCannotBeComparedAreNamed(t *testing.T) {
 
 func TestEveryComponentCanBeSelected(t *testing.T) {
 	gpu, plain := machine("gpu", "G", 1, "1.0"), machine("plain", "C", 1, "1.0")
-	gpu.Hardware.Inventory = node.PackComponents([]node.Component{{Name: "hgx_fw_gpu.0", Version: "96.00.9F.00.01"}, {Name: "nic.slot.1", Version: "5.0"}})
+	gpu.Hardware.Inventory = node.PackComponents([]node.Component{{Name: "hgx_fw_gpu.0", Version: "96.00.9F.00.01"}, {Name: "nic.slot.1", Version: "5.0"}, {Name: "tpm"}})
 	for text, want := range map[string]string{
 		"firmware.hgx_fw_gpu.0>96.00.74.00.01": "gpu", "firmware.hgx_fw_gpu.0!=96.00.74.00.01": "gpu", `firmware.hgx_fw_gpu.0=""`: "plain",
 		"firmware.nic=5.0": "", "firmware.nic.slot.1=5": "gpu", "firmware.gpu9!=1.0": "No node reports a component gpu9",
+		"firmware.tpm!=1.0": `The term firmware.tpm!=1.0 leaves out 1 node whose version, like "", cannot be compared with it`, `firmware.tpm=""`: "gpuplain",
 	} {
 		s, err := Parse(text)
 		require.NoError(t, err)

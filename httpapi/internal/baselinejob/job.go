@@ -76,11 +76,11 @@ func (c Creator) Prepare(spec *inventory.JobSpec, body string, targets []invento
 	return string(pinned), changed, err
 }
 
-// content returns the baseline of a job, and which nodes it is for. A retry keeps the baseline of the first job.
+// content returns the baseline of a job, and which nodes it is for. A retry needs the baseline of the first job, because a new one may
+// have withdrawn its images.
 func (c Creator) content(job *baseline.Job) (_ *baseline.Compiled, concerns func(*node.Node) bool, _ error) {
 	if job.Content != nil {
-		b := baseline.Compile(job.Content)
-		return b, b.Selects, nil
+		job.Digest = job.Content.Digest()
 	}
 	all := c.Source.Set()
 	b, err := all.Get(job.Name)

@@ -130,12 +130,15 @@ func (b BMC) takes(name, value string) bool {
 
 func (b BMC) upload(image Image, h habit) (r Request, _ error) {
 	form, raw := resource.Path(b.Service.Text("MultipartHttpPushUri")), resource.Path(b.Service.Text("HttpPushUri"))
-	if h.ownPush {
+	declined := h.ownPush && raw != ""
+	if declined {
 		raw = ""
 	}
 	size, _ := b.Service.Number("MaxImageSizeBytes") // none = 0
 	r.MaxSize = int64(size)
 	switch {
+	case form == "" && declined && b.Service.Action(simpleUpdate) == "":
+		return r, fmt.Errorf("%w that Ferrite can use: its HttpPushUri needs a protocol of the vendor", ErrNoWay)
 	case form+raw == "" && b.Service.Action(simpleUpdate) == "":
 		return r, ErrNoWay
 	case form+raw == "":

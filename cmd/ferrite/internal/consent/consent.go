@@ -113,6 +113,8 @@ func (o Order) plan(ctx context.Context) (*client.Plan, error) {
 func (o Order) planOrGuess(ctx context.Context) (plan *client.Plan, inUse *int, err error) {
 	if plan, err = o.plan(ctx); err == nil {
 		return plan, &plan.InUse, nil
+	} else if client.Status(err) == http.StatusConflict { // the job would be refused likewise
+		return nil, nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
