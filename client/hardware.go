@@ -127,9 +127,16 @@ func (c *Client) RefreshHardware(ctx context.Context, ident string) error {
 	return c.call(ctx, http.MethodPost, extensionPath(ident, "hardware/refresh"), nil, nil)
 }
 
-// FleetFirmware returns the firmware versions of the nodes that a selector picks; "*" picks all.
+// FleetFirmware returns the versions of BIOS, BMC and network adapters of the nodes that a selector picks; "*" picks all.
 func (c *Client) FleetFirmware(ctx context.Context, selector string) (r FirmwareReport, err error) {
 	err = c.call(ctx, http.MethodGet, "/v1/x/firmware?selector="+url.QueryEscape(selector), nil, &r)
+	return r, err
+}
+
+// AllFleetFirmware is FleetFirmware with GPUs, disks and all other components, which can make the answer a hundred times as large.
+// An older conductor answers 400.
+func (c *Client) AllFleetFirmware(ctx context.Context, selector string) (r FirmwareReport, err error) {
+	err = c.call(ctx, http.MethodGet, "/v1/x/firmware?all=true&selector="+url.QueryEscape(selector), nil, &r)
 	return r, err
 }
 

@@ -4,7 +4,9 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
+	"time"
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
@@ -21,7 +23,7 @@ func firmwareRoutes() []route {
 		doc: openapi.OK("List firmware versions", openapi.Object("firmware!", openapi.Array(openapi.Lazy(wire.FirmwareComponents.Schema))), "detail", "fields"),
 	}, {
 		method: get, path: "/x/firmware", rule: policy.Must("node:list"), handle: strict(showFleetFirmware), rank: node.RankBulk,
-		doc: openapi.OK("List firmware versions by model", openapi.For[hardware.Report]("FirmwareReport"), "selector"),
+		doc: openapi.OK("List firmware versions by model", openapi.For[hardware.Report]("FirmwareReport"), "selector", "all"),
 	}, {
 		method: get, path: "/x/firmware/incomparable", rule: policy.Must("node:list"), handle: strict(showIncomparable), rank: node.RankBulk,
 		doc: openapi.OK("Name the nodes whose versions a selector cannot compare", openapi.Object("warnings!", "array of string"), "selector"),
@@ -47,6 +49,11 @@ func showFleetFirmware(r *request) error {
 	if !given {
 		text = "*"
 	}
+	wanted, _ := r.arg("all")
+	all, err := wire.ParseBool("all", cmp.Or(wanted, "false"))
+	if err != nil {
+		return err
+	}
 	_, matches, err := r.parseSelector(text)
 	if err != nil {
 		return err
@@ -56,7 +63,13 @@ func showFleetFirmware(r *request) error {
 	if err := anyUpdate.read(); err != nil {
 		return err
 	}
-	census.Planned = anyUpdate.refusal
+	now, mayUpdate := time.Now(), r.s.rules.Of(anyUpdate.rule)
+	census.All, census.Planned = all, func(n *node.Node) string {
+		if !mayUpdate.Allows(r.who, targetOf(n)) { // all others get the same plan
+			return ""
+		}
+		return r.s.updates.Reason(n, now, anyUpdate.refusal)
+	}
 	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
 		if t := targetOf(n); getFirmware.Allows(r.who, t) && matches(n) { // A2
 			census.Add(n, getInventory.Allows(r.who, t))

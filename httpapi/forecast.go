@@ -105,11 +105,8 @@ func (f forecast) compareModels(targets []inventory.JobTarget, plan *loss.Plan) 
 	}
 }
 
-// refusal says why a node would refuse the request, in words that nodes can share. It is "" also if the caller may not send the request.
+// refusal says why a node would refuse the request, in words that nodes can share.
 func (f forecast) refusal(n *node.Node) string {
-	if !f.r.s.rules.Of(f.rule).Allows(f.r.who, targetOf(n)) {
-		return ""
-	}
 	l, err := f.of(n)
 	if err != nil {
 		_, l.Refusal = f.r.statusOf(err)

@@ -23,6 +23,7 @@ import (
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/internal/watch"
 	"ferrite/inventory"
+	"ferrite/inventory/hardware"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -51,6 +52,7 @@ type Server struct {
 	tags    listcache.Tags
 	indexes *listcache.Indexes
 	watches *watch.Hub
+	updates hardware.PlanMemory
 
 	networkTraits inventory.NetworkTraits
 

@@ -58,6 +58,8 @@ func RangeOf(nodes []*node.Node) NodeRange { return NodeRange{len(nodes), fold(n
 type Census struct {
 	// Planned returns why the plan of an update refuses a node; "" = it does not. It is asked once for each node. nil = there are no plans.
 	Planned func(*node.Node) string
+	// All adds the components of the firmware inventory. They can make a report a hundred times as large.
+	All bool
 
 	reasons    map[*node.Node]string
 	drivers    node.Drivers
@@ -86,12 +88,14 @@ func NewCensus(drivers node.Drivers) *Census {
 // Add counts a node. withModel is false if the reader may not see its inventory.
 func (c *Census) Add(n *node.Node, withModel bool) {
 	s := n.Summary()
-	known := false
+	known, left := false, len(s.Firmware) // those come first
 	for f := range s.Components() {
-		if f.Version == "" {
+		if left--; f.Version == "" {
 			continue
 		}
-		known = true
+		if known = true; left < 0 && !c.All {
+			break
+		}
 		key := groupKey{kind: f.Name, device: f.Label}
 		if withModel {
 			key.vendor, key.model = s.Vendor, s.Model
@@ -141,10 +145,13 @@ func (c *Census) Report() Report {
 }
 
 func rarerOrOlder(a, b Version) int {
-	if order := fwversion.Compare(a.Version, b.Version); a.Count == b.Count && order != fwversion.Incomparable {
+	if a.Count != b.Count {
+		return a.Count - b.Count
+	}
+	if order := fwversion.Compare(a.Version, b.Version); order != fwversion.Incomparable {
 		return int(order)
 	}
-	return a.Count - b.Count
+	return 0
 }
 
 // sharedVersion is version, computed once for each set of nodes.

@@ -51,9 +51,14 @@ func TestComponentsJoinBothLists(t *testing.T) {
 	require.NotContains(t, d.Unknown, "components")
 
 	f.Inventory.Missing = "firmware inventory: 500"
-	c := NewCensus(drivers)
-	c.Add(&node.Node{Name: "n", Hardware: Summarize(nil, f)}, true)
-	r := c.Report()
+	report := func(all bool) Report {
+		c := NewCensus(drivers)
+		c.All = all
+		c.Add(&node.Node{Name: "n", Hardware: Summarize(nil, f)}, true)
+		return c.Report()
+	}
+	r := report(true)
+	require.Equal(t, r.Groups[:1], report(false).Groups)
 	require.Equal(t, NodeRange{1, "n"}, r.Incomplete)
 	require.Equal(t, Group{Component: "gpu", Count: 1, ReadOnly: true, Versions: r.Groups[1].Versions}, r.Groups[1])
 	require.Equal(t, "9", r.Groups[1].Versions[0].Version)

@@ -80,7 +80,9 @@ function Version({ group, version }: { group: FirmwareGroup; version: FirmwareVe
 /** The fleet's firmware versions by model, with the odd ones first. */
 export function FirmwarePage() {
   const running = jobs.value.filter((job) => ["firmware", "baseline"].includes(job.verb) && isRunning(job));
-  const { data, error } = useAPI<FirmwareReport>("x/firmware", Math.max(5000, roster.value.length), running.length);
+  const [all, setAll] = useState(false);
+  const pause = Math.max(5000, roster.value.length * (all ? 20 : 1)); // all components cost that much more
+  const { data, error } = useAPI<FirmwareReport>(all ? "x/firmware?all=true" : "x/firmware", pause, running.length);
   const [limit, setLimit] = useState(LIMIT);
   const groups = data?.groups ?? [];
   return (
@@ -96,6 +98,10 @@ export function FirmwarePage() {
         Versions that differ from the most common one of their model come first.{" "}
         {mayUpdate() && "Ferrite can update Redfish nodes that are available, manageable or active, and not in maintenance."}
       </p>
+      <label class="inline">
+        <input type="checkbox" checked={all} onChange={(event) => setAll(event.currentTarget.checked)} /> Show GPUs, disks and all other
+        components
+      </label>
       {running.length > 0 && (
         <div class="card flush">
           {running.map((job) => (

@@ -6,7 +6,9 @@ package node
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -48,7 +50,10 @@ differ, unless you add --all. json and yaml have all components, and the host ra
 			if refresh {
 				unread = refreshHardware(c, m, api, selector)
 			}
-			report, err := api.FleetFirmware(c.Context(), selector)
+			report, err := api.AllFleetFirmware(c.Context(), selector)
+			if refused, ok := errors.AsType[*client.Error](err); ok && refused.Status == http.StatusBadRequest { // an older conductor has no more than this
+				report, err = api.FleetFirmware(c.Context(), selector)
+			}
 			if err != nil {
 				return explainHardware(err, a)
 			}
