@@ -5,7 +5,6 @@ package drift
 
 import (
 	"context"
-	"maps"
 	"time"
 
 	"ferrite/inventory/baseline"
@@ -86,8 +85,6 @@ func (w *Watcher) count(ctx context.Context) map[string]*Count {
 	}
 	w.compared.Store(&pass{baselines: all.rev, log: begin})
 	w.registries.Clear()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	maps.DeleteFunc(w.verdicts, func(uuid string, _ verdict) bool { return !selected[uuid] })
+	w.forget(selected)
 	return counts
 }

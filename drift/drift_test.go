@@ -186,6 +186,7 @@ func TestAWaitForTheComparisonEndsAtItsDeadlineAndKeepsItsWork(t *testing.T) {
 	assert.Equal(t, 4, s.fromDisk)
 	require.NoError(t, w.Await(t.Context()))
 	assert.Equal(t, 10, s.fromDisk)
+	assert.Len(t, w.lists, 1, "nodes share their findings")
 	assert.True(t, w.Ready())
 
 	require.NoError(t, w.Put(t.Context(), wanting("a", "n*", "2"), true))

@@ -4,11 +4,9 @@
 package drift
 
 import (
-	"encoding/json"
 	"sync"
 	"sync/atomic"
 	"time"
-	"unique"
 
 	"ferrite/inventory"
 	"ferrite/inventory/baseline"
@@ -25,8 +23,9 @@ type Watcher struct {
 	turn       chan struct{}          // held while all nodes are compared, so that this is not done twice at once
 	compared   atomic.Pointer[pass]   // nil = they never were
 
-	mu       sync.Mutex // guards verdicts
+	mu       sync.Mutex // guards verdicts and lists
 	verdicts map[string]verdict
+	lists    map[uint64]*findingList // those of the verdicts, by their hash
 }
 
 // verdict is the comparison of one version of a node with one version of a baseline. A node's other records change only together with it (S2).
@@ -34,23 +33,13 @@ type verdict struct {
 	rev      node.Rev
 	digest   string
 	state    baseline.State
-	findings unique.Handle[string] // as JSON, so that nodes with the same findings share them
+	findings *findingList
 	times    baseline.Times
-}
-
-func newVerdict(findings []baseline.Finding) verdict {
-	data, _ := json.Marshal(findings) // plain fields
-	return verdict{state: baseline.StateOf(findings), findings: unique.Make(string(data))}
-}
-
-func decodeFindings(encoded unique.Handle[string]) (findings []baseline.Finding) {
-	_ = json.Unmarshal([]byte(encoded.Value()), &findings) // newVerdict has encoded them
-	return findings
 }
 
 // New returns the watcher of a store. It reads nothing yet.
 func New(store persistence.Store) *Watcher {
-	return &Watcher{store: store, turn: make(chan struct{}, 1), verdicts: map[string]verdict{}}
+	return &Watcher{store: store, turn: make(chan struct{}, 1), verdicts: map[string]verdict{}, lists: map[uint64]*findingList{}}
 }
 
 // Reading reads a node's records from the disk. Its BIOS settings cost most of the time.
@@ -66,7 +55,7 @@ func (w *Watcher) Reading(n *node.Node, withSettings bool) baseline.Reading {
 // judge compares a node with the baselines that select it, of which there is at least one.
 func (w *Watcher) judge(n *node.Node, selecting baseline.Set) verdict {
 	if len(selecting) > 1 {
-		return newVerdict([]baseline.Finding{baseline.Conflict(selecting)})
+		return w.newVerdict([]baseline.Finding{baseline.Conflict(selecting)})
 	}
 	b := selecting[0]
 	w.mu.Lock()
@@ -76,7 +65,7 @@ func (w *Watcher) judge(n *node.Node, selecting baseline.Set) verdict {
 		return v
 	}
 	r := w.Reading(n, len(b.BIOS) > 0)
-	v = newVerdict(b.Compare(r))
+	v = w.newVerdict(b.Compare(r))
 	v.rev, v.digest, v.times = n.Rev, b.Digest, r.Times
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -110,15 +99,15 @@ func (w *Watcher) DriftOf(n *node.Node) string {
 
 // Changes returns what applying a baseline would do to a node.
 func (w *Watcher) Changes(n *node.Node, b *baseline.Compiled) baseline.Changes {
-	return b.ChangesOf(w.Reading(n, false).Components, decodeFindings(w.judge(n, baseline.Set{b}).findings))
+	return b.ChangesOf(w.Reading(n, false).Components, w.judge(n, baseline.Set{b}).findings.values())
 }
 
 // Report compares the nodes that pass a filter with some of the baselines.
 func (w *Watcher) Report(drivers node.Drivers, shown baseline.Set, filter func(*node.Node) bool) baseline.Report {
 	report, all := baseline.Report{Baselines: []baseline.Drift{}}, w.Set()
-	alike := map[string]map[unique.Handle[string]]*baseline.Alike{}
+	alike := map[string]map[*findingList]*baseline.Alike{}
 	for _, b := range shown {
-		alike[b.Name] = map[unique.Handle[string]]*baseline.Alike{}
+		alike[b.Name] = map[*findingList]*baseline.Alike{}
 	}
 	w.store.Nodes(nil, func(n *node.Node) bool {
 		if !filter(n) {
@@ -141,8 +130,8 @@ func (w *Watcher) Report(drivers node.Drivers, shown baseline.Set, filter func(*
 	})
 	for _, b := range shown {
 		tally := baseline.NewTally(b, drivers)
-		for encoded, nodes := range alike[b.Name] {
-			tally.Add(nodes, decodeFindings(encoded))
+		for findings, nodes := range alike[b.Name] {
+			tally.Add(nodes, findings.values())
 		}
 		report.Baselines = append(report.Baselines, tally.Drift())
 	}

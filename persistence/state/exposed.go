@@ -16,7 +16,8 @@ import (
 
 // Exposed finds the records in which an older version has stored something in clear that this one seals or masks (L3).
 func (r *Replica) Exposed(ctx context.Context) ([]persistence.Key, error) {
-	return r.findRecords(func(k persistence.Key) bool { return forms[k.Kind].open != nil }, func(k persistence.Key, body []byte) (bool, error) {
+	mayHold := func(k persistence.Key) bool { return forms[k.Kind].open != nil && k.Kind != persistence.KindFirmware } // nothing of it is hidden
+	return r.findRecords(mayHold, func(k persistence.Key, body []byte) (bool, error) {
 		if ctx.Err() != nil || !suspect(body, forms[k.Kind].seal != nil) {
 			return false, ctx.Err()
 		}
