@@ -65,7 +65,7 @@ func TestAWatchByDriftFollowsSettingsAndEndsWhenABaselineChanges(t *testing.T) {
 			w.want(201, "POST", "/v1/x/baselines?replace=true", `{"name":"a","selector":"*","bios":{"A":"2"}}`)
 		}
 	}
-	assert.ErrorContains(t, last, "A baseline has changed")
+	require.ErrorContains(t, last, "A baseline has changed")
 	w.want(410, "GET", fmt.Sprint("/v1/x/watch?selector=baseline%3Da&from=", before), "")
 }
 

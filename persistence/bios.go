@@ -38,8 +38,8 @@ func (r *Registries) Get(ref node.Large, read func() ([]node.BIOSSetting, error)
 	if err != nil {
 		return nil, err
 	}
-	if r.bytes += int(ref.Size); r.byID == nil || r.bytes > maxRegistryBytes {
-		r.byID, r.bytes = map[string][]node.BIOSSetting{}, int(ref.Size)
+	if r.bytes += ref.Size; r.byID == nil || r.bytes > maxRegistryBytes {
+		r.byID, r.bytes = map[string][]node.BIOSSetting{}, ref.Size
 	}
 	r.byID[ref.ID] = registry
 	return registry, nil
