@@ -29,7 +29,7 @@ func (w *Watcher) Ready() bool {
 	return len(c.set) == 0 || last != nil && last.baselines == c.rev && w.store.Applied() <= last.log+fewChanges
 }
 
-// Await compares the nodes, or waits for whoever does, until that is done or ctx ends. The work of a call that fails is not lost.
+// Await compares the nodes, or waits for another call that does, until that is done or ctx ends. The work of a call that fails is not lost.
 func (w *Watcher) Await(ctx context.Context) error {
 	err := w.inTurn(ctx, func() {
 		if !w.Ready() {

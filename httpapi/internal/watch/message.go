@@ -132,7 +132,10 @@ func (h *Hub) encodeMessage(t *Topic, f framing, from node.Rev, at Position) *me
 		}
 		k, watched := t.Kinds[d.Key.Kind]
 		shown := watched && t.shows(d.Value)
-		if !watched || !shown && !coalesced && !t.showed(d.Old) {
+		if !watched {
+			continue
+		}
+		if !shown && !coalesced && !t.showed(d.Old) {
 			continue
 		}
 		b = wire.AppendString(append(b, `,{"kind":`...), k.Name)

@@ -23,7 +23,7 @@ var (
 	dellJob = oemStates{
 		at: []string{"Oem", "Dell"}, property: "JobState", running: []string{"Downloading", "Downloaded", "Scheduling", "Running"}, scheduled: []string{"Scheduled"},
 	}
-	// An iLO may name no task. Its update service shows the latest update, whoever has begun it.
+	// An iLO may name no task. Its update service shows the latest update, even one of another client.
 	iloService = oemStates{
 		at: []string{"Oem", "Hpe"}, property: "State", running: []string{"Uploading", "Verifying", "Writing", "Updating"},
 		succeeded: []string{"Complete"}, failed: []string{"Error"},

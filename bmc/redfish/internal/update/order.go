@@ -36,7 +36,8 @@ func Order(entries []Entry, version func(component string) string) (planned []Pl
 		if satisfied := Runs(running, e.Wanted) || slices.Contains(e.Accepted, running); satisfied && !again {
 			continue
 		}
-		if mayBeCarried := e.Wanted != "" && e.Component != "bmc" && !again; mayBeCarried && slices.Contains(requests, e.Request) {
+		mayBeCarried := e.Wanted != "" && e.Component != "bmc" && !again
+		if mayBeCarried && slices.Contains(requests, e.Request) {
 			carried[e.Component] = e.Wanted
 			continue
 		}
