@@ -170,7 +170,8 @@ func TestAgentsThatFail(t *testing.T) {
 	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk = "127.0.0.1:0", url, url
 	c := start(t, cfg)
 	// Two faults need a deadline to pass: node/testdata/stories/agent_lost and TestHungAgentIsBootedAgain cover them.
-	faults := slices.DeleteFunc(agents.Faults(), func(f agents.Fault) bool { return f == agents.Token || f == agents.Hangs })
+	// HangsUp loses the same answer after each boot, so no flow outlasts it; "make safety" injects it for a while.
+	faults := slices.DeleteFunc(agents.Faults(), func(f agents.Fault) bool { return f == agents.Token || f == agents.Hangs || f == agents.HangsUp })
 	f, farm := ramdisks(t, c, len(faults), nil)
 	for i, fault := range faults {
 		if err := farm.SetFault(i, fault); err != nil {

@@ -173,6 +173,9 @@ func (b *BMC) log(c Command) {
 		b.logged = slices.Delete(b.logged, 0, 1)
 	}
 	b.logged = append(b.logged, c)
+	if mutating(c.NetFn, c.Cmd) && !b.isController() {
+		b.f.Report(b.index, Commanded, c.Name)
+	}
 }
 
 // switchPower changes the machine's power; one-time boot flags are used up when it comes on.
@@ -191,6 +194,9 @@ func (b *BMC) switchPower(on bool) {
 	if changed := b.f.onPower.Load(); changed != nil && on != was {
 		(*changed)(b.index, on)
 	}
+	if was && !on {
+		b.f.Report(b.index, GoesOff, "")
+	}
 	switch {
 	case on && !was:
 		b.start()
@@ -207,7 +213,9 @@ func (b *BMC) start() {
 		b.serial.boot(device)
 	}
 	if b.f.machines != nil && !b.isController() {
-		b.f.machines.Boot(b.index, b.firmwareBoots())
+		device := b.firmwareBoots()
+		b.f.Report(b.index, Boots, device)
+		b.f.machines.Boot(b.index, device)
 	}
 	if once := b.flags()[0]&0xc0 == 0x80; once && b.heeds() && b.fault != KeepsBoot {
 		b.boot.data[0] &^= 0x80 // the rest stays, and means nothing

@@ -6,6 +6,7 @@ package sim
 import (
 	"bytes"
 	"net/netip"
+	"slices"
 	"time"
 )
 
@@ -175,6 +176,9 @@ func (b *BMC) control(s *session, d []byte) byte {
 	case b.refuse:
 		return ccDisabled
 	}
+	if action := d[0] & 0xf; b.power && !b.isController() && slices.Contains(interruptingControls, action) {
+		b.f.Report(b.index, Interrupted, controlNames[action])
+	}
 	switch d[0] & 0xf {
 	case 0:
 		b.switchPower(false)
@@ -190,6 +194,7 @@ func (b *BMC) control(s *session, d []byte) byte {
 		if !b.power {
 			return ccState
 		}
+		b.cut = time.Now()
 		b.start()
 	case 4:
 	case 5:
@@ -202,6 +207,9 @@ func (b *BMC) control(s *session, d []byte) byte {
 	}
 	return ok
 }
+
+// interruptingControls are the chassis controls that stop a running machine: power off, power cycle, reset and soft off.
+var interruptingControls = []byte{0, 2, 3, 5}
 
 func (b *BMC) setBoot(d []byte) byte {
 	if len(d) < 1 {

@@ -38,6 +38,9 @@ type Config struct {
 
 	Hardware func(i int) Hardware // describes machine i; nil = all are plain
 
+	// Witness sees each event while its machine is locked, so it must call no simulator; nil = none.
+	Witness func(Event)
+
 	Socket Socket // replaces the socket of Listen, so that tests can run on a fake clock; nil = none
 }
 

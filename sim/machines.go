@@ -39,6 +39,7 @@ func (b *BMC) Restart() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.power {
+		b.f.Report(b.index, Reboots, "")
 		b.start()
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"ferrite/sim"
 )
 
 const (
@@ -101,6 +103,7 @@ func (p *process) told(body []byte) (int, any, *command) {
 	}
 	m.told, p.commands, p.running = append(m.told, entry), append(p.commands, c), c
 	m.farm.commands.Add(1)
+	m.report(sim.AgentCommanded, strings.TrimSpace(b.Name+" "+entry.Step))
 	if o.quick {
 		m.mu.Unlock() // no other command starts while this one runs
 		result, err := o.do(p, *b.Params)

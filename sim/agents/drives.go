@@ -11,6 +11,9 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
+
+	"ferrite/sim"
 )
 
 // Drive is one of a machine's disks. The type Disk describes the system that is installed on one of them.
@@ -39,6 +42,14 @@ func (f *Farm) SetDrives(i int, drives []Drive) {
 	m.drives, m.systemDrive = append([]Drive{}, drives...), 0
 }
 
+// Preinstall gives machine i a system that it had before anybody managed it.
+func (f *Farm) Preinstall(i int) {
+	m := &f.machines[i]
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.disk = &Disk{Image: "preinstalled", Bootloader: true, Time: time.Now()}
+}
+
 // ownDrives returns the disks for a change. The caller holds the lock.
 func (m *machine) ownDrives() []Drive {
 	if m.drives == nil {
@@ -63,6 +74,7 @@ func (p *process) changeDrive(k int, what string, change func(*machine, *Drive))
 	d := &p.m.drives[k]
 	d.Changes = append(slices.Clone(d.Changes[max(0, len(d.Changes)-maxChanges+1):]), what)
 	change(p.m, d)
+	p.m.report(sim.DriveChanged, d.Name)
 	return k == p.m.systemDrive
 }
 

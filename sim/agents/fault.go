@@ -31,6 +31,7 @@ const (
 	Clock       Fault = "clock"
 	Deaf        Fault = "deaf"
 	StaysOn     Fault = "stays-on"
+	HangsUp     Fault = "hangs-up"
 
 	NoBMCAddress Fault = "no-bmc-address"
 	FixedOrder   Fault = "fixed-order"
@@ -55,6 +56,7 @@ var faults = []struct {
 	{Clock, "has its clock at 1970"},
 	{Deaf, "answers nothing once a request waits for a command, until that has ended, like agent 10.2"},
 	{StaysOn, "fails the command to power off, before it has flushed the disks"},
+	{HangsUp, "begins each command, and closes the connection without an answer to every other one"},
 	{NoBMCAddress, "cannot ask its BMC in band, so its inventory has the BMC address 0.0.0.0"},
 	{FixedOrder, "is in a machine that tries its CD, the network and then its disk, whatever boot device is set"},
 }

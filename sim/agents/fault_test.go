@@ -89,6 +89,15 @@ func TestFaults(t *testing.T) {
 			}
 			r.tell(a, "standby.sync", nil)
 		},
+		HangsUp: func(t *testing.T, r *rig, a *agent.Agent) {
+			if _, err := a.Tell(t.Context(), "standby.sync", nil); err == nil {
+				t.Error("the first command got an answer")
+			}
+			r.tell(a, "standby.sync", nil)
+			if begun := r.Stats().Commands; begun != 2 {
+				t.Errorf("%d commands have begun, wanted 2", begun)
+			}
+		},
 		Busy: func(t *testing.T, r *rig, a *agent.Agent) {
 			if _, err := a.Tell(t.Context(), "standby.sync", nil); !agent.Is(err, agent.Busy) {
 				t.Errorf("%v, wanted busy", err)

@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"ferrite/sim"
 )
 
 // Kernel parameters that make a ramdisk an installer, as they do Anaconda.
@@ -37,6 +39,7 @@ func (m *machine) runInstaller(life int, params map[string]string) {
 	if !m.moves(life, Installer, "") {
 		return
 	}
+	m.report(sim.RamdiskStarts, "installer")
 	kickstart, err := in.kickstart(params[kickstartParam])
 	if err != nil {
 		m.moves(life, Installer, "it waits for a person: "+err.Error())
@@ -150,7 +153,12 @@ func (in *installer) whileRunning(change func()) bool {
 
 func (in *installer) erase() {
 	m := in.m
-	in.whileRunning(func() { m.installs, m.disk = m.installs+1, &Disk{Erased: "installer", Time: time.Now()} })
+	in.whileRunning(func() {
+		m.installs, m.disk = m.installs+1, &Disk{Erased: "installer", Time: time.Now()}
+		if m.systemDrive < len(m.drives) {
+			m.report(sim.DriveChanged, m.drives[m.systemDrive].Name)
+		}
+	})
 	m.farm.later(m.farm.cfg.Step, func() {
 		in.script(in.post, func() { m.farm.later(m.farm.cfg.pause(unmountTime), in.unmount) })
 	})

@@ -99,6 +99,10 @@ func (m *machine) moves(life int, to State, note string) bool {
 	return true
 }
 
+func (m *machine) report(kind sim.EventKind, detail string) {
+	m.farm.fleet.Report(m.index, kind, detail)
+}
+
 func (m *machine) mac() string { return m.farm.fleet.MAC(m.index) }
 
 const (
@@ -135,6 +139,7 @@ func (m *machine) boot(life int, device string, try int) {
 			m.farm.later(m.farm.cfg.pause(bootPause), func() { m.boot(life, device, try+1) })
 		}
 	case err != nil:
+		m.report(sim.BootServerLost, err.Error())
 		m.fromDisk(life, "given up: "+err.Error())
 	case r == nil:
 		m.fromDisk(life, "the boot server has nothing for "+m.mac())
@@ -157,7 +162,9 @@ func (m *machine) fromDisk(life int, why string) {
 	}
 	if m.state, m.note = System, why; !m.disk.bootable() {
 		m.state, m.note = Nothing, strings.TrimPrefix(why+"; the disk has no system", "; ")
+		return
 	}
+	m.report(sim.SystemStarts, why)
 }
 
 // load asks the boot server for a ramdisk; nil = it has none for this machine.

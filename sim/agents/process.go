@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"ferrite/sim"
 )
 
 // process is an agent from its start to its end. The machine's mu guards its mutable fields.
@@ -84,6 +86,7 @@ func (m *machine) run(life int, params map[string]string) {
 	p.ctx, p.cancel = context.WithCancel(m.farm.ctx)
 	p.forged = m.harm(Certificate)
 	m.agent, m.state, m.note = p, Lookup, ""
+	m.report(sim.RamdiskStarts, "agent")
 	m.mu.Unlock()
 	m.farm.starts.Add(1)
 	p.inspect()

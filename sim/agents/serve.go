@@ -93,10 +93,21 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 	if !p.alive() {
 		panic(http.ErrAbortHandler)
 	}
-	reply(w, status, answer)
-	if r.Method == http.MethodPost && c != nil && c.then != nil { // only the request that has set it may read it
-		c.then(p)
+	begun := r.Method == http.MethodPost && c != nil
+	if begun && c.then != nil { // only the request that has set it may read it
+		defer c.then(p)
 	}
+	if begun && p.hangsUpOn(c) {
+		panic(http.ErrAbortHandler)
+	}
+	reply(w, status, answer)
+}
+
+// hangsUpOn reports whether the answer to a command that has begun is lost.
+func (p *process) hangsUpOn(c *command) bool {
+	p.m.mu.Lock()
+	defer p.m.mu.Unlock()
+	return p.m.fault == HangsUp && c.entry%2 == 0
 }
 
 // answer does what a request asks for; c is the command that the answer describes.

@@ -28,6 +28,7 @@ type BMC struct {
 	mu          sync.Mutex // guards below; taken before the machine's lock
 	fault       Fault
 	updates     Updates
+	flashTimes  FlashTimes
 	stats       Stats
 	certificate []byte
 	lastID      int

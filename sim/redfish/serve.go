@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"ferrite/sim"
 )
 
 const maxBody = 64 << 10
@@ -150,6 +152,7 @@ func (c *call) admit(raw []byte) answer {
 			shown = c.upload.String()
 		}
 		c.stats.Log = append(last(c.stats.Log, 63), strings.TrimSpace(fmt.Sprintf("%s %s %.1000s", method, c.r.URL.Path, shown)))
+		c.s.fleet.Report(c.index, sim.Commanded, c.stats.Log[len(c.stats.Log)-1])
 	}
 	switch {
 	case c.upload != nil:

@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"slices"
 	"time"
+
+	"ferrite/sim"
 )
 
 const (
@@ -26,6 +28,7 @@ type task struct {
 	apply     func()   // nil = the task fails
 	messages  []object // of its end
 	writes    bool     // it writes flash while it runs
+	reported  bool     // the fleet's witness knows that it writes
 	hidden    bool     // no resource shows it
 	fault     Fault    // that the BMC had when the task was made
 	looks     int      // how often it was asked for
@@ -166,13 +169,14 @@ func (b *BMC) schedule(t *task, atBoot bool) {
 func (b *BMC) advance(t *task) bool {
 	if t.state == "Running" {
 		b.run(t)
+		b.reportFlash(t)
 	}
 	return !t.active() && (t.hidden || b.fault == TaskVanishes && t.looks > 0)
 }
 
 // run lets a task work. If the machine loses power or the BMC restarts while it writes flash, the board is destroyed.
 func (b *BMC) run(t *task) {
-	end := t.started.Add(b.s.hurried(cmp.Or(t.takes, taskTime)))
+	end := t.started.Add(b.duration(t))
 	if b.fault == TaskStalls {
 		end = time.Now().Add(time.Hour)
 	}
@@ -180,12 +184,48 @@ func (b *BMC) run(t *task) {
 	switch {
 	case t.writes && (during(b.machine.Condition().Cut) || during(b.restarted)):
 		t.state, b.stats.Destroyed = "Exception", true
+		b.s.fleet.Report(b.index, sim.FlashDestroyed, "")
 	case time.Now().Before(end):
 	case t.apply == nil || b.fault == TaskFails:
 		t.state = "Exception"
 	default:
 		t.state = "Completed"
 		t.apply()
+	}
+}
+
+// reportFlash reports the beginning and the end of a task that writes flash, and that has run until now.
+func (b *BMC) reportFlash(t *task) {
+	if t.writes && !t.reported {
+		t.reported = true
+		b.s.fleet.Report(b.index, sim.FlashBegins, "")
+	}
+	if t.writes && t.state != "Running" {
+		b.s.fleet.Report(b.index, sim.FlashEnds, "")
+	}
+}
+
+// FlashTimes replace the usual durations of writes to flash, and are not hurried. Zero = the usual one.
+type FlashTimes struct {
+	Task time.Duration
+	Boot time.Duration // with the faults SlowBoot and SilentBoot
+}
+
+// SetFlashTimes applies to the writes that are under way, too.
+func (b *BMC) SetFlashTimes(times FlashTimes) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.flashTimes = times
+}
+
+func (b *BMC) duration(t *task) time.Duration {
+	switch {
+	case t.takes > 0:
+		return cmp.Or(b.flashTimes.Boot, b.s.hurried(t.takes))
+	case t.writes:
+		return cmp.Or(b.flashTimes.Task, b.s.hurried(taskTime))
+	default:
+		return b.s.hurried(taskTime)
 	}
 }
 

@@ -22,6 +22,7 @@ type Switch struct {
 	history   map[string][]*SwitchOp
 	overtaken []string
 	faults    []*switchFault
+	witness   func(SwitchOp)
 }
 
 // SwitchAction is what Neutron asks of a switch port.
@@ -87,6 +88,22 @@ func (s *Switch) Inject(f SwitchFault) (remove func()) {
 	}
 }
 
+// Witness sets the function that sees each operation when it has begun and when it has ended. It runs without a lock, before Neutron's answer.
+func (s *Switch) Witness(see func(SwitchOp)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.witness = see
+}
+
+func (s *Switch) report(op *SwitchOp) {
+	s.mu.Lock()
+	see, seen := s.witness, *op
+	s.mu.Unlock()
+	if see != nil {
+		see(seen)
+	}
+}
+
 // Network returns the ID of the network that a switch port is in now; "" = none.
 func (s *Switch) Network(switchPort string) string {
 	s.mu.Lock()
@@ -123,6 +140,7 @@ func (s *Switch) configure(action SwitchAction, p Port) (ok bool) {
 	for _, link := range p.Links() {
 		op := &SwitchOp{Action: action, SwitchPort: link, Network: p.NetworkID, NeutronPort: p.ID}
 		f := s.begin(op)
+		s.report(op)
 		if f.Delay > 0 {
 			select {
 			case <-time.After(f.Delay):
@@ -130,7 +148,8 @@ func (s *Switch) configure(action SwitchAction, p Port) (ok bool) {
 				return false
 			}
 		}
-		if s.end(op, f.Fail); f.Fail {
+		s.end(op, f.Fail)
+		if s.report(op); f.Fail {
 			return false
 		}
 	}

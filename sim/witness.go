@@ -1,0 +1,38 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package sim
+
+// Event is something that has happened to a machine. The packages that add protocols and software to a fleet report theirs here too.
+type Event struct {
+	Machine int
+	Kind    EventKind
+	Detail  string
+}
+
+// EventKind says what has happened, and what the event's Detail holds.
+type EventKind int
+
+// The kinds of events.
+const (
+	Commanded      EventKind = iota // the BMC has received a command that changes something; Detail names it
+	Boots                           // Detail is the boot device, "" = none is set
+	GoesOff                         // by a command, or by the machine's own software
+	Interrupted                     // a command switches the running machine off or resets it; GoesOff or Boots follows
+	Reboots                         // the machine's own software restarts it; Boots follows
+	FlashBegins                     // the BMC or the firmware writes flash
+	FlashEnds                       // it has stopped, with or without success
+	FlashDestroyed                  // the write was cut short by a loss of power, a reset or a restart of the BMC
+	BootServerLost                  // the firmware has given up on its boot server; Detail is the last error
+	SystemStarts                    // from the disk; Detail says why, if the firmware has tried something else first
+	RamdiskStarts                   // Detail is "agent" or "installer"
+	AgentCommanded                  // the agent has begun a command; Detail names it
+	DriveChanged                    // Detail is the name of the disk whose content, or one of whose partitions, was erased or written
+)
+
+// Report passes an event to Config.Witness.
+func (f *Fleet) Report(machine int, kind EventKind, detail string) {
+	if f.cfg.Witness != nil {
+		f.cfg.Witness(Event{machine, kind, detail})
+	}
+}
