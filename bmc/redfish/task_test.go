@@ -5,6 +5,7 @@ package redfish
 
 import (
 	"errors"
+	"net/netip"
 	"testing"
 	"time"
 
@@ -44,6 +45,14 @@ func TestAPowerCutDuringAFlashDestroysTheBoard(t *testing.T) {
 	r := flashRig(t, "hpe", simredfish.TaskStalls)
 	r.leave()
 	r.host.SetPower(false)
+	equal(t, "destroyed", r.bmc.Stats().Destroyed, true)
+}
+
+func TestAResetDuringAFlashDestroysTheBoard(t *testing.T) {
+	t.Parallel()
+	r := flashRig(t, "hpe", simredfish.TaskStalls)
+	r.leave()
+	equal(t, "accepted", r.host.Control("reset", netip.AddrPort{}), true)
 	equal(t, "destroyed", r.bmc.Stats().Destroyed, true)
 }
 
@@ -115,7 +124,10 @@ func TestATaskThatItsBMCHasAbandonedMayStillWrite(t *testing.T) {
 	equal(t, "over", r.watch(&task), false)
 	equal(t, "state", task.State, "Cancelled")
 	task.Since = task.Since.Add(-time.Hour)
-	equal(t, "over an hour later", r.watch(&task), true)
+	equal(t, "over an hour later", r.watch(&task), false)
+	equal(t, "staged", task.Staged, true)
+	task.Booted = task.Since
+	equal(t, "over an hour after a boot", r.watch(&task), true)
 }
 
 func TestASpentMonitorDoesNotFailAnUpdateThatHasEnded(t *testing.T) {

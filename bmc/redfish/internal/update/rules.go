@@ -86,7 +86,8 @@ func (r Rules) Note(t *node.BMCTask, l Look) {
 		t.Seen, t.Ended, t.Failure, t.Same = true, true, "", s.SameVersion()
 		staged := s.AwaitsReset() && Flashes(t) || l.OtherStaged
 		if t.InBoot = t.InBoot || staged; s.Failed {
-			t.Failure, t.InBoot = fmt.Sprintf("%s (%s, task %s)", s.Words(), s.State, cmp.Or(t.Job, t.Path)), false
+			t.Failure = fmt.Sprintf("%s (%s, task %s)", s.Words(), s.State, cmp.Or(t.Job, t.Path))
+			t.InBoot = Flashes(t) && s.Abandoned() // the BMC has lost sight of the image, which may wait for a boot
 		}
 	case tasks.Refused: // a 500 may also be the BMC's own trouble, while it writes on
 		t.Seen, t.Failure = true, s.Words()
