@@ -85,3 +85,10 @@ func (a *nodeActor) logRelease(before, after *node.Node) {
 			"by", before.Intent.By, "request_id", before.Intent.Request)
 	}
 }
+
+// logLeftPorts logs the deletion of a node that Neutron still has in a network. Maintenance allows it, and no record will name the port again.
+func (a *nodeActor) logLeftPorts(p *pending) {
+	if p.d.LeftInNeutron {
+		a.f.cfg.Logger.Warn(`a deleted node has left ports in Neutron: before its machine is started, unbind or delete what "openstack port list --host" shows for its UUID`, "node", a.uuid)
+	}
+}

@@ -170,6 +170,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 		return
 	}
 	if p.d.Delete {
+		a.logLeftPorts(p)
 		a.lost(p.c)
 		return
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/bmc"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/sim/simcloud"
@@ -185,10 +186,10 @@ func TestAFlowThatWaitsIsNotRebootedIntoTheTenantsSystem(t *testing.T) {
 	inBay(t, func(r *bay) {
 		r.must(r.id, node.SetProvision{Verb: "active"})
 		r.awaitAgent()
-		r.must(r.id, node.SetPower{Target: node.Rebooting}) // nothing is installed yet
+		r.must(r.id, node.SetPower{Target: node.Rebooting})
 		r.ends(node.Active)
+		require.Equal(r.t, []string{"pxe in ours", "pxe in ours", "disk in tenant"}, r.booted(), "the disk may have an earlier system")
 
-		r.booted()
 		r.must(r.id, node.SetProvision{Verb: "service", ServiceSteps: []node.StepSpec{{Interface: "deploy", Step: "burnin_cpu"}, {Interface: "power", Step: "reboot"}}})
 		r.awaitAgent()
 		_, err := r.do(r.id, node.SetPower{Target: node.Rebooting})
@@ -196,6 +197,59 @@ func TestAFlowThatWaitsIsNotRebootedIntoTheTenantsSystem(t *testing.T) {
 		r.ends(node.Active)
 		require.Equal(r.t, []string{"pxe in ours", "pxe in ours", "disk in tenant"}, r.booted())
 	})
+}
+
+func TestARebootKeepsTheBootDeviceThatAnUncheckedFlowNeedsToSee(t *testing.T) { // H1, L6
+	inBay(t, func(r *bay) {
+		r.must(r.id, node.SetProvision{Verb: "active"})
+		r.awaitAgent()
+		r.doubts.restarted.Store(uint64(r.node().Rev) + 1)
+		_, err := r.do(r.id, node.SetPower{Target: node.Rebooting})
+		require.ErrorContains(t, err, "would start in the agent's network")
+	})
+}
+
+func TestAMachineThatWasStartedDuringAHoldIsSwitchedOffAgain(t *testing.T) { // H4
+	inBay(t, func(r *bay) {
+		r.deploy()
+		r.m.check = func(*node.Node, bmc.Action) { r.doubts.doubt.Store(true); r.m.check = r.noteBoot } // with the power-off
+		r.must(r.id, node.SetProvision{Verb: "rebuild"})
+		r.until("the hold", func(n *node.Node) bool { return n.ProvisionState == node.DeployHold })
+		r.must(r.id, node.SetPower{Target: node.PowerOn})
+		r.until("the start", func(n *node.Node) bool { return n.Intent == nil })
+		require.Equal(t, []string{"disk in tenant"}, r.booted())
+
+		r.doubts.doubt.Store(false)
+		r.flow("unhold", node.Active)
+		require.Equal(t, []string{"pxe in ours", "disk in tenant"}, r.booted())
+	})
+}
+
+func TestAFlowThatIsHeldInACallToNeutronKeepsTheMachineOff(t *testing.T) { // H4, S18
+	inBay(t, func(r *bay) {
+		r.sw.Inject(simcloud.SwitchFault{Action: simcloud.Plug, Delay: time.Minute})
+		r.must(r.id, node.SetProvision{Verb: "active"})
+		time.Sleep(30 * time.Second)
+		r.doubts.doubt.Store(true)
+		r.restart()
+		r.until("the hold", func(n *node.Node) bool { return n.ProvisionState == node.DeployHold })
+		_, err := r.do(r.id, node.SetPower{Target: node.PowerOn})
+		require.ErrorContains(t, err, "would start in the agent's network")
+	})
+}
+
+func TestAVIFThatIsAttachedDuringAServiceIsBoundAtItsEnd(t *testing.T) { // H6
+	for _, withAgent := range []bool{false, true} {
+		inBay(t, func(r *bay) {
+			r.deploy()
+			r.must(r.id, node.SetProvision{Verb: "service", DisableRamdisk: !withAgent, ServiceSteps: []node.StepSpec{{Interface: "deploy", Step: "hold"}}})
+			r.until("the hold", func(n *node.Node) bool { return n.ProvisionState == node.ServiceHold })
+			r.must(r.id, r.attach(1))
+			require.Equal(t, !withAgent, r.in(1) == "second", "an agent must stay out of the tenant's networks")
+			r.flow("abort", node.Active)
+			require.Equal(t, []string{"tenant", "second"}, []string{r.in(0), r.in(1)})
+		})
+	}
 }
 
 func TestThePortsThatAnOlderConductorHasLeftAreRemoved(t *testing.T) {

@@ -36,6 +36,7 @@ type bay struct {
 	vifs     [2]string         // in the networks "tenant" and "second"
 	starts   uint64
 	crash    atomic.Bool // the owner is to be replaced
+	doubts   setDoubts
 
 	mu    sync.Mutex
 	boots []string // "disk in tenant"
@@ -99,7 +100,18 @@ func (r *bay) configure(c *Config) {
 	c.Drivers["direct"] = &bmc.Driver{Skills: &node.Skills{Kinds: []string{"deploy"}, Agent: true}, Steps: obedientAgent{}}
 	c.Policy.Enabled = map[string][]string{"network": {"noop", "flat", "neutron"}, "deploy": {"direct"}, "power": {"ipmitool"}, "management": {"ipmitool"}, "storage": {"noop"}}
 	c.Drivers["noop"] = &bmc.Driver{Skills: &fake.NoopSkills}
-	c.LockRetry, c.FirstRead = 3*time.Second, time.Second
+	c.LockRetry, c.FirstRead, c.Doubts = 3*time.Second, time.Second, &r.doubts
+}
+
+// setDoubts is what a test says about the age of the log.
+type setDoubts struct {
+	noDoubts
+	doubt     atomic.Bool
+	restarted atomic.Uint64
+}
+
+func (d *setDoubts) Trust() node.Trust {
+	return node.Trust{Doubt: d.doubt.Load(), Restarted: node.Rev(d.restarted.Load())}
 }
 
 // restart replaces the node's owner.

@@ -143,6 +143,12 @@ func (p *Port) ownVIF() (use, id string) {
 	return "", ""
 }
 
+// InOwnNetwork reports whether a conductor has made a Neutron port for the port.
+func (p *Port) InOwnNetwork() bool {
+	_, id := p.ownVIF()
+	return id != ""
+}
+
 // wiring are the states in which a port's connectivity may change without maintenance.
 var wiring = []node.State{node.Enroll, node.Inspecting, node.InspectWait, node.Manageable}
 

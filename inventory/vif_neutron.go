@@ -155,8 +155,7 @@ func (r Records) InNeutron() string {
 func (r Records) Wiring() node.Wiring {
 	w := node.Wiring{VIFs: VIFs(r.Ports, r.Groups)}
 	for _, p := range r.Ports {
-		_, own := p.ownVIF()
-		w.Cabled, w.OwnPorts = w.Cabled || len(p.LocalLinkConnection) > 0, w.OwnPorts || own != ""
+		w.Cabled, w.OwnPorts = w.Cabled || len(p.LocalLinkConnection) > 0, w.OwnPorts || p.InOwnNetwork()
 	}
 	return w
 }

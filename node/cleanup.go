@@ -122,12 +122,26 @@ var ErrNotCleanedUp = errors.New("the clean-up is repeated, so try again when Ne
 
 // inOwnNetwork reports whether a start of the machine outside the steps of a flow could boot a tenant's system in a network of ours.
 func (w Wiring) inOwnNetwork(n *Node) bool {
+	mayBeBound := w.OwnPorts || CleanUpOf(n.DriverInternalInfo).Ports
+	return mayBeBound && !w.retriesAgent(n)
+}
+
+// retriesAgent reports whether a power request may start the machine in a network of ours, as operators do when its first boot has failed.
+// The disk may have an earlier system, and the flow's boot device is used up, so the request sets that again. It does not for a flow that
+// has yet to look at its machine: the boot device is what shows a later deployment (L6).
+func (w Wiring) retriesAgent(n *Node) bool {
 	p := n.Paused
-	if p == nil {
-		return w.OwnPorts || CleanUpOf(n.DriverInternalInfo).Ports
+	if !w.OwnPorts || p == nil || n.Check.Caution != Trusted {
+		return false
 	}
-	nothingInstalled := p.Verb == VerbInspect || p.Verb == VerbDeploy && p.firstBoot()
-	return w.OwnPorts && !nothingInstalled
+	return p.Verb == VerbInspect || p.Verb == VerbDeploy && p.firstBoot()
+}
+
+// KeptFromDisk reports whether a machine that asks a boot server in a network of ours must wait there. Its flow has stopped, and the next
+// one switches it off first.
+func (n *Node) KeptFromDisk() bool {
+	f := fsm[n.ProvisionState]
+	return f.Failure || f.Hold
 }
 
 // refuseStart refuses a request that is valid otherwise, if it would start such a machine.

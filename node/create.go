@@ -122,6 +122,7 @@ func (DeleteNode) apply(s *step) (Decision, error) {
 	s.notice(Notice{Action: "delete", Status: End, API: true, Node: s.snap()})
 	s.own()
 	s.d.Delete, s.d.Node = true, n
+	s.d.LeftInNeutron = s.env.Facts.InNeutron != "" || CleanUpOf(n.DriverInternalInfo).Ports
 	return s.d, nil
 }
 

@@ -3,7 +3,10 @@
 
 package node
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Late reports whether a paused operation has waited too long.
 func (i *Intent) Late(now time.Time) bool { return !i.Till.IsZero() && now.After(i.Till) }
@@ -38,7 +41,7 @@ func (s *step) patience(i *Intent) time.Duration {
 	case i.Inventoried:
 		return firstHeartbeatWait
 	case !i.Sought.IsZero() && i.Media: // the token is on the CD, so this is the usual lookup, after which the agent may wait for its disks
-		return leastAgentStart
+		return min(leastAgentStart, cmp.Or(limit, leastAgentStart))
 	case !i.Sought.IsZero():
 		return soughtFor
 	case s.retriesBoot(i):

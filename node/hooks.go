@@ -74,6 +74,9 @@ func (d Drivers) hookStep(n *Node, at, name string) []StepSpec {
 
 // powerSteps returns the steps that precede a power action. A running machine whose volumes are settled needs none.
 func (s *step) powerSteps(target PowerState) []StepSpec {
+	if s.env.Facts.Wiring.startsAgent(s.n, target) {
+		return []StepSpec{{Step: stepAgentNext}}
+	}
 	v := s.env.Facts.Volumes
 	if s.n.ProvisionState != Active || target.Final() != PowerOn || !v.Used || v.Settled && s.n.PowerState == PowerOn {
 		return nil
@@ -81,7 +84,12 @@ func (s *step) powerSteps(target PowerState) []StepSpec {
 	return s.env.Facts.Drivers.hookStep(s.n, BeforePowerOn, stepPowerOn)
 }
 
-// preparesPower reports whether a power action still runs the drivers' parts.
+// startsAgent reports whether a power action must lead to the agent for which the paused flow waits.
+func (w Wiring) startsAgent(n *Node, target PowerState) bool {
+	return target.Final() == PowerOn && w.retriesAgent(n)
+}
+
+// preparesPower reports whether a power action still runs such steps.
 func (i *Intent) preparesPower() bool { return i.IsPowerAction() && len(i.Steps) > 0 }
 
 // powerPrepared continues with the next such part, or with the power action itself.
@@ -97,7 +105,7 @@ func (s *step) powerPrepared(m Done) (Decision, error) {
 		return s.commit()
 	}
 	if !s.nextPart(i) {
-		i.Steps, i.Agent, i.Netboot = nil, false, false
+		i.Steps, i.Agent, i.Netboot, i.Media = nil, false, false, false
 	}
 	s.next(s.powerPhase(i))
 	return s.commit()

@@ -25,7 +25,7 @@ func (m Done) apply(s *step) (Decision, error) {
 	if p, _ := i.part(); p.declared && m.Task != "" { // not every state can wait, and the next part relies on this one
 		m.Task, m.Err = "", "the driver has left it running: wanted it finished"
 	}
-	if i.preparesPower() { // the BMC was not asked, so the outcome says nothing about it
+	if i.preparesPower() { // the outcome says nothing about the power
 		return s.powerPrepared(m)
 	}
 	if s.awaitsFileLocked(i, &m) {

@@ -143,7 +143,7 @@ func (st StepSpec) switchesPower() bool {
 	return slices.ContainsFunc(builtIn[st.Step], func(id string) bool { return coreParts[id].power != "" })
 }
 
-// Steps of our own around those that an agent does. Only flows of nodes whose drivers declare parts for them have the last four.
+// Steps of our own around those that an agent does. Only flows of nodes whose drivers declare parts for them have the last five.
 const (
 	stepBoot     = "boot the agent"
 	StepPlan     = "ask the agent for its steps" // its driver runs it
@@ -153,6 +153,8 @@ const (
 	stepTearDown = "release the instance's resources"
 	stepCleanUp  = "clean up after the failure"
 	stepPowerOn  = "prepare the power on"
+
+	stepAgentNext = "boot the agent next"
 )
 
 // agentSteps are the templates of our own steps, and of the deploy steps in a flow with an agent.
@@ -165,6 +167,7 @@ var agentSteps = map[string][]string{
 	"." + stepStay:                    {RamdiskStays},
 	"." + stepTearDown:                {"deploy.tear_down", TearDown},
 	"." + stepCleanUp:                 {AfterFailure},
+	"." + stepAgentNext:               {partNet},
 	"." + stepPowerOn:                 {BeforePowerOn},
 	"." + stepBootInstaller:           {PrepareBoot, partOff, BeforeRamdisk, LoadRamdisk, partNet, partOn, partInstallerBoot},
 	"." + stepRunInstaller:            {partDiskNext, partInstallerCall},

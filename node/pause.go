@@ -142,6 +142,10 @@ func (s *step) goOn() error {
 		return err
 	}
 	i.Till, i.Probed, i.Unreachable = time.Time{}, false, time.Time{}
+	if i.Waits == WaitPerson && n.PowerState != PowerOff && i.countsOnOff() { // somebody has started the machine during the hold
+		i.backToPowerOff()
+		s.planStep(&i)
+	}
 	n.Intent, n.Paused = &i, nil
 	return nil
 }

@@ -94,7 +94,8 @@ func (s *step) openPower(target PowerState, timeout time.Duration, sync bool) {
 	if !sync {
 		s.notice(Notice{Action: "power_set", Status: Start, ToPower: target, Node: s.snap()})
 	}
-	s.begin(Intent{Verb: VerbPower, Phase: s.firstPhase(target), Target: target, Timeout: timeout, Sync: sync, Steps: s.powerSteps(target)})
+	agent := s.env.Facts.Wiring.startsAgent(n, target) // its boot device may be a CD
+	s.begin(Intent{Verb: VerbPower, Phase: s.firstPhase(target), Target: target, Timeout: timeout, Sync: sync, Steps: s.powerSteps(target), Agent: agent})
 }
 
 // firstPhase returns the first phase for a power target; a reboot continues with phaseOn.

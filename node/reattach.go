@@ -11,6 +11,18 @@ import (
 // StepReattach is the service step in which a network driver unbinds the VIFs of a running instance, and binds them again.
 const StepReattach = "reattach_networking"
 
+// ServesTenant reports whether the machine is in its tenant's networks, and no flow will bind its VIFs before it is active again.
+func (n *Node) ServesTenant() bool {
+	switch n.ProvisionState {
+	case Active, Rescue:
+		return true
+	case ServiceWait, ServiceHold, ServiceFailed:
+		return !n.Paused.endsInInstance() && n.DriverInternalInfo[leftInRamdisk] != true
+	default:
+		return false
+	}
+}
+
 // HasNetworkSteps reports whether the request names a step of the network interface.
 func (m SetProvision) HasNetworkSteps() bool {
 	return slices.ContainsFunc(slices.Concat(m.DeploySteps, m.CleanSteps, m.ServiceSteps), func(st StepSpec) bool { return st.Interface == "network" })

@@ -11,6 +11,7 @@ import (
 // FromBackup turns a node of a backup into that of the restored cluster (L6). The decision has no effects, and its history says what
 // was open. The owner stays as it is, because no conductor runs yet.
 func FromBackup(env Env, n *Node) (Decision, error) {
+	env.Facts.Wiring.Cabled = true // a restore reads no ports, and a call to Neutron that was open may have bound one (S18)
 	s := &step{env: env, old: n, n: n.Clone()}
 	if _, known := n.BMCTask(); !known { // an older version's flow has its task only in its steps (S17)
 		s.trackBMCTask()

@@ -173,3 +173,20 @@ func TestEndOfAPowerFailureDoesNotFreeAMachineFoundRunning(t *testing.T) { // L6
 	assert.True(t, s.n.Maintenance)
 	assert.Contains(t, s.n.MaintenanceReason, "found running")
 }
+
+func TestARestoreRemembersACallThatMayHaveBoundAPort(t *testing.T) { // S18, H4
+	n := &Node{ProvisionState: Cleaning, Intent: &Intent{
+		Verb: VerbClean, Agent: true, Steps: []StepSpec{{Step: stepBoot}}, Part: 1, Plan: Plan{stepBoot, 1, []string{"network.enter", partNet, partOn, partAgent}},
+	}}
+	d, err := FromBackup(Env{}, n)
+	require.NoError(t, err)
+	require.ErrorIs(t, Wiring{}.refuseStart(d.Node, SetPower{Target: Rebooting}), ErrNotCleanedUp)
+}
+
+func TestDoubtHoldsARebootThatHasOnlyBegunToPrepare(t *testing.T) { // L6
+	n := &Node{Intent: &Intent{Verb: VerbPower, Target: Rebooting, Steps: []StepSpec{{Step: stepPowerOn}}}}
+	require.True(t, n.Withholds(Effect{Kind: RunStep}))
+	n.Intent.Target = PowerOn
+	require.False(t, n.Withholds(Effect{Kind: RunStep}))
+	require.True(t, n.Withholds(Effect{Kind: SetBoot}))
+}

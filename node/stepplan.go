@@ -147,6 +147,18 @@ func (i *Intent) preparesBoot() bool {
 	return p.step != nil && i.pending(partOff) && i.pending(partAgent)
 }
 
+// countsOnOff reports whether the running step has switched the machine off, and has yet to start its ramdisk.
+func (i *Intent) countsOnOff() bool {
+	bootsRamdisk := i.pending(partAgent) || i.pending(partInstallerBoot)
+	return bootsRamdisk && i.pending(partOn) && !i.pending(partOff) && !i.StaysOn
+}
+
+// backToPowerOff makes that step's power-off its next part. The step must be planned again.
+func (i *Intent) backToPowerOff() {
+	i.Part, i.Plan = 0, Plan{}
+	i.Part = max(0, slices.Index(i.expand(nil), partOff))
+}
+
 // BootsAgent reports whether the machine is to boot its agent now: it is being switched on for that, or is waited for.
 func (n *Node) BootsAgent() bool {
 	if cmp.Or(n.Paused, n.Intent).bootsAgentFromCD() {

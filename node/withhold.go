@@ -72,6 +72,9 @@ func (n *Node) Withholds(e Effect) bool {
 	if i == nil || i.movesState() {
 		return i != nil && i.disturbs(e)
 	}
+	if i.preparesPower() && (i.Target.IsReboot() || e.Kind == SetBoot) { // it is older than the doubt, which refuses such requests
+		return true
+	}
 	unasked := i.Sync || i.Verb == VerbSteps || e.Again // a request that is resumed may have been carried out long ago
 	return unasked && e.CutsPower()
 }

@@ -14,28 +14,31 @@ import (
 	"ferrite/persistence"
 )
 
-// nodeOf finds the node that has a port with this address, unless many machines have the address.
-func (s *Server) nodeOf(ctx context.Context, mac string) (*node.Node, error) {
+// errKeptFromDisk is shown on the machine's screen.
+var errKeptFromDisk = errors.New("the work on this machine has stopped, and the system on its disk must not start in this network")
+
+// nodeOf finds the port with this address and its node, unless many machines have the address.
+func (s *Server) nodeOf(ctx context.Context, mac string) (*node.Node, *inventory.Port, error) {
 	store, err := s.Store()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if _, err := store.ReadIndex(ctx); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	key, _ := store.Holder("mac/" + mac)
 	if port, ok := persistence.One[inventory.Port](store, key.ID); ok && !inventory.SharedMAC(mac) {
 		if n, ok := store.Node(port.NodeUUID); ok {
-			return n, nil
+			return n, port, nil
 		}
 	}
-	return nil, boot.ErrUnknown
+	return nil, nil, boot.ErrUnknown
 }
 
 // Ramdisk says what the machine with this network card boots now.
 func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (boot.Ramdisk, error) {
 	from := client.Addr
-	n, err := s.nodeOf(ctx, mac)
+	n, card, err := s.nodeOf(ctx, mac)
 	if errors.Is(err, boot.ErrUnknown) {
 		s.Logger.Info("an unknown machine has asked what to boot", "mac", mac, "from", from)
 		if n := s.standIn(client.Arch); n != nil {
@@ -57,6 +60,9 @@ func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (b
 		return boot.Ramdisk{Node: n.UUID, SAN: san}, err
 	}
 	if !agent && !n.BootsInstance() {
+		if card.InOwnNetwork() && n.KeptFromDisk() { // H4
+			return boot.Ramdisk{}, errKeptFromDisk
+		}
 		return boot.Ramdisk{}, nil
 	}
 	if n.BootsInstance() && n.NetworkISO() != "" {

@@ -47,6 +47,22 @@ func TestWhatAMachineBootsFollowsItsNode(t *testing.T) {
 	}
 }
 
+func TestAMachineWhoseFlowHasStoppedIsNotSentToItsDiskInOurNetwork(t *testing.T) { // H4
+	for _, state := range []node.State{node.CleanFailed, node.ServiceHold} {
+		r := newRig(t, &node.Node{UUID: uuid, ProvisionState: state})
+		text, _ := r.script(mac)
+		require.Equal(t, boot.FromDisk, text)
+
+		r.store.port.InternalInfo = map[string]any{"cleaning_vif_port_id": "ours"}
+		text, _ = r.script(mac)
+		require.Contains(t, text, "Not yet: the work on this machine has stopped")
+
+		r.store.set(inUse())
+		text, _ = r.script(mac)
+		require.Equal(t, boot.FromDisk, text, "nothing would restart a tenant's machine that waits")
+	}
+}
+
 func TestWithoutALeaderAMachineAsksAgain(t *testing.T) {
 	r := newRig(t, waiting(node.CleanWait, ""))
 	r.store.noLeader, r.Discovery = errors.New("no leader"), true

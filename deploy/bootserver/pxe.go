@@ -104,7 +104,7 @@ func addressOf(device string) (net.IP, error) {
 // bootsFromNetwork reports whether proxy-DHCP answers a machine. An inspection of a node without ports does not make it answer
 // unknown machines: they may belong to another boot service on the same network.
 func (s *Server) bootsFromNetwork(ctx context.Context, mac string) bool {
-	n, err := s.nodeOf(ctx, mac)
+	n, _, err := s.nodeOf(ctx, mac)
 	if err != nil {
 		return s.Discovery && errors.Is(err, boot.ErrUnknown)
 	}

@@ -285,7 +285,7 @@ func (j *job) sweep(ctx context.Context, strays bool, keep func(*port) bool) err
 			if keep == nil || !keep(p) {
 				err = j.remove(ctx, p)
 			}
-		case strays && p.Host == j.node.UUID && !j.isVIF(p.ID) && p.VNIC == baremetal && p.DeviceOwner != "trunk:subport": // those follow their parent
+		case strays && j.isStray(p):
 			err = j.release(ctx, plug{vif: p.ID, address: p.MAC})
 			j.forget(p.ID)
 		default:
@@ -296,6 +296,12 @@ func (j *job) sweep(ctx context.Context, strays bool, keep func(*port) bool) err
 		}
 	}
 	return nil
+}
+
+// isStray reports whether a port that is neither ours nor a VIF is bound to the node. Subports follow their parent.
+func (j *job) isStray(p *port) bool {
+	known := j.owns(p) || j.isVIF(p.ID) || p.DeviceOwner == "trunk:subport"
+	return p.Host == j.node.UUID && p.VNIC == baremetal && !known
 }
 
 // portsOfNode returns the Neutron ports that are bound to the node, and those that its records name as our own.

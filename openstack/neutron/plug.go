@@ -6,6 +6,7 @@ package neutron
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -97,6 +98,22 @@ func (p *port) wiredAs(to plug) bool {
 		}
 	}
 	return true
+}
+
+// sharesLink reports whether a port's profile names one of the plug's switch ports.
+func (p *port) sharesLink(with plug) bool {
+	has, wanted := switchPorts(p.Profile), switchPorts(with.profile)
+	return slices.ContainsFunc(has, func(name string) bool { return slices.Contains(wanted, name) })
+}
+
+func switchPorts(profile attrs) (names []string) {
+	links, _ := profile[keyLinks].([]any)
+	for _, link := range links {
+		if at, _ := link.(attrs); at["port_id"] != nil {
+			names = append(names, strings.ToLower(fmt.Sprint(at["switch_id"], "/", at["port_id"])))
+		}
+	}
+	return names
 }
 
 // hasAddress reports whether a port has the plug's MAC address, or the plug has none.

@@ -38,11 +38,6 @@ func (j *job) runVIFStep(ctx context.Context, st node.StepSpec) error {
 	return &node.Error{Op: st.Step, Node: j.node.UUID, Kind: kind, Err: err}
 }
 
-// servesTenant reports whether the machine is in its tenant's networks, and no flow will bind a VIF soon.
-func (j *job) servesTenant() bool {
-	return j.node.ProvisionState == node.Active || j.node.ProvisionState == node.Rescue
-}
-
 // flatStates are the other states in which a flow of interface flat has bound the VIFs.
 var flatStates = []node.State{
 	node.WaitCallBack, node.DeployHold, node.RescueWait, node.RescueFailed, node.UnrescueFailed, node.ServiceWait, node.ServiceHold, node.ServiceFailed,
@@ -53,7 +48,7 @@ func (j *job) attachVIF(ctx context.Context, to plug, _ map[string]any) error {
 	if err := j.checkNode(j.node, j.records); err != nil {
 		return unusable("%v", err)
 	}
-	return j.connect(ctx, to, j.servesTenant())
+	return j.connect(ctx, to, j.node.ServesTenant())
 }
 
 // connect gives a VIF the plug's address, and with bind a confirmed binding. It leaves a working binding alone: the machine is in use.
@@ -69,6 +64,9 @@ func (j *job) connect(ctx context.Context, to plug, bind bool) error {
 		return err
 	}
 	if !p.bound() || !p.hasAddress(to) || j.isolates && p.Profile[keyLinks] == nil {
+		if err := j.clearCard(ctx, to); err != nil {
+			return err
+		}
 		wired := *j // outside flows, Ironic sends the profile for flat too
 		wired.driver = &driver{client: j.client, isolates: true}
 		if p, err = wired.requestBinding(ctx, to, nil); err != nil {
@@ -76,6 +74,33 @@ func (j *job) connect(ctx context.Context, to plug, bind bool) error {
 		}
 	}
 	return j.confirm(ctx, p, time.Now())
+}
+
+// clearCard makes sure that nothing else is bound to the node at a plug's switch ports (H4). The records of a node that was restored, or
+// deleted and enrolled again, may lack such a port. One of ours is removed. A tenant's may be in use, so a person must decide.
+func (j *job) clearCard(ctx context.Context, to plug) error {
+	if !j.isolates {
+		return nil
+	}
+	ports, err := j.portsOfNode(ctx)
+	if err != nil {
+		return err
+	}
+	ports = slices.DeleteFunc(ports, func(p *port) bool { return !p.sharesLink(to) })
+	for _, p := range ports {
+		if j.isStray(p) && p.bound() {
+			return &node.Error{Op: node.StepAttachVIF, Node: j.node.UUID, Kind: node.Conflict, Text: fmt.Sprintf(
+				"Neutron port %s is bound at the same switch port, although the node does not list it. If the machine uses it, attach that port instead; otherwise unbind it in Neutron", p.ID)}
+		}
+	}
+	for _, p := range ports {
+		if j.owns(p) {
+			if err := j.remove(ctx, p); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // setAddress gives a VIF the plug's address, and leaves it bound as it was. A port in a routed network gets its IP address only with
@@ -127,7 +152,7 @@ func (j *job) updateVIF(ctx context.Context, to plug, args map[string]any) error
 	err := j.fence(ctx, to, args)
 	if err == nil && args[node.VIFAddress] != nil {
 		// The state decides, because a former owner may have died between the unbinding and the binding.
-		err = j.connect(ctx, to, j.servesTenant() || !j.isolates && slices.Contains(flatStates, j.node.ProvisionState))
+		err = j.connect(ctx, to, j.node.ServesTenant() || !j.isolates && slices.Contains(flatStates, j.node.ProvisionState))
 	}
 	if err == nil && args[node.VIFClientID] != nil {
 		_, err = j.update(ctx, to.vif, func(p *port) (attrs, error) { return p.clientIDChange(to), p.checkFree(j.node) })

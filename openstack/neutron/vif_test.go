@@ -175,6 +175,34 @@ func TestARepeatedAttachLeavesAWorkingBindingAlone(t *testing.T) {
 	})
 }
 
+func TestAnAttachRemovesAPortOfOursThatTheRecordsLack(t *testing.T) { // H4
+	inCloud(t, "neutron", func(r *rig) {
+		r.run(node.Cleaning, partRamdisk)
+		second := portPlug(r.addCard())
+		r.cloud.AddPort(simcloud.Port{NetworkID: r.networks["other"], Host: nodeID, VNICType: baremetal, MAC: second.address, Profile: second.profile})
+		r.node.ProvisionState = node.Active
+		r.record(simcloud.Port{})
+		require.NoError(r, r.request(r.Context(), node.StepAttachVIF))
+		r.in("tenant", "other")
+	})
+}
+
+func TestAnAttachLeavesATenantsPortThatTheRecordsLack(t *testing.T) { // H4
+	inCloud(t, "neutron", func(r *rig) {
+		lost := r.attach("other")
+		r.run(node.Deploying, partTenant)
+		r.node.ProvisionState = node.Active
+		r.record(simcloud.Port{})
+		r.refusedAs(node.Conflict, lost+" is bound at the same switch port", r.request(r.Context(), node.StepAttachVIF))
+		require.NoError(r, r.request(r.Context(), node.StepDetachVIF))
+		r.in("other")
+
+		r.records.Ports[0].InternalInfo = map[string]any{"tenant_vif_port_id": lost}
+		require.NoError(r, r.request(r.Context(), node.StepAttachVIF))
+		r.in("other")
+	})
+}
+
 func TestALateWriteCannotBindAVIFThatWasUndone(t *testing.T) {
 	inCloud(t, "neutron", func(r *rig) {
 		r.node.ProvisionState = node.Active
