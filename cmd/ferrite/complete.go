@@ -42,6 +42,8 @@ var paths = []string{"file", "cafile", "dir", "ca", "cert", "key", "config", "ou
 
 // complete lets the shell complete every command below c: its arguments by its usage line, so that a new command needs
 // nothing of its own, and its flags where a few words are allowed. Files are offered where one is wanted.
+//
+// Only a request of the shell needs this. It visits thousands of flags, and cobra keeps each of them for the life of the process.
 func complete(c *cobra.Command) {
 	for _, sub := range c.Commands() {
 		complete(sub)
@@ -53,35 +55,39 @@ func complete(c *cobra.Command) {
 			return arguments(c, places, len(args), typed), cobra.ShellCompDirectiveNoFileComp
 		}
 	}
-	for name, words := range flagValues {
-		completeFlag(c, name, words)
+	completeFlags(c)
+}
+
+func completeFlags(c *cobra.Command) {
+	local := c.LocalFlags() // once, because each call visits all flags, and several commands have one for every setting
+	offer := func(name string, words []string) {
+		if local.Lookup(name) != nil {
+			// This fails if the flag already has a completion, which is fine.
+			_ = c.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
+		}
 	}
-	completeFlag(c, "provision-state", provisionStates())
+	for name, words := range flagValues {
+		offer(name, words)
+	}
+	offer("provision-state", provisionStates())
 	if c.HasParent() && c.Parent().Name() == "node" {
-		completeFlag(c, "driver", slices.Sorted(slices.Values(settings.HardwareTypes())))
-		completeFlag(c, "unset", wire.Nodes.Patchable())
+		offer("driver", slices.Sorted(slices.Values(settings.HardwareTypes())))
+		offer("unset", wire.Nodes.Patchable())
 		_ = c.RegisterFlagCompletionFunc("fields", completeFields) // fails where there is no such flag
 	}
 	if f := c.Flags().Lookup("output"); f != nil {
-		completeFlag(c, "output", []string{f.DefValue, "json", "yaml"})
+		offer("output", []string{f.DefValue, "json", "yaml"})
 	}
 	for _, o := range config.Options {
 		if o.Kind == config.Enum {
-			completeFlag(c, o.Flag(), o.Allowed)
+			offer(o.Flag(), o.Allowed)
 		}
 	}
-	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+	local.VisitAll(func(f *pflag.Flag) {
 		if !slices.Contains(paths, f.Name[strings.LastIndexByte(f.Name, '-')+1:]) {
-			completeFlag(c, f.Name, nil)
+			offer(f.Name, nil)
 		}
 	})
-}
-
-func completeFlag(c *cobra.Command, name string, words []string) {
-	if c.LocalFlags().Lookup(name) != nil {
-		// This fails if the flag already has a completion, which is fine.
-		_ = c.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
-	}
 }
 
 // completeFields completes the last name in a comma-separated list of node fields.

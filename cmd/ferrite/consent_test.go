@@ -39,7 +39,7 @@ func onTerminal(t *testing.T, program string, args ...string) session {
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	t.Cleanup(cancel)
 	command := exec.CommandContext(ctx, program, args...)
-	command.Env = append(os.Environ(), "TERM=dumb", "GORACE=atexit_sleep_ms=0") // no bars and no colours
+	command.Env = append(os.Environ(), "TERM=dumb") // no bars and no colours
 	terminal, err := pty.Start(command)
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = terminal.Close() })

@@ -62,8 +62,12 @@ func newRoot() *cobra.Command {
 		job.New(&env), policy.New(&env), notifications.New(&env), backup.New(&env), backup.NewVerify(), backup.NewRestore(),
 		backup.NewCompact(&env), secrets.New(&env), doubt.New(&env), teardownlimit.New(&env),
 		doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())
-	complete(root)
-	root.PersistentPreRun = func(c *cobra.Command, _ []string) { settings.UseLocalAPI(c) }
+	root.PersistentPreRun = func(c *cobra.Command, _ []string) {
+		if c.Name() == cobra.ShellCompRequestCmd {
+			complete(root)
+		}
+		settings.UseLocalAPI(c)
+	}
 	return root
 }
 

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"net/http"
+	"os"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -26,6 +27,10 @@ import (
 func TestMain(m *testing.M) {
 	settings.SystemFile = "" // tests must not find a conductor that is installed on this machine
 	ui.QuietWait = time.Hour // output must not depend on the load of this machine
+	// The race detector sleeps a second at each exit, and the tests start hundreds of commands. A later option overrides this one.
+	if err := os.Setenv("GORACE", "atexit_sleep_ms=0 "+os.Getenv("GORACE")); err != nil {
+		panic(err)
+	}
 	testscript.Main(m, map[string]func(){"ferrite": main})
 }
 
