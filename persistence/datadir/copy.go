@@ -11,6 +11,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"golang.org/x/sys/unix"
 )
 
 // Images is the default folder of the image cache. It is large and holds no state, so Copy leaves it out.
@@ -59,18 +61,31 @@ func copySparse(from, to string) (err error) {
 	defer func() { err = errors.Join(err, out.Close()) }()
 	buf, zero := make([]byte, 64<<10), make([]byte, 64<<10)
 	for at := int64(0); ; {
-		n, rerr := io.ReadFull(in, buf)
+		at = pastHole(in, at)
+		n, rerr := in.ReadAt(buf, at)
 		if n > 0 && !bytes.Equal(buf[:n], zero[:n]) {
 			if _, err := out.WriteAt(buf[:n], at); err != nil {
 				return err
 			}
 		}
 		at += int64(n)
-		if errors.Is(rerr, io.EOF) || errors.Is(rerr, io.ErrUnexpectedEOF) {
+		if errors.Is(rerr, io.EOF) {
 			return out.Truncate(at)
 		}
 		if rerr != nil {
 			return rerr
 		}
 	}
+}
+
+// pastHole returns the first offset from at on that may hold data, or the end of the file. If the file system cannot tell, that is at.
+func pastHole(f *os.File, at int64) int64 {
+	next, err := f.Seek(at, unix.SEEK_DATA)
+	if errors.Is(err, unix.ENXIO) { // no data follows
+		next, err = f.Seek(0, io.SeekEnd)
+	}
+	if err != nil {
+		return at
+	}
+	return max(at, next)
 }
