@@ -112,6 +112,9 @@ func TestCallsThatWaitForAHungLeaderEndWhenItNoticesTheHang(t *testing.T) {
 		time.Sleep(2100 * time.Millisecond) // the search for the outcome
 		require.Len(t, answered, 1)
 		require.ErrorIs(t, <-answered, persistence.ErrUnknown)
+
+		hung.disk.Hang(raftstore.NoPart)
+		time.Sleep(time.Second) // that round ends now; raft's shutdown would leave it waiting for ever
 	})
 }
 
