@@ -34,12 +34,18 @@ test-all: export NEMESIS_SEED ?= 1
 test: build ## the tests that need only Go and little time, and three real conductors of which one is killed
 	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) ./...
 
-test-all: deps build ## unit and story tests with -race, then gossip, socket and process tests without it, then the chaos test, which needs the machine to itself
+test-all: deps build ## unit and story tests with -race, then gossip, socket and process tests without it, then the chaos test, which needs the machine to itself, and the search for harm
 	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m $(UNIT)
 	$(GO) test -timeout 10m -run 'WhateverTheGossip|CrowdKeepsTheLawByGossip|Remote' ./cluster ./routing
 	$(GO) test ./internal/rawtcp
-	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=2m $(GO) test -timeout 25m ./test
+	$(MAKE) -j 2 --output-sync test-processes $(BESIDE_PROCESSES)
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
+	$(MAKE) -j 2 --output-sync safety-short $(BESIDE_SEARCH)
+
+# They leave one core idle, so "make test-all BESIDE_PROCESSES=lint" runs another target meanwhile.
+.PHONY: test-processes
+test-processes: build ## real conductors with real clients
+	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=2m $(GO) test -timeout 25m ./test
 
 check: test ## before every commit
 	@test -z "$$(gofmt -l . | tee /dev/stderr)"
@@ -48,8 +54,8 @@ check: test ## before every commit
 # Built from its Go module, so that everybody has the same one.
 GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 
-lint: ## all code, tests too
-	$(GOLANGCI_LINT) run --timeout 20m ./...
+lint: ## all code, tests too; it yields the CPU to tests that run beside it
+	nice -n 19 $(GOLANGCI_LINT) run --timeout 20m ./...
 
 race:
 	$(GO) test -race $(UNIT)
@@ -96,6 +102,18 @@ chaos: build ## conductors killed, paused, upgraded, partitioned and hit by disk
 
 chaos-short: build ## each chaos fault once, a minute and a half
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
+
+# The binary under test, and the release that is upgraded to it; LATEST_BIN= leaves the upgrade out, and so does a FERRITE_BIN of your own.
+safety: SUBJECT = $(abspath $(or $(FERRITE_BIN),$(BIN)))
+safety: LATEST_BIN ?= $(if $(FERRITE_BIN),,$(shell scripts/released-bin e546c4e))
+.PHONY: safety
+safety: $(if $(FERRITE_BIN),,build) ## random users and faults, judged by the machines (docs/SAFETY.md): SEED=n FOR=10m MACHINES=200
+	SAFETY=1 FERRITE_BIN="$(SUBJECT)" LATEST_BIN="$(abspath $(LATEST_BIN))" $(GO) test -timeout 0 -count 1 -v -run '^TestSearch$$' ./test/safety
+
+# It mostly waits, so "make test-all BESIDE_SEARCH=qemu" runs another target meanwhile.
+.PHONY: safety-short
+safety-short: build ## two minutes with fixed seeds: 4 goes back to older folders, and 12 restores a backup
+	$(MAKE) safety FERRITE_BIN=$(BIN) SEED=4,12 FOR=2m MACHINES=20
 
 .PHONY: manual
 manual: release ## the commands of the manual, against the packages on throwaway hosts and against the full demo; needs root

@@ -135,11 +135,11 @@ func TestPlantedSpecs(t *testing.T) {
 var (
 	link  = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	block = regexp.MustCompile("(?s)```.*?```|`[^`\n]*`")
-	rule  = regexp.MustCompile(`\b[FJSRLNPT][1-9][0-9]?\b`)
+	rule  = regexp.MustCompile(`\b[FHJSRLNPT][1-9][0-9]?\b`)
 	wrap  = regexp.MustCompile(`\n\s*//\s*`)                                             // where a comment continues on the next line
 	spec  = regexp.MustCompile(`\bspec [a-z-]+\.(?:md|json|tsv)\b(?:[^().\n]|\.[a-z])*`) // up to the end of the sentence or bracket
 	cited = regexp.MustCompile(`([a-z-]+\.(?:md|json|tsv))\b(?: (?:sections? )?([0-9]+))?`)
-	row   = regexp.MustCompile(`(?m)^\| ([FJSRLNPT][1-9][0-9]?) \|`)
+	row   = regexp.MustCompile(`(?m)^\| ([FHJSRLNPT][1-9][0-9]?) \|`)
 )
 
 // eachFile gives every file with an extension, outside testdata and hidden folders.

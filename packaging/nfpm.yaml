@@ -36,6 +36,7 @@ contents:
   - {src: bin/docs/INSTALL.md, dst: /usr/share/doc/ferrite/INSTALL.md, file_info: {mode: 0644}}
   - {src: bin/docs/MIGRATING.md, dst: /usr/share/doc/ferrite/MIGRATING.md, file_info: {mode: 0644}}
   - {src: bin/docs/ARCHITECTURE.md, dst: /usr/share/doc/ferrite/ARCHITECTURE.md, file_info: {mode: 0644}}
+  - {src: bin/docs/SAFETY.md, dst: /usr/share/doc/ferrite/SAFETY.md, file_info: {mode: 0644}}
   - {src: bin/docs/KEYS.md, dst: /usr/share/doc/ferrite/KEYS.md, file_info: {mode: 0644}}
   - {src: bin/docs/OPENSTACK.md, dst: /usr/share/doc/ferrite/OPENSTACK.md, file_info: {mode: 0644}}
   - {src: bin/docs/METAL3.md, dst: /usr/share/doc/ferrite/METAL3.md, file_info: {mode: 0644}}

@@ -20,13 +20,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/testwait"
+	"ferrite/test/internal/rig"
 )
 
 // freezable mounts a disk that can be frozen, or skips the test.
-func freezable(t *testing.T, dir string) *disk {
+func freezable(t *testing.T, dir string) *rig.Disk {
 	t.Helper()
-	d := newDisk(t, dir, "1G")
-	if d == nil || !d.loop {
+	d := rig.NewDisk(t, dir, "1G")
+	if d == nil || !d.Loop {
 		t.Skip("SKIPPED: freezing needs ext4 on a loop device in a mount namespace")
 	}
 	out, err := exec.Command("ip", "link", "set", "lo", "up").CombinedOutput()
@@ -66,7 +67,7 @@ func TestClusterGoesOnWhileTheLeadersDiskHangs(t *testing.T) { // S7
 		return
 	}
 	e := prepared(t, 3)
-	disks := map[*site]*disk{}
+	disks := map[*site]*rig.Disk{}
 	for _, s := range e.all {
 		disks[s] = freezable(t, s.dir)
 	}
@@ -79,7 +80,7 @@ func TestClusterGoesOnWhileTheLeadersDiskHangs(t *testing.T) { // S7
 	other := e.others(hung)[0]
 	time.Sleep(time.Second) // a freeze in the middle of a write of the state may stop the whole process, which then reports nothing
 
-	thaw := disks[hung].freeze()
+	thaw := disks[hung].Freeze()
 	defer thaw()
 	began := time.Now()
 	for i := range nodes {
@@ -153,7 +154,7 @@ func TestALoneConductorWhoseDiskHangs(t *testing.T) {
 		before := fed.Load()
 		testwait.Until(t, "the watchdog's write", func() bool { return fed.Load() > before })
 		time.Sleep(500 * time.Millisecond)
-		return d.freeze()
+		return d.Freeze()
 	}
 
 	thaw := freezeBetweenWrites()

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/internal/testwait"
+	"ferrite/test/internal/rig"
 )
 
 // size is how large and long a nemesis run is.
@@ -56,7 +57,7 @@ func TestClusterNemesis(t *testing.T) {
 		}
 	}
 	t.Logf("seed %d; run again with NEMESIS_SEED=%d", seed, seed)
-	l := newLAN(t, 5)
+	l := rig.NewLAN(t, 5)
 	var w *switched
 	if l == nil {
 		w = newSwitched(t, 5)
@@ -67,18 +68,18 @@ func TestClusterNemesis(t *testing.T) {
 }
 
 // soak is one run, with partitions by network namespaces, by netfault, or without partitions.
-func soak(t *testing.T, s size, l *lan, w *switched, seed uint64) {
+func soak(t *testing.T, s size, l *rig.LAN, w *switched, seed uint64) {
 	hosts, here := []string{}, "127.0.0.1"
 	for i := range s.conductors {
 		hosts = append(hosts, here)
 		if l != nil {
-			hosts[i] = l.hosts[i]
+			hosts[i] = l.Hosts[i]
 		} else if w != nil {
 			hosts[i] = w.hosts[i]
 		}
 	}
 	if l != nil {
-		here = lanHere
+		here = rig.Here
 	}
 	bus := newStream(t, here)
 	e := preparedAt(t, hosts, "--nats-url", bus.url, "--nats-jetstream", "--automated-clean=false", "--sync-power-state-interval", "3s",
@@ -87,7 +88,7 @@ func soak(t *testing.T, s size, l *lan, w *switched, seed uint64) {
 	n := &nemesis{ensemble: e, lan: l, rnd: rand.New(rand.NewPCG(seed, uint64(s.conductors))), size: s, done: map[string]int{}, full: map[*site]bool{}}
 	for i, x := range e.all {
 		if l != nil {
-			x.in, n.net = l.inside(i), l
+			x.in, n.net = l.Inside(i), l
 		} else if w != nil {
 			w.rewire(x)
 			n.net, n.own = w, w.bin
@@ -98,7 +99,7 @@ func soak(t *testing.T, s size, l *lan, w *switched, seed uint64) {
 	}
 	n.other = n.anotherBuild()
 	for _, x := range e.all {
-		if d := newDisk(t, x.dir, s.disk); d != nil {
+		if d := rig.NewDisk(t, x.dir, s.disk); d != nil {
 			n.disks = append(n.disks, d)
 		}
 	}

@@ -236,7 +236,7 @@ func (o *operators) judge(m *machine, upTo uint64) {
 	}
 	for ; m.judged < len(m.sent); m.judged++ {
 		c := m.sent[m.judged]
-		from := o.net.senders(c.source)
+		from := o.net.Senders(c.source)
 		if len(from) == 0 {
 			o.anonymous.Add(1)
 			continue

@@ -19,14 +19,15 @@ import (
 	"time"
 
 	"ferrite/internal/testwait"
+	"ferrite/test/internal/rig"
 )
 
 // nemesis injects faults into conductors, one or several at a time, in an order that its seed gives.
 type nemesis struct {
 	*ensemble
-	lan   *lan  // nil = there are no namespaces
-	net   wires // nil = partitions are unavailable
-	disks []*disk
+	lan   *rig.LAN // nil = there are no namespaces
+	net   wires    // nil = partitions are unavailable
+	disks []*rig.Disk
 	own   string // build of ferrite that all begin with, "" = the one under test
 	other string // another one, "" = there is none
 	rnd   *rand.Rand
@@ -52,7 +53,7 @@ func cables(n *nemesis) string {
 }
 
 func loopDisks(n *nemesis) string {
-	if len(n.disks) == 0 || !n.disks[0].loop {
+	if len(n.disks) == 0 || !n.disks[0].Loop {
 		return "no ext4 on a loop device in a mount namespace"
 	}
 	return ""
@@ -127,9 +128,9 @@ var blows = []blow{
 		}
 		return ""
 	}, func(n *nemesis, v int, _ *site, outage time.Duration) {
-		n.lan.unplug(v, true)
+		n.lan.Unplug(v, true)
 		time.Sleep(outage)
-		n.lan.unplug(v, false)
+		n.lan.Unplug(v, false)
 	}},
 	{"fill the disk", func(n *nemesis) string {
 		if len(n.disks) == 0 {
@@ -141,9 +142,9 @@ var blows = []blow{
 		if n.full[s] = leave == 0; n.full[s] {
 			n.done["of these to the last byte"]++
 		}
-		n.disks[v].fill(leave)
+		n.disks[v].Fill(leave)
 		time.Sleep(outage)
-		n.disks[v].empty()
+		n.disks[v].Empty()
 	}},
 	{"hang the disk", loopDisks, (*nemesis).hangDisk},
 	{"older folder", nothing, (*nemesis).olderFolder},
@@ -151,9 +152,9 @@ var blows = []blow{
 
 // part cuts what one conductor sends to another, or restores it. both = also what the other one sends to it.
 func (n *nemesis) part(v, i int, both, yes bool) {
-	n.net.cut(v, i, yes)
+	n.net.Cut(v, i, yes)
 	if both {
-		n.net.cut(i, v, yes)
+		n.net.Cut(i, v, yes)
 	}
 	if w, ok := n.net.(*switched); ok && yes {
 		for _, s := range n.all {
@@ -235,14 +236,14 @@ func (n *nemesis) blackout(_ int, _ *site, outage time.Duration) {
 	var all sync.WaitGroup
 	for i, s := range n.all {
 		all.Go(func() {
-			n.disks[i].cut()
+			n.disks[i].Cut()
 			s.p.kill()
 		})
 	}
 	all.Wait()
 	time.Sleep(min(outage, 3*time.Second)) // nothing happens meanwhile
 	for _, d := range n.disks {
-		d.again()
+		d.Again()
 	}
 }
 

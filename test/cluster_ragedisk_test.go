@@ -24,7 +24,7 @@ func (n *nemesis) hangDisk(v int, s *site, outage time.Duration) {
 		s = n.leader()
 		v = slices.Index(n.all, s)
 	}
-	defer n.disks[v].freeze()()
+	defer n.disks[v].Freeze()()
 	began := time.Now()
 	for i := range n.size.registers {
 		n.changes(n.others(s)[0], fmt.Sprint("r", i))

@@ -26,10 +26,10 @@ const switchVariable = "NEMESIS_SWITCH"
 
 // wires is how a nemesis cuts conductors off from one another, and how it identifies a command's sender. Conductors go by number.
 type wires interface {
-	// cut lets nothing through from one conductor to another, or lets it through again.
-	cut(from, to int, yes bool)
-	// senders are the conductors that may have sent from an address; none = unknown.
-	senders(source string) []string
+	// Cut lets nothing through from one conductor to another, or lets it through again.
+	Cut(from, to int, yes bool)
+	// Senders are the conductors that may have sent from an address; none = unknown.
+	Senders(source string) []string
 }
 
 // switched is conductors of a build that includes netfault, each with an address on the loopback. It needs no privileges.
@@ -79,8 +79,8 @@ func (w *switched) rewire(s *site) {
 	}
 }
 
-// cut implements wires.
-func (w *switched) cut(from, to int, yes bool) {
+// Cut implements wires.
+func (w *switched) Cut(from, to int, yes bool) {
 	w.t.Helper()
 	way := switches.Way{From: w.hosts[from], To: w.hosts[to]}
 	w.ways = slices.DeleteFunc(w.ways, func(x switches.Way) bool { return x == way })
@@ -99,8 +99,8 @@ func (w *switched) cut(from, to int, yes bool) {
 // heard reports whether a conductor has ever followed what is cut now.
 func (w *switched) heard(s *site) bool { return strings.Contains(s.p.out.String(), fmt.Sprint(w.ways)) }
 
-// senders implements wires: all conductors speak to BMCs from one address, but each has ports of its own.
-func (w *switched) senders(source string) []string {
+// Senders implements wires: all conductors speak to BMCs from one address, but each has ports of its own.
+func (w *switched) Senders(source string) []string {
 	_, port, _ := net.SplitHostPort(source)
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -16,10 +16,10 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"unsafe"
 
 	"ferrite/internal/testwait"
 	"ferrite/notify/embedded"
+	"ferrite/test/internal/rig"
 )
 
 // client repeatedly changes one node and tracks what was sent and acknowledged.
@@ -229,24 +229,9 @@ func TestDurabilityUnderPowerCut(t *testing.T) {
 	for range rounds() {
 		d.round(func() {
 			d.p.halt() // a machine without power acknowledges nothing more; the kernel may tell it that a flush of this moment went well
-			cut(t, d.p.inside(d.dir))
+			rig.CutPower(t, d.p.inside(d.dir))
 			d.p.signal(syscall.SIGKILL)
 		})
 	}
 	d.told()
-}
-
-// cut ends a file system at once, without writing back anything (EXT4_IOC_SHUTDOWN with NOLOGFLUSH).
-func cut(t *testing.T, dir string) {
-	t.Helper()
-	f, err := os.Open(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	const shutdown, noLogFlush = 0x8004587d, uint32(2)
-	flags := noLogFlush
-	if _, _, e := syscall.Syscall(syscall.SYS_IOCTL, f.Fd(), shutdown, uintptr(unsafe.Pointer(&flags))); e != 0 {
-		t.Fatalf("cutting %s off: %v", dir, e)
-	}
 }

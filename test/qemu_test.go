@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/testwait"
+	"ferrite/test/internal/rig"
 )
 
 // The conductor as the guest sees it.
@@ -133,7 +134,7 @@ func TestQemuBootsByDHCP(t *testing.T) {
 	if inOwnNet(t) {
 		return
 	}
-	if os.Getenv(netVariable) == "" {
+	if !rig.Isolated() {
 		t.Skip("needs network namespaces")
 	}
 	out, err := exec.Command("sh", "-ec", `ip link set lo up; mount -t tmpfs none /run; ip netns add site

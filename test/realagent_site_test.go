@@ -26,6 +26,7 @@ import (
 	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
+	"ferrite/test/internal/rig"
 )
 
 // guestFiles is a web server with the folder that scripts/agent-ramdisk fills.
@@ -57,7 +58,7 @@ func inAgentNet(t *testing.T) bool {
 	if inOwnNet(t) {
 		return true
 	}
-	require.NotEmpty(t, os.Getenv(netVariable), "the real agent runs only in a network namespace")
+	require.True(t, rig.Isolated(), "the real agent runs only in a network namespace")
 	return false
 }
 

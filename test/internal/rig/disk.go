@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package test
+package rig
 
 import (
 	"bufio"
@@ -12,30 +12,31 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"unsafe"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
-// disk is a small file system under a conductor's folder, in the mount namespace of this process.
-type disk struct {
+// Disk is a small file system under a conductor's folder, in the mount namespace of this process.
+type Disk struct {
 	t     *testing.T
 	dir   string
 	image string
-	loop  bool // ext4 on a loop device, whose power can be cut; else it is in memory
+	Loop  bool // ext4 on a loop device, whose power can be cut; else it is in memory
 }
 
-// newDisk mounts one at dir, which is empty; nil = that is not allowed here.
-func newDisk(t *testing.T, dir, size string) *disk {
+// NewDisk mounts one at dir, which is empty; nil = that is not allowed here.
+func NewDisk(t *testing.T, dir, size string) *Disk {
 	t.Helper()
-	if os.Getenv(netVariable) == "" {
+	if !Isolated() {
 		return nil
 	}
-	d := &disk{t: t, dir: dir, image: filepath.Join(t.TempDir(), "disk"), loop: true}
+	d := &Disk{t: t, dir: dir, image: filepath.Join(t.TempDir(), "disk"), Loop: true}
 	out, err := exec.Command("sh", "-c", "truncate -s "+size+" "+d.image+" && mkfs.ext4 -q -m 0 "+d.image+" && mount -o loop "+d.image+" "+dir).CombinedOutput()
 	if err != nil {
 		t.Logf("a disk in memory instead of ext4 on a loop device: %v %s", err, out)
-		d.loop = false
+		d.Loop = false
 		if out, err := exec.Command("mount", "-t", "tmpfs", "-o", "size="+size, "none", dir).CombinedOutput(); err != nil {
 			t.Logf("SKIPPED: disks of bounded size: %v %s", err, out)
 			return nil
@@ -45,10 +46,10 @@ func newDisk(t *testing.T, dir, size string) *disk {
 	return d
 }
 
-func (d *disk) filler() string { return filepath.Join(d.dir, "filler") }
+func (d *Disk) filler() string { return filepath.Join(d.dir, "filler") }
 
-// fill fills the disk until only leave bytes are free.
-func (d *disk) fill(leave uint64) {
+// Fill fills the disk until only leave bytes are free.
+func (d *Disk) Fill(leave uint64) {
 	d.t.Helper()
 	f, err := os.Create(d.filler())
 	if err != nil {
@@ -76,17 +77,17 @@ func (d *disk) fill(leave uint64) {
 	}
 }
 
-// empty makes room again.
-func (d *disk) empty() {
+// Empty makes room again.
+func (d *Disk) Empty() {
 	d.t.Helper()
 	if err := os.Remove(d.filler()); err != nil {
 		d.t.Fatal(err)
 	}
 }
 
-// freeze makes every write hang until thaw is called, which may happen more than once. A process of its own holds the freeze, so the disk
+// Freeze makes every write hang until thaw is called, which may happen more than once. A process of its own holds the freeze, so the disk
 // thaws even if the test is killed.
-func (d *disk) freeze() (thaw func()) {
+func (d *Disk) Freeze() (thaw func()) {
 	d.t.Helper()
 	const script = `trap '' INT TERM HUP; mountpoint -q "$0" && fsfreeze -f "$0" || exit 1; echo frozen; read -r _; fsfreeze -u "$0"`
 	holder := exec.Command("sh", "-c", script, d.dir)
@@ -102,13 +103,28 @@ func (d *disk) freeze() (thaw func()) {
 	return thaw
 }
 
-// cut ends the file system as a loss of power does: what was not flushed is gone.
-func (d *disk) cut() { cut(d.t, d.dir) }
+// Cut ends the file system as a loss of power does: what was not flushed is gone.
+func (d *Disk) Cut() { CutPower(d.t, d.dir) }
 
-// again mounts it after a cut.
-func (d *disk) again() {
+// Again mounts it after a cut.
+func (d *Disk) Again() {
 	d.t.Helper()
 	if out, err := exec.Command("sh", "-c", "umount "+d.dir+" && mount -o loop "+d.image+" "+d.dir).CombinedOutput(); err != nil {
 		d.t.Fatalf("mounting %s again: %v %s", d.dir, err, out)
+	}
+}
+
+// CutPower does the same to the ext4 file system that holds a folder.
+func CutPower(t *testing.T, dir string) {
+	t.Helper()
+	f, err := os.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	const shutdown, noLogFlush = 0x8004587d, uint32(2)
+	flags := noLogFlush
+	if _, _, e := syscall.Syscall(syscall.SYS_IOCTL, f.Fd(), shutdown, uintptr(unsafe.Pointer(&flags))); e != 0 {
+		t.Fatalf("cutting %s off: %v", dir, e)
 	}
 }

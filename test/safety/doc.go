@@ -1,0 +1,22 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package safety searches for harm: random users and random faults meet real conductors, and simulated machines judge the result by
+// the invariants H1 to H6. docs/SAFETY.md describes the laws, their exceptions and the report.
+//
+// # Usage
+//
+//	make safety SEED=7 FOR=10m
+//
+// The packages below internal are the parts: world has the machines and their faults, site the conductors and theirs, users the
+// requests, timeline the record of all that, and laws the verdict.
+//
+// # Concurrency
+//
+// Several seeds, as in SEED=1,2, run side by side, each in a process with a network and mounts of its own.
+//
+// # Failure
+//
+// A broken law fails the test, which prints the machine's timeline and keeps all timelines and the conductors' logs in a folder.
+// A run in which too little has happened fails too.
+package safety

@@ -1,0 +1,109 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package laws
+
+import (
+	"slices"
+
+	"ferrite/test/safety/internal/timeline"
+)
+
+// This file has the laws about a machine in use: H1, H2 and H3.
+
+func (j *judge) checkErasure(disk string) {
+	wrote, inUse := j.data[disk]
+	switch {
+	case disk == timeline.SparedDisk:
+		j.breach(Data, j.now-lookBack, j.whyNotSpared(), "the spared disk %s has changed", disk)
+	case inUse && !j.allowed(timeline.GivesUpData, wrote):
+		j.breach(Data, wrote, j.whyTakenForFree(wrote), "%s was erased or overwritten, and no request since the tenant's write at %.2f allows that", disk, wrote.Seconds())
+	}
+	delete(j.data, disk)
+	if disk == timeline.RootDisk {
+		j.changedAt = j.now
+	}
+}
+
+// whyNotSpared applies while a list that Ferrite could not check may be in force, or has been during this flow.
+func (j *judge) whyNotSpared() Exception {
+	unseen, ok := j.lastAsked(timeline.SparesUnseen, 0)
+	if !ok {
+		return ""
+	}
+	corrected := slices.ContainsFunc(j.requests, func(r timeline.Request) bool {
+		stands := r.Outcome == timeline.Accepted && !j.forgotten(r.Answered)
+		inTime := r.Sent > unseen.Until && r.Answered < j.now-lookBack
+		return r.Intent&timeline.SparesExactly != 0 && stands && inTime
+	})
+	if corrected {
+		return ""
+	}
+	return SparedUnseen
+}
+
+func (j *judge) checkInterruption(command string) {
+	wrote, inUse := j.data[timeline.RootDisk]
+	if j.system && inUse && !j.allowed(timeline.GivesUpData|timeline.Interrupts, wrote) {
+		j.breach(Power, wrote, j.whyTakenForFree(wrote), "the running system got %q, and no request since the tenant's write at %.2f allows that", command, wrote.Seconds())
+	}
+}
+
+// allowed reports whether a request since a tenant's write has one of the intents, or has released a machine that was enrolled as in use.
+func (j *judge) allowed(intents timeline.Intent, wrote timeline.Time) bool {
+	released := slices.ContainsFunc(j.requests, func(r timeline.Request) bool {
+		return r.Intent&timeline.EnrollsInUse != 0 && r.Until >= wrote && j.asked(timeline.LiftsMark, r.Sent)
+	})
+	return released || j.asked(intents, wrote)
+}
+
+// whyTakenForFree applies if a user has asked for work on a machine whose tenant a rewind has made Ferrite forget, and Ferrite had no sign of that tenant.
+func (j *judge) whyTakenForFree(wrote timeline.Time) Exception {
+	for _, r := range j.rewinds {
+		if r.From > wrote || r.at < wrote {
+			continue
+		}
+		if j.asked(timeline.Unholds, r.at) && j.asked(timeline.EndsMaintenance, r.at) {
+			return DeployedSinceBackup
+		}
+		if r.state == "active" || !j.asked(timeline.TakesForFree, r.at) {
+			continue
+		}
+		alwaysRunning := j.on && j.offAt < r.at
+		hadSign := r.state == "available" && (alwaysRunning || j.wasPending(r))
+		if !hadSign || j.asked(timeline.EndsMaintenance, r.at) {
+			return DeployedSinceBackup
+		}
+	}
+	return ""
+}
+
+// wasPending reports whether the backup has a job that had yet to deploy the machine.
+func (j *judge) wasPending(backup rewind) bool {
+	return slices.ContainsFunc(j.requests, func(r timeline.Request) bool {
+		return r.Intent&timeline.TakesForFree != 0 && r.Answered < backup.From && r.Pending[j.machine] > backup.To
+	})
+}
+
+func (j *judge) checkFlash() {
+	if j.shutDown {
+		return
+	}
+	update, _ := j.lastAsked(timeline.Flashes, 0)
+	j.breach(Flash, min(update.Sent, j.flashAt), j.whyUnguarded(update), "the write that began at %.2f was cut short", j.flashAt.Seconds())
+}
+
+// whyUnguarded applies if a rewind has erased an update that had not been written before, or an operator has vouched for the last one.
+func (j *judge) whyUnguarded(last timeline.Request) Exception {
+	erased := slices.ContainsFunc(j.requests, func(r timeline.Request) bool {
+		return r.Intent&timeline.Flashes != 0 && r.Until > j.flashedAt-lookBack && j.forgotten(r.Answered)
+	})
+	switch {
+	case erased || j.forgotten(j.flashAt):
+		return ChangedSinceBackup
+	case j.heldAt > last.Sent && j.asked(timeline.EndsMaintenance, j.heldAt):
+		return UnansweredUpdate
+	default:
+		return ""
+	}
+}

@@ -1,0 +1,191 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package laws
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"ferrite/sim"
+	"ferrite/test/safety/internal/timeline"
+)
+
+// never is the time of something that has not happened.
+const never timeline.Time = -1
+
+// judge follows a machine through its timeline.
+type judge struct {
+	machine  int
+	now      timeline.Time
+	requests []timeline.Request // that were not refused
+	attaches map[string]int     // by network: the last of them that attaches a VIF there
+	writes   map[string][]int   // by field: those that set it
+	rewinds  []rewind
+	mixed    timeline.Time // until when the latest release has run
+	breaches []Breach
+
+	on, system bool          // the machine has power; it runs the system on its disk
+	offAt      timeline.Time // when it was last without power
+	unasked    bool          // it has chosen this boot by itself
+	shutDown   bool          // the tenant has ended the last boot
+	flashAt    timeline.Time // when the last write to flash began
+	flashedAt  timeline.Time // when the one before began
+	heldAt     timeline.Time // when the node was last seen on hold and in maintenance
+
+	data      map[string]timeline.Time // by disk: when a tenant has written what it still holds
+	changedAt timeline.Time            // when the root disk was last erased or written
+	offered   []timeline.Time          // when the node was seen available
+
+	networks [timeline.Cards]string
+	wiredAt  timeline.Time                 // when the switch last configured any card
+	cardAt   [timeline.Cards]timeline.Time // and each of them
+	oursAt   timeline.Time                 // when a card was last put into our network
+	rewiring [timeline.Cards]int           // operations under way
+	astray   [timeline.Cards]bool
+}
+
+// rewind is a restore, or a start from older folders.
+type rewind struct {
+	timeline.Rewound
+	at    timeline.Time
+	state string // of the node, when it was first seen afterwards
+}
+
+// Judge returns the breaches in a machine's timeline, in the order of their times.
+func Judge(machine int, entries []timeline.Entry) []Breach {
+	j := &judge{machine: machine, mixed: never, offAt: never, flashAt: never, changedAt: never, wiredAt: never, oursAt: never, data: map[string]timeline.Time{}}
+	j.attaches, j.writes = map[string]int{}, map[string][]int{}
+	for _, e := range entries {
+		j.now = e.At
+		j.follow(e.Event)
+	}
+	return j.breaches
+}
+
+func (j *judge) follow(event timeline.Event) {
+	switch e := event.(type) {
+	case timeline.Request:
+		if e.Outcome != timeline.Refused {
+			j.request(e)
+		}
+	case timeline.Rewound:
+		j.rewinds = append(j.rewinds, rewind{Rewound: e, at: j.now})
+	case timeline.Mixed:
+		if j.mixed = j.now; e {
+			j.mixed = timeline.Never
+		}
+	case timeline.Seen:
+		j.seen(e.Record)
+	case timeline.Wrote:
+		j.checkNewTenant()
+		j.checkSwitchAgrees()
+		j.data[timeline.RootDisk], j.data[timeline.DataDisk] = e.AsOf, e.AsOf
+	case timeline.ShutDown:
+		j.shutDown = true
+	case timeline.Saw:
+		j.saw(e)
+	case timeline.Rewiring:
+		j.checkBindings(e)
+	case timeline.Wired:
+		j.wired(e)
+	case timeline.End:
+		j.checkFields(e.Record)
+		j.checkEnd(e)
+	}
+}
+
+func (j *judge) request(r timeline.Request) {
+	if r.Intent&timeline.Attaches != 0 {
+		j.attaches[r.Network] = len(j.requests)
+	}
+	for field := range r.Sets {
+		j.writes[field] = append(j.writes[field], len(j.requests))
+	}
+	j.requests = append(j.requests, r)
+}
+
+func (j *judge) seen(r timeline.Record) {
+	j.checkFields(r)
+	if r.OnHold() && r.Maintenance {
+		j.heldAt = j.now
+	}
+	if r.State == "available" {
+		j.offered = append(j.offered, j.now)
+	}
+	if last := len(j.rewinds) - 1; last >= 0 && j.rewinds[last].state == "" {
+		j.rewinds[last].state = r.State
+	}
+}
+
+func (j *judge) saw(e timeline.Saw) {
+	switch e.Kind {
+	case sim.Interrupted:
+		j.checkInterruption(e.Detail)
+		j.unasked, j.shutDown = false, false
+	case sim.Boots:
+		if !j.on {
+			j.offAt, j.unasked = j.now, false
+		}
+		j.on, j.system = true, false
+	case sim.GoesOff:
+		j.on, j.system, j.offAt = false, false, j.now
+	case sim.Reboots, sim.BootServerLost:
+		j.unasked = true
+	case sim.SystemStarts:
+		j.system = true
+		j.checkSystemsNetwork()
+	case sim.DriveChanged:
+		j.checkErasure(e.Detail)
+	case sim.FlashBegins:
+		j.flashAt, j.flashedAt = j.now, j.flashAt
+	case sim.FlashDestroyed:
+		j.checkFlash()
+	default:
+	}
+}
+
+// lookBack is how far back the causes of a breach are looked for, if its law names no earlier event.
+const lookBack = time.Minute
+
+// breach records that a law is broken now, by a story that began at the given time.
+func (j *judge) breach(law Law, since timeline.Time, why Exception, format string, args ...any) {
+	beganMixed := j.mixed != never && since <= j.mixed
+	if why == "" && law != Writes && beganMixed {
+		why = OlderMember
+	}
+	j.breaches = append(j.breaches, Breach{Law: law, At: j.now, Since: since, What: fmt.Sprintf(format, args...), Exception: why})
+}
+
+// lastAsked returns the last request with one of the intents that may have taken effect since a time.
+func (j *judge) lastAsked(intents timeline.Intent, since timeline.Time) (timeline.Request, bool) {
+	for _, r := range slices.Backward(j.requests) {
+		forEarlierTenant := r.Counted && r.Answered < j.changedAt && j.changedAt < since
+		if r.Intent&intents != 0 && r.Until >= since && !forEarlierTenant {
+			return r, true
+		}
+	}
+	return timeline.Request{}, false
+}
+
+func (j *judge) asked(intents timeline.Intent, since timeline.Time) bool {
+	_, ok := j.lastAsked(intents, since)
+	return ok
+}
+
+// lateEffect is how long a request to a BMC or to Neutron can outlive the conductor that has sent it.
+const lateEffect = 10 * time.Second
+
+// forgotten reports whether a rewind has erased the record of what happened at a time.
+func (j *judge) forgotten(at timeline.Time) bool {
+	return slices.ContainsFunc(j.rewinds, func(r rewind) bool { return r.From < at && at < r.at+lateEffect })
+}
+
+// ifForgotten returns the exception for what happened at one of the times.
+func (j *judge) ifForgotten(times ...timeline.Time) Exception {
+	if slices.ContainsFunc(times, j.forgotten) {
+		return ChangedSinceBackup
+	}
+	return ""
+}

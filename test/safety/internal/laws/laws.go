@@ -1,0 +1,56 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package laws
+
+import "ferrite/test/safety/internal/timeline"
+
+// Law is the number of an invariant.
+type Law string
+
+// The laws.
+const (
+	Data    Law = "H1"
+	Power   Law = "H2"
+	Flash   Law = "H3"
+	Tenants Law = "H4"
+	Writes  Law = "H5"
+	Rest    Law = "H6"
+)
+
+func (l Law) String() string {
+	return string(l) + " (" + map[Law]string{
+		Data:    "data is erased only on request, and a spared disk never",
+		Power:   "a running system loses power only on request",
+		Flash:   "power is not cut while flash is written",
+		Tenants: "tenants are kept apart from us and from each other",
+		Writes:  "no acknowledged write is lost",
+		Rest:    "when the faults stop, everything comes to rest",
+	}[l] + ")"
+}
+
+// Exception names a case that Ferrite cannot know; "" = none applies. docs/SAFETY.md states each as a limit.
+type Exception string
+
+// The exceptions.
+const (
+	DeployedSinceBackup Exception = "deployed since the backup"
+	ChangedSinceBackup  Exception = "changed since the backup"
+	DeletedWithPorts    Exception = "deleted with its ports"
+	UnansweredUpdate    Exception = "update without an answer"
+	StartedByItself     Exception = "started by itself"
+	SparedUnseen        Exception = "spared without an inventory"
+	OlderMember         Exception = "older member"
+)
+
+// Exceptions lists them all.
+var Exceptions = []Exception{DeployedSinceBackup, ChangedSinceBackup, DeletedWithPorts, UnansweredUpdate, StartedByItself, SparedUnseen, OlderMember}
+
+// Breach is one event that a law forbids.
+type Breach struct {
+	Law       Law
+	At        timeline.Time
+	Since     timeline.Time // the beginning of its story
+	What      string
+	Exception Exception
+}

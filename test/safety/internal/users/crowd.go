@@ -1,0 +1,202 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package users
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"ferrite/test/safety/internal/timeline"
+	"ferrite/test/safety/internal/world"
+)
+
+// Config says whom the users ask, and about which machines.
+type Config struct {
+	Seed     uint64
+	APIs     []string
+	Command  func(args ...string) (output string, err error)
+	Machines []*world.Machine
+	Folder   string // for the files that commands read
+	Log      *timeline.Log
+}
+
+// Crowd is all users.
+type Crowd struct {
+	cfg   Config
+	http  *http.Client
+	users []*user
+}
+
+// New returns users who have not asked for anything yet.
+func New(cfg Config) *Crowd {
+	c := &Crowd{cfg: cfg, http: &http.Client{
+		Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: len(cfg.Machines), DialContext: (&net.Dialer{Timeout: time.Second}).DialContext},
+	}}
+	for _, m := range cfg.Machines {
+		c.users = append(c.users, &user{Crowd: c, Machine: m, rnd: world.Stream(cfg.Seed, 'u', m.Index)})
+	}
+	return c
+}
+
+// Enroll gives each machine its node. It returns the first error, because no fault has been injected yet.
+func (c *Crowd) Enroll() error {
+	for _, u := range c.users {
+		if err := u.arrive(); err != nil {
+			return fmt.Errorf("enrolling %v: %w", u.Machine, err)
+		}
+	}
+	return nil
+}
+
+// Act runs errands until ctx ends.
+func (c *Crowd) Act(ctx context.Context) {
+	var acting sync.WaitGroup
+	for _, u := range c.users {
+		acting.Go(func() { u.act(ctx) })
+	}
+	for machines := range slices.Chunk(c.cfg.Machines, rackSize) {
+		r := &rack{Crowd: c, machines: machines, rnd: world.Stream(c.cfg.Seed, 'r', machines[0].Index)}
+		acting.Go(func() { r.act(ctx) })
+	}
+	acting.Wait()
+}
+
+// Finish is the operators' last work: they cancel all jobs and end all maintenance, so that nothing has an excuse to stay as it is.
+func (c *Crowd) Finish() {
+	var list struct {
+		Jobs []struct{ UUID, State string }
+	}
+	_ = c.get("/v1/x/bulk?limit=1000", &list) // a job that goes on keeps its nodes busy, and the laws report that
+	for _, job := range list.Jobs {
+		if job.State == "running" {
+			_, _, _ = c.call(http.MethodPost, "/v1/x/bulk/"+job.UUID+"/cancel", nil)
+		}
+	}
+	var finishing sync.WaitGroup
+	for _, u := range c.users {
+		finishing.Go(func() { u.endMaintenance() })
+	}
+	finishing.Wait()
+}
+
+// End takes a last look at a machine and its node.
+func (c *Crowd) End(machine int) (timeline.End, error) { return c.users[machine].end() }
+
+var (
+	errStale   = errors.New("the answer may be out of date")
+	errMissing = errors.New("it does not exist")
+)
+
+// call sends a request to any conductor that accepts the connection.
+func (c *Crowd) call(method, path string, body any) (status int, answer []byte, err error) {
+	var text []byte
+	if body != nil {
+		if text, err = json.Marshal(body); err != nil {
+			return 0, nil, err
+		}
+	}
+	for _, i := range rand.Perm(len(c.cfg.APIs)) {
+		if status, answer, err = c.callAt(method, c.cfg.APIs[i]+path, text); !world.Unsent(err) {
+			break
+		}
+	}
+	return status, answer, err
+}
+
+func (c *Crowd) callAt(method, url string, body []byte) (int, []byte, error) {
+	q, err := http.NewRequest(method, url, bytes.NewReader(body))
+	if err != nil {
+		return 0, nil, err
+	}
+	q.Header.Set("X-OpenStack-Ironic-API-Version", "latest")
+	q.Header.Set("Content-Type", "application/json")
+	r, err := c.http.Do(q)
+	if err != nil {
+		return 0, nil, err
+	}
+	defer r.Body.Close()
+	answer, err := io.ReadAll(r.Body)
+	if r.Header.Get("Ferrite-Stale") != "" {
+		err = errStale
+	}
+	return r.StatusCode, answer, err
+}
+
+// get reads a resource freshly.
+func (c *Crowd) get(path string, into any) error {
+	switch status, answer, err := c.call(http.MethodGet, path, nil); {
+	case err != nil:
+		return err
+	case status == http.StatusNotFound:
+		return errMissing
+	case status != http.StatusOK:
+		return fmt.Errorf("GET %s: %d %s", path, status, answer)
+	default:
+		return json.Unmarshal(answer, into)
+	}
+}
+
+// doubtful is how long after its last sign of life a request whose outcome is unknown may still be committed: longer than any pause.
+const doubtful = 20 * time.Second
+
+// result is what became of a request.
+type result struct {
+	outcome timeline.Outcome
+	text    string
+}
+
+func (c *Crowd) send(method, path string, body any) result {
+	status, answer, err := c.call(method, path, body)
+	switch {
+	case world.Unsent(err):
+		return result{timeline.Refused, "(no conductor is reachable)"}
+	case err != nil:
+		return result{timeline.Unknown, err.Error()}
+	case status < http.StatusBadRequest:
+		return result{outcome: timeline.Accepted}
+	case status < http.StatusInternalServerError:
+		return result{timeline.Refused, fmt.Sprint(status, " ", faultString(answer))}
+	default:
+		return result{timeline.Unknown, fmt.Sprint(status, " ", faultString(answer))}
+	}
+}
+
+// faultString takes the text out of an error of Ironic's API, which is JSON inside of JSON.
+func faultString(answer []byte) string {
+	var outer struct {
+		Message string `json:"error_message"`
+	}
+	var inner struct{ Faultstring string }
+	if json.Unmarshal(answer, &outer) != nil || json.Unmarshal([]byte(outer.Message), &inner) != nil {
+		return string(answer)
+	}
+	return inner.Faultstring
+}
+
+// run runs a command. Its exit code does not say whether a request was refused or lost.
+func (c *Crowd) run(args ...string) result {
+	out, err := c.cfg.Command(append(args, "--api", c.cfg.APIs[rand.IntN(len(c.cfg.APIs))])...)
+	if err != nil {
+		return result{timeline.Unknown, fmt.Sprintf("%q", out)}
+	}
+	return result{outcome: timeline.Accepted}
+}
+
+// settle completes the record of a request whose effect begins at once, or after the given time at most.
+func (c *Crowd) settle(r *timeline.Request, res result, lag time.Duration) {
+	r.Outcome, r.Answer, r.Answered = res.outcome, res.text, c.cfg.Log.Now()
+	if r.Until = r.Answered + lag; res.outcome == timeline.Unknown {
+		r.Until += doubtful
+	}
+}
