@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -23,6 +24,7 @@ import (
 	"ferrite/deploy/boot"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
+	"ferrite/node"
 	"ferrite/sim"
 	"ferrite/sim/agents"
 	simredfish "ferrite/sim/redfish"
@@ -118,7 +120,7 @@ func (r flowRig) restarted(i int, state agents.State) {
 func TestAnInstallerBootsOnce(t *testing.T) {
 	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
-	rig := newInstallerRig(t, 13, nil)
+	rig := newInstallerRig(t, 12, nil)
 	bmcs, oneDrive := simtest.Redfish(t, rig.bmcs, "dell"), simtest.Redfish(t, rig.bmcs, "supermicro")
 	withCD := func(r flowRig, bmcs *simredfish.Server, i int) string {
 		name := r.redfishNode(bmcs, i, `,"boot_interface":"redfish-virtual-media","deploy_interface":"direct"`)
@@ -151,15 +153,6 @@ func TestAnInstallerBootsOnce(t *testing.T) {
 			r.install(202, name, client.Deployment{Installer: again})
 			r.settles(name, "active")
 			require.Equal(r.t, 2, r.farm.Look(1).Installs)
-		},
-		"an abort after the call": func(r flowRig) {
-			name := r.free(12)
-			r.install(202, name, client.Deployment{Installer: r.byKernel(callsDone + takesASecond + "poweroff\n")})
-			r.settles(name, "wait call-back", `"stage":"finished"`)
-			r.move(name, "abort", "", "deploy failed")
-			testwait.Until(r.t, "the power-off", func() bool { return r.farm.Look(12).State == agents.Off })
-			r.move(name, "active", "", "active")
-			r.installedOnce(12, name)
 		},
 		"a power-off that the request names": func(r flowRig) {
 			name, installer := r.free(2), r.byKernel("poweroff\n")
@@ -231,6 +224,34 @@ func TestAnInstallerBootsOnce(t *testing.T) {
 			r.installedOnce(11, name)
 		},
 	})
+}
+
+// The installer works on until the test lets it end, and the conductor would wait an hour for that, so the abort always comes in between.
+func TestAnInstallationThatIsAbortedAfterItsCallCanBeStarted(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
+	t.Parallel()
+	aborted := make(chan struct{})
+	lastStep := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		select {
+		case <-aborted:
+		case <-t.Context().Done():
+		}
+	}))
+	t.Cleanup(lastStep.Close)
+	r := newFlowRig(t, 1, func(c *Config) { c.Policy.InstallerSettle = time.Hour })
+	name := r.free(0)
+	r.install(202, name, client.Deployment{Installer: r.byKernel(callsDone + "%post\ncurl " + lastStep.URL + "\n%end\npoweroff\n")})
+	testwait.Until(t, "the wait for the installer's end", func() bool { // The node has the same state while it waits for the call.
+		n, _ := r.c.store.Node(field(r.want(200, "GET", "nodes/"+name, ""), "uuid"))
+		return n.Paused != nil && n.Paused.Waits == node.WaitInstallerEnd
+	})
+	r.settles(name, "wait call-back", `"stage":"finished"`)
+	r.move(name, "abort", "", "deploy failed")
+	require.Equal(t, agents.Installer, r.farm.Look(0).State, "the abort has stopped the installer")
+	close(aborted)
+	testwait.Until(t, "the power-off", func() bool { return r.farm.Look(0).State == agents.Off })
+	r.move(name, "active", "", "active")
+	r.installedOnce(0, name)
 }
 
 var installURL = regexp.MustCompile(`http://\S+/install/\S+`)
