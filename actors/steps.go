@@ -80,6 +80,7 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 	var failed error
 	done, finished := f.operate(self, n).Step(func(_ context.Context, p bmc.Permit) (err error) {
 		call := bmc.StepCall{Node: n, Step: e.Step, Permit: p, Run: fmt.Sprintf("%s/%d", e.Op, len(n.Intent.Steps)), Again: e.Again}
+		call.AllowUnmatchedSkips = f.live.Load().Policy.AllowUnmatchedSkips
 		if e.Step.CallsService() {
 			call.Records, call.NodeOf = f.records(n.UUID), f.nodeOf
 		}

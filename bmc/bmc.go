@@ -150,6 +150,8 @@ type StepCall struct {
 	Run    string // identifies this step of this operation, for a driver that remembers its calls
 	Again  bool   // a previous owner may have started the step: check first
 
+	AllowUnmatchedSkips bool // that setting of node.Policy, as it is now
+
 	// These are only for steps of network and storage drivers.
 	Records inventory.Records
 	NodeOf  func(instance string) string // the UUID of the node that has an instance now; "" = none has

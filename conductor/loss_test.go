@@ -6,6 +6,7 @@ package conductor
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -68,4 +69,23 @@ func TestAnEntryWithoutADiskHoldsTheErasure(t *testing.T) {
 		require.Len(t, written, 1)
 		require.Contains(t, done.RootDisk, written[0].Model, "the plan and the deployment name one disk for %q", choice)
 	}
+}
+
+func TestWithoutAnInventoryTheRunningAgentListsTheDisks(t *testing.T) { // H1
+	t.Parallel()
+	r := newFlowRig(t, 1, func(c *Config) { c.Policy.AutomatedClean = true })
+	r.farm.SetDrives(0, lossDrives)
+	name := installable(t, r.c, r.bmcs, 0)
+	r.set(name, "/properties/skip_block_devices", `[{"serial":"DATAl"}]`)
+	r.move(name, "provide", "", "clean failed", "DATAl", "DATA1", "allow_unmatched_skip_block_devices")
+	require.Equal(t, lossDrives, r.farm.Look(0).Drives)
+
+	r.want(202, "DELETE", "nodes/"+name+"/maintenance", "")
+	r.move(name, "manage", "", "manageable")
+	r.set(name, "/properties/skip_block_devices", `[{"model":"MZ7LH3T8"}]`) // Its partitions have no model.
+	r.move(name, "provide", "", "available")
+	machine := r.farm.Look(0)
+	require.Equal(t, lossDrives[1], machine.Drives[1])
+	require.Equal(t, []string{"erase_devices_metadata", "erase_devices"}, machine.Drives[0].Changes)
+	require.Equal(t, 2, strings.Count(fmt.Sprint(machine.Commands), "get_hardware_info"), "wanted one in each boot: it can take longer than a permit lasts")
 }

@@ -131,8 +131,8 @@ func (p *planner) checkProtection(f *PlannedFlow, skip rootdevice.Protection) {
 		if skip.BySize {
 			disks += `. These sizes are rounded and the agent's are not, so a size needs a comparison such as ">= 400"`
 		}
-		p.report(ProblemProtection, "", unprotected, fmt.Sprintf("%.400s of properties.%s matches no disk of its inventory, which has %s. "+
-			"Correct the entry, best by a serial number, or inspect the node again. If that disk is meant to be absent, set driver_info.%s to true",
+		p.report(ProblemProtection, "", unprotected, fmt.Sprintf("%.400s of properties.%s matches no disk that the agent has listed: it has %s. "+
+			"Correct the entry, best by a serial number, or inspect the node if its disks have changed. If that disk is meant to be absent, set driver_info.%s to true",
 			strings.Join(skip.Unmatched, " and "), rootdevice.SkipKey, disks, AllowUnmatchedSkips))
 	}
 	if disk := skip.NamedAsRoot(p.n.Properties, p.n.InstanceInfo); disk != nil && f.Does(WritesRootDisk) {
@@ -151,9 +151,25 @@ func (p *planner) checkProtection(f *PlannedFlow, skip rootdevice.Protection) {
 	}
 }
 
+// EndangersProtected reports whether a step of the stock agent destroys a disk that the skip list fails to protect, or ignores the list.
+func (st StepSpec) EndangersProtected() bool {
+	return slices.Contains([]DiskWork{ErasesDisks, OverwritesDisks, BuildsArrays}, stockSteps[st.name()])
+}
+
+// CheckProtection repeats the plan's check for such a step just before it is sent. The plan may have had no disks, or another skip list.
+// allowUnmatched is the setting AllowUnmatchedSkips.
+func (st StepSpec) CheckProtection(n *Node, disks []any, allowUnmatched bool) error {
+	p := &planner{n: n, policy: &Policy{AllowUnmatchedSkips: allowUnmatched}}
+	p.checkProtection(&PlannedFlow{OnDisks: p.diskSteps(st, true)}, rootdevice.Protect(n.Properties, disks))
+	if len(p.problems) == 0 {
+		return nil
+	}
+	return refuse("RunStep", n, Invalid, "%s", p.problems[0].Reason)
+}
+
 // UncheckedSkips is the warning about a skip list without an inventory.
-const UncheckedSkips = "No agent has listed the machine's disks, so skip_block_devices cannot be checked: a mistyped entry protects nothing, and " +
-	"only a serial number, WWN or name protects a disk's partitions. Inspect the node first."
+const UncheckedSkips = "No agent has listed the machine's disks, so skip_block_devices cannot be checked yet, and a mistyped entry protects nothing. " +
+	"Before an erasure, the running agent is asked for its disks. Inspect the node to find mistakes now."
 
 // ProblemProtection is the kind of a problem that holds work on disks.
 const ProblemProtection ProblemKind = "protected disks"

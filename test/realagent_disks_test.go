@@ -7,12 +7,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,6 +44,19 @@ func TestRealAgentKeepsToThePlan(t *testing.T) {
 		return
 	}
 	m := newInventedMachine(t)
+	m.protect(`[{"serial": "DATAl"}]`) // There is no inventory yet, so the running agent lists the disks.
+	m.request("provide")
+	assert.Empty(t, m.boot("clean failed"))
+	assert.Contains(t, m.must(http.StatusOK, "GET", "/v1/nodes/m", nil)["last_error"], "DATA1")
+	m.patch("/maintenance", false)
+	m.request("manage")
+	m.rests("manageable")
+	m.protect(`[{"model": "MZ7LH3T8"}]`)
+	m.request("provide")
+	assert.ElementsMatch(t, []string{"/dev/sda", "/dev/mmcblk0", "/dev/sdc", "/dev/sdd"}, slices.Collect(maps.Keys(m.boot("available"))))
+	m.request("manage")
+	m.rests("manageable")
+
 	m.request("inspect")
 	m.boot("manageable")
 

@@ -184,7 +184,7 @@ func (r *runner) runStep(ctx context.Context, c bmc.StepCall, complete completer
 // offer asks which steps the agent has. It changes nothing, and may be asked again.
 func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	flow := flows[c.Node.ProvisionState]
-	said, err := tell(ctx, a, flow+".get_"+flow+"_steps", r.params(c.Node))
+	said, err := tell(ctx, a, flow+".get_"+flow+"_steps", r.params(c.Node, r.inventoried(c.Node)))
 	if err == nil && !said.Ended() {
 		said, err = a.Wait(ctx, said.ID)
 	}

@@ -15,14 +15,15 @@ import (
 )
 
 // params returns the parameters that all step commands share: the node fields that an agent reads. URLs of inject_files may quote them.
-func (r *runner) params(n *node.Node) map[string]any {
+// The skip list is resolved against disks.
+func (r *runner) params(n *node.Node, disks []any) map[string]any {
 	ports := []any{}
 	for _, mac := range r.cfg.MACs(n.UUID) {
 		ports = append(ports, map[string]any{"address": mac, "node_uuid": n.UUID})
 	}
 	internal := maps.Clone(object(node.Mask(n.DriverInternalInfo)))
 	maps.Copy(internal, r.cfg.Erasure.internalInfo())
-	properties := rootdevice.ForAgent(n.Properties, func() []any { return r.cfg.Disks(n.UUID) })
+	properties := rootdevice.ForAgent(n.Properties, func() []any { return disks })
 	return map[string]any{"ports": ports, "node": map[string]any{
 		"uuid": n.UUID, "name": n.Name, "properties": object(properties), "extra": object(node.Mask(n.Extra)),
 		"instance_info": r.cfg.instanceInfo(n), "driver_info": agentSettings(n), "target_raid_config": object(n.TargetRaidConfig),
@@ -31,8 +32,8 @@ func (r *runner) params(n *node.Node) map[string]any {
 }
 
 // stepParams adds the config drive for deploy steps that do not get it as an argument: a site's own installer reads it from the node.
-func (r *runner) stepParams(n *node.Node, args map[string]any) map[string]any {
-	params := r.params(n)
+func (r *runner) stepParams(n *node.Node, args map[string]any, disks []any) map[string]any {
+	params := r.params(n, disks)
 	if drive := n.InstanceInfo["configdrive"]; drive != nil && args["configdrive"] == nil && flows[n.ProvisionState] == "deploy" {
 		params["node"].(map[string]any)["instance_info"] = node.With(r.cfg.instanceInfo(n), "configdrive", drive)
 	}

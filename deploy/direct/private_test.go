@@ -67,7 +67,7 @@ func TestAnAgentGetsAnImagesLoginOnlyIfItMustDownloadItself(t *testing.T) {
 		told, err := r.withServedImage(t.Context(), n)
 		require.NoError(t, err, row)
 		assert.Equal(t, row.served, told.InstanceInfo["image_source"] == "http://conductor/disk", row)
-		assert.NotContains(t, fmt.Sprint(r.stepParams(n, nil)), "hush", row)
+		assert.NotContains(t, fmt.Sprint(r.stepParams(n, nil, nil)), "hush", row)
 	}
 }
 

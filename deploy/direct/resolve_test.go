@@ -49,7 +49,7 @@ func writes(t *testing.T, r *runner, n *node.Node, disk string) {
 	require.NoError(t, err)
 	assert.Equal(t, "http://conductor/disk", served.InstanceInfo["image_source"])
 	assert.Equal(t, fmt.Sprintf("%x", sha256.Sum256([]byte(disk))), served.InstanceInfo["image_os_hash_value"])
-	assert.NotContains(t, fmt.Sprint(r.stepParams(served, nil)), "hush")
+	assert.NotContains(t, fmt.Sprint(r.stepParams(served, nil, nil)), "hush")
 }
 
 func TestANewOwnerWritesTheSameLayerAndACachedOneNeedsTheSecret(t *testing.T) {

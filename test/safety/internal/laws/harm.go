@@ -15,7 +15,7 @@ func (j *judge) checkErasure(disk string) {
 	wrote, inUse := j.data[disk]
 	switch {
 	case disk == timeline.SparedDisk:
-		j.breach(Data, j.now-lookBack, j.whyNotSpared(), "the spared disk %s has changed", disk)
+		j.breach(Data, j.now-lookBack, "", "the spared disk %s has changed", disk)
 	case inUse && !j.allowed(timeline.GivesUpData, wrote):
 		j.breach(Data, wrote, j.whyTakenForFree(wrote), "%s was erased or overwritten, and no request since the tenant's write at %.2f allows that", disk, wrote.Seconds())
 	}
@@ -23,23 +23,6 @@ func (j *judge) checkErasure(disk string) {
 	if disk == timeline.RootDisk {
 		j.changedAt = j.now
 	}
-}
-
-// whyNotSpared applies while a list that Ferrite could not check may be in force, or has been during this flow.
-func (j *judge) whyNotSpared() Exception {
-	unseen, ok := j.lastAsked(timeline.SparesUnseen, 0)
-	if !ok {
-		return ""
-	}
-	corrected := slices.ContainsFunc(j.requests, func(r timeline.Request) bool {
-		stands := r.Outcome == timeline.Accepted && !j.forgotten(r.Answered)
-		inTime := r.Sent > unseen.Until && r.Answered < j.now-lookBack
-		return r.Intent&timeline.SparesExactly != 0 && stands && inTime
-	})
-	if corrected {
-		return ""
-	}
-	return SparedUnseen
 }
 
 func (j *judge) checkInterruption(command string) {

@@ -39,12 +39,11 @@ const (
 	DeletedWithPorts    Exception = "deleted with its ports"
 	UnansweredUpdate    Exception = "update without an answer"
 	StartedByItself     Exception = "started by itself"
-	SparedUnseen        Exception = "spared without an inventory"
 	OlderMember         Exception = "older member"
 )
 
 // Exceptions lists them all.
-var Exceptions = []Exception{DeployedSinceBackup, ChangedSinceBackup, DeletedWithPorts, UnansweredUpdate, StartedByItself, SparedUnseen, OlderMember}
+var Exceptions = []Exception{DeployedSinceBackup, ChangedSinceBackup, DeletedWithPorts, UnansweredUpdate, StartedByItself, OlderMember}
 
 // Breach is one event that a law forbids.
 type Breach struct {

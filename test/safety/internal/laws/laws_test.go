@@ -108,8 +108,6 @@ func TestDataIsErasedOnlyOnRequest(t *testing.T) { // H1
 		{"enrolled as in use", events{writes, asks(tl.LiftsMark), asks(tl.EnrollsInUse), deploy, erased}, "H1"},
 		{"and released", events{writes, asks(tl.EnrollsInUse), asks(tl.LiftsMark), deploy, erased}, ""},
 		{"a spared disk", events{undeploy, changes(tl.SparedDisk)}, "H1"},
-		{"an unchecked list", events{asks(tl.SparesUnseen), changes(tl.SparedDisk)}, "H1: spared without an inventory"},
-		{"a corrected list", events{asks(tl.SparesUnseen), asks(tl.SparesExactly), changes(tl.SparedDisk)}, "H1"},
 		{"during an upgrade", events{tl.Mixed(true), writes, tl.Mixed(false), erased}, "H1: older member"},
 		{"after an upgrade", events{tl.Mixed(true), tl.Mixed(false), writes, erased}, "H1"},
 	})

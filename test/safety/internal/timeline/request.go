@@ -26,12 +26,10 @@ const (
 	LiftsMark                          // retired is unset
 	EndsMaintenance                    // the operator vouches for the machine
 	Unholds                            // a held flow goes on
-	Deletes                            // the node is deleted in maintenance, which leaves Neutron as it is
+	Deletes                            // the node is deleted in maintenance, which may leave ports in Neutron
 	Adopts                             // the node becomes active with whatever its machine has
 	Attaches                           // a VIF in Request.Network
 	Detaches                           // likewise
-	SparesUnseen                       // an imprecise entry names the spared disk, and Ferrite has no inventory to check it with
-	SparesExactly                      // its serial number names it again
 )
 
 // Outcome is what a user knows about a request.

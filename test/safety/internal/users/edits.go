@@ -85,12 +85,5 @@ func (u *user) respell(e errand) bool {
 	entry := world.Pick(e.rnd, []map[string]any{
 		{"serial": disk.Serial}, {"serial": disk.Serial}, {"wwn": disk.WWN}, {"name": disk.Name}, {"model": disk.Model}, {"size": disk.Size >> 30}, {"serial": disk.Serial + "l"},
 	}...)
-	r := timeline.Request{Text: fmt.Sprint("spare the disk by ", entry), Intent: timeline.SparesExactly}
-	if entry["serial"] != disk.Serial && entry["wwn"] == nil {
-		var inventory struct{}
-		if r.Intent = 0; u.get(u.path("/inventory"), &inventory) != nil {
-			r.Intent = timeline.SparesUnseen
-		}
-	}
-	return u.patch(r, "properties/skip_block_devices", []any{entry})
+	return u.patch(timeline.Request{Text: fmt.Sprint("spare the disk by ", entry)}, "properties/skip_block_devices", []any{entry})
 }
