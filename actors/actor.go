@@ -71,7 +71,8 @@ type call struct {
 	bare   bool        // its entry was too big: it goes without notices and history
 	steps  int         // how often it was stepped again after a conflict (S5)
 
-	unclean error // the refusal for which a clean-up was begun; nil = none was
+	unclean   error // the refusal for which a clean-up was begun; nil = none was
+	cleanedUp bool  // it is a deletion, and has had its clean-up
 
 	shows *persistence.Key // the record that answers it once its operation has succeeded; nil = none
 }
@@ -277,6 +278,9 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 	}
 	if d.Node == nil {
 		q.answer(d.Reply, nil)
+		return
+	}
+	if a.cleansUpBefore(c, q, d) {
 		return
 	}
 	if m, ok := q.msg.(node.UpdateNode); ok && a.newLogin(q, d.Node) {

@@ -4,6 +4,7 @@
 package actors
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
@@ -24,16 +25,24 @@ const (
 // volumeCleanUpTime is the deadline of one try of a storage driver's clean-up, during which the node is locked.
 const volumeCleanUpTime = 2 * time.Minute
 
+const (
+	// deletionWait is how long a deletion waits for its clean-up. It outlasts a try that fails.
+	deletionWait = bmc.BriefStep * 3 / 2
+	// deletionPause is for how long after that try a deletion makes no other, so that a node can be deleted without Neutron.
+	deletionPause = time.Hour
+)
+
 // cleanUpDue ends such a pause.
 type cleanUpDue struct{}
 
 // cleanUpClock is what an owner times of a node's open clean-up. The next owner starts again, so no two clocks are compared.
 type cleanUpClock struct {
-	write string    // see node.CleanUp
-	seen  time.Time // when that was first seen here
-	asked time.Time // when a request has last begun a try
-	pause time.Duration
-	timer *time.Timer // nil = no try is scheduled
+	write    string    // see node.CleanUp
+	seen     time.Time // when that was first seen here
+	asked    time.Time // when a request has last begun a try
+	deletion time.Time // when a deletion has last begun a try
+	pause    time.Duration
+	timer    *time.Timer // nil = no try is scheduled
 }
 
 // waited returns for how long this owner has known of the write that a node's record names.
@@ -120,6 +129,25 @@ func (a *nodeActor) cleansUpFor(c actor.Context, q *call, refusal error) bool {
 	q.unclean, k.asked = refusal, time.Now()
 	a.cleanUpNow(c)
 	return a.commit != nil
+}
+
+// cleansUpBefore begins the clean-up for a deletion that would leave ports in Neutron, and reports whether the request now waits for it.
+func (a *nodeActor) cleansUpBefore(c actor.Context, q *call, d node.Decision) bool {
+	tried := q.cleanedUp || a.cleanUp != nil && time.Since(a.cleanUp.deletion) < deletionPause
+	if !d.LeftInNeutron || tried || a.n.Quarantined != "" {
+		return false
+	}
+	if a.outcome(c, &outcome{msg: node.CleanUpForDeletion{}}); a.commit == nil {
+		return false
+	}
+	a.cleanUp = cmp.Or(a.cleanUp, &cleanUpClock{})
+	a.cleanUp.deletion, q.cleanedUp = time.Now(), true
+	if q.timer != nil { // it has waited for another operation, and now waits anew
+		q.timer.Stop()
+	}
+	q.timer, q.late = nil, false
+	a.wait(c, q, node.Decision{}, a.busyReading())
+	return true
 }
 
 // stepTime returns the deadline of a step that locks a node outside a flow; 0 = only its driver has one.

@@ -23,6 +23,9 @@ func isLocked(err error) bool {
 // the notices of d (S8).
 func (a *nodeActor) wait(c actor.Context, q *call, d node.Decision, err error) {
 	retry := max(a.f.live.Load().LockRetry, node.MannerOf(q.msg).Waits)
+	if q.cleanedUp {
+		retry = max(retry, deletionWait)
+	}
 	if q.late || retry <= 0 || len(a.parked) >= maxParked {
 		a.f.stats.lockRefusals.Add(1)
 		a.refused(d)

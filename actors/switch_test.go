@@ -333,3 +333,67 @@ func TestAServiceRenewsTheBindingsOfARunningInstance(t *testing.T) {
 		require.Equal(r.t, "tenant", r.in(0))
 	})
 }
+
+func TestADeletionTakesTheMachineOutOfTheAgentsNetwork(t *testing.T) { // H4, S18
+	duringADeployment := func(test func(r *bay)) {
+		inBay(t, func(r *bay) {
+			r.must(r.id, node.SetProvision{Verb: "active"})
+			r.awaitAgent()
+			require.Equal(r.t, "ours", r.in(0))
+			test(r)
+		})
+	}
+	duringADeployment(func(r *bay) {
+		_, err := r.do(r.id, node.DeleteNode{})
+		require.Error(r.t, err)
+		require.Equal(r.t, "ours", r.in(0), "a refused deletion has changed the switch")
+
+		r.sw.Inject(simcloud.SwitchFault{Action: simcloud.Unplug, Delay: 20 * time.Second})
+		r.must(r.id, node.SetMaintenance{On: true})
+		r.must(r.id, node.DeleteNode{})
+		require.Nil(r.t, r.node())
+		require.Empty(r.t, r.sw.Networks())
+		require.Len(r.t, r.cloud.Ports(), len(r.vifs))
+		require.Equal(r.t, []string{"pxe in ours"}, r.booted())
+		require.Equal(r.t, node.PowerOn, r.m.power, "the deletion has switched the machine")
+	})
+	for _, obstacle := range []func(*bay){
+		func(r *bay) { r.refuse("GET ports") },
+		func(r *bay) { r.doubts.doubt.Store(true) }, // L6
+	} {
+		duringADeployment(func(r *bay) {
+			r.must(r.id, node.SetMaintenance{On: true})
+			obstacle(r)
+			r.must(r.id, node.DeleteNode{})
+			require.Nil(r.t, r.node())
+			require.Equal(r.t, "ours", r.in(0))
+		})
+	}
+	duringADeployment(func(r *bay) { // The client gives up before the failed try ends, and its next request is carried out at once.
+		r.must(r.id, node.SetMaintenance{On: true})
+		r.refuse("GET ports")
+		impatient, cancel := context.WithTimeout(r.t.Context(), 10*time.Second)
+		defer cancel()
+		_, err := r.f.Do(impatient, r.id, node.Meta{}, node.DeleteNode{})
+		require.Error(r.t, err)
+		time.Sleep(time.Minute)
+		began := time.Now()
+		r.must(r.id, node.DeleteNode{})
+		require.Less(r.t, time.Since(began), time.Second)
+	})
+	duringADeployment(func(r *bay) { // No answer comes for the removal, and the paused flow commits nothing that would end the wait.
+		r.sw.Inject(simcloud.SwitchFault{Action: simcloud.Unplug, Delay: 4 * time.Minute})
+		r.must(r.id, node.SetMaintenance{On: true})
+		go func() { _, _ = r.do(r.id, node.DeleteNode{}) }()
+		time.Sleep(10 * time.Second)
+		r.restart()
+		deletes := func() bool {
+			_, err := r.do(r.id, node.DeleteNode{})
+			return err == nil
+		}
+		for began := time.Now(); !deletes(); time.Sleep(10 * time.Second) {
+			require.Less(r.t, time.Since(began), 15*time.Minute, "%+v", r.open())
+		}
+		require.Empty(r.t, r.sw.Networks())
+	})
+}

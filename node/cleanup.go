@@ -217,3 +217,23 @@ func (RepeatCleanUp) apply(s *step) (Decision, error) {
 	}
 	return s.commit()
 }
+
+// CleanUpForDeletion is an owner's message to itself before it carries out a deletion: no record will name our ports afterwards, and a later
+// node would start the machine in their network (H4). It ends the stay of a paused flow too, but switches nothing.
+type CleanUpForDeletion struct{}
+
+// MsgName names the message.
+func (CleanUpForDeletion) MsgName() string { return "CleanUpForDeletion" }
+
+func (CleanUpForDeletion) apply(s *step) (Decision, error) {
+	n, f := s.n, &s.env.Facts
+	parts := f.Drivers.hookStep(n, AfterFailure, stepCleanUp)
+	due := f.Wiring.OwnPorts || CleanUpOf(n.DriverInternalInfo).Ports
+	held := n.Intent != nil || f.Trust.Doubt || n.Suspect // L6
+	if !due || held || parts == nil {
+		return Decision{}, nil
+	}
+	s.history("conductor", "The machine is taken out of the agent's network, because the node is being deleted.", false)
+	s.begin(Intent{Verb: VerbSteps, Cleanup: true, Steps: parts})
+	return s.commit()
+}

@@ -103,7 +103,7 @@ func (DeleteNode) apply(s *step) (Decision, error) {
 	if left := s.env.Facts.InNeutron; left != "" && !n.Maintenance {
 		return s.refused("delete", refuse(op, n, Conflict, "Cannot delete node %s: %s, or set maintenance to delete the node and leave that port in Neutron as it is.", n.UUID, left))
 	}
-	if why := n.SwitchBusy(); why != "" {
+	if why := n.SwitchBusy(); why != "" && s.env.Facts.Wiring.Waited < CleanUpOf(n.DriverInternalInfo).Wait { // a paused flow keeps the record of an old write
 		return s.refused("delete", refuse(op, n, Conflict, "%s", why))
 	}
 	if c := CleanUpOf(n.DriverInternalInfo); c.Ports && !n.Maintenance {

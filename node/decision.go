@@ -13,14 +13,14 @@ type Decision struct {
 	History  []Entry
 	Notices  []Notice
 	Effects  []Effect
-	Synced   *Synced // what the power sync has decided about the machine's power, for the log; nil = nothing
-	Evidence string  // what the machine has shown that raises doubt about the whole log (L6); "" = nothing
+	Synced   *Synced   // what the power sync has decided about the machine's power, for the log; nil = nothing
+	Evidence string    // what the machine has shown that raises doubt about the whole log (L6); "" = nothing
+	Findings *Findings // accepted findings, whose records belong in the same entry; nil = none
+	VIF      *VIFEdit  // a change of a port or port group that belongs in the same entry; nil = none
+	Reply    any       // for the requester, once committed
+	Wait     bool      // the requester waits for the outcome (Done) of the operation instead of the commit
 
-	LeftInNeutron bool      // Delete: a port may stay bound to the node
-	Findings      *Findings // accepted findings, whose records belong in the same entry; nil = none
-	VIF           *VIFEdit  // a change of a port or port group that belongs in the same entry; nil = none
-	Reply         any       // for the requester, once committed
-	Wait          bool      // the requester waits for the outcome (Done) of the operation instead of the commit
+	LeftInNeutron bool // Delete: a port may stay bound to the node
 }
 
 // EffectKind says what an Effect does.
