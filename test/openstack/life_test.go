@@ -51,7 +51,9 @@ func TestCloud(t *testing.T) {
 	r.run(t, vlan, step{"create and kill the conductor before the network is switched", vlan.createWithKillInSwitch})
 	r.together(
 		func() { r.run(t, flat, flat.life()...) },
-		func() { r.run(t, vlan, vlan.life()...) },
+		func() {
+			r.run(t, vlan, append(vlan.life(), step{"delete the node during a cleaning", vlan.deleteNodeInCleaning})...)
+		},
 		func() { r.run(t, san, san.lifeOnVolume()...) },
 		func() {
 			if s, v := old.installed, old.onVolume; moved {
@@ -126,6 +128,20 @@ func (s *server) provide(t *testing.T) {
 	s.wasCleaned(t)
 	s.system.call(t, "PUT", bareMetal+"/nodes/"+s.node+"/states/console", object{"enabled": true}, nil)
 	s.awaitOffer(t)
+}
+
+func (s *server) deleteNodeInCleaning(t *testing.T) { // H4
+	node := bareMetal + "/nodes/" + s.node
+	s.provision(t, "manage", "manageable")
+	steps := []object{{"interface": "deploy", "step": "erase_devices_metadata"}, {"interface": "deploy", "step": "hold"}}
+	s.system.call(t, "PUT", node+"/states/provision", object{"target": "clean", "clean_steps": steps}, nil)
+	s.awaitState(t, "clean hold")
+	plugs, _, err := s.plugs()
+	require.NoError(t, err)
+	require.NotEmpty(t, plugs)
+	s.system.call(t, "PUT", node+"/maintenance", object{}, nil)
+	s.system.call(t, "DELETE", node, nil, nil)
+	s.awaitPlugs(t)
 }
 
 func (s *server) rebootFromDisk(t *testing.T) {
