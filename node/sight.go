@@ -139,7 +139,8 @@ func (s *step) stopFor(o Objection) (Decision, error) {
 	s.trustFlow()
 	s.endHeld()
 	text := fmt.Sprintf("The machine is left alone, because it may be in use: %s. The data folder may be older than the machine. Check the machine. If it is free, unset maintenance and ", o.Why)
-	if o.Foreign || n.Intent == nil || !s.holds() {
+	holds := n.Intent != nil && n.Intent.movesState() && s.holds()
+	if o.Foreign || !holds {
 		text += "start the work again."
 		s.suspect(text)
 		return s.giveUp(text)

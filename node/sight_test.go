@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func TestWhatAMachineMustShow(t *testing.T) { // L6
@@ -42,4 +43,18 @@ func TestWhatAMachineMustShow(t *testing.T) { // L6
 			assert.Equal(t, c.want[i], got, "%s, caution %d", name, caution)
 		}
 	}
+}
+
+// Unlike the other failed states, "service failed" can go on hold, but its clean-up is no flow that could be continued.
+func TestAnObjectionEndsTheCleanUpOfAFailedService(t *testing.T) { // L6
+	s := newStory()
+	n := s.fresh("ipmi")
+	n.ProvisionState, n.PowerState, n.Check.Caution = ServiceFailed, PowerOn, AfterDoubt
+	n.Intent = &Intent{ID: "op", Count: 1, Owner: s.env.Self, Verb: VerbSteps, Cleanup: true, Steps: []StepSpec{{Step: stepCleanUp}}}
+	d, err := Step(s.tick(), n, Done{Op: "op", Count: 1, NotBegun: true, Sight: &Sight{Power: PowerOn}})
+	require.NoError(t, err)
+	assert.Equal(t, ServiceFailed, d.Node.ProvisionState)
+	assert.True(t, d.Node.Suspect && d.Node.Maintenance)
+	assert.Nil(t, d.Node.Intent)
+	assert.Empty(t, d.Effects)
 }
