@@ -82,9 +82,19 @@ func otherDevice(data []byte, wanted string) string {
 	return found
 }
 
+// showsNoDevice reports whether boot flags select nothing. The BMC has dropped them, or is one of those that misreport them.
+func showsNoDevice(data []byte) bool {
+	var flags bootFlags
+	if unpack(types.CommandGetSystemBootOptions, data, &flags) != nil {
+		return false
+	}
+	return flags.expired || flags.BootDeviceSelector == types.BootDeviceSelectorNoOverride
+}
+
 // confirmBoot fails if the BMC reports another device than it has just accepted: the machine would start what is on its disk. A BMC that
-// reports no device is believed, and so is one that is known to forget or misreport it.
-func (d driver) confirmBoot(ctx context.Context, n *node.Node, device string) error {
+// reports no device gets the command setFlags again after each reading, and is believed after the last. One that is known to forget or
+// misreport the device is believed at once.
+func (d driver) confirmBoot(ctx context.Context, n *node.Node, device string, setFlags rmcp.Request, p bmc.Permit) error {
 	if v := n.DriverInfo[keyReadBack]; v != nil && !lenient(v) || lenient(n.DriverInfo["ipmi_force_boot_device"]) {
 		return nil
 	}
@@ -94,6 +104,15 @@ func (d driver) confirmBoot(ctx context.Context, n *node.Node, device string) er
 		switch {
 		case err != nil && !isRecordError(err):
 			return err
+		case showsNoDevice(data) && reading < bootReadings:
+			if !ctxtime.Sleep(ctx, d.e.cfg.BusyDelay) {
+				return ctx.Err()
+			}
+			again := &engine.Call{Priv: rmcp.PrivOperator, Mutating: true, Permit: p, Follows: true}
+			if _, err := d.send(ctx, n, "chassis bootdev "+device, again, setFlags); err != nil {
+				return err
+			}
+			continue
 		case found == "":
 			return nil
 		case reading < bootReadings:

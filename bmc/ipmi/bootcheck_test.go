@@ -32,6 +32,16 @@ func TestABMCThatReportsNoBootDeviceIsBelieved(t *testing.T) {
 	require.NoError(t, started(t, patient()).Driver().Boot.SetBootDevice(t.Context(), at(f.Addr(0)), "pxe", false, bmctest.Permit{}))
 }
 
+func TestBootFlagsThatDoNotShowAreSetAgain(t *testing.T) { // H4
+	t.Parallel()
+	f, boot := fleet(t, nil), started(t, patient()).Driver().Boot
+	f.BMC(0).SetReactions(sim.Obeys, sim.Obeys, sim.Ignores, sim.Ignores, sim.Obeys) // The flags are the third command.
+	require.NoError(t, boot.SetBootDevice(t.Context(), at(f.Addr(0)), "pxe", false, bmctest.Permit{}))
+	device, _ := f.BMC(0).BootDevice()
+	require.Equal(t, "pxe", device)
+	require.Equal(t, 5, f.BMC(0).Reacted())
+}
+
 func TestOnlyAnotherDeviceProvesThatBootFlagsWereDropped(t *testing.T) {
 	for _, row := range []struct {
 		flags, selector byte

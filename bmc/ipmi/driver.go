@@ -188,7 +188,7 @@ func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, 
 	if err := d.boot(ctx, n, "chassis bootdev "+device, plan.Commands, p); err != nil {
 		return err
 	}
-	return d.confirmBoot(ctx, n, device)
+	return d.confirmBoot(ctx, n, device, plan.Commands[len(plan.Commands)-1], p)
 }
 
 // RecordBootDevice is SetBootDevice, and returns what PlanBoot would have had stored. A flow stores that before it powers the machine on.
