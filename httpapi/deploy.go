@@ -153,7 +153,8 @@ func (r *request) authorizeDeploymentJob(body string) error {
 func deployNode(r *request) error { return r.deploy(r.ctx.PostBody()) }
 
 // deploy is a PATCH and a provision request, with the policy and the guards of both. The second commits only on the version that the first
-// has made, so two callers never mix their images, disks and keys.
+// has made, so two callers never mix their images, disks and keys. They also take turns: side by side, the PATCH of each would spoil the
+// provision request of the others, and callers who try again could keep that up for ever.
 func (r *request) deploy(body []byte) error {
 	q, err := parseDeployment(body, r.job != nil)
 	if err != nil {
@@ -163,7 +164,20 @@ func (r *request) deploy(body []byte) error {
 	if r.job != nil {
 		q.Found = namedimages.PinnedIn(r.ctx.PostBody())
 	}
-	q.DryRun = q.DryRun || r.job != nil && r.job.dryRun
+	if q.DryRun = q.DryRun || r.job != nil && r.job.dryRun; !q.DryRun {
+		n, err := r.theNode()
+		if err != nil {
+			return err
+		}
+		r.leave()
+		leave, waited := r.s.deploys.Enter(n.UUID, r.s.cfg.CommandWait)
+		defer leave()
+		if waited {
+			if err := r.s.fresh(r); err != nil {
+				return err
+			}
+		}
+	}
 	var plan instance.Plan
 	prepared, err := patched(r, func() (*node.Node, error) {
 		n, err := r.theNode()

@@ -41,6 +41,7 @@ type Server struct {
 	requests sync.Pool               // *request
 	markers  listcache.Markers
 	patches  limits.Turns[string] // by path
+	deploys  limits.Turns[string] // by node UUID
 	gate     *limits.Gate
 	began    time.Time
 	replica  *replica.Checker

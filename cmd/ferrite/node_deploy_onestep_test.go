@@ -143,15 +143,11 @@ func TestDeploymentInOneStep(t *testing.T) {
 	for i := range cap(won) {
 		rivals.Go(func() {
 			q := client.Deployment{Image: "a", IP: fmt.Sprintf("192.0.2.%d/24", 10+i)}
-			for {
-				d, err := api.Deploy(t.Context(), "n3", q)
-				if err == nil && !d.Unchanged {
-					won <- d.Addresses[0]
-				}
-				if client.Status(err) != http.StatusPreconditionFailed {
-					return
-				}
+			d, err := api.Deploy(t.Context(), "n3", q)
+			if err == nil && !d.Unchanged {
+				won <- d.Addresses[0]
 			}
+			assert.NotEqual(t, http.StatusPreconditionFailed, client.Status(err), "the rivals take turns")
 		})
 	}
 	rivals.Wait()
