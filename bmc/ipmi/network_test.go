@@ -86,10 +86,16 @@ func (s *socket) next() (datagram, error) {
 	for {
 		var expired <-chan time.Time
 		s.mu.Lock()
-		if !s.deadline.IsZero() {
-			expired = time.After(time.Until(s.deadline))
-		}
+		deadline := s.deadline
 		s.mu.Unlock()
+		if !deadline.IsZero() {
+			// A past deadline wins, as on a real socket. It gets no timer: with -race, Go 1.26 can crash when two goroutines of a
+			// bubble select on timers that are due already.
+			if !time.Now().Before(deadline) {
+				return datagram{}, os.ErrDeadlineExceeded
+			}
+			expired = time.After(time.Until(deadline))
+		}
 		select {
 		case d := <-s.in:
 			return d, nil
