@@ -5,7 +5,6 @@ package bench
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/netip"
 	"sync/atomic"
@@ -154,17 +153,23 @@ func (w *conductorWorker) do(ctx context.Context, q request) (reply, error) {
 	return weigh(ctx, w.c, q)
 }
 
+// settlePauses come before the rounds of settle. The sweep learns of a node's change a moment after the store shows it, and the
+// rounds of a small fleet can all fit into that moment. The first two are measured without a pause.
+var settlePauses = []time.Duration{0, 0, 10 * time.Millisecond, 100 * time.Millisecond, time.Second, 5 * time.Second}
+
 func (w *conductorWorker) settle(ctx context.Context, q request) (reply, error) {
 	s, err := measure(w.n, func() error {
-		for range 5 {
+		var matches, failures uint64
+		for _, pause := range settlePauses {
+			time.Sleep(pause)
 			before := w.c.SweepFigures()
 			w.c.Round(ctx, q.Window)
 			after := w.c.SweepFigures()
-			if after.Failures == before.Failures && after.Matches-before.Matches == uint64(w.n) {
+			if matches, failures = after.Matches-before.Matches, after.Failures-before.Failures; failures == 0 && matches == uint64(w.n) {
 				return nil
 			}
 		}
-		return errors.New("the fleet never settled: BMCs kept failing; look at the simulator")
+		return fmt.Errorf("the fleet never settled: in the last round of %d BMCs, %d agreed with their records and %d failed", w.n, matches, failures)
 	})
 	return reply{Sample: s}, err
 }
