@@ -150,6 +150,9 @@ func (r *request) authorizeDeploymentJob(body string) error {
 	return nil
 }
 
+// deployQueueWait bounds a deployment's wait for its turn. A client that has given up must not have a disk overwritten much later.
+const deployQueueWait = 20 * time.Second
+
 func deployNode(r *request) error { return r.deploy(r.ctx.PostBody()) }
 
 // deploy is a PATCH and a provision request, with the policy and the guards of both. The second commits only on the version that the first
@@ -170,12 +173,14 @@ func (r *request) deploy(body []byte) error {
 			return err
 		}
 		r.leave()
-		leave, waited := r.s.deploys.Enter(n.UUID, r.s.cfg.CommandWait)
+		leave, ok := r.s.deploys.Claim(n.UUID, min(deployQueueWait, r.s.cfg.CommandWait))
 		defer leave()
-		if waited {
-			if err := r.s.fresh(r); err != nil {
-				return err
-			}
+		if !ok {
+			return refuse(node.PreconditionFailed, "Another request to deploy node %s is still being checked. Try again.", cmp.Or(n.Name, n.UUID))
+		}
+		r.params[0] = n.UUID // its name may have gone to another machine during the wait
+		if err := r.s.fresh(r); err != nil {
+			return err
 		}
 	}
 	var plan instance.Plan

@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -20,9 +22,12 @@ import (
 const sharedDeploy = "/v1/x/nodes/shared/deploy"
 
 // newImageCloud has the image "os", and the node "shared" is ready for it.
-func newImageCloud(t *testing.T) *cloud {
+func newImageCloud(t *testing.T, changes ...func(*httpapi.Config)) *cloud {
 	c := newCloud(t, func(c *httpapi.Config) {
 		c.NamedImages, c.CacheState = c.Reader.(persistence.Store), func(string, string) string { return "off" }
+		for _, change := range changes {
+			change(c)
+		}
 	})
 	c.want(201, "POST", "/v1/x/images", `{"name":"os","url":"file:///os.raw"}`, c.as(sysAdmin))
 	c.rewriteShared(func(n *node.Node) {
@@ -36,7 +41,7 @@ func (c *cloud) rewriteShared(change func(*node.Node)) {
 	n, key := old.Clone(), persistence.Key{Kind: persistence.KindNode, ID: sharedID}
 	change(n)
 	_, err := c.store.Commit(c.t.Context(), persistence.Tx{
-		If: []persistence.Cond{{Key: key, Rev: old.Rev}}, Put: []persistence.Put{{Key: key, Value: n, Uniq: []string{"name/shared"}}},
+		If: []persistence.Cond{{Key: key, Rev: old.Rev}}, Put: []persistence.Put{{Key: key, Value: n, Uniq: []string{"name/" + n.Name}}},
 	})
 	require.NoError(c.t, err)
 }
@@ -74,4 +79,64 @@ func TestDeploymentNeedsTheRightsOfItsParts(t *testing.T) {
 	assert.Contains(t, c.want(400, "POST", sharedDeploy, `{"image":"os","root_disk":"sda"}`, lessee).text, "may read its inventory")
 	assert.Contains(t, c.want(400, "POST", sharedDeploy, `{"image":"os","rootdisk":"sda"}`, lessee).text, "unknown field")
 	assert.Equal(t, before, c.store.Applied())
+}
+
+// stallingCatalog holds up one reading of the named images once it is armed.
+type stallingCatalog struct {
+	persistence.Store
+	armed           atomic.Bool
+	reached, resume chan struct{}
+}
+
+func (s *stallingCatalog) Get(k persistence.Key) (persistence.Record, bool) {
+	if s.armed.Swap(false) {
+		close(s.reached)
+		<-s.resume
+	}
+	return s.Store.Get(k)
+}
+
+// stalledDeployment has a deployment of "shared" in its checks. After resume it is refused, because its image does not exist.
+func stalledDeployment(t *testing.T, change func(*httpapi.Config)) (c *cloud, resume func()) {
+	catalog := &stallingCatalog{reached: make(chan struct{}), resume: make(chan struct{})}
+	c = newImageCloud(t, change, func(c *httpapi.Config) { catalog.Store, c.NamedImages = c.Reader.(persistence.Store), catalog })
+	catalog.armed.Store(true)
+	admin := c.as(sysAdmin)
+	var first sync.WaitGroup
+	first.Go(func() { assert.Equal(t, 400, c.do("POST", sharedDeploy, `{"image":"none"}`, admin).StatusCode) })
+	<-catalog.reached
+	return c, func() { close(catalog.resume); first.Wait() }
+}
+
+func TestADeploymentWithoutItsTurnChangesNothing(t *testing.T) {
+	c, resume := stalledDeployment(t, func(c *httpapi.Config) { c.CommandWait = time.Second })
+	defer resume()
+	before := c.store.Applied()
+	assert.Contains(t, c.want(412, "POST", sharedDeploy, `{"image":"os"}`, c.as(sysAdmin)).text, "still being checked")
+	assert.Equal(t, before, c.store.Applied())
+}
+
+// watchedMembers reports each time that a request has found its node.
+type watchedMembers struct {
+	httpapi.Members
+	found chan struct{}
+}
+
+func (w watchedMembers) Served(n *node.Node) error {
+	w.found <- struct{}{}
+	return w.Members.Served(n)
+}
+
+func TestAWaitingDeploymentKeepsItsNodeThroughARename(t *testing.T) {
+	found := make(chan struct{}, 16)
+	c, resume := stalledDeployment(t, func(c *httpapi.Config) { c.Members = watchedMembers{c.Members, found} })
+	for len(found) > 0 {
+		<-found
+	}
+	admin, second := c.as(sysAdmin), make(chan answer, 1)
+	go func() { second <- c.do("POST", sharedDeploy, `{"image":"none"}`, admin) }()
+	<-found
+	c.rewriteShared(func(n *node.Node) { n.Name = "renamed" })
+	resume()
+	assert.Contains(t, (<-second).text, "Cannot deploy renamed")
 }

@@ -23,6 +23,17 @@ type queue struct {
 // Enter returns when it is the caller's turn, or after a timeout if that is not 0. waited reports whether another request was
 // there first. The caller must call leave in either case.
 func (t *Turns[K]) Enter(key K, timeout time.Duration) (leave func(), waited bool) {
+	leave, waited, _ = t.enter(key, timeout)
+	return leave, waited
+}
+
+// Claim is Enter for a caller who must not go on without its turn. The caller must call leave in either case.
+func (t *Turns[K]) Claim(key K, timeout time.Duration) (leave func(), ok bool) {
+	leave, _, ok = t.enter(key, timeout)
+	return leave, ok
+}
+
+func (t *Turns[K]) enter(key K, timeout time.Duration) (leave func(), waited, ok bool) {
 	q, waited := t.join(key)
 	select {
 	case q.turn <- struct{}{}: // without the cost of a timer
@@ -34,10 +45,10 @@ func (t *Turns[K]) Enter(key K, timeout time.Duration) (leave func(), waited boo
 		select {
 		case q.turn <- struct{}{}:
 		case <-late:
-			return func() { t.quit(key, q) }, true
+			return func() { t.quit(key, q) }, true, false
 		}
 	}
-	return func() { <-q.turn; t.quit(key, q) }, waited
+	return func() { <-q.turn; t.quit(key, q) }, waited, true
 }
 
 func (t *Turns[K]) join(key K) (q *queue, behind bool) {
