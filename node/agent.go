@@ -123,7 +123,7 @@ func (m Heartbeat) apply(s *step) (Decision, error) {
 	}
 	n.DriverInternalInfo = info
 	p := n.Paused
-	if p != nil {
+	if p != nil && !p.heartbeatMayBeOlder(s.env.Now) {
 		p.Sought = time.Time{}
 	}
 	if !n.awaitsHeartbeat() {

@@ -12,6 +12,8 @@ import (
 const (
 	// soughtFor is how long an agent may take from its lookup to its first heartbeat.
 	soughtFor = time.Minute
+	// heartbeatDelay is how long a heartbeat may be on its way.
+	heartbeatDelay = 30 * time.Second
 	// mostRevived is how often in one operation a lost agent is booted again.
 	mostRevived = 3
 )
@@ -32,6 +34,12 @@ func (s *step) sought() (Decision, error) {
 		s.look(i)
 	}
 	return s.commit()
+}
+
+// heartbeatMayBeOlder reports whether a heartbeat that arrives now may have been sent before the second lookup, by an agent that has
+// since ended in its step. It then does not refute a restart, and the poll that follows decides.
+func (i *Intent) heartbeatMayBeOlder(now time.Time) bool {
+	return i.inBand() && now.Sub(i.Sought) < heartbeatDelay
 }
 
 // revive reboots the machine into a lost agent. A repeatable step runs again; an operator decides about any other (S12).
