@@ -90,9 +90,14 @@ func (m Heartbeat) Check(n *Node, now time.Time) (news bool, _ error) {
 	if !n.ProvisionState.MayLookUp() && n.Paused == nil { // a held node allows no lookup, but its agent lives
 		return false, nil
 	}
-	last, _ := time.Parse(agentTime, str(info[agentHeartbeat]))
 	sought := n.Paused != nil && !n.Paused.Sought.IsZero()
-	return n.awaitsHeartbeat() || sought || str(info[agentURL]) != m.Callback || now.Sub(last) >= heartbeatKept, nil
+	return n.awaitsHeartbeat() || sought || str(info[agentURL]) != m.Callback || now.Sub(n.lastHeartbeat()) >= heartbeatKept, nil
+}
+
+// lastHeartbeat returns the stored time of the agent's heartbeat; zero = there is none.
+func (n *Node) lastHeartbeat() time.Time {
+	at, _ := time.Parse(agentTime, str(n.DriverInternalInfo[agentHeartbeat]))
+	return at
 }
 
 // awaitsHeartbeat reports whether a heartbeat resumes or polls the node's operation.

@@ -120,8 +120,7 @@ func (s *step) foundAgent(i *Intent, found *FoundAgent) {
 
 // unfit says why a waiting agent is not used; "" = it is.
 func (s *step) unfit(waiting *AgentBoot, found *FoundAgent) string {
-	stored, _ := time.Parse(agentTime, str(s.n.DriverInternalInfo[agentHeartbeat]))
-	silent := min(s.env.Now.Sub(stored), s.env.Now.Sub(s.env.Facts.Heard))
+	silent := min(s.env.Now.Sub(s.n.lastHeartbeat()), s.env.Now.Sub(s.env.Facts.Heard))
 	switch {
 	case found.Boot.Digest != "" && found.Boot.Digest != waiting.Digest:
 		return "the waiting agent has another ramdisk, other parameters or another boot mode"

@@ -42,6 +42,12 @@ func (i *Intent) heartbeatMayBeOlder(now time.Time) bool {
 	return i.inBand() && now.Sub(i.Sought) < heartbeatDelay
 }
 
+// heardSinceLookup reports whether a heartbeat has followed the second lookup of a paused operation. Together with an answered poll,
+// it refutes a restart.
+func (n *Node) heardSinceLookup() bool {
+	return !n.Paused.Sought.IsZero() && !n.lastHeartbeat().Before(n.Paused.Sought)
+}
+
 // revive reboots the machine into a lost agent. A repeatable step runs again; an operator decides about any other (S12).
 func (s *step) revive(why string) (Decision, error) {
 	if s.n.Intent == nil {

@@ -121,6 +121,8 @@ func (s *step) woken(m Done) (Decision, error) {
 		return s.stillRunning(p)
 	case m.Gone:
 		return s.pollFailed(p, m)
+	case p.inBand() && s.n.heardSinceLookup():
+		p.Sought = time.Time{}
 	}
 	if err := s.goOn(); err != nil {
 		return Decision{}, err

@@ -92,7 +92,7 @@ func (s *step) lookedUp() {
 func (s *step) lastSign(p *Intent) string {
 	info, next := s.n.DriverInternalInfo, "lookup"
 	since := func(t time.Time) string { return fmt.Sprintf("%.0f s", s.env.Now.Sub(t).Seconds()) }
-	beat, _ := time.Parse(agentTime, str(info[agentHeartbeat]))
+	beat := s.n.lastHeartbeat()
 	if s.n.Inspects() {
 		next = "inventory"
 	}

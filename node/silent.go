@@ -23,7 +23,8 @@ func (s *step) probe(p *Intent) (Decision, error) {
 
 // stillRunning handles a poll that finds the step running. The answer is a sign of life.
 func (s *step) stillRunning(p *Intent) (Decision, error) {
-	if !p.Probed && p.Unreachable.IsZero() && s.n.Check == s.old.Check {
+	endsDoubt := p.Probed || !p.Unreachable.IsZero() || s.n.heardSinceLookup()
+	if !endsDoubt && s.n.Check == s.old.Check {
 		return Decision{}, nil
 	}
 	p.Unreachable, p.Sought = time.Time{}, time.Time{}
@@ -35,14 +36,13 @@ func (s *step) stillRunning(p *Intent) (Decision, error) {
 // Heartbeats extend the deadline, so an agent that sends them but answers no poll needs a limit of its own.
 func (s *step) pollFailed(p *Intent, m Done) (Decision, error) {
 	limit, failing := s.patience(p), s.env.Now.Sub(p.Unreachable)
-	beat, _ := time.Parse(agentTime, str(s.n.DriverInternalInfo[agentHeartbeat]))
 	switch {
 	case s.n.Maintenance: // an operator may be working on the machine
 	case !p.Sought.IsZero() && !m.Deaf: // a restarted agent without a token opens no port
 		return s.revive(m.Err)
 	case p.Probed:
 		return s.revive(s.lastSign(p))
-	case limit == 0 || !beat.After(p.Phased):
+	case limit == 0 || !s.n.lastHeartbeat().After(p.Phased):
 	case p.Unreachable.IsZero():
 		p.Unreachable = s.env.Now
 		return s.commit()
