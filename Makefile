@@ -150,7 +150,7 @@ qemu-installer: build ## Debian's network installer under emulation fetches its 
 	QEMU_INSTALLER=$(CURDIR)/bin/qemu-installer FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 60m -count 1 -v -run '^TestDebiansInstaller' ./test
 
 .PHONY: agent
-agent: build ## the real ironic-python-agent inspects, cleans and installs an emulated machine while conductors are killed; 20 minutes, needs root
+agent: build ## the real ironic-python-agent inspects, cleans and installs an emulated machine while conductors are killed; 35 minutes on two cores, needs root
 	scripts/test-deps agent && scripts/agent-ramdisk
 	AGENT_RAMDISK=$(CURDIR)/bin/agent FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 90m -count 1 -v -run '^TestRealAgent' ./test
 
