@@ -11,7 +11,9 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
+	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/state"
@@ -34,10 +36,22 @@ func TestASilentLeaderHoldsUpNobody(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Store{
-		log: slog.New(slog.DiscardHandler), Replica: state.NewReplica(state.NewCodec(ring), state.Bounds{}, storage.NewTree(), nil),
-		cfg: Config{Name: "c1", Net: &Net{Listener: own, Address: func(string) (string, bool) { return mute.Addr().String(), true }}},
+	s := &Store{log: slog.New(slog.DiscardHandler), Replica: state.NewReplica(state.NewCodec(ring), state.Bounds{}, storage.NewTree(), nil)}
+	unlocked := func() bool {
+		if !s.leader.mu.TryLock() {
+			return false
+		}
+		s.leader.mu.Unlock()
+		return true
 	}
+	// lineTo starts the dial just before it unlocks. The dial waits for that, so a lock that is held later belongs to the dial.
+	address := func(string) (string, bool) {
+		if !testwait.Poll(10*time.Second, unlocked) {
+			t.Error("the line to the leader is locked before the dial begins")
+		}
+		return mute.Addr().String(), true
+	}
+	s.cfg = Config{Name: "c1", Net: &Net{Listener: own, Address: address}}
 	s.Keys, s.Members = &Keyring{s: s}, &Members{s: s}
 	s.life, s.end = context.WithCancel(context.Background())
 	s.port = newPort(s)
@@ -49,10 +63,8 @@ func TestASilentLeaderHoldsUpNobody(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !s.leader.mu.TryLock() {
+	if !unlocked() {
 		t.Error("the line to the leader is locked while a silent one is dialled")
-	} else {
-		s.leader.mu.Unlock()
 	}
 	leads.Store(false)
 	if l := <-got; l != nil {
