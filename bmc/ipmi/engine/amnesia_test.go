@@ -75,7 +75,7 @@ func TestShortPatienceIsSpentOnANewSession(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)
 	c := p.status(4 * time.Second)
-	b.advance(3800 * time.Millisecond) // 1 and 2 s, each up to a fifth longer
+	b.advance(3*time.Second*6/5 + closeRetry + 3*tick) // 1 and 2 s, each up to a fifth longer, then the attempt to close the session
 	if got := p.took(); len(got) != 3 || got[1].cmd != rmcp.CmdChassisStatus || got[2].cmd != rmcp.CmdCloseSession {
 		t.Errorf("%+v was sent in the forgotten session: wanted two tries, then its end", got)
 	}

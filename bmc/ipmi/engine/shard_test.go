@@ -123,7 +123,7 @@ func TestOffIsSentAgainAndInANewSession(t *testing.T) {
 	p := b.peer(1)
 	p.r.sess.Priv = 4
 	c := p.mutate(bmc.Off, bmctest.Permit{})
-	b.advance(8500 * time.Millisecond)
+	b.advance(b.sh.patience()*6/5 + closeRetry + 4*tick) // three timeouts, each up to a fifth longer, then the attempt to close the session
 	var controls int
 	for _, q := range p.took() {
 		if q.cmd == rmcp.CmdChassisControl {

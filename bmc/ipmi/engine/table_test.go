@@ -8,6 +8,7 @@ import (
 	"context"
 	"crypto/hmac"
 	"encoding/binary"
+	"math/rand/v2"
 	"net/netip"
 	"testing"
 	"time"
@@ -75,7 +76,8 @@ func onTable(t *testing.T, change func(*Config)) *table {
 	}
 	w := &wire{}
 	b := &table{t: t, wire: w, sh: newShard(&cfg, w, cfg.Handshakes)}
-	b.sh.now = int64(time.Hour) // as if it had run for a while
+	b.sh.rng = rand.New(rand.NewPCG(1, 1)) // every run draws the same jitter
+	b.sh.now = int64(time.Hour)            // as if it had run for a while
 	b.sh.wheel.now = b.sh.now / int64(tick)
 	t.Cleanup(func() {
 		if n := b.sh.stats.panics.Load(); n > 0 && !t.Failed() && !meantToPanic[t.Name()] {

@@ -23,7 +23,7 @@ const (
 // converse answers the packets of a call one by one, the last answer again and again, and returns its outcome and what was sent.
 func converse(p *peer, c *Call, answers ...int) (outcome, string) {
 	var sent []string
-	for range 2000 {
+	for range 100 * time.Second / tick {
 		for _, q := range p.took() {
 			sent = append(sent, map[byte]string{rmcp.CmdSetPrivilege: "level", rmcp.CmdChassisControl: "control"}[q.cmd])
 			x := answers[0]
@@ -41,7 +41,7 @@ func converse(p *peer, c *Call, answers ...int) (outcome, string) {
 		case o := <-c.done:
 			return o, strings.Join(sent, " ")
 		default:
-			p.b.advance(50 * time.Millisecond)
+			p.b.advance(tick) // a longer step could pass the deadline while a command waits for its answer
 		}
 	}
 	p.b.t.Fatalf("the call never ended; sent: %s", sent)
