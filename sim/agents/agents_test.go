@@ -11,6 +11,7 @@ import (
 	"encoding/hex"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 
 	"ferrite/deploy/agent"
@@ -74,7 +75,8 @@ func TestDeploy(t *testing.T) {
 		t.Errorf("partitions %s", c.Result)
 	}
 	r.tell(a, "image.install_bootloader", map[string]any{"root_uuid": "0x00000000", "efi_system_part_uuid": nil, "prep_boot_part_uuid": nil, "target_boot_mode": "uefi"})
-	if c, err := a.Tell(t.Context(), "standby.power_off", nil); err != nil || c.Name != "power_off" {
+	// The machine can go off before the answer has left it. The ledger below shows that the command was carried out.
+	if c, err := a.Tell(t.Context(), "standby.power_off", nil); !agent.Is(err, agent.Gone) && (err != nil || c.Name != "power_off") {
 		t.Fatal(c, err)
 	}
 	l := r.state(1, Off)
@@ -92,7 +94,7 @@ func TestDeploy(t *testing.T) {
 		}
 		names = append(names, c.Name)
 	}
-	if want := []string{"deploy.get_deploy_steps", "deploy.execute_deploy_step", "standby.get_partition_uuids", "image.install_bootloader", "standby.power_off"}; len(names) != len(want) || l.Commands[1].Run != "flow/3/1" {
+	if want := []string{"deploy.get_deploy_steps", "deploy.execute_deploy_step", "standby.get_partition_uuids", "image.install_bootloader", "standby.power_off"}; !slices.Equal(names, want) || l.Commands[1].Run != "flow/3/1" {
 		t.Errorf("the ledger has %q, wanted %q", names, want)
 	}
 	r.api.set(func() { r.api.script = "" }) // it should boot its own system
