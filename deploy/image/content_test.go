@@ -21,7 +21,8 @@ import (
 	"ferrite/internal/slow"
 )
 
-// samples makes images of 64 MiB with the programs that people make them with.
+// samples makes images of 64 MiB with the programs that people make them with. The one that is unpacked has 4 MiB, because unpacking is
+// slow under the race detector.
 const samples = `
 PATH=$PATH:/usr/sbin
 truncate -s 64M mbr.raw gpt.raw gpt4k.raw ext4.raw
@@ -35,7 +36,8 @@ qemu-img create -q -f qcow2 blank.qcow2 40G
 mkdir cd; echo data >cd/file
 xorriso -as mkisofs -o data.iso cd
 xorriso -as mkisofs -o hybrid.iso -append_partition 2 0xef cd/file cd
-xz -0k ext4.raw; xz -0k --format=lzma gpt.raw
+truncate -s 4M small.raw; mkfs.ext4 -q small.raw; xz -0c small.raw >ext4.raw.xz
+xz -0k --format=lzma gpt.raw
 `
 
 func TestWhatRealProgramsHaveMadeIsRecognized(t *testing.T) {
@@ -77,7 +79,7 @@ func TestWhatRealProgramsHaveMadeIsRecognized(t *testing.T) {
 	source := Source{URL: files.URL + "/ext4.raw.xz", Checksum: fmt.Sprintf("%x", sha256.Sum256(packed))}
 	_, err = cache.Get(t.Context(), source, time.Minute)
 	require.NoError(t, err)
-	assert.Equal(t, diskimage.Content{Seen: true, Size: size, Bare: ext4}, cache.Content(source), "the cached copy shows what is inside")
+	assert.Equal(t, diskimage.Content{Seen: true, Size: 4 << 20, Bare: ext4}, cache.Content(source), "the cached copy shows what is inside")
 
 	disk, err := os.ReadFile(filepath.Join(dir, "gpt.qcow2"))
 	require.NoError(t, err)
