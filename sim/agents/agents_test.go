@@ -75,9 +75,9 @@ func TestDeploy(t *testing.T) {
 		t.Errorf("partitions %s", c.Result)
 	}
 	r.tell(a, "image.install_bootloader", map[string]any{"root_uuid": "0x00000000", "efi_system_part_uuid": nil, "prep_boot_part_uuid": nil, "target_boot_mode": "uefi"})
-	// The machine can go off before the answer has left it. The ledger below shows that the command was carried out.
-	if c, err := a.Tell(t.Context(), "standby.power_off", nil); !agent.Is(err, agent.Gone) && (err != nil || c.Name != "power_off") {
-		t.Fatal(c, err)
+	// The machine can go off before the answer has left it, so the test of the fault StaysOn checks that answer.
+	if _, err := a.Tell(t.Context(), "standby.power_off", nil); err != nil && !agent.Is(err, agent.Gone) {
+		t.Fatal(err)
 	}
 	l := r.state(1, Off)
 	if r.fleet.BMC(1).Power() {

@@ -81,9 +81,10 @@ func TestFaults(t *testing.T) {
 		},
 		StaysOn: func(t *testing.T, r *rig, a *agent.Agent) {
 			c, err := a.Tell(t.Context(), "standby.power_off", nil)
-			if err == nil {
-				c, err = a.Wait(t.Context(), c.ID)
+			if err != nil || c.Name != "power_off" {
+				t.Fatal(c, err)
 			}
+			c, err = a.Wait(t.Context(), c.ID)
 			if err != nil || !agent.Is(c.Err(), agent.Failed) {
 				t.Errorf("%v, %v; wanted a failed command", c.Err(), err)
 			}
