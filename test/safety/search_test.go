@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"runtime/metrics"
 	"strconv"
 	"strings"
 	"sync"
@@ -132,6 +133,12 @@ func search(interrupted context.Context, t *testing.T, o options, seed uint64) {
 			r.reportProgress()
 		}
 	})
+	running.Go(func() {
+		if awaitHeap(ctx, mostHeap) {
+			r.say("the run ends early, because it holds %d MiB: use fewer machines, or several shorter runs", mostHeap>>20)
+			cancel()
+		}
+	})
 	r.site.Fail(ctx)
 	running.Wait()
 	r.say("the faults have stopped")
@@ -141,6 +148,20 @@ func search(interrupted context.Context, t *testing.T, o options, seed uint64) {
 	}
 	r.crowd.Finish()
 	r.awaitRest()
+}
+
+// mostHeap bounds the timelines and the simulators, which grow with every request. Reaching it ends the faults as if the time were over.
+const mostHeap = 4 << 30
+
+// awaitHeap returns true when this process holds that many bytes, and false when ctx has ended.
+func awaitHeap(ctx context.Context, bytes uint64) bool {
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	for ctxtime.Sleep(ctx, time.Second) {
+		if metrics.Read(live); live[0].Value.Uint64() >= bytes {
+			return true
+		}
+	}
+	return false
 }
 
 func start(t *testing.T, o options, seed uint64) *run {
