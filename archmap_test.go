@@ -99,7 +99,7 @@ var house = map[string]place{
 	"persistence/state":      {1, append([]string{"persistence", "persistence/datadir", "persistence/seal", "persistence/storage"}, rules...), "what the log makes of its entries, wherever the log is"},
 	"persistence/storage":    {1, []string{"persistence/datadir"}, "pairs are bytes to it"},
 	"persistence/storetest":  {1, append([]string{"persistence"}, rules...), "the suite of all stores knows the contract"},
-	"selector":               {1, []string{"node"}, "picks nodes by an expression; it knows neither the store nor HTTP"},
+	"selector":               {1, []string{"node"}, "the fields of nodes, and expressions that pick nodes by them; it knows neither the store nor HTTP"},
 	"sim":                    {1, nil, "shares nothing with the driver that it referees, so no misreading of IPMI can hide"},
 	"sim/simcloud":           {1, nil, "a cloud's services and a switch; shares nothing with the clients that it referees"},
 	"sim/redfish":            {1, []string{"sim"}, "the same machines over Redfish; shares nothing with bmc/redfish"},

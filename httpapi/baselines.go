@@ -7,9 +7,11 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"ferrite/httpapi/internal/baselinejob"
+	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
@@ -22,7 +24,7 @@ import (
 
 // Baselines stores baselines and compares nodes with them; drift.Watcher implements it and documents the methods.
 type Baselines interface {
-	selector.Baselines
+	nodefields.Baselines
 	baselinejob.Source
 	Ready() bool
 	Await(ctx context.Context) error
@@ -180,6 +182,9 @@ func (s *Server) baselineCreator(who policy.Principal, wait waiter) baselinejob.
 // waiter gives up a request's place among those that are served, and returns its deadline.
 type waiter func() (context.Context, context.CancelFunc)
 
+// driftField needs awaitDrift, as a term and as a column.
+const driftField = "drift"
+
 // driftWait leaves a request most of its time for its own work.
 const driftWait = 30 * time.Second
 
@@ -198,21 +203,11 @@ func awaitDrift(baselines Baselines, wait waiter) error {
 // baselinesChangedAt returns the watch.Topic.ChangedAt of some valid selectors.
 func baselinesChangedAt(baselines Baselines, selectors []string) func() node.Rev {
 	for _, text := range selectors {
-		if s, err := selector.Parse(text); err == nil && baselines != nil && s.ReadsBaselines() {
+		if s, err := selector.Parse(text); err == nil && baselines != nil && slices.ContainsFunc(s.Fields(), isOfBaselines) {
 			return baselines.ChangedAt
 		}
 	}
 	return nil
 }
 
-// bindBaselines lets a selector read the fields baseline and drift, if the caller may.
-func bindBaselines(s *selector.Selector, baselines Baselines, who policy.Principal) (*selector.Selector, error) {
-	switch {
-	case !s.ReadsBaselines() || baselines == nil:
-		return s, nil
-	case !getBaseline.Allows(who, policy.Target{}):
-		return nil, denied(getBaseline, who.String())
-	default:
-		return s.Bind(baselines), nil
-	}
-}
+func isOfBaselines(f selector.Field) bool { return f.Source == selector.Baselines }

@@ -173,7 +173,7 @@ func (r *request) handleIfSelected(spec inventory.JobSpec, target inventory.JobT
 	if terms == "" && !spec.UpdatesFirmware() && !spec.Counted() {
 		return r.route.handle(r)
 	}
-	_, matches, err := selectorFor(r.who, r.s.cfg.Baselines, "* "+terms)
+	_, matches, err := selectorFor(r.s.fieldsFor(r.who), "* "+terms)
 	if err != nil {
 		return err
 	}

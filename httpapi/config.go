@@ -21,6 +21,7 @@ import (
 	"ferrite/node"
 	"ferrite/openstack/keystone"
 	"ferrite/persistence"
+	"ferrite/selector"
 )
 
 // Commands hands a change to the node's owner. The reply is the one named beside the message; errors are *node.Error.
@@ -121,6 +122,9 @@ type Config struct {
 	Confirmed func(uuid string) time.Time
 	// SensorHealth returns a node's last sensor health, or nil if there is none. A nil func means that sensors are not read.
 	SensorHealth func(uuid string) *node.Health
+
+	// Lookups answer the fields of package selector whose values only the conductor has. Those of mac, bmc, baseline and drift are built in.
+	Lookups selector.Lookups
 
 	Notifications Notifications // GET /v1/x/notifications; nil = 404
 	Jobs          Jobs          // below /v1/x/bulk; nil = 404

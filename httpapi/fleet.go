@@ -34,6 +34,9 @@ func fleetRoutes() []route {
 		method: get, path: "/x/fleet", rule: policy.Must("node:list"), handle: showFleet, rank: node.RankBulk,
 		doc: openapi.OK("List all nodes as columns", fleet, query...),
 	}, {
+		method: get, path: "/x/fields", rule: policy.Must("node:list"), handle: strict(listFields), local: true,
+		doc: openapi.OK("List the fields of selectors and columns", openapi.For[fieldList]("Fields")),
+	}, {
 		method: get, path: "/x/watch", rule: policy.Must("node:list"), handle: watchChanges, rank: node.RankBulk, // authorizeWatch checks other kinds
 		doc: openapi.Stream("Follow changes as server-sent events or over a WebSocket", "text/event-stream", watchQuery...),
 	}}
@@ -42,6 +45,9 @@ func fleetRoutes() []route {
 // showFleet is GET /v1/x/fleet (P6): all nodes as columns, with the revision at which a watch continues.
 func showFleet(r *request) error {
 	fields, keep, err := r.fleetQuery()
+	if err == nil && r.who.System && slices.Contains(wire.Nodes.Names(fields), driftField) {
+		err = awaitDrift(r.s.cfg.Baselines, r.waitContext)
+	}
 	if err != nil {
 		return err
 	}
@@ -104,6 +110,6 @@ func (r *request) fleetQuery(more ...string) (fields []*wire.Field[node.Node], k
 	if who := r.who; !who.System { // A2
 		keep = append(keep, func(n *node.Node) bool { return getNode.Allows(who, targetOf(n)) })
 	}
-	fields, err = wire.Columns(r.args("fields"), r.s.cfg.Place...)
+	fields, err = wire.Columns(r.args("fields"), r.s.fieldsFor(r.who).Column, r.s.cfg.Place...)
 	return fields, keep, err
 }

@@ -35,7 +35,7 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 	r.conn = limits.ConnOf(ctx.Conn())
 	r.conn.Begin()
 	r.ctx, r.route, r.user, r.userID, r.node, r.params = ctx, nil, "", "", "", r.params[:0]
-	r.version, r.unchanged = wire.Version{Minor: wire.MinMinor}, false
+	r.version, r.unchanged, r.untracked = wire.Version{Minor: wire.MinMinor}, false, ""
 	r.id = newRequestID()
 	r.global = callersID(&ctx.Request.Header, r.id)
 	r.base = s.base(ctx)

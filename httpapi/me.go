@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/policy"
@@ -54,7 +55,7 @@ func showCaller(r *request) error {
 
 // CheckPlace refuses at startup any fields that would make the dashboard's first request fail.
 func CheckPlace(fields []string) error {
-	if _, err := wire.Columns(fields, fields...); err != nil || len(fields) != 0 && len(fields) != 3 {
+	if _, err := wire.Columns(fields, nodefields.View{}.Column, fields...); err != nil || len(fields) != 0 && len(fields) != 3 {
 		return fmt.Errorf("ui_place: wanted three fields of a node, like extra.site,extra.rack,extra.unit, found %q", fields)
 	}
 	return nil

@@ -6,6 +6,7 @@ package httpapi
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/wire"
@@ -30,7 +31,7 @@ func (r *request) walkIndex(p *paging[node.Node], fn func(*node.Node) bool) bool
 // taggedNodes collects the nodes of an answer and tags it without encoding them. rev must have been read before. If the client has
 // that answer already, unchanged is true and the nodes may be missing.
 func (r *request) taggedNodes(rev node.Rev, fields []*wire.Field[node.Node], collect func() []*node.Node) (nodes []*node.Node, unchanged bool) {
-	if r.s.cfg.Placement == nil || r.s.cfg.Changes == nil || showsLiveData(fields) {
+	if r.s.cfg.Placement == nil || r.s.cfg.Changes == nil || showsLiveData(fields) || r.untracked != "" {
 		return collect(), false
 	}
 	var room [256]byte
@@ -47,14 +48,9 @@ func (r *request) appendQueryKey(b []byte) []byte {
 	return append(append(append(append(b, r.viewKey()...), r.base...), 0), r.ctx.RequestURI()...)
 }
 
-// showsLiveData reports whether a field comes from the memory of the node's owner, and so changes without a commit.
+// showsLiveData reports whether a field changes without its node's revision.
 func showsLiveData(fields []*wire.Field[node.Node]) bool {
-	for _, f := range fields {
-		if live, _ := wire.OfOwner(f.Name); live {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(fields, func(f *wire.Field[node.Node]) bool { return f.Volatile })
 }
 
 // placement changes whenever the conductor of an unchanged node may have changed.

@@ -56,7 +56,7 @@ func showPlan(r *request) error {
 		return err
 	}
 	plan.Warnings = append(plan.Warnings, baselinejob.Remarks(targets)...)
-	plan.Warnings = append(plan.Warnings, reviewSelector(text, r.who, r.s.cfg.Reader, r.s.cfg.Baselines)...)
+	plan.Warnings = append(plan.Warnings, reviewSelector(text, r.s.fieldsFor(r.who), r.s.cfg.Reader)...)
 	r.unchanged = true
 	return r.document(plan)
 }

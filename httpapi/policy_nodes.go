@@ -118,11 +118,6 @@ var redactedFields = map[string]struct {
 	"last_error":             {policy.Must("node:get:last_error"), `"** Value Redacted - Requires baremetal:node:get:last_error permission. **"`},
 	"reservation":            {policy.Must("node:get:reservation"), `"** Redacted - requires baremetal:node:get:reservation permission. **"`},
 	wire.SensorHealthSensors: {policy.Must("node:sensors:get"), `null`},
-	"vendor":                 {getInventory, `null`},
-	"model":                  {getInventory, `null`},
-	"serial":                 {getInventory, `null`},
-	"cpus":                   {getInventory, `null`},
-	"memory_mb":              {getInventory, `null`},
 }
 
 // redactor returns the wire.View.Redact of a project-scoped caller.

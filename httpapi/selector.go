@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -15,10 +16,23 @@ import (
 	"ferrite/selector"
 )
 
+// fieldsFor returns the fields of package selector as a caller may read them.
+func (s *Server) fieldsFor(who policy.Principal) nodefields.View {
+	return nodefields.View{Lookups: s.cfg.Lookups, Who: who}
+}
+
 // parseSelector is selectorFor for a request that tries the predicate on many nodes.
 func (r *request) parseSelector(text string) (*selector.Selector, func(*node.Node) bool, error) {
-	s, matches, err := selectorFor(r.who, r.s.cfg.Baselines, text)
-	if err == nil && slices.Contains(s.Fields(), "drift") {
+	s, matches, err := selectorFor(r.s.fieldsFor(r.who), text)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, f := range s.Fields() {
+		if f.Source == selector.Elsewhere {
+			r.untracked = f.Name
+		}
+	}
+	if slices.ContainsFunc(s.Fields(), func(f selector.Field) bool { return f.Name == driftField }) {
 		err = awaitDrift(r.s.cfg.Baselines, r.waitContext)
 	}
 	return s, matches, err
@@ -26,55 +40,47 @@ func (r *request) parseSelector(text string) (*selector.Selector, func(*node.Nod
 
 // selectorFor returns a selector and its predicate for a caller. A term on a redacted field would reveal the field,
 // so it matches no node on which the caller may not read it. The predicate may outlive the request.
-func selectorFor(who policy.Principal, baselines Baselines, text string) (*selector.Selector, func(*node.Node) bool, error) {
+func selectorFor(fields nodefields.View, text string) (*selector.Selector, func(*node.Node) bool, error) {
 	s, err := selector.Parse(text)
 	if err != nil {
 		return nil, nil, invalid("Invalid selector: %s", err)
 	}
-	if s, err = bindBaselines(s, baselines, who); err != nil {
-		return nil, nil, err
+	if rule := fields.Denied(s.Fields()...); rule != nil {
+		return nil, nil, denied(rule, fields.Who.String())
 	}
-	if who.System {
-		return s, s.Matches, nil
-	}
-	readable := readableBy(who, s.Fields())
+	s = s.Bind(fields.Lookups)
+	readable := fields.Readable(s.Fields()...)
 	return s, func(n *node.Node) bool { return s.Matches(n) && readable(n) }, nil
 }
 
-// readableBy returns the predicate of the nodes on which a caller may read all of some fields.
-func readableBy(who policy.Principal, fields []string) func(*node.Node) bool {
-	return func(n *node.Node) bool {
-		return who.System || !slices.ContainsFunc(fields, func(name string) bool {
-			f, ok := redactedFields[name]
-			return ok && !f.rule.Allows(who, targetOf(n))
-		})
-	}
-}
-
 // reviewSelector warns of exclusions that may be mistyped, and of versions that cannot be compared.
-func reviewSelector(text string, who policy.Principal, reader Reader, baselines Baselines) []string {
-	s, err := selector.Parse(text)
-	if err == nil {
-		s, err = bindBaselines(s, baselines, who)
-	}
+func reviewSelector(text string, fields nodefields.View, reader Reader) []string {
+	s, _, err := selectorFor(fields, text)
 	if err != nil || !s.Excludes() && !s.ComparesFirmware() {
 		return nil
 	}
 	review := s.NewReview()
-	eachReadable(s, who, reader, review.Add)
+	eachReadable(s, fields, reader, review.Add)
 	return review.Warnings()
 }
 
 // eachReadable passes on the nodes on which a caller may read the fields of a selector (A2).
-func eachReadable(s *selector.Selector, who policy.Principal, reader Reader, add func(*node.Node)) {
-	readable := readableBy(who, s.Fields())
+func eachReadable(s *selector.Selector, fields nodefields.View, reader Reader, add func(*node.Node)) {
+	readable := fields.Readable(s.Fields()...)
 	reader.Nodes(nil, func(n *node.Node) bool {
-		if getNode.Allows(who, targetOf(n)) && readable(n) {
+		if getNode.Allows(fields.Who, targetOf(n)) && readable(n) {
 			add(n)
 		}
 		return true
 	})
 }
+
+type fieldList struct {
+	Fields []nodefields.Listed `json:"fields"`
+}
+
+// listFields is GET /v1/x/fields.
+func listFields(r *request) error { return r.document(fieldList{r.s.fieldsFor(r.who).List()}) }
 
 // showIncomparable is GET /v1/x/firmware/incomparable?selector=.
 func showIncomparable(r *request) error {
@@ -84,7 +90,7 @@ func showIncomparable(r *request) error {
 		return err
 	}
 	left := s.NewIncomparables()
-	eachReadable(s, r.who, r.s.cfg.Reader, left.Add)
+	eachReadable(s, r.s.fieldsFor(r.who), r.s.cfg.Reader, left.Add)
 	return r.marshal(http.StatusOK, map[string]any{"warnings": append([]string{}, left.Warnings()...)})
 }
 

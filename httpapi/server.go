@@ -19,6 +19,7 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/listcache"
+	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/replica"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/internal/watch"
@@ -68,6 +69,7 @@ func New(cfg Config) (*Server, error) {
 	s := &Server{cfg: cfg.withDefaults(), began: time.Now()}
 	s.life, s.end = context.WithCancel(context.Background())
 	s.ownerOf, s.indexes = cfg.Members.OwnerOf, listcache.NewIndexes(cfg.Reader.Nodes, cfg.Changes)
+	s.cfg.Lookups = nodefields.NewLookups(cfg.Lookups, cfg.Reader, cfg.Hardware.Drivers, cfg.Baselines)
 	s.kinds = nodesKinds
 	if cfg.Resources != nil {
 		s.kinds = slices.Concat(nodesKinds, freeKinds)

@@ -104,8 +104,11 @@ func (r *request) topic() (*watch.Topic, error) {
 	if _, ok := r.arg("conductor"); ok {
 		return nil, invalid("A watch cannot filter by conductor, which changes without a commit: filter GET /v1/x/fleet instead.")
 	}
-	if showsLiveData(fields) {
-		return nil, invalid("A watch cannot show power_confirmed_at or sensor health, which change without a commit: ask GET /v1/x/fleet for them.")
+	if i := slices.IndexFunc(fields, func(f *wire.Field[node.Node]) bool { return f.Volatile }); i >= 0 {
+		return nil, invalid("A watch cannot show %s, which changes without a commit of the node: ask GET /v1/x/fleet for it.", fields[i].Name)
+	}
+	if r.untracked != "" {
+		return nil, invalid("A watch cannot select by %s, which changes without a commit of the node: find the nodes with GET /v1/x/fleet, and watch them by name.", r.untracked)
 	}
 	known := map[string]watch.Kind{"nodes": watch.KindOf("nodes", fields), watchedJobs.Name: watchedJobs}
 	for _, k := range slices.Concat(r.s.kinds, []kind{volumeConnectors, volumeTargets}) {

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package selector parses the expressions that pick nodes for lists and bulk jobs.
+// Package selector has the list of fields by which operators find and show nodes, and parses the expressions that pick nodes by them.
 //
 // # Usage
 //
@@ -10,6 +10,8 @@
 //
 // Blanks separate terms. A node matches if one name term names it (or there is no name term), no !name term names it,
 // and every field term holds. docs/BULK.md has the grammar. A Review finds exclusions that are valid but may be mistyped.
+//
+// [Fields] and [Find] give the same fields to columns and exports. Some, like mac, are not in a node's record: Bind gives them their [Lookups].
 //
 // # Concurrency
 //

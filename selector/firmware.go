@@ -43,17 +43,24 @@ func isComponent(name string) bool {
 	return node.IsInventoryName(name) && !slices.Contains([]string{"bios", "bcm", "cin"}, sorted)
 }
 
-func (t *term) readFirmware(n *node.Node) (r firmwareReading) {
+// eachVersion passes on the known versions of a node's component, or of all its network adapters.
+func eachVersion(n *node.Node, component string, fn func(version string)) {
 	s := n.Summary()
-	if t.component == node.AnyNIC {
+	if component == node.AnyNIC {
 		for _, f := range s.Firmware {
 			if node.IsNIC(f.Component) {
-				r.add(t, f.Version)
+				fn(f.Version)
 			}
 		}
-	} else if c, listed := s.Component(t.component); c.Version != "" {
-		r.add(t, c.Version)
-	} else if node.IsInventoryName(t.component) {
+	} else if c, _ := s.Component(component); c.Version != "" {
+		fn(c.Version)
+	}
+}
+
+func (t *term) readFirmware(n *node.Node) (r firmwareReading) {
+	eachVersion(n, t.component, func(version string) { r.add(t, version) })
+	if r.versions == 0 && t.component != node.AnyNIC && node.IsInventoryName(t.component) {
+		_, listed := n.Summary().Component(t.component)
 		if r.lacks = !listed; listed && !t.equals("") { // the BMC shows a placeholder, like nil
 			r.versions, r.incomparable = 1, 1
 		}

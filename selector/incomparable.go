@@ -76,7 +76,7 @@ func (x *Incomparables) Warnings() (warnings []string) {
 		}
 		if len(l.nodes) > 0 {
 			warnings = append(warnings, fmt.Sprintf("The term %.200s leaves out %s whose version, like %q, cannot be compared with it: %s.",
-				x.selector.terms[i].text, prose.Count(len(l.nodes), "node"), l.example, shortFold(l.nodes)))
+				x.selector.terms[i].written, prose.Count(len(l.nodes), "node"), l.example, shortFold(l.nodes)))
 		}
 	}
 	return warnings

@@ -100,9 +100,9 @@ func (t *term) withValue(p pattern) *term {
 // isUnknown reports whether a node has no value in the term's field. No traits, no fault and no target state are facts, not gaps.
 func (t *term) isUnknown(n *node.Node) bool {
 	switch {
-	case t.name == "power_state":
+	case t.Name == "power_state":
 		return n.PowerState == ""
-	case t.name == "traits", t.allowed != nil:
+	case t.Name == "traits", t.allowed != nil:
 		return false
 	default:
 		return t.withValue(pattern{""}).finds(n)
@@ -133,7 +133,7 @@ func (t *termReview) warnings() (warnings []string) {
 			idle = append(idle, fmt.Sprintf("%.80q", p))
 		}
 	}
-	text := fmt.Sprintf("%.200s", t.text)
+	text := fmt.Sprintf("%.200s", t.written)
 	switch {
 	case len(idle) == len(t.values):
 		warnings = append(warnings, fmt.Sprintf("The term %s excludes no node: check its spelling.", text))

@@ -174,18 +174,28 @@ func (s *Selector) Excluded() []string { return slices.Clone(s.exclude.order) }
 func (s *Selector) FieldTerms() string {
 	words := make([]string, len(s.terms))
 	for i, t := range s.terms {
-		words[i] = t.text
+		words[i] = t.written
 	}
 	return strings.Join(words, " ")
 }
 
-// Fields returns the API names of the node fields that the field terms read.
-func (s *Selector) Fields() []string {
-	names := make([]string, len(s.terms))
+// Fields returns the fields that the field terms read.
+func (s *Selector) Fields() []Field {
+	read := make([]Field, len(s.terms))
 	for i, t := range s.terms {
-		names[i] = t.name
+		read[i] = t.Field
 	}
-	return names
+	return read
+}
+
+// Bind returns a selector whose terms ask the lookups for the fields that a node's record lacks. Without it, those are unset.
+func (s *Selector) Bind(lookups Lookups) *Selector {
+	bound := *s
+	bound.terms = slices.Clone(s.terms)
+	for i, t := range s.terms {
+		bound.terms[i].Field = t.Bind(lookups)
+	}
+	return &bound
 }
 
 // pattern is a text split at its * wildcards. Unlike in path.Match, no other character is special and * matches slashes.

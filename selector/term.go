@@ -20,9 +20,9 @@ import (
 
 // term compares one field of a node.
 type term struct {
-	field
-	name     string // of the field in the API
-	text     string // as written
+	Field
+	written  string
+	spelling *spelling // of an address; nil = it is none
 	operator string
 	values   []pattern // for = and !=
 	number   float64   // for <, <=, > and >=
@@ -36,11 +36,11 @@ func parseTerm(word string) (term, error) {
 	if m == nil {
 		return term{}, errors.New("wanted a field, one of = != < <= > >=, and a value, without blanks between them")
 	}
-	name, f, err := findField(m[1])
+	f, err := Find(m[1])
 	if err != nil {
 		return term{}, err
 	}
-	t := term{field: f, name: name, text: word, operator: m[2]}
+	t := term{Field: f.Bind(nil), written: word, spelling: spellings[f.Kind], operator: m[2]}
 	if t.operator != "=" && t.operator != "!=" {
 		err = t.parseBound(m[3])
 		return t, err
@@ -58,23 +58,34 @@ func parseTerm(word string) (term, error) {
 		if len(splitUnquoted(value, func(c rune) bool { return c == '!' })) > 1 {
 			return t, errors.New("! does not exclude a value: wanted a separate term FIELD!=VALUE, or double quotes around a value that contains it")
 		}
-		value = strings.ReplaceAll(value, `"`, "")
-		if f.normalize != nil {
-			value = f.normalize(value)
-		}
-		if f.anyCase {
-			value = strings.ToUpper(value)
-		}
-		if f.count != nil && (strings.Trim(value, "0123456789*") != "" || strings.HasPrefix(value, "0")) {
-			return t, fmt.Errorf(`%s is never %.80q: wanted a whole number above 0, or "" for unknown`, name, value)
-		}
-		p := newPattern(value)
-		if f.allowed != nil && !slices.ContainsFunc(f.allowed, p.matches) {
-			return t, fmt.Errorf("%s is never %.80q: wanted one of %s", name, value, prose.OneOf(f.allowed))
+		p, err := t.parseValue(strings.ReplaceAll(value, `"`, ""))
+		if err != nil {
+			return t, err
 		}
 		t.values = append(t.values, p)
 	}
 	return t, nil
+}
+
+// parseValue reads one value of = or !=, and refuses one that the field never has.
+func (t *term) parseValue(value string) (_ pattern, err error) {
+	switch {
+	case t.normalize != nil:
+		value = t.normalize(value)
+	case t.anyCase:
+		value = strings.ToUpper(value)
+	case t.spelling != nil && value != "":
+		if value, err = t.spelling.ofTerm(value); err != nil {
+			return nil, err
+		}
+	case t.count != nil && (strings.Trim(value, "0123456789*") != "" || strings.HasPrefix(value, "0")):
+		return nil, fmt.Errorf(`%s is never %.80q: wanted a whole number above 0, or "" for unknown`, t.Name, value)
+	}
+	p := newPattern(value)
+	if t.allowed != nil && !slices.ContainsFunc(t.allowed, p.matches) {
+		return nil, fmt.Errorf("%s is never %.80q: wanted one of %s", t.Name, value, prose.OneOf(t.allowed))
+	}
+	return p, nil
 }
 
 // parseBound reads the right side of <, <=, > or >=.
@@ -84,8 +95,8 @@ func (t *term) parseBound(text string) (err error) {
 		if t.version = strings.ReplaceAll(text, `"`, ""); !strings.ContainsAny(text, "0123456789") || strings.ContainsAny(text, "*,=<>!'") {
 			return fmt.Errorf("wanted one version after %s, like 2.10.1", t.operator)
 		}
-	case objects[t.name] == nil && t.count == nil:
-		return fmt.Errorf("%s is not a number: wanted = or !=", t.name)
+	case !t.isMember && t.count == nil:
+		return fmt.Errorf("%s is not a number: wanted = or !=", t.Name)
 	default:
 		if t.number, err = strconv.ParseFloat(text, 64); err != nil || math.IsNaN(t.number) {
 			return fmt.Errorf("wanted a number after %s", t.operator)
@@ -104,10 +115,8 @@ func (t *term) holds(n *node.Node) bool {
 // finds is holds with != read as =.
 func (t *term) finds(n *node.Node) bool {
 	switch {
-	case t.anyCase:
-		return t.equals(strings.ToUpper(t.value(n))) // serial numbers mostly need no copy for that
-	case t.value != nil:
-		return t.equals(t.value(n))
+	case t.text != nil:
+		return t.equals(t.text(n))
 	case t.count != nil:
 		return t.counts(t.count(n))
 	case t.component != "":
@@ -121,7 +130,17 @@ func (t *term) finds(n *node.Node) bool {
 
 // equals reports whether one of the term's values matches. A wildcard does not match an unset field: owner=* means "has an owner".
 func (t *term) equals(text string) bool {
-	return slices.ContainsFunc(t.values, func(p pattern) bool { return (text != "" || len(p) == 1) && p.matches(text) })
+	if t.anyCase {
+		text = strings.ToUpper(text) // serial numbers mostly need no copy for that
+	} else if t.spelling != nil {
+		text = t.spelling.ofNode(text)
+	}
+	return slices.ContainsFunc(t.values, func(p pattern) bool {
+		if t.spelling != nil && isNetwork(p[0]) {
+			return inNetwork(p[0], text)
+		}
+		return (text != "" || len(p) == 1) && p.matches(text)
+	})
 }
 
 func (t *term) counts(count int) bool {

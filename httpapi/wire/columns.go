@@ -21,9 +21,12 @@ var (
 	defaultPlace = []string{"extra.site", "extra.rack", "extra.unit"}
 )
 
-// Columns are the fields that the values of ?fields= name for the fleet and the watch: a field of a node, one of NodeExtensions or hardwareColumns, or a
+// Derived returns the column of a field that Ferrite derives, such as serial; nil = there is none.
+type Derived func(name string) *Field[node.Node]
+
+// Columns are the fields that the values of ?fields= name for the fleet and the watch: a field of a node, one of NodeExtensions, a derived one, or a
 // member of an object field, such as extra.rack. The UUID is always shown and is not among them. Place is the setting ui_place.
-func Columns(lists []string, place ...string) ([]*Field[node.Node], error) {
+func Columns(lists []string, derived Derived, place ...string) ([]*Field[node.Node], error) {
 	if len(lists) == 0 {
 		lists = []string{defaultColumns}
 	}
@@ -36,12 +39,12 @@ func Columns(lists []string, place ...string) ([]*Field[node.Node], error) {
 		if name == "uuid" || slices.ContainsFunc(out, func(f *Field[node.Node]) bool { return f.Name == name }) {
 			continue
 		}
-		f := column(name)
+		f := column(name, derived)
 		if i := slices.Index(placeColumns, name); i >= 0 {
-			f = alias(name, column(place[i]))
+			f = alias(name, column(place[i], derived))
 		}
 		if f == nil {
-			return nil, invalid("Invalid fields: wanted fields of a node such as power_state, or members of one such as extra.rack, found %q.", Shown(name))
+			return nil, invalid("Invalid fields: wanted fields of a node such as power_state, those of GET /v1/x/fields, or members such as extra.rack, found %q.", Shown(name))
 		}
 		if out = append(out, f); len(out) > maxColumns {
 			return nil, invalid("Invalid fields: wanted at most %d, found more.", maxColumns)
@@ -55,21 +58,21 @@ func alias(name string, f *Field[node.Node]) *Field[node.Node] {
 	if f == nil {
 		return nil
 	}
-	return &Field[node.Node]{Name: name, Append: f.Show}
+	return &Field[node.Node]{Name: name, Volatile: f.Volatile, Append: f.Show}
 }
 
-func column(name string) *Field[node.Node] {
+func column(name string, derived Derived) *Field[node.Node] {
 	if more, _ := Extensions([]string{name}); len(more) > 0 {
 		return more[0]
 	}
-	if show := hardwareColumns[name]; show != nil {
-		return &Field[node.Node]{Name: name, Append: func(b []byte, _ *View, n *node.Node) []byte { return show(b, n.Summary()) }}
+	if name == firmwareVersions.Name {
+		return firmwareVersions
 	}
 	outer, key, member := strings.Cut(name, ".")
 	f, ok := Nodes.Field(outer)
 	switch {
 	case !ok || !f.isValue():
-		return nil
+		return derived(name)
 	case !member:
 		return f
 	case f.Inner == nil || key == "":
@@ -79,12 +82,18 @@ func column(name string) *Field[node.Node] {
 	if members == nil {
 		members = func(n *node.Node) map[string]any { object, _ := f.Inner(n).(map[string]any); return object }
 	}
+	var nested *Field[node.Node] // extra.a.b is the member "a.b", or else b of a
+	if strings.Contains(key, ".") {
+		nested = derived(name)
+	}
 	return &Field[node.Node]{Name: name, Append: func(b []byte, v *View, n *node.Node) []byte {
 		if v.Redact != nil && v.Redact(n, outer) != "" {
 			return append(b, "null"...)
 		}
 		value, ok := members(n)[key]
-		if ok && secret {
+		if !ok && nested != nil {
+			return nested.Append(b, v, n)
+		} else if ok && secret {
 			value = node.Masked
 		} else if ok && f.mayConceal(v) {
 			masked, changed := node.Conceal(value, f.secretKeys)

@@ -18,7 +18,7 @@ import (
 // The owners stay equal over the first blocks, then change in runs, and return to earlier values.
 func TestColumnCodesSpanBlocks(t *testing.T) {
 	t.Parallel()
-	fields, err := wire.Columns([]string{"owner"})
+	fields, err := wire.Columns([]string{"owner"}, nil)
 	require.NoError(t, err)
 	for count, width := range map[int]int{0: 0, 70: 0, 100: 1, 500: 2} {
 		nodes := make([]*node.Node, count)

@@ -25,7 +25,7 @@ const (
 // NodeExtensions are the fields that Ironic's nodes do not have. They cannot be written or sorted by.
 var NodeExtensions = []*Field[node.Node]{
 	{
-		Name: PowerConfirmedAt, Type: "string or null",
+		Name: PowerConfirmedAt, Type: "string or null", Volatile: true,
 		Append: func(b []byte, v *View, n *node.Node) []byte {
 			if v.Confirmed == nil {
 				return append(b, "null"...)
@@ -40,7 +40,7 @@ var NodeExtensions = []*Field[node.Node]{
 
 // health builds a field of a node's sensor health.
 func health(name, kind string, fn func(b []byte, h *node.Health) []byte) *Field[node.Node] {
-	return &Field[node.Node]{Name: name, Type: kind, Append: func(b []byte, v *View, n *node.Node) []byte {
+	return &Field[node.Node]{Name: name, Type: kind, Volatile: true, Append: func(b []byte, v *View, n *node.Node) []byte {
 		if v.Health != nil {
 			if h := v.Health(n.UUID); h != nil {
 				return fn(b, h)

@@ -25,6 +25,8 @@ type Field[T any] struct {
 	Links  bool   // links of sub-resources: in whole views only, not to be asked for by ?fields=
 	Hidden bool   // accepted in requests, never shown
 
+	Volatile bool // it changes without the record's revision
+
 	setSince int // minimum minor to set it as a whole, if that is later than Since
 
 	members func(x *T) map[string]any // of an object; unlike Inner, it allocates nothing for an empty one

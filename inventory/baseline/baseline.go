@@ -113,11 +113,15 @@ func (b *Baseline) compile() (*selector.Selector, error) {
 		return nil, fmt.Errorf("the selector has %d bytes: wanted at most %d; use wildcards or field terms like model=NAME", len(b.Selector), maxSelectorBytes)
 	}
 	s, err := selector.Parse(b.Selector)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, fmt.Errorf("selector: %w", err)
-	case s.ReadsBaselines():
-		return nil, errors.New("selector: the fields baseline and drift follow from baselines, so a baseline cannot use them")
+	}
+	for _, f := range s.Fields() {
+		if f.Source == selector.Baselines {
+			return nil, errors.New("selector: the fields baseline and drift follow from baselines, so a baseline cannot use them")
+		} else if f.Source != selector.Record {
+			return nil, fmt.Errorf("selector: a baseline cannot use the field %s: choose its nodes by name, model, trait or a member of extra", f.Name)
+		}
 	}
 	return s, nil
 }
