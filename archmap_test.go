@@ -174,7 +174,7 @@ var house = map[string]place{
 	"cmd/ferrite/internal/settings": {5, []string{"conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
 	"cmd/ferrite/internal/*": {5, append([]string{"cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
-	"cmd/ferrite":            {6, []string{"client", "httpapi/wire", "cmd/ferrite/internal/*", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/ui", "node", "persistence/raftstore"}, "the list of commands, signals, completion and the version"},
+	"cmd/ferrite":            {6, []string{"client", "httpapi/wire", "cmd/ferrite/internal/*", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/ui", "node", "persistence/raftstore", "selector"}, "the list of commands, signals, completion and the version"},
 	"test":                   {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
 

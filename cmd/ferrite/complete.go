@@ -20,6 +20,7 @@ import (
 	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
 	"ferrite/node"
+	"ferrite/selector"
 )
 
 // Limits of shell completion requests: a typing user will not wait longer or read more names.
@@ -93,9 +94,15 @@ func completeFlags(c *cobra.Command) {
 // completeFields completes the last name in a comma-separated list of node fields.
 func completeFields(_ *cobra.Command, _ []string, typed string) (out []string, _ cobra.ShellCompDirective) {
 	last := strings.LastIndexByte(typed, ',') + 1
-	for _, f := range wire.Nodes.Detail(wire.MaxMinor) {
-		if !f.Links && strings.HasPrefix(f.Name, typed[last:]) {
-			out = append(out, typed[:last]+f.Name)
+	names := wire.Nodes.Names(wire.Nodes.Detail(wire.MaxMinor))
+	for _, f := range selector.Fields() {
+		if !slices.Contains(names, f.Name) {
+			names = append(names, f.Name)
+		}
+	}
+	for _, name := range names {
+		if strings.HasPrefix(name, typed[last:]) {
+			out = append(out, typed[:last]+name)
 		}
 	}
 	return out, cobra.ShellCompDirectiveNoFileComp

@@ -13,6 +13,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -153,6 +154,22 @@ func TestDeploymentInOneStep(t *testing.T) {
 	rivals.Wait()
 	require.Len(t, won, 1)
 	assert.Contains(t, succeeds(t, "node show n3 -o json"), <-won, "the record is that of the request whose drive is written")
+}
+
+func TestDeploymentBySelector(t *testing.T) {
+	slow.Test(t, "simulated machines boot three times")
+	api := inspectedRack(t)
+	assert.Regexp(t, "(?s)active: n\\[1-2\\]\n.*wave 2 of 2: n2", succeeds(t, "node deploy n[1-2] --select state=available --image a --wave-size 1 --max-failures 0"))
+	assert.Regexp(t, "^2\n.*neither --config-drive nor --ip", transcript("node deploy n3 --image a --ip 192.0.2.7/24 --detach"))
+	job := strings.Fields(succeeds(t, "node deploy --select state=available --image b --ssh-key key.pub --max-failures 0 --detach"))[1]
+	assert.Contains(t, succeeds(t, "job show --wait "+job), "1 succeeded: n3")
+	n, err := api.GetNode(t.Context(), "n3")
+	require.NoError(t, err)
+	assert.Subset(t, n.InstanceInfo, map[string]any{"image_name": "b", "configdrive": "******"})
+
+	sheet := succeeds(t, "node list -o csv")
+	serial := strings.Fields(succeeds(t, "node list n1 --fields serial -o csv"))[2]
+	assert.Regexp(t, `(?s)^0\nname,.*,model,serial,.*\nn1,[^\n]*,`+serial+",", sheet)
 }
 
 func TestImageCommands(t *testing.T) {

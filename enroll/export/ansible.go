@@ -26,13 +26,20 @@ var notInGroup = regexp.MustCompile(`[^a-z0-9_]+`)
 // Inventory collects the hosts of an inventory in Ansible's YAML format.
 type Inventory struct {
 	drivers node.Catalog
-	hosts   bytes.Buffer
-	groups  map[string]map[string]bool
+
+	fields, variables []string // each field becomes the variable at its index
+
+	hosts  bytes.Buffer
+	groups map[string]map[string]bool
 }
 
-// NewInventory begins an inventory.
-func NewInventory(drivers node.Catalog) *Inventory {
-	return &Inventory{drivers: drivers, groups: map[string]map[string]bool{}}
+// NewInventory begins an inventory. Each of the further fields becomes a variable, as extra.rack becomes ferrite_extra_rack.
+func NewInventory(drivers node.Catalog, further ...string) *Inventory {
+	v := &Inventory{drivers: drivers, fields: slices.Concat(ansibleVariables, further), groups: map[string]map[string]bool{}}
+	for _, field := range v.fields {
+		v.variables = append(v.variables, "ferrite_"+notInGroup.ReplaceAllString(strings.ToLower(field), "_"))
+	}
+	return v
 }
 
 // Add appends a host. Users' keys stay below ferrite_extra and ferrite_properties, so none can set how Ansible connects.
@@ -50,8 +57,8 @@ func (v *Inventory) Add(n map[string]any, ports []map[string]any) {
 		}
 	}
 	vars["ferrite_macs"], vars["ferrite_ips"] = macs, ips
-	for _, field := range []string{"uuid", "driver", "provision_state", "maintenance", "resource_class", "description", "owner", "traits", "extra", "properties"} {
-		vars["ferrite_"+field] = n[field]
+	for i, field := range v.fields {
+		vars[v.variables[i]] = n[field]
 	}
 	fmt.Fprintf(&v.hosts, "    %s:\n", name)
 	for _, key := range slices.Sorted(maps.Keys(vars)) {

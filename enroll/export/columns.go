@@ -15,6 +15,7 @@ import (
 	"ferrite/httpapi/wire"
 	"ferrite/internal/hostaddr"
 	"ferrite/node"
+	"ferrite/selector"
 )
 
 var (
@@ -25,8 +26,16 @@ var (
 	}, interfaceFields()...)
 	objectFields = []string{"extra", "properties", "driver_info"}
 
-	// Fields are those of a node that an export reads.
-	Fields = slices.Concat(plainFields, objectFields, []string{"automated_clean", "traits", "network_data", "instance_info", "provision_state", "instance_uuid", "fault", "driver_internal_info"})
+	recordFields = slices.Concat(plainFields, objectFields, []string{"automated_clean", "traits", "network_data", "instance_info", "provision_state", "instance_uuid", "fault", "driver_internal_info"})
+
+	// The rows of selector's list say which further fields an export has.
+	sheetColumns     = fieldsWhere(func(f selector.Field) bool { return f.InSheet })
+	ansibleVariables = append(fieldsWhere(func(f selector.Field) bool { return f.InAnsible }), "uuid", "extra", "properties")
+
+	// SheetFields are the fields of a node that a Sheet for enrollment reads.
+	SheetFields = slices.Concat(recordFields, sheetColumns)
+	// InventoryFields are those that an Inventory reads.
+	InventoryFields = slices.Concat(recordFields, ansibleVariables)
 
 	// freeStates are those in which a machine runs no instance.
 	freeStates = []node.State{
@@ -36,6 +45,15 @@ var (
 
 	plainMember = regexp.MustCompile(`^[\pL\d_][\pL\d_/-]*$`)
 )
+
+func fieldsWhere(wanted func(selector.Field) bool) (names []string) {
+	for _, f := range selector.Fields() {
+		if wanted(f) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
 
 func interfaceFields() (fields []string) {
 	for _, kind := range node.InterfaceKinds {
@@ -47,7 +65,7 @@ func interfaceFields() (fields []string) {
 // columnsOf returns a node's values by the columns of enrollment, with whole objects under objectFields.
 func columnsOf(n map[string]any, ports []map[string]any, drivers node.Catalog) map[string]any {
 	row := map[string]any{"automated_clean": n["automated_clean"]}
-	for _, field := range slices.Concat(plainFields, objectFields) {
+	for _, field := range slices.Concat(plainFields, objectFields, sheetColumns) {
 		if n[field] != false {
 			row[field] = n[field]
 		}

@@ -122,12 +122,16 @@ func encode(value any) (text, suffix string) {
 // rank orders the headings: what people edit comes first.
 func rank(heading string) int {
 	column := strings.TrimSuffix(heading, cell.JSONSuffix)
-	if i := slices.Index(firstColumns, column); i >= 0 {
+	switch i := slices.Index(firstColumns, column); {
+	case i >= 0:
 		return i
-	} else if column == "uuid" || strings.HasSuffix(column, "_interface") {
+	case slices.Contains(sheetColumns, column):
+		return len(firstColumns)
+	case column == "uuid" || strings.HasSuffix(column, "_interface"):
+		return len(firstColumns) + 2
+	default:
 		return len(firstColumns) + 1
 	}
-	return len(firstColumns)
 }
 
 // Write prints the header and the rows.

@@ -21,7 +21,8 @@ type Omitted map[string]bool
 func (o Omitted) Strip(resource map[string]any) {
 	for field, value := range resource {
 		object, isObject := value.(map[string]any)
-		if !isObject && holdsSecret(value) {
+		_, named, _ := strings.Cut(field, ".") // a member that was asked for by name
+		if !isObject && holdsSecret(value) || value != nil && enroll.LooksSecret(named) {
 			o[field] = true
 			delete(resource, field)
 		}

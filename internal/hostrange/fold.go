@@ -33,7 +33,7 @@ func Fold(names []string) string {
 	for _, key := range order {
 		all = append(all, mergeAll(blocks[key])...)
 	}
-	slices.SortFunc(all, func(a, b block) int { return natural(a.first(), b.first()) })
+	slices.SortFunc(all, func(a, b block) int { return Compare(a.first(), b.first()) })
 	var out []string
 	for _, b := range all {
 		out = append(out, b.String())
@@ -43,7 +43,7 @@ func Fold(names []string) string {
 
 func unique(names []string) []string {
 	out := slices.DeleteFunc(slices.Clone(names), func(s string) bool { return s == "" })
-	slices.SortFunc(out, natural)
+	slices.SortFunc(out, Compare)
 	return slices.Compact(out)
 }
 
@@ -131,7 +131,7 @@ func ranges(numbers []string) string {
 	for _, s := range numbers {
 		left[s] = true
 	}
-	slices.SortFunc(numbers, natural)
+	slices.SortFunc(numbers, Compare)
 	var out []string
 	for _, lo := range numbers {
 		if !left[lo] {
@@ -156,8 +156,8 @@ func ranges(numbers []string) string {
 	return strings.Join(out, ",")
 }
 
-// natural orders names with their numbers by value; equal values by width, so that no two names are equal.
-func natural(a, b string) int {
+// Compare orders names with their numbers by value; equal values by width, so that no two names are equal.
+func Compare(a, b string) int {
 	x, y := a, b
 	for x != "" && y != "" {
 		if !digit(x[0]) || !digit(y[0]) {

@@ -33,18 +33,19 @@ func New(env *cmdutil.Env) *cobra.Command {
 
 func newCreate(a *cmdutil.API) *cobra.Command {
 	var want client.Allocation
+	var candidates batch.Select
 	var output string
 	c := &cobra.Command{
 		Use: "create ALLOCATION [TARGETS...]", Short: "Reserve one node, and print which",
-		Long: "Reserve one available node under the name ALLOCATION, and print which. TARGETS limit the choice to these nodes.",
+		Long: "Reserve one available node under the name ALLOCATION, and print which. TARGETS and --select limit the choice to these nodes.",
 		Example: "  ferrite allocation create train-1 --resource-class large --trait CUSTOM_GPU\n" +
 			"  ferrite allocation create web-1 'r07n[01-20]' --resource-class small -o json",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) (err error) {
 			if len(args) == 0 || want.ResourceClass == "" {
 				return cmdutil.Usagef(`wanted a name and --resource-class; nodes get theirs from "ferrite node set NODE resource_class=CLASS"`)
 			}
-			if want.Name = args[0]; len(args) > 1 {
-				if want.CandidateNodes, err = batch.Targets(args[1:]); err != nil {
+			if want.Name = args[0]; len(args) > 1 || batch.Selects(c) {
+				if want.CandidateNodes, err = candidates.Nodes(c, a, args[1:]); err != nil {
 					return err
 				}
 			}
@@ -58,6 +59,7 @@ func newCreate(a *cmdutil.API) *cobra.Command {
 			return printTable(c.OutOrStdout(), made)
 		}),
 	}
+	candidates.Bind(c)
 	c.Flags().StringVar(&want.ResourceClass, "resource-class", "", "resource class that the node must have")
 	c.Flags().StringSliceVar(&want.Traits, "trait", nil, "traits that the node must have")
 	c.Flags().StringVar(&want.Owner, "owner", "", "project that must own or lease the node")

@@ -27,7 +27,6 @@ import (
 
 func newDiff(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a}
-	var selector string
 	var refresh, exitCode bool
 	c := &cobra.Command{
 		Use: "diff [BASELINE]", Short: "Show how nodes differ from their baselines",
@@ -38,9 +37,13 @@ not read or is missing, else pending if a change waits for a boot or for the BMC
 			if len(args) > 1 {
 				return cmdutil.Usagef("wanted at most one baseline; nodes go into --select")
 			}
-			return cmp.Or(m.Check(), batch.CheckSelector(selector))
+			return nil
 		},
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			selector, err := m.Selector(c, nil)
+			if err != nil {
+				return err
+			}
 			name := strings.Join(args, "")
 			report, err := api.Drift(c.Context(), name, selector)
 			var unread error // the other nodes are still shown
@@ -60,7 +63,6 @@ not read or is missing, else pending if a change waits for a boot or for the BMC
 			return nil
 		}),
 	}
-	c.Flags().StringVar(&selector, "select", "*", batch.SelectUsage)
 	c.Flags().BoolVar(&refresh, "refresh", false, "read the BMCs first")
 	c.Flags().BoolVar(&exitCode, "exit-code", false, "fail unless there are nodes, and all of them are equal")
 	m.BindRead(c)

@@ -4,7 +4,6 @@
 package batch
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,7 +17,7 @@ import (
 // Selection joins optional targets and --select into one selector, which picks all nodes if there is neither.
 func (m *Runner) Selection(c *cobra.Command, targets []string) (string, error) {
 	ctx := c.Context()
-	if err := cmp.Or(m.Check(), m.checkJob()); err != nil {
+	if err := m.Check(); err != nil {
 		return "", err
 	}
 	names := "*"
@@ -44,7 +43,7 @@ func (m *Runner) Selection(c *cobra.Command, targets []string) (string, error) {
 	case s.HasNames():
 		names = ""
 	}
-	m.job.fieldTerms, m.job.warned = s.FieldTerms(), WarnOfIncomparable(c, m.API, names+" "+m.job.selector, nil)
+	m.job.warned = WarnOfIncomparable(c, m.API, names+" "+m.job.selector, nil)
 	if s.Excludes() {
 		m.job.review = strings.TrimSpace(names + " " + m.job.selector)
 	}

@@ -19,9 +19,9 @@ import (
 	"ferrite/internal/hostrange"
 )
 
-// Foresee says which job would do the same harm as a command that never runs as one.
+// Foresee says which job would do the same harm as a command that runs as one only with --detach.
 func (m *Runner) Foresee(api *client.Client, request client.JobRequest, dryRun bool) {
-	m.job.api, m.job.request, m.job.dryRun, m.job.never = api, request, dryRun, true
+	m.job.api, m.job.request, m.job.dryRun, m.job.never = api, request, dryRun, !m.job.detach
 }
 
 // confirm returns an error unless the request may be sent to the nodes. It asks at most one kind of question.

@@ -14,15 +14,14 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
+	"ferrite/selector"
 )
 
 // JobHelp ends the help of commands that can run as a job.
@@ -31,46 +30,10 @@ const JobHelp = `
 A change of more than 50 nodes runs as a job in the cluster (see "ferrite job"): Ctrl-C cancels it, a lost connection does not.
 --wave-size, --max-failures, --dry-run and --detach always use a job; the first two imply --wait. --watch never uses one.`
 
-// Pace holds the flags that set the pace of a job.
-type Pace struct {
-	waveSize, maxFailures int
-	interval              time.Duration
-	confirmActive         bool
-}
-
-// Bind adds the flags.
-func (p *Pace) Bind(c *cobra.Command) {
-	f := c.Flags()
-	f.IntVar(&p.waveSize, "wave-size", 0, "finish this many nodes before the next ones start")
-	f.DurationVar(&p.interval, "interval", 0, "pause between waves")
-	f.IntVar(&p.maxFailures, "max-failures", -1, "start no more nodes once more than this many have failed")
-	f.Lookup("max-failures").DefValue = "0" // keeps the marker for "not given" out of the help
-}
-
-// Check refuses negative values.
-func (p *Pace) Check() error {
-	if p.waveSize < 0 || p.interval < 0 || p.maxFailures < -1 {
-		return cmdutil.Usagef("--wave-size, --interval and --max-failures: wanted 0 or more, found a negative value")
-	}
-	return nil
-}
-
-// Options returns the options of a new job, with a new UUID.
-func (p *Pace) Options() client.JobOptions {
-	o := client.JobOptions{UUID: uuid.NewString(), WaveSize: p.waveSize, Interval: p.interval.Seconds(), ConfirmActive: p.confirmActive}
-	if p.maxFailures >= 0 {
-		o.MaxFailures = &p.maxFailures
-	}
-	return o
-}
-
 // jobFlags is what a command needs to run its change as a bulk job.
 type jobFlags struct {
 	Pace
-	selector       string
-	fieldTerms     string   // of the selector; the job checks them again for each node
-	review         string   // the selector whose exclusions the plan shall judge; "" = it has none
-	warned         []string // what has been said about the selector
+	Select
 	dryRun, detach bool
 	required       bool // a flag was given that only a job can honor
 
@@ -83,19 +46,22 @@ type jobFlags struct {
 
 // BindJob adds the flags of commands that can run as a job.
 func (m *Runner) BindJob(c *cobra.Command) {
-	j, f := &m.job, c.Flags()
-	j.Bind(c)
-	f.StringVar(&j.selector, "select", "", SelectUsage)
-	f.BoolVar(&j.dryRun, "dry-run", false, "show which nodes would accept the request and what they would lose, and change nothing")
-	f.BoolVar(&j.detach, "detach", false, "start a job, print its UUID and exit")
+	m.BindPace(c)
+	c.Flags().BoolVar(&m.job.detach, "detach", false, "start a job, print its UUID and exit")
 }
+
+// Detaches reports whether the user wants a job, and will not wait for it.
+func (m *Runner) Detaches() bool { return m.job.detach }
 
 // DryRun reports whether the user only wants to know what would happen.
 func (m *Runner) DryRun() bool { return m.job.dryRun }
 
 func (m *Runner) checkJob() error {
 	j := &m.job
-	paced := j.waveSize > 0 || j.maxFailures >= 0
+	paced := j.isSet()
+	if s, err := selector.Parse(j.selector); err == nil { // Nodes reports an error
+		j.fieldTerms = s.FieldTerms()
+	}
 	m.Wait, j.required = m.Wait || m.watch || paced, paced || j.dryRun || j.detach
 	j.required = j.required || j.expected.stated != nil
 	switch {

@@ -75,6 +75,13 @@ func (o *outcomes) skip(reason string, names ...string) {
 	o.failed += len(names)
 }
 
+// failures counts the nodes that have failed or were skipped.
+func (o *outcomes) failures() int {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.failed
+}
+
 // sayPending names the nodes without an outcome, unless stop is called within the delay.
 func (o *outcomes) sayPending(w io.Writer, delay time.Duration, names []string) (stop func()) {
 	return ui.UnlessStopped(delay, func() {

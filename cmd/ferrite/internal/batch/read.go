@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
 
+	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 )
@@ -24,25 +26,54 @@ type Row struct {
 	Cells []string
 }
 
-// BindRead adds the flags of commands that query BMCs.
+// BindRead adds the flags of commands that read each of their nodes.
 func (m *Runner) BindRead(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVarP(&m.Output, "output", "o", "table", "table, json or yaml")
 	f.DurationVar(&m.Timeout, "timeout", 2*time.Minute, "longest time for each node, 0 = no limit")
 	f.IntVar(&m.Fanout, "fanout", 16, "how many nodes at once")
-}
-
-// Nodes validates the flags and expands the targets.
-func (m *Runner) Nodes(args []string) ([]string, error) {
-	if err := m.Check(); err != nil {
-		return nil, err
-	}
-	return Targets(args)
+	m.job.Select.Bind(c)
 }
 
 // Read reads from every node and prints the results in the order in which the nodes were named. It reports unreadable items and failed
 // nodes on standard error. Without columns it prints only those.
 func (m *Runner) Read(c *cobra.Command, what string, names, columns []string, read func(ctx context.Context, name string) ([]Row, []string, error)) error {
+	return m.gather(c, what, names, read, func(all [][]Row) error {
+		if columns == nil {
+			return nil
+		}
+		return m.show(c, names, columns, all)
+	})
+}
+
+// ReadDocuments is Read for a document of each node, which is more than rows of one table. page prints one below its node's name.
+func ReadDocuments[T any](m *Runner, c *cobra.Command, what string, names []string, read func(ctx context.Context, name string) (T, []string, error), page func(io.Writer, T) error) error {
+	rows := func(ctx context.Context, name string) ([]Row, []string, error) {
+		document, missing, err := read(ctx, name)
+		if err != nil {
+			return nil, nil, cmdutil.Explain(err, m.API)
+		}
+		return []Row{{Value: document}}, missing, nil
+	}
+	return m.gather(c, what, names, rows, func(all [][]Row) error {
+		if m.Output != "table" {
+			return m.show(c, names, nil, all)
+		}
+		out, gap := c.OutOrStdout(), ""
+		for i, found := range all {
+			for _, r := range found {
+				fmt.Fprintf(out, "%s%s\n", gap, ui.PaletteFor(out).Paint(ui.Bold, "== "+ui.Plain(names[i])+" =="))
+				if err := page(out, r.Value.(T)); err != nil {
+					return err
+				}
+				gap = "\n"
+			}
+		}
+		return nil
+	})
+}
+
+func (m *Runner) gather(c *cobra.Command, what string, names []string, read func(ctx context.Context, name string) ([]Row, []string, error), show func([][]Row) error) error {
 	step, finish := Progress(c, what, len(names))
 	all, missing := make([][]Row, len(names)), make([][]string, len(names))
 	results, errs := newOutcomes(), make([]error, len(names))
@@ -63,8 +94,8 @@ func (m *Runner) Read(c *cobra.Command, what string, names, columns []string, re
 	}
 	_ = readers.Wait() // each node keeps its own error
 	finish()
-	if columns != nil && (len(names) > 1 || errs[0] == nil) {
-		if err := m.show(c, names, columns, all); err != nil {
+	if len(names) > 1 || errs[0] == nil {
+		if err := show(all); err != nil {
 			return err
 		}
 	}
@@ -97,7 +128,7 @@ func (m *Runner) show(c *cobra.Command, names, columns []string, all [][]Row) er
 				o := map[string]any{}
 				b, err := json.Marshal(r.Value)
 				if err == nil {
-					err = json.Unmarshal(b, &o)
+					err = ui.DecodeJSON(b, &o)
 				}
 				if err != nil {
 					return err

@@ -75,14 +75,13 @@ func (m *Runner) Bind(c *cobra.Command) {
 
 // Check validates the flags.
 func (m *Runner) Check() error {
-	m.Wait = m.Wait || m.watch
 	switch {
 	case m.Fanout < 1 || m.Fanout > 1024:
 		return cmdutil.Usagef("--fanout is %d: wanted 1 to 1024", m.Fanout)
 	case m.Timeout < 0:
 		return cmdutil.Usagef("--timeout is %s: wanted 0 (no limit) or more", m.Timeout)
 	}
-	return cmdutil.OneOf("output", m.Output, "table", "json", "yaml")
+	return cmp.Or(cmdutil.OneOf("output", m.Output, "table", "json", "yaml"), m.checkJob())
 }
 
 // Run applies do to every node and prints the outcomes. do returns the outcome's label in the summary.
@@ -90,7 +89,14 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 	if err := m.Check(); err != nil {
 		return err
 	}
-	if err := m.confirm(c, what, names); err != nil {
+	if m.job.dryRun && m.job.api == nil {
+		api, err := m.API.Client()
+		if err != nil {
+			return err
+		}
+		defer api.Close()
+		do = onlyLook(api)
+	} else if err := m.confirm(c, what, names); err != nil {
 		return err
 	}
 	above, step, finish := nodeBar(c, what, len(names), m.Steps)
@@ -107,10 +113,10 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 	ran, err := m.asJob(c, names, results, above, step)
 	if !ran && err == nil {
 		stop := func() {}
-		if m.Wait && !m.watch && m.Steps == nil && m.Output == "table" {
+		if m.saysPending() {
 			stop = results.sayPending(above, 5*ui.QuietWait, names)
 		}
-		m.directly(c.Context(), names, results, step, do)
+		m.inWaves(c.Context(), names, results, above, func(wave []string) { m.directly(c.Context(), wave, results, step, do) })
 		stop()
 	}
 	if m.Steps != nil {
@@ -123,6 +129,12 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 	return m.report(c, what, names, results)
 }
 
+// saysPending reports whether slow nodes are named. Steps, changes and waves show that by themselves.
+func (m *Runner) saysPending() bool {
+	hasProgress := m.watch || m.Steps != nil || m.job.waveSize > 0
+	return m.Wait && !hasProgress && m.Output == "table"
+}
+
 // directly sends the request of each node from this process.
 func (m *Runner) directly(ctx context.Context, names []string, results *outcomes, step func(), do func(context.Context, string) (string, error)) {
 	queue := make(chan string)
@@ -132,6 +144,10 @@ func (m *Runner) directly(ctx context.Context, names []string, results *outcomes
 	for range min(m.Fanout, len(names)) {
 		wg.Go(func() {
 			for name := range queue {
+				if reason := m.stopReason(ctx, results); reason != "" {
+					results.skip(reason, name)
+					continue
+				}
 				end, err := m.one(ctx, name, do)
 				m.states.tell(name, results.add(name, end, err))
 				if m.Steps != nil {

@@ -31,47 +31,32 @@ func CheckSelector(text string) error {
 	return nil
 }
 
-// VerbAndNodes reads VERB TARGETS... and the job flags. With --select the targets are optional. The selector is resolved
-// here, so that the command changes exactly the nodes that the user confirms.
+// Nodes validates the flags, and returns the nodes that the targets and --select pick.
+func (m *Runner) Nodes(c *cobra.Command, targets []string) ([]string, error) {
+	if err := m.Check(); err != nil {
+		return nil, err
+	}
+	return m.job.Nodes(c, m.API, targets)
+}
+
+// Selector is Nodes for a route that takes a selector. See Select.Selector.
+func (m *Runner) Selector(c *cobra.Command, targets []string) (string, error) {
+	if err := m.Check(); err != nil {
+		return "", err
+	}
+	return m.job.Selector(c, m.API, targets)
+}
+
+// VerbAndNodes is Nodes for VERB TARGETS...; verbs nil = the server validates the verb.
 func (m *Runner) VerbAndNodes(c *cobra.Command, args, verbs []string) (verb string, names []string, err error) {
-	if err := m.checkJob(); err != nil {
-		return "", nil, err
+	if len(args) == 0 {
+		return "", nil, cmdutil.Usagef("no verb is given: see --help")
 	}
-	if !c.Flags().Changed("select") {
-		return VerbAndTargets(args, verbs)
+	if verbs != nil && !slices.Contains(verbs, args[0]) {
+		return "", nil, cmdutil.Usagef("verb %q: wanted %s, then the nodes", args[0], strings.Join(verbs, ", "))
 	}
-	s, err := selector.Parse(m.job.selector)
-	if err != nil {
-		return "", nil, cmdutil.Usagef("--select: %w", err)
-	}
-	m.job.fieldTerms = s.FieldTerms()
-	if verb, err = verbOf(args, verbs); err == nil && len(args) > 1 {
-		names, err = Targets(args[1:])
-	}
-	if err != nil {
-		return "", nil, err
-	}
-	if s.Excludes() {
-		m.job.review = m.job.selector
-		if !s.HasNames() { // otherwise the targets would widen the selector
-			m.job.review = strings.TrimSpace(selectorOfValid(names) + " " + m.job.selector)
-		}
-	}
-	if err := checkExcluded(c.Context(), m.API, s.Excluded()); err != nil {
-		return "", nil, err
-	}
-	m.job.warned = WarnOfIncomparable(c, m.API, m.job.selector, names)
-	all, matches, err := SelectNodes(c.Context(), m.API, m.job.selector)
-	if err != nil {
-		return "", nil, cmdutil.Explain(err, m.API)
-	}
-	if names == nil {
-		names = all
-	}
-	if names = slices.DeleteFunc(names, func(name string) bool { return !matches[name] }); len(names) == 0 {
-		return "", nil, fmt.Errorf("no node matches --select %q: nothing was changed", m.job.selector)
-	}
-	return verb, names, nil
+	names, err = m.Nodes(c, args[1:])
+	return args[0], names, err
 }
 
 // checkExcluded refuses a mistyped !name, which would leave the intended node unprotected.
@@ -121,7 +106,7 @@ const maxTargets = 100_000
 // Targets expands the host ranges of a command line.
 func Targets(args []string) ([]string, error) {
 	if len(args) == 0 {
-		return nil, cmdutil.Usagef("no node is named: wanted names, UUIDs or host ranges like 'r[01-10]n[01-20]'")
+		return nil, cmdutil.Usagef("no node is named: wanted names, UUIDs or host ranges like 'r[01-10]n[01-20]', or --select")
 	}
 	names, err := hostrange.Expand(strings.Join(args, ","), maxTargets)
 	if err != nil {
@@ -149,23 +134,3 @@ func ConfirmAbove(limit int, c *cobra.Command, what string, names []string, yes 
 
 // uuidText finds UUIDs in errors.
 var uuidText = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
-
-// VerbAndTargets reads VERB TARGETS...; allowed nil = the server validates the verb.
-func VerbAndTargets(args, allowed []string) (verb string, names []string, err error) {
-	if _, err := verbOf(args, allowed); err != nil {
-		return "", nil, err
-	}
-	names, err = Targets(args[1:])
-	return args[0], names, err
-}
-
-// verbOf checks the first argument.
-func verbOf(args, allowed []string) (string, error) {
-	if len(args) == 0 {
-		return "", cmdutil.Usagef("no verb is given: see --help")
-	}
-	if allowed != nil && !slices.Contains(allowed, args[0]) {
-		return "", cmdutil.Usagef("verb %q: wanted %s, then the nodes", args[0], strings.Join(allowed, ", "))
-	}
-	return args[0], nil
-}

@@ -30,10 +30,10 @@ func (m *Runner) RunUpdate(c *cobra.Command, api *client.Client, targets []strin
 	if m.job.waveSize < 1 {
 		return cmdutil.Usagef("--wave-size is %d: wanted 1 or more", m.job.waveSize)
 	}
-	verb, names, err := m.VerbAndNodes(c, append([]string{"firmware"}, targets...), nil)
+	names, err := m.Nodes(c, targets)
 	if err != nil {
 		return err
 	}
-	m.OfferJob(api, client.JobRequest{Verb: verb, Args: args}, "updated")
+	m.OfferJob(api, client.JobRequest{Verb: "firmware", Args: args}, "updated")
 	return m.Run(c, "firmware update", names, nil)
 }

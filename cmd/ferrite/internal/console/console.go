@@ -18,6 +18,8 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/selector"
 )
 
 const consoleLong = `Connect to a node's serial console, read its recording, or search many consoles. Without arguments, list the enabled consoles.
@@ -51,6 +53,8 @@ type consoleAction struct {
 	run     func(*consoleCommand, *cobra.Command, []string) error
 }
 
+const changeOptions = "select output timeout fanout yes wave-size interval max-failures dry-run"
+
 var (
 	connectAction  = consoleAction{"a connection", "read-only steal escape linger raw", true, (*consoleCommand).connect}
 	consoleActions = []consoleAction{
@@ -59,9 +63,9 @@ var (
 		{"--log", "since raw", true, (*consoleCommand).printLog},
 		{"--replay", "since raw speed", true, (*consoleCommand).replay},
 		{"--export", "since", true, (*consoleCommand).printLog},
-		{"--send", "select output timeout fanout yes", false, (*consoleCommand).broadcast},
-		{"--enable", "select output timeout fanout yes", false, (*consoleCommand).switchMany},
-		{"--disable", "select output timeout fanout yes", false, (*consoleCommand).switchMany},
+		{"--send", changeOptions, false, (*consoleCommand).broadcast},
+		{"--enable", changeOptions, false, (*consoleCommand).switchMany},
+		{"--disable", changeOptions, false, (*consoleCommand).switchMany},
 	}
 )
 
@@ -79,8 +83,12 @@ func New(env *cmdutil.Env) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			o.selector = c.Flags().Lookup("select").Value.String()
 			if err := o.validate(c.Flags()); err != nil {
 				return cmdutil.Usage(err)
+			}
+			if s, err := selector.Parse(o.selector); err == nil && s.HasNames() && len(args) > 0 {
+				ui.Warn(c.ErrOrStderr(), "this command adds the names in --select to its targets: name the nodes in one place")
 			}
 			if o.api, err = o.API.Client(); err != nil {
 				return err
@@ -108,8 +116,8 @@ func New(env *cmdutil.Env) *cobra.Command {
 	f.StringVar(&o.send, "send", "", "type this line on each console")
 	f.Bool("enable", false, "enable the consoles, which starts their recording")
 	f.Bool("disable", false, "disable the consoles")
-	f.StringVar(&o.selector, "select", "", "only nodes that match a selector, like 'power=on'")
 	o.Bind(c)
+	o.BindPace(c)
 	f.Lookup("yes").Usage += ", or before --send types on several"
 	o.API.Bind(c.PersistentFlags())
 	return c
@@ -182,7 +190,7 @@ func (o *consoleCommand) names(ctx context.Context, args []string) ([]string, er
 
 func (o *consoleCommand) broadcast(c *cobra.Command, args []string) error {
 	names, err := o.names(c.Context(), args)
-	if err == nil {
+	if err == nil && !o.DryRun() {
 		err = batch.ConfirmAbove(1, c, "console input", names, o.Yes)
 	}
 	if err != nil {

@@ -5,6 +5,7 @@ package install
 
 import (
 	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/deploy/instance"
 )
 
@@ -18,5 +19,21 @@ func (o Order) Job() client.JobRequest {
 		bare.AnswerFile, bare.Arguments, bare.UntilPowerOff = nil, "", true
 		q = instance.Request{Installer: &bare}
 	}
+	return jobOf(q)
+}
+
+// WholeJob returns the job that carries out the order.
+func (o Order) WholeJob() (client.JobRequest, error) {
+	if o.Drive != nil || o.Request.IP != "" {
+		return client.JobRequest{}, cmdutil.Usagef("a job takes neither --config-drive nor --ip: leave --detach out, or use --user-data and each node's own address")
+	}
+	q := o.Request
+	if q.DryRun = false; q.Installer == nil { // a job has a dry run of its own
+		q = q.Pinned(instance.Image(o.Image), o.content)
+	}
+	return jobOf(q), nil
+}
+
+func jobOf(q instance.Request) client.JobRequest {
 	return client.JobRequest{Verb: "provision", Target: "active", Args: map[string]any{"deployment": q}}
 }

@@ -49,7 +49,8 @@ file, like [{"interface": "deploy", "step": "wait", "args": {"seconds": 5}}]. A 
 			if err != nil {
 				return cmdutil.Usage(err)
 			}
-			verb, names, err := m.VerbAndNodes(c, append([]string{"clean"}, args...), nil)
+			const verb = "clean"
+			names, err := m.Nodes(c, args)
 			if err != nil {
 				return err
 			}

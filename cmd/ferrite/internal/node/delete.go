@@ -27,7 +27,7 @@ The command asks first, unless --yes is given. A deployed node must be put into 
 		Example: "  ferrite node delete r07n09\n" +
 			"  ferrite node delete --select 'r07* state=enroll' --dry-run",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			_, names, err := m.VerbAndNodes(c, append([]string{"delete"}, args...), nil)
+			names, err := m.Nodes(c, args)
 			if err != nil {
 				return err
 			}

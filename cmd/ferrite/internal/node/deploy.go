@@ -44,6 +44,9 @@ DISKS. Its --answer-file and --installer-args may contain __FERRITE_HOSTNAME__, 
 INSTALLERS.md lists. The node becomes active after the installer has fetched __FERRITE_DONE_URL__. A node whose installer has
 failed is retried only with --reinstall.`
 
+const detachHelp = `
+With --detach, a job in the cluster does that. It takes neither --config-drive nor --ip, and fails a node that has the image already.`
+
 type deployCommand struct {
 	batch.Runner
 	options install.Options
@@ -53,8 +56,9 @@ type deployCommand struct {
 func newDeploy(a *cmdutil.API) *cobra.Command {
 	d := &deployCommand{Runner: batch.Runner{API: a, Steps: &batch.Steps{}, Timeout: time.Hour, Fanout: 256}} // most of the time is spent waiting for machines
 	c := &cobra.Command{
-		Use: "deploy TARGETS... --image IMAGE", Short: "Install nodes from an image, or by an installer", Long: deployLong + consent.Help, RunE: d.run,
+		Use: "deploy TARGETS... --image IMAGE", Short: "Install nodes from an image, or by an installer", Long: deployLong + consent.Help + batch.PaceHelp + detachHelp, RunE: d.run,
 		Example: "  ferrite node deploy 'r07n[01-20]' --image debian-13 --ssh-key ~/.ssh/id_ed25519.pub --root-disk smallest --wait\n" +
+			"  ferrite node deploy --select 'model=G400 state=available' --image debian-13 --wave-size 10 --max-failures 2\n" +
 			"  ferrite node deploy r07n09 --image debian-13 --user-data web.yaml --ip 192.0.2.9/24 --gateway 192.0.2.1 --dry-run\n" +
 			"  ferrite node deploy r07n09 --image http://images.example/debian.raw --config-drive drive.json --wait\n" +
 			"  ferrite node deploy r07n09 --installer-iso http://images.example/rhel.iso --answer-file ks.cfg --wait",
@@ -64,11 +68,12 @@ func newDeploy(a *cmdutil.API) *cobra.Command {
 	}
 	d.options.Bind(c.Flags())
 	d.BindWait(c)
+	d.BindJob(c)
 	return c
 }
 
 func (d *deployCommand) run(c *cobra.Command, args []string) error {
-	names, err := d.Nodes(args)
+	names, err := d.Nodes(c, args)
 	if err != nil {
 		return err
 	}
@@ -99,7 +104,13 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 			return fmt.Sprintf("check the machines and fix the cause, then deploy '%s' again; where an installer has failed, add --reinstall", hostrange.Fold(failed))
 		}
 	}
-	d.Foresee(api, order.Job(), order.Request.DryRun)
+	job := order.Job()
+	if d.Detaches() {
+		if job, err = order.WholeJob(); err != nil {
+			return err
+		}
+	}
+	d.Foresee(api, job, order.Request.DryRun)
 	err = d.Run(c, "deploy", names, func(ctx context.Context, name string) (end string, _ error) {
 		started, err := order.Start(ctx, api, name)
 		if err != nil {

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -28,7 +27,6 @@ import (
 
 func newFirmware(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a}
-	var terms string
 	var refresh, all bool
 	c := &cobra.Command{
 		Use: "firmware [TARGETS...]", Short: "Show firmware versions by model, and update them", Args: cobra.ArbitraryArgs,
@@ -37,12 +35,7 @@ come first and are marked as odd. Beside BIOS, BMC and network cards, the table 
 differ, unless you add --all. json and yaml have all components, and the host ranges in full.`,
 		Example: "  ferrite node firmware\n  ferrite node firmware --select 'firmware.bios<2.10'\n  ferrite node firmware 'r07n[01-20]' --refresh",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			if err := m.Check(); err != nil {
-				return err
-			}
-			targets, _ := batch.Targets(args) // firmwareSelector reports an error
-			batch.WarnOfIncomparable(c, a, terms, targets)
-			selector, err := firmwareSelector(c.Context(), a, args, terms)
+			selector, err := m.Selector(c, args)
 			if err != nil {
 				return err
 			}
@@ -63,39 +56,11 @@ differ, unless you add --all. json and yaml have all components, and the host ra
 			return unread
 		}),
 	}
-	c.Flags().StringVar(&terms, "select", "*", batch.SelectUsage)
 	c.Flags().BoolVar(&refresh, "refresh", false, refreshUsage)
 	c.Flags().BoolVar(&all, "all", false, "also list the GPUs, disks and other components that have one version within their model")
 	m.BindRead(c)
 	c.AddCommand(newFirmwareUpdate(a))
 	return c
-}
-
-// firmwareSelector picks the targets that match --select. Joining the two would add up their names instead.
-func firmwareSelector(ctx context.Context, a *cmdutil.API, targets []string, selector string) (string, error) {
-	if err := batch.CheckSelector(selector); err != nil || len(targets) == 0 {
-		return selector, err
-	}
-	names, err := batch.Targets(targets)
-	if err != nil {
-		return "", err
-	}
-	all := selector == "*"
-	if all {
-		selector = batch.SelectorOf(names)
-	}
-	_, matches, err := batch.SelectNodes(ctx, a, selector)
-	if err != nil {
-		return "", cmdutil.Explain(err, a)
-	}
-	absent := func(name string) bool { return !matches[name] }
-	if i := slices.IndexFunc(names, absent); all && i >= 0 {
-		return "", fmt.Errorf("there is no node %q; wildcards and field terms go into --select", names[i])
-	}
-	if names = slices.DeleteFunc(names, absent); len(names) == 0 {
-		return "", fmt.Errorf("none of these nodes matches --select %q", selector)
-	}
-	return batch.SelectorOf(names), nil
 }
 
 func refreshHardware(c *cobra.Command, m *batch.Runner, api *client.Client, selector string) error {

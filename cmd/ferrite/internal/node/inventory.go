@@ -5,6 +5,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 )
@@ -21,35 +23,45 @@ import (
 const refreshUsage = "first read model, serial number and firmware from the BMC again; the machine is not touched"
 
 func newInventory(a *cmdutil.API) *cobra.Command {
-	var output string
+	m := &batch.Runner{API: a}
 	var refresh bool
 	c := &cobra.Command{
-		Use: "inventory NODE", Short: "Show the hardware of a node", Args: oneNode,
+		Use: "inventory TARGETS...", Short: "Show the hardware of nodes",
 		Long: `Show a node's model, serial number, CPUs, memory, disks, network cards, accelerators and firmware.
 
-The BMC reports model, serial number and firmware when a node is first managed. The rest comes from an inspection.`,
-		Example: "  ferrite node inventory r07n09\n  ferrite node inventory r07n09 --refresh -o json",
+The BMC reports model, serial number and firmware when a node is first managed. The rest comes from an inspection.
+For one line for each node, use "ferrite node list --fields name,model,serial".` + severalHelp,
+		Example: "  ferrite node inventory r07n09\n  ferrite node inventory 'r07n[01-20]' --refresh -o json",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			if refresh {
-				stop := ui.SayWaiting(c.ErrOrStderr(), ui.QuietWait, "the BMC")
-				err := api.RefreshHardware(c.Context(), args[0])
-				if stop(); err != nil {
-					return explainHardware(err, a)
-				}
-			}
-			h, err := api.Hardware(c.Context(), args[0])
+			names, err := m.Nodes(c, args)
 			if err != nil {
-				return explainHardware(err, a)
+				return err
 			}
-			if output != "table" {
-				return ui.Print(c.OutOrStdout(), h, output)
+			read := func(ctx context.Context, name string) (h client.Hardware, missing []string, err error) {
+				if refresh {
+					err = api.RefreshHardware(ctx, name)
+				}
+				if err == nil {
+					h, err = api.Hardware(ctx, name)
+				}
+				return h, h.Missing, err
+			}
+			if !batch.NamesOne(c, args) {
+				return batch.ReadDocuments(m, c, "inventory", names, read, printHardware)
+			}
+			stop := ui.SayWaiting(c.ErrOrStderr(), ui.QuietWait, "the inventory")
+			h, _, err := read(c.Context(), args[0])
+			if stop(); err != nil {
+				return explainHardware(err, a)
+			} else if m.Output != "table" {
+				return ui.Print(c.OutOrStdout(), h, m.Output)
 			}
 			defer adviseOnGaps(c.ErrOrStderr(), ui.Plain(args[0]), h)
 			return printHardware(c.OutOrStdout(), h)
 		}),
 	}
 	c.Flags().BoolVar(&refresh, "refresh", false, refreshUsage)
-	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
+	m.BindRead(c)
 	return c
 }
 

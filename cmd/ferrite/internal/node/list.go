@@ -6,11 +6,8 @@ package node
 import (
 	"bufio"
 	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -21,7 +18,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/internal/hostrange"
+	"ferrite/selector"
 )
 
 // nodeFields are the columns of a list, and those of --long, by wire name.
@@ -38,6 +35,10 @@ var heads = map[string]string{"uuid": "UUID", "instance_uuid": "Instance UUID", 
 func head(field string) string {
 	if h := heads[field]; h != "" {
 		return h
+	}
+	if isDerived(field) {
+		f, _ := selector.Find(field) // a member has no title
+		return cmp.Or(f.Title, ui.Plain(field))
 	}
 	words := strings.Split(field, "_")
 	for i, w := range words {
@@ -77,17 +78,22 @@ func newList(a *cmdutil.API) *cobra.Command {
 		Use: "list [TARGETS...]", Short: "List nodes",
 		Long: `List all nodes or the named ones. Unknown names are reported at the end, with exit code 1.
 
---fields also takes power_confirmed_at, the time when the BMC last confirmed the power state, and sensor_health (ok, warning,
-critical), sensor_health_at and sensor_health_sensors, from the last sensor reading. They are None until the first reading.
+` + fieldsHelp() + `
+
+--fields also takes all that "ferrite node show" has: power_confirmed_at is the time when the BMC last confirmed the power state,
+and sensor_health (ok, warning, critical), sensor_health_at and sensor_health_sensors come from the last sensor reading.
+These are None until the first reading.
 
 --fold prints one line for each power state, provision state and maintenance, with the nodes as host ranges.
 --watch keeps the list up to date; without a terminal it prints the list and then one line for each change.
 
--o csv writes what "ferrite node enroll --file" reads, or only the columns of --fields. -o ansible writes an inventory in YAML.
-Neither contains passwords.`,
+-o csv writes what "ferrite node enroll --file" reads, or only the columns of --fields. -o ansible writes an inventory in YAML,
+to which --fields adds variables. Neither contains passwords.`,
 		Example: "  ferrite node list --fold\n" +
 			"  ferrite node list --provision-state active --power-state off\n" +
 			"  ferrite node list 'r07n[1-9]' --fields name,power_state,last_error\n" +
+			"  ferrite node list --fields name,model,serial,mac,ip,bmc --sort model -o csv\n" +
+			"  ferrite node list --select mac=5254.00cf.2d31\n" +
 			"  ferrite node list --fields name,power_state,power_confirmed_at\n" +
 			"  ferrite node list --fields name,sensor_health,sensor_health_sensors\n" +
 			"  ferrite node list --long -o json | jq .[].driver_info\n" +
@@ -102,7 +108,7 @@ Neither contains passwords.`,
 	f.StringVar(&l.driver, "driver", "", "only nodes of this driver")
 	f.StringVar(&l.maintenance, "maintenance", "", "only nodes in maintenance (true), or not (false)")
 	f.Lookup("maintenance").NoOptDefVal = "true"
-	f.StringVar(&l.given, "fields", "", "columns as comma-separated API field names")
+	f.StringVar(&l.given, "fields", "", "columns, separated by commas")
 	f.BoolVar(&l.long, "long", false, "more columns; with -o json or yaml all fields")
 	f.StringVar(&l.sort, "sort", "", "field to sort by; append :desc to reverse")
 	f.BoolVar(&l.fold, "fold", false, "group by state, with host ranges")
@@ -118,17 +124,14 @@ func (l *listing) run(c *cobra.Command, args []string) (err error) {
 	if err := l.check(args); err != nil {
 		return err
 	}
-	if c.Flags().Changed("select") {
-		if len(args) > 0 {
-			return cmdutil.Usagef("--select does not go with TARGETS here: put the names into the selector")
-		}
+	if batch.Selects(c) {
 		if err := batch.CheckSelector(l.selector); err != nil {
 			return err
 		}
-		batch.WarnOfIncomparable(c, l.flags, l.selector, nil)
+		batch.WarnOfIncomparable(c, l.flags, l.selector, l.names)
 	}
 	options := []client.Option{client.WithExtensions()}
-	if l.exports() {
+	if key, _ := l.order(); l.exports() || needsLatest(key) || slices.ContainsFunc(l.fields, needsLatest) {
 		options = append(options, client.WithVersion("latest"))
 	}
 	if l.api, err = l.flags.Client(options...); err != nil {
@@ -232,79 +235,4 @@ func (i item) state() string {
 		s += ", maintenance"
 	}
 	return s
-}
-
-// each calls fn for every node that is wanted, page by page. show are the fields that fn needs.
-func (l *listing) each(ctx context.Context, show []string, fn func(item) error) error {
-	q := client.Query{Filter: l.filter}
-	if l.selector != "" {
-		q.Filter = maps.Clone(l.filter)
-		q.Filter["selector"] = l.selector
-	}
-	q.Sort, q.Desc = l.order()
-	if l.names != nil {
-		q.Filter = nil // whether a node is there has nothing to do with its state
-		l.found = make(map[string]bool, len(l.names))
-		for _, n := range l.names {
-			l.found[n] = false
-		}
-	}
-	if l.long && l.output != "table" {
-		q.Detail = true
-	} else {
-		q.Fields = slices.Compact(slices.Sorted(slices.Values(slices.Concat(show, []string{"uuid", "name"}, stateFields, slices.Collect(maps.Keys(l.filter))))))
-	}
-	for raw, err := range l.api.RawNodes(ctx, q) {
-		if err != nil {
-			return err
-		}
-		var i item
-		if err := ui.DecodeJSON(*raw, &i.fields); err != nil {
-			return fmt.Errorf("wanted a node, found %q: %w", *raw, err)
-		}
-		if !l.asked(i) || l.power != "" && i.power() != l.power {
-			continue
-		}
-		if !q.Detail {
-			maps.DeleteFunc(i.fields, func(k string, _ any) bool { return l.output != "table" && !slices.Contains(show, k) })
-		}
-		if err := fn(i); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// asked reports whether a node is among those that were named, if any were, and passes their filters.
-func (l *listing) asked(i item) bool {
-	if l.names == nil {
-		return true
-	}
-	named := false
-	for _, ident := range []string{ui.StringField(i.fields, "name"), ui.StringField(i.fields, "uuid")} {
-		if _, ok := l.found[ident]; ok {
-			l.found[ident], named = true, true
-		}
-	}
-	for key, want := range l.filter {
-		if named = named && fmt.Sprint(i.fields[key]) == want; !named {
-			break
-		}
-	}
-	return named
-}
-
-// missing is the error for names that the last poll did not find, nil = it found all.
-func (l *listing) missing() error {
-	gone := slices.DeleteFunc(slices.Clone(l.names), func(n string) bool { return l.found[n] })
-	if len(gone) == 0 {
-		return nil
-	}
-	return fmt.Errorf("no node has such a name or UUID, %d of %d: %s", len(gone), len(l.names), ui.Plain(hostrange.Fold(gone)))
-}
-
-// order returns the sort key for the server.
-func (l *listing) order() (field string, desc bool) {
-	field, way, _ := strings.Cut(l.sort, ":")
-	return field, way == "desc"
 }

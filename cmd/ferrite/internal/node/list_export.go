@@ -8,8 +8,13 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/http"
+	"slices"
 	"strings"
 
+	"github.com/google/uuid"
+
+	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor"
@@ -27,21 +32,23 @@ func (l *listing) exports() bool { return l.output == "csv" || l.output == "ansi
 // export prints the nodes as CSV or for Ansible, and names on notes what it has left out.
 func (l *listing) export(ctx context.Context, out, notes io.Writer) error {
 	var file exporter
-	fields := export.Fields
+	var fields []string
 	switch {
 	case l.fold || l.long:
 		return cmdutil.Usagef("-o %s takes neither --fold nor --long", l.output)
-	case l.output == "ansible" && l.given != "":
-		return cmdutil.Usagef("-o ansible does not take --fields")
 	case l.output == "ansible":
-		file = export.NewInventory(conductor.Skills())
+		var more []string
+		if l.given != "" {
+			more = l.fields
+		}
+		file, fields = export.NewInventory(conductor.Skills(), more...), slices.Concat(l.defaultFields(ctx, notes, export.InventoryFields), more)
 	case l.given != "":
 		file, fields = export.NewSheet(conductor.Skills(), l.fields), l.fields
 	default:
-		file = export.NewSheet(conductor.Skills(), nil)
+		file, fields = export.NewSheet(conductor.Skills(), nil), l.defaultFields(ctx, notes, export.SheetFields)
 	}
 	ports := map[string][]map[string]any{}
-	if l.given == "" {
+	if l.given == "" || l.output == "ansible" {
 		all, err := listObjects(ctx, l.api, "ports", "/detail?")
 		if err != nil {
 			return err
@@ -69,4 +76,16 @@ func (l *listing) export(ctx context.Context, out, notes io.Writer) error {
 		fmt.Fprintf(notes, "secrets are not exported: %.500s\n", ui.Plain(strings.Join(omitted.Names(), ", ")))
 	}
 	return file.Write(out)
+}
+
+// defaultFields returns the fields of an export, without the derived ones if the conductor is too old for them or the caller's token may
+// not ask for them.
+func (l *listing) defaultFields(ctx context.Context, notes io.Writer, fields []string) []string {
+	plain, derived := splitDerived(fields)
+	_, err := l.api.Fleet(ctx, client.FleetQuery{Fields: derived, Filters: map[string]string{"instance_uuid": uuid.Nil.String()}})
+	if !slices.Contains([]int{http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound}, client.Status(err)) {
+		return fields // the export itself reports any other error
+	}
+	ui.Warn(notes, fmt.Sprintf("the export lacks %s, which the conductor has refused with status %d", strings.Join(derived, ", "), client.Status(err)))
+	return plain
 }

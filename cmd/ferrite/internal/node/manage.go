@@ -22,12 +22,12 @@ func newIdentify(a *cmdutil.API) *cobra.Command {
 		Use: "identify on|off TARGETS...", Short: "Switch the identify lights of nodes",
 		Long: `Switch the identify lights of nodes on or off. The change is complete when the command returns.
 
-Without --seconds a light stays on until it is switched off. BMCs before IPMI 2.0 support only a limited time.`,
+Without --seconds a light stays on until it is switched off. BMCs before IPMI 2.0 support only a limited time.` + batch.PaceHelp,
 		Example: "  ferrite node identify on r07n09\n" +
 			"  ferrite node identify on 'r07n[1-4]' --seconds 120\n" +
 			"  ferrite node identify off r07n09",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			verb, names, err := batch.VerbAndTargets(args, []string{"off", "on"})
+			verb, names, err := m.VerbAndNodes(c, args, []string{"off", "on"})
 			timed := c.Flags().Changed("seconds")
 			switch {
 			case err != nil:
@@ -48,6 +48,7 @@ Without --seconds a light stays on until it is switched off. BMCs before IPMI 2.
 	}
 	c.Flags().IntVar(&seconds, "seconds", 0, "how long the light stays on, up to 255 (default: until switched off)")
 	m.Bind(c)
+	m.BindPace(c)
 	return c
 }
 
@@ -58,11 +59,11 @@ func newResetBMC(a *cmdutil.API) *cobra.Command {
 		Long: `Restart the BMCs of nodes; the machines keep running. What a warm reset keeps depends on the vendor. A cold reset is a full
 restart. The BMC is then unreachable for a minute or two.
 
-The command returns when the conductor has accepted the requests. A failure shows in last_error. A reset is never sent twice.`,
+The command returns when the conductor has accepted the requests. A failure shows in last_error. A reset is never sent twice.` + batch.PaceHelp,
 		Example: "  ferrite node bmc-reset cold r07n09\n" +
 			"  ferrite node bmc-reset warm 'r07n[01-20]'",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			verb, names, err := batch.VerbAndTargets(args, []string{"cold", "warm"})
+			verb, names, err := m.VerbAndNodes(c, args, []string{"cold", "warm"})
 			if err != nil {
 				return err
 			}
@@ -72,6 +73,7 @@ The command returns when the conductor has accepted the requests. A failure show
 		}),
 	}
 	m.Bind(c)
+	m.BindPace(c)
 	return c
 }
 
@@ -81,12 +83,12 @@ func newBootDevice(a *cmdutil.API) *cobra.Command {
 	c := &cobra.Command{
 		Use: "boot-device show|DEVICE TARGETS...", Short: "Show or set what nodes boot from",
 		Long: `Show or set the boot device of nodes: pxe, disk, cdrom, bios or safe, for the next boot or permanently. The change is
-complete when the command returns. The node's capability boot_mode selects UEFI or BIOS.`,
+complete when the command returns. The node's capability boot_mode selects UEFI or BIOS.` + batch.PaceHelp,
 		Example: "  ferrite node boot-device show 'r07n[01-20]'\n" +
 			"  ferrite node boot-device pxe r07n09\n" +
 			"  ferrite node boot-device disk 'r07n[01-20]' --persistent",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			verb, names, err := batch.VerbAndTargets(args, nil)
+			verb, names, err := m.VerbAndNodes(c, args, nil)
 			if err == nil && verb == "show" && persistent {
 				err = cmdutil.Usagef("--persistent goes with a device only")
 			}
@@ -116,5 +118,6 @@ complete when the command returns. The node's capability boot_mode selects UEFI 
 	}
 	c.Flags().BoolVar(&persistent, "persistent", false, "for every boot, not only the next one")
 	m.Bind(c)
+	m.BindPace(c)
 	return c
 }

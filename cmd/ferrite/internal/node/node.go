@@ -6,13 +6,17 @@ package node
 import (
 	"github.com/spf13/cobra"
 
+	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 )
 
 const nodeLong = `Show and change nodes through a conductor's API.
 
 TARGETS are names or UUIDs, with host ranges: r[01-10]n[01-20], node[1,3,5-9], a[01-10],b3. Leading zeros are kept. Quote
-ranges to protect them from the shell. A list with one name on each line also works: "$(cat hosts)"; # starts a comment.` + cmdutil.EnvironmentHelp
+ranges to protect them from the shell. A list with one name on each line also works: "$(cat hosts)"; # starts a comment.
+
+--select picks nodes by their fields, like 'model=G400 power=on' or mac=52:54:00:cf:2d:31. With TARGETS, it keeps those of them
+that match. "ferrite node list --help" names the fields.` + cmdutil.EnvironmentHelp
 
 // New returns the command "ferrite node".
 func New(env *cmdutil.Env) *cobra.Command {
@@ -33,6 +37,13 @@ func New(env *cmdutil.Env) *cobra.Command {
 func oneNode(c *cobra.Command, args []string) error {
 	if len(args) != 1 {
 		return cmdutil.Usagef("%s: wanted one node by name or UUID, found %d arguments", c.CommandPath(), len(args))
+	} else if !batch.NamesOne(c, args) {
+		return cmdutil.Usagef("%s: wanted one node by name or UUID, found the list %.80q: run the command for each node", c.CommandPath(), args[0])
 	}
 	return nil
 }
+
+// severalHelp ends the help of commands that show one node in full.
+const severalHelp = `
+
+With a host range, several names or --select, json and yaml are one list, and the key "node" says whose each item is.`

@@ -34,7 +34,7 @@ A sensor has a value with a unit, or states. json and yaml include the threshold
 			"  ferrite node sensors 'r07n[01-20]' --type temperature --alarms\n" +
 			"  ferrite node sensors r07n09 --alarms -o json",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			names, err := m.Nodes(args)
+			names, err := m.Nodes(c, args)
 			if err != nil {
 				return err
 			}
@@ -100,12 +100,12 @@ func newEvents(a *cmdutil.API) *cobra.Command {
 		Long: `Show or erase the event logs of the nodes' BMCs (IPMI's System Event Log). For Ferrite's own record of a node, use
 "ferrite node timeline" or "baremetal node history list".
 
---clear erases the log, and starts over if an event arrives meanwhile. After a lost answer it fails instead of sending again.`,
+--clear erases the log, and starts over if an event arrives meanwhile. After a lost answer it fails instead of sending again.` + batch.PaceHelp,
 		Example: "  ferrite node events r07n09 --limit 20\n" +
 			"  ferrite node sel 'r07n[01-20]' -o json\n" +
 			"  ferrite node events 'r07n[01-20]' --clear",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			names, err := m.Nodes(args)
+			names, err := m.Nodes(c, args)
 			switch {
 			case err != nil:
 				return err
@@ -113,6 +113,8 @@ func newEvents(a *cmdutil.API) *cobra.Command {
 				return cmdutil.Usagef("--limit does not go with --clear, which erases all events")
 			case limit < 0:
 				return cmdutil.Usagef("--limit is %d: wanted 1 or more", limit)
+			case !erase && m.Paces():
+				return cmdutil.Usagef("--wave-size, --max-failures and --dry-run go with --clear only")
 			case erase:
 				m.Question, m.OnlyIfTyped = fmt.Sprintf("Erase the BMC's event log of %s: %s?", prose.Count(len(names), "node"), ui.Plain(hostrange.Fold(names))), true
 				return m.Run(c, "clear events", names, func(ctx context.Context, name string) (string, error) {
@@ -132,6 +134,7 @@ func newEvents(a *cmdutil.API) *cobra.Command {
 	c.Flags().IntVar(&limit, "limit", 0, "number of newest events for each node; 0 = up to 1000")
 	c.Flags().BoolVar(&erase, "clear", false, "erase them")
 	c.Flags().BoolVar(&m.Yes, "yes", false, "with --clear: do not ask")
+	m.BindPace(c)
 	m.BindRead(c)
 	return c
 }

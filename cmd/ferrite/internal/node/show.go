@@ -5,6 +5,7 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -17,26 +18,41 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/node"
 )
 
 func newShow(a *cmdutil.API) *cobra.Command {
-	var output string
+	m := &batch.Runner{API: a}
 	var all, watch bool
 	var every time.Duration
 	c := &cobra.Command{
-		Use: "show NODE", Short: "Show a node", Args: oneNode,
+		Use: "show NODE", Short: "Show all fields of a node, or of several",
+		Annotations: map[string]string{cmdutil.CompleteAs: "TARGETS..."},
 		Long: `Show a node's fields. The table omits empty fields unless --all is given; json and yaml have all of them.
 
---watch keeps it up to date; without a terminal it prints the node and then each field that changes.`,
+--watch keeps it up to date; without a terminal it prints the node and then each field that changes.` + severalHelp,
 		Example: "  ferrite node show r07n09\n" +
 			"  ferrite node show r07n09 -o json | jq .last_error\n" +
+			"  ferrite node show --select mac=52:54:00:cf:2d:31\n" +
 			"  ferrite node show r07n09 --watch",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			if err := cmdutil.CheckWatch(watch, output, every); err != nil {
+			if err := cmp.Or(m.Check(), cmdutil.CheckWatch(watch, m.Output, every)); err != nil {
 				return err
+			}
+			if !batch.NamesOne(c, args) {
+				names, err := m.Nodes(c, args)
+				switch {
+				case err != nil:
+					return err
+				case !watch:
+					return showSeveral(c, m, api, names, all)
+				case len(names) > 1:
+					return cmdutil.Usagef(`--watch follows one node, found %d: use "ferrite node list --watch"`, len(names))
+				}
+				args = names
 			}
 			if watch {
 				return watchNode(c, a, api, args[0], every, all)
@@ -45,14 +61,22 @@ func newShow(a *cmdutil.API) *cobra.Command {
 			if err != nil {
 				return cmdutil.Explain(err, a)
 			}
-			return printNode(c.OutOrStdout(), raw, output, all)
+			return printNode(c.OutOrStdout(), raw, m.Output, all)
 		}, client.WithExtensions()),
 	}
-	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
+	m.BindRead(c)
 	c.Flags().BoolVar(&all, "all", false, "show empty fields too")
 	c.Flags().BoolVar(&watch, "watch", false, "keep updating until Ctrl-C")
 	c.Flags().DurationVar(&every, "interval", time.Second, "with --watch: time between updates")
 	return c
+}
+
+func showSeveral(c *cobra.Command, m *batch.Runner, api *client.Client, names []string, all bool) error {
+	read := func(ctx context.Context, name string) (json.RawMessage, []string, error) {
+		raw, err := api.RawNode(ctx, name)
+		return raw, nil, err
+	}
+	return batch.ReadDocuments(m, c, "show", names, read, func(out io.Writer, raw json.RawMessage) error { return printNode(out, raw, "table", all) })
 }
 
 func printNode(out io.Writer, raw json.RawMessage, output string, all bool) error {

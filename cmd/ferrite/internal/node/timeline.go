@@ -5,6 +5,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 )
@@ -20,13 +22,13 @@ import (
 func newTimeline(a *cmdutil.API) *cobra.Command {
 	var q client.TimelineQuery
 	var age time.Duration
-	var output string
+	m := &batch.Runner{API: a}
 	c := &cobra.Command{
-		Use: "timeline NODE", Short: "Show what happened to a node, and who asked for it", Args: oneNode,
+		Use: "timeline TARGETS...", Short: "Show what happened to nodes, and who asked for it",
 		Long: `Show a node's requests, operations, state changes, BMC errors, takeovers and history in order, oldest first.
 
 Everything that a request caused carries its ID, which is also in the audit log and in notifications. The table shows the
-beginning of the ID, which is enough for --request.`,
+beginning of the ID, which is enough for --request.` + severalHelp,
 		Example: "  ferrite node timeline r07n09 --since 2h\n" +
 			"  ferrite node timeline r07n09 --kind bmc,takeover\n" +
 			"  ferrite node timeline r07n09 --request req-5f0c2b1e -o json",
@@ -34,13 +36,25 @@ beginning of the ID, which is enough for --request.`,
 			if age != 0 {
 				q.Since = time.Now().Add(-age.Abs())
 			}
+			names, err := m.Nodes(c, args)
+			if err != nil {
+				return err
+			} else if !batch.NamesOne(c, args) {
+				return m.Read(c, "timeline", names, timelineColumns, func(ctx context.Context, name string) (rows []batch.Row, _ []string, _ error) {
+					events, err := api.Timeline(ctx, name, q)
+					for _, e := range events {
+						rows = append(rows, batch.Row{Value: e, Cells: timelineCells(e)})
+					}
+					return rows, nil, cmdutil.Explain(err, a)
+				})
+			}
 			switch events, err := api.Timeline(c.Context(), args[0], q); {
 			case cmdutil.IsUnknownRoute(err):
 				return fmt.Errorf("the conductor at %s keeps no timelines: upgrade it, or use \"baremetal node history list\"", cmdutil.WithoutPassword(a.URL))
 			case err != nil:
 				return cmdutil.Explain(err, a)
-			case output != "table":
-				return ui.Print(c.OutOrStdout(), events, output)
+			case m.Output != "table":
+				return ui.Print(c.OutOrStdout(), events, m.Output)
 			default:
 				return printTimeline(c.OutOrStdout(), events)
 			}
@@ -51,18 +65,34 @@ beginning of the ID, which is enough for --request.`,
 	f.StringVar(&q.RequestID, "request", "", "only events of the request whose ID begins with this")
 	f.StringSliceVar(&q.Kinds, "kind", nil, "only these kinds: request, operation, provision, power, maintenance, bmc, takeover, history")
 	f.IntVar(&q.Limit, "limit", 0, "only this many of the newest events")
-	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
+	m.BindRead(c)
 	return c
 }
 
+var timelineColumns = []string{"Time (UTC)", "Request", "Conductor", "Kind", "Event"}
+
+func timelineCells(e client.TimelineEvent) []string {
+	text := ui.Plain(timelineText(e))
+	if e.Failed {
+		text = "error: " + text
+	}
+	return []string{e.Time.UTC().Format("2006-01-02 15:04:05.000"), fmt.Sprintf("%.12s", cmp.Or(e.RequestID, "-")), ui.Plain(e.Conductor), e.Kind, text}
+}
+
 func printTimeline(out io.Writer, events []client.TimelineEvent) error {
-	w, colour := ui.NewTable("Time (UTC)", "Request", "Conductor", "Kind", "Event"), ui.PaletteFor(out)
-	for _, e := range events {
-		text := ui.Plain(timelineText(e))
-		if e.Failed {
-			text = colour.Paint(ui.Red, "error: "+text)
+	row := func(cells []string) (all []any) {
+		for _, cell := range cells {
+			all = append(all, cell)
 		}
-		w.Add(e.Time.UTC().Format("2006-01-02 15:04:05.000"), fmt.Sprintf("%.12s", cmp.Or(e.RequestID, "-")), ui.Plain(e.Conductor), e.Kind, text)
+		return all
+	}
+	w, colour := ui.NewTable(row(timelineColumns)...), ui.PaletteFor(out)
+	for _, e := range events {
+		cells := timelineCells(e)
+		if last := len(cells) - 1; e.Failed {
+			cells[last] = colour.Paint(ui.Red, cells[last])
+		}
+		w.Add(row(cells)...)
 	}
 	return w.Print(out)
 }

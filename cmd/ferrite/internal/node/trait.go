@@ -30,7 +30,7 @@ func newTraitList(a *cmdutil.API) *cobra.Command {
 		Use: "list TARGETS...", Short: "List the traits of nodes", Long: "List the traits of nodes, one node on each line.",
 		Example: "  ferrite node trait list 'r07n[01-20]'",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			names, err := m.Nodes(args)
+			names, err := m.Nodes(c, args)
 			if err != nil {
 				return err
 			}
@@ -51,10 +51,10 @@ func newTraitList(a *cmdutil.API) *cobra.Command {
 func newTraitChange(a *cmdutil.API, verb, short, end string, change func(context.Context, *client.Client, string, string) error) *cobra.Command {
 	m := &batch.Runner{API: a}
 	c := &cobra.Command{
-		Use: verb + " TRAITS TARGETS...", Short: short, Long: short + ". Commas separate several traits. Other traits stay as they are.",
+		Use: verb + " TRAITS TARGETS...", Short: short, Long: short + ". Commas separate several traits. Other traits stay as they are." + batch.PaceHelp,
 		Example: "  ferrite node trait " + verb + " CUSTOM_GPU,CUSTOM_NVME 'r07n[01-20]'",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			if len(args) < 2 {
+			if len(args) == 0 || len(args) == 1 && !batch.Selects(c) {
 				return cmdutil.Usagef("wanted the traits and then the nodes, like: %s CUSTOM_GPU r07n09", c.CommandPath())
 			}
 			traits := strings.Split(args[0], ",")
@@ -63,7 +63,7 @@ func newTraitChange(a *cmdutil.API, verb, short, end string, change func(context
 					return cmdutil.Usage(err)
 				}
 			}
-			names, err := m.Nodes(args[1:])
+			names, err := m.Nodes(c, args[1:])
 			if err != nil {
 				return err
 			}
@@ -78,6 +78,7 @@ func newTraitChange(a *cmdutil.API, verb, short, end string, change func(context
 		}),
 	}
 	m.Bind(c)
+	m.BindPace(c)
 	return c
 }
 
