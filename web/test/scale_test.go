@@ -51,6 +51,10 @@ func TestFiftyThousandNodes(t *testing.T) {
 	stop := s.churn()
 	defer stop()
 	p.animate("table, busy", 16, scroll)
+	p.visit("nodes?columns=bmc,mac,ip,description&sort=-bmc")
+	eval[int](p, `$(".node-table").scrollTop = 0`) // where the lines follow every change
+	p.sees("tbody", "r1250n40")
+	p.animate("table, busy, sorted by 50,000 values", 16, "")
 	p.click("Map")
 	p.click("Fit")
 	p.animate("map, busy", 8, zoom)

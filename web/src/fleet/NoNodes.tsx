@@ -1,10 +1,16 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { filter, matching } from "../state/derived";
+import { matching } from "../state/derived";
+import { fetchError, filter, filterWaits } from "../state/fields";
 import { rows } from "../state/fleet";
 import { hrefWith } from "../state/route";
 import { may } from "../state/session";
+
+function whyNone(): string {
+  if (filterWaits.value) return `Reading ${filter.value.needs.join(", ")} …`;
+  return filter.value.hint ?? ((filter.value.needs.length && fetchError.value) || "No node matches.");
+}
 
 /** Explains an empty map or table. */
 export function NoNodes() {
@@ -13,7 +19,7 @@ export function NoNodes() {
     <p class="no-nodes" role="status">
       {rows.value.length ? (
         <>
-          {filter.value.hint ?? "No node matches."}{" "}
+          {whyNone()}{" "}
           <a class="link" href={hrefWith({ q: "" })}>
             Clear the filter
           </a>

@@ -4,7 +4,8 @@
 import { Actions } from "../actions/Actions";
 import { number } from "../model/format";
 import { nodeHref } from "../model/route";
-import { filter, matching } from "../state/derived";
+import { matching } from "../state/derived";
+import { filter } from "../state/fields";
 import { selected, selectOnly } from "../state/selection";
 import { useKeys } from "../ui/keys";
 import { PowerState } from "../ui/Mark";

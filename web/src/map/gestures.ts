@@ -3,7 +3,7 @@
 
 import type { Point } from "../model/layout";
 import { nodeHref } from "../model/route";
-import { filter } from "../state/derived";
+import { filter } from "../state/fields";
 import { go } from "../state/route";
 import { select, selectOnly, toggle } from "../state/selection";
 import { band, cursor, hover, panBy, rowsAt, zoomBy } from "./view";

@@ -4,6 +4,8 @@
 import { causeOf } from "./attention";
 import { hostOf, isIPv4 } from "./bmc";
 import { idOf } from "./columns";
+import { type Field, findField, HELD, macDigits } from "./fields";
+import { anyValue, canonicalHost, fieldTerm } from "./fieldTerm";
 import { COMPARISONS, firmwareTerm } from "./firmwareTerm";
 import { AGE_LABELS, ageClass } from "./freshness";
 import { namePattern } from "./names";
@@ -12,29 +14,21 @@ import { PHASE_LABELS, powerLabel, STATUS_LABELS } from "./status";
 
 type Predicate = (row: Row) => boolean;
 
-/** The keys of KEY:VALUE terms. */
+/** The keys of KEY:VALUE terms that need no list of fields from the conductor. Those that come first are the dashboard's own. */
 const KEYS = new Map<string, (row: Row) => string>([
   ["state", (row) => STATUS_LABELS[row.status]],
   ["power", (row) => powerLabel(row.power)],
   ["provision", (row) => row.provision],
   ["phase", (row) => PHASE_LABELS[row.phase]],
-  ["name", (row) => row.name],
   ["site", (row) => row.site],
   ["rack", (row) => row.rack],
-  ["owner", (row) => row.owner],
   ["class", (row) => row.resourceClass],
   ["allocation", (row) => row.allocation],
-  ["driver", (row) => row.driver],
   ["conductor", (row) => row.conductor],
   ["age", (row) => AGE_LABELS[ageClass(row)]],
-  ["bmc", (row) => row.bmc ?? ""],
   ["health", (row) => row.health],
   ["cause", causeOf],
-  ["serial", (row) => row.machine.serial],
-  ["model", (row) => row.machine.model],
-  ["vendor", (row) => row.machine.vendor],
-  ["cpus", (row) => row.machine.cpus],
-  ["memory_mb", (row) => row.machine.memory],
+  ...HELD,
 ]);
 
 /** Reports whether a key is that of a firmware version which the dashboard keeps of every node. */
@@ -42,10 +36,7 @@ export const isFirmware = (key: string) => /^firmware\.(bios|bmc|nic|nic:.+)$/.t
 const isOrdered = (key: string) => key === "cpus" || key === "memory_mb" || isFirmware(key);
 
 /** The parts of a term: "!", key, operator and value. The key of a network card's firmware has a colon of its own. */
-const TERM = /^(!?)(?:(firmware\.nic:[^<>=!"]+(?=[<>=!])|firmware\.\w*|[a-z_]+)([<>]=?|!=|[:=]))?(.*)$/s;
-
-/** Reports whether a query is a MAC address, which only the server can look up. */
-export const isMAC = (query: string) => /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(query.trim());
+const TERM = /^(!?)(?:(firmware\.nic:[^<>=!"]+(?=[<>=!])|firmware\.\w*|(?:extra|properties)\.[^<>=!:"]+|[a-z_]+)([<>]=?|!=|[:=]))?(.*)$/is;
 
 /** Splits a query at blanks outside double quotes. */
 export const termsOf = (query: string): string[] => query.match(/(?:"(?:\\.|[^"\\])*"?|[^\s"])+/g) ?? [];
@@ -86,12 +77,12 @@ function contains(word: string): Predicate {
 }
 
 /** Compiles a comparison, which no unknown value passes. It returns a hint if the term is wrong. */
-function comparison(key: string, operator: string, operand: string): Predicate | string {
-  if (!isOrdered(key)) return `Only cpus, memory_mb and firmware versions can be compared with ${operator}.`;
-  const holds = (difference: number) => COMPARISONS[operator].includes(Math.sign(difference));
-  const [read, limit] = [KEYS.get(key)!, Number(operand)];
-  if (Number.isNaN(limit)) return `Compare ${key} with a number, not with "${operand}".`;
-  return (row) => read(row) !== "" && holds(Number(read(row)) - limit);
+function comparison(field: Field, operator: string, operand: string): Test | string {
+  const mayBeNumber = isOrdered(field.name) || field.kind === "number" || field.name.includes(".");
+  if (!mayBeNumber) return `Only numbers and firmware versions can be compared with ${operator}.`;
+  const limit = Number(operand);
+  if (Number.isNaN(limit)) return `Compare ${field.name} with a number, not with "${operand}".`;
+  return anyValue(field, (value) => value !== "" && COMPARISONS[operator].includes(Math.sign(Number(value) - limit)));
 }
 
 /** Splits a value at commas outside quotes and brackets, as in a host list. */
@@ -116,15 +107,31 @@ function predicate(key: string | undefined, source: string): Predicate {
   return (row) => fits(read(row).toLowerCase());
 }
 
-/** Compiles a pasted IP address or URL, which must match whole: 10.0.0.1 does not find 10.0.0.17. Other text gives undefined. */
-function byAddress(source: string): Predicate | undefined {
-  const host = hostOf(source);
+/** A term that names no key, with the field of the conductor's list that it needs. */
+interface Pasted {
+  test: Test;
+  needs?: Field;
+}
+
+/** Compiles a pasted MAC address, IP address or URL, which must match whole: 10.0.0.1 does not find 10.0.0.17. */
+function byAddress(source: string, listed: Field[]): Pasted | undefined {
+  const or = (found: Predicate, name: string): Pasted => {
+    const needs = findField(listed, name);
+    const has = needs ? fieldTerm(needs, [{ text: source, isPattern: false }]) : () => false;
+    return { test: (row) => found(row) || has(row), needs };
+  };
+  const host = canonicalHost(source);
+  // Twelve digits may also be a serial number or the beginning of a UUID.
+  if (!isIPv4(host) && !source.includes("::") && /^[\da-f]{12}$/.test(macDigits(source))) return or(contains(source), "mac");
   const isAddress = /^https?:\/\/[^/]/.test(source) || isIPv4(host) || /^([\da-f]{0,4}:){2,7}[\da-f]{1,4}$/.test(host);
-  return isAddress ? (row) => row.bmc === host || row.name === host : undefined;
+  const typed = hostOf(source);
+  return isAddress ? or((row) => row.bmc === host || row.bmc === typed || row.name === host, "ip") : undefined;
 }
 
 function parseTerm(source: string) {
-  const [, not, key, operator, value] = TERM.exec(source)!;
+  const [, not, written, operator, rest] = TERM.exec(source)!;
+  // Only the keys of extra and properties keep their case.
+  const [key, value] = [/^(extra|properties)\./.test(written) ? written : written?.toLowerCase(), rest.toLowerCase()];
   // cpus:>=64 means cpus>=64, whereas age:>15m names an entry of the legend.
   const inner = operator === ":" && isOrdered(key) && /^([<>]=?)(.*)$/s.exec(value);
   // "!=" is not the opposite of "=" for a version that cannot be compared.
@@ -139,16 +146,25 @@ interface Filter {
   hint?: string;
   /** Finds the nodes that are left out only because their versions cannot be compared. It is missing without a firmware term. */
   incomparable?: Predicate;
+  /** The fields that must be fetched for it. Until then, their terms hold for no node, whether they are negated or not. */
+  needs: string[];
 }
 
-/** A compiled term. It gives undefined for a node whose version cannot be compared. */
+/** A compiled term. It gives undefined for a node whose version cannot be compared, or whose field has not been read. */
 type Test = (row: Row) => boolean | undefined;
 
-function compileTerm(key: string | undefined, operator: string, value: string): Test | string {
+function compileTerm(key: string | undefined, field: Field | undefined, operator: string, value: string): Test | string {
   const compares = operator in COMPARISONS;
   if (key && isFirmware(key))
     return firmwareTerm(key.slice("firmware.".length), operator, (compares ? [value] : alternativesOf(value)).map(valueOf));
-  return compares ? comparison(key!, operator, unquote(value)) : predicate(key, value);
+  if (compares) return comparison(field ?? { name: key!, title: "", kind: "text" }, operator, unquote(value));
+  return field ? fieldTerm(field, alternativesOf(value).map(valueOf)) : predicate(key, value);
+}
+
+/** Returns the field of the conductor's list that a key stands for, unless the dashboard has a meaning of its own for it. */
+function listedField(key: string | undefined, listed: Field[]): Field | undefined {
+  const isOwn = !key || isFirmware(key) || (KEYS.has(key) && !HELD.has(key));
+  return isOwn ? undefined : findField(listed, key);
 }
 
 function opposite(test: Test): Test {
@@ -158,22 +174,28 @@ function opposite(test: Test): Test {
   };
 }
 
-const refuse = (hint: string) => ({ matches: () => false, hint });
+/** Lists the keys of terms for people. */
+export const filterKeys = (listed: Field[]) =>
+  [...new Set([...KEYS.keys(), ...listed.map(({ name }) => name), "extra.KEY", "properties.KEY", "firmware.bios"])].sort().join(", ");
+
+const refuse = (hint: string) => ({ matches: () => false, hint, needs: [] });
 
 /** Compiles a query. Values of the same key are alternatives, comparisons and all other terms must hold, and "!" negates one. */
-export function compileFilter(query: string): Filter {
-  if (isMAC(query)) return refuse("Press Enter to open the node with this MAC address.");
+export function compileFilter(query: string, listed: Field[] = []): Filter {
   const clauses = new Map<string, Test[]>();
+  const needs = new Set<string>();
   let comparesFirmware = false;
-  for (const source of termsOf(query.toLowerCase())) {
+  for (const source of termsOf(query)) {
     const { negated, prefix, operator, value } = parseTerm(source);
-    const known = !!prefix && (KEYS.has(prefix) || isFirmware(prefix));
-    const address = known ? undefined : byAddress(source.replace(/^!/, ""));
-    if (prefix && !known && !address)
-      return refuse(`Unknown filter "${prefix}". Use one of ${[...KEYS.keys()].join(", ")}, firmware.bios, firmware.bmc, firmware.nic.`);
+    const field = listedField(prefix, listed);
+    const known = !!field || (!!prefix && (KEYS.has(prefix) || isFirmware(prefix)));
+    const address = known ? undefined : byAddress(source.toLowerCase().replace(/^!/, ""), listed);
+    if (prefix && !known && !address) return refuse(`Unknown filter "${prefix}". Use one of ${filterKeys(listed)}.`);
     if (!value) continue;
-    const key = address ? "bmc" : prefix;
-    const test = address ?? compileTerm(key, operator, value);
+    const key = address ? "address" : (field?.name ?? prefix);
+    const test = address?.test ?? compileTerm(key, field, operator, value);
+    const read = field ?? address?.needs;
+    if (read && !HELD.has(read.name)) needs.add(read.name);
     if (typeof test === "string") return refuse(test);
     comparesFirmware ||= known && isFirmware(prefix);
     const isAlternative = !negated && operator !== "!=" && !(operator in COMPARISONS);
@@ -183,5 +205,5 @@ export function compileFilter(query: string): Filter {
   const all = [...clauses.values()];
   const matches = (row: Row) => all.every((alternatives) => alternatives.some((test) => test(row)));
   const mayMatch = (row: Row) => all.every((alternatives) => alternatives.some((test) => test(row) !== false));
-  return { matches, incomparable: comparesFirmware ? (row) => mayMatch(row) && !matches(row) : undefined };
+  return { matches, needs: [...needs], incomparable: comparesFirmware ? (row) => mayMatch(row) && !matches(row) : undefined };
 }

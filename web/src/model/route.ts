@@ -17,7 +17,7 @@ export function parseRoute(hash: string): Route {
 /** Builds a URL's fragment. Empty arguments are left out. */
 export function href(page: string, params: Record<string, string> = {}, id = ""): string {
   const given = Object.entries(params).filter(([, value]) => value);
-  const query = given.length ? String(new URLSearchParams(given)).replaceAll("%3A", ":") : "";
+  const query = given.length ? String(new URLSearchParams(given)).replaceAll("%3A", ":").replaceAll("%2C", ",") : "";
   return `#${page}${id && `=${encodeURIComponent(id)}`}${query && `?${query}`}`;
 }
 

@@ -31,6 +31,8 @@ export const ROW_FIELDS = [
   "place.unit",
 ];
 
+const NOTHING_FETCHED: Readonly<Record<string, string | string[] | undefined>> = {};
+
 /** One node of the fleet. Rows are updated in place, so the map's layout survives changes of state. */
 export class Row implements Place {
   /** The position in the fleet's order of names. */
@@ -61,6 +63,8 @@ export class Row implements Place {
   bmc: string | undefined = undefined;
   /** The hardware, which is read together with the BMC's host. */
   machine = UNKNOWN_MACHINE;
+  /** Further fields by name, as of the last poll: those that a column or the filter has asked for. */
+  fetched = NOTHING_FETCHED;
   /** The name of the node's allocation, as of the last search. */
   allocation = "";
   /** The worst state of the sensors, and the sensors that are not ok, as of the last poll. */

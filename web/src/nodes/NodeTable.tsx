@@ -6,14 +6,15 @@ import { clamp } from "../model/collections";
 import { number } from "../model/format";
 import { nodeHref } from "../model/route";
 import type { Row } from "../model/row";
-import { COLUMNS, rowsOf, tableLines } from "../model/table";
+import { rowsOf, sortKeyOf, tableLines } from "../model/table";
 import { matching } from "../state/derived";
+import { columns, fetchedFields, listed } from "../state/fields";
 import { go } from "../state/route";
 import { onPhone } from "../state/screen";
 import { allSelected, select, toggle } from "../state/selection";
 import { useSize } from "../ui/hooks";
 import { useKeys } from "../ui/keys";
-import { GroupCells, Heading, NodeCells } from "./cells";
+import { GroupCells, Heading, NodeCells, tableWidth } from "./cells";
 
 /** A table this short is rendered whole, so that the browser's own search finds every line. */
 const SHORT = 250;
@@ -31,7 +32,12 @@ function useLines(sort: string, grouping: string, folded: ReadonlySet<string>, h
   const [, render] = useState({});
   if (!hold) basis.current = current;
   const shown = basis.current;
-  const lines = useMemo(() => tableLines(shown, sort, grouping, folded), [shown, sort, grouping, folded]);
+  // The column that sorts may arrive after the lines.
+  const arrived = fetchedFields.value.includes(sortKeyOf(sort));
+  const lines = useMemo(
+    () => tableLines(shown, sort, grouping, folded, listed.value),
+    [shown, sort, grouping, folded, listed.value, arrived],
+  );
   const waiting = useMemo(() => {
     if (shown.length === current.length && shown.every((row, n) => row === current[n])) return 0;
     return 2 * new Set([...shown, ...current]).size - shown.length - current.length;
@@ -112,7 +118,7 @@ export function NodeTable({ view, sort, grouping }: { view: string; sort: string
         tabIndex={-1}
         onScroll={(event) => setTop(Math.floor(event.currentTarget.scrollTop / lineHeight))}
       >
-        <table aria-label="Nodes" aria-rowcount={lines.length + 1}>
+        <table aria-label="Nodes" aria-rowcount={lines.length + 1} style={{ "--width": `${tableWidth()}px` }}>
           <Heading sort={sort} />
           {/* Moving the lines by a transform saves their layout. */}
           <tbody style={{ translate: `0 ${first * lineHeight}px` }}>
@@ -132,9 +138,9 @@ export function NodeTable({ view, sort, grouping }: { view: string; sort: string
                     />
                   </td>
                   {"uuid" in line ? (
-                    <NodeCells row={line} />
+                    <NodeCells row={line} shown={columns.value} />
                   ) : (
-                    <GroupCells group={line} folded={folded.has(line.name)} onFold={() => fold(line.name)} />
+                    <GroupCells group={line} span={columns.value.length} folded={folded.has(line.name)} onFold={() => fold(line.name)} />
                   )}
                 </tr>
               );
@@ -143,7 +149,7 @@ export function NodeTable({ view, sort, grouping }: { view: string; sort: string
           {unrendered > 0 && (
             <tfoot aria-hidden="true">
               <tr>
-                <td colSpan={COLUMNS.length + 1} style={{ height: `${unrendered * lineHeight}px` }} />
+                <td colSpan={columns.value.length + 1} style={{ height: `${unrendered * lineHeight}px` }} />
               </tr>
             </tfoot>
           )}

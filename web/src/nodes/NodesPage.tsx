@@ -7,10 +7,13 @@ import { SelectionBar } from "../fleet/SelectionBar";
 import { JobProgress } from "../jobs/JobProgress";
 import { FAILURES_FIRST, GROUPINGS } from "../model/table";
 import { colouringBy } from "../state/derived";
+import { fetchError, wantedFields } from "../state/fields";
 import { isRunning, jobs } from "../state/jobs";
 import { route, setParams } from "../state/route";
 import { onPhone } from "../state/screen";
 import { may } from "../state/session";
+import { openDialog } from "../ui/Dialog";
+import { ColumnChooser } from "./ColumnChooser";
 import { NodeTable } from "./NodeTable";
 
 const states = colouringBy(() => "power");
@@ -33,12 +36,18 @@ export function NodesPage() {
             ))}
           </select>
         </label>
+        <button onClick={() => openDialog("Columns", <ColumnChooser />)}>Columns</button>
         {may("node:create") && (
           <a class="button" href="#enroll">
             Enroll
           </a>
         )}
       </div>
+      {wantedFields.value && fetchError.value && (
+        <p class="toolbar bad" role="status">
+          Some columns are missing or out of date. {fetchError.value}
+        </p>
+      )}
       <div class="stage">
         <NodeTable key={view} view={view} sort={sort} grouping={group} />
         <NoNodes />

@@ -1,15 +1,35 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import type { JSX } from "preact";
 import { colour } from "../model/colouring";
 import { count, duration, number } from "../model/format";
 import { nodeHref } from "../model/route";
 import type { Row } from "../model/row";
-import { COLUMNS, type Group, noteOf } from "../model/table";
+import { type Column, type Group, noteOf } from "../model/table";
 import { matching } from "../state/derived";
+import { columns } from "../state/fields";
 import { hrefWith } from "../state/route";
 import { allSelected, toggle } from "../state/selection";
 import { Mark, PowerState } from "../ui/Mark";
+
+/** Widths in pixels, by a column's key or its field's kind. The note takes what is left. */
+const WIDTHS: Record<string, number> = {
+  name: 200,
+  power: 110,
+  provision: 140,
+  note: 240,
+  text: 150,
+  number: 130,
+  mac: 170,
+  ip: 160,
+  host: 130,
+};
+
+const widthOf = ({ key, field }: Column) => WIDTHS[field?.kind ?? key] ?? 100;
+
+/** Returns the width below which the table scrolls sideways. */
+export const tableWidth = () => columns.value.reduce((sum, column) => sum + widthOf(column), 32);
 
 /** The column titles, which are links that sort. */
 export function Heading({ sort }: { sort: string }) {
@@ -25,8 +45,13 @@ export function Heading({ sort }: { sort: string }) {
             onClick={() => toggle(matching.value)}
           />
         </td>
-        {COLUMNS.map(({ key, title }) => (
-          <th key={key} class={`by-${key}`} aria-sort={order === key ? "ascending" : order === `-${key}` ? "descending" : undefined}>
+        {columns.value.map(({ key, title }, n, all) => (
+          <th
+            key={key}
+            style={{ width: key === "note" ? "auto" : `${widthOf(all[n])}px` }}
+            title={title}
+            aria-sort={order === key ? "ascending" : order === `-${key}` ? "descending" : undefined}
+          >
             <a href={hrefWith({ sort: order === key ? `-${key}` : key })}>{title}</a>
           </th>
         ))}
@@ -35,40 +60,58 @@ export function Heading({ sort }: { sort: string }) {
   );
 }
 
-/** A node's cells, in the order of COLUMNS. */
-export function NodeCells({ row }: { row: Row }) {
-  const note = noteOf(row);
-  return (
-    <>
-      <td>
-        <a class="mono" href={nodeHref(row.uuid)} title={row.name}>
-          {row.name}
-        </a>
-      </td>
-      <td>
-        <PowerState row={row} />
-      </td>
-      <td>
-        <Mark status={row.phase} />
-        {row.provision}
-      </td>
-      <td class="muted">{row.resourceClass}</td>
-      <td class="muted">{row.owner}</td>
-      <td class="muted">{row.conductor}</td>
-      <td class={row.overdue ? "bad" : "muted"}>{row.age !== null && `${duration(row.age)} ago`}</td>
+/** The cells that show more than their column's value. */
+const CELLS: Record<string, (row: Row) => JSX.Element> = {
+  name: (row) => (
+    <td>
+      <a class="mono" href={nodeHref(row.uuid)} title={row.name}>
+        {row.name}
+      </a>
+    </td>
+  ),
+  power: (row) => (
+    <td>
+      <PowerState row={row} />
+    </td>
+  ),
+  provision: (row) => (
+    <td>
+      <Mark status={row.phase} />
+      {row.provision}
+    </td>
+  ),
+  age: (row) => <td class={row.overdue ? "bad" : "muted"}>{row.age !== null && `${duration(row.age)} ago`}</td>,
+  note: (row) => {
+    const note = noteOf(row);
+    return (
       <td class={row.status === "fault" ? "remark failed" : "remark"} title={note}>
         {note && <Mark status={row.status === "held" ? "held" : "fault"} />}
         {note}
       </td>
-    </>
+    );
+  },
+};
+
+function textCell({ value, field }: Column, row: Row) {
+  const shown = String(value!(row));
+  const isCode = field && field.kind !== "text";
+  return (
+    <td class={isCode ? "muted mono" : "muted"} title={shown}>
+      {shown}
+    </td>
   );
 }
 
+/** A node's cells, in the order of the columns. */
+export function NodeCells({ row, shown }: { row: Row; shown: Column[] }) {
+  return <>{shown.map((column) => CELLS[column.key]?.(row) ?? textCell(column, row))}</>;
+}
+
 /** A group's heading with its counts. */
-export function GroupCells({ group, folded, onFold }: { group: Group; folded: boolean; onFold: () => void }) {
+export function GroupCells({ group, span, folded, onFold }: { group: Group; span: number; folded: boolean; onFold: () => void }) {
   const { categories, counts } = colour(group.rows, "power");
   return (
-    <td class="group" colSpan={COLUMNS.length}>
+    <td class="group" colSpan={span}>
       <button aria-expanded={!folded} onClick={onFold}>
         {group.name || "none"}
       </button>

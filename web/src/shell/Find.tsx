@@ -1,24 +1,26 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { effect } from "@preact/signals";
 import { useRef } from "preact/hooks";
-import { get } from "../api/http";
-import { isMAC } from "../model/filter";
 import { href, nodeHref } from "../model/route";
 import { matching } from "../state/derived";
-import { report } from "../state/notice";
-import { go, query, route, setParams } from "../state/route";
+import { filterWaits } from "../state/fields";
+import { go, lastColumns, query, route, setParams } from "../state/route";
 import { useKeys } from "../ui/keys";
 
-async function openByMAC(address: string) {
-  const { ports } = await get<{ ports: { node_uuid: string }[] }>(`ports?address=${address}&fields=node_uuid`);
-  if (!ports.length) throw new Error(`No port has the address ${address}.`);
-  go(nodeHref(ports[0].node_uuid));
+/** Opens the only match. A pasted address is followed by Enter before its column has arrived, so this waits for it. */
+async function openMatch() {
+  const asked = route.value;
+  let stop = () => {};
+  await new Promise<void>((resolve) => (stop = effect(() => void (filterWaits.value || resolve()))));
+  stop();
+  if (route.value === asked && matching.value.length === 1) go(nodeHref(matching.value[0].uuid));
 }
 
 function filterBy(q: string) {
   if (route.value.page === "map" || route.value.page === "nodes") setParams({ q });
-  else go(href("nodes", { q }));
+  else go(href("nodes", { q, columns: lastColumns }));
 }
 
 /** The box that filters the map and the table. Enter opens a single match. */
@@ -36,8 +38,7 @@ export function Find() {
     input.current!.blur();
     if (!query.value) return;
     if (key === "Escape") filterBy("");
-    else if (isMAC(query.value)) report(openByMAC(query.value.trim()));
-    else if (matching.value.length === 1) go(nodeHref(matching.value[0].uuid));
+    else openMatch();
   }
 
   return (
@@ -47,7 +48,7 @@ export function Find() {
         ref={input}
         type="search"
         aria-label="Find nodes"
-        placeholder="Find: name, rack, serial, MAC, BMC address, state:failed …"
+        placeholder="Find: name, rack, serial, MAC, IP, BMC, state:failed …"
         autocomplete="off"
         spellcheck={false}
         maxLength={1000}

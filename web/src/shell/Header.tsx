@@ -6,7 +6,7 @@ import { href } from "../model/route";
 import { report } from "../state/notice";
 import { cluster } from "../state/polled";
 import { theme } from "../state/preferences";
-import { go, query, route } from "../state/route";
+import { go, lastColumns, query, route } from "../state/route";
 import { me, signOut } from "../state/session";
 import { connection } from "../state/watch";
 import { useKeys } from "../ui/keys";
@@ -52,7 +52,10 @@ function UserMenu() {
 
 /** The bar at the top of every page. */
 export function Header() {
-  const sections = SECTIONS.map((section) => ({ ...section, link: href(section.pages[0], section.filtered ? { q: query.value } : {}) }));
+  const sections = SECTIONS.map((section) => {
+    const [page] = section.pages;
+    return { ...section, link: href(page, { q: section.filtered ? query.value : "", columns: page === "nodes" ? lastColumns : "" }) };
+  });
   useKeys({ "?": showHelp, ...Object.fromEntries(sections.map(({ keys, link }) => [keys, () => go(link)])) });
   return (
     <header>

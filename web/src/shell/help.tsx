@@ -1,6 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { filterKeys } from "../model/filter";
+import { listed } from "../state/fields";
 import { shortcuts } from "../state/preferences";
 import { closeDialog, openDialog } from "../ui/Dialog";
 
@@ -37,9 +39,8 @@ export function showHelp() {
         ))}
       </dl>
       <p class="muted">
-        Find takes words and terms such as <code>rack:r07 !power:on provision:"clean failed"</code>. Other keys are state, phase, name,
-        site, owner, class, allocation, driver, conductor, bmc, health, age, serial, model and vendor. Numbers and versions can be compared:{" "}
-        <code>{"cpus>=64 memory_mb>200000 firmware.bios<2.10"}</code>.
+        Find takes words, MAC and IP addresses, and terms such as <code>rack:r07 !power:on provision:"clean failed"</code>. The keys are{" "}
+        {filterKeys(listed.value)}. Numbers and versions can be compared: <code>{"cpus>=64 memory_mb>200000 firmware.bios<2.10"}</code>.
       </p>
       <label class="inline">
         <input

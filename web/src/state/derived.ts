@@ -5,9 +5,9 @@
 
 import { computed, type ReadonlySignal } from "@preact/signals";
 import { type Colouring, colouringOf, schemeOf } from "../model/colouring";
-import { compileFilter } from "../model/filter";
 import type { Row } from "../model/row";
 import { Tally } from "../model/tally";
+import { filter } from "./fields";
 import { assignments, lastUpdate, roster, rows } from "./fleet";
 import { query } from "./route";
 
@@ -46,9 +46,6 @@ export function colouringBy(readMode: () => string): ReadonlySignal<Colouring> {
     return colouringOf(categories, track(classify).tally);
   });
 }
-
-/** The compiled filter. */
-export const filter = computed(() => compileFilter(query.value));
 
 const filtered = subset(() => filter.value.matches);
 const undecided = subset(() => filter.value.incomparable ?? (() => false));

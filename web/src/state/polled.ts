@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// What the watch does not carry: the cluster, allocations, and the columns that change without a commit.
+// What the watch does not carry: the cluster, allocations, the columns that change without a commit, and those that the user has added.
 
 import { computed, effect, signal, untracked } from "@preact/signals";
 import { challenge, get, list, serverNow } from "../api/http";
@@ -10,6 +10,7 @@ import { BMC_FIELDS, bmcOf } from "../model/bmc";
 import type { Fleet } from "../model/columns";
 import { text } from "../model/format";
 import { HARDWARE_FIELDS, machineOf } from "../model/hardware";
+import { readWantedFields, wantedFields } from "./fields";
 import { loaded, mergeAllocations, mergeColumns, rows } from "./fleet";
 import { Poller } from "./poller";
 import { query, route } from "./route";
@@ -55,6 +56,8 @@ async function readLiveColumns() {
 const pause = () => Math.max(5000, rows.value.length);
 const columnsPoller = new Poller(readLiveColumns, pause);
 
+const fieldsPoller = new Poller(readWantedFields, pause);
+
 // Only the search needs all allocations, and a project cannot watch them.
 const searching = computed(() => query.value !== "");
 const allocationsPoller = new Poller(async () => {
@@ -64,11 +67,12 @@ const allocationsPoller = new Poller(async () => {
 
 /** Polls from the moment the fleet is loaded until the session ends. */
 export function startPolling() {
-  const pollers = [clusterPoller, columnsPoller, allocationsPoller];
+  const pollers = [clusterPoller, columnsPoller, fieldsPoller, allocationsPoller];
   effect(() => {
     if (challenge.value) pollers.forEach((poller) => poller.stop());
     else if (loaded.value && placement.value) untracked(() => pollers.forEach((poller) => poller.refresh()));
   });
+  wantedFields.subscribe(() => loaded.peek() && fieldsPoller.refresh());
   searching.subscribe((begun) => begun && allocationsPoller.refresh());
   onClusterPage.subscribe((open) => open && clusterPoller.refresh());
 }

@@ -10,7 +10,12 @@ addEventListener("hashchange", () => (route.value = parseRoute(location.hash)));
 
 /** The address of the last page that was not a node's, to which Esc returns. */
 export let lastOverview = "#nodes";
+
+/** The columns that the table had last, so that a link to it keeps them. */
+export let lastColumns = "";
+
 route.subscribe(({ page, params, id }) => {
+  if (page === "nodes") lastColumns = params.columns ?? "";
   if (page !== "node") lastOverview = href(page, params, id);
 });
 

@@ -8,6 +8,7 @@ import { BMC_FIELDS } from "../model/bmc";
 import type { Fleet } from "../model/columns";
 import { HARDWARE_FIELDS } from "../model/hardware";
 import { ROW_FIELDS } from "../model/row";
+import { readFieldList } from "./fields";
 import { applyNodeChanges, replaceFleet } from "./fleet";
 import { applyJobChanges, readJobs } from "./jobs";
 import { may, me } from "./session";
@@ -79,7 +80,8 @@ async function readSession() {
 
 /** Reads the session, the fleet and the jobs, and returns the revision from which to watch. */
 async function readSnapshot(): Promise<number> {
-  const [fleet] = await Promise.all([get<Fleet>(`x/fleet?fields=${ROW_FIELDS}`), readSession()]);
+  // During an upgrade, a conductor without the list may answer. The page then has fewer columns until it reads the fleet again.
+  const [fleet] = await Promise.all([get<Fleet>(`x/fleet?fields=${ROW_FIELDS}`), readSession(), readFieldList().catch(() => {})]);
   placement.value = "";
   replaceFleet(fleet);
   await readJobs();

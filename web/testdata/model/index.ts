@@ -4,6 +4,7 @@
 // The unit tests of web/src/model. TestDashboardModel bundles this file and runs it in a browser.
 
 import "./actions";
+import "./fields";
 import "./filter";
 import "./fleet";
 import "./hardware";
