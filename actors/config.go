@@ -34,6 +34,8 @@ type Config struct {
 	PartsDiffer func(*node.Node) error
 	// NoInstallers names a conductor that may take a node over and cannot continue an installation; nil or "" = there is none.
 	NoInstallers func(*node.Node) string
+	// ProblemsSeen returns when the problems of this conductor's nodes were last seen, as in node.Confirmed; nil = nobody watches them.
+	ProblemsSeen func(uuids []string) map[string]map[string]time.Time
 	// Glance says that this conductor serves images from Glance.
 	Glance bool
 	// Lines holds the serial lines; nil = consoles carry no bytes.

@@ -295,6 +295,9 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 		}
 	}
 	if q, ok := m.(node.GetConfirmed); ok {
+		if q.Seen && f.cfg.ProblemsSeen != nil {
+			return node.Confirmed{Seen: f.cfg.ProblemsSeen(append([]string{uuid}, q.Nodes...))}, nil
+		}
 		return f.sweep.Confirmed(uuid, q), nil
 	}
 	if n, ok := f.cfg.Store.Node(uuid); ok && readsSensors(m) {

@@ -87,7 +87,7 @@ func newManaged(t *testing.T) (*world, *managed) {
 	m.machine = w.m
 	w.start(self(), func(c *Config) {
 		d := w.m.driver()
-		d.Manager, d.Restarter, d.Sensors, d.Events = m, m, m, m
+		d.Light, d.Raw, d.Restarter, d.Sensors, d.Events = m, m, m, m, m
 		c.Drivers["ipmitool"] = d
 	})
 	t.Cleanup(func() { w.end(); _ = w.store.Close() })

@@ -122,7 +122,7 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (any,
 		}
 		all, err := d.Sensors.Sensors(ctx, n)
 		if err == nil {
-			f.sweep.NoteSensors(n.UUID, all.All)
+			f.sweep.NoteSensors(n.UUID, all)
 		}
 		return all, err
 	}

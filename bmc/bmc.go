@@ -12,6 +12,7 @@ import (
 
 	"ferrite/internal/diskimage"
 	"ferrite/inventory"
+	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
@@ -103,6 +104,11 @@ type Sink interface {
 // HealthPolled just before PowerPolled.
 type HealthSink interface {
 	HealthPolled(health string)
+}
+
+// SignsSink is a Sink that takes what the same answer says about trouble. A driver calls SignsPolled just before PowerPolled.
+type SignsSink interface {
+	SignsPolled(signs health.Signs)
 }
 
 // Poller is the sweep's way to read power: no goroutine and no allocation per poll.
@@ -225,7 +231,9 @@ type Driver struct {
 	Poller    Poller
 	Sensors   Sensors
 	Events    EventLog
-	Manager   Manager
+	Examiner  Examiner // of the power interface
+	Light     Light
+	Raw       Raw
 	Restarter Restarter
 	Passthru  Passthru
 

@@ -7,6 +7,7 @@ import (
 	"context"
 	"time"
 
+	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
@@ -25,10 +26,20 @@ type Sensors interface {
 	Sensors(ctx context.Context, n *node.Node) (node.Sensors, error)
 }
 
-// EventLog reads a machine's own log of events (IPMI's System Event Log).
+// EventLog reads and erases a machine's own log of events, such as IPMI's System Event Log.
 type EventLog interface {
 	// Events returns the newest events, oldest first; no more than limit when that is above 0.
 	Events(ctx context.Context, n *node.Node, limit int) (node.Events, error)
+	// ClearEvents empties the log and returns when it is empty. It is of class Once.
+	ClearEvents(ctx context.Context, n *node.Node, p Permit) error
+}
+
+// Examiner finds what is wrong with a machine. It changes nothing, and yields to the power sync (M1).
+type Examiner interface {
+	// Examine reads the state of the machine's parts, which takes many requests.
+	Examine(ctx context.Context, n *node.Node) (health.Findings, error)
+	// News reads what the event log has gained since a position. An unchanged log takes one or two requests.
+	News(ctx context.Context, n *node.Node, from health.Position) (health.News, error)
 }
 
 // Restarter restarts the BMC itself.
@@ -37,12 +48,14 @@ type Restarter interface {
 	ResetBMC(ctx context.Context, n *node.Node, cold bool, p Permit) error
 }
 
-// Manager sends IPMI's other commands to the BMC itself.
-type Manager interface {
-	// Identify turns the identify light on for span (255 s at most), off (0), or on indefinitely (below 0).
+// Light switches a machine's identify light.
+type Light interface {
+	// Identify turns it on for span (255 s at most), off (0), or on indefinitely (below 0).
 	Identify(ctx context.Context, n *node.Node, span time.Duration, p Permit) error
-	// ClearEvents empties the machine's event log and returns when it is empty. It is of class Once.
-	ClearEvents(ctx context.Context, n *node.Node, p Permit) error
-	// SendRaw sends a raw request: network function, command, data. It is of class Once.
+}
+
+// Raw sends any IPMI request.
+type Raw interface {
+	// SendRaw sends network function, command and data. It is of class Once.
 	SendRaw(ctx context.Context, n *node.Node, request []byte, p Permit) ([]byte, error)
 }

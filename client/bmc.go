@@ -53,6 +53,10 @@ type Event struct {
 	Text     *string    `json:"event"`
 	Asserted bool       `json:"asserted"`
 	Data     string     `json:"data"` // hexadecimal
+
+	// Only Redfish has these.
+	EntryID  string `json:"entry_id,omitempty"` // ID is 0 unless this is a small number
+	Severity string `json:"severity,omitempty"` // ok, warning or critical
 }
 
 // BootDevice is what a machine boots from next.

@@ -23,6 +23,7 @@ import (
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/drivers"
 	"ferrite/conductor/founding"
+	"ferrite/conductor/internal/problems"
 	"ferrite/conductor/internal/teardown"
 	"ferrite/console"
 	imagecache "ferrite/deploy/image"
@@ -42,37 +43,39 @@ import (
 
 // Conductor is one running process's worth of Ferrite.
 type Conductor struct {
-	cfg         Config
-	incarnation uint64 // random per process start (S1)
-	log         *slog.Logger
-	claim       *datadir.Claim
-	store       persistence.Store
-	identity    string // id of this cluster's log, mixed into message ids (N2)
-	descriptors drivers.List
-	catalog     node.Catalog
-	hintPorts   map[string]string      // bound addresses by setting
-	relay       *routing.Relay         // of traps for the nodes of others; nil = there are no other conductors
-	drivers     map[string]*bmc.Driver // by interface name
-	fleet       *actors.Fleet
-	consoles    *console.Service
-	ramdiskLogs *ramdisklogs.Keeper
-	peers       routing.Peers
-	sharedBMCs  *routing.SharedBMCs
-	nats        *embedded.Server
-	publisher   *notify.Publisher
-	telling     liveEncoder
-	glance      *glance.Client                    // nil = no image comes from there
-	nova        *nova.Caller                      // nil = no callbacks to Nova
-	sensors     atomic.Pointer[sensors.Collector] // nil = they are not collected, or not yet
-	keys        *clusterkey.Keeper
-	apiURL      string
-	bootURL     string // "" = nothing is served to machines that boot
-	front       front
-	listener    net.Listener // of the API
-	answers     bool         // the API is served
-	placement   *routing.Placement
-	hop         *routing.Hop
-	teardowns   *teardown.Limiter
+	cfg          Config
+	incarnation  uint64 // random per process start (S1)
+	log          *slog.Logger
+	claim        *datadir.Claim
+	store        persistence.Store
+	identity     string // id of this cluster's log, mixed into message ids (N2)
+	descriptors  drivers.List
+	catalog      node.Catalog
+	hintPorts    map[string]string      // bound addresses by setting
+	relay        *routing.Relay         // of traps for the nodes of others; nil = there are no other conductors
+	drivers      map[string]*bmc.Driver // by interface name
+	fleet        *actors.Fleet
+	consoles     *console.Service
+	ramdiskLogs  *ramdisklogs.Keeper
+	peers        routing.Peers
+	sharedBMCs   *routing.SharedBMCs
+	nats         *embedded.Server
+	publisher    *notify.Publisher
+	telling      liveEncoder
+	glance       *glance.Client                    // nil = no image comes from there
+	nova         *nova.Caller                      // nil = no callbacks to Nova
+	sensors      atomic.Pointer[sensors.Collector] // nil = they are not collected, or not yet
+	board        *problems.Board
+	healthChecks problems.Watcher
+	keys         *clusterkey.Keeper
+	apiURL       string
+	bootURL      string // "" = nothing is served to machines that boot
+	front        front
+	listener     net.Listener // of the API
+	answers      bool         // the API is served
+	placement    *routing.Placement
+	hop          *routing.Hop
+	teardowns    *teardown.Limiter
 
 	// The API's dependencies, filled in during startup; see waiting.go.
 	stage      atomic.Int32

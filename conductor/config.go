@@ -52,7 +52,8 @@ type Config struct {
 	MaxDowntime      time.Duration `setting:"max_downtime"`
 	MaxTeardowns     int           `setting:"max_teardowns_per_hour"`
 	BaselineInterval time.Duration `setting:"baseline_read_interval"`
-	JobsPerProject   int           `setting:"bulk_jobs_per_project"`
+	Health           HealthSettings
+	JobsPerProject   int `setting:"bulk_jobs_per_project"`
 
 	Cluster *Cluster // nil = a lone conductor
 	// Waiting is called every few seconds with what is missing while startup waits for other conductors; it may be nil.

@@ -141,6 +141,7 @@ func (c *Conductor) ownMetrics(s scrape) {
 		s.add("conductor_notify_publisher", "1 on the conductor that publishes notifications: the one that leads the log.", oneIf(f.bus.Runs), nil)
 	}
 	c.ageMetrics(s)
+	c.healthMetrics(s)
 	s.add("conductor_power_sync_forces", "1 while force_power_state_during_sync is in effect, else 0.", oneIf(c.fleet.Settings().Policy.ForcePower), nil)
 	c.requestMetrics(s)
 	took := f.cluster.follower.Takeovers

@@ -31,6 +31,7 @@ import (
 	"ferrite/notify"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
+	"ferrite/selector"
 	"ferrite/web"
 )
 
@@ -41,6 +42,7 @@ func (c *Conductor) makeAPI() error {
 	c.jobs = bulk.NewJobs(&c.shelf, node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation})
 	c.jobs.PerProject = c.cfg.JobsPerProject
 	c.baselines.Watcher = drift.New(&c.shelf)
+	c.board = c.newBoard()
 	c.teardowns = teardown.NewLimiter(&c.shelf, c.cfg.MaxTeardowns, c.log)
 	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
@@ -53,7 +55,8 @@ func (c *Conductor) makeAPI() error {
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
 		Changes: &c.shelf, Placement: func() uint64 { return c.placement.View().Digest() },
 		RamdiskLogs: c.ramdiskLogs, Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
-		NamedImages: &c.shelf, CacheState: c.cacheState, Baselines: c.baselines.Watcher,
+		NamedImages: &c.shelf, CacheState: c.cacheState, Baselines: c.baselines.Watcher, Problems: c.board,
+		Lookups:   selector.Lookups{"machine_health": func(n *node.Node) []string { return []string{c.board.HealthOf(n)} }},
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Compactor: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 		Doubts: doubts{&c.shelf}, Teardowns: teardownLimit{c}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",
@@ -120,7 +123,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	}
 	c.hardware.Fleet, c.hardware.drivers = c.fleet, c.drivers
 	c.resources.Encoder = c.encoder()
-	c.spawn("allocations", c.leading((&actors.Allocator{Store: c.store, Resources: &c.resources, Do: c.hop.Do, Logger: c.log}).Run))
+	c.spawn("allocations", c.leading((&actors.Allocator{Store: c.store, Resources: &c.resources, Do: c.hop.Do, KeptOut: c.keptOut, Logger: c.log}).Run))
 	c.stage.Store(serving)
 	c.spawn("bulk jobs", (&bulk.Runner{
 		Jobs: c.jobs, Sender: c.front.Load(), Alive: c.placement.Members, Retention: c.cfg.JobRetention, Logger: c.log, Trust: keeper.Trust, Protect: c.protect,

@@ -45,7 +45,7 @@ func (c *Conductor) start(ctx context.Context) error {
 		return err
 	}
 	act := func(context.Context) error { return c.act(keeper) }
-	for _, next := range []func(context.Context) error{c.messaging, c.callback, act, c.collect, c.watchBaselines} {
+	for _, next := range []func(context.Context) error{c.messaging, c.callback, act, c.collect, c.watchBaselines, c.watchHealth} {
 		if err := next(ctx); err != nil {
 			return err
 		}
@@ -258,8 +258,8 @@ func (c *Conductor) act(keeper *doubt.Keeper) (err error) {
 		Machines: c.sharedBMCs, Store: c.store, Drivers: c.drivers, Self: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation},
 		Logger: c.log, Encoder: c.encoder(), Lines: c.consoles, Logs: c.ramdiskLogs,
 		Inspector: c.cfg.Inspect, Webhook: webhook.Call, PartsDiffer: c.placement.PartsDiffer, Glance: c.cfg.servesGlance(),
-		NoInstallers: c.noInstallers,
-		Wanted:       c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.takesHints(),
+		NoInstallers: c.noInstallers, ProblemsSeen: c.healthChecks.Seen,
+		Wanted: c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.takesHints(),
 		Do: func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
 			<-routed
 			return c.hop.Do(ctx, uuid, meta, m)

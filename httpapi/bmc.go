@@ -21,7 +21,8 @@ func bmcRoutes() []route {
 		"value!", "number or null", "unit!", "string or null", "readable!", "bool", "status!", "string or null",
 		"states!", "array of string", "thresholds!", openapi.Map(wire.SchemaOf("number")), "reason!", "string or null"))
 	event := openapi.Titled("LogEvent", openapi.Object("id!", "int", "time!", "datetime or null", "record_type!", "int", "sensor_id!", "string or null",
-		"sensor_type!", "string or null", "event!", "string or null", "asserted!", "bool", "data!", "string"))
+		"sensor_type!", "string or null", "event!", "string or null", "asserted!", "bool", "data!", "string",
+		"entry_id", "string", "severity", "string"))
 	return []route{{
 		method: get, path: "/x/nodes/{node}/sensors", rule: policy.Must("node:sensors:get"), handle: strict(withNode(showSensors)),
 		doc: openapi.OK("Read a machine's sensors", openapi.Object("sensors!", openapi.Array(sensor), "missing!", "array of string")),
@@ -112,6 +113,10 @@ func appendEvent(b []byte, e node.Event) []byte {
 	b = wire.AppendValue(append(b, `,"sensor_type":`...), orNull(e.Type))
 	b = wire.AppendValue(append(b, `,"event":`...), orNull(e.Text))
 	b = wire.AppendValue(append(b, `,"asserted":`...), !e.Deassert)
+	if e.Name != "" {
+		b = wire.AppendString(append(b, `,"entry_id":`...), e.Name)
+		b = wire.AppendString(append(b, `,"severity":`...), e.Severity)
+	}
 	return append(wire.AppendString(append(b, `,"data":`...), hex.EncodeToString(e.Data)), '}')
 }
 

@@ -152,6 +152,7 @@ type Config struct {
 	Preflight *preflight.Checker // asks other servers about the files of a request; nil = none is asked
 
 	Baselines   Baselines                         // below /v1/x/baselines; nil = 404
+	Problems    Problems                          // below /v1/x/problems; nil = 404
 	NamedImages namedimages.Store                 // below /v1/x/images; nil = 404
 	CacheState  func(url, checksum string) string // of an image on this conductor; needed with NamedImages
 

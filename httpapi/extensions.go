@@ -93,24 +93,26 @@ func (r *request) askConfirmed(nodes []*node.Node, fields []*wire.Field[node.Nod
 	}
 	if len(others) > 0 {
 		r.leave()
-		r.askOthers(known, others, health)
+		meta := node.Meta{RequestID: r.global, Minor: r.minor(), Rank: r.rank()}
+		askOwners(r.s.cfg.Commands, meta, others, node.GetConfirmed{Health: health}, known.told)
 	}
 	r.view.Confirmed = func(uuid string) time.Time { return known.at[uuid] }
 	r.view.Health = func(uuid string) *node.Health { return known.health[uuid] }
 }
 
-// askOthers queries each owner about its nodes and waits for all replies.
-func (r *request) askOthers(known *hearsay, others map[string][]string, health bool) {
+// askOwners sends a question to each owner about its nodes, and waits for the replies. told may be called from several goroutines.
+func askOwners(commands Commands, meta node.Meta, byOwner map[string][]string, q node.GetConfirmed, told func(asked []string, reply node.Confirmed)) {
 	ctx, cancel := context.WithTimeout(context.Background(), confirmedWait)
 	defer cancel()
-	meta := node.Meta{RequestID: r.global, Minor: r.minor(), Rank: r.rank()}
 	var wg sync.WaitGroup
-	for _, uuids := range others {
+	for _, uuids := range byOwner {
 		for part := range slices.Chunk(uuids, confirmedAtOnce) {
+			q := q
+			q.Nodes = part[1:]
 			wg.Go(func() {
-				reply, err := r.s.cfg.Commands.Do(ctx, part[0], meta, node.GetConfirmed{Nodes: part[1:], Health: health})
-				if told, ok := reply.(node.Confirmed); ok && err == nil {
-					known.told(part, told)
+				reply, err := commands.Do(ctx, part[0], meta, q)
+				if confirmed, ok := reply.(node.Confirmed); ok && err == nil {
+					told(part, confirmed)
 				}
 			})
 		}

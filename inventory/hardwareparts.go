@@ -34,6 +34,9 @@ var partKeys = map[Part][]string{
 	PartAccelerators: {"pci_devices", GPUsKey},
 }
 
+// ByBMC reports whether a BMC has made the inventory, and no agent.
+func (h *Hardware) ByBMC() bool { return h.Inventory["storage_controllers"] != nil }
+
 // Lists reports whether the inspection has listed all of a part, so that an empty list means none.
 func (h *Hardware) Lists(part Part) bool {
 	if unknown, _ := h.PluginData[UnknownKey].([]any); slices.Contains(unknown, any(string(part))) {
@@ -46,7 +49,7 @@ func (h *Hardware) Lists(part Part) bool {
 		interfaces, _ := h.Inventory["interfaces"].([]any)
 		return len(interfaces) > 0
 	default:
-		if byBMC := h.Inventory["storage_controllers"] != nil; byBMC { // earlier releases looked only at its PCI devices
+		if h.ByBMC() { // earlier releases looked only at its PCI devices
 			return h.PluginData[GPUsKey] != nil
 		}
 		return h.Inventory["pci_devices"] != nil || h.PluginData["pci_devices"] != nil

@@ -130,3 +130,16 @@ func HealthOf(all []Sensor, at time.Time) *Health {
 		return h
 	}
 }
+
+// Health summarizes the readings and the BMC's own verdict, which may concern a part without a sensor; nil = there is neither.
+func (s Sensors) Health(at time.Time) *Health {
+	h := HealthOf(s.All, at)
+	if s.Overall == "" || h != nil && severity(h.State) >= severity(s.Overall) {
+		return h
+	}
+	worse := &Health{State: s.Overall, At: at, Sensors: []string{"System"}}
+	if h != nil {
+		worse.Sensors = append(worse.Sensors, h.Sensors[:min(len(h.Sensors), mostNamed-1)]...)
+	}
+	return worse
+}

@@ -43,6 +43,10 @@ type (
 		Deassert  bool      // the condition has ended
 		Generator uint16    // source of the event: 20h is the BMC
 		Data      []byte    // event data, or the rest of an OEM record after its type
+
+		// Only Redfish has these.
+		Name     string `json:",omitempty"` // the entry's id, which need not be a number; ID has it too if it fits
+		Severity string `json:",omitempty"` // one of HealthStates
 	}
 
 	// Sensors is the reply to GetSensors, in the BMC's order.
@@ -51,6 +55,8 @@ type (
 		Missing []string `json:",omitempty"` // records that could not be read, and why: "sensor record 0012h: ..."
 
 		Extra map[string]string `json:",omitempty"` // facts about the machine that go with its sensor data
+
+		Overall string `json:",omitempty"` // HealthWarning or HealthCritical if the BMC says so of the whole machine
 	}
 	// Events is the reply to GetEvents, oldest first.
 	Events struct {
@@ -68,6 +74,7 @@ type (
 	GetConfirmed struct {
 		Hint   bool
 		Health bool     `json:",omitempty"`
+		Seen   bool     `json:",omitempty"` // asks only when the nodes' problems were last seen
 		Nodes  []string `json:",omitempty"` // UUIDs of further nodes of the same conductor to report on
 		// BMCs have reported an event; that conductor may know some of them by host name.
 		BMCs []netip.Addr `json:",omitempty"`
@@ -78,6 +85,8 @@ type (
 		All map[string]time.Time `json:",omitempty"` // of Nodes, those whose power was confirmed; nil from an older conductor
 		// Health holds the requested health of the node and of Nodes, where sensors were read.
 		Health map[string]Health `json:",omitempty"`
+		// Seen holds the requested times by UUID and by the problem's ID.
+		Seen map[string]map[string]time.Time `json:",omitempty"`
 	}
 )
 

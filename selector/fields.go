@@ -28,6 +28,10 @@ var fields = []Field{
 		normalize: powerWord, allowed: []string{"on", "off", "error", "unknown"},
 	},
 	{Name: "provision_state", Alias: "state", Title: "Provision", InAnsible: true, text: func(n *node.Node) string { return string(n.ProvisionState) }, allowed: states()},
+	{ // Ironic's field "health" is only what a Redfish BMC says of itself
+		Name: "machine_health", Alias: "health", Title: "Health", Rule: "node:problems:get", Source: Elsewhere,
+		normalize: strings.ToLower, allowed: append(node.HealthStates(), "unknown"),
+	},
 
 	{Name: "vendor", Title: "Vendor", Rule: seeInventory, InAnsible: true, text: func(n *node.Node) string { return n.Summary().Vendor }, anyCase: true},
 	{Name: "model", Title: "Model", Rule: seeInventory, InAnsible: true, InSheet: true, text: func(n *node.Node) string { return n.Summary().Model }, anyCase: true},

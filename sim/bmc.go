@@ -16,41 +16,43 @@ type BMC struct {
 	f     *Fleet
 	index int
 
-	mu         sync.Mutex // guards below
-	power      bool
-	dead       bool
-	refuse     bool // chassis control answers 0xD6 and does nothing
-	fault      Fault
-	badLogins  int            // in a row
-	lockedTill time.Time      // fault Lockout
-	onTill     time.Time      // fault SoftOffLag: until then it says that it is on
-	trouble    trouble        // of the last power command
-	secret     string         // password, "" = Config.Password
-	silent     bool           // the command under way gets no answer
-	mute       bool           // chassis control and boot options are carried out, but never answered
-	latency    *time.Duration // instead of the fleet's
-	boot       boot
-	nvram      nvram
-	fru        *FRU // nil = it follows from the Hardware
-	ack        acknowledge
-	sessions   []*session
-	polls      uint64
-	logged     []Command // the last ringSize, oldest first
-	lastID     uint32
-	sdr        *repository // nil = standard
-	sdrVersion byte        // in the time of the last change
-	sel        [][16]byte
-	lastEvent  uint16
-	reserve    uint16    // newest reservation of the SDR repository and the SEL
-	lightTill  time.Time // Chassis Identify
-	lightOn    bool      // until it is switched off
-	boots      int
-	cut        time.Time // when the running machine last lost its power or was reset
-	cd         string    // URL of the virtual CD
-	usb        string    // URL of the virtual USB drive
-	httpBoot   string    // URL that a network boot fetches instead of asking DHCP
-	solFault   SOLFault
-	serial     *serial // nil until the console is used
+	mu          sync.Mutex // guards below
+	power       bool
+	dead        bool
+	refuse      bool // chassis control answers 0xD6 and does nothing
+	fault       Fault
+	badLogins   int            // in a row
+	lockedTill  time.Time      // fault Lockout
+	onTill      time.Time      // fault SoftOffLag: until then it says that it is on
+	trouble     trouble        // of the last power command
+	secret      string         // password, "" = Config.Password
+	silent      bool           // the command under way gets no answer
+	mute        bool           // chassis control and boot options are carried out, but never answered
+	latency     *time.Duration // instead of the fleet's
+	boot        boot
+	nvram       nvram
+	fru         *FRU // nil = it follows from the Hardware
+	ack         acknowledge
+	sessions    []*session
+	polls       uint64
+	logged      []Command // the last ringSize, oldest first
+	lastID      uint32
+	sdr         *repository // nil = standard
+	sdrVersion  byte        // in the time of the last change
+	sel         [][16]byte
+	lastEvent   uint16
+	defects     []Defect
+	defectLabel string
+	reserve     uint16    // newest reservation of the SDR repository and the SEL
+	lightTill   time.Time // Chassis Identify
+	lightOn     bool      // until it is switched off
+	boots       int
+	cut         time.Time // when the running machine last lost its power or was reset
+	cd          string    // URL of the virtual CD
+	usb         string    // URL of the virtual USB drive
+	httpBoot    string    // URL that a network boot fetches instead of asking DHCP
+	solFault    SOLFault
+	serial      *serial // nil until the console is used
 
 	bridgeFault BridgeFault
 	relayed     uint32 // messages for the blade since that was set

@@ -145,7 +145,7 @@ func (b *BMC) chassis(s *session, cmd byte, d, out []byte) (byte, int) {
 		if cc := b.statusCode(); cc != ok {
 			return cc, 0
 		}
-		out[0], out[1], out[2] = 0, 0, 0
+		out[0], out[1], out[2] = 0, 0, b.defectStatus()
 		if b.seemsOn() {
 			out[0] = 1
 		}

@@ -56,6 +56,9 @@ const ControlHelp = `  power         "on" or "off", as if by the power button
   password      a new password of up to 20 bytes; open sessions stay, and "" restores the first one
   fault         a fault's name, or "" for none; this also unlocks the account
   bridge_fault  the name of a fault on the way to a blade, or "" for none
+  broken        the machine's defects: a list of supply, fan, heat, open and memory. [] repairs all, also the fan and the
+                power supply with which each machine begins over IPMI
+  label         with broken: the name by which the BMC calls the broken parts
   event         an entry for the event log (IPMI 32.1) in hex: time (little-endian, 0 = now), generator, format, sensor type,
                 sensor number, event type and data. "00000000 2000 04 01 05 01 593c2f" is a critical inlet temperature
 `
@@ -71,6 +74,8 @@ type change struct {
 	Password    *string     `json:"password"`
 	Event       *string     `json:"event"` // a system event for the log, see parseLogged
 	Fault       *Fault      `json:"fault"`
+	Broken      *[]Defect   `json:"broken"`
+	Label       string      `json:"label"`
 
 	BridgeFault *BridgeFault `json:"bridge_fault"`
 }
@@ -156,10 +161,10 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&c); err != nil {
-		return fmt.Errorf("wanted a JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, event, fault or bridge_fault: %w", err)
+		return fmt.Errorf("wanted a JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, broken, event, fault or bridge_fault: %w", err)
 	}
 	if _, err := dec.Token(); err != io.EOF {
-		return errors.New("wanted one JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, event, fault or bridge_fault, found more behind it")
+		return errors.New("wanted one JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, broken, event, fault or bridge_fault, found more behind it")
 	}
 	if c.Fault != nil {
 		if err := c.Fault.valid(); err != nil {
@@ -173,6 +178,11 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	}
 	if c.Reactions != nil {
 		if err := validReactions(*c.Reactions); err != nil {
+			return err
+		}
+	}
+	if c.Broken != nil {
+		if err := validDefects(*c.Broken); err != nil {
 			return err
 		}
 	}
@@ -216,6 +226,9 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	}
 	if c.LoseReplies != nil {
 		b.SetLoseReplies(*c.LoseReplies)
+	}
+	if c.Broken != nil {
+		b.Break(c.Label, *c.Broken...)
 	}
 	if c.Event != nil {
 		b.LogEvent(0x02, event)

@@ -132,8 +132,8 @@ func (b *BMC) SetSensors(s []Sensor, more ...[]byte) {
 func (b *BMC) Change(number byte, change func(*Sensor)) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.sdr == nil {
-		b.sdr = &repository{records: standard.records, sensors: slices.Clone(standard.sensors)}
+	if shared := cmp.Or(b.sdr, standard); shared == standard || shared == sound {
+		b.sdr = &repository{records: shared.records, sensors: slices.Clone(shared.sensors)}
 	}
 	i := slices.IndexFunc(b.sdr.sensors, func(s Sensor) bool { return s.Number == number })
 	if i < 0 {

@@ -23,6 +23,20 @@ func (b *BMC) LogEvent(kind byte, data [13]byte) {
 	b.reserve++
 }
 
+// Events returns the records of the log, oldest first.
+func (b *BMC) Events() [][16]byte {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Clone(b.sel)
+}
+
+// ClearEvents empties the log.
+func (b *BMC) ClearEvents() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.sel = nil
+}
+
 // selCommand executes the commands of the System Event Log (IPMI 31).
 func (b *BMC) selCommand(s *session, cmd byte, d, out []byte) (byte, int) {
 	switch cmd {

@@ -55,9 +55,13 @@ func manages(t *testing.T, h Harness) {
 	if r := h.Driver.Restarter; r != nil {
 		commands["reset"] = func(ctx context.Context, n *node.Node, p bmc.Permit) error { return r.ResetBMC(ctx, n, true, p) }
 	}
-	if m := h.Driver.Manager; m != nil {
+	if m := h.Driver.Light; m != nil {
 		commands["light"] = func(ctx context.Context, n *node.Node, p bmc.Permit) error { return m.Identify(ctx, n, 0, p) }
+	}
+	if m := h.Driver.Events; m != nil {
 		commands["clear"] = m.ClearEvents
+	}
+	if m := h.Driver.Raw; m != nil {
 		commands["raw"] = func(ctx context.Context, n *node.Node, p bmc.Permit) error {
 			_, err := m.SendRaw(ctx, n, []byte{6, 1}, p)
 			return err
@@ -89,9 +93,9 @@ func skills(t *testing.T, h Harness) {
 		{"power", slices.Contains(d.Skills.Kinds, "power"), d.Power != nil && d.Validate != nil},
 		{"management", slices.Contains(d.Skills.Kinds, "management"), d.Boot != nil},
 		{"console", slices.Contains(d.Skills.Kinds, "console"), d.Console != nil},
-		{"identify", d.Skills.Identify, d.Manager != nil},
+		{"identify", d.Skills.Identify, d.Light != nil},
 		{"an event log", d.Skills.EventLog, d.Events != nil},
-		{"raw requests", slices.Contains(d.Skills.VendorMethods, node.VerbRaw), d.Manager != nil},
+		{"raw requests", slices.Contains(d.Skills.VendorMethods, node.VerbRaw), d.Raw != nil},
 		{"a reset of the BMC", slices.Contains(d.Skills.VendorMethods, node.VerbResetBMC), d.Restarter != nil},
 	} {
 		assert.Equal(t, c.have, c.said, "%s: the skills differ from the driver's fields", c.what)

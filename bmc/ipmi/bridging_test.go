@@ -133,7 +133,7 @@ func TestEveryCommandReachesOnlyItsBlade(t *testing.T) {
 		for _, a := range []bmc.Action{bmc.On, bmc.Reset, bmc.NMI, bmc.SoftOff, bmc.Off, bmc.On} {
 			must(string(a), d.Power.SetPower(ctx, n, a, p))
 		}
-		must("identify", d.Manager.Identify(ctx, n, -1, p))
+		must("identify", d.Light.Identify(ctx, n, -1, p))
 		if device, _ := b.BootDevice(); device != "pxe" || !b.Light() || len(commandsOf(b, "chassis control")) != 6 {
 			t.Errorf("the blade boots from %q, its light is %t, and it has executed %v", device, b.Light(), b.Commands())
 		}
@@ -141,7 +141,7 @@ func TestEveryCommandReachesOnlyItsBlade(t *testing.T) {
 			t.Errorf("the sync read %+v", got)
 		}
 		must("BMC reset", d.Restarter.ResetBMC(ctx, n, true, p))
-		if got, err := d.Manager.SendRaw(ctx, n, []byte{rmcp.NetApp, 0x04}, p); err != nil || !slices.Equal(got, []byte{0x55, 0}) || len(commandsOf(b, "cold reset")) != 1 {
+		if got, err := d.Raw.SendRaw(ctx, n, []byte{rmcp.NetApp, 0x04}, p); err != nil || !slices.Equal(got, []byte{0x55, 0}) || len(commandsOf(b, "cold reset")) != 1 {
 			t.Errorf("the self test gave % x, %v, after %v", got, err, b.Commands())
 		}
 		if plate, err := d.Nameplate.Nameplate(ctx, n); err != nil || plate.Serial != "SIM-1" {
@@ -150,7 +150,7 @@ func TestEveryCommandReachesOnlyItsBlade(t *testing.T) {
 		if log, err := d.Events.Events(ctx, n, 0); err != nil || len(log.All) != 1 {
 			t.Errorf("the event log is %+v, %v", log, err)
 		}
-		must("clear", d.Manager.ClearEvents(ctx, n, p))
+		must("clear", d.Events.ClearEvents(ctx, n, p))
 		if log, err := d.Events.Events(ctx, n, 0); err != nil || len(log.All) != 0 {
 			t.Errorf("the cleared event log is %+v, %v", log, err)
 		}
@@ -465,7 +465,7 @@ func TestABladeHasNoConsoleAndSendsNoMessages(t *testing.T) {
 				t.Errorf("it gave %v", err)
 			}
 		}
-		if _, err := c.driver.Manager.SendRaw(t.Context(), n, []byte{rmcp.NetApp, rmcp.CmdSendMessage, 0x40}, bmctest.Permit{}); err == nil {
+		if _, err := c.driver.Raw.SendRaw(t.Context(), n, []byte{rmcp.NetApp, rmcp.CmdSendMessage, 0x40}, bmctest.Permit{}); err == nil {
 			t.Error("a raw Send Message was accepted")
 		}
 		if n := c.Stats().PacketsIn; n > 0 {

@@ -90,7 +90,7 @@ func TestBladesOfOpenIPMI(t *testing.T) {
 	if plate, err := d.Nameplate.Nameplate(ctx, neighbour); err != nil || plate.Serial != "S0x84" {
 		t.Errorf("the nameplate is %+v, %v", plate, err)
 	}
-	if err := d.Manager.ClearEvents(ctx, n, p); err != nil {
+	if err := d.Events.ClearEvents(ctx, n, p); err != nil {
 		t.Error(err)
 	}
 	for of, want := range map[*node.Node]int{n: 0, neighbour: 2, at(o.addr, "ipmi_password", "secret"): 2} {
@@ -151,7 +151,7 @@ func TestBridgedPacketsAsIpmitool(t *testing.T) {
 		for command, ours := range map[string]func() error{
 			"power on":           func() error { return c.driver.Power.SetPower(t.Context(), n, bmc.On, bmctest.Permit{}) },
 			"power status":       func() error { return (<-c.poll(n)).err },
-			"chassis identify 9": func() error { return c.driver.Manager.Identify(t.Context(), n, 9*time.Second, bmctest.Permit{}) },
+			"chassis identify 9": func() error { return c.driver.Light.Identify(t.Context(), n, 9*time.Second, bmctest.Permit{}) },
 		} {
 			ipmitool(t, c.Addr(1), "password", append(args, strings.Fields(command)...)...)
 			theirs, count := last(), len(commandsOf(c.Controller(0), "send message"))

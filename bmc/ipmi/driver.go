@@ -29,7 +29,7 @@ func (e *Client) Driver() *bmc.Driver {
 			PowerSync:    true, BootDevices: bootDevices, Retry: e.cfg.CommandRetryTimeout, Finish: eraseTime,
 		},
 		Validate: validate, Power: d, Boot: d, Identity: d, Poller: poller{e}, NewLogin: newLogin, Properties: properties,
-		Sensors: d, Events: d, Manager: d, Restarter: d, Nameplate: d, Locate: d.locate, AwaitTurn: d.awaitTurn,
+		Sensors: d, Events: d, Examiner: d, Light: d, Raw: d, Restarter: d, Nameplate: d, Locate: d.locate, AwaitTurn: d.awaitTurn,
 	}
 }
 

@@ -15,6 +15,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/internal/slow"
@@ -178,12 +181,44 @@ func TestOpenIPMI(t *testing.T) {
 		if err != nil || len(events) != 2 || events[0].Sensor != "Inlet Temp (0x5)" || events[0].Text != "Upper Critical - going high" || events[1].Record != 0xe1 || len(events[1].Data) != 13 {
 			t.Errorf("the log is %+v, %v: wanted an event of the inlet and one of the maker's", events, err)
 		}
-		if err := d.Manager.ClearEvents(t.Context(), n, bmctest.Permit{}); err != nil {
+		if err := d.Events.ClearEvents(t.Context(), n, bmctest.Permit{}); err != nil {
 			t.Errorf("clear: %v", err)
 		}
 		if events, err := d.Events.Events(t.Context(), n, 0); err != nil || len(events.All) != 0 {
 			t.Errorf("after that it is %+v, %v: wanted nothing", events, err)
 		}
+	})
+	t.Run("health", func(t *testing.T) {
+		o, e, n := start(t)
+		d := e.Driver()
+		found, err := d.Examiner.Examine(t.Context(), n)
+		require.NoError(t, err)
+		require.Len(t, found.Faults, 2)
+		assert.Equal(t, []string{"Fan: too slow", "Power supply 1: input lost"}, []string{found.Faults[0].Cause(), found.Faults[1].Cause()})
+
+		r := &newsReader{t: t, e: e, n: n}
+		assert.Empty(t, r.next(), "history")
+		add := func(event string) { // Add SEL Entry
+			ipmitool(t, o.addr, "secret", strings.Fields("raw 0x0a 0x44 0 0 2 0 0 0 0 0x20 0 4 "+event)...)
+		}
+		add("0x08 0x85 0x6f 0x03 0xff 0xff")
+		add("0x0c 0x03 0x6f 0x01 0xff 0xff")
+		add("0x08 0x85 0xef 0x03 0xff 0xff")
+		assert.Equal(t, []string{"Power supply lasting=false over=false", "Memory lasting=true over=false", "Power supply lasting=false over=true"}, r.next())
+		assert.Empty(t, r.next())
+
+		log, err := d.Events.Events(t.Context(), n, 0)
+		require.NoError(t, err)
+		lines := strings.Split(strings.TrimSpace(ipmitool(t, o.addr, "secret", "sel", "elist")), "\n")
+		require.Len(t, lines, len(log.All))
+		for i, words := range map[int]string{0: "Inlet Temp . Upper Critical going high", 2: "Status . Power Supply AC lost", 3: "Uncorrectable ECC", 4: "Status . Power Supply AC lost"} {
+			event := log.All[i]
+			assert.Regexp(t, fmt.Sprintf("^ *%x .* %s .*%s . %s", event.ID, event.Type, words, map[bool]string{false: "Asserted", true: "Deasserted"}[event.Deassert]), lines[i])
+		}
+
+		ipmitool(t, o.addr, "secret", "sel", "clear")
+		add("0x13 0x09 0x6f 0x0a 0xff 0xff")
+		assert.Equal(t, []string{"PCIe device lasting=true over=false", "cleared"}, r.next())
 	})
 	t.Run("persistent boot device", func(t *testing.T) {
 		o, e, n := start(t)

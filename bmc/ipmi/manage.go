@@ -21,12 +21,6 @@ import (
 
 const longestLight = 255 * time.Second
 
-var (
-	_ bmc.Sensors  = driver{}
-	_ bmc.EventLog = driver{}
-	_ bmc.Manager  = driver{}
-)
-
 // ResetBMC is Cold or Warm Reset (IPMI v2.0, sections 20.2 and 20.3), sent once.
 func (d driver) ResetBMC(ctx context.Context, n *node.Node, cold bool, p bmc.Permit) error {
 	name, req := "bmc reset warm", types.Request(&app.WarmResetRequest{})

@@ -53,12 +53,12 @@ func TestResetBMC(t *testing.T) {
 
 // TestResetIsSentOnce: a reset whose answer is lost is not sent again (S12).
 func TestResetIsSentOnce(t *testing.T) {
-	for name, send := range map[string]func(bmc.Manager, context.Context, *node.Node) error{
-		"bmc reset cold": func(m bmc.Manager, ctx context.Context, n *node.Node) error {
-			return m.(bmc.Restarter).ResetBMC(ctx, n, true, bmctest.Permit{})
+	for name, send := range map[string]func(*bmc.Driver, context.Context, *node.Node) error{
+		"bmc reset cold": func(m *bmc.Driver, ctx context.Context, n *node.Node) error {
+			return m.Restarter.ResetBMC(ctx, n, true, bmctest.Permit{})
 		},
-		"raw 0x06 0x02": func(m bmc.Manager, ctx context.Context, n *node.Node) error {
-			_, err := m.SendRaw(ctx, n, []byte{6, 2}, bmctest.Permit{})
+		"raw 0x06 0x02": func(m *bmc.Driver, ctx context.Context, n *node.Node) error {
+			_, err := m.Raw.SendRaw(ctx, n, []byte{6, 2}, bmctest.Permit{})
 			return err
 		},
 	} {
@@ -67,7 +67,7 @@ func TestResetIsSentOnce(t *testing.T) {
 				f, e := fleet(t, nil), started(t, quick())
 				b, n := f.BMC(0), at(f.Addr(0))
 				b.SetLoseReplies(true)
-				err := send(e.Driver().Manager, t.Context(), n)
+				err := send(e.Driver(), t.Context(), n)
 				if x := new(bmc.Error); !asBMC(err, &x) || !x.Unknown || x.Command != name {
 					t.Errorf("a lost answer gave %v: wanted an error of %q that says the outcome is unknown", err, name)
 				}
@@ -81,13 +81,13 @@ func TestResetIsSentOnce(t *testing.T) {
 
 func TestIdentify(t *testing.T) {
 	f, e := fleet(t, nil), started(t, patient())
-	b, n, m := f.BMC(0), at(f.Addr(0)), e.Driver().Manager
+	b, n, m := f.BMC(0), at(f.Addr(0)), e.Driver()
 	for _, x := range []struct {
 		span time.Duration
 		data []byte
 		on   bool
 	}{{-1, []byte{0xff, 1}, true}, {0, []byte{0}, false}, {200 * time.Second, []byte{200}, true}, {time.Millisecond, []byte{1}, true}} {
-		if err := m.Identify(t.Context(), n, x.span, bmctest.Permit{}); err != nil {
+		if err := m.Light.Identify(t.Context(), n, x.span, bmctest.Permit{}); err != nil {
 			t.Fatal(err)
 		}
 		all := b.Commands()
@@ -98,7 +98,7 @@ func TestIdentify(t *testing.T) {
 			t.Errorf("after identify for %s the light is on: %v", x.span, b.Light())
 		}
 	}
-	err := m.Identify(t.Context(), n, time.Hour, bmctest.Permit{})
+	err := m.Light.Identify(t.Context(), n, time.Hour, bmctest.Permit{})
 	if x := (*node.Error)(nil); !errors.As(err, &x) || x.Kind != node.Invalid {
 		t.Errorf("an hour of light gave %v: wanted a refusal", err)
 	}
@@ -129,7 +129,7 @@ func TestClearEvents(t *testing.T) {
 			b, n := f.BMC(i), at(f.Addr(i))
 			b.LogEvent(systemKind, [13]byte{})
 			b.LogEvent(0xe1, [13]byte{})
-			err := d.Manager.ClearEvents(t.Context(), n, &meddler{b: b, times: x.times})
+			err := d.Events.ClearEvents(t.Context(), n, &meddler{b: b, times: x.times})
 			if (err == nil) != (x.left == 0) || err != nil && !strings.Contains(err.Error(), "reservation canceled") {
 				t.Errorf("with %d events meanwhile: %v", x.times, err)
 			}
@@ -143,12 +143,12 @@ func TestClearEvents(t *testing.T) {
 		b, n := f.BMC(3), at(f.Addr(3))
 		b.LogEvent(systemKind, [13]byte{})
 		for _, p := range []bmc.Permit{nil, bmctest.Permit{Dead: true}, bmctest.Permit{Refuse: bmc.ErrPermit}} {
-			if err := d.Manager.ClearEvents(t.Context(), n, p); !errors.Is(err, bmc.ErrPermit) || count(b, "clear sel") != 0 {
+			if err := d.Events.ClearEvents(t.Context(), n, p); !errors.Is(err, bmc.ErrPermit) || count(b, "clear sel") != 0 {
 				t.Errorf("under the permit %+v: %v, sent %d times", p, err, count(b, "clear sel"))
 			}
 		}
 		b.SetLoseReplies(true)
-		err := d.Manager.ClearEvents(t.Context(), n, bmctest.Permit{})
+		err := d.Events.ClearEvents(t.Context(), n, bmctest.Permit{})
 		if x := new(bmc.Error); !asBMC(err, &x) || !x.Unknown || count(b, "clear sel") != 1 {
 			t.Errorf("a lost answer gave %v after %d tries: wanted one, and an error that says the outcome is unknown", err, count(b, "clear sel"))
 		}
@@ -157,20 +157,20 @@ func TestClearEvents(t *testing.T) {
 
 func TestRaw(t *testing.T) {
 	f, e := fleet(t, nil), started(t, patient())
-	n, m := at(f.Addr(0)), e.Driver().Manager
-	if d, err := m.SendRaw(t.Context(), n, []byte{6, 4}, bmctest.Permit{}); err != nil || !bytes.Equal(d, []byte{0x55, 0}) {
+	n, m := at(f.Addr(0)), e.Driver()
+	if d, err := m.Raw.SendRaw(t.Context(), n, []byte{6, 4}, bmctest.Permit{}); err != nil || !bytes.Equal(d, []byte{0x55, 0}) {
 		t.Errorf("Get Self Test Results gave % x, %v", d, err)
 	}
-	_, err := m.SendRaw(t.Context(), n, []byte{0x2e, 0x99, 1}, bmctest.Permit{})
+	_, err := m.Raw.SendRaw(t.Context(), n, []byte{0x2e, 0x99, 1}, bmctest.Permit{})
 	if err == nil || !strings.HasPrefix(err.Error(), "IPMI call failed: raw 0x2e 0x99 0x01.") || !rmcp.RefusedWith(err, 0xc1) {
 		t.Errorf("an unknown command gave %v", err)
 	}
-	_, err = m.SendRaw(t.Context(), n, append([]byte{6, 0x47, 2, 2}, "a new password"...), bmctest.Permit{})
+	_, err = m.Raw.SendRaw(t.Context(), n, append([]byte{6, 0x47, 2, 2}, "a new password"...), bmctest.Permit{})
 	if err == nil || !strings.HasPrefix(err.Error(), "IPMI call failed: raw 0x06 0x47 ******.") {
 		t.Errorf("a password that was not set: %v: wanted an error without it", err)
 	}
 	for _, bad := range [][]byte{nil, {6}, {7, 1}, {0x40, 1}, make([]byte, 201)} {
-		_, err := m.SendRaw(t.Context(), n, bad, bmctest.Permit{})
+		_, err := m.Raw.SendRaw(t.Context(), n, bad, bmctest.Permit{})
 		if x := (*node.Error)(nil); !errors.As(err, &x) || x.Kind != node.Invalid {
 			t.Errorf("% x was sent: %v", bad, err)
 		}

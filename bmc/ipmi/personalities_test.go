@@ -254,7 +254,7 @@ func TestPersonalities(t *testing.T) {
 		sim.BootAcknowledge: bootAcknowledge,
 		sim.BootFlagsOnly:   bootFlagsOnly,
 		sim.ShortLight: func(t *testing.T, e *Client, f *sim.Fleet) {
-			if err := e.Driver().Manager.Identify(t.Context(), at(f.Addr(0)), -1, bmctest.Permit{}); err != nil || !f.BMC(0).Light() {
+			if err := e.Driver().Light.Identify(t.Context(), at(f.Addr(0)), -1, bmctest.Permit{}); err != nil || !f.BMC(0).Light() {
 				t.Errorf("%v, and the light is on: %v", err, f.BMC(0).Light())
 			}
 		},

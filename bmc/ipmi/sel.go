@@ -38,6 +38,16 @@ func (d driver) Events(ctx context.Context, n *node.Node, limit int) (node.Event
 	if err != nil {
 		return node.Events{}, asBMCError(k, "sel list", err)
 	}
+	names := d.sensorNames(k)
+	out := node.Events{All: make([]bmc.Event, 0, len(entries)), Missing: missing}
+	for _, e := range entries {
+		out.All = append(out.All, parseEvent(e, names))
+	}
+	return out, nil
+}
+
+// sensorNames returns the names of a BMC's sensors by their numbers, if its records are in the cache.
+func (d driver) sensorNames(k engine.BMC) map[byte]string {
 	names := map[byte]string{}
 	if known, ok := d.e.sensors.get(k); ok {
 		all, _ := known.sensors()
@@ -45,11 +55,7 @@ func (d driver) Events(ctx context.Context, n *node.Node, limit int) (node.Event
 			names[s.number] = s.name
 		}
 	}
-	out := node.Events{All: make([]bmc.Event, 0, len(entries)), Missing: missing}
-	for _, e := range entries {
-		out.All = append(out.All, parseEvent(e, names))
-	}
-	return out, nil
+	return names
 }
 
 // readEvents reads the newest entries, limit of them when that is above 0, and says what is missing. It terminates for any BMC

@@ -8,8 +8,10 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -78,16 +80,41 @@ func (d driver) SetIndicator(ctx context.Context, n *node.Node, name, state stri
 			return cmp.Or(err, m.invalid("Unknown indicator %s for component %s of node %s", id, component, n.UUID))
 		case !slices.Contains(all[i].States, state):
 			return m.invalid("Invalid state %q for indicator %s: wanted one of %s.", state, name, strings.Join(all[i].States, ", "))
-		case all[i].on.Text("IndicatorLED") == "":
-			return m.set(all[i].on, object{"LocationIndicatorActive": state == "on"})
 		default:
 			return m.setLED(all[i].on, ledValues[state])
 		}
 	})
 }
 
+// Identify sets the LED of the system, or else that of its chassis. Redfish has no timer for it.
+func (d driver) Identify(ctx context.Context, n *node.Node, span time.Duration, p bmc.Permit) error {
+	return d.call(ctx, n, "identify", p, func(m *machine) error {
+		if span > 0 {
+			return m.invalid("The BMC of node %s cannot switch its light off by itself. Switch it on without a time, and off later.", n.UUID)
+		}
+		all, err := m.leds(false)
+		if len(all) == 0 {
+			return cmp.Or(err, m.invalid("The BMC of node %s shows no identify light.", n.UUID))
+		}
+		o, value := all[0].on, "Off"
+		if _, newer := o.Value("LocationIndicatorActive").(bool); newer { // an iDRAC's IndicatorLED is "Lit" at rest
+			return m.set(o, object{"LocationIndicatorActive": span != 0})
+		}
+		switch {
+		case span != 0 && resource.Permits(o.Allowed("IndicatorLED"), "Blinking"):
+			value = "Blinking"
+		case span != 0, strings.HasPrefix(m.system.Text("Manufacturer"), "Dell"):
+			value = "Lit"
+		}
+		return m.setLED(o, value)
+	})
+}
+
 // setLED accepts a light that blinks for one that is lit, and the reverse: many machines know only one way to shine.
 func (m *machine) setLED(o object, value string) error {
+	if o.Text("IndicatorLED") == "" {
+		return m.set(o, object{"LocationIndicatorActive": value != "Off"})
+	}
 	r, err := m.modify(o, object{"IndicatorLED": value})
 	return m.confirm(r, err, func() error {
 		now, err := m.Get(o.Link())

@@ -78,6 +78,9 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	if m.by.Request == nil && n.Intent.Asked() {
 		m.by.Request = n.Intent.ID
 	}
+	if command == checkHealth {
+		m.by = m.by.InBackground()
+	}
 	if err := m.refresh(); err != nil {
 		return fail(n.UUID, t.Endpoint, command, bareError{err})
 	}

@@ -13,7 +13,7 @@ const idrac = "idrac-redfish"
 func skills(dell bool) *node.Skills {
 	k := &node.Skills{
 		Kinds: []string{"power", "management", "bios", "firmware", "inspect", "raid", "vendor"}, OutOfBand: true, NoSCSI: true,
-		Protocol: "redfish", SoftReset: true, NMI: true, VirtualMedia: true, Indicators: true, BootMode: true, SecureBoot: true,
+		Protocol: "redfish", SoftReset: true, NMI: true, Identify: true, EventLog: true, VirtualMedia: true, Indicators: true, BootMode: true, SecureBoot: true,
 		VendorMethods: []string{node.VerbResetBMC},
 		Reach: node.Reach{
 			Address: "redfish_address", URL: true, DefaultPort: "443", System: "redfish_system_id",

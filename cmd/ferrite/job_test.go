@@ -20,10 +20,13 @@ import (
 )
 
 // conductorWithNodes starts a conductor with the fake nodes n1, n2 ... and points the commands at it.
-func conductorWithNodes(t *testing.T, nodes int) (api *client.Client, address string) {
+func conductorWithNodes(t *testing.T, nodes int, changes ...func(*conductor.Config)) (api *client.Client, address string) {
 	t.Helper()
 	cfg := conductor.Defaults()
 	cfg.DataDir, cfg.APIListen, cfg.NATSListen, cfg.Logger, cfg.ServeOn = t.TempDir(), "127.0.0.1:0", "", slog.New(slog.DiscardHandler), 0
+	for _, change := range changes {
+		change(&cfg)
+	}
 	c, err := conductor.Start(t.Context(), cfg)
 	require.NoError(t, err)
 	t.Cleanup(func() {

@@ -21,6 +21,7 @@ import (
 // changesNoTarget are the commands with targets that need no waves. A new command needs them until it is listed here.
 var changesNoTarget = map[string]bool{
 	"node list": true, "node show": true, "node inventory": true, "node firmware": true, "node sensors": true, "node timeline": true, "node trait list": true,
+	"node problems": true, "node problems acknowledge": true, "node problems unacknowledge": true, "node problems close": true,
 	"allocation create": true, // it reserves only one of them
 }
 

@@ -41,6 +41,7 @@ const (
 	LateOn           Fault = "late-on"
 	Unlicensed       Fault = "unlicensed"
 	FanFailed        Fault = "fan-failed"
+	RestingLight     Fault = "resting-light"
 	TaskVanishes     Fault = "task-vanishes"
 	TaskFails        Fault = "task-fails"
 	TaskStalls       Fault = "task-stalls"
@@ -120,6 +121,7 @@ var faults = map[Fault]string{
 	LateOn:           "refuses power on for 8 s after power off",
 	Unlicensed:       "answers 403 for secure boot",
 	FanFailed:        "has a fan that stands still",
+	RestingLight:     "calls its identify light Lit while it is off, and refuses Off",
 	TaskVanishes:     "deletes a task when it ends",
 	TaskFails:        "fails each task",
 	TaskStalls:       "keeps its tasks running until the fault is removed",

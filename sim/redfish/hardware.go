@@ -16,6 +16,9 @@ func (v *vendor) hardwareRoutes(r routes) {
 	r.static(root+"/Chassis", collection(v.chassis))
 	r.get(v.chassis, func(c *call) answer {
 		o := object{"ChassisType": "RackMount", "UUID": c.uuid(2), "Status": status(c.health())}
+		if o["PhysicalSecurity"] = (object{"IntrusionSensor": "Normal"}); c.has(sim.OpenChassis) {
+			o["PhysicalSecurity"] = object{"IntrusionSensor": "HardwareIntrusion"}
+		}
 		for _, name := range []string{"Thermal", "Power", "NetworkAdapters", "PCIeDevices"} {
 			o[name] = link(v.chassis + "/" + name)
 		}
@@ -25,10 +28,16 @@ func (v *vendor) hardwareRoutes(r routes) {
 	r.patch(v.chassis, (*call).patchLED)
 	r.get(v.chassis+"/Thermal", (*call).thermal)
 	r.get(v.chassis+"/Power", func(c *call) answer {
-		return found(object{"PowerSupplies": []object{{
+		supplies := []object{{
 			"MemberId": "0", "Name": "PSU 1", "PowerCapacityWatts": 800, "LineInputVoltage": 230, "LastPowerOutputWatts": c.whenOn(180+c.index%40, 8),
 			"SerialNumber": fmt.Sprintf("PS%06d", c.index), "Status": status("OK"),
-		}}})
+		}}
+		if name, lost := c.machine.Broken(sim.LostSupply, "PSU 2"); lost {
+			supplies = append(supplies, object{
+				"MemberId": "1", "Name": name, "LineInputVoltage": 0, "LastPowerOutputWatts": 0, "SerialNumber": fmt.Sprintf("PT%06d", c.index), "Status": status("Critical"),
+			})
+		}
+		return found(object{"PowerSupplies": supplies})
 	})
 	r.list(v.system+"/Processors", func(c *call) (all []object) {
 		h := c.hardware()
@@ -111,19 +120,17 @@ func (c *call) whenOn(on, off any) any {
 }
 
 func (c *call) thermal() answer {
-	speed := c.whenOn(5400, 0)
-	if c.fault == FanFailed {
-		speed = 0
+	fan := object{"MemberId": "0", "Name": "Fan 1", "Reading": c.whenOn(5400, 0), "ReadingUnits": "RPM", "PhysicalContext": "SystemBoard", "Status": status("OK")}
+	if c.withDefect(fan, sim.StoppedFan, nil); c.fanStands() {
+		fan["Reading"], fan["Status"] = 0, status("Critical")
 	}
 	temperatures := []object{
 		{"MemberId": "0", "Name": "Inlet Temp", "ReadingCelsius": 21 + c.index%4, "SensorNumber": 1, "UpperThresholdCritical": 42, "PhysicalContext": "Intake", "Status": status("OK")},
 		{"MemberId": "1", "Name": "CPU1 Temp", "ReadingCelsius": c.whenOn(48, nil), "SensorNumber": 2, "UpperThresholdCritical": 95, "PhysicalContext": "CPU", "Status": status("OK")},
 	}
+	c.withDefect(temperatures[0], sim.HotInlet, object{"ReadingCelsius": 40, "UpperThresholdNonCritical": 38, "Status": status("Warning")})
 	if c.fault == EmptySockets {
 		temperatures = append(temperatures, object{"MemberId": "2", "Name": "CPU3 Temp", "ReadingCelsius": 0, "Status": object{"State": "Absent"}})
 	}
-	return found(object{
-		"Fans":         []object{{"MemberId": "0", "Name": "Fan 1", "Reading": speed, "ReadingUnits": "RPM", "PhysicalContext": "SystemBoard", "Status": status(c.health())}},
-		"Temperatures": temperatures,
-	})
+	return found(object{"Fans": []object{fan}, "Temperatures": temperatures})
 }

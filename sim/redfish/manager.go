@@ -5,6 +5,8 @@ package redfish
 
 import (
 	"net/http"
+	"path"
+	"strings"
 	"time"
 )
 
@@ -18,11 +20,15 @@ func (v *vendor) managerRoutes(r routes) {
 		if v.jobService {
 			related["Oem"] = object{"Dell": object{"DellJobService": link(jobs), "DellLCService": link(v.manager + dellLifecycle)}}
 		}
-		return found(object{
+		o := object{
 			"ManagerType": "BMC", "Model": v.model, "FirmwareVersion": c.bmcVersion, "VirtualMedia": link(v.media), "Links": related,
 			"DateTimeLocalOffset": "+00:00",
 			"DateTime":            time.Now().Add(c.clockOffset).UTC().Format(time.RFC3339), "Actions": actions(v.manager, "Manager.Reset"),
-		})
+		}
+		if strings.HasPrefix(v.log, v.manager) {
+			o["LogServices"] = link(path.Dir(v.log))
+		}
+		return found(o)
 	})
 	r.patch(v.manager, func(c *call) answer {
 		at, err := time.Parse(time.RFC3339, text(c.body, "DateTime"))

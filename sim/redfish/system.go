@@ -6,10 +6,15 @@ package redfish
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/netip"
+	"path"
 	"slices"
+	"strings"
 	"time"
+
+	"ferrite/sim"
 )
 
 func (v *vendor) systemRoutes(r routes) {
@@ -35,10 +40,29 @@ func (c *call) uuid(part int) string {
 }
 
 func (c *call) health() string {
-	if c.fault == FanFailed {
+	switch {
+	case c.fanStands(), c.has(sim.LostSupply):
 		return "Critical"
+	case c.has(sim.HotInlet), c.has(sim.OpenChassis):
+		return "Warning"
 	}
 	return "OK"
+}
+
+func (c *call) has(d sim.Defect) bool {
+	_, broken := c.machine.Broken(d, "")
+	return broken
+}
+
+func (c *call) fanStands() bool { return c.fault == FanFailed || c.has(sim.StoppedFan) }
+
+// withDefect gives a part its name, and the properties that it has while it is broken.
+func (c *call) withDefect(part object, d sim.Defect, broken object) object {
+	name, is := c.machine.Broken(d, text(part, "Name"))
+	if part["Name"] = name; is {
+		maps.Copy(part, broken)
+	}
+	return part
 }
 
 func (c *call) getSystem() answer {
@@ -77,6 +101,9 @@ func (c *call) getSystem() answer {
 	}
 	if c.name != "hpe" { // an iLO lists them only in the chassis
 		o["PCIeDevices"] = links(c.pciDevices()...)
+	}
+	if strings.HasPrefix(c.log, c.system) {
+		o["LogServices"] = link(path.Dir(c.log))
 	}
 	c.addDetail(o)
 	c.addBootProgress(o)
@@ -118,6 +145,8 @@ func (c *call) withLED(o object) object {
 	switch lit := c.machine.Light(); {
 	case c.locationLED:
 		o["LocationIndicatorActive"] = lit
+	case !lit && c.fault == RestingLight:
+		o["IndicatorLED"] = "Lit"
 	case !lit:
 		o["IndicatorLED"] = "Off"
 	case c.blinking:
@@ -133,6 +162,9 @@ func (c *call) patchLED() answer {
 	led := text(c.body, "IndicatorLED")
 	if !c.locationLED {
 		lit, ok = led != "Off", slices.Contains([]string{"Lit", "Blinking", "Off"}, led)
+	}
+	if c.fault == RestingLight && !c.locationLED {
+		lit, ok = led == "Blinking", led == "Blinking" || led == "Lit"
 	}
 	if !ok || len(c.body) != 1 {
 		return failure(http.StatusBadRequest, "Base.1.8.PropertyNotWritable", "A property is read-only or has a wrong value.")

@@ -12,6 +12,7 @@ type vendor struct {
 	name, rootVendor, manufacturer string
 	system, manager, chassis       string // paths
 	bios, biosSettings             string // likewise
+	log                            string // path of the log service with the machine's events
 	media                          string // path of the collection
 	bootSettings                   string // path of the system's settings object, "" = none
 	model, firmware                string // of the BMC
@@ -59,6 +60,7 @@ var vendors = []*vendor{
 		resets:         []string{"On", "ForceOff", "ForceRestart", "GracefulRestart", "GracefulShutdown", "PushPowerButton", "Nmi", "PowerCycle"},
 		targets:        []string{"None", "Pxe", "Cd", "Hdd", "BiosSetup", "UefiTarget", "SDCard", "UefiHttp"},
 		sessionTimeout: 30 * time.Minute, strictPower: true, staged: true, jobService: true,
+		log: root + "/Managers/iDRAC.Embedded.1/LogServices/Sel",
 	},
 	{
 		name: "hpe", rootVendor: "HPE", manufacturer: "HPE", model: "iLO 5", firmware: "iLO 5 v2.99", etag: `W/"%08X"`,
@@ -68,6 +70,7 @@ var vendors = []*vendor{
 		resets:         []string{"On", "ForceOff", "GracefulShutdown", "ForceRestart", "Nmi", "PushPowerButton", "GracefulRestart"},
 		targets:        []string{"None", "Cd", "Hdd", "Usb", "BiosSetup", "Pxe", "UefiShell", "UefiHttp", "UefiTarget"},
 		sessionTimeout: 30 * time.Minute, strictPower: true, emptyBody: true, managerMedia: true, allPending: true,
+		log: root + "/Systems/1/LogServices/IML",
 	},
 	{
 		name: "lenovo", rootVendor: "Lenovo", manufacturer: "Lenovo", model: "XClarity Controller", firmware: "8.40", etag: `"%08x"`,
@@ -77,6 +80,7 @@ var vendors = []*vendor{
 		resets:         []string{"On", "Nmi", "GracefulShutdown", "GracefulRestart", "ForceOn", "ForceOff", "ForceRestart"},
 		targets:        []string{"None", "Pxe", "Cd", "Usb", "Hdd", "BiosSetup", "Diags", "UefiTarget"},
 		sessionTimeout: 5 * time.Minute, onceOnly: true, patchMedia: true, noEventTypes: true,
+		log: root + "/Systems/1/LogServices/PlatformLog",
 	},
 	{
 		name: "supermicro", manufacturer: "Supermicro", model: "ASPEED", firmware: "01.01.06", etag: `"%08x"`,
@@ -86,6 +90,7 @@ var vendors = []*vendor{
 		resets:         []string{"On", "ForceOff", "GracefulShutdown", "GracefulRestart", "ForceRestart", "Nmi", "ForceOn", "PowerCycle"},
 		targets:        []string{"None", "Pxe", "Floppy", "Cd", "Usb", "Hdd", "BiosSetup", "UsbCd", "UefiBootNext", "UefiHttp"},
 		sessionTimeout: 5 * time.Minute, actionInfo: true, resetsBoot: true, plainMedia: true,
+		log: root + "/Systems/1/LogServices/Log1",
 	},
 	{
 		name: "ami", rootVendor: "AMI", manufacturer: "Example", model: "MegaRAC", firmware: "13.06.10", etag: `"%d"`,
@@ -95,6 +100,7 @@ var vendors = []*vendor{
 		resets:         []string{"ForceOff", "ForceRestart", "GracefulShutdown", "On"},
 		sessionTimeout: 30 * time.Second, actionInfo: true, bootInSettings: true, ifMatch: true, mediaProtocol: true, managerMedia: true,
 		baseboard: true, locationLED: true, noEventTypes: true,
+		log: root + "/Managers/BMC/LogServices/SEL",
 	},
 }
 

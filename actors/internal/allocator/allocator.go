@@ -29,6 +29,7 @@ type Allocator struct {
 	Store     persistence.Store
 	Resources Changer                                                                         // ends the allocations that get no node
 	Do        func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) // asks a node's owner
+	KeptOut   func() map[string]bool                                                          // the UUIDs of free nodes that are too broken; nil = none are
 	Logger    *slog.Logger
 
 	free freeNodes // owned by Run
@@ -99,6 +100,10 @@ func (a *Allocator) round(ctx context.Context) (left, gave bool) {
 		return false, false
 	}
 	a.free.update(a.Store)
+	var broken map[string]bool
+	if a.KeptOut != nil {
+		broken = a.KeptOut()
+	}
 	var (
 		all   sync.WaitGroup
 		slots = make(chan struct{}, maxParallel)
@@ -117,7 +122,7 @@ func (a *Allocator) round(ctx context.Context) (left, gave bool) {
 		return nil
 	}
 	for _, x := range waiting {
-		fits, why := a.candidates(x)
+		fits, why := a.candidates(x, broken)
 		slots <- struct{}{}
 		all.Go(func() {
 			defer func() { <-slots }()
@@ -132,7 +137,7 @@ func (a *Allocator) round(ctx context.Context) (left, gave bool) {
 }
 
 // candidates returns the nodes that an allocation may get; why says what is wrong if there are none.
-func (a *Allocator) candidates(x *inventory.Allocation) (fits iter.Seq[*node.Node], why string) {
+func (a *Allocator) candidates(x *inventory.Allocation, broken map[string]bool) (fits iter.Seq[*node.Node], why string) {
 	if x.Backfill != "" {
 		n, ok := a.Store.Node(x.Backfill)
 		if !ok {
@@ -156,6 +161,9 @@ func (a *Allocator) candidates(x *inventory.Allocation) (fits iter.Seq[*node.Nod
 	})
 	if isEmpty(fits) {
 		return noNodes, "no suitable nodes have the requested traits " + strings.Join(x.Traits, ", ")
+	}
+	if fits = where(fits, func(n *node.Node) bool { return !broken[n.UUID] }); isEmpty(fits) {
+		return noNodes, `all suitable nodes have critical health (see "ferrite node problems")`
 	}
 	return fits, ""
 }

@@ -27,11 +27,11 @@ func (o *Op) manage(e node.Effect) (node.Done, bool) {
 		case node.ResetBMC:
 			return d.Restarter.ResetBMC(ctx, o.n, e.Cold, p)
 		case node.Light:
-			return d.Manager.Identify(ctx, o.n, e.Timeout, p)
+			return d.Light.Identify(ctx, o.n, e.Timeout, p)
 		case node.ClearLog:
-			return d.Manager.ClearEvents(ctx, o.n, p)
+			return d.Events.ClearEvents(ctx, o.n, p)
 		default:
-			answer, err := d.Manager.SendRaw(ctx, o.n, e.Raw, p)
+			answer, err := d.Raw.SendRaw(ctx, o.n, e.Raw, p)
 			if err == nil { // Ironic also only logs it; the request may contain a password
 				o.r.Logger.Info("a raw request was answered", "node", o.n.UUID, "request", hex.EncodeToString(e.Raw[:2]), "answer", hex.EncodeToString(answer))
 			}
@@ -41,10 +41,16 @@ func (o *Op) manage(e node.Effect) (node.Done, bool) {
 }
 
 func manages(d *bmc.Driver, kind node.EffectKind) bool {
-	if kind == node.ResetBMC {
+	switch kind {
+	case node.ResetBMC:
 		return d.Restarter != nil
+	case node.Light:
+		return d.Light != nil
+	case node.ClearLog:
+		return d.Events != nil
+	default:
+		return d.Raw != nil
 	}
-	return d.Manager != nil
 }
 
 // setBootDevice sets the boot device, and hands back what the driver wants stored about it.

@@ -54,6 +54,8 @@ type observed struct {
 	confirmed atomic.Int64                // Unix nanoseconds of the last answer that matched; 0 = none
 	sensors   atomic.Pointer[node.Health] // from the latest sensor reading; nil = none
 	health    atomic.Uint32               // index into healthValues
+	signs     atomic.Uint32               // health.Signs of the last answer
+	hints     atomic.Uint32               // counts the events that it has reported
 }
 
 // cleanBit says that the record counts no failure and has no last_error, so that a match needs no commit (P1).
@@ -153,6 +155,7 @@ func (e *entry) prepare(p bmc.Poller, n *node.Node) {
 	fresh, err := p.Prepare(n)
 	if h.open != nil { // it may be another machine now
 		e.seen.health.Store(0)
+		e.seen.signs.Store(0)
 		e.seen.sensors.Store(nil)
 		h.open.Close()
 	}

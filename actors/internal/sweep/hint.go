@@ -33,6 +33,7 @@ func (s *Sweep) Hint(from netip.Addr) (nodes int, joined bool) {
 
 // hint schedules a reading. It returns false if another hint already has.
 func (e *entry) hint() bool {
+	e.seen.hints.Add(1)
 	first := e.pace.hinted.CompareAndSwap(false, true)
 	if first {
 		e.reschedule()

@@ -126,9 +126,9 @@ func (s *Sweep) Health(uuid string) *node.Health {
 }
 
 // NoteSensors keeps the health that follows from a reading of a node's sensors.
-func (s *Sweep) NoteSensors(uuid string, all []node.Sensor) {
+func (s *Sweep) NoteSensors(uuid string, all node.Sensors) {
 	if e := s.find(uuid); e != nil {
-		e.seen.sensors.Store(node.HealthOf(all, time.Now()))
+		e.seen.sensors.Store(all.Health(time.Now()))
 	}
 }
 
@@ -165,7 +165,11 @@ func (s *Sweep) Confirmed(uuid string, q node.GetConfirmed) node.Confirmed {
 // is not silent.
 func (s *Sweep) Silent(uuid string) bool {
 	e := s.find(uuid)
-	if e == nil || e.mode() == modeSkip || e.want.virtual.Load() {
+	return e != nil && e.silent()
+}
+
+func (e *entry) silent() bool {
+	if e.mode() == modeSkip || e.want.virtual.Load() {
 		return false
 	}
 	return e.pace.missed.Load() > 0 || e.net.failing.Load() || e.net.subnet.Load().wentDownAfter(e.seen.confirmed.Load())

@@ -322,10 +322,12 @@ func (sh *shard) replied(r *record, p rmcp.Reply) {
 // reading ends a reading of the power state; bit 0 of the first byte is power (IPMI v2.0, section 28.2).
 func (sh *shard) reading(r *record, p rmcp.Reply) {
 	sh.remembers(r)
-	switch {
-	case p.Code != 0:
+	if p.Code != 0 {
 		sh.fail(r, rmcp.CodeError(p.Code))
 		return
+	}
+	reportSigns(r.asking, p.Data)
+	switch {
 	case len(p.Data) == 0:
 		sh.answerAll(&r.asking, node.PowerError, nil)
 	case p.Data[0]&1 == 1:

@@ -87,6 +87,12 @@ type Caller struct {
 	priority priority
 }
 
+// InBackground returns the caller for work that nobody waits for, which is paced like the sweep's readings.
+func (c Caller) InBackground() Caller {
+	c.priority = periodic
+	return c
+}
+
 // priority distinguishes the sweep's readings from requests that somebody waits for. It also applies to the logins and logouts that a
 // request causes.
 type priority int

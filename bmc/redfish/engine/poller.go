@@ -15,6 +15,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
@@ -30,6 +31,18 @@ var errSlowSearch = errors.New("the BMC takes too long to list its systems: set 
 var ErrNoPowerState = errors.New("the BMC reports no power state")
 
 var healthValues = map[string]string{"OK": "OK", "Warning": "Warning", "Critical": "Critical"}
+
+// signsOf returns the worse of a system's own health and that of its parts.
+func signsOf(own, rollup []byte) health.Signs {
+	switch {
+	case string(own) == "Critical" || string(rollup) == "Critical":
+		return health.Heard | health.ReportsCritical
+	case string(own) == "Warning" || string(rollup) == "Warning":
+		return health.Heard | health.ReportsWarning
+	default:
+		return health.Heard
+	}
+}
 
 // PowerState translates the PowerState of a system.
 func PowerState[T string | []byte](state T) (node.PowerState, error) {
@@ -54,11 +67,12 @@ type Handle struct {
 	by     Caller
 	wrap   func(error) error
 
-	target   string     // path and query of a reading; owned by the worker, like the next four
-	path     string     // of the system
-	selected bool       // target has $select
-	health   string     // of the last reading
-	serving  []bmc.Sink // get the answer that is in flight
+	target   string       // path and query of a reading; owned by the worker, like the next five
+	path     string       // of the system
+	selected bool         // target has $select
+	health   string       // of the last reading
+	signs    health.Signs // likewise
+	serving  []bmc.Sink   // get the answer that is in flight
 
 	mu      sync.Mutex // guards below
 	waiting []bmc.Sink // share the next answer
@@ -164,6 +178,9 @@ func (h *Handle) serve() {
 			if hs, ok := s.(bmc.HealthSink); ok && err == nil && h.c.e.cfg.Health {
 				hs.HealthPolled(h.health)
 			}
+			if signs, ok := s.(bmc.SignsSink); ok && err == nil && h.c.e.cfg.Health {
+				signs.SignsPolled(h.signs)
+			}
 			s.PowerPolled(state, err)
 		}
 	}
@@ -214,11 +231,11 @@ func (h *Handle) get(target string) (node.PowerState, error) {
 	if err := h.c.authorized(context.Background(), h.by, x); err != nil {
 		return node.PowerUnknown, err
 	}
-	power, health, err := x.scan.State(x.in.Body)
+	power, own, err := x.scan.State(x.in.Body)
 	if err != nil {
 		return node.PowerUnknown, fmt.Errorf("GET %s: %w", h.c.url(target), err)
 	}
-	h.health = healthValues[string(health)]
+	h.health, h.signs = healthValues[string(own)], signsOf(own, x.scan.Rollup)
 	state, err := PowerState(power)
 	if err == nil {
 		h.target = x.Target // a redirect is followed only once

@@ -22,12 +22,14 @@ var (
 type Scanner struct {
 	in      bytes.Buffer
 	decoder jsontext.Decoder
+
+	Rollup []byte // Status.HealthRollup in the last body
 }
 
 // State checks that body is a JSON object and returns its PowerState and Status.Health as they are written, nil where there is no string.
 func (s *Scanner) State(body []byte) (power, health []byte, err error) {
 	body = bytes.TrimPrefix(body, byteOrderMark)
-	s.in = *bytes.NewBuffer(body)
+	s.in, s.Rollup = *bytes.NewBuffer(body), nil
 	d := &s.decoder
 	d.Reset(&s.in, lenient...)
 	if t, err := d.ReadToken(); err != nil || t.Kind() != '{' {
@@ -56,6 +58,8 @@ func (s *Scanner) State(body []byte) (power, health []byte, err error) {
 			power = text
 		case depth == 2 && string(names[1]) == "Status" && string(names[2]) == "Health":
 			health = text
+		case depth == 2 && string(names[1]) == "Status" && string(names[2]) == "HealthRollup":
+			s.Rollup = text
 		}
 	}
 	return power, health, nil

@@ -90,6 +90,8 @@ type sensorSurvey struct {
 	survey
 	all []node.Sensor
 	ids map[string]int // how often each type and id has been seen
+
+	found func(s node.Sensor, o object) // is called for each sensor; nil = nothing
 }
 
 // add names each object by a key and the suffix.
@@ -104,7 +106,9 @@ func (s *sensorSurvey) add(k sensorKind, all []object, key, suffix string) {
 		if s.ids[id]++; s.ids[id] > 1 { // drives often share a name, and one would hide the others in the sensor data
 			name += fmt.Sprint("#", s.ids[id])
 		}
-		s.all = append(s.all, k.sensor(name+suffix, o))
+		if s.all = append(s.all, k.sensor(name+suffix, o)); s.found != nil {
+			s.found(s.all[len(s.all)-1], o)
+		}
 	}
 }
 
@@ -168,5 +172,5 @@ func Sensors(m Machine, limit time.Duration) (node.Sensors, error) {
 		s.gaps = append(s.gaps, "the BMC has stopped answering, so the remaining sensors were not read")
 	}
 	extra := map[string]string{"Manufacturer": s.System().Text("Manufacturer"), "Model": s.System().Text("Model"), "UUID": s.System().Text("UUID")}
-	return node.Sensors{All: s.all, Missing: s.gaps, Extra: extra}, nil
+	return node.Sensors{All: s.all, Missing: s.gaps, Extra: extra, Overall: severityOf(s.System())}, nil
 }

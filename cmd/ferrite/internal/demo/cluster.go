@@ -92,6 +92,7 @@ func (d *demo) startCluster(ctx context.Context) error {
 			"serve", "--name", m.name, "--data-dir", filepath.Join(d.dir, m.name), "--cluster-key-file", key,
 			"--gossip-listen", inner[each*i], "--raft-listen", inner[each*i+1], "--remote-listen", inner[each*i+2], "--nats-routes-listen", inner[each*i+3],
 			"--join", strings.Join(gossip, ","), "--bootstrap-expect", strconv.Itoa(d.o.conductors), "--api-listen", m.api, "--nats-listen", m.nats,
+			"--health-check-interval", (healthTurns * d.o.sync).String(),
 			"--notification-level", "info", "--sync-power-state-interval", d.o.sync.String(), fmt.Sprintf("--force-power-state-during-sync=%t", d.o.force),
 			"--boot-listen", m.boot, "--boot-url", d.site.url, "--agent-api-url", d.site.url, "--log-format", "json", "--ipmi-subnet-rate", "0", "--ipmi-min-command-interval", demoPause.String(),
 			"--redfish-firmware-update-status-interval", demoTaskPoll.String(),

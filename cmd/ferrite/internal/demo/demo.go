@@ -206,6 +206,7 @@ func (d *demo) startConductor(ctx context.Context) error {
 	cfg.Logger = slog.New(ui.NewTextHandler(d.screen, slog.LevelWarn, d.colour))
 	cfg.Policy.ForcePower = d.o.force
 	cfg.SyncInterval, cfg.NotificationLevel = d.o.sync, "info"
+	cfg.Health.Interval = healthTurns * d.o.sync
 	cfg.IPMI.SubnetRate = 0 // hundreds of simulated BMCs to a /24, each read every few seconds: they need no rate limit
 	cfg.IPMI.MinCommandInterval, cfg.Redfish.PollInterval = demoPause, demoTaskPoll
 	cfg.ServeOn, cfg.DrainTimeout = 0, time.Second // Ctrl-C ends all within 2 s

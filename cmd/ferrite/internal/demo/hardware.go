@@ -56,9 +56,13 @@ func demoHardware(i int) sim.Hardware {
 	return h
 }
 
-// logFaults fills a BMC's event log with the faults that its sensors report (IPMI 32.1).
-func logFaults(b *sim.BMC) {
-	const systemEvent = 0x02
-	b.LogEvent(systemEvent, [13]byte{4: 0x20, 0, 4, 0x04, 0x31, 0x01, 0x52, 3, 4})       // a fan is below its critical speed
-	b.LogEvent(systemEvent, [13]byte{4: 0x20, 0, 4, 0x08, 0x86, 0x6f, 0x03, 0xff, 0xff}) // a power supply has lost its input
+// demoDefects are the broken machines by their index. Four neighbours share a dead socket strip, and one of the others speaks Redfish.
+var demoDefects = map[int][]sim.Defect{
+	0:              {sim.StoppedFan, sim.LostSupply},
+	2*rackSize + 4: {sim.LostSupply}, 2*rackSize + 5: {sim.LostSupply}, 2*rackSize + 6: {sim.LostSupply}, 2*rackSize + 7: {sim.LostSupply},
+	4*rackSize - 3: {sim.HotInlet, sim.LostSupply},
+	5*rackSize + 2: {sim.OpenChassis},
 }
+
+// healthTurns is the interval of the health checks in turns of the power sync. A machine's first check comes after a fifteenth of it.
+const healthTurns = 12

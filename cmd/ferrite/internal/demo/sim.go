@@ -61,7 +61,7 @@ func (d *demo) startSim() error {
 		return err
 	}
 	for i := range d.fleet.Len() {
-		logFaults(d.fleet.BMC(i))
+		d.fleet.BMC(i).Break("", demoDefects[i]...)
 	}
 	ramdisks := agents.Defaults()
 	ramdisks.BootURL, ramdisks.Step, ramdisks.Speed = d.site.url, agentStep, agentSpeed

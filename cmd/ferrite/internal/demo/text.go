@@ -83,6 +83,7 @@ func (d *demo) installs() []try {
 // hardware are the commands that show the machines' hardware and update an old BIOS.
 func (d *demo) hardware() []try {
 	all := []try{{d.nodeCommand("inventory %s", demoName(0)) + "\n  " + d.nodeCommand("firmware"), "see one machine's hardware, and the firmware of all"}}
+	all = append(all, try{d.nodeCommand("problems"), "see which machines are broken, and why"})
 	if d.o.bmcs < staleTo {
 		return all
 	}

@@ -22,7 +22,8 @@ func newIdentify(a *cmdutil.API) *cobra.Command {
 		Use: "identify on|off TARGETS...", Short: "Switch the identify lights of nodes",
 		Long: `Switch the identify lights of nodes on or off. The change is complete when the command returns.
 
-Without --seconds a light stays on until it is switched off. BMCs before IPMI 2.0 support only a limited time.` + batch.PaceHelp,
+Without --seconds a light stays on until it is switched off. BMCs before IPMI 2.0 support only a limited time, and
+Redfish has no --seconds.` + batch.PaceHelp,
 		Example: "  ferrite node identify on r07n09\n" +
 			"  ferrite node identify on 'r07n[1-4]' --seconds 120\n" +
 			"  ferrite node identify off r07n09",

@@ -28,7 +28,7 @@ func New(env *cmdutil.Env) *cobra.Command {
 			"  ferrite node show r07n09",
 		newList(a), newShow(a), newEnroll(a), newSet(a), newDelete(a),
 		newPower(a), newProvision(a), newDeploy(a), newClean(a), newTrait(a), newMaintenance(a), newRelease(a),
-		newInventory(a), newFirmware(a), newSensors(a), newEvents(a), newTimeline(a), newLogs(a), newIdentify(a), newBootDevice(a), newResetBMC(a))
+		newProblems(a), newInventory(a), newFirmware(a), newSensors(a), newEvents(a), newTimeline(a), newLogs(a), newIdentify(a), newBootDevice(a), newResetBMC(a))
 	a.Bind(c.PersistentFlags())
 	return c
 }

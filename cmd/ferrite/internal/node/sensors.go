@@ -97,7 +97,7 @@ func newEvents(a *cmdutil.API) *cobra.Command {
 	limit, erase := 0, false
 	c := &cobra.Command{
 		Use: "events TARGETS...", Aliases: []string{"sel"}, Short: "Show or empty the event logs (SEL) of nodes",
-		Long: `Show or erase the event logs of the nodes' BMCs (IPMI's System Event Log). For Ferrite's own record of a node, use
+		Long: `Show or erase the event logs of the nodes' BMCs (IPMI's System Event Log, or its like over Redfish). For Ferrite's own record of a node, use
 "ferrite node timeline" or "baremetal node history list".
 
 --clear erases the log, and starts over if an event arrives meanwhile. After a lost answer it fails instead of sending again.` + batch.PaceHelp,
@@ -125,7 +125,7 @@ func newEvents(a *cmdutil.API) *cobra.Command {
 				all, err := api.ToldEvents(ctx, name, limit)
 				var out []batch.Row
 				for _, e := range all.All {
-					out = append(out, batch.Row{Value: e, Cells: []string{fmt.Sprint(e.ID), eventTime(e), orEmpty(e.Sensor), eventText(e), e.Data}})
+					out = append(out, batch.Row{Value: e, Cells: []string{cmp.Or(e.EntryID, fmt.Sprint(e.ID)), eventTime(e), orEmpty(e.Sensor), eventText(e), e.Data}})
 				}
 				return out, all.Missing, cmdutil.Explain(err, a)
 			})
@@ -154,6 +154,8 @@ func eventText(e client.Event) string {
 	what := cmp.Or(orEmpty(e.Text), orEmpty(e.Type), "unknown")
 	if !e.Asserted {
 		what += " (over)"
+	} else if e.Severity != "" && e.Severity != node.HealthOK {
+		what += " (" + e.Severity + ")"
 	}
 	return what
 }

@@ -1,0 +1,33 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package sweep
+
+import (
+	"ferrite/inventory/health"
+	"ferrite/node"
+)
+
+// SignsPolled implements bmc.SignsSink. It writes nothing for a settled node (P1).
+func (e *entry) SignsPolled(signs health.Signs) {
+	if e.seen.signs.Load() != uint32(signs) {
+		e.seen.signs.Store(uint32(signs))
+	}
+}
+
+// Pulses appends what the readings have shown of each node's health. It asks no BMC.
+func (s *Sweep) Pulses(all []health.Pulse) []health.Pulse {
+	s.index.RLock()
+	defer s.index.RUnlock()
+	for _, e := range s.all {
+		p := health.Pulse{UUID: e.uuid, Rev: node.Rev(e.want.rev.Load()), Signs: health.Signs(e.seen.signs.Load()), Events: e.seen.hints.Load()}
+		switch heard := p.Signs != 0 || e.seen.confirmed.Load() != 0; {
+		case e.silent():
+			p.Contact = health.Silent
+		case e.synced() && heard:
+			p.Contact = health.Answers
+		}
+		all = append(all, p)
+	}
+	return all
+}

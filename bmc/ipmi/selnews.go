@@ -1,0 +1,128 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package ipmi
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"encoding/hex"
+	"fmt"
+
+	"github.com/bougou/go-ipmi/pkg/command/storage"
+
+	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/inventory/health"
+	"ferrite/node"
+)
+
+type selRecord = [selEntry]byte
+
+// News reads the System Event Log from a position.
+func (d driver) News(ctx context.Context, n *node.Node, from health.Position) (health.News, error) {
+	ask, k, err := d.asking(ctx, n, "sel list", spareBusy)
+	if err != nil {
+		return health.News{}, err
+	}
+	news, fresh, err := readNews(ask, from)
+	if err != nil {
+		return health.News{}, asBMCError(k, "sel list", err)
+	}
+	if len(fresh) > 0 {
+		names := d.sensorNames(k)
+		for _, record := range fresh {
+			if e, concerns := entryOf(record, names); concerns {
+				news.Entries = append(news.Entries, e)
+			}
+		}
+	}
+	return news, nil
+}
+
+// readNews returns the records after a position, with as few commands as the BMC allows.
+func readNews(ask asker, from health.Position) (news health.News, fresh []selRecord, _ error) {
+	var info storage.GetSELInfoResponse
+	if err := ask.call(&storage.GetSELInfoRequest{}, &info); rmcp.RefusedWith(err, 0xc1) {
+		return health.News{Absent: true}, nil, nil
+	} else if err != nil {
+		return news, nil, err
+	}
+	news.Full = info.OperationSupport.Overflow && info.FreeBytes < selEntry // a log that overwrites its oldest entries loses no new ones
+	news.Position = health.Position{Known: true, Count: int(info.Entries)}
+	if added := uint32(info.RecentAdditionTime.Unix()); !eventTime(added).IsZero() {
+		news.Position.Stamp = fmt.Sprintf("%d %x %x", info.Entries, added, uint32(info.RecentEraseTime.Unix()))
+	}
+	switch {
+	case info.Entries == 0:
+		news.Cleared = from.Count > 0
+		return news, nil, nil
+	case news.Position.Stamp != "" && news.Position.Stamp == from.Stamp:
+		news.Position = from
+		return news, nil, nil
+	}
+	_, newest, err := readEvent(ask, lastRecord)
+	if err != nil && !isRecordError(err) {
+		return news, nil, err
+	}
+	if news.Position.Newest = recordName(newest); err == nil && (!from.Known || news.Position.Newest == from.Newest) {
+		return news, nil, nil
+	}
+	if fresh = follow(ask, from, newest); err == nil && fresh != nil {
+		return news, fresh, nil
+	}
+	all, missing, err := readEvents(ask, 0)
+	if err != nil || len(all) == 0 {
+		return news, nil, cmp.Or(err, fmt.Errorf("%w: the log has %d events, and shows none", errMalformed, info.Entries))
+	}
+	news.Position.Newest = recordName(all[len(all)-1])
+	fresh, news.Cleared = health.After(all, from, recordName)
+	news.Cleared = news.Cleared && len(missing) == 0
+	return news, fresh, nil
+}
+
+// recordName is a record's whole content, because a cleared log uses its numbers again.
+func recordName(r selRecord) string { return hex.EncodeToString(r[:]) }
+
+// follow reads from the record at a position to the newest. It returns nil if that record is gone or the links do not lead there.
+func follow(ask asker, from health.Position, newest selRecord) (fresh []selRecord) {
+	known, _ := hex.DecodeString(from.Newest)
+	if len(known) != selEntry {
+		return nil
+	}
+	next, record, err := readEvent(ask, binary.LittleEndian.Uint16(known))
+	if err != nil || record != selRecord(known) {
+		return nil
+	}
+	for seen := map[uint16]bool{0: true, lastRecord: true}; !seen[next] && len(fresh) < maxEvents; {
+		seen[next] = true
+		if next, record, err = readEvent(ask, next); err != nil {
+			return nil
+		}
+		if fresh = append(fresh, record); record == newest {
+			return fresh
+		}
+	}
+	return nil
+}
+
+// entryOf describes a record that is about the health of a part.
+func entryOf(record selRecord, names map[byte]string) (health.Entry, bool) {
+	event := parseEvent(record, names)
+	if event.Record >= oemTimed {
+		return health.Entry{}, false
+	}
+	sensorType, threshold := record[10], record[12]&0x7f == eventThreshold
+	w := wordsFor([]string{event.Text})
+	e := health.Entry{Over: event.Deassert, Fault: health.Fault{
+		ID: fmt.Sprintf("%02x/%02x %s", sensorType, record[11], w.condition), Kind: cmp.Or(kindOfType[sensorType], health.Sensor),
+		Condition: w.condition, Severity: w.severity, Place: names[record[11]], Text: event.Type + " " + event.Sensor + ": " + event.Text,
+	}}
+	const typeMemory, hasModule = 0x0c, 0x30 // the third data byte then names the module (IPMI v2.0, tables 29-6 and 42-3)
+	if sensorType == typeMemory && record[13]&hasModule == hasModule {
+		e.Place = fmt.Sprintf("module %d", record[15])
+		e.ID += " " + e.Place
+	}
+	e.Lasting = w.severity != "" && w.condition != "throttled" && e.Kind.OnlyLogged()
+	return e, threshold || w.severity != ""
+}

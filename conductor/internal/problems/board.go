@@ -1,0 +1,146 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package problems
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"ferrite/inventory/health"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// The records are settings, which earlier versions keep, copy and back up without reading them.
+const recordPrefix = "health/"
+
+// stampKey is rewritten with each change, so that one look shows whether there was any.
+var stampKey = persistence.Key{Kind: persistence.KindSetting, ID: "health"}
+
+func keyOf(uuid string) persistence.Key {
+	return persistence.Key{Kind: persistence.KindSetting, ID: recordPrefix + uuid}
+}
+
+func bytesOf(r persistence.Record) []byte {
+	data, _ := r.Value.([]byte)
+	return data
+}
+
+// Config is what a Board needs besides its store.
+type Config struct {
+	Host    string        // this conductor's name
+	Enabled func() bool   // whether machines are checked; if not, the records are stale and count for nothing
+	Topic   func() string // subject prefix of notifications; "" = none are published
+}
+
+// Board is the stored health of all nodes.
+type Board struct {
+	store persistence.Store
+	cfg   Config
+}
+
+// NewBoard returns the board of a store. It reads nothing yet.
+func NewBoard(store persistence.Store, cfg Config) *Board { return &Board{store, cfg} }
+
+// stored returns a node's record in its stored form; nil = it has none that counts.
+func (b *Board) stored(n *node.Node, enabled bool) []byte {
+	if !enabled {
+		return nil
+	}
+	r, _ := b.store.Get(keyOf(n.UUID))
+	if r.Rev < n.Created { // it is that of a deleted node with the same UUID
+		return nil
+	}
+	return bytesOf(r)
+}
+
+// HealthOf returns one of health.States.
+func (b *Board) HealthOf(n *node.Node) string {
+	return health.BriefOf(b.stored(n, b.cfg.Enabled())).Health(n)
+}
+
+// changedAt returns the revision of the last change to any node's health.
+func (b *Board) changedAt() node.Rev {
+	stamp, _ := b.store.Get(stampKey)
+	return stamp.Rev
+}
+
+// Report lists the problems that match, of the nodes that pass a filter. Each cause lists at most limit of them singly.
+func (b *Board) Report(filter func(*node.Node) bool, match func(health.Problem) bool, limit int) health.Report {
+	var tally health.Tally
+	enabled := b.cfg.Enabled()
+	b.store.Nodes(nil, func(n *node.Node) bool {
+		if !filter(n) {
+			return true
+		}
+		data := b.stored(n, enabled)
+		var open []health.Problem
+		brief := health.BriefOf(data)
+		if brief.Worst != "" {
+			record, _ := health.Decode(data)
+			open = slices.DeleteFunc(record.OpenProblems(), func(p health.Problem) bool { return !match(p) })
+		}
+		tally.Add(n, brief, open, limit)
+		return true
+	})
+	report := tally.Report(limit)
+	report.Enabled = enabled
+	return report
+}
+
+// each calls fn for every record whose node exists.
+func (b *Board) each(fn func(n *node.Node, data []byte)) {
+	if !b.cfg.Enabled() {
+		return
+	}
+	b.store.Scan(persistence.KindSetting, recordPrefix, func(r persistence.Record) bool {
+		if n, ok := b.store.Node(r.ID[len(recordPrefix):]); ok && r.Rev >= n.Created {
+			fn(n, bytesOf(r))
+		}
+		return true
+	})
+}
+
+// Count counts all nodes by their health, and by the worst of their problems that nobody has acknowledged.
+func (b *Board) Count() (nodes, unheeded map[string]int) {
+	nodes, unheeded = map[string]int{health.Unknown: b.store.Len(persistence.KindNode)}, map[string]int{}
+	b.each(func(n *node.Node, data []byte) {
+		brief := health.BriefOf(data)
+		nodes[health.Unknown]--
+		nodes[brief.Health(n)]++
+		unheeded[brief.Unheeded]++
+	})
+	return nodes, unheeded
+}
+
+// KeptOut returns the UUIDs of the free nodes that allocations must not get: the critical ones, up to a percentage of all nodes. Beyond
+// that, a common cause or a false alarm is more likely than so many defects, and those that broke first are kept out.
+func (b *Board) KeptOut(percent int) map[string]bool {
+	type critical struct {
+		uuid  string
+		data  []byte
+		since time.Time
+	}
+	var all []critical
+	b.each(func(n *node.Node, data []byte) {
+		if health.BriefOf(data).Worst == node.HealthCritical && node.Free(n) {
+			all = append(all, critical{uuid: n.UUID, data: data})
+		}
+	})
+	if most := (b.store.Len(persistence.KindNode)*percent + 99) / 100; len(all) > most {
+		for i := range all {
+			if record, _ := health.Decode(all[i].data); len(record.Problems) > 0 {
+				all[i].since = record.Problems[0].Changed // the oldest of its worst
+			}
+		}
+		slices.SortFunc(all, func(a, b critical) int { return cmp.Or(a.since.Compare(b.since), cmp.Compare(a.uuid, b.uuid)) })
+		all = all[:most]
+	}
+	out := make(map[string]bool, len(all))
+	for _, c := range all {
+		out[c.uuid] = true
+	}
+	return out
+}

@@ -1,0 +1,106 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package problems
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"ferrite/inventory/health"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// One log entry holds the changes of many nodes (M3). Each takes a condition, a record and a notification.
+const (
+	batchNodes = 320
+	batchBytes = 320 << 10
+)
+
+// editor returns a node's next record, and whether it differs. It may be called again for the same node.
+type editor func(n *node.Node, r health.Record) (health.Record, bool)
+
+// update edits the records of nodes in as few commits as it can. It returns how many of the nodes, from the first on, are done.
+func (b *Board) update(ctx context.Context, nodes []*node.Node, edit editor) (done int, _ error) {
+	for done < len(nodes) {
+		tx, taken := b.batch(nodes[done:], edit)
+		if len(tx.Put) > 0 {
+			tx.Put = append(tx.Put, persistence.Put{Key: stampKey, Value: []byte("{}")})
+			_, err := b.store.Commit(ctx, tx)
+			if errors.As(err, new(*persistence.Conflict)) && ctx.Err() == nil { // it has brought the replica up to date
+				continue
+			}
+			if err != nil {
+				return done, err
+			}
+		}
+		done += taken
+	}
+	return done, nil
+}
+
+// batch fills one transaction, and returns the number of nodes that it covers.
+func (b *Board) batch(nodes []*node.Node, edit editor) (tx persistence.Tx, taken int) {
+	size, topic := 0, b.cfg.Topic()
+	for ; taken < len(nodes) && len(tx.Put) < batchNodes && size < batchBytes; taken++ {
+		n := nodes[taken]
+		stored, _ := b.store.Get(keyOf(n.UUID))
+		before, ok := health.Decode(b.stored(n, true))
+		if !ok {
+			continue
+		}
+		after, changed := edit(n, before)
+		if !changed {
+			continue
+		}
+		data := after.Encode()
+		tx.If = append(tx.If, persistence.Cond{Key: keyOf(n.UUID), Rev: stored.Rev})
+		tx.Put, size = append(tx.Put, persistence.Put{Key: keyOf(n.UUID), Value: data}), size+len(data)
+		if event, ok := b.notification(topic, n, before, after); ok {
+			tx.Events, size = append(tx.Events, event), size+len(event.Body)
+		}
+	}
+	return tx, taken
+}
+
+// Edit changes the problems of the nodes that pass a filter; edit returns how many it has changed. The counts hold after an error too.
+func (b *Board) Edit(ctx context.Context, filter func(*node.Node) bool, edit func(health.Record) (health.Record, int)) (nodes, problems int, _ error) {
+	var broken []*node.Node
+	b.each(func(n *node.Node, data []byte) {
+		if health.BriefOf(data).Worst != "" && filter(n) {
+			broken = append(broken, n)
+		}
+	})
+	counts := map[string]int{}
+	done, err := b.update(ctx, broken, func(n *node.Node, r health.Record) (health.Record, bool) {
+		r, counts[n.UUID] = edit(r)
+		return r, counts[n.UUID] > 0
+	})
+	for _, n := range broken[:done] {
+		nodes, problems = nodes+min(1, counts[n.UUID]), problems+counts[n.UUID]
+	}
+	return nodes, problems, err
+}
+
+// dropOrphans deletes the records of deleted nodes. An older conductor deletes a node without knowing of its record.
+func (b *Board) dropOrphans(ctx context.Context) error {
+	var orphans []persistence.Cond
+	b.store.Scan(persistence.KindSetting, recordPrefix, func(r persistence.Record) bool {
+		if _, exists := b.store.Node(r.ID[len(recordPrefix):]); !exists {
+			orphans = append(orphans, persistence.Cond{Key: r.Key, Rev: r.Rev})
+		}
+		return true
+	})
+	for part := range slices.Chunk(orphans, batchNodes) {
+		tx := persistence.Tx{If: part}
+		for _, c := range part {
+			tx.Del = append(tx.Del, c.Key)
+		}
+		if _, err := b.store.Commit(ctx, tx); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,67 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package problems
+
+import (
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
+	"slices"
+
+	"ferrite/inventory"
+	"ferrite/inventory/hardware"
+	"ferrite/inventory/health"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// inventoryStamp changes when a node's inventory may have. The inventory itself is on the disk.
+type inventoryStamp struct {
+	inspected int64
+	memoryMB  int
+}
+
+func stampOf(n *node.Node) (s inventoryStamp) {
+	if s.memoryMB = n.Summary().MemoryMB; !n.InspectionFinishedAt.IsZero() {
+		s.inspected = n.InspectionFinishedAt.UnixNano()
+	}
+	return s
+}
+
+// attached are the transports of disks that come and go.
+var attached = []string{"usb", "iscsi", "fc", "fcoe"}
+
+// inventoryOf counts the memory, disks and GPUs of a node's last inventory.
+func inventoryOf(store persistence.Store, n *node.Node) *health.Inventory {
+	h, inspected := persistence.One[inventory.Hardware](store, n.UUID)
+	firmware, _ := persistence.One[inventory.Firmware](store, n.UUID)
+	d := hardware.Describe(n, h, firmware, nil)
+	all, basis := &health.Inventory{Serial: d.Serial, Counts: map[health.Kind]health.Count{}}, "bmc"
+	if inspected && !h.ByBMC() {
+		basis = "agent"
+	}
+	if d.MemoryMB > 0 {
+		all.Counts[health.Memory] = health.Count{Basis: basis, Amount: d.MemoryMB}
+	}
+	if inspected && h.Lists(inventory.PartAccelerators) {
+		all.Counts[health.GPU] = health.Count{Basis: basis, Amount: len(d.Accelerators)}
+	}
+	if inspected && h.Lists(inventory.PartDisks) {
+		disks := health.Count{Basis: basis}
+		if volumes := n.RaidConfig["logical_disks"]; volumes != nil && basis == "agent" {
+			layout, _ := json.Marshal(volumes) // it came from JSON
+			disks.Basis = fmt.Sprintf("agent with RAID %08x", crc32.ChecksumIEEE(layout))
+		}
+		for _, disk := range d.Disks {
+			if slices.Contains(attached, disk.Transport) {
+				continue
+			}
+			if disks.Amount++; disk.Serial != "" {
+				disks.Serials = append(disks.Serials, disk.Serial)
+			}
+		}
+		all.Counts[health.Disk] = disks
+	}
+	return all
+}

@@ -1,0 +1,229 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package problems
+
+import (
+	"hash/fnv"
+	"time"
+
+	"ferrite/inventory/health"
+	"ferrite/node"
+)
+
+// pace is the times that follow from the interval.
+type pace struct {
+	interval time.Duration
+	gap      time.Duration // the least time between two visits of a machine, and the settling time of its problems
+	tick     time.Duration // between two looks at the power sync, and so between two commits
+	// firstsPerTick spreads the first visits of new machines: ten a second at the default interval.
+	firstsPerTick int
+}
+
+func paceOf(interval time.Duration) pace {
+	gap := min(interval/15, time.Minute)
+	tick := max(gap/12, 20*time.Millisecond)
+	return pace{interval: interval, gap: gap, tick: tick, firstsPerTick: max(1, int(600*tick/gap))}
+}
+
+// machine is what a Watcher remembers of a node.
+type machine struct {
+	uuid string
+	tick uint64 // the last one at which the power sync had the node
+
+	// From the node's record.
+	rev, created node.Rev
+	bmc          string
+	examinable   bool
+	leftAlone    bool
+	givenUp      bool // the power sync has put it into maintenance
+	refused      bool
+	inventory    inventoryStamp
+
+	// From its health record.
+	recordRev  node.Rev
+	coverage   health.Coverage
+	hasFaults  bool // of its parts, so they are read in each turn
+	hasSilence bool
+
+	// What the visits have seen. The record has an older copy, or none.
+	signs         health.Signs // at the last reading of the parts
+	reportedSigns health.Signs // in the last look
+	position      health.Position
+	events        uint32
+	readInventory inventoryStamp
+	seen          health.Sightings
+
+	visiting    bool
+	notBefore   time.Time // of the next visit, unless the BMC signals trouble for the first time
+	visited     bool
+	turn        time.Time // of the next reading of its log
+	silentSince time.Time // zero = it answers
+	contactDue  time.Time // of the next look at that
+	waitsSince  time.Time // its signs have changed, and no visit has followed; zero = they have not
+
+	looks    []health.Look // that have yet to be recorded
+	flushing int           // how many of them the running commit covers
+}
+
+func newMachine(n *node.Node, p health.Pulse, now time.Time, at pace) *machine {
+	m := &machine{uuid: n.UUID, created: n.Created, events: p.Events, notBefore: now.Add(at.gap)}
+	m.turn = m.nextTurn(now, at)
+	return m
+}
+
+// nextTurn goes by the wall clock, so that restarts neither repeat some machines nor starve others.
+func (m *machine) nextTurn(now time.Time, at pace) time.Time {
+	h := fnv.New64a()
+	_, _ = h.Write([]byte(m.uuid)) // it cannot fail
+	past := (uint64(now.UnixNano()) + h.Sum64()>>1) % uint64(at.interval)
+	return now.Add(at.interval - time.Duration(past))
+}
+
+func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.Time) {
+	if m.bmc != "" && m.bmc != bmc {
+		m.coverage, m.signs, m.position = health.NotChecked, 0, health.Position{}
+	}
+	leftAlone := health.LeftAlone(n)
+	if m.leftAlone && !leftAlone && m.hasFaults { // somebody may have repaired it
+		m.turn = now
+	}
+	m.bmc, m.examinable, m.leftAlone, m.inventory = bmc, examinable, leftAlone, stampOf(n)
+	m.givenUp, m.refused = n.Maintenance && n.Fault == node.FaultPower, n.Refused != nil
+}
+
+func (m *machine) readRecord(r health.Record) {
+	m.hasFaults, m.hasSilence = r.Has(health.FromParts), r.Has(health.FromContact)
+	if m.coverage = health.NotChecked; r.BMC != m.bmc {
+		return
+	}
+	if m.coverage = r.Coverage; !m.visited {
+		m.signs, m.reportedSigns, m.position = r.Signs, r.Signs, r.Log
+	}
+}
+
+// noteContact adds a look if the BMC has been silent for two gaps, or has that problem already.
+func (m *machine) noteContact(p health.Pulse, now time.Time, at pace) {
+	contact := p.Contact
+	switch {
+	case contact != health.Silent && !m.givenUp:
+		m.silentSince = time.Time{}
+	case m.refused:
+		contact = health.RefusesLogin
+	default:
+		contact = health.Silent
+	}
+	lost := contact == health.Silent || contact == health.RefusesLogin
+	if lost && m.silentSince.IsZero() {
+		m.silentSince = now
+	}
+	lasts := lost && (m.givenUp || now.Sub(m.silentSince) >= 2*at.gap)
+	matters := lasts || m.hasSilence && contact != health.Untried
+	if matters && !now.Before(m.contactDue) && len(m.looks) == 0 {
+		m.looks, m.contactDue = append(m.looks, health.Look{At: now, BMC: m.bmc, Contact: contact}), now.Add(at.gap)
+	}
+}
+
+// noteSigns adds a look at bad signs whose visit is late, as when thousands of machines fail at once. The machine is not ok meanwhile.
+func (m *machine) noteSigns(p health.Pulse, now time.Time, at pace) {
+	switch {
+	case p.Contact != health.Answers || m.leftAlone, !p.Signs.Bad() || p.Signs == m.reportedSigns:
+		m.waitsSince = time.Time{}
+	case m.waitsSince.IsZero():
+		m.waitsSince = now
+	case now.Sub(m.waitsSince) >= at.gap/2 && len(m.looks) == 0:
+		m.looks, m.reportedSigns = append(m.looks, health.Look{At: now, BMC: m.bmc, Signs: p.Signs}), p.Signs
+	}
+}
+
+// reason is why a machine is visited, which decides how long it may wait.
+type reason int
+
+const (
+	notDue reason = iota
+	urgent
+	turn
+	first
+)
+
+// visitDue returns the visit that the machine needs now.
+func (m *machine) visitDue(p health.Pulse, now time.Time, at pace) (visit, reason) {
+	v := visit{
+		machine: m, signs: p.Signs, events: p.Events, position: m.position, inventory: m.inventory != m.readInventory,
+		asks: p.Contact == health.Answers && m.examinable && !m.leftAlone,
+	}
+	firstAlarm := !m.visited && v.asks && p.Signs.Bad() && p.Signs != m.signs
+	if m.visiting || len(m.looks) > 0 || now.Before(m.notBefore) && !firstAlarm {
+		return v, notDue
+	}
+	settling := m.seen.Due(health.FromParts, health.FromSigns)
+	settled := !settling.IsZero() && !now.Before(settling)
+	changed := p.Signs != 0 && (p.Signs != m.signs || p.Signs != m.reportedSigns) && (m.signs != 0 || p.Signs.Bad())
+	v.parts = changed || settled || m.hasFaults || m.coverage != health.Checked
+	switch {
+	case v.asks && (changed || settled || p.Events != m.events):
+		return v, urgent
+	case v.asks && !now.Before(m.turn):
+		return v, turn
+	case v.asks && m.coverage == health.NotChecked:
+		return v, first
+	case !v.inventory:
+		return v, notDue
+	}
+	if v.asks = false; m.visited {
+		return v, turn
+	}
+	return v, first
+}
+
+// begin notes that a visit is in a queue.
+func (m *machine) begin(v visit, now time.Time, at pace) {
+	if m.visiting, m.visited = true, true; v.asks && !now.Before(m.turn) {
+		m.turn = m.nextTurn(now, at)
+	}
+	if v.inventory {
+		m.readInventory = m.inventory
+	}
+}
+
+// end takes the result of a visit. A look without a time, or at an address that the node has left, is dropped.
+func (m *machine) end(v visit, l health.Look, now time.Time, at pace) {
+	if m.visiting, m.notBefore = false, now.Add(at.gap); l.At.IsZero() || l.BMC != m.bmc {
+		m.readInventory = inventoryStamp{}
+		return
+	}
+	if l.Findings != nil {
+		m.signs = v.signs
+	}
+	if l.Signs != 0 {
+		m.reportedSigns = l.Signs
+	}
+	if l.News != nil {
+		m.position = l.News.Position
+	}
+	if v.asks {
+		m.events = v.events
+	}
+	m.looks = append(m.looks, l)
+}
+
+// apply returns a record after the looks that the running commit covers.
+func (m *machine) apply(r health.Record, at pace) (_ health.Record, changed bool) {
+	if m.seen == nil {
+		m.seen = health.Sightings{}
+	}
+	for _, l := range m.looks[:m.flushing] {
+		next, differs := r.After(l, m.seen, at.gap)
+		r, changed = next, changed || differs
+	}
+	return r, changed
+}
+
+func (m *machine) flushed() {
+	if m.looks, m.flushing = m.looks[m.flushing:], 0; len(m.looks) == 0 {
+		m.looks = nil
+	}
+	if len(m.seen) == 0 {
+		m.seen = nil // most machines are well, and need no map
+	}
+}

@@ -1,0 +1,47 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package problems
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	"ferrite/inventory/health"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+const eventType = "ferrite.node.health"
+
+var priorities = map[string]string{node.HealthCritical: "error", node.HealthWarning: "warn", "": "info"}
+
+// notification reports the problems that a change begins or ends, if there are any. One that gets another cause or severity does both.
+func (b *Board) notification(topic string, n *node.Node, before, after health.Record) (persistence.Event, bool) {
+	begun, ended := onlyIn(n, after, before), onlyIn(n, before, after)
+	if topic == "" || len(begun)+len(ended) == 0 {
+		return persistence.Event{}, false
+	}
+	body, err := json.Marshal(map[string]any{
+		"event_type": eventType, "timestamp": time.Now().UTC().Format(time.RFC3339Nano), "publisher_id": "ferrite-conductor." + b.cfg.Host,
+		"payload": map[string]any{
+			"uuid": n.UUID, "name": n.Name, "health": after.Brief().Health(n), "previous_health": before.Brief().Health(n), "begun": begun, "ended": ended,
+		},
+	})
+	return persistence.Event{Subject: topic + "." + priorities[after.Brief().Worst] + "." + eventType, Node: n.UUID, Body: body}, err == nil
+}
+
+// onlyIn lists the open problems of one record that another lacks.
+func onlyIn(n *node.Node, one, other health.Record) []health.Listed {
+	out, others := []health.Listed{}, other.OpenProblems()
+	for _, p := range one.OpenProblems() {
+		same := func(q health.Problem) bool {
+			return q.Key() == p.Key() && q.Cause() == p.Cause() && q.Severity == p.Severity
+		}
+		if !slices.ContainsFunc(others, same) {
+			out = append(out, p.List(n))
+		}
+	}
+	return out
+}

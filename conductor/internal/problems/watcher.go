@@ -1,0 +1,182 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package problems
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/internal/ctxtime"
+	"ferrite/inventory/health"
+	"ferrite/node"
+)
+
+const (
+	workers       = 32   // for each of the two queues
+	queueLength   = 2048 // the other machines wait for the next tick
+	commitTimeout = 10 * time.Second
+)
+
+// Watcher keeps the health of this conductor's nodes current. It follows what the power sync sees, reads each event log once in an
+// interval, and reads a machine's parts only for a reason.
+type Watcher struct {
+	Board    *Board
+	Interval time.Duration
+	Pulses   func([]health.Pulse) []health.Pulse // appends those of the nodes that this conductor owns
+	Examiner func(*node.Node) bmc.Examiner       // nil = its driver has none
+	Endpoint func(*node.Node) string             // the address of a node's BMC
+	Logger   *slog.Logger
+
+	LogReads, PartReads, Failures atomic.Uint64 // since the start
+
+	mu       sync.Mutex // guards machines and all their fields
+	machines map[string]*machine
+
+	// These belong to the loop.
+	pace            pace
+	urgent, routine chan visit
+	pulses          []health.Pulse
+	stamp           node.Rev // Board.changedAt at the last tick
+	ticks           uint64
+	stuck           bool // a failure to commit has been logged
+}
+
+// Run works until ctx ends.
+func (w *Watcher) Run(ctx context.Context) error {
+	w.pace, w.urgent, w.routine = paceOf(w.Interval), make(chan visit, queueLength), make(chan visit, queueLength)
+	var running sync.WaitGroup
+	defer running.Wait()
+	for range workers {
+		running.Go(func() { w.work(ctx, w.urgent) })
+		running.Go(func() { w.work(ctx, w.routine) })
+	}
+	tidied := time.Now()
+	for ctxtime.Sleep(ctx, ctxtime.ToBeat(w.pace.tick)) {
+		w.flush(ctx, w.plan(time.Now()))
+		if _, _, leads := w.Board.store.Role(); leads && time.Since(tidied) >= w.Interval {
+			tidied = time.Now()
+			limit, cancel := context.WithTimeout(ctx, commitTimeout)
+			_ = w.Board.dropOrphans(limit) // they do no harm until the next try
+			cancel()
+		}
+	}
+	return nil
+}
+
+// plan queues the visits that are due, and returns the nodes that have something to record.
+func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
+	w.pulses, w.ticks = w.Pulses(w.pulses[:0]), w.ticks+1
+	stamp, firsts := w.Board.changedAt(), w.pace.firstsPerTick
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.machines == nil {
+		w.machines = map[string]*machine{}
+	}
+	for _, p := range w.pulses {
+		m := w.refresh(p, now, stamp != w.stamp)
+		if m == nil {
+			continue
+		}
+		m.noteContact(p, now, w.pace)
+		if v, why := m.visitDue(p, now, w.pace); why != notDue && (why != first || firsts > 0) {
+			w.enqueue(m, v, why, now)
+			if why == first {
+				firsts--
+			}
+		}
+		m.noteSigns(p, now, w.pace)
+		if len(m.looks) == 0 {
+			continue
+		}
+		if n, ok := w.Board.store.Node(p.UUID); ok {
+			pending, m.flushing = append(pending, n), len(m.looks)
+		}
+	}
+	if w.stamp = stamp; len(w.machines) > len(w.pulses) {
+		maps.DeleteFunc(w.machines, func(_ string, m *machine) bool { return m.tick != w.ticks })
+	}
+	return pending
+}
+
+// refresh returns a node's machine with the present facts of its two records; nil = the node is gone.
+func (w *Watcher) refresh(p health.Pulse, now time.Time, recordsChanged bool) *machine {
+	m := w.machines[p.UUID]
+	if m == nil || m.rev != p.Rev {
+		n, ok := w.Board.store.Node(p.UUID)
+		if !ok {
+			delete(w.machines, p.UUID)
+			return nil
+		}
+		if m == nil || m.created != n.Created {
+			m, recordsChanged = newMachine(n, p, now, w.pace), true
+			w.machines[p.UUID] = m
+		}
+		m.rev = p.Rev
+		m.readNode(n, w.Endpoint(n), w.Examiner(n) != nil, now)
+	}
+	if m.tick = w.ticks; recordsChanged {
+		if stored, _ := w.Board.store.Get(keyOf(p.UUID)); stored.Rev != m.recordRev && stored.Rev >= m.created {
+			record, _ := health.Decode(bytesOf(stored))
+			m.recordRev = stored.Rev
+			m.readRecord(record)
+		}
+	}
+	return m
+}
+
+func (w *Watcher) enqueue(m *machine, v visit, why reason, now time.Time) {
+	queue := w.routine
+	if why == urgent {
+		queue = w.urgent
+	}
+	select {
+	case queue <- v:
+		m.begin(v, now, w.pace)
+	default:
+	}
+}
+
+// flush commits what the looks at some nodes change.
+func (w *Watcher) flush(ctx context.Context, nodes []*node.Node) {
+	if len(nodes) == 0 {
+		return
+	}
+	limit, cancel := context.WithTimeout(ctx, commitTimeout)
+	defer cancel()
+	done, err := w.Board.update(limit, nodes, func(n *node.Node, r health.Record) (_ health.Record, changed bool) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		return w.machines[n.UUID].apply(r, w.pace)
+	})
+	if err != nil && !w.stuck && ctx.Err() == nil {
+		w.Logger.Warn("the health of some nodes cannot be recorded yet; trying again", "nodes", len(nodes)-done, "error", err)
+	}
+	w.stuck = err != nil
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, n := range nodes[:done] {
+		w.machines[n.UUID].flushed()
+	}
+}
+
+// Seen returns when the problems of some nodes were last seen, by UUID and by the problem's ID. It knows only this conductor's nodes.
+func (w *Watcher) Seen(uuids []string) map[string]map[string]time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	all := map[string]map[string]time.Time{}
+	for _, uuid := range uuids {
+		if m := w.machines[uuid]; m != nil && len(m.seen) > 0 {
+			all[uuid] = make(map[string]time.Time, len(m.seen))
+			for id, sighting := range m.seen {
+				all[uuid][id] = sighting.Last
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,86 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"context"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"ferrite/actors"
+	"ferrite/bmc"
+	"ferrite/conductor/internal/problems"
+	"ferrite/inventory/health"
+	"ferrite/node"
+)
+
+// HealthSettings is how the health of machines is checked and used.
+type HealthSettings struct {
+	Enabled  bool          `setting:"enable_health_monitoring"`
+	Interval time.Duration `setting:"health_check_interval"`
+	KeepOut  int           `setting:"allocation_keep_out_percent"`
+}
+
+func (s HealthSettings) on() bool { return s.Enabled && s.Interval > 0 }
+
+// newBoard makes the board before the store is open, like all parts of the API.
+func (c *Conductor) newBoard() *problems.Board {
+	settings := func() actors.Settings {
+		if c.stage.Load() < serving {
+			return c.cfg.Settings
+		}
+		return c.fleet.Settings()
+	}
+	return problems.NewBoard(&c.shelf, problems.Config{
+		Host:    c.cfg.Name,
+		Enabled: func() bool { return c.cfg.Health.on() && settings().SyncInterval > 0 }, // the checks follow the power sync
+		Topic:   func() string { return settings().SubnetTopic },
+	})
+}
+
+// watchHealth starts the checks of this conductor's machines.
+func (c *Conductor) watchHealth(context.Context) error {
+	if !c.cfg.Health.on() {
+		return nil
+	}
+	w := &c.healthChecks
+	w.Board, w.Interval, w.Pulses, w.Endpoint, w.Logger = c.board, max(c.cfg.Health.Interval, time.Second), c.fleet.Sweep().Pulses, c.catalog.Drivers.Endpoint, c.log
+	w.Examiner = func(n *node.Node) bmc.Examiner {
+		if d := c.drivers[n.Interfaces["power"]]; d != nil {
+			return d.Examiner
+		}
+		return nil
+	}
+	c.spawn("health checks", w.Run)
+	return nil
+}
+
+// keptOut returns the nodes that allocations must not get.
+func (c *Conductor) keptOut() map[string]bool {
+	if c.cfg.Health.KeepOut == 0 {
+		return nil
+	}
+	return c.board.KeptOut(c.cfg.Health.KeepOut)
+}
+
+func (c *Conductor) healthMetrics(out scrape) {
+	if !c.cfg.Health.on() {
+		return
+	}
+	const everywhere = "; every conductor counts all of them: take max, not sum."
+	nodes, unheeded := c.board.Count()
+	for _, state := range health.States {
+		out.add("conductor_nodes_health", "Nodes by their health"+everywhere, float64(nodes[state]), prometheus.Labels{"health": state})
+	}
+	for _, severity := range []string{node.HealthWarning, node.HealthCritical} {
+		out.add("conductor_nodes_unacknowledged", "Nodes by the worst of their problems that nobody has acknowledged"+everywhere, float64(unheeded[severity]),
+			prometheus.Labels{"severity": severity})
+	}
+	w := &c.healthChecks
+	for reading, count := range map[string]uint64{"event_log": w.LogReads.Load(), "parts": w.PartReads.Load()} {
+		out.add("conductor_health_readings_total", "Readings by the health checks.", float64(count), prometheus.Labels{"reading": reading})
+	}
+	out.add("conductor_health_failures_total", "Readings by the health checks that have failed.", float64(w.Failures.Load()), nil)
+}
