@@ -105,7 +105,7 @@ chaos-short: build ## each chaos fault once, a minute and a half
 
 # The binary under test, and the release that is upgraded to it; LATEST_BIN= leaves the upgrade out, and so does a FERRITE_BIN of your own.
 safety: SUBJECT = $(abspath $(or $(FERRITE_BIN),$(BIN)))
-safety: LATEST_BIN ?= $(if $(FERRITE_BIN),,$(shell scripts/released-bin e546c4e))
+safety: LATEST_BIN ?= $(if $(FERRITE_BIN),,$(shell scripts/released-bin 0.3.0))
 .PHONY: safety
 safety: $(if $(FERRITE_BIN),,build) ## random users and faults, judged by the machines (docs/SAFETY.md): SEED=n FOR=10m MACHINES=200
 	SAFETY=1 FERRITE_BIN="$(SUBJECT)" LATEST_BIN="$(abspath $(LATEST_BIN))" $(GO) test -timeout 0 -count 1 -v -run '^TestSearch$$' ./test/safety

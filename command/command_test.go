@@ -184,7 +184,7 @@ func TestARefusalSaysWhetherATransitionCausedIt(t *testing.T) {
 		}
 	}
 	if r, err := DecodeReply([]byte(`{"Err":{"Kind":"conflict","Text":"` + text + `"}}`)); err != nil || !r.Err.Busy() {
-		t.Errorf("the refusal of e546c4e: got %+v, %v", r.Err, err)
+		t.Errorf("the refusal of 0.3.0: got %+v, %v", r.Err, err)
 	}
 }
 

@@ -18,7 +18,7 @@ func UnknownRequest(text string) bool {
 	return strings.HasPrefix(text, `a request "`) && strings.Contains(text, "from another conductor is not known here")
 }
 
-// inTransition returns the field of that name. Conductors up to e546c4e mark this refusal only by its text.
+// inTransition returns the field of that name. Conductors up to 0.3.0 mark this refusal only by its text.
 func (e *wireError) inTransition() bool {
 	if e.InTransition != nil {
 		return *e.InTransition

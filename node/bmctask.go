@@ -14,11 +14,11 @@ import (
 const (
 	// BMCTaskKey holds the node's BMCTask.
 	BMCTaskKey = "bmc_task"
-	// unfinishedTask names the step of a task that has outlived its flow. Version da067ff guards a node in maintenance that has it.
+	// unfinishedTask names the step of a task that has outlived its flow. Version 0.2.0 guards a node in maintenance that has it.
 	unfinishedTask = "unfinished_bmc_task"
 )
 
-// NeedsGuard is the argument that a step gets while it waits for firmware. Version da067ff misreads tasks. It does not know the
+// NeedsGuard is the argument that a step gets while it waits for firmware. Version 0.2.0 misreads tasks. It does not know the
 // argument, so if it takes the flow over, it fails the flow and guards the node (ADR 44).
 const NeedsGuard = "needs_newer_conductor"
 
@@ -299,7 +299,7 @@ func (s *step) noteEffect(i *Intent, e Effect) {
 }
 
 // rebootsForFirmware reports whether a flow switches its machine off and on for a firmware task. Those phases can be repeated, but are
-// stored as Once: version da067ff then holds the flow and guards the node if it takes them over (ADR 44).
+// stored as Once: version 0.2.0 then holds the flow and guards the node if it takes them over (ADR 44).
 func (s *step) rebootsForFirmware(i *Intent) bool {
 	return i.rebootsForBMC() && s.watchesFirmware(i.Steps[1])
 }

@@ -12,7 +12,7 @@ const (
 )
 
 // mediaParts are the parts that a boot from a virtual CD has at the hook points, ahead of any that a driver declares. They are fixed
-// here, because a record of version da067ff has only Intent.Media to name them, and counts them in Intent.Part.
+// here, because a record of version 0.2.0 has only Intent.Media to name them, and counts them in Intent.Part.
 var mediaParts = map[string][]string{PrepareBoot: {partISO}, LoadRamdisk: {partToken, partInsert}, AfterRamdisk: {partEject}}
 
 // viaMedia maps the parts that select a network boot to those that select the CD.

@@ -5,7 +5,7 @@ package node
 
 import "strings"
 
-// ErrorCause classifies a node's last_error. "" = there is none, or a conductor up to e546c4e has written the record.
+// ErrorCause classifies a node's last_error. "" = there is none, or a conductor up to 0.3.0 has written the record.
 type ErrorCause string
 
 // Causes of last_error.

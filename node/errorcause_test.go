@@ -25,7 +25,7 @@ func TestARefusedLoginIsKnownByItsCauseAndNotByItsText(t *testing.T) {
 		noted.noteCause(r.n, SetMaintenance{})
 		assert.Equal(t, refused, noted.LoginFails(), "%s, with a note", text)
 	}
-	assert.True(t, (&Node{LastError: "Failed: " + phrase}).LoginFails(), "as e546c4e leaves it")
+	assert.True(t, (&Node{LastError: "Failed: " + phrase}).LoginFails(), "as 0.3.0 leaves it")
 }
 
 func TestLiftingTheGuardReplacesOnlyItsOwnWarning(t *testing.T) {
@@ -36,7 +36,7 @@ func TestLiftingTheGuardReplacesOnlyItsOwnWarning(t *testing.T) {
 	before, _ := n.beforeGuardWarning()
 	assert.Equal(t, failure, before)
 
-	n.LastError, n.GuardWarning = "Failed. "+n.GuardWarning, "" // as e546c4e leaves it
+	n.LastError, n.GuardWarning = "Failed. "+n.GuardWarning, "" // as 0.3.0 leaves it
 	before, _ = n.beforeGuardWarning()
 	assert.Equal(t, "Failed. ", before)
 }

@@ -14,7 +14,7 @@ import (
 // Fast track keeps the agent of an inspection or a cleaning running, and the next cleaning or deployment skips its boot (ADR 48).
 //
 // The steps of a flow are the same with and without it. What is known of the agent is in Intent.Boot during a flow and in Node.Standby
-// between flows. Version da067ff drops both when it writes a node, and then boots and powers off as it always has.
+// between flows. Version 0.2.0 drops both when it writes a node, and then boots and powers off as it always has.
 
 // AgentBoot describes one boot of an agent.
 type AgentBoot struct {

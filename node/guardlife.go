@@ -119,7 +119,7 @@ func (n *Node) beforeGuardWarning() (before string, found bool) {
 		before, _, found = strings.Cut(n.LastError, n.GuardWarning)
 		return before, found
 	}
-	// A conductor up to e546c4e has written the record, and leaves only the text.
+	// A conductor up to 0.3.0 has written the record, and leaves only the text.
 	before, _, found = strings.Cut(n.LastError, "The BMC of node "+n.UUID+" ")
 	return before, found && strings.Contains(n.LastError, "ferrite node release")
 }

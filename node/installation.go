@@ -97,7 +97,7 @@ func (in Installation) keepIn(n *Node) {
 	n.DriverInternalInfo = With(n.DriverInternalInfo, installationKey, m)
 }
 
-// The steps of an installation. Version e546c4e fails the deployment at each of them, and never boots the installer.
+// The steps of an installation. Version 0.3.0 fails the deployment at each of them, and never boots the installer.
 const (
 	stepBootInstaller = "boot the installer"
 	stepRunInstaller  = "run the installer"

@@ -16,12 +16,12 @@ const (
 	// inUseKey is the mark. It is a key of driver_internal_info, which no request can write and every older conductor preserves.
 	inUseKey = "enrolled_in_use"
 
-	// InUsePrefix begins the retired_reason of a marked node. Clients set the mark with it, and e546c4e knows the mark by nothing else,
+	// InUsePrefix begins the retired_reason of a marked node. Clients set the mark with it, and 0.3.0 knows the mark by nothing else,
 	// so it stays in front of any later reason.
 	InUsePrefix = "In use when it was enrolled: "
 )
 
-// EnrolledInUse reports whether the node has the mark. A record that only e546c4e has written has just the prefix, and one in which it
+// EnrolledInUse reports whether the node has the mark. A record that only 0.3.0 has written has just the prefix, and one in which it
 // has unset retired still has the key.
 func (n *Node) EnrolledInUse() bool {
 	return n.Retired && n.DriverInternalInfo[inUseKey] == true || strings.HasPrefix(n.RetiredReason, InUsePrefix)

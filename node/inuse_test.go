@@ -22,7 +22,7 @@ func TestAMachineEnrolledInUseIsNotBootedIntoTheRamdisk(t *testing.T) {
 	require.NoError(t, err)
 }
 
-// markedByPrefix returns a story about a node as e546c4e has marked it.
+// markedByPrefix returns a story about a node as 0.3.0 has marked it.
 func markedByPrefix(t *testing.T) *replay {
 	r := installed(t, Manageable)
 	r.n.Retired, r.n.RetiredReason = true, InUsePrefix+"database"
@@ -39,9 +39,9 @@ func TestOnlyUnsettingRetiredLiftsTheMark(t *testing.T) {
 	r := markedByPrefix(t)
 	for _, reason := range []string{"ticket 4711", ""} {
 		r.send(retirement(r.n, true, reason, "retired_reason"))
-		require.Equal(t, InUsePrefix+reason, r.n.RetiredReason, "e546c4e reads only the prefix")
+		require.Equal(t, InUsePrefix+reason, r.n.RetiredReason, "0.3.0 reads only the prefix")
 	}
-	r.n.RetiredReason = "reworded by e546c4e"
+	r.n.RetiredReason = "reworded by 0.3.0"
 	_, err := Step(r.env, r.n, SetProvision{Verb: "clean"})
 	require.ErrorContains(t, err, "was in use")
 
@@ -50,7 +50,7 @@ func TestOnlyUnsettingRetiredLiftsTheMark(t *testing.T) {
 	require.False(t, r.n.EnrolledInUse())
 	require.NotContains(t, r.n.DriverInternalInfo, inUseKey)
 
-	r.n, released.Retired, released.RetiredReason = released, false, "" // as e546c4e leaves it
+	r.n, released.Retired, released.RetiredReason = released, false, "" // as 0.3.0 leaves it
 	require.False(t, r.n.EnrolledInUse())
 	r.send(retirement(r.n, true, "too old", "retired", "retired_reason"))
 	require.False(t, r.n.EnrolledInUse())

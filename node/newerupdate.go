@@ -5,7 +5,7 @@ package node
 
 import "slices"
 
-// NeedsNewerUpdate reports whether an image of a firmware update has a key or value for which an owner up to e546c4e would fail the flow.
+// NeedsNewerUpdate reports whether an image of a firmware update has a key or value for which an owner up to 0.3.0 would fail the flow.
 func (m SetProvision) NeedsNewerUpdate() bool {
 	for _, st := range slices.Concat(m.CleanSteps, m.ServiceSteps, m.DeploySteps) {
 		images, _ := st.Args["settings"].([]any)

@@ -101,7 +101,7 @@ func driverPart(kind, step string) part {
 	return part{name: step, step: &StepSpec{Interface: kind, Step: step}}
 }
 
-// bootCheck ends a step that boots an agent or the instance. It is a last part and no step, because version da067ff fails at an unknown
+// bootCheck ends a step that boots an agent or the instance. It is a last part and no step, because version 0.2.0 fails at an unknown
 // step, but passes over a part that it lacks.
 func bootCheck(instance bool) part {
 	check := &StepSpec{Interface: "management", Step: StepCheckBoot, Args: map[string]any{ForInstance: instance}, Kept: true}
@@ -120,7 +120,7 @@ func partNamed(id string) part {
 	return p
 }
 
-// A template lists the parts and hook points of a step. Version da067ff finds its place in a step by counting our own parts, so their
+// A template lists the parts and hook points of a step. Version 0.2.0 finds its place in a step by counting our own parts, so their
 // order must stay while it can be in the cluster.
 var (
 	run             = []string{partRun}

@@ -15,7 +15,7 @@ import (
 // releasedFlow is a flow as the rules of a release ran it under replay_test.go. The files cannot be regenerated from today's rules.
 type releasedFlow struct {
 	Name    string
-	Start   *Node // the idle node; nil for 0434569
+	Start   *Node // the idle node; nil for 0.1.0
 	Request SetProvision
 	Fails   string
 	Records []struct {
@@ -40,7 +40,7 @@ func releasedFlows(t *testing.T, release string) (flows []releasedFlow) {
 	return flows
 }
 
-// withoutPlan returns the record as version da067ff writes it back.
+// withoutPlan returns the record as version 0.2.0 writes it back.
 func withoutPlan(n *Node) *Node {
 	n = n.Clone()
 	for _, i := range []*Intent{n.Intent, n.Paused} {
@@ -53,12 +53,12 @@ func withoutPlan(n *Node) *Node {
 
 func TestFlowsOfBothReleasesResumeAtTheRightAction(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"0434569", "da067ff"} {
+	for _, release := range []string{"0.1.0", "0.2.0"} {
 		for _, f := range releasedFlows(t, release) {
 			for k, record := range f.Records {
 				require.Equal(t, record.BootsAgent, record.Node.BootsAgent(), "%s: %s, record %d", release, f.Name, k)
 				r := newReplay(t, record.Node, f.Fails)
-				if release == "0434569" { // it had no verify steps
+				if release == "0.1.0" { // it had no verify steps
 					r.env.Facts.VerifySteps = nil
 				}
 				r.takeOver()
@@ -68,7 +68,7 @@ func TestFlowsOfBothReleasesResumeAtTheRightAction(t *testing.T) {
 	}
 }
 
-// Version da067ff can take over any flow of today's drivers: apart from the plan, we store the operation that it would have stored.
+// Version 0.2.0 can take over any flow of today's drivers: apart from the plan, we store the operation that it would have stored.
 func TestFlowsAreStoredAsTheLastReleaseReadsThem(t *testing.T) {
 	t.Parallel()
 	operation := func(n *Node) string {
@@ -76,7 +76,7 @@ func TestFlowsAreStoredAsTheLastReleaseReadsThem(t *testing.T) {
 		require.NoError(t, err)
 		return string(text)
 	}
-	for _, f := range releasedFlows(t, "da067ff") {
+	for _, f := range releasedFlows(t, "0.2.0") {
 		r, k := newReplay(t, f.Start, f.Fails), 0
 		r.send(f.Request)
 		r.finish(func() {

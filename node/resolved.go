@@ -33,7 +33,7 @@ func (n *Node) ImageSourceID() string { return sourceDigest(str(n.InstanceInfo[I
 func sourceDigest(source string) string { return fmt.Sprintf("%.16x", sha256.Sum256([]byte(source))) }
 
 // recordedSourceID stands for image_source in the record, and does not depend on the URL's secrets. Without any it is ImageSourceID,
-// which e546c4e needs to find a registry's layer. The URL of a registry has none.
+// which 0.3.0 needs to find a registry's layer. The URL of a registry has none.
 func (n *Node) recordedSourceID() string {
 	source := str(n.InstanceInfo[ImageSource])
 	if masked := redact.URLSecrets(source); masked != source {
@@ -42,7 +42,7 @@ func (n *Node) recordedSourceID() string {
 	return sourceDigest(source)
 }
 
-// WithoutSourceDigest returns the node without the ImageSourceID that e546c4e has recorded for a URL that may have a secret; n itself if
+// WithoutSourceDigest returns the node without the ImageSourceID that 0.3.0 has recorded for a URL that may have a secret; n itself if
 // it has none.
 func (n *Node) WithoutSourceDigest() *Node {
 	record, _ := n.DriverInternalInfo[resolvedImage].(map[string]any)

@@ -133,7 +133,7 @@ func TestFailedTearDownKeepsItsError(t *testing.T) {
 	assert.Equal(t, "why it failed", s.n.LastError)
 }
 
-// Wherever an update stands when its record is saved, the restored node is guarded for it (S17). Version da067ff recorded no task.
+// Wherever an update stands when its record is saved, the restored node is guarded for it (S17). Version 0.2.0 recorded no task.
 func TestGuardSurvivesARestore(t *testing.T) {
 	guarded := 0
 	for seed := range uint64(20) {

@@ -28,7 +28,7 @@ func (st StepSpec) planName() string {
 	return fmt.Sprintf("%.*s", longest, st.Step)
 }
 
-// planned reports whether the stored plan is that of the running step. Version da067ff drops the plan from a record that it writes.
+// planned reports whether the stored plan is that of the running step. Version 0.2.0 drops the plan from a record that it writes.
 func (i *Intent) planned() bool { return i.Plan.Step == i.Steps[0].planName() && i.Plan.Part == i.Part }
 
 // planStep stores the plan of an operation's running step, unless it has one. The operation may be nil.

@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// refuseMark refuses to mark a machine as in use while a conductor that may own its node would erase it anyway. Such versions, da067ff
+// refuseMark refuses to mark a machine as in use while a conductor that may own its node would erase it anyway. Such versions, 0.2.0
 // and 0.1.0, are those that announce no NewerNames.
 func (p *Placement) refuseMark(n *node.Node, group string, m node.Msg) error {
 	if !n.SetsMark(m) {

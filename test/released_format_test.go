@@ -40,7 +40,7 @@ func markAsNewer(t *testing.T, dir string) {
 
 func TestEveryCommandLeavesANewerFolderAlone(t *testing.T) { // L1
 	t.Parallel()
-	data := releasedData(t, "e546c4e")
+	data := releasedData(t, "0.3.0")
 	key, backup := filepath.Join(data, "cluster.key"), filepath.Join(data, "ferrite.backup")
 	peer, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	require.NoError(t, err)
@@ -69,7 +69,7 @@ func TestEveryCommandLeavesANewerFolderAlone(t *testing.T) { // L1
 
 func TestCommandsThatWriteAFolderGiveItItsFormat(t *testing.T) { // L1
 	t.Parallel()
-	data := releasedData(t, "e546c4e")
+	data := releasedData(t, "0.3.0")
 	folder, member, restored := filepath.Join(data, "folder"), filepath.Join(data, "members", "c1"), filepath.Join(data, "restored")
 	must(t, "is in order", "verify", folder)
 	require.NoFileExists(t, filepath.Join(folder, "FORMAT"))
@@ -88,8 +88,8 @@ var keepEverything = []string{"--bulk-job-retention", "438000h", "--outbox-keep"
 
 func TestReleasedFolderOpensWholeAndGetsItsFormat(t *testing.T) { // L1
 	t.Parallel()
-	s := openReleased(t, filepath.Join(releasedData(t, "e546c4e"), "folder"), keepEverything...)
-	same(t, "e546c4e-folder.json", func() map[string]any {
+	s := openReleased(t, filepath.Join(releasedData(t, "0.3.0"), "folder"), keepEverything...)
+	same(t, "0.3.0-folder.json", func() map[string]any {
 		all := s.whole()
 		for _, listed := range all["/v1/nodes/detail"].(map[string]any)["nodes"].([]any) {
 			if n := listed.(map[string]any); n["name"] == "guarded" { // each start notes when it found the BMC gone

@@ -19,12 +19,12 @@ import (
 // The restore of a release's backup names the work that is open and continues none of it, and a machine's first reading switches nothing.
 func TestReleasedBackupsStartNothing(t *testing.T) { // L6
 	t.Parallel()
-	for commit, open := range map[string]map[string]string{
-		"0434569": {},
-		"da067ff": {"deploy-waits": "deploy failed", "clean-holds": "clean hold"},
+	for release, open := range map[string]map[string]string{
+		"0.1.0": {},
+		"0.2.0": {"deploy-waits": "deploy failed", "clean-holds": "clean hold"},
 	} {
-		t.Run(commit, func(t *testing.T) {
-			dir := releasedData(t, commit)
+		t.Run(release, func(t *testing.T) {
+			dir := releasedData(t, release)
 			to, key := filepath.Join(t.TempDir(), "restored"), filepath.Join(dir, "cluster.key")
 			listed := must(t, "switches nothing", "restore", filepath.Join(dir, "ferrite.backup"), "--data-dir", to, "--cluster-key-file", key, "--name", "c1")
 			s := &site{t: t, dir: to, args: []string{"--cluster-key-file", key, "--sync-power-state-interval", "0"}}

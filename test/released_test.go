@@ -27,10 +27,10 @@ import (
 )
 
 // releasedData lays the data of a release out: a folder, a backup of it, and the folders of three members.
-func releasedData(t *testing.T, commit string) string {
+func releasedData(t *testing.T, release string) string {
 	t.Helper()
 	dir := t.TempDir()
-	f, err := os.Open("testdata/released/" + commit + "-data.tar.gz")
+	f, err := os.Open("testdata/released/" + release + "-data.tar.gz")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -265,7 +265,7 @@ func openReleased(t *testing.T, folder string, more ...string) *site {
 // way in the folder end.
 func TestReleasedDataOpens(t *testing.T) {
 	t.Parallel()
-	dir := releasedData(t, "0434569")
+	dir := releasedData(t, "0.1.0")
 	t.Run("folder", func(t *testing.T) {
 		s := openReleased(t, filepath.Join(dir, "folder"), "--sensor-data-send-sensor-data")
 		same(t, "folder.json", s.whole)
@@ -281,16 +281,16 @@ func TestReleasedDataOpens(t *testing.T) {
 	})
 }
 
-// TestReleasedFolderSurvivesCompaction opens the folder of da067ff, which was left by kill -9, as it is and after "ferrite compact".
+// TestReleasedFolderSurvivesCompaction opens the folder of 0.2.0, which was left by kill -9, as it is and after "ferrite compact".
 func TestReleasedFolderSurvivesCompaction(t *testing.T) {
 	t.Parallel()
 	for _, compact := range []bool{false, true} {
 		t.Run(fmt.Sprint("compact=", compact), func(t *testing.T) {
-			folder := filepath.Join(releasedData(t, "da067ff"), "folder")
+			folder := filepath.Join(releasedData(t, "0.2.0"), "folder")
 			if compact {
 				must(t, "MB", "compact", "--data-dir", folder)
 			}
-			same(t, "da067ff-folder.json", openReleased(t, folder).whole)
+			same(t, "0.2.0-folder.json", openReleased(t, folder).whole)
 		})
 	}
 }
@@ -298,9 +298,9 @@ func TestReleasedFolderSurvivesCompaction(t *testing.T) {
 // TestReleasedMembersOpen: the folders of three conductors that a released version wrote are one cluster again, with all their data.
 func TestReleasedMembersOpen(t *testing.T) {
 	t.Parallel()
-	for commit, answers := range map[string]string{"0434569": "members.json", "da067ff": "da067ff-members.json"} {
-		t.Run(commit, func(t *testing.T) {
-			dir := filepath.Join(releasedData(t, commit), "members")
+	for release, answers := range map[string]string{"0.1.0": "members.json", "0.2.0": "0.2.0-members.json"} {
+		t.Run(release, func(t *testing.T) {
+			dir := filepath.Join(releasedData(t, release), "members")
 			e := prepared(t, 3, "--sync-power-state-interval", "1h")
 			for _, s := range e.all {
 				s.dir, s.bin = filepath.Join(dir, s.name()), os.Getenv("RELEASED_BIN")
@@ -338,9 +338,9 @@ func largeAnswers(get func(path string) map[string]any) map[string]any {
 // TestReleasedFolderIsMovedToTheNewFormats compares the answers before the switch, after the move, and after kill -9.
 func TestReleasedFolderIsMovedToTheNewFormats(t *testing.T) { // L1
 	t.Parallel()
-	s := openReleased(t, filepath.Join(releasedData(t, "da067ff"), "folder"), "--keep-old-formats")
+	s := openReleased(t, filepath.Join(releasedData(t, "0.2.0"), "folder"), "--keep-old-formats")
 	get := func(path string) map[string]any { _, doc := s.call("GET", path, nil); return doc }
-	same(t, "da067ff-folder.json", s.whole)
+	same(t, "0.2.0-folder.json", s.whole)
 	drive, _ := driveOf(1) // those in the folder are small
 	code, _ := s.call("POST", "/v1/nodes", map[string]any{"driver": "fake-hardware", "instance_info": map[string]any{"configdrive": drive}})
 	require.Equal(t, http.StatusCreated, code)

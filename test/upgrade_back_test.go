@@ -16,7 +16,7 @@ import (
 	"ferrite/internal/testwait"
 )
 
-// latestRelease returns the binary of e546c4e.
+// latestRelease returns the binary of 0.3.0.
 func latestRelease(t *testing.T) string {
 	t.Helper()
 	bin := os.Getenv("LATEST_BIN")

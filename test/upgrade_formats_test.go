@@ -81,7 +81,7 @@ func (x *expedition) enrollInspected(redfishPort string, at *site) *traveller {
 	return v
 }
 
-// A cluster of da067ff, the last version without large values, is upgraded one by one and killed while it moves its records.
+// A cluster of 0.2.0, the last version without large values, is upgraded one by one and killed while it moves its records.
 func TestRollingUpgradeMovesLargeValues(t *testing.T) { // L1, L7
 	previous := os.Getenv("PREVIOUS_BIN")
 	if previous == "" {

@@ -57,15 +57,17 @@ func TestBuildsAreToldApart(t *testing.T) {
 	}
 	order := []string{
 		"0.1.0",
+		"0.2.0~git202612270701.fffffff", // as the packages of 0.2.0 and 0.3.0 are named
+		"0.3.0",
 		between(stamp(nil)),
 		next + "~git20261217.fffffff", // as builds were named at first
 		between(stamp(settings("2026-12-17T23:59:00-05:00", "ffffffffffff"))),
-		between(stamp(settings("2026-12-18T05:10:00Z", "0434569abcde"))), // later on the same day
-		between(stamp(settings("2026-12-19T00:00:00Z", "0434569abcde"))),
+		between(stamp(settings("2026-12-18T05:10:00Z", "0123456abcde"))), // later on the same day
+		between(stamp(settings("2026-12-19T00:00:00Z", "0123456abcde"))),
 		next,
 	}
-	if want := next + "~git202612180459.fffffff"; order[3] != want {
-		t.Errorf("a build is %s, wanted %s", order[3], want)
+	if want := next + "~git202612180459.fffffff"; order[5] != want {
+		t.Errorf("a build is %s, wanted %s", order[5], want)
 	}
 	for i := 1; i < len(order); i++ {
 		if out, err := exec.Command("dpkg", "--compare-versions", order[i-1], "lt", order[i]).CombinedOutput(); err != nil {

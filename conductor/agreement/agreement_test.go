@@ -23,8 +23,8 @@ import (
 
 // These are the hashes of the records that the releases store with their default settings.
 const (
-	firstHash = "c7a8df53" // 0434569 and da067ff
-	addedHash = "a03775de" // da067ff
+	firstHash = "c7a8df53" // 0.1.0 and 0.2.0
+	addedHash = "a03775de" // 0.2.0
 )
 
 // version returns the default settings of a version with further power interfaces, by whether they are enabled.
@@ -113,7 +113,7 @@ func TestEveryReleasedNameIsInOneHash(t *testing.T) { // L4
 	}
 	var m cluster.Member
 	Of(&p).Announce(&m)
-	assert.Equal(t, []string{"3ead7952", "524fd31d"}, []string{m.Settings, m.AddedSettings}, "the hashes of da067ff with every name enabled, in sorted order")
+	assert.Equal(t, []string{"3ead7952", "524fd31d"}, []string{m.Settings, m.AddedSettings}, "the hashes of 0.2.0 with every name enabled, in sorted order")
 }
 
 func TestAgreementWithTheReleases(t *testing.T) { // L4
@@ -123,10 +123,10 @@ func TestAgreementWithTheReleases(t *testing.T) { // L4
 		mine    Settings
 		refusal string
 	}{
-		{"0434569 does not know redfish", cluster.Member{Settings: firstHash}, version(nil, withoutRedfish), ""},
-		{"0434569 knows ipmi", cluster.Member{Settings: firstHash}, version(nil, withoutIPMI), "enabled_hardware_types is fake-hardware,ipmi there and fake-hardware here"},
-		{"da067ff does not know pdu", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(map[string]bool{"pdu": true}), ""},
-		{"da067ff knows redfish", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(nil, withoutRedfish), "enabled_hardware_types includes redfish there and none here"},
+		{"0.1.0 does not know redfish", cluster.Member{Settings: firstHash}, version(nil, withoutRedfish), ""},
+		{"0.1.0 knows ipmi", cluster.Member{Settings: firstHash}, version(nil, withoutIPMI), "enabled_hardware_types is fake-hardware,ipmi there and fake-hardware here"},
+		{"0.2.0 does not know pdu", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(map[string]bool{"pdu": true}), ""},
+		{"0.2.0 knows redfish", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(nil, withoutRedfish), "enabled_hardware_types includes redfish there and none here"},
 	} {
 		s := newSite(t)
 		require.NoError(t, s.start("old", version(nil)))

@@ -23,14 +23,14 @@ type Settings struct {
 	Valid         time.Duration
 	HardwareTypes []string            // the enabled ones that version 0.1.0 knows
 	Enabled       map[string][]string // the enabled interfaces that version 0.1.0 knows, by kind
-	Added         map[string][]string `json:",omitempty"` // the enabled names that the second release added, by setting
+	Added         map[string][]string `json:",omitempty"` // the enabled names that version 0.2.0 added, by setting
 	Newer         map[string]bool     `json:",omitempty"` // whether each later name that this version knows is enabled, by "KIND:NAME"
 }
 
 // hardware is the kind under which hardware types are listed beside interfaces.
 const hardware = "hardware"
 
-// released holds, by kind, the names that version 0.1.0 knows and those that the second release added. It never changes. A name counts
+// released holds, by kind, the names that version 0.1.0 knows and those that 0.2.0 added. It never changes. A name counts
 // even if no driver served it, like "neutron": the releases accept it in their settings, and hash it when it is enabled.
 var released = map[string]struct{ first, added string }{
 	hardware:     {"ipmi fake-hardware", "redfish idrac"},

@@ -112,7 +112,7 @@ func TestFirmwareIsServedOnlyWhileAStepNamesIt(t *testing.T) {
 	require.NotContains(t, url, "secret")
 	plain := fmt.Sprintf("%.16x", sha256.Sum256([]byte(source+"\n"+sum)))
 	require.NotContains(t, url, plain)
-	require.Contains(t, r.firmwareIDs(source, sum), plain, "a URL from e546c4e is still served")
+	require.Contains(t, r.firmwareIDs(source, sum), plain, "a URL from 0.3.0 is still served")
 }
 
 func TestTheMostSpecificBaseURLIsGivenToABMC(t *testing.T) {

@@ -171,7 +171,7 @@ func TestUserDataThatAClientPackedAsAnImageBecomesADrive(t *testing.T) {
 
 const someTalos = "version: v1alpha1\nmachine:\n  type: worker\n"
 
-// Release da067ff took each of these files, and an instance with the right reader could use it.
+// Release 0.2.0 took each of these files, and an instance with the right reader could use it.
 func TestWhatAnotherReaderMayUseIsPassedOnWithAWarning(t *testing.T) {
 	for text, want := range map[string]string{
 		"# worker of cloud a\n" + someTalos:                  "Talos",

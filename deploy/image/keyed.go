@@ -16,7 +16,7 @@ import (
 )
 
 // What Build and Current make is identified by digests of URLs and kernel parameters, which may hold secrets. Folder names, descriptions
-// and the log get only an HMAC of such a digest (L3). Version e546c4e stored the digests themselves, so its entries can be renamed without
+// and the log get only an HMAC of such a digest (L3). Version 0.3.0 stored the digests themselves, so its entries can be renamed without
 // knowing their sources.
 
 const (

@@ -29,7 +29,7 @@ func TestACopyOfAnOlderVersionLosesItsDigestsAndStaysUsable(t *testing.T) { // L
 	require.NoError(t, err)
 	assert.NotEqual(t, filepath.Base(filepath.Dir(img.Path)), filepath.Base(filepath.Dir(other.Path)))
 
-	old, p := img, c.versions.asked[source].probe // as e546c4e has stored it
+	old, p := img, c.versions.asked[source].probe // as 0.3.0 has stored it
 	old.Source = "copy " + digest + " of " + redacted(source)
 	folder := filepath.Join(c.cfg.Dir, versionKey("built", old.Source, p.version, string(p.head)))
 	text, _ := json.Marshal(old)

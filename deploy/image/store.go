@@ -35,7 +35,7 @@ const (
 	partialFile = "download"
 	imageFile   = "image"
 	infoFile    = "image.json"
-	// unpackedInfoFile describes an image whose source is compressed. Version da067ff must not find it complete: it would go on with a
+	// unpackedInfoFile describes an image whose source is compressed. Version 0.2.0 must not find it complete: it would go on with a
 	// deployment, and might give the source to an agent.
 	unpackedInfoFile = "unpacked.json"
 )

@@ -115,7 +115,7 @@ func (i Image) On(n *node.Node) *node.Node {
 	return n
 }
 
-// observed returns the image with the format that has been seen. One that is only declared may be a guess: release e546c4e has stored raw
+// observed returns the image with the format that has been seen. One that is only declared may be a guess: release 0.3.0 has stored raw
 // for each image that its command could not read. An agent writes a raw image unseen, so the user is warned if nobody has seen it.
 func (i Image) observed(content diskimage.Content) (_ Image, warnings []string) {
 	path, _, _ := strings.Cut(i.URL, "?")

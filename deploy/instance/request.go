@@ -33,9 +33,9 @@ type Request struct {
 	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
 	AssumeDrive bool `json:"assume_drive,omitempty"` // for a plan: the root disk needs room for a config drive that this request leaves out
 
-	Installer *Installer `json:"installer,omitempty"` // replaces Image. Release e546c4e refuses a request with it
+	Installer *Installer `json:"installer,omitempty"` // replaces Image. Release 0.3.0 refuses a request with it
 
-	Found *Found `json:"found,omitempty"` // with a URL. Release e546c4e refuses a request with it
+	Found *Found `json:"found,omitempty"` // with a URL. Release 0.3.0 refuses a request with it
 }
 
 // Found is what the sender of a request has found out about the image at its URL.

@@ -12,7 +12,7 @@ import (
 )
 
 // Format is the newest format of a data folder that this version opens (L1). Format 1 is everything that the table of stored things in
-// docs/OPERATIONS.md lists, with any format of entries, records and backups up to those of release e546c4e.
+// docs/OPERATIONS.md lists, with any format of entries, records and backups up to those of release 0.3.0.
 //
 // The file FORMAT holds the number that a reader needs, and not the one that its writer knows, so that an upgrade alone does not close
 // the way back. A later version raises it just before it first stores something that this one would misread, and sets it again at each

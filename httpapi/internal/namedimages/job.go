@@ -20,7 +20,7 @@ const DeploymentKey = "deployment"
 type jobBody struct {
 	Target     string            `json:"target"`
 	Deployment *instance.Request `json:"deployment"`
-	// Found lies beside the deployment, where release e546c4e ignores it. That runner installs the same image, only without its name.
+	// Found lies beside the deployment, where release 0.3.0 ignores it. That runner installs the same image, only without its name.
 	Found *instance.Found `json:"found,omitempty"`
 }
 
@@ -42,7 +42,7 @@ func (c Catalog) Pin(body string) (string, error) {
 	if q.Found != nil && *q.Found != (instance.Found{}) {
 		job.Found = q.Found
 	}
-	if q.Found = nil; rootdevice.IsSmallest(q.RootDisk) { // e546c4e would choose an SD card, and refuses this key
+	if q.Found = nil; rootdevice.IsSmallest(q.RootDisk) { // 0.3.0 would choose an SD card, and refuses this key
 		q.Found = &instance.Found{}
 	}
 	job.Deployment = &q

@@ -46,7 +46,7 @@ func (e *Expected) Start(o client.JobOptions, start func(client.JobOptions) (*cl
 	return start(o)
 }
 
-// predatesExpected recognizes the refusal by a conductor up to e546c4e, which says it only in the text.
+// predatesExpected recognizes the refusal by a conductor up to 0.3.0, which says it only in the text.
 func predatesExpected(err error) bool {
 	return client.Status(err) == http.StatusBadRequest && strings.Contains(err.Error(), "Unexpected arguments: expect_in_use")
 }

@@ -157,7 +157,7 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 // mayHaveStarted reports whether a failed request may still have created its job. Single requests would then do everything twice.
 func mayHaveStarted(err error) bool {
 	if answer, ok := errors.AsType[*client.Error](err); ok {
-		// Conductors up to e546c4e say it only in the text.
+		// Conductors up to 0.3.0 say it only in the text.
 		unchanged := answer.Unchanged || strings.HasPrefix(answer.Text, "Nothing can be changed now")
 		return answer.Status >= http.StatusInternalServerError && !unchanged
 	}

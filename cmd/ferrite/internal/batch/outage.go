@@ -22,7 +22,7 @@ const (
 	outagePause = 250 * time.Millisecond
 )
 
-// saysUnchanged matches the 503 answers of an election or takeover that promise an unchanged node. Conductors up to e546c4e say so only in
+// saysUnchanged matches the 503 answers of an election or takeover that promise an unchanged node. Conductors up to 0.3.0 say so only in
 // the text.
 var saysUnchanged = regexp.MustCompile(`nothing was done|[Nn]othing can be (changed|written) now|cannot be confirmed now|is shutting down`)
 
@@ -36,7 +36,7 @@ func outcomeOf(err error) node.Outcome {
 		return node.NotKnown
 	case answer.Unchanged, saysUnchanged.MatchString(err.Error()):
 		return node.NotDone
-	case strings.Contains(err.Error(), "is not known"): // up to e546c4e
+	case strings.Contains(err.Error(), "is not known"): // up to 0.3.0
 		return node.NotKnown
 	default:
 		return node.NotStated

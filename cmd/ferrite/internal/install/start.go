@@ -90,7 +90,7 @@ var errOlderConductor = errors.New("the conductor is older")
 // refusal is a conductor's reason not to deploy a node.
 type refusal struct{ error }
 
-// inOneStep lets the conductor make the plan. Release da067ff lacks the route, and e546c4e knows no key "found", which q always has.
+// inOneStep lets the conductor make the plan. Release 0.2.0 lacks the route, and 0.3.0 knows no key "found", which q always has.
 func inOneStep(ctx context.Context, api *client.Client, name string, q instance.Request) (*instance.Answer, error) {
 	var answer instance.Answer
 	err := api.Do(ctx, http.MethodPost, "/v1/x/nodes/"+url.PathEscape(name)+"/deploy", q, &answer)

@@ -1,5 +1,5 @@
 # The package of the release is upgraded and downgraded while its service runs.
-cp /source/bin/released-*.deb ferrite_OLD.deb
+cp /source/bin/released-0.1.0.deb ferrite_OLD.deb
 cp /source/dist/ferrite_*.deb ferrite_NEW.deb
 dpkg --install ferrite_OLD.deb
 echo 'name: edited' >>/etc/ferrite/ferrite.yaml
