@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/internal/wording"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -26,6 +27,8 @@ type timelineEvent struct {
 	Revision  node.Rev  `json:"revision"`
 	Kind      string    `json:"kind"`
 	Text      string    `json:"text,omitempty"`
+	Message   string    `json:"message,omitempty"` // Text in an operator's words, if those differ; programs should match on Text
+	Step      string    `json:"step,omitempty"`    // the words for the step that begins
 	From      string    `json:"from,omitempty"`
 	To        string    `json:"to,omitempty"`
 	Failed    bool      `json:"failed"`
@@ -64,7 +67,14 @@ func showTimeline(r *request, n *node.Node) error {
 	events := slices.DeleteFunc(readTimeline(r.s.cfg.Reader, n), func(e timelineEvent) bool {
 		return e.Time.Before(since) || !strings.HasPrefix(e.RequestID, id) || kinds != nil && !slices.Contains(kinds, e.Kind)
 	})
-	return r.marshal(http.StatusOK, map[string]any{"node_uuid": n.UUID, "events": events[max(0, len(events)-limit):]})
+	events = events[max(0, len(events)-limit):]
+	for i, e := range events {
+		if words := wording.Event(e.Kind, e.Text); words != e.Text {
+			events[i].Message = words
+		}
+		events[i].Step = wording.StepOf(e.Kind, e.Text)
+	}
+	return r.marshal(http.StatusOK, map[string]any{"node_uuid": n.UUID, "events": events})
 }
 
 // readTimeline merges a node's timeline records with its history. The log gives the order, because the clocks of two

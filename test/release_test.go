@@ -48,7 +48,7 @@ func TestRelease(t *testing.T) { // S13
 	f.put(0, map[string]any{"latency": "0s"})
 	f.put(0, map[string]any{"dead": true})
 	out, err := ferrite("release", "n1", "--force")
-	if err != nil || !strings.Contains(out, "released") || !strings.Contains(out, "power on") {
+	if err != nil || !strings.Contains(out, "released") || !strings.Contains(out, "the power-on") {
 		t.Errorf("release by force: %v %s", err, out)
 	}
 	n := s.node("n1")

@@ -129,7 +129,7 @@ func TestClusterCommands(t *testing.T) {
 	wantLine(t, "cluster members -o json", 0, `"advice": "survives`)
 	wantLine(t, "cluster members -o yaml", 0, "advice: survives")
 	wantLine(t, "cluster owners", 0, "c1         True       1              0           0", "1 node: 0 written last by the conductor that has them", "2 nodes that no conductor manages")
-	wantLine(t, "cluster owners n1", 0, "Conductor      c2", "c3, incarnation ab, epoch 4; that process has ended", "set power power on, phase on, on c3")
+	wantLine(t, "cluster owners n1", 0, "Conductor      c2", "c3, incarnation ab, epoch 4; that process has ended", "power-on, switching on, on c3")
 	wantLine(t, "cluster owners n2", 1, "404")
 	wantLine(t, "cluster drain c2", 0, "c2 has no node any more, after")
 	wantLine(t, "cluster uncordon c2", 0, "c2 takes nodes again")

@@ -97,15 +97,18 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 	root.SetErr(&told)
 	root.SetArgs([]string{"node", "deploy", "n[1-3]", "--image", image, "--config-drive", user, "--wait"})
 	err := root.ExecuteContext(t.Context())
-	if err == nil || !strings.Contains(err.Error(), `failed for 2 of 3 nodes: "ferrite node show n2"`) || !strings.Contains(err.Error(), "deploy 'n[2-3]' again with the same command") {
+	if err == nil || !strings.Contains(err.Error(), `failed for 2 of 3 nodes: "ferrite node show n2"`) {
 		t.Errorf("the end is %v", err)
+	}
+	if !strings.Contains(told.String(), "next: correct the cause and repeat the command; if the agent had started, its logs may help: ferrite node logs n2\n") {
+		t.Errorf("the failed deployment has no next command: %s", told.String())
 	}
 	for _, want := range []string{"active: n1\n", "n2 failed: the disk is full\n", `its deploy interface is "fake"`} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("wanted %q in %s", want, out.String())
 		}
 	}
-	if !strings.Contains(told.String(), "deploying, deploy.write_image: n[1-2]\n") {
+	if !strings.Contains(told.String(), "deploying, writing the image: n[1-2]\n") {
 		t.Errorf("no step is told: %s", told.String())
 	}
 	for _, want := range []string{`"/instance_info/image_os_hash_value"`, `"remove"`, `"/instance_info/ironic_ramdisk_deploy"`, `"configdrive":"H4sI`} {

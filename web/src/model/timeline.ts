@@ -9,6 +9,10 @@ export interface TimelineEvent {
   from?: string;
   to?: string;
   text?: string;
+  /** The text in an operator's words, if those differ. */
+  message?: string;
+  /** The words for the step that begins. */
+  step?: string;
   conductor?: string;
   user?: string;
   request_id?: string;
@@ -51,7 +55,7 @@ export function segments(events: TimelineEvent[], kind: string, current: string,
 /** Describes an event in one line. */
 export function describeEvent(event: TimelineEvent): string {
   const transition = [event.from, event.to].filter(Boolean).join(" → ");
-  return [transition, event.text].filter(Boolean).join(": ");
+  return [transition, event.message ?? event.text].filter(Boolean).join(": ");
 }
 
 /** Names a failure or a change of maintenance, without the reason that the table of events gives. */
@@ -72,7 +76,7 @@ export function withoutRepeats(events: TimelineEvent[], shown: string): Timeline
   return events.map((event) => {
     const { text = "", failed, kind } = event;
     if (text.length < MIN_REPEAT || !(failed || kind === "maintenance")) return event;
-    if (above.includes(words(text))) return { ...event, text: "see the error above" };
+    if (above.includes(words(text))) return { ...event, message: "see the error above" };
     if (failed) above = words(text);
     return event;
   });
@@ -81,9 +85,8 @@ export function withoutRepeats(events: TimelineEvent[], shown: string): Timeline
 /** Lists the steps that the latest provisioning operation has reached, in order. */
 export function stepsReached(events: TimelineEvent[]): string[] {
   let steps: string[] = [];
-  for (const { kind, text = "" } of events) {
+  for (const { kind, text = "", step } of events) {
     if (kind === "request" && /^provision target=(?!abort|unhold)/.test(text)) steps = [];
-    const step = kind === "operation" && /^[\w ]+, step (.+)/.exec(text)?.[1];
     if (step && step !== steps.at(-1)) steps.push(step);
   }
   return steps;

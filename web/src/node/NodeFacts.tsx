@@ -28,6 +28,7 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
     useAPI<{ ports: { address: string }[] }>(`nodes/${row.uuid}/ports`, me.value?.system ? 10_000 : 700, portsVersion.value).data?.ports ??
     [];
   const { vendor, cpus, cpu_arch, memory_mb, local_gb } = node.properties;
+  const { image_name: imageName, image_source: imageSource } = node.instance_info;
   const installer = node.driver_internal_info?.installer;
   // Each driver has its own prefix for the same keys.
   const bmc = (key: string) => Object.entries(node.driver_info).find(([name]) => name.slice(name.indexOf("_") + 1) === key)?.[1];
@@ -73,7 +74,8 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
           ["Address", addressesOf(networkOf(node)).join("\n")],
           ["Owner", row.owner],
           ["Lessee", node.lessee],
-          [leavesDisks(row) ? "Image (not written)" : "Image", node.instance_info.image_source],
+          [leavesDisks(row) ? "Image (not written)" : "Image", imageName || imageSource],
+          ["Image source", imageName ? imageSource : ""],
           ["Installer", installer && `${installer.iso ?? installer.kernel}\n${INSTALLER_STAGES[installer.stage] ?? installer.stage}`],
           ["Protected", node.protected ? "yes" : ""],
         ]}

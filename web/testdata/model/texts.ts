@@ -23,7 +23,7 @@ test("events leave out only what the page has already said", () => {
   const [disk, fan] = ["disk", "fan"].map((part) => `the second ${part} of the machine has stopped turning`);
   const events = [`${disk}...`, fan, fan, disk].map((text) => ({ time: "", kind: "history", failed: true, text }));
   equal(
-    withoutRepeats(events, `Cleaning failed: ${disk} twice.`).map((event) => event.text),
+    withoutRepeats(events, `Cleaning failed: ${disk} twice.`).map((event) => event.message ?? event.text),
     ["see the error above", fan, "see the error above", disk],
   );
 });

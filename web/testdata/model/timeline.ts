@@ -29,13 +29,8 @@ test("bars do not overlap when clocks disagree", () => {
 });
 
 test("steps are those of the latest operation, also after an abort", () => {
-  const texts = [
-    "clean, step erase",
-    "provision target=active",
-    "deploy started, step boot",
-    "deploy, step write",
-    "deploy, step write",
-    "provision target=abort",
-  ];
-  equal(stepsReached(texts.map((text) => event(0, text.startsWith("provision") ? "request" : "operation", { text }))), ["boot", "write"]);
+  const step = (step: string) => event(0, "operation", { step });
+  const request = (target: string) => event(0, "request", { text: `provision target=${target}` });
+  const events = [step("erasing"), request("active"), step("booting"), step("writing"), step("writing"), request("abort")];
+  equal(stepsReached(events), ["booting", "writing"]);
 });

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"ferrite/internal/wording"
 	"ferrite/node"
 )
 
@@ -24,9 +25,13 @@ func splitFailure(text string) (cause string, details []string) {
 	}
 	if m := flowPhase.FindStringSubmatch(text); m != nil {
 		text = text[len(m[0]):]
-		details = append(details, "step: "+m[1])
+		step := m[1]
+		if words := wording.Phase(step); words != step { // settings and runbooks need the name
+			step = words + " [" + step + "]"
+		}
+		details = append(details, "step: "+step)
 	}
-	cause, rest, found := strings.Cut(text, node.DetailsMark)
+	cause, rest, found := strings.Cut(wording.Phases(text), node.DetailsMark)
 	if found {
 		details = append(details, "details: "+rest)
 	}

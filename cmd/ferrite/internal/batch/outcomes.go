@@ -36,7 +36,6 @@ type outcomes struct {
 	missing  []string // failed because there is no such node
 	recorded []string // failed in a way that the node's record may explain
 	again    []string // failed although they exist
-	accepted []string // of those, the ones whose request was not refused
 }
 
 func newOutcomes() *outcomes {
@@ -55,9 +54,6 @@ func (o *outcomes) add(name, end string, err error) string {
 			o.again = append(o.again, name)
 			if isRecorded(err) {
 				o.recorded = append(o.recorded, name)
-			}
-			if isRecorded(err) && client.Status(err) == 0 {
-				o.accepted = append(o.accepted, name)
 			}
 		}
 		end = failure + nodeReason(err, name)
@@ -138,6 +134,7 @@ func (m *Runner) report(c *cobra.Command, what string, names []string, o *outcom
 	if err := m.print(c, names, o.ends); err != nil {
 		return err
 	}
+	m.printNextSteps(c.Context(), c.ErrOrStderr(), o.again)
 	switch {
 	case o.failed == 0:
 		return nil
@@ -152,7 +149,7 @@ func (m *Runner) report(c *cobra.Command, what string, names []string, o *outcom
 	if len(o.recorded) > 0 {
 		text += fmt.Sprintf(": \"ferrite node show %s\" has the details", slices.Min(o.recorded))
 	}
-	return errors.New(text + advice(m.Hint, o.again) + advice(m.FlowHint, o.accepted))
+	return errors.New(text + advice(m.Hint, o.again))
 }
 
 func advice(hint func([]string) string, failed []string) string {

@@ -63,7 +63,7 @@ func TestAFailureBeginsWithNodesAndCause(t *testing.T) {
 	assert.Equal(t, `rebooted: n3
 n[1-2] failed: the disk is full
   state: deploy failed, power on (expected provision state "active")
-  step: deploy.write_image
+  step: writing the image [deploy.write_image]
   details: after ... s
 `, report("table"))
 	assert.Contains(t, report("json"), strings.ReplaceAll(text, `"`, `\"`)+"4 s")

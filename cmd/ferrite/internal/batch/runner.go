@@ -38,7 +38,7 @@ type Runner struct {
 	Hint    func(failed []string) string // what to do about nodes that failed; nil = nothing is known
 	Labels  map[string]string            // the table's words for outcomes whose own name would mislead
 
-	FlowHint func(failed []string) string // a Hint about only the nodes that had accepted the request
+	Provision string // the provision verb that the nodes get, so that failed ones are told their next command; "" = none
 
 	Question    string // asked for any number of nodes, for a loss that no plan shows; "" = none
 	OnlyIfTyped bool   // a script does not get the Question, and needs no --yes for it

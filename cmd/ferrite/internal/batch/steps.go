@@ -17,6 +17,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
+	"ferrite/internal/wording"
 	"ferrite/node"
 )
 
@@ -149,7 +150,7 @@ func (s *Steps) Fill(w io.Writer, _ decor.Statistics) error {
 	return nil
 }
 
-// stepOf is the flow and the step that a node is at, by Ironic's names; "" = none.
+// stepOf is the flow and the step that a node is at, in an operator's words; "" = none.
 func stepOf(n *client.Node) (flow, step string) {
 	at := n.CleanStep
 	switch n.ProvisionState {
@@ -171,11 +172,11 @@ func stepOf(n *client.Node) (flow, step string) {
 	waits := n.ProvisionState == node.CleanWait || n.ProvisionState == node.WaitCallBack
 	switch {
 	case held:
-		return flow, strings.TrimSpace(step + " held until \"unhold\"")
+		return flow, strings.TrimPrefix(wording.Step(step)+`, on hold until "unhold"`, ", ")
 	case waits && (step == "" || step == "deploy.deploy"):
 		return flow, "the agent boots"
 	default:
-		return flow, step
+		return flow, wording.Step(step)
 	}
 }
 

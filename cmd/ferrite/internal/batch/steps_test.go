@@ -10,8 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// TestStepsAreNamedAsIronicNamesThem, and what an agent's boot is.
-func TestStepsAreNamedAsIronicNamesThem(t *testing.T) {
+func TestStepsAreShownInWords(t *testing.T) {
 	write := map[string]any{"interface": "deploy", "step": "write_image"}
 	for _, row := range []struct {
 		state node.State
@@ -20,10 +19,10 @@ func TestStepsAreNamedAsIronicNamesThem(t *testing.T) {
 	}{
 		{node.Available, nil, "/"},
 		{node.Deploying, nil, "deploying/"},
-		{node.Deploying, write, "deploying/deploy.write_image"},
+		{node.Deploying, write, "deploying/writing the image"},
 		{node.WaitCallBack, map[string]any{"interface": "deploy", "step": "deploy"}, "deploying/the agent boots"},
 		{node.CleanWait, nil, "cleaning/the agent boots"},
-		{node.DeployHold, write, `deploying/deploy.write_image held until "unhold"`},
+		{node.DeployHold, write, `deploying/writing the image, on hold until "unhold"`},
 	} {
 		flow, step := stepOf(&client.Node{ProvisionState: row.state, CleanStep: row.step, DeployStep: row.step})
 		if got := flow + "/" + step; got != row.want {

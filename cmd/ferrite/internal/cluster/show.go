@@ -18,6 +18,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/prose"
+	"ferrite/internal/wording"
 )
 
 func newMembers(a *cmdutil.API) *cobra.Command {
@@ -282,7 +283,7 @@ func printOwner(out io.Writer, o *client.NodeOwner) error {
 		rows[5][1] = fmt.Sprintf("%s, incarnation %s, epoch %d; %s", o.Owner, o.Incarnation, o.Epoch, alive)
 	}
 	if x := o.Operation; x != nil {
-		rows[6][1] = strings.TrimSpace(x.Verb+" "+x.Target) + ", phase " + x.Phase + ", on " + x.Conductor
+		rows[6][1] = wording.Operation(cmp.Or(x.Target, x.Verb)) + ", " + wording.Phase(x.Phase) + ", on " + x.Conductor
 		if x.Since != nil {
 			rows[6][1] += " since " + x.Since.UTC().Format(time.RFC3339)
 		}

@@ -20,7 +20,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/internal/hostrange"
+	"ferrite/internal/wording"
 	"ferrite/node"
 )
 
@@ -103,7 +103,7 @@ image, and "ferrite node clean" runs steps. For rescue and service, use the "bar
 			}
 			warnUntouched(c.Context(), c.ErrOrStderr(), api, verb, names)
 			m.OfferJob(api, client.JobRequest{Verb: "provision", Target: verb}, m.Awaited(string(want)))
-			setProvisionHint(m, verb)
+			m.Provision = verb
 			return m.Run(c, "provision "+verb, names, func(ctx context.Context, name string) (string, error) {
 				if err := m.Retry(ctx, false, func() error { return api.SetProvision(ctx, name, verb) }); err != nil {
 					return "", cmdutil.Explain(err, a)
@@ -116,20 +116,6 @@ image, and "ferrite node clean" runs steps. For rescue and service, use the "bar
 	m.BindJob(c)
 	m.BindExpected(c)
 	return c
-}
-
-// setProvisionHint sets the advice for nodes whose provisioning fails.
-func setProvisionHint(m *batch.Runner, verb string) {
-	switch verb {
-	case "provide", "deleted", "undeploy":
-		m.FlowHint = func(failed []string) string {
-			return fmt.Sprintf(`for nodes in "clean failed", fix the cause, then run "ferrite node provision manage '%s'" and "provide"`, hostrange.Fold(failed))
-		}
-	case "active", "deploy", "rebuild":
-		m.Hint = func(failed []string) string {
-			return fmt.Sprintf("fix the cause, then run the command again for '%s'", hostrange.Fold(failed))
-		}
-	}
 }
 
 func newMaintenance(a *cmdutil.API) *cobra.Command {
@@ -205,7 +191,8 @@ Without --force the command only shows what it would end.`,
 			}
 			fmt.Fprintf(out, "released %s\n", ui.Plain(cmp.Or(r.Name, r.Node)))
 			if r.Operation != "" {
-				fmt.Fprintf(out, "  ended   %s %s, phase %s, of conductor %s (operation %s)\n", ui.Plain(r.Verb), ui.Plain(r.Target), ui.Plain(r.Phase), ui.Plain(r.Conductor), r.Operation)
+				fmt.Fprintf(out, "  ended   the %s, at %q, of conductor %s (operation %s)\n",
+					ui.Plain(wording.Operation(cmp.Or(r.Target, r.Verb))), wording.Phase(r.Phase), ui.Plain(r.Conductor), r.Operation)
 				fmt.Fprintf(out, "  asked   by %s, request %s, %s\n", ui.Plain(cmp.Or(r.By, "nobody by name")), cmp.Or(ui.Plain(r.Request), "none"), since(r.Since))
 			}
 			if r.Quarantined != "" {

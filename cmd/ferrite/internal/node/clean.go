@@ -17,7 +17,6 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/internal/hostrange"
 	"ferrite/internal/textfile"
 	"ferrite/node"
 )
@@ -64,9 +63,7 @@ file, like [{"interface": "deploy", "step": "wait", "args": {"seconds": 5}}]. A 
 			})
 		}, client.WithLook(m.Observe), client.WithVersion(runbookVersion)),
 	}
-	m.Hint = func(failed []string) string {
-		return fmt.Sprintf(`nodes that are "available" or "clean failed" first need "ferrite node provision manage '%s'"`, hostrange.Fold(failed))
-	}
+	m.Provision = "clean"
 	f := c.Flags()
 	f.StringSliceVar(&what.steps, "step", nil, "INTERFACE.STEP; several run in the given order")
 	f.StringVar(&what.file, "steps-file", "", "JSON file with a list of steps")

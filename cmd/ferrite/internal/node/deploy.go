@@ -63,9 +63,7 @@ func newDeploy(a *cmdutil.API) *cobra.Command {
 			"  ferrite node deploy r07n09 --image http://images.example/debian.raw --config-drive drive.json --wait\n" +
 			"  ferrite node deploy r07n09 --installer-iso http://images.example/rhel.iso --answer-file ks.cfg --wait",
 	}
-	d.Hint = func(failed []string) string {
-		return fmt.Sprintf("fix the cause, then deploy '%s' again with the same command", hostrange.Fold(failed))
-	}
+	d.Provision = "deploy"
 	d.options.Bind(c.Flags())
 	d.BindWait(c)
 	d.BindJob(c)
@@ -101,7 +99,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	}
 	if order.Request.Installer != nil {
 		d.Hint = func(failed []string) string {
-			return fmt.Sprintf("check the machines and fix the cause, then deploy '%s' again; where an installer has failed, add --reinstall", hostrange.Fold(failed))
+			return fmt.Sprintf("an installer that has failed may have left a system, so check '%s' and add --reinstall to run one again", hostrange.Fold(failed))
 		}
 	}
 	job := order.Job()

@@ -31,7 +31,7 @@ func newFirmware(a *cmdutil.API) *cobra.Command {
 	c := &cobra.Command{
 		Use: "firmware [TARGETS...]", Short: "Show firmware versions by model, and update them", Args: cobra.ArbitraryArgs,
 		Long: `Show the firmware versions of all nodes or of some, by model and component. Versions that differ from the most common one
-come first and are marked as odd. Beside BIOS, BMC and network cards, the table has only the components whose versions
+come first and are marked "differs". Beside BIOS, BMC and network cards, the table has only the components whose versions
 differ, unless you add --all. json and yaml have all components, and the host ranges in full.`,
 		Example: "  ferrite node firmware\n  ferrite node firmware --select 'firmware.bios<2.10'\n  ferrite node firmware 'r07n[01-20]' --refresh",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
@@ -86,7 +86,7 @@ func printFirmware(c *cobra.Command, report client.FirmwareReport, output string
 		}
 		for _, v := range g.Versions {
 			if v.Odd {
-				v.Version += " (odd)"
+				v.Version += " (differs)"
 			}
 			addKnown(t, strings.TrimSpace(g.Vendor+" "+g.Model), componentLabel(g.Component, g.Device), v.Version, strconv.Itoa(v.Count), shortRange(v.Nodes))
 		}

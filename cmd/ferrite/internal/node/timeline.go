@@ -17,6 +17,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/wording"
 )
 
 func newTimeline(a *cmdutil.API) *cobra.Command {
@@ -28,7 +29,7 @@ func newTimeline(a *cmdutil.API) *cobra.Command {
 		Long: `Show a node's requests, operations, state changes, BMC errors, takeovers and history in order, oldest first.
 
 Everything that a request caused carries its ID, which is also in the audit log and in notifications. The table shows the
-beginning of the ID, which is enough for --request.` + severalHelp,
+beginning of the ID, which is enough for --request. It words steps and requests for people; json and yaml have their identifiers.` + severalHelp,
 		Example: "  ferrite node timeline r07n09 --since 2h\n" +
 			"  ferrite node timeline r07n09 --kind bmc,takeover\n" +
 			"  ferrite node timeline r07n09 --request req-5f0c2b1e -o json",
@@ -103,7 +104,7 @@ func timelineText(e client.TimelineEvent) string {
 		parts = append(parts, cmp.Or(e.From, "none")+" -> "+cmp.Or(e.To, "none"))
 	}
 	if e.Text != "" {
-		parts = append(parts, e.Text)
+		parts = append(parts, wording.Event(e.Kind, e.Text))
 	}
 	if e.Kind == "request" && e.User != "" {
 		parts = append(parts, "by "+e.User)
