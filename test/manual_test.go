@@ -90,7 +90,7 @@ func TestManualReadmeAndTour(t *testing.T) {
 	out := followManual(t, readme+manualPage(t, "docs/DEMO.md"),
 		map[string]string{"go.mod": "module mine\ngo 1.26.0\n", "mine.go": "package mine\nimport _ \"ferrite/client\"\n"},
 		"make run", start, "127.0.0.1:6385", api, "127.0.0.1:6231", control, "6230", bmcPort, "http://127.0.0.1:6386/images", "${IMAGE%/*}")
-	for _, want := range []string{"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]", "rebooted: r07n[01-08]", "G800", "applied: r05n19"} {
+	for _, want := range []string{"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]", "rebooted: r07n[01-08]", "ssh 192.0.2.9", "G800", "applied: r05n19"} {
 		assert.Contains(t, out, want)
 	}
 }
