@@ -94,6 +94,7 @@ func TestDeployAUsableMachine(t *testing.T) {
 
 	p.click("Close")
 	p.sees(".connect", "ssh debian@192.0.2.7")
+	p.sees("main", `Image\s+debian\S*\s+Image source\s+http`)
 	p.audit("deployed")
 	disk := r.agents.Look(0).Disk
 	assert.Equal(t, []string{r.image, "config-2"}, []string{disk.Image, disk.DriveLabel})
@@ -151,6 +152,8 @@ func TestAFailureIsShownOnceAndComesFirstOnAPhone(t *testing.T) {
 	p.click("Close")
 	p.sees(".progress .error", "checksum")
 	p.sees("table", "see the error above")
+	p.sees(".progress ol", "preparing the machine[^]*writing the image")
+	p.sees("table", "deployment: writing the image")
 	assert.Equal(t, 1, eval[int](p, `$("main").innerText.split("\n").filter(line => /checksum/i.test(line)).length`))
 	p.audit("deploy-failed")
 	p.auditOnPhone("deploy-failed")

@@ -47,7 +47,7 @@ func TestAFailedStepShowsItsReasonAndAdvice(t *testing.T) {
 	clean(map[string]string{"interface": "deploy", "step": "hold"}, map[string]string{"interface": "raid", "step": "create_configuration"})
 	p.sees("[aria-current=step]", "hold")
 	choose("clean hold", "Unhold")
-	p.sees("[aria-current=step]", "create_configuration")
+	p.sees("[aria-current=step]", "creating RAID volumes")
 	p.sees(".progress", "logical_disks[^]*Fix the cause")
 	p.audit("failed-step")
 
