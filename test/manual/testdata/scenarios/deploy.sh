@@ -26,9 +26,9 @@ ferrite node enroll --file rack.csv --bmc-user admin --bmc-password-file pw --wa
 @run DEPLOY.md ferrite node deploy
 @edit images.example => 127.0.0.1
 says active field r07n20 provision_state
-ferrite node provision undeploy r07n20 --wait
+ferrite node provision undeploy 'r07n[17-20]' --wait
 @run DEPLOY.md ferrite allocation
-says 'train-1 +r07n20' ferrite allocation list
+says 'train-1 +r07n(1[7-9]|20) ' ferrite allocation list
 
 ferrite node provision provide web1 --wait
 mkdir /srv/rocky; cp /srv/ipa.kernel /srv/rocky/vmlinuz; cp /srv/ipa.initramfs /srv/rocky/initrd.img
