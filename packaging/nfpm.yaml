@@ -69,6 +69,7 @@ contents:
   - {src: bin/docs/ENROLL.md, dst: /usr/share/doc/ferrite/ENROLL.md, file_info: {mode: 0644}}
   - {src: bin/docs/TIMELINE.md, dst: /usr/share/doc/ferrite/TIMELINE.md, file_info: {mode: 0644}}
   - {src: bin/docs/API.md, dst: /usr/share/doc/ferrite/API.md, file_info: {mode: 0644}}
+  - {src: bin/docs/PROBLEMS.md, dst: /usr/share/doc/ferrite/PROBLEMS.md, file_info: {mode: 0644}}
   - {src: bin/docs/SENSORS.md, dst: /usr/share/doc/ferrite/SENSORS.md, file_info: {mode: 0644}}
   - {src: bin/docs/CONSOLES.md, dst: /usr/share/doc/ferrite/CONSOLES.md, file_info: {mode: 0644}}
   - {src: bin/docs/NOTIFICATIONS.md, dst: /usr/share/doc/ferrite/NOTIFICATIONS.md, file_info: {mode: 0644}}

@@ -12,7 +12,7 @@ import (
 
 // This file turns the phases and decisions of an update into steps, which the log holds before they run (ADR 60).
 
-// Arguments of those steps that version e546c4e does not know. It fails a flow at such a step, and keeps the node guarded.
+// Arguments of those steps that version 0.3.0 does not know. It fails a flow at such a step, and keeps the node guarded.
 const (
 	argVersion   = "version"            // see node.BMCTask.Wanted
 	argAccepted  = "also_accept"        // see update.Entry.Accepted

@@ -20,7 +20,7 @@ const checkHealth = "check health"
 func (d driver) Examine(ctx context.Context, n *node.Node) (health.Findings, error) {
 	return query(ctx, d, n, checkHealth, func(m *machine) (health.Findings, error) {
 		m = m.hasty()
-		return survey.Faults(m.forSurvey(), eventlog.Of(m.Reader, m.system, m.managerPaths()).Standing, d.surveyTime(m.by))
+		return survey.Faults(m.forSurvey(), eventlog.Of(m.Reader, m.system, m.managerPaths()), d.surveyTime(m.by))
 	})
 }
 

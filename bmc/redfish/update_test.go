@@ -194,7 +194,7 @@ func TestAFailedImageLeavesTheGuardOfAnEarlierOne(t *testing.T) { // S17
 	})
 }
 
-// Version e546c4e has stored the steps without the newer arguments, and drops the newer keys of the task.
+// Version 0.3.0 has stored the steps without the newer arguments, and drops the newer keys of the task.
 func TestAnUpdateOfTheLastReleaseIsFinishedByTheseRules(t *testing.T) {
 	t.Parallel()
 	for fault, c := range map[simredfish.Fault][2]string{

@@ -18,6 +18,14 @@ const Unknown = "unknown"
 // States are the values of a node's health.
 var States = []string{node.HealthOK, node.HealthWarning, node.HealthCritical, Unknown}
 
+// Severity returns the severity that a BMC's word names, like "Critical"; "" = it names no fault.
+func Severity(word string) string {
+	if word = strings.ToLower(word); rank(word) >= 0 {
+		return word
+	}
+	return ""
+}
+
 // Worse reports whether severity a is worse than b.
 func Worse(a, b string) bool { return rank(a) > rank(b) }
 

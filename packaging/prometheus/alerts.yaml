@@ -73,6 +73,13 @@ groups:
         annotations:
           summary: 'BMCs refuse the login of {{ $labels.instance }}'
           description: 'Wrong user or password in driver_info, or a locked account. Each such BMC is left alone for 5 minutes.'
+      - alert: FerriteMachinesBroken
+        expr: 'max by (job) (conductor_nodes_unacknowledged{severity="critical"}) > 0'
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} machines have a critical problem that nobody has acknowledged'
+          description: '`ferrite node problems --unacknowledged` lists them by cause: docs/PROBLEMS.md.'
       - alert: FerriteMachineCritical
         expr: 'ferrite_node_health == 2'
         for: 0m

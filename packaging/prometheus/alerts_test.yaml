@@ -150,6 +150,9 @@ tests:
       - {series: 'conductor_power_age_seconds_bucket{instance="c1",le="600"}', values: '100x80'}
       - {series: 'conductor_power_age_seconds_bucket{instance="c1",le="+Inf"}', values: '100x80'}
       - {series: 'conductor_requests_shed_total{instance="c1"}', values: '5x20 65+60x60'}
+      - {series: 'conductor_nodes_unacknowledged{instance="c1",severity="critical"}', values: '0x20 3x60'}
+      - {series: 'conductor_nodes_unacknowledged{instance="c2",severity="critical"}', values: '0x20 3x60'}
+      - {series: 'conductor_nodes_unacknowledged{instance="c1",severity="warning"}', values: '9x80'}
       - {series: 'ferrite_node_health{instance="c1",node_name="r01n01"}', values: '1x20 2x60'}
       - {series: 'ferrite_node_health{instance="c1",node_name="r01n02"}', values: '0x80'}
       - {series: 'conductor_quarantined_total{instance="c1"}', values: '0x20 1x60'}
@@ -189,6 +192,14 @@ tests:
             exp_annotations:
               summary: 'BMCs refuse the login of c1'
               description: 'Wrong user or password in driver_info, or a locked account. Each such BMC is left alone for 5 minutes.'
+      - {eval_time: 22m, alertname: FerriteMachinesBroken, exp_alerts: []}
+      - eval_time: 24m
+        alertname: FerriteMachinesBroken
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: '3 machines have a critical problem that nobody has acknowledged'
+              description: '`ferrite node problems --unacknowledged` lists them by cause: docs/PROBLEMS.md.'
       - {eval_time: 20m, alertname: FerriteMachineCritical, exp_alerts: []}
       - eval_time: 22m
         alertname: FerriteMachineCritical

@@ -97,7 +97,7 @@ func (l Logs) Standing() (faults []health.Fault, _ error) {
 	}
 	entries, _, err := l.entries(o.Link("Entries"), maxFetched)
 	for _, entry := range entries {
-		if f, broken := FaultOf(entry); broken {
+		if f, broken := l.FaultOf(entry); broken {
 			faults = append(faults, f)
 		}
 	}

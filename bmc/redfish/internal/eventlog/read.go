@@ -128,7 +128,7 @@ func (l Logs) newsAt(collection string, from health.Position) (health.News, erro
 	fresh, cleared := health.After(all, from, nameOf)
 	news.Cleared = cleared && count < from.Count
 	for _, o := range fresh {
-		if e, concerns := entryOf(o); concerns {
+		if e, concerns := l.entryOf(o); concerns {
 			news.Entries = append(news.Entries, e)
 		}
 	}
@@ -169,7 +169,7 @@ func eventOf(o object) node.Event {
 	const systemEvent = 2
 	e := node.Event{
 		Name: resource.Clip(idOf(o)), Time: createdAt(o), Record: systemEvent, Type: resource.Clip(classOf(o)), Text: resource.Clip(o.Text("Message")),
-		Severity: cmp.Or(severities[o.Text("Severity")], node.HealthOK), Deassert: o.Text("EntryCode") == "Deassert",
+		Severity: cmp.Or(health.Severity(o.Text("Severity")), node.HealthOK), Deassert: o.Text("EntryCode") == "Deassert",
 	}
 	if id, err := strconv.ParseUint(e.Name, 10, 16); err == nil {
 		e.ID = uint16(id)

@@ -11,8 +11,6 @@ import (
 	"ferrite/node"
 )
 
-var severities = map[string]string{"Warning": node.HealthWarning, "Critical": node.HealthCritical}
-
 // meaning is a pattern for the words of a BMC. Each vendor has its own registry of messages, but all write English.
 type meaning[T any] struct {
 	words *regexp.Regexp
@@ -65,10 +63,10 @@ func classOf(o object) string {
 }
 
 // FaultOf describes a log entry or a condition of a resource, and reports whether it is a fault.
-func FaultOf(o object) (health.Fault, bool) {
+func (Logs) FaultOf(o object) (health.Fault, bool) {
 	text := o.Text("Message")
 	f := health.Fault{
-		Kind: cmp.Or(first(kinds, classOf(o)), first(kinds, text), health.Machine), Severity: severities[o.Text("Severity")],
+		Kind: cmp.Or(first(kinds, classOf(o)), first(kinds, text), health.Machine), Severity: health.Severity(o.Text("Severity")),
 		Condition: cmp.Or(first(conditions, text), "error reported"), Place: modulePlace.FindString(text), Text: text,
 	}
 	if f.Kind == health.Chassis {
@@ -83,8 +81,8 @@ func FaultOf(o object) (health.Fault, bool) {
 }
 
 // entryOf describes an entry that concerns the health of a part.
-func entryOf(o object) (health.Entry, bool) {
-	f, broken := FaultOf(o)
+func (l Logs) entryOf(o object) (health.Entry, bool) {
+	f, broken := l.FaultOf(o)
 	e := health.Entry{Fault: f, Over: o.Text("EntryCode") == "Deassert" || o.Bool("Resolved") || o.Bool("Oem", "Hpe", "Repaired")}
 	if e.Lasting = f.Kind.OnlyLogged(); f.Kind == health.Machine && f.Severity == node.HealthCritical {
 		// Vendors also call a failed boot or a watchdog critical, so an entry that names no part keeps no node out of use.

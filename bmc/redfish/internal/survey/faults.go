@@ -9,11 +9,16 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/bmc/redfish/internal/eventlog"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/inventory/health"
 	"ferrite/node"
 )
+
+// Logs interprets what a BMC says in words; package eventlog implements it.
+type Logs interface {
+	Standing() ([]health.Fault, error)                  // the BMC's own list of present faults
+	FaultOf(condition object) (_ health.Fault, is bool) // a condition has the form of a log entry
+}
 
 // faultSurvey is one search for the broken parts of a machine.
 type faultSurvey struct {
@@ -22,8 +27,8 @@ type faultSurvey struct {
 }
 
 // Faults reads the state of a machine's parts within the limit. Memory, processors and cards take a request each, so they are read only
-// if the system does not vouch for them. standing returns the BMC's own list of present faults.
-func Faults(m Machine, standing func() ([]health.Fault, error), limit time.Duration) (health.Findings, error) {
+// if the system does not vouch for them.
+func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) {
 	m.Reader = remembering(m.Reader)
 	s := &faultSurvey{sensorSurvey{survey: survey{Machine: m}, ids: map[string]int{}}, health.Findings{Parts: map[string]bool{}}}
 	s.found = s.sensor
@@ -40,14 +45,14 @@ func Faults(m Machine, standing func() ([]health.Fault, error), limit time.Durat
 	}
 	if severityOf(system) != "" {
 		s.try("the list of faults", func() error {
-			listed, err := standing()
+			listed, err := logs.Standing()
 			s.merge(listed)
 			return err
 		})
 		s.cards()
 	}
 	for _, o := range append([]object{system}, s.allChassis()...) {
-		s.conditions(o)
+		s.conditions(o, logs)
 	}
 	if system.Text("Oem", "Dell", "DellSystem", "SELRollupStatus") == "Error" {
 		s.Faults = append(s.Faults, health.Fault{
@@ -157,7 +162,7 @@ func (s *faultSurvey) enclosure(chassis object) {
 	}
 	detection := s.one("leak detectors", s.one("leak detectors", chassis.Link("ThermalSubsystem")).Link("LeakDetection"))
 	for _, detector := range s.listAtOnce("leak detectors", detection.Link("LeakDetectors")) {
-		if f := s.part(detector.Link(), health.Liquid, detector); f != nil && severities[detector.Text("DetectorState")] != "" {
+		if f := s.part(detector.Link(), health.Liquid, detector); f != nil && health.Severity(detector.Text("DetectorState")) != "" {
 			f.Condition = "leak"
 		}
 	}
@@ -192,9 +197,9 @@ func (s *faultSurvey) cards() {
 }
 
 // conditions adds what the BMC says about a system or a chassis, unless a part has said the same.
-func (s *faultSurvey) conditions(o object) {
+func (s *faultSurvey) conditions(o object, logs Logs) {
 	for _, condition := range o.Objects("Status", "Conditions") {
-		f, broken := eventlog.FaultOf(condition)
+		f, broken := logs.FaultOf(condition)
 		if f.Place = cmp.Or(f.Place, path.Base(cmp.Or(condition.Link("OriginOfCondition"), o.Link()))); !broken {
 			continue
 		}

@@ -14,11 +14,9 @@ import (
 	"ferrite/node"
 )
 
-var severities = map[string]string{"Warning": node.HealthWarning, "Critical": node.HealthCritical}
-
 // severityOf returns the worse of a resource's own health and that of its parts; "" = both are well or unknown.
 func severityOf(o object) string {
-	own, parts := severities[o.Text("Status", "Health")], severities[o.Text("Status", "HealthRollup")]
+	own, parts := health.Severity(o.Text("Status", "Health")), health.Severity(o.Text("Status", "HealthRollup"))
 	if health.Worse(parts, own) {
 		return parts
 	}
@@ -27,7 +25,7 @@ func severityOf(o object) string {
 
 // describe returns the fault of a part by its own health, and whether it has one.
 func describe(kind health.Kind, o object) (health.Fault, bool) {
-	f := health.Fault{Kind: kind, Condition: health.Degraded, Severity: severities[o.Text("Status", "Health")], Place: placeOf(o), Serial: fact(o, "SerialNumber")}
+	f := health.Fault{Kind: kind, Condition: health.Degraded, Severity: health.Severity(o.Text("Status", "Health")), Place: placeOf(o), Serial: fact(o, "SerialNumber")}
 	if f.Severity == node.HealthCritical {
 		f.Condition = health.Failed
 	}

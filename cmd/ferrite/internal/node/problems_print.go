@@ -57,7 +57,7 @@ func printEachProblem(out io.Writer, causes []client.ProblemCause) error {
 	for _, g := range causes {
 		fmt.Fprintf(&page, "%s (%s)\n", ui.PaletteFor(out).Paint(ui.Bold, ui.Plain(g.Cause)), paintSeverity(out, g.Severity))
 		for _, p := range g.Problems {
-			for i, line := range problemLines(p) {
+			for i, line := range problemLines(p, g.Severity) {
 				fmt.Fprintf(&page, "%s%s\n", strings.Repeat("  ", 1+min(i, 1)), ui.Plain(line))
 			}
 		}
@@ -70,9 +70,12 @@ func printEachProblem(out io.Writer, causes []client.ProblemCause) error {
 	return err
 }
 
-// problemLines describes one problem. The first line says where it is.
-func problemLines(p client.Problem) []string {
+// problemLines describes one problem. The first line says where it is, and its severity if that is not the worst of its cause.
+func problemLines(p client.Problem, worst string) []string {
 	where := cmp.Or(p.Name, p.Node)
+	if p.Severity != worst {
+		where += " (" + p.Severity + ")"
+	}
 	if p.Place != "" {
 		where += ", " + p.Place
 	}

@@ -5,6 +5,7 @@ install_on c1
 @edit sol activate => sol activate <<<'~.'
 ferrite sim --bmcs 30 --control 127.0.0.1:6231
 @run SENSORS.md ferrite serve
+@edit ferrite serve => ferrite serve --health-check-interval 1m
 enroll 'r01n[01-20],r07n01,r07n09' '127.1.0.[1-22]'
 ferrite node power on 'r01n[01-03]' --wait
 @run BULK.md job list
@@ -34,6 +35,8 @@ eventually says true field r07n01 console_enabled
 @run SIMULATOR.md fake-hardware
 says available field n1 provision_state
 
+eventually says Fan ferrite node problems r01n01
+@run PROBLEMS.md
 @run SENSORS.md sensor_health
 @run SENSORS.md node sensors
 says 'pxe, always' ferrite node boot-device show r01n20
