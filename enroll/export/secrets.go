@@ -21,8 +21,7 @@ type Omitted map[string]bool
 func (o Omitted) Strip(resource map[string]any) {
 	for field, value := range resource {
 		object, isObject := value.(map[string]any)
-		_, named, _ := strings.Cut(field, ".") // a member that was asked for by name
-		if !isObject && holdsSecret(value) || value != nil && enroll.LooksSecret(named) {
+		if isSecretMember(field, value) || !isObject && holdsSecret(value) {
 			o[field] = true
 			delete(resource, field)
 		}
@@ -37,6 +36,12 @@ func (o Omitted) Strip(resource map[string]any) {
 
 // Names returns the set in order.
 func (o Omitted) Names() []string { return slices.Sorted(maps.Keys(o)) }
+
+// isSecretMember reports whether a field is a member that was asked for by name, like extra.bios_pw, and seems to hold a secret.
+func isSecretMember(field string, value any) bool {
+	_, key, isMember := strings.Cut(field, ".")
+	return isMember && value != nil && enroll.LooksSecret(key)
+}
 
 func holdsSecret(value any) bool {
 	switch v := value.(type) {

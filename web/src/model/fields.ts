@@ -42,7 +42,8 @@ export const MEMBER = /^(?:(?:extra|properties)\.[\p{L}\d_][\p{L}\d_./-]{0,200}|
 
 /** Finds a field by its name or alias. */
 export function findField(listed: Field[], name: string): Field | undefined {
-  if (MEMBER.test(name)) return { name, title: name, kind: "text" };
+  if (MEMBER.test(name))
+    return { name, title: name.replace(/^firmware\.(.*)/, (_, part) => `${part.toUpperCase()} version`), kind: "text" };
   return listed.find((field) => field.name === name || field.alias === name);
 }
 

@@ -42,7 +42,7 @@ export function ColumnChooser() {
               disabled={full && !keys.includes(key)}
               onChange={(event) => (event.currentTarget.checked ? add(key) : show(keys.filter((other) => other !== key)))}
             />
-            <span class="clip">{title}</span>
+            {title}
           </label>
         ))}
       </div>

@@ -118,7 +118,7 @@ export function NodeTable({ view, sort, grouping }: { view: string; sort: string
         tabIndex={-1}
         onScroll={(event) => setTop(Math.floor(event.currentTarget.scrollTop / lineHeight))}
       >
-        <table aria-label="Nodes" aria-rowcount={lines.length + 1} style={{ "--width": `${tableWidth()}px` }}>
+        <table aria-label="Nodes" aria-rowcount={lines.length + 1} style={{ "--width": tableWidth() }}>
           <Heading sort={sort} />
           {/* Moving the lines by a transform saves their layout. */}
           <tbody style={{ translate: `0 ${first * lineHeight}px` }}>

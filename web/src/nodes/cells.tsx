@@ -13,23 +13,22 @@ import { hrefWith } from "../state/route";
 import { allSelected, toggle } from "../state/selection";
 import { Mark, PowerState } from "../ui/Mark";
 
-/** Widths in pixels, by a column's key or its field's kind. The note takes what is left. */
-const WIDTHS: Record<string, number> = {
-  name: 200,
-  power: 110,
-  provision: 140,
-  note: 240,
-  text: 150,
-  number: 130,
-  mac: 170,
-  ip: 160,
-  host: 130,
+/** Least widths, by a column's key or its field's kind. The note takes what is left. */
+const WIDTHS: Record<string, string> = {
+  name: "max(170px, 14vw)",
+  provision: "140px",
+  note: "160px",
+  text: "140px",
+  number: "130px",
+  mac: "170px",
+  ip: "160px",
+  host: "130px",
 };
 
-const widthOf = ({ key, field }: Column) => WIDTHS[field?.kind ?? key] ?? 100;
+const widthOf = ({ key, field }: Column) => WIDTHS[field?.kind ?? key] ?? "100px";
 
 /** Returns the width below which the table scrolls sideways. */
-export const tableWidth = () => columns.value.reduce((sum, column) => sum + widthOf(column), 32);
+export const tableWidth = () => `calc(32px + ${columns.value.map(widthOf).join(" + ")})`;
 
 /** The column titles, which are links that sort. */
 export function Heading({ sort }: { sort: string }) {
@@ -48,7 +47,7 @@ export function Heading({ sort }: { sort: string }) {
         {columns.value.map(({ key, title }, n, all) => (
           <th
             key={key}
-            style={{ width: key === "note" ? "auto" : `${widthOf(all[n])}px` }}
+            style={{ width: key === "note" ? "auto" : widthOf(all[n]) }}
             title={title}
             aria-sort={order === key ? "ascending" : order === `-${key}` ? "descending" : undefined}
           >
