@@ -50,11 +50,11 @@ func TestColumnsAndTermsRevealOnlyWhatTheCallerMayRead(t *testing.T) {
 	assert.Equal(t, map[string]any{"bmc": "10.1.0.1", "serial": "S1", "mac": macs, "extra.a.b": "c"}, columnsAs("reader@blue"))
 	assert.Equal(t, map[string]any{"mac": macs, "extra.a.b": "c"}, columnsAs("reader@green"))
 
-	for text, ownerAndLessee := range map[string][2]float64{
+	for text, ownerAndLessee := range map[string][2]int{
 		"bmc=10.1.0.1": {1, 0}, "bmc!=10.1.0.2": {1, 0}, "serial=s1": {1, 0}, "mac=5254.0000.0000": {1, 1}, "mac=5254.0000.0001": {0, 0},
 	} {
 		for i, user := range []string{"reader@blue", "reader@green"} {
-			assert.Equal(t, ownerAndLessee[i], c.want(200, "GET", "/v1/x/fleet?selector="+url.QueryEscape(text), "", c.as(user)).get("count"), "%s: %s", user, text)
+			assert.EqualValues(t, ownerAndLessee[i], c.want(200, "GET", "/v1/x/fleet?selector="+url.QueryEscape(text), "", c.as(user)).get("count"), "%s: %s", user, text)
 		}
 	}
 }

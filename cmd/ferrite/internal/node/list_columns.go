@@ -21,7 +21,11 @@ import (
 
 // fieldsHelp names the fields of selector's list.
 func fieldsHelp() string {
-	return text.WrapSoft("--select, --fields and --sort take "+selector.Names()+".", 128)
+	lines := strings.Split(text.WrapSoft("--select, --fields and --sort take "+selector.Names()+".", 128), "\n")
+	for i := range lines {
+		lines[i] = strings.TrimSpace(lines[i]) // WrapSoft pads them
+	}
+	return strings.Join(lines, "\n")
 }
 
 // isDerived reports whether Ironic's list of nodes lacks a field, so that its values come from the columns of the fleet.
