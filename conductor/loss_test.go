@@ -89,3 +89,15 @@ func TestWithoutAnInventoryTheRunningAgentListsTheDisks(t *testing.T) { // H1
 	require.Equal(t, []string{"erase_devices_metadata", "erase_devices"}, machine.Drives[0].Changes)
 	require.Equal(t, 2, strings.Count(fmt.Sprint(machine.Commands), "get_hardware_info"), "wanted one in each boot: it can take longer than a permit lasts")
 }
+
+func TestAProtectedDiskThatWasReplacedSinceTheInventoryStopsTheErasure(t *testing.T) { // H1
+	t.Parallel()
+	r := newFlowRig(t, 1, func(c *Config) { c.Policy.AutomatedClean = true })
+	name := r.inspected(0, lossDrives)
+	r.set(name, "/properties/skip_block_devices", `[{"serial":"DATA1"}]`)
+	replaced := slices.Clone(lossDrives)
+	replaced[1].Serial = "DATA2"
+	r.farm.SetDrives(0, replaced)
+	r.move(name, "provide", "", "clean failed", "DATA1", "DATA2")
+	require.Equal(t, replaced, r.farm.Look(0).Drives)
+}

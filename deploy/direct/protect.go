@@ -23,14 +23,18 @@ func (r *runner) inventoried(n *node.Node) []any {
 }
 
 // checkedDisks returns the disks against which a step's skip list is resolved, and refuses a step that would defeat the list (H1).
-// Without an inventory it asks the running agent; nil = the disks are not known, or not needed.
-func (r *runner) checkedDisks(ctx context.Context, a *agent.Agent, c bmc.StepCall) (disks []any, err error) {
+// It asks the running agent, because a disk may have been replaced since the inventory; nil = the disks are not known, or not needed.
+func (r *runner) checkedDisks(ctx context.Context, a *agent.Agent, c bmc.StepCall) (disks []any, _ error) {
 	if disks = r.inventoried(c.Node); !c.Step.EndangersProtected() {
 		return disks, nil
 	}
-	if rootdevice.Protect(c.Node.Properties, disks).Unchecked() {
-		if disks, err = listDisks(ctx, a); err != nil {
+	if rootdevice.Protect(c.Node.Properties, nil).Unchecked() {
+		present, err := listDisks(ctx, a)
+		if err != nil {
 			return nil, gone(err, err)
+		}
+		if present != nil {
+			disks = present
 		}
 	}
 	if err := c.Step.CheckProtection(c.Node, disks, c.AllowUnmatchedSkips); err != nil {
