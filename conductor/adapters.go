@@ -104,6 +104,7 @@ type member struct {
 	NotesRuns    bool `json:",omitzero"` // this version notes in its data folder when it runs (L6)
 	MaxTeardowns int  `json:",omitzero"` // its max_teardowns_per_hour
 	Installers   bool `json:",omitzero"` // it serves installers, and continues their flows
+	ChecksHealth bool `json:",omitzero"` // of its machines
 	raftstore.Consent
 }
 

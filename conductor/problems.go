@@ -5,6 +5,8 @@ package conductor
 
 import (
 	"context"
+	"encoding/json"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -14,6 +16,7 @@ import (
 	"ferrite/conductor/internal/problems"
 	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/persistence"
 )
 
 // HealthSettings is how the health of machines is checked and used.
@@ -33,11 +36,33 @@ func (c *Conductor) newBoard() *problems.Board {
 		}
 		return c.fleet.Settings()
 	}
+	checksHealth := healthCheckers(&c.shelf)
 	return problems.NewBoard(&c.shelf, problems.Config{
 		Host:    c.cfg.Name,
 		Enabled: func() bool { return c.cfg.Health.on() && settings().SyncInterval > 0 }, // the checks follow the power sync
+		Watched: func(n *node.Node) bool { return checksHealth(c.placement.Owner(n)) },
 		Topic:   func() string { return settings().SubnetTopic },
 	})
+}
+
+// healthCheckers returns whether the conductor of a name has registered that it checks health. An older version has not.
+func healthCheckers(store persistence.Store) func(name string) bool {
+	type answer struct {
+		rev    node.Rev
+		checks bool
+	}
+	var known sync.Map // by name
+	return func(name string) bool {
+		r, _ := store.Get(persistence.Key{Kind: persistence.KindConductor, ID: name})
+		if a, ok := known.Load(name); ok && a.(answer).rev == r.Rev {
+			return a.(answer).checks
+		}
+		var m member
+		data, _ := r.Value.([]byte)
+		_ = json.Unmarshal(data, &m) // one that is missing checks nothing
+		known.Store(name, answer{r.Rev, m.ChecksHealth})
+		return m.ChecksHealth
+	}
 }
 
 // watchHealth starts the checks of this conductor's machines.

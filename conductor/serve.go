@@ -145,7 +145,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 func (c *Conductor) register(ctx context.Context) error {
 	now := time.Now().UTC()
 	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes, CreatedAt: now, UpdatedAt: now, NotesRuns: true, MaxTeardowns: c.cfg.MaxTeardowns, Installers: c.cfg.Boot.Listen != ""}
-	self.Consent = raftstore.ConsentOf(c.cfg.Bounds)
+	self.Consent, self.ChecksHealth = raftstore.ConsentOf(c.cfg.Bounds), c.cfg.Health.on()
 	put := func(ctx context.Context) error {
 		return again(ctx, func() error { return register(ctx, c.store, self) })
 	}

@@ -44,7 +44,7 @@ func TestBrokenMachinesAreListedAcknowledgedAndKeptOutOfAllocations(t *testing.T
 	testwait.Until(t, "both causes", func() bool { return strings.Count(transcript("node problems n1"), "First seen") == 2 })
 	assert.Regexp(t, `critical +Power supply 2: input lost +2 +n\[0-1\] .* no\n(.*\n)?Health: 2 critical, 0 warning, 1 ok, 0 unknown\.`, transcript("node problems"))
 	assert.Equal(t, "0\nName\nn2\n", transcript("node list --select health=ok --fields name"))
-	assert.Contains(t, transcript("allocation create --resource-class c0"), "all suitable nodes have critical health")
+	assert.Contains(t, transcript("allocation create a1 --resource-class c0"), "all suitable nodes have critical health")
 
 	assert.Regexp(t, "^2\n.*no problem is named", transcript("node problems acknowledge"))
 	assert.Regexp(t, "^2\n.*--cause is empty", transcript("node problems close --cause="))

@@ -30,9 +30,10 @@ func bytesOf(r persistence.Record) []byte {
 
 // Config is what a Board needs besides its store.
 type Config struct {
-	Host    string        // this conductor's name
-	Enabled func() bool   // whether machines are checked; if not, the records are stale and count for nothing
-	Topic   func() string // subject prefix of notifications; "" = none are published
+	Host    string                // this conductor's name
+	Enabled func() bool           // whether machines are checked; if not, the records are stale and count for nothing
+	Watched func(*node.Node) bool // whether a node has an owner that checks it
+	Topic   func() string         // subject prefix of notifications; "" = none are published
 }
 
 // Board is the stored health of all nodes.
@@ -56,9 +57,18 @@ func (b *Board) stored(n *node.Node, enabled bool) []byte {
 	return bytesOf(r)
 }
 
+// brief summarizes a node's stored record. A check that nobody keeps current does not count (M2).
+func (b *Board) brief(n *node.Node, data []byte) health.Brief {
+	brief := health.BriefOf(data)
+	if brief.Health(n) == node.HealthOK && !b.cfg.Watched(n) {
+		brief.Coverage = health.NotChecked
+	}
+	return brief
+}
+
 // HealthOf returns one of health.States.
 func (b *Board) HealthOf(n *node.Node) string {
-	return health.BriefOf(b.stored(n, b.cfg.Enabled())).Health(n)
+	return b.brief(n, b.stored(n, b.cfg.Enabled())).Health(n)
 }
 
 // changedAt returns the revision of the last change to any node's health.
@@ -77,7 +87,7 @@ func (b *Board) Report(filter func(*node.Node) bool, match func(health.Problem) 
 		}
 		data := b.stored(n, enabled)
 		var open []health.Problem
-		brief := health.BriefOf(data)
+		brief := b.brief(n, data)
 		if brief.Worst != "" {
 			record, _ := health.Decode(data)
 			open = slices.DeleteFunc(record.OpenProblems(), func(p health.Problem) bool { return !match(p) })
@@ -107,7 +117,7 @@ func (b *Board) each(fn func(n *node.Node, data []byte)) {
 func (b *Board) Count() (nodes, unheeded map[string]int) {
 	nodes, unheeded = map[string]int{health.Unknown: b.store.Len(persistence.KindNode)}, map[string]int{}
 	b.each(func(n *node.Node, data []byte) {
-		brief := health.BriefOf(data)
+		brief := b.brief(n, data)
 		nodes[health.Unknown]--
 		nodes[brief.Health(n)]++
 		unheeded[brief.Unheeded]++

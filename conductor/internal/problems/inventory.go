@@ -7,8 +7,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
-	"slices"
+	"strconv"
+	"strings"
 
+	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/inventory/hardware"
 	"ferrite/inventory/health"
@@ -29,9 +31,6 @@ func stampOf(n *node.Node) (s inventoryStamp) {
 	return s
 }
 
-// attached are the transports of disks that come and go.
-var attached = []string{"usb", "iscsi", "fc", "fcoe"}
-
 // inventoryOf counts the memory, disks and GPUs of a node's last inventory.
 func inventoryOf(store persistence.Store, n *node.Node) *health.Inventory {
 	h, inspected := persistence.One[inventory.Hardware](store, n.UUID)
@@ -41,7 +40,7 @@ func inventoryOf(store persistence.Store, n *node.Node) *health.Inventory {
 	if inspected && !h.ByBMC() {
 		basis = "agent"
 	}
-	if d.MemoryMB > 0 {
+	if d.MemoryMB > 0 && (basis == "bmc" || listsModules(h)) {
 		all.Counts[health.Memory] = health.Count{Basis: basis, Amount: d.MemoryMB}
 	}
 	if inspected && h.Lists(inventory.PartAccelerators) {
@@ -54,7 +53,7 @@ func inventoryOf(store persistence.Store, n *node.Node) *health.Inventory {
 			disks.Basis = fmt.Sprintf("agent with RAID %08x", crc32.ChecksumIEEE(layout))
 		}
 		for _, disk := range d.Disks {
-			if slices.Contains(attached, disk.Transport) {
+			if comesAndGoes(disk) {
 				continue
 			}
 			if disks.Amount++; disk.Serial != "" {
@@ -64,4 +63,16 @@ func inventoryOf(store persistence.Store, n *node.Node) *health.Inventory {
 		all.Counts[health.Disk] = disks
 	}
 	return all
+}
+
+// listsModules reports whether an agent has added up the memory modules. Otherwise it knows only what the kernel may use, which is less.
+func listsModules(h *inventory.Hardware) bool {
+	memory, _ := h.Inventory["memory"].(map[string]any)
+	megabytes, _ := strconv.ParseFloat(fmt.Sprint(memory["physical_mb"]), 64)
+	return megabytes > 0
+}
+
+// comesAndGoes reports whether a disk is no part of the machine: a stick, a network disk, or a software array that a tenant has left.
+func comesAndGoes(d hardware.Disk) bool {
+	return rootdevice.External(map[string]any{"tran": d.Transport}) || strings.HasPrefix(d.Name, "/dev/md") || strings.HasPrefix(d.Name, "/dev/dm-")
 }

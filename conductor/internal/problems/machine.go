@@ -193,7 +193,7 @@ func (m *machine) end(v visit, l health.Look, now time.Time, at pace) {
 		return
 	}
 	if l.Findings != nil {
-		m.signs = v.signs
+		m.signs, m.coverage = v.signs, health.Unreadable // until apply has judged them
 	}
 	if l.Signs != 0 {
 		m.reportedSigns = l.Signs
@@ -216,6 +216,7 @@ func (m *machine) apply(r health.Record, at pace) (_ health.Record, changed bool
 		next, differs := r.After(l, m.seen, at.gap)
 		r, changed = next, changed || differs
 	}
+	m.readRecord(r)
 	return r, changed
 }
 

@@ -70,7 +70,7 @@ type site struct {
 
 func newSite(t testing.TB, nodes int) *site {
 	s := &site{Store: memory.New(memory.Options{}), t: t, hosts: map[string]*host{}, stop: func() {}}
-	s.Board = NewBoard(s, Config{Enabled: func() bool { return true }, Topic: func() string { return "t" }})
+	s.Board = NewBoard(s, Config{Enabled: func() bool { return true }, Watched: func(n *node.Node) bool { return n.ConductorGroup == "" }, Topic: func() string { return "t" }})
 	t.Cleanup(func() { s.stop(); _ = s.Store.Close() })
 	for i := range nodes {
 		s.ids = append(s.ids, uuid.NewSHA1(uuid.Nil, fmt.Append(nil, i)).String())
@@ -250,6 +250,8 @@ func TestAMachineThatCannotBeReadIsNotOK(t *testing.T) {
 		assert.Zero(t, s.host(3).logReads)
 		assert.Equal(t, "BMC: refuses the login n2\n", s.then(func() { s.host(1).contact, s.host(0).partsFailing = health.Answers, false }, interval+time.Minute))
 		assert.Equal(t, []string{"ok", "ok"}, []string{s.healthOf(0), s.healthOf(1)})
+		s.write(0, func(n *node.Node) { n.ConductorGroup = "without a conductor" })
+		assert.Equal(t, health.Unknown, s.healthOf(0))
 	})
 }
 

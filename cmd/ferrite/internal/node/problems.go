@@ -89,7 +89,7 @@ A problem ends by itself when its part is well again. Nothing here switches a ma
 		newProblemChange(a, "unacknowledge", "No longer acknowledged", "Take back the acknowledgement of problems", "They raise alerts again."),
 		newProblemChange(a, "close", "Closed", "End problems that cannot end by themselves",
 			`Use it after a repair that only the event log has asked for, or after taking out a part on purpose, which is then no longer
-expected. A fault that the BMC still shows is listed again at once.`))
+expected. A fault that the BMC still shows is listed again with the next reading.`))
 	return c
 }
 
