@@ -50,7 +50,7 @@ func (c *Client) DeleteImage(ctx context.Context, name string) error {
 	return c.call(ctx, http.MethodDelete, "/v1/x/images/"+url.PathEscape(name), nil, nil)
 }
 
-// Deployment is what Deploy installs. Only Image, or else Installer, is required. Any of SSHKeys, UserData, Hostname and IP makes a config drive, which also
+// Deployment is what Deploy installs. Only Image, or else Installer, is required. Any of SSHKeys, UserData, Hostname, IP, Bond and VLAN makes a config drive, which also
 // gets the node's network_data.
 type Deployment struct {
 	Image    string `json:"image"`              // a name or a URL
@@ -69,6 +69,11 @@ type Deployment struct {
 	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
 
 	Installer *Installer `json:"installer,omitempty"` // replaces Image; Hostname and IP then fill its placeholders
+
+	// These carry IP, or else the node's own address, or else DHCP. They end with the instance. A conductor before 0.4.0 answers 400.
+	Bond     string `json:"bond,omitempty"`      // MAC addresses or inspected names of network cards, a port group, or "all" for all ports
+	BondMode string `json:"bond_mode,omitempty"` // like 802.3ad; "" = that of the port group, or active-backup
+	VLAN     int    `json:"vlan,omitempty"`      // 0 = that of the node, if it has one
 }
 
 // Installer is a system's own setup program, which boots once and may erase all disks. It needs Kernel and Initrd, or ISO.

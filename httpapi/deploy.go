@@ -226,7 +226,7 @@ func (r *request) deploy(body []byte) error {
 
 // furtherRules returns the rules that a deployment needs beyond those of its two requests.
 func furtherRules(q instance.Request, network node.Skills) (rules []*policy.Rule) {
-	if q.IP != "" { // an address on the site's network is not a lessee's to choose
+	if q.SetsNetwork() { // an address or a VLAN on the site's network is not a lessee's to choose
 		rules = append(rules, policy.Must("node:update:network_data"))
 	}
 	if q.Installer != nil { // its PATCH may be empty
@@ -250,6 +250,7 @@ func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Pla
 	m := instance.Machine{
 		Node: n, WritesDisks: !skills.Pretends && !skills.Netboot, FromMemory: skills.Netboot, OwnSteps: skills.Install != nil,
 		Ports: persistence.Of[inventory.Port](store, n.UUID), Holder: func(ip netip.Addr) string { return r.holderOf(ip, n) }, Now: time.Now(),
+		Groups: persistence.Of[inventory.Portgroup](store, n.UUID),
 	}
 	asked := image.On(n)
 	barred := cmp.Or(r.require(policy.Must("node:update_instance_info"), targetOf(n)), r.guardMembers("instance_info", nil, asked.InstanceInfo))
@@ -263,7 +264,9 @@ func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Pla
 	}
 	if r.require(policy.Must("node:inventory:get"), targetOf(n)) == nil {
 		if h, ok := persistence.One[inventory.Hardware](store, n.UUID); ok {
-			m.Disks, _ = h.WithAgentTypes()["disks"].([]any)
+			found := h.WithAgentTypes()
+			m.Disks, _ = found["disks"].([]any)
+			m.NICs, _ = found["interfaces"].([]any)
 		}
 	} else if q.RootDisk != "" {
 		return instance.Plan{}, errors.New("only those who may read its inventory can choose a disk from it")

@@ -137,6 +137,9 @@ func (q Request) planInstaller(m Machine) (p Plan, err error) {
 	if p.connect("", network); p.Connect != "" && !slices.Contains(used, answerfile.IP) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("the answer file lacks %s, so the address holds only with a DHCP reservation", answerfile.IP))
 	}
+	if link := linkOf(network); link != "" {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("no placeholder tells the installer of the node's network (%s), so the answer file must set that up", link))
+	}
 	if i.hasDrive() && !slices.Contains(knownAnswerNames, strings.ToLower(i.AnswerName)) {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("the installer finds the answer file %q only if its image names that file: the usual names are %s",
 			i.AnswerName, prose.OneOf(knownAnswerNames)))

@@ -34,6 +34,7 @@ func TestKeysAsPeopleSaveThem(t *testing.T) {
 func TestRequestsThatSuitNoNode(t *testing.T) {
 	for want, q := range map[string]Request{
 		"its own checksum": {Checksum: "ab"}, "need an ip": {DNS: "192.0.2.1"}, "one ip": {IP: "192.0.2.7/24"}, "one host name": {Hostname: "web"},
+		"from 1 to 4094": {VLAN: 5000}, "leave one of them out": {Bond: "all", MAC: "x"},
 		"wanted letters": {Hostname: "{name}\n"}, "would ignore": {UserData: "users: []\n"}, "whole config drive": {UserData: `{"user_data": "#!"}`},
 	} {
 		q.Image = "debian"
@@ -56,7 +57,7 @@ func TestAnAddressGoesToOnePortAndIsKept(t *testing.T) {
 	_, err := q.Plan(Image{}, m)
 	require.ErrorContains(t, err, "several ports")
 	q.MAC = "52-54-00-00-00-0B"
-	m.NetworkData, err = q.network(m)
+	m.NetworkData, _, err = q.network(m)
 	require.NoError(t, err)
 
 	p, err := Request{SSHKeys: key}.Plan(Image{User: "debian"}, m)
@@ -66,7 +67,7 @@ func TestAnAddressGoesToOnePortAndIsKept(t *testing.T) {
 		"network_data": m.NetworkData, "meta_data": map[string]any{"hostname": "web-1", "public_keys": map[string]any{"key0": key}},
 	}, p.Drive)
 
-	moved, err := Request{IP: "192.0.2.8/24"}.network(m)
+	moved, _, err := Request{IP: "192.0.2.8/24"}.network(m)
 	require.NoError(t, err)
 	c, mac, _ := hostaddr.Read(moved)
 	assert.Equal(t, hostaddr.Text{IP: "192.0.2.8/24", Gateway: "192.0.2.1"}, c.Text())
@@ -75,6 +76,27 @@ func TestAnAddressGoesToOnePortAndIsKept(t *testing.T) {
 	m.NetworkData = map[string]any{"links": []any{map[string]any{"type": "bond"}}}
 	_, err = q.Plan(Image{}, m)
 	require.ErrorContains(t, err, "custom network_data")
+}
+
+func TestABondOrAVLANCarriesTheNodesOwnAddress(t *testing.T) {
+	m := machine()
+	m.NICs = []any{map[string]any{"name": "eno1", "mac_address": "52:54:00:00:00:0A"}, map[string]any{"name": "eno2", "mac_address": "52:54:00:00:00:0c", "has_carrier": false}}
+	m.NetworkData, _, _ = Request{IP: "192.0.2.7/24", MAC: "52:54:00:00:00:0b"}.network(m)
+	p, err := Request{Bond: "eno1,eno2", VLAN: 100}.Plan(Image{}, m)
+	require.NoError(t, err)
+	c, _, _ := hostaddr.Read(p.Drive.(map[string]any)["network_data"].(map[string]any))
+	assert.Equal(t, hostaddr.Text{IP: "192.0.2.7/24", Bond: "52:54:00:00:00:0a 52:54:00:00:00:0c", BondMode: "active-backup", VLAN: "100"}, c.Text())
+	assert.Contains(t, strings.Join(p.Warnings, " "), `("eno2") had no link`)
+
+	m.NetworkData = c.NetworkData("")
+	p, err = Request{}.Plan(Image{}, m)
+	require.NoError(t, err)
+	assert.Contains(t, strings.Join(p.Warnings, " "), "without a config drive the machine does not learn of its network (a bond of 2 cards")
+
+	m.Ports[0].PortgroupUUID, m.Ports[1].PortgroupUUID = "g", "g"
+	m.Groups = []*inventory.Portgroup{{UUID: "g", Name: "uplink", Mode: "802.3ad"}}
+	_, err = Request{Bond: "eno1,eno2"}.Plan(Image{}, m)
+	require.ErrorContains(t, err, `is in the port group "uplink"`)
 }
 
 func TestNothingOfAnEarlierImageStays(t *testing.T) {

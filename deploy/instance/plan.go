@@ -31,8 +31,10 @@ type Machine struct {
 	Steps []node.StepSpec   // of the deployment, if they are known
 	Now   time.Time         // to judge the age of the inventory
 
-	// Only a request with an ip needs these.
+	// Only a request that sets the network needs these.
 	Ports  []*inventory.Port
+	Groups []*inventory.Portgroup
+	NICs   []any                   // the interfaces of its inventory; nil = not known
 	Holder func(netip.Addr) string // names another node with this address; "" = there is none
 }
 
@@ -112,6 +114,8 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 	}
 	if q.MakesDrive() {
 		err = p.makeDrive(q, name, network)
+	} else if link := linkOf(network); link != "" && !keepsDrive {
+		p.Warnings = append(p.Warnings, fmt.Sprintf("without a config drive the machine does not learn of its network (%s): add an SSH key, user data or a host name", link))
 	} else if p.Connect != "" {
 		p.Warnings = append(p.Warnings, "the address is not written to a config drive, so it holds only with a DHCP reservation or your own network_data")
 	}
@@ -129,13 +133,14 @@ func (m Machine) checkFree() error {
 	return nil
 }
 
-// setNetwork returns the network_data of the instance, and records it if the request gives the address.
+// setNetwork returns the network_data of the instance, and records it if the request sets it.
 func (p *Plan) setNetwork(q Request, m Machine) (map[string]any, error) {
-	if q.IP == "" {
+	if !q.SetsNetwork() {
 		return m.network(), nil
 	}
-	network, err := q.network(m)
+	network, warnings, err := q.network(m)
 	if err == nil {
+		p.Warnings = append(p.Warnings, warnings...)
 		p.Patch = append(p.Patch, Op{"add", "/instance_info/" + hostaddr.InstanceKey, network})
 	}
 	return network, err
@@ -162,6 +167,12 @@ func (p *Plan) makeDrive(q Request, name string, network map[string]any) error {
 	}
 	p.Drive, p.Hostname, p.Warnings = drive, q.hostname(name), append(p.Warnings, warnings...)
 	return nil
+}
+
+// linkOf describes the bond and the VLAN of network_data; "" = it has neither, or is a user's own document.
+func linkOf(network map[string]any) string {
+	c, _, _ := hostaddr.Read(network)
+	return c.Describe()
 }
 
 func (o *Outcome) connect(user string, network map[string]any) {

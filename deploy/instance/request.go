@@ -12,7 +12,6 @@ import (
 
 	"ferrite/deploy/configdrive"
 	"ferrite/internal/diskimage"
-	"ferrite/internal/hostaddr"
 )
 
 // Request is a deployment as a user asks for it. Only Image, or else Installer, is required.
@@ -29,6 +28,11 @@ type Request struct {
 	DNS      string `json:"dns,omitempty"`
 	MAC      string `json:"mac,omitempty"` // of the port that gets IP
 	DryRun   bool   `json:"dry_run,omitempty"`
+
+	// Release 0.3.0 refuses a request with these. Like IP, they hold for this instance.
+	Bond     string `json:"bond,omitempty"` // see hostaddr.Cards.Parse
+	BondMode string `json:"bond_mode,omitempty"`
+	VLAN     int    `json:"vlan,omitempty"`
 
 	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
 	AssumeDrive bool `json:"assume_drive,omitempty"` // for a plan: the root disk needs room for a config drive that this request leaves out
@@ -55,7 +59,9 @@ func (q Request) Pinned(image Image, content diskimage.Content) Request {
 const nodeName = "{name}"
 
 // MakesDrive reports whether the request has something for a config drive.
-func (q Request) MakesDrive() bool { return cmp.Or(q.SSHKeys, q.UserData, q.Hostname, q.IP) != "" }
+func (q Request) MakesDrive() bool {
+	return cmp.Or(q.SSHKeys, q.UserData, q.Hostname) != "" || q.SetsNetwork()
+}
 
 // Check refuses what would be wrong for any node. several says that the request may go to more than one.
 func (q Request) Check(several bool) error {
@@ -64,17 +70,11 @@ func (q Request) Check(several bool) error {
 		return errors.New("the image is missing: wanted its name or URL")
 	case IsImageName(q.Image) && cmp.Or(q.Checksum, q.Format) != "":
 		return errors.New("a named image has its own checksum and format: leave them out")
-	case q.IP == "" && cmp.Or(q.Gateway, q.DNS, q.MAC) != "":
-		return errors.New("gateway, dns and mac need an ip")
-	case several && q.IP != "":
-		return errors.New(`one ip cannot serve several nodes: give each its own with "ferrite node set NODE ip=ADDRESS"`)
 	case several && q.Hostname != "" && !strings.Contains(q.Hostname, nodeName):
 		return errors.New("one host name cannot serve several nodes: use " + nodeName + ", like " + nodeName + ".example.org")
 	}
-	if q.IP != "" {
-		if _, err := hostaddr.Parse(hostaddr.Text{IP: q.IP, Gateway: q.Gateway, DNS: q.DNS}); err != nil {
-			return err
-		}
+	if err := q.checkNetwork(several); err != nil {
+		return err
 	}
 	if _, _, err := q.drive("node"); err != nil || q.Installer == nil {
 		return err

@@ -17,23 +17,40 @@ import (
 // maxValues limits each list of a Config.
 const maxValues = 16
 
-// Config is the static configuration of one network card.
+// DHCP is the ip of a machine without a static address.
+const DHCP = "dhcp"
+
+// Config is the configuration of one network card, bond or VLAN.
 type Config struct {
-	IPs      []netip.Prefix // host addresses with the lengths of their networks; at least one
+	Link
+	IPs      []netip.Prefix // host addresses with the lengths of their networks; none = DHCP, which only a bond or a VLAN needs to be told
 	Gateways []netip.Addr   // at most one for each IP version
 	DNS      []netip.Addr
 }
 
-// Text is a Config as users write it. Blanks, commas or semicolons separate several values.
+// Text is a Config as users write it. Blanks, commas, semicolons or | separate several values.
 type Text struct {
 	IP      string // like 192.0.2.7/24
 	Prefix  string // a length or a netmask, for the addresses that have none
 	Gateway string
 	DNS     string
+
+	Bond     string // its network cards
+	BondMode string
+	VLAN     string
 }
+
+// Static reports whether the text gives an address.
+func (t Text) Static() bool { return t.IP != "" && !strings.EqualFold(t.IP, DHCP) }
+
+// Empty reports whether the text leaves the network to the image.
+func (t Text) Empty() bool { return !t.Static() && t.Bond == "" && t.VLAN == "" }
 
 // Parse refuses a configuration with which the machine could not be reached. It never guesses a prefix length.
 func Parse(t Text) (c Config, err error) {
+	if c.Link, err = parseLink(t); err != nil || !c.Plain() && !t.Static() {
+		return c, err
+	}
 	ips := split(t.IP)
 	if len(ips) == 0 {
 		return c, errors.New("ip is missing: wanted an address like 192.0.2.7/24")
@@ -68,11 +85,18 @@ func Parse(t Text) (c Config, err error) {
 
 // Text returns what Parse reads as c.
 func (c Config) Text() Text {
-	return Text{IP: join(c.IPs), Gateway: join(c.Gateways), DNS: join(c.DNS)}
+	t := Text{IP: join(c.IPs), Gateway: join(c.Gateways), DNS: join(c.DNS), Bond: strings.Join(c.Bond, " "), BondMode: c.BondMode}
+	if c.VLAN > 0 {
+		t.VLAN = strconv.Itoa(c.VLAN)
+	}
+	if t.IP == "" && !c.Plain() {
+		t.IP = DHCP
+	}
+	return t
 }
 
 func split(list string) []string {
-	return strings.FieldsFunc(list, func(r rune) bool { return unicode.IsSpace(r) || r == ',' || r == ';' })
+	return strings.FieldsFunc(list, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;|", r) })
 }
 
 func join[T fmt.Stringer](values []T) string {

@@ -4,16 +4,17 @@
 package hostaddr
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"net"
 	"net/netip"
-	"reflect"
 	"strconv"
 )
 
-// NetworkData returns the document that configures the card with a MAC address. It has the types of decoded JSON.
+// NetworkData returns the document that configures the bond, or else the card with a MAC address. It has the types of decoded JSON.
 func (c Config) NetworkData(mac string) map[string]any {
-	const link = "port0"
+	links, link := c.links(mac)
 	networks, services := []any{}, []any{}
 	for _, server := range c.DNS {
 		services = append(services, map[string]any{"type": "dns", "address": server.String()})
@@ -35,7 +36,9 @@ func (c Config) NetworkData(mac string) map[string]any {
 			"ip_address": ip.Addr().String(), "netmask": net.IP(net.CIDRMask(ip.Bits(), ip.Addr().BitLen())).String(),
 		})
 	}
-	links := []any{map[string]any{"id": link, "type": "phy", "ethernet_mac_address": mac}}
+	if len(c.IPs) == 0 {
+		networks = append(networks, map[string]any{"id": "network0", "network_id": "network0", "link": link, "type": "ipv4_dhcp"})
+	}
 	return map[string]any{"links": links, "networks": networks, "services": services}
 }
 
@@ -62,7 +65,7 @@ func Addresses(data map[string]any) (all []Address) {
 	return all
 }
 
-// Read is the inverse of [Config.NetworkData]. ok is false if the document says anything else, as with bonds or further routes.
+// Read is the inverse of [Config.NetworkData]. ok is false if the document says anything else, as with an MTU or further routes.
 func Read(data map[string]any) (c Config, mac string, ok bool) {
 	var t Text
 	addresses := Addresses(data)
@@ -70,7 +73,7 @@ func Read(data map[string]any) (c Config, mac string, ok bool) {
 		return Config{}, "", false
 	}
 	for _, a := range addresses {
-		t.IP, mac = t.IP+" "+a.IP.String(), a.MAC
+		t.IP += " " + a.IP.String()
 	}
 	for _, network := range objects(data["networks"])[:len(addresses)] {
 		if routes := objects(network["routes"]); len(routes) > 0 {
@@ -81,10 +84,20 @@ func Read(data map[string]any) (c Config, mac string, ok bool) {
 	for _, service := range services[:min(len(services), maxValues)] {
 		t.DNS += " " + text(service["address"])
 	}
-	if c, err := Parse(t); err == nil && mac != "" && reflect.DeepEqual(c.NetworkData(mac), data) {
+	if mac = t.readLinks(data); mac == "" {
+		return Config{}, "", false
+	}
+	if c, err := Parse(t); err == nil && sameJSON(c.NetworkData(mac), data) {
 		return c, mac, true
 	}
 	return Config{}, "", false
+}
+
+// sameJSON takes a float64 and a json.Number for the same.
+func sameJSON(a, b any) bool {
+	x, _ := json.Marshal(a) // both have the types of decoded JSON
+	y, _ := json.Marshal(b)
+	return bytes.Equal(x, y)
 }
 
 func objects(value any) (all []map[string]any) {

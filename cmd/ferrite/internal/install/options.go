@@ -4,6 +4,7 @@
 package install
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,6 +22,7 @@ import (
 	"ferrite/deploy/configdrive"
 	"ferrite/deploy/instance"
 	"ferrite/internal/diskimage"
+	"ferrite/internal/hostaddr"
 	"ferrite/internal/textfile"
 )
 
@@ -51,7 +53,13 @@ func (o *Options) Bind(f *pflag.FlagSet) {
 	f.StringVar(&q.IP, "ip", "", "static address of one instance, like 192.0.2.7/24 (default: the node's own)")
 	f.StringVar(&q.Gateway, "gateway", "", "with --ip: the default gateway")
 	f.StringVar(&q.DNS, "dns", "", "with --ip: name servers, separated by commas")
-	f.StringVar(&q.MAC, "mac", "", "with --ip: the port that gets it, if the node has several")
+	f.StringVar(&q.MAC, "mac", "", "with --ip or --vlan: the port that gets it, if the node has several")
+	f.StringVar(&q.Bond, "bond", "", "network `cards` to bond: inspected names like eno1,eno2, MAC addresses, a port group, or all")
+	f.StringVar(&q.BondMode, "bond-mode", "", "`mode` of the bond, like 802.3ad (default: that of the port group, or active-backup)")
+	f.Func("vlan", "`number` of the VLAN with which the machine tags its traffic, on the bond or on one port", func(text string) (err error) {
+		q.VLAN, err = hostaddr.ParseVLAN(cmp.Or(text, "0")) // an empty one is often an unset shell variable
+		return err
+	})
 	f.StringVar(&o.driveFile, "config-drive", "", "`file` with a config drive of your own, or with user data")
 	f.BoolVar(&q.DryRun, "dry-run", false, "show each node's root disk, host name and address, and change nothing")
 	o.installer.bind(f)
@@ -74,7 +82,7 @@ func (o *Options) Order(ctx context.Context, api *client.Client, log io.Writer, 
 		return order, cmdutil.Usagef("an installer gets no config drive: leave --config-drive out, and use --answer-file")
 	}
 	if order.Drive != nil && q.MakesDrive() {
-		return order, cmdutil.Usagef("--config-drive is the whole drive: with --ssh-key, --hostname or --ip, use --user-data instead")
+		return order, cmdutil.Usagef("--config-drive is the whole drive: with --ssh-key, --hostname, --ip, --bond or --vlan, use --user-data instead")
 	}
 	if err := q.Check(several); err != nil {
 		return order, cmdutil.Usage(err)

@@ -33,6 +33,9 @@ would ignore is refused, unless it is for Ignition or Talos, or --other-reader i
 instead: user data alone; a JSON object of meta_data, user_data, network_data and vendor_data; or an ISO 9660 or FAT image. It
 may be gzipped or in base64.
 
+--bond and --vlan put the address on a bond, a VLAN, or a VLAN on a bond, for this instance. The address is that of --ip, or else
+the node's own, or else from DHCP. The bond is checked against the node's ports, port groups and inventory.
+
 The image is a name or a URL. "ferrite image add --help" describes URLs and checksums.
 
 Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
@@ -75,7 +78,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	for _, flag := range []string{"root-disk", "ip", "user-data", "answer-file"} {
+	for _, flag := range []string{"root-disk", "ip", "bond", "user-data", "answer-file"} {
 		if f := c.Flags().Lookup(flag); f.Changed && f.Value.String() == "" { // often an unset shell variable
 			return cmdutil.Usagef("--%s is empty: give a value, or leave it out", flag)
 		}
