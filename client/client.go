@@ -243,8 +243,11 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	if err := json.Unmarshal(b, out); err != nil {
 		return fmt.Errorf("%s %s: wanted JSON, found %q: %w", method, path, clip(string(b)), err)
 	}
-	if n, ok := out.(*Node); ok {
+	switch n := out.(type) {
+	case *Node:
 		n.ETag = r.Header.Get("ETag")
+	case *taggedNode:
+		n.etag = r.Header.Get("ETag")
 	}
 	return nil
 }

@@ -61,9 +61,20 @@ func (c *Client) RawNodes(ctx context.Context, q Query) iter.Seq2[*json.RawMessa
 
 // RawNode is GetNode with the node as the service wrote it.
 func (c *Client) RawNode(ctx context.Context, ident string) (json.RawMessage, error) {
-	var out json.RawMessage
-	err := c.call(ctx, http.MethodGet, nodePath(ident), nil, &out)
-	return out, err
+	raw, _, err := c.RawNodeWithETag(ctx, ident)
+	return raw, err
+}
+
+type taggedNode struct {
+	json.RawMessage
+	etag string
+}
+
+// RawNodeWithETag is RawNode with the node's version, for IfMatch.
+func (c *Client) RawNodeWithETag(ctx context.Context, ident string) (raw json.RawMessage, etag string, err error) {
+	var out taggedNode
+	err = c.call(ctx, http.MethodGet, nodePath(ident), nil, &out)
+	return out.RawMessage, out.etag, err
 }
 
 // WithRoots trusts these certificate authorities instead of the system's. Do not use it after WithHTTPClient.

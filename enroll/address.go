@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"maps"
 	"net"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -17,112 +16,131 @@ import (
 	"ferrite/node"
 )
 
+// addressKeys are the columns that together become network_data.
+var addressKeys = []string{"ip", "prefix", "gateway", "dns", "ip_mac", "bond", "bond_mode", "vlan"}
+
 // IsAddressKey reports whether a key is one of those that together become network_data.
-func IsAddressKey(key string) bool {
-	return key == "ip" || key == "prefix" || key == "gateway" || key == "dns" || key == "ip_mac"
+func IsAddressKey(key string) bool { return slices.Contains(addressKeys, key) }
+
+func isLinkKey(key string) bool { return key == "bond" || key == "bond_mode" || key == "vlan" }
+
+// network is what the address keys of a machine say.
+type network struct {
+	hostaddr.Config
+	data     map[string]any // empty = it is left to the image
+	warnings []string
 }
 
-// networkData builds the document of the address keys, for the card in ip_mac or else the first of macs.
-func networkData(values map[string]any, macs []string) (map[string]any, []netip.Prefix, error) {
-	config, err := hostaddr.Parse(hostaddr.Text{
+// newNetwork builds the document of the address keys: for the bond, or the card in ip_mac, or else the first of macs. A machine without
+// ip, bond and vlan gets none, even if a gateway is given for all.
+func newNetwork(values map[string]any, macs []string, cards hostaddr.Cards) (n network, err error) {
+	t := hostaddr.Text{
 		IP: words(values["ip"]), Prefix: words(values["prefix"]), Gateway: words(values["gateway"]), DNS: words(values["dns"]),
-	})
-	if err != nil {
-		return nil, nil, err
+		Bond: words(values["bond"]), BondMode: words(values["bond_mode"]), VLAN: words(values["vlan"]),
+	}
+	if t.Empty() {
+		return network{data: map[string]any{}}, nil
+	}
+	if n.Config, n.warnings, err = cards.Parse(t); err != nil {
+		return n, err
+	} else if len(n.Bond) > 0 {
+		n.data = n.NetworkData(n.Bond[0])
+		return n, nil
 	} else if len(macs) == 0 {
-		return nil, nil, errors.New("ip needs the MAC address of its network card: enroll the machine with the column mac, or keep the address as the note extra.ip")
+		return n, errors.New("ip needs the MAC address of its network card, and so does vlan: enroll the machine with the column mac, or keep the address as the note extra.ip")
 	}
 	given := cmp.Or(words(values["ip_mac"]), macs[0])
 	mac, err := net.ParseMAC(given)
 	if err != nil || !slices.Contains(macs, mac.String()) {
-		return nil, nil, fmt.Errorf("ip_mac is %.40q: wanted one of the machine's MAC addresses, %.200s", given, strings.Join(macs, " "))
+		return n, fmt.Errorf("ip_mac is %.40q: wanted one of the machine's MAC addresses, %.200s", given, strings.Join(macs, " "))
 	}
-	return config.NetworkData(mac.String()), config.IPs, nil
+	n.data, n.warnings = n.NetworkData(mac.String()), cards.VLANWarnings(n.Link, mac.String())
+	return n, nil
 }
 
-// readAddress sets network_data. A machine without ip gets none, even if a gateway is given for all.
-func (m *Machine) readAddress(values map[string]any) (err error) {
-	if ip := words(values["ip"]); ip == "" || strings.EqualFold(ip, "dhcp") {
-		return nil
-	} else if m.Body["network_data"] != nil {
-		return errors.New("ip would replace network_data: keep one of them")
+// readAddress sets network_data.
+func (m *Machine) readAddress(values map[string]any) error {
+	n, err := newNetwork(values, m.MACs(), hostaddr.PortCards(m.MACs()))
+	switch {
+	case err != nil || len(n.data) == 0:
+		return err
+	case m.Body["network_data"] != nil:
+		return errors.New("ip would replace network_data, and so would bond and vlan: keep one of them")
 	}
-	m.Body["network_data"], m.IPs, err = networkData(values, m.MACs())
-	return err
-}
-
-// addressBook says who has an IP address.
-type addressBook map[netip.Addr]string
-
-// newAddressBook lists the BMCs of the enrolled nodes, and their static addresses except those of one node.
-func newAddressBook(enrolled []Enrolled, except string, drivers node.Catalog) addressBook {
-	book := addressBook{}
-	for _, e := range enrolled {
-		name := "the enrolled node " + cmp.Or(e.Name, e.UUID)
-		book.addBMC(drivers.Endpoint(e.probe()), name)
-		for _, a := range hostaddr.Held(e.NetworkData, e.InstanceInfo) {
-			if e.UUID != except {
-				book[a.IP.Addr()] = name
-			}
-		}
-	}
-	return book
-}
-
-func (b addressBook) addBMC(endpoint, machine string) {
-	if bmc, err := netip.ParseAddrPort(endpoint); err == nil {
-		b[bmc.Addr()] = "the BMC of " + machine
-	}
-}
-
-func (b addressBook) claim(ips []netip.Prefix, machine string) error {
-	for _, ip := range ips {
-		if other := b[ip.Addr()]; other != "" {
-			return fmt.Errorf("ip %s is also the address of %s", ip.Addr(), other)
-		}
-		b[ip.Addr()] = machine
-	}
+	m.Body["network_data"], m.IPs, m.Link = n.data, n.IPs, n.Link
 	return nil
 }
 
-// checkAddresses reports the new machines whose ip is taken.
-func checkAddresses(machines []*Machine, enrolled []Enrolled, drivers node.Catalog, found *problems) {
-	if !slices.ContainsFunc(machines, func(m *Machine) bool { return len(m.IPs) > 0 }) {
-		return
+// AddressColumns returns network_data by the address keys. ok is false if it says more than they can, or nothing.
+func AddressColumns(data map[string]any) (columns map[string]string, ok bool) {
+	config, mac, ok := hostaddr.Read(data)
+	if !ok {
+		return nil, false
+	} else if len(config.Bond) > 0 {
+		mac = ""
 	}
-	book := newAddressBook(enrolled, "", drivers)
-	for _, m := range machines {
-		book.addBMC(m.endpoint, m.Name)
-	}
-	for _, m := range machines {
-		if m.UUID != "" {
-			continue
-		}
-		if err := book.claim(m.IPs, fmt.Sprintf("%s (%s)", m.Name, m.Source)); err != nil {
-			found.add(m.Source, err.Error())
-		}
-	}
+	t := config.Text()
+	return map[string]string{"ip": t.IP, "gateway": t.Gateway, "dns": t.DNS, "ip_mac": mac, "bond": t.Bond, "bond_mode": t.BondMode, "vlan": t.VLAN}, true
 }
 
-// PatchAddress returns the network_data of an enrolled node after changes to its address keys. The value nil removes a key.
-func PatchAddress(n Enrolled, changes map[string]any, enrolled []Enrolled, drivers node.Catalog) (map[string]any, error) {
-	config, mac, simple := hostaddr.Read(n.NetworkData)
-	old := config.Text()
-	values := map[string]any{"ip": old.IP, "gateway": old.Gateway, "dns": old.DNS, "ip_mac": mac}
+// CardReader returns the network cards of an enrolled node, by its UUID.
+type CardReader func(id string) (hostaddr.Cards, error)
+
+// changeNetwork returns the network of an enrolled node after changes to its address keys. The value nil removes a key.
+func changeNetwork(e Enrolled, changes map[string]any, read CardReader) (network, error) {
+	old, simple := AddressColumns(e.NetworkData)
+	values := map[string]any{}
+	for key, text := range old {
+		values[key] = text
+	}
 	maps.Copy(values, changes)
-	switch {
-	case !simple && len(n.NetworkData) > 0:
-		return nil, errors.New("its network_data says more than ip, gateway and dns: change it with network_data:=JSON, or first use --unset network_data")
-	case values["ip"] == nil:
-		return map[string]any{}, nil
+	hasAddress := !hostaddr.Text{IP: words(values["ip"]), VLAN: words(values["vlan"])}.Empty()
+	switch onOneCard := hasAddress && words(values["bond"]) == ""; {
+	case !simple && len(e.NetworkData) > 0:
+		return network{}, errors.New("its network_data says more than ip, gateway, dns, bond and vlan: change it as JSON, or first remove it with --unset network_data of \"ferrite node set\"")
 	case changes["prefix"] != nil && changes["ip"] == nil:
-		return nil, errors.New("prefix needs ip: write both like ip=192.0.2.7/24")
-	case words(values["ip_mac"]) == "" && len(n.MACs) > 1: // unlike the MAC addresses of a row, ports have no first one
-		return nil, fmt.Errorf("it has several network cards: add ip_mac= with one of %.200s", strings.Join(n.MACs, " "))
+		return network{}, errors.New("prefix needs ip: write both like ip=192.0.2.7/24")
+	case onOneCard && words(values["ip_mac"]) == "" && len(e.MACs) > 1: // unlike the MAC addresses of a row, ports have no first one
+		return network{}, fmt.Errorf("it has several network cards: add ip_mac with one of %.200s", strings.Join(e.MACs, " "))
 	}
-	data, ips, err := networkData(values, n.MACs)
-	if err != nil {
-		return nil, err
+	cards := hostaddr.PortCards(e.MACs)
+	if words(values["bond"])+words(values["vlan"]) != "" {
+		stored, err := read(e.UUID)
+		if err != nil {
+			return network{}, fmt.Errorf("reading its network cards: %w", err)
+		}
+		cards = stored.WithPorts(e.MACs)
 	}
-	return data, newAddressBook(enrolled, n.UUID, drivers).claim(ips, n.Name)
+	return newNetwork(values, e.MACs, cards)
+}
+
+// AddressChange is what "node set" was given for the address keys of one node. The value nil removes a key.
+type AddressChange struct {
+	Node   *Enrolled
+	Values map[string]any
+}
+
+// PatchAddresses returns the network_data of enrolled nodes after their changes, or the problems of all.
+func PatchAddresses(changes []AddressChange, enrolled []Enrolled, drivers node.Catalog, cards CardReader) (data []map[string]any, warnings []string, _ error) {
+	var found, doubts problems
+	book := newAddressBook(enrolled, drivers)
+	data = make([]map[string]any, len(changes))
+	for i, c := range changes {
+		n, err := changeNetwork(*c.Node, c.Values, cards)
+		if err != nil {
+			found.add(c.Node.label(), err.Error())
+			continue
+		}
+		data[i] = n.data
+		book.release(c.Node, n.data)
+		for _, text := range n.warnings {
+			doubts.add(c.Node.label(), text)
+		}
+	}
+	for i, c := range changes {
+		if err := book.claim(addedIPs(c.Node.NetworkData, data[i]), holder{c.Node.UUID, c.Node.label()}); err != nil {
+			found.add(c.Node.label(), err.Error())
+		}
+	}
+	return data, doubts.lines("warnings"), found.refusal("nothing was changed")
 }

@@ -26,7 +26,7 @@ type sheet struct {
 
 // parseCSV reads tables as spreadsheets save them: with any common separator, titles above the header, and empty rows and columns.
 func parseCSV(file string, rows *rows) (*listing, error) {
-	s := &sheet{file: file, rows: rows, listing: listing{table: true, headings: map[string]bool{}}}
+	s := &sheet{file: file, rows: rows, listing: listing{table: true}}
 	first, titles, err := findHeader(s.rows)
 	if err != nil {
 		return nil, err
@@ -52,10 +52,10 @@ func (s *sheet) use(h *header) {
 	s.header, s.lone = h, nil
 	for _, heading := range h.filled() {
 		name, _ := cell.Heading(heading)
-		s.headings[folded(name)] = true
+		s.addHeading(name)
 	}
 	if bytes.HasPrefix(h.text, []byte("#")) {
-		s.headings[folded("#"+h.cell(0))] = true
+		s.addHeading("#" + h.cell(0))
 	}
 }
 
@@ -124,10 +124,7 @@ func (h *header) values(r row) (_ map[string]any, err error) {
 		case values[h.keys[i]] != nil && isUsable(h.keys[i]):
 			return nil, fmt.Errorf("line %d: %.40q is given as text and as JSON: empty one of the cells", r.line, h.keys[i])
 		case h.holdsJSON(i):
-			if text == "TRUE" || text == "FALSE" { // as a spreadsheet saves them
-				text = strings.ToLower(text)
-			}
-			if values[h.keys[i]], err = wire.Decode([]byte(cell.Unprotect(text))); err != nil {
+			if values[h.keys[i]], err = wire.Decode([]byte(cell.Unprotect(cell.Truth(text)))); err != nil {
 				return nil, fmt.Errorf(`line %d: the column %.60q takes JSON, like 64, true or "text" with its quotes`, r.line, h.cells[i])
 			}
 		case text[0] == '\'' && !LooksSecret(h.keys[i]): // no export has a password, so its apostrophe belongs to it
@@ -141,6 +138,9 @@ func (h *header) values(r row) (_ map[string]any, err error) {
 
 func (s *sheet) add(r row) error {
 	h := s.header
+	if err := s.checkDittos(r); err != nil {
+		return err
+	}
 	values, err := h.values(r)
 	if err != nil {
 		return err
@@ -154,6 +154,7 @@ func (s *sheet) add(r row) error {
 	}
 	s.records = append(s.records, Record{
 		Source: fmt.Sprintf("%s:%d", s.file, r.line), Values: values, header: fmt.Sprintf("%s:%d", s.file, h.line), warnings: append(s.skipped, warnings...),
+		columns: h.keys,
 	})
 	s.skipped = nil
 	if len(r.filled()) == 1 && h.column("bmc") >= 0 {
@@ -171,11 +172,11 @@ func (s *sheet) doubts(r row) (warnings []string, err error) {
 	if password >= len(r.cells) && user == len(r.cells)-1 && r.cell(user) != "" {
 		warnings = append(warnings, "the row ends before its password: if a cell is missing, the password became the BMC user, which the API shows")
 	}
-	if s.rows.inWorkbook || !slices.ContainsFunc(r.cells, func(cell string) bool { return strings.Contains(cell, "\n") }) {
+	if s.rows.inWorkbook || len(r.lines()) == 1 {
 		return warnings, nil
 	}
 	if swallowed := s.swallowed(r); swallowed > 0 {
-		last := r.line + bytes.Count(bytes.TrimRight(r.text, "\r\n"), []byte("\n"))
+		last := r.line + len(r.lines()) - 1
 		text := fmt.Sprintf("a quoted cell goes on to line %d, and takes in %d lines that look like machines: close the quote where the cell ends", last, swallowed)
 		if swallowed == 1 {
 			text = strings.Replace(text, "1 lines that look like machines", "a line that looks like a machine", 1)
@@ -188,12 +189,38 @@ func (s *sheet) doubts(r row) (warnings []string, err error) {
 	return warnings, nil
 }
 
+// checkDittos refuses a row in which one quote that stands for "the same as above" has opened a cell, and another has closed it.
+func (s *sheet) checkDittos(r row) error {
+	if s.rows.inWorkbook || !bytes.ContainsRune(r.text, '"') {
+		return nil
+	}
+	dittos := func(line string) (count, cells int) {
+		for text := range strings.SplitSeq(line, string(r.comma)) {
+			if cells++; strings.TrimSpace(text) == `"` {
+				count++
+			}
+		}
+		return count, cells
+	}
+	const remedy = "if the quotes mean \"the same as above\", write the values out"
+	lines := r.lines()
+	opening, width := dittos(lines[0])
+	closing, lastWidth := dittos(lines[len(lines)-1])
+	switch {
+	case len(lines) == 1 && opening > 1 && width == len(s.header.keys) && len(r.cells) < width:
+		return fmt.Errorf("line %d: two cells hold a single quote, which makes one cell of them: %s", r.line, remedy)
+	case len(lines) > 1 && opening > 0 && (closing > 0 && width == lastWidth || s.swallowed(r) > 0):
+		return fmt.Errorf("line %d: a cell holds a single quote, which takes in everything up to the quote on line %d: %s", r.line, r.line+len(lines)-1, remedy)
+	}
+	return nil
+}
+
 var nameLike = regexp.MustCompile(`^"?[\w.:/~\[\]-]+"?$`)
 
 // swallowed counts the further lines of a row that have a name and an address in the right places.
 func (s *sheet) swallowed(r row) (count int) {
 	name, address := slices.Index(s.header.keys, "name"), s.header.column("bmc")
-	for _, line := range strings.Split(string(r.text), "\n")[1:] {
+	for _, line := range r.lines()[1:] {
 		other := row{cells: strings.Split(line, string(r.comma))}
 		fits := func(column int) bool {
 			return column < 0 || nameLike.MatchString(strings.TrimSpace(other.cell(column)))

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,7 +19,7 @@ import (
 
 // isDerived reports whether a column is turned into other fields, or into a request after the node's creation.
 func isDerived(key string) bool {
-	return IsAddressKey(key) || key == "in_use" || key == "traits" || key == "maintenance_reason"
+	return IsAddressKey(key) || key == "in_use" || key == "traits" || key == "maintenance_reason" || key == "serial" || key == StampColumn
 }
 
 // words returns a scalar as text, and a list with blanks between its items.
@@ -48,15 +49,16 @@ func (m *Machine) readDerived(r Record, defaults map[string]any) (err error) {
 			values[key], m.Warnings = value, append(m.Warnings, fmt.Sprintf("%s is not given, so it is %v as in the tool that wrote the file", key, value))
 		}
 	}
-	var traits []any
-	for _, trait := range strings.Fields(macSeparators.Replace(words(values["traits"]))) {
-		traits = append(traits, strings.ToUpper(trait))
-	}
-	if m.Traits, err = wire.ParseTraits(traits); err != nil {
+	if m.Traits, err = parseTraits(values["traits"]); err != nil {
 		return err
 	}
 	m.maintenance = words(values["maintenance_reason"])
-	if use := words(values["in_use"]); !MeansFree(use) {
+	m.Serial = serialOf(values)
+	use := words(values["in_use"])
+	if MeansFree(use) && r.Origin == nil {
+		use = useInReport(r.Values)
+	}
+	if !MeansFree(use) {
 		m.hold(fmt.Sprintf("%.200s", use))
 	}
 	if m.maintenance != "" {
@@ -66,6 +68,17 @@ func (m *Machine) readDerived(r Record, defaults map[string]any) (err error) {
 		return errors.New("traits, in_use and maintenance_reason cannot be set for nodes from Ironic, which keep their own")
 	}
 	return m.readAddress(values)
+}
+
+// betweenItems matches what stands between the items of a list, also in a report that has them as JSON.
+var betweenItems = regexp.MustCompile(`[\s,;|"\[\]]+`)
+
+func parseTraits(value any) ([]string, error) {
+	var traits []any
+	for _, trait := range strings.Fields(betweenItems.ReplaceAllString(words(value), " ")) {
+		traits = append(traits, strings.ToUpper(trait))
+	}
+	return wire.ParseTraits(traits)
 }
 
 // Unverified says why a machine must stay in state enroll; "" = its BMC login may be verified.

@@ -135,6 +135,18 @@ func TestAnOpenQuoteLosesNoMachineInSilence(t *testing.T) {
 	})
 }
 
+func TestDittoMarksSwallowNoRow(t *testing.T) {
+	refused(t, "f.csv", map[string]string{
+		"name,bmc,description\ndb1,192.0.2.1,spare\ndb2,192.0.2.2,\"\ndb3,192.0.2.3,\"\n": "line 3: a cell holds a single quote, which takes in everything up to the quote on line 4",
+		"name;rack;bmc\r\nalpha;\";a\r\nbeta;\";b\r\n":                                    "line 2: a cell holds a single quote",
+		"rack,name,bmc\n\",a1,x\nr7,b2,y\n\",c3,z\n":                                      "up to the quote on line 4",
+		"name,bmc,site,rack,description\na1,x,\",\",spare\n":                              "line 2: two cells hold a single quote",
+	})
+	for cell, want := range map[string]string{"\"\nfan 3\nsee ticket 7\n\"": `"fan 3\nsee ticket 7"`, `","`: `","`} {
+		assert.JSONEq(t, want, field(t, "f.csv", "name,bmc,description\na1,192.0.2.1,"+cell+"\n", "description"))
+	}
+}
+
 func TestYAMLKeepsAValueAsItWasWritten(t *testing.T) {
 	const machine = "- name: a1\n  bmc: 192.0.2.1\n"
 	assert.JSONEq(t, `{"root_device":{"serial":"1234E56","wwn":"0x5000c500a1b2c3d4","model":"860","size":400,"rotational":false},"memory_mb":4096}`, field(t, "f.yaml",
@@ -217,6 +229,6 @@ func TestErrorsShowControlCharactersAsEscapes(t *testing.T) {
 	} {
 		_, err := planFile(t, "f.csv", text)
 		require.ErrorContains(t, err, want)
-		assert.NotRegexp(t, `[\pC]`, err.Error())
+		assert.NotRegexp(t, `[\pC]`, strings.ReplaceAll(err.Error(), "\n\"", ""), "only a suggestion begins a line")
 	}
 }

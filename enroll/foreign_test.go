@@ -28,7 +28,7 @@ func summary(t *testing.T, machines []*Machine) string {
 	var all []map[string]any
 	for _, m := range machines {
 		if config, mac, ok := hostaddr.Read(asObject(m.Body["network_data"])); ok {
-			m.Body["network_data"] = fmt.Sprint(config, " on ", mac)
+			m.Body["network_data"] = fmt.Sprintf("{%v %v %v} on %s", config.IPs, config.Gateways, config.DNS, mac)
 		}
 		if len(m.Ports) > 0 {
 			m.Body["ports"] = m.Ports

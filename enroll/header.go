@@ -156,7 +156,7 @@ func (h *header) followedBy(r *rows, next row) *header {
 	}
 	other := headerAt(r)
 	isHeading := func(text string) bool { // a machine may well be called dns or gateway
-		return isKnown(r.mapping.key(text)) && !isDerived(r.mapping.key(text))
+		return isKnown(r.mapping.key(text)) && !isDerived(r.mapping.key(text)) && !isReadOnly(r.mapping.key(text))
 	}
 	switch {
 	case slices.Equal(other.keys, h.keys):

@@ -21,6 +21,29 @@ var inUseHeading = regexp.MustCompile(`^[^\pL\d]*((is|currently|still|machine|se
 // idleStates are those in which a node has no instance, and no work under way that disturbs its machine.
 var idleStates = []node.State{node.Enroll, node.Verifying, node.Manageable, node.Available, node.InspectFailed, node.CleanFailed, node.AdoptFailed}
 
+// isBusy reports whether the machine of a node in a state may run somebody's system, or Ferrite is working on it.
+func isBusy(state node.State) bool {
+	return state == node.AdoptFailed || !slices.Contains(idleStates, state)
+}
+
+// marked reports whether the node was enrolled as in use.
+func (e *Enrolled) marked() bool {
+	return (&node.Node{Retired: e.Retired, RetiredReason: e.RetiredReason}).EnrolledInUse()
+}
+
+// use says why the machine may be in use; "" = it is free.
+func (e *Enrolled) use() string {
+	switch {
+	case isBusy(e.State):
+		return string(e.State)
+	case e.InstanceUUID != "":
+		return Allocated
+	case e.marked():
+		return "enrolled as in use"
+	}
+	return ""
+}
+
 // meansInUse reports whether a heading is a spelling of in_use. Leaving such a column out would let the machines be erased.
 func meansInUse(heading string) bool {
 	name := folded(heading)

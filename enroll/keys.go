@@ -119,7 +119,7 @@ func holdsPorts(key string) bool {
 func isKnown(key string) bool {
 	name, _, _ := strings.Cut(key, ".")
 	_, isField := wire.Nodes.Field(name)
-	return isField || loginKeys[key] != "" || holdsPorts(key) || isDerived(key)
+	return isField || loginKeys[key] != "" || holdsPorts(key) || isDerived(key) || isReadOnly(key)
 }
 
 // isUsable reports whether a new node can have a column.

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/hostaddr"
 	"ferrite/node"
 )
 
@@ -30,10 +31,15 @@ type Machine struct {
 	Origin   *Origin          // nil unless it comes from Ironic
 	Warnings []string         // about input that is taken as it is, but may not be meant so
 
+	// WasVerified says that the node is enrolled, and was past its verification when the plan was made.
+	WasVerified bool
+
 	// Login holds the members of driver_info with the BMC user and password.
 	Login map[string]any
 
 	IPs     []netip.Prefix // of the column ip
+	Link    hostaddr.Link  // of the columns bond and vlan
+	Serial  string         // of the column serial
 	Traits  []string
 	InUse   string        // what the input says of its use; "" = nothing, or that it is free
 	Updates []wire.Update // the requests that follow those for its ports
@@ -59,7 +65,7 @@ func (m *Machine) MACs() []string {
 
 // newMachine builds the requests of a record. Its own values take precedence over the defaults.
 func newMachine(r Record, defaults map[string]any, drivers node.Catalog) (*Machine, error) {
-	m := &Machine{Source: r.Source, Origin: r.Origin, Warnings: slices.Clone(r.warnings), file: r.file}
+	m := &Machine{Source: r.Source, Origin: r.Origin, Warnings: slices.Concat(r.warnings, r.readOnlyWarnings()), file: r.file}
 	probe, err := probeNode(drivers.Types, strings.ToLower(cmp.Or(textOf(r.Values, "driver"), textOf(defaults, "driver"))),
 		strings.ToLower(cmp.Or(textOf(r.Values, "power_interface"), textOf(defaults, "power_interface"))))
 	if err != nil {
@@ -74,7 +80,7 @@ func newMachine(r Record, defaults map[string]any, drivers node.Catalog) (*Machi
 	if err != nil {
 		return nil, err
 	}
-	row, err := m.readOwn(r.Values, reach)
+	row, err := m.readOwn(r.writable(), reach)
 	if err != nil {
 		return nil, err
 	}
@@ -161,6 +167,8 @@ func (m *Machine) read(values map[string]any, reach node.Reach) (body, error) {
 			err = m.addPorts(value)
 		case key == "bmc_port" && reach.URL || key == "driver_info."+infoKey(reach, "bmc_port") && reach.URL:
 			err = errPortInURL
+		case isObjectText(key, value):
+			err = fields.setJSON(key, textOf(values, key))
 		case loginKeys[key] != "":
 			err = fields.set("driver_info."+infoKey(reach, key), value)
 		default:

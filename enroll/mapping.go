@@ -24,6 +24,8 @@ var usualColumns = map[string]string{
 	"site": "extra.site", "rack": "extra.rack", "oob_ip": "bmc",
 	"pm_addr": "bmc", "pm_port": "bmc_port", "pm_user": "bmc_user", "pm_password": "bmc_password",
 	"ip_address": "ip", "netmask": "prefix", "subnet_mask": "prefix", "default_gateway": "gateway", "dns_servers": "dns",
+	"serial_number": "serial", "serialnumber": "serial", "serial_no": "serial", "serial_no.": "serial", "serial_#": "serial", "s/n": "serial", "sn": "serial",
+	"service_tag": "serial", "servicetag": "serial", "system_serial_number": "serial",
 }
 
 // Mapping says what the columns of a file mean. The zero value takes them as they are.
@@ -66,10 +68,20 @@ func (c Mapping) key(heading string) string {
 // listing is a parsed file.
 type listing struct {
 	records  []Record
-	headings map[string]bool // folded, as the file has them
-	table    bool            // its headings are mapped already, because the header is found by them
-	keyed    bool            // it has a map from names to machines
-	warnings []string        // about the whole file
+	headings map[string]string // as the file spells them, by their folded form
+	table    bool              // its headings are mapped already, because the header is found by them
+	keyed    bool              // it has a map from names to machines
+	warnings []string          // about the whole file
+
+	leftOut map[string]bool // see input
+	lenient bool
+}
+
+func (l *listing) addHeading(heading string) {
+	if l.headings == nil {
+		l.headings = map[string]string{}
+	}
+	l.headings[folded(heading)] = heading
 }
 
 // apply turns the entries of a file into records with the columns that Plan takes.
@@ -79,9 +91,10 @@ func (c Mapping) apply(l *listing) ([]Record, error) {
 		ignored[Key(column)] = true
 	}
 	for heading, field := range c.fields {
-		if field == leftOut && (!l.table || !l.headings[heading]) { // it may be one that a translation adds, like in_use
+		_, inFile := l.headings[heading]
+		if field == leftOut && (!l.table || !inFile) { // it may be one that a translation adds, like in_use
 			ignored[Key(heading)] = true
-		} else if !l.headings[heading] {
+		} else if !inFile {
 			return nil, fmt.Errorf("the mapped heading %.40q is not in the file, which has %s", heading, quoted(slices.Sorted(maps.Keys(l.headings)), 40))
 		}
 	}
@@ -101,25 +114,44 @@ func (c Mapping) apply(l *listing) ([]Record, error) {
 		}
 	}
 	var records []Record
-	others := map[string]bool{}
+	others := map[string][]string{}
+	l.leftOut, l.lenient = maps.Clone(ignored), c.IgnoreOthers || format != nil
+	isOther := c.otherColumns(format != nil)
 	for i, r := range l.records {
 		if r.Values == nil {
 			continue
 		}
 		maps.DeleteFunc(r.Values, isIgnored)
 		c.rename(r.Values, mapped[i], l.table && format == nil)
-		for key := range r.Values {
-			if (c.IgnoreOthers || format != nil && !choosesDisk(key)) && !isUsable(key) {
-				others[key] = true
+		if ignored["serial"] { // also under a heading like Service Tag
+			delete(r.Values, "serial")
+		}
+		for key, value := range r.Values {
+			if isOther(key) {
+				others[key], l.leftOut[key] = append(others[key], words(value)), true
 				delete(r.Values, key)
 			}
+		}
+		if format != nil { // its columns have other meanings
+			r.columns = nil
 		}
 		records = append(records, r)
 	}
 	if len(others) > 0 {
 		l.warnings = append(l.warnings, "these columns were left out: "+quoted(slices.Sorted(maps.Keys(others)), 40))
+		l.warnings = append(l.warnings, missedColumns(others, records)...)
 	}
 	return records, nil
+}
+
+// otherColumns returns the test for a column that is left out unasked. In a sheet that is read that way, a heading like VLAN more likely
+// describes the switch than a tag for the machine, so it counts only if it is mapped.
+func (c Mapping) otherColumns(ofOtherTool bool) func(key string) bool {
+	mapped := slices.Collect(maps.Values(c.fields))
+	return func(key string) bool {
+		unasked := c.IgnoreOthers || ofOtherTool && !choosesDisk(key)
+		return unasked && (!isUsable(key) || isLinkKey(key) && !slices.Contains(mapped, key))
+	}
 }
 
 // mappedValues returns the values of an entry's mapped columns, by their fields.

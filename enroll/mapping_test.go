@@ -65,6 +65,26 @@ func TestAWrongMappingIsNamed(t *testing.T) {
 	}
 }
 
+func TestASheetWhoseOtherColumnsAreLeftOutGetsNoVLANUnasked(t *testing.T) {
+	const text = "name,bmc,mac,VLAN,ADMIN_MAC\na1,192.0.2.1,52:54:00:00:00:01,7,52:54:00:00:00:02\n"
+	machines, err := planMapped(text)
+	require.NoError(t, err)
+	assert.Nil(t, machines[0].Body["network_data"])
+	assert.Regexp(t, `"admin_mac" was left out: if it means mac2.*"vlan" was left out: if it means vlan`, strings.Join(Warnings(machines), " "))
+
+	machines, err = planMapped(text, "VLAN=vlan")
+	require.NoError(t, err)
+	assert.Equal(t, 7, machines[0].Link.VLAN)
+}
+
+func TestAReportIsEnrolledWithoutItsReadOnlyColumns(t *testing.T) {
+	machines, err := planFile(t, "f.csv", "name,bmc,model,provision_state,firmware.bios,Service Tag\na1,x,C100,available,2.1,S1\nb2,y,,active,,N/A\n")
+	require.NoError(t, err)
+	assert.Equal(t, map[string]any{"serial": "S1"}, machines[0].Body["extra"])
+	assert.Equal(t, []string{"", "S1", "active", ""}, []string{machines[0].InUse, machines[0].Serial, machines[1].InUse, machines[1].Serial})
+	assert.Contains(t, strings.Join(Warnings(machines), " "), "the column model is read-only")
+}
+
 func TestAnIPThatCannotWorkIsRefused(t *testing.T) {
 	const first = "name,bmc,mac,IP Address,Netmask,ip_mac\na1,192.0.2.1,52:54:00:00:00:01,2001:db8::1,64,\nb2,192.0.2.2,"
 	refused(t, "f.csv", map[string]string{

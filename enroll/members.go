@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/enroll/internal/cell"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/rootdevice"
 	"ferrite/internal/textfile"
@@ -39,6 +40,20 @@ func (b body) set(key string, value any) error {
 		return fmt.Errorf("%.60q: wanted a name on both sides of the dot, like extra.rack", key)
 	}
 	return b.setPath(pathOf(field, member), value)
+}
+
+// isObjectText reports whether a cell holds a whole object as JSON under a plain heading, as in a report of chosen fields.
+func isObjectText(key string, value any) bool {
+	text, _ := value.(string)
+	return (readMembers[key] != nil || key == "network_data") && strings.HasPrefix(text, "{")
+}
+
+func (b body) setJSON(key, text string) error {
+	object, err := wire.DecodeObject([]byte(text))
+	if err != nil { // it could quote a password
+		return fmt.Errorf("%s: wanted a JSON object, or one column for each member", key)
+	}
+	return b.set(key, object)
 }
 
 // pathOf splits a member at its first dot if Ferrite reads an object there. In any other member a dot is a character, as in
@@ -147,7 +162,7 @@ func (b body) checkHints() error {
 		}
 		hints, _ := object[rootdevice.HintsKey].(map[string]any)
 		for _, name := range slices.Sorted(maps.Keys(hints)) {
-			if text, _ := hints[name].(string); roundedNumber.MatchString(text) {
+			if text, _ := hints[name].(string); cell.Rounded(text) {
 				return fmt.Errorf("%s.root_device.%.40s is %.40q, which a spreadsheet has rounded: format the column as text and enter it again", field, name, text)
 			}
 		}

@@ -118,17 +118,17 @@ func TestAdviceMakesNoNoteOfASecretOrASetting(t *testing.T) {
 		"BIOS PW":            "seems to hold a secret",
 		"Passwort":           "seems to hold a secret",
 		"snmp_community":     "seems to hold a secret",
-		"Root Device":        "under the heading properties.root_device",
-		"root_device.serial": "under the heading properties.root_device.serial",
+		"Root Device":        "-> properties.root_device",
+		"root_device.serial": "-> properties.root_device.serial",
 		"Boot Disk":          "properties.root_device.serial",
-		"deploy_kernel":      "under the heading driver_info.deploy_kernel",
-		"cpu_arch":           "under the heading properties.cpu_arch",
+		"deploy_kernel":      "-> driver_info.deploy_kernel",
+		"cpu_arch":           "-> properties.cpu_arch",
 	} {
 		_, err := planFile(t, "f.csv", withColumn(heading, "x"))
 		require.ErrorContains(t, err, want)
 		assert.NotContains(t, err.Error(), "extra.", heading)
 	}
-	refused(t, "f.csv", map[string]string{withColumn("admin_password,room", "hunter2,x"): "a heading like extra.room keeps"})
+	refused(t, "f.csv", map[string]string{withColumn("admin_password,room", "hunter2,x"): `"room" -> extra.room`})
 }
 
 func TestASecretThatTheAPIWouldShowGetsAWarning(t *testing.T) {
@@ -169,7 +169,7 @@ func TestTheCheckAppliesTheRulesOfTheDriver(t *testing.T) {
 		withColumn("password", "hunter2hunter2hunter2"):                "IPMI allows 20",
 		withColumn("ipmi_cipher_suite", "0"):                           "cipher suite 0 is not supported",
 		withColumn("driver,redfish_auth_type", "redfish,digest"):       "basic, session or auto",
-		withColumn("provision_state", "active"):                        "a new node cannot have the field provision_state",
+		withColumn("target_raid_config", "{}"):                         "a new node cannot have the field target_raid_config",
 	})
 }
 

@@ -37,6 +37,8 @@ var EnrolledFields = []string{
 	"maintenance", "maintenance_reason", "instance_info",
 }
 
+func (e *Enrolled) label() string { return cmp.Or(e.Name, e.UUID) }
+
 // probe returns enough of the node to ask a driver where its BMC is.
 func (e *Enrolled) probe() *node.Node {
 	return &node.Node{Interfaces: map[string]string{"power": e.Power}, DriverInfo: e.DriverInfo}
@@ -83,13 +85,16 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 		if e := existing["UUID "+id]; e != nil && m.Origin != nil {
 			m.UUID = e.UUID
 		} else if e := existing["name "+m.Name]; e != nil && m.Origin == nil {
-			m.UUID = e.UUID
+			m.UUID, m.WasVerified = e.UUID, e.State != node.Enroll && e.State != node.Verifying
 			if r.noBMC != "" && bmcOf(e) == "" && m.BMC != "" && e.State == node.Enroll && e.Power == m.power {
 				m.planBMC()
 			} else if bmcOf(e) != m.BMC && !m.lacksBMC {
 				found.add(m.Source, fmt.Sprintf("name %s belongs to an enrolled node with BMC %s, not %s", m.Name, cmp.Or(bmcOf(e), "none"), cmp.Or(m.BMC, "none")))
-				found.advice = `to correct an enrolled node, run "ferrite node set NAME bmc=ADDRESS" (or bmc_port=PORT), then enroll again`
+				found.advice = `to correct enrolled nodes, use "ferrite node enroll --update FILE", or "ferrite node set NAME bmc=ADDRESS" (or bmc_port=PORT)`
 			}
+		}
+		if m.UUID == "" {
+			m.keepSerial(r)
 		}
 		if m.lacksPassword && (m.UUID == "" || len(m.Updates) > 0) {
 			found.add(m.Source, errNoPassword.Error())
@@ -147,7 +152,9 @@ func (p *problems) lines(noun string) (lines []string) {
 	return lines
 }
 
-func (p *problems) err() error {
+func (p *problems) err() error { return p.refusal("nothing was enrolled") }
+
+func (p *problems) refusal(outcome string) error {
 	if len(p.texts) == 0 {
 		return nil
 	}
@@ -155,7 +162,7 @@ func (p *problems) err() error {
 	if p.advice != "" {
 		lines = append(lines, p.advice)
 	}
-	return fmt.Errorf("nothing was enrolled: %s", strings.Join(lines, "\n"))
+	return fmt.Errorf("%s: %s", outcome, strings.Join(lines, "\n"))
 }
 
 // Warnings lists the warnings of machines, each once and with its place in the input.

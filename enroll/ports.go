@@ -8,18 +8,15 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"regexp"
 	"strings"
 
+	"ferrite/enroll/internal/cell"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
 )
 
-var macSeparators = strings.NewReplacer(",", " ", ";", " ")
-
-// roundedNumber matches what a spreadsheet makes of a MAC address without separators.
-var roundedNumber = regexp.MustCompile(`^\s*\d([.,]\d+)?[eE]\+\d+\s*$`)
+var macSeparators = strings.NewReplacer(",", " ", ";", " ", "|", " ")
 
 // addPorts takes addresses in a string, the body of a port, or a list of either.
 func (m *Machine) addPorts(value any) (err error) {
@@ -29,7 +26,7 @@ func (m *Machine) addPorts(value any) (err error) {
 			err = cmp.Or(err, m.addPorts(item))
 		}
 	case string:
-		if roundedNumber.MatchString(v) {
+		if cell.Rounded(v) {
 			return fmt.Errorf("wanted a MAC address like 52:54:00:12:34:56, found %.40q, which a spreadsheet has rounded: format the column as text and enter it again", v)
 		}
 		addresses := strings.Fields(macSeparators.Replace(v))

@@ -30,7 +30,8 @@ type Record struct {
 	Values map[string]any // by the names that Key returns
 	Origin *Origin        // nil unless it comes from Ironic
 
-	header   string // where the columns are named, like "rack.csv:1"; empty unless it comes from CSV
+	header   string   // where the columns are named, like "rack.csv:1"; empty unless it comes from CSV
+	columns  []string // the keys of that header, those of empty cells included
 	warnings []string
 	file     *input         // nil unless it comes from a file
 	assumed  map[string]any // see foreign.Machine
@@ -41,7 +42,10 @@ type Record struct {
 type input struct {
 	name     string
 	warnings []string
-	uploaded bool // to the API, so that advice about flags does not help
+	headings map[string]string // as the file spells them, by their keys
+	leftOut  map[string]bool   // the keys of the columns that are not read
+	lenient  bool              // its unknown columns are left out, so a serial number that differs is only a warning
+	uploaded bool              // to the API, so that advice about flags does not help
 }
 
 // FromRanges pairs names with the BMC addresses of a host range, in order. bmcs is empty for a driver without a BMC.
@@ -109,7 +113,10 @@ func (c Mapping) records(name string, content []byte) (records []Record, err err
 	if err != nil {
 		return nil, errors.New(prose.Visible(name + ": " + err.Error()))
 	}
-	file := &input{name: filepath.Base(name), warnings: l.warnings}
+	file := &input{name: filepath.Base(name), warnings: l.warnings, headings: map[string]string{}, leftOut: l.leftOut, lenient: l.lenient}
+	for _, heading := range l.headings {
+		file.headings[Key(heading)] = heading
+	}
 	for i := range records {
 		records[i].file = file
 	}

@@ -73,7 +73,11 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 			machines[i].IPs = append(machines[i].IPs, ip.String())
 		}
 	}
-	return wire.Plan{Machines: machines, Warnings: Warnings(planned)}, nil
+	warnings := Warnings(planned)
+	if slices.ContainsFunc(planned, func(m *Machine) bool { return m.Serial != "" }) {
+		warnings = append(warnings, `the serial numbers are not compared with the BMCs' here: once the nodes are verified, "ferrite node enroll --update FILE --dry-run" does that`)
+	}
+	return wire.Plan{Machines: machines, Warnings: warnings}, nil
 }
 
 func requestRecords(q wire.Enrollment) ([]Record, error) {

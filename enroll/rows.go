@@ -99,6 +99,9 @@ func (r *rows) split(text []byte, comma rune, lazy bool) (cells []string, size i
 	return cells, reader.InputOffset(), err
 }
 
+// lines returns the text of the row, line by line.
+func (r row) lines() []string { return strings.Split(strings.TrimRight(string(r.text), "\r\n"), "\n") }
+
 // filled returns the cells that are not empty.
 func (r row) filled() []string {
 	return slices.DeleteFunc(slices.Clone(r.cells), func(cell string) bool { return cell == "" })

@@ -98,7 +98,7 @@ func isText(path []string) bool {
 	if slices.Contains(path, rootdevice.HintsKey) || slices.Contains(path, rootdevice.SkipKey) {
 		return key != "size" && key != "rotational"
 	}
-	return slices.Contains(path, "local_link_connection") || holdsPorts(key) || key == "address" || strings.HasSuffix(key, "name") ||
+	return slices.Contains(path, "local_link_connection") || holdsPorts(key) || key == "address" || key == "serial" || strings.HasSuffix(key, "name") ||
 		strings.HasPrefix(key, "bmc") || loginKey(bmcSynonym.ReplaceAllString(key, "bmc$2")) != "" || LooksSecret(key)
 }
 

@@ -30,7 +30,7 @@ var (
 
 // parseYAML reads the entries of all documents of a YAML or JSON file.
 func parseYAML(file string, text []byte) (*listing, error) {
-	l := &listing{headings: map[string]bool{}}
+	l := &listing{}
 	text, isJSON := jsonAsYAML(text)
 	for documents := yaml.NewDecoder(bytes.NewReader(text)); ; {
 		var root yaml.Node
@@ -131,7 +131,7 @@ func (l *listing) decodeMachine(item *yaml.Node) (map[string]any, error) {
 	}
 	values := map[string]any{}
 	for key, value := range given {
-		l.headings[folded(key)] = true
+		l.addHeading(key)
 		if values[Key(key)] != nil && value != nil {
 			return nil, fmt.Errorf("%.40s is given twice", Key(key))
 		} else if value != nil {

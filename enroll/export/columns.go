@@ -78,6 +78,7 @@ func columnsOf(n map[string]any, ports []map[string]any, drivers node.Catalog) m
 	addLogin(row, drivers)
 	addUse(row, n)
 	addNetwork(row, objectOf(n["network_data"]), ports)
+	addForUpdate(row, n, ports)
 	maps.DeleteFunc(row, func(_ string, value any) bool { return value == nil || value == "" })
 	return row
 }

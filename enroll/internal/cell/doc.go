@@ -6,7 +6,7 @@
 // # Usage
 //
 // [Protect] keeps a spreadsheet from computing a text, and [Unprotect] undoes it. The cells of a column whose heading ends in
-// [JSONSuffix] hold JSON.
+// [JSONSuffix] hold JSON. A [Stamp] and [Reformatted] tell which cells of an export a person has edited.
 //
 // # Concurrency
 //
@@ -14,5 +14,5 @@
 //
 // # Failure
 //
-// Nothing fails.
+// Only [ParseStamp] fails.
 package cell

@@ -48,6 +48,7 @@ func netBoxDevice(m *Machine) {
 	for _, key := range slices.Sorted(maps.Keys(netBoxNotes)) {
 		m.set(netBoxNotes[key], take(key))
 	}
+	m.set("serial", m.Values["extra.serial"])
 	unit := strings.ReplaceAll(cmp.Or(take("position_(u)"), take("position")), ",", ".")
 	m.set("extra.unit", strings.TrimSuffix(unit, ".0"))
 	m.set("extra.netbox_owner", take("owner")) // here, an owner is a project with access to the node

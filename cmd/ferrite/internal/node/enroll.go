@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -32,23 +31,26 @@ import (
 type enrollment struct {
 	batch.Runner
 	ironic                                 ironicFlags
+	update                                 updateFlags
 	file, bmcs, driver, user, passwordFile string
 	port                                   string
 	mapping                                enroll.Mapping
 	set, columns                           []string
 	dryRun                                 bool
+
+	rowOfSerial map[string]string // the names of the machines, by their serial numbers in lower case
 }
 
 func newEnroll(a *cmdutil.API) *cobra.Command {
 	e := &enrollment{Runner: batch.Runner{API: a}}
 	c := &cobra.Command{
-		Use: "enroll [NAMES...]", Short: "Create nodes and their ports from host ranges, a file or an Ironic",
+		Use: "enroll [NAMES...]", Short: "Create nodes and their ports from host ranges, a file or an Ironic, or apply an edited file",
 		Long: `Create nodes and their ports from host ranges, or from a CSV, .xlsx, YAML or JSON file. NetBox's export of devices,
 Bifrost's inventory, instackenv.json, MAAS's machine list and BareMetalHost manifests with their Secrets are read as they are.
 
-Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, ip (like 10.0.0.7/24), gateway, dns, traits, in_use, any field of a node
-such as driver, members such as extra.rack or properties.root_device.serial, and keys of a driver such as ipmi_cipher_suite.
-Flags give the values that the file leaves out.
+Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, ip (like 10.0.0.7/24), gateway, dns, bond, bond_mode, vlan, serial, traits,
+in_use, any field of a node such as driver, members such as extra.rack or properties.root_device.serial, and keys of a driver such as
+ipmi_cipher_suite. Flags give the values that the file leaves out. With --wait, serial is compared with the BMC's.
 
 A machine that the file shows as in use stays in state enroll, retired and in maintenance, so that it is not erased.
 --ignore-columns in_use takes all machines as free.
@@ -59,10 +61,11 @@ also gets the BMC user and password again.
 
 --from-ironic copies the named nodes, or all, with their UUIDs, ports, port groups and traits. The copies stay in state enroll,
 where Ferrite leaves the machines alone. --wait takes them over with their instances, VIFs, volumes and allocations: they must be in
-maintenance in Ironic, and active ones are adopted without a reboot. See docs/MIGRATING.md.`,
+maintenance in Ironic, and active ones are adopted without a reboot. See docs/MIGRATING.md.` + updateHelp,
 		Example: "  ferrite node enroll 'r07n[01-40]' --bmc '10.1.7.[1-40]' --bmc-user admin --bmc-password-file pw --wait\n" +
 			"  ferrite node enroll --file rack7.csv --driver redfish --set extra.rack=r07 --dry-run\n" +
 			"  ferrite node enroll --file assets.xlsx --column 'Mgmt IP=bmc' --ignore-other-columns --bmc-password-file pw --dry-run\n" +
+			"  ferrite node enroll --update nodes.csv --dry-run\n" +
 			"  ferrite node enroll --from-ironic http://ironic.example:6385 --bmc-passwords nodes.tsv --dry-run",
 		RunE: func(c *cobra.Command, args []string) error { return e.enroll(c, a, args) },
 	}
@@ -77,14 +80,18 @@ maintenance in Ironic, and active ones are adopted without a reboot. See docs/MI
 	f.StringArrayVar(&e.columns, "column", nil, "HEADING=FIELD: what a column of the file means; may be repeated")
 	f.BoolVar(&e.mapping.IgnoreOthers, "ignore-other-columns", false, "leave out the unknown columns of the file")
 	f.StringSliceVar(&e.mapping.Ignore, "ignore-columns", nil, "columns of the file to leave out")
-	f.BoolVar(&e.dryRun, "dry-run", false, "check the input and show what would be created")
+	f.BoolVar(&e.dryRun, "dry-run", false, "check the input and show what would be created or changed")
 	f.BoolVar(&e.Wait, "wait", false, "also verify each BMC login, and wait until the node is manageable")
 	e.ironic.bind(f)
+	e.update.bind(f)
 	e.Bind(c)
 	return c
 }
 
 func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) error {
+	if err := e.checkUpdate(c, args); err != nil {
+		return cmdutil.Usage(err)
+	}
 	e.borrowLogin(c, a)
 	records, err := e.records(c.InOrStdin(), args)
 	defaults, flagErr := e.defaults()
@@ -96,6 +103,9 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 		return err
 	}
 	defer api.Close()
+	if e.update.file != "" {
+		return e.runUpdate(c, api, records, defaults)
+	}
 	enrolled, err := enrolledNodes(c.Context(), api)
 	if client.Status(err) == http.StatusUnauthorized && e.bmcs != "" && e.passwordFile == "" {
 		return fmt.Errorf("%w; the login of the BMCs goes into --bmc-user and --bmc-password-file", cmdutil.Explain(err, a))
@@ -109,15 +119,10 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 	}
 	machines, err := enroll.Plan(records, defaults, enrolled, conductor.Skills())
 	if err != nil {
-		return cmdutil.UsageList(err)
+		return refusedInput(c, err)
 	}
-	offered, err := listObjects(c.Context(), api, "drivers", "?detail=true&")
-	if err == nil {
-		if err := enroll.CheckOffered(machines, enroll.Offered(offered)); err != nil {
-			return cmdutil.UsageList(err)
-		}
-	} else if client.Status(err) != http.StatusForbidden { // a project may create nodes, but not list drivers
-		return cmdutil.Explain(err, a)
+	if err := e.checkNew(c, api, machines); err != nil {
+		return err
 	}
 	ui.Warn(c.ErrOrStderr(), enroll.Warnings(machines)...)
 	if e.dryRun {
@@ -129,8 +134,22 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 	}
 	e.Hint = func(failed []string) string { return enrollHint(failed, byName) }
 	return e.Run(c, "enroll", names, func(ctx context.Context, name string) (string, error) {
-		return e.createWithRetries(ctx, api, byName[name])
+		return e.createAndCompare(ctx, api, byName[name])
 	})
+}
+
+// checkNew refuses the machines whose driver or interfaces are not enabled, and says what becomes of their serial numbers.
+func (e *enrollment) checkNew(c *cobra.Command, api *client.Client, machines []*enroll.Machine) error {
+	offered, err := listObjects(c.Context(), api, "drivers", "?detail=true&")
+	if err == nil {
+		if err := enroll.CheckOffered(machines, enroll.Offered(offered)); err != nil {
+			return cmdutil.UsageList(err)
+		}
+	} else if client.Status(err) != http.StatusForbidden { // a project may create nodes, but not list drivers
+		return cmdutil.Explain(err, e.API)
+	}
+	ui.Warn(c.ErrOrStderr(), e.noteSerials(machines)...)
+	return nil
 }
 
 func (e *enrollment) records(stdin io.Reader, args []string) ([]enroll.Record, error) {
@@ -272,45 +291,4 @@ func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.M
 		return end + note, nil
 	}
 	return string(node.Manageable) + note, advance(ctx, api, m.Name, "manage", n.ProvisionState == node.Verifying, node.Manageable)
-}
-
-// replaceLogin gives a node that failed verification the login of the input, so that a repeated command corrects a typo.
-func replaceLogin(ctx context.Context, api *client.Client, m *enroll.Machine) error {
-	var ops []client.Op
-	for key, value := range m.Login {
-		ops = append(ops, client.Op{Op: "add", Path: "/driver_info/" + key, Value: value})
-	}
-	if len(ops) == 0 {
-		return nil
-	}
-	_, err := api.Patch(ctx, m.UUID, ops...)
-	return err
-}
-
-// borrowLogin takes --user and --password-file as the login of the BMCs of --bmc if there is no other, and if they cannot be meant
-// for the API. An API password must never be sent to BMCs.
-func (e *enrollment) borrowLogin(c *cobra.Command, a *cmdutil.API) {
-	given := c.Flags().Changed
-	if e.bmcs == "" || e.user != "" || e.passwordFile != "" || !given("user") || !given("password-file") {
-		return
-	}
-	if values, err := e.defaults(); err != nil || values["bmc_password"] != nil {
-		return
-	}
-	probe := func(flags *cmdutil.API, opts ...client.Option) error {
-		api, err := flags.Client(opts...)
-		if err != nil {
-			return err
-		}
-		defer api.Close()
-		return api.Do(c.Context(), http.MethodGet, "/v1/nodes?limit=1", nil, nil)
-	}
-	without := *a
-	without.User, without.PasswordFile = os.Getenv("FERRITE_API_USER"), ""
-	noAuth := probe(&without, client.WithBasicAuth("", ""), client.WithToken("")) == nil
-	if noAuth || probe(&without) == nil && client.Status(probe(a, client.WithToken(""))) == http.StatusUnauthorized {
-		e.user, e.passwordFile = a.User, a.PasswordFile
-		*a = without
-		fmt.Fprintln(c.ErrOrStderr(), "--user and --password-file are not an API login here: using them as --bmc-user and --bmc-password-file")
-	}
 }

@@ -22,7 +22,7 @@ import (
 // printPlan shows what a dry run would create.
 func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 	header := []any{"Name", "Node", "Driver", "BMC", "New Ports"}
-	if slices.ContainsFunc(machines, func(m *enroll.Machine) bool { return len(m.IPs) > 0 }) {
+	if slices.ContainsFunc(machines, func(m *enroll.Machine) bool { return len(m.IPs) > 0 || !m.Link.Plain() }) {
 		header = append(header, "IP")
 	}
 	w := ui.NewTable(header...)
@@ -44,7 +44,7 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 		if len(m.Traits) > 0 {
 			row["traits"] = m.Traits
 		}
-		cells := []any{ui.Plain(m.Name), state, m.Body["driver"], ui.Plain(m.BMC), strings.Join(macs, " "), hostaddr.Config{IPs: m.IPs}.Text().IP}
+		cells := []any{ui.Plain(m.Name), state, m.Body["driver"], ui.Plain(m.BMC), strings.Join(macs, " "), addressText(m)}
 		w.Add(cells[:len(header)]...)
 		rows = append(rows, row)
 	}
@@ -53,6 +53,15 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 	}
 	_, err := fmt.Fprintf(out, "%s\n%d new, %d already enrolled; nothing was written\n", w.Render(), len(machines)-existing, existing)
 	return err
+}
+
+// addressText says which addresses a machine gets, and on what.
+func addressText(m *enroll.Machine) string {
+	text := hostaddr.Config{Link: m.Link, IPs: m.IPs}.Text().IP
+	if !m.Link.Plain() {
+		text += " on " + m.Link.Describe()
+	}
+	return text
 }
 
 // unapplied names the descriptive columns in which the input differs from an enrolled node, as a note for the summary; "" = none.
@@ -70,12 +79,12 @@ func unapplied(m *enroll.Machine, n *client.Node) string {
 	if class, _ := m.Body["resource_class"].(string); class != "" && class != n.ResourceClass {
 		columns = append(columns, "resource_class")
 	}
-	if len(m.IPs) > 0 && !reflect.DeepEqual(m.Body["network_data"], n.NetworkData) {
+	if addressText(m) != "" && !reflect.DeepEqual(m.Body["network_data"], n.NetworkData) {
 		columns = append(columns, "ip")
 	}
 	if len(columns) == 0 {
 		return ""
 	}
 	slices.Sort(columns)
-	return fmt.Sprintf(` (%s not changed, use "ferrite node set")`, strings.Join(columns, ", "))
+	return fmt.Sprintf(` (%s not changed, use --update)`, strings.Join(columns, ", "))
 }

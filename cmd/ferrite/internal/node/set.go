@@ -41,8 +41,10 @@ Keys: bmc, bmc_port, bmc_user, bmc_password, any field such as name or resource_
 KEY=VALUE stores text; KEY:=JSON stores a number, a boolean, a list or an object. A new login changes what Ferrite
 sends, not the account on the BMC.
 
-ip (like 10.0.0.7/24), gateway, dns and ip_mac change the network_data of one node, for its next deployment.` + batch.JobHelp,
+ip (like 10.0.0.7/24), gateway, dns, ip_mac, bond, bond_mode and vlan change network_data, for the next deployment. For several
+nodes, ip is a range in the order of their names, like '10.0.0.[11-50]/24'.` + batch.JobHelp,
 		Example: "  ferrite node set 'r07n[01-40]' resource_class=gpu extra.rack=r07 properties.cpus:=64\n" +
+			"  ferrite node set 'r07n[01-40]' 'ip=10.0.0.[11-50]/24' gateway=10.0.0.254 bond=eno1,eno2 vlan=100\n" +
 			"  ferrite node set --select 'r07*' --bmc-user admin --bmc-password-file pw\n" +
 			"  ferrite node set r07n09 --unset extra.ticket",
 		RunE:        a.Run(s.set, client.WithVersion("latest")),
@@ -66,7 +68,8 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 	if err != nil {
 		return err
 	}
-	if ops, err = withAddress(c.Context(), api, names, ops); err != nil {
+	ops, networks, err := s.splitAddress(c, api, names, ops)
+	if err != nil {
 		return cmdutil.Explain(err, s.API)
 	}
 	var power string
@@ -94,48 +97,23 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 		}
 	}
 	ops = tolerateMissing(ops)
-	s.OfferJob(api, client.JobRequest{Verb: "patch", Patch: ops}, "changed")
+	if networks == nil {
+		s.OfferJob(api, client.JobRequest{Verb: "patch", Patch: ops}, "changed")
+	} else if s.DryRun() {
+		s.Yes = true
+	}
 	return s.Run(c, "set", names, func(ctx context.Context, name string) (string, error) {
+		ops := ops
+		if networks != nil && s.DryRun() {
+			return "would be sent", nil
+		} else if networks != nil {
+			ops = append(slices.Clip(ops), client.Op{Op: "add", Path: "/network_data", Value: networks[name]})
+		}
 		return "changed", cmdutil.Explain(s.Retry(ctx, idempotent, func() error {
 			_, err := api.Patch(ctx, name, ops...)
 			return err
 		}), s.API)
 	})
-}
-
-// withAddress replaces the changes of ip, gateway and the like by one of network_data.
-func withAddress(ctx context.Context, api *client.Client, names []string, ops []client.Op) (others []client.Op, _ error) {
-	changes := map[string]any{}
-	for _, op := range ops {
-		if !enroll.IsAddressKey(op.Path) {
-			others = append(others, op)
-		} else if _, typed := op.Value.(json.RawMessage); typed {
-			return nil, cmdutil.Usagef("%s takes text: use = instead of :=", op.Path)
-		} else {
-			changes[op.Path] = op.Value
-		}
-	}
-	switch {
-	case len(changes) == 0:
-		return ops, nil
-	case len(names) != 1:
-		return nil, cmdutil.Usagef("ip, gateway and dns are set for one node at a time, found %d", len(names))
-	case slices.ContainsFunc(others, func(op client.Op) bool { return strings.HasPrefix(op.Path, "network_data") }):
-		return nil, cmdutil.Usagef("ip, gateway and dns replace network_data: change it in a command of its own")
-	}
-	enrolled, err := enrolledNodes(ctx, api)
-	if err != nil {
-		return nil, err
-	}
-	i := slices.IndexFunc(enrolled, func(n enroll.Enrolled) bool { return n.Name == names[0] || strings.EqualFold(n.UUID, names[0]) })
-	if i < 0 {
-		return nil, batch.NoSuchNodes(ctx, api, "set", names, 1)
-	}
-	data, err := enroll.PatchAddress(enrolled[i], changes, enrolled, conductor.Skills())
-	if err != nil {
-		return nil, cmdutil.Usage(fmt.Errorf("%s: %w", names[0], err))
-	}
-	return append(others, client.Op{Op: "add", Path: "network_data", Value: data}), nil
 }
 
 // freeFormMember matches the path of a member of an object that takes any key and value.

@@ -1,0 +1,98 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
+	"ferrite/enroll"
+)
+
+// These end the outcome of a node.
+const (
+	serialConfirmed   = ", serial number confirmed"
+	serialNotCompared = ", serial number not compared"
+)
+
+// noteSerials remembers the row of each serial number, and returns a warning if those of new machines will not be compared.
+func (e *enrollment) noteSerials(machines []*enroll.Machine) (warnings []string) {
+	e.rowOfSerial = map[string]string{}
+	for _, m := range machines {
+		e.rowOfSerial[strings.ToLower(m.Serial)] = m.Name
+	}
+	if !e.Wait && slices.ContainsFunc(machines, func(m *enroll.Machine) bool { return m.Serial != "" && m.UUID == "" }) {
+		warnings = append(warnings, "serial numbers are compared with the BMCs' only after verification: repeat the command with --wait")
+	}
+	return warnings
+}
+
+// createAndCompare enrolls a machine, and compares its serial number with the one that verification has read.
+func (e *enrollment) createAndCompare(ctx context.Context, api *client.Client, m *enroll.Machine) (string, error) {
+	end, err := e.createWithRetries(ctx, api, m)
+	if err != nil || m.Serial == "" || !e.Wait {
+		return end, err
+	}
+	h, err := api.Hardware(ctx, m.UUID)
+	if status := client.Status(err); err != nil && status != http.StatusNotFound && status != http.StatusForbidden {
+		return "", fmt.Errorf("reading its serial number: %w", err)
+	}
+	switch agreement := enroll.CompareSerials(m.Serial, h.Serial); {
+	case agreement == enroll.Differ:
+	case m.SerialIsAdvisory(): // scripts know the outcomes of such files
+		return end, nil
+	case agreement == enroll.Agree:
+		return end + serialConfirmed, nil
+	default:
+		return end + serialNotCompared, nil
+	}
+	var other string
+	if name := e.rowOfSerial[strings.ToLower(h.Serial)]; name != "" {
+		other = "the file has that for " + name
+	}
+	mismatch := enroll.SerialMismatch(m.Serial, h.Serial, other)
+	switch {
+	case m.SerialIsAdvisory():
+		return end + ", but " + mismatch, nil
+	case m.WasVerified: // a node that has been at work is not stopped for a wrong list
+		return "", batch.NotSent(errors.New(mismatch))
+	}
+	return "", holdWrongMachine(ctx, api, m.UUID, mismatch)
+}
+
+// compareNewBMC has a node's new BMC read, and compares its serial number with the file's. It returns a note for the summary.
+func compareNewBMC(ctx context.Context, api *client.Client, c *enroll.Change) (note string, _ error) {
+	var h client.Hardware
+	err := api.RefreshHardware(ctx, c.UUID)
+	if err == nil {
+		h, err = api.Hardware(ctx, c.UUID)
+	}
+	switch agreement := enroll.CompareSerials(c.Serial, h.Serial); {
+	case err != nil:
+		return "", fmt.Errorf(`it was changed, but its new BMC could not be asked for its serial number ("ferrite node inventory NAME --refresh" tries again): %w`, err)
+	case agreement == enroll.Differ:
+		return "", holdWrongMachine(ctx, api, c.UUID, "it was changed, and "+enroll.SerialMismatch(c.Serial, h.Serial, ""))
+	case agreement == enroll.Agree && len(h.Missing) == 0: // after an incomplete reading, the number may be that of the old BMC
+		return serialConfirmed, nil
+	}
+	return serialNotCompared, nil
+}
+
+// holdWrongMachine puts a node into maintenance whose BMC may be that of another machine, and returns the error that says so.
+func holdWrongMachine(ctx context.Context, api *client.Client, id, mismatch string) error {
+	n, err := api.GetNode(ctx, id)
+	if err == nil && !n.Maintenance {
+		err = api.SetMaintenance(ctx, id, "Its BMC may be that of another machine: "+mismatch)
+	}
+	if err != nil {
+		return fmt.Errorf("%s, and the node could not be put into maintenance: %w", mismatch, err)
+	}
+	return batch.NotSent(fmt.Errorf(`%s; the node is in maintenance: correct the file, apply it with --update, then run "ferrite node maintenance off NAME"`, mismatch))
+}

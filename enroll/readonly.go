@@ -1,0 +1,64 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enroll
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"ferrite/node"
+)
+
+var (
+	// HardwareColumns are the read-only columns that describe a machine's hardware. They are no fields of a node.
+	HardwareColumns = []string{"vendor", "model", "serial", "cpus", "memory_mb"}
+
+	// stateColumns are the read-only columns that are fields of a node.
+	stateColumns = []string{
+		"provision_state", "target_provision_state", "power_state", "target_power_state", "health", "fault", "last_error", "protected", "protected_reason",
+		"conductor", "reservation", "allocation_uuid", "created_at", "updated_at", "provision_updated_at", "inspection_started_at", "inspection_finished_at",
+	}
+
+	// computedColumns are the other things that a selector can compare, besides those like firmware.bios.
+	computedColumns = []string{"baseline", "drift", "firmware_versions"}
+)
+
+// isReadOnly reports whether a column shows what Ferrite has found out or done. An export may have it, and no file changes it.
+func isReadOnly(key string) bool {
+	listed := slices.Contains(HardwareColumns, key) || slices.Contains(stateColumns, key) || slices.Contains(computedColumns, key)
+	return listed && key != "serial" || strings.HasPrefix(key, "firmware.")
+}
+
+// writable returns a record's values without those of read-only columns.
+func (r Record) writable() map[string]any {
+	values := maps.Clone(r.Values)
+	maps.DeleteFunc(values, func(key string, _ any) bool { return r.Origin == nil && isReadOnly(key) })
+	return values
+}
+
+// useInReport returns the in_use of a row whose read-only columns show that its machine may have an instance; "" = they do not.
+func useInReport(values map[string]any) string {
+	state := node.State(strings.ToLower(words(values["provision_state"])))
+	if slices.Contains(node.States(), state) && state != "" && isBusy(state) {
+		return string(state)
+	} else if !MeansFree(words(values["protected"])) {
+		return "protected"
+	}
+	return ""
+}
+
+// readOnlyWarnings names the read-only columns of a row that enrollment does not store. An export has them without anybody's asking.
+func (r Record) readOnlyWarnings() (warnings []string) {
+	if r.Origin != nil || r.Values[StampColumn] != nil {
+		return nil
+	}
+	for _, key := range slices.Sorted(maps.Keys(r.Values)) {
+		if isReadOnly(key) {
+			warnings = append(warnings, fmt.Sprintf("the column %.40s is read-only, so it is not stored: a heading like extra.%s keeps it as a note", key, noteName(key)))
+		}
+	}
+	return warnings
+}
