@@ -124,7 +124,7 @@ func (h *header) values(r row) (_ map[string]any, err error) {
 		case values[h.keys[i]] != nil && isUsable(h.keys[i]):
 			return nil, fmt.Errorf("line %d: %.40q is given as text and as JSON: empty one of the cells", r.line, h.keys[i])
 		case h.holdsJSON(i):
-			if values[h.keys[i]], err = wire.Decode([]byte(cell.Unprotect(cell.Truth(text)))); err != nil {
+			if values[h.keys[i]], err = wire.Decode([]byte(cell.JSON(cell.Unprotect(text)))); err != nil {
 				return nil, fmt.Errorf(`line %d: the column %.60q takes JSON, like 64, true or "text" with its quotes`, r.line, h.cells[i])
 			}
 		case text[0] == '\'' && !LooksSecret(h.keys[i]): // no export has a password, so its apostrophe belongs to it

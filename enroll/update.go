@@ -122,7 +122,7 @@ func explainUnknown(err error, unknown []Record) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("%w\na row without an enrolled node is taken for a new machine (%s, such as %s); to rename a node, give its uuid in the file",
+	return fmt.Errorf("%w\na row without an enrolled node is taken for a new machine (%s, such as %s), and no node was changed either; to rename a node, give its uuid",
 		err, prose.Count(len(unknown), "row"), prose.Visible(unknown[0].Source))
 }
 

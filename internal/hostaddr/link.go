@@ -68,7 +68,7 @@ func ParseVLAN(text string) (int, error) {
 	if text = strings.TrimSpace(text); text == "" {
 		return 0, nil
 	}
-	id, err := strconv.Atoi(text)
+	id, err := strconv.Atoi(strings.TrimSuffix(text, ".0")) // some programs write that in a column with empty cells
 	if err != nil || id < 1 || id > maxVLAN {
 		return 0, fmt.Errorf("vlan is %.40q: wanted one number from 1 to %d, or nothing for an untagged network", text, maxVLAN)
 	}

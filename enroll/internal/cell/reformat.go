@@ -9,22 +9,26 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/unicode/norm"
 )
 
 var (
-	rounded    = regexp.MustCompile(`^\s*-?\d([.,]\d+)?[eE]\+\d+\s*$`)
-	errorValue = regexp.MustCompile(`^(#(NAME\?|VALUE!|WERT!|REF!|DIV/0!|N/A|NUM!|NULL!|#+)|Err:\d+)$`)
-	number     = regexp.MustCompile(`^[+-]?\d*[.,]?\d+([eE][+-]?\d+)?%?$`)
-	thousands  = regexp.MustCompile(`^\d{1,3}([.,' ]\d{3})+$`)
+	rounded      = regexp.MustCompile(`^\s*-?\d([.,]\d+)?[eE]\+\d+\s*$`)
+	errorValue   = regexp.MustCompile(`^(#(NAME\?|VALUE!|WERT!|REF!|DIV/0!|N/A|NUM!|NULL!|#+)|Err:\d+)$`)
+	number       = regexp.MustCompile(`^[+-]?\d*[.,]?\d+([eE][+-]?\d+)?%?$`)
+	decimalComma = regexp.MustCompile(`^-?\d+,(\d\d?|\d{4,}|\d+E[+-]\d+)$`)
+	currency     = regexp.MustCompile(`\pZ?\p{Sc}\pZ?`)
+	thousands    = regexp.MustCompile(`^\d{1,3}([.,' ]\d{3})+$`)
 
 	digit    = regexp.MustCompile(`\d`)
 	dateWord = regexp.MustCompile(`\d+|\pL+`)
 	// savedDate matches dates and times as spreadsheets write them, unlike a version such as 1.2.3.
 	savedDate = regexp.MustCompile(`^(\d{4}[-/]\d\d?[-/]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4}|\d\d?/\d\d?/\d\d|\d\d[-.]\d\d[-.]\d\d|\d+:\d\d(:\d\d)?|` +
-		`\d\d?(-|\. )\pL{3}(-\d+)?|\pL{3}[- ]\d\d)([ T]\d\d?:\d\d(:\d\d)?)?( [AP]M)?$`)
+		`\d\d?(-|\.? )\pL{3}([- ]\d+)?|\pL{3}[- ]\d\d)([ T]\d\d?:\d\d(:\d\d)?)?( [AP]M)?$`)
 
 	months = map[string]int{
 		"jan": 1, "feb": 2, "mar": 3, "mrz": 3, "mär": 3, "apr": 4, "may": 5, "mai": 5, "jun": 6, "jul": 7, "aug": 8, "sep": 9,
@@ -44,6 +48,14 @@ func Truth(text string) string {
 	return text
 }
 
+// JSON returns a cell of a JSON column without a spreadsheet's spelling of true, false and the decimal point. 1,500 stays, as it is ambiguous.
+func JSON(text string) string {
+	if decimalComma.MatchString(text) {
+		return strings.Replace(text, ",", ".", 1)
+	}
+	return Truth(text)
+}
+
 // Rounded reports whether a text is a long number as a spreadsheet shows it, like 5.254E+11.
 func Rounded(text string) bool { return rounded.MatchString(text) }
 
@@ -59,6 +71,8 @@ func Reformatted(stored, saved string) bool {
 		return strings.EqualFold(stored, truthValues[saved])
 	case errorValue.MatchString(saved):
 		return likeFormula(stored)
+	case norm.NFKC.String(stored) == norm.NFKC.String(saved): // like a no-break space for a blank
+		return true
 	}
 	return sameNumber(stored, saved) || sameDate(stored, saved) || recoded(stored, saved)
 }
@@ -67,22 +81,36 @@ func Reformatted(stored, saved string) bool {
 const keptDigits = 15
 
 func sameNumber(stored, saved string) bool {
-	if thousands.MatchString(saved) && strings.Join(dateWord.FindAllString(saved, -1), "") == stored {
+	if grouped(stored, saved) || grouped(saved, stored) { // in German, an address like 10.100.100.100 is such a number
 		return true
-	} else if !number.MatchString(stored) || !number.MatchString(saved) {
+	}
+	isAmount := currency.MatchString(stored) && currency.MatchString(saved)
+	if isAmount {
+		stored, saved = currency.ReplaceAllString(stored, ""), currency.ReplaceAllString(saved, "")
+	} else if inner, ok := strings.CutPrefix(stored, "("); ok && strings.HasSuffix(inner, ")") { // as accountants write a loss
+		stored = "-" + strings.TrimSuffix(inner, ")")
+	}
+	if !number.MatchString(stored) || !number.MatchString(saved) {
 		return false
 	}
 	a, b := valueOf(stored), valueOf(saved)
 	digits := strings.TrimLeft(stored, "+0")
 	switch {
+	case saved == stored+".0": // as from a program's column of numbers with gaps
+		return true
 	case strings.ContainsAny(saved, "eE"):
 		return math.Abs(a-b) <= math.Abs(a)/100
 	case len(digits) > keptDigits && len(saved) == len(digits):
 		return saved == digits || math.Abs(a-b) <= a/1e14 && strings.Trim(saved[keptDigits:], "0") == ""
-	case len(saved) > len(stored) && !strings.ContainsAny(stored, "eE%") && stored[0] != '.': // nobody but a person makes 007 of 7
+	case len(saved) > len(stored) && !isAmount && !strings.ContainsAny(stored, "eE%") && stored[0] != '.': // nobody but a person makes 007 of 7
 		return false
 	}
 	return a == b
+}
+
+// grouped reports whether a text is some digits with separators of thousands.
+func grouped(text, digits string) bool {
+	return thousands.MatchString(text) && strings.Join(dateWord.FindAllString(text, -1), "") == digits
 }
 
 func valueOf(text string) float64 {
@@ -90,9 +118,17 @@ func valueOf(text string) float64 {
 	return value
 }
 
+// A date in a cell without a date's format is the number of days since the end of 1899.
+const (
+	secondsADay    = 24 * 60 * 60
+	daysBefore1970 = 25569
+)
+
 // sameDate reports whether saved is a date or a time in another form than stored, with all numbers of that.
 func sameDate(stored, saved string) bool {
-	if !savedDate.MatchString(saved) {
+	if day, err := time.Parse(time.DateOnly, stored); err == nil && saved == strconv.FormatInt(day.Unix()/secondsADay+daysBefore1970, 10) {
+		return true
+	} else if !savedDate.MatchString(saved) {
 		return false
 	}
 	old, now := dateNumbers(stored), dateNumbers(saved)
