@@ -76,6 +76,7 @@ func TestCloudInitRendersBondsAndVLANs(t *testing.T) {
 		renderer, want string
 	}{
 		{tagged, "netplan", `bond0:\s+interfaces:\s+- eno1\s+- eno2\s.*mii-monitor-interval: 100\s+mode: 802.3ad\s.*bond0.100:\s+addresses:\s+- 192.0.2.7/24\s+id: 100\s+link: bond0\s.*via: 192.0.2.1`},
+		{tagged, "netplan", `eno1:\s+match:\s+macaddress: 52:54:00:00:00:0b\s.*eno2:\s+match:\s+macaddress: 52:54:00:00:00:0a`},
 		{tagged, "eni", `iface eno1 inet manual\s+bond-master bond0\s.*iface bond0 inet manual\s.*bond.mode 802.3ad\s.*iface bond0.100 inet static\s+address 192.0.2.7/24\s.*vlan-raw-device bond0`},
 		{tagged, "network_manager", `\[vlan\]\s+id=100\s+parent=\S+\s+\[ipv4\].*address1=192.0.2.7/24`},
 		{Request{Bond: "all"}, "netplan", `bond0:\s+dhcp4: true\s.*mode: active-backup`},

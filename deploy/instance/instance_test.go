@@ -84,7 +84,7 @@ func TestABondOrAVLANCarriesTheNodesOwnAddress(t *testing.T) {
 	m.NetworkData, _, _ = Request{IP: "192.0.2.7/24", MAC: "52:54:00:00:00:0b"}.network(m)
 	p, err := Request{Bond: "eno1,eno2", VLAN: 100}.Plan(Image{}, m)
 	require.NoError(t, err)
-	c, _, _ := hostaddr.Read(p.Drive.(map[string]any)["network_data"].(map[string]any))
+	c, _, _ := hostaddr.Read(p.Patch[len(p.Patch)-1].Value.(map[string]any))
 	assert.Equal(t, hostaddr.Text{IP: "192.0.2.7/24", Bond: "52:54:00:00:00:0a 52:54:00:00:00:0c", BondMode: "active-backup", VLAN: "100"}, c.Text())
 	assert.Contains(t, strings.Join(p.Warnings, " "), `("eno2") had no link`)
 
