@@ -123,6 +123,9 @@ func (c Mapping) apply(l *listing) ([]Record, error) {
 		}
 		maps.DeleteFunc(r.Values, isIgnored)
 		c.rename(r.Values, mapped[i], l.table && format == nil)
+		if !l.lenient {
+			expandShortNames(r.Values)
+		}
 		if ignored["serial"] { // also under a heading like Service Tag
 			delete(r.Values, "serial")
 		}

@@ -78,7 +78,7 @@ func TestASheetWhoseOtherColumnsAreLeftOutGetsNoVLANUnasked(t *testing.T) {
 }
 
 func TestAReportIsEnrolledWithoutItsReadOnlyColumns(t *testing.T) {
-	machines, err := planFile(t, "f.csv", "name,bmc,model,provision_state,firmware.bios,Service Tag\na1,x,C100,available,2.1,S1\nb2,y,,active,,N/A\n")
+	machines, err := planFile(t, "f.csv", "name,bmc,model,state,firmware.bios,Service Tag\na1,x,C100,available,2.1,S1\nb2,y,,active,,N/A\n")
 	require.NoError(t, err)
 	assert.Equal(t, map[string]any{"serial": "S1"}, machines[0].Body["extra"])
 	assert.Equal(t, []string{"", "S1", "active", ""}, []string{machines[0].InUse, machines[0].Serial, machines[1].InUse, machines[1].Serial})

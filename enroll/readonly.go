@@ -32,6 +32,19 @@ func isReadOnly(key string) bool {
 	return listed && key != "serial" || strings.HasPrefix(key, "firmware.")
 }
 
+// expandShortNames gives the columns state and power of a report their full names. Other values show that the headings mean something else.
+func expandShortNames(values map[string]any) {
+	state, power := node.State(strings.ToLower(textOf(values, "state"))), strings.TrimPrefix(strings.ToLower(textOf(values, "power")), "power ")
+	if state != "" && slices.Contains(node.States(), state) && values["provision_state"] == nil {
+		values["provision_state"] = string(state)
+		delete(values, "state")
+	}
+	if slices.Contains([]string{"on", "off", "error", "unknown"}, power) && values["power_state"] == nil {
+		values["power_state"] = power
+		delete(values, "power")
+	}
+}
+
 // writable returns a record's values without those of read-only columns.
 func (r Record) writable() map[string]any {
 	values := maps.Clone(r.Values)

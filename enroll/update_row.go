@@ -85,7 +85,9 @@ func (r *rowUpdate) wantedCells(fields body) (map[string]any, error) {
 		case field == "uuid":
 		case slices.Contains(objectFields, field) && isObject:
 			for member, value := range object {
-				wanted[field+"."+member] = value
+				if !r.isPartOfMember(field, member, value) {
+					wanted[field+"."+member] = value
+				}
 			}
 		case field == "network_data" || slices.Contains(plainFields, field):
 			wanted[field] = value
@@ -105,6 +107,20 @@ func (r *rowUpdate) wantedCells(fields body) (map[string]any, error) {
 		wanted["traits"] = traitsText(traits)
 	}
 	return wanted, err
+}
+
+// isPartOfMember reports whether a value only shows something inside one of the node's members, as a report's extra.bios.mode does.
+func (r *rowUpdate) isPartOfMember(field, member string, value any) bool {
+	object, _ := r.node.Fields[field].(map[string]any)
+	name, _, dotted := strings.Cut(member, ".")
+	stored, isObject := object[name].(map[string]any)
+	if given, ok := value.(map[string]any); ok && !dotted { // columns like properties.root_device.serial have become an object
+		return isObject && r.record.Values[field] == nil && r.record.Values[field+"."+member] == nil && isSubset(given, stored)
+	} else if !dotted || !isObject || object[member] != nil {
+		return false
+	}
+	r.note("any edit of %s.%.60s is ignored: a column changes a whole member, like %[1]s.%.60[3]s", field, member, name)
+	return true
 }
 
 // findEmptied adds the value nil for the empty cells that are to be cleared, and notes those that keep their values.

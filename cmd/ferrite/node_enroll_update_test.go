@@ -91,6 +91,10 @@ func TestAnEditedExportGoesBackIn(t *testing.T) {
 	_, report, _ := ferrite("node", "list", "-o", "csv", "--fields", "name,description,extra,traits,maintenance,provision_state,power_state,network_data")
 	require.Equal(t, nothingChanged, updateWith(t, report, ""))
 
+	require.Regexp(t, "^0\n", transcript(`node set n3 properties.root_device={"serial":"S","size":9} extra.bios:={"mode":"a"}`))
+	require.Regexp(t, "(?s)^0\n0 to change.*like extra.bios\n", updateWith(t, "name,properties.root_device.serial,extra.bios.mode\nn3,S,a\n", ""))
+	file = exported(t)
+
 	edited := file.with("n1 name=web1", "n1 properties.cpus:json=32", "n1 traits=", `n1 extra:json={"a.b":2}`, "n1 bond=all", "n1 vlan=100",
 		"n2 mac=52:54:00:00:02:02", "n2 extra.rack=r9", "n3 extra.rack=r9", "n3 ip=192.0.2.3/24", "n3 traits=custom_b", "n3 maintenance_reason=fan", "n3 provision_state=active")
 	shown := edited.update(t, "--dry-run")

@@ -22,7 +22,7 @@ var (
 	number       = regexp.MustCompile(`^[+-]?\d*[.,]?\d+([eE][+-]?\d+)?%?$`)
 	decimalComma = regexp.MustCompile(`^-?\d+,(\d\d?|\d{4,}|\d+E[+-]\d+)$`)
 	currency     = regexp.MustCompile(`\pZ?\p{Sc}\pZ?`)
-	thousands    = regexp.MustCompile(`^\d{1,3}([.,' ]\d{3})+$`)
+	thousands    = regexp.MustCompile(`^\d{1,3}([.,'\pZ]\d{3})+$`)
 
 	digit    = regexp.MustCompile(`\d`)
 	dateWord = regexp.MustCompile(`\d+|\pL+`)
