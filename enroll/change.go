@@ -81,17 +81,6 @@ func (c *Change) edited(key string) *edit {
 // ChangesPorts reports whether the steps need the node with its ports.
 func (c *Change) ChangesPorts() bool { return len(c.ports) > 0 }
 
-// yield lets the node give up a cell before another node takes its place. The later PATCH writes that cell even if it is not edited.
-func (c *Change) yield(key string) {
-	if slices.Contains(c.yields, key) {
-		return
-	}
-	if c.yields = append(c.yields, key); c.edited(key) == nil {
-		text := cellsOf(c.node.Fields)[key]
-		c.edits = append(c.edits, edit{key: key, old: text, text: text, value: text})
-	}
-}
-
 // Release returns the step that removes the name or the BMC address which another node takes; nil = none does. So no two nodes ever reach
 // the same machine, and repeating the update completes a node that was left without them.
 func (c *Change) Release() Step {
@@ -102,10 +91,9 @@ func (c *Change) Release() Step {
 		pending, err := c.pending(now, func(key string) bool { return slices.Contains(c.yields, key) })
 		cells := cellsOf(now.Fields)
 		var removals []edit
-		for _, key := range c.yields {
-			unchanged := c.edited(key).old == c.edited(key).text
-			if cells[key] != "" && (unchanged || slices.ContainsFunc(pending, func(e edit) bool { return e.key == key })) {
-				removals = append(removals, edit{key: key})
+		for _, e := range pending {
+			if cells[e.key] != "" {
+				removals = append(removals, edit{key: e.key})
 			}
 		}
 		if err != nil || len(removals) == 0 {

@@ -47,12 +47,13 @@ func (r *rowUpdate) keyIfEdited(key string) string {
 	return key
 }
 
-// leavesBMC returns the cell that the node gives up to leave its BMC; "" = it stays there.
+// leavesBMC returns the cell that the node gives up to leave its BMC; "" = it stays at that address. Only an edited cell can be given up,
+// because only then a repeated update brings it back.
 func (r *rowUpdate) leavesBMC() string {
 	if r.moved == nil {
 		return ""
 	}
-	return "driver_info." + r.updater.Drivers.Of(r.node.probe(), "power").Reach.Address
+	return r.keyIfEdited("driver_info." + r.updater.Drivers.Of(r.node.probe(), "power").Reach.Address)
 }
 
 // claim gives a thing to the row's node. holder has it now, or is nil. leaves returns the cell by which a holder gives it up, or "".
@@ -70,7 +71,7 @@ func (r *rowUpdate) claim(claimed map[string]string, thing string, holder *Store
 		return
 	}
 	r.risk(RiskSwap, "%s would move here from %s, as after sorting a single column", thing, holder.label())
-	other.yield(leaves(other))
+	other.yields = append(other.yields, leaves(other))
 	r.Needs = append(r.Needs, other.Change)
 }
 

@@ -161,6 +161,7 @@ func TestWhatASpreadsheetDoesIsNoEdit(t *testing.T) {
 	require.Equal(t, file, exported(t))
 
 	swapped := file.with("n1 name=n2", "n2 name=n1", "n2 bmc=127.1.0.3", "n3 bmc=127.1.0.2")
+	require.Regexp(t, "^0\n", transcript("node set n3 --unset bmc")) // as an interrupted swap leaves it
 	assert.Regexp(t, `(?s)^0\n.*changed: n\[1-3\]`, swapped.update(t, "--allow swap"))
 	assert.Equal(t, nothingChanged, swapped.update(t, ""))
 }
@@ -199,11 +200,14 @@ func TestAnUpdateOverwritesNoRivalAndIsCompletedByRepeating(t *testing.T) {
 	}
 	target, err := url.Parse(address)
 	require.NoError(t, err)
+	defer api.Close() // the conductor's shutdown would wait for a connection that was never used
+	forward := httputil.NewSingleHostReverseProxy(target)
+	forward.Transport = &http.Transport{DisableKeepAlives: true}
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPatch {
 			rivals[r.URL.Path]()
 		}
-		httputil.NewSingleHostReverseProxy(target).ServeHTTP(w, r)
+		forward.ServeHTTP(w, r)
 	}))
 	defer proxy.Close()
 	const file = "name,rack,bmc\nn1,r9,\nn2,r9,\nn3,r9,127.1.0.9\n"
@@ -263,7 +267,7 @@ func TestARefusalOfHeadingsPrintsTheCommandThatWorks(t *testing.T) {
 func TestSetGivesARangeOfAddresses(t *testing.T) {
 	threeNodes(t)
 	before := exported(t)
-	assert.Equal(t, "0\nwould be sent: n[1-3]\n", transcript("node set n[1-3] ip=192.0.2.[2-4]/24 --dry-run"))
+	assert.Equal(t, "0\nwould get the request: n[1-3]\n", transcript("node set n[1-3] ip=192.0.2.[2-4]/24 --dry-run"))
 	for command, want := range map[string]string{
 		"n[1-3] ip=192.0.2.[2-3]/24":      "each of the 3 nodes.*found 2",
 		"n[2-3] ip=192.0.2.[1-2]/24":      "192.0.2.1 is also the address of the enrolled node n1",

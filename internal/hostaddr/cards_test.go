@@ -50,7 +50,7 @@ func TestABondIsCheckedAgainstTheCards(t *testing.T) {
 		"twice":                          {Bond: "eno1 52:54:00:00:00:01"},
 		"exactly the cards of that":      {Bond: "all"},
 		`port group "uplink" is 802.3ad`: {Bond: "uplink", BondMode: "balance-xor"},
-		"wanted balance-rr":              {Bond: "uplink", BondMode: "fast"},
+		"one of balance-rr":              {Bond: "uplink", BondMode: "fast"},
 		"from 1 to 4094":                 {VLAN: "4095"},
 		"wanted one number":              {VLAN: "7,8"},
 	} {

@@ -11,8 +11,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"ferrite/internal/prose"
 )
 
 // Link is what lies between the addresses and the network cards. The zero value is a single card without a tag.
@@ -60,7 +58,7 @@ func ParseBondMode(text string) (string, error) {
 	case mode == "" || slices.Contains(bondModes, mode):
 		return mode, nil
 	}
-	return "", fmt.Errorf("the bond's mode is %.40q: wanted %s", text, prose.Or(bondModes))
+	return "", fmt.Errorf("the bond's mode is %.40q: wanted one of %s", text, strings.Join(bondModes, ", "))
 }
 
 // ParseVLAN returns the number of a VLAN, or 0 for "".

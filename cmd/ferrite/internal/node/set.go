@@ -105,7 +105,7 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 	return s.Run(c, "set", names, func(ctx context.Context, name string) (string, error) {
 		ops := ops
 		if networks != nil && s.DryRun() {
-			return "would be sent", nil
+			return "would get the request", nil
 		} else if networks != nil {
 			ops = append(slices.Clip(ops), client.Op{Op: "add", Path: "/network_data", Value: networks[name]})
 		}
