@@ -9,7 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/selector"
 )
 
 var (
@@ -22,15 +24,24 @@ var (
 		"conductor", "reservation", "allocation_uuid", "created_at", "updated_at", "provision_updated_at", "inspection_started_at", "inspection_finished_at",
 	}
 
-	// computedColumns are the other things that a selector can compare, besides those like firmware.bios.
-	computedColumns = []string{"baseline", "drift", "firmware_versions"}
+	// derivedInput are the fields of package selector that a file sets or checks, although they are no fields of a node.
+	derivedInput = []string{"mac", "ip", "bmc", "serial"}
 )
 
 // isReadOnly reports whether a column shows what Ferrite has found out or done. An export may have it, and no file changes it.
 func isReadOnly(key string) bool {
-	listed := slices.Contains(HardwareColumns, key) || slices.Contains(stateColumns, key) || slices.Contains(computedColumns, key)
-	return listed && key != "serial" || strings.HasPrefix(key, "firmware.")
+	return slices.Contains(stateColumns, key) || derivedColumns[key] || strings.HasPrefix(key, "firmware.")
 }
+
+// derivedColumns are the other fields of package selector that are no fields of a node.
+var derivedColumns = func() map[string]bool {
+	all := map[string]bool{"firmware_versions": true}
+	for _, f := range selector.Fields() {
+		_, isIronics := wire.Nodes.Field(f.Name)
+		all[f.Name] = !isIronics && !slices.Contains(derivedInput, f.Name)
+	}
+	return all
+}()
 
 // expandShortNames gives the columns state and power of a report their full names. Other values show that the headings mean something else.
 func expandShortNames(values map[string]any) {
