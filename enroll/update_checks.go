@@ -78,3 +78,13 @@ func (r *rowUpdate) checkBMC(power string) error {
 	maps.DeleteFunc(after.DriverInfo, func(_ string, value any) bool { return value == node.Masked })
 	return checkByDriver(after.DriverInfo, r.reach)
 }
+
+// checkDriver refuses a new driver that lacks the power interface which the node would keep.
+func (r *rowUpdate) checkDriver(power string) error {
+	driver := strings.ToLower(textOf(r.record.Values, "driver"))
+	t, known := r.updater.Drivers.Types.Find(driver)
+	if !known || driver == r.cells["driver"] || r.stamp.Has("driver", driver) || slices.Contains(t.Interfaces["power"], power) {
+		return nil
+	}
+	return fmt.Errorf(`driver %s has no power interface %.40q: first run "baremetal node set NAME --driver %[1]s --reset-interfaces", then export again`, driver, power)
+}

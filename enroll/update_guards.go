@@ -83,7 +83,11 @@ func (r *rowUpdate) guardUse() {
 		return
 	}
 	r.onlyIfFree = !r.updater.allows(RiskInUse)
-	if use := r.node.use(); use != "" {
+	use := r.node.use()
+	if use == "" && len(r.protection) > 0 {
+		use = "this row says so"
+	}
+	if use != "" {
 		r.risk(RiskInUse, "the machine is in use (%s), and the file changes its %s", use, prose.And(columns))
 	}
 }

@@ -47,6 +47,9 @@ func (r *rowUpdate) note(format string, args ...any) {
 func (r *rowUpdate) compare() error {
 	r.cells = cellsOf(r.node.Fields)
 	power := strings.ToLower(cmp.Or(textOf(r.record.Values, "power_interface"), r.node.Power))
+	if err := r.checkDriver(power); err != nil {
+		return err
+	}
 	r.reach = r.updater.Drivers.Of(&node.Node{Interfaces: map[string]string{"power": power}}, "power").Reach
 	given := &Machine{Body: map[string]any{}}
 	fields, err := given.read(r.record.writable(), r.reach)

@@ -176,6 +176,8 @@ func TestAFileLeavesAMachineInUseAlone(t *testing.T) {
 	for _, edit := range []string{"n1 bmc=127.1.0.9", "n1 bmc_port=16231", "n1 ip=192.0.2.9/24", "n1 mac=52:54:00:00:00:01", "n1 properties.root_device.serial=S"} {
 		assert.Regexp(t, "^2\n.*the machine is in use.*--allow in-use", file.with(edit).update(t, ""), edit)
 	}
+	assert.Regexp(t, "^2\n.*the machine is in use.*--allow in-use", updateWith(t, "name,in_use,bmc\nn2,yes,127.1.0.77\n", ""))
+	assert.Regexp(t, "^2\n.*--reset-interfaces", updateWith(t, "name,driver,bmc\nn2,redfish,https://127.1.0.77\n", ""))
 	assert.Regexp(t, "(?s)^0\n.*changed: n1", file.with("n1 bmc=127.1.0.9").update(t, "--allow in-use"))
 	n, err := api.GetNode(t.Context(), "n1")
 	require.NoError(t, err)
@@ -238,8 +240,12 @@ func TestSerialNumbersRevealSwappedRows(t *testing.T) {
 
 	assert.Regexp(t, `^2\n.*\(n1\): .*the first is that of n2`, updateWith(t, rows(0, 2, 1), ""))
 	assert.Regexp(t, `(?s)^0\n.*changed, serial number confirmed: n\[1-2\]`, updateWith(t, rows(0, 1, 2), "--allow swap"))
-	assert.Contains(t, updateWith(t, rows(0, 1, 2), ""), "the BMC confirms the serial number of 3")
+	assert.Contains(t, updateWith(t, rows(0, 1, 2), ""), "the serial number of 3 equals")
 	assert.Regexp(t, `(?s)^1\n.*n0 failed: .*reports "SIM-3"; the node is in maintenance`, updateWith(t, rows(3), ""))
+
+	succeeds(t, "node maintenance off n0")
+	bmcs.BMC(0).SetPassword("another")
+	assert.Regexp(t, `(?s)^1\n.*n0 failed: it was changed, but its new BMC could not be asked.*refused.*the node is in maintenance`, updateWith(t, rows(0), ""))
 }
 
 func TestARefusalOfHeadingsPrintsTheCommandThatWorks(t *testing.T) {

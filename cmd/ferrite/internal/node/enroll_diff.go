@@ -86,7 +86,7 @@ func (r *updateReport) print(w io.Writer, plan *enroll.Update) {
 		fmt.Fprintf(&lines, ", %d not in the file and left alone", plan.Absent)
 	}
 	if plan.Agreeing > 0 {
-		fmt.Fprintf(&lines, "; the BMC confirms the serial number of %d", plan.Agreeing)
+		fmt.Fprintf(&lines, "; the serial number of %d equals the last one that was read", plan.Agreeing)
 	}
 	fmt.Fprintln(w, lines.String())
 }

@@ -10,9 +10,11 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
+	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/enroll"
 )
 
@@ -64,29 +66,35 @@ func (e *enrollment) createAndCompare(ctx context.Context, api *client.Client, m
 	case m.WasVerified: // a node that has been at work is not stopped for a wrong list
 		return "", batch.NotSent(errors.New(mismatch))
 	}
-	return "", holdWrongMachine(ctx, api, m.UUID, mismatch)
+	return "", holdWrongMachine(ctx, api, m.UUID, mismatch, correctFile)
 }
 
 // compareNewBMC has a node's new BMC read, and compares its serial number with the file's. It returns a note for the summary.
-func compareNewBMC(ctx context.Context, api *client.Client, c *enroll.Change) (note string, _ error) {
+func (w *changeWriter) compareNewBMC(ctx context.Context, c *enroll.Change) (note string, _ error) {
 	var h client.Hardware
-	err := api.RefreshHardware(ctx, c.UUID)
+	api := w.api
+	err := w.retry(ctx, true, func() error { return api.RefreshHardware(ctx, c.UUID) })
 	if err == nil {
 		h, err = api.Hardware(ctx, c.UUID)
 	}
 	switch agreement := enroll.CompareSerials(c.Serial, h.Serial); {
 	case err != nil:
-		return "", fmt.Errorf(`it was changed, but its new BMC could not be asked for its serial number ("ferrite node inventory NAME --refresh" tries again): %w`, err)
+		why := fmt.Sprintf("it was changed, but its new BMC could not be asked for its serial number (%.300s)", ui.OneLine(err))
+		return "", holdWrongMachine(context.WithoutCancel(ctx), api, c.UUID, why, `compare the number in "ferrite node inventory NAME --refresh" with the file's`)
 	case agreement == enroll.Differ:
-		return "", holdWrongMachine(ctx, api, c.UUID, "it was changed, and "+enroll.SerialMismatch(c.Serial, h.Serial, ""))
+		return "", holdWrongMachine(ctx, api, c.UUID, "it was changed, and "+enroll.SerialMismatch(c.Serial, h.Serial, ""), correctFile)
 	case agreement == enroll.Agree && len(h.Missing) == 0: // after an incomplete reading, the number may be that of the old BMC
 		return serialConfirmed, nil
 	}
 	return serialNotCompared, nil
 }
 
+const correctFile = "correct the file, apply it with --update"
+
 // holdWrongMachine puts a node into maintenance whose BMC may be that of another machine, and returns the error that says so.
-func holdWrongMachine(ctx context.Context, api *client.Client, id, mismatch string) error {
+func holdWrongMachine(ctx context.Context, api *client.Client, id, mismatch, next string) error {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
 	n, err := api.GetNode(ctx, id)
 	if err == nil && !n.Maintenance {
 		err = api.SetMaintenance(ctx, id, "Its BMC may be that of another machine: "+mismatch)
@@ -94,5 +102,5 @@ func holdWrongMachine(ctx context.Context, api *client.Client, id, mismatch stri
 	if err != nil {
 		return fmt.Errorf("%s, and the node could not be put into maintenance: %w", mismatch, err)
 	}
-	return batch.NotSent(fmt.Errorf(`%s; the node is in maintenance: correct the file, apply it with --update, then run "ferrite node maintenance off NAME"`, mismatch))
+	return batch.NotSent(fmt.Errorf(`%s; the node is in maintenance: %s, then run "ferrite node maintenance off NAME"`, mismatch, next))
 }

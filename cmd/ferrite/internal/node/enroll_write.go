@@ -38,7 +38,7 @@ func (w *changeWriter) apply(ctx context.Context, c *enroll.Change) (end string,
 	if err != nil || c.Serial == "" {
 		return "changed", err
 	}
-	note, err := compareNewBMC(ctx, w.api, c)
+	note, err := w.compareNewBMC(ctx, c)
 	return "changed" + note, err
 }
 
