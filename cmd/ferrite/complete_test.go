@@ -39,7 +39,7 @@ func TestTabKnowsVerbsEnumsAndNames(t *testing.T) {
 		"node power on ":                  "r01n01 r01n02 7d7f8a5e-0000-4000-8000-000000000001",
 		"node power on r01n01 r01n0":      "r01n01 r01n02",
 		"node show r":                     "r01n01 r01n02",
-		"node show r01n01 ":               "",
+		"node logs r01n01 ":               "",
 		"node provision un":               "undeploy unhold unrescue",
 		"node boot-device ":               "show pxe disk cdrom bios safe",
 		"node list --power-state ":        "on off unknown",

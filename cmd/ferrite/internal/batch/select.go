@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/selector"
 )
 
@@ -30,8 +31,29 @@ type Select struct {
 // Bind adds the flag, unless the command has it.
 func (s *Select) Bind(c *cobra.Command) {
 	if c.Flags().Lookup("select") == nil {
-		c.Flags().StringVar(&s.selector, "select", "", SelectUsage)
+		BindSelector(c, &s.selector)
 	}
+}
+
+// BindSelector adds --select. As with any flag, the last one counts, but it warns: people expect two to narrow each other.
+func BindSelector(c *cobra.Command, text *string) {
+	c.Flags().Var(&selectorFlag{command: c, text: text}, "select", SelectUsage)
+}
+
+type selectorFlag struct {
+	command *cobra.Command
+	text    *string
+}
+
+func (f *selectorFlag) String() string { return *f.text }
+func (f *selectorFlag) Type() string   { return "string" }
+
+func (f *selectorFlag) Set(text string) error {
+	if Selects(f.command) && text != *f.text {
+		ui.Warn(f.command.ErrOrStderr(), fmt.Sprintf("--select %.200q is ignored, because only the last --select counts: put all terms into one", *f.text))
+	}
+	*f.text = text
+	return nil
 }
 
 // Selects reports whether --select was given. An empty value counts, so that an unset shell variable is refused.

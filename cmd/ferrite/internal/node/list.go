@@ -30,7 +30,7 @@ var (
 )
 
 // heads are the column headers of the baremetal CLI; others are made of the field's name.
-var heads = map[string]string{"uuid": "UUID", "instance_uuid": "Instance UUID", "provision_state": "Provisioning State"}
+var heads = map[string]string{"uuid": "UUID", "instance_uuid": "Instance UUID", "provision_state": "Provisioning State", "machine_health": "Machine Health"}
 
 func head(field string) string {
 	if h := heads[field]; h != "" {
@@ -104,7 +104,7 @@ to which --fields adds variables. Neither contains passwords.`,
 	f := c.Flags()
 	f.StringVar(&l.provision, "provision-state", "", "only nodes in this provision state")
 	f.StringVar(&l.power, "power-state", "", "only nodes in this power state: on, off, unknown")
-	f.StringVar(&l.selector, "select", "", batch.SelectUsage)
+	batch.BindSelector(c, &l.selector)
 	f.StringVar(&l.driver, "driver", "", "only nodes of this driver")
 	f.StringVar(&l.maintenance, "maintenance", "", "only nodes in maintenance (true), or not (false)")
 	f.Lookup("maintenance").NoOptDefVal = "true"
@@ -129,6 +129,9 @@ func (l *listing) run(c *cobra.Command, args []string) (err error) {
 			return err
 		}
 		batch.WarnOfIncomparable(c, l.flags, l.selector, l.names)
+	}
+	if l.output == "table" && slices.Contains(l.fields, "health") {
+		ui.Warn(c.ErrOrStderr(), "the field health is only what a Redfish BMC says of itself: machine_health is the one that --select compares")
 	}
 	options := []client.Option{client.WithExtensions()}
 	if key, _ := l.order(); l.exports() || needsLatest(key) || slices.ContainsFunc(l.fields, needsLatest) {

@@ -118,7 +118,7 @@ func healthSummary(report client.ProblemReport) string {
 	}{
 		{report.Unknown.NotChecked, "not checked yet, or without a BMC"},
 		{report.Unknown.LeftAlone, "in maintenance, in state enroll or not answering"},
-		{report.Unknown.Unreadable, `without a readable part, see "ferrite node sensors"`},
+		{report.Unknown.Unreadable, "whose parts could not be read, as the conductors' logs explain"},
 	} {
 		if r.count > 0 {
 			reasons = append(reasons, fmt.Sprint(r.count, " ", r.why))
