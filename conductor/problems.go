@@ -72,6 +72,7 @@ func (c *Conductor) watchHealth(context.Context) error {
 	}
 	w := &c.healthChecks
 	w.Board, w.Interval, w.Pulses, w.Endpoint, w.Logger = c.board, max(c.cfg.Health.Interval, time.Second), c.fleet.Sweep().Pulses, c.catalog.Drivers.Endpoint, c.log
+	w.Network = c.fleet.Sweep().Net
 	w.Examiner = func(n *node.Node) bmc.Examiner {
 		if d := c.drivers[n.Interfaces["power"]]; d != nil {
 			return d.Examiner

@@ -136,3 +136,12 @@ func TestIdentify(t *testing.T) {
 		says(t, r.Identify(t.Context(), r.n, time.Minute, permit), "cannot switch its light off by itself")
 	})
 }
+
+func TestASystemsGoodStatusDoesNotSpeakForPartsThatFail(t *testing.T) {
+	const system = `{"PowerState":"On","Status":{"Health":"OK"},"Links":{"Chassis":[</c>]},"Actions":{"#ComputerSystem.Reset":{"target":"/reset"}}}`
+	for chassis, want := range map[any]health.Coverage{`{"Id":"c"}`: health.Checked, 403: health.Unreadable} {
+		r, _ := treeRig(t, smallTree(map[string]any{"/s": system, "/c": chassis}))
+		record, _ := health.Record{}.After(health.Look{Findings: new(must(r.Examine(t.Context(), r.n)))}, health.Sightings{}, 0)
+		assert.Equal(t, want, record.Coverage)
+	}
+}

@@ -49,7 +49,7 @@ func TestCandidatesFollowTheStore(t *testing.T) {
 	a := &Allocator{Store: s}
 	candidates := func(x inventory.Allocation) (ids []string) {
 		a.free.update(s)
-		nodes, why := a.candidates(&x)
+		nodes, why := a.candidates(&x, nil)
 		for n := range nodes {
 			ids = append(ids, n.UUID)
 		}

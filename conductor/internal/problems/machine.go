@@ -33,7 +33,7 @@ type machine struct {
 
 	// From the node's record.
 	rev, created node.Rev
-	bmc          string
+	bmc, network string
 	examinable   bool
 	leftAlone    bool
 	givenUp      bool // the power sync has put it into maintenance
@@ -72,12 +72,20 @@ func newMachine(n *node.Node, p health.Pulse, now time.Time, at pace) *machine {
 	return m
 }
 
-// nextTurn goes by the wall clock, so that restarts neither repeat some machines nor starve others.
-func (m *machine) nextTurn(now time.Time, at pace) time.Time {
+// fullEvery is the number of turns from one reading of a healthy machine's parts to the next: a day, by default. Some BMCs call their
+// system well, and log nothing, while a part of it fails.
+const fullEvery = 96
+
+// phase returns how far a time is into a cycle of this machine. It goes by the wall clock, so that restarts neither repeat some
+// machines nor starve others.
+func (m *machine) phase(at time.Time, cycle time.Duration) time.Duration {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(m.uuid)) // it cannot fail
-	past := (uint64(now.UnixNano()) + h.Sum64()>>1) % uint64(at.interval)
-	return now.Add(at.interval - time.Duration(past))
+	return time.Duration((uint64(at.UnixNano()) + h.Sum64()>>1) % uint64(cycle))
+}
+
+func (m *machine) nextTurn(now time.Time, at pace) time.Time {
+	return now.Add(at.interval - m.phase(now, at.interval))
 }
 
 func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.Time) {
@@ -164,6 +172,7 @@ func (m *machine) visitDue(p health.Pulse, now time.Time, at pace) (visit, reaso
 	case v.asks && (changed || settled || p.Events != m.events):
 		return v, urgent
 	case v.asks && !now.Before(m.turn):
+		v.parts = v.parts || m.phase(m.turn, fullEvery*at.interval) < at.interval
 		return v, turn
 	case v.asks && m.coverage == health.NotChecked:
 		return v, first

@@ -19,8 +19,9 @@ const longestVisit = 10 * time.Minute
 // visit is what is to be read of one machine.
 type visit struct {
 	machine   *machine // a worker may only read its uuid without the lock
-	asks      bool     // the BMC's log is read
-	parts     bool     // with asks: its parts too, whatever the log says
+	network   string
+	asks      bool // the BMC's log is read
+	parts     bool // with asks: its parts too, whatever the log says
 	inventory bool
 	signs     health.Signs
 	events    uint32
@@ -36,6 +37,9 @@ func (w *Watcher) work(ctx context.Context, queue <-chan visit) {
 			l := w.look(ctx, v)
 			w.mu.Lock()
 			v.machine.end(v, l, time.Now(), w.pace)
+			if w.visits[v.network]--; w.visits[v.network] == 0 {
+				delete(w.visits, v.network)
+			}
 			w.mu.Unlock()
 		}
 	}

@@ -18,8 +18,10 @@ import (
 )
 
 const (
-	workers       = 32   // for each of the two queues
-	queueLength   = 2048 // the other machines wait for the next tick
+	workers     = 32   // for each of the two queues
+	queueLength = 2048 // the other machines wait for the next tick
+	// networkShare bounds the visits to one network. Its rate limit may leave them nothing, and then they must not hold all workers.
+	networkShare  = 8
 	commitTimeout = 10 * time.Second
 )
 
@@ -31,12 +33,14 @@ type Watcher struct {
 	Pulses   func([]health.Pulse) []health.Pulse // appends those of the nodes that this conductor owns
 	Examiner func(*node.Node) bmc.Examiner       // nil = its driver has none
 	Endpoint func(*node.Node) string             // the address of a node's BMC
+	Network  func(*node.Node) string             // names the network of that BMC; "" = unknown
 	Logger   *slog.Logger
 
 	LogReads, PartReads, Failures atomic.Uint64 // since the start
 
-	mu       sync.Mutex // guards machines and all their fields
+	mu       sync.Mutex // guards these two, and all fields of the machines
 	machines map[string]*machine
+	visits   map[string]int // that are queued or running, by network
 
 	// These belong to the loop.
 	pace            pace
@@ -76,7 +80,7 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.machines == nil {
-		w.machines = map[string]*machine{}
+		w.machines, w.visits = map[string]*machine{}, map[string]int{}
 	}
 	for _, p := range w.pulses {
 		m := w.refresh(p, now, stamp != w.stamp)
@@ -84,11 +88,9 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 			continue
 		}
 		m.noteContact(p, now, w.pace)
-		if v, why := m.visitDue(p, now, w.pace); why != notDue && (why != first || firsts > 0) {
-			w.enqueue(m, v, why, now)
-			if why == first {
-				firsts--
-			}
+		v, why := m.visitDue(p, now, w.pace)
+		if due := why != notDue && (why != first || firsts > 0); due && w.enqueue(v, why, now) && why == first {
+			firsts--
 		}
 		m.noteSigns(p, now, w.pace)
 		if len(m.looks) == 0 {
@@ -117,7 +119,7 @@ func (w *Watcher) refresh(p health.Pulse, now time.Time, recordsChanged bool) *m
 			m, recordsChanged = newMachine(n, p, now, w.pace), true
 			w.machines[p.UUID] = m
 		}
-		m.rev = p.Rev
+		m.rev, m.network = p.Rev, w.Network(n)
 		m.readNode(n, w.Endpoint(n), w.Examiner(n) != nil, now)
 	}
 	if m.tick = w.ticks; recordsChanged {
@@ -130,15 +132,22 @@ func (w *Watcher) refresh(p health.Pulse, now time.Time, recordsChanged bool) *m
 	return m
 }
 
-func (w *Watcher) enqueue(m *machine, v visit, why reason, now time.Time) {
-	queue := w.routine
+// enqueue reports whether there is room for a visit. The urgent ones of a network have room of their own.
+func (w *Watcher) enqueue(v visit, why reason, now time.Time) bool {
+	queue, room := w.routine, networkShare
 	if why == urgent {
-		queue = w.urgent
+		queue, room = w.urgent, 2*networkShare
+	}
+	if v.network = v.machine.network; v.network != "" && w.visits[v.network] >= room {
+		return false
 	}
 	select {
 	case queue <- v:
-		m.begin(v, now, w.pace)
+		w.visits[v.network]++
+		v.machine.begin(v, now, w.pace)
+		return true
 	default:
+		return false
 	}
 }
 

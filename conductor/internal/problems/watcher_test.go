@@ -95,7 +95,7 @@ func (s *site) takeOver() *site {
 	s.stop()
 	s.watcher = &Watcher{
 		Board: s.Board, Interval: interval, Pulses: s.pulses, Logger: slog.New(slog.DiscardHandler),
-		Examiner: func(*node.Node) bmc.Examiner { return s }, Endpoint: func(n *node.Node) string { return "bmc" + n.Description },
+		Examiner: func(*node.Node) bmc.Examiner { return s }, Endpoint: func(n *node.Node) string { return "bmc" + n.Description }, Network: shardOf,
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -130,6 +130,9 @@ func (s *site) Examine(ctx context.Context, n *node.Node) (health.Findings, erro
 	s.hosts[n.UUID].partReads++
 	h, slow := *s.hosts[n.UUID], s.slow
 	s.mu.Unlock()
+	if n.Shard == "starved" {
+		slow = longestVisit
+	}
 	if ctxtime.Sleep(ctx, slow); h.partsFailing {
 		return health.Findings{}, errors.New("insufficient privilege")
 	}
@@ -169,6 +172,7 @@ func (s *site) healthOf(i int) string {
 	return s.HealthOf(n)
 }
 
+func shardOf(n *node.Node) string      { return n.Shard }
 func nothing()                         {}
 func everyNode(*node.Node) bool        { return true }
 func everyProblem(health.Problem) bool { return true }
@@ -236,6 +240,31 @@ func TestFlappingSignsCostFewReadingsAndCommits(t *testing.T) { // M3
 		}
 		assert.LessOrEqual(t, s.commits, 10)
 		assert.LessOrEqual(t, s.host(0).partReads, minutes)
+	})
+}
+
+func TestAFaultWithoutAStatusOrAnEntryIsFoundWithinADay(t *testing.T) {
+	onFakeClock(t, 1, func(t *testing.T, s *site) {
+		s.then(nothing, interval)
+		s.then(func() { s.host(0).partReads = 0 }, fullEvery*interval)
+		assert.Equal(t, 1, s.host(0).partReads)
+		assert.NotEmpty(t, s.then(func() { s.host(0).faults = []health.Fault{supply} }, fullEvery*interval))
+	})
+}
+
+func TestAStarvedNetworkDelaysNoOther(t *testing.T) {
+	const nodes = 4 * workers
+	onFakeClock(t, nodes+1, func(t *testing.T, s *site) {
+		for i := range nodes {
+			s.write(i, func(n *node.Node) { n.Shard = "starved" })
+		}
+		s.then(func() {
+			for i := range nodes {
+				s.host(i).loseSupply()
+			}
+		}, 2*time.Minute)
+		assert.Equal(t, node.HealthOK, s.healthOf(nodes))
+		assert.Contains(t, s.then(s.host(nodes).loseSupply, 2*time.Minute), fmt.Sprint("input lost n", nodes))
 	})
 }
 
@@ -320,7 +349,7 @@ func BenchmarkFleet(b *testing.B) {
 		pulses := s.pulses(nil)
 		w := &Watcher{
 			Board: s.Board, pace: paceOf(interval), Pulses: func([]health.Pulse) []health.Pulse { return pulses },
-			Examiner: func(*node.Node) bmc.Examiner { return s }, Endpoint: func(*node.Node) string { return "bmc" },
+			Examiner: func(*node.Node) bmc.Examiner { return s }, Endpoint: func(*node.Node) string { return "bmc" }, Network: shardOf,
 		}
 		for _, work := range []struct {
 			name string

@@ -33,7 +33,6 @@ func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) 
 	s := &faultSurvey{sensorSurvey{survey: survey{Machine: m}, ids: map[string]int{}}, health.Findings{Parts: map[string]bool{}}}
 	s.found = s.sensor
 	system := m.System()
-	s.Parts["system"] = system.Text("Status", "Health")+system.Text("Status", "HealthRollup") != ""
 	s.readAllChassis(limit)
 	s.storage()
 	for _, chassis := range s.allChassis() {
@@ -59,6 +58,8 @@ func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) 
 			ID: "log", Kind: health.EventLog, Condition: "holds critical entries", Severity: node.HealthWarning, Text: "SELRollupStatus: Error",
 		})
 	}
+	rated := system.Text("Status", "Health")+system.Text("Status", "HealthRollup") != ""
+	s.Parts["system"] = rated && s.failures == 0 // it does not speak for parts that fail to answer
 	s.Partial = s.failures > 0 || isOff
 	if s.lost != nil && len(s.Faults) == 0 {
 		return health.Findings{}, s.lost
