@@ -12,6 +12,7 @@ import (
 
 	"ferrite/httpapi/wire"
 	"ferrite/internal/prose"
+	"ferrite/internal/wording"
 	"ferrite/inventory"
 )
 
@@ -76,6 +77,9 @@ func listJobNodes(r *request) error {
 	nodes := make([]wire.JobNode, len(results))
 	for i, x := range results {
 		nodes[i] = wire.JobNode{Index: x.Index, UUID: x.UUID, Name: x.Name, State: x.State, Unchanged: x.Unchanged, Status: x.Status, Error: r.jobError(x), FinishedAt: x.FinishedAt}
+		if words := wording.Phases(nodes[i].Error); words != nodes[i].Error {
+			nodes[i].Message = words
+		}
 	}
 	page := map[string]any{"nodes": nodes}
 	if len(results) == limit && results[limit-1].Index < job.Total-1 {

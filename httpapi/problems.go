@@ -40,11 +40,14 @@ type problemChoice struct {
 	ID       string    `json:"id,omitempty"`    // "" = any
 	Until    time.Time `json:"until,omitzero"`  // leaves out what has begun or become worse since the caller read the list
 	Note     string    `json:"note,omitempty"`
+
+	Unacknowledged bool `json:"unacknowledged,omitempty"` // leaves out what is acknowledged, which so keeps its note
 }
 
 func (c problemChoice) matches(p health.Problem) bool {
 	named := (c.Cause == "" || strings.EqualFold(c.Cause, p.Cause())) && (c.ID == "" || c.ID == p.Key())
-	return named && (c.Until.IsZero() || !p.Changed.After(c.Until))
+	seen := c.Until.IsZero() || !p.Changed.After(c.Until)
+	return named && seen && (!c.Unacknowledged || p.Ack == nil)
 }
 
 type problemsChanged struct {

@@ -92,5 +92,6 @@ type JobNode struct {
 	Unchanged  bool                `json:"unchanged,omitempty"`
 	Status     int                 `json:"status,omitempty"`
 	Error      string              `json:"error,omitempty"`
+	Message    string              `json:"message,omitempty"` // the error in an operator's words, if those differ
 	FinishedAt time.Time           `json:"finished_at,omitzero"`
 }

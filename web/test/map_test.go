@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/testwait"
+	"ferrite/sim"
 )
 
 func TestShiftAndDragSelects(t *testing.T) {
@@ -54,14 +55,15 @@ func TestADenseDisplayIsSharpAtRest(t *testing.T) {
 	p.screenshot("dense")
 }
 
-func TestSilentBMCsAndCriticalSensorsNeedAttention(t *testing.T) {
-	s := newSite(t, 1, "--sync-power-state-interval", "1s", "--power-state-sync-max-retries", "1").enroll(12, 6)
-	for i := range 3 {
-		s.machines.BMC(i).SetDead(true)
+func TestSilentBMCsAndBrokenPartsNeedAttention(t *testing.T) {
+	s := newSite(t, 1, "--sync-power-state-interval", "1s", "--power-state-sync-max-retries", "1", "--health-check-interval", "2s").enroll(12, 6)
+	for i := range 6 {
+		s.machines.BMC(i).Break("")
+		s.machines.BMC(i).SetDead(i < 3)
 	}
-	s.call("GET", "x/nodes/r1n5/sensors", nil) // a simulated machine has a slow fan
+	s.machines.BMC(4).Break("", sim.LostSupply)
 	p := browse(t, s.url()+"/ui/#map?colour=freshness")
-	p.sees(".entry", `r1n5[^]*Sensor health is critical: \w`)
+	p.sees(".entry", `r1n5[^]*Power supply 2: input lost`)
 	p.counts("failed", "3")
 	p.sees(".entry", `3 nodes[^]*BMCs are in 127\.1\.0\.0/24`)
 	p.audit("attention")

@@ -4,6 +4,7 @@
 package test
 
 import (
+	"fmt"
 	"regexp"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/internal/testwait"
+	"ferrite/sim"
 )
 
 func TestBootDeviceAndIdentifyReachTheBMC(t *testing.T) {
@@ -26,8 +28,37 @@ func TestBootDeviceAndIdentifyReachTheBMC(t *testing.T) {
 	assert.Equal(t, "cdrom", device)
 
 	p.press("i")
+	p.sees("[role=menu]", "Light on for 2 minutes")
 	p.click("Light on")
 	testwait.Within(s.t, patience, "the light is on", s.machines.BMC(0).Light)
+
+	s.machines.BMC(0).Break("", sim.LostSupply)
+	p.click("BMC log")
+	p.sees("tbody tr", "Power Supply input lost")
+	p.audit("bmc-log-ipmi")
+}
+
+func TestARedfishNodeHasALightAndALog(t *testing.T) {
+	s := newSite(t, 1)
+	s.enrollRedfish(sim.Hardware{Vendor: "Acme", Model: "R650"})
+	machine := s.machines.BMC(0)
+	p := browse(t, s.url()+"/ui/#node=r1n1")
+	p.sees(".facts", "redfish")
+	p.press("i")
+	p.sees("[role=menu]", `^Light on\s+Light off$`)
+	assert.Equal(t, 2, eval[int](p, `$$("[role=menu] button").length`), "Redfish has no timer")
+	p.click("Light on")
+	testwait.Within(s.t, patience, "the light is on", machine.Light)
+	p.sees(".notice", "Light on")
+	p.press("i")
+	p.click("Light off")
+	testwait.Within(s.t, patience, "the light is off", func() bool { return !machine.Light() })
+
+	p.click("BMC log")
+	machine.Break("", sim.LostSupply)
+	p.click("Read again")
+	p.sees("tbody tr", "critical[^]*has lost its input")
+	p.audit("bmc-log-redfish")
 }
 
 func TestAFailedStepShowsItsReasonAndAdvice(t *testing.T) {
@@ -51,8 +82,20 @@ func TestAFailedStepShowsItsReasonAndAdvice(t *testing.T) {
 	p.sees(".progress", "logical_disks[^]*Fix the cause")
 	p.audit("failed-step")
 
-	s.call("PUT", "nodes/n1/states/provision", map[string]any{"target": "manage"})
-	s.set("n1", "maintenance", false)
+	manage := func() {
+		s.call("PUT", "nodes/n1/states/provision", map[string]any{"target": "manage"})
+		s.set("n1", "maintenance", false)
+		p.visit("node=n1")
+		p.sees("#provision", "^manageable$")
+	}
+	manage()
+	job := s.call("POST", "x/bulk", object{"selector": "n1", "verb": "provision", "target": "clean", "args": object{
+		"clean_steps": []object{{"interface": "raid", "step": "create_configuration"}},
+	}})
+	p.visit(fmt.Sprint("job=", job["uuid"]))
+	p.sees("tbody", "while creating RAID volumes")
+
+	manage()
 	clean(map[string]string{"interface": "deploy", "step": markup}) // last_error quotes the unknown step
 	for _, page := range [][2]string{{"node=n1", ".progress"}, {"map", ".entry"}, {"nodes", "tbody"}} {
 		p.visit(page[0])

@@ -51,6 +51,19 @@ func (p *proxy) route(backend string) {
 	p.next = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { forward.ServeHTTP(w, r.WithContext(ctx)) })
 }
 
+// answer makes the proxy itself answer one path, until the next call of route.
+func (p *proxy) answer(path string, status int, body string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	mux := http.NewServeMux()
+	mux.Handle("/", p.next)
+	mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(status)
+		_, _ = io.WriteString(w, body)
+	})
+	p.next = mux
+}
+
 func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	next := p.next

@@ -33,6 +33,7 @@ func TestFiftyThousandNodes(t *testing.T) {
 	assert.Equal(t, 50_000, eval[int](p, `$$(".legend a strong").reduce((sum, e) => sum + Number(e.innerText.replace(",", "")), 0)`))
 	sizes := eval[[]int](p, `performance.getEntries().filter(e => e.name.includes("/v1/")).map(e => e.transferSize)`)
 	t.Logf("bytes of each API answer: %v", sizes)
+	t.Logf("bytes of the page before its data: %d", eval[int](p, `performance.getEntries().filter(e => !e.name.includes("/v1/")).reduce((sum, e) => sum + (e.transferSize ?? 0), 0)`))
 	assert.Less(t, len(sizes), 100, "no request for each node or rack")
 
 	_, err := chromedp.Call(p.ctx, performance.Enable, performance.EnableParams{TimeDomain: "threadTicks"})
@@ -58,6 +59,9 @@ func TestFiftyThousandNodes(t *testing.T) {
 	p.click("Map")
 	p.click("Fit")
 	p.animate("map, busy", 8, zoom)
+	p.click("Health")
+	p.animate("map of health, busy", 8, zoom)
+	p.click("Power")
 	stop()
 	p.do(chromedp.EmulateViewport(1440, 900, chromedp.EmulateScale(2)))
 	p.animate("map, 2880 x 1800 pixels", 12, zoom)

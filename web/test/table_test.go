@@ -32,7 +32,7 @@ func TestTheTablesColumnsAreChosenSortedAndKeptInTheAddress(t *testing.T) {
 	p.audit("table-default")
 
 	p.click("Columns")
-	for _, name := range []string{"class", "owner", "conductor", "model", "mac", "ip", "description"} {
+	for _, name := range []string{"class", "owner", "health", "model", "mac", "ip", "description"} {
 		p.until(`$("dialog [name=%s]").click() ?? true`, name)
 		p.settle()
 	}

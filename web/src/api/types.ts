@@ -34,10 +34,10 @@ export interface NodeDetail {
   conductor_group: string;
   boot_mode: string | null;
   console_interface: string;
+  management_interface: string;
   protected: boolean;
   retired: boolean;
   traits: string[];
-  sensor_health: string | null;
   sensor_health_sensors: string[] | null;
   power_confirmed_at: string | null;
   properties: Record<string, unknown>;
@@ -144,6 +144,20 @@ export interface Sensor {
   reason: string | null;
 }
 
+/** An entry of a BMC's event log. */
+export interface LogEntry {
+  id: number;
+  time: string | null;
+  record_type: number;
+  sensor_id: string | null;
+  sensor_type: string | null;
+  event: string | null;
+  asserted: boolean;
+  /** Only Redfish has these two. */
+  entry_id?: string;
+  severity?: string;
+}
+
 export interface Job {
   uuid: string;
   verb: string;
@@ -193,6 +207,8 @@ export interface JobNode {
   name?: string;
   state: string;
   error?: string;
+  /** The error in an operator's words, if those differ. */
+  message?: string;
 }
 
 export interface Member {

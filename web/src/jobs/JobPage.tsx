@@ -125,7 +125,7 @@ export function JobPage({ id }: { id: string }) {
                     {node.unchanged && " (already up to date)"}
                   </td>
                   <td class="wide">
-                    <Message text={node.error ?? ""} />
+                    <Message text={node.message ?? node.error ?? ""} />
                   </td>
                 </tr>
               ))}

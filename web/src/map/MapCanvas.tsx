@@ -3,11 +3,12 @@
 
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { count, duration } from "../model/format";
+import { HEALTH_SHAPES } from "../model/health";
 import { STATUS_LABELS } from "../model/status";
 import { noteOf } from "../model/table";
 import { findRow, roster } from "../state/fleet";
 import { useSize } from "../ui/hooks";
-import { PowerState } from "../ui/Mark";
+import { Mark, PowerState } from "../ui/Mark";
 import { gestures } from "./gestures";
 import { Painter } from "./painter";
 import { band, camera, cursor, hover, panBy, scene, size } from "./view";
@@ -25,6 +26,12 @@ function Tooltip() {
         <PowerState row={row} /> · {row.provision}
         {row.owner && ` · ${row.owner}`}
       </p>
+      {row.health && (
+        <p>
+          <Mark status={HEALTH_SHAPES[row.health]} />
+          health {row.health}
+        </p>
+      )}
       {row.age !== null && (
         <p class="muted">
           confirmed {duration(row.age)} ago by {row.conductor}
@@ -55,7 +62,7 @@ function SpokenCursor() {
   const row = cursor.value && findRow(cursor.value.uuid);
   return (
     <p class="unseen" aria-live="polite">
-      {row && `${row.name}, ${STATUS_LABELS[row.status]}, ${row.provision}`}
+      {row && `${row.name}, ${STATUS_LABELS[row.status]}, ${row.provision}, health ${row.health ?? "unknown"}`}
     </p>
   );
 }

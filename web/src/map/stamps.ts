@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { SHAPES, type Status } from "../model/status";
+import { SHAPES, type Shape } from "../model/status";
 
 /** The monospace font of the names in cells, and the width of its letters in CSS pixels. */
 export const MONO = { font: '10px "JetBrains Mono Variable", monospace', width: 6 };
@@ -14,7 +14,7 @@ type Stamp = Int32Array;
 
 /** Draws letters and shapes into pixels. Each is rendered once, because thousands of canvas calls do not fit into a frame. */
 export class Stamps {
-  private known = new Map<Status | number, Stamp>();
+  private known = new Map<Shape | number, Stamp>();
   private side: number;
 
   /** Ratio is the number of pixels in a CSS pixel. */
@@ -33,7 +33,7 @@ export class Stamps {
   }
 
   /** Draws the shape of a state, or the letter with a code, around a pixel. */
-  draw(what: Status | number, x: number, y: number, colour: number) {
+  draw(what: Shape | number, x: number, y: number, colour: number) {
     const { pixels, width, side } = this;
     const stamp = this.known.get(what) ?? this.render(what);
     const left = x - (side >> 1);
@@ -45,7 +45,7 @@ export class Stamps {
     }
   }
 
-  private render(what: Status | number): Stamp {
+  private render(what: Shape | number): Stamp {
     const { side, ratio } = this;
     const context = new OffscreenCanvas(side, side).getContext("2d", { willReadFrequently: true })!;
     context.setTransform(ratio, 0, 0, ratio, side / 2, side / 2);

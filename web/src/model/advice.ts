@@ -18,7 +18,5 @@ const BY_STATE: Record<string, string> = {
 /** Suggests the next step for a node with a problem, or returns "". */
 export function adviceFor(row: Row): string {
   if (row.fault === "power failure" || row.overdue) return "Check the BMC's network and login. The node recovers once the BMC answers.";
-  if (row.health === "critical" && !row.error)
-    return "Check the readings in the Sensors tab. Set maintenance while the machine is repaired.";
   return BY_STATE[row.provision] ?? "";
 }

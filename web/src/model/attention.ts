@@ -23,17 +23,22 @@ export interface Trouble {
 /** Fewer nodes than this are listed one by one. */
 const MIN_GROUP = 3;
 
-/** Names the sensors of a node whose health is critical, or returns "". */
-export const alarmOf = (row: Row) => (row.health === "critical" ? `Sensor health is critical: ${row.alarms}` : "");
+/** Names the critical problems that nobody has acknowledged, or returns "". A cause that is critical elsewhere may be a warning here. */
+const alarmOf = (row: Row) => (row.health === "critical" ? row.alarms.join(" · ") : "");
 
-/** Says why a node needs attention, or returns "". */
-export function problemOf(row: Row): string {
+function reasonOf(row: Row, alarm: string): string {
   if (row.status === "fault")
     return row.error || row.maintenanceReason || row.fault || (row.phase === "fault" ? row.provision : "power error");
   if (row.status === "held") return "";
-  if (row.status === "moving") return alarmOf(row);
-  return row.overdue ? "The BMC has stopped confirming the power state." : alarmOf(row) || row.error;
+  if (row.status === "moving") return alarm;
+  return row.overdue ? "The BMC has stopped confirming the power state." : alarm || row.error;
 }
+
+/** Says why a node needs attention, or returns "". */
+export const problemOf = (row: Row) => reasonOf(row, alarmOf(row));
+
+/** Says the same without the broken parts, for a page that lists those anyway. */
+export const failureOf = (row: Row) => reasonOf(row, "");
 
 /** Drops the node's own UUID and the phase from the start of a message. A command that it suggests later keeps the UUID. */
 export const withoutContext = (row: Row, message: string) => message.replace(`node ${row.uuid}`, "node").replace(/ in phase "[^"]*"/, "");
@@ -50,7 +55,7 @@ export const brief = (row: Row, message: string) =>
 function gist(row: Row, problem: string): string {
   // The rest of the message depends on what the BMC was being asked when it fell silent.
   if (row.fault === "power failure" && problem.includes("no answer")) return "no answer";
-  if (problem === alarmOf(row)) return row.alarms.replace(/\d\w*/g, "");
+  if (problem === alarmOf(row)) return problem;
   const words = brief(row, problem).split(/[^\w-]+/);
   return words.filter((word) => word !== row.name && !/\d/.test(word)).join(" ");
 }

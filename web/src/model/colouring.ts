@@ -4,19 +4,20 @@
 import { compare, groupBy } from "./collections";
 import { term } from "./filter";
 import { AGE_LABELS, ageClass } from "./freshness";
+import { type Health, HEALTH_SHAPES, HEALTHS } from "./health";
 import type { Row } from "./row";
-import { PHASE_LABELS, type Status, STATUS_LABELS, STATUSES } from "./status";
+import { PHASE_LABELS, type Shape, type Status, STATUS_LABELS, STATUSES } from "./status";
 import { Tally } from "./tally";
 
 /** What the map can be coloured by. */
-export const COLOUR_MODES = ["power", "provision", "freshness", "conductor", "owner"];
+export const COLOUR_MODES = ["power", "provision", "health", "freshness", "conductor", "owner"];
 
 /** One entry of the legend. */
 export interface Category {
   label: string;
   /** The name of a colour in tokens.css. */
   token: string;
-  shape: Status;
+  shape: Shape;
   /** The filter term that selects the category, if there is one. */
   term?: string;
 }
@@ -61,11 +62,18 @@ function ageCategory(label: string, n: number): Category {
   return { label, shape, token: shape === "on" ? `--q-${n}` : `--s-${shape}`, term: term("age", label) };
 }
 
+function healthCategory(health: Health): Category {
+  const shape = HEALTH_SHAPES[health];
+  return { label: health, shape, token: `--s-${shape}`, term: term("health", health) };
+}
+
 /** Returns the scheme of a mode. It calls rows only if the categories depend on the fleet. */
 export function schemeOf(mode: string, rows: () => Row[]): Scheme {
   switch (mode) {
     case "provision":
       return [statusCategories("phase", PHASE_LABELS), (row) => STATUSES.indexOf(row.phase)];
+    case "health":
+      return [HEALTHS.map(healthCategory), (row) => HEALTHS.indexOf(row.health ?? "unknown")];
     case "freshness":
       return [AGE_LABELS.map(ageCategory), ageClass];
     case "conductor":

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { text } from "./format";
+import { HEALTH_FIELD } from "./health";
 import type { Row } from "./row";
 import { powerLabel } from "./status";
 
@@ -51,7 +52,10 @@ export function findField(listed: Field[], name: string): Field | undefined {
 export const toValue = (value: unknown): Value => (Array.isArray(value) ? value.map(text) : text(value));
 
 /** Returns the function that reads a field of a row. */
-export const readerOf = (name: string): ((row: Row) => Value) => HELD.get(name) ?? ((row) => row.fetched[name]);
+export function readerOf(name: string): (row: Row) => Value {
+  if (name === HEALTH_FIELD) return (row) => row.health;
+  return HELD.get(name) ?? ((row) => row.fetched[name]);
+}
 
 /** Returns the 12 digits of a MAC address in any usual spelling, or the digits and wildcards of a part of one. */
 export function macDigits(address: string): string {

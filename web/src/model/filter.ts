@@ -8,6 +8,7 @@ import { type Field, findField, HELD, macDigits } from "./fields";
 import { anyValue, canonicalHost, fieldTerm } from "./fieldTerm";
 import { COMPARISONS, firmwareTerm } from "./firmwareTerm";
 import { AGE_LABELS, ageClass } from "./freshness";
+import { HEALTH_FIELD, HEALTHS, toHealth } from "./health";
 import { namePattern } from "./names";
 import type { Row } from "./row";
 import { PHASE_LABELS, powerLabel, STATUS_LABELS } from "./status";
@@ -26,7 +27,7 @@ const KEYS = new Map<string, (row: Row) => string>([
   ["allocation", (row) => row.allocation],
   ["conductor", (row) => row.conductor],
   ["age", (row) => AGE_LABELS[ageClass(row)]],
-  ["health", (row) => row.health],
+  ["problem", (row) => row.causes[0] ?? ""],
   ["cause", causeOf],
   ...HELD,
 ]);
@@ -104,6 +105,7 @@ function predicate(key: string | undefined, source: string): Predicate {
   const read = KEYS.get(key ?? "name")!;
   // The command line's selectors call the provision state "state", so both meanings work.
   if (key === "state") return (row) => fits(read(row)) || fits(row.status) || fits(row.provision);
+  if (key === "problem") return (row) => (row.causes.length ? row.causes.some((cause) => fits(cause.toLowerCase())) : fits(""));
   return (row) => fits(read(row).toLowerCase());
 }
 
@@ -158,7 +160,11 @@ function compileTerm(key: string | undefined, field: Field | undefined, operator
   if (key && isFirmware(key))
     return firmwareTerm(key.slice("firmware.".length), operator, (compares ? [value] : alternativesOf(value)).map(valueOf));
   if (compares) return comparison(field ?? { name: key!, title: "", kind: "text" }, operator, unquote(value));
-  return field ? fieldTerm(field, alternativesOf(value).map(valueOf)) : predicate(key, value);
+  if (!field) return predicate(key, value);
+  const wanted = alternativesOf(value).map(valueOf);
+  // A mistyped value must not read as "nothing is broken".
+  const mistyped = field.name === HEALTH_FIELD && wanted.find(({ text, isPattern }) => !isPattern && toHealth(text) !== text);
+  return mistyped ? `Health is one of ${HEALTHS.join(", ")}, not "${mistyped.text}".` : fieldTerm(field, wanted);
 }
 
 /** Returns the field of the conductor's list that a key stands for, unless the dashboard has a meaning of its own for it. */
@@ -176,7 +182,17 @@ function opposite(test: Test): Test {
 
 /** Lists the keys of terms for people. */
 export const filterKeys = (listed: Field[]) =>
-  [...new Set([...KEYS.keys(), ...listed.map(({ name }) => name), "extra.KEY", "properties.KEY", "firmware.bios"])].sort().join(", ");
+  [
+    ...new Set([
+      ...KEYS.keys(),
+      ...listed.flatMap(({ name, alias }) => [name, alias ?? name]),
+      "extra.KEY",
+      "properties.KEY",
+      "firmware.bios",
+    ]),
+  ]
+    .sort()
+    .join(", ");
 
 const refuse = (hint: string) => ({ matches: () => false, hint, needs: [] });
 

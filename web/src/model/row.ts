@@ -4,6 +4,7 @@
 import { type Fields, uuidOf } from "./columns";
 import { text } from "./format";
 import { UNKNOWN_MACHINE } from "./hardware";
+import type { Health } from "./health";
 import { type Place, placeOf } from "./place";
 import { phaseOf, type Status, statusOf } from "./status";
 
@@ -32,6 +33,9 @@ export const ROW_FIELDS = [
 ];
 
 const NOTHING_FETCHED: Readonly<Record<string, string | string[] | undefined>> = {};
+
+/** The causes of a machine without problems. */
+export const NO_CAUSES: readonly string[] = [];
 
 /** One node of the fleet. Rows are updated in place, so the map's layout survives changes of state. */
 export class Row implements Place {
@@ -67,9 +71,12 @@ export class Row implements Place {
   fetched = NOTHING_FETCHED;
   /** The name of the node's allocation, as of the last search. */
   allocation = "";
-  /** The worst state of the sensors, and the sensors that are not ok, as of the last poll. */
-  health = "";
-  alarms = "";
+  /** The health as of the last poll. It is undefined until it has been read. */
+  health: Health | undefined = undefined;
+  /** The causes of the machine's problems as of the last poll, the worst first. */
+  causes = NO_CAUSES;
+  /** Those of them that are critical and not acknowledged. */
+  alarms = NO_CAUSES;
   /** Seconds since the BMC confirmed the power state, as of the last poll. */
   age: number | null = null;
   /** Whether the power sync has missed several rounds. */

@@ -27,13 +27,17 @@ export const PHASE_LABELS: Record<Status, string> = {
   unknown: "not provided",
 };
 
+/** What a mark can show: a state, or the health that no state stands for. */
+export type Shape = Status | "warning";
+
 /** The shapes as SVG paths in a box of 10 by 10, filled by the even-odd rule. */
-export const SHAPES: Record<Status, string> = {
+export const SHAPES: Record<Shape, string> = {
   on: "M1 1h8v8H1z",
   off: "M1 1h8v8H1zM2 2v6h6V2z",
   moving: "M5 .5a4.5 4.5 0 1 0 .01 0zM5 2a3 3 0 0 0 0 6z",
   held: "M5 0l5 5-5 5-5-5z",
   fault: "M5 .5l5 9H0z",
+  warning: "M0 .5h10l-5 9zM3 2.3l2 3.6 2-3.6z",
   unknown: "M5 .5a4.5 4.5 0 1 0 .01 0zM5 3a2 2 0 1 0 .01 0z",
 };
 

@@ -1,9 +1,10 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { alarmOf, brief, problemOf } from "./attention";
+import { brief, problemOf } from "./attention";
 import { compare, compareNames, groupBy, sortedGroups } from "./collections";
 import { type Field, findField, readerOf } from "./fields";
+import { HEALTH_FIELD, HEALTHS } from "./health";
 import { rackName } from "./place";
 import type { Row } from "./row";
 import { STATUS_LABELS } from "./status";
@@ -32,15 +33,16 @@ const OWN_COLUMNS: (Column & { replaces?: string })[] = [
   { key: "name", title: "Name", replaces: "name" },
   { key: "power", title: "Power", replaces: "power_state", value: (row) => row.power },
   { key: "provision", title: "Provision", replaces: "provision_state", value: (row) => row.provision },
+  { key: "health", title: "Health", replaces: HEALTH_FIELD, value: (row) => HEALTHS.indexOf(row.health ?? "unknown") },
   { key: "class", title: "Class", replaces: "resource_class", value: (row) => row.resourceClass },
   { key: "owner", title: "Owner", replaces: "owner", value: (row) => row.owner },
   { key: "conductor", title: "Conductor", value: (row) => row.conductor },
   { key: "age", title: "Confirmed", value: (row) => row.age ?? Infinity },
-  { key: "note", title: "Maintenance, last error", value: noteOf },
+  { key: "note", title: "Maintenance, error, problems", value: noteOf },
 ];
 
 /** The keys of the columns of a table whose address names none. */
-export const DEFAULT_COLUMNS = "name,power,provision,model,bmc,class,owner,conductor,age,note";
+export const DEFAULT_COLUMNS = "name,power,provision,health,model,bmc,class,owner,age,note";
 
 /** A request for the fleet takes 64 fields. */
 export const MAX_COLUMNS = 48;
@@ -74,15 +76,17 @@ export const GROUPINGS = new Map<string, (row: Row) => string>([
   ["site", (row) => row.site],
   ["state", (row) => STATUS_LABELS[row.status]],
   ["provision", (row) => row.provision],
+  ["health", (row) => row.health ?? "unknown"],
   ["owner", (row) => row.owner],
   ["class", (row) => row.resourceClass],
   ["conductor", (row) => row.conductor],
 ]);
 
-/** Joins a node's maintenance reason and last error. Without them it names critical sensors. */
+/** Joins a node's maintenance reason, its last error and the causes of its problems. */
 export function noteOf(row: Row): string {
-  if (!row.maintenance) return row.error ? brief(row, row.error) : alarmOf(row);
-  return [...new Set([row.fault || "maintenance", brief(row, row.maintenanceReason), brief(row, row.error)])].filter(Boolean).join(" · ");
+  if (!row.maintenance && !row.error) return row.causes.join(" · ");
+  const held = row.maintenance ? [row.fault || "maintenance", brief(row, row.maintenanceReason)] : [];
+  return [...new Set([...held, brief(row, row.error), ...row.causes])].filter(Boolean).join(" · ");
 }
 
 /** Returns the rows that a line stands for. */

@@ -41,8 +41,8 @@ function BootDeviceForm({ uuid }: { uuid: string }) {
   );
 }
 
-/** The controls for a node's boot device and identify light. */
-export function Management({ uuid }: { uuid: string }) {
+/** The controls for a node's boot device and identify light. Timed says that the BMC can switch the light off by itself. */
+export function Management({ uuid, timed }: { uuid: string; timed: boolean }) {
   const light = (label: string, body: object) => ({
     label,
     run: () => report(request("PUT", `x/nodes/${uuid}/identify`, body), `${label}.`),
@@ -61,7 +61,7 @@ export function Management({ uuid }: { uuid: string }) {
           label="Identify"
           shortcut="i"
           items={[
-            light("Light on for 2 minutes", { seconds: 120 }),
+            ...(timed ? [light("Light on for 2 minutes", { seconds: 120 })] : []),
             light("Light on", { state: "on" }),
             light("Light off", { state: "off" }),
           ]}

@@ -80,13 +80,6 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
           ["Protected", node.protected ? "yes" : ""],
         ]}
       />
-      <Facts
-        title="Sensors"
-        facts={[
-          ["Health", node.sensor_health],
-          ["Alarms", node.sensor_health_sensors?.join("\n")],
-        ]}
-      />
       <Facts title="Extra" facts={Object.entries(node.extra)} />
     </>
   );

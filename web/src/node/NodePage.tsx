@@ -9,6 +9,7 @@ import { HardwareTab } from "../hardware/HardwareTab";
 import { leavesDisks } from "../model/actions";
 import { networkOf, sshCommand } from "../model/address";
 import { duration } from "../model/format";
+import { HEALTH_SHAPES } from "../model/health";
 import type { TimelineEvent } from "../model/timeline";
 import { findRow } from "../state/fleet";
 import { go, lastOverview, setParams } from "../state/route";
@@ -18,9 +19,11 @@ import { useAPI } from "../ui/hooks";
 import { useKeys } from "../ui/keys";
 import { Mark, PowerState } from "../ui/Mark";
 import { Assignment } from "./Assignment";
+import { BMCLog } from "./BMCLog";
 import { EventTable } from "./EventTable";
 import { Management } from "./Management";
 import { NodeFacts } from "./NodeFacts";
+import { NodeProblems } from "./NodeProblems";
 import { Progress } from "./Progress";
 import { RamdiskLogs } from "./RamdiskLogs";
 import { Sensors } from "./Sensors";
@@ -69,6 +72,7 @@ export function NodePage({ id }: { id: string }) {
     "events",
     ...(may("node:inventory:get") ? ["hardware"] : []),
     "sensors",
+    ...(may("node:event_log:get") ? ["BMC log"] : []),
     ...(may("node:ramdisk_logs:get") ? ["logs"] : []),
   ];
   const fallback = row.console ? tabs[0] : "events";
@@ -85,6 +89,12 @@ export function NodePage({ id }: { id: string }) {
           <Mark status={row.phase} />
           {row.provision}
         </span>
+        {row.health && (
+          <span class="chip" id="health">
+            <Mark status={HEALTH_SHAPES[row.health]} />
+            health {row.health}
+          </span>
+        )}
         {allocation && (
           <span class="chip clip" id="allocation">
             allocated to {allocation}
@@ -102,7 +112,7 @@ export function NodePage({ id }: { id: string }) {
         <div class="buttons push">
           <Actions rows={[row]} />
           {node && <Assignment row={row} node={node} allocation={allocation} />}
-          <Management uuid={row.uuid} />
+          <Management uuid={row.uuid} timed={node?.management_interface === "ipmitool"} />
         </div>
       </div>
       <div class="node-page">
@@ -111,6 +121,7 @@ export function NodePage({ id }: { id: string }) {
         </section>
         <div class="column">
           <Progress row={row} events={events} />
+          {may("node:problems:get") && <NodeProblems uuid={row.uuid} />}
           {connect && (
             <p class="connect">
               Connect with <code>{connect}</code>
@@ -136,6 +147,8 @@ export function NodePage({ id }: { id: string }) {
                 <section class={tab === "logs" ? "scroll logs" : "scroll"} aria-label={tab} tabIndex={0}>
                   {tab === "sensors" ? (
                     <Sensors uuid={row.uuid} alarms={node?.sensor_health_sensors ?? []} />
+                  ) : tab === "BMC log" ? (
+                    <BMCLog uuid={row.uuid} />
                   ) : tab === "hardware" ? (
                     <HardwareTab uuid={row.uuid} version={row.version} />
                   ) : tab === "logs" ? (

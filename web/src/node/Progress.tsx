@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { adviceFor } from "../model/advice";
-import { problemOf, withoutContext } from "../model/attention";
+import { failureOf, withoutContext } from "../model/attention";
 import type { Row } from "../model/row";
 import { stepsReached, type TimelineEvent } from "../model/timeline";
 import { hrefWith } from "../state/route";
@@ -15,7 +15,7 @@ const RAMDISK_FAILURES = ["inspect failed", "clean failed", "deploy failed", "re
 /** The steps of a running or failed operation, the node's problem and what to do about it. */
 export function Progress({ row, events }: { row: Row; events: TimelineEvent[] }) {
   const steps = row.phase === "moving" || row.phase === "fault" || row.provision.endsWith(" hold") ? stepsReached(events) : [];
-  const problem = row.error || problemOf(row);
+  const problem = row.error || failureOf(row);
   const reason = !problem.includes(row.maintenanceReason) && row.maintenanceReason;
   if (!steps.length && !problem && !reason) return null;
   return (

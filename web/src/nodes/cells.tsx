@@ -6,12 +6,13 @@ import { colour } from "../model/colouring";
 import { count, duration, number } from "../model/format";
 import { nodeHref } from "../model/route";
 import type { Row } from "../model/row";
+import type { Shape } from "../model/status";
 import { type Column, type Group, noteOf } from "../model/table";
 import { matching } from "../state/derived";
 import { columns } from "../state/fields";
 import { hrefWith } from "../state/route";
 import { allSelected, toggle } from "../state/selection";
-import { Mark, PowerState } from "../ui/Mark";
+import { HealthState, Mark, PowerState } from "../ui/Mark";
 
 /** Least widths, by a column's key or its field's kind. The note takes what is left. */
 const WIDTHS: Record<string, string> = {
@@ -59,6 +60,12 @@ export function Heading({ sort }: { sort: string }) {
   );
 }
 
+function noteShape(row: Row): Shape {
+  if (row.status === "held") return "held";
+  const isOnlyWarning = row.health === "warning" && !row.error && !row.maintenance;
+  return isOnlyWarning ? "warning" : "fault";
+}
+
 /** The cells that show more than their column's value. */
 const CELLS: Record<string, (row: Row) => JSX.Element> = {
   name: (row) => (
@@ -79,12 +86,13 @@ const CELLS: Record<string, (row: Row) => JSX.Element> = {
       {row.provision}
     </td>
   ),
+  health: (row) => <td>{row.health && <HealthState health={row.health} />}</td>,
   age: (row) => <td class={row.overdue ? "bad" : "muted"}>{row.age !== null && `${duration(row.age)} ago`}</td>,
   note: (row) => {
     const note = noteOf(row);
     return (
       <td class={row.status === "fault" ? "remark failed" : "remark"} title={note}>
-        {note && <Mark status={row.status === "held" ? "held" : "fault"} />}
+        {note && <Mark status={noteShape(row)} />}
         {note}
       </td>
     );

@@ -46,6 +46,7 @@ const PAGES = new Map<string, FunctionComponent<{ id: string }>>(
     map: MapPage,
     nodes: NodesPage,
     node: later("NodePage"),
+    problems: later("ProblemsPage"),
     cluster: ClusterPage,
     consoles: later("ConsolesPage"),
     firmware: later("FirmwarePage"),

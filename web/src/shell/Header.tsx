@@ -1,11 +1,12 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { count } from "../model/format";
+import { count, number } from "../model/format";
 import { href } from "../model/route";
 import { report } from "../state/notice";
 import { cluster } from "../state/polled";
 import { theme } from "../state/preferences";
+import { unacknowledged } from "../state/problems";
 import { go, lastColumns, query, route } from "../state/route";
 import { me, signOut } from "../state/session";
 import { connection } from "../state/watch";
@@ -20,6 +21,7 @@ import { Logo } from "./Logo";
 const SECTIONS = [
   { label: "Map", keys: "g m", pages: ["map"], filtered: true },
   { label: "Nodes", keys: "g n", pages: ["nodes", "node", "enroll"], filtered: true },
+  { label: "Problems", keys: "g p", pages: ["problems"] },
   { label: "Cluster", keys: "g c", pages: ["cluster"] },
   { label: "Consoles", keys: "g t", pages: ["consoles"] },
   { label: "Firmware", keys: "g f", pages: ["firmware"] },
@@ -37,6 +39,15 @@ function Conductors() {
       {up < members.length && `${up} of `}
       {count(members.length, "conductor")}
     </a>
+  );
+}
+
+function ProblemCount() {
+  if (!unacknowledged.value) return null;
+  return (
+    <span class="badge" title="Problems that nobody has acknowledged">
+      {number(unacknowledged.value)}
+    </span>
   );
 }
 
@@ -67,6 +78,7 @@ export function Header() {
         {sections.map(({ label, pages, link }) => (
           <a key={label} href={link} aria-current={pages.includes(route.value.page) && "page"}>
             {label}
+            {pages[0] === "problems" && <ProblemCount />}
           </a>
         ))}
       </nav>

@@ -8,7 +8,7 @@ import { closeDialog, openDialog } from "../ui/Dialog";
 
 const KEYS = [
   ["/", "Find"],
-  ["g m n c t f j", "g, then map, nodes, cluster, consoles, firmware or jobs"],
+  ["g m n p c t f j", "g, then map, nodes, problems, cluster, consoles, firmware or jobs"],
   ["h j k l", "Move, as the arrows do; Shift and an arrow selects"],
   ["x a", "Select this node, or all that match"],
   ["Enter c", "Open the node, or its console"],

@@ -7,3 +7,4 @@ export { ConsolesPage } from "../console/ConsolesPage";
 export { EnrollPage } from "../enroll/EnrollPage";
 export { FirmwarePage } from "../hardware/FirmwarePage";
 export { NodePage } from "../node/NodePage";
+export { ProblemsPage } from "../problems/ProblemsPage";

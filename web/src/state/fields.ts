@@ -8,6 +8,7 @@ import { get, messageOf } from "../api/http";
 import type { Fleet } from "../model/columns";
 import { type Field, HELD, toValue } from "../model/fields";
 import { compileFilter } from "../model/filter";
+import { HEALTH_FIELD } from "../model/health";
 import { columnsOf, DEFAULT_COLUMNS, findColumn, MAX_COLUMNS, sortKeyOf } from "../model/table";
 import { mergeColumns } from "./fleet";
 import { query, route } from "./route";
@@ -33,7 +34,7 @@ export const filter = computed(() => compileFilter(query.value, listed.value));
 export const wantedFields = computed(() => {
   const shown = [...columns.value, findColumn(listed.value, sortKey.value)].flatMap((column) => column?.field?.name ?? []);
   return [...new Set([...shown, ...filter.value.needs])]
-    .filter((name) => !HELD.has(name))
+    .filter((name) => !HELD.has(name) && name !== HEALTH_FIELD)
     .sort()
     .join();
 });
@@ -44,8 +45,13 @@ export const fetchedFields = signal<string[]>([]);
 /** Why the wanted fields could not be read, or "". */
 export const fetchError = signal("");
 
+/** Whether the columns that every page polls have arrived. Health is one of them. */
+export const liveColumnsRead = signal(false);
+
+const hasArrived = (name: string) => (name === HEALTH_FIELD ? liveColumnsRead.value : fetchedFields.value.includes(name));
+
 /** Whether the filter waits for values. */
-export const filterWaits = computed(() => !fetchError.value && filter.value.needs.some((name) => !fetchedFields.value.includes(name)));
+export const filterWaits = computed(() => !fetchError.value && !filter.value.needs.every(hasArrived));
 
 /** Reads the wanted fields of all nodes. The rows forget any other, so that no old value decides a later filter. */
 export async function readWantedFields() {

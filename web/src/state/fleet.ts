@@ -9,7 +9,7 @@ import { compareNames } from "../model/collections";
 import { type Fields, type Fleet, idOf, nodeReader } from "../model/columns";
 import { machineOf } from "../model/hardware";
 import { describeChange, type RecentLine, recordChange } from "../model/recent";
-import { Row } from "../model/row";
+import { NO_CAUSES, Row } from "../model/row";
 import { throttled } from "./throttle";
 
 /** A merge reads this many nodes between two frames. */
@@ -116,6 +116,16 @@ export function mergeAllocations(allocations: Allocation[]) {
   for (const row of roster.peek()) {
     const name = names.get(row.id) ?? "";
     if (name !== row.allocation) change(row, () => (row.allocation = name));
+  }
+  if (pending.changed.length) publish();
+}
+
+/** Gives each row its causes and alarms, which are listed by the nodes' names. */
+export function mergeCauses(causesOf: Map<string, string[]>, alarmsOf: Map<string, string[]>) {
+  const same = (a: readonly string[], b: readonly string[]) => a === b || a.join() === b.join();
+  for (const row of roster.peek()) {
+    const [causes, alarms] = [causesOf.get(row.name) ?? NO_CAUSES, alarmsOf.get(row.name) ?? NO_CAUSES];
+    if (!same(causes, row.causes) || !same(alarms, row.alarms)) change(row, () => Object.assign(row, { causes, alarms }));
   }
   if (pending.changed.length) publish();
 }

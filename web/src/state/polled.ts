@@ -1,18 +1,21 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// What the watch does not carry: the cluster, allocations, the columns that change without a commit, and those that the user has added.
+// What the watch does not carry: the cluster, allocations, problems, the columns that change without a commit, and those that the user has added.
 
 import { computed, effect, signal, untracked } from "@preact/signals";
-import { challenge, get, list, serverNow } from "../api/http";
+import { APIError, challenge, get, list, serverNow } from "../api/http";
 import type { Allocation, Cluster } from "../api/types";
 import { BMC_FIELDS, bmcOf } from "../model/bmc";
 import type { Fleet } from "../model/columns";
+import { findField } from "../model/fields";
 import { text } from "../model/format";
 import { HARDWARE_FIELDS, machineOf } from "../model/hardware";
-import { readWantedFields, wantedFields } from "./fields";
+import { HEALTH_FIELD, toHealth } from "../model/health";
+import { listed, liveColumnsRead, readWantedFields, wantedFields } from "./fields";
 import { loaded, mergeAllocations, mergeColumns, rows } from "./fleet";
 import { Poller } from "./poller";
+import { readProblems } from "./problems";
 import { query, route } from "./route";
 import { may, me } from "./session";
 import { placement } from "./watch";
@@ -30,13 +33,23 @@ export const clusterPoller = new Poller(
   () => (onClusterPage.value ? 500 : 10_000),
 );
 
-const LIVE_FIELDS = ["conductor", "power_interface", "power_confirmed_at", "sensor_health", "sensor_health_sensors"];
+const LIVE_FIELDS = ["conductor", "power_interface", "power_confirmed_at"];
+
+/** Reads some columns, and health if the conductor has it. Behind a load balancer, an older one may answer than the one that listed it. */
+function getWithHealth(names: string[]): Promise<Fleet> {
+  const path = `x/fleet?fields=${names}`;
+  if (!findField(listed.value, HEALTH_FIELD)) return get(path);
+  return get<Fleet>(`${path},${HEALTH_FIELD}`).catch((error) => {
+    if (error instanceof APIError && error.status === 400) return get<Fleet>(path);
+    throw error;
+  });
+}
 
 /** Also reads the addresses of BMCs and the hardware, once: they would slow the first paint, and the watch keeps them current. */
 async function readLiveColumns() {
   const asked = serverNow();
   const withBMCs = rows.value.some((row) => row.bmc === undefined);
-  const fleet = await get<Fleet>(`x/fleet?fields=${[...LIVE_FIELDS, ...(withBMCs ? [...BMC_FIELDS, ...HARDWARE_FIELDS] : [])]}`);
+  const fleet = await getWithHealth([...LIVE_FIELDS, ...(withBMCs ? [...BMC_FIELDS, ...HARDWARE_FIELDS] : [])]);
   const interval = me.value?.sync_power_state_interval ?? 60;
   await mergeColumns(fleet, (row, fields) => {
     // The power sync never reads fake hardware, whose age would grow until it counted as silent.
@@ -46,10 +59,10 @@ async function readLiveColumns() {
       row.machine = machineOf(fields);
     }
     row.conductor = text(fields.conductor);
-    row.health = text(fields.sensor_health);
-    row.alarms = (fields.sensor_health_sensors as string[] | null)?.join(", ") ?? "";
+    row.health = toHealth(text(fields[HEALTH_FIELD]));
     row.confirm(confirmed ? Math.round((asked - Date.parse(confirmed)) / 1000) : null, interval);
   });
+  liveColumnsRead.value = true;
 }
 
 // A pause of one millisecond a node keeps the load on the server the same for any fleet.
@@ -57,6 +70,14 @@ const pause = () => Math.max(5000, rows.value.length);
 const columnsPoller = new Poller(readLiveColumns, pause);
 
 const fieldsPoller = new Poller(readWantedFields, pause);
+
+const problemsPoller = new Poller(readProblems, pause);
+
+/** Reads health and problems now, because a page knows that they have changed. */
+export function refreshHealth() {
+  columnsPoller.refresh();
+  problemsPoller.refresh();
+}
 
 // Only the search needs all allocations, and a project cannot watch them.
 const searching = computed(() => query.value !== "");
@@ -67,7 +88,7 @@ const allocationsPoller = new Poller(async () => {
 
 /** Polls from the moment the fleet is loaded until the session ends. */
 export function startPolling() {
-  const pollers = [clusterPoller, columnsPoller, fieldsPoller, allocationsPoller];
+  const pollers = [clusterPoller, columnsPoller, fieldsPoller, problemsPoller, allocationsPoller];
   effect(() => {
     if (challenge.value) pollers.forEach((poller) => poller.stop());
     else if (loaded.value && placement.value) untracked(() => pollers.forEach((poller) => poller.refresh()));

@@ -3,19 +3,26 @@
 
 import type { RefObject } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { get, messageOf } from "../api/http";
+import { APIError, get, messageOf } from "../api/http";
 import type { Size } from "../model/layout";
 import { Poller } from "../state/poller";
 
+/** The last answer, and the message and HTTP status of a later failure. */
+interface Answer<T> {
+  data?: T;
+  error?: string;
+  status?: number;
+}
+
 /** Reads an API path, and again after each pause and whenever version changes. The last answer stays until the next one comes. */
-export function useAPI<T>(path: string | false, pause = 0, version: unknown = 0): { data?: T; error?: string } {
-  const [result, setResult] = useState<{ data?: T; error?: string }>({});
+export function useAPI<T>(path: string | false, pause = 0, version: unknown = 0): Answer<T> {
+  const [result, setResult] = useState<Answer<T>>({});
   const source = useMemo(() => {
     const read = async () => {
       if (!path) return;
       const outcome = await get<T>(path).then(
         (data) => ({ data }),
-        (error) => ({ error: messageOf(error) }),
+        (error) => ({ error: messageOf(error), status: error instanceof APIError ? error.status : 0 }),
       );
       if (source.wanted) setResult((last) => ({ data: last.data, ...outcome }));
     };

@@ -8,6 +8,7 @@ import "./fields";
 import "./filter";
 import "./fleet";
 import "./hardware";
+import "./health";
 import "./live";
 import "./map";
 import "./texts";

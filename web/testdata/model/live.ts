@@ -70,11 +70,11 @@ test("Find takes the addresses of BMCs as people paste them", () => {
   );
 });
 
-test("critical sensors need attention until maintenance is set", () => {
-  const sensed = (health: string, maintenance: boolean) => Object.assign(node("n", { maintenance }), { health, alarms: "Fan 2" });
+test("critical problems need attention until maintenance is set", () => {
+  const sensed = (health: string, maintenance: boolean) => Object.assign(node("n", { maintenance }), { health, alarms: ["Fan: failed"] });
   equal(
     troubles([sensed("critical", false), sensed("critical", true), sensed("warning", false)]).map(({ message }) => message),
-    ["Sensor health is critical: Fan 2"],
+    ["Fan: failed"],
   );
 });
 
@@ -83,13 +83,11 @@ test("numbers are formatted as Intl formats them", () => {
     equal(number(n), n.toLocaleString("en-US", { maximumFractionDigits: 2 }));
 });
 
-test("silent BMCs share a line whatever they were asked, and sensors only with their kind", () => {
+test("silent BMCs share a line whatever they were asked, and broken machines only with their cause", () => {
   const silent = ["no answer", "no answer to a ping", "login: no answer"].map((last_error) =>
     node("n", { fault: "power failure", last_error }),
   );
-  const sensed = ["Fan1A (0x30)", "Fan2B (0x3a)", "Fan3 (0x34)", "PS1 (0x86)"].map((alarms) =>
-    Object.assign(node("n"), { health: "critical", alarms }),
-  );
+  const sensed = [2, 2, 2, 1].map((n) => Object.assign(node("n"), { health: "critical", alarms: [`Power supply ${n}: input lost`] }));
   equal(
     troubles([...silent, ...sensed]).map(({ rows }) => rows.length),
     [3, 3, 1],
