@@ -47,7 +47,7 @@ func everyPage(t *testing.T, check func(p *tab, name string)) {
 		{"console", "node=r1n3", "", ".xterm-rows", text},
 		{"no-such-node", "node=" + markup, "", "code", text},
 		{"consoles", "consoles?grep=img", "", "mark", text},
-		{"problems", "problems?nodes=" + markup, "", "[role=alert]", "img|>"},
+		{"problems", "problems?nodes=" + markup, "", "[role=alert]", "Invalid selector"},
 		{"cluster", "cluster", "", ".members", "c1"},
 		{"jobs", "jobs", "", "main", "1 succeeded"},
 		{"job", fmt.Sprint("job=", job["uuid"]), "", "table", "r1n4"},

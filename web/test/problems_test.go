@@ -130,10 +130,9 @@ func TestARedfishBMCsTextStaysText(t *testing.T) {
 	p.sees("[role=status]", "^Nothing is broken")
 	p.audit("problems-none")
 
-	const label = `"><img src=x onerror=alert()>` // a digit would become the number of the power supply
-	s.machines.BMC(0).Break(label+"\u202e"+strings.Repeat("W", 300), sim.LostSupply)
+	s.machines.BMC(0).Break("PSU 2 "+markup+"\u202e"+strings.Repeat("W", 300), sim.LostSupply)
 	p.click("Power supply 2: input lost")
-	p.sees(".cause li", regexp.QuoteMeta(label)+`[^]*serial number PT000000`)
+	p.sees(".cause li", regexp.QuoteMeta(markup)+`[^]*serial number PT000000`)
 	p.audit("problems-hostile")
 	p.auditOnPhone("problems-hostile")
 }

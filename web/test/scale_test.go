@@ -73,6 +73,13 @@ func TestFiftyThousandNodes(t *testing.T) {
 	assert.Less(t, heap, 40.0, "MB of live heap")
 	p.screenshot("fleet")
 
+	p.visit("problems")
+	p.click("Power supply 2: input lost") // which a simulated machine has until it is repaired
+	p.sees(".cause .note", "the newest 100 of")
+	assert.Less(t, eval[int](p, `$$("*").length`), 2000, "elements of an open cause")
+	p.screenshot("problems-many")
+
+	p.click("Map")
 	p.click("Fit")
 	powerOffOnTheMap(s, p)
 }

@@ -62,6 +62,7 @@ function ChangeForm({ verb, subject, size }: { verb: Verb; subject: Subject; siz
     <Form submit={`${label} ${count(size, "problem")}`} onSubmit={send} onCancel={closeDialog}>
       <p class="mono brief">{subject.hosts}</p>
       <p class="muted">{effect}</p>
+      {verb === "acknowledge" && subject.acknowledged > 0 && <p class="muted">Those that are acknowledged already keep their notes.</p>}
       {verb === "acknowledge" && (
         <label>
           Note for others, such as a ticket number

@@ -23,7 +23,7 @@ function Counts({ report: { nodes, unknown } }: { report: ProblemReport }) {
   });
   return (
     <div>
-      <ul class="legend" aria-label="Nodes by health">
+      <ul class="legend health-counts" aria-label="Nodes by health">
         {HEALTHS.map((health) => (
           <li key={health}>
             <a href={href("nodes", { q: term("health", health), columns: lastColumns })} title={health}>

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { count, number } from "../model/format";
+import { count } from "../model/format";
 import { href } from "../model/route";
 import { report } from "../state/notice";
 import { cluster } from "../state/polled";
@@ -45,8 +45,8 @@ function Conductors() {
 function ProblemCount() {
   if (!unacknowledged.value) return null;
   return (
-    <span class="badge" title="Problems that nobody has acknowledged">
-      {number(unacknowledged.value)}
+    <span class="badge" title={`${count(unacknowledged.value, "problem")} that nobody has acknowledged`}>
+      {unacknowledged.value > 99 ? "99+" : unacknowledged.value}
     </span>
   );
 }
