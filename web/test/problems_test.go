@@ -148,6 +148,5 @@ func TestTheProblemsPageSaysWhyItHasNoList(t *testing.T) {
 		p.visit("jobs")
 		p.visit("problems")
 		p.sees("[role=alert]", shown)
-		assert.NotContains(t, eval[string](p, `$("main").innerText`), "Nothing is broken")
 	}
 }

@@ -14,7 +14,7 @@ const readCauses = async (query = "") => (await get<ProblemReport>(`x/problems?l
 
 const isOpen = ({ acknowledged, count }: Cause) => acknowledged < count;
 
-/** Reads the causes of all problems with their host ranges, which stay small however many machines are broken. */
+/** Reads the causes of all problems with their host ranges, but no single problem. */
 export async function readProblems() {
   if (!may("node:problems:get")) return;
   const causes = await readCauses();
