@@ -33,7 +33,6 @@ func TestFiftyThousandNodes(t *testing.T) {
 	assert.Equal(t, 50_000, eval[int](p, `$$(".legend a strong").reduce((sum, e) => sum + Number(e.innerText.replace(",", "")), 0)`))
 	sizes := eval[[]int](p, `performance.getEntries().filter(e => e.name.includes("/v1/")).map(e => e.transferSize)`)
 	t.Logf("bytes of each API answer: %v", sizes)
-	t.Logf("bytes of the page before its data: %d", eval[int](p, `performance.getEntries().filter(e => !e.name.includes("/v1/")).reduce((sum, e) => sum + (e.transferSize ?? 0), 0)`))
 	assert.Less(t, len(sizes), 100, "no request for each node or rack")
 
 	_, err := chromedp.Call(p.ctx, performance.Enable, performance.EnableParams{TimeDomain: "threadTicks"})
