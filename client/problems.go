@@ -91,6 +91,8 @@ type ProblemChoice struct {
 	ID       string    `json:"id,omitempty"`    // "" = any
 	Until    time.Time `json:"until,omitzero"`  // ProblemCause.Newest, which leaves out what has begun or become worse since
 	Note     string    `json:"note,omitempty"`  // of an acknowledgement
+
+	Unacknowledged bool `json:"unacknowledged,omitempty"` // leaves out those that somebody has acknowledged
 }
 
 // ChangeProblems applies the verb acknowledge, unacknowledge or close to problems, and returns their number.

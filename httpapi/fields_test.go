@@ -54,7 +54,7 @@ func TestColumnsAndTermsRevealOnlyWhatTheCallerMayRead(t *testing.T) {
 		"bmc=10.1.0.1": {1, 0}, "bmc!=10.1.0.2": {1, 0}, "serial=s1": {1, 0}, "mac=5254.0000.0000": {1, 1}, "mac=5254.0000.0001": {0, 0},
 	} {
 		for i, user := range []string{"reader@blue", "reader@green"} {
-			assert.EqualValues(t, ownerAndLessee[i], c.want(200, "GET", "/v1/x/fleet?selector="+url.QueryEscape(text), "", c.as(user)).get("count"), "%s: %s", user, text)
+			assert.InDelta(t, ownerAndLessee[i], c.want(200, "GET", "/v1/x/fleet?selector="+url.QueryEscape(text), "", c.as(user)).get("count"), 0, "%s: %s", user, text)
 		}
 	}
 }

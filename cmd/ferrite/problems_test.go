@@ -49,6 +49,8 @@ func TestBrokenMachinesAreListedAcknowledgedAndKeptOutOfAllocations(t *testing.T
 	assert.Regexp(t, "^2\n.*no problem is named", transcript("node problems acknowledge"))
 	assert.Regexp(t, "^2\n.*--cause is empty", transcript("node problems close --cause="))
 	assert.Equal(t, "0\nAcknowledged, 1 problem: Power supply 2: input lost on n0\n", transcript("node problems acknowledge n0 --note ticket-7"))
+	succeeds(t, "node problems acknowledge --cause supply --note another")
+	succeeds(t, "node problems unacknowledge n1")
 	assert.Regexp(t, `n0\n    \[2J<b> \(0x86\): .*input lost.*\n    First seen .*\n    Acknowledged .*: ticket-7\n`, transcript("node problems n0"))
 	assert.NotContains(t, transcript("node problems --unacknowledged --details"), "n0")
 

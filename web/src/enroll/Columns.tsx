@@ -4,7 +4,10 @@
 import { useState } from "preact/hooks";
 import type { Mapping } from "../api/enroll";
 
-const FIELDS = "name bmc bmc_user bmc_password mac ip prefix gateway dns in_use driver resource_class traits extra.rack".split(" ");
+const FIELDS = [
+  ..."name bmc bmc_user bmc_password serial in_use driver resource_class traits extra.rack".split(" "),
+  ..."mac ip prefix gateway dns bond bond_mode vlan".split(" "),
+];
 
 /** Reads the inputs of Columns. */
 export function mappingOf(data: FormData): Mapping {

@@ -53,14 +53,16 @@ func placeOf(o object) string {
 	)
 }
 
-var firstNumber = regexp.MustCompile(`\d+`)
+var supplyNumber = regexp.MustCompile(`(?i)(?:ps|psu|pws|supply|bay|slot)[ _.#-]*(\d+)`)
 
 // describeSupply adds the number of a power supply, and whether it has lost its input. Its MemberId is no help: that begins at 0 or 1.
 func describeSupply(f *health.Fault, o object) {
 	if bay := o.Text("Oem", "Hpe", "BayNumber"); bay != "" {
 		f.Place = "Bay " + bay
 	}
-	f.Number, _ = strconv.Atoi(firstNumber.FindString(f.Place))
+	if m := supplyNumber.FindStringSubmatch(f.Place); m != nil {
+		f.Number, _ = strconv.Atoi(m[1]) // too many digits are no number
+	}
 	volts, measured := o.Number("LineInputVoltage")
 	statesLoss := o.Text("LineInputStatus") == "LossOfInput" || o.Text("Oem", "Hpe", "PowerSupplyStatus", "State") == "ACPowerLost"
 	if statesLoss || measured && volts == 0 {

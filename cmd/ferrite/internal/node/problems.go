@@ -4,6 +4,7 @@
 package node
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -113,8 +114,10 @@ func newProblemChange(a *cmdutil.API, verb, done, short, long string) *cobra.Com
 				count, lines = count+g.Count, lines+causeLine(g)+"\n"
 			}
 			switch {
+			case count == 0 && f.unacknowledged:
+				return errors.New(`no such problem waits for an acknowledgement; to change a note, run "ferrite node problems unacknowledge" first`)
 			case count == 0:
-				return fmt.Errorf(`no problem matches: "ferrite node problems" lists them`)
+				return errors.New(`no problem matches: "ferrite node problems" lists them`)
 			case dryRun:
 				_, err := fmt.Fprint(c.OutOrStdout(), "would "+verb+":\n"+lines)
 				return err
@@ -124,7 +127,7 @@ func newProblemChange(a *cmdutil.API, verb, done, short, long string) *cobra.Com
 				}
 			}
 			for _, g := range report.Causes {
-				changed, err := api.ChangeProblems(c.Context(), verb, client.ProblemChoice{Selector: selector, Cause: g.Cause, Until: g.Newest, Note: note})
+				changed, err := api.ChangeProblems(c.Context(), verb, client.ProblemChoice{Selector: selector, Cause: g.Cause, Until: g.Newest, Note: note, Unacknowledged: f.unacknowledged})
 				if err != nil {
 					return cmdutil.Explain(err, a)
 				}
@@ -134,7 +137,7 @@ func newProblemChange(a *cmdutil.API, verb, done, short, long string) *cobra.Com
 		}),
 	}
 	if f.bind(c); verb == "acknowledge" {
-		c.Aliases = []string{"ack"}
+		c.Aliases, f.unacknowledged = []string{"ack"}, true // the notes of others stay
 		c.Flags().StringVar(&note, "note", "", "what others should know, like a ticket number")
 	}
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "only show the problems")
