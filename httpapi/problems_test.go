@@ -54,7 +54,7 @@ func TestAProjectSeesAndChangesOnlyTheProblemsOfItsOwnNodes(t *testing.T) { // A
 	assert.Contains(t, c.want(200, "GET", list, "", c.as("reader@green")).text, `"causes":[]`, "a lessee")
 
 	for user, changed := range map[string]float64{sysAdmin: 2, "admin@blue": 1, "admin@green": 0} {
-		assert.Equal(t, changed, c.want(200, "POST", acknowledge, all, c.as(user)).get("problems"), user)
+		assert.InDelta(t, changed, c.want(200, "POST", acknowledge, all, c.as(user)).get("problems"), 0, user)
 	}
 	c.want(403, "POST", acknowledge, all, c.as("reader@blue"))
 	assert.EqualValues(t, 0, c.want(200, "POST", acknowledge, `{"selector":"*","cause":"Fan"}`, c.as(sysAdmin)).get("problems"), "a cause is named whole")

@@ -104,7 +104,7 @@ func TestTheEventLogIsReadFromItsPosition(t *testing.T) {
 		assert.Empty(t, news(), "history")
 		before := r.bmc.Stats().Requests
 		if assert.Empty(t, news()); vendor == "dell" || vendor == "hpe" || vendor == "lenovo" {
-			assert.EqualValues(t, 2, r.bmc.Stats().Requests-before, "the system, and one page")
+			assert.Equal(t, 2, r.bmc.Stats().Requests-before, "the system, and one page")
 		}
 		r.host.Break("", sim.BadMemory, sim.LostSupply, sim.OpenChassis)
 		assert.Equal(t, "Temperature lasting=false over=true ;Power supply lasting=false over=false ;", news())

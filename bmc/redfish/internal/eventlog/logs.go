@@ -69,7 +69,7 @@ func (l Logs) named(all []service, names []string) (object, error) {
 }
 
 // Hardware returns the log service with the machine's events; nil = there is none.
-func (l Logs) Hardware() (object, error) {
+func (l Logs) Hardware() (resource.Object, error) {
 	all, err := l.services()
 	if err != nil {
 		return nil, err
