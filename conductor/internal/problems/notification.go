@@ -29,7 +29,8 @@ func (b *Board) notification(topic string, n *node.Node, before, after health.Re
 			"uuid": n.UUID, "name": n.Name, "health": after.Brief().Health(n), "previous_health": before.Brief().Health(n), "begun": begun, "ended": ended,
 		},
 	})
-	return persistence.Event{Subject: topic + "." + priorities[after.Brief().Worst] + "." + eventType, Node: n.UUID, Body: body}, err == nil
+	// It has no header Ironic-Node, by which consumers recognize the notifications that have Ironic's format.
+	return persistence.Event{Subject: topic + "." + priorities[after.Brief().Worst] + "." + eventType, Body: body}, err == nil
 }
 
 // onlyIn lists the open problems of one record that another lacks.

@@ -209,6 +209,7 @@ func TestAProblemSurvivesATakeoverAndEndsByItself(t *testing.T) {
 		assert.Equal(t, "Memory: uncorrectable error n0\n", s.takeOver().then(nothing, 3*time.Minute), "what happened while nobody watched")
 		require.Len(t, s.events, 3)
 		assert.Equal(t, "t.error.ferrite.node.health", s.events[0].Subject)
+		assert.Empty(t, s.events[0].Node)
 		assert.Regexp(t, `"begun":\[\],"ended":\[{.*"cause":"Power supply 2: input lost"`, string(s.events[2].Body))
 	})
 }
