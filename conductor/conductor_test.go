@@ -46,6 +46,7 @@ func TestMain(m *testing.M) {
 func settings(t *testing.T) Config {
 	t.Helper()
 	c := Defaults()
+	c.Health.Interval = 0 // a slow run would find the checks among the commands and notifications that tests count
 	c.Name, c.DataDir, c.APIListen, c.NATSListen = "c1", t.TempDir(), "127.0.0.1:0", "127.0.0.1:0"
 	c.Logger, c.NotificationLevel, c.ServeOn = slog.New(slog.DiscardHandler), "info", 0
 	return c

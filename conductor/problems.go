@@ -91,10 +91,8 @@ func (c *Conductor) keptOut() map[string]bool {
 	return c.board.KeptOut(c.cfg.Health.KeepOut)
 }
 
+// healthMetrics counts all nodes as unknown while the checks are off.
 func (c *Conductor) healthMetrics(out scrape) {
-	if !c.cfg.Health.on() {
-		return
-	}
 	const everywhere = "; every conductor counts all of them: take max, not sum."
 	nodes, unheeded := c.board.Count()
 	for _, state := range health.States {

@@ -138,7 +138,13 @@ func (b *BMC) Sessions() int {
 // Polls counts Get Chassis Status.
 func (b *BMC) Polls() uint64 { b.mu.Lock(); defer b.mu.Unlock(); return b.polls }
 
-// Commands are the last commands that were executed, oldest first.
+// ReadsHealth reports whether a command only reads sensors or the event log.
+func (c Command) ReadsHealth() bool {
+	const sensors, storage, clearLog = 0x04, 0x0a, 0x47
+	return c.NetFn == sensors || c.NetFn == storage && c.Cmd != clearLog
+}
+
+// Commands are the last commands that were executed, oldest first. Those that read health are dropped first.
 func (b *BMC) Commands() []Command {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -172,7 +178,8 @@ func (b *BMC) flags() [5]byte {
 
 func (b *BMC) log(c Command) {
 	if len(b.logged) == ringSize {
-		b.logged = slices.Delete(b.logged, 0, 1)
+		oldest := max(0, slices.IndexFunc(b.logged, Command.ReadsHealth)) // one check of the sensors would push all else out
+		b.logged = slices.Delete(b.logged, oldest, oldest+1)
 	}
 	b.logged = append(b.logged, c)
 	if mutating(c.NetFn, c.Cmd) && !b.isController() {

@@ -22,6 +22,7 @@ import (
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/persistence/datadir"
+	"ferrite/sim"
 )
 
 // loneYard is one conductor with machines that boot agents.
@@ -93,13 +94,16 @@ func (y loneYard) killWhileCleaning() {
 	y.p.kill()
 }
 
-// received lists the commands that the BMCs and the agents have got, apart from those that it takes to read the boot device.
+// received lists the commands that the BMCs and the agents have got, apart from those that it takes to read the boot device and the health.
 func (y loneYard) received(machines int) (all []string) {
 	for i := range machines {
 		bmc, _ := y.machines.farm.get(i)["commands"].([]any)
 		for _, c := range bmc {
 			name, _ := c.(map[string]any)["name"].(string)
-			if !slices.Contains([]string{"get boot options", "set session privilege level"}, name) {
+			netfn, _ := c.(map[string]any)["netfn"].(float64)
+			code, _ := c.(map[string]any)["command"].(float64)
+			readsHealth := sim.Command{NetFn: byte(netfn), Cmd: byte(code)}.ReadsHealth()
+			if !readsHealth && !slices.Contains([]string{"get boot options", "set session privilege level", "get device id"}, name) {
 				all = append(all, fmt.Sprintf("BMC %d: %s", i, name))
 			}
 		}

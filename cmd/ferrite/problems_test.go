@@ -31,6 +31,7 @@ func TestBrokenMachinesAreListedAcknowledgedAndKeptOutOfAllocations(t *testing.T
 			i, machines.Addr(i).Addr(), machines.Addr(i).Port(), i/2))
 	}
 	succeeds(t, "node provision provide n[0-2] --wait --yes")
+	succeeds(t, "node power on n[0-2] --wait")
 	healthIs := func(want string) {
 		t.Helper()
 		testwait.Until(t, "the health "+want, func() bool {
@@ -69,9 +70,7 @@ func TestBrokenMachinesAreListedAcknowledgedAndKeptOutOfAllocations(t *testing.T
 	healthIs("ok critical ok")
 	succeeds(t, "node problems close --cause memory")
 	healthIs("ok ok ok")
-	for i := range machines.Len() { // M1
-		for _, c := range machines.BMC(i).Commands() {
-			assert.NotContains(t, c.Name, "power o")
-		}
+	for i := range machines.Len() {
+		assert.True(t, machines.BMC(i).Power(), "M1")
 	}
 }
