@@ -47,7 +47,8 @@ type problemChoice struct {
 func (c problemChoice) matches(p health.Problem) bool {
 	named := (c.Cause == "" || strings.EqualFold(c.Cause, p.Cause())) && (c.ID == "" || c.ID == p.Key())
 	seen := c.Until.IsZero() || !p.Changed.After(c.Until)
-	return named && seen && (!c.Unacknowledged || p.Ack == nil)
+	spared := c.Unacknowledged && p.Ack != nil
+	return named && seen && !spared
 }
 
 type problemsChanged struct {

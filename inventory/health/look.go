@@ -51,7 +51,8 @@ type Sightings map[string]Sighting
 func (s Sightings) Due(sources ...Source) (first time.Time) {
 	for key, x := range s {
 		source, _, _ := strings.Cut(key, "/")
-		if sooner := first.IsZero() || x.Due.Before(first); sooner && !x.Due.IsZero() && slices.Contains(sources, Source(source)) {
+		sooner := first.IsZero() || x.Due.Before(first)
+		if sooner && !x.Due.IsZero() && slices.Contains(sources, Source(source)) {
 			first = x.Due
 		}
 	}

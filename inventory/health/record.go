@@ -173,7 +173,8 @@ func (r Record) Close(match func(Problem) bool, now time.Time) (Record, int) {
 			stock = stock.accept(p.Kind)
 		}
 	})
-	if next.Stock = stock; r.Has(FromParts) && !next.Has(FromParts) || r.Has(FromSigns) && !next.Has(FromSigns) {
+	emptied := func(source Source) bool { return r.Has(source) && !next.Has(source) }
+	if next.Stock = stock; emptied(FromParts) || emptied(FromSigns) {
 		next.Coverage = NotChecked // the operator's word does not make a machine ok
 	}
 	return next, count

@@ -160,16 +160,20 @@ func (m *machine) visitDue(p health.Pulse, now time.Time, at pace) (visit, reaso
 		machine: m, signs: p.Signs, events: p.Events, position: m.position, inventory: m.inventory != m.readInventory,
 		asks: p.Contact == health.Answers && m.examinable && !m.leftAlone,
 	}
-	firstAlarm := !m.visited && v.asks && p.Signs.Bad() && p.Signs != m.signs
-	if m.visiting || len(m.looks) > 0 || now.Before(m.notBefore) && !firstAlarm {
+	newTrouble := p.Signs.Bad() && p.Signs != m.signs
+	firstAlarm := !m.visited && v.asks && newTrouble
+	unfinished, tooSoon := m.visiting || len(m.looks) > 0, now.Before(m.notBefore) && !firstAlarm
+	if unfinished || tooSoon {
 		return v, notDue
 	}
 	settling := m.seen.Due(health.FromParts, health.FromSigns)
 	settled := !settling.IsZero() && !now.Before(settling)
-	changed := p.Signs != 0 && (p.Signs != m.signs || p.Signs != m.reportedSigns) && (m.signs != 0 || p.Signs.Bad())
-	v.parts = changed || settled || m.hasFaults || m.coverage != health.Checked
+	differs, worthALook := p.Signs != m.signs || p.Signs != m.reportedSigns, m.signs != 0 || p.Signs.Bad()
+	changed := p.Signs != 0 && differs && worthALook
+	partsAreDue := changed || settled
+	v.parts = partsAreDue || m.hasFaults || m.coverage != health.Checked
 	switch {
-	case v.asks && (changed || settled || p.Events != m.events):
+	case v.asks && (partsAreDue || p.Events != m.events):
 		return v, urgent
 	case v.asks && !now.Before(m.turn):
 		v.parts = v.parts || m.phase(m.turn, fullEvery*at.interval) < at.interval

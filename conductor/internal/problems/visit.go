@@ -54,7 +54,7 @@ func (w *Watcher) look(ctx context.Context, v visit) (l health.Look) {
 		}
 	}()
 	n, ok := w.Board.store.Node(v.machine.uuid)
-	if !ok || v.asks && (health.LeftAlone(n) || busy(n)) {
+	if !ok || v.asks && offLimits(n) {
 		return l
 	}
 	l.BMC = w.Endpoint(n)
@@ -73,8 +73,11 @@ func (w *Watcher) look(ctx context.Context, v visit) (l health.Look) {
 	return l
 }
 
-// busy reports whether an operation uses the node's BMC, or the BMC may be writing flash.
-func busy(n *node.Node) bool { return n.Intent != nil || n.Paused != nil || n.BMCBusy() != "" }
+// offLimits reports whether a node's BMC is left alone, used by an operation, or may be writing flash (M1).
+func offLimits(n *node.Node) bool {
+	busy := n.Intent != nil || n.Paused != nil || n.BMCBusy() != ""
+	return busy || health.LeftAlone(n)
+}
 
 // ask reads the log before the parts, so that no event falls between the two. Without a log, only the parts can show a change.
 func (w *Watcher) ask(ctx context.Context, e bmc.Examiner, n *node.Node, v visit) (news *health.News, _ *health.Findings) {

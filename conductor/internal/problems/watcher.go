@@ -89,7 +89,8 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 		}
 		m.noteContact(p, now, w.pace)
 		v, why := m.visitDue(p, now, w.pace)
-		if due := why != notDue && (why != first || firsts > 0); due && w.enqueue(v, why, now) && why == first {
+		due := why != notDue && (why != first || firsts > 0)
+		if due && w.enqueue(v, why, now) && why == first {
 			firsts--
 		}
 		m.noteSigns(p, now, w.pace)

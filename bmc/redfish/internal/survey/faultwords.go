@@ -75,7 +75,8 @@ func describeReading(f *health.Fault, x node.Sensor) {
 	f.Text = fmt.Sprintf("%s: %.6g %s, %s", x.Name, x.Value, x.Unit, x.Status)
 	var high, low bool
 	for name, limit := range x.Limits {
-		high = high || strings.HasPrefix(name, "Upper") && limit != 0 && x.Value >= limit // an iLO writes 0 for no threshold
+		isUpper := strings.HasPrefix(name, "Upper") && limit != 0 // an iLO writes 0 for no threshold
+		high = high || isUpper && x.Value >= limit
 		low = low || strings.HasPrefix(name, "Lower") && x.Value <= limit
 	}
 	if high || low || f.Kind != health.Fan {

@@ -45,8 +45,11 @@ func nextStep(verb string, n *client.Node) string {
 	installs := event == "deploy" || event == "rebuild"
 	needsAvailable := event == "deploy" || event == "provide"
 	needsManageable := needsAvailable || slices.Contains([]string{"clean", "inspect", "adopt"}, event)
+	alreadyDone, needsCleaning := state == node.Available && event == "provide", needsAvailable || event == "delete"
+	deploymentFailed := state == node.DeployFailed && installs
+	inspectionFailed := state == node.InspectFailed && event == "inspect"
 	switch {
-	case event == "abort" || event == "unhold" || state == node.Available && event == "provide":
+	case event == "abort" || event == "unhold" || alreadyDone:
 		return ""
 	case state.Unstable() && n.Maintenance:
 		return nextResume
@@ -56,13 +59,13 @@ func nextStep(verb string, n *client.Node) string {
 		return nextUnhold
 	case n.Retired && needsAvailable:
 		return nextRetired
-	case state == node.CleanFailed && !n.Retired && (needsAvailable || event == "delete"):
+	case state == node.CleanFailed && !n.Retired && needsCleaning:
 		return nextClean
 	case n.Maintenance && installs:
 		return nextReason
 	case state == node.Enroll && allowed && n.LastError != "":
 		return nextLogin
-	case allowed && (state == node.DeployFailed && installs || state == node.InspectFailed && event == "inspect"):
+	case allowed && (deploymentFailed || inspectionFailed):
 		return nextLogs
 	case state == node.ErrorState && event == "delete":
 		return nextTearDown

@@ -33,7 +33,8 @@ func replaceLogin(ctx context.Context, api *client.Client, m *enroll.Machine) er
 // for the API. An API password must never be sent to BMCs.
 func (e *enrollment) borrowLogin(c *cobra.Command, a *cmdutil.API) {
 	given := c.Flags().Changed
-	if e.bmcs == "" || e.user != "" || e.passwordFile != "" || !given("user") || !given("password-file") {
+	hasBMCLogin, hasAPILogin := e.user != "" || e.passwordFile != "", given("user") && given("password-file")
+	if e.bmcs == "" || hasBMCLogin || !hasAPILogin {
 		return
 	}
 	if values, err := e.defaults(); err != nil || values["bmc_password"] != nil {

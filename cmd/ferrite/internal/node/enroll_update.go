@@ -52,13 +52,14 @@ func (u *updateFlags) bind(f *pflag.FlagSet) {
 // checkUpdate makes the file of --update the command's input.
 func (e *enrollment) checkUpdate(c *cobra.Command, args []string) error {
 	u := e.update
+	looksLikeFlag, hasOtherInput := strings.HasPrefix(u.file, "-") && u.file != "-", e.file+e.bmcs+e.ironic.url != "" || len(args) > 0
 	switch {
 	case !c.Flags().Changed("update"):
 		if u.clearEmpty || len(u.allow) > 0 {
 			return errors.New("--clear-empty and --allow need --update")
 		}
 		return nil
-	case u.file == "" || strings.HasPrefix(u.file, "-") && u.file != "-" || e.file+e.bmcs+e.ironic.url != "" || len(args) > 0:
+	case u.file == "" || looksLikeFlag || hasOtherInput:
 		return errors.New("--update takes the file itself, like --update nodes.csv, and no names, --file, --bmc or --from-ironic")
 	}
 	for _, risk := range u.allow {

@@ -67,7 +67,8 @@ A problem ends by itself when its part is well again. Nothing here switches a ma
 				return cmdutil.Usagef("--output is %q: wanted table, json or yaml", output)
 			}
 			limit := 1 // its owner knows when the newest problem was last seen
-			if details = details || len(args) > 0 || f.cause != ""; details || output != "table" {
+			details = details || len(args) > 0 || f.cause != ""
+			if details || output != "table" {
 				limit = client.MaxProblems
 			}
 			report, _, err := f.read(c, api, args, limit)

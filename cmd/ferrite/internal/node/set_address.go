@@ -32,7 +32,7 @@ func (s *fieldChange) splitAddress(c *cobra.Command, api *client.Client, names [
 			others = append(others, op)
 		} else if _, typed := op.Value.(json.RawMessage); typed {
 			return nil, nil, cmdutil.Usagef("%s takes text: use = instead of :=", op.Path)
-		} else if op.Value == "" && (op.Path == "ip" || op.Path == "bond" || op.Path == "vlan") { // often an unset shell variable
+		} else if op.Value == "" && slices.Contains([]string{"ip", "bond", "vlan"}, op.Path) { // often an unset shell variable
 			return nil, nil, cmdutil.Usagef("%s is empty: give a value, or remove it with --unset %[1]s", op.Path)
 		} else {
 			values[op.Path] = op.Value
