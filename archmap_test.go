@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "inventory", "inventory/health"}
-	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "deploy/preflight", "httpapi/wire", "inventory/baseline", "inventory/hardware", "deploy/instance", "openstack/keystone", "openstack", "notify", "persistence", "policy", "selector"}, rules...)
+	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "deploy/preflight", "httpapi/wire", "internal/sso", "inventory/baseline", "inventory/hardware", "deploy/instance", "openstack/keystone", "openstack", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bulk",
@@ -152,6 +152,7 @@ var house = map[string]place{
 
 	"inventory/hardware": {1, append([]string{"internal/lldp"}, rules...), "describes machines from their records, and says which may be flashed; it reads no store"},
 	"inventory/baseline": {1, append([]string{"inventory/hardware", "selector"}, rules...), "compares readings with baselines, and says what would fix them; it reads no store"},
+	"internal/sso":       {0, nil, "says who somebody is by OpenID Connect, and knows neither roles nor requests"},
 	"internal/lldp":      {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
 
 	"deploy/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
@@ -173,7 +174,7 @@ var house = map[string]place{
 	"cmd/ferrite/internal/consent":  {5, []string{"client", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node"}, "shows what a command would destroy, and asks"},
 	"cmd/ferrite/internal/batch":    {5, []string{"client", "httpapi/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/ui", "node", "selector"}, "one request to many nodes"},
 	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "inventory", "node"}, "the deployment of an image, for node deploy and the demo"},
-	"cmd/ferrite/internal/settings": {5, []string{"conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
+	"cmd/ferrite/internal/settings": {5, []string{"internal/sso", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
 	"cmd/ferrite/internal/*": {5, append([]string{"cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
 	"cmd/ferrite":            {6, []string{"client", "httpapi/wire", "cmd/ferrite/internal/*", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/ui", "node", "persistence/raftstore", "selector"}, "the list of commands, signals, completion and the version"},
@@ -240,6 +241,8 @@ var fences = []fence{
 	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
 	{"github.com/spf13/cobra", []string{"cmd/ferrite", "cmd/ferrite/internal/*", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/settings"}, "libraries do not parse command lines"},
 	{"github.com/xuri/excelize", []string{"enroll/internal/workbook"}, "by default it unpacks gigabytes, also into temporary files"},
+	{"github.com/coreos/go-oidc", []string{"internal/sso"}, "all others see an identity, or the typed cause of a refusal"},
+	{"github.com/go-jose/go-jose", []string{"internal/sso", "internal/sso/ssotest"}, "claims are read in one place, which verifies them"},
 	{"github.com/evanw/esbuild", []string{"web/bundle"}, "a build tool stays out of the binary"},
 	{"github.com/prometheus/client_golang", []string{"conductor"}, "parts offer Stats; the conductor turns them into metrics"},
 }
