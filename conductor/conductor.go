@@ -76,6 +76,7 @@ type Conductor struct {
 	placement    *routing.Placement
 	hop          *routing.Hop
 	teardowns    *teardown.Limiter
+	trust        func() node.Trust // from serving on
 
 	// The API's dependencies, filled in during startup; see waiting.go.
 	stage      atomic.Int32

@@ -25,6 +25,7 @@ import (
 	"ferrite/httpapi"
 	"ferrite/internal/config"
 	"ferrite/internal/prose"
+	"ferrite/internal/sso"
 	"ferrite/internal/urlhosts"
 	"ferrite/notify/nova"
 	"ferrite/openstack"
@@ -75,6 +76,7 @@ type Config struct {
 	RolesFile      string `setting:"roles_file"`
 	NetworkTraits  string `setting:"trait_based_networking_config_file"`
 	Keystone       Keystone
+	Company        sso.Settings
 	PprofListen    string `setting:"pprof_listen"` // loopback host:port, "" = off
 
 	NATSListen         string      `setting:"nats_listen"`         // embedded server; "" = none

@@ -64,6 +64,7 @@ func (c *Conductor) makeAPI() error {
 		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
 		Children:   func(uuid string) []string { return c.fleet.Family.Children(uuid) },
 		Preflight:  c.preflight(),
+		TokenStore: &c.shelf, Lineage: c.lineage,
 	})
 	if err != nil {
 		return err
@@ -124,7 +125,9 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	c.hardware.Fleet, c.hardware.drivers = c.fleet, c.drivers
 	c.resources.Encoder = c.encoder()
 	c.spawn("allocations", c.leading((&actors.Allocator{Store: c.store, Resources: &c.resources, Do: c.hop.Do, KeptOut: c.keptOut, Logger: c.log}).Run))
+	c.trust = keeper.Trust
 	c.stage.Store(serving)
+	c.spawn("API tokens", c.front.Load().KeepTokens)
 	c.spawn("bulk jobs", (&bulk.Runner{
 		Jobs: c.jobs, Sender: c.front.Load(), Alive: c.placement.Members, Retention: c.cfg.JobRetention, Logger: c.log, Trust: keeper.Trust, Protect: c.protect,
 	}).Run)

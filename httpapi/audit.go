@@ -30,6 +30,9 @@ func (r *request) auditLine(what ...any) {
 	if r.userID != "" {
 		line = append(line, "user_id", r.userID)
 	}
+	if r.via.Token != "" {
+		line = append(line, "creator", r.via.Creator)
+	}
 	r.s.cfg.Audit.Info("audit", append(append(line, "remote", r.ctx.RemoteAddr().String()), what...)...)
 }
 

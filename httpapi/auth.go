@@ -10,7 +10,9 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/auth"
+	"ferrite/internal/sso"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
 	"ferrite/policy"
@@ -19,27 +21,36 @@ import (
 // ReadRoles reads a file of user:role lines.
 func ReadRoles(file string) (policy.Assignments, error) { return auth.ReadRoles(file) }
 
+// ReadGrants reads the file oidc.roles_file.
+func ReadGrants(s sso.Settings) (policy.Grants, error) { return auth.ReadGrants(s) }
+
 // strategy is the one place that chooses among the methods of authentication.
-func (c *Config) strategy() (*auth.Strategy, error) {
-	switch {
+func (s *Server) strategy() (*auth.Strategy, error) {
+	switch c := &s.cfg; {
 	case c.Tokens != nil:
 		return auth.Keystone(c.Tokens, c.ServiceProject, c.Keys, c.Logger), nil
 	case c.HtpasswdFile != "":
-		return auth.Basic(c.HtpasswdFile, c.RolesFile, c.Keys, c.Logger)
+		basic := auth.BasicConfig{UsersFile: c.HtpasswdFile, RolesFile: c.RolesFile, Signer: c.Keys, Logger: c.Logger, Replica: tokenReplica{s}, Company: c.Company}
+		if c.TokenStore != nil {
+			basic.Tokens = apitoken.NewRegistry(c.TokenStore, c.Lineage)
+		}
+		return auth.Basic(basic)
+	default:
+		return auth.None(c.PublicEndpoint, c.Hosts), nil
 	}
-	return auth.None(c.PublicEndpoint, c.Hosts), nil
 }
 
 // authenticate sets the request's caller. The policy does not restrict public routes, which check agent tokens themselves.
 func (s *Server) authenticate(r *request, public bool) error {
 	r.who, r.admin, r.token, r.expires, r.calls = policy.SystemAdmin(), false, "", time.Time{}, keystone.AccessRules{}
+	r.via, r.confirmed = auth.Identity{}, false
 	if !public {
 		c, err := s.auth.Authenticate(auth.Credentials{Header: &r.ctx.Request.Header, From: remote(r.ctx), Path: r.ctx.URI().PathOriginal(), Query: r.ctx.QueryArgs()})
 		if r.who = c.Principal; err != nil {
 			return err
 		}
 		r.user, r.userID, r.token, r.expires, r.calls = c.User, c.UserID, c.Token, c.Expires, c.Rules
-		r.admin = c.Admin
+		r.admin, r.via, r.confirmed = c.Admin, c.Via, c.Fresh
 		if c.Project != "" {
 			r.tell("project", c.Project)
 		}
@@ -74,7 +85,7 @@ func logIn(r *request) error {
 	if err := r.checkSessions(scope...); err != nil {
 		return err
 	}
-	cookie, err := r.s.auth.Sessions.Open(&r.ctx.Request.Header, auth.Caller{User: r.user, Token: r.token, Expires: r.expires}, r.s.cfg.TLS != nil)
+	cookie, err := r.s.auth.Sessions.Open(&r.ctx.Request.Header, auth.Caller{User: r.user, Token: r.token, Expires: r.expires, Via: r.via}, r.s.cfg.TLS != nil)
 	if err != nil {
 		return err
 	}

@@ -93,7 +93,8 @@ func (r *request) checkJobCalls(spec inventory.JobSpec, targets []inventory.JobT
 // jobCaller is what Job.Caller holds. The user's ID is in there because an earlier version keeps that text when it rewrites the job.
 type jobCaller struct {
 	policy.Principal
-	UserID string `json:",omitempty"`
+	UserID string        `json:",omitempty"`
+	Via    auth.Identity `json:",omitzero"`
 }
 
 func callerOf(job *inventory.Job) (c jobCaller, ok bool) {
@@ -101,12 +102,15 @@ func callerOf(job *inventory.Job) (c jobCaller, ok bool) {
 	return c, ok
 }
 
-// creatorOf returns the principal that a job acts as. Where the conductor has a list of users, the user is looked up again, so that a
-// lost role stops the user's jobs. A token is not stored, so its roles stay as they were.
+// creatorOf returns the principal that a job acts as. Its user, person or API token is looked up again, so that a lost role or a
+// revocation stops the job. A token of Keystone is not stored, so its roles stay as they were.
 func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
-	if s.auth.Lookup != nil {
+	switch caller, ok := callerOf(job); {
+	case !caller.Via.IsZero():
+		who, _ = s.auth.Present(caller.Via)
+	case s.auth.Lookup != nil:
 		who, _ = s.auth.Lookup(job.User)
-	} else if caller, ok := callerOf(job); ok {
+	case ok:
 		who = caller.Principal
 	}
 	return who
@@ -120,7 +124,7 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	caller, _ := callerOf(job)
 	r := &request{
 		s: s, ctx: &fasthttp.RequestCtx{}, params: []string{nodeUUID}, version: wire.Version{Minor: wire.MaxMinor},
-		id: job.RequestID, global: job.RequestID, user: job.User, userID: caller.UserID, who: s.creatorOf(job),
+		id: job.RequestID, global: job.RequestID, user: job.User, userID: caller.UserID, via: caller.Via, who: s.creatorOf(job),
 		job: &jobCall{ctx: ctx, ticket: ticket, dryRun: job.Spec.DryRun, returnsFree: job.Spec.ReturnsFreeNodes()},
 	}
 	defer func() {

@@ -17,6 +17,7 @@ import (
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
+	"ferrite/internal/sso"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
@@ -179,6 +180,10 @@ type Config struct {
 
 	// Tokens authenticates callers by Keystone instead of http_basic; nil = it does not. Shutdown closes it.
 	Tokens *keystone.Validator
+
+	TokenStore TokenStore     // keeps the API tokens of http_basic; nil = there are none
+	Lineage    func() Lineage // of that store; needed with it
+	Company    sso.Settings   // the company sign-in of http_basic
 
 	TLS            *tls.Config   // nil = plain HTTP
 	PublicEndpoint string        // base of all links, "http://host:6385"; "" = as the request has it

@@ -40,14 +40,19 @@ func (r *request) reauthorizer(n *node.Node) func() *wire.Refusal {
 	var original fasthttp.Request
 	r.ctx.Request.Header.CopyTo(&original.Header)
 	s, addr, base, had := r.s, r.ctx.RemoteAddr(), r.base, r.attachment(n)
+	who, checkToken := r.who, s.auth.APITokens.Supervise(r.via, r.who)
 	return func() *wire.Refusal {
 		now, ok := s.cfg.Reader.Node(n.UUID)
 		if !ok || now.Created != n.Created {
 			return &wire.Refusal{Status: http.StatusNotFound, Text: "Node " + n.UUID + " was deleted."}
 		}
-		again := &request{s: s, base: base, ctx: &fasthttp.RequestCtx{}}
+		again := &request{s: s, base: base, ctx: &fasthttp.RequestCtx{}, who: who}
 		again.ctx.Init(&original, addr, nil)
-		if err := s.authenticate(again, false); err != nil {
+		if checkToken != nil {
+			if failure := checkToken(); failure != nil {
+				return failure
+			}
+		} else if err := s.authenticate(again, false); err != nil {
 			again.fail(err)                                                       // counts the refusal
 			if again.ctx.Response.StatusCode() == http.StatusServiceUnavailable { // consoles are needed most during an outage
 				return nil
@@ -73,6 +78,7 @@ func (r *request) startConsoleSocket(n *node.Node, a stream.Attachment) error {
 		return err
 	}
 	c := &socket.Console{Conn: conn, Steal: a.Mode == stream.Steal, Reauthorize: r.reauthorizer(n), Log: s.cfg.Logger}
+	c.Revoked = s.auth.APITokens.Supervise(r.via, r.who)
 	if c.Viewer, err = s.cfg.Consoles.Attach(a); err != nil {
 		leave()
 		return err

@@ -142,7 +142,7 @@ func (r *request) subrequest(method, path string, body any) (nodeUUID string, er
 	if err != nil {
 		return "", err
 	}
-	sub := &request{s: r.s, ctx: &fasthttp.RequestCtx{}, version: wire.Version{Minor: wire.MaxMinor}, id: r.id, global: r.global, user: r.user, userID: r.userID, who: r.who, token: r.token}
+	sub := &request{s: r.s, ctx: &fasthttp.RequestCtx{}, version: wire.Version{Minor: wire.MaxMinor}, id: r.id, global: r.global, user: r.user, userID: r.userID, who: r.who, token: r.token, via: r.via}
 	sub.ctx.Init(&fasthttp.Request{}, r.ctx.RemoteAddr(), nil)
 	sub.ctx.Request.Header.SetMethod(method)
 	sub.ctx.Request.SetRequestURI("/v1" + path)

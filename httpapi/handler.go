@@ -13,6 +13,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/replica"
 	"ferrite/httpapi/internal/router"
@@ -35,7 +36,7 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 	r.conn = limits.ConnOf(ctx.Conn())
 	r.conn.Begin()
 	r.ctx, r.route, r.user, r.userID, r.node, r.params = ctx, nil, "", "", "", r.params[:0]
-	r.version, r.unchanged, r.untracked = wire.Version{Minor: wire.MinMinor}, false, ""
+	r.version, r.unchanged, r.untracked, r.via = wire.Version{Minor: wire.MinMinor}, false, "", auth.Identity{}
 	r.id = newRequestID()
 	r.global = callersID(&ctx.Request.Header, r.id)
 	r.base = s.base(ctx)
@@ -83,7 +84,11 @@ var ofAgents = map[string]bool{"lookup": true, "heartbeat": true, "continue_insp
 
 // isPublic reports whether a path below /v1 needs no credentials.
 func isPublic(segs []string) bool {
-	return ofAgents[segs[0]] || segs[0] == vncPath || isJoin(segs) || len(segs) == 2 && segs[0] == "x" && segs[1] == "logout"
+	if len(segs) > 1 && segs[0] == "x" {
+		isLogout := len(segs) == 2 && segs[1] == "logout"
+		return isLogout || isJoin(segs) || segs[1] == "oidc"
+	}
+	return ofAgents[segs[0]] || segs[0] == vncPath
 }
 
 // answer runs the request pipeline: origin, auth, version, route, read index, policy, handler.
@@ -136,7 +141,7 @@ func (s *Server) answer(r *request) error {
 	if err := s.begun(t); err != nil {
 		return err
 	}
-	if !t.local {
+	if !t.local && !r.confirmed {
 		if err := s.fresh(r); err != nil {
 			return err
 		}

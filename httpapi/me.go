@@ -16,7 +16,7 @@ import (
 
 func sessionRoutes() []route {
 	caller := openapi.Object("user!", "string", "role!", "string", "system!", "boolean", "auth!", "string", "conductor!", "string",
-		"rules!", "array of string", "place", "object", "sync_power_state_interval", "any")
+		"rules!", "array of string", "project", "string", "place", "object", "sync_power_state_interval", "any")
 	return []route{{
 		method: get, path: "/x/me", rule: policy.Must("session"), handle: strict(showCaller), local: true,
 		doc: openapi.OK("Show the caller's name, role and rights", caller),
@@ -39,10 +39,13 @@ func showCaller(r *request) error {
 	}
 	role := r.who.Role.String()
 	if r.who.System && r.who.Role == policy.Member {
-		role = "operator" // its name in roles_file
+		role = r.who.Role.Label()
 	}
 	cfg := &r.s.cfg
 	me := map[string]any{"user": r.user, "role": role, "system": r.who.System, "auth": r.s.auth.Name, "conductor": cfg.Members.Self(), "rules": rules}
+	if r.who.Project != "" {
+		me["project"] = r.who.Project
+	}
 	if len(cfg.Place) > 0 {
 		me["place"] = map[string]string{"site": cfg.Place[0], "rack": cfg.Place[1], "unit": cfg.Place[2]}
 	}

@@ -54,7 +54,10 @@ func explainPolicy(r *request) error {
 func (r *request) principalNamed(user string) (who policy.Principal, source string, err error) {
 	a := r.s.auth
 	if user == "" || user == r.user {
-		return r.who, a.RoleSource, nil
+		if source = a.RoleSource; !r.via.IsZero() {
+			_, source = a.Present(r.via)
+		}
+		return r.who, source, nil
 	}
 	if a.Lookup != nil { // not everybody may learn which users there are
 		err = r.require(policy.Must("policy:explain_user"), policy.Target{})

@@ -3,13 +3,18 @@
 
 package httpapi
 
-import "ferrite/httpapi/internal/router"
+import (
+	"strings"
 
-// RouteRules returns the name of each served route's rule by "METHOD /v1/path". It leaves out the routes that agent and join tokens authenticate.
+	"ferrite/httpapi/internal/router"
+)
+
+// RouteRules returns the name of each served route's rule by "METHOD /v1/path". It leaves out the routes that agent and join tokens
+// authenticate, and those of the company sign-in, which come before any role.
 func (s *Server) RouteRules() map[string]string {
 	all := map[string]string{}
 	for _, t := range s.routes() {
-		if segs := router.Segments(t.path); !ofAgents[segs[0]] && !isJoin(segs) {
+		if segs := router.Segments(t.path); !ofAgents[segs[0]] && !isJoin(segs) && !strings.HasPrefix(t.path, "/x/oidc") {
 			all[t.name()] = s.routeAt(t.method, t.path).rule.Name
 		}
 	}

@@ -63,7 +63,11 @@ func TestPolicyReadersChangeNothing(t *testing.T) {
 	before := c.store.Applied()
 	for _, user := range []string{"reader@system", "reader@blue", "reader@green"} {
 		c.sweep(user, "^(P|DELETE)", sharedID, func(route string, a answer) {
-			if route != "DELETE /v1/nodes/{node}/allocation" { // the node has none; see TestKeystoneWithTheCLI
+			switch route {
+			case "DELETE /v1/nodes/{node}/allocation": // the node has none; see TestKeystoneWithTheCLI
+			case "POST /v1/x/tokens", "DELETE /v1/x/tokens/{token}": // a reader may have tokens that read, but Keystone has its own
+				assert.Contains(t, a.text, "application credential", "%s: %s", user, route)
+			default:
 				assert.Equal(t, 403, a.StatusCode, "%s: %s", user, route)
 			}
 		})

@@ -18,6 +18,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/wire"
@@ -49,9 +50,11 @@ type request struct {
 	job     *jobCall // nil = a client sent it
 
 	who          policy.Principal     // roles and scope of the caller
+	via          auth.Identity        // the caller's API token, or its person at an issuer
+	confirmed    bool                 // authentication has confirmed the replica
 	token        string               // the caller's Keystone token, "" = none, as in a bulk job; it must not be stored or logged
 	admin        bool                 // the token has the role admin, which an elevated service account lacks in who
-	expires      time.Time            // of the token
+	expires      time.Time            // of the credentials
 	calls        keystone.AccessRules // that the token is limited to
 	validator    validator
 	page         *listcache.LastPage // of a tagged list of nodes

@@ -61,7 +61,8 @@ func (s *Server) routes() []route {
 		volumeRoutes(), allocationRoutes(), driverRoutes(), eventRoutes(), agentRoutes(), inspectionRoutes(), vncRoutes(),
 		// The rest is below /v1/x (P6).
 		bmcRoutes(), vifRecordRoutes(), releaseRoutes(), timelineRoutes(), consoleRoutes(), ramdiskLogRoutes(), jobRoutes(), planRoutes(), enrollRoutes(), fleetRoutes(), summaryRoutes(),
-		notificationRoutes(), clusterRoutes(), joinRoutes(), backupRoutes(), compactRoutes(), doubtRoutes(), teardownRoutes(), keyRoutes(), sessionRoutes(), explainRoutes(), deployRoutes(), baselineRoutes(), problemRoutes(),
+		notificationRoutes(), clusterRoutes(), joinRoutes(), backupRoutes(), compactRoutes(), doubtRoutes(), teardownRoutes(), keyRoutes(),
+		sessionRoutes(), tokenRoutes(), companyRoutes(), explainRoutes(), deployRoutes(), baselineRoutes(), problemRoutes(),
 	)
 	if s.cfg.Resources != nil {
 		table = slices.Concat(table, chassisNodeRoutes(), runbookTraitRoutes())

@@ -90,7 +90,7 @@ func New(cfg Config) (*Server, error) {
 	s.replica = &replica.Checker{Log: cfg.Reader, Wait: s.cfg.ReadWait, StaleAfter: s.cfg.StaleAfter, Started: s.began, Life: s.life, Logger: s.cfg.Logger}
 	s.watches = watch.NewHub(s.life, watch.Config{Changes: cfg.Changes, Position: s.position, OwnerOf: s.ownerOf, Limits: s.gate.Limits, Logger: s.cfg.Logger})
 	s.requests.New = func() any { return &request{s: s} }
-	if s.auth, err = s.cfg.strategy(); err != nil {
+	if s.auth, err = s.strategy(); err != nil {
 		return nil, err
 	}
 	if cfg.NetworkTraits != "" {

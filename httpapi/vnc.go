@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
 	"ferrite/httpapi/internal/auth"
@@ -21,6 +22,9 @@ import (
 
 // vncPath is where noVNC clients expect the WebSocket.
 const vncPath = "websockify"
+
+// apiTokenMark comes before the name of the API token that has asked for a console's token, which ends with it.
+const apiTokenMark = "~"
 
 // VNC holds the settings of graphical consoles.
 type VNC struct {
@@ -47,7 +51,11 @@ func (r *request) vncInfo(n *node.Node) map[string]any {
 	if right.Mode == "" {
 		return map[string]any{}
 	}
-	token := auth.Signer(r.s.cfg.Keys).Sign(time.Now().Add(cfg.TokenTimeout), vncFacts(n, right.MayWrite)...)
+	facts, suffix := vncFacts(n, right.MayWrite), ""
+	if r.via.Token != "" {
+		facts, suffix = append(facts, r.via.TokenID, r.who.Role.String()), apiTokenMark+r.via.Token
+	}
+	token := auth.Signer(r.s.cfg.Keys).Sign(time.Now().Add(cfg.TokenTimeout), facts...) + suffix
 	r.validator.volatile = true
 	r.auditVNC(n, "vnc token", right.MayWrite)
 	path := vncPath + "?node=" + n.UUID + "&token=" + token
@@ -64,8 +72,14 @@ func (s *Server) checkVNCToken(uuid, token string) (n *node.Node, mayWrite bool)
 	if !ok || !n.ConsoleEnabled || !s.cfg.Hardware.Drivers().Of(n, "console").Graphical {
 		return nil, false
 	}
+	token, name, byAPIToken := strings.Cut(token, apiTokenMark)
+	var more []string
+	if byAPIToken {
+		id, who := s.auth.APITokens.Working(name)
+		more = []string{id, who.Role.String()}
+	}
 	for _, mayWrite := range []bool{true, false} {
-		if auth.Signer(s.cfg.Keys).Verify(token, time.Now(), vncFacts(n, mayWrite)...) {
+		if auth.Signer(s.cfg.Keys).Verify(token, time.Now(), append(vncFacts(n, mayWrite), more...)...) {
 			return n, mayWrite && !s.cfg.VNC.ReadOnly
 		}
 	}

@@ -25,6 +25,22 @@ var roleNames = []string{"-", "reader", "member", "manager", "admin"}
 // String returns Keystone's name of the role, or "-" for None.
 func (r Role) String() string { return roleNames[r] }
 
+// Label returns the role's name in Ferrite's own files and commands, which call a member an operator.
+func (r Role) Label() string {
+	if r == Member {
+		return "operator"
+	}
+	return r.String()
+}
+
+// RoleLabels lists what ParseRole accepts, for messages.
+const RoleLabels = "reader, operator, manager or admin"
+
+// ParseRole reads a role's label or its name in Keystone, in any case. It returns None for any other text.
+func ParseRole(text string) Role {
+	return Principal{Role: basicRoles[strings.ToLower(text)]}.WithRoles(text).Role
+}
+
 // Principal is an authenticated caller.
 type Principal struct {
 	Role    Role   // the highest one
@@ -48,6 +64,34 @@ func (p Principal) WithRoles(names ...string) Principal {
 
 // Unrestricted reports whether every rule allows p.
 func (p Principal) Unrestricted() bool { return p.System && p.Role == Admin }
+
+// Within returns p with no more rights than limit has.
+func (p Principal) Within(limit Principal) Principal {
+	most := None
+	switch {
+	case limit.System && !p.System:
+		most = inProject[limit.Role]
+	case limit.System == p.System && limit.Project == p.Project:
+		most = limit.Role
+	}
+	p.Role, p.Service = min(p.Role, most), false
+	return p
+}
+
+// inProject gives, for each role of the system scope, the highest role in a project that no rule allows more. It may be lower: a
+// project's manager creates ports, and a system manager does not.
+var inProject = func() (highest [Admin + 1]Role) {
+	own := Target{Owner: "p", Lessee: "p"}
+	for system := Reader; system <= Admin; system++ {
+		highest[system] = system
+		for _, rule := range Rules {
+			for rule.Allows(Principal{Role: highest[system], Project: "p"}, own) && !rule.Allows(Principal{Role: system, System: true}, own) {
+				highest[system]--
+			}
+		}
+	}
+	return highest
+}()
 
 // String describes roles and scope: "member of project p1".
 func (p Principal) String() string {

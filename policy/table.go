@@ -145,6 +145,11 @@ var Rules = []Rule{
 	{"secrets:manage", Admin, None, None, NoService},
 	{"policy:explain", Reader, Reader, Reader, OwnerService},
 	{"session", Reader, Reader, Reader, OwnerService},
+	{"token:create", Reader, Reader, None, NoService},
+	{"token:get", Reader, Reader, None, NoService}, // the caller's own, as for token:delete
+	{"token:delete", Reader, Reader, None, NoService},
+	{"token:manage_all", Admin, None, None, NoService},
+	{"token:confirm", Admin, None, None, NoService},
 	{"node:enroll", Admin, None, None, NoService}, // a plan names the nodes of all projects
 	{"policy:explain_user", Admin, None, None, NoService},
 	{"default", Admin, None, None, NoService},

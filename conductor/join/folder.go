@@ -27,6 +27,8 @@ var fileNames = map[string]string{
 	"tls_ca_key":                      "ca.key",
 	"htpasswd_file":                   "htpasswd",
 	"roles_file":                      "roles",
+	"oidc.roles_file":                 "oidc-roles.yaml",
+	"oidc.cafile":                     "oidc-ca.pem",
 	"nats_htpasswd_file":              "nats-htpasswd",
 	"keystone_authtoken.cafile":       "keystone-ca.pem",
 	"agent.api_ca_file":               "agent-ca.pem",

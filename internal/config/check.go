@@ -24,6 +24,9 @@ func (c *Config) settle() {
 	if c.String("htpasswd_file") != "" && c.String("auth_strategy") == "noauth" {
 		c.notes = append(c.notes, "htpasswd_file has no effect: auth_strategy is noauth, so nobody has to sign in; set it to http_basic")
 	}
+	if c.String("oidc.issuer") == "" && (c.Given("oidc.client_id") || c.Given("oidc.roles_file")) {
+		c.notes = append(c.notes, "the settings of the company sign-in have no effect: oidc.issuer is not set")
+	}
 	if c.String("roles_file") != "" && c.String("auth_strategy") != "http_basic" {
 		c.notes = append(c.notes, "roles_file has no effect: it is for auth_strategy http_basic")
 	}
@@ -106,6 +109,18 @@ var rules = []rule{
 	func(c *Config) (bool, string) {
 		return c.String("auth_strategy") == "http_basic" && c.String("htpasswd_file") == "",
 			"auth_strategy is http_basic, but htpasswd_file is not set: wanted a file of user:bcrypt lines"
+	},
+	func(c *Config) (bool, string) {
+		return c.String("oidc.issuer") != "" && c.String("auth_strategy") != "http_basic",
+			"oidc.issuer is set, but auth_strategy is " + c.String("auth_strategy") + ": wanted http_basic, with a local admin for the times when the issuer is down"
+	},
+	func(c *Config) (bool, string) {
+		return c.String("oidc.issuer") != "" && c.String("oidc.roles_file") == "",
+			"oidc.issuer is set, but oidc.roles_file is not: wanted a file that gives groups their roles, or nobody gets one"
+	},
+	func(c *Config) (bool, string) {
+		return c.String("oidc.issuer") != "" && c.String("oidc.client_id") == "" && c.String("oidc.audience") == "",
+			"oidc.issuer is set, but oidc.client_id is not: wanted the client for signing in, or oidc.audience for tokens alone"
 	},
 	func(c *Config) (bool, string) {
 		return c.String("auth_strategy") == "noauth" && !c.Bool("insecure") && !Loopback(c.String("api_listen")),

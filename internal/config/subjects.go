@@ -16,6 +16,7 @@ var subjects = []struct{ title, prefixes string }{
 	{"General", "name data_dir disk_ keep_old_formats log_ pprof_ graceful_"},
 	{"API and dashboard", "api_ api. public_endpoint ui_ max_waiting_ bulk_"},
 	{"Users and access", "auth_ htpasswd_ roles_ insecure rbac_ api.project_ api.disallow_ api.public_ project_ automatic_lessee"},
+	{"Company sign-in", "oidc."},
 	{"Cluster", "cluster_ gossip_ raft_ remote_ nats_routes_ advertise_ join allow_join bootstrap_ tls_ conductor_"},
 	{"Nodes and power", "node_ sync_ power_ force_power_ soft_power_ allow_deleting_ default_resource_class"},
 	{"Health", "enable_health_ health_ allocation_keep_"},

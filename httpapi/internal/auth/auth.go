@@ -31,11 +31,28 @@ type Caller struct {
 	Project   string // that the credentials are scoped to, for the audit log; an elevated Principal has none
 	Admin     bool   // the token has the role admin; an elevated Principal does not show that
 	Private   bool   // shared caches do not know these credentials, and must be told not to store the answer
+	Fresh     bool   // the check has confirmed the replica (R1), so the request need not do that again
 
-	Token   string               // from Keystone, "" = none; it must not be stored or logged
-	Expires time.Time            // of the token
-	Rules   keystone.AccessRules // the calls that the token is limited to
+	Via     Identity
+	Expires time.Time // of the credentials; zero = they do not expire
+
+	Token string               // from Keystone, "" = none; it must not be stored or logged
+	Rules keystone.AccessRules // the calls that this token is limited to
 }
+
+// Identity names an API token or the person of an issuer, so that its rights can be looked up later. It holds no secret, and jobs store
+// it. It is zero for other callers.
+type Identity struct {
+	Token   string `json:",omitzero"` // the name of an API token
+	TokenID string `json:",omitzero"`
+	Creator string `json:",omitzero"` // the user who created that token
+
+	Person  *policy.Person `json:",omitzero"`
+	Project string         `json:",omitzero"` // in which that person acts; "" = the system scope
+}
+
+// IsZero reports whether the caller is neither an API token nor a person.
+func (id Identity) IsZero() bool { return id.Token == "" && id.Person == nil }
 
 // Method authenticates requests. Its errors are *wire.Refusal.
 type Method interface {
@@ -58,6 +75,9 @@ type Strategy struct {
 	RoleSource string   // names where a caller's roles come from, in "ferrite policy explain"
 	Sessions   Sessions // nil = there is no sign-in
 
+	APITokens *APITokens // nil = the strategy has none
+	Company   *Company   // nil = there is no company sign-in; its exported methods then refuse
+
 	// Lookup returns a user's present roles without credentials, or false and no roles. It is nil if the conductor has no list of users.
 	Lookup func(user string) (policy.Principal, bool)
 	// Unknown explains why another user's roles were not found. It returns nil if all users have the same roles.
@@ -68,6 +88,15 @@ type Strategy struct {
 	challenge string                             // the value of WWW-Authenticate
 	explicit  func(*fasthttp.RequestHeader) bool // reports whether a request has credentials that no browser adds by itself
 	hosts     []string                           // the names by which browsers may reach an API without users
+}
+
+// Present returns the rights that an identity has now, and says where they come from.
+func (s *Strategy) Present(id Identity) (who policy.Principal, source string) {
+	if id.Person == nil {
+		return s.APITokens.present(id).Principal, "the API token, within the rights of its creator"
+	}
+	had := policy.Principal{Role: policy.Admin, System: id.Project == "", Project: id.Project}
+	return had.Within(s.Company.rights(id.Person, id.Project)), "oidc.roles_file"
 }
 
 // Challenge returns the header of a 401 that says how to authenticate. The dashboard gets the strategy's name and no WWW-Authenticate,

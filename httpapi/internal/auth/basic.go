@@ -13,8 +13,10 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/sso"
 	"ferrite/internal/textfile"
 	"ferrite/node"
 	"ferrite/policy"
@@ -33,28 +35,50 @@ func lockedOut(wait time.Duration) *wire.Refusal {
 	return e
 }
 
-// Basic authenticates the users of an htpasswd file by their password or by a session cookie. Without a file of roles, all of them
-// are admins. An error names the setting whose file cannot be used.
-func Basic(usersPath, rolesPath string, signer Signer, log *slog.Logger) (*Strategy, error) {
-	if _, _, err := textfile.ReadUsers(usersPath); err != nil { // no user could sign in
+// BasicConfig configures the strategy http_basic.
+type BasicConfig struct {
+	UsersFile string
+	RolesFile string // "" = all users are admins
+	Signer    Signer
+	Logger    *slog.Logger
+
+	Tokens  *apitoken.Registry // nil = there are no API tokens
+	Replica Replica            // needed with Tokens
+	Company sso.Settings       // without an issuer there is no company sign-in
+}
+
+// Basic authenticates the users of an htpasswd file by their password or by a session cookie, and beside them API tokens and the persons
+// of an issuer. An error names the setting that cannot be used.
+func Basic(c BasicConfig) (_ *Strategy, err error) {
+	if _, _, err := textfile.ReadUsers(c.UsersFile); err != nil { // no user could sign in
 		return nil, fmt.Errorf("htpasswd_file: %w", err)
 	}
-	b := &basic{users: newHtpasswd(usersPath, log), roles: &rolesFile{name: rolesPath, log: log}}
+	b := &basic{users: newHtpasswd(c.UsersFile, c.Logger), roles: newRolesFile(c.RolesFile, c.Logger)}
 	b.users.loadLocked() // nobody else has it yet
-	source := "the default without a roles_file"
-	if rolesPath != "" {
-		source = "roles_file"
+	a := &accounts{passwords: &basicSessions{basic: b, signer: c.Signer}}
+	s := &Strategy{
+		Method: a, Name: "http_basic", Required: true, RoleSource: "the default without a roles_file", Sessions: a, Lookup: a.lookup,
+		Unknown:   func(user string) error { return refuse(node.NotFound, "User %q is not in htpasswd_file.", user) },
+		challenge: `Basic realm="Baremetal API"`,
+		explicit:  func(h *fasthttp.RequestHeader) bool { return hasPassword(h) && !fromBrowser(h) },
+	}
+	if c.RolesFile != "" {
+		s.RoleSource = "roles_file"
 		if err := b.roles.refresh(); err != nil {
 			return nil, fmt.Errorf("roles_file: %w", err)
 		}
 	}
-	sessions := &basicSessions{basic: b, signer: signer}
-	return &Strategy{
-		Method: sessions, Name: "http_basic", Required: true, RoleSource: source, Sessions: sessions, Lookup: b.lookup,
-		Unknown:   func(user string) error { return refuse(node.NotFound, "User %q is not in htpasswd_file.", user) },
-		challenge: `Basic realm="Baremetal API"`,
-		explicit:  func(h *fasthttp.RequestHeader) bool { return hasPassword(h) && !fromBrowser(h) },
-	}, nil
+	if c.Company.Issuer != "" {
+		if a.company, err = newCompany(c); err != nil {
+			return nil, err
+		}
+		s.Close = a.company.client.Close
+	}
+	if c.Tokens != nil {
+		a.tokens = &APITokens{Registry: c.Tokens, basic: b, company: a.company, replica: c.Replica, log: c.Logger}
+	}
+	s.APITokens, s.Company = a.tokens, a.company
+	return s, nil
 }
 
 type basic struct {
@@ -81,7 +105,7 @@ func (b *basic) Authenticate(c Credentials) (Caller, error) {
 }
 
 func (b *basic) lookup(user string) (policy.Principal, bool) {
-	if _, known, _ := b.users.lookup(user, ""); !known {
+	if known, _ := b.users.has(user); !known {
 		return policy.Principal{}, false
 	}
 	return b.roles.of(user), true

@@ -137,6 +137,21 @@ func (h *htpasswd) lookup(user, password string) (hash []byte, known, good bool)
 	return hash, known, good
 }
 
+// has reports whether the file has a user, and whether it has any.
+func (h *htpasswd) has(user string) (known, usable bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.loadLocked()
+	_, known = h.users[user]
+	return known, len(h.users) > 0
+}
+
+// lacks reports whether a user is known to be missing. A file that cannot be used says nothing.
+func (h *htpasswd) lacks(user string) bool {
+	known, usable := h.has(user)
+	return usable && !known
+}
+
 // check reports whether the password is the user's. The comparison takes as long for unknown users as for known ones.
 func (h *htpasswd) check(user, password string) bool {
 	hash, known, good := h.lookup(user, password)

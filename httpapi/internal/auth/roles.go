@@ -6,8 +6,6 @@ package auth
 import (
 	"fmt"
 	"log/slog"
-	"os"
-	"sync"
 
 	"ferrite/internal/textfile"
 	"ferrite/policy"
@@ -26,39 +24,19 @@ func ReadRoles(file string) (policy.Assignments, error) {
 	return roles, nil
 }
 
-// rolesFile holds the roles of http_basic users and reads them again when the file changes.
+// rolesFile holds the roles of http_basic users. Without a name, every user is an admin.
 type rolesFile struct {
-	name string // "" = every user is an admin
-	log  *slog.Logger
-
-	mu    sync.Mutex  // guards the fields below
-	read  os.FileInfo // the file that roles came from
-	roles policy.Assignments
+	followedFile[policy.Assignments]
 }
 
-// of returns a user's principal. While the file is missing or malformed, nobody has a role.
+func newRolesFile(name string, log *slog.Logger) *rolesFile {
+	return &rolesFile{followedFile[policy.Assignments]{setting: "roles_file", name: name, parse: ReadRoles, log: log}}
+}
+
+// of returns a user's principal.
 func (f *rolesFile) of(user string) policy.Principal {
 	if f.name == "" {
 		return policy.SystemAdmin()
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	worked := f.roles != nil
-	if err := f.refresh(); err != nil && worked {
-		f.log.Warn("roles_file cannot be used: nobody has a role", "error", err)
-	}
-	return f.roles.Of(user)
-}
-
-func (f *rolesFile) refresh() error {
-	info, err := os.Stat(f.name)
-	if err != nil {
-		f.roles = nil
-		return err
-	}
-	if f.roles == nil || !os.SameFile(info, f.read) || !info.ModTime().Equal(f.read.ModTime()) || info.Size() != f.read.Size() {
-		f.read = info
-		f.roles, err = ReadRoles(f.name)
-	}
-	return err
+	return f.get().Of(user)
 }

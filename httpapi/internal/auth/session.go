@@ -75,10 +75,20 @@ func (s *basicSessions) user(h *fasthttp.RequestHeader) (string, bool) {
 }
 
 func cookie(h *fasthttp.RequestHeader, overTLS bool, value string, maxAge int) string {
-	c := http.Cookie{Name: plainCookie, Value: value, Path: "/", MaxAge: maxAge, HttpOnly: true, SameSite: http.SameSiteStrictMode}
+	return namedCookie(h, overTLS, "", value, maxAge)
+}
+
+// namedCookie returns the Set-Cookie header of a cookie whose name is that of the session's with a suffix.
+func namedCookie(h *fasthttp.RequestHeader, overTLS bool, suffix, value string, maxAge int) string {
+	name := cookieName(h, overTLS)
+	c := http.Cookie{Name: name + suffix, Value: value, Path: "/", MaxAge: maxAge, HttpOnly: true, Secure: name == secureCookie, SameSite: http.SameSiteStrictMode}
+	return c.String()
+}
+
+func cookieName(h *fasthttp.RequestHeader, overTLS bool) string {
 	// Origin shows that a proxy has terminated TLS, whatever headers the proxy adds.
 	if overTLS || bytes.HasPrefix(h.Peek("Origin"), []byte("https://")) {
-		c.Name, c.Secure = secureCookie, true
+		return secureCookie
 	}
-	return c.String()
+	return plainCookie
 }

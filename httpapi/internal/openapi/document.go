@@ -50,6 +50,10 @@ func Document(endpoints []Endpoint, authStrategy string) ([]byte, error) {
 	if schemes[authStrategy] != nil {
 		security = append(security, Schema{authStrategy: []string{}})
 	}
+	if authStrategy == "http_basic" {
+		schemes["token"] = Schema{"type": "http", "scheme": "bearer"}
+		security = append(security, Schema{"token": []string{}})
+	}
 	latest := wire.VersionString(wire.MaxMinor)
 	return json.Marshal(Schema{
 		"openapi": "3.1.0",

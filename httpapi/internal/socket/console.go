@@ -4,6 +4,7 @@
 package socket
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -36,6 +37,7 @@ type Console struct {
 	Viewer      stream.Viewer
 	Steal       bool                 // the viewer begins by taking the right to write
 	Reauthorize func() *wire.Refusal // returns why the connection must end, or nil
+	Revoked     func() *wire.Refusal // the same, but so cheap that it runs before all input and output; may be nil
 	Log         *slog.Logger
 
 	end     context.CancelCauseFunc // a *wire.Refusal as the cause is sent to the client
@@ -93,10 +95,19 @@ func (c *Console) supervise(ctx context.Context) error {
 	return nil
 }
 
+func (c *Console) checkRevoked() error {
+	if c.Revoked != nil {
+		if failure := c.Revoked(); failure != nil {
+			return failure
+		}
+	}
+	return nil
+}
+
 func (c *Console) transmit(ctx context.Context) error {
 	for {
 		events, err := c.Viewer.Next(ctx)
-		if err != nil {
+		if err := cmp.Or(err, c.checkRevoked()); err != nil {
 			return err
 		}
 		var frames []byte
@@ -136,6 +147,9 @@ func (c *Console) receive(ctx context.Context, in io.Reader) error {
 			command = stream.Command{Type: stream.InputCommand, Data: data}
 		case json.Unmarshal(data, &command) != nil:
 			return &wire.Refusal{Status: http.StatusBadRequest, Text: `A text frame must be a command like {"type":"break"}: send input in binary frames.`}
+		}
+		if err := c.checkRevoked(); err != nil {
+			return err
 		}
 		send(command)
 	}

@@ -21,6 +21,12 @@ import (
 // watchLife bounds a watch: it ends after one to two of these, so that its credentials are checked again.
 const watchLife = 5 * time.Minute
 
+// Credentials say how long a watch may go on.
+type Credentials struct {
+	Expires time.Time            // zero = they do not
+	Check   func() *wire.Refusal // returns why the watch must end; it runs before each message, and may be nil
+}
+
 // stream is one open watch. Its whole state is a revision: nothing is queued for a client that does not read.
 type stream struct {
 	hub       *Hub
@@ -29,18 +35,18 @@ type stream struct {
 	framing   framing
 	requestID string
 	life      time.Duration
-	at        node.Rev      // the client has every change up to here
-	failure   *wire.Refusal // why the watch ends, nil = the client may just resume
+	check     func() *wire.Refusal // may be nil
+	at        node.Rev             // the client has every change up to here
+	failure   *wire.Refusal        // why the watch ends, nil = the client may just resume
 }
 
-// Watch streams the changes after a revision to a request's connection, once its handler has returned. The watch ends when its
-// credentials expire; zero = they do not.
-func (h *Hub) Watch(ctx *fasthttp.RequestCtx, conn *socket.Conn, project, requestID string, t *Topic, from node.Rev, expires time.Time) error {
+// Watch streams the changes after a revision to a request's connection, once its handler has returned.
+func (h *Hub) Watch(ctx *fasthttp.RequestCtx, conn *socket.Conn, project, requestID string, t *Topic, from node.Rev, c Credentials) error {
 	life := watchLife + rand.N(watchLife) // spreads reconnects
-	if !expires.IsZero() {
-		life = min(life, time.Until(expires))
+	if !c.Expires.IsZero() {
+		life = min(life, time.Until(c.Expires))
 	}
-	w := &stream{life: life, hub: h, conn: conn, topic: t, framing: eventStream{}, requestID: requestID, at: from}
+	w := &stream{life: life, check: c.Check, hub: h, conn: conn, topic: t, framing: eventStream{}, requestID: requestID, at: from}
 	if _, _, ok := h.changes(t, from, from); !ok || from > h.cfg.Changes.Applied() { // after a read index, a future revision is of another cluster
 		w.failure = errNotHeld(from)
 	} else if t.outdates(from) {
@@ -85,7 +91,13 @@ func (w *stream) follow(ctx context.Context) error {
 	due, placement, group := true, uint64(0), w.hub.group()
 	for w.failure == nil && ctx.Err() == nil {
 		var err error
-		switch now := w.hub.now(); {
+		now := w.hub.now()
+		if w.check != nil && !now.CutOff { // after the position was read, so that no change after a revocation is sent
+			if w.failure = w.check(); w.failure != nil {
+				return nil
+			}
+		}
+		switch {
 		case now.Leaving:
 			return nil
 		case now.CutOff:

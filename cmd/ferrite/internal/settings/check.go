@@ -12,6 +12,7 @@ import (
 	"ferrite/conductor"
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/config"
+	"ferrite/internal/sso"
 	"ferrite/internal/textfile"
 )
 
@@ -28,6 +29,8 @@ func InspectFiles(s *config.Config) []FileCheck {
 		_, remarks, err := textfile.ReadUsers(file)
 		return remarks, err
 	}
+	var company sso.Settings
+	s.Fill(&company)
 	var out []FileCheck
 	for _, f := range []struct {
 		Setting string
@@ -37,6 +40,17 @@ func InspectFiles(s *config.Config) []FileCheck {
 		{"roles_file", func(file string) ([]textfile.Remark, error) { return nil, conductor.CheckRoles(file) }},
 		{"keystone_authtoken.cafile", func(file string) ([]textfile.Remark, error) {
 			if _, err := textfile.Roots(file); err != nil && s.String("auth_strategy") == "keystone" {
+				return nil, err
+			}
+			return textfile.Unread(file)
+		}},
+		{"oidc.issuer", func(string) ([]textfile.Remark, error) { return nil, sso.CheckURL(company.Issuer) }},
+		{"oidc.roles_file", func(string) ([]textfile.Remark, error) {
+			_, err := conductor.CompanyIssuers(company)
+			return nil, err
+		}},
+		{"oidc.cafile", func(file string) ([]textfile.Remark, error) {
+			if _, err := textfile.Certificates(file); err != nil {
 				return nil, err
 			}
 			return textfile.Unread(file)
@@ -62,7 +76,7 @@ func InspectFiles(s *config.Config) []FileCheck {
 		}},
 	} {
 		file := s.String(f.Setting)
-		if file == "" || (f.Setting == "htpasswd_file" || f.Setting == "roles_file") && s.String("auth_strategy") != "http_basic" {
+		if file == "" || !hasEffect(s, f.Setting) {
 			continue
 		}
 		remarks, err := f.read(file)
@@ -72,6 +86,18 @@ func InspectFiles(s *config.Config) []FileCheck {
 		out = append(out, FileCheck{f.Setting, file, remarks, err})
 	}
 	return out
+}
+
+// hasEffect reports whether the settings use the method of authentication to which a setting belongs, if it belongs to one.
+func hasEffect(s *config.Config, setting string) bool {
+	switch setting {
+	case "htpasswd_file", "roles_file":
+		return s.String("auth_strategy") == "http_basic"
+	case "oidc.roles_file", "oidc.cafile":
+		return s.String("oidc.issuer") != ""
+	default:
+		return true
+	}
 }
 
 // CheckFiles runs InspectFiles at startup, so that a bad file stops the conductor before it takes part in the cluster.

@@ -133,6 +133,7 @@ var needs = map[string][]string{
 	"join":               {"--gossip-listen=127.0.0.1:7946", "--cluster-key-file=KEY"},
 	"bootstrap_expect":   {"--gossip-listen=127.0.0.1:7946", "--join=127.0.0.2:7946", "--cluster-key-file=KEY"},
 	"auth_strategy":      {"--htpasswd-file=x"},
+	"oidc.issuer":        {"--auth-strategy=http_basic", "--htpasswd-file=x", "--oidc-roles-file=x", "--oidc-client-id=x"},
 	"nats_listen":        {"--nats-htpasswd-file=x"},
 	"nats_jetstream":     {"--nats-url=nats://127.0.0.1:1"},
 }

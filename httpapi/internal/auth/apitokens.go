@@ -1,0 +1,183 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package auth
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"ferrite/httpapi/internal/apitoken"
+	"ferrite/httpapi/wire"
+	"ferrite/internal/tokentext"
+	"ferrite/policy"
+)
+
+// tokenPrefix begins the user name of an API token. No name in htpasswd_file has a colon.
+const tokenPrefix = "token:"
+
+// TokenState says whether an API token works.
+type TokenState string
+
+// The states of a token. The API shows them.
+const (
+	Active         TokenState = "active"
+	Expired        TokenState = "expired"
+	CreatorRemoved TokenState = "creator_removed"
+	Unconfirmed    TokenState = "unconfirmed"
+	NeedsSignIn    TokenState = "needs_sign_in"
+	NoRole         TokenState = "no_role"
+)
+
+// APITokens authenticates API tokens, and limits each by the present rights of its creator (A7).
+type APITokens struct {
+	*apitoken.Registry
+	basic   *basic
+	company *Company // nil = there is none
+	replica Replica
+	log     *slog.Logger
+}
+
+// Replica says whether the local copy of the log shows every revocation.
+type Replica interface {
+	// Confirm waits until it does (R1), or returns why that cannot be known.
+	Confirm() error
+	// CutOff reports whether the leader has been silent for long.
+	CutOff() bool
+}
+
+// Standing is what a token can do now.
+type Standing struct {
+	State     TokenState
+	Principal policy.Principal // without a role unless it is Active
+	Problem   string           // sentences that say why it is not, and what to do
+}
+
+// CreatorName returns the user name of a token's creator.
+func CreatorName(c apitoken.Creator) string {
+	if c.Person != nil {
+		return personPrefix + c.Person.Name
+	}
+	return c.User
+}
+
+// RightsOf returns what a creator may do now in a project, "" = in the system scope, and whether the user still exists.
+func (k *APITokens) RightsOf(c apitoken.Creator, project string) (who policy.Principal, exists bool) {
+	if c.Person != nil {
+		return k.company.rights(c.Person, project), true
+	}
+	return k.basic.lookup(c.User)
+}
+
+// SignInBy returns when a token stops working unless its creator signs in again; zero = it does not.
+func (k *APITokens) SignInBy(t *apitoken.Token) time.Time {
+	if t.Creator.Person == nil || k.company == nil {
+		return time.Time{}
+	}
+	return t.Creator.Person.SignedIn.Add(k.company.client.TokenGrace)
+}
+
+// Judge returns the standing of a token.
+func (k *APITokens) Judge(t *apitoken.Token, now time.Time) Standing {
+	stopped := func(state TokenState, format string, args ...any) Standing {
+		return Standing{State: state, Problem: "The API token " + t.Name + " " + fmt.Sprintf(format, args...)}
+	}
+	limit, exists := k.RightsOf(t.Creator, t.Project)
+	who, signInBy := t.Principal().Within(limit), k.SignInBy(t)
+	switch {
+	case t.Expired(now):
+		return stopped(Expired, "expired at %s. Create a new one.", t.ExpiresAt.Format(time.RFC3339))
+	case !exists:
+		return stopped(CreatorRemoved, "has ended with its creator %s, who is not in htpasswd_file. Create a new one as another user.", t.Creator.User)
+	case !t.OrphanedAt.IsZero():
+		return stopped(CreatorRemoved, `ended at %s, when a conductor missed its creator %s in htpasswd_file. If today's user of that name is the same person, `+
+			`an admin can run "ferrite token confirm %s".`, t.OrphanedAt.Format(time.RFC3339), t.Creator.User, t.Name)
+	case k.Unconfirmed(t):
+		return stopped(Unconfirmed, `comes from data that was restored or may be old, so it may have been revoked since. `+
+			`If it was not, an admin can run "ferrite token confirm %s".`, t.Name)
+	case !signInBy.IsZero() && !now.Before(signInBy):
+		return stopped(NeedsSignIn, "works again when its creator %s signs in. The last sign-in is older than oidc.token_grace.", CreatorName(t.Creator))
+	case who.Role == policy.None:
+		return stopped(NoRole, "has no rights, because its creator %s has no role in its scope now.", CreatorName(t.Creator))
+	}
+	return Standing{State: Active, Principal: who}
+}
+
+var errUnknownToken = basicRefusal(http.StatusUnauthorized, `The API token is wrong or has been revoked. "ferrite token list" shows which tokens exist.`)
+
+// authenticate judges a token by the present state of the log. k may be nil.
+func (k *APITokens) authenticate(text string) (Caller, error) {
+	name, ok := tokentext.Name(text)
+	if !ok {
+		return Caller{}, basicRefusal(http.StatusUnauthorized, "The API token is incomplete or has extra characters. Copy it again.")
+	}
+	if k == nil {
+		return Caller{}, errUnknownToken
+	}
+	if err := k.replica.Confirm(); err != nil {
+		return Caller{}, err
+	}
+	t, now := k.Find(name), time.Now()
+	if t == nil || !t.Matches(text) {
+		return Caller{}, errUnknownToken
+	}
+	s := k.Judge(t, now)
+	if s.State != Active {
+		return Caller{}, basicRefusal(http.StatusUnauthorized, s.Problem)
+	}
+	k.NoteUse(t, now)
+	return Caller{Principal: s.Principal, User: tokenPrefix + name, UserID: t.ID, Project: t.Project, Expires: t.ExpiresAt, Via: IdentityOf(t), Fresh: true}, nil
+}
+
+// IdentityOf returns the identity of a token's requests.
+func IdentityOf(t *apitoken.Token) Identity {
+	return Identity{Token: t.Name, TokenID: t.ID, Creator: CreatorName(t.Creator)}
+}
+
+// present returns what a token that was accepted before can do by the local replica. k may be nil.
+func (k *APITokens) present(id Identity) Standing {
+	if k != nil {
+		if t := k.Find(id.Token); t != nil && t.ID == id.TokenID {
+			return k.Judge(t, time.Now())
+		}
+	}
+	return Standing{Problem: "The API token " + id.Token + " has been revoked."}
+}
+
+// Working returns the ID and the rights of the token with a name. Both are zero unless the token is known to work. k may be nil.
+func (k *APITokens) Working(name string) (id string, who policy.Principal) {
+	if k == nil || k.replica.CutOff() {
+		return "", who
+	}
+	if t := k.Find(name); t != nil {
+		if s := k.Judge(t, time.Now()); s.State == Active {
+			return t.ID, s.Principal
+		}
+	}
+	return "", who
+}
+
+// Supervise returns a check for a connection that outlives its request, or nil if the caller has no API token. The check never waits. It
+// returns why the connection must end: the token has stopped working or lost rights, or a revocation might not arrive here.
+func (k *APITokens) Supervise(id Identity, had policy.Principal) func() *wire.Refusal {
+	if id.Token == "" {
+		return nil
+	}
+	return func() *wire.Refusal {
+		switch s := k.present(id); {
+		case s.State != Active:
+			return &wire.Refusal{Status: http.StatusUnauthorized, Text: s.Problem}
+		case s.Principal.Role < had.Role:
+			return &wire.Refusal{Status: http.StatusForbidden, Text: "The API token " + id.Token + " has lost rights since this connection began: connect again."}
+		case k.replica.CutOff():
+			return &wire.Refusal{Status: http.StatusServiceUnavailable, Text: "This conductor hears no leader, so it cannot know whether the API token still holds: connect again."}
+		}
+		return nil
+	}
+}
+
+// Keep maintains the records of the tokens until ctx ends.
+func (k *APITokens) Keep(ctx context.Context) { k.Run(ctx, k.basic.users.lacks, k.log) }

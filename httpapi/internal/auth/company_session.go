@@ -1,0 +1,196 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package auth
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"ferrite/httpapi/internal/apitoken"
+	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/wire"
+	"ferrite/internal/sso"
+	"ferrite/node"
+	"ferrite/policy"
+)
+
+// A sign-in and the session after it are sealed texts that the client keeps. Conductors store neither, so each step may reach another one.
+
+const (
+	// sessionPrefix begins a person's session, in a cookie or as a token.
+	sessionPrefix = "ferrite-session_"
+	// attemptCookie follows the name of the session's cookie in that of a browser's attempt.
+	attemptCookie   = "-sign-in"
+	attemptLifetime = 15 * time.Minute
+
+	maxSession = maxCookie - 128 // bytes; the rest is for the cookie's name and attributes
+	renewWait  = 3 * time.Second // signing in must work without a quorum
+)
+
+// sealed is what a client keeps. One of the pointers is set, so no text can stand in for another kind.
+type sealed struct {
+	Browser *sso.Attempt       `json:",omitzero"`
+	Device  *sso.DeviceAttempt `json:",omitzero"`
+	Person  *policy.Person     `json:",omitzero"`
+	Project string             `json:",omitzero"` // that the user has asked for
+}
+
+func (c *Company) seal(expires time.Time, s sealed) string {
+	text, _ := json.Marshal(s) // it always encodes
+	return c.signer.Seal(expires, string(text))
+}
+
+// unseal returns the zero value for a text that is not genuine or has expired.
+func (c *Company) unseal(text string) (s sealed) {
+	_ = json.Unmarshal([]byte(c.signer.Unseal(text, time.Now())), &s)
+	return s
+}
+
+var errSessionOver = basicRefusal(http.StatusUnauthorized, "The session has expired, or is not of this cluster. Sign in again.")
+
+// bySession authenticates a session. c may be nil.
+func (c *Company) bySession(text string) (Caller, error) {
+	if c == nil {
+		return Caller{}, basicRefusal(http.StatusUnauthorized, "This conductor has no company sign-in: oidc.issuer is not set there.")
+	}
+	s := c.unseal(strings.TrimPrefix(text, sessionPrefix))
+	if s.Person == nil {
+		return Caller{}, errSessionOver
+	}
+	expires := s.Person.SignedIn.Add(c.client.SessionLifetime) // the setting may have been lowered since
+	if !time.Now().Before(expires) {
+		return Caller{}, errSessionOver
+	}
+	return c.caller(s.Person, s.Project, expires), nil
+}
+
+// admit bounds the requests that anybody can make a conductor send to the issuer. c may be nil.
+func (c *Company) admit() error {
+	if c == nil {
+		return refuse(node.Conflict, "This conductor has no company sign-in: oidc.issuer is not set there. Use a password or an API token.")
+	}
+	if !c.calls.Allow() {
+		return &wire.Refusal{Status: http.StatusTooManyRequests, Reason: limits.ReasonPassword, RetryAfter: 5, Text: "Too many sign-ins at once. Try again in a few seconds."}
+	}
+	return nil
+}
+
+// Start begins a browser's sign-in. It returns where the browser must go, and the Set-Cookie header that ties the attempt to it.
+func (c *Company) Start(ctx context.Context, h *fasthttp.RequestHeader, overTLS bool, redirect, project string) (url, setCookie string, err error) {
+	if err := c.admit(); err != nil {
+		return "", "", err
+	}
+	url, attempt, err := c.client.Start(ctx, redirect)
+	if err != nil {
+		return "", "", c.refusal(err)
+	}
+	text := c.seal(time.Now().Add(attemptLifetime), sealed{Browser: &attempt, Project: project})
+	return url, namedCookie(h, overTLS, attemptCookie, text, int(attemptLifetime.Seconds())), nil
+}
+
+// Session is the result of a sign-in.
+type Session struct {
+	Caller
+	Text     string   // the credential; it must not be stored or logged
+	Projects []string // in which the person has a role
+}
+
+// Finish ends a browser's sign-in, and returns its Set-Cookie headers. After a refusal, the session still names the user if that is known.
+func (c *Company) Finish(ctx context.Context, h *fasthttp.RequestHeader, overTLS bool, answer sso.Answer) (s Session, setCookies []string, err error) {
+	if err := c.admit(); err != nil {
+		return s, nil, err
+	}
+	attempt := c.unseal(string(h.Cookie(cookieName(h, overTLS) + attemptCookie)))
+	if attempt.Browser == nil {
+		return s, nil, basicRefusal(http.StatusUnauthorized, "The state of this sign-in is unknown: it has taken more than 15 minutes, "+
+			"or began in another browser or under another host name. Sign in again.")
+	}
+	id, err := c.client.Finish(ctx, *attempt.Browser, answer)
+	if err != nil {
+		return s, nil, c.refusal(err)
+	}
+	if s, err = c.open(ctx, id, attempt.Project); err != nil {
+		return s, nil, err
+	}
+	return s, []string{cookie(h, overTLS, s.Text, int(c.client.SessionLifetime.Seconds())), namedCookie(h, overTLS, attemptCookie, "", -1)}, nil
+}
+
+// StartDevice begins a sign-in by the device flow. The handle is for PollDevice.
+func (c *Company) StartDevice(ctx context.Context, project string) (p sso.Prompt, handle string, err error) {
+	if err := c.admit(); err != nil {
+		return p, "", err
+	}
+	p, attempt, err := c.client.StartDevice(ctx)
+	if err != nil {
+		return p, "", c.refusal(err)
+	}
+	return p, c.seal(p.Expires, sealed{Device: &attempt, Project: project}), nil
+}
+
+// PollDevice asks whether a device has been approved. While it has not, waits is sso.Pending or sso.SlowDown.
+func (c *Company) PollDevice(ctx context.Context, handle string) (s Session, waits sso.Cause, err error) {
+	if err := c.admit(); err != nil {
+		return s, 0, err
+	}
+	attempt := c.unseal(handle)
+	if attempt.Device == nil {
+		return s, 0, basicRefusal(http.StatusUnauthorized, "The code has expired before it was approved, or is not of this cluster. Sign in again.")
+	}
+	id, err := c.client.PollDevice(ctx, *attempt.Device)
+	switch cause := sso.CauseOf(err); {
+	case cause == sso.Pending, cause == sso.SlowDown:
+		return s, cause, nil
+	case err != nil:
+		return s, 0, c.refusal(err)
+	}
+	s, err = c.open(ctx, id, attempt.Project)
+	return s, 0, err
+}
+
+// open begins the session of somebody who has signed in.
+func (c *Company) open(ctx context.Context, id *sso.Identity, project string) (Session, error) {
+	p, grants := c.personOf(id), c.grants.get()
+	p.SignedIn = time.Now().UTC().Truncate(time.Second)
+	expires := p.SignedIn.Add(c.client.SessionLifetime)
+	s := Session{Caller: c.caller(p, project, expires), Projects: grants.Projects(p)}
+	text := sessionPrefix + c.seal(expires, sealed{Person: p, Project: project})
+	if len(text) > maxSession {
+		return s, refuse(node.Forbidden, "%d rules of oidc.roles_file apply to %s, too many for a cookie. An admin must combine them.", len(p.Matched), p.Name)
+	}
+	if len(grants.List) > 0 { // a file that cannot be used says nothing about the person
+		c.renewTokens(ctx, p)
+	}
+	if s.Principal.Role == policy.None {
+		return s, c.noRole(id, s.Via)
+	}
+	s.Text = text
+	return s, nil
+}
+
+// renewTokens gives a person's API tokens the rights that the person has now, which may be fewer.
+func (c *Company) renewTokens(ctx context.Context, p *policy.Person) {
+	if c.tokens == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, renewWait)
+	defer cancel()
+	if err := c.tokens.Renew(ctx, apitoken.Creator{Person: p}); err != nil {
+		c.log.Warn("a sign-in did not reach the user's API tokens, which keep the rights and the time of the sign-in before", "user", personPrefix+p.Name, "error", err)
+	}
+}
+
+// sessionCookie returns a request's cookie if it holds the session of a person, or "".
+func sessionCookie(h *fasthttp.RequestHeader) string {
+	text := cmp.Or(string(h.Cookie(secureCookie)), string(h.Cookie(plainCookie)))
+	if strings.HasPrefix(text, sessionPrefix) {
+		return text
+	}
+	return ""
+}

@@ -1,0 +1,110 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package auth
+
+import (
+	"bytes"
+	"net/http"
+	"strings"
+
+	"github.com/valyala/fasthttp"
+
+	"ferrite/internal/sso"
+	"ferrite/internal/tokentext"
+	"ferrite/policy"
+)
+
+// accounts is the strategy http_basic. It hands each kind of credential to the method that knows it.
+type accounts struct {
+	passwords *basicSessions
+	tokens    *APITokens // nil = there are none
+	company   *Company   // nil = there is none
+}
+
+// Authenticate implements Method. A token comes before a password, so that a script never gets the rights of a password that happens
+// to be in its environment. Both come before a cookie.
+func (a *accounts) Authenticate(c Credentials) (Caller, error) {
+	text, private := a.token(c.Header)
+	if text == "" && !hasPassword(c.Header) {
+		text, private = sessionCookie(c.Header), true
+	}
+	var caller Caller
+	var err error
+	switch {
+	case text == "":
+		return a.byPassword(c)
+	case tokentext.HasPrefix(text):
+		caller, err = a.tokens.authenticate(text)
+	case strings.HasPrefix(text, sessionPrefix):
+		caller, err = a.company.bySession(text)
+	default:
+		caller, err = a.company.byToken(text)
+	}
+	caller.Private = private
+	return caller, err
+}
+
+// token returns the token in a request's headers, or "", and whether shared caches would overlook it. Others are ignored, as the token of
+// another service has always been.
+func (a *accounts) token(h *fasthttp.RequestHeader) (text string, private bool) {
+	if text = string(h.Peek("X-Auth-Token")); a.knows(text) {
+		return text, true
+	}
+	scheme, value, _ := bytes.Cut(h.Peek("Authorization"), []byte(" "))
+	if !bytes.EqualFold(scheme, []byte("bearer")) {
+		return "", false
+	}
+	if text = string(bytes.TrimSpace(value)); a.knows(text) || a.company != nil {
+		return text, false
+	}
+	return "", false
+}
+
+func (a *accounts) knows(text string) bool {
+	ours := tokentext.HasPrefix(text) || strings.HasPrefix(text, sessionPrefix)
+	return ours || a.company != nil && sso.IsToken(text)
+}
+
+// byPassword authenticates a password, which may be an API token, or the cookie that a password has earned.
+func (a *accounts) byPassword(c Credentials) (Caller, error) {
+	user, password, _ := ParseBasic(string(c.Header.Peek("Authorization"))) // passwords reports a malformed header
+	password = strings.TrimSpace(password)                                  // a token from a file often keeps its line end
+	switch name, isToken := tokentext.Name(password); {
+	case !isToken:
+		return a.passwords.Authenticate(c)
+	case strings.TrimSpace(user) != name:
+		return Caller{}, basicRefusal(http.StatusUnauthorized, "The password is an API token, so the user must be the token's name: "+name)
+	}
+	return a.tokens.authenticate(password)
+}
+
+// lookup implements Strategy.Lookup. Besides users it knows "token:NAME".
+func (a *accounts) lookup(user string) (policy.Principal, bool) {
+	name, isToken := strings.CutPrefix(user, tokenPrefix)
+	if !isToken || a.tokens == nil {
+		return a.passwords.basic.lookup(user)
+	}
+	t := a.tokens.Find(name)
+	if t == nil {
+		return policy.Principal{}, false
+	}
+	return a.tokens.present(IdentityOf(t)).Principal, true
+}
+
+// Open implements Sessions. Only a password earns a cookie here: one for a token would outlive its revocation.
+func (a *accounts) Open(h *fasthttp.RequestHeader, c Caller, overTLS bool) (setCookie string, err error) {
+	if !c.Via.IsZero() {
+		return "", basicRefusal(http.StatusUnauthorized, "A token opens no session: sign in with the password of a user.")
+	}
+	return a.passwords.Open(h, c, overTLS)
+}
+
+// End implements Sessions.
+func (a *accounts) End(h *fasthttp.RequestHeader, overTLS bool) (setCookie, user string) {
+	setCookie, user = a.passwords.End(h, overTLS)
+	if person, err := a.company.bySession(sessionCookie(h)); err == nil {
+		user = person.User
+	}
+	return setCookie, user
+}

@@ -1,0 +1,49 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package auth
+
+import (
+	"log/slog"
+	"os"
+	"sync"
+)
+
+// followedFile holds what a file of roles says, and reads it again when the file changes.
+type followedFile[T any] struct {
+	setting, name string
+	parse         func(file string) (T, error)
+	log           *slog.Logger
+
+	mu      sync.Mutex  // guards the fields below
+	read    os.FileInfo // the file that content came from; nil = it could not be used
+	content T
+}
+
+// get returns the file's content. While the file is missing or malformed that is the zero value, which gives nobody a role.
+func (f *followedFile[T]) get() T {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	worked := f.read != nil
+	if err := f.refresh(); err != nil && worked {
+		f.log.Warn(f.setting+" cannot be used: nobody has a role", "error", err)
+	}
+	return f.content
+}
+
+func (f *followedFile[T]) refresh() error {
+	info, err := os.Stat(f.name)
+	if err == nil && !isUnchanged(f.read, info) {
+		f.read = info
+		f.content, err = f.parse(f.name)
+	}
+	if err != nil {
+		var nothing T
+		f.read, f.content = nil, nothing
+	}
+	return err
+}
+
+func isUnchanged(before, now os.FileInfo) bool {
+	return os.SameFile(before, now) && now.ModTime().Equal(before.ModTime()) && now.Size() == before.Size()
+}

@@ -1,0 +1,51 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package tokentext
+
+import (
+	"crypto/rand"
+	"encoding/base32"
+	"strings"
+)
+
+const (
+	prefix       = "ferrite_"
+	secretBytes  = 20
+	secretLength = 32 // characters of base32
+	maxName      = 63
+
+	alphanumerics = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+)
+
+// NameRule describes the names that ValidName accepts.
+const NameRule = `up to 63 letters, digits, "-", "_" and ".", beginning with a letter or a digit`
+
+// ValidName reports whether a token may have a name. The name must fit into a path, and be a user of basic authentication.
+func ValidName(name string) bool {
+	if name == "" || len(name) > maxName {
+		return false
+	}
+	return strings.Contains(alphanumerics, name[:1]) && strings.Trim(name, alphanumerics+"-_.") == ""
+}
+
+// New returns a token with a random secret.
+func New(name string) string {
+	var secret [secretBytes]byte
+	_, _ = rand.Read(secret[:]) // never fails (crypto/rand)
+	return prefix + name + "_" + base32.StdEncoding.EncodeToString(secret[:])
+}
+
+// HasPrefix reports whether a text begins like a token.
+func HasPrefix(text string) bool { return strings.HasPrefix(text, prefix) }
+
+// Name returns the name in a token, or false if the text is no token.
+func Name(text string) (name string, ok bool) {
+	rest, ok := strings.CutPrefix(text, prefix)
+	end := len(rest) - secretLength - 1
+	if !ok || end < 1 || rest[end] != '_' {
+		return "", false
+	}
+	name, secret := rest[:end], rest[end+1:]
+	return name, ValidName(name) && strings.Trim(secret, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567") == ""
+}
