@@ -9,7 +9,8 @@ import (
 	"net/url"
 )
 
-// WithToken sends a Keystone token with every request (auth_strategy keystone); "" sends none.
+// WithToken sends a token with every request: an API token, a session of the company sign-in, or a token of its issuer or of Keystone.
+// "" sends none.
 func WithToken(token string) Option { return func(c *Client) { c.token = token } }
 
 // sign adds the client's credentials to a request.

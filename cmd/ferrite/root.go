@@ -20,6 +20,7 @@ import (
 	"ferrite/cmd/ferrite/internal/doubt"
 	"ferrite/cmd/ferrite/internal/image"
 	"ferrite/cmd/ferrite/internal/job"
+	"ferrite/cmd/ferrite/internal/login"
 	"ferrite/cmd/ferrite/internal/node"
 	"ferrite/cmd/ferrite/internal/notifications"
 	"ferrite/cmd/ferrite/internal/policy"
@@ -28,6 +29,7 @@ import (
 	"ferrite/cmd/ferrite/internal/settings"
 	"ferrite/cmd/ferrite/internal/sim"
 	"ferrite/cmd/ferrite/internal/teardownlimit"
+	"ferrite/cmd/ferrite/internal/token"
 )
 
 const rootLong = `Ferrite is a bare-metal conductor in one binary. It speaks OpenStack Ironic's Bare Metal API,
@@ -60,7 +62,7 @@ func newRoot() *cobra.Command {
 		serve.New(&env), demo.New(&env), sim.New(), boot.New(&env), config.New(&env), cluster.New(&env), node.New(&env), console.New(&env),
 		image.New(&env), baseline.New(&env), allocation.New(&env),
 		job.New(&env), policy.New(&env), notifications.New(&env), backup.New(&env), backup.NewVerify(), backup.NewRestore(),
-		backup.NewCompact(&env), secrets.New(&env), doubt.New(&env), teardownlimit.New(&env),
+		backup.NewCompact(&env), secrets.New(&env), doubt.New(&env), teardownlimit.New(&env), token.New(&env), login.New(&env), login.NewLogout(&env),
 		doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())
 	root.PersistentPreRun = func(c *cobra.Command, _ []string) {
 		if c.Name() == cobra.ShellCompRequestCmd {

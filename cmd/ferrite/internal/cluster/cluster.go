@@ -26,7 +26,7 @@ Environment:
   FERRITE_API           API URL of any conductor, like --api
   FERRITE_API_USER      user for http_basic, like --user
   FERRITE_API_PASSWORD  that user's password, like --password-file
-  FERRITE_API_TOKEN     Keystone token, from "openstack token issue -f value -c id"
+  FERRITE_API_TOKEN     API token from "ferrite token create", or a token of Keystone or of the company's issuer
   FERRITE_API_CA        certificate authority for https, like --ca-file`
 
 // New returns the command "ferrite cluster".

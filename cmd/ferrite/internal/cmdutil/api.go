@@ -72,7 +72,7 @@ Environment:
   FERRITE_API           API URL, like --api (default: from /etc/ferrite/ferrite.yaml)
   FERRITE_API_USER      user for http_basic, like --user
   FERRITE_API_PASSWORD  that user's password, like --password-file
-  FERRITE_API_TOKEN     Keystone token, from "openstack token issue -f value -c id"
+  FERRITE_API_TOKEN     API token from "ferrite token create", or a token of Keystone or of the company's issuer
   FERRITE_API_CA        certificate authority for https, like --ca-file`
 
 // API holds the API's address and the credentials.
@@ -98,6 +98,7 @@ type Access struct {
 
 	fallbacks   []string
 	user, agent string
+	token       string // "" = none
 }
 
 // Resolve reads the flags, the environment and the files that they name.
@@ -127,6 +128,9 @@ func (a *API) Resolve() (*Access, error) {
 			fmt.Fprintf(os.Stderr, "ferrite: the password in %s begins or ends with a blank, which counts as part of it\n", a.PasswordFile)
 		}
 	}
+	if w.token = Token(); w.token == "" && w.user == "" {
+		w.token = savedLogin(u)
+	}
 	if a.CAFile != "" {
 		if w.Transport.TLSClientConfig.RootCAs, err = textfile.Roots(a.CAFile); err != nil {
 			return nil, Usagef("--ca-file: %w", err)
@@ -148,7 +152,7 @@ func (a *API) Client(more ...client.Option) (*client.Client, error) {
 func (a *Access) Client(more ...client.Option) *client.Client {
 	opts := []client.Option{
 		client.WithUserAgent(a.agent), client.WithPoll(500 * time.Millisecond), client.WithStale(warnStale(os.Stderr)),
-		client.WithToken(Token()), client.WithBasicAuth(a.user, a.Password), client.WithFallback(a.fallbacks...),
+		client.WithToken(a.token), client.WithBasicAuth(a.user, a.Password), client.WithFallback(a.fallbacks...),
 	}
 	if roots := a.Transport.TLSClientConfig.RootCAs; roots != nil {
 		opts = append(opts, client.WithRoots(roots))
@@ -158,8 +162,7 @@ func (a *Access) Client(more ...client.Option) *client.Client {
 
 // Get requests a path with these credentials, for callers that need the status, the headers or a body that is no JSON document.
 func (a *Access) Get(ctx context.Context, path string, header map[string]string) (*http.Response, error) {
-	root := url.URL{Scheme: a.Base.Scheme, Host: a.Base.Host, Path: strings.TrimSuffix(strings.TrimRight(a.Base.Path, "/"), "/v1")}
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, root.String()+path, nil)
+	q, err := http.NewRequestWithContext(ctx, http.MethodGet, rootOf(a.Base)+path, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -167,8 +170,8 @@ func (a *Access) Get(ctx context.Context, path string, header map[string]string)
 	for name, value := range header {
 		q.Header.Set(name, value)
 	}
-	if token := Token(); token != "" {
-		q.Header.Set("X-Auth-Token", token)
+	if a.token != "" {
+		q.Header.Set("X-Auth-Token", a.token)
 	}
 	if a.user != "" {
 		q.SetBasicAuth(a.user, a.Password)
@@ -176,7 +179,13 @@ func (a *Access) Get(ctx context.Context, path string, header map[string]string)
 	return a.HTTP.Do(q)
 }
 
-// Token is the Keystone token to send, "" = none.
+// rootOf returns the address of an API without its version and its login.
+func rootOf(u *url.URL) string {
+	root := url.URL{Scheme: u.Scheme, Host: u.Host, Path: strings.TrimSuffix(strings.TrimRight(u.Path, "/"), "/v1")}
+	return root.String()
+}
+
+// Token is the token in the environment, "" = none.
 func Token() string { return strings.TrimSpace(os.Getenv("FERRITE_API_TOKEN")) }
 
 // warnStale returns a callback that warns on w, once, that a response is stale (R4).

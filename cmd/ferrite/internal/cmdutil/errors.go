@@ -16,6 +16,7 @@ import (
 	"syscall"
 
 	"ferrite/client"
+	"ferrite/internal/tokentext"
 )
 
 // IsUnknownRoute reports a 404 for the path itself, which has no fault code, as opposed to one for a node or a job.
@@ -47,7 +48,7 @@ func Explain(err error, a *API) error {
 	case err == nil:
 		return nil
 	case status == 401:
-		return Reword(err, strings.TrimSuffix(err.Error(), ".")+": "+howToSignIn())
+		return explainRefusedLogin(err, a)
 	case IsMissingNode(err):
 		return Reword(err, strings.TrimSuffix(apiText(err), ".")+`: "ferrite node list" lists the nodes`)
 	case status == 409:
@@ -76,6 +77,14 @@ func apiText(err error) string {
 	return err.Error()
 }
 
+// AsSaid shortens a refusal of the API to its text. Other errors get the advice of Explain.
+func AsSaid(err error, a *API) error {
+	if client.Status(err) == 0 {
+		return Explain(err, a)
+	}
+	return Reword(err, apiText(err))
+}
+
 // reworded is an error with a shorter text for the command line.
 type reworded struct {
 	cause error
@@ -89,12 +98,18 @@ func (e reworded) Error() string { return e.text }
 
 func (e reworded) Unwrap() error { return e.cause }
 
-// howToSignIn is the advice after a 401. Keystone's tokens expire after an hour by default, so their users see it often.
-func howToSignIn() string {
-	if Token() != "" {
-		return `FERRITE_API_TOKEN was not accepted; it may have expired. Set it to a new one from "openstack token issue -f value -c id", or unset it if the conductor does not use Keystone`
+// explainRefusedLogin adds advice to a 401, unless the API has given its own.
+func explainRefusedLogin(err error, a *API) error {
+	advice := `sign in with --user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD; or set FERRITE_API_TOKEN, or run "ferrite login"`
+	switch token := Token(); {
+	case tokentext.HasPrefix(token):
+		return Reword(err, "FERRITE_API_TOKEN was not accepted: "+apiText(err))
+	case token != "": // Keystone's tokens expire after an hour by default, so their users see this often
+		advice = `FERRITE_API_TOKEN was not accepted; it may have expired. Set it to a new one, with Keystone from "openstack token issue -f value -c id", or unset it`
+	case a.usesSavedLogin():
+		return Reword(err, strings.TrimSuffix(apiText(err), ".")+`: run "ferrite login"`)
 	}
-	return "sign in with --user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD; with Keystone set FERRITE_API_TOKEN"
+	return Reword(err, strings.TrimSuffix(err.Error(), ".")+": "+advice)
 }
 
 // allRefused reports whether each of the joined errors is a refused connection.

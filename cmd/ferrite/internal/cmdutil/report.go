@@ -6,6 +6,7 @@ package cmdutil
 import (
 	"context"
 	"io"
+	"net/http"
 
 	"github.com/spf13/cobra"
 
@@ -21,10 +22,10 @@ func Report[T any](a *API, c *cobra.Command, subject string, request func(*clien
 	c.RunE = a.Run(func(c *cobra.Command, api *client.Client, _ []string) error {
 		answer, err := request(api, c.Context())
 		switch {
-		case IsUnknownRoute(err):
-			return Reword(err, "this conductor runs a version that does not know "+subject+": name an upgraded one with --api")
+		case client.Status(err) == http.StatusUnauthorized, client.Status(err) == http.StatusConflict:
+			return Explain(err, a)
 		case err != nil:
-			return err
+			return ExplainOlder(err, subject)
 		case output != "table":
 			return ui.PrintRaw(c.OutOrStdout(), raw(answer), output)
 		}
@@ -34,4 +35,12 @@ func Report[T any](a *API, c *cobra.Command, subject string, request func(*clien
 	BindAPI(c, a)
 	OutputFlag(c, &output, "table", "json", "yaml")
 	return c
+}
+
+// ExplainOlder rewords the error of a conductor that does not know a subject.
+func ExplainOlder(err error, subject string) error {
+	if IsUnknownRoute(err) {
+		return Reword(err, "this conductor runs a version that does not know "+subject+": name an upgraded one with --api")
+	}
+	return err
 }

@@ -33,8 +33,9 @@ func New(env *cmdutil.Env) *cobra.Command {
 	a := env.API()
 	c := &cobra.Command{
 		Use: "doctor", Short: "Check a conductor and its host, and suggest fixes", Args: cmdutil.NoArgs,
-		Long: `Check the settings, the data folder, clocks, limits, ports, the running conductor, NATS, OpenStack's services and each class
-of BMCs (driver and vendor). Each problem comes with the expected value and advice. The exit code is 1 if a check fails.
+		Long: `Check the settings, the data folder, clocks, limits, ports, the running conductor, NATS, the company sign-in, OpenStack's services
+and each class of BMCs (driver and vendor). Each problem comes with the expected value and advice.
+The exit code is 1 if a check fails.
 
 It works whether or not the conductor runs. Give it the conductor's settings (--config, FERRITE_...), and run it as root or
 as the conductor's user, because other users cannot read everything.
@@ -115,6 +116,8 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.machine()
 	e.add(told...)
 	e.nats()
+	e.company()
+	e.tokens()
 	e.cloud()
 	e.cleanUps()
 	e.classes()

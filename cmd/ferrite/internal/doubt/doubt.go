@@ -63,6 +63,7 @@ func printDoubt(w io.Writer, d *client.Doubt) {
 	printSuspects(w, d)
 	fmt.Fprintln(w, "\nIf the folder is the newest one, run \"ferrite doubt lift\". If it is older, machines that were deployed since and are off")
 	fmt.Fprintln(w, "look free: put the available nodes into maintenance first. See docs/BACKUP.md.")
+	fmt.Fprintln(w, "API tokens from before the doubt do not work until \"ferrite token confirm\", which is a step of its own.")
 }
 
 func printLifted(w io.Writer, d *client.Doubt) {
