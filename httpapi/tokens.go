@@ -79,7 +79,7 @@ func createToken(r *request, desk auth.TokenDesk) error {
 	if err != nil {
 		return err
 	}
-	r.tell("action", "create token", "name", t.Name, "role", t.Role.Label(), "scope", cmp.Or(t.Project, "system"))
+	r.tell("action", "create token", "name", t.Name, "rights", t.Principal().String())
 	ctx, cancel := r.waitContext()
 	defer cancel()
 	created, err := desk.Create(ctx, t)

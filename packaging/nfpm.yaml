@@ -48,6 +48,8 @@ contents:
   - {src: bin/docs/FORMING.md, dst: /usr/share/doc/ferrite/FORMING.md, file_info: {mode: 0644}}
   - {src: bin/docs/BACKUP.md, dst: /usr/share/doc/ferrite/BACKUP.md, file_info: {mode: 0644}}
   - {src: bin/docs/AUTH.md, dst: /usr/share/doc/ferrite/AUTH.md, file_info: {mode: 0644}}
+  - {src: bin/docs/SIGN-IN.md, dst: /usr/share/doc/ferrite/SIGN-IN.md, file_info: {mode: 0644}}
+  - {src: bin/docs/TOKENS.md, dst: /usr/share/doc/ferrite/TOKENS.md, file_info: {mode: 0644}}
   - {src: bin/docs/policy.md, dst: /usr/share/doc/ferrite/policy.md, file_info: {mode: 0644}}
   - {src: bin/docs/BASELINES.md, dst: /usr/share/doc/ferrite/BASELINES.md, file_info: {mode: 0644}}
   - {src: bin/docs/BMCS.md, dst: /usr/share/doc/ferrite/BMCS.md, file_info: {mode: 0644}}

@@ -35,8 +35,10 @@ func ReadGrants(s sso.Settings) (policy.Grants, error) {
 func parseGrants(text []byte, s sso.Settings) (grants policy.Grants, err error) {
 	var file map[string][]yaml.Node
 	d := yaml.NewDecoder(bytes.NewReader(text))
-	switch err := d.Decode(&file); {
-	case errors.As(err, new(*yaml.TypeError)), errors.Is(err, io.EOF), err == nil && len(file["roles"]) == 0:
+	err = d.Decode(&file)
+	wrongShape := errors.As(err, new(*yaml.TypeError)) || errors.Is(err, io.EOF)
+	switch {
+	case wrongShape, err == nil && len(file["roles"]) == 0:
 		return grants, errors.New(`wanted the key "roles" with a list of rules like {group: metal-admins, role: admin}, and optionally "blocked" with a list of users`)
 	case err != nil:
 		return grants, err

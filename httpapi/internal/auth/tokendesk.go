@@ -49,7 +49,8 @@ func (k *APITokens) DeskOf(user string, via Identity, all bool) TokenDesk {
 }
 
 func (d TokenDesk) sees(t *apitoken.Token) bool {
-	return d.all || t.Creator.Is(d.self) || d.via.Token != "" && t.ID == d.via.TokenID
+	isCaller := d.via.Token != "" && t.ID == d.via.TokenID
+	return d.all || isCaller || t.Creator.Is(d.self)
 }
 
 func (d TokenDesk) view(t *apitoken.Token) TokenView {

@@ -52,7 +52,8 @@ one. If a recovery is interrupted, repeat the command.`,
 			if err := archive.Recover(dir, name, slog.New(slog.DiscardHandler)); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(c.OutOrStdout(), "%s is the log of %s alone now, under a new cluster id. Start %s with the settings that it had; start the others with empty data folders: they join it. Their old ones are refused.\n", dir, name, name)
+			_, err := fmt.Fprintf(c.OutOrStdout(), "%s is the log of %s alone now, under a new cluster id. Start %s with the settings that it had; start the others with empty data folders: they join it. Their old ones are refused.\n"+
+				"API tokens do not work until an admin runs \"ferrite token confirm\".\n", dir, name, name)
 			return err
 		},
 	}

@@ -30,3 +30,11 @@ unset FERRITE_NOVA_PASSWORD
 export FERRITE_API_USER=ann FERRITE_API_PASSWORD=PASSWORD
 @run AUTH.md policy explain
 @edit ferrite policy => says 'bob: system member' fails ferrite policy
+
+@run TOKENS.md token create
+@run TOKENS.md cat ci.token
+@run TOKENS.md token revoke
+FERRITE_API_TOKEN=$(cat ci.token) says revoked fails ferrite node list
+@run TOKENS.md token confirm
+@run SIGN-IN.md ferrite login
+@skip ferrite login => it needs an issuer and a browser, which "make browser" has
