@@ -38,7 +38,7 @@ func showCaller(r *request) error {
 		}
 	}
 	role := r.who.Role.String()
-	if r.who.System && r.who.Role == policy.Member {
+	if r.who.System || !r.via.IsZero() { // only a project of Keystone has members
 		role = r.who.Role.Label()
 	}
 	cfg := &r.s.cfg
