@@ -7,6 +7,7 @@ export interface Me {
   user: string;
   role: string;
   system: boolean;
+  project?: string;
   auth: string;
   rules: string[];
   sync_power_state_interval: number;

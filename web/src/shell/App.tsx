@@ -16,7 +16,6 @@ import { route } from "../state/route";
 import { connection, connectionError } from "../state/watch";
 import { Dialog } from "../ui/Dialog";
 import { Header } from "./Header";
-import { SignIn } from "./SignIn";
 
 type LaterPages = typeof import("./laterPages");
 
@@ -41,6 +40,8 @@ const later = (name: keyof LaterPages) => (props: { id: string }) => {
   return <Content {...props} />;
 };
 
+const SignIn = later("SignIn");
+
 const PAGES = new Map<string, FunctionComponent<{ id: string }>>(
   Object.entries({
     map: MapPage,
@@ -53,6 +54,7 @@ const PAGES = new Map<string, FunctionComponent<{ id: string }>>(
     jobs: JobsPage,
     job: JobPage,
     enroll: later("EnrollPage"),
+    tokens: later("TokensPage"),
   }),
 );
 
@@ -104,7 +106,7 @@ function Notice() {
 
 /** The whole dashboard. */
 export function App() {
-  if (challenge.value) return <SignIn strategy={challenge.value} />;
+  if (challenge.value) return <SignIn id="" />;
   const { page, id } = route.value;
   const offline = connection.value === "offline";
   return (

@@ -8,14 +8,14 @@ import { cluster } from "../state/polled";
 import { theme } from "../state/preferences";
 import { unacknowledged } from "../state/problems";
 import { go, lastColumns, query, route } from "../state/route";
-import { me, signOut } from "../state/session";
+import { hasTokens, me, signOut } from "../state/session";
 import { connection } from "../state/watch";
 import { useKeys } from "../ui/keys";
+import { Logo } from "../ui/Logo";
 import { Mark } from "../ui/Mark";
 import { Menu } from "../ui/Menu";
 import { Find } from "./Find";
 import { showHelp } from "./help";
-import { Logo } from "./Logo";
 
 /** The main navigation. A section links to its first page, and the map and the table pass their filter on. */
 const SECTIONS = [
@@ -56,9 +56,12 @@ function UserMenu() {
   const items = [
     ...["Light", "Dark", "System"].map((name) => ({ label: `${name} theme`, run: () => (theme.value = name.toLowerCase()) })),
     { label: "Keys and filters", run: showHelp },
+    ...(hasTokens() ? [{ label: "API tokens", run: () => go("#tokens") }] : []),
     ...(user ? [{ label: "Sign out", run: () => report(signOut()) }] : []),
   ];
-  return <Menu label={user ? `${user.user} · ${user.role}` : "Options"} items={items} />;
+  // With Keystone, the project is an ID that tells a user nothing.
+  const project = user?.auth !== "keystone" && user?.project;
+  return <Menu label={user ? [user.user, project, user.role].filter(Boolean).join(" · ") : "Options"} items={items} />;
 }
 
 /** The bar at the top of every page. */

@@ -8,3 +8,5 @@ export { EnrollPage } from "../enroll/EnrollPage";
 export { FirmwarePage } from "../hardware/FirmwarePage";
 export { NodePage } from "../node/NodePage";
 export { ProblemsPage } from "../problems/ProblemsPage";
+export { SignIn } from "../signin/SignIn";
+export { TokensPage } from "../tokens/TokensPage";

@@ -11,6 +11,20 @@ export const me = signal<Me | undefined>(undefined);
 /** Reports whether the user passes a policy rule. This only hides controls; the server enforces the rule. */
 export const may = (rule: string) => me.value?.rules.includes(rule) ?? false;
 
+/** Reports whether the conductor has API tokens, and the user may see them. */
+export const hasTokens = () => me.value?.auth === "http_basic" && may("token:get");
+
+/** Takes the answer of a company's issuer out of the address and the tab's history, because it holds a code. */
+function takeIssuerAnswer() {
+  const query = new URLSearchParams(location.search);
+  if (!query.has("code") && !query.has("error")) return undefined;
+  history.replaceState(null, "", location.pathname);
+  return Object.fromEntries(query);
+}
+
+/** The query with which the issuer has sent the browser back, if this page began so. */
+export const issuerAnswer = takeIssuerAnswer();
+
 /** Gets the session cookie. Only Keystone takes a scope. The reload drops whatever a previous user had loaded. */
 export async function signIn({ user, password, ...scope }: Record<string, string>) {
   const Authorization = `Basic ${base64(new TextEncoder().encode(`${user}:${password}`))}`;

@@ -9,19 +9,23 @@ interface Props {
   /** The label of the submit button. */
   submit: string;
   danger?: boolean;
+  /** Another form of the page is the first choice. */
+  secondary?: boolean;
   /** Receives the text fields that are not empty. What it throws is shown in the form. */
   onSubmit: (values: Record<string, string>, data: FormData) => Promise<unknown>;
   /** Receives the same fields whenever the user changes one. */
   onInput?: (values: Record<string, string>) => void;
   onCancel?: () => void;
-  children: ComponentChildren;
+  children?: ComponentChildren;
+  /** Fields that few users need. They follow the buttons. */
+  more?: ComponentChildren;
 }
 
 const filled = (data: FormData) =>
   Object.fromEntries([...data].filter((entry): entry is [string, string] => typeof entry[1] === "string" && entry[1] !== ""));
 
 /** A form that is submitted once at a time and shows its error. */
-export function Form({ submit, danger, onSubmit, onInput, onCancel, children }: Props) {
+export function Form({ submit, danger, secondary, onSubmit, onInput, onCancel, children, more }: Props) {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState("");
 
@@ -44,7 +48,7 @@ export function Form({ submit, danger, onSubmit, onInput, onCancel, children }: 
         </p>
       )}
       <div class="buttons">
-        <button type="submit" class={danger ? "primary danger" : "primary"} aria-disabled={busy}>
+        <button type="submit" class={secondary ? "" : danger ? "primary danger" : "primary"} aria-disabled={busy}>
           {submit}
         </button>
         {onCancel && (
@@ -53,6 +57,7 @@ export function Form({ submit, danger, onSubmit, onInput, onCancel, children }: 
           </button>
         )}
       </div>
+      {more}
     </form>
   );
 }

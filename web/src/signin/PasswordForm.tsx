@@ -1,12 +1,10 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { authStrategy } from "../api/http";
 import { signIn } from "../state/session";
-import { connectionError } from "../state/watch";
 import { Form } from "../ui/Form";
-import { Logo } from "./Logo";
 
 /** The user's domain, and what the token is for. */
 function KeystoneScope() {
@@ -40,26 +38,21 @@ function KeystoneScope() {
   );
 }
 
-/** The page for a visitor without a session. */
-export function SignIn({ strategy }: { strategy: string }) {
+/** Signs in by user and password. It takes the focus unless it is the second choice. */
+export function PasswordForm({ secondary }: { secondary: boolean }) {
+  const user = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => void (secondary || user.current!.focus()), []);
   return (
-    <main class="sign-in card">
-      <h1 class="inline">
-        <Logo />
-        Ferrite
-      </h1>
-      {strategy === "forbidden" && <p class="error">{connectionError.value}</p>}
-      <Form submit="Sign in" onSubmit={signIn}>
-        <label>
-          User
-          <input name="user" required autofocus autocomplete="username" autocapitalize="none" />
-        </label>
-        <label>
-          Password
-          <input name="password" type="password" required autocomplete="current-password" />
-        </label>
-        {authStrategy.value === "keystone" && <KeystoneScope />}
-      </Form>
-    </main>
+    <Form submit="Sign in" secondary={secondary} onSubmit={signIn}>
+      <label>
+        User
+        <input ref={user} name="user" required autocomplete="username" autocapitalize="none" />
+      </label>
+      <label>
+        Password
+        <input name="password" type="password" required autocomplete="current-password" />
+      </label>
+      {authStrategy.value === "keystone" && <KeystoneScope />}
+    </Form>
   );
 }
