@@ -37,10 +37,8 @@ func TestRolesBehindAProxy(t *testing.T) {
 		assert.Equal(t, user == "admin", eval[bool](p, `!!$("a[href='#enroll']")`), "%s may enroll", user)
 		p.click("r1n1")
 		p.sees("h1", "r1n1")
-		p.click(user + " · " + user)
-		eval[bool](p, "window.stale = true")
-		p.click("Sign out")
-		p.until("!window.stale") // the form may appear just before the reload
+		p.sees("header", user+" · "+user)
+		p.signOut()
 	}
 	p.sees("button", "Sign in")
 }
@@ -61,10 +59,8 @@ func TestSignInWithKeystone(t *testing.T) {
 	p.sees("#connection", "live")
 	p.sees("#total", "1 node")
 	assert.NotRegexp(t, "gAAAAA|"+keystonetest.Password, eval[string](p, "document.cookie + JSON.stringify([localStorage, sessionStorage])"))
-	p.click("member@blue · member")
-	eval[bool](p, "window.stale = true")
-	p.click("Sign out")
-	p.until("!window.stale")
+	p.sees("header button", "^member@blue · member$")
+	p.signOut()
 
 	p.fill("[name=user]", "reader@system")
 	eval[bool](p, `Object.assign($("[name=system]"), { value: "all" }).dispatchEvent(new Event("change"))`)

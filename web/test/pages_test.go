@@ -52,6 +52,7 @@ func everyPage(t *testing.T, check func(p *tab, name string)) {
 		{"jobs", "jobs", "", "main", "1 succeeded"},
 		{"job", fmt.Sprint("job=", job["uuid"]), "", "table", "r1n4"},
 		{"enroll", "enroll", "", "form", "BMC user"},
+		{"tokens-without-users", "tokens", "", "main", "need auth_strategy http_basic"},
 		{"help", "cluster", "?", "dialog", "Keys"},
 	} {
 		p.sees("#connection", "live")

@@ -13,7 +13,6 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
@@ -82,23 +81,12 @@ func newSiteAs(t *testing.T, size int, admin client.Option, flags ...string) *si
 
 func startConductor(t *testing.T, name string, flags []string) conductor {
 	address := freeAddress(t)
-	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
-	require.NoError(t, err)
-	defer log.Close()
 	cmd := exec.Command(os.Getenv("FERRITE_BIN"), append([]string{
 		"serve", "--name", name, "--data-dir", t.TempDir(), "--api-listen", address, "--nats-listen", freeAddress(t),
 		"--ipmi-subnet-rate", "0", "--ipmi-min-command-interval", "0",
 	}, flags...)...)
-	cmd.Env, cmd.Stderr, cmd.SysProcAttr = []string{}, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	require.NoError(t, cmd.Start())
-	kill := func() { _ = cmd.Process.Kill(); _ = cmd.Wait() }
-	t.Cleanup(func() {
-		if kill(); t.Failed() {
-			text, _ := os.ReadFile(log.Name())
-			t.Logf("the log of %s ends with:\n%s", name, text[max(0, len(text)-1000):])
-		}
-	})
-	return conductor{name, "http://" + address, kill}
+	cmd.Env = []string{}
+	return conductor{name, "http://" + address, startProcess(t, name, cmd)}
 }
 
 // withUsers returns the flags for three users who are named after their roles.

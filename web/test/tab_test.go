@@ -169,6 +169,14 @@ func (p *tab) signIn(user string) *tab {
 	return p
 }
 
+// signOut leaves by the user's menu, and waits for the reload, just before which the form may appear.
+func (p *tab) signOut() {
+	p.t.Helper()
+	p.until(`$("header .menu > button") && ($("header .menu > button").click(), window.stale = true)`)
+	p.click("Sign out")
+	p.until("!window.stale")
+}
+
 // audit runs axe in both themes, and checks that no text has become markup.
 func (p *tab) audit(name string) {
 	p.t.Helper()
