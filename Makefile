@@ -8,6 +8,12 @@ LDFLAGS = -X main.commit=$(COMMIT)
 # Packages start in the order given. These take longest with -race, so they begin first and the others run beside them.
 LONGEST = ferrite/persistence/raftstore ferrite/conductor
 UNIT = $(LONGEST) $(filter-out $(LONGEST),$(shell $(GO) list ./... | grep -v -e /test$$))
+# The race detector makes a test several times slower. It has nothing to find in packages without concurrency, and little in the tests
+# that mostly move megabytes or draw pictures, so test-all runs these without it.
+SEQUENTIAL = $(addprefix ferrite,/node /inventory /inventory/baseline /inventory/health /policy /selector /command /enroll /enroll/export \
+	/enroll/internal/workbook /deploy/configdrive /deploy/inspect /deploy/instance /internal/logbundle) ferrite
+BULKY_IN = ./persistence/raftstore ./persistence/storage ./persistence/archive ./deploy/image ./bench
+BULKY = ^(TestDamagedFiles|TestADamagedEntryThatTheStateLacksRefusesTheStart|TestADamagedEntryIsNotReplicated|TestAMemberIsFedFromALogThatTheStartDidNotRead|TestDamagedState|TestLargeValuesFollowTheirModel|TestWhatRealProgramsHaveMadeIsRecognized|TestEveryBenchLeavesAChart)$$
 # Many unit tests wait for elections and timeouts, so more packages than cores run at once.
 PACKAGES_AT_ONCE ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2)
 
@@ -35,7 +41,9 @@ test: build ## the tests that need only Go and little time, and three real condu
 	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) ./...
 
 test-all: deps build ## unit and story tests with -race, then gossip, socket and process tests without it, then the chaos test, which needs the machine to itself, and the search for harm
-	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m $(UNIT)
+	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m -skip '$(BULKY)' $(filter-out $(SEQUENTIAL),$(UNIT))
+	$(GO) test -vet=off -p $(PACKAGES_AT_ONCE) $(SEQUENTIAL)
+	$(GO) test -vet=off -p $(PACKAGES_AT_ONCE) -run '$(BULKY)' $(BULKY_IN)
 	$(GO) test -timeout 10m -run 'WhateverTheGossip|CrowdKeepsTheLawByGossip|Remote' ./cluster ./routing
 	$(GO) test ./internal/rawtcp
 	$(MAKE) -j 2 --output-sync test-processes $(BESIDE_PROCESSES)
