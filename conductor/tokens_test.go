@@ -117,10 +117,9 @@ func TestTokensFromOldDataWaitForAnAdmin(t *testing.T) { // A8, L6
 			requirePasswords(t, &cfg)
 			c := start(t, cfg)
 			ann := newJobUser(t, c, asAnn)
-			ann.enroll(nil, "n1")
 			kept, other := ann.newToken("kept"), ann.newToken("other")
 			use := func(token client.Option) error {
-				_, err := newJobUser(t, c, token).GetNode(t.Context(), "n1")
+				_, err := newJobUser(t, c, token).ListNodes(t.Context(), client.Query{})
 				return err
 			}
 			stop(t, c)

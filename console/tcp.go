@@ -124,7 +124,7 @@ func (s *Service) redeem(t ticket, ln *net.TCPListener, allowed func() bool) {
 		return
 	}
 	defer v.Close()
-	s.cfg.Logger.Info("audit", "user", t.User, "remote", conn.RemoteAddr().String(), "node", t.Node, "action", "console attach", "mode", t.Mode)
+	s.audit(t.Attachment, "remote", conn.RemoteAddr().String(), "node", t.Node, "action", "console attach", "mode", t.Mode)
 	s.bridge(conn, v, valid)
 }
 

@@ -190,7 +190,7 @@ func (v *viewer) audit() {
 	defer v.mu.Unlock()
 	if v.typed = time.Now(); v.typed.Sub(v.audited) > time.Minute {
 		v.audited = v.typed
-		v.s.cfg.Logger.Info("audit", "user", cmp.Or(v.User, "anonymous"), "node", v.Node, "action", "console input")
+		v.s.audit(v.Attachment, "node", v.Node, "action", "console input")
 	}
 }
 
@@ -198,4 +198,13 @@ func (v *viewer) audit() {
 func (v *viewer) Close() {
 	defer v.s.viewers.Add(-1)
 	_, _ = v.ask(v.s.life, request{Op: opLeave}) // otherwise the lease ends it
+}
+
+// audit logs what the user of an attachment has done.
+func (s *Service) audit(a stream.Attachment, what ...any) {
+	line := []any{"user", cmp.Or(a.User, "anonymous")}
+	if a.Creator != "" {
+		line = append(line, "creator", a.Creator)
+	}
+	s.cfg.Logger.Info("audit", append(line, what...)...)
 }

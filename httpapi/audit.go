@@ -6,6 +6,8 @@ package httpapi
 import (
 	"cmp"
 	"net/http"
+
+	"ferrite/internal/tokentext"
 )
 
 // audit logs one line per change: user, action, node and outcome. It omits bodies because they may hold secrets.
@@ -19,7 +21,7 @@ func (s *Server) audit(r *request) {
 	}
 	more, _ := r.ctx.UserValue(auditKey{}).([]any)
 	r.auditLine(append([]any{
-		"method", r.method(), "path", r.path(),
+		"method", r.method(), "path", tokentext.Mask(r.path()),
 		"node", r.node, "status", r.ctx.Response.StatusCode(), "request_id", r.id, "global_request_id", r.global,
 	}, more...)...)
 }

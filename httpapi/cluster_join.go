@@ -87,6 +87,9 @@ func createJoinToken(r *request) error {
 	if err != nil {
 		return err
 	}
+	if r.via.IsProgram() { // A7
+		return refuse(node.Forbidden, `A token cannot create join tokens, which hand out the cluster's keys. Sign in with a password, or with "ferrite login".`)
+	}
 	ttl := defaultTokenTTL
 	if v, ok := args["ttl"]; ok {
 		text := fmt.Sprint(v)

@@ -205,3 +205,9 @@ func TestDeviceSignInThroughTheAPI(t *testing.T) {
 	assert.Empty(t, plain.want(200, "GET", "/v1/x/oidc", "").get("issuer"))
 	assert.Contains(t, plain.want(409, "POST", "/v1/x/oidc/device", "").text, "no company sign-in")
 }
+
+func TestABlockEndsAWatch(t *testing.T) { // A9
+	c := newCompany(t)
+	w := c.conductor()
+	w.endsWatch(c.Token(nil), 403, func() { c.setRules(companyRoles + "blocked: [ann]") })
+}

@@ -18,7 +18,7 @@ import (
 
 // attachment returns the most that the caller may do on a node's console. Its Mode is empty if that is nothing.
 func (r *request) attachment(n *node.Node) stream.Attachment {
-	a := stream.Attachment{Node: n.UUID, User: r.user}
+	a := stream.Attachment{Node: n.UUID, User: r.user, Creator: r.via.Creator}
 	switch {
 	case r.s.rules.Of(policy.ConsoleWrite).Allows(r.who, targetOf(n)) && r.mayType(n):
 		a.Mode, a.MayWrite = stream.Write, true
@@ -40,7 +40,7 @@ func (r *request) reauthorizer(n *node.Node) func() *wire.Refusal {
 	var original fasthttp.Request
 	r.ctx.Request.Header.CopyTo(&original.Header)
 	s, addr, base, had := r.s, r.ctx.RemoteAddr(), r.base, r.attachment(n)
-	who, checkToken := r.who, s.auth.APITokens.Supervise(r.via, r.who)
+	who, isAPIToken, supervise := r.who, r.via.Token != "", s.auth.Supervise(r.via, r.who)
 	return func() *wire.Refusal {
 		now, ok := s.cfg.Reader.Node(n.UUID)
 		if !ok || now.Created != n.Created {
@@ -48,8 +48,8 @@ func (r *request) reauthorizer(n *node.Node) func() *wire.Refusal {
 		}
 		again := &request{s: s, base: base, ctx: &fasthttp.RequestCtx{}, who: who}
 		again.ctx.Init(&original, addr, nil)
-		if checkToken != nil {
-			if failure := checkToken(); failure != nil {
+		if isAPIToken { // a read index for each check is not needed, and its failure must not keep the console open
+			if failure := supervise(); failure != nil {
 				return failure
 			}
 		} else if err := s.authenticate(again, false); err != nil {
@@ -78,7 +78,7 @@ func (r *request) startConsoleSocket(n *node.Node, a stream.Attachment) error {
 		return err
 	}
 	c := &socket.Console{Conn: conn, Steal: a.Mode == stream.Steal, Reauthorize: r.reauthorizer(n), Log: s.cfg.Logger}
-	c.Revoked = s.auth.APITokens.Supervise(r.via, r.who)
+	c.Revoked = s.auth.Supervise(r.via, r.who)
 	if c.Viewer, err = s.cfg.Consoles.Attach(a); err != nil {
 		leave()
 		return err

@@ -48,7 +48,7 @@ func (r *request) checkBody() error {
 	return r.conn.CheckBody(&r.ctx.Request)
 }
 
-// readLargeBody reads the body of an authorized provision request. That can take minutes, so the replica, an API token and the policy
+// readLargeBody reads the body of an authorized provision request. That can take minutes, so the replica, a token and the policy
 // are checked again.
 func (r *request) readLargeBody() (err error) {
 	if r.route.path != provisionPath { // another path with the same end
@@ -68,7 +68,7 @@ func (r *request) readLargeBody() (err error) {
 	if err := r.s.fresh(r); err != nil {
 		return err
 	}
-	if check := r.s.auth.APITokens.Supervise(r.via, r.who); check != nil {
+	if check := r.s.auth.Supervise(r.via, r.who); check != nil {
 		if failure := check(); failure != nil {
 			return failure
 		}

@@ -99,9 +99,8 @@ func parseToken(args map[string]any, ownProject string) (t apitoken.Token, err e
 		return t, err
 	}
 	t = apitoken.Token{Name: name, Role: policy.ParseRole(role), Project: cmp.Or(project, ownProject)}
-	_, isToken := tokentext.Name(name)
 	switch {
-	case isToken:
+	case tokentext.NameIn(name) != name:
 		return t, invalid("Invalid name: it looks like a token. Choose one that says what the token is for.")
 	case !tokentext.ValidName(name):
 		return t, invalid("Invalid name: wanted %s; found %.80q.", tokentext.NameRule, name)

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -85,7 +86,10 @@ func TestATokenIsStoredAndLoggedWithoutItsSecret(t *testing.T) { // L3
 	stored, found := w.store.Get(persistence.Key{Kind: persistence.KindSetting, ID: "api-token/ci"})
 	require.True(t, found)
 	secret := strings.TrimPrefix(token, "ferrite_ci_")
-	for _, text := range []string{w.audit.String(), string(stored.Value.([]byte)), w.want(200, "GET", "/v1/x/tokens", "", asAnn).text} {
+	listed := w.want(200, "GET", "/v1/x/tokens", "", asAnn).text
+	w.want(204, "DELETE", "/v1/x/tokens/"+token+"%0D", "", asAnn)
+	missing := w.want(404, "DELETE", "/v1/x/tokens/"+token, "", asAnn).text
+	for _, text := range []string{w.audit.String(), string(stored.Value.([]byte)), listed, missing} {
 		assert.NotContains(t, text, secret)
 		assert.NotContains(t, text, base64.StdEncoding.EncodeToString([]byte(token)))
 	}
@@ -136,6 +140,7 @@ func TestWhoManagesWhichTokens(t *testing.T) {
 	w.want(409, "POST", "/v1/x/tokens", `{"name":"admin","role":"reader"}`, asOperator)
 
 	assert.Contains(t, w.want(403, "POST", "/v1/x/tokens", `{"name":"child","role":"reader"}`, bearer(admin)).text, "cannot create tokens")
+	assert.Contains(t, w.want(403, "POST", "/v1/x/cluster/tokens", "", bearer(admin)).text, "cannot create join tokens")
 	assert.Empty(t, w.want(401, "POST", "/v1/x/login", "", basic("admin", admin)).Cookies())
 	assert.Empty(t, w.want(401, "POST", "/v1/x/login", "", asAnn, "X-Auth-Token: "+admin).Cookies())
 
@@ -191,26 +196,28 @@ func TestATokenNeedsOneReadIndexAndIsNeverStale(t *testing.T) { // A8, R4
 	assert.Contains(t, w.want(503, "GET", "/v1/nodes", "", token, httpapi.HeaderStale+": 1").text, "still holds")
 }
 
-func TestARevocationEndsAWatchBeforeTheNextChange(t *testing.T) { // A8
-	t.Parallel()
-	w := newWorld(t, newAccounts(t).withTokens)
-	token := w.newToken(asAnn, `"name":"ci","role":"reader"`)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+// endsWatch checks that a watch ends with a status, and shows no change that follows the loss of its rights.
+func (w *world) endsWatch(token string, status int, lose func()) {
+	ctx, cancel := context.WithTimeout(w.t.Context(), time.Minute)
 	defer cancel()
-	revoked := false
+	loseOnce := sync.OnceFunc(func() {
+		lose()
+		w.want(201, "POST", "/v1/nodes", `{"driver":"fake-hardware"}`, asAnn)
+	})
 	for m, err := range w.sdk(sdk.WithToken(token)).Watch(ctx, sdk.WatchQuery{}) {
 		if err != nil {
-			assert.ErrorContains(t, err, "token ci has been revoked")
-			assert.Equal(t, 401, sdk.Status(err))
+			assert.Equal(w.t, status, sdk.Status(err), err)
 			return
 		}
-		assert.Empty(t, m.Changes)
-		if !revoked {
-			w.want(204, "DELETE", "/v1/x/tokens/ci", "", asAnn)
-			w.want(201, "POST", "/v1/nodes", `{"driver":"fake-hardware"}`, asAnn)
-			revoked = true
-		}
+		assert.Empty(w.t, m.Changes)
+		loseOnce()
 	}
+}
+
+func TestARevocationEndsAWatch(t *testing.T) { // A8
+	t.Parallel()
+	w := newWorld(t, newAccounts(t).withTokens)
+	w.endsWatch(w.newToken(asAnn, `"name":"ci","role":"reader"`), 401, func() { w.want(204, "DELETE", "/v1/x/tokens/ci", "", asAnn) })
 }
 
 func TestARevocationEndsTheLinkOfAGraphicalConsole(t *testing.T) { // A8

@@ -25,6 +25,9 @@ var TeardownsKey = Key{Kind: KindSetting, ID: "teardowns"}
 // NetworksKey is the record of what the names of Neutron networks have led to (A6). Released versions replicate it without reading it.
 var NetworksKey = Key{Kind: KindSetting, ID: "networks"}
 
+// APITokenPrefix begins the ID of an API token's setting, which released versions replicate without reading it.
+const APITokenPrefix = "api-token/"
+
 // HistoryKey is the key of an entry of a node's history. A node's keys sort by time.
 func HistoryKey(e *node.Entry) Key {
 	return Key{Kind: KindHistory, ID: fmt.Sprintf("%s/%020d-%s", e.Node, e.CreatedAt.UnixNano(), e.UUID)}

@@ -43,7 +43,7 @@ func NewGrant(issuer string, claims map[string]string, role Role, project string
 // removed grant applies at once.
 type Grants struct {
 	List    []Grant
-	Blocked []string // names and subjects of persons who get nothing
+	Blocked []string // names, subjects or IDs of persons who get nothing
 }
 
 // Issuers returns the issuers that the grants name.
@@ -72,7 +72,7 @@ func (gs *Grants) Match(issuer string, stated func(claim, value string) bool) (k
 
 // Blocks reports whether a person is on the list of blocked ones.
 func (gs *Grants) Blocks(p *Person) bool {
-	return slices.ContainsFunc(gs.Blocked, func(b string) bool { return b == p.Subject || strings.EqualFold(b, p.Name) })
+	return slices.ContainsFunc(gs.Blocked, func(b string) bool { return b == p.Subject || strings.EqualFold(b, p.Name) || b == p.ID() })
 }
 
 // Of returns a person's principal in a project, where a role of the system scope counts too. Without a project it is that of the

@@ -39,7 +39,7 @@ func TestGrants(t *testing.T) {
 	}}
 	person := func(values ...string) *Person {
 		stated := func(_, value string) bool { return slices.Contains(values, value) }
-		return &Person{Subject: "u-1", Name: "Ann", Matched: gs.Match("i", stated)}
+		return &Person{Issuer: "i", Subject: "u-1", Name: "Ann", Matched: gs.Match("i", stated)}
 	}
 	assert.Equal(t, None, gs.Of(person("guests"), "").Role)
 	assert.Equal(t, Principal{Role: Member, Project: "blue"}, gs.Of(person("red", "blue"), ""), "the first project, and not the role of another")
@@ -53,7 +53,7 @@ func TestGrants(t *testing.T) {
 	signedIn := person("blue")
 	gs.List = []Grant{NewGrant("i", group("new"), Admin, ""), NewGrant("i", group("blue"), Reader, "blue")}
 	assert.Equal(t, Principal{Role: Reader, Project: "blue"}, gs.Of(signedIn, ""), "a session follows the list")
-	for _, blocked := range []string{"ann", "u-1"} {
+	for _, blocked := range []string{"ann", "u-1", "i#u-1"} {
 		gs.Blocked = []string{blocked}
 		assert.Equal(t, None, gs.Of(signedIn, "blue").Role)
 	}

@@ -71,7 +71,7 @@ func TestTokensWithOtherClients(t *testing.T) {
 	withToken := append([]string{"FERRITE_API_TOKEN=" + token}, annsPassword...)
 	out, _ = s.typed(0, withToken, binary, "token", "list")
 	assert.Regexp(t, `ci +ann +admin +- +active +20\d\d-`, out)
-	out, said = s.typed(1, annsPassword, binary, "token", "revoke", "mistyped", token)
+	out, said = s.typed(1, annsPassword, binary, "token", "revoke", "mistyped", token+"\r")
 	assert.Equal(t, "Token ci is revoked.\n", out)
 	assert.Contains(t, said, `Token "mistyped" could not be found`)
 	assert.True(t, gophercloud.ResponseCodeIs(nodes.Get(t.Context(), cloud, "n1").Err, http.StatusUnauthorized))

@@ -116,6 +116,7 @@ type Attachment struct {
 	Mode     Mode
 	MayWrite bool
 	From     Position // zero = start with the recent output
+	Creator  string   `json:"-"` // of the API token that User names, for the audit log; "" = it names none
 }
 
 // Viewer is one connection to a console. It follows the console from owner to owner. One goroutine may call Next while another calls Send.

@@ -25,7 +25,7 @@ var (
 	pathSignature = regexp.MustCompile(`/\d{10}\.[\w-]{43}`)
 
 	documentHints = []string{"drive", "user_data", "user-data", "userdata", "vendor", "pull_secret", "auths"}
-	ruleHints     = []string{"authorization", "basic", "bearer", "$", "{sha", "{ssha", "eyj"}
+	ruleHints     = []string{"authorization", "basic", "bearer", "$", "{sha", "{ssha", "eyj", "ferrite"}
 )
 
 // Log takes secrets out of a machine's log. It masks more than Text: the whole query and the signature of a URL, long base64, the

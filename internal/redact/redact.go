@@ -94,6 +94,7 @@ var rules = []rule{
 	{regexp.MustCompile(`(?i)(--?[\w-]*(?:` + words + `)[\w-]*[ \x00]+)("[^"]*"|'[^']*'|[^\s\x00]+)`), "${1}" + Mask},
 	{regexp.MustCompile(`\$(?:2[abxy]?|apr1|argon2\w*|1|5|6|y)\$[./A-Za-z0-9$=,+]{8,}`), Mask},
 	{regexp.MustCompile(`\{(?:SHA|SSHA|SHA256|SHA512)\}[A-Za-z0-9+/=]+`), Mask},
+	{regexp.MustCompile(`(ferrite_[\w.-]+_)[A-Z2-7]{20,}|(ferrite-session_)[\w.-]+`), "${1}${2}" + Mask},
 	{regexp.MustCompile(`\beyJ[\w-]+\.[\w-]+\.[\w-]*`), Mask},
 	{regexp.MustCompile(`(^|[^A-Za-z0-9+/])[A-Za-z0-9+/]{43}=`), "${1}" + Mask},
 }

@@ -6,6 +6,7 @@ package tokentext
 import (
 	"crypto/rand"
 	"encoding/base32"
+	"regexp"
 	"strings"
 )
 
@@ -17,6 +18,9 @@ const (
 
 	alphanumerics = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 )
+
+// SessionPrefix begins a session of the company sign-in, which is sent like a token.
+const SessionPrefix = "ferrite-session_"
 
 // NameRule describes the names that ValidName accepts.
 const NameRule = `up to 63 letters, digits, "-", "_" and ".", beginning with a letter or a digit`
@@ -48,4 +52,23 @@ func Name(text string) (name string, ok bool) {
 	}
 	name, secret := rest[:end], rest[end+1:]
 	return name, ValidName(name) && strings.Trim(secret, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567") == ""
+}
+
+// embedded matches a token within a text, also one that has lost or gained some characters at its end.
+var embedded = regexp.MustCompile(prefix + `([A-Za-z0-9][\w.-]{0,62})_[A-Z2-7]{20,}`)
+
+// NameIn returns the name of the first token in a text, or the text itself if it holds none. People paste a token where its name is wanted.
+func NameIn(text string) string {
+	if m := embedded.FindStringSubmatch(text); m != nil {
+		return m[1]
+	}
+	return text
+}
+
+// Mask hides the secrets of the tokens in a text.
+func Mask(text string) string {
+	if !strings.Contains(text, prefix) {
+		return text
+	}
+	return embedded.ReplaceAllString(text, prefix+"${1}_******")
 }

@@ -24,3 +24,13 @@ func TestATokenCarriesItsName(t *testing.T) {
 	}
 	assert.False(t, ValidName(strings.Repeat("n", maxName+1)))
 }
+
+func TestAPastedTokenIsRecognized(t *testing.T) {
+	token := New("my_ci")
+	for _, text := range []string{token, token + "\r", " " + token + ".", "Bearer " + token, token[:len(token)-3]} {
+		assert.Equal(t, "my_ci", NameIn(text))
+		assert.Contains(t, Mask(text), "ferrite_my_ci_******")
+		assert.NotContains(t, Mask(text), token[len(token)-32:len(token)-24])
+	}
+	assert.Equal(t, "ferrite_ci_A", NameIn("ferrite_ci_A"))
+}

@@ -140,7 +140,7 @@ func (k *Keeper) noticePause() {
 	if pause <= briefDowntime && !k.tooLong(pause) {
 		return
 	}
-	if k.cfg.Alone() && k.cfg.Store.Len(persistence.KindNode) > 0 {
+	if k.cfg.Alone() && k.hasStakes() {
 		news := k.restart(pause > briefDowntime)
 		if k.tooLong(pause) {
 			k.noteDowntime(news, time.Unix(0, was))

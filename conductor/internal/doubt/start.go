@@ -30,7 +30,7 @@ type Start struct {
 
 // Judge weighs the evidence of a start and commits the result. The local replica must be up to date.
 func (k *Keeper) Judge(ctx context.Context, s Start) error {
-	if s.Confirmed || k.cfg.Store.Len(persistence.KindNode) == 0 {
+	if s.Confirmed || !k.hasStakes() {
 		return nil
 	}
 	k.add(k.weigh(ctx, s))
@@ -38,6 +38,13 @@ func (k *Keeper) Judge(ctx context.Context, s Start) error {
 		return err
 	}
 	return nil
+}
+
+// hasStakes reports whether an outdated log could do harm: it has nodes, or API tokens that may have been revoked.
+func (k *Keeper) hasStakes() bool {
+	found := k.cfg.Store.Len(persistence.KindNode) > 0
+	k.cfg.Store.Scan(persistence.KindSetting, persistence.APITokenPrefix, func(persistence.Record) bool { found = true; return false })
+	return found
 }
 
 // weigh returns the findings of a start that no peer confirms.

@@ -20,8 +20,6 @@ import (
 )
 
 const (
-	keyPrefix = "api-token/"
-
 	maxTokens     = 10_000 // a record has at most 4 KB, and usually 400 bytes
 	maxPerCreator = 500
 	maxBatch      = 100 // records in one entry
@@ -54,11 +52,11 @@ func NewRegistry(store Store, lineage func() Lineage) *Registry {
 }
 
 func keyOf(name string) persistence.Key {
-	return persistence.Key{Kind: persistence.KindSetting, ID: keyPrefix + name}
+	return persistence.Key{Kind: persistence.KindSetting, ID: persistence.APITokenPrefix + name}
 }
 
 func (r *Registry) decode(stored persistence.Record) *entry {
-	name := stored.ID[len(keyPrefix):]
+	name := stored.ID[len(persistence.APITokenPrefix):]
 	if known, ok := r.decoded.Load(name); ok && known.(*entry).rev == stored.Rev {
 		return known.(*entry)
 	}
@@ -78,7 +76,7 @@ func (r *Registry) Find(name string) *Token {
 }
 
 func (r *Registry) entries() (all []*entry) {
-	r.store.Scan(persistence.KindSetting, keyPrefix, func(stored persistence.Record) bool {
+	r.store.Scan(persistence.KindSetting, persistence.APITokenPrefix, func(stored persistence.Record) bool {
 		all = append(all, r.decode(stored))
 		return true
 	})

@@ -106,13 +106,18 @@ func (k *APITokens) Judge(t *apitoken.Token, now time.Time) Standing {
 	return Standing{State: Active, Principal: who}
 }
 
-var errUnknownToken = basicRefusal(http.StatusUnauthorized, `The API token is wrong or has been revoked. "ferrite token list" shows which tokens exist.`)
+// tokenRefusal has a fault code, by which a client tells it from the answer of a conductor that knows no API tokens.
+func tokenRefusal(text string) *wire.Refusal {
+	return &wire.Refusal{Status: http.StatusUnauthorized, Text: text}
+}
+
+var errUnknownToken = tokenRefusal(`The API token is wrong or has been revoked. "ferrite token list" shows which tokens exist.`)
 
 // authenticate judges a token by the present state of the log. k may be nil.
 func (k *APITokens) authenticate(text string) (Caller, error) {
 	name, ok := tokentext.Name(text)
 	if !ok {
-		return Caller{}, basicRefusal(http.StatusUnauthorized, "The API token is incomplete or has extra characters. Copy it again.")
+		return Caller{}, tokenRefusal("The API token is incomplete or has extra characters. Copy it again.")
 	}
 	if k == nil {
 		return Caller{}, errUnknownToken
@@ -126,7 +131,7 @@ func (k *APITokens) authenticate(text string) (Caller, error) {
 	}
 	s := k.Judge(t, now)
 	if s.State != Active {
-		return Caller{}, basicRefusal(http.StatusUnauthorized, s.Problem)
+		return Caller{}, tokenRefusal(s.Problem)
 	}
 	k.NoteUse(t, now)
 	return Caller{Principal: s.Principal, User: tokenPrefix + name, UserID: t.ID, Project: t.Project, Expires: t.ExpiresAt, Via: IdentityOf(t), Fresh: true}, nil
@@ -160,23 +165,17 @@ func (k *APITokens) Working(name string) (id string, who policy.Principal) {
 	return "", who
 }
 
-// Supervise returns a check for a connection that outlives its request, or nil if the caller has no API token. The check never waits. It
-// returns why the connection must end: the token has stopped working or lost rights, or a revocation might not arrive here.
-func (k *APITokens) Supervise(id Identity, had policy.Principal) func() *wire.Refusal {
-	if id.Token == "" {
-		return nil
+// check returns why the connection of a token that has had some rights must end, or nil.
+func (k *APITokens) check(id Identity, had policy.Principal) *wire.Refusal {
+	switch s := k.present(id); {
+	case s.State != Active:
+		return tokenRefusal(s.Problem)
+	case s.Principal.Role < had.Role:
+		return errLostRights
+	case k.replica.CutOff():
+		return &wire.Refusal{Status: http.StatusServiceUnavailable, Text: "This conductor hears no leader, so it cannot know whether the API token still holds: connect again."}
 	}
-	return func() *wire.Refusal {
-		switch s := k.present(id); {
-		case s.State != Active:
-			return &wire.Refusal{Status: http.StatusUnauthorized, Text: s.Problem}
-		case s.Principal.Role < had.Role:
-			return &wire.Refusal{Status: http.StatusForbidden, Text: "The API token " + id.Token + " has lost rights since this connection began: connect again."}
-		case k.replica.CutOff():
-			return &wire.Refusal{Status: http.StatusServiceUnavailable, Text: "This conductor hears no leader, so it cannot know whether the API token still holds: connect again."}
-		}
-		return nil
-	}
+	return nil
 }
 
 // Keep maintains the records of the tokens until ctx ends.

@@ -5,11 +5,13 @@ package auth
 
 import (
 	"fmt"
+	"net/http"
 	"net/netip"
 	"time"
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
 	"ferrite/policy"
@@ -54,6 +56,11 @@ type Identity struct {
 // IsZero reports whether the caller is neither an API token nor a person.
 func (id Identity) IsZero() bool { return id.Token == "" && id.Person == nil }
 
+// IsProgram reports whether the caller has an API token or a token of an issuer. Such a caller gets no other credentials, which would outlive it.
+func (id Identity) IsProgram() bool {
+	return id.Token != "" || id.Person != nil && id.Person.SignedIn.IsZero()
+}
+
 // Method authenticates requests. Its errors are *wire.Refusal.
 type Method interface {
 	Authenticate(Credentials) (Caller, error)
@@ -97,6 +104,25 @@ func (s *Strategy) Present(id Identity) (who policy.Principal, source string) {
 	}
 	had := policy.Principal{Role: policy.Admin, System: id.Project == "", Project: id.Project}
 	return had.Within(s.Company.rights(id.Person, id.Project)), "oidc.roles_file"
+}
+
+var errLostRights = &wire.Refusal{Status: http.StatusForbidden, Text: "The caller has lost rights since this connection began: connect again."}
+
+// Supervise returns a check for a connection that outlives its request, or nil for a zero identity. The check never waits. It returns why
+// the connection must end: the caller has lost rights, its API token has stopped working, or a revocation might not arrive here.
+func (s *Strategy) Supervise(id Identity, had policy.Principal) func() *wire.Refusal {
+	if id.IsZero() {
+		return nil
+	}
+	return func() *wire.Refusal {
+		if id.Person == nil {
+			return s.APITokens.check(id, had)
+		}
+		if who, _ := s.Present(id); who.Role < had.Role {
+			return errLostRights
+		}
+		return nil
+	}
 }
 
 // Challenge returns the header of a 401 that says how to authenticate. The dashboard gets the strategy's name and no WWW-Authenticate,

@@ -18,7 +18,6 @@ import (
 	"ferrite/httpapi/wire"
 	"ferrite/internal/sso"
 	"ferrite/internal/textfile"
-	"ferrite/node"
 	"ferrite/policy"
 )
 
@@ -58,7 +57,7 @@ func Basic(c BasicConfig) (_ *Strategy, err error) {
 	a := &accounts{passwords: &basicSessions{basic: b, signer: c.Signer}}
 	s := &Strategy{
 		Method: a, Name: "http_basic", Required: true, RoleSource: "the default without a roles_file", Sessions: a, Lookup: a.lookup,
-		Unknown:   func(user string) error { return refuse(node.NotFound, "User %q is not in htpasswd_file.", user) },
+		Unknown:   unknownUser,
 		challenge: `Basic realm="Baremetal API"`,
 		explicit:  func(h *fasthttp.RequestHeader) bool { return hasPassword(h) && !fromBrowser(h) },
 	}

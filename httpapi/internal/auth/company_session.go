@@ -17,6 +17,7 @@ import (
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/sso"
+	"ferrite/internal/tokentext"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -24,8 +25,6 @@ import (
 // A sign-in and the session after it are sealed texts that the client keeps. Conductors store neither, so each step may reach another one.
 
 const (
-	// sessionPrefix begins a person's session, in a cookie or as a token.
-	sessionPrefix = "ferrite-session_"
 	// attemptCookie follows the name of the session's cookie in that of a browser's attempt.
 	attemptCookie   = "-sign-in"
 	attemptLifetime = 15 * time.Minute
@@ -60,7 +59,7 @@ func (c *Company) bySession(text string) (Caller, error) {
 	if c == nil {
 		return Caller{}, basicRefusal(http.StatusUnauthorized, "This conductor has no company sign-in: oidc.issuer is not set there.")
 	}
-	s := c.unseal(strings.TrimPrefix(text, sessionPrefix))
+	s := c.unseal(strings.TrimPrefix(text, tokentext.SessionPrefix))
 	if s.Person == nil {
 		return Caller{}, errSessionOver
 	}
@@ -160,7 +159,7 @@ func (c *Company) open(ctx context.Context, id *sso.Identity, project string) (S
 	p.SignedIn = time.Now().UTC().Truncate(time.Second)
 	expires := p.SignedIn.Add(c.client.SessionLifetime)
 	s := Session{Caller: c.caller(p, project, expires), Projects: grants.Projects(p)}
-	text := sessionPrefix + c.seal(expires, sealed{Person: p, Project: project})
+	text := tokentext.SessionPrefix + c.seal(expires, sealed{Person: p, Project: project})
 	if len(text) > maxSession {
 		return s, refuse(node.Forbidden, "%d rules of oidc.roles_file apply to %s, too many for a cookie. An admin must combine them.", len(p.Matched), p.Name)
 	}
@@ -189,7 +188,7 @@ func (c *Company) renewTokens(ctx context.Context, p *policy.Person) {
 // sessionCookie returns a request's cookie if it holds the session of a person, or "".
 func sessionCookie(h *fasthttp.RequestHeader) string {
 	text := cmp.Or(string(h.Cookie(secureCookie)), string(h.Cookie(plainCookie)))
-	if strings.HasPrefix(text, sessionPrefix) {
+	if strings.HasPrefix(text, tokentext.SessionPrefix) {
 		return text
 	}
 	return ""

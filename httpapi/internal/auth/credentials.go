@@ -12,6 +12,7 @@ import (
 
 	"ferrite/internal/sso"
 	"ferrite/internal/tokentext"
+	"ferrite/node"
 	"ferrite/policy"
 )
 
@@ -36,7 +37,7 @@ func (a *accounts) Authenticate(c Credentials) (Caller, error) {
 		return a.byPassword(c)
 	case tokentext.HasPrefix(text):
 		caller, err = a.tokens.authenticate(text)
-	case strings.HasPrefix(text, sessionPrefix):
+	case strings.HasPrefix(text, tokentext.SessionPrefix):
 		caller, err = a.company.bySession(text)
 	default:
 		caller, err = a.company.byToken(text)
@@ -62,7 +63,7 @@ func (a *accounts) token(h *fasthttp.RequestHeader) (text string, private bool) 
 }
 
 func (a *accounts) knows(text string) bool {
-	ours := tokentext.HasPrefix(text) || strings.HasPrefix(text, sessionPrefix)
+	ours := tokentext.HasPrefix(text) || strings.HasPrefix(text, tokentext.SessionPrefix)
 	return ours || a.company != nil && sso.IsToken(text)
 }
 
@@ -90,6 +91,18 @@ func (a *accounts) lookup(user string) (policy.Principal, bool) {
 		return policy.Principal{}, false
 	}
 	return a.tokens.present(IdentityOf(t)).Principal, true
+}
+
+// unknownUser implements Strategy.Unknown.
+func unknownUser(user string) error {
+	switch {
+	case strings.HasPrefix(user, tokenPrefix):
+		return refuse(node.NotFound, `There is no %q. "ferrite token list" shows the tokens.`, tokentext.Mask(user))
+	case strings.HasPrefix(user, personPrefix):
+		return refuse(node.Invalid, "The groups of %q are at the issuer: wanted your own name, ROLE@system or ROLE@PROJECT.", user)
+	default:
+		return refuse(node.NotFound, "User %q is not in htpasswd_file.", user)
+	}
 }
 
 // Open implements Sessions. Only a password earns a cookie here: one for a token would outlive its revocation.

@@ -18,14 +18,17 @@ type followedFile[T any] struct {
 	mu      sync.Mutex  // guards the fields below
 	read    os.FileInfo // the file that content came from; nil = it could not be used
 	content T
+	logged  string // the error that was logged last, so that it is not repeated for each request
 }
 
 // get returns the file's content. While the file is missing or malformed that is the zero value, which gives nobody a role.
 func (f *followedFile[T]) get() T {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	worked := f.read != nil
-	if err := f.refresh(); err != nil && worked {
+	if err := f.refresh(); err == nil {
+		f.logged = ""
+	} else if err.Error() != f.logged {
+		f.logged = err.Error()
 		f.log.Warn(f.setting+" cannot be used: nobody has a role", "error", err)
 	}
 	return f.content

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/apitoken"
+	"ferrite/internal/tokentext"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -42,7 +43,7 @@ func (k *APITokens) DeskOf(user string, via Identity, all bool) TokenDesk {
 	switch {
 	case via.IsZero():
 		d.self.User = user
-	case via.Person != nil && !via.Person.SignedIn.IsZero():
+	case !via.IsProgram():
 		d.self.Person = via.Person
 	}
 	return d
@@ -84,8 +85,9 @@ func (d TokenDesk) List() []TokenView {
 	return views
 }
 
-// Find returns a token that the caller sees.
+// Find returns a token that the caller sees, by its name or its whole text.
 func (d TokenDesk) Find(name string) (*apitoken.Token, error) {
+	name = tokentext.NameIn(name)
 	if t := d.tokens.Find(name); t != nil && d.sees(t) {
 		return t, nil
 	}

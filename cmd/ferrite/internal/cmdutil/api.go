@@ -23,6 +23,7 @@ import (
 	"ferrite/client"
 	"ferrite/internal/failover"
 	"ferrite/internal/textfile"
+	"ferrite/internal/tokentext"
 )
 
 // DefaultAPI is the address of a conductor with default settings on this machine.
@@ -128,9 +129,7 @@ func (a *API) Resolve() (*Access, error) {
 			fmt.Fprintf(os.Stderr, "ferrite: the password in %s begins or ends with a blank, which counts as part of it\n", a.PasswordFile)
 		}
 	}
-	if w.token = Token(); w.token == "" && w.user == "" {
-		w.token = savedLogin(u)
-	}
+	w.chooseLogin()
 	if a.CAFile != "" {
 		if w.Transport.TLSClientConfig.RootCAs, err = textfile.Roots(a.CAFile); err != nil {
 			return nil, Usagef("--ca-file: %w", err)
@@ -138,6 +137,25 @@ func (a *API) Resolve() (*Access, error) {
 	}
 	return w, nil
 }
+
+// chooseLogin decides among a token, a password and the session of "ferrite login".
+func (a *Access) chooseLogin() {
+	_, tokenIsSet := os.LookupEnv("FERRITE_API_TOKEN")
+	switch a.token = Token(); {
+	case tokentext.HasPrefix(a.token), strings.HasPrefix(a.token, tokentext.SessionPrefix):
+		a.user, a.Password = "", "" // an older conductor would ignore the token, and grant the rights of the password
+	case a.token == "" && a.user == "":
+		a.token = savedLogin(a.Base)
+	}
+	if hasOther := a.user != "" || a.token != ""; tokenIsSet && Token() == "" && hasOther {
+		warnEmptyToken()
+	}
+}
+
+// warnEmptyToken is for a script that has failed to read its token, and would run with other rights unnoticed.
+var warnEmptyToken = sync.OnceFunc(func() {
+	fmt.Fprintln(os.Stderr, "ferrite: FERRITE_API_TOKEN is empty, so your password or session is used instead")
+})
 
 // Client returns an API client configured by flags and environment.
 func (a *API) Client(more ...client.Option) (*client.Client, error) {

@@ -72,3 +72,12 @@ func TestAConflictBeginsWithItsCause(t *testing.T) {
 	require.EqualError(t, err, "No update was started.")
 	assert.Equal(t, 409, client.Status(err))
 }
+
+func TestAnAPITokenIsSentWithoutAPassword(t *testing.T) {
+	for token, wantPassword := range map[string]bool{"ferrite_ci_A": false, "ferrite-session_A": false, "of-keystone": true} {
+		t.Setenv("FERRITE_API_TOKEN", token)
+		access, err := (&API{URL: "http://ann:secret@127.0.0.1:1"}).Resolve()
+		require.NoError(t, err)
+		assert.Equal(t, wantPassword, access.user != "", token)
+	}
+}

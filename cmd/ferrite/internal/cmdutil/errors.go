@@ -101,7 +101,10 @@ func (e reworded) Unwrap() error { return e.cause }
 // explainRefusedLogin adds advice to a 401, unless the API has given its own.
 func explainRefusedLogin(err error, a *API) error {
 	advice := `sign in with --user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD; or set FERRITE_API_TOKEN, or run "ferrite login"`
+	answer, _ := errors.AsType[*client.Error](err)
 	switch token := Token(); {
+	case tokentext.HasPrefix(token) && answer.Code == "":
+		return Reword(err, "this conductor does not know API tokens, because it uses Keystone or runs 0.3.0 or older: name only upgraded ones with --api, or unset FERRITE_API_TOKEN")
 	case tokentext.HasPrefix(token):
 		return Reword(err, "FERRITE_API_TOKEN was not accepted: "+apiText(err))
 	case token != "": // Keystone's tokens expire after an hour by default, so their users see this often

@@ -48,7 +48,7 @@ func (e *examination) issuer(c *sso.Client, url string) (sso.Description, bool) 
 			found = url + ": " + details.Error()
 		}
 		e.add(areaCompany.Fail("issuer", found, "an issuer that describes itself at /.well-known/openid-configuration, under exactly this URL",
-			"correct the URL or the network to it; oidc.cafile names a private authority. Local passwords work meanwhile"))
+			"correct the URL or the network to it; oidc.cafile names a private authority. After a 401 or 403, let the issuer show its description and keys without a login (docs/SIGN-IN.md)"))
 		return d, false
 	}
 	e.add(areaCompany.OK("issuer", "%s publishes %s", url, prose.Count(d.Keys, "key")), clockOf(url, d))

@@ -96,19 +96,11 @@ func explain(err error, a *cmdutil.API) error {
 	}
 }
 
-// nameOf takes a whole token for its name, so that one that was found somewhere can be revoked, and stays out of the audit log.
-func nameOf(arg string) string {
-	if name, ok := tokentext.Name(arg); ok {
-		return name
-	}
-	return arg
-}
-
 // forEach goes on after a name that is unknown or refused: a mistyped name must not leave the other tokens working.
 func forEach(a *cmdutil.API, names []string, do func(name string) error) error {
 	var failures []error
 	for _, name := range names {
-		err := do(nameOf(name))
+		err := do(tokentext.NameIn(name))
 		aboutThisName := client.Status(err) == http.StatusNotFound && !cmdutil.IsUnknownRoute(err) || client.Status(err) == http.StatusConflict
 		if failures = append(failures, explain(err, a)); err != nil && !aboutThisName {
 			break
