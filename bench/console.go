@@ -98,18 +98,18 @@ func (b *consoleBench) run() error {
 	if err := b.view(crowd, active, b.cfg.Viewers); err != nil {
 		return err
 	}
-	tools, err := b.startTools()
-	if err != nil {
-		return err
-	}
+	p := peers{b.ctx, r, b.cfg.Progress}
+	tools := b.startTools(p)
+	working := tools
 	idle := r.row(us+", idle consoles", "the CPU includes the power sync")
 	for round := range b.cfg.Rounds {
 		b.cfg.say("machines print, round %d of %d", round+1, b.cfg.Rounds)
-		for _, a := range append([]*audience{ours, crowd}, tools...) {
+		for _, a := range []*audience{ours, crowd} {
 			if err := a.measure(b.ctx, b.cfg.For); err != nil {
 				return fmt.Errorf("%s: %w", a.row.Name, err)
 			}
 		}
+		working = b.measureTools(p, working)
 		if err := b.idle(idle); err != nil {
 			return err
 		}
@@ -119,7 +119,7 @@ func (b *consoleBench) run() error {
 		r.compare(ours.row, a.row, figConsoleBytes)
 		r.compare(ours.row, a.row, figLineCPU)
 	}
-	r.Notes = append(r.Notes, fmt.Sprintf("A machine that prints sends a line of %d bytes every %s. Every viewer got every byte, or the bench would have failed. "+
+	r.Notes = append(r.Notes, fmt.Sprintf("A machine that prints sends a line of %d bytes every %s. In each round that counts, every viewer got every byte. "+
 		"Latency runs from the machine to the viewer's WebSocket or terminal. %s is all CPU of the process divided by the lines that viewers got: "+
 		"the conductor's includes recording, the idle consoles and the power sync. %s is anonymous resident memory.", lineSize, linePace, figLineCPU, figConsoleBytes))
 	return nil

@@ -98,10 +98,13 @@ func (a *audience) measure(ctx context.Context, d time.Duration) error {
 		return err
 	}
 	after, err := a.cpu()
+	if err != nil {
+		return err
+	}
 	a.row.add(figLineCPU, float64((after-before).Microseconds())/float64(len(latencies)))
 	a.row.add("latency_p50_ms", percentile(latencies, 50))
 	a.row.add(figLineP99, percentile(latencies, 99))
-	return err
+	return nil
 }
 
 // collect waits for a number of lines and returns their latencies in ascending order.

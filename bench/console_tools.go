@@ -24,34 +24,51 @@ var consoleTools = []struct{ name, args string }{
 	{"ipmiconsole", "-I 17 -h %s:%d -u admin -p password"},
 }
 
-// startTools connects the installed tools to the BMCs that follow the conductor's.
-func (b *consoleBench) startTools() (all []*audience, err error) {
+// startTools connects the tools to the BMCs that follow the conductor's, and returns those for which that works.
+func (b *consoleBench) startTools(p peers) (all []*audience) {
 	for k, t := range consoleTools {
-		path, err := tool(t.name)
-		if err != nil {
-			b.report.Notes = append(b.report.Notes, fmt.Sprintf("Not measured: %s.", err))
+		a := &audience{row: b.report.row(t.name, fmt.Sprintf("%d processes, all printing; no recording, no network viewer", toolConsoles))}
+		if err := b.startTool(a, t.name, t.args, b.cfg.Nodes+k*toolConsoles); err != nil {
+			p.leaveOut(a.row, err)
 			continue
-		}
-		b.report.Versions[t.name] = version(t.name)
-		var pids []int
-		a := &audience{
-			row: b.report.row(t.name, fmt.Sprintf("%d processes, all printing; no recording, no network viewer", toolConsoles)),
-			cpu: func() (time.Duration, error) { return processCPU(pids) },
-		}
-		for i := range toolConsoles {
-			i += b.cfg.Nodes + k*toolConsoles
-			at := b.fleet.Addr(i)
-			cmd := exec.CommandContext(b.ctx, path, strings.Fields(fmt.Sprintf(t.args, at.Addr(), at.Port()))...)
-			if err := b.startInTerminal(cmd, a.newScreen()); err != nil {
-				return nil, fmt.Errorf("%s: %w", t.name, err)
-			}
-			a.machines, pids = append(a.machines, b.fleet.BMC(i)), append(pids, cmd.Process.Pid)
-			kb, _ := proc(fmt.Sprintf("/proc/%d/status", cmd.Process.Pid), "RssAnon:")
-			a.row.add(figConsoleBytes, float64(kb<<10))
 		}
 		all = append(all, a)
 	}
-	return all, nil
+	return all
+}
+
+// startTool opens the consoles of one tool, from BMC first on.
+func (b *consoleBench) startTool(a *audience, name, args string, first int) error {
+	path, err := tool(name)
+	if err != nil {
+		return err
+	}
+	b.report.Versions[name] = version(name)
+	var pids []int
+	a.cpu = func() (time.Duration, error) { return processCPU(pids) }
+	for i := first; i < first+toolConsoles; i++ {
+		at := b.fleet.Addr(i)
+		cmd := exec.CommandContext(b.ctx, path, strings.Fields(fmt.Sprintf(args, at.Addr(), at.Port()))...)
+		if err := b.startInTerminal(cmd, a.newScreen()); err != nil {
+			return err
+		}
+		a.machines, pids = append(a.machines, b.fleet.BMC(i)), append(pids, cmd.Process.Pid)
+		kb, _ := proc(fmt.Sprintf("/proc/%d/status", cmd.Process.Pid), "RssAnon:")
+		a.row.add(figConsoleBytes, float64(kb<<10))
+	}
+	return nil
+}
+
+// measureTools gives each tool its turn, and returns those that have not failed.
+func (b *consoleBench) measureTools(p peers, tools []*audience) (left []*audience) {
+	for _, a := range tools {
+		if err := a.measure(b.ctx, b.cfg.For); err != nil {
+			p.leaveOut(a.row, err)
+			continue
+		}
+		left = append(left, a)
+	}
+	return left
 }
 
 // startInTerminal starts a tool, waits for its greeting and copies its further output to w.
@@ -65,7 +82,7 @@ func (b *consoleBench) startInTerminal(cmd *exec.Cmd, w io.Writer) error {
 	for said := ""; !strings.Contains(said, "[SOL "); {
 		line, err := out.ReadString('\n')
 		if said += line; err != nil {
-			return fmt.Errorf("it opened no console and said %.300q: %w", said, err)
+			return toolError("it opened no console", nil, said)
 		}
 	}
 	go func() { _, _ = io.Copy(w, out) }()

@@ -132,6 +132,23 @@ func echoRound(c *udpbatch.Conn, base netip.Addr, port uint16, n, window int) (i
 	return got, nil
 }
 
+// echoing starts both sides of the raw echo. It returns no contender if that fails.
+func (p peers) echoing(w *crew, row *Row, bmcs int, window int64) []contender {
+	var h *helper
+	port, err := freeUDP()
+	if err == nil {
+		_, err = w.hire(setup{Kind: "echo-server", Port: port})
+	}
+	if err == nil {
+		h, err = w.hire(setup{Kind: "echo", BMCs: bmcs, Port: port})
+	}
+	if err != nil {
+		p.leaveOut(row, err)
+		return nil
+	}
+	return []contender{p.inWorker(row, window, func(window int64) contender { return byWorker(row, h, bmcs, window, 20_000) })}
+}
+
 // echoWorker is the client side of the echo.
 type echoWorker struct {
 	c       *udpbatch.Conn

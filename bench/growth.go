@@ -77,27 +77,16 @@ func Growth(ctx context.Context, cfg SyncConfig) (*Report, error) {
 			}
 			all = append(all, byWorker(p.row, h, n, cfg.Window, largest))
 		}
-		echo, err := echoing(w, x.echo, n, cfg.Window)
-		if err != nil {
-			return nil, err
-		}
+		echo := peers{ctx, r, cfg.Progress}.echoing(w, x.echo, n, cfg.Window)
 		x.whole.Nodes, x.engine.Nodes, x.echo.Nodes = n, n, n
-		all, fleets = append(all, echo), append(fleets, x)
+		all, fleets = append(all, echo...), append(fleets, x)
 	}
 	cfg.say("%d rounds of %d fleets", cfg.Rounds, len(sizes))
 	if err := turns(all, cfg.Rounds, cfg.Progress); err != nil {
 		return nil, err
 	}
-	for _, h := range w.all {
-		if h.row == nil {
-			continue
-		}
-		m, err := h.ask(request{Do: "grown"})
-		if err != nil {
-			return nil, err
-		}
-		h.row.RSS = &m.RSS
-		h.row.set("bytes_per_node", float64(m.RSS)/float64(h.row.Nodes))
+	if err := noteMemory(w, largest); err != nil {
+		return nil, err
 	}
 	r.sum()
 	for _, x := range fleets {
@@ -113,13 +102,18 @@ func Growth(ctx context.Context, cfg SyncConfig) (*Report, error) {
 		a, b, c := Curve{Name: name}, Curve{Name: name}, Curve{Name: name}
 		for _, x := range fleets {
 			row := []*Row{x.whole, x.engine, x.echo}[i]
+			if row.CPU == nil { // a peer that is left out
+				continue
+			}
 			a.X, a.Y = append(a.X, float64(row.Nodes)), append(a.Y, row.Rate.Median)
 			b.X, b.Y = append(b.X, float64(row.Nodes)), append(b.Y, row.CPU.Median)
 			if m, ok := row.figure("bytes_per_node"); ok {
 				c.X, c.Y = append(c.X, float64(row.Nodes)), append(c.Y, m.Median/1e3)
 			}
 		}
-		rate.Curves, cpu.Curves = append(rate.Curves, a), append(cpu.Curves, b)
+		if len(a.X) > 0 {
+			rate.Curves, cpu.Curves = append(rate.Curves, a), append(cpu.Curves, b)
+		}
 		if len(c.X) > 0 {
 			memory.Curves = append(memory.Curves, c)
 		}

@@ -6,7 +6,6 @@ package bench
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"net"
 	"os/exec"
 	"slices"
@@ -27,80 +26,96 @@ const (
 	sushySample = 20 // BMCs
 )
 
-// syncRedfish is Sync over Redfish.
-func syncRedfish(ctx context.Context, cfg SyncConfig) (*Report, error) {
-	r := newReport("sync-redfish", cfg.BMCs, cfg.Rounds)
-	cfg.describe(r)
+// redfishRounds starts the contenders for Redfish, and lets them take turns.
+func redfishRounds(w *crew, cfg SyncConfig, r *Report) error {
 	r.Notes = append(r.Notes, "Ferrite and plain TCP ask for power and health with $select; gofish and sushy read the whole system, as their users do. "+
 		"The simulators share the cores and limit the rates; CPU, and memory at rest, are those of the contender's process alone.")
-	w := cfg.crew(ctx)
-	defer w.goHome()
-	all, err := redfishContenders(w, cfg, r)
-	if err != nil {
-		return nil, err
+	var all []contender
+	for _, x := range redfishEntrants(cfg) {
+		cfg.say("starting %s", x.name)
+		row := r.row(x.name, "")
+		switch c, err := x.start(w, cfg, peers{w.ctx, r, cfg.Progress}, row); {
+		case err == nil:
+			all = append(all, c)
+		case x.isPeer():
+			peers{w.ctx, r, cfg.Progress}.leaveOut(row, err)
+		default:
+			return err
+		}
 	}
 	cfg.say("%d rounds of %d contenders", cfg.Rounds, len(all))
 	if err := turns(all, cfg.Rounds, cfg.Progress); err != nil {
-		return nil, err
+		return err
 	}
-	if err := rest(ctx, w); err != nil {
-		return nil, err
-	}
-	if err := finishSync(ctx, w, cfg, r); err != nil {
-		return nil, err
-	}
+	return rest(w.ctx, w)
+}
+
+func redfishRatios(r *Report) {
 	for _, pair := range [][2]string{
 		{redfishEngine, plainName}, {redfishWhole, plainName}, {gofishName, redfishEngine}, {sushyName, redfishEngine}, {redfishEach, redfishEngine},
 	} {
-		if a, b := r.find(pair[0]), r.find(pair[1]); a != nil && b != nil {
-			r.compare(a, b, figCPU)
-		}
+		r.compare(r.find(pair[0]), r.find(pair[1]), figCPU)
 	}
-	return r, nil
 }
 
-// redfishContenders starts each contender with a simulator of its own, which counts its requests and logins.
-func redfishContenders(w *crew, cfg SyncConfig, r *Report) (all []contender, _ error) {
-	for _, x := range []struct {
-		name, kind string
-		least      int // readings a turn
-	}{
-		{redfishWhole, "conductor", 10_000},
-		{redfishEngine, "engine", 10_000},
-		{redfishEach, "engine", 200},
-		{plainName, "tcp", 10_000},
-		{gofishName, "gofish", 2000},
-		{sushyName, "sushy", 0},
-	} {
-		if slices.Contains(RedfishContenders(), x.kind) && !slices.Contains(cfg.Against, x.kind) {
-			continue
-		}
-		cfg.say("starting %s", x.name)
-		port, err := cfg.freePort()
-		if err != nil {
-			return nil, err
-		}
-		s := setup{Kind: "sim", BMCs: cfg.BMCs, Port: port, Redfish: true, Plain: x.kind == "tcp", PerPoll: x.name == redfishEach, Paced: cfg.Paced}
-		bmcs, err := w.hire(s)
-		if err != nil {
-			return nil, err
-		}
-		if s.Kind = x.kind; x.kind == "sushy" {
-			all = append(all, contender{r.row(x.name, "a connection per poll, as Ironic has it"), 1, func() (sample, error) { return sushy(w.ctx, s) }})
-			continue
-		}
-		h, err := w.hire(s)
-		if err != nil {
-			return nil, err
-		}
-		if _, err := h.ask(request{Do: "round", N: 3, Window: cfg.Window}); err != nil { // logins, and the first health of each node
-			return nil, err
-		}
-		h.row = r.row(x.name, "")
-		least := min(x.least, cfg.least())
-		all = append(all, counted(byWorker(h.row, h, cfg.BMCs, cfg.Window, least), bmcs, max(1, least/cfg.BMCs)*cfg.BMCs))
+// redfishEntrant is a contender before its start.
+type redfishEntrant struct {
+	kind
+	worker string
+	least  int // readings a turn
+}
+
+func (x redfishEntrant) isPeer() bool { return slices.Contains(RedfishContenders(), x.worker) }
+
+func redfishEntrants(cfg SyncConfig) (all []redfishEntrant) {
+	for _, k := range cfg.kinds(redfishWhole) {
+		all = append(all, redfishEntrant{k, "conductor", 10_000})
 	}
-	return all, nil
+	if !cfg.runs(partRounds) {
+		return all
+	}
+	all = append(all,
+		redfishEntrant{kind{name: redfishEngine}, "engine", 10_000}, redfishEntrant{kind{name: redfishEach}, "engine", 200},
+		redfishEntrant{kind{name: plainName}, "tcp", 10_000}, redfishEntrant{kind{name: gofishName}, "gofish", 2000}, redfishEntrant{kind{name: sushyName}, "sushy", 0})
+	return slices.DeleteFunc(all, func(x redfishEntrant) bool { return x.isPeer() && !slices.Contains(cfg.Against, x.worker) })
+}
+
+// start gives the contender a simulator of its own, which counts its requests and logins.
+func (x redfishEntrant) start(w *crew, cfg SyncConfig, p peers, row *Row) (contender, error) {
+	port, err := cfg.freePort()
+	if err != nil {
+		return contender{}, err
+	}
+	s := setup{Kind: "sim", BMCs: cfg.BMCs, Port: port, Redfish: true, Plain: x.worker == "tcp", PerPoll: x.name == redfishEach, Paced: cfg.Paced}
+	bmcs, err := w.hire(s)
+	if err != nil {
+		return contender{}, err
+	}
+	var h *helper
+	switch s.Kind = x.worker; x.worker {
+	case "sushy":
+		row.Note = "a connection per poll, as Ironic has it"
+		return p.enter(peer{row: row, every: 1, fanOut: 1, round: func(int) (sample, error) { return sushy(w.ctx, s) }}), nil
+	case "conductor":
+		h, err = w.hireSettled(s, x.Heft)
+	default:
+		h, err = w.hire(s)
+	}
+	if err == nil {
+		_, err = h.ask(request{Do: "round", N: 3, Window: cfg.Window}) // logins, and the first health of each node
+	}
+	if err != nil {
+		return contender{}, err
+	}
+	h.row = row
+	least := min(x.least, cfg.least())
+	at := func(window int64) contender {
+		return counted(byWorker(row, h, cfg.BMCs, window, least), bmcs, max(1, least/cfg.BMCs)*cfg.BMCs)
+	}
+	if x.isPeer() {
+		return p.inWorker(row, cfg.Window, at), nil
+	}
+	return at(cfg.Window), nil
 }
 
 // rest lets idle goroutines end and buffer pools empty. They grow with --window, and the memory figure is about kept connections.
@@ -108,7 +123,7 @@ func rest(ctx context.Context, w *crew) error {
 	err := pause(ctx, 6*time.Second)
 	for _, h := range w.all {
 		if h.row != nil && err == nil {
-			_, err = h.ask(request{Do: "memory"})
+			_, _ = h.ask(request{Do: "memory"}) // noteMemory finds a worker that has ended
 		}
 	}
 	return err
@@ -173,7 +188,7 @@ func sushy(ctx context.Context, s setup) (result sample, _ error) {
 		err = json.Unmarshal(out, &result)
 	}
 	if err != nil {
-		return result, fmt.Errorf("%w: %.300s; install it (apt-get install python3-sushy), or leave it out of --against", err, out)
+		return result, toolError("no result from the package python3-sushy", err, string(out))
 	}
 	return result, nil
 }

@@ -5,10 +5,10 @@ package bench
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -128,7 +128,7 @@ func (w *clientWorker) do(_ context.Context, q request) (reply, error) {
 			})
 		}
 		wg.Wait()
-		return errors.Join(failures...)
+		return cmp.Or(failures...)
 	})
 	return reply{Sample: s}, err
 }

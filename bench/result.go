@@ -184,8 +184,11 @@ func (r *Report) find(name string) *Row {
 	return nil
 }
 
-// compare adds the ratio of a's to b's figure, if it has one.
+// compare adds the ratio of a's to b's figure, if it has one. A contender that is nil has not taken part.
 func (r *Report) compare(a, b *Row, figure string) {
+	if a == nil || b == nil {
+		return
+	}
 	if len(a.rounds[figure]) > 0 && len(b.rounds[figure]) > 0 {
 		s := ratioOf(a, b, figure)
 		r.Ratios = append(r.Ratios, Ratio{A: a.Name, B: b.Name, Figure: figure, Median: s.Median, Min: s.Min, Max: s.Max})

@@ -69,7 +69,9 @@ func newConductorWorker(ctx context.Context, s setup) (role, error) {
 	var err error
 	cc := conductor.Defaults()
 	cc.Name, cc.DataDir, cc.APIListen, cc.NATSListen, cc.Logger = "bench", s.Dir, "127.0.0.1:0", "", quiet()
-	cc.ServeOn = 0
+	if cc.ServeOn = 0; s.Paced && s.Interval > 0 { // as in production
+		cc.NATSListen = "127.0.0.1:0"
+	}
 	pace(&cc.IPMI, s)
 	cc.Redfish = s.redfishConfig()
 	installs(&cc, s)
@@ -146,7 +148,8 @@ func (w *conductorWorker) do(ctx context.Context, q request) (reply, error) {
 	case "ages of": // hardware type To
 		return w.agesOf(q.To), nil
 	case "cpu":
-		return reply{Sample: sample{CPU: float64(cpuTime().Microseconds())}, Lost: w.c.SweepFigures().Failures, Writes: w.c.SweepFigures().Polls}, nil
+		f := w.c.SweepFigures()
+		return reply{Sample: sample{CPU: float64(cpuTime().Microseconds())}, Lost: f.Failures, Writes: f.Polls, Seen: int(f.LogReads)}, nil
 	case "commits":
 		return reply{Writes: w.c.SweepFigures().Transactions}, nil
 	}

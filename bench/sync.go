@@ -4,10 +4,12 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"ferrite/bmc/ipmi"
@@ -28,8 +30,37 @@ type SyncConfig struct {
 	Sizes    []int         // fleets of Growth
 	Dir      string        // for the workers' data
 	Self     string        // the ferrite binary, for the workers
+
+	Parts         []string      // some of SyncParts; not for Mixed
+	PacedInterval time.Duration // of the paced sweep
+	PacedFor      time.Duration // how long that is measured
+
 	Heft
 	Progress
+}
+
+const partPaced, partRounds = "paced", "rounds"
+
+// SyncParts are the measurements of Sync that can run alone. The paced sweep brings the rounds of one conductor to compare with.
+func SyncParts() []string { return []string{partPaced, partRounds} }
+
+func (c SyncConfig) runs(part string) bool { return slices.Contains(c.Parts, part) }
+
+// Bench returns the name of the report. A run without the rounds is saved and compared apart from the others.
+func (c SyncConfig) Bench() string { return c.Name(c.bareBench()) }
+
+func (c SyncConfig) bareBench() string {
+	name := "sync"
+	switch {
+	case c.Mixed:
+		return name + "-mixed"
+	case c.Redfish:
+		name += "-redfish"
+	}
+	if !c.runs(partRounds) {
+		name += "-" + partPaced
+	}
+	return name
 }
 
 // crew returns a new group of workers.
@@ -58,67 +89,87 @@ const (
 // slots of a simulated BMC: two contenders keep a session each, and two open one a round, which lives a minute if its close request is lost.
 const slots = 32
 
-// Sync reads the power of a whole simulated fleet, round by round: through a whole conductor and through the engine alone, with
-// sessions that are kept and with one for each reading, alternately with the raw UDP echo and existing tools.
+// Sync measures the sweep of a conductor at its own pace. It also reads the power of a whole simulated fleet round by round: through a whole
+// conductor and through the engine alone, with sessions that are kept and with one for each reading, alternately with raw limits and
+// existing tools.
 func Sync(ctx context.Context, cfg SyncConfig) (*Report, error) {
 	if cfg.Mixed {
 		return syncMixed(ctx, cfg)
 	}
-	if cfg.Redfish {
-		return syncRedfish(ctx, cfg)
+	if !cfg.runs(partRounds) {
+		cfg.Against = nil
 	}
-	r := newReport("sync", cfg.BMCs, cfg.Rounds, tools(cfg.Against)...)
+	r := newReport(cfg.bareBench(), cfg.BMCs, cfg.Rounds, tools(cfg.Against)...)
 	cfg.describe(r)
-	r.Notes = append(r.Notes, cfg.pacing()+" The simulator and the echo server share the cores, in processes of their own; CPU and memory are those of the contender's process alone.")
+	paced, err := startPaced(ctx, cfg, r)
+	defer paced.crew.goHome()
+	if err != nil {
+		return nil, err
+	}
+	rounds, compare, whole := ipmiRounds, ratios, keptWhole
+	if cfg.Redfish {
+		rounds, compare, whole = redfishRounds, redfishRatios, redfishWhole
+	}
 	w := cfg.crew(ctx)
 	defer w.goHome()
-	port, err := freeUDP()
-	if err != nil {
+	if err := rounds(w, cfg, r); err != nil {
 		return nil, err
 	}
-	cfg.say("starting %d BMCs", cfg.BMCs)
-	if _, err := w.hire(setup{Kind: "sim", BMCs: cfg.BMCs, Port: port, Sessions: slots}); err != nil {
+	if err := noteMemory(w, cfg.BMCs); err != nil {
 		return nil, err
 	}
-	all, err := ours(w, cfg, r, port)
-	if err != nil {
+	w.goHome()
+	if err := paced.measure(ctx, r, r.find(whole)); err != nil {
 		return nil, err
 	}
-	more, err := rivals(ctx, w, cfg, r, port)
-	if err != nil {
-		return nil, err
+	r.compareWithBare(r.find(whole), "CPU of a reading in a round")
+	if len(cfg.Dead) > 0 {
+		if err := freshness(ctx, cfg, r); err != nil {
+			return nil, err
+		}
 	}
-	cfg.say("%d rounds of %d contenders", cfg.Rounds, len(all)+len(more))
-	if err := turns(append(all, more...), cfg.Rounds, cfg.Progress); err != nil {
-		return nil, err
-	}
-	if err := finishSync(ctx, w, cfg, r); err != nil {
-		return nil, err
-	}
-	ratios(r)
+	r.sum()
+	compare(r)
 	return r, nil
 }
 
-// finishSync notes the contenders' memory, ends them, and measures freshness if that is wanted.
-func finishSync(ctx context.Context, w *crew, cfg SyncConfig, r *Report) error {
+// ipmiRounds starts the contenders for IPMI, and lets them take turns.
+func ipmiRounds(w *crew, cfg SyncConfig, r *Report) error {
+	r.Notes = append(r.Notes, cfg.pacing()+" The simulator and the echo server share the cores, in processes of their own; CPU and memory are those of the contender's process alone.")
+	port, err := freeUDP()
+	if err != nil {
+		return err
+	}
+	cfg.say("starting %d BMCs", cfg.BMCs)
+	if _, err := w.hire(setup{Kind: "sim", BMCs: cfg.BMCs, Port: port, Sessions: slots}); err != nil {
+		return err
+	}
+	all, err := ours(w, cfg, r, port)
+	if err != nil {
+		return err
+	}
+	more, err := rivals(w, cfg, r, port)
+	if err != nil {
+		return err
+	}
+	cfg.say("%d rounds of %d contenders", cfg.Rounds, len(all)+len(more))
+	return turns(append(all, more...), cfg.Rounds, cfg.Progress)
+}
+
+// noteMemory adds the memory of the contenders to their rows. bmcs is for rows without a number of their own.
+func noteMemory(w *crew, bmcs int) error {
 	for _, h := range w.all {
 		if h.row == nil {
 			continue
 		}
-		m, err := h.ask(request{Do: "grown"})
-		if err != nil {
-			return err
-		}
-		h.row.RSS = &m.RSS
-		h.row.set("bytes_per_node", float64(m.RSS)/float64(cfg.BMCs))
-	}
-	w.goHome()
-	if len(cfg.Dead) > 0 {
-		if err := freshness(ctx, cfg, r); err != nil {
+		switch m, err := h.ask(request{Do: "grown"}); {
+		case err == nil:
+			h.row.RSS = &m.RSS
+			h.row.set("bytes_per_node", float64(m.RSS)/float64(cmp.Or(h.row.Nodes, bmcs)))
+		case strings.HasPrefix(h.row.Name, us): // a peer's worker may have ended
 			return err
 		}
 	}
-	r.sum()
 	return nil
 }
 
@@ -140,20 +191,30 @@ func (c SyncConfig) least() int {
 }
 
 // ours starts Ferrite's contenders.
-func ours(w *crew, cfg SyncConfig, r *Report, port int) ([]contender, error) {
-	var all []contender
-	for _, x := range []struct {
-		name, kind string
-		perPoll    bool
-	}{{keptWhole, "conductor", false}, {keptEngine, "engine", false}, {eachWhole, "conductor", true}, {eachEngine, "engine", true}} {
+func ours(w *crew, cfg SyncConfig, r *Report, port int) (all []contender, _ error) {
+	type own struct {
+		kind
+		whole, perPoll bool
+	}
+	var wanted []own
+	for _, k := range cfg.kinds(keptWhole) {
+		wanted = append(wanted, own{k, true, false})
+	}
+	if cfg.runs(partRounds) {
+		wanted = append(wanted, own{kind{name: keptEngine}, false, false}, own{kind{eachWhole, cfg.Heft}, true, true}, own{kind{name: eachEngine}, false, true})
+	}
+	var hired []*helper
+	for _, x := range wanted {
 		cfg.say("starting %s", x.name)
-		h, err := w.hire(setup{Kind: x.kind, BMCs: cfg.BMCs, Port: port, PerPoll: x.perPoll, Paced: cfg.Paced})
+		h, err := w.hireOurs(setup{BMCs: cfg.BMCs, Port: port, PerPoll: x.perPoll, Paced: cfg.Paced}, x.whole, x.Heft)
 		if err != nil {
 			return nil, err
 		}
-		h.row = r.row(x.name, "")
-		do := "round"
-		if x.kind == "conductor" {
+		hired = append(hired, h)
+	}
+	for i, h := range hired { // only now, because sessions would expire while real nodes are filled
+		x, do := wanted[i], "round"
+		if h.row = r.row(x.name, ""); x.whole {
 			do = "settle"
 		}
 		first, err := h.ask(request{Do: do, N: 1, Window: cfg.Window})
@@ -168,19 +229,25 @@ func ours(w *crew, cfg SyncConfig, r *Report, port int) ([]contender, error) {
 	return all, nil
 }
 
+// hireOurs starts a whole conductor or the engine alone.
+func (c *crew) hireOurs(s setup, whole bool, heft Heft) (*helper, error) {
+	if whole {
+		return c.hireSettled(s, heft)
+	}
+	s.Kind = "engine"
+	return c.hire(s)
+}
+
+// tools are the contenders that are programs with a version.
 func tools(against []string) []string {
-	return slices.DeleteFunc(slices.Clone(against), func(name string) bool { return name == "echo" || name == "portable" })
+	return slices.DeleteFunc(slices.Clone(against), func(name string) bool { return !strings.HasPrefix(name, "ipmi") })
 }
 
 // rivals starts what ferrite is compared with.
-func rivals(ctx context.Context, w *crew, cfg SyncConfig, r *Report, port int) ([]contender, error) {
-	var all []contender
+func rivals(w *crew, cfg SyncConfig, r *Report, port int) (all []contender, _ error) {
+	p := peers{w.ctx, r, cfg.Progress}
 	if slices.Contains(cfg.Against, "echo") {
-		c, err := echoing(w, r.row(echoName, ""), cfg.BMCs, cfg.Window)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, c)
+		all = p.echoing(w, r.row(echoName, ""), cfg.BMCs, cfg.Window)
 	}
 	if slices.Contains(cfg.Against, "portable") {
 		cfg.say("starting %s", portEngine)
@@ -194,58 +261,21 @@ func rivals(ctx context.Context, w *crew, cfg SyncConfig, r *Report, port int) (
 		}
 		all = append(all, byWorker(h.row, h, cfg.BMCs, cfg.Window, cfg.least()))
 	}
-	if slices.Contains(cfg.Against, "ipmipower") {
-		path, err := tool("ipmipower")
-		if err != nil {
-			return nil, err
-		}
-		hosts := min(cfg.BMCs, ipmipowerBatch)
-		row := r.row(powerName, fmt.Sprintf("a session per poll, %d hosts in one process", hosts))
-		all = append(all, contender{row, 2, func() (sample, error) { return ipmipower(ctx, path, port, hosts) }})
-	}
-	if slices.Contains(cfg.Against, "ipmitool") {
-		path, err := tool("ipmitool")
-		if err != nil {
-			return nil, err
-		}
-		hosts := min(cfg.BMCs, ipmitoolSample)
-		row := r.row(toolName, fmt.Sprintf("a session and a process per poll, %d of the BMCs, %d processes at a time", hosts, ipmitoolWorkers))
-		all = append(all, contender{row, 3, func() (sample, error) { return ipmitool(ctx, path, port, hosts) }})
-	}
-	return all, nil
-}
-
-// echoing starts both sides of the raw echo.
-func echoing(w *crew, row *Row, bmcs int, window int64) (contender, error) {
-	port, err := freeUDP()
-	if err != nil {
-		return contender{}, err
-	}
-	if _, err := w.hire(setup{Kind: "echo-server", Port: port}); err != nil {
-		return contender{}, err
-	}
-	h, err := w.hire(setup{Kind: "echo", BMCs: bmcs, Port: port})
-	return byWorker(row, h, bmcs, window, 20_000), err
+	return append(all, p.ipmiTools(cfg.Against, cfg.BMCs, port)...), nil
 }
 
 // ratios compares Ferrite with the raw limit, and the tools with Ferrite.
 func ratios(r *Report) {
 	for _, a := range []string{keptEngine, keptWhole, eachEngine, eachWhole, portEngine} {
-		if x, echo := r.find(a), r.find(echoName); x != nil && echo != nil {
-			r.compare(x, echo, figCPU)
-		}
+		r.compare(r.find(a), r.find(echoName), figCPU)
 	}
 	for _, tool := range []string{powerName, toolName} {
 		for _, b := range []string{keptWhole, eachWhole} {
-			if x := r.find(tool); x != nil {
-				r.compare(x, r.find(b), figCPU)
-				r.compare(r.find(b), x, figRate)
-			}
+			r.compare(r.find(tool), r.find(b), figCPU)
+			r.compare(r.find(b), r.find(tool), figRate)
 		}
 	}
-	if x := r.find(portEngine); x != nil {
-		r.compare(x, r.find(keptEngine), figCPU)
-	}
+	r.compare(r.find(portEngine), r.find(keptEngine), figCPU)
 	r.compare(r.find(eachWhole), r.find(keptWhole), figCPU)
 }
 

@@ -236,6 +236,7 @@ func (s *site) kill(row *Row) ([]Curve, error) {
 	row.add("write_p99_s", percentile(writes, 99))
 	row.add("write_p99_after_detection_s", max(0, percentile(writes, 99)-detected))
 	row.add("active_s", c.times["active"][0])
+	row.add("active_after_detection_s", max(0, c.times["active"][0]-detected))
 	row.add("confirmed_s", c.times["confirmed"][0])
 	row.add("read_gap_s", c.gap)
 	row.add("reads_failed", float64(c.failed))

@@ -66,13 +66,26 @@ func newSite(ctx context.Context, cfg TakeoverConfig) (*site, error) {
 	if _, err := s.at[0].ask(request{Do: "seed", N: cfg.Nodes}); err != nil {
 		return s, err
 	}
-	if err := s.settle(); err != nil || !cfg.Real {
-		return s, err
+	return s, s.fill()
+}
+
+// fill makes the seeded nodes real, if that is wanted, and leaves no work of that behind.
+func (s *site) fill() error {
+	if err := s.settle(); err != nil {
+		return err
 	}
-	if err := cfg.equip(cfg.Nodes, ident, cfg.Progress, s.at[0].fill); err != nil {
-		return s, err
+	if err := s.cfg.equip(s.cfg.Nodes, ident, s.cfg.Progress, s.at[0].fill); err != nil {
+		return err
 	}
-	return s, s.settle() // nodes may have moved under that load
+	if _, err := s.at[0].ask(request{Do: "checked"}); err != nil {
+		return err
+	}
+	for _, h := range s.at {
+		if err := h.tidy(s.ctx, s.cfg.Heft); err != nil {
+			return err
+		}
+	}
+	return s.settle() // nodes may have moved under that load
 }
 
 func (s *site) url(i int) string { return "http://" + net.JoinHostPort(memberHost(i), "6385") }

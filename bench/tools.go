@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -32,6 +33,41 @@ func tool(name string) (string, error) {
 	return path, nil
 }
 
+// ipmiTools returns the wanted tools that are installed.
+func (p peers) ipmiTools(against []string, bmcs, port int) (all []contender) {
+	sampled := min(bmcs, ipmitoolSample)
+	for _, x := range []struct {
+		program, name string
+		every, fanOut int
+		note          string // has the fan-out
+		round         func(path string, fanOut int) (sample, error)
+	}{
+		{
+			"ipmipower", powerName, 2, min(bmcs, ipmipowerBatch), "a session per poll, %d hosts in one process",
+			func(path string, hosts int) (sample, error) { return ipmipower(p.ctx, path, port, hosts) },
+		},
+		{
+			"ipmitool", toolName, 3, ipmitoolWorkers, "a session and a process per poll, " + strconv.Itoa(sampled) + " of the BMCs, %d processes at a time",
+			func(path string, workers int) (sample, error) { return ipmitool(p.ctx, path, port, sampled, workers) },
+		},
+	} {
+		if !slices.Contains(against, x.program) {
+			continue
+		}
+		row := p.report.row(x.name, "")
+		path, err := tool(x.program)
+		if err != nil {
+			p.leaveOut(row, err)
+			continue
+		}
+		all = append(all, p.enter(peer{
+			row: row, every: x.every, fanOut: x.fanOut, note: func(fanOut int) string { return fmt.Sprintf(x.note, fanOut) },
+			round: func(fanOut int) (sample, error) { return x.round(path, fanOut) },
+		}))
+	}
+	return all
+}
+
 // ipmipower asks hosts BMCs in one process.
 func ipmipower(ctx context.Context, path string, port, hosts int) (sample, error) {
 	names := make([]string, hosts)
@@ -42,29 +78,27 @@ func ipmipower(ctx context.Context, path string, port, hosts int) (sample, error
 	start := time.Now()
 	out, err := c.CombinedOutput()
 	took := time.Since(start)
-	if err != nil {
-		return sample{}, fmt.Errorf("%w: %.300s", err, out)
-	}
-	if good := folded(string(out)); good != hosts || !strings.Contains(string(out), "off") {
-		return sample{}, fmt.Errorf("ipmipower got %d of %d answers: %.300s", good, hosts, out)
+	if off, other := powerResults(string(out)); off != hosts || err != nil {
+		return sample{}, toolError(fmt.Sprintf("%d of %d BMCs answered", off, hosts), err, other)
 	}
 	used := c.ProcessState.UserTime() + c.ProcessState.SystemTime()
 	return sample{Rate: float64(hosts) / took.Seconds(), CPU: float64(used.Nanoseconds()) / 1e3 / float64(hosts)}, nil
 }
 
-// ipmitool asks hosts BMCs, each by a process of its own, some at a time.
-func ipmitool(ctx context.Context, path string, port, hosts int) (sample, error) {
+// ipmitool asks hosts BMCs, each by a process of its own, workers at a time. It starts no process after a failure.
+func ipmitool(ctx context.Context, path string, port, hosts, workers int) (sample, error) {
 	var used atomic.Int64 // nanoseconds
+	var hasFailed atomic.Bool
 	start := time.Now()
-	failed := inParallel(ipmitoolWorkers, hosts, func(i int) error {
+	failed := inParallel(workers, hosts, func(i int) error {
+		if hasFailed.Load() {
+			return nil
+		}
 		c := exec.CommandContext(ctx, path, "-I", "lanplus", "-C", "17", "-H", bmcAddress(i).String(), "-p", strconv.Itoa(port),
 			"-U", "admin", "-P", "password", "power", "status")
-		out, err := c.CombinedOutput()
-		if err == nil && !strings.Contains(string(out), "is off") {
-			err = errors.New("it gave no power state")
-		}
-		if err != nil {
-			return fmt.Errorf("ipmitool: %w: %.300s", err, out)
+		if out, err := c.CombinedOutput(); err != nil || !strings.Contains(string(out), "is off") {
+			hasFailed.Store(true)
+			return toolError("no power state of "+bmcAddress(i).String(), err, string(out))
 		}
 		used.Add(int64(c.ProcessState.UserTime() + c.ProcessState.SystemTime()))
 		return nil
@@ -72,28 +106,49 @@ func ipmitool(ctx context.Context, path string, port, hosts int) (sample, error)
 	return sample{Rate: float64(hosts) / time.Since(start).Seconds(), CPU: float64(used.Load()) / 1e3 / float64(hosts)}, failed
 }
 
-// folded counts the hosts of the first consolidated block of output, like "127.1.0.[1-255],127.1.1.7". Without
-// consolidation ipmipower loses lines when thousands come at once.
-func folded(out string) int {
-	n := 0
+// toolError says what is missing, how a tool has ended, and the last line of what it has said.
+func toolError(what string, exit error, said string) error {
+	if exit != nil {
+		what += "; " + exit.Error()
+	}
+	if said = strings.TrimSpace(said); said != "" {
+		what += fmt.Sprintf("; it said %.100q", said[strings.LastIndexByte(said, '\n')+1:])
+	}
+	return errors.New(what)
+}
+
+// powerResults returns how many hosts ipmipower shows as off, and its last other result. Its output is consolidated, because it loses
+// lines otherwise when thousands come at once: a list of hosts between two rules is followed by their result.
+func powerResults(out string) (off int, other string) {
+	hosts := 0
 	for line := range strings.Lines(out) {
 		line = strings.TrimSpace(line)
-		if !strings.HasPrefix(line, "127.") {
-			continue
+		switch _, result, single := strings.Cut(line, ": "); {
+		case line == "" || strings.HasPrefix(line, "---"):
+		case single:
+			other = result
+		case strings.HasPrefix(line, "127."):
+			hosts = folded(line)
+		case line == "off":
+			off += hosts
+		default:
+			other = line
 		}
-		depth, part := 0, ""
-		for _, c := range line + "," {
-			switch {
-			case c == ',' && depth == 0:
-				n += ranges(part)
-				part = ""
-				continue
-			case c == '[':
-				depth++
-			case c == ']':
-				depth--
-			}
-			part += string(c)
+	}
+	return off, other
+}
+
+// folded counts the hosts of a list like "127.1.0.[1-255],127.1.1.7".
+func folded(list string) (n int) {
+	depth, from := 0, 0
+	for i, c := range list + "," {
+		switch {
+		case c == ',' && depth == 0:
+			n, from = n+ranges(list[from:i]), i+1
+		case c == '[':
+			depth++
+		case c == ']':
+			depth--
 		}
 	}
 	return n

@@ -4,6 +4,7 @@
 package bench
 
 import (
+	"errors"
 	"fmt"
 
 	"golang.org/x/sync/errgroup"
@@ -36,6 +37,9 @@ func turns(all []contender, rounds int, p Progress) error {
 				continue
 			}
 			s, err := c.round()
+			if errors.Is(err, errLeftOut) {
+				continue
+			}
 			if err != nil {
 				return fmt.Errorf("%s: %w", c.row.Name, err)
 			}

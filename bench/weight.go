@@ -105,7 +105,7 @@ func weighFleets(ctx context.Context, cfg WeightConfig, r *Report) error {
 	for round := range cfg.Rounds {
 		cfg.say("round %d of %d: restart and PATCH", round+1, cfg.Rounds)
 		for i, f := range fleets {
-			if err := f.turn(w, round); err != nil {
+			if err := f.turn(w, r, round); err != nil {
 				return fmt.Errorf("%s: %w", f.name, err)
 			}
 			cfg.step(i+1, len(fleets))
@@ -115,7 +115,8 @@ func weighFleets(ctx context.Context, cfg WeightConfig, r *Report) error {
 	r.Notes = append(r.Notes, fmt.Sprintf("Memory is the anonymous memory of a lone conductor that has logged in at every simulated BMC. After filling, "+
 		"garbage is collected first, because the nodes were made up in that process; after a restart it is not. %s is what stays after a collection, above the "+
 		"process before its start. Ready means that the API answers and every node is in the power sweep; the files are in the page cache. A folder is at rest "+
-		"when it has not changed for %s. The log's bytes are those of its entries.", figPerNode, cfg.Rest))
+		"when it has not changed for %s. The log's bytes are those of its entries. PATCHes are measured between two pauses in which the conductor is calm; "+
+		"background_cpu_s is its own work that this had to wait for.", figPerNode, cfg.Rest))
 	return nil
 }
 
@@ -157,6 +158,9 @@ func (f *fleet) fill(w *crew) (err error) {
 	}
 	f.disk.set("fill_s", time.Since(began).Seconds()).set(figFillCPU, used.CPU*1e3/f.size()).set("fill_log_kb_per_node", used.Log/1e3/f.size())
 	if err := f.logIn(); err != nil {
+		return err
+	}
+	if _, err := f.at.ask(request{Do: "checked"}); err != nil {
 		return err
 	}
 	m, err := f.at.ask(request{Do: "memory"})
@@ -216,7 +220,7 @@ func (f *fleet) measureDisk(ctx context.Context) error {
 }
 
 // turn starts the conductor, measures it, and stops it.
-func (f *fleet) turn(w *crew, round int) (err error) {
+func (f *fleet) turn(w *crew, r *Report, round int) (err error) {
 	began := time.Now()
 	if f.at, err = w.hire(f.setup); err != nil {
 		return err
@@ -240,9 +244,25 @@ func (f *fleet) turn(w *crew, round int) (err error) {
 		return err
 	}
 	f.memory.set(figRestarted, found.Anon/1e6).set(figPerNode, float64(grown.RSS)/f.size()).set("live_heap_mb", float64(grown.Heap)/1e6)
-	used, err := f.at.patch(w.ctx, f.setup.BMCs, round*f.Patches, f.Patches)
+	return f.measurePatches(w.ctx, r, round)
+}
+
+// measurePatches keeps the conductor's own work out of the figures of a PATCH, and gives it a figure of its own.
+func (f *fleet) measurePatches(ctx context.Context, r *Report, round int) error {
+	c := calm{window: min(time.Second, f.Rest), patience: 10 * f.Rest, used: func() (time.Duration, error) {
+		u, err := f.at.usage()
+		return time.Duration(u.CPU * float64(time.Second)), err
+	}}
+	var used usage
+	undisturbed, err := c.run(ctx, func(try int) (err error) {
+		used, err = f.at.patch(ctx, f.setup.BMCs, (round*calmTries+try)*f.Patches, f.Patches)
+		return err
+	})
+	if !undisturbed {
+		r.Notes = append(r.Notes, fmt.Sprintf("In round %d the conductor of %s stayed busy, so its PATCHes include other work.", round+1, f.name))
+	}
 	count := float64(f.Patches)
-	f.work.set(figPatchLog, used.Log/count).set(figPatchCPU, used.CPU*1e6/count)
+	f.work.set(figPatchLog, used.Log/count).set(figPatchCPU, used.CPU*1e6/count).set("background_cpu_s", c.waitedFor.Seconds())
 	return err
 }
 

@@ -30,6 +30,8 @@ func weigh(ctx context.Context, c *conductor.Conductor, q request) (reply, error
 		return reply{Text: c.APIURL()}, nil
 	case "fill":
 		return reply{}, fill.Nodes(ctx, c, *q.Fill)
+	case "checked":
+		return reply{}, c.SeedHealth(ctx)
 	case "usage":
 		u := usage{CPU: cpuTime().Seconds(), Anon: float64(rssAnon()), Applied: uint64(c.Store().Stats().Applied)}
 		if s, ok := c.Store().(*raftstore.Store); ok {
@@ -139,6 +141,31 @@ func (h Heft) Name(bench string) string {
 		return bench + "-real"
 	}
 	return bench
+}
+
+// kind is a contender with nodes of some weight.
+type kind struct {
+	name string
+	Heft
+}
+
+// ofBare ends the name of a contender with bare nodes in a run with real ones.
+const ofBare = ", bare nodes"
+
+// kinds returns a contender and, if its nodes are real, the same with bare ones.
+func (h Heft) kinds(name string) []kind {
+	if h.Real {
+		return []kind{{name, h}, {name + ofBare, Heft{}}}
+	}
+	return []kind{{name, h}}
+}
+
+// compareWithBare judges the CPU of a contender's readings against that with bare nodes, if the run has both.
+func (r *Report) compareWithBare(x *Row, what string) {
+	if bare := r.find(x.Name + ofBare); bare != nil {
+		r.compare(x, bare, figCPU)
+		r.goal(what+", real : bare nodes", ratioOf(x, bare, figCPU), realGoal)
+	}
 }
 
 // describe names real nodes in a report.

@@ -56,6 +56,9 @@ func (c *Conductor) SeedAs(ctx context.Context, driver string, count int, info f
 	return nil
 }
 
+// SeedHealth records all seeded machines as checked and well.
+func (c *Conductor) SeedHealth(ctx context.Context) error { return c.healthChecks.Seed(ctx) }
+
 // Activated counts the nodes that the power sweep knows.
 func (c *Conductor) Activated() int { return c.fleet.Sweep().Len() }
 
@@ -68,10 +71,13 @@ func (c *Conductor) Round(ctx context.Context, window int64) int {
 type SweepFigures struct {
 	Polls, Matches, Failures uint64
 	Transactions             uint64 // accepted by the store
+	LogReads                 uint64 // by the health checks
 }
 
 // SweepFigures returns the current counters.
 func (c *Conductor) SweepFigures() SweepFigures {
 	f := c.fleet.Stats()
-	return SweepFigures{Polls: f.Polls, Matches: f.Matches, Failures: f.Failures, Transactions: c.store.Stats().Transactions}
+	return SweepFigures{
+		Polls: f.Polls, Matches: f.Matches, Failures: f.Failures, Transactions: c.store.Stats().Transactions, LogReads: c.healthChecks.LogReads.Load(),
+	}
 }

@@ -201,7 +201,7 @@ func with(args []string, flag string, v any) []string {
 var (
 	allBenches = []string{
 		"sync --bmcs 1000 --rounds 9 --against echo,portable,ipmipower,ipmitool",
-		"sync --bmcs 10000 --rounds 7 --against echo,portable,ipmipower,ipmitool --dead 0.05,0.2",
+		"sync --bmcs 10000 --rounds 7 --against echo,portable,ipmipower,ipmitool --dead 0.05,0.2 --only rounds",
 		"sync --bmcs 50000 --rounds 7 --against echo,portable,ipmipower,ipmitool --dead 0 --interval 2s",
 		"growth --rounds 7",
 		"api", "api --bmcs 50000 --clients 64 --watchers 5000", "commit",
@@ -209,7 +209,8 @@ var (
 		"deploy --bmcs 100", "deploy --bmcs 1000",
 	}
 	quickBenches = []string{
-		"sync --bmcs 200 --rounds 2 --against echo,portable --dead 0.05 --interval 1s", "growth --sizes 100,200 --rounds 2", "api --rounds 1 --for 200ms",
+		"sync --bmcs 200 --rounds 2 --against echo,portable --dead 0.05 --interval 1s --paced-interval 5s --paced-for 2s",
+		"growth --sizes 100,200 --rounds 2", "api --rounds 1 --for 200ms",
 		"commit --rounds 1 --for 200ms --calls 640", "takeover --bmcs 100 --rounds 1 --sample 20 --interval 1s",
 		"console --bmcs 100 --consoles 30 --rounds 1 --for 500ms --viewers 20 --sample 20 --interval 1s", "deploy --bmcs 10 --rounds 1",
 	}

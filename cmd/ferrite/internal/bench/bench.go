@@ -26,7 +26,7 @@ prints a Markdown table, or JSON with -o json. --out saves it with JSON, a file 
 --compare checks the run against saved results: ratios to the raw echo, the tools and the disk, memory, allocations, commits,
 takeover time, and the cost of a node in large and small fleets. With both flags, only a run that passes replaces the saved
 one. A worse run is saved as "-worse", an incomplete one as "-part".`,
-		"  ferrite bench sync --bmcs 1000\n  ferrite bench all --out bench/results",
+		"  ferrite bench sync --bmcs 1000 --only rounds\n  ferrite bench all --out bench/results",
 		newSync(env), newGrowth(env), newAPI(env), newCommit(env), newTakeover(env), newConsole(env), newDeploy(env), newWeight(env), newScale(), newAll(env), newWorker())
 }
 
@@ -34,15 +34,22 @@ func newSync(env *cmdutil.Env) *cobra.Command {
 	cfg := bench.SyncConfig{}
 	f := benchFlags{env: env}
 	var against, pacing, protocol string
-	name := "sync"
 	c := &cobra.Command{
 		Use: "sync", Short: "Power sync of a simulated fleet through a whole conductor", Args: cmdutil.NoArgs,
-		Long: `Reads the power of a simulated fleet at full speed (--pacing off): through a whole conductor and through the IPMI engine
+		Long: `The part "paced" lets a conductor sweep a simulated fleet as in production: every --paced-interval, with the default rate limits
+and health checks. It warms up for two intervals, and all its CPU during --paced-for is divided by its readings. That is compared
+with a conductor that reads at full speed.
+
+The part "rounds" reads the fleet at full speed (--pacing off): through a whole conductor and through the IPMI engine
 alone, with kept sessions and with a session for each reading. These take turns with a raw UDP echo (same crypto and
 batching), the engine without batching (portable), "ipmipower --stat" (5,000 hosts at a time) and "ipmitool power status"
-(200 BMCs). With --dead, conductors then sweep side by side at --interval, to measure the age of the live nodes' power
-states. The simulator, the echo server and each contender are separate processes.`,
-		Example: "  ferrite bench sync --bmcs 1000 --rounds 9\n  ferrite bench sync --bmcs 50000 --rounds 5 --against echo --dead 0.05,0.2 --out bench/results",
+(200 BMCs). A tool that fails is repeated with fewer BMCs at a time, or left out.
+
+With --dead, conductors then sweep side by side at --interval, to measure the age of the live nodes' power states. With --real,
+conductors with bare nodes take part too. The simulator, the echo server and each contender are separate processes.`,
+		Example: `  ferrite bench sync --bmcs 50000 --only paced
+  ferrite bench sync --bmcs 1000 --rounds 9 --only rounds
+  ferrite bench sync --bmcs 50000 --rounds 5 --against echo --dead 0.05,0.2 --out bench/results`,
 		PreRunE: func(c *cobra.Command, _ []string) error {
 			if err := cmdutil.OneOf("pacing", pacing, "off", "on"); err != nil {
 				return err
@@ -50,19 +57,19 @@ states. The simulator, the echo server and each contender are separate processes
 			if err := cmdutil.OneOf("protocol", protocol, "ipmi", "redfish", "mixed"); err != nil {
 				return err
 			}
-			if cfg.Mixed = protocol == "mixed"; cfg.Mixed {
-				name = "sync-mixed"
+			if err := checkParts(cfg.Parts, bench.SyncParts()); err != nil {
+				return err
 			}
+			cfg.Mixed = protocol == "mixed"
 			contenders := bench.Contenders()
 			if cfg.Redfish = protocol == "redfish"; cfg.Redfish {
-				if name, contenders = "sync-redfish", bench.RedfishContenders(); !c.Flags().Changed("against") {
+				if contenders = bench.RedfishContenders(); !c.Flags().Changed("against") {
 					against = strings.Join(contenders, ",")
 				}
 			}
 			if cfg.Mixed && cfg.Real {
 				return cmdutil.Usagef("--real is for --protocol ipmi and redfish, not for mixed")
 			}
-			name = cfg.Name(name)
 			cfg.Paced, cfg.Against = pacing == "on", nil
 			for _, v := range cfg.Dead {
 				if !(v >= 0) || float64(cfg.BMCs)*(1-v) < 1 {
@@ -78,10 +85,10 @@ states. The simulator, the echo server and each contender are separate processes
 				}
 				cfg.Against = append(cfg.Against, name)
 			}
-			return f.check(c, name, cfg.BMCs)
+			return f.check(c, cfg.Bench(), cfg.BMCs)
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
-			return f.run(c, name, cfg.BMCs, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
+			return f.run(c, cfg.Bench(), cfg.BMCs, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
 				cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
 				return bench.Sync(ctx, cfg)
 			})
@@ -94,9 +101,12 @@ states. The simulator, the echo server and each contender are separate processes
 	c.Flags().Int64Var(&cfg.Window, "window", 512, "concurrent readings")
 	c.Flags().StringVar(&against, "against", "echo,ipmipower", "what to compare with: "+strings.Join(bench.Contenders(), ", "))
 	c.Flags().StringVar(&protocol, "protocol", "ipmi", "ipmi; mixed, which sweeps --bmcs of each protocol at --interval, alone and together; or redfish, which is compared with "+strings.Join(bench.RedfishContenders(), ", "))
-	c.Flags().StringVar(&pacing, "pacing", "off", "off = full speed; on = with the rate limits for real BMCs, which takes seconds for each 250 BMCs")
+	c.Flags().StringVar(&pacing, "pacing", "off", "of the rounds: off = full speed; on = with the rate limits for real BMCs, which takes seconds for each 250 BMCs")
 	c.Flags().Float64SliceVar(&cfg.Dead, "dead", nil, "measure the age of power states with these shares of dead BMCs, like 0.05,0.2; 0 = none dead")
 	c.Flags().DurationVar(&cfg.Interval, "interval", 5*time.Second, "time between readings, with --dead or --protocol mixed")
+	c.Flags().StringSliceVar(&cfg.Parts, "only", bench.SyncParts(), "the parts to run; --protocol mixed has none")
+	c.Flags().DurationVar(&cfg.PacedInterval, "paced-interval", 45*time.Second, "sync_power_state_interval of the paced sweep")
+	c.Flags().DurationVar(&cfg.PacedFor, "paced-for", 2*time.Minute, "how long the paced sweep is measured; a conductor collects its garbage at least every two minutes")
 	return c
 }
 

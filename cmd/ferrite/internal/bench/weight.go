@@ -30,13 +30,8 @@ A real node needs up to four times its config drive and 150 KB more on the disk.
   ferrite bench weight --sizes 50000 --drive-kb 20 --real-only --only fleets --dir /var/tmp
   ferrite bench weight --sizes 500 --only fleets --keep-data`,
 		PreRunE: func(c *cobra.Command, _ []string) error {
-			if len(cfg.Parts) == 0 {
-				return cmdutil.Usagef("--only is empty: wanted some of %s", strings.Join(bench.WeightParts(), ", "))
-			}
-			for _, part := range cfg.Parts {
-				if err := cmdutil.OneOf("only", part, bench.WeightParts()...); err != nil {
-					return err
-				}
+			if err := checkParts(cfg.Parts, bench.WeightParts()); err != nil {
+				return err
 			}
 			slices.Sort(cfg.Sizes)
 			cfg.Sizes = slices.Compact(cfg.Sizes)
@@ -63,6 +58,19 @@ A real node needs up to four times its config drive and 150 KB more on the disk.
 	c.Flags().IntVar(&cfg.Mbit, "mbit", 20, "speed of the link to a returning conductor, in Mbit/s")
 	c.Flags().BoolVar(&f.keepData, "keep-data", false, `keep the data folders; "ferrite serve --name bench --data-dir" opens those of the fleets`)
 	return c
+}
+
+// checkParts checks the flag --only of a bench with parts.
+func checkParts(chosen, all []string) error {
+	if len(chosen) == 0 {
+		return cmdutil.Usagef("--only is empty: wanted some of %s", strings.Join(all, ", "))
+	}
+	for _, part := range chosen {
+		if err := cmdutil.OneOf("only", part, all...); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // largestDriveKB keeps a config drive within what the API takes.

@@ -11,7 +11,7 @@ bin/ferrite() {
   api) ferrite "$@" --rounds 1 --bmcs 100 --for 200ms --watchers 5 ;;
   console) ferrite "$@" --rounds 1 --bmcs 100 --consoles 10 --viewers 5 --for 1s ;;
   takeover) ferrite "$@" --rounds 1 --bmcs 100 --interval 2s ;;
-  sync) ferrite "$@" --rounds 1 --bmcs 30 --interval 1s ;;
+  sync) ferrite "$@" --rounds 1 --bmcs 30 --interval 1s --paced-interval 1s --paced-for 1s ;;
   weight) ferrite bench weight --rounds 1 --sizes 20 --drive-kb 20 --patches 10 --rest 1s --mbit 1000 ;; # --sizes would add up
   *) ferrite "$@" --rounds 1 --bmcs 30 ;;
   esac
