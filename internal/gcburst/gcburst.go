@@ -55,7 +55,7 @@ func renew() {
 // Watch keeps the collector's target within the budget from now on.
 func Watch() {
 	if os.Getenv("GOGC") == "" {
-		watching.Do(func() { afterEachCollection(adjust) })
+		watching.Do(func() { afterEachCollection(collected) })
 	}
 }
 
@@ -66,7 +66,7 @@ func afterEachCollection(fn func()) {
 	}, fn)
 }
 
-// adjust fits the target to the present heap.
+// adjust fits the target to the present heap, and ends a rest.
 func adjust() {
 	mu.Lock()
 	defer mu.Unlock()
@@ -74,6 +74,9 @@ func adjust() {
 	metrics.Read(heap)
 	if percent := percentFor(heap[0].Value.Uint64()+heap[1].Value.Uint64(), active.Load()); percent != applied {
 		debug.SetGCPercent(percent)
+		if applied == off {
+			debug.SetMemoryLimit(ownLimit)
+		}
 		applied = percent
 	}
 }

@@ -5,6 +5,7 @@ package gcburst
 
 import (
 	"runtime"
+	"runtime/debug"
 	"runtime/metrics"
 	"testing"
 	"testing/synctest"
@@ -69,3 +70,30 @@ func TestTheTargetFollowsTheHeap(t *testing.T) {
 	runtime.KeepAlive(heap)
 	becomes(usualPercent)
 }
+
+func TestARestEndsWhenTheHeapReachesItsTarget(t *testing.T) {
+	t.Setenv("GOGC", "")
+	const operators = 1 << 40
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(operators))
+	Watch()
+	resting := func() bool {
+		mu.Lock()
+		defer mu.Unlock()
+		require.Equal(t, applied == off, debug.SetMemoryLimit(-1) != operators)
+		return applied == off
+	}
+	testwait.Until(t, "a rest", func() bool {
+		runtime.GC()
+		rest()
+		return resting()
+	})
+	made := 0
+	testwait.Until(t, "its end", func() bool {
+		garbage = make([]byte, 8<<20)
+		made += len(garbage)
+		require.Less(t, made, 1<<30, "garbage grows without a collection")
+		return !resting()
+	})
+}
+
+var garbage []byte
