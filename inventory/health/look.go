@@ -25,6 +25,16 @@ type Look struct {
 	Stock    *Inventory
 }
 
+// Uneventful reports whether the look has only found that there is nothing new in the event log at a path. Such a look leaves a Spotless
+// record as it is.
+func (l Look) Uneventful(logPath string) bool {
+	onlyTheLog := l.Contact == Untried && l.Findings == nil && l.Stock == nil
+	if !onlyTheLog || l.News == nil || l.Signs.Bad() {
+		return false
+	}
+	return len(l.News.Entries) == 0 && !l.News.Full && l.News.Position.Path == logPath
+}
+
 // How problems change over time. They bound the commits of a machine whose sensor flaps.
 const (
 	maxProblems = 24 // of one machine
@@ -103,6 +113,9 @@ func (r Record) refreshed(l Look, seen Sightings) Record {
 	}
 	if l.News != nil {
 		r.Log = l.News.Position
+	}
+	if l.Stock != nil {
+		r.Counted = l.Stock.Edition
 	}
 	r.Problems = slices.DeleteFunc(r.Problems, func(p Problem) bool { return !p.IsOpen() && l.At.Sub(p.Ended) > remembered })
 	for i, p := range r.Problems {

@@ -220,3 +220,24 @@ func TestTheStoredFormat(t *testing.T) { // L1
 	assert.False(t, ok)
 	assert.Zero(t, BriefOf([]byte("\x02\x02\x00\x00{}")))
 }
+
+func TestAnUneventfulLookLeavesASpotlessRecordAlone(t *testing.T) { // M2
+	r := Record{BMC: "bmc", Coverage: Checked, Log: Position{Known: true, Path: "sel"}}
+	require.True(t, r.Spotless("bmc"))
+	require.False(t, r.Spotless("another"))
+	for name, change := range map[string]func(*Look){
+		"nothing":     func(*Look) {},
+		"silence":     func(l *Look) { l.Contact = Silent },
+		"signs":       func(l *Look) { l.Signs |= DriveFault },
+		"parts":       func(l *Look) { l.Findings = &Findings{Faults: []Fault{supply}} },
+		"inventory":   func(l *Look) { l.Stock = &Inventory{Counts: map[Kind]Count{GPU: {Amount: 1}}} },
+		"entry":       func(l *Look) { l.News.Entries = []Entry{{Fault: ecc, Lasting: true}} },
+		"full log":    func(l *Look) { l.News.Full = true },
+		"another log": func(l *Look) { l.News.Position.Path = "other" },
+	} {
+		l := Look{At: time.Now(), BMC: "bmc", Signs: Heard, News: &News{Position: Position{Known: true, Path: "sel", Count: 1}}}
+		change(&l)
+		_, changed := r.After(l, Sightings{}, time.Minute)
+		assert.Equal(t, !changed, l.Uneventful("sel"), name)
+	}
+}

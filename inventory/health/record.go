@@ -68,6 +68,7 @@ type Record struct {
 	Signs    Signs     `json:",omitzero"` // at the last reading of the parts
 	Log      Position  `json:",omitzero"`
 	Stock    Stock     `json:",omitzero"`
+	Counted  Edition   `json:",omitzero"` // of an inventory that Stock covers, so that a new owner need not read it again
 	Problems []Problem `json:",omitzero"` // the open ones first, and of those the worst
 }
 
@@ -75,6 +76,9 @@ type Record struct {
 func (r Record) OpenProblems() []Problem {
 	return slices.DeleteFunc(slices.Clone(r.Problems), func(p Problem) bool { return !p.IsOpen() })
 }
+
+// Spotless reports whether the record has no problem, not even an ended one, and knows the event log of the BMC at an address.
+func (r Record) Spotless(bmc string) bool { return len(r.Problems) == 0 && r.Log.Known && r.BMC == bmc }
 
 // Has reports whether a source has an open problem.
 func (r Record) Has(source Source) bool {

@@ -20,10 +20,17 @@ type Count struct {
 	Serials []string `json:",omitzero"`
 }
 
+// Edition changes when a node's inventory may have. It follows from the node's record, whereas the inventory is on the disk.
+type Edition struct {
+	Inspected int64 `json:",omitzero"` // Unix nanoseconds
+	MemoryMB  int   `json:",omitzero"`
+}
+
 // Inventory is the countable parts of a machine. A kind that is left out is unknown.
 type Inventory struct {
-	Serial string // of the machine
-	Counts map[Kind]Count
+	Edition Edition
+	Serial  string // of the machine
+	Counts  map[Kind]Count
 }
 
 // Stock is what a machine has had, and what it has where that is less.

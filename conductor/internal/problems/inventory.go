@@ -18,17 +18,11 @@ import (
 	"ferrite/persistence"
 )
 
-// inventoryStamp changes when a node's inventory may have. The inventory itself is on the disk.
-type inventoryStamp struct {
-	inspected int64
-	memoryMB  int
-}
-
-func stampOf(n *node.Node) (s inventoryStamp) {
-	if s.memoryMB = n.Summary().MemoryMB; !n.InspectionFinishedAt.IsZero() {
-		s.inspected = n.InspectionFinishedAt.UnixNano()
+func editionOf(n *node.Node) (e health.Edition) {
+	if e.MemoryMB = n.Summary().MemoryMB; !n.InspectionFinishedAt.IsZero() {
+		e.Inspected = n.InspectionFinishedAt.UnixNano()
 	}
-	return s
+	return e
 }
 
 // inventoryOf counts the memory, disks and GPUs of a node's last inventory.
@@ -36,7 +30,7 @@ func inventoryOf(store persistence.Store, n *node.Node) *health.Inventory {
 	h, inspected := persistence.One[inventory.Hardware](store, n.UUID)
 	firmware, _ := persistence.One[inventory.Firmware](store, n.UUID)
 	d := hardware.Describe(n, h, firmware, nil)
-	all, basis := &health.Inventory{Serial: d.Serial, Counts: map[health.Kind]health.Count{}}, "bmc"
+	all, basis := &health.Inventory{Edition: editionOf(n), Serial: d.Serial, Counts: map[health.Kind]health.Count{}}, "bmc"
 	if inspected && !h.ByBMC() {
 		basis = "agent"
 	}

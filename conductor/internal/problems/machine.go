@@ -28,8 +28,8 @@ func paceOf(interval time.Duration) pace {
 
 // machine is what a Watcher remembers of a node.
 type machine struct {
-	uuid string
-	tick uint64 // the last one at which the power sync had the node
+	uuid  string
+	place int // in Watcher.rests
 
 	// From the node's record.
 	rev, created node.Rev
@@ -38,20 +38,23 @@ type machine struct {
 	leftAlone    bool
 	givenUp      bool // the power sync has put it into maintenance
 	refused      bool
-	inventory    inventoryStamp
+	inventory    health.Edition
 
 	// From its health record.
-	recordRev  node.Rev
-	coverage   health.Coverage
-	hasFaults  bool // of its parts, so they are read in each turn
-	hasSilence bool
+	recordIsRead bool // false = it may have changed since
+	recordRev    node.Rev
+	spotless     bool
+	logPath      string
+	coverage     health.Coverage
+	hasFaults    bool // of its parts, so they are read in each turn
+	hasSilence   bool
 
 	// What the visits have seen. The record has an older copy, or none.
 	signs         health.Signs // at the last reading of the parts
 	reportedSigns health.Signs // in the last look
 	position      health.Position
 	events        uint32
-	readInventory inventoryStamp
+	readInventory health.Edition
 	seen          health.Sightings
 
 	visiting    bool
@@ -91,17 +94,22 @@ func (m *machine) nextTurn(now time.Time, at pace) time.Time {
 func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.Time) {
 	if m.bmc != "" && m.bmc != bmc {
 		m.coverage, m.signs, m.position = health.NotChecked, 0, health.Position{}
+		m.spotless = false
 	}
 	leftAlone := health.LeftAlone(n)
 	if m.leftAlone && !leftAlone && m.hasFaults { // somebody may have repaired it
 		m.turn = now
 	}
-	m.bmc, m.examinable, m.leftAlone, m.inventory = bmc, examinable, leftAlone, stampOf(n)
+	m.bmc, m.examinable, m.leftAlone, m.inventory = bmc, examinable, leftAlone, editionOf(n)
 	m.givenUp, m.refused = n.Maintenance && n.Fault == node.FaultPower, n.Refused != nil
 }
 
 func (m *machine) readRecord(r health.Record) {
 	m.hasFaults, m.hasSilence = r.Has(health.FromParts), r.Has(health.FromContact)
+	m.spotless, m.logPath = r.Spotless(m.bmc), r.Log.Path
+	if r.Counted == m.inventory { // by an earlier owner
+		m.readInventory = m.inventory
+	}
 	if m.coverage = health.NotChecked; r.BMC != m.bmc {
 		return
 	}
@@ -202,7 +210,7 @@ func (m *machine) begin(v visit, now time.Time, at pace) {
 // end takes the result of a visit. A look without a time, or at an address that the node has left, is dropped.
 func (m *machine) end(v visit, l health.Look, now time.Time, at pace) {
 	if m.visiting, m.notBefore = false, now.Add(at.gap); l.At.IsZero() || l.BMC != m.bmc {
-		m.readInventory = inventoryStamp{}
+		m.readInventory = health.Edition{}
 		return
 	}
 	if l.Findings != nil {
@@ -216,6 +224,9 @@ func (m *machine) end(v visit, l health.Look, now time.Time, at pace) {
 	}
 	if v.asks {
 		m.events = v.events
+	}
+	if m.spotless && len(m.looks) == 0 && l.Uneventful(m.logPath) { // as nearly all are, so their records are not even decoded
+		return
 	}
 	m.looks = append(m.looks, l)
 }

@@ -30,7 +30,7 @@ const (
 type Watcher struct {
 	Board    *Board
 	Interval time.Duration
-	Pulses   func([]health.Pulse) []health.Pulse // appends those of the nodes that this conductor owns
+	Pulses   func([]health.Pulse) []health.Pulse // appends those of the nodes that this conductor owns, best in a stable order
 	Examiner func(*node.Node) bmc.Examiner       // nil = its driver has none
 	Endpoint func(*node.Node) string             // the address of a node's BMC
 	Network  func(*node.Node) string             // names the network of that BMC; "" = unknown
@@ -46,9 +46,10 @@ type Watcher struct {
 	pace            pace
 	urgent, routine chan visit
 	pulses          []health.Pulse
-	stamp           node.Rev // Board.changedAt at the last tick
-	ticks           uint64
-	stuck           bool // a failure to commit has been logged
+	rests           []rest // by position in pulses
+	began           time.Time
+	read            node.Rev // the changes of health records up to it are known
+	stuck           bool     // a failure to commit has been logged
 }
 
 // Run works until ctx ends.
@@ -75,25 +76,35 @@ func (w *Watcher) Run(ctx context.Context) error {
 
 // plan queues the visits that are due, and returns the nodes that have something to record.
 func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
-	w.pulses, w.ticks = w.Pulses(w.pulses[:0]), w.ticks+1
-	stamp, firsts := w.Board.changedAt(), w.pace.firstsPerTick
+	w.pulses = w.Pulses(w.pulses[:0])
+	firsts := w.pace.firstsPerTick
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.machines == nil {
-		w.machines, w.visits = map[string]*machine{}, map[string]int{}
+		w.machines, w.visits, w.began = map[string]*machine{}, map[string]int{}, now
 	}
-	for _, p := range w.pulses {
-		m := w.refresh(p, now, stamp != w.stamp)
-		if m == nil {
+	w.noteChangedRecords()
+	w.rests = append(w.rests[:min(len(w.rests), len(w.pulses))], make([]rest, max(0, len(w.pulses)-len(w.rests)))...)
+	elapsed := now.Sub(w.began)
+	for i, p := range w.pulses {
+		r := &w.rests[i]
+		if elapsed < r.until && r.pulse == p {
 			continue
 		}
+		m := w.refresh(p, now)
+		if *r = (rest{pulse: p, machine: m}); m == nil {
+			continue
+		}
+		m.place = i
 		m.noteContact(p, now, w.pace)
 		v, why := m.visitDue(p, now, w.pace)
 		due := why != notDue && (why != first || firsts > 0)
 		if due && w.enqueue(v, why, now) && why == first {
 			firsts--
 		}
-		m.noteSigns(p, now, w.pace)
+		if m.noteSigns(p, now, w.pace); why == notDue {
+			r.until = m.restsUntil(v.asks, now, w.pace).Sub(w.began)
+		}
 		if len(m.looks) == 0 {
 			continue
 		}
@@ -101,14 +112,14 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 			pending, m.flushing = append(pending, n), len(m.looks)
 		}
 	}
-	if w.stamp = stamp; len(w.machines) > len(w.pulses) {
-		maps.DeleteFunc(w.machines, func(_ string, m *machine) bool { return m.tick != w.ticks })
+	if len(w.machines) > len(w.pulses) {
+		maps.DeleteFunc(w.machines, func(_ string, m *machine) bool { return !w.isListed(m) })
 	}
 	return pending
 }
 
 // refresh returns a node's machine with the present facts of its two records; nil = the node is gone.
-func (w *Watcher) refresh(p health.Pulse, now time.Time, recordsChanged bool) *machine {
+func (w *Watcher) refresh(p health.Pulse, now time.Time) *machine {
 	m := w.machines[p.UUID]
 	if m == nil || m.rev != p.Rev {
 		n, ok := w.Board.store.Node(p.UUID)
@@ -117,13 +128,14 @@ func (w *Watcher) refresh(p health.Pulse, now time.Time, recordsChanged bool) *m
 			return nil
 		}
 		if m == nil || m.created != n.Created {
-			m, recordsChanged = newMachine(n, p, now, w.pace), true
+			m = newMachine(n, p, now, w.pace)
 			w.machines[p.UUID] = m
 		}
 		m.rev, m.network = p.Rev, w.Network(n)
 		m.readNode(n, w.Endpoint(n), w.Examiner(n) != nil, now)
 	}
-	if m.tick = w.ticks; recordsChanged {
+	if !m.recordIsRead {
+		m.recordIsRead = true
 		if stored, _ := w.Board.store.Get(keyOf(p.UUID)); stored.Rev != m.recordRev && stored.Rev >= m.created {
 			record, _ := health.Decode(bytesOf(stored))
 			m.recordRev = stored.Rev

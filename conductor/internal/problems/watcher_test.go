@@ -65,11 +65,12 @@ type site struct {
 	slow    time.Duration // of a reading of the parts
 	refuses error         // of each commit
 	commits int
+	gets    map[persistence.Kind]int // records that were read
 	events  []persistence.Event
 }
 
 func newSite(t testing.TB, nodes int) *site {
-	s := &site{Store: memory.New(memory.Options{}), t: t, hosts: map[string]*host{}, stop: func() {}}
+	s := &site{Store: memory.New(memory.Options{}), t: t, hosts: map[string]*host{}, gets: map[persistence.Kind]int{}, stop: func() {}}
 	s.Board = NewBoard(s, Config{Enabled: func() bool { return true }, Watched: func(n *node.Node) bool { return n.ConductorGroup == "" }, Topic: func() string { return "t" }})
 	t.Cleanup(func() { s.stop(); _ = s.Store.Close() })
 	for i := range nodes {
@@ -114,11 +115,19 @@ func (s *site) Commit(ctx context.Context, tx persistence.Tx) (node.Rev, error) 
 	return s.Store.Commit(ctx, tx)
 }
 
+func (s *site) Get(key persistence.Key) (persistence.Record, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.gets[key.Kind]++
+	return s.Store.Get(key)
+}
+
 func (s *site) pulses(all []health.Pulse) []health.Pulse {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for id, h := range s.hosts {
-		if n, ok := s.Node(id); ok {
+	for _, id := range s.ids {
+		if n, ok := s.Node(id); ok && s.hosts[id] != nil {
+			h := s.hosts[id]
 			all = append(all, health.Pulse{UUID: id, Rev: n.Rev, Contact: h.contact, Signs: h.signs})
 		}
 	}
@@ -191,6 +200,25 @@ func TestUnchangedHealthCostsOneLogReadingATurnAndNoCommit(t *testing.T) { // M2
 		assert.Equal(t, []int{0, 8, 1}, []int{s.commits, s.host(1).logReads, s.host(1).partReads})
 		assert.Equal(t, map[string]int{"ok": 2, "warning": 0, "critical": 1, "unknown": 0}, s.report().Nodes)
 		assert.WithinDuration(t, time.Now(), s.watcher.Seen(s.ids)[s.ids[0]]["sensors/ps2"], interval)
+	})
+}
+
+func TestATickReadsOnlyTheRecordsThatHaveChanged(t *testing.T) {
+	onFakeClock(t, 300, func(t *testing.T, s *site) {
+		s.then(nothing, interval)
+		s.mu.Lock()
+		s.host(7).loseSupply()
+		clear(s.gets)
+		s.mu.Unlock()
+		time.Sleep(5 * time.Minute)
+		synctest.Wait()
+		const ticks = 60 // each reads the stamp
+		assert.Less(t, s.gets[persistence.KindSetting], ticks+20)
+		assert.Equal(t, "critical", s.healthOf(7))
+
+		_, _, err := s.Edit(t.Context(), everyNode, func(r health.Record) (health.Record, int) { return r.Close(everyProblem, time.Now()) })
+		require.NoError(t, err)
+		assert.Equal(t, "Power supply 2: input lost n7\n", s.then(nothing, 10*time.Second), "a record that another has changed ends the rest")
 	})
 }
 
@@ -330,6 +358,9 @@ func TestPartsThatAnEarlierInventoryHad(t *testing.T) {
 		assert.Empty(t, inspect(8, disk("a", "sata"), disk("b", "sata"), disk("stick", "usb")))
 		assert.Empty(t, inspect(8, disk("a", "sata"), disk("b", "sata")))
 		assert.Equal(t, "Disk: missing n0\nGPU: missing n0\n", inspect(7, disk("a", "sata")))
+		s.takeOver().then(func() { clear(s.gets) }, interval)
+		assert.Zero(t, s.gets[persistence.KindInventory], "a new owner has read an inventory that was counted")
+		assert.Empty(t, inspect(8, disk("a", "sata"), disk("b", "sata")))
 	})
 }
 
