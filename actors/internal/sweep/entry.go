@@ -27,6 +27,7 @@ type entry struct {
 	sched   schedule
 	net     location
 	handle  handle
+	counted atomic.Bool // in Sweep.synced
 }
 
 // A node's mode says what the sweep does with it.
@@ -112,6 +113,18 @@ func (e *entry) update(n *node.Node) {
 			e.prepare(d.Poller, n)
 		}
 	}
+	e.recount()
+}
+
+// recount keeps Sweep.synced in step with the entry.
+func (e *entry) recount() {
+	switch is := e.synced(); {
+	case e.counted.Swap(is) == is:
+	case is:
+		e.s.synced.Add(1)
+	default:
+		e.s.synced.Add(-1)
+	}
 }
 
 // expect stores what readings are compared with. The mode comes last, because a reading looks at it first.
@@ -168,6 +181,7 @@ func (e *entry) prepare(p bmc.Poller, n *node.Node) {
 // release stops the readings and closes the handle for good.
 func (e *entry) release() {
 	e.want.mode.Store(modeSkip)
+	e.recount()
 	e.handle.mu.Lock()
 	defer e.handle.mu.Unlock()
 	if e.handle.open != nil {

@@ -15,11 +15,12 @@ func (e *entry) SignsPolled(signs health.Signs) {
 	}
 }
 
-// Pulses appends what the readings have shown of each node's health. It asks no BMC.
+// Pulses appends what the readings have shown of each node's health. It asks no BMC. Nearly all nodes keep their positions from one
+// call to the next.
 func (s *Sweep) Pulses(all []health.Pulse) []health.Pulse {
 	s.index.RLock()
 	defer s.index.RUnlock()
-	for _, e := range s.all {
+	for _, e := range s.inOrder {
 		p := health.Pulse{UUID: e.uuid, Rev: node.Rev(e.want.rev.Load()), Signs: health.Signs(e.seen.signs.Load()), Events: e.seen.hints.Load()}
 		switch heard := p.Signs != 0 || e.seen.confirmed.Load() != 0; {
 		case e.silent():

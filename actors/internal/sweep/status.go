@@ -43,7 +43,7 @@ func (s *Sweep) Len() int {
 func (s *Sweep) entries(yield func(*entry) bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, e := range s.all {
+	for _, e := range s.inOrder {
 		if !yield(e) {
 			return
 		}
@@ -88,11 +88,7 @@ func (s *Sweep) Demand() bmc.Demand {
 	if d.Interval <= 0 {
 		return d
 	}
-	for e := range s.entries {
-		if e.synced() {
-			d.Nodes++
-		}
-	}
+	d.Nodes = int(s.synced.Load())
 	for name, u := range s.nets.snapshot {
 		if u.synced > 0 && name != namesNet {
 			d.Subnets[name] = u.synced

@@ -7,6 +7,7 @@ import (
 	"context"
 	"log/slog"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -54,10 +55,11 @@ type Sweep struct {
 	cfg      Config
 	settings atomic.Pointer[Settings]
 
-	// A writer of all holds mu and then index, and a reader holds either. So Track does not wait for the wheel or a scan of all nodes.
-	index  sync.RWMutex
-	all    map[string]*entry
-	closed atomic.Bool // written under mu
+	// A writer of all and inOrder holds mu and then index, and a reader holds either. So Track does not wait for the wheel or a scan of all nodes.
+	index   sync.RWMutex
+	all     map[string]*entry
+	inOrder []*entry    // the same, mostly as they lie in memory, which makes a scan several times faster
+	closed  atomic.Bool // written under mu
 
 	mu          sync.Mutex    // guards the fields below, and every entry's schedule
 	tick        time.Duration // a turn has roundTicks of them
@@ -65,13 +67,13 @@ type Sweep struct {
 	now         uint64 // ticks since started
 	sleepsUntil uint64 // while the alarm is set: the slots before this tick are empty, and now may lag
 	started     time.Time
-	added       uint64   // counts all entries ever added
-	inOrder     []*entry // all entries in order of arrival, for Round; nil = it must be rebuilt
 
 	pending   pending
 	addresses addressIndex
 	nets      networks
 	queue     sampleQueue
+
+	synced atomic.Int64 // entries whose power is read and compared
 
 	inFlight atomic.Int64 // polls without an answer yet
 	enough   atomic.Int64 // a Round waits until this many polls are left, or noRound
@@ -130,9 +132,8 @@ func (s *Sweep) Track(n *node.Node) {
 	}
 	s.index.Lock()
 	s.all[n.UUID] = e
+	e.sched.position, s.inOrder = int32(len(s.inOrder)), append(s.inOrder, e)
 	s.index.Unlock()
-	s.added++
-	e.sched.number, s.inOrder = s.added, nil
 	s.wakeWheel()
 	due := s.nextPhase(e)
 	if e.mode() == modeRecover {
@@ -148,16 +149,27 @@ func (s *Sweep) Forget(uuid string) {
 		return
 	}
 	s.mu.Lock()
-	s.index.Lock()
-	delete(s.all, uuid)
-	s.index.Unlock()
-	s.inOrder = nil
+	s.unlist(e)
 	s.unlink(e)
 	s.mu.Unlock()
 	e.net.host.Load().leave()
 	e.net.leave()
 	e.indexAddress(netip.Addr{})
 	e.release()
+}
+
+// unlist removes an entry, unless Close has. Only one other entry changes its position. mu is held.
+func (s *Sweep) unlist(e *entry) {
+	s.index.Lock()
+	defer s.index.Unlock()
+	if s.all[e.uuid] != e {
+		return
+	}
+	delete(s.all, e.uuid)
+	end := len(s.inOrder) - 1
+	last := s.inOrder[end]
+	s.inOrder[e.sched.position], last.sched.position = last, e.sched.position
+	s.inOrder = slices.Delete(s.inOrder, end, end+1)
 }
 
 // find returns a node's entry, or nil.

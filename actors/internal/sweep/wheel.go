@@ -4,10 +4,8 @@
 package sweep
 
 import (
-	"cmp"
 	"context"
 	"hash/fnv"
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync/atomic"
@@ -23,18 +21,25 @@ const (
 	minWake     = 5 * time.Millisecond // the wheel advances at most this often
 )
 
+// The bounds of a stride.
+const (
+	mostTicks     = 4   // a reading that is three ticks late still comes within its interval
+	mostReadings  = 300 // of a batch, which is spread over all subnets
+	longestStride = 250 * time.Millisecond
+)
+
 // schedule is an entry's place on the wheel. Times are in ticks. Sweep.mu guards it.
 type schedule struct {
 	phase      uint64 // its offset within every turn; constant
 	base, due  uint64 // its phase in the coming turn, and its next reading
 	hintFrom   uint64 // the first tick at which a hint may trigger a reading
 	probeAt    uint64 // its next reading on behalf of its subnet, see untilProbe
-	number     uint64 // order of arrival
 	next, prev *entry
-	extra      bool // the reading at due comes between two turns
+	position   int32 // in Sweep.inOrder
+	extra      bool  // the reading at due comes between two turns
 }
 
-// shortened returns 15/16 of an interval, which is one turn. With the jitter, two readings of a settled node then lie 89 to 98 % of the
+// shortened returns 15/16 of an interval, which is one turn. With the jitter, two readings of a settled node then lie 88 to 99 % of the
 // interval apart, and never more than promised.
 func shortened(interval time.Duration) time.Duration { return max(1, interval*15/16) }
 
@@ -143,20 +148,31 @@ func (s *Sweep) until(tick uint64) time.Duration {
 	return max(time.Until(s.started.Add(time.Duration(tick)*s.tick)), minWake)
 }
 
-// nextWork returns the next tick at which the wheel has anything to do, and lets it sleep if that is not the coming one. mu is held.
+// nextWork returns the tick at which the wheel advances next, and lets it sleep if that is not the coming one. mu is held.
 func (s *Sweep) nextWork() uint64 {
-	next := s.now + 1
-	for next < s.now+roundTicks && s.slots[next%wheelSlots] == nil {
-		next++
+	first := s.now + 1
+	for first < s.now+roundTicks && s.slots[first%wheelSlots] == nil {
+		first++
 	}
+	next := max(first, s.now+s.stride())
 	if next > s.now+1 {
 		s.nets.alarm.set.Store(true) // before the queues are read
-		if s.sleepsUntil = next; s.pending.any() || s.nets.revived.any() {
+		if s.sleepsUntil = first; s.pending.any() || s.nets.revived.any() {
 			s.endSleep()
 			return s.now + 1
 		}
 	}
 	return next
+}
+
+// stride returns how many ticks the wheel passes at once. Waking up costs as much as dozens of readings, so a fleet that fills every slot
+// is read in fewer, larger batches (ADR 66). mu is held.
+func (s *Sweep) stride() uint64 {
+	perTick := len(s.inOrder) / roundTicks
+	if perTick == 0 {
+		return 1
+	}
+	return uint64(max(1, min(mostTicks, mostReadings/perTick, int(longestStride/s.tick))))
 }
 
 // endSleep moves the wheel over the empty slots that it has slept through. mu is held.
@@ -227,10 +243,7 @@ const noRound = -1
 // benches. It returns how many nodes it asked.
 func (s *Sweep) Round(ctx context.Context, window int64) (asked int) {
 	s.mu.Lock()
-	if s.inOrder == nil { // neighbours in memory are asked one after another, which avoids cache misses
-		s.inOrder = slices.SortedFunc(maps.Values(s.all), func(a, b *entry) int { return cmp.Compare(a.sched.number, b.sched.number) })
-	}
-	entries := s.inOrder
+	entries := slices.Clone(s.inOrder)
 	s.mu.Unlock()
 	defer s.enough.Store(noRound)
 	for _, e := range entries {

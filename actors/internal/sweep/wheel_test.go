@@ -4,12 +4,16 @@
 package sweep
 
 import (
+	"context"
 	"maps"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/bmc"
+	"ferrite/node"
 )
 
 // standing makes a sweep that nobody turns, with so many nodes on it.
@@ -115,4 +119,59 @@ func TestTheWheelSleepsThroughEmptySlotsAndWakesForWork(t *testing.T) {
 		due, _ := look(second)
 		require.Equal(t, []int{0, 1}, []int{early, due}, "a new node is first read at its phase")
 	})
+}
+
+// timedBMC notes the time of each reading.
+type timedBMC struct{ at []time.Time }
+
+func (m *timedBMC) Poll(to bmc.Sink) {
+	m.at = append(m.at, time.Now())
+	to.PowerPolled(node.PowerOff, nil)
+}
+
+func (*timedBMC) Close() {}
+
+func TestALargeFleetIsReadInFewerBatchesAndStillWithinItsInterval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const interval = 45 * time.Second
+		s := standing(t, 4*roundTicks, interval, 0)
+		var all []*timedBMC
+		for _, e := range s.inOrder {
+			all = append(all, &timedBMC{})
+			e.handle.open = all[len(all)-1]
+		}
+		ctx, stop := context.WithTimeout(t.Context(), 6*shortened(interval))
+		defer stop()
+		s.turnWheel(ctx)
+		batches := map[time.Time]bool{}
+		for _, m := range all {
+			require.GreaterOrEqual(t, len(m.at), 5)
+			for i, at := range m.at[1:] {
+				require.Less(t, at.Sub(m.at[i]), interval)
+				batches[at] = true
+			}
+		}
+		require.LessOrEqual(t, len(batches), 6*roundTicks/3)
+	})
+}
+
+func TestAStrideKeepsBatchesSmall(t *testing.T) {
+	for nodes, want := range map[int]uint64{20: 1, 5000: 3, 50_000: 3, 75_000: 2, 500_000: 1} {
+		s := &Sweep{tick: tickOf(Settings{Interval: 45 * time.Second}), inOrder: make([]*entry, nodes)}
+		require.Equal(t, want, s.stride(), "%d nodes", nodes)
+	}
+}
+
+func TestScansAndCountsFollowTheNodesThatComeAndGo(t *testing.T) {
+	b := sweepOnTable(t, 5, nil)
+	b.s.Forget(b.nodes[1].UUID)
+	b.s.Forget(b.nodes[4].UUID) // it has taken the other's position
+	b.nodes[2].Maintenance = true
+	b.s.Track(b.nodes[2])
+	var listed []string
+	for _, p := range b.s.Pulses(nil) {
+		listed = append(listed, p.UUID)
+	}
+	require.Equal(t, []string{b.nodes[0].UUID, b.nodes[3].UUID, b.nodes[2].UUID}, listed)
+	require.Equal(t, 2, b.s.Demand().Nodes)
 }

@@ -20,6 +20,7 @@
 // session per login and one command outstanding; mutating commands go before other calls, those before polls, and all polls that
 // wait share the next reading, which is always sent after they asked. Commands for sensors and the event log give way to all of
 // these, one by one. Mutating commands to one BMC are MinCommandInterval apart. Sinks run in the shard's goroutine.
+// While only background work is under way, answers may wait 2 ms in the socket, to be taken together (gather.go).
 //
 // Readings wait for tokens (Rate, SubnetRate); foreground calls count but do not wait. Logins are rate-limited (Handshakes),
 // foreground calls first. Several engines split the three rates (Share). A BMC that is polled less often than its sessions expire

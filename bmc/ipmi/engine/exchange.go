@@ -76,7 +76,7 @@ func (sh *shard) transmit(r *record) {
 	}
 	wait := sh.cfg.Timeouts[min(int(try), len(sh.cfg.Timeouts)-1)]
 	c := r.cur
-	switch {
+	switch sh.attend(c); {
 	case r.has(flagClosing):
 		binary.LittleEndian.PutUint32(room[:], r.sess.BMC)
 		data, wait = room[:], closeRetry

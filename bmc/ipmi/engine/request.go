@@ -39,6 +39,7 @@ func (sh *shard) request(q *request) {
 	case q.call != nil:
 		sh.remember(r, q.call.Known)
 		sh.insist(r, q.call)
+		sh.attend(q.call)
 		if err := sh.refusal(r); err != nil {
 			q.call.end(outcome{err: sh.later(r, err), auth: denied(err), unasked: true})
 			return

@@ -54,6 +54,10 @@ type shard struct {
 	shuttingDown bool    // Close was called
 	shutdownBy   int64
 
+	attentiveTill int64       // a foreground call may wait for a packet until then
+	gathered      *time.Timer // ends a pause for gathering packets
+	roused        chan struct{}
+
 	all     *bucket                    // of the whole shard
 	probing map[netip.AddrPort]*record // probes under way
 	quiet   int64                      // no session is opened for readings before
@@ -66,19 +70,28 @@ type shard struct {
 	inbox    []request
 	records  map[netip.AddrPort]*record // one of each BMC's; the others are its siblings
 	paced    map[netip.AddrPort]int64   // when the last mutating command to a BMC ended
-	sleeping bool                       // the goroutine waits for packets: wake it
+	sleeping sleep                      // how to wake the goroutine
 	closed   bool                       // the goroutine has ended or is about to
 
 	newestLine map[netip.AddrPort]*line
 	wokenLines []*line // have new input, or were closed
 }
 
+// sleep is what the shard's goroutine waits for, besides requests.
+type sleep uint8
+
+const (
+	awake     sleep = iota
+	listening       // packets and timers
+	gathering       // the end of a short pause
+)
+
 func newShard(cfg *Config, sock transport, rate float64) *shard {
 	var seed [32]byte
 	_, _ = crand.Read(seed[:]) // never fails
 	sh := &shard{
 		cfg: cfg, log: cfg.Logger, order: cfg.order(), logins: logins{rate: rate, share: 1}, spread: cfg.shards(), window: cfg.Window, start: time.Now(), sock: sock,
-		stop: make(chan struct{}), ended: make(chan struct{}), slots: make([]*record, 1),
+		stop: make(chan struct{}), ended: make(chan struct{}), roused: make(chan struct{}, 1), slots: make([]*record, 1),
 		rng: rand.New(rand.NewChaCha8(seed)),
 		all: newBucket(cfg.Rate/float64(cfg.shards()), 1), probing: map[netip.AddrPort]*record{}, nets: map[netip.Prefix]*bucket{},
 		handshakes: map[netip.AddrPort]*record{}, records: map[netip.AddrPort]*record{}, paced: map[netip.AddrPort]int64{},
@@ -98,9 +111,10 @@ func (sh *shard) clock() int64 { return int64(time.Since(sh.start)) }
 // loop runs until Close. Each turn takes requests, fires timers, starts what may start, sends, and takes packets.
 func (sh *shard) loop() {
 	defer close(sh.ended)
-	for {
+	for busy := false; ; {
 		sh.now = sh.clock()
 		sh.take()
+		busy = busy || len(sh.work) > 0
 		sh.wheel.advance(sh.now, sh.fire)
 		sh.pump()
 		sh.sock.flush()
@@ -108,13 +122,17 @@ func (sh *shard) loop() {
 			return
 		}
 		n, err := sh.sock.receive()
-		if n == 0 && err == nil {
+		switch {
+		case n > 0 || err != nil:
+		case busy && sh.mayGather():
+			sh.gather()
+		default:
 			n, err = sh.sleep()
 		}
 		if err != nil {
 			sh.stats.socketErrors.Add(1)
 		}
-		if n > 0 {
+		if busy = n > 0; busy {
 			sh.now = sh.clock()
 			for i := range n {
 				b, from := sh.sock.packet(i)
@@ -162,18 +180,28 @@ func (sh *shard) sleep() (int, error) {
 		until = sh.start.Add(time.Duration(next))
 	}
 	sh.sock.arm(until) // before sleeping is set, so that a wake is not overwritten
-	sh.mu.Lock()
-	if len(sh.inbox) > 0 || len(sh.wokenLines) > 0 || sh.stopped() {
-		sh.mu.Unlock()
+	if !sh.fallAsleep(listening) {
 		return 0, nil
 	}
-	sh.sleeping = true
-	sh.mu.Unlock()
-	n, err := sh.sock.wait()
+	defer sh.getUp()
+	return sh.sock.wait()
+}
+
+// fallAsleep announces a wait, unless a request has come meanwhile.
+func (sh *shard) fallAsleep(how sleep) bool {
 	sh.mu.Lock()
-	sh.sleeping = false
-	sh.mu.Unlock()
-	return n, err
+	defer sh.mu.Unlock()
+	if len(sh.inbox) > 0 || len(sh.wokenLines) > 0 || sh.stopped() {
+		return false
+	}
+	sh.sleeping = how
+	return true
+}
+
+func (sh *shard) getUp() {
+	sh.mu.Lock()
+	defer sh.mu.Unlock()
+	sh.sleeping = awake
 }
 
 // stopped reports whether Close was called, but not yet noticed.
@@ -199,10 +227,17 @@ func orMax(v int64, ok bool) int64 {
 // rouseLocked unlocks mu and wakes the goroutine if it sleeps.
 func (sh *shard) rouseLocked() {
 	asleep := sh.sleeping
-	sh.sleeping = false
+	sh.sleeping = awake
 	sh.mu.Unlock()
-	if asleep {
+	switch asleep {
+	case listening:
 		sh.sock.wake()
+	case gathering:
+		select {
+		case sh.roused <- struct{}{}:
+		default:
+		}
+	case awake:
 	}
 }
 
