@@ -5,6 +5,7 @@ package actors
 
 import (
 	"context"
+	"runtime"
 	"sync"
 	"time"
 
@@ -97,8 +98,8 @@ func (f *Fleet) readHardware(ctx context.Context, n *node.Node, m node.RefreshHa
 }
 
 const (
-	restoreEvery   = 2 * time.Second
-	restoresAtOnce = 8
+	restoreEvery    = 2 * time.Second
+	coresPerRestore = 4 // decoding an inventory keeps a core busy, and requests need the others
 )
 
 // restoreSummaries derives the summaries that older conductors have never written, or have dropped. Such a node comes here by an
@@ -106,7 +107,7 @@ const (
 func (f *Fleet) restoreSummaries(ctx context.Context) {
 	for ctxtime.Sleep(ctx, restoreEvery) {
 		var workers errgroup.Group
-		workers.SetLimit(restoresAtOnce)
+		workers.SetLimit(max(1, runtime.GOMAXPROCS(0)/coresPerRestore))
 		for uuid := range f.unsummarized.take() {
 			workers.Go(func() error {
 				if ctx.Err() == nil && !f.restoreSummary(ctx, uuid) {
