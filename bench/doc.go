@@ -5,7 +5,7 @@
 //
 // # Usage
 //
-//	r, err := bench.Sync(ctx, bench.SyncConfig{BMCs: 1000, Rounds: 7, Window: 512, Against: []string{"echo"}, Self: ferriteBinary})
+//	r, err := bench.Sync(ctx, bench.SyncConfig{BMCs: 1000, Rounds: 7, Window: 512, Parts: []string{"rounds"}, Against: []string{"echo"}, Self: ferriteBinary})
 //	fmt.Print(r.Markdown())
 //	comparison, err := r.Compare("bench/results")        // against the newest kept result
 //	file, err := r.Save("bench/results", "")             // JSON, Markdown, benchstat, plots
@@ -22,7 +22,7 @@
 //
 // # Failure
 //
-// A tool that is missing is named with the package that has it. Figures of a run that lost answers are not reported. Workers
-// end with the bench, however it ends. The caller makes a folder for the data (Dir) and removes it; when the bench was killed,
-// the last worker does.
+// A peer that is missing or fails gets one line, and is repeated with fewer BMCs at a time or left out. Rounds that lost answers are not
+// reported. Workers end with the bench, however it ends. The caller makes a folder for the data (Dir) and removes it; when the bench was
+// killed, the last worker does.
 package bench

@@ -60,18 +60,18 @@ func (p *pacedSweep) measure(ctx context.Context, r *Report, unpaced *Row) error
 	if err := p.cfg.wait(ctx, "warming up the paced sweep", time.Until(p.warm)); err != nil {
 		return err
 	}
-	before, began := make([]reply, len(p.all)), time.Now()
-	for i, h := range p.all {
-		var err error
-		if before[i], err = h.ask(request{Do: "cpu"}); err != nil {
-			return err
+	for _, do := range []string{"collect", "begin"} {
+		for _, h := range p.all {
+			if _, err := h.ask(request{Do: do}); err != nil {
+				return err
+			}
 		}
 	}
 	if err := p.cfg.wait(ctx, "measuring the paced sweep", p.cfg.PacedFor); err != nil {
 		return err
 	}
-	for i, h := range p.all {
-		if err := p.note(r, h, before[i], began); err != nil {
+	for _, h := range p.all {
+		if err := p.note(r, h); err != nil {
 			return fmt.Errorf("%s: %w", h.row.Name, err)
 		}
 	}
@@ -83,27 +83,26 @@ func (p *pacedSweep) measure(ctx context.Context, r *Report, unpaced *Row) error
 	}
 	r.compareWithBare(ours, "CPU of a paced reading")
 	r.Notes = append(r.Notes, "A paced conductor has the default rate limits, health checks and embedded NATS server. Its machines count as checked "+
-		"once before. It is measured after two intervals, while nothing else of the bench runs, and all CPU of its process is divided by its readings.")
+		"once before. It is measured after two intervals, while nothing else of the bench runs, and all CPU of its process is divided by its readings. "+
+		"If no garbage collection falls into that time, its share of one is added, which gc_us_per_node shows.")
 	return nil
 }
 
-// note fills a conductor's row with what it has done since before.
-func (p *pacedSweep) note(r *Report, h *helper, before reply, began time.Time) error {
-	after, err := h.ask(request{Do: "cpu"})
+// note fills a conductor's row.
+func (p *pacedSweep) note(r *Report, h *helper) error {
+	a, err := h.ask(request{Do: "end"})
 	if err != nil {
 		return err
 	}
-	took, used, readings := time.Since(began).Seconds(), after.Sample.CPU-before.Sample.CPU, float64(after.Writes-before.Writes)
-	if readings == 0 {
-		return fmt.Errorf("no BMC was read within %s: raise --paced-for", p.cfg.PacedFor)
+	for i, figure := range pacedFigures {
+		h.row.set(figure, a.Values[i])
 	}
 	ages, err := h.ask(request{Do: "ages"})
 	if err != nil {
 		return err
 	}
 	slices.Sort(ages.Values)
-	h.row.set(figRate, readings/took).set(figCPU, used/readings).set("cpu_percent", used/took/1e4).set("age_max_s", percentile(ages.Values, 100))
-	h.row.set("reads_failed", float64(after.Lost-before.Lost)).set("event_logs_per_s", float64(after.Seen-before.Seen)/took)
+	h.row.set("age_max_s", percentile(ages.Values, 100))
 	if unread := p.cfg.BMCs - len(ages.Values); unread > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("%s: %d BMCs were never read, so the figures include logins. The rate limits need a longer --paced-interval.", h.row.Name, unread))
 	}

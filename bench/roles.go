@@ -62,6 +62,7 @@ type conductorWorker struct {
 	c    *conductor.Conductor
 	n    int
 	base int64 // anonymous memory before setup
+	span span
 }
 
 func newConductorWorker(ctx context.Context, s setup) (role, error) {
@@ -149,7 +150,14 @@ func (w *conductorWorker) do(ctx context.Context, q request) (reply, error) {
 		return w.agesOf(q.To), nil
 	case "cpu":
 		f := w.c.SweepFigures()
-		return reply{Sample: sample{CPU: float64(cpuTime().Microseconds())}, Lost: f.Failures, Writes: f.Polls, Seen: int(f.LogReads)}, nil
+		return reply{Sample: sample{CPU: float64(cpuTime().Microseconds())}, Lost: f.Failures, Writes: f.Polls}, nil
+	case "collect":
+		return reply{}, w.span.collect()
+	case "begin":
+		w.span.began = w.tally()
+		return reply{}, nil
+	case "end":
+		return w.span.figures(w.tally())
 	case "commits":
 		return reply{Writes: w.c.SweepFigures().Transactions}, nil
 	}

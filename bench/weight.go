@@ -48,6 +48,7 @@ const (
 	figReadyCPU  = "ready_cpu_s"
 	figPatchLog  = "patch_log_bytes"
 	figPatchCPU  = "patch_cpu_us"
+	figListCPU   = "sorted_list_cpu_us"
 )
 
 // Weight measures what real nodes cost beside bare ones, in memory, log, disk, time to start and catch-up, and judges it by the goals.
@@ -94,6 +95,9 @@ func weighFleets(ctx context.Context, cfg WeightConfig, r *Report) error {
 		}
 	}
 	if err := awaitRest(ctx, cfg, fleets); err != nil {
+		return err
+	}
+	if err := measureLists(ctx, cfg, fleets); err != nil {
 		return err
 	}
 	for _, f := range fleets {
@@ -280,6 +284,7 @@ func judgeFleets(r *Report, fleets []*fleet) {
 			r.goal("bytes in the log for a small PATCH"+of, ratioOf(f.work, bare.work, figPatchLog), 1.2)
 			r.goal("time from start to ready"+of, ratioOf(f.work, bare.work, figReady), 2)
 			r.goal("CPU from start to ready"+of, ratioOf(f.work, bare.work, figReadyCPU), 2)
+			r.goal("CPU for a sorted list"+of, ratioOf(f.work, bare.work, figListCPU), realGoal)
 			r.compare(f.memory, bare.memory, figPerNode)
 			r.compare(f.work, bare.work, figPatchCPU)
 		}

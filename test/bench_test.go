@@ -69,6 +69,9 @@ func TestBench(t *testing.T) {
 		if name == "sync" && !bytes.Contains(b, []byte(`"ferrite, engine alone, kept sessions, portable socket"`)) {
 			t.Errorf("bench sync has nothing of the portable socket:\n%s", b)
 		}
+		if name == "sync" && doc.Results[0]["name"] != "ferrite, whole conductor, paced" {
+			t.Errorf("bench sync does not begin with the paced sweep:\n%s", b)
+		}
 		if !found {
 			t.Errorf("bench %s has no row %q with %s:\n%s", name, x.row, x.figure, b)
 		}
@@ -109,7 +112,7 @@ func TestWeightBench(t *testing.T) {
 		backup[row.Name] = row.Figures["backup_zstd_mb"].Median
 	}
 	require.Greater(t, backup["ferrite, 4 real nodes, disk"]-backup["ferrite, 4 bare nodes, disk"], 4*(0.150+0.015), "drives and inventories are stored")
-	require.Len(t, r.Goals, 20)
+	require.Len(t, r.Goals, 22)
 	inBytes := 0
 	for _, g := range r.Goals {
 		require.Positive(t, g.Measured.Median, g.What)

@@ -106,7 +106,7 @@ conductors with bare nodes take part too. The simulator, the echo server and eac
 	c.Flags().DurationVar(&cfg.Interval, "interval", 5*time.Second, "time between readings, with --dead or --protocol mixed")
 	c.Flags().StringSliceVar(&cfg.Parts, "only", bench.SyncParts(), "the parts to run; --protocol mixed has none")
 	c.Flags().DurationVar(&cfg.PacedInterval, "paced-interval", 45*time.Second, "sync_power_state_interval of the paced sweep")
-	c.Flags().DurationVar(&cfg.PacedFor, "paced-for", 2*time.Minute, "how long the paced sweep is measured; a conductor collects its garbage at least every two minutes")
+	c.Flags().DurationVar(&cfg.PacedFor, "paced-for", 90*time.Second, "how long the paced sweep is measured")
 	return c
 }
 

@@ -152,6 +152,8 @@ func TestBenchTellsWrongFlagsFirst(t *testing.T) {
 	for args, want := range map[string]string{
 		"sync --dead 1.5":                       "--dead is [1.5]",
 		"sync --dead 1":                         "--dead is [1]",
+		"sync --only echo":                      `--only is "echo": wanted paced, rounds`,
+		"sync --paced-for 0s":                   "--paced-for is 0s",
 		"sync --dead NaN":                       "--dead is [NaN]",
 		"sync --out " + file:                    "--out is",
 		"growth --out " + file:                  "--out is",
