@@ -23,6 +23,7 @@ func (f *Fleet) Reconcile() int {
 // Rebalance is like Reconcile, but also returns how many actors were asked to stop. They stop once they are idle.
 func (f *Fleet) Rebalance() (gained, left int) {
 	var missing, asked []string
+	trust := f.cfg.Doubts.Trust() // it reads the clock
 	f.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		wanted, here := f.cfg.Wanted(n), f.pid(n.UUID) != nil
 		switch {
@@ -31,7 +32,7 @@ func (f *Fleet) Rebalance() (gained, left int) {
 		case here && !wanted:
 			left++
 			asked = append(asked, n.UUID)
-		case here && f.abandoned(n):
+		case here && f.abandoned(n, trust):
 			asked = append(asked, n.UUID)
 		}
 		return true
@@ -54,11 +55,11 @@ func (f *Fleet) Len() int {
 
 // abandoned reports whether a node that is wanted here has an operation of another owner, who by S4 is not alive, or lacks the console
 // that its user wants (N4), or is paused unattended or past its deadline, or has yet to record a change of doubt (L6).
-func (f *Fleet) abandoned(n *node.Node) bool {
+func (f *Fleet) abandoned(n *node.Node, trust node.Trust) bool {
 	if n.Intent != nil {
 		return n.Intent.Owner.Incarnation != f.cfg.Self.Incarnation
 	}
-	if n.Forgotten() || f.cfg.Doubts.Trust().Awaits(n) {
+	if n.Forgotten() || trust.Awaits(n) {
 		return true
 	}
 	if n.Paused != nil && (n.Owner.Incarnation != f.cfg.Self.Incarnation || n.Paused.Late(f.cfg.Clock())) {
@@ -71,7 +72,7 @@ func (f *Fleet) abandoned(n *node.Node) bool {
 func (a *nodeActor) reviewed(c actor.Context) {
 	a.orphan = false
 	a.reload()
-	if a.n == nil || a.guest || !a.f.cfg.Wanted(a.n) || !a.f.abandoned(a.n) || a.f.running.draining.Load() {
+	if a.n == nil || a.guest || !a.f.cfg.Wanted(a.n) || !a.f.abandoned(a.n, a.f.cfg.Doubts.Trust()) || a.f.running.draining.Load() {
 		return
 	}
 	onlyConsole := a.n.Intent == nil && a.n.Paused == nil && !a.f.cfg.Doubts.Trust().Awaits(a.n)

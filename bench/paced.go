@@ -13,8 +13,9 @@ import (
 const (
 	pacedName = "ferrite, whole conductor, paced"
 
-	pacedGoal = 3    // times the CPU of an unpaced reading
-	realGoal  = 1.15 // times the cost with bare nodes
+	pacedGoal     = 3      // times the CPU of an unpaced reading
+	pacedGoalFrom = 50_000 // BMCs
+	realGoal      = 1.15   // times the cost with bare nodes
 )
 
 // pacedSweep is conductors that run as they do in production: with their own schedule, the rate limits, health checks and notifications.
@@ -78,7 +79,7 @@ func (p *pacedSweep) measure(ctx context.Context, r *Report, unpaced *Row) error
 	p.crew.goHome()
 	ours := p.all[0].row
 	r.compare(ours, unpaced, figCPU)
-	if !p.cfg.Paced && !p.cfg.Redfish {
+	if p.cfg.hasPacedGoal() {
 		r.goal("CPU of a reading, paced : unpaced", ratioOf(ours, unpaced, figCPU), pacedGoal)
 	}
 	r.compareWithBare(ours, "CPU of a paced reading")
@@ -87,6 +88,9 @@ func (p *pacedSweep) measure(ctx context.Context, r *Report, unpaced *Row) error
 		"If no garbage collection falls into that time, its share of one is added, which gc_us_per_node shows.")
 	return nil
 }
+
+// hasPacedGoal reports whether the run is one for which pacedGoal holds. In a small fleet, a reading carries the cost of an idle conductor.
+func (c SyncConfig) hasPacedGoal() bool { return c.BMCs >= pacedGoalFrom && !c.Paced && !c.Redfish }
 
 // note fills a conductor's row.
 func (p *pacedSweep) note(r *Report, h *helper) error {

@@ -36,7 +36,7 @@ func TestBench(t *testing.T) {
 		row    string // a row that must be there
 		figure string
 	}{
-		{"sync --bmcs 40 --rounds 2 --against echo,portable,ipmipower --dead 0.1 --interval 500ms --paced-interval 1s --paced-for 1s", 5, "ferrite, whole conductor, kept sessions", "commits_per_round"},
+		{"sync --bmcs 40 --rounds 2 --against echo,portable,ipmipower --dead 0.1 --interval 500ms --paced-interval 1s --paced-for 1s", 4, "ferrite, whole conductor, kept sessions", "commits_per_round"},
 		{"growth --sizes 20,40 --rounds 2", 4, "ferrite, engine alone, kept sessions, 40", "bytes_per_node"},
 		{"commit --rounds 1 --voters 1 --writers 4 --for 50ms --calls 8", 3, "ferrite, voters: 1, writers: 4, at the leader", "commits_per_s"},
 		{"api --bmcs 10 --rounds 1 --for 50ms --clients 2", 1, "ferrite, GET one node", "requests_per_s"},
