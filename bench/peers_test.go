@@ -50,7 +50,7 @@ func TestAPeerThatFailsCostsItsOwnRowAtMost(t *testing.T) {
 				assert.Empty(t, r.Ratios)
 			} else {
 				assert.Equal(t, x.rounds, row.rounds[figCPU])
-				assert.Equal(t, x.rounds[0], r.Ratios[0].Median)
+				assert.InDelta(t, x.rounds[0], r.Ratios[0].Median, 0)
 			}
 		})
 	}

@@ -67,6 +67,7 @@ type Sweep struct {
 	now         uint64 // ticks since started
 	sleepsUntil uint64 // while the alarm is set: the slots before this tick are empty, and now may lag
 	started     time.Time
+	ofRound     []*entry // the copy of inOrder that Round reads
 
 	pending   pending
 	addresses addressIndex

@@ -7,7 +7,6 @@ import (
 	"context"
 	"hash/fnv"
 	"math/rand/v2"
-	"slices"
 	"sync/atomic"
 	"time"
 )
@@ -240,10 +239,11 @@ func (s *Sweep) Configure(settings Settings) {
 const noRound = -1
 
 // Round reads all nodes once, with at most window readings at a time, and waits for all answers. It is the sweep without pacing, for
-// benches. It returns how many nodes it asked.
+// benches. Calls must not overlap. It returns how many nodes it asked.
 func (s *Sweep) Round(ctx context.Context, window int64) (asked int) {
 	s.mu.Lock()
-	entries := slices.Clone(s.inOrder)
+	s.ofRound = append(s.ofRound[:0], s.inOrder...)
+	entries := s.ofRound
 	s.mu.Unlock()
 	defer s.enough.Store(noRound)
 	for _, e := range entries {

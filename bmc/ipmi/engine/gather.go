@@ -9,7 +9,8 @@ import "time"
 // handled a packet lets the next ones gather in its socket, as long as nobody waits for them (ADR 66).
 const (
 	gatherTime = 2 * time.Millisecond
-	gatherFrom = 8 // outstanding answers
+	gatherFrom = 8  // outstanding answers
+	gatherRate = 50 // pauses a second, so that they cost a caller who waits for each batch at most a tenth of its time
 )
 
 // attend makes the shard take each packet at once while a foreground call may wait for it.
@@ -25,7 +26,7 @@ func (sh *shard) mayGather() bool {
 		return false
 	}
 	awaited := sh.now < sh.attentiveTill || len(sh.lines) > 0 || sh.shuttingDown
-	return sh.outstanding() >= gatherFrom && !awaited
+	return sh.outstanding() >= gatherFrom && !awaited && sh.pauses.next <= sh.now
 }
 
 // gather pauses for gatherTime or until a request comes.
@@ -33,7 +34,7 @@ func (sh *shard) gather() {
 	if !sh.fallAsleep(gathering) {
 		return
 	}
-	if sh.gathered == nil {
+	if sh.pauses.take(sh.now); sh.gathered == nil {
 		sh.gathered = time.NewTimer(gatherTime)
 	}
 	sh.gathered.Reset(gatherTime)

@@ -31,6 +31,20 @@ func TestOnlyAnswersThatNobodyWaitsForGather(t *testing.T) {
 	require.True(t, b.sh.mayGather(), "after its last try")
 }
 
+func TestGatheringTakesOnlyAShareOfTheTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := onTable(t, nil)
+		for i := range byte(gatherFrom) {
+			b.peer(i).poll()
+		}
+		for range gatherRate {
+			require.True(t, b.sh.mayGather())
+			b.sh.gather()
+		}
+		require.False(t, b.sh.mayGather())
+	})
+}
+
 func TestARequestEndsTheGathering(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b, began := onTable(t, nil), time.Now()

@@ -54,9 +54,10 @@ type shard struct {
 	shuttingDown bool    // Close was called
 	shutdownBy   int64
 
-	attentiveTill int64       // a foreground call may wait for a packet until then
-	gathered      *time.Timer // ends a pause for gathering packets
-	roused        chan struct{}
+	attentiveTill int64         // a foreground call may wait for a packet until then
+	gathered      *time.Timer   // ends a pause for gathering packets
+	roused        chan struct{} // ends it early
+	pauses        *bucket       // limits those pauses
 
 	all     *bucket                    // of the whole shard
 	probing map[netip.AddrPort]*record // probes under way
@@ -95,7 +96,7 @@ func newShard(cfg *Config, sock transport, rate float64) *shard {
 		rng: rand.New(rand.NewChaCha8(seed)),
 		all: newBucket(cfg.Rate/float64(cfg.shards()), 1), probing: map[netip.AddrPort]*record{}, nets: map[netip.Prefix]*bucket{},
 		handshakes: map[netip.AddrPort]*record{}, records: map[netip.AddrPort]*record{}, paced: map[netip.AddrPort]int64{},
-		lines: map[uint32]*line{}, newestLine: map[netip.AddrPort]*line{},
+		pauses: newBucket(gatherRate, 1), lines: map[uint32]*line{}, newestLine: map[netip.AddrPort]*line{},
 	}
 	if room := sock.capacity() / packetWeight; room > 0 { // more answers at once than fit would be lost
 		sh.window = min(sh.window, max(room, batch))
