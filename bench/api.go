@@ -19,6 +19,7 @@ type APIConfig struct {
 	Rounds   int
 	Only     string // runs the cases whose names contain it; "" = all
 	Dir      string // for its data
+	Self     string // the binary that the conductors of DeployedAPI run
 	Heft
 	Progress
 }
@@ -42,7 +43,7 @@ type apiCase struct {
 
 // API measures rates, latency and CPU time of requests, client and server on the same machine.
 func API(ctx context.Context, cfg APIConfig) (*Report, error) {
-	cases, err := chosenCases(cfg.Only)
+	cases, err := chosen(apiCases, func(x apiCase) string { return x.name }, cfg.Only)
 	if err != nil {
 		return nil, err
 	}

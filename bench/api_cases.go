@@ -52,13 +52,14 @@ var apiCases = []apiCase{
 	{name: "ferrite, watchers of one field at 1000 changes a second", run: watchers("&fields=extra.k")},
 }
 
-func chosenCases(only string) ([]apiCase, error) {
+// chosen returns the cases whose names contain one of the comma-separated texts.
+func chosen[T any](all []T, name func(T) string, only string) ([]T, error) {
 	words := strings.Split(only, ",")
-	var cases []apiCase
+	var cases []T
 	var names []string
-	for _, x := range apiCases {
-		names = append(names, x.name)
-		if slices.ContainsFunc(words, func(w string) bool { return strings.Contains(x.name, w) }) {
+	for _, x := range all {
+		names = append(names, name(x))
+		if slices.ContainsFunc(words, func(w string) bool { return strings.Contains(name(x), w) }) {
 			cases = append(cases, x)
 		}
 	}
@@ -90,7 +91,7 @@ func getNodes(ctx context.Context, s *apiSite, row *Row) error {
 	return requests(func(s *apiSite, i int) apiRequest { return get(paths[i%s.Nodes]) })(ctx, s, row)
 }
 
-func (s *apiSite) patch(int) apiRequest {
+func (s *apiCaller) patch(int) apiRequest {
 	i := int(s.serial.Add(1))
 	return apiRequest{
 		method: http.MethodPatch, path: "/v1/nodes/" + s.name(i), body: fmt.Sprintf(`[{"op":"add","path":"/extra/k","value":"%d"}]`, i),

@@ -7,34 +7,41 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/tls"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"strconv"
-	"strings"
 	"sync"
 )
 
 // apiClient is a keep-alive connection with just enough HTTP/1.1 for the conductor's answers. It shares the server's cores and
 // heap, where net/http's client would cost more than the requests that are measured (ADR 39).
 type apiClient struct {
-	conn *net.TCPConn
-	host string
-	in   *bufio.Reader
-	out  []byte
-	etag []byte // of the last answer
-	stop func() bool
+	conn          net.Conn
+	host          string
+	authorization string // "" = none
+	in            *bufio.Reader
+	out           []byte
+	etag          []byte // of the last answer
+	stop          func() bool
 }
 
 // dial opens a connection that closes when ctx ends.
-func (s *apiSite) dial(ctx context.Context) (*apiClient, error) {
-	host := strings.TrimPrefix(s.conductor.APIURL(), "http://")
-	c, err := new(net.Dialer).DialContext(ctx, "tcp", host)
+func (s *apiCaller) dial(ctx context.Context) (*apiClient, error) {
+	host := s.hosts[int(s.dialed.Add(1))%len(s.hosts)]
+	dial := new(net.Dialer).DialContext
+	if s.tls != nil {
+		dial = (&tls.Dialer{Config: s.tls}).DialContext
+	}
+	c, err := dial(ctx, "tcp", host)
 	if err != nil {
 		return nil, err
 	}
-	return &apiClient{conn: c.(*net.TCPConn), host: host, in: bufio.NewReader(c), stop: context.AfterFunc(ctx, func() { _ = c.Close() })}, nil
+	return &apiClient{
+		conn: c, host: host, authorization: s.authorization, in: bufio.NewReader(c), stop: context.AfterFunc(ctx, func() { _ = c.Close() }),
+	}, nil
 }
 
 func (c *apiClient) close() {
@@ -79,6 +86,9 @@ func (c *apiClient) send(x apiRequest) error {
 	c.out = c.out[:0]
 	c.add(x.method, " ", x.path, " HTTP/1.1\r\nHost: ", c.host,
 		"\r\nUser-Agent: ferrite-bench\r\nX-OpenStack-Ironic-API-Version: 1.80\r\nContent-Type: application/json\r\n")
+	if c.authorization != "" {
+		c.add("Authorization: ", c.authorization, "\r\n")
+	}
 	if x.ifNoneMatch != "" {
 		c.add("If-None-Match: ", x.ifNoneMatch, "\r\n")
 	}
@@ -126,8 +136,8 @@ func withNetHTTP(run apiRun) apiRun {
 	}
 }
 
-func (s *apiSite) getWithNetHTTP(ctx context.Context, path string) error {
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, s.conductor.APIURL()+path, nil)
+func (s *apiCaller) getWithNetHTTP(ctx context.Context, path string) error {
+	q, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+s.hosts[0]+path, nil)
 	if err != nil {
 		return err
 	}

@@ -88,7 +88,7 @@ func (s *apiSite) watch(ctx context.Context, query string, opened chan<- struct{
 	var events eventIDs
 	first, _ := c.in.Peek(c.in.Buffered())
 	events.scan(first)
-	socket, err := c.conn.SyscallConn()
+	socket, err := c.conn.(syscall.Conn).SyscallConn()
 	if err != nil {
 		return err
 	}

@@ -169,3 +169,15 @@ func TestDeployBench(t *testing.T) {
 		require.Zero(t, figures["failed"].Max+figures["steps_run_twice"].Max, x.args)
 	}
 }
+
+func TestDeployedAPIBench(t *testing.T) {
+	t.Parallel()
+	r := benchReport(t, "api --deployed --bmcs 100 --drive-kb 1 --clients 3 --rounds 1 --for 50ms --only spread")
+	require.Len(t, r.Results, 6, "/healthz, GET and PATCH in two set-ups")
+	for _, row := range r.Results {
+		require.Positive(t, row.Figures["cpu_ms_per_request"].Median, row.Name)
+		require.Positive(t, row.Figures["p99_ms"].Median, row.Name)
+	}
+	require.Len(t, r.Ratios, 6)
+	require.Len(t, r.Goals, 2)
+}

@@ -204,7 +204,7 @@ var (
 		"sync --bmcs 10000 --rounds 7 --against echo,portable,ipmipower,ipmitool --dead 0.05,0.2 --only rounds",
 		"sync --bmcs 50000 --rounds 7 --against echo,portable,ipmipower,ipmitool --dead 0 --interval 2s",
 		"growth --rounds 7",
-		"api", "api --bmcs 50000 --clients 64 --watchers 5000", "commit",
+		"api", "api --bmcs 50000 --clients 64 --watchers 5000", "api --deployed", "commit",
 		"takeover --bmcs 3000", "takeover --bmcs 10000", "takeover --bmcs 50000 --rounds 2", "console",
 		"deploy --bmcs 100", "deploy --bmcs 1000",
 	}

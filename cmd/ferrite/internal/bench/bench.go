@@ -135,35 +135,6 @@ for the whole conductor, the engine alone, and the raw echo. Needs about 15 KB o
 	return c
 }
 
-func newAPI(env *cmdutil.Env) *cobra.Command {
-	cfg := bench.APIConfig{}
-	f := benchFlags{env: env}
-	c := &cobra.Command{
-		Use: "api", Short: "Requests per second and latency of the API", Args: cmdutil.NoArgs,
-		Long: `Stores nodes in a conductor of its own and measures reads, lists, changes, allocations and watches from several clients at
-a time. Reads and PATCH also run on a tenth of the fleet. Client and server share the machine.`,
-		Example: `  ferrite bench api --bmcs 1000 --clients 8
-  ferrite bench api --bmcs 50000 --clients 64 --watchers 5000
-  ferrite bench api --bmcs 500000 --clients 64 --rounds 1 --only list,PATCH`,
-		PreRunE: func(c *cobra.Command, _ []string) error { return f.check(c, cfg.Name("api"), cfg.Nodes) },
-		RunE: func(c *cobra.Command, _ []string) error {
-			return f.run(c, cfg.Name("api"), cfg.Nodes, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
-				cfg.Dir, cfg.Progress = at.dir, p
-				return bench.API(ctx, cfg)
-			})
-		},
-	}
-	f.add(c)
-	f.addReal(c, &cfg.Heft)
-	c.Flags().IntVar(&cfg.Nodes, "bmcs", 1000, "how many nodes are stored")
-	c.Flags().IntVar(&cfg.Rounds, "rounds", 3, "how many rounds")
-	c.Flags().IntVar(&cfg.Clients, "clients", 8, "concurrent clients")
-	c.Flags().IntVar(&cfg.Watchers, "watchers", 100, "how many watches are open; each needs two file descriptors")
-	c.Flags().StringVar(&cfg.Only, "only", "", "run the cases whose names contain one of these comma-separated texts")
-	c.Flags().DurationVar(&cfg.For, "for", 3*time.Second, "how long each kind of request is made in a round")
-	return c
-}
-
 func newCommit(env *cmdutil.Env) *cobra.Command {
 	cfg := bench.CommitConfig{}
 	f := benchFlags{env: env}
@@ -249,12 +220,19 @@ prints for many viewers, and while all are idle. ipmitool and ipmiconsole take t
 // leastTakeover is the smallest fleet in which each of three conductors is sure to own nodes.
 const leastTakeover = 100
 
+func checkShares(nodes int) error {
+	if nodes < leastTakeover {
+		return cmdutil.Usagef("--bmcs is %d: wanted %d or more, so that each of three conductors has a share of the nodes", nodes, leastTakeover)
+	}
+	return nil
+}
+
 func (f *benchFlags) checkTakeover(c *cobra.Command, what string, cfg bench.TakeoverConfig) error {
 	if err := checkCounts(c.Flags()); err != nil {
 		return err
 	}
-	if cfg.Nodes < leastTakeover {
-		return cmdutil.Usagef("--bmcs is %d: wanted %d or more, so that each of three conductors has a share of the nodes", cfg.Nodes, leastTakeover)
+	if err := checkShares(cfg.Nodes); err != nil {
+		return err
 	}
 	if err := cmdutil.OneOf("profile", cfg.Profile, "fast", "mid", "lan"); err != nil {
 		return err
