@@ -4,14 +4,13 @@
 package command
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
 	"strings"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/structjson"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -89,19 +88,21 @@ var values = func() map[string]reflect.Type {
 	return m
 }()
 
-type wireRequest struct {
+// wireRequest is sent with a pointer as its M, and received with a json.RawMessage.
+type wireRequest[M any] struct {
 	Node  string
 	Meta  node.Meta
 	Name  string
-	Msg   json.RawMessage
+	Msg   M
 	Owner node.Owner
 	Serve bool
 	Drive *node.Large `json:",omitempty"`
 }
 
-type wireReply struct {
+// wireReply has a V like the M of a wireRequest.
+type wireReply[V any] struct {
 	Type     string // "" = nil
-	Value    json.RawMessage
+	Value    V
 	Err      *wireError
 	NotOwner bool
 	Drive    *node.Large `json:",omitempty"`
@@ -149,10 +150,6 @@ func EncodeRequest(r Request) ([]byte, error) {
 		return nil, fmt.Errorf("message %s does not travel between conductors", r.Msg.MsgName())
 	}
 	msg, drive := detachDrive(r.Msg)
-	b, err := json.Marshal(msg)
-	if err != nil {
-		return nil, err
-	}
 	name := r.Msg.MsgName()
 	if m, ok := r.Msg.(node.SetProvision); ok && (len(m.Images) > 0 || m.Resolved != nil) {
 		name += withImages
@@ -184,13 +181,13 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if r.Meta.Ticket.ID != "" || r.Meta.DryRun {
 		name = jobPrefix + name
 	}
-	return json.Marshal(wireRequest{r.Node, r.Meta, name, b, r.Owner, r.Serve, drive})
+	return encode(&wireRequest[any]{r.Node, r.Meta, name, pointerTo(msg), r.Owner, r.Serve, drive})
 }
 
 // DecodeRequest decodes a request.
 func DecodeRequest(b []byte) (Request, error) {
-	var w wireRequest
-	if err := json.Unmarshal(b, &w); err != nil {
+	var w wireRequest[json.RawMessage]
+	if err := structjson.Unmarshal(b, &w); err != nil {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
 	name := strings.TrimPrefix(w.Name, jobPrefix)
@@ -210,7 +207,7 @@ func DecodeRequest(b []byte) (Request, error) {
 
 // EncodeReply encodes a reply.
 func EncodeReply(r Reply) ([]byte, error) {
-	w := wireReply{NotOwner: r.NotOwner}
+	w := wireReply[any]{NotOwner: r.NotOwner}
 	if e := r.Err; e != nil {
 		w.Err = &wireError{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, Outcome: e.Outcome, InTransition: &e.InTransition}
 		if e.Err != nil {
@@ -230,19 +227,15 @@ func EncodeReply(r Reply) ([]byte, error) {
 		if reflect.TypeOf(r.Value).Kind() == reflect.Pointer {
 			w.Type = "*" + w.Type
 		}
-		b, err := json.Marshal(r.Value)
-		if err != nil {
-			return nil, err
-		}
-		w.Value = b
+		w.Value = r.Value
 	}
-	return json.Marshal(w)
+	return encode(&w)
 }
 
 // DecodeReply decodes a reply.
 func DecodeReply(b []byte) (Reply, error) {
-	var w wireReply
-	if err := json.Unmarshal(b, &w); err != nil {
+	var w wireReply[json.RawMessage]
+	if err := structjson.Unmarshal(b, &w); err != nil {
 		return Reply{}, fmt.Errorf("a reply from another conductor: %w", err)
 	}
 	r := Reply{NotOwner: w.NotOwner}
@@ -273,44 +266,15 @@ func DecodeReply(b []byte) (Reply, error) {
 // the store have them.
 func decode(t reflect.Type, b []byte) (reflect.Value, error) {
 	v := reflect.New(t)
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.UseNumber()
-	if err := d.Decode(v.Interface()); err != nil {
-		return v, err
-	}
-	settle(v.Elem())
-	return v, nil
+	return v, structjson.Unmarshal(b, v.Interface())
 }
 
-// settle turns the numbers in free-form values into float64 where that keeps all digits.
-func settle(v reflect.Value) {
-	switch v.Kind() {
-	case reflect.Pointer:
-		if !v.IsNil() {
-			settle(v.Elem())
-		}
-	case reflect.Struct:
-		for i := range v.NumField() {
-			if f := v.Field(i); f.CanSet() {
-				settle(f)
-			}
-		}
-	case reflect.Slice:
-		for i := range v.Len() {
-			settle(v.Index(i))
-		}
-	case reflect.Map:
-		for _, k := range v.MapKeys() {
-			if e := v.MapIndex(k); e.Kind() == reflect.Interface && !e.IsNil() {
-				v.SetMapIndex(k, reflect.ValueOf(jsonvalue.Settle(e.Interface())))
-			} else if e.Kind() == reflect.Pointer {
-				settle(e)
-			}
-		}
-	case reflect.Interface:
-		if !v.IsNil() {
-			v.Set(reflect.ValueOf(jsonvalue.Settle(v.Interface())))
-		}
-	default: // no other holds free-form values
-	}
+// encode leaves out the fields that are zero. Every version decodes into a fresh value.
+func encode(wire any) ([]byte, error) { return structjson.AppendLean(make([]byte, 0, 2<<10), wire) }
+
+// pointerTo returns a pointer to a copy of v, which is the form that structjson encodes itself.
+func pointerTo(v any) any {
+	p := reflect.New(reflect.TypeOf(v))
+	p.Elem().Set(reflect.ValueOf(v))
+	return p.Interface()
 }

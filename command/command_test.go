@@ -134,7 +134,7 @@ func TestAPreconditionCannotBeOverlooked(t *testing.T) {
 	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v", got, err)
 	}
-	var w wireRequest
+	var w wireRequest[json.RawMessage]
 	if err := json.Unmarshal(b, &w); err != nil || messages[w.Name] != nil {
 		t.Errorf("an older conductor would run %s (%v)", b, err)
 	}
@@ -150,7 +150,7 @@ func TestAFailureCannotBeOverlooked(t *testing.T) {
 	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v", got, err)
 	}
-	var w wireRequest
+	var w wireRequest[json.RawMessage]
 	if err := json.Unmarshal(b, &w); err != nil || messages[w.Name] != nil {
 		t.Errorf("an older conductor would run %s (%v)", b, err)
 	}
@@ -169,7 +169,7 @@ func TestImagesCannotBeOverlooked(t *testing.T) {
 	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v", got, err)
 	}
-	var w wireRequest
+	var w wireRequest[json.RawMessage]
 	if err := json.Unmarshal(b, &w); err != nil || messages[strings.TrimSuffix(w.Name, conditional)] != nil {
 		t.Errorf("an older conductor would run %s (%v)", b, err)
 	}

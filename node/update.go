@@ -68,6 +68,21 @@ func (s *step) assign(m UpdateNode) {
 	s.n.ConductorGroup = strings.ToLower(s.n.ConductorGroup)
 }
 
+// Reduced returns the request without the fields of Want that it does not change. No version of an owner reads these.
+func (m UpdateNode) Reduced() UpdateNode {
+	if m.Want == nil {
+		return m
+	}
+	want := &Node{UUID: m.Want.UUID}
+	for _, f := range m.Changed {
+		if !patchable.Copy(want, m.Want, f) {
+			want.Interfaces = m.Want.Interfaces
+		}
+	}
+	m.Want = want
+	return m
+}
+
 // patchAllowed refuses a PATCH while the node is in a state transition (spec fsm.json patch.transition).
 func (s *step) patchAllowed(op string, m UpdateNode) error {
 	n := s.old

@@ -66,6 +66,9 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 		if err != nil {
 			return nil, err
 		}
+		if u, ok := forwarded.(node.UpdateNode); ok {
+			forwarded = u.Reduced()
+		}
 		last = "conductor " + to + ", which should own the node, does not take requests"
 		if to == "" {
 			last = Nobody(h.Place.view.Load(), wanted.ConductorGroup)

@@ -18,6 +18,7 @@ import (
 
 	"ferrite/internal/jsonvalue"
 	"ferrite/internal/redact"
+	"ferrite/internal/structjson"
 	"ferrite/node"
 	"ferrite/persistence/datadir"
 )
@@ -139,7 +140,7 @@ func (s *Ring) Seal(id, path string, v any) (string, error) {
 		return "", errors.New("there is no cluster key to encrypt with")
 	}
 	k := keys[0]
-	plain, err := json.Marshal(v)
+	plain, err := structjson.Append(nil, v)
 	if err != nil {
 		return "", err
 	}
@@ -184,10 +185,10 @@ func (s *Ring) Open(id, path, stored string) (any, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	var v any
-	if err := jsonvalue.Unmarshal(plain, &v); err != nil {
+	if err := structjson.Unmarshal(plain, &v); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	return jsonvalue.Settle(v), nil
+	return v, nil
 }
 
 // openBox opens with the key of that fingerprint; when none is recorded, with any that fits.

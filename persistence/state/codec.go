@@ -4,14 +4,12 @@
 package state
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
 	"strconv"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/structjson"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -53,10 +51,10 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		}
 		return append([]byte{valueVersionPlain}, raw...), nil
 	}
-	head := []byte{valueVersionPlain}
+	head := append(make([]byte, 0, usualRecord), valueVersionPlain)
 	if refs := LargeRefs(k.Kind, v); refs != nil {
 		var err error
-		if head, err = c.appendRefs([]byte{valueVersionRefs}, k.ID, refs); err != nil {
+		if head, err = c.appendRefs(append(head[:0], valueVersionRefs), k.ID, refs); err != nil {
 			return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
 		}
 		v = partsOf[k.Kind].detach(v)
@@ -69,12 +67,15 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		}
 		v = sealed
 	}
-	data := bytes.NewBuffer(head)
-	if err := json.NewEncoder(data).Encode(v); err != nil {
+	data, err := structjson.Append(head, v)
+	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
 	}
-	return data.Bytes()[:data.Len()-1], nil // without the encoder's newline
+	return data, nil
 }
+
+// usualRecord is room for most records, in bytes.
+const usualRecord = 2 << 10
 
 // Decode is encode's inverse. Numbers in maps come back as float64, or as json.Number where a float64 would lose digits.
 // Large parts stay references.
@@ -169,15 +170,7 @@ func sealNode(c *Codec, id string, v any) (any, error) {
 
 func decodeNode(c *Codec, id string, data []byte) (any, error) {
 	n := &node.Node{}
-	record := struct {
-		*node.Node
-		Interfaces json.RawMessage
-	}{Node: n}
-	err := jsonvalue.Unmarshal(data, &record)
-	if err == nil {
-		n.Interfaces, err = c.interned.interfaces(record.Interfaces)
-	}
-	if err != nil {
+	if err := c.interned.decoder.Unmarshal(data, n); err != nil {
 		return nil, err
 	}
 	for _, f := range nodeMaps(n) {
@@ -241,14 +234,14 @@ func nodeMaps(n *node.Node) []namedMap {
 	}
 }
 
-// open unseals a freshly decoded map in place, normalizes its numbers and interns its strings.
+// open unseals a freshly decoded map in place, and interns its strings.
 func (c *Codec) open(id, path string, m map[string]any) error {
 	for k, v := range m {
 		opened, err := c.openValue(id, path, k, v)
 		if err != nil {
 			return err
 		}
-		m[c.interned.intern(k)] = opened // the key is the same; its bytes are shared with other records
+		m[k] = opened
 	}
 	return nil
 }
@@ -260,8 +253,6 @@ func (c *Codec) openValue(id, path, key string, value any) (any, error) {
 			return c.Ring.Open(id, seal.JoinPath(path, key), v)
 		}
 		return c.interned.text(v, value), nil
-	case json.Number:
-		return jsonvalue.Number(v), nil
 	case map[string]any:
 		return v, c.open(id, seal.JoinPath(path, key), v)
 	case []any:

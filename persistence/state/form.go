@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strconv"
 
-	"ferrite/internal/jsonvalue"
+	"ferrite/internal/structjson"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -34,7 +34,7 @@ var forms = func() map[persistence.Kind]form {
 		case info.Value.Kind() == reflect.Pointer:
 			all[k] = form{open: func(_ *Codec, _ string, data []byte) (any, error) {
 				v := reflect.New(info.Value.Elem()).Interface()
-				return v, jsonvalue.Unmarshal(data, v)
+				return v, structjson.Unmarshal(data, v)
 			}}
 		}
 	}
@@ -67,11 +67,11 @@ func resourceForm(info *persistence.Info) form {
 				}
 				*f.m = sealed
 			}
-			return x.Elem().Convert(stored).Interface(), nil
+			return reflect.NewAt(stored, x.UnsafePointer()).Interface(), nil
 		},
 		open: func(c *Codec, id string, data []byte) (any, error) {
 			x := reflect.New(of)
-			if err := jsonvalue.Unmarshal(data, x.Interface()); err != nil {
+			if err := (structjson.Decoder{Key: c.interned.decoder.Key}).Unmarshal(data, x.Interface()); err != nil {
 				return nil, err
 			}
 			for _, f := range objects(x.Elem()) {

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"ferrite/internal/structjson"
 	"ferrite/node"
 )
 
@@ -23,6 +24,8 @@ type interned struct {
 	// replaces the old.
 	values [1 << 14]atomic.Value
 	seed   maphash.Seed
+
+	decoder structjson.Decoder // shares keys and sets
 }
 
 const (
@@ -32,7 +35,20 @@ const (
 )
 
 func newInterned() *interned {
-	return &interned{seen: make(map[string]string), sets: make(map[string]map[string]string), seed: maphash.MakeSeed()}
+	i := &interned{seen: make(map[string]string), sets: make(map[string]map[string]string), seed: maphash.MakeSeed()}
+	i.decoder = structjson.Decoder{Key: i.key, TextMap: i.interfaces}
+	return i
+}
+
+// key is intern for bytes, which it copies only if they are new.
+func (i *interned) key(name []byte) string {
+	i.mu.RLock()
+	known, ok := i.seen[string(name)]
+	i.mu.RUnlock()
+	if ok {
+		return known
+	}
+	return i.intern(string(name))
 }
 
 func (i *interned) intern(s string) string {

@@ -6,7 +6,6 @@ package state
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/internal/jsonvalue"
+	"ferrite/internal/structjson"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -212,14 +212,14 @@ func (c *Codec) appendRefs(b []byte, id string, refs []node.Large) (_ []byte, er
 			return nil, err
 		}
 	}
-	line, err := json.Marshal(refs)
-	return append(append(b, line...), '\n'), err
+	b, err = structjson.Append(b, &refs)
+	return append(b, '\n'), err
 }
 
 // cutRefs is the inverse of appendRefs. It also returns what follows the line.
 func (c *Codec) cutRefs(id string, data []byte) (refs []node.Large, rest []byte, err error) {
 	line, rest, _ := bytes.Cut(data, []byte{'\n'})
-	if err := jsonvalue.Unmarshal(line, &refs); err != nil {
+	if err := structjson.Unmarshal(line, &refs); err != nil {
 		return nil, nil, err
 	}
 	for i := range refs {
