@@ -36,7 +36,7 @@ func (t heldTx) Commit() error {
 	return t.Tx.Commit()
 }
 
-// A write is answered, and read, before the storage has it; a caller that reads the storage itself waits; and if the process
+// A write is answered, read and published before the storage has it; a caller that reads the storage itself waits; and if the process
 // dies before, the log has it.
 func TestAnAnswerNeedsNoStorage(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
@@ -63,23 +63,25 @@ func TestAnAnswerNeedsNoStorage(t *testing.T) {
 	if err := os.CopyFS(died, os.DirFS(dir)); err != nil {
 		t.Fatal(err)
 	}
-	events := make(chan int)
+	if events, err := s.Outbox(t.Context(), 0, -1, 1000); err != nil || len(events) != 51 {
+		t.Errorf("%d events in the outbox, wanted 51 (%v)", len(events), err)
+	}
+	viewed := make(chan struct{})
 	go func() {
-		out, err := s.Outbox(t.Context(), 0, -1, 1000)
-		if err != nil {
+		defer close(viewed)
+		if _, done, err := s.View(); err != nil {
 			t.Error(err)
+		} else {
+			done()
 		}
-		events <- len(out)
 	}()
 	select {
-	case n := <-events:
-		t.Errorf("the outbox is read with %d events while the storage does not have them all", n)
+	case <-viewed:
+		t.Error("the storage is read while it does not have all writes")
 	case <-time.After(20 * time.Millisecond): // a little luck finds a read that does not wait
 	}
 	close(gate)
-	if n := <-events; n != 51 {
-		t.Errorf("%d events in the outbox, wanted 51", n)
-	}
+	<-viewed
 	after := openRaft(t, raftConfigIn(died))
 	for i := range 50 {
 		if rec, ok := after.Get(persistence.Key{Kind: persistence.KindSetting, ID: fmt.Sprint("key", i)}); !ok || string(rec.Value.([]byte)) != "2" {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 	"sort"
 	"time"
 
@@ -210,43 +211,41 @@ func (r *Replica) Outbox(ctx context.Context, afterRev node.Rev, afterIndex, lim
 	}
 }
 
+// readOutbox reads events by their keys. A View would wait until the newest are on the disk, which costs a synchronous write for each
+// batch of the log. They are durable in the log already.
 func (r *Replica) readOutbox(afterRev node.Rev, afterIndex, limit int) ([]persistence.Outgoing, error) {
-	r.mu.RLock()
-	newest, some := r.queue.newest()
-	err := r.Err
-	r.mu.RUnlock()
+	store, err := r.holdStorage()
 	if err != nil {
 		return nil, err
 	}
-	if !some || afterIndex >= 0 && newest.Reached(afterRev, uint32(afterIndex)) {
+	defer store.users.Done()
+	keys := r.eventsAfter(afterRev, afterIndex, max(limit, 1))
+	if len(keys) == 0 {
 		return nil, nil
 	}
-	v, done, err := r.View()
-	if err != nil {
-		return nil, err
-	}
-	defer done()
-	from := EventKey{Rev: afterRev}.key()
-	if afterIndex >= 0 {
-		from = EventKey{Rev: afterRev, Index: uint32(afterIndex)}.after()
-	}
-	applied := r.Applied()
-	var out []persistence.Outgoing
-	err = v.Scan([]byte{KeyEvent}, from, func(key []byte, value func() ([]byte, error)) (bool, error) {
-		q, err := ParseEventKey(key)
-		if err != nil || q.Rev > applied {
-			return false, err
-		}
-		data, err := value()
+	out := make([]persistence.Outgoing, 0, len(keys))
+	for _, q := range keys {
+		data, err := store.Latest(q.key())
 		if err != nil {
-			return false, err
+			return nil, err
+		}
+		if data == nil { // it was trimmed meanwhile
+			continue
 		}
 		event, err := DecodeEvent(data)
 		if err != nil {
-			return false, err
+			return nil, err
 		}
 		out = append(out, persistence.Outgoing{Rev: q.Rev, Index: int(q.Index), Event: event})
-		return len(out) < limit, nil
-	})
-	return out, err
+	}
+	return out, nil
+}
+
+// eventsAfter lists applied events. A negative index lies before the first event of its revision.
+func (r *Replica) eventsAfter(rev node.Rev, index, limit int) []EventKey {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	live := r.queue.first(r.queue.count(r.Applied(), math.MaxUint32, r.queue.len()))
+	live = live[sort.Search(len(live), func(i int) bool { return live[i].Rev > rev || live[i].Rev == rev && int(live[i].Index) > index }):]
+	return slices.Clone(live[:min(limit, len(live))])
 }

@@ -107,15 +107,6 @@ func (q EventKey) key() []byte {
 	return binary.BigEndian.AppendUint32(b, q.size)
 }
 
-// after is the first key that sorts after the event, whatever its time and size.
-func (q EventKey) after() []byte {
-	b := make([]byte, 0, eventKeySize)
-	b = append(b, KeyEvent)
-	b = binary.BigEndian.AppendUint64(b, uint64(q.Rev))
-	b = binary.BigEndian.AppendUint32(b, q.Index)
-	return append(b, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff)
-}
-
 // ParseEventKey reads the key of an event in the outbox.
 func ParseEventKey(b []byte) (EventKey, error) {
 	if len(b) != eventKeySize {

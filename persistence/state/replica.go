@@ -67,14 +67,30 @@ type sharedKV struct {
 	users sync.WaitGroup
 }
 
+// Latest reads a key as of the last commit, without waiting for a storage that writes behind.
+func (s *sharedKV) Latest(key []byte) ([]byte, error) {
+	if behind, ok := s.Storage.(*storage.Behind); ok {
+		return behind.Latest(key)
+	}
+	v := s.View()
+	defer v.Close()
+	return v.Get(key)
+}
+
+// holdStorage counts the caller among the storage's users.
+func (r *Replica) holdStorage() (*sharedKV, error) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	if r.Err != nil {
+		return nil, r.Err
+	}
+	r.store.users.Add(1)
+	return r.store, nil
+}
+
 // View opens a reader of the storage, which holds all that is applied by now; done must be called after it.
 func (r *Replica) View() (v storage.View, done func(), err error) {
-	r.mu.RLock()
-	s, err := r.store, r.Err
-	if err == nil {
-		s.users.Add(1)
-	}
-	r.mu.RUnlock()
+	s, err := r.holdStorage()
 	if err != nil {
 		return nil, nil, err
 	}

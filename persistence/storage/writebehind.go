@@ -156,6 +156,24 @@ func (w *Behind) View() View {
 	return w.Storage.View()
 }
 
+// Latest reads a key as of the last commit, and does not wait until that is written. The caller must not change the value.
+func (w *Behind) Latest(key []byte) ([]byte, error) {
+	w.mu.Lock()
+	for _, c := range []*changes{w.open, w.busy} {
+		if c == nil {
+			continue
+		}
+		if value, ok := c.values[string(key)]; ok {
+			w.mu.Unlock()
+			return value, nil
+		}
+	}
+	w.mu.Unlock()
+	v := w.Storage.View()
+	defer v.Close()
+	return v.Get(key)
+}
+
 // Close implements Storage: what is queued is written first.
 func (w *Behind) Close() error {
 	w.ending.Do(func() { close(w.ended) })
@@ -175,20 +193,7 @@ func (t *behindTx) Get(key []byte) ([]byte, error) {
 	if value, ok := t.own.values[string(key)]; ok {
 		return value, nil
 	}
-	t.w.mu.Lock()
-	for _, c := range []*changes{t.w.open, t.w.busy} {
-		if c == nil {
-			continue
-		}
-		if value, ok := c.values[string(key)]; ok {
-			t.w.mu.Unlock()
-			return value, nil
-		}
-	}
-	t.w.mu.Unlock()
-	v := t.w.Storage.View()
-	defer v.Close()
-	return v.Get(key)
+	return t.w.Latest(key)
 }
 
 func (t *behindTx) Keys(prefix []byte, fn func(key []byte)) error {
