@@ -3,82 +3,11 @@
 
 package actors
 
-import (
-	"sync"
-	"time"
-)
-
-// maxIdleWorkers covers the actors that one group commit usually wakes, and their effects.
-const maxIdleWorkers = 128
-
-// workerLinger is how long an idle worker waits at most, so that the goroutines of a burst end after it.
-const workerLinger = time.Second
+import "ferrite/internal/workers"
 
 // dispatcher runs mailboxes and effects on reused goroutines. protoactor's default starts one for each wake-up, and growing its stack
-// takes a tenth of the CPU time of a commit. Work never waits for a worker. The zero value is ready for use.
-type dispatcher struct {
-	mu         sync.Mutex    // guards the fields below
-	idle       []chan func() // the last one has the warmest stack
-	dismissing bool          // dismiss is scheduled
-	closed     bool
-}
-
-// Schedule implements actor.Dispatcher.
-func (d *dispatcher) Schedule(run func()) {
-	d.mu.Lock()
-	last := len(d.idle) - 1
-	if last < 0 {
-		d.mu.Unlock()
-		go d.work(run)
-		return
-	}
-	inbox := d.idle[last]
-	d.idle = d.idle[:last]
-	d.mu.Unlock()
-	inbox <- run
-}
-
-func (d *dispatcher) work(first func()) {
-	inbox := make(chan func(), 1)
-	for run := first; run != nil; run = <-inbox {
-		if run(); !d.park(inbox) {
-			return
-		}
-	}
-}
-
-// park offers a worker for more work, unless enough are idle.
-func (d *dispatcher) park(inbox chan func()) bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.closed || len(d.idle) == maxIdleWorkers {
-		return false
-	}
-	if !d.dismissing {
-		d.dismissing = true
-		time.AfterFunc(workerLinger, d.dismiss)
-	}
-	d.idle = append(d.idle, inbox)
-	return true
-}
-
-// dismiss ends the idle workers. One timer for all is cheaper than one for each wait.
-func (d *dispatcher) dismiss() {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for _, inbox := range d.idle {
-		close(inbox)
-	}
-	d.idle, d.dismissing = nil, false
-}
-
-// close ends every worker as soon as it is idle.
-func (d *dispatcher) close() {
-	d.mu.Lock()
-	d.closed = true
-	d.mu.Unlock()
-	d.dismiss()
-}
+// takes a tenth of the CPU time of a commit.
+type dispatcher struct{ workers.Pool }
 
 // Throughput implements actor.Dispatcher with protoactor's default: a mailbox yields after this many messages.
 func (*dispatcher) Throughput() int { return 300 }

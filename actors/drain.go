@@ -108,7 +108,7 @@ func (f *Fleet) Close() {
 			f.system.Root.Stop(pid)
 		}
 		close(f.closed)
-		f.workers.close()
+		f.workers.Close()
 		f.system.Shutdown()
 	})
 }

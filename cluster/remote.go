@@ -30,6 +30,9 @@ const (
 	mostMessage = joined * (MostBody + 2*maxPacket)
 )
 
+// window is how many bytes gRPC sends ahead of their reader. Left to find that out, it would add a ping and its answer to most messages.
+const window = 4 << 20
+
 // actors is protoactor's remote as a Transport. Of its messages only one of bytes is used, so that nothing is generated.
 type actors struct {
 	system *actor.ActorSystem
@@ -76,13 +79,16 @@ func RemoteThrough(cable Cable, listen string, t func() *tls.Config) (tr Transpo
 	if t != nil {
 		dial, serve = renewed{t}, renewed{t}
 	}
+	dial, serve = rawCalls{dial}, rawCalls{serve}
 	options := []grpc.DialOption{grpc.WithTransportCredentials(dial), grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 2 * time.Second})}
+	options = append(options, grpc.WithStaticStreamWindowSize(window), grpc.WithStaticConnWindowSize(window))
 	if cable != nil {
 		options = append(options, grpc.WithContextDialer(cable.Dial))
 	}
 	c := remote.Configure(bracket(host), port,
 		remote.WithDialOptions(options...),
-		remote.WithServerOptions(grpc.Creds(serve), grpc.MaxRecvMsgSize(mostMessage), grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second, PermitWithoutStream: true})),
+		remote.WithServerOptions(grpc.Creds(serve), grpc.StaticStreamWindowSize(window), grpc.StaticConnWindowSize(window),
+			grpc.MaxRecvMsgSize(mostMessage), grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second, PermitWithoutStream: true})),
 		remote.WithEndpointWriterBatchSize(joined),
 		remote.WithEndpointWriterQueueSize(1024), remote.WithEndpointManagerQueueSize(1024), // the default allocates a million slots per peer
 	)

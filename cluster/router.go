@@ -13,6 +13,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"ferrite/internal/workers"
 )
 
 // Errors of a call.
@@ -70,6 +72,7 @@ type Router struct {
 	end     context.CancelFunc
 	running sync.WaitGroup
 	slots   chan struct{}
+	workers workers.Pool // serve calls
 
 	mu      sync.Mutex // guards below
 	next    uint64
@@ -263,5 +266,6 @@ func (r *Router) Close() error {
 	r.end()
 	err := r.t.Close()
 	r.running.Wait()
+	r.workers.Close()
 	return err
 }

@@ -6,6 +6,7 @@ package cluster
 import (
 	"context"
 	"encoding/binary"
+	"runtime"
 	"time"
 )
 
@@ -46,6 +47,7 @@ func (r *Router) pump(to string, p *peer) {
 		case <-r.life.Done():
 			return
 		}
+		runtime.Gosched() // senders that are ready to run share this packet
 		for more := true; more && len(b) < maxPacket; {
 			select {
 			case f := <-p.out:
@@ -144,7 +146,7 @@ func (r *Router) begin(who origin, left time.Duration, body []byte) {
 	r.serving[who] = stop
 	r.running.Add(1)
 	r.mu.Unlock()
-	go func() {
+	r.workers.Schedule(func() {
 		defer r.running.Done()
 		defer func() {
 			stop()
@@ -155,5 +157,5 @@ func (r *Router) begin(who origin, left time.Duration, body []byte) {
 		}()
 		answer := r.serve(ctx, body)
 		r.post(who.from, append(head(frameReply, who.corr, len(answer)), answer...))
-	}()
+	})
 }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package actors
+package workers
 
 import (
 	"sync"
@@ -13,8 +13,8 @@ import (
 
 func TestWorkNeverWaitsForAWorkerAndIdleOnesEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var d dispatcher
-		defer d.close()
+		var d Pool
+		defer d.Close()
 		for range 2 { // the second burst meets the workers of the first
 			const burst = 3 * maxIdleWorkers
 			var started, ended sync.WaitGroup
