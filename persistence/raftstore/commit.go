@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -60,7 +61,7 @@ func (p *proposal) withdraw() bool { return p.state.CompareAndSwap(waiting, with
 // becomes one write of the log file; one settles, in log order.
 type committer struct {
 	s        *Store
-	inflight chan []*proposal
+	inflight chan sentGroup
 	slots    chan struct{} // one for each group under way
 	ended    sync.WaitGroup
 
@@ -70,8 +71,14 @@ type committer struct {
 	closed  bool
 }
 
+// sentGroup is proposals that the log has been handed together.
+type sentGroup struct {
+	proposals []*proposal
+	settled   chan struct{} // is closed when all have their answer
+}
+
 func newCommitter(s *Store) *committer {
-	c := &committer{s: s, inflight: make(chan []*proposal, groups), slots: make(chan struct{}, groups)}
+	c := &committer{s: s, inflight: make(chan sentGroup, groups), slots: make(chan struct{}, groups)}
 	c.wake.L = &c.mu
 	c.ended.Go(c.send)
 	c.ended.Go(c.settle)
@@ -129,8 +136,19 @@ func (c *committer) send() {
 				went = append(went, p)
 			}
 		}
-		c.inflight <- went
+		settled := make(chan struct{})
+		c.inflight <- sentGroup{went, settled}
+		if c.gathersAfter(len(went), to) {
+			<-settled
+		}
 	}
+}
+
+// gathersAfter reports whether the next group waits for this one. Each group of a replicated log costs every member a sync and two
+// messages, so a leader whose proposals queue keeps only one under way. A proposal that came alone holds up nothing.
+func (c *committer) gathersAfter(size int, to *line) bool {
+	appendedHere := to == nil && c.s.leading()
+	return size > 1 && c.s.port != nil && appendedHere
 }
 
 // refuseForeign answers other members' proposals at once, and returns the rest. During a handover the old and the new leader forward
@@ -153,6 +171,9 @@ func (c *committer) take() []*proposal {
 			return nil
 		}
 		c.wake.Wait()
+		c.mu.Unlock()
+		runtime.Gosched() // writers that are ready to run join the group
+		c.mu.Lock()
 	}
 	n := min(len(c.pending), groupSize)
 	group := c.pending[:n:n]
@@ -165,9 +186,10 @@ func (c *committer) take() []*proposal {
 
 func (c *committer) settle() {
 	for group := range c.inflight {
-		for _, p := range group {
+		for _, p := range group.proposals {
 			c.answer(p)
 		}
+		close(group.settled)
 		<-c.slots
 	}
 }

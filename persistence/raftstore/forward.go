@@ -139,6 +139,9 @@ func (s *Store) dialLeader(d *dialing) {
 // the new leader. Callers do not wait for an unresponsive one.
 func (s *Store) follow() {
 	_, id := s.raft.LeaderWithID()
+	if id != s.id {
+		s.witness.replace(nil)
+	}
 	l := &s.leader
 	l.mu.Lock()
 	defer l.mu.Unlock()

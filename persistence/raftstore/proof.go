@@ -43,8 +43,8 @@ func (s *Store) confirm(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, proofEvery)
 	defer cancel()
 	last := s.raft.LastIndex()
-	rev, err := s.ReadIndex(ctx)
-	if err != nil {
+	rev, err := s.raftsIndex(ctx)
+	if err != nil || s.Stopped() != nil || s.WaitApplied(ctx, rev) != nil {
 		return false
 	}
 	return rev >= node.Rev(min(last, s.raft.LastIndex())) // a new leader may have replaced some

@@ -43,6 +43,7 @@ type Store struct {
 	network   *transport           // likewise
 	port      *port                // nil = standalone
 	leader    upstream
+	witness   witness
 	committer *committer
 	compactor *compactor
 	rounds    rounds
@@ -153,10 +154,8 @@ func (s *Store) LeaderContact() time.Time {
 
 // Voters are the names of the members that vote.
 func (ms *Members) Voters() (out []string) {
-	for _, m := range ms.s.raft.GetConfiguration().Configuration().Servers {
-		if m.Suffrage == raft.Voter {
-			out = append(out, datadir.MemberName(m.ID))
-		}
+	for _, id := range ms.s.voters() {
+		out = append(out, datadir.MemberName(id))
 	}
 	return out
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"sync"
 	"time"
 
@@ -57,6 +58,7 @@ func (r *rounds) join(ctx context.Context) (node.Rev, error) {
 // work runs rounds until nobody waits.
 func (r *rounds) work() {
 	for {
+		runtime.Gosched() // callers that are ready to run join this round; a lone one loses no time
 		r.mu.Lock()
 		cur := r.next
 		r.current, r.next = cur, nil
@@ -121,19 +123,35 @@ func (s *Store) ReadIndex(ctx context.Context) (node.Rev, error) {
 
 // round asks the leader, local or remote, for a read index.
 func (s *Store) round() (node.Rev, error) {
-	if s.port == nil || s.leading() {
-		return s.readRound()
+	if s.port != nil && !s.leading() {
+		return s.askLeader(s.life, s.testimony())
 	}
+	if rev, ok := s.askWitness(); ok {
+		return rev, nil
+	}
+	return s.readRound()
+}
+
+// raftsIndex is a read index that raft itself has confirmed, which shows that the leader's main loop runs.
+func (s *Store) raftsIndex(ctx context.Context) (node.Rev, error) {
+	if s.leading() {
+		return s.leaderRounds.join(ctx)
+	}
+	return s.askLeader(ctx, nil)
+}
+
+// askLeader is a follower's round. Without a testimony, the leader asks raft.
+func (s *Store) askLeader(ctx context.Context, testimony []byte) (node.Rev, error) {
 	if s.hung() {
 		return 0, fmt.Errorf("%w: %w", persistence.ErrNoQuorum, errHung)
 	}
-	ctx, cancel := context.WithTimeout(s.life, leaderWait)
+	ctx, cancel := context.WithTimeout(ctx, leaderWait)
 	defer cancel()
 	l := s.toLeader(ctx, 0)
 	if l == nil {
 		return 0, fmt.Errorf("%w: the log has no leader", persistence.ErrNoQuorum)
 	}
-	b, err := l.ask(ctx, callRead, nil)
+	b, err := l.ask(ctx, callRead, testimony)
 	if err != nil {
 		return 0, fmt.Errorf("%w: asking %s: %w", persistence.ErrNoQuorum, l.to, err)
 	}
@@ -196,12 +214,6 @@ func (s *Store) leading() bool { return s.raft.State() == raft.Leader && !s.isol
 
 // alone reports whether we are the only voter, by the newest configuration, committed or not.
 func (s *Store) alone() bool {
-	voters, me := 0, false
-	for _, m := range s.raft.GetConfiguration().Configuration().Servers {
-		if m.Suffrage == raft.Voter {
-			voters++
-			me = me || m.ID == s.id
-		}
-	}
-	return voters == 1 && me && s.leading()
+	voters := s.voters()
+	return len(voters) == 1 && voters[0] == s.id && s.leading()
 }

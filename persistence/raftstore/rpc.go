@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"runtime"
 	"sync"
 
 	"github.com/hashicorp/raft"
@@ -23,12 +24,13 @@ import (
 // Calls between members. A frame has its length (4 bytes), a correlation id (8), the call type (1) and the body.
 const (
 	callPropose = 1 // an entry; answered with an encoded outcome
-	callRead    = 2 // nothing; answered with an encoded outcome whose rev is the read index
+	callRead    = 2 // a testimony, or nothing; answered with an encoded outcome whose rev is the read index
 	callStatus  = 3 // nothing, or a waitingReport; answered with a MemberStatus in JSON
 	callEvict   = 4 // the name of a member; answered with an encoded outcome
 	callRefuse  = 5 // why a new member is refused; answered with nothing
 	callSwitch  = 6 // nothing; answered with an encoded outcome whose rev has the new formats; the first version ignores it
 	callRuling  = 7 // a ruling in JSON; answered with nothing; only members that report their Integrity know it
+	callTerm    = 8 // nothing; answered with a testimony (witness.go); releases up to 0.3.0 ignore it
 )
 
 const (
@@ -64,6 +66,9 @@ var (
 )
 
 func encodeOutcome(rev node.Rev, err error) []byte {
+	if err == nil {
+		return binary.AppendUvarint([]byte{codeOK}, uint64(rev))
+	}
 	var conflict *persistence.Conflict
 	var taken *persistence.NotUnique
 	for code, refused := range refusals {
@@ -72,8 +77,6 @@ func encodeOutcome(rev node.Rev, err error) []byte {
 		}
 	}
 	switch {
-	case err == nil:
-		return binary.AppendUvarint([]byte{codeOK}, uint64(rev))
 	case errors.As(err, &conflict):
 		b := binary.AppendUvarint([]byte{codeConflict}, uint64(conflict.Cur.Rev))
 		return state.AppendKey(b, conflict.Cur.Key)
@@ -160,6 +163,9 @@ func pump(c net.Conn, out <-chan []byte, done <-chan struct{}) {
 			return
 		}
 		if len(out) == 0 {
+			runtime.Gosched() // senders that are ready to run share this write
+		}
+		if len(out) == 0 {
 			if err := w.Flush(); err != nil {
 				return
 			}
@@ -205,7 +211,13 @@ func (p *port) serve(c net.Conn) {
 				p.s.Discard(e)
 				reply(corr, encodeOutcome(0, errNotLeader))
 			}
+		case callTerm:
+			reply(corr, p.s.testimony())
 		case callRead:
+			if rev, ok := p.s.witnessedIndex(body); ok {
+				reply(corr, encodeOutcome(rev, nil))
+				return
+			}
 			p.s.background.Go(func() {
 				rev, err := p.s.leaderRounds.join(p.s.life)
 				reply(corr, encodeOutcome(rev, err))

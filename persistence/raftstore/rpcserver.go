@@ -15,6 +15,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/rawtcp"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/raftstore/internal/progress"
 )
@@ -60,7 +61,7 @@ func (p *port) accept() {
 			}
 			continue
 		}
-		if !p.spawn(func() { p.greet(c) }) {
+		if !p.spawn(func() { p.greet(rawtcp.Wrap(c)) }) {
 			_ = c.Close()
 		}
 	}
@@ -168,7 +169,7 @@ func (p *port) dial(name string, kind byte, timeout time.Duration) (net.Conn, er
 	if err != nil {
 		return nil, err
 	}
-	if kind == lineRaft {
+	if c = rawtcp.Wrap(c); kind == lineRaft {
 		c = progress.Follow(c)
 	}
 	if p.s.cfg.Net.TLS != nil {
