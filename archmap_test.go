@@ -150,11 +150,10 @@ var house = map[string]place{
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
 
-	"inventory/hardware":  {1, append([]string{"internal/lldp"}, rules...), "describes machines from their records, and says which may be flashed; it reads no store"},
-	"inventory/baseline":  {1, append([]string{"inventory/hardware", "selector"}, rules...), "compares readings with baselines, and says what would fix them; it reads no store"},
-	"internal/sso":        {0, nil, "says who somebody is by OpenID Connect, and knows neither roles nor requests"},
-	"internal/structjson": {0, []string{"internal/jsonvalue"}, "a quick way through the library's JSON, which it falls back on; it knows no records"},
-	"internal/lldp":       {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
+	"inventory/hardware": {1, append([]string{"internal/lldp"}, rules...), "describes machines from their records, and says which may be flashed; it reads no store"},
+	"inventory/baseline": {1, append([]string{"inventory/hardware", "selector"}, rules...), "compares readings with baselines, and says what would fix them; it reads no store"},
+	"internal/sso":       {0, nil, "says who somebody is by OpenID Connect, and knows neither roles nor requests"},
+	"internal/lldp":      {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
 
 	"deploy/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
 

@@ -10,7 +10,7 @@ import (
 	"reflect"
 	"strings"
 
-	"ferrite/internal/structjson"
+	"ferrite/internal/jsonvalue"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -187,7 +187,7 @@ func EncodeRequest(r Request) ([]byte, error) {
 // DecodeRequest decodes a request.
 func DecodeRequest(b []byte) (Request, error) {
 	var w wireRequest[json.RawMessage]
-	if err := structjson.Unmarshal(b, &w); err != nil {
+	if err := jsonvalue.Decode(b, &w); err != nil {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
 	name := strings.TrimPrefix(w.Name, jobPrefix)
@@ -235,7 +235,7 @@ func EncodeReply(r Reply) ([]byte, error) {
 // DecodeReply decodes a reply.
 func DecodeReply(b []byte) (Reply, error) {
 	var w wireReply[json.RawMessage]
-	if err := structjson.Unmarshal(b, &w); err != nil {
+	if err := jsonvalue.Decode(b, &w); err != nil {
 		return Reply{}, fmt.Errorf("a reply from another conductor: %w", err)
 	}
 	r := Reply{NotOwner: w.NotOwner}
@@ -266,13 +266,13 @@ func DecodeReply(b []byte) (Reply, error) {
 // the store have them.
 func decode(t reflect.Type, b []byte) (reflect.Value, error) {
 	v := reflect.New(t)
-	return v, structjson.Unmarshal(b, v.Interface())
+	return v, jsonvalue.Decode(b, v.Interface())
 }
 
 // encode leaves out the fields that are zero. Every version decodes into a fresh value.
-func encode(wire any) ([]byte, error) { return structjson.AppendLean(make([]byte, 0, 2<<10), wire) }
+func encode(wire any) ([]byte, error) { return jsonvalue.AppendLean(make([]byte, 0, 2<<10), wire) }
 
-// pointerTo returns a pointer to a copy of v, which is the form that structjson encodes itself.
+// pointerTo returns a pointer to a copy of v, which is the form that jsonvalue encodes itself.
 func pointerTo(v any) any {
 	p := reflect.New(reflect.TypeOf(v))
 	p.Elem().Set(reflect.ValueOf(v))

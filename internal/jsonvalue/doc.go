@@ -1,13 +1,20 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package jsonvalue decodes JSON without losing digits of long integers.
+// Package jsonvalue decodes JSON without losing digits of long integers, and codes the structs that conductors exchange quickly.
 //
 // # Usage
 //
 //	var v map[string]any
 //	err := jsonvalue.Unmarshal(data, &v) // a long integer is a json.Number, all others may be one
 //	jsonvalue.Settle(v)                  // now only those that a float64 would round
+//
+//	data, err := jsonvalue.Append(nil, &n)    // the bytes of json.Marshal
+//	data, err = jsonvalue.AppendLean(nil, &n) // without any field that is zero
+//	err = jsonvalue.Decode(data, &fresh)      // Unmarshal, with the numbers settled
+//
+// These three handle only the common forms themselves: no white space, names in their exact case, and strings without escapes. They hand
+// every other value, or the whole text, to the library, which therefore decides what is valid. Property tests compare the two (ADR 65).
 //
 // # Concurrency
 //

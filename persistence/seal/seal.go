@@ -18,7 +18,6 @@ import (
 
 	"ferrite/internal/jsonvalue"
 	"ferrite/internal/redact"
-	"ferrite/internal/structjson"
 	"ferrite/node"
 	"ferrite/persistence/datadir"
 )
@@ -140,7 +139,7 @@ func (s *Ring) Seal(id, path string, v any) (string, error) {
 		return "", errors.New("there is no cluster key to encrypt with")
 	}
 	k := keys[0]
-	plain, err := structjson.Append(nil, v)
+	plain, err := jsonvalue.Append(nil, v)
 	if err != nil {
 		return "", err
 	}
@@ -185,7 +184,7 @@ func (s *Ring) Open(id, path, stored string) (any, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	var v any
-	if err := structjson.Unmarshal(plain, &v); err != nil {
+	if err := jsonvalue.Decode(plain, &v); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return v, nil

@@ -9,7 +9,7 @@ import (
 	"reflect"
 	"strconv"
 
-	"ferrite/internal/structjson"
+	"ferrite/internal/jsonvalue"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -67,7 +67,7 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		}
 		v = sealed
 	}
-	data, err := structjson.Append(head, v)
+	data, err := jsonvalue.Append(head, v)
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
 	}
@@ -170,7 +170,7 @@ func sealNode(c *Codec, id string, v any) (any, error) {
 
 func decodeNode(c *Codec, id string, data []byte) (any, error) {
 	n := &node.Node{}
-	if err := c.interned.decoder.Unmarshal(data, n); err != nil {
+	if err := c.interned.decoder.Decode(data, n); err != nil {
 		return nil, err
 	}
 	for _, f := range nodeMaps(n) {

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strconv"
 
-	"ferrite/internal/structjson"
+	"ferrite/internal/jsonvalue"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -34,7 +34,7 @@ var forms = func() map[persistence.Kind]form {
 		case info.Value.Kind() == reflect.Pointer:
 			all[k] = form{open: func(_ *Codec, _ string, data []byte) (any, error) {
 				v := reflect.New(info.Value.Elem()).Interface()
-				return v, structjson.Unmarshal(data, v)
+				return v, jsonvalue.Decode(data, v)
 			}}
 		}
 	}
@@ -71,7 +71,7 @@ func resourceForm(info *persistence.Info) form {
 		},
 		open: func(c *Codec, id string, data []byte) (any, error) {
 			x := reflect.New(of)
-			if err := (structjson.Decoder{Key: c.interned.decoder.Key}).Unmarshal(data, x.Interface()); err != nil {
+			if err := (jsonvalue.Decoder{Key: c.interned.decoder.Key}).Decode(data, x.Interface()); err != nil {
 				return nil, err
 			}
 			for _, f := range objects(x.Elem()) {

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"ferrite/internal/structjson"
+	"ferrite/internal/jsonvalue"
 	"ferrite/node"
 )
 
@@ -25,7 +25,7 @@ type interned struct {
 	values [1 << 14]atomic.Value
 	seed   maphash.Seed
 
-	decoder structjson.Decoder // shares keys and sets
+	decoder jsonvalue.Decoder // shares keys and sets
 }
 
 const (
@@ -36,7 +36,7 @@ const (
 
 func newInterned() *interned {
 	i := &interned{seen: make(map[string]string), sets: make(map[string]map[string]string), seed: maphash.MakeSeed()}
-	i.decoder = structjson.Decoder{Key: i.key, TextMap: i.interfaces}
+	i.decoder = jsonvalue.Decoder{Key: i.key, TextMap: i.interfaces}
 	return i
 }
 

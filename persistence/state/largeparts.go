@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"ferrite/internal/jsonvalue"
-	"ferrite/internal/structjson"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -212,14 +211,14 @@ func (c *Codec) appendRefs(b []byte, id string, refs []node.Large) (_ []byte, er
 			return nil, err
 		}
 	}
-	b, err = structjson.Append(b, &refs)
+	b, err = jsonvalue.Append(b, &refs)
 	return append(b, '\n'), err
 }
 
 // cutRefs is the inverse of appendRefs. It also returns what follows the line.
 func (c *Codec) cutRefs(id string, data []byte) (refs []node.Large, rest []byte, err error) {
 	line, rest, _ := bytes.Cut(data, []byte{'\n'})
-	if err := structjson.Unmarshal(line, &refs); err != nil {
+	if err := jsonvalue.Decode(line, &refs); err != nil {
 		return nil, nil, err
 	}
 	for i := range refs {

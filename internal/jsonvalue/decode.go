@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package structjson
+package jsonvalue
 
 import (
 	"encoding/json"
@@ -11,8 +11,6 @@ import (
 	"strings"
 	"time"
 	"unsafe"
-
-	"ferrite/internal/jsonvalue"
 )
 
 // Decoder lets values share memory with those that were decoded before. Both functions may be nil, and neither is called for a text that
@@ -22,11 +20,11 @@ type Decoder struct {
 	TextMap func(text []byte) (map[string]string, error) // decodes a map[string]string
 }
 
-// Unmarshal decodes JSON into the zero value that v points to.
-func Unmarshal(data []byte, v any) error { return Decoder{}.Unmarshal(data, v) }
+// Decode decodes JSON into the zero value that v points to.
+func Decode(data []byte, v any) error { return Decoder{}.Decode(data, v) }
 
-// Unmarshal decodes JSON into the zero value that v points to.
-func (d Decoder) Unmarshal(data []byte, v any) error {
+// Decode decodes JSON into the zero value that v points to.
+func (d Decoder) Decode(data []byte, v any) error {
 	if d.quickly(data, v) {
 		return nil
 	}
@@ -41,7 +39,7 @@ func (d Decoder) quickly(data []byte, v any) bool {
 }
 
 func byLibrary(data []byte, v any) error {
-	err := jsonvalue.Unmarshal(data, v)
+	err := Unmarshal(data, v)
 	if err == nil {
 		settle(reflect.ValueOf(v))
 	}
@@ -181,7 +179,7 @@ func (r *reader) text() (s string, ok bool) {
 	}
 	token, ok := r.token()
 	var escaped string
-	ok = ok && jsonvalue.Unmarshal(token, &escaped) == nil
+	ok = ok && Unmarshal(token, &escaped) == nil
 	return escaped, ok
 }
 
@@ -209,7 +207,7 @@ func (r *reader) untyped() (any, bool) {
 	digits := r.number()
 	f, err := strconv.ParseFloat(string(digits), 64)
 	if len(digits) > maxExactDigits {
-		return jsonvalue.Number(json.Number(digits)), err == nil
+		return Number(json.Number(digits)), err == nil
 	}
 	return f, err == nil
 }
@@ -237,14 +235,14 @@ func settle(v reflect.Value) {
 	case reflect.Map:
 		for _, k := range v.MapKeys() {
 			if e := v.MapIndex(k); e.Kind() == reflect.Interface && !e.IsNil() {
-				v.SetMapIndex(k, reflect.ValueOf(jsonvalue.Settle(e.Interface())))
+				v.SetMapIndex(k, reflect.ValueOf(Settle(e.Interface())))
 			} else if e.Kind() == reflect.Pointer {
 				settle(e)
 			}
 		}
 	case reflect.Interface:
 		if !v.IsNil() {
-			v.Set(reflect.ValueOf(jsonvalue.Settle(v.Interface())))
+			v.Set(reflect.ValueOf(Settle(v.Interface())))
 		}
 	default: // no other holds free-form values
 	}

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package structjson
+package jsonvalue
 
 import (
 	"encoding/json"
@@ -15,8 +15,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
-
-	"ferrite/internal/jsonvalue"
 )
 
 type word string
@@ -106,7 +104,7 @@ func samples() *rapid.Generator[*sample] {
 func decodesLikeTheLibrary(t require.TestingT, data []byte) bool {
 	var ours, theirs sample
 	refusal := byLibrary(data, &theirs)
-	if err := Unmarshal(data, &ours); refusal != nil {
+	if err := Decode(data, &ours); refusal != nil {
 		require.Error(t, err, "%s", data)
 		return false
 	}
@@ -128,8 +126,8 @@ func TestSameAsTheLibrary(t *testing.T) {
 		lean, err := AppendLean(nil, x)
 		require.NoError(t, err)
 		var fromFull, fromLean sample
-		require.NoError(t, jsonvalue.Unmarshal(want, &fromFull))
-		require.NoError(t, jsonvalue.Unmarshal(lean, &fromLean))
+		require.NoError(t, Unmarshal(want, &fromFull))
+		require.NoError(t, Unmarshal(lean, &fromLean))
 		require.Equal(t, fromFull, fromLean)
 	})
 }
@@ -171,7 +169,7 @@ func TestOddTexts(t *testing.T) {
 	}
 }
 
-func FuzzUnmarshal(f *testing.F) {
+func FuzzDecode(f *testing.F) {
 	for text := range oddTexts {
 		f.Add([]byte(text))
 	}
