@@ -64,12 +64,13 @@ func CreatorName(c apitoken.Creator) string {
 	return c.User
 }
 
-// RightsOf returns what a creator may do now in a project, "" = in the system scope, and whether the user still exists.
-func (k *APITokens) RightsOf(c apitoken.Creator, project string) (who policy.Principal, exists bool) {
+// rightsOf returns what a creator may do in a project, "" = in the system scope, and whether the user still exists. The answer is no
+// older than now.
+func (k *APITokens) rightsOf(c apitoken.Creator, project string, now time.Time) (who policy.Principal, exists bool) {
 	if c.Person != nil {
 		return k.company.rights(c.Person, project), true
 	}
-	return k.basic.lookup(c.User)
+	return k.basic.lookup(c.User, now)
 }
 
 // SignInBy returns when a token stops working unless its creator signs in again; zero = it does not.
@@ -85,7 +86,7 @@ func (k *APITokens) Judge(t *apitoken.Token, now time.Time) Standing {
 	stopped := func(state TokenState, format string, args ...any) Standing {
 		return Standing{State: state, Problem: "The API token " + t.Name + " " + fmt.Sprintf(format, args...)}
 	}
-	limit, exists := k.RightsOf(t.Creator, t.Project)
+	limit, exists := k.rightsOf(t.Creator, t.Project, now)
 	who, signInBy := t.Principal().Within(limit), k.SignInBy(t)
 	switch {
 	case t.Expired(now):
@@ -122,10 +123,11 @@ func (k *APITokens) authenticate(text string) (Caller, error) {
 	if k == nil {
 		return Caller{}, errUnknownToken
 	}
+	now := time.Now()
 	if err := k.replica.Confirm(); err != nil {
 		return Caller{}, err
 	}
-	t, now := k.Find(name), time.Now()
+	t := k.Find(name)
 	if t == nil || !t.Matches(text) {
 		return Caller{}, errUnknownToken
 	}

@@ -100,14 +100,14 @@ func (b *basic) Authenticate(c Credentials) (Caller, error) {
 	case !ok:
 		return Caller{}, basicRefusal(http.StatusUnauthorized, "Incorrect username or password")
 	}
-	return Caller{Principal: b.roles.of(user), User: user}, nil
+	return Caller{Principal: b.roles.of(user, time.Now()), User: user}, nil
 }
 
-func (b *basic) lookup(user string) (policy.Principal, bool) {
-	if known, _ := b.users.has(user); !known {
+func (b *basic) lookup(user string, arrived time.Time) (policy.Principal, bool) {
+	if known, _ := b.users.has(user, arrived); !known {
 		return policy.Principal{}, false
 	}
-	return b.roles.of(user), true
+	return b.roles.of(user, arrived), true
 }
 
 func hasPassword(h *fasthttp.RequestHeader) bool { return len(h.Peek("Authorization")) > 0 }

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/valyala/fasthttp"
 
@@ -84,7 +85,7 @@ func (a *accounts) byPassword(c Credentials) (Caller, error) {
 func (a *accounts) lookup(user string) (policy.Principal, bool) {
 	name, isToken := strings.CutPrefix(user, tokenPrefix)
 	if !isToken || a.tokens == nil {
-		return a.passwords.basic.lookup(user)
+		return a.passwords.basic.lookup(user, time.Now())
 	}
 	t := a.tokens.Find(name)
 	if t == nil {

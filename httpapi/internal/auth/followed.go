@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"sync"
+	"time"
 )
 
 // followedFile holds what a file of roles says, and reads it again when the file changes.
@@ -18,13 +19,21 @@ type followedFile[T any] struct {
 	mu      sync.Mutex  // guards the fields below
 	read    os.FileInfo // the file that content came from; nil = it could not be used
 	content T
-	logged  string // the error that was logged last, so that it is not repeated for each request
+	looked  time.Time // when the last look at the file began
+	logged  string    // the error that was logged last, so that it is not repeated for each request
 }
 
 // get returns the file's content. While the file is missing or malformed that is the zero value, which gives nobody a role.
-func (f *followedFile[T]) get() T {
+func (f *followedFile[T]) get() T { return f.since(time.Now()) }
+
+// since is get for a request that arrived at a time. Requests that have waited together share one look at the file.
+func (f *followedFile[T]) since(arrived time.Time) T {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if f.looked.After(arrived) {
+		return f.content
+	}
+	f.looked = time.Now()
 	if err := f.refresh(); err == nil {
 		f.logged = ""
 	} else if err.Error() != f.logged {

@@ -32,6 +32,7 @@ type htpasswd struct {
 	turns   limits.Turns[netip.Addr]
 
 	mu      sync.Mutex // guards the fields below
+	looked  time.Time  // when has began its last look at the file
 	stamp   time.Time
 	size    int64
 	users   map[string][]byte
@@ -137,18 +138,21 @@ func (h *htpasswd) lookup(user, password string) (hash []byte, known, good bool)
 	return hash, known, good
 }
 
-// has reports whether the file has a user, and whether it has any.
-func (h *htpasswd) has(user string) (known, usable bool) {
+// has reports whether the file has a user, and whether it has any. Requests that have waited together share one look at the file.
+func (h *htpasswd) has(user string, arrived time.Time) (known, usable bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.loadLocked()
+	if !h.looked.After(arrived) {
+		h.looked = time.Now()
+		h.loadLocked()
+	}
 	_, known = h.users[user]
 	return known, len(h.users) > 0
 }
 
 // lacks reports whether a user is known to be missing. A file that cannot be used says nothing.
 func (h *htpasswd) lacks(user string) bool {
-	known, usable := h.has(user)
+	known, usable := h.has(user, time.Now())
 	return usable && !known
 }
 

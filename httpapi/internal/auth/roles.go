@@ -6,6 +6,7 @@ package auth
 import (
 	"fmt"
 	"log/slog"
+	"time"
 
 	"ferrite/internal/textfile"
 	"ferrite/policy"
@@ -33,10 +34,10 @@ func newRolesFile(name string, log *slog.Logger) *rolesFile {
 	return &rolesFile{followedFile[policy.Assignments]{setting: "roles_file", name: name, parse: ReadRoles, log: log}}
 }
 
-// of returns a user's principal.
-func (f *rolesFile) of(user string) policy.Principal {
+// of returns a user's principal for a request that arrived at a time.
+func (f *rolesFile) of(user string, arrived time.Time) policy.Principal {
 	if f.name == "" {
 		return policy.SystemAdmin()
 	}
-	return f.get().Of(user)
+	return f.since(arrived).Of(user)
 }

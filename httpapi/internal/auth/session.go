@@ -31,7 +31,7 @@ type basicSessions struct {
 func (s *basicSessions) Authenticate(c Credentials) (Caller, error) {
 	if !hasPassword(c.Header) {
 		if user, ok := s.user(c.Header); ok {
-			return Caller{Principal: s.basic.roles.of(user), User: user, Private: true}, nil
+			return Caller{Principal: s.basic.roles.of(user, time.Now()), User: user, Private: true}, nil
 		}
 	}
 	return s.basic.Authenticate(c)

@@ -99,7 +99,7 @@ func (d TokenDesk) Create(ctx context.Context, t apitoken.Token) (TokenView, err
 	if t.Creator = d.self; t.Creator == (apitoken.Creator{}) {
 		return TokenView{}, refuse(node.Forbidden, `A token cannot create tokens. Sign in with a password, or with "ferrite login".`)
 	}
-	limit, _ := d.tokens.RightsOf(t.Creator, t.Project)
+	limit, _ := d.tokens.rightsOf(t.Creator, t.Project, time.Now())
 	if t.Principal().Within(limit).Role < t.Role {
 		return TokenView{}, refuse(node.Forbidden, "A token cannot have more rights than its creator: you asked for %s, and have %s.", t.Principal(), rightsText(limit))
 	}
@@ -121,7 +121,7 @@ func rightsText(p policy.Principal) string {
 
 // Confirm lets a token work again, and returns what it can do then.
 func (d TokenDesk) Confirm(ctx context.Context, t *apitoken.Token) (TokenView, error) {
-	if _, exists := d.tokens.RightsOf(t.Creator, t.Project); !exists { // the next user of that name would get it
+	if _, exists := d.tokens.rightsOf(t.Creator, t.Project, time.Now()); !exists { // the next user of that name would get it
 		return TokenView{}, refuse(node.Conflict, "Token %s cannot be confirmed, because its creator %s is not in htpasswd_file. Revoke it.", t.Name, t.Creator.User)
 	}
 	if err := d.tokens.Confirm(ctx, t); err != nil {
