@@ -222,7 +222,11 @@ func (a *nodeActor) activate(c actor.Context) {
 	if a.n != nil && maySummarizeMore(a.n) {
 		a.f.unsummarized.add(a.uuid)
 	}
-	if !a.guest && a.n != nil && a.f.cfg.Wanted(a.n) && (a.n.Intent != nil || a.n.TargetPowerState != "" || a.n.ProvisionState.Unstable() || a.f.abandoned(a.n, a.f.cfg.Doubts.Trust()) || a.f.outdated(a.n)) {
+	if !a.inCharge() {
+		return
+	}
+	unfinished := a.n.Intent != nil || a.n.TargetPowerState != "" || a.n.ProvisionState.Unstable()
+	if unfinished || a.isAbandoned() || a.f.outdated(a.n) {
 		a.queue = append(a.queue, &outcome{msg: node.Activated{}})
 		a.work(c)
 	}

@@ -68,11 +68,16 @@ func (f *Fleet) abandoned(n *node.Node, trust node.Trust) bool {
 	return f.skills.ConsoleLost(n, f.cfg.Self) && f.live.Load().Policy.Off(n, "console") == "" && f.serial(n) == nil // tendLine restores lines
 }
 
+// inCharge reports whether the actor's node exists and is wanted here, and the actor is no guest.
+func (a *nodeActor) inCharge() bool { return a.n != nil && !a.guest && a.f.cfg.Wanted(a.n) }
+
+func (a *nodeActor) isAbandoned() bool { return a.f.abandoned(a.n, a.f.cfg.Doubts.Trust()) }
+
 // reviewed resumes a former owner's open operation. For an unwanted node, see leave.
 func (a *nodeActor) reviewed(c actor.Context) {
 	a.orphan = false
 	a.reload()
-	if a.n == nil || a.guest || !a.f.cfg.Wanted(a.n) || !a.f.abandoned(a.n, a.f.cfg.Doubts.Trust()) || a.f.running.draining.Load() {
+	if !a.inCharge() || !a.isAbandoned() || a.f.running.draining.Load() {
 		return
 	}
 	onlyConsole := a.n.Intent == nil && a.n.Paused == nil && !a.f.cfg.Doubts.Trust().Awaits(a.n)

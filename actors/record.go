@@ -59,7 +59,8 @@ const orphanAfter = time.Second
 // orphaned handles an operation that its owner opened just before dying. The change arrived after the View had given us the node, so
 // nothing else would notice it before the next full reconciliation (S3).
 func (a *nodeActor) orphaned(c actor.Context) {
-	if a.orphan || a.n == nil || a.n.Intent == nil || a.guest || !a.f.cfg.Wanted(a.n) || !a.f.abandoned(a.n, a.f.cfg.Doubts.Trust()) {
+	newlyOpen := !a.orphan && a.n != nil && a.n.Intent != nil
+	if !newlyOpen || !a.inCharge() || !a.isAbandoned() {
 		return
 	}
 	a.orphan = true

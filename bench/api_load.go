@@ -96,7 +96,8 @@ func (s *apiCaller) load(ctx context.Context, l apiLoad, row *Row) (int, error) 
 	start := time.Now()
 	for c := range l.clients {
 		wg.Go(func() {
-			for ctx.Err() == nil && (l.count > 0 || len(times[c]) == 0 || time.Since(start) < s.For) {
+			hasTime := func() bool { return l.count > 0 || len(times[c]) == 0 || time.Since(start) < s.For }
+			for ctx.Err() == nil && hasTime() {
 				i := int(next.Add(1)) - 1
 				if l.count > 0 && i >= l.count {
 					return

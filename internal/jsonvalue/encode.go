@@ -112,7 +112,8 @@ func (w *writer) structure(s *shape, p unsafe.Pointer, depth int) {
 	for i := range s.fields {
 		f := &s.fields[i]
 		at := unsafe.Add(p, f.offset)
-		omitted := (f.omitZero || w.lean) && f.isZero(at) || f.omitEmpty && f.isEmpty(at)
+		omitsZero := f.omitZero || w.lean
+		omitted := omitsZero && f.isZero(at) || f.omitEmpty && f.isEmpty(at)
 		if !omitted {
 			w.raw(f.label)
 			w.value(f.shape, at, depth)

@@ -124,7 +124,8 @@ func (r *reader) skip() bool {
 	case '[':
 		return r.members('[', ']', r.skip)
 	default:
-		return r.word("true") || r.word("false") || r.word("null") || r.number() != nil
+		isLiteral := r.word("true") || r.word("false") || r.word("null")
+		return isLiteral || r.number() != nil
 	}
 }
 

@@ -78,15 +78,6 @@ type shard struct {
 	wokenLines []*line // have new input, or were closed
 }
 
-// sleep is what the shard's goroutine waits for, besides requests.
-type sleep uint8
-
-const (
-	awake     sleep = iota
-	listening       // packets and timers
-	gathering       // the end of a short pause
-)
-
 func newShard(cfg *Config, sock transport, rate float64) *shard {
 	var seed [32]byte
 	_, _ = crand.Read(seed[:]) // never fails
@@ -164,47 +155,6 @@ func (sh *shard) take() {
 	}
 }
 
-// sleep waits for packets, the next timer or a request.
-func (sh *shard) sleep() (int, error) {
-	var until time.Time
-	next, ok := sh.wheel.next()
-	if sh.loginQueue.head != nil || sh.urgentLogins.head != nil {
-		next, ok = min(sh.now+int64(tick), orMax(next, ok)), true
-	}
-	if len(sh.lineTimers) > 0 {
-		next, ok = min(sh.lineTimers[0].due, orMax(next, ok)), true
-	}
-	if sh.shuttingDown {
-		next, ok = min(sh.shutdownBy, orMax(next, ok)), true
-	}
-	if ok {
-		until = sh.start.Add(time.Duration(next))
-	}
-	sh.sock.arm(until) // before sleeping is set, so that a wake is not overwritten
-	if !sh.fallAsleep(listening) {
-		return 0, nil
-	}
-	defer sh.getUp()
-	return sh.sock.wait()
-}
-
-// fallAsleep announces a wait, unless a request has come meanwhile.
-func (sh *shard) fallAsleep(how sleep) bool {
-	sh.mu.Lock()
-	defer sh.mu.Unlock()
-	if len(sh.inbox) > 0 || len(sh.wokenLines) > 0 || sh.stopped() {
-		return false
-	}
-	sh.sleeping = how
-	return true
-}
-
-func (sh *shard) getUp() {
-	sh.mu.Lock()
-	defer sh.mu.Unlock()
-	sh.sleeping = awake
-}
-
 // stopped reports whether Close was called, but not yet noticed.
 func (sh *shard) stopped() bool {
 	if sh.shuttingDown {
@@ -215,30 +165,6 @@ func (sh *shard) stopped() bool {
 		return true
 	default:
 		return false
-	}
-}
-
-func orMax(v int64, ok bool) int64 {
-	if ok {
-		return v
-	}
-	return 1<<63 - 1
-}
-
-// rouseLocked unlocks mu and wakes the goroutine if it sleeps.
-func (sh *shard) rouseLocked() {
-	asleep := sh.sleeping
-	sh.sleeping = awake
-	sh.mu.Unlock()
-	switch asleep {
-	case listening:
-		sh.sock.wake()
-	case gathering:
-		select {
-		case sh.roused <- struct{}{}:
-		default:
-		}
-	case awake:
 	}
 }
 
