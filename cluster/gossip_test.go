@@ -20,6 +20,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"ferrite/cluster/clustertest"
+	"ferrite/internal/bubble"
 	"ferrite/internal/slow"
 )
 
@@ -59,7 +60,7 @@ func under(t *testing.T, members int, profiles string, run func(s *sky, p Profil
 	for _, name := range strings.Fields(profiles) {
 		p := Profiles[name]
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				ending(t)
 				s := &sky{t: t, gossip: clustertest.NewGossip(), profile: name, at: map[string]*Membership{}, label: "test", first: map[string]seen{}}
 				for i := range members {
@@ -522,7 +523,7 @@ func TestACordonThatAnOldMemberCannotHearIsRefused(t *testing.T) {
 // A member that has another key or another label and the cluster ignore each other; another key is logged.
 func TestStrangersAreNotSeen(t *testing.T) { // L4
 	key := func(k string) []byte { return []byte(strings.Repeat(k, 32)) }
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		ending(t)
 		var told syncBuffer
 		gossip := clustertest.NewGossip()

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 
+	"ferrite/internal/bubble"
 	"ferrite/internal/testwait"
 )
 
@@ -43,7 +43,7 @@ func (w *told) wait(t *testing.T, text string) {
 
 // L3: the key of a running gossip is replaced member by member, and no member drops out; then the old key opens nothing.
 func TestKeysAreReplaced(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		start := inMemory(t)
 		a := start(t, "a", 1, withKeys(keyA))
 		b := start(t, "b", 2, func(c *Config) { withKeys(keyA)(c); peers(a)(c) })
@@ -79,7 +79,7 @@ func TestKeysAreReplaced(t *testing.T) {
 // A member that knows both keys but begins with the one that the others have dropped joins after a while; a member that knows the old one
 // alone is rejected by all, although members that still know it too could decrypt its gossip, and both sides say which key is missing.
 func TestWhoKnowsTheKeyIsHeard(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		start := inMemory(t)
 		var log told
 		logged := func(c *Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) }

@@ -10,12 +10,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
 
 	"ferrite/cluster/clustertest"
+	"ferrite/internal/bubble"
 	"ferrite/internal/testwait"
 )
 
@@ -127,7 +127,7 @@ func TestDrainingIsSeen(t *testing.T) {
 
 // A peer that is not there yet is found once it is.
 func TestLatePeer(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		start := inMemory(t)
 		c1 := start(t, "c1", 1, nil)
 		at := c1.Addr()

@@ -7,11 +7,12 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/bubble"
 )
 
 // stopInOrder ends a member as a conductor does at SIGTERM.
@@ -25,7 +26,7 @@ func stopInOrder(t *testing.T, m *Membership) {
 func TestMemberWithoutPeersIsFoundSoonAfterItsRestart(t *testing.T) {
 	for _, down := range []time.Duration{0, time.Second, 3 * time.Second, 10 * time.Minute} {
 		t.Run(down.String(), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				start := inMemory(t)
 				first := start(t, "c1", 1, nil)
 				second := start(t, "c2", 2, peers(first))
@@ -44,7 +45,7 @@ func TestMemberWithoutPeersIsFoundSoonAfterItsRestart(t *testing.T) {
 }
 
 func TestMemberThatIsNoPeerIsNotCalledBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		start := inMemory(t)
 		first := start(t, "c1", 1, nil)
 		second := start(t, "c2", 2, peers(first))
@@ -59,7 +60,7 @@ func TestMemberThatIsNoPeerIsNotCalledBack(t *testing.T) {
 }
 
 func TestCallsDoNotFloodTheLogOfAMemberWithAWrongKey(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		start := inMemory(t)
 		right, wrong := keysOf([]byte("0123456789abcdef")), keysOf([]byte("fedcba9876543210"))
 		first := start(t, "c1", 1, func(c *Config) { c.Keys = right })

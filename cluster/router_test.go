@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/cluster/clustertest"
+	"ferrite/internal/bubble"
 	"ferrite/internal/testwait"
 )
 
@@ -93,7 +94,7 @@ func (h *held) Drop(string) { h.mu.Lock(); defer h.mu.Unlock(); h.sent = append(
 
 // An answer that was lost with its stream blocks no caller, though both members live; a slow call continues.
 func TestLostAnswersKeepNobodyWaiting(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		n := clustertest.NewNetwork()
 		began := make(chan struct{}, 2)
 		rs := routers(t, n, func(_ context.Context, body []byte) []byte {
@@ -138,7 +139,7 @@ func (n *narrow) Send(to string, b []byte) {
 
 // On a slow link, large calls and the small calls behind them take long, and neither is abandoned.
 func TestLargeCallsMayTakeTheirTime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		n := clustertest.NewNetwork()
 		var rs []*Router
 		var lines, wg sync.WaitGroup
@@ -280,7 +281,7 @@ func FuzzPacket(f *testing.F) {
 // A member that restarts at the same address does not mistake an answer to its previous incarnation for its own: a client would get a
 // success for a request that never ran.
 func TestAnAnswerOfTheFormerLifeIsNobodys(t *testing.T) { // S6
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		n, held := clustertest.NewNetwork(), make(chan struct{})
 		routers(t, n, func(_ context.Context, body []byte) []byte {
 			<-held

@@ -9,11 +9,11 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
+	"ferrite/internal/bubble"
 	"ferrite/internal/slow"
 )
 
@@ -117,7 +117,7 @@ func TestTheCrowdKeepsTheLawByGossip(t *testing.T) {
 	slow.Test(t, "it takes seconds of CPU")
 	for seed := range uint64(gossipLives) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				crowdLife(t, seed, gossipSteps, clustertest.NewGossip())
 				time.Sleep(2 * time.Minute) // let the gossip's goroutines end
 			})

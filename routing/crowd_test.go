@@ -11,7 +11,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"ferrite/actors"
@@ -20,6 +19,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
 	"ferrite/conductor/drivers"
+	"ferrite/internal/bubble"
 	"ferrite/internal/config"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
@@ -364,7 +364,7 @@ func TestTheCrowdKeepsTheLaw(t *testing.T) {
 	slow.Test(t, "it takes seconds of CPU")
 	for seed := range uint64(6) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { crowdLife(t, seed, 600, nil) })
+			bubble.Test(t, func(t *testing.T) { crowdLife(t, seed, 600, nil) })
 		})
 	}
 }

@@ -6,9 +6,9 @@ package routing
 import (
 	"errors"
 	"testing"
-	"testing/synctest"
 
 	"ferrite/cluster"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -16,7 +16,7 @@ import (
 
 // If a group's conductors are alive but none takes nodes, the refusal is temporary: it gives the reason and asks for a retry.
 func TestAGroupWhoseConductorsTakeNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		p := &Placement{self: "c1", drivers: skills}
 		p.view.Store(cluster.NewView(1, []cluster.Member{{Name: "c1"}, {Name: "c2", Group: "rack7", Cordoned: true}, {Name: "c3", Group: "rack7", Cut: true}, {Name: "c4", Group: "rack7", Joining: true}}))
 		n := &node.Node{UUID: "a", ConductorGroup: "rack7"}

@@ -10,7 +10,6 @@ import (
 	"log/slog"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"ferrite/actors"
@@ -19,6 +18,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
 	"ferrite/conductor/drivers"
+	"ferrite/internal/bubble"
 	"ferrite/internal/config"
 	"ferrite/node"
 	"ferrite/notify"
@@ -46,7 +46,7 @@ func (*mute) Role() (leader string, voter, leads bool) { return "", true, false 
 // A conductor that no longer sees the others gains no node, reads no BMC of theirs and still counts on them, until a later read of the
 // log succeeds, however recent its last leader contact is (S3, S7).
 func TestAViewNeedsTheLogsAnswer(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		const nodes = 40
 		s := &mute{Store: memory.New(memory.Options{})}
 		defer s.Close()

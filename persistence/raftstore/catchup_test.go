@@ -13,11 +13,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/internal/slow"
 	"ferrite/persistence/raftstore"
 )
@@ -123,7 +123,7 @@ func TestAMemberCatchesUpOverASlowLink(t *testing.T) {
 		"a snapshot that takes 40 seconds":  {25, &slowLink{bitsPerSecond: 1e6}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				crowd := newMemoryCrowd(t)
 				c1, c2, _ := crowd.three()
 				size, last := crowd.missEntries("c3", c.entries)
@@ -165,7 +165,7 @@ func TestAMemberCatchesUpOverASlowLink(t *testing.T) {
 
 // Few entries are missing, but they take ten seconds: with that member's vote, nothing could be committed for so long.
 func TestAMemberThatIsBehindGetsNoVote(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		crowd := newMemoryCrowd(t)
 		c1 := crowd.join("c1", true)
 		crowd.join("c2", false)
@@ -185,7 +185,7 @@ func TestAMemberThatIsBehindGetsNoVote(t *testing.T) {
 
 // A member that was never away falls behind during a burst, while raft's pipeline feeds it.
 func TestABurstReachesAMemberOnASlowLinkOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		crowd := newMemoryCrowd(t)
 		c1, link := crowd.join("c1", true), &slowLink{bitsPerSecond: 4e6}
 		c2 := crowd.comeBack("c2", link)
@@ -201,7 +201,7 @@ func TestABurstReachesAMemberOnASlowLinkOnce(t *testing.T) {
 
 func TestTheVoterThatIsBehindLosesItsVoteFirst(t *testing.T) {
 	slow.Test(t, "it runs five members")
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		crowd := newMemoryCrowd(t)
 		c1, _, _ := crowd.three()
 		crowd.join("c4", false)
@@ -239,7 +239,7 @@ func TestASnapshotThatStallsHoldsNobodyUp(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				crowd := newMemoryCrowd(t)
 				c1, _, _ := crowd.three()
 				crowd.missEntries("c3", 8)

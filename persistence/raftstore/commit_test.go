@@ -16,6 +16,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/bubble"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -25,7 +26,7 @@ import (
 
 // R1: a caller never joins a round that began before it arrived, and waiting callers share the next one.
 func TestRounds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var started atomic.Int64
 		gate := make(chan struct{})
 		r := &rounds{run: func() (node.Rev, error) {

@@ -8,11 +8,11 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/state"
@@ -53,7 +53,7 @@ func (c *crowd) switches(s *raftstore.Store) {
 }
 
 func inBubble(t *testing.T, test func(*testing.T, *crowd)) {
-	synctest.Test(t, func(t *testing.T) { test(t, newMemoryCrowd(t)) })
+	bubble.Test(t, func(t *testing.T) { test(t, newMemoryCrowd(t)) })
 }
 
 func keepOldFormats(cfg *raftstore.Config) { cfg.KeepOldFormats = true }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/persistence/raftstore"
 )
 
@@ -30,7 +31,7 @@ func (c writeCounter) Write(p []byte) (int, error) {
 }
 
 func TestAnIdleLeaderSendsLittleAndStaysQuick(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		var dials, writes atomic.Int64
 		cfg := c.config("c1", true)
@@ -133,7 +134,7 @@ func requireLeads(t *testing.T, leader *raftstore.Store, d time.Duration) {
 }
 
 func TestAnIdleLeaderSurvivesStalledHeartbeats(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		leader, heartbeats, others := idleLeader(t)
 		for _, conn := range heartbeats {
 			conn.until.Store(new(time.Now().Add(3 * time.Second)))
@@ -151,7 +152,7 @@ func TestAnIdleLeaderSurvivesStalledHeartbeats(t *testing.T) {
 }
 
 func TestAnIdleLeaderSurvivesAPauseOfNearlyHalfItsPatience(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		leader, heartbeats, others := idleLeader(t)
 		all := slices.Concat(heartbeats, others)
 		for range 30 { // The pause begins up to a fifth of the patience after the last heartbeat.

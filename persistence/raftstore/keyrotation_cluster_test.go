@@ -14,9 +14,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"ferrite/internal/bubble"
 	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -224,7 +224,7 @@ func TestRotateTogether(t *testing.T) {
 
 // Each refusal to start comes with advice.
 func TestRotateTogetherRefuses(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		all := c.threeWith(testKey)
 		is := raftstore.FingerprintOf(t, newKey)

@@ -6,10 +6,10 @@ package raftstore_test
 import (
 	"bytes"
 	"testing"
-	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -19,7 +19,7 @@ import (
 )
 
 func TestLargeValuesSurviveASnapshotAndARotationOfTheCluster(t *testing.T) { // L3, L7
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		all := c.threeWith(testKey, newKey)
 		drive, dmi := storetest.Noise(1, 800<<10), map[string]any{"dmi": storetest.Noise(2, 4<<10)}

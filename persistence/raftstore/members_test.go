@@ -20,9 +20,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"ferrite/internal/bubble"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -242,7 +242,7 @@ func asConflict(err error, to **persistence.Conflict) bool {
 }
 
 func TestTheLogGoesOnWithoutItsLeader(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		_, c2, c3 := c.three()
 		rev := c.commit(c3, putSetting("a", "1", 0))
@@ -336,7 +336,7 @@ func TestTwoMembersHaveOneVoter(t *testing.T) { // L5
 
 // Unresponsive members are queried concurrently. Otherwise the last of them, and a joining member, would wait for all timeouts.
 func TestTheSilentAreAskedAtOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c.join("c1", true)
 		var open, most atomic.Int32
@@ -373,7 +373,7 @@ func TestTheSilentAreAskedAtOnce(t *testing.T) {
 
 // A sole voter hands over its vote at shutdown, so the other member continues. It returns as a non-voter and may regain the vote.
 func TestTheOnlyVoterGivesItsVoteAway(t *testing.T) { // L5
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c1, c2 := c.join("c1", true), c.join("c2", false)
 		c.voters("c1")
@@ -401,7 +401,7 @@ func TestTheOnlyVoterGivesItsVoteAway(t *testing.T) { // L5
 
 // With four members a dead voter's place is taken; one whose folder was lost comes back as a newcomer.
 func TestADeadVoterIsReplaced(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c.three()
 		c4 := c.join("c4", false)
@@ -427,7 +427,7 @@ func TestADeadVoterIsReplaced(t *testing.T) {
 
 // Without a quorum nothing is written. Writes resume when it returns.
 func TestWithoutQuorum(t *testing.T) { // R4
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c1, _, _ := c.three()
 		rev := c.commit(c1, putSetting("a", "1", 0))
@@ -545,7 +545,7 @@ func TestForeignersAreRefused(t *testing.T) { // L3, L4
 
 // After the permanent loss of a majority, a survivor recovers the log as its sole voter.
 func TestRecover(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c1, _, _ := c.three()
 		c.commit(c1, putSetting("a", "1", 0))
@@ -566,7 +566,7 @@ func TestRecover(t *testing.T) {
 
 // A folder whose member.id is gone is told apart from one that never joined.
 func TestAMemberWithoutItsIdIsRefused(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c.three()
 		c.leave("c2")

@@ -6,9 +6,9 @@ package raftstore_test
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"ferrite/internal/bubble"
 	"ferrite/persistence/raftstore"
 )
 
@@ -86,7 +86,7 @@ func newcomer(c *crowd) raftstore.Config {
 // A member of the log waits: the one that refuses it may be the next one to be upgraded.
 func TestAMemberWaitsForTheOthersToBeUpgraded(t *testing.T) { // L1
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c.three()
 		for _, name := range []string{"c1", "c2", "c3"} {
@@ -118,7 +118,7 @@ func TestAMemberWaitsForTheOthersToBeUpgraded(t *testing.T) { // L1
 // A member that finds only another cluster's members exits and names its own cluster.
 func TestAFolderAmongStrangersEnds(t *testing.T) { // L4
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		b := newMemoryCrowd(t)
 		b1, _, _ := b.three()
 		b.commit(b1, putSetting("cluster_id", "theirs", 0))
@@ -158,7 +158,7 @@ func TestARefusedVoterIsNotCounted(t *testing.T) { // L1
 // After a restore the voters' names belong to another cluster, of which only the leader calls a member that has no vote.
 func TestANonVoterOfAnotherClusterEnds(t *testing.T) { // L4
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		old, _, _ := c.three()
 		c.commit(old, putSetting("cluster_id", "old", 0))

@@ -13,11 +13,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -117,7 +117,7 @@ func TestAMemberThatHasPassedTheSnapshotCatchesUp(t *testing.T) {
 	slow.Test(t, "it writes and replicates 80 MB")
 	for name, cutsToo := range map[string]bool{"with its log": false, "after it has cut its log": true} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				c := newMemoryCrowd(t)
 				c1, _, _ := c.three()
 				c.leave("c3")

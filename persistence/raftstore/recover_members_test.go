@@ -14,8 +14,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 
+	"ferrite/internal/bubble"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/raftstore"
 )
@@ -45,7 +45,7 @@ func recovered(t *testing.T, dir, name string) {
 // folder, as a host does that boots by itself hours later.
 func TestAFolderOfBeforeTheRecoveryIsRefused(t *testing.T) { // L4
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c1, _ := c.join("c1", true), c.join("c2", false)
 		c.commit(c1, putSetting("cluster_id", "old", 0))
@@ -95,7 +95,7 @@ func TestAFolderOfBeforeTheRecoveryIsRefused(t *testing.T) { // L4
 // A member that still runs the old log is undisturbed. The recovered one refuses to start, or both would command the same machines.
 func TestARecoveredOneDoesNotStartBesideTheOldLog(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c1, _ := c.join("c1", true), c.join("c2", false)
 		c.commit(c1, putSetting("cluster_id", "old", 0))
@@ -116,7 +116,7 @@ func TestARecoveredOneDoesNotStartBesideTheOldLog(t *testing.T) {
 // Two of three come back with a log that they could continue.
 func TestAMajorityOfBeforeTheRecoveryIsRefused(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c1, c2, c3 := c.three()
 		c.commit(c1, putSetting("cluster_id", "old", 0))
@@ -154,7 +154,7 @@ func TestAMajorityOfBeforeTheRecoveryIsRefused(t *testing.T) {
 // The bootstrapping member's folder has no member id, so its log identifies it.
 func TestAFolderIsRecoveredUnderItsOwnNameOnly(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c.three()
 		for _, name := range []string{"c1", "c2", "c3"} {
@@ -180,7 +180,7 @@ func TestAFolderIsRecoveredUnderItsOwnNameOnly(t *testing.T) {
 // A second recovery completes one that was killed at any point.
 func TestARecoveryThatWasKilled(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		c1 := c.join("c1", true)
 		c.commit(c1, putSetting("cluster_id", "old", 0))

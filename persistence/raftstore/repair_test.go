@@ -16,11 +16,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -130,7 +130,7 @@ func (w *ward) id(name string) string { return memberOf(w.t, w.of[name], name).S
 // inWard runs a test of a ward in memory, on a clock that skips the waits.
 func inWard(t *testing.T, test func(*testing.T, *ward)) {
 	slow.Test(t, "it opens several stores")
-	synctest.Test(t, func(t *testing.T) { test(t, newWard(newMemoryCrowd(t))) })
+	bubble.Test(t, func(t *testing.T) { test(t, newWard(newMemoryCrowd(t))) })
 }
 
 func TestALoneMemberRebuildsALostRecord(t *testing.T) { // L8, L9

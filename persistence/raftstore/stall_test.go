@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
@@ -61,7 +61,7 @@ func leaderOf(s persistence.Store) string {
 func TestTheOthersGoOnWithoutALeaderWhoseDiskHangs(t *testing.T) { // S7
 	for name, part := range map[string]raftstore.Part{"log": raftstore.LogPart, "state": raftstore.StatePart, "whole disk": raftstore.WholeDisk} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				c, all := onDisks(t, 3, nil)
 				hung, other := all[0], all[1]
 				hung.disk.Hang(part)
@@ -100,7 +100,7 @@ func TestTheOthersGoOnWithoutALeaderWhoseDiskHangs(t *testing.T) { // S7
 }
 
 func TestCallsThatWaitForAHungLeaderEndWhenItNoticesTheHang(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		_, all := onDisks(t, 3, nil)
 		hung, other := all[0], all[1]
 		hung.disk.Hang(raftstore.LogPart)
@@ -119,7 +119,7 @@ func TestCallsThatWaitForAHungLeaderEndWhenItNoticesTheHang(t *testing.T) {
 }
 
 func TestSlowDisksCauseNoElection(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c, all := onDisks(t, 3, nil)
 		term, applied := all[0].LogFigures().Term, all[0].Applied()
 		for _, s := range all {
@@ -138,7 +138,7 @@ func TestSlowDisksCauseNoElection(t *testing.T) {
 }
 
 func TestAVoterWhoseDiskHangsLosesItsVoteToASoundMember(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c, all := onDisks(t, 4, nil)
 		require.Equal(t, []string{"c1", "c2", "c3"}, slices.Sorted(slices.Values(all[0].Members.Voters())))
 		all[1].disk.Hang(raftstore.WholeDisk)
@@ -156,7 +156,7 @@ func TestAVoterWhoseDiskHangsLosesItsVoteToASoundMember(t *testing.T) {
 
 func TestLeadershipDoesNotGoToAMemberWhoseDiskHangs(t *testing.T) {
 	for hung, heir := range map[int]string{1: "c3", 2: "c2"} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			_, all := onDisks(t, 3, nil)
 			all[hung].disk.Hang(raftstore.WholeDisk)
 			time.Sleep(14 * time.Second)
@@ -168,7 +168,7 @@ func TestLeadershipDoesNotGoToAMemberWhoseDiskHangs(t *testing.T) {
 }
 
 func TestAPairStopsAndResumesWithTheDiskOfItsOnlyVoter(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c, all := onDisks(t, 2, nil)
 		all[0].disk.Hang(raftstore.WholeDisk)
 		time.Sleep(14 * time.Second)
@@ -182,7 +182,7 @@ func TestAPairStopsAndResumesWithTheDiskOfItsOnlyVoter(t *testing.T) {
 }
 
 func TestTheOnlyVoterKeepsItsVoteIfTheOtherDiskHangs(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		_, all := onDisks(t, 2, nil)
 		all[1].disk.Hang(raftstore.WholeDisk)
 		time.Sleep(14 * time.Second)
@@ -193,7 +193,7 @@ func TestTheOnlyVoterKeepsItsVoteIfTheOtherDiskHangs(t *testing.T) {
 }
 
 func TestALoneStoreWhoseDiskHangsRefusesWritesAndServesReads(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c, all := onDisks(t, 1, func(cfg *raftstore.Config) { cfg.Net = nil })
 		s := all[0]
 		s.disk.Hang(raftstore.WholeDisk)
@@ -213,7 +213,7 @@ func TestALoneStoreWhoseDiskHangsRefusesWritesAndServesReads(t *testing.T) {
 // The members that hang have a timeout that does not run out, like a version without the watch.
 func TestHeartbeatsAreNoProofThatTheLogCanCommit(t *testing.T) {
 	for sound, hung := range map[int][]int{0: {1, 2}, 1: {0}} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			c, all := onDisks(t, 3, func(cfg *raftstore.Config) {
 				if cfg.Name != fmt.Sprint("c", sound+1) {
 					cfg.DiskTimeout = time.Hour

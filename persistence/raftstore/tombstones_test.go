@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"path/filepath"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/raftstore"
@@ -40,7 +40,7 @@ func formerEpoch(s persistence.Store, id string) uint64 {
 }
 
 func TestTombstonesExpireByNumberAndAge(t *testing.T) { // S15, L5
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := open(t, testConfig(t.TempDir()))
 		bury(t, s, 1, 999, 2*persistence.TombstoneAge)
 		time.Sleep(time.Minute)
@@ -73,7 +73,7 @@ func TestTombstonesExpireByNumberAndAge(t *testing.T) { // S15, L5
 }
 
 func TestNoTombstoneExpiresWhileAnOlderVersionMayReturn(t *testing.T) { // S15
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		cfg := testConfig(t.TempDir())
 		cfg.KeepOldFormats = true
 		s := open(t, cfg)

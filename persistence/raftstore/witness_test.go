@@ -6,16 +6,17 @@ package raftstore_test
 import (
 	"context"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/bubble"
 )
 
 // R1
 func TestATestimonyCountsOnlyInAMajorityOfTheLeadersTerm(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		leader, voter, other := c.three()
 		spare := c.join("c4", false)
@@ -33,7 +34,7 @@ func TestATestimonyCountsOnlyInAMajorityOfTheLeadersTerm(t *testing.T) {
 }
 
 func TestReadsOutliveTheirWitnessButNotTheMajority(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		leader, _, _ := c.three()
 		loseWitnessAndRead := func() error {
