@@ -6,7 +6,7 @@ BIN := bin/ferrite
 COMMIT := $(shell TZ=UTC git log -1 --abbrev=7 --date=format-local:%Y%m%d%H%M --format=%cd.%h 2>/dev/null)
 LDFLAGS = -X main.commit=$(COMMIT)
 # Packages start in the order given. These take longest with -race, so they begin first and the others run beside them.
-LONGEST = ferrite/persistence/raftstore ferrite/conductor
+LONGEST = ferrite/persistence/raftstore ferrite/conductor ferrite/routing
 UNIT = $(LONGEST) $(filter-out $(LONGEST),$(shell $(GO) list ./... | grep -v -e /test$$))
 # The race detector makes a test several times slower. It has nothing to find in packages without concurrency, and little in the tests
 # that mostly move megabytes or draw pictures, so test-all runs these without it.
