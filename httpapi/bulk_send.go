@@ -145,7 +145,7 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	r.ctx.Request.SetBodyRaw([]byte(body))
 	r.view.Conductor = s.cfg.Members.OwnerOf
 	r.view.Reset(wire.MaxMinor, "")
-	err := r.authorize() // R2: the runner has just committed or read the ticket, so the replica is fresh
+	err := r.authorize()                              // R2: the runner has just committed or read the ticket, so the replica is fresh
 	if r.who.Role == policy.None && !r.via.IsZero() { // the policy would say that the node does not exist
 		err = refuse(node.Forbidden, "The job's creator %s has been revoked, or has no role any more. Start the job again as another caller.", job.User)
 	}

@@ -20,11 +20,11 @@ import (
 	"ferrite/policy"
 )
 
-// TokenStore keeps the records of API tokens, and Lineage tells apart the histories that it may have had.
-type (
-	TokenStore = apitoken.Store
-	Lineage    = apitoken.Lineage
-)
+// TokenStore keeps the records of API tokens.
+type TokenStore = apitoken.Store
+
+// Lineage tells apart the histories that a TokenStore may have had.
+type Lineage = apitoken.Lineage
 
 const maxTokenLifetime = 100 * 365 * 24 * time.Hour
 

@@ -66,7 +66,7 @@ func TestVerifyNamesWhatIsWrong(t *testing.T) {
 	} {
 		_, err := c.Verify(t.Context(), x.token, nil)
 		assert.Equal(t, x.cause, CauseOf(err), x.text)
-		assert.ErrorContains(t, err, x.text)
+		require.ErrorContains(t, err, x.text)
 	}
 	id, err := c.Verify(t.Context(), issuer.Token(claims{"aud": []string{"api", "ferrite"}, "iat": now, "exp": now + 365*86400}), nil)
 	require.NoError(t, err)

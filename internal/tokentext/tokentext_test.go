@@ -16,8 +16,8 @@ func TestATokenCarriesItsName(t *testing.T) {
 		assert.True(t, ok, name)
 		assert.Equal(t, name, found)
 	}
-	assert.NotEqual(t, New("a"), New("a"))
 	whole := New("ci")
+	assert.NotEqual(t, whole, New("ci"))
 	for _, text := range []string{"", "ferrite_", whole[1:], whole[:len(whole)-1], whole + "A", strings.ToLower(whole), New(""), New("a:b"), New("a/b"), New("-a"), New("ä")} {
 		_, ok := Name(text)
 		assert.False(t, ok, text)
