@@ -89,7 +89,8 @@ func (c *Cluster) start(ctx context.Context, cfg Config) (err error) {
 	if err := c.await(ctx, c.formed); err != nil || !cfg.Secure {
 		return err
 	}
-	c.Authorization, err = login.createToken(ctx, c.http, founder)
+	created, err := c.api.CreateToken(ctx, client.NewToken{Name: "bench", Role: "admin"})
+	c.Authorization = "Bearer " + created.Token
 	return err
 }
 

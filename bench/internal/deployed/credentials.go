@@ -4,16 +4,12 @@
 package deployed
 
 import (
-	"context"
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/json"
 	"fmt"
-	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"golang.org/x/crypto/bcrypt"
 
@@ -50,27 +46,4 @@ func newCredentials(dir string) (credentials, error) {
 	c.tls = &tls.Config{RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS13}
 	c.tls.RootCAs.AppendCertsFromPEM(ca)
 	return c, nil
-}
-
-// createToken returns the header Authorization with a new API token.
-func (c credentials) createToken(ctx context.Context, h *http.Client, api string) (string, error) {
-	q, err := http.NewRequestWithContext(ctx, http.MethodPost, api+"/v1/x/tokens", strings.NewReader(`{"name":"bench","role":"admin"}`))
-	if err != nil {
-		return "", err
-	}
-	q.SetBasicAuth(user, c.password)
-	q.Header.Set("Content-Type", "application/json")
-	r, err := h.Do(q)
-	if err != nil {
-		return "", err
-	}
-	defer r.Body.Close()
-	if r.StatusCode != http.StatusCreated {
-		return "", fmt.Errorf("creating an API token: wanted 201, found %s", r.Status)
-	}
-	var created struct {
-		Token string `json:"token"`
-	}
-	err = json.NewDecoder(r.Body).Decode(&created)
-	return "Bearer " + created.Token, err
 }
