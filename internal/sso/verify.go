@@ -19,7 +19,7 @@ import (
 	"ferrite/internal/prose"
 )
 
-// algorithms are those with a public key. Whoever can check an HMAC can also make one.
+// algorithms are those with a public key. Anyone who can check an HMAC can also make one.
 var algorithms = []jose.SignatureAlgorithm{
 	jose.RS256, jose.RS384, jose.RS512, jose.PS256, jose.PS384, jose.PS512, jose.ES256, jose.ES384, jose.ES512, jose.EdDSA,
 }

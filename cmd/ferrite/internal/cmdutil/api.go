@@ -141,13 +141,15 @@ func (a *API) Resolve() (*Access, error) {
 // chooseLogin decides among a token, a password and the session of "ferrite login".
 func (a *Access) chooseLogin() {
 	_, tokenIsSet := os.LookupEnv("FERRITE_API_TOKEN")
+	tokenIsEmpty := tokenIsSet && Token() == ""
 	switch a.token = Token(); {
 	case tokentext.HasPrefix(a.token), strings.HasPrefix(a.token, tokentext.SessionPrefix):
 		a.user, a.Password = "", "" // an older conductor would ignore the token, and grant the rights of the password
 	case a.token == "" && a.user == "":
 		a.token = savedLogin(a.Base)
 	}
-	if hasOther := a.user != "" || a.token != ""; tokenIsSet && Token() == "" && hasOther {
+	hasOtherLogin := a.user != "" || a.token != ""
+	if tokenIsEmpty && hasOtherLogin {
 		warnEmptyToken()
 	}
 }
