@@ -101,12 +101,15 @@ func (b *Badger) Close() error {
 	})
 }
 
-// end runs a function that closes the database, and gives up if that cannot succeed.
+// end runs a function that closes the database, and gives up if that cannot succeed. It does not begin to close a database that is stuck,
+// because badger would write a table before it blocks, while the caller already moves or deletes the folder.
 func (b *Badger) end(closeDB func() error) error {
 	done := make(chan error, 1)
 	go func() {
 		b.compactors.release()
-		done <- closeDB()
+		if !b.guard.isStuck() {
+			done <- closeDB()
+		}
 	}()
 	for failed := 0; ; {
 		select {

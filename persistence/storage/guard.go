@@ -60,6 +60,15 @@ func newGuard(in internals, dir string, damaged func(error)) (*guard, error) {
 	return g, nil
 }
 
+func (g *guard) isStuck() bool {
+	select {
+	case <-g.stuck:
+		return true
+	default:
+		return false
+	}
+}
+
 func (g *guard) file(id uint64) string { return table.NewFilename(id, g.dir) }
 
 // follow adopts the tables that flushes and compactions have added.

@@ -8,7 +8,9 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -140,7 +142,20 @@ func TestACompactionDropsNothingOfADamagedTable(t *testing.T) {
 	requireDamaged(t, file, <-d.found)
 	harm.Decay(t, file, 100_000)
 	require.False(t, d.readAll(t, "repaired"))
-	require.NoError(t, d.Close(), "it must not wait for the compaction")
+	closeStuck(t, d.Badger)
+}
+
+// closeStuck closes a database of which damage has stopped a part. The close must not wait for that part, and must write no table after
+// it has returned, because the caller may delete the folder then.
+func closeStuck(t *testing.T, b *Badger) {
+	t.Helper()
+	tables := func() []string {
+		names, _ := filepath.Glob(filepath.Join(b.dir, "*.sst")) // the pattern is valid
+		return names
+	}
+	require.NoError(t, b.Close())
+	before := tables()
+	require.False(t, testwait.Poll(200*time.Millisecond, func() bool { return !slices.Equal(before, tables()) }), "a table was written after the close")
 }
 
 func TestACopyOfADamagedTableFails(t *testing.T) {
