@@ -54,7 +54,7 @@ func (ms *Members) divergence(st MemberStatus) string {
 // refuseDiverged refuses a member whose log has diverged from ours, and tells both sides.
 func (ms *Members) refuseDiverged(ctx context.Context, st MemberStatus) bool {
 	why := ms.divergence(st)
-	if why == "" || ms.s.raft.VerifyLeader().Error() != nil { // else it is our log that is behind
+	if why == "" || ms.s.verifyLeader(ms.s.raft.CurrentTerm()) != nil { // else it is our log that is behind
 		return false
 	}
 	why += ": their logs went different ways, as after a recovery; stop " + st.Name + ", move its data folder away and start it with an empty one"

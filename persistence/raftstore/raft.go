@@ -44,6 +44,7 @@ type Store struct {
 	port      *port                // nil = standalone
 	leader    upstream
 	witness   witness
+	rollCalls rollCalls
 	committer *committer
 	compactor *compactor
 	rounds    rounds

@@ -168,14 +168,15 @@ func (s *Store) readRound() (node.Rev, error) {
 	if err := s.openTerm(); err != nil {
 		return 0, err
 	}
+	term := s.term.Load()
 	rev := node.Rev(s.raft.CommitIndex())
 	if s.alone() {
 		return rev, nil // we are the only voter: no other member can lead until we add it
 	}
-	if err := s.raft.VerifyLeader().Error(); err != nil {
+	if err := s.verifyLeader(term); err != nil {
 		return 0, fmt.Errorf("%w: %w", persistence.ErrNoQuorum, err)
 	}
-	if s.raft.CurrentTerm() != s.term.Load() { // another one may have led between the index and the proof
+	if s.raft.CurrentTerm() != term { // another one may have led between the index and the proof
 		return 0, persistence.ErrNoQuorum
 	}
 	return rev, nil

@@ -32,6 +32,7 @@ type transport struct {
 	logs      raft.LogStore    // has the data that leanLog omits
 	ending    <-chan struct{}  // closed at shutdown
 	activity  *broadcast.Event // see Store
+	rollCalls *rollCalls       // likewise
 	leads     func() bool
 	renew     func(snapshot uint64) bool // takes a snapshot if more has been applied than that one holds, and reports whether it did
 	overdue   time.Duration              // how long after a member's answer to a heartbeat its next one is overdue
@@ -46,7 +47,8 @@ func newTransport(p *port, c *raft.Config) *transport {
 		return r != nil && uint64(p.s.Applied()) > snapshot && r.Snapshot().Error() == nil
 	}
 	return &transport{
-		logs: p.s.logs, ending: p.ending, activity: &p.s.activity, leads: leads, renew: renew, overdue: heartbeatGap(c.HeartbeatTimeout) * 3 / 2,
+		logs: p.s.logs, ending: p.ending, activity: &p.s.activity, rollCalls: &p.s.rollCalls,
+		leads: leads, renew: renew, overdue: heartbeatGap(c.HeartbeatTimeout) * 3 / 2,
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 			Stream: partingLayer{layer{p}, p.s}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
 		}),
@@ -57,13 +59,19 @@ func newTransport(p *port, c *raft.Config) *transport {
 // leads (R1), so an earlier one must not stand in for a failure.
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) error {
 	if fits(q) {
+		calls := t.rollCalls.underWay()
 		err := t.NetworkTransport.AppendEntries(id, target, q, r)
 		if err != nil || !r.Success { // heartbeats come this way, and are the first to notice that a member has restarted or voted
 			t.activity.Fire()
-		} else if p, ok := t.pipelines.Load(id); ok {
+			return err
+		}
+		for _, c := range calls {
+			c.accepted(id, q.Term)
+		}
+		if p, ok := t.pipelines.Load(id); ok {
 			p.(*pipeline).heartbeatAnswered()
 		}
-		return err
+		return nil
 	}
 	send := func(m *raft.AppendEntriesRequest) error {
 		*r = raft.AppendEntriesResponse{}

@@ -5,6 +5,7 @@ package raftstore_test
 
 import (
 	"context"
+	"sync"
 	"testing"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/bubble"
+	"ferrite/persistence/raftstore"
 )
 
 // R1
@@ -47,5 +49,29 @@ func TestReadsOutliveTheirWitnessButNotTheMajority(t *testing.T) {
 		}
 		require.NoError(t, loseWitnessAndRead())
 		require.Error(t, loseWitnessAndRead())
+	})
+}
+
+// R1: raft itself counts the heartbeats of members without a vote, while the two voters could elect another leader.
+func TestAMemberWithoutAVoteConfirmsNoRead(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		leader, _, _ := c.three()
+		spare := c.join("c4", false)
+		_, err := spare.ReadIndex(t.Context())
+		require.NoError(t, err)
+
+		c.leave("c2")
+		c.leave("c3")
+		var reads sync.WaitGroup
+		for name, s := range map[string]*raftstore.Store{"the leader": leader, "the member without a vote": spare} {
+			reads.Go(func() {
+				ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+				defer cancel()
+				_, err := s.ReadIndex(ctx)
+				assert.Error(t, err, "a read at %s", name)
+			})
+		}
+		reads.Wait()
 	})
 }
