@@ -8,12 +8,21 @@ LDFLAGS = -X main.commit=$(COMMIT)
 # Packages start in the order given. These take longest with -race, so they begin first and the others run beside them.
 LONGEST = ferrite/persistence/raftstore ferrite/conductor ferrite/routing
 UNIT = $(LONGEST) $(filter-out $(LONGEST),$(shell $(GO) list ./... | grep -v -e /test$$))
-# The race detector makes a test several times slower. It has nothing to find in packages without concurrency, and little in the tests
-# that mostly move megabytes or draw pictures, so test-all runs these without it.
+# The race detector makes a test several times slower. It has nothing to find in packages without concurrency. It finds little in tests
+# that mostly move megabytes, or that send hundreds of cases along paths that smaller tests take too. test-all runs these without it,
+# and "make race" runs them with it.
 SEQUENTIAL = $(addprefix ferrite,/node /inventory /inventory/baseline /inventory/health /policy /selector /command /enroll /enroll/export \
 	/enroll/internal/workbook /deploy/configdrive /deploy/inspect /deploy/instance /internal/logbundle) ferrite
-BULKY_IN = ./persistence/raftstore ./persistence/storage ./persistence/archive ./deploy/image ./bench
-BULKY = ^(TestDamagedFiles|TestADamagedEntryThatTheStateLacksRefusesTheStart|TestADamagedEntryIsNotReplicated|TestAMemberIsFedFromALogThatTheStartDidNotRead|TestDamagedState|TestLargeValuesFollowTheirModel|TestWhatRealProgramsHaveMadeIsRecognized|TestEveryBenchLeavesAChart)$$
+MANY_BYTES = DamagedFiles DamagedState ADamagedEntryThatTheStateLacksRefusesTheStart ADamagedEntryIsNotReplicated \
+	ADamagedLargeValueIsNeitherServedNorCopied AMemberIsFedFromALogThatTheStartDidNotRead AMemberCatchesUpOverASlowLink \
+	AReplayDoesNotHoldTheLogInMemory ARepairWaitsForRoom LargeValuesFollowTheirModel PrefixLongerThanAStorageTransaction \
+	WhatRealProgramsHaveMadeIsRecognized EveryBenchLeavesAChart DeploymentOfAFullRecordFinishes FullRecordCanBeUndeployedAndDeleted \
+	PortBeyondTheLimitIsRefused NodeWithMoreResourcesThanOneEntryHoldsIsDeleted
+MANY_CASES = TheDisksThatChangeAreThoseOfThePlan TheChecksOfARequestAskForTheFilesThatItsFlowUses NoBoardIsDestroyed \
+	AnUpdateDoesWhatItsBMCAsksOnce AnUpdateRebootsOnlyAfterItsWorkHasEnded AnUploadedImageIsFollowedInTheSameWay \
+	EachRequestSurvivesOneMishap GofishAgrees HostileHandshake Scripts
+BULKY = Test($(shell echo $(MANY_BYTES) $(MANY_CASES) | tr ' ' '|'))
+BULKY_IN = $(shell grep -rlE --include='*_test.go' --exclude-dir=bin '^func $(BULKY)\b' . | xargs dirname | sort -u)
 # Many unit tests wait for elections and timeouts, so more packages than cores run at once.
 PACKAGES_AT_ONCE ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2)
 
@@ -41,9 +50,9 @@ test: build ## the tests that need only Go and little time, and three real condu
 	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) ./...
 
 test-all: deps build ## unit and story tests with -race, then gossip, socket and process tests without it, then the chaos test, which needs the machine to itself, and the search for harm
-	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m -skip '$(BULKY)' $(filter-out $(SEQUENTIAL),$(UNIT))
+	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m -skip '^$(BULKY)$$' $(filter-out $(SEQUENTIAL),$(UNIT))
 	$(GO) test -vet=off -p $(PACKAGES_AT_ONCE) $(SEQUENTIAL)
-	$(GO) test -vet=off -p $(PACKAGES_AT_ONCE) -run '$(BULKY)' $(BULKY_IN)
+	$(GO) test -vet=off -p $(PACKAGES_AT_ONCE) -run '^$(BULKY)$$' $(BULKY_IN)
 	$(GO) test -timeout 10m -run 'WhateverTheGossip|CrowdKeepsTheLawByGossip|Remote' ./cluster ./routing
 	$(GO) test ./internal/rawtcp
 	$(MAKE) -j 2 --output-sync test-processes $(BESIDE_PROCESSES)
@@ -65,8 +74,8 @@ GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lin
 lint: ## all code, tests too; it yields the CPU to tests that run beside it
 	nice -n 19 $(GOLANGCI_LINT) run --timeout 20m ./...
 
-race:
-	$(GO) test -race $(UNIT)
+race: ## all unit tests with the race detector, also those that test-all runs without it
+	$(GO) test -race -timeout 60m $(UNIT)
 
 stories: ## rewrite the expected answers of the stories; read the diff
 	$(GO) test ./node -run Stories -rewrite
