@@ -13,20 +13,23 @@ import (
 	"ferrite/internal/broadcast"
 )
 
+// loopbackTransport has no pool of connections, because Close would leave those open.
+func loopbackTransport(t *testing.T) *raft.NetworkTransport {
+	t.Helper()
+	n, err := raft.NewTCPTransport("127.0.0.1:0", nil, 0, rpcTime, io.Discard)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = n.Close() })
+	return n
+}
+
 // TestASendThatNobodyReadsEnds: raft's reader of a pipeline exits when a follower knows a newer term. Later sends must not block forever,
 // or raft would never shut down.
 func TestASendThatNobodyReadsEnds(t *testing.T) {
 	for name, byPort := range map[string]bool{"by the end of the port": true, "by itself": false} {
 		t.Run(name, func(t *testing.T) {
-			open := func() *raft.NetworkTransport {
-				n, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, rpcTime, io.Discard)
-				if err != nil {
-					t.Fatal(err)
-				}
-				t.Cleanup(func() { _ = n.Close() })
-				return n
-			}
-			far, near := open(), open()
+			far, near := loopbackTransport(t), loopbackTransport(t)
 			stop := make(chan struct{})
 			defer close(stop)
 			go func() {

@@ -4,9 +4,7 @@
 package raftstore
 
 import (
-	"io"
 	"testing"
-	"time"
 
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/assert"
@@ -37,14 +35,8 @@ func TestARollCallCountsTheVotersInItsTerm(t *testing.T) {
 // R1: an answer that has waited in a socket while the leader was paused says nothing about the present.
 func TestARollCallCountsOnlyAcceptedHeartbeatsThatWereSentAfterItBegan(t *testing.T) {
 	const term = 7
-	open := func() *raft.NetworkTransport {
-		n, err := raft.NewTCPTransport("127.0.0.1:0", nil, 0, time.Minute, io.Discard) // Close leaves pooled connections open
-		require.NoError(t, err)
-		t.Cleanup(func() { _ = n.Close() })
-		return n
-	}
-	member, calls, voters := open(), new(rollCalls), []raft.ServerID{"a", "b", "c"}
-	leader := &transport{NetworkTransport: open(), activity: new(broadcast.Event), rollCalls: calls}
+	member, calls, voters := loopbackTransport(t), new(rollCalls), []raft.ServerID{"a", "b", "c"}
+	leader := &transport{NetworkTransport: loopbackTransport(t), activity: new(broadcast.Event), rollCalls: calls}
 	// heartbeat returns when the member has received one. The function that it returns delivers the answer.
 	heartbeat := func() (answer func(success bool)) {
 		done := make(chan error, 1)
