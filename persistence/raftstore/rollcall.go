@@ -12,9 +12,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Raft's VerifyLeader is not enough for R1. It counts members without a vote, and answers to messages that were sent before it was
-// called, which after a pause of this process can be of any age. A roll call counts only the voters, and only their answers to messages
-// that were sent after it had begun. It needs nothing from the members but raft's usual answers, so it works with every version.
+// Raft's VerifyLeader is not enough for R1. It counts members without a vote. It also counts the answer to a message that was sent before
+// it was called, and after a pause of this process such an answer can be of any age. A roll call counts only voters, and only their answers
+// to messages that were sent after it had begun. These are raft's usual answers, so the other members may run any version.
 
 var errUnconfirmed = errors.New("no majority of the voters has confirmed this leader")
 
@@ -22,7 +22,7 @@ var errUnconfirmed = errors.New("no majority of the voters has confirmed this le
 func (s *Store) verifyLeader(term uint64) error {
 	call := s.rollCalls.begin(term, s.id)
 	defer s.rollCalls.end(call)
-	if err := s.raft.VerifyLeader().Error(); err != nil { // it has a new heartbeat sent to each member
+	if err := s.raft.VerifyLeader().Error(); err != nil { // This makes raft send a new heartbeat to each member.
 		return err
 	}
 	deadline := time.NewTimer(leaderWait)
