@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -150,6 +151,63 @@ func TestWhatIsAbandonedIsGoneOnWith(t *testing.T) {
 	if n.PowerState != node.PowerOn || n.Owner.Name != "c2" {
 		t.Errorf("it ended with %q under %s", n.PowerState, n.Owner.Name)
 	}
+}
+
+// The View gives us a node just after its actor has found that it is not ours. The reconciliation still sees that actor and makes
+// no other. The node gets one all the same, without the next full scan (S3).
+func TestNodeThatArrivesWhileItsActorLeavesIsActivated(t *testing.T) {
+	for name, open := range map[string]bool{"idle": false, "with an open operation": true} {
+		t.Run(name, func(t *testing.T) {
+			answer := int32(1)
+			for arrivesAfterAnswer(t, answer, open) {
+				answer++
+			}
+			if answer == 1 {
+				t.Error("the actor never asked whose node it is")
+			}
+		})
+	}
+}
+
+// arrivesAfterAnswer changes the View right after the given answer about a node's placement, and checks that the node is then served.
+// open gives the node an operation of a dead conductor. The result is false if the actor left without asking that often.
+func arrivesAfterAnswer(t *testing.T, answer int32, open bool) (arrived bool) {
+	t.Helper()
+	bubble.Test(t, func(t *testing.T) {
+		var mine atomic.Bool
+		var answersLeft atomic.Int32
+		var w *world
+		w = newWorld(t, func(c *Config) {
+			brief(50 * time.Millisecond)(c)
+			c.Wanted = func(*node.Node) bool {
+				was := mine.Load()
+				if answersLeft.Add(-1) == 0 {
+					mine.Store(true)
+					w.f.Reconcile()
+				}
+				return was
+			}
+		})
+		id := w.create(nil)
+		if open {
+			w.leave(id)
+		}
+		synctest.Wait()
+		answersLeft.Store(answer)
+		_, _ = w.do(id, node.RenewPermit{Op: "none"}) // refused, by an actor that is made for it
+		synctest.Wait()
+		if arrived = mine.Load(); !arrived {
+			answersLeft.Store(0)
+			return
+		}
+		if actors, swept := w.f.Len(), w.f.Sweep().Len(); actors != 1 || swept != 1 {
+			t.Fatalf("after answer %d there are %d actors and %d swept nodes, wanted 1 of each", answer, actors, swept)
+		}
+		if open {
+			w.goneOnWith(id)
+		}
+	})
+	return arrived
 }
 
 // An operation that another conductor took, and left open when it died, restarts on its original conductor, although that actor has

@@ -54,16 +54,17 @@ func (a *nodeActor) stolen() {
 // leave removes the actor of a node that now belongs to another conductor, or that this one was only asked to release. The owner
 // continues with the node, and one sweep is enough. An operation that runs here finishes here (S4).
 func (a *nodeActor) leave(c actor.Context) {
-	if a.n == nil || !a.guest && a.f.cfg.Wanted(a.n) {
+	n := a.n
+	if n == nil || a.gone || a.inCharge() {
 		return
 	}
-	if a.gone || a.commit != nil || a.reading != nil || len(a.queue) > 0 || len(a.parked) > 0 {
+	waitsForAnswer := a.commit != nil || a.reading != nil
+	hasMessages := len(a.queue) > 0 || len(a.parked) > 0
+	runsHere := n.Intent != nil && n.Intent.Owner.Incarnation == a.f.cfg.Self.Incarnation && n.Quarantined == ""
+	if waitsForAnswer || hasMessages || runsHere {
 		return
 	}
-	switch i := a.n.Intent; {
-	case i != nil && i.Owner.Incarnation == a.f.cfg.Self.Incarnation && a.n.Quarantined == "": // under way
-		return
-	case i == nil && a.f.cfg.Wanted(a.n):
+	if n.Intent == nil && a.f.cfg.Wanted(n) {
 		a.guest = false
 		return
 	}
@@ -73,7 +74,12 @@ func (a *nodeActor) leave(c actor.Context) {
 		a.hasLine = false
 		a.f.cfg.Lines.Release(a.uuid)
 	}
-	if a.gone = a.f.forget(a.uuid, c.Self()); a.gone {
-		a.n = nil
+	if a.gone = a.f.forget(a.uuid, c.Self()); !a.gone {
+		return
+	}
+	a.n = nil
+	// The View may have given us the node meanwhile. Its reconciliation then saw this actor, and made no other (S3).
+	if a.f.cfg.Wanted(n) && !a.f.running.draining.Load() {
+		a.f.ensure(a.uuid)
 	}
 }
