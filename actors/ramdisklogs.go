@@ -22,8 +22,9 @@ func (a *nodeActor) collectLogs(next *node.Node, p *pending) {
 	if a.f.cfg.Logs == nil || a.n == nil {
 		return
 	}
-	if o, due := node.LogsDue(a.n, next, p.d.Effects, p.c != nil && isProvisionRequest(p.c.msg)); due {
-		a.f.cfg.Logs.Collect(a.n, o)
+	source := node.LogSource(a.n, next)
+	if o, due := node.LogsDue(source, next, p.d.Effects, p.c != nil && isProvisionRequest(p.c.msg)); due {
+		a.f.cfg.Logs.Collect(source, o)
 	}
 }
 

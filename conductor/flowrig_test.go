@@ -31,6 +31,11 @@ type flowRig struct {
 
 func newFlowRig(t *testing.T, machines int, change func(*Config)) flowRig {
 	t.Helper()
+	return newFlowRigWithAgents(t, machines, change, nil)
+}
+
+func newFlowRigWithAgents(t *testing.T, machines int, change func(*Config), changeAgents func(*agents.Config)) flowRig {
+	t.Helper()
 	r := flowRig{t: t}
 	r.url, r.sum = image(t)
 	cfg := settings(t)
@@ -40,7 +45,7 @@ func newFlowRig(t *testing.T, machines int, change func(*Config)) flowRig {
 		change(&cfg)
 	}
 	r.c = start(t, cfg)
-	r.bmcs, r.farm = ramdisks(t, r.c, machines, nil)
+	r.bmcs, r.farm = ramdisks(t, r.c, machines, changeAgents)
 	return r
 }
 

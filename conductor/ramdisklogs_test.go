@@ -9,12 +9,14 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
+	"ferrite/sim/agents"
 )
 
 // keeps waits until the logs of a node are those of these flows, the oldest first, and returns the newest journal.
@@ -63,4 +65,16 @@ func TestARamdisksLogsAreFetchedBeforeItEnds(t *testing.T) {
 			require.Contains(r.t, r.keeps(name, "inspect", "clean failed"), "get_clean_steps")
 		},
 	})
+}
+
+// A real machine boots for minutes, so its flow is waiting when the agent reports. That first heartbeat already starts the step
+// after which the agent closes its API.
+func TestLogsOfARescueAreFetchedAfterASlowBoot(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
+	t.Parallel()
+	r := newFlowRigWithAgents(t, 1, func(c *Config) { c.RamdiskLogs.Collect = "always" }, func(a *agents.Config) { a.Boot = time.Second })
+	name := r.available(0, "direct")
+	r.move(name, "active", "", "active")
+	r.move(name, "rescue", `,"rescue_password":"x"`, "rescue")
+	r.keeps(name, "deploy", "rescue")
 }

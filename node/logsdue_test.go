@@ -20,6 +20,9 @@ func TestWhenARamdisksLogsAreDue(t *testing.T) {
 	cleans, failed := working(Cleaning, "", erase), &Node{ProvisionState: CleanFailed, PowerState: PowerOn}
 	unheard := working(Cleaning, "", erase)
 	unheard.DriverInternalInfo = nil
+	rescueStep := StepSpec{Interface: "rescue", Step: "rescue", Agent: true}
+	rescues, awaitsRescue := working(Rescuing, "", rescueStep), working(RescueWait, "", rescueStep)
+	awaitsRescue.DriverInternalInfo = nil
 	off := Effect{Kind: DrivePower, Act: PowerOff}
 	for name, row := range map[string]struct {
 		old, next *Node
@@ -33,6 +36,8 @@ func TestWhenARamdisksLogsAreDue(t *testing.T) {
 		"an abort of a running step":       {working(CleanWait, WaitTask, erase), failed, off, true, ""},
 		"an abort of a held service":       {working(ServiceHold, WaitPerson, erase), &Node{ProvisionState: Active}, off, true, "failed"},
 		"the next step":                    {cleans, cleans, Effect{Kind: RunStep, Step: erase}, false, ""},
+		"a first heartbeat":                {unheard, cleans, Effect{Kind: RunStep, Step: erase}, false, ""},
+		"a first heartbeat that rescues":   {awaitsRescue, rescues, Effect{Kind: RunStep, Step: rescueStep}, false, "ok"},
 		"a power off":                      {cleans, cleans, off, false, "ok"},
 		"the wait for the agent's own":     {cleans, cleans, Effect{Kind: DrivePower, Act: PowerOff, Grace: agentGrace}, false, ""},
 		"the agent's shutdown":             {cleans, cleans, Effect{Kind: RunStep, Step: StepSpec{Interface: "deploy", Step: "tear_down_agent"}}, false, "ok"},
@@ -42,7 +47,7 @@ func TestWhenARamdisksLogsAreDue(t *testing.T) {
 		"an inspection brings its own log": {working(Inspecting, "", erase), working(Inspecting, "", erase), off, false, ""},
 	} {
 		got := ""
-		if o, due := LogsDue(row.old, row.next, []Effect{row.effect}, row.requested); due {
+		if o, due := LogsDue(LogSource(row.old, row.next), row.next, []Effect{row.effect}, row.requested); due {
 			got = map[bool]string{true: "failed", false: "ok"}[o.Failed]
 		}
 		assert.Equal(t, row.want, got, name)

@@ -36,8 +36,17 @@ func (n *Node) LogOccasion(failed bool) (o LogOccasion, ok bool) {
 	return o, true
 }
 
+// LogSource returns the record of a commit that names the agent to ask for its logs. That is the old one, unless the commit records
+// an agent's first heartbeat: that alone can start the step that ends the ramdisk, as in a rescue.
+func LogSource(old, next *Node) *Node {
+	if str(old.DriverInternalInfo[agentURL]) == "" && str(next.DriverInternalInfo[agentURL]) != "" {
+		return next
+	}
+	return old
+}
+
 // LogsDue reports whether the agent of old should be asked for its logs before the effects of a commit run: its flow has failed or
-// ended, or its ramdisk is about to end. requested says that a provision request has caused the commit.
+// ended, or its ramdisk is about to end. old is the commit's LogSource. requested says that a provision request has caused the commit.
 func LogsDue(old, next *Node, effects []Effect, requested bool) (LogOccasion, bool) {
 	i, url := cmp.Or(old.Intent, old.Paused), str(old.DriverInternalInfo[agentURL])
 	if url == "" || i == nil || old.Discovered() || i.beforeItsAgent() {
