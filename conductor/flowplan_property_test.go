@@ -232,6 +232,7 @@ func TestTheChecksOfARequestAskForTheFilesThatItsFlowUses(t *testing.T) {
 		c.Policy.AutomatedClean, c.Policy.CleanSource, c.Policy.CleanRunbookTraits = true, "hybrid", false
 		c.Redfish.Pause, c.Redfish.ConnectRate, c.Redfish.SubnetConnectRate = 20*time.Millisecond, 0, 0
 		c.Policy.CleanRunbookByClass = []string{"inband:CUSTOM_IN", "outofband:CUSTOM_OUT"}
+		c.APILimits.Working = 2 * eachVerb * len(planVerbs) // all cases send jobs at once; with the default, a busy machine turns some away
 	})
 	bmcs := simtest.Redfish(t, rig.bmcs, "hpe")
 	rig.want(201, "POST", "runbooks", `{"name":"CUSTOM_IN","steps":[{"interface":"deploy","step":"erase_devices_metadata","order":1}]}`)
