@@ -16,23 +16,29 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
 	"ferrite/bmc/redfish"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
 	"ferrite/sim/simtest"
 )
 
-// These tests run the real drivers against the simulator, with a second for each minute. They count commands: timers never fire
+// These tests run the real drivers against the simulator, with wireRetry for each minute. They count commands: timers never fire
 // early, so the pauses bound the count on a busy machine too, and a limit that multiplies raises it or never ends.
+//
+// A permit is usable only if its commit took less than half of its duration. With a shorter wireRetry or more operations at once,
+// the renewals keep each other too slow on a busy machine, and all operations go on waiting for the log (S9).
 const (
-	wireRetry = time.Second
-	wireBMCs  = 24
+	wireRetry  = 4 * time.Second
+	wireBMCs   = 24
+	wireAtOnce = 12
 )
 
 // wireWorld has a node for each simulated BMC, whose machine is on.
 func wireWorld(t *testing.T, fleet *sim.Fleet, drivers map[string]*bmc.Driver, describe func(i int, n *node.Node)) (*world, []string) {
 	w := newWorld(t, func(c *Config) {
 		c.Policy.Valid, c.Policy.ChangeTimeout, c.FirstRead = wireRetry/6, wireRetry/2, wireRetry/60
+		c.MaxOperations = wireAtOnce
 		for name, d := range drivers {
 			d.Poller = nil // no sweep
 			d.Caps.PowerSync = false
@@ -108,6 +114,7 @@ func runIPMI(t *testing.T, scripts [wireBMCs][]sim.Reaction, timeouts ...time.Du
 }
 
 func TestIPMIOperationsSendABoundedNumberOfCommands(t *testing.T) { // S9
+	slow.Test(t, "it waits for the deadlines of real drivers")
 	scripts := sequences(sim.Reactions())
 	said, sent := runIPMI(t, scripts, wireRetry/20, wireRetry/10, wireRetry/5)
 	for i, script := range scripts {
@@ -119,6 +126,7 @@ func TestIPMIOperationsSendABoundedNumberOfCommands(t *testing.T) { // S9
 
 // No answer times out here. A late one would cause a retransmission and start the pauses anew, which raises the count.
 func TestABusyIPMIBMCIsAskedLessAndLessOften(t *testing.T) { // S9
+	slow.Test(t, "it waits for the deadlines of real drivers")
 	var scripts [wireBMCs][]sim.Reaction
 	for i := range scripts {
 		scripts[i] = []sim.Reaction{sim.IsBusy}
@@ -132,6 +140,7 @@ func TestABusyIPMIBMCIsAskedLessAndLessOften(t *testing.T) { // S9
 }
 
 func TestRedfishOperationsSendABoundedNumberOfCommands(t *testing.T) { // S9
+	slow.Test(t, "it waits for the deadlines of real drivers")
 	fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = wireBMCs })
 	server := simtest.Redfish(t, fleet, "")
 	cfg := redfish.Defaults()
