@@ -6,13 +6,13 @@ BIN := bin/ferrite
 COMMIT := $(shell TZ=UTC git log -1 --abbrev=7 --date=format-local:%Y%m%d%H%M --format=%cd.%h 2>/dev/null)
 LDFLAGS = -X main.commit=$(COMMIT)
 # Packages start in the order given. These take longest with -race, so they begin first and the others run beside them.
-LONGEST = ferrite/persistence/raftstore ferrite/conductor ferrite/routing
+LONGEST = ferrite/persistence/raftstore ferrite/conductor ferrite/cluster/routing
 UNIT = $(LONGEST) $(filter-out $(LONGEST),$(shell $(GO) list ./... | grep -v -e /test$$))
 # The race detector makes a test several times slower. It has nothing to find in packages without concurrency. It finds little in tests
 # that mostly move megabytes, or that send hundreds of cases along paths that smaller tests take too. test-all runs these without it,
 # and "make race" runs them with it.
-SEQUENTIAL = $(addprefix ferrite,/node /inventory /inventory/baseline /inventory/health /policy /selector /command /enroll /enroll/export \
-	/enroll/internal/workbook /deploy/configdrive /deploy/inspect /deploy/instance /internal/logbundle) ferrite
+SEQUENTIAL = $(addprefix ferrite,/node /inventory /inventory/baseline /inventory/health /httpapi/policy /inventory/selector /cluster/command /fleet/enroll /fleet/enroll/export \
+	/fleet/enroll/internal/workbook /deploy/configdrive /deploy/inspect /deploy/instance /internal/logbundle /test/repository)
 MANY_BYTES = DamagedFiles DamagedState ADamagedEntryThatTheStateLacksRefusesTheStart ADamagedEntryIsNotReplicated \
 	ADamagedLargeValueIsNeitherServedNorCopied AMemberIsFedFromALogThatTheStartDidNotRead AMemberCatchesUpOverASlowLink \
 	AReplayDoesNotHoldTheLogInMemory ARepairWaitsForRoom LargeValuesFollowTheirModel PrefixLongerThanAStorageTransaction \
@@ -53,7 +53,7 @@ test-all: deps build ## unit and story tests with -race, then gossip, socket and
 	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m -skip '^$(BULKY)$$' $(filter-out $(SEQUENTIAL),$(UNIT))
 	$(GO) test -vet=off -p $(PACKAGES_AT_ONCE) $(SEQUENTIAL)
 	$(GO) test -vet=off -p $(PACKAGES_AT_ONCE) -run '^$(BULKY)$$' $(BULKY_IN)
-	$(GO) test -timeout 10m -run 'WhateverTheGossip|CrowdKeepsTheLawByGossip|Remote' ./cluster ./routing
+	$(GO) test -timeout 10m -run 'WhateverTheGossip|CrowdKeepsTheLawByGossip|Remote' ./cluster ./cluster/routing
 	$(GO) test ./internal/rawtcp
 	$(MAKE) -j 2 --output-sync test-processes $(BESIDE_PROCESSES)
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
@@ -81,7 +81,7 @@ stories: ## rewrite the expected answers of the stories; read the diff
 	$(GO) test ./node -run Stories -rewrite
 
 golden: ## rewrite the documents that are made from tables; read the diff
-	$(GO) test ./internal/config ./node ./policy ./httpapi/wire -update
+	$(GO) test ./internal/config ./node ./httpapi/policy ./inventory/wire -update
 	$(GO) test ./httpapi -run EndpointsPage -update
 
 .PHONY: explore

@@ -13,7 +13,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"ferrite/bmc"
-	"ferrite/command"
+	"ferrite/cluster/command"
 	"ferrite/node"
 )
 

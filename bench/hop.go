@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"ferrite/cluster"
-	"ferrite/command"
+	"ferrite/cluster/command"
 	"ferrite/node"
 )
 

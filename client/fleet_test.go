@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 )
 
 func TestCodeDigitsAreThoseOfTheServer(t *testing.T) { assert.Equal(t, wire.CodeDigits, codeDigits) }

@@ -15,12 +15,12 @@ import (
 	"ferrite/actors"
 	"ferrite/bmc"
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/httpapi"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
-	"ferrite/routing"
 )
 
 // hardware answers the API's questions about drivers.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"ferrite/drift"
+	"ferrite/fleet/drift"
 	"ferrite/internal/ctxtime"
 	"ferrite/inventory/baseline"
 	"ferrite/node"

@@ -11,8 +11,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 )
 
 // BuiltInRules reads the inspection rules of a file (inspection_rules.built_in_rules): a list of POST /v1/inspection_rules bodies.

@@ -12,11 +12,11 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"ferrite/cluster/routing"
 	cables "ferrite/internal/netfault"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/persistence/raftstore"
-	"ferrite/routing"
 )
 
 // TestACutCableIsFeltAndHeals cuts one of three off from the others, on real sockets: the gossip, the log and the bus notice it in

@@ -22,12 +22,12 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
+	"ferrite/cluster/routing"
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence/raftstore"
-	"ferrite/routing"
 )
 
 // testTime is how long anything may take before a test gives up on it.

@@ -18,16 +18,18 @@ import (
 
 	"ferrite/actors"
 	"ferrite/bmc"
-	"ferrite/bulk"
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/drivers"
 	"ferrite/conductor/founding"
-	"ferrite/conductor/internal/problems"
 	"ferrite/conductor/internal/teardown"
 	"ferrite/console"
 	imagecache "ferrite/deploy/image"
 	"ferrite/deploy/ramdisklogs"
+	"ferrite/fleet/bulk"
+	"ferrite/fleet/problems"
+	"ferrite/fleet/sensors"
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/gcburst"
 	"ferrite/node"
@@ -37,8 +39,6 @@ import (
 	"ferrite/openstack/glance"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
-	"ferrite/routing"
-	"ferrite/sensors"
 )
 
 // Conductor is one running process's worth of Ferrite.

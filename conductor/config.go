@@ -22,7 +22,9 @@ import (
 	"ferrite/deploy/imageserver/registry"
 	"ferrite/deploy/inspect"
 	"ferrite/deploy/ramdisklogs"
+	"ferrite/fleet/sensors"
 	"ferrite/httpapi"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/config"
 	"ferrite/internal/prose"
 	"ferrite/internal/sso"
@@ -30,8 +32,6 @@ import (
 	"ferrite/notify/nova"
 	"ferrite/openstack"
 	"ferrite/persistence/state"
-	"ferrite/policy"
-	"ferrite/sensors"
 )
 
 // Config is what one conductor runs with. Defaults gives a lone conductor on loopback. Tags name the settings that fields hold, here

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"ferrite/httpapi/wire"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
+	"ferrite/inventory/wire"
 )
 
 // TestAnyConductorKnowsWhenPowerWasConfirmed: the owner alone reads the BMC, and each conductor reports the owner's result, for one

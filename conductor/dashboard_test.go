@@ -17,9 +17,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"ferrite/fleet/sensors"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
-	"ferrite/sensors"
 )
 
 // Every metric that the alarms and the dashboard query must exist in /metrics.

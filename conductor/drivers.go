@@ -9,10 +9,10 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/conductor/drivers"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/routing"
 )
 
 // Skills returns the hardware types and what the drivers can do.

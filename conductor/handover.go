@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/internal/ctxtime"
 	"ferrite/persistence/raftstore"
-	"ferrite/routing"
 )
 
 // takers reports whether a View has others that take the nodes of a member.

@@ -14,8 +14,8 @@ import (
 	"ferrite/client"
 	"ferrite/internal/testwait"
 	"ferrite/inventory"
+	"ferrite/inventory/selector"
 	"ferrite/persistence"
-	"ferrite/selector"
 )
 
 // deploy enrolls fake nodes and makes them active.

@@ -10,12 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/cluster/routing"
 	cables "ferrite/internal/netfault"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence/raftstore"
-	"ferrite/routing"
 )
 
 // loglinks returns three conductors, and a func that cuts the third one off from the log alone: its gossip and the calls between the

@@ -13,7 +13,7 @@ import (
 
 	"ferrite/actors"
 	"ferrite/bmc"
-	"ferrite/conductor/internal/problems"
+	"ferrite/fleet/problems"
 	"ferrite/inventory/health"
 	"ferrite/node"
 	"ferrite/persistence"

@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"time"
 
+	"ferrite/fleet/sensors"
 	"ferrite/notify"
-	"ferrite/sensors"
 )
 
 // collect starts the rounds of sensor readings when they are wanted.

@@ -16,9 +16,9 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"ferrite/httpapi/wire"
+	"ferrite/fleet/sensors"
 	"ferrite/internal/slow"
-	"ferrite/sensors"
+	"ferrite/inventory/wire"
 	"ferrite/sim"
 )
 

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/actors"
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/conductor/admin"
 	"ferrite/conductor/certs"
 	"ferrite/conductor/clusterkey"
@@ -25,7 +26,6 @@ import (
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/seal"
-	"ferrite/routing"
 )
 
 // start starts all parts, one after the other.

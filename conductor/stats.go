@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"ferrite/actors"
+	"ferrite/cluster/routing"
 	imagecache "ferrite/deploy/image"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/nova"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
-	"ferrite/routing"
 )
 
 // Stats are a conductor's figures for the demo's status line and for benches.

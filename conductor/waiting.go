@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/conductor/admin"
 	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/raftstore"
-	"ferrite/routing"
 )
 
 // A cluster member may have to wait for the others for as long as they are down: to found a cluster, or for a quorum of its log.

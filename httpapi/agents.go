@@ -14,12 +14,12 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/command"
+	"ferrite/cluster/command"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -12,10 +12,10 @@ import (
 
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/sso"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
-	"ferrite/policy"
 )
 
 // ReadRoles reads a file of user:role lines.

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // Backups writes a consistent copy of the store and returns its revision.

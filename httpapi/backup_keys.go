@@ -9,9 +9,9 @@ import (
 	"net/http"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 // Secrets rotates the key that secrets are sealed with (L3).

@@ -13,13 +13,13 @@ import (
 	"ferrite/httpapi/internal/baselinejob"
 	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/inventory/baseline"
 	"ferrite/inventory/hardware"
+	"ferrite/inventory/selector"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
-	"ferrite/selector"
 )
 
 // Baselines stores baselines and compares nodes with them; drift.Watcher implements it and documents the methods.

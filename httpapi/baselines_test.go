@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	sdk "ferrite/client"
-	"ferrite/drift"
+	"ferrite/fleet/drift"
 	"ferrite/httpapi"
 	"ferrite/inventory"
 	"ferrite/node"

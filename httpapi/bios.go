@@ -7,11 +7,11 @@ import (
 	"net/http"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 func biosRoutes() []route {

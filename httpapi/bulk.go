@@ -15,11 +15,11 @@ import (
 
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/inventory/hardware"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // Jobs stores bulk jobs; bulk.Jobs implements it and documents the methods.

@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/httpapi/wire"
 	"ferrite/internal/prose"
 	"ferrite/internal/wording"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 )
 
 // jobPage is the default and the largest number of jobs or results in one answer.

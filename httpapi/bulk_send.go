@@ -13,13 +13,13 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/command"
+	"ferrite/cluster/command"
 	"ferrite/httpapi/internal/auth"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 // jobCall holds the extra state of a request that a bulk job sends.

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/httpapi/wire"
 	"ferrite/internal/prose"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/prose"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // Cluster is the operator's view of the conductors. Its mutating methods return *node.Error or store errors.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/policy"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // Joins admits new conductors by token. Its errors are *node.Error or the store's.

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 // Compactor gives back the space that this conductor's data folder does not need.

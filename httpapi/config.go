@@ -15,14 +15,14 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi/internal/namedimages"
-	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
 	"ferrite/internal/sso"
 	"ferrite/inventory"
+	"ferrite/inventory/selector"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
 	"ferrite/persistence"
-	"ferrite/selector"
 )
 
 // Commands hands a change to the node's owner. The reply is the one named beside the message; errors are *node.Error.

@@ -13,8 +13,8 @@ import (
 	"ferrite/console/stream"
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/policy"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // Consoles are the serial consoles of the whole cluster.

@@ -11,9 +11,9 @@ import (
 
 	"ferrite/console/stream"
 	"ferrite/httpapi/internal/socket"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // attachment returns the most that the caller may do on a node's console. Its Mode is empty if that is nothing.

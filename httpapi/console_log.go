@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

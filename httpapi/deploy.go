@@ -18,12 +18,12 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/hostaddr"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 func deployRoutes() []route {

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/deploy/instance"
+	"ferrite/httpapi/policy"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 func TestAnInstallerNeedsTheRightsOfWhatItOverrides(t *testing.T) {

@@ -4,8 +4,8 @@
 package httpapi
 
 import (
-	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 )
 
 // deployTemplates are found by their names, too.

@@ -9,7 +9,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/router"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 )
 
 // named is a resource that GET /v1 lists, with its minimum minor.

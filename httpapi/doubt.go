@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/redact"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // Doubts knows whether the data folder may be older than the machines (L6).

@@ -9,9 +9,9 @@ import (
 	"reflect"
 	"slices"
 
-	"ferrite/command"
+	"ferrite/cluster/command"
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
 )

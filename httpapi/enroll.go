@@ -14,11 +14,11 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/router"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 // maxEnrolled is how many machines one request may create, so that it ends within seconds.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 	"ferrite/httpapi"
 )
 

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
 )

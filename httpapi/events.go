@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
-	"ferrite/policy"
+	"ferrite/inventory/wire"
 )
 
 // eventNames are the events that Neutron sends; eventKeys are their keys, and whether each is required.

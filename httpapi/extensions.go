@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

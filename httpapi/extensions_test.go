@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"ferrite/httpapi"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

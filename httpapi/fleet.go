@@ -13,9 +13,9 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/watch"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 func fleetRoutes() []route {

@@ -12,11 +12,11 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/namedimages"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 // forecast works out what the request of a job would cost each node, from the local replica.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // Guards are the restrictions that a site may add to the policy. Their defaults restrict nothing.

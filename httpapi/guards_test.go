@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/bulk"
+	"ferrite/fleet/bulk"
 	"ferrite/httpapi"
 	"ferrite/internal/config"
 	"ferrite/node"

@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"ferrite/deploy/preflight"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/urlhosts"
 	"ferrite/inventory"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // guardURL refuses a project's URL whose host is not in project_url_hosts. Any other text passes.

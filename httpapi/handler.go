@@ -17,7 +17,7 @@ import (
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/replica"
 	"ferrite/httpapi/internal/router"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 )
 
 // Handler answers one request.

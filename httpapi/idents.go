@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 // theNode resolves the node in the request's path.

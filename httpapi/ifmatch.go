@@ -6,7 +6,7 @@ package httpapi
 import (
 	"strings"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -10,9 +10,9 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 var indicatorStates = []string{"on", "off", "blinking"}

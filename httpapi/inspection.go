@@ -12,12 +12,12 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/inventory/hardware"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 // Discovery says whether an inventory from an unknown machine enrolls a node.

@@ -10,8 +10,8 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
-	"ferrite/policy"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 )
 
 func sessionRoutes() []route {

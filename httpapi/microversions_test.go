@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

@@ -14,9 +14,9 @@ import (
 	"github.com/google/uuid"
 	"go.yaml.in/yaml/v3"
 
-	"ferrite/httpapi/wire"
 	"ferrite/internal/textfile"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

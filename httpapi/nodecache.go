@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/listcache"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

@@ -10,11 +10,11 @@ import (
 
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/prose"
 	"ferrite/internal/redact"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // filter is one query argument of the node list: its minimum minor and its predicate.

@@ -12,9 +12,9 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 func nodeRoutes() []route {

@@ -11,10 +11,10 @@ import (
 	"strconv"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/notify"
-	"ferrite/policy"
 )
 
 // Notifications reads the notifications that the outbox retains, sent or not.

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/bulk"
+	"ferrite/fleet/bulk"
 	"ferrite/httpapi"
 	"ferrite/node"
 	"ferrite/persistence"

@@ -15,7 +15,7 @@ import (
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/router"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"time"
 
-	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

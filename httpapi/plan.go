@@ -9,9 +9,9 @@ import (
 	"ferrite/httpapi/internal/baselinejob"
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 func planRoutes() []route {

@@ -6,8 +6,8 @@ package httpapi
 import (
 	"strings"
 
+	"ferrite/httpapi/policy"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // authorize applies the route's rule before the handler runs (A1). With a node in the path it checks that node. Otherwise it

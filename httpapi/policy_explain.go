@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/policy"
+	"ferrite/httpapi/policy"
 )
 
 func explainRoutes() []route {

@@ -7,10 +7,10 @@ import (
 	"cmp"
 	"slices"
 
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // admitNode makes the caller's project the owner of a node that it enrolls, and refuses the values that a patch would be refused.

@@ -6,9 +6,9 @@ package httpapi
 import (
 	"cmp"
 
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // access describes a resource other than a node to the policy: the projects that it belongs to and the rule for reading it.

@@ -9,8 +9,8 @@ import (
 	"reflect"
 	"slices"
 
-	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/persistence"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/command"
+	"ferrite/cluster/command"
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi"
 	"ferrite/node"

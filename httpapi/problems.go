@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/prose"
 	"ferrite/inventory/health"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // Problems is the stored health of the nodes; problems.Board implements it and documents the methods.

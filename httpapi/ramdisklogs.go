@@ -11,9 +11,9 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/logbundle"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // RamdiskLogs are the kept logs of agents' ramdisks in the whole cluster.

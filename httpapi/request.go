@@ -21,10 +21,10 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/listcache"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
-	"ferrite/policy"
 )
 
 // request is one request being answered; owned by its connection's goroutine and pooled.

@@ -13,11 +13,11 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/watch"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 // resource describes how the API serves a resource kind other than nodes. Zero fields select the common behavior.

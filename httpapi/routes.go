@@ -11,9 +11,9 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/router"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // hidden selects the error for a request whose microversion is older than the route's.

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/nodefields"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/selector"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
-	"ferrite/selector"
 )
 
 // fieldsFor returns the fields of package selector as a caller may read them.

@@ -23,10 +23,10 @@ import (
 	"ferrite/httpapi/internal/replica"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/internal/watch"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/inventory/hardware"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // Server is the API of one conductor.

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

@@ -12,12 +12,12 @@ import (
 	"strconv"
 	"time"
 
-	"ferrite/command"
+	"ferrite/cluster/command"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/prose"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 const provisionPath = "/nodes/{node}/states/provision"

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/policy"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // TeardownLimit is the limit on how many machines in use are torn down in an hour (T1).

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/policy"
+	"ferrite/httpapi/policy"
 )
 
 type fixedLimit struct {

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/wording"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 // maxTimeline is the default and the largest number of events in an answer.

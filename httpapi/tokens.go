@@ -14,10 +14,10 @@ import (
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/prose"
 	"ferrite/internal/tokentext"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // TokenStore keeps the records of API tokens.

@@ -7,9 +7,9 @@ import (
 	"net/http"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 func traitRoutes() []route {

@@ -9,11 +9,11 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 // maxVIFBytes bounds the ID of a recorded VIF. Neutron's are UUIDs.

@@ -10,11 +10,11 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 func vifRoutes() []route {

@@ -9,10 +9,10 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // volumeConnectors and volumeTargets belong to nodes, whose owners change them.

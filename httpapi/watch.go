@@ -16,11 +16,11 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/socket"
 	"ferrite/httpapi/internal/watch"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/policy"
 )
 
 // HeaderRevision in the answer to a list is a revision from which a watch misses no change of that list.

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/selector"
+	"ferrite/inventory/selector"
 )
 
 func TestTheFirstTargetsOfABaselineJobHaveWavesOfTheirOwn(t *testing.T) { // J8

@@ -17,10 +17,10 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/settings"
-	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
+	"ferrite/inventory/selector"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/selector"
 )
 
 // Limits of shell completion requests: a typing user will not wait longer or read more names.

@@ -17,7 +17,7 @@ import (
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/persistence/raftstore"
 )
 

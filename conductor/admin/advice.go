@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/httpapi"
 	"ferrite/internal/prose"
-	"ferrite/routing"
 )
 
 // survival describes which losses the cluster survives (L5). A mute member runs, but does not answer for its log.

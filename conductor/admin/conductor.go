@@ -9,10 +9,10 @@ import (
 
 	"ferrite/actors"
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/httpapi"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/routing"
 )
 
 // Conductor holds the parts of a conductor that have started at the moment of a request.

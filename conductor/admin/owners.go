@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strconv"
 
+	"ferrite/cluster/routing"
 	"ferrite/httpapi"
 	"ferrite/node"
-	"ferrite/routing"
 )
 
 // Owners counts the nodes by conductor.

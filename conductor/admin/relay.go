@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"ferrite/command"
+	"ferrite/cluster/command"
 	"ferrite/httpapi"
 	"ferrite/node"
 )

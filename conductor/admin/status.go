@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/conductor/internal/doubt"
 	"ferrite/httpapi"
 	"ferrite/internal/prose"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
-	"ferrite/routing"
 )
 
 // States of a member that the gossip does not report.

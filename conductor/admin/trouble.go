@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"time"
 
+	"ferrite/cluster/routing"
 	"ferrite/httpapi"
 	"ferrite/internal/prose"
 	"ferrite/persistence"
-	"ferrite/routing"
 )
 
 // noteTrouble adds the trouble of a member's disk or data to its row. Trouble that disables the member becomes its problem too, and any other

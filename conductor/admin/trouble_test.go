@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/cluster/routing"
 	"ferrite/httpapi"
 	"ferrite/persistence"
-	"ferrite/routing"
 )
 
 func TestOnlyTroubleThatDisablesIsAProblem(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/httpapi/wire"
 	"ferrite/internal/ruletext"
+	"ferrite/inventory/wire"
 )
 
 // act runs one action.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/httpapi/wire"
 	"ferrite/internal/ruletext"
+	"ferrite/inventory/wire"
 )
 
 // field names a field of the node, or of the port with that index.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

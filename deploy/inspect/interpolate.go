@@ -9,8 +9,8 @@ import (
 	"maps"
 	"slices"
 
-	"ferrite/httpapi/wire"
 	"ferrite/internal/ruletext"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

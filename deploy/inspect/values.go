@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 )
 
 // lookup follows object keys and list indexes.

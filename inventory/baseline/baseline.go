@@ -17,8 +17,8 @@ import (
 
 	"ferrite/internal/redact"
 	"ferrite/inventory/hardware"
+	"ferrite/inventory/selector"
 	"ferrite/node"
-	"ferrite/selector"
 )
 
 // Bounds of one baseline.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/inventory/selector"
 	"ferrite/node"
-	"ferrite/selector"
 )
 
 // Compiled is a baseline with its parsed selector. It is immutable.

@@ -15,8 +15,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/httpapi/policy"
 	"ferrite/persistence/memory"
-	"ferrite/policy"
 )
 
 type rig struct {

@@ -8,8 +8,8 @@ import (
 	"crypto/subtle"
 	"time"
 
+	"ferrite/httpapi/policy"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // Lineage tells apart the histories that a log may have had. It changes whenever entries may have been lost, and revocations with them (L6).

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/apitoken"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/tokentext"
-	"ferrite/policy"
+	"ferrite/inventory/wire"
 )
 
 // tokenPrefix begins the user name of an API token. No name in htpasswd_file has a colon.

@@ -11,10 +11,10 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
-	"ferrite/policy"
 )
 
 // Credentials are what a request presents.

@@ -15,10 +15,10 @@ import (
 
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/sso"
 	"ferrite/internal/textfile"
-	"ferrite/policy"
+	"ferrite/inventory/wire"
 )
 
 var errNoPassword = basicRefusal(http.StatusUnauthorized, "Authorization required")

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/policy"
+	"ferrite/httpapi/policy"
 )
 
 const (

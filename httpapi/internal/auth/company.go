@@ -15,11 +15,11 @@ import (
 	"golang.org/x/time/rate"
 
 	"ferrite/httpapi/internal/apitoken"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/prose"
 	"ferrite/internal/sso"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // personPrefix begins the user name of a person. No name in htpasswd_file has a colon.

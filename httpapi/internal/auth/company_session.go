@@ -15,11 +15,11 @@ import (
 
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/sso"
 	"ferrite/internal/tokentext"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // A sign-in and the session after it are sealed texts that the client keeps. Conductors store neither, so each step may reach another one.

@@ -11,10 +11,10 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/policy"
 	"ferrite/internal/sso"
 	"ferrite/internal/tokentext"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // accounts is the strategy http_basic. It hands each kind of credential to the method that knows it.

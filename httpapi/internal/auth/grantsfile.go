@@ -14,9 +14,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"ferrite/httpapi/policy"
 	"ferrite/internal/sso"
 	"ferrite/internal/textfile"
-	"ferrite/policy"
 )
 
 // ReadGrants reads the file oidc.roles_file. One bad rule fails the whole file, because the rest of a rule could give more than was meant.

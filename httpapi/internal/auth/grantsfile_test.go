@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/httpapi/policy"
 	"ferrite/internal/sso"
-	"ferrite/policy"
 )
 
 var companySettings = sso.Settings{Issuer: "https://login.example", GroupsClaim: "roles"}

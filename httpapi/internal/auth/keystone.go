@@ -16,10 +16,10 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
-	"ferrite/policy"
 )
 
 // errInvalidToken answers a missing or invalid token in Keystone's form.

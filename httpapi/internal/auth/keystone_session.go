@@ -12,7 +12,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
 )

@@ -18,7 +18,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/openstack/keystone"
 	"ferrite/openstack/keystone/keystonetest"
 )

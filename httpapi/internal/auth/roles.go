@@ -8,8 +8,8 @@ import (
 	"log/slog"
 	"time"
 
+	"ferrite/httpapi/policy"
 	"ferrite/internal/textfile"
-	"ferrite/policy"
 )
 
 // ReadRoles reads a file of user:role lines.

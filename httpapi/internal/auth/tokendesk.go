@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/apitoken"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/tokentext"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // TokenView is an API token as the API shows it.

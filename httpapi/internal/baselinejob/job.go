@@ -9,12 +9,12 @@ import (
 	"fmt"
 	"slices"
 
+	"ferrite/httpapi/policy"
 	"ferrite/internal/hostrange"
 	"ferrite/inventory"
 	"ferrite/inventory/baseline"
 	"ferrite/inventory/hardware"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 // Source has the baselines, and compares nodes with them.

@@ -15,8 +15,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/httpapi/wire"
 	"ferrite/internal/rawtcp"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

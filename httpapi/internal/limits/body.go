@@ -15,7 +15,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 )
 
 // refused marks a request whose body is not read; its value is a key of refusals. A client's own copy of this header is deleted.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 )
 
 const (

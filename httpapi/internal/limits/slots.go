@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

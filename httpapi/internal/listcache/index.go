@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/btree"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
 )

@@ -11,9 +11,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 func TestCachedJSONIsServedOnlyForTheSameKeyRevisionAndPlacement(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 const (

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"ferrite/inventory"
+	"ferrite/inventory/selector"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/selector"
 )
 
 // Baselines answers the fields baseline and drift.

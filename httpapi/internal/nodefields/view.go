@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strconv"
 
-	"ferrite/httpapi/wire"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory/selector"
+	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/policy"
-	"ferrite/selector"
 )
 
 // View is the fields as one caller may read them.

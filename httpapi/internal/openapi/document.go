@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 )
 
 // Endpoint is a route as the document shows it.

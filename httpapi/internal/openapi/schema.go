@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 )
 
 // Schema is a JSON Schema.

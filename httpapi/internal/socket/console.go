@@ -21,8 +21,8 @@ import (
 
 	"ferrite/console/stream"
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/wire"
 	"ferrite/internal/ctxtime"
+	"ferrite/inventory/wire"
 )
 
 const (

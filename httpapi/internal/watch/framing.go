@@ -11,7 +11,7 @@ import (
 	"github.com/gobwas/ws"
 
 	"ferrite/httpapi/internal/socket"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/limits"
-	"ferrite/httpapi/wire"
 	"ferrite/internal/ctxtime"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
 )

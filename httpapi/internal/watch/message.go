@@ -12,8 +12,8 @@ import (
 	"sync"
 
 	"ferrite/httpapi/internal/socket"
-	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
 )

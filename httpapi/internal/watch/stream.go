@@ -14,7 +14,7 @@ import (
 
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/socket"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

@@ -11,7 +11,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/selector"
+	"ferrite/inventory/selector"
 )
 
 // Selection joins optional targets and --select into one selector, which picks all nodes if there is neither.

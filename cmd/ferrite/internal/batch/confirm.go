@@ -15,8 +15,8 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/httpapi/wire"
 	"ferrite/internal/hostrange"
+	"ferrite/inventory/wire"
 )
 
 // Foresee says which job would do the same harm as a command that runs as one only with --detach.

@@ -8,7 +8,7 @@ import (
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/selector"
+	"ferrite/inventory/selector"
 )
 
 // WarnOfIncomparable names the nodes that a selector leaves out because their firmware versions cannot be compared, and returns those

@@ -21,7 +21,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
-	"ferrite/selector"
+	"ferrite/inventory/selector"
 )
 
 // JobHelp ends the help of commands that can run as a job.

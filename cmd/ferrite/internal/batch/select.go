@@ -12,7 +12,7 @@ import (
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/selector"
+	"ferrite/inventory/selector"
 )
 
 // Select is the flag --select. Together with TARGETS, it keeps those of them that match.

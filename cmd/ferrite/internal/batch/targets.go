@@ -17,7 +17,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
-	"ferrite/selector"
+	"ferrite/inventory/selector"
 )
 
 // SelectUsage is the help of --select.

@@ -19,7 +19,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/selector"
+	"ferrite/inventory/selector"
 )
 
 const consoleLong = `Connect to a node's serial console, read its recording, or search many consoles. Without arguments, list the enabled consoles.

@@ -21,10 +21,10 @@ import (
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/settings"
-	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
 	"ferrite/internal/failover"
 	"ferrite/internal/textfile"
+	"ferrite/inventory/wire"
 )
 
 // apiTarget is the API that doctor and support-bundle examine.

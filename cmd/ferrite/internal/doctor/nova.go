@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 	"ferrite/internal/doctor"
 	"ferrite/internal/hostrange"
 )

@@ -25,7 +25,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/settings"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 	"ferrite/persistence/archive"
 )
 

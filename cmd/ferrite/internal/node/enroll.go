@@ -22,7 +22,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 	"ferrite/internal/textfile"
 	"ferrite/node"
 )

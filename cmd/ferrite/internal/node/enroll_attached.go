@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )

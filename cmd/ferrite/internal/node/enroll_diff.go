@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
 )

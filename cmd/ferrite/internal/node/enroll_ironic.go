@@ -26,10 +26,10 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor"
-	"ferrite/enroll"
-	"ferrite/httpapi/wire"
+	"ferrite/fleet/enroll"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/textfile"
+	"ferrite/inventory/wire"
 )
 
 // ironicFlags say which Ironic to read. They share nothing with apiFlags, so that Ferrite's credentials never reach it.

@@ -13,7 +13,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 )
 
 // replaceLogin gives a node that failed verification the login of the input, so that a repeated command corrects a typo.

@@ -14,7 +14,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 	"ferrite/internal/hostaddr"
 	"ferrite/node"
 )

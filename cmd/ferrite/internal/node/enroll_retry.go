@@ -13,7 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/client"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 	"ferrite/internal/ctxtime"
 )
 

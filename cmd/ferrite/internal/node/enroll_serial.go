@@ -15,7 +15,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 )
 
 // These end the outcome of a node.

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 	"ferrite/internal/prose"
 	"ferrite/internal/redact"
 	"ferrite/node"

@@ -14,8 +14,8 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/enroll"
-	"ferrite/httpapi/wire"
+	"ferrite/fleet/enroll"
+	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 

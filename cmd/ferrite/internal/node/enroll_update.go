@@ -21,7 +21,7 @@ import (
 	"ferrite/cmd/ferrite/internal/install"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 	"ferrite/internal/prose"
 )
 

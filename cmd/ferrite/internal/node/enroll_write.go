@@ -10,7 +10,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 )
 
 // changeWriter sends the requests of changes.

@@ -18,7 +18,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/selector"
+	"ferrite/inventory/selector"
 )
 
 // nodeFields are the columns of a list, and those of --long, by wire name.

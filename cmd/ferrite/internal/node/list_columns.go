@@ -14,9 +14,9 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/httpapi/wire"
 	"ferrite/internal/hostrange"
-	"ferrite/selector"
+	"ferrite/inventory/selector"
+	"ferrite/inventory/wire"
 )
 
 // fieldsHelp names the fields of selector's list.

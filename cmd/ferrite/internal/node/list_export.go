@@ -18,7 +18,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor"
-	"ferrite/enroll/export"
+	"ferrite/fleet/enroll/export"
 )
 
 // exporter is a format that needs all nodes before it writes.

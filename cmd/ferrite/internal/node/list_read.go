@@ -17,7 +17,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
-	"ferrite/selector"
+	"ferrite/inventory/selector"
 )
 
 // each calls fn for every node that is wanted, in the order of --sort. show are the fields that fn needs.

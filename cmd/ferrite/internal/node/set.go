@@ -20,7 +20,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 	"ferrite/internal/textfile"
 )
 

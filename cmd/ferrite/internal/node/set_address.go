@@ -18,7 +18,7 @@ import (
 	"ferrite/cmd/ferrite/internal/install"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor"
-	"ferrite/enroll"
+	"ferrite/fleet/enroll"
 	"ferrite/internal/hostaddr"
 	"ferrite/internal/hostrange"
 )

@@ -13,7 +13,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/httpapi/wire"
+	"ferrite/inventory/wire"
 )
 
 func newTrait(a *cmdutil.API) *cobra.Command {

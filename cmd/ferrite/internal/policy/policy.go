@@ -16,7 +16,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/policy"
+	"ferrite/httpapi/policy"
 )
 
 // New returns the command "ferrite policy".

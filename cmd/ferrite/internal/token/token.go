@@ -15,8 +15,8 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/tokentext"
-	"ferrite/policy"
 )
 
 const (

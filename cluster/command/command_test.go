@@ -1,0 +1,217 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package command
+
+import (
+	"encoding/json"
+	"errors"
+	"net/netip"
+	"os"
+	"reflect"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"ferrite/inventory"
+	"ferrite/node"
+)
+
+func TestRequestsComeBackAsSent(t *testing.T) {
+	at := time.Date(2026, 11, 21, 10, 0, 0, 123456789, time.UTC)
+	extra := map[string]any{"a": 1.5, "b": []any{"x", nil, true, 3.0}, "big": json.Number("12345678901234567890"), "m": map[string]any{"n": 7.0}, "nil": nil}
+	n := &node.Node{UUID: "u", Name: "n", Driver: "ipmi", DriverInfo: map[string]any{"ipmi_password": "s"}, Extra: extra, CreatedAt: at, Owner: node.Owner{Name: "c1", Incarnation: 1 << 63, Epoch: 3}, Outer: 1<<53 + 1}
+	for _, m := range []node.Msg{
+		node.CreateNode{Node: n},
+		node.UpdateNode{Base: 1<<60 + 1, Want: n, Changed: []string{"extra"}},
+		node.DeleteNode{},
+		node.SetPower{Target: node.PowerOn, Timeout: time.Minute},
+		node.SetProvision{Verb: "active", Configdrive: extra},
+		node.SetProvision{Verb: "clean", CleanSteps: []node.StepSpec{{Interface: "deploy", Step: "erase", Args: map[string]any{"n": 1.0}}}},
+		node.Passthru{Method: "get_subscription", Args: map[string]any{"id": "2"}},
+		node.CallVendor{Method: "send_raw", Raw: []byte{6, 1}},
+		node.Identify{Span: -1},
+		node.ClearEvents{},
+		node.RefreshHardware{},
+		node.AttachMedia{Device: node.MediaCD, URL: "http://images.example/a.iso"},
+		node.DetachMedia{Devices: node.MediaDevices},
+		node.GetMedia{},
+		node.SetIndicator{Name: "led@system", State: "off"},
+		node.GetIndicators{},
+		node.GetConfirmed{},
+		node.GetConfirmed{Nodes: []string{"v", "w"}, Health: true},
+		node.GetConfirmed{BMCs: []netip.Addr{netip.MustParseAddr("192.0.2.7")}},
+		node.GetEvents{Limit: 7},
+		node.GetBootDevice{},
+		inventory.CreatePort{Port: &inventory.Port{UUID: "p", Extra: extra}},
+		inventory.DeletePort{UUID: "p"},
+		inventory.AttachNeutronVIF{AttachVIF: inventory.AttachVIF{VIF: "v", Portgroup: "g", Networks: []string{"physnet1"}, Cabled: true}},
+		inventory.DetachNeutronVIF{DetachVIF: inventory.DetachVIF{VIF: "v"}},
+	} {
+		want := Request{Node: "u", Meta: node.Meta{By: "admin", RequestID: "req-1", Minor: 90, Rank: node.RankBulk}, Msg: m, Owner: n.Owner, Serve: true}
+		b, err := EncodeRequest(want)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: %v\n got %+v\nwant %+v", m.MsgName(), err, got, want)
+		}
+	}
+}
+
+func TestRepliesComeBackAsSent(t *testing.T) {
+	for _, want := range []Reply{
+		{},
+		{NotOwner: true},
+		{Value: node.PassthruResult{Value: map[string]any{"Id": "2"}}},
+		{Value: node.MediaSlots{All: []node.MediaSlot{{Types: []string{"CD"}, Inserted: true}}}},
+		{Value: node.Indicators{All: []node.Indicator{{Name: "led@system", State: "on"}}}},
+		{Value: &node.Node{UUID: "u", Extra: map[string]any{"a": 1.0}}},
+		{Value: node.BootDevice{Device: "pxe", Known: true}},
+		{Value: node.Sensors{All: []node.Sensor{{ID: "Temp (0x1)", Value: 1.5, Known: true, Limits: map[string]float64{"Upper critical": 83}, Fields: []node.Field{{Name: "Status", Value: "ok"}}}}}},
+		{Value: node.Confirmed{At: time.Date(2026, 3, 4, 5, 6, 7, 8, time.UTC)}},
+		{Value: node.Confirmed{Health: map[string]node.Health{"v": {State: "critical", At: time.Date(2026, 3, 4, 5, 6, 7, 8, time.UTC), Sensors: []string{"Fan (0x1)"}}}}},
+		{Value: node.Confirmed{All: map[string]time.Time{"v": time.Date(2026, 3, 4, 5, 6, 7, 8, time.UTC)}}},
+		{Value: node.Events{All: []node.Event{{ID: 1, Time: time.Date(2026, 3, 4, 5, 6, 7, 0, time.UTC), Data: []byte{1}}}}},
+		{Value: &inventory.Port{UUID: "p", Address: "52:54:00:00:00:01"}},
+		{Err: &node.Error{Op: "SetPower", Node: "u", Kind: node.Locked, Text: "busy", Err: errors.New("cause"), Ahead: 64, Outcome: node.NotDone}},
+	} {
+		b, err := EncodeReply(want)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := DecodeReply(b); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%v\n got %+v\nwant %+v", err, got, want)
+		}
+	}
+}
+
+func TestUnknownMessagesAreNamed(t *testing.T) {
+	if _, err := EncodeRequest(Request{Msg: node.Activated{}}); err == nil || !strings.Contains(err.Error(), "Activated") {
+		t.Errorf("an inner message travels: %v", err)
+	}
+	if _, err := DecodeRequest([]byte(`{"Name":"Fly","Msg":{}}`)); err == nil || !strings.Contains(err.Error(), `"Fly"`) {
+		t.Errorf("an unknown request: %v", err)
+	}
+	if _, err := DecodeReply([]byte(`{"Type":"Moon"}`)); err == nil || !strings.Contains(err.Error(), `"Moon"`) {
+		t.Errorf("an unknown reply: %v", err)
+	}
+}
+
+// Every request that package node names is either forwarded or served locally.
+func TestEveryRequestIsKnown(t *testing.T) {
+	here := map[string]bool{"Release": true} // S13
+	for _, file := range []string{"../../node/message.go", "../../node/machine.go", "../../inventory/message.go"} {
+		b, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range regexp.MustCompile(`MsgName\(\) string\s*\{ return "(\w+)" \}`).FindAllStringSubmatch(string(b), -1) {
+			if _, ok := messages[m[1]]; !ok && !here[m[1]] {
+				t.Errorf("%s of %s does not travel between conductors", m[1], file)
+			}
+		}
+	}
+}
+
+func FuzzDecodeRequest(f *testing.F) {
+	b, _ := EncodeRequest(Request{Node: "u", Msg: node.SetPower{Target: node.PowerOn}})
+	f.Add(b)
+	f.Fuzz(func(_ *testing.T, b []byte) {
+		_, _ = DecodeRequest(b)
+		_, _ = DecodeReply(b)
+	})
+}
+
+// Conductors that know no preconditions look the name up as it is, and must not find it.
+func TestAPreconditionCannotBeOverlooked(t *testing.T) {
+	want := Request{Node: "u", Meta: node.Meta{If: node.Precondition{Kind: 1, UUID: "u", Version: 7}}, Msg: node.DeleteNode{}}
+	b, err := EncodeRequest(want)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	var w wireRequest[json.RawMessage]
+	if err := json.Unmarshal(b, &w); err != nil || messages[w.Name] != nil {
+		t.Errorf("an older conductor would run %s (%v)", b, err)
+	}
+}
+
+// An older conductor would drop the failure, and run the flow.
+func TestAFailureCannotBeOverlooked(t *testing.T) {
+	want := Request{Node: "u", Msg: node.SetProvision{Verb: "deleted", FailFlow: true, Failure: "the ramdisk is missing"}}
+	b, err := EncodeRequest(want)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	var w wireRequest[json.RawMessage]
+	if err := json.Unmarshal(b, &w); err != nil || messages[w.Name] != nil {
+		t.Errorf("an older conductor would run %s (%v)", b, err)
+	}
+}
+
+// Conductors that do not call Glance would drop the images, and refuse the request as invalid.
+func TestImagesCannotBeOverlooked(t *testing.T) {
+	want := Request{
+		Node: "u", Meta: node.Meta{If: node.Precondition{Kind: 1, UUID: "u", Version: 7}},
+		Msg: node.SetProvision{Verb: "active", Images: map[string]node.Image{node.ImageSource: {ID: "i", Size: 5}}},
+	}
+	b, err := EncodeRequest(want)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	var w wireRequest[json.RawMessage]
+	if err := json.Unmarshal(b, &w); err != nil || messages[strings.TrimSuffix(w.Name, conditional)] != nil {
+		t.Errorf("an older conductor would run %s (%v)", b, err)
+	}
+}
+
+func TestARefusalSaysWhetherATransitionCausedIt(t *testing.T) {
+	const text = "Node a can not be updated while a state transition is in progress."
+	for _, want := range []bool{true, false} {
+		b, _ := EncodeReply(Reply{Err: &node.Error{Kind: node.Conflict, Text: text, InTransition: want}})
+		if r, err := DecodeReply(b); err != nil || r.Err.Busy() != want {
+			t.Errorf("%s: got %+v, %v", b, r.Err, err)
+		}
+	}
+	if r, err := DecodeReply([]byte(`{"Err":{"Kind":"conflict","Text":"` + text + `"}}`)); err != nil || !r.Err.Busy() {
+		t.Errorf("the refusal of 0.3.0: got %+v, %v", r.Err, err)
+	}
+}
+
+func TestAnOlderOwnerGetsNoNetworkStep(t *testing.T) {
+	b, _ := EncodeRequest(Request{Msg: node.SetProvision{Verb: "service", ServiceSteps: []node.StepSpec{{Interface: "network", Step: node.StepReattach}}}})
+	if _, err := DecodeRequest(b); err != nil || !strings.Contains(string(b), `"SetProvision with network steps"`) {
+		t.Errorf("%s: %v", b, err)
+	}
+}
+
+func TestAnOlderOwnerGetsNeitherAFreeNodeNorAWantedVersion(t *testing.T) { // F3
+	update := node.StepSpec{Interface: "firmware", Step: "update", Args: map[string]any{"settings": []any{map[string]any{"version": "2.60"}}}}
+	for _, m := range []node.SetProvision{{Returns: true}, {ServiceSteps: []node.StepSpec{update}}, {Returns: true, CleanSteps: []node.StepSpec{update}}} {
+		b, _ := EncodeRequest(Request{Msg: m, Meta: node.Meta{DryRun: true}})
+		if _, err := DecodeRequest(b); err != nil {
+			t.Fatal(err)
+		}
+		_, err := DecodeRequest([]byte(strings.Replace(string(b), "SetProvision with", "Unknown with", 1)))
+		if err == nil || !UnknownRequest(err.Error()) || PredatesJobs(err.Error()) {
+			t.Errorf("wanted a refusal after which the job does not send the request without a ticket, found %v", err)
+		}
+	}
+}
+
+func TestProtectedDisksCannotBeOverlooked(t *testing.T) {
+	b, _ := EncodeRequest(Request{Msg: node.SetProvision{Verb: "provide", ProtectsDisks: true}})
+	if _, err := DecodeRequest(b); err != nil || !strings.Contains(string(b), `"SetProvision with protected disks"`) {
+		t.Errorf("%s: %v", b, err)
+	}
+}

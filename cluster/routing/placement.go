@@ -1,0 +1,139 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package routing
+
+import (
+	"fmt"
+	"slices"
+	"sync/atomic"
+
+	"ferrite/cluster"
+	"ferrite/cluster/command"
+	"ferrite/node"
+)
+
+// Placement says who should own a node: a View of the members, and the node's key in it.
+type Placement struct {
+	view    atomic.Pointer[cluster.View]
+	known   atomic.Pointer[cluster.View] // gossip's View, before the log has confirmed it; nil = same as view
+	old     atomic.Bool                  // view is frozen, or the gossip is wrong: see mine
+	self    string
+	drivers node.Drivers // that know the addresses of BMCs
+}
+
+// Alone is the View of a cluster of one.
+func Alone(name, group string, incarnation uint64, drivers node.Drivers) *Placement {
+	p := &Placement{self: name, drivers: drivers}
+	p.view.Store(cluster.NewView(0, []cluster.Member{{Name: name, Group: group, Incarnation: incarnation}}))
+	return p
+}
+
+// View is the one that places nodes.
+func (p *Placement) View() *cluster.View { return p.view.Load() }
+
+// Set installs the View that places nodes. Once a Follower runs, only the Follower calls it.
+func (p *Placement) Set(v *cluster.View) { p.view.Store(v) }
+
+// Frozen reports whether the View may be stale: the log is unreachable, or gossip is wrong (S7).
+func (p *Placement) Frozen() bool { return p.old.Load() }
+
+// Key is what is hashed: the BMC's address where there is one, so that nodes behind one BMC share an owner and a
+// session (S15); else the UUID.
+func (p *Placement) Key(n *node.Node) string {
+	if at := p.drivers.Endpoint(n); at != "" {
+		return at
+	}
+	return n.UUID
+}
+
+// Owner is the member that should own a node, "" = nobody serves its group. An operation under way stays with its owner
+// while that lives and has contact to the log: neither a join nor a drain takes a node in mid-operation (S4). A cordoned
+// member keeps what it had.
+func (p *Placement) Owner(n *node.Node) string {
+	v := p.view.Load()
+	if n.Intent != nil {
+		if m, ok := v.Find(n.Intent.Owner.Name); ok && m.Incarnation == n.Intent.Owner.Incarnation && !m.Cut {
+			return m.Name
+		}
+	}
+	key := n.UUID
+	if len(v.Members) != 1 || v.Members[0].Cordoned { // else every key has the same owner, and parsing the address is wasted
+		key = p.Key(n)
+	}
+	if m, ok := v.Holder(key, n.ConductorGroup, uint64(n.Created)); ok {
+		return m.Name
+	}
+	m, _ := v.Owner(key, n.ConductorGroup)
+	return m.Name
+}
+
+// Mine is what S3 calls wanted. Under a stale View another conductor's operation is not: its owner may have joined since (S4, S7).
+func (p *Placement) Mine(n *node.Node) bool {
+	if n.Intent != nil && n.Intent.Owner.Name != p.self && p.old.Load() {
+		return false
+	}
+	return p.Owner(n) == p.self
+}
+
+// Newest is the View that the gossip has now.
+func (p *Placement) Newest() *cluster.View {
+	if v := p.known.Load(); v != nil {
+		return v
+	}
+	return p.view.Load()
+}
+
+// answers reports whether a member that places nodes is still reachable.
+func (p *Placement) answers(m cluster.Member) bool {
+	now, ok := p.Newest().Find(m.Name)
+	return ok && now.Incarnation == m.Incarnation && !now.Cut
+}
+
+// Members returns the live conductors that have contact with the log's leader.
+func (p *Placement) Members() (out []node.Owner) {
+	for _, m := range p.view.Load().Members {
+		if !m.Cut {
+			out = append(out, node.Owner{Name: m.Name, Incarnation: m.Incarnation})
+		}
+	}
+	return out
+}
+
+// Serves reports whether a living conductor belongs to a group, whether it takes nodes at the moment or not.
+func (p *Placement) Serves(group string) bool { return slices.Contains(p.Groups(), group) }
+
+// Unserved is Ironic's refusal of a request for a node of a group that no living conductor serves: conductors of other groups leave
+// such nodes alone, and most likely do not reach their BMCs. nil = the group is served, or the node still has its conductor.
+func (p *Placement) Unserved(op string, n *node.Node) error {
+	if p.Owner(n) != "" || p.Serves(n.ConductorGroup) {
+		return nil
+	}
+	return node.NoConductor(op, n)
+}
+
+// PartsDiffer is the refusal of a flow with parts that drivers declare, while a conductor that may take the node over declares others,
+// as in a rolling upgrade. nil = no conductor does.
+func (p *Placement) PartsDiffer(n *node.Node) error {
+	v := p.Newest()
+	self, _ := v.Find(p.self)
+	for _, m := range v.Members {
+		if m.FlowParts != self.FlowParts && m.Group == n.ConductorGroup && !m.Draining {
+			return &node.Error{
+				Op: node.SetProvision{}.MsgName(), Node: n.UUID, Kind: node.Unavailable, Outcome: node.NotDone, Err: command.ErrOlderOwner,
+				Text: fmt.Sprintf("The drivers of node %s add actions to its flows, and conductor %s has another version or other settings for them", n.UUID, m.Name),
+			}
+		}
+	}
+	return nil
+}
+
+// Groups returns the conductor groups that are served.
+func (p *Placement) Groups() (out []string) {
+	for _, m := range p.view.Load().Members {
+		if !slices.Contains(out, m.Group) {
+			out = append(out, m.Group)
+		}
+	}
+	return out
+}

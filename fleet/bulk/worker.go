@@ -1,0 +1,160 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bulk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"ferrite/cluster/command"
+	"ferrite/internal/ctxtime"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+const (
+	unavailableFor = 2 * time.Minute // how long a request is repeated while its refusal is transient
+	maxErrorText   = 1000            // characters
+	oldOwner       = "the node's conductor runs a version without bulk jobs"
+)
+
+// worker takes one node of a job from its ticket to its result.
+type worker struct {
+	run    *run
+	target inventory.JobTarget
+	key    persistence.Key // of its item
+	ticket node.Rev        // 0 = the item must be read, because the ticket may have been used
+}
+
+func ended(state inventory.ItemState, status int, text string) result {
+	return result{JobItem: inventory.JobItem{State: state, Status: status, Error: fmt.Sprintf("%.*s", maxErrorText, text)}}
+}
+
+// untouched is a result which claims that the request had no effect.
+func (w *worker) untouched(state inventory.ItemState, status int, text string) result {
+	r := ended(state, status, text)
+	r.unused = w.ticket
+	return r
+}
+
+func (w *worker) work(ctx context.Context) result {
+	job := w.run.resumed
+	if w.target.UUID == "" {
+		return ended(inventory.ItemFailed, http.StatusNotFound, "Node "+w.target.Name+" could not be found.")
+	}
+	defer w.run.observer.register(w.key.ID, w.target.UUID)()
+	limited := ctx
+	if job.Spec.Timeout > 0 {
+		var cancel context.CancelFunc
+		limited, cancel = context.WithTimeout(ctx, job.Spec.Timeout)
+		defer cancel()
+	}
+	r := w.send(ctx, limited)
+	if r.State != inventory.ItemAccepted {
+		return r
+	}
+	if !job.Spec.Wait || job.Spec.DryRun || job.Spec.Verb != inventory.JobPower && job.Spec.Verb != inventory.JobProvision {
+		return ended(inventory.ItemSucceeded, 0, "")
+	}
+	if err := w.run.catchUp(ctx); err != nil { // another conductor may have committed the request
+		return result{err: err}
+	}
+	n, done := w.run.observer.await(limited, w.target.UUID)
+	return judge(job, w.run.body, w.target, n, done)
+}
+
+// send gets the request accepted, unless the log says that it already is. limited is ctx with the node's timeout.
+func (w *worker) send(ctx, limited context.Context) result {
+	job, giveUp := w.run.resumed, time.Now().Add(unavailableFor)
+	for pause := 50 * time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
+		if w.ticket == 0 {
+			if r, used := w.readTicket(ctx); used {
+				return r
+			}
+		}
+		if job.State == inventory.JobCanceling {
+			return w.untouched(inventory.ItemSkipped, 0, "")
+		}
+		status, refusal := w.run.Sender.SendJobRequest(limited, job, w.run.body, w.target, node.Ticket{ID: w.key.ID, Rev: w.ticket})
+		switch {
+		case status < http.StatusMultipleChoices:
+			return ended(inventory.ItemAccepted, 0, "")
+		case status == http.StatusNotModified:
+			r := w.untouched(inventory.ItemSucceeded, 0, "")
+			r.Unchanged = true
+			return r
+		case command.PredatesJobs(refusal.Text):
+			return w.sendWithoutTicket(ctx)
+		case refusal.Limit == node.TeardownLimit:
+			r := w.untouched(inventory.ItemFailed, status, refusal.Text)
+			r.atLimit = !job.Spec.DryRun
+			return r
+		case !transient(job.Spec, status, refusal) || time.Now().After(giveUp) || !ctxtime.Sleep(limited, pause):
+			return w.untouched(inventory.ItemFailed, status, refusal.Text)
+		}
+		w.ticket = 0
+	}
+}
+
+// transient reports whether a refused request should be repeated. Only a patch waits for a busy node: a power or provision
+// request would undo the operation that it waited for. Other conflicts, such as a taken name, are final.
+func transient(spec inventory.JobSpec, status int, refusal *node.Error) bool {
+	if status == http.StatusConflict && spec.Verb == inventory.JobPatch && !spec.DryRun {
+		return refusal.Busy()
+	}
+	needsUpgrade := spec.ReturnsFreeNodes() && errors.Is(refusal.Err, command.ErrOlderOwner)
+	return status == http.StatusServiceUnavailable && !needsUpgrade
+}
+
+// readTicket loads the ticket, or returns what became of the request if the ticket has been used.
+func (w *worker) readTicket(ctx context.Context) (r result, used bool) {
+	if err := w.run.catchUp(ctx); err != nil {
+		return result{err: err}, true
+	}
+	record, _ := w.run.Jobs.store.Get(w.key)
+	switch item, ok := record.Value.(*inventory.JobItem); {
+	case !ok:
+		return result{err: fmt.Errorf("item %s cannot be read", w.key.ID)}, true
+	case item.State == inventory.ItemRunning:
+		w.ticket = record.Rev
+		return result{}, false
+	case item.State == inventory.ItemSent:
+		return ended(inventory.ItemUnconfirmed, 0, oldOwner+", and the job was interrupted: the request may have been carried out"), true
+	default:
+		return result{JobItem: *item}, true
+	}
+}
+
+// sendWithoutTicket serves a node whose owner cannot redeem tickets. The worker uses the ticket up first and sends the
+// request a single time: a crash may lose the request but cannot repeat it.
+func (w *worker) sendWithoutTicket(ctx context.Context) result {
+	if w.run.resumed.Spec.DryRun {
+		return ended(inventory.ItemUnconfirmed, 0, oldOwner+" and cannot check a request")
+	}
+	if err := w.mark(ctx, inventory.ItemSent); err != nil {
+		return result{err: err}
+	}
+	switch status, refusal := w.run.Sender.SendJobRequest(ctx, w.run.resumed, w.run.body, w.target, node.Ticket{}); {
+	case status < http.StatusMultipleChoices:
+		return result{JobItem: inventory.JobItem{State: inventory.ItemAccepted}}
+	case status == http.StatusServiceUnavailable:
+		return ended(inventory.ItemUnconfirmed, status, refusal.Text)
+	default:
+		return ended(inventory.ItemFailed, status, refusal.Text)
+	}
+}
+
+func (w *worker) mark(ctx context.Context, state inventory.ItemState) error {
+	ctx, cancel := context.WithTimeout(ctx, logTimeout)
+	defer cancel()
+	_, err := w.run.Jobs.store.Commit(ctx, persistence.Tx{
+		If:  []persistence.Cond{{Key: w.key, Rev: w.ticket}},
+		Put: []persistence.Put{{Key: w.key, Value: &inventory.JobItem{State: state}}},
+	})
+	return err
+}

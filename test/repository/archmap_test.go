@@ -1,0 +1,273 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package repository
+
+// place is a package's position in the layering.
+type place struct {
+	layer int      // 0 is the ground; imports point down, or to a package of the same layer that this one lies in, or to a lower floor
+	may   []string // packages of ours that its files may import, besides its private ones and internal ones without a row; tests outside internal/ may import anything
+	why   string
+}
+
+// rules are the packages without IO; contracts are what layer 2 may see of layer 1. Drivers, servers, simulators and suites are not
+// contracts: a caller that uses a contract must not know its implementation.
+var (
+	rules     = []string{"node", "inventory", "inventory/health"}
+	contracts = append([]string{"bmc", "cluster/command", "console/stream", "deploy/agent", "deploy/preflight", "inventory/wire", "internal/sso", "inventory/baseline", "inventory/hardware", "deploy/instance", "openstack/keystone", "openstack", "notify", "persistence", "httpapi/policy", "inventory/selector"}, rules...)
+	parts     = append([]string{
+		"actors",
+		"fleet/bulk",
+		"cluster",
+		"conductor/admin", "conductor/agreement", "conductor/certs", "conductor/clusterkey", "conductor/founding", "conductor/join",
+		"console",
+		"deploy/inspect", "deploy/webhook",
+		"deploy/imageserver", "deploy/imageserver/registry", "openstack/glance",
+		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/image",
+		"fleet/drift",
+		"fleet/enroll",
+		"httpapi",
+		"conductor/internal/doubt", "fleet/problems", "conductor/internal/teardown",
+		"conductor/drivers",
+		"deploy/ramdisklogs",
+		"notify/embedded", "notify/nova",
+		"persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "persistence/state",
+		"cluster/routing",
+		"fleet/sensors",
+		"web",
+	}, contracts...)
+)
+
+// house is the map: each package of ours, what it may import, and why. A row "folder/*" stands for all packages in that folder.
+var house = map[string]place{
+	"node":             {0, nil, "the rules of a node: pure, so that they can be replayed and told as stories"},
+	"inventory":        {0, []string{"node"}, "the rules of what hangs on a node; it speaks node's words"},
+	"inventory/health": {0, []string{"node"}, "turns what BMCs show into problems over time; drivers speak its words"},
+	"httpapi/policy":   {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
+
+	"deploy/imageserver":          {0, nil, "the authorities and the login for servers of images; it knows no nodes"},
+	"deploy/imageserver/registry": {0, []string{"deploy/imageserver"}, "disk images in OCI registries; it knows no nodes"},
+
+	"deploy/imageserver/registry/registrytest": {0, nil, "a registry for the length of a test"},
+	"openstack/keystone/keystonetest":          {0, nil, "a Keystone for the length of a test"},
+
+	"deploy/instance": {1, append([]string{"deploy/configdrive"}, rules...), "a user's deployment as a patch and a config drive, for the API and the command line alike"},
+
+	"openstack":          {0, nil, "sign-in, catalog and retries for any service of a cloud; it knows no nodes"},
+	"openstack/keystone": {1, []string{"openstack"}, "the tokens of the API's callers, with their caches and access rules"},
+	"openstack/glance":   {0, []string{"openstack"}, "images by ID, and who may use them; it knows no nodes"},
+
+	"bmc":                    {1, rules, "what we ask of a BMC, about a node"},
+	"bmc/bmctest":            {1, append([]string{"bmc"}, rules...), "the suite of all drivers knows the contract, no driver"},
+	"bmc/fake":               {1, append([]string{"bmc"}, rules...), "a driver knows the contract, no other driver"},
+	"bmc/internal/lockout":   {1, []string{"bmc", "node"}, "one policy for refused logins, without a clock or a protocol"},
+	"bmc/ipmi":               {1, append([]string{"bmc", "bmc/ipmi/engine", "bmc/ipmi/rmcp"}, rules...), "a driver knows the contract, no other driver; what a machine is asked"},
+	"bmc/ipmi/engine":        {1, append([]string{"bmc", "bmc/internal/lockout", "bmc/ipmi/rmcp", "bmc/ipmi/sol"}, rules...), "sessions, queues and pacing; it knows places and logins, and no driver_info"},
+	"bmc/ipmi/rmcp":          {1, []string{"bmc"}, "bytes of packets and handshakes, and the contract's words for a refusal"},
+	"bmc/ipmi/sol":           {1, []string{"bmc", "bmc/ipmi/rmcp"}, "Serial over LAN without sockets or a clock, so that a model can drive it"},
+	"bmc/redfish":            {1, append([]string{"bmc", "bmc/redfish/engine", "bmc/redfish/kvm", "bmc/redfish/resource"}, rules...), "a driver knows the contract, no other driver"},
+	"bmc/redfish/engine":     {1, append([]string{"bmc", "bmc/internal/lockout", "bmc/redfish/http1", "bmc/redfish/resource"}, rules...), "connections, sessions and the sweep; it knows no driver_info"},
+	"bmc/redfish/http1":      {1, nil, "bytes of requests and responses"},
+	"bmc/redfish/internal/*": {1, append([]string{"bmc/redfish/engine", "bmc/redfish/resource"}, rules...), "they interpret what a BMC shows, and get no client or permit to change it"},
+	"bmc/redfish/kvm":        {1, nil, "containers that show a screen over VNC; it knows no driver_info"},
+	"bmc/redfish/resource":   {1, nil, "the JSON of resources and errors"},
+	"cluster/clustertest":    {1, nil, "networks in memory that fulfil cluster's contracts, for tests"},
+	"cluster/command":        {1, rules, "hop bytes of requests to a node, both ways"},
+	"cluster":                {1, nil, "membership and placement know names and keys, not nodes"},
+	"console/stream":         {1, nil, "what hubs, the API and the client exchange about a console"},
+	"deploy/agent":           {1, nil, "speaks to a machine's ramdisk by address and token; what is said of which node is for its users to know"},
+	"deploy/boot":            {1, nil, "texts for firmware, made from data; whose machine it is comes by an interface"},
+	"deploy/image":           {1, []string{"deploy/imageserver", "deploy/imageserver/registry", "deploy/internal/padded", "openstack", "openstack/glance"}, "files by URL and checksum; it knows no nodes"},
+	"deploy/configdrive":     {1, []string{"deploy/internal/padded"}, "bytes for an instance, made from what its user gave"},
+	"deploy/internal/padded": {0, nil, "reads a file format"},
+	"deploy/preflight":       {1, []string{"bmc", "node", "openstack", "persistence"}, "asks other servers about the files of a plan; it knows no kind of server"},
+	"deploy/webhook":         {1, nil, "one HTTP request from the arguments of a rule"},
+	"deploy/inspect":         {2, append([]string{"inventory/wire", "internal/lldp"}, rules...), "inventory to changes, without IO; rules name fields as the API does"},
+	"inventory/wire":         {1, rules, "Ironic's JSON of nodes and ports, both ways"},
+	"notify":                 {1, rules, "notices of the rules become Ironic's notifications"},
+	"notify/embedded":        {1, nil, "a NATS server knows nothing of ours"},
+	"notify/nova":            {1, append([]string{"openstack", "notify"}, rules...), "Nova's callback: a second reader of the outbox, by notify's own contract"},
+	"persistence":            {1, rules, "the contract of a log whose records hold nodes and what belongs to them; it knows nobody who fulfils it"},
+	"persistence/archive":    {1, append([]string{"persistence", "persistence/datadir", "persistence/logfile", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "works on folders at rest, without a log that runs"},
+	"persistence/datadir":    {1, nil, "the files of a folder, whatever the records in them say"},
+	"persistence/harm":       {1, []string{"persistence/datadir"}, "corrupts files for tests of any reader"},
+	"persistence/logfile":    {1, []string{"persistence/datadir"}, "entries are bytes to it"},
+	"persistence/memory":     {1, append([]string{"persistence", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "a store without a disk: for tests and benches, so that no other package may import it"},
+	"persistence/raftstore":  {1, append([]string{"persistence", "persistence/datadir", "persistence/logfile", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "a log that runs, alone or with others; it neither restores nor recovers"},
+	"persistence/seal":       {1, []string{"node", "persistence/datadir"}, "node says which values are secret; a folder says which key it is sealed with"},
+	"persistence/state":      {1, append([]string{"persistence", "persistence/datadir", "persistence/seal", "persistence/storage"}, rules...), "what the log makes of its entries, wherever the log is"},
+	"persistence/storage":    {1, []string{"persistence/datadir"}, "pairs are bytes to it"},
+	"persistence/storetest":  {1, append([]string{"persistence"}, rules...), "the suite of all stores knows the contract"},
+	"inventory/selector":     {1, []string{"node"}, "the fields of nodes, and expressions that pick nodes by them; it knows neither the store nor HTTP"},
+	"sim":                    {1, nil, "shares nothing with the driver that it referees, so no misreading of IPMI can hide"},
+	"sim/simcloud":           {1, nil, "a cloud's services and a switch; shares nothing with the clients that it referees"},
+	"sim/redfish":            {1, []string{"sim"}, "the same machines over Redfish; shares nothing with bmc/redfish"},
+	"sim/simtest":            {1, []string{"sim", "sim/redfish"}, "simulated BMCs for the length of a test"},
+	"sim/agents":             {1, []string{"sim"}, "a machine's disk and ramdisk, behind its BMC; shares nothing with deploy/agent, so that each is a referee of the other"},
+
+	"actors":                        {2, contracts, "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
+	"actors/internal/*":             {2, contracts, "the parts of the actors that need no actor: the power sweep, permits, commands to a BMC, the allocator"},
+	"fleet/bulk":                    {2, contracts, "runs bulk jobs from their records; the API sends each request for it"},
+	"client":                        {2, []string{"console/stream", "node"}, "the API from outside: its words, none of the server"},
+	"console":                       {2, contracts, "shares and records serial lines; the actors decide when one opens"},
+	"deploy/direct":                 {2, append([]string{"deploy/configdrive", "deploy/image", "deploy/imageserver", "deploy/imageserver/registry"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
+	"fleet/drift":                   {2, contracts, "keeps baselines and compares nodes with them; its caller supplies the readers of BMCs"},
+	"fleet/enroll":                  {2, contracts, "reads lists of machines and checks them by the tables of the API; it sends nothing"},
+	"fleet/enroll/export":           {2, append([]string{"fleet/enroll"}, contracts...), "writes nodes in the columns that enroll reads"},
+	"httpapi":                       {2, contracts, "reads the replica, hands commands over; it does not know that actors exist"},
+	"cluster/routing":               {2, append([]string{"cluster"}, contracts...), "a node's owner follows from the live members; it reaches the actors through an interface"},
+	"fleet/sensors":                 {2, contracts, "rounds of readings; its caller supplies the nodes and their readers"},
+	"web":                           {2, contracts, "pages that talk to the API alone"},
+	"web/bundle":                    {2, nil, "a build tool; nothing imports it"},
+	"test/repository":               {5, nil, "checks the source and the documents; it has only tests"},
+	"test/manual":                   {5, nil, "runs the commands of the manual against the packages"},
+	"test/kubernetes":               {5, nil, "runs the real binary as the manifests say"},
+	"test/internal/rig":             {1, nil, "network namespaces and loop devices for the tests of real conductors"},
+	"test/safety":                   {5, nil, "searches for harm with the real binary"},
+	"test/safety/internal/timeline": {5, []string{"sim"}, "events in the words of the simulators"},
+	"test/safety/internal/laws":     {5, []string{"sim", "test/safety/internal/timeline"}, "the judge shares no code with the product, and cannot ask it"},
+	"test/safety/internal/world":    {5, []string{"sim", "sim/agents", "sim/redfish", "sim/simcloud", "test/safety/internal/timeline"}, "the simulators, wired to a timeline"},
+	"test/safety/internal/site":     {5, []string{"test/internal/rig", "test/safety/internal/timeline", "test/safety/internal/world"}, "knows conductors only as processes, which may be of another release"},
+	"test/safety/internal/users":    {5, []string{"sim/agents", "test/safety/internal/timeline", "test/safety/internal/world"}, "plain HTTP: package client would repeat requests, and hide what became of each"},
+	"test/openstack":                {5, nil, "drives the real binary with a real cloud"},
+	"web/test":                      {5, nil, "drives the real binary with a browser"},
+
+	"conductor/admin":      {3, append([]string{"actors", "cluster", "httpapi", "conductor/internal/doubt", "persistence/raftstore", "cluster/routing"}, contracts...), "an operator's view joins gossip, log and placement; it starts none of them"},
+	"conductor/agreement":  {3, []string{"cluster", "node", "persistence"}, "compares settings across gossip and log"},
+	"conductor/founding":   {3, []string{"cluster"}, "decides from gossip alone, before a log exists"},
+	"conductor/certs":      {3, []string{"conductor/admin", "persistence/raftstore"}, "certificates and their expiry; it opens no port"},
+	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
+	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
+
+	"conductor/internal/teardown":     {2, []string{"node", "persistence"}, "counts teardowns in the log before it passes them on; it knows no peer and no actor"},
+	"fleet/problems":                  {2, contracts, "keeps the health of nodes in the log; its caller supplies the power sync and the drivers"},
+	"conductor/internal/doubt":        {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
+	"conductor/internal/glancesource": {2, []string{"deploy/preflight", "node", "openstack/glance"}, "Glance as one source of the checks before a flow"},
+
+	"httpapi/internal/*":       {2, contracts, "the parts of the API that need no request: authentication, limits, watches, sockets, caches"},
+	"httpapi/internal/openapi": {2, []string{"inventory/wire"}, "sees descriptions of endpoints, and no handler or request"},
+
+	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
+
+	"inventory/hardware": {1, append([]string{"internal/lldp"}, rules...), "describes machines from their records, and says which may be flashed; it reads no store"},
+	"inventory/baseline": {1, append([]string{"inventory/hardware", "inventory/selector"}, rules...), "compares readings with baselines, and says what would fix them; it reads no store"},
+	"internal/sso":       {0, nil, "says who somebody is by OpenID Connect, and knows neither roles nor requests"},
+	"internal/lldp":      {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
+
+	"deploy/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
+
+	"openstack/cinder":  {2, append([]string{"bmc", "deploy/boot", "openstack"}, rules...), "a driver too; it refuses connection data that no boot script could hold"},
+	"openstack/neutron": {2, append([]string{"bmc", "deploy/boot", "openstack"}, rules...), "a driver knows the contract and its service, no other driver"},
+
+	"conductor/drivers": {3, []string{"bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "openstack", "openstack/cinder", "openstack/glance", "openstack/neutron", "node"}, "the list of drivers; the conductor sees their descriptors only"},
+
+	"conductor": {3, parts, "wires all parts; the only one that knows them all, and no simulator"},
+
+	"bench":                   {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/datadir", "persistence/logfile", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/simcloud"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
+	"bench/internal/machines": {4, []string{"node"}, "makes up the data of real servers, and knows no conductor"},
+	"bench/internal/deployed": {4, []string{"client", "conductor/certs"}, "runs conductors as processes, and knows them only by their flags and their API"},
+	"bench/internal/fill":     {4, append([]string{"client", "conductor"}, contracts...), "gives a conductor's nodes that data, and measures nothing"},
+
+	"cmd/ferrite/internal/sdnotify": {0, nil, "reports readiness to systemd"},
+	"cmd/ferrite/internal/ui":       {5, nil, "output and progress know nothing of the API"},
+	"cmd/ferrite/internal/cmdutil":  {5, []string{"client", "cmd/ferrite/internal/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},
+	"cmd/ferrite/internal/consent":  {5, []string{"client", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node"}, "shows what a command would destroy, and asks"},
+	"cmd/ferrite/internal/batch":    {5, []string{"client", "inventory/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/ui", "node", "inventory/selector"}, "one request to many nodes"},
+	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "inventory", "node"}, "the deployment of an image, for node deploy and the demo"},
+	"cmd/ferrite/internal/settings": {5, []string{"internal/sso", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
+
+	"cmd/ferrite/internal/*": {5, append([]string{"cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "fleet/enroll", "fleet/enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
+	"cmd/ferrite":            {6, []string{"client", "inventory/wire", "cmd/ferrite/internal/*", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/ui", "node", "persistence/raftstore", "inventory/selector"}, "the list of commands, signals, completion and the version"},
+	"test":                   {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
+}
+
+// floors are folders with several packages on one layer, the lowest first: each may use those before it.
+var floors = [][]string{
+	{"bmc/internal/lockout", "bmc/ipmi/rmcp", "bmc/ipmi/sol", "bmc/ipmi/engine", "bmc/ipmi"},
+	{"bmc/internal/lockout", "bmc/redfish/http1", "bmc/redfish/resource", "bmc/redfish/engine", "bmc/redfish/internal/*", "bmc/redfish/kvm", "bmc/redfish"},
+	{"sim", "sim/redfish", "sim/simtest"},
+	{"test/safety/internal/timeline", "test/safety/internal/laws", "test/safety/internal/world", "test/safety/internal/site", "test/safety/internal/users"},
+	{"deploy/configdrive", "deploy/instance"},
+	{"inventory/selector", "inventory/hardware", "inventory/baseline"},
+	{"bmc", "persistence", "deploy/preflight"},
+	{
+		"persistence/datadir", "persistence/harm", "persistence/logfile", "persistence/seal", "persistence/storage",
+		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
+	},
+	{"conductor/drivers", "conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
+	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/*"},
+}
+
+// largeType records the size of a type that has too many jobs. Its counts may only fall.
+type largeType struct {
+	pkg, name string
+	methods   int
+	// helpers are methods in all but form: the package's functions and methods that take the type and are called by name, and the
+	// methods of types that embed it. A function that only stands in a table, as a route's handler does, is no helper.
+	helpers int
+	entry   string // the method by which an interface hands the type to each of its implementations, which is no helper either
+}
+
+var largeTypes = []largeType{
+	{pkg: "node", name: "step", methods: 240, helpers: 0, entry: "apply"},
+
+	{pkg: "httpapi", name: "request", methods: 188, helpers: 43},
+
+	{pkg: "bmc/redfish", name: "machine", methods: 135, helpers: 8},
+
+	{pkg: "actors", name: "Fleet", methods: 83, helpers: 0},
+}
+
+// fence restricts a library to the packages that wrap it.
+type fence struct {
+	module string   // an import path; paths below it are fenced as well
+	only   []string // packages of ours that may see it
+	why    string
+}
+
+// fences are the libraries that are hard to replace, or easy to misuse. Any package may use the others.
+var fences = []fence{
+	{"github.com/bougou/go-ipmi", []string{"bmc/ipmi", "sim"}, "its client can be crashed by one datagram and believes unauthenticated replies (docs/adr/0007)"},
+	{"github.com/asynkron/protoactor-go", []string{"actors", "cluster"}, "actors are how we run rules, not what the rules are; global defaults stay in one place"},
+	{"github.com/hashicorp/raft", []string{"persistence/archive", "persistence/datadir", "persistence/logfile", "persistence/raftstore"}, "all others see a log with conditions, not raft"},
+	{"github.com/hashicorp/raft-wal", []string{"persistence/logfile"}, "all others see a log with conditions, not its file"},
+	{"github.com/dgraph-io/badger", []string{"persistence/storage"}, "the state machine is written by applying the log and by nothing else"},
+	{"github.com/hashicorp/memberlist", []string{"cluster", "cluster/clustertest"}, "membership is a View to all others"},
+	{"github.com/nats-io", []string{"notify", "notify/embedded"}, "a notification is bytes in the log to all others"},
+	{"github.com/valyala/fasthttp", []string{"httpapi", "httpapi/internal/auth", "httpapi/internal/limits", "httpapi/internal/socket", "httpapi/internal/watch"}, "its requests are reused after the handler returns: nobody else may hold one"},
+	{"github.com/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
+	{"oras.land/oras-go", []string{"deploy/imageserver/registry"}, "its errors may quote a login, and its default client knows none of the site's settings"},
+	{"github.com/gophercloud/gophercloud", []string{"openstack"}, "it signs in; its own calls would repeat a write after a 401 without a check of the permit"},
+	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
+	{"github.com/spf13/cobra", []string{"cmd/ferrite", "cmd/ferrite/internal/*", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/settings"}, "libraries do not parse command lines"},
+	{"github.com/xuri/excelize", []string{"fleet/enroll/internal/workbook"}, "by default it unpacks gigabytes, also into temporary files"},
+	{"github.com/coreos/go-oidc", []string{"internal/sso"}, "all others see an identity, or the typed cause of a refusal"},
+	{"github.com/go-jose/go-jose", []string{"internal/sso", "internal/sso/ssotest"}, "claims are read in one place, which verifies them"},
+	{"github.com/evanw/esbuild", []string{"web/bundle"}, "a build tool stays out of the binary"},
+	{"github.com/prometheus/client_golang", []string{"conductor"}, "parts offer Stats; the conductor turns them into metrics"},
+}
+
+// purity is what the packages without IO may import of the standard library, and what of package time they may not use.
+var purity = struct {
+	packages, stdlib, time []string
+	why                    string
+}{
+	[]string{"node", "inventory", "httpapi/policy"},
+	[]string{
+		"bytes", "cmp", "crypto/sha1", "crypto/sha256", "crypto/subtle", "encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math", "math/bits", "net/netip", "reflect",
+		"regexp", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8", "unique",
+	},
+	[]string{"After", "AfterFunc", "NewTicker", "NewTimer", "Now", "Since", "Sleep", "Tick", "Until"},
+	"the rules see no disk, no network, no clock and no chance: these arrive in Env",
+}
+
+// nameless are the packages that compare nothing with the name of a driver or an interface, and the file that lists these names.
+var nameless = struct {
+	packages []string
+	list     string
+	why      string
+}{
+	[]string{"node", "inventory", "cluster/command", "actors", "actors/internal/*", "httpapi", "httpapi/internal/*", "inventory/wire"},
+	"node/hardware.go",
+	"ask for what the driver can do (node.Skills): a new driver must change neither rules nor routes",
+}
