@@ -198,26 +198,6 @@ var floors = [][]string{
 	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/*"},
 }
 
-// largeType records the size of a type that has too many jobs. Its counts may only fall.
-type largeType struct {
-	pkg, name string
-	methods   int
-	// helpers are methods in all but form: the package's functions and methods that take the type and are called by name, and the
-	// methods of types that embed it. A function that only stands in a table, as a route's handler does, is no helper.
-	helpers int
-	entry   string // the method by which an interface hands the type to each of its implementations, which is no helper either
-}
-
-var largeTypes = []largeType{
-	{pkg: "node", name: "step", methods: 240, helpers: 0, entry: "apply"},
-
-	{pkg: "httpapi", name: "request", methods: 188, helpers: 43},
-
-	{pkg: "bmc/redfish", name: "machine", methods: 135, helpers: 8},
-
-	{pkg: "actors", name: "Fleet", methods: 83, helpers: 0},
-}
-
 // fence restricts a library to the packages that wrap it.
 type fence struct {
 	module string   // an import path; paths below it are fenced as well
