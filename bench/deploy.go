@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/client"
+	"ferrite/internal/launch"
 	"ferrite/node"
 )
 
@@ -96,11 +97,11 @@ func (s *installation) begin(conductors func(setup) (string, error), step time.D
 	if err != nil {
 		return err
 	}
-	port, err := freeUDP()
+	port, err := freePort()
 	if err != nil {
 		return err
 	}
-	boot, err := freeTCP()
+	boot, err := launch.Address("127.0.0.1")
 	if err != nil {
 		return err
 	}

@@ -111,12 +111,3 @@ func newImageWorker(context.Context, setup) (role, error) {
 func (w imageWorker) do(context.Context, request) (reply, error) { return reply{Text: w.url}, nil }
 
 func (w imageWorker) close() { _ = w.server.Close() }
-
-func freeTCP() (address string, err error) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
-	}
-	defer ln.Close() //nolint:errcheck // only asked for its number
-	return ln.Addr().String(), nil
-}

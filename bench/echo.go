@@ -135,7 +135,7 @@ func echoRound(c *udpbatch.Conn, base netip.Addr, port uint16, n, window int) (i
 // echoing starts both sides of the raw echo. It returns no contender if that fails.
 func (p peers) echoing(w *crew, row *Row, bmcs int, window int64) []contender {
 	var h *helper
-	port, err := freeUDP()
+	port, err := freePort()
 	if err == nil {
 		_, err = w.hire(setup{Kind: "echo-server", Port: port})
 	}

@@ -22,7 +22,7 @@ func freshness(ctx context.Context, cfg SyncConfig, r *Report) error {
 	var fleets []*fleet
 	shares := append([]float64{0}, slices.DeleteFunc(slices.Clone(cfg.Dead), func(v float64) bool { return v == 0 })...)
 	for _, dead := range shares {
-		port, err := cfg.freePort()
+		port, err := freePort()
 		if err != nil {
 			return err
 		}

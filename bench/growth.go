@@ -49,7 +49,7 @@ func Growth(ctx context.Context, cfg SyncConfig) (*Report, error) {
 	}
 	w := &crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}
 	defer w.goHome()
-	port, err := freeUDP()
+	port, err := freePort()
 	if err != nil {
 		return nil, err
 	}

@@ -59,7 +59,7 @@ func syncMixed(ctx context.Context, cfg SyncConfig) (*Report, error) {
 func mixedFleets(w *crew, cfg SyncConfig, r *Report) (fleets []sweptFleet, _ error) {
 	var alone []setup
 	for _, cfg.Redfish = range []bool{false, true} {
-		port, err := cfg.freePort()
+		port, err := freePort()
 		if err != nil {
 			return nil, err
 		}

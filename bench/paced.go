@@ -34,7 +34,7 @@ func startPaced(ctx context.Context, cfg SyncConfig, r *Report) (*pacedSweep, er
 	}
 	for _, kind := range cfg.kinds(pacedName) {
 		cfg.say("starting %s", kind.name)
-		port, err := cfg.freePort()
+		port, err := freePort()
 		if err != nil {
 			return p, err
 		}

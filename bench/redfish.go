@@ -6,7 +6,6 @@ package bench
 import (
 	"context"
 	"encoding/json"
-	"net"
 	"os/exec"
 	"slices"
 	"time"
@@ -82,7 +81,7 @@ func redfishEntrants(cfg SyncConfig) (all []redfishEntrant) {
 
 // start gives the contender a simulator of its own, which counts its requests and logins.
 func (x redfishEntrant) start(w *crew, cfg SyncConfig, p peers, row *Row) (contender, error) {
-	port, err := cfg.freePort()
+	port, err := freePort()
 	if err != nil {
 		return contender{}, err
 	}
@@ -145,18 +144,6 @@ func counted(c contender, bmcs *helper, readings int) contender {
 		c.row.add("logins", float64(after.Count-before.Count))
 		return s, err
 	}}
-}
-
-// freePort finds a port for the simulator of the protocol.
-func (c SyncConfig) freePort() (int, error) {
-	if !c.Redfish {
-		return freeUDP()
-	}
-	ln, err := net.Listen("tcp4", ":0")
-	if err != nil {
-		return 0, err
-	}
-	return ln.Addr().(*net.TCPAddr).Port, ln.Close()
 }
 
 // sushyScript times the readings only, not Python's start or the logins.

@@ -136,7 +136,7 @@ func Sync(ctx context.Context, cfg SyncConfig) (*Report, error) {
 // ipmiRounds starts the contenders for IPMI, and lets them take turns.
 func ipmiRounds(w *crew, cfg SyncConfig, r *Report) error {
 	r.Notes = append(r.Notes, cfg.pacing()+" The simulator and the echo server share the cores, in processes of their own; CPU and memory are those of the contender's process alone.")
-	port, err := freeUDP()
+	port, err := freePort()
 	if err != nil {
 		return err
 	}

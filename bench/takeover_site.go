@@ -33,7 +33,7 @@ func newSite(ctx context.Context, cfg TakeoverConfig) (*site, error) {
 	s := &site{ctx: ctx, cfg: cfg, crew: crew{ctx: ctx, self: cfg.Self}, http: &http.Client{
 		Timeout: 5 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: 512, DialContext: (&net.Dialer{Timeout: time.Second}).DialContext},
 	}}
-	port, err := freeUDP()
+	port, err := freePort()
 	if err != nil {
 		return nil, err
 	}

@@ -7,13 +7,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"ferrite/internal/launch"
 )
 
 // The tools that operators use today. Their CPU is that of their processes.
@@ -179,11 +180,5 @@ func ranges(part string) int {
 	return n
 }
 
-func freeUDP() (int, error) {
-	c, err := net.ListenPacket("udp4", "0.0.0.0:0")
-	if err != nil {
-		return 0, err
-	}
-	defer c.Close() //nolint:errcheck // only asked for its number
-	return c.LocalAddr().(*net.UDPAddr).Port, nil
-}
+// freePort finds a port for a simulator, whose BMCs share it.
+func freePort() (int, error) { return launch.Port("0.0.0.0") }

@@ -81,7 +81,7 @@ type fleet struct {
 func weighFleets(ctx context.Context, cfg WeightConfig, r *Report) error {
 	w := &crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}
 	defer w.goHome()
-	port, err := freeUDP()
+	port, err := freePort()
 	if err != nil {
 		return err
 	}

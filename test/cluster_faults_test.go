@@ -361,7 +361,7 @@ func TestClusterRefusesStrangers(t *testing.T) {
 	foreign.all = []*site{lone}
 	foreign.startAll()
 	lone.ends()
-	lone.args = swapped(lone.args, "--join", e.join)
+	lone.args = append(lone.args, "--join", e.join)
 	e.refused(lone, "is of cluster", "a conductor of another cluster gossips here")
 
 	w.more(50)

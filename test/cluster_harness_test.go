@@ -5,6 +5,7 @@ package test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -23,7 +24,10 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/launch"
+	"ferrite/internal/launch/launchtest"
 	"ferrite/internal/testwait"
 )
 
@@ -61,13 +65,10 @@ func preparedAt(t *testing.T, hosts []string, args ...string) *ensemble {
 	e := &ensemble{t: t, key: newKey(t), expect: len(hosts), args: args}
 	e.http = &http.Client{Timeout: 15 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: 64, DialContext: (&net.Dialer{Timeout: 2 * time.Second}).DialContext}}
 	t.Cleanup(e.http.CloseIdleConnections)
-	var gossip []string
-	for _, h := range hosts {
-		gossip = append(gossip, fmt.Sprintf("%s:%d", h, freePort(t, "tcp")))
-	}
-	e.join = strings.Join(gossip, ",")
-	for i, h := range hosts {
-		e.all = append(e.all, e.member(fmt.Sprintf("c%d", i+1), h, gossip[i]))
+	all, err := launch.Cluster(e.key, hosts...)
+	require.NoError(t, err)
+	for _, c := range all {
+		e.join, e.all = c.Join, append(e.all, e.siteOf(c))
 	}
 	return e
 }
@@ -88,15 +89,17 @@ func newKey(t *testing.T) string {
 // member is one conductor, not started; the folder lives as long as the test.
 func (e *ensemble) member(name, host, gossip string) *site {
 	e.t.Helper()
-	at := func() string { return fmt.Sprintf("%s:%d", host, freePort(e.t, "tcp")) }
-	if gossip == "" {
-		gossip = at()
-	}
-	s := &site{t: e.t, dir: e.t.TempDir(), api: "http://" + at(), nats: at()}
-	s.args = append([]string{
-		"--name", name, "--cluster-key-file", e.key, "--gossip-listen", gossip, "--gossip-profile", "mid", "--raft-listen", at(), "--remote-listen", at(),
-		"--nats-routes-listen", at(), "--join", e.join, "--bootstrap-expect", fmt.Sprint(e.expect), "--ipmi-min-command-interval", "0",
-	}, e.args...)
+	placed, err := launch.Cluster(e.key, host)
+	require.NoError(e.t, err)
+	c := placed[0]
+	c.Name, c.Gossip, c.Join, c.Expect = name, cmp.Or(gossip, c.Gossip), e.join, e.expect
+	return e.siteOf(c)
+}
+
+func (e *ensemble) siteOf(c launch.Conductor) *site {
+	s := &site{t: e.t, dir: e.t.TempDir(), api: "http://" + c.API, nats: c.NATS}
+	c.API, c.NATS = "", "" // a site adds these itself
+	s.args = slices.Concat(c.Flags(), []string{"--gossip-profile", "mid", "--ipmi-min-command-interval", "0"}, e.args)
 	return s
 }
 
@@ -117,59 +120,28 @@ func (e *ensemble) startAll() {
 func (e *ensemble) whole() {
 	e.t.Helper()
 	for _, s := range e.all {
-		last := ""
-		if !testwait.Poll(patience, func() bool {
-			if e.sees(s, &last) {
-				return true
+		s.p.await(func() error {
+			if last := ""; !e.sees(s, &last) {
+				return fmt.Errorf("%s does not see all members alive: %s", s.name(), last)
 			}
-			select {
-			case <-s.p.done:
-				e.t.Fatalf("%s ended:\n%s", s.name(), s.p.out)
-			default:
-			}
-			return false
-		}) {
-			e.t.Fatalf("%s never saw all members alive; the last it said: %s", s.name(), last)
-		}
+			return nil
+		})
 	}
 }
 
 func (e *ensemble) sees(s *site, last *string) bool {
-	if code, _, _, err := e.do(s, "GET", "/readyz", nil, nil); err != nil || code != http.StatusOK {
-		*last = fmt.Sprintf("readyz %d %v", code, err)
+	if err := launchtest.Whole(e.http, s.api, len(e.all)); err != nil {
+		*last = err.Error()
 		return false
 	}
-	code, doc, _, err := e.do(s, "GET", "/v1/x/cluster", nil, nil)
-	*last = fmt.Sprint(code, doc, err)
-	members, _ := doc["members"].([]any)
-	alive := 0
-	for _, m := range members {
-		x, _ := m.(map[string]any)
-		if x["state"] == "alive" && (x["role"] == "leader" || x["role"] == "voter") {
-			alive++
-		}
-	}
-	if alive != len(e.all) || doc["quorum"] != true {
-		return false
-	}
-	code, doc, _, err = e.do(s, "GET", "/v1/x/cluster/owners", nil, nil) // by the View that places nodes
+	code, doc, _, err := e.do(s, "GET", "/v1/x/cluster/owners", nil, nil) // by the View that places nodes
 	*last = fmt.Sprint(code, doc, err)
 	rows, _ := doc["conductors"].([]any)
 	return len(rows) == len(e.all) && !strings.Contains(fmt.Sprint(rows), "alive:false")
 }
 
 // runs reports whether the process is there.
-func (s *site) runs() bool {
-	if s.p == nil {
-		return false
-	}
-	select {
-	case <-s.p.done:
-		return false
-	default:
-		return true
-	}
-}
+func (s *site) runs() bool { return s.p != nil && s.p.Runs() }
 
 // do is one request to one conductor, decoded; an error means that there was no response.
 func (e *ensemble) do(s *site, method, path string, body any, header map[string]string) (int, map[string]any, http.Header, error) {

@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/launch"
 	"ferrite/internal/testwait"
 )
 
@@ -40,7 +41,7 @@ func TestConsoleSurvivesItsOwner(t *testing.T) {
 	api := e.others(owner)[0].api
 
 	keyboard, line := terminal(t)
-	screen := &lockedBuffer{}
+	screen := &launch.Buffer{}
 	go func() { _, _ = io.Copy(screen, keyboard) }()
 	defer func() { t.Log(screen) }()
 	cli := runOn(t, line, binary, []string{"NO_COLOR=1"}, "console", "n1", "--api", api)

@@ -5,6 +5,7 @@ package test
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"net/http"
 	"os"
@@ -20,11 +21,7 @@ import (
 
 // begin starts the conductor without waiting for it to be ready.
 func (s *site) begin() {
-	bin := s.bin
-	if bin == "" {
-		bin = binary
-	}
-	s.p = runAs(s.t, bin, s.env, append([]string{"serve", "--name", "c1", "--data-dir", s.dir, "--api-listen", strings.TrimPrefix(s.api, "http://"), "--nats-listen", s.nats}, s.args...)...)
+	s.p = runAs(s.t, cmp.Or(s.bin, binary), s.env, append([]string{"serve", "--name", "c1", "--data-dir", s.dir, "--api-listen", strings.TrimPrefix(s.api, "http://"), "--nats-listen", s.nats}, s.args...)...)
 }
 
 // refused starts the conductor and expects it to end by itself, with exit code 1 and a last line that holds all of want.

@@ -5,12 +5,13 @@ package test
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
-	"net"
+	"math"
 	"net/http"
 	"os"
 	"os/exec"
@@ -18,13 +19,15 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/launch"
+	"ferrite/internal/launch/launchtest"
 	"ferrite/internal/testwait"
 )
 
@@ -70,53 +73,26 @@ func TestMain(m *testing.M) {
 // patience is how long a test waits for something that must happen; it is not a timing assertion.
 const patience = 60 * time.Second
 
-// ports counts up below the range from which the system takes the ports of outgoing connections, so that neither those
-// nor another test can take a port between its choice and its use.
-var ports atomic.Int64
-
-const firstPort, lastPort = 20000, 32000
-
 // freePort finds a port of the given network that is free and no other test was given.
 func freePort(t *testing.T, network string) int {
 	t.Helper()
-	for range lastPort - firstPort {
-		port := firstPort + int(ports.Add(1)+int64(os.Getpid()))%(lastPort-firstPort)
-		var held io.Closer
-		var err error
-		if network == "udp" {
-			held, err = net.ListenPacket("udp", fmt.Sprintf("0.0.0.0:%d", port))
-		} else {
-			held, err = net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
-		}
-		if err == nil {
-			_ = held.Close()
-			return port
-		}
+	host := "127.0.0.1"
+	if network == "udp" {
+		host = "0.0.0.0" // simulated BMCs share a port
 	}
-	t.Fatal("no port is free")
-	return 0
+	port, err := launch.Port(host)
+	require.NoError(t, err)
+	return port
 }
 
 // process is a running ferrite.
 type process struct {
+	*launch.Process
 	t    *testing.T
 	cmd  *exec.Cmd
-	out  *lockedBuffer
-	done chan struct{}
-	err  error
+	out  fmt.Stringer
+	done <-chan struct{}
 }
-
-type lockedBuffer struct {
-	mu sync.Mutex // guards b
-	b  bytes.Buffer
-}
-
-func (b *lockedBuffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.b.Write(p)
-}
-func (b *lockedBuffer) String() string { b.mu.Lock(); defer b.mu.Unlock(); return b.b.String() }
 
 // run starts ferrite with these arguments; it is killed at the end of the test.
 func run(t *testing.T, args ...string) *process {
@@ -133,29 +109,31 @@ func runAs(t *testing.T, binary string, env []string, args ...string) *process {
 // runOn is runAs on a terminal, nil = none.
 func runOn(t *testing.T, line *os.File, binary string, env []string, args ...string) *process {
 	t.Helper()
-	p := &process{t: t, cmd: exec.Command(binary, args...), out: &lockedBuffer{}, done: make(chan struct{})}
-	p.cmd.Env = append(os.Environ(), env...)
-	p.cmd.Stdout, p.cmd.Stderr = p.out, p.out
+	cmd := exec.Command(binary, args...)
+	cmd.Env = append(os.Environ(), env...)
 	if line != nil {
-		p.cmd.Stdin, p.cmd.Stdout, p.cmd.Stderr = line, line, line
+		cmd.Stdin, cmd.Stdout, cmd.Stderr = line, line, line
 	}
-	if err := p.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	go func() { p.err = p.cmd.Wait(); close(p.done) }()
-	t.Cleanup(func() {
-		_ = p.cmd.Process.Kill()
-		<-p.done
-		if t.Failed() {
-			t.Logf("ferrite %s:\n%s", strings.Join(args, " "), p.out)
-		}
-	})
-	return p
+	p := launchtest.Start(t, "ferrite "+strings.Join(args, " "), cmd, math.MaxInt)
+	return &process{Process: p, t: t, cmd: cmd, out: p, done: p.Done}
 }
 
-func (p *process) signal(s os.Signal) { _ = p.cmd.Process.Signal(s) }
+func (p *process) signal(s os.Signal) { p.Signal(s) }
 
-func (p *process) kill() { p.signal(syscall.SIGKILL); <-p.done }
+func (p *process) kill() { p.Kill() }
+
+// await repeats a check until it returns nil, and fails at once if the process has ended.
+func (p *process) await(check func() error) {
+	p.t.Helper()
+	require.NoError(p.t, launch.Await(context.Background(), longPatience, check, p.Process))
+}
+
+// awaitURL waits until a URL of the process answers with 200.
+func (p *process) awaitURL(url string) {
+	p.t.Helper()
+	client := &http.Client{Timeout: 15 * time.Second}
+	p.await(func() error { return launchtest.Get(client, url, nil) })
+}
 
 // halt stops the process and returns when none of its threads runs any more: each is stopped, or in the kernel and will stop on its way back.
 func (p *process) halt() {
@@ -182,11 +160,7 @@ func (p *process) exit() int {
 	case <-time.After(patience):
 		p.t.Fatalf("the process did not end:\n%s", p.out)
 	}
-	var e *exec.ExitError
-	if errors.As(p.err, &e) {
-		return e.ExitCode()
-	}
-	return 0
+	return p.cmd.ProcessState.ExitCode()
 }
 
 // site is one conductor with its folder and ports; it can be started again.
@@ -215,19 +189,7 @@ func newSite(t *testing.T, args ...string) *site {
 func (s *site) start() {
 	s.t.Helper()
 	s.launch()
-	testwait.Until(s.t, "the API to be ready", func() bool {
-		select {
-		case <-s.p.done:
-			s.t.Fatalf("serve ended:\n%s", s.p.out)
-		default:
-		}
-		r, err := http.Get(s.api + "/readyz")
-		if err != nil {
-			return false
-		}
-		_ = r.Body.Close()
-		return r.StatusCode == http.StatusOK
-	})
+	s.p.awaitURL(s.api + "/readyz")
 }
 
 // launch starts the process and waits for nothing.
@@ -237,10 +199,7 @@ func (s *site) launch() {
 	if !slices.Contains(args, "--nats-url") {
 		args = append(args, "--nats-listen", s.nats)
 	}
-	bin := s.bin
-	if bin == "" {
-		bin = binary
-	}
+	bin := cmp.Or(s.bin, binary)
 	if len(s.in) > 0 {
 		bin, args = s.in[0], slices.Concat(s.in[1:], []string{bin}, args)
 	}
@@ -373,14 +332,7 @@ func newFarm(t *testing.T, bmcs int, args ...string) *farm {
 	t.Helper()
 	f := &farm{t: t, port: freePort(t, "udp"), control: fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))}
 	f.p = run(t, append([]string{"sim", "--bmcs", fmt.Sprint(bmcs), "--listen", fmt.Sprintf("0.0.0.0:%d", f.port), "--address-base", "127.1.0.1", "--control", f.control}, args...)...)
-	testwait.Until(t, "the simulator", func() bool {
-		r, err := http.Get("http://" + f.control + "/bmcs/0")
-		if err != nil {
-			return false
-		}
-		_ = r.Body.Close()
-		return r.StatusCode == http.StatusOK
-	})
+	f.p.awaitURL("http://" + f.control + "/bmcs/0")
 	return f
 }
 

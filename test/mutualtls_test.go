@@ -86,10 +86,7 @@ func (a *authority) flags(name, ip string) []string {
 // a certificate of another CA does not get in, although it has the cluster key.
 func TestConductorsSpeakTLS(t *testing.T) {
 	t.Parallel()
-	key := filepath.Join(t.TempDir(), "cluster.key")
-	if out := run(t, "cluster", "key"); out.exit() != 0 || os.WriteFile(key, []byte(out.out.String()), 0o600) != nil {
-		t.Fatal("no cluster key")
-	}
+	key := newKey(t)
 	ca, other := newAuthority(t), newAuthority(t)
 	ip := func(n int) string { return fmt.Sprintf("127.0.61.%d", n) }
 	gossip := freePort(t, "tcp")

@@ -12,7 +12,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,6 +24,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"ferrite/internal/launch"
 	"ferrite/internal/testwait"
 )
 
@@ -56,13 +56,12 @@ type natsd struct {
 	t    *testing.T
 	port int
 	dir  string // of its streams, "" = core only
-	cmd  *exec.Cmd
+	p    *launch.Process
 }
 
 func newNATS(t *testing.T, dir string) *natsd {
 	t.Helper()
 	d := &natsd{t: t, port: freePort(t, "tcp"), dir: dir}
-	t.Cleanup(func() { d.kill() })
 	d.start()
 	return d
 }
@@ -80,12 +79,7 @@ func (d *natsd) start() {
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	d.cmd = exec.Command(self)
-	d.cmd.Env = append(os.Environ(), natsVariable+"="+text)
-	d.cmd.Stderr = os.Stderr
-	if err := d.cmd.Start(); err != nil {
-		d.t.Fatal(err)
-	}
+	d.p = runAs(d.t, self, []string{natsVariable + "=" + text}).Process
 	testwait.Until(d.t, "the NATS server", func() bool {
 		c, err := nats.Connect(d.url(), nats.NoReconnect())
 		if err != nil {
@@ -101,13 +95,7 @@ func (d *natsd) start() {
 	})
 }
 
-func (d *natsd) kill() {
-	if d.cmd != nil {
-		_ = d.cmd.Process.Kill()
-		_ = d.cmd.Wait()
-		d.cmd = nil
-	}
-}
+func (d *natsd) kill() { d.p.Kill() }
 
 // line is a TCP proxy to a server that can be cut, stalled and restored.
 type line struct {

@@ -5,15 +5,11 @@ package main
 
 import (
 	"errors"
-	"fmt"
-	"math/rand/v2"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -21,6 +17,7 @@ import (
 
 	"ferrite/cmd/ferrite/internal/settings"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/launch"
 	"ferrite/internal/testwait"
 )
 
@@ -39,16 +36,9 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {
-			// The port is below the ephemeral range, so that no parallel test gets it by chance before it is used.
-			for {
-				l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", 12000+rand.IntN(8000)))
-				if err == nil {
-					e.Setenv("CONTROL", l.Addr().String())
-					return l.Close()
-				} else if !errors.Is(err, syscall.EADDRINUSE) {
-					return err
-				}
-			}
+			control, err := launch.Address("127.0.0.1")
+			e.Setenv("CONTROL", control)
+			return err
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exitcode": exitCode,

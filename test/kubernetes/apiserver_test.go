@@ -9,12 +9,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/launch"
+	"ferrite/internal/launch/launchtest"
 	"ferrite/internal/testwait"
 )
 
@@ -32,44 +33,12 @@ func run(t *testing.T, name string, args ...string) string {
 	return string(out)
 }
 
-// process is a program that runs until it is stopped or the test ends.
-type process struct {
-	cmd   *exec.Cmd
-	ended chan struct{}
-}
-
-// start runs a program with exactly this environment.
-func start(t *testing.T, label string, env []string, command ...string) *process {
+// start runs a program with exactly this environment, until it is stopped or the test ends.
+func start(t *testing.T, label string, env []string, command ...string) *launch.Process {
 	t.Helper()
-	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
-	require.NoError(t, err)
-	p := &process{exec.Command(command[0], command[1:]...), make(chan struct{})}
-	p.cmd.Env, p.cmd.Stdout, p.cmd.Stderr = append([]string{}, env...), log, log
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	require.NoError(t, p.cmd.Start())
-	go func() { _ = p.cmd.Wait(); close(p.ended) }()
-	t.Cleanup(func() {
-		p.kill()
-		_ = log.Close()
-		if text, _ := os.ReadFile(log.Name()); t.Failed() && len(text) > 0 {
-			t.Logf("the output of %s ends with:\n%s", label, text[max(0, len(text)-4000):])
-		}
-	})
-	return p
-}
-
-func (p *process) kill() {
-	_ = p.cmd.Process.Kill()
-	<-p.ended
-}
-
-func (p *process) runs() bool {
-	select {
-	case <-p.ended:
-		return false
-	default:
-		return true
-	}
+	cmd := exec.Command(command[0], command[1:]...)
+	cmd.Env = append([]string{}, env...)
+	return launchtest.Start(t, label, cmd, 4000)
 }
 
 // apiServer is a kube-apiserver without nodes or controllers.
@@ -90,7 +59,7 @@ func startAPIServer(t *testing.T) *apiServer {
 		"--bind-address", "127.0.0.1", "--advertise-address", "192.0.2.1", "--endpoint-reconciler-type", "none", "--service-cluster-ip-range", "10.96.0.0/16",
 		"--token-auth-file", in("tokens"), "--service-account-issuer", "https://localhost", "--service-account-key-file", in("accounts.key"),
 		"--service-account-signing-key-file", in("accounts.key"))
-	a := &apiServer{t: t, stop: func() { server.kill(); etcd.kill() }, flags: []string{
+	a := &apiServer{t: t, stop: func() { server.Kill(); etcd.Kill() }, flags: []string{
 		"--kubeconfig", os.DevNull, "--cache-dir", in("cache"), "--server", "https://127.0.0.1:6443", "--certificate-authority", in("apiserver.crt"),
 		"--token", "test", "--warnings-as-errors",
 	}}

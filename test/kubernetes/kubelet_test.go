@@ -23,6 +23,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/launch"
 	"ferrite/internal/testwait"
 )
 
@@ -41,9 +42,9 @@ type kubelet struct {
 }
 
 type pod struct {
-	*process
+	*launch.Process
 	ip      string
-	network *process // holds the network namespace
+	network *launch.Process // holds the network namespace
 	ready   atomic.Bool
 	ending  atomic.Bool
 }
@@ -157,7 +158,7 @@ func (k *kubelet) environment(i int, ip string) (env []string) {
 func (k *kubelet) create(i int) {
 	k.made++
 	p := &pod{ip: fmt.Sprintf("127.77.0.%d", k.made), network: start(k.t, "a namespace", nil, "unshare", "-n", "sleep", "infinity")}
-	holder := strconv.Itoa(p.network.cmd.Process.Pid)
+	holder := strconv.Itoa(p.network.Cmd.Process.Pid)
 	testwait.Until(k.t, "a network namespace", func() bool {
 		here, _ := os.Readlink("/proc/self/ns/net")
 		there, err := os.Readlink("/proc/" + holder + "/ns/net")
@@ -174,7 +175,7 @@ ip addr add %s/24 dev eth0 scope global && ip link set eth0 up && ip route add 1
 		"nsenter", "-n", "-t", holder, "setpriv", "--pdeathsig", "KILL", "--no-new-privs", "nsenter", "--root=" + k.roots[i], "--wd=" + k.roots[i],
 		"-S", strconv.Itoa(user.RunAsUser), "-G", strconv.Itoa(user.RunAsGroup),
 	}, append(k.container().Command, k.container().Args...)...)
-	p.process = start(k.t, k.name(i)+" at "+p.ip, k.environment(i, p.ip), command...)
+	p.Process = start(k.t, k.name(i)+" at "+p.ip, k.environment(i, p.ip), command...)
 	k.pods[i].Store(p)
 	k.publishNames()
 
@@ -189,14 +190,14 @@ ip addr add %s/24 dev eth0 scope global && ip link set eth0 up && ip route add 1
 		k.probe(p, c.LivenessProbe, alive)
 		assert.True(k.t, p.ending.Load(), "%s has ended by itself", k.name(i))
 	})
-	k.t.Cleanup(func() { p.ending.Store(true); p.kill(); probing.Wait() })
+	k.t.Cleanup(func() { p.ending.Store(true); p.Kill(); probing.Wait() })
 }
 
 // publishNames stands for the headless Service. A Go program reads the file again after five seconds, like a record that is cached.
 func (k *kubelet) publishNames() {
 	hosts := "127.0.0.1 localhost\n"
 	for i := range k.pods {
-		if p := k.pods[i].Load(); p != nil && p.runs() {
+		if p := k.pods[i].Load(); p != nil && p.Runs() {
 			hosts += fmt.Sprintf("%s %s.%s\n", p.ip, k.name(i), k.set.ServiceName)
 		}
 	}
@@ -211,7 +212,7 @@ func (k *kubelet) probe(p *pod, how probe, result func(ok bool) bool) {
 		DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, // as a kubelet does
 	}}
 	url := strings.ToLower(how.HTTPGet.Scheme) + "://" + net.JoinHostPort(p.ip, k.port(how.HTTPGet.Port)) + how.HTTPGet.Path
-	for failures := 0; p.runs(); {
+	for failures := 0; p.Runs(); {
 		failures++
 		if r, err := client.Get(url); err == nil {
 			_ = r.Body.Close()
@@ -223,7 +224,7 @@ func (k *kubelet) probe(p *pod, how probe, result func(ok bool) bool) {
 			return
 		}
 		select {
-		case <-p.ended:
+		case <-p.Done:
 		case <-time.After(seconds(how.PeriodSeconds)):
 		}
 	}
@@ -237,10 +238,10 @@ func (k *kubelet) delete(i int) {
 	grace := time.After(seconds(k.set.Template.Spec.TerminationGracePeriodSeconds))
 	p.ending.Store(true)
 	time.Sleep(seconds(k.container().Lifecycle.PreStop.Sleep.Seconds))
-	require.NoError(k.t, p.cmd.Process.Signal(syscall.SIGTERM))
+	require.NoError(k.t, p.Cmd.Process.Signal(syscall.SIGTERM))
 	select {
-	case <-p.ended:
-		assert.Zero(k.t, p.cmd.ProcessState.ExitCode(), "the exit code of %s", k.name(i))
+	case <-p.Done:
+		assert.Zero(k.t, p.Cmd.ProcessState.ExitCode(), "the exit code of %s", k.name(i))
 	case <-grace:
 		k.t.Errorf("%s has not ended in its grace period", k.name(i))
 	}
@@ -251,8 +252,8 @@ func (k *kubelet) delete(i int) {
 func (k *kubelet) crash(i int) {
 	p := k.pods[i].Load()
 	p.ending.Store(true)
-	p.kill()
-	p.network.kill()
+	p.Kill()
+	p.network.Kill()
 	k.publishNames()
 }
 
@@ -260,7 +261,7 @@ func (k *kubelet) crash(i int) {
 func (k *kubelet) available(i int) {
 	p, since := k.pods[i].Load(), time.Now()
 	testwait.Within(k.t, patience, k.name(i)+" to be available", func() bool {
-		require.True(k.t, p.runs(), "%s has ended", k.name(i))
+		require.True(k.t, p.Runs(), "%s has ended", k.name(i))
 		if !p.ready.Load() {
 			since = time.Now()
 		}

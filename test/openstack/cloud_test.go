@@ -22,6 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/diskimage"
+	"ferrite/internal/launch"
 	"ferrite/internal/testwait"
 )
 
@@ -244,8 +245,10 @@ func command(t *testing.T, env []string, program string, args ...string) string 
 	var out, problems bytes.Buffer
 	cmd := child(program, args...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = append(cmd.Env, env...), &out, &problems
-	require.NoError(t, cmd.Start())
-	defer time.AfterFunc(patience, func() { _ = cmd.Process.Kill() }).Stop()
-	require.NoError(t, cmd.Wait(), "%s %v\n%s%s", program, args, &out, &problems)
+	p, err := launch.Start(cmd, "")
+	require.NoError(t, err)
+	defer time.AfterFunc(patience, p.Kill).Stop()
+	<-p.Done
+	require.Zero(t, cmd.ProcessState.ExitCode(), "%s %v\n%s%s", program, args, &out, &problems)
 	return out.String()
 }

@@ -14,27 +14,27 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/launch"
+	"ferrite/internal/launch/launchtest"
 )
 
-// child prepares a process that dies with this one, and inherits no settings.
+// child prepares a process that inherits no settings.
 func child(program string, args ...string) *exec.Cmd {
 	cmd := exec.Command(program, args...)
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "FERRITE_CONFIG="}
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	return cmd
 }
 
 // daemon is a program that can be killed and started again. Its output goes into a file.
 type daemon struct {
+	*launch.Process
 	log  string
 	args []string
-	cmd  *exec.Cmd
-	done chan struct{}
 }
 
 // newDaemon runs a program until the test ends.
@@ -48,35 +48,19 @@ func (c *cloud) newDaemon(t *testing.T, name string, args ...string) *daemon {
 
 func (d *daemon) start(t *testing.T) {
 	t.Helper()
-	log, err := os.OpenFile(d.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	p, err := launch.Start(child(d.args[0], d.args[1:]...), d.log)
 	require.NoError(t, err)
-	defer log.Close()
-	cmd, done := child(d.args[0], d.args[1:]...), make(chan struct{})
-	cmd.Stdout, cmd.Stderr = log, log
-	require.NoError(t, cmd.Start())
-	d.cmd, d.done = cmd, done
-	go func() { _ = cmd.Wait(); close(done) }()
+	d.Process = p
 }
 
-func (d *daemon) kill() { _ = d.cmd.Process.Kill(); <-d.done }
+// kill ends the latest process, also if the method value was taken before that had started.
+func (d *daemon) kill() { d.Kill() }
 
 // awaitReady waits until a GET of the URL succeeds, and fails at once if the program has ended.
 func (d *daemon) awaitReady(t *testing.T, client *http.Client, url string) {
 	t.Helper()
-	await(t, func() error {
-		select {
-		case <-d.done:
-			log, _ := os.ReadFile(d.log)
-			t.Fatalf("%s has ended:\n%s", d.args[0], log[max(0, len(log)-2000):])
-		default:
-		}
-		r, err := client.Get(url)
-		if err != nil {
-			return err
-		}
-		defer r.Body.Close()
-		return unless(r.StatusCode == http.StatusOK, "%s answers %s", url, r.Status)
-	})
+	ready := func() error { return launchtest.Get(client, url, nil) }
+	require.NoError(t, launch.Await(t.Context(), patience, ready, d.Process), "its log is %s", d.log)
 }
 
 // newService runs a program of OpenStack with the settings of a service. The arguments are those of testdata/cloud.py.

@@ -127,7 +127,7 @@ var house = map[string]place{
 	"test/safety/internal/timeline": {5, []string{"sim"}, "events in the words of the simulators"},
 	"test/safety/internal/laws":     {5, []string{"sim", "test/safety/internal/timeline"}, "the judge shares no code with the product, and cannot ask it"},
 	"test/safety/internal/world":    {5, []string{"sim", "sim/agents", "sim/redfish", "sim/simcloud", "test/safety/internal/timeline"}, "the simulators, wired to a timeline"},
-	"test/safety/internal/site":     {5, []string{"test/internal/rig", "test/safety/internal/timeline", "test/safety/internal/world"}, "knows conductors only as processes, which may be of another release"},
+	"test/safety/internal/site":     {5, []string{"internal/launch/launchtest", "test/internal/rig", "test/safety/internal/timeline", "test/safety/internal/world"}, "knows conductors only as processes, which may be of another release"},
 	"test/safety/internal/users":    {5, []string{"sim/agents", "test/safety/internal/timeline", "test/safety/internal/world"}, "plain HTTP: package client would repeat requests, and hide what became of each"},
 	"test/openstack":                {5, nil, "drives the real binary with a real cloud"},
 	"web/test":                      {5, nil, "drives the real binary with a browser"},
@@ -153,6 +153,8 @@ var house = map[string]place{
 	"inventory/baseline": {1, append([]string{"inventory/hardware", "inventory/selector"}, rules...), "compares readings with baselines, and says what would fix them; it reads no store"},
 	"internal/sso":       {0, nil, "says who somebody is by OpenID Connect, and knows neither roles nor requests"},
 	"internal/lldp":      {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
+
+	"internal/launch/launchtest": {0, nil, "ties processes to a test, so that package launch stays free of package testing"},
 
 	"deploy/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
 

@@ -6,38 +6,13 @@ package test
 import (
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
 )
-
-// startProcess starts a program that ends with the test, and returns a function that kills it sooner.
-func startProcess(t *testing.T, name string, cmd *exec.Cmd) (kill func()) {
-	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
-	require.NoError(t, err)
-	defer log.Close()
-	cmd.Stderr, cmd.SysProcAttr = log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	require.NoError(t, cmd.Start())
-	kill = func() { _ = cmd.Process.Kill(); _ = cmd.Wait() }
-	t.Cleanup(func() {
-		if kill(); t.Failed() {
-			text := stderrOf(cmd)
-			t.Logf("the log of %s ends with:\n%s", name, text[max(0, len(text)-1000):])
-		}
-	})
-	return kill
-}
-
-// stderrOf returns what a program of startProcess has written so far.
-func stderrOf(cmd *exec.Cmd) string {
-	text, _ := os.ReadFile(cmd.Stderr.(*os.File).Name())
-	return string(text)
-}
 
 // shell runs ferrite for a user who has only a folder for settings.
 type shell struct {

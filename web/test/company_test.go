@@ -5,6 +5,7 @@ package test
 
 import (
 	"encoding/json"
+	"io"
 	"net/http/httptest"
 	"regexp"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/conductor/clusterkey"
+	"ferrite/internal/launch/launchtest"
 	"ferrite/internal/testwait"
 )
 
@@ -137,9 +139,10 @@ func (c company) apiChecksAccessTokens() {
 // approveLogin runs "ferrite login", approves its code in the browser, and returns what the command has said.
 func (o *provider) approveLogin(p *tab, sh shell, user string, flags ...string) string {
 	login, prompt := sh.command(append([]string{"login"}, flags...)...), regexp.MustCompile(`Open (\S+) in a browser, and enter the code (\S+)\n`)
-	startProcess(o.t, "ferrite login", login)
-	testwait.Within(o.t, patience, "the command shows a code", func() bool { return prompt.MatchString(stderrOf(login)) })
-	shown, back := prompt.FindStringSubmatch(stderrOf(login)), eval[string](p, "location.href")
+	login.Stdout = io.Discard
+	command := launchtest.Start(o.t, "ferrite login", login, logShown)
+	testwait.Within(o.t, patience, "the command shows a code", func() bool { return prompt.MatchString(command.String()) })
+	shown, back := prompt.FindStringSubmatch(command.String()), eval[string](p, "location.href")
 	p.do(chromedp.Navigate(shown[1]))
 	p.fill("[name=user_code]", shown[2])
 	p.click("Continue")
@@ -148,8 +151,9 @@ func (o *provider) approveLogin(p *tab, sh shell, user string, flags ...string) 
 	o.admit(p, user)
 	p.sees("h1", "Success")
 	p.do(chromedp.Navigate(back))
-	require.NoError(o.t, login.Wait())
-	return stderrOf(login)
+	<-command.Done
+	require.Zero(o.t, login.ProcessState.ExitCode())
+	return command.String()
 }
 
 func (c company) commandsWorkAfterLogin() {

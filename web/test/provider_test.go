@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/oauth2/clientcredentials"
 
+	"ferrite/internal/launch/launchtest"
 	"ferrite/internal/testwait"
 )
 
@@ -90,7 +91,7 @@ func (o *provider) start() {
 	require.NoError(o.t, err)
 	cmd := exec.Command("node", "--input-type=module", "--eval", string(source))
 	cmd.Dir, cmd.Env = installProvider(o.t), []string{"PROVIDER=" + string(settings)}
-	o.stop = startProcess(o.t, "the provider", cmd)
+	o.stop = launchtest.Start(o.t, "the provider", cmd, logShown).Kill
 	testwait.Within(o.t, patience, "the provider serves", func() bool {
 		r, err := http.Get(o.Issuer + "/jwks")
 		return err == nil && r.Body.Close() == nil

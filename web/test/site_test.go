@@ -6,13 +6,11 @@ package test
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
+	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -22,6 +20,8 @@ import (
 
 	"ferrite/client"
 	"ferrite/conductor/clusterkey"
+	"ferrite/internal/launch"
+	"ferrite/internal/launch/launchtest"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
@@ -31,6 +31,7 @@ import (
 const (
 	patience = 90 * time.Second
 	password = "pässwort"
+	logShown = 1000 // bytes of each process, if the test fails
 )
 
 // site is a set of conductor processes and their machines.
@@ -57,18 +58,16 @@ func newSiteAs(t *testing.T, size int, admin client.Option, flags ...string) *si
 		t.Skip(`run by "make browser"`)
 	}
 	s := &site{t: t}
-	key := writeFile(t, "key", clusterkey.New())
-	gossip := make([]string, size)
-	for i := range gossip {
-		gossip[i] = freeAddress(t)
-	}
-	for i := range size {
-		own := []string{"--cluster-key-file", key}
-		if size > 1 {
-			own = append(own, "--gossip-listen", gossip[i], "--join", strings.Join(gossip, ","), "--bootstrap-expect", strconv.Itoa(size),
-				"--raft-listen", freeAddress(t), "--remote-listen", freeAddress(t), "--nats-routes-listen", freeAddress(t))
+	all, err := launch.Cluster(writeFile(t, "key", clusterkey.New()), slices.Repeat([]string{"127.0.0.1"}, size)...)
+	require.NoError(t, err)
+	for _, c := range all {
+		if size == 1 {
+			c = launch.Conductor{Name: c.Name, KeyFile: c.KeyFile, API: c.API, NATS: c.NATS}
 		}
-		s.conductors = append(s.conductors, startConductor(t, fmt.Sprint("c", i+1), append(own, flags...)))
+		c.Dir = t.TempDir()
+		cmd := exec.Command(os.Getenv("FERRITE_BIN"), slices.Concat([]string{"serve", "--ipmi-subnet-rate", "0", "--ipmi-min-command-interval", "0"}, c.Flags(), flags)...)
+		cmd.Env = []string{}
+		s.conductors = append(s.conductors, conductor{c.Name, "http://" + c.API, launchtest.Start(t, c.Name, cmd, logShown).Kill})
 	}
 	s.api = client.New(s.url(), client.WithVersion("latest"), admin, client.WithConnections(64), client.WithRetry(20, 50*time.Millisecond))
 	t.Cleanup(s.api.Close)
@@ -77,16 +76,6 @@ func newSiteAs(t *testing.T, size int, admin client.Option, flags ...string) *si
 		return err == nil && state.Quorum && state.Survives == size/2 && strings.Count(string(state.Raw), `"alive"`) == size
 	})
 	return s
-}
-
-func startConductor(t *testing.T, name string, flags []string) conductor {
-	address := freeAddress(t)
-	cmd := exec.Command(os.Getenv("FERRITE_BIN"), append([]string{
-		"serve", "--name", name, "--data-dir", t.TempDir(), "--api-listen", address, "--nats-listen", freeAddress(t),
-		"--ipmi-subnet-rate", "0", "--ipmi-min-command-interval", "0",
-	}, flags...)...)
-	cmd.Env = []string{}
-	return conductor{name, "http://" + address, startProcess(t, name, cmd)}
 }
 
 // withUsers returns the flags for three users who are named after their roles.
@@ -106,20 +95,10 @@ func writeFile(t *testing.T, name, text string) string {
 	return path
 }
 
-var portsTried atomic.Int64
-
-// freeAddress stays below the ports that the kernel, the demo and the other process tests hand out.
 func freeAddress(t *testing.T) string {
-	const first, count = 10000, 2000
-	for range count {
-		address := fmt.Sprint("127.0.0.1:", first+(int64(os.Getpid())*101+portsTried.Add(1))%count)
-		if ln, err := net.Listen("tcp", address); err == nil {
-			require.NoError(t, ln.Close())
-			return address
-		}
-	}
-	t.Fatal("no port is free")
-	return ""
+	address, err := launch.Address("127.0.0.1")
+	require.NoError(t, err)
+	return address
 }
 
 func (s *site) url() string { return s.conductors[0].url }

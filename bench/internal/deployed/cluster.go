@@ -7,7 +7,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"net"
 	"net/http"
 	"path/filepath"
@@ -15,8 +14,11 @@ import (
 	"strconv"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"ferrite/client"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/launch"
 )
 
 // Config describes a cluster.
@@ -34,15 +36,14 @@ type Cluster struct {
 	TLS           *tls.Config // for clients; nil = plain HTTP
 	Authorization string      // the value of that header; "" = none is needed
 
-	all  []*process
-	http *http.Client
-	api  *client.Client // of the founder
+	conductors []launch.Conductor
+	all        []*launch.Process // in the same order
+	http       *http.Client
+	api        *client.Client // of the founder
 }
 
-const (
-	formTime  = 10 * time.Minute // for all conductors to have the founder's data
-	lookEvery = 100 * time.Millisecond
-)
+// formTime is for all conductors to have the founder's data.
+const formTime = 10 * time.Minute
 
 // Start returns when all conductors vote and own their share of the nodes.
 func Start(ctx context.Context, cfg Config) (*Cluster, error) {
@@ -55,8 +56,6 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 }
 
 func (c *Cluster) start(ctx context.Context, cfg Config) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, formTime)
-	defer cancel()
 	var login credentials
 	scheme := "http://"
 	if cfg.Secure {
@@ -66,27 +65,30 @@ func (c *Cluster) start(ctx context.Context, cfg Config) (err error) {
 		c.TLS, scheme = login.tls, "https://"
 	}
 	founder := scheme + apiAddress(cfg.Hosts[0])
-	c.http = &http.Client{Transport: &http.Transport{TLSClientConfig: c.TLS}}
+	c.http = &http.Client{Transport: &http.Transport{TLSClientConfig: c.TLS}, Timeout: time.Minute}
 	c.api = client.New(founder, client.WithHTTPClient(c.http), client.WithBasicAuth(user, login.password))
 	for i, host := range cfg.Hosts {
-		name, data := cfg.Founder, cfg.Data
-		args := append(settings(host, cfg.Data), login.flags...)
-		if i > 0 {
-			name += strconv.Itoa(i + 1)
-			data, args = filepath.Join(cfg.Dir, name), append(args, "--join", gossipAddress(cfg.Hosts[0]))
+		own := launch.Conductor{
+			Name: cfg.Founder, Dir: cfg.Data, KeyFile: filepath.Join(cfg.Data, "cluster.key"),
+			API: apiAddress(host), Gossip: net.JoinHostPort(host, "7946"), NATS: net.JoinHostPort(host, "4222"),
 		}
-		p, err := launch(cfg.Binary, name, filepath.Join(cfg.Dir, name+".log"), append(args, "--name", name, "--data-dir", data))
+		if i > 0 {
+			own.Name += strconv.Itoa(i + 1)
+			own.Dir, own.Join = filepath.Join(cfg.Dir, own.Name), c.conductors[0].Gossip
+		}
+		cmd := launch.Command(cfg.Binary, slices.Concat(serve, own.Flags(), login.flags)...)
+		p, err := launch.Start(cmd, filepath.Join(cfg.Dir, own.Name+".log"))
 		if err != nil {
 			return err
 		}
-		p.api, c.all = apiAddress(host), append(c.all, p)
+		c.conductors, c.all = append(c.conductors, own), append(c.all, p)
 		if i == 0 {
-			if err := c.await(ctx, func(s *client.Cluster) bool { return s.Quorum }); err != nil {
+			if err := c.await(ctx, formTime, func(s *client.Cluster) bool { return s.Quorum }); err != nil {
 				return err
 			}
 		}
 	}
-	if err := c.await(ctx, c.formed); err != nil || !cfg.Secure {
+	if err := c.await(ctx, formTime, c.formed); err != nil || !cfg.Secure {
 		return err
 	}
 	created, err := c.api.CreateToken(ctx, client.NewToken{Name: "bench", Role: "admin"})
@@ -94,17 +96,10 @@ func (c *Cluster) start(ctx context.Context, cfg Config) (err error) {
 	return err
 }
 
-func apiAddress(host string) string    { return net.JoinHostPort(host, "6385") }
-func gossipAddress(host string) string { return net.JoinHostPort(host, "7946") }
+func apiAddress(host string) string { return net.JoinHostPort(host, "6385") }
 
-// settings are the arguments that every conductor gets.
-func settings(host, foundersData string) []string {
-	return []string{
-		"serve", "--api-listen", apiAddress(host), "--gossip-listen", gossipAddress(host), "--nats-listen", net.JoinHostPort(host, "4222"),
-		"--cluster-key-file", filepath.Join(foundersData, "cluster.key"), "--notification-level", "info",
-		"--sync-power-state-interval", "0", "--health-check-interval", "0",
-	}
-}
+// serve are the arguments that every conductor gets.
+var serve = []string{"serve", "--notification-level", "info", "--sync-power-state-interval", "0", "--health-check-interval", "0"}
 
 // formed reports whether every conductor votes, has the whole log, and has its share of the nodes.
 func (c *Cluster) formed(s *client.Cluster) bool {
@@ -116,30 +111,21 @@ func (c *Cluster) formed(s *client.Cluster) bool {
 }
 
 // await asks the founder until the cluster's status is as wanted.
-func (c *Cluster) await(ctx context.Context, wanted func(*client.Cluster) bool) error {
-	for {
-		for _, p := range c.all {
-			if err := p.failure(); err != nil {
-				return err
-			}
-		}
+func (c *Cluster) await(ctx context.Context, limit time.Duration, wanted func(*client.Cluster) bool) error {
+	return launch.Await(ctx, limit, func() error {
 		status, err := c.api.Cluster(ctx)
-		if err == nil && wanted(status) {
-			return nil
+		if err != nil || !wanted(status) {
+			return errors.Join(errors.New("the conductors have not formed a cluster"), err)
 		}
-		if !ctxtime.Sleep(ctx, lookEvery) {
-			return fmt.Errorf("the conductors have not formed a cluster: %w", errors.Join(ctx.Err(), err))
-		}
-	}
+		return nil
+	}, c.all...)
 }
 
 // APIs returns the host and port of each conductor's API, the leader's first.
 func (c *Cluster) APIs(ctx context.Context) ([]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
 	leader := -1
-	err := c.await(ctx, func(s *client.Cluster) bool {
-		leader = slices.IndexFunc(c.all, func(p *process) bool { return p.name == s.Leader })
+	err := c.await(ctx, time.Minute, func(s *client.Cluster) bool {
+		leader = slices.IndexFunc(c.conductors, func(x launch.Conductor) bool { return x.Name == s.Leader })
 		return leader >= 0
 	})
 	if err != nil {
@@ -147,7 +133,7 @@ func (c *Cluster) APIs(ctx context.Context) ([]string, error) {
 	}
 	apis := make([]string, len(c.all))
 	for i := range apis {
-		apis[i] = c.all[(leader+i)%len(c.all)].api
+		apis[i] = c.conductors[(leader+i)%len(apis)].API
 	}
 	return apis, nil
 }
@@ -155,7 +141,10 @@ func (c *Cluster) APIs(ctx context.Context) ([]string, error) {
 // CPU returns the time that all conductors have used so far.
 func (c *Cluster) CPU() (used time.Duration) {
 	for _, p := range c.all {
-		used += p.cpu()
+		const scheduledTime = 2 // see clock_getcpuclockid(3); that clock counts nanoseconds where /proc counts ticks
+		var clock unix.Timespec
+		_ = unix.ClockGettime(int32(^p.Cmd.Process.Pid<<3|scheduledTime), &clock) // it stays 0 for a process that has ended
+		used += time.Duration(clock.Nano())
 	}
 	return used
 }
@@ -171,7 +160,7 @@ const (
 func (c *Cluster) Rest(ctx context.Context) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, restWait)
 	defer cancel()
-	const moment = 2 * lookEvery // longer than the state waits to be written
+	const moment = 200 * time.Millisecond // longer than the state waits to be written
 	for {
 		before := c.CPU()
 		if !ctxtime.Sleep(ctx, moment) || (c.CPU()-before).Seconds() < restShare*moment.Seconds() {
@@ -183,7 +172,7 @@ func (c *Cluster) Rest(ctx context.Context) time.Duration {
 // Stop ends the conductors at once.
 func (c *Cluster) Stop() {
 	for _, p := range c.all {
-		p.kill()
+		p.Kill()
 	}
 	if c.http != nil {
 		c.http.CloseIdleConnections()

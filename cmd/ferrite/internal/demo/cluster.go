@@ -5,14 +5,12 @@ package demo
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 
@@ -20,6 +18,7 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/launch"
 	"ferrite/internal/prose"
 )
 
@@ -33,7 +32,6 @@ const demoReady = 2 * time.Minute
 type demoCluster struct {
 	d       *demo
 	members []*demoMember
-	threads chan func()     // see launcher
 	life    context.Context // of the demo
 	failed  chan error      // a conductor has ended by itself
 
@@ -48,26 +46,21 @@ func (d *demo) startCluster(ctx context.Context) error {
 	if err := os.WriteFile(key, []byte(clusterkey.New()+"\n"), 0o600); err != nil {
 		return fmt.Errorf("the cluster key: %w", err)
 	}
-	c := &demoCluster{d: d, life: ctx, threads: make(chan func()), failed: make(chan error, demoMost)}
+	c := &demoCluster{d: d, life: ctx, failed: make(chan error, demoMost)}
 	d.cluster = c
 	clean := func() { c.end(); d.keys.restore(); _ = os.RemoveAll(d.dir) }
 	d.env.OnAbort.Store(&clean)
-	var ports quietPorts
-	var inner, gossip []string
-	const each = 5
-	for i := range each * d.o.conductors {
-		at, err := ports.next("127.0.0.1")
+	founders, err := launch.Cluster(key, slices.Repeat([]string{"127.0.0.1"}, d.o.conductors)...)
+	if err != nil {
+		return err
+	}
+	api, nats := d.o.api, d.o.nats
+	for _, own := range founders {
+		boot, err := launch.Address("127.0.0.1")
 		if err != nil {
 			return err
 		}
-		if inner = append(inner, at); i%each == 0 {
-			gossip = append(gossip, at)
-		}
-	}
-	api, nats := d.o.api, d.o.nats
-	for i := range d.o.conductors {
-		m := &demoMember{name: fmt.Sprintf("c%d", i+1), cluster: c, boot: inner[each*i+4]}
-		var err error
+		m := &demoMember{name: own.Name, cluster: c, boot: boot}
 		if m.api, err = d.free("the API of "+m.name, "api-listen", api, listenTCP); err == nil {
 			m.nats, err = d.free("NATS of "+m.name, "nats-listen", nats, listenTCP)
 		}
@@ -76,7 +69,7 @@ func (d *demo) startCluster(ctx context.Context) error {
 		}
 		for _, at := range []*string{&m.api, &m.nats} { // port 0 becomes a number: a restarted conductor keeps its address
 			if host, port, _ := net.SplitHostPort(*at); port == "0" {
-				if *at, err = ports.next(host); err != nil {
+				if *at, err = launch.Address(host); err != nil {
 					return err
 				}
 			}
@@ -88,18 +81,15 @@ func (d *demo) startCluster(ctx context.Context) error {
 		if _, port, _ := net.SplitHostPort(d.o.nats); port == "0" {
 			nats = d.o.nats
 		}
-		m.args = []string{
-			"serve", "--name", m.name, "--data-dir", filepath.Join(d.dir, m.name), "--cluster-key-file", key,
-			"--gossip-listen", inner[each*i], "--raft-listen", inner[each*i+1], "--remote-listen", inner[each*i+2], "--nats-routes-listen", inner[each*i+3],
-			"--join", strings.Join(gossip, ","), "--bootstrap-expect", strconv.Itoa(d.o.conductors), "--api-listen", m.api, "--nats-listen", m.nats,
+		own.Dir, own.API, own.NATS = filepath.Join(d.dir, m.name), m.api, m.nats
+		m.args = slices.Concat([]string{"serve"}, own.Flags(), []string{
 			"--health-check-interval", (healthTurns * d.o.sync).String(),
 			"--notification-level", "info", "--sync-power-state-interval", d.o.sync.String(), fmt.Sprintf("--force-power-state-during-sync=%t", d.o.force),
 			"--boot-listen", m.boot, "--boot-url", d.site.url, "--agent-api-url", d.site.url, "--log-format", "json", "--ipmi-subnet-rate", "0", "--ipmi-min-command-interval", demoPause.String(),
 			"--redfish-firmware-update-status-interval", demoTaskPoll.String(),
-		}
+		})
 		c.members = append(c.members, m)
 	}
-	go launcher(c.threads)
 	for _, m := range c.members {
 		if err := m.start(); err != nil {
 			return err
@@ -199,7 +189,7 @@ func (c *demoCluster) kill(ctx context.Context, name string) {
 	}
 	began := time.Now()
 	m.kill()
-	c.d.say("%s %s (process %d, SIGKILL)", c.d.colour.Paint(ui.Red, "Killed"), whom, m.pid)
+	c.d.say("%s %s (process %d, SIGKILL)", c.d.colour.Paint(ui.Red, "Killed"), whom, m.pid())
 	if left := len(c.living()); left <= len(c.members)/2 {
 		c.d.say("  %d of %d are left: no quorum, so changes are refused and nothing is taken over until one is back", left, len(c.members))
 	}
@@ -257,7 +247,7 @@ func (c *demoCluster) struck(m *demoMember) {
 	if ending {
 		return
 	}
-	c.d.say("%s %s (process %d), by a signal from elsewhere", c.d.colour.Paint(ui.Red, "Killed"), m.name, m.pid)
+	c.d.say("%s %s (process %d), by a signal from elsewhere", c.d.colour.Paint(ui.Red, "Killed"), m.name, m.pid())
 	go c.measure(c.life, m, -1, time.Now())
 }
 
@@ -273,7 +263,7 @@ func (c *demoCluster) restart(name string) {
 			c.d.say("%s does not start: %v", m.name, err)
 			continue
 		}
-		c.d.say("%s %s (process %d); it catches up and gets its nodes back", c.d.colour.Paint(ui.Green, "Started"), m.name, m.pid)
+		c.d.say("%s %s (process %d); it catches up and gets its nodes back", c.d.colour.Paint(ui.Green, "Started"), m.name, m.pid())
 	}
 	if none {
 		c.d.say("Nobody to start: all conductors run.")
@@ -291,17 +281,14 @@ func (c *demoCluster) end() {
 }
 
 // ended is called when a conductor exits unexpectedly.
-func (c *demoCluster) ended(m *demoMember, err error) {
+func (c *demoCluster) ended(m *demoMember, how *os.ProcessState, lastLine string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ending {
 		return
 	}
-	if err == nil {
-		err = errors.New("it ended without an error")
-	}
 	select {
-	case c.failed <- fmt.Errorf("conductor %s has ended by itself: %w; its last line was: %s", m.name, err, ui.Plain(m.last())):
+	case c.failed <- fmt.Errorf("conductor %s has ended by itself: %s; its last line was: %s", m.name, how, ui.Plain(lastLine)):
 	default:
 	}
 }

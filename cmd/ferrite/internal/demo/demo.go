@@ -19,6 +19,7 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor"
 	"ferrite/internal/config"
+	"ferrite/internal/launch"
 	"ferrite/notify/embedded"
 	"ferrite/sim"
 	"ferrite/sim/agents"
@@ -211,7 +212,7 @@ func (d *demo) startConductor(ctx context.Context) error {
 	cfg.IPMI.MinCommandInterval, cfg.Redfish.PollInterval = demoPause, demoTaskPoll
 	cfg.ServeOn, cfg.DrainTimeout = 0, time.Second // Ctrl-C ends all within 2 s
 	var err error
-	if d.boot, err = new(quietPorts).next("127.0.0.1"); err != nil {
+	if d.boot, err = launch.Address("127.0.0.1"); err != nil {
 		return err
 	}
 	cfg.Boot.Listen, cfg.Boot.URL, cfg.Boot.API = d.boot, d.site.url, d.site.url

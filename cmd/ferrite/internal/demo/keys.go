@@ -144,7 +144,7 @@ func (c *demoCluster) line(ctx context.Context) string {
 // addresses returns the addresses of all conductors.
 func (c *demoCluster) addresses() (out [][2]string) {
 	for _, m := range c.members {
-		out = append(out, [2]string{m.name, fmt.Sprintf("http://%s  nats://%s  process %d", m.api, m.nats, m.pid)})
+		out = append(out, [2]string{m.name, fmt.Sprintf("http://%s  nats://%s  process %d", m.api, m.nats, m.pid())})
 	}
 	return out
 }

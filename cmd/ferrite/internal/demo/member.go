@@ -11,16 +11,14 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
-	"runtime"
 	"slices"
 	"strings"
-	"sync"
-	"syscall"
+	"sync/atomic"
 	"time"
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/launch"
 )
 
 // demoMember is one conductor of a demo: a process that may be killed and started again.
@@ -31,76 +29,50 @@ type demoMember struct {
 	boot      string // address of its boot server
 	cluster   *demoCluster
 
-	mu     sync.Mutex // guards below
-	cmd    *exec.Cmd  // nil = it does not run
-	killed bool       // by us
-	gone   chan struct{}
-	pid    int
-	line   string // its last log line
-}
-
-// launcher starts all child processes from one thread that lives as long as the demo, because Pdeathsig kills a child when the thread that
-// started it exits.
-func launcher(work <-chan func()) {
-	runtime.LockOSThread()
-	for f := range work {
-		f()
-	}
+	process atomic.Pointer[launch.Process] // the latest
+	killed  atomic.Pointer[launch.Process] // the latest that the demo has killed
 }
 
 // start begins the process.
 func (m *demoMember) start() error {
-	cmd := exec.Command("/proc/self/exe", m.args...)
-	cmd.Args[0] = os.Args[0]
-	// The settings of the user's own conductor stay out.
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(kv string) bool { return strings.HasPrefix(kv, "FERRITE_") })
-	// A group of its own: Ctrl-C is for the demo. It dies with the demo, however that ends.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
-	log, err := cmd.StderrPipe()
+	log, stderr, err := os.Pipe()
 	if err != nil {
 		return err
 	}
-	started := make(chan error, 1)
-	m.cluster.threads <- func() { started <- cmd.Start() }
-	if err := <-started; err != nil {
-		return fmt.Errorf("conductor %s: %w", m.name, err)
+	defer stderr.Close()
+	cmd := launch.Command("/proc/self/exe", m.args...)
+	cmd.Args[0], cmd.Stderr = os.Args[0], stderr
+	p, err := launch.Start(cmd, "")
+	if err != nil {
+		return errors.Join(fmt.Errorf("conductor %s: %w", m.name, err), log.Close())
 	}
-	m.mu.Lock()
-	m.cmd, m.killed, m.gone, m.pid = cmd, false, make(chan struct{}), cmd.Process.Pid
-	m.mu.Unlock()
-	go m.attend(cmd, log)
+	m.process.Store(p)
+	go m.attend(p, log)
 	return nil
 }
 
 // attend reads the process's log until it ends.
-func (m *demoMember) attend(cmd *exec.Cmd, log io.Reader) {
-	lines := bufio.NewScanner(log)
+func (m *demoMember) attend(p *launch.Process, log *os.File) {
+	defer log.Close()
+	lines, last := bufio.NewScanner(log), ""
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {
-		m.heard(lines.Text())
+		last = lines.Text()
+		m.heard(last)
 	}
 	_, _ = io.Copy(io.Discard, log) // a line too long: it must not block
-	err := cmd.Wait()
-	m.mu.Lock()
-	killed := m.killed
-	m.cmd = nil
-	close(m.gone)
-	m.mu.Unlock()
-	var exit *exec.ExitError
-	switch {
-	case killed:
-	case errors.As(err, &exit) && exit.Sys().(syscall.WaitStatus).Signaled():
-		m.cluster.struck(m)
+	<-p.Done
+	switch how := p.Cmd.ProcessState; {
+	case m.killed.Load() == p, m.process.Load() != p: // the demo has killed or replaced it
+	case how.Exited():
+		m.cluster.ended(m, how, last)
 	default:
-		m.cluster.ended(m, err)
+		m.cluster.struck(m)
 	}
 }
 
 // heard handles a log line: it shows warnings and leader changes.
 func (m *demoMember) heard(line string) {
-	m.mu.Lock()
-	m.line = line
-	m.mu.Unlock()
 	var x map[string]any
 	if json.Unmarshal([]byte(line), &x) != nil {
 		m.cluster.d.say("%s  %s", m.name, ui.Plain(line))
@@ -129,32 +101,18 @@ func (c *demoCluster) quiet(text string) bool {
 		func(s string) bool { return strings.HasPrefix(text, s) })
 }
 
-func (m *demoMember) last() string {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.line
-}
+func (m *demoMember) pid() int { return m.process.Load().Cmd.Process.Pid }
 
 func (m *demoMember) alive() bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.cmd != nil && !m.killed
+	p := m.process.Load()
+	return p.Runs() && p != m.killed.Load()
 }
 
 // kill stops the process as a power cut would, and waits until it is gone.
 func (m *demoMember) kill() {
-	m.mu.Lock()
-	cmd, gone := m.cmd, m.gone
-	m.killed = true
-	m.mu.Unlock()
-	if cmd == nil {
-		return
-	}
-	if err := cmd.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
-		m.cluster.d.say("%s: %v", m.name, err)
-		return
-	}
-	<-gone
+	p := m.process.Load()
+	m.killed.Store(p)
+	p.Kill()
 }
 
 // ask is GET /v1/x/cluster.

@@ -5,8 +5,6 @@ package demo
 
 import (
 	"errors"
-	"fmt"
-	"math/rand/v2"
 	"net"
 	"strconv"
 	"syscall"
@@ -40,28 +38,4 @@ func useFreePort(address string, use func(address string) error) (got string, mo
 		}
 	}
 	return got, true, err
-}
-
-// quietPorts finds ports for processes that start later or restart. They are below the ephemeral range, so no other listener or outgoing
-// connection gets one by chance in the meantime.
-type quietPorts struct{ tried int }
-
-const firstQuiet, quietCount = 12000, 8000
-
-// next returns a free address on a host that it has not returned before.
-func (q *quietPorts) next(host string) (string, error) {
-	if q.tried == 0 {
-		q.tried = 1 + rand.IntN(quietCount)
-	}
-	for range quietCount {
-		q.tried++
-		address := net.JoinHostPort(host, strconv.Itoa(firstQuiet+q.tried%quietCount))
-		switch err := listenTCP(address); {
-		case err == nil:
-			return address, nil
-		case !errors.Is(err, syscall.EADDRINUSE):
-			return "", err
-		}
-	}
-	return "", fmt.Errorf("no port of %s from %d to %d is free: wanted some for the conductors of the demo", host, firstQuiet, firstQuiet+quietCount-1)
 }

@@ -5,7 +5,6 @@ package demo
 
 import (
 	"errors"
-	"fmt"
 	"net"
 	"strconv"
 	"strings"
@@ -58,40 +57,5 @@ func TestElsewhereGivesUpOnOtherErrors(t *testing.T) {
 		if u := (cmdutil.UsageError{}); !errors.As(err, &u) || !strings.Contains(err.Error(), strconv.Quote(a)) {
 			t.Errorf("%q: %v", a, err)
 		}
-	}
-}
-
-// TestQuietPorts: no port is repeated, in use or in the ephemeral range.
-func TestQuietPorts(t *testing.T) {
-	var q quietPorts
-	first, err := q.next("127.0.0.1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, text, _ := net.SplitHostPort(first)
-	port, _ := strconv.Atoi(text)
-	held, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", firstQuiet+(port+1-firstQuiet)%quietCount)) // the one after it
-	if err == nil {
-		defer held.Close()
-	}
-	seen := map[string]bool{first: true}
-	for range 100 {
-		at, err := q.next("127.0.0.1")
-		if err != nil {
-			t.Fatal(err)
-		}
-		l, err := net.Listen("tcp", at)
-		if err != nil {
-			t.Fatalf("a port that is taken: %v", err)
-		}
-		defer l.Close()
-		_, text, _ := net.SplitHostPort(at)
-		if port, _ := strconv.Atoi(text); seen[at] || port < firstQuiet || port >= 20000 { // Linux gives those from 32768 on, unless told otherwise
-			t.Errorf("%s: given out before %t", at, seen[at])
-		}
-		seen[at] = true
-	}
-	if _, err := q.next("192.0.2.1"); err == nil || errors.Is(err, syscall.EADDRINUSE) {
-		t.Errorf("an address that is not ours: %v", err)
 	}
 }

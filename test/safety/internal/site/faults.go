@@ -34,8 +34,8 @@ var blows = []blow{
 	{"kill", anywhere, false, func(_ *Site, m *member, _ uint64) func() { m.stop(syscall.SIGKILL); return nothing }},
 	{"restart", anywhere, false, func(_ *Site, m *member, _ uint64) func() { m.stop(syscall.SIGTERM); return nothing }},
 	{"pause", anywhere, false, func(_ *Site, m *member, _ uint64) func() {
-		m.signal(syscall.SIGSTOP)
-		return func() { m.signal(syscall.SIGCONT) }
+		m.process.Signal(syscall.SIGSTOP)
+		return func() { m.process.Signal(syscall.SIGCONT) }
 	}},
 	{"partition", withLAN, false, (*Site).partition},
 	{"unplug", withLAN, false, func(s *Site, m *member, _ uint64) func() {
@@ -135,7 +135,7 @@ func (s *Site) blackout(*member, uint64) func() {
 		return nothing
 	}
 	for _, m := range s.members {
-		m.signal(syscall.SIGSTOP) // a host without power acknowledges nothing more
+		m.process.Signal(syscall.SIGSTOP) // a host without power acknowledges nothing more
 	}
 	for _, m := range s.members {
 		m.disk.Cut()

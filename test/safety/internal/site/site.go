@@ -5,7 +5,6 @@ package site
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
@@ -20,6 +19,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/launch"
+	"ferrite/internal/launch/launchtest"
 	"ferrite/internal/testwait"
 	"ferrite/test/internal/rig"
 	"ferrite/test/safety/internal/timeline"
@@ -74,9 +75,8 @@ type member struct {
 	index             int
 	name, host        string
 	binary, dir, logs string
-	disk              *rig.Disk // nil = a plain folder
-	process           *os.Process
-	ended             chan struct{}
+	disk              *rig.Disk       // nil = a plain folder
+	process           *launch.Process // the latest; nil = none yet
 }
 
 // Start returns when the cluster is ready. It runs until the test ends.
@@ -132,17 +132,18 @@ func (s *Site) Command(args ...string) (string, error) {
 }
 
 // flags returns a conductor's settings, without those that its release does not have.
-func (s *Site) flags(m *member) (flags []string) {
+func (s *Site) flags(m *member) []string {
 	if s.help[m.binary] == "" {
 		help, err := exec.Command(m.binary, "serve", "--help").Output()
 		require.NoError(s.t, err, "running %s", m.binary)
 		s.help[m.binary] = string(help)
 	}
-	settings := map[string]string{
-		"name": m.name, "data-dir": m.dir, "cluster-key-file": s.key, "bootstrap-expect": fmt.Sprint(Conductors), "join": strings.Join(s.addresses("", gossipPort), ","),
-		"api-listen": m.at(apiPort), "boot-listen": m.at(bootPort), "gossip-listen": m.at(gossipPort), "raft-listen": m.at(raftPort),
-		"remote-listen": m.at(remotePort), "nats-listen": m.at(natsPort), "nats-routes-listen": m.at(routesPort),
+	own := launch.Conductor{
+		Name: m.name, Dir: m.dir, KeyFile: s.key, Expect: Conductors, Join: strings.Join(s.addresses("", gossipPort), ","),
+		API: m.at(apiPort), Gossip: m.at(gossipPort), Raft: m.at(raftPort), Remote: m.at(remotePort), NATS: m.at(natsPort), Routes: m.at(routesPort),
 	}
+	flags := own.Flags()
+	settings := map[string]string{"boot-listen": m.at(bootPort)}
 	maps.Copy(settings, shortened)
 	maps.Copy(settings, s.cfg.Settings)
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
@@ -157,55 +158,33 @@ func (s *Site) flags(m *member) (flags []string) {
 
 // launch starts a conductor that does not run, as its service manager would.
 func (s *Site) launch(m *member) {
-	if m.runs() {
+	if m.process.Runs() {
 		return
 	}
 	args := slices.Concat([]string{m.binary, "serve"}, s.flags(m))
 	if s.cfg.LAN != nil {
 		args = append(s.cfg.LAN.Inside(m.index), args...)
 	}
-	logs, err := os.OpenFile(m.logs, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	require.NoError(s.t, err)
-	defer logs.Close()
 	c := exec.Command(args[0], args[1:]...)
-	c.Env, c.Stdout, c.Stderr = append(os.Environ(), "FERRITE_CONFIG="), logs, logs
-	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	require.NoError(s.t, c.Start())
-	ended := make(chan struct{})
-	m.process, m.ended = c.Process, ended
-	go func() { _ = c.Wait(); close(ended) }() // Crashes reads its log instead
-}
-
-func (m *member) runs() bool {
-	select {
-	case <-m.ended:
-		return false
-	default:
-		return m.process != nil
-	}
-}
-
-func (m *member) signal(sig syscall.Signal) {
-	if m.process != nil {
-		_ = m.process.Signal(sig) // it may have ended
-	}
+	c.Env = append(os.Environ(), "FERRITE_CONFIG=")
+	p, err := launch.Start(c, m.logs)
+	require.NoError(s.t, err)
+	m.process = p
 }
 
 // stop sends a signal and waits for the process. Like a service manager, it kills one that takes too long.
 func (m *member) stop(sig syscall.Signal) {
-	m.signal(sig)
-	if !testwait.Poll(30*time.Second, func() bool { return !m.runs() }) {
-		m.signal(syscall.SIGKILL)
-		<-m.ended
-	}
+	m.process.Signal(sig)
+	testwait.Poll(30*time.Second, func() bool { return !m.process.Runs() })
+	m.process.Kill()
 }
 
 func (s *Site) killAll() {
 	for _, m := range s.members {
-		m.signal(syscall.SIGKILL)
+		m.process.Signal(syscall.SIGKILL)
 	}
 	for _, m := range s.members {
-		m.stop(syscall.SIGKILL)
+		m.process.Kill()
 	}
 }
 
@@ -215,30 +194,6 @@ func (s *Site) mixed() bool {
 
 var probe = &http.Client{Timeout: 3 * time.Second}
 
-// whole reports whether a conductor is ready, and knows all as living voters.
-func (m *member) whole() bool {
-	var cluster struct {
-		Members []struct{ State, Role string }
-	}
-	for _, path := range []string{"/readyz", "/v1/x/cluster"} {
-		answer, err := probe.Get("http://" + m.at(apiPort) + path)
-		if err != nil {
-			return false
-		}
-		_ = json.NewDecoder(answer.Body).Decode(&cluster) // only the second is JSON
-		if _ = answer.Body.Close(); answer.StatusCode != http.StatusOK {
-			return false
-		}
-	}
-	voters := 0
-	for _, x := range cluster.Members {
-		if x.State == "alive" && (x.Role == "leader" || x.Role == "voter") {
-			voters++
-		}
-	}
-	return voters == Conductors
-}
-
 // recovers starts the conductors that do not run, and reports whether the cluster becomes whole in time.
 func (s *Site) recovers(within time.Duration) bool {
 	return testwait.Poll(within, func() bool {
@@ -246,7 +201,7 @@ func (s *Site) recovers(within time.Duration) bool {
 			s.launch(m)
 		}
 		time.Sleep(300 * time.Millisecond)
-		return !slices.ContainsFunc(s.members, func(m *member) bool { return !m.whole() })
+		return !slices.ContainsFunc(s.members, func(m *member) bool { return launchtest.Whole(probe, "http://"+m.at(apiPort), Conductors) != nil })
 	})
 }
 
