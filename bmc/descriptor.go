@@ -61,8 +61,6 @@ type Host struct {
 
 	// Networks holds what the names of networks have led to. It is for Start and later.
 	Networks Record
-	// MixedCDs reports whether a conductor ignores node.CDNetworkKey. Behind a balancer, a BMC would then read parts of two different CDs.
-	MixedCDs func() bool
 
 	// Go runs a loop, and Serve a server, until the conductor stops. Those and the functions of OnStop end in reverse order.
 	Go     func(name string, run func(context.Context) error)

@@ -22,7 +22,7 @@ func Skills() node.Catalog { return drivers.Builtin().Catalog() }
 func (c *Conductor) host() bmc.Host {
 	return bmc.Host{
 		Name: c.cfg.Name, DataDir: c.cfg.DataDir, Logger: c.log, TLS: c.cfg.APITLS, Go: c.spawn, Serve: c.serveHTTP, OnStop: c.began,
-		Networks: persistence.NewSetting(c.store, persistence.NetworksKey), MixedCDs: c.mixedCDs,
+		Networks: persistence.NewSetting(c.store, persistence.NetworksKey),
 		Hint: func(from netip.Addr) (nodes int, joined bool) {
 			if c.stage.Load() < serving {
 				return 0, false

@@ -11,7 +11,7 @@ import (
 )
 
 // noInstallers names a conductor that may take a node over and cannot continue an installation; "" = there is none. A stopped one counts
-// as it was at its last start, because it may come back at any time. An older version registers without the mark.
+// as it was at its last start, because it may come back at any time. One without boot_listen registers without the mark.
 func (c *Conductor) noInstallers(n *node.Node) (name string) {
 	c.shelf.Scan(persistence.KindConductor, "", func(r persistence.Record) bool {
 		var m member

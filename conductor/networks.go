@@ -5,10 +5,8 @@ package conductor
 
 import (
 	"context"
-	"slices"
 
 	"ferrite/bmc"
-	"ferrite/cluster"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -19,8 +17,4 @@ func (c *Conductor) instanceNetwork(ctx context.Context, n *node.Node) (map[stri
 	return c.drivers[n.Interfaces["network"]].Steps.(bmc.NetworkDescriber).InstanceNetwork(ctx, inventory.Records{
 		Ports: persistence.Of[inventory.Port](c.store, n.UUID), Groups: persistence.Of[inventory.Portgroup](c.store, n.UUID),
 	})
-}
-
-func (c *Conductor) mixedCDs() bool {
-	return slices.ContainsFunc(c.placement.Newest().Members, func(m cluster.Member) bool { return m.Name != c.cfg.Name && !m.CDNetworks })
 }

@@ -45,7 +45,7 @@ func (c *Conductor) newBoard() *problems.Board {
 	})
 }
 
-// healthCheckers returns whether the conductor of a name has registered that it checks health. An older version has not.
+// healthCheckers returns whether the conductor of a name has registered that it checks health. That depends on its settings.
 func healthCheckers(store persistence.Store) func(name string) bool {
 	type answer struct {
 		rev    node.Rev

@@ -30,7 +30,7 @@ func (t teardownLimit) Status() httpapi.TeardownStatus {
 	return s
 }
 
-// differing returns the living conductors that were started with another limit. An older version registers without one.
+// differing returns the living conductors that were started with another limit.
 func (t teardownLimit) differing() []httpapi.ConductorLimit {
 	view, others := t.c.living(), []httpapi.ConductorLimit{}
 	t.c.shelf.Scan(persistence.KindConductor, "", func(r persistence.Record) bool {

@@ -14,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/cluster/command"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/rootdevice"
@@ -108,13 +107,12 @@ const (
 )
 
 // outlastTakeover repeats an agent's idempotent request while the node's owner or the log's leader is being replaced. A lost
-// owner may have stored the token, and only this HTTP request can still deliver it. A refusal for overload, or by an older
-// version, is not repeated.
+// owner may have stored the token, and only this HTTP request can still deliver it. A refusal for overload is not repeated.
 func (r *request) outlastTakeover(try func() error) error {
 	end, logged := time.Now().Add(min(agentRetryFor, r.s.cfg.CommandWait)), r.ctx.UserValue(auditKey{})
 	for {
 		err := try()
-		if e, ok := errors.AsType[*node.Error](err); !ok || e.Kind != node.Unavailable || e.Ahead > 0 || errors.Is(err, command.ErrOlderOwner) || time.Now().After(end) {
+		if e, ok := errors.AsType[*node.Error](err); !ok || e.Kind != node.Unavailable || e.Ahead > 0 || time.Now().After(end) {
 			return err
 		}
 		if !ctxtime.Sleep(r.s.life, agentRetryPause) {

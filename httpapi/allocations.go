@@ -128,7 +128,7 @@ func checkAllocation(r *request, body map[string]any, x *inventory.Allocation) e
 // sendAllocation dispatches a change. If the allocation has a node, the change affects that node too.
 func sendAllocation(r *request, x *inventory.Allocation, m node.Msg) (*inventory.Allocation, error) {
 	n, there := r.s.cfg.Reader.Node(x.NodeUUID)
-	held := there && n.AllocationUUID == x.UUID // a conductor of 0.1.0 frees a node without ending its allocation
+	held := there && n.AllocationUUID == x.UUID // release 0.1.0 freed nodes without ending their allocations
 	if _, gone := m.(inventory.Delete[inventory.Allocation]); gone && held {
 		_, err := r.do(x.NodeUUID, node.Deallocate{Allocation: x.UUID})
 		return nil, err

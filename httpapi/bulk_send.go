@@ -13,7 +13,6 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/cluster/command"
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory"
@@ -78,7 +77,7 @@ func (r *request) authorizeJob(spec inventory.JobSpec, body string) error {
 }
 
 // checkJobCalls refuses a job with a request that the access rules of the caller's token do not allow (J4). The rules never change, so they
-// are not stored with the job, and they hold even if an earlier version runs it.
+// are not stored with the job.
 func (r *request) checkJobCalls(spec inventory.JobSpec, targets []inventory.JobTarget) error {
 	single, path := r.s.jobRoute(spec, "{node}")
 	before, after, _ := strings.Cut(path, "{node}")
@@ -90,7 +89,7 @@ func (r *request) checkJobCalls(spec inventory.JobSpec, targets []inventory.JobT
 	return nil
 }
 
-// jobCaller is what Job.Caller holds. The user's ID is in there because an earlier version keeps that text when it rewrites the job.
+// jobCaller is what Job.Caller holds.
 type jobCaller struct {
 	policy.Principal
 	UserID string        `json:",omitempty"`
@@ -158,9 +157,6 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	refusal = &node.Error{Kind: node.Internal}
 	if cause, ok := errors.AsType[*node.Error](err); ok {
 		refusal.Kind, refusal.InTransition, refusal.Limit = cause.Kind, cause.InTransition, cause.Limit
-	}
-	if errors.Is(err, command.ErrOlderOwner) {
-		refusal.Err = command.ErrOlderOwner
 	}
 	status, refusal.Text = r.statusOf(err)
 	return status, refusal

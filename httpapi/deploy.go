@@ -123,7 +123,7 @@ func parseDeployment(body []byte, several bool) (q instance.Request, _ error) {
 	return q, nil
 }
 
-// deploymentArg is the argument that makes a provision job deploy in one step. Release 0.2.0 refuses each node of such a job.
+// deploymentArg is the argument that makes a provision job deploy in one step.
 const deploymentArg = namedimages.DeploymentKey
 
 func checkDeploymentJob(target string, args map[string]any) error {

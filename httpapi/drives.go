@@ -9,7 +9,6 @@ import (
 	"reflect"
 	"slices"
 
-	"ferrite/cluster/command"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -70,7 +69,7 @@ func (r *request) refuseChecked(n *node.Node, m node.SetProvision, err error) er
 	case drive.Busy:
 		return refuse(node.Unavailable, "The deployment of node %s has not begun: %s.", n.UUID, err)
 	}
-	if err := r.rehearse(n, m, r.job == nil || !r.job.dryRun); err != nil && !errors.Is(err, command.ErrOlderOwner) {
+	if err := r.rehearse(n, m, r.job == nil || !r.job.dryRun); err != nil {
 		return err
 	}
 	return r.refuseOrFail(n, m, node.FileRefusal(n, err.Error()))
@@ -117,11 +116,7 @@ func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
 		return r.start(n, m, "/states")
 	}
 	r.ctx.Request.ResetBody() // it is a second copy of the drive
-	// With a small drive, only the request itself waits for a locked node: an older owner would not let a dry run wait.
-	small := size <= maxInlineDrive
-	err := r.rehearse(n, m, !small)
-	refusal, _ := errors.AsType[*node.Error](err)
-	if waits := small && refusal != nil && refusal.Kind == node.Locked; err != nil && !waits && !errors.Is(err, command.ErrOlderOwner) {
+	if err := r.rehearse(n, m, true); err != nil {
 		r.tell(node.MannerOf(m).Told...)
 		return err
 	}
@@ -133,7 +128,7 @@ func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
 	case err == nil:
 		defer release()
 		m.Configdrive = ref
-	case old && small:
+	case old && size <= maxInlineDrive:
 	case old:
 		return r.refuseOrFail(n, m, invalid("The config drive has %d KB, and %s. Finish the upgrade, or give the drive as a http(s) URL.", size>>10, err))
 	case errors.Is(err, persistence.ErrTooBig):

@@ -188,7 +188,7 @@ func TestSensorHealthIsAskedOfTheOwners(t *testing.T) {
 		switch {
 		case !ok:
 			return nil, nil, false
-		case of[first] == "cond-c": // an older version without sensor health
+		case of[first] == "cond-c": // it has read no sensors
 			return node.Confirmed{At: at}, nil, true
 		case !q.Health:
 			return node.Confirmed{}, nil, true

@@ -14,7 +14,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/cluster/command"
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi"
 	"ferrite/node"
@@ -58,21 +57,6 @@ func TestAMissingFileIsRefusedOrFailsTheFlowWithTheSameText(t *testing.T) {
 	require.Equal(t, "deploy failed", n.get("provision_state"))
 	require.Contains(t, n.get("last_error"), text)
 	require.Zero(t, drives.stashed.Load())
-}
-
-// olderOwner knows no request that must only fail.
-type olderOwner struct{ httpapi.Commands }
-
-func (o olderOwner) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
-	if p, _ := m.(node.SetProvision); p.Failure != "" {
-		return nil, &node.Error{Kind: node.Unavailable, Err: command.ErrOlderOwner}
-	}
-	return o.Commands.Do(ctx, uuid, meta, m)
-}
-
-func TestWithAnOlderOwnerAMissingFileIsRefused(t *testing.T) {
-	w := driveWorld(t, &countedDrives{}, withFiles(true, noImage), func(c *httpapi.Config) { c.Commands = olderOwner{c.Commands} })
-	require.Contains(t, w.want(http.StatusBadRequest, http.MethodPut, provisionN, `{"target":"active"}`).text, "the image is missing")
 }
 
 func TestValidateDoesNotWaitForEverForAServer(t *testing.T) {

@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"time"
 
-	"ferrite/cluster/command"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/prose"
@@ -183,11 +182,7 @@ func (r *request) provision(target string, args map[string]any) error {
 	if m, err = r.s.cfg.Preflight.Check(ctx, r.caller(), n, m); err != nil {
 		return r.refuseChecked(n, m, err)
 	}
-	err = r.startWithDrive(n, m)
-	if m.CleaningFailure != "" && errors.Is(err, command.ErrOlderOwner) { // it would boot a ramdisk that is not there
-		return node.FileRefusal(n, m.CleaningFailure)
-	}
-	return err
+	return r.startWithDrive(n, m)
 }
 
 // refuseOrFail answers a provision request whose files have failed a check. With preflight_failure fail, the owner turns a 400 into a
@@ -197,10 +192,7 @@ func (r *request) refuseOrFail(n *node.Node, m node.SetProvision, refusal error)
 		return refusal
 	}
 	m.Failure, m.Configdrive, m.Images = refusal.Error(), nil, nil
-	if err := r.start(n, m, "/states"); !errors.Is(err, command.ErrOlderOwner) {
-		return err
-	}
-	return refusal
+	return r.start(n, m, "/states")
 }
 
 // setRaid stores the target RAID configuration for cleaning (spec api-endpoints.md, PUT states/raid).

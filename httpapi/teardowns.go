@@ -38,7 +38,7 @@ type TeardownStatus struct {
 	Differing []ConductorLimit `json:"differing"` // the living conductors with another limit
 }
 
-// ConductorLimit is the limit of another conductor; 0 = it has none, or runs an older version.
+// ConductorLimit is the limit of another conductor; 0 = it has none.
 type ConductorLimit struct {
 	Conductor string `json:"conductor"`
 	Limit     int    `json:"limit"`

@@ -83,7 +83,7 @@ func readTimeline(store Reader, n *node.Node) []timelineEvent {
 	events := []timelineEvent{}
 	commits := map[node.Rev]*inventory.TimelineRecord{}
 	store.Scan(persistence.KindTimeline, n.UUID+"/", func(rec persistence.Record) bool {
-		if rec.Rev < n.Created { // of a former node with this UUID, which an old conductor deleted
+		if rec.Rev < n.Created { // of a former node with this UUID, which an earlier release deleted without its timeline
 			return true
 		}
 		t := rec.Value.(*inventory.TimelineRecord)

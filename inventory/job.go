@@ -39,7 +39,7 @@ const (
 	JobPatch       = "patch"
 	JobDelete      = "delete"
 
-	// JobFirmware is stored as the Target of a JobProvision, so that an older conductor that takes the job over waits for its running nodes.
+	// JobFirmware is stored as the Target of a JobProvision.
 	JobFirmware = "firmware"
 )
 
@@ -178,7 +178,7 @@ const (
 	ItemSkipped     ItemState = "skipped"     // the job ended before it was started
 	ItemRunning     ItemState = "running"     // its ticket is unused
 	ItemAccepted    ItemState = "accepted"    // its request is committed; shown as running
-	ItemSent        ItemState = "sent"        // its request went to an old conductor without a ticket; shown as running
+	ItemSent        ItemState = "sent"        // a release up to 0.4.0 sent its request without a ticket; shown as running
 	ItemSucceeded   ItemState = "succeeded"   // the request was carried out
 	ItemFailed      ItemState = "failed"      // the request was refused or the operation failed
 	ItemUnconfirmed ItemState = "unconfirmed" // the job did not see the end of an operation that may have started

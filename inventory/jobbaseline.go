@@ -11,8 +11,8 @@ import (
 // JobBaseline is the verb of a job that applies a baseline. It is stored as a firmware job.
 const JobBaseline = "baseline"
 
-// baselineTerm begins a line before the field terms of such a job, which goes on with NAME/ALL/TOGETHER. An older conductor keeps the selector
-// when it rewrites the job, and refuses each node because it cannot parse this term.
+// baselineTerm begins a line before the field terms of such a job, which goes on with NAME/ALL/TOGETHER. Stored jobs and release 0.4.0
+// have no other sign of a baseline, so the text must stay as it is.
 const baselineTerm = "baseline_job_needs_newer_conductor="
 
 // Trial counts the first targets of a baseline job, which must all succeed before any other starts (J8).

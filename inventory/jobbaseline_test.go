@@ -4,13 +4,10 @@
 package inventory
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"ferrite/inventory/selector"
 )
 
 func TestTheFirstTargetsOfABaselineJobHaveWavesOfTheirOwn(t *testing.T) { // J8
@@ -38,7 +35,7 @@ func TestTheFirstTargetsOfABaselineJobHaveWavesOfTheirOwn(t *testing.T) { // J8
 	assert.Equal(t, 5, j.Startable())
 }
 
-func TestAnOlderRunnerCannotParseTheSelectorOfABaselineJob(t *testing.T) { // J8
+func TestTheSelectorOfABaselineJobIsStoredAsRelease040ReadsIt(t *testing.T) { // J8
 	var s JobSpec
 	s.SetSelector("r1* power=on", "power=on")
 	s.SetBaseline("a", Trial{2, 2})
@@ -46,8 +43,5 @@ func TestAnOlderRunnerCannotParseTheSelectorOfABaselineJob(t *testing.T) { // J8
 	s.SetBaseline("a", Trial{2, 1}) // a retry
 	name, first := s.Baseline()
 	assert.Equal(t, []any{"a", Trial{2, 1}, "r1* power=on", "power=on", true}, []any{name, first, s.ShownSelector(), s.FieldTerms(), s.Counted()})
-
-	_, olderTerms, _ := strings.Cut(strings.TrimSuffix(s.Selector, countedTerm), "\n")
-	_, err := selector.Parse("* " + olderTerms)
-	require.ErrorContains(t, err, "unknown field")
+	assert.Equal(t, "r1* power=on\nbaseline_job_needs_newer_conductor=a/2/1\npower=on\nexpect_in_use=counted", s.Selector)
 }

@@ -12,8 +12,8 @@ import (
 
 // A job with JobSpec.ExpectInUse loses only machines that were counted when it was created (J7).
 
-// countedTerm ends the stored selector of such a job. An older conductor drops the fields that it does not know, but keeps the selector,
-// and refuses each node because it cannot parse this term.
+// countedTerm ends the stored selector of such a job. It turns the check on, also in release 0.4.0. ExpectInUse cannot: a
+// release before that dropped the field when it rewrote a job.
 const countedTerm = "\nexpect_in_use=counted"
 
 // request returns the message that the job sends to each node, as far as node.HarmOf reads it; nil = it harms none.

@@ -5,8 +5,8 @@ package inventory
 
 import "strings"
 
-// versionTerm follows the field terms in the stored selector of a firmware job with a wanted version. An older conductor would neither
-// skip nodes nor verify them. It keeps the selector, and refuses each node because it cannot parse this term.
+// versionTerm follows the field terms in the stored selector of a firmware job with a wanted version. Runners, also those of release
+// 0.4.0, know by it that they must skip and verify nodes, so the text must stay as it is.
 const versionTerm = "\nfirmware_version=needs_newer_conductor"
 
 // WantVersion marks a job whose body has a wanted version.

@@ -12,8 +12,7 @@ import (
 	"ferrite/node"
 )
 
-// Requests about VIFs of a node whose network driver passes them on to Neutron. They have names of their own, so that an older owner
-// refuses them instead of only changing the record.
+// Requests about VIFs of a node whose network driver passes them on to Neutron.
 type (
 	// AttachNeutronVIF attaches a Neutron port that the caller may use. Only a refusal of kind node.Exists says that it is attached already.
 	AttachNeutronVIF struct{ AttachVIF }

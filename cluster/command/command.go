@@ -114,35 +114,8 @@ type wireError struct {
 	Ahead                 int          `json:",omitempty"`
 	Limit                 node.Limit   `json:",omitempty"`
 	Outcome               node.Outcome `json:",omitempty"`
-	InTransition          *bool        // nil = the sender's version lacks the field
+	InTransition          *bool        // a pointer, so that false is sent too: without the field, 0.4.0 guesses from the text
 }
-
-// conditional ends the name of a request with a precondition. An older conductor would ignore Meta.If, but refuses a name that it does not know.
-const conditional = " with If-Match"
-
-// withImages follows the name of a provision request with images that the API has checked or resolved, for the same reason.
-const withImages = " with images"
-
-// withFailure follows the name of a provision request that must only fail, which an older conductor would carry out.
-const withFailure = " with a failure"
-
-// withFailedCleaning follows the name of a tear down whose cleaning must fail, which an older conductor would begin.
-const withFailedCleaning = " with a failed cleaning"
-
-// withProtection follows the name of a provision request whose protected disks an older conductor would not spare.
-const withProtection = " with protected disks"
-
-// withInstaller follows the name of a deployment by an installer, in whose place an older conductor would write an image.
-const withInstaller = " with an installer"
-
-// withNetworkSteps follows the name of a provision request for which an older conductor would boot the agent, and then fail.
-const withNetworkSteps = " with network steps"
-
-// withReturn follows the name of a cleaning of an available node, which an older conductor would refuse for the node's state.
-const withReturn = " with a return"
-
-// withNewerUpdate follows the name of a firmware update whose options or component would make an older conductor fail the flow.
-const withNewerUpdate = " with newer firmware options"
 
 // EncodeRequest encodes a request.
 func EncodeRequest(r Request) ([]byte, error) {
@@ -150,38 +123,7 @@ func EncodeRequest(r Request) ([]byte, error) {
 		return nil, fmt.Errorf("message %s does not travel between conductors", r.Msg.MsgName())
 	}
 	msg, drive := detachDrive(r.Msg)
-	name := r.Msg.MsgName()
-	if m, ok := r.Msg.(node.SetProvision); ok && (len(m.Images) > 0 || m.Resolved != nil) {
-		name += withImages
-	}
-	if m, ok := r.Msg.(node.SetProvision); ok && m.Failure != "" {
-		name += withFailure
-	}
-	if m, ok := r.Msg.(node.SetProvision); ok && m.CleaningFailure != "" {
-		name += withFailedCleaning
-	}
-	if m, ok := r.Msg.(node.SetProvision); ok && m.ProtectsDisks {
-		name += withProtection
-	}
-	if m, ok := r.Msg.(node.SetProvision); ok && m.Installer != nil {
-		name += withInstaller
-	}
-	if m, ok := r.Msg.(node.SetProvision); ok && m.HasNetworkSteps() {
-		name += withNetworkSteps
-	}
-	if m, ok := r.Msg.(node.SetProvision); ok && m.Returns {
-		name += withReturn
-	}
-	if m, ok := r.Msg.(node.SetProvision); ok && m.NeedsNewerUpdate() {
-		name += withNewerUpdate
-	}
-	if r.Meta.If.UUID != "" {
-		name += conditional
-	}
-	if r.Meta.Ticket.ID != "" || r.Meta.DryRun {
-		name = jobPrefix + name
-	}
-	return encode(&wireRequest[any]{r.Node, r.Meta, name, pointerTo(msg), r.Owner, r.Serve, drive})
+	return encode(&wireRequest[any]{r.Node, r.Meta, r.Msg.MsgName(), pointerTo(msg), r.Owner, r.Serve, drive})
 }
 
 // DecodeRequest decodes a request.
@@ -190,11 +132,7 @@ func DecodeRequest(b []byte) (Request, error) {
 	if err := jsonvalue.Decode(b, &w); err != nil {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
-	name := strings.TrimPrefix(w.Name, jobPrefix)
-	for _, suffix := range []string{conditional, withNewerUpdate, withReturn, withNetworkSteps, withInstaller, withProtection, withFailedCleaning, withFailure, withImages} {
-		name = strings.TrimSuffix(name, suffix)
-	}
-	t, ok := messages[name]
+	t, ok := messages[plainName(w.Name)]
 	if !ok {
 		return Request{}, fmt.Errorf("a request %q from another conductor is not known here: upgrade this one", w.Name)
 	}
@@ -240,7 +178,8 @@ func DecodeReply(b []byte) (Reply, error) {
 	}
 	r := Reply{NotOwner: w.NotOwner}
 	if e := w.Err; e != nil {
-		r.Err = &node.Error{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, Outcome: e.Outcome, InTransition: e.inTransition()}
+		r.Err = &node.Error{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, Outcome: e.Outcome}
+		r.Err.InTransition = e.InTransition != nil && *e.InTransition
 		if e.Cause != "" {
 			r.Err.Err = errors.New(e.Cause)
 		}

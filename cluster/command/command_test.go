@@ -124,94 +124,12 @@ func FuzzDecodeRequest(f *testing.F) {
 	})
 }
 
-// Conductors that know no preconditions look the name up as it is, and must not find it.
-func TestAPreconditionCannotBeOverlooked(t *testing.T) {
-	want := Request{Node: "u", Meta: node.Meta{If: node.Precondition{Kind: 1, UUID: "u", Version: 7}}, Msg: node.DeleteNode{}}
-	b, err := EncodeRequest(want)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, %v", got, err)
-	}
-	var w wireRequest[json.RawMessage]
-	if err := json.Unmarshal(b, &w); err != nil || messages[w.Name] != nil {
-		t.Errorf("an older conductor would run %s (%v)", b, err)
-	}
-}
-
-// An older conductor would drop the failure, and run the flow.
-func TestAFailureCannotBeOverlooked(t *testing.T) {
-	want := Request{Node: "u", Msg: node.SetProvision{Verb: "deleted", FailFlow: true, Failure: "the ramdisk is missing"}}
-	b, err := EncodeRequest(want)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, %v", got, err)
-	}
-	var w wireRequest[json.RawMessage]
-	if err := json.Unmarshal(b, &w); err != nil || messages[w.Name] != nil {
-		t.Errorf("an older conductor would run %s (%v)", b, err)
-	}
-}
-
-// Conductors that do not call Glance would drop the images, and refuse the request as invalid.
-func TestImagesCannotBeOverlooked(t *testing.T) {
-	want := Request{
-		Node: "u", Meta: node.Meta{If: node.Precondition{Kind: 1, UUID: "u", Version: 7}},
-		Msg: node.SetProvision{Verb: "active", Images: map[string]node.Image{node.ImageSource: {ID: "i", Size: 5}}},
-	}
-	b, err := EncodeRequest(want)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, %v", got, err)
-	}
-	var w wireRequest[json.RawMessage]
-	if err := json.Unmarshal(b, &w); err != nil || messages[strings.TrimSuffix(w.Name, conditional)] != nil {
-		t.Errorf("an older conductor would run %s (%v)", b, err)
-	}
-}
-
 func TestARefusalSaysWhetherATransitionCausedIt(t *testing.T) {
 	const text = "Node a can not be updated while a state transition is in progress."
 	for _, want := range []bool{true, false} {
 		b, _ := EncodeReply(Reply{Err: &node.Error{Kind: node.Conflict, Text: text, InTransition: want}})
-		if r, err := DecodeReply(b); err != nil || r.Err.Busy() != want {
+		if r, err := DecodeReply(b); err != nil || r.Err.Busy() != want || !strings.Contains(string(b), `"InTransition":`) {
 			t.Errorf("%s: got %+v, %v", b, r.Err, err)
 		}
-	}
-	if r, err := DecodeReply([]byte(`{"Err":{"Kind":"conflict","Text":"` + text + `"}}`)); err != nil || !r.Err.Busy() {
-		t.Errorf("the refusal of 0.3.0: got %+v, %v", r.Err, err)
-	}
-}
-
-func TestAnOlderOwnerGetsNoNetworkStep(t *testing.T) {
-	b, _ := EncodeRequest(Request{Msg: node.SetProvision{Verb: "service", ServiceSteps: []node.StepSpec{{Interface: "network", Step: node.StepReattach}}}})
-	if _, err := DecodeRequest(b); err != nil || !strings.Contains(string(b), `"SetProvision with network steps"`) {
-		t.Errorf("%s: %v", b, err)
-	}
-}
-
-func TestAnOlderOwnerGetsNeitherAFreeNodeNorAWantedVersion(t *testing.T) { // F3
-	update := node.StepSpec{Interface: "firmware", Step: "update", Args: map[string]any{"settings": []any{map[string]any{"version": "2.60"}}}}
-	for _, m := range []node.SetProvision{{Returns: true}, {ServiceSteps: []node.StepSpec{update}}, {Returns: true, CleanSteps: []node.StepSpec{update}}} {
-		b, _ := EncodeRequest(Request{Msg: m, Meta: node.Meta{DryRun: true}})
-		if _, err := DecodeRequest(b); err != nil {
-			t.Fatal(err)
-		}
-		_, err := DecodeRequest([]byte(strings.Replace(string(b), "SetProvision with", "Unknown with", 1)))
-		if err == nil || !UnknownRequest(err.Error()) || PredatesJobs(err.Error()) {
-			t.Errorf("wanted a refusal after which the job does not send the request without a ticket, found %v", err)
-		}
-	}
-}
-
-func TestProtectedDisksCannotBeOverlooked(t *testing.T) {
-	b, _ := EncodeRequest(Request{Msg: node.SetProvision{Verb: "provide", ProtectsDisks: true}})
-	if _, err := DecodeRequest(b); err != nil || !strings.Contains(string(b), `"SetProvision with protected disks"`) {
-		t.Errorf("%s: %v", b, err)
 	}
 }

@@ -6,22 +6,23 @@ package command
 import (
 	"errors"
 	"strings"
-
-	"ferrite/node"
 )
 
-// ErrOlderOwner is the cause of a refusal by an owner whose version lacks the request.
+// ErrOlderOwner is the cause of a refusal while a conductor that may take the node over could not continue the request.
 var ErrOlderOwner = errors.New("nothing was done, try again after that conductor is upgraded or drained")
 
-// UnknownRequest reports whether an error text is DecodeRequest's refusal of a name. Version 0.1.0 marks it in no other way.
-func UnknownRequest(text string) bool {
-	return strings.HasPrefix(text, `a request "`) && strings.Contains(text, "from another conductor is not known here")
+// suffixes are what release 0.4.0 appends to the name of a request, from the last to the first.
+var suffixes = []string{
+	" with If-Match", " with newer firmware options", " with a return", " with network steps", " with an installer",
+	" with protected disks", " with a failed cleaning", " with a failure", " with images",
 }
 
-// inTransition returns the field of that name. Conductors up to 0.3.0 mark this refusal only by its text.
-func (e *wireError) inTransition() bool {
-	if e.InTransition != nil {
-		return *e.InTransition
+// plainName removes the prefix and the suffixes that release 0.4.0 adds to the name of a request. They only repeat what its fields say,
+// and that release also takes a name without them.
+func plainName(name string) string {
+	name = strings.TrimPrefix(name, "Job/")
+	for _, suffix := range suffixes {
+		name = strings.TrimSuffix(name, suffix)
 	}
-	return e.Kind == node.Conflict && strings.HasSuffix(e.Text, "while a state transition is in progress.")
+	return name
 }

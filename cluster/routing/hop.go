@@ -52,9 +52,6 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 			return h.Fleet.Do(ctx, uuid, meta, m) // the fleet builds the error
 		}
 		wanted := h.as(n, m)
-		if err := h.Place.refuseMark(n, wanted.ConductorGroup, m); err != nil {
-			return nil, err
-		}
 		to := h.Place.Owner(wanted)
 		if to == h.Place.self {
 			return h.Fleet.Do(ctx, uuid, meta, m)
@@ -62,11 +59,8 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 		if err := h.Place.Unserved(m.MsgName(), wanted); err != nil {
 			return nil, h.stuck(n, m, err)
 		}
-		forwarded, err := n.ForOtherOwner(m, h.Place.drivers)
-		if err != nil {
-			return nil, err
-		}
-		if u, ok := forwarded.(node.UpdateNode); ok {
+		forwarded := m
+		if u, ok := m.(node.UpdateNode); ok {
 			forwarded = u.Reduced()
 		}
 		last = "conductor " + to + ", which should own the node, does not take requests"
@@ -143,29 +137,9 @@ func (h *Hop) call(ctx context.Context, to cluster.Member, q command.Request) (v
 		return nil, nil, true
 	}
 	if r.Err != nil {
-		return nil, ownerError(to.Name, q, r.Err), false
+		return nil, r.Err, false
 	}
 	return r.Value, nil, false
-}
-
-// ownerError makes the refusal of an older owner temporary. A bulk job needs the original, to fall back on a plain request.
-func ownerError(owner string, q command.Request, refusal *node.Error) error {
-	if !command.UnknownRequest(refusal.Text) || command.PredatesJobs(refusal.Text) {
-		return refusal
-	}
-	request := "this request"
-	switch m, _ := q.Msg.(node.SetProvision); {
-	case m.Returns:
-		request = "jobs for available nodes"
-	case m.NeedsNewerUpdate():
-		request = "the version, source, targets, parameters or component of this firmware update"
-	case q.Meta.If.UUID != "":
-		request += " with If-Match"
-	}
-	return &node.Error{
-		Op: q.Msg.MsgName(), Node: q.Node, Kind: node.Unavailable, Outcome: node.NotDone, Err: command.ErrOlderOwner,
-		Text: fmt.Sprintf("Node %s belongs to conductor %s, whose older version does not support %s", q.Node, owner, request),
-	}
 }
 
 // Serve answers another conductor's call. A request that waited in a paused process is not run after its client was told

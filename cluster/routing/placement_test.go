@@ -190,7 +190,7 @@ func TestTheNewestViewMayBeAheadOfTheOneThatPlacesNodes(t *testing.T) {
 func TestFlowsWithDeclaredPartsWaitForConductorsThatMayTakeThemOver(t *testing.T) {
 	for other, waits := range map[cluster.Member]bool{
 		{FlowParts: "same"}:  false,
-		{}:                   true, // a released version
+		{}:                   true, // its drivers declare none
 		{FlowParts: "newer"}: true,
 		{Joining: true}:      true,
 		{Cordoned: true}:     true,

@@ -22,7 +22,7 @@ func inProgress(job *inventory.Job, n *node.Node) bool {
 	return job.Spec.Verb == inventory.JobProvision && (n.Paused != nil || n.ProvisionState.Unstable())
 }
 
-const notReturned = `the steps have succeeded, but the node stays manageable, as it does after a takeover by an older conductor: run "ferrite node provision provide"`
+const notReturned = `the steps have succeeded, but the node stays manageable: run "ferrite node provision provide"`
 
 // judge gives the result of a power or provision request from the node after it; done is false if the job stopped waiting.
 func judge(job *inventory.Job, body string, target inventory.JobTarget, n *node.Node, done bool) result {

@@ -12,7 +12,6 @@ import (
 	"ferrite/node"
 )
 
-// An older owner neither checks the version nor returns the node, and reports no error for that.
 func TestAFirmwareJobJudgesTheResultItself(t *testing.T) { // F3
 	job := &inventory.Job{Spec: inventory.JobSpec{Verb: inventory.JobProvision, Target: inventory.JobFirmware}}
 	job.Spec.SetSelector("n1 power=on", "power=on")

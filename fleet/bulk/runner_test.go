@@ -175,24 +175,27 @@ func TestResultsAreExactUnderFaults(t *testing.T) {
 	}
 }
 
-func TestAnOldOwnerGetsARequestOnce(t *testing.T) {
+func TestARequestThatAnEarlierReleaseSentWithoutATicketIsNotRepeated(t *testing.T) { // J1
 	withRig(t, func(t *testing.T, r *rig) {
-		r.send = func(id string, ticket node.Ticket) (int, string) {
-			if ticket.ID != "" { // the answer of version 0.1.0
-				return http.StatusInternalServerError, `a request "Job/SetPower" from another conductor is not known here: upgrade this one`
-			}
-			defer time.Sleep(2 * time.Second)
-			return r.accept(id, ticket)
+		r.send = func(_ string, ticket node.Ticket) (int, string) {
+			key := persistence.Key{Kind: persistence.KindJobItem, ID: ticket.ID}
+			_, err := r.mem.Commit(context.Background(), persistence.Tx{
+				If: []persistence.Cond{{Key: key, Rev: ticket.Rev}}, Put: []persistence.Put{{Key: key, Value: &inventory.JobItem{State: "sent"}}},
+			})
+			assert.NoError(t, err)
+			time.Sleep(2 * time.Second)
+			return http.StatusAccepted, ""
 		}
 		r.create(2, inventory.JobSpec{Concurrency: 1, MaxFailures: -1})
 		stop := r.runner("c1")
 		time.Sleep(time.Second)
 		stop()
+		r.send = r.accept
 		r.runner("c2")
 		_, results := r.finished()
 		assert.Equal(t, inventory.ItemUnconfirmed, results[0].State)
 		assert.Equal(t, inventory.ItemSucceeded, results[1].State)
-		assert.Len(t, r.taken["0"], 1)
+		assert.Empty(t, r.taken["0"])
 	})
 }
 

@@ -5,12 +5,10 @@ package bulk
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
 
-	"ferrite/cluster/command"
 	"ferrite/internal/ctxtime"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -20,7 +18,6 @@ import (
 const (
 	unavailableFor = 2 * time.Minute // how long a request is repeated while its refusal is transient
 	maxErrorText   = 1000            // characters
-	oldOwner       = "the node's conductor runs a version without bulk jobs"
 )
 
 // worker takes one node of a job from its ticket to its result.
@@ -88,8 +85,6 @@ func (w *worker) send(ctx, limited context.Context) result {
 			r := w.untouched(inventory.ItemSucceeded, 0, "")
 			r.Unchanged = true
 			return r
-		case command.PredatesJobs(refusal.Text):
-			return w.sendWithoutTicket(ctx)
 		case refusal.Limit == node.TeardownLimit:
 			r := w.untouched(inventory.ItemFailed, status, refusal.Text)
 			r.atLimit = !job.Spec.DryRun
@@ -107,8 +102,7 @@ func transient(spec inventory.JobSpec, status int, refusal *node.Error) bool {
 	if status == http.StatusConflict && spec.Verb == inventory.JobPatch && !spec.DryRun {
 		return refusal.Busy()
 	}
-	needsUpgrade := spec.ReturnsFreeNodes() && errors.Is(refusal.Err, command.ErrOlderOwner)
-	return status == http.StatusServiceUnavailable && !needsUpgrade
+	return status == http.StatusServiceUnavailable
 }
 
 // readTicket loads the ticket, or returns what became of the request if the ticket has been used.
@@ -124,37 +118,8 @@ func (w *worker) readTicket(ctx context.Context) (r result, used bool) {
 		w.ticket = record.Rev
 		return result{}, false
 	case item.State == inventory.ItemSent:
-		return ended(inventory.ItemUnconfirmed, 0, oldOwner+", and the job was interrupted: the request may have been carried out"), true
+		return ended(inventory.ItemUnconfirmed, 0, "an earlier release sent the request without a ticket, and the job was interrupted: the request may have been carried out"), true
 	default:
 		return result{JobItem: *item}, true
 	}
-}
-
-// sendWithoutTicket serves a node whose owner cannot redeem tickets. The worker uses the ticket up first and sends the
-// request a single time: a crash may lose the request but cannot repeat it.
-func (w *worker) sendWithoutTicket(ctx context.Context) result {
-	if w.run.resumed.Spec.DryRun {
-		return ended(inventory.ItemUnconfirmed, 0, oldOwner+" and cannot check a request")
-	}
-	if err := w.mark(ctx, inventory.ItemSent); err != nil {
-		return result{err: err}
-	}
-	switch status, refusal := w.run.Sender.SendJobRequest(ctx, w.run.resumed, w.run.body, w.target, node.Ticket{}); {
-	case status < http.StatusMultipleChoices:
-		return result{JobItem: inventory.JobItem{State: inventory.ItemAccepted}}
-	case status == http.StatusServiceUnavailable:
-		return ended(inventory.ItemUnconfirmed, status, refusal.Text)
-	default:
-		return ended(inventory.ItemFailed, status, refusal.Text)
-	}
-}
-
-func (w *worker) mark(ctx context.Context, state inventory.ItemState) error {
-	ctx, cancel := context.WithTimeout(ctx, logTimeout)
-	defer cancel()
-	_, err := w.run.Jobs.store.Commit(ctx, persistence.Tx{
-		If:  []persistence.Cond{{Key: w.key, Rev: w.ticket}},
-		Put: []persistence.Put{{Key: w.key, Value: &inventory.JobItem{State: state}}},
-	})
-	return err
 }

@@ -20,7 +20,7 @@ const (
 	maxBytes     = 4 << 20
 )
 
-// Baselines are settings, which earlier versions keep, copy and back up without reading them.
+// Baselines are stored as settings.
 const baselinePrefix = "baseline/"
 
 // stampKey is rewritten by each change. It keeps the bounds exact, and shows by one look whether anything has changed.

@@ -13,7 +13,7 @@ import (
 	"ferrite/persistence"
 )
 
-// The records are settings, which earlier versions keep, copy and back up without reading them.
+// The records are stored as settings.
 const recordPrefix = "health/"
 
 // stampKey is rewritten with each change, so that one look shows whether there was any.

@@ -84,7 +84,7 @@ func (b *Board) Edit(ctx context.Context, filter func(*node.Node) bool, edit fun
 	return nodes, problems, err
 }
 
-// dropOrphans deletes the records of deleted nodes. An older conductor deletes a node without knowing of its record.
+// dropOrphans deletes the records of deleted nodes. Releases up to 0.3.0 deleted a node without knowing of its record.
 func (b *Board) dropOrphans(ctx context.Context) error {
 	var orphans []persistence.Cond
 	b.store.Scan(persistence.KindSetting, recordPrefix, func(r persistence.Record) bool {

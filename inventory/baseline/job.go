@@ -35,7 +35,7 @@ func JobIn(spec inventory.JobSpec, body string) *Job {
 }
 
 // Verify returns an error if a component that the job has flashed shows a version that the baseline does not accept. The step takes 2.10
-// for 2.10.0, and that of an older owner any new version. j may be nil.
+// for 2.10.0. j may be nil.
 func (j *Job) Verify(n *node.Node, t inventory.JobTarget) error {
 	if j == nil || j.Content == nil {
 		return nil

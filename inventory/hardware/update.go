@@ -25,7 +25,7 @@ var UpdateArgs = []string{"component", "url", "checksum", "source", "wait", "ver
 
 var jobArgs = []string{"disable_ramdisk", mixedModels}
 
-// Update is the arguments of a firmware job. They have no target, so an older conductor that takes the job over can start nothing with them.
+// Update is the arguments of a firmware job.
 type Update map[string]any
 
 // UpdateOf reads the body of a firmware job. For any other job it returns nil, which wants no version.

@@ -59,8 +59,7 @@ func (u Update) incomparable(n *node.Node) string {
 	return fmt.Sprintf("its version %q cannot be compared with %q; write the wanted version as the BMC does, or leave it out", reported, u.Version())
 }
 
-// Verify returns an error unless a node has reported the wanted version after its update. An older conductor that has taken the
-// update over does not check that.
+// Verify returns an error unless a node has reported the wanted version after its update.
 func (u Update) Verify(n *node.Node) error {
 	switch reported := u.running(n).Version; {
 	case u.Version() == "" || u.is(reported):

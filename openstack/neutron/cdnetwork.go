@@ -34,7 +34,7 @@ func (j *job) noteCDNetwork(ctx context.Context, part string) error {
 // cdNetwork describes the ports in which the agent is about to run; nil = its CD gets nothing from Neutron. As in Ironic, an agent gets no
 // bond, which its ramdisk may be unable to make.
 func (j *job) cdNetwork(ctx context.Context) (map[string]any, error) {
-	if !j.node.NeedsCDNetwork() || j.mixedCDs != nil && j.mixedCDs() {
+	if !j.node.NeedsCDNetwork() {
 		return nil, nil
 	}
 	own := map[string]string{}

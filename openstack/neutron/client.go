@@ -28,8 +28,6 @@ type client struct {
 	service *openstack.Service
 	cfg     *Config
 	memory  Memory // nil = names are not remembered
-
-	mixedCDs func() bool // see bmc.Host; it may be nil
 }
 
 func newClient(cfg *Config) (*client, error) {

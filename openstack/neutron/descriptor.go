@@ -44,7 +44,6 @@ func Describe(cfg *Config) bmc.Descriptor {
 				return err
 			}
 			h.OnStop("Neutron", func(context.Context) error { c.service.Close(); return nil })
-			c.mixedCDs = h.MixedCDs
 			memory.start(h, c)
 			return nil
 		},

@@ -83,9 +83,7 @@ func TestAnAgentsCDGetsTheAddressOfThePortThatItRunsIn(t *testing.T) {
 			r.node.Intent.ID = "a later flow"
 			require.Nil(r, r.node.CDNetwork())
 
-			r.driver.mixedCDs = func() bool { return true }
-			require.Empty(r, r.onCD(partRamdisk))
-			r.driver.mixedCDs, r.node.NetworkData = nil, map[string]any{"links": []any{}}
+			r.node.NetworkData = map[string]any{"links": []any{}}
 			require.Empty(r, r.onCD(partRamdisk))
 		})
 	}

@@ -3,6 +3,6 @@
 
 // Package namedimages keeps the site's catalog of disk images in the log.
 //
-// The catalog is one setting, which earlier versions keep, copy and back up without reading it. It holds no secrets. Each change is a
+// The catalog is one setting. It holds no secrets. Each change is a
 // compare-and-set, so any conductor may make one. Pin resolves the name in a job's request. Refusals are *node.Error.
 package namedimages

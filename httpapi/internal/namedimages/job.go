@@ -9,7 +9,6 @@ import (
 
 	"ferrite/deploy/instance"
 	"ferrite/internal/diskimage"
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 )
 
@@ -20,7 +19,7 @@ const DeploymentKey = "deployment"
 type jobBody struct {
 	Target     string            `json:"target"`
 	Deployment *instance.Request `json:"deployment"`
-	// Found lies beside the deployment, where release 0.3.0 ignores it. That runner installs the same image, only without its name.
+	// Found lies beside the deployment, where stored jobs have it and every runner reads it.
 	Found *instance.Found `json:"found,omitempty"`
 }
 
@@ -42,9 +41,7 @@ func (c Catalog) Pin(body string) (string, error) {
 	if q.Found != nil && *q.Found != (instance.Found{}) {
 		job.Found = q.Found
 	}
-	if q.Found = nil; rootdevice.IsSmallest(q.RootDisk) { // 0.3.0 would choose an SD card, and refuses this key
-		q.Found = &instance.Found{}
-	}
+	q.Found = nil
 	job.Deployment = &q
 	var pinned strings.Builder
 	e := json.NewEncoder(&pinned)

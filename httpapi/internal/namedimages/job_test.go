@@ -27,17 +27,12 @@ func TestAJobKeepsTheImageThatItsNameHad(t *testing.T) {
 	c := Catalog{fixed{images: `{"os": {"name": "os", "url": "file:///1.raw", "user": "debian"}}`}}
 	body, err := c.Pin(`{"target": "active", "deployment": {"image": "os", "hostname": "{name}"}}`)
 	require.NoError(t, err)
-	assert.JSONEq(t, `{"target": "active", "deployment": {"image": "file:///1.raw", "hostname": "{name}"}, "found": {"name": "os", "user": "debian"}}`, body,
-		"the deployment has only keys that 0.3.0 knows")
+	assert.JSONEq(t, `{"target": "active", "deployment": {"image": "file:///1.raw", "hostname": "{name}"}, "found": {"name": "os", "user": "debian"}}`, body)
 	assert.Equal(t, &instance.Found{Name: "os", User: "debian"}, PinnedIn([]byte(body)))
 
 	retried, err := Catalog{}.Pin(body)
 	require.NoError(t, err)
 	assert.Equal(t, body, retried)
-
-	body, err = c.Pin(`{"target": "active", "deployment": {"image": "os", "root_disk": "smallest"}}`)
-	require.NoError(t, err)
-	assert.Contains(t, body, `"found":{}`, "0.3.0, which would choose another disk, refuses this key")
 
 	_, err = c.Pin(`{"target": "active", "deployment": {"image": "other"}}`)
 	require.ErrorContains(t, err, `no image is named "other"`)
