@@ -134,14 +134,13 @@ func (c *Client) FleetFirmware(ctx context.Context, selector string) (r Firmware
 }
 
 // AllFleetFirmware is FleetFirmware with GPUs, disks and all other components, which can make the answer a hundred times as large.
-// An older conductor answers 400.
 func (c *Client) AllFleetFirmware(ctx context.Context, selector string) (r FirmwareReport, err error) {
 	err = c.call(ctx, http.MethodGet, "/v1/x/firmware?all=true&selector="+url.QueryEscape(selector), nil, &r)
 	return r, err
 }
 
 // IncomparableFirmware returns sentences that name the nodes which a selector leaves out because their versions cannot be compared with
-// its own. An older conductor answers 404.
+// its own.
 func (c *Client) IncomparableFirmware(ctx context.Context, selector string) (warnings []string, err error) {
 	var out struct {
 		Warnings []string `json:"warnings"`

@@ -109,7 +109,7 @@ func (o *JobOptions) identify() {
 	}
 }
 
-// CreateJob starts a bulk job. A conductor without bulk jobs answers 404.
+// CreateJob starts a bulk job.
 func (c *Client) CreateJob(ctx context.Context, q JobRequest) (*Job, error) {
 	q.identify()
 	return c.job(ctx, http.MethodPost, jobsPath, q.body())

@@ -80,7 +80,7 @@ type PlanMember struct {
 }
 
 // Plan returns what the job would cost, and starts nothing. It needs the rights that the job's single requests need, and ignores the
-// job's pace. A conductor without plans answers 404.
+// job's pace.
 func (c *Client) Plan(ctx context.Context, q JobRequest) (*Plan, error) {
 	return c.plan(ctx, http.MethodPost, "/v1/x/plan", q.body())
 }

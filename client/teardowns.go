@@ -27,7 +27,7 @@ type TeardownLimit struct {
 	Raw       json.RawMessage  `json:"-"`         // the raw response
 }
 
-// ConductorLimit is the limit of another conductor; 0 = it has none, or runs an older version.
+// ConductorLimit is the limit of another conductor; 0 = it has none.
 type ConductorLimit struct {
 	Conductor string `json:"conductor"`
 	Limit     int    `json:"limit"`

@@ -130,9 +130,9 @@ func TestAPersonIsAskedBeforeALossAndAScriptIsWarned(t *testing.T) {
 	s.press("\n").end(1)
 	assert.Equal(t, "rebooted: n[1-5]\n", typeCommand(t, "node power reboot n[1-5] --wait").end(0))
 
-	older := " --api " + without(t, address, "/v1/x/plan", http.StatusNotFound)
-	s = typeCommand(t, "node provision undeploy n1 --wave-size 1"+older)
-	assert.Regexp(t, `(?s)n1 \(in use\): loses its instance.*too old`, s.question())
+	noPlan := " --api " + without(t, address, "/v1/x/plan", http.StatusBadGateway)
+	s = typeCommand(t, "node provision undeploy n1 --wave-size 1"+noPlan)
+	assert.Regexp(t, `(?s)n1 \(in use\): loses its instance.*502`, s.question())
 	assert.Contains(t, activeNodes(), "n[1-8]")
 	assert.Contains(t, s.press("y\n").end(0), "available: n1")
 
@@ -141,7 +141,7 @@ func TestAPersonIsAskedBeforeALossAndAScriptIsWarned(t *testing.T) {
 	assert.Regexp(t, `(?s)n2 \(in use\): loses its instance.*!m\* excludes no node`, log)
 	jobs, err := api.ListJobs(t.Context())
 	require.NoError(t, err)
-	assert.Nil(t, jobs[1].ExpectInUse, "an older conductor would refuse it")
+	assert.Nil(t, jobs[1].ExpectInUse, "without a plan, no number was shown")
 	assert.Contains(t, transcript("job show "+jobs[0].UUID), "n2 (in use): loses its instance")
 
 	const warned = `(?s)warning: provision undeploy would destroy what runs on 1 machine in use.*available: n`
@@ -210,25 +210,13 @@ func TestOnlyAPersonOrAFlagBoundsAJob(t *testing.T) {
 	assert.Regexp(t, `(?s)^1\n.*expect_in_use is 1, found 2`, transcript("node provision undeploy n[1-2] --expect-in-use 1"))
 	assert.Regexp(t, `^2\n`, transcript("node provision undeploy n1 --expect-in-use -1"))
 
-	older := " --api " + intercepting(t, address, func(w http.ResponseWriter, r *http.Request) bool {
-		body, _ := io.ReadAll(r.Body)
-		r.Body = io.NopCloser(strings.NewReader(string(body)))
-		unknown := strings.Contains(string(body), "expect_in_use")
-		if unknown {
-			http.Error(w, `{"error_message": "{\"faultstring\": \"Unexpected arguments: expect_in_use\"}"}`, http.StatusBadRequest)
-		}
-		return unknown
-	})
-	assert.Regexp(t, `(?s)^1\n.*too old for --expect-in-use`, transcript("node provision undeploy n[1-2] --expect-in-use 2"+older))
 	assert.Contains(t, activeNodes(), "n[1-2]")
-	s = typeCommand(t, "node provision undeploy n2 --wave-size 2"+older)
-	s.question()
-	assert.Contains(t, s.press("y\n").end(0), "available: n2")
+	provisionAll(t, "n2", "undeploy")
 
 	assert.Regexp(t, `^0\navailable: n\[1-2\]`, transcript("node provision undeploy n[1-2] --wave-size 2"+deployedLate("n2")))
 	jobs, err := api.ListJobs(t.Context())
 	require.NoError(t, err)
-	assert.Nil(t, jobs[0].ExpectInUse, "an older conductor could not finish the job")
+	assert.Nil(t, jobs[0].ExpectInUse, "a script has not seen a number")
 
 	// The first jobs fail, because the node is not deployed yet.
 	failedJob := func(flags string) string {

@@ -57,12 +57,12 @@ func transcript(line string) string {
 
 func TestJobsPrintWhatSingleRequestsPrint(t *testing.T) {
 	api, address := conductorWithNodes(t, 52)
-	old := " --api " + withoutJobs(t, address, http.StatusNotFound)
+	noJobs := " --api " + withoutJobs(t, address, http.StatusForbidden)
 	lines := []string{"power on n[1-52] --wait", "power off n[3-54],n1 --wait -o json", "provision provide n[1-53]", "maintenance on n[1-52] --reason fan", "power on n[1-52]"}
 	for _, line := range lines {
-		single := transcript("node " + line + " --yes" + old)
+		single := transcript("node " + line + " --yes" + noJobs)
 		if strings.HasPrefix(line, "power off") { // the warning names the machines that run
-			transcript("node " + lines[0] + " --yes" + old)
+			transcript("node " + lines[0] + " --yes" + noJobs)
 		}
 		assert.Equal(t, single, transcript("node "+line+" --yes"))
 	}
@@ -70,7 +70,7 @@ func TestJobsPrintWhatSingleRequestsPrint(t *testing.T) {
 	require.NoError(t, err)
 	assert.Len(t, jobs, len(lines))
 
-	assert.Regexp(t, "^1\n.*has no bulk jobs", transcript("node maintenance off n1 --dry-run"+old))
+	assert.Regexp(t, "^1\n.*403", transcript("node maintenance off n1 --dry-run"+noJobs))
 	assert.Regexp(t, "^1\n.*may have started", transcript("node maintenance off n[1-52] --yes --api "+withoutJobs(t, address, http.StatusBadGateway)))
 	assert.Regexp(t, "^2\n.*add --yes", transcript("node maintenance off --select n*"))
 	assert.Equal(t, "0\nwould be accepted: n[1-52]\n", transcript("node maintenance off --select maintenance=true --dry-run"))

@@ -162,10 +162,12 @@ func TestTailNamesWhatItMissedAtItsEnd(t *testing.T) {
 
 // The user is warned if the conductor publishes no notifications.
 func TestWhoTellsNothingIsNamed(t *testing.T) {
+	broken := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(broken.Close)
 	s := natsAt(t, "127.0.0.1:0")
 	for line, wanted := range map[string]string{
 		"tail --nats-url " + s.ClientURL() + " --api " + outbox(t, "none"): "notification_level is none at http://",
-		"tail --nats-url " + s.ClientURL() + " --api " + outbox(t, ""):     "nothing comes from a conductor whose notification_level is none",
+		"tail --nats-url " + s.ClientURL() + " --api " + broken.URL:        "nothing comes from a conductor whose notification_level is none",
 		"replay --from oldest --api " + outbox(t, "none"):                  "notification_level is none at http://",
 		"replay --from oldest --api " + outbox(t, "info"):                  "nothing to show: no such notification is kept\n",
 	} {

@@ -117,9 +117,9 @@ func TestEverySelectorFieldIsListedAndExported(t *testing.T) {
 	assert.Regexp(t, `^1\n.*unknown field "serail".* serial,`, transcript("node list --fields serail"))
 	assert.Regexp(t, `^2\n.*unknown component`, transcript("node list --fields firmware.bois"))
 
-	old := " --api " + without(t, address, "/v1/x/fleet", http.StatusNotFound)
-	assert.Regexp(t, "(?s)^0\nname,bmc.*export lacks model, serial", transcript("node list -o csv"+old))
-	assert.Regexp(t, "^1\n.*too old", transcript("node list --fields mac"+old))
+	forbidden := " --api " + without(t, address, "/v1/x/fleet", http.StatusForbidden)
+	assert.Regexp(t, "(?s)^0\nname,bmc.*export lacks model, serial", transcript("node list -o csv"+forbidden))
+	assert.Regexp(t, "^1\n.*403", transcript("node list --fields mac"+forbidden))
 }
 
 func allFields() string {

@@ -9,7 +9,7 @@
 //	wording.Event("operation", "clean started, phase clean end") // cleaning started
 //
 // Records, Ironic's fields, notifications and JSON output keep the identifiers, because programs match on them. Only what is shown to a person
-// goes through this package, so it also serves the records and answers of older conductors. The command line calls it, and the API calls it for
+// goes through this package. The command line calls it, and the API calls it for
 // the dashboard.
 //
 // # Concurrency

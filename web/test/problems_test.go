@@ -143,10 +143,8 @@ func TestTheProblemsPageSaysWhyItHasNoList(t *testing.T) {
 	p := browse(t, front.url+"/ui/#problems")
 	p.sees("[role=status]", "^The checks are off")
 
-	for status, shown := range map[int]string{http.StatusNotFound: "too old to list problems", http.StatusForbidden: "^Not for you"} {
-		front.answer("/v1/x/problems", status, `{"error": {"message": "Not for you."}}`)
-		p.visit("jobs")
-		p.visit("problems")
-		p.sees("[role=alert]", shown)
-	}
+	front.answer("/v1/x/problems", http.StatusForbidden, `{"error": {"message": "Not for you."}}`)
+	p.visit("jobs")
+	p.visit("problems")
+	p.sees("[role=alert]", "^Not for you")
 }

@@ -42,7 +42,7 @@ export function useForecast(key: string | undefined, read: () => Promise<Plan>):
   const { plan, error } = result.key === key ? result : ({} as typeof result);
 
   async function agree() {
-    // An older conductor makes no plan, and takes no expected number.
+    // Without a plan there is no number to expect.
     const now = key === undefined ? undefined : await read().catch(() => plan);
     if (!now) return {};
     if (plan && exceeds(now, plan)) {

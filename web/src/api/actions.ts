@@ -3,7 +3,7 @@
 
 import { type Action, imagePatch, loginPatch, selectorOf } from "../model/actions";
 import type { Row } from "../model/row";
-import { APIError, get, request } from "./http";
+import { get, request } from "./http";
 import type { Job, NodeDetail, Plan } from "./types";
 
 /** The arguments of an action. */
@@ -46,13 +46,6 @@ async function jobBody({ verb, target, sets }: Action, rows: Row[], inputs: Args
 export const planOf = async (action: Action, rows: Row[], inputs: Args, options: Options = {}) =>
   request<Plan>("POST", "x/plan", { ...(await jobBody(action, rows, inputs)), ...options });
 
-/** Creates or retries a job. Behind a load balancer, an older conductor may get it than the one that has made the plan. */
-export const postJob = (path: string, body: object) =>
-  request<Job>("POST", path, body).catch((error) => {
-    if (!(error instanceof APIError && error.message === "Unexpected arguments: expect_in_use")) throw error;
-    return request<Job>("POST", path, { ...body, expect_in_use: undefined });
-  });
-
 /** Starts a bulk job that sends an action to many nodes. */
 export const startJob = async (action: Action, rows: Row[], inputs: Args, options: Options) =>
-  postJob("x/bulk", { ...(await jobBody(action, rows, inputs)), ...options });
+  request<Job>("POST", "x/bulk", { ...(await jobBody(action, rows, inputs)), ...options });

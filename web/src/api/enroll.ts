@@ -15,7 +15,7 @@ export interface Machine {
   unverified?: string;
 }
 
-/** What the columns of a file mean. Unused members stay undefined, because an older conductor refuses them. */
+/** What the columns of a file mean. */
 export interface Mapping {
   /** The field for each heading; "" leaves the column out. */
   columns?: Record<string, string>;

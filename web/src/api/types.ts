@@ -77,7 +77,6 @@ export interface Hardware {
   nics: { name: string; mac: string; speed_mbps: number; switch: string; switch_port: string }[];
   accelerators: { vendor: string; model: string; pci_id: string; pci_address: string }[];
   firmware: { component: string; version: string; device: string }[];
-  /** An older conductor sends neither these nor `unknown`. */
   components?: { name: string; label: string; version: string; pending: string; read_only: boolean; stale: boolean }[];
   /** The lists that may lack something. */
   unknown?: string[];
@@ -101,7 +100,7 @@ export interface FirmwareVersion {
   odd: boolean;
   updatable: number;
   updatable_nodes: string;
-  /** Why the other nodes cannot be updated. An older conductor leaves it out. */
+  /** Why the other nodes cannot be updated. */
   refusals?: Refused[];
 }
 

@@ -4,8 +4,7 @@
 import { useForecast } from "../actions/forecast";
 import { Losses } from "../actions/Losses";
 import { jobOptions, type Values } from "../actions/perform";
-import { postJob } from "../api/actions";
-import { get } from "../api/http";
+import { get, request } from "../api/http";
 import type { Job, JobNode, Plan } from "../api/types";
 import { requestLabel } from "../model/actions";
 import { count, number } from "../model/format";
@@ -32,7 +31,7 @@ function RetryForm({ job, nodes }: { job: Job; nodes: number }) {
 
   async function send({ confirm_active }: Values) {
     const options = { ...jobOptions(await forecast.agree()), ...(confirm_active && { confirm_active: true }) };
-    if (shown.current) go(href("job", {}, (await postJob(`x/bulk/${job.uuid}/retry`, options)).uuid));
+    if (shown.current) go(href("job", {}, (await request<Job>("POST", `x/bulk/${job.uuid}/retry`, options)).uuid));
   }
 
   return (

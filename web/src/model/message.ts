@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-/** A first line longer than this is cut. Older conductors and agents write a whole report in one line. */
+/** A first line longer than this is cut. Agents, and records of earlier releases, have a whole report in one line. */
 const MAX_HEADLINE = 300;
 
 /** The power sync and jobs put the cause after a preamble, which belongs to the details. */

@@ -46,13 +46,12 @@ function whyEmpty({ nodes }: ProblemReport, { selector }: Scope): string {
 }
 
 function List({ scope, opened }: { scope: Scope; opened: string }) {
-  const { data, error, status } = useProblems(scope, opened ? LIMIT : 0);
-  const tooOld = status === 404 && scope.selector === ALL_NODES;
+  const { data, error } = useProblems(scope, opened ? LIMIT : 0);
   return (
     <>
       {error && (
         <p class="error" role="alert">
-          {tooOld ? "This conductor is too old to list problems. Upgrade it." : error} {data && "This is the last known list."}
+          {error} {data && "This is the last known list."}
         </p>
       )}
       {!data && !error && <p>Loading…</p>}

@@ -15,7 +15,7 @@ function withStorage(use: (storage: Storage) => void) {
   } catch {}
 }
 
-/** Returns the issuer, or "" if there is none. An older conductor refuses the question. */
+/** Returns the issuer, or "" if there is none or the request fails. */
 export const readIssuer = () =>
   get<{ issuer: string }>("x/oidc").then(
     ({ issuer }) => issuer,

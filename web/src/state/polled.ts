@@ -4,7 +4,7 @@
 // What the watch does not carry: the cluster, allocations, problems, the columns that change without a commit, and those that the user has added.
 
 import { computed, effect, signal, untracked } from "@preact/signals";
-import { APIError, challenge, get, list, serverNow } from "../api/http";
+import { challenge, get, list, serverNow } from "../api/http";
 import type { Allocation, Cluster } from "../api/types";
 import { BMC_FIELDS, bmcOf } from "../model/bmc";
 import type { Fleet } from "../model/columns";
@@ -35,15 +35,9 @@ export const clusterPoller = new Poller(
 
 const LIVE_FIELDS = ["conductor", "power_interface", "power_confirmed_at"];
 
-/** Reads some columns, and health if the conductor has it. Behind a load balancer, an older one may answer than the one that listed it. */
-function getWithHealth(names: string[]): Promise<Fleet> {
-  const path = `x/fleet?fields=${names}`;
-  if (!findField(listed.value, HEALTH_FIELD)) return get(path);
-  return get<Fleet>(`${path},${HEALTH_FIELD}`).catch((error) => {
-    if (error instanceof APIError && error.status === 400) return get<Fleet>(path);
-    throw error;
-  });
-}
+/** Reads some columns, and health if the list of fields has it. */
+const getWithHealth = (names: string[]) =>
+  get<Fleet>(`x/fleet?fields=${findField(listed.value, HEALTH_FIELD) ? [...names, HEALTH_FIELD] : names}`);
 
 /** Also reads the addresses of BMCs and the hardware, once: they would slow the first paint, and the watch keeps them current. */
 async function readLiveColumns() {

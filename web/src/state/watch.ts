@@ -80,7 +80,7 @@ async function readSession() {
 
 /** Reads the session, the fleet and the jobs, and returns the revision from which to watch. */
 async function readSnapshot(): Promise<number> {
-  // During an upgrade, a conductor without the list may answer. The page then has fewer columns until it reads the fleet again.
+  // If the list of fields cannot be read, the page has fewer columns until it reads the fleet again.
   const [fleet] = await Promise.all([get<Fleet>(`x/fleet?fields=${ROW_FIELDS}`), readSession(), readFieldList().catch(() => {})]);
   placement.value = "";
   replaceFleet(fleet);

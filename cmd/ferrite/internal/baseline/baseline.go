@@ -40,14 +40,10 @@ func New(env *cmdutil.Env) *cobra.Command {
 
 func explain(err error, a *cmdutil.API) error {
 	refusal, refused := errors.AsType[*client.Error](err)
-	switch {
-	case cmdutil.IsUnknownRoute(err):
-		return fmt.Errorf("the conductor at %s is too old for baselines: upgrade it", cmdutil.WithoutPassword(a.URL))
-	case refused && (refusal.Status == http.StatusBadRequest || refusal.Status == http.StatusNotFound):
+	if refused && (refusal.Status == http.StatusBadRequest || refusal.Status == http.StatusNotFound) {
 		return cmdutil.Reword(err, ui.Plain(refusal.Text))
-	default:
-		return cmdutil.Explain(err, a)
 	}
+	return cmdutil.Explain(err, a)
 }
 
 const noBaselines = `There are no baselines: "ferrite baseline capture" writes one from a good node, and "ferrite baseline add" stores it.`
@@ -65,7 +61,7 @@ Nothing is stored. Remove what does not matter to you, give each component the u
 			if err := rules.CheckName(args[0]); err != nil {
 				return cmdutil.Usage(err)
 			}
-			captured, err := api.CaptureBaseline(c.Context(), args[1]) // first, for the errors of a wrong node or an old conductor
+			captured, err := api.CaptureBaseline(c.Context(), args[1]) // first, for the error of a wrong node
 			if err == nil && !stored {
 				if err := api.RefreshHardware(c.Context(), args[1]); err != nil {
 					return fmt.Errorf("%w; --stored takes the last reading instead", cmdutil.Explain(err, a))

@@ -4,15 +4,11 @@
 package batch
 
 import (
+	"cmp"
 	"errors"
-	"net/http"
 	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
-
-	"ferrite/client"
-	"ferrite/cmd/ferrite/internal/cmdutil"
 )
 
 // Expected is the number of machines in use that a job may lose. Without one, a job sends its request to all of its nodes.
@@ -29,27 +25,8 @@ func (e *Expected) Bind(c *cobra.Command) {
 // BindExpected adds that flag to a command whose job can harm machines in use.
 func (m *Runner) BindExpected(c *cobra.Command) { m.job.expected.Bind(c) }
 
-// Start starts a job with the number. Behind a load balancer, the conductor that gets the job can be older than the one that has made
-// the plan. It refuses the option, and then gets the job without it, unless the user has stated the number.
-func (e *Expected) Start(o client.JobOptions, start func(client.JobOptions) (*client.Job, error)) (*client.Job, error) {
-	if o.ExpectInUse = e.stated; e.stated == nil {
-		o.ExpectInUse = e.Shown
-	}
-	job, err := start(o)
-	switch {
-	case o.ExpectInUse == nil || !predatesExpected(err):
-		return job, err
-	case e.stated != nil:
-		return nil, cmdutil.Reword(err, "no job was started, because this conductor is too old for --expect-in-use: name an upgraded one with --api")
-	}
-	o.ExpectInUse = nil
-	return start(o)
-}
-
-// predatesExpected recognizes the refusal by a conductor up to 0.3.0, which says it only in the text.
-func predatesExpected(err error) bool {
-	return client.Status(err) == http.StatusBadRequest && strings.Contains(err.Error(), "Unexpected arguments: expect_in_use")
-}
+// Number returns the number that a job is started with, or nil. One that the user has stated comes first.
+func (e *Expected) Number() *int { return cmp.Or(e.stated, e.Shown) }
 
 // count is the value of a flag that has no default.
 type count struct{ to **int }

@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// These are the preambles of a failure's text. It is parsed because a job, which an older conductor may run, reports nothing but text.
+// These are the preambles of a failure's text. It is parsed because a job reports nothing but text.
 var (
 	stateFound = regexp.MustCompile(`^wanted ([^,]+), found provision state "([^"]*)" and power state "([^"]*)": `)
 	flowPhase  = regexp.MustCompile(`^Failed to [a-z ]+ node \S+ in phase "([^"]*)": `)

@@ -136,10 +136,8 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 	q := j.request
 	q.Selector, q.JobOptions = strings.TrimSpace(SelectorOf(names)+" "+j.fieldTerms), j.Options()
 	q.Concurrency, q.Timeout, q.Wait, q.DryRun = m.Fanout, m.Timeout.Seconds(), &m.Wait, j.dryRun
-	job, err := j.expected.Start(q.JobOptions, func(o client.JobOptions) (*client.Job, error) {
-		q.JobOptions = o
-		return m.createJob(ctx, j.api, q)
-	})
+	q.ExpectInUse = j.expected.Number()
+	job, err := m.createJob(ctx, j.api, q)
 	switch {
 	case err == nil:
 		return job, nil
@@ -157,9 +155,7 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 // mayHaveStarted reports whether a failed request may still have created its job. Single requests would then do everything twice.
 func mayHaveStarted(err error) bool {
 	if answer, ok := errors.AsType[*client.Error](err); ok {
-		// Conductors up to 0.3.0 say it only in the text.
-		unchanged := answer.Unchanged || strings.HasPrefix(answer.Text, "Nothing can be changed now")
-		return answer.Status >= http.StatusInternalServerError && !unchanged
+		return answer.Status >= http.StatusInternalServerError && !answer.Unchanged
 	}
 	var op *net.OpError
 	unsent := errors.As(err, &op) && op.Op == "dial" || errors.As(err, new(*tls.CertificateVerificationError))
@@ -267,12 +263,8 @@ func jobNodeError(n *client.JobNode) error {
 
 // ExplainJob is cmdutil.Explain for the routes of jobs.
 func ExplainJob(err error, a *cmdutil.API) error {
-	switch {
-	case cmdutil.IsUnknownRoute(err):
-		return fmt.Errorf("the conductor at %s has no bulk jobs: upgrade it", cmdutil.WithoutPassword(a.URL))
-	case client.Status(err) == http.StatusNotFound:
+	if client.Status(err) == http.StatusNotFound && !cmdutil.IsUnknownRoute(err) {
 		return fmt.Errorf("%w \"ferrite job list\" shows the jobs that have not expired", err)
-	default:
-		return cmdutil.Explain(err, a)
 	}
+	return cmdutil.Explain(err, a)
 }

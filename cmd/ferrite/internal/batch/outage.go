@@ -22,8 +22,8 @@ const (
 	outagePause = 250 * time.Millisecond
 )
 
-// saysUnchanged matches the 503 answers of an election or takeover that promise an unchanged node. Conductors up to 0.3.0 say so only in
-// the text.
+// saysUnchanged matches the 503 answers of an election or takeover that promise an unchanged node. Some say so only in the text,
+// such as the answer to a config drive that could not be stored.
 var saysUnchanged = regexp.MustCompile(`nothing was done|[Nn]othing can be (changed|written) now|cannot be confirmed now|is shutting down`)
 
 // outcomeOf says what became of a request that has met an outage.
@@ -36,7 +36,7 @@ func outcomeOf(err error) node.Outcome {
 		return node.NotKnown
 	case answer.Unchanged, saysUnchanged.MatchString(err.Error()):
 		return node.NotDone
-	case strings.Contains(err.Error(), "is not known"): // up to 0.3.0
+	case strings.Contains(err.Error(), "is not known"):
 		return node.NotKnown
 	default:
 		return node.NotStated

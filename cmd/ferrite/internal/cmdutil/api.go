@@ -144,7 +144,7 @@ func (a *Access) chooseLogin() {
 	tokenIsEmpty := tokenIsSet && Token() == ""
 	switch a.token = Token(); {
 	case tokentext.HasPrefix(a.token), strings.HasPrefix(a.token, tokentext.SessionPrefix):
-		a.user, a.Password = "", "" // an older conductor would ignore the token, and grant the rights of the password
+		a.user, a.Password = "", "" // the request must not get the rights of the password
 	case a.token == "" && a.user == "":
 		a.token = savedLogin(a.Base)
 	}

@@ -57,7 +57,7 @@ func Explain(err error, a *API) error {
 		return fmt.Errorf("%w: name the authority's PEM file with --ca-file or FERRITE_API_CA", err)
 	case status == 400 && strings.Contains(err.Error(), "speaks https"):
 		return fmt.Errorf("%w Set --api or FERRITE_API, or load the admin.env that \"ferrite cluster init\" wrote", err)
-	case errors.Is(err, io.EOF) && strings.HasPrefix(a.URL, "http://"): // of an older conductor
+	case errors.Is(err, io.EOF) && strings.HasPrefix(a.URL, "http://"): // a proxy that speaks https may just hang up
 		return fmt.Errorf("%w: does the API speak https there? --api and FERRITE_API say where it is, now %s", err, WithoutPassword(a.URL))
 	case status == 503 && strings.Contains(err.Error(), "no leader") && strings.Contains(err.Error(), HeaderStale):
 		return Reword(err, `the answer cannot be confirmed now, because no leader is heard: try again in a few seconds; "ferrite cluster members" shows which conductors are missing`)
@@ -104,7 +104,7 @@ func explainRefusedLogin(err error, a *API) error {
 	answer, _ := errors.AsType[*client.Error](err)
 	switch token := Token(); {
 	case tokentext.HasPrefix(token) && answer.Code == "":
-		return Reword(err, "this conductor does not know API tokens, because it uses Keystone or runs 0.3.0 or older: name only upgraded ones with --api, or unset FERRITE_API_TOKEN")
+		return Reword(err, "this conductor does not know API tokens, because it uses Keystone: unset FERRITE_API_TOKEN")
 	case tokentext.HasPrefix(token):
 		return Reword(err, "FERRITE_API_TOKEN was not accepted: "+apiText(err))
 	case token != "": // Keystone's tokens expire after an hour by default, so their users see this often

@@ -15,8 +15,7 @@ import (
 )
 
 // Report completes a command without arguments that makes one request, and prints the answer as text, or raw as JSON or YAML.
-// subject names what an older conductor does not know.
-func Report[T any](a *API, c *cobra.Command, subject string, request func(*client.Client, context.Context) (T, error), raw func(T) []byte, text func(io.Writer, T)) *cobra.Command {
+func Report[T any](a *API, c *cobra.Command, request func(*client.Client, context.Context) (T, error), raw func(T) []byte, text func(io.Writer, T)) *cobra.Command {
 	var output string
 	c.Args = NoArgs
 	c.RunE = a.Run(func(c *cobra.Command, api *client.Client, _ []string) error {
@@ -25,7 +24,7 @@ func Report[T any](a *API, c *cobra.Command, subject string, request func(*clien
 		case client.Status(err) == http.StatusUnauthorized, client.Status(err) == http.StatusConflict:
 			return Explain(err, a)
 		case err != nil:
-			return ExplainOlder(err, subject)
+			return err
 		case output != "table":
 			return ui.PrintRaw(c.OutOrStdout(), raw(answer), output)
 		}
@@ -35,12 +34,4 @@ func Report[T any](a *API, c *cobra.Command, subject string, request func(*clien
 	BindAPI(c, a)
 	OutputFlag(c, &output, "table", "json", "yaml")
 	return c
-}
-
-// ExplainOlder rewords the error of a conductor that does not know a subject.
-func ExplainOlder(err error, subject string) error {
-	if IsUnknownRoute(err) {
-		return Reword(err, "this conductor runs a version that does not know "+subject+": name an upgraded one with --api")
-	}
-	return err
 }

@@ -123,9 +123,6 @@ func (o Order) planOrGuess(ctx context.Context) (plan *client.Plan, inUse *int, 
 }
 
 func whyNoPlan(err error) string {
-	if cmdutil.IsUnknownRoute(err) {
-		return "the conductor is too old to make a plan."
-	}
 	return strings.TrimSuffix(ui.OneLine(err), ".") + "."
 }
 

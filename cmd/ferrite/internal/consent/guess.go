@@ -26,7 +26,7 @@ const (
 	tearsDown
 )
 
-// provisionHarm is what provision verbs can do in the releases that make no plans.
+// provisionHarm is the worst that provision verbs can do.
 var provisionHarm = map[string]harm{
 	"inspect": reboots, "rescue": reboots, "unrescue": reboots, "service": reboots,
 	"provide": erases, "clean": erases, "active": erases, "deploy": erases,

@@ -94,10 +94,7 @@ func New(env *cmdutil.Env) *cobra.Command {
 				return err
 			}
 			defer o.api.Close()
-			if err = action.run(o, c, args); cmdutil.IsUnknownRoute(err) {
-				return fmt.Errorf("the conductor at %s has no serial consoles: upgrade it", cmdutil.WithoutPassword(o.API.URL))
-			}
-			return cmdutil.Explain(err, o.API)
+			return cmdutil.Explain(action.run(o, c, args), o.API)
 		},
 	}
 	f := c.Flags()

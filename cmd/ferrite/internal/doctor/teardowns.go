@@ -39,7 +39,7 @@ func (e *examination) teardownLimit() {
 	const wanted = "the same limit on all conductors"
 	if len(without) > 0 {
 		e.add(areaConductor.Warn("teardown gap", "no limit on "+hostrange.Fold(without)+": requests sent there for nodes that they own are neither counted nor refused", wanted,
-			"upgrade them and set max_teardowns_per_hour; until then, drain them or send them no requests"))
+			"set max_teardowns_per_hour on them and restart them; until then, drain them or send them no requests"))
 	}
 	if len(other) > 0 {
 		e.add(areaConductor.Warn("other limits", "another max_teardowns_per_hour on "+hostrange.Fold(other), wanted, "set the same max_teardowns_per_hour on all conductors and restart them"))

@@ -46,7 +46,7 @@ available nodes into maintenance first.`,
 
 // command completes a command that makes one request and reports its answer.
 func command(a *cmdutil.API, request func(*client.Client, context.Context) (*client.Doubt, error), report func(io.Writer, *client.Doubt), c *cobra.Command) *cobra.Command {
-	return cmdutil.Report(a, c, "doubt", request, func(d *client.Doubt) []byte { return d.Raw }, report)
+	return cmdutil.Report(a, c, request, func(d *client.Doubt) []byte { return d.Raw }, report)
 }
 
 func printDoubt(w io.Writer, d *client.Doubt) {

@@ -30,7 +30,6 @@ func New(env *cmdutil.Env) *cobra.Command {
 }
 
 func explain(err error, a *cmdutil.API) error {
-	err = install.ExplainImages(err)
 	if refusal, ok := errors.AsType[*client.Error](err); ok && (refusal.Status == http.StatusBadRequest || refusal.Status == http.StatusNotFound) {
 		err = cmdutil.Reword(err, ui.Plain(refusal.Text))
 	}

@@ -5,7 +5,6 @@ package install
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -13,8 +12,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"ferrite/client"
-	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/deploy/instance"
 	"ferrite/internal/answerfile"
 )
@@ -59,17 +56,6 @@ func (o *installerOptions) read() (*instance.Installer, error) {
 		}
 		return nil
 	})
-}
-
-// startInstaller has no other way than the conductor's own plan.
-func (o Order) startInstaller(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
-	answer, err := whileChanged(func() (*instance.Answer, error) { return inOneStep(ctx, api, name, o.Request) })
-	if errors.Is(err, errOlderConductor) {
-		return nil, batch.NotSent(errors.New("the conductor is too old for installers: upgrade all conductors"))
-	} else if err != nil {
-		return nil, err
-	}
-	return (*client.Deployed)(&answer.Outcome), nil
 }
 
 // installerWait is the wait for an installer whose request names no timeout. The conductors' own deadline usually ends it earlier.

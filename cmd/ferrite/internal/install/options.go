@@ -6,7 +6,6 @@ package install
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -102,7 +101,7 @@ func (o *Options) Order(ctx context.Context, api *client.Client, log io.Writer, 
 func named(ctx context.Context, api *client.Client, name string) (Image, error) {
 	list, err := api.Images(ctx)
 	if err != nil {
-		return Image{}, ExplainImages(err)
+		return Image{}, err
 	}
 	for _, listed := range list.Images {
 		if listed.Name == name {
@@ -110,14 +109,6 @@ func named(ctx context.Context, api *client.Client, name string) (Image, error) 
 		}
 	}
 	return Image{}, cmdutil.Usagef("--image: %w, or give a URL", instance.UnknownImage(name))
-}
-
-// ExplainImages rewords the answer of a conductor that has no named images.
-func ExplainImages(err error) error {
-	if cmdutil.IsUnknownRoute(err) {
-		return errors.New("the conductor is too old for named images: upgrade it, or deploy from a URL")
-	}
-	return err
 }
 
 func (o *Options) readFiles(order *Order, log io.Writer) error {

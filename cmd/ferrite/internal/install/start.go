@@ -12,7 +12,6 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
-	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/deploy/configdrive"
 	"ferrite/deploy/instance"
 	"ferrite/internal/byteshare"
@@ -47,19 +46,14 @@ func Start(ctx context.Context, api *client.Client, name string, image Image, dr
 // Start starts the deployment of a node. Of two commands with different images, one wins and the other leaves the node alone.
 func (o Order) Start(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
 	if o.Request.Installer != nil {
-		return o.startInstaller(ctx, api, name)
+		return startInOneStep(ctx, api, name, o.Request)
 	}
 	q := o.Request.Pinned(instance.Image(o.Image), o.content)
 	plain := o.Image.Name == "" && !q.MakesDrive() && q.RootDisk == "" && !q.DryRun // needs only the routes and rights of Ironic's API
-	oneStep := o.Drive == nil && !plain
-	if oneStep {
-		answer, err := whileChanged(func() (*instance.Answer, error) { return inOneStep(ctx, api, name, q) })
-		if err == nil {
-			return (*client.Deployed)(&answer.Outcome), nil
-		} else if !errors.Is(err, errOlderConductor) {
-			return nil, err
-		}
-	} else if !o.content.Seen { // the conductor may reach the image
+	if o.Drive == nil && !plain {
+		return startInOneStep(ctx, api, name, q)
+	}
+	if !o.content.Seen { // the conductor may reach the image
 		q.DryRun = true
 		answer, err := inOneStep(ctx, api, name, q)
 		if err == nil {
@@ -74,6 +68,15 @@ func (o Order) Start(ctx context.Context, api *client.Client, name string) (*cli
 	return whileChanged(func() (*client.Deployed, error) { return o.byIronicAPI(ctx, api, name) })
 }
 
+// startInOneStep deploys by the conductor's own plan.
+func startInOneStep(ctx context.Context, api *client.Client, name string, q instance.Request) (*client.Deployed, error) {
+	answer, err := whileChanged(func() (*instance.Answer, error) { return inOneStep(ctx, api, name, q) })
+	if err != nil {
+		return nil, err
+	}
+	return (*client.Deployed)(&answer.Outcome), nil
+}
+
 // whileChanged repeats an attempt that has failed because somebody else has changed the node.
 func whileChanged[T any](attempt func() (*T, error)) (*T, error) {
 	for range deployTries {
@@ -84,31 +87,22 @@ func whileChanged[T any](attempt func() (*T, error)) (*T, error) {
 	return nil, batch.NotSent(errors.New("somebody else keeps changing it, so it was not deployed"))
 }
 
-// errOlderConductor says that a conductor does not check a deployment as this version does. It has done nothing.
-var errOlderConductor = errors.New("the conductor is older")
-
 // refusal is a conductor's reason not to deploy a node.
 type refusal struct{ error }
 
-// inOneStep lets the conductor make the plan. Release 0.2.0 lacks the route, and 0.3.0 knows no key "found", which q always has.
+// inOneStep lets the conductor make the plan.
 func inOneStep(ctx context.Context, api *client.Client, name string, q instance.Request) (*instance.Answer, error) {
 	var answer instance.Answer
 	err := api.Do(ctx, http.MethodPost, "/v1/x/nodes/"+url.PathEscape(name)+"/deploy", q, &answer)
-	if cmdutil.IsUnknownRoute(err) {
-		return nil, errOlderConductor
-	}
 	bad, ok := errors.AsType[*client.Error](err)
-	switch {
-	case !ok || bad.Status != http.StatusBadRequest:
+	if !ok || bad.Status != http.StatusBadRequest {
 		return &answer, err
-	case strings.HasPrefix(bad.Text, "Invalid deployment: json: unknown field"): // that release gives no other sign
-		return nil, errOlderConductor
 	}
 	return nil, batch.NotSent(refusal{errors.New(strings.TrimSuffix(strings.TrimPrefix(bad.Text, "Cannot deploy "+name+": "), "."))})
 }
 
-// byIronicAPI makes the plan here, which works with earlier conductors and with config drives of any size. Each write fails if the node has
-// changed since the request before.
+// byIronicAPI makes the plan here, which needs only the rights of Ironic's API and takes config drives of any size. Each write fails if
+// the node has changed since the request before.
 func (o Order) byIronicAPI(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
 	n, err := api.GetNode(ctx, name)
 	if err != nil {

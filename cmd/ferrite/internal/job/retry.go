@@ -37,7 +37,8 @@ func retry(c *cobra.Command, api *client.Client, id string, options client.JobOp
 			return nil, err
 		}
 	}
-	return expected.Start(options, func(o client.JobOptions) (*client.Job, error) { return api.RetryJob(c.Context(), id, o) })
+	options.ExpectInUse = expected.Number()
+	return api.RetryJob(c.Context(), id, options)
 }
 
 // confirmRetry returns the number of machines in use to expect; with nil, the retry is as bounded or unbounded as the first job.

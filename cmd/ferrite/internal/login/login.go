@@ -4,10 +4,8 @@
 package login
 
 import (
-	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"time"
 
@@ -66,9 +64,6 @@ FERRITE_API_TOKEN. See docs/SIGN-IN.md.`,
 func signIn(c *cobra.Command, a *cmdutil.API, access *cmdutil.Access, project string) (client.Session, error) {
 	api := access.Client(client.WithToken(""), client.WithBasicAuth("", ""))
 	defer api.Close()
-	if _, err := api.SignInIssuer(c.Context()); client.Status(err) == http.StatusUnauthorized || cmdutil.IsUnknownRoute(err) {
-		return client.Session{}, errors.New("this conductor runs a version without the company sign-in: name an upgraded one with --api")
-	}
 	p, err := api.StartSignIn(c.Context(), project)
 	if err != nil {
 		return client.Session{}, cmdutil.AsSaid(err, a)

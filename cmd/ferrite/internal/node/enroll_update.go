@@ -146,7 +146,7 @@ func storedNodes(ctx context.Context, api *client.Client, records []enroll.Recor
 		nodes, byUUID[n.UUID] = append(nodes, n), n
 	}
 	fleet, err := api.Fleet(ctx, client.FleetQuery{Fields: enroll.HardwareColumns})
-	if slices.Contains([]int{http.StatusBadRequest, http.StatusForbidden, http.StatusNotFound}, client.Status(err)) { // the hardware is then not known
+	if client.Status(err) == http.StatusForbidden { // the hardware is then not known
 		return nodes, nil
 	} else if err != nil {
 		return nil, err

@@ -6,9 +6,7 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"net/http"
 	"strconv"
 	"strings"
 	"time"
@@ -44,11 +42,8 @@ differ, unless you add --all. json and yaml have all components, and the host ra
 				unread = refreshHardware(c, m, api, selector)
 			}
 			report, err := api.AllFleetFirmware(c.Context(), selector)
-			if refused, ok := errors.AsType[*client.Error](err); ok && refused.Status == http.StatusBadRequest { // an older conductor has no more than this
-				report, err = api.FleetFirmware(c.Context(), selector)
-			}
 			if err != nil {
-				return explainHardware(err, a)
+				return cmdutil.Explain(err, a)
 			}
 			if err := printFirmware(c, report, m.Output, all); err != nil {
 				return err
@@ -69,7 +64,7 @@ func refreshHardware(c *cobra.Command, m *batch.Runner, api *client.Client, sele
 		return cmdutil.Explain(err, m.API)
 	}
 	return m.Read(c, "refresh", names, nil, func(ctx context.Context, name string) ([]batch.Row, []string, error) {
-		return nil, nil, explainHardware(api.RefreshHardware(ctx, name), m.API)
+		return nil, nil, cmdutil.Explain(api.RefreshHardware(ctx, name), m.API)
 	})
 }
 

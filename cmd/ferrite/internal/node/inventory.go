@@ -52,7 +52,7 @@ For one line for each node, use "ferrite node list --fields name,model,serial".`
 			stop := ui.SayWaiting(c.ErrOrStderr(), ui.QuietWait, "the inventory")
 			h, _, err := read(c.Context(), args[0])
 			if stop(); err != nil {
-				return explainHardware(err, a)
+				return cmdutil.Explain(err, a)
 			} else if m.Output != "table" {
 				return ui.Print(c.OutOrStdout(), h, m.Output)
 			}
@@ -63,13 +63,6 @@ For one line for each node, use "ferrite node list --fields name,model,serial".`
 	c.Flags().BoolVar(&refresh, "refresh", false, refreshUsage)
 	m.BindRead(c)
 	return c
-}
-
-func explainHardware(err error, a *cmdutil.API) error {
-	if cmdutil.IsUnknownRoute(err) {
-		return fmt.Errorf("the conductor at %s is too old to show hardware: upgrade it", cmdutil.WithoutPassword(a.URL))
-	}
-	return cmdutil.Explain(err, a)
 }
 
 func printHardware(out io.Writer, h client.Hardware) error {
@@ -113,12 +106,12 @@ func printHardware(out io.Writer, h client.Hardware) error {
 
 // addExtent says what a list's table cannot: that it is empty, or may lack something.
 func addExtent(t ui.Table, h client.Hardware, title, list string, count int) {
-	switch unknown := h.Unknown == nil || slices.Contains(h.Unknown, list); { // an older conductor does not say
+	switch unknown := slices.Contains(h.Unknown, list); {
 	case count == 0 && unknown:
 		addKnown(t, title, "unknown")
 	case count == 0:
 		addKnown(t, title, "none")
-	case slices.Contains(h.Unknown, list):
+	case unknown:
 		addKnown(t, title, fmt.Sprint(count, " or more"))
 	}
 }

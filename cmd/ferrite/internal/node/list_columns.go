@@ -80,10 +80,10 @@ func readDerived(ctx context.Context, api *client.Client, fields []string, filte
 	return d, nil
 }
 
-// explainDerived rewords the refusal of a field that this program knows.
+// explainDerived says what is wrong with a field that the conductor has refused.
 func explainDerived(err error, fields []string) error {
 	unknown := client.Status(err) == http.StatusBadRequest && strings.Contains(err.Error(), "Invalid fields: wanted fields")
-	if !unknown && !cmdutil.IsUnknownRoute(err) {
+	if !unknown {
 		return err
 	}
 	for _, name := range fields {
@@ -91,7 +91,7 @@ func explainDerived(err error, fields []string) error {
 			return cmdutil.Usagef("field %.80q: %w", name, wrong)
 		}
 	}
-	return cmdutil.Reword(err, fmt.Sprintf("the conductor is too old for one of the fields %.200s: upgrade it, or name another with --api", strings.Join(fields, ", ")))
+	return err
 }
 
 // addTo gives a node its derived fields.

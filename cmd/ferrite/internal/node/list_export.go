@@ -78,12 +78,11 @@ func (l *listing) export(ctx context.Context, out, notes io.Writer) error {
 	return file.Write(out)
 }
 
-// defaultFields returns the fields of an export, without the derived ones if the conductor is too old for them or the caller's token may
-// not ask for them.
+// defaultFields returns the fields of an export, without the derived ones if the caller's token may not ask for them.
 func (l *listing) defaultFields(ctx context.Context, notes io.Writer, fields []string) []string {
 	plain, derived := splitDerived(fields)
 	_, err := l.api.Fleet(ctx, client.FleetQuery{Fields: derived, Filters: map[string]string{"instance_uuid": uuid.Nil.String()}})
-	if !slices.Contains([]int{http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound}, client.Status(err)) {
+	if !slices.Contains([]int{http.StatusUnauthorized, http.StatusForbidden}, client.Status(err)) {
 		return fields // the export itself reports any other error
 	}
 	ui.Warn(notes, fmt.Sprintf("the export lacks %s, which the conductor has refused with status %d", strings.Join(derived, ", "), client.Status(err)))

@@ -36,13 +36,7 @@ with agent.deploy_logs_collect = always. Secrets are masked.
 			"  ferrite node logs r07n09 --file journal\n" +
 			"  ferrite node logs r07n09 --save r07n09.tar.gz",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			err := l.run(c, api, args[0])
-			if cmdutil.IsUnknownRoute(err) {
-				return fmt.Errorf("the conductor at %s cannot read ramdisk logs: upgrade it, or ask another with --api", cmdutil.WithoutPassword(a.URL))
-			} else if err != nil {
-				return cmdutil.Explain(err, a)
-			}
-			return nil
+			return cmdutil.Explain(l.run(c, api, args[0]), a)
 		}),
 	}
 	f := c.Flags()

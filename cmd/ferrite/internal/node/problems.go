@@ -40,9 +40,6 @@ func (f *problemFilter) read(c *cobra.Command, api *client.Client, targets []str
 		return report, "", err
 	}
 	report, err = api.Problems(c.Context(), client.ProblemQuery{Selector: selector, Limit: limit, Unacknowledged: f.unacknowledged})
-	if cmdutil.IsUnknownRoute(err) {
-		return report, "", fmt.Errorf("the conductor at %s is too old to list problems: upgrade it", cmdutil.WithoutPassword(f.api.URL))
-	}
 	report.Causes = slices.DeleteFunc(report.Causes, func(g client.ProblemCause) bool {
 		return !strings.Contains(strings.ToLower(g.Cause), strings.ToLower(strings.TrimSpace(f.cause)))
 	})

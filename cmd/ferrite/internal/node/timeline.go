@@ -50,8 +50,6 @@ beginning of the ID, which is enough for --request. It words steps and requests 
 				})
 			}
 			switch events, err := api.Timeline(c.Context(), args[0], q); {
-			case cmdutil.IsUnknownRoute(err):
-				return fmt.Errorf("the conductor at %s keeps no timelines: upgrade it, or use \"baremetal node history list\"", cmdutil.WithoutPassword(a.URL))
 			case err != nil:
 				return cmdutil.Explain(err, a)
 			case m.Output != "table":

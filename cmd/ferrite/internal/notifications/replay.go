@@ -117,7 +117,7 @@ func (r *replay) nothing(what, level string) string {
 	return text
 }
 
-// state fetches the notification_level ("" from an older conductor) and the log's newest revision.
+// state fetches the notification_level and the log's newest revision.
 func (r *replay) state(ctx context.Context) (level string, newest uint64, err error) {
 	base, err := r.flags.Resolve()
 	if err != nil {

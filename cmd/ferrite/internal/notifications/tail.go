@@ -122,7 +122,7 @@ func (t *tail) begin(ctx context.Context, w io.Writer) {
 	defer cancel()
 	level, newest, err := (&replay{flags: t.flags}).state(ctx)
 	switch {
-	case err != nil || level == "":
+	case err != nil:
 		fmt.Fprintln(w, "nothing comes from a conductor whose notification_level is none, the default")
 	case level == levelNone:
 		fmt.Fprintln(w, silent(t.flags.URL))

@@ -63,7 +63,7 @@ With --allow, that many further machines do not count, no matter who tears them 
 
 // command completes a command that makes one request and reports the limit.
 func command(a *cmdutil.API, request func(*client.Client, context.Context) (*client.TeardownLimit, error), c *cobra.Command) *cobra.Command {
-	return cmdutil.Report(a, c, "the limit on teardowns", request, func(l *client.TeardownLimit) []byte { return l.Raw }, printLimit)
+	return cmdutil.Report(a, c, request, func(l *client.TeardownLimit) []byte { return l.Raw }, printLimit)
 }
 
 func printLimit(w io.Writer, l *client.TeardownLimit) {

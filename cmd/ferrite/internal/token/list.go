@@ -23,7 +23,7 @@ func newList(a *cmdutil.API) *cobra.Command {
 		Use: "list", Short: "List tokens with creator, role, expiry and last use",
 		Long:    "List your tokens; an admin sees everybody's. The last use can be up to five minutes too early.",
 		Example: "  ferrite token list\n  ferrite token list -o json | jq -r '.[] | select(.creator == \"ann\") | .name'",
-	}, subject, (*client.Client).Tokens, rawList, printList)
+	}, (*client.Client).Tokens, rawList, printList)
 }
 
 func rawList(tokens []client.APIToken) []byte {

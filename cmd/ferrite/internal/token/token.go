@@ -19,14 +19,10 @@ import (
 	"ferrite/internal/tokentext"
 )
 
-const (
-	subject = "API tokens"
-
-	groupLong = `Create, list and revoke tokens for scripts.
+const groupLong = `Create, list and revoke tokens for scripts.
 
 A token has a role of its own, but never more rights than its creator has now. Programs send it as "Authorization: Bearer", as
 X-Auth-Token, or as the password with the token's name as the user. See docs/TOKENS.md.`
-)
 
 // New returns the command "ferrite token".
 func New(env *cmdutil.Env) *cobra.Command {
@@ -86,14 +82,10 @@ func describe(t client.APIToken) string {
 }
 
 func explain(err error, a *cmdutil.API) error {
-	switch {
-	case cmdutil.IsUnknownRoute(err):
-		return cmdutil.ExplainOlder(err, subject)
-	case client.Status(err) == http.StatusUnauthorized:
+	if client.Status(err) == http.StatusUnauthorized {
 		return cmdutil.Explain(err, a)
-	default:
-		return cmdutil.AsSaid(err, a)
 	}
+	return cmdutil.AsSaid(err, a)
 }
 
 // forEach goes on after a name that is unknown or refused: a mistyped name must not leave the other tokens working.
