@@ -200,9 +200,7 @@ func (r *request) handleIfSelected(spec inventory.JobSpec, target inventory.JobT
 			return err
 		}
 	}
-	if r.job.ticket.ID != "" { // an owner that takes no ticket takes no precondition either
-		r.precondition = node.Precondition{Kind: uint8(persistence.KindNode), UUID: n.UUID, Version: n.Outer}
-	}
+	r.precondition = node.Precondition{Kind: uint8(persistence.KindNode), UUID: n.UUID, Version: n.Outer}
 	err = r.route.handle(r)
 	if changed := new(node.Error); errors.As(err, &changed) && changed.Kind == node.PreconditionFailed {
 		return refuse(node.Unavailable, "The node changed between the check of the selector and the request.") // the runner repeats both
