@@ -223,7 +223,7 @@ func checkNames(pkg string, f source) []string {
 // checkVerbs finds provision verbs in the comparisons of actors and httpapi. Those that also name an interface cannot be recognized.
 func checkVerbs(pkg string, f source) []string {
 	servesRequests := within(pkg, "actors") || within(pkg, "httpapi") || pkg == "inventory/wire"
-	if !servesRequests {
+	if !servesRequests || pkg == "httpapi/policy" { // "service" is a role there
 		return nil
 	}
 	var wrong []string
