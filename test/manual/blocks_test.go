@@ -25,6 +25,7 @@ var (
 	indent    = regexp.MustCompile(`(?m)^[ \t]+`)
 	prompted  = regexp.MustCompile(`(?m)^\$ ((?:.*\\\n)*.*\n)`)
 	directive = regexp.MustCompile(`(?m)^@run (\S+) ?(.*)\n((?:@(?:edit|skip) .*\n)*)`)
+	goCommand = regexp.MustCompile(`(?m)^(?:[^#\n]*[;&|(] *)?(?:\w+=\S* +)*go +\w.*`)
 	andList   = regexp.MustCompile(`(?m)^.* && .*[^\\\n]$`)
 )
 
@@ -79,7 +80,7 @@ func readManual(t *testing.T) *manual {
 	return m
 }
 
-// expand replaces the directives of a scenario with commands. A directive that matches nothing is an error.
+// expand replaces the directives of a scenario with commands. A directive that matches nothing is an error, and so is a command that needs Go.
 func (m *manual) expand(scenario string) (script string, err error) {
 	script = directive.ReplaceAllStringFunc(scenario, func(lines string) (commands string) {
 		d := directive.FindStringSubmatch(lines)
@@ -103,6 +104,9 @@ func (m *manual) expand(scenario string) (script string, err error) {
 				err = errors.Join(err, fmt.Errorf("%s: %q changes nothing, or lacks =>", d[1], line))
 			}
 			commands = changed
+		}
+		for _, line := range goCommand.FindAllString(commands, -1) {
+			err = errors.Join(err, fmt.Errorf("%s: the hosts have no Go, so %q needs a @skip", d[1], line))
 		}
 		return andList.ReplaceAllString(commands, "$0\n[ $$? = 0 ]") // set -e ignores a failure before &&
 	})
@@ -150,5 +154,19 @@ func TestPlantedBlocks(t *testing.T) {
 	for _, stale := range []string{"@run P six\n", "@run P one\n@edit C => D\n", "@run P one\n@skip two\n"} {
 		_, err := m.expand(stale)
 		require.Error(t, err, stale)
+	}
+}
+
+func TestPlantedGoCommands(t *testing.T) {
+	t.Parallel()
+	for line, needsGo := range map[string]bool{
+		"go test ./test": true, "A=1 B=2 go test ./test": true, "cd x && go build": true, "echo $(go env GOARCH)": true,
+		"ferrite node list # then go on": false, "cargo build": false,
+	} {
+		m := &manual{pages: map[string][]string{"P": {line + "\n"}}, run: map[string]bool{}}
+		_, err := m.expand("@run P\n")
+		assert.Equal(t, needsGo, err != nil, "%s: %v", line, err)
+		_, err = m.expand("@run P\n@skip " + line + " => a reason\n")
+		require.NoError(t, err, line)
 	}
 }

@@ -11,7 +11,8 @@
 //	@edit OLD => NEW        replaces a placeholder in the blocks of the preceding @run
 //	@skip START => REASON   leaves out their lines that begin with START
 //
-// "go test" checks that no block is left out. "make manual" runs the scenarios, and needs root.
+// "go test" checks that no block is left out, and that none needs Go, which the hosts lack.
+// "make manual" runs the scenarios, and needs root.
 //
 // # Concurrency
 //
