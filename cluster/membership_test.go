@@ -23,10 +23,8 @@ import (
 // within their own timeouts, so it waits for them.
 func TestMain(m *testing.M) {
 	code := m.Run()
-	left := goleak.Find()
-	for end := time.Now().Add(20 * time.Second); left != nil && time.Now().Before(end); {
-		var left error
-		testwait.Poll(20*time.Second, func() bool { left = goleak.Find(); return left == nil })
+	if !testwait.Poll(20*time.Second, func() bool { return goleak.Find() == nil }) {
+		fmt.Fprintln(os.Stderr, goleak.Find())
 		code = 1
 	}
 	os.Exit(code)
