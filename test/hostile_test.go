@@ -92,6 +92,7 @@ func manyFiles(t *testing.T, n uint64) {
 }
 
 func TestHostileConnectionsLeaveOthersServedAndNothingBehind(t *testing.T) {
+	t.Parallel()
 	manyFiles(t, 4000)
 	s := newSite(t, "--api-idle-timeout", "10m")
 	code, doc := s.call("POST", "/v1/nodes", map[string]any{"driver": "fake-hardware", "name": "n1"})
@@ -170,6 +171,7 @@ func TestHostileConnectionsLeaveOthersServedAndNothingBehind(t *testing.T) {
 }
 
 func TestClientsLeaveDescriptorsToTheStore(t *testing.T) {
+	t.Parallel()
 	manyFiles(t, 2000)
 	script := wrapper(t, "ulimit -n 400 && exec "+binary+` "$@"`)
 	s := &site{t: t, dir: t.TempDir(), bin: script}

@@ -423,6 +423,7 @@ func next(list []told, at int) any {
 // The connection to NATS is cut and stalled, NATS is killed, the conductor is killed, and both at once, while nodes change: a
 // consumer that deduplicates by Ferrite-Rev sees every committed notification once and in order (N1, N2).
 func TestNATSAwaySlowAndBack(t *testing.T) {
+	t.Parallel()
 	d := newNATS(t, "")
 	l := newLine(t, d.address())
 	s := newSite(t, "--nats-url", l.url(), "--nats-listen", "")
@@ -481,6 +482,7 @@ func TestNATSAwaySlowAndBack(t *testing.T) {
 // Conductor and NATS are killed in the middle of publishing: the stream holds every committed notification once and in
 // order, without help of its consumers, and also when JetStream has long forgotten the ids (N2).
 func TestJetStreamHoldsEachOnce(t *testing.T) {
+	t.Parallel()
 	d := newNATS(t, t.TempDir())
 	conn, err := nats.Connect(d.url(), nats.MaxReconnects(-1), nats.ReconnectWait(20*time.Millisecond))
 	if err != nil {
@@ -540,6 +542,7 @@ func TestJetStreamHoldsEachOnce(t *testing.T) {
 // An unresponsive NATS fills the outbox up to its bound: the oldest are dropped, counted and logged; what is left is published once
 // NATS is back (N2). Nothing else notices.
 func TestOutboxBound(t *testing.T) {
+	t.Parallel()
 	d := newNATS(t, "")
 	l := newLine(t, d.address())
 	s := newSite(t, "--nats-url", l.url(), "--nats-listen", "", "--outbox-max-mb", "1")
@@ -584,6 +587,7 @@ func TestOutboxBound(t *testing.T) {
 
 // What was sent is kept for replay, through a restart; publishing it again doubles nothing for a subscriber that deduplicates by Ferrite-Rev.
 func TestReplay(t *testing.T) {
+	t.Parallel()
 	s := newSite(t)
 	c := newConsumer(t, "nats://"+s.nats)
 	for i := range 5 {

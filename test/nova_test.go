@@ -171,6 +171,7 @@ func (s *site) switched(ident, target string) {
 // Nova is notified of power changes by Ferrite and by others, but not of no-ops, and the call carries the request's id (spec power.md
 // section 9).
 func TestNovaIsTold(t *testing.T) { // N3
+	t.Parallel()
 	f := newFarm(t, 1)
 	o := newOpenStack(t)
 	s := newSite(t, o.flags("--sync-power-state-interval", "1s", "--force-power-state-during-sync=false", "--ipmi-min-command-interval", "0")...)
@@ -207,6 +208,7 @@ func TestNovaIsTold(t *testing.T) { // N3
 // Nova hangs with one call in flight when a second change is committed, and the conductor is killed: after the restart Nova
 // gets both events. The operations had long ended (N3).
 func TestNovaHearsAfterKill9(t *testing.T) {
+	t.Parallel()
 	o := newOpenStack(t)
 	s := newSite(t, o.flags("--nova-timeout", "50s")...)
 	for round := range 3 {
@@ -264,6 +266,7 @@ func TestNovaHearsOfWhatARestartEnded(t *testing.T) { // N3, S8
 
 // While Nova hangs, machines are switched on and off: it then gets one event per server, with the current state.
 func TestNovaIsToldTheNewest(t *testing.T) {
+	t.Parallel()
 	o := newOpenStack(t)
 	s := newSite(t, o.flags("--nova-timeout", "50s")...)
 	for i := range 4 {
@@ -298,6 +301,7 @@ func TestNovaIsToldTheNewest(t *testing.T) {
 // A Nova that is dead, mute or refuses neither fails nor slows an operation, nor NATS; what it missed after three tries
 // is dropped, counted and logged, and later events are delivered (N3).
 func TestDeadNovaHarmsNothing(t *testing.T) {
+	t.Parallel()
 	o := newOpenStack(t)
 	s := newSite(t, o.flags("--nova-timeout", "2s")...)
 	c := newConsumer(t, "nats://"+s.nats)
@@ -346,6 +350,7 @@ func TestDeadNovaHarmsNothing(t *testing.T) {
 
 // With the callback disabled, nothing is sent or queued for Nova. Once re-enabled, it sends only new events.
 func TestNovaSwitchedOffAndOn(t *testing.T) {
+	t.Parallel()
 	o := newOpenStack(t)
 	s := newSite(t, o.flags()...)
 	s.server(0)

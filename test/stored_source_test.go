@@ -133,6 +133,7 @@ func (s *productSource) things() (things []storedThing) {
 
 // The code also names what no short run stores: the files of a recovery, or the record of a subnet's outage.
 func TestStoredThingsOfTheSourceAreListed(t *testing.T) { // L1
+	t.Parallel()
 	things := readProductSource(t).things()
 	require.Subset(t, things, []storedThing{{inFolder, "RECOVERING"}, {inFolder, "images"}, {inState, "h"}, {asSetting, "subnet/"}})
 	for _, kind := range persistence.Kinds() {
