@@ -338,10 +338,10 @@ func (h *hostile) keep(p []byte) []byte {
 // 50 healthy BMCs and a hostile one in one shard, a poll a second for a minute, with a clock of its own: the healthy ones are read
 // as often as they would be alone, and no forged response is accepted.
 func TestHostileBMCSpoilsOnlyItself(t *testing.T) {
+	alone, _, _ := sweeps(t, nil)
 	for _, m := range misdeeds {
 		t.Run(m.name, func(t *testing.T) {
 			t.Parallel()
-			alone, _, _ := sweeps(t, nil)
 			beside, liar, b := sweeps(t, newHostile(m.script))
 			for i := range alone {
 				if alone[i] != beside[i] || alone[i] != rounds {
