@@ -585,7 +585,7 @@ func TestATakenNameIsTold(t *testing.T) {
 // members see each other (S7: how a View is used is up to the conductor).
 func TestWhateverTheGossipGoesThrough(t *testing.T) {
 	slow.Test(t, "it takes seconds of CPU")
-	for seed := range uint64(gossipWalks) {
+	for seed := range uint64(slow.Size(2, 1)) {
 		rng := rand.New(rand.NewPCG(seed, 3))
 		under(t, 5, "fast mid", func(s *sky, p Profile) {
 			well := map[string]time.Time{}   // since when a member is healthy
@@ -609,7 +609,7 @@ func TestWhateverTheGossipGoesThrough(t *testing.T) {
 					}
 				}
 			}
-			for range gossipSteps {
+			for range slow.Size(25, 8) {
 				who := fmt.Sprintf("c%d", 1+rng.IntN(5))
 				m := s.at[who]
 				d := time.Duration(rng.Int64N(int64(3 * bears(p))))

@@ -1,42 +1,84 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build !race
-
-// Several of protoactor's remotes in one process race in the library (its Start sets gRPC's logger), so that these run
-// without the race detector: by a plain go test, and in a step of its own of make test-all.
-
 package cluster
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/internal/netfault"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
+// ranApart runs the test in a process of its own under the race detector, and reports whether it has. Each start of protoactor's remote
+// sets gRPC's logger, which the remotes of earlier tests have read. A conductor starts only one.
+func ranApart(t *testing.T) bool {
+	t.Helper()
+	const variable = "FERRITE_TEST_APART"
+	if !slow.UnderDetector || os.Getenv(variable) != "" {
+		return false
+	}
+	self, err := os.Executable()
+	require.NoError(t, err)
+	child := exec.CommandContext(t.Context(), self, "-test.run", "^"+t.Name()+"$", "-test.v")
+	child.Env = append(os.Environ(), variable+"=1")
+	out, err := child.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	require.Contains(t, string(out), "--- PASS: "+t.Name())
+	return true
+}
+
+// serving returns a router on the transport once its server has greeted a connection. That server has then read gRPC's logger, and does
+// not read it again before the first call, so the next remote may start.
+func serving(t *testing.T, tr Transport) *Router {
+	t.Helper()
+	r := NewRouter(tr, echo)
+	t.Cleanup(func() { _ = r.Close() })
+	c, err := net.Dial("tcp", tr.Addr())
+	require.NoError(t, err)
+	t.Cleanup(func() { // The server reads the logger when it hangs up. Only bytes tell the detector that all remotes have started by then.
+		_, _ = c.Write(make([]byte, 100))
+		_, _ = io.Copy(io.Discard, c)
+		_ = c.Close()
+	})
+	_, err = c.Read(make([]byte, 1))
+	require.NoError(t, err)
+	return r
+}
+
 // The same over protoactor's remote; one of the two is started before the other is known.
 func TestRemote(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	var rs []*Router
 	for range 2 {
 		tr, err := Remote("127.0.0.1:0", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := NewRouter(tr, echo)
-		t.Cleanup(func() { _ = r.Close() })
-		rs = append(rs, r)
+		rs = append(rs, serving(t, tr))
 	}
 	callsFindTheirAnswers(t, rs[0], rs[1].t.Addr())
 	callsFindTheirAnswers(t, rs[1], rs[0].t.Addr())
 }
 
 func TestATakenRemotePortIsNamed(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	tr, err := Remote("127.0.0.1:0", nil)
 	if err != nil {
 		t.Fatal(err)
@@ -52,6 +94,9 @@ func TestATakenRemotePortIsNamed(t *testing.T) {
 
 // A call through a cut cable has no answer; once it is mended, one of the next has, over the same remotes.
 func TestRemoteThroughACable(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	hosts := []string{"127.79.1.1", "127.79.1.2"}
 	var rs []*Router
 	var cables []*netfault.Switch
@@ -62,9 +107,7 @@ func TestRemoteThroughACable(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := NewRouter(tr, echo)
-		t.Cleanup(func() { _ = r.Close() })
-		rs, cables = append(rs, r), append(cables, s)
+		rs, cables = append(rs, serving(t, tr)), append(cables, s)
 	}
 	set := func(ways ...netfault.Way) {
 		for _, s := range cables {
@@ -91,15 +134,16 @@ func TestRemoteThroughACable(t *testing.T) {
 
 // Many large calls at once, and one as large as any may be, find their answers, which are as large; so do small ones beside them.
 func TestLargeCallsFindTheirAnswers(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	var rs []*Router
 	for range 2 {
 		tr, err := Remote("127.0.0.1:0", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := NewRouter(tr, echo)
-		t.Cleanup(func() { _ = r.Close() })
-		rs = append(rs, r)
+		rs = append(rs, serving(t, tr))
 	}
 	to := rs[1].t.Addr()
 	callsFindTheirAnswers(t, rs[0], to)
@@ -114,9 +158,9 @@ func TestLargeCallsFindTheirAnswers(t *testing.T) {
 			}
 		})
 	}
-	ask(MostBody)
-	for range 16 {
-		ask(900 << 10)
+	ask(slow.Size(MostBody, 2*bulk)) // under the detector, a busy machine does not reach bulkRate
+	for range slow.Size(16, 2) {
+		ask(slow.Size(900<<10, bulk))
 		ask(10)
 	}
 	wg.Wait()

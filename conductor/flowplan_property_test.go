@@ -227,7 +227,7 @@ func (c planCase) check(r flowRig, bmcs *redfish.Server, i int) {
 func TestTheChecksOfARequestAskForTheFilesThatItsFlowUses(t *testing.T) {
 	slow.Test(t, "it waits for simulated machines")
 	t.Parallel()
-	const eachVerb = 8
+	eachVerb := slow.Size(8, 2)
 	rig := newFlowRig(t, eachVerb*len(planVerbs), func(c *Config) {
 		c.Policy.AutomatedClean, c.Policy.CleanSource, c.Policy.CleanRunbookTraits = true, "hybrid", false
 		c.Redfish.Pause, c.Redfish.ConnectRate, c.Redfish.SubnetConnectRate = 20*time.Millisecond, 0, 0

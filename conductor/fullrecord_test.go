@@ -20,7 +20,7 @@ func TestDeploymentOfAFullRecordFinishes(t *testing.T) {
 	r := newFlowRig(t, 1, func(c *Config) { c.NotificationLevel = Defaults().NotificationLevel })
 	name := r.available(0, "direct")
 	r.set(name, "/extra/bulk", `"`+strings.Repeat("x", 500<<10)+`"`)
-	for size := 12 << 10; ; size -= 100 {
+	for size := 12 << 10; ; size -= slow.Size(100, 500) {
 		require.Positive(t, size, "no deployment was accepted")
 		code, text := ask(t, r.c, "PATCH", "/v1/nodes/"+name, fmt.Sprintf(`[{"op":"add","path":"/extra/rest","value":%q}]`, strings.Repeat("x", size)))
 		if code == 200 {

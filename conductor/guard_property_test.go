@@ -104,7 +104,8 @@ func (w *guardWalk) act() {
 func TestNoBoardIsDestroyed(t *testing.T) { // S17
 	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
-	const machines, rounds, moves = 22, 3, 50
+	const rounds = 3
+	machines, moves := slow.Size(22, 11), slow.Size(50, 25)
 	r := newGuardRig(t, machines, "")
 	var walks []*guardWalk
 	for i := range machines {

@@ -16,6 +16,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"ferrite/internal/slow"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -584,7 +585,7 @@ func TestAllocs(t *testing.T) {
 			}
 		}
 		encode()
-		if got := testing.AllocsPerRun(200, encode); got > 3 && !raceEnabled { // 2, and one now and then when the pool was emptied
+		if got := testing.AllocsPerRun(200, encode); got > 3 && !slow.UnderDetector { // 2, and one now and then when the pool was emptied
 			t.Errorf("%s: %.1f allocations, want 2", format, got)
 		}
 	}

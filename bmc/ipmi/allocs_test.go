@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -67,7 +68,7 @@ func TestReadingsAllocateNothing(t *testing.T) {
 // A reading with a login of its own allocates the session and its cipher, and nothing else. The simulator allocates for a
 // login, so it runs in another process.
 func TestALoginAllocatesOnlyItsSession(t *testing.T) {
-	if raceDetector {
+	if slow.UnderDetector {
 		t.Skip("under the race detector, marshaling a hash allocates and sync.Pool drops objects")
 	}
 	const bmcs, rounds = 50, 20

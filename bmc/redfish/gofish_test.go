@@ -12,6 +12,7 @@ import (
 	"github.com/stmcginnis/gofish"
 	"github.com/stmcginnis/gofish/schemas"
 
+	"ferrite/internal/slow"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
 )
@@ -27,7 +28,7 @@ func TestGofishAgrees(t *testing.T) {
 		r.n.DriverInfo["redfish_auth_type"] = "basic"
 		h := r.handle()
 		equal(t, "healthy", poll(h), off)
-		for i, fault := range simredfish.Faults() {
+		for i, fault := range slow.Sample(simredfish.Faults(), 5) {
 			r.bmc.SetFault(fault)
 			r.host.SetPower(i%2 == 0)
 			want := []node.PowerState{node.PowerOn, node.PowerOff}[i%2]

@@ -95,7 +95,7 @@ func TestEachRequestSurvivesOneMishap(t *testing.T) {
 			}
 			healthy, requests, changes, err := run(t, "", "")
 			ok(t, err)
-			for i, request := range requests {
+			for i, request := range slow.Sample(requests, 4) {
 				harmless := []simredfish.Mishap{simredfish.Unavailable, simredfish.Unauthorized, simredfish.NotReady}
 				all := append(slices.Clone(harmless), simredfish.FailsAfter, simredfish.LosesAnswer)
 				reads := strings.HasPrefix(request, http.MethodGet)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
@@ -61,7 +62,7 @@ func TestAnUpdateRebootsOnlyAfterItsWorkHasEnded(t *testing.T) {
 	for _, fault := range []simredfish.Fault{
 		simredfish.TaskToJob, simredfish.TaskLate, simredfish.TaskFlickers, simredfish.TaskInterrupted, simredfish.TaskVanishes, simredfish.WritesInBoot,
 	} {
-		for _, vendor := range []string{"hpe", "dell"} {
+		for _, vendor := range slow.Sample([]string{"hpe", "dell"}, 2) {
 			t.Run(vendor+" "+string(fault), func(t *testing.T) {
 				t.Parallel()
 				onFakeClock(t, func(t *testing.T) {

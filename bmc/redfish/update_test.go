@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
 )
@@ -31,7 +32,7 @@ func walkTest(t *testing.T, name, vendor string, fault simredfish.Fault, dies de
 // Each update ends with its version and exactly the resets that it needs, and destroys no board, whenever its owner dies.
 func TestAnUpdateDoesWhatItsBMCAsksOnce(t *testing.T) { // S12, S17
 	t.Parallel()
-	for _, c := range []struct {
+	for _, c := range slow.Sample([]struct {
 		vendor   string
 		fault    simredfish.Fault
 		images   string
@@ -54,7 +55,7 @@ func TestAnUpdateDoesWhatItsBMCAsksOnce(t *testing.T) { // S12, S17
 		{"hpe", "", "bios-1.0.0=1.0.0", ""},
 		{"hpe", simredfish.SlowShutdown, "bios-2.1", "image" + reboot},
 		{"hpe", simredfish.NoShutdown, "bios-2.1", "image GracefulShutdown ForceOff On"},
-	} {
+	}, 4) {
 		for _, dies := range []death{diesBefore, diesAfter} {
 			name := strings.Join([]string{c.vendor, string(c.fault), c.images, string(dies)}, " ")
 			walkTest(t, name, c.vendor, c.fault, dies, func(t *testing.T, w *updateWalk) {

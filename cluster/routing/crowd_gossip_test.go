@@ -115,10 +115,10 @@ func (c *crowd) calm() {
 // false alarms, deaths and restarts, with and without contact to the log (S1, S3-S7, S9-S12).
 func TestTheCrowdKeepsTheLawByGossip(t *testing.T) {
 	slow.Test(t, "it takes seconds of CPU")
-	for seed := range uint64(gossipLives) {
+	for seed := range uint64(slow.Size(3, 1)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				crowdLife(t, seed, gossipSteps, clustertest.NewGossip())
+				crowdLife(t, seed, slow.Size(300, 60), clustertest.NewGossip())
 				time.Sleep(2 * time.Minute) // let the gossip's goroutines end
 			})
 		})

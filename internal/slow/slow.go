@@ -1,8 +1,6 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package slow marks the tests that "make test" leaves to "make test-all": those that need a program other than Go, root,
-// or seconds of real time.
 package slow
 
 import "testing"
@@ -11,6 +9,24 @@ import "testing"
 func Test(t testing.TB, reason string) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("make test-all runs this test: " + reason)
+		t.Skip("make race runs this test: " + reason)
 	}
+}
+
+// Size returns full, or small under the race detector, which makes a test several times slower. The small size must still take the test
+// through all of its concurrent code, and the checks stay the same.
+func Size[T any](full, small T) T {
+	if UnderDetector {
+		return small
+	}
+	return full
+}
+
+// Sample returns all cases, or the first and every nth after it under the race detector.
+func Sample[T any](cases []T, n int) []T {
+	var taken []T
+	for i := 0; i < len(cases); i += Size(1, n) {
+		taken = append(taken, cases[i])
+	}
+	return taken
 }

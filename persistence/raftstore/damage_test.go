@@ -97,8 +97,9 @@ func harmAll(t *testing.T, killed bool) {
 	}
 	rng := rand.New(rand.NewPCG(7, 7))
 	refused, whole := 0, 0
-	for _, name := range files {
-		for _, h := range harm.All {
+	for i, name := range files {
+		inTurn := harm.All[i%len(harm.All):][:1]
+		for _, h := range slow.Size(harm.All, inTurn) {
 			copied := harm.Copy(t, dir)
 			path := filepath.Join(copied, name)
 			what := filepath.Dir(name) + "/" + harm.Do(t, path, h, rng)

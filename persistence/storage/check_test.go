@@ -202,7 +202,7 @@ func TestDamagedState(t *testing.T) {
 			continue
 		}
 		for _, h := range harm.All {
-			for range 3 {
+			for range slow.Size(3, 1) {
 				copied := harm.Copy(t, dir)
 				path := filepath.Join(copied, base)
 				what := harm.Do(t, path, h, rng)

@@ -6,6 +6,8 @@ package engine
 import (
 	"bytes"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -71,11 +73,12 @@ func badHandshakes() map[string]func(h *hostile, kind byte, p []byte) []byte {
 // A bad handshake opens no session, has bounded retries, and does not affect other BMCs.
 func TestHostileHandshake(t *testing.T) {
 	slow.Test(t, "it takes seconds of CPU")
-	for name, shake := range badHandshakes() {
+	handshakes := badHandshakes()
+	for _, name := range slow.Sample(slices.Sorted(maps.Keys(handshakes)), 11) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			h := newHostile(func(h *hostile, q seen) []forged { return each(seal(h.s, lie(q))) })
-			h.handshake = shake
+			h.handshake = handshakes[name]
 			good, liar, b := sweeps(t, h)
 			for i, n := range good {
 				if n != rounds {

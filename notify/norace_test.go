@@ -1,8 +1,0 @@
-// Copyright 2026 The Ferrite Authors
-// SPDX-License-Identifier: Apache-2.0
-
-//go:build !race
-
-package notify
-
-const raceEnabled = false
