@@ -1,28 +1,12 @@
-# Each target is one line that works without make; CONTRIBUTING.md lists them. One set of build flags everywhere:
+# CONTRIBUTING.md lists the targets, and "make -n TARGET" shows the commands of one. One set of build flags everywhere:
 # other flags are a second full build.
 GO ?= go
 BIN := bin/ferrite
 # Time and hash of the commit, which distinguish builds between two releases; empty outside of a checkout.
 COMMIT := $(shell TZ=UTC git log -1 --abbrev=7 --date=format-local:%Y%m%d%H%M --format=%cd.%h 2>/dev/null)
 LDFLAGS = -X main.commit=$(COMMIT)
-# Packages start in the order given. These take longest with -race, so they begin first and the others run beside them.
-LONGEST = ferrite/persistence/raftstore ferrite/conductor ferrite/cluster/routing
-UNIT = $(LONGEST) $(filter-out $(LONGEST),$(shell $(GO) list ./... | grep -v -e /test$$))
-# The race detector makes a test several times slower. It has nothing to find in packages without concurrency. It finds little in tests
-# that mostly move megabytes, or that send hundreds of cases along paths that smaller tests take too. test-all runs these without it,
-# and "make race" runs them with it.
-SEQUENTIAL = $(addprefix ferrite,/node /inventory /inventory/baseline /inventory/health /httpapi/policy /inventory/selector /cluster/command /fleet/enroll /fleet/enroll/export \
-	/fleet/enroll/internal/workbook /deploy/configdrive /deploy/inspect /deploy/instance /internal/logbundle /test/repository)
-MANY_BYTES = DamagedFiles DamagedState ADamagedEntryThatTheStateLacksRefusesTheStart ADamagedEntryIsNotReplicated \
-	ADamagedLargeValueIsNeitherServedNorCopied AMemberIsFedFromALogThatTheStartDidNotRead AMemberCatchesUpOverASlowLink \
-	AReplayDoesNotHoldTheLogInMemory ARepairWaitsForRoom LargeValuesFollowTheirModel PrefixLongerThanAStorageTransaction \
-	WhatRealProgramsHaveMadeIsRecognized EveryBenchLeavesAChart DeploymentOfAFullRecordFinishes FullRecordCanBeUndeployedAndDeleted \
-	PortBeyondTheLimitIsRefused NodeWithMoreResourcesThanOneEntryHoldsIsDeleted
-MANY_CASES = TheDisksThatChangeAreThoseOfThePlan TheChecksOfARequestAskForTheFilesThatItsFlowUses NoBoardIsDestroyed \
-	AnUpdateDoesWhatItsBMCAsksOnce AnUpdateRebootsOnlyAfterItsWorkHasEnded AnUploadedImageIsFollowedInTheSameWay \
-	EachRequestSurvivesOneMishap GofishAgrees HostileHandshake Scripts
-BULKY = Test($(shell echo $(MANY_BYTES) $(MANY_CASES) | tr ' ' '|'))
-BULKY_IN = $(shell grep -rlE --include='*_test.go' --exclude-dir=bin '^func $(BULKY)\b' . | xargs dirname | sort -u)
+# These packages have targets of their own. Compiling their libraries would only delay the other tests.
+APART = ferrite/web/bundle ferrite/web/test ferrite/test/openstack
 # Many unit tests wait for elections and timeouts, so more packages than cores run at once.
 PACKAGES_AT_ONCE ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2)
 
@@ -44,25 +28,34 @@ deps: ## Debian packages that "make test-all" needs
 
 # One commit gets one verdict: property tests and the nemesis draw the same cases in every run. "make explore" and
 # "make chaos" draw new ones.
-test test-all: export RAPID_SEED ?= 1
-test-all: export NEMESIS_SEED ?= 1
+test race test-processes test-full: export RAPID_SEED ?= 1
 test: build ## the tests that need only Go and little time, and three real conductors of which one is killed
-	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) ./...
+	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) $(filter-out $(APART),$(shell $(GO) list ./...))
 
-test-all: deps build ## unit and story tests with -race, then gossip, socket and process tests without it, then the chaos test, which needs the machine to itself, and the search for harm
-	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m -skip '^$(BULKY)$$' $(filter-out $(SEQUENTIAL),$(UNIT))
-	$(GO) test -vet=off -p $(PACKAGES_AT_ONCE) $(SEQUENTIAL)
-	$(GO) test -vet=off -p $(PACKAGES_AT_ONCE) -run '^$(BULKY)$$' $(BULKY_IN)
-	$(GO) test -timeout 10m -run 'WhateverTheGossip|CrowdKeepsTheLawByGossip|Remote' ./cluster ./cluster/routing
-	$(GO) test ./internal/rawtcp
-	$(MAKE) -j 2 --output-sync test-processes $(BESIDE_PROCESSES)
-	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
-	$(MAKE) -j 2 --output-sync safety-short $(BESIDE_SEARCH)
+# The detector would sleep for a second at the end of each package.
+race: deps ## the packages with concurrency or with slow tests, under the race detector
+	packages=$$($(GO) run ./test/internal/racelist) && GORACE=atexit_sleep_ms=0 $(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m \
+		$$(echo "$$packages" | grep -v -x $(addprefix -e ,$(APART) ferrite/test))
 
-# They leave one core idle, so "make test-all BESIDE_PROCESSES=lint" runs another target meanwhile.
 .PHONY: test-processes
-test-processes: build ## real conductors with real clients
-	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=2m $(GO) test -timeout 25m ./test
+test-processes: deps build ## real conductors with real clients, except for the one test that "make test" has
+	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=2m $(GO) test -vet=off -timeout 25m -skip '^TestSmoke$$' ./test
+
+test-all: test ## the Go tests of .ci/run, one after the other
+	$(GO) test ./web/bundle
+	$(MAKE) race
+	$(MAKE) test-processes
+	$(MAKE) chaos-short NEMESIS_SEED=$(or $(NEMESIS_SEED),1)
+	$(MAKE) safety-short
+
+.PHONY: test-full
+test-full: deps ## the packages with tests that are smaller under the race detector, without it and at full size
+	$(GO) test -vet=off -p $(PACKAGES_AT_ONCE) -timeout 60m -count 1 \
+		$$(grep -rlE --include='*_test.go' --exclude-dir=bin 'slow\.(Size|Sample|UnderDetector)' . | xargs dirname | sort -u)
+
+.PHONY: release-check
+release-check: ## what cannot repeat its result, or needs an emulator or a cloud: hours, and root. PARTS="qemu manual" runs some
+	@scripts/release-check $(PARTS)
 
 check: test ## before every commit
 	@test -z "$$(gofmt -l . | tee /dev/stderr)"
@@ -72,10 +65,7 @@ check: test ## before every commit
 GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 
 lint: ## all code, tests too; it yields the CPU to tests that run beside it
-	nice -n 19 $(GOLANGCI_LINT) run --timeout 20m ./...
-
-race: ## all unit tests with the race detector, also those that test-all runs without it
-	$(GO) test -race -timeout 60m $(UNIT)
+	nice -n 19 $(GOLANGCI_LINT) run ./...
 
 stories: ## rewrite the expected answers of the stories; read the diff
 	$(GO) test ./node -run Stories -rewrite
@@ -122,12 +112,11 @@ chaos-short: build ## each chaos fault once, a minute and a half
 
 # The binary under test, and the release that is upgraded to it; LATEST_BIN= leaves the upgrade out, and so does a FERRITE_BIN of your own.
 safety: SUBJECT = $(abspath $(or $(FERRITE_BIN),$(BIN)))
-safety: LATEST_BIN ?= $(if $(FERRITE_BIN),,$(shell scripts/released-bin 0.3.0))
+safety: LATEST_BIN ?= $(if $(FERRITE_BIN),,$(shell scripts/released-bin 0.4.0))
 .PHONY: safety
 safety: $(if $(FERRITE_BIN),,build) ## random users and faults, judged by the machines (docs/SAFETY.md): SEED=n FOR=10m MACHINES=200
 	SAFETY=1 FERRITE_BIN="$(SUBJECT)" LATEST_BIN="$(abspath $(LATEST_BIN))" $(GO) test -timeout 0 -count 1 -v -run '^TestSearch$$' ./test/safety
 
-# It mostly waits, so "make test-all BESIDE_SEARCH=qemu" runs another target meanwhile.
 .PHONY: safety-short
 safety-short: build ## two minutes with fixed seeds: 4 goes back to older folders, and 12 restores a backup
 	$(MAKE) safety FERRITE_BIN=$(BIN) SEED=4,12 FOR=2m MACHINES=20
@@ -162,7 +151,7 @@ qemu: build ## real firmware and a real kernel under emulation boot from a condu
 	QEMU_GUEST=$(CURDIR)/bin/qemu FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 60m -count 1 -v -run '^TestQemu' ./test
 
 .PHONY: qemu-installer
-qemu-installer: build ## Debian's network installer under emulation fetches its answer file and makes its call, a few minutes; not in CI
+qemu-installer: build ## Debian's network installer under emulation fetches its answer file and makes its call, a few minutes
 	scripts/test-deps qemu && scripts/qemu-installer
 	QEMU_INSTALLER=$(CURDIR)/bin/qemu-installer FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 60m -count 1 -v -run '^TestDebiansInstaller' ./test
 

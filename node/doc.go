@@ -29,4 +29,6 @@
 //
 // A refused message yields an *Error whose Kind says what the API answers; the node stays as it was. Words are those of
 // Ironic's API as on the wire: provision_state is ProvisionState, "power on" is PowerOn.
+//
+//racelist:sequential
 package node

@@ -41,7 +41,7 @@ func sizes() []size {
 // another build, cut off from one another, given full or hung disks, older copies of their folders, and power cuts.
 // Afterwards nothing that was acknowledged is lost, reads and writes have one order, no two conductors have commanded one
 // machine at a time, nothing was done twice, all was published, and nothing is stuck (S1, S3, S9, S10, S11, S12, R1, R3, L2, N2).
-// It wants the machine for itself: "make test-all" runs it alone, after all else.
+// It wants the machine for itself: "make chaos-short" runs it alone.
 func TestClusterNemesis(t *testing.T) {
 	if os.Getenv("FERRITE_LONG") == "" && os.Getenv("NEMESIS") == "" {
 		t.Skip("a minute and a half of random trouble: make chaos-short, or half an hour of it: make chaos")

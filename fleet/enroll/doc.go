@@ -20,4 +20,6 @@
 //
 // Planning reports the problems of all records at once, each with its line, so that the caller writes nothing until the input is right.
 // Input that is valid but may not be meant so is listed by [Warnings]. No message quotes a password or holds a control character.
+//
+//racelist:sequential
 package enroll

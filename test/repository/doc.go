@@ -14,4 +14,6 @@
 // # Failure
 //
 // A failed test names the file, the rule and its reason; archmap_test.go holds the map, and a new row in it is a decision.
+//
+//racelist:sequential
 package repository

@@ -16,4 +16,6 @@
 //
 // Nothing is written before all nodes are there, so an interrupted list does not look complete. Users' text never becomes a formula, a
 // template or a terminal's escape sequence.
+//
+//racelist:sequential
 package export
