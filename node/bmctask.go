@@ -10,17 +10,14 @@ import (
 	"time"
 )
 
-// Keys of driver_internal_info. Every released version keeps what it finds there, and drops record fields that it does not know.
+// Keys of driver_internal_info.
 const (
 	// BMCTaskKey holds the node's BMCTask.
 	BMCTaskKey = "bmc_task"
-	// unfinishedTask names the step of a task that has outlived its flow. Version 0.2.0 guards a node in maintenance that has it.
+	// unfinishedTask names the step of a task that has outlived its flow, and says that the guard has been announced. A record
+	// of 0.2.0 has only this key, which guards the node while it is in maintenance.
 	unfinishedTask = "unfinished_bmc_task"
 )
-
-// NeedsGuard is the argument that a step gets while it waits for firmware. Version 0.2.0 misreads tasks. It does not know the
-// argument, so if it takes the flow over, it fails the flow and guards the node (ADR 44).
-const NeedsGuard = "needs_newer_conductor"
 
 // BMCTask is work that a node's BMC may be doing, or keeps for the next boot. It is recorded before the request is sent, and stays
 // until its end is proven, whatever becomes of its flow (S17). guard.go says what it forbids.
@@ -243,7 +240,7 @@ func (s *step) nextWait(i *Intent) (StepSpec, bool) {
 	return StepSpec{}, false
 }
 
-// trackBMCTask keeps the node's task in step with its running flow. It runs before every rule too, because a flow that an older version
+// trackBMCTask keeps the node's task in step with its running flow. It runs before every rule too, because a flow that 0.2.0
 // has begun has no task in the record.
 func (s *step) trackBMCTask() {
 	if i := s.n.runningFlow(); i != nil {
@@ -284,9 +281,6 @@ func (s *step) trackFlow(i *Intent) {
 
 // noteEffect records what an effect is about to do to the BMC's work. It is committed before the effect runs.
 func (s *step) noteEffect(i *Intent, e Effect) {
-	if s.rebootsForFirmware(i) && (e.Kind == DrivePower || Commands(e) && !i.StaysOn) {
-		i.Class = Once
-	}
 	switch {
 	case e.Kind == RunStep && !e.Again && s.n.runningFlow() == i && s.beginsBMCTask(i):
 		t, _ := s.n.BMCTask()
@@ -298,13 +292,8 @@ func (s *step) noteEffect(i *Intent, e Effect) {
 	}
 }
 
-// rebootsForFirmware reports whether a flow switches its machine off and on for a firmware task. Those phases can be repeated, but are
-// stored as Once: version 0.2.0 then holds the flow and guards the node if it takes them over (ADR 44).
-func (s *step) rebootsForFirmware(i *Intent) bool {
-	return i.rebootsForBMC() && s.watchesFirmware(i.Steps[1])
-}
-
-// AtMostOnce reports whether the command of the current phase must not be sent again (S12).
+// AtMostOnce reports whether the command of the current phase must not be sent again (S12). The phases of a reboot for firmware can be
+// repeated, although 0.3.0 and 0.4.0 store them as Once.
 func (i *Intent) AtMostOnce() bool { return i.Class == Once && (i.StaysOn || !i.rebootsForBMC()) }
 
 // noteLateBoot records the end of a power on, which may come long after its commit, or find the machine off against the record.
@@ -334,21 +323,19 @@ func (s *step) noteBoot() {
 	}
 }
 
-// awaitsFirmware reports whether the current step waits for a firmware task. Such a step has no phase before its wait, so that no
-// conductor finds it unguarded.
+// awaitsFirmware reports whether the current step waits for a firmware task. Such a step has no phase before its wait, so doubt
+// cannot keep the flow from following what the BMC already does.
 func (s *step) awaitsFirmware(i *Intent) bool {
-	return i.onBMC() && s.watchesFirmware(i.Steps[0])
-}
-
-func (s *step) watchesFirmware(st StepSpec) bool {
-	row := s.env.Facts.Drivers.step(s.n, st)
-	return row != nil && row.Awaits && slices.Contains(strings.Fields(row.Arguments), NeedsGuard)
+	if !i.onBMC() {
+		return false
+	}
+	row := s.env.Facts.Drivers.step(s.n, i.Steps[0])
+	return row != nil && row.FirmwareTask
 }
 
 // awaitFirmware begins that wait.
 func (s *step) awaitFirmware(i *Intent) (Decision, error) {
-	i.Steps = slices.Clone(i.Steps)
-	i.Steps[0].Args, i.Task = With(i.Steps[0].Args, NeedsGuard, true), i.Steps[0].name()
+	i.Task = i.Steps[0].name()
 	e := s.nextStep(i)
 	i.Phase, i.Class = e.Phase, e.Class
 	return s.pause(WaitTask)

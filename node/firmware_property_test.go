@@ -25,7 +25,7 @@ type flashWalk struct {
 
 var flashSkills = Skills{Kinds: []string{"firmware", "vendor"}, OutOfBand: true, VendorMethods: []string{VerbResetBMC}, Steps: []StepRow{
 	{Interface: "firmware", Step: "update", Class: Once},
-	{Interface: "firmware", Step: "await_task", Awaits: true, Arguments: "task staged " + NeedsGuard},
+	{Interface: "firmware", Step: "await_task", Awaits: true, FirmwareTask: true, Arguments: "task staged"},
 	{Interface: "firmware", Step: "await_version", Awaits: true},
 	{Interface: "firmware", Step: "flash_image", Class: Once},
 	{Interface: "firmware", Step: "restart_bmc", Awaits: true},
@@ -55,13 +55,7 @@ func (w *flashWalk) tell(m Msg) {
 	_, recorded := w.n.BMCTask()
 	w.must(recorded || !w.staged && !w.writing && !w.held, "the node has forgotten the BMC's task")
 	_, kept := w.n.KeptBMCTask()
-	w.must(!kept || w.n.Maintenance && w.n.DriverInternalInfo[unfinishedTask] != nil, "an older conductor would not guard the node")
-	if p := w.n.Paused; p != nil && p.Waits == WaitTask && p.Steps[0].Step == "await_task" {
-		w.must(p.Steps[0].Args[NeedsGuard] == true && p.Task != "", "an older conductor would follow the task")
-	}
-	if i := w.n.Intent; i.rebootsForBMC() && i.Released == nil && i.switches() != "" {
-		w.must(i.Class == Once, "an older conductor would continue the reboot")
-	}
+	w.must(!kept || w.n.Maintenance && w.n.DriverInternalInfo[unfinishedTask] != nil, "the guard does not show in the node")
 	if kept {
 		w.kept++
 	}

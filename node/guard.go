@@ -53,7 +53,7 @@ func (n *Node) BMCBusy() string {
 	if known {
 		return t.warning(n)
 	}
-	if name := str(n.DriverInternalInfo[unfinishedTask]); name != "" && n.Maintenance { // an older version has left it
+	if name := str(n.DriverInternalInfo[unfinishedTask]); name != "" && n.Maintenance { // 0.2.0 has left it
 		return fmt.Sprintf("The BMC of node %s may still run step %s, which must not be interrupted. Check on the BMC that its task has ended, then unset maintenance.", n.UUID, name)
 	}
 	return ""
@@ -141,7 +141,7 @@ func (s *step) losesGuard(m Msg) bool {
 		return false
 	}
 	t, known := s.n.BMCTask()
-	needsMaintenance := known && s.n.runningFlow() == nil && !s.endsWithMaintenance(t) // an older conductor guards the node only in maintenance
+	needsMaintenance := known && s.n.runningFlow() == nil && !s.endsWithMaintenance(t) // the guard would set it again
 	switch m := m.(type) {
 	case DeleteNode:
 		return true

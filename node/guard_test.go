@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// An older version keeps the task only in the steps of its flow.
+// Version 0.2.0 has kept the task only in the steps of its flow.
 func TestARestoreKeepsTheGuardOfAnOlderVersionsFlow(t *testing.T) { // S17
 	w := newStory()
 	n := w.fresh("ipmi")
@@ -85,15 +85,31 @@ func rebootingForFirmware(t *testing.T) (*story, *Node) {
 	return w, d.Node
 }
 
-func TestOnlyACurrentConductorResumesARebootForFirmware(t *testing.T) { // S17
+func TestARebootForFirmwareIsResumed(t *testing.T) { // S17
 	w, n := rebootingForFirmware(t)
-	if n.Intent.Class != Once {
-		t.Errorf("phase %q has class %q, which an older conductor repeats", n.Intent.Phase, n.Intent.Class)
-	}
+	released := n.Clone()
+	released.Intent.Class = Once // as 0.3.0 and 0.4.0 store it
 	w.env.Self.Incarnation++
-	d, err := Step(w.env, n, Activated{})
-	if err != nil || len(d.Effects) != 1 || d.Effects[0].Act != PowerOff || d.Effects[0].Class != Repeat {
-		t.Errorf("after a takeover: %+v, %v", d.Effects, err)
+	for _, n := range []*Node{n, released} {
+		d, err := Step(w.env, n, Activated{})
+		if err != nil || len(d.Effects) != 1 || d.Effects[0].Act != PowerOff || d.Effects[0].Class != Repeat {
+			t.Errorf("after the takeover of class %q: %+v, %v", n.Intent.Class, d.Effects, err)
+		}
+	}
+}
+
+func TestDoubtLetsAFlowFollowItsFirmwareTask(t *testing.T) { // S17, L6
+	w, n := rebootingForFirmware(t)
+	for _, state := range []PowerState{PowerOff, PowerOn} {
+		w.env.Facts.Trust.Doubt = state == PowerOn
+		d, err := Step(w.env, n, Done{Op: n.Intent.ID, Count: n.Intent.Count, State: state})
+		if err != nil {
+			t.Fatal(err)
+		}
+		n = d.Node
+	}
+	if p := n.Paused; p == nil || p.Waits != WaitTask || p.Task == "" {
+		t.Errorf("in state %q the flow does not wait for its task: %+v", n.ProvisionState, p)
 	}
 }
 

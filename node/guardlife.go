@@ -47,12 +47,12 @@ func (s *step) settleBMCTask(i *Intent, cause Kind) {
 	}
 }
 
-// guardReason is the reason of a maintenance that only the guard needs, and that ends with it. Older conductors know that
+// guardReason is the reason of a maintenance that only the guard needs, and that ends with it. Records mark that
 // maintenance only by this text. An operator who replaces it takes the maintenance over.
 const guardReason = "The BMC has unfinished work: see bmc_task in driver_internal_info. This maintenance ends with that work."
 
 // keepGuard runs in every commit. A node whose task has outlived its flow is in maintenance and has the key unfinishedTask, however the
-// flow has ended: that is the guard which older conductors heed.
+// flow has ended. So clients see the guard, and do not retry.
 func (s *step) keepGuard() {
 	n := s.n
 	s.trackBMCTask()

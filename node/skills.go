@@ -63,6 +63,7 @@ type StepRow struct {
 	Arguments       string      // of an OutOfBand driver: the names that the step takes, separated by spaces
 	Downloads       string      // the argument that lists objects whose "url" the BMC or the conductor fetches; "" = none
 	Awaits          bool        // a follow-up that only waits for work which the BMC has begun
+	FirmwareTask    bool        // with Awaits: that work is the task of a firmware update
 	Ramdisk         RamdiskNeed // of an OutOfBand driver
 
 	// Check judges the arguments of a step with Downloads by the node's record. It does no IO. nil = any will do

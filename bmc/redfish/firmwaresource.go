@@ -34,7 +34,7 @@ type FirmwareStore interface {
 const (
 	sourceHTTP   = "http"   // the BMC gets the URL as given
 	sourceLocal  = "local"  // the conductor serves a copy
-	sourceUpload = "upload" // the conductor sends a copy; an older one refuses a step that says so
+	sourceUpload = "upload" // the conductor sends a copy
 )
 
 var (

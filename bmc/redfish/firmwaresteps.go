@@ -12,13 +12,18 @@ import (
 
 // This file turns the phases and decisions of an update into steps, which the log holds before they run (ADR 60).
 
-// Arguments of those steps that version 0.3.0 does not know. It fails a flow at such a step, and keeps the node guarded.
+// Arguments of those steps.
 const (
-	argVersion   = "version"            // see node.BMCTask.Wanted
-	argAccepted  = "also_accept"        // see update.Entry.Accepted
-	argMayReboot = "may_reboot"         // see node.BMCTask.MayReboot
-	argMore      = "more"               // see update.State.More
-	argRules     = "needs_update_rules" // every wait has it, because that version neither resets as asked nor waits for a boot
+	argVersion   = "version"     // see node.BMCTask.Wanted
+	argAccepted  = "also_accept" // see update.Entry.Accepted
+	argMayReboot = "may_reboot"  // see node.BMCTask.MayReboot
+	argMore      = "more"        // see update.State.More
+)
+
+// Arguments without a meaning, which the waits of an update have if 0.3.0 or 0.4.0 has stored them.
+const (
+	oldArgGuard = "needs_newer_conductor"
+	oldArgRules = "needs_update_rules"
 )
 
 // firstSteps returns the follow-ups of an image that the BMC has accepted. about has the arguments of its waits for the task.
@@ -39,7 +44,7 @@ func firstSteps(t node.BMCTask, about object, more bool, quiet int) (steps []nod
 }
 
 func waitArgs(t node.BMCTask, about object) object {
-	args := object{"task": t.Path, "firmware": t.Component, argRules: true}
+	args := object{"task": t.Path, "firmware": t.Component}
 	for _, name := range []string{"firmware", "url", "checksum"} { // the last two keep a local image served
 		if about.Has(name) {
 			args[name] = about[name]
@@ -50,7 +55,7 @@ func waitArgs(t node.BMCTask, about object) object {
 
 // untilVerified returns the steps of the phases Writing and Verifying.
 func untilVerified(t node.BMCTask, about object) []node.StepSpec {
-	last := spec("firmware.await_version", object{"component": t.Component, "before": t.Before, "wait": about.Text("wait"), argRules: true})
+	last := spec("firmware.await_version", object{"component": t.Component, "before": t.Before, "wait": about.Text("wait")})
 	if t.Interface() == "management" {
 		last = spec("management.await_firmware", object{"quiet": about.Text("wait")})
 	}
@@ -59,7 +64,7 @@ func untilVerified(t node.BMCTask, about object) []node.StepSpec {
 
 // afterReset returns the steps of a decision's reset, followed by the step that has decided on it.
 func afterReset(d update.Decision, t node.BMCTask, step string, args object) []node.StepSpec {
-	again := spec(t.Interface()+"."+step, node.With(node.Without(args, "quiet", "wait"), argRules, true))
+	again := spec(t.Interface()+"."+step, node.Without(args, "quiet", "wait"))
 	switch d.Action {
 	case update.Reboot:
 		return []node.StepSpec{node.RebootStep, again}

@@ -21,8 +21,8 @@ const (
 	volumeTime  = 3 * time.Minute  // until a running controller shows a change that it has reported as done
 )
 
-// expect returns the follow-up that waits for a result. It is raid.await_task with an object in place of the task's path: a conductor
-// of the last release, which would fail the flow over a new step or argument, finds no task there and goes on.
+// expect returns the follow-up that waits for a result. It is raid.await_task with an object in place of the task's path, which is
+// the form that 0.4.0 stores and reads.
 func expect(until string, details object) node.StepSpec {
 	return spec("raid.await_task", object{"task": node.With(details, "until", until)})
 }

@@ -23,6 +23,7 @@ type step struct {
 	check     func(*node.Node, map[string]any) node.StepVerdict // likewise
 	run       func(m *machine, args object) (*node.Learned, error)
 	waits     bool // run is repeated while it returns errPending
+	flashing  bool // it waits for the task of a firmware update
 	once      bool // S12
 	resets    bool // it is a reset within an update: the guard stays, and after a takeover it counts as sent (S12)
 	dell      bool // only for idrac-redfish
@@ -32,7 +33,7 @@ type step struct {
 const (
 	imageArguments = "url checksum source wait targets parameters"
 	flashArguments = "component " + argVersion + " " + argMore + " " + argMayReboot + " " + imageArguments
-	awaitArguments = "task staged firmware quiet url checksum " + argMore + " " + argRules + " " + node.NeedsGuard
+	awaitArguments = "task staged firmware quiet url checksum " + argMore + " " + oldArgRules + " " + oldArgGuard
 )
 
 var steps = []step{
@@ -48,8 +49,8 @@ var steps = []step{
 	{name: "firmware.update", arguments: "settings", downloads: "settings", check: checkImages("settings", true), run: (*machine).updateFirmware, once: true},
 	{name: "firmware.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
 	{name: "firmware.flash_image", arguments: flashArguments, run: flashStep("firmware"), once: true, internal: true},
-	{name: "firmware.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},
-	{name: "firmware.await_version", arguments: "component before wait " + argRules, run: (*machine).awaitVersion, waits: true, internal: true},
+	{name: "firmware.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, flashing: true, internal: true},
+	{name: "firmware.await_version", arguments: "component before wait " + oldArgRules, run: (*machine).awaitVersion, waits: true, internal: true},
 	{name: "firmware.check_versions", arguments: "versions", run: checkVersions, internal: true},
 	{name: "firmware.restart_bmc", run: restartForUpdate, resets: true, internal: true},
 	{name: stableStep, arguments: "component answers outages", run: (*machine).awaitStable, waits: true, internal: true},
@@ -73,7 +74,7 @@ var steps = []step{
 	{name: "management.update_firmware", arguments: "firmware_images", downloads: "firmware_images", check: checkImages("firmware_images", false), run: (*machine).updateImages},
 	{name: "management.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
 	{name: "management.flash_image", arguments: imageArguments, run: flashStep("management"), once: true, internal: true},
-	{name: "management.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},
+	{name: "management.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, flashing: true, internal: true},
 	{name: "management.restart_bmc", run: restartForUpdate, resets: true, internal: true},
 	{name: "management.await_firmware", arguments: "quiet", run: (*machine).cacheFirmware, waits: true, internal: true},
 	{name: "management.clear_job_queue", run: (*machine).clearJobQueue, dell: true},

@@ -18,7 +18,7 @@ import (
 // assumeWorst completes the record of a task whose flow has ended before the BMC named it.
 func assumeWorst(t *node.BMCTask) {
 	if slices.ContainsFunc(steps, func(row step) bool { return row.name == t.Step && row.waits }) && t.Path == "" {
-		t.Seen = true // the flow had passed its task when it was taken over from an older version
+		t.Seen = true // the record is of a flow that 0.2.0 has taken past its task
 	}
 	hidden := t.Interface() == "raid" || t.Step == "bios.factory_reset" // nothing shows whether such a change is staged
 	if t.Path == "" && !t.Seen && hidden {

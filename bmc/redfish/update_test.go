@@ -195,29 +195,40 @@ func TestAFailedImageLeavesTheGuardOfAnEarlierOne(t *testing.T) { // S17
 	})
 }
 
-// Version 0.3.0 has stored the steps without the newer arguments, and drops the newer keys of the task.
-func TestAnUpdateOfTheLastReleaseIsFinishedByTheseRules(t *testing.T) {
+func TestAnUpdateThatAReleaseHasBegunIsFinishedByTheseRules(t *testing.T) {
 	t.Parallel()
-	for fault, c := range map[simredfish.Fault][2]string{
-		simredfish.SlowBoot:    {"bios-2.1", "image" + reboot},
-		simredfish.AsksReboot:  {"nic-23", "image" + reboot},
-		simredfish.AsksRestart: {"bmc-7", "image bmc:GracefulRestart"},
-	} {
-		walkTest(t, string(fault), "lenovo", fault, nobodyDies, func(t *testing.T, w *updateWalk) {
-			w.meddle = func(w *updateWalk) {
-				if p := w.n.Paused; p != nil {
-					for _, st := range p.Steps {
-						delete(st.Args, argRules)
-					}
-					task, _ := w.n.BMCTask()
-					w.learn(keep(node.BMCTask{Step: task.Step, Path: task.Path, Component: task.Component, Before: task.Before}))
-					w.meddle = nil
-					w.takeOver()
+	releases := map[string]func(*updateWalk){
+		"0.3.0": func(w *updateWalk) { // it has fewer keys in the task
+			task, _ := w.n.BMCTask()
+			w.learn(keep(node.BMCTask{Step: task.Step, Path: task.Path, Component: task.Component, Before: task.Before}))
+		},
+		"0.4.0": func(w *updateWalk) {
+			for _, st := range w.n.Paused.Steps {
+				if st.Step == "await_task" || st.Step == "await_version" {
+					st.Args["needs_update_rules"] = true
 				}
 			}
-			w.update("firmware.update", images(c[0]))
-			equal(t, "state, commands", []any{w.n.ProvisionState, w.commands()}, []any{node.Active, c[1]})
-		})
+		},
+	}
+	for release, rewrite := range releases {
+		for fault, c := range map[simredfish.Fault][2]string{
+			simredfish.SlowBoot:    {"bios-2.1", "image" + reboot},
+			simredfish.AsksReboot:  {"nic-23", "image" + reboot},
+			simredfish.AsksRestart: {"bmc-7", "image bmc:GracefulRestart"},
+		} {
+			walkTest(t, release+" "+string(fault), "lenovo", fault, nobodyDies, func(t *testing.T, w *updateWalk) {
+				w.meddle = func(w *updateWalk) {
+					if p := w.n.Paused; p != nil {
+						p.Steps[0].Args["needs_newer_conductor"] = true
+						rewrite(w)
+						w.meddle = nil
+						w.takeOver()
+					}
+				}
+				w.update("firmware.update", images(c[0]))
+				equal(t, "state, commands", []any{w.n.ProvisionState, w.commands()}, []any{node.Active, c[1]})
+			})
+		}
 	}
 }
 

@@ -65,7 +65,7 @@ func ParseOptions(entry object) (o Options, _ error) {
 	return o, nil
 }
 
-// AddTo adds the options to the arguments of a step. An older conductor refuses a step that has any, and does not send it without them.
+// AddTo adds the options to the arguments of a step.
 func (o Options) AddTo(args resource.Object) resource.Object {
 	if o.Targets != nil {
 		targets := make([]any, len(o.Targets))
