@@ -5,7 +5,6 @@ package actors
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -13,7 +12,6 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"ferrite/bmc"
-	"ferrite/cluster/command"
 	"ferrite/node"
 )
 
@@ -38,11 +36,9 @@ func (f *Fleet) runOnChildren(self *actor.PID, n *node.Node, st node.StepSpec) (
 		}
 	}
 	for _, id := range children {
-		var err error
-		done, finished := f.operate(self, n).Step(func(_ context.Context, p bmc.Permit) error { err = f.runOnChild(p, n, id, st); return err })
+		done, finished := f.operate(self, n).Step(func(_ context.Context, p bmc.Permit) error { return f.runOnChild(p, n, id, st) })
 		if !finished || done.Err != "" {
-			// A lost owner may have begun the step. An older one has not.
-			done.Unknown = done.Cause == node.Unavailable && !errors.Is(err, command.ErrOlderOwner)
+			done.Unknown = done.Cause == node.Unavailable // a lost owner may have begun the step
 			return done, finished
 		}
 	}

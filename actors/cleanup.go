@@ -71,7 +71,7 @@ func wiring(store persistence.Reader, drivers node.Drivers, n *node.Node) node.W
 }
 
 // tendCleanUp schedules the next try of an idle node's clean-up. It follows the records and not an event, so it also finds what a
-// takeover, a restore or an older conductor has left.
+// takeover, a restore or an earlier version has left.
 func (a *nodeActor) tendCleanUp(c actor.Context) {
 	n, f := a.n, a.f
 	if !a.mayCleanUp() {

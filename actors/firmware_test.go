@@ -66,7 +66,7 @@ func TestTheSummaryOfAnOlderVersionsNodeIsRestored(t *testing.T) {
 	assert.Equal(t, &node.Summary{CPUs: 8, Firmware: []node.FirmwareVersion{{Component: "bmc", Version: "7"}}}, n.Hardware)
 	assert.Equal(t, old.Outer, n.Outer) // P7
 
-	// An older conductor that writes a node drops the components from its summary.
+	// A node that 0.3.0 has written has no components in its summary.
 	old = n.Clone()
 	old.UUID, old.Owner = "7d0c9a3e-5b1f-4c62-9e84-2a6f0b3d1c58", node.Owner{Name: "older", Epoch: 1}
 	firmware := &inventory.Firmware{UUID: old.UUID}

@@ -102,7 +102,7 @@ const (
 	coresPerRestore = 4 // decoding an inventory keeps a core busy, and requests need the others
 )
 
-// restoreSummaries derives the summaries that older conductors have never written, or have dropped. Such a node comes here by an
+// restoreSummaries derives the summaries that versions up to 0.3.0 have never written, or have dropped. Such a node comes here by an
 // activation, so each activation costs one look at the disk. No BMC is asked.
 func (f *Fleet) restoreSummaries(ctx context.Context) {
 	for ctxtime.Sleep(ctx, restoreEvery) {
@@ -120,7 +120,7 @@ func (f *Fleet) restoreSummaries(ctx context.Context) {
 	}
 }
 
-// maySummarizeMore reports whether an older conductor may have left a node without its summary, or without the components in it.
+// maySummarizeMore reports whether such a version may have left a node without its summary, or without the components in it.
 func maySummarizeMore(n *node.Node) bool { return n.Summary().ReadAt.IsZero() }
 
 // lacksSummary reports whether the node's records hold what its summary lacks.

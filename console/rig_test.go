@@ -66,10 +66,7 @@ func (r *rig) Successor(*node.Node) string { return "c2" }
 func (r *rig) Digest() uint64              { return 0 }
 
 func (r *rig) Call(ctx context.Context, to string, body []byte) ([]byte, error) {
-	switch {
-	case to == "old":
-		return []byte("{}"), nil
-	case to == "c1" && r.failover.Load():
+	if to == "c1" && r.failover.Load() {
 		return nil, errNoAnswer
 	}
 	body = map[string]*Service{"c1": r.c1, "c2": r.c2}[to].Serve(nil)(ctx, body)
@@ -120,7 +117,7 @@ func (r *rig) next(v stream.Viewer) (seen string) {
 }
 
 func (r *rig) log() string {
-	records, err := r.c2.Log(r.ctx, []string{"c1", "c2", "old"}, "n", time.Time{})
+	records, err := r.c2.Log(r.ctx, []string{"c1", "c2"}, "n", time.Time{})
 	require.NoError(r.t, err)
 	return string(stream.Text(records))
 }

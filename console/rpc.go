@@ -56,10 +56,7 @@ type reply struct {
 	Summaries []stream.Summary `json:",omitzero"`
 }
 
-var (
-	errNoAnswer     = errors.New("does not answer") // the request may have been carried out
-	errOldConductor = errors.New("runs a version without serial consoles")
-)
+var errNoAnswer = errors.New("does not answer") // the request may have been carried out
 
 // call runs a request on a conductor, which may be this one.
 func (s *Service) call(ctx context.Context, to string, q request) (r reply, err error) {
@@ -75,12 +72,10 @@ func (s *Service) call(ctx context.Context, to string, q request) (r reply, err 
 	if err != nil {
 		return r, err
 	}
-	if body, err = s.cfg.Peers.Call(ctx, to, append([]byte(rpcPrefix), body...)); err != nil {
+	body, err = s.cfg.Peers.Call(ctx, to, append([]byte(rpcPrefix), body...))
+	body, answered := bytes.CutPrefix(body, []byte(rpcPrefix))
+	if err != nil || !answered {
 		return r, fmt.Errorf("conductor %s %w", to, errNoAnswer)
-	}
-	body, ok := bytes.CutPrefix(body, []byte(rpcPrefix))
-	if !ok {
-		return r, fmt.Errorf("conductor %s %w", to, errOldConductor)
 	}
 	if err = json.Unmarshal(body, &r); err == nil && r.Refusal != "" {
 		err = errors.New(r.Refusal)
@@ -98,7 +93,8 @@ func (s *Service) gather(ctx context.Context, requests map[string]request) (repl
 			r, err := s.call(ctx, to, q)
 			mu.Lock()
 			defer mu.Unlock()
-			if replies = append(replies, r); err != nil && !errors.Is(err, errOldConductor) {
+			replies = append(replies, r)
+			if err != nil {
 				failed[to] = err
 			}
 		})

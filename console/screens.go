@@ -6,7 +6,6 @@ package console
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -92,7 +91,7 @@ func (s *Service) pushScreens(ctx context.Context) {
 			if err == nil {
 				err = s.push(ctx, next, batch)
 			}
-			if err != nil && !errors.Is(err, errOldConductor) {
+			if err != nil {
 				for _, h := range batch {
 					h.dirty.Store(true)
 				}

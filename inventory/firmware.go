@@ -18,10 +18,9 @@ type Firmware struct {
 	CreatedAt  time.Time
 	UpdatedAt  time.Time
 
-	Nameplate node.Nameplate // kept here because an older conductor rewrites this record far less often than the node
-	ReadAt    time.Time      // of the nameplate
+	Nameplate node.Nameplate
+	ReadAt    time.Time // of the nameplate
 
-	// An older conductor drops these two when it stores versions, so they never outlive an update that it has made.
 	Inventory       node.FirmwareInventory `json:",omitzero"` // Ironic's route does not show it
 	InventoryReadAt time.Time              `json:",omitzero"`
 

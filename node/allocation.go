@@ -111,7 +111,7 @@ func (s *step) startLease(m SetProvision) {
 }
 
 // leaseOver reports whether the instance for which a deployment has set the lessee is gone. It goes by the record and not by the tear down,
-// which version 0.2.0 may have run without ending the lease.
+// which version 0.2.0 has run without ending the lease.
 func (n *Node) leaseOver() bool {
 	project, leased := n.DriverInternalInfo[AutomaticLessee].(string)
 	if !leased {

@@ -14,8 +14,8 @@ const (
 	detectedDeploy = "detected_deploy_interface"
 )
 
-// ConfiguredDeploy is the deploy interface that the node was given, whatever that has chosen for the instance. A conductor of 0.1.0
-// changes the interface without removing the keys, so they count only while the choice is still in place.
+// ConfiguredDeploy is the deploy interface that the node was given, whatever that has chosen for the instance. Version 0.1.0
+// may have changed the interface without removing the keys, so they count only while the choice is still in place.
 func (n *Node) ConfiguredDeploy() string {
 	if str(n.DriverInternalInfo[detectedDeploy]) != n.Interfaces["deploy"] {
 		return n.Interfaces["deploy"]

@@ -48,8 +48,8 @@ func (n *Node) DeployBootMode(fallback string) string {
 // installedMode is the key of a boot mode in instance_info and driver_internal_info. A tear down removes both.
 const installedMode = "deploy_boot_mode"
 
-// pinBootMode records legacy mode for an instance that has it from the setting alone. A conductor with another setting, or an older one
-// that installs such nodes for UEFI, may take the deployment over. A BMC that reports the mode needs no record, and would be changed by one.
+// pinBootMode records legacy mode for an instance that has it from the setting alone. A conductor with another setting may take
+// the deployment over. A BMC that reports the mode needs no record, and would be changed by one.
 func (s *step) pinBootMode() {
 	n, d := s.n, s.env.Facts.Drivers
 	if d.Of(n, "deploy").Agent && !s.management().BootMode && n.DeployBootMode("") != n.DeployBootMode(s.env.Policy.DefaultBootMode) {

@@ -6,7 +6,7 @@ package node
 import "cmp"
 
 // CDNetworkKey is the key of driver_internal_info with the network data that a network driver has made for an agent's CD. The value names
-// its operation, because release 0.3.0 leaves it behind when it ends a flow.
+// its operation, because a flow that 0.3.0 has ended has left it behind.
 const CDNetworkKey = "ramdisk_network"
 
 // NeedsCDNetwork reports whether the node's flow boots from a CD, and the node has no network_data of its own for it.

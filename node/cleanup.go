@@ -15,7 +15,7 @@ import (
 // This file has the record of what a node's operations have left open in other services, and what that forbids (ADR 57).
 // cleanuplife.go says how the record is kept.
 
-// CleanUpKey is the key of driver_internal_info that holds a CleanUp. Older conductors keep it there when they write the node.
+// CleanUpKey is the key of driver_internal_info that holds a CleanUp.
 const CleanUpKey = "open_clean_up"
 
 // CleanUp is what is left to do for a node in Neutron or Cinder. The node's owner sends RepeatCleanUp until nothing is.

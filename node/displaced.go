@@ -9,7 +9,7 @@ import "cmp"
 // its ramdisk. The boot driver notes them before the first eject, and inserts them again before the instance boots.
 const DisplacedMedia = "displaced_media"
 
-// displacedFrom is the key in DisplacedMedia of the instance that the images belong to. An older conductor leaves them in the record.
+// displacedFrom is the key in DisplacedMedia of the instance that the images belong to. An old record may have those of an earlier one.
 const displacedFrom = "instance_uuid"
 
 // Displaced returns the URLs of those images by device; nil = the drives have not been looked at.

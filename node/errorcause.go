@@ -46,7 +46,7 @@ func (n *Node) LoginFails() bool {
 	switch {
 	case n.Refused != nil && n.SyncFails > 0: // the power sync sets last_error only when it gives up
 		return true
-	case n.ErrorCause == "": // an older conductor leaves only the text
+	case n.ErrorCause == "": // a record up to 0.3.0 has only the text
 		return strings.Contains(n.LastError, "the BMC refused the login")
 	default:
 		return n.ErrorCause == CauseLogin

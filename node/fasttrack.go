@@ -14,7 +14,7 @@ import (
 // Fast track keeps the agent of an inspection or a cleaning running, and the next cleaning or deployment skips its boot (ADR 48).
 //
 // The steps of a flow are the same with and without it. What is known of the agent is in Intent.Boot during a flow and in Node.Standby
-// between flows. Version 0.2.0 drops both when it writes a node, and then boots and powers off as it always has.
+// between flows. A record with neither, such as one of 0.2.0, costs a boot.
 
 // AgentBoot describes one boot of an agent.
 type AgentBoot struct {
@@ -262,7 +262,7 @@ func (s *step) standbyHolds(i *Intent) bool {
 	return first < 0 || i.Steps[first].bootsAgent() && !i.Steps[first].OnChildren
 }
 
-// forgetUnprovenAgent begins a flow of a node with fast track. An older conductor, or a restore, may have left the address of an agent
+// forgetUnprovenAgent begins a flow of a node with fast track. An earlier version, or a restore, may have left the address of an agent
 // that is not known to wait.
 func (s *step) forgetUnprovenAgent() {
 	if f := fsm[s.n.ProvisionState]; s.n.Standby == nil && f.Stable && s.fastTracks() {

@@ -122,7 +122,7 @@ func (r *fastReplay) clean(steps ...StepSpec) {
 	r.end()
 }
 
-// rewrite stores the node as a version would that knows none of the fields of fast track.
+// rewrite stores the node as 0.2.0 has, which knew none of the fields of fast track.
 func (r *fastReplay) rewrite() {
 	r.n = r.n.Clone()
 	if r.n.Standby = nil; r.operation() != nil {
@@ -163,7 +163,7 @@ func TestOneBootOutlastsATakeoverAtEveryRecord(t *testing.T) {
 	}
 }
 
-func TestARecordFromAnOlderConductorCostsOnlyABoot(t *testing.T) {
+func TestARecordWithoutFastTrackCostsOnlyABoot(t *testing.T) {
 	for at, reached := 0, true; reached; at++ {
 		r, moves := newFastReplay(t, "ipxe"), 0
 		r.before = func() {
@@ -197,9 +197,9 @@ func TestAWaitingAgentIsNotUsedAfter(t *testing.T) {
 		"the node's no": func(r *fastReplay) {
 			r.patch("driver_info", func(n *Node) { n.DriverInfo = With(n.DriverInfo, "fast_track", "False") })
 		},
-		"the setting's no":   func(r *fastReplay) { r.env.Policy.FastTrack = false },
-		"a network driver":   func(r *fastReplay) { r.declare("") },
-		"an older conductor": (*fastReplay).rewrite,
+		"the setting's no":  func(r *fastReplay) { r.env.Policy.FastTrack = false },
+		"a network driver":  func(r *fastReplay) { r.declare("") },
+		"a record of 0.2.0": (*fastReplay).rewrite,
 		"a restore": func(r *fastReplay) {
 			d, err := FromBackup(r.env, r.n)
 			require.NoError(r.t, err)

@@ -61,8 +61,7 @@ func (st StepSpec) PreparesFile() bool { return st.is("", StepImage) || st.is("b
 func (st StepSpec) WritesImage() bool { return st.Interface == "deploy" && st.Step == "write_image" }
 
 // imageAgain repeats StepImage for a checked or resolved image before a step: after the agent's boot, and after steps that precede the writing. A
-// conductor that has taken the flow over meanwhile then waits for Glance with the node paused. Version 0.2.0 fails there, before it
-// gives the agent a source that it cannot use.
+// conductor that has taken the flow over meanwhile then waits for Glance with the node paused.
 func (n *Node) imageAgain(steps []StepSpec, before func(StepSpec) bool) []StepSpec {
 	at := slices.IndexFunc(steps, before)
 	_, checked := n.CheckedImage()

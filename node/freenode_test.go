@@ -88,14 +88,6 @@ func TestOnlyANodeThatWasFreeIsReturned(t *testing.T) { // F3
 		f.finish("")
 		assert.Equal(t, node.Manageable, f.ProvisionState)
 	})
-	t.Run("an older owner has dropped the field", func(t *testing.T) {
-		f := newFreeNode(t)
-		require.NoError(t, f.send(takeOut))
-		f.Intent.Returns = false
-		f.finish("")
-		assert.Equal(t, node.Manageable, f.ProvisionState)
-		assert.Empty(t, f.TargetProvisionState)
-	})
 	t.Run("the record may be older than the machine", func(t *testing.T) {
 		f := newFreeNode(t)
 		m := takeOut

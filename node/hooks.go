@@ -63,8 +63,7 @@ func (d Drivers) PartsDigest() string {
 	return fmt.Sprintf("%.4x", sha1.Sum(text))
 }
 
-// hookStep returns one of our steps that exist for a hook point, or none if no driver of the node has a part there. Version 0.2.0 would
-// fail at such a step.
+// hookStep returns one of our steps that exist for a hook point, or none if no driver of the node has a part there.
 func (d Drivers) hookStep(n *Node, at, name string) []StepSpec {
 	if !slices.ContainsFunc(d.hookParts(n), func(p HookPart) bool { return p.At == at }) {
 		return nil

@@ -215,7 +215,7 @@ func TestAMissingOrStalePlanIsMadeAgain(t *testing.T) {
 	})
 }
 
-// A conductor that knows neither plans nor hooks counts its way to the first of its own parts that has not run.
+// In a record without a plan, the count leads to the first of our own parts that has not run.
 func TestPartCountsNoDeclaredPart(t *testing.T) {
 	eachHookedRecord(t, func(r *replay, _ []string) {
 		declared := func(id string) bool { return strings.HasPrefix(id, "network.") }

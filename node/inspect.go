@@ -64,8 +64,7 @@ const StepListCards = "list_network_cards"
 
 var listCards = StepSpec{Interface: "management", Step: StepListCards, Kept: true}
 
-// forPorts is the argument of a power_off that runs listCards instead. An older conductor that takes the inspection over would fail
-// on a step that it does not know; this one it takes for the power-off with which the boot begins anyway.
+// forPorts is the argument of a power_off that runs listCards instead. Version 0.4.0 stores and reads that step in this form.
 const forPorts = "for_ports"
 
 // PreCreatedPorts is the key in driver_internal_info that lists the addresses whose ports were created from the BMC's list and still

@@ -47,8 +47,7 @@ func (a InstallStage) Reached(b InstallStage) bool {
 	return slices.Index(installStages, a) >= slices.Index(installStages, b)
 }
 
-// Installation is what a node keeps of its installer, until the next deployment or the tear down. It lies in driver_internal_info, which
-// an older conductor preserves.
+// Installation is what a node keeps of its installer, until the next deployment or the tear down. It lies in driver_internal_info.
 type Installation struct {
 	Kernel, Initrd, ISO, Arguments, AnswerName, Secret string // as in Installer
 
@@ -97,7 +96,7 @@ func (in Installation) keepIn(n *Node) {
 	n.DriverInternalInfo = With(n.DriverInternalInfo, installationKey, m)
 }
 
-// The steps of an installation. Version 0.3.0 fails the deployment at each of them, and never boots the installer.
+// The steps of an installation.
 const (
 	stepBootInstaller = "boot the installer"
 	stepRunInstaller  = "run the installer"

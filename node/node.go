@@ -103,11 +103,10 @@ type Node struct {
 
 	Standby *AgentBoot `json:",omitzero"` // fast track: the agent that waits for the next flow; nil = none
 
-	// Undo holds the failed changes of VIFs that are still to be undone, one for each VIF. An older conductor drops it, which is right:
-	// it may attach the VIF again.
+	// Undo holds the failed changes of VIFs that are still to be undone, one for each VIF.
 	Undo []ChangeVIF `json:",omitempty"`
 
-	// Hardware follows from the inventory and the firmware record; nil = unknown. An older conductor drops it, and the next owner restores it.
+	// Hardware follows from the inventory and the firmware record; nil = unknown. The owner restores it in an old record that lacks it.
 	Hardware *Summary
 
 	// StoredSteps is the store's note of where it keeps a long list of steps; nil = in the record. The rules neither read nor update it.
@@ -191,8 +190,7 @@ type Intent struct {
 
 	CleaningFailure string `json:",omitzero"` // tear down: why the cleaning that follows must fail; see SetProvision
 
-	// Returns says that a manual cleaning has taken the node from available, and ends there. An older conductor drops it, and leaves the
-	// node manageable.
+	// Returns says that a manual cleaning has taken the node from available, and ends there.
 	Returns bool `json:",omitzero"`
 
 	Inventoried bool `json:",omitzero"` // inspection: the agent's inventory is stored

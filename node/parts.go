@@ -101,8 +101,7 @@ func driverPart(kind, step string) part {
 	return part{name: step, step: &StepSpec{Interface: kind, Step: step}}
 }
 
-// bootCheck ends a step that boots an agent or the instance. It is a last part and no step, because version 0.2.0 fails at an unknown
-// step, but passes over a part that it lacks.
+// bootCheck ends a step that boots an agent or the instance. It is skipped unless the flow has changed boot settings.
 func bootCheck(instance bool) part {
 	check := &StepSpec{Interface: "management", Step: StepCheckBoot, Args: map[string]any{ForInstance: instance}, Kept: true}
 	return part{name: "check boot mode and secure boot", step: check, checks: true}
@@ -120,8 +119,8 @@ func partNamed(id string) part {
 	return p
 }
 
-// A template lists the parts and hook points of a step. Version 0.2.0 finds its place in a step by counting our own parts, so their
-// order must stay while it can be in the cluster.
+// A template lists the parts and hook points of a step. A record of 0.2.0 has no plan, and gives its place in a step by a count of our
+// own parts, so their order must stay.
 var (
 	run             = []string{partRun}
 	bootAgent       = []string{PrepareBoot, partOff, BeforeRamdisk, LoadRamdisk, partNet, partOn, partAgent, partCheckAgent}

@@ -121,7 +121,7 @@ func (s *step) powerPhase(i *Intent) Effect {
 		return powerEffect(i.Target, i.Phase, i.Timeout)
 	}
 	e := s.nextStep(i)
-	e.Phase = i.Phase // version 0.2.0 ignores the steps, and goes on with the phase
+	e.Phase = i.Phase // the action begins with this phase when the steps have ended
 	return e
 }
 

@@ -34,7 +34,7 @@ type BootProgress struct {
 	From  string
 	Ago   time.Duration // a duration, because conductors' clocks are not compared
 
-	Failure string `json:",omitzero"` // see Sign; with it, the other fields are only for older owners
+	Failure string `json:",omitzero"` // see Sign; with it, the other fields are ignored
 }
 
 // MsgName names the message.

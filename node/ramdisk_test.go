@@ -47,7 +47,7 @@ func TestWhichStepsNeedTheRamdisk(t *testing.T) {
 	}
 }
 
-// An imported record may name an agent that has long ended. An older conductor that takes the flow over must not find it either.
+// An imported record may name an agent that has long ended.
 func TestAForgottenAgentDoesNotTurnARebootIntoARamdiskBoot(t *testing.T) {
 	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.RealPolicy()), Facts: node.Facts{Drivers: redfishDrivers}}
 	n := activeRedfishNode()
@@ -57,7 +57,7 @@ func TestAForgottenAgentDoesNotTurnARebootIntoARamdiskBoot(t *testing.T) {
 	require.NoError(t, err)
 	require.NotContains(t, d.Node.DriverInternalInfo, "agent_url")
 
-	d.Node.DriverInternalInfo = stale // as an older conductor begins the flow
+	d.Node.DriverInternalInfo = stale // as in a flow that an earlier version has begun
 	done := d.Effects[0].Done()
 	done.Learned = &node.Learned{Then: []node.StepSpec{node.RebootStep}}
 	d, err = node.Step(env, d.Node, done)

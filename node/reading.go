@@ -82,7 +82,7 @@ type (
 	// Confirmed is the reply to GetConfirmed.
 	Confirmed struct {
 		At  time.Time            // zero = not since that conductor became the owner
-		All map[string]time.Time `json:",omitempty"` // of Nodes, those whose power was confirmed; nil from an older conductor
+		All map[string]time.Time `json:",omitempty"` // of Nodes, those whose power was confirmed
 		// Health holds the requested health of the node and of Nodes, where sensors were read.
 		Health map[string]Health `json:",omitempty"`
 		// Seen holds the requested times by UUID and by the problem's ID.

@@ -40,7 +40,7 @@ func releasedFlows(t *testing.T, release string) (flows []releasedFlow) {
 	return flows
 }
 
-// withoutPlan returns the record as version 0.2.0 writes it back.
+// withoutPlan returns the record as version 0.2.0 has written it.
 func withoutPlan(n *Node) *Node {
 	n = n.Clone()
 	for _, i := range []*Intent{n.Intent, n.Paused} {
@@ -68,7 +68,7 @@ func TestFlowsOfBothReleasesResumeAtTheRightAction(t *testing.T) {
 	}
 }
 
-// Version 0.2.0 can take over any flow of today's drivers: apart from the plan, we store the operation that it would have stored.
+// Apart from the plan, 0.4.0 stores these flows as 0.2.0 did. So it can take ours over as long as we do the same.
 func TestFlowsAreStoredAsTheLastReleaseReadsThem(t *testing.T) {
 	t.Parallel()
 	operation := func(n *Node) string {

@@ -33,7 +33,7 @@ func (n *Node) ImageSourceID() string { return sourceDigest(str(n.InstanceInfo[I
 func sourceDigest(source string) string { return fmt.Sprintf("%.16x", sha256.Sum256([]byte(source))) }
 
 // recordedSourceID stands for image_source in the record, and does not depend on the URL's secrets. Without any it is ImageSourceID,
-// which 0.3.0 needs to find a registry's layer. The URL of a registry has none.
+// as in the records of 0.3.0. The URL of a registry has none.
 func (n *Node) recordedSourceID() string {
 	source := str(n.InstanceInfo[ImageSource])
 	if masked := redact.URLSecrets(source); masked != source {
@@ -85,8 +85,8 @@ func (n *Node) HadRegistryImage() bool {
 	return m["layer"] != nil
 }
 
-// recordResolved replaces what an earlier deployment has found. A compressed file gets image_download_source local, which every version
-// obeys: no owner of the flow can then give the file to an agent, which would write it to the disk as it is.
+// recordResolved replaces what an earlier deployment has found. A compressed file gets image_download_source local, so that no
+// owner of the flow gives the file to an agent, which would write it to the disk as it is.
 func (m SetProvision) recordResolved(n *Node) {
 	if !m.Deploys() && m.fsmEvent() != "delete" {
 		return

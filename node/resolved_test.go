@@ -38,7 +38,6 @@ func TestADeploymentKeepsTheLayerThatItsRequestHasFound(t *testing.T) {
 	assert.NotContains(t, r.n.DriverInternalInfo, resolvedImage)
 }
 
-// Version 0.2.0 obeys image_download_source, and its cache refuses a compressed file.
 func TestNoOwnerOfAFlowCanGiveACompressedImageToTheAgent(t *testing.T) {
 	for _, own := range []any{nil, "local"} {
 		r := resolvedReplay(t, "direct", "http://images.example/disk.xz")

@@ -13,7 +13,7 @@ import (
 func FromBackup(env Env, n *Node) (Decision, error) {
 	env.Facts.Wiring.Cabled = true // a restore reads no ports, and a call to Neutron that was open may have bound one (S18)
 	s := &step{env: env, old: n, n: n.Clone()}
-	if _, known := n.BMCTask(); !known { // an older version's flow has its task only in its steps (S17)
+	if _, known := n.BMCTask(); !known { // a flow of 0.2.0 has its task only in its steps (S17)
 		s.trackBMCTask()
 	}
 	d, err := s.distrust("restored from a backup")

@@ -55,8 +55,8 @@ func (s *step) takeOver() (Decision, error) {
 	return s.commit()
 }
 
-// Forgotten reports whether the node is in a transition that no recorded operation drives. That happens when an older conductor, which
-// did not know paused operations, wrote the record.
+// Forgotten reports whether the node is in a transition that no recorded operation drives. Version 0.1.0, which did not know paused
+// operations, has left such records.
 func (n *Node) Forgotten() bool {
 	f := fsm[n.ProvisionState]
 	return n.Intent == nil && n.Paused == nil && (f.Stuck || f.Wait)

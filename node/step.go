@@ -35,7 +35,7 @@ func Step(env Env, n *Node, m Msg) (Decision, error) {
 		}
 	}
 	if n != nil {
-		s.planStep(s.n.Intent) // an older conductor stores no plan
+		s.planStep(s.n.Intent) // a record of 0.2.0 has no plan
 		s.planStep(s.n.Paused)
 		s.trackBMCTask()
 	}

@@ -28,7 +28,7 @@ func (st StepSpec) planName() string {
 	return fmt.Sprintf("%.*s", longest, st.Step)
 }
 
-// planned reports whether the stored plan is that of the running step. Version 0.2.0 drops the plan from a record that it writes.
+// planned reports whether the stored plan is that of the running step. A record of 0.2.0 has no plan.
 func (i *Intent) planned() bool { return i.Plan.Step == i.Steps[0].planName() && i.Plan.Part == i.Part }
 
 // planStep stores the plan of an operation's running step, unless it has one. The operation may be nil.
@@ -49,7 +49,7 @@ func (s *step) startSteps(i *Intent, steps []StepSpec) {
 }
 
 // expand lists the parts of the running step that follow the finished ones. Part does not count the parts that drivers declare, so those
-// after the last counted part are included: an older conductor has not run them.
+// after the last counted part are included: a record without a plan does not show that they have run.
 func (i *Intent) expand(declared []HookPart) (ids []string) {
 	finished := i.Part
 	add := func(id string) {
@@ -88,7 +88,7 @@ func (i *Intent) remaining() []string {
 		return nil
 	case i.planned():
 		return i.Plan.Parts
-	default: // the reader is not the node's owner, and the record is from an older conductor
+	default: // the reader is not the node's owner, and the record is of 0.2.0
 		return i.expand(nil)
 	}
 }

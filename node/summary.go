@@ -25,7 +25,7 @@ type Summary struct {
 	CPUs, MemoryMB        int               `json:",omitzero"` // CPUs counts threads
 	Firmware              []FirmwareVersion `json:",omitzero"` // BIOS, BMC and network adapters, sorted by Component
 
-	// An older conductor drops the following fields when it writes the node.
+	// A record of 0.3.0 lacks the following fields.
 	BoardID, PartNumber string        `json:",omitzero"`
 	Inventory           ComponentList `json:"-"`         // the store fills it from the firmware record; Components and Component join it with Firmware
 	Partial             bool          `json:",omitzero"` // the last reading of Inventory failed in part or in whole, or the machine was off

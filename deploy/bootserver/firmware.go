@@ -28,7 +28,7 @@ const (
 )
 
 // firmwareIDs returns the names by which a BMC may ask for an image, beginning with the one for new URLs. The last is a plain digest, which
-// 0.3.0 gives out and serves. A source with a secret gets a keyed one, because BMCs log their URLs (L3).
+// a BMC may still have from 0.3.0. A source with a secret gets a keyed one, because BMCs log their URLs (L3).
 func (s *Server) firmwareIDs(source, checksum string) (ids []string) {
 	text := []byte(source + "\n" + checksum)
 	if redact.HasURLSecret(source) {

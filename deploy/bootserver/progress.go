@@ -71,5 +71,5 @@ func (s *Server) noteFailure(n *node.Node, why string) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), promptReportTime)
 	defer cancel()
-	_, _ = s.Do(ctx, n.UUID, node.Meta{}, node.BootProgress{Stage: node.BootScript, Failure: why})
+	_, _ = s.Do(ctx, n.UUID, node.Meta{}, node.BootProgress{Failure: why})
 }

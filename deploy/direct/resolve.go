@@ -89,7 +89,7 @@ func (c Config) validateRegistryImage(n *node.Node) error {
 	case c.Cache == nil:
 		return errors.New("a disk image in a registry needs conductors that serve images: set boot_listen on each, or use an http URL")
 	case !resolved:
-		return errors.New("the registry has not been asked about image_source: the node has changed meanwhile, or the conductor that got the request is older; try again")
+		return errors.New("the registry has not been asked about image_source: the node has changed meanwhile; try again")
 	case !toldByLength(algo):
 		return fmt.Errorf("image_os_hash_algo is %.40q: wanted sha256, sha512 or md5, or no checksum for an image in a registry", algo)
 	}

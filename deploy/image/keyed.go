@@ -21,7 +21,7 @@ import (
 
 const (
 	builtPrefix = "built-"
-	keyedBytes  = 24 // of an HMAC: no plain digest has this length, and keyPattern accepts it in every version
+	keyedBytes  = 24 // of an HMAC: no plain digest has this length
 )
 
 // digestInName matches the plain digest in the name of a recipe.

@@ -35,8 +35,7 @@ const (
 	partialFile = "download"
 	imageFile   = "image"
 	infoFile    = "image.json"
-	// unpackedInfoFile describes an image whose source is compressed. Version 0.2.0 must not find it complete: it would go on with a
-	// deployment, and might give the source to an agent.
+	// unpackedInfoFile stands for infoFile where 0.3.0 or 0.4.0 has cached an image whose source is compressed.
 	unpackedInfoFile = "unpacked.json"
 )
 
@@ -121,11 +120,7 @@ func (c *Cache) complete(ctx context.Context, e *entry, stored *Image, fill fill
 		return img, modified, err
 	}
 	c.cfg.Logger.Info("an image is cached", "source", img.Source, "file", img.Path, "raw_bytes", img.Size, "took", time.Since(began).Round(time.Millisecond))
-	name := infoFile
-	if img.Unpacked != "" {
-		name = unpackedInfoFile
-	}
-	return img, modified, os.WriteFile(e.path(name), text, 0o600)
+	return img, modified, os.WriteFile(e.path(infoFile), text, 0o600)
 }
 
 // reset leaves an entry's folder with nothing but a partial download.

@@ -127,18 +127,20 @@ func TestUnpackingStaysWithinItsLimits(t *testing.T) {
 	delivers(t, c, publish(t, gzipped(t, zeros)), zeros) // zeros take no room
 }
 
-func TestAnUnpackedImageOutlastsARestartAndIsHiddenFromTheLastRelease(t *testing.T) {
+func TestAnUnpackedImageOutlastsARestart(t *testing.T) {
 	t.Parallel()
-	raw := noise(1, 4096)
-	cfg := Config{Dir: t.TempDir(), MaxUnpacked: 1 << 20}
-	c, s := newCache(t, cfg), publish(t, gzipped(t, raw))
-	img := delivers(t, c, s, raw)
-	assert.NoFileExists(t, filepath.Join(filepath.Dir(img.Path), "image.json"))
-	c.Close()
-	c = newCache(t, cfg)
-	s.URL = serve(t, content(nil))
-	assert.True(t, c.Compressed(s))
-	delivers(t, c, s, raw)
+	for _, description := range []string{"image.json", "unpacked.json"} { // 0.4.0 writes the second
+		raw := noise(1, 4096)
+		cfg := Config{Dir: t.TempDir(), MaxUnpacked: 1 << 20}
+		c, s := newCache(t, cfg), publish(t, gzipped(t, raw))
+		dir := filepath.Dir(delivers(t, c, s, raw).Path)
+		c.Close()
+		require.NoError(t, os.Rename(filepath.Join(dir, "image.json"), filepath.Join(dir, description)))
+		c = newCache(t, cfg)
+		s.URL = serve(t, content(nil))
+		assert.True(t, c.Compressed(s), description)
+		delivers(t, c, s, raw)
+	}
 }
 
 func TestZerosBecomeHoles(t *testing.T) {

@@ -29,7 +29,7 @@ type Request struct {
 	MAC      string `json:"mac,omitempty"` // of the port that gets IP
 	DryRun   bool   `json:"dry_run,omitempty"`
 
-	// Release 0.3.0 refuses a request with these. Like IP, they hold for this instance.
+	// Like IP, these hold for this instance.
 	Bond     string `json:"bond,omitempty"` // see hostaddr.Cards.Parse
 	BondMode string `json:"bond_mode,omitempty"`
 	VLAN     int    `json:"vlan,omitempty"`
@@ -37,9 +37,9 @@ type Request struct {
 	OtherReader bool `json:"other_reader,omitempty"` // UserData is not for cloud-init, Ignition or Talos, and is passed on unchecked
 	AssumeDrive bool `json:"assume_drive,omitempty"` // for a plan: the root disk needs room for a config drive that this request leaves out
 
-	Installer *Installer `json:"installer,omitempty"` // replaces Image. Release 0.3.0 refuses a request with it
+	Installer *Installer `json:"installer,omitempty"` // replaces Image
 
-	Found *Found `json:"found,omitempty"` // with a URL. Release 0.3.0 refuses a request with it
+	Found *Found `json:"found,omitempty"` // with a URL
 }
 
 // Found is what the sender of a request has found out about the image at its URL.

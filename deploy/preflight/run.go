@@ -131,7 +131,7 @@ func (r *run) find(ctx context.Context) *failure {
 	var checks []check
 	for k := range r.plan.Flows {
 		flow := &r.plan.Flows[k]
-		if port := r.problem(flow, node.ProblemPort); port != nil && !flow.Follows { // an older owner would not refuse it
+		if port := r.problem(flow, node.ProblemPort); port != nil && !flow.Follows {
 			return &failure{err: errors.New(port.Reason)}
 		}
 		if r.judged(flow) {

@@ -20,7 +20,7 @@ import (
 	"ferrite/node"
 )
 
-// rpcPrefix tells these calls from the other calls between conductors. An older conductor answers without it.
+// rpcPrefix tells these calls from the other calls between conductors.
 const rpcPrefix = "ramdisklogs1"
 
 const (
@@ -99,12 +99,10 @@ func (k *Keeper) call(ctx context.Context, to string, q request) (r reply, err e
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	body, _ := json.Marshal(q) // strings always encode
-	if body, err = k.cfg.Peers.Call(ctx, to, append([]byte(rpcPrefix), body...)); err != nil {
+	body, err = k.cfg.Peers.Call(ctx, to, append([]byte(rpcPrefix), body...))
+	body, answered := bytes.CutPrefix(body, []byte(rpcPrefix))
+	if err != nil || !answered {
 		return r, errors.New("it is down or does not answer")
-	}
-	body, ok := bytes.CutPrefix(body, []byte(rpcPrefix))
-	if !ok {
-		return r, errors.New("it runs a version without ramdisk logs")
 	}
 	if err = json.Unmarshal(body, &r); err == nil && r.Refusal != "" {
 		err = errors.New(r.Refusal)

@@ -225,18 +225,15 @@ func (p peers) Call(ctx context.Context, name string, body []byte) ([]byte, erro
 
 func TestAnyConductorFindsTheLogsAndNamesThoseItCouldNotAsk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		old := func(context.Context, []byte) []byte { return []byte(`{"Err":{}}`) }
 		former := newRig(t, func(c *Config) { c.Name = "c2" })
-		r := newRig(t, func(c *Config) { c.Peers = peers{"c2": former.Serve(old), "old": old} })
+		r := newRig(t, func(c *Config) { c.Peers = peers{"c2": former.Serve(nil)} })
 		n := former.node(1, node.WaitCallBack)
 		former.fail(n, "")
-		all := []string{"c1", "c1", "c2", "down", "old"}
+		all := []string{"c1", "c1", "c2", "down"}
 		list := r.List(t.Context(), all, n)
 		require.Len(t, list.Logs, 1)
 		assert.Equal(t, "c2", list.Logs[0].Conductor)
-		assert.Equal(t, []logbundle.NotAsked{
-			{Conductor: "down", Reason: "it is down or does not answer"}, {Conductor: "old", Reason: "it runs a version without ramdisk logs"},
-		}, list.NotAsked)
+		assert.Equal(t, []logbundle.NotAsked{{Conductor: "down", Reason: "it is down or does not answer"}}, list.NotAsked)
 		archive, err := r.Archive(t.Context(), all, n, list.Logs[0].ID)
 		require.NoError(t, err)
 		assert.Len(t, archive, int(list.Logs[0].Size))

@@ -87,7 +87,7 @@ func pending(settings []node.BIOSSetting, values bmc.BIOSValues) map[string]stri
 // change at each boot.
 func Unchanged(store persistence.Reader, n *node.Node, l *node.Learned, named []string) bool {
 	old, ok := persistence.One[inventory.Firmware](store, n.UUID)
-	if !ok || n.Hardware == nil || !n.Hardware.ReadAt.Equal(old.InventoryReadAt) { // an older conductor has dropped a part of the summary
+	if !ok || n.Hardware == nil || !n.Hardware.ReadAt.Equal(old.InventoryReadAt) { // a record of 0.3.0 lacks a part of the summary
 		return false
 	}
 	next := old.Learnt(n.UUID, l, time.Time{})
