@@ -40,8 +40,6 @@ type PlannedFlow struct {
 	Warnings []string // for a dry run: what may fail a step, and is not known
 
 	OnDisks []DiskStep // what its steps, and those that the stock agent adds, do to the disks
-	// Protects says that skip_block_devices holds only because this version resolves and checks it.
-	Protects bool
 
 	AgentAdds bool // the agent adds the steps to which it gives a priority
 	Manual    bool // cleaning: the request gave the steps

@@ -5,7 +5,6 @@ package node
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -13,11 +12,11 @@ import (
 // only a request that unsets retired lifts. Once the node is adopted, its state shows that use, and the rules for deployed nodes apply.
 
 const (
-	// inUseKey is the mark. It is a key of driver_internal_info, which no request can write and every older conductor preserves.
+	// inUseKey is the mark. It is a key of driver_internal_info, which no request can write.
 	inUseKey = "enrolled_in_use"
 
-	// InUsePrefix begins the retired_reason of a marked node. Clients set the mark with it, and 0.3.0 knows the mark by nothing else,
-	// so it stays in front of any later reason.
+	// InUsePrefix begins the retired_reason of a marked node. Clients set and recognize the mark by it, so it stays in front of any
+	// later reason.
 	InUsePrefix = "In use when it was enrolled: "
 )
 
@@ -30,7 +29,7 @@ func (n *Node) EnrolledInUse() bool {
 // AwaitsAdoption reports whether the node has the mark and no instance. Nothing but a request to this node may switch its machine.
 func (n *Node) AwaitsAdoption() bool { return n.EnrolledInUse() && !n.Deployed() }
 
-// mark writes the mark into a copy of a node, in the forms that all versions read.
+// mark writes the mark into a copy of a node, in both of its forms.
 func (n *Node) mark() {
 	n.Retired = true
 	if !strings.HasPrefix(n.RetiredReason, InUsePrefix) {
@@ -77,44 +76,4 @@ func (n *Node) refuseForParent(m RunChildStep) error {
 		return refuse(m.MsgName(), n, Conflict, "it was in use when it was enrolled: leave it out of the step, or unset its retired if it is free")
 	}
 	return nil
-}
-
-// SetsMark reports whether a request marks a node that has no mark yet.
-func (n *Node) SetsMark(m Msg) bool {
-	switch m := m.(type) {
-	case CreateNode:
-		return m.Node.EnrolledInUse()
-	case UpdateNode:
-		return m.Want != nil && !n.EnrolledInUse() && strings.HasPrefix(m.Want.RetiredReason, InUsePrefix)
-	default:
-		return false
-	}
-}
-
-// ForOtherOwner applies the rules of the mark to a request that goes to another conductor, which may be too old to have them. It returns
-// the request to send, or its refusal.
-func (n *Node) ForOtherOwner(m Msg, drivers Drivers) (Msg, error) {
-	if !n.EnrolledInUse() {
-		return m, nil
-	}
-	switch m := m.(type) {
-	case SetProvision:
-		return m, n.refuseInUse(m, drivers.Of(n, "inspect").Agent)
-	case RunChildStep:
-		return m, n.refuseForParent(m)
-	case CreateNode:
-		if m.Node.EnrolledInUse() {
-			m.Node = m.Node.Clone()
-			m.Node.mark()
-		}
-		return m, nil
-	case UpdateNode:
-		if m.Want != nil && m.Want.Retired && slices.Contains(m.Changed, "retired_reason") {
-			m.Want = m.Want.Clone()
-			m.Want.mark()
-		}
-		return m, nil
-	default:
-		return m, nil
-	}
 }

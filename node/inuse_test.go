@@ -39,7 +39,7 @@ func TestOnlyUnsettingRetiredLiftsTheMark(t *testing.T) {
 	r := markedByPrefix(t)
 	for _, reason := range []string{"ticket 4711", ""} {
 		r.send(retirement(r.n, true, reason, "retired_reason"))
-		require.Equal(t, InUsePrefix+reason, r.n.RetiredReason, "0.3.0 reads only the prefix")
+		require.Equal(t, InUsePrefix+reason, r.n.RetiredReason, "clients read the prefix")
 	}
 	r.n.RetiredReason = "reworded by 0.3.0"
 	_, err := Step(r.env, r.n, SetProvision{Verb: "clean"})
@@ -50,7 +50,7 @@ func TestOnlyUnsettingRetiredLiftsTheMark(t *testing.T) {
 	require.False(t, r.n.EnrolledInUse())
 	require.NotContains(t, r.n.DriverInternalInfo, inUseKey)
 
-	r.n, released.Retired, released.RetiredReason = released, false, "" // as 0.3.0 leaves it
+	r.n, released.Retired, released.RetiredReason = released, false, "" // as 0.3.0 has left it
 	require.False(t, r.n.EnrolledInUse())
 	r.send(retirement(r.n, true, "too old", "retired", "retired_reason"))
 	require.False(t, r.n.EnrolledInUse())
@@ -78,25 +78,9 @@ func TestThePowerSyncFollowsAMachineInUse(t *testing.T) {
 	}
 }
 
-func TestTheMarkHoldsWhateverTheOwnersVersion(t *testing.T) {
+func TestAParentsStepDoesNotRebootAMachineInUse(t *testing.T) {
 	r := markedByPrefix(t)
 	r.n.ParentNode = "parent"
-	drivers := Drivers{"agent": {Kinds: []string{"inspect"}, Agent: true}}
-	reboot := RunChildStep{Parent: "parent", Step: StepSpec{Interface: "power", Step: "reboot"}}
-	for _, m := range []Msg{SetProvision{Verb: "clean"}, SetProvision{Verb: "inspect"}, reboot} {
-		_, err := r.n.ForOtherOwner(m, drivers)
-		require.ErrorContains(t, err, "was in use", "%+v", m)
-	}
-	_, err := Step(r.env, r.n, reboot)
+	_, err := Step(r.env, r.n, RunChildStep{Parent: "parent", Step: StepSpec{Interface: "power", Step: "reboot"}})
 	require.ErrorContains(t, err, "was in use")
-
-	forwarded := func(m Msg) Msg {
-		m, err := r.n.ForOtherOwner(m, drivers)
-		require.NoError(t, err)
-		return m
-	}
-	forwarded(SetProvision{Verb: "adopt"})
-	require.Equal(t, InUsePrefix+"ticket", forwarded(retirement(r.n, true, "ticket", "retired_reason")).(UpdateNode).Want.RetiredReason)
-	require.False(t, forwarded(retirement(r.n, false, "", "retired", "retired_reason")).(UpdateNode).Want.Retired)
-	require.Contains(t, forwarded(CreateNode{Node: r.n}).(CreateNode).Node.DriverInternalInfo, inUseKey)
 }

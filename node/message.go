@@ -119,9 +119,6 @@ type (
 		// Returns lets a manual cleaning take an available node, which is available again if it succeeds. Only jobs set it.
 		Returns bool `json:",omitempty"`
 
-		// ProtectsDisks keeps the request from an older owner, which would erase a protected disk or its partitions.
-		ProtectsDisks bool `json:",omitempty"`
-
 		// FailFlow asks for a failed flow in place of a refusal for what the node names or lacks (preflight_failure).
 		FailFlow bool `json:",omitempty"`
 		// Failure is the text of such a refusal by the API's own checks. The flow never runs with it.

@@ -60,16 +60,8 @@ func (p *planner) planDisks() {
 		f.OnDisks = append(f.OnDisks, DiskStep{Name: "of the ramdisk's installer", Work: UnknownWork})
 	}
 	if len(f.OnDisks) > 0 && rootdevice.HasSkipList(p.n.Properties) {
-		skip, known := rootdevice.Protect(p.n.Properties, p.facts.Disks), len(p.problems)
-		p.checkProtection(f, skip)
-		losesPartitions := f.Does(ErasesDisks) && skip.MissesPartitions() && skip.Additions() != nil
-		f.Protects = losesPartitions || len(p.problems) > known
+		p.checkProtection(f, rootdevice.Protect(p.n.Properties, p.facts.Disks))
 	}
-}
-
-// Protects reports whether an earlier version would defeat skip_block_devices in one of the flows.
-func (p FlowPlan) Protects() bool {
-	return slices.ContainsFunc(p.Flows, func(f PlannedFlow) bool { return f.Protects })
 }
 
 // Does reports whether a step of the flow does some work on disks.

@@ -23,11 +23,6 @@ func (n *Node) ServesTenant() bool {
 	}
 }
 
-// HasNetworkSteps reports whether the request names a step of the network interface.
-func (m SetProvision) HasNetworkSteps() bool {
-	return slices.ContainsFunc(slices.Concat(m.DeploySteps, m.CleanSteps, m.ServiceSteps), func(st StepSpec) bool { return st.Interface == "network" })
-}
-
 // checkNetworkSteps refuses a step of the network interface that would fail after the machine has been taken down for it. Outside a
 // service, it would put the machine into its tenant's networks too early.
 func (p *planner) checkNetworkSteps(m SetProvision) {

@@ -32,7 +32,7 @@ func TestTheRequestsOfRelease040AreUnderstood(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, node.Meta{If: node.Precondition{Kind: 1, UUID: "u", Version: 7}, DryRun: true}, got.Meta)
 	assert.Equal(t, node.SetProvision{
-		Verb: "clean", Returns: true, ProtectsDisks: true, Failure: "no image", CleaningFailure: "no ramdisk", Installer: &node.Installer{},
+		Verb: "clean", Returns: true, Failure: "no image", CleaningFailure: "no ramdisk", Installer: &node.Installer{},
 		Images: map[string]node.Image{node.ImageSource: {ID: "i", Size: 5}},
 		CleanSteps: []node.StepSpec{
 			{Interface: "network", Step: node.StepReattach},

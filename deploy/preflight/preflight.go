@@ -69,7 +69,6 @@ type Checker struct {
 // drive, persistence.ErrDamaged the local copy of that drive, and any other is a *node.Error.
 func (c *Checker) Check(ctx context.Context, who Caller, n *node.Node, m node.SetProvision) (node.SetProvision, error) {
 	r := c.begin(who, n, m)
-	r.m.ProtectsDisks = r.plan.Protects()
 	if failed := r.admit(ctx); failed != nil {
 		if err := r.judge(failed); err != nil {
 			return r.m, err

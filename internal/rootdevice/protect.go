@@ -94,19 +94,6 @@ func (p Protection) NamedAsRoot(properties, instance map[string]any) map[string]
 // partitionKeys are the hints that a partition shares with its disk.
 var partitionKeys = []string{"serial", "wwn", "wwn_with_extension"}
 
-// MissesPartitions reports whether an entry has a hint that partitions lack, so that the list by itself does not protect them.
-func (p Protection) MissesPartitions() bool {
-	for _, e := range p.entries {
-		entry, _ := e.(map[string]any)
-		for key := range entry {
-			if key != "volume_name" && !slices.Contains(partitionKeys, key) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // identity returns the entries that match a spared disk and its partitions under any name, and no disk that is to be erased. The volumes
 // of a RAID controller, and the namespaces of an NVMe drive, may all have one serial number.
 func (p Protection) identity(disk map[string]any) (entries []any) {
