@@ -88,7 +88,7 @@ func TestLongListContinuesAfterRestartAndRestore(t *testing.T) { // L6, L7
 	stop(t, r.c)
 
 	cfg.DataDir = t.TempDir()
-	_, err = Restore(bytes.NewReader(backup.Bytes()), cfg.DataDir, cfg.Name, [][]byte{cfg.Key}, cfg.Logger, nil)
+	_, err = RestoreWith(bytes.NewReader(backup.Bytes()), archive.RestoreConfig{Dir: cfg.DataDir, Name: cfg.Name, Keys: [][]byte{cfg.Key}, Logger: cfg.Logger})
 	require.NoError(t, err)
 	continues()
 	r.settles("waiting", "clean failed", "not continued")

@@ -21,7 +21,7 @@ func TestOldDataHarmsNoMachineInUse(t *testing.T) { // L6
 	for how, revive := range map[string]func(*testing.T, Config, []byte) string{
 		"restored from a backup": func(t *testing.T, cfg Config, backup []byte) string {
 			dir := t.TempDir()
-			out, err := Restore(bytes.NewReader(backup), dir, cfg.Name, [][]byte{cfg.Key}, cfg.Logger, nil)
+			out, err := RestoreWith(bytes.NewReader(backup), archive.RestoreConfig{Dir: dir, Name: cfg.Name, Keys: [][]byte{cfg.Key}, Logger: cfg.Logger})
 			require.NoError(t, err)
 			assert.Equal(t, []archive.OpenNode{{Name: "m0", Was: "wait call-back", Is: "deploy failed"}}, out.Open)
 			return dir

@@ -100,7 +100,7 @@ func TestTokensFromOldDataWaitForAnAdmin(t *testing.T) { // A8, L6
 	for how, revive := range map[string]func(t *testing.T, cfg Config, backup []byte) *Conductor{
 		"a restore": func(t *testing.T, cfg Config, backup []byte) *Conductor {
 			cfg.DataDir = t.TempDir()
-			_, err := Restore(bytes.NewReader(backup), cfg.DataDir, cfg.Name, [][]byte{cfg.Key}, cfg.Logger, nil)
+			_, err := RestoreWith(bytes.NewReader(backup), archive.RestoreConfig{Dir: cfg.DataDir, Name: cfg.Name, Keys: [][]byte{cfg.Key}, Logger: cfg.Logger})
 			require.NoError(t, err)
 			return start(t, cfg)
 		},

@@ -74,9 +74,6 @@ var Skills = node.Skills{Kinds: []string{"deploy"}, Agent: true, Steps: []node.S
 	{Interface: "raid", Step: "delete_configuration"},
 }}
 
-// New makes the driver.
-func New(cfg Config) *bmc.Driver { return deployDriver(newRunner(cfg)) }
-
 func newRunner(cfg Config) *runner {
 	if cfg.MACs == nil {
 		cfg.MACs = func(string) []string { return nil }

@@ -62,7 +62,7 @@ func TestAFailureSaysThatTheLogCameTooLate(t *testing.T) {
 	}))
 	t.Cleanup(s.Close)
 	n := &node.Node{Intent: &node.Intent{Steps: []node.StepSpec{{Step: "erase_devices"}}}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
-	a, err := New(Config{}).Steps.(*runner).at(n)
+	a, err := newRunner(Config{}).at(n)
 	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()

@@ -44,7 +44,7 @@ func TestNewOwnerDoesNotRepeatTheLastCommands(t *testing.T) {
 		}))
 		t.Cleanup(s.Close)
 		n := &node.Node{Intent: &node.Intent{}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
-		_, err := New(Config{}).Steps.RunStep(t.Context(), bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: c.step}, Permit: noPermit{}, Again: true})
+		_, err := newRunner(Config{}).RunStep(t.Context(), bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: c.step}, Permit: noPermit{}, Again: true})
 		require.ErrorIs(t, err, c.want, "%+v", c)
 	}
 }
@@ -55,7 +55,7 @@ func TestBootLoaderIsATaskWithATimeLimit(t *testing.T) {
 		fmt.Fprint(w, `{"started_at":1,"commands":[{"id":"1","command_name":"install_bootloader","command_status":"RUNNING"}]}`)
 	}))
 	t.Cleanup(s.Close)
-	r, step := New(Config{}).Steps.(*runner), node.StepSpec{Interface: "deploy", Step: "prepare_instance_boot"}
+	r, step := newRunner(Config{}), node.StepSpec{Interface: "deploy", Step: "prepare_instance_boot"}
 	n := &node.Node{Intent: &node.Intent{}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
 	res, err := r.RunStep(t.Context(), bmc.StepCall{Node: n, Step: step, Permit: noPermit{}, Again: true})
 	require.NoError(t, err)
@@ -78,11 +78,11 @@ func TestAgentLostAtTheBootLoader(t *testing.T) {
 	t.Cleanup(s.Close)
 	n := &node.Node{Intent: &node.Intent{}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
 	call := bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: "prepare_instance_boot"}}
-	_, err := New(Config{}).Steps.RunStep(t.Context(), call)
+	_, err := newRunner(Config{}).RunStep(t.Context(), call)
 	require.ErrorIs(t, err, bmc.ErrGone)
 
 	n.InstanceInfo = map[string]any{"image_type": "partition"}
-	_, err = New(Config{}).Steps.RunStep(t.Context(), call)
+	_, err = newRunner(Config{}).RunStep(t.Context(), call)
 	require.Error(t, err)
 	require.NotErrorIs(t, err, bmc.ErrGone)
 }
@@ -99,7 +99,7 @@ func TestAnAgentGetsNoRootForAnImagesGRUB(t *testing.T) {
 		t.Cleanup(s.Close)
 		n := &node.Node{Intent: &node.Intent{}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
 		call := bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: "prepare_instance_boot"}, Permit: &onePermit{}}
-		_, err := New(Config{BIOSBootLoader: allowed}).Steps.RunStep(t.Context(), call)
+		_, err := newRunner(Config{BIOSBootLoader: allowed}).RunStep(t.Context(), call)
 		require.NoError(t, err)
 		require.Contains(t, <-sent, "get_partition_uuids")
 		require.Contains(t, <-sent, want)
@@ -116,7 +116,7 @@ func TestForcedOutOfBandRebootOnlySyncsTheAgent(t *testing.T) {
 	}))
 	t.Cleanup(s.Close)
 	n := &node.Node{Intent: &node.Intent{}, DriverInfo: map[string]any{"deploy_forces_oob_reboot": "True"}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
-	_, err := New(Config{}).Steps.RunStep(t.Context(), bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: "tear_down_agent"}, Permit: &onePermit{}})
+	_, err := newRunner(Config{}).RunStep(t.Context(), bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: "tear_down_agent"}, Permit: &onePermit{}})
 	require.NoError(t, err)
 	require.Contains(t, <-sent, "standby.sync")
 }

@@ -11,7 +11,7 @@ import (
 )
 
 func TestWhatIsMissingToInstallAMachineIsNamed(t *testing.T) {
-	d := New(Config{Kernel: "http://192.0.2.1/kernel"}).Steps.(*runner)
+	d := newRunner(Config{Kernel: "http://192.0.2.1/kernel"})
 	n := &node.Node{UUID: "n1"}
 	if err := d.ValidateRamdisk(n); err == nil || !strings.Contains(err.Error(), "deploy_ramdisk is missing") {
 		t.Errorf("a node without a ramdisk: %v", err)

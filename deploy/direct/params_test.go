@@ -14,7 +14,7 @@ import (
 func TestAnAgentGetsItsSettingsButNoBMCLogin(t *testing.T) {
 	t.Parallel()
 	n := &node.Node{Name: "web1", DriverInfo: map[string]any{"agent_burnin_cpu_timeout": 60, "agent_password": "x", "ipmi_username": "admin"}}
-	require.Subset(t, New(Config{}).Steps.(*runner).params(n, nil)["node"], map[string]any{
+	require.Subset(t, newRunner(Config{}).params(n, nil)["node"], map[string]any{
 		"name":                 "web1",
 		"driver_info":          map[string]any{"agent_burnin_cpu_timeout": 60, "agent_password": node.Masked},
 		"driver_internal_info": map[string]any{"disk_erasure_concurrency": 4},

@@ -52,7 +52,7 @@ func privateSource(t *testing.T) (Config, string) {
 func TestAnAgentGetsAnImagesLoginOnlyIfItMustDownloadItself(t *testing.T) {
 	t.Parallel()
 	cfg, source := privateSource(t)
-	r := New(cfg).Steps.(*runner)
+	r := newRunner(cfg)
 	for _, row := range []struct {
 		path, from string
 		served     bool
@@ -98,7 +98,7 @@ func TestNodesOfDifferentProjectsShareNoPrivateImage(t *testing.T) { // A6
 	t.Parallel()
 	cfg, source := privateSource(t)
 	get := func(owner, lessee, path string) error {
-		_, err := New(cfg).Steps.(*runner).getImage(t.Context(), &node.Node{PlacedOwner: owner, Lessee: lessee, InstanceInfo: map[string]any{
+		_, err := newRunner(cfg).getImage(t.Context(), &node.Node{PlacedOwner: owner, Lessee: lessee, InstanceInfo: map[string]any{
 			"image_source": source + path, "image_checksum": fmt.Sprintf("%x", sha256.Sum256(diskimage.Sample([]byte("/disk")))),
 		}}, time.Minute)
 		return err
@@ -197,7 +197,7 @@ func TestChecksOfASourceFollowNoRedirectOutOfTheListedHosts(t *testing.T) {
 	defer elsewhere.Close()
 	listed := httptest.NewServer(http.RedirectHandler(elsewhere.URL, http.StatusFound))
 	defer listed.Close()
-	s := New(Config{ProjectHosts: []string{listed.Listener.Addr().String()}}).Steps.(*runner).sources
+	s := newRunner(Config{ProjectHosts: []string{listed.Listener.Addr().String()}}).sources
 	require.ErrorIs(t, s.find(t.Context(), node.File{Key: "configdrive", Value: listed.URL}), urlhosts.ErrNotListed)
 	_, err := s.examined(t.Context(), &node.Node{InstanceInfo: map[string]any{"image_source": listed.URL}}, nil)
 	require.ErrorIs(t, err, urlhosts.ErrNotListed)

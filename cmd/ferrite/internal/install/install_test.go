@@ -96,7 +96,7 @@ func TestADeploymentLeavesTheNodeToAQuickerRival(t *testing.T) {
 			w.Header().Set("ETag", version)
 			_ = json.NewEncoder(w).Encode(map[string]any{"uuid": "n1", "provision_state": state})
 		}))
-		err := Start(t.Context(), client.New(s.URL), "n1", Image{}, nil)
+		_, err := Order{}.Start(t.Context(), client.New(s.URL), "n1")
 		s.Close()
 		if err == nil || !strings.Contains(err.Error(), `it is "deploying" and was left alone`) {
 			t.Errorf("rival after %d requests: %v", rivalAfter, err)

@@ -18,8 +18,8 @@ import (
 	"ferrite/internal/diskimage"
 )
 
-// ErrHasImage is no failure: a repeated command succeeds once its last failed node is installed.
-var ErrHasImage = errors.New("active with this image already")
+// HasImage describes a node that needs no deployment. That is no failure: a repeated command succeeds once its last failed node is installed.
+const HasImage = "active with this image already"
 
 // deployTries is how often a node is read again because somebody else has changed it.
 const deployTries = 3
@@ -32,15 +32,6 @@ type Order struct {
 
 	content diskimage.Content        // of an image that was given by its URL, as it was read here
 	examine func() diskimage.Content // reads a named image here, once; nil = it is not named
-}
-
-// Start starts the deployment of a node from an image and a config drive, which may be nil.
-func Start(ctx context.Context, api *client.Client, name string, image Image, drive any) error {
-	d, err := Order{Image: image, Drive: drive}.Start(ctx, api, name)
-	if err == nil && d.Unchanged {
-		return ErrHasImage
-	}
-	return err
 }
 
 // Start starts the deployment of a node. Of two commands with different images, one wins and the other leaves the node alone.

@@ -123,7 +123,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		}
 		switch {
 		case started.Unchanged:
-			end = install.ErrHasImage.Error()
+			end = install.HasImage
 		case order.Request.DryRun:
 			end = "would be deployed"
 		default:
