@@ -131,7 +131,7 @@ func (m *machine) awaitAccepted(r engine.Response, limit time.Duration) error {
 	return m.poll(limit, func() error { return m.taskOutcome(&task) })
 }
 
-// poll repeats a reading while it says notYet or fails in a passing way, at growing intervals. The last reading begins after the limit,
+// poll repeats a reading while it says notYet or fails in a passing way, at growing intervals. The last reading begins at the limit,
 // or shortly before the call's deadline. A failed reading is returned as notYet: its status must not be taken for that of the change.
 func (m *machine) poll(limit time.Duration, read readBack) error {
 	end := time.Now().Add(limit)
@@ -139,7 +139,7 @@ func (m *machine) poll(limit time.Duration, read readBack) error {
 		end = deadline.Add(-m.cfg.Pause)
 	}
 	for pause := m.cfg.Pause / 16; ; pause = min(2*pause, m.cfg.Pause) {
-		last := time.Now().After(end)
+		last := !time.Now().Before(end)
 		err := read()
 		_, again := errors.AsType[notYet](err)
 		if _, lost := errors.AsType[*engine.ConnectionError](err); lost || resource.Status(err) != 0 {
