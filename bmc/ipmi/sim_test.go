@@ -16,6 +16,7 @@ import (
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/memnet"
 	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim"
@@ -41,8 +42,8 @@ func patient() Config {
 
 func started(t testing.TB, cfg Config) *Client {
 	t.Helper()
-	if n := networkOf(t); n != nil {
-		cfg.Listen = func() engine.Socket { return n.open() }
+	if n := memnet.Of(t); n != nil {
+		cfg.Listen = func() engine.Socket { return n.ListenUDP() }
 	}
 	e, err := New(cfg)
 	if err != nil {
@@ -62,14 +63,7 @@ func started(t testing.TB, cfg Config) *Client {
 // fleet starts simulated BMCs: in memory under onFakeClock, else on loopback. change, if not nil, edits the configuration.
 func fleet(t testing.TB, change func(*sim.Config)) *sim.Fleet {
 	t.Helper()
-	return simtest.Fleet(t, func(c *sim.Config) {
-		if n := networkOf(t); n != nil {
-			c.Socket = n.open()
-		}
-		if change != nil {
-			change(c)
-		}
-	})
+	return simtest.Fleet(t, change)
 }
 
 // at is a node behind a BMC.

@@ -6,7 +6,6 @@ package agents
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -52,10 +51,17 @@ type beat struct {
 
 const someToken = "0123456789012345678901234567890123456789-"
 
-func newAPI(t testing.TB, mem memoryNet) *api {
+func newAPI(t testing.TB, mem *memnet.Network) *api {
 	a := &api{t: t, tokens: map[string]string{}, cycles: map[string]string{}, beats: map[string][]beat{}, asked: map[string]int{}, answers: map[string]int{}, beaten: make(chan beat, 10000)}
 	a.Server = httptest.NewUnstartedServer(http.HandlerFunc(a.serve))
-	a.Listener = mem.replace(a.Listener)
+	if mem != nil {
+		_ = a.Listener.Close()
+		ln, err := mem.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		a.Listener = ln
+	}
 	a.Start()
 	t.Cleanup(a.Close)
 	a.script = "#!ipxe\n:go\nimgfree\nkernel " + a.URL + "/kernel ipa-api-url=" + a.URL + " BOOTIF=${mac} initrd=ramdisk || goto again\n" +
@@ -158,38 +164,10 @@ func newRig(t testing.TB, machines int, change func(*Config)) *rig {
 // newMemoryRig is newRig for a test in a synctest bubble. Its BMCs answer no packets.
 func newMemoryRig(t testing.TB, machines int, change func(*Config)) *rig {
 	t.Helper()
-	return newRigOn(t, memoryNet{}, machines, change)
+	return newRigOn(t, memnet.Use(t), machines, change)
 }
 
-// memoryNet holds listeners in memory by address; nil means TCP.
-type memoryNet map[string]*memnet.Listener
-
-// memoryListener has the address of a TCP listener that it keeps open and never accepts from.
-type memoryListener struct {
-	*memnet.Listener
-	tcp net.Listener
-}
-
-func (l memoryListener) Addr() net.Addr { return l.tcp.Addr() }
-func (l memoryListener) Close() error   { return errors.Join(l.Listener.Close(), l.tcp.Close()) }
-
-func (m memoryNet) replace(tcp net.Listener) net.Listener {
-	if m == nil {
-		return tcp
-	}
-	ln := memnet.Listen()
-	m[tcp.Addr().String()] = ln
-	return memoryListener{ln, tcp}
-}
-
-func (m memoryNet) dial(ctx context.Context, _, address string) (net.Conn, error) {
-	if m[address] == nil {
-		return nil, fmt.Errorf("nothing listens at %s", address)
-	}
-	return m[address].DialContext(ctx)
-}
-
-func newRigOn(t testing.TB, mem memoryNet, machines int, change func(*Config)) *rig {
+func newRigOn(t testing.TB, mem *memnet.Network, machines int, change func(*Config)) *rig {
 	t.Helper()
 	a := newAPI(t, mem)
 	sc := sim.Defaults()
@@ -200,6 +178,9 @@ func newRigOn(t testing.TB, mem memoryNet, machines int, change func(*Config)) *
 	}
 	cfg := Defaults()
 	cfg.BootURL, cfg.Speed = a.URL, 100
+	if mem != nil {
+		cfg.Network = mem
+	}
 	if change != nil {
 		change(&cfg)
 	}
@@ -209,9 +190,7 @@ func newRigOn(t testing.TB, mem memoryNet, machines int, change func(*Config)) *
 	}
 	r, runs := &rig{Farm: farm, fleet: fleet, api: a, t: t}, []func(context.Context) error{farm.Run, fleet.Run}
 	if mem != nil {
-		r.dial, runs = mem.dial, runs[:1]
-		farm.listener = mem.replace(farm.listener)
-		farm.client.Transport.(*http.Transport).DialContext = mem.dial
+		r.dial, runs = mem.DialContext, runs[:1]
 		t.Cleanup(fleet.Close)
 	}
 	ctx, cancel := context.WithCancel(context.Background())

@@ -4,6 +4,7 @@
 package agents
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -24,6 +25,14 @@ type Config struct {
 
 	BootFile func(mac string) string // the URL of the first script, as DHCP names it; nil or "" = BootURL/boot/ipxe
 	Storage  func(Volume) error      // judges a login to an iSCSI volume; nil = all succeed
+
+	Network Network // replaces the host's, so that tests can run on a fake clock; nil = none
+}
+
+// Network carries the TCP connections of a farm.
+type Network interface {
+	Listen(network, address string) (net.Listener, error)
+	DialContext(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // Defaults returns agents whose steps take no time and whose pauses match real ones.

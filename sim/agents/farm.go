@@ -64,13 +64,19 @@ func New(cfg Config, fleet *sim.Fleet) (*Farm, error) {
 	if err != nil {
 		return nil, fmt.Errorf("agents: making a certificate: %w", err)
 	}
-	ln, err := net.Listen("tcp", cfg.Listen)
+	if cfg.Network == nil {
+		cfg.Network = hostNetwork{}
+	}
+	ln, err := cfg.Network.Listen("tcp", cfg.Listen)
 	if err != nil {
 		return nil, fmt.Errorf("agents: listening on %s: %w; stop what holds the port or choose another", cfg.Listen, err)
 	}
 	f := &Farm{cfg: cfg, fleet: fleet, machines: make([]machine, fleet.Len()), listener: ln, shown: shown, other: other, slots: make(chan struct{}, requests)}
 	f.ctx, f.cancel = context.WithCancel(context.Background())
-	f.client = newClient()
+	f.client = &http.Client{Transport: &http.Transport{
+		DialContext: cfg.Network.DialContext, MaxIdleConnsPerHost: requests, IdleConnTimeout: 30 * time.Second,
+		TLSClientConfig: &tls.Config{InsecureSkipVerify: true},
+	}}
 	for i := range f.machines {
 		f.machines[i].farm, f.machines[i].index = f, i
 	}
@@ -87,18 +93,21 @@ func New(cfg Config, fleet *sim.Fleet) (*Farm, error) {
 	return f, nil
 }
 
-// newClient returns a client that connects only to loopback, regardless of DNS and redirects.
-func newClient() *http.Client {
+// hostNetwork connects only to loopback, regardless of DNS and redirects.
+type hostNetwork struct{}
+
+func (hostNetwork) Listen(network, address string) (net.Listener, error) {
+	return net.Listen(network, address)
+}
+
+func (hostNetwork) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	d := net.Dialer{Timeout: 10 * time.Second, Control: func(_, address string, _ syscall.RawConn) error {
 		if host, _, err := net.SplitHostPort(address); err != nil || !loopback(host) {
 			return fmt.Errorf("%s is not on loopback", address)
 		}
 		return nil
 	}}
-	return &http.Client{Transport: &http.Transport{
-		DialContext: d.DialContext, MaxIdleConnsPerHost: requests, IdleConnTimeout: 30 * time.Second,
-		TLSClientConfig: &tls.Config{InsecureSkipVerify: true},
-	}}
+	return d.DialContext(ctx, network, address)
 }
 
 // Addr is where all agents answer.

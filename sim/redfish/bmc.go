@@ -8,12 +8,18 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"ferrite/sim"
 )
+
+// turn is a lock that may be held during a request, as a BMC answers nothing else while it fetches an image. A goroutine that waits for a
+// sync.Mutex would stop a fake clock.
+type turn chan struct{}
+
+func (t turn) Lock()   { t <- struct{}{} }
+func (t turn) Unlock() { <-t }
 
 // BMC is the Redfish side of one simulated BMC.
 type BMC struct {
@@ -25,7 +31,7 @@ type BMC struct {
 	subscribed atomic.Bool
 	wire       wire
 
-	mu          sync.Mutex // guards below; taken before the machine's lock
+	mu          turn // guards below; taken before the machine's lock
 	fault       Fault
 	updates     Updates
 	flashTimes  FlashTimes

@@ -4,6 +4,7 @@
 package redfish
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"slices"
@@ -20,6 +21,8 @@ type Config struct {
 	Updates Updates // of all BMCs
 
 	Listener net.Listener // replaces the port of Listen, so that tests can run on a fake clock; nil = none
+	// Dial likewise replaces TCP for what the BMCs fetch and send.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // Validate says which value is wrong and what is allowed.

@@ -13,10 +13,13 @@ import (
 
 // outbound follows no redirect and uses no proxy, so it stays on loopback. Like most BMCs it does not verify certificates.
 func (b *BMC) outbound() *http.Client {
-	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: b.s.fleet.Addr(b.index).Addr().AsSlice()}}
+	dial := b.s.cfg.Dial
+	if dial == nil {
+		dial = (&net.Dialer{LocalAddr: &net.TCPAddr{IP: b.s.fleet.Addr(b.index).Addr().AsSlice()}}).DialContext
+	}
 	return &http.Client{
 		Timeout:       30 * time.Second,
-		Transport:     &http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}},
+		Transport:     &http.Transport{DialContext: dial, DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 }

@@ -75,7 +75,7 @@ func (s *Server) populate() {
 		}
 		h := s.fleet.Hardware(i)
 		s.bmcs[i] = BMC{
-			s: s, index: i, vendor: v, machine: s.fleet.BMC(i), mode: "UEFI", updates: s.cfg.Updates,
+			s: s, mu: make(turn, 1), index: i, vendor: v, machine: s.fleet.BMC(i), mode: "UEFI", updates: s.cfg.Updates,
 			biosVersion: cmp.Or(h.BIOS, "1.0.0"), bmcVersion: cmp.Or(h.BMC, v.firmware), nicVersion: cmp.Or(h.NIC, "22.0.1"),
 		}
 		if v.name == "lenovo" {

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package simtest starts simulated BMCs for the length of a test.
+// Package simtest starts simulated BMCs for the length of a test. They use the test's network in memory, if it has one (memnet.Use).
 package simtest
 
 import (
@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/memnet"
 	"ferrite/sim"
 )
 
@@ -19,6 +20,9 @@ func Fleet(t testing.TB, change func(*sim.Config)) *sim.Fleet {
 	t.Helper()
 	cfg := sim.Defaults()
 	cfg.BMCs, cfg.Listen = 4, "0.0.0.0:0"
+	if n := memnet.Of(t); n != nil {
+		cfg.Socket = n.ListenUDP()
+	}
 	if change != nil {
 		change(&cfg)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/memnet"
 	"ferrite/sim"
 	"ferrite/sim/redfish"
 )
@@ -17,7 +18,13 @@ import (
 // Redfish serves a fleet over Redfish until the test ends. With vendor "", BMC i has vendor i mod 5.
 func Redfish(t testing.TB, fleet *sim.Fleet, vendor string) *redfish.Server {
 	t.Helper()
-	s, err := redfish.New(redfish.Config{Listen: ":0", Vendor: vendor}, fleet)
+	cfg := redfish.Config{Listen: ":0", Vendor: vendor}
+	if n := memnet.Of(t); n != nil {
+		ln, err := n.Listen("tcp", cfg.Listen)
+		require.NoError(t, err)
+		cfg.Listener, cfg.Dial = ln, n.DialContext
+	}
+	s, err := redfish.New(cfg, fleet)
 	require.NoError(t, err)
 	done := make(chan error, 1)
 	go func() { done <- s.Run(context.Background()) }()

@@ -102,7 +102,7 @@ var house = map[string]place{
 	"sim":                    {1, nil, "shares nothing with the driver that it referees, so no misreading of IPMI can hide"},
 	"sim/simcloud":           {1, nil, "a cloud's services and a switch; shares nothing with the clients that it referees"},
 	"sim/redfish":            {1, []string{"sim"}, "the same machines over Redfish; shares nothing with bmc/redfish"},
-	"sim/simtest":            {1, []string{"sim", "sim/redfish"}, "simulated BMCs for the length of a test"},
+	"sim/simtest":            {1, []string{"internal/memnet", "sim", "sim/redfish"}, "simulated BMCs for the length of a test"},
 	"sim/agents":             {1, []string{"sim"}, "a machine's disk and ramdisk, behind its BMC; shares nothing with deploy/agent, so that each is a referee of the other"},
 
 	"actors":                        {2, contracts, "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
@@ -152,6 +152,7 @@ var house = map[string]place{
 	"inventory/hardware": {1, append([]string{"internal/lldp"}, rules...), "describes machines from their records, and says which may be flashed; it reads no store"},
 	"inventory/baseline": {1, append([]string{"inventory/hardware", "inventory/selector"}, rules...), "compares readings with baselines, and says what would fix them; it reads no store"},
 	"internal/sso":       {0, nil, "says who somebody is by OpenID Connect, and knows neither roles nor requests"},
+	"internal/memnet":    {0, nil, "a network in memory for tests; its UDP sockets also serve batches of datagrams"},
 	"internal/lldp":      {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
 
 	"internal/launch/launchtest": {0, nil, "ties processes to a test, so that package launch stays free of package testing"},

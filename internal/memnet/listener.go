@@ -1,10 +1,6 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package memnet is a listener in memory, for tests in a synctest bubble, whose clock stands still while a goroutine waits on a socket.
-//
-// gRPC's bufconn cannot be used there. It starts timers that are due at once, and under the race detector Go 1.26 can crash when two
-// goroutines of a bubble do that at the same time.
 package memnet
 
 import (
@@ -43,10 +39,14 @@ func (*Listener) Addr() net.Addr { return &net.UnixAddr{Net: "memory", Name: "me
 
 // DialContext waits until the listener accepts the connection. Each direction buffers 64 writes, or 256 KB.
 func (l *Listener) DialContext(ctx context.Context) (net.Conn, error) {
+	return l.connect(ctx, l.Addr(), l.Addr())
+}
+
+func (l *Listener) connect(ctx context.Context, from, to net.Addr) (net.Conn, error) {
 	client, a := net.Pipe()
 	b, server := net.Pipe()
 	select {
-	case l.conns <- server:
+	case l.conns <- &conn{server, to, from}:
 	case <-l.life.Done():
 		return nil, net.ErrClosed
 	case <-ctx.Done():
@@ -54,8 +54,20 @@ func (l *Listener) DialContext(ctx context.Context) (net.Conn, error) {
 	}
 	relay(a, b)
 	relay(b, a)
-	return client, nil
+	return &conn{client, from, to}, nil
 }
+
+// conn is one end of a connection.
+type conn struct {
+	net.Conn
+	local, remote net.Addr
+}
+
+// LocalAddr implements net.Conn.
+func (c *conn) LocalAddr() net.Addr { return c.local }
+
+// RemoteAddr implements net.Conn.
+func (c *conn) RemoteAddr() net.Addr { return c.remote }
 
 // relay copies through a buffer, and closes the destination after the last byte.
 func relay(to, from net.Conn) {
