@@ -32,10 +32,12 @@ type Config struct {
 	Keys      []Key    // the first encrypts gossip, any decrypts; members with another key are ignored; none = plaintext
 	Label     string   // name of the cluster: members with another one are ignored
 	Cable     Cable    // what its sockets send through; nil = the network
-	// Through creates a gossip transport that replaces the sockets; nil = use sockets.
-	Through func(host string, port int) (memberlist.Transport, error)
-	Logger  *slog.Logger
+	Through   Through  // nil = use sockets
+	Logger    *slog.Logger
 }
+
+// Through creates a gossip transport that replaces the sockets.
+type Through func(host string, port int) (memberlist.Transport, error)
 
 // rejoinEvery is how often peers that are not members are retried: gossip alone does not heal a long partition.
 const rejoinEvery = 5 * time.Second

@@ -45,7 +45,7 @@ func (c *Conductor) listenBoot() error {
 	if !config.Loopback(s.Listen) && !reachable(s.API) {
 		c.log.Warn("agents are told to find the API where no other machine reaches it: set agent_api_url", "url", s.API)
 	}
-	ln, err := net.Listen("tcp", s.Listen)
+	ln, err := c.cfg.listen(s.Listen)
 	if err != nil {
 		return fmt.Errorf("boot_listen %s: %w", s.Listen, err)
 	}

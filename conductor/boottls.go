@@ -30,7 +30,7 @@ func (c *Conductor) listenBootTLS(s *bootserver.Server) error {
 	if c.cfg.BootTLS() == nil {
 		return fmt.Errorf("boot_tls_listen %s has no certificate: set boot_tls_cert", s.TLS.Listen)
 	}
-	ln, err := net.Listen("tcp", s.TLS.Listen)
+	ln, err := c.cfg.listen(s.TLS.Listen)
 	if err != nil {
 		return fmt.Errorf("boot_tls_listen %s: %w", s.TLS.Listen, err)
 	}

@@ -61,6 +61,8 @@ type Config struct {
 	Waiting func(c *Conductor, missing string)
 	// Restart replaces the process with a new one, which repairs the data folder; nil = the process exits.
 	Restart func()
+	// ListenTCP opens the ports of the API, the boot server and the log, so that tests can run on a fake clock; nil = net.Listen.
+	ListenTCP func(network, address string) (net.Listener, error)
 
 	APIListen      string       `setting:"api_listen"` // host:port; port 0 = any
 	APIListener    net.Listener // instead of APIListen

@@ -32,6 +32,8 @@ type Cluster struct {
 	Cable Cable
 	// Transport replaces protoactor's remote as the hop's transport, for tests in one process.
 	Transport func(listen string) (cluster.Transport, error)
+	// Through replaces the sockets of the gossip, so that tests can run on a fake clock; nil = sockets.
+	Through cluster.Through
 }
 
 // Validate returns an error that names the invalid setting.

@@ -29,7 +29,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	if err != nil {
 		return nil, err
 	}
-	raft, err := net.Listen("tcp", x.Raft)
+	raft, err := c.cfg.listen(x.Raft)
 	if err != nil {
 		return nil, fmt.Errorf("raft_listen %s: %w; stop what holds it or choose another address", x.Raft, err)
 	}
@@ -55,6 +55,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	c.agreed().Announce(&m)
 	c.membership, err = cluster.Join(cluster.Config{
 		Member: m, Listen: x.Gossip, Advertise: x.Advertise, Peers: x.Join, Profile: x.Profile, Keys: secrets, Label: "ferrite", Cable: x.Cable, Logger: c.log,
+		Through: x.Through,
 	})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("gossip_listen: %w", err), raft.Close())

@@ -46,6 +46,9 @@ func (c Config) doorways() []doorway {
 // vacant refuses a start for which a port is not free, before any other conductor learns of this one: a conductor that began a log
 // with others and then ended would leave them waiting. The error names every busy port and its holder.
 func (c Config) vacant() error {
+	if c.ListenTCP != nil { // the addresses are not the host's
+		return nil
+	}
 	var all []error
 	ours := map[string]string{} // settings by network and address
 	for _, d := range c.doorways() {
@@ -69,6 +72,14 @@ func (c Config) vacant() error {
 		all = append(all, err)
 	}
 	return errors.Join(all...)
+}
+
+// listen opens a TCP port.
+func (c Config) listen(address string) (net.Listener, error) {
+	if c.ListenTCP != nil {
+		return c.ListenTCP("tcp", address)
+	}
+	return net.Listen("tcp", address)
 }
 
 func (d doorway) open() (io.Closer, error) {

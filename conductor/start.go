@@ -8,7 +8,6 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"fmt"
-	"net"
 	"path/filepath"
 	"time"
 
@@ -118,7 +117,7 @@ func (c *Conductor) listen() error {
 	c.listener = c.cfg.APIListener
 	if c.listener == nil {
 		var err error
-		if c.listener, err = net.Listen("tcp", c.cfg.APIListen); err != nil {
+		if c.listener, err = c.cfg.listen(c.cfg.APIListen); err != nil {
 			return fmt.Errorf("api_listen %s: %w", c.cfg.APIListen, err)
 		}
 	}

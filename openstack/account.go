@@ -5,7 +5,9 @@ package openstack
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"net"
 	"net/url"
 	"slices"
 	"strings"
@@ -80,6 +82,9 @@ type Account struct {
 
 	// MaxConnections to one host, 0 = no limit. It also counts those that are still being opened for calls that have given up.
 	MaxConnections int
+
+	// Dial, if set, replaces TCP, so that tests can run on a fake clock.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // Enabled reports whether the settings say where the service is.

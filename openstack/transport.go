@@ -30,9 +30,13 @@ func (a Account) transport() (*http.Transport, error) {
 			return nil, err
 		}
 	}
+	dial := a.Dial
+	if dial == nil {
+		dial = (&net.Dialer{Timeout: a.Timeout}).DialContext
+	}
 	return &http.Transport{
 		Proxy:           http.ProxyFromEnvironment,
-		DialContext:     (&net.Dialer{Timeout: a.Timeout}).DialContext,
+		DialContext:     dial,
 		TLSClientConfig: trust, TLSHandshakeTimeout: a.Timeout, ResponseHeaderTimeout: a.Timeout,
 		MaxConnsPerHost: a.MaxConnections, MaxIdleConnsPerHost: a.MaxCalls, IdleConnTimeout: time.Minute,
 	}, nil

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"sync"
 
 	"ferrite/bmc"
@@ -61,6 +62,9 @@ type Config struct {
 	Cache          *image.Cache // nil without boot_listen
 	Server         FileServer   // likewise
 	Drivers        node.Drivers // to tell how a node boots
+
+	// DialAgent, if set, replaces TCP to the agents, so that tests can run on a fake clock.
+	DialAgent func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // Skills is what the driver can do.
@@ -81,7 +85,9 @@ func newRunner(cfg Config) *runner {
 	if cfg.Disks == nil {
 		cfg.Disks = func(string) []any { return nil }
 	}
-	return &runner{cfg: cfg, sources: cfg.sources(), agents: agent.New(agent.Defaults()), drives: byteshare.Pool{Share: driveShare}}
+	agents := agent.Defaults()
+	agents.Dial = cfg.DialAgent
+	return &runner{cfg: cfg, sources: cfg.sources(), agents: agent.New(agents), drives: byteshare.Pool{Share: driveShare}}
 }
 
 // deployer is a deploy interface that works through the agent.

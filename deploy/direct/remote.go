@@ -61,22 +61,37 @@ func (s *sources) examined(ctx context.Context, n *node.Node, permitted image.Fo
 // answerKnown is how long what was read is used for other nodes. It is short, since an image may be replaced under its URL.
 const answerKnown = 2 * time.Second
 
+// sharedRead is a read that others may wait for.
+type sharedRead[T any] struct {
+	done   chan struct{} // closed when the two below are set
+	answer T
+	err    error
+}
+
 // shared reads once for all nodes that ask at about the same time.
 func shared[T comparable](ctx context.Context, reads *sync.Map, key string, read func(context.Context) (T, error)) (T, error) {
-	first, _ := reads.LoadOrStore(key, sync.OnceValues(func() (answer T, err error) {
-		defer func() {
-			known := answerKnown
-			if answer == *new(T) && err == nil { // each try at a server that only the machines reach may take sourceWait
-				known = sourceKnown
-			}
-			time.AfterFunc(known, func() { reads.Delete(key) })
-		}()
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sourceWait) // others wait for it too
-		defer cancel()
-		return read(ctx)
-	}))
-	return first.(func() (T, error))()
+	stored, begun := reads.LoadOrStore(key, &sharedRead[T]{done: make(chan struct{})})
+	r := stored.(*sharedRead[T])
+	if begun {
+		<-r.done
+		return r.answer, r.err
+	}
+	defer func() {
+		known := answerKnown
+		if r.answer == *new(T) && r.err == nil { // each try at a server that only the machines reach may take sourceWait
+			known = sourceKnown
+		}
+		time.AfterFunc(known, func() { reads.Delete(key) })
+		close(r.done)
+	}()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sourceWait) // others wait for it too
+	defer cancel()
+	r.err = errReadPanicked // it stays only if read does not return
+	r.answer, r.err = read(ctx)
+	return r.answer, r.err
 }
+
+var errReadPanicked = errors.New("an internal error has ended the attempt to read it")
 
 // head is readHead, shared between nodes.
 func (s *sources) head(ctx context.Context, source string) (string, error) {

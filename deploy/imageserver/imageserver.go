@@ -5,6 +5,7 @@ package imageserver
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -27,6 +28,9 @@ type Config struct {
 	User     string   `setting:"deploy.image_server_user"`
 	Password string   `setting:"deploy.image_server_password"`
 	Hosts    []string `setting:"deploy.image_server_hosts"` // that get the login
+
+	// Dial, if set, replaces TCP, so that tests can run on a fake clock.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 const basic = "http_basic"
@@ -47,6 +51,7 @@ type Servers struct {
 	tls            *tls.Config
 	user, password string
 	origins        []string
+	dial           func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // New checks the settings and reads the authorities.
@@ -55,7 +60,7 @@ func New(c Config) (*Servers, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Servers{tls: trust, user: c.User, password: c.Password}
+	s := &Servers{tls: trust, user: c.User, password: c.Password, dial: c.Dial}
 	for i, entry := range c.Hosts {
 		if !strings.Contains(entry, "://") {
 			entry = "https://" + entry
@@ -100,6 +105,9 @@ func (s *Servers) LogsIn(source string) bool {
 func (s *Servers) Transport(base *http.Transport) http.RoundTripper {
 	if s != nil && s.tls != nil {
 		base.TLSClientConfig = s.tls.Clone()
+	}
+	if s != nil && s.dial != nil {
+		base.DialContext = s.dial
 	}
 	return s.WithLogin(base)
 }
