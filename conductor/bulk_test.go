@@ -34,7 +34,7 @@ type jobUser struct {
 
 func newJobUser(t *testing.T, c *Conductor, opts ...client.Option) jobUser {
 	t.Helper()
-	api := client.New(c.APIURL(), append(opts, client.WithExtensions(), client.WithPoll(20*time.Millisecond))...)
+	api := newClient(t, c.APIURL(), append(opts, client.WithExtensions(), client.WithPoll(20*time.Millisecond))...)
 	t.Cleanup(api.Close)
 	return jobUser{api, t}
 }
@@ -166,21 +166,23 @@ func TestJobLeavesOutANodeThatNoLongerMatches(t *testing.T) { // J5
 }
 
 func TestJobTicketIsGoodForOneCommit(t *testing.T) { // J1
-	slow.Test(t, "it waits for real conductors")
-	cs := several(t, 2, func(int, *Config) {})
-	code, text := ask(t, cs[0], "POST", "/v1/nodes", `{"name":"n1","driver":"fake-hardware"}`)
-	require.Equal(t, 201, code, text)
-	for i, c := range cs { // one of them sends the request to the other
-		key := persistence.Key{Kind: persistence.KindJobItem, ID: fmt.Sprint("job/", i)}
-		rev, err := c.store.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key}}, Put: []persistence.Put{{Key: key, Value: &inventory.JobItem{}}}})
-		require.NoError(t, err)
-		n, _ := c.store.Holder("name/n1")
-		meta := node.Meta{Ticket: node.Ticket{ID: key.ID, Rev: rev}}
-		_, err = c.hop.Do(t.Context(), n.ID, meta, node.SetMaintenance{On: true, Reason: key.ID})
-		require.NoError(t, err)
-		_, err = c.hop.Do(t.Context(), n.ID, meta, node.SetPower{Target: node.Rebooting})
-		require.ErrorContains(t, err, "already sent")
-	}
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		cs := several(t, 2, func(int, *Config) {})
+		code, text := ask(t, cs[0], "POST", "/v1/nodes", `{"name":"n1","driver":"fake-hardware"}`)
+		require.Equal(t, 201, code, text)
+		for i, c := range cs { // one of them sends the request to the other
+			key := persistence.Key{Kind: persistence.KindJobItem, ID: fmt.Sprint("job/", i)}
+			rev, err := c.store.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key}}, Put: []persistence.Put{{Key: key, Value: &inventory.JobItem{}}}})
+			require.NoError(t, err)
+			n, _ := c.store.Holder("name/n1")
+			meta := node.Meta{Ticket: node.Ticket{ID: key.ID, Rev: rev}}
+			_, err = c.hop.Do(t.Context(), n.ID, meta, node.SetMaintenance{On: true, Reason: key.ID})
+			require.NoError(t, err)
+			_, err = c.hop.Do(t.Context(), n.ID, meta, node.SetPower{Target: node.Rebooting})
+			require.ErrorContains(t, err, "already sent")
+		}
+	})
 }
 
 func TestJobDoesNotResumeFromABackup(t *testing.T) { // J3

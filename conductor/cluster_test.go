@@ -24,6 +24,7 @@ import (
 	"ferrite/cluster/clustertest"
 	"ferrite/cluster/routing"
 	"ferrite/conductor/clusterkey"
+	"ferrite/internal/memnet"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
@@ -40,6 +41,9 @@ func oneOf(t *testing.T, net *clustertest.Network, name string, join ...string) 
 	c.Name, c.Key = name, bytes.Repeat([]byte{5}, clusterkey.Size)
 	c.Cluster = &Cluster{Gossip: "127.0.0.1:0", Raft: "127.0.0.1:0", Remote: "127.0.0.1:0", Join: join, Expect: 1, Profile: "lan"}
 	c.Cluster.Transport = func(string) (cluster.Transport, error) { return net.Listen(name) }
+	if n := memnet.Of(t); n != nil {
+		c.Cluster.Through, c.Cluster.Cable = gossipInMemory.Listen, memoryCable{n}
+	}
 	return c
 }
 
@@ -176,25 +180,27 @@ func TestAnyConductorAnswersAnyRequest(t *testing.T) { // R1, S6
 }
 
 func TestAConductorThatEndsHandsOver(t *testing.T) {
-	slow.Test(t, "it waits for real conductors")
-	cs := three(t)
-	const nodes = 20
-	for i := range nodes {
-		if code, text := ask(t, cs[0], "POST", "/v1/nodes", fmt.Sprintf(`{"name":"n%d","driver":"fake-hardware"}`, i)); code != 201 {
-			t.Fatalf("%d %s", code, text)
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		cs := three(t)
+		const nodes = 20
+		for i := range nodes {
+			if code, text := ask(t, cs[0], "POST", "/v1/nodes", fmt.Sprintf(`{"name":"n%d","driver":"fake-hardware"}`, i)); code != 201 {
+				t.Fatalf("%d %s", code, text)
+			}
 		}
-	}
-	testwait.Until(t, "all nodes are active", func() bool { return owned(cs...) == nodes })
-	stop(t, cs[0]) // it leads the log, too
-	testwait.Until(t, "the others have all nodes", func() bool { return owned(cs[1:]...) == nodes })
-	for i := range nodes {
-		if code, text := ask(t, cs[1+i%2], "PATCH", fmt.Sprintf("/v1/nodes/n%d", i), `[{"op":"add","path":"/extra/a","value":1}]`); code != 200 {
-			t.Errorf("%d %s", code, text)
+		testwait.Until(t, "all nodes are active", func() bool { return owned(cs...) == nodes })
+		stop(t, cs[0]) // it leads the log, too
+		testwait.Until(t, "the others have all nodes", func() bool { return owned(cs[1:]...) == nodes })
+		for i := range nodes {
+			if code, text := ask(t, cs[1+i%2], "PATCH", fmt.Sprintf("/v1/nodes/n%d", i), `[{"op":"add","path":"/extra/a","value":1}]`); code != 200 {
+				t.Errorf("%d %s", code, text)
+			}
 		}
-	}
-	testwait.Until(t, "it alone is said to be dead", func() bool {
-		code, text := ask(t, cs[1], "GET", "/v1/conductors", "")
-		return code == 200 && strings.Count(text, `"alive":true`) == 2 && strings.Count(text, `"alive":false`) == 1
+		testwait.Until(t, "it alone is said to be dead", func() bool {
+			code, text := ask(t, cs[1], "GET", "/v1/conductors", "")
+			return code == 200 && strings.Count(text, `"alive":true`) == 2 && strings.Count(text, `"alive":false`) == 1
+		})
 	})
 }
 
@@ -284,41 +290,43 @@ func TestOneBus(t *testing.T) { // N2
 
 // A PATCH that changes a node's placement is applied by its new owner (S6).
 func TestAPatchOfThePlaceIsMadeByTheNewOwner(t *testing.T) {
-	slow.Test(t, "it waits for real conductors")
-	cs := three(t)
-	by := map[string]*Conductor{"c1": cs[0], "c2": cs[1], "c3": cs[2]}
-	if code, text := ask(t, cs[0], "POST", "/v1/nodes", `{"name":"n","driver":"ipmi","driver_info":{"ipmi_address":"192.0.2.1","ipmi_username":"u","ipmi_password":"p"}}`); code != 201 {
-		t.Fatalf("%d %s", code, text)
-	}
-	wrote := map[string]bool{}
-	for i, seen := 0, 0; seen < 6; i++ {
-		if i == 100 {
-			t.Fatalf("the Views changed during all of %d changes but %d", i, seen)
-		}
-		before := views(cs)
-		at := fmt.Sprintf("192.0.2.%d", 10+i)
-		if code, text := ask(t, cs[i%3], "PATCH", "/v1/nodes/n", `[{"op":"replace","path":"/driver_info/ipmi_address","value":"`+at+`"}]`); code != 200 {
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		cs := three(t)
+		by := map[string]*Conductor{"c1": cs[0], "c2": cs[1], "c3": cs[2]}
+		if code, text := ask(t, cs[0], "POST", "/v1/nodes", `{"name":"n","driver":"ipmi","driver_info":{"ipmi_address":"192.0.2.1","ipmi_username":"u","ipmi_password":"p"}}`); code != 201 {
 			t.Fatalf("%d %s", code, text)
 		}
-		if _, err := cs[0].store.ReadIndex(t.Context()); err != nil {
-			t.Fatal(err)
+		wrote := map[string]bool{}
+		for i, seen := 0, 0; seen < 6; i++ {
+			if i == 100 {
+				t.Fatalf("the Views changed during all of %d changes but %d", i, seen)
+			}
+			before := views(cs)
+			at := fmt.Sprintf("192.0.2.%d", 10+i)
+			if code, text := ask(t, cs[i%3], "PATCH", "/v1/nodes/n", `[{"op":"replace","path":"/driver_info/ipmi_address","value":"`+at+`"}]`); code != 200 {
+				t.Fatalf("%d %s", code, text)
+			}
+			if _, err := cs[0].store.ReadIndex(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			var n *node.Node
+			cs[0].store.Nodes(nil, func(x *node.Node) bool { n = x; return true })
+			owner := cs[0].placement.Owner(n)
+			if !slices.Equal(before, views(cs)) { // on a busy machine one may be taken for dead for a moment
+				continue
+			}
+			seen++
+			if n.Owner.Name != owner {
+				t.Errorf("at %s it was written by %s, its owner is %s", at, n.Owner.Name, owner)
+			}
+			wrote[n.Owner.Name] = true
+			testwait.Until(t, "its owner has it", func() bool { return by[cs[0].placement.Owner(n)].fleet.Len() == 1 && owned(cs...) == 1 })
 		}
-		var n *node.Node
-		cs[0].store.Nodes(nil, func(x *node.Node) bool { n = x; return true })
-		owner := cs[0].placement.Owner(n)
-		if !slices.Equal(before, views(cs)) { // on a busy machine one may be taken for dead for a moment
-			continue
+		if len(wrote) < 2 {
+			t.Errorf("all six places are %v's: the test shows nothing", wrote)
 		}
-		seen++
-		if n.Owner.Name != owner {
-			t.Errorf("at %s it was written by %s, its owner is %s", at, n.Owner.Name, owner)
-		}
-		wrote[n.Owner.Name] = true
-		testwait.Until(t, "its owner has it", func() bool { return by[cs[0].placement.Owner(n)].fleet.Len() == 1 && owned(cs...) == 1 })
-	}
-	if len(wrote) < 2 {
-		t.Errorf("all six places are %v's: the test shows nothing", wrote)
-	}
+	})
 }
 
 func TestSettingsMustAgree(t *testing.T) { // L4
@@ -378,26 +386,28 @@ func (l *lines) has(words ...string) bool {
 
 // A data folder of another cluster under the same key: refused at its start, and nobody is harmed.
 func TestAForeignFolderIsRefused(t *testing.T) { // L4
-	slow.Test(t, "it waits for real conductors")
-	net := clustertest.NewNetwork()
-	foreign := oneOf(t, net, "c2")
-	stop(t, start(t, foreign)) // a cluster of its own
-	told := &lines{}
-	first := oneOf(t, net, "c1")
-	first.Logger = slog.New(slog.NewTextHandler(told, nil))
-	c1 := start(t, first)
-	foreign.Cluster.Join = []string{c1.membership.Addr()}
-	c, err := Start(context.Background(), foreign)
-	if err == nil {
-		stop(t, c)
-	}
-	if err == nil || !strings.Contains(err.Error(), "start with an empty folder to join that one") {
-		t.Errorf("a foreign folder: %v", err)
-	}
-	testwait.Until(t, "the member logs it", func() bool { return told.count("a conductor of another cluster gossips here") == 1 })
-	if code, text := ask(t, c1, "POST", "/v1/nodes", `{"driver":"fake-hardware"}`); code != 201 {
-		t.Errorf("%d %s", code, text)
-	}
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		net := clustertest.NewNetwork()
+		foreign := oneOf(t, net, "c2")
+		stop(t, start(t, foreign)) // a cluster of its own
+		told := &lines{}
+		first := oneOf(t, net, "c1")
+		first.Logger = slog.New(slog.NewTextHandler(told, nil))
+		c1 := start(t, first)
+		foreign.Cluster.Join = []string{c1.membership.Addr()}
+		c, err := Start(context.Background(), foreign)
+		if err == nil {
+			stop(t, c)
+		}
+		if err == nil || !strings.Contains(err.Error(), "start with an empty folder to join that one") {
+			t.Errorf("a foreign folder: %v", err)
+		}
+		testwait.Until(t, "the member logs it", func() bool { return told.count("a conductor of another cluster gossips here") == 1 })
+		if code, text := ask(t, c1, "POST", "/v1/nodes", `{"driver":"fake-hardware"}`); code != 201 {
+			t.Errorf("%d %s", code, text)
+		}
+	})
 }
 
 // A member that begins a log says so before its disk has written it: another one, whose name comes before its own and who comes a moment

@@ -49,71 +49,73 @@ func roles(s httpapi.ClusterStatus) string {
 
 // A drain moves all nodes, loses no request, and is undone by uncordon; the last conductor of a group is not drained.
 func TestDrainAndCordon(t *testing.T) { // S4
-	slow.Test(t, "it waits for real conductors")
-	cs := three(t)
-	const nodes = 30
-	for i := range nodes {
-		if code, text := ask(t, cs[i%3], "POST", "/v1/nodes", fmt.Sprintf(`{"name":"n%d","driver":"fake-hardware"}`, i)); code != 201 {
-			t.Fatalf("%d %s", code, text)
-		}
-	}
-	testwait.Until(t, "all three vote", func() bool { return roles(overviewOf(t, cs[0])) == "c1 alive voter, c2 alive voter, c3 alive voter" })
-	if _, err := cs[1].store.ReadIndex(t.Context()); err != nil { // the overview uses no read index, because it must work during outages
-		t.Fatal(err)
-	}
-	had := 0
-	sees(t, cs[1], "all is well", func(s httpapi.ClusterStatus) bool {
-		had = s.Here.Active
-		return s.Survives == 1 && s.Quorum && s.Nodes == nodes && s.Leader != "" && s.Advice == "survives the loss of any 1 of the voters c1, c2 and c3" &&
-			s.Here.State == "active" && had == s.Members[1].Nodes && owned(cs...) == nodes
-	})
-	if code, text := ask(t, cs[0], "PUT", "/v1/x/cluster/self", `{"state":"draining","conductor":"c2"}`); code != 409 || !strings.Contains(text, "This is conductor c1, not c2") {
-		t.Errorf("the wrong conductor: %d %s", code, text)
-	}
-	for _, c := range []struct {
-		at    int
-		state string
-		code  int
-	}{
-		{1, "draining", 200},
-		{1, "draining", 200}, // again: nothing happens
-		{1, "cordoned", 409},
-		{1, "asleep", 400},
-	} {
-		if code, text := ask(t, cs[c.at], "PUT", "/v1/x/cluster/self", `{"state":"`+c.state+`"}`); code != c.code {
-			t.Errorf("%s: %d %s", c.state, code, text)
-		}
-		for i := range nodes { // meanwhile
-			if code, text := ask(t, cs[i%3], "PATCH", fmt.Sprintf("/v1/nodes/n%d", i), `[{"op":"add","path":"/extra/a","value":1}]`); code != 200 {
-				t.Errorf("%d %s", code, text)
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		cs := three(t)
+		const nodes = 30
+		for i := range nodes {
+			if code, text := ask(t, cs[i%3], "POST", "/v1/nodes", fmt.Sprintf(`{"name":"n%d","driver":"fake-hardware"}`, i)); code != 201 {
+				t.Fatalf("%d %s", code, text)
 			}
 		}
-	}
-	testwait.Until(t, "c2 has no node", func() bool { s := overviewOf(t, cs[1]); return s.Here.Active == 0 && s.Here.State == "draining" })
-	testwait.Until(t, "all see it", func() bool {
-		s := overviewOf(t, cs[0])
-		return s.Members[1].State == "draining" && s.Members[1].Nodes == 0 && owned(cs...) == nodes
-	})
-	if code, text := ask(t, cs[1], "PUT", "/v1/x/cluster/self", `{"state":"active"}`); code != 200 {
-		t.Fatal(code, text)
-	}
-	testwait.Until(t, "c2 has its share again", func() bool { return overviewOf(t, cs[1]).Here.Active == had && owned(cs...) == nodes })
-	for _, at := range []int{0, 2} {
-		testwait.Until(t, "it drains: the other one is not taken for dead", func() bool {
-			code, _ := ask(t, cs[at], "PUT", "/v1/x/cluster/self", `{"state":"draining"}`)
-			return code == 200
+		testwait.Until(t, "all three vote", func() bool { return roles(overviewOf(t, cs[0])) == "c1 alive voter, c2 alive voter, c3 alive voter" })
+		if _, err := cs[1].store.ReadIndex(t.Context()); err != nil { // the overview uses no read index, because it must work during outages
+			t.Fatal(err)
+		}
+		had := 0
+		sees(t, cs[1], "all is well", func(s httpapi.ClusterStatus) bool {
+			had = s.Here.Active
+			return s.Survives == 1 && s.Quorum && s.Nodes == nodes && s.Leader != "" && s.Advice == "survives the loss of any 1 of the voters c1, c2 and c3" &&
+				s.Here.State == "active" && had == s.Members[1].Nodes && owned(cs...) == nodes
 		})
-	}
-	testwait.Until(t, "c2 knows that it is the last", func() bool {
-		s := overviewOf(t, cs[1])
-		return s.Members[0].State == "draining" && s.Members[2].State == "draining"
+		if code, text := ask(t, cs[0], "PUT", "/v1/x/cluster/self", `{"state":"draining","conductor":"c2"}`); code != 409 || !strings.Contains(text, "This is conductor c1, not c2") {
+			t.Errorf("the wrong conductor: %d %s", code, text)
+		}
+		for _, c := range []struct {
+			at    int
+			state string
+			code  int
+		}{
+			{1, "draining", 200},
+			{1, "draining", 200}, // again: nothing happens
+			{1, "cordoned", 409},
+			{1, "asleep", 400},
+		} {
+			if code, text := ask(t, cs[c.at], "PUT", "/v1/x/cluster/self", `{"state":"`+c.state+`"}`); code != c.code {
+				t.Errorf("%s: %d %s", c.state, code, text)
+			}
+			for i := range nodes { // meanwhile
+				if code, text := ask(t, cs[i%3], "PATCH", fmt.Sprintf("/v1/nodes/n%d", i), `[{"op":"add","path":"/extra/a","value":1}]`); code != 200 {
+					t.Errorf("%d %s", code, text)
+				}
+			}
+		}
+		testwait.Until(t, "c2 has no node", func() bool { s := overviewOf(t, cs[1]); return s.Here.Active == 0 && s.Here.State == "draining" })
+		testwait.Until(t, "all see it", func() bool {
+			s := overviewOf(t, cs[0])
+			return s.Members[1].State == "draining" && s.Members[1].Nodes == 0 && owned(cs...) == nodes
+		})
+		if code, text := ask(t, cs[1], "PUT", "/v1/x/cluster/self", `{"state":"active"}`); code != 200 {
+			t.Fatal(code, text)
+		}
+		testwait.Until(t, "c2 has its share again", func() bool { return overviewOf(t, cs[1]).Here.Active == had && owned(cs...) == nodes })
+		for _, at := range []int{0, 2} {
+			testwait.Until(t, "it drains: the other one is not taken for dead", func() bool {
+				code, _ := ask(t, cs[at], "PUT", "/v1/x/cluster/self", `{"state":"draining"}`)
+				return code == 200
+			})
+		}
+		testwait.Until(t, "c2 knows that it is the last", func() bool {
+			s := overviewOf(t, cs[1])
+			return s.Members[0].State == "draining" && s.Members[2].State == "draining"
+		})
+		sees(t, cs[1], "it is warned", func(s httpapi.ClusterStatus) bool {
+			return len(s.Warnings) == 1 && strings.Contains(s.Warnings[0], `only c2 takes nodes of conductor_group ""`)
+		})
+		if code, text := ask(t, cs[1], "PUT", "/v1/x/cluster/self", `{"state":"draining"}`); code != 409 || !strings.Contains(text, "nothing was changed") {
+			t.Errorf("the last one: %d %s", code, text)
+		}
 	})
-	sees(t, cs[1], "it is warned", func(s httpapi.ClusterStatus) bool {
-		return len(s.Warnings) == 1 && strings.Contains(s.Warnings[0], `only c2 takes nodes of conductor_group ""`)
-	})
-	if code, text := ask(t, cs[1], "PUT", "/v1/x/cluster/self", `{"state":"draining"}`); code != 409 || !strings.Contains(text, "nothing was changed") {
-		t.Errorf("the last one: %d %s", code, text)
-	}
 }
 
 // crash ends a conductor's gossip abruptly; what it still does then does not matter.
@@ -251,33 +253,35 @@ func TestLoneOverview(t *testing.T) {
 
 // A conductor with a full disk gives its nodes away, and is named in its refusals, in the member list and in its own status.
 func TestAFullDiskHasAName(t *testing.T) {
-	slow.Test(t, "it waits for real conductors")
-	cs := several(t, 2, nil)
-	agree(t, cs...)
-	stop(t, cs[1])
-	full := cs[1].cfg
-	full.MinFree = 1 << 60 // no disk has so much; with a new folder it would not start
-	cs[1] = start(t, full)
-	const whose = "conductor c2: the disk is nearly full"
-	if code, text := askOnce(t, cs[1], "POST", "/v1/chassis", `{}`); code != 503 || !strings.Contains(text, whose) {
-		t.Errorf("asked of c2 itself: %d %s", code, text)
-	}
-	for _, c := range cs {
-		sees(t, c, "who is full", func(s httpapi.ClusterStatus) bool {
-			return len(s.Warnings) == 2 && s.Warnings[0] == "the disk of c2 is nearly full: it has given up its nodes until there is room" // the other says that only c1 takes nodes
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		cs := several(t, 2, nil)
+		agree(t, cs...)
+		stop(t, cs[1])
+		full := cs[1].cfg
+		full.MinFree = 1 << 60 // no disk has so much; with a new folder it would not start
+		cs[1] = start(t, full)
+		const whose = "conductor c2: the disk is nearly full"
+		if code, text := askOnce(t, cs[1], "POST", "/v1/chassis", `{}`); code != 503 || !strings.Contains(text, whose) {
+			t.Errorf("asked of c2 itself: %d %s", code, text)
+		}
+		for _, c := range cs {
+			sees(t, c, "who is full", func(s httpapi.ClusterStatus) bool {
+				return len(s.Warnings) == 2 && s.Warnings[0] == "the disk of c2 is nearly full: it has given up its nodes until there is room" // the other says that only c1 takes nodes
+			})
+		}
+		testwait.Until(t, "c1 to have all nodes", func() bool {
+			return !slices.ContainsFunc(cs, func(c *Conductor) bool { m, _ := c.placement.View().Find("c2"); return !m.Cut })
 		})
-	}
-	testwait.Until(t, "c1 to have all nodes", func() bool {
-		return !slices.ContainsFunc(cs, func(c *Conductor) bool { m, _ := c.placement.View().Find("c2"); return !m.Cut })
+		for i := range 16 { // about half of them would be c2's
+			if code, text := ask(t, cs[i%2], "POST", "/v1/nodes", fmt.Sprintf(`{"name":"n%d","driver":"fake-hardware"}`, i)); code != 201 {
+				t.Fatal(code, text)
+			}
+		}
+		for i, want := range []string{"ready\n", "ready, but " + fullDisk + "\n"} {
+			if code, text := get(t, cs[i].APIURL()+"/readyz"); code != 200 || text != want {
+				t.Errorf("c%d: %d %q, wanted %q", i+1, code, text, want)
+			}
+		}
 	})
-	for i := range 16 { // about half of them would be c2's
-		if code, text := ask(t, cs[i%2], "POST", "/v1/nodes", fmt.Sprintf(`{"name":"n%d","driver":"fake-hardware"}`, i)); code != 201 {
-			t.Fatal(code, text)
-		}
-	}
-	for i, want := range []string{"ready\n", "ready, but " + fullDisk + "\n"} {
-		if code, text := get(t, cs[i].APIURL()+"/readyz"); code != 200 || text != want {
-			t.Errorf("c%d: %d %q, wanted %q", i+1, code, text, want)
-		}
-	}
 }

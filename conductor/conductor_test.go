@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"ferrite/conductor/clusterkey"
+	"ferrite/internal/memnet"
 	"ferrite/internal/testwait"
 
 	"go.uber.org/goleak"
@@ -49,6 +50,9 @@ func settings(t *testing.T) Config {
 	c.Health.Interval = 0 // a slow run would find the checks among the commands and notifications that tests count
 	c.Name, c.DataDir, c.APIListen, c.NATSListen = "c1", t.TempDir(), "127.0.0.1:0", "127.0.0.1:0"
 	c.Logger, c.NotificationLevel, c.ServeOn = slog.New(slog.DiscardHandler), "info", 0
+	if n := memnet.Of(t); n != nil {
+		useNetwork(&c, n)
+	}
 	return c
 }
 

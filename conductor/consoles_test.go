@@ -36,7 +36,7 @@ type consoleUser struct {
 
 func newConsoleUser(t *testing.T, c *Conductor, opts ...client.Option) consoleUser {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
-	u := consoleUser{client.New(c.APIURL(), append(opts, client.WithRetry(30, time.Second))...), t, ctx}
+	u := consoleUser{newClient(t, c.APIURL(), append(opts, client.WithRetry(30, time.Second))...), t, ctx}
 	t.Cleanup(func() { cancel(); u.Close() })
 	return u
 }
@@ -131,41 +131,43 @@ func TestConsoleRoutes(t *testing.T) {
 
 // N4.
 func TestConsoleThatCannotBeRestoredStaysEnabled(t *testing.T) {
-	slow.Test(t, "it waits for real conductors")
-	t.Parallel()
-	cfg := settings(t)
-	c := start(t, cfg)
-	u := newConsoleUser(t, c)
-	u.fakeNode("n1")
-	require.NoError(t, u.TypeOnConsole(u.ctx, "n1", "echo before\r"))
-	u.expect(u.attach("n1", client.ConsoleOptions{}), "\nbefore")
-	patch := func(op string) {
-		testwait.Until(t, op, func() bool {
-			code, _ := ask(t, c, "PATCH", "/v1/nodes/n1", `[{"path":"/driver_info/fake_console_error",`+op+`}]`)
-			return code == 200
-		})
-	}
-	patch(`"op":"add","value":"no cable"`)
-	stop(t, c)
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		cfg := settings(t)
+		c := start(t, cfg)
+		u := newConsoleUser(t, c)
+		u.fakeNode("n1")
+		time.Sleep(time.Second) // only output from after the creation of a node is restored
+		require.NoError(t, u.TypeOnConsole(u.ctx, "n1", "echo before\r"))
+		u.expect(u.attach("n1", client.ConsoleOptions{}), "\nbefore")
+		patch := func(op string) {
+			testwait.Until(t, op, func() bool {
+				code, _ := ask(t, c, "PATCH", "/v1/nodes/n1", `[{"path":"/driver_info/fake_console_error",`+op+`}]`)
+				return code == 200
+			})
+		}
+		patch(`"op":"add","value":"no cable"`)
+		stop(t, c)
 
-	c = start(t, cfg)
-	u = newConsoleUser(t, c)
-	viewer := u.attach("n1", client.ConsoleOptions{})
-	u.expect(viewer, "\nbefore")
-	u.await("n1", func(n *client.Node) bool { return strings.Contains(n.LastError, "no cable") })
-	patch(`"op":"add","value":"no plug"`)
-	n := u.await("n1", func(n *client.Node) bool { return strings.Contains(n.LastError, "no plug") })
-	assert.True(t, n.ConsoleEnabled)
-	assert.NotContains(t, n.LastError, "no cable")
-	patch(`"op":"remove"`)
-	u.expect(viewer, "[c1 restored the line; output between")
-	u.await("n1", func(n *client.Node) bool { return n.LastError == "" })
-	_, text := ask(t, c, "GET", "/v1/x/notifications", "")
-	var events []string
-	for line := range strings.Lines(text) {
-		events = append(events, regexp.MustCompile(`console_restore\.\w+`).FindAllString(line, 1)...)
-	}
-	assert.Equal(t, []string{"console_restore.start", "console_restore.error", "console_restore.end"}, events)
+		c = start(t, cfg)
+		u = newConsoleUser(t, c)
+		viewer := u.attach("n1", client.ConsoleOptions{})
+		u.expect(viewer, "\nbefore")
+		u.await("n1", func(n *client.Node) bool { return strings.Contains(n.LastError, "no cable") })
+		patch(`"op":"add","value":"no plug"`)
+		n := u.await("n1", func(n *client.Node) bool { return strings.Contains(n.LastError, "no plug") })
+		assert.True(t, n.ConsoleEnabled)
+		assert.NotContains(t, n.LastError, "no cable")
+		patch(`"op":"remove"`)
+		u.expect(viewer, "[c1 restored the line; output between")
+		u.await("n1", func(n *client.Node) bool { return n.LastError == "" })
+		_, text := ask(t, c, "GET", "/v1/x/notifications", "")
+		var events []string
+		for line := range strings.Lines(text) {
+			events = append(events, regexp.MustCompile(`console_restore\.\w+`).FindAllString(line, 1)...)
+		}
+		assert.Equal(t, []string{"console_restore.start", "console_restore.error", "console_restore.end"}, events)
+	})
 }
 
 func TestConsoleRights(t *testing.T) {
@@ -238,30 +240,31 @@ func TestConsoleOverTCP(t *testing.T) {
 }
 
 func TestConsoleReturnsAfterResetAndTheft(t *testing.T) {
-	slow.Test(t, "it waits for real conductors")
-	t.Parallel()
-	cfg, bmcs := settings(t), simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.SOLRetries = 1, 1000 })
-	cfg.IPMI.LineKeepalive = 200 * time.Millisecond
-	c, machine := start(t, cfg), bmcs.BMC(0)
-	u := newConsoleUser(t, c)
-	ask(t, c, "POST", "/v1/nodes", simulatedNode(bmcs, 0, "n1", `,"console_interface":"ipmitool-socat"`))
-	u.enable("n1")
-	_, text := ask(t, c, "GET", "/v1/nodes/n1/states/console", "")
-	assert.Contains(t, text, `"type":"websocket"`)
-	viewer := u.attach("n1", client.ConsoleOptions{})
-	u.expect(viewer, "<open")
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		cfg, bmcs := settings(t), simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.SOLRetries = 1, 1000 })
+		cfg.IPMI.LineKeepalive = 200 * time.Millisecond
+		c, machine := start(t, cfg), bmcs.BMC(0)
+		u := newConsoleUser(t, c)
+		ask(t, c, "POST", "/v1/nodes", simulatedNode(bmcs, 0, "n1", `,"console_interface":"ipmitool-socat"`))
+		u.enable("n1")
+		_, text := ask(t, c, "GET", "/v1/nodes/n1/states/console", "")
+		assert.Contains(t, text, `"type":"websocket"`)
+		viewer := u.attach("n1", client.ConsoleOptions{})
+		u.expect(viewer, "<open")
 
-	machine.SetStolen(true)
-	u.expect(viewer, "<taken")
-	require.NoError(t, viewer.Send(stream.Command{Type: stream.ModeCommand, Mode: stream.Steal}))
-	u.expect(viewer, "[the line is back")
-	machine.Reset()
-	u.expect(viewer, "[the line is back")
-	machine.Print("\x1b]52;c;aGk=\a\x1b[31mred")
-	u.expect(viewer, "\x1b[31mred")
-	for raw, want := range map[bool]string{false: "\x1b[31mred", true: "\x1b]52;c;aGk=\a\x1b[31mred"} {
-		records, err := u.ConsoleLog(u.ctx, "n1", time.Time{}, raw)
-		require.NoError(t, err)
-		assert.Equal(t, want, string(stream.Raw(records)))
-	}
+		machine.SetStolen(true)
+		u.expect(viewer, "<taken")
+		require.NoError(t, viewer.Send(stream.Command{Type: stream.ModeCommand, Mode: stream.Steal}))
+		u.expect(viewer, "[the line is back")
+		machine.Reset()
+		u.expect(viewer, "[the line is back")
+		machine.Print("\x1b]52;c;aGk=\a\x1b[31mred")
+		u.expect(viewer, "\x1b[31mred")
+		for raw, want := range map[bool]string{false: "\x1b[31mred", true: "\x1b]52;c;aGk=\a\x1b[31mred"} {
+			records, err := u.ConsoleLog(u.ctx, "n1", time.Time{}, raw)
+			require.NoError(t, err)
+			assert.Equal(t, want, string(stream.Raw(records)))
+		}
+	})
 }

@@ -10,7 +10,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"time"
 
 	"ferrite/internal/diskimage"
+	"ferrite/internal/memnet"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
@@ -29,12 +29,27 @@ func ramdisks(t *testing.T, c *Conductor, n int, change func(*agents.Config)) (*
 	t.Helper()
 	cfg := sim.Defaults()
 	cfg.BMCs, cfg.Listen = n, "0.0.0.0:0"
+	if network := memnet.Of(t); network != nil {
+		cfg.Socket = network.ListenUDP()
+	}
 	f, err := sim.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
+	farm, done := runAgents(t, c, f, change), make(chan error, 1)
+	go func() { done <- f.Run(context.Background()) }()
+	t.Cleanup(func() { farm.Close(); f.Close(); <-done })
+	return f, farm
+}
+
+// runAgents puts machines behind a fleet, which ask c what to boot.
+func runAgents(t *testing.T, c *Conductor, f *sim.Fleet, change func(*agents.Config)) *agents.Farm {
+	t.Helper()
 	a := agents.Defaults()
 	a.BootURL, a.Speed = c.bootURL, 50
+	if n := memnet.Of(t); n != nil {
+		a.Network = n
+	}
 	if change != nil {
 		change(&a)
 	}
@@ -42,18 +57,17 @@ func ramdisks(t *testing.T, c *Conductor, n int, change func(*agents.Config)) (*
 	if err != nil {
 		t.Fatal(err)
 	}
-	done := make(chan error, 2)
-	go func() { done <- f.Run(context.Background()) }()
+	done := make(chan error, 1)
 	go func() { done <- farm.Run(context.Background()) }()
-	t.Cleanup(func() { farm.Close(); f.Close(); <-done; <-done })
-	return f, farm
+	t.Cleanup(func() { farm.Close(); <-done })
+	return farm
 }
 
 // image serves a small image, and returns its checksum.
 func image(t *testing.T) (url, sum string) {
 	t.Helper()
 	data := diskimage.Sample([]byte(strings.Repeat("a disk ", 5000)))
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	s := newServer(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Length", strconv.Itoa(len(data)))
 		_, _ = w.Write(data)
 	}))
@@ -119,7 +133,7 @@ func TestAMachineIsCleanedAndInstalled(t *testing.T) {
 	if code, text := ask(t, c, "PATCH", "/v1/nodes/"+name, patch); code != 200 {
 		t.Fatalf("%d %s", code, text)
 	}
-	gone := httptest.NewServer(http.NotFoundHandler())
+	gone := newServer(t, http.NotFoundHandler())
 	defer gone.Close()
 	source := func(u string) {
 		if code, text := ask(t, c, "PATCH", "/v1/nodes/"+name, fmt.Sprintf(`[{"op":"replace","path":"/instance_info/image_source","value":%q}]`, u)); code != 200 {
@@ -163,47 +177,50 @@ func field(text, name string) string {
 
 // TestAgentsThatFail: flows succeed despite the faults of real ramdisks.
 func TestAgentsThatFail(t *testing.T) {
-	slow.Test(t, "it waits for real conductors")
-	url, sum := image(t)
-	cfg := settings(t)
-	cfg.IPMI.MinCommandInterval = 10 * time.Millisecond
-	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk = "127.0.0.1:0", url, url
-	c := start(t, cfg)
-	// Two faults need a deadline to pass: node/testdata/stories/agent_lost and TestHungAgentIsBootedAgain cover them.
-	// HangsUp loses the same answer after each boot, so no flow outlasts it; "make safety" injects it for a while.
-	faults := slices.DeleteFunc(agents.Faults(), func(f agents.Fault) bool { return f == agents.Token || f == agents.Hangs || f == agents.HangsUp })
-	f, farm := ramdisks(t, c, len(faults), nil)
-	for i, fault := range faults {
-		if err := farm.SetFault(i, fault); err != nil {
-			t.Fatal(err)
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		url, sum := image(t)
+		cfg := settings(t)
+		cfg.IPMI.MinCommandInterval = 10 * time.Millisecond
+		cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk = "127.0.0.1:0", url, url
+		c := start(t, cfg)
+		// Two faults need a deadline to pass: node/testdata/stories/agent_lost and TestHungAgentIsBootedAgain cover them.
+		// HangsUp loses the same answer after each boot, so no flow outlasts it; "make safety" injects it for a while.
+		faults := slices.DeleteFunc(agents.Faults(), func(f agents.Fault) bool { return f == agents.Token || f == agents.Hangs || f == agents.HangsUp })
+		f, farm := ramdisks(t, c, len(faults), nil)
+		for i, fault := range faults {
+			if err := farm.SetFault(i, fault); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	for i, fault := range faults {
-		t.Run(string(fault), func(t *testing.T) {
-			t.Parallel()
-			name := installable(t, c, f, i)
-			defer func() {
-				if t.Failed() {
-					t.Logf("%+v", farm.Look(i))
+		scenarios := map[string]func(flowRig){}
+		for i, fault := range faults {
+			scenarios[string(fault)] = func(r flowRig) {
+				name := installable(t, c, f, i)
+				defer func() {
+					if t.Failed() {
+						t.Logf("%s: %+v", fault, farm.Look(i))
+					}
+				}()
+				provision(t, c, name, `{"target":"provide"}`, "available")
+				if fault == agents.Upgraded {
+					r.did(i, "erase_devices_metadata@1 erase_devices@1 erase_devices_metadata@2 erase_devices@2 erase_pstore@2")
 				}
-			}()
-			provision(t, c, name, `{"target":"provide"}`, "available")
-			if fault == agents.Upgraded {
-				flowRig{t: t, farm: farm}.did(i, "erase_devices_metadata@1 erase_devices@1 erase_devices_metadata@2 erase_devices@2 erase_pstore@2")
+				patch := fmt.Sprintf(`[{"op":"add","path":"/instance_info","value":{"image_source":%q,"image_os_hash_algo":"sha256","image_os_hash_value":%q}}]`, url, sum)
+				if code, text := ask(t, c, "PATCH", "/v1/nodes/"+name, patch); code != 200 {
+					t.Fatalf("%d %s", code, text)
+				}
+				provision(t, c, name, `{"target":"active","configdrive":{"meta_data":{"hostname":"x"}}}`, "active")
+				if d := farm.Look(i).Disk; d.Image != url || !d.Checked || d.ConfigDrive == "" {
+					t.Errorf("active, but on the disk is %+v", d)
+				}
+				if told := farm.Look(i).Commands; fault == agents.StaysOn && told[len(told)-1].Name != "standby.sync" {
+					t.Error("the power was cut without a flush of the disks")
+				}
 			}
-			patch := fmt.Sprintf(`[{"op":"add","path":"/instance_info","value":{"image_source":%q,"image_os_hash_algo":"sha256","image_os_hash_value":%q}}]`, url, sum)
-			if code, text := ask(t, c, "PATCH", "/v1/nodes/"+name, patch); code != 200 {
-				t.Fatalf("%d %s", code, text)
-			}
-			provision(t, c, name, `{"target":"active","configdrive":{"meta_data":{"hostname":"x"}}}`, "active")
-			if d := farm.Look(i).Disk; d.Image != url || !d.Checked || d.ConfigDrive == "" {
-				t.Errorf("active, but on the disk is %+v", d)
-			}
-			if told := farm.Look(i).Commands; fault == agents.StaysOn && told[len(told)-1].Name != "standby.sync" {
-				t.Error("the power was cut without a flush of the disks")
-			}
-		})
-	}
+		}
+		flowRig{t: t, farm: farm}.together(scenarios)
+	})
 }
 
 func TestWhereAgentsCannotFindTheAPI(t *testing.T) {

@@ -19,4 +19,10 @@
 //
 // Start names the cause of its failure (a taken port, a folder in use, a wrong key) and leaves nothing running. A failure later that
 // the process cannot survive (an fsync error) ends it; Failed reports anything else that stopped by itself.
+//
+// # Tests
+//
+// A test that waits for a timeout, an interval or a simulated machine wraps its body in onFakeClock (fakeclock_test.go). Its conductors
+// and machines then share a network in memory and a fake clock, so the waits take no time and a busy host cannot make a timeout expire. A part
+// that opens a connection needs a listener or a dialer in its Config for that, as Config.ListenTCP is.
 package conductor

@@ -43,9 +43,9 @@ type fileWitness struct {
 	fetched map[string]bool // by a GET of the whole file
 }
 
-func newFileWitness(t *testing.T) *fileWitness {
-	w := &fileWitness{data: diskimage.Sample([]byte(t.Name()))}
-	w.Server = httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, q *http.Request) {
+func newFileWitness(t *testing.T, machine int) *fileWitness {
+	w := &fileWitness{data: diskimage.Sample(fmt.Append(nil, "the image of machine ", machine))}
+	w.Server = newServer(t, http.HandlerFunc(func(out http.ResponseWriter, q *http.Request) {
 		name := q.URL.Path[strings.LastIndex(q.URL.Path, "/")+1:]
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -193,8 +193,8 @@ func (c planCase) refusedWithout(r flowRig, name string, w *fileWitness) (files 
 }
 
 func (c planCase) check(r flowRig, bmcs *redfish.Server, i int) {
-	r.t.Logf("%+v", c)
-	w := newFileWitness(r.t)
+	r.t.Logf("machine %d: %+v", i, c)
+	w := newFileWitness(r.t, i)
 	name := c.prepare(r, bmcs, i, w)
 	needed := c.refusedWithout(r, name, w)
 
@@ -225,24 +225,25 @@ func (c planCase) check(r flowRig, bmcs *redfish.Server, i int) {
 
 // TestTheChecksOfARequestAskForTheFilesThatItsFlowUses draws requests and nodes, and lets a file server judge.
 func TestTheChecksOfARequestAskForTheFilesThatItsFlowUses(t *testing.T) {
-	slow.Test(t, "it waits for simulated machines")
-	t.Parallel()
-	eachVerb := slow.Size(8, 2)
-	rig := newFlowRig(t, eachVerb*len(planVerbs), func(c *Config) {
-		c.Policy.AutomatedClean, c.Policy.CleanSource, c.Policy.CleanRunbookTraits = true, "hybrid", false
-		c.Redfish.Pause, c.Redfish.ConnectRate, c.Redfish.SubnetConnectRate = 20*time.Millisecond, 0, 0
-		c.Policy.CleanRunbookByClass = []string{"inband:CUSTOM_IN", "outofband:CUSTOM_OUT"}
-		c.APILimits.Working = 2 * eachVerb * len(planVerbs) // all cases send jobs at once; with the default, a busy machine turns some away
-	})
-	bmcs := simtest.Redfish(t, rig.bmcs, "hpe")
-	rig.want(201, "POST", "runbooks", `{"name":"CUSTOM_IN","steps":[{"interface":"deploy","step":"erase_devices_metadata","order":1}]}`)
-	rig.want(201, "POST", "runbooks", `{"name":"CUSTOM_OUT","disable_ramdisk":true,"steps":[{"interface":"power","step":"power_off","order":1}]}`)
-	random, cases := rand.New(rand.NewPCG(1, 2)), map[string]func(flowRig){}
-	for _, verb := range slices.Sorted(maps.Keys(planVerbs)) {
-		for range eachVerb {
-			c, i := drawPlanCase(random, verb), len(cases)
-			cases[fmt.Sprint(verb, " ", i)] = func(r flowRig) { c.check(r, bmcs, i) }
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		eachVerb := slow.Size(8, 2)
+		rig := newFlowRig(t, eachVerb*len(planVerbs), func(c *Config) {
+			c.Policy.AutomatedClean, c.Policy.CleanSource, c.Policy.CleanRunbookTraits = true, "hybrid", false
+			c.Redfish.Pause, c.Redfish.ConnectRate, c.Redfish.SubnetConnectRate = 20*time.Millisecond, 0, 0
+			c.Policy.CleanRunbookByClass = []string{"inband:CUSTOM_IN", "outofband:CUSTOM_OUT"}
+			c.APILimits.Working = 2 * eachVerb * len(planVerbs) // all cases send jobs at once; with the default, a busy machine turns some away
+		})
+		bmcs := simtest.Redfish(t, rig.bmcs, "hpe")
+		rig.want(201, "POST", "runbooks", `{"name":"CUSTOM_IN","steps":[{"interface":"deploy","step":"erase_devices_metadata","order":1}]}`)
+		rig.want(201, "POST", "runbooks", `{"name":"CUSTOM_OUT","disable_ramdisk":true,"steps":[{"interface":"power","step":"power_off","order":1}]}`)
+		random, cases := rand.New(rand.NewPCG(1, 2)), map[string]func(flowRig){}
+		for _, verb := range slices.Sorted(maps.Keys(planVerbs)) {
+			for range eachVerb {
+				c, i := drawPlanCase(random, verb), len(cases)
+				cases[fmt.Sprint(verb, " ", i)] = func(r flowRig) { c.check(r, bmcs, i) }
+			}
 		}
-	}
-	rig.together(cases)
+		rig.together(cases)
+	})
 }

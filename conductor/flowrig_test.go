@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/memnet"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/agents"
@@ -49,11 +50,16 @@ func newFlowRigWithAgents(t *testing.T, machines int, change func(*Config), chan
 	return r
 }
 
-// together runs scenarios at once, whatever -parallel says: they mostly wait for BMCs.
+// together runs scenarios at once, whatever -parallel says: they mostly wait for BMCs. On real time they are subtests. A bubble allows
+// none, so there they share the test.
 func (r flowRig) together(scenarios map[string]func(flowRig)) {
 	var all sync.WaitGroup
 	for name, scenario := range scenarios {
 		all.Go(func() {
+			if memnet.Of(r.t) != nil {
+				r.play(name, scenario)
+				return
+			}
 			r.t.Run(name, func(t *testing.T) {
 				own := r
 				own.t = t
@@ -62,6 +68,18 @@ func (r flowRig) together(scenarios map[string]func(flowRig)) {
 		})
 	}
 	all.Wait()
+}
+
+// play runs a scenario, and names it if a failure ends it.
+func (r flowRig) play(name string, scenario func(flowRig)) {
+	finished := false
+	defer func() {
+		if !finished {
+			r.t.Errorf("the scenario %q has failed", name)
+		}
+	}()
+	scenario(r)
+	finished = true
 }
 
 // send sends a request at the newest microversion.

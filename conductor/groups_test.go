@@ -62,105 +62,111 @@ func refusesUnserved(t *testing.T, uuid string, cs ...*Conductor) {
 // The nodes of a group whose only conductor is dead are not touched by conductors of other groups, whatever is asked; a change of
 // their group, and a release by force, are the ways out.
 func TestNobodyTouchesTheNodesOfADeadGroup(t *testing.T) { // S6, S13
-	slow.Test(t, "it waits for real conductors")
-	cs := several(t, 3, func(i int, c *Config) {
-		c.Fake.PowerDelay, c.Policy.Valid = "100000", 200*time.Millisecond
-		if i == 2 {
-			c.Group = "rack7"
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		cs := several(t, 3, func(i int, c *Config) {
+			c.Fake.PowerDelay, c.Policy.Valid = "100000", 200*time.Millisecond
+			if i == 2 {
+				c.Group = "rack7"
+			}
+		})
+		others, c3 := cs[:2], cs[2]
+		takes := func(c *Conductor, name, group string) bool {
+			m, ok := c.placement.View().Find(name)
+			return ok && m.Takes(group)
 		}
-	})
-	others, c3 := cs[:2], cs[2]
-	takes := func(c *Conductor, name, group string) bool {
-		m, ok := c.placement.View().Find(name)
-		return ok && m.Takes(group)
-	}
-	testwait.Until(t, "all count on all", func() bool {
-		for _, c := range cs {
-			if !takes(c, "c1", "") || !takes(c, "c2", "") || !takes(c, "c3", "rack7") {
-				return false
+		testwait.Until(t, "all count on all", func() bool {
+			for _, c := range cs {
+				if !takes(c, "c1", "") || !takes(c, "c2", "") || !takes(c, "c3", "rack7") {
+					return false
+				}
+			}
+			return true
+		})
+		for _, name := range []string{"g", "h"} {
+			if code, text := ask(t, cs[0], "POST", "/v1/nodes", `{"name":"`+name+`","driver":"fake-hardware","conductor_group":"rack7"}`); code != 201 {
+				t.Fatal(code, text)
 			}
 		}
-		return true
-	})
-	for _, name := range []string{"g", "h"} {
-		if code, text := ask(t, cs[0], "POST", "/v1/nodes", `{"name":"`+name+`","driver":"fake-hardware","conductor_group":"rack7"}`); code != 201 {
+		if code, text := ask(t, cs[1], "PUT", "/v1/nodes/h/states/power", `{"target":"power on"}`); code != 202 {
 			t.Fatal(code, text)
 		}
-	}
-	if code, text := ask(t, cs[1], "PUT", "/v1/nodes/h/states/power", `{"target":"power on"}`); code != 202 {
-		t.Fatal(code, text)
-	}
-	if n := owned(others...); n != 0 {
-		t.Fatalf("the conductors of the other group have %d of its nodes", n)
-	}
-	crash(t, c3)
-	testwait.Until(t, "c3 is gone", func() bool {
-		return !takes(cs[0], "c3", "rack7") && !takes(cs[1], "c3", "rack7")
-	})
-	g, _ := cs[0].store.Holder("name/g")
-	h, _ := cs[0].store.Holder("name/h")
-	refusesUnserved(t, g.ID, others...)
-	if code, text := ask(t, cs[0], "PATCH", "/v1/nodes/h", `[{"op":"remove","path":"/conductor_group"}]`); code != 409 || !strings.Contains(text, "ferrite node release "+h.ID+" --force") {
-		t.Errorf("a node with an operation under way gets another group: %d %s", code, text)
-	}
-	if n := owned(others...); n != 0 {
-		t.Errorf("the conductors of the other group have %d of its nodes", n)
-	}
-	if code, text := ask(t, cs[1], "POST", "/v1/x/nodes/h/release", `{"force":true}`); code != 200 {
-		t.Errorf("released: %d %s", code, text)
-	}
-	for _, name := range []string{"g", "h"} {
-		if code, text := ask(t, cs[0], "PATCH", "/v1/nodes/"+name, `[{"op":"remove","path":"/conductor_group"}]`); code != 200 {
-			t.Errorf("%s gets a group that is served: %d %s", name, code, text)
+		if n := owned(others...); n != 0 {
+			t.Fatalf("the conductors of the other group have %d of its nodes", n)
 		}
-	}
-	testwait.Until(t, "the others have both", func() bool { return owned(others...) == 2 })
+		crash(t, c3)
+		testwait.Until(t, "c3 is gone", func() bool {
+			return !takes(cs[0], "c3", "rack7") && !takes(cs[1], "c3", "rack7")
+		})
+		g, _ := cs[0].store.Holder("name/g")
+		h, _ := cs[0].store.Holder("name/h")
+		refusesUnserved(t, g.ID, others...)
+		if code, text := ask(t, cs[0], "PATCH", "/v1/nodes/h", `[{"op":"remove","path":"/conductor_group"}]`); code != 409 || !strings.Contains(text, "ferrite node release "+h.ID+" --force") {
+			t.Errorf("a node with an operation under way gets another group: %d %s", code, text)
+		}
+		if n := owned(others...); n != 0 {
+			t.Errorf("the conductors of the other group have %d of its nodes", n)
+		}
+		if code, text := ask(t, cs[1], "POST", "/v1/x/nodes/h/release", `{"force":true}`); code != 200 {
+			t.Errorf("released: %d %s", code, text)
+		}
+		for _, name := range []string{"g", "h"} {
+			if code, text := ask(t, cs[0], "PATCH", "/v1/nodes/"+name, `[{"op":"remove","path":"/conductor_group"}]`); code != 200 {
+				t.Errorf("%s gets a group that is served: %d %s", name, code, text)
+			}
+		}
+		testwait.Until(t, "the others have both", func() bool { return owned(others...) == 2 })
+	})
 }
 
 // A lone conductor that was started with another group leaves the nodes of its former one alone.
 func TestALoneConductorLetsOtherGroupsAlone(t *testing.T) {
-	cfg := settings(t)
-	cfg.Group = "rack7"
-	c := start(t, cfg)
-	if code, text := ask(t, c, "POST", "/v1/nodes", `{"name":"g","driver":"fake-hardware","conductor_group":"rack7"}`); code != 201 {
-		t.Fatal(code, text)
-	}
-	stop(t, c)
-	cfg.Group = ""
-	c = start(t, cfg)
-	g, _ := c.store.Holder("name/g")
-	refusesUnserved(t, g.ID, c)
-	if n := owned(c); n != 0 {
-		t.Errorf("it has %d nodes", n)
-	}
-	if code, text := ask(t, c, "PATCH", "/v1/nodes/g", `[{"op":"remove","path":"/conductor_group"}]`); code != 200 {
-		t.Error(code, text)
-	}
-	testwait.Until(t, "it has the node", func() bool { return owned(c) == 1 })
+	onFakeClock(t, func(t *testing.T) {
+		cfg := settings(t)
+		cfg.Group = "rack7"
+		c := start(t, cfg)
+		if code, text := ask(t, c, "POST", "/v1/nodes", `{"name":"g","driver":"fake-hardware","conductor_group":"rack7"}`); code != 201 {
+			t.Fatal(code, text)
+		}
+		stop(t, c)
+		cfg.Group = ""
+		c = start(t, cfg)
+		g, _ := c.store.Holder("name/g")
+		refusesUnserved(t, g.ID, c)
+		if n := owned(c); n != 0 {
+			t.Errorf("it has %d nodes", n)
+		}
+		if code, text := ask(t, c, "PATCH", "/v1/nodes/g", `[{"op":"remove","path":"/conductor_group"}]`); code != 200 {
+			t.Error(code, text)
+		}
+		testwait.Until(t, "it has the node", func() bool { return owned(c) == 1 })
+	})
 }
 
 // Group names in settings, requests and filters are case-insensitive, and are stored in lower case.
 func TestAConductorGroupIsServedInAnyCase(t *testing.T) {
-	cfg := settings(t)
-	cfg.Group = "Rack-A"
-	c := start(t, cfg)
-	for i, group := range []string{"Rack-A", "rack-a", "RACK-A"} {
-		code, text := ask(t, c, "POST", "/v1/nodes", `{"driver":"fake-hardware","name":"n`+strconv.Itoa(i)+`","conductor_group":"`+group+`"}`)
-		if code != 201 || !strings.Contains(text, `"conductor_group":"rack-a"`) {
-			t.Errorf("a node of %s is answered %d %s", group, code, text)
+	onFakeClock(t, func(t *testing.T) {
+		cfg := settings(t)
+		cfg.Group = "Rack-A"
+		c := start(t, cfg)
+		for i, group := range []string{"Rack-A", "rack-a", "RACK-A"} {
+			code, text := ask(t, c, "POST", "/v1/nodes", `{"driver":"fake-hardware","name":"n`+strconv.Itoa(i)+`","conductor_group":"`+group+`"}`)
+			if code != 201 || !strings.Contains(text, `"conductor_group":"rack-a"`) {
+				t.Errorf("a node of %s is answered %d %s", group, code, text)
+			}
+			code, text = ask(t, c, "PATCH", "/v1/nodes/n0", `[{"op":"replace","path":"/conductor_group","value":"`+group+`"}]`)
+			if code != 200 || !strings.Contains(text, `"conductor_group":"rack-a"`) {
+				t.Errorf("a change to %s is answered %d %s", group, code, text)
+			}
+			if code, text := ask(t, c, "GET", "/v1/nodes?conductor_group="+group, ""); code != 200 || !strings.Contains(text, `"n0"`) {
+				t.Errorf("the nodes of %s are %d %s", group, code, text)
+			}
 		}
-		code, text = ask(t, c, "PATCH", "/v1/nodes/n0", `[{"op":"replace","path":"/conductor_group","value":"`+group+`"}]`)
-		if code != 200 || !strings.Contains(text, `"conductor_group":"rack-a"`) {
-			t.Errorf("a change to %s is answered %d %s", group, code, text)
+		if code, text := ask(t, c, "POST", "/v1/nodes", `{"driver":"fake-hardware","conductor_group":"Rack-B"}`); code != 400 || !strings.Contains(text, "No valid host was found") {
+			t.Errorf("a node of a group that nobody serves is answered %d %s", code, text)
 		}
-		if code, text := ask(t, c, "GET", "/v1/nodes?conductor_group="+group, ""); code != 200 || !strings.Contains(text, `"n0"`) {
-			t.Errorf("the nodes of %s are %d %s", group, code, text)
+		if code, text := ask(t, c, "GET", "/v1/conductors", ""); code != 200 || !strings.Contains(text, `"conductor_group":"rack-a"`) {
+			t.Errorf("the conductor is shown as %d %s", code, text)
 		}
-	}
-	if code, text := ask(t, c, "POST", "/v1/nodes", `{"driver":"fake-hardware","conductor_group":"Rack-B"}`); code != 400 || !strings.Contains(text, "No valid host was found") {
-		t.Errorf("a node of a group that nobody serves is answered %d %s", code, text)
-	}
-	if code, text := ask(t, c, "GET", "/v1/conductors", ""); code != 200 || !strings.Contains(text, `"conductor_group":"rack-a"`) {
-		t.Errorf("the conductor is shown as %d %s", code, text)
-	}
+	})
 }

@@ -102,48 +102,49 @@ func (w *guardWalk) act() {
 
 // No flow, request, abort, release or takeover destroys a board, however its BMC reports tasks.
 func TestNoBoardIsDestroyed(t *testing.T) { // S17
-	slow.Test(t, "it waits for real conductors")
-	t.Parallel()
-	const rounds = 3
-	machines, moves := slow.Size(22, 11), slow.Size(50, 25)
-	r := newGuardRig(t, machines, "")
-	var walks []*guardWalk
-	for i := range machines {
-		name := fmt.Sprint("m", i)
-		r.enroll(name, i, []string{"fake", "direct"}[i%2])
-		w := &guardWalk{guardRig: r, random: rand.New(rand.NewPCG(1, uint64(i))), i: i, id: r.record(name).UUID}
-		r.want(201, "POST", "ports", fmt.Sprintf(`{"node_uuid":%q,"address":%q}`, w.id, r.bmcs.MAC(i)))
-		r.redfish.BMC(i).SetFault(guardFaults[i%len(guardFaults)])
-		r.bmcs.BMC(i).SetPower(true)
-		walks = append(walks, w)
-	}
-	updated := func() (n int) {
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		const rounds = 3
+		machines, moves := slow.Size(22, 11), slow.Size(50, 25)
+		r := newGuardRig(t, machines, "")
+		var walks []*guardWalk
 		for i := range machines {
-			if strings.Contains(fmt.Sprint(r.redfish.BMC(i).Stats().Log), "SimpleUpdate") {
-				n++
-			}
+			name := fmt.Sprint("m", i)
+			r.enroll(name, i, []string{"fake", "direct"}[i%2])
+			w := &guardWalk{guardRig: r, random: rand.New(rand.NewPCG(1, uint64(i))), i: i, id: r.record(name).UUID}
+			r.want(201, "POST", "ports", fmt.Sprintf(`{"node_uuid":%q,"address":%q}`, w.id, r.bmcs.MAC(i)))
+			r.redfish.BMC(i).SetFault(guardFaults[i%len(guardFaults)])
+			r.bmcs.BMC(i).SetPower(true)
+			walks = append(walks, w)
 		}
-		return n
-	}
-	for round := 0; round < rounds || updated() < machines/2; round++ { // a busy host needs more rounds
-		if round == 10*rounds {
-			t.Fatalf("only %d machines got an update", updated())
-		}
-		if round > 0 {
-			r.restart()
-		}
-		var all sync.WaitGroup
-		for _, w := range walks {
-			all.Go(func() {
-				for range moves {
-					w.act()
-					time.Sleep(time.Duration(w.random.IntN(150)) * time.Millisecond)
+		updated := func() (n int) {
+			for i := range machines {
+				if strings.Contains(fmt.Sprint(r.redfish.BMC(i).Stats().Log), "SimpleUpdate") {
+					n++
 				}
-			})
+			}
+			return n
 		}
-		all.Wait()
-	}
-	for i := range machines {
-		r.intact(i)
-	}
+		for round := 0; round < rounds || updated() < machines/2; round++ { // a busy host needs more rounds
+			if round == 10*rounds {
+				t.Fatalf("only %d machines got an update", updated())
+			}
+			if round > 0 {
+				r.restart()
+			}
+			var all sync.WaitGroup
+			for _, w := range walks {
+				all.Go(func() {
+					for range moves {
+						w.act()
+						time.Sleep(time.Duration(w.random.IntN(150)) * time.Millisecond)
+					}
+				})
+			}
+			all.Wait()
+		}
+		for i := range machines {
+			r.intact(i)
+		}
+	})
 }

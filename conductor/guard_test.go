@@ -4,7 +4,6 @@
 package conductor
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -39,15 +38,7 @@ func newGuardRig(t *testing.T, machines int, vendor string) *guardRig {
 	r.c = start(t, *cfg)
 	cfg.APIListen, cfg.Boot.Listen = strings.TrimPrefix(r.c.apiURL, "http://"), strings.TrimPrefix(r.c.bootURL, "http://")
 	r.bmcs = simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.Hurry = machines, 4 })
-	a := agents.Defaults()
-	a.BootURL, a.Speed = r.c.bootURL, 100
-	farm, err := agents.New(a, r.bmcs)
-	if err != nil {
-		t.Fatal(err)
-	}
-	done := make(chan error, 1)
-	go func() { done <- farm.Run(context.Background()) }()
-	t.Cleanup(func() { farm.Close(); <-done })
+	runAgents(t, r.c, r.bmcs, func(a *agents.Config) { a.Speed = 100 })
 	r.redfish = simtest.Redfish(t, r.bmcs, vendor)
 	return r
 }
@@ -97,72 +88,74 @@ func (r *guardRig) abortUpdate(name string) {
 }
 
 func TestAnImageThatAnAbortedFlowHasStagedIsWrittenUnderGuard(t *testing.T) { // S17
-	slow.Test(t, "it waits for real conductors")
-	t.Parallel()
-	r := newGuardRig(t, 1, "dell")
-	r.enroll("m", 0, "fake")
-	r.enroll("twin", 0, "fake")
-	r.want(202, "PUT", "nodes/m/states/power", `{"target":"power on"}`)
-	r.settles("m", "manageable", `"power on"`)
-	r.cfg.Redfish.Pause = time.Hour // the task does not count as staged before the abort has arrived
-	r.restart()
-	r.abortUpdate("m")
-	r.cfg.Redfish.Pause = 20 * time.Millisecond
-	r.restart()
-	r.settles("m", "clean failed", "for the next boot", "ferrite node release", `"unfinished_bmc_task"`, `"maintenance":true`)
-	r.move("m", "manage", "", "manageable")
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		r := newGuardRig(t, 1, "dell")
+		r.enroll("m", 0, "fake")
+		r.enroll("twin", 0, "fake")
+		r.want(202, "PUT", "nodes/m/states/power", `{"target":"power on"}`)
+		r.settles("m", "manageable", `"power on"`)
+		r.cfg.Redfish.Pause = time.Hour // the task does not count as staged before the abort has arrived
+		r.restart()
+		r.abortUpdate("m")
+		r.cfg.Redfish.Pause = 20 * time.Millisecond
+		r.restart()
+		r.settles("m", "clean failed", "for the next boot", "ferrite node release", `"unfinished_bmc_task"`, `"maintenance":true`)
+		r.move("m", "manage", "", "manageable")
 
-	r.redfish.BMC(0).SetFault(simredfish.TaskStalls)
-	r.want(202, "PUT", "nodes/m/states/power", `{"target":"rebooting"}`)
-	testwait.Until(r.t, "the flash", r.redfish.BMC(0).Writing)
-	r.settles("m", "manageable")
-	r.restart()
-	for _, q := range [][3]string{
-		{"PUT", "/states/power", `{"target":"power off"}`},
-		{"PUT", "/states/power", `{"target":"soft rebooting"}`},
-		{"PUT", "/states/provision", `{"target":"inspect"}`},
-		{"PUT", "/management/inject_nmi", `{}`},
-		{"DELETE", "/maintenance", ""},
-		{"PATCH", "", `[{"op":"replace","path":"/maintenance","value":false}]`},
-		{"PATCH", "", `[{"op":"replace","path":"/driver_info/redfish_address","value":"https://127.0.0.1:1"}]`},
-		{"DELETE", "", ""},
-	} {
-		r.want(409, q[0], "nodes/m"+q[1], q[2], "must not be interrupted", "ferrite node release")
-	}
-	if _, metrics := get(t, r.c.apiURL+"/metrics"); !strings.Contains(metrics, "conductor_bmc_guarded_nodes 1\n") {
-		t.Error("the metrics do not count the node")
-	}
-	r.set("m", "/driver_info/redfish_auth_type", `"basic"`)
-	r.want(202, "PUT", "nodes/twin/states/power", `{"target":"power off"}`)
-	r.settles("twin", "manageable", "another node has the same machine")
+		r.redfish.BMC(0).SetFault(simredfish.TaskStalls)
+		r.want(202, "PUT", "nodes/m/states/power", `{"target":"rebooting"}`)
+		testwait.Until(r.t, "the flash", r.redfish.BMC(0).Writing)
+		r.settles("m", "manageable")
+		r.restart()
+		for _, q := range [][3]string{
+			{"PUT", "/states/power", `{"target":"power off"}`},
+			{"PUT", "/states/power", `{"target":"soft rebooting"}`},
+			{"PUT", "/states/provision", `{"target":"inspect"}`},
+			{"PUT", "/management/inject_nmi", `{}`},
+			{"DELETE", "/maintenance", ""},
+			{"PATCH", "", `[{"op":"replace","path":"/maintenance","value":false}]`},
+			{"PATCH", "", `[{"op":"replace","path":"/driver_info/redfish_address","value":"https://127.0.0.1:1"}]`},
+			{"DELETE", "", ""},
+		} {
+			r.want(409, q[0], "nodes/m"+q[1], q[2], "must not be interrupted", "ferrite node release")
+		}
+		if _, metrics := get(t, r.c.apiURL+"/metrics"); !strings.Contains(metrics, "conductor_bmc_guarded_nodes 1\n") {
+			t.Error("the metrics do not count the node")
+		}
+		r.set("m", "/driver_info/redfish_auth_type", `"basic"`)
+		r.want(202, "PUT", "nodes/twin/states/power", `{"target":"power off"}`)
+		r.settles("twin", "manageable", "another node has the same machine")
 
-	r.redfish.BMC(0).SetFault("")
-	r.awaitTask("m", "the end of the guard", func(_ node.BMCTask, known bool) bool { return !known })
-	r.settles("m", "manageable", `"maintenance":false`)
-	r.want(202, "PUT", "nodes/m/states/power", `{"target":"power off"}`)
-	r.settles("m", "manageable", `"power_state":"power off"`)
-	r.intact(0)
+		r.redfish.BMC(0).SetFault("")
+		r.awaitTask("m", "the end of the guard", func(_ node.BMCTask, known bool) bool { return !known })
+		r.settles("m", "manageable", `"maintenance":false`)
+		r.want(202, "PUT", "nodes/m/states/power", `{"target":"power off"}`)
+		r.settles("m", "manageable", `"power_state":"power off"`)
+		r.intact(0)
+	})
 }
 
 func TestAnUpdateWhoseAnswerIsLostIsFoundAndWatched(t *testing.T) { // S17
-	t.Parallel()
-	r := newGuardRig(t, 2, "hpe")
-	for i, name := range []string{"watched", "released"} {
-		r.enroll(name, i, "fake")
-		r.redfish.BMC(i).SetFault(simredfish.TaskStalls)
-		r.bmcs.BMC(i).SetLoseReplies(true)
-		r.move(name, "clean", `,"disable_ramdisk":true,"clean_steps":[`+updateStep("bios", "2.1")+`]`, "clean hold", "has named no task")
-		r.awaitTask(name, "the task in the BMC's list", func(t node.BMCTask, _ bool) bool { return t.Seen })
-		r.want(409, "DELETE", "nodes/"+name+"/maintenance", "")
-	}
-	r.redfish.BMC(0).SetFault("")
-	r.awaitTask("watched", "the end of the guard", func(_ node.BMCTask, known bool) bool { return !known })
-	r.settles("watched", "clean hold", `"maintenance":false`, "The guard is lifted")
+	onFakeClock(t, func(t *testing.T) {
+		r := newGuardRig(t, 2, "hpe")
+		for i, name := range []string{"watched", "released"} {
+			r.enroll(name, i, "fake")
+			r.redfish.BMC(i).SetFault(simredfish.TaskStalls)
+			r.bmcs.BMC(i).SetLoseReplies(true)
+			r.move(name, "clean", `,"disable_ramdisk":true,"clean_steps":[`+updateStep("bios", "2.1")+`]`, "clean hold", "has named no task")
+			r.awaitTask(name, "the task in the BMC's list", func(t node.BMCTask, _ bool) bool { return t.Seen })
+			r.want(409, "DELETE", "nodes/"+name+"/maintenance", "")
+		}
+		r.redfish.BMC(0).SetFault("")
+		r.awaitTask("watched", "the end of the guard", func(_ node.BMCTask, known bool) bool { return !known })
+		r.settles("watched", "clean hold", `"maintenance":false`, "The guard is lifted")
 
-	r.want(409, "POST", "x/nodes/released/release", `{"force":true}`, "nothing was released", "--guard")
-	r.want(409, "POST", "x/nodes/watched/release", `{"force":true,"guard":true}`, "no guard")
-	r.want(400, "POST", "x/nodes/released/release", `{"guard":true}`, "can destroy the board")
-	r.want(200, "POST", "x/nodes/released/release", `{"force":true,"guard":true}`, `"guard":"the work of step firmware.update (task /redfish/`)
-	r.settles("released", "clean hold", `"maintenance":false`)
-	r.want(200, "GET", "nodes/released/history", "", "without proof")
+		r.want(409, "POST", "x/nodes/released/release", `{"force":true}`, "nothing was released", "--guard")
+		r.want(409, "POST", "x/nodes/watched/release", `{"force":true,"guard":true}`, "no guard")
+		r.want(400, "POST", "x/nodes/released/release", `{"guard":true}`, "can destroy the board")
+		r.want(200, "POST", "x/nodes/released/release", `{"force":true,"guard":true}`, `"guard":"the work of step firmware.update (task /redfish/`)
+		r.settles("released", "clean hold", `"maintenance":false`)
+		r.want(200, "GET", "nodes/released/history", "", "without proof")
+	})
 }

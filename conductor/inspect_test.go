@@ -6,7 +6,6 @@ package conductor
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -43,7 +42,7 @@ func TestInspectionAndRescueByTheAgent(t *testing.T) {
 	newFlowRig(t, 2, nil).together(map[string]func(flowRig){
 		"a machine without ports is found by its BMC": func(r flowRig) {
 			var called atomic.Value
-			hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, q *http.Request) { called.Store(q.URL.Path) }))
+			hook := newServer(t, http.HandlerFunc(func(_ http.ResponseWriter, q *http.Request) { called.Store(q.URL.Path) }))
 			defer hook.Close()
 			r.want(201, "POST", "inspection_rules", `{"conditions":[{"op":"eq","args":{"values":["{node.name}","bare"]}}],"actions":[
 {"op":"set-attribute","args":["/extra/serial","{inventory[system_vendor][serial_number]}"]},{"op":"add-trait","args":["CUSTOM_SEEN"]},
@@ -117,24 +116,25 @@ func TestInspectionAndRescueByTheAgent(t *testing.T) {
 }
 
 func TestAutoDiscovery(t *testing.T) {
-	t.Parallel()
-	r := newFlowRig(t, 1, func(c *Config) { c.Discovery.Enabled, c.Discovery.MaxNodes = true, 1 })
-	r.want(201, "POST", "inspection_rules", fmt.Sprintf(`{"sensitive":true,"conditions":[{"op":"is-true","args":["{plugin_data[auto_discovered]}"]}],"actions":[
+	onFakeClock(t, func(t *testing.T) {
+		r := newFlowRig(t, 1, func(c *Config) { c.Discovery.Enabled, c.Discovery.MaxNodes = true, 1 })
+		r.want(201, "POST", "inspection_rules", fmt.Sprintf(`{"sensitive":true,"conditions":[{"op":"is-true","args":["{plugin_data[auto_discovered]}"]}],"actions":[
 {"op":"set-attribute","args":["name","{inventory[system_vendor][serial_number]}"]},
 {"op":"set-attribute","args":["driver_info",{"ipmi_address":"{inventory[bmc_address]}","ipmi_port":%d,"ipmi_username":"admin","ipmi_password":"password"}]}]}`,
-		r.bmcs.Addr(0).Port()))
-	for round, status := range []int{404, 200} { // iPXE first tries all cards for one that is known
-		a, err := http.Get(fmt.Sprintf("%s/boot/mac/02-00-00-00-00-09?round=%d", r.c.bootURL, round))
-		if err != nil || a.StatusCode != status {
-			t.Fatalf("round %d: %v, %v", round, a, err)
+			r.bmcs.Addr(0).Port()))
+		for round, status := range []int{404, 200} { // iPXE first tries all cards for one that is known
+			a, err := http.Get(fmt.Sprintf("%s/boot/mac/02-00-00-00-00-09?round=%d", r.c.bootURL, round))
+			if err != nil || a.StatusCode != status {
+				t.Fatalf("round %d: %v, %v", round, a, err)
+			}
+			_ = a.Body.Close()
 		}
-		_ = a.Body.Close()
-	}
-	r.bmcs.BMC(0).SetPower(false)
-	r.bmcs.BMC(0).SetPower(true)
-	testwait.Until(r.t, "the machine to be enrolled", func() bool { return strings.Contains(r.want(200, "GET", "nodes", ""), "SIM-0") })
-	r.want(200, "GET", "nodes/SIM-0/inventory", "", `"auto_discovered":true`)
-	r.want(404, "POST", "continue_inspection", inventoryOf(r.bmcs.MAC(0), ""))       // only the first inventory counts
-	r.want(404, "POST", "continue_inspection", inventoryOf("02:00:00:00:00:09", "")) // the limit is reached
-	r.move("SIM-0", "manage", "", "manageable", `"power_state":"power on"`)
+		r.bmcs.BMC(0).SetPower(false)
+		r.bmcs.BMC(0).SetPower(true)
+		testwait.Until(r.t, "the machine to be enrolled", func() bool { return strings.Contains(r.want(200, "GET", "nodes", ""), "SIM-0") })
+		r.want(200, "GET", "nodes/SIM-0/inventory", "", `"auto_discovered":true`)
+		r.want(404, "POST", "continue_inspection", inventoryOf(r.bmcs.MAC(0), ""))       // only the first inventory counts
+		r.want(404, "POST", "continue_inspection", inventoryOf("02:00:00:00:00:09", "")) // the limit is reached
+		r.move("SIM-0", "manage", "", "manageable", `"power_state":"power on"`)
+	})
 }

@@ -78,44 +78,45 @@ func (d dice) request(state string) (target, more string) {
 }
 
 func TestTheDisksThatChangeAreThoseOfThePlan(t *testing.T) {
-	slow.Test(t, "it waits for a real conductor and agents")
-	t.Parallel()
-	const machines, requests = 24, 6
-	r := newFlowRig(t, machines, func(c *Config) { c.IPMI.MinCommandInterval = 0 })
-	var seen sync.Map
-	walks := map[string]func(flowRig){}
-	for i := range machines {
-		walks[fmt.Sprint("seed ", i)] = func(r flowRig) {
-			d := dice{rand.New(rand.NewPCG(38, uint64(i)))}
-			drives := d.drives()
-			name, state := r.inspected(i, drives), "manageable"
-			r.set(name, "/raid_interface", `"agent"`)
-			r.want(204, "PUT", "nodes/"+name+"/states/raid", fmt.Sprintf(
-				`{"logical_disks":[{"size_gb":"MAX","raid_level":"1","controller":"software","physical_disks":[{"name":%q},{"name":%q}]}]}`, drives[0].Name, drives[1].Name))
-			for range requests {
-				properties := d.properties(drives)
-				r.set(name, "/properties", properties)
-				r.set(name, "/automated_clean", pick(d, "true", "true", "true", "false"))
-				r.set(name, "/driver_info/allow_unmatched_skip_block_devices", pick(d, "true", "false"))
-				r.set(name, "/instance_info", fmt.Sprintf(`{"image_source":%q,"image_checksum":%q}`, r.url, r.sum))
-				r.farm.SetDrives(i, drives)
-				target, more := d.request(state)
-				r.t.Logf("%s%s with %s on %+v", target, more, properties, drives)
-				for _, outcome := range r.followsPlan(i, name, target, more) {
-					seen.Store(target+" "+outcome, true)
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		const machines, requests = 24, 6
+		r := newFlowRig(t, machines, func(c *Config) { c.IPMI.MinCommandInterval = 0 })
+		var seen sync.Map
+		walks := map[string]func(flowRig){}
+		for i := range machines {
+			walks[fmt.Sprint("seed ", i)] = func(r flowRig) {
+				d := dice{rand.New(rand.NewPCG(38, uint64(i)))}
+				drives := d.drives()
+				name, state := r.inspected(i, drives), "manageable"
+				r.set(name, "/raid_interface", `"agent"`)
+				r.want(204, "PUT", "nodes/"+name+"/states/raid", fmt.Sprintf(
+					`{"logical_disks":[{"size_gb":"MAX","raid_level":"1","controller":"software","physical_disks":[{"name":%q},{"name":%q}]}]}`, drives[0].Name, drives[1].Name))
+				for range requests {
+					properties := d.properties(drives)
+					r.set(name, "/properties", properties)
+					r.set(name, "/automated_clean", pick(d, "true", "true", "true", "false"))
+					r.set(name, "/driver_info/allow_unmatched_skip_block_devices", pick(d, "true", "false"))
+					r.set(name, "/instance_info", fmt.Sprintf(`{"image_source":%q,"image_checksum":%q}`, r.url, r.sum))
+					r.farm.SetDrives(i, drives)
+					target, more := d.request(state)
+					r.t.Logf("%s%s with %s on %+v", target, more, properties, drives)
+					for _, outcome := range r.followsPlan(i, name, target, more) {
+						seen.Store(target+" "+outcome, true)
+					}
+					state = field(r.want(200, "GET", "nodes/"+name, ""), "provision_state")
 				}
-				state = field(r.want(200, "GET", "nodes/"+name, ""), "provision_state")
 			}
 		}
-	}
-	r.together(walks)
-	for _, outcome := range []string{
-		"provide erased", "provide spared", "provide refused", "clean erased", "clean spared", "clean refused",
-		"active written", "active erased", "active spared", "rebuild written", "deleted erased", "deleted spared",
-	} {
-		_, drawn := seen.Load(outcome)
-		require.True(t, drawn, "no request had the outcome %q", outcome)
-	}
+		r.together(walks)
+		for _, outcome := range []string{
+			"provide erased", "provide spared", "provide refused", "clean erased", "clean spared", "clean refused",
+			"active written", "active erased", "active spared", "rebuild written", "deleted erased", "deleted spared",
+		} {
+			_, drawn := seen.Load(outcome)
+			require.True(t, drawn, "no request had the outcome %q", outcome)
+		}
+	})
 }
 
 // followsPlan sends a request, and compares what happens to the disks of machine i with the plan. It returns the fates, or "refused".

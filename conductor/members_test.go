@@ -13,21 +13,23 @@ import (
 
 // A member that is dead is shown so at once.
 func TestTheListOfConductorsTellsOfNow(t *testing.T) {
-	s := memory.New(memory.Options{})
-	defer s.Close()
-	for _, name := range []string{"c1", "c2"} {
-		if err := register(t.Context(), s, member{Hostname: name}); err != nil {
-			t.Fatal(err)
+	onFakeClock(t, func(t *testing.T) {
+		s := memory.New(memory.Options{})
+		defer s.Close()
+		for _, name := range []string{"c1", "c2"} {
+			if err := register(t.Context(), s, member{Hostname: name}); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	both := cluster.NewView(1, []cluster.Member{{Name: "c1", Incarnation: 1}, {Name: "c2", Incarnation: 2}})
-	for want, known := range map[bool]*cluster.View{true: both, false: cluster.NewView(2, both.Members[1:])} {
-		alive := map[string]bool{}
-		for _, x := range (&members{store: s, alive: func() *cluster.View { return known }}).Conductors() {
-			alive[x.Hostname] = x.Alive
+		both := cluster.NewView(1, []cluster.Member{{Name: "c1", Incarnation: 1}, {Name: "c2", Incarnation: 2}})
+		for want, known := range map[bool]*cluster.View{true: both, false: cluster.NewView(2, both.Members[1:])} {
+			alive := map[string]bool{}
+			for _, x := range (&members{store: s, alive: func() *cluster.View { return known }}).Conductors() {
+				alive[x.Hostname] = x.Alive
+			}
+			if !maps.Equal(alive, map[string]bool{"c1": want, "c2": true}) {
+				t.Errorf("alive are %v, wanted c1 %v and c2 true", alive, want)
+			}
 		}
-		if !maps.Equal(alive, map[string]bool{"c1": want, "c2": true}) {
-			t.Errorf("alive are %v, wanted c1 %v and c2 true", alive, want)
-		}
-	}
+	})
 }

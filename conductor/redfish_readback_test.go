@@ -51,46 +51,49 @@ func (m iloNode) power(body string) (text string) {
 }
 
 func TestPowerRequestsOutlastTransitions(t *testing.T) {
-	slow.Test(t, "it waits for real conductors")
-	t.Parallel()
-	m := newILONode(t, settings(t), "")
-	require.NoError(t, m.bmc.SetFault(redfish.SlowPower))
-	require.Empty(t, field(m.power(`{"target":"rebooting"}`), "last_error"))
-	require.Equal(t, []int{2, 2}, []int{m.host.Condition().Boots, m.bmc.Stats().Mutations}, "boots and requests")
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		m := newILONode(t, settings(t), "")
+		require.NoError(t, m.bmc.SetFault(redfish.SlowPower))
+		require.Empty(t, field(m.power(`{"target":"rebooting"}`), "last_error"))
+		require.Equal(t, []int{2, 2}, []int{m.host.Condition().Boots, m.bmc.Stats().Mutations}, "boots and requests")
 
-	require.NoError(t, m.bmc.SetFault(redfish.HungShutdown))
-	text := m.power(`{"target":"soft power off","timeout":1}`)
-	require.Contains(t, field(text, "last_error"), `it is still "powering off"`)
-	require.Equal(t, "power on", field(text, "power_state"))
+		require.NoError(t, m.bmc.SetFault(redfish.HungShutdown))
+		text := m.power(`{"target":"soft power off","timeout":1}`)
+		require.Contains(t, field(text, "last_error"), `it is still "powering off"`)
+		require.Equal(t, "power on", field(text, "power_state"))
 
-	require.Equal(t, "power off", field(m.power(`{"target":"power off"}`), "power_state"))
-	require.False(t, m.host.Power())
+		require.Equal(t, "power off", field(m.power(`{"target":"power off"}`), "power_state"))
+		require.False(t, m.host.Power())
+	})
 }
 
 func TestAMachineWithAnEmptyDriveIsNotSwitchedOn(t *testing.T) {
-	t.Parallel()
-	cfg := settings(t)
-	url, _ := image(t)
-	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk, cfg.Redfish.Retry = "127.0.0.1:0", url, url, time.Second
-	m := newILONode(t, cfg, `,"boot_interface":"redfish-virtual-media"`)
-	ask(t, m.c, "PATCH", "/v1/nodes/m", fmt.Sprintf(`[{"op":"add","path":"/driver_info/deploy_iso","value":%q}]`, url))
-	_, text := ask(t, m.c, "GET", "/v1/nodes/m", "")
-	ask(t, m.c, "POST", "/v1/ports", fmt.Sprintf(`{"node_uuid":%q,"address":"52:54:00:00:00:01"}`, field(text, "uuid")))
-	require.NoError(t, m.bmc.SetFault(redfish.DropsChanges))
-	provision(t, m.c, "m", `{"target":"provide"}`, "clean failed")
-	_, text = ask(t, m.c, "GET", "/v1/nodes/m", "")
-	require.Contains(t, field(text, "last_error"), "slot 2 is empty")
-	require.Equal(t, 1, m.host.Condition().Boots, "the machine has not started again")
+	onFakeClock(t, func(t *testing.T) {
+		cfg := settings(t)
+		url, _ := image(t)
+		cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk, cfg.Redfish.Retry = "127.0.0.1:0", url, url, time.Second
+		m := newILONode(t, cfg, `,"boot_interface":"redfish-virtual-media"`)
+		ask(t, m.c, "PATCH", "/v1/nodes/m", fmt.Sprintf(`[{"op":"add","path":"/driver_info/deploy_iso","value":%q}]`, url))
+		_, text := ask(t, m.c, "GET", "/v1/nodes/m", "")
+		ask(t, m.c, "POST", "/v1/ports", fmt.Sprintf(`{"node_uuid":%q,"address":"52:54:00:00:00:01"}`, field(text, "uuid")))
+		require.NoError(t, m.bmc.SetFault(redfish.DropsChanges))
+		provision(t, m.c, "m", `{"target":"provide"}`, "clean failed")
+		_, text = ask(t, m.c, "GET", "/v1/nodes/m", "")
+		require.Contains(t, field(text, "last_error"), "slot 2 is empty")
+		require.Equal(t, 1, m.host.Condition().Boots, "the machine has not started again")
+	})
 }
 
 func TestRAIDIsDeletedOnAMachineThatHidesItWhileOff(t *testing.T) {
-	slow.Test(t, "it waits for real conductors")
-	t.Parallel()
-	m := newILONode(t, settings(t), "")
-	const clean = `{"target":"clean","disable_ramdisk":true,"clean_steps":[{"interface":"raid",%s}]}`
-	provision(t, m.c, "m", fmt.Sprintf(clean, `"step":"apply_configuration","args":{"raid_config":{"logical_disks":[{"raid_level":"1","size_gb":100}]}}`), "manageable")
-	m.power(`{"target":"power off"}`)
-	require.NoError(t, m.bmc.SetFault(redfish.DarkStorage))
-	provision(t, m.c, "m", fmt.Sprintf(clean, `"step":"delete_configuration"`), "manageable")
-	require.Contains(t, strings.Join(m.bmc.Stats().Log, "\n"), "DELETE")
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		m := newILONode(t, settings(t), "")
+		const clean = `{"target":"clean","disable_ramdisk":true,"clean_steps":[{"interface":"raid",%s}]}`
+		provision(t, m.c, "m", fmt.Sprintf(clean, `"step":"apply_configuration","args":{"raid_config":{"logical_disks":[{"raid_level":"1","size_gb":100}]}}`), "manageable")
+		m.power(`{"target":"power off"}`)
+		require.NoError(t, m.bmc.SetFault(redfish.DarkStorage))
+		provision(t, m.c, "m", fmt.Sprintf(clean, `"step":"delete_configuration"`), "manageable")
+		require.Contains(t, strings.Join(m.bmc.Stats().Log, "\n"), "DELETE")
+	})
 }

@@ -79,39 +79,41 @@ func TestIfMatchHasOneWinnerAcrossConductors(t *testing.T) {
 }
 
 func TestAWatchResumesOnAnotherConductor(t *testing.T) {
-	slow.Test(t, "it waits for real conductors")
-	cs := three(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
-	defer cancel()
-	transport := &http.Transport{}
-	defer transport.CloseIdleConnections()
-	behind := cs[2] // a load balancer
-	balanced := balancer(func(q *http.Request) (*http.Response, error) {
-		q = q.Clone(q.Context())
-		q.URL.Host = strings.TrimPrefix(behind.APIURL(), "http://")
-		return transport.RoundTrip(q)
+	slow.Test(t, "it runs whole conductors")
+	onFakeClock(t, func(t *testing.T) {
+		cs := three(t)
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+		defer cancel()
+		transport := &http.Transport{DialContext: dialer(t)}
+		defer transport.CloseIdleConnections()
+		behind := cs[2] // a load balancer
+		balanced := balancer(func(q *http.Request) (*http.Response, error) {
+			q = q.Clone(q.Context())
+			q.URL.Host = strings.TrimPrefix(behind.APIURL(), "http://")
+			return transport.RoundTrip(q)
+		})
+		next, end := iter.Pull2(client.New(cs[2].APIURL(), client.WithHTTPClient(&http.Client{Transport: balanced})).Watch(ctx, client.WatchQuery{}))
+		defer end()
+		m, err, _ := next()
+		placement := m.Placement
+		for i := range 6 {
+			if i == 3 {
+				stop(t, cs[2])
+				behind = cs[1]
+			}
+			ask(t, cs[0], "POST", "/v1/nodes", fmt.Sprintf(`{"driver":"fake-hardware","name":"n%d"}`, i))
+		}
+		names := ""
+		for err == nil && (!strings.HasSuffix(names, "n5") || m.Placement == placement) {
+			m, err, _ = next()
+			for _, c := range m.Changes {
+				names += fmt.Sprint(c.Fields["name"])
+			}
+		}
+		if err != nil || names != "n0n1n2n3n4n5" {
+			t.Errorf("saw %s, then %v", names, err)
+		}
 	})
-	next, end := iter.Pull2(client.New(cs[2].APIURL(), client.WithHTTPClient(&http.Client{Transport: balanced})).Watch(ctx, client.WatchQuery{}))
-	defer end()
-	m, err, _ := next()
-	placement := m.Placement
-	for i := range 6 {
-		if i == 3 {
-			stop(t, cs[2])
-			behind = cs[1]
-		}
-		ask(t, cs[0], "POST", "/v1/nodes", fmt.Sprintf(`{"driver":"fake-hardware","name":"n%d"}`, i))
-	}
-	names := ""
-	for err == nil && (!strings.HasSuffix(names, "n5") || m.Placement == placement) {
-		m, err, _ = next()
-		for _, c := range m.Changes {
-			names += fmt.Sprint(c.Fields["name"])
-		}
-	}
-	if err != nil || names != "n0n1n2n3n4n5" {
-		t.Errorf("saw %s, then %v", names, err)
-	}
 }
 
 type balancer func(*http.Request) (*http.Response, error)
