@@ -17,6 +17,9 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
+	"ferrite/bmc/ipmi/engine"
+	"ferrite/internal/bubble"
+	"ferrite/internal/memnet"
 	"ferrite/node"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
@@ -24,26 +27,30 @@ import (
 
 // The changes of a whole chassis take twice as long as one operation may retry.
 func TestBladesWaitForTheirTurnOffTheClock(t *testing.T) { // S9
-	fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.Blades = wireBMCs, wireBMCs })
-	cfg := ipmi.Defaults()
-	cfg.CommandRetryTimeout, cfg.MinCommandInterval = wireRetry, wireRetry/12
-	cfg.Timeouts = []time.Duration{wireRetry / 20, wireRetry / 5, wireRetry / 2}
-	client, err := ipmi.New(cfg)
-	require.NoError(t, err)
-	t.Cleanup(func() { client.Close(context.Background()) })
-	w, ids := wireWorld(t, fleet, map[string]*bmc.Driver{"ipmitool": client.Driver()}, func(i int, n *node.Node) {
-		n.DriverInfo = fleet.Nodes()[i].DriverInfo
-		n.DriverInfo["ipmi_port"] = fmt.Sprint(fleet.Addr(i).Port())
+	bubble.Test(t, func(t *testing.T) {
+		network := memnet.Use(t)
+		fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.Blades = wireBMCs, wireBMCs })
+		cfg := ipmi.Defaults()
+		cfg.CommandRetryTimeout, cfg.MinCommandInterval = wireRetry, wireRetry/12
+		cfg.Timeouts = []time.Duration{wireRetry / 20, wireRetry / 5, wireRetry / 2}
+		cfg.Listen = func() engine.Socket { return network.ListenUDP() }
+		client, err := ipmi.New(cfg)
+		require.NoError(t, err)
+		t.Cleanup(func() { client.Close(context.Background()) })
+		w, ids := wireWorld(t, fleet, map[string]*bmc.Driver{"ipmitool": client.Driver()}, func(i int, n *node.Node) {
+			n.DriverInfo = fleet.Nodes()[i].DriverInfo
+			n.DriverInfo["ipmi_port"] = fmt.Sprint(fleet.Addr(i).Port())
+		})
+		began := time.Now()
+		for _, id := range ids {
+			w.must(id, node.SetPower{Target: node.PowerOff})
+		}
+		for i, id := range ids {
+			assert.Empty(t, w.wait(id, "the end", idle).LastError)
+			assert.False(t, fleet.BMC(i).Power())
+		}
+		assert.GreaterOrEqual(t, time.Since(began), (wireBMCs-1)*cfg.MinCommandInterval)
 	})
-	began := time.Now()
-	for _, id := range ids {
-		w.must(id, node.SetPower{Target: node.PowerOff})
-	}
-	for i, id := range ids {
-		assert.Empty(t, w.wait(id, "the end", idle).LastError)
-		assert.False(t, fleet.BMC(i).Power())
-	}
-	assert.GreaterOrEqual(t, time.Since(began), (wireBMCs-1)*cfg.MinCommandInterval)
 }
 
 func TestAbsentBladesAreNoNetworkFailure(t *testing.T) {

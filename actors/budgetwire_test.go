@@ -7,7 +7,9 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"net/http"
+	"net/netip"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,30 +17,27 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
+	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/redfish"
-	"ferrite/internal/slow"
+	"ferrite/internal/bubble"
+	"ferrite/internal/memnet"
 	"ferrite/node"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
 	"ferrite/sim/simtest"
 )
 
-// These tests run the real drivers against the simulator, with wireRetry for each minute. They count commands: timers never fire
-// early, so the pauses bound the count on a busy machine too, and a limit that multiplies raises it or never ends.
-//
-// A permit is usable only if its commit took less than half of its duration. With a shorter wireRetry or more operations at once,
-// the renewals keep each other too slow on a busy machine, and all operations go on waiting for the log (S9).
+// These tests run the real drivers against the simulator on a fake clock, with wireRetry for each minute. They count commands: a limit that
+// multiplies raises the count, or never ends.
 const (
-	wireRetry  = 4 * time.Second
-	wireBMCs   = 24
-	wireAtOnce = 12
+	wireRetry = 4 * time.Second
+	wireBMCs  = 24
 )
 
 // wireWorld has a node for each simulated BMC, whose machine is on.
 func wireWorld(t *testing.T, fleet *sim.Fleet, drivers map[string]*bmc.Driver, describe func(i int, n *node.Node)) (*world, []string) {
 	w := newWorld(t, func(c *Config) {
 		c.Policy.Valid, c.Policy.ChangeTimeout, c.FirstRead = wireRetry/6, wireRetry/2, wireRetry/60
-		c.MaxOperations = wireAtOnce
 		for name, d := range drivers {
 			d.Poller = nil // no sweep
 			d.Caps.PowerSync = false
@@ -92,9 +91,11 @@ func sequences[T any](faults []T) (all [wireBMCs][]T) {
 
 // runIPMI runs the operations against BMCs that follow the scripts, and returns the errors and the packets of commands.
 func runIPMI(t *testing.T, scripts [wireBMCs][]sim.Reaction, timeouts ...time.Duration) (said []string, sent []int) {
+	network := memnet.Use(t)
 	fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = wireBMCs })
 	cfg := ipmi.Defaults()
 	cfg.CommandRetryTimeout, cfg.BusyDelay, cfg.MinCommandInterval, cfg.Timeouts = wireRetry, wireRetry/60, wireRetry/12, timeouts
+	cfg.Listen = func() engine.Socket { return network.ListenUDP() }
 	client, err := ipmi.New(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -114,56 +115,63 @@ func runIPMI(t *testing.T, scripts [wireBMCs][]sim.Reaction, timeouts ...time.Du
 }
 
 func TestIPMIOperationsSendABoundedNumberOfCommands(t *testing.T) { // S9
-	slow.Test(t, "it waits for the deadlines of real drivers")
-	scripts := sequences(sim.Reactions())
-	said, sent := runIPMI(t, scripts, wireRetry/20, wireRetry/10, wireRetry/5)
-	for i, script := range scripts {
-		if most := 40; sent[i] > most {
-			t.Errorf("%v: %d commands, wanted %d at most: %s", script, sent[i], most, said[i])
+	bubble.Test(t, func(t *testing.T) {
+		scripts := sequences(sim.Reactions())
+		said, sent := runIPMI(t, scripts, wireRetry/20, wireRetry/10, wireRetry/5)
+		for i, script := range scripts {
+			if most := 40; sent[i] > most {
+				t.Errorf("%v: %d commands, wanted %d at most: %s", script, sent[i], most, said[i])
+			}
 		}
-	}
+	})
 }
 
 // No answer times out here. A late one would cause a retransmission and start the pauses anew, which raises the count.
 func TestABusyIPMIBMCIsAskedLessAndLessOften(t *testing.T) { // S9
-	slow.Test(t, "it waits for the deadlines of real drivers")
-	var scripts [wireBMCs][]sim.Reaction
-	for i := range scripts {
-		scripts[i] = []sim.Reaction{sim.IsBusy}
-	}
-	said, sent := runIPMI(t, scripts, 5*wireRetry, 5*wireRetry, 5*wireRetry)
-	for i := range scripts {
-		if sent[i] > 16 || sent[i] > 1 && !strings.Contains(said[i], "gave up after") || strings.Contains(said[i], "cannot keep boot flags") {
-			t.Errorf("%d commands, wanted 16 at most and an error with time and count: %s", sent[i], said[i])
+	bubble.Test(t, func(t *testing.T) {
+		var scripts [wireBMCs][]sim.Reaction
+		for i := range scripts {
+			scripts[i] = []sim.Reaction{sim.IsBusy}
 		}
-	}
+		said, sent := runIPMI(t, scripts, 5*wireRetry, 5*wireRetry, 5*wireRetry)
+		for i := range scripts {
+			if sent[i] > 16 || sent[i] > 1 && !strings.Contains(said[i], "gave up after") || strings.Contains(said[i], "cannot keep boot flags") {
+				t.Errorf("%d commands, wanted 16 at most and an error with time and count: %s", sent[i], said[i])
+			}
+		}
+	})
 }
 
 func TestRedfishOperationsSendABoundedNumberOfCommands(t *testing.T) { // S9
-	slow.Test(t, "it waits for the deadlines of real drivers")
-	fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = wireBMCs })
-	server := simtest.Redfish(t, fleet, "")
-	cfg := redfish.Defaults()
-	cfg.Retry, cfg.Pause, cfg.ReadTimeout = wireRetry, wireRetry/30, wireRetry/2
-	client := redfish.New(cfg)
-	t.Cleanup(func() { client.Close(context.Background()) })
-	w, ids := wireWorld(t, fleet, client.Drivers(), func(i int, n *node.Node) { n.Driver, n.DriverInfo = "redfish", server.DriverInfo(i) })
-	scripts := sequences([]simredfish.Mishap{
-		simredfish.Unavailable, simredfish.ServerError, simredfish.Unauthorized, simredfish.HangsUp, simredfish.NotReady, simredfish.NeverAnswers,
-	})
-	var sent [wireBMCs]atomic.Int32
-	for i, script := range scripts {
-		server.BMC(i).SetMishaps(func(method, path string) simredfish.Mishap {
-			if method == http.MethodGet || strings.Contains(path, "Sessions") {
-				return ""
-			}
-			return script[int(sent[i].Add(1)-1)%len(script)]
-		})
-	}
-	for i, said := range runAll(w, ids) {
-		const most = 40
-		if sent[i].Load() > most {
-			t.Errorf("%v: %d commands, wanted %d at most: %s", scripts[i], sent[i].Load(), most, said)
+	bubble.Test(t, func(t *testing.T) {
+		network := memnet.Use(t)
+		fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = wireBMCs })
+		server := simtest.Redfish(t, fleet, "")
+		cfg := redfish.Defaults()
+		cfg.Retry, cfg.Pause, cfg.ReadTimeout = wireRetry, wireRetry/30, wireRetry/2
+		cfg.Dial = func(ctx context.Context, to netip.AddrPort) (net.Conn, error) {
+			return network.DialContext(ctx, "tcp", to.String())
 		}
-	}
+		client := redfish.New(cfg)
+		t.Cleanup(func() { client.Close(context.Background()) })
+		w, ids := wireWorld(t, fleet, client.Drivers(), func(i int, n *node.Node) { n.Driver, n.DriverInfo = "redfish", server.DriverInfo(i) })
+		scripts := sequences([]simredfish.Mishap{
+			simredfish.Unavailable, simredfish.ServerError, simredfish.Unauthorized, simredfish.HangsUp, simredfish.NotReady, simredfish.NeverAnswers,
+		})
+		var sent [wireBMCs]atomic.Int32
+		for i, script := range scripts {
+			server.BMC(i).SetMishaps(func(method, path string) simredfish.Mishap {
+				if method == http.MethodGet || strings.Contains(path, "Sessions") {
+					return ""
+				}
+				return script[int(sent[i].Add(1)-1)%len(script)]
+			})
+		}
+		for i, said := range runAll(w, ids) {
+			const most = 40
+			if sent[i].Load() > most {
+				t.Errorf("%v: %d commands, wanted %d at most: %s", scripts[i], sent[i].Load(), most, said)
+			}
+		}
+	})
 }
