@@ -43,6 +43,19 @@ type Cluster struct {
 		HeldUpBy      []string `json:"held_up_by"`      // the conductors that prevent the switch
 	} `json:"formats"`
 	Raw json.RawMessage `json:"-"` // the raw response
+
+	Version *ClusterVersion `json:"cluster_version,omitempty"` // nil = the conductor is still starting, or runs a release before 0.5.0
+}
+
+// ClusterVersion says what all conductors understand. It rises after an upgrade, and then keeps older releases out.
+type ClusterVersion struct {
+	Current  int        `json:"current"`
+	Newest   int        `json:"newest"`               // that the responding conductor knows
+	Summary  string     `json:"summary"`              // a clause that says when the version rises, or why it does not
+	RisesAt  *time.Time `json:"rises_at,omitempty"`   // nil = no countdown runs
+	HeldUpBy []string   `json:"held_up_by,omitempty"` // the conductors that keep it from rising
+	Waiting  []string   `json:"waiting,omitempty"`    // the features that need a later version
+	WayBack  string     `json:"way_back,omitempty"`   // the release that can still open the data; "" = no earlier one can
 }
 
 // Member is one conductor.
@@ -163,6 +176,11 @@ func (c *Client) SetState(ctx context.Context, conductor, state string) error {
 // Evict removes a permanently lost conductor from the raft group.
 func (c *Client) Evict(ctx context.Context, conductor string) error {
 	return c.call(ctx, http.MethodDelete, clusterPath+"/members/"+url.PathEscape(conductor), nil, nil)
+}
+
+// RaiseClusterVersion raises the cluster version to the newest now. It cannot be lowered again. The answer is 409 if a conductor holds it up.
+func (c *Client) RaiseClusterVersion(ctx context.Context) error {
+	return c.call(ctx, http.MethodPost, clusterPath+"/raise-version", nil, nil)
 }
 
 // JoinToken lets one conductor join: "ferrite serve --join URL --token Token".

@@ -5,7 +5,6 @@ package cluster
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
@@ -486,37 +485,6 @@ func TestAllHearWhatOneOfSixtyKeeps(t *testing.T) {
 			}
 			return true
 		})
-	})
-}
-
-// Members of an older version read no letters: a cordon that they could not receive is refused, and they are named. An existing cordon
-// stays announced when one of them joins.
-func TestACordonThatAnOldMemberCannotHearIsRefused(t *testing.T) {
-	under(t, 1, "fast", func(s *sky, _ Profile) {
-		m := s.at["c1"]
-		is := func(yes bool) {
-			m.mu.Lock()
-			defer m.mu.Unlock()
-			if delete(m.old, "c9"); yes {
-				m.old["c9"] = true
-			}
-		}
-		long, short := func(x *Member) { x.Kept = strings.Repeat("k", 500) }, func(x *Member) { x.Kept = strings.Repeat("k", 40) }
-		is(true)
-		if err := m.Update(long); !errors.Is(err, ErrUnheard) || !strings.Contains(err.Error(), "c9") || m.Self().Kept != "" {
-			s.t.Errorf("%v, and it says %+v", err, m.Self())
-		}
-		if err := m.Update(short); err != nil {
-			s.t.Error(err)
-		}
-		is(false)
-		if err := m.Update(long); err != nil {
-			s.t.Error(err)
-		}
-		is(true)
-		if err := m.SetDraining(true); err != nil {
-			s.t.Error(err)
-		}
 	})
 }
 

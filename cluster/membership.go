@@ -10,9 +10,7 @@ import (
 	"fmt"
 	"log"
 	"log/slog"
-	"maps"
 	"net"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -57,6 +55,8 @@ type Membership struct {
 	once    sync.Once
 	keys    keyring
 
+	contacted chan struct{} // see Contacted; only rejoin closes it
+
 	mu      sync.Mutex       // guards below; may be taken under memberlist's own lock, never the other way round
 	seen    map[string]words // by name, this one included
 	seq     uint64
@@ -64,8 +64,6 @@ type Membership struct {
 	meta    []byte
 	letter  string                     // name of this one's own letter, "" = it has none
 	letters map[string]json.RawMessage // by name, of all members
-	old     map[string]bool            // members that read no letters
-	unheard bool                       // those members cannot see this member's Kept
 
 	refused string // the member whose rejection was logged last
 }
@@ -86,7 +84,7 @@ func Join(cfg Config) (*Membership, error) {
 	}
 	m := &Membership{
 		cfg: cfg, changes: make(chan struct{}, 1), taken: make(chan string, 1), ask: make(chan struct{}, 1), done: make(chan struct{}),
-		left: make(chan string, mostLeft), seen: map[string]words{}, letters: map[string]json.RawMessage{}, old: map[string]bool{}, self: cfg.Member,
+		left: make(chan string, mostLeft), seen: map[string]words{}, letters: map[string]json.RawMessage{}, contacted: make(chan struct{}), self: cfg.Member,
 	}
 	m.view.Store(NewView(0, nil))
 	m.self.Keys = ids(cfg.Keys)
@@ -150,6 +148,9 @@ func (m *Membership) View() *View { return m.view.Load() }
 // Changes receives a value when the View has changed since the last receive.
 func (m *Membership) Changes() <-chan struct{} { return m.changes }
 
+// Contacted is closed when a peer has sent the members that it knows, or when every peer has been tried once.
+func (m *Membership) Contacted() <-chan struct{} { return m.contacted }
+
 // Addr is where this member gossips.
 func (m *Membership) Addr() string { return m.addr }
 
@@ -189,14 +190,9 @@ func (m *Membership) say(self Member) error {
 	if err != nil {
 		return err
 	}
-	unheard := short.Kept != self.Kept
-	if unheard && self.Kept != m.self.Kept && len(m.old) > 0 {
-		return fmt.Errorf("%w: %s", ErrUnheard, strings.Join(slices.Sorted(maps.Keys(m.old)), ", "))
-	}
 	if letter != nil {
 		m.letters[short.Letter] = letter
 	}
-	m.unheard = unheard
 	m.self, m.meta, m.letter = self, meta, short.Letter
 	return nil
 }
@@ -243,16 +239,11 @@ func (m *Membership) saw(n *memberlist.Node, there bool) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	was := m.old[n.Name]
-	delete(m.old, n.Name)
 	if there {
-		m.seen[n.Name] = x
-		if n.DMax < letters {
-			m.old[n.Name] = true
-			if m.unheard && !was {
-				m.cfg.Logger.Warn("a conductor of an older version has come, which cannot hear what this cordoned one keeps, and takes those nodes for its own or others': upgrade it, or uncordon this one", "name", n.Name)
-			}
+		if _, known := m.seen[n.Name]; !known && !x.Recent {
+			m.cfg.Logger.Warn("a conductor runs a release before 0.4.0, which cannot work beside this one", "name", n.Name, "address", x.Gossip)
 		}
+		m.seen[n.Name] = x
 	} else {
 		if last := m.seen[n.Name]; last.Draining && n.Name != m.self.Name {
 			m.expectBack(last.Gossip)

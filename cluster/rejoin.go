@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -17,6 +18,7 @@ func (m *Membership) rejoin() {
 	defer t.Stop()
 	told := map[string]bool{} // peers that have been logged since they answered last
 	deaf := 0
+	contacted := sync.OnceFunc(func() { close(m.contacted) })
 	for {
 		select {
 		case <-m.done:
@@ -34,11 +36,15 @@ func (m *Membership) rejoin() {
 		missing := m.strangers()
 		maps.DeleteFunc(told, func(peer string, _ bool) bool { return !slices.Contains(missing, peer) })
 		for _, peer := range missing {
-			if _, err := m.list.Join([]string{peer}); err != nil && !told[peer] {
+			_, err := m.list.Join([]string{peer})
+			if err == nil {
+				contacted()
+			} else if !told[peer] {
 				told[peer] = true
 				m.cfg.Logger.Warn("a peer does not answer, it is tried again; is it up, and has it the same cluster key?", "peer", peer, "keys_here", m.Self().Keys, "error", strings.Join(strings.Fields(err.Error()), " "))
 			}
 		}
+		contacted()
 		if len(m.View().Members) > 1 || len(missing) == 0 {
 			deaf = 0
 		} else if deaf++; deaf%deafRounds == 0 { // all others may have dropped this member's primary key

@@ -8,6 +8,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -21,7 +22,6 @@ type Member struct {
 	Group       string `json:"g,omitempty"` // conductor_group that it serves
 	Draining    bool   `json:"d,omitempty"` // gets nothing new and hands over what it has
 	Cordoned    bool   `json:"c,omitempty"` // gets nothing new and keeps what it has
-	CDNetworks  bool   `json:"h,omitempty"` // it puts a network driver's addresses on CDs; false = an old version
 	Kept        string `json:"k,omitempty"` // a cordoned member's share, as encoded by View.Hold
 	Cut         bool   `json:"x,omitempty"` // has no contact to the log's leader: what it holds may be claimed (S7)
 	Full        bool   `json:"u,omitempty"` // its disk is nearly full: it refuses changes of its nodes
@@ -34,23 +34,25 @@ type Member struct {
 	Remote      string `json:"m,omitempty"` // address for calls from other members
 	NATS        string `json:"b,omitempty"` // address for routes between the embedded NATS servers
 	Version     string `json:"v,omitempty"` // of its binary
-	Keys        string `json:"q,omitempty"` // comma-separated short ids of the keys that it accepts; "" = an old version
-	Settings    string `json:"s,omitempty"` // hash of the settings that must be equal on all members; "" = an old version
+	Keys        string `json:"q,omitempty"` // comma-separated short ids of the keys that it accepts
+	Settings    string `json:"s,omitempty"` // hash of the settings that must be equal on all members
 	Cluster     string `json:"z,omitempty"` // beginning of the id of its log, "" = has none yet
 
 	AddedSettings string `json:"t,omitempty"` // like Settings, of those that version 0.1.0 does not know
 	NewerNames    string `json:"w,omitempty"` // the drivers' names that it knows beyond both hashes, and whether each is enabled
-	FlowParts     string `json:"p,omitempty"` // digest of the parts that its drivers add to flows; "" = none, or an old version
+	FlowParts     string `json:"p,omitempty"` // digest of the parts that its drivers add to flows; "" = none
+	Outdated      bool   `json:"-"`           // it runs a release before 0.4.0; observed, not self-reported
 	Incomplete    bool   `json:"-"`           // its letter has not arrived, so the fields that may wait there are unknown
 }
 
 // View is what one member saw at one moment. It never changes.
 type View struct {
-	Seq     uint64   // grows with every change that this member saw
-	Members []Member // by name
-	seeds   []uint64 // hash of each name
-	held    []share  // of the cordoned members, oldest first
-	digest  uint64
+	Seq      uint64   // grows with every change that this member saw
+	Members  []Member // by name
+	Outdated []Member // those that are too old to take part, by name; they are not among Members
+	seeds    []uint64 // hash of each name
+	held     []share  // of the cordoned members, oldest first
+	digest   uint64
 }
 
 // Digest is equal, on all members, for Views that place every key alike.
@@ -70,10 +72,13 @@ func NewView(seq uint64, members []Member) *View {
 		by[m.Name] = m
 	}
 	v := &View{Seq: seq}
-	for _, m := range by {
-		v.Members = append(v.Members, m)
+	for _, name := range slices.Sorted(maps.Keys(by)) {
+		if m := by[name]; m.Outdated {
+			v.Outdated = append(v.Outdated, m)
+		} else {
+			v.Members = append(v.Members, m)
+		}
 	}
-	slices.SortFunc(v.Members, func(a, b Member) int { return strings.Compare(a.Name, b.Name) })
 	for _, m := range v.Members {
 		v.seeds = append(v.seeds, mix(xxhash.Sum64String(m.Name)))
 		v.digest = xxhash.Sum64(fmt.Appendln(nil, v.digest, m.Name, m.Incarnation, m.Group, m.Draining, m.Cordoned, m.Kept, m.Cut, m.Joining))
@@ -163,6 +168,11 @@ func (v *View) Find(name string) (Member, bool) {
 		return Member{}, false
 	}
 	return v.Members[i], true
+}
+
+// IsOutdated reports whether a conductor of this name runs a release that is too old to take part.
+func (v *View) IsOutdated(name string) bool {
+	return slices.ContainsFunc(v.Outdated, func(m Member) bool { return m.Name == name })
 }
 
 // Lives reports whether a process of this name and incarnation is a member: only a living owner keeps its operations (S4).

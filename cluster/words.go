@@ -6,7 +6,6 @@ package cluster
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -15,10 +14,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// ErrUnheard means that a cordoned member's share is too large to announce to conductors of an older version.
-var ErrUnheard = errors.New("more than conductors of an older version hear")
-
-// letters is the delegate protocol version that members announce: from version 1 they read letters.
+// letters is the delegate protocol version that members announce. Release 0.4.0 sends letters only if all announce it.
 const letters = 1
 
 // words is a member's gossiped metadata. Its 512 bytes hold what every version must know at once. The overflow goes into a letter,
@@ -26,9 +22,10 @@ const letters = 1
 type words struct {
 	Member
 	Letter string `json:"l,omitempty"` // name of the letter, "" = there is none
+	Recent bool   `json:"h,omitempty"` // every release from 0.4.0 on says so
 }
 
-// mayWait returns the fields that may move to a letter, starting with those that a member without letter support needs least.
+// mayWait returns the fields that may move to a letter, starting with those that are least urgent.
 func mayWait(x *Member) []*string {
 	return []*string{&x.NewerNames, &x.Version, &x.API, &x.Settings, &x.Keys, &x.Kept}
 }
@@ -36,7 +33,7 @@ func mayWait(x *Member) []*string {
 // encode returns a member's metadata, with as little as possible in the letter; a nil letter = none is needed.
 func encode(x Member) (meta, letter []byte, err error) {
 	for later := range 1 << len(mayWait(&x)) { // a bit for each field
-		short, rest := words{Member: x}, Member{Name: x.Name}
+		short, rest := words{Member: x, Recent: true}, Member{Name: x.Name}
 		from, to := mayWait(&short.Member), mayWait(&rest)
 		for i := range from {
 			if later>>i&1 == 1 {
@@ -87,6 +84,7 @@ func decode(meta []byte, name string) (words, error) {
 // not cordoned.
 func (w words) with(letter []byte) Member {
 	x := w.Member
+	x.Outdated = !w.Recent
 	if w.Letter == "" {
 		return x
 	}

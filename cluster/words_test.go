@@ -19,7 +19,7 @@ func TestWordsComeBackAsSaid(t *testing.T) {
 	if err != nil || letter != nil {
 		t.Fatal(letter, err)
 	}
-	if got, err := decode(b, "c1"); err != nil || got != (words{Member: x}) {
+	if got, err := decode(b, "c1"); err != nil || got != (words{Member: x, Recent: true}) {
 		t.Errorf("%v\n got %+v\nwant %+v", err, got, x)
 	}
 	for _, meta := range []string{"", "{}", "null", "[]", `{"n":"c2"}`, `{"n":"c1","i":-1}`, `{"n":"c1"}x`} {
@@ -127,4 +127,25 @@ func FuzzWords(f *testing.F) {
 			t.Errorf("of %+v and %+v the owner is %+v, %v", x, other, owner, ok)
 		}
 	})
+}
+
+func TestOnlyReleasesBefore040AreOutdated(t *testing.T) { // L1
+	own, _, err := encode(Member{Name: "c1", Incarnation: 1})
+	if err != nil || !strings.Contains(string(own), `"h":true`) {
+		t.Errorf("release 0.4.0 would take %s for outdated: %v", own, err)
+	}
+	for meta, outdated := range map[string]bool{
+		`{"n":"c1","i":1,"v":"0.2.0~dev"}`:          true,
+		`{"n":"c1","i":1,"h":true,"v":"0.4.0~dev"}`: false,
+		string(own): false,
+	} {
+		w, err := decode([]byte(meta), "c1")
+		if err != nil {
+			t.Fatal(err)
+		}
+		v := NewView(1, []Member{w.with(nil)})
+		if _, owns := v.Owner("key", ""); v.IsOutdated("c1") != outdated || owns == outdated {
+			t.Errorf("%s gives the view %+v", meta, v)
+		}
+	}
 }

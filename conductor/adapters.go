@@ -156,9 +156,9 @@ func (m *members) Self() string { return m.self.Hostname }
 func register(ctx context.Context, s persistence.Store, self member) error {
 	key := persistence.Key{Kind: persistence.KindConductor, ID: self.Hostname}
 	cond := persistence.Cond{Key: key}
+	var old member
 	if r, ok := s.Get(key); ok {
 		cond.Rev = r.Rev
-		var old member
 		if b, ok := r.Value.([]byte); ok && json.Unmarshal(b, &old) == nil && !old.CreatedAt.IsZero() {
 			self.CreatedAt = old.CreatedAt
 		}
@@ -167,7 +167,7 @@ func register(ctx context.Context, s persistence.Store, self member) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.Commit(ctx, persistence.Tx{If: []persistence.Cond{cond}, Put: []persistence.Put{{Key: key, Value: b}}})
+	_, err = s.Commit(ctx, persistence.Tx{If: []persistence.Cond{cond}, Put: []persistence.Put{{Key: key, Value: b}}, Del: self.Registration(old.Consent)})
 	return err
 }
 

@@ -48,7 +48,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 		return nil, errors.Join(err, raft.Close())
 	}
 	m := cluster.Member{
-		Name: c.cfg.Name, Incarnation: c.incarnation, Group: c.cfg.Group, API: c.advertisedAPI(), CDNetworks: true,
+		Name: c.cfg.Name, Incarnation: c.incarnation, Group: c.cfg.Group, API: c.advertisedAPI(),
 		Raft: c.reach(raft.Addr().String()), Remote: c.transport.Addr(), Joining: true, Fresh: fresh, Expect: x.Expect, Version: c.cfg.Version,
 		FlowParts: c.flowParts(),
 	}
@@ -68,6 +68,10 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	c.spawn("waiting", c.tellWaiting)
 	c.answer()
 	go c.candidate.RefuseDuplicate(starting, refuse)
+	if err := c.candidate.CheckReleases(starting); err != nil {
+		return nil, errors.Join(err, raft.Close())
+	}
+	go c.candidate.RefuseOutdated(starting, refuse)
 	begin, err := c.candidate.Gather(starting, fresh)
 	if err != nil {
 		return nil, errors.Join(context.Cause(starting), raft.Close())
@@ -91,6 +95,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	return &raftstore.Net{
 		Dial: dial, Listener: raft, Address: c.logAddress, Live: c.liveNames, Bootstrap: begin, TLS: c.security(), Stop: starting.Done(), Version: c.cfg.Version,
 		Patience: founding.Patience[x.Profile], Settings: settings, Differ: c.agreed().Differ, Stranded: c.stranded, Founders: founders,
+		Outdated: func(name string) bool { return c.membership.View().IsOutdated(name) },
 	}, nil
 }
 

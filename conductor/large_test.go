@@ -81,7 +81,7 @@ func TestTheFirstLargeValueIsStoredWhileAConductorIsDown(t *testing.T) { // L1
 	stop(t, cs[2])
 	testwait.Until(t, "a large value is stored", func() bool {
 		_, _, err := cs[0].store.Stash(t.Context(), "a value")
-		require.NotErrorIs(t, err, persistence.ErrOldFormats)
+		require.NotErrorIs(t, err, persistence.ErrVersionTooLow)
 		return err == nil
 	})
 }

@@ -109,7 +109,13 @@ func (c *Conductor) settle(ctx context.Context) error {
 		c.placement.Set(c.own(c.membership.View()))
 		c.started()
 	}
-	return again(ctx, func() error { return c.agree(ctx) })
+	if err := again(ctx, func() error { return c.agree(ctx) }); err != nil {
+		return err
+	}
+	if s, ok := c.store.(*raftstore.Store); ok {
+		s.Versions.Watch()
+	}
+	return nil
 }
 
 // listen binds the port of the API.

@@ -27,6 +27,8 @@ type Cluster interface {
 	SetState(ctx context.Context, state string) error
 	// Evict permanently removes a dead member from the raft configuration.
 	Evict(ctx context.Context, name string) error
+	// RaiseVersion takes the cluster to the newest version.
+	RaiseVersion(ctx context.Context) error
 }
 
 // States of a conductor that its operator may ask for.
@@ -52,6 +54,18 @@ type ClusterStatus struct {
 	Members   []ClusterMember `json:"members"` // by name
 	Here      HereStatus      `json:"here"`
 	Formats   FormatStatus    `json:"formats"`
+	Version   *ClusterVersion `json:"cluster_version,omitempty"` // nil = the responding conductor has no copy of the log yet
+}
+
+// ClusterVersion says what all conductors understand (L1).
+type ClusterVersion struct {
+	Current  int        `json:"current"`
+	Newest   int        `json:"newest"`               // that the responding conductor knows
+	Summary  string     `json:"summary"`              // a clause that says when the version rises, or why it does not
+	RisesAt  *time.Time `json:"rises_at,omitempty"`   // nil = no countdown runs
+	HeldUpBy []string   `json:"held_up_by,omitempty"` // the conductors that keep it from rising
+	Waiting  []string   `json:"waiting,omitempty"`    // the features that need a later version
+	WayBack  string     `json:"way_back,omitempty"`   // the release that can still open the data; "" = no earlier one can
 }
 
 // FormatStatus says how far the cluster has come with the formats that have large values (L1).
@@ -164,6 +178,9 @@ func clusterRoutes() []route {
 	}, {
 		method: del, path: "/x/cluster/members/{conductor}", rule: policy.Must("cluster:update"), handle: withCluster(strict(evictMember)), local: true, rank: node.RankCommand,
 		doc: openapi.NoContent("Evict a conductor", nil),
+	}, {
+		method: post, path: "/x/cluster/raise-version", rule: policy.Must("cluster:update"), handle: withCluster(strict(raiseVersion)), local: true, rank: node.RankCommand,
+		doc: openapi.NoContent("Raise the cluster version to the newest", nil),
 	}}
 }
 
@@ -239,6 +256,18 @@ func evictMember(r *request) error {
 	ctx, cancel := r.waitContext()
 	defer cancel()
 	if err := r.s.cfg.Cluster.Evict(ctx, name); err != nil {
+		return err
+	}
+	r.empty(http.StatusNoContent)
+	return nil
+}
+
+// raiseVersion is POST /v1/x/cluster/raise-version.
+func raiseVersion(r *request) error {
+	r.tell("action", "raise-version")
+	ctx, cancel := r.waitContext()
+	defer cancel()
+	if err := r.s.cfg.Cluster.RaiseVersion(ctx); err != nil {
 		return err
 	}
 	r.empty(http.StatusNoContent)

@@ -41,6 +41,11 @@ func (g *gathering) Evict(_ context.Context, name string) error {
 	return g.err
 }
 
+func (g *gathering) RaiseVersion(context.Context) error {
+	g.asked = append(g.asked, "raise")
+	return g.err
+}
+
 func TestCluster(t *testing.T) { // P6
 	g := &gathering{}
 	var audit bytes.Buffer
@@ -80,6 +85,7 @@ func TestCluster(t *testing.T) { // P6
 	} {
 		w.want(status, "PUT", "/v1/x/cluster/self", body)
 	}
+	w.want(http.StatusNoContent, "POST", "/v1/x/cluster/raise-version", "")
 	w.want(http.StatusNoContent, "DELETE", "/v1/x/cluster/members/c3", "")
 	g.err = &node.Error{Kind: node.Conflict, Text: "conductor c3 is alive: stop it first"}
 	if a := w.want(http.StatusConflict, "DELETE", "/v1/x/cluster/members/c3", ""); !strings.Contains(a.text, "stop it first") {
@@ -89,10 +95,10 @@ func TestCluster(t *testing.T) { // P6
 	if a := w.want(http.StatusServiceUnavailable, "DELETE", "/v1/x/cluster/members/c3", ""); a.Header.Get("Retry-After") == "" {
 		t.Error(a.text)
 	}
-	if want := append(slices.Clone(httpapi.SelfStates), "active", "evict c3", "evict c3", "evict c3"); !slices.Equal(g.asked, want) {
+	if want := append(slices.Clone(httpapi.SelfStates), "active", "raise", "evict c3", "evict c3", "evict c3"); !slices.Equal(g.asked, want) {
 		t.Errorf("asked for %q, wanted %q", g.asked, want)
 	}
-	for _, line := range []string{"action=cluster state=draining conductor=cond-a", "action=evict conductor=c3"} {
+	for _, line := range []string{"action=cluster state=draining conductor=cond-a", "action=evict conductor=c3", "action=raise-version"} {
 		if !strings.Contains(audit.String(), line) {
 			t.Errorf("no audit line has %q", line)
 		}

@@ -124,7 +124,7 @@ func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
 	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait+limits.TransferTime(size))
 	defer cancel()
 	ref, release, err := r.s.cfg.Drives.Stash(ctx, m.Configdrive)
-	switch old := errors.Is(err, persistence.ErrOldFormats); {
+	switch old := errors.Is(err, persistence.ErrVersionTooLow); {
 	case err == nil:
 		defer release()
 		m.Configdrive = ref

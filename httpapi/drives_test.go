@@ -75,7 +75,7 @@ type countedDrives struct {
 
 func (d *countedDrives) Stash(ctx context.Context, v any) (node.Large, func(), error) {
 	if d.old {
-		return node.Large{}, nil, persistence.ErrOldFormats
+		return node.Large{}, nil, persistence.ErrVersionTooLow
 	}
 	d.stashed.Add(1)
 	return d.Drives.Stash(ctx, v)

@@ -72,6 +72,8 @@ func (r *request) statusOf(err error) (int, string) {
 		return http.StatusConflict, taken.Error()
 	case errors.Is(err, persistence.ErrTooBig):
 		return http.StatusBadRequest, err.Error()
+	case errors.Is(err, persistence.ErrVersionTooLow):
+		return http.StatusConflict, err.Error()
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return http.StatusServiceUnavailable, "The request could not be carried out in time: its outcome is not known. Read the node, then try again."
 	case errors.Is(err, persistence.ErrDiskLow):

@@ -29,16 +29,16 @@ func (e *NotUnique) Error() string {
 
 // Errors of the store.
 var (
-	ErrNoQuorum    = errors.New("no quorum of the log: nothing can be written now, try again")
-	ErrUnknown     = errors.New("the outcome of the write is not known: read the record before trying again")
-	ErrDiskLow     = errors.New("the disk is nearly full: writes are refused until there is room")
-	ErrNoCondition = errors.New("a transaction that changes records needs at least one condition (L2)")
-	ErrUnreadable  = errors.New("the transaction holds what could not be read back from the log")
-	ErrTooBig      = errors.New("the change is too large for the log")
-	ErrOldFormats  = errors.New("large values cannot be stored before every conductor runs a version that knows them")
-	ErrLargeGone   = errors.New("the large value is no longer stored")
-	ErrCompacted   = errors.New("the log no longer reaches back that far: read everything and start a new watch")
-	ErrClosed      = errors.New("the store is closed")
+	ErrNoQuorum      = errors.New("no quorum of the log: nothing can be written now, try again")
+	ErrUnknown       = errors.New("the outcome of the write is not known: read the record before trying again")
+	ErrDiskLow       = errors.New("the disk is nearly full: writes are refused until there is room")
+	ErrNoCondition   = errors.New("a transaction that changes records needs at least one condition (L2)")
+	ErrUnreadable    = errors.New("the transaction holds what could not be read back from the log")
+	ErrTooBig        = errors.New("the change is too large for the log")
+	ErrVersionTooLow = errors.New("the cluster version is too low")
+	ErrLargeGone     = errors.New("the large value is no longer stored")
+	ErrCompacted     = errors.New("the log no longer reaches back that far: read everything and start a new watch")
+	ErrClosed        = errors.New("the store is closed")
 )
 
 // ErrDamaged is the answer of a store that has found damage in its state. It is a kind of ErrClosed: the process is about to restart.

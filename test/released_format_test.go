@@ -45,7 +45,7 @@ func TestEveryCommandLeavesANewerFolderAlone(t *testing.T) { // L1
 	peer, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	require.NoError(t, err)
 	defer peer.Close()
-	const reason = "has format 2, wanted at most 1: it was written by a newer ferrite"
+	const reason = "has format 3, wanted at most 2: it was written by a newer ferrite"
 
 	for _, dir := range []string{filepath.Join(data, "folder"), t.TempDir()} { // the second has nothing that this version knows
 		markAsNewer(t, dir)
@@ -86,19 +86,22 @@ func TestCommandsThatWriteAFolderGiveItItsFormat(t *testing.T) { // L1
 // keepEverything are the settings with which no job or notification of the released data expires.
 var keepEverything = []string{"--bulk-job-retention", "438000h", "--outbox-keep", "438000h", "--outbox-max-age", "438000h"}
 
+// wholeWithoutStartTimes leaves out when the BMC of the guarded node was found gone, which each start notes anew.
+func (s *site) wholeWithoutStartTimes() map[string]any {
+	all := s.whole()
+	for _, listed := range all["/v1/nodes/detail"].(map[string]any)["nodes"].([]any) {
+		if n := listed.(map[string]any); n["name"] == "guarded" {
+			delete(n, "updated_at")
+			delete(n["driver_internal_info"].(map[string]any)["bmc_task"].(map[string]any), "state_since")
+		}
+	}
+	return all
+}
+
 func TestReleasedFolderOpensWholeAndGetsItsFormat(t *testing.T) { // L1
 	t.Parallel()
 	s := openReleased(t, filepath.Join(releasedData(t, "0.3.0"), "folder"), keepEverything...)
-	same(t, "0.3.0-folder.json", func() map[string]any {
-		all := s.whole()
-		for _, listed := range all["/v1/nodes/detail"].(map[string]any)["nodes"].([]any) {
-			if n := listed.(map[string]any); n["name"] == "guarded" { // each start notes when it found the BMC gone
-				delete(n, "updated_at")
-				delete(n["driver_internal_info"].(map[string]any)["bmc_task"].(map[string]any), "state_since")
-			}
-		}
-		return all
-	})
+	same(t, "0.3.0-folder.json", s.wholeWithoutStartTimes)
 	if s.bin != "" {
 		return // the release has only recorded its answers
 	}

@@ -22,6 +22,8 @@ func TestReleasedBackupsStartNothing(t *testing.T) { // L6
 	for release, open := range map[string]map[string]string{
 		"0.1.0": {},
 		"0.2.0": {"deploy-waits": "deploy failed", "clean-holds": "clean hold"},
+		"0.3.0": {"deploy-waits": "deploy failed", "clean-holds": "clean hold"},
+		"0.4.0": {"deploy-waits": "deploy failed", "clean-holds": "clean hold"},
 	} {
 		t.Run(release, func(t *testing.T) {
 			dir := releasedData(t, release)

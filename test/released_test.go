@@ -298,12 +298,13 @@ func TestReleasedFolderSurvivesCompaction(t *testing.T) {
 // TestReleasedMembersOpen: the folders of three conductors that a released version wrote are one cluster again, with all their data.
 func TestReleasedMembersOpen(t *testing.T) {
 	t.Parallel()
-	for release, answers := range map[string]string{"0.1.0": "members.json", "0.2.0": "0.2.0-members.json"} {
+	for release, answers := range map[string]string{"0.1.0": "members.json", "0.2.0": "0.2.0-members.json", "0.3.0": "0.3.0-members.json", "0.4.0": "0.4.0-members.json"} {
 		t.Run(release, func(t *testing.T) {
 			dir := filepath.Join(releasedData(t, release), "members")
 			e := prepared(t, 3, "--sync-power-state-interval", "1h")
 			for _, s := range e.all {
 				s.dir, s.bin = filepath.Join(dir, s.name()), os.Getenv("RELEASED_BIN")
+				require.NoError(t, os.RemoveAll(filepath.Join(s.dir, "last-run"))) // with it, the unpacked folder is a copy
 				s.args[slices.Index(s.args, "--cluster-key-file")+1] = filepath.Join(dir, "cluster.key")
 			}
 			e.startAll()

@@ -154,7 +154,10 @@ func TestStoredTableLacksWhatIsNotListed(t *testing.T) {
 
 // A later format of entries, records or backups is one of the folder, too: this version would otherwise meet it only halfway into a start.
 func TestStoredFormatsAreThoseOfTheFolder(t *testing.T) { // L1
-	ofFolder := map[int]map[string]int{1: {"log": 3, "record": 1, "value": 2, "backup": 3}}
+	ofFolder := map[int]map[string]int{
+		1: {"log": 3, "record": 1, "value": 2, "backup": 3},
+		2: {"log": 3, "record": 1, "value": 2, "backup": 3},
+	}
 	assert.Equal(t, ofFolder[datadir.Format], state.Formats())
 }
 

@@ -6,25 +6,15 @@ package test
 import (
 	"fmt"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/testwait"
 )
-
-// latestRelease returns the binary of 0.3.0.
-func latestRelease(t *testing.T) string {
-	t.Helper()
-	bin := os.Getenv("LATEST_BIN")
-	if bin == "" {
-		t.Skip("make upgrade builds the latest release and runs this")
-	}
-	return bin
-}
 
 // mustAs is must with another binary.
 func mustAs(t *testing.T, bin, say string, args ...string) {
@@ -87,13 +77,14 @@ func newRoster(s *site) *roster {
 	return l
 }
 
-// changeVersion follows "Go back" in docs/OPERATIONS.md, in either direction: the binary verifies the stopped conductor's folder, and
-// then runs on it. It finds all nodes there, and writes more.
+// changeVersion follows "Go back" in docs/OPERATIONS.md, in either direction: the binary checks the stopped conductor's settings and
+// folder, and then runs on it. It finds all nodes there, and writes more.
 func (l *roster) changeVersion(s *site, bin, key string, start func()) {
 	l.t.Helper()
 	if s.runs() {
 		s.ends()
 	}
+	mustAs(l.t, bin, "", slices.Concat([]string{"config", "check", "--data-dir", s.dir}, s.args)...)
 	mustAs(l.t, bin, "all decrypted with the given key", "verify", s.dir, "--cluster-key-file", key)
 	s.bin = bin
 	start()
@@ -101,15 +92,27 @@ func (l *roster) changeVersion(s *site, bin, key string, start func()) {
 	l.write(s)
 }
 
+// upgradedSite returns a lone conductor of this version whose folder the latest release has begun, and that release.
+func upgradedSite(t *testing.T, args ...string) (s *site, release string) {
+	t.Helper()
+	release = releaseBinary(t, latest)
+	s = &site{t: t, dir: t.TempDir(), bin: release, args: args}
+	s.api, s.nats = fmt.Sprintf("http://127.0.0.1:%d", freePort(t, "tcp")), fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))
+	s.start()
+	s.ends()
+	s.bin = ""
+	s.start()
+	return s, release
+}
+
 func TestWayBackOfALoneConductor(t *testing.T) { // L1
-	latest := latestRelease(t)
-	s := newSite(t)
+	s, release := upgradedSite(t)
 	l, key := newRoster(s), filepath.Join(s.dir, "cluster.key")
 	for _, compact := range []bool{false, true} {
 		if compact { // the release gets a snapshot and a state that this version wrote anew
 			must(t, "MB", "compact", "--api", s.api)
 		}
-		l.changeVersion(s, latest, key, s.start)
+		l.changeVersion(s, release, key, s.start)
 		l.changeVersion(s, binary, key, s.start)
 	}
 	s.ends()
@@ -117,29 +120,28 @@ func TestWayBackOfALoneConductor(t *testing.T) { // L1
 }
 
 func TestWayBackThroughABackup(t *testing.T) { // L1
-	latest, key := latestRelease(t), newKey(t)
-	s := newSite(t, "--cluster-key-file", key)
+	key := newKey(t)
+	s, release := upgradedSite(t, "--cluster-key-file", key)
 	l, backup := newRoster(s), filepath.Join(t.TempDir(), "ferrite.backup")
 	must(t, "", "backup", backup, "--api", s.api)
 	s.ends()
 
-	mustAs(t, latest, "all decrypted with the given key", "verify", backup, "--cluster-key-file", key)
+	mustAs(t, release, "all decrypted with the given key", "verify", backup, "--cluster-key-file", key)
 	s.dir = filepath.Join(t.TempDir(), "restored")
-	mustAs(t, latest, "", "restore", backup, "--data-dir", s.dir, "--cluster-key-file", key, "--name", "c1")
-	l.changeVersion(s, latest, key, s.start)
-	require.NoFileExists(t, filepath.Join(s.dir, "FORMAT"))
+	mustAs(t, release, "", "restore", backup, "--data-dir", s.dir, "--cluster-key-file", key, "--name", "c1")
+	l.changeVersion(s, release, key, s.start)
 	l.changeVersion(s, binary, key, s.start)
-	require.FileExists(t, filepath.Join(s.dir, "FORMAT"))
 	s.ends()
 	must(t, "is in order", "verify", s.dir)
 }
 
 func TestWayBackOfOneMember(t *testing.T) { // L1
-	latest := latestRelease(t)
-	e := newEnsemble(t, 3)
+	e := runningOn(t, latest)
+	release := e.all[0].bin
+	e.crashAndStartAs("")
 	s := e.leader()
 	l := newRoster(s)
-	for _, bin := range []string{latest, binary} {
+	for _, bin := range []string{release, binary} {
 		l.changeVersion(s, bin, e.key, e.startAll)
 		l.write(e.others(s)[0])
 		for _, member := range e.all {
@@ -149,5 +151,40 @@ func TestWayBackOfOneMember(t *testing.T) { // L1
 	for _, member := range e.all {
 		member.ends()
 		must(t, "is in order", "verify", member.dir)
+	}
+}
+
+// Each version carries on the deployments that the other has begun, the first ones in a mixed cluster.
+func TestWayBackInTheMiddleOfDeployments(t *testing.T) { // L1
+	release := releaseBinary(t, latest)
+	x := inspectedOn(t, release)
+	x.restartAs(x.all[0], "")
+	for _, next := range []struct{ verb, bin string }{{"active", ""}, {"rebuild", release}, {"rebuild", ""}} {
+		for _, v := range x.group {
+			x.deploy(v, next.verb)
+		}
+		x.crashAndStartAs(next.bin)
+		for _, v := range x.group {
+			x.deployed(v)
+		}
+	}
+}
+
+// The command line of a release still takes backups when the cluster version has risen. The version of what is restored is the newest that
+// the restoring binary knows.
+func TestWayBackAfterTheRiseIsARestore(t *testing.T) { // L1
+	release, key := releaseBinary(t, latest), newKey(t)
+	s := newSite(t, "--cluster-key-file", key)
+	l, backup := newRoster(s), filepath.Join(t.TempDir(), "ferrite.backup")
+	require.EqualValues(t, 3, clusterVersion(s)["current"])
+	mustAs(t, releaseBinary(t, "0.3.0"), "", "backup", backup+".older", "--api", s.api)
+	mustAs(t, release, "", "backup", backup, "--api", s.api)
+	for bin, version := range map[string]int{binary: 3, release: 2} {
+		s.ends()
+		s.dir = filepath.Join(t.TempDir(), "restored")
+		mustAs(t, bin, "", "restore", backup, "--data-dir", s.dir, "--cluster-key-file", key, "--name", "c1")
+		s.start()
+		l.check(s)
+		require.EqualValues(t, version, clusterVersion(s)["current"])
 	}
 }

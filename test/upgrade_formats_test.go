@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -81,42 +80,60 @@ func (x *expedition) enrollInspected(redfishPort string, at *site) *traveller {
 	return v
 }
 
-// A cluster of 0.2.0, the last version without large values, is upgraded one by one and killed while it moves its records.
-func TestRollingUpgradeMovesLargeValues(t *testing.T) { // L1, L7
-	previous := os.Getenv("PREVIOUS_BIN")
-	if previous == "" {
-		t.Skip("make upgrade builds the previous version and runs this")
-	}
-	const ballast = 200 // nodes with drives, so that the move lasts long enough to be interrupted
+// inspectedOn starts three conductors of a release, with four available machines. Each conductor owns at least one.
+func inspectedOn(t *testing.T, release string) *expedition {
+	t.Helper()
 	port := fmt.Sprintf(":%d", freePort(t, "tcp"))
-	x := &expedition{yard: newYard(t, previous, func(*site) []string { return nil }, yardSize, "--redfish", port, "--redfish-plain", "--redfish-vendor", "dell")}
-	c1, c2, c3 := x.all[0], x.all[1], x.all[2]
-	for _, at := range []*site{c2, c1, c1, c3} {
-		x.group = append(x.group, x.enrollInspected(port, at))
+	x := &expedition{yard: newYard(t, release, func(*site) []string { return nil }, yardSize, "--redfish", port, "--redfish-plain", "--redfish-vendor", "dell")}
+	for _, at := range []int{1, 0, 0, 2} {
+		x.group = append(x.group, x.enrollInspected(port, x.all[at]))
 	}
+	return x
+}
+
+// deploy begins a deployment with the machine's own config drive.
+func (x *expedition) deploy(v *traveller, verb string) {
+	drive, _ := driveOf(v.machine)
+	x.begin(v, map[string]any{"target": verb, "configdrive": drive})
+}
+
+// deployed waits for the end of that, and returns when the disk was written.
+func (x *expedition) deployed(v *traveller) (at string) {
+	x.arrives(v, journey{to: "active"})
+	_, want := driveOf(v.machine)
+	got, at := x.writtenDrive(v.machine)
+	require.Equal(x.t, want, got, "the drive of machine %d", v.machine)
+	return at
+}
+
+func TestUpgradeByACrashInTheMiddleOfDeployments(t *testing.T) { // L1
+	for _, release := range []string{"0.2.0", "0.3.0"} {
+		t.Run(release, func(t *testing.T) {
+			x := inspectedOn(t, releaseBinary(t, release))
+			for _, v := range x.group {
+				x.deploy(v, "active")
+			}
+			x.crashAndStartAs("")
+			for _, v := range x.group {
+				x.deployed(v)
+			}
+		})
+	}
+}
+
+// A cluster of 0.2.0, the last version without large values, is upgraded by a full stop, and killed while it moves its records.
+func TestUpgradeMovesLargeValues(t *testing.T) { // L1, L7
+	const ballast = 200 // nodes with drives, so that the move lasts long enough to be interrupted
+	previous := releaseBinary(t, "0.2.0")
+	x := inspectedOn(t, previous)
+	c1, c3 := x.all[0], x.all[2]
 	for i := range ballast {
 		drive, _ := driveOf(100 + i)
 		x.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"driver": "fake-hardware", "instance_info": map[string]any{"configdrive": drive}})
 	}
-	deploy := func(v *traveller) {
-		drive, _ := driveOf(v.machine)
-		x.begin(v, map[string]any{"target": "active", "configdrive": drive})
-	}
-	deployed := func(v *traveller) (at string) {
-		x.arrives(v, journey{to: "active"})
-		_, want := driveOf(v.machine)
-		got, at := x.writtenDrive(v.machine)
-		require.Equal(t, want, got, "the drive of machine %d", v.machine)
-		return at
-	}
-	restart := func(s *site, bin string) {
-		s.ends()
-		s.bin = bin
-		x.startAll()
-	}
 	get := func(path string) map[string]any { _, doc, _ := x.ask("GET", path, nil); return doc }
 	answers := func() map[string]any {
-		all := largeAnswers(func(path string) map[string]any { // not from the old conductor, which shows a frequency as a number
+		all := largeAnswers(func(path string) map[string]any {
 			_, doc, _, err := x.do(c1, "GET", path, nil, nil)
 			require.NoError(t, err)
 			return doc
@@ -129,34 +146,20 @@ func TestRollingUpgradeMovesLargeValues(t *testing.T) { // L1, L7
 		}
 		return all
 	}
-	deploy(x.group[0])
-	deployed(x.group[0])
-
-	// An old conductor takes over the deployments of a new one.
-	restart(c1, "")
-	for _, v := range x.group[1:3] {
-		testwait.Until(t, "c1 to have its nodes again", func() bool { return x.placed(v.uuid) == c1 })
+	for _, v := range x.group {
+		x.deploy(v, "active")
+		x.deployed(v)
 	}
-	deploy(x.group[1])
-	deploy(x.group[2])
-	c1.p.kill()
-	deployed(x.group[1])
-	deployed(x.group[2])
-	x.startAll()
 
-	// The way back is open while one conductor is old.
-	restart(c2, "")
-	restart(c1, previous)
-	restart(c1, "")
-	deploy(x.group[3])
-	deployed(x.group[3])
-	members := must(t, "", "cluster", "members", "--api", c1.api)
-	require.Contains(t, members, "is held up: c3 runs an older version")
-	t.Log(members)
+	// The way back is open while one conductor keeps the old formats.
+	usual := slices.Clone(c3.args)
+	c3.args = append(c3.args, "--keep-old-formats")
+	x.crashAndStartAs("")
+	require.Contains(t, must(t, "", "cluster", "members", "--api", c1.api), "is held up: c3 has keep_old_formats set")
 	before := answers()
 
 	c3.ends()
-	c3.bin = ""
+	c3.args = usual
 	c3.launch()
 	testwait.Until(t, "a part of the records to be moved", func() bool {
 		switched, left := formatsOf(get("/v1/x/cluster"))
@@ -177,19 +180,11 @@ func TestRollingUpgradeMovesLargeValues(t *testing.T) { // L1, L7
 	for _, v := range x.group {
 		_, was := x.writtenDrive(v.machine)
 		x.begin(v, map[string]any{"target": "rebuild"})
-		require.NotEqual(t, was, deployed(v))
+		require.NotEqual(t, was, x.deployed(v))
 	}
 
-	// The old version opens neither the folder nor, with an empty one, a place in the cluster.
 	c3.ends()
-	own := c3.dir
-	for dir, reason := range map[string]string{own: "written by a newer ferrite", t.TempDir(): "upgrade the older one"} {
-		c3.dir, c3.bin = dir, previous
-		c3.launch()
-		require.NotZero(t, c3.p.exit())
-		require.Contains(t, c3.p.out.String(), reason)
-		t.Log(c3.p.out.String())
-	}
-	c3.dir, c3.bin = own, ""
+	c3.refusesToStart(previous, "written by a newer ferrite")
+	c3.bin = ""
 	x.startAll()
 }

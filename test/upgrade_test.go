@@ -8,36 +8,29 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/clusterversion"
+	"ferrite/internal/testwait"
 	"ferrite/sim/simtest"
 )
 
-func TestRollingUpgradeFromTheRelease(t *testing.T) { // L4
-	release := os.Getenv("RELEASED_BIN")
-	if release == "" {
-		t.Skip("make upgrade builds the release and runs this")
-	}
-	rollingUpgrade(t, release)
-}
+// latest is the release from which a rolling upgrade is supported.
+const latest = clusterversion.PreviousRelease
 
-func TestRollingUpgradeFromTheLatestRelease(t *testing.T) { // L4
-	rollingUpgrade(t, latestRelease(t))
-}
-
-// rollingUpgrade upgrades three conductors of a release one by one under load with default settings. One goes back and forth once more.
-func rollingUpgrade(t *testing.T, release string) {
-	t.Helper()
-	e := prepared(t, 3)
-	for _, s := range e.all {
-		s.bin = release
-	}
-	e.startAll()
+// Three conductors are upgraded one by one under load with default settings, and one goes back and forth once more. When the cluster
+// version has risen, the release is kept out.
+func TestUpgradeOneByOne(t *testing.T) { // L1, L4
+	e := runningOn(t, latest)
+	release := e.all[0].bin
 	e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "old", "driver": "fake-hardware"})
 	finish := upgradeLoad(t, e)
 	for _, next := range []struct {
@@ -45,12 +38,15 @@ func rollingUpgrade(t *testing.T, release string) {
 		bin       string
 	}{{0, ""}, {1, release}, {1, ""}, {2, ""}, {0, release}, {0, ""}} {
 		s := e.all[next.conductor]
-		s.ends()
-		s.bin = next.bin
-		e.startAll()
+		e.restartAs(s, next.bin)
 		e.must(http.StatusAccepted, "PUT", "/v1/nodes/old/maintenance", map[string]any{"reason": s.name()})
+		if e.all[0].bin == "" && e.all[2].bin != "" {
+			refused(t, "c3 runs an older version (upgrade it)", "cluster", "raise-version", "--yes", "--api", e.all[0].api)
+		}
 	}
+	must(t, "The cluster version is now 3", "cluster", "raise-version", "--yes", "--api", e.all[1].api)
 	finish()
+	keepsOut(e, release)
 	bmcs := simtest.Redfish(t, simtest.Fleet(t, nil), "")
 	e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "new", "driver": "redfish", "driver_info": bmcs.DriverInfo(0)})
 	e.must(http.StatusAccepted, "PUT", "/v1/nodes/new/states/power", map[string]any{"target": "power on"})
@@ -116,28 +112,22 @@ func upgradeLoad(t *testing.T, e *ensemble) (finish func()) {
 	}
 }
 
-func TestRollingUpgradeDefersNewRequests(t *testing.T) {
-	release := os.Getenv("RELEASED_BIN")
-	if release == "" {
-		t.Skip("make upgrade builds the release and runs this")
-	}
-	e := prepared(t, 3)
-	old, api := e.all[0], &bootSite{site: e.all[1]}
-	old.bin, old.args = release, append(old.args, "--conductor-group", "old")
+// keepsOut checks that a release takes neither a member's folder nor a place in the cluster, and harms neither.
+func keepsOut(e *ensemble, release string) {
+	t, c3 := e.t, e.all[2]
+	const newer = "written by a newer ferrite"
+	testwait.Until(t, "c3 to mark its folder", func() bool { return strings.Contains(folderFormat(t, c3.dir), `{"format":2}`) })
+	c3.ends()
+	own, before := c3.dir, listing(t, c3.dir)
+	c3.refusesToStart(release, newer)
+	require.Equal(t, before, listing(t, own))
+	require.NoError(t, os.Remove(filepath.Join(own, "FORMAT")))
+	c3.launch()
+	testwait.Until(t, "c3 to be refused", func() bool { return strings.Contains(c3.p.out.String(), "c3 knows only version 2") })
+	c3.p.kill()
+	must(t, "is in order", "verify", own)
+	c3.dir = t.TempDir()
+	c3.refusesToStart(release, "upgrade the older one")
+	c3.dir, c3.bin = own, ""
 	e.startAll()
-	n := e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "m", "driver": "fake-hardware", "network_interface": "flat", "conductor_group": "old"})
-	e.must(http.StatusCreated, "POST", "/v1/ports", map[string]any{"node_uuid": n["uuid"], "address": "52:54:00:00:00:01"})
-	vif := map[string]any{"id": "vif1"}
-	for path, body := range map[string]map[string]any{
-		"/v1/nodes/m/vifs":      vif,
-		"/v1/nodes/m/vmedia":    {"device_type": "cdrom", "image_url": "nfs://h/a.iso"},
-		"/v1/portgroups":        {"node_uuid": n["uuid"]},
-		"/v1/volume/connectors": {"node_uuid": n["uuid"], "type": "iqn", "connector_id": "iqn.1"},
-	} {
-		assert.Contains(t, api.request(http.StatusServiceUnavailable, "POST", path, body), "conductor "+old.name()+", whose older version")
-	}
-	old.ends()
-	old.bin = ""
-	e.startAll()
-	e.must(http.StatusNoContent, "POST", "/v1/nodes/m/vifs", vif)
 }

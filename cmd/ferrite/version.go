@@ -73,7 +73,7 @@ type about struct {
 	MinAPI  string `json:"api_min_version"`
 	MaxAPI  string `json:"api_max_version"`
 
-	Formats map[string]int `json:"data_formats"` // persistence.Formats
+	Formats map[string]int `json:"data_formats"` // see raftstore.Formats
 }
 
 func newVersion() *cobra.Command {

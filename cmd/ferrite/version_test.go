@@ -20,7 +20,7 @@ import (
 func TestFormatsAreDocumented(t *testing.T) {
 	code, out, errOut := ferrite("version", "-o", "json")
 	var a about
-	if err := json.Unmarshal([]byte(out), &a); err != nil || code != 0 || len(a.Formats) != 5 {
+	if err := json.Unmarshal([]byte(out), &a); err != nil || code != 0 || len(a.Formats) != 6 {
 		t.Fatalf("%d %v %s%s", code, err, out, errOut)
 	}
 	page, err := os.ReadFile("../../docs/OPERATIONS.md")
@@ -44,7 +44,7 @@ func TestFormatsAreDocumented(t *testing.T) {
 	if !ok || !ok2 || len(told) != len(a.Formats) {
 		t.Errorf("the page tells of %v, the binary of %v", told, a.Formats)
 	}
-	if _, text, _ := ferrite("version"); !strings.Contains(text, fmt.Sprintf("log %d, peers %d, record %d", a.Formats["log"], a.Formats["peers"], a.Formats["record"])) {
+	if _, text, _ := ferrite("version"); !strings.Contains(text, fmt.Sprintf("folder %d, log %d, peers %d, record %d", a.Formats["folder"], a.Formats["log"], a.Formats["peers"], a.Formats["record"])) {
 		t.Errorf("version says %s", text)
 	}
 }
@@ -58,7 +58,7 @@ func TestBuildsAreToldApart(t *testing.T) {
 	order := []string{
 		"0.1.0",
 		"0.2.0~git202612270701.fffffff", // as the packages of 0.2.0 and 0.3.0 are named
-		"0.3.0",
+		"0.4.0",
 		between(stamp(nil)),
 		next + "~git20261217.fffffff", // as builds were named at first
 		between(stamp(settings("2026-12-17T23:59:00-05:00", "ffffffffffff"))),

@@ -55,9 +55,6 @@ func (c Conductor) SetState(ctx context.Context, state string) error {
 	err := c.Membership.Update(func(m *cluster.Member) {
 		m.Draining, m.Cordoned, m.Kept = state == httpapi.StateDraining, state == httpapi.StateCordoned, kept
 	})
-	if errors.Is(err, cluster.ErrUnheard) {
-		return conflict("What %s keeps when it is cordoned is %s. Upgrade those first, or drain it. Nothing was changed.", c.Name, err)
-	}
 	if err != nil {
 		return &node.Error{Op: "cluster", Kind: node.Unavailable, Err: err, Text: "The other conductors may not have heard of it: " + err.Error() + ". Try again."}
 	}

@@ -51,3 +51,6 @@ func (now API) SetState(ctx context.Context, state string) error { return now().
 
 // Evict implements httpapi.Cluster.
 func (now API) Evict(ctx context.Context, name string) error { return now().Evict(ctx, name) }
+
+// RaiseVersion implements httpapi.Cluster.
+func (now API) RaiseVersion(ctx context.Context) error { return now().RaiseVersion(ctx) }

@@ -19,7 +19,7 @@ import (
 // relayTime bounds the wait for a member that has stopped without leaving the gossip.
 const relayTime = 30 * time.Second
 
-// statePrefix begins a call that sets a member's state. A member of another name or an older version takes it for a malformed node
+// statePrefix begins a call that sets a member's state. A member of another name takes it for a malformed node
 // request and answers with an internal error.
 func statePrefix(member string) []byte { return fmt.Appendf(nil, "state of %q: ", member) }
 

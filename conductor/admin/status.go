@@ -16,7 +16,6 @@ import (
 	"ferrite/cluster/routing"
 	"ferrite/conductor/internal/doubt"
 	"ferrite/httpapi"
-	"ferrite/internal/prose"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 )
@@ -58,6 +57,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 		by[c.Name].API, by[c.Name].Version = c.API, c.Version
 	}
 	s := httpapi.ClusterStatus{Conductor: c.Name, Nodes: owners.Nodes, Here: c.here(), Warnings: []string{}}
+	s.Warnings = append(s.Warnings, outdated(v)...)
 	if c.Store == nil {
 		if x := by[c.Name]; x != nil {
 			s.Warnings = append(s.Warnings, noteTrouble(x, c.Trouble)...)
@@ -79,7 +79,11 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 		newest := uint64(0)
 		members := log.Members.List(ctx)
 		var held []string
-		s.Formats, held = formats(log.FormatStatus(members))
+		upgrade := log.Versions.Status(members)
+		s.Formats, held = formats(upgrade)
+		if s.ID != "" { // an empty copy has no version yet
+			s.Version = version(upgrade)
+		}
 		s.Warnings = append(s.Warnings, held...)
 		for _, m := range members {
 			x := by[m.Name]
@@ -189,19 +193,6 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 		s.Warnings = slices.Concat(s.Warnings, thin(v, unserved), LeftAlone(c.Store, c.Policy))
 	}
 	return s
-}
-
-// formats reports the switch of formats. It warns only if records wait for it.
-func formats(f raftstore.FormatStatus) (status httpapi.FormatStatus, warnings []string) {
-	status = httpapi.FormatStatus{New: f.New, RecordsToMove: f.Inline}
-	var reasons []string
-	for _, h := range f.Holdups {
-		status.HeldUpBy, reasons = append(status.HeldUpBy, h.Name), append(reasons, h.String())
-	}
-	if f.Inline > 0 && len(reasons) > 0 {
-		warnings = []string{fmt.Sprintf("the switch to the new formats, which %s would use, is held up: %s", prose.Count(f.Inline, "record"), prose.And(reasons))}
-	}
-	return status, warnings
 }
 
 func (c Conductor) here() httpapi.HereStatus {

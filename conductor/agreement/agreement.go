@@ -39,7 +39,7 @@ func (c Party) Agree(ctx context.Context) error {
 	if err := c.agreeOn(ctx, Key, first, func(m cluster.Member) bool { return m.Settings != first.hash() }); err != nil {
 		return err
 	}
-	err := c.agreeOn(ctx, addedKey, added, func(m cluster.Member) bool { return m.AddedSettings != "" && m.AddedSettings != added.hash() })
+	err := c.agreeOn(ctx, addedKey, added, func(m cluster.Member) bool { return m.AddedSettings != added.hash() })
 	if err != nil || len(c.Settings.Newer) == 0 {
 		return err
 	}

@@ -123,19 +123,18 @@ func TestAgreementWithTheReleases(t *testing.T) { // L4
 		mine    Settings
 		refusal string
 	}{
-		{"0.1.0 does not know redfish", cluster.Member{Settings: firstHash}, version(nil, withoutRedfish), ""},
-		{"0.1.0 knows ipmi", cluster.Member{Settings: firstHash}, version(nil, withoutIPMI), "enabled_hardware_types is fake-hardware,ipmi there and fake-hardware here"},
-		{"0.2.0 does not know pdu", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(map[string]bool{"pdu": true}), ""},
-		{"0.2.0 knows redfish", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(nil, withoutRedfish), "enabled_hardware_types includes redfish there and none here"},
+		{"the peer knows ipmi", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(nil, withoutIPMI), "enabled_hardware_types is fake-hardware,ipmi there and fake-hardware here"},
+		{"the peer does not know pdu", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(map[string]bool{"pdu": true}), ""},
+		{"the peer knows redfish", cluster.Member{Settings: firstHash, AddedSettings: addedHash}, version(nil, withoutRedfish), "enabled_hardware_types includes redfish there and none here"},
 	} {
 		s := newSite(t)
 		require.NoError(t, s.start("old", version(nil)))
-		row.peer.Name, row.peer.Version = "old", "0.1.0"
+		row.peer.Name, row.peer.Version = "old", "0.4.0"
 		s.alive["old"] = row.peer
 		if err := s.start("new", row.mine); row.refusal == "" {
 			assert.NoError(t, err, row.name)
 		} else {
-			assert.ErrorContains(t, err, row.refusal+"; old: version 0.1.0", row.name)
+			assert.ErrorContains(t, err, row.refusal+"; old: version 0.4.0", row.name)
 		}
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"ferrite/node"
 )
 
-// Settings are the settings that must be equal on all conductors (L4). They have three parts, by the age of the drivers' names. The two
-// releases compare their records and the gossiped hashes byte for byte, so each part has a record and a gossip field of its own.
+// Settings are the settings that must be equal on all conductors (L4). They have three parts, by the age of the drivers' names. Release
+// 0.4.0 compares the records and the gossiped hashes byte for byte, so each part has a record and a gossip field of its own.
 type Settings struct {
 	Valid         time.Duration
 	HardwareTypes []string            // the enabled ones that version 0.1.0 knows

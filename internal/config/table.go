@@ -26,7 +26,7 @@ var Options = []Option{
 	{Key: "scrub_interval", Kind: Duration, Default: "12h", Min: "1s", Help: "how often the whole data folder is read in the background to find damage"},
 	{Key: "scrub_rate_mb", Kind: Int, Default: "16", Min: "1", Help: "how many MB a second that check may read"},
 	{Key: "max_downtime", Kind: Duration, Default: "6h", Min: "0", Zero: "no limit", Help: "after a longer downtime of all conductors the data folder may be out of date, so nothing is erased, deployed, reset or switched off by force until ferrite doubt lift"},
-	{Key: "keep_old_formats", Kind: Bool, Default: "false", Help: "postpone the switch to the formats with large values, so that releases 0.1.0 and 0.2.0 can still open the data"},
+	{Key: "keep_old_formats", Kind: Bool, Default: "false", Help: "keep the cluster version from rising, so that the previous release can still join and open the data"},
 	{Key: "api_listen", Kind: String, Default: "127.0.0.1:6385", Help: "address of the API"},
 	{Key: "api_tls_cert", Kind: String, Reload: AtOnce, Help: "certificate file of the API (PEM); needs api_tls_key"},
 	{Key: "api_tls_key", Kind: String, Reload: AtOnce, Help: "key file of the API (PEM); needs api_tls_cert"},

@@ -136,7 +136,7 @@ func TestVerifyFindsFaultsOfLargeValues(t *testing.T) { // L7
 		id + " of node " + keyOf(0, 1).ID + " is missing": without(state.LargeKey(id), state.PieceKey(id, 0), state.PieceKey(id, 1), state.PieceKey(id, 2)),
 		"counts 2 users, but has 1":                       without(state.RecordKey(keyOf(persistence.KindNode, 2))),
 		"has 1 holds, and the index":                      without(heldKey(held.ID)),
-		"allows their format":                             without(state.RecordKey(state.FormatsKey)),
+		"allows their format":                             without(state.RecordKey(state.VersionKey)),
 		"counts 1 users, but has 2":                       head(state.LargeHead{Pieces: 3, Have: 3, Users: 1}),
 		"only 3 of 4 pieces":                              head(state.LargeHead{Pieces: 4, Have: 3, Users: 2}),
 		"has 0 holds, and the index":                      func(tx storage.Tx) { _ = tx.Set(heldKey(id), []byte{1}) },

@@ -190,6 +190,9 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeChec
 			return err
 		}
 	}
+	if err := d.FollowVersion(t.version); err != nil {
+		return err
+	}
 	if err := d.Sync(); err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -32,6 +33,8 @@ type transplant struct {
 	now   time.Time
 	pairs int // without those of large values
 	open  []OpenNode
+
+	version clusterversion.Version // of the restored cluster; 0 = the first
 
 	jobs      *openJobs
 	protected []ProtectedNode
@@ -90,6 +93,13 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 		}
 		if k == persistence.JoinTokensKey || k == persistence.RecoveryKey { // a token may have been spent since (A4)
 			return nil
+		}
+		if k == state.CountdownKey { // the way back gets its whole time again
+			return nil
+		}
+		if k == state.VersionKey { // it is written anew, or it would count as one that an older release has restored
+			t.version = min(state.DecodeVersion(v.([]byte)), clusterversion.Newest)
+			return t.add(set, k, state.EncodeVersion(t.version))
 		}
 		if k == persistence.DoubtKey { // the restore itself distrusts every record
 			return nil

@@ -187,7 +187,7 @@ func (i *inspection) record(key, value []byte) {
 	}
 	name := k.Kind.Info().Name
 	i.Records[name]++
-	i.formats = i.formats || k == state.FormatsKey
+	i.formats = i.formats || k == state.VersionKey
 	if refs := state.LargeRefs(k.Kind, c.Value); refs != nil {
 		i.large.use(name+" "+k.ID, refs)
 	}

@@ -9,15 +9,19 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"ferrite/internal/clusterversion"
 )
 
-// Format is the newest format of a data folder that this version opens (L1). Format 1 is everything that the table of stored things in
-// docs/OPERATIONS.md lists, with any format of entries, records and backups up to those of release 0.3.0.
-//
-// The file FORMAT holds the number that a reader needs, and not the one that its writer knows, so that an upgrade alone does not close
-// the way back. A later version raises it just before it first stores something that this one would misread, and sets it again at each
-// start: a file that was lost or damaged is replaced by one with this number.
-const Format = 1
+// The formats of a data folder (L1). The file FORMAT holds the number that a reader needs, and not the one that its writer knows, so that
+// an upgrade alone does not close the way back. A file that was lost or damaged is replaced by one with the first number, and raised
+// again when the folder has been opened.
+const (
+	// firstFormat is everything that the table of stored things in docs/OPERATIONS.md lists, up to cluster version 2.
+	firstFormat = 1
+	// Format is the newest that this version opens: a folder whose log has cluster version 3.
+	Format = 2
+)
 
 // formatFile is the first line of the file FORMAT; the second is its checksum. Later versions may add fields, and keep this layout.
 type formatFile struct {
@@ -40,7 +44,7 @@ func (*NewerFolder) Unwrap() error { return ErrNewer }
 
 func (d Folder) formatPath() string { return filepath.Join(string(d), "FORMAT") }
 
-// readFormat returns the folder's format, or 0 if the file is missing, as in all folders of earlier releases, or damaged. The numbers
+// readFormat returns the folder's format, or 0 if the file is missing, as in the folders of releases before 0.4.0, or damaged. The numbers
 // of entries and records still protect such a folder from an older reader.
 func (d Folder) readFormat() int {
 	data, err := os.ReadFile(d.formatPath())
@@ -68,7 +72,20 @@ func (d Folder) EnsureFormat() error {
 	if d.readFormat() > 0 {
 		return d.CheckFormat()
 	}
-	text, err := json.Marshal(formatFile{Format: Format})
+	return d.writeFormat(firstFormat)
+}
+
+// FollowVersion gives the folder the format of a cluster version, so that an older release refuses it before it opens anything. The
+// caller holds the folder's lock.
+func (d Folder) FollowVersion(v clusterversion.Version) error {
+	if v < clusterversion.V3 || d.readFormat() >= Format {
+		return nil
+	}
+	return d.writeFormat(Format)
+}
+
+func (d Folder) writeFormat(format int) error {
+	text, err := json.Marshal(formatFile{Format: format})
 	if err != nil {
 		return err
 	}

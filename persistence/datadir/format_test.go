@@ -21,7 +21,11 @@ func takeAndRelease(d Folder) error {
 	if err != nil {
 		return err
 	}
-	return claim.Release()
+	lock, err := claim.Use(string(d))
+	if err != nil {
+		return err
+	}
+	return lock.Close()
 }
 
 func TestFormatFileIsWrittenAnewAfterAnyDamage(t *testing.T) { // L1

@@ -31,9 +31,6 @@ func Take(disk Disk) (*Claim, error) {
 	if err := errors.Join(Folder(disk.Dir).CheckWhole(), disk.Check()); err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
-	if err := Folder(disk.Dir).EnsureFormat(); err != nil {
-		return nil, errors.Join(err, lock.Close())
-	}
 	return &Claim{lock}, nil
 }
 
@@ -54,6 +51,9 @@ func (c *Claim) Use(dir string) (*os.File, error) {
 	}
 	lock := c.lock
 	c.lock = nil
+	if err := Folder(dir).EnsureFormat(); err != nil { // not in Take: a start that is refused changes nothing
+		return nil, errors.Join(err, lock.Close())
+	}
 	return lock, nil
 }
 

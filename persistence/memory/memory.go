@@ -254,7 +254,7 @@ func (m *Store) SetCursor(ctx context.Context, name string, rev node.Rev, index 
 // Stash implements Store.
 func (m *Store) Stash(ctx context.Context, v any) (node.Large, func(), error) {
 	if m.opts.OldFormats {
-		return node.Large{}, nil, persistence.ErrOldFormats
+		return node.Large{}, nil, persistence.ErrVersionTooLow
 	}
 	if !m.NewFormats() {
 		if _, err := m.commit(state.SwitchFormats()); !m.NewFormats() {

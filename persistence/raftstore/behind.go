@@ -54,8 +54,7 @@ func (ms *Members) hasCaughtUp(st MemberStatus, settled node.Rev) bool {
 	return !st.Trouble.Disables() && st.Applied >= settled && ms.s.raft.LastIndex() <= uint64(st.Last)+lagOK
 }
 
-// markBehind finds the members that are behind, by what all that answer report. Old versions do not say what has settled, so their
-// entries are counted.
+// markBehind finds the members that are behind, by what all that answer report.
 func markBehind(members []Member) {
 	var settled node.Rev
 	sending := map[string]Transfer{}
@@ -65,8 +64,6 @@ func markBehind(members []Member) {
 		}
 		if m.Status.Settled != nil {
 			settled = max(settled, *m.Status.Settled)
-		} else if m.Status.Applied > lagOK {
-			settled = max(settled, m.Status.Applied-lagOK)
 		}
 		if m.Leader {
 			maps.Copy(sending, m.Status.Sending)

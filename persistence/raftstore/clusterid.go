@@ -45,7 +45,8 @@ func (ms *Members) adoptCluster(theirs hello) (mine hello, why incompatibility, 
 	ms.clusterID.mu.Lock()
 	defer ms.clusterID.mu.Unlock()
 	mine = ms.s.helloAs(ms.clusterID.id)
-	if why = checkPeer(mine, theirs); why.kind != compatible || mine.Cluster != "" || theirs.Cluster == "" || ms.s.raft.LastIndex() > 0 {
+	why = ms.checkNewcomer(mine, theirs)
+	if why.kind != compatible || mine.Cluster != "" || theirs.Cluster == "" || ms.s.raft.LastIndex() > 0 {
 		return mine, why, nil
 	}
 	id := datadir.Cluster{Cluster: theirs.Cluster, Former: theirs.Former}

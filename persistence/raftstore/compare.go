@@ -52,11 +52,8 @@ type digestCheck struct {
 }
 
 // integrity returns this member's report. It touches no file.
-func (r *repairs) integrity() *Integrity {
-	if r.s.cfg.protocol < portVersion {
-		return nil
-	}
-	in := &Integrity{Digests: r.s.Digests(), Mismatch: r.has(mismatch), Disputed: r.has(disputed), Repairing: r.trouble().Disables()}
+func (r *repairs) integrity() Integrity {
+	in := Integrity{Digests: r.s.Digests(), Mismatch: r.has(mismatch), Disputed: r.has(disputed), Repairing: r.trouble().Disables()}
 	if m := r.check.result(); m != nil {
 		in.Measured = &m.Found
 	}
@@ -125,18 +122,9 @@ func (r *repairs) compares(ctx context.Context) {
 	}
 }
 
-// suspect reports whether a check is due. None is while a member runs a version without digests.
+// suspect reports whether a check is due.
 func suspect(members []Member) bool {
-	disputed := false
-	for _, m := range members {
-		if m.Status == nil {
-			continue
-		}
-		if m.Status.Integrity == nil {
-			return false
-		}
-		disputed = disputed || m.Status.Integrity.Disputed
-	}
+	disputed := slices.ContainsFunc(members, func(m Member) bool { return m.Status != nil && m.Status.Integrity.Disputed })
 	return disputed || verdict.Suspect(evidence(members, 0))
 }
 
@@ -144,7 +132,7 @@ func suspect(members []Member) bool {
 func evidence(members []Member, check node.Rev) (all []verdict.Member) {
 	for _, m := range members {
 		v := verdict.Member{Name: m.Name, Voter: m.Voter, Leader: m.Leader, Busy: true}
-		if m.Status != nil && !m.Lost && m.Status.Integrity != nil {
+		if m.Status != nil && !m.Lost {
 			in := m.Status.Integrity
 			v.Busy, v.Mismatch, v.Replaced = m.Behind || in.Repairing, in.Mismatch, in.Replaced
 			v.Running = map[uint64]verdict.Digest{}

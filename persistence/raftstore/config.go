@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -64,7 +65,7 @@ type Config struct {
 	hold   func(storage.Storage) storage.Storage // tests: a slow storage
 	second time.Duration                         // how often the disk and the outbox are checked; 0 = 1 s
 
-	protocol int // tests: the newest version that this member claims to speak; 0 = portVersion
+	protocol clusterversion.Version // tests: the newest version that this member claims to know; 0 = the newest
 }
 
 // disk describes the data folder's disk.
@@ -99,7 +100,7 @@ func (c Config) defaults() (Config, error) {
 		c.second = time.Second
 	}
 	if c.protocol == 0 {
-		c.protocol = portVersion
+		c.protocol = clusterversion.Newest
 	}
 	return c, nil
 }

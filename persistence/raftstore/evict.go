@@ -64,7 +64,7 @@ func (ms *Members) evictHere(name string) error {
 	if slices.Contains(ms.s.cfg.Net.Live(), name) {
 		return fmt.Errorf("conductor %s is alive: stop it first", name)
 	}
-	found := ms.s.excuseFounder(name)
+	found := ms.s.Versions.excuseFounder(name)
 	for _, m := range ms.s.raft.GetConfiguration().Configuration().Servers {
 		if datadir.MemberName(m.ID) == name {
 			found = true

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
 )
@@ -71,11 +72,13 @@ func SetFree(cfg *Config, free *atomic.Uint64) {
 	cfg.free = func(string) (uint64, error) { return free.Load(), nil }
 }
 
-// SpeakFirstProtocol makes a member claim that it does not know the new formats.
-func SpeakFirstProtocol(cfg *Config) { cfg.protocol = portVersionPlain }
+// KnowOnly makes a member claim that it knows no later cluster version.
+func KnowOnly(v clusterversion.Version) func(*Config) {
+	return func(cfg *Config) { cfg.protocol = v }
+}
 
 // HoldSwitch makes the switch of formats hang.
-func (s *Store) HoldSwitch() (release func()) { return s.formats.lock() }
+func (s *Store) HoldSwitch() (release func()) { return s.Versions.lock() }
 
 // CommitInOldFormats commits like a member that has not applied the switch yet.
 func (s *Store) CommitInOldFormats(ctx context.Context, tx persistence.Tx) error {

@@ -6,30 +6,28 @@ package raftstore
 import (
 	"context"
 
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence/state"
 )
 
-// Seconds between the leader's searches for exposed secrets. One is not enough: during an upgrade, older members go on writing them.
-const (
-	exposedEvery = 6 * 3600
-	exposedRetry = 60
-)
+// exposedRetry is the number of seconds until a search for exposed secrets that has failed is repeated.
+const exposedRetry = 60
 
-// sealExposed has the leader seal what older versions have stored in clear (L3), until the store closes. Every version opens the result.
+// sealExposed has the leader seal what older versions have stored in clear (L3), once for each process.
 func (kr *Keyring) sealExposed(ctx context.Context) {
 	s := kr.s
-	for s.AwaitRole(ctx, true) {
-		pause := exposedEvery * s.cfg.second
+	for ctx.Err() == nil && s.AwaitRole(ctx, true) {
 		if s.low.Load() {
-			pause = s.cfg.second
-		} else if err := kr.sealExposedOnce(ctx); err != nil && ctx.Err() == nil && s.Stopped() == nil {
-			s.log.Warn("secrets that an older version stored in clear are encrypted later", "error", err)
-			pause = exposedRetry * s.cfg.second
+			ctxtime.Sleep(ctx, s.cfg.second)
+			continue
 		}
-		paused, cancel := context.WithTimeout(ctx, pause)
-		s.AwaitRole(paused, false) // the next term as leader begins with a search
-		cancel()
+		err := kr.sealExposedOnce(ctx)
+		if err == nil || ctx.Err() != nil || s.Stopped() != nil {
+			return
+		}
+		s.log.Warn("secrets that an older version stored in clear are encrypted later", "error", err)
+		ctxtime.Sleep(ctx, exposedRetry*s.cfg.second)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/state"
 )
@@ -21,13 +22,6 @@ const (
 	lineCall = 'c' // calls between members: rpc.go
 )
 
-// Versions of hello and calls. A member demands the first until its log uses the new formats, and the second from then on (L1).
-const (
-	portVersionPlain = 1
-	portVersionLarge = 2 // it knows large values and callSwitch
-	portVersion      = portVersionLarge
-)
-
 const (
 	helloTime = 3 * time.Second
 	maxHello  = 64 << 10
@@ -36,19 +30,19 @@ const (
 // hello is the handshake that both sides of a new connection send. It keeps members of different clusters, or with different keys, apart
 // (L3, L4).
 type hello struct {
-	Version int      // that it demands; the releases that know only the first refuse any other
-	Knows   int      `json:",omitempty"` // the newest version that it speaks; 0 = Version
-	Cluster string   // id of the cluster, "" = none yet
-	Former  []string `json:",omitempty"` // ids of its log before it was recovered or restored
-	Open    bool     `json:",omitempty"` // its store is open, so its start can no longer be refused
-	Name    string   // stable name
-	ID      string   // of the member in the log: see memberID
-	Keys    []string // fingerprints of the cluster keys
-	Process uint64   // random; equal values mean the same process
-	Refused string   // in a response: why the connection is refused, "" = accepted
+	Version clusterversion.Version // that it demands: the cluster version that it has applied (L1)
+	Knows   clusterversion.Version `json:",omitempty"` // the newest version that it speaks; 0 = Version
+	Cluster string                 // id of the cluster, "" = none yet
+	Former  []string               `json:",omitempty"` // ids of its log before it was recovered or restored
+	Open    bool                   `json:",omitempty"` // its store is open, so its start can no longer be refused
+	Name    string                 // stable name
+	ID      string                 // of the member in the log: see memberID
+	Keys    []string               // fingerprints of the cluster keys
+	Process uint64                 // random; equal values mean the same process
+	Refused string                 // in a response: why the connection is refused, "" = accepted
 }
 
-func (h hello) knows() int { return max(h.Version, h.Knows) }
+func (h hello) knows() clusterversion.Version { return max(h.Version, h.Knows) }
 
 // Refused reports that a peer rejected our handshake, or we rejected the peer's.
 type Refused struct{ Peer, Reason string }
@@ -59,10 +53,7 @@ func (s *Store) hello() hello { return s.helloAs(s.Members.cluster()) }
 
 // helloAs builds the handshake for a member of that cluster.
 func (s *Store) helloAs(b datadir.Cluster) hello {
-	h := hello{Version: portVersionPlain, Knows: s.cfg.protocol, Name: s.cfg.Name, ID: string(s.id), Keys: s.Codec.Ring.Fingerprints(), Process: s.process, Open: s.open.Load()}
-	if s.NewFormats() {
-		h.Version = min(portVersionLarge, h.Knows)
-	}
+	h := hello{Version: min(s.ClusterVersion(), s.cfg.protocol), Knows: s.cfg.protocol, Name: s.cfg.Name, ID: string(s.id), Keys: s.Codec.Ring.Fingerprints(), Process: s.process, Open: s.open.Load()}
 	h.Cluster, h.Former = b.Cluster, b.Former
 	if h.Cluster == "" {
 		h.Cluster = settingIn(s.Get(state.ClusterKey))

@@ -138,11 +138,8 @@ func choose(mine []string, to string) (string, error) {
 func (ms *Members) everybody(ctx context.Context) ([]Member, error) {
 	members := ms.List(ctx)
 	for _, m := range members {
-		switch {
-		case m.Status == nil:
+		if m.Status == nil {
 			return nil, fmt.Errorf("conductor %s does not answer (%s): start it with both keys in its cluster_key_file, or, if it is permanently lost, \"ferrite cluster evict %s\"", m.Name, m.Problem, m.Name)
-		case len(m.Status.Keys) == 0:
-			return nil, fmt.Errorf("conductor %s runs version %s, which cannot rotate the key of several conductors: upgrade it", m.Name, m.Status.Version)
 		}
 	}
 	if len(members) == 0 {

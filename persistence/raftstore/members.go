@@ -13,6 +13,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -43,27 +44,27 @@ type MemberStatus struct {
 	Last    node.Rev // newest entry in its log
 	Term    uint64   `json:",omitempty"` // of the entry at Applied; 0 = not known
 
-	Settled *node.Rev           `json:",omitempty"` // a member that has applied less is behind; nil = an old version
+	Settled *node.Rev           `json:",omitempty"` // a member that has applied less is behind; nil = the log is standalone
 	Sending map[string]Transfer `json:",omitempty"` // the snapshots that it sends, by member id
 
-	Protocol     int  `json:",omitempty"` // the newest version that it speaks; 0 = the first
-	KeepsFormats bool `json:",omitempty"` // its settings postpone the new formats
-	Inline       int  `json:",omitempty"` // the records that it knows to have large parts inline
+	Protocol     clusterversion.Version `json:",omitempty"` // the newest cluster version that it knows
+	KeepsFormats bool                   `json:",omitempty"` // its settings keep the cluster version from rising
+	Inline       int                    `json:",omitempty"` // the records that it knows to have large parts inline
 
 	Trouble persistence.Trouble `json:",omitzero"` // what is wrong with its disk or data
 
-	Integrity *Integrity `json:",omitempty"` // nil = a version without digests and repairs
+	Integrity Integrity
 
 	Settings []byte `json:",omitempty"` // must be equal on all members
 
-	Keys   []string `json:",omitempty"` // fingerprints of its cluster keys, the current one first; none = an old version
+	Keys   []string `json:",omitempty"` // fingerprints of its cluster keys, the current one first
 	Pinned string   `json:",omitempty"` // of the new key of a rotation, once its folder holds it
 	Flying int64    `json:",omitempty"` // its in-flight transactions sealed with a former key
 	Turn   Rotation // how far it has rotated the key
 
 	Certificate Expiry `json:"-"` // of the certificate that it presented, regardless of its files
 
-	Clock time.Time     `json:",omitzero"` // for warnings only (S11); zero = an old version
+	Clock time.Time     `json:",omitzero"` // for warnings only (S11)
 	Ahead time.Duration `json:"-"`         // how far Clock is at least ahead of the asker's; negative = behind
 }
 

@@ -478,7 +478,7 @@ func TestAnOldVersionIsRefusedByBothSides(t *testing.T) { // L1
 	defer conn.Close()
 	_, _ = conn.Write([]byte{'c'})
 	say(conn, `{"Version":99,"Name":"c9"}`)
-	const there = "c9 speaks version 99 of the log's protocol"
+	const there = "c9 has cluster version 99"
 	if got := hear(conn); !strings.Contains(got, there) {
 		t.Errorf("the caller hears %s", got)
 	}

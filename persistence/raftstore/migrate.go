@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"time"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -59,7 +60,7 @@ func (m *migration) advance(ctx context.Context) error {
 	if s.CountInline() == 0 {
 		return nil
 	}
-	if err := s.useNewFormats(ctx); err != nil {
+	if err := s.Versions.Require(ctx, clusterversion.LargeValues); err != nil {
 		return err
 	}
 	return m.move(ctx, s.Inline())
@@ -80,7 +81,7 @@ func (m *migration) pause(ctx context.Context, err error) {
 		return
 	case err == nil: // more records were written in the old formats meanwhile
 		wait = 1
-	case errors.Is(err, persistence.ErrOldFormats):
+	case errors.Is(err, persistence.ErrVersionTooLow):
 		wait = switchRetry
 	}
 	if err != nil && err.Error() != m.problem {
@@ -141,8 +142,8 @@ func needsSwitch(tx persistence.Tx, old bool, err error) bool {
 
 // switchFor switches the formats for such a transaction. If conductors hold that up, it stays too big, and the error names them.
 func (s *Store) switchFor(ctx context.Context, tooBig error) error {
-	err := s.useNewFormats(ctx)
-	if errors.Is(err, persistence.ErrOldFormats) {
+	err := s.Versions.Require(ctx, clusterversion.LargeValues)
+	if errors.Is(err, persistence.ErrVersionTooLow) {
 		return fmt.Errorf("%w; %s", tooBig, err.Error())
 	}
 	return err

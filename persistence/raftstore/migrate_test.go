@@ -58,8 +58,9 @@ func TestOldRecordsAreMovedWithoutAChange(t *testing.T) { // L1
 		c.leave("c1")
 		s = c.joinAs("c1", true, keepOldFormats)
 		c.eventually("the leader finds the inventories on disk", func() bool { return s.CountInline() == 2*machines })
-		status := s.FormatStatus(s.Members.List(t.Context()))
-		require.Equal(t, raftstore.FormatStatus{Inline: 2 * machines, Holdups: []raftstore.Holdup{{Name: "c1", Reason: "has keep_old_formats set"}}}, status)
+		status := s.Versions.Status(s.Members.List(t.Context()))
+		held := []raftstore.Holdup{{Name: "c1", Cause: raftstore.KeepsFormats}}
+		require.Equal(t, raftstore.VersionStatus{Version: 1, Holdups: held, Inline: 2 * machines, InlineHoldups: held}, status)
 
 		c.leave("c1")
 		s = c.join("c1", true)

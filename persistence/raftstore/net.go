@@ -21,13 +21,15 @@ type Net struct {
 	// Live lists the members that are alive by gossip, this one included. The log's leader admits them, and replaces voters that are not
 	// among them.
 	Live func() []string
+	// Outdated reports whether gossip shows a conductor with a release that is too old to take part. It is not among Live. May be nil.
+	Outdated func(name string) bool
 	// Stranded lists the live members whose data folder has no log, and those that have a log but no leader. It serves advice only, and
 	// may be nil.
 	Stranded func() (empty, leaderless []string)
 	// Bootstrap begins a new log with this member as its only voter, if the folder has none. Without it a new folder waits to be admitted by
 	// the leader of an existing log.
 	Bootstrap bool
-	// Founders are the conductors that a new log begins with. The formats are not switched while one of them has yet to be admitted.
+	// Founders are the conductors that a new log begins with. The cluster version does not rise while one of them has yet to be admitted.
 	Founders []string
 	// TLS returns the mutual TLS configuration for each new connection, inbound or outbound, so certificates can be renewed at runtime. nil =
 	// plain TCP.
@@ -62,3 +64,5 @@ func (n *Net) connect(at string, timeout time.Duration) (net.Conn, error) {
 	defer cancel()
 	return n.Dial(ctx, at)
 }
+
+func (n *Net) outdated(name string) bool { return n != nil && n.Outdated != nil && n.Outdated(name) }

@@ -88,7 +88,7 @@ func newStore(cfg Config) (*Store, *state.Codec, error) {
 	s.Keys, s.Members = &Keyring{s: s}, &Members{s: s, refused: make(chan string, 1)}
 	s.compactor, s.lookNow = newCompactor(s), make(chan struct{}, 1)
 	s.repairs.s, s.repairs.wake, s.repairs.check.wake = s, make(chan struct{}, 1), make(chan struct{}, 1)
-	s.formats.admitting, s.formats.attempts.run = make(chan struct{}, 1), s.attemptSwitch
+	s.Versions = newVersions(s)
 	s.rounds.run, s.leaderRounds.run = s.round, s.readRound
 	s.life, s.end = context.WithCancel(context.Background())
 	return s, state.NewCodec(ring), nil
@@ -259,6 +259,7 @@ func (s *Store) startRaft(logs logfile.Store, snaps raft.SnapshotStore, c *raft.
 		if err := raft.BootstrapCluster(c, s.logs, s.logs, snaps, trans, servers); err != nil {
 			return fmt.Errorf("starting a new log: %w", err)
 		}
+		s.Versions.founded = true
 	}
 	var running atomic.Pointer[raft.Raft] // raft reads its log before it is returned
 	committed := func() node.Rev {

@@ -13,15 +13,17 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/persistence/datadir"
 )
 
 // Whether two members may talk with one another, and if not, why.
 const (
 	compatible   = iota
-	otherVersion // of the log's protocol
-	olderFolder  // the peer's folder predates a recovery or restore of our log
-	newerFolder  // the peer has a recovered or restored version of our log
+	otherVersion // one of them does not know the cluster version
+	outdatedRelease
+	olderFolder // the peer's folder predates a recovery or restore of our log
+	newerFolder // the peer has a recovered or restored version of our log
 	otherCluster
 	otherKey
 	sameName
@@ -47,8 +49,10 @@ func (i incompatibility) mirrored() incompatibility {
 // checkPeer compares the hello of another member with ours.
 func checkPeer(mine, theirs hello) incompatibility {
 	switch {
-	case theirs.Version > mine.knows() || mine.Version > theirs.knows():
-		return incompatibility{otherVersion, fmt.Sprintf("%s speaks version %d of the log's protocol, %s version %d: upgrade the older one", theirs.Name, theirs.knows(), mine.Name, mine.knows())}
+	case theirs.Version > mine.knows():
+		return leftBehind(mine, theirs)
+	case mine.Version > theirs.knows():
+		return leftBehind(theirs, mine)
 	case theirs.Cluster == "" || mine.Cluster == "" || theirs.Cluster == mine.Cluster:
 	case slices.Contains(mine.Former, theirs.Cluster):
 		return incompatibility{olderFolder, outlived(theirs, mine)}
@@ -66,6 +70,21 @@ func checkPeer(mine, theirs hello) incompatibility {
 		return incompatibility{sameName, "both are " + mine.ID + ": give each conductor a name of its own"}
 	}
 	return incompatibility{}
+}
+
+// checkNewcomer is checkPeer for a member that calls this one. A handshake does not show whether a release is outdated, but gossip does.
+func (ms *Members) checkNewcomer(mine, theirs hello) incompatibility {
+	if ms.s.cfg.Net.outdated(theirs.Name) {
+		text := fmt.Sprintf("%s runs a release before %s, which cannot work beside that of %s: stop it, and upgrade it", theirs.Name, clusterversion.PreviousRelease, mine.Name)
+		return incompatibility{outdatedRelease, text}
+	}
+	return checkPeer(mine, theirs)
+}
+
+// leftBehind is the incompatibility of a member that does not know the cluster version.
+func leftBehind(old, now hello) incompatibility {
+	text := fmt.Sprintf("%s has cluster version %d, and %s knows only version %d: upgrade the older one", now.Name, now.Version, old.Name, old.knows())
+	return incompatibility{otherVersion, text}
 }
 
 // outlived is the text about a data folder that is older than a recovery.

@@ -49,7 +49,7 @@ func TestANewcomerOfAnotherVersionEnds(t *testing.T) { // L1
 	c := newCrowd(t)
 	c.join("c1", true)
 	for range 5 {
-		if got := c.greeted("c1", another); !strings.Contains(got, "speaks version 99") {
+		if got := c.greeted("c1", another); !strings.Contains(got, "has cluster version 99") {
 			t.Errorf("the caller hears %s", got)
 		}
 	}
@@ -69,7 +69,7 @@ func TestANewcomerOfAnotherVersionEnds(t *testing.T) { // L1
 			return false
 		}
 	})
-	if err == nil || !strings.Contains(err.Error(), "c9 speaks version 99 of the log's protocol") || !strings.Contains(err.Error(), "upgrade the older one") {
+	if err == nil || !strings.Contains(err.Error(), "c9 has cluster version 99") || !strings.Contains(err.Error(), "upgrade the older one") {
 		t.Errorf("it ends with %v", err)
 	}
 }
@@ -96,7 +96,7 @@ func TestAMemberWaitsForTheOthersToBeUpgraded(t *testing.T) { // L1
 		stop := make(chan struct{})
 		cfg.Net.Stop = stop
 		ended := opened(cfg)
-		c.eventually("c2 refuses the other version", func() bool { return strings.Contains(c.greeted("c2", another), "speaks version 99") })
+		c.eventually("c2 refuses the other version", func() bool { return strings.Contains(c.greeted("c2", another), "has cluster version 99") })
 		asked, began := 0, time.Now()
 		c.eventually("c2 is asked by others again and again", func() bool {
 			select {

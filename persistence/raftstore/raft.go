@@ -29,8 +29,9 @@ import (
 // Config.Net it is a raft of one voter on a transport without a port.
 type Store struct {
 	*state.Replica
-	Keys    *Keyring // the cluster key, and its rotation
-	Members *Members // raft membership
+	Keys     *Keyring  // the cluster key, and its rotation
+	Members  *Members  // raft membership
+	Versions *Versions // the cluster version
 
 	cfg       Config
 	dir       datadir.Folder
@@ -58,7 +59,6 @@ type Store struct {
 	roleChanged broadcast.Event // the leader or this member's role has changed
 	activity    broadcast.Event // the same, or the log has grown, or a message to a member has failed
 
-	formats formatSwitch
 	repairs repairs
 	stalls  stalls
 

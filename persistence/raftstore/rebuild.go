@@ -13,7 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"ferrite/internal/prose"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/state"
@@ -207,22 +206,11 @@ func (r *rebuild) awaitPeers() error {
 // missingForCopy describes what keeps the others from giving this member a copy; "" = nothing does.
 func (s *Store) missingForCopy() string {
 	at, _ := s.Members.statuses(s.life, s.Members.others())
-	var older []string
-	proved := false
-	for _, name := range slices.Sorted(maps.Keys(at)) {
-		if at[name].Integrity == nil {
-			older = append(older, name)
-		}
-		proved = proved || s.confirmsLeading(name)
+	if slices.ContainsFunc(slices.Sorted(maps.Keys(at)), s.confirmsLeading) {
+		return ""
 	}
-	switch {
-	case !proved:
-		return "for the other conductors to have a leader without this one: start them if they are stopped; if most voters are lost or damaged, " +
-			`run "ferrite cluster recover" on a sound one, or else restore the newest backup (docs/DISKS.md)`
-	case len(older) > 0:
-		return "until this version runs on " + prose.And(older) + ": finish the upgrade, or start this conductor with an empty data folder"
-	}
-	return ""
+	return "for the other conductors to have a leader without this one: start them if they are stopped; if most voters are lost or damaged, " +
+		`run "ferrite cluster recover" on a sound one, or else restore the newest backup (docs/DISKS.md)`
 }
 
 // confirmsLeading reports whether a member leads the log, and a majority has just confirmed that (R1).

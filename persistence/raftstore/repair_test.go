@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"math/rand/v2"
 	"os"
@@ -257,28 +256,6 @@ func TestAWrongDigestStopsNoMember(t *testing.T) { // L9
 		w.leave("c3")
 		w.start("c3")
 		w.sound("c3", 3)
-	})
-}
-
-func TestRepairsWaitForTheLastUpgrade(t *testing.T) { // L9
-	inWard(t, func(t *testing.T, w *ward) {
-		w.adjust = func(cfg *raftstore.Config) {
-			if cfg.Name == "c2" {
-				raftstore.SpeakFirstProtocol(cfg)
-			}
-		}
-		w.three()
-		raftstore.Lose(t, w.of["c3"], entryKey(1))
-		require.Error(t, raftstore.Scrub(t, w.of["c3"]))
-		time.Sleep(time.Minute)
-		require.Empty(t, w.asking())
-		_, err := w.of["c3"].Backup(io.Discard)
-		require.Error(t, err)
-
-		w.adjust = func(*raftstore.Config) {}
-		w.leave("c2")
-		w.start("c2")
-		w.stopAsked("c3")
 	})
 }
 

@@ -5,6 +5,7 @@ package raftstore
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -28,9 +29,9 @@ const (
 	callStatus  = 3 // nothing, or a waitingReport; answered with a MemberStatus in JSON
 	callEvict   = 4 // the name of a member; answered with an encoded outcome
 	callRefuse  = 5 // why a new member is refused; answered with nothing
-	callSwitch  = 6 // nothing; answered with an encoded outcome whose rev has the new formats; the first version ignores it
-	callRuling  = 7 // a ruling in JSON; answered with nothing; only members that report their Integrity know it
-	callTerm    = 8 // nothing; answered with a testimony (witness.go); releases up to 0.3.0 ignore it
+	callRaise   = 6 // a cluster version, in one byte; answered with an encoded outcome whose rev has it
+	callRuling  = 7 // a ruling in JSON; answered with nothing
+	callTerm    = 8 // nothing; answered with a testimony (witness.go)
 )
 
 const (
@@ -49,7 +50,7 @@ const (
 )
 
 // refusals are errors for which an entry certainly was not written, and never will be.
-var refusals = map[byte]error{6: persistence.ErrUnreadable, 7: persistence.ErrNoCondition, 8: persistence.ErrTooBig, 9: ErrNoMember, 10: persistence.ErrOldFormats}
+var refusals = map[byte]error{6: persistence.ErrUnreadable, 7: persistence.ErrNoCondition, 8: persistence.ErrTooBig, 9: ErrNoMember, 10: persistence.ErrVersionTooLow}
 
 // refusal is one of refusals, with the peer's error text.
 type refusal struct {
@@ -235,8 +236,9 @@ func (p *port) serve(c net.Conn) {
 			default:
 			}
 			reply(corr, nil)
-		case callSwitch:
-			p.s.background.Go(func() { reply(corr, encodeOutcome(p.s.switchHere(p.s.life))) })
+		case callRaise:
+			wanted := bytes.Clone(body)
+			p.s.background.Go(func() { reply(corr, encodeOutcome(p.s.Versions.answer(wanted))) })
 		case callRuling:
 			var r ruling
 			if json.Unmarshal(body, &r) == nil {

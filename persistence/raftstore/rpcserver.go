@@ -34,7 +34,7 @@ type port struct {
 	gone   sync.Once
 
 	raftConns sync.Map // its keys are the open *heldConn
-	older     sync.Map // its keys are the open connections with peers that do not know the new formats
+	older     sync.Map // the hello of each peer that does not know the newest cluster version, by open connection
 
 	mu    sync.Mutex        // guards conns
 	conns map[net.Conn]bool // the connections for calls
@@ -89,7 +89,7 @@ func (p *port) greet(c net.Conn) {
 		return
 	}
 	mine := p.s.hello()
-	why := checkPeer(mine, theirs)
+	why := p.s.Members.checkNewcomer(mine, theirs)
 	if kind[0] == lineRaft {
 		var err error
 		if mine, why, err = p.s.Members.adoptCluster(theirs); err != nil {
@@ -110,7 +110,7 @@ func (p *port) greet(c net.Conn) {
 		return
 	}
 	_ = c.SetDeadline(time.Time{})
-	p.noteOlder(c, theirs)
+	p.noteVersion(c, theirs)
 	if kind[0] == lineCall {
 		p.serve(c)
 		return
@@ -217,7 +217,7 @@ func (p *port) dial(name string, kind byte, timeout time.Duration) (net.Conn, er
 	}
 	p.s.Members.incompatible.forget(theirs)
 	_ = c.SetDeadline(time.Time{})
-	p.noteOlder(c, theirs)
+	p.noteVersion(c, theirs)
 	return c, nil
 }
 

@@ -12,6 +12,8 @@ import (
 	"net"
 	"regexp"
 	"time"
+
+	"ferrite/internal/clusterversion"
 )
 
 // CheckTLS verifies a conductor's certificate against its own CA, as client and as server, before a peer has to refuse it. hosts are the
@@ -138,7 +140,7 @@ func (p *port) secure(c net.Conn) (net.Conn, bool) {
 	}
 	var clear tls.RecordHeaderError
 	if errors.As(err, &clear) && clear.Conn != nil {
-		told := hello{Version: portVersionPlain, Knows: portVersion, Name: p.s.cfg.Name, Refused: p.s.cfg.Name + " " + inTLS}
+		told := hello{Version: clusterversion.V1, Knows: clusterversion.Newest, Name: p.s.cfg.Name, Refused: p.s.cfg.Name + " " + inTLS}
 		_ = writeJSON(c, told)
 	}
 	drainAndClose(c)

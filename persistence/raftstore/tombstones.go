@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/ctxtime"
 	"ferrite/persistence"
 )
@@ -14,7 +15,7 @@ import (
 const (
 	// tombstonesEvery is the number of seconds between the leader's searches for expired tombstones.
 	tombstonesEvery = 30
-	// worthTheSwitch is how many tombstones must have expired before they justify the new formats, which rule out a downgrade.
+	// worthTheSwitch is how many tombstones must have expired before they justify a rise of the cluster version.
 	worthTheSwitch = 1000
 )
 
@@ -25,7 +26,7 @@ func (s *Store) expireTombstones(ctx context.Context) {
 			continue
 		}
 		err := s.expireTombstonesOnce(ctx)
-		expected := errors.Is(err, persistence.ErrOldFormats) || errors.As(err, new(*persistence.Conflict))
+		expected := errors.Is(err, persistence.ErrVersionTooLow) || errors.As(err, new(*persistence.Conflict))
 		if err != nil && !expected && ctx.Err() == nil && s.logged.due("tombstones") {
 			s.log.Warn("the tombstones of deleted nodes are removed later", "error", err)
 		}
@@ -34,11 +35,10 @@ func (s *Store) expireTombstones(ctx context.Context) {
 
 func (s *Store) expireTombstonesOnce(ctx context.Context) error {
 	expired := persistence.ExpiredTombstones(s, s.cfg.Clock())
-	if len(expired) < worthTheSwitch && !s.NewFormats() {
+	if len(expired) < worthTheSwitch && !s.ClusterVersion().Has(clusterversion.TombstoneExpiry) {
 		return nil
 	}
-	// An older conductor would create nodes without regard to the floor. The new formats keep it out for good.
-	err := s.useNewFormats(ctx)
+	err := s.Versions.Require(ctx, clusterversion.TombstoneExpiry)
 	for err == nil && len(expired) > 0 {
 		var tx persistence.Tx
 		tx, expired = persistence.Expire(s, expired)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -162,17 +163,20 @@ func (ms *Members) tend(ctx context.Context, names []string, away map[raft.Serve
 	return voters == want && len(away) == 0 && len(at) == len(names) && !lags
 }
 
-// admit adds a member without a vote, unless the formats have been switched since it answered and it does not know them. Its next handshake
+// admit adds a member without a vote, unless the cluster version has risen past it since it answered. Its next handshake
 // then gives it the reason.
 func (ms *Members) admit(st MemberStatus) {
-	defer ms.s.formats.lock()()
-	if st.Protocol < portVersionLarge && (ms.s.openTerm() != nil || ms.s.NewFormats()) { // a new leader may not have applied the switch yet
+	defer ms.s.Versions.lock()()
+	if st.Protocol < clusterversion.Newest && ms.s.openTerm() != nil { // a new leader may not have applied the rise yet
+		return
+	}
+	if st.Protocol < ms.s.ClusterVersion() {
 		return
 	}
 	ms.s.log.Info("a conductor joins the log", "name", st.Name, "id", st.ID)
 	added := ms.s.raft.AddNonvoter(raft.ServerID(st.ID), raft.ServerAddress(st.ID), 0, 5*time.Second)
 	if ms.membership(added); added.Error() == nil {
-		ms.s.excuseFounder(st.Name)
+		ms.s.Versions.excuseFounder(st.Name)
 	}
 }
 

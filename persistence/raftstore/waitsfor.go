@@ -58,7 +58,7 @@ func (ms *Members) WaitsFor() string {
 }
 
 // waitingReport is the body of a request for the status from a member that waits for a repair. It has no log then, so its own port does not
-// answer. Older versions ignore the body.
+// answer.
 type waitingReport struct {
 	Name    string
 	Trouble persistence.Trouble

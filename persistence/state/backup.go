@@ -95,7 +95,7 @@ func describe(v storage.View, info BackupInfo) (_ BackupInfo, err error) {
 		}
 		info.Pairs += large
 	}
-	switched, err := v.Get(RecordKey(FormatsKey))
+	switched, err := v.Get(RecordKey(VersionKey))
 	if switched != nil {
 		info.Format = backupVersion
 	}

@@ -46,7 +46,7 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		return nil, fmt.Errorf("%s %s: its value is %T, wanted a %s", info.Name, k.ID, v, info.Value)
 	}
 	if raw, ok := v.([]byte); ok {
-		if k == FormatsKey { // it has no references, but older versions must refuse it
+		if k == VersionKey { // it has no references, but older versions must refuse it
 			return append([]byte{valueVersionRefs}, raw...), nil
 		}
 		return append([]byte{valueVersionPlain}, raw...), nil

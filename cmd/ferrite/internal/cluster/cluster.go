@@ -32,7 +32,7 @@ Environment:
 // New returns the command "ferrite cluster".
 func New(env *cmdutil.Env) *cobra.Command {
 	a := env.API()
-	online := []*cobra.Command{newMembers(a), newOwners(a), newDrain(a), newCordon(a), newUncordon(a), newWait(a), newEvict(a), newToken(a)}
+	online := []*cobra.Command{newMembers(a), newOwners(a), newDrain(a), newCordon(a), newUncordon(a), newWait(a), newEvict(a), newRaiseVersion(a), newToken(a)}
 	for _, c := range online {
 		a.Bind(c.Flags())
 	}

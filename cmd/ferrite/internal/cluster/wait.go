@@ -85,7 +85,7 @@ func (w *clusterClient) wait(c *cobra.Command, names []string, timeout time.Dura
 // behind is how many revisions a conductor may lag and still count as caught up: writes continue while it is queried.
 const behind = 1000
 
-// behindMembers names the members that the server reports as behind the log. Version 0.1.0 reports none.
+// behindMembers names the members that the server reports as behind the log.
 func behindMembers(s *client.Cluster) (names []string) {
 	var doc struct {
 		Members []struct {

@@ -62,6 +62,9 @@ func (e *examination) conductor() {
 	_, _ = e.api.json(e.ctx, "/v1/x/cluster", &s) // readings reports a missing login
 	e.troubles(s.Members)
 	e.quorum(s)
+	if s.Version != nil {
+		e.add(areaConductor.OK("cluster version", "%s", cmdutil.DescribeVersion(s.Version)))
+	}
 	e.doubt(s)
 	e.teardownLimit()
 	e.nodes()
@@ -157,7 +160,7 @@ func (e *examination) nodes() {
 	case status == http.StatusUnauthorized:
 		return // already reported
 	case status == http.StatusNotFound:
-		e.add(areaConductor.Warn("nodes", "this conductor's version does not report them", "a newer one", "restart the conductor to use the new binary"))
+		e.add(areaConductor.Warn("nodes", "this conductor's version does not report them", "a newer one", `restart the conductor to use the new binary; for a cluster, follow "Upgrade" in OPERATIONS.md`))
 		return
 	case status == http.StatusServiceUnavailable:
 		e.add(areaConductor.Warn("nodes", fmt.Sprintf("%d: %s", status, reason(body)), "their states", e.unlessTroubled(quorumNeeded)))

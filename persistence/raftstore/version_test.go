@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/bubble"
+	"ferrite/internal/clusterversion"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/state"
@@ -38,7 +39,7 @@ func (c *crowd) heldUpBy(s *raftstore.Store, reason string) {
 	c.eventually("the switch is held up: "+reason, func() bool {
 		_, _, err := s.Stash(c.t.Context(), "a value")
 		require.Error(c.t, err)
-		return errors.Is(err, persistence.ErrOldFormats) && strings.Contains(err.Error(), reason)
+		return errors.Is(err, persistence.ErrVersionTooLow) && strings.Contains(err.Error(), reason)
 	})
 	require.False(c.t, s.NewFormats())
 }
@@ -62,7 +63,7 @@ func TestTheFormatsAreSwitchedOnlyWhenEveryMemberKnowsThem(t *testing.T) { // L1
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
 		leader, follower, _ := c.three()
-		c.joinAs("c4", false, raftstore.SpeakFirstProtocol) // it has no vote
+		c.joinAs("c4", false, raftstore.KnowOnly(clusterversion.V1)) // it has no vote
 		c.heldUpBy(leader, "c4 runs an older version")
 		c.heldUpBy(follower, "c4 runs an older version")
 		c.leave("c4")
@@ -80,12 +81,12 @@ func TestTheFormatsAreSwitchedOnlyWhenEveryMemberKnowsThem(t *testing.T) { // L1
 func TestAnOlderLeaderIsNotAskedForTheSwitch(t *testing.T) {
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
-		c.joinAs("c1", true, raftstore.SpeakFirstProtocol)
+		c.joinAs("c1", true, raftstore.KnowOnly(clusterversion.V1))
 		follower := c.joinAs("c2", false, keepOldFormats)
 		_, _, err := follower.Stash(t.Context(), "a value")
-		require.ErrorIs(t, err, persistence.ErrOldFormats)
+		require.ErrorIs(t, err, persistence.ErrVersionTooLow)
 		require.ErrorContains(t, err, "c1 runs an older version")
-		require.NotContains(t, err.Error(), "c2", "only the leader would name it")
+		require.ErrorContains(t, err, "c2 has keep_old_formats set")
 	})
 }
 
@@ -111,8 +112,8 @@ func TestAnOlderConductorIsRefusedAfterTheSwitch(t *testing.T) { // L1
 		s := c.join("c1", true)
 		c.switches(s)
 		cfg := c.config("c2", false)
-		raftstore.SpeakFirstProtocol(&cfg)
-		require.ErrorContains(t, <-opened(cfg), "c1 speaks version 2 of the log's protocol, c2 version 1: upgrade the older one")
+		raftstore.KnowOnly(clusterversion.V1)(&cfg)
+		require.ErrorContains(t, <-opened(cfg), "c1 has cluster version 2, and c2 knows only version 1: upgrade the older one")
 		require.Len(t, s.Members.List(t.Context()), 1)
 	})
 }
@@ -122,7 +123,7 @@ func TestAMemberThatWasDowngradedDuringTheSwitchIsCutOffAndCatchesUpLater(t *tes
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
 		leader, _ := c.join("c1", true), c.join("c2", false)
-		older := c.joinAs("c3", false, raftstore.SpeakFirstProtocol)
+		older := c.joinAs("c3", false, raftstore.KnowOnly(clusterversion.V1))
 		c.voters("c1", "c2", "c3")
 		c.commit(leader, state.SwitchFormats())
 		time.Sleep(time.Second)
@@ -143,7 +144,7 @@ func TestAStandaloneStoreKeepsTheOldFormatsOnRequest(t *testing.T) {
 	require.NoError(t, err)
 	defer s.Close()
 	_, _, err = s.Stash(t.Context(), "a value")
-	require.ErrorIs(t, err, persistence.ErrOldFormats)
+	require.ErrorIs(t, err, persistence.ErrVersionTooLow)
 	require.False(t, s.NewFormats())
 }
 
@@ -154,7 +155,13 @@ func (c *crowd) register(s *raftstore.Store, name string, consent raftstore.Cons
 	value, err := json.Marshal(consent)
 	require.NoError(c.t, err)
 	cur, _ := s.Get(key)
-	c.commit(s, persistence.Tx{If: []persistence.Cond{{Key: key, Rev: cur.Rev}}, Put: []persistence.Put{{Key: key, Value: value}}})
+	tx := persistence.Tx{If: []persistence.Cond{{Key: key, Rev: cur.Rev}}, Put: []persistence.Put{{Key: key, Value: value}}}
+	if stored, listed := cur.Value.([]byte); listed && consent.Protocol != clusterversion.V2 { // release 0.4.0 deletes nothing
+		var before raftstore.Consent
+		require.NoError(c.t, json.Unmarshal(stored, &before))
+		tx.Del = consent.Registration(before)
+	}
+	c.commit(s, tx)
 }
 
 func TestAMemberThatIsDownCountsAsItRanLast(t *testing.T) { // L1
@@ -173,14 +180,14 @@ func TestAMemberThatIsDownCountsAsItRanLast(t *testing.T) { // L1
 		silent("it kept the old formats")
 
 		c.register(leader, "c3", raftstore.ConsentOf(state.Bounds{}))
-		c.joinAs("c3", false, raftstore.SpeakFirstProtocol)
+		c.joinAs("c3", false, raftstore.KnowOnly(clusterversion.V1))
 		c.heldUpBy(follower, "c3 runs an older version")
 		c.leave("c3")
 		silent("an older version has ended before it wrote the record")
 
 		c.join("c3", false)
 		c.leave("c3")
-		require.Empty(t, leader.FormatStatus(leader.Members.List(t.Context())).Holdups)
+		require.Empty(t, leader.Versions.Status(leader.Members.List(t.Context())).InlineHoldups)
 		c.switches(follower)
 		c.moved(c.join("c3", false))
 	})

@@ -1,0 +1,40 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore
+
+import (
+	"net"
+
+	"ferrite/internal/clusterversion"
+)
+
+// noteVersion remembers which version a peer knows, and its connection if that is not the newest.
+func (p *port) noteVersion(c net.Conn, theirs hello) {
+	if _, listed := p.s.Get(conductorKey(theirs.Name)); listed {
+		p.s.Versions.shookAs.Store(theirs.Name, theirs.knows())
+	}
+	if theirs.knows() < clusterversion.Newest {
+		p.older.Store(c, theirs)
+	}
+}
+
+// knownBy returns the newest version that both this member and the peer of a connection know.
+func (p *port) knownBy(c net.Conn) clusterversion.Version {
+	if theirs, older := p.older.Load(c); older {
+		return theirs.(hello).knows()
+	}
+	return clusterversion.Newest
+}
+
+// dropOlder closes the connections of peers that the cluster version has left behind, or that gossip has since shown to be outdated. Such
+// a peer must not vote or lead.
+func (p *port) dropOlder() {
+	for c, value := range p.older.Range {
+		theirs := value.(hello)
+		if theirs.knows() < p.s.ClusterVersion() || p.s.cfg.Net.outdated(theirs.Name) {
+			p.older.Delete(c)
+			_ = c.(net.Conn).Close()
+		}
+	}
+}

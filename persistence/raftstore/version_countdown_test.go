@@ -1,0 +1,232 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore_test
+
+import (
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/clusterversion"
+	"ferrite/persistence"
+	"ferrite/persistence/raftstore"
+	"ferrite/persistence/state"
+)
+
+// upgrade is a cluster of three that release 0.4.0 has begun. Its wall clock can jump, because a day of heartbeats would take long.
+type upgrade struct {
+	*crowd
+	ahead atomic.Int64
+}
+
+func inUpgrade(t *testing.T, test func(*testing.T, *upgrade)) {
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		u := &upgrade{crowd: c}
+		c.joinAs("c1", true, raftstore.KnowOnly(clusterversion.V2))
+		u.runOlder("c2")
+		u.runOlder("c3")
+		c.voters("c1", "c2", "c3")
+		c.switches(c.of["c1"])
+		test(t, u)
+	})
+}
+
+func (u *upgrade) now() time.Time { return time.Now().Add(time.Duration(u.ahead.Load())) }
+
+// pass lets the leader see the present state, moves the wall clock, and lets it look again.
+func (u *upgrade) pass(d time.Duration) {
+	time.Sleep(10 * time.Second)
+	u.ahead.Add(int64(d))
+	time.Sleep(10 * time.Second)
+}
+
+func (u *upgrade) restart(name string, change func(*raftstore.Config)) *raftstore.Store {
+	if u.of[name] != nil {
+		u.leave(name)
+	}
+	return u.joinAs(name, false, change)
+}
+
+func (u *upgrade) runOlder(name string) {
+	s := u.restart(name, raftstore.KnowOnly(clusterversion.V2))
+	u.register(s, name, raftstore.Consent{Protocol: clusterversion.V2})
+}
+
+// run starts conductors of this version, as package conductor does.
+func (u *upgrade) run(bounds state.Bounds, names ...string) {
+	for _, name := range names {
+		s := u.restart(name, func(cfg *raftstore.Config) { cfg.Clock, cfg.Bounds = u.now, bounds })
+		s.Versions.Watch()
+		u.register(s, name, raftstore.ConsentOf(bounds))
+	}
+}
+
+func (u *upgrade) status(name string) raftstore.VersionStatus {
+	s := u.of[name]
+	return s.Versions.Status(s.Members.List(u.t.Context()))
+}
+
+func (u *upgrade) has(want clusterversion.Version) {
+	u.t.Helper()
+	for name, s := range u.of {
+		require.Equal(u.t, want, s.ClusterVersion(), name)
+	}
+}
+
+func TestTheVersionRisesADayAfterTheLastUpgrade(t *testing.T) { // L1
+	inUpgrade(t, func(t *testing.T, u *upgrade) {
+		u.run(state.Bounds{}, "c1", "c2")
+		u.pass(48 * time.Hour)
+		require.Equal(t, []raftstore.Holdup{{Name: "c3", Cause: raftstore.RunsOlder}}, u.status("c1").Holdups)
+
+		u.run(state.Bounds{}, "c3")
+		u.pass(0)
+		due := u.status("c3").RisesAt
+		require.WithinDuration(t, u.now().Add(24*time.Hour), due, time.Minute)
+		u.run(state.Bounds{}, "c1", "c2", "c3")
+		u.pass(23 * time.Hour)
+		require.Equal(t, due, u.status("c2").RisesAt, "restarts and new leaders keep the countdown")
+		u.has(clusterversion.V2)
+
+		u.leave("c3") // one that is down has consented at its last start
+		u.pass(time.Hour)
+		u.has(clusterversion.V3)
+		u.run(state.Bounds{}, "c3")
+		u.pass(0)
+		for _, dir := range u.dirs {
+			format, err := os.ReadFile(filepath.Join(dir, "FORMAT"))
+			require.NoError(t, err)
+			require.Contains(t, string(format), `{"format":2}`)
+		}
+	})
+}
+
+func TestTheCountdownBeginsAgain(t *testing.T) { // L1
+	for name, interrupt := range map[string]func(*upgrade){
+		"after keep_old_formats": func(u *upgrade) {
+			u.run(state.Bounds{KeepOldFormats: true}, "c2")
+			u.pass(48 * time.Hour)
+			u.has(clusterversion.V2)
+			u.run(state.Bounds{}, "c2")
+		},
+		"after all conductors have gone back": func(u *upgrade) {
+			u.restartAll(raftstore.KnowOnly(clusterversion.V2), raftstore.Consent{Protocol: clusterversion.V2})
+			u.pass(48 * time.Hour)
+			u.restartAll(func(cfg *raftstore.Config) { cfg.Clock = u.now }, raftstore.ConsentOf(state.Bounds{}))
+			for _, s := range u.of { // no leader has seen an older conductor, or its registration
+				s.Versions.Watch()
+			}
+		},
+		"after an older conductor is evicted": func(u *upgrade) {
+			u.runOlder("c3")
+			u.leave("c3")
+			u.pass(48 * time.Hour)
+			require.NoError(u.t, u.of["c1"].Members.Evict(u.t.Context(), "c3"))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inUpgrade(t, func(_ *testing.T, u *upgrade) {
+				u.run(state.Bounds{}, "c1", "c2", "c3")
+				u.pass(23 * time.Hour)
+				interrupt(u)
+				u.pass(23 * time.Hour)
+				u.has(clusterversion.V2)
+				u.pass(time.Hour)
+				u.has(clusterversion.V3)
+			})
+		})
+	}
+}
+
+// restartAll stops the whole cluster, and starts it again.
+func (u *upgrade) restartAll(change func(*raftstore.Config), consent raftstore.Consent) {
+	names := []string{"c1", "c2", "c3"}
+	for _, name := range names {
+		u.leave(name)
+	}
+	var starting sync.WaitGroup
+	for _, name := range names {
+		starting.Go(func() { u.joinAs(name, false, change) })
+	}
+	starting.Wait()
+	for _, name := range names {
+		u.register(u.of[name], name, consent)
+	}
+}
+
+func TestAFeatureWaitsUntilAnOperatorRaisesTheVersion(t *testing.T) { // L1
+	inUpgrade(t, func(t *testing.T, u *upgrade) {
+		feature := clusterversion.Feature{Name: "teleportation", Needs: clusterversion.V3}
+		u.run(state.Bounds{}, "c2")
+		require.ErrorContains(t, u.of["c2"].Versions.Raise(t.Context()), "runs an older version (upgrade it)")
+		u.run(state.Bounds{}, "c1")
+		u.run(state.Bounds{KeepOldFormats: true}, "c3")
+		require.EqualError(t, u.of["c2"].Versions.Raise(t.Context()), "c3 has keep_old_formats set (restart it without that)")
+
+		u.run(state.Bounds{}, "c3")
+		err := u.of["c2"].Versions.Require(t.Context(), feature)
+		require.ErrorIs(t, err, persistence.ErrVersionTooLow)
+		require.ErrorContains(t, err, "teleportation needs cluster version 3, and this cluster has version 2")
+		u.has(clusterversion.V2)
+
+		for _, s := range u.of { // followers and the leader, before and after the rise
+			require.NoError(t, s.Versions.Raise(t.Context()))
+			require.NoError(t, s.Versions.Require(t.Context(), feature))
+		}
+		cfg := u.config("c4", false)
+		raftstore.KnowOnly(clusterversion.V2)(&cfg)
+		require.ErrorContains(t, <-opened(cfg), "has cluster version 3, and c4 knows only version 2")
+	})
+}
+
+func TestANewClusterStartsAtTheNewestVersion(t *testing.T) { // L1
+	t.Parallel()
+	for name, c := range map[string]struct {
+		second func(*raftstore.Config)
+		want   clusterversion.Version
+	}{
+		"of this release":       {func(*raftstore.Config) {}, clusterversion.Newest},
+		"with an older founder": {raftstore.KnowOnly(clusterversion.V2), clusterversion.V1},
+		"with keep_old_formats": {keepOldFormats, clusterversion.V1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, crowd *crowd) {
+				s := crowd.joinAs("c1", true, func(cfg *raftstore.Config) { cfg.Net.Founders = []string{"c1", "c2"} })
+				s.Versions.Watch()
+				require.Equal(t, clusterversion.V1, s.ClusterVersion(), "c2 has not answered yet")
+				crowd.joinAs("c2", false, c.second)
+				time.Sleep(5 * time.Second)
+				crowd.leave("c2")
+				crowd.join("c2", false)
+				time.Sleep(5 * time.Second)
+				require.Equal(t, c.want, s.ClusterVersion())
+			})
+		})
+	}
+}
+
+func TestAnOutdatedReleaseIsCutOff(t *testing.T) { // L1
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		var known atomic.Bool // gossip shows it later than its first call
+		leader := c.joinAs("c1", true, func(cfg *raftstore.Config) {
+			cfg.Net.Outdated = func(name string) bool { return name == "c2" && known.Load() }
+		})
+		old := c.joinAs("c2", false, raftstore.KnowOnly(clusterversion.V2))
+		c.commit(old, putSetting("before", "x", 0))
+		known.Store(true)
+		time.Sleep(time.Second)
+		_, err := old.Commit(t.Context(), putSetting("after", "x", 0))
+		require.Error(t, err)
+		require.Contains(t, old.Members.Refusal("c1"), "c2 runs a release before 0.4.0")
+		_, written := leader.Get(persistence.Key{Kind: persistence.KindSetting, ID: "after"})
+		require.False(t, written)
+	})
+}

@@ -1,0 +1,109 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"encoding/json"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
+	"ferrite/persistence"
+)
+
+// openInPlace starts a conductor on a folder of 0.4.0 as an upgrade does. With its file last-run, the unpacked folder would be a copy.
+func openInPlace(t *testing.T, folder string, more ...string) *site {
+	t.Helper()
+	require.NoError(t, os.Remove(filepath.Join(folder, "last-run")))
+	return openReleased(t, folder, slices.Concat(more, keepEverything, []string{"--baseline-read-interval", "0"})...)
+}
+
+func TestFolderOfTheLatestReleaseOpensWholeAndRises(t *testing.T) { // L1
+	t.Parallel()
+	folder := filepath.Join(releasedData(t, "0.4.0"), "folder")
+	must(t, "is in order", "verify", folder)
+	s := openInPlace(t, folder)
+	same(t, "0.4.0-folder.json", s.wholeWithoutStartTimes)
+	if s.bin != "" {
+		return // the release has only recorded its answers
+	}
+	testwait.Until(t, "the countdown", func() bool { return clusterVersion(s)["rises_at"] != nil })
+	assert.Regexp(t, `The cluster version is 2, and rises to 3 at \S+ \S+ UTC; until it rises, you can go back to 0.4.0\.`,
+		must(t, "", "cluster", "members", "--api", s.api))
+	assert.Contains(t, folderFormat(t, folder), `{"format":1}`)
+	key, backups := filepath.Join(folder, "cluster.key"), t.TempDir()
+	restore := func(name string) (dir string) {
+		dir = filepath.Join(backups, name)
+		must(t, "", "backup", dir+".backup", "--api", s.api)
+		must(t, "", "restore", dir+".backup", "--data-dir", dir, "--cluster-key-file", key, "--name", "c1")
+		return dir
+	}
+	assert.NotContains(t, storedIn(t, restore("before")), recordThing(persistence.KindSetting, "version-rises"))
+
+	must(t, "The cluster version is now 3", "cluster", "raise-version", "--yes", "--api", s.api)
+	s.p.kill()
+	assert.Contains(t, folderFormat(t, folder), `{"format":2}`)
+	require.NoError(t, os.Remove(filepath.Join(folder, "FORMAT")))
+	s.start()
+	assert.Contains(t, folderFormat(t, folder), `{"format":2}`, "a lost file is written anew")
+	restored := restore("after")
+	assert.Contains(t, folderFormat(t, restored), `{"format":2}`)
+	assert.EqualValues(t, 3, clusterVersion(openReleased(t, restored, "--cluster-key-file", key))["current"])
+	must(t, "The cluster version is 3, the newest", "cluster", "raise-version", "--api", s.api)
+	same(t, "0.4.0-folder.json", s.wholeWithoutStartTimes)
+	s.ends()
+	must(t, "is in order", "verify", folder)
+	assert.Empty(t, storedThings(t).lacks(storedIn(t, folder)), unlisted)
+}
+
+func clusterVersion(s *site) map[string]any {
+	version, _ := s.expect(http.StatusOK, "GET", "/v1/x/cluster", nil)["cluster_version"].(map[string]any)
+	return version
+}
+
+func folderFormat(t *testing.T, dir string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(dir, "FORMAT"))
+	require.NoError(t, err)
+	return string(text)
+}
+
+func TestAccessAndProtectionsOfTheLatestReleaseHold(t *testing.T) { // L1
+	t.Parallel()
+	data := releasedData(t, "0.4.0")
+	text, err := os.ReadFile(filepath.Join(data, "notes.json"))
+	require.NoError(t, err)
+	var notes struct{ Tokens map[string]string }
+	require.NoError(t, json.Unmarshal(text, &notes))
+	users := filepath.Join(data, "users")
+	require.NoError(t, os.WriteFile(users, []byte("admin:"+unusedHash+"\nbob:"+unusedHash+"\n"), 0o600))
+
+	s := openInPlace(t, filepath.Join(data, "site"), "--cluster-key-file", filepath.Join(data, "site.key"),
+		"--auth-strategy", "http_basic", "--htpasswd-file", users, "--max-teardowns-per-hour", "2")
+	e := &ensemble{t: t, http: http.DefaultClient}
+	get := func(token, path string) (int, map[string]any) {
+		code, doc, _, err := e.do(s, "GET", path, nil, map[string]string{"Authorization": "Bearer " + notes.Tokens[token]})
+		require.NoError(t, err)
+		return code, doc
+	}
+	for token, want := range map[string]int{"ci": 200, "later": 200, "tenant": 200, "bobs": 401, "revoked": 401} {
+		code, doc := get(token, "/v1/nodes")
+		assert.Equal(t, want, code, "%s: %v", token, doc)
+	}
+	_, problems := get("ci", "/v1/x/problems")
+	assert.Len(t, problems["causes"], 3, problems)
+	_, teardowns := get("ci", "/v1/x/teardown-limit")
+	assert.Equal(t, true, teardowns["tripped"], teardowns)
+	_, doubt := get("ci", "/v1/x/doubt")
+	assert.Equal(t, true, doubt["open"], doubt)
+}
+
+// unusedHash has the form of a password's bcrypt hash. No test signs in with it.
+const unusedHash = "$2y$05$abcdefghijklmnopqrstuuAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
