@@ -362,7 +362,7 @@ func (c *crowd) ask(through, id string) {
 // nothing of class once leaves twice, and in the end nothing is open and every node has an owner (S3-S7, S9-S12).
 func TestTheCrowdKeepsTheLaw(t *testing.T) {
 	slow.Test(t, "it takes seconds of CPU")
-	for seed := range uint64(6) {
+	for seed := range uint64(slow.Size(6, 2)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) { crowdLife(t, seed, 600, nil) })
 		})
