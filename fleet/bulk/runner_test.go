@@ -182,7 +182,9 @@ func TestARequestThatAnEarlierReleaseSentWithoutATicketIsNotRepeated(t *testing.
 			_, err := r.mem.Commit(context.Background(), persistence.Tx{
 				If: []persistence.Cond{{Key: key, Rev: ticket.Rev}}, Put: []persistence.Put{{Key: key, Value: &inventory.JobItem{State: "sent"}}},
 			})
-			assert.NoError(t, err)
+			if !assert.NoError(t, err) {
+				return http.StatusInternalServerError, ""
+			}
 			time.Sleep(2 * time.Second)
 			return http.StatusAccepted, ""
 		}
