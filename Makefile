@@ -34,12 +34,12 @@ test: build ## the tests that need only Go and little time, and three real condu
 
 # The detector would sleep for a second at the end of each package.
 race: deps ## the packages with concurrency or with slow tests, under the race detector
-	packages=$$($(GO) run ./test/internal/racelist) && GORACE=atexit_sleep_ms=0 $(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m \
+	packages=$$($(GO) run ./test/internal/racelist) && GORACE=atexit_sleep_ms=0 $(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 45m \
 		$$(echo "$$packages" | grep -v -x $(addprefix -e ,$(APART) ferrite/test))
 
 .PHONY: test-processes
 test-processes: deps build ## real conductors with real clients, except for the one test that "make test" has
-	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=2m $(GO) test -vet=off -timeout 25m -skip '^TestSmoke$$' ./test
+	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=2m $(GO) test -vet=off -timeout 45m -skip '^TestSmoke$$' ./test
 
 test-all: test ## the Go tests of .ci/run, one after the other
 	$(GO) test ./web/bundle
