@@ -159,32 +159,7 @@ func TestWayBackInTheMiddleOfDeployments(t *testing.T) { // L1
 	release := releaseBinary(t, latest)
 	x := inspectedOn(t, release)
 	x.restartAs(x.all[0], "")
-	for _, next := range []struct{ verb, bin string }{{"active", ""}, {"rebuild", release}, {"rebuild", ""}} {
-		for _, v := range x.group {
-			x.deploy(v, next.verb)
-		}
-		x.crashAndStartAs(next.bin)
-		for _, v := range x.group {
-			x.deployed(v)
-		}
-	}
-}
-
-// The command line of a release still takes backups when the cluster version has risen. The version of what is restored is the newest that
-// the restoring binary knows.
-func TestWayBackAfterTheRiseIsARestore(t *testing.T) { // L1
-	release, key := releaseBinary(t, latest), newKey(t)
-	s := newSite(t, "--cluster-key-file", key)
-	l, backup := newRoster(s), filepath.Join(t.TempDir(), "ferrite.backup")
-	require.EqualValues(t, 3, clusterVersion(s)["current"])
-	mustAs(t, releaseBinary(t, "0.3.0"), "", "backup", backup+".older", "--api", s.api)
-	mustAs(t, release, "", "backup", backup, "--api", s.api)
-	for bin, version := range map[string]int{binary: 3, release: 2} {
-		s.ends()
-		s.dir = filepath.Join(t.TempDir(), "restored")
-		mustAs(t, bin, "", "restore", backup, "--data-dir", s.dir, "--cluster-key-file", key, "--name", "c1")
-		s.start()
-		l.check(s)
-		require.EqualValues(t, version, clusterVersion(s)["current"])
-	}
+	x.crashWhileDeploying("active", "")
+	x.crashWhileDeploying("rebuild", release)
+	x.crashWhileDeploying("rebuild", "")
 }

@@ -106,17 +106,27 @@ func (x *expedition) deployed(v *traveller) (at string) {
 	return at
 }
 
+// crashWhileDeploying kills all conductors while the last agent is at work, and lets another binary finish the deployments. It waits until each
+// agent has got a command: an agent gets its token only once, so one whose lookup is cut off is lost to its flow.
+func (x *expedition) crashWhileDeploying(verb, bin string) {
+	for _, v := range x.group {
+		v.told = len(x.ledger(v.machine).Commands)
+		x.deploy(v, verb)
+	}
+	for _, v := range x.group {
+		testwait.Until(x.t, "the first command to an agent", func() bool { return len(x.ledger(v.machine).Commands) > v.told })
+	}
+	x.crashAndStartAs(bin)
+	for _, v := range x.group {
+		x.deployed(v)
+	}
+}
+
 func TestUpgradeByACrashInTheMiddleOfDeployments(t *testing.T) { // L1
 	for _, release := range []string{"0.2.0", "0.3.0"} {
 		t.Run(release, func(t *testing.T) {
 			x := inspectedOn(t, releaseBinary(t, release))
-			for _, v := range x.group {
-				x.deploy(v, "active")
-			}
-			x.crashAndStartAs("")
-			for _, v := range x.group {
-				x.deployed(v)
-			}
+			x.crashWhileDeploying("active", "")
 		})
 	}
 }
