@@ -182,8 +182,8 @@ func TestARequestThatAnEarlierReleaseSentWithoutATicketIsNotRepeated(t *testing.
 			_, err := r.mem.Commit(context.Background(), persistence.Tx{
 				If: []persistence.Cond{{Key: key, Rev: ticket.Rev}}, Put: []persistence.Put{{Key: key, Value: &inventory.JobItem{State: "sent"}}},
 			})
-			if !assert.NoError(t, err) {
-				return http.StatusInternalServerError, ""
+			if err != nil {
+				t.Error(err) // this is not the test's goroutine
 			}
 			time.Sleep(2 * time.Second)
 			return http.StatusAccepted, ""
