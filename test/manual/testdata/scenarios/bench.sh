@@ -8,7 +8,11 @@ bin/ferrite() {
   all) ferrite bench all --quick ;; # without --compare, for no quick result is kept
   growth) ferrite "$@" --rounds 1 --sizes 100,200 ;;
   commit) ferrite "$@" --rounds 1 --for 200ms --calls 100 ;;
-  api) ferrite "$@" --rounds 1 --bmcs 100 --for 200ms --watchers 5 ;;
+  api)
+    local watchers=(--watchers 5)
+    [ "${3:-}" != --deployed ] || watchers=() # it opens no watches
+    ferrite "$@" --rounds 1 --bmcs 100 --for 200ms "${watchers[@]}"
+    ;;
   console) ferrite "$@" --rounds 1 --bmcs 100 --consoles 10 --viewers 5 --for 1s ;;
   takeover) ferrite "$@" --rounds 1 --bmcs 100 --interval 2s ;;
   sync) ferrite "$@" --rounds 1 --bmcs 30 --interval 1s --paced-interval 1s --paced-for 1s ;;
