@@ -28,7 +28,8 @@ import (
 	"ferrite/persistence/state"
 )
 
-const driveCount = 50 // of 1 MB each: four files of the log and two value logs
+// driveCount is the number of drives of 1 MB each. They fill four files of the log, or three under the detector: a start reads only the last.
+var driveCount = slow.Size(50, 36)
 
 // stoppedWithDrives returns a crowd whose only member, c1, has stored nodes with config drives and has stopped.
 func stoppedWithDrives(t *testing.T) *crowd {

@@ -28,7 +28,7 @@ func liveHeap() int64 {
 
 func TestAReplayDoesNotHoldTheLogInMemory(t *testing.T) {
 	slow.Test(t, "it writes 240 MB")
-	const megabytes = 80
+	megabytes := slow.Size(80, 40)
 	cfg := raftConfigIn(t.TempDir())
 	s := openRaft(t, cfg)
 	want := churn(t, s, megabytes)
@@ -47,7 +47,7 @@ func TestAReplayDoesNotHoldTheLogInMemory(t *testing.T) {
 	defer release()
 	before := liveHeap()
 	testwait.Until(t, "raft to hand over the whole log", func() bool { return s.raft.AppliedIndex() > uint64(last) })
-	require.Less(t, liveHeap()-before, int64(megabytes/2<<20))
+	require.Less(t, liveHeap()-before, int64(megabytes/2)<<20)
 
 	release()
 	require.NoError(t, s.Join())
