@@ -173,7 +173,7 @@ func TestAllocationsAreBackfilled(t *testing.T) {
 	}
 }
 
-// A conductor of 0.1.0, beside this one during an upgrade, frees a node and knows nothing of its allocation, which can be deleted all the same.
+// Old data can have a node that 0.1.0 has freed without knowing of its allocation. That allocation can be deleted all the same.
 func TestAnAllocationThatItsNodeForgotCanBeDeleted(t *testing.T) {
 	c := start(t, settings(t))
 	available(t, c, "gold", "n1")

@@ -123,7 +123,8 @@ func (c *Conductor) listen() error {
 	c.listener = c.cfg.APIListener
 	if c.listener == nil {
 		var err error
-		if c.listener, err = c.cfg.listen(c.cfg.APIListen); err != nil {
+		c.listener, err = c.cfg.listen(c.cfg.APIListen)
+		if err != nil {
 			return fmt.Errorf("api_listen %s: %w", c.cfg.APIListen, err)
 		}
 	}

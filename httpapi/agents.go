@@ -112,7 +112,9 @@ func (r *request) outlastTakeover(try func() error) error {
 	end, logged := time.Now().Add(min(agentRetryFor, r.s.cfg.CommandWait)), r.ctx.UserValue(auditKey{})
 	for {
 		err := try()
-		if e, ok := errors.AsType[*node.Error](err); !ok || e.Kind != node.Unavailable || e.Ahead > 0 || time.Now().After(end) {
+		e, refused := errors.AsType[*node.Error](err)
+		inTakeover := refused && e.Kind == node.Unavailable && e.Ahead == 0 // a retry would add to an overload
+		if !inTakeover || time.Now().After(end) {
 			return err
 		}
 		if !ctxtime.Sleep(r.s.life, agentRetryPause) {

@@ -46,7 +46,9 @@ func (ms *Members) adoptCluster(theirs hello) (mine hello, why incompatibility, 
 	defer ms.clusterID.mu.Unlock()
 	mine = ms.s.helloAs(ms.clusterID.id)
 	why = ms.checkNewcomer(mine, theirs)
-	if why.kind != compatible || mine.Cluster != "" || theirs.Cluster == "" || ms.s.raft.LastIndex() > 0 {
+	isNew := mine.Cluster == "" && ms.s.raft.LastIndex() == 0
+	offered := why.kind == compatible && theirs.Cluster != ""
+	if !isNew || !offered {
 		return mine, why, nil
 	}
 	id := datadir.Cluster{Cluster: theirs.Cluster, Former: theirs.Former}

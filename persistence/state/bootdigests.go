@@ -6,8 +6,7 @@ package state
 import "ferrite/node"
 
 // The digest of an agent's boot covers the URLs of its files and its kernel parameters, so it would confirm a guess of their secrets (L3).
-// It is stored under bootsKey, whose value every version seals and keeps. An older conductor finds sealedDigest in its place, which
-// matches no boot: it continues a flow, and boots the machine for the next one.
+// It is stored under bootsKey, whose value is sealed. The record has sealedDigest in its place, which matches no boot.
 const (
 	bootsKey     = "ferrite_secret_boots" // in driver_internal_info: digests by the ID of the operation that booted
 	sealedDigest = "sealed"

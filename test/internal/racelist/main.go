@@ -36,7 +36,8 @@ func list(tree fs.FS) (listed []string, err error) {
 		imports := slices.Concat(p.code.imports, p.tests.imports)
 		usesGoroutines := !p.code.declaredSequential && anyStarts(packages, imports, map[string]bool{})
 		hasSlowTests := p.tests.skipsWhenShort
-		if p.tested && (concurrent || usesGoroutines || hasSlowTests) {
+		needsRun := concurrent || usesGoroutines || hasSlowTests
+		if p.tested && needsRun {
 			listed = append(listed, name)
 		}
 	}

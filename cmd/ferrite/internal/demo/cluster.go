@@ -69,7 +69,8 @@ func (d *demo) startCluster(ctx context.Context) error {
 		}
 		for _, at := range []*string{&m.api, &m.nats} { // port 0 becomes a number: a restarted conductor keeps its address
 			if host, port, _ := net.SplitHostPort(*at); port == "0" {
-				if *at, err = launch.Address(host); err != nil {
+				*at, err = launch.Address(host)
+				if err != nil {
 					return err
 				}
 			}

@@ -212,7 +212,8 @@ func (d *demo) startConductor(ctx context.Context) error {
 	cfg.IPMI.MinCommandInterval, cfg.Redfish.PollInterval = demoPause, demoTaskPoll
 	cfg.ServeOn, cfg.DrainTimeout = 0, time.Second // Ctrl-C ends all within 2 s
 	var err error
-	if d.boot, err = launch.Address("127.0.0.1"); err != nil {
+	d.boot, err = launch.Address("127.0.0.1")
+	if err != nil {
 		return err
 	}
 	cfg.Boot.Listen, cfg.Boot.URL, cfg.Boot.API = d.boot, d.site.url, d.site.url
