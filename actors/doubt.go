@@ -41,25 +41,13 @@ func (f *Fleet) unconfirmed(n *node.Node, t node.Trust) bool {
 	return time.Since(at) < unconfirmedFor && f.sweep.ConfirmedAt(n.UUID).Before(at)
 }
 
-// clearance decides whether an effect may begin. It returns the outcome of one that may not, and otherwise only the Sight, if it looked.
-// Doubt may have been raised since the commit, and a look takes time, so doubt is asked last.
-func (f *Fleet) clearance(self *actor.PID, n *node.Node, e node.Effect) node.Done {
-	d := e.Done()
-	if n.LooksFirst(e) {
-		d.Sight = new(f.lookAt(self, n, true))
-		d.NotBegun = n.Objection(*d.Sight).Why != ""
-	}
-	d.NotBegun = d.NotBegun || n.Withholds(e) && f.cfg.Doubts.Trust().Doubt
-	return d
-}
-
 // lookAt reads what a machine shows. Its BMC is not asked if the agent of the record has answered.
 func (f *Fleet) lookAt(self *actor.PID, n *node.Node, askAgent bool) (v node.Sight) {
 	var failed error // such a look shows nothing
 	defer f.catch(&failed, "a look at a machine failed in our own code", "node", n.UUID)
 	answers := askAgent && f.agentAnswers(n)
 	if !answers || n.Check.NewAgent {
-		v = f.operate(self, n).Look()
+		v = f.operate(self, n, node.Effect{Kind: node.None}).Look()
 	}
 	v.Agent = answers
 	return v

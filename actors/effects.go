@@ -37,12 +37,12 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 			f.settled(o)
 			return
 		}
-		cleared := f.clearance(self, n, e)              // L6
+		cleared, begins := f.clearance(self, n, e)
 		if cleared.Sight != nil && f.ctx.Err() != nil { // a look that a shutdown has cut short shows nothing
 			f.settled(o)
 			return
 		}
-		if cleared.NotBegun {
+		if !begins {
 			o.msg = cleared
 			f.report(n.UUID, self, o, o)
 			return
@@ -109,11 +109,6 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 			d, finished = node.Done{Err: fmt.Sprintf("internal error: %v", p), Unknown: true}, true
 		}
 	}()
-	if e.Kind == node.DrivePower && n.Intent.Sync { // S15: the second node may have appeared since
-		if why := f.cfg.Machines.Shared(n); why != "" {
-			return node.Done{ReadErr: why}, true
-		}
-	}
 	switch e.Kind {
 	case node.HoldOff: // S13: the wait was the whole effect
 		return node.Done{}, true
@@ -122,9 +117,9 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 	case node.FollowStep:
 		return f.followStep(n, e)
 	case node.SwitchConsole:
-		return f.switchConsole(self, n, e.On)
+		return f.switchConsole(self, n, e)
 	default:
-		return f.operate(self, n).Perform(e)
+		return f.operate(self, n, e).Perform(e)
 	}
 }
 

@@ -23,14 +23,15 @@ type BootPlanner interface {
 
 // facts asks the node's drivers, without IO, what the rules need to know for this message.
 func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
-	x := node.Facts{Drivers: f.skills, Checks: &f.checks, CallsGlance: f.cfg.Glance, Shared: f.cfg.Machines.Shared(n), SerialLine: f.serial(n) != nil}
-	x.Trust, x.Wiring = f.cfg.Doubts.Trust(), wiring(f.cfg.Store, f.skills, n)
+	x := f.GateFacts(n)
+	x.Checks, x.CallsGlance, x.SerialLine = &f.checks, f.cfg.Glance, f.serial(n) != nil
+	x.Shared = f.cfg.Machines.Shared(n)
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}
 	if d := f.driver(n, "power"); d != nil {
-		x.PowerTargets, x.PowerSync, x.NoMachine = d.Caps.PowerTargets, d.Caps.PowerSync, d.Caps.Recorded
+		x.PowerTargets, x.PowerSync = d.Caps.PowerTargets, d.Caps.PowerSync
 		if d.Validate != nil {
 			x.PowerInvalid = text(d.Validate(n))
 		}

@@ -16,16 +16,6 @@ import (
 // of the operation slots, which they need too. It returns why the effect must not proceed, "" = it may; finished false means that a
 // shutdown came first.
 func (f *Fleet) switchRelatedNodes(n *node.Node, e node.Effect) (refusal string, finished bool) {
-	if e.CutsPower() {
-		sharers := f.cfg.Machines.Sharers(n)
-		why := f.Family.MustStayOn(n, sharers)
-		if why == "" && e.Kind == node.DrivePower {
-			why = f.Family.SparesInUse(n, sharers)
-		}
-		if why != "" {
-			return why, true
-		}
-	}
 	if e.Kind != node.DrivePower {
 		return "", true
 	}

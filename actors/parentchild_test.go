@@ -126,6 +126,19 @@ func TestNobodyWaitsForHimself(t *testing.T) {
 	}
 }
 
+// refuses checks that the parent refuses a request for its only protected child, and stays on.
+func (f *household) refuses(m node.Msg, why string) {
+	f.t.Helper()
+	f.wait(f.parent, "its children in the index", func(*node.Node) bool { return len(f.f.Family.Children(f.parent)) == 3 })
+	_, err := f.f.Do(context.Background(), f.parent, node.Meta{}, m)
+	if e, ok := errors.AsType[*node.Error](err); !ok || e.Kind != node.Conflict || !strings.Contains(e.Text, why) {
+		f.t.Errorf("%+v: %v, wanted a conflict with %q", m, err, why)
+	}
+	if n := f.wait(f.parent, "no operation", idle); n.PowerState != node.PowerOn {
+		f.t.Errorf("%+v: the parent is %q", m, n.PowerState)
+	}
+}
+
 func TestParentKeepsPowerWhileAChildFlashes(t *testing.T) {
 	f := newFamily(t, true)
 	f.power(f.parent, node.PowerOn)
@@ -134,9 +147,7 @@ func TestParentKeepsPowerWhileAChildFlashes(t *testing.T) {
 		n.DriverInternalInfo = map[string]any{"unfinished_bmc_task": "firmware.await_task"}
 	})
 	for _, target := range []node.PowerState{node.Rebooting, node.PowerOff} {
-		if n := f.power(f.parent, target); n.PowerState != node.PowerOn || !strings.Contains(n.LastError, id+" may still run") {
-			t.Errorf("%s: %q, %s", target, n.PowerState, n.LastError)
-		}
+		f.refuses(node.SetPower{Target: target}, id+" may still run")
 	}
 }
 
@@ -147,10 +158,7 @@ func TestARawCommandToAParentWaitsForItsChildsFlash(t *testing.T) { // S17
 		n.Name, n.ParentNode = "flashing", f.parent
 		n.DriverInternalInfo = map[string]any{node.BMCTaskKey: node.BMCTask{Step: "firmware.update", Path: "/t"}.Stored()}
 	})
-	f.must(f.parent, node.CallVendor{Method: node.VerbRaw, Raw: []byte{0, 2, 0}}) // chassis control: power down
-	if n := f.wait(f.parent, "the end of the command", idle); !strings.Contains(n.LastError, "a child has its power from this node") {
-		t.Errorf("last_error is %q", n.LastError)
-	}
+	f.refuses(node.CallVendor{Method: node.VerbRaw, Raw: []byte{0, 2, 0}}, "has its power from this machine") // chassis control: power down
 }
 
 func TestParentKeepsPowerForAChildThatWasEnrolledInUse(t *testing.T) {
@@ -161,9 +169,7 @@ func TestParentKeepsPowerForAChildThatWasEnrolledInUse(t *testing.T) {
 		n.Name, n.ParentNode, n.Retired, n.RetiredReason = "database", f.parent, true, node.InUsePrefix+"yes"
 	})
 	for _, target := range []node.PowerState{node.Rebooting, node.PowerOff} {
-		if n := f.power(f.parent, target); n.PowerState != node.PowerOn || !strings.Contains(n.LastError, id+" was in use") {
-			t.Errorf("%s: %q, %s", target, n.PowerState, n.LastError)
-		}
+		f.refuses(node.SetPower{Target: target}, id+") has its power from this machine. The machine was in use")
 	}
 	f.power(id, node.PowerOff)
 	if n := f.power(f.parent, node.PowerOff); n.PowerState != node.PowerOff {

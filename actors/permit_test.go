@@ -12,6 +12,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // An operation of several commands, with a pause between them that is longer than valid, does not restart for ever: a permit is
@@ -40,7 +41,8 @@ func TestAnOldPermitIsRenewedWhenItsTurnHasCome(t *testing.T) { // S9, S10
 				n, _ := w.store.Node(id)
 				foreign := *n
 				foreign.Owner.Incarnation++
-				_, err := w.f.permits.Take(context.Background(), &foreign, func(ctx context.Context) error { return w.f.askRenewal(ctx, w.f.pid(id), &foreign) })
+				pass, _ := gate.Check[any](gate.Reads, gate.Accepted, nil)
+				_, err := w.f.permits.Take(context.Background(), &foreign, pass, func(ctx context.Context) error { return w.f.askRenewal(ctx, w.f.pid(id), &foreign) })
 				stolen <- err
 			}
 		})

@@ -12,6 +12,7 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // renewal asks the actor for one more commit under an operation.
@@ -24,9 +25,11 @@ type renewal struct {
 // MsgName names the message.
 func (renewal) MsgName() string { return "RenewPermit" }
 
-// operate returns the means to command a node's BMC under its open operation. The actor self renews the permits.
-func (f *Fleet) operate(self *actor.PID, n *node.Node) *operation.Op {
-	return f.runner.On(n, func(ctx context.Context) error { return f.askRenewal(ctx, self, n) })
+// operate returns the means to carry out an effect of a node's open operation. The actor self renews the permits.
+func (f *Fleet) operate(self *actor.PID, n *node.Node, e node.Effect) *operation.Op {
+	admit := func(ctx context.Context) (gate.Pass, error) { return f.admitCommand(ctx, n, e) }
+	renew := func(ctx context.Context) error { return f.askRenewal(ctx, self, n) }
+	return f.runner.On(n, admit, renew)
 }
 
 // askRenewal asks the actor for one more commit and waits for it, but not for ever: the actor of a deleted node has stopped.

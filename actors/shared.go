@@ -9,8 +9,9 @@ import "ferrite/node"
 type Machines interface {
 	// Shared names the other nodes that share n's machine, "" = none.
 	Shared(n *node.Node) string
-	// Sharers returns their UUIDs.
-	Sharers(n *node.Node) []string
+	// SameMachine and SameBMC are those of node.Kin.
+	SameMachine(n *node.Node) []*node.Node
+	SameBMC(n *node.Node) []*node.Node
 	// Unsure reports whether more nodes may still turn out to share a machine.
 	Unsure() bool
 }
@@ -18,9 +19,10 @@ type Machines interface {
 // noSharing is the Machines of a fleet in which every node has a machine of its own.
 type noSharing struct{}
 
-func (noSharing) Shared(*node.Node) string    { return "" }
-func (noSharing) Sharers(*node.Node) []string { return nil }
-func (noSharing) Unsure() bool                { return false }
+func (noSharing) Shared(*node.Node) string            { return "" }
+func (noSharing) SameMachine(*node.Node) []*node.Node { return nil }
+func (noSharing) SameBMC(*node.Node) []*node.Node     { return nil }
+func (noSharing) Unsure() bool                        { return false }
 
 // Retell rechecks a node against Machines.
 func (f *Fleet) Retell(uuid string) { f.post(uuid, nil, &retold{}) }

@@ -28,7 +28,9 @@ func (x *twins) Shared(n *node.Node) string {
 	return ""
 }
 
-func (*twins) Sharers(*node.Node) []string { return nil }
+func (*twins) SameMachine(*node.Node) []*node.Node { return nil }
+
+func (*twins) SameBMC(*node.Node) []*node.Node { return nil }
 
 func (*twins) Unsure() bool { return false }
 

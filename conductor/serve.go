@@ -43,7 +43,8 @@ func (c *Conductor) makeAPI() error {
 	c.jobs.PerProject = c.cfg.JobsPerProject
 	c.baselines.Watcher = drift.New(&c.shelf)
 	c.board = c.newBoard()
-	c.teardowns = teardown.NewLimiter(&c.shelf, c.cfg.MaxTeardowns, c.log)
+	plan := func(n *node.Node, m node.SetProvision) node.FlowPlan { return c.fleet.Plan(n, m) } // the fleet starts later
+	c.teardowns = teardown.NewLimiter(&c.shelf, c.cfg.MaxTeardowns, plan, c.log)
 	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
 	api, err := c.cfg.newAPI(httpapi.Config{

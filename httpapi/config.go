@@ -71,6 +71,8 @@ type Hardware interface {
 	Properties(driver string) (map[string]string, bool)
 	// Drivers returns the capabilities of all drivers.
 	Drivers() node.Drivers
+	// GateFacts returns the facts from which the protections of a machine follow.
+	GateFacts(n *node.Node) node.Facts
 	// Console returns the connection details of a node's started console.
 	Console(n *node.Node) map[string]any
 }

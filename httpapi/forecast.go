@@ -16,6 +16,7 @@ import (
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/gate"
 	"ferrite/persistence"
 )
 
@@ -74,7 +75,7 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 		all.Add(n.Name, n.UUID, counted, l)
 		family.Selected(n, counted, l)
 		family.Stopped(f.children(n, l))
-		if l.Refusal == "" && f.spec.TearsDown(n) {
+		if l.Lost {
 			teardowns++
 		}
 	}
@@ -121,11 +122,13 @@ func (f forecast) of(n *node.Node) (loss.Loss, error) {
 	}
 	switch {
 	case f.spec.Verb == inventory.JobPower:
-		return loss.Of(n, loss.Work{CutsPower: node.PowerState(f.spec.Target) != node.PowerOn}), nil
+		return f.ofCommand(n, node.SetPower{Target: node.PowerState(f.spec.Target)}), nil
+	case f.spec.Verb == inventory.JobDelete && n.InUse() && !n.Protected && !f.spec.Loses(n): // its state keeps the node
+		return loss.Of(n, gate.Reads), nil
 	case f.spec.Verb == inventory.JobDelete:
-		return loss.Of(n, loss.Work{Forgets: f.spec.Loses(n)}), nil
+		return f.ofCommand(n, node.DeleteNode{}), nil
 	case f.spec.Verb != inventory.JobProvision:
-		return loss.Of(n, loss.Work{}), nil
+		return loss.Of(n, gate.Reads), nil
 	case f.spec.UpdatesFirmware():
 		return f.ofUpdate(n)
 	case f.deployment != nil:
@@ -137,6 +140,29 @@ func (f forecast) of(n *node.Node) (loss.Loss, error) {
 	default:
 		return f.ofProvision(n, f.spec.Target, f.args)
 	}
+}
+
+// ofCommand returns the loss of a request that has no plan.
+func (f forecast) ofCommand(n *node.Node, m node.Msg) loss.Loss {
+	if why := f.obstacle(n, m, nil); why != "" {
+		return loss.Refused(n, why)
+	}
+	return loss.Of(n, n.RequestActs(m, nil))
+}
+
+// obstacle says why the gate would refuse a request; "" = it would not. What a node's operation may end is left out: the request waits
+// for the lock, and its loss must not be hidden.
+func (f forecast) obstacle(n *node.Node, m node.Msg, plan *node.FlowPlan) string {
+	facts := f.r.s.cfg.Hardware.GateFacts(n)
+	obstacles := facts.Obstacles(n, m, plan, gate.Operator)
+	if n.Intent != nil {
+		obstacles = slices.DeleteFunc(obstacles, node.Passing)
+	}
+	if len(obstacles) == 0 {
+		return ""
+	}
+	first := obstacles[0]
+	return node.Explain(first, f.r.sees(first.Of)).Reason
 }
 
 // ofUpdate takes the update of an active node as confirmed: the plan is what its user confirms.
@@ -159,7 +185,7 @@ func (f forecast) ofUpdate(n *node.Node) (loss.Loss, error) {
 // ofDeployment applies the PATCH of a deployment to a copy of the node.
 func (f forecast) ofDeployment(n *node.Node, plan instance.Plan) (loss.Loss, error) {
 	if plan.Unchanged {
-		return loss.Of(n, loss.Work{}), nil
+		return loss.Of(n, gate.Reads), nil
 	}
 	body, err := json.Marshal(plan.Patch)
 	if err != nil {
@@ -187,10 +213,10 @@ func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) 
 	}
 	m.Returns = f.spec.ReturnsFreeNodes()
 	plan := f.r.s.cfg.Hardware.Plan(n, m)
-	if why := n.Refuses(m, &plan); why != "" {
+	if why := cmp.Or(n.StateRefuses(m), f.obstacle(n, m, &plan)); why != "" {
 		return loss.Refused(n, why), nil
 	}
-	return loss.OfPlan(n, plan, node.VerbDestroys(target), func() []any {
+	return loss.OfPlan(n, plan, n.RequestActs(m, &plan), func() []any {
 		if !getInventory.Allows(f.r.who, targetOf(n)) { // A2
 			return nil
 		}

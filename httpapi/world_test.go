@@ -174,6 +174,7 @@ type hardware struct{}
 func (hardware) Types() []node.HardwareType        { return catalog.Types[:2] }
 func (hardware) Enabled() map[string][]string      { return builtin.Builtin().Policy().Enabled }
 func (hardware) Drivers() node.Drivers             { return drivers }
+func (hardware) GateFacts(*node.Node) node.Facts   { return node.Facts{Drivers: drivers} }
 func (hardware) Console(*node.Node) map[string]any { return map[string]any{} }
 func (hardware) Default(t node.HardwareType, kind string) string {
 	p := builtin.Builtin().Policy()

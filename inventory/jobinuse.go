@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // A job with JobSpec.ExpectInUse loses only machines that were counted when it was created (J7).
@@ -33,10 +34,10 @@ func (s *JobSpec) request() node.Msg {
 }
 
 // Loses reports whether the job's request would stop, tear down or delete a machine in use. These are the machines that ExpectInUse counts.
-func (s *JobSpec) Loses(n *node.Node) bool { return n.HarmOf(s.request()) != node.Harmless }
+func (s *JobSpec) Loses(n *node.Node) bool { return n.HarmOf(s.request(), nil) != gate.Harmless }
 
-// TearsDown reports whether the job's request to a node counts against the limit on teardowns.
-func (s *JobSpec) TearsDown(n *node.Node) bool { return n.HarmOf(s.request()) == node.TearsDown }
+// mayHarm reports whether the job's request can harm any machine in use.
+func (s *JobSpec) mayHarm() bool { return node.DeclaredActs(s.request()).Harm() != gate.Harmless }
 
 // Counted reports whether the job may lose only the machines that CountInUse has recorded.
 func (s *JobSpec) Counted() bool { return strings.HasSuffix(s.Selector, countedTerm) }
@@ -71,7 +72,7 @@ func (s *JobSpec) CountInUse(expected int, targets []JobTarget, machines Machine
 			"No job was started: it would hit more machines in use than expected. expect_in_use is %d, found %d. Check the selector with a dry run.", expected, found)}
 	}
 	s.ExpectInUse = &expected
-	if node.WorstHarm(s.request()) != node.Harmless && !s.Counted() {
+	if s.mayHarm() && !s.Counted() {
 		s.Selector += countedTerm
 	}
 	return nil

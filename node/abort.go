@@ -16,7 +16,7 @@ const abortTimeout = 30 * time.Minute
 func (s *step) startAbort(op string, _ SetProvision) error {
 	n := s.n
 	from := n.ProvisionState
-	if p := n.Paused; p != nil && (p.Waits == WaitTask || p.Waits == WaitAgent) && p.underWay().Kept {
+	if p := n.Paused; p.outlastsAbort() {
 		p.Stop = true
 		if p.Till.IsZero() {
 			p.Till = s.env.Now.Add(abortTimeout)
@@ -33,6 +33,11 @@ func (s *step) startAbort(op string, _ SetProvision) error {
 		return err
 	}
 	return s.abort(n.Paused, fmt.Sprintf("by request of %s while in state %q", by(s.env.Meta.By), from))
+}
+
+// outlastsAbort reports whether a paused operation waits for a step that an abort must not interrupt. The operation may be nil.
+func (i *Intent) outlastsAbort() bool {
+	return i != nil && (i.Waits == WaitTask || i.Waits == WaitAgent) && i.underWay().Kept
 }
 
 // abort ends flow i, which may be nil. A service returns to its instance; any other flow fails.
@@ -103,7 +108,7 @@ func (s *step) leaveRamdisk(from State, i *Intent, cut bool) {
 	if i == nil || !i.Agent || !fsm[n.ProvisionState].Failure || released {
 		return
 	}
-	if s.env.Facts.Trust.Doubt || n.Suspect { // L6: the machine may have left the ramdisk long ago
+	if !s.mayCleanUp() {
 		return
 	}
 	untouched := (flowOf[from] == servicing || flowOf[from] == rescue) && i.preparesBoot() && !i.Inserted

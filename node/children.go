@@ -25,13 +25,15 @@ func (RunChildStep) MsgName() string { return "RunChildStep" }
 
 func (m RunChildStep) through(*Node) []string { return []string{"power", m.Step.Interface} }
 
+// own returns the step as the child runs it.
+func (m RunChildStep) own() StepSpec {
+	return StepSpec{Interface: m.Step.Interface, Step: m.Step.Step, Args: m.Step.Args}
+}
+
 func (m RunChildStep) apply(s *step) (Decision, error) {
 	op, n := m.MsgName(), s.n
-	st := StepSpec{Interface: m.Step.Interface, Step: m.Step.Step, Args: m.Step.Args}
+	st := m.own()
 	if err := s.locked(op); err != nil {
-		return Decision{}, err
-	}
-	if err := n.refuseForParent(m); err != nil {
 		return Decision{}, err
 	}
 	switches, driver := st.switchesPower(), s.env.Facts.Drivers.Of(n, st.Interface)
@@ -40,8 +42,6 @@ func (m RunChildStep) apply(s *step) (Decision, error) {
 		return Decision{}, refuse(op, n, Conflict, "it is no longer a child of node %s", m.Parent)
 	case n.Paused != nil:
 		return Decision{}, refuse(op, n, Conflict, "it is in state %q: wanted no flow of its own under way", n.ProvisionState)
-	case st.Step == "power_off" && n.DisablePowerOff:
-		return Decision{}, refuse(op, n, Conflict, "it has disable_power_off set")
 	case !switches && driver.OutOfBand && st.Interface != "management": // BIOS, RAID and firmware jobs take a reboot and a wait state
 		return Decision{}, refuse(op, n, Unsupported, "step %s.%s runs as a job on its BMC: clean or service the child itself", st.Interface, st.Step)
 	case !switches && (driver.Agent || !driver.Runs(st)):

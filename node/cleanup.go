@@ -10,6 +10,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"ferrite/node/gate"
 )
 
 // This file has the record of what a node's operations have left open in other services, and what that forbids (ADR 57).
@@ -144,36 +146,6 @@ func (n *Node) KeptFromDisk() bool {
 	return f.Failure || f.Hold
 }
 
-// refuseStart refuses a request that is valid otherwise, if it would start such a machine.
-func (w Wiring) refuseStart(n *Node, m Msg) error {
-	switch {
-	case !startsMachine(m) || !w.inOwnNetwork(n):
-		return nil
-	case n.Installing():
-		return refuse(m.MsgName(), n, Conflict, "Node %s is not switched on during its installation, because the system on its disk would start in the provisioning network. "+
-			"Abort the deployment, and repeat it with --reinstall.", n.UUID)
-	case n.Paused != nil:
-		return refuse(m.MsgName(), n, Conflict, "Node %s is not switched on in state %q, because the system on its disk would start in the agent's network. "+
-			"Abort the work, or let it go on: it starts the machine when it needs to.", n.UUID, n.ProvisionState)
-	}
-	e := refuse(m.MsgName(), n, Conflict, "Node %s is not switched on, because it may still be in the agent's network (%s)", n.UUID, CleanUpOf(n.DriverInternalInfo).Reason())
-	e.Err = ErrNotCleanedUp
-	return e
-}
-
-func startsMachine(m Msg) bool {
-	switch m := m.(type) {
-	case SetPower:
-		return m.Target.Final() == PowerOn
-	case RunChildStep:
-		return m.Step.Step == "power_on" || m.Step.Step == "reboot"
-	case SetBootMode, SetSecureBoot: // they reboot the machine
-		return true
-	default:
-		return false
-	}
-}
-
 // cleanUpFirst makes a flow that boots no agent begin with the open clean-up of the network, because it has no other part that waits for
 // the switch and removes our ports. It may start the machine, or make it available.
 func (p *planner) cleanUpFirst(f *PlannedFlow) {
@@ -205,7 +177,7 @@ func (RepeatCleanUp) apply(s *step) (Decision, error) {
 	k.prune()
 	k.store()
 	switch parts := f.Drivers.hookStep(n, AfterFailure, stepCleanUp); {
-	case k.Write != "", f.Trust.Doubt, n.Suspect: // L6
+	case k.Write != "", !s.mayCleanUp():
 	case k.needsParts() && parts != nil:
 		s.begin(Intent{Verb: VerbSteps, Cleanup: true, Steps: parts})
 	case len(n.Undo) > 0:
@@ -218,6 +190,9 @@ func (RepeatCleanUp) apply(s *step) (Decision, error) {
 	return s.commit()
 }
 
+// mayCleanUp asks the gate whether a clean-up may begin. The machine may have left the ramdisk long ago (L6).
+func (s *step) mayCleanUp() bool { return !s.env.Facts.stops(s.n, gate.Resumes, gate.CleanUp) }
+
 // CleanUpForDeletion is an owner's message to itself before it carries out a deletion: no record will name our ports afterwards, and a later
 // node would start the machine in their network (H4). It ends the stay of a paused flow too, but switches nothing.
 type CleanUpForDeletion struct{}
@@ -229,7 +204,7 @@ func (CleanUpForDeletion) apply(s *step) (Decision, error) {
 	n, f := s.n, &s.env.Facts
 	parts := f.Drivers.hookStep(n, AfterFailure, stepCleanUp)
 	due := f.Wiring.OwnPorts || CleanUpOf(n.DriverInternalInfo).Ports
-	held := n.Intent != nil || f.Trust.Doubt || n.Suspect // L6
+	held := n.Intent != nil || !s.mayCleanUp()
 	if !due || held || parts == nil {
 		return Decision{}, nil
 	}

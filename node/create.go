@@ -86,9 +86,6 @@ func (s *step) hardware(op string, n *Node, changed []string) error {
 // apply removes a node (spec fsm.json delete.states, protected, instance_uuid.delete).
 func (DeleteNode) apply(s *step) (Decision, error) {
 	op, n := "DeleteNode", s.n
-	if n.Protected {
-		return s.refused("delete", s.protected(op))
-	}
 	if n.InstanceUUID != "" && !n.Maintenance {
 		return s.refused("delete", refuse(op, n, Conflict, "Node %s is associated with instance %s: wanted none. Remove instance_uuid or set maintenance first.", n.UUID, n.InstanceUUID))
 	}

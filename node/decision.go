@@ -3,7 +3,11 @@
 
 package node
 
-import "time"
+import (
+	"time"
+
+	"ferrite/node/gate"
+)
 
 // Decision is what Step decided: commit first (Node, History, Notices in one entry), then run the effects.
 type Decision struct {
@@ -49,6 +53,7 @@ type Effect struct {
 	Phase string // of the intent, for display
 	Count int    // of the intent
 	Class Class
+	Acts  gate.Acts // what it may do; the gate is asked about that before it is sent
 
 	Act     PowerState    // DrivePower: PowerOn, PowerOff, SoftPowerOff, or Rebooting = chassis reset
 	Read    bool          // DrivePower: read first; already there means nothing is sent

@@ -18,7 +18,7 @@
 // hooks.go lets drivers add parts to those steps, and stepplan.go stores the parts that remain;
 // skills.go and hardware.go say what drivers can do, and which ones a node may have; power.go and powersync.go are about power, manage.go
 // about the BMC itself; provision.go starts flows, flow.go runs their steps, outcome.go ends them; resume.go takes over what a lost owner
-// left; guard.go says whether a machine may be switched now; update.go is PATCH.
+// left; acts.go, protections.go and admit.go ask package gate; update.go is PATCH.
 // The stories in testdata/stories show each rule by example: read those first, and add one for each new rule.
 //
 // # Concurrency

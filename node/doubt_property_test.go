@@ -14,7 +14,10 @@ import (
 
 // harms is the test's own opinion of an effect, apart from the rules.
 func harms(e Effect) bool {
-	return e.CutsPower() || e.Kind == SetBoot && e.Device != "disk" || e.Kind == RunStep && (e.Step.Agent || e.Step.OnChildren)
+	cuts := e.Kind == DrivePower && e.Act != "" && e.Act != PowerOn || e.Step.is("deploy", "tear_down_agent") && e.Kind == RunStep
+	bootsRamdisk := e.Kind == SetBoot && e.Device != "disk"
+	works := e.Kind == RunStep && (e.Step.Agent || e.Step.OnChildren)
+	return cuts || bootsRamdisk || works
 }
 
 // doubted returns a copy of the walk after a start under doubt.

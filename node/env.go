@@ -110,6 +110,8 @@ type Facts struct {
 	Wiring            Wiring          // of a node whose network driver calls Neutron
 	Volumes           Volumes         // SetProvision and SetPower
 	Heard             time.Time       // of a waiting agent: its last heartbeat, or when this conductor took the node if none has come since
+	TeardownsTripped  bool            // T1: for a list of obstacles; a request meets the limit before it comes to its node
+	Kin               Kin             // nil = the node stands alone
 	Drivers           Drivers         // the drivers' other capabilities
 	Checks            FlowChecks      // the drivers' checks of a plan; nil = all pass
 }

@@ -48,6 +48,8 @@ type Error struct {
 
 	// Outcome says what became of an Unavailable request that met an election, a takeover or overload.
 	Outcome Outcome
+
+	wrongState bool // the provision state rules the request out, whatever protects the machine
 }
 
 // Outcome is what became of a request that was interrupted. The numbers travel between conductors.
@@ -93,6 +95,13 @@ func kindOf(err error) Kind {
 		return e.Kind
 	}
 	return Internal
+}
+
+// wrongState is Ironic's refusal of an action that the node's provision state rules out.
+func wrongState(op string, n *Node, action string) *Error {
+	e := refuse(op, n, Invalid, "The requested action %q can not be performed on node %q while it is in state %q.", action, n.UUID, n.ProvisionState)
+	e.wrongState = true
+	return e
 }
 
 func refuse(op string, n *Node, k Kind, format string, args ...any) *Error {

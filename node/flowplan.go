@@ -3,7 +3,11 @@
 
 package node
 
-import "slices"
+import (
+	"slices"
+
+	"ferrite/node/gate"
+)
 
 // FlowPlan is what a provision request would do to a node, and what it needs for that. The rules run it, and validate, dry runs and
 // the checks at other servers read it, so none of them predicts a flow by itself (F1). It is not stored.
@@ -11,6 +15,7 @@ type FlowPlan struct {
 	Node     *Node         // as the flow sees it: with the request's config drive and images, and the interface that installs the instance
 	Flows    []PlannedFlow // in order; a tear down is followed by a cleaning. None = the verb starts no flow
 	Problems []Problem     // in the order in which they refuse the request
+	Acts     gate.Acts     // what the flows do, besides what the verb declares
 }
 
 // FlowKind names a flow.
@@ -122,7 +127,9 @@ func planRecorded(env Env, n *Node, m SetProvision) FlowPlan {
 		p.request(m)
 	}
 	p.planDisks()
-	return p.result()
+	plan := p.result()
+	plan.Acts = p.planActs(m)
+	return plan
 }
 
 // request plans the flows of a verb.

@@ -6,6 +6,8 @@ package node
 import (
 	"maps"
 	"slices"
+
+	"ferrite/node/gate"
 )
 
 // stateFacts is what the rules need to know of one provision state (spec fsm.json states).
@@ -66,26 +68,26 @@ type verb struct {
 	Since         int           // minimum microversion, 4 = 1.4
 	States        map[State]int // abort: minimum microversion by state
 	NoMaintenance bool          // maintenance refuses it before the state is looked at
-	Destroys      bool          // it destroys the instance, so a protected node refuses it
+	Acts          gate.Acts     // what every request with it does; its plan adds the rest
 }
 
 // verbs are the targets that PUT states/provision takes.
 var verbs = map[string]verb{
-	"active":   {Event: "deploy", End: Active, Since: 1, NoMaintenance: true},
-	"deploy":   {Event: "deploy", End: Active, Since: 73},
-	"rebuild":  {Event: "rebuild", End: Active, Since: 1, NoMaintenance: true, Destroys: true},
-	"deleted":  {Event: "delete", End: Available, Since: 1, Destroys: true},
-	"undeploy": {Event: "delete", End: Available, Since: 73, Destroys: true},
-	"manage":   {Event: "manage", End: Manageable, Since: 4},
-	"provide":  {Event: "provide", End: Available, Since: 4},
-	"inspect":  {Event: "inspect", End: Manageable, Since: 6},
-	"abort":    {Event: "abort", Since: 13, States: map[State]int{CleanWait: 13, RescueWait: 38, InspectWait: 41, CleanHold: 85, DeployHold: 85, ServiceWait: 87, ServiceHold: 87, ServiceFailed: 87, WaitCallBack: 110}},
-	"clean":    {Event: "clean", End: Manageable, Since: 15},
-	"adopt":    {Event: "adopt", End: Active, Since: 17},
-	"rescue":   {Event: "rescue", End: Rescue, Since: 38},
-	"unrescue": {Event: "unrescue", End: Active, Since: 38},
-	"unhold":   {Event: "unhold", Since: 85},
-	"service":  {Event: "service", End: Active, Since: 87},
+	"active":   {Event: "deploy", Acts: gate.Provisions, End: Active, Since: 1, NoMaintenance: true},
+	"deploy":   {Event: "deploy", Acts: gate.Provisions, End: Active, Since: 73},
+	"rebuild":  {Event: "rebuild", Acts: gate.Provisions | gate.EndsInstance, End: Active, Since: 1, NoMaintenance: true},
+	"deleted":  {Event: "delete", Acts: gate.EndsInstance, End: Available, Since: 1},
+	"undeploy": {Event: "delete", Acts: gate.EndsInstance, End: Available, Since: 73},
+	"manage":   {Event: "manage", Acts: gate.Reads, End: Manageable, Since: 4},
+	"provide":  {Event: "provide", Acts: gate.Offers, End: Available, Since: 4},
+	"inspect":  {Event: "inspect", Acts: gate.Examines, End: Manageable, Since: 6},
+	"abort":    {Event: "abort", Acts: gate.Reads, Since: 13, States: map[State]int{CleanWait: 13, RescueWait: 38, InspectWait: 41, CleanHold: 85, DeployHold: 85, ServiceWait: 87, ServiceHold: 87, ServiceFailed: 87, WaitCallBack: 110}},
+	"clean":    {Event: "clean", Acts: gate.Provisions, End: Manageable, Since: 15},
+	"adopt":    {Event: "adopt", Acts: gate.Examines, End: Active, Since: 17},
+	"rescue":   {Event: "rescue", Acts: gate.Provisions, End: Rescue, Since: 38},
+	"unrescue": {Event: "unrescue", Acts: gate.Provisions, End: Active, Since: 38},
+	"unhold":   {Event: "unhold", Acts: gate.Resumes, Since: 85},
+	"service":  {Event: "service", Acts: gate.Provisions, End: Active, Since: 87},
 }
 
 // States are the names of all provision states, sorted.
@@ -104,7 +106,9 @@ const RetiredStays = "the node is retired, so it stays manageable until retired 
 func VerbEvent(target string) string { return verbs[target].Event }
 
 // VerbDestroys reports whether a provision verb destroys the instance.
-func VerbDestroys(target string) bool { return verbs[target].Destroys }
+func VerbDestroys(target string) bool {
+	return DeclaredActs(SetProvision{Verb: target}).Has(gate.EndsInstance)
+}
 
 // StateKnown reports whether s is one of the FSM's states.
 func StateKnown(s State) bool { _, ok := fsm[s]; return ok }

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// This file has all rules for "may this machine be switched now?" (S17). A power cut while flash is written can destroy a board.
-// guardlife.go says when the guard is raised and lifted.
+// A power cut while flash is written can destroy a board (S17). This file says when a BMC has such work, and how a flow treats its own.
+// The gate says what the work forbids to others, and guardlife.go when the guard is raised and lifted.
 
 // onBMC reports whether the current step is work of the BMC that must not be interrupted.
 func (i *Intent) onBMC() bool {
@@ -43,8 +43,7 @@ func (i *Intent) underWay() StepSpec {
 	return i.Steps[0]
 }
 
-// BMCBusy says which work of the BMC forbids cutting the machine's power, and what to do; "" = none. It also binds the parent that
-// feeds the node, and other nodes that have the same machine.
+// BMCBusy says which work of the BMC forbids cutting the machine's power, and what to do; "" = none.
 func (n *Node) BMCBusy() string {
 	t, known := n.BMCTask()
 	if i := cmp.Or(n.Paused, n.Intent); i.busyBMC() || known && n.runningFlow() != nil {
@@ -53,10 +52,18 @@ func (n *Node) BMCBusy() string {
 	if known {
 		return t.warning(n)
 	}
-	if name := str(n.DriverInternalInfo[unfinishedTask]); name != "" && n.Maintenance { // 0.2.0 has left it
+	if name := n.unfinishedStep(); name != "" {
 		return fmt.Sprintf("The BMC of node %s may still run step %s, which must not be interrupted. Check on the BMC that its task has ended, then unset maintenance.", n.UUID, name)
 	}
 	return ""
+}
+
+// unfinishedStep names the step of a task that has outlived its flow. A record of 0.2.0 has nothing else.
+func (n *Node) unfinishedStep() string {
+	if !n.Maintenance {
+		return ""
+	}
+	return str(n.DriverInternalInfo[unfinishedTask])
 }
 
 // warning says why a node is guarded after its flow, and how that ends.
@@ -87,55 +94,7 @@ func (s *step) endsWithMaintenance(t BMCTask) bool {
 	return t.untraced() && (fsm[s.old.ProvisionState].Hold || s.env.Now.Sub(s.old.ProvisionUpdatedAt) >= untracedTime)
 }
 
-// guardBMCTask refuses a request that could cut the power of a guarded machine, reset its BMC, or make the conductors forget the guard.
-func (s *step) guardBMCTask(m Msg) error {
-	n := s.n
-	if n == nil || n.Intent != nil { // the lock refuses them
-		return nil
-	}
-	why := ""
-	if s.switchesMachine(m) {
-		why = s.ownGuard(m)
-	} else if s.losesGuard(m) {
-		why = n.BMCBusy()
-	}
-	if why != "" {
-		return refuse(m.MsgName(), n, Conflict, "%s", why)
-	}
-	return nil
-}
-
-// switchesMachine reports whether a request can cut the power or reset the BMC, at once or in its flow.
-func (s *step) switchesMachine(m Msg) bool {
-	n := s.n
-	switch m := m.(type) {
-	case SetPower: // in a flow, a power on could start what is staged before the flow expects it; clean wait has Ironic's own refusal
-		return n.ProvisionState != CleanWait && (m.Target != PowerOn || n.runningFlow() != nil)
-	case SetProvision:
-		event := m.fsmEvent()
-		_, legal := Next(n.ProvisionState, event)
-		return legal && event != "manage" && (event != "abort" || n.Paused == nil || n.ProvisionState == ServiceHold) // that abort reboots
-	case RunChildStep, CallVendor, InjectNMI, SetBootMode, SetSecureBoot:
-		return true
-	default:
-		return false
-	}
-}
-
-// ownGuard is BMCBusy, except that a machine whose work waits for a boot may be switched, and a BMC that asks for its restart may be reset.
-// Its driver looks again before it sends the command.
-func (s *step) ownGuard(m Msg) string {
-	t, kept := s.n.KeptBMCTask()
-	_, power := m.(SetPower)
-	call, _ := m.(CallVendor)
-	awaited := power || call.Method == VerbResetBMC && t.AsksRestart
-	if awaited && kept && t.Staged {
-		return ""
-	}
-	return s.n.BMCBusy()
-}
-
-// losesGuard reports whether a request would delete the node's task, or keep a conductor from watching or heeding it.
+// losesGuard reports whether a change of the record would keep a conductor from watching or heeding the node's task.
 func (s *step) losesGuard(m Msg) bool {
 	if s.n.DriverInternalInfo[BMCTaskKey] == nil && s.n.DriverInternalInfo[unfinishedTask] == nil {
 		return false
@@ -143,8 +102,6 @@ func (s *step) losesGuard(m Msg) bool {
 	t, known := s.n.BMCTask()
 	needsMaintenance := known && s.n.runningFlow() == nil && !s.endsWithMaintenance(t) // the guard would set it again
 	switch m := m.(type) {
-	case DeleteNode:
-		return true
 	case SetMaintenance:
 		return !m.On && needsMaintenance
 	case UpdateNode:
@@ -165,17 +122,6 @@ func (s *step) sameMachine(b *Node, kind string) bool {
 	return a.Driver == b.Driver && a.Interfaces["power"] == b.Interfaces["power"] && a.Interfaces[kind] == b.Interfaces[kind] &&
 		d.MachineOf(&unresolved) == d.MachineOf(b) && (!a.Fed() || b.Fed() && a.ParentNode == b.ParentNode)
 }
-
-// CutsPower reports whether an effect can take the power from a machine, or reset its BMC. It must not run while a child that the node
-// feeds, or another node with the same machine, has a busy BMC.
-func (e Effect) CutsPower() bool {
-	byAgent := e.Kind == RunStep && e.Step.is("deploy", "tear_down_agent") // the agent powers the machine off
-	byStep := e.Kind == RunStep && !e.Step.Agent && slices.Contains(resettingSteps, e.Step.name())
-	return e.Kind == DrivePower && e.Act != "" && e.Act != PowerOn || e.Kind == SendRaw || e.Kind == ResetBMC || byAgent || byStep
-}
-
-// resettingSteps restart a BMC, or end its work.
-var resettingSteps = []string{"management.reset_idrac", "management.clear_job_queue", "firmware.restart_bmc", "management.restart_bmc"}
 
 // guardsSync reports whether the power sync must leave the machine alone.
 func (n *Node) guardsSync() bool {

@@ -156,14 +156,6 @@ func TestAFailedRebootProvesNoBoot(t *testing.T) { // S17
 	}
 }
 
-func TestStepsThatResetABMCHeedItsOtherNodes(t *testing.T) { // S17
-	for step, want := range map[string]bool{"reset_idrac": true, "clear_job_queue": true, "set_bmc_clock": false} {
-		if got := (Effect{Kind: RunStep, Step: StepSpec{Interface: "management", Step: step}}).CutsPower(); got != want {
-			t.Errorf("%s: %v, wanted %v", step, got, want)
-		}
-	}
-}
-
 func TestAGuardedChildKeepsItsParent(t *testing.T) { // S17
 	w := newStory()
 	n := w.n

@@ -129,7 +129,7 @@ func (n *Node) Guarded() string {
 	if t, kept := n.KeptBMCTask(); kept {
 		return t.String()
 	}
-	if name := str(n.DriverInternalInfo[unfinishedTask]); name != "" && n.Maintenance {
+	if name := n.unfinishedStep(); name != "" {
 		return BMCTask{Step: name}.String()
 	}
 	return ""

@@ -7,6 +7,8 @@ import (
 	"crypto/subtle"
 	"slices"
 	"time"
+
+	"ferrite/node/gate"
 )
 
 // The waits of an installation.
@@ -55,6 +57,10 @@ func (m InstallerSign) apply(s *step) (Decision, error) {
 	over := refuse(m.MsgName(), n, NotFound, "Node %s does not wait for this installer.", n.UUID)
 	boots := m.Failure == "" && !m.Stage.Reached(InstallRunning)
 	first := boots && !in.Stage.Reached(InstallBooted)
+	var obstacles []Protection
+	if first { // it is about to be served, and may erase any disk
+		_, obstacles = s.env.Facts.check(n, gate.Provisions|gate.Resumes|gate.Erases, gate.Installer)
+	}
 	switch {
 	case in.Secret == "" || subtle.ConstantTimeCompare([]byte(in.Secret), []byte(m.Secret)) != 1:
 		return Decision{}, over
@@ -64,10 +70,13 @@ func (m InstallerSign) apply(s *step) (Decision, error) {
 		return Decision{}, over
 	case m.Failure != "":
 		in.Failure = "the installer reports a failure: " + MaskURLs(m.Failure)
-	case first && (s.env.Facts.Trust.Doubt || n.Check.Caution >= AfterDowntime): // L6
+	case HeldByDoubt(obstacles), first && n.Check.Caution >= AfterDowntime: // L6
 		in.Failure = "the installer is withheld, because the data folder may be older than the machine, which may have been installed since"
 		s.d.Reply = InstallerWithheld{}
-	case first && n.Maintenance:
+	case len(obstacles) > 0 && obstacles[0].Via != gate.Own:
+		in.Failure = "the installer is withheld. " + n.Describe(obstacles)
+		s.d.Reply = InstallerWithheld{}
+	case len(obstacles) > 0:
 		return Decision{}, refuse(m.MsgName(), n, Unavailable, "Node %s is in maintenance.", n.UUID)
 	case in.Stage.Reached(m.Stage):
 		return Decision{}, nil

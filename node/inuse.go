@@ -59,21 +59,3 @@ func (n *Node) keepMark(old *Node, m Msg, user string) (note string) {
 	}
 	return ""
 }
-
-// refuseInUse refuses a request that would reboot a machine that was enrolled as in use. agentInspects says that an inspection boots the ramdisk.
-func (n *Node) refuseInUse(m SetProvision, agentInspects bool) error {
-	event := m.fsmEvent()
-	reboots := event == "clean" || event == "inspect" && agentInspects
-	if n.EnrolledInUse() && reboots {
-		return refuse(m.MsgName(), n, Invalid, "Node %s was in use when it was enrolled, and this would reboot it. Unset retired if it is free.", n.UUID)
-	}
-	return nil
-}
-
-// refuseForParent refuses a step of a parent's flow on a machine that awaits adoption, unless it only switches the machine on.
-func (n *Node) refuseForParent(m RunChildStep) error {
-	if n.AwaitsAdoption() && m.Step.Step != "power_on" {
-		return refuse(m.MsgName(), n, Conflict, "it was in use when it was enrolled: leave it out of the step, or unset its retired if it is free")
-	}
-	return nil
-}

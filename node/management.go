@@ -3,6 +3,8 @@
 
 package node
 
+import "ferrite/node/gate"
+
 // Verbs of the operations that change one setting of a machine through its management interface.
 const (
 	VerbAttachMedia = "attach virtual media"
@@ -30,9 +32,9 @@ type FirmwareComponent struct {
 }
 
 // managementOperation is the row of such a verb.
-func managementOperation(effect func(args map[string]any) Effect, done func(*step, Effect, Done) (Decision, error)) operation {
+func managementOperation(acts gate.Acts, effect func(args map[string]any) Effect, done func(*step, Effect, Done) (Decision, error)) operation {
 	return operation{
-		phase: "set", through: []string{"management"}, login: true,
+		acts: acts, phase: "set", through: []string{"management"}, login: true,
 		effect: func(_ *step, i *Intent) Effect {
 			e := effect(i.Steps[0].Args)
 			e.Phase, e.Class = i.Phase, Repeat

@@ -96,6 +96,10 @@ type Node struct {
 	Suspect     bool     `json:",omitzero"` // L6: the machine may be in use against its record; it ends with the maintenance
 	Check       Check    `json:",omitzero"` // L6: of the flow under way
 
+	Reinstalls bool   `json:",omitzero"`  // G2: the deployment that runs or has failed follows an instance, whose data the machine still has
+	Unwatched  bool   `json:",omitzero"`  // P9: the machine is in use, was off before a maintenance, and has not been read since
+	Marks      []Mark `json:",omitempty"` // since when its protections hold
+
 	ErrorCause   ErrorCause `json:",omitzero"` // of LastError
 	GuardWarning string     `json:",omitzero"` // S17: what the guard has added to LastError; "" = nothing
 

@@ -3,7 +3,11 @@
 
 package node
 
-import "time"
+import (
+	"time"
+
+	"ferrite/node/gate"
+)
 
 // operation describes a kind of operation. To add one, add a row to the table below and a message whose apply begins it.
 type operation struct {
@@ -12,6 +16,9 @@ type operation struct {
 	phase  string // the first phase; "" = set by the caller or by the steps
 	// done handles the outcome of a phase.
 	done func(s *step, m Done) (Decision, error)
+
+	// acts is what it does to a machine; none = everything. Power actions, steps and vendor methods say that of each request and effect.
+	acts gate.Acts
 
 	through  []string // the interface kinds that it uses
 	login    bool     // success implies that the BMC accepted the login
@@ -78,41 +85,41 @@ var operations map[string]operation
 
 func init() { // the rules refer to the table, and the table to the rules
 	operations = map[string]operation{
-		VerbPower:    {effect: (*step).powerPhase, done: (*step).powerDone, through: []string{"power"}, login: true, power: true},
-		VerbBoot:     {effect: bootEffect, phase: "set", done: (*step).managementDone, through: []string{"management"}, login: true},
-		VerbIdentify: {effect: lightEffect, phase: "set", done: (*step).managementDone, through: []string{"management"}, login: true},
-		VerbNMI:      {effect: once(SendNMI), phase: "send", done: (*step).managementDone, through: []string{"management", "power"}, login: true},
-		VerbClearLog: {effect: once(ClearLog), phase: "send", done: (*step).managementDone, through: []string{"management"}, login: true},
-		VerbResetBMC: {effect: once(ResetBMC), phase: "send", done: (*step).vendorDone, through: []string{"vendor"}, login: true},
-		VerbRaw:      {effect: once(SendRaw), phase: "send", done: (*step).vendorDone, through: []string{"vendor"}, login: true},
-		VerbPassthru: {effect: (*step).passthruEffect, phase: "call", done: (*step).passthruDone, through: []string{"vendor"}, login: true},
-		VerbConsole:  {effect: consoleEffect, done: (*step).consoleDone, through: []string{"console"}},
-		VerbRelease:  {effect: holdOff, phase: "hold", done: (*step).released},
-		VerbSteps:    {effect: (*step).nextStep, done: (*step).stepsDone, through: []string{"power"}},
+		VerbPower:    {acts: gate.Starts | gate.SwitchesOff | gate.Reboots, effect: (*step).powerPhase, done: (*step).powerDone, through: []string{"power"}, login: true, power: true},
+		VerbBoot:     {acts: gate.SetsBoot, effect: bootEffect, phase: "set", done: (*step).managementDone, through: []string{"management"}, login: true},
+		VerbIdentify: {acts: gate.Reads, effect: lightEffect, phase: "set", done: (*step).managementDone, through: []string{"management"}, login: true},
+		VerbNMI:      {acts: gate.MayCrash, effect: once(SendNMI), phase: "send", done: (*step).managementDone, through: []string{"management", "power"}, login: true},
+		VerbClearLog: {acts: gate.Reads, effect: once(ClearLog), phase: "send", done: (*step).managementDone, through: []string{"management"}, login: true},
+		VerbResetBMC: {acts: gate.ResetsBMC, effect: once(ResetBMC), phase: "send", done: (*step).vendorDone, through: []string{"vendor"}, login: true},
+		VerbRaw:      {acts: gate.MayCrash | gate.ResetsBMC, effect: once(SendRaw), phase: "send", done: (*step).vendorDone, through: []string{"vendor"}, login: true},
+		VerbPassthru: {acts: gate.Reads, effect: (*step).passthruEffect, phase: "call", done: (*step).passthruDone, through: []string{"vendor"}, login: true},
+		VerbConsole:  {acts: gate.Reads, effect: consoleEffect, done: (*step).consoleDone, through: []string{"console"}},
+		VerbRelease:  {acts: gate.Reads, effect: holdOff, phase: "hold", done: (*step).released},
+		VerbSteps:    {acts: gate.Resumes, effect: (*step).nextStep, done: (*step).stepsDone, through: []string{"power"}},
 
-		VerbAttachMedia: managementOperation(attachEffect, (*step).attachDone),
-		VerbDetachMedia: managementOperation(detachEffect, (*step).detachDone),
-		VerbIndicator:   managementOperation(indicatorEffect, (*step).indicatorDone),
-		VerbBootMode:    managementOperation(bootModeEffect, (*step).bootModeDone),
-		VerbSecureBoot:  managementOperation(secureBootEffect, (*step).secureBootDone),
+		VerbAttachMedia: managementOperation(gate.SetsBoot, attachEffect, (*step).attachDone),
+		VerbDetachMedia: managementOperation(gate.SetsBoot, detachEffect, (*step).detachDone),
+		VerbIndicator:   managementOperation(gate.Reads, indicatorEffect, (*step).indicatorDone),
+		VerbBootMode:    managementOperation(gate.Configures, bootModeEffect, (*step).bootModeDone),
+		VerbSecureBoot:  managementOperation(gate.Configures, secureBootEffect, (*step).secureBootDone),
 
-		VerbAttachVIF: vifOperation(StepAttachVIF, StepDetachVIF),
-		VerbDetachVIF: vifOperation(StepDetachVIF, ""),
-		VerbUpdateVIF: vifOperation(StepUpdateVIF, StepUpdateVIF),
+		VerbAttachVIF: vifOperation(gate.Binds, StepAttachVIF, StepDetachVIF),
+		VerbDetachVIF: vifOperation(gate.Reads, StepDetachVIF, ""),
+		VerbUpdateVIF: vifOperation(gate.Binds, StepUpdateVIF, StepUpdateVIF),
 
-		VerbVerify:      {effect: verifyEffect, phase: "verify", done: (*step).verifyDone, through: []string{"power"}, login: true, readOnly: true, flow: verifying},
-		VerbVerifySteps: {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"management"}, flow: verifying},
+		VerbVerify:      {acts: gate.Reads, effect: verifyEffect, phase: "verify", done: (*step).verifyDone, through: []string{"power"}, login: true, readOnly: true, flow: verifying},
+		VerbVerifySteps: {acts: gate.Reads, effect: (*step).nextStep, done: (*step).stepDone, through: []string{"management"}, flow: verifying},
 
-		VerbDeploy:   {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy", "power"}, flow: deploying},
-		VerbRebuild:  {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy", "power"}, flow: deploying},
-		VerbTearDown: {effect: (*step).tearDown, phase: "tear down", done: (*step).tearDownDone, through: []string{"deploy", "power"}, flow: unprovision},
-		VerbClean:    {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy"}, flow: cleaning},
-		VerbService:  {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy"}, flow: servicing},
+		VerbDeploy:   {acts: gate.Resumes, effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy", "power"}, flow: deploying},
+		VerbRebuild:  {acts: gate.Resumes, effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy", "power"}, flow: deploying},
+		VerbTearDown: {acts: gate.Resumes, effect: (*step).tearDown, phase: "tear down", done: (*step).tearDownDone, through: []string{"deploy", "power"}, flow: unprovision},
+		VerbClean:    {acts: gate.Resumes, effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy"}, flow: cleaning},
+		VerbService:  {acts: gate.Resumes, effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy"}, flow: servicing},
 
-		VerbAdopt:    {effect: only("deploy", "take_over"), phase: "adopt", done: (*step).flowDone, through: []string{"deploy"}, flow: adoption},
-		VerbInspect:  {effect: stepsOr(only("inspect", "inspect_hardware")), phase: "inspect", done: (*step).flowDone, through: []string{"inspect"}, flow: inspection},
-		VerbRescue:   {effect: stepsOr(only("rescue", "rescue")), phase: "rescue", done: (*step).flowDone, through: []string{"rescue"}, flow: rescue},
-		VerbUnrescue: {effect: stepsOr(only("rescue", "unrescue")), phase: "unrescue", done: (*step).flowDone, through: []string{"rescue"}, flow: rescue},
+		VerbAdopt:    {acts: gate.Examines, effect: only("deploy", "take_over"), phase: "adopt", done: (*step).flowDone, through: []string{"deploy"}, flow: adoption},
+		VerbInspect:  {acts: gate.Examines, effect: stepsOr(only("inspect", "inspect_hardware")), phase: "inspect", done: (*step).flowDone, through: []string{"inspect"}, flow: inspection},
+		VerbRescue:   {acts: gate.Resumes, effect: stepsOr(only("rescue", "rescue")), phase: "rescue", done: (*step).flowDone, through: []string{"rescue"}, flow: rescue},
+		VerbUnrescue: {acts: gate.Resumes, effect: stepsOr(only("rescue", "unrescue")), phase: "unrescue", done: (*step).flowDone, through: []string{"rescue"}, flow: rescue},
 	}
 }
 

@@ -25,7 +25,7 @@ func outer(n *Node) Node {
 	o.TimelineSeq, o.ConsoleError, o.ErrorCause, o.GuardWarning = 0, "", "", ""
 	o.Unread, o.Doubted, o.Suspect, o.Check = false, false, false, Check{}
 	o.Unproven, o.StoredSteps, o.Standby, o.Hardware = false, nil, nil, nil
-	o.Undo = nil
+	o.Undo, o.Marks, o.Reinstalls, o.Unwatched = nil, nil, false, false
 	for _, m := range []*map[string]any{
 		&o.DriverInfo, &o.Properties, &o.InstanceInfo, &o.Extra, &o.NetworkData, &o.DriverInternalInfo,
 		&o.CleanStep, &o.DeployStep, &o.ServiceStep, &o.RaidConfig, &o.TargetRaidConfig,

@@ -3,7 +3,11 @@
 
 package node
 
-import "slices"
+import (
+	"slices"
+
+	"ferrite/node/gate"
+)
 
 // VerbPassthru is the verb of a vendor method that a driver defines, and CallPassthru its effect, with method and arguments in Step.
 const (
@@ -20,6 +24,7 @@ type PassthruMethod struct {
 	Arguments               []string
 	Async                   bool
 	Class                   Class
+	Acts                    gate.Acts // what it may do; none = everything
 }
 
 type (

@@ -175,8 +175,8 @@ func (p *planner) allowsUnmatched() bool {
 	return p.policy.AllowUnmatchedSkips
 }
 
-// CutsPower reports whether the flow switches the machine off or reboots it. A BMC may do so to apply the work of its steps.
-func (f *PlannedFlow) CutsPower() bool {
+// takesDown reports whether the flow switches the machine off or reboots it. A BMC may do so to apply the work of its steps.
+func (f *PlannedFlow) takesDown() bool {
 	return f.Switches || len(f.Uses) > 0 && !slices.Equal(f.Uses, []Use{UseNextStart}) || slices.ContainsFunc(f.Steps, StepSpec.Restarts)
 }
 

@@ -16,7 +16,7 @@ func TestBothFirmwareStepsFlashAndReboot(t *testing.T) {
 	} {
 		f := PlannedFlow{Steps: []StepSpec{st}}
 		assert.Equal(t, []string{component}, f.Flashes())
-		assert.True(t, f.CutsPower(), st.Step)
+		assert.True(t, f.takesDown(), st.Step)
 	}
 }
 
@@ -28,6 +28,6 @@ func TestOnlyAnUpdateOfTheBMCAloneLeavesTheMachineRunning(t *testing.T) {
 		}
 		return &PlannedFlow{Steps: []StepSpec{{Interface: "firmware", Step: "update", Args: map[string]any{"settings": settings}}}}
 	}
-	assert.False(t, update("bmc", "bmc").CutsPower())
-	assert.True(t, update("bmc", "bios").CutsPower())
+	assert.False(t, update("bmc", "bmc").takesDown())
+	assert.True(t, update("bmc", "bios").takesDown())
 }

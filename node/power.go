@@ -44,14 +44,7 @@ func (m SetPower) apply(s *step) (Decision, error) {
 		return s.d, refuse(op, n, Invalid, "Invalid power state %q: wanted one of 'power on', 'power off', 'rebooting', 'soft power off', 'soft rebooting'.", m.Target)
 	}
 	if n.ProvisionState == Cleaning || n.ProvisionState == CleanWait {
-		return s.d, refuse(op, n, Invalid, "The requested action %q can not be performed on node %q while it is in state %q.", m.Target, n.UUID, n.ProvisionState)
-	}
-	if m.Target != PowerOn && n.installerHasWritten() {
-		return s.d, refuse(op, n, Conflict, "The installer of node %s has made its last call, and may still be writing. "+
-			"Wait until the node is active, or abort the deployment first.", n.UUID)
-	}
-	if n.DisablePowerOff && m.Target.Final() == PowerOff {
-		return s.d, refuse(op, n, Conflict, "Node %s has disable_power_off set: wanted %q, which would switch it off. Unset disable_power_off first, or reboot it.", n.UUID, m.Target)
+		return s.d, wrongState(op, n, string(m.Target))
 	}
 	if err := s.locked(op); err != nil {
 		return s.d, err

@@ -3,7 +3,12 @@
 
 package node
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+
+	"ferrite/node/gate"
+)
 
 // SyncSkipped reports why the power sync skips a node, "" = it does not (spec power.md section 4 row 4).
 func SyncSkipped(n *Node) string {
@@ -55,6 +60,8 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 	n.Unread = n.Unread && !n.lostPower(m)
 	fails := n.SyncFails + 1
 	exhausted := fails > s.env.Policy.MaxRetries
+	n.Unwatched = n.Unwatched && m.Failed
+	_, obstacles := s.env.Facts.check(n, m.forcing(n), gate.PowerSync)
 	switch {
 	case m.Failed || m.State == PowerError: // row 2
 		if exhausted {
@@ -84,7 +91,7 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 	case n.Standby != nil: // a power on would not bring the agent back, but start the system on the disk
 		n.SyncFails = 0
 		return s.believe(m.State, "it was only on for a waiting agent")
-	case n.AwaitsAdoption(): // its users switch it without Ferrite
+	case hasOwn(obstacles, []gate.Kind{gate.Enrolled}): // its users switch it without Ferrite
 		n.SyncFails = 0
 		return s.believe(m.State, "it was in use when it was enrolled")
 	case s.old.Unproven && m.State == PowerOn && s.env.Facts.Shared == "": // S15: it may be in use by a node that has yet to log in there
@@ -94,15 +101,15 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 		return s.acceptStart()
 	case moved: // whether another node has this machine shows with the next reading
 		return s.commit()
-	case s.env.Facts.Shared != "": // S15
+	case whyNotForced(obstacles) != "":
 		n.SyncFails = 0
-		return s.believe(m.State, "another node has the same BMC")
-	case n.PowerState == PowerOn && s.env.Facts.Wiring.inOwnNetwork(n):
+		return s.believe(m.State, whyNotForced(obstacles))
+	case s.old.Unwatched: // P9
 		n.SyncFails = 0
-		return s.believe(m.State, "a power on could start the system on its disk in the agent's network")
+		return s.believe(m.State, "it is in use, and was started during its maintenance")
 	case exhausted: // row 5
 		return s.retriesExceeded(m.State, "", fails)
-	case s.env.Policy.ForcePower && s.env.Facts.PowerSync && !n.DisablePowerOff: // row 6, P4
+	case s.env.Policy.ForcePower && s.env.Facts.PowerSync && len(obstacles) == 0: // row 6, P4
 		if s.env.Facts.PowerInvalid != "" {
 			return s.counter(fails)
 		}
@@ -118,12 +125,42 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 	}
 }
 
+// forcing returns the act that would bring the machine of a reading back to its record.
+func (m SyncSample) forcing(n *Node) gate.Acts {
+	if m.Failed || m.State == n.PowerState {
+		return gate.Reads
+	}
+	return n.PowerState.acts()
+}
+
+// whyNotForced says why the record follows a machine at once; "" = it does not. With disable_power_off, Ironic counts the retries.
+func whyNotForced(obstacles []Protection) string {
+	switch {
+	case has(obstacles, gate.SharedWithNode): // S15
+		return "another node has the same BMC"
+	case has(obstacles, gate.OurNetwork):
+		return "a power on could start the system on its disk in the agent's network"
+	case slices.ContainsFunc(obstacles, func(p Protection) bool { return p.Via != gate.Own }):
+		return "switching it would harm the machine of another node"
+	default:
+		return ""
+	}
+}
+
+// keepWatch runs in every commit. Nobody reads a machine in maintenance, so the record does not show whether its tenant has started it (P9).
+func (n *Node) keepWatch(old *Node) {
+	leaves := old != nil && old.Maintenance && !n.Maintenance && old.Fault != FaultPower
+	n.Unwatched = (n.Unwatched || leaves) && n.InUse() && n.PowerState == PowerOff && n.TargetPowerState == ""
+}
+
 // counter writes the failure counter, if that or anything else changed (P2).
 func (s *step) counter(fails int) (Decision, error) {
 	s.n.SyncFails = fails
 	s.share(s.env.Facts.Shared)
-	if fails == s.old.SyncFails && s.n.LastError == s.old.LastError && s.n.Refused == s.old.Refused && s.n.Resolved == s.old.Resolved && s.n.Shared == s.old.Shared &&
-		s.n.Unproven == s.old.Unproven {
+	n, old := s.n, s.old
+	sameErrors := fails == old.SyncFails && n.LastError == old.LastError && n.Refused == old.Refused
+	sameMachine := n.Resolved == old.Resolved && n.Shared == old.Shared && n.Unproven == old.Unproven
+	if sameErrors && sameMachine && n.Unwatched == old.Unwatched {
 		return Decision{}, nil
 	}
 	return s.commit()

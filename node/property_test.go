@@ -186,7 +186,7 @@ func under(i *Intent) string {
 }
 
 // invisible are the fields that no client sees (P7).
-var invisible = []string{"Owner", "Intent", "Paused", "SyncFails", "Outer", "UpdatedAt", "Rev", "Created", "ConsoleWanted", "Quarantined", "Fenced", "Refused", "Resolved", "Shared", "Overdue"}
+var invisible = []string{"Owner", "Intent", "Paused", "SyncFails", "Outer", "UpdatedAt", "Rev", "Created", "ConsoleWanted", "Quarantined", "Fenced", "Refused", "Resolved", "Shared", "Overdue", "Marks", "Reinstalls", "Unwatched"}
 
 // checkOuter: Outer and updated_at move exactly when a client sees a difference (P7).
 func (l *life) checkOuter(t *rapid.T, m Msg, n *Node) {

@@ -35,28 +35,24 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	if minor != 0 && minor < v.Since {
 		return s.d, tooOld(op, n, m.Verb, v.Since)
 	}
-	if n.Maintenance && v.NoMaintenance {
-		return s.d, s.inMaintenance(op)
+	unheard := !n.allows(m) || n.Intent != nil // the gate does not answer before the state or the lock
+	if n.Maintenance && v.NoMaintenance && unheard {
+		return s.d, inMaintenance(op, n)
 	}
 	if !n.allows(m) {
 		if err := s.locked(op); err != nil {
 			return s.d, err
 		}
-		return s.d, refuse(op, n, Invalid, "The requested action %q can not be performed on node %q while it is in state %q.", m.Verb, n.UUID, n.ProvisionState)
+		return s.d, wrongState(op, n, m.Verb)
 	}
 	if since := v.States[n.ProvisionState]; minor != 0 && minor < since {
 		return s.d, tooOld(op, n, m.Verb, since)
-	}
-	if n.Protected && v.Destroys {
-		return s.d, s.protected(op)
-	}
-	if err := n.refuseInUse(m, s.usesAgent(inspection)); err != nil {
-		return s.d, err
 	}
 	if err := s.locked(op); err != nil {
 		return s.d, err
 	}
 	plan := PlanFor(s.env, n, m)
+	s.planned = &plan
 	if len(plan.Problems) > 0 && plan.Problems[0].Kind == ProblemSize { // a failed flow would not hold such steps either
 		return s.d, plan.Refusal()
 	}
@@ -78,7 +74,7 @@ func (s *step) startVerb(m SetProvision, plan *FlowPlan) error {
 	if len(plan.Flows) > 0 && len(plan.Flows[0].Parts) > 0 && s.env.Facts.PartsDiffer != nil { // that conductor may take the flow over
 		return s.env.Facts.PartsDiffer
 	}
-	if err := cmp.Or(s.barred(m), s.env.Facts.checkImages(n, m, plan), plan.Refusal()); err != nil {
+	if err := cmp.Or(s.env.Facts.checkImages(n, m, plan), plan.Refusal()); err != nil {
 		return err
 	}
 	n.Interfaces, n.InstanceInfo, n.DriverInternalInfo = plan.Node.Interfaces, plan.Node.InstanceInfo, plan.Node.DriverInternalInfo
@@ -96,21 +92,6 @@ func (s *step) startVerb(m SetProvision, plan *FlowPlan) error {
 	default:
 		return s.event(event, false, "")
 	}
-}
-
-// barred refuses a verb that an operator's marks on the node forbid, or that must wait for a reading of the machine (L6).
-func (s *step) barred(m SetProvision) error {
-	op, n := m.MsgName(), s.n
-	switch event := m.fsmEvent(); {
-	case event != "manage" && n.unreadAndAvailable(s.env.Facts):
-		return s.unreadRefusal(op)
-	case n.retiredFor(m):
-		return refuse(op, n, Invalid, "Node %s is retired: wanted a node in service; unset retired first.", n.UUID)
-	case !n.Maintenance:
-	case event == "provide" && !s.env.Policy.ProvisionMaintenance, slices.Contains([]string{"deploy", "rebuild", "clean", "service", "rescue", "unrescue"}, event):
-		return s.inMaintenance(op)
-	}
-	return nil
 }
 
 // flowVerbs are the operations of the flows that need no more than their steps.
@@ -147,31 +128,25 @@ func (s *step) noteAll(f *flow, notes []string) {
 	}
 }
 
-// mayFailAtOnce reports whether a verb may be accepted only to fail. It may not if an operator has barred it, if the failure would
-// abandon a flow that waits, or if the failed state would have no way back or would lift a restriction.
+// mayFailAtOnce reports whether a verb may be accepted only to fail. It may not if the failure would abandon a flow that waits, or if
+// the failed state would have no way back. The gate judges such a request like any other.
 func (s *step) mayFailAtOnce(m SetProvision) bool {
 	n, d := s.old, s.env.Facts.Drivers
 	if n.Paused != nil || fsm[n.ProvisionState].Wait || fsm[n.ProvisionState].Hold {
 		return false
 	}
 	switch m.fsmEvent() {
-	case "deploy":
-		return !n.Maintenance && !n.unreadAndAvailable(s.env.Facts) // L6
-	case "rebuild", "clean", "service":
-		return !n.Maintenance && !n.TakesOut(m)
-	case "provide":
-		return !n.Retired && (!n.Maintenance || s.env.Policy.ProvisionMaintenance)
-	case "delete", "adopt":
+	case "deploy", "rebuild", "service", "provide", "delete", "adopt":
 		return true
+	case "clean":
+		return !n.TakesOut(m)
 	case "inspect":
 		return d.Serves(n, "inspect")
 	case "rescue":
-		if strings.TrimSpace(m.RescuePassword) == "" || len(m.RescuePassword) > maxRescuePassword {
-			return false
-		}
-		fallthrough
+		hasPassword := strings.TrimSpace(m.RescuePassword) != "" && len(m.RescuePassword) <= maxRescuePassword
+		return hasPassword && d.Serves(n, "rescue")
 	case "unrescue":
-		return !n.Maintenance && d.Serves(n, "rescue")
+		return d.Serves(n, "rescue")
 	default:
 		return false
 	}
@@ -204,14 +179,6 @@ func internalEvent(s State, event string) bool {
 
 func tooOld(op string, n *Node, verb string, since int) error {
 	return refuse(op, n, NotAcceptable, "Action %q on node %q in state %q was not requested with a high enough API version: wanted 1.%d or later.", verb, n.UUID, n.ProvisionState, since)
-}
-
-func (s *step) inMaintenance(op string) error {
-	return refuse(op, s.n, Invalid, "The %s operation can't be performed on node %s because it's in maintenance mode.", op, s.n.UUID)
-}
-
-func (s *step) protected(op string) error {
-	return refuse(op, s.n, Forbidden, "Node %s is protected and cannot be undeployed, rebuilt or deleted", s.n.UUID)
 }
 
 // flow moves to a working state and opens its operation.

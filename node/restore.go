@@ -5,7 +5,6 @@ package node
 
 import (
 	"cmp"
-	"fmt"
 )
 
 // FromBackup turns a node of a backup into that of the restored cluster (L6). The decision has no effects, and its history says what
@@ -139,7 +138,7 @@ func (s *step) readByOperation(i *Intent, m Done) {
 // seenAgain ends Unread. An available machine that runs may have been deployed since the record was written.
 func (s *step) seenAgain(hw PowerState) {
 	n := s.n
-	suspect := hw == PowerOn && n.unreadAndAvailable(s.env.Facts)
+	suspect := hw == PowerOn && n.unreadAndAvailable(s.env.Facts.NoMachine)
 	started := n.Unread && n.Doubted && hw == PowerOn && n.PowerState == PowerOff
 	if n.Unread = false; started {
 		s.suspectStart()
@@ -153,15 +152,6 @@ func (s *step) seenAgain(hw PowerState) {
 }
 
 // unreadAndAvailable reports whether nobody knows yet if an available node's machine is really free.
-func (n *Node) unreadAndAvailable(f Facts) bool {
-	return n.Unread && n.ProvisionState == Available && !f.NoMachine
-}
-
-// unreadRefusal keeps a deployment from such a machine. Clients repeat a request after a 409.
-func (s *step) unreadRefusal(op string) error {
-	if err := s.refuseInDoubt(s.msg); err != nil { // a reading would not help
-		return err
-	}
-	return &Error{Op: op, Node: s.n.UUID, Kind: Conflict, Text: fmt.Sprintf("Node %s has not been read since %s, so its machine may be in use. "+
-		"Try again after the next power sync. If the power sync is off, request 'power on' first, which reads the machine.", s.n.UUID, s.n.unreadSince())}
+func (n *Node) unreadAndAvailable(noMachine bool) bool {
+	return n.Unread && n.ProvisionState == Available && !noMachine
 }

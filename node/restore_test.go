@@ -180,13 +180,20 @@ func TestARestoreRemembersACallThatMayHaveBoundAPort(t *testing.T) { // S18, H4
 	}}
 	d, err := FromBackup(Env{}, n)
 	require.NoError(t, err)
-	require.ErrorIs(t, Wiring{}.refuseStart(d.Node, SetPower{Target: Rebooting}), ErrNotCleanedUp)
+	_, err = Step(Env{Facts: Facts{PowerTargets: []PowerState{Rebooting}}}, d.Node, SetPower{Target: Rebooting})
+	require.ErrorIs(t, err, ErrNotCleanedUp)
 }
 
 func TestDoubtHoldsARebootThatHasOnlyBegunToPrepare(t *testing.T) { // L6
 	n := &Node{Intent: &Intent{Verb: VerbPower, Target: Rebooting, Steps: []StepSpec{{Step: stepPowerOn}}}}
-	require.True(t, n.Withholds(Effect{Kind: RunStep}))
+	held := func(e Effect) bool {
+		facts := Facts{Trust: Trust{Doubt: true}}
+		e.Acts = facts.Drivers.effectActs(n, n.Intent, e)
+		_, obstacles := facts.Admit(n, e)
+		return HeldByDoubt(obstacles)
+	}
+	require.True(t, held(Effect{Kind: RunStep}))
 	n.Intent.Target = PowerOn
-	require.False(t, n.Withholds(Effect{Kind: RunStep}))
-	require.True(t, n.Withholds(Effect{Kind: SetBoot}))
+	require.False(t, held(Effect{Kind: RunStep}))
+	require.True(t, held(Effect{Kind: SetBoot}))
 }

@@ -66,6 +66,12 @@ func (d Drivers) MachineOf(n *Node) string {
 	return at
 }
 
+// BMCOf returns the part of a result of MachineOf that identifies the BMC.
+func BMCOf(machine string) string {
+	bmc, _, _ := strings.Cut(machine, "/")
+	return bmc
+}
+
 // Behind is the way from a node's BMC to its blade, like "/7/130"; "" = the machine is the BMC's own.
 func (d Drivers) Behind(n *Node) (way string) {
 	s := d.of(n, "power")

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"ferrite/node/gate"
 )
 
 // VerbSteps runs steps without moving the provision state. It has no wait state, so none of its steps may pause.
@@ -105,7 +107,7 @@ func (i *Intent) ChangesVIF() bool {
 }
 
 // vifOperation is the row of a verb that runs step do, and step undo if that fails; "" = there is nothing to undo.
-func vifOperation(do, undo string) operation {
+func vifOperation(acts gate.Acts, do, undo string) operation {
 	effect := func(_ *step, i *Intent) Effect {
 		e := Effect{Kind: RunStep, Phase: "call Neutron", Class: Repeat, Step: StepSpec{Interface: "network", Step: do, Args: i.Steps[0].Args}}
 		if e.Step.Args[VIFFailure] != nil {
@@ -113,7 +115,7 @@ func vifOperation(do, undo string) operation {
 		}
 		return e
 	}
-	return operation{effect: effect, through: []string{"network"}, done: func(s *step, m Done) (Decision, error) {
+	return operation{acts: acts, effect: effect, through: []string{"network"}, done: func(s *step, m Done) (Decision, error) {
 		i := s.n.Intent
 		st := i.Steps[0]
 		if m.Err == "" || undo == "" || st.Args[VIFFailure] != nil || st.Args[VIFRepeated] == true {

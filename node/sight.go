@@ -6,6 +6,8 @@ package node
 import (
 	"fmt"
 	"slices"
+
+	"ferrite/node/gate"
 )
 
 // After a start that no running peer has confirmed, a flow looks at its machine before it commands it (L6).
@@ -26,7 +28,11 @@ type Objection struct {
 // LooksFirst reports whether an effect may run only if a look at the machine raises no objection. That includes the operation that
 // cleans up after an unchecked flow.
 func (n *Node) LooksFirst(e Effect) bool {
-	return n.Check.Caution != Trusted && n.Intent != nil && n.Paused == nil && n.Intent.disturbs(e)
+	unchecked := n.Check.Caution != Trusted && n.Intent != nil && n.Paused == nil
+	if !unchecked || !Commands(e) {
+		return false
+	}
+	return n.Intent.advances(e) || gate.Doubt.Stops(gate.Own, gate.Flow, e.Acts)
 }
 
 // LooksAfter reports whether the outcome of a poll calls for a look at the machine: the agent of an unchecked flow has not answered.

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"ferrite/node/gate"
 )
 
 // Skills is what a driver can do, as data. Rules and routes ask for a skill and never for an interface's name, so that a new driver
@@ -58,6 +60,7 @@ type Skills struct {
 // StepRow is a step that a driver runs.
 type StepRow struct {
 	Interface, Step string
+	Acts            gate.Acts   // what it and its follow-ups may do; none = everything
 	Class           Class       // "" = Repeat
 	Tries           int         // retries after a failure
 	Arguments       string      // of an OutOfBand driver: the names that the step takes, separated by spaces

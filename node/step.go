@@ -34,24 +34,16 @@ func Step(env Env, n *Node, m Msg) (Decision, error) {
 			return Decision{}, err
 		}
 	}
-	if n != nil {
-		s.planStep(s.n.Intent) // a record of 0.2.0 has no plan
-		s.planStep(s.n.Paused)
-		s.trackBMCTask()
+	if n == nil {
+		return rule.apply(s)
 	}
-	if err := s.guardBMCTask(m); err != nil {
-		return Decision{}, err
+	s.planStep(s.n.Intent) // a record of 0.2.0 has no plan
+	s.planStep(s.n.Paused)
+	s.trackBMCTask()
+	if s.losesGuard(m) && n.Intent == nil { // otherwise the lock refuses it
+		return Decision{}, refuse(m.MsgName(), n, Conflict, "%s", s.n.BMCBusy())
 	}
-	d, err := rule.apply(s)
-	if err == nil && n != nil {
-		if err := s.refuseInDoubt(m); err != nil {
-			return Decision{}, err
-		}
-		if err := env.Facts.Wiring.refuseStart(n, m); err != nil {
-			return Decision{}, err
-		}
-	}
-	return d, err
+	return s.admit(rule.apply(s))
 }
 
 // step is one Step under way: the node being written and the decision being made.
@@ -62,6 +54,8 @@ type step struct {
 	msg Msg
 	d   Decision
 	ids int
+
+	planned *FlowPlan // of a provision request; nil = its rule has not come so far
 }
 
 // commit ends a step that writes the node: ownership, times and the outer counter follow from what changed.
@@ -88,6 +82,9 @@ func (s *step) commit() (Decision, error) {
 	if note := s.n.keepMark(s.old, s.msg, s.env.Meta.By); note != "" {
 		s.history("conductor", note, false)
 	}
+	s.n.keepUse(s.old)
+	s.n.keepWatch(s.old)
+	s.n.keepMarkTimes(s.old, s.env.Now)
 	s.endLease()
 	s.resumeReadings()
 	s.untouched()
@@ -181,6 +178,7 @@ func (s *step) want(e Effect) {
 	s.noteEffect(i, e)
 	s.trackChildren(i, e)
 	e.Op, e.Count = i.ID, i.Count
+	e.Acts = s.env.Facts.Drivers.effectActs(s.n, i, e)
 	s.d.Effects = append(s.d.Effects, e)
 }
 

@@ -54,6 +54,7 @@ func (s *story) print(d Decision, err error) string {
 // quiet are fields that change with every message and are printed in a better way, or not at all.
 var quiet = map[string]bool{
 	"Rev": true, "Created": true, "Intent": true, "Paused": true, "UpdatedAt": true, "CreatedAt": true, "UUID": true,
+	"Marks":      true,                       // it only adds times to other fields
 	"ErrorCause": true, "GuardWarning": true, // they only repeat LastError
 }
 

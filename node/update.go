@@ -138,7 +138,8 @@ func (s *step) patchRules(op string, m UpdateNode) error {
 	if changed("instance_uuid") && b.InstanceUUID == "" && a.AllocationUUID != "" && !free && !a.Maintenance {
 		return refuse(op, a, Conflict, "Cannot remove instance_uuid of node %s while it is in state %q and allocated: set maintenance first.", a.UUID, a.ProvisionState)
 	}
-	if b.Protected && !a.Protected && a.ProvisionState != Active && a.ProvisionState != Rescue {
+	protectable := a.ProvisionState == Active || a.ProvisionState == Rescue || a.Reinstalls
+	if b.Protected && !a.Protected && !protectable {
 		return refuse(op, a, Conflict, "Node %s can not be protected in state %q: wanted \"active\" or \"rescue\".", a.UUID, a.ProvisionState)
 	}
 	if changed("protected_reason") && b.ProtectedReason != "" && !b.Protected {

@@ -16,87 +16,13 @@ const (
 	heldText    = "This work is held, because " + doubtCause + ". " + doubtAdvice + ". The work then goes on if the machine is not in use."
 )
 
-// refuseInDoubt refuses a request that is valid otherwise, if it could harm a machine that is in use against its record. Clients repeat
-// a request after a 409.
-func (s *step) refuseInDoubt(m Msg) error {
-	n := s.old
-	switch {
-	case s.env.Facts.Trust.Doubt && s.erasesOrResets(m):
-		return refuse(m.MsgName(), n, Conflict, "Node %s is not erased, deployed or reset now, because %s. %s.", n.UUID, doubtCause, doubtAdvice)
-	case n.Suspect && s.disturbsSuspect(m):
-		return refuse(m.MsgName(), n, Conflict, "The machine of node %s may be in use, although its record does not say so. Check the machine, and unset maintenance if this request is still right.", n.UUID)
-	default:
-		return nil
-	}
-}
-
-// erasesOrResets reports whether a request can erase, image or reset the machine. A request to switch it on or off rests on no record,
-// and may be needed in an emergency.
-func (s *step) erasesOrResets(m Msg) bool {
-	switch m := m.(type) {
-	case SetProvision:
-		switch m.fsmEvent() {
-		case "manage", "adopt":
-			return false
-		case "inspect":
-			return s.usesAgent(inspection)
-		case "abort": // that of a service boots the instance again
-			return s.old.ProvisionState == ServiceFailed || flowOf[s.old.ProvisionState] == servicing
-		default:
-			return true
-		}
-	case SetPower:
-		return m.Target.IsReboot()
-	case RunChildStep, CallVendor, InjectNMI:
-		return true
-	default:
-		return false
-	}
-}
-
-// disturbsSuspect reports whether a request must wait until an operator has checked the machine. A job is retried without a look at each node.
-func (s *step) disturbsSuspect(m Msg) bool {
-	switch m := m.(type) {
-	case SetProvision:
-		return s.erasesOrResets(m)
-	case SetPower:
-		return m.Target != PowerOn && s.env.Meta.Ticket != Ticket{}
-	default:
-		return false
-	}
-}
-
-// Withholds reports whether doubt keeps an effect of the node's operation from running.
-func (n *Node) Withholds(e Effect) bool {
-	i := n.Intent
-	if i == nil || i.movesState() {
-		return i != nil && i.disturbs(e)
-	}
-	if i.preparesPower() && (i.Target.IsReboot() || e.Kind == SetBoot) { // it is older than the doubt, which refuses such requests
-		return true
-	}
-	unasked := i.Sync || i.Verb == VerbSteps || e.Again // a request that is resumed may have been carried out long ago
-	return unasked && e.CutsPower()
-}
-
-// disturbs reports whether an effect of a flow could disturb a machine that is in use.
-func (i *Intent) disturbs(e Effect) bool {
-	onlyReads := slices.Contains([]string{VerbAdopt, VerbVerify, VerbVerifySteps}, i.Verb) || i.Verb == VerbInspect && !i.Agent
-	switch {
-	case !Commands(e) || e.Step.PreparesFile():
-		return false
-	case onlyReads:
-		return e.CutsPower()
-	case e.Act == PowerOn:
-		return i.pending(partAgent)
-	default:
-		return true
-	}
-}
-
 // withholds reports whether the decision asks for an effect that doubt holds. Every commit asks, so a new operation needs no code here.
 func (s *step) withholds() bool {
-	return s.env.Facts.Trust.Doubt && slices.ContainsFunc(s.d.Effects, s.n.Withholds)
+	f := &s.env.Facts
+	return f.Trust.Doubt && slices.ContainsFunc(s.d.Effects, func(e Effect) bool {
+		_, obstacles := f.Admit(s.n, e)
+		return HeldByDoubt(obstacles)
+	})
 }
 
 // withhold takes that effect out of the decision. The flow goes on hold where its state has one; any other operation ends.

@@ -54,6 +54,7 @@ contents:
   - {src: bin/docs/BASELINES.md, dst: /usr/share/doc/ferrite/BASELINES.md, file_info: {mode: 0644}}
   - {src: bin/docs/BMCS.md, dst: /usr/share/doc/ferrite/BMCS.md, file_info: {mode: 0644}}
   - {src: bin/docs/REDFISH.md, dst: /usr/share/doc/ferrite/REDFISH.md, file_info: {mode: 0644}}
+  - {src: bin/docs/REFUSALS.md, dst: /usr/share/doc/ferrite/REFUSALS.md, file_info: {mode: 0644}}
   - {src: bin/docs/REPAIRS.md, dst: /usr/share/doc/ferrite/REPAIRS.md, file_info: {mode: 0644}}
   - {src: bin/docs/DEPLOY.md, dst: /usr/share/doc/ferrite/DEPLOY.md, file_info: {mode: 0644}}
   - {src: bin/docs/INSPECTION.md, dst: /usr/share/doc/ferrite/INSPECTION.md, file_info: {mode: 0644}}

@@ -8,6 +8,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // Skills is what the driver of New can do: every kind of interface but the network has a fake.
@@ -17,24 +18,24 @@ var Skills = node.Skills{
 	},
 	Pretends:    true,
 	VendorTests: []string{"second_method", "third_method_sync", "fourth_method_shared_lock", "log_passthrough"},
-	Steps: []node.StepRow{
-		{Interface: "deploy", Step: "deploy"},
-		{Interface: "deploy", Step: "take_over"},
-		{Interface: "deploy", Step: "tear_down"},
-		{Interface: "deploy", Step: "prepare"},
-		{Interface: "deploy", Step: "clean_up"},
-		{Interface: "vendor", Step: "log_passthrough"},
-		{Interface: "vendor", Step: stepWait},
-		{Interface: "raid", Step: "create_configuration"},
-		{Interface: "raid", Step: "apply_configuration"},
-		{Interface: "raid", Step: "delete_configuration"},
-		{Interface: "bios", Step: "apply_configuration"},
-		{Interface: "bios", Step: "factory_reset"},
-		{Interface: "bios", Step: "cache_bios_settings"},
-		{Interface: "firmware", Step: "update"},
-		{Interface: "inspect", Step: "inspect_hardware"},
-		{Interface: "rescue", Step: "rescue"},
-		{Interface: "rescue", Step: "unrescue"},
+	Steps: []node.StepRow{ // none of them touches a machine
+		{Interface: "deploy", Step: "deploy", Acts: gate.Reads},
+		{Interface: "deploy", Step: "take_over", Acts: gate.Reads},
+		{Interface: "deploy", Step: "tear_down", Acts: gate.Reads},
+		{Interface: "deploy", Step: "prepare", Acts: gate.Reads},
+		{Interface: "deploy", Step: "clean_up", Acts: gate.Reads},
+		{Interface: "vendor", Step: "log_passthrough", Acts: gate.Reads},
+		{Interface: "vendor", Step: stepWait, Acts: gate.Reads},
+		{Interface: "raid", Step: "create_configuration", Acts: gate.Reads},
+		{Interface: "raid", Step: "apply_configuration", Acts: gate.Reads},
+		{Interface: "raid", Step: "delete_configuration", Acts: gate.Reads},
+		{Interface: "bios", Step: "apply_configuration", Acts: gate.Reads},
+		{Interface: "bios", Step: "factory_reset", Acts: gate.Reads},
+		{Interface: "bios", Step: "cache_bios_settings", Acts: gate.Reads},
+		{Interface: "firmware", Step: "update", Acts: gate.Reads},
+		{Interface: "inspect", Step: "inspect_hardware", Acts: gate.Reads},
+		{Interface: "rescue", Step: "rescue", Acts: gate.Reads},
+		{Interface: "rescue", Step: "unrescue", Acts: gate.Reads},
 	},
 	Indicators: true, VirtualMedia: true, BootMode: true, SecureBoot: true,
 }

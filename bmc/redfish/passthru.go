@@ -16,6 +16,7 @@ import (
 	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // vendorMethods are those of spec redfish-driver.md section 11.
@@ -24,20 +25,20 @@ var vendorMethods = []struct {
 	call func(m *machine, args object) (object, error)
 }{
 	{node.PassthruMethod{
-		Name: "create_subscription", HTTP: http.MethodPost, Class: node.Once, Description: "Have the BMC send its events to the URL in Destination.",
+		Name: "create_subscription", HTTP: http.MethodPost, Acts: gate.Reads, Class: node.Once, Description: "Have the BMC send its events to the URL in Destination.",
 		Arguments: []string{"Destination", "Protocol", "Context", "EventTypes", "HttpHeaders"},
 	}, (*machine).createSubscription},
 	{node.PassthruMethod{
-		Name: "delete_subscription", HTTP: http.MethodDelete, Class: node.Repeat, Description: "Delete the subscription with this id.", Arguments: []string{"id"},
+		Name: "delete_subscription", HTTP: http.MethodDelete, Acts: gate.Reads, Class: node.Repeat, Description: "Delete the subscription with this id.", Arguments: []string{"id"},
 	}, (*machine).deleteSubscription},
 	{node.PassthruMethod{
-		Name: "get_subscription", HTTP: http.MethodGet, Class: node.Repeat, Description: "Show the subscription with this id.", Arguments: []string{"id"},
+		Name: "get_subscription", HTTP: http.MethodGet, Acts: gate.Reads, Class: node.Repeat, Description: "Show the subscription with this id.", Arguments: []string{"id"},
 	}, (*machine).getSubscription},
 	{node.PassthruMethod{
-		Name: "get_all_subscriptions", HTTP: http.MethodGet, Class: node.Repeat, Description: "Show the BMC's collection of subscriptions.",
+		Name: "get_all_subscriptions", HTTP: http.MethodGet, Acts: gate.Reads, Class: node.Repeat, Description: "Show the BMC's collection of subscriptions.",
 	}, (*machine).subscriptions},
 	{node.PassthruMethod{
-		Name: "eject_vmedia", HTTP: http.MethodPost, Class: node.Repeat, Async: true, Arguments: []string{"boot_device"},
+		Name: "eject_vmedia", HTTP: http.MethodPost, Acts: gate.SetsBoot, Class: node.Repeat, Async: true, Arguments: []string{"boot_device"},
 		Description: "Eject all virtual media, or that of boot_device: cd, dvd, usb or floppy.",
 	}, (*machine).ejectMethod},
 }

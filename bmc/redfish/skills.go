@@ -25,7 +25,7 @@ func skills(dell bool) *node.Skills {
 	for _, s := range steps {
 		if st := spec(s.name, nil); dell || !s.dell {
 			k.Steps = append(k.Steps, node.StepRow{
-				Interface: st.Interface, Step: st.Step, Class: map[bool]node.Class{true: node.Once}[s.once], Arguments: s.arguments,
+				Interface: st.Interface, Step: st.Step, Acts: s.acts, Class: map[bool]node.Class{true: node.Once}[s.once], Arguments: s.arguments,
 				Downloads: s.downloads, Check: s.check, Awaits: s.waits && s.internal || s.resets, FirmwareTask: s.flashing, Ramdisk: ramdiskNeed(st),
 			})
 		}

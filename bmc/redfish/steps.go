@@ -13,11 +13,13 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // step is a row of the driver's steps. It either sends at most one change and names its follow-ups, or waits and only reads.
 type step struct {
 	name      string                                            // interface.step
+	acts      gate.Acts                                         // see node.StepRow
 	arguments string                                            // the names that it takes
 	downloads string                                            // see node.StepRow
 	check     func(*node.Node, map[string]any) node.StepVerdict // likewise
@@ -37,50 +39,50 @@ const (
 )
 
 var steps = []step{
-	{name: "inspect.inspect_hardware", run: (*machine).inspect},
-	{name: "management." + node.StepListCards, run: (*machine).listNetworkCards, internal: true},
-	{name: "management." + node.StepCheckBoot, arguments: node.ForInstance, run: (*machine).checkBootSettings, internal: true},
+	{name: "inspect.inspect_hardware", acts: gate.Reads, run: (*machine).inspect},
+	{name: "management." + node.StepListCards, acts: gate.Reads, run: (*machine).listNetworkCards, internal: true},
+	{name: "management." + node.StepCheckBoot, acts: gate.Reads, arguments: node.ForInstance, run: (*machine).checkBootSettings, internal: true},
 
-	{name: "bios.apply_configuration", arguments: "settings", run: (*machine).applyBIOS},
-	{name: "bios.factory_reset", run: (*machine).resetBIOS},
-	{name: "bios.cache_bios_settings", run: (*machine).cacheBIOS},
-	{name: "bios.await_settings", arguments: "attributes before", run: (*machine).awaitBIOS, waits: true, internal: true},
+	{name: "bios.apply_configuration", acts: gate.Configures, arguments: "settings", run: (*machine).applyBIOS},
+	{name: "bios.factory_reset", acts: gate.Configures, run: (*machine).resetBIOS},
+	{name: "bios.cache_bios_settings", acts: gate.Reads, run: (*machine).cacheBIOS},
+	{name: "bios.await_settings", acts: gate.Reads, arguments: "attributes before", run: (*machine).awaitBIOS, waits: true, internal: true},
 
-	{name: "firmware.update", arguments: "settings", downloads: "settings", check: checkImages("settings", true), run: (*machine).updateFirmware, once: true},
-	{name: "firmware.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
-	{name: "firmware.flash_image", arguments: flashArguments, run: flashStep("firmware"), once: true, internal: true},
-	{name: "firmware.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, flashing: true, internal: true},
-	{name: "firmware.await_version", arguments: "component before wait " + oldArgRules, run: (*machine).awaitVersion, waits: true, internal: true},
-	{name: "firmware.check_versions", arguments: "versions", run: checkVersions, internal: true},
-	{name: "firmware.restart_bmc", run: restartForUpdate, resets: true, internal: true},
-	{name: stableStep, arguments: "component answers outages", run: (*machine).awaitStable, waits: true, internal: true},
+	{name: "firmware.update", acts: gate.Flashes, arguments: "settings", downloads: "settings", check: checkImages("settings", true), run: (*machine).updateFirmware, once: true},
+	{name: "firmware.fetch_image", acts: gate.Reads, arguments: imageArguments, run: (*machine).fetchImage, waits: true},
+	{name: "firmware.flash_image", acts: gate.Flashes, arguments: flashArguments, run: flashStep("firmware"), once: true, internal: true},
+	{name: "firmware.await_task", acts: gate.Reads, arguments: awaitArguments, run: (*machine).awaitTask, waits: true, flashing: true, internal: true},
+	{name: "firmware.await_version", acts: gate.Reads, arguments: "component before wait " + oldArgRules, run: (*machine).awaitVersion, waits: true, internal: true},
+	{name: "firmware.check_versions", acts: gate.Reads, arguments: "versions", run: checkVersions, internal: true},
+	{name: "firmware.restart_bmc", acts: gate.ResetsBMC, run: restartForUpdate, resets: true, internal: true},
+	{name: stableStep, acts: gate.Reads, arguments: "component answers outages", run: (*machine).awaitStable, waits: true, internal: true},
 
-	{name: "raid.create_configuration", arguments: raidOptions, run: (*machine).createRAID},
-	{name: "raid.apply_configuration", arguments: "raid_config " + raidOptions, run: (*machine).applyRAID},
-	{name: "raid.delete_configuration", run: (*machine).deleteRAID},
-	{name: "raid.create_volume", arguments: "controller physical_disks raid_level size_gb volume_name", run: (*machine).createVolume, once: true, internal: true},
-	{name: "raid.delete_volume", arguments: "controller id", run: (*machine).deleteVolume, once: true, internal: true},
-	{name: "raid.await_task", arguments: "task", run: (*machine).awaitRAID, waits: true, internal: true},
-	{name: "raid.cache_configuration", run: (*machine).cacheRAID},
-	{name: "raid.await_controller", run: (*machine).awaitRealTime, dell: true, internal: true},
-	{name: "raid.convert_drives", arguments: "drives", run: (*machine).convertDrives, once: true, dell: true, internal: true},
-	{name: "raid.clear_foreign_config", arguments: "controller", run: (*machine).clearForeign, once: true, dell: true, internal: true},
-	{name: "raid.convert_controller", arguments: "controller", run: (*machine).convertController, once: true, dell: true, internal: true},
+	{name: "raid.create_configuration", acts: gate.Erases, arguments: raidOptions, run: (*machine).createRAID},
+	{name: "raid.apply_configuration", acts: gate.Erases, arguments: "raid_config " + raidOptions, run: (*machine).applyRAID},
+	{name: "raid.delete_configuration", acts: gate.Erases, run: (*machine).deleteRAID},
+	{name: "raid.create_volume", acts: gate.Erases, arguments: "controller physical_disks raid_level size_gb volume_name", run: (*machine).createVolume, once: true, internal: true},
+	{name: "raid.delete_volume", acts: gate.Erases, arguments: "controller id", run: (*machine).deleteVolume, once: true, internal: true},
+	{name: "raid.await_task", acts: gate.Reads, arguments: "task", run: (*machine).awaitRAID, waits: true, internal: true},
+	{name: "raid.cache_configuration", acts: gate.Reads, run: (*machine).cacheRAID},
+	{name: "raid.await_controller", acts: gate.Reads, run: (*machine).awaitRealTime, dell: true, internal: true},
+	{name: "raid.convert_drives", acts: gate.Erases, arguments: "drives", run: (*machine).convertDrives, once: true, dell: true, internal: true},
+	{name: "raid.clear_foreign_config", acts: gate.Erases, arguments: "controller", run: (*machine).clearForeign, once: true, dell: true, internal: true},
+	{name: "raid.convert_controller", acts: gate.Erases, arguments: "controller", run: (*machine).convertController, once: true, dell: true, internal: true},
 
-	{name: "management.reset_secure_boot_keys_to_default", run: resetKeys("ResetAllKeysToDefault")},
-	{name: "management.clear_secure_boot_keys", run: resetKeys("DeleteAllKeys")},
-	{name: "management.set_bmc_clock", arguments: "target_datetime datetime_local_offset", run: (*machine).setClock},
-	{name: "management.verify_bmc_clock", run: (*machine).verifyClock},
-	{name: "management.update_firmware", arguments: "firmware_images", downloads: "firmware_images", check: checkImages("firmware_images", false), run: (*machine).updateImages},
-	{name: "management.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
-	{name: "management.flash_image", arguments: imageArguments, run: flashStep("management"), once: true, internal: true},
-	{name: "management.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, flashing: true, internal: true},
-	{name: "management.restart_bmc", run: restartForUpdate, resets: true, internal: true},
-	{name: "management.await_firmware", arguments: "quiet", run: (*machine).cacheFirmware, waits: true, internal: true},
-	{name: "management.clear_job_queue", run: (*machine).clearJobQueue, dell: true},
-	{name: "management.reset_idrac", run: (*machine).resetManager, once: true, dell: true},
-	{name: "management.known_good_state", run: (*machine).knownGoodState, dell: true},
-	{name: "management.await_bmc", run: (*machine).awaitManager, waits: true, dell: true, internal: true},
+	{name: "management.reset_secure_boot_keys_to_default", acts: gate.Configures, run: resetKeys("ResetAllKeysToDefault")},
+	{name: "management.clear_secure_boot_keys", acts: gate.Configures, run: resetKeys("DeleteAllKeys")},
+	{name: "management.set_bmc_clock", acts: gate.Reads, arguments: "target_datetime datetime_local_offset", run: (*machine).setClock},
+	{name: "management.verify_bmc_clock", acts: gate.Reads, run: (*machine).verifyClock},
+	{name: "management.update_firmware", acts: gate.Flashes, arguments: "firmware_images", downloads: "firmware_images", check: checkImages("firmware_images", false), run: (*machine).updateImages},
+	{name: "management.fetch_image", acts: gate.Reads, arguments: imageArguments, run: (*machine).fetchImage, waits: true},
+	{name: "management.flash_image", acts: gate.Flashes, arguments: imageArguments, run: flashStep("management"), once: true, internal: true},
+	{name: "management.await_task", acts: gate.Reads, arguments: awaitArguments, run: (*machine).awaitTask, waits: true, flashing: true, internal: true},
+	{name: "management.restart_bmc", acts: gate.ResetsBMC, run: restartForUpdate, resets: true, internal: true},
+	{name: "management.await_firmware", acts: gate.Reads, arguments: "quiet", run: (*machine).cacheFirmware, waits: true, internal: true},
+	{name: "management.clear_job_queue", acts: gate.ResetsBMC, run: (*machine).clearJobQueue, dell: true},
+	{name: "management.reset_idrac", acts: gate.ResetsBMC, run: (*machine).resetManager, once: true, dell: true},
+	{name: "management.known_good_state", acts: gate.ResetsBMC, run: (*machine).knownGoodState, dell: true},
+	{name: "management.await_bmc", acts: gate.Reads, run: (*machine).awaitManager, waits: true, dell: true, internal: true},
 }
 
 // errPending says that what a step waits for has not happened yet.

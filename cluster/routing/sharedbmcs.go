@@ -17,7 +17,7 @@ import (
 )
 
 // SharedBMCs tracks which nodes share a machine (S15), whichever conductors own them. It follows the store, so that a query costs one
-// look-up however many nodes there are, and keeps only hashes: 30 bytes a node. An answer may lag a commit by the time a watcher
+// look-up however many nodes there are, and keeps little more than hashes. An answer may lag a commit by the time a watcher
 // needs.
 type SharedBMCs struct {
 	store   persistence.Store
@@ -32,6 +32,8 @@ type SharedBMCs struct {
 	mu     sync.RWMutex        // guards below
 	where  map[uint64]uint64   // hash of the machine by hash of the node's UUID
 	nodes  map[uint64]uint32   // nodes by hash of the machine
+	bmcOf  map[uint64]uint64   // hash of the BMC by hash of the node's UUID
+	behind map[uint64][]string // UUIDs of the nodes by hash of the BMC
 	second int                 // nodes beyond the first of their machine
 	twins  map[uint64][]twin   // nodes by hash of the machine, where there are several, as listed last
 	stale  bool                // twins must be rebuilt
@@ -41,6 +43,7 @@ type SharedBMCs struct {
 // NewSharedBMCs indexes all nodes in the store.
 func NewSharedBMCs(s persistence.Store, drivers node.Drivers) *SharedBMCs {
 	e := &SharedBMCs{store: s, drivers: drivers, began: time.Now(), where: map[uint64]uint64{}, nodes: map[uint64]uint32{}, lost: map[uint64]struct{}{}}
+	e.bmcOf, e.behind = map[uint64]uint64{}, map[uint64][]string{}
 	e.load()
 	e.list()
 	return e
@@ -69,6 +72,8 @@ func (e *SharedBMCs) load() {
 	clear(e.nodes)
 	clear(e.where)
 	clear(e.lost)
+	clear(e.bmcOf)
+	clear(e.behind)
 	e.second, e.stale = 0, true
 	e.store.Nodes(nil, func(n *node.Node) bool {
 		e.put(n.UUID, n)
@@ -117,6 +122,7 @@ func (e *SharedBMCs) put(uuid string, n *node.Node) {
 		e.stale = e.stale || e.nodes[now] > 1 && !slices.Contains(e.twins[now], twinOf(n))
 		return
 	}
+	e.moveBehind(uuid, at)
 	if had {
 		if e.nodes[old]--; e.nodes[old] == 0 {
 			delete(e.nodes, old)
@@ -132,6 +138,22 @@ func (e *SharedBMCs) put(uuid string, n *node.Node) {
 			e.stale = true
 		}
 		e.where[id] = now
+	}
+}
+
+// moveBehind lists a node under the BMC of its new machine; "" = it has none. mu is held.
+func (e *SharedBMCs) moveBehind(uuid, machine string) {
+	id := xxhash.Sum64String(uuid)
+	if old, had := e.bmcOf[id]; had {
+		delete(e.bmcOf, id)
+		e.behind[old] = slices.DeleteFunc(e.behind[old], func(listed string) bool { return listed == uuid })
+		if len(e.behind[old]) == 0 {
+			delete(e.behind, old)
+		}
+	}
+	if machine != "" {
+		bmc := xxhash.Sum64String(node.BMCOf(machine))
+		e.bmcOf[id], e.behind[bmc] = bmc, append(e.behind[bmc], uuid)
 	}
 }
 

@@ -91,11 +91,29 @@ func (e *SharedBMCs) describe(n *node.Node, others []*node.Node, mayName func(*n
 	return text + effect + ". Correct driver_info, or delete the node that is one too many."
 }
 
-// Sharers returns the UUIDs of the other nodes whose work on n's machine must be respected. Another project's node that has only been
-// given the address has no work there (A6).
-func (e *SharedBMCs) Sharers(n *node.Node) (uuids []string) {
-	for _, o := range e.others(n, func(o *node.Node) bool { return !o.Unproven || o.PlacedOwner == "" || o.PlacedOwner == n.PlacedOwner }) {
-		uuids = append(uuids, o.UUID)
+// SameMachine implements node.Kin.
+func (e *SharedBMCs) SameMachine(n *node.Node) []*node.Node {
+	return e.others(n, func(*node.Node) bool { return true })
+}
+
+// SameBMC implements node.Kin.
+func (e *SharedBMCs) SameBMC(n *node.Node) (found []*node.Node) {
+	machine := e.drivers.MachineOf(n)
+	if machine == "" {
+		return nil
 	}
-	return uuids
+	bmc := node.BMCOf(machine)
+	e.mu.RLock()
+	listed := slices.Clone(e.behind[xxhash.Sum64String(bmc)])
+	e.mu.RUnlock()
+	for _, uuid := range listed {
+		other, ok := e.store.Node(uuid)
+		if !ok || uuid == n.UUID {
+			continue
+		}
+		if at := e.drivers.MachineOf(other); at != machine && node.BMCOf(at) == bmc {
+			found = append(found, other)
+		}
+	}
+	return found
 }

@@ -54,7 +54,7 @@ func TestOnlyANodeThatHasLoggedInSharesAMachine(t *testing.T) { // S15
 		e := NewSharedBMCs(s, skills)
 		warning := e.Warning(second, func(o *node.Node) bool { return o.PlacedOwner == "red" })
 		assert.Equal(t, c.counts, e.Shared(first) != "", name)
-		assert.Equal(t, second.Unproven, len(e.Sharers(first)) == 0, "%s: whether its guard is ignored", name)
+		assert.Len(t, e.SameMachine(first), 1, name)
 		assert.Equal(t, c.knows, warning != "", name)
 		assert.NotContains(t, e.Shared(first), "second", name)
 		assert.NotContains(t, e.Shared(second)+warning, "first", name)

@@ -18,6 +18,7 @@ import (
 	"ferrite/internal/byteshare"
 	"ferrite/internal/diskimage"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // Config is what a conductor's agents have in common.
@@ -69,13 +70,13 @@ type Config struct {
 
 // Skills is what the driver can do.
 var Skills = node.Skills{Kinds: []string{"deploy"}, Agent: true, Steps: []node.StepRow{ // the agent's own steps that are safe to repeat
-	{Interface: "deploy", Step: "write_image", Tries: 2},
-	{Interface: "deploy", Step: "erase_devices"},
-	{Interface: "deploy", Step: "erase_devices_metadata"},
-	{Interface: "deploy", Step: "erase_devices_express"},
-	{Interface: "deploy", Step: "erase_pstore"},
-	{Interface: "deploy", Step: "clean_uefi_nvram"},
-	{Interface: "raid", Step: "delete_configuration"},
+	{Interface: "deploy", Step: "write_image", Acts: gate.Erases, Tries: 2},
+	{Interface: "deploy", Step: "erase_devices", Acts: gate.Erases},
+	{Interface: "deploy", Step: "erase_devices_metadata", Acts: gate.Erases},
+	{Interface: "deploy", Step: "erase_devices_express", Acts: gate.Erases},
+	{Interface: "deploy", Step: "erase_pstore", Acts: gate.Configures},
+	{Interface: "deploy", Step: "clean_uefi_nvram", Acts: gate.Configures},
+	{Interface: "raid", Step: "delete_configuration", Acts: gate.Erases},
 }}
 
 func newRunner(cfg Config) *runner {

@@ -15,10 +15,11 @@ import (
 	"ferrite/bmc"
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // AgentSkills is what the interfaces named "agent" can do. RAID steps are the agent's own and run through the deploy interface.
-var AgentSkills = node.Skills{Kinds: []string{"inspect", "raid", "rescue"}, Agent: true, Steps: []node.StepRow{{Interface: "rescue", Step: "rescue"}}}
+var AgentSkills = node.Skills{Kinds: []string{"inspect", "raid", "rescue"}, Agent: true, Steps: []node.StepRow{{Interface: "rescue", Step: "rescue", Acts: gate.Configures}}}
 
 // inBand inspects and rescues. Inspection needs no command: the agent sends its inventory unasked.
 type inBand struct{ r *runner }

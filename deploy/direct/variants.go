@@ -13,6 +13,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // The other deploy interfaces clean and service as "direct" does, and install differently.
@@ -21,7 +22,7 @@ var (
 	RamdiskSkills = node.Skills{Kinds: Skills.Kinds, Agent: true, Steps: Skills.Steps, Netboot: true, Suits: wantsRamdisk}
 	// BootcSkills: the agent installs a bootable container.
 	BootcSkills = node.Skills{
-		Kinds: Skills.Kinds, Agent: true, Steps: append([]node.StepRow{{Interface: "deploy", Step: bootcStep}}, Skills.Steps...), Suits: wantsBootc,
+		Kinds: Skills.Kinds, Agent: true, Steps: append([]node.StepRow{{Interface: "deploy", Step: bootcStep, Acts: gate.Erases}}, Skills.Steps...), Suits: wantsBootc,
 		Install: []node.StepSpec{
 			{Interface: "deploy", Step: bootcStep, Priority: 80, Agent: true, Kept: true}, {Interface: "deploy", Step: "set_boot_to_disk", Priority: 60},
 		},

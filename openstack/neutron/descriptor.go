@@ -8,6 +8,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // driver serves one of the two interfaces.
@@ -33,7 +34,7 @@ func Describe(cfg *Config) bmc.Descriptor {
 	flat.New = func() *bmc.Driver { return (&driver{client: c}).serve() }
 	isolating := skills
 	isolating.Isolates, isolating.OutOfBand = true, true
-	isolating.Steps = []node.StepRow{{Interface: "network", Step: node.StepReattach, Ramdisk: node.RamdiskNever}}
+	isolating.Steps = []node.StepRow{{Interface: "network", Step: node.StepReattach, Acts: gate.Binds, Ramdisk: node.RamdiskNever}}
 	isolated.Skills, isolated.New = &isolating, func() *bmc.Driver { return (&driver{client: c, isolates: true}).serve() }
 	return bmc.Descriptor{
 		Interfaces: []bmc.Interface{flat, isolated},

@@ -13,7 +13,7 @@ type place struct {
 // rules are the packages without IO; contracts are what layer 2 may see of layer 1. Drivers, servers, simulators and suites are not
 // contracts: a caller that uses a contract must not know its implementation.
 var (
-	rules     = []string{"node", "inventory", "inventory/health"}
+	rules     = []string{"node", "node/gate", "inventory", "inventory/health"}
 	contracts = append([]string{"bmc", "cluster/command", "console/stream", "deploy/agent", "deploy/preflight", "inventory/wire", "internal/sso", "inventory/baseline", "inventory/hardware", "deploy/instance", "openstack/keystone", "openstack", "notify", "persistence", "httpapi/policy", "inventory/selector"}, rules...)
 	parts     = append([]string{
 		"actors",
@@ -40,8 +40,9 @@ var (
 
 // house is the map: each package of ours, what it may import, and why. A row "folder/*" stands for all packages in that folder.
 var house = map[string]place{
-	"node":             {0, nil, "the rules of a node: pure, so that they can be replayed and told as stories"},
-	"inventory":        {0, []string{"node"}, "the rules of what hangs on a node; it speaks node's words"},
+	"node/gate":        {0, nil, "which protection stops which act; it knows no nodes"},
+	"node":             {0, []string{"node/gate"}, "the rules of a node: pure, so that they can be replayed and told as stories"},
+	"inventory":        {0, []string{"node", "node/gate"}, "the rules of what hangs on a node; it speaks node's words"},
 	"inventory/health": {0, []string{"node"}, "turns what BMCs show into problems over time; drivers speak its words"},
 	"httpapi/policy":   {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
 
@@ -139,7 +140,7 @@ var house = map[string]place{
 	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
 	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
-	"conductor/internal/teardown":     {2, []string{"node", "persistence"}, "counts teardowns in the log before it passes them on; it knows no peer and no actor"},
+	"conductor/internal/teardown":     {2, []string{"node", "node/gate", "persistence"}, "counts teardowns in the log before it passes them on; it knows no peer and no actor"},
 	"fleet/problems":                  {2, contracts, "keeps the health of nodes in the log; its caller supplies the power sync and the drivers"},
 	"conductor/internal/doubt":        {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
 	"conductor/internal/glancesource": {2, []string{"deploy/preflight", "node", "openstack/glance"}, "Glance as one source of the checks before a flow"},
@@ -235,7 +236,7 @@ var purity = struct {
 	packages, stdlib, time []string
 	why                    string
 }{
-	[]string{"node", "inventory", "httpapi/policy"},
+	[]string{"node", "node/gate", "inventory", "httpapi/policy"},
 	[]string{
 		"bytes", "cmp", "crypto/sha1", "crypto/sha256", "crypto/subtle", "encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math", "math/bits", "net/netip", "reflect",
 		"regexp", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8", "unique",

@@ -4,7 +4,6 @@
 package family
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"maps"
@@ -119,6 +118,16 @@ func (x *Index) Children(uuid string) []string {
 	return ids
 }
 
+// Records returns the records of a node's children.
+func (x *Index) Records(n *node.Node) (children []*node.Node) {
+	for _, id := range x.Children(n.UUID) {
+		if c, ok := x.store.Node(id); ok && c.ParentNode == n.UUID {
+			children = append(children, c)
+		}
+	}
+	return children
+}
+
 // ChildrenOn lists the children that have their power from n and are on.
 func (x *Index) ChildrenOn(n *node.Node) []string {
 	return slices.DeleteFunc(x.Children(n.UUID), func(id string) bool {
@@ -158,35 +167,6 @@ func (x *Index) inCycle(n *node.Node) bool {
 		seen[n.UUID] = true
 	}
 	return n != nil
-}
-
-const keepsPower = "It is outside this project and must keep its power for now"
-
-// MustStayOn says why another node forbids cutting the power of n (S17), "" = none does. sharers are the other nodes of n's machine.
-func (x *Index) MustStayOn(n *node.Node, sharers []string) string {
-	if why := x.busyDescendant(n); why != "" {
-		return "a child has its power from this node. " + why
-	}
-	for _, id := range sharers {
-		if other, ok := x.store.Node(id); ok {
-			if why := cmp.Or(other.BMCBusy(), x.busyDescendant(other)); why != "" {
-				return "another node has the same machine. " + x.Redact(n, id, why, keepsPower)
-			}
-		}
-	}
-	return ""
-}
-
-// busyDescendant says why a descendant that n feeds must keep its power, "" = none must. A reboot of n cuts that power too.
-func (x *Index) busyDescendant(n *node.Node) string {
-	for _, id := range x.Children(n.UUID) {
-		if c, ok := x.store.Node(id); ok && c.Fed() && c.ParentNode == n.UUID && !x.inCycle(c) {
-			if why := cmp.Or(c.BMCBusy(), x.busyDescendant(c)); why != "" {
-				return x.Redact(n, id, why, keepsPower)
-			}
-		}
-	}
-	return ""
 }
 
 // Redact returns a text about another node for the record of n, or the substitute if n's owner may not read it; the log then keeps the

@@ -63,13 +63,3 @@ func TestOrphansAreFoundWhenTheirParentIsDeleted(t *testing.T) {
 		assert.Equal(t, []string{"idle"}, found)
 	})
 }
-
-func TestASecondNodeDoesNotStopAMachineInUse(t *testing.T) {
-	second := &node.Node{UUID: "second"}
-	marked := &node.Node{UUID: "marked", ProvisionState: node.Enroll, Retired: true, RetiredReason: node.InUsePrefix + "yes"}
-	x := New(&nodes{all: []*node.Node{second, marked}}, nil)
-	assert.Contains(t, x.SparesInUse(second, []string{"marked"}), "Node marked was in use")
-	assert.Empty(t, x.SparesInUse(marked, []string{"second"}))
-	marked.PlacedOwner = "a project that has only written the address" // A6
-	assert.Empty(t, x.SparesInUse(second, []string{"marked"}))
-}

@@ -18,6 +18,7 @@ import (
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/gate"
 	"ferrite/persistence"
 )
 
@@ -112,7 +113,7 @@ func performOn(t *testing.T, d *bmc.Driver, e node.Effect, outage time.Duration)
 		r := runner(ctx, d, oneNode{n: n, back: time.Now().Add(outage)}) // the BMC says when a permit has ended
 		r.Permits.Grant(n, permit.Now())
 		began := time.Now()
-		done, _ = r.On(n, nil).Perform(e)
+		done, _ = r.On(n, admitAll, nil).Perform(e)
 		took = time.Since(began)
 	})
 	return done, took
@@ -221,4 +222,10 @@ func TestADeadlineThatEndsBetweenTwoPermitsReportsTimeAndCount(t *testing.T) {
 			t.Errorf("%s: %s", wait, done.Err)
 		}
 	}
+}
+
+// admitAll is the gate of a machine without protections.
+func admitAll(context.Context) (gate.Pass, error) {
+	pass, _ := gate.Check[any](gate.All, gate.Accepted, nil)
+	return pass, nil
 }

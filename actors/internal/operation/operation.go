@@ -15,6 +15,7 @@ import (
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // mostLost is for how many permits in a row an unanswered command is resent at most.
@@ -54,11 +55,17 @@ func (r *Runner) Sleep(d time.Duration) bool {
 type Op struct {
 	r     *Runner
 	n     *node.Node
+	admit Admit
 	renew permit.Renew
 }
 
+// Admit asks the gate about the next command, with fresh records. An error that wraps bmc.ErrPermit says that there are none yet.
+type Admit func(ctx context.Context) (gate.Pass, error)
+
 // On returns the Op of a committed record.
-func (r *Runner) On(n *node.Node, renew permit.Renew) *Op { return &Op{r, n, renew} }
+func (r *Runner) On(n *node.Node, admit Admit, renew permit.Renew) *Op {
+	return &Op{r, n, admit, renew}
+}
 
 // Perform carries out an effect on the BMC.
 func (o *Op) Perform(e node.Effect) (done node.Done, finished bool) {
@@ -131,8 +138,9 @@ func (o *Op) send(op latency.Op, b *budget, command mutation) (node.Done, bool) 
 		}
 		b.refund(time.Since(began))
 	}
+	var pass gate.Pass
 	for lost := 0; ; {
-		stalled, err := o.try(op, b, command)
+		stalled, err := o.try(op, b, &pass, command)
 		if err == nil {
 			return node.Done{}, true
 		}
@@ -178,10 +186,17 @@ func (o *Op) send(op latency.Op, b *budget, command mutation) (node.Done, bool) 
 	}
 }
 
-// try takes a permit and calls the driver. stalled is how long it has waited for the log in vain.
-func (o *Op) try(op latency.Op, b *budget, command mutation) (stalled time.Duration, err error) {
+// try takes a permit and calls the driver. stalled is how long it has waited for the log in vain. A command that has got its pass keeps
+// it, because the driver may be half done when a permit ends (S9).
+func (o *Op) try(op latency.Op, b *budget, pass *gate.Pass, command mutation) (stalled time.Duration, err error) {
 	began := time.Now()
-	p, err := o.r.Permits.Take(o.r.Waits, o.n, o.renew)
+	if !pass.Valid() {
+		*pass, err = o.admit(o.r.Waits)
+		if err != nil {
+			return time.Since(began), err
+		}
+	}
+	p, err := o.r.Permits.Take(o.r.Waits, o.n, *pass, o.renew)
 	if err != nil {
 		return time.Since(began), err
 	}

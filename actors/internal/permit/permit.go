@@ -5,6 +5,7 @@ package permit
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -12,6 +13,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // Stamp is one moment on both clocks of a permit (S9).
@@ -102,8 +104,18 @@ func (i *Issuer) Current(n *node.Node) bool {
 }
 
 // Take returns a permit for the open operation of n. It is free while the operation's newest commit is younger than half of Valid;
-// otherwise one commit renews it (S9). Errors wrap bmc.ErrPermit.
-func (i *Issuer) Take(ctx context.Context, n *node.Node, renew Renew) (*Permit, error) {
+// otherwise one commit renews it (S9). There is no permit without the gate's pass (G1). Any other error wraps bmc.ErrPermit.
+func (i *Issuer) Take(ctx context.Context, n *node.Node, pass gate.Pass, renew Renew) (*Permit, error) {
+	if !pass.Valid() {
+		return nil, ErrNoPass
+	}
+	return i.take(ctx, n, renew)
+}
+
+// ErrNoPass is a defect of the caller, which has not asked the gate.
+var ErrNoPass = errors.New("the gate has not passed this command")
+
+func (i *Issuer) take(ctx context.Context, n *node.Node, renew Renew) (*Permit, error) {
 	for range 4 {
 		if g := i.grantOf(n.UUID); g != nil && g.holder == holderOf(n) && g.at.Within(i.Valid/2) {
 			p := &Permit{issuer: i, n: n, renew: renew, revoked: g.revoked}
@@ -142,7 +154,7 @@ func (p *Permit) OK(ctx context.Context) error {
 func (p *Permit) check(ctx context.Context) error {
 	i := p.issuer
 	if !p.revoked.Load() && !p.from.Load().Within(i.Valid/2) {
-		fresh, err := i.Take(ctx, p.n, p.renew)
+		fresh, err := i.take(ctx, p.n, p.renew)
 		if err != nil {
 			if !i.Current(p.n) {
 				i.Fenced.Add(1)

@@ -16,6 +16,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // TestAPermitEndsOnEitherClock: suspending a process or a machine stops at most one of the two, and a permit that its operation has
@@ -70,7 +71,7 @@ func TestAPermitHoldsOnlyForItsOperationAndOwner(t *testing.T) { // S10
 		log := &replica{mine, mine}
 		i := &Issuer{Log: log, Valid: time.Hour}
 		i.Grant(mine, Now())
-		p, err := i.Take(t.Context(), mine, nil)
+		p, err := i.Take(t.Context(), mine, passed, nil)
 		require.NoError(t, err)
 		i.Grant(mine, Now())
 		i.Revoke("n", mine)
@@ -89,7 +90,7 @@ func TestAnAgedPermitIsRenewedOrRefused(t *testing.T) { // S9
 		n := under("a", 1)
 		i := &Issuer{Log: &replica{n, n}, Valid: time.Hour}
 		var refusal error
-		p, err := i.Take(t.Context(), n, func(context.Context) error {
+		p, err := i.Take(t.Context(), n, passed, func(context.Context) error {
 			if refusal == nil {
 				i.Grant(n, Now())
 			}
@@ -104,4 +105,18 @@ func TestAnAgedPermitIsRenewedOrRefused(t *testing.T) { // S9
 		refusal = errors.New("another owner")
 		require.ErrorIs(t, p.OK(t.Context()), bmc.ErrPermit)
 	})
+}
+
+// passed is the pass for work that nothing stops.
+var passed, _ = gate.Check[any](gate.Reads, gate.Accepted, nil)
+
+func TestThereIsNoPermitWithoutAPass(t *testing.T) { // G1
+	n := &node.Node{UUID: "n", Intent: &node.Intent{ID: "op"}}
+	i := &Issuer{Valid: time.Hour}
+	i.Grant(n, Now())
+	refused, _ := gate.Check(gate.Erases, gate.Operator, []gate.Protection[any]{{Kind: gate.Protected, Via: gate.Own}})
+	_, err := i.Take(t.Context(), n, refused, nil)
+	require.ErrorIs(t, err, ErrNoPass)
+	_, err = i.Take(t.Context(), n, passed, nil)
+	require.NoError(t, err)
 }

@@ -133,8 +133,11 @@ func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
 	if n.Refused != nil {
 		refused = n.Refused.At.UnixNano()
 	}
-	if n.SyncFails == 0 && n.Refused == nil && !n.Unproven && !n.Unread && (n.LastError == n.Shared || !policy.SyncClearsError(n)) &&
-		n.Shared == n.SharedNote(e.s.cfg.Shared(n)) && !e.net.host.Load().addressChanged() {
+	awaitsReading := n.Unproven || n.Unread || n.Unwatched
+	failing := n.SyncFails != 0 || n.Refused != nil
+	clearsError := n.LastError != n.Shared && policy.SyncClearsError(n)
+	moved := n.Shared != n.SharedNote(e.s.cfg.Shared(n)) || e.net.host.Load().addressChanged()
+	if settled := !awaitsReading && !failing; settled && !clearsError && !moved {
 		power |= cleanBit
 	}
 	e.want.times.Store(e.s.cfg.Latency.For(n))

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/gate"
 	"ferrite/persistence"
 )
 
@@ -32,11 +33,15 @@ type Limiter struct {
 	store  persistence.Store
 	log    *slog.Logger
 	record *persistence.Setting
+	plan   Planner
 }
 
+// Planner returns what a provision request would do to a node.
+type Planner func(*node.Node, node.SetProvision) node.FlowPlan
+
 // NewLimiter returns a Limiter that keeps its count in a store.
-func NewLimiter(store persistence.Store, limit int, log *slog.Logger) *Limiter {
-	return &Limiter{limit: limit, store: store, log: log, record: persistence.NewSetting(store, persistence.TeardownsKey)}
+func NewLimiter(store persistence.Store, limit int, plan Planner, log *slog.Logger) *Limiter {
+	return &Limiter{limit: limit, plan: plan, store: store, log: log, record: persistence.NewSetting(store, persistence.TeardownsKey)}
 }
 
 // Guard returns next behind the limit. The replica must be fresh when a request arrives (R2).
@@ -54,7 +59,7 @@ type guard struct {
 
 // Do implements Commands.
 func (g guard) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
-	if meta.TeardownChecked || node.WorstHarm(m) != node.TearsDown {
+	if meta.TeardownChecked || !g.concerns(uuid, m) {
 		return g.next.Do(ctx, uuid, meta, m)
 	}
 	meta.TeardownChecked = true
@@ -63,7 +68,7 @@ func (g guard) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) 
 		switch {
 		case !found:
 			return nil, &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.NotFound, Text: "Node " + uuid + " could not be found."}
-		case n.HarmOf(m) == node.TearsDown:
+		case g.harm(n, m) == gate.TearsDown:
 			return g.tearDown(ctx, uuid, meta, m)
 		case meta.DryRun || meta.If.UUID == uuid: // the caller's version of the node is no newer than n
 			return g.next.Do(ctx, uuid, meta, m)
@@ -80,6 +85,30 @@ func (g guard) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) 
 		}
 	}
 	return nil, uncounted(uuid, m, errors.New("the node kept changing"))
+}
+
+// concerns reports whether a request may destroy what a machine in use holds. That depends on the steps of a service, and on the node
+// for a deployment, which may follow a failed rebuild.
+func (l *Limiter) concerns(uuid string, m node.Msg) bool {
+	request, _ := m.(node.SetProvision)
+	if node.DeclaredActs(m).Harm() == gate.TearsDown || len(request.ServiceSteps) > 0 {
+		return true
+	}
+	if !request.Deploys() {
+		return false
+	}
+	n, found := l.store.Node(uuid)
+	return found && n.InUse()
+}
+
+// harm judges a request by its plan, if its verb does not decide.
+func (l *Limiter) harm(n *node.Node, m node.Msg) gate.Harm {
+	request, _ := m.(node.SetProvision)
+	if len(request.ServiceSteps) == 0 || !n.InUse() {
+		return n.HarmOf(m, nil)
+	}
+	plan := l.plan(n, request)
+	return n.HarmOf(m, &plan)
 }
 
 // tearDown counts a machine in use, and passes its request on.

@@ -51,7 +51,7 @@ type rig struct {
 func newRig(t *testing.T, limit int) *rig {
 	store := memory.New(memory.Options{})
 	t.Cleanup(func() { _ = store.Close() })
-	return &rig{Limiter: NewLimiter(store, limit, slog.New(slog.DiscardHandler)), t: t}
+	return &rig{Limiter: NewLimiter(store, limit, nil, slog.New(slog.DiscardHandler)), t: t}
 }
 
 // put writes a node in a state.
@@ -82,7 +82,7 @@ func limited(err error) bool {
 
 func TestTheLimitIsExactAtSeveralConductors(t *testing.T) { // T1
 	r := newRig(t, 7)
-	limiters := []*Limiter{r.Limiter, NewLimiter(r.store, 7, r.log), NewLimiter(r.store, 7, r.log)}
+	limiters := []*Limiter{r.Limiter, NewLimiter(r.store, 7, nil, r.log), NewLimiter(r.store, 7, nil, r.log)}
 	var all sync.WaitGroup
 	for i := range 60 {
 		id := r.active()

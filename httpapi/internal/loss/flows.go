@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // Bounds of one loss.
@@ -30,18 +31,14 @@ func lacksAgent(p node.Problem) bool {
 	return onDisks && (p.Kind == node.ProblemRamdisk || p.Kind == node.ProblemDriver)
 }
 
-// OfPlan returns what the flows of a request cost a machine. endsInstance says that the request tears the instance down or replaces it.
+// OfPlan returns what the flows of a request cost a machine. acts are those of the request.
 // inventory is called only if a flow works on disks; its nil means that they are not known.
-func OfPlan(n *node.Node, plan node.FlowPlan, endsInstance bool, inventory func() []any) Loss {
+func OfPlan(n *node.Node, plan node.FlowPlan, acts gate.Acts, inventory func() []any) Loss {
 	refuses := func(p node.Problem) bool { return !p.Deferred && !mayPass[p.Kind] }
 	if at := slices.IndexFunc(plan.Problems, refuses); at >= 0 {
 		return Refused(n, "The request cannot succeed: "+reason(plan.Problems[at])+".")
 	}
-	w := Work{EndsInstance: endsInstance, CutsPower: endsInstance}
-	for k := range plan.Flows {
-		w.CutsPower = w.CutsPower || plan.Flows[k].CutsPower()
-	}
-	l := Of(n, w)
+	l := Of(n, acts)
 	for _, p := range plan.Problems {
 		if !p.Deferred {
 			l.warn("The request will probably be refused: %s.", reason(p))

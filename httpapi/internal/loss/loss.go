@@ -3,7 +3,10 @@
 
 package loss
 
-import "ferrite/node"
+import (
+	"ferrite/node"
+	"ferrite/node/gate"
+)
 
 // Fate is what a request does to a disk.
 type Fate string
@@ -48,24 +51,18 @@ type Loss struct {
 	stepsStop func(child string) bool // by UUID; nil = the request has no steps
 }
 
-// Work is what a request does to a machine.
-type Work struct {
-	EndsInstance bool // it tears the instance down, or replaces it
-	CutsPower    bool // it switches the machine off, or reboots it
-	Forgets      bool // it deletes the node, and leaves the machine as it is
-}
-
 // Refused is the loss of a node that refuses the request. n is nil if there is no such node.
 func Refused(n *node.Node, why string) Loss {
 	return Loss{InUse: n != nil && n.InUse(), Refusal: why}
 }
 
-// Of returns what some work costs a machine, apart from its disks and firmware.
-func Of(n *node.Node, w Work) Loss {
-	l := Loss{InUse: n.InUse(), StopsSystem: w.CutsPower && runs(n), cutsPower: w.CutsPower}
-	l.Lost = l.InUse && (w.EndsInstance || w.Forgets)
-	l.DestroysData = l.InUse && w.EndsInstance
-	if l.InUse && w.Forgets {
+// Of returns what some acts cost a machine, apart from its disks and firmware.
+func Of(n *node.Node, acts gate.Acts) Loss {
+	cutsPower := acts.Has(gate.Cuts | gate.EndsInstance)
+	l := Loss{InUse: n.InUse(), StopsSystem: cutsPower && runs(n), cutsPower: cutsPower}
+	l.Lost = l.InUse && acts.Harm() == gate.TearsDown
+	l.DestroysData = l.Lost && !acts.Has(gate.Forgets)
+	if l.InUse && acts.Has(gate.Forgets) {
 		l.Warnings = append(l.Warnings, "The machine stays as it is, and nothing records any longer that it is in use.")
 	}
 	return l

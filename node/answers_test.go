@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package family
+package node_test
 
 import (
 	"cmp"
@@ -14,10 +14,13 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"ferrite/conductor/drivers"
 	"ferrite/internal/config"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // TestAnswers records which protection stops which request. "make stories" writes the table again; each changed line is a decision.
@@ -143,6 +146,7 @@ func newScene(q question) *scene {
 		Facts: node.Facts{Drivers: skills, PowerSync: true, PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting}, BootDevices: []string{"pxe"}},
 	}}
 	s.env.Policy.Enabled = nil // all are
+	s.env.Facts.Kin = s
 	s.n.PowerState, s.n.ParentNode = cmp.Or(q.power, node.PowerOn), "parent"
 	if q.byJob {
 		s.env.Meta.Ticket = node.Ticket{ID: "job"}
@@ -251,22 +255,127 @@ func (s *scene) ask(q question) string {
 
 // stops says what becomes of an effect that may not run; "" = it may.
 func (s *scene) stops(n *node.Node, e node.Effect) string {
-	if s.env.Facts.Trust.Doubt && n.Withholds(e) {
+	pass, obstacles := s.env.Facts.Admit(n, e)
+	switch {
+	case pass.Valid():
+		return ""
+	case node.HeldByDoubt(obstacles):
 		return held
-	}
-	store, sharers := &nodes{all: []*node.Node{n}}, []string(nil)
-	if s.child != nil {
-		store.all = append(store.all, s.child)
-	}
-	if s.second != nil {
-		store.all, sharers = append(store.all, s.second), []string{s.second.UUID}
-	}
-	x := New(store, nil)
-	if e.CutsPower() && x.MustStayOn(n, sharers) != "" {
+	default:
 		return failed
 	}
-	if e.CutsPower() && e.Kind == node.DrivePower && x.SparesInUse(n, sharers) != "" {
-		return failed
+}
+
+// Children implements node.Kin, like the next two methods.
+func (s *scene) Children(n *node.Node) []*node.Node    { return s.around(n, s.child) }
+func (s *scene) SameMachine(n *node.Node) []*node.Node { return s.around(n, s.second) }
+func (s *scene) SameBMC(n *node.Node) []*node.Node     { return s.around(n, s.neighbour) }
+
+func (s *scene) around(n, other *node.Node) []*node.Node {
+	if other == nil || n.UUID != s.n.UUID {
+		return nil
 	}
-	return ""
+	return []*node.Node{other}
+}
+
+// A vendor method that declares nothing counts as doing everything.
+func TestEveryProtectionStopsAnUndeclaredMethod(t *testing.T) { // G1
+	for name, set := range protections {
+		unrelated := strings.HasPrefix(name, "another machine") && !strings.Contains(name, "guarded") && !strings.Contains(name, "staged")
+		recordOnly := strings.HasSuffix(name, ": not read") // another node's record being old says nothing about the machine
+		if unrelated || recordOnly {
+			continue
+		}
+		asked := 0
+		for _, state := range []node.State{node.Manageable, node.Available, node.Active} {
+			q := question{state: state, msg: node.Passthru{Method: "power_cycle"}}
+			if s := newScene(q); set(s) {
+				asked++
+				assert.Contains(t, s.ask(q), "refused", "%s, in state %s", name, state)
+			}
+		}
+		assert.Positive(t, asked, name)
+	}
+	free := question{state: node.Manageable, msg: node.Passthru{Method: "power_cycle"}}
+	assert.Equal(t, done, newScene(free).ask(free), "nothing protects this machine")
+}
+
+func TestShippedDriversDeclareTheirActs(t *testing.T) {
+	for name, skills := range drivers.Builtin().Catalog().Drivers {
+		for _, row := range skills.Steps {
+			assert.NotZero(t, row.Acts, "step %s.%s of %s", row.Interface, row.Step, name)
+		}
+		for _, method := range skills.Passthru {
+			assert.NotZero(t, method.Acts, "method %s of %s", method.Name, name)
+		}
+	}
+}
+
+func TestStepsThatResetABMCSaySo(t *testing.T) { // S17
+	n := &node.Node{Interfaces: map[string]string{"management": "idrac-redfish"}}
+	for step, resets := range map[string]bool{"reset_idrac": true, "clear_job_queue": true, "known_good_state": true, "set_bmc_clock": false} {
+		acts := drivers.Builtin().Catalog().StepActs(n, node.StepSpec{Interface: "management", Step: step}, false)
+		assert.Equal(t, resets, acts.Has(gate.ResetsBMC), step)
+	}
+}
+
+func TestAnotherProjectNeedsALoginToProtectAMachine(t *testing.T) { // A6, A2
+	off := node.SetPower{Target: node.PowerOff}
+	s := newScene(question{state: node.Manageable})
+	s.n.PlacedOwner, s.second = "blue", newNode("theirs", node.Enroll)
+	marks["enrolled as in use"](s.second)
+	_, err := node.Step(s.env, s.n, off)
+	require.ErrorContains(t, err, "A node outside this project has the same machine", "the operator's node needs no login")
+
+	s.second.PlacedOwner = "red"
+	_, err = node.Step(s.env, s.n, off)
+	require.NoError(t, err, "it has only written the address")
+
+	s.second.ProvisionState = node.Manageable
+	_, err = node.Step(s.env, s.n, off)
+	require.Error(t, err)
+	assert.NotContains(t, err.Error(), "theirs")
+
+	s.second.PlacedOwner = "blue"
+	_, err = node.Step(s.env, s.n, off)
+	assert.ErrorContains(t, err, "Node theirs has the same machine. The machine was in use when it was enrolled.")
+}
+
+func TestTwoMarkedNodesCanSwitchTheirMachineOff(t *testing.T) { // G2
+	s := newScene(question{state: node.Manageable})
+	s.second = newNode("n2", node.Manageable)
+	marks["enrolled as in use"](s.n)
+	marks["enrolled as in use"](s.second)
+	assert.Equal(t, done, s.ask(question{msg: node.SetPower{Target: node.PowerOff}}))
+}
+
+func TestAProtectionThatAppearsStopsTheNextCommandButNoReboot(t *testing.T) { // G1, S9
+	s := newScene(question{state: node.Manageable})
+	d, err := node.Step(s.env, s.n, node.SetPower{Target: node.Rebooting})
+	require.NoError(t, err)
+	s.second = newNode("n2", node.Active)
+	assert.Equal(t, failed, s.stops(d.Node, d.Effects[0]))
+
+	off := d.Effects[0].Done()
+	off.State = node.PowerOff
+	d, err = node.Step(s.env, d.Node, off)
+	require.NoError(t, err)
+	assert.Equal(t, node.PowerOn, d.Effects[0].Act)
+	assert.Empty(t, s.stops(d.Node, d.Effects[0]))
+}
+
+func TestAProtectionKnowsSinceWhenItHolds(t *testing.T) {
+	s := newScene(question{state: node.Active})
+	s.n.Protected = true // an earlier release has set it
+	began := s.env.Now
+	for range 2 {
+		d, err := node.Step(s.env, s.n, node.SetMaintenance{On: true, Reason: s.env.Now.String()})
+		require.NoError(t, err)
+		s.n, s.env.Now = d.Node, s.env.Now.Add(time.Hour)
+	}
+	since := map[gate.Kind]time.Time{}
+	for _, p := range s.env.Facts.Obstacles(s.n, node.SetProvision{Verb: "rebuild"}, nil, gate.Operator) {
+		since[p.Kind] = node.Explain(p, true).Since
+	}
+	assert.Equal(t, map[gate.Kind]time.Time{gate.Protected: {}, gate.Maintenance: began}, since)
 }

@@ -1,0 +1,104 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"ferrite/bmc"
+	"ferrite/node"
+	"ferrite/node/gate"
+)
+
+// This file gives the gate what it needs from the replica, and asks it before a command is sent (G1).
+
+// kin implements node.Kin.
+type kin struct{ f *Fleet }
+
+func (k kin) Children(n *node.Node) []*node.Node    { return k.f.Family.Records(n) }
+func (k kin) SameMachine(n *node.Node) []*node.Node { return k.f.cfg.Machines.SameMachine(n) }
+func (k kin) SameBMC(n *node.Node) []*node.Node     { return k.f.cfg.Machines.SameBMC(n) }
+
+// GateFacts returns the facts from which the protections of a machine follow. Only the power sync needs Shared too.
+func (f *Fleet) GateFacts(n *node.Node) node.Facts {
+	x := node.Facts{Drivers: f.skills, Kin: kin{f}, Trust: f.cfg.Doubts.Trust(), Wiring: wiring(f.cfg.Store, f.skills, n)}
+	if d := f.driver(n, "power"); d != nil {
+		x.NoMachine = d.Caps.Recorded
+	}
+	return x
+}
+
+// clearance decides whether an effect may begin. It returns the outcome of one that may not, and otherwise only the Sight, if it looked.
+// A look takes time, so the gate is asked last.
+func (f *Fleet) clearance(self *actor.PID, n *node.Node, e node.Effect) (_ node.Done, begins bool) {
+	d := e.Done()
+	if n.LooksFirst(e) { // L6
+		d.Sight = new(f.lookAt(self, n, true))
+		d.NotBegun = n.Objection(*d.Sight).Why != ""
+	}
+	if d.NotBegun || !node.Commands(e) {
+		return d, !d.NotBegun
+	}
+	facts := f.effectFacts(n)
+	_, obstacles := facts.Admit(n, e)
+	switch {
+	case node.HeldByDoubt(obstacles):
+		d.NotBegun = true
+		return d, false
+	case len(obstacles) > 0:
+		return refusedEffect(e, f.describe(n, &facts, obstacles)), false
+	default:
+		return d, true
+	}
+}
+
+func (f *Fleet) effectFacts(n *node.Node) node.Facts {
+	facts := f.GateFacts(n)
+	if n.Intent.Sync {
+		facts.Shared = f.cfg.Machines.Shared(n)
+	}
+	return facts
+}
+
+// admitCommand asks the gate again for a command of an effect that has begun. That may have waited for other nodes, for its turn, or for
+// a shutdown that did not come. Doubt holds the next effect, and breaks none off.
+func (f *Fleet) admitCommand(ctx context.Context, n *node.Node, e node.Effect) (gate.Pass, error) {
+	facts := f.effectFacts(n)
+	facts.Trust = node.Trust{}
+	if f.hasKin(n, e.Acts) { // the node's own record is fresh, because it is locked
+		if _, err := f.cfg.Store.ReadIndex(ctx); err != nil {
+			return gate.Pass{}, fmt.Errorf("%w: %w", bmc.ErrPermit, err)
+		}
+	}
+	pass, obstacles := facts.Admit(n, e)
+	if len(obstacles) > 0 {
+		return pass, bmc.LastingError{Err: &node.Error{Op: n.Intent.Verb, Node: n.UUID, Kind: node.Conflict, Text: f.describe(n, &facts, obstacles)}}
+	}
+	return pass, nil
+}
+
+// hasKin reports whether there is another node whose protections could stop some acts.
+func (f *Fleet) hasKin(n *node.Node, acts gate.Acts) bool {
+	k := kin{f}
+	if len(k.Children(n)) > 0 || len(k.SameMachine(n)) > 0 {
+		return true
+	}
+	return gate.Reaches(gate.Neighbour, acts) && len(k.SameBMC(n)) > 0
+}
+
+// describe says why an effect is refused. The node's record may not name a node of another project, so the log does (A2).
+func (f *Fleet) describe(n *node.Node, facts *node.Facts, obstacles []node.Protection) string {
+	if obstacles[0].Kind == gate.SharedWithNode { // that text names the other nodes
+		return facts.Shared
+	}
+	if at := slices.IndexFunc(obstacles, func(p node.Protection) bool { return !n.Shows(p.Of) }); at >= 0 {
+		p := obstacles[at]
+		f.cfg.Logger.Warn("a node is held up by one of another project", "node", n.UUID, "other", p.Of.UUID, "reason", node.Explain(p, true).Reason)
+	}
+	return n.Describe(obstacles)
+}

@@ -1,0 +1,155 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package gate
+
+import "slices"
+
+// Kind names a protection. The API shows these values, and records store them.
+type Kind string
+
+// The protections.
+const (
+	Quarantined Kind = "quarantined"
+
+	// The stages of a BMC's work on firmware, BIOS settings or RAID volumes (S17).
+	Flashing         Kind = "firmware_flow"          // a flow follows the work
+	Guarded          Kind = "firmware_unfinished"    // the work has outlived its flow
+	Staged           Kind = "firmware_staged"        // it waits for the machine's next boot
+	StagedForRestart Kind = "firmware_needs_restart" // it waits for the BMC's restart
+	UpdatesBMC       Kind = "firmware_of_bmc"        // in any stage: the BMC may restart by itself at its end
+
+	Enrolled       Kind = "enrolled_in_use"
+	InUse          Kind = "in_use"
+	Protected      Kind = "protected"
+	Suspect        Kind = "may_be_in_use"
+	Doubt          Kind = "doubt"
+	Unread         Kind = "not_read"
+	InstallerEnds  Kind = "installer_ends"
+	OurNetwork     Kind = "agent_network"
+	TeardownLimit  Kind = "teardown_limit"
+	NoPowerOff     Kind = "disable_power_off"
+	Maintenance    Kind = "maintenance"
+	Retired        Kind = "retired"
+	SharedWithNode Kind = "shared_machine"
+)
+
+// About describes a protection to operators. Kinds that differ only in their stage share one.
+type About struct {
+	Kinds   []Kind
+	Title   string
+	Reason  string // sentences about the node that has it
+	Ends    string // sentences
+	Command string // that ends it; NODE stands for that node. "" = it ends by itself
+}
+
+// firmware are the stages in which a BMC's work binds other nodes.
+var firmware = []Kind{Flashing, Guarded, Staged, StagedForRestart}
+
+// abouts lists the protections, the most serious one first.
+var abouts = []About{
+	{
+		Kinds: []Kind{Flashing, Guarded, Staged, StagedForRestart, UpdatesBMC}, Title: "firmware work",
+		Reason: "The BMC is writing firmware or settings, or may be. Do not cut the power.",
+		Ends: "It ends when the BMC shows the end of that work. Work that waits for a boot or for the BMC's restart lets you ask for that. " +
+			"If the flow is over and you have checked on the BMC that nothing is written, release it.",
+		Command: "ferrite node release NODE --guard --force",
+	},
+	{
+		Kinds: []Kind{Quarantined}, Title: "quarantined",
+		Reason:  "The node is quarantined, because Ferrite's own rules have failed on it.",
+		Ends:    "Report the error, and release the node.",
+		Command: "ferrite node release NODE --force",
+	},
+	{
+		Kinds: []Kind{Enrolled}, Title: "enrolled as in use",
+		Reason:  "The machine was in use when it was enrolled.",
+		Ends:    "Adopt the node, or unset retired if the machine is free.",
+		Command: "ferrite node set NODE retired=false",
+	},
+	{
+		Kinds: []Kind{Protected}, Title: "protected",
+		Reason:  "The node is protected.",
+		Ends:    "Ask whoever has protected it, then unset the flag.",
+		Command: "ferrite node set NODE protected=false",
+	},
+	{
+		Kinds: []Kind{InUse}, Title: "in use",
+		Reason: "The machine is in use.",
+		Ends: "Use lasts from a deployment or an adoption until the teardown, also through a rebuild that fails. " +
+			"If two nodes have one machine, correct the address of one, or delete it.",
+	},
+	{
+		Kinds: []Kind{Suspect}, Title: "may be in use",
+		Reason:  "The machine may be in use, although its record does not say so.",
+		Ends:    "Check the machine. Adopt the node if it is in use, and then unset maintenance.",
+		Command: "ferrite node maintenance off NODE",
+	},
+	{
+		Kinds: []Kind{Doubt}, Title: "doubt",
+		Reason:  "The data folder may be older than the machines.",
+		Ends:    `"ferrite doubt show" gives the evidence. Check it, and lift the doubt for the whole cluster.`,
+		Command: "ferrite doubt lift",
+	},
+	{
+		Kinds: []Kind{Unread}, Title: "not read yet",
+		Reason: "The machine has not been read since a restore or doubt, so it may be in use.",
+		Ends:   "The next power sync ends it. Without the power sync, a request to switch the machine on reads it.",
+	},
+	{
+		Kinds: []Kind{InstallerEnds}, Title: "installer is ending",
+		Reason: "The installer has made its last call, and may still be writing.",
+		Ends:   "It ends when the node is active, or the deployment is aborted.",
+	},
+	{
+		Kinds: []Kind{OurNetwork}, Title: "in the agent's network",
+		Reason: "The machine may be in the agent's network, where the system on its disk must not start.",
+		Ends:   "It ends with the flow, or with the clean-up after it, which is repeated until Neutron answers.",
+	},
+	{
+		Kinds: []Kind{TeardownLimit}, Title: "teardown limit",
+		Reason:  "The cluster has reached its limit on tearing down machines in use.",
+		Ends:    "An admin lifts it for the whole cluster.",
+		Command: "ferrite teardown-limit lift",
+	},
+	{
+		Kinds: []Kind{NoPowerOff}, Title: "disable_power_off",
+		Reason:  "The node has disable_power_off set.",
+		Ends:    "Reboot the machine instead, or unset the flag.",
+		Command: "ferrite node set NODE disable_power_off=false",
+	},
+	{
+		Kinds: []Kind{Maintenance}, Title: "maintenance",
+		Reason:  "The node is in maintenance.",
+		Ends:    "Unset it when its reason is gone.",
+		Command: "ferrite node maintenance off NODE",
+	},
+	{
+		Kinds: []Kind{Retired}, Title: "retired",
+		Reason:  "The node is retired.",
+		Ends:    "Unset the flag to put the node back into service.",
+		Command: "ferrite node set NODE retired=false",
+	},
+	{
+		Kinds: []Kind{SharedWithNode}, Title: "shared machine",
+		Reason: "Another node has the same machine, and may want it in another power state.",
+		Ends:   "Correct the address of one of the nodes, or delete it.",
+	},
+}
+
+// ranks has the position of each kind in abouts.
+var ranks = func() map[Kind]int {
+	ranks := map[Kind]int{}
+	for rank, about := range abouts {
+		for _, kind := range about.Kinds {
+			ranks[kind] = rank
+		}
+	}
+	return ranks
+}()
+
+// About describes the protection.
+func (k Kind) About() About { return abouts[ranks[k]] }
+
+// IsFirmware reports whether the protection is a stage of a BMC's work.
+func (k Kind) IsFirmware() bool { return slices.Contains(abouts[ranks[Flashing]].Kinds, k) }

@@ -1,0 +1,135 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package gate
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+var update = flag.Bool("update", false, "write docs/REFUSALS.md anew")
+
+const pagePath = "../../docs/REFUSALS.md"
+
+func TestThePageIsTheTable(t *testing.T) {
+	if *update {
+		require.NoError(t, os.WriteFile(pagePath, []byte(page()), 0o644))
+	}
+	saved, err := os.ReadFile(pagePath)
+	require.NoError(t, err)
+	require.Equal(t, page(), string(saved), `run "make golden"`)
+}
+
+const pageHead = "# Why is it refused?\n\n" +
+	"`ferrite node show NODE` begins with everything that protects a machine, and `--dry-run` lists all that would stop one command.\n" +
+	"A refusal gives the most serious obstacle, and names the others.\n\n" +
+	`A protection belongs to the machine, so it can come from another node: from a [child](API.md#parents-and-children) that has its power from the machine,
+from a second node with the same BMC address, or from another machine of the same BMC. Ferrite checks them when you ask, and again before each command
+that it sends. A flow that meets one on its way fails, and says why. Only doubt holds it instead. A machine that a reboot has switched off is always switched on again.
+
+Requests are also refused for their provision [state](fsm.md), for a running operation, and for [protected disks](DISKS.md). Those refusals say what to change.
+A step of your own agent counts as erasing disks and writing firmware. A driver's method that does not declare what it does is stopped by every protection.
+
+This page is made from the table in [node/gate](../node/gate/table.go). The most serious protection comes first.
+`
+
+var relationWords = []struct {
+	via  Relation
+	text string
+}{
+	{Own, "the node itself"},
+	{Child, "a child"},
+	{Second, "a second node"},
+	{Peer, "a second node, if both show the use"},
+	{Neighbour, "another machine of the BMC"},
+}
+
+var stageWords = map[Kind]string{
+	Flashing: "while a flow runs it", Guarded: "after its flow", Staged: "while it waits for a boot",
+	StagedForRestart: "while it waits for the BMC's restart", UpdatesBMC: "if it updates the BMC",
+}
+
+var originWords = []struct {
+	from Origin
+	text string
+}{
+	{anybody, "anything"},
+	{anybody &^ CleanUp, "anything but a clean-up"},
+	{Requests, "a request"},
+	{Job, "a job"},
+	{Relative, "a parent or child"},
+	{Installer, "the boot of an installer"},
+	{Flow, "a flow"},
+	{CleanUp, "a clean-up"},
+	{Resumed, "a request after a takeover"},
+	{PowerSync, "the power sync"},
+}
+
+func page() string {
+	var b strings.Builder
+	b.WriteString(pageHead)
+	for _, about := range abouts {
+		fmt.Fprintf(&b, "\n## %s\n\n%s %s\n", heading(about.Title), about.Reason, about.Ends)
+		if about.Command != "" {
+			fmt.Fprintf(&b, "\nCommand: `%s`\n", about.Command)
+		}
+		b.WriteString("\n| on | it stops | that would |\n|---|---|---|\n")
+		for _, row := range table {
+			if slices.ContainsFunc(row.Kinds, func(k Kind) bool { return slices.Contains(about.Kinds, k) }) {
+				fmt.Fprintf(&b, "| %s | %s | %s |\n", holders(row), origins(row.From), stopped(row.Stops))
+			}
+		}
+	}
+	return b.String()
+}
+
+func heading(title string) string {
+	if strings.Contains(title, "_") {
+		return "`" + title + "`"
+	}
+	return strings.ToUpper(title[:1]) + title[1:]
+}
+
+func holders(row Row) string {
+	var words []string
+	for _, w := range relationWords {
+		covered := w.via == Peer && row.Via&Second != 0
+		if row.Via&w.via != 0 && !covered {
+			words = append(words, w.text)
+		}
+	}
+	var stages []string
+	for _, kind := range row.Kinds {
+		if stageWords[kind] != "" && len(row.Kinds) < len(firmware) {
+			stages = append(stages, stageWords[kind])
+		}
+	}
+	if len(stages) > 0 {
+		words = append(words, strings.Join(stages, ", or "))
+	}
+	return strings.Join(words, ", ")
+}
+
+func origins(from Origin) string {
+	var words []string
+	for _, w := range originWords {
+		if from&w.from == w.from {
+			words, from = append(words, w.text), from&^w.from
+		}
+	}
+	return strings.Join(words, ", ")
+}
+
+func stopped(acts Acts) string {
+	if acts.Has(Undeclared) {
+		return "do anything but delete or release the node"
+	}
+	return acts.String()
+}

@@ -1,0 +1,154 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"ferrite/internal/prose"
+	"ferrite/node/gate"
+)
+
+// This file puts protections into words.
+
+// Obstacle is a protection as an operator reads it.
+type Obstacle struct {
+	Kind    gate.Kind
+	Title   string
+	Node    string    // UUID of the other node that has it; "" = it is the node's own, or the reader may not see that node
+	Reason  string    // sentences
+	Since   time.Time // zero = it is not known
+	Ends    string    // sentences
+	Command string    // that ends it; "" = none does, or the reader may not see the node
+}
+
+// relations introduce the protection of another node.
+var relations = map[gate.Relation]string{
+	gate.Child:     "has its power from this machine",
+	gate.Second:    "has the same machine",
+	gate.Peer:      "has the same machine",
+	gate.Neighbour: "has another machine of the same BMC",
+}
+
+// reasonBytes bounds a reason that a user has given.
+const reasonBytes = 300
+
+// Explain describes a protection. visible says that the reader may see the node that has it (A2).
+func Explain(p Protection, visible bool) Obstacle {
+	about, of := p.Kind.About(), p.Of
+	if !visible {
+		return Obstacle{
+			Title:  "a node of another project",
+			Reason: "A node outside this project " + relations[p.Via] + ", and must be left alone for now.",
+			Ends:   `Ask an operator, who finds the reason with "ferrite node show".`,
+		}
+	}
+	o := Obstacle{Kind: p.Kind, Title: about.Title, Reason: about.Reason, Since: of.protectedSince(p.Kind), Ends: about.Ends}
+	if p.Kind != gate.Flashing { // a release does not end the guard of a running flow
+		o.Command = strings.ReplaceAll(about.Command, "NODE", cmp.Or(of.Name, of.UUID))
+	}
+	if p.Kind.IsFirmware() {
+		o.Reason = of.firmwareReason()
+	} else if detail := of.detailOf(p.Kind); detail != "" {
+		o.Reason += " " + detail
+	}
+	if p.Via != gate.Own {
+		o.Node, o.Reason = of.UUID, fmt.Sprintf("Node %s %s. %s", of.label(), relations[p.Via], o.Reason)
+	}
+	return o
+}
+
+// label names a node to people and to programs.
+func (n *Node) label() string {
+	if n.Name == "" {
+		return n.UUID
+	}
+	return n.Name + " (" + n.UUID + ")"
+}
+
+func (n *Node) protectedSince(kind gate.Kind) time.Time {
+	switch {
+	case kind == gate.InUse && n.ProvisionState == Active:
+		return n.ProvisionUpdatedAt
+	case kind == gate.OurNetwork:
+		return CleanUpOf(n.DriverInternalInfo).Since
+	default:
+		return n.markedSince(kind)
+	}
+}
+
+// firmwareReason says what the node's BMC is doing. Work that waits for a boot has written nothing yet.
+func (n *Node) firmwareReason() string {
+	stage, _ := n.firmwareStage()
+	i := n.runningFlow()
+	switch {
+	case stage == gate.Staged || stage == gate.StagedForRestart:
+		return n.BMCBusy()
+	case i != nil && i.underWay().Interface == "firmware":
+		return "Firmware is being written. Do not cut the power. " + n.BMCBusy()
+	default:
+		return "Do not cut the power. " + n.BMCBusy()
+	}
+}
+
+// detailOf returns what the record says about one of its protections, in sentences.
+func (n *Node) detailOf(kind gate.Kind) string {
+	given := map[gate.Kind]string{
+		gate.Protected: n.ProtectedReason, gate.Retired: n.RetiredReason, gate.Maintenance: n.MaintenanceReason, gate.Quarantined: n.Quarantined,
+	}[kind]
+	if given == "" {
+		return ""
+	}
+	return fmt.Sprintf("Its reason is %.*q.", reasonBytes, given)
+}
+
+// Shows reports whether a text for the users of n may describe another node: each project that reads it sees that node too (A2).
+func (n *Node) Shows(other *Node) bool {
+	sees := func(project string) bool { return project == "" || project == other.PlacedOwner }
+	return other.UUID == n.UUID || sees(n.PlacedOwner) && sees(n.Lessee)
+}
+
+// Sentences returns the reason, and how it ends.
+func (o Obstacle) Sentences() string {
+	if o.Kind.IsFirmware() { // the reason has the advice for its stage
+		return o.Reason
+	}
+	return o.Reason + " " + o.Ends
+}
+
+// Describe says why some obstacles stop work on n: it gives the most serious one, and names the others.
+func (n *Node) Describe(obstacles []Protection) string {
+	return Explain(obstacles[0], n.Shows(obstacles[0].Of)).Sentences() + n.further(obstacles)
+}
+
+// further names the obstacles after the first; "" = there are none.
+func (n *Node) further(obstacles []Protection) string {
+	first := Explain(obstacles[0], n.Shows(obstacles[0].Of))
+	var titles []string
+	for _, p := range obstacles[1:] {
+		o := Explain(p, n.Shows(p.Of))
+		if o.Title == first.Title && o.Node == first.Node {
+			continue
+		}
+		if o.Node != "" {
+			o.Title += " (another node)"
+		}
+		if !slices.Contains(titles, o.Title) {
+			titles = append(titles, o.Title)
+		}
+	}
+	if len(titles) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(` Further obstacles: %s. "ferrite node show %s" lists all of them.`, prose.And(titles), n.UUID)
+}
+
+// Passing reports whether an operation of the node can end the protection, so that a request that waits for the lock may then pass.
+func Passing(p Protection) bool {
+	return p.Kind.IsFirmware() || p.Kind == gate.Unread || p.Kind == gate.OurNetwork
+}
