@@ -86,13 +86,14 @@ type Allocator struct {
 	Resources *Resources
 	Do        func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) // asks a node's owner
 	KeptOut   func() map[string]bool                                                          // the UUIDs of free nodes that are too broken; nil = none are
+	GateFacts func(*node.Node) node.Facts                                                     // nil = no machine has a second node
 	Logger    *slog.Logger
 }
 
 // Run looks for nodes until ctx ends. Its own changes are not notified, because Ironic notifies only of API requests.
 func (a *Allocator) Run(ctx context.Context) error {
 	silent := &Resources{Store: a.Resources.Store, Encoder: mute{}, Logger: a.Resources.Logger}
-	return (&allocator.Allocator{Store: a.Store, Resources: silent, Do: a.Do, KeptOut: a.KeptOut, Logger: a.Logger}).Run(ctx)
+	return (&allocator.Allocator{Store: a.Store, Resources: silent, Do: a.Do, KeptOut: a.KeptOut, GateFacts: a.GateFacts, Logger: a.Logger}).Run(ctx)
 }
 
 type mute struct{}

@@ -16,6 +16,7 @@ import (
 
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/gate"
 	"ferrite/persistence"
 )
 
@@ -30,6 +31,7 @@ type Allocator struct {
 	Resources Changer                                                                         // ends the allocations that get no node
 	Do        func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) // asks a node's owner
 	KeptOut   func() map[string]bool                                                          // the UUIDs of free nodes that are too broken; nil = none are
+	GateFacts func(*node.Node) node.Facts                                                     // nil = no machine has a second node
 	Logger    *slog.Logger
 
 	free freeNodes // owned by Run
@@ -165,7 +167,21 @@ func (a *Allocator) candidates(x *inventory.Allocation, broken map[string]bool) 
 	if fits = where(fits, func(n *node.Node) bool { return !broken[n.UUID] }); isEmpty(fits) {
 		return noNodes, `all suitable nodes have critical health (see "ferrite node problems")`
 	}
+	if fits = where(fits, a.hasFreeMachine); isEmpty(fits) {
+		return noNodes, "the machines of all suitable nodes are in use through other nodes"
+	}
 	return fits, ""
+}
+
+// hasFreeMachine reports whether no other node has the machine of a free node in use. Other obstacles to a deployment, such as doubt,
+// end without a change of the node, so they do not keep it from being reserved.
+func (a *Allocator) hasFreeMachine(n *node.Node) bool {
+	if a.GateFacts == nil {
+		return true
+	}
+	facts := a.GateFacts(n)
+	obstacles := facts.Obstacles(n, node.SetProvision{Verb: node.TargetActive}, nil, gate.Operator)
+	return !slices.ContainsFunc(obstacles, func(p node.Protection) bool { return p.Via == gate.Second })
 }
 
 // namesakeFirst puts the node that has the allocation's name before the others, if it is one of them (spec microversions.tsv, 1.79).
