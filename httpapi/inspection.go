@@ -118,6 +118,7 @@ func (r *request) inspectedNode(id string, report wire.Report) (*node.Node, erro
 	case len(found) == 1 && found[0].TakesInventory():
 		return found[0], nil
 	case len(found) == 1:
+		r.reportStray(found[0])
 		return nil, r.unmatched(report, fmt.Sprintf("node %s is in state %q and expects none", found[0].UUID, found[0].ProvisionState))
 	case len(found) > 1:
 		return nil, r.unmatched(report, fmt.Sprintf("its addresses belong to nodes %s and %s", found[0].UUID, found[1].UUID))

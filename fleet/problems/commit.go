@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"ferrite/inventory/health"
 	"ferrite/node"
@@ -82,6 +83,15 @@ func (b *Board) Edit(ctx context.Context, filter func(*node.Node) bool, edit fun
 		nodes, problems = nodes+min(1, counts[n.UUID]), problems+counts[n.UUID]
 	}
 	return nodes, problems, err
+}
+
+// Strayed raises the problem of a machine in use that has started the inspection ramdisk.
+func (b *Board) Strayed(ctx context.Context, n *node.Node) error {
+	if !b.cfg.Enabled() {
+		return nil
+	}
+	_, err := b.update(ctx, []*node.Node{n}, func(_ *node.Node, r health.Record) (health.Record, bool) { return r.Strayed(time.Now()) })
+	return err
 }
 
 // dropOrphans deletes the records of deleted nodes. Releases up to 0.3.0 deleted a node without knowing of its record.

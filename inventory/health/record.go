@@ -21,6 +21,7 @@ const (
 	FromParts     Source = "sensors"
 	FromLog       Source = "event log"
 	FromInventory Source = "inventory"
+	FromRamdisk   Source = "ramdisk"
 )
 
 // Problem is a fault of one part over time.
