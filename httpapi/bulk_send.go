@@ -196,7 +196,7 @@ func (r *request) handleIfSelected(spec inventory.JobSpec, target inventory.JobT
 		return err
 	}
 	if spec.UpdatesFirmware() {
-		if err := r.chooseUpdate(work, n, target); err != nil {
+		if err := r.chooseUpdate(spec, work, n, target); err != nil {
 			return err
 		}
 	}

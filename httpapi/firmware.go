@@ -103,7 +103,9 @@ func (r *request) admitUpdate(spec inventory.JobSpec, body string, targets []inv
 		return invalid("A firmware job must wait for each node, or it could not stop after a failure. Remove the option wait.")
 	}
 	update := r.s.firmwareWorkOf(spec, body)
-	if err := update.Admit(r.s.cfg.Hardware.Drivers(), targets, confirmed, find); err != nil && !spec.DryRun {
+	ofNodes := update.Admit(r.s.cfg.Hardware.Drivers(), targets, confirmed, find)
+	ofChildren := hardware.AdmitChildren(targets, confirmed, forecast{r: r, spec: spec, body: body}.stoppedInUse)
+	if err := cmp.Or(ofNodes, ofChildren); err != nil && !spec.DryRun {
 		return err
 	}
 	_, err := update.CheckModels(targets, find)
@@ -111,8 +113,9 @@ func (r *request) admitUpdate(spec inventory.JobSpec, body string, targets []inv
 }
 
 // chooseUpdate replaces the body of a firmware job's request by the cleaning or service that suits the node (J6).
-func (r *request) chooseUpdate(work firmwareWork, n *node.Node, target inventory.JobTarget) error {
+func (r *request) chooseUpdate(spec inventory.JobSpec, work firmwareWork, n *node.Node, target inventory.JobTarget) error {
+	stopped := forecast{r: r, spec: spec, body: string(r.ctx.PostBody())}.stoppedInUse(n.UUID)
 	body, err := work.Request(r.s.cfg.Hardware.Drivers(), n, target)
 	r.ctx.Request.SetBodyRaw(body)
-	return err
+	return cmp.Or(err, hardware.CheckChildren(target, stopped))
 }

@@ -158,6 +158,9 @@ type JobTarget struct {
 	ActiveSince *time.Time `json:",omitzero"`  // J6: the ProvisionUpdatedAt of an active node whose update was confirmed
 	InUseSince  *time.Time `json:",omitempty"` // J7: the ProvisionUpdatedAt of a machine in use that the job may lose
 
+	// ActiveChildren has, by UUID, the ProvisionUpdatedAt of the children in use whose loss of power was confirmed (J6).
+	ActiveChildren map[string]time.Time `json:",omitempty"`
+
 	Free bool `json:",omitzero"` // F3: it was available when the job was created, and must be so afterwards
 
 	ChildrenInUse int `json:",omitempty"` // J7: how many other machines in use its request may stop

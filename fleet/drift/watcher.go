@@ -109,7 +109,11 @@ func (w *Watcher) Report(drivers node.Drivers, shown baseline.Set, filter func(*
 	for _, b := range shown {
 		alike[b.Name] = map[*findingList]*baseline.Alike{}
 	}
+	var children []*node.Node
 	w.store.Nodes(nil, func(n *node.Node) bool {
+		if n.ParentNode != "" {
+			children = append(children, n)
+		}
 		if !filter(n) {
 			return true
 		}
@@ -128,8 +132,9 @@ func (w *Watcher) Report(drivers node.Drivers, shown baseline.Set, filter func(*
 		}
 		return true
 	})
+	feeders := baseline.FeedersOf(children, w.store.Node)
 	for _, b := range shown {
-		tally := baseline.NewTally(b, drivers)
+		tally := baseline.NewTally(b, drivers, feeders)
 		for findings, nodes := range alike[b.Name] {
 			tally.Add(nodes, findings.values())
 		}

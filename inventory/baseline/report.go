@@ -36,7 +36,7 @@ type Drift struct {
 
 	// These are the nodes with something to fix.
 	Free    hardware.NodeRange `json:"free"`
-	Active  hardware.NodeRange `json:"active"` // a job needs confirm_active for them
+	Active  hardware.NodeRange `json:"active"` // a job needs confirm_active for them, or for their children
 	Blocked []Blocked          `json:"blocked"`
 }
 
@@ -70,6 +70,7 @@ type Blocked struct {
 type Tally struct {
 	baseline     *Compiled
 	drivers      node.Drivers
+	feeders      Feeders
 	states       map[State]*members
 	findings     map[Finding]*members
 	free, active []*node.Node
@@ -83,8 +84,8 @@ type members struct {
 }
 
 // NewTally returns an empty tally.
-func NewTally(b *Compiled, drivers node.Drivers) *Tally {
-	t := &Tally{baseline: b, drivers: drivers, states: map[State]*members{}, findings: map[Finding]*members{}, blocked: map[string][]*node.Node{}}
+func NewTally(b *Compiled, drivers node.Drivers, feeders Feeders) *Tally {
+	t := &Tally{baseline: b, drivers: drivers, feeders: feeders, states: map[State]*members{}, findings: map[Finding]*members{}, blocked: map[string][]*node.Node{}}
 	for _, state := range States {
 		t.states[state] = &members{}
 	}
@@ -148,7 +149,7 @@ func (t *Tally) Add(a *Alike, findings []Finding) {
 		switch why := hardware.Obstacle(t.drivers, n); {
 		case why != "":
 			t.blocked[why] = append(t.blocked[why], n)
-		case n.ProvisionState == node.Active:
+		case n.ProvisionState == node.Active, t.feeders[n.UUID]:
 			t.active = append(t.active, n)
 		default:
 			t.free = append(t.free, n)

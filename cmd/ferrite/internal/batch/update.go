@@ -12,7 +12,7 @@ import (
 
 // BindConfirmActive adds the flag without which a firmware job refuses active nodes.
 func (p *Pace) BindConfirmActive(c *cobra.Command) {
-	c.Flags().BoolVar(&p.confirmActive, "confirm-active", false, "let a firmware update reboot the nodes that are active now; a system that does not shut down when asked loses its power")
+	c.Flags().BoolVar(&p.confirmActive, "confirm-active", false, "let a firmware update reboot the nodes that are active now, and child nodes in use; a system that does not shut down when asked loses its power")
 }
 
 // BindUpdate adds the flags of a firmware update, which takes one node at a time and stops at the first failure unless they say otherwise.

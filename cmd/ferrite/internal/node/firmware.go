@@ -117,6 +117,7 @@ func newFirmwareUpdate(a *cmdutil.API) *cobra.Command {
 		Long: `Flash one firmware image on Redfish nodes. Machines reboot, unless the component is the BMC of an active node. No disk is erased.
 
 Nodes must be available, manageable, or active with --confirm-active. A node that becomes active later is never updated.
+A parent needs --confirm-active too if child nodes in use would lose power.
 An available node is taken out for its update, and is available again afterwards without another cleaning.
 The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more nodes and does not interrupt a flash.` + consent.Help,
 		Example: "  ferrite node firmware update r07n09 --component bmc --url http://images.example/bmc-7.10.bin\n" +
