@@ -27,7 +27,7 @@ func (m *Runner) Foresee(api *client.Client, request client.JobRequest, dryRun b
 // confirm returns an error unless the request may be sent to the nodes. It asks at most one kind of question.
 func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
 	j := &m.job
-	order := consent.Order{What: what, Verb: j.request.Verb, Target: j.request.Target, Names: names, API: j.api}
+	order := consent.Order{What: what, Verb: j.request.Verb, Target: j.request.Target, Names: names, Selected: Selects(c), API: j.api}
 	order.Plan = func(ctx context.Context) (*client.Plan, error) { return j.plan(ctx, names) }
 	switch {
 	case j.api == nil:

@@ -21,7 +21,7 @@ import (
 	"ferrite/internal/prose"
 )
 
-// Handful is how many running machines a power command may stop without a question.
+// Handful is how many running machines a power command may stop without a question, unless a selector finds one in use.
 const Handful = 5
 
 // planTimeout bounds the wait for a plan.
@@ -38,6 +38,7 @@ type Order struct {
 	What         string   // as the user knows it, like "provision undeploy"
 	Verb, Target string   // as in a job
 	Names        []string // of the nodes
+	Selected     bool     // a selector has found them, so the user may not know which they are
 	API          *client.Client
 	Plan         func(context.Context) (*client.Plan, error)
 }
@@ -139,10 +140,13 @@ func (o Order) needsConsent(plan *client.Plan) bool {
 		return false
 	}
 	if o.Verb == "power" {
-		return plan.Running > Handful
+		mayBeUnknown := o.Selected && slices.ContainsFunc(plan.Groups, stopsUse)
+		return plan.Running > Handful || mayBeUnknown
 	}
 	return isHarmful(plan)
 }
+
+func stopsUse(g client.PlanGroup) bool { return g.InUse && g.StopsSystem }
 
 func isHarmful(plan *client.Plan) bool { return slices.ContainsFunc(plan.Groups, harms) }
 

@@ -71,6 +71,7 @@ file, like [{"interface": "deploy", "step": "wait", "args": {"seconds": 5}}]. A 
 	f.BoolVar(&what.noRamdisk, "disable-ramdisk", false, "do not boot the agent; only for steps of the BMC")
 	m.BindWait(c)
 	m.BindJob(c)
+	m.BindExpected(c)
 	return c
 }
 

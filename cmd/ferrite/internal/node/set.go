@@ -42,7 +42,10 @@ KEY=VALUE stores text; KEY:=JSON stores a number, a boolean, a list or an object
 sends, not the account on the BMC.
 
 ip (like 10.0.0.7/24), gateway, dns, ip_mac, bond, bond_mode and vlan change network_data, for the next deployment. For several
-nodes, ip is a range in the order of their names, like '10.0.0.[11-50]/24'.` + batch.JobHelp,
+nodes, ip is a range in the order of their names, like '10.0.0.[11-50]/24'.
+
+retired=false also lifts the mark of a machine that was enrolled as in use, which may then be erased. The command names such nodes,
+and asks first if you type it with --select.` + batch.JobHelp,
 		Example: "  ferrite node set 'r07n[01-40]' resource_class=gpu extra.rack=r07 properties.cpus:=64\n" +
 			"  ferrite node set 'r07n[01-40]' 'ip=10.0.0.[11-50]/24' gateway=10.0.0.254 bond=eno1,eno2 vlan=100\n" +
 			"  ferrite node set --select 'r07*' --bmc-user admin --bmc-password-file pw\n" +
@@ -95,6 +98,9 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 			}
 			ui.Warn(c.ErrOrStderr(), warnings...)
 		}
+	}
+	if slices.ContainsFunc(ops, unsetsRetired) {
+		s.announceLiftedMarks(c, api, names)
 	}
 	ops = tolerateMissing(ops)
 	if networks == nil {
