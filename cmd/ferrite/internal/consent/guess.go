@@ -4,6 +4,7 @@
 package consent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -13,37 +14,41 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/internal/hostrange"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
-// harm is the most that a request can do to a machine.
-type harm int
+// harmless are the acts of an order that harms no machine.
+const harmless = gate.Reads
 
-const (
-	harmless harm = iota
-	reboots       // or switches it off
-	flashes
-	erases // or overwrites a disk, if the machine has no instance
-	tearsDown
-)
+// harmful are the acts that a guess reports.
+const harmful = gate.Cuts | gate.Erases | gate.Flashes | gate.EndsInstance
 
-// provisionHarm is the worst that provision verbs can do.
-var provisionHarm = map[string]harm{
-	"inspect": reboots, "rescue": reboots, "unrescue": reboots, "service": reboots,
-	"provide": erases, "clean": erases, "active": erases, "deploy": erases,
-	"deleted": tearsDown, "undeploy": tearsDown, "rebuild": tearsDown,
+// worstCase returns the harmful acts that the order may have on any node.
+func (o Order) worstCase() gate.Acts {
+	acts := harmless
+	switch o.Verb {
+	case "provision":
+		acts = worstOfProvision(o.Target)
+	case "firmware", "baseline":
+		acts = gate.TakesDown | gate.Flashes
+	case "power":
+		acts = node.DeclaredActs(node.SetPower{Target: node.PowerState(o.Target)})
+	}
+	return cmp.Or(acts&harmful, harmless)
 }
 
-func (o Order) worstCase() harm {
-	switch {
-	case o.Verb == "provision":
-		return provisionHarm[o.Target]
-	case o.Verb == "firmware", o.Verb == "baseline":
-		return flashes
-	case o.Verb == "power" && o.Target != string(node.PowerOn):
-		return reboots
-	default:
-		return harmless
+// neverDone are the acts that the flows of some verbs do not have, whatever the node.
+var neverDone = map[string]gate.Acts{
+	"adopt": gate.TakesDown | gate.Erases, "inspect": gate.Erases, "rescue": gate.Erases, "unrescue": gate.Erases,
+}
+
+// worstOfProvision adds to what a verb declares what only its plan would show: a flow may take the machine down, and work on its disks.
+func worstOfProvision(verb string) gate.Acts {
+	acts := node.DeclaredActs(node.SetProvision{Verb: verb})
+	if acts.Has(gate.Provisions | gate.Offers | gate.EndsInstance | gate.Examines) {
+		acts |= (gate.TakesDown | gate.Erases) &^ neverDone[verb]
 	}
+	return acts
 }
 
 // guess stands in for the conductor's plan. It assumes that every node accepts the request, and the worst of nodes that it may not read.
@@ -91,17 +96,22 @@ type machine struct {
 }
 
 func machineOf(n *client.Node) machine {
+	record := node.Node{ProvisionState: n.ProvisionState, Reinstalls: true} // the state does not show whether a deployment is a rebuild
 	return machine{
-		inUse:    n.Retired || (&node.Node{ProvisionState: n.ProvisionState}).InUse(), // a machine that was enrolled as in use is retired
+		inUse:    n.Retired || record.InUse(), // a machine that was enrolled as in use is retired
 		running:  n.PowerState != node.PowerOff,
 		hasDisks: !cmdutil.LeavesDisks(n.DeployInterface),
 	}
 }
 
-func (m machine) loss(worst harm) client.PlanGroup {
-	g := client.PlanGroup{InUse: m.inUse, StopsSystem: m.running, Lost: m.inUse && worst == tearsDown, ErasesUnknownDisks: m.hasDisks && worst >= erases}
+func (m machine) loss(worst gate.Acts) client.PlanGroup {
+	if !m.hasDisks {
+		worst &^= gate.Erases
+	}
+	g := client.PlanGroup{InUse: m.inUse, StopsSystem: m.running, ErasesUnknownDisks: worst.Has(gate.Erases)}
+	g.Lost = m.inUse && worst.Harm() == gate.TearsDown
 	g.DestroysData = g.Lost
-	if worst == flashes {
+	if worst.Has(gate.Flashes) {
 		g.Firmware = []string{"unknown"}
 	}
 	return g
