@@ -42,6 +42,7 @@ type jobFlags struct {
 	never    bool   // the request serves only for the plan
 	end      string // what the summary calls a success
 	expected Expected
+	ownTerms string // field terms that the command adds to those of its user
 }
 
 // BindJob adds the flags of commands that can run as a job.
@@ -49,6 +50,9 @@ func (m *Runner) BindJob(c *cobra.Command) {
 	m.BindPace(c)
 	c.Flags().BoolVar(&m.job.detach, "detach", false, "start a job, print its UUID and exit")
 }
+
+// Narrow adds field terms to the user's selector. They are checked when a node has its turn (J5).
+func (m *Runner) Narrow(terms string) { m.job.ownTerms = terms }
 
 // Detaches reports whether the user wants a job, and will not wait for it.
 func (m *Runner) Detaches() bool { return m.job.detach }
@@ -60,7 +64,7 @@ func (m *Runner) checkJob() error {
 	j := &m.job
 	paced := j.isSet()
 	if s, err := selector.Parse(j.selector); err == nil { // Nodes reports an error
-		j.fieldTerms = s.FieldTerms()
+		j.fieldTerms = strings.TrimSpace(s.FieldTerms() + " " + j.ownTerms)
 	}
 	m.Wait, j.required = m.Wait || m.watch || paced, paced || j.dryRun || j.detach
 	j.required = j.required || j.expected.stated != nil

@@ -42,6 +42,8 @@ Only nodes that are "available" or "deploy failed" are changed, so repeating the
 active with this image counts as done, whatever its keys. Nodes in maintenance, and those whose deploy interface is fake or noop,
 are refused. One with deploy interface ramdisk boots its own kernel and ramdisk, not the image.
 
+--select alone passes over nodes that are reserved by an allocation or for an instance. Name such a node to deploy it.
+
 An installer replaces the image: --installer-kernel with --installer-initrd, or --installer-iso. It boots once, and MAY ERASE ALL
 DISKS. Its --answer-file and --installer-args may contain __FERRITE_HOSTNAME__, __FERRITE_IP__ and further placeholders, which
 INSTALLERS.md lists. The node becomes active after the installer has fetched __FERRITE_DONE_URL__. A node whose installer has
@@ -97,6 +99,10 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return cmdutil.Explain(err, d.API)
 	}
+	named := len(args) > 0
+	if names, err = d.heedReservations(c, api, names, named); err != nil {
+		return cmdutil.Explain(err, d.API)
+	}
 	if !c.Flags().Changed("timeout") {
 		d.Timeout = order.Wait(d.Timeout)
 	}
@@ -113,6 +119,11 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	}
 	d.Foresee(api, job, order.Request.DryRun)
 	err = d.Run(c, "deploy", names, func(ctx context.Context, name string) (end string, _ error) {
+		if !named {
+			if err := install.CheckUnreserved(ctx, api, name); err != nil {
+				return "", cmdutil.Explain(err, d.API)
+			}
+		}
 		started, err := order.Start(ctx, api, name)
 		if err != nil {
 			return "", cmdutil.Explain(err, d.API)
@@ -138,4 +149,17 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		out = log
 	}
 	return cmp.Or(err, d.report.Print(out, log))
+}
+
+// heedReservations returns the nodes to deploy. Whoever names a reserved node has probably reserved it, but a selector finds those of
+// other people too.
+func (d *deployCommand) heedReservations(c *cobra.Command, api *client.Client, names []string, named bool) ([]string, error) {
+	if named {
+		install.WarnOfReserved(c.Context(), api, c.ErrOrStderr(), names)
+		return names, nil
+	}
+	if d.Detaches() { // otherwise the command itself checks each node at its turn
+		d.Narrow(install.Unreserved)
+	}
+	return install.PassOverReserved(c.Context(), api, c.ErrOrStderr(), names)
 }
