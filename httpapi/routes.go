@@ -60,7 +60,7 @@ func (s *Server) routes() []route {
 		firmwareRoutes(), subresourceRoutes(), mediaRoutes(), passthruRoutes(), ofNode(ports, 0), ofNode(groups, 24), groupPortRoutes(),
 		volumeRoutes(), allocationRoutes(), driverRoutes(), eventRoutes(), agentRoutes(), inspectionRoutes(), vncRoutes(),
 		// The rest is below /v1/x (P6).
-		bmcRoutes(), vifRecordRoutes(), releaseRoutes(), timelineRoutes(), consoleRoutes(), ramdiskLogRoutes(), jobRoutes(), planRoutes(), enrollRoutes(), fleetRoutes(), summaryRoutes(),
+		bmcRoutes(), vifRecordRoutes(), releaseRoutes(), timelineRoutes(), consoleRoutes(), ramdiskLogRoutes(), jobRoutes(), planRoutes(), uncleanableRoutes(), enrollRoutes(), fleetRoutes(), summaryRoutes(),
 		notificationRoutes(), clusterRoutes(), joinRoutes(), backupRoutes(), compactRoutes(), doubtRoutes(), teardownRoutes(), keyRoutes(),
 		sessionRoutes(), tokenRoutes(), companyRoutes(), explainRoutes(), deployRoutes(), baselineRoutes(), problemRoutes(),
 	)

@@ -120,6 +120,7 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.tokens()
 	e.cloud()
 	e.cleanUps()
+	e.nextCleanings()
 	e.classes()
 	e.known = knownSecrets(e)
 	for i := range e.findings { // errors may quote their input

@@ -1,0 +1,44 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestDoctorNamesTheNodesThatCannotBeCleaned(t *testing.T) {
+	const path, check = "/v1/x/uncleanable", "conductor: next cleaning"
+	_, address := conductorWithNodes(t, 2)
+	provisionAll(t, "n[1-2]", "manage")
+	assert.Equal(t, "ok: its plan finds no problem on 2 nodes", examined(t, address, "")[check])
+	assert.Regexp(t, "^warn: not checked", examined(t, without(t, address, path, http.StatusNotFound), "")[check])
+	assert.Regexp(t, "^warn: checked only 0 nodes.*403", examined(t, without(t, address, path, http.StatusForbidden), "")[check])
+
+	const pages, perPage = 50, 1000
+	large := intercepting(t, address, func(w http.ResponseWriter, r *http.Request) bool {
+		if r.URL.Path != path {
+			return false
+		}
+		page, _ := strconv.Atoi(r.FormValue("marker"))
+		nodes := make([]string, perPage)
+		for i := range nodes {
+			nodes[i] = fmt.Sprintf(`{"node":"n%d","kind":"protected disks","reason":"IDSDM matches no disk"}`, 2*(page*perPage+i))
+		}
+		marker := ""
+		if page+1 < pages {
+			marker = strconv.Itoa(page + 1)
+		}
+		fmt.Fprintf(w, `{"checked":%d,"marker":%q,"nodes":[%s]}`, perPage, marker, strings.Join(nodes, ","))
+		return true
+	})
+	found := examined(t, large, "")["conductor: cleaning, protected disks"]
+	assert.Regexp(t, `^warn: it would fail on 50,?000 nodes: n\[0,2,.*; n0: IDSDM matches no disk$`, found)
+	assert.Less(t, len(found), 1000)
+}
