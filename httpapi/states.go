@@ -162,7 +162,7 @@ func (r *request) provision(target string, args map[string]any) error {
 		return err
 	}
 	m.Project = r.who.Project
-	m.Returns = r.job != nil && r.job.returnsFree && n.ProvisionState == node.Available
+	m.Returns = r.job != nil && r.job.returnsFree
 	if err := authorizeSteps(r.who, n, slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps)); err != nil {
 		return err
 	}

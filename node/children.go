@@ -74,12 +74,19 @@ func (s *step) trackChildren(i *Intent, e Effect) {
 	}
 }
 
-// restoreChildren adds a last step that switches those children on again if the machine ends up on, and reports whether it did.
+// restoreChildren adds a last step that switches those children on again if the machine ends up on, and reports whether it did. A job's
+// update switches the machine on for them: its user has asked for new firmware, and not for the end of the children's systems.
 func (s *step) restoreChildren(i *Intent) bool {
-	if len(i.ChildrenOff) == 0 || s.n.PowerState != PowerOn {
+	isOn := s.n.PowerState == PowerOn
+	staysOff := !isOn && !i.Revives
+	if len(i.ChildrenOff) == 0 || staysOff {
 		return false
 	}
-	s.startSteps(i, []StepSpec{{Interface: "power", Step: "power_on", OnChildren: true, Children: i.ChildrenOff}})
+	var steps []StepSpec
+	if !isOn {
+		steps = append(steps, StepSpec{Interface: "power", Step: "power_on"})
+	}
+	s.startSteps(i, append(steps, StepSpec{Interface: "power", Step: "power_on", OnChildren: true, Children: i.ChildrenOff}))
 	i.ChildrenOff = nil
 	return true
 }

@@ -27,7 +27,7 @@ func (s *step) startCleaning(m SetProvision, f *PlannedFlow) error {
 		return err
 	}
 	s.noteAll(cleaning, f.Notes)
-	i := Intent{Verb: VerbClean, Steps: f.Steps, Manual: f.Manual, Returns: f.Returns, Runbook: f.Runbook}
+	i := Intent{Verb: VerbClean, Steps: f.Steps, Manual: f.Manual, Returns: f.Returns, Revives: m.Returns, Runbook: f.Runbook}
 	s.begin(i)
 	s.showStep(&i)
 	return nil

@@ -116,7 +116,8 @@ type (
 
 		Installer *Installer `json:",omitempty"` // a deployment boots it instead of an agent
 
-		// Returns lets a manual cleaning take an available node, which is available again if it succeeds. Only jobs set it.
+		// Returns lets a manual cleaning take an available node, which is available again if it succeeds. The node's children then get
+		// their power back, whatever its state was. Only jobs set it.
 		Returns bool `json:",omitempty"`
 
 		// FailFlow asks for a failed flow in place of a refusal for what the node names or lacks (preflight_failure).

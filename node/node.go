@@ -211,6 +211,7 @@ type Intent struct {
 	Inserted    bool     `json:",omitzero"` // the virtual drive may hold this flow's CD
 	Cleanup     bool     `json:",omitzero"` // it follows a failed flow or repeats an undo, and its own failures leave last_error alone
 	ChildrenOff []string `json:",omitzero"` // UUIDs of the children that were on when the flow switched the machine off
+	Revives     bool     `json:",omitzero"` // they get their power back even if the flow's steps leave the machine off
 
 	Boot *AgentBoot `json:",omitzero"` // fast track: what the flow's agent was booted from; nil = it must not be kept
 
