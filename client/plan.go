@@ -50,6 +50,10 @@ type PlanGroup struct {
 	// Refusal says why the request would be refused now; such a group loses nothing. "" is no promise: other servers are not asked.
 	// In a group of several nodes, NODE stands for each one's name or UUID.
 	Refusal string `json:"refusal"`
+	// Obstacles has all that stops the request, the most serious one first. In a group of several nodes, NODE stands for each one, OTHER
+	// for the other node that has the obstacle, and Since is the earliest time. A group without a Refusal keeps its losses: it has
+	// only a tripped limit on teardowns, or obstacles that the nodes' running operations may end.
+	Obstacles []Obstacle `json:"obstacles,omitempty"`
 
 	Unchanged bool `json:"unchanged,omitempty"` // the nodes have the wanted firmware, and get no request
 }

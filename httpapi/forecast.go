@@ -12,6 +12,7 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/loss"
 	"ferrite/httpapi/internal/namedimages"
+	"ferrite/httpapi/internal/obstacle"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
@@ -30,6 +31,7 @@ type forecast struct {
 	args       map[string]any    // the body of a provision request
 	firmware   firmwareWork      // of a firmware job
 	deployment *instance.Request // in that body; nil = there is none
+	viewer     *obstacle.Viewer
 }
 
 // read parses the body.
@@ -50,6 +52,7 @@ func (f *forecast) read() (err error) {
 	f.firmware = f.r.s.firmwareWorkOf(f.spec, f.body)
 	single, _ := f.r.s.jobRoute(f.spec, "{node}")
 	f.rule = single.rule
+	f.viewer = f.r.obstacleViewer()
 	return nil
 }
 
@@ -69,7 +72,7 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 		l, err := f.of(n)
 		if err != nil {
 			_, why := f.r.statusOf(err)
-			l = loss.Refused(n, why)
+			l = f.refused(n, why)
 		}
 		counted := f.spec.Loses(n) && !l.Unchanged
 		all.Add(n.Name, n.UUID, counted, l)
@@ -144,25 +147,8 @@ func (f forecast) of(n *node.Node) (loss.Loss, error) {
 
 // ofCommand returns the loss of a request that has no plan.
 func (f forecast) ofCommand(n *node.Node, m node.Msg) loss.Loss {
-	if why := f.obstacle(n, m, nil); why != "" {
-		return loss.Refused(n, why)
-	}
-	return loss.Of(n, n.RequestActs(m, nil))
-}
-
-// obstacle says why the gate would refuse a request; "" = it would not. What a node's operation may end is left out: the request waits
-// for the lock, and its loss must not be hidden.
-func (f forecast) obstacle(n *node.Node, m node.Msg, plan *node.FlowPlan) string {
-	facts := f.r.s.cfg.Hardware.GateFacts(n)
-	obstacles := facts.Obstacles(n, m, plan, gate.Operator)
-	if n.Intent != nil {
-		obstacles = slices.DeleteFunc(obstacles, node.Passing)
-	}
-	if len(obstacles) == 0 {
-		return ""
-	}
-	first := obstacles[0]
-	return node.Explain(first, f.r.sees(first.Of)).Reason
+	acts := n.RequestActs(m, nil)
+	return f.gated(n, acts, func() loss.Loss { return loss.Of(n, acts) })
 }
 
 // ofUpdate takes the update of an active node as confirmed: the plan is what its user confirms.
@@ -212,14 +198,16 @@ func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) 
 		return loss.Loss{}, err
 	}
 	m.Returns = f.spec.ReturnsFreeNodes()
-	plan := f.r.s.cfg.Hardware.Plan(n, m)
-	if why := cmp.Or(n.StateRefuses(m), f.obstacle(n, m, &plan)); why != "" {
-		return loss.Refused(n, why), nil
+	if why := n.StateRefuses(m); why != "" {
+		return f.refused(n, why), nil
 	}
-	return loss.OfPlan(n, plan, n.RequestActs(m, &plan), func() []any {
+	plan := f.r.s.cfg.Hardware.Plan(n, m)
+	acts := n.RequestActs(m, &plan)
+	disks := func() []any {
 		if !getInventory.Allows(f.r.who, targetOf(n)) { // A2
 			return nil
 		}
 		return persistence.DisksOf(f.r.s.cfg.Reader, n.UUID)
-	}).WithStepsOf(&plan), nil
+	}
+	return f.gated(n, acts, func() loss.Loss { return loss.OfPlan(n, plan, acts, disks).WithStepsOf(&plan) }), nil
 }

@@ -56,7 +56,7 @@ func TestOpenAPIMatchesExtensions(t *testing.T) {
 	w.want(202, "PUT", "/v1/nodes/rack7-u12/states/power", `{"target":"power on"}`, w.as(sysAdmin))
 	doc, fill := w.openAPI(), strings.NewReplacer("{node}", sampleNode, "{job}", sampleGroup)
 	for _, request := range []string{
-		"GET nodes/{node}/sensors", "GET nodes/{node}/events", "GET nodes/{node}/timeline", "GET summary", "GET fleet", "GET me",
+		"GET nodes/{node}/sensors", "GET nodes/{node}/events", "GET nodes/{node}/timeline", "GET nodes/{node}/obstacles", "GET summary", "GET fleet", "GET me",
 		"GET cluster", "GET cluster/owners", "GET cluster/owners/{node}", `PUT cluster/self {"state":"draining"}`,
 		`POST bulk {"uuid":"{job}","selector":"rack7-u12","verb":"delete"}`, "GET bulk", "GET bulk/{job}", "GET bulk/{job}/nodes", "POST bulk/{job}/cancel",
 		"GET policy/explain?verb=power", "GET secrets", "POST secrets/rotate", "POST secrets/drop", `POST nodes/{node}/release {"force":true}`,

@@ -51,6 +51,8 @@ func TestPolicyOwnersAndLessees(t *testing.T) {
 		{"reader@green", "GET nodes/shared/firmware", "", 200, ""},
 		{"admin@green", "GET nodes/shared/inventory", "", 403, ""},
 		{"reader@blue", "GET x/nodes/shared/timeline", "", 200, ""},
+		{"reader@green", "GET x/nodes/shared/obstacles", "", 200, `"obstacles":[`},
+		{"admin@blue", "GET x/nodes/private/obstacles", "", 404, ""},
 		{"service@service", "PUT nodes/private/states/power", on, 202, ""},
 		{"service@service", "DELETE nodes/private", "", 403, ""},
 		{"service@blue", "GET nodes/shared", "", 200, ""},

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"time"
 
+	"ferrite/httpapi/internal/obstacle"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory/wire"
@@ -57,21 +58,33 @@ func heldBy(n *node.Node) held {
 // operation and comes late or twice (S17).
 func toRelease(n *node.Node, guard bool) (held, error) {
 	h := heldBy(n)
+	warning := firmwareWarning(n)
 	switch busy, work := h.String() != "", n.Guarded(); {
 	case busy && guard:
-		return h, refuse(node.Conflict, "Node %s is held by %s. Wait for its end, or release that first.", n.UUID, h)
+		return h, refuse(node.Conflict, "%sNode %s is held by %s. Wait for its end, or release that first.", warning, n.UUID, h)
 	case busy:
 		return h, nil
 	case guard && work != "":
 		h.Guard = work
 		return h, nil
+	case work == "" && warning != "":
+		return h, refuse(node.Conflict, "%sIts flow waits for the BMC and holds no lock, so nothing was released.", warning)
 	case guard:
 		return h, refuse(node.Conflict, "Node %s has no guard that has outlived its flow: there is nothing to release.", n.UUID)
 	case work != "":
-		return h, refuse(node.Conflict, "Node %s has no operation under way and is not quarantined, so nothing was released. %s", n.UUID, n.BMCBusy())
+		return h, refuse(node.Conflict, "%sNode %s has no operation under way and is not quarantined, so nothing was released.", warning, n.UUID)
 	default:
 		return h, refuse(node.Conflict, "Node %s has no operation under way and is not quarantined: there is nothing to release.", n.UUID)
 	}
+}
+
+// firmwareWarning returns the sentences with which an answer begins while a node's BMC works on firmware; "" = it does not.
+func firmwareWarning(n *node.Node) string {
+	work, found := obstacle.FirmwareWork(n)
+	if !found {
+		return ""
+	}
+	return work.Reason + " "
 }
 
 // String describes it in a sentence.
@@ -126,7 +139,8 @@ func releaseNode(r *request) error {
 		return err
 	}
 	if !said["force"] {
-		return invalid("Releasing node %s by force would end %s. Nothing says what the machine does then. It was not released: set force (--force) to confirm.", n.UUID, h)
+		return invalid("%sReleasing node %s by force would end %s. Nothing says what the machine does then. It was not released: set force (--force) to confirm.",
+			firmwareWarning(n), n.UUID, h)
 	}
 	r.tell("action", "release", "op", h.Operation, "verb", h.Verb, "phase", h.Phase, "target", h.Target, "owner", h.Owner, "quarantined", h.Quarantined, "guard", h.Guard)
 	if _, err := r.do(n.UUID, node.Release{Op: h.Operation, Guard: said["guard"]}); err != nil {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/internal/obstacle"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
@@ -34,6 +35,10 @@ type summary struct {
 	Operations  int            `json:"operations"`
 	Oldest      *held          `json:"oldest_operation"`
 	Classes     []*class       `json:"classes"` // by driver, then vendor
+
+	// FirmwareWork counts the nodes whose BMC may be writing firmware or settings. Operations misses those whose flow waits for it.
+	FirmwareWork  int        `json:"firmware_work"`
+	FirmwareNodes []troubled `json:"firmware_nodes"` // the first of them
 }
 
 // troubled is a node in trouble.
@@ -70,6 +75,7 @@ func summarize(r *request) error {
 		return err
 	}
 	s := &summary{Conductor: r.s.cfg.Members.Self(), Power: map[string]int{}, Provision: map[string]int{}, Maintenance: map[string]int{}, Faults: []troubled{}, Quarantine: []troubled{}}
+	s.FirmwareNodes = []troubled{}
 	classes := map[[2]string]*class{}
 	drivers := r.s.cfg.Hardware.Drivers()
 	var oldest *node.Node
@@ -114,6 +120,12 @@ func (s *summary) count(n *node.Node) {
 	if n.Quarantined != "" {
 		if s.Quarantined++; len(s.Quarantine) < summaryNames {
 			s.Quarantine = append(s.Quarantine, troubled{n.UUID, n.Name, n.Quarantined})
+		}
+	}
+	if work, found := obstacle.FirmwareWork(n); found && work.MayBeWriting() {
+		s.FirmwareWork++
+		if len(s.FirmwareNodes) < summaryNames {
+			s.FirmwareNodes = append(s.FirmwareNodes, troubled{n.UUID, n.Name, string(work.Kind)})
 		}
 	}
 }

@@ -116,6 +116,7 @@ var Rules = []Rule{
 	{"node:console:write", Member, Member, None, OwnerService},
 	{"node:ramdisk_logs:get", Member, Member, None, OwnerService},
 	{"node:sensors:get", Reader, Reader, None, OwnerService},
+	{"node:obstacles:get", Reader, Reader, Reader, OwnerService},
 	{"node:problems:get", Reader, Reader, None, OwnerService},
 	{"node:problems:update", Member, Manager, None, NoService},
 	{"node:event_log:get", Reader, Reader, None, OwnerService},

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/internal/obstacle"
 	"ferrite/internal/hostrange"
 )
 
@@ -21,10 +22,9 @@ const (
 	maxMembers  = 20        // of a group that lists serial numbers
 	namesBytes  = 2 << 10   // of the host ranges of a group
 	textBytes   = 1000      // of a refusal
-)
 
-// anyNode stands for a node's name or UUID in the refusal of a group.
-const anyNode = "NODE"
+	obstacleBytes = 64 << 10 // of the obstacles that name their nodes, in all groups
+)
 
 // Plan is the loss of many nodes. Package client documents the fields.
 type Plan struct {
@@ -47,6 +47,7 @@ type Group struct {
 	Members []Member `json:"members,omitempty"`
 
 	names []string
+	first Loss // of the first node, if it has obstacles
 }
 
 // Member is the serial numbers of one node, in the order of its group's disks.
@@ -61,6 +62,8 @@ type Folder struct {
 	groups map[string]*Group // by their loss as JSON
 	bytes  int               // of those keys
 	coarse int               // nodes whose details were dropped
+
+	obstructed int // groups with obstacles
 }
 
 // Add records the loss of a node, which has a name, a UUID or both. It takes over l.Disks. A job counts the node as a machine in use
@@ -71,11 +74,7 @@ func (f *Folder) Add(name, uuid string, counted bool, l Loss) {
 	for k := range l.Disks {
 		member.Serials, l.Disks[k].Serial = append(member.Serials, l.Disks[k].Serial), ""
 	}
-	if uuid != "" {
-		l.Refusal = strings.ReplaceAll(l.Refusal, uuid, anyNode)
-	}
-	l.Refusal = clip(l.Refusal, textBytes)
-	g := f.group(l)
+	g := f.groupOf(uuid, l)
 	if g.names = append(g.names, member.Node); len(g.names) > maxMembers {
 		g.Members = nil
 	} else if len(g.Disks) > 0 {
@@ -93,8 +92,20 @@ func (f *Folder) count(l Loss, counted bool) {
 	p.DestroysData = p.DestroysData || l.DestroysData
 }
 
-// group finds or makes the group of a loss.
+// groupOf finds or makes the group of a node's loss.
+func (f *Folder) groupOf(uuid string, l Loss) *Group {
+	if uuid != "" && !l.refusedByObstacle() {
+		l.Refusal = strings.ReplaceAll(l.Refusal, uuid, obstacle.AnyNode)
+	}
+	if len(l.Obstacles) > 0 {
+		return f.obstructedGroup(l)
+	}
+	return f.group(l)
+}
+
+// group finds or makes the group of a loss that names no node.
 func (f *Folder) group(l Loss) *Group {
+	l.Refusal = clip(l.Refusal, textBytes)
 	key := encoded(l)
 	full := len(f.groups) >= maxGroups || f.bytes+len(key) > detailBytes
 	if full && f.groups[key] == nil {
@@ -116,6 +127,7 @@ func (f *Folder) group(l Loss) *Group {
 func (l Loss) withoutDetails() Loss {
 	changes := slices.ContainsFunc(l.Disks, func(d Disk) bool { return d.Fate != Spared })
 	l.DisksKnown, l.Disks, l.ErasesUnknownDisks = false, nil, l.ErasesUnknownDisks || changes
+	l.Obstacles = nil
 	l.Warnings = []string{"The details of these nodes are left out."}
 	if len(l.Firmware) > 0 {
 		l.Firmware = []string{unknownComponent}
@@ -136,12 +148,13 @@ func (f *Folder) Plan() *Plan {
 	slices.SortStableFunc(p.Groups, func(a, b *Group) int {
 		return cmp.Or(cmp.Compare(b.harm(), a.harm()), cmp.Compare(len(b.names), len(a.names)))
 	})
-	room := memberBytes
+	room, roomForObstacles := memberBytes, obstacleBytes
 	for _, g := range p.Groups {
 		if room -= len(encoded(g.Members)); room < 0 && len(g.names) > 1 {
 			g.Members = nil
 		}
 		g.finish()
+		roomForObstacles = g.useOwnWords(roomForObstacles)
 	}
 	if f.coarse > 0 {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("The nodes differ too much to show the details of %d of them. Select fewer nodes to see those.", f.coarse))
@@ -160,7 +173,7 @@ func (g *Group) finish() {
 	if g.Count > 1 {
 		return
 	}
-	g.Refusal = strings.Replace(g.Refusal, anyNode, g.Nodes, 1)
+	g.Refusal = strings.Replace(g.Refusal, obstacle.AnyNode, g.Nodes, 1)
 	for k := range g.Disks {
 		g.Disks[k].Serial = g.Members[0].Serials[k]
 	}

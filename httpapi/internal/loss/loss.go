@@ -4,6 +4,7 @@
 package loss
 
 import (
+	"ferrite/httpapi/internal/obstacle"
 	"ferrite/node"
 	"ferrite/node/gate"
 )
@@ -44,6 +45,8 @@ type Loss struct {
 	Firmware []string `json:"firmware"`
 	Warnings []string `json:"warnings"`
 	Refusal  string   `json:"refusal"`
+
+	Obstacles []obstacle.Obstacle `json:"obstacles,omitempty"`
 
 	Unchanged bool `json:"unchanged,omitempty"`
 

@@ -1,0 +1,50 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package client
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"time"
+)
+
+// Obstacles is all that stands in the way of a node's requests.
+type Obstacles struct {
+	Node      string     `json:"node_uuid"`
+	Obstacles []Obstacle `json:"obstacles"`         // the most serious one first; an operation that holds the lock comes last
+	Omitted   int        `json:"omitted,omitempty"` // further obstacles of other nodes, beyond the first 20
+}
+
+// Obstacle is one reason why a node refuses requests. Its texts come from users and machines: show them as text.
+type Obstacle struct {
+	// Kind is for programs, like "protected", "doubt" or "teardown_limit". "operation" holds the node's lock, and "other_project" stands
+	// for any obstacle of a node that the caller may not see. Later versions may add kinds.
+	Kind    string    `json:"kind"`
+	Title   string    `json:"title"`
+	Node    string    `json:"other_node_uuid,omitempty"` // the child, second node or node of the same BMC that has it; "" = none is named
+	Reason  string    `json:"reason"`                    // whole sentences
+	Since   time.Time `json:"since,omitzero"`            // zero = it is not known, or the caller may not know
+	Ends    string    `json:"ends"`                      // how it ends, in whole sentences
+	Command string    `json:"command,omitempty"`         // that ends it; "" = none does
+
+	// Stops has the requests that it stops whatever their arguments are. Of the provision requests, it has only those that the node's
+	// state allows. It is empty in a plan.
+	Stops []StoppedRequest `json:"stops,omitempty"`
+}
+
+// StoppedRequest names a request as a JobRequest does.
+type StoppedRequest struct {
+	Verb   string `json:"verb"` // power, provision, firmware or delete
+	Target string `json:"target,omitempty"`
+}
+
+// Obstacles returns all obstacles of a node (GET /v1/x/nodes/IDENT/obstacles, Ferrite only).
+func (c *Client) Obstacles(ctx context.Context, ident string) (*Obstacles, error) {
+	out := new(Obstacles)
+	if err := c.call(ctx, http.MethodGet, "/v1/x/nodes/"+url.PathEscape(ident)+"/obstacles", nil, out); err != nil {
+		return nil, err
+	}
+	return out, nil
+}

@@ -1,0 +1,57 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package obstacle
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"ferrite/node"
+	"ferrite/node/gate"
+)
+
+// List is all obstacles of a node. Package client documents the fields.
+type List struct {
+	Node      string     `json:"node_uuid"`
+	Obstacles []Obstacle `json:"obstacles"`
+	Omitted   int        `json:"omitted,omitempty"`
+}
+
+// List returns all obstacles of a node, the most serious one first.
+func (v *Viewer) List(n *node.Node) List {
+	facts := v.facts(n)
+	if v.May(getLastError, n) { // that field has the note
+		facts.Shared = n.Shared
+	}
+	// What stops nothing is no obstacle: a node's own use, or the maintenance of its child.
+	protections := slices.DeleteFunc(facts.Protections(n, gate.All), func(p node.Protection) bool { return !p.Kind.Binds(p.Via) })
+	gate.Sort(protections)
+
+	list := List{Node: n.UUID, Obstacles: []Obstacle{}}
+	if len(protections) > 0 {
+		list.Obstacles, list.Omitted = v.explainAll(protections, v.usualWork(n))
+	}
+	if n.Intent != nil {
+		list.Obstacles = append(list.Obstacles, v.lock(n))
+	}
+	return list
+}
+
+// lock describes the operation that holds a node's lock.
+func (v *Viewer) lock(n *node.Node) Obstacle {
+	o := Obstacle{
+		Kind: Operation, Title: "operation under way", Since: n.Intent.Since,
+		Reason: "An operation holds the node's lock.",
+		Ends:   "It ends by itself. Until then, other changes wait or are refused.",
+	}
+	if v.May(getReservation, n) {
+		o.Reason = fmt.Sprintf("The operation %q holds the node's lock on conductor %s.", n.Intent.Verb, n.Reservation())
+	}
+	if n.BMCBusy() == "" { // nobody is advised to break off a flow that writes firmware
+		o.Ends += " If it is stuck, release the node: that shows what it would end, and ends it with --force."
+		o.Command = "ferrite node release " + cmp.Or(n.Name, n.UUID)
+	}
+	return o
+}
