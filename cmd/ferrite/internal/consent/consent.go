@@ -96,6 +96,9 @@ func (o Order) Show(c *cobra.Command) {
 	case o.worstCase() != harmless && client.Status(err) != http.StatusBadRequest: // the dry run reports a bad request
 		ui.Warn(c.ErrOrStderr(), "What would be lost is not known: "+whyNoPlan(err))
 	}
+	if err == nil {
+		fmt.Fprint(c.ErrOrStderr(), describeObstacles(plan))
+	}
 }
 
 // MayHarm reports whether the order can need consent. The conductor judges every provision verb and deletion, and even one

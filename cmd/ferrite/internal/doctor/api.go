@@ -146,6 +146,9 @@ type fleetSummary struct {
 	Oldest      *oldOperation   `json:"oldest_operation"`
 	Classes     []nodeClass     `json:"classes"`
 	raw         json.RawMessage // as received
+
+	FirmwareWork  int            `json:"firmware_work"`
+	FirmwareNodes []troubledNode `json:"firmware_nodes"`
 }
 
 type troubledNode struct {

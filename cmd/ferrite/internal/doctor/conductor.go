@@ -19,6 +19,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/internal/doctor"
 	"ferrite/internal/hostrange"
+	"ferrite/internal/prose"
 )
 
 const areaConductor doctor.Area = "conductor"
@@ -190,6 +191,14 @@ func (e *examination) nodes() {
 
 func (e *examination) operations() {
 	f := e.fleet
+	if f.FirmwareWork > 0 {
+		found := fmt.Sprintf("under way on %s: %s", prose.Count(f.FirmwareWork, "node"), names(f.FirmwareNodes))
+		e.add(areaConductor.Warn("firmware work", found, "its end before anybody touches these machines",
+			`Do not cut the power. "ferrite node show NODE" says what the BMC is doing`))
+	}
+	if f.FirmwareWork > 0 && f.Operations == 0 { // a flow holds no lock while it waits for the BMC
+		return
+	}
 	if f.Oldest == nil || f.Oldest.Since == nil {
 		e.add(areaConductor.OK("operations", "%d under way", f.Operations))
 		return

@@ -32,6 +32,7 @@ func newShow(a *cmdutil.API) *cobra.Command {
 		Use: "show NODE", Short: "Show all fields of a node, or of several",
 		Annotations: map[string]string{cmdutil.CompleteAs: "TARGETS..."},
 		Long: `Show a node's fields. The table omits empty fields unless --all is given; json and yaml have all of them.
+Above the table stand the node's obstacles: all that makes it refuse requests, each with its reason and the command that ends it.
 
 --watch keeps it up to date; without a terminal it prints the node and then each field that changes.` + severalHelp,
 		Example: "  ferrite node show r07n09\n" +
@@ -57,11 +58,7 @@ func newShow(a *cmdutil.API) *cobra.Command {
 			if watch {
 				return watchNode(c, a, api, args[0], every, all)
 			}
-			raw, err := api.RawNode(c.Context(), args[0])
-			if err != nil {
-				return cmdutil.Explain(err, a)
-			}
-			return printNode(c.OutOrStdout(), raw, m.Output, all)
+			return showOne(c, m, api, args[0], all)
 		}, client.WithExtensions()),
 	}
 	m.BindRead(c)
@@ -71,12 +68,34 @@ func newShow(a *cmdutil.API) *cobra.Command {
 	return c
 }
 
+func showOne(c *cobra.Command, m *batch.Runner, api *client.Client, ident string, all bool) error {
+	if m.Output == "table" {
+		p, err := readPage(c.Context(), api, ident)
+		if err != nil {
+			return cmdutil.Explain(err, m.API)
+		}
+		return p.print(c.OutOrStdout(), all)
+	}
+	raw, err := api.RawNode(c.Context(), ident)
+	if err != nil {
+		return cmdutil.Explain(err, m.API)
+	}
+	return printNode(c.OutOrStdout(), raw, m.Output, all)
+}
+
 func showSeveral(c *cobra.Command, m *batch.Runner, api *client.Client, names []string, all bool) error {
+	if m.Output == "table" {
+		read := func(ctx context.Context, name string) (page, []string, error) {
+			p, err := readPage(ctx, api, name)
+			return p, nil, err
+		}
+		return batch.ReadDocuments(m, c, "show", names, read, func(out io.Writer, p page) error { return p.print(out, all) })
+	}
 	read := func(ctx context.Context, name string) (json.RawMessage, []string, error) {
 		raw, err := api.RawNode(ctx, name)
 		return raw, nil, err
 	}
-	return batch.ReadDocuments(m, c, "show", names, read, func(out io.Writer, raw json.RawMessage) error { return printNode(out, raw, "table", all) })
+	return batch.ReadDocuments(m, c, "show", names, read, nil) // only a table has pages
 }
 
 func printNode(out io.Writer, raw json.RawMessage, output string, all bool) error {

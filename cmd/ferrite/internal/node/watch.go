@@ -58,9 +58,13 @@ func watchNode(c *cobra.Command, a *cmdutil.API, api *client.Client, ident strin
 		if err != nil {
 			return err
 		}
+		whole := page{fields: raw}
+		if live || first {
+			whole.obstacles = obstaclesOf(c.Context(), api, ident)
+		}
 		if live {
 			var b bytes.Buffer
-			if err := printNode(&b, raw, "table", all); err != nil {
+			if err := whole.print(&b, all); err != nil {
 				return err
 			}
 			return redraw(out, every, b.String(), "make the window taller")
@@ -71,7 +75,7 @@ func watchNode(c *cobra.Command, a *cmdutil.API, api *client.Client, ident strin
 		}
 		if first {
 			was = now
-			return printNode(out, raw, "table", all)
+			return whole.print(out, all)
 		}
 		at := time.Now().Format("15:04:05")
 		for _, f := range slices.Sorted(maps.Keys(now.fields)) {

@@ -1,0 +1,25 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package consent
+
+import (
+	"fmt"
+	"strings"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/internal/prose"
+)
+
+// describeObstacles lists all obstacles of a plan, by groups of nodes.
+func describeObstacles(plan *client.Plan) string {
+	var b strings.Builder
+	for _, g := range plan.Groups {
+		if len(g.Obstacles) > 0 {
+			fmt.Fprintf(&b, "%s: %s\n", full.nodes(g), prose.Count(len(g.Obstacles), "obstacle"))
+			b.WriteString(cmdutil.ObstacleLines(g.Obstacles))
+		}
+	}
+	return b.String()
+}
