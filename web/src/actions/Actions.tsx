@@ -1,16 +1,19 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import type { Obstacle } from "../api/types";
 import { type Action, applies, MENUS, recipients, subject } from "../model/actions";
+import { stopping, titlesOf } from "../model/obstacles";
 import type { Row } from "../model/row";
 import { report } from "../state/notice";
 import { may } from "../state/session";
 import { openDialog, Statement } from "../ui/Dialog";
-import { Menu } from "../ui/Menu";
+import { Menu, type MenuItem } from "../ui/Menu";
 import { CleanForm } from "./CleanForm";
 import { InputsForm, Refusal } from "./Confirmation";
 import { DeployForm } from "./DeployForm";
 import { FirmwareForm } from "./FirmwareForm";
+import { Obstacles } from "./Obstacles";
 import { perform } from "./perform";
 
 const FORMS = { clean: CleanForm, deploy: DeployForm, inputs: InputsForm };
@@ -34,15 +37,27 @@ function begin(action: Action, chosen: Row[]) {
   );
 }
 
-/** The menus of what the user may do with some nodes. */
-export function Actions({ rows }: { rows: Row[] }) {
+function itemOf(action: Action, rows: Row[], obstacles: Obstacle[]): MenuItem {
+  if (obstacles.length === 0) return { label: action.label, run: () => begin(action, rows) };
+  const explain = () =>
+    openDialog(
+      `${action.label}: ${subject(rows)} would refuse`,
+      <Statement>
+        <Obstacles obstacles={obstacles} />
+      </Statement>,
+    );
+  return { label: action.label, refusal: titlesOf(obstacles), run: explain };
+}
+
+/** The menus of what the user may do with some nodes. The obstacles are those of a single node. */
+export function Actions({ rows, obstacles }: { rows: Row[]; obstacles: Obstacle[] }) {
   return (
     <>
       {MENUS.map(({ label, shortcut, actions }) => {
         const allowed = actions.filter((action) => may(action.rule));
         const items = allowed
           .filter((action) => rows.some((row) => applies(action, row)))
-          .map((action) => ({ label: action.label, run: () => begin(action, rows) }));
+          .map((action) => itemOf(action, rows, stopping(action, obstacles)));
         return allowed.length > 0 && <Menu key={label} label={label} shortcut={shortcut} items={items} />;
       })}
     </>

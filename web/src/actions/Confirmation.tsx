@@ -6,6 +6,7 @@ import { useState } from "preact/hooks";
 import { type Args, planOf } from "../api/actions";
 import { type Action, canHarm, deployInterfaces, diskCaveat, needsTyping } from "../model/actions";
 import { count, number, some } from "../model/format";
+import { isStopped } from "../model/obstacles";
 import type { Row } from "../model/row";
 import { closeDialog } from "../ui/Dialog";
 import { CountCheck, Field, Form, NameCheck } from "../ui/Form";
@@ -100,6 +101,7 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
   const [values, setValues] = useState<Values>({});
   const args = canHarm(action) ? planArgs(values) : undefined;
   const forecast = useForecast(JSON.stringify(args), () => planOf(action, rows, args!));
+  const stopped = isStopped(forecast.plan);
   const shown = useShown();
 
   async function send(values: Values) {
@@ -109,7 +111,7 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
   }
 
   return (
-    <Form submit={submit} danger={!!action.warning} onCancel={closeDialog} onInput={setValues} onSubmit={send}>
+    <Form submit={submit} danger={!!action.warning} disabled={stopped} onCancel={closeDialog} onInput={setValues} onSubmit={send}>
       {many && <p class="mono">{someNames(rows, 6)}</p>}
       {skipped > 0 && <p class="muted">Left out because of their provision state: {number(skipped)}.</p>}
       {refused.length > 0 && <Refusal action={action} rows={refused} />}
@@ -122,8 +124,8 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
       )}
       {children}
       <Losses forecast={forecast} />
-      <TypedCheck action={action} rows={rows} />
-      {many && <JobOptions />}
+      {!stopped && <TypedCheck action={action} rows={rows} />}
+      {many && !stopped && <JobOptions />}
     </Form>
   );
 }

@@ -9,6 +9,7 @@ import { count, some } from "../model/format";
 import { componentName, modelName } from "../model/hardware";
 import { expandNames } from "../model/names";
 import { href } from "../model/route";
+import { isStopped } from "../model/obstacles";
 import type { Row } from "../model/row";
 import { go } from "../state/route";
 import { closeDialog } from "../ui/Dialog";
@@ -89,6 +90,7 @@ export function FirmwareForm({ selected, candidates, component }: Props) {
     <Form
       submit={chosen.length ? `Update ${count(chosen.length, "node")}` : "Update"}
       danger
+      disabled={isStopped(forecast.plan)}
       onCancel={closeDialog}
       onInput={(values) => setArgs(pick(values, KEYS))}
       onSubmit={update}

@@ -5,6 +5,7 @@ import type { PlanGroup } from "../api/types";
 import { count, size } from "../model/format";
 import { heaviestFirst, lossesOf, summaryOf } from "../model/plan";
 import type { Forecast } from "./forecast";
+import { Obstacles } from "./Obstacles";
 
 /** How many characters of a group's host ranges are shown. The conductor bounds the number of groups. */
 const NAMES = 200;
@@ -29,6 +30,7 @@ function Disks({ group }: { group: PlanGroup }) {
 function Group({ group }: { group: PlanGroup }) {
   const losses = lossesOf(group);
   const harmless = group.unchanged ? "already up to date." : "nothing is lost.";
+  const refusalIsListed = group.obstacles?.some(({ reason }) => reason === group.refusal);
   const facts = [group.count > 1 && count(group.count, "node"), group.in_use && "in use"].filter(Boolean).join(", ");
   return (
     <div>
@@ -49,9 +51,10 @@ function Group({ group }: { group: PlanGroup }) {
         </details>
       )}
       {group.erases_unknown_disks && <p>Which {group.disks_known && "further "}disks are erased or written is not known.</p>}
-      {[group.refusal, ...group.warnings].filter(Boolean).map((text) => (
+      {[!refusalIsListed && group.refusal, ...group.warnings].filter(Boolean).map((text) => (
         <p class="muted">{text}</p>
       ))}
+      {group.obstacles && <Obstacles obstacles={group.obstacles} />}
     </div>
   );
 }

@@ -37,6 +37,7 @@ export interface NodeDetail {
   console_interface: string;
   management_interface: string;
   protected: boolean;
+  protected_reason: string | null;
   retired: boolean;
   traits: string[];
   sensor_health_sensors: string[] | null;
@@ -198,6 +199,7 @@ export interface PlanGroup {
   firmware: string[];
   warnings: string[];
   refusal: string;
+  obstacles?: Obstacle[];
   unchanged?: boolean;
 }
 
@@ -246,4 +248,35 @@ export interface ConsoleList {
   matched: number;
   consoles: ConsoleSummary[];
   missing?: string[];
+}
+
+/** One reason why a node refuses requests. */
+export interface Obstacle {
+  kind: string;
+  title: string;
+  other_node_uuid?: string;
+  reason: string;
+  since?: string;
+  ends: string;
+  command?: string;
+  /** The requests that it stops, named as in a job. */
+  stops?: { verb: string; target?: string }[];
+}
+
+/** All obstacles of a node, the most serious first. */
+export interface NodeObstacles {
+  node_uuid: string;
+  obstacles: Obstacle[];
+}
+
+/** Whether the data folder may be older than the machines. */
+export interface Doubt {
+  open: boolean;
+  evidence: { found_at: string }[];
+}
+
+/** The hourly limit on teardowns. */
+export interface TeardownLimit {
+  tripped: boolean;
+  tripped_at?: string;
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { Actions } from "../actions/Actions";
+import { useObstacles } from "../actions/Obstacles";
 import { number } from "../model/format";
 import { nodeHref } from "../model/route";
 import { matching } from "../state/derived";
@@ -13,6 +14,7 @@ import { PowerState } from "../ui/Mark";
 /** The card with the actions for the selected nodes. */
 export function SelectionBar() {
   const rows = selected.value;
+  const obstacles = useObstacles(rows.length === 1 ? rows[0] : undefined);
   useKeys({ Escape: () => selectOnly([]), a: () => selectOnly(matching.value) });
   if (!rows.length) return null;
   const [first] = rows;
@@ -32,7 +34,7 @@ export function SelectionBar() {
         <strong>{number(rows.length)} selected</strong>
       )}
       {hidden > 0 && <span class="muted">{number(hidden)} outside the filter</span>}
-      <Actions rows={rows} />
+      <Actions rows={rows} obstacles={obstacles} />
       <button aria-keyshortcuts="Escape" onClick={() => selectOnly([])}>
         Clear
       </button>

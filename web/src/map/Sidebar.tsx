@@ -9,6 +9,7 @@ import { clock, count, number } from "../model/format";
 import { href, nodeHref } from "../model/route";
 import { subset } from "../state/derived";
 import { recent } from "../state/fleet";
+import { holds } from "../state/holds";
 import { isRunning, jobs } from "../state/jobs";
 import { Mark } from "../ui/Mark";
 import { troubled } from "./view";
@@ -19,12 +20,20 @@ const provisioning = subset(() => (row) => row.phase === "moving");
 
 function Attention() {
   const all = troubles(troubled.value);
+  const total = holds.value.length + all.length;
   return (
     <section aria-label="Needs attention">
       <h2>
-        Needs attention <span>{number(all.length)}</span>
+        Needs attention <span>{number(total)}</span>
       </h2>
-      {all.length === 0 && <p class="note">Nothing.</p>}
+      {total === 0 && <p class="note">Nothing.</p>}
+      {holds.value.map(({ title, link }) => (
+        <a key={title} class="entry" href={link}>
+          <Mark status="fault" />
+          <strong class="clip">{title}</strong>
+          <span class="muted">whole cluster</span>
+        </a>
+      ))}
       {all.slice(0, MAX_TROUBLES).map(({ cause, title, message, subnet, status, rows }) => (
         <a key={rows[0].uuid} class="entry" href={rows.length === 1 ? nodeHref(rows[0].uuid) : href("nodes", { q: term("cause", cause) })}>
           <Mark status={status} />

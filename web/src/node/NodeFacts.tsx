@@ -77,7 +77,7 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
           [leavesDisks(row) ? "Image (not written)" : "Image", imageName || imageSource],
           ["Image source", imageName ? imageSource : ""],
           ["Installer", installer && `${installer.iso ?? installer.kernel}\n${INSTALLER_STAGES[installer.stage] ?? installer.stage}`],
-          ["Protected", node.protected ? "yes" : ""],
+          ["Protected", node.protected ? ["yes", node.protected_reason].filter(Boolean).join(": ") : ""],
         ]}
       />
       <Facts title="Extra" facts={Object.entries(node.extra)} />

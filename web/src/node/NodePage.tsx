@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { Actions } from "../actions/Actions";
+import { Obstacles, useObstacles } from "../actions/Obstacles";
 import { serverNow } from "../api/http";
 import type { Allocation, NodeDetail } from "../api/types";
 import { ConsolePanel } from "../console/ConsolePanel";
@@ -39,6 +40,7 @@ function useAllocationName(uuid: string): string {
 export function NodePage({ id }: { id: string }) {
   const row = findRow(id);
   const node = useAPI<NodeDetail>(!!row && `nodes/${row.uuid}`, 3000, row?.version).data;
+  const obstacles = useObstacles(row);
   const allocation = useAllocationName(node?.allocation_uuid ?? "");
   const timeline = useAPI<{ events: TimelineEvent[] }>(
     !!row && may("node:history:get") && `x/nodes/${row.uuid}/timeline`,
@@ -110,7 +112,7 @@ export function NodePage({ id }: { id: string }) {
           <span class="chip">confirmed {duration((serverNow() - Date.parse(node.power_confirmed_at)) / 1000)} ago</span>
         )}
         <div class="buttons push">
-          <Actions rows={[row]} />
+          <Actions rows={[row]} obstacles={obstacles} />
           {node && <Assignment row={row} node={node} allocation={allocation} />}
           <Management uuid={row.uuid} timed={node?.management_interface === "ipmitool"} />
         </div>
@@ -120,6 +122,11 @@ export function NodePage({ id }: { id: string }) {
           {node && <NodeFacts row={row} node={node} />}
         </section>
         <div class="column">
+          {obstacles.length > 0 && (
+            <section class="node-obstacles" aria-label="Obstacles" tabIndex={0}>
+              <Obstacles obstacles={obstacles} />
+            </section>
+          )}
           <Progress row={row} events={events} />
           {may("node:problems:get") && <NodeProblems uuid={row.uuid} />}
           {connect && (

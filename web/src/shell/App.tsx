@@ -16,6 +16,7 @@ import { route } from "../state/route";
 import { connection, connectionError } from "../state/watch";
 import { Dialog } from "../ui/Dialog";
 import { Header } from "./Header";
+import { Holds } from "./Holds";
 
 type LaterPages = typeof import("./laterPages");
 
@@ -118,6 +119,7 @@ export function App() {
             {connectionError.value} {loaded.value && "This is the last known state."} Trying again.
           </p>
         )}
+        <Holds />
         <Page key={`${page}=${id}`} page={page} id={id} />
         <Notice />
       </main>

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// What the watch does not carry: the cluster, allocations, problems, the columns that change without a commit, and those that the user has added.
+// What the watch does not carry: the cluster and its holds, allocations, problems, the columns that change without a commit, and those that the user has added.
 
 import { computed, effect, signal, untracked } from "@preact/signals";
 import { challenge, get, list, serverNow } from "../api/http";
@@ -14,6 +14,7 @@ import { HARDWARE_FIELDS, machineOf } from "../model/hardware";
 import { HEALTH_FIELD, toHealth } from "../model/health";
 import { listed, liveColumnsRead, readWantedFields, wantedFields } from "./fields";
 import { loaded, mergeAllocations, mergeColumns, rows } from "./fleet";
+import { readHolds } from "./holds";
 import { Poller } from "./poller";
 import { readProblems } from "./problems";
 import { query, route } from "./route";
@@ -67,6 +68,9 @@ const fieldsPoller = new Poller(readWantedFields, pause);
 
 const problemsPoller = new Poller(readProblems, pause);
 
+/** Keeps holds current. */
+export const holdsPoller = new Poller(readHolds, pause);
+
 /** Reads health and problems now, because a page knows that they have changed. */
 export function refreshHealth() {
   columnsPoller.refresh();
@@ -82,7 +86,7 @@ const allocationsPoller = new Poller(async () => {
 
 /** Polls from the moment the fleet is loaded until the session ends. */
 export function startPolling() {
-  const pollers = [clusterPoller, columnsPoller, fieldsPoller, problemsPoller, allocationsPoller];
+  const pollers = [clusterPoller, columnsPoller, fieldsPoller, problemsPoller, holdsPoller, allocationsPoller];
   effect(() => {
     if (challenge.value) pollers.forEach((poller) => poller.stop());
     else if (loaded.value && placement.value) untracked(() => pollers.forEach((poller) => poller.refresh()));

@@ -9,6 +9,8 @@ interface Props {
   /** The label of the submit button. */
   submit: string;
   danger?: boolean;
+  /** The form cannot be submitted, and its content says why. */
+  disabled?: boolean;
   /** Another form of the page is the first choice. */
   secondary?: boolean;
   /** Receives the text fields that are not empty. What it throws is shown in the form. */
@@ -25,7 +27,7 @@ const filled = (data: FormData) =>
   Object.fromEntries([...data].filter((entry): entry is [string, string] => typeof entry[1] === "string" && entry[1] !== ""));
 
 /** A form that is submitted once at a time and shows its error. */
-export function Form({ submit, danger, secondary, onSubmit, onInput, onCancel, children, more }: Props) {
+export function Form({ submit, danger, disabled, secondary, onSubmit, onInput, onCancel, children, more }: Props) {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState("");
 
@@ -48,7 +50,7 @@ export function Form({ submit, danger, secondary, onSubmit, onInput, onCancel, c
         </p>
       )}
       <div class="buttons">
-        <button type="submit" class={secondary ? "" : danger ? "primary danger" : "primary"} aria-disabled={busy}>
+        <button type="submit" class={secondary ? "" : danger ? "primary danger" : "primary"} aria-disabled={busy} disabled={disabled}>
           {submit}
         </button>
         {onCancel && (

@@ -7,6 +7,8 @@ import { useKeys } from "./keys";
 export interface MenuItem {
   label: string;
   run: () => unknown;
+  /** Why the command is disabled, in a few words. Its run then only explains that. */
+  refusal?: string;
 }
 
 const STEPS: Record<string, number> = { ArrowDown: 1, j: 1, ArrowUp: -1, k: -1 };
@@ -54,6 +56,7 @@ export function Menu({ label, shortcut, items }: { label: string; shortcut?: str
             <button
               key={item.label}
               role="menuitem"
+              aria-disabled={!!item.refusal}
               tabIndex={-1}
               onClick={() => {
                 close();
@@ -61,6 +64,7 @@ export function Menu({ label, shortcut, items }: { label: string; shortcut?: str
               }}
             >
               {item.label}
+              {item.refusal && <small>{item.refusal}</small>}
             </button>
           ))}
         </div>

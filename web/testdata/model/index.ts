@@ -11,6 +11,7 @@ import "./hardware";
 import "./health";
 import "./live";
 import "./map";
+import "./obstacles";
 import "./texts";
 import "./timeline";
 
