@@ -74,7 +74,7 @@ func (f *Folder) Add(name, uuid string, counted bool, l Loss) {
 	for k := range l.Disks {
 		member.Serials, l.Disks[k].Serial = append(member.Serials, l.Disks[k].Serial), ""
 	}
-	g := f.groupOf(uuid, l)
+	g := f.groupOf(name, uuid, l)
 	if g.names = append(g.names, member.Node); len(g.names) > maxMembers {
 		g.Members = nil
 	} else if len(g.Disks) > 0 {
@@ -93,12 +93,12 @@ func (f *Folder) count(l Loss, counted bool) {
 }
 
 // groupOf finds or makes the group of a node's loss.
-func (f *Folder) groupOf(uuid string, l Loss) *Group {
+func (f *Folder) groupOf(name, uuid string, l Loss) *Group {
 	if uuid != "" && !l.refusedByObstacle() {
 		l.Refusal = strings.ReplaceAll(l.Refusal, uuid, obstacle.AnyNode)
 	}
 	if len(l.Obstacles) > 0 {
-		return f.obstructedGroup(l)
+		return f.obstructedGroup(name, l)
 	}
 	return f.group(l)
 }

@@ -5,6 +5,7 @@ package loss
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"ferrite/httpapi/internal/obstacle"
@@ -17,7 +18,11 @@ const maxGivenReasons = 20
 type wording func(obstacle.Obstacle) obstacle.Obstacle
 
 // obstructedGroup finds or makes the group of a loss with obstacles. Names and times never tell such groups apart.
-func (f *Folder) obstructedGroup(l Loss) *Group {
+func (f *Folder) obstructedGroup(name string, own Loss) *Group {
+	l := own
+	if name != "" && !l.refusedByObstacle() { // the advice of a refusal may name the node in a command
+		l.Refusal = strings.ReplaceAll(l.Refusal, " "+name+" ", " "+obstacle.AnyNode+" ")
+	}
 	shared, times := l.reworded(obstacle.Obstacle.Nameless)
 	if f.obstructed >= maxGivenReasons && f.groups[encoded(shared)] == nil {
 		shared, times = l.reworded(obstacle.Obstacle.General)
@@ -28,7 +33,7 @@ func (f *Folder) obstructedGroup(l Loss) *Group {
 	}
 	if len(g.names) == 0 {
 		f.obstructed++
-		g.first = l
+		g.first = own
 	}
 	for k, since := range times {
 		g.Obstacles[k].Since = obstacle.Earlier(g.Obstacles[k].Since, since)
@@ -71,8 +76,9 @@ func (g *Group) useOwnWords(room int) int {
 		return room
 	}
 	g.Obstacles = g.first.Obstacles
-	if g.first.refusedByObstacle() {
-		g.Refusal = clip(g.first.Refusal, textBytes)
+	g.Refusal = clip(g.first.Refusal, textBytes)
+	if !g.first.refusedByObstacle() {
+		g.Refusal = strings.Replace(g.Refusal, obstacle.AnyNode, g.Nodes, 1)
 	}
 	return room - size
 }

@@ -56,3 +56,17 @@ func TestNodesWithUnlikeReasonsKeepAllObstaclesInFewGroups(t *testing.T) {
 	assert.Contains(t, single.Obstacles[1].Reason, "ticket 0")
 	assert.Equal(t, "ferrite node maintenance off n0000", single.Obstacles[1].Command)
 }
+
+func TestAdviceThatNamesTheNodeSplitsNoGroupWithObstacles(t *testing.T) {
+	viewer := obstacle.Viewer{May: func(*policy.Rule, *node.Node) bool { return true }}
+	var f Folder
+	for name, kind := range map[string]gate.Kind{"a1": gate.Doubt, "a2": gate.Doubt, "b": gate.Retired} {
+		n := &node.Node{UUID: "id-" + name, Name: name}
+		all := viewer.Explain([]node.Protection{{Kind: kind, Via: gate.Own, Of: n}})
+		f.Add(name, n.UUID, false, Loss{Refusal: "Cannot deploy " + n.UUID + ": set " + name + " first.", Obstacles: all})
+	}
+	groups := f.Plan().Groups
+	require.Len(t, groups, 2)
+	assert.Equal(t, "Cannot deploy NODE: set NODE first.", groups[0].Refusal)
+	assert.Equal(t, "Cannot deploy b: set b first.", groups[1].Refusal)
+}
