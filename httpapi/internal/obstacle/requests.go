@@ -23,33 +23,37 @@ type work struct {
 // FirmwareActs are those that every update of firmware has, whatever its component is.
 const FirmwareActs = gate.Provisions | gate.Flashes
 
-// The targets that a list of obstacles is checked against.
-var (
-	powerTargets     = []node.PowerState{"power on", "power off", "rebooting", "soft power off", "soft rebooting"}
-	provisionTargets = []string{"manage", "inspect", "provide", "adopt", "clean", "active", "rebuild", "service", "rescue", "unrescue", "unhold", "abort", "deleted"}
-)
+var powerTargets = []node.PowerState{"power on", "power off", "rebooting", "soft power off", "soft rebooting"}
+
+// provisionRequests has each request in its mildest form. One that may pass with other arguments must not be shown as stopped.
+var provisionRequests = []node.SetProvision{
+	{Verb: "manage"},
+	{Verb: "inspect"},
+	{Verb: "provide"},
+	{Verb: "adopt"},
+	{Verb: "clean", DisableRamdisk: true},
+	{Verb: "active"},
+	{Verb: "rebuild"},
+	{Verb: "service", DisableRamdisk: true},
+	{Verb: "rescue"},
+	{Verb: "unrescue"},
+	{Verb: "unhold"},
+	{Verb: "abort"},
+	{Verb: "deleted"},
+}
 
 // usualWork returns the requests of operators. Those provision requests that the node's state rules out are missing.
 func (v *Viewer) usualWork(n *node.Node) (all []work) {
 	for _, target := range powerTargets {
 		all = append(all, work{Request{"power", string(target)}, node.DeclaredActs(node.SetPower{Target: target})})
 	}
-	for _, target := range provisionTargets {
-		m := node.SetProvision{Verb: target}
+	for _, m := range provisionRequests {
 		if n.StateRefuses(m) == "" {
-			all = append(all, work{Request{"provision", target}, v.provisionActs(n, m)})
+			plan := v.Hardware.Plan(n, m)
+			all = append(all, work{Request{"provision", m.Verb}, n.RequestActs(m, &plan)})
 		}
 	}
 	return append(all, work{Request{Verb: "firmware"}, FirmwareActs}, work{Request{Verb: "delete"}, node.DeclaredActs(node.DeleteNode{})})
-}
-
-// provisionActs returns what a request does whatever its arguments are. A request that may pass must not be shown as stopped.
-func (v *Viewer) provisionActs(n *node.Node, m node.SetProvision) gate.Acts {
-	if takesSteps := m.Verb == "clean" || m.Verb == "service"; takesSteps {
-		return n.RequestActs(m, nil)
-	}
-	plan := v.Hardware.Plan(n, m)
-	return n.RequestActs(m, &plan)
 }
 
 func stoppedBy(p node.Protection, requests []work) (stopped []Request) {
