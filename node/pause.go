@@ -144,7 +144,11 @@ func (s *step) goOn() error {
 		return err
 	}
 	i.Till, i.Probed, i.Unreachable = time.Time{}, false, time.Time{}
-	if i.Waits == WaitPerson && n.PowerState != PowerOff && i.countsOnOff() { // somebody has started the machine during the hold
+	// The machine may have started during the hold, even if it is off again. That has used up its boot device (H4).
+	if i.Waits == WaitPerson && i.countsOnOff() {
+		if i.switches() == PowerOn && n.Check.Caution != Trusted { // a look must not take that start for somebody else's
+			s.expect(PowerOn)
+		}
 		i.backToPowerOff()
 		s.planStep(&i)
 	}
