@@ -139,11 +139,14 @@ func (w Wiring) retriesAgent(n *Node) bool {
 	return p.Verb == VerbInspect || p.Verb == VerbDeploy && p.firstBoot()
 }
 
-// KeptFromDisk reports whether a machine that asks a boot server in a network of ours must wait there. Its flow has stopped, and the next
-// one switches it off first.
+// KeptFromDisk reports whether a machine that asks a boot server in a network of ours must wait there. Its flow has stopped, or has yet to
+// start it. Either way it is switched off before anything else happens.
 func (n *Node) KeptFromDisk() bool {
 	f := fsm[n.ProvisionState]
-	return f.Failure || f.Hold
+	stopped := f.Failure || f.Hold || n.ProvisionState == Manageable // a failed node can be managed before its port is gone
+	i := n.flowUnderWay()
+	bootsRamdisk := i.pending(partAgent) || i.pending(partInstallerBoot)
+	return stopped || bootsRamdisk
 }
 
 // cleanUpFirst makes a flow that boots no agent begin with the open clean-up of the network, because it has no other part that waits for

@@ -48,7 +48,7 @@ func TestWhatAMachineBootsFollowsItsNode(t *testing.T) {
 }
 
 func TestAMachineWhoseFlowHasStoppedIsNotSentToItsDiskInOurNetwork(t *testing.T) { // H4
-	for _, state := range []node.State{node.CleanFailed, node.ServiceHold} {
+	for _, state := range []node.State{node.CleanFailed, node.ServiceHold, node.Manageable} {
 		r := newRig(t, &node.Node{UUID: uuid, ProvisionState: state})
 		text, _ := r.script(mac)
 		require.Equal(t, boot.FromDisk, text)
