@@ -50,6 +50,9 @@ func (s *step) distrust(how string) (Decision, error) {
 	const advice = "It may have ended since, and the machine may be in use now. Check the machine before you"
 	switch state, f := n.ProvisionState, fsm[n.ProvisionState]; {
 	case f.Hold:
+		if p := n.Paused; p != nil && p.Agent { // an unhold then looks at the machine first, as under doubt
+			n.Check = Check{Caution: AfterDoubt, InRamdisk: n.inRamdisk()}
+		}
 		s.fail(state.flow().history, "The node was %s in state %q, and stays held. %s unhold or abort it.", how, state, advice)
 	case f.Stuck || f.Wait:
 		if _, err := s.failFlow("", "The node was %s in state %q, and that work is not continued. %s start it again.", how, state, advice); err != nil {
