@@ -129,6 +129,8 @@ func (s *step) readByOperation(i *Intent, m Done) {
 		return
 	}
 	switch power := i.IsPowerAction(); {
+	case i.Verb == VerbSteps && i.switches() == PowerOn && m.Already, i.Verb == VerbSteps && i.switches() == PowerOff && !m.Already:
+		s.seenAgain(PowerOn) // a parent's step has found the machine running, and its node may be available
 	case i.Verb == VerbVerify, i.switches() != "":
 		s.n.Unread = false
 	case power && i.Phase == phaseOn && m.Already, power && (i.Phase == phaseOff || i.Phase == phaseSoftOff) && !m.Already:
