@@ -107,7 +107,17 @@ func (s *step) continueWithheld() (Decision, error) {
 	}
 	s.d.Effects, n.Intent.Waits = nil, ""
 	s.history(kind, "The doubt about the data folder is lifted, and the work goes on.", false)
+	if n.lacksAgent() {
+		return s.revive("the machine was switched during the hold")
+	}
 	return s.repeatPhase()
+}
+
+// lacksAgent reports whether the open operation's next part is one for an agent, and none is known.
+func (n *Node) lacksAgent() bool {
+	i := n.Intent
+	p, open := i.part()
+	return open && p.runs() && i.Steps[0].Agent && n.DriverInternalInfo[agentURL] == nil
 }
 
 // repeatPhase asks once more for the effect of a phase that was not begun here. A former owner may have begun a step.
