@@ -160,7 +160,11 @@ func (d Drivers) effectActs(n *Node, i *Intent, e Effect) gate.Acts {
 	acts := d.commandActs(n, i, e)
 	// Such a power action is older than the doubt, which would have refused it.
 	preparesRestart := i.preparesPower() && (i.Target.IsReboot() || e.Kind == SetBoot)
-	if preparesRestart || i.movesState() && i.advances(e) {
+	// The return to the instance after an abort is the last step of its service, although the node is active already.
+	returns := !i.movesState() && i.endsInInstance()
+	goesOn := (i.movesState() || returns) && i.advances(e)
+	preparesReturn := returns && i.pending(partOff) // no look at the machine would precede its power-off
+	if preparesRestart || goesOn || preparesReturn {
 		acts |= gate.Resumes
 	}
 	return acts
