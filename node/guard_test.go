@@ -167,3 +167,17 @@ func TestAGuardedChildKeepsItsParent(t *testing.T) { // S17
 		}
 	}
 }
+
+func TestAnUpdateWithoutAnAnswerMayBeThatOfTheBMC(t *testing.T) { // its end would restart the BMC under a neighbour's write
+	for task, may := range map[*BMCTask]bool{
+		{Step: "firmware.update"}:                    true,
+		{Step: "firmware.update", Component: "bmc"}:  true,
+		{Step: "firmware.update", Component: "bios"}: false,
+		{Step: "bios.apply_configuration"}:           false,
+	} {
+		n := &Node{DriverInternalInfo: map[string]any{BMCTaskKey: task.Stored()}}
+		if RealDrivers.updatesBMC(n) != may {
+			t.Errorf("%+v: wanted %v", *task, may)
+		}
+	}
+}

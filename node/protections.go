@@ -155,12 +155,17 @@ func (n *Node) firmwareStage() (_ gate.Kind, busy bool) {
 
 // updatesBMC reports whether the work of a node's BMC may replace the BMC's own firmware.
 func (d Drivers) updatesBMC(n *Node) bool {
-	if i := n.runningFlow(); i != nil && d.StepActs(n, i.Steps[0], false).Has(gate.ResetsBMC) {
+	i := n.runningFlow()
+	if i != nil && d.StepActs(n, i.Steps[0], false).Has(gate.ResetsBMC) {
 		return true
 	}
 	t, _ := n.BMCTask()
-	unnamed := t.Component == "" && t.Interface() == "management"
-	return t.Component == "bmc" || unnamed
+	if t.Component != "" {
+		return t.Component == "bmc"
+	}
+	// The record learns the component from the BMC's answer. If that is lost, only the steps of a running flow still name it.
+	answerLost := i == nil && t.Interface() == "firmware"
+	return answerLost || t.Interface() == "management"
 }
 
 // Mark says since when a node has one of its protections.
