@@ -179,12 +179,13 @@ func (RepeatCleanUp) apply(s *step) (Decision, error) {
 	k.Ports = k.Ports || f.Wiring.OwnPorts
 	k.prune()
 	k.store()
+	due := slices.IndexFunc(n.Undo, func(u ChangeVIF) bool { return u.Args[vifInDoubt] != true })
 	switch parts := f.Drivers.hookStep(n, AfterFailure, stepCleanUp); {
 	case k.Write != "", !s.mayCleanUp():
 	case k.needsParts() && parts != nil:
 		s.begin(Intent{Verb: VerbSteps, Cleanup: true, Steps: parts})
-	case len(n.Undo) > 0:
-		undo := n.Undo[0]
+	case due >= 0:
+		undo := n.Undo[due]
 		s.begin(Intent{Verb: undo.Verb, Cleanup: true, Steps: []StepSpec{{Interface: "network", Step: undo.Verb, Args: undo.Args}}})
 	}
 	if n.Intent == nil && !outerChanged(s.old, n) {

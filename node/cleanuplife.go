@@ -147,7 +147,24 @@ func (k *keeper) vifEnds(was *Intent, done Done) {
 	if done.Err != "" && undoing {
 		k.n.Undo = append(k.n.Undo, change)
 	}
+	// The VIF of a failed detach stays listed, so it is bound again if Neutron may have unbound it.
+	mayBeUnbound := was.Verb == VerbDetachVIF && done.Err != "" && (done.Unknown || done.Unsettled > 0)
+	if mayBeUnbound {
+		k.bindAgain(change.vif(), nil)
+	}
 }
+
+// bindAgain adds an attach with further arguments to what is to be undone, unless the VIF has an undo already.
+func (k *keeper) bindAgain(vif string, args map[string]any) {
+	if slices.ContainsFunc(k.n.Undo, func(u ChangeVIF) bool { return u.vif() == vif }) {
+		return
+	}
+	attach := ChangeVIF{Verb: VerbAttachVIF, Args: With(With(args, VIFID, vif), VIFRepeated, true)}
+	k.n.Undo = append(slices.Clone(k.n.Undo), attach)
+}
+
+// vifInDoubt is the argument of an undo that is only reported, and left to the next request for its VIF.
+const vifInDoubt = "in_doubt"
 
 func (m ChangeVIF) vif() string { return str(m.Args[VIFID]) }
 
@@ -163,12 +180,15 @@ func (k *keeper) prune() {
 		}
 	}
 	k.Ports = k.Ports && !k.givenUp("network")
-	// A flow binds the VIFs that are listed, and a restored record may not know of a later attach (L6).
-	outdated := n.ProvisionState != k.old.ProvisionState || n.Unread || k.givenUp("network")
+	outdated := n.ProvisionState != k.old.ProvisionState || k.givenUp("network") // a flow binds the VIFs that are listed
 	var undo []ChangeVIF
 	k.VIFs = nil
 	for _, u := range n.Undo {
-		if !outdated && slices.Contains(f.Wiring.VIFs, u.vif()) {
+		if n.Unread { // the record may not know of a later request for the VIF (L6)
+			u.Args = With(u.Args, vifInDoubt, true)
+		}
+		listed := n.Unread || slices.Contains(f.Wiring.VIFs, u.vif()) // a restore reads no ports
+		if listed && !outdated {
 			undo, k.VIFs = append(undo, u), append(k.VIFs, u.vif())
 		}
 	}

@@ -73,6 +73,7 @@ func message(t *testing.T, name string, f map[string]any) Msg {
 		&SetConsole{}, &SetTraits{}, &Release{}, &Activated{}, &RenewPermit{}, &GetBootDevice{},
 		&AttachMedia{}, &DetachMedia{}, &SetIndicator{}, &SetBootMode{}, &SetSecureBoot{},
 		&CallVendor{}, &Identify{}, &Lookup{}, &Heartbeat{}, &ContinueInspection{}, &BootProgress{}, &RunChildStep{}, &InstallerSign{},
+		&ChangeVIF{}, &RepeatCleanUp{},
 	} {
 		if m.MsgName() != name {
 			continue
