@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -30,10 +31,16 @@ func newKeeper(env *Env, old, n *Node) *keeper {
 // the history is to say.
 func keepCleanUp(env *Env, old, n *Node, m Msg, effects []Effect) (note string) {
 	recorded := old.DriverInternalInfo[CleanUpKey] != nil || len(n.Undo) > 0
-	if !recorded && old.Intent.service() == "" {
+	stranded := n.Intent == nil && old.Intent.hasYetToRebind() && env.Facts.Drivers.Of(n, "network").Isolates
+	if !recorded && !stranded && old.Intent.service() == "" {
 		return ""
 	}
 	k := newKeeper(env, old, n)
+	if stranded { // the agent may still run, so it is for a person to bring the machine into its tenant's networks
+		for _, vif := range env.Facts.Wiring.VIFs {
+			k.bindAgain(vif, map[string]any{vifInDoubt: true})
+		}
+	}
 	if was := old.Intent; was.service() != "" && !was.samePhase(n.Intent) {
 		k.phaseEnds(was, m)
 	}
@@ -51,6 +58,19 @@ func keepCleanUp(env *Env, old, n *Node, m Msg, effects []Effect) (note string) 
 		effects[at] = e
 	}
 	return k.ending()
+}
+
+// hasYetToRebind reports whether the operation takes an active node back to its instance after an abort, and has not bound its VIFs.
+// The operation may be nil.
+func (i *Intent) hasYetToRebind() bool {
+	if !i.endsInInstance() {
+		return false
+	}
+	verb := i.Verb
+	if i.Released != nil {
+		verb = i.Released.Verb
+	}
+	return verb == VerbSteps && slices.ContainsFunc(i.remaining(), func(id string) bool { return strings.HasPrefix(id, "network.") })
 }
 
 // service returns the kind of interface whose service the operation's current phase calls; "" = it calls none. The operation may be nil.
