@@ -107,6 +107,7 @@ func (j *judge) checkNeutronAgrees(e timeline.End) {
 		case network != e.Bound[card], network == timeline.Ours: // the checks above report these
 		case network != "" && e.State == "available":
 			j.unrest(j.whyMiswired(card), "the node is available, and card %d is in network %s", card, network)
+		case e.Unsure && network == "": // the VIF is reported as in doubt, and the card can reach nobody
 		case network != e.VIFs[card] && (deployed || network != "" && !j.reenrolled(card)):
 			j.unrest(j.whyMiswired(card), "card %d is in network %q, and its VIF in %q", card, network, e.VIFs[card])
 		}

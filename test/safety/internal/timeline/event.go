@@ -137,6 +137,7 @@ const Cards = 2
 type End struct {
 	Record
 	VIFs     [Cards]string // the networks of the VIFs that the API lists
+	Unsure   bool          // the node reports that a failed change of a VIF is not undone
 	Bound    [Cards]string // the networks in which Neutron shows the cards as active
 	OwnPorts int           // Neutron ports that Ferrite has made for the machine
 	Switched bool          // its network interface is neutron

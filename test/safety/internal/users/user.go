@@ -104,9 +104,15 @@ func (u *user) end() (end timeline.End, err error) {
 		return end, err
 	}
 	var list struct{ VIFs []struct{ ID string } }
-	if end.State != "" {
-		err = u.get(u.path("/vifs"), &list)
+	var n struct {
+		Internal struct {
+			CleanUp struct{ VIFs []string } `json:"open_clean_up"`
+		} `json:"driver_internal_info"`
 	}
+	if end.State != "" {
+		err = errors.Join(u.get(u.path("/vifs"), &list), u.get(u.path(""), &n))
+	}
+	end.Unsure = len(n.Internal.CleanUp.VIFs) > 0
 	for _, listed := range list.VIFs {
 		for k := range world.Tenants * timeline.Cards {
 			if vif := u.VIF(k/timeline.Cards, k%timeline.Cards); vif.ID == listed.ID {
