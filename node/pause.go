@@ -149,8 +149,7 @@ func (s *step) goOn() error {
 		if i.switches() == PowerOn && n.Check.Caution != Trusted { // a look must not take that start for somebody else's
 			s.expect(PowerOn)
 		}
-		i.backToPowerOff()
-		s.planStep(&i)
+		s.backToPowerOff(&i)
 	}
 	n.Intent, n.Paused = &i, nil
 	return nil

@@ -153,10 +153,14 @@ func (i *Intent) countsOnOff() bool {
 	return bootsRamdisk && i.pending(partOn) && !i.pending(partOff) && !i.StaysOn
 }
 
-// backToPowerOff makes that step's power-off its next part. The step must be planned again.
-func (i *Intent) backToPowerOff() {
+// backToPowerOff makes that step's power-off its next part.
+func (s *step) backToPowerOff(i *Intent) {
 	i.Part, i.Plan = 0, Plan{}
 	i.Part = max(0, slices.Index(i.expand(nil), partOff))
+	s.planStep(i)
+	// The drivers' parts before it stand for an instance that still runs, so an abort there would not bring it back.
+	first := max(0, slices.Index(i.Plan.Parts, partOff))
+	i.Plan.Parts = i.Plan.Parts[first:]
 }
 
 // BootsAgent reports whether the machine is to boot its agent now: it is being switched on for that, or is waited for.
