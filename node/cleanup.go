@@ -140,13 +140,14 @@ func (w Wiring) retriesAgent(n *Node) bool {
 }
 
 // KeptFromDisk reports whether a machine that asks a boot server in a network of ours must wait there. Its flow has stopped, or has yet to
-// start it. Either way it is switched off before anything else happens.
+// start it. So it is switched off, or taken out of that network, before anything else happens.
 func (n *Node) KeptFromDisk() bool {
 	f := fsm[n.ProvisionState]
 	stopped := f.Failure || f.Hold || n.ProvisionState == Manageable // a failed node can be managed before its port is gone
 	i := n.flowUnderWay()
 	bootsRamdisk := i.pending(partAgent) || i.pending(partInstallerBoot)
-	return stopped || bootsRamdisk
+	awaitsCleanUp := i == nil && (n.Intent.hasYetToRebind() || CleanUpOf(n.DriverInternalInfo).Ports) // an aborted service is active at once
+	return stopped || bootsRamdisk || awaitsCleanUp
 }
 
 // cleanUpFirst makes a flow that boots no agent begin with the open clean-up of the network, because it has no other part that waits for

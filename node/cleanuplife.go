@@ -37,6 +37,7 @@ func keepCleanUp(env *Env, old, n *Node, m Msg, effects []Effect) (note string) 
 	}
 	k := newKeeper(env, old, n)
 	if stranded { // the agent may still run, so it is for a person to bring the machine into its tenant's networks
+		k.Ports = k.Ports || env.Facts.Wiring.OwnPorts
 		for _, vif := range env.Facts.Wiring.VIFs {
 			k.bindAgain(vif, map[string]any{vifInDoubt: true})
 		}

@@ -16,16 +16,18 @@ func TestAFailedReturnToTheInstanceReportsItsVIFs(t *testing.T) { // H6
 	facts := &s.env.Facts
 	facts.Drivers = maps.Clone(RealDrivers)
 	facts.Drivers["flat"] = &Skills{Kinds: []string{"network"}, Isolates: true, Parts: []HookPart{{BeforeInstance, "network", "enter"}}}
-	facts.Wiring = Wiring{Cabled: true, VIFs: []string{"blue"}}
+	facts.Wiring = Wiring{Cabled: true, OwnPorts: true, VIFs: []string{"blue"}}
 	s.n = s.fresh("ipmi")
 	s.n.ProvisionState, s.n.Interfaces["network"] = ServiceFailed, "flat"
 	s.n.DriverInternalInfo = map[string]any{leftInRamdisk: true}
 
 	s.step(SetProvision{Verb: "abort"}, false)
 	require.Len(t, s.effects, 1)
+	assert.True(t, s.n.KeptFromDisk(), "H4")
 	failed := s.effects[0].Done()
 	failed.Err = "refused"
 	s.step(failed, false)
+	assert.True(t, s.n.KeptFromDisk(), "H4")
 	s.step(RepeatCleanUp{}, false)
 
 	assert.Equal(t, []string{"blue"}, CleanUpOf(s.n.DriverInternalInfo).VIFs)
