@@ -92,7 +92,7 @@ func (j *judge) adopted() bool { return j.asked(timeline.Adopts, j.changedAt) }
 func (j *judge) checkSwitchRests(e timeline.End) {
 	for card, network := range j.networks {
 		if network != e.Bound[card] {
-			j.unrest("", "card %d is in network %q, and Neutron has bound it in %q", card, network, e.Bound[card])
+			j.unrest(j.whyMiswired(card), "card %d is in network %q, and Neutron has bound it in %q", card, network, e.Bound[card])
 		}
 	}
 }
