@@ -46,7 +46,6 @@ test-all: test ## the Go tests of .ci/run, one after the other
 	$(MAKE) race
 	$(MAKE) test-processes
 	$(MAKE) chaos-short NEMESIS_SEED=$(or $(NEMESIS_SEED),1)
-	$(MAKE) safety-short
 
 .PHONY: test-full
 test-full: deps ## the packages with tests that are smaller under the race detector, without it and at full size
@@ -117,9 +116,13 @@ safety: LATEST_BIN ?= $(if $(FERRITE_BIN),,$(shell scripts/released-bin 0.4.0))
 safety: $(if $(FERRITE_BIN),,build) ## random users and faults, judged by the machines (docs/SAFETY.md): SEED=n FOR=10m MACHINES=200
 	SAFETY=1 FERRITE_BIN="$(SUBJECT)" LATEST_BIN="$(abspath $(LATEST_BIN))" $(GO) test -timeout 0 -count 1 -v -run '^TestSearch$$' ./test/safety
 
-.PHONY: safety-short
-safety-short: build ## two minutes with fixed seeds: 4 goes back to older folders, and 12 restores a backup
-	$(MAKE) safety FERRITE_BIN=$(BIN) SEED=4,12 FOR=2m MACHINES=20
+.PHONY: safety-rules
+safety-rules: ## the same laws against the rules alone, on one thread; a seed repeats exactly (docs/SAFETY.md): SEED=n FOR=1m
+	SAFETY_RULES=1 $(GO) test -timeout 0 -count 1 -v -run '^TestSearch$$' ./test/safety/rules
+
+.PHONY: safety-mutants
+safety-mutants: ## that search without each refusal of the gate in turn: a few minutes
+	SAFETY_MUTANTS=1 $(GO) test -timeout 0 -count 1 -v -run '^TestMutants$$' ./test/safety/rules
 
 .PHONY: manual
 manual: release ## the commands of the manual, against the packages on throwaway hosts and against the full demo; needs root

@@ -9,6 +9,18 @@ import (
 	"time"
 )
 
+var flashSkills = Skills{Kinds: []string{"firmware", "vendor"}, OutOfBand: true, VendorMethods: []string{VerbResetBMC}, Steps: []StepRow{
+	{Interface: "firmware", Step: "update", Class: Once},
+	{Interface: "firmware", Step: "await_task", Awaits: true, FirmwareTask: true, Arguments: "task staged"},
+	{Interface: "firmware", Step: "await_version", Awaits: true},
+	{Interface: "firmware", Step: "flash_image", Class: Once},
+	{Interface: "firmware", Step: "restart_bmc", Awaits: true},
+}}
+
+func awaitTask(staged bool) StepSpec {
+	return StepSpec{Interface: "firmware", Step: "await_task", Kept: true, Args: map[string]any{"task": "/t", "staged": staged}}
+}
+
 // Version 0.2.0 has kept the task only in the steps of its flow.
 func TestARestoreKeepsTheGuardOfAnOlderVersionsFlow(t *testing.T) { // S17
 	w := newStory()

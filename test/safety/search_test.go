@@ -78,7 +78,7 @@ func checkBinary(file string) error {
 
 func TestSearch(t *testing.T) { // H1, H2, H3, H4, H5, H6
 	if os.Getenv("SAFETY") == "" {
-		t.Skip("it wants the machine for itself: make safety, or two minutes of it with make safety-short")
+		t.Skip("it wants the machine for itself: make safety")
 	}
 	o, err := readOptions(os.Getenv)
 	if err != nil {

@@ -1,0 +1,100 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package model
+
+import (
+	"cmp"
+	"time"
+
+	"ferrite/node/gate"
+	"ferrite/sim"
+)
+
+// Site is what machines can ask of the conductors. A node is named by its UUID.
+type Site interface {
+	// Boot answers a boot from the network.
+	Boot(m *Machine) Offer
+	// Report delivers an inventory, and reports whether it need not be sent again.
+	Report(node string) bool
+	// LookUp returns the agent's token; "" = it gets none. again says that it may ask again.
+	LookUp(node string) (token string, again bool)
+	// Heartbeat delivers one.
+	Heartbeat(node, token string)
+	// Call delivers a call of an installer, and reports whether it was accepted.
+	Call(node, secret string, finished bool) bool
+}
+
+// Program is something that a machine can boot.
+type Program int
+
+// The programs.
+const (
+	Disk      Program = iota // nothing is offered, so the machine goes on to its disk
+	Nothing                  // the machine is kept waiting
+	Worker                   // an agent
+	Inspector                // an agent that sends an inventory first
+	Installer
+)
+
+// Offer is what a boot server or a CD gives to a machine.
+type Offer struct {
+	Program Program
+	Node    string
+	Secret  string // of an installer
+}
+
+const selfTestTime = 12 * time.Second
+
+// SetBootDevice replaces the BMC's boot setting.
+func (m *Machine) SetBootDevice(device string, persistent bool) {
+	m.world.Did |= gate.SetsBoot
+	m.nextBoot, m.usualBoot = device, ""
+	if persistent {
+		m.nextBoot, m.usualBoot = "", device
+	}
+}
+
+// BootsDisk reports whether the BMC is set to boot from the disk every time.
+func (m *Machine) BootsDisk() bool { return m.usualBoot == "disk" }
+
+// SetCD changes the virtual CD; the zero Offer ejects it.
+func (m *Machine) SetCD(cd Offer) {
+	m.world.Did |= gate.SetsBoot
+	m.cd = cd
+}
+
+// start begins a boot. It uses up a boot device that was set for one time, however far it comes.
+func (m *Machine) start() {
+	device := cmp.Or(m.nextBoot, m.usualBoot)
+	m.nextBoot, m.On = "", true
+	m.boots++
+	m.saw(sim.Boots, device)
+	m.later(selfTestTime+m.writeStaged(), func() { m.boot(device) })
+}
+
+func (m *Machine) boot(device string) {
+	var offer Offer
+	switch device {
+	case "pxe":
+		offer = m.site.Boot(m)
+	case "cdrom":
+		offer = m.cd
+	}
+	switch offer.Program {
+	case Disk:
+		m.bootDisk()
+	case Worker, Inspector:
+		m.startAgent(offer)
+	case Installer:
+		m.startInstaller(offer)
+	case Nothing:
+	}
+}
+
+func (m *Machine) bootDisk() {
+	if m.HasSystem {
+		m.RunsSystem = true
+		m.saw(sim.SystemStarts, "")
+	}
+}

@@ -1,0 +1,63 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package model
+
+import "time"
+
+// Fault is what becomes of one command.
+type Fault int
+
+// The faults.
+const (
+	Sound      Fault = iota
+	Refused          // it is not carried out, and the answer says so
+	Lost             // it is not carried out, and there is no answer
+	Unanswered       // it is carried out, and there is no answer
+)
+
+func (f Fault) String() string {
+	return [...]string{"carries out", "refuses", "loses", "carries out and never answers"}[f]
+}
+
+// Arrives reports whether the command is carried out.
+func (f Fault) Arrives() bool { return f == Sound || f == Unanswered }
+
+// Silent reports whether its sender cannot tell that.
+func (f Fault) Silent() bool { return f == Lost || f == Unanswered }
+
+// Strike returns the fault, and disarms it.
+func (f *Fault) Strike() Fault {
+	armed := *f
+	*f = Sound
+	return armed
+}
+
+// Faults are those of the next command to each part of a machine.
+type Faults struct {
+	BMC, Agent, Switch Fault
+	DeadUntil          time.Duration // the BMC answers nothing before then
+}
+
+// Dead reports whether the machine's BMC answers nothing now.
+func (m *Machine) Dead() bool { return m.world.Now() < m.Faults.DeadUntil || m.Activates() }
+
+// Activates reports whether the BMC is in the restart in which it writes its own image.
+func (m *Machine) Activates() bool {
+	for _, other := range m.world.Machines {
+		for _, t := range other.Tasks {
+			if other.BMC == m.BMC && other.AsksRestart && t.OfBMC && t.Stage == Writing {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// NextCommand returns what becomes of a command to the BMC.
+func (m *Machine) NextCommand() Fault {
+	if m.Dead() {
+		return Lost
+	}
+	return m.Faults.BMC.Strike()
+}

@@ -1,0 +1,115 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package plot
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"ferrite/node"
+	"ferrite/test/safety/internal/laws"
+	"ferrite/test/safety/internal/model"
+	"ferrite/test/safety/internal/promises"
+	"ferrite/test/safety/internal/timeline"
+)
+
+// calmTime is enough for the power sync and the clean-ups to correct all that they can.
+const calmTime = 4 * time.Minute
+
+// end stops the faults, lets everything come to rest, and asks the judge.
+func (p *play) end() {
+	p.site.Garble = nil
+	for _, u := range p.users {
+		u.dice = rand.New(rand.NewPCG(p.rack.Settings, 1))
+		u.Machine.Faults = model.Faults{}
+		u.liftDoubt()
+	}
+	p.wait(0, time.Minute)
+	p.wait(10*atRest, calmTime)
+	if p.rack.Shape != Wild && p.site.Failure == nil {
+		p.judge()
+	}
+	if p.result.Failure == nil {
+		p.endHolds()
+		p.result.Failure = p.site.Failure
+	}
+}
+
+func (p *play) judge() {
+	for _, u := range p.users {
+		if p.rack.Shape != Twins { // two records cannot both agree with one machine
+			p.world.Log(u.Machine, u.end())
+		}
+	}
+	for _, m := range p.world.Machines {
+		for _, b := range laws.Judge(m.Index, p.world.Timeline(m)) {
+			if p.leftNoSign(m, b) {
+				b.Exception = laws.DeployedSinceBackup
+			}
+			switch {
+			case p.rack.Shape == Twins && b.Law == laws.Tenants: // one node offers the machine while the other has deployed it
+			case b.Exception != "":
+				p.result.Exceptions = append(p.result.Exceptions, b.Exception)
+			case p.result.Failure == nil:
+				p.failedAt = b.At
+				p.result.Failure = fmt.Errorf("%s: at %.2f on m%d, %s", string(b.Law), b.At.Seconds(), m.Index, b.What)
+			}
+		}
+	}
+}
+
+// leftNoSign reports whether a breach has harmed a tenant of whom neither the records nor the machine have shown anything.
+func (p *play) leftNoSign(m *model.Machine, b laws.Breach) bool {
+	harm := b.Law == laws.Data || b.Law == laws.Power
+	return harm && slices.ContainsFunc(p.traceless, func(s span) bool { return s.machine == m && s.from < b.Since && b.Since < s.to })
+}
+
+func (u *user) end() timeline.End {
+	m := u.Machine
+	e := timeline.End{Record: shown(u.record()), Switched: u.Spec.Switched, System: m.HasSystem}
+	if u.play.emptied { // the laws would take that erasure for a deployment, which leaves a system and binds the VIFs
+		e.Switched, e.System = false, true
+	}
+	e.VIFs[0], e.Bound[0] = u.VIF, m.Port.Network()
+	e.Unsure = len(node.CleanUpOf(u.DriverInternalInfo).VIFs) > 0
+	if m.Port.Ours {
+		e.OwnPorts = 1
+	}
+	return e
+}
+
+// endHolds wants every flow that waits for a person to end by an abort, even if its agent has fallen silent.
+func (p *play) endHolds() {
+	open := func(u *user) bool { return u.Busy() }
+	for range 4 {
+		if !slices.ContainsFunc(p.users, open) {
+			return
+		}
+		for _, u := range p.users {
+			u.giveUp()
+		}
+		p.wait(10*atRest, 0)
+	}
+	if at := slices.IndexFunc(p.users, open); at >= 0 {
+		u := p.users[at]
+		p.site.Fail(u.Node, fmt.Errorf("H6: nothing ends the flow in state %q", u.ProvisionState))
+	}
+}
+
+// giveUp ends what protects a machine, as far as an abort needs that.
+func (u *user) giveUp() {
+	u.Machine.Agent, u.Machine.Tasks = nil, nil
+	u.liftDoubt()
+	if u.Guarded() != "" {
+		u.ask(timeline.Request{Text: "release the guard"}, node.Release{Guard: true})
+	}
+	if u.Maintenance {
+		u.endMaintenance()
+	}
+	if promises.OnHold(u.ProvisionState) {
+		u.provision("abort")
+	}
+}

@@ -1,0 +1,61 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package plot
+
+import (
+	"math/rand/v2"
+	"time"
+)
+
+// Story is all that happens in one run.
+type Story struct {
+	Rack  Rack
+	Moves []Move
+}
+
+// Move is one request or fault.
+type Move struct {
+	Kind string // a name in the table kinds
+	Node int    // a place in the rack
+	Dice uint64 // seeds its arguments
+	// It comes after so many commits, or earlier if all work has ended by then, and then after Pause.
+	Commits int
+	Pause   time.Duration
+}
+
+// atRest is more commits than any flow makes.
+const atRest = 200
+
+// mostMoves bounds a story. Many short ones also end at many points, and H6 is judged only there.
+const mostMoves = 40
+
+// Draw returns the story of a seed.
+func Draw(seed uint64) Story {
+	dice := rand.New(rand.NewPCG(seed, 0))
+	story := Story{Rack: drawRack(dice)}
+	// Each story leaves out half of the kinds. The others then meet each other much more often than in an even mix.
+	var lots []string
+	for _, k := range kinds {
+		chosen := k.always || dice.IntN(2) == 0
+		if chosen && k.suits(&story.Rack) {
+			for range k.weight {
+				lots = append(lots, k.name)
+			}
+		}
+	}
+	for range 1 + dice.IntN(mostMoves) {
+		story.Moves = append(story.Moves, Move{
+			Kind:    pick(dice, lots...),
+			Node:    dice.IntN(len(story.Rack.Nodes)),
+			Dice:    dice.Uint64(),
+			Commits: pick(dice, atRest, atRest, 0, dice.IntN(4), dice.IntN(10), dice.IntN(30)),
+			Pause:   pick(dice, 0, 0, 0, 0, 700*time.Millisecond, 700*time.Millisecond, 5*time.Second, 20*time.Second, time.Minute),
+		})
+	}
+	return story
+}
+
+func pick[T any](dice *rand.Rand, choices ...T) T { return choices[dice.IntN(len(choices))] }
+
+func oneIn(dice *rand.Rand, n int) bool { return dice.IntN(n) == 0 }

@@ -1,0 +1,75 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package promises
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"ferrite/node"
+)
+
+// Pure wants a message to leave its input alone, and to give the same decision twice. A replay of the messages then gives the same node.
+func Pure(env *node.Env, n *node.Node, m node.Msg) error {
+	before, errBefore := json.Marshal(n)
+	first, firstRefusal := node.Step(*env, n, m)
+	after, errAfter := json.Marshal(n)
+	if err := errors.Join(errBefore, errAfter); err != nil {
+		return fmt.Errorf("record: it cannot be stored: %w", err)
+	}
+	if !bytes.Equal(before, after) {
+		return errors.New("L4: a step has changed its input")
+	}
+	second, secondRefusal := node.Step(*env, n, m)
+	if !reflect.DeepEqual(first, second) || !reflect.DeepEqual(firstRefusal, secondRefusal) {
+		return errors.New("L4: the same step gives another decision")
+	}
+	return nil
+}
+
+// invisible are the fields that no client sees.
+var invisible = []string{
+	"Owner", "Intent", "Paused", "SyncFails", "Outer", "UpdatedAt", "Rev", "Created", "ConsoleWanted", "Quarantined", "Fenced", "Refused",
+	"Resolved", "Shared", "Overdue", "Marks", "Reinstalls", "Unwatched", "Unread", "Doubted", "Suspect", "Check", "Unproven", "Undo",
+	"ErrorCause", "GuardWarning",
+}
+
+// Outer wants the version and updated_at to move exactly when a client sees a difference.
+func Outer(s *Step) error {
+	if s.Node == nil || s.Delete {
+		return nil
+	}
+	var changed []string
+	before, after := reflect.ValueOf(s.Old).Elem(), reflect.ValueOf(s.Node).Elem()
+	for k := range before.NumField() {
+		if looksSame(before.Field(k), after.Field(k)) {
+			continue
+		}
+		if name := before.Type().Field(k).Name; !slices.Contains(invisible, name) {
+			changed = append(changed, name)
+		}
+	}
+	want := s.Old.Outer
+	if len(changed) > 0 {
+		want++
+	}
+	dated := s.Node.UpdatedAt.Equal(s.Env.Now)
+	if s.Node.Outer != want || dated != (len(changed) > 0) {
+		return fmt.Errorf("P7: the version goes from %d to %d, updated_at moves: %v, and %v have changed", s.Old.Outer, s.Node.Outer, dated, changed)
+	}
+	return nil
+}
+
+// looksSame takes a missing object or list for an empty one, as the API does.
+func looksSame(a, b reflect.Value) bool {
+	collection := a.Kind() == reflect.Map || a.Kind() == reflect.Slice
+	if collection && a.Len()+b.Len() == 0 {
+		return true
+	}
+	return reflect.DeepEqual(a.Interface(), b.Interface())
+}

@@ -1,0 +1,79 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package standin
+
+import (
+	"time"
+
+	"ferrite/node"
+	"ferrite/test/safety/internal/model"
+)
+
+// shutdownWait is how long a soft power-off is waited for.
+const shutdownWait = 10 * time.Second
+
+func read(m *model.Machine) (_ node.PowerState, failure string) {
+	switch {
+	case m.Dead():
+		return node.PowerUnknown, "no answer"
+	case m.On:
+		return node.PowerOn, ""
+	default:
+		return node.PowerOff, ""
+	}
+}
+
+// drivePower reads, acts, and waits for the state.
+func (j *job) drivePower() {
+	m := j.machine
+	state, failure := read(m)
+	switch {
+	case j.Read && failure != "" && !j.Again:
+		j.done.ReadErr = failure
+	case j.Read && state == j.Want:
+		j.done.State, j.done.Already = state, j.Grace == 0
+	case j.mayCutStagedWork():
+		j.done.Err = "the power was not cut, because the BMC may be writing"
+	case j.sendPower():
+		j.awaitPower()
+		return
+	}
+	j.report()
+}
+
+// mayCutStagedWork is the driver's last look before a cut. The rules allow one for a staged image, whose write may have begun since.
+func (j *job) mayCutStagedWork() bool {
+	t, _ := j.record.BMCTask()
+	cuts := j.Act != node.PowerOn && j.Act != ""
+	return cuts && t.Staged && j.machine.Has(model.Writing)
+}
+
+// sendPower reports whether the BMC has accepted the command.
+func (j *job) sendPower() (accepted bool) {
+	m := j.machine
+	commands := map[node.PowerState]func(){
+		node.PowerOn: m.SwitchOn, node.PowerOff: m.SwitchOff, node.SoftPowerOff: m.AskToShutDown, node.Rebooting: m.Reset, node.SoftRebooting: m.Reset,
+	}
+	if j.Act == "" {
+		return true
+	}
+	j.declared(func() { accepted = j.onBMC(commands[j.Act]) })
+	return accepted
+}
+
+func (j *job) awaitPower() {
+	wait := j.Pause
+	if j.Act == node.SoftPowerOff {
+		wait = shutdownWait
+	}
+	j.after(wait, func() {
+		if j.Want != node.PowerUnknown {
+			j.done.State, _ = read(j.machine)
+		}
+		if j.done.State != j.Want {
+			j.done.Err, j.done.Taken = "the machine has not reached the state", true
+		}
+		j.report()
+	})
+}

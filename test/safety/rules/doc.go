@@ -1,0 +1,23 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package rules searches the rules of package node for harm, on one thread and without any conductor (docs/SAFETY.md).
+//
+// # Usage
+//
+//	go test ./test/safety/rules            # the same stories every time, for a few seconds
+//	make safety-rules SEED=7 FOR=30m
+//	make safety-mutants                    # each refusal of the gate is removed in turn
+//
+// It has only tests. Package plot draws and plays the stories, standin runs the rules, model plays the machines, and laws and promises judge.
+//
+// # Concurrency
+//
+// There is none. Its tests must not run in parallel, because some change the gate's table.
+//
+// # Failure
+//
+// A failure prints its seed, and the shortest story that was found for it. "make safety-rules SEED=n FOR=0" repeats it.
+//
+//racelist:sequential
+package rules

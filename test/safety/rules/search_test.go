@@ -1,0 +1,107 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"strconv"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/node"
+	"ferrite/test/safety/internal/laws"
+	"ferrite/test/safety/internal/plot"
+)
+
+// The heap is tiny, so the collector would otherwise run all the time.
+func init() { debug.SetGCPercent(1000) }
+
+// tally sums up stories.
+type tally struct {
+	stories, deployments, commits int
+	reached                       map[string]int
+	exceptions                    map[laws.Exception]int
+}
+
+func newTally() *tally {
+	return &tally{reached: map[string]int{}, exceptions: map[laws.Exception]int{}}
+}
+
+// play runs the story of a seed, and ends the test if that fails.
+func (sum *tally) play(t *testing.T, seed uint64) {
+	story := plot.Draw(seed)
+	r := story.Play()
+	if r.Failure != nil {
+		t.Fatalf("seed %d breaks %v\nIts shortest story has %s", seed, r.Failure, story.Shrink().Tell(os.Getenv("COMMITS") != ""))
+	}
+	sum.stories++
+	sum.deployments += r.Deployments
+	sum.commits += r.Commits
+	for what, times := range r.Reached {
+		sum.reached[what] += times
+	}
+	for _, e := range r.Exceptions {
+		sum.exceptions[e]++
+	}
+}
+
+const fixedStories = 400
+
+func TestFixedStoriesBreakNothing(t *testing.T) {
+	sum := newTally()
+	for seed := range uint64(fixedStories) {
+		sum.play(t, seed)
+	}
+	// A search that is refused early would pass too.
+	assert.Greater(t, sum.deployments, fixedStories/2)
+	for _, state := range node.States() {
+		if state != node.Enroll {
+			assert.Positive(t, sum.reached[string(state)], state)
+		}
+	}
+	for _, path := range []string{"installer", "deferred image", "restart of a BMC", "task after its flow"} {
+		assert.Positive(t, sum.reached[path], path)
+	}
+}
+
+func TestASeedTellsTheSameStoryTwice(t *testing.T) {
+	for seed := range uint64(20) {
+		require.Equal(t, plot.Draw(seed).Tell(true), plot.Draw(seed).Tell(true), "seed %d", seed)
+	}
+	assert.NotEqual(t, plot.Draw(1).Tell(true), plot.Draw(2).Tell(true))
+}
+
+// TestSearch is "make safety-rules". It plays the stories from SEED on.
+func TestSearch(t *testing.T) {
+	if os.Getenv("SAFETY_RULES") == "" {
+		t.Skip(`run it with "make safety-rules"`)
+	}
+	first, err := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), fmt.Sprint(time.Now().UnixMilli())), 10, 64)
+	require.NoError(t, err, "SEED")
+	span, err := time.ParseDuration(cmp.Or(os.Getenv("FOR"), "1m"))
+	require.NoError(t, err, "FOR")
+	t.Logf("the seeds begin at %d", first)
+
+	sum, began, spentBefore := newTally(), time.Now(), cpuTime(t)
+	for seed := first; seed == first || time.Since(began) < span; seed++ {
+		sum.play(t, seed)
+	}
+	spent := cpuTime(t) - spentBefore
+	t.Logf("%d stories, %d commits and %d deployments in %.0f s of CPU: %.0f deployments per CPU minute",
+		sum.stories, sum.commits, sum.deployments, spent.Seconds(), float64(sum.deployments)/spent.Minutes())
+	t.Logf("exceptions: %v", sum.exceptions)
+}
+
+func cpuTime(t *testing.T) time.Duration {
+	var usage syscall.Rusage
+	require.NoError(t, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
