@@ -116,5 +116,8 @@ func (s *step) keepAgent(i *Intent) {
 	case next > 0 && !st.Reboot && (st.Step == "reboot" && p.power == PowerOff || st.Step == "power_on" && !heard):
 		st.Reboot = true
 		s.startSteps(i, append([]StepSpec{st}, i.Steps[1:]...))
+	case next > 0 && !st.Reboot && st.Step == "power_on" && s.env.Facts.Wiring.OwnPorts:
+		// The agent runs, so there is nothing to do. If the record is wrong, a power-on would start the disk in our network (H4).
+		i.Plan.Parts = nil
 	}
 }
