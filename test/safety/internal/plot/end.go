@@ -4,6 +4,7 @@
 package plot
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -32,10 +33,10 @@ func (p *play) end() {
 	if p.rack.Shape != Wild && p.site.Failure == nil {
 		p.judge()
 	}
-	if p.result.Failure == nil {
+	if p.result.Failure == nil && p.site.Failure == nil {
 		p.endHolds()
-		p.result.Failure = p.site.Failure
 	}
+	p.result.Failure = cmp.Or(p.result.Failure, p.site.Failure)
 }
 
 func (p *play) judge() {
