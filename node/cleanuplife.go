@@ -201,7 +201,10 @@ func (k *keeper) prune() {
 		}
 	}
 	k.Ports = k.Ports && !k.givenUp("network")
-	outdated := n.ProvisionState != k.old.ProvisionState || k.givenUp("network") // a flow binds the VIFs that are listed
+	// A flow binds the VIFs that are listed, unless it is a service that leaves the instance where it is.
+	moved := n.ProvisionState != k.old.ProvisionState
+	serves := flowOf[n.ProvisionState] == servicing || flowOf[k.old.ProvisionState] == servicing || k.old.ProvisionState == ServiceFailed
+	bindsNone := serves && !n.flowUnderWay().endsInInstance()
 	var undo []ChangeVIF
 	k.VIFs = nil
 	for _, u := range n.Undo {
@@ -209,7 +212,9 @@ func (k *keeper) prune() {
 			u.Args = With(u.Args, vifInDoubt, true)
 		}
 		listed := n.Unread || slices.Contains(f.Wiring.VIFs, u.vif()) // a restore reads no ports
-		if listed && !outdated {
+		staysUnbound := bindsNone && u.Args[VIFRepeated] == true
+		outdated := moved && !staysUnbound
+		if listed && !outdated && !k.givenUp("network") {
 			undo, k.VIFs = append(undo, u), append(k.VIFs, u.vif())
 		}
 	}
