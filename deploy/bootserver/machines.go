@@ -60,7 +60,8 @@ func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (b
 		return boot.Ramdisk{Node: n.UUID, SAN: san}, err
 	}
 	if !agent && !n.BootsInstance() {
-		if card.InOwnNetwork() && n.KeptFromDisk() { // H4
+		mayBeInOurs := card.InOwnNetwork() || node.CleanUpOf(n.DriverInternalInfo).Ports // no record names the port of a lost answer
+		if mayBeInOurs && n.KeptFromDisk() {                                             // H4
 			return boot.Ramdisk{}, errKeptFromDisk
 		}
 		return boot.Ramdisk{}, nil
