@@ -67,10 +67,10 @@ lint: ## all code, tests too; it yields the CPU to tests that run beside it
 	nice -n 19 $(GOLANGCI_LINT) run ./...
 
 stories: ## rewrite the expected answers of the stories; read the diff
-	$(GO) test ./node -run 'Stories|Answers' -rewrite
+	$(GO) test ./node/rules -run 'Stories|Answers' -rewrite
 
 golden: ## rewrite the documents that are made from tables; read the diff
-	$(GO) test ./internal/config ./node ./node/gate ./httpapi/policy ./inventory/wire -update
+	$(GO) test ./internal/config ./node/rules ./node/gate ./httpapi/policy ./inventory/wire -update
 	$(GO) test ./httpapi -run EndpointsPage -update
 
 .PHONY: explore

@@ -15,6 +15,7 @@ import (
 	"ferrite/actors/internal/permit"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/rules"
 	"ferrite/persistence"
 )
 
@@ -367,7 +368,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 	if a.f.cfg.Groups != nil {
 		env.Policy.Groups = a.f.cfg.Groups()
 	}
-	d, err := node.Step(env, a.n, m)
+	d, err := rules.Step(env, a.n, m)
 	if _, beats := m.(node.Heartbeat); beats && err == nil {
 		a.heard = env.Now
 	}

@@ -13,6 +13,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/protection"
 )
 
 // This file gives the gate what it needs from the replica, and asks it before a command is sent (G1).
@@ -45,9 +46,9 @@ func (f *Fleet) clearance(self *actor.PID, n *node.Node, e node.Effect) (_ node.
 		return d, !d.NotBegun
 	}
 	facts := f.effectFacts(n)
-	_, obstacles := facts.Admit(n, e)
+	_, obstacles := protection.Admit(&facts, n, e)
 	switch {
-	case node.HeldByDoubt(obstacles):
+	case protection.HeldByDoubt(obstacles):
 		d.NotBegun = true
 		return d, false
 	case len(obstacles) > 0:
@@ -75,7 +76,7 @@ func (f *Fleet) admitCommand(ctx context.Context, n *node.Node, e node.Effect) (
 			return gate.Pass{}, fmt.Errorf("%w: %w", bmc.ErrPermit, err)
 		}
 	}
-	pass, obstacles := facts.Admit(n, e)
+	pass, obstacles := protection.Admit(&facts, n, e)
 	if len(obstacles) > 0 {
 		return pass, bmc.LastingError{Err: &node.Error{Op: n.Intent.Verb, Node: n.UUID, Kind: node.Conflict, Text: f.describe(n, &facts, obstacles)}}
 	}
@@ -92,13 +93,13 @@ func (f *Fleet) hasKin(n *node.Node, acts gate.Acts) bool {
 }
 
 // describe says why an effect is refused. The node's record may not name a node of another project, so the log does (A2).
-func (f *Fleet) describe(n *node.Node, facts *node.Facts, obstacles []node.Protection) string {
+func (f *Fleet) describe(n *node.Node, facts *node.Facts, obstacles []protection.Protection) string {
 	if obstacles[0].Kind == gate.SharedWithNode { // that text names the other nodes
 		return facts.Shared
 	}
-	if at := slices.IndexFunc(obstacles, func(p node.Protection) bool { return !n.Shows(p.Of) }); at >= 0 {
+	if at := slices.IndexFunc(obstacles, func(p protection.Protection) bool { return !protection.Shows(n, p.Of) }); at >= 0 {
 		p := obstacles[at]
-		f.cfg.Logger.Warn("a node is held up by one of another project", "node", n.UUID, "other", p.Of.UUID, "reason", node.Explain(p, true).Reason)
+		f.cfg.Logger.Warn("a node is held up by one of another project", "node", n.UUID, "other", p.Of.UUID, "reason", protection.Explain(p, true).Reason)
 	}
-	return n.Describe(obstacles)
+	return protection.Describe(n, obstacles)
 }

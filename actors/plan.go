@@ -7,11 +7,12 @@ import (
 	"context"
 
 	"ferrite/node"
+	"ferrite/node/flowplan"
 )
 
 // Plan returns what a provision request would do to a node. The node's actor makes the same plan again when it decides.
-func (f *Fleet) Plan(n *node.Node, m node.SetProvision) node.FlowPlan {
-	return node.PlanFor(node.Env{Policy: f.policy(), Facts: f.facts(n, m)}, n, m)
+func (f *Fleet) Plan(n *node.Node, m node.SetProvision) flowplan.Plan {
+	return flowplan.For(node.Env{Policy: f.policy(), Facts: f.facts(n, m)}, n, m)
 }
 
 // Validate says of each interface whether it could work (GET validate). It never talks to a BMC or to another server.

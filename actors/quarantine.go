@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/node"
+	"ferrite/node/rules"
 )
 
 // panicked asks an actor to quarantine its node after a panic in the rules.
@@ -57,7 +58,7 @@ func (a *nodeActor) quarantine(c actor.Context, o *outcome, m panicked) {
 		return
 	}
 	env := node.Env{Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self, ID: uuid.NewString(), Policy: a.f.policy()}
-	d, err := node.Quarantine(env, a.n, m.cause)
+	d, err := rules.Quarantine(env, a.n, m.cause)
 	if err != nil {
 		a.f.cfg.Logger.Error("a node could not be quarantined", "node", a.uuid, "error", err)
 		return

@@ -10,6 +10,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"ferrite/node"
+	"ferrite/node/rules"
 )
 
 // take installs a record as the actor's state; the sweep compares with it from now on.
@@ -88,7 +89,7 @@ func (a *nodeActor) watchPause(c actor.Context) {
 	if a.commit != nil || a.gone || n == nil || n.Paused == nil || n.Owner.Incarnation != a.f.cfg.Self.Incarnation || a.effect == under(n) {
 		return
 	}
-	for _, e := range n.PauseEffects() {
+	for _, e := range rules.PauseEffects(n) {
 		a.effect = under(n)
 		a.f.run(c.Self(), n, e)
 	}

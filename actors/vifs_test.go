@@ -16,6 +16,7 @@ import (
 	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/rules"
 	"ferrite/persistence"
 )
 
@@ -221,7 +222,7 @@ func TestAVIFOperationThatIsCutShortKeepsItsRecord(t *testing.T) { // L6, S13
 	defer close(gate)
 
 	n, _ := w.store.Node(id)
-	restored, err := node.FromBackup(node.Env{}, n)
+	restored, err := rules.FromBackup(node.Env{}, n)
 	require.NoError(t, err)
 	require.Nil(t, restored.Node.Intent)
 	require.Empty(t, restored.Effects)

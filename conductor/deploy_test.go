@@ -184,7 +184,7 @@ func TestAgentsThatFail(t *testing.T) {
 		cfg.IPMI.MinCommandInterval = 10 * time.Millisecond
 		cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk = "127.0.0.1:0", url, url
 		c := start(t, cfg)
-		// Two faults need a deadline to pass: node/testdata/stories/agent_lost and TestHungAgentIsBootedAgain cover them.
+		// Two faults need a deadline to pass: node/rules/testdata/stories/agent_lost and TestHungAgentIsBootedAgain cover them.
 		// HangsUp loses the same answer after each boot, so no flow outlasts it; "make safety" injects it for a while.
 		faults := slices.DeleteFunc(agents.Faults(), func(f agents.Fault) bool { return f == agents.Token || f == agents.Hangs || f == agents.HangsUp })
 		f, farm := ramdisks(t, c, len(faults), nil)

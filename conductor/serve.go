@@ -29,6 +29,7 @@ import (
 	"ferrite/internal/redact"
 	"ferrite/inventory/selector"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/notify"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
@@ -43,7 +44,7 @@ func (c *Conductor) makeAPI() error {
 	c.jobs.PerProject = c.cfg.JobsPerProject
 	c.baselines.Watcher = drift.New(&c.shelf)
 	c.board = c.newBoard()
-	plan := func(n *node.Node, m node.SetProvision) node.FlowPlan { return c.fleet.Plan(n, m) } // the fleet starts later
+	plan := func(n *node.Node, m node.SetProvision) flowplan.Plan { return c.fleet.Plan(n, m) } // the fleet starts later
 	c.teardowns = teardown.NewLimiter(&c.shelf, c.cfg.MaxTeardowns, plan, c.log)
 	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})

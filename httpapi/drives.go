@@ -12,6 +12,7 @@ import (
 	"ferrite/httpapi/internal/limits"
 	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/persistence"
 )
 
@@ -72,7 +73,7 @@ func (r *request) refuseChecked(n *node.Node, m node.SetProvision, err error) er
 	if err := r.rehearse(n, m, r.job == nil || !r.job.dryRun); err != nil {
 		return err
 	}
-	return r.refuseOrFail(n, m, node.FileRefusal(n, err.Error()))
+	return r.refuseOrFail(n, m, flowplan.FileRefusal(n, err.Error()))
 }
 
 // maxInlineDrive is the size of one log entry: no larger drive can be stored inside its record.

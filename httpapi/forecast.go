@@ -18,6 +18,7 @@ import (
 	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/protection"
 	"ferrite/persistence"
 )
 
@@ -147,7 +148,7 @@ func (f forecast) of(n *node.Node) (loss.Loss, error) {
 
 // ofCommand returns the loss of a request that has no plan.
 func (f forecast) ofCommand(n *node.Node, m node.Msg) loss.Loss {
-	acts := n.RequestActs(m, nil)
+	acts := protection.RequestActs(n, m, nil)
 	return f.gated(n, acts, func() loss.Loss { return loss.Of(n, acts) })
 }
 
@@ -202,7 +203,7 @@ func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) 
 		return f.refused(n, why), nil
 	}
 	plan := f.r.s.cfg.Hardware.Plan(n, m)
-	acts := n.RequestActs(m, &plan)
+	acts := protection.RequestActs(n, m, &plan)
 	disks := func() []any {
 		if !getInventory.Allows(f.r.who, targetOf(n)) { // A2
 			return nil

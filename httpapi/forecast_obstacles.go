@@ -11,6 +11,7 @@ import (
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/protection"
 )
 
 // gated returns the refusal of a request if the gate stops it, and otherwise what lossOf returns. Both list all obstacles.
@@ -20,7 +21,7 @@ func (f forecast) gated(n *node.Node, acts gate.Acts, lossOf func() loss.Loss) l
 		return lossOf()
 	}
 	var l loss.Loss
-	lasting := slices.DeleteFunc(slices.Clone(stopping), func(p node.Protection) bool { return showsLoss(n, p) })
+	lasting := slices.DeleteFunc(slices.Clone(stopping), func(p protection.Protection) bool { return showsLoss(n, p) })
 	if len(lasting) == 0 {
 		l = lossOf()
 	} else {
@@ -32,8 +33,8 @@ func (f forecast) gated(n *node.Node, acts gate.Acts, lossOf func() loss.Loss) l
 
 // showsLoss reports whether a plan shows the loss in spite of a protection. The node's operation may end it while the request waits
 // for the lock, and an admin lifts the limit on teardowns for the very losses that the plan shows.
-func showsLoss(n *node.Node, p node.Protection) bool {
-	return p.Kind == gate.TeardownLimit || n.Intent != nil && node.Passing(p)
+func showsLoss(n *node.Node, p protection.Protection) bool {
+	return p.Kind == gate.TeardownLimit || n.Intent != nil && protection.Passing(p)
 }
 
 // refused is the loss of a node that refuses before the gate is asked. It lists the obstacles that would come next.

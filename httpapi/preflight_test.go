@@ -17,16 +17,17 @@ import (
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 )
 
 // oneFile is a planner whose deployments need one file.
 type oneFile struct{}
 
-func (oneFile) Plan(n *node.Node, m node.SetProvision) node.FlowPlan {
+func (oneFile) Plan(n *node.Node, m node.SetProvision) flowplan.Plan {
 	if !m.Deploys() {
-		return node.FlowPlan{Node: n}
+		return flowplan.Plan{Node: n}
 	}
-	return node.FlowPlan{Node: n, Flows: []node.PlannedFlow{{Kind: node.FlowDeploy, Uses: []node.Use{node.UseImage}, Files: []node.File{{Use: node.UseImage}}}}}
+	return flowplan.Plan{Node: n, Flows: []flowplan.Flow{{Kind: node.FlowDeploy, Uses: []node.Use{node.UseImage}, Files: []node.File{{Use: node.UseImage}}}}}
 }
 
 func (oneFile) Validate(*node.Node) map[string]node.Validity {

@@ -11,6 +11,7 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 )
 
 // plansPerPage bounds the work of one request, which may unpack the inventory of each node.
@@ -75,7 +76,7 @@ func nextCleaning(n *node.Node) node.SetProvision {
 
 var getDriverInfo = policy.Must("node:get:driver_info")
 
-func (r *request) uncleanableOf(n *node.Node, p node.Problem) uncleanable {
+func (r *request) uncleanableOf(n *node.Node, p flowplan.Problem) uncleanable {
 	found := uncleanable{Node: cmp.Or(n.Name, n.UUID), Kind: string(p.Kind)}
 	if t := targetOf(n); getInventory.Allows(r.who, t) && getDriverInfo.Allows(r.who, t) { // A2
 		found.Reason = strings.TrimSuffix(node.MaskURLs(p.Reason), ".")

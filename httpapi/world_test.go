@@ -28,6 +28,8 @@ import (
 	"ferrite/internal/config"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/flowplan"
+	"ferrite/node/rules"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
 )
@@ -81,7 +83,7 @@ func (o *owner) env(meta node.Meta) node.Env {
 
 func (o *owner) step(id string, meta node.Meta, m node.Msg) (any, error) {
 	n, _ := o.store.Node(id)
-	d, err := node.Step(o.env(meta), n, m)
+	d, err := rules.Step(o.env(meta), n, m)
 	if err != nil || d.Node == nil || meta.DryRun {
 		return d.Reply, err
 	}
@@ -191,8 +193,8 @@ func (hardware) Validate(*node.Node) map[string]node.Validity {
 	return out
 }
 
-func (hardware) Plan(n *node.Node, m node.SetProvision) node.FlowPlan {
-	return node.PlanFor(node.Env{Facts: node.Facts{Drivers: drivers}}, n, m)
+func (hardware) Plan(n *node.Node, m node.SetProvision) flowplan.Plan {
+	return flowplan.For(node.Env{Facts: node.Facts{Drivers: drivers}}, n, m)
 }
 
 func (hardware) BootDevices(n *node.Node) ([]string, error) {

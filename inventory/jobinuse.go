@@ -9,6 +9,7 @@ import (
 
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/protection"
 )
 
 // A job with JobSpec.ExpectInUse loses only machines that were counted when it was created (J7).
@@ -34,7 +35,9 @@ func (s *JobSpec) request() node.Msg {
 }
 
 // Loses reports whether the job's request would stop, tear down or delete a machine in use. These are the machines that ExpectInUse counts.
-func (s *JobSpec) Loses(n *node.Node) bool { return n.HarmOf(s.request(), nil) != gate.Harmless }
+func (s *JobSpec) Loses(n *node.Node) bool {
+	return protection.HarmOf(n, s.request(), nil) != gate.Harmless
+}
 
 // mayHarm reports whether the job's request can harm any machine in use.
 func (s *JobSpec) mayHarm() bool { return node.DeclaredActs(s.request()).Harm() != gate.Harmless }

@@ -10,21 +10,21 @@ import (
 
 // Keys of driver_internal_info: the deploy interface that has chosen another for the instance, and its choice.
 const (
-	originalDeploy = "original_deploy_interface"
-	detectedDeploy = "detected_deploy_interface"
+	OriginalDeployKey = "original_deploy_interface"
+	DetectedDeployKey = "detected_deploy_interface"
 )
 
 // ConfiguredDeploy is the deploy interface that the node was given, whatever that has chosen for the instance. Version 0.1.0
 // may have changed the interface without removing the keys, so they count only while the choice is still in place.
 func (n *Node) ConfiguredDeploy() string {
-	if str(n.DriverInternalInfo[detectedDeploy]) != n.Interfaces["deploy"] {
+	if Text(n.DriverInternalInfo[DetectedDeployKey]) != n.Interfaces["deploy"] {
 		return n.Interfaces["deploy"]
 	}
-	return str(n.DriverInternalInfo[originalDeploy])
+	return Text(n.DriverInternalInfo[OriginalDeployKey])
 }
 
-// withDeploy returns the node's interfaces with another deploy interface.
-func (n *Node) withDeploy(name string) map[string]string {
+// WithDeploy returns the node's interfaces with another deploy interface.
+func (n *Node) WithDeploy(name string) map[string]string {
 	in := maps.Clone(n.Interfaces)
 	in["deploy"] = name
 	return in
@@ -50,8 +50,8 @@ func (d Drivers) Detected(n *Node, p *Policy) *Node {
 		at = len(p.Autodetect) - 1
 	}
 	n = n.Clone()
-	n.Interfaces = n.withDeploy(p.Autodetect[at])
-	n.DriverInternalInfo = With(With(n.DriverInternalInfo, originalDeploy, configured), detectedDeploy, p.Autodetect[at])
+	n.Interfaces = n.WithDeploy(p.Autodetect[at])
+	n.DriverInternalInfo = With(With(n.DriverInternalInfo, OriginalDeployKey, configured), DetectedDeployKey, p.Autodetect[at])
 	return n
 }
 
@@ -62,12 +62,4 @@ func (p *Policy) Undetectable(detected *Node) string {
 		return ""
 	}
 	return "instance_info calls for deploy interface \"" + name + "\", which is not enabled: add it to enabled_deploy_interfaces."
-}
-
-// restoreDeploy gives a node that has lost its instance the deploy interface that it had before.
-func (s *step) restoreDeploy() {
-	n := s.n
-	if n.DriverInternalInfo[originalDeploy] != nil && slices.Contains([]State{Available, Manageable, CleanFailed}, n.ProvisionState) {
-		n.Interfaces, n.DriverInternalInfo = n.withDeploy(n.ConfiguredDeploy()), Without(n.DriverInternalInfo, originalDeploy, detectedDeploy)
-	}
 }

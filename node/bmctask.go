@@ -5,7 +5,6 @@ package node
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"time"
 )
@@ -14,9 +13,9 @@ import (
 const (
 	// BMCTaskKey holds the node's BMCTask.
 	BMCTaskKey = "bmc_task"
-	// unfinishedTask names the step of a task that has outlived its flow, and says that the guard has been announced. A record
+	// UnfinishedTaskKey names the step of a task that has outlived its flow, and says that the guard has been announced. A record
 	// of 0.2.0 has only this key, which guards the node while it is in maintenance.
-	unfinishedTask = "unfinished_bmc_task"
+	UnfinishedTaskKey = "unfinished_bmc_task"
 )
 
 // BMCTask is work that a node's BMC may be doing, or keeps for the next boot. It is recorded before the request is sent, and stays
@@ -82,11 +81,11 @@ func readBMCTask(stored map[string]any) (t BMCTask) {
 	for name, field := range t.fields() {
 		switch field := field.(type) {
 		case *string:
-			*field = str(stored[name])
+			*field = Text(stored[name])
 		case *bool:
 			*field = stored[name] == true
 		case *time.Time:
-			*field, _ = time.Parse(time.RFC3339Nano, str(stored[name])) // none = zero
+			*field, _ = time.Parse(time.RFC3339Nano, Text(stored[name])) // none = zero
 		case *[]BMCTask:
 			list, _ := stored[name].([]any)
 			for _, item := range list {
@@ -125,15 +124,6 @@ func (t BMCTask) Stored() map[string]any {
 	return stored
 }
 
-// followedBy returns the record for the request of a step. Updates that wait for the flow's reboot stay in it.
-func (t BMCTask) followedBy(step string) BMCTask {
-	next := BMCTask{Step: step, Earlier: t.Earlier}
-	if t.Earlier = nil; t.Deferred {
-		next.Earlier = append(slices.Clone(next.Earlier), t)
-	}
-	return next
-}
-
 // Previous returns the record that remains when this task is over: that of the last deferred update, which shares its boot.
 func (t BMCTask) Previous() (previous BMCTask, ok bool) {
 	if len(t.Earlier) == 0 {
@@ -158,14 +148,11 @@ func (t BMCTask) String() string {
 	return text
 }
 
-func (s *step) setBMCTask(t BMCTask) {
-	s.n.DriverInternalInfo = With(s.n.DriverInternalInfo, BMCTaskKey, t.Stored())
-}
+// Name returns interface.step.
+func (st StepSpec) Name() string { return st.Interface + "." + st.Step }
 
-func (st StepSpec) name() string { return st.Interface + "." + st.Step }
-
-// runningFlow returns the flow that works through its steps, also while it is being released; nil = none does, or it is on hold.
-func (n *Node) runningFlow() *Intent {
+// RunningFlow returns the flow that works through its steps, also while it is being released; nil = none does, or it is on hold.
+func (n *Node) RunningFlow() *Intent {
 	i := cmp.Or(n.Paused, n.Intent)
 	if i == nil || len(i.Steps) == 0 || i.Waits == WaitPerson {
 		return nil
@@ -174,176 +161,12 @@ func (n *Node) runningFlow() *Intent {
 	if i.Released != nil {
 		verb = i.Released.Verb
 	}
-	if operations[verb].flow == nil {
+	if flowOfVerb[verb] == nil {
 		return nil
 	}
 	return i
 }
 
-// beginsBMCTask reports whether a flow's current phase sends a request that may leave the BMC with work. Even a failed request may.
-func (s *step) beginsBMCTask(i *Intent) bool {
-	st, class := i.Steps[0], i.Class
-	if i.Released != nil {
-		class = i.Released.Class
-	}
-	if st.Agent || st.OnChildren || !st.Kept && st.Interface != "firmware" && st.Interface != "bios" {
-		return false
-	}
-	if p, open := i.part(); !open || !p.runs() {
-		return false
-	}
-	if class == Once {
-		return true
-	}
-	if st.Interface != "bios" || st.Kept {
-		return false
-	}
-	t, _ := s.n.BMCTask() // a release and a restore know no drivers
-	return t.Step == st.name() || s.env.Facts.Drivers.Of(s.n, "bios").OutOfBand
-}
-
-// awaits reports whether a step only waits for work that the BMC has begun. Without its driver, every follow-up is taken for such a step.
-func (s *step) awaits(st StepSpec) bool {
-	if !st.Kept || st.Agent {
-		return false
-	}
-	row := s.env.Facts.Drivers.step(s.n, st)
-	return row == nil || row.Awaits
-}
-
-// awaitingBMC counts the steps at the head of a list that wait for work which the BMC has begun. A task may vanish before the firmware is
-// written, so the machine is safe only after the last of them.
-func (s *step) awaitingBMC(steps []StepSpec) int {
-	for k, st := range steps {
-		if row := s.env.Facts.Drivers.step(s.n, st); !st.Kept || row == nil || !row.Awaits {
-			return k
-		}
-	}
-	return len(steps)
-}
-
-// nextWait returns the step that waits for the BMC now, or will after a reboot.
-func (s *step) nextWait(i *Intent) (StepSpec, bool) {
-	for k, st := range i.Steps {
-		if k == 0 {
-			if _, open := i.part(); !open {
-				continue
-			}
-		}
-		if s.awaits(st) {
-			return st, true
-		}
-		if _, power := builtIn[st.Step]; st.Agent || !power && !st.is("", stepBoot) {
-			break
-		}
-	}
-	return StepSpec{}, false
-}
-
-// trackBMCTask keeps the node's task in step with its running flow. It runs before every rule too, because a flow that 0.2.0
-// has begun has no task in the record.
-func (s *step) trackBMCTask() {
-	if i := s.n.runningFlow(); i != nil {
-		s.trackFlow(i)
-	}
-}
-
-func (s *step) trackFlow(i *Intent) {
-	t, known := s.n.BMCTask()
-	if s.beginsBMCTask(i) {
-		if !known {
-			s.setBMCTask(BMCTask{Step: i.Steps[0].name()})
-		}
-		return
-	}
-	wait, open := s.nextWait(i)
-	path := str(wait.Args["task"])
-	switch {
-	case !open:
-		s.n.DriverInternalInfo = Without(s.n.DriverInternalInfo, BMCTaskKey)
-	case !known && path == "" && wait.Interface != "firmware" && wait.Interface != "bios": // it may wait before anything has begun
-	case !known, path != "" && t.Path != "" && path != t.Path:
-		s.setBMCTask(BMCTask{Step: wait.name(), Path: path})
-	case t.Job != "": // the steps follow the job, on any conductor
-		i.Steps = slices.Clone(i.Steps)
-		for k, st := range i.Steps {
-			if t.Path != "" && st.Args["task"] == t.Path {
-				i.Steps[k].Args = With(st.Args, "task", t.Job)
-			}
-		}
-		t.Path, t.Job = t.Job, ""
-		s.setBMCTask(t)
-	case t.Path == "" && path != "":
-		t.Path = path
-		s.setBMCTask(t)
-	}
-}
-
-// noteEffect records what an effect is about to do to the BMC's work. It is committed before the effect runs.
-func (s *step) noteEffect(i *Intent, e Effect) {
-	switch {
-	case e.Kind == RunStep && !e.Again && s.n.runningFlow() == i && s.beginsBMCTask(i):
-		t, _ := s.n.BMCTask()
-		s.setBMCTask(t.followedBy(i.Steps[0].name()))
-	case e.Kind == DrivePower && e.Act.Final() == PowerOn:
-		if e.Act != PowerOn || !e.Read || s.n.PowerState != PowerOn { // else it should find the machine on: see noteLateBoot
-			s.noteBoot()
-		}
-	}
-}
-
 // AtMostOnce reports whether the command of the current phase must not be sent again (S12). The phases of a reboot for firmware can be
 // repeated, although 0.3.0 and 0.4.0 store them as Once.
-func (i *Intent) AtMostOnce() bool { return i.Class == Once && (i.StaysOn || !i.rebootsForBMC()) }
-
-// noteLateBoot records the end of a power on, which may come long after its commit, or find the machine off against the record.
-// A reboot that has failed, or has never seen the machine off, proves no boot.
-func (s *step) noteLateBoot() {
-	done, ok := s.msg.(Done)
-	i := s.old.Intent
-	if !ok || i == nil || i.preparesPower() || done.Already || done.ReadErr != "" {
-		return
-	}
-	rebooted := i.IsPowerAction() && i.Target.Final() == PowerOn && done.Err == "" && done.State == PowerOn
-	if rebooted || i.IsPowerAction() && i.Target == PowerOn || i.switches() == PowerOn {
-		s.noteBoot()
-	}
-	reboots := i.IsPowerAction() && i.Target.IsReboot() || i.rebootsForBMC()
-	failed := done.Err != "" || i.OffErr != ""
-	if t, _ := s.n.BMCTask(); reboots && failed && !t.Booted.IsZero() {
-		t.BootUnsure = true
-		s.setBMCTask(t)
-	}
-}
-
-func (s *step) noteBoot() {
-	if t, ok := s.n.BMCTask(); ok {
-		t.Staged, t.Booted, t.BootEnded, t.BootUnsure = false, s.env.Now, time.Time{}, false
-		s.setBMCTask(t)
-	}
-}
-
-// awaitsFirmware reports whether the current step waits for a firmware task. Such a step has no phase before its wait, so doubt
-// cannot keep the flow from following what the BMC already does.
-func (s *step) awaitsFirmware(i *Intent) bool {
-	if !i.onBMC() {
-		return false
-	}
-	row := s.env.Facts.Drivers.step(s.n, i.Steps[0])
-	return row != nil && row.FirmwareTask
-}
-
-// awaitFirmware begins that wait.
-func (s *step) awaitFirmware(i *Intent) (Decision, error) {
-	i.Task = i.Steps[0].name()
-	e := s.nextStep(i)
-	i.Phase, i.Class = e.Phase, e.Class
-	return s.pause(WaitTask)
-}
-
-// noteProgress stores what a poll has found out about the task.
-func (s *step) noteProgress(l *Learned) {
-	if l != nil && l.Internal[BMCTaskKey] != nil && s.n.DriverInternalInfo[BMCTaskKey] != nil {
-		s.n.DriverInternalInfo = With(s.n.DriverInternalInfo, BMCTaskKey, l.Internal[BMCTaskKey])
-	}
-}
+func (i *Intent) AtMostOnce() bool { return i.Class == Once && (i.StaysOn || !i.RebootsForBMC()) }

@@ -13,29 +13,22 @@ const (
 
 // mediaParts are the parts that a boot from a virtual CD has at the hook points, ahead of any that a driver declares. They are fixed
 // here, because a record of version 0.2.0 has only Intent.Media to name them, and counts them in Intent.Part.
-var mediaParts = map[string][]string{PrepareBoot: {partISO}, LoadRamdisk: {partToken, partInsert}, AfterRamdisk: {partEject}}
+var mediaParts = map[string][]string{PrepareBoot: {PartISO}, LoadRamdisk: {PartToken, PartInsert}, AfterRamdisk: {PartEject}}
 
 // viaMedia maps the parts that select a network boot to those that select the CD.
-var viaMedia = map[string]string{partNet: partCD, partNetAlways: partCDAlways}
+var viaMedia = map[string]string{PartNet: PartCD, PartNetAlways: PartCDAlways}
 
 // bootsAgentFromCD reports whether the running step boots the agent from a CD. Its first part already needs to know which ramdisk.
 func (i *Intent) bootsAgentFromCD() bool {
-	return i != nil && i.Media && (i.pending(partAgent) || i.pending(partCheckAgent))
-}
-
-// trackCD notes in the intent, before the command is sent, that the drive may hold the flow's CD.
-func (i *Intent) trackCD(e Effect) {
-	if e.Step.is("boot", StepInsert) || e.Step.is("boot", StepEject) {
-		i.Inserted = e.Step.Step == StepInsert
-	}
+	return i != nil && i.Media && (i.Pending(PartAgent) || i.Pending(PartCheckAgent))
 }
 
 // NetworkISO is the ISO image that a ramdisk instance boots by iPXE, or "". A kernel with its ramdisk comes first: running instances that
 // name all three have booted those.
 func (n *Node) NetworkISO() string {
 	const kernelKey, ramdiskKey = "kernel", "ramdisk" // the second is not the deploy interface of that name
-	if str(n.InstanceInfo[kernelKey]) != "" && str(n.InstanceInfo[ramdiskKey]) != "" {
+	if Text(n.InstanceInfo[kernelKey]) != "" && Text(n.InstanceInfo[ramdiskKey]) != "" {
 		return ""
 	}
-	return str(n.InstanceInfo["boot_iso"])
+	return Text(n.InstanceInfo["boot_iso"])
 }

@@ -3,7 +3,9 @@
 
 package node
 
-import "testing"
+import (
+	"testing"
+)
 
 func TestInstanceCapabilitiesChooseTheBootMode(t *testing.T) {
 	for _, capabilities := range []any{

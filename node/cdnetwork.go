@@ -3,7 +3,9 @@
 
 package node
 
-import "cmp"
+import (
+	"cmp"
+)
 
 // CDNetworkKey is the key of driver_internal_info with the network data that a network driver has made for an agent's CD. The value names
 // its operation, because a flow that 0.3.0 has ended has left it behind.

@@ -3,11 +3,13 @@
 
 package node
 
-import "strings"
+import (
+	"strings"
+)
 
 // Values of automated_cleaning_step_source that use runbooks. With any other, the steps' priorities make the list.
 const (
-	cleanByRunbook = "runbook" // a node without a runbook cannot be cleaned
+	CleanByRunbook = "runbook" // a node without a runbook cannot be cleaned
 	cleanHybrid    = "hybrid"  // such a node is cleaned by priorities
 )
 
@@ -21,10 +23,10 @@ type CleaningRunbook struct {
 
 // RunbookToClean returns the name or UUID of the most specific runbook for a node's automated cleaning; "" = none.
 func (p *Policy) RunbookToClean(n *Node) string {
-	if p.CleanSource != cleanByRunbook && p.CleanSource != cleanHybrid {
+	if p.CleanSource != CleanByRunbook && p.CleanSource != cleanHybrid {
 		return ""
 	}
-	if own := str(n.DriverInfo["cleaning_runbook"]); own != "" && p.CleanRunbookFromNode {
+	if own := Text(n.DriverInfo["cleaning_runbook"]); own != "" && p.CleanRunbookFromNode {
 		return own
 	}
 	for _, entry := range p.CleanRunbookByClass {
@@ -34,3 +36,14 @@ func (p *Policy) RunbookToClean(n *Node) string {
 	}
 	return p.CleanRunbook
 }
+
+// AutoCleans reports whether automated cleaning is on: the node's setting overrides the policy.
+func (p *Policy) AutoCleans(n *Node) bool {
+	if n.AutomatedClean != nil {
+		return *n.AutomatedClean
+	}
+	return p.AutomatedClean
+}
+
+// RequireCleaning is the key of driver_info that forbids skipping automated cleaning for lack of a ramdisk.
+const RequireCleaning = "require_cleaning"

@@ -3,7 +3,9 @@
 
 package node
 
-import "testing"
+import (
+	"testing"
+)
 
 func TestTheMostSpecificRunbookCleans(t *testing.T) {
 	own := map[string]any{"cleaning_runbook": "OWN"}

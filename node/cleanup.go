@@ -9,13 +9,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
-
-	"ferrite/node/gate"
 )
 
 // This file has the record of what a node's operations have left open in other services, and what that forbids (ADR 57).
-// cleanuplife.go says how the record is kept.
+// rules/cleanuplife.go says how the record is kept.
 
 // CleanUpKey is the key of driver_internal_info that holds a CleanUp.
 const CleanUpKey = "open_clean_up"
@@ -34,11 +33,13 @@ type CleanUp struct {
 }
 
 // Open reports whether anything is left.
-func (c CleanUp) Open() bool { return c.Write != "" || c.needsCalls() }
+func (c CleanUp) Open() bool { return c.Write != "" || c.NeedsCalls() }
 
-func (c CleanUp) needsCalls() bool { return c.needsParts() || len(c.VIFs) > 0 }
+// NeedsCalls reports whether anything is left that waiting does not end.
+func (c CleanUp) NeedsCalls() bool { return c.NeedsParts() || len(c.VIFs) > 0 }
 
-func (c CleanUp) needsParts() bool { return c.Ports || len(c.Failed) > 0 }
+// NeedsParts reports whether the drivers' parts for a failure must run again.
+func (c CleanUp) NeedsParts() bool { return c.Ports || len(c.Failed) > 0 }
 
 // Reason says why the clean-up is open.
 func (c CleanUp) Reason() string {
@@ -60,29 +61,30 @@ func CleanUpOf(internal map[string]any) (c CleanUp) {
 	if !ok {
 		return c
 	}
-	c.Since, _ = time.Parse(time.RFC3339, str(stored["since"])) // none = zero
-	c.Wait, _ = time.ParseDuration(str(stored["wait"]))
-	c.Ports, c.Write = stored["ports_may_be_bound"] == true, str(stored["unanswered_write"])
+	c.Since, _ = time.Parse(time.RFC3339, Text(stored["since"])) // none = zero
+	c.Wait, _ = time.ParseDuration(Text(stored["wait"]))
+	c.Ports, c.Write = stored["ports_may_be_bound"] == true, Text(stored["unanswered_write"])
 	failed, _ := stored["failed"].(map[string]any)
 	for kind, why := range failed {
-		c.fail(kind, str(why))
+		c.Fail(kind, Text(why))
 	}
 	vifs, _ := stored["vifs"].([]any)
 	for _, vif := range vifs {
-		c.VIFs = append(c.VIFs, str(vif))
+		c.VIFs = append(c.VIFs, Text(vif))
 	}
 	return c
 }
 
-func (c *CleanUp) fail(kind, why string) {
+// Fail records why the clean-up of a kind of interface has failed.
+func (c *CleanUp) Fail(kind, why string) {
 	if c.Failed == nil {
 		c.Failed = map[string]string{}
 	}
 	c.Failed[kind] = fmt.Sprintf("%.600s", why)
 }
 
-// stored returns the record as JSON values.
-func (c CleanUp) stored() map[string]any {
+// Stored returns the record as JSON values.
+func (c CleanUp) Stored() map[string]any {
 	stored := map[string]any{"since": c.Since.UTC().Format(time.RFC3339)}
 	if c.Ports {
 		stored["ports_may_be_bound"] = true
@@ -122,42 +124,32 @@ func (n *Node) SwitchBusy() string {
 var ErrNotCleanedUp = errors.New("the clean-up is repeated, so try again when Neutron works; if Neutron is gone for good, " +
 	"set the switch ports by hand, set maintenance, and set the node's network_interface to noop")
 
-// inOwnNetwork reports whether a start of the machine outside the steps of a flow could boot a tenant's system in a network of ours.
-func (w Wiring) inOwnNetwork(n *Node) bool {
+// InOwnNetwork reports whether a start of the machine outside the steps of a flow could boot a tenant's system in a network of ours.
+func (w Wiring) InOwnNetwork(n *Node) bool {
 	mayBeBound := w.OwnPorts || CleanUpOf(n.DriverInternalInfo).Ports
-	return mayBeBound && !w.retriesAgent(n)
+	return mayBeBound && !w.RetriesAgent(n)
 }
 
-// retriesAgent reports whether a power request may start the machine in a network of ours, as operators do when its first boot has failed.
+// RetriesAgent reports whether a power request may start the machine in a network of ours, as operators do when its first boot has failed.
 // The disk may have an earlier system, and the flow's boot device is used up, so the request sets that again. It does not for a flow that
 // has yet to look at its machine: the boot device is what shows a later deployment (L6).
-func (w Wiring) retriesAgent(n *Node) bool {
+func (w Wiring) RetriesAgent(n *Node) bool {
 	p := n.Paused
 	if !w.OwnPorts || p == nil || n.Check.Caution != Trusted {
 		return false
 	}
-	return p.Verb == VerbInspect || p.Verb == VerbDeploy && p.firstBoot()
+	return p.Verb == VerbInspect || p.Verb == VerbDeploy && p.FirstBoot()
 }
 
 // KeptFromDisk reports whether a machine that asks a boot server in a network of ours must wait there. Its flow has stopped, or has yet to
 // start it. So it is switched off, or taken out of that network, before anything else happens.
 func (n *Node) KeptFromDisk() bool {
-	f := fsm[n.ProvisionState]
+	f := n.ProvisionState.Row()
 	stopped := f.Failure || f.Hold || n.ProvisionState == Manageable // a failed node can be managed before its port is gone
-	i := n.flowUnderWay()
-	bootsRamdisk := i.pending(partAgent) || i.pending(partInstallerBoot)
-	awaitsCleanUp := i == nil && (n.Intent.hasYetToRebind() || CleanUpOf(n.DriverInternalInfo).Ports) // an aborted service is active at once
+	i := n.FlowUnderWay()
+	bootsRamdisk := i.Pending(PartAgent) || i.Pending(PartInstallerBoot)
+	awaitsCleanUp := i == nil && (n.Intent.HasYetToRebind() || CleanUpOf(n.DriverInternalInfo).Ports) // an aborted service is active at once
 	return stopped || bootsRamdisk || awaitsCleanUp
-}
-
-// cleanUpFirst makes a flow that boots no agent begin with the open clean-up of the network, because it has no other part that waits for
-// the switch and removes our ports. It may start the machine, or make it available.
-func (p *planner) cleanUpFirst(f *PlannedFlow) {
-	c := CleanUpOf(p.n.DriverInternalInfo)
-	mayBeBound := p.facts.Wiring.OwnPorts || c.Ports || c.Write != ""
-	if mayBeBound && !f.Follows && !f.BootsAgent() {
-		f.Steps = slices.Concat(p.drivers.hookStep(p.n, AfterFailure, stepCleanUp), f.Steps)
-	}
 }
 
 // Busy reports whether the node has work that a clean-up must not disturb, or is quarantined.
@@ -171,33 +163,6 @@ type RepeatCleanUp struct{}
 // MsgName names the message.
 func (RepeatCleanUp) MsgName() string { return "RepeatCleanUp" }
 
-func (RepeatCleanUp) apply(s *step) (Decision, error) {
-	n, f := s.n, &s.env.Facts
-	if n.Busy() {
-		return Decision{}, nil
-	}
-	k := newKeeper(&s.env, s.old, n)
-	k.Ports = k.Ports || f.Wiring.OwnPorts
-	k.prune()
-	k.store()
-	due := slices.IndexFunc(n.Undo, func(u ChangeVIF) bool { return u.Args[vifInDoubt] != true })
-	switch parts := f.Drivers.hookStep(n, AfterFailure, stepCleanUp); {
-	case k.Write != "", !s.mayCleanUp():
-	case k.needsParts() && parts != nil:
-		s.begin(Intent{Verb: VerbSteps, Cleanup: true, Steps: parts})
-	case due >= 0:
-		undo := n.Undo[due]
-		s.begin(Intent{Verb: undo.Verb, Cleanup: true, Steps: []StepSpec{{Interface: "network", Step: undo.Verb, Args: undo.Args}}})
-	}
-	if n.Intent == nil && !outerChanged(s.old, n) {
-		return Decision{}, nil
-	}
-	return s.commit()
-}
-
-// mayCleanUp asks the gate whether a clean-up may begin. The machine may have left the ramdisk long ago (L6).
-func (s *step) mayCleanUp() bool { return !s.env.Facts.stops(s.n, gate.Resumes, gate.CleanUp) }
-
 // CleanUpForDeletion is an owner's message to itself before it carries out a deletion: no record will name our ports afterwards, and a later
 // node would start the machine in their network (H4). It ends the stay of a paused flow too, but switches nothing.
 type CleanUpForDeletion struct{}
@@ -205,15 +170,20 @@ type CleanUpForDeletion struct{}
 // MsgName names the message.
 func (CleanUpForDeletion) MsgName() string { return "CleanUpForDeletion" }
 
-func (CleanUpForDeletion) apply(s *step) (Decision, error) {
-	n, f := s.n, &s.env.Facts
-	parts := f.Drivers.hookStep(n, AfterFailure, stepCleanUp)
-	due := f.Wiring.OwnPorts || CleanUpOf(n.DriverInternalInfo).Ports
-	held := n.Intent != nil || !s.mayCleanUp()
-	if !due || held || parts == nil {
-		return Decision{}, nil
+// HasYetToRebind reports whether the operation takes an active node back to its instance after an abort, and has not bound its VIFs.
+// The operation may be nil.
+func (i *Intent) HasYetToRebind() bool {
+	if !i.EndsInInstance() {
+		return false
 	}
-	s.history("conductor", "The machine is taken out of the agent's network, because the node is being deleted.", false)
-	s.begin(Intent{Verb: VerbSteps, Cleanup: true, Steps: parts})
-	return s.commit()
+	verb := i.Verb
+	if i.Released != nil {
+		verb = i.Released.Verb
+	}
+	return verb == VerbSteps && slices.ContainsFunc(i.Remaining(), func(id string) bool { return strings.HasPrefix(id, "network.") })
+}
+
+// CallsService reports whether a step belongs to a network or storage driver, which talks to a service and not to the BMC.
+func (st StepSpec) CallsService() bool {
+	return (st.Interface == "network" || st.Interface == "storage") && !st.Agent && !st.OnChildren
 }

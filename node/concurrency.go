@@ -19,7 +19,7 @@ type FlowLimit struct {
 
 // Limit returns the limit that applies to a request. As in Ironic, provide is counted but never refused.
 func (m SetProvision) Limit(p *Policy) FlowLimit {
-	switch m.fsmEvent() {
+	switch m.Event() {
 	case "deploy", "rebuild":
 		return FlowLimit{"max_concurrent_deploy", p.MaxDeploys, []State{Deploying, WaitCallBack}, p.MaxPerProject}
 	case "delete", "clean":
@@ -47,7 +47,7 @@ func (l FlowLimit) Check(n *Node, running, ofProject int) error {
 }
 
 func tooManyFlows(n *Node, format string, args ...any) error {
-	e := refuse(SetProvision{}.MsgName(), n, Unavailable, format, args...)
+	e := Refuse(SetProvision{}.MsgName(), n, Unavailable, format, args...)
 	e.Limit = ConcurrencyLimit
 	return e
 }

@@ -21,7 +21,7 @@ func (p *Policy) Refuses(op string, n *Node, kinds ...string) error {
 	}
 	for _, kind := range kinds {
 		if name, on := n.Interfaces[kind], p.Enabled[kind]; name != "" && len(on) > 0 && !slices.Contains(on, name) {
-			return refuse(op, n, Invalid, "%s", p.notFound(kind, name))
+			return Refuse(op, n, Invalid, "%s", p.NotFoundText(kind, name))
 		}
 	}
 	return nil
@@ -35,55 +35,13 @@ func (p *Policy) Off(n *Node, kind string) string {
 	return ""
 }
 
-func (p *Policy) notFound(kind, name string) string {
+// NotFoundText is Ironic's text for an interface that is not enabled.
+func (p *Policy) NotFoundText(kind, name string) string {
 	return fmt.Sprintf("Could not find the following interface in the 'ironic.hardware.interfaces.%s' entrypoint: %s. Valid interfaces are %s. The setting enabled_%s_interfaces lists them.",
 		kind, name, prose.And(p.Enabled[kind]), kind)
 }
 
 // NoConductor returns the error for a node that no conductor serves.
 func NoConductor(op string, n *Node) *Error {
-	return refuse(op, n, NoHost, "No valid host was found. Reason: No conductor service registered which supports driver %s for conductor group %q.", n.Driver, n.ConductorGroup)
-}
-
-// works is a request that uses interfaces of a node, which must be enabled. Records stay editable: a node whose hardware type is
-// disabled can be changed, set to maintenance, given another driver and deleted.
-type works interface {
-	through(n *Node) []string
-}
-
-func (SetPower) through(*Node) []string      { return operations[VerbPower].through }
-func (SetBootDevice) through(*Node) []string { return operations[VerbBoot].through }
-func (SetBootMode) through(*Node) []string   { return operations[VerbBoot].through }
-func (SetSecureBoot) through(*Node) []string { return operations[VerbBoot].through }
-func (Identify) through(*Node) []string      { return operations[VerbIdentify].through }
-func (ClearEvents) through(*Node) []string   { return operations[VerbClearLog].through }
-func (InjectNMI) through(*Node) []string     { return operations[VerbNMI].through }
-func (m CallVendor) through(*Node) []string  { return operations[m.Method].through }
-func (SetConsole) through(*Node) []string    { return operations[VerbConsole].through }
-func (SetRaidConfig) through(*Node) []string { return []string{"raid"} }
-
-func (m SetProvision) through(n *Node) []string {
-	return operations[opens(n.ProvisionState, verbs[m.Verb].Event)].through
-}
-
-// opens is the verb of the operation that an event of the FSM begins, "" = none.
-func opens(from State, event string) string {
-	switch {
-	case event == "manage" && from == Enroll:
-		return VerbVerify
-	case event == "manage":
-		return ""
-	case event == "delete":
-		return VerbTearDown
-	case event == "provide":
-		return VerbClean
-	default:
-		return event // of the same name
-	}
-}
-
-// forsaken ends an operation whose owner is gone and that no conductor may resume.
-func (s *step) forsaken(why error) (Decision, error) {
-	i := s.n.Intent
-	return s.endedBy("takeover", fmt.Sprintf("operation %q (phase %q) of conductor %s is not continued, and its progress is unknown: %s", i.Verb, i.Phase, i.Owner.Name, why))
+	return Refuse(op, n, NoHost, "No valid host was found. Reason: No conductor service registered which supports driver %s for conductor group %q.", n.Driver, n.ConductorGroup)
 }

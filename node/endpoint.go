@@ -6,6 +6,7 @@ package node
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -23,7 +24,7 @@ func Host(s string) string {
 // interface has no BMC, or driver_info no usable address. Names are not resolved: a name and its address are two endpoints, and
 // MachineOf detects that they are one BMC.
 func (d Drivers) Endpoint(n *Node) string {
-	host, port := d.whereIs(n)
+	host, port := d.WhereIs(n)
 	if host == "" {
 		return ""
 	}
@@ -44,8 +45,8 @@ func spelled(host string) (s string, ip bool) {
 	}
 }
 
-// whereIs is the host that driver_info names, in lower case, and its port; "" = none.
-func (d Drivers) whereIs(n *Node) (host, port string) {
+// WhereIs is the host that driver_info names, in lower case, and its port; "" = none.
+func (d Drivers) WhereIs(n *Node) (host, port string) {
 	s := d.of(n, "power")
 	if s == nil || s.Reach.Address == "" {
 		return "", ""
@@ -90,10 +91,23 @@ func ofURL(s, port string) (host, at string) {
 
 // BMCAddress is the IP address of the node's BMC, given or last resolved; zero = unknown.
 func (d Drivers) BMCAddress(n *Node) netip.Addr {
-	host, _ := d.whereIs(n)
+	host, _ := d.WhereIs(n)
 	ip, err := netip.ParseAddr(host)
 	if err != nil {
 		ip, _ = netip.ParseAddr(Host(n.Resolved)) // zero if the name was never resolved
 	}
 	return ip.Unmap()
+}
+
+// AddressKeys returns the keys of driver_info that say, for any driver, which machine a node has. They are sorted.
+func (d Drivers) AddressKeys() []string {
+	var keys []string
+	for _, s := range d {
+		keys = append(keys, s.Reach.Address, s.Reach.Port, s.Reach.Bridge, s.Reach.System)
+		for _, behind := range s.Reach.Behind {
+			keys = append(keys, behind...)
+		}
+	}
+	slices.Sort(keys)
+	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return key == "" })
 }

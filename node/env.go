@@ -4,9 +4,8 @@
 package node
 
 import (
-	"crypto/sha1"
-	"encoding/binary"
-	"fmt"
+	"strconv"
+	"strings"
 	"time"
 )
 
@@ -67,14 +66,6 @@ type Policy struct {
 // NewPolicy returns a Policy without settings and drivers: config.Defaults and package conductor/drivers fill those in.
 func NewPolicy() Policy { return Policy{Valid: 10 * time.Second} }
 
-// callback is how long an agent may be silent in a state; 0 = for ever.
-func (p *Policy) callback(s State) time.Duration {
-	if timeout := s.flow().timeout; timeout != nil {
-		return timeout(p)
-	}
-	return 0
-}
-
 // Facts is what the node's driver says about it, computed by the caller before Step: pure, without asking the BMC.
 type Facts struct {
 	PowerInvalid      string          // why driver_info cannot work for power, "" = valid
@@ -127,12 +118,14 @@ type Env struct {
 	Quiet  bool // every permit from before the claim that Node.Fenced names has ended (S11)
 }
 
-// derive makes the k-th further UUID (version 5) of this step.
-func (e Env) derive(k int) string {
-	var b [8]byte
-	binary.BigEndian.PutUint64(b[:], uint64(k))
-	h := sha1.Sum(append([]byte(e.ID), b[:]...)) // UUID version 5
-	h[6] = h[6]&0x0f | 0x50
-	h[8] = h[8]&0x3f | 0x80
-	return fmt.Sprintf("%x-%x-%x-%x-%x", h[0:4], h[4:6], h[6:8], h[8:10], h[10:16])
+// CleanOverrides parses the entries "interface.step:priority", whose form the configuration has checked.
+func (p *Policy) CleanOverrides() (steps []StepSpec) {
+	for _, entry := range p.CleanPriorities {
+		name, number, _ := strings.Cut(entry, ":")
+		kind, step, _ := strings.Cut(name, ".")
+		if priority, err := strconv.Atoi(number); err == nil {
+			steps = append(steps, StepSpec{Interface: kind, Step: step, Priority: priority})
+		}
+	}
+	return steps
 }

@@ -4,8 +4,8 @@
 package node
 
 import (
-	"errors"
 	"fmt"
+	"strings"
 )
 
 // Kind says what sort of refusal an Error is; the API's status follows from it by one table (httpapi).
@@ -49,7 +49,7 @@ type Error struct {
 	// Outcome says what became of an Unavailable request that met an election, a takeover or overload.
 	Outcome Outcome
 
-	wrongState bool // the provision state rules the request out, whatever protects the machine
+	WrongState bool // the provision state rules the request out, whatever protects the machine
 }
 
 // Outcome is what became of a request that was interrupted. The numbers travel between conductors.
@@ -89,25 +89,35 @@ func (e *Error) Unwrap() error { return e.Err }
 // Busy reports whether the request was refused only because other work on the node is under way.
 func (e *Error) Busy() bool { return e.Kind == Locked || e.InTransition }
 
-// kindOf is the kind of a refusal.
-func kindOf(err error) Kind {
-	if e, ok := errors.AsType[*Error](err); ok {
-		return e.Kind
-	}
-	return Internal
-}
-
-// wrongState is Ironic's refusal of an action that the node's provision state rules out.
-func wrongState(op string, n *Node, action string) *Error {
-	e := refuse(op, n, Invalid, "The requested action %q can not be performed on node %q while it is in state %q.", action, n.UUID, n.ProvisionState)
-	e.wrongState = true
-	return e
-}
-
-func refuse(op string, n *Node, k Kind, format string, args ...any) *Error {
+// Refuse returns the refusal of request op to a node, which may be nil.
+func Refuse(op string, n *Node, k Kind, format string, args ...any) *Error {
 	e := &Error{Op: op, Kind: k, Text: fmt.Sprintf(format, args...)}
 	if n != nil {
 		e.Node = n.UUID
 	}
 	return e
 }
+
+// ErrorCause classifies a node's last_error. "" = there is none, or a conductor up to 0.3.0 has written the record.
+type ErrorCause string
+
+// Causes of last_error.
+const (
+	CauseLogin ErrorCause = "login" // the BMC has refused the login
+	CauseOther ErrorCause = "other"
+)
+
+// LoginFails reports whether the node's readings fail, or its last operation has failed, because the BMC refuses the login.
+func (n *Node) LoginFails() bool {
+	switch {
+	case n.Refused != nil && n.SyncFails > 0: // the power sync sets last_error only when it gives up
+		return true
+	case n.ErrorCause == "": // a record up to 0.3.0 has only the text
+		return strings.Contains(n.LastError, "the BMC refused the login")
+	default:
+		return n.ErrorCause == CauseLogin
+	}
+}
+
+// DetailsMark separates the short cause in a last_error from its details, so that clients can show them apart.
+const DetailsMark = ". Details: "

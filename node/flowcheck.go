@@ -15,8 +15,8 @@ const (
 	MaxSteps = 10000
 	// maxStepArgs bounds the arguments of a step, which the node's record holds twice while it runs.
 	maxStepArgs = 256 << 10
-	// maxListArgs bounds the arguments of all steps together.
-	maxListArgs = 1 << 20
+	// MaxListArgs bounds the arguments of all steps together.
+	MaxListArgs = 1 << 20
 )
 
 // CheckSteps says why no flow can run a list of steps.
@@ -32,8 +32,8 @@ func CheckSteps(steps []StepSpec) error {
 		}
 		total += size
 	}
-	if total > maxListArgs {
-		return fmt.Errorf("the arguments of the steps take %d bytes, wanted at most %d: split them into several runs", total, maxListArgs)
+	if total > MaxListArgs {
+		return fmt.Errorf("the arguments of the steps take %d bytes, wanted at most %d: split them into several runs", total, MaxListArgs)
 	}
 	return nil
 }
@@ -58,7 +58,7 @@ func leastSize(v any) int {
 
 // checkChoice refuses a value that is neither empty nor, in any case, one of the allowed ones.
 func checkChoice(field string, value any, allowed ...string) error {
-	if value == nil || value == "" || slices.Contains(allowed, strings.ToLower(str(value))) {
+	if value == nil || value == "" || slices.Contains(allowed, strings.ToLower(Text(value))) {
 		return nil
 	}
 	return fmt.Errorf("%s is %.60q: wanted %s", field, fmt.Sprint(value), strings.Join(allowed, " or "))
@@ -81,7 +81,7 @@ func (d Drivers) CheckBootMode(n *Node) error {
 	}
 	for _, err := range []error{
 		checkChoice("secure_boot in instance_info.capabilities", Capability(n.InstanceInfo, "secure_boot"), "true", "false"),
-		checkChoice("instance_info.deploy_boot_mode", n.InstanceInfo[installedMode], "uefi", "bios"),
+		checkChoice("instance_info.deploy_boot_mode", n.InstanceInfo[InstalledModeKey], "uefi", "bios"),
 	} {
 		if err != nil {
 			return err

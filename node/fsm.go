@@ -10,8 +10,8 @@ import (
 	"ferrite/node/gate"
 )
 
-// stateFacts is what the rules need to know of one provision state (spec fsm.json states).
-type stateFacts struct {
+// StateRow is what the rules need to know of one provision state (spec fsm.json states).
+type StateRow struct {
 	Stable   bool  // may be a target; target_provision_state is cleared on arrival without work
 	Unstable bool  // decides start and end of provision_set notifications
 	Failure  bool  // a failed state: last_error survives a power action
@@ -26,9 +26,9 @@ type stateFacts struct {
 	Events   map[string]State
 }
 
-// fsm is the whole provision state machine: one row a state, its events and where they lead (spec fsm.json, 30 states,
+// StateTable is the whole provision state machine: one row a state, its events and where they lead (spec fsm.json, 30 states,
 // 93 transitions).
-var fsm = map[State]stateFacts{
+var StateTable = map[State]StateRow{
 	Enroll:         {Stable: true, NoSync: true, Fast: true, Events: map[string]State{"manage": Verifying}},
 	Manageable:     {Stable: true, Fast: true, Events: map[string]State{"provide": Cleaning, "clean": Cleaning, "inspect": Inspecting, "adopt": Adopting}},
 	Available:      {Stable: true, Fast: true, Events: map[string]State{"deploy": Deploying, "manage": Manageable}},
@@ -71,8 +71,8 @@ type verb struct {
 	Acts          gate.Acts     // what every request with it does; its plan adds the rest
 }
 
-// verbs are the targets that PUT states/provision takes.
-var verbs = map[string]verb{
+// VerbTable are the targets that PUT states/provision takes.
+var VerbTable = map[string]verb{
 	"active":   {Event: "deploy", Acts: gate.Provisions, End: Active, Since: 1, NoMaintenance: true},
 	"deploy":   {Event: "deploy", Acts: gate.Provisions, End: Active, Since: 73},
 	"rebuild":  {Event: "rebuild", Acts: gate.Provisions | gate.EndsInstance, End: Active, Since: 1, NoMaintenance: true},
@@ -91,19 +91,19 @@ var verbs = map[string]verb{
 }
 
 // States are the names of all provision states, sorted.
-func States() []State { return slices.Sorted(maps.Keys(fsm)) }
+func States() []State { return slices.Sorted(maps.Keys(StateTable)) }
 
 // Verbs are the targets that PUT states/provision takes, sorted.
-func Verbs() []string { return slices.Sorted(maps.Keys(verbs)) }
+func Verbs() []string { return slices.Sorted(maps.Keys(VerbTable)) }
 
 // VerbEnd returns the state in which a provision verb succeeds. Abort and unhold have none, because their end depends on the flow.
-func VerbEnd(target string) State { return verbs[target].End }
+func VerbEnd(target string) State { return VerbTable[target].End }
 
 // RetiredStays explains why a node has not reached the end of its verb.
 const RetiredStays = "the node is retired, so it stays manageable until retired is unset"
 
 // VerbEvent returns the event of the state machine that a provision verb stands for. Verbs with one event are synonyms.
-func VerbEvent(target string) string { return verbs[target].Event }
+func VerbEvent(target string) string { return VerbTable[target].Event }
 
 // VerbDestroys reports whether a provision verb destroys the instance.
 func VerbDestroys(target string) bool {
@@ -111,11 +111,11 @@ func VerbDestroys(target string) bool {
 }
 
 // StateKnown reports whether s is one of the FSM's states.
-func StateKnown(s State) bool { _, ok := fsm[s]; return ok }
+func StateKnown(s State) bool { _, ok := StateTable[s]; return ok }
 
 // VerbSince returns the minimum microversion of a provision verb, by the node's state where that matters (abort).
 func VerbSince(target string, s State) (minor int, known bool) {
-	v, ok := verbs[target]
+	v, ok := VerbTable[target]
 	if !ok {
 		return 0, false
 	}
@@ -126,10 +126,13 @@ func VerbSince(target string, s State) (minor int, known bool) {
 }
 
 // Next returns the state that an event leads to from s.
-func Next(s State, event string) (State, bool) { t, ok := fsm[s].Events[event]; return t, ok }
+func Next(s State, event string) (State, bool) { t, ok := StateTable[s].Events[event]; return t, ok }
 
 // Unstable reports whether a state is on Ironic's list that decides between start and end notifications.
-func (s State) Unstable() bool { return fsm[s].Unstable }
+func (s State) Unstable() bool { return StateTable[s].Unstable }
+
+// Row returns what the table says of a state.
+func (s State) Row() StateRow { return StateTable[s] }
 
 // Stable reports whether a state may be a target.
-func (s State) Stable() bool { return fsm[s].Stable }
+func (s State) Stable() bool { return StateTable[s].Stable }

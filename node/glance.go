@@ -46,67 +46,37 @@ func (n *Node) checked() map[string]any {
 	return all
 }
 
-func (n *Node) checkedAs(key string) Image {
+// CheckedAs returns what the record keeps of the check of an image.
+func (n *Node) CheckedAs(key string) Image {
 	m, _ := n.checked()[key].(map[string]any)
 	size, _ := m["size"].(float64)
-	return Image{ID: str(m["id"]), DiskFormat: str(m["disk_format"]), Size: int64(size), Sum: str(m["checksum"]), Partition: m["partition"] == true}
+	return Image{ID: Text(m["id"]), DiskFormat: Text(m["disk_format"]), Size: int64(size), Sum: Text(m["checksum"]), Partition: m["partition"] == true}
 }
 
 // CheckedImage returns the Glance image that image_source names, if a request has checked it.
 func (n *Node) CheckedImage() (Image, bool) {
-	img := n.checkedAs(ImageSource)
-	return img, img.ID != "" && img.ID == GlanceID(str(n.InstanceInfo[ImageSource]))
+	img := n.CheckedAs(ImageSource)
+	return img, img.ID != "" && img.ID == GlanceID(Text(n.InstanceInfo[ImageSource]))
 }
 
 // MayBoot reports whether a request has checked a Glance image as a file that the node boots.
 func (n *Node) MayBoot(id string) bool {
 	for key := range n.checked() {
-		if key != ImageSource && n.checkedAs(key).ID == id {
+		if key != ImageSource && n.CheckedAs(key).ID == id {
 			return true
 		}
 	}
 	return false
 }
 
-// NeedsAccessCheck reports whether a request must check its sender's access to a file of its plan, if that file's server restricts it.
-// An instance can be removed, serviced and rescued with the Glance images that earlier requests have checked, so also while Glance is down.
-func (n *Node) NeedsAccessCheck(flow *PlannedFlow, f File) bool {
-	again := flow.Kind != FlowAdopt && (f.Use == UseReturn || f.Use == UseNextStart)
-	known := GlanceID(f.Value) != "" && n.checkedAs(f.Key).ID == GlanceID(f.Value)
-	reused := known && (flow.Follows || again)
-	return f.OfNode && !reused
-}
-
-// checkImages refuses a request whose images have not been checked. n, the node before the request, may have changed since that check.
-func (x *Facts) checkImages(n *Node, m SetProvision, plan *FlowPlan) error {
-	for k := range plan.Flows {
-		flow := &plan.Flows[k]
-		for _, f := range flow.Files {
-			switch fails := flow.Follows && m.CleaningFailure != ""; {
-			case !x.CallsGlance || GlanceID(f.Value) == "":
-			case fails || !n.NeedsAccessCheck(flow, f):
-			case x.PartsDiffer != nil: // that conductor could neither serve the image nor continue the flow
-				return x.PartsDiffer
-			case m.Images[f.Key].ID != GlanceID(f.Value):
-				return refuse(m.MsgName(), n, Unavailable, "The access to image %s in %s of node %s has not been checked: the node has changed meanwhile, "+
-					"or the conductor that got the request does not call Glance. Try again.", GlanceID(f.Value), f.Key, n.UUID)
-			}
-		}
-	}
-	if m.Resolved != nil && m.Resolved.Source != n.ImageSourceID() {
-		return refuse(m.MsgName(), n, Unavailable, "The image_source of node %s has changed while it was checked. Try again.", n.UUID)
-	}
-	return nil
-}
-
-// recordImages writes the request's images into a copy of a node, and forgets those of an instance that ends.
-func (m SetProvision) recordImages(n *Node) {
+// RecordImages writes the request's images into a copy of a node, and forgets those of an instance that ends.
+func (m SetProvision) RecordImages(n *Node) {
 	m.recordResolved(n)
 	all := n.checked()
 	if img, ok := m.Images[ImageSource]; ok {
 		n.InstanceInfo = img.shownIn(n.InstanceInfo, all[ImageSource] == nil)
 	}
-	if m.Deploys() || m.fsmEvent() == "delete" {
+	if m.Deploys() || m.Event() == "delete" {
 		all = Without(all, InstanceImageKeys...)
 	}
 	for key, img := range m.Images {
@@ -141,9 +111,9 @@ func (img Image) shownIn(info map[string]any, first bool) map[string]any {
 
 // Asked returns the node with the request's config drive and images, for checks ahead of the request.
 func (m SetProvision) Asked(n *Node) *Node {
-	if len(m.Images) > 0 || m.Resolved != nil || n.DriverInternalInfo[resolvedImage] != nil {
+	if len(m.Images) > 0 || m.Resolved != nil || n.DriverInternalInfo[ResolvedImageKey] != nil {
 		n = n.Clone()
-		m.recordImages(n)
+		m.RecordImages(n)
 	}
 	if m.Configdrive == nil {
 		return n
@@ -153,5 +123,5 @@ func (m SetProvision) Asked(n *Node) *Node {
 
 // AsksForSwift reports whether the node's image_download_source is swift, which is treated as local.
 func (n *Node) AsksForSwift() bool {
-	return n.InstanceInfo[downloadSource] == "swift" || n.DriverInfo[downloadSource] == "swift"
+	return n.InstanceInfo[DownloadSourceKey] == "swift" || n.DriverInfo[DownloadSourceKey] == "swift"
 }

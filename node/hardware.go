@@ -92,7 +92,7 @@ func (p *Policy) Default(h HardwareType, kind string, driverInfo map[string]any)
 	if c := p.Defaults[kind]; c != "" && slices.Contains(s, c) {
 		return c
 	}
-	boots := p.Ramdisk || str(driverInfo["deploy_iso"]) != "" || str(driverInfo["deploy_kernel"]) != "" && str(driverInfo["deploy_ramdisk"]) != ""
+	boots := p.Ramdisk || Text(driverInfo["deploy_iso"]) != "" || Text(driverInfo["deploy_kernel"]) != "" && Text(driverInfo["deploy_ramdisk"]) != ""
 	if a := h.Agent[kind]; boots && slices.Contains(s, a) {
 		return a
 	}

@@ -143,3 +143,12 @@ func (s Sensors) Health(at time.Time) *Health {
 	}
 	return worse
 }
+
+// HealthSample is a health that the BMC reports and the record does not have.
+type HealthSample struct {
+	Rev    Rev    // of the record that it was compared with
+	Health string // "OK", "Warning", "Critical", or "" for none
+}
+
+// MsgName names the message.
+func (HealthSample) MsgName() string { return "HealthSample" }

@@ -3,7 +3,9 @@
 
 package node
 
-import "time"
+import (
+	"time"
+)
 
 // Entry is one line of a node's history (spec api-endpoints.md, history).
 type Entry struct {

@@ -31,15 +31,12 @@ type HookPart struct {
 	Step      string // plans store it, so a later version must still run a step that it no longer declares
 }
 
-// hookKinds are the interfaces that may declare parts, in the order in which these run. A boot may need the ports and volumes.
-var hookKinds = []string{"network", "storage", "boot"}
+// HookKinds are the interfaces that may declare parts, in the order in which these run. A boot may need the ports and volumes.
+var HookKinds = []string{"network", "storage", "boot"}
 
-// maxHookBytes bounds the identifiers of the parts that a node's drivers declare, and with them a stored plan.
-const maxHookBytes = 1024
-
-// hookParts returns the parts that the drivers of a node declare.
-func (d Drivers) hookParts(n *Node) (parts []HookPart) {
-	for _, kind := range hookKinds {
+// HookParts returns the parts that the drivers of a node declare.
+func (d Drivers) HookParts(n *Node) (parts []HookPart) {
+	for _, kind := range HookKinds {
 		for _, p := range d.Of(n, kind).Parts {
 			if p.Interface == kind {
 				parts = append(parts, p)
@@ -63,49 +60,10 @@ func (d Drivers) PartsDigest() string {
 	return fmt.Sprintf("%.4x", sha1.Sum(text))
 }
 
-// hookStep returns one of our steps that exist for a hook point, or none if no driver of the node has a part there.
-func (d Drivers) hookStep(n *Node, at, name string) []StepSpec {
-	if !slices.ContainsFunc(d.hookParts(n), func(p HookPart) bool { return p.At == at }) {
+// HookStep returns one of our steps that exist for a hook point, or none if no driver of the node has a part there.
+func (d Drivers) HookStep(n *Node, at, name string) []StepSpec {
+	if !slices.ContainsFunc(d.HookParts(n), func(p HookPart) bool { return p.At == at }) {
 		return nil
 	}
 	return []StepSpec{{Step: name}}
-}
-
-// powerSteps returns the steps that precede a power action. A running machine whose volumes are settled needs none.
-func (s *step) powerSteps(target PowerState) []StepSpec {
-	if s.env.Facts.Wiring.startsAgent(s.n, target) {
-		return []StepSpec{{Step: stepAgentNext}}
-	}
-	v := s.env.Facts.Volumes
-	if s.n.ProvisionState != Active || target.Final() != PowerOn || !v.Used || v.Settled && s.n.PowerState == PowerOn {
-		return nil
-	}
-	return s.env.Facts.Drivers.hookStep(s.n, BeforePowerOn, stepPowerOn)
-}
-
-// startsAgent reports whether a power action must lead to the agent for which the paused flow waits.
-func (w Wiring) startsAgent(n *Node, target PowerState) bool {
-	return target.Final() == PowerOn && w.retriesAgent(n)
-}
-
-// preparesPower reports whether a power action still runs such steps.
-func (i *Intent) preparesPower() bool { return i.IsPowerAction() && len(i.Steps) > 0 }
-
-// powerPrepared continues with the next such part, or with the power action itself.
-func (s *step) powerPrepared(m Done) (Decision, error) {
-	i := s.n.Intent
-	if m.Err == "" {
-		if err := s.learn(m.Learned); err != nil {
-			m.Err = err.Error()
-		}
-	}
-	if m.Err != "" {
-		s.powerFailed(i.Target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", PowerOn, i.Target, m.Err))
-		return s.commit()
-	}
-	if !s.nextPart(i) {
-		i.Steps, i.Agent, i.Netboot, i.Media = nil, false, false, false
-	}
-	s.next(s.powerPhase(i))
-	return s.commit()
 }

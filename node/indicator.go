@@ -3,7 +3,8 @@
 
 package node
 
-const recordedIndicators = "indicators"
+// RecordedIndicatorsKey is the key of driver_internal_info with the LEDs of a node that has no machine.
+const RecordedIndicatorsKey = "indicators"
 
 type (
 	// SetIndicator is PUT management/indicators/NAME. The reply (nil) comes when the BMC has answered.
@@ -34,28 +35,7 @@ func (m GetIndicators) Manner() Manner {
 	return Manner{Reads: true, Told: []any{"action", m.MsgName()}}
 }
 
-func (SetIndicator) through(*Node) []string { return operations[VerbIndicator].through }
-
-func (m SetIndicator) apply(s *step) (Decision, error) {
-	if err := s.manageable(m.MsgName(), "set_indicator_state", s.management().Indicators); err != nil {
-		return s.d, err
-	}
-	s.d.Wait = true
-	return s.beginManagement(VerbIndicator, map[string]any{"name": m.Name, "state": m.State})
-}
-
-func indicatorEffect(args map[string]any) Effect {
-	return Effect{Kind: SwitchIndicator, Device: str(args["name"]), Mode: str(args["state"])}
-}
-
-func (s *step) indicatorDone(e Effect, m Done) (Decision, error) {
-	if m.Err == "" {
-		s.recordSetting(recordedIndicators, e.Device, e.Mode)
-	}
-	return s.managementDone(m)
-}
-
 // RecordedIndicator returns the state last set for an LED of a node whose driver has no machine, or "".
 func (n *Node) RecordedIndicator(name string) string {
-	return str(n.recordedSetting(recordedIndicators, name))
+	return Text(n.recordedSetting(RecordedIndicatorsKey, name))
 }

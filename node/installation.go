@@ -11,7 +11,7 @@ import (
 )
 
 // An installer is a system's own setup program, which a deployment boots once instead of an agent (ADR 58). This file has its record,
-// plan_installer.go its plan, and installerwait.go the rules of its waits.
+// flowplan/installer.go its plan, and rules/installerwait.go the rules of its waits.
 
 // Installer says what a deployment boots: a kernel with its initrd, or an ISO image. It comes with one request, and no later one reuses it.
 type Installer struct {
@@ -40,11 +40,12 @@ const (
 	InstallFinished InstallStage = "finished" // it has made its last call, or has switched the machine off
 )
 
-var installStages = []InstallStage{InstallOffered, InstallAsked, InstallBooted, InstallRunning, InstallFinished}
+// InstallStages lists the stages in their order.
+var InstallStages = []InstallStage{InstallOffered, InstallAsked, InstallBooted, InstallRunning, InstallFinished}
 
 // Reached reports whether a stage is another one, or follows it.
 func (a InstallStage) Reached(b InstallStage) bool {
-	return slices.Index(installStages, a) >= slices.Index(installStages, b)
+	return slices.Index(InstallStages, a) >= slices.Index(InstallStages, b)
 }
 
 // Installation is what a node keeps of its installer, until the next deployment or the tear down. It lies in driver_internal_info.
@@ -63,27 +64,27 @@ type Installation struct {
 
 // Keys of driver_internal_info.
 const (
-	installationKey = "installer"
+	InstallationKey = "installer"
 	// InstallerDrive is true while the BMC may hold a drive with an answer file. The boot driver removes it when it has ejected that.
 	InstallerDrive = "installer_drive"
 )
 
 // Installation returns the record of the node's last installer.
 func (n *Node) Installation() (_ Installation, found bool) {
-	m, found := n.DriverInternalInfo[installationKey].(map[string]any)
+	m, found := n.DriverInternalInfo[InstallationKey].(map[string]any)
 	duration := func(key string) time.Duration {
-		d, _ := time.ParseDuration(str(m[key]))
+		d, _ := time.ParseDuration(Text(m[key]))
 		return d
 	}
 	return Installation{
-		Kernel: str(m["kernel"]), Initrd: str(m["initrd"]), ISO: str(m["iso"]), Arguments: str(m["secret_arguments"]), AnswerName: str(m["answer_name"]),
-		Secret: str(m["secret"]), UntilOff: m["until_power_off"] == true, Fetches: m["fetches_answers"] == true, Timeout: duration("timeout"),
-		Settle: duration("settle_time"), Stage: InstallStage(str(m["stage"])), From: str(m["from"]), Failure: str(m["failure"]),
+		Kernel: Text(m["kernel"]), Initrd: Text(m["initrd"]), ISO: Text(m["iso"]), Arguments: Text(m["secret_arguments"]), AnswerName: Text(m["answer_name"]),
+		Secret: Text(m["secret"]), UntilOff: m["until_power_off"] == true, Fetches: m["fetches_answers"] == true, Timeout: duration("timeout"),
+		Settle: duration("settle_time"), Stage: InstallStage(Text(m["stage"])), From: Text(m["from"]), Failure: Text(m["failure"]),
 	}, found
 }
 
-// keepIn writes the record into a node. Keys with "secret" in their names are sealed and masked.
-func (in Installation) keepIn(n *Node) {
+// KeepIn writes the record into a node. Keys with "secret" in their names are sealed and masked.
+func (in Installation) KeepIn(n *Node) {
 	m := map[string]any{"until_power_off": in.UntilOff, "fetches_answers": in.Fetches}
 	for key, value := range map[string]string{
 		"kernel": in.Kernel, "initrd": in.Initrd, "iso": in.ISO, "secret_arguments": in.Arguments, "answer_name": in.AnswerName, "secret": in.Secret,
@@ -93,21 +94,21 @@ func (in Installation) keepIn(n *Node) {
 			m[key] = value
 		}
 	}
-	n.DriverInternalInfo = With(n.DriverInternalInfo, installationKey, m)
+	n.DriverInternalInfo = With(n.DriverInternalInfo, InstallationKey, m)
 }
 
 // The steps of an installation.
 const (
-	stepBootInstaller = "boot the installer"
-	stepRunInstaller  = "run the installer"
-	stepSettle        = "let the installer end"
-	stepShutDown      = "shut the installed system down"
-	stepBootInstalled = "boot the installed system"
+	StepBootInstaller = "boot the installer"
+	StepRunInstaller  = "run the installer"
+	StepSettle        = "let the installer end"
+	StepShutDown      = "shut the installed system down"
+	StepBootInstalled = "boot the installed system"
 )
 
-// answersArg is the argument of stepRunInstaller with the answer file in base64. So the file ends with that step, however the step ends,
+// AnswersArg is the argument of stepRunInstaller with the answer file in base64. So the file ends with that step, however the step ends,
 // and a large one goes through the log only once (L7).
-const answersArg = "secret"
+const AnswersArg = "secret"
 
 // stepAt returns the position of one of our own steps among those that remain of the node's flow; -1 = it is not among them.
 func (n *Node) stepAt(name string) int {
@@ -115,24 +116,24 @@ func (n *Node) stepAt(name string) int {
 	if i == nil {
 		return -1
 	}
-	return slices.IndexFunc(i.Steps, func(st StepSpec) bool { return st.is("", name) })
+	return slices.IndexFunc(i.Steps, func(st StepSpec) bool { return st.Is("", name) })
 }
 
 // Installing reports whether the node's deployment is one by an installer.
 func (n *Node) Installing() bool {
-	return flowOf[n.ProvisionState] == deploying && n.stepAt(stepBootInstalled) >= 0
+	return FlowOfState[n.ProvisionState] == DeploymentFlow && n.stepAt(StepBootInstalled) >= 0
 }
 
 // InstallerMayRun reports whether the installer is about to run, or may still use its CD and the disks. It does for a while after its call.
-func (n *Node) InstallerMayRun() bool { return n.Installing() && n.stepAt(stepSettle) >= 0 }
+func (n *Node) InstallerMayRun() bool { return n.Installing() && n.stepAt(StepSettle) >= 0 }
 
 // StartedForInstaller reports whether the machine is being switched on for its installer, or has been. No earlier request can be the installer's.
 func (n *Node) StartedForInstaller() bool {
-	if !n.Installing() || n.stepAt(stepBootInstaller) < 0 {
+	if !n.Installing() || n.stepAt(StepBootInstaller) < 0 {
 		return n.Installing()
 	}
 	i := cmp.Or(n.Paused, n.Intent)
-	return i.switches() == PowerOn || !i.pending(partOn)
+	return i.Switches() == PowerOn || !i.Pending(PartOn)
 }
 
 // OffersInstaller reports whether a boot from the network gets the installer now.
@@ -147,13 +148,66 @@ func (n *Node) OffersInstaller() bool {
 // Answers returns the answer file of an installation that has not finished; nil = there is none.
 func (n *Node) Answers() []byte {
 	in, _ := n.Installation()
-	at := n.stepAt(stepRunInstaller)
+	at := n.stepAt(StepRunInstaller)
 	if at < 0 || in.Stage.Reached(InstallFinished) || in.Failure != "" {
 		return nil
 	}
-	file, err := base64.StdEncoding.DecodeString(str(cmp.Or(n.Paused, n.Intent).Steps[at].Args[answersArg]))
+	file, err := base64.StdEncoding.DecodeString(Text(cmp.Or(n.Paused, n.Intent).Steps[at].Args[AnswersArg]))
 	if err != nil || len(file) == 0 {
 		return nil
 	}
 	return file
+}
+
+// The waits of an installation.
+const (
+	WaitInstallerBoot Wait = "the installer to boot"
+	WaitInstallerCall Wait = "the installer to finish"
+	WaitInstallerEnd  Wait = "the installer to unmount and stop"
+)
+
+// ForInstaller reports whether it is a wait of an installation.
+func (w Wait) ForInstaller() bool { return w.installerRuns() || w == WaitInstallerEnd }
+
+// installerRuns reports whether an installer may be erasing disks during the wait.
+func (w Wait) installerRuns() bool { return w == WaitInstallerBoot || w == WaitInstallerCall }
+
+// InstallerSign reports what the boot server has seen of an installation. The boot server answers the machine only after the reply, which
+// is nil or InstallerWithheld. A refusal of kind NotFound is final.
+type InstallerSign struct {
+	Secret  string // of the installation
+	Stage   InstallStage
+	From    string // IP address
+	Failure string // the installer has reported this failure instead
+}
+
+// InstallerWithheld is the reply that forbids the boot of an installer.
+type InstallerWithheld struct{}
+
+// MsgName names the message.
+func (InstallerSign) MsgName() string { return "InstallerSign" }
+
+// Manner says how it is treated.
+func (InstallerSign) Manner() Manner { return Manner{Free: true} }
+
+// LastSign says what was last seen of the installation.
+func (in Installation) LastSign() string {
+	switch in.Stage {
+	case InstallAsked:
+		return in.From + " has asked for the installer's boot script"
+	case InstallBooted:
+		return in.From + " has loaded the installer"
+	case InstallRunning:
+		return "the installer runs at " + in.From
+	case InstallFinished:
+		return "the installer at " + in.From + " has finished"
+	default:
+		return "no boot of the installer was seen"
+	}
+}
+
+// InstallerHasWritten reports whether the running deployment's installer may have made its UEFI boot entry.
+func (n *Node) InstallerHasWritten() bool {
+	in, _ := n.Installation()
+	return n.Installing() && in.Stage == InstallFinished
 }

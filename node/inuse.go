@@ -4,7 +4,6 @@
 package node
 
 import (
-	"fmt"
 	"strings"
 )
 
@@ -12,8 +11,8 @@ import (
 // only a request that unsets retired lifts. Once the node is adopted, its state shows that use, and the rules for deployed nodes apply.
 
 const (
-	// inUseKey is the mark. It is a key of driver_internal_info, which no request can write.
-	inUseKey = "enrolled_in_use"
+	// InUseKey is the mark. It is a key of driver_internal_info, which no request can write.
+	InUseKey = "enrolled_in_use"
 
 	// InUsePrefix begins the retired_reason of a marked node. Clients set and recognize the mark by it, so it stays in front of any
 	// later reason.
@@ -23,39 +22,24 @@ const (
 // EnrolledInUse reports whether the node has the mark. A record that only 0.3.0 has written has just the prefix, and one in which it
 // has unset retired still has the key.
 func (n *Node) EnrolledInUse() bool {
-	return n.Retired && n.DriverInternalInfo[inUseKey] == true || strings.HasPrefix(n.RetiredReason, InUsePrefix)
+	return n.Retired && n.DriverInternalInfo[InUseKey] == true || strings.HasPrefix(n.RetiredReason, InUsePrefix)
 }
 
 // AwaitsAdoption reports whether the node has the mark and no instance. Nothing but a request to this node may switch its machine.
 func (n *Node) AwaitsAdoption() bool { return n.EnrolledInUse() && !n.Deployed() }
 
-// mark writes the mark into a copy of a node, in both of its forms.
-func (n *Node) mark() {
-	n.Retired = true
-	if !strings.HasPrefix(n.RetiredReason, InUsePrefix) {
-		n.RetiredReason = InUsePrefix + n.RetiredReason
-	}
-	if n.DriverInternalInfo[inUseKey] != true {
-		n.DriverInternalInfo = With(n.DriverInternalInfo, inUseKey, true)
+// Deployed reports whether the node has an instance. One in state error has it too, because its teardown has not finished.
+func (n *Node) Deployed() bool {
+	switch n.ProvisionState {
+	case Active, ErrorState, Rescuing, RescueWait, Rescue, RescueFailed, Unrescuing, UnrescueFailed, Servicing, ServiceWait, ServiceHold, ServiceFailed:
+		return true
+	case Deploying, WaitCallBack, DeployHold, DeployFailed:
+		return n.Reinstalls
+	default:
+		return false
 	}
 }
 
-// keepMark runs in every commit, on the node that message m has made of old. It returns a line for the history, or "".
-func (n *Node) keepMark(old *Node, m Msg, user string) (note string) {
-	_, patched := m.(UpdateNode)
-	had := old != nil && old.EnrolledInUse()
-	switch {
-	case had && !n.Retired && patched:
-		n.DriverInternalInfo = Without(n.DriverInternalInfo, inUseKey)
-		return fmt.Sprintf("The machine no longer counts as in use: retired was unset by %s.", by(user))
-	case had && !n.Retired:
-		n.RetiredReason = old.RetiredReason
-		n.mark()
-		return "The node stays retired, because its machine was in use when it was enrolled. An inspection rule cannot release it."
-	case had, strings.HasPrefix(n.RetiredReason, InUsePrefix):
-		n.mark()
-	default:
-		n.DriverInternalInfo = Without(n.DriverInternalInfo, inUseKey)
-	}
-	return ""
-}
+// InUse is the one definition of use (G2). It lasts from a deployment, an adoption or an enrolment as in use until the teardown. A first
+// deployment that has failed was never in use.
+func (n *Node) InUse() bool { return n.Deployed() || n.EnrolledInUse() }

@@ -14,7 +14,7 @@ func TestWhenARamdisksLogsAreDue(t *testing.T) {
 	working := func(state State, waits Wait, step StepSpec) *Node {
 		return &Node{
 			ProvisionState: state, PowerState: PowerOn, Intent: &Intent{ID: "op", Agent: true, Waits: waits, Steps: []StepSpec{step}},
-			DriverInternalInfo: map[string]any{agentURL: "http://agent.example", agentToken: "token"},
+			DriverInternalInfo: map[string]any{AgentURLKey: "http://agent.example", AgentTokenKey: "token"},
 		}
 	}
 	cleans, failed := working(Cleaning, "", erase), &Node{ProvisionState: CleanFailed, PowerState: PowerOn}
@@ -32,7 +32,7 @@ func TestWhenARamdisksLogsAreDue(t *testing.T) {
 	}{
 		"a failure":                        {cleans, failed, off, false, "failed"},
 		"a failure without an agent":       {unheard, failed, off, false, ""},
-		"a failure before the boot":        {working(Cleaning, "", StepSpec{Step: stepBoot}), failed, off, false, ""},
+		"a failure before the boot":        {working(Cleaning, "", StepSpec{Step: StepBoot}), failed, off, false, ""},
 		"an abort of a running step":       {working(CleanWait, WaitTask, erase), failed, off, true, ""},
 		"an abort of a held service":       {working(ServiceHold, WaitPerson, erase), &Node{ProvisionState: Active}, off, true, "failed"},
 		"the next step":                    {cleans, cleans, Effect{Kind: RunStep, Step: erase}, false, ""},

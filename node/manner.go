@@ -3,7 +3,9 @@
 
 package node
 
-import "strings"
+import (
+	"strings"
+)
 
 func told(action string, more ...any) Manner {
 	return Manner{Told: append([]any{"action", action}, more...)}

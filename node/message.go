@@ -3,16 +3,13 @@
 
 package node
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // Msg is what an actor receives: a request (imperative) or an outcome (past). MsgName names it in errors and logs.
 type Msg interface{ MsgName() string }
-
-// ruled is a message about a node: apply decides what it does to the node in s.
-type ruled interface {
-	Msg
-	apply(s *step) (Decision, error)
-}
 
 // Manner says how a request is treated on its way to its node.
 type Manner struct {
@@ -180,3 +177,26 @@ func (InjectNMI) MsgName() string      { return "InjectNMI" }
 func (SetConsole) MsgName() string     { return "SetConsole" }
 func (SetTraits) MsgName() string      { return "SetTraits" }
 func (Release) MsgName() string        { return "Release" }
+
+// Precondition makes a request depend on the version of one record, as HTTP's If-Match does. The zero value always holds.
+type Precondition struct {
+	Kind    uint8  // the store's number for the kind of record
+	UUID    string // of the record
+	Version uint64 // Outer of a node (P7), Rev of any other record
+}
+
+// Check refuses a request unless the record has the wanted version. A deleted record has version 0.
+func (p Precondition) Check(op string, version uint64) error {
+	if p.UUID == "" || version == p.Version {
+		return nil
+	}
+	return &Error{Op: op, Kind: PreconditionFailed, Text: fmt.Sprintf(
+		`%s has changed: it is at version "%d", wanted "%d" (If-Match). Nothing was done; read it again.`, p.UUID, version, p.Version)}
+}
+
+// Ticket names the record of one node in a bulk job, at one revision. The commit of a request that carries the ticket
+// also rewrites that record, on the condition that it still has this revision. A ticket is therefore good for one commit (J1).
+type Ticket struct {
+	ID  string
+	Rev Rev
+}

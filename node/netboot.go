@@ -3,12 +3,14 @@
 
 package node
 
-import "slices"
+import (
+	"slices"
+)
 
 // Keys of driver_internal_info that mark an instance which is not on the machine's disk.
 const (
-	ramdiskInstance = "ramdisk_instance" // true: it lives in memory
-	volumeInstance  = "volume_instance"  // the type of the volume that holds it
+	RamdiskInstanceKey = "ramdisk_instance" // true: it lives in memory
+	VolumeInstanceKey  = "volume_instance"  // the type of the volume that holds it
 )
 
 // Keys of driver_internal_info that storage drivers need.
@@ -33,15 +35,16 @@ type Volumes struct {
 }
 
 // LiesOnVolume reports whether the instance is on a volume, and not on a disk of the machine.
-func (n *Node) LiesOnVolume() bool { return n.rootVolume() != "" }
+func (n *Node) LiesOnVolume() bool { return n.RootVolume() != "" }
 
-func (n *Node) rootVolume() string { return str(n.DriverInternalInfo[volumeInstance]) }
+// RootVolume returns the type of the volume that the instance boots from; "" = it boots from none.
+func (n *Node) RootVolume() string { return Text(n.DriverInternalInfo[VolumeInstanceKey]) }
 
-// netboots reports whether the instance boots from the network, or from a CD, at every start.
-func (n *Node) netboots() bool { return n.RunsFromRamdisk() || n.rootVolume() == VolumeISCSI }
+// Netboots reports whether the instance boots from the network, or from a CD, at every start.
+func (n *Node) Netboots() bool { return n.RunsFromRamdisk() || n.RootVolume() == VolumeISCSI }
 
 // BootsVolume reports whether iPXE is to boot the machine from its iSCSI volume now. It never is while the volume may be detached.
 func (n *Node) BootsVolume() bool {
 	idle := []State{DeployFailed, Deleting, ErrorState, AdoptFailed, Manageable, Available, Enroll}
-	return n.rootVolume() == VolumeISCSI && !n.BootsAgent() && !slices.Contains(idle, n.ProvisionState) && flowOf[n.ProvisionState] != cleaning
+	return n.RootVolume() == VolumeISCSI && !n.BootsAgent() && !slices.Contains(idle, n.ProvisionState) && FlowOfState[n.ProvisionState] != CleaningFlow
 }

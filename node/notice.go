@@ -3,7 +3,9 @@
 
 package node
 
-import "time"
+import (
+	"time"
+)
 
 // Status of a notification, the last word of its event type.
 type Status string

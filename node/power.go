@@ -4,12 +4,7 @@
 package node
 
 import (
-	"fmt"
-	"slices"
-	"strings"
 	"time"
-
-	"ferrite/internal/prose"
 )
 
 // Verbs of power and management intents.
@@ -20,287 +15,46 @@ const (
 	VerbNMI     = "inject nmi"
 )
 
-// Phases of a power operation. Records of 0.1.0 contain these strings, and users see them unchanged.
-const (
-	phaseOn        = "on"
-	phaseOff       = "off"
-	phaseSoftOff   = "soft off"
-	phaseReset     = "reset"
-	phaseResetWait = "reset wait"
-)
-
-// resetPause is how long a chassis reset is left alone before its state is read (spec power.md section 12).
-const resetPause = 15 * time.Second
-
-// agentKeys are wiped from driver_internal_info by off and both reboots (spec power.md section 2 row 6).
-var agentKeys = []string{
-	"agent_url", "agent_cached_deploy_steps", "agent_cached_clean_steps", "agent_verify_ca", "agent_start_attempted",
+// Overdue is a target that a power command had not reached when its operation ended. The machine may still reach it: its BMC was
+// unreachable and the result is unknown, or its operating system takes longer to shut down than the timeout.
+type Overdue struct {
+	State PowerState // on or off
+	Till  time.Time  // when the expectation expires
 }
 
-// apply is the synchronous part of a power request (spec power.md section 1).
-func (m SetPower) apply(s *step) (Decision, error) {
-	op, n := m.MsgName(), s.n
-	if m.Target.Final() == PowerUnknown {
-		return s.d, refuse(op, n, Invalid, "Invalid power state %q: wanted one of 'power on', 'power off', 'rebooting', 'soft power off', 'soft rebooting'.", m.Target)
-	}
-	if n.ProvisionState == Cleaning || n.ProvisionState == CleanWait {
-		return s.d, wrongState(op, n, string(m.Target))
-	}
-	if err := s.locked(op); err != nil {
-		return s.d, err
-	}
-	if r := s.env.Facts.PowerInvalid; r != "" {
-		return s.d, refuse(op, n, Invalid, "%s", r)
-	}
-	if !slices.Contains(s.env.Facts.PowerTargets, m.Target) {
-		return s.d, refuse(op, n, Invalid, "The power interface %q of node %s does not support %q; it supports %s.", n.Interfaces["power"], n.UUID, m.Target, prose.OneOf(s.env.Facts.PowerTargets))
-	}
-	if m.Target == SoftRebooting && n.DisablePowerOff && !s.env.Facts.Drivers.Of(n, "power").SoftReset {
-		return s.d, refuse(op, n, Unsupported, "Node %s has disable_power_off set, and a soft reboot needs power off: the hardware does not support feature soft power off.", n.UUID)
-	}
-	if m.For != "" {
-		s.history("conductor", fmt.Sprintf("Switching to %q ahead of node %s, because a child has its power from its parent.", m.Target, m.For), false)
-	}
-	n.LastError = ""
-	n.interruptInstaller(m.Target)
-	s.openPower(m.Target, m.Timeout, false)
-	return s.commit()
-}
-
-// openPower starts a power action (spec power.md section 2 rows 1-7). The start notice comes first: an API request has
-// already set the target, the power sync has not (section 12).
-func (s *step) openPower(target PowerState, timeout time.Duration, sync bool) {
-	n := s.n
-	if timeout == 0 && (target == SoftPowerOff || target == SoftRebooting) {
-		timeout = s.env.Policy.SoftTimeout
-	}
-	if timeout == 0 {
-		timeout = s.env.Policy.ChangeTimeout
-	}
-	if sync {
-		s.notice(Notice{Action: "power_set", Status: Start, ToPower: target, Node: s.snap()})
-	}
-	n.TargetPowerState, n.Overdue = target.Final(), nil
-	if !fsm[n.ProvisionState].Failure {
-		n.LastError = ""
-	}
-	if !sync {
-		s.notice(Notice{Action: "power_set", Status: Start, ToPower: target, Node: s.snap()})
-	}
-	agent := s.env.Facts.Wiring.startsAgent(n, target) // its boot device may be a CD
-	s.begin(Intent{Verb: VerbPower, Phase: s.firstPhase(target), Target: target, Timeout: timeout, Sync: sync, Steps: s.powerSteps(target), Agent: agent})
-}
-
-// firstPhase returns the first phase for a power target; a reboot continues with phaseOn.
-func (s *step) firstPhase(target PowerState) string {
-	switch n := s.n; {
-	case target == PowerOn:
-		return phaseOn
-	case target == PowerOff:
-		return phaseOff
-	case target == Rebooting && n.DisablePowerOff:
-		return phaseReset
-	case target == SoftRebooting && s.env.Facts.Drivers.Of(n, "power").SoftReset && (n.PowerState == PowerOn || n.DisablePowerOff):
-		return phaseReset
-	case target == Rebooting:
-		return phaseOff
-	default:
-		return phaseSoftOff
-	}
-}
-
-func (s *step) powerPhase(i *Intent) Effect {
-	if !i.preparesPower() {
-		return powerEffect(i.Target, i.Phase, i.Timeout)
-	}
-	e := s.nextStep(i)
-	e.Phase = i.Phase // the action begins with this phase when the steps have ended
-	return e
-}
-
-// powerEffect is what a phase of a power action does. A chassis reset is the one that cannot be repeated (S12).
-func powerEffect(target PowerState, phase string, timeout time.Duration) Effect {
-	e := Effect{Kind: DrivePower, Phase: phase, Class: Repeat, Read: true, Timeout: timeout}
-	switch phase {
-	case phaseOn:
-		e.Act, e.Want = PowerOn, PowerOn
-		e.Read = !target.IsReboot()
-	case phaseOff:
-		e.Act, e.Want = PowerOff, PowerOff
-	case phaseSoftOff:
-		e.Act, e.Want = SoftPowerOff, PowerOff
-	case phaseReset: // over once the BMC has accepted it: the shorter a once effect, the less can be lost with its owner
-		e.Act, e.Class, e.Read = target, Once, false
-	case phaseResetWait:
-		e.Want, e.Class, e.Read, e.Pause = PowerOn, Probe, false, resetPause
-		if target == SoftRebooting { // the operating system takes its own time, and the power stays on
-			e.Pause = 0
-		}
-	}
-	return e
-}
-
-// powerDone is the outcome of one phase (spec power.md section 2 rows 4a, 4b, 10, 11).
-func (s *step) powerDone(m Done) (Decision, error) {
-	n, i := s.n, s.n.Intent
-	target, off := i.Target, i.Phase == phaseOff || i.Phase == phaseSoftOff
-	s.powerChanged(m)
+// SyncSkipped reports why the power sync skips a node, "" = it does not (spec power.md section 4 row 4).
+func SyncSkipped(n *Node) string {
 	switch {
-	case m.ReadErr != "":
-		if target.IsReboot() {
-			s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", target.Final(), target, m.ReadErr))
-		} else {
-			s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s': %s", target, m.ReadErr))
-		}
-	case target.IsReboot() && off && (m.Err == "" || m.Taken || m.Unknown):
-		// A machine that may have been powered off is powered on again, whatever the BMC reports.
-		if m.Err != "" && (m.Unknown || m.State != PowerUnknown) {
-			i.OffErr = i.failure(m)
-		}
-		on := powerEffect(target, phaseOn, i.Timeout)
-		on.Insist = m.Err != ""
-		s.next(on)
-	case m.Err != "":
-		s.unsettled(m)
-		s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", target.Final(), target, i.failure(m)))
-	case i.Phase == phaseReset:
-		s.next(powerEffect(target, phaseResetWait, i.Timeout))
-	case i.OffErr != "":
-		n.PowerState = target.Final()
-		s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s' by '%s': the machine is on, and was not seen off: %s", target.Final(), target, i.OffErr))
+	case n.Maintenance:
+		return "maintenance"
+	case n.ProvisionState.Row().NoSync, n.guardsSync(), n.Check.Withheld:
+		return "provision state"
+	case n.TargetPowerState != "":
+		return "power action"
+	case n.Intent != nil:
+		return "reserved"
+	case n.Quarantined != "":
+		return "quarantined"
 	default:
-		if m.Already && !target.IsReboot() {
-			n.LastError = ""
-		}
-		if n.TargetPowerState == PowerOn && !m.Already {
-			n.DriverInternalInfo = bootedOnce(n.DriverInternalInfo)
-		}
-		n.PowerState, n.TargetPowerState = target.Final(), ""
-		s.closePower()
-		s.notice(Notice{Action: "power_set", Status: End, ToPower: target})
-	}
-	return s.commit()
-}
-
-// powerChanged records the side effects of a power command, even a failed one (spec power.md section 2 rows 5, 6): when the state was
-// last changed through us, and that the agent of the machine is gone. Where the first read failed or found the wanted state, no
-// command was sent (rows 4a, 4b); a reboot has no such read.
-func (s *step) powerChanged(m Done) {
-	n, target := s.n, s.n.Intent.Target
-	sent := target.IsReboot() || m.ReadErr == "" && !m.Already
-	if sent {
-		n.DriverInternalInfo = With(n.DriverInternalInfo, "last_power_state_change", s.env.Now.UTC().Format("2006-01-02T15:04:05.000000"))
-	}
-	if target != PowerOn && (sent || m.Already) {
-		n.DriverInternalInfo = wipeAgent(n.DriverInternalInfo)
+		return ""
 	}
 }
 
-// powerFailed ends a power action: no maintenance (spec power.md section 2 row 10, section 11).
-func (s *step) powerFailed(target PowerState, text string) {
-	s.n.TargetPowerState = ""
-	s.fail("conductor", "%s", text)
-	s.closePower()
-	s.notice(Notice{Action: "power_set", Status: Failure, ToPower: target})
+// Recovering reports whether a node waits for its BMC to answer again (spec power.md section 7).
+func Recovering(n *Node) bool {
+	return n.Maintenance && n.Fault == FaultPower && n.ProvisionState != Enroll && n.TargetPowerState == "" && n.Intent == nil
 }
 
-// closePower closes the intent; an operation of the power sync writes the failure counter with its result (P4).
-func (s *step) closePower() {
-	if s.n.Intent.Sync {
-		s.n.SyncFails++
-	}
-	s.n.Intent = nil
+// SyncClearsError reports whether a good reading clears the node's last_error. Unlike in Ironic, a failed or held node keeps it: that the
+// BMC answers says nothing about why provisioning stopped, and the operator has yet to read the reason. So does a node whose console is down.
+func (p *Policy) SyncClearsError(n *Node) bool {
+	state := n.ProvisionState.Row()
+	return p.History && !state.Failure && !state.Hold && n.ProvisionState != ErrorState && n.ConsoleError == ""
 }
 
-// bootedOnce ends a boot device that was set for one time over a forced one: the next power on takes the persistent one
-// again (spec ipmi-driver.md section 4, Re-apply).
-func bootedOnce(m map[string]any) map[string]any {
-	if persistent, ok := m["is_next_boot_persistent"].(bool); ok && !persistent {
-		return Without(m, "is_next_boot_persistent")
-	}
-	return m
-}
-
-// wipeAgent removes what is known of an agent that a power change has ended; a pregenerated token survives.
-func wipeAgent(m map[string]any) map[string]any {
-	m = Without(m, agentKeys...)
-	if pre, _ := m["agent_secret_token_pregenerated"].(bool); !pre {
-		m = Without(m, "agent_secret_token")
-	}
-	return m
-}
-
-// apply is PUT management/boot_device: a command to the BMC, so an intent comes first.
-func (m SetBootDevice) apply(s *step) (Decision, error) {
-	op, n, f := m.MsgName(), s.n, s.env.Facts
-	if err := s.locked(op); err != nil {
-		return s.d, err
-	}
-	if f.ManagementInvalid != "" {
-		return s.d, refuse(op, n, Invalid, "%s", f.ManagementInvalid)
-	}
-	if !slices.Contains(f.BootDevices, m.Device) {
-		return s.d, refuse(op, n, Invalid, "Invalid boot device %s specified. Wanted one of: %s.", m.Device, strings.Join(f.BootDevices, ", "))
-	}
-	if f.BootInvalid != "" {
-		return s.d, refuse(op, n, Invalid, "%s", f.BootInvalid)
-	}
-	if f.BootInternal != nil {
-		n.DriverInternalInfo = f.BootInternal
-	}
-	s.begin(Intent{Verb: VerbBoot, Device: m.Device, Persist: m.Persistent})
-	s.d.Wait = true
-	return s.commit()
-}
-
-func bootEffect(_ *step, i *Intent) Effect {
-	return Effect{Kind: SetBoot, Phase: i.Phase, Class: Repeat, Device: i.Device, Persist: i.Persist}
-}
-
-// apply is PUT management/inject_nmi, the other chassis command that must never be sent twice.
-func (InjectNMI) apply(s *step) (Decision, error) {
-	op := "InjectNMI"
-	if err := s.locked(op); err != nil {
-		return s.d, err
-	}
-	if !s.env.Facts.Drivers.Of(s.n, "management").NMI {
-		return s.d, refuse(op, s.n, Unsupported, "Driver %s does not support inject_nmi (disabled or not implemented).", s.n.Driver)
-	}
-	if r := s.env.Facts.ManagementInvalid; r != "" {
-		return s.d, refuse(op, s.n, Invalid, "%s", r)
-	}
-	s.begin(Intent{Verb: VerbNMI})
-	s.d.Wait = true
-	return s.commit()
-}
-
-// managementDone ends a boot device or NMI operation; its requester gets the error, the node does not keep it.
-func (s *step) managementDone(m Done) (Decision, error) {
-	verb := s.n.Intent.Verb
-	if err := s.learn(m.Learned); err != nil {
-		return Decision{}, err
-	}
-	s.n.Intent = nil
-	if m.Err != "" {
-		if m.Unknown {
-			m.Err = "outcome unknown, it is not sent again: " + m.Err
-		}
-		s.history("conductor", fmt.Sprintf("%s failed: %s", verb, m.Err), true)
-		kind := m.Cause
-		if kind == "" {
-			kind = Internal
-		}
-		s.d.Reply = &Error{Op: verb, Node: s.n.UUID, Kind: kind, Text: m.Err}
-	}
-	return s.commit()
-}
-
-// apply is one more commit under an old permit (S9): it proves that the record is still ours.
-func (m RenewPermit) apply(s *step) (Decision, error) {
-	i := s.n.Intent
-	if i == nil || i.ID != m.Op || i.Owner.Incarnation != s.env.Self.Incarnation {
-		return s.d, refuse(m.MsgName(), s.n, Conflict, "operation %s is no longer under way on node %s", m.Op, s.n.UUID)
-	}
-	i.Renewed++
-	return s.commit()
+// Synced is what the power sync has decided where machine and record differ.
+type Synced struct {
+	From, To PowerState // of the machine if it is Forced, else of the record
+	Forced   bool       // the machine is switched; else the record follows it
+	Why      string
 }

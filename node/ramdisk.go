@@ -34,36 +34,16 @@ func onlyHolds(steps []StepSpec) bool {
 }
 
 func (d Drivers) needsRamdisk(n *Node, st StepSpec, cleans bool) bool {
-	if _, ours := builtIn[st.Step]; ours || st.OnChildren {
-		return st.Step == "wait" && !st.OnChildren && seconds(st.Args) <= 0 // it waits for a heartbeat
+	if _, ours := BuiltInSteps[st.Step]; ours || st.OnChildren {
+		return st.Step == "wait" && !st.OnChildren && WaitOf(st.Args) <= 0 // it waits for a heartbeat
 	}
 	driver := d.Of(n, st.Interface)
-	row := driver.row(st)
+	row := driver.Row(st)
 	return row == nil || !driver.OutOfBand || row.Ramdisk == RamdiskAlways || row.Ramdisk == RamdiskInCleaning && cleans
 }
 
 // SkipsRamdisk reports whether the running cleaning or service boots no agent: withAgent has not added its last step.
 func (n *Node) SkipsRamdisk() bool {
-	i, f := cmp.Or(n.Paused, n.Intent), flowOf[n.ProvisionState]
-	return i != nil && (f == cleaning || f == servicing) && !slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.Interface == "" || st.Agent })
-}
-
-// offAgain ends a cleaning that needs no ramdisk with the machine off, if the BMC's work may boot it: it is off now, or its BIOS is
-// changed. Otherwise the system on its disk, which may be the last tenant's, would be left running.
-func offAgain(n *Node, steps []StepSpec) []StepSpec {
-	switches := func(st StepSpec) bool { return !st.OnChildren && st.switchesPower() }
-	mayBoot := func(st StepSpec) bool {
-		if _, ours := builtIn[st.Step]; ours || st.OnChildren {
-			return false
-		}
-		return n.PowerState == PowerOff || st.is("bios", "apply_configuration") || st.is("bios", "factory_reset")
-	}
-	last := len(steps) - 1 // of those that boot or switch the machine
-	for last >= 0 && !switches(steps[last]) && !mayBoot(steps[last]) {
-		last--
-	}
-	if n.DisablePowerOff || last < 0 || switches(steps[last]) {
-		return steps
-	}
-	return append(slices.Clone(steps), StepSpec{Interface: "power", Step: "power_off"})
+	i, f := cmp.Or(n.Paused, n.Intent), FlowOfState[n.ProvisionState]
+	return i != nil && (f == CleaningFlow || f == ServiceFlow) && !slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.Interface == "" || st.Agent })
 }

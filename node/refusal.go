@@ -4,8 +4,6 @@
 package node
 
 import (
-	"reflect"
-	"strings"
 	"time"
 )
 
@@ -28,82 +26,3 @@ type LoginRefused struct {
 
 // MsgName names the message.
 func (LoginRefused) MsgName() string { return "LoginRefused" }
-
-// apply notes a refusal.
-func (m LoginRefused) apply(s *step) (Decision, error) {
-	if s.env.Policy.Off(s.n, "power") != "" || m.Rev != s.old.Rev || !s.keepRefusal(m.Refused) { // P3: the credentials may have changed since
-		return Decision{}, nil
-	}
-	return s.commit()
-}
-
-// letIn clears a refusal after a successful command that required a login.
-func (s *step) letIn(m Done) {
-	if m.Err == "" && m.ReadErr == "" && operations[s.n.Intent.Verb].login {
-		s.n.Refused = nil
-	}
-}
-
-// keepRefusal records a refusal and reports whether the record changed; nil is ignored.
-func (s *step) keepRefusal(r *Refusal) bool {
-	if r == nil || s.old.Refused != nil && s.old.Refused.At.Equal(r.At) {
-		return false
-	}
-	s.n.Refused = r
-	if r.Until.After(s.env.Now) {
-		s.saySuspended(r)
-	}
-	return true
-}
-
-// The start and the end of the text that says that readings are suspended.
-const (
-	suspended    = "Power readings are suspended until "
-	suspendedEnd = "a changed login and a power command are tried at once."
-)
-
-// saySuspended tells the operator that the readings pause after a refusal. Another last_error stays.
-func (s *step) saySuspended(r *Refusal) {
-	text := suspended + r.Until.UTC().Format(time.RFC3339) + ", so power_state may be out of date: the BMC refused the login, and more tries " +
-		"could lock the account. Correct the login in driver_info or on the BMC; " + suspendedEnd
-	if rest, said := withoutSuspension(s.n.LastError); said || rest == "" {
-		s.n.LastError = strings.TrimSpace(text + " " + rest)
-	}
-	s.history("monitoring", text, true)
-}
-
-// withoutSuspension returns what other errors have added to that text, and whether it was there.
-func withoutSuspension(lastError string) (rest string, said bool) {
-	if !strings.HasPrefix(lastError, suspended) {
-		return lastError, false
-	}
-	_, rest, _ = strings.Cut(lastError, suspendedEnd)
-	return strings.TrimSpace(rest), true
-}
-
-// resumeReadings removes the text once the refusal is gone, also from a node whose errors the power sync leaves alone.
-func (s *step) resumeReadings() {
-	if s.n.Refused == nil {
-		s.n.LastError, _ = withoutSuspension(s.n.LastError)
-	}
-}
-
-// sameLogin reports whether two versions of a node log in to the same BMC in the same way. A change to any driver's keys voids a
-// refusal: the node may have had another power interface when it was refused.
-func (d Drivers) sameLogin(a, b *Node) bool {
-	for _, s := range d {
-		if !sameValues(a.DriverInfo, b.DriverInfo, s.Reach.Login) || !sameValues(a.Properties, b.Properties, s.Reach.Properties) {
-			return false
-		}
-	}
-	return a.Driver == b.Driver
-}
-
-func sameValues(a, b map[string]any, keys []string) bool {
-	for _, k := range keys {
-		if !reflect.DeepEqual(a[k], b[k]) {
-			return false
-		}
-	}
-	return true
-}

@@ -81,7 +81,7 @@ func (k masking) object(m map[string]any) (map[string]any, bool) {
 	var out map[string]any
 	for key, v := range m {
 		var masked any = Masked
-		if hidden := k.key != nil && k.key(key) || k.pairs && key == "value" && SecretSetting(str(m["name"])); !hidden {
+		if hidden := k.key != nil && k.key(key) || k.pairs && key == "value" && SecretSetting(Text(m["name"])); !hidden {
 			var changed bool
 			if masked, changed = k.value(v); !changed {
 				continue

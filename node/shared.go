@@ -49,7 +49,7 @@ func (n *Node) MayName(other *Node) bool {
 // MachineOf identifies the target of a node's power commands: its BMC's address (a host name counts once resolved) and, behind a
 // bridge, the controller there, since the blades of a chassis share an address. Nodes with equal results share a machine. "" = no BMC.
 func (d Drivers) MachineOf(n *Node) string {
-	host, port := d.whereIs(n)
+	host, port := d.WhereIs(n)
 	if host == "" {
 		return ""
 	}
@@ -59,7 +59,7 @@ func (d Drivers) MachineOf(n *Node) string {
 	}
 	at += ":" + port + d.Behind(n)
 	r := d.of(n, "power").Reach
-	system := strings.TrimRight(strings.ToLower(str(n.DriverInfo[r.System])), "/ ")
+	system := strings.TrimRight(strings.ToLower(Text(n.DriverInfo[r.System])), "/ ")
 	if system = system[strings.LastIndexByte(system, '/')+1:]; r.System != "" && system != "" && !slices.Contains(r.FirstSystems, system) {
 		at += "/" + system
 	}
@@ -96,57 +96,7 @@ func number(v any) string {
 
 // Lost reports whether it is not known which machine a node has: its BMC has a host name that was never resolved.
 func (d Drivers) Lost(n *Node) bool {
-	host, _ := d.whereIs(n)
+	host, _ := d.WhereIs(n)
 	_, ip := spelled(host)
 	return host != "" && !ip && n.Resolved == ""
-}
-
-// resolved records the resolved address of the BMC's host name and reports whether it changed.
-func (s *step) resolved(address string) bool {
-	if address == "" || address == s.n.Resolved {
-		return false
-	}
-	s.n.Resolved, s.n.Unproven = address, true // until the login succeeds there
-	return true
-}
-
-// proved ends Unproven when an operation, or a part of a flow, has read or switched the power. Nothing else shows a login: the other
-// interfaces of the node may be ones that contact no BMC.
-func (s *step) proved(i *Intent, m Done) {
-	if m.Err == "" && m.ReadErr == "" && (i.Verb == VerbVerify || i.IsPowerAction() || i.switches() != "" && i.Waits == "") {
-		s.n.Unproven = false
-	}
-}
-
-// share notes in last_error that another node shares the machine (why; "" = none does), while that holds and there is no other error.
-// The history records the start and the end.
-func (s *step) share(why string) {
-	n := s.n
-	switch why = n.SharedNote(why); why {
-	case n.Shared:
-	case "":
-		if n.LastError == n.Shared {
-			n.LastError = ""
-		}
-		s.history("monitoring", "No other node has the BMC any more: the power sync puts the machine back to its recorded state again.", false)
-	default:
-		s.fail("monitoring", "%s", why)
-	}
-	n.Shared = why
-	if n.LastError == "" {
-		n.LastError = why
-	}
-}
-
-// moved forgets what was known of the BMC when a change of driver_info makes it obsolete.
-func (s *step) moved() {
-	d := s.env.Facts.Drivers
-	was, _ := d.whereIs(s.old)
-	if host, _ := d.whereIs(s.n); host != was {
-		s.n.Resolved = ""
-	}
-	if at := d.MachineOf(s.n); at != d.MachineOf(s.old) {
-		s.n.Unproven = at != ""
-		s.share("")
-	}
 }

@@ -4,9 +4,6 @@
 package node
 
 import (
-	"fmt"
-	"slices"
-
 	"ferrite/node/gate"
 )
 
@@ -32,12 +29,12 @@ func (n *Node) LooksFirst(e Effect) bool {
 	if !unchecked || !Commands(e) {
 		return false
 	}
-	return n.Intent.advances(e) || gate.Doubt.Stops(gate.Own, gate.Flow, e.Acts)
+	return n.Intent.Advances(e) || gate.Doubt.Stops(gate.Own, gate.Flow, e.Acts)
 }
 
 // LooksAfter reports whether the outcome of a poll calls for a look at the machine: the agent of an unchecked flow has not answered.
 func (n *Node) LooksAfter(poll Done) bool {
-	return n.Check.Caution != Trusted && poll.Gone && n.Paused != nil && n.Paused.inBand()
+	return n.Check.Caution != Trusted && poll.Gone && n.Paused != nil && n.Paused.InBand()
 }
 
 // Objection compares a sight with the record of an unchecked flow.
@@ -67,95 +64,7 @@ func (n *Node) Objection(v Sight) Objection {
 
 // leftOff reports whether the record says that the machine is off, and that nothing is about to start it.
 func (n *Node) leftOff() bool {
-	i := n.flowUnderWay()
-	starting := i != nil && (i.switches() == PowerOn || i.busyBMC())
+	i := n.FlowUnderWay()
+	starting := i != nil && (i.Switches() == PowerOn || i.BusyBMC())
 	return n.PowerState == PowerOff && n.Overdue == nil && !starting
-}
-
-// inRamdisk is the present value of Check.InRamdisk.
-func (n *Node) inRamdisk() bool {
-	i := n.flowUnderWay()
-	if i == nil || !i.Agent || i.Netboot {
-		return false
-	}
-	setsDisk := func(st StepSpec) bool {
-		return st.is("deploy", "prepare_instance_boot") || st.is("deploy", "set_boot_to_disk")
-	}
-	p, _ := i.part()
-	if p.boot == coreParts[partDisk].boot || operations[i.Verb].flow == deploying && !slices.ContainsFunc(i.Steps, setsDisk) {
-		return false
-	}
-	return i.Waits == WaitAgent || n.DriverInternalInfo[agentURL] != nil
-}
-
-// notBegun handles an effect that doubt or an objection has kept from running. Either may have ended since.
-func (s *step) notBegun(m Done) (Decision, error) {
-	if m.Sight != nil {
-		if o := s.n.Objection(*m.Sight); o.Why != "" {
-			return s.stopFor(o)
-		}
-	}
-	return s.repeatPhase()
-}
-
-// sighted ends the caution once a look has settled what the machine does, or the flow has taken the machine down anyway.
-func (s *step) sighted(i *Intent, v *Sight) {
-	if v == nil {
-		return
-	}
-	tookDown := i.switches() == PowerOff || i.StaysOn && i.switches() == PowerOn
-	runsOurAgent := v.Agent || s.n.Check.NewAgent
-	if runsOurAgent || v.Power == PowerOff || tookDown {
-		s.trustFlow()
-	}
-}
-
-// checkPoll applies the outcome of a poll to an unchecked flow. It returns an objection only if the machine runs something else, because
-// one failed poll does not prove that the agent is lost.
-func (s *step) checkPoll(p *Intent, m Done) (Objection, bool) {
-	if s.n.Check.Caution == Trusted || !p.inBand() {
-		return Objection{}, false
-	}
-	if !m.Gone && !m.Unknown {
-		s.trustFlow()
-	}
-	if m.Sight == nil {
-		return Objection{}, false
-	}
-	o := s.n.Objection(*m.Sight)
-	return o, o.Foreign
-}
-
-// trustFlow ends the caution of a flow. The machine has shown what it does, so that is its first reading too.
-func (s *step) trustFlow() {
-	n := s.n
-	n.Check.Caution, n.Check.InRamdisk, n.Check.NewAgent = Trusted, false, false
-	n.Unread = n.Unread && !n.Doubted
-}
-
-// stopFor leaves the decision about a machine to an operator. A flow that may be right stays on hold; any other fails, as after a restore.
-func (s *step) stopFor(o Objection) (Decision, error) {
-	n := s.n
-	if o.Foreign {
-		n.PowerState, s.d.Evidence = PowerOn, "the machine does not fit its record: "+o.Why
-	}
-	if n.Check.Caution == AfterDoubt { // an operator has been told already, and may have lifted the doubt
-		s.d.Evidence = ""
-	}
-	s.trustFlow()
-	s.endHeld()
-	text := fmt.Sprintf("The machine is left alone, because it may be in use: %s. The data folder may be older than the machine. Check the machine. If it is free, unset maintenance and ", o.Why)
-	holds := n.Intent != nil && n.Intent.movesState() && s.holds()
-	if o.Foreign || !holds {
-		text += "start the work again."
-		s.suspect(text)
-		return s.giveUp(text)
-	}
-	text += "unhold the node; otherwise abort."
-	s.suspect(text)
-	if err := s.holdFlow(); err != nil {
-		return Decision{}, err
-	}
-	s.fail(n.ProvisionState.flow().history, "%s", text)
-	return s.commit()
 }

@@ -4,11 +4,7 @@
 package node
 
 import (
-	"fmt"
-	"maps"
 	"slices"
-	"strconv"
-	"strings"
 
 	"ferrite/node/gate"
 )
@@ -79,73 +75,17 @@ type StepVerdict struct {
 	Warnings []string // sentences on what is not known
 }
 
-// checkArguments refuses a misspelt argument at the request, before an earlier step has changed the machine.
-func (p *planner) checkArguments(m SetProvision) {
-	for _, st := range slices.Concat(m.DeploySteps, m.CleanSteps, m.ServiceSteps) {
-		driver := p.drivers.Of(p.n, st.Interface)
-		row := driver.row(st)
-		if row == nil || !driver.OutOfBand || st.OnChildren {
-			continue
-		}
-		for _, name := range slices.Sorted(maps.Keys(st.Args)) {
-			if !slices.Contains(strings.Fields(row.Arguments), name) {
-				p.report(ProblemSteps, st.Interface, plainly, fmt.Sprintf("Step %s.%s has no argument %.100q: it takes [%s].", st.Interface, st.Step, name, row.Arguments))
-				return
-			}
-		}
-	}
-}
-
 // Runs reports whether it runs a step.
-func (k Skills) Runs(st StepSpec) bool { return k.row(st) != nil }
+func (k Skills) Runs(st StepSpec) bool { return k.Row(st) != nil }
 
-func (k Skills) row(st StepSpec) *StepRow {
+// Row returns the row of a step; nil = the driver does not run it.
+func (k Skills) Row(st StepSpec) *StepRow {
 	for i, r := range k.Steps {
 		if r.Interface == st.Interface && r.Step == st.Step {
 			return &k.Steps[i]
 		}
 	}
 	return nil
-}
-
-// class says how a step is recovered when its conductor is lost. An agent remembers its commands, so it is probed.
-func (d Drivers) class(n *Node, st StepSpec) Class {
-	if st.OnChildren {
-		return childrenClass(st)
-	}
-	if st.Agent || st.Interface == "" {
-		return Probe
-	}
-	if r := d.Of(n, st.Interface).row(st); r != nil && r.Class != "" {
-		return r.Class
-	}
-	return Repeat
-}
-
-// repeats reports whether a step may be done twice.
-func (d Drivers) repeats(n *Node, st StepSpec) bool {
-	r := d.step(n, st)
-	return r != nil && (r.Class == "" || r.Class == Repeat)
-}
-
-// tries returns how often a failed step is retried.
-func (d Drivers) tries(n *Node, st StepSpec) int {
-	if r := d.step(n, st); r != nil {
-		return r.Tries
-	}
-	return 0
-}
-
-// step is the row of a step in the driver that runs it, nil = it has none.
-func (d Drivers) step(n *Node, st StepSpec) *StepRow {
-	if st.OnChildren {
-		return &StepRow{Class: childrenClass(st)}
-	}
-	by := st.Interface
-	if st.Agent {
-		by = "deploy"
-	}
-	return d.Of(n, by).row(st)
 }
 
 // Reach says by which keys a driver finds a node's BMC and logs in to it; zero = it has no BMC.
@@ -186,34 +126,4 @@ func (d Drivers) of(n *Node, kind string) *Skills {
 		return s
 	}
 	return nil
-}
-
-// unbuilt says that no driver serves the node's interface of a kind, and which ones are served.
-func (d Drivers) unbuilt(n *Node, kind string) string {
-	var served []string
-	for _, name := range slices.Sorted(maps.Keys(d)) {
-		if slices.Contains(d[name].Kinds, kind) && d[name].PretendsAs != kind {
-			served = append(served, strconv.Quote(name))
-		}
-	}
-	return kind + " interface " + strconv.Quote(n.Interfaces[kind]) + " is not built yet; wanted " + strings.Join(served, " or ") + "."
-}
-
-// howToEnable names the field to set, and the interfaces of a kind that work through an agent or through the node's BMC.
-func (d Drivers) howToEnable(n *Node, kind string) string {
-	var names []string
-	for _, name := range slices.Sorted(maps.Keys(d)) {
-		if slices.Contains(d[name].Kinds, kind) && (d[name].Agent || name == n.Interfaces["management"]) {
-			names = append(names, strconv.Quote(name))
-		}
-	}
-	if len(names) == 0 {
-		return "Set the node's " + kind + "_interface to another one."
-	}
-	return "Set the node's " + kind + "_interface to " + strings.Join(names, " or ") + "."
-}
-
-// absent says that the node's interface of a kind is the one that stands for none.
-func (d Drivers) absent(n *Node, kind string) string {
-	return fmt.Sprintf("Driver %s does not support %s (disabled or not implemented): its %s interface is %q. %s", n.Driver, kind, kind, n.Interfaces[kind], d.howToEnable(n, kind))
 }

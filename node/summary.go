@@ -78,11 +78,3 @@ func (RefreshHardware) MsgName() string { return "RefreshHardware" }
 func (RecordHardware) MsgName() string  { return "RecordHardware" }
 
 func (RecordHardware) Manner() Manner { return told("refresh hardware") }
-
-// apply refuses a reading that an update or a new BMC address may have overtaken.
-func (m RecordHardware) apply(s *step) (Decision, error) {
-	if s.n.Outer != m.Base || s.n.Intent != nil || s.n.Paused != nil {
-		return Decision{}, refuse(m.MsgName(), s.n, Conflict, "Node %s changed while its hardware was read. Try again.", s.n.UUID)
-	}
-	return s.commit()
-}

@@ -35,7 +35,7 @@ func unmaskObject(next, old map[string]any) (any, bool) {
 	var out map[string]any
 	for key, v := range next {
 		was := old[key]
-		secret := SecretKey(key) || key == "value" && SecretSetting(str(old["name"])) && next["name"] == str(old["name"])
+		secret := SecretKey(key) || key == "value" && SecretSetting(Text(old["name"])) && next["name"] == Text(old["name"])
 		restored, changed := was, secret && v == Masked && was != nil && was != Masked
 		if !changed {
 			restored, changed = Unmask(v, was)
@@ -92,5 +92,5 @@ func unranked(v any) any {
 func sameSubject(a, b any) bool {
 	x, _ := a.(map[string]any)
 	y, _ := b.(map[string]any)
-	return !slices.ContainsFunc([]string{"interface", "step", "name", "component", "op"}, func(key string) bool { return str(x[key]) != str(y[key]) })
+	return !slices.ContainsFunc([]string{"interface", "step", "name", "component", "op"}, func(key string) bool { return Text(x[key]) != Text(y[key]) })
 }

@@ -3,7 +3,9 @@
 
 package node
 
-import "fmt"
+import (
+	"fmt"
+)
 
 // Untouched describes the disk work that a just-finished flow skipped although the states imply it; "" = no such flow has ended.
 // Scripts and other services trust the states, so an operator who hands the machine to another user has to know.
@@ -29,18 +31,3 @@ func UntouchedWarning(n *Node) string {
 
 // ManualWarning is validate's warning about the power interface of a machine that a person switches.
 const ManualWarning = "Warning: no machine is switched or read. power_state only records the last request: switch the machine by hand."
-
-// untouched adds the text of Untouched to the history, and each power command that is left to a person.
-func (s *step) untouched() {
-	if s.old == nil {
-		return
-	}
-	for _, e := range s.d.Effects {
-		if e.Kind == DrivePower && e.Act != "" && s.env.Policy.Types.Manual(s.n) {
-			s.history("conductor", fmt.Sprintf("The machine is not switched: hardware type %s only records %q. Switch it by hand.", s.n.Driver, e.Act), false)
-		}
-	}
-	if text := Untouched(s.old, s.n); text != "" {
-		s.history(s.old.ProvisionState.flow().history, text, false)
-	}
-}

@@ -15,6 +15,7 @@ import (
 	"ferrite/bmc/redfish/engine"
 	"ferrite/internal/config"
 	"ferrite/node"
+	"ferrite/node/rules"
 )
 
 // death says when the owners of a walk's node die.
@@ -57,7 +58,7 @@ func newUpdateWalk(t *testing.T, vendor string, dies death) *updateWalk {
 // tell commits a message, and reads the record back as the next owner would.
 func (w *updateWalk) tell(m node.Msg) error {
 	w.env.Now = time.Now()
-	d, err := node.Step(w.env, w.n, m)
+	d, err := rules.Step(w.env, w.n, m)
 	if err == nil && d.Node != nil {
 		w.n = &node.Node{}
 		ok(w.t, json.Unmarshal(must(json.Marshal(d.Node)), w.n))
@@ -112,7 +113,7 @@ func (w *updateWalk) checkGuard() {
 	}
 	w.env.Now = time.Now()
 	for _, m := range []node.Msg{node.SetPower{Target: node.PowerOff}, node.CallVendor{Method: node.VerbResetBMC}} {
-		if _, err := node.Step(w.env, w.n, m); err == nil && w.bmc.Writing() {
+		if _, err := rules.Step(w.env, w.n, m); err == nil && w.bmc.Writing() {
 			w.t.Fatalf("%s is accepted while flash is written: %v", m.MsgName(), w.n.DriverInternalInfo)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"ferrite/deploy/agent"
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 )
 
 // inventoried returns the disks of a node's inventory if it has a skip list, which alone needs them.
@@ -37,7 +38,7 @@ func (r *runner) checkedDisks(ctx context.Context, a *agent.Agent, c bmc.StepCal
 			disks = present
 		}
 	}
-	if err := c.Step.CheckProtection(c.Node, disks, c.AllowUnmatchedSkips); err != nil {
+	if err := flowplan.CheckProtection(c.Step, c.Node, disks, c.AllowUnmatchedSkips); err != nil {
 		return nil, bmc.LastingError{Err: err}
 	}
 	return disks, nil

@@ -8,7 +8,7 @@
 //	checker := &preflight.Checker{Planner: fleet, Drivers: driverByName, Find: find, Sources: []preflight.Source{glance}}
 //	request, err := checker.Check(ctx, caller, n, request) // the result goes to the node's owner
 //
-// It decides nothing about a flow: node.PlanFor says which files a request uses. A new kind of server is a Source.
+// It decides nothing about a flow: flowplan.For says which files a request uses. A new kind of server is a Source.
 //
 // # Concurrency
 //

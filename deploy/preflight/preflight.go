@@ -14,6 +14,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/internal/diskimage"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/openstack"
 	"ferrite/persistence"
 )
@@ -24,7 +25,7 @@ const Wait = 20 * time.Second
 // Planner makes plans and verdicts from the local replica.
 type Planner interface {
 	// Plan returns what a provision request would do to a node. It does no IO.
-	Plan(n *node.Node, m node.SetProvision) node.FlowPlan
+	Plan(n *node.Node, m node.SetProvision) flowplan.Plan
 	// Validate reports by interface kind whether the node has what the driver needs.
 	Validate(n *node.Node) map[string]node.Validity
 }
@@ -75,7 +76,7 @@ func (c *Checker) Check(ctx context.Context, who Caller, n *node.Node, m node.Se
 		}
 	}
 	if err := r.resolve(ctx); err != nil {
-		return r.m, node.FileRefusal(n, err.Error())
+		return r.m, flowplan.FileRefusal(n, err.Error())
 	}
 	r.replan()
 	if failed := r.find(ctx); failed != nil {
@@ -109,7 +110,7 @@ func (r *run) judge(f *failure) error {
 	case f.unavailable():
 		return unavailable(f.err)
 	default:
-		return node.FileRefusal(r.n, f.err.Error())
+		return flowplan.FileRefusal(r.n, f.err.Error())
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/openstack"
 )
 
@@ -22,7 +23,7 @@ type run struct {
 	who  Caller
 	n    *node.Node
 	m    node.SetProvision
-	plan node.FlowPlan
+	plan flowplan.Plan
 }
 
 // failure is a check that has not passed.
@@ -74,7 +75,7 @@ func (r *run) admit(ctx context.Context) *failure {
 		flow := &r.plan.Flows[k]
 		for _, f := range flow.Files {
 			s := r.source(f.Value)
-			if s == nil || !r.n.NeedsAccessCheck(flow, f) {
+			if s == nil || !flowplan.NeedsAccessCheck(r.n, flow, f) {
 				continue
 			}
 			r.who.wait()
@@ -131,7 +132,7 @@ func (r *run) find(ctx context.Context) *failure {
 	var checks []check
 	for k := range r.plan.Flows {
 		flow := &r.plan.Flows[k]
-		if port := r.problem(flow, node.ProblemPort); port != nil && !flow.Follows {
+		if port := r.problem(flow, flowplan.ProblemPort); port != nil && !flow.Follows {
 			return &failure{err: errors.New(port.Reason)}
 		}
 		if r.judged(flow) {
@@ -161,12 +162,12 @@ func (r *run) find(ctx context.Context) *failure {
 }
 
 // judged reports whether the servers' answers decide about a flow. They do not if it names no usable ramdisk, or must fail anyway.
-func (r *run) judged(flow *node.PlannedFlow) bool {
-	return r.problem(flow, node.ProblemRamdisk, node.ProblemBoot, node.ProblemPort) == nil && (!flow.Follows || r.m.CleaningFailure == "")
+func (r *run) judged(flow *flowplan.Flow) bool {
+	return r.problem(flow, flowplan.ProblemRamdisk, flowplan.ProblemBoot, flowplan.ProblemPort) == nil && (!flow.Follows || r.m.CleaningFailure == "")
 }
 
 // problem returns a flow's first problem of some kinds, or nil.
-func (r *run) problem(flow *node.PlannedFlow, kinds ...node.ProblemKind) *node.Problem {
+func (r *run) problem(flow *flowplan.Flow, kinds ...flowplan.ProblemKind) *flowplan.Problem {
 	for k, p := range r.plan.Problems {
 		if p.Flow == flow.Kind && slices.Contains(kinds, p.Kind) {
 			return &r.plan.Problems[k]
@@ -176,7 +177,7 @@ func (r *run) problem(flow *node.PlannedFlow, kinds ...node.ProblemKind) *node.P
 }
 
 // checksOf lists the questions about a flow. For each use, its files come before what its driver has to say about them.
-func (r *run) checksOf(flow *node.PlannedFlow) (checks []check) {
+func (r *run) checksOf(flow *flowplan.Flow) (checks []check) {
 	n := r.plan.Node
 	for _, use := range append(slices.Clone(flow.Uses), node.UseFirmware) {
 		if use == node.UseNextStart { // the flow can end without it

@@ -15,6 +15,7 @@ import (
 
 	"ferrite/internal/config"
 	"ferrite/node"
+	"ferrite/node/rules"
 	"ferrite/notify"
 )
 
@@ -53,7 +54,7 @@ func tell(t *testing.T, e *Encoder, n *node.Node, policy node.Policy, msgs ...no
 			v.Rev = n.Rev
 			m, env.Meta = v, node.Meta{}
 		}
-		d, err := node.Step(env, n, m)
+		d, err := rules.Step(env, n, m)
 		if err != nil {
 			t.Fatalf("message %d, %s: %v", i, m.MsgName(), err)
 		}
@@ -166,7 +167,7 @@ func TestResumed(t *testing.T) {
 	n := &node.Node{UUID: "n1", Driver: "ipmi", Rev: 4, InstanceUUID: instance, ProvisionState: node.Active, PowerState: node.PowerOff}
 	env := node.Env{Now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC), Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.NewPolicy()), Facts: node.Facts{PowerTargets: []node.PowerState{node.PowerOn}}}
 	env.Meta.RequestID = "req-1" // before the crash; the record keeps it
-	d, err := node.Step(env, n, node.SetPower{Target: node.PowerOn})
+	d, err := rules.Step(env, n, node.SetPower{Target: node.PowerOn})
 	if err != nil {
 		t.Fatal(err)
 	}

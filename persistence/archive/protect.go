@@ -10,6 +10,7 @@ import (
 
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/rules"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )
@@ -66,12 +67,12 @@ func (t *transplant) protect(n *node.Node) *node.Node {
 	for _, j := range t.jobs.pending[n.UUID] {
 		if j.Endangers(n) {
 			t.protected = append(t.protected, ProtectedNode{Name: name, Job: j.UUID})
-			return node.Protect(n, j.ProtectionReason())
+			return rules.Protect(n, j.ProtectionReason())
 		}
 	}
 	if t.cfg.ProtectAvailable && n.ProvisionState == node.Available {
 		t.protected = append(t.protected, ProtectedNode{Name: name})
-		return node.Protect(n, availableReason)
+		return rules.Protect(n, availableReason)
 	}
 	return n
 }

@@ -14,6 +14,7 @@ import (
 	"ferrite/internal/clusterversion"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/rules"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )
@@ -127,7 +128,7 @@ func (t *transplant) settings(set func(key, value []byte) error) error {
 
 // node ends what a node has open, and writes that to its history (L6).
 func (t *transplant) node(n *node.Node, set func(key, value []byte) error) (*node.Node, error) {
-	d, err := node.FromBackup(node.Env{Now: t.now, Self: node.Owner{Name: t.cfg.Name}, ID: uuid.NewString()}, n)
+	d, err := rules.FromBackup(node.Env{Now: t.now, Self: node.Owner{Name: t.cfg.Name}, ID: uuid.NewString()}, n)
 	if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,7 @@ type place struct {
 // rules are the packages without IO; contracts are what layer 2 may see of layer 1. Drivers, servers, simulators and suites are not
 // contracts: a caller that uses a contract must not know its implementation.
 var (
-	rules     = []string{"node", "node/gate", "inventory", "inventory/health"}
+	rules     = []string{"node", "node/gate", "node/flowplan", "node/protection", "inventory", "inventory/health"}
 	contracts = append([]string{"bmc", "cluster/command", "console/stream", "deploy/agent", "deploy/preflight", "inventory/wire", "internal/sso", "inventory/baseline", "inventory/hardware", "deploy/instance", "openstack/keystone", "openstack", "notify", "persistence", "httpapi/policy", "inventory/selector"}, rules...)
 	parts     = append([]string{
 		"actors",
@@ -41,8 +41,11 @@ var (
 // house is the map: each package of ours, what it may import, and why. A row "folder/*" stands for all packages in that folder.
 var house = map[string]place{
 	"node/gate":        {0, nil, "which protection stops which act; it knows no nodes"},
-	"node":             {0, []string{"node/gate"}, "the rules of a node: pure, so that they can be replayed and told as stories"},
-	"inventory":        {0, []string{"node", "node/gate"}, "the rules of what hangs on a node; it speaks node's words"},
+	"node":             {0, []string{"node/gate"}, "the record of a node and its vocabulary; it knows no rule"},
+	"node/flowplan":    {0, []string{"node", "node/gate"}, "what a request would do; it decides nothing"},
+	"node/protection":  {0, []string{"node", "node/gate", "node/flowplan"}, "what protects a machine, in words too; it changes no record"},
+	"node/rules":       {0, []string{"node", "node/gate", "node/flowplan", "node/protection"}, "the rules of a node: pure, so that they can be replayed and told as stories"},
+	"inventory":        {0, []string{"node", "node/gate", "node/protection"}, "the rules of what hangs on a node; it speaks node's words"},
 	"inventory/health": {0, []string{"node"}, "turns what BMCs show into problems over time; drivers speak its words"},
 	"httpapi/policy":   {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
 
@@ -81,7 +84,7 @@ var house = map[string]place{
 	"deploy/image":           {1, []string{"deploy/imageserver", "deploy/imageserver/registry", "deploy/internal/padded", "openstack", "openstack/glance"}, "files by URL and checksum; it knows no nodes"},
 	"deploy/configdrive":     {1, []string{"deploy/internal/padded"}, "bytes for an instance, made from what its user gave"},
 	"deploy/internal/padded": {0, nil, "reads a file format"},
-	"deploy/preflight":       {1, []string{"bmc", "node", "openstack", "persistence"}, "asks other servers about the files of a plan; it knows no kind of server"},
+	"deploy/preflight":       {1, []string{"bmc", "node", "node/flowplan", "openstack", "persistence"}, "asks other servers about the files of a plan; it knows no kind of server"},
 	"deploy/webhook":         {1, nil, "one HTTP request from the arguments of a rule"},
 	"deploy/inspect":         {2, append([]string{"inventory/wire", "internal/lldp"}, rules...), "inventory to changes, without IO; rules name fields as the API does"},
 	"inventory/wire":         {1, rules, "Ironic's JSON of nodes and ports, both ways"},
@@ -89,7 +92,7 @@ var house = map[string]place{
 	"notify/embedded":        {1, nil, "a NATS server knows nothing of ours"},
 	"notify/nova":            {1, append([]string{"openstack", "notify"}, rules...), "Nova's callback: a second reader of the outbox, by notify's own contract"},
 	"persistence":            {1, rules, "the contract of a log whose records hold nodes and what belongs to them; it knows nobody who fulfils it"},
-	"persistence/archive":    {1, append([]string{"persistence", "persistence/datadir", "persistence/logfile", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "works on folders at rest, without a log that runs"},
+	"persistence/archive":    {1, append([]string{"node/rules", "persistence", "persistence/datadir", "persistence/logfile", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "works on folders at rest, without a log that runs"},
 	"persistence/datadir":    {1, nil, "the files of a folder, whatever the records in them say"},
 	"persistence/harm":       {1, []string{"persistence/datadir"}, "corrupts files for tests of any reader"},
 	"persistence/logfile":    {1, []string{"persistence/datadir"}, "entries are bytes to it"},
@@ -106,7 +109,7 @@ var house = map[string]place{
 	"sim/simtest":            {1, []string{"internal/memnet", "sim", "sim/redfish"}, "simulated BMCs for the length of a test"},
 	"sim/agents":             {1, []string{"sim"}, "a machine's disk and ramdisk, behind its BMC; shares nothing with deploy/agent, so that each is a referee of the other"},
 
-	"actors":                        {2, contracts, "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
+	"actors":                        {2, append([]string{"node/rules"}, contracts...), "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
 	"actors/internal/*":             {2, contracts, "the parts of the actors that need no actor: the power sweep, permits, commands to a BMC, the allocator"},
 	"fleet/bulk":                    {2, contracts, "runs bulk jobs from their records; the API sends each request for it"},
 	"client":                        {2, []string{"console/stream", "node"}, "the API from outside: its words, none of the server"},
@@ -129,8 +132,8 @@ var house = map[string]place{
 	"test/safety/internal/laws":     {5, []string{"sim", "test/safety/internal/timeline"}, "the judge shares no code with the product, and cannot ask it"},
 	"test/safety/rules":             {5, nil, "searches the rules alone for harm"},
 	"test/safety/internal/model":    {5, []string{"node/gate", "sim", "test/safety/internal/timeline"}, "machines on a clock of their own; it knows acts, and no node"},
-	"test/safety/internal/promises": {5, []string{"node"}, "judges decisions through the exported API"},
-	"test/safety/internal/standin":  {5, []string{"conductor/drivers", "node", "test/safety/internal/model", "test/safety/internal/promises", "test/safety/internal/timeline"}, "stands in for actors and drivers, and takes only the drivers' tables"},
+	"test/safety/internal/promises": {5, []string{"node/rules", "node"}, "judges decisions through the exported API"},
+	"test/safety/internal/standin":  {5, []string{"node/protection", "node/rules", "conductor/drivers", "node", "test/safety/internal/model", "test/safety/internal/promises", "test/safety/internal/timeline"}, "stands in for actors and drivers, and takes only the drivers' tables"},
 	"test/safety/internal/plot":     {5, []string{"node", "node/gate", "test/safety/internal/laws", "test/safety/internal/model", "test/safety/internal/promises", "test/safety/internal/standin", "test/safety/internal/timeline"}, "draws, plays and shrinks stories"},
 	"test/safety/internal/world":    {5, []string{"sim", "sim/agents", "sim/redfish", "sim/simcloud", "test/safety/internal/timeline"}, "the simulators, wired to a timeline"},
 	"test/safety/internal/site":     {5, []string{"internal/launch/launchtest", "test/internal/rig", "test/safety/internal/timeline", "test/safety/internal/world"}, "knows conductors only as processes, which may be of another release"},
@@ -145,7 +148,7 @@ var house = map[string]place{
 	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
 	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
-	"conductor/internal/teardown":     {2, []string{"node", "node/gate", "persistence"}, "counts teardowns in the log before it passes them on; it knows no peer and no actor"},
+	"conductor/internal/teardown":     {2, []string{"node", "node/flowplan", "node/protection", "node/gate", "persistence"}, "counts teardowns in the log before it passes them on; it knows no peer and no actor"},
 	"fleet/problems":                  {2, contracts, "keeps the health of nodes in the log; its caller supplies the power sync and the drivers"},
 	"conductor/internal/doubt":        {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
 	"conductor/internal/glancesource": {2, []string{"deploy/preflight", "node", "openstack/glance"}, "Glance as one source of the checks before a flow"},
@@ -242,7 +245,7 @@ var purity = struct {
 	packages, stdlib, time []string
 	why                    string
 }{
-	[]string{"node", "node/gate", "inventory", "httpapi/policy"},
+	[]string{"node", "node/gate", "node/flowplan", "node/protection", "node/rules", "inventory", "httpapi/policy"},
 	[]string{
 		"bytes", "cmp", "crypto/sha1", "crypto/sha256", "crypto/subtle", "encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math", "math/bits", "net/netip", "reflect",
 		"regexp", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8", "unique",
@@ -257,7 +260,7 @@ var nameless = struct {
 	list     string
 	why      string
 }{
-	[]string{"node", "inventory", "cluster/command", "actors", "actors/internal/*", "httpapi", "httpapi/internal/*", "inventory/wire"},
+	[]string{"node", "node/flowplan", "node/protection", "node/rules", "inventory", "cluster/command", "actors", "actors/internal/*", "httpapi", "httpapi/internal/*", "inventory/wire"},
 	"node/hardware.go",
 	"ask for what the driver can do (node.Skills): a new driver must change neither rules nor routes",
 }

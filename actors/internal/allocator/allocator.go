@@ -17,6 +17,7 @@ import (
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/protection"
 	"ferrite/persistence"
 )
 
@@ -180,8 +181,8 @@ func (a *Allocator) hasFreeMachine(n *node.Node) bool {
 		return true
 	}
 	facts := a.GateFacts(n)
-	obstacles := facts.Obstacles(n, node.SetProvision{Verb: node.TargetActive}, nil, gate.Operator)
-	return !slices.ContainsFunc(obstacles, func(p node.Protection) bool { return p.Via == gate.Second })
+	obstacles := protection.Obstacles(&facts, n, node.SetProvision{Verb: node.TargetActive}, nil, gate.Operator)
+	return !slices.ContainsFunc(obstacles, func(p protection.Protection) bool { return p.Via == gate.Second })
 }
 
 // namesakeFirst puts the node that has the allocation's name before the others, if it is one of them (spec microversions.tsv, 1.79).

@@ -6,7 +6,7 @@
 // # Usage
 //
 //	checks := &drivercheck.Checks{Drivers: drivers, Skills: skills, Policy: policy, Records: records}
-//	facts.Checks = checks // node.PlanFor asks it about what a plan uses
+//	facts.Checks = checks // flowplan.For asks it about what a plan uses
 //
 // # Concurrency
 //

@@ -7,6 +7,7 @@ import (
 	"cmp"
 
 	"ferrite/node"
+	"ferrite/node/flowplan"
 )
 
 // Validate says of each interface of a node whether it could work. env has the facts for a deployment.
@@ -20,7 +21,7 @@ func (c *Checks) Validate(env node.Env, n *node.Node) map[string]node.Validity {
 	if why := env.Policy.Undetectable(detected); why != "" {
 		verdicts["deploy"] = node.Validity{Reason: why}
 	}
-	node.Judge(env, n, verdicts)
+	flowplan.Judge(env, n, verdicts)
 	return verdicts
 }
 

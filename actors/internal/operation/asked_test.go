@@ -19,6 +19,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/internal/config"
 	"ferrite/node"
+	"ferrite/node/rules"
 )
 
 // The requested state wins. The test runs sequences of lost, repeated, late and odd answers to power commands, with and without force,
@@ -260,7 +261,7 @@ func (l *life) live(t *testing.T) string {
 	begin()
 	defer func() { stop() }()
 	step := func(m node.Msg) *node.Effect {
-		d, err := node.Step(node.Env{Now: time.Now(), Self: self, ID: fmt.Sprint("op", n.Rev), Policy: policy, Facts: facts}, n, m)
+		d, err := rules.Step(node.Env{Now: time.Now(), Self: self, ID: fmt.Sprint("op", n.Rev), Policy: policy, Facts: facts}, n, m)
 		if err != nil {
 			t.Fatalf("%+v: %v", m, err)
 		}

@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/node/gate"
+	"ferrite/node/protection"
 	"ferrite/persistence"
 )
 
@@ -37,7 +39,7 @@ type Limiter struct {
 }
 
 // Planner returns what a provision request would do to a node.
-type Planner func(*node.Node, node.SetProvision) node.FlowPlan
+type Planner func(*node.Node, node.SetProvision) flowplan.Plan
 
 // NewLimiter returns a Limiter that keeps its count in a store.
 func NewLimiter(store persistence.Store, limit int, plan Planner, log *slog.Logger) *Limiter {
@@ -105,10 +107,10 @@ func (l *Limiter) concerns(uuid string, m node.Msg) bool {
 func (l *Limiter) harm(n *node.Node, m node.Msg) gate.Harm {
 	request, _ := m.(node.SetProvision)
 	if len(request.ServiceSteps) == 0 || !n.InUse() {
-		return n.HarmOf(m, nil)
+		return protection.HarmOf(n, m, nil)
 	}
 	plan := l.plan(n, request)
-	return n.HarmOf(m, &plan)
+	return protection.HarmOf(n, m, &plan)
 }
 
 // tearDown counts a machine in use, and passes its request on.

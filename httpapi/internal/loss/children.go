@@ -3,7 +3,10 @@
 
 package loss
 
-import "ferrite/node"
+import (
+	"ferrite/node"
+	"ferrite/node/flowplan"
+)
 
 // StoppedChildren returns the running descendants of n that lose power with this loss of n. A reboot of a parent cuts their power, too.
 func (l Loss) StoppedChildren(n *node.Node, childrenOf func(*node.Node) []*node.Node) (stopped []*node.Node) {
@@ -27,7 +30,7 @@ func (l Loss) StoppedChildren(n *node.Node, childrenOf func(*node.Node) []*node.
 }
 
 // WithStepsOf returns the loss with what the steps of its plan do to children.
-func (l Loss) WithStepsOf(plan *node.FlowPlan) Loss {
+func (l Loss) WithStepsOf(plan *flowplan.Plan) Loss {
 	if l.Refusal == "" {
 		l.stepsStop = plan.StopsChild
 	}

@@ -10,6 +10,7 @@ import (
 
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 )
 
 // disks decides the fates of a machine's disks.
@@ -80,7 +81,7 @@ func every(int) bool { return true }
 
 func (d *disks) unprotected(k int) bool { return !d.Disks[k].Protected }
 
-func (d *disks) apply(st node.DiskStep) {
+func (d *disks) apply(st flowplan.DiskStep) {
 	name := clip(st.Name, valueBytes)
 	switch st.Work {
 	case node.ErasesDisks:

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/node/gate"
 )
 
@@ -21,20 +22,20 @@ const (
 )
 
 // mayPass are the problems that the image's server or the settings of the node's owner can settle. They must not hide a loss.
-var mayPass = map[node.ProblemKind]bool{
-	node.ProblemImage: true, node.ProblemRamdisk: true, node.ProblemBoot: true, node.ProblemDriver: true, node.ProblemRunbook: true,
+var mayPass = map[flowplan.ProblemKind]bool{
+	flowplan.ProblemImage: true, flowplan.ProblemRamdisk: true, flowplan.ProblemBoot: true, flowplan.ProblemDriver: true, flowplan.ProblemRunbook: true,
 }
 
 // lacksAgent reports whether a problem has kept the agent's steps out of a flow that would change disks.
-func lacksAgent(p node.Problem) bool {
+func lacksAgent(p flowplan.Problem) bool {
 	onDisks := p.Flow == node.FlowClean || p.Flow == node.FlowDeploy
-	return onDisks && (p.Kind == node.ProblemRamdisk || p.Kind == node.ProblemDriver)
+	return onDisks && (p.Kind == flowplan.ProblemRamdisk || p.Kind == flowplan.ProblemDriver)
 }
 
 // OfPlan returns what the flows of a request cost a machine. acts are those of the request.
 // inventory is called only if a flow works on disks; its nil means that they are not known.
-func OfPlan(n *node.Node, plan node.FlowPlan, acts gate.Acts, inventory func() []any) Loss {
-	refuses := func(p node.Problem) bool { return !p.Deferred && !mayPass[p.Kind] }
+func OfPlan(n *node.Node, plan flowplan.Plan, acts gate.Acts, inventory func() []any) Loss {
+	refuses := func(p flowplan.Problem) bool { return !p.Deferred && !mayPass[p.Kind] }
 	if at := slices.IndexFunc(plan.Problems, refuses); at >= 0 {
 		return Refused(n, "The request cannot succeed: "+reason(plan.Problems[at])+".")
 	}
@@ -47,7 +48,7 @@ func OfPlan(n *node.Node, plan node.FlowPlan, acts gate.Acts, inventory func() [
 	}
 	for k := range plan.Flows {
 		f := &plan.Flows[k]
-		if at := slices.IndexFunc(plan.Problems, func(p node.Problem) bool { return p.Deferred && p.Flow == f.Kind }); at >= 0 {
+		if at := slices.IndexFunc(plan.Problems, func(p flowplan.Problem) bool { return p.Deferred && p.Flow == f.Kind }); at >= 0 {
 			l.warn("The instance is removed, but the cleaning fails before it erases anything: %s.", reason(plan.Problems[at]))
 			continue
 		}
@@ -60,8 +61,8 @@ func OfPlan(n *node.Node, plan node.FlowPlan, acts gate.Acts, inventory func() [
 }
 
 // reason is the cause of a problem in words that nodes can share. The text of a protection names disks, which not every caller may see.
-func reason(p node.Problem) string {
-	if p.Kind == node.ProblemProtection {
+func reason(p flowplan.Problem) string {
+	if p.Kind == flowplan.ProblemProtection {
 		return "an entry of skip_block_devices matches no disk of the inventory, or a step would overwrite a protected disk; " +
 			"compare the list with the inventory, or set driver_info." + node.AllowUnmatchedSkips + " for a disk that is meant to be absent"
 	}
@@ -74,7 +75,7 @@ func (l *Loss) warn(format string, args ...any) {
 	}
 }
 
-func (l *Loss) addFlow(n *node.Node, f *node.PlannedFlow, inventory func() []any) {
+func (l *Loss) addFlow(n *node.Node, f *flowplan.Flow, inventory func() []any) {
 	for _, component := range f.Flashes() {
 		if component = clip(cmp.Or(component, unknownComponent), valueBytes); len(l.Firmware) < maxItems && !slices.Contains(l.Firmware, component) {
 			l.Firmware = append(l.Firmware, component)

@@ -15,6 +15,7 @@ import (
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/protection"
 )
 
 var firstMark = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -27,7 +28,7 @@ func obstructedPlan(nodes int, reason func(k int) string) *Plan {
 		n := &node.Node{UUID: fmt.Sprintf("id-%04d", k), Name: fmt.Sprintf("n%04d", k), MaintenanceReason: reason(k)}
 		n.Marks = []node.Mark{{Kind: gate.Maintenance, Since: firstMark.Add(time.Duration(nodes-1-k) * time.Second)}}
 		child := &node.Node{UUID: fmt.Sprint("child-", k), Name: fmt.Sprint("dpu", k)}
-		all := viewer.Explain([]node.Protection{{Kind: gate.Enrolled, Via: gate.Child, Of: child}, {Kind: gate.Maintenance, Via: gate.Own, Of: n}})
+		all := viewer.Explain([]protection.Protection{{Kind: gate.Enrolled, Via: gate.Child, Of: child}, {Kind: gate.Maintenance, Via: gate.Own, Of: n}})
 		f.Add(n.Name, n.UUID, false, Loss{Refusal: all[0].Reason, Obstacles: all})
 	}
 	return f.Plan()
@@ -62,7 +63,7 @@ func TestAdviceThatNamesTheNodeSplitsNoGroupWithObstacles(t *testing.T) {
 	var f Folder
 	for name, kind := range map[string]gate.Kind{"a1": gate.Doubt, "a2": gate.Doubt, "b": gate.Retired} {
 		n := &node.Node{UUID: "id-" + name, Name: name}
-		all := viewer.Explain([]node.Protection{{Kind: kind, Via: gate.Own, Of: n}})
+		all := viewer.Explain([]protection.Protection{{Kind: kind, Via: gate.Own, Of: n}})
 		f.Add(name, n.UUID, false, Loss{Refusal: "Cannot deploy " + n.UUID + ": set " + name + " first.", Obstacles: all})
 	}
 	groups := f.Plan().Groups

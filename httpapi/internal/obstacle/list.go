@@ -10,6 +10,7 @@ import (
 
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/protection"
 )
 
 // List is all obstacles of a node. Package client documents the fields.
@@ -26,7 +27,7 @@ func (v *Viewer) List(n *node.Node) List {
 		facts.Shared = n.Shared
 	}
 	// What stops nothing is no obstacle: a node's own use, or the maintenance of its child.
-	protections := slices.DeleteFunc(facts.Protections(n, gate.All), func(p node.Protection) bool { return !p.Kind.Binds(p.Via) })
+	protections := slices.DeleteFunc(protection.Of(&facts, n, gate.All), func(p protection.Protection) bool { return !p.Kind.Binds(p.Via) })
 	gate.Sort(protections)
 
 	list := List{Node: n.UUID, Obstacles: []Obstacle{}}

@@ -10,6 +10,7 @@ import (
 
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/protection"
 )
 
 // Kinds of obstacles besides those of package gate.
@@ -35,17 +36,17 @@ type Obstacle struct {
 	Command string    `json:"command,omitempty"`
 	Stops   []Request `json:"stops,omitempty"`
 
-	source node.Protection
+	source protection.Protection
 }
 
-func from(p node.Protection, o node.Obstacle) Obstacle {
+func from(p protection.Protection, o protection.Obstacle) Obstacle {
 	return Obstacle{Kind: o.Kind, Title: o.Title, Node: o.Node, Reason: o.Reason, Since: o.Since, Ends: o.Ends, Command: o.Command, source: p}
 }
 
 // withoutRecord explains a protection, but quotes nothing from the record of its node.
-func withoutRecord(p node.Protection) Obstacle {
-	o := from(p, node.Explain(p, true))
-	detailed := node.Explain(node.Protection{Kind: p.Kind, Via: gate.Own, Of: p.Of}, true).Reason
+func withoutRecord(p protection.Protection) Obstacle {
+	o := from(p, protection.Explain(p, true))
+	detailed := protection.Explain(protection.Protection{Kind: p.Kind, Via: gate.Own, Of: p.Of}, true).Reason
 	introduction := strings.TrimSuffix(o.Reason, detailed)
 	o.Reason = introduction + p.Kind.About().Reason
 	return o
@@ -107,9 +108,9 @@ func FirmwareWork(n *node.Node) (_ Obstacle, found bool) {
 	if n.BMCBusy() == "" {
 		return Obstacle{}, false
 	}
-	for _, p := range new(node.Facts).Protections(n, gate.All) {
+	for _, p := range protection.Of(new(node.Facts), n, gate.All) {
 		if p.Kind.IsFirmware() {
-			return masked(from(p, node.Explain(p, true))), true
+			return masked(from(p, protection.Explain(p, true))), true
 		}
 	}
 	return Obstacle{}, false

@@ -6,6 +6,7 @@ package obstacle
 import (
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/protection"
 )
 
 // Request names a request as the body of a job does.
@@ -50,13 +51,13 @@ func (v *Viewer) usualWork(n *node.Node) (all []work) {
 	for _, m := range provisionRequests {
 		if n.StateRefuses(m) == "" {
 			plan := v.Hardware.Plan(n, m)
-			all = append(all, work{Request{"provision", m.Verb}, n.RequestActs(m, &plan)})
+			all = append(all, work{Request{"provision", m.Verb}, protection.RequestActs(n, m, &plan)})
 		}
 	}
 	return append(all, work{Request{Verb: "firmware"}, FirmwareActs}, work{Request{Verb: "delete"}, node.DeclaredActs(node.DeleteNode{})})
 }
 
-func stoppedBy(p node.Protection, requests []work) (stopped []Request) {
+func stoppedBy(p protection.Protection, requests []work) (stopped []Request) {
 	for _, w := range requests {
 		if p.Kind.Stops(p.Via, gate.Operator, w.acts) {
 			stopped = append(stopped, w.Request)

@@ -10,7 +10,9 @@ import (
 	"ferrite/httpapi/policy"
 	"ferrite/internal/redact"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/node/gate"
+	"ferrite/node/protection"
 )
 
 // maxOfRelatives bounds the obstacles of other nodes in one list. A BMC may have thousands of virtual machines.
@@ -27,7 +29,7 @@ var (
 // Hardware knows the machines of nodes.
 type Hardware interface {
 	GateFacts(n *node.Node) node.Facts
-	Plan(n *node.Node, m node.SetProvision) node.FlowPlan
+	Plan(n *node.Node, m node.SetProvision) flowplan.Plan
 }
 
 // Viewer finds obstacles for one caller.
@@ -42,12 +44,12 @@ type Viewer struct {
 }
 
 // Stopping returns the protections that stop an operator's request with some acts, the most serious one first.
-func (v *Viewer) Stopping(n *node.Node, acts gate.Acts) []node.Protection {
+func (v *Viewer) Stopping(n *node.Node, acts gate.Acts) []protection.Protection {
 	if acts == gate.Reads {
 		return nil
 	}
 	facts := v.facts(n)
-	_, stopping := gate.Check(acts, gate.Operator, facts.Protections(n, acts))
+	_, stopping := gate.Check(acts, gate.Operator, protection.Of(&facts, n, acts))
 	return stopping
 }
 
@@ -78,19 +80,19 @@ func (k visibleKin) SameBMC(n *node.Node) []*node.Node {
 func (v *Viewer) isHidden(n *node.Node) bool { return !v.May(getNode, n) }
 
 // Explain puts sorted protections into words.
-func (v *Viewer) Explain(protections []node.Protection) []Obstacle {
+func (v *Viewer) Explain(protections []protection.Protection) []Obstacle {
 	list, _ := v.explainAll(protections, nil)
 	return list
 }
 
 // explainAll also says which of some requests each obstacle stops, and how many protections of other nodes it has left out.
-func (v *Viewer) explainAll(protections []node.Protection, requests []work) (list []Obstacle, omitted int) {
+func (v *Viewer) explainAll(protections []protection.Protection, requests []work) (list []Obstacle, omitted int) {
 	var hidden []Obstacle // they come last, because their rank would reveal their kind
 	ofRelatives := 0
 	for _, p := range protections {
 		ofRelative := p.Via != gate.Own
 		if ofRelative && v.isHidden(p.Of) {
-			o := from(node.Protection{}, node.Explain(p, false))
+			o := from(protection.Protection{}, protection.Explain(p, false))
 			o.Kind, o.Stops = Hidden, stoppedBy(p, requests)
 			hidden = Add(hidden, o)
 			continue
@@ -110,11 +112,11 @@ func (v *Viewer) explainAll(protections []node.Protection, requests []work) (lis
 }
 
 // explain describes the protection of a node that the caller sees.
-func (v *Viewer) explain(p node.Protection) Obstacle {
+func (v *Viewer) explain(p protection.Protection) Obstacle {
 	if !v.May(ruleOfDetails(p.Kind), p.Of) {
 		return withoutRecord(p)
 	}
-	o := from(p, node.Explain(p, true))
+	o := from(p, protection.Explain(p, true))
 	switch p.Kind {
 	case gate.Doubt:
 		o.Since = v.DoubtSince

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/httpapi/policy"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/node/gate"
 )
 
@@ -21,7 +22,7 @@ import (
 type machine []*node.Node
 
 func (m machine) GateFacts(*node.Node) node.Facts                { return node.Facts{Kin: m} }
-func (machine) Plan(*node.Node, node.SetProvision) node.FlowPlan { return node.FlowPlan{} }
+func (machine) Plan(*node.Node, node.SetProvision) flowplan.Plan { return flowplan.Plan{} }
 func (machine) Children(*node.Node) []*node.Node                 { return nil }
 func (machine) SameBMC(*node.Node) []*node.Node                  { return nil }
 func (m machine) SameMachine(n *node.Node) []*node.Node {

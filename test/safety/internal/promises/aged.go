@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/rules"
 )
 
 // Aged tries what would become of a record if it were found in a backup or an older folder (L6). A story meets few such moments by
@@ -26,10 +27,10 @@ func Aged(env node.Env, n *node.Node, flashing bool) error {
 
 // startsNothing wants a restored or recovered node to command nothing until a person asks.
 func startsNothing(env node.Env, n *node.Node) error {
-	restored, errRestore := node.FromBackup(node.Env{Now: env.Now}, n)
+	restored, errRestore := rules.FromBackup(node.Env{Now: env.Now}, n)
 	outdated := env
 	outdated.Facts.Outdated = true
-	recovered, errRecover := node.Step(outdated, n, node.Activated{})
+	recovered, errRecover := rules.Step(outdated, n, node.Activated{})
 	if err := errors.Join(errRestore, errRecover); err != nil {
 		return fmt.Errorf("L6: an old record is refused: %w", err)
 	}
@@ -69,7 +70,7 @@ func staysIdle(env node.Env, n *node.Node) error {
 		node.SyncSample{Rev: n.Rev, State: other},
 	} {
 		env.Now = env.Now.Add(24 * time.Hour)
-		d, _ := node.Step(env, n, m) // a refusal has no node
+		d, _ := rules.Step(env, n, m) // a refusal has no node
 		if d.Node == nil {
 			continue
 		}
@@ -92,7 +93,7 @@ func keepsGuard(env node.Env, n *node.Node) error {
 		older.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.BMCTaskKey)
 	}
 	for _, record := range []*node.Node{n, older} {
-		d, err := node.FromBackup(node.Env{Now: env.Now}, record)
+		d, err := rules.FromBackup(node.Env{Now: env.Now}, record)
 		if err != nil {
 			return fmt.Errorf("L6: an old record is refused: %w", err)
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/rules"
 )
 
 // doubted is a record from an older folder, whose machine runs a tenant's system by now.
@@ -45,7 +46,7 @@ func besideATenant(env node.Env, n *node.Node, liftsAtOnce bool) error {
 func (d *doubted) send(m node.Msg) {
 	d.env.Now = d.env.Now.Add(time.Minute)
 	d.env.ID += "+"
-	decision, _ := node.Step(d.env, d.n, m) // a refusal has no node
+	decision, _ := rules.Step(d.env, d.n, m) // a refusal has no node
 	if decision.Node != nil {
 		d.n = decision.Node
 		d.effects = append(d.effects, decision.Effects...)

@@ -12,7 +12,7 @@ import (
 	"ferrite/node"
 )
 
-// Step is one call of node.Step for an existing node.
+// Step is one call of rules.Step for an existing node.
 type Step struct {
 	Env *node.Env
 	Old *node.Node

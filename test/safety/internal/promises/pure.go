@@ -12,12 +12,13 @@ import (
 	"slices"
 
 	"ferrite/node"
+	"ferrite/node/rules"
 )
 
 // Pure wants a message to leave its input alone, and to give the same decision twice. A replay of the messages then gives the same node.
 func Pure(env *node.Env, n *node.Node, m node.Msg) error {
 	before, errBefore := json.Marshal(n)
-	first, firstRefusal := node.Step(*env, n, m)
+	first, firstRefusal := rules.Step(*env, n, m)
 	after, errAfter := json.Marshal(n)
 	if err := errors.Join(errBefore, errAfter); err != nil {
 		return fmt.Errorf("record: it cannot be stored: %w", err)
@@ -25,7 +26,7 @@ func Pure(env *node.Env, n *node.Node, m node.Msg) error {
 	if !bytes.Equal(before, after) {
 		return errors.New("L4: a step has changed its input")
 	}
-	second, secondRefusal := node.Step(*env, n, m)
+	second, secondRefusal := rules.Step(*env, n, m)
 	if !reflect.DeepEqual(first, second) || !reflect.DeepEqual(firstRefusal, secondRefusal) {
 		return errors.New("L4: the same step gives another decision")
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/protection"
 	"ferrite/test/safety/internal/model"
 )
 
@@ -74,12 +75,12 @@ func (j *job) begin() {
 func (j *job) admitted(trust node.Trust) bool {
 	facts := j.site.facts(j.of)
 	facts.Trust = trust
-	_, obstacles := facts.Admit(j.record, j.Effect)
+	_, obstacles := protection.Admit(&facts, j.record, j.Effect)
 	switch {
-	case node.HeldByDoubt(obstacles):
+	case protection.HeldByDoubt(obstacles):
 		j.done.NotBegun = true
 	case len(obstacles) > 0:
-		j.refuse(j.record.Describe(obstacles))
+		j.refuse(protection.Describe(j.record, obstacles))
 	}
 	return len(obstacles) == 0
 }

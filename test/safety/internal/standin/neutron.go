@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/rules"
 	"ferrite/test/safety/internal/model"
 )
 
@@ -89,7 +90,7 @@ func (s *Site) Detach(n *Node) error {
 
 // CleanUpForDeletion begins to take a machine out of the agent's network if a deletion would leave it there, and reports whether it has.
 func (s *Site) CleanUpForDeletion(n *Node) bool {
-	if d, _ := node.Step(s.env(n, node.Meta{}), n.Node, node.DeleteNode{}); !d.LeftInNeutron {
+	if d, _ := rules.Step(s.env(n, node.Meta{}), n.Node, node.DeleteNode{}); !d.LeftInNeutron {
 		return false
 	}
 	s.tell(n, node.CleanUpForDeletion{})

@@ -10,6 +10,7 @@ import (
 	"ferrite/conductor/drivers"
 	"ferrite/internal/config"
 	"ferrite/node"
+	"ferrite/node/rules"
 	"ferrite/test/safety/internal/model"
 )
 
@@ -53,7 +54,7 @@ func Name(place int) string { return fmt.Sprint("n", place) }
 // Create stores a node. prepare changes its first record, so that a story need not bring it there.
 func (s *Site) Create(place int, prepare func(*node.Node)) {
 	n := s.Nodes[place]
-	d, err := node.Step(s.env(n, node.Meta{}), nil, node.CreateNode{Node: n.describe(Name(place))})
+	d, err := rules.Step(s.env(n, node.Meta{}), nil, node.CreateNode{Node: n.describe(Name(place))})
 	if err != nil {
 		s.Fail(n, fmt.Errorf("search: a node cannot be created: %w", err))
 		return

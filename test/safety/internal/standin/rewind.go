@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"ferrite/node"
+	"ferrite/node/rules"
 	"ferrite/test/safety/internal/model"
 	"ferrite/test/safety/internal/timeline"
 )
@@ -79,7 +80,7 @@ func (s *Site) Restore(c *Copy) {
 		if n.Node == nil {
 			continue
 		}
-		d, err := node.FromBackup(node.Env{Now: start.Add(s.world.Stamp()), Self: node.Owner{Name: s.self.Name}, ID: s.newID()}, n.Node)
+		d, err := rules.FromBackup(node.Env{Now: start.Add(s.world.Stamp()), Self: node.Owner{Name: s.self.Name}, ID: s.newID()}, n.Node)
 		if err != nil {
 			s.Fail(n, fmt.Errorf("L6: a record cannot be restored: %w", err))
 			return

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/rules"
 	"ferrite/test/safety/internal/model"
 	"ferrite/test/safety/internal/promises"
 )
@@ -106,13 +107,13 @@ func (s *Site) tell(n *Node, m node.Msg) { _, _ = s.send(n, node.Meta{}, m, nil)
 func (s *Site) send(n *Node, meta node.Meta, m node.Msg, edit func(*Record)) (node.Decision, error) {
 	env := s.env(n, meta)
 	if n.Node == nil {
-		return node.Step(env, nil, m)
+		return rules.Step(env, nil, m)
 	}
 	step := promises.Step{Env: &env, Old: n.Node, Msg: m}
 	if s.Thorough {
 		s.Fail(n, promises.Pure(&env, n.Node, m))
 	}
-	step.Decision, step.Refusal = node.Step(env, n.Node, m)
+	step.Decision, step.Refusal = rules.Step(env, n.Node, m)
 	if s.Traces && step.Node != nil {
 		s.world.Log(n.Machine, note{"commit", describe(&step)})
 	}

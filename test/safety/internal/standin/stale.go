@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"ferrite/node"
+	"ferrite/node/rules"
 )
 
 // checkIgnored wants an outcome to change nothing if it comes twice, or to a conductor that has lost the operation (S4).
@@ -23,7 +24,7 @@ func (s *Site) checkIgnored(n *Node, owner node.Owner, done node.Done) {
 	if i := n.Intent; i != nil && i.Owner.Incarnation != owner.Incarnation { // not even the outcome of the present phase counts
 		done.Op, done.Count = i.ID, i.Count
 	}
-	if d, _ := node.Step(env, n.Node, done); d.Node != nil {
+	if d, _ := rules.Step(env, n.Node, done); d.Node != nil {
 		s.Fail(n, errors.New("S4: an outcome counts twice, or for the wrong conductor"))
 	}
 }
@@ -31,7 +32,7 @@ func (s *Site) checkIgnored(n *Node, owner node.Owner, done node.Done) {
 // checkStale wants a reading to change nothing if it was compared with an older record (P3).
 func (s *Site) checkStale(n *Node, state node.PowerState) {
 	for _, m := range []node.Msg{node.SyncSample{Rev: n.Rev - 1, State: state, Failed: state == ""}, node.RecoverySample{Rev: n.Rev - 1, State: state}} {
-		if d, _ := node.Step(s.env(n, node.Meta{}), n.Node, m); d.Node != nil {
+		if d, _ := rules.Step(s.env(n, node.Meta{}), n.Node, m); d.Node != nil {
 			s.Fail(n, errors.New("P3: the reading of an older record counts"))
 		}
 	}

@@ -1,0 +1,45 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package protection
+
+import (
+	"slices"
+
+	"ferrite/node"
+	"ferrite/node/flowplan"
+	"ferrite/node/gate"
+)
+
+// This file asks the gate: for a request before it is committed, and for an effect before it is sent (G1).
+
+// Check asks the gate about some work on a node's machine.
+func Check(f *node.Facts, n *node.Node, acts gate.Acts, from gate.Origin) (gate.Pass, []Protection) {
+	if acts == gate.Reads { // most messages need no look at other nodes
+		return gate.Check[*node.Node](acts, from, nil)
+	}
+	return gate.Check(acts, from, Of(f, n, acts))
+}
+
+// Obstacles returns the protections that stop a power, provision or delete request, the most serious one first. plan is that of a
+// provision request, and nil for any other.
+func Obstacles(f *node.Facts, n *node.Node, m node.Msg, plan *flowplan.Plan, from gate.Origin) []Protection {
+	_, obstacles := Check(f, n, RequestActs(n, m, plan), from)
+	return obstacles
+}
+
+// Admit asks the gate about an effect of the node's open operation. A permit needs the pass.
+func Admit(f *node.Facts, n *node.Node, e node.Effect) (gate.Pass, []Protection) {
+	if !node.Commands(e) {
+		return gate.Check[*node.Node](gate.Reads, gate.Accepted, nil)
+	}
+	return Check(f, n, e.Acts, originOf(n.Intent, e))
+}
+
+// HeldByDoubt reports whether doubt is among some obstacles. It puts a flow on hold, where any other obstacle fails it.
+func HeldByDoubt(obstacles []Protection) bool { return Has(obstacles, gate.Doubt) }
+
+// Has reports whether a kind is among some protections.
+func Has(protections []Protection, kind gate.Kind) bool {
+	return slices.ContainsFunc(protections, func(p Protection) bool { return p.Kind == kind })
+}

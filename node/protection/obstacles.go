@@ -1,0 +1,155 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package protection
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"ferrite/internal/prose"
+	"ferrite/node"
+	"ferrite/node/gate"
+)
+
+// This file puts protections into words.
+
+// Obstacle is a protection as an operator reads it.
+type Obstacle struct {
+	Kind    gate.Kind
+	Title   string
+	Node    string    // UUID of the other node that has it; "" = it is the node's own, or the reader may not see that node
+	Reason  string    // sentences
+	Since   time.Time // zero = it is not known
+	Ends    string    // sentences
+	Command string    // that ends it; "" = none does, or the reader may not see the node
+}
+
+// relations introduce the protection of another node.
+var relations = map[gate.Relation]string{
+	gate.Child:     "has its power from this machine",
+	gate.Second:    "has the same machine",
+	gate.Peer:      "has the same machine",
+	gate.Neighbour: "has another machine of the same BMC",
+}
+
+// reasonBytes bounds a reason that a user has given.
+const reasonBytes = 300
+
+// Explain describes a protection. visible says that the reader may see the node that has it (A2).
+func Explain(p Protection, visible bool) Obstacle {
+	about, of := p.Kind.About(), p.Of
+	if !visible {
+		return Obstacle{
+			Title:  "a node of another project",
+			Reason: "A node outside this project " + relations[p.Via] + ", and must be left alone for now.",
+			Ends:   `Ask an operator, who finds the reason with "ferrite node show".`,
+		}
+	}
+	o := Obstacle{Kind: p.Kind, Title: about.Title, Reason: about.Reason, Since: protectedSince(of, p.Kind), Ends: about.Ends}
+	if p.Kind != gate.Flashing { // a release does not end the guard of a running flow
+		o.Command = strings.ReplaceAll(about.Command, "NODE", cmp.Or(of.Name, of.UUID))
+	}
+	if p.Kind.IsFirmware() {
+		o.Reason = firmwareReason(of)
+	} else if detail := Detail(of, p.Kind); detail != "" {
+		o.Reason += " " + detail
+	}
+	if p.Via != gate.Own {
+		o.Node, o.Reason = of.UUID, fmt.Sprintf("Node %s %s. %s", labelOf(of), relations[p.Via], o.Reason)
+	}
+	return o
+}
+
+// labelOf names a node to people and to programs.
+func labelOf(n *node.Node) string {
+	if n.Name == "" {
+		return n.UUID
+	}
+	return n.Name + " (" + n.UUID + ")"
+}
+
+func protectedSince(n *node.Node, kind gate.Kind) time.Time {
+	switch {
+	case kind == gate.InUse && n.ProvisionState == node.Active:
+		return n.ProvisionUpdatedAt
+	case kind == gate.OurNetwork:
+		return node.CleanUpOf(n.DriverInternalInfo).Since
+	default:
+		return n.MarkedSince(kind)
+	}
+}
+
+// firmwareReason says what the node's BMC is doing. Work that waits for a boot has written nothing yet.
+func firmwareReason(n *node.Node) string {
+	stage, _ := firmwareStage(n)
+	i := n.RunningFlow()
+	switch {
+	case stage == gate.Staged || stage == gate.StagedForRestart:
+		return n.BMCBusy()
+	case i != nil && i.UnderWay().Interface == "firmware":
+		return "Firmware is being written. Do not cut the power. " + n.BMCBusy()
+	default:
+		return "Do not cut the power. " + n.BMCBusy()
+	}
+}
+
+// Detail returns what the record says about one of its protections, in sentences.
+func Detail(n *node.Node, kind gate.Kind) string {
+	given := map[gate.Kind]string{
+		gate.Protected: n.ProtectedReason, gate.Retired: n.RetiredReason, gate.Maintenance: n.MaintenanceReason, gate.Quarantined: n.Quarantined,
+	}[kind]
+	if given == "" {
+		return ""
+	}
+	return fmt.Sprintf("Its reason is %.*q.", reasonBytes, given)
+}
+
+// Shows reports whether a text for the users of n may describe another node: each project that reads it sees that node too (A2).
+func Shows(n *node.Node, other *node.Node) bool {
+	sees := func(project string) bool { return project == "" || project == other.PlacedOwner }
+	return other.UUID == n.UUID || sees(n.PlacedOwner) && sees(n.Lessee)
+}
+
+// Sentences returns the reason, and how it ends.
+func (o Obstacle) Sentences() string {
+	if o.Kind.IsFirmware() { // the reason has the advice for its stage
+		return o.Reason
+	}
+	return o.Reason + " " + o.Ends
+}
+
+// Describe says why some obstacles stop work on n: it gives the most serious one, and names the others.
+func Describe(n *node.Node, obstacles []Protection) string {
+	return Explain(obstacles[0], Shows(n, obstacles[0].Of)).Sentences() + Further(n, obstacles)
+}
+
+// Further names the obstacles after the first; "" = there are none.
+func Further(n *node.Node, obstacles []Protection) string {
+	first := Explain(obstacles[0], Shows(n, obstacles[0].Of))
+	var titles []string
+	for _, p := range obstacles[1:] {
+		o := Explain(p, Shows(n, p.Of))
+		if o.Title == first.Title && o.Node == first.Node {
+			continue
+		}
+		if o.Node != "" {
+			o.Title += " (another node)"
+		}
+		if !slices.Contains(titles, o.Title) {
+			titles = append(titles, o.Title)
+		}
+	}
+	if len(titles) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(` Further obstacles: %s. "ferrite node show %s" lists all of them.`, prose.And(titles), n.UUID)
+}
+
+// Passing reports whether an operation of the node can end the protection, so that a request that waits for the lock may then pass.
+func Passing(p Protection) bool {
+	return p.Kind.IsFirmware() || p.Kind == gate.Unread || p.Kind == gate.OurNetwork
+}

@@ -1,0 +1,158 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package protection
+
+import (
+	"cmp"
+
+	"ferrite/node"
+	"ferrite/node/gate"
+)
+
+// This file derives the protections of a machine from the records of its nodes (G2).
+
+// Protection is a reason to leave a machine alone, with the node that has it.
+type Protection = gate.Protection[*node.Node]
+
+// Of returns those of a node's machine that may stop some acts; gate.All gives all of them.
+func Of(f *node.Facts, n *node.Node, acts gate.Acts) []Protection {
+	all := AppendMarks(nil, n, gate.Own)
+	own := func(kind gate.Kind, holds bool) {
+		if holds {
+			all = append(all, Protection{Kind: kind, Via: gate.Own, Of: n})
+		}
+	}
+	own(gate.Doubt, f.Trust.Doubt)
+	own(gate.Unread, n.UnreadAndAvailable(f.NoMachine))
+	own(gate.OurNetwork, f.Wiring.InOwnNetwork(n))
+	own(gate.SharedWithNode, f.Shared != "")
+	own(gate.TeardownLimit, f.TeardownsTripped && n.InUse())
+	if f.Kin == nil {
+		return all
+	}
+
+	all = appendFed(all, f.Kin, n)
+	for _, other := range f.Kin.SameMachine(n) {
+		if heeds(n, other) {
+			all = append(all, marksOfTwin(n, other)...)
+			all = appendFed(all, f.Kin, other)
+		}
+	}
+	if gate.Reaches(gate.Neighbour, acts) { // one BMC may have thousands of virtual machines
+		all = appendNeighbours(f, all, n)
+	}
+	return all
+}
+
+// AppendMarks adds the protections that a node's record shows by itself.
+func AppendMarks(all []Protection, n *node.Node, via gate.Relation) []Protection {
+	mark := func(kind gate.Kind, holds bool) {
+		if holds {
+			all = append(all, Protection{Kind: kind, Via: via, Of: n})
+		}
+	}
+	stage, busy := firmwareStage(n)
+	mark(stage, busy)
+	mark(gate.Quarantined, n.Quarantined != "")
+	mark(gate.Protected, n.Protected)
+	mark(gate.InUse, n.Deployed())
+	mark(gate.InstallerEnds, n.InstallerHasWritten())
+	mark(gate.NoPowerOff, n.DisablePowerOff)
+	mark(gate.Maintenance, n.Maintenance)
+	mark(gate.Retired, n.Retired && !n.AwaitsAdoption()) // that mark is a kind of retirement
+
+	losesNothing := via == gate.Child && n.PowerState == node.PowerOff
+	mark(gate.Enrolled, n.AwaitsAdoption() && !losesNothing)
+	mark(gate.Suspect, n.Suspect && !losesNothing)
+	return all
+}
+
+// marksOfTwin returns the protections of another node with n's machine.
+func marksOfTwin(n *node.Node, other *node.Node) []Protection {
+	if !n.InUse() && !n.Suspect {
+		return AppendMarks(nil, other, gate.Second)
+	}
+	marks := AppendMarks(nil, other, gate.Peer)
+	for k := range marks {
+		if marks[k].Kind == gate.Enrolled && n.EnrolledInUse() { // otherwise neither node could switch the machine off
+			marks[k].Kind = gate.InUse
+		}
+	}
+	return marks
+}
+
+// appendFed adds the protections of the descendants that have their power from a node.
+func appendFed(all []Protection, kin node.Kin, n *node.Node) []Protection {
+	waiting := kin.Children(n)
+	if len(waiting) == 0 {
+		return all
+	}
+	seen := map[string]bool{n.UUID: true} // parents may form a cycle
+	for len(waiting) > 0 {
+		child := waiting[0]
+		waiting = waiting[1:]
+		if seen[child.UUID] || !child.Fed() {
+			continue
+		}
+		seen[child.UUID] = true
+		all = AppendMarks(all, child, gate.Child)
+		waiting = append(waiting, kin.Children(child)...)
+	}
+	return all
+}
+
+// appendNeighbours adds the work that the node's BMC does for its other machines.
+func appendNeighbours(f *node.Facts, all []Protection, n *node.Node) []Protection {
+	for _, other := range f.Kin.SameBMC(n) {
+		stage, busy := firmwareStage(other)
+		if !busy || !heeds(n, other) {
+			continue
+		}
+		all = append(all, Protection{Kind: stage, Via: gate.Neighbour, Of: other})
+		if UpdatesBMC(f.Drivers, other) {
+			all = append(all, Protection{Kind: gate.UpdatesBMC, Via: gate.Neighbour, Of: other})
+		}
+	}
+	return all
+}
+
+// heeds reports whether another node with the same address has a say about n's machine. Any project can write any address, so a node of
+// another project needs a login there (A6).
+func heeds(n *node.Node, other *node.Node) bool {
+	trusted := other.PlacedOwner == "" || other.PlacedOwner == n.PlacedOwner
+	verified := other.ProvisionState != node.Enroll && other.ProvisionState != node.Verifying
+	return trusted || verified && !other.Unproven
+}
+
+// firmwareStage returns how far the work of the node's BMC has come, and whether there is any.
+func firmwareStage(n *node.Node) (_ gate.Kind, busy bool) {
+	hasTask := n.DriverInternalInfo[node.BMCTaskKey] != nil
+	if cmp.Or(n.Paused, n.Intent).BusyBMC() || hasTask && n.RunningFlow() != nil {
+		return gate.Flashing, true
+	}
+	t, _ := n.BMCTask()
+	switch {
+	case t.Staged && t.AsksRestart:
+		return gate.StagedForRestart, true
+	case t.Staged:
+		return gate.Staged, true
+	default:
+		return gate.Guarded, hasTask || n.UnfinishedStep() != ""
+	}
+}
+
+// UpdatesBMC reports whether the work of a node's BMC may replace the BMC's own firmware.
+func UpdatesBMC(d node.Drivers, n *node.Node) bool {
+	i := n.RunningFlow()
+	if i != nil && d.StepActs(n, i.Steps[0], false).Has(gate.ResetsBMC) {
+		return true
+	}
+	t, _ := n.BMCTask()
+	if t.Component != "" {
+		return t.Component == "bmc"
+	}
+	// The record learns the component from the BMC's answer. If that is lost, only the steps of a running flow still name it.
+	answerLost := i == nil && t.Interface() == "firmware"
+	return answerLost || t.Interface() == "management"
+}

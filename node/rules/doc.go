@@ -1,0 +1,26 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package rules says what happens next, given a node as it is and a message.
+//
+// # Usage
+//
+// Step is the entry point: node, environment and message go in, and a decision comes out. The caller (package actors) commits the
+// decision to the log first, and only then runs its effects. The outcome of an effect comes back as another message. Time, randomness
+// and settings arrive in node.Env.
+//
+//	d, err := rules.Step(env, n, node.SetPower{Target: node.PowerOn}) // what should happen
+//	rev, err := store.Commit(ctx, tx(d))                              // it has happened
+//	for _, e := range d.Effects { run(e) }                            // only now the outside world
+//
+// Where to find what: dispatch.go names the rule of each message, and admit.go asks the gate about it. operations.go has a row for each
+// operation. power.go and powersync.go are about power, and manage.go about the BMC itself. provision.go starts flows, flow.go runs their
+// steps, and outcome.go ends them. resume.go takes over what a lost owner has left, and update.go is PATCH.
+// The stories in testdata/stories show each rule by example: read those first, and add one for each new rule.
+//
+// # Concurrency and failure
+//
+// The package is pure. A refused message yields a *node.Error, and the node stays as it was.
+//
+//racelist:sequential
+package rules

@@ -1,0 +1,129 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"slices"
+
+	"ferrite/node"
+)
+
+// cautionFor returns the caution that a record needs because it has not been written since one of the events.
+func cautionFor(t node.Trust, n *node.Node) node.Caution {
+	switch {
+	case n.Rev < t.Doubted:
+		return node.AfterDoubt
+	case n.Rev < t.Down:
+		return node.AfterDowntime
+	case n.Rev < t.Restarted:
+		return node.AfterRestart
+	default:
+		return node.Trusted
+	}
+}
+
+// cautious returns the node with the marks that its age calls for. The rules see only this node, so any write stores the marks, and none
+// can make an old record look current.
+func cautious(f *node.Facts, n *node.Node, m node.Msg) *node.Node {
+	caution, inFlow := cautionFor(f.Trust, n), n.InFlow()
+	if _, starts := m.(node.SetProvision); starts && f.Unconfirmed && n.ProvisionState == node.Available {
+		caution, inFlow = max(caution, node.AfterRestart), true
+	}
+	if caution == node.Trusted || caution != node.AfterDoubt && !inFlow {
+		return n
+	}
+	n = n.Clone()
+	if caution == node.AfterDoubt && !n.Unread {
+		n.Unread, n.Doubted = true, true
+	}
+	if caution == node.AfterDoubt {
+		forgetReturn(n)
+	}
+	if inFlow && !f.NoMachine {
+		c := &n.Check
+		c.Caution, c.InRamdisk, c.NewAgent = max(c.Caution, caution), c.InRamdisk || inRamdisk(n), false
+	}
+	return n
+}
+
+// keepCaution runs in every commit. It ends the marks whose reason has ended, and tells the operator of a flow that doubt holds.
+func (s *step) keepCaution() {
+	n, c := s.n, &s.n.Check
+	n.Doubted, n.Suspect = n.Doubted && n.Unread, n.Suspect && n.Maintenance
+	c.Withheld = c.Withheld && n.ProvisionState.Row().Hold
+	failed := s.old.InFlow() && (n.ProvisionState.Row().Failure || n.ProvisionState == node.ErrorState)
+	if failed && c.Caution == node.AfterDoubt { // the usual answer to a failure is to undeploy or to try again
+		s.suspect("The work has failed before the machine has shown that it is not in use, and the data folder may be older than the machine. Check the machine before you unset maintenance.")
+	}
+	idle := n.Intent == nil && n.Paused == nil
+	switch doubt := s.env.Facts.Trust.Doubt; {
+	case doubt && !c.Held && n.ProvisionState.Row().Wait:
+		s.noteHeld()
+	case c.Held && !c.Withheld && (idle || !doubt):
+		s.endHeld()
+	}
+	if idle {
+		*c = node.Check{}
+	} else if c.Caution != node.Trusted {
+		c.InRamdisk = c.InRamdisk || inRamdisk(n)
+	}
+}
+
+// suspect takes a node out of service because its machine may be in use. Unsetting maintenance ends that.
+func (s *step) suspect(why string) {
+	n := s.n
+	n.Suspect = true
+	endsByItself := n.Fault == node.FaultPower || n.MaintenanceReason == guardReason
+	if !n.Maintenance || endsByItself {
+		n.Maintenance, n.MaintenanceReason, n.Fault = true, why, ""
+	}
+}
+
+// adoptAdvice is the next step for an idle node whose machine may be in use.
+const adoptAdvice = "If it is in use, manage and adopt the node; then, or if it is free, unset maintenance."
+
+// startedByOthers reports whether a reading finds a machine running that the power sync must not switch off, because the record that
+// calls it off may be out of date.
+func (s *step) startedByOthers(hw node.PowerState) bool {
+	f := &s.env.Facts
+	return hw == node.PowerOn && s.n.PowerState == node.PowerOff && (f.Trust.Doubt || f.Unconfirmed)
+}
+
+// acceptStart believes such a reading. An available machine that Ferrite did not start may have been deployed by a later state of this log.
+func (s *step) acceptStart() (node.Decision, error) {
+	n := s.n
+	n.SyncFails = 0
+	if n.ProvisionState == node.Available {
+		s.d.Evidence = "the machine runs, although the node is available and was left switched off"
+	}
+	if n.ProvisionState == node.Available || s.env.Facts.Trust.Doubt {
+		s.suspectStart()
+	}
+	return s.believe(node.PowerOn, "the record may be older than the machine")
+}
+
+// withoutInstance are the states in which the record of an idle node knows of no running instance.
+var withoutInstance = []node.State{node.Manageable, node.Available, node.InspectFailed, node.CleanFailed, node.DeployFailed}
+
+// suspectStart protects a machine that runs against its record, unless the record knows of its instance.
+func (s *step) suspectStart() {
+	if slices.Contains(withoutInstance, s.n.ProvisionState) {
+		why := "The machine was found running, although the node has no instance and Ferrite did not start it. The data folder may be older than the machine. " + adoptAdvice
+		s.history("monitoring", why, true)
+		s.suspect(why)
+	}
+}
+
+// lostPower reports whether the first reading under doubt finds a machine off that should be on. Doubt leaves that to the usual rules,
+// so that a site recovers from a power cut.
+func lostPower(n *node.Node, m node.SyncSample) bool {
+	return n.Doubted && m.State == node.PowerOff && n.PowerState == node.PowerOn
+}
+
+// forgetReturn keeps the flow of a record that may be older than its machine from making the node available (L6).
+func forgetReturn(n *node.Node) {
+	if i := n.FlowUnderWay(); i != nil {
+		i.Returns = false
+	}
+}

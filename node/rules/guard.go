@@ -1,0 +1,71 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"slices"
+
+	"ferrite/node"
+)
+
+// endsWithMaintenance reports whether unsetting maintenance releases the guard of a task that no flow follows. A hold has asked a person to look.
+func (s *step) endsWithMaintenance(t node.BMCTask) bool {
+	return t.Untraced() && (s.old.ProvisionState.Row().Hold || s.env.Now.Sub(s.old.ProvisionUpdatedAt) >= node.UntracedTime)
+}
+
+// losesGuard reports whether a change of the record would keep a conductor from watching or heeding the node's task.
+func (s *step) losesGuard(m node.Msg) bool {
+	if s.n.DriverInternalInfo[node.BMCTaskKey] == nil && s.n.DriverInternalInfo[node.UnfinishedTaskKey] == nil {
+		return false
+	}
+	t, known := s.n.BMCTask()
+	needsMaintenance := known && s.n.RunningFlow() == nil && !s.endsWithMaintenance(t) // the guard would set it again
+	switch m := m.(type) {
+	case node.SetMaintenance:
+		return !m.On && needsMaintenance
+	case node.UpdateNode:
+		after := step{n: s.n.Clone()}
+		after.assign(m)
+		return needsMaintenance && !after.n.Maintenance && slices.Contains(m.Changed, "maintenance") || !s.sameMachine(after.n, t.Interface())
+	default:
+		return false
+	}
+}
+
+// sameMachine reports whether a changed node reaches the same machine through the same drivers, and has its power from the same parent.
+func (s *step) sameMachine(b *node.Node, kind string) bool {
+	a, d := s.n, s.env.Facts.Drivers
+	b.Resolved = ""
+	unresolved := *a
+	unresolved.Resolved = ""
+	return a.Driver == b.Driver && a.Interfaces["power"] == b.Interfaces["power"] && a.Interfaces[kind] == b.Interfaces[kind] &&
+		d.MachineOf(&unresolved) == d.MachineOf(b) && (!a.Fed() || b.Fed() && a.ParentNode == b.ParentNode)
+}
+
+// mayPowerOffAfter reports whether the machine of a failed or aborted flow may be powered off.
+func (s *step) mayPowerOffAfter(i *node.Intent) bool { return !i.BusyBMC() && s.n.BMCBusy() == "" }
+
+// mayEndAfterStep reports whether an abort may end a flow after its current step. It waits for the work that the BMC has begun, but
+// not for a reboot that would only begin it.
+func (s *step) mayEndAfterStep(i *node.Intent) bool {
+	return !i.RebootsForBMC() && s.awaitingBMC(i.Steps[1:]) == 0
+}
+
+// retriesBoot reports whether a machine that does not come up is switched off and on. A boot that writes firmware takes its time.
+func (s *step) retriesBoot(i *node.Intent) bool {
+	return s.env.Policy.BootRetry > 0 && i.Revived < mostRevived && !i.UnderWay().Kept
+}
+
+// mayReviveNow reports whether a lost agent may be booted again in the middle of the current step.
+func mayReviveNow(i *node.Intent) bool { return !i.OnBMC() }
+
+// stepsBeforeRevival returns the steps that must end before a lost agent is booted again, and those after them. The BMC may still be
+// writing in the boot that has lost the agent.
+func (s *step) stepsBeforeRevival(i *node.Intent) (first, rest []node.StepSpec) {
+	if !i.RebootsForBMC() {
+		return nil, i.Steps
+	}
+	end := 2 + s.awaitingBMC(i.Steps[2:])
+	return i.Steps[1:end], i.Steps[end:]
+}

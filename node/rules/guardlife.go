@@ -1,0 +1,149 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"strings"
+
+	"ferrite/node"
+)
+
+// settleBMCTask drops the task of a flow that fails, if the failure proves that the BMC has no work. Any other failure leaves it.
+func (s *step) settleBMCTask(i *node.Intent, cause node.Kind) {
+	if i == nil || len(i.Steps) == 0 || i.Waits == node.WaitPerson {
+		return
+	}
+	if s.n.DriverInternalInfo[node.BMCTaskKey] == nil { // a restore fails flows without a message
+		s.trackFlow(i)
+	}
+	t, _ := s.n.BMCTask()
+	done, _ := s.msg.(node.Done)
+	var proven bool
+	switch _, open := i.CurrentPart(); {
+	case s.beginsBMCTask(i): // the BMC has refused the request, or it was not sent
+		proven = done.Err != "" && !done.Unknown && i.Task == ""
+	case !open: // an abort between two steps
+		_, waits := s.nextWait(i)
+		proven = !waits || t.Ended && !t.InBoot && t.Booted.IsZero()
+	case s.awaits(i.Steps[0]): // the driver has seen the work fail
+		proven = cause == node.Internal && done.Err != ""
+	}
+	switch previous, remains := t.Previous(); {
+	case !proven, t.Deferred:
+	case remains:
+		s.setBMCTask(previous)
+	default:
+		s.n.DriverInternalInfo = node.Without(s.n.DriverInternalInfo, node.BMCTaskKey)
+	}
+}
+
+// guardReason is the reason of a maintenance that only the guard needs, and that ends with it. Records mark that
+// maintenance only by this text. An operator who replaces it takes the maintenance over.
+const guardReason = "The BMC has unfinished work: see bmc_task in driver_internal_info. This maintenance ends with that work."
+
+// keepGuard runs in every commit. A node whose task has outlived its flow is in maintenance and has the key unfinishedTask, however the
+// flow has ended. So clients see the guard, and do not retry.
+func (s *step) keepGuard() {
+	n := s.n
+	s.trackBMCTask()
+	if n.DriverInternalInfo[node.BMCTaskKey] != nil {
+		s.noteLateBoot()
+	}
+	t, kept := n.KeptBMCTask()
+	if kept && s.old.Maintenance && !n.Maintenance && s.endsMaintenance() && s.endsWithMaintenance(t) {
+		s.releaseGuard()
+	} else if kept {
+		s.raiseGuard(t)
+	}
+	if !n.Maintenance {
+		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.UnfinishedTaskKey)
+	}
+}
+
+// endsMaintenance reports whether the message is a request that can end a maintenance.
+func (s *step) endsMaintenance() bool {
+	switch s.msg.(type) {
+	case node.SetMaintenance, node.UpdateNode:
+		return true
+	default:
+		return false
+	}
+}
+
+func (s *step) raiseGuard(t node.BMCTask) {
+	n, flow := s.n, s.old.ProvisionState.Flow()
+	if n.DriverInternalInfo[node.UnfinishedTaskKey] == nil {
+		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.UnfinishedTaskKey, t.Step)
+		warning := t.Warning(n)
+		n.GuardWarning = warning
+		s.history(cmp.Or(flow.History, "conductor"), warning, true)
+		if n.LastError != "" && !strings.HasSuffix(n.LastError, ".") {
+			warning = ". " + warning
+		} else if n.LastError != "" {
+			warning = " " + warning
+		}
+		n.LastError += warning
+	}
+	if !n.Maintenance || n.Fault == node.FaultPower { // the recovery from a power failure would end the maintenance
+		n.Maintenance, n.MaintenanceReason, n.Fault = true, guardReason, flow.Fault
+	}
+}
+
+// liftGuard forgets the node's task, and ends a maintenance that was only for the guard.
+func (s *step) liftGuard(text string, failed bool) {
+	n := s.n
+	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.BMCTaskKey, node.UnfinishedTaskKey)
+	if n.MaintenanceReason == guardReason {
+		n.Maintenance, n.MaintenanceReason, n.Fault = false, "", ""
+	}
+	if before, found := beforeGuardWarning(n); found {
+		n.LastError = before + text
+	}
+	n.GuardWarning = ""
+	s.history("conductor", text, failed)
+}
+
+// beforeGuardWarning returns the part of last_error that precedes the guard's warning, and whether that is still there.
+func beforeGuardWarning(n *node.Node) (before string, found bool) {
+	if n.GuardWarning != "" {
+		before, _, found = strings.Cut(n.LastError, n.GuardWarning)
+		return before, found
+	}
+	// A conductor up to 0.3.0 has written the record, and leaves only the text.
+	before, _, found = strings.Cut(n.LastError, "The BMC of node "+n.UUID+" ")
+	return before, found && strings.Contains(n.LastError, "ferrite node release")
+}
+
+// releaseGuard lifts the guard on an operator's word.
+func (s *step) releaseGuard() {
+	work := s.old.Guarded()
+	s.liftGuard(fmt.Sprintf("The guard for %s was released by %s, without proof that it has ended.", work, by(s.env.Meta.By)), true)
+}
+
+// onTaskSeen stores the look, unless the machine was switched or the record has changed meanwhile.
+func (s *step) onTaskSeen(m node.TaskSeen) (node.Decision, error) {
+	t, kept := s.n.KeptBMCTask()
+	same := func(a, b node.BMCTask) bool { return reflect.DeepEqual(a.Stored(), b.Stored()) }
+	if !kept || s.n.Intent != nil || !same(t, m.Was) {
+		return node.Decision{}, nil
+	}
+	m.Is.Path, m.Is.Job = cmp.Or(m.Is.Job, m.Is.Path), ""
+	switch previous, remains := m.Is.Previous(); {
+	case m.Over && remains:
+		s.history("conductor", strings.TrimSpace(fmt.Sprintf("The guard stays for %s, although %s has ended. %s", previous, m.Is, m.Is.Failure)), m.Is.Failure != "")
+		s.setBMCTask(previous)
+	case m.Over && m.Is.Failure != "":
+		s.liftGuard(fmt.Sprintf("The guard is lifted, because %s has failed: %s", m.Is, m.Is.Failure), true)
+	case m.Over:
+		s.liftGuard(fmt.Sprintf("The guard is lifted, because %s has ended.", m.Is), false)
+	case same(t, m.Is) && s.n.Maintenance:
+		return node.Decision{}, nil
+	default:
+		s.setBMCTask(m.Is)
+	}
+	return s.commit()
+}

@@ -1,0 +1,145 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"ferrite/node"
+)
+
+// FromBackup turns a node of a backup into that of the restored cluster (L6). The decision has no effects, and its history says what
+// was open. The owner stays as it is, because no conductor runs yet.
+func FromBackup(env node.Env, n *node.Node) (node.Decision, error) {
+	env.Facts.Wiring.Cabled = true // a restore reads no ports, and a call to Neutron that was open may have bound one (S18)
+	s := &step{env: env, old: n, n: n.Clone()}
+	if _, known := n.BMCTask(); !known { // a flow of 0.2.0 has its task only in its steps (S17)
+		s.trackBMCTask()
+	}
+	d, err := s.distrust("restored from a backup")
+	if err != nil {
+		return node.Decision{}, err
+	}
+	d.Node.Owner, d.Node.Fenced = n.Owner, n.Fenced
+	return d, nil
+}
+
+// Protect returns a restored node in maintenance, because its machine may be in use (L6).
+func Protect(n *node.Node, why string) *node.Node {
+	s := &step{n: n.Clone()}
+	if s.suspect(why); outerChanged(n, s.n) {
+		s.n.Outer++
+	}
+	return s.n
+}
+
+// distrust handles a record that may be older than its machine (L6). After a crash, nothing has happened since the last commit, so an
+// operation can go on. Here it may have ended long ago, and the machine may serve a tenant by now: nothing continues by itself.
+func (s *step) distrust(how string) (node.Decision, error) {
+	n := s.n
+	n.Unread, n.Overdue, n.SyncFails = true, nil, 0
+	n.Doubted, n.Check = false, node.Check{}
+	s.distrustAgent()
+	forgetReturn(n)
+	i := n.Intent
+	if i != nil && i.Released != nil {
+		i.Verb, i.Phase, i.Class, i.Released = i.Released.Verb, i.Released.Phase, i.Released.Class, nil
+	}
+	if what := n.SideOperation(); what != "" {
+		s.dropOperation(how, what)
+	}
+	const advice = "It may have ended since, and the machine may be in use now. Check the machine before you"
+	switch state, f := n.ProvisionState, n.ProvisionState.Row(); {
+	case f.Hold:
+		if p := n.Paused; p != nil && p.Agent { // an unhold then looks at the machine first, as under doubt
+			n.Check = node.Check{Caution: node.AfterDoubt, InRamdisk: inRamdisk(n)}
+		}
+		s.fail(state.Flow().History, "The node was %s in state %q, and stays held. %s unhold or abort it.", how, state, advice)
+	case f.Stuck || f.Wait:
+		if _, err := s.failFlow("", "The node was %s in state %q, and that work is not continued. %s start it again.", how, state, advice); err != nil {
+			return node.Decision{}, err
+		}
+	}
+	// A failed flow usually switches its machine off, or ejects its CD.
+	n.Intent, n.TargetPowerState, s.d.Effects = nil, "", nil
+	s.d.Notices = withoutPowerStart(s.d.Notices)
+	return s.commit()
+}
+
+// dropOperation ends such an operation.
+func (s *step) dropOperation(how, what string) {
+	n := s.n
+	console, target := n.Intent != nil && n.Intent.Verb == node.VerbConsole, n.TargetPowerState
+	n.Intent, n.TargetPowerState = nil, ""
+	if console { // a console that is wanted comes back, as after a restart (N4)
+		return
+	}
+	earlier := n.LastError
+	s.fail("takeover", "The node was %s while %q was under way, and that is not continued. Ask again if it is still wanted.", how, what)
+	if earlier != "" && n.ProvisionState.Row().Failure { // the operator still needs to know why the flow failed
+		n.LastError = earlier
+	}
+	if target != "" {
+		s.notice(node.Notice{Action: "power_set", Status: node.Failure, ToPower: target})
+	}
+}
+
+func withoutPowerStart(all []node.Notice) (kept []node.Notice) {
+	for _, x := range all {
+		if x.Action != "power_set" || x.Status != node.Start {
+			kept = append(kept, x)
+		}
+	}
+	return kept
+}
+
+// firstSample takes the first reading of an Unread node: the record follows the machine, whatever the settings say.
+func (s *step) firstSample(hw node.PowerState) (node.Decision, error) {
+	why := "the record is from before " + unreadSince(s.n)
+	s.seenAgain(hw)
+	s.n.SyncFails = 0
+	if hw == s.n.PowerState {
+		return s.commit()
+	}
+	return s.believe(hw, why)
+}
+
+// unreadSince names the event that has made the node Unread.
+func unreadSince(n *node.Node) string {
+	if n.Doubted {
+		return "the doubt about the data folder arose"
+	}
+	return "the restore or recovery"
+}
+
+// readByOperation ends Unread when an operation has read the machine, so that a site without the power sync has a way on.
+func (s *step) readByOperation(i *node.Intent, m node.Done) {
+	if !s.n.Unread || m.Err != "" || m.ReadErr != "" {
+		return
+	}
+	switch power := i.IsPowerAction(); {
+	case i.Verb == node.VerbSteps && i.Switches() == node.PowerOn && m.Already, i.Verb == node.VerbSteps && i.Switches() == node.PowerOff && !m.Already:
+		s.seenAgain(node.PowerOn) // a parent's step has found the machine running, and its node may be available
+	case i.Verb == node.VerbVerify, i.Switches() != "":
+		s.n.Unread = false
+	case power && i.Phase == phaseOn && m.Already, power && (i.Phase == phaseOff || i.Phase == phaseSoftOff) && !m.Already:
+		s.seenAgain(node.PowerOn)
+	case power && i.Phase != phaseReset && i.Phase != phaseResetWait:
+		s.seenAgain(node.PowerOff)
+	}
+}
+
+// seenAgain ends Unread. An available machine that runs may have been deployed since the record was written.
+func (s *step) seenAgain(hw node.PowerState) {
+	n := s.n
+	suspect := hw == node.PowerOn && n.UnreadAndAvailable(s.env.Facts.NoMachine)
+	started := n.Unread && n.Doubted && hw == node.PowerOn && n.PowerState == node.PowerOff
+	if n.Unread = false; started {
+		s.suspectStart()
+	}
+	if started || !suspect {
+		return
+	}
+	why := "The machine was found running, although the node is available. The record is from before " + unreadSince(n) + ", and the machine may have been deployed since. " + adoptAdvice
+	s.history("monitoring", why, true)
+	s.suspect(why)
+}

@@ -1,0 +1,58 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"ferrite/node"
+)
+
+// resolved records the resolved address of the BMC's host name and reports whether it changed.
+func (s *step) resolved(address string) bool {
+	if address == "" || address == s.n.Resolved {
+		return false
+	}
+	s.n.Resolved, s.n.Unproven = address, true // until the login succeeds there
+	return true
+}
+
+// proved ends Unproven when an operation, or a part of a flow, has read or switched the power. Nothing else shows a login: the other
+// interfaces of the node may be ones that contact no BMC.
+func (s *step) proved(i *node.Intent, m node.Done) {
+	if m.Err == "" && m.ReadErr == "" && (i.Verb == node.VerbVerify || i.IsPowerAction() || i.Switches() != "" && i.Waits == "") {
+		s.n.Unproven = false
+	}
+}
+
+// share notes in last_error that another node shares the machine (why; "" = none does), while that holds and there is no other error.
+// The history records the start and the end.
+func (s *step) share(why string) {
+	n := s.n
+	switch why = n.SharedNote(why); why {
+	case n.Shared:
+	case "":
+		if n.LastError == n.Shared {
+			n.LastError = ""
+		}
+		s.history("monitoring", "No other node has the BMC any more: the power sync puts the machine back to its recorded state again.", false)
+	default:
+		s.fail("monitoring", "%s", why)
+	}
+	n.Shared = why
+	if n.LastError == "" {
+		n.LastError = why
+	}
+}
+
+// moved forgets what was known of the BMC when a change of driver_info makes it obsolete.
+func (s *step) moved() {
+	d := s.env.Facts.Drivers
+	was, _ := d.WhereIs(s.old)
+	if host, _ := d.WhereIs(s.n); host != was {
+		s.n.Resolved = ""
+	}
+	if at := d.MachineOf(s.n); at != d.MachineOf(s.old) {
+		s.n.Unproven = at != ""
+		s.share("")
+	}
+}

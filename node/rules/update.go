@@ -1,0 +1,229 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"ferrite/internal/prose"
+	"ferrite/node"
+)
+
+// loose are the states in which interfaces and resource class may change (spec fsm.json patch.interfaces).
+var loose = []node.State{node.Enroll, node.Inspecting, node.InspectWait, node.Manageable, node.Available}
+
+// onUpdateNode handles PATCH (spec api-rules.md section 5, rows 6-8), and start, end or error of node.update.
+func (s *step) onUpdateNode(m node.UpdateNode) (node.Decision, error) {
+	op, n := m.MsgName(), s.n
+	if err := s.locked(op); err != nil {
+		return s.refusedUpdate(m, err)
+	}
+	if m.Base != s.old.Outer {
+		return node.Decision{}, node.Refuse(op, n, node.Stale, "Node %s changed while the request was made: it is at version %d, wanted %d. Read it and try again.", n.UUID, s.old.Outer, m.Base)
+	}
+	if err := s.patchAllowed(op, m); err != nil {
+		return s.refusedUpdate(m, err)
+	}
+	s.assign(m)
+	if err := s.patchRules(op, m); err != nil {
+		if kindOf(err) == node.NoHost { // found before the start event (spec notifications.md section 2)
+			return node.Decision{}, err
+		}
+		return s.refusedUpdate(m, err)
+	}
+	if m.Veto != "" {
+		return s.refusedUpdate(m, node.Refuse(op, n, cmp.Or(m.VetoKind, node.Invalid), "%s", m.Veto))
+	}
+	s.sideEffects(m)
+	s.notice(node.Notice{Action: "update", Status: node.Start, API: true, Node: s.snap()})
+	s.notice(node.Notice{Action: "update", Status: node.End, API: true})
+	s.d.Reply = s.n
+	return s.commit()
+}
+
+// refusedUpdate reports a refused PATCH: its notices show the new values, which are not stored.
+func (s *step) refusedUpdate(m node.UpdateNode, err error) (node.Decision, error) {
+	s.assign(m)
+	return s.refused("update", err)
+}
+
+// assign copies the changed fields.
+func (s *step) assign(m node.UpdateNode) {
+	for _, f := range m.Changed {
+		if kind, ok := strings.CutSuffix(f, "_interface"); ok {
+			in := make(map[string]string, len(s.n.Interfaces))
+			maps.Copy(in, s.n.Interfaces)
+			in[kind] = m.Want.Interfaces[kind]
+			s.n.Interfaces = in
+			continue
+		}
+		node.Patchable.Copy(s.n, m.Want, f)
+	}
+	s.n.ConductorGroup = strings.ToLower(s.n.ConductorGroup)
+}
+
+// patchAllowed refuses a PATCH while the node is in a state transition (spec fsm.json patch.transition).
+func (s *step) patchAllowed(op string, m node.UpdateNode) error {
+	n := s.old
+	onlyInstance := slices.Equal(m.Changed, []string{"instance_uuid"}) && m.Want.InstanceUUID == "" && n.Maintenance
+	if n.TargetProvisionState != "" && !n.ProvisionState.Row().Patch && !onlyInstance {
+		refusal := node.Refuse(op, n, node.Conflict, "Node %s can not be updated while a state transition is in progress.", n.UUID)
+		refusal.InTransition = true
+		return refusal
+	}
+	if n.ProvisionState == node.Inspecting && s.env.Meta.Minor >= 39 {
+		return node.Refuse(op, n, node.Conflict, "Node %s can not be updated while it is in state %q.", n.UUID, n.ProvisionState)
+	}
+	return nil
+}
+
+// patchRules are the rules outside the FSM (spec fsm.json rules_outside_fsm), checked on the new values.
+func (s *step) patchRules(op string, m node.UpdateNode) error {
+	a, b := s.old, s.n
+	changed := func(f string) bool { return slices.Contains(m.Changed, f) }
+	free := slices.Contains(loose, a.ProvisionState)
+	if changed("driver") && a.Driver != b.Driver && a.ConsoleEnabled {
+		if s.env.Policy.Refuses(op, a) == nil {
+			return node.Refuse(op, a, node.Conflict, "Node %s has its console enabled: wanted it disabled before the driver changes.", a.UUID)
+		}
+		b.ConsoleEnabled, b.ConsoleWanted = false, false // a disabled hardware type has no console, and could not disable it
+	}
+	var kinds []string
+	for _, f := range m.Changed {
+		if kind, ok := strings.CutSuffix(f, "_interface"); ok && a.Interfaces[kind] != b.Interfaces[kind] {
+			kinds = append(kinds, kind)
+		}
+	}
+	if len(kinds) > 0 && !free && !a.Maintenance {
+		return node.Refuse(op, a, node.Conflict, "Cannot change interfaces of node %s while it is in state %q: wanted one of %s, or maintenance.", a.UUID, a.ProvisionState, prose.OneOf(loose))
+	}
+	if changed("driver") {
+		if m.ResetInterfaces {
+			b.Interfaces = keep(b.Interfaces, m.Changed)
+		}
+		kinds = append(kinds, "driver")
+	}
+	if len(kinds) > 0 || changed("conductor_group") {
+		if err := s.hardware(op, b, append([]string{}, kinds...)); err != nil {
+			return err
+		}
+	}
+	if a.ResourceClass != "" && a.ResourceClass != b.ResourceClass && !free {
+		return node.Refuse(op, a, node.Conflict, "Cannot change resource_class of node %s while it is in state %q: wanted one of %s.", a.UUID, a.ProvisionState, prose.OneOf(loose))
+	}
+	if a.InstanceUUID != "" && b.InstanceUUID != "" && a.InstanceUUID != b.InstanceUUID {
+		return node.Refuse(op, a, node.Conflict, "Node %s is associated with instance %s.", a.UUID, a.InstanceUUID)
+	}
+	if changed("instance_uuid") && b.InstanceUUID == "" && a.AllocationUUID != "" && !free && !a.Maintenance {
+		return node.Refuse(op, a, node.Conflict, "Cannot remove instance_uuid of node %s while it is in state %q and allocated: set maintenance first.", a.UUID, a.ProvisionState)
+	}
+	protectable := a.ProvisionState == node.Active || a.ProvisionState == node.Rescue || a.Reinstalls
+	if b.Protected && !a.Protected && !protectable {
+		return node.Refuse(op, a, node.Conflict, "Node %s can not be protected in state %q: wanted \"active\" or \"rescue\".", a.UUID, a.ProvisionState)
+	}
+	if changed("protected_reason") && b.ProtectedReason != "" && !b.Protected {
+		return node.Refuse(op, a, node.Invalid, "protected_reason needs protected to be true.")
+	}
+	if b.Retired && !a.Retired && a.ProvisionState == node.Available {
+		return node.Refuse(op, a, node.Conflict, "Node %s can not be retired in state \"available\": manage it first.", a.UUID)
+	}
+	if changed("retired_reason") && b.RetiredReason != "" && !b.Retired {
+		return node.Refuse(op, a, node.Invalid, "retired_reason needs retired to be true.")
+	}
+	if changed("owner") && a.AllocationUUID != "" && a.PlacedOwner != b.PlacedOwner {
+		return node.Refuse(op, a, node.Conflict, "Cannot change owner of node %s while it is allocated.", a.UUID)
+	}
+	return nil
+}
+
+// keep drops all interfaces but those that the patch itself names, so that the others get the new driver's defaults.
+func keep(in map[string]string, changed []string) map[string]string {
+	out := map[string]string{}
+	for _, f := range changed {
+		if kind, ok := strings.CutSuffix(f, "_interface"); ok {
+			out[kind] = in[kind]
+		}
+	}
+	return out
+}
+
+// sideEffects applies the changes that a PATCH implies (spec api-rules.md section 5 row 7).
+func (s *step) sideEffects(m node.UpdateNode) {
+	n := s.n
+	if !sameLogin(s.env.Facts.Drivers, s.old, n) {
+		n.Refused = nil
+	}
+	s.moved()
+	if slices.Contains(m.Changed, "deploy_interface") || m.ResetInterfaces { // the operator's choice outlasts the instance
+		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.OriginalDeployKey, node.DetectedDeployKey)
+	}
+	if slices.Contains(m.Changed, "maintenance") && !n.Maintenance {
+		n.MaintenanceReason, n.Fault = "", ""
+	}
+	if !n.Protected {
+		n.ProtectedReason = ""
+	}
+	if !n.Retired {
+		n.RetiredReason = ""
+	}
+	if slices.Contains(m.Changed, "instance_uuid") && n.InstanceUUID == "" {
+		n.AllocationUUID = ""
+	}
+	if d, _ := n.InstanceInfo["display_name"].(string); slices.Contains(m.Changed, "instance_info") && n.InstanceName == "" {
+		n.InstanceName = d
+	}
+}
+
+// onSetMaintenance handles PUT and DELETE /maintenance: one commit, no intent (S8).
+func (s *step) onSetMaintenance(m node.SetMaintenance) (node.Decision, error) {
+	n := s.n
+	if m.On && m.Suspect {
+		s.suspect(m.Reason)
+	} else {
+		n.Maintenance, n.MaintenanceReason = m.On, m.Reason
+	}
+	if !m.On {
+		n.MaintenanceReason, n.Fault = "", ""
+	}
+	if err := s.locked(m.MsgName()); err != nil {
+		return s.refused("maintenance_set", err)
+	}
+	s.notice(node.Notice{Action: "maintenance_set", Status: node.Start, API: true, Node: s.snap()})
+	s.notice(node.Notice{Action: "maintenance_set", Status: node.End, API: true})
+	return s.commit()
+}
+
+// traitsAfter returns the node's traits after the change.
+func traitsAfter(m node.SetTraits, now []string) []string {
+	switch {
+	case m.Add != "":
+		out := append(slices.Clone(now), m.Add)
+		slices.Sort(out)
+		return slices.Compact(out)
+	case m.Remove != "":
+		return slices.DeleteFunc(slices.Clone(now), func(t string) bool { return t == m.Remove })
+	default:
+		return m.Traits
+	}
+}
+
+// onSetTraits changes the traits; it is a node.update for subscribers.
+func (s *step) onSetTraits(m node.SetTraits) (node.Decision, error) {
+	s.n.Traits = traitsAfter(m, s.old.Traits)
+	if err := s.locked(m.MsgName()); err != nil {
+		return s.refused("update", err)
+	}
+	if n := len(s.n.Traits); n > node.MaxTraits {
+		return s.refused("update", node.Refuse(m.MsgName(), s.old, node.Invalid, "A node may have at most %d traits, found %d.", node.MaxTraits, n))
+	}
+	if m.Remove != "" && !slices.Contains(s.old.Traits, m.Remove) {
+		return s.refused("update", node.Refuse(m.MsgName(), s.old, node.NotFound, "Node %s doesn't have a trait '%s'", s.old.UUID, m.Remove))
+	}
+	s.notice(node.Notice{Action: "update", Status: node.Start, API: true, Node: s.snap()})
+	s.notice(node.Notice{Action: "update", Status: node.End, API: true})
+	return s.commit()
+}
