@@ -53,7 +53,8 @@ var table = []Row{
 	{[]Kind{Enrolled, InUse, Suspect}, Second, anybody &^ CleanUp, changes | Provisions | Offers | EndsInstance},
 	{[]Kind{Enrolled, InUse, Suspect}, Second, CleanUp, Starts | Cuts},
 	{[]Kind{Enrolled, InUse, Suspect}, Peer, anybody, Erases | EndsInstance},
-	{[]Kind{Enrolled}, Peer, anybody, Cuts | MayCrash}, // F2
+	{[]Kind{Enrolled}, Peer, anybody, Cuts | MayCrash},               // F2
+	{[]Kind{Enrolled, InUse, Suspect}, Peer, PowerSync, SwitchesOff}, // also before the other node has logged in (S15)
 	{[]Kind{Protected, TeardownLimit}, Own, Requests, loses},
 
 	// L6. A request to switch a machine on or off rests on no record, and may be needed in an emergency.

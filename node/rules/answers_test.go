@@ -351,6 +351,16 @@ func TestTwoMarkedNodesCanSwitchTheirMachineOff(t *testing.T) { // G2
 	assert.Equal(t, done, s.ask(question{msg: node.SetPower{Target: node.PowerOff}}))
 }
 
+func TestThePowerSyncSparesAMachineThatASecondNodeHasInUse(t *testing.T) { // H2
+	q := question{state: node.Active, power: node.PowerOff, msg: node.SyncSample{Rev: 1, State: node.PowerOn}}
+	s := newScene(q)
+	s.second = newNode("n2", node.Enroll) // it has not logged in, so it does not contend for the machine
+	for _, n := range []*node.Node{s.n, s.second} {
+		marks["enrolled as in use"](n)
+	}
+	assert.Equal(t, believed, s.ask(q))
+}
+
 func TestAProtectionThatAppearsStopsTheNextCommandButNoReboot(t *testing.T) { // G1, S9
 	s := newScene(question{state: node.Manageable})
 	d, err := rules.Step(s.env, s.n, node.SetPower{Target: node.Rebooting})

@@ -74,7 +74,8 @@ func TestFixedStoriesBreakNothing(t *testing.T) {
 
 func TestASeedTellsTheSameStoryTwice(t *testing.T) {
 	for seed := range uint64(20) {
-		require.Equal(t, plot.Draw(seed).Tell(true), plot.Draw(seed).Tell(true), "seed %d", seed)
+		first, second := plot.Draw(seed).Tell(true), plot.Draw(seed).Tell(true)
+		require.Equal(t, first, second, "seed %d", seed)
 	}
 	assert.NotEqual(t, plot.Draw(1).Tell(true), plot.Draw(2).Tell(true))
 }
