@@ -72,6 +72,19 @@ func TestANodeAndAPlanListAllObstaclesAtOnce(t *testing.T) {
 	})
 }
 
+func TestARefusalForMaintenanceNamesTheOtherObstacles(t *testing.T) {
+	onFakeClock(t, func(t *testing.T) {
+		c := start(t, settings(t))
+		u := newJobUser(t, c)
+		u.deploy("n1")
+		marks := []client.Op{{Op: "add", Path: "/protected", Value: true}, {Op: "add", Path: "/maintenance", Value: true}}
+		require.NotContains(t, u.run("n1", "patch", "", marks...), "failed")
+		status, body := ask(t, c, "PUT", "/v1/nodes/n1/states/provision", `{"target":"rebuild"}`)
+		assert.Equal(t, 400, status)
+		assert.Contains(t, body, "in maintenance mode. The node is protected.")
+	})
+}
+
 func TestARunningFirmwareWriteSaysNotToCutThePower(t *testing.T) { // S17
 	onFakeClock(t, func(t *testing.T) {
 		const warning = "Firmware is being written. Do not cut the power."

@@ -152,7 +152,7 @@ func (r *request) provision(target string, args map[string]any) error {
 		return tooNew("target "+target, since)
 	}
 	if n.Maintenance && node.ArgumentsOf(target) == node.FlowDeploy {
-		return invalid("The provisioning operation can't be performed on node %s because it's in maintenance mode.", n.UUID)
+		return r.refuseInMaintenance(n, target)
 	}
 	if !known {
 		return invalid("The requested action \"%s\" could not be understood.", target)
