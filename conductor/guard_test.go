@@ -124,8 +124,7 @@ func TestAnImageThatAnAbortedFlowHasStagedIsWrittenUnderGuard(t *testing.T) { //
 			t.Error("the metrics do not count the node")
 		}
 		r.set("m", "/driver_info/redfish_auth_type", `"basic"`)
-		r.want(202, "PUT", "nodes/twin/states/power", `{"target":"power off"}`)
-		r.settles("twin", "manageable", "another node has the same machine")
+		r.want(409, "PUT", "nodes/twin/states/power", `{"target":"power off"}`, "has the same machine", "Do not cut the power")
 
 		r.redfish.BMC(0).SetFault("")
 		r.awaitTask("m", "the end of the guard", func(_ node.BMCTask, known bool) bool { return !known })
