@@ -13,16 +13,16 @@ import (
 )
 
 func TestAMachineInUseThatStartsTheInspectionRamdiskGetsAProblem(t *testing.T) {
-	onGateRig(t, 2, func(c *Config) { c.Health.Interval = 15 * time.Minute }, func(r *guardRig) {
+	configure := func(c *Config) {
+		c.Health.Interval = 15 * time.Minute
+		c.Discovery.Enabled = true // an unknown card gets the ramdisk
+	}
+	onGateRig(t, 1, configure, func(r *guardRig) {
 		const cause = "in use, but started the inspection ramdisk"
 		hasProblem := func() bool { return newJobUser(r.t, r.c).selected("health=critical") == "marked" }
 		r.runsTenant(0)
 		r.ipmiNode("marked", 0)
 		r.markInUse("marked")
-		r.ipmiNode("new", 1)
-		r.set("new", "/inspect_interface", `"agent"`)
-		r.ask(202, "new", "inspect", "")
-		testwait.Until(r.t, "the start of the inspected machine", r.bmcs.BMC(1).Power)
 
 		r.bmcs.BMC(0).SetBootDevice("pxe", true)
 		r.bmcs.BMC(0).Restart()
