@@ -38,7 +38,7 @@ func (f forecast) childrenInUse(n *node.Node) (uuids []string) {
 	return uuids
 }
 
-// stoppedInUse returns the other machines in use that the request to a node stops, whoever may see them. Few nodes have children, so only
+// stoppedInUse returns the other machines in use that the request to a node stops, also those that the caller may not see. Few nodes have children, so only
 // their requests are planned.
 func (f forecast) stoppedInUse(uuid string) []*node.Node {
 	n := f.find(uuid)

@@ -51,7 +51,8 @@ func (p *planner) addedByAgent(f *Flow) []node.StepSpec {
 	}
 	steps := []node.StepSpec{{Interface: "deploy", Step: "erase_devices_metadata", Priority: 99}, {Interface: "deploy", Step: "erase_devices", Priority: 10}}
 	for _, o := range p.policy.CleanOverrides() {
-		if steps = slices.DeleteFunc(steps, func(st node.StepSpec) bool { return st.Key() == o.Key() }); o.Priority > 0 {
+		steps = slices.DeleteFunc(steps, func(st node.StepSpec) bool { return st.Key() == o.Key() })
+		if o.Priority > 0 {
 			steps = append(steps, o)
 		}
 	}

@@ -70,7 +70,7 @@ var abouts = []About{
 	{
 		Kinds: []Kind{Protected}, Title: "protected",
 		Reason:  "The node is protected.",
-		Ends:    "Ask whoever has protected it, then unset the flag.",
+		Ends:    "Ask the person who protected it, then unset the flag.",
 		Command: "ferrite node set NODE protected=false",
 	},
 	{

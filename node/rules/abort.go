@@ -97,7 +97,8 @@ func (s *step) leaveRamdisk(from node.State, i *node.Intent, cut bool) {
 		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.LeftInRamdiskKey, true)
 	}
 	released := s.old.Intent != nil && s.old.Intent.Released != nil // a release by force must leave the node idle (S13)
-	if i == nil || !i.Agent || !n.ProvisionState.Row().Failure || released {
+	failedInRamdisk := i != nil && i.Agent && n.ProvisionState.Row().Failure
+	if !failedInRamdisk || released {
 		return
 	}
 	if !s.mayCleanUp() {

@@ -29,7 +29,8 @@ func (s *step) beginsBMCTask(i *node.Intent) bool {
 	if i.Released != nil {
 		class = i.Released.Class
 	}
-	if st.Agent || st.OnChildren || !st.Kept && st.Interface != "firmware" && st.Interface != "bios" {
+	mayLeaveTask := st.Kept || st.Interface == "firmware" || st.Interface == "bios"
+	if st.Agent || st.OnChildren || !mayLeaveTask {
 		return false
 	}
 	if p, open := i.CurrentPart(); !open || !p.Runs() {

@@ -48,7 +48,7 @@ func answersBefore(obstacles []protection.Protection, fault *node.Error) bool {
 	return false
 }
 
-// withFirmwareWarning adds to a refusal for a lock or a state that the machine must keep its power. Whoever is refused without a reason
+// withFirmwareWarning adds to a refusal for a lock or a state that the machine must keep its power. A user who is refused without a reason
 // may use the BMC or the plug.
 func withFirmwareWarning(fault *node.Error, obstacles []protection.Protection, n *node.Node) *node.Error {
 	if p := obstacles[0]; p.Kind.IsFirmware() {

@@ -168,7 +168,8 @@ func (a *Allocator) candidates(x *inventory.Allocation, broken map[string]bool) 
 	if fits = where(fits, func(n *node.Node) bool { return !broken[n.UUID] }); isEmpty(fits) {
 		return noNodes, `all suitable nodes have critical health (see "ferrite node problems")`
 	}
-	if fits = where(fits, a.hasFreeMachine); isEmpty(fits) {
+	fits = where(fits, a.hasFreeMachine)
+	if isEmpty(fits) {
 		return noNodes, "the machines of all suitable nodes are in use through other nodes"
 	}
 	return fits, ""

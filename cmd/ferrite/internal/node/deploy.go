@@ -100,7 +100,8 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		return cmdutil.Explain(err, d.API)
 	}
 	named := len(args) > 0
-	if names, err = d.heedReservations(c, api, names, named); err != nil {
+	names, err = d.checkReservations(c, api, names, named)
+	if err != nil {
 		return cmdutil.Explain(err, d.API)
 	}
 	if !c.Flags().Changed("timeout") {
@@ -151,9 +152,9 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	return cmp.Or(err, d.report.Print(out, log))
 }
 
-// heedReservations returns the nodes to deploy. Whoever names a reserved node has probably reserved it, but a selector finds those of
+// checkReservations returns the nodes to deploy. A user who names a reserved node has probably reserved it, but a selector finds those of
 // other people too.
-func (d *deployCommand) heedReservations(c *cobra.Command, api *client.Client, names []string, named bool) ([]string, error) {
+func (d *deployCommand) checkReservations(c *cobra.Command, api *client.Client, names []string, named bool) ([]string, error) {
 	if named {
 		install.WarnOfReserved(c.Context(), api, c.ErrOrStderr(), names)
 		return names, nil

@@ -20,5 +20,5 @@
 //
 // # Failure
 //
-// A machine does whatever it is told, and records the harm. Its commands fail only by a fault, or where a real one would refuse them.
+// A machine carries out every command, and records the harm. Its commands fail only by a fault, or where a real one would refuse them.
 package model
