@@ -21,13 +21,18 @@ import (
 // kin implements node.Kin.
 type kin struct{ f *Fleet }
 
+func (k kin) Parent(n *node.Node) *node.Node {
+	parent, _ := k.f.cfg.Store.Node(n.ParentNode)
+	return parent
+}
+
 func (k kin) Children(n *node.Node) []*node.Node    { return k.f.Family.Records(n) }
 func (k kin) SameMachine(n *node.Node) []*node.Node { return k.f.cfg.Machines.SameMachine(n) }
 func (k kin) SameBMC(n *node.Node) []*node.Node     { return k.f.cfg.Machines.SameBMC(n) }
 
 // GateFacts returns the facts from which the protections of a machine follow. Only the power sync needs Shared too.
 func (f *Fleet) GateFacts(n *node.Node) node.Facts {
-	x := node.Facts{Drivers: f.skills, Kin: kin{f}, Trust: f.cfg.Doubts.Trust(), Wiring: wiring(f.cfg.Store, f.skills, n)}
+	x := node.Facts{Now: f.cfg.Clock(), Drivers: f.skills, Kin: kin{f}, Trust: f.cfg.Doubts.Trust(), Wiring: wiring(f.cfg.Store, f.skills, n)}
 	if d := f.driver(n, "power"); d != nil {
 		x.NoMachine = d.Caps.Recorded
 	}
@@ -87,6 +92,9 @@ func (f *Fleet) admitCommand(ctx context.Context, n *node.Node, e node.Effect) (
 func (f *Fleet) hasKin(n *node.Node, acts gate.Acts) bool {
 	k := kin{f}
 	if len(k.Children(n)) > 0 || len(k.SameMachine(n)) > 0 {
+		return true
+	}
+	if n.Fed() && gate.Reaches(gate.Parent, acts) {
 		return true
 	}
 	return gate.Reaches(gate.Neighbour, acts) && len(k.SameBMC(n)) > 0

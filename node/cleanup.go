@@ -145,7 +145,8 @@ func (w Wiring) RetriesAgent(n *Node) bool {
 // start it. So it is switched off, or taken out of that network, before anything else happens.
 func (n *Node) KeptFromDisk() bool {
 	f := n.ProvisionState.Row()
-	stopped := f.Failure || f.Hold || n.ProvisionState == Manageable // a failed node can be managed before its port is gone
+	// A failed node can be managed before its port is gone, and a teardown can fail to switch the machine off.
+	stopped := f.Failure || f.Hold || slices.Contains([]State{Manageable, Deleting, ErrorState}, n.ProvisionState)
 	i := n.FlowUnderWay()
 	bootsRamdisk := i.Pending(PartAgent) || i.Pending(PartInstallerBoot)
 	awaitsCleanUp := i == nil && (n.Intent.HasYetToRebind() || CleanUpOf(n.DriverInternalInfo).Ports) // an aborted service is active at once

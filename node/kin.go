@@ -4,6 +4,7 @@
 package node
 
 import (
+	"slices"
 	"time"
 
 	"ferrite/node/gate"
@@ -11,12 +12,31 @@ import (
 
 // Kin finds the present records of the nodes around a node. It does no IO, and the caller may keep its slices.
 type Kin interface {
+	// Parent returns the parent of n; nil = it has none.
+	Parent(n *Node) *Node
 	// Children returns the nodes whose parent is n.
 	Children(n *Node) []*Node
 	// SameMachine returns the other nodes that have n's machine.
 	SameMachine(n *Node) []*Node
 	// SameBMC returns the nodes that have another machine of n's BMC.
 	SameBMC(n *Node) []*Node
+}
+
+// Feeders returns the ancestors from which a node has its power.
+func Feeders(kin Kin, n *Node) (feeders []*Node) {
+	for child := n; child.Fed(); {
+		parent := kin.Parent(child)
+		if parent == nil || parent.UUID == n.UUID {
+			break
+		}
+		seen := slices.ContainsFunc(feeders, func(f *Node) bool { return f.UUID == parent.UUID }) // parents may form a cycle
+		if seen {
+			break
+		}
+		feeders = append(feeders, parent)
+		child = parent
+	}
+	return feeders
 }
 
 // Mark says since when a node has one of its protections.

@@ -78,23 +78,26 @@ type Node struct {
 	InspectionFinishedAt time.Time
 
 	// Safety state; never exposed directly.
-	Owner       Owner    // S1: who may write; Epoch counts owners and only grows
-	Intent      *Intent  // S8: the operation under way; nil = none, and then there is no reservation
-	Paused      *Intent  // the operation that waits for an external event; it runs nothing here and does not reserve the node
-	SyncFails   int      // P2: consecutive power-sync failures or mismatches
-	Refused     *Refusal // the BMC's refusal of the login that driver_info gives; nil = none since a login was accepted or changed
-	Resolved    string   // last resolved address of the BMC's host name; "" = no host name, or never resolved
-	Unproven    bool     `json:",omitzero"` // S15: no login has succeeded since the node got its BMC's address; see LoggedIn
-	Shared      string   // S15: why the power sync does not switch the machine, as last_error says when nothing else does; "" = it does
-	Overdue     *Overdue // target that the last power command had not reached when its operation ended; nil = none
-	TimelineSeq uint64   // counts the records written to its timeline
-	Outer       uint64   // P7: counts changes that a client can see: the ETag
-	Fenced      uint64   // S11: epoch of the claim over another owner's operation whose permits may still be valid; 0 = none may
-	Quarantined string   // S13: why Step must not run on this node any more; "" = healthy
-	Unread      bool     // L6: the record comes from a backup, a recovered log or a doubted one, and the machine has not been read since
-	Doubted     bool     `json:",omitzero"` // L6: Unread is due to doubt, so the power sync still switches the machine on
-	Suspect     bool     `json:",omitzero"` // L6: the machine may be in use against its record; it ends with the maintenance
-	Check       Check    `json:",omitzero"` // L6: of the flow under way
+	Owner     Owner    // S1: who may write; Epoch counts owners and only grows
+	Intent    *Intent  // S8: the operation under way; nil = none, and then there is no reservation
+	Paused    *Intent  // the operation that waits for an external event; it runs nothing here and does not reserve the node
+	SyncFails int      // P2: consecutive power-sync failures or mismatches
+	Refused   *Refusal // the BMC's refusal of the login that driver_info gives; nil = none since a login was accepted or changed
+	Resolved  string   // last resolved address of the BMC's host name; "" = no host name, or never resolved
+	Unproven  bool     `json:",omitzero"` // S15: no login has succeeded since the node got its BMC's address; see LoggedIn
+	Shared    string   // S15: why the power sync does not switch the machine, as last_error says when nothing else does; "" = it does
+	Overdue   *Overdue // target that the last power command had not reached when its operation ended; nil = none
+
+	MayGoOffTill time.Time `json:",omitzero"` // until then a power-off that was not seen to end may still take effect; zero = there is none
+
+	TimelineSeq uint64 // counts the records written to its timeline
+	Outer       uint64 // P7: counts changes that a client can see: the ETag
+	Fenced      uint64 // S11: epoch of the claim over another owner's operation whose permits may still be valid; 0 = none may
+	Quarantined string // S13: why Step must not run on this node any more; "" = healthy
+	Unread      bool   // L6: the record comes from a backup, a recovered log or a doubted one, and the machine has not been read since
+	Doubted     bool   `json:",omitzero"` // L6: Unread is due to doubt, so the power sync still switches the machine on
+	Suspect     bool   `json:",omitzero"` // L6: the machine may be in use against its record; it ends with the maintenance
+	Check       Check  `json:",omitzero"` // L6: of the flow under way
 
 	Reinstalls bool   `json:",omitzero"`  // G2: the deployment that runs or has failed follows an instance, whose data the machine still has
 	Unwatched  bool   `json:",omitzero"`  // P9: the machine is in use, was off before a maintenance, and has not been read since

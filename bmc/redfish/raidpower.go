@@ -62,8 +62,7 @@ func (m *machine) bootIntoSetup() {
 
 // justStarted reports whether Ferrite has switched the machine so recently that its firmware may still be looking for devices.
 func (m *machine) justStarted() bool {
-	at, err := time.Parse("2006-01-02T15:04:05", resource.Text(m.node.DriverInternalInfo["last_power_state_change"]))
-	return err == nil && time.Since(at) < storageTime && !m.booted()
+	return time.Since(m.node.SwitchedAt()) < storageTime && !m.booted()
 }
 
 // booted reports whether the firmware has found all devices: the BMC says so, or an agent runs.

@@ -38,7 +38,7 @@ func TestEachProtectionIsDescribedAndStopsSomething(t *testing.T) {
 // A reboot that was refused between its two commands would leave the machine off (S9).
 func TestNothingStopsThePowerOnOfAReboot(t *testing.T) {
 	for kind := range ranks {
-		for via := Own; via <= Neighbour; via <<= 1 {
+		for via := Own; via <= Parent; via <<= 1 {
 			assert.False(t, kind.Stops(via, Finishing, Starts), "%s via %d", kind, via)
 		}
 	}
@@ -47,6 +47,6 @@ func TestNothingStopsThePowerOnOfAReboot(t *testing.T) {
 // Two nodes of one machine must never lock each other in.
 func TestNoOtherNodeKeepsANodeFromBeingDeleted(t *testing.T) {
 	for kind := range ranks {
-		assert.False(t, kind.Stops(Child|Second|Peer|Neighbour, Operator, Forgets), kind)
+		assert.False(t, kind.Stops(Child|Second|Peer|Neighbour|Parent, Operator, Forgets), kind)
 	}
 }

@@ -19,6 +19,7 @@ const (
 	StagedForRestart Kind = "firmware_needs_restart" // it waits for the BMC's restart
 	UpdatesBMC       Kind = "firmware_of_bmc"        // in any stage: the BMC may restart by itself at its end
 
+	GoesOff        Kind = "power_off_pending"
 	Enrolled       Kind = "enrolled_in_use"
 	InUse          Kind = "in_use"
 	Protected      Kind = "protected"
@@ -100,6 +101,11 @@ var abouts = []About{
 		Kinds: []Kind{InstallerEnds}, Title: "installer is ending",
 		Reason: "The installer has made its last call, and may still be writing.",
 		Ends:   "It ends when the node is active, or the deployment is aborted.",
+	},
+	{
+		Kinds: []Kind{GoesOff}, Title: "power-off pending",
+		Reason: "A power-off was sent, and the machine has not been seen off yet. It could go down while firmware is written.",
+		Ends:   "It ends when the machine is seen off, as after a power-off or reboot that succeeds, or else after soft_power_off_timeout.",
 	},
 	{
 		Kinds: []Kind{OurNetwork}, Title: "in the agent's network",

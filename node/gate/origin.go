@@ -36,4 +36,5 @@ const (
 	Second             // it has the same machine, which the node that is asked takes for free
 	Peer               // it has the same machine, and the node that is asked knows of its use too
 	Neighbour          // it has another machine of the same BMC
+	Parent             // the machine has its power from it, perhaps through other parents
 )

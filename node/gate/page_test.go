@@ -31,7 +31,7 @@ const pageHead = "# Why is it refused?\n\n" +
 	"`ferrite node show NODE` begins with everything that protects a machine, and `--dry-run` lists all that would stop one command.\n" +
 	"A refusal gives the most serious obstacle, and names the others.\n\n" +
 	`A protection belongs to the machine, so it can come from another node: from a [child](API.md#parents-and-children) that has its power from the machine,
-from a second node with the same BMC address, or from another machine of the same BMC. Ferrite checks them when you ask, and again before each command
+from its parent, from a second node with the same BMC address, or from another machine of the same BMC. Ferrite checks them when you ask, and again before each command
 that it sends. A flow that meets one on its way fails, and says why. Only doubt holds it instead. A machine that a reboot has switched off is always switched on again.
 
 Requests are also refused for their provision [state](fsm.md), for a running operation, and for [protected disks](DISKS.md). Those refusals say what to change.
@@ -46,6 +46,7 @@ var relationWords = []struct {
 }{
 	{Own, "the node itself"},
 	{Child, "a child"},
+	{Parent, "a parent"},
 	{Second, "a second node"},
 	{Peer, "a second node, if both show the use"},
 	{Neighbour, "another machine of the BMC"},
@@ -68,6 +69,7 @@ var originWords = []struct {
 	{Installer, "the boot of an installer"},
 	{Flow, "a flow"},
 	{CleanUp, "a clean-up"},
+	{Accepted, "a request that was accepted"},
 	{Resumed, "a request after a takeover"},
 	{PowerSync, "the power sync"},
 }

@@ -31,6 +31,7 @@ type Obstacle struct {
 // relations introduce the protection of another node.
 var relations = map[gate.Relation]string{
 	gate.Child:     "has its power from this machine",
+	gate.Parent:    "gives this machine its power",
 	gate.Second:    "has the same machine",
 	gate.Peer:      "has the same machine",
 	gate.Neighbour: "has another machine of the same BMC",

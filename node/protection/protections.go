@@ -23,6 +23,7 @@ func Of(f *node.Facts, n *node.Node, acts gate.Acts) []Protection {
 			all = append(all, Protection{Kind: kind, Via: gate.Own, Of: n})
 		}
 	}
+	own(gate.GoesOff, n.MayGoOff(f.Now))
 	own(gate.Doubt, f.Trust.Doubt)
 	own(gate.Unread, n.UnreadAndAvailable(f.NoMachine))
 	own(gate.OurNetwork, f.Wiring.InOwnNetwork(n))
@@ -34,10 +35,14 @@ func Of(f *node.Facts, n *node.Node, acts gate.Acts) []Protection {
 
 	all = appendFed(all, f.Kin, n)
 	for _, other := range f.Kin.SameMachine(n) {
-		if heeds(n, other) {
+		if hasSay(other, n) {
 			all = append(all, marksOfTwin(n, other)...)
+			all = appendGoesOff(f, all, other, twinRelation(n))
 			all = appendFed(all, f.Kin, other)
 		}
+	}
+	for _, parent := range node.Feeders(f.Kin, n) {
+		all = appendGoesOff(f, all, parent, gate.Parent)
 	}
 	if gate.Reaches(gate.Neighbour, acts) { // one BMC may have thousands of virtual machines
 		all = appendNeighbours(f, all, n)
@@ -68,12 +73,40 @@ func AppendMarks(all []Protection, n *node.Node, via gate.Relation) []Protection
 	return all
 }
 
+// Switchers returns the other nodes whose power commands reach a node's machine.
+func Switchers(kin node.Kin, n *node.Node) []*node.Node {
+	others := node.Feeders(kin, n)
+	for _, other := range kin.SameMachine(n) {
+		if hasSay(other, n) {
+			others = append(others, other)
+		}
+	}
+	return others
+}
+
+// appendGoesOff adds that another node is taking the machine's power, or may yet. A node's own operation excludes its other work anyway.
+func appendGoesOff(f *node.Facts, all []Protection, other *node.Node, via gate.Relation) []Protection {
+	if !other.Intent.CutsPower() && !other.MayGoOff(f.Now) {
+		return all
+	}
+	return append(all, Protection{Kind: gate.GoesOff, Via: via, Of: other})
+}
+
+// twinRelation returns how another node with n's machine is related to n.
+func twinRelation(n *node.Node) gate.Relation {
+	if n.InUse() || n.Suspect {
+		return gate.Peer
+	}
+	return gate.Second
+}
+
 // marksOfTwin returns the protections of another node with n's machine.
 func marksOfTwin(n *node.Node, other *node.Node) []Protection {
-	if !n.InUse() && !n.Suspect {
-		return AppendMarks(nil, other, gate.Second)
+	via := twinRelation(n)
+	marks := AppendMarks(nil, other, via)
+	if via == gate.Second {
+		return marks
 	}
-	marks := AppendMarks(nil, other, gate.Peer)
 	for k := range marks {
 		if marks[k].Kind == gate.Enrolled && n.EnrolledInUse() { // otherwise neither node could switch the machine off
 			marks[k].Kind = gate.InUse
@@ -106,7 +139,7 @@ func appendFed(all []Protection, kin node.Kin, n *node.Node) []Protection {
 func appendNeighbours(f *node.Facts, all []Protection, n *node.Node) []Protection {
 	for _, other := range f.Kin.SameBMC(n) {
 		stage, busy := firmwareStage(other)
-		if !busy || !heeds(n, other) {
+		if !busy || !hasSay(other, n) {
 			continue
 		}
 		all = append(all, Protection{Kind: stage, Via: gate.Neighbour, Of: other})
@@ -117,9 +150,9 @@ func appendNeighbours(f *node.Facts, all []Protection, n *node.Node) []Protectio
 	return all
 }
 
-// heeds reports whether another node with the same address has a say about n's machine. Any project can write any address, so a node of
+// hasSay reports whether another node with the same address has a say about n's machine. Any project can write any address, so a node of
 // another project needs a login there (A6).
-func heeds(n *node.Node, other *node.Node) bool {
+func hasSay(other *node.Node, n *node.Node) bool {
 	trusted := other.PlacedOwner == "" || other.PlacedOwner == n.PlacedOwner
 	verified := other.ProvisionState != node.Enroll && other.ProvisionState != node.Verifying
 	return trusted || verified && !other.Unproven

@@ -134,6 +134,7 @@ type scene struct {
 	env                      node.Env
 	n                        *node.Node
 	child, second, neighbour *node.Node
+	parent                   *node.Node
 }
 
 func newScene(q question) *scene {
@@ -148,7 +149,7 @@ func newScene(q question) *scene {
 		Facts: node.Facts{Drivers: skills, PowerSync: true, PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting}, BootDevices: []string{"pxe"}},
 	}}
 	s.env.Policy.Enabled = nil // all are
-	s.env.Facts.Kin = s
+	s.env.Facts.Kin, s.env.Facts.Now = s, s.env.Now
 	s.n.PowerState, s.n.ParentNode = cmp.Or(q.power, node.PowerOn), "parent"
 	if q.byJob {
 		s.env.Meta.Ticket = node.Ticket{ID: "job"}
@@ -200,6 +201,20 @@ var protections = func() map[string]func(*scene) bool {
 	all := map[string]func(*scene) bool{
 		"doubt":       func(s *scene) bool { s.env.Facts.Trust.Doubt = true; return true },
 		"our network": func(s *scene) bool { s.env.Facts.Wiring.OwnPorts = true; return true },
+		"power-off pending": func(s *scene) bool {
+			s.n.MayGoOffTill = s.env.Now.Add(time.Minute)
+			return true
+		},
+		"a parent: power-off pending": func(s *scene) bool {
+			s.parent = newNode("parent", node.Active)
+			s.parent.MayGoOffTill = s.env.Now.Add(time.Minute)
+			return true
+		},
+		"a second node: shuts the machine down": func(s *scene) bool {
+			s.second = newNode("n2", node.Manageable)
+			s.second.Intent = &node.Intent{Verb: node.VerbPower, Target: node.SoftPowerOff}
+			return true
+		},
 	}
 	for name, mark := range marks {
 		other := func() *node.Node {
@@ -268,7 +283,8 @@ func (s *scene) stops(n *node.Node, e node.Effect) string {
 	}
 }
 
-// Children implements node.Kin, like the next two methods.
+// Parent implements node.Kin, like the next three methods.
+func (s *scene) Parent(*node.Node) *node.Node          { return s.parent }
 func (s *scene) Children(n *node.Node) []*node.Node    { return s.around(n, s.child) }
 func (s *scene) SameMachine(n *node.Node) []*node.Node { return s.around(n, s.second) }
 func (s *scene) SameBMC(n *node.Node) []*node.Node     { return s.around(n, s.neighbour) }

@@ -13,6 +13,10 @@ import (
 // wait restarts the deadline of a pause after a sign of life.
 func (s *step) wait(i *node.Intent) {
 	i.Probed = false
+	if i.Waits == node.WaitPerson { // a hold lasts until an operator has decided, also after an abort
+		i.Till = time.Time{}
+		return
+	}
 	if i.Stop && !i.Till.IsZero() { // an abort must end, even if the agent says "running" for ever
 		return
 	}

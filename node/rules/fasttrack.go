@@ -189,10 +189,13 @@ func (s *step) sameHands() bool {
 
 // standbyHolds reports whether a waiting agent outlasts a change that leaves the node with operation i, which may be nil.
 func (s *step) standbyHolds(i *node.Intent) bool {
-	const switchedAt = "last_power_state_change"
 	a, b := s.old, s.n
-	if !s.sameHands() || !s.fastTracks() || b.PowerState != node.PowerOn || b.LastError != "" && b.LastError != a.LastError ||
-		b.DriverInternalInfo[node.AgentURLKey] == nil || node.Text(a.DriverInternalInfo[switchedAt]) != node.Text(b.DriverInternalInfo[switchedAt]) {
+	if !s.sameHands() || !s.fastTracks() {
+		return false
+	}
+	switched := b.PowerState != node.PowerOn || !a.SwitchedAt().Equal(b.SwitchedAt())
+	failed := b.LastError != "" && b.LastError != a.LastError
+	if switched || failed || b.DriverInternalInfo[node.AgentURLKey] == nil {
 		return false
 	}
 	switch f := node.FlowOfState[b.ProvisionState]; {

@@ -132,7 +132,7 @@ func (s *step) switched(want node.PowerState, m node.Done, failed string) {
 		return
 	}
 	if !m.Already {
-		n.DriverInternalInfo = node.With(n.DriverInternalInfo, "last_power_state_change", s.env.Now.UTC().Format("2006-01-02T15:04:05.000000"))
+		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.SwitchedAtKey, s.env.Now.UTC().Format(node.SwitchedAtLayout))
 	}
 	if want == node.PowerOff {
 		s.forgetAgent()

@@ -104,18 +104,22 @@ func watchInstaller(n *node.Node, w node.Wait, e *node.Effect) bool {
 }
 
 // installerWatched judges the outcome of that effect, and records a power-off. It returns the outcome of the wait, if that is over.
-func installerWatched(n *node.Node, m node.Done, now time.Time) (_ node.Done, over bool) {
+func installerWatched(f *node.Facts, n *node.Node, m node.Done) (_ node.Done, over bool) {
 	in, _ := n.Installation()
 	p := n.Paused
+	foundOff := m.State == node.PowerOff && endsByPowerOff(in, p.Waits)
 	switch {
 	case endsWait(in, p.Waits):
 		return node.Done{Err: in.Failure}, true
-	case m.State == node.PowerOff && endsByPowerOff(in, p.Waits):
+	case foundOff && p.Waits == node.WaitInstallerCall && cutByRelative(f, n):
+		n.PowerState = node.PowerOff
+		return node.Done{Err: "the machine is off, but its parent or a second node was switched meanwhile, so the installer may not have finished"}, true
+	case foundOff:
 		in.Stage, n.PowerState = node.InstallFinished, node.PowerOff
 		in.KeepIn(n)
 		return node.Done{}, true
 	}
-	return node.Done{}, p.Waits == node.WaitInstallerEnd && !now.Before(p.Till)
+	return node.Done{}, p.Waits == node.WaitInstallerEnd && !f.Now.Before(p.Till)
 }
 
 // installerDeadline returns the deadline of a wait that begins, or that a new owner takes over. That of the installation counts from

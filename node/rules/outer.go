@@ -28,6 +28,7 @@ func outer(n *node.Node) node.Node {
 	o.Unread, o.Doubted, o.Suspect, o.Check = false, false, false, node.Check{}
 	o.Unproven, o.StoredSteps, o.Standby, o.Hardware = false, nil, nil, nil
 	o.Undo, o.Marks, o.Reinstalls, o.Unwatched = nil, nil, false, false
+	o.MayGoOffTill = time.Time{}
 	for _, m := range []*map[string]any{
 		&o.DriverInfo, &o.Properties, &o.InstanceInfo, &o.Extra, &o.NetworkData, &o.DriverInternalInfo,
 		&o.CleanStep, &o.DeployStep, &o.ServiceStep, &o.RaidConfig, &o.TargetRaidConfig,

@@ -90,7 +90,7 @@ func (s *step) woken(m node.Done) (node.Decision, error) {
 		return node.Decision{}, nil
 	case p.Waits.ForInstaller():
 		var over bool
-		if m, over = installerWatched(s.n, m, s.env.Now); !over {
+		if m, over = installerWatched(&s.env.Facts, s.n, m); !over {
 			p.Count++ // only one watch goes on
 			s.look(p)
 			return s.commit()
@@ -124,9 +124,6 @@ func (s *step) goOn() error {
 	i.Till, i.Probed, i.Unreachable = time.Time{}, false, time.Time{}
 	// The machine may have started during the hold, even if it is off again. That has used up its boot device (H4).
 	if i.Waits == node.WaitPerson && countsOnOff(&i) {
-		if i.Switches() == node.PowerOn && n.Check.Caution != node.Trusted { // a look must not take that start for somebody else's
-			s.expect(node.PowerOn)
-		}
 		s.backToPowerOff(&i)
 	}
 	n.Intent, n.Paused = &i, nil

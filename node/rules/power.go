@@ -182,7 +182,7 @@ func (s *step) powerChanged(m node.Done) {
 	n, target := s.n, s.n.Intent.Target
 	sent := target.IsReboot() || m.ReadErr == "" && !m.Already
 	if sent {
-		n.DriverInternalInfo = node.With(n.DriverInternalInfo, "last_power_state_change", s.env.Now.UTC().Format("2006-01-02T15:04:05.000000"))
+		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.SwitchedAtKey, s.env.Now.UTC().Format(node.SwitchedAtLayout))
 	}
 	if target != node.PowerOn && (sent || m.Already) {
 		n.DriverInternalInfo = wipeAgent(n.DriverInternalInfo)

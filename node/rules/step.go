@@ -18,6 +18,7 @@ import (
 // Step decides what a message does to a node. n is nil for CreateNode alone. It never changes n. A refusal is an
 // *Error; then nothing is to be committed but Decision's notices (N1: start and error of a refused API operation).
 func Step(env node.Env, n *node.Node, m node.Msg) (node.Decision, error) {
+	env.Facts.Now = env.Now
 	s := &step{env: env, msg: m}
 	if n != nil {
 		n = cautious(&env.Facts, n, m)
@@ -74,6 +75,7 @@ func (s *step) commit() (node.Decision, error) {
 			s.history("conductor", note, false)
 		}
 		s.keepCaution()
+		s.keepLateOff()
 		s.reviewStandby()
 	}
 	if p := s.n.Paused; p != nil && s.n.Intent == nil && s.old.Paused != nil {

@@ -67,6 +67,9 @@ func countsOnOff(i *node.Intent) bool {
 
 // backToPowerOff makes that step's power-off its next part.
 func (s *step) backToPowerOff(i *node.Intent) {
+	if i.Switches() == node.PowerOn && s.n.Check.Caution != node.Trusted { // a look must not take our own start for somebody else's
+		s.expect(node.PowerOn)
+	}
 	i.Part, i.Plan = 0, node.Plan{}
 	i.Part = max(0, slices.Index(i.Expand(nil), node.PartOff))
 	s.planStep(i)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"time"
 
 	"ferrite/node"
 	"ferrite/notify"
@@ -91,9 +92,6 @@ func (e *Encoder) resumed(n node.Notice) bool {
 	return !here
 }
 
-// changeLayout is how node stores last_power_state_change.
-const changeLayout = "2006-01-02T15:04:05.000000"
-
 // changed reports whether a notice describes a power change, by us or by others (spec power.md section 9, When and Not sent): the
 // end of a power action that sent a command, not of one that found the wanted state; a correction, but not the one of verification,
 // which is a step of the provision state. A resumed action may well find the wanted state because of the command that was sent
@@ -101,8 +99,7 @@ const changeLayout = "2006-01-02T15:04:05.000000"
 func changed(n node.Notice, resumed bool) bool {
 	switch {
 	case n.Action == "power_set" && n.Status == node.End:
-		at, _ := n.Node.DriverInternalInfo["last_power_state_change"].(string)
-		return resumed || at == n.At.UTC().Format(changeLayout)
+		return resumed || n.Node.SwitchedAt().Equal(n.At.Truncate(time.Microsecond))
 	case n.Action == "power_state_corrected" && n.Status == node.Success:
 		return !n.Node.ProvisionUpdatedAt.Equal(n.At)
 	default:

@@ -24,6 +24,7 @@ type machine []*node.Node
 func (m machine) GateFacts(*node.Node) node.Facts                { return node.Facts{Kin: m} }
 func (machine) Plan(*node.Node, node.SetProvision) flowplan.Plan { return flowplan.Plan{} }
 func (machine) Children(*node.Node) []*node.Node                 { return nil }
+func (machine) Parent(*node.Node) *node.Node                     { return nil }
 func (machine) SameBMC(*node.Node) []*node.Node                  { return nil }
 func (m machine) SameMachine(n *node.Node) []*node.Node {
 	return slices.DeleteFunc(slices.Clone(m), func(other *node.Node) bool { return other == n })

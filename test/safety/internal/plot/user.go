@@ -43,7 +43,9 @@ func (u *user) ask(r timeline.Request, m node.Msg) bool {
 // try records a request, carries it out, and reports whether it was accepted.
 func (u *user) try(r timeline.Request, do func() error) bool {
 	w := u.play.world
-	r.Intent &^= u.beyondItsRights()
+	if r.Intent&timeline.LiftsMark == 0 || u.twinHasTenant() { // a mere suspicion of the twin does not make the data another's
+		r.Intent &^= u.beyondItsRights()
+	}
 	if len(u.play.users) > 1 {
 		r.Text = standin.Name(u.place) + ": " + r.Text
 	}
@@ -75,6 +77,8 @@ func (u *user) beyondItsRights() timeline.Intent {
 		return timeline.GivesUpData | timeline.Interrupts
 	}
 }
+
+func (u *user) twinHasTenant() bool { return u.twin() != nil && u.twin().InUse() }
 
 func showsUse(n *node.Node) bool { return n != nil && (n.InUse() || n.Suspect) }
 

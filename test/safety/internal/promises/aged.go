@@ -34,8 +34,7 @@ func startsNothing(env node.Env, n *node.Node) error {
 	if err := errors.Join(errRestore, errRecover); err != nil {
 		return fmt.Errorf("L6: an old record is refused: %w", err)
 	}
-	console := n.Intent != nil && n.Intent.Verb == node.VerbConsole // it comes back by itself (N4)
-	open := cmp.Or(n.Paused, n.Intent) != nil && !console
+	open := cmp.Or(n.Paused, n.Intent) != nil && !isOfConsole(n.Intent) // a console comes back by itself (N4)
 	for _, d := range []node.Decision{restored, recovered} {
 		explained := d.Node.LastError != "" && len(d.History) > 0
 		if open && !explained {
@@ -49,6 +48,14 @@ func startsNothing(env node.Env, n *node.Node) error {
 		}
 	}
 	return nil
+}
+
+// isOfConsole reports whether an operation starts or stops a console, or is the release of one that does. The operation may be nil.
+func isOfConsole(i *node.Intent) bool {
+	if i != nil && i.Released != nil {
+		return i.Released.Verb == node.VerbConsole
+	}
+	return i != nil && i.Verb == node.VerbConsole
 }
 
 // staysIdle sends a node everything that comes without a person's request.

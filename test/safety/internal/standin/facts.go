@@ -20,6 +20,7 @@ const unconfirmedFor = time.Hour
 
 func (s *Site) facts(n *Node) node.Facts {
 	f := node.Facts{Drivers: skills, Kin: kin{s}, Trust: s.Trust, PowerTargets: powerTargets, PowerSync: true, BootDevices: bootDevices}
+	f.Now = start.Add(s.world.Now())
 	if n.Node == nil {
 		return f
 	}
@@ -61,6 +62,13 @@ func (s *Site) wiring(n *Node) node.Wiring {
 
 // kin implements node.Kin.
 type kin struct{ s *Site }
+
+func (k kin) Parent(n *node.Node) *node.Node {
+	if parent := k.s.find(n.ParentNode); parent != nil {
+		return parent.Node
+	}
+	return nil
+}
 
 func (k kin) Children(n *node.Node) []*node.Node {
 	return k.pick(n, func(_, other *Node) bool { return other.ParentNode == n.UUID })
