@@ -22,7 +22,8 @@ const (
 // EnrolledInUse reports whether the node has the mark. A record that only 0.3.0 has written has just the prefix, and one in which it
 // has unset retired still has the key.
 func (n *Node) EnrolledInUse() bool {
-	return n.Retired && n.DriverInternalInfo[InUseKey] == true || strings.HasPrefix(n.RetiredReason, InUsePrefix)
+	marked := n.Retired && n.DriverInternalInfo[InUseKey] == true
+	return marked || strings.HasPrefix(n.RetiredReason, InUsePrefix)
 }
 
 // AwaitsAdoption reports whether the node has the mark and no instance. Nothing but a request to this node may switch its machine.

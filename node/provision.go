@@ -62,7 +62,8 @@ func (n *Node) StateRefuses(m SetProvision) string {
 // Allows reports whether the node's state allows a request.
 func (n *Node) Allows(m SetProvision) bool {
 	_, legal := Next(n.ProvisionState, m.Event())
-	return legal && !InternalEvent(n.ProvisionState, m.Event()) || n.TakesOut(m)
+	forUsers := legal && !InternalEvent(n.ProvisionState, m.Event())
+	return forUsers || n.TakesOut(m)
 }
 
 // RescuePassword is the argument of step rescue.rescue. It is sealed in the log and leaves the record with the step (L3).

@@ -39,7 +39,11 @@ func (d Drivers) needsRamdisk(n *Node, st StepSpec, cleans bool) bool {
 	}
 	driver := d.Of(n, st.Interface)
 	row := driver.Row(st)
-	return row == nil || !driver.OutOfBand || row.Ramdisk == RamdiskAlways || row.Ramdisk == RamdiskInCleaning && cleans
+	if row == nil || !driver.OutOfBand {
+		return true
+	}
+	forCleaning := row.Ramdisk == RamdiskInCleaning && cleans
+	return row.Ramdisk == RamdiskAlways || forCleaning
 }
 
 // SkipsRamdisk reports whether the running cleaning or service boots no agent: withAgent has not added its last step.

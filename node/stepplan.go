@@ -102,8 +102,11 @@ func (n *Node) BootsAgent() bool {
 	if cmp.Or(n.Paused, n.Intent).bootsAgentFromCD() {
 		return true
 	}
-	if p := n.Paused; p != nil && p.Agent && (p.Waits == WaitAgent || p.Waits == WaitTask && !n.SkipsRamdisk()) { // it may have started by itself
-		return true
+	if p := n.Paused; p != nil && p.Agent { // it may have started by itself
+		stepRuns := p.Waits == WaitTask && !n.SkipsRamdisk()
+		if p.Waits == WaitAgent || stepRuns {
+			return true
+		}
 	}
 	i := n.Intent
 	if i == nil || !i.Agent || len(i.Steps) == 0 {

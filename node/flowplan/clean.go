@@ -64,7 +64,8 @@ func (p *planner) automatedCleaning(follows bool) {
 	p.useParts(f, boots)
 	p.checkCleaner(book)
 	steps := book.Steps
-	if f.Runbook = book.Name != ""; f.Runbook {
+	f.Runbook = book.Name != ""
+	if f.Runbook {
 		f.Notes = append(f.Notes, fmt.Sprintf("Automated cleaning runs runbook %s.", book.Name))
 	} else {
 		steps = p.driverCleanSteps()

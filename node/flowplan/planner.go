@@ -93,7 +93,8 @@ func (p *planner) useFirmware(f *Flow) {
 		}
 		if row.Check != nil {
 			v := row.Check(p.n, st.Args)
-			if f.Warnings = append(f.Warnings, v.Warnings...); v.Refusal != "" {
+			f.Warnings = append(f.Warnings, v.Warnings...)
+			if v.Refusal != "" {
 				p.report(ProblemSteps, st.Interface, badSteps, "step "+st.Name()+": "+v.Refusal)
 			}
 		}

@@ -93,7 +93,9 @@ func (s *step) stopped(i *node.Intent) (node.Decision, error) {
 // An agent has no command that cancels a step. So with cut, the power goes off whatever the settings say about failures.
 func (s *step) leaveRamdisk(from node.State, i *node.Intent, cut bool) {
 	n, off := s.n, from.Flow().OffAfterFailure
-	if node.FlowOfState[from] == node.ServiceFlow && i.EndsInInstance() && (!preparesBoot(i) || !i.FirstBoot()) { // the instance runs while the ISO is made
+	serves := node.FlowOfState[from] == node.ServiceFlow
+	instanceRuns := i.EndsInInstance() && preparesBoot(i) && i.FirstBoot() // it does while the ISO is made
+	if serves && i.EndsInInstance() && !instanceRuns {
 		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.LeftInRamdiskKey, true)
 	}
 	released := s.old.Intent != nil && s.old.Intent.Released != nil // a release by force must leave the node idle (S13)
@@ -104,12 +106,14 @@ func (s *step) leaveRamdisk(from node.State, i *node.Intent, cut bool) {
 	if !s.mayCleanUp() {
 		return
 	}
-	untouched := (node.FlowOfState[from] == node.ServiceFlow || node.FlowOfState[from] == node.RescueFlow) && preparesBoot(i) && !i.Inserted
-	// A BMC that has just failed would fail again and overwrite last_error.
-	useBMC := s.mayPowerOffAfter(i) && !untouched && i.Switches() == "" && s.env.Facts.PowerInvalid == ""
+	hasInstance := serves || node.FlowOfState[from] == node.RescueFlow
+	untouched := hasInstance && preparesBoot(i) && !i.Inserted
+	bmcWorks := i.Switches() == "" && s.env.Facts.PowerInvalid == "" // one that has just failed would fail again and overwrite last_error
+	useBMC := s.mayPowerOffAfter(i) && !untouched && bmcWorks
 	bySettings := off != nil && off(&s.env.Policy) && !i.Stop
 	wanted := cut || bySettings || strandsInstaller(n, i, s.env.Facts.Drivers)
-	powerOff := useBMC && wanted && n.PowerState == node.PowerOn && !n.DisablePowerOff
+	canGoOff := n.PowerState == node.PowerOn && !n.DisablePowerOff
+	powerOff := useBMC && wanted && canGoOff
 	var steps []node.StepSpec
 	if useBMC && i.Inserted {
 		steps = append(steps, *node.CoreParts[node.PartEject].Step)

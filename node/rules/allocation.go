@@ -94,7 +94,8 @@ func leaseOver(n *node.Node) bool {
 		return false
 	}
 	instance, _ := n.DriverInternalInfo[leasedFor].(string)
-	return slices.Contains(vacant, n.ProvisionState) || instance != "" && instance != n.InstanceUUID || project != n.Lessee
+	replaced := instance != "" && instance != n.InstanceUUID
+	return slices.Contains(vacant, n.ProvisionState) || replaced || project != n.Lessee
 }
 
 // endLease removes a lessee whose instance is gone. One that an operator has put in its place stays.

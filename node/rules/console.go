@@ -16,7 +16,9 @@ func (s *step) onSetConsole(m node.SetConsole) (node.Decision, error) {
 	if n.ConsoleEnabled == m.Enabled && (m.Enabled || !n.ConsoleWanted) {
 		return node.Decision{}, nil
 	}
-	if x := s.env.Facts; m.Enabled && x.SerialLine && x.PowerInvalid != "" && !x.Drivers.Of(n, "console").Pretends { // both use one BMC
+	x := &s.env.Facts
+	usesPowersBMC := x.SerialLine && !x.Drivers.Of(n, "console").Pretends
+	if m.Enabled && usesPowersBMC && x.PowerInvalid != "" {
 		return s.d, node.Refuse(op, n, node.Invalid, "%s", x.PowerInvalid)
 	}
 	if why := s.env.Facts.ConsoleInvalid; m.Enabled && why != "" {

@@ -60,10 +60,11 @@ func (s *step) patience(i *node.Intent) time.Duration {
 // A new owner also restarts the deadline: another clock has set it, and heartbeats were lost while no conductor ran.
 func (s *step) waited(p *node.Intent) (node.Decision, error) {
 	n, late := s.n, p.Late(s.env.Now)
+	awaitsHeartbeat := p.Inventoried && p.Waits == node.WaitAgent
 	switch {
 	case !late && s.mine(n.Owner):
 		return node.Decision{}, nil
-	case late && p.Inventoried && p.Waits == node.WaitAgent && s.mine(n.Owner):
+	case late && awaitsHeartbeat && s.mine(n.Owner):
 		return s.agentNeverHeard()
 	case !late, (n.Maintenance || !s.mine(n.Owner)) && !p.Stop: // in maintenance heartbeats start no work, so the agent is not to blame
 		p.Unreachable = time.Time{}

@@ -30,7 +30,8 @@ func cautious(f *node.Facts, n *node.Node, m node.Msg) *node.Node {
 	if _, starts := m.(node.SetProvision); starts && f.Unconfirmed && n.ProvisionState == node.Available {
 		caution, inFlow = max(caution, node.AfterRestart), true
 	}
-	if caution == node.Trusted || caution != node.AfterDoubt && !inFlow {
+	concerned := caution == node.AfterDoubt || inFlow // only doubt concerns an idle node
+	if caution == node.Trusted || !concerned {
 		return n
 	}
 	n = n.Clone()
@@ -57,10 +58,11 @@ func (s *step) keepCaution() {
 		s.suspect("The work has failed before the machine has shown that it is not in use, and the data folder may be older than the machine. Check the machine before you unset maintenance.")
 	}
 	idle := n.Intent == nil && n.Paused == nil
+	heldWhileWaiting := c.Held && !c.Withheld
 	switch doubt := s.env.Facts.Trust.Doubt; {
 	case doubt && !c.Held && n.ProvisionState.Row().Wait:
 		s.noteHeld()
-	case c.Held && !c.Withheld && (idle || !doubt):
+	case heldWhileWaiting && (idle || !doubt):
 		s.endHeld()
 	}
 	if idle {
@@ -87,7 +89,8 @@ const adoptAdvice = "If it is in use, manage and adopt the node; then, or if it 
 // calls it off may be out of date.
 func (s *step) startedByOthers(hw node.PowerState) bool {
 	f := &s.env.Facts
-	return hw == node.PowerOn && s.n.PowerState == node.PowerOff && (f.Trust.Doubt || f.Unconfirmed)
+	started := hw == node.PowerOn && s.n.PowerState == node.PowerOff
+	return started && (f.Trust.Doubt || f.Unconfirmed)
 }
 
 // acceptStart believes such a reading. An available machine that Ferrite did not start may have been deployed by a later state of this log.

@@ -28,7 +28,8 @@ func (s *step) fastTracks() bool {
 		on = *own
 	}
 	d := s.env.Facts.Drivers
-	return on && s.env.Policy.FastTrackTimeout > 0 && d.Of(s.n, "deploy").Agent && len(d.HookParts(s.n)) == 0
+	wanted := on && s.env.Policy.FastTrackTimeout > 0
+	return wanted && d.Of(s.n, "deploy").Agent && len(d.HookParts(s.n)) == 0
 }
 
 // mayKeepAgent reports whether the flow of the node's state may leave its agent running.
@@ -49,10 +50,13 @@ func (s *step) fastParts(i *node.Intent) []node.HookPart {
 
 // trackAgent notes what a finished part means for the use of an agent in more than one flow.
 func (s *step) trackAgent(i *node.Intent, p node.StepPart, l *node.Learned) {
-	switch st := i.Steps[0]; {
+	st := i.Steps[0]
+	raidByBMC := st.Interface == "raid" && !st.Agent
+	changesHardware := st.Interface == "bios" || st.Interface == "firmware" || raidByBMC
+	switch {
 	case p.Step != nil && p.Step.Step == node.StepFindAgent:
 		s.foundAgent(i, cmp.Or(cmp.Or(l, &node.Learned{}).Agent, &node.FoundAgent{}))
-	case i.Boot != nil && p.Runs() && (st.Interface == "bios" || st.Interface == "firmware" || st.Interface == "raid" && !st.Agent):
+	case i.Boot != nil && p.Runs() && changesHardware:
 		i.Boot = new(*i.Boot) // the rest of it still decides which URL of a CD is valid
 		i.Boot.Digest = ""    // the change may need a restart, or be hidden from the running kernel
 	}
@@ -170,7 +174,8 @@ func (s *step) ejectForStandby(i *node.Intent) bool {
 func (s *step) reviewStandby() {
 	n, i := s.n, cmp.Or(s.n.Paused, s.n.Intent)
 	switched := n.Paused != nil && n.Intent != nil && n.Intent.IsPowerAction() // the system on the disk may start, and ask for a token
-	if i != nil && i.Boot != nil && (switched || !s.sameHands()) {
+	knowsBoot := i != nil && i.Boot != nil
+	if knowsBoot && (switched || !s.sameHands()) {
 		i.Boot = nil
 	}
 	if n.Standby != nil && !s.standbyHolds(i) {
@@ -183,8 +188,9 @@ func (s *step) sameHands() bool {
 	a, b, d := s.old, s.n, s.env.Facts.Drivers
 	_, provisions := s.msg.(node.SetProvision) // a deployment may name its own lessee
 	changed := func(kind string) bool { return a.Interfaces[kind] != b.Interfaces[kind] }
-	return a.PlacedOwner == b.PlacedOwner && (a.Lessee == b.Lessee || provisions) && d.MachineOf(a) == d.MachineOf(b) &&
-		!slices.ContainsFunc([]string{"boot", "power", "management", "network", "storage"}, changed)
+	sameProjects := a.PlacedOwner == b.PlacedOwner && (a.Lessee == b.Lessee || provisions)
+	sameDrivers := !slices.ContainsFunc([]string{"boot", "power", "management", "network", "storage"}, changed)
+	return sameProjects && sameDrivers && d.MachineOf(a) == d.MachineOf(b)
 }
 
 // standbyHolds reports whether a waiting agent outlasts a change that leaves the node with operation i, which may be nil.
@@ -198,14 +204,28 @@ func (s *step) standbyHolds(i *node.Intent) bool {
 	if switched || failed || b.DriverInternalInfo[node.AgentURLKey] == nil {
 		return false
 	}
-	switch f := node.FlowOfState[b.ProvisionState]; {
+	flow := node.FlowOfState[b.ProvisionState]
+	switch {
 	case b.ProvisionState == node.Manageable || b.ProvisionState == node.Available:
-		return i == nil || i.IsPowerAction() && i.Target == node.PowerOn || slices.Contains([]string{node.VerbConsole, node.VerbIdentify, node.VerbIndicator, node.VerbClearLog}, i.Verb)
-	case i == nil || f != node.CleaningFlow && f != node.DeploymentFlow || i.Netboot || i.Released != nil:
+		return i == nil || leavesAgent(i)
+	case flow != node.CleaningFlow && flow != node.DeploymentFlow:
+		return false
+	case i == nil || i.Netboot || i.Released != nil:
 		return false
 	}
 	first := slices.IndexFunc(i.Steps, func(st node.StepSpec) bool { return !st.Is("", node.StepImage) })
-	return first < 0 || i.Steps[first].BootsAgent() && !i.Steps[first].OnChildren
+	if first < 0 {
+		return true
+	}
+	return i.Steps[first].BootsAgent() && !i.Steps[first].OnChildren
+}
+
+// leavesAgent reports whether an operation of a node at rest leaves a waiting agent as it is.
+func leavesAgent(i *node.Intent) bool {
+	if i.IsPowerAction() {
+		return i.Target == node.PowerOn
+	}
+	return slices.Contains([]string{node.VerbConsole, node.VerbIdentify, node.VerbIndicator, node.VerbClearLog}, i.Verb)
 }
 
 // forgetUnprovenAgent begins a flow of a node with fast track. An earlier version, or a restore, may have left the address of an agent

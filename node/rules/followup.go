@@ -19,7 +19,8 @@ func (s *step) followUp(then []node.StepSpec) {
 	then, rest := slices.Clone(then), i.Steps[1:]
 	running := node.Text(s.n.DriverInternalInfo[node.AgentURLKey]) != "" && !s.n.SkipsRamdisk()
 	for k, st := range then {
-		if st.Step == node.RebootStep.Step && i.Agent && (running || agentIsNext(rest)) {
+		needsAgent := i.Agent && (running || agentIsNext(rest))
+		if st.Step == node.RebootStep.Step && needsAgent {
 			then[k], rest = node.StepSpec{Step: node.StepBoot, Args: map[string]any{node.ForBMCArg: true}}, refreshed(rest)
 		}
 		then[k].Priority = i.Steps[0].Priority

@@ -16,7 +16,9 @@ func (s *step) powerSteps(target node.PowerState) []node.StepSpec {
 		return []node.StepSpec{{Step: node.StepAgentNext}}
 	}
 	v := s.env.Facts.Volumes
-	if s.n.ProvisionState != node.Active || target.Final() != node.PowerOn || !v.Used || v.Settled && s.n.PowerState == node.PowerOn {
+	startsInstance := s.n.ProvisionState == node.Active && target.Final() == node.PowerOn
+	attached := v.Settled && s.n.PowerState == node.PowerOn
+	if !startsInstance || !v.Used || attached {
 		return nil
 	}
 	return s.env.Facts.Drivers.HookStep(s.n, node.BeforePowerOn, node.StepPowerOn)

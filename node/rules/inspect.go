@@ -15,12 +15,13 @@ import (
 // onContinueInspection stores the result of an in-band inspection in one entry, before the agent gets its answer.
 func (s *step) onContinueInspection(m node.ContinueInspection) (node.Decision, error) {
 	op, n := m.MsgName(), s.n
+	runs := n.Paused == nil && n.Intent != nil && n.Intent.Released == nil
 	switch {
 	case !n.TakesInventory():
 		return node.Decision{}, node.Refuse(op, n, node.NotFound, "Resource could not be found.")
 	case n.Inspects() && cmp.Or(n.Paused, n.Intent).Inventoried: // the agent missed the response and retries
 		return node.Decision{}, nil
-	case n.Inspects() && n.Paused == nil && n.Intent.Released == nil && n.Intent.Switches() == node.PowerOn:
+	case n.Inspects() && runs && n.Intent.Switches() == node.PowerOn:
 		// A takeover can confirm the power later than the agent reports, and the agent gives up after five tries.
 		if s.acceptFindings(n.Intent) == nil {
 			return s.commit()

@@ -27,7 +27,11 @@ func (s *step) sought() (node.Decision, error) {
 	if i == nil {
 		i = s.n.Paused
 	}
-	if i == nil || !i.Agent || !i.Sought.IsZero() || i.Waits == node.WaitPerson || i.Waits == node.WaitFile || s.n.ProvisionState.Flow().Inventory {
+	if i == nil || !i.Agent {
+		return node.Decision{Reply: s.d.Reply}, nil
+	}
+	needsNoAgent := i.Waits == node.WaitPerson || i.Waits == node.WaitFile || s.n.ProvisionState.Flow().Inventory
+	if needsNoAgent || !i.Sought.IsZero() {
 		return node.Decision{Reply: s.d.Reply}, nil
 	}
 	i.Sought = s.env.Now
@@ -76,7 +80,8 @@ func (s *step) revive(why string) (node.Decision, error) {
 		rest = rest[1:]
 	}
 	s.bootAgentBefore(i, rest)
-	if waited != node.WaitAgent && st.Agent && !s.repeats(st) && s.holds() {
+	mayHaveRun := waited != node.WaitAgent && st.Agent
+	if mayHaveRun && !s.repeats(st) && s.holds() {
 		return s.askAbout(st, why)
 	}
 	s.history(s.n.ProvisionState.Flow().History, fmt.Sprintf("the agent is booted again: %s", why), true)
@@ -90,7 +95,8 @@ func (s *step) bootAgentBefore(i *node.Intent, steps []node.StepSpec) {
 
 // repeats reports whether a step may run twice, according to its driver or, for the agent's steps, the operator.
 func (s *step) repeats(st node.StepSpec) bool {
-	return driverRepeats(s.env.Facts.Drivers, s.n, st) || st.Agent && slices.Contains(s.env.Policy.RepeatableSteps, st.Interface+"."+st.Step)
+	bySetting := st.Agent && slices.Contains(s.env.Policy.RepeatableSteps, st.Interface+"."+st.Step)
+	return bySetting || driverRepeats(s.env.Facts.Drivers, s.n, st)
 }
 
 // keepAgent brings the agent back after a power step, or an operator during a hold, has ended it. A reboot or power_on between in-band
@@ -105,14 +111,17 @@ func (s *step) keepAgent(i *node.Intent) {
 	if next < 0 && s.env.Facts.Wiring.OwnPorts && st.SwitchesPower() { // nor in the agent's network after the last in-band step
 		next = slices.IndexFunc(i.Steps, func(st node.StepSpec) bool { return st.Is("", node.StepBack) || st.Is("", node.StepEnd) })
 	}
+	agentNeededLater := next > 0 && !st.Reboot
+	beginsReboot := st.Step == "reboot" && p.Power == node.PowerOff
+	startsWithoutAgent := st.Step == "power_on" && !heard
 	switch {
 	case next < 0 || i.Steps[next].BootsAgent() || st.OnChildren:
 	case next == 0 && !heard && p.Runs():
 		s.bootAgentBefore(i, i.Steps)
-	case next > 0 && !st.Reboot && (st.Step == "reboot" && p.Power == node.PowerOff || st.Step == "power_on" && !heard):
+	case agentNeededLater && (beginsReboot || startsWithoutAgent):
 		st.Reboot = true
 		s.startSteps(i, append([]node.StepSpec{st}, i.Steps[1:]...))
-	case next > 0 && !st.Reboot && st.Step == "power_on" && s.env.Facts.Wiring.OwnPorts:
+	case agentNeededLater && st.Step == "power_on" && s.env.Facts.Wiring.OwnPorts:
 		// The agent runs, so there is nothing to do. If the record is wrong, a power-on would start the disk in our network (H4).
 		i.Plan.Parts = nil
 	}

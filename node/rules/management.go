@@ -41,10 +41,12 @@ func (s *step) recordSetting(group, key string, value any) {
 		return
 	}
 	all, _ := s.n.DriverInternalInfo[group].(map[string]any)
-	if all = node.Without(all, key); value != nil {
+	all = node.Without(all, key)
+	if value != nil {
 		all = node.With(all, key, value)
 	}
-	if s.n.DriverInternalInfo = node.Without(s.n.DriverInternalInfo, group); len(all) > 0 {
+	s.n.DriverInternalInfo = node.Without(s.n.DriverInternalInfo, group)
+	if len(all) > 0 {
 		s.n.DriverInternalInfo = node.With(s.n.DriverInternalInfo, group, all)
 	}
 }

@@ -32,7 +32,8 @@ func (s *step) plan(i *node.Intent, offered []node.StepSpec) error {
 		}
 	}
 	_, again := done[0].Args["again"]
-	if i.Flow() == node.ServiceFlow || i.Manual || i.Runbook || again {
+	stepsAreGiven := i.Flow() == node.ServiceFlow || i.Manual || i.Runbook
+	if stepsAreGiven || again {
 		i.Steps = append(slices.Clone(done), rest...)
 		return nil
 	}
@@ -46,7 +47,8 @@ func (s *step) plan(i *node.Intent, offered []node.StepSpec) error {
 		if _, has := listed[o.Key()]; has || disabled[o.Interface+"."+o.Step] {
 			continue
 		}
-		if o.Priority = s.priority(o); o.Priority > 0 {
+		o.Priority = s.priority(o)
+		if o.Priority > 0 {
 			o.Agent = true
 			more = append(more, o)
 		}

@@ -12,12 +12,15 @@ import (
 // mayHaveSwitched reports whether a power operation that has failed may have changed the machine: its command was sent, or that of the phase
 // before, as in a reboot that has reached its "on" phase.
 func mayHaveSwitched(i *node.Intent, m node.Done) bool {
-	return m.Taken || m.Unknown || i.Target.IsReboot() && i.Phase == phaseOn
+	offWasSent := i.Target.IsReboot() && i.Phase == phaseOn
+	return m.Taken || m.Unknown || offWasSent
 }
 
 // failureText describes the failure. A power state read at the end counts as known, whatever happened to the command.
 func failureText(i *node.Intent, m node.Done) string {
-	if m.Unknown && i.Class == node.Once || mayHaveSwitched(i, m) && m.State == node.PowerUnknown {
+	lostReset := m.Unknown && i.Class == node.Once
+	unread := mayHaveSwitched(i, m) && m.State == node.PowerUnknown
+	if lostReset || unread {
 		return "outcome unknown: " + m.Err
 	}
 	return m.Err

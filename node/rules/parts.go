@@ -46,6 +46,7 @@ func (s *step) nextStep(i *node.Intent) node.Effect {
 		p.Boot = cmp.Or(s.env.Facts.Drivers.Of(s.n, "boot").MediaDevice, p.Boot)
 	}
 	e := node.Effect{Phase: fmt.Sprintf("%s %s (%d left)", word, placeOf(i), len(i.Steps)), Class: node.Repeat}
+	startsAgain := p.Power == node.PowerOn && (st.Step != "power_on" || st.Reboot)
 	switch {
 	case !ok || p.Waits != "":
 		e.Kind = node.None
@@ -53,13 +54,14 @@ func (s *step) nextStep(i *node.Intent) node.Effect {
 		e.Kind, e.Step = node.RunStep, *p.Step
 	case i.StaysOn && p.Power == node.PowerOff:
 		e.Kind = node.None
-	case i.StaysOn && p.Power == node.PowerOn && s.n.PowerState == node.PowerOn && (st.Step != "power_on" || st.Reboot):
+	case i.StaysOn && startsAgain && s.n.PowerState == node.PowerOn:
 		e.Kind, e.Act, e.Class, e.Timeout = node.DrivePower, node.Rebooting, node.Once, s.env.Policy.ChangeTimeout
 	case p.Soft:
 		e.Kind, e.Act, e.Want, e.Read, e.Timeout = node.DrivePower, node.SoftPowerOff, node.PowerOff, true, s.env.Policy.SoftTimeout
 	case p.Power != "":
 		e.Kind, e.Act, e.Want, e.Read, e.Grace = node.DrivePower, p.Power, p.Power, true, p.Grace
-		if e.Timeout = s.env.Policy.ChangeTimeout; p.Power == node.PowerOff && shutsDownFirst(s.n, i) {
+		e.Timeout = s.env.Policy.ChangeTimeout
+		if p.Power == node.PowerOff && shutsDownFirst(s.n, i) {
 			e.AskFor = s.env.Policy.SoftTimeout
 		}
 	case p.Boot != "" && s.bootDevice(st, p) == "":

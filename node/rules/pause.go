@@ -63,7 +63,8 @@ func (s *step) look(i *node.Intent) {
 		e.Kind, e.Hold = node.HoldOff, node.WaitOf(i.Steps[0].Args)
 	case i.Waits == node.WaitPerson && s.n.ProvisionState.Row().Wait: // the unhold was all that it waited for
 	case i.Waits == node.WaitAgent && s.n.ProvisionState.Flow().Inventory:
-		if !i.Inventoried || i.Boot != nil && !heard { // see awaitsFirstHeartbeat
+		awaitsHeartbeat := i.Boot != nil && !heard // see awaitsFirstHeartbeat
+		if !i.Inventoried || awaitsHeartbeat {
 			return
 		}
 	case i.Waits == node.WaitAgent && heard:
@@ -90,7 +91,8 @@ func (s *step) woken(m node.Done) (node.Decision, error) {
 		return node.Decision{}, nil
 	case p.Waits.ForInstaller():
 		var over bool
-		if m, over = installerWatched(&s.env.Facts, s.n, m); !over {
+		m, over = installerWatched(&s.env.Facts, s.n, m)
+		if !over {
 			p.Count++ // only one watch goes on
 			s.look(p)
 			return s.commit()
@@ -112,7 +114,14 @@ func (s *step) woken(m node.Done) (node.Decision, error) {
 // maintenance to keep the next step from the disks. An abort still ends it.
 func pausedByMaintenance(n *node.Node) bool {
 	p := n.Paused
-	return n.Maintenance && p != nil && !p.Stop && !n.ProvisionState.Flow().Inventory && (p.Agent && p.Waits != node.WaitPerson || p.Waits == node.WaitFile || p.OnBMC())
+	if !n.Maintenance || p == nil {
+		return false
+	}
+	if p.Stop || n.ProvisionState.Flow().Inventory {
+		return false
+	}
+	forAgent := p.Agent && p.Waits != node.WaitPerson
+	return forAgent || p.Waits == node.WaitFile || p.OnBMC()
 }
 
 // goOn resumes a paused operation.
@@ -156,7 +165,8 @@ func (s *step) askAbout(st node.StepSpec, why string) (node.Decision, error) {
 // PauseEffects returns the read-only effects that watch a paused operation. The commit of a pause normally starts them;
 // an owner that missed that commit's answer, or claimed the node by another write, starts them from here.
 func PauseEffects(n *node.Node) []node.Effect {
-	if n.Paused == nil || n.Intent != nil || n.Maintenance || n.Quarantined != "" {
+	onlyWaits := n.Paused != nil && n.Intent == nil
+	if !onlyWaits || n.Maintenance || n.Quarantined != "" {
 		return nil
 	}
 	s := step{n: n}

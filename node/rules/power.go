@@ -86,14 +86,16 @@ func (s *step) openPower(target node.PowerState, timeout time.Duration, sync boo
 
 // firstPhase returns the first phase for a power target; a reboot continues with phaseOn.
 func (s *step) firstPhase(target node.PowerState) string {
-	switch n := s.n; {
+	n := s.n
+	mayRun := n.PowerState == node.PowerOn || n.DisablePowerOff
+	switch {
 	case target == node.PowerOn:
 		return phaseOn
 	case target == node.PowerOff:
 		return phaseOff
 	case target == node.Rebooting && n.DisablePowerOff:
 		return phaseReset
-	case target == node.SoftRebooting && s.env.Facts.Drivers.Of(n, "power").SoftReset && (n.PowerState == node.PowerOn || n.DisablePowerOff):
+	case target == node.SoftRebooting && s.env.Facts.Drivers.Of(n, "power").SoftReset && mayRun:
 		return phaseReset
 	case target == node.Rebooting:
 		return phaseOff
@@ -137,6 +139,7 @@ func powerEffect(target node.PowerState, phase string, timeout time.Duration) no
 func (s *step) powerDone(m node.Done) (node.Decision, error) {
 	n, i := s.n, s.n.Intent
 	target, off := i.Target, i.Phase == phaseOff || i.Phase == phaseSoftOff
+	mayBeSent := m.Err == "" || m.Taken || m.Unknown
 	s.powerChanged(m)
 	switch {
 	case m.ReadErr != "":
@@ -145,7 +148,7 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 		} else {
 			s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s': %s", target, m.ReadErr))
 		}
-	case target.IsReboot() && off && (m.Err == "" || m.Taken || m.Unknown):
+	case target.IsReboot() && off && mayBeSent:
 		// A machine that may have been powered off is powered on again, whatever the BMC reports.
 		if m.Err != "" && (m.Unknown || m.State != node.PowerUnknown) {
 			i.OffErr = failureText(i, m)
@@ -180,7 +183,8 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 // command was sent (rows 4a, 4b); a reboot has no such read.
 func (s *step) powerChanged(m node.Done) {
 	n, target := s.n, s.n.Intent.Target
-	sent := target.IsReboot() || m.ReadErr == "" && !m.Already
+	endedAtRead := m.ReadErr != "" || m.Already
+	sent := target.IsReboot() || !endedAtRead
 	if sent {
 		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.SwitchedAtKey, s.env.Now.UTC().Format(node.SwitchedAtLayout))
 	}

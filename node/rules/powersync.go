@@ -121,8 +121,10 @@ func whyNotForced(obstacles []protection.Protection) string {
 
 // keepWatch runs in every commit. Nobody reads a machine in maintenance, so the record does not show whether its tenant has started it (P9).
 func keepWatch(n *node.Node, old *node.Node) {
-	leaves := old != nil && old.Maintenance && !n.Maintenance && old.Fault != node.FaultPower
-	n.Unwatched = (n.Unwatched || leaves) && n.InUse() && n.PowerState == node.PowerOff && n.TargetPowerState == ""
+	wasUnread := old != nil && old.Maintenance && old.Fault != node.FaultPower
+	leaves := wasUnread && !n.Maintenance
+	restsOff := n.InUse() && n.PowerState == node.PowerOff && n.TargetPowerState == ""
+	n.Unwatched = (n.Unwatched || leaves) && restsOff
 }
 
 // counter writes the failure counter, if that or anything else changed (P2).
@@ -176,7 +178,9 @@ func quoteState(p node.PowerState) string {
 // onRecoverySample ends a power failure: the BMC answers again (spec power.md section 7). last_error and the counter are left
 // to the next matching sync.
 func (s *step) onRecoverySample(m node.RecoverySample) (node.Decision, error) {
-	if s.env.Policy.Off(s.n, "power") != "" || m.Rev != s.old.Rev || !node.Recovering(s.n) || m.State == node.PowerError || s.env.Facts.PowerInvalid != "" {
+	usable := s.env.Policy.Off(s.n, "power") == "" && s.env.Facts.PowerInvalid == ""
+	valid := m.Rev == s.old.Rev && m.State != node.PowerError
+	if !usable || !valid || !node.Recovering(s.n) {
 		return node.Decision{}, nil
 	}
 	s.n.Maintenance, s.n.MaintenanceReason, s.n.Fault, s.n.Refused, s.n.Unproven = false, "", "", nil, false

@@ -28,7 +28,10 @@ func (s *step) letIn(m node.Done) {
 
 // keepRefusal records a refusal and reports whether the record changed; nil is ignored.
 func (s *step) keepRefusal(r *node.Refusal) bool {
-	if r == nil || s.old.Refused != nil && s.old.Refused.At.Equal(r.At) {
+	if r == nil {
+		return false
+	}
+	if known := s.old.Refused; known != nil && known.At.Equal(r.At) {
 		return false
 	}
 	s.n.Refused = r

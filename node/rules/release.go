@@ -16,6 +16,7 @@ import (
 // new request. A quarantine is lifted. The guard of a BMC task takes a release of its own, when nothing else holds the node (S17).
 func (s *step) onRelease(m node.Release) (node.Decision, error) {
 	n, i := s.n, s.n.Intent
+	releasedHere := i != nil && i.Released != nil && s.mine(i.Owner)
 	switch {
 	case m.Guard && (i != nil || n.Quarantined != ""):
 		return node.Decision{}, node.Refuse("Release", n, node.Conflict, "node %s has an operation under way or is quarantined: wait, or release that first", n.UUID)
@@ -26,9 +27,9 @@ func (s *step) onRelease(m node.Release) (node.Decision, error) {
 		return s.commit()
 	case i == nil && n.Quarantined == "":
 		return node.Decision{}, node.Refuse("Release", n, node.Conflict, "node %s has no operation under way and is not quarantined: nothing to release", n.UUID)
-	case i != nil && i.Released != nil && s.mine(i.Owner) && n.Quarantined == "":
+	case releasedHere && n.Quarantined == "":
 		return node.Decision{}, node.Refuse("Release", n, node.Conflict, "node %s is being released for %s already, since %s: it ends by itself", n.UUID, by(i.By), i.Since.UTC().Format(time.RFC3339))
-	case m.Op != "" && (i == nil || i.ID != m.Op && (i.Released == nil || i.Released.ID != m.Op)):
+	case m.Op != "" && !isOperation(i, m.Op):
 		return node.Decision{}, node.Refuse("Release", n, node.Conflict, "operation %s of node %s has ended by itself: nothing was released, read the node", m.Op, n.UUID)
 	}
 	from := n.Owner
@@ -50,6 +51,15 @@ func (s *step) onRelease(m node.Release) (node.Decision, error) {
 	s.begin(c)
 	s.d.Wait = true
 	return s.commit()
+}
+
+// isOperation reports whether an open operation has an id, or is the release of one that has. The operation may be nil.
+func isOperation(i *node.Intent, id string) bool {
+	if i == nil {
+		return false
+	}
+	releasesIt := i.Released != nil && i.Released.ID == id
+	return i.ID == id || releasesIt
 }
 
 // holdOff waits until every conductor's permit from before the claim has ended (S11).

@@ -116,12 +116,14 @@ func (s *step) readByOperation(i *node.Intent, m node.Done) {
 	if !s.n.Unread || m.Err != "" || m.ReadErr != "" {
 		return
 	}
+	foundOn := i.Phase == phaseOn && m.Already
+	hadToSwitchOff := (i.Phase == phaseOff || i.Phase == phaseSoftOff) && !m.Already
 	switch power := i.IsPowerAction(); {
 	case i.Verb == node.VerbSteps && i.Switches() == node.PowerOn && m.Already, i.Verb == node.VerbSteps && i.Switches() == node.PowerOff && !m.Already:
 		s.seenAgain(node.PowerOn) // a parent's step has found the machine running, and its node may be available
 	case i.Verb == node.VerbVerify, i.Switches() != "":
 		s.n.Unread = false
-	case power && i.Phase == phaseOn && m.Already, power && (i.Phase == phaseOff || i.Phase == phaseSoftOff) && !m.Already:
+	case power && (foundOn || hadToSwitchOff):
 		s.seenAgain(node.PowerOn)
 	case power && i.Phase != phaseReset && i.Phase != phaseResetWait:
 		s.seenAgain(node.PowerOff)
@@ -132,8 +134,10 @@ func (s *step) readByOperation(i *node.Intent, m node.Done) {
 func (s *step) seenAgain(hw node.PowerState) {
 	n := s.n
 	suspect := hw == node.PowerOn && n.UnreadAndAvailable(s.env.Facts.NoMachine)
-	started := n.Unread && n.Doubted && hw == node.PowerOn && n.PowerState == node.PowerOff
-	if n.Unread = false; started {
+	runsAgainstRecord := hw == node.PowerOn && n.PowerState == node.PowerOff
+	started := n.Unread && n.Doubted && runsAgainstRecord
+	n.Unread = false
+	if started {
 		s.suspectStart()
 	}
 	if started || !suspect {

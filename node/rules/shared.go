@@ -19,7 +19,9 @@ func (s *step) resolved(address string) bool {
 // proved ends Unproven when an operation, or a part of a flow, has read or switched the power. Nothing else shows a login: the other
 // interfaces of the node may be ones that contact no BMC.
 func (s *step) proved(i *node.Intent, m node.Done) {
-	if m.Err == "" && m.ReadErr == "" && (i.Verb == node.VerbVerify || i.IsPowerAction() || i.Switches() != "" && i.Waits == "") {
+	switchedInFlow := i.Switches() != "" && i.Waits == ""
+	usedPower := i.Verb == node.VerbVerify || i.IsPowerAction() || switchedInFlow
+	if usedPower && m.Err == "" && m.ReadErr == "" {
 		s.n.Unproven = false
 	}
 }

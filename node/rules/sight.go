@@ -20,7 +20,8 @@ func inRamdisk(n *node.Node) bool {
 		return st.Is("deploy", "prepare_instance_boot") || st.Is("deploy", "set_boot_to_disk")
 	}
 	p, _ := i.CurrentPart()
-	if p.Boot == node.CoreParts[node.PartDisk].Boot || i.Flow() == node.DeploymentFlow && !slices.ContainsFunc(i.Steps, setsDisk) {
+	hasSetDisk := i.Flow() == node.DeploymentFlow && !slices.ContainsFunc(i.Steps, setsDisk)
+	if hasSetDisk || p.Boot == node.CoreParts[node.PartDisk].Boot {
 		return false
 	}
 	return i.Waits == node.WaitAgent || n.DriverInternalInfo[node.AgentURLKey] != nil
@@ -41,7 +42,8 @@ func (s *step) sighted(i *node.Intent, v *node.Sight) {
 	if v == nil {
 		return
 	}
-	tookDown := i.Switches() == node.PowerOff || i.StaysOn && i.Switches() == node.PowerOn
+	wasReset := i.StaysOn && i.Switches() == node.PowerOn
+	tookDown := i.Switches() == node.PowerOff || wasReset
 	runsOurAgent := v.Agent || s.n.Check.NewAgent
 	if runsOurAgent || v.Power == node.PowerOff || tookDown {
 		s.trustFlow()

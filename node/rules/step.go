@@ -79,7 +79,8 @@ func (s *step) commit() (node.Decision, error) {
 		s.reviewStandby()
 	}
 	if p := s.n.Paused; p != nil && s.n.Intent == nil && s.old.Paused != nil {
-		if s.old.Intent != nil || pausedByMaintenance(s.old) && !pausedByMaintenance(s.n) {
+		leavesMaintenance := pausedByMaintenance(s.old) && !pausedByMaintenance(s.n)
+		if s.old.Intent != nil || leavesMaintenance {
 			s.look(p) // the awaited event may have arrived during another operation, or in maintenance
 		}
 	}
@@ -123,8 +124,9 @@ func (s *step) own() {
 // fence marks a node whose operation another owner held. That owner may only be suspended, and its permits stay valid for a while. The
 // mark is stored because this conductor may die before they expire, and no conductor may send a command until then (S11).
 func (s *step) fence() {
+	wasOpen := s.old != nil && s.old.Intent != nil
 	switch {
-	case s.old != nil && s.old.Intent != nil && !operations[s.old.Intent.Verb].readOnly && !s.mine(s.old.Intent.Owner):
+	case wasOpen && !operations[s.old.Intent.Verb].readOnly && !s.mine(s.old.Intent.Owner):
 		s.n.Fenced = s.n.Owner.Epoch
 	case s.env.Quiet:
 		s.n.Fenced = 0
@@ -139,8 +141,12 @@ func (s *step) mine(o node.Owner) bool {
 // begin starts an operation at its first phase, or at that of i. The caller may add details to the effect that only this owner needs.
 func (s *step) begin(i node.Intent) *node.Effect {
 	op := operations[i.Verb]
-	i.Phase, i.Agent = cmp.Or(i.Phase, op.phase), i.Agent || i.MovesState() && s.usesAgent(i.Flow())
-	if i.Netboot = len(i.Steps) > 0 && s.n.Netboots(); i.Netboot {
+	i.Phase = cmp.Or(i.Phase, op.phase)
+	if i.MovesState() && s.usesAgent(i.Flow()) {
+		i.Agent = true
+	}
+	i.Netboot = len(i.Steps) > 0 && s.n.Netboots()
+	if i.Netboot {
 		i.Agent = true // the conductor switches the machine, also without a deploy ramdisk
 	}
 	i.StaysOn = s.n.DisablePowerOff

@@ -62,7 +62,8 @@ func preparesBoot(i *node.Intent) bool {
 // countsOnOff reports whether the running step has switched the machine off, and has yet to start its ramdisk.
 func countsOnOff(i *node.Intent) bool {
 	bootsRamdisk := i.Pending(node.PartAgent) || i.Pending(node.PartInstallerBoot)
-	return bootsRamdisk && i.Pending(node.PartOn) && !i.Pending(node.PartOff) && !i.StaysOn
+	betweenOffAndOn := i.Pending(node.PartOn) && !i.Pending(node.PartOff)
+	return bootsRamdisk && betweenOffAndOn && !i.StaysOn
 }
 
 // backToPowerOff makes that step's power-off its next part.

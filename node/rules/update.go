@@ -118,7 +118,8 @@ func (s *step) patchRules(op string, m node.UpdateNode) error {
 	if a.InstanceUUID != "" && b.InstanceUUID != "" && a.InstanceUUID != b.InstanceUUID {
 		return node.Refuse(op, a, node.Conflict, "Node %s is associated with instance %s.", a.UUID, a.InstanceUUID)
 	}
-	if changed("instance_uuid") && b.InstanceUUID == "" && a.AllocationUUID != "" && !free && !a.Maintenance {
+	leavesAllocation := changed("instance_uuid") && b.InstanceUUID == "" && a.AllocationUUID != ""
+	if leavesAllocation && !free && !a.Maintenance {
 		return node.Refuse(op, a, node.Conflict, "Cannot remove instance_uuid of node %s while it is in state %q and allocated: set maintenance first.", a.UUID, a.ProvisionState)
 	}
 	protectable := a.ProvisionState == node.Active || a.ProvisionState == node.Rescue || a.Reinstalls

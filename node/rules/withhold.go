@@ -120,7 +120,8 @@ func (s *step) continueWithheld() (node.Decision, error) {
 func lacksAgent(n *node.Node) bool {
 	i := n.Intent
 	p, open := i.CurrentPart()
-	return open && p.Runs() && i.Steps[0].Agent && n.DriverInternalInfo[node.AgentURLKey] == nil
+	forAgent := open && p.Runs() && i.Steps[0].Agent
+	return forAgent && n.DriverInternalInfo[node.AgentURLKey] == nil
 }
 
 // repeatPhase asks once more for the effect of a phase that was not begun here. A former owner may have begun a step.
@@ -128,7 +129,9 @@ func (s *step) repeatPhase() (node.Decision, error) {
 	i := s.n.Intent
 	e := operations[i.Verb].effect(s, i)
 	announced := s.old.Intent != nil
-	e.Again = e.Kind == node.RunStep && e.Class != node.Once || e.Kind == node.DrivePower && announced
+	repeatsStep := e.Kind == node.RunStep && e.Class != node.Once
+	repeatsPower := e.Kind == node.DrivePower && announced
+	e.Again = repeatsStep || repeatsPower
 	s.next(e)
 	return s.commit()
 }
