@@ -359,7 +359,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 		env.Facts.Wiring = wiring(a.f.cfg.Store, a.f.skills, a.n)
 	}
 	if a.n != nil {
-		env.Facts.Wiring.Waited = a.waited(node.CleanUpOf(a.n.DriverInternalInfo))
+		env.Facts.Wiring.Waited = a.waited(a.n.CleanUp())
 	}
 	if _, ok := m.(node.Activated); ok {
 		env.Facts.Outdated = a.f.outdated(a.n)

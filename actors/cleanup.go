@@ -77,8 +77,11 @@ func (a *nodeActor) tendCleanUp(c actor.Context) {
 	if !a.mayCleanUp() {
 		return
 	}
-	open := node.CleanUpOf(n.DriverInternalInfo)
-	if open.Ports = open.Ports || wiring(f.cfg.Store, f.skills, n).OwnPorts; !open.Open() {
+	open := n.CleanUp()
+	if !open.Ports && wiring(f.cfg.Store, f.skills, n).OwnPorts {
+		open.SuspectPorts()
+	}
+	if !open.Open() {
 		if a.cleanUp != nil && a.cleanUp.timer != nil {
 			a.cleanUp.timer.Stop()
 		}
@@ -102,7 +105,8 @@ func (a *nodeActor) tendCleanUp(c actor.Context) {
 func (a *nodeActor) mayCleanUp() bool {
 	n := a.n
 	inCharge := n != nil && !a.gone && !a.guest
-	return inCharge && a.commit == nil && !n.Busy() && !a.f.running.draining.Load()
+	idle := inCharge && a.commit == nil && !n.Busy()
+	return idle && !a.f.running.draining.Load()
 }
 
 // cleanUpNow begins a try, unless the node is busy: the end of that operation schedules the next one.

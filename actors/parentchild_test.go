@@ -144,7 +144,7 @@ func TestParentKeepsPowerWhileAChildFlashes(t *testing.T) {
 	f.power(f.parent, node.PowerOn)
 	id := f.create(func(n *node.Node) {
 		n.Name, n.ParentNode, n.Maintenance = "flashing", f.parent, true
-		n.DriverInternalInfo = map[string]any{"unfinished_bmc_task": "firmware.await_task"}
+		n.Guard = node.Guard{RaisedFor: "firmware.await_task"}
 	})
 	for _, target := range []node.PowerState{node.Rebooting, node.PowerOff} {
 		f.refuses(node.SetPower{Target: target}, id+" may still run")
@@ -156,7 +156,7 @@ func TestARawCommandToAParentWaitsForItsChildsFlash(t *testing.T) { // S17
 	f.power(f.parent, node.PowerOn)
 	f.create(func(n *node.Node) {
 		n.Name, n.ParentNode = "flashing", f.parent
-		n.DriverInternalInfo = map[string]any{node.BMCTaskKey: node.BMCTask{Step: "firmware.update", Path: "/t"}.Stored()}
+		n.Guard = node.Guard{Task: &node.BMCTask{Step: "firmware.update", Path: "/t"}}
 	})
 	f.refuses(node.CallVendor{Method: node.VerbRaw, Raw: []byte{0, 2, 0}}, "has its power from this machine") // chassis control: power down
 }

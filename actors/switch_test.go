@@ -255,11 +255,11 @@ func TestAVIFThatIsAttachedDuringAServiceIsBoundAtItsEnd(t *testing.T) { // H6
 func TestThePortsThatAnOlderConductorHasLeftAreRemoved(t *testing.T) {
 	inBay(t, func(r *bay) {
 		recovers := r.leaveInOurNetwork()
-		r.rewrite(func(n *node.Node) { n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.CleanUpKey) })
+		r.rewrite(func(n *node.Node) { n.OpenCleanUp = nil })
 		_, err := r.do(r.id, node.SetPower{Target: node.PowerOn})
 		require.Error(r.t, err)
 		r.ends(node.DeployFailed)
-		r.rewrite(func(n *node.Node) { n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.CleanUpKey) })
+		r.rewrite(func(n *node.Node) { n.OpenCleanUp = nil })
 		recovers()
 		time.Sleep(time.Minute)
 		require.Empty(r.t, r.sw.Networks())

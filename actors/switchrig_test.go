@@ -215,7 +215,7 @@ func (r *bay) refuse(route string) (recovers func()) {
 	return r.cloud.Inject(simcloud.Fault{Service: simcloud.Neutron, Route: route, Status: 503, Times: simcloud.Always})
 }
 
-func (r *bay) open() node.CleanUp { return node.CleanUpOf(r.node().DriverInternalInfo) }
+func (r *bay) open() node.CleanUp { return r.node().CleanUp() }
 
 // leaveInOurNetwork deploys the node, and lets a rebuild fail with the provisioning port bound.
 func (r *bay) leaveInOurNetwork() (recovers func()) {

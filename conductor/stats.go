@@ -41,7 +41,7 @@ func (c *Conductor) Stats() Stats {
 		if n.Maintenance && n.Guarded() != "" {
 			s.Guarded++
 		}
-		if n.DriverInternalInfo[node.CleanUpKey] != nil && !n.InFlow() {
+		if n.OpenCleanUp != nil && !n.InFlow() {
 			s.CleanUps++
 		}
 		return true

@@ -131,7 +131,7 @@ func (r *request) showToAgent(status int, n *node.Node, token any) {
 	r.json(status, wire.AppendValue(r.buffer(), map[string]any{
 		"node": map[string]any{
 			"uuid": n.UUID, "properties": node.MaskForAnyone(properties), "instance_info": node.MaskForAnyone(n.InstanceInfo),
-			"driver_internal_info": node.MaskForAnyone(n.DriverInternalInfo),
+			"driver_internal_info": node.MaskForAnyone(n.InternalInfo()),
 			"links": []any{
 				map[string]any{"href": r.base + "/v1/nodes/" + n.UUID, "rel": "self"}, map[string]any{"href": r.base + "/nodes/" + n.UUID, "rel": "bookmark"},
 			},
@@ -185,8 +185,9 @@ func heartbeat(r *request) error {
 		}
 	}
 	u, err := url.Parse(text["callback_url"])
+	hasHost := err == nil && u.Host != ""
 	switch {
-	case err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https":
+	case !hasHost || u.Scheme != "http" && u.Scheme != "https":
 		return invalid("callback_url is no http or https URL: the agent's commands are taken there.")
 	case text["agent_token"] == "":
 		return invalid("Agent token is required for heartbeat processing.")

@@ -5,17 +5,9 @@ package node
 
 import (
 	"cmp"
+	"reflect"
 	"strings"
 	"time"
-)
-
-// Keys of driver_internal_info.
-const (
-	// BMCTaskKey holds the node's BMCTask.
-	BMCTaskKey = "bmc_task"
-	// UnfinishedTaskKey names the step of a task that has outlived its flow, and says that the guard has been announced. A record
-	// of 0.2.0 has only this key, which guards the node while it is in maintenance.
-	UnfinishedTaskKey = "unfinished_bmc_task"
 )
 
 // BMCTask is work that a node's BMC may be doing, or keeps for the next boot. It is recorded before the request is sent, and stays
@@ -56,72 +48,26 @@ type BMCTask struct {
 	Earlier  []BMCTask // the deferred updates before this one, in their order; they have no Earlier themselves
 }
 
-// fields maps the stored names to the fields.
-func (t *BMCTask) fields() map[string]any {
-	return map[string]any{
-		"step": &t.Step, "task": &t.Path, "booted_at": &t.Booted, "job": &t.Job, "component": &t.Component, "version_before": &t.Before,
-		"state": &t.State, "state_since": &t.Since, "messages": &t.Words, "failure": &t.Failure, "seen": &t.Seen, "resource": &t.Resource,
-		"staged": &t.Staged, "ended": &t.Ended, "writes_in_boot": &t.InBoot, "same_version": &t.Same,
-		"version_wanted": &t.Wanted, "may_reboot": &t.MayReboot, "asks_reboot": &t.AsksReboot, "asks_restart": &t.AsksRestart,
-		"restart_type": &t.RestartType, "asks_other": &t.AsksOther, "restarted_at": &t.Restarted, "booting": &t.Booting,
-		"boot_ended_at": &t.BootEnded, "boot_unsure": &t.BootUnsure, "deferred": &t.Deferred, "earlier": &t.Earlier,
-	}
-}
-
 // BMCTask returns the work that the node is guarded for, if there is any.
 func (n *Node) BMCTask() (t BMCTask, ok bool) {
-	stored, ok := n.DriverInternalInfo[BMCTaskKey].(map[string]any)
-	if !ok {
+	if n.Guard.Task == nil {
 		return BMCTask{}, false
 	}
-	return readBMCTask(stored), true
+	return *n.Guard.Task, true
 }
 
-func readBMCTask(stored map[string]any) (t BMCTask) {
-	for name, field := range t.fields() {
-		switch field := field.(type) {
-		case *string:
-			*field = Text(stored[name])
-		case *bool:
-			*field = stored[name] == true
-		case *time.Time:
-			*field, _ = time.Parse(time.RFC3339Nano, Text(stored[name])) // none = zero
-		case *[]BMCTask:
-			list, _ := stored[name].([]any)
-			for _, item := range list {
-				earlier, _ := item.(map[string]any)
-				*field = append(*field, readBMCTask(earlier))
-			}
-		}
+// Equal reports whether two tasks would be stored alike.
+func (t BMCTask) Equal(other BMCTask) bool { return reflect.DeepEqual(t.normal(), other.normal()) }
+
+// normal returns the task as a store would give it back. Otherwise a task that was only recorded again would count as a change (P7).
+func (t BMCTask) normal() BMCTask {
+	t.Booted, t.Since, t.Restarted, t.BootEnded = t.Booted.UTC(), t.Since.UTC(), t.Restarted.UTC(), t.BootEnded.UTC()
+	var earlier []BMCTask
+	for _, e := range t.Earlier {
+		earlier = append(earlier, e.normal())
 	}
+	t.Earlier = earlier
 	return t
-}
-
-// Stored returns the value for BMCTaskKey.
-func (t BMCTask) Stored() map[string]any {
-	stored := map[string]any{}
-	for name, field := range t.fields() {
-		switch field := field.(type) {
-		case *string:
-			if *field != "" {
-				stored[name] = *field
-			}
-		case *bool:
-			if *field {
-				stored[name] = true
-			}
-		case *time.Time:
-			if !field.IsZero() {
-				stored[name] = field.UTC().Format(time.RFC3339Nano)
-			}
-		case *[]BMCTask:
-			for _, earlier := range *field {
-				list, _ := stored[name].([]any)
-				stored[name] = append(list, earlier.Stored())
-			}
-		}
-	}
-	return stored
 }
 
 // Previous returns the record that remains when this task is over: that of the last deferred update, which shares its boot.
@@ -154,7 +100,7 @@ func (st StepSpec) Name() string { return st.Interface + "." + st.Step }
 // RunningFlow returns the flow that works through its steps, also while it is being released; nil = none does, or it is on hold.
 func (n *Node) RunningFlow() *Intent {
 	i := cmp.Or(n.Paused, n.Intent)
-	if i == nil || len(i.Steps) == 0 || i.Waits == WaitPerson {
+	if !i.hasStep() {
 		return nil
 	}
 	verb := i.Verb

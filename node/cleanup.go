@@ -16,9 +16,6 @@ import (
 // This file has the record of what a node's operations have left open in other services, and what that forbids (ADR 57).
 // rules/cleanuplife.go says how the record is kept.
 
-// CleanUpKey is the key of driver_internal_info that holds a CleanUp.
-const CleanUpKey = "open_clean_up"
-
 // CleanUp is what is left to do for a node in Neutron or Cinder. The node's owner sends RepeatCleanUp until nothing is.
 type CleanUp struct {
 	Since  time.Time         // for humans only
@@ -32,8 +29,33 @@ type CleanUp struct {
 	Wait  time.Duration
 }
 
+// CleanUpState says what comes next in a clean-up.
+type CleanUpState string
+
+// The states of a clean-up, in the order in which it works through them.
+const (
+	CleanUpWaits   CleanUpState = "waits"   // for the switch, which may still work on a write (S18)
+	CleanUpRepeats CleanUpState = "repeats" // the drivers' parts for a failure
+	CleanUpUndoes  CleanUpState = "undoes"  // failed changes of VIFs
+	CleanUpDone    CleanUpState = "done"
+)
+
+// State returns the clean-up's state.
+func (c CleanUp) State() CleanUpState {
+	switch {
+	case c.Write != "":
+		return CleanUpWaits
+	case c.NeedsParts():
+		return CleanUpRepeats
+	case len(c.VIFs) > 0:
+		return CleanUpUndoes
+	default:
+		return CleanUpDone
+	}
+}
+
 // Open reports whether anything is left.
-func (c CleanUp) Open() bool { return c.Write != "" || c.NeedsCalls() }
+func (c CleanUp) Open() bool { return c.State() != CleanUpDone }
 
 // NeedsCalls reports whether anything is left that waiting does not end.
 func (c CleanUp) NeedsCalls() bool { return c.NeedsParts() || len(c.VIFs) > 0 }
@@ -55,53 +77,57 @@ func (c CleanUp) Reason() string {
 	}
 }
 
-// CleanUpOf reads the record from a node's driver_internal_info.
-func CleanUpOf(internal map[string]any) (c CleanUp) {
-	stored, ok := internal[CleanUpKey].(map[string]any)
-	if !ok {
-		return c
+// CleanUp returns a copy of the node's open clean-up, or one that is done. The transitions below leave the node's own record alone.
+func (n *Node) CleanUp() CleanUp {
+	if n.OpenCleanUp == nil {
+		return CleanUp{}
 	}
-	c.Since, _ = time.Parse(time.RFC3339, Text(stored["since"])) // none = zero
-	c.Wait, _ = time.ParseDuration(Text(stored["wait"]))
-	c.Ports, c.Write = stored["ports_may_be_bound"] == true, Text(stored["unanswered_write"])
-	failed, _ := stored["failed"].(map[string]any)
-	for kind, why := range failed {
-		c.Fail(kind, Text(why))
+	return *n.OpenCleanUp
+}
+
+// KeepIn writes the clean-up into a node, or removes one that is done.
+func (c CleanUp) KeepIn(n *Node, now time.Time) {
+	if !c.Open() {
+		n.OpenCleanUp = nil
+		return
 	}
-	vifs, _ := stored["vifs"].([]any)
-	for _, vif := range vifs {
-		c.VIFs = append(c.VIFs, Text(vif))
-	}
-	return c
+	c.Since = cmp.Or(c.Since, now).UTC().Truncate(time.Second) // as a store gives it back
+	n.OpenCleanUp = &c
 }
 
 // Fail records why the clean-up of a kind of interface has failed.
 func (c *CleanUp) Fail(kind, why string) {
-	if c.Failed == nil {
-		c.Failed = map[string]string{}
-	}
-	c.Failed[kind] = fmt.Sprintf("%.600s", why)
+	failed := map[string]string{}
+	maps.Copy(failed, c.Failed)
+	failed[kind] = fmt.Sprintf("%.600s", why)
+	c.Failed = failed
 }
 
-// Stored returns the record as JSON values.
-func (c CleanUp) Stored() map[string]any {
-	stored := map[string]any{"since": c.Since.UTC().Format(time.RFC3339)}
-	if c.Ports {
-		stored["ports_may_be_bound"] = true
+// Finish records that a kind of interface has nothing left to repeat.
+func (c *CleanUp) Finish(kind string) {
+	c.Failed = maps.Clone(c.Failed)
+	delete(c.Failed, kind)
+	if len(c.Failed) == 0 {
+		c.Failed = nil
 	}
-	if c.Write != "" {
-		stored["unanswered_write"], stored["wait"] = c.Write, c.Wait.String()
-	}
-	failed, vifs := map[string]any{}, []any{}
-	for kind, why := range c.Failed {
-		failed[kind], stored["failed"] = why, failed
-	}
-	for _, vif := range c.VIFs {
-		vifs = append(vifs, vif)
-		stored["vifs"] = vifs
-	}
-	return stored
 }
+
+// SuspectPorts records that a port of ours may be bound.
+func (c *CleanUp) SuspectPorts() { c.Ports = true }
+
+// FinishNetwork is Finish for the network, once no port of ours can be bound unless a record names it.
+func (c *CleanUp) FinishNetwork() {
+	c.Ports = false
+	c.Finish("network")
+}
+
+// AwaitSwitch records a write whose answer nobody saw. The wait is rounded up to whole seconds.
+func (c *CleanUp) AwaitSwitch(write string, wait time.Duration) {
+	c.Write, c.Wait = write, (wait + time.Second - 1).Truncate(time.Second)
+}
+
+// EndWait records that no write can be under way any more.
+func (c *CleanUp) EndWait() { c.Write, c.Wait = "", 0 }
 
 // Wiring is what the records and the clock of a node's owner say about its place in Neutron. It is zero without Neutron.
 type Wiring struct {
@@ -113,8 +139,8 @@ type Wiring struct {
 
 // SwitchBusy says why a node's ports must stay with it; "" = they need not. Another node's writes would not wait for that switch port.
 func (n *Node) SwitchBusy() string {
-	c := CleanUpOf(n.DriverInternalInfo)
-	if c.Write == "" {
+	c := n.CleanUp()
+	if c.State() != CleanUpWaits {
 		return ""
 	}
 	return fmt.Sprintf("A request to Neutron for node %s got no answer, and its switch may still be working on it. Try again in %s (neutron.switch_timeout).", n.UUID, c.Wait)
@@ -126,7 +152,7 @@ var ErrNotCleanedUp = errors.New("the clean-up is repeated, so try again when Ne
 
 // InOwnNetwork reports whether a start of the machine outside the steps of a flow could boot a tenant's system in a network of ours.
 func (w Wiring) InOwnNetwork(n *Node) bool {
-	mayBeBound := w.OwnPorts || CleanUpOf(n.DriverInternalInfo).Ports
+	mayBeBound := w.OwnPorts || n.CleanUp().Ports
 	return mayBeBound && !w.RetriesAgent(n)
 }
 
@@ -149,7 +175,7 @@ func (n *Node) KeptFromDisk() bool {
 	stopped := f.Failure || f.Hold || slices.Contains([]State{Manageable, Deleting, ErrorState}, n.ProvisionState)
 	i := n.FlowUnderWay()
 	bootsRamdisk := i.Pending(PartAgent) || i.Pending(PartInstallerBoot)
-	awaitsCleanUp := i == nil && (n.Intent.HasYetToRebind() || CleanUpOf(n.DriverInternalInfo).Ports) // an aborted service is active at once
+	awaitsCleanUp := i == nil && (n.Intent.HasYetToRebind() || n.CleanUp().Ports) // an aborted service is active at once
 	return stopped || bootsRamdisk || awaitsCleanUp
 }
 
@@ -186,5 +212,6 @@ func (i *Intent) HasYetToRebind() bool {
 
 // CallsService reports whether a step belongs to a network or storage driver, which talks to a service and not to the BMC.
 func (st StepSpec) CallsService() bool {
-	return (st.Interface == "network" || st.Interface == "storage") && !st.Agent && !st.OnChildren
+	ofService := st.Interface == "network" || st.Interface == "storage"
+	return ofService && !st.Agent && !st.OnChildren
 }

@@ -10,25 +10,28 @@ import (
 )
 
 // A power cut while flash is written can destroy a board (S17). This file says when a BMC has such work, and how a flow treats its own.
-// The gate says what the work forbids to others, and rules/guardlife.go when the guard is raised and lifted.
+// The gate says what the work forbids to others, and guardstate.go has the record of it.
+
+// hasStep reports whether the operation works on a step, and is not on hold. The operation may be nil.
+func (i *Intent) hasStep() bool { return i != nil && len(i.Steps) > 0 && i.Waits != WaitPerson }
 
 // OnBMC reports whether the current step is work of the BMC that must not be interrupted.
-func (i *Intent) OnBMC() bool {
-	return i != nil && len(i.Steps) > 0 && i.Steps[0].Kept && !i.Steps[0].Agent && i.Waits != WaitPerson
-}
+func (i *Intent) OnBMC() bool { return i.hasStep() && i.Steps[0].Kept && !i.Steps[0].Agent }
 
 // flashes reports whether the current step has the BMC write firmware. Even a failed request may have started that.
 func (i *Intent) flashes() bool {
-	return i != nil && len(i.Steps) > 0 && i.Steps[0].Interface == "firmware" && !i.Steps[0].Agent && i.Waits != WaitPerson
+	return i.hasStep() && i.Steps[0].Interface == "firmware" && !i.Steps[0].Agent
 }
 
 // RebootsForBMC reports whether the machine is rebooted in the middle of a BMC's work. Staged firmware and settings are written in that boot.
 func (i *Intent) RebootsForBMC() bool {
-	if i == nil || len(i.Steps) < 2 || !i.Steps[1].Kept || i.Waits == WaitPerson {
+	if !i.hasStep() || len(i.Steps) < 2 || !i.Steps[1].Kept {
 		return false
 	}
 	st := i.Steps[0]
-	return st.Is("", StepBoot) && st.Args[ForBMCArg] == true || st.Is(RebootStep.Interface, RebootStep.Step) && !i.Steps[1].Agent
+	bootsAgent := st.Is("", StepBoot) && st.Args[ForBMCArg] == true
+	rebootsMachine := st.Is(RebootStep.Interface, RebootStep.Step) && !i.Steps[1].Agent
+	return bootsAgent || rebootsMachine
 }
 
 // BusyBMC reports whether the current step keeps the machine from being switched by anybody else.
@@ -62,7 +65,7 @@ func (n *Node) UnfinishedStep() string {
 	if !n.Maintenance {
 		return ""
 	}
-	return Text(n.DriverInternalInfo[UnfinishedTaskKey])
+	return n.Guard.RaisedFor
 }
 
 // Warning says why a node is guarded after its flow, and how that ends.
@@ -90,14 +93,15 @@ const UntracedTime = 15 * time.Minute
 
 // guardsSync reports whether the power sync must leave the machine alone.
 func (n *Node) guardsSync() bool {
-	return n.Paused.OnBMC() || n.Paused.RebootsForBMC() || n.Intent == nil && n.DriverInternalInfo[BMCTaskKey] != nil
+	idleWithTask := n.Intent == nil && n.Guard.HasTask()
+	return n.Paused.OnBMC() || n.Paused.RebootsForBMC() || idleWithTask
 }
 
 // MayBeCut reports whether an abort powers the machine off: it is in a step of the agent or an installer, or on its first way into the ramdisk. At any other
 // point it may still run its instance, or write firmware.
 func (i *Intent) MayBeCut() bool {
 	switch {
-	case i == nil || len(i.Steps) == 0 || i.Waits == WaitPerson:
+	case !i.hasStep():
 		return false
 	case i.Steps[0].Agent, i.Waits.installerRuns():
 		return true
@@ -108,7 +112,7 @@ func (i *Intent) MayBeCut() bool {
 
 // KeptBMCTask returns the node's task if no flow follows it any more. The node's owner then watches it, and sends TaskSeen.
 func (n *Node) KeptBMCTask() (BMCTask, bool) {
-	if n.DriverInternalInfo[BMCTaskKey] == nil || n.RunningFlow() != nil {
+	if !n.Guard.HasTask() || n.RunningFlow() != nil {
 		return BMCTask{}, false
 	}
 	return n.BMCTask()

@@ -48,7 +48,8 @@ func (a InstallStage) Reached(b InstallStage) bool {
 	return slices.Index(InstallStages, a) >= slices.Index(InstallStages, b)
 }
 
-// Installation is what a node keeps of its installer, until the next deployment or the tear down. It lies in driver_internal_info.
+// Installation is what a node keeps of its installer, until the next deployment or the tear down. Its state is its
+// stage, which only rises (S19), and a failure ends it in any stage.
 type Installation struct {
 	Kernel, Initrd, ISO, Arguments, AnswerName, Secret string // as in Installer
 
@@ -62,40 +63,39 @@ type Installation struct {
 	Failure string // why the installation cannot succeed; "" = no reason is known
 }
 
-// Keys of driver_internal_info.
-const (
-	InstallationKey = "installer"
-	// InstallerDrive is true while the BMC may hold a drive with an answer file. The boot driver removes it when it has ejected that.
-	InstallerDrive = "installer_drive"
-)
+// InstallerDrive is the key of driver_internal_info that is true while the BMC may hold a drive with an answer file. The boot driver removes
+// it when it has ejected that.
+const InstallerDrive = "installer_drive"
 
-// Installation returns the record of the node's last installer.
+// Installation returns a copy of the record of the node's last installer.
 func (n *Node) Installation() (_ Installation, found bool) {
-	m, found := n.DriverInternalInfo[InstallationKey].(map[string]any)
-	duration := func(key string) time.Duration {
-		d, _ := time.ParseDuration(Text(m[key]))
-		return d
+	if n.Installer == nil {
+		return Installation{}, false
 	}
-	return Installation{
-		Kernel: Text(m["kernel"]), Initrd: Text(m["initrd"]), ISO: Text(m["iso"]), Arguments: Text(m["secret_arguments"]), AnswerName: Text(m["answer_name"]),
-		Secret: Text(m["secret"]), UntilOff: m["until_power_off"] == true, Fetches: m["fetches_answers"] == true, Timeout: duration("timeout"),
-		Settle: duration("settle_time"), Stage: InstallStage(Text(m["stage"])), From: Text(m["from"]), Failure: Text(m["failure"]),
-	}, found
+	return *n.Installer, true
 }
 
-// KeepIn writes the record into a node. Keys with "secret" in their names are sealed and masked.
-func (in Installation) KeepIn(n *Node) {
-	m := map[string]any{"until_power_off": in.UntilOff, "fetches_answers": in.Fetches}
-	for key, value := range map[string]string{
-		"kernel": in.Kernel, "initrd": in.Initrd, "iso": in.ISO, "secret_arguments": in.Arguments, "answer_name": in.AnswerName, "secret": in.Secret,
-		"timeout": in.Timeout.String(), "settle_time": in.Settle.String(), "stage": string(in.Stage), "from": in.From, "failure": in.Failure,
-	} {
-		if value != "" {
-			m[key] = value
-		}
+// KeepIn writes the record into a node.
+func (in Installation) KeepIn(n *Node) { n.Installer = &in }
+
+// Failed reports whether the installation cannot succeed any more.
+func (in Installation) Failed() bool { return in.Failure != "" }
+
+// Reach records a sign of life from an address, unless the installation is at that stage already, or beyond it.
+func (in *Installation) Reach(stage InstallStage, from string) {
+	if !in.Stage.Reached(stage) {
+		in.Stage, in.From = stage, from
 	}
-	n.DriverInternalInfo = With(n.DriverInternalInfo, InstallationKey, m)
 }
+
+// Fail ends the installation. It keeps its stage, which says what may have been written.
+func (in *Installation) Fail(why string) { in.Failure = why }
+
+// FinishByPowerOff records that the installer has switched the machine off.
+func (in *Installation) FinishByPowerOff() { in.Reach(InstallFinished, in.From) }
+
+// Interrupt records that the machine is switched on request, so that a power-off is no longer taken for the installer's.
+func (in *Installation) Interrupt() { in.UntilOff = false }
 
 // The steps of an installation.
 const (
@@ -142,14 +142,14 @@ func (n *Node) OffersInstaller() bool {
 		return false
 	}
 	in, _ := n.Installation()
-	return !in.Stage.Reached(InstallBooted) && in.Failure == ""
+	return !in.Stage.Reached(InstallBooted) && !in.Failed()
 }
 
 // Answers returns the answer file of an installation that has not finished; nil = there is none.
 func (n *Node) Answers() []byte {
 	in, _ := n.Installation()
 	at := n.stepAt(StepRunInstaller)
-	if at < 0 || in.Stage.Reached(InstallFinished) || in.Failure != "" {
+	if at < 0 || in.Stage.Reached(InstallFinished) || in.Failed() {
 		return nil
 	}
 	file, err := base64.StdEncoding.DecodeString(Text(cmp.Or(n.Paused, n.Intent).Steps[at].Args[AnswersArg]))

@@ -7,6 +7,7 @@ package node
 type Learned struct {
 	Steps      []StepSpec     // what an agent offers, in the order of its answer
 	Internal   map[string]any // for driver_internal_info; nil deletes a key
+	Task       *BMCTask       // the BMC's work as the driver has seen it; nil = no news
 	Inspection *Inspection    // result of an out-of-band inspection; nil = none
 	RaidConfig map[string]any // current disk configuration; nil = unknown
 	BIOS       []BIOSSetting  // the complete list; nil = unknown

@@ -56,7 +56,7 @@ type Node struct {
 	ProvisionState       State
 	TargetProvisionState State
 	LastError            string
-	DriverInternalInfo   map[string]any
+	DriverInternalInfo   map[string]any // without the keys that stand for typed fields; clients see InternalInfo
 	BootMode             string
 	SecureBoot           *bool
 	Health               string
@@ -109,6 +109,14 @@ type Node struct {
 	AgentStart time.Duration // from fetching the ramdisk to the lookup, at the last boot; 0 = unknown
 
 	Standby *AgentBoot `json:",omitzero"` // fast track: the agent that waits for the next flow; nil = none
+
+	// Clients see these three as keys of driver_internal_info (ADR 70). What they point to is replaced, never written to.
+	Guard       Guard         `json:",omitzero"` // S17: the BMC's work that must not be interrupted
+	Installer   *Installation `json:",omitzero"` // S19: the last installer; nil = none since the last deployment or tear down
+	OpenCleanUp *CleanUp      `json:",omitzero"` // S18: what is left to do in Neutron or Cinder; nil = nothing
+
+	// ShownInfo saves InternalInfo the work for a node that was decoded; nil = it must be done. The rules neither read nor update it.
+	ShownInfo *ShownInfo `json:"-"`
 
 	// Undo holds the failed changes of VIFs that are still to be undone, one for each VIF.
 	Undo []ChangeVIF `json:",omitempty"`

@@ -105,7 +105,7 @@ var fromPowerFields = []field{
 }
 
 var provisionFields = []field{
-	{"driver_internal_info", secret(func(n *node.Node) map[string]any { return n.DriverInternalInfo })},
+	{"driver_internal_info", secret((*node.Node).InternalInfo)},
 	{"event", func(w *writer) { w.text(w.n.Event) }},
 	{"instance_info", secret(func(n *node.Node) map[string]any { return n.InstanceInfo })},
 	{"previous_provision_state", func(w *writer) { w.text(string(w.n.PrevState)) }},

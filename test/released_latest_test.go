@@ -35,7 +35,7 @@ func TestFolderOfTheLatestReleaseOpensWholeAndRises(t *testing.T) { // L1
 		return // the release has only recorded its answers
 	}
 	testwait.Until(t, "the countdown", func() bool { return clusterVersion(s)["rises_at"] != nil })
-	assert.Regexp(t, `The cluster version is 2, and rises to 3 at \S+ \S+ UTC; until it rises, you can go back to 0.4.0\.`,
+	assert.Regexp(t, `The cluster version is 2, and rises to 3 at \S+ \S+ UTC; until it rises, you can go back to 0.4.0; not in use yet: the typed form of node records\.`,
 		must(t, "", "cluster", "members", "--api", s.api))
 	assert.Contains(t, folderFormat(t, folder), `{"format":1}`)
 	key, backups := filepath.Join(folder, "cluster.key"), t.TempDir()
@@ -58,6 +58,10 @@ func TestFolderOfTheLatestReleaseOpensWholeAndRises(t *testing.T) { // L1
 	assert.EqualValues(t, 3, clusterVersion(openReleased(t, restored, "--cluster-key-file", key))["current"])
 	must(t, "The cluster version is 3, the newest", "cluster", "raise-version", "--api", s.api)
 	same(t, "0.4.0-folder.json", s.wholeWithoutStartTimes)
+	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/guarded/maintenance", map[string]any{"reason": "a write"}) // it gets the typed form
+	restore("typed")
+	guarded := typedNodesIn(t, filepath.Join(backups, "typed.backup"), key)["guarded"]
+	assert.NotEmpty(t, guarded.Guarded(), "S17: a backup keeps the guard where 0.4.0 finds it")
 	s.ends()
 	must(t, "is in order", "verify", folder)
 	assert.Empty(t, storedThings(t).lacks(storedIn(t, folder)), unlisted)

@@ -25,7 +25,8 @@ func (m *machine) checkUpdates(list []any) (images []firmwareImage, _ error) {
 		s, _ := item.(map[string]any)
 		name, component := fmt.Sprintf("settings[%d]", i), resource.Text(s["component"])
 		image, err := m.parseImage(name, s)
-		if err = cmp.Or(m.sender().checkComponent(name, component), err); err == nil {
+		err = cmp.Or(m.sender().checkComponent(name, component), err)
+		if err == nil {
 			image, err = m.sender().prepare(name, image, strings.TrimSpace(component))
 		}
 		if err != nil {
@@ -50,7 +51,8 @@ func (m *machine) updateFirmware(args object) (*node.Learned, error) {
 			Component: strings.TrimSpace(setting.Text("component")), Wanted: strings.TrimSpace(setting.Text(argVersion)),
 			Accepted: setting.Texts(argAccepted), Pauses: wait > 0, Request: images[i].request,
 		}
-		if entries[i] = e; e.Wanted != "" {
+		entries[i] = e
+		if e.Wanted != "" {
 			if running[e.Component], err = m.version(e.Component); err != nil {
 				return nil, err
 			}
@@ -120,7 +122,8 @@ func (m *machine) flash(kind string, args object) (*node.Learned, error) {
 	if err != nil {
 		return nil, err
 	}
-	if t.Path = m.work().Track(answer); t.Path == "" { // nobody can tell when a reboot is safe
+	t.Path = m.work().Track(answer)
+	if t.Path == "" { // nobody can tell when a reboot is safe
 		return nil, fmt.Errorf("the BMC has accepted the firmware but names no task to follow: %w", bmc.ErrLost)
 	}
 	about := object{"firmware": node.MaskURLs(image.url), "wait": image.wait}
@@ -144,7 +147,8 @@ func (m *machine) awaitVersion(args object) (*node.Learned, error) {
 		err = outcome(m.node, d, "Firmware update failed for node "+m.node.UUID+": ")
 	}
 	l := keep(t)
-	if l.Then = afterReset(d, t, "await_version", args); err != nil || l.Then != nil {
+	l.Then = afterReset(d, t, "await_version", args)
+	if err != nil || l.Then != nil {
 		return l, err
 	}
 	all, err := m.firmware()
@@ -153,7 +157,7 @@ func (m *machine) awaitVersion(args object) (*node.Learned, error) {
 	}
 	l = countAnswer(all, args)
 	if previous, deferred := t.Previous(); deferred {
-		l.Internal, l.Then = keep(previous).Internal, untilVerified(previous, nil)
+		l.Task, l.Then = &previous, untilVerified(previous, nil)
 	}
 	return l, nil
 }

@@ -91,7 +91,8 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 // risk of a lock-out to try a refused login more often.
 func mayRestart(n *node.Node, command string) bool {
 	kind, _, _ := strings.Cut(command, ".")
-	return n.DriverInternalInfo[node.BMCTaskKey] != nil || n.Paused != nil && (kind == "firmware" || kind == "management")
+	awaitsBMC := n.Paused != nil && (kind == "firmware" || kind == "management")
+	return n.Guard.HasTask() || awaitsBMC
 }
 
 func (m *machine) refresh() error { return m.whileBusy(m.readSystem) }

@@ -26,7 +26,7 @@ func parse(text string) (o object) {
 
 // flow runs a step and its follow-ups as the rules would, and returns what the last one has learned.
 func (r *rig) flow(name, args string) (l *node.Learned, _ error) {
-	defer func() { r.n.DriverInternalInfo = node.Without(r.n.DriverInternalInfo, node.BMCTaskKey) }()
+	defer func() { r.n.Guard.Forget() }()
 	for todo := []node.StepSpec{spec(name, parse(args))}; len(todo) > 0; {
 		st := todo[0]
 		if todo = todo[1:]; st.Step == node.RebootStep.Step {
@@ -65,8 +65,8 @@ func (r *rig) flow(name, args string) (l *node.Learned, _ error) {
 
 // learn stores what a step has found out about its task.
 func (r *rig) learn(l *node.Learned) {
-	if l != nil && l.Internal[node.BMCTaskKey] != nil {
-		r.n.DriverInternalInfo = node.With(r.n.DriverInternalInfo, node.BMCTaskKey, l.Internal[node.BMCTaskKey])
+	if l != nil && l.Task != nil {
+		r.n.Guard.Record(*l.Task)
 	}
 }
 

@@ -30,7 +30,7 @@ func (m *machine) work() update.BMC {
 
 // keep returns the findings that store a task in the node's record.
 func keep(t node.BMCTask) *node.Learned {
-	return &node.Learned{Internal: map[string]any{node.BMCTaskKey: t.Stored()}}
+	return &node.Learned{Task: &t}
 }
 
 // unanswered returns the findings of a poll that has failed.
@@ -80,7 +80,8 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 		return nil, err
 	}
 	l := keep(t)
-	if l.Then = afterReset(d, t, "await_task", args); d.Action == update.Proceed && state.More {
+	l.Then = afterReset(d, t, "await_task", args)
+	if d.Action == update.Proceed && state.More {
 		l.Then = append([]node.StepSpec{node.RebootStep}, untilVerified(t, args)...)
 	}
 	return l, err

@@ -152,6 +152,11 @@ func EncodeReply(r Reply) ([]byte, error) {
 			w.Err.Cause = e.Err.Error()
 		}
 	}
+	if n, ok := r.Value.(*node.Node); ok && n != nil && n.HasTypedInfo() { // every release reads the released form (ADR 70)
+		n = n.Clone()
+		n.FieldsToKeys()
+		r.Value = n
+	}
 	r.Value, w.Drive = detachDrive(r.Value)
 	v := reflect.ValueOf(r.Value)
 	if r.Value != nil && v.Kind() == reflect.Pointer && !v.IsNil() {
@@ -195,7 +200,11 @@ func DecodeReply(b []byte) (Reply, error) {
 	if err != nil {
 		return Reply{}, fmt.Errorf("a reply from another conductor: %w", err)
 	}
-	if r.Value = attachDrive(v.Interface(), w.Drive); !strings.HasPrefix(w.Type, "*") {
+	if n, ok := v.Interface().(*node.Node); ok {
+		n.KeysToFields()
+	}
+	r.Value = attachDrive(v.Interface(), w.Drive)
+	if !strings.HasPrefix(w.Type, "*") {
 		r.Value = v.Elem().Interface()
 	}
 	return r, nil

@@ -49,3 +49,19 @@ func TestARequestIsSentAsRelease040ReadsIt(t *testing.T) { // J1
 	assert.JSONEq(t, `{"Node":"u","Meta":{"If":{"Kind":1,"UUID":"u","Version":7},"Ticket":{"ID":"job/1","Rev":9},"DryRun":true},`+
 		`"Name":"SetProvision","Msg":{"Verb":"clean","Returns":true,"Failure":"no image"}}`, string(b))
 }
+
+// Release 0.4.0 answers its client with the node of the reply, and drops the fields that it does not know.
+func TestANodeIsSentAsRelease040ReadsIt(t *testing.T) {
+	const sent = `{"Type":"*Node","Value":{"UUID":"u","DriverInternalInfo":{"bmc_task":{"step":"s"},"unfinished_bmc_task":"s"}}}`
+	guard := node.Guard{Task: &node.BMCTask{Step: "s"}, RaisedFor: "s"}
+	n := &node.Node{UUID: "u", Guard: guard}
+	b, err := EncodeReply(Reply{Value: n})
+	require.NoError(t, err)
+	assert.JSONEq(t, sent, string(b))
+	assert.Equal(t, &node.Node{UUID: "u", Guard: guard}, n)
+
+	got, err := DecodeReply([]byte(sent))
+	require.NoError(t, err)
+	assert.Equal(t, guard, got.Value.(*node.Node).Guard)
+	assert.Empty(t, got.Value.(*node.Node).DriverInternalInfo)
+}

@@ -60,8 +60,8 @@ func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (b
 		return boot.Ramdisk{Node: n.UUID, SAN: san}, err
 	}
 	if !agent && !n.BootsInstance() {
-		mayBeInOurs := card.InOwnNetwork() || node.CleanUpOf(n.DriverInternalInfo).Ports // no record names the port of a lost answer
-		if mayBeInOurs && n.KeptFromDisk() {                                             // H4
+		mayBeInOurs := card.InOwnNetwork() || n.CleanUp().Ports // no record names the port of a lost answer
+		if mayBeInOurs && n.KeptFromDisk() {                    // H4
 			return boot.Ramdisk{}, errKeptFromDisk
 		}
 		return boot.Ramdisk{}, nil
@@ -91,9 +91,10 @@ func (s *Server) Open(ctx context.Context, uuid string, part boot.Part, client b
 		return boot.File{}, err
 	}
 	n, ok := store.Node(uuid)
+	bootsFiles := ok && (n.BootsAgent() || n.BootsInstance())
 	if uuid == unknownMachine {
 		n = s.standIn(client.Arch)
-	} else if !ok || !n.BootsAgent() && !n.BootsInstance() || n.BootsVolume() {
+	} else if !bootsFiles || n.BootsVolume() {
 		n = nil
 	}
 	if n == nil {

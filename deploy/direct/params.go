@@ -21,7 +21,7 @@ func (r *runner) params(n *node.Node, disks []any) map[string]any {
 	for _, mac := range r.cfg.MACs(n.UUID) {
 		ports = append(ports, map[string]any{"address": mac, "node_uuid": n.UUID})
 	}
-	internal := maps.Clone(object(node.Mask(n.DriverInternalInfo)))
+	internal := maps.Clone(object(node.Mask(n.InternalInfo())))
 	maps.Copy(internal, r.cfg.Erasure.internalInfo())
 	properties := rootdevice.ForAgent(n.Properties, func() []any { return disks })
 	return map[string]any{"ports": ports, "node": map[string]any{
@@ -48,7 +48,9 @@ func (r *runner) checkArguments(n *node.Node, offered []agent.OfferedStep) error
 	}
 	for _, st := range n.Intent.Steps {
 		at, known := first[[2]string{st.Interface, st.Step}]
-		if d := r.cfg.Drivers.Of(n, st.Interface); !known || st.Agent || st.OnChildren || d.OutOfBand && d.Runs(st) {
+		d := r.cfg.Drivers.Of(n, st.Interface)
+		runsElsewhere := st.OnChildren || d.OutOfBand && d.Runs(st)
+		if !known || st.Agent || runsElsewhere {
 			continue
 		}
 		if st.Interface == "raid" && st.Step == "create_configuration" {

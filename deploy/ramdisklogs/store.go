@@ -55,7 +55,7 @@ type secrets struct {
 
 func (k *Keeper) secretsOf(n *node.Node) *secrets {
 	s := &secrets{known: redact.New(), documents: redact.Lines{}}
-	s.learn(n.DriverInternalInfo, false)
+	s.learn(n.InternalInfo(), false)
 	s.learn(n.DriverInfo, false)
 	if i := cmp.Or(n.Intent, n.Paused); i != nil {
 		for _, step := range i.Steps {
@@ -89,7 +89,8 @@ func (s *secrets) learn(value any, secret bool) {
 			s.learn(item, secret)
 		}
 	case string:
-		if len(v) > maxSecretSize || s.count == maxSecrets || !secret && !redact.HasURLSecret(v) {
+		noRoom := len(v) > maxSecretSize || s.count == maxSecrets
+		if noRoom || !secret && !redact.HasURLSecret(v) {
 			return
 		}
 		s.count++

@@ -37,8 +37,9 @@ type Feature struct {
 var (
 	LargeValues     = Feature{"the storage of large values", V2}
 	TombstoneExpiry = Feature{"the expiry of deleted nodes' tombstones", V2}
+	TypedInfo       = Feature{"the typed form of node records", V3}
 
-	features = []Feature{LargeValues, TombstoneExpiry}
+	features = []Feature{LargeValues, TombstoneExpiry, TypedInfo}
 )
 
 // Has reports whether a cluster of this version may use a feature.

@@ -247,21 +247,27 @@ func maybe[T any](name string, p func(*T) **bool) Field[T] {
 
 // object is a JSON object; nil is {}. With mask its secrets are not shown.
 func object[T any](name string, mask bool, p func(*T) *map[string]any) Field[T] {
+	f := shownObject(name, mask, func(x *T) map[string]any { return *p(x) })
+	f.Set = func(x *T, val any) error {
+		m, err := parseObject(name, val)
+		if err == nil {
+			*p(x) = m
+		}
+		return err
+	}
+	return f
+}
+
+// shownObject is an object that is read only.
+func shownObject[T any](name string, mask bool, get func(*T) map[string]any) Field[T] {
 	return Field[T]{
-		Name: name, Type: "object", secretKeys: mask, members: func(x *T) map[string]any { return *p(x) },
-		Append: func(b []byte, _ *View, x *T) []byte { return appendObject(b, *p(x), mask) },
+		Name: name, Type: "object", secretKeys: mask, members: get,
+		Append: func(b []byte, _ *View, x *T) []byte { return appendObject(b, get(x), mask) },
 		Inner: func(x *T) any {
-			if *p(x) == nil {
-				return map[string]any{}
+			if m := get(x); m != nil {
+				return m
 			}
-			return *p(x)
-		},
-		Set: func(x *T, val any) error {
-			m, err := parseObject(name, val)
-			if err == nil {
-				*p(x) = m
-			}
-			return err
+			return map[string]any{}
 		},
 	}
 }

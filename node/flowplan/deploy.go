@@ -71,7 +71,8 @@ func (p *planner) takeInstance() {
 // markNetboot records how the new instance boots.
 func (p *planner) markNetboot() {
 	n := p.n
-	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.RamdiskInstanceKey, node.VolumeInstanceKey, node.VolumesDeployed, node.InstallationKey)
+	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.RamdiskInstanceKey, node.VolumeInstanceKey, node.VolumesDeployed)
+	n.Installer = nil
 	if p.drivers.Of(n, "deploy").Netboot {
 		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.RamdiskInstanceKey, true)
 	} else if root := p.facts.Volumes.Root; root != "" {

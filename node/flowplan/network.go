@@ -13,7 +13,7 @@ import (
 // cleanUpFirst makes a flow that boots no agent begin with the open clean-up of the network, because it has no other part that waits for
 // the switch and removes our ports. It may start the machine, or make it available.
 func (p *planner) cleanUpFirst(f *Flow) {
-	c := node.CleanUpOf(p.n.DriverInternalInfo)
+	c := p.n.CleanUp()
 	mayBeBound := p.facts.Wiring.OwnPorts || c.Ports || c.Write != ""
 	if mayBeBound && !f.Follows && !f.BootsAgent() {
 		f.Steps = slices.Concat(p.drivers.HookStep(p.n, node.AfterFailure, node.StepCleanUp), f.Steps)

@@ -78,7 +78,7 @@ func protectedSince(n *node.Node, kind gate.Kind) time.Time {
 	case kind == gate.InUse && n.ProvisionState == node.Active:
 		return n.ProvisionUpdatedAt
 	case kind == gate.OurNetwork:
-		return node.CleanUpOf(n.DriverInternalInfo).Since
+		return n.CleanUp().Since
 	default:
 		return n.MarkedSince(kind)
 	}

@@ -160,7 +160,7 @@ func hasSay(other *node.Node, n *node.Node) bool {
 
 // firmwareStage returns how far the work of the node's BMC has come, and whether there is any.
 func firmwareStage(n *node.Node) (_ gate.Kind, busy bool) {
-	hasTask := n.DriverInternalInfo[node.BMCTaskKey] != nil
+	hasTask := n.Guard.HasTask()
 	if cmp.Or(n.Paused, n.Intent).BusyBMC() || hasTask && n.RunningFlow() != nil {
 		return gate.Flashing, true
 	}

@@ -191,7 +191,8 @@ var marks = map[string]func(*node.Node) bool{
 func guarded(t node.BMCTask) func(*node.Node) bool {
 	t.Step, t.Path = "firmware.update", "/task/1"
 	return func(n *node.Node) bool {
-		n.Maintenance, n.DriverInternalInfo = true, map[string]any{node.BMCTaskKey: t.Stored()}
+		n.Maintenance = true
+		n.Guard.Record(t)
 		return true
 	}
 }

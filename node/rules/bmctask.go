@@ -5,7 +5,6 @@ package rules
 
 import (
 	"slices"
-	"time"
 
 	"ferrite/node"
 )
@@ -13,14 +12,11 @@ import (
 // followedBy returns the record for the request of a step. Updates that wait for the flow's reboot stay in it.
 func followedBy(t node.BMCTask, step string) node.BMCTask {
 	next := node.BMCTask{Step: step, Earlier: t.Earlier}
-	if t.Earlier = nil; t.Deferred {
+	if t.Deferred {
+		t.Earlier = nil
 		next.Earlier = append(slices.Clone(next.Earlier), t)
 	}
 	return next
-}
-
-func (s *step) setBMCTask(t node.BMCTask) {
-	s.n.DriverInternalInfo = node.With(s.n.DriverInternalInfo, node.BMCTaskKey, t.Stored())
 }
 
 // beginsBMCTask reports whether a flow's current phase sends a request that may leave the BMC with work. Even a failed request may.
@@ -96,18 +92,20 @@ func (s *step) trackFlow(i *node.Intent) {
 	t, known := s.n.BMCTask()
 	if s.beginsBMCTask(i) {
 		if !known {
-			s.setBMCTask(node.BMCTask{Step: i.Steps[0].Name()})
+			s.n.Guard.Record(node.BMCTask{Step: i.Steps[0].Name()})
 		}
 		return
 	}
 	wait, open := s.nextWait(i)
 	path := node.Text(wait.Args["task"])
+	alwaysHasWork := wait.Interface == "firmware" || wait.Interface == "bios"
+	otherTask := path != "" && t.Path != "" && path != t.Path
 	switch {
 	case !open:
-		s.n.DriverInternalInfo = node.Without(s.n.DriverInternalInfo, node.BMCTaskKey)
-	case !known && path == "" && wait.Interface != "firmware" && wait.Interface != "bios": // it may wait before anything has begun
-	case !known, path != "" && t.Path != "" && path != t.Path:
-		s.setBMCTask(node.BMCTask{Step: wait.Name(), Path: path})
+		s.n.Guard.Forget()
+	case !known && path == "" && !alwaysHasWork: // it may wait before anything has begun
+	case !known, otherTask:
+		s.n.Guard.Record(node.BMCTask{Step: wait.Name(), Path: path})
 	case t.Job != "": // the steps follow the job, on any conductor
 		i.Steps = slices.Clone(i.Steps)
 		for k, st := range i.Steps {
@@ -116,22 +114,23 @@ func (s *step) trackFlow(i *node.Intent) {
 			}
 		}
 		t.Path, t.Job = t.Job, ""
-		s.setBMCTask(t)
+		s.n.Guard.Record(t)
 	case t.Path == "" && path != "":
 		t.Path = path
-		s.setBMCTask(t)
+		s.n.Guard.Record(t)
 	}
 }
 
 // noteEffect records what an effect is about to do to the BMC's work. It is committed before the effect runs.
 func (s *step) noteEffect(i *node.Intent, e node.Effect) {
+	sendsStep := e.Kind == node.RunStep && !e.Again
 	switch {
-	case e.Kind == node.RunStep && !e.Again && s.n.RunningFlow() == i && s.beginsBMCTask(i):
+	case sendsStep && s.n.RunningFlow() == i && s.beginsBMCTask(i):
 		t, _ := s.n.BMCTask()
-		s.setBMCTask(followedBy(t, i.Steps[0].Name()))
+		s.n.Guard.Record(followedBy(t, i.Steps[0].Name()))
 	case e.Kind == node.DrivePower && e.Act.Final() == node.PowerOn:
 		if e.Act != node.PowerOn || !e.Read || s.n.PowerState != node.PowerOn { // else it should find the machine on: see noteLateBoot
-			s.noteBoot()
+			s.n.Guard.NoteBoot(s.env.Now)
 		}
 	}
 }
@@ -141,25 +140,21 @@ func (s *step) noteEffect(i *node.Intent, e node.Effect) {
 func (s *step) noteLateBoot() {
 	done, ok := s.msg.(node.Done)
 	i := s.old.Intent
-	if !ok || i == nil || preparesPower(i) || done.Already || done.ReadErr != "" {
+	sentNothing := done.Already || done.ReadErr != ""
+	endsCommand := ok && i != nil && !sentNothing
+	if !endsCommand || preparesPower(i) {
 		return
 	}
-	rebooted := i.IsPowerAction() && i.Target.Final() == node.PowerOn && done.Err == "" && done.State == node.PowerOn
-	if rebooted || i.IsPowerAction() && i.Target == node.PowerOn || i.Switches() == node.PowerOn {
-		s.noteBoot()
+	cameUp := done.Err == "" && done.State == node.PowerOn
+	rebooted := i.IsPowerAction() && i.Target.Final() == node.PowerOn && cameUp
+	switchedOn := i.IsPowerAction() && i.Target == node.PowerOn || i.Switches() == node.PowerOn
+	if rebooted || switchedOn {
+		s.n.Guard.NoteBoot(s.env.Now)
 	}
 	reboots := i.IsPowerAction() && i.Target.IsReboot() || i.RebootsForBMC()
 	failed := done.Err != "" || i.OffErr != ""
-	if t, _ := s.n.BMCTask(); reboots && failed && !t.Booted.IsZero() {
-		t.BootUnsure = true
-		s.setBMCTask(t)
-	}
-}
-
-func (s *step) noteBoot() {
-	if t, ok := s.n.BMCTask(); ok {
-		t.Staged, t.Booted, t.BootEnded, t.BootUnsure = false, s.env.Now, time.Time{}, false
-		s.setBMCTask(t)
+	if reboots && failed {
+		s.n.Guard.DoubtBoot()
 	}
 }
 
@@ -183,7 +178,7 @@ func (s *step) awaitFirmware(i *node.Intent) (node.Decision, error) {
 
 // noteProgress stores what a poll has found out about the task.
 func (s *step) noteProgress(l *node.Learned) {
-	if l != nil && l.Internal[node.BMCTaskKey] != nil && s.n.DriverInternalInfo[node.BMCTaskKey] != nil {
-		s.n.DriverInternalInfo = node.With(s.n.DriverInternalInfo, node.BMCTaskKey, l.Internal[node.BMCTaskKey])
+	if l != nil && l.Task != nil && s.n.Guard.HasTask() {
+		s.n.Guard.Record(*l.Task)
 	}
 }

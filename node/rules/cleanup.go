@@ -16,13 +16,15 @@ func (s *step) onRepeatCleanUp() (node.Decision, error) {
 		return node.Decision{}, nil
 	}
 	k := newKeeper(&s.env, s.old, n)
-	k.Ports = k.Ports || f.Wiring.OwnPorts
+	if f.Wiring.OwnPorts {
+		k.SuspectPorts()
+	}
 	k.prune()
-	k.store()
+	k.KeepIn(n, s.env.Now)
 	due := slices.IndexFunc(n.Undo, func(u node.ChangeVIF) bool { return u.Args[vifInDoubt] != true })
 	switch parts := f.Drivers.HookStep(n, node.AfterFailure, node.StepCleanUp); {
-	case k.Write != "", !s.mayCleanUp():
-	case k.NeedsParts() && parts != nil:
+	case k.State() == node.CleanUpWaits, !s.mayCleanUp():
+	case k.State() == node.CleanUpRepeats && parts != nil:
 		s.begin(node.Intent{Verb: node.VerbSteps, Cleanup: true, Steps: parts})
 	case due >= 0:
 		undo := n.Undo[due]
@@ -40,7 +42,7 @@ func (s *step) mayCleanUp() bool { return !gateStops(&s.env.Facts, s.n, gate.Res
 func (s *step) onCleanUpForDeletion() (node.Decision, error) {
 	n, f := s.n, &s.env.Facts
 	parts := f.Drivers.HookStep(n, node.AfterFailure, node.StepCleanUp)
-	due := f.Wiring.OwnPorts || node.CleanUpOf(n.DriverInternalInfo).Ports
+	due := f.Wiring.OwnPorts || n.CleanUp().Ports
 	held := n.Intent != nil || !s.mayCleanUp()
 	if !due || held || parts == nil {
 		return node.Decision{}, nil

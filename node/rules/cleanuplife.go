@@ -4,7 +4,6 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -24,21 +23,23 @@ type keeper struct {
 }
 
 func newKeeper(env *node.Env, old, n *node.Node) *keeper {
-	c := node.CleanUpOf(n.DriverInternalInfo)
+	c := n.CleanUp()
 	return &keeper{CleanUp: c, env: env, old: old, n: n, wait: c.Wait - env.Facts.Wiring.Waited}
 }
 
 // keepCleanUp runs in every commit that message m makes of an existing node. It makes the effects wait for the switch, and returns what
 // the history is to say.
 func keepCleanUp(env *node.Env, old, n *node.Node, m node.Msg, effects []node.Effect) (note string) {
-	recorded := old.DriverInternalInfo[node.CleanUpKey] != nil || len(n.Undo) > 0
+	recorded := old.OpenCleanUp != nil || len(n.Undo) > 0
 	stranded := n.Intent == nil && old.Intent.HasYetToRebind() && env.Facts.Drivers.Of(n, "network").Isolates
 	if !recorded && !stranded && serviceOf(old.Intent) == "" {
 		return ""
 	}
 	k := newKeeper(env, old, n)
 	if stranded { // the agent may still run, so it is for a person to bring the machine into its tenant's networks
-		k.Ports = k.Ports || env.Facts.Wiring.OwnPorts
+		if env.Facts.Wiring.OwnPorts {
+			k.SuspectPorts()
+		}
 		for _, vif := range env.Facts.Wiring.VIFs {
 			k.bindAgain(vif, map[string]any{vifInDoubt: true})
 		}
@@ -47,9 +48,9 @@ func keepCleanUp(env *node.Env, old, n *node.Node, m node.Msg, effects []node.Ef
 		k.phaseEnds(was, m)
 	}
 	k.prune()
-	k.store()
+	k.KeepIn(n, env.Now)
 	for at, e := range effects {
-		if k.Write == "" || e.Kind != node.RunStep || serviceOf(n.Intent) != "network" {
+		if k.State() != node.CleanUpWaits || e.Kind != node.RunStep || serviceOf(n.Intent) != "network" {
 			continue
 		}
 		if n.Intent.Cleanup { // it is repeated anyway, and must not lock the node for minutes
@@ -105,7 +106,7 @@ func (k *keeper) phaseEnds(was *node.Intent, m node.Msg) {
 	case done.Err != "":
 		k.Fail(kind, node.MaskURLs(done.Err))
 	default:
-		delete(k.Failed, kind)
+		k.Finish(kind)
 	}
 	if kind == "network" && !done.Postponed && !k.onlyReads(was) {
 		k.switchEnds(was, done)
@@ -125,7 +126,7 @@ func (k *keeper) switchEnds(was *node.Intent, done node.Done) {
 		done.Unsettled = policy.SwitchTimeout + policy.Valid // a former owner may write as long as its permit lasts
 	}
 	if done.Unsettled > 0 {
-		k.Write, k.Wait = fmt.Sprint(was.ID, "/", was.Count), (done.Unsettled + time.Second - 1).Truncate(time.Second)
+		k.AwaitSwitch(fmt.Sprint(was.ID, "/", was.Count), done.Unsettled)
 		k.wait = k.Wait
 	} else if !done.Unknown && !done.NotBegun {
 		k.wait = 0
@@ -134,10 +135,9 @@ func (k *keeper) switchEnds(was *node.Intent, done node.Done) {
 	switch movesMachine := p.Declared && !was.IsPowerAction(); {
 	case !movesMachine:
 	case done.Err == "":
-		k.Ports = false // the records of the ports name all that are left
-		delete(k.Failed, "network")
+		k.FinishNetwork() // the records of the ports name all that are left
 	case !was.Cleanup && cabled:
-		k.Ports = true
+		k.SuspectPorts()
 	}
 }
 
@@ -152,8 +152,9 @@ func (k *keeper) vifEnds(was *node.Intent, done node.Done) {
 		k.n.Undo = append(k.n.Undo, change)
 	}
 	// The VIF of a failed detach stays listed, so it is bound again if Neutron may have unbound it.
-	mayBeUnbound := was.Verb == node.VerbDetachVIF && done.Err != "" && (done.Unknown || done.Unsettled > 0)
-	if mayBeUnbound {
+	detachFailed := was.Verb == node.VerbDetachVIF && done.Err != ""
+	mayBeUnbound := done.Unknown || done.Unsettled > 0
+	if detachFailed && mayBeUnbound {
 		k.bindAgain(vifOf(change), nil)
 	}
 }
@@ -176,14 +177,16 @@ func vifOf(m node.ChangeVIF) string { return node.Text(m.Args[node.VIFID]) }
 func (k *keeper) prune() {
 	n, f := k.n, &k.env.Facts
 	if k.wait <= 0 {
-		k.Write, k.Wait = "", 0
+		k.EndWait()
 	}
 	for _, kind := range node.HookKinds {
 		if k.givenUp(kind) {
-			delete(k.Failed, kind)
+			k.Finish(kind)
 		}
 	}
-	k.Ports = k.Ports && !k.givenUp("network")
+	if k.givenUp("network") {
+		k.FinishNetwork()
+	}
 	// A flow binds the VIFs that are listed, unless it is a service that leaves the instance where it is.
 	moved := n.ProvisionState != k.old.ProvisionState
 	serves := node.FlowOfState[n.ProvisionState] == node.ServiceFlow || node.FlowOfState[k.old.ProvisionState] == node.ServiceFlow || k.old.ProvisionState == node.ServiceFailed
@@ -210,19 +213,9 @@ func (k *keeper) givenUp(kind string) bool {
 	return d.Serves(k.n, kind) && len(d.Of(k.n, kind).Parts) == 0
 }
 
-func (k *keeper) store() {
-	n := k.n
-	if !k.Open() {
-		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.CleanUpKey)
-		return
-	}
-	k.Since = cmp.Or(k.Since, k.env.Now)
-	n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.CleanUpKey, k.Stored())
-}
-
 // ending describes the end of a clean-up that has outlived its operation; "" = none has ended.
 func (k *keeper) ending() string {
-	before := node.CleanUpOf(k.old.DriverInternalInfo)
+	before := k.old.CleanUp()
 	switch i := k.old.Intent; {
 	case !before.NeedsCalls() || k.NeedsCalls():
 		return ""

@@ -101,10 +101,10 @@ func (s *step) onDeleteNode() (node.Decision, error) {
 	if left := s.env.Facts.InNeutron; left != "" && !n.Maintenance {
 		return s.refused("delete", node.Refuse(op, n, node.Conflict, "Cannot delete node %s: %s, or set maintenance to delete the node and leave that port in Neutron as it is.", n.UUID, left))
 	}
-	if why := n.SwitchBusy(); why != "" && s.env.Facts.Wiring.Waited < node.CleanUpOf(n.DriverInternalInfo).Wait { // a paused flow keeps the record of an old write
+	if why := n.SwitchBusy(); why != "" && s.env.Facts.Wiring.Waited < n.CleanUp().Wait { // a paused flow keeps the record of an old write
 		return s.refused("delete", node.Refuse(op, n, node.Conflict, "%s", why))
 	}
-	if c := node.CleanUpOf(n.DriverInternalInfo); c.Ports && !n.Maintenance {
+	if c := n.CleanUp(); c.Ports && !n.Maintenance {
 		return s.refused("delete", node.Refuse(op, n, node.Conflict, "Cannot delete node %s, which may still be in the agent's network (%s). "+
 			"Wait for the clean-up, or set maintenance to delete the node and leave its ports in Neutron as they are.", n.UUID, c.Reason()))
 	}
@@ -120,7 +120,7 @@ func (s *step) onDeleteNode() (node.Decision, error) {
 	s.notice(node.Notice{Action: "delete", Status: node.End, API: true, Node: s.snap()})
 	s.own()
 	s.d.Delete, s.d.Node = true, n
-	s.d.LeftInNeutron = s.env.Facts.InNeutron != "" || node.CleanUpOf(n.DriverInternalInfo).Ports
+	s.d.LeftInNeutron = s.env.Facts.InNeutron != "" || n.CleanUp().Ports
 	return s.d, nil
 }
 

@@ -103,7 +103,8 @@ func (s *step) flowEnds() (node.Decision, error) {
 		n.Standby = i.Boot
 	}
 	n.Intent = nil
-	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.LeftInRamdiskKey, node.BMCTaskKey)
+	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.LeftInRamdiskKey)
+	n.Guard.Forget()
 	event := "done"
 	staysOut := i.Manual && !i.Returns || n.Retired
 	if n.ProvisionState == node.Cleaning && staysOut {

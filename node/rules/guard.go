@@ -14,9 +14,9 @@ func (s *step) endsWithMaintenance(t node.BMCTask) bool {
 	return t.Untraced() && (s.old.ProvisionState.Row().Hold || s.env.Now.Sub(s.old.ProvisionUpdatedAt) >= node.UntracedTime)
 }
 
-// losesGuard reports whether a change of the record would keep a conductor from watching or heeding the node's task.
+// losesGuard reports whether a change of the record would keep a conductor from watching or guarding the node's task.
 func (s *step) losesGuard(m node.Msg) bool {
-	if s.n.DriverInternalInfo[node.BMCTaskKey] == nil && s.n.DriverInternalInfo[node.UnfinishedTaskKey] == nil {
+	if s.n.Guard.State() == node.GuardOff {
 		return false
 	}
 	t, known := s.n.BMCTask()
@@ -27,7 +27,8 @@ func (s *step) losesGuard(m node.Msg) bool {
 	case node.UpdateNode:
 		after := step{n: s.n.Clone()}
 		after.assign(m)
-		return needsMaintenance && !after.n.Maintenance && slices.Contains(m.Changed, "maintenance") || !s.sameMachine(after.n, t.Interface())
+		endsMaintenance := !after.n.Maintenance && slices.Contains(m.Changed, "maintenance")
+		return needsMaintenance && endsMaintenance || !s.sameMachine(after.n, t.Interface())
 	default:
 		return false
 	}
@@ -39,8 +40,9 @@ func (s *step) sameMachine(b *node.Node, kind string) bool {
 	b.Resolved = ""
 	unresolved := *a
 	unresolved.Resolved = ""
-	return a.Driver == b.Driver && a.Interfaces["power"] == b.Interfaces["power"] && a.Interfaces[kind] == b.Interfaces[kind] &&
-		d.MachineOf(&unresolved) == d.MachineOf(b) && (!a.Fed() || b.Fed() && a.ParentNode == b.ParentNode)
+	sameDrivers := a.Driver == b.Driver && a.Interfaces["power"] == b.Interfaces["power"] && a.Interfaces[kind] == b.Interfaces[kind]
+	sameFeed := !a.Fed() || b.Fed() && a.ParentNode == b.ParentNode
+	return sameDrivers && d.MachineOf(&unresolved) == d.MachineOf(b) && sameFeed
 }
 
 // mayPowerOffAfter reports whether the machine of a failed or aborted flow may be powered off.

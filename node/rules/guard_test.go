@@ -156,7 +156,7 @@ func TestAFailedRebootProvesNoBoot(t *testing.T) { // S17
 		w := newStory()
 		n := w.fresh("ipmi")
 		n.PowerState, n.DisablePowerOff = node.PowerOn, c.staysOn
-		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.BMCTaskKey, any(node.BMCTask{Step: "firmware.update", Path: "/t", Ended: true, InBoot: true, Staged: true}.Stored()))
+		n.Guard.Record(node.BMCTask{Step: "firmware.update", Path: "/t", Ended: true, InBoot: true, Staged: true})
 		d, err := Step(w.env, n, node.SetPower{Target: node.Rebooting})
 		for _, done := range c.outcomes {
 			if err != nil {
@@ -175,7 +175,7 @@ func TestAGuardedChildKeepsItsParent(t *testing.T) { // S17
 	w := newStory()
 	n := w.n
 	n.ParentNode, n.Maintenance = "p", true
-	n.DriverInternalInfo = map[string]any{node.BMCTaskKey: node.BMCTask{Step: "firmware.update", Path: "/t"}.Stored()}
+	n.Guard.Record(node.BMCTask{Step: "firmware.update", Path: "/t"})
 	for field, want := range map[string]*node.Node{"parent_node": {}, "driver_info": {DriverInfo: map[string]any{"has_dedicated_power_supply": true}}} {
 		if _, err := Step(w.env, n, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{field}}); err == nil || kindOf(err) != node.Conflict {
 			t.Errorf("a change of %s: %v, wanted a conflict", field, err)
@@ -190,7 +190,7 @@ func TestAnUpdateWithoutAnAnswerMayBeThatOfTheBMC(t *testing.T) { // its end wou
 		{Step: "firmware.update", Component: "bios"}: false,
 		{Step: "bios.apply_configuration"}:           false,
 	} {
-		n := &node.Node{DriverInternalInfo: map[string]any{node.BMCTaskKey: task.Stored()}}
+		n := &node.Node{Guard: node.Guard{Task: task}}
 		if protection.UpdatesBMC(RealDrivers, n) != may {
 			t.Errorf("%+v: wanted %v", *task, may)
 		}

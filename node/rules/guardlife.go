@@ -6,7 +6,6 @@ package rules
 import (
 	"cmp"
 	"fmt"
-	"reflect"
 	"strings"
 
 	"ferrite/node"
@@ -17,7 +16,7 @@ func (s *step) settleBMCTask(i *node.Intent, cause node.Kind) {
 	if i == nil || len(i.Steps) == 0 || i.Waits == node.WaitPerson {
 		return
 	}
-	if s.n.DriverInternalInfo[node.BMCTaskKey] == nil { // a restore fails flows without a message
+	if !s.n.Guard.HasTask() { // a restore fails flows without a message
 		s.trackFlow(i)
 	}
 	t, _ := s.n.BMCTask()
@@ -28,16 +27,17 @@ func (s *step) settleBMCTask(i *node.Intent, cause node.Kind) {
 		proven = done.Err != "" && !done.Unknown && i.Task == ""
 	case !open: // an abort between two steps
 		_, waits := s.nextWait(i)
-		proven = !waits || t.Ended && !t.InBoot && t.Booted.IsZero()
+		endedWithoutBoot := t.Ended && !t.InBoot && t.Booted.IsZero()
+		proven = !waits || endedWithoutBoot
 	case s.awaits(i.Steps[0]): // the driver has seen the work fail
 		proven = cause == node.Internal && done.Err != ""
 	}
 	switch previous, remains := t.Previous(); {
 	case !proven, t.Deferred:
 	case remains:
-		s.setBMCTask(previous)
+		s.n.Guard.Record(previous)
 	default:
-		s.n.DriverInternalInfo = node.Without(s.n.DriverInternalInfo, node.BMCTaskKey)
+		s.n.Guard.Forget()
 	}
 }
 
@@ -45,22 +45,23 @@ func (s *step) settleBMCTask(i *node.Intent, cause node.Kind) {
 // maintenance only by this text. An operator who replaces it takes the maintenance over.
 const guardReason = "The BMC has unfinished work: see bmc_task in driver_internal_info. This maintenance ends with that work."
 
-// keepGuard runs in every commit. A node whose task has outlived its flow is in maintenance and has the key unfinishedTask, however the
+// keepGuard runs in every commit. A node whose task has outlived its flow is in maintenance and has its guard raised, however the
 // flow has ended. So clients see the guard, and do not retry.
 func (s *step) keepGuard() {
 	n := s.n
 	s.trackBMCTask()
-	if n.DriverInternalInfo[node.BMCTaskKey] != nil {
+	if n.Guard.HasTask() {
 		s.noteLateBoot()
 	}
 	t, kept := n.KeptBMCTask()
-	if kept && s.old.Maintenance && !n.Maintenance && s.endsMaintenance() && s.endsWithMaintenance(t) {
+	maintenanceUnset := s.old.Maintenance && !n.Maintenance && s.endsMaintenance()
+	if kept && maintenanceUnset && s.endsWithMaintenance(t) {
 		s.releaseGuard()
 	} else if kept {
 		s.raiseGuard(t)
 	}
 	if !n.Maintenance {
-		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.UnfinishedTaskKey)
+		n.Guard.Lower()
 	}
 }
 
@@ -76,8 +77,7 @@ func (s *step) endsMaintenance() bool {
 
 func (s *step) raiseGuard(t node.BMCTask) {
 	n, flow := s.n, s.old.ProvisionState.Flow()
-	if n.DriverInternalInfo[node.UnfinishedTaskKey] == nil {
-		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.UnfinishedTaskKey, t.Step)
+	if n.Guard.Raise() {
 		warning := t.Warning(n)
 		n.GuardWarning = warning
 		s.history(cmp.Or(flow.History, "conductor"), warning, true)
@@ -96,7 +96,7 @@ func (s *step) raiseGuard(t node.BMCTask) {
 // liftGuard forgets the node's task, and ends a maintenance that was only for the guard.
 func (s *step) liftGuard(text string, failed bool) {
 	n := s.n
-	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.BMCTaskKey, node.UnfinishedTaskKey)
+	n.Guard.Lift()
 	if n.MaintenanceReason == guardReason {
 		n.Maintenance, n.MaintenanceReason, n.Fault = false, "", ""
 	}
@@ -127,23 +127,22 @@ func (s *step) releaseGuard() {
 // onTaskSeen stores the look, unless the machine was switched or the record has changed meanwhile.
 func (s *step) onTaskSeen(m node.TaskSeen) (node.Decision, error) {
 	t, kept := s.n.KeptBMCTask()
-	same := func(a, b node.BMCTask) bool { return reflect.DeepEqual(a.Stored(), b.Stored()) }
-	if !kept || s.n.Intent != nil || !same(t, m.Was) {
+	if !kept || s.n.Intent != nil || !t.Equal(m.Was) {
 		return node.Decision{}, nil
 	}
 	m.Is.Path, m.Is.Job = cmp.Or(m.Is.Job, m.Is.Path), ""
 	switch previous, remains := m.Is.Previous(); {
 	case m.Over && remains:
 		s.history("conductor", strings.TrimSpace(fmt.Sprintf("The guard stays for %s, although %s has ended. %s", previous, m.Is, m.Is.Failure)), m.Is.Failure != "")
-		s.setBMCTask(previous)
+		s.n.Guard.Record(previous)
 	case m.Over && m.Is.Failure != "":
 		s.liftGuard(fmt.Sprintf("The guard is lifted, because %s has failed: %s", m.Is, m.Is.Failure), true)
 	case m.Over:
 		s.liftGuard(fmt.Sprintf("The guard is lifted, because %s has ended.", m.Is), false)
-	case same(t, m.Is) && s.n.Maintenance:
+	case t.Equal(m.Is) && s.n.Maintenance:
 		return node.Decision{}, nil
 	default:
-		s.setBMCTask(m.Is)
+		s.n.Guard.Record(m.Is)
 	}
 	return s.commit()
 }

@@ -36,24 +36,24 @@ func (s *step) onInstallerSign(m node.InstallerSign) (node.Decision, error) {
 	switch {
 	case in.Secret == "" || subtle.ConstantTimeCompare([]byte(in.Secret), []byte(m.Secret)) != 1:
 		return node.Decision{}, over
-	case m.Stage == node.InstallFinished && in.Stage == node.InstallFinished, m.Failure != "" && in.Failure != "": // a repeated call
+	case m.Stage == node.InstallFinished && in.Stage == node.InstallFinished, m.Failure != "" && in.Failed(): // a repeated call
 		return node.Decision{}, nil
-	case !n.StartedForInstaller() || in.Failure != "", m.Stage == node.InstallAsked && !first:
+	case !n.StartedForInstaller() || in.Failed(), m.Stage == node.InstallAsked && !first:
 		return node.Decision{}, over
 	case m.Failure != "":
-		in.Failure = "the installer reports a failure: " + node.MaskURLs(m.Failure)
+		in.Fail("the installer reports a failure: " + node.MaskURLs(m.Failure))
 	case protection.HeldByDoubt(obstacles), first && n.Check.Caution >= node.AfterDowntime: // L6
-		in.Failure = "the installer is withheld, because the data folder may be older than the machine, which may have been installed since"
+		in.Fail("the installer is withheld, because the data folder may be older than the machine, which may have been installed since")
 		s.d.Reply = node.InstallerWithheld{}
 	case len(obstacles) > 0 && obstacles[0].Via != gate.Own:
-		in.Failure = "the installer is withheld. " + protection.Describe(n, obstacles)
+		in.Fail("the installer is withheld. " + protection.Describe(n, obstacles))
 		s.d.Reply = node.InstallerWithheld{}
 	case len(obstacles) > 0:
 		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Unavailable, "Node %s is in maintenance.", n.UUID)
 	case in.Stage.Reached(m.Stage):
 		return node.Decision{}, nil
 	default:
-		in.Stage, in.From = m.Stage, m.From
+		in.Reach(m.Stage, m.From)
 		s.history(node.DeploymentFlow.History, "Installation: "+in.LastSign()+".", false)
 	}
 	in.KeepIn(n)
@@ -82,7 +82,7 @@ func overdueText(in node.Installation) string {
 func endsWait(in node.Installation, w node.Wait) bool {
 	booted := w == node.WaitInstallerBoot && in.Stage.Reached(node.InstallBooted)
 	finished := w == node.WaitInstallerCall && in.Stage.Reached(node.InstallFinished)
-	return in.Failure != "" || booted || finished
+	return in.Failed() || booted || finished
 }
 
 // endsByPowerOff reports whether a machine that is found off ends a wait. An installer that has not read its answers has installed nothing.
@@ -115,7 +115,8 @@ func installerWatched(f *node.Facts, n *node.Node, m node.Done) (_ node.Done, ov
 		n.PowerState = node.PowerOff
 		return node.Done{Err: "the machine is off, but its parent or a second node was switched meanwhile, so the installer may not have finished"}, true
 	case foundOff:
-		in.Stage, n.PowerState = node.InstallFinished, node.PowerOff
+		n.PowerState = node.PowerOff
+		in.FinishByPowerOff()
 		in.KeepIn(n)
 		return node.Done{}, true
 	}
@@ -132,10 +133,10 @@ func installerDeadline(n *node.Node, i *node.Intent, now time.Time) time.Time {
 	return now.Add(min(max(i.Since.Add(in.Timeout).Sub(now), callGrace), in.Timeout))
 }
 
-// interruptInstaller notes that the machine is switched on request, so that a power-off is no longer taken for the installer's.
+// interruptInstaller notes a power request that may switch the machine off during an installation.
 func interruptInstaller(n *node.Node, target node.PowerState) {
 	if in, _ := n.Installation(); n.Installing() && in.UntilOff && target != node.PowerOn {
-		in.UntilOff = false
+		in.Interrupt()
 		in.KeepIn(n)
 	}
 }

@@ -24,6 +24,9 @@ func (s *step) learn(l *node.Learned) error {
 			n.DriverInternalInfo = node.With(n.DriverInternalInfo, k, v)
 		}
 	}
+	if l.Task != nil {
+		n.Guard.Record(*l.Task)
+	}
 	if l.Warning != "" {
 		s.fail("conductor", "%s", l.Warning)
 	}
@@ -59,7 +62,8 @@ func (s *step) onHealthSample(m node.HealthSample) (node.Decision, error) {
 	if m.Rev != s.old.Rev || m.Health == was || s.n.Intent != nil {
 		return node.Decision{}, nil
 	}
-	if s.n.Health = m.Health; was != "" || m.Health != "OK" {
+	s.n.Health = m.Health
+	if was != "" || m.Health != "OK" {
 		s.history("monitoring", fmt.Sprintf("Hardware health changed from %s to %s", cmp.Or(was, "unknown"), cmp.Or(m.Health, "unknown")), m.Health == "Critical")
 	}
 	return s.commit()

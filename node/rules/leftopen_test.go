@@ -32,7 +32,7 @@ func TestAFailedReturnToTheInstanceReportsItsVIFs(t *testing.T) { // H6
 	assert.True(t, s.n.KeptFromDisk(), "H4")
 	s.step(node.RepeatCleanUp{}, false)
 
-	assert.Equal(t, []string{"blue"}, node.CleanUpOf(s.n.DriverInternalInfo).VIFs)
+	assert.Equal(t, []string{"blue"}, s.n.CleanUp().VIFs)
 	assert.Nil(t, s.n.Intent, "the agent may still run, so nothing binds the VIF")
 }
 

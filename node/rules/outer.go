@@ -13,7 +13,8 @@ import (
 // outerChanged reports whether a client could see a difference (P7: claims, intents and counters are not one).
 func outerChanged(a, b *node.Node) bool {
 	differ := func(x, y map[string]any) bool { return len(x)+len(y) > 0 && !reflect.DeepEqual(x, y) }
-	if a.TargetPowerState != b.TargetPowerState || a.ProvisionState != b.ProvisionState || differ(a.InstanceInfo, b.InstanceInfo) || differ(a.Extra, b.Extra) {
+	moved := a.TargetPowerState != b.TargetPowerState || a.ProvisionState != b.ProvisionState
+	if moved || differ(a.InstanceInfo, b.InstanceInfo) || differ(a.Extra, b.Extra) {
 		return true // the common changes need no copies of the nodes
 	}
 	return !reflect.DeepEqual(outer(a), outer(b))
@@ -28,7 +29,7 @@ func outer(n *node.Node) node.Node {
 	o.Unread, o.Doubted, o.Suspect, o.Check = false, false, false, node.Check{}
 	o.Unproven, o.StoredSteps, o.Standby, o.Hardware = false, nil, nil, nil
 	o.Undo, o.Marks, o.Reinstalls, o.Unwatched = nil, nil, false, false
-	o.MayGoOffTill = time.Time{}
+	o.MayGoOffTill, o.ShownInfo = time.Time{}, nil
 	for _, m := range []*map[string]any{
 		&o.DriverInfo, &o.Properties, &o.InstanceInfo, &o.Extra, &o.NetworkData, &o.DriverInternalInfo,
 		&o.CleanStep, &o.DeployStep, &o.ServiceStep, &o.RaidConfig, &o.TargetRaidConfig,

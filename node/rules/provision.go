@@ -65,6 +65,7 @@ func (s *step) startVerb(m node.SetProvision, plan *flowplan.Plan) error {
 		return err
 	}
 	n.Interfaces, n.InstanceInfo, n.DriverInternalInfo = plan.Node.Interfaces, plan.Node.InstanceInfo, plan.Node.DriverInternalInfo
+	n.Installer = plan.Node.Installer
 	s.startLease(m)
 	s.forgetUnprovenAgent()
 	switch event := m.Event(); {

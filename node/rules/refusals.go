@@ -137,6 +137,6 @@ func notStartedText(n *node.Node) string {
 		return fmt.Sprintf("Node %s is not switched on in state %q, because the system on its disk would start in the agent's network. "+
 			"Abort the work, or let it go on: it starts the machine when it needs to.", n.UUID, n.ProvisionState)
 	default:
-		return fmt.Sprintf("Node %s is not switched on, because it may still be in the agent's network (%s)", n.UUID, node.CleanUpOf(n.DriverInternalInfo).Reason())
+		return fmt.Sprintf("Node %s is not switched on, because it may still be in the agent's network (%s)", n.UUID, n.CleanUp().Reason())
 	}
 }

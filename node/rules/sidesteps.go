@@ -28,7 +28,7 @@ func (s *step) stepsDone(m node.Done) (node.Decision, error) {
 		}
 	}
 	if failed != "" && i.Cleanup { // last_error keeps the flow's failure
-		if node.CleanUpOf(n.DriverInternalInfo).Failed[serviceOf(i)] == "" { // repetitions would fill the history
+		if n.CleanUp().Failed[serviceOf(i)] == "" { // repetitions would fill the history
 			s.history("conductor", fmt.Sprintf("Failed to clean up in phase %q: %s", placeOf(i), node.MaskURLs(failed)), true)
 		}
 	} else if failed != "" {

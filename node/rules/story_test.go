@@ -106,6 +106,7 @@ func (s *story) command(t *testing.T, d *datadriven.TestData) string {
 		s.n, s.effects = s.fresh(driver), nil
 		in := s.n.Interfaces
 		fill(t, f, s.n)
+		s.n.KeysToFields() // stories are written in the released form
 		for k, v := range in {
 			if s.n.Interfaces[k] == "" {
 				s.n.Interfaces[k] = v

@@ -66,7 +66,7 @@ func changes(old, n *node.Node) string {
 		old = &node.Node{}
 	}
 	var b strings.Builder
-	x, y := reflect.ValueOf(*old), reflect.ValueOf(*n)
+	x, y := asShown(old), asShown(n)
 	for i := range x.NumField() {
 		name := x.Type().Field(i).Name
 		p, q := shown(x.Field(i).Interface()), shown(y.Field(i).Interface())
@@ -82,7 +82,14 @@ func changes(old, n *node.Node) string {
 }
 
 func shownField(n *node.Node, name string) string {
-	return shown(reflect.ValueOf(*n).FieldByName(name).Interface())
+	return shown(asShown(n).FieldByName(name).Interface())
+}
+
+// asShown returns a node with driver_internal_info as clients see it.
+func asShown(n *node.Node) reflect.Value {
+	n = n.Clone()
+	n.FieldsToKeys()
+	return reflect.ValueOf(*n)
 }
 
 // shown formats a value of a node's field.

@@ -26,7 +26,7 @@ import (
 //
 // so that damage can be located. A writer that cannot go on sends the length brokenOff and its reason in place of a block, which every
 // version refuses. Format 3 has the same layout, and may hold large values; it is written once the log uses them. Format 1
-// has no header and one stream of pairs that an empty key ends. Snapshots of the log have the same form.
+// has no header and one stream of pairs that an empty key ends. Snapshots of the log have the same layout.
 // Secrets in it are sealed; it holds only the key's fingerprint (L3).
 const (
 	backupMagic        = "ferrite-backup\n"
@@ -62,6 +62,11 @@ func (e *BackupDamage) Error() string {
 // WriteBackup writes all of a view, and returns its revision. If the view is damaged or does not match its digest (*Mismatch), what is
 // written ends with that reason, so that nobody takes it for a backup.
 func WriteBackup(w io.Writer, v storage.View, info BackupInfo) (node.Rev, error) {
+	return writeBackup(w, v, info, func(_, value []byte) []byte { return value })
+}
+
+// writeBackup is WriteBackup with a function that may replace the value of each pair.
+func writeBackup(w io.Writer, v storage.View, info BackupInfo, convert func(key, value []byte) []byte) (node.Rev, error) {
 	buf := bufio.NewWriterSize(w, blockSize)
 	b := &blockWriter{w: buf, sum: sha256.New()}
 	info, err := describe(v, info)
@@ -69,7 +74,7 @@ func WriteBackup(w io.Writer, v storage.View, info BackupInfo) (node.Rev, error)
 		return 0, err
 	}
 	if err == nil {
-		err = b.pairs(v)
+		err = b.pairs(v, convert)
 	}
 	if err != nil {
 		_ = b.write(AppendString(binary.BigEndian.AppendUint32(nil, brokenOff), datadir.Plain(err))) // the writer may be what has failed
@@ -113,7 +118,7 @@ func (b *blockWriter) head(info BackupInfo) error {
 }
 
 // pairs writes the pairs of a view, and compares them with its digest.
-func (b *blockWriter) pairs(v storage.View) error {
+func (b *blockWriter) pairs(v storage.View, convert func(key, value []byte) []byte) error {
 	var m Measurement
 	err := v.Scan(nil, nil, func(key []byte, value func() ([]byte, error)) (bool, error) {
 		data, err := value()
@@ -121,7 +126,7 @@ func (b *blockWriter) pairs(v storage.View) error {
 			return false, err
 		}
 		m.Add(key, data)
-		err = b.pair(key, withoutEventSecrets(key, data))
+		err = b.pair(key, convert(key, withoutEventSecrets(key, data)))
 		return err == nil, err
 	})
 	if err != nil {

@@ -21,15 +21,20 @@ import (
 const (
 	valueVersionPlain = 1 // JSON with Go's field names follows
 	valueVersionRefs  = 2 // a line with references to large values follows, and then that JSON
-	valueVersion      = valueVersionRefs
+	valueVersionTyped = 3 // a node follows in format 1 or 2, with typed fields that an older reader would drop (typedinfo.go)
+	valueVersion      = valueVersionTyped
 )
 
-func hasRefs(data []byte) bool { return len(data) > 0 && data[0] == valueVersionRefs }
+func hasRefs(data []byte) bool {
+	data, _ = cutTypedMark(data)
+	return len(data) > 0 && data[0] == valueVersionRefs
+}
 
 // Codec turns record values into bytes and back. It may be used by several goroutines.
 type Codec struct {
 	Ring     *seal.Ring
 	interned *interned
+	typed    bool // nodes are encoded with their typed fields, and not in the released form
 }
 
 // NewCodec returns a codec that seals with a ring of keys.
@@ -42,7 +47,8 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		return nil, fmt.Errorf("record %d/%s: no such kind of record", k.Kind, k.ID)
 	}
 	rv := reflect.ValueOf(v)
-	if !rv.IsValid() || rv.Type() != info.Value || rv.Kind() == reflect.Pointer && rv.IsNil() {
+	missing := !rv.IsValid() || rv.Kind() == reflect.Pointer && rv.IsNil()
+	if missing || rv.Type() != info.Value {
 		return nil, fmt.Errorf("%s %s: its value is %T, wanted a %s", info.Name, k.ID, v, info.Value)
 	}
 	if raw, ok := v.([]byte); ok {
@@ -51,10 +57,16 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		}
 		return append([]byte{valueVersionPlain}, raw...), nil
 	}
-	head := append(make([]byte, 0, usualRecord), valueVersionPlain)
-	if refs := LargeRefs(k.Kind, v); refs != nil {
+	head := make([]byte, 0, usualRecord)
+	if c.storesTyped(v) {
+		head = append(head, valueVersionTyped)
+	}
+	if refs := LargeRefs(k.Kind, v); refs == nil {
+		head = append(head, valueVersionPlain)
+	} else {
 		var err error
-		if head, err = c.appendRefs(append(head[:0], valueVersionRefs), k.ID, refs); err != nil {
+		head, err = c.appendRefs(append(head, valueVersionRefs), k.ID, refs)
+		if err != nil {
 			return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
 		}
 		v = partsOf[k.Kind].detach(v)
@@ -81,12 +93,15 @@ const usualRecord = 2 << 10
 // Large parts stay references.
 func (c *Codec) Decode(k persistence.Key, data []byte) (any, error) {
 	info := k.Kind.Info()
+	if k.Kind == persistence.KindNode {
+		data, _ = cutTypedMark(data)
+	}
 	switch {
 	case !k.Kind.Known():
 		return nil, fmt.Errorf("record %d/%s: unknown kind: %w", k.Kind, k.ID, datadir.ErrNewer)
 	case len(data) == 0:
 		return nil, fmt.Errorf("%s %s: the record is empty", info.Name, k.ID)
-	case data[0] > valueVersion:
+	case data[0] > valueVersionRefs:
 		return nil, fmt.Errorf("%s %s: format %d, this one knows up to %d: %w", info.Name, k.ID, data[0], valueVersion, datadir.ErrNewer)
 	}
 	open := forms[k.Kind].open
@@ -98,7 +113,8 @@ func (c *Codec) Decode(k persistence.Key, data []byte) (any, error) {
 	var err error
 	body := data[1:]
 	if hasRefs(data) {
-		if refs, body, err = c.cutRefs(k.ID, body); err == nil && (len(refs) == 0 || partsOf[k.Kind] == nil) {
+		refs, body, err = c.cutRefs(k.ID, body)
+		if err == nil && (len(refs) == 0 || partsOf[k.Kind] == nil) {
 			err = errors.New("its references to large values are damaged")
 		}
 	}
@@ -125,7 +141,7 @@ func stored(t reflect.Type) reflect.Type {
 	for i := range fields {
 		f := t.Field(i)
 		tag := f.Name + ",omitzero"
-		if f.Name == "Rev" || f.Name == "Created" {
+		if f.Name == "Rev" || f.Name == "Created" || f.Tag.Get("json") == "-" {
 			tag = "-"
 		}
 		fields[i] = reflect.StructField{Name: f.Name, Type: f.Type, Tag: reflect.StructTag(`json:` + strconv.Quote(tag))}
@@ -139,6 +155,7 @@ func sealNode(c *Codec, id string, v any) (any, error) {
 		return nil, fmt.Errorf("its value is node %q", n.UUID)
 	}
 	n = n.Clone()
+	n.FieldsToKeys() // so secrets are found and sealed alike in both forms
 	nodeTexts.hide(reflect.ValueOf(n).Elem(), &n.DriverInternalInfo)
 	hideBootDigests(n)
 	for _, f := range nodeMaps(n) {
@@ -164,8 +181,15 @@ func sealNode(c *Codec, id string, v any) (any, error) {
 			o.i.Steps[i].Args = sealed
 		}
 	}
-	// The two types differ in their tags only. Convert would compare all their fields for each record.
-	return reflect.NewAt(storedNode, reflect.ValueOf(n).UnsafePointer()).Interface(), nil
+	if c.storesTyped(v) {
+		n.KeysToFields()
+	}
+	return asStored(n), nil
+}
+
+// asStored returns n as a storedNode. The two types differ in their tags only. Convert would compare all their fields for each record.
+func asStored(n *node.Node) any {
+	return reflect.NewAt(storedNode, reflect.ValueOf(n).UnsafePointer()).Interface()
 }
 
 func decodeNode(c *Codec, id string, data []byte) (any, error) {
@@ -173,6 +197,7 @@ func decodeNode(c *Codec, id string, data []byte) (any, error) {
 	if err := c.interned.decoder.Decode(data, n); err != nil {
 		return nil, err
 	}
+	n.FieldsToKeys() // secrets were sealed in the released form
 	for _, f := range nodeMaps(n) {
 		if err := c.open(id, f.name, *f.m); err != nil {
 			return nil, err
@@ -187,6 +212,7 @@ func decodeNode(c *Codec, id string, data []byte) (any, error) {
 	}
 	nodeTexts.restore(reflect.ValueOf(n).Elem(), &n.DriverInternalInfo)
 	restoreBootDigests(n)
+	n.KeysToFields()
 	c.interned.summary(n.Hardware)
 	n.Driver, n.ResourceClass = c.interned.intern(n.Driver), c.interned.intern(n.ResourceClass)
 	n.ConductorGroup, n.Owner.Name = c.interned.intern(n.ConductorGroup), c.interned.intern(n.Owner.Name)

@@ -102,11 +102,16 @@ func MarkComplete(tx storage.Tx, at DigestAt) error {
 	if err := markApplied(tx, at.Rev); err != nil || at.Rev == 0 {
 		return err
 	}
+	return tx.Set(digestPair, encodeDigest(at))
+}
+
+// encodeDigest returns the setting's record.
+func encodeDigest(at DigestAt) []byte {
 	value := append(make([]byte, 0, 34), valueVersionPlain, digestFormat)
 	for _, n := range [...]uint64{uint64(at.Rev), uint64(at.Pairs), at.Sum, at.Loaded} {
 		value = binary.BigEndian.AppendUint64(value, n)
 	}
-	return tx.Set(digestPair, (&Stored{Rev: at.Rev, Created: at.Rev}).Encode(value))
+	return (&Stored{Rev: at.Rev, Created: at.Rev}).Encode(value)
 }
 
 // decodeDigest reads the setting's record; the zero value = there is none of this format.

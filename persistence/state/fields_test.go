@@ -35,6 +35,12 @@ func setAll(v reflect.Value, path string) {
 			{Name: "gpu_0", Version: "1"}, {Name: "gpu_1", Version: "1"}, {Name: "psu", Version: "2", Pending: "3", ReadOnly: true, Stale: true},
 		})))
 		return
+	case *node.ShownInfo: // it is not stored
+		return
+	case []node.BMCTask:
+		if strings.Count(path, "Earlier") > 1 { // earlier tasks have none themselves
+			return
+		}
 	case map[string]any:
 		v.Set(reflect.ValueOf(map[string]any{"in": path}))
 		return
@@ -138,6 +144,9 @@ func TestEveryStoredFieldKeepsItsName(t *testing.T) {
 		}
 		if firmware, ok := v.Interface().(*inventory.Firmware); ok { // encoding fills it
 			firmware.Packed = inventory.PackedComponents{}
+		}
+		if n, ok := v.Interface().(*node.Node); ok { // typedinfo_test.go has golden files of these
+			n.Guard, n.Installer, n.OpenCleanUp = node.Guard{}, nil, nil
 		}
 		now := object(key, v.Interface())
 		if was := golden[info.Name]; was != nil {

@@ -115,7 +115,7 @@ func (r *Replica) Prepare(tx persistence.Tx) (*Entry, error) {
 			tx.Put[i].Value, large = rest, append(large, some...)
 		}
 	}
-	e, err := r.Codec.Prepare(tx)
+	e, err := r.writer().Prepare(tx)
 	if err != nil {
 		return nil, err
 	}

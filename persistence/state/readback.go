@@ -34,8 +34,11 @@ func (c *Codec) readBack(p persistence.Put, data []byte) (any, error) {
 
 // copyNode returns a deep copy of n; ok is false if decoding might give anything else.
 func copyNode(n *node.Node) (_ *node.Node, ok bool) {
+	if n.HasTypedInfo() { // only decoding gives it its ShownInfo
+		return nil, false
+	}
 	copied := *n
-	copied.Rev, copied.Created = 0, 0
+	copied.Rev, copied.Created, copied.ShownInfo = 0, 0, nil
 	return &copied, detach(reflect.ValueOf(&copied).Elem())
 }
 
@@ -129,7 +132,8 @@ func copyJSON(v any, depth int) (_ any, ok bool) {
 		object := make(map[string]any, len(x))
 		ok = x != nil && depth < maxCopiedDepth
 		for key, value := range x {
-			if ok = ok && utf8.ValidString(key); ok {
+			ok = ok && utf8.ValidString(key)
+			if ok {
 				object[key], ok = copyJSON(value, depth+1)
 			}
 		}

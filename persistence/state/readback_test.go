@@ -25,6 +25,7 @@ func fullNode() *node.Node {
 	setAll(reflect.ValueOf(n).Elem(), "node")
 	n.StoredSteps.Ref.ID, n.StoredSteps.List = strings.Repeat("0", seal.LargeIDLen), nil // as it is encoded
 	n.Hardware.Inventory = node.ComponentList{}
+	n.Guard, n.Installer, n.OpenCleanUp = node.Guard{}, nil, nil // a node with these is always decoded
 	return n
 }
 

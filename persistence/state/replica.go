@@ -28,6 +28,8 @@ type Replica struct {
 	// OnDigestCheck receives the state at each write of DigestCheckKey. It must not wait, and is set before the first Apply; it may be nil.
 	OnDigestCheck func(Measurer)
 
+	typedCodec *Codec // see writer
+
 	bounds Bounds
 	onFail func(error) // storage failed: ends the process
 
@@ -55,6 +57,7 @@ type Replica struct {
 // NewReplica returns an empty replica over a storage. It calls onFail on a read or write error.
 func NewReplica(c *Codec, bounds Bounds, store storage.Storage, onFail func(error)) *Replica {
 	r := &Replica{Codec: c, bounds: config.Complete(bounds), onFail: onFail, store: &sharedKV{Storage: store}, x: newIndex(), ageTrees: map[persistence.Kind]**btree.BTreeG[*Stored]{}}
+	r.typedCodec = c.withTypedInfo()
 	for k := range r.x.byAge {
 		r.ageTrees[k] = new(*btree.BTreeG[*Stored])
 	}
@@ -179,14 +182,14 @@ func (r *Replica) Stats() persistence.Stats {
 	}
 }
 
-// Backup implements Store.
+// Backup implements Store. Unlike a snapshot, a backup has all nodes in the released form.
 func (r *Replica) Backup(w io.Writer) (node.Rev, error) {
 	v, done, err := r.View()
 	if err != nil {
 		return 0, err
 	}
 	defer done()
-	return WriteBackup(w, v, r.BackupInfo())
+	return writeBackup(w, v, r.BackupInfo(), new(releasedForm).pair)
 }
 
 // BackupInfo returns the header of a backup or snapshot.

@@ -20,7 +20,8 @@ func (a *applying) reseal(e *Entry, size int) (refused, err error) {
 		return nil, errDamaged
 	}
 	large := a.ledger()
-	if refused, err = large.run(e); refused != nil || err != nil {
+	refused, err = large.run(e)
+	if refused != nil || err != nil {
 		return refused, err
 	}
 	var puts []planPut
@@ -146,7 +147,7 @@ func (r *Replica) encodeAgain(from getter, k persistence.Key) (put EntryPut, rev
 			c.Value = rest
 		}
 	}
-	data, err = r.Codec.Encode(k, c.Value)
+	data, err = r.writer().Encode(k, c.Value)
 	return EntryPut{Key: k, Data: data}, c.Rev, parts, err
 }
 

@@ -37,6 +37,7 @@ func tooBig(size int, puts []EntryPut) error {
 		return fmt.Errorf("%w: %s", persistence.ErrTooBig, text)
 	}
 	text += fmt.Sprintf("; %s %s takes %d KB", of.Kind.Info().Name, of.ID, kilobytes(most))
+	record, _ = cutTypedMark(record)
 	if hasRefs(record) {
 		record = record[bytes.IndexByte(record, '\n'):]
 	}

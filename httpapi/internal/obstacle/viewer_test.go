@@ -66,8 +66,8 @@ func TestALesseeGetsNoDetailsOfFieldsThatItMayNotRead(t *testing.T) {
 		UUID: "id", PlacedOwner: "blue", Lessee: "green", ProvisionState: node.Active,
 		Quarantined: "private panic", Maintenance: true, MaintenanceReason: "private error", Shared: "a note",
 		Protected: true, ProtectedReason: "see http://wiki/page?token=hunter2",
-		DriverInternalInfo: map[string]any{"unfinished_bmc_task": "private.step"},
-		Intent:             &node.Intent{Verb: "power", Owner: node.Owner{Name: "private-conductor"}},
+		Guard:  node.Guard{RaisedFor: "private.step"},
+		Intent: &node.Intent{Verb: "power", Owner: node.Owner{Name: "private-conductor"}},
 	}
 	owner, lessee := shown(t, viewer(nil, "blue").List(n)), shown(t, viewer(nil, "green").List(n))
 	assert.Regexp(t, "private.step.*private panic.*private error.*shared_machine.*private-conductor", owner)

@@ -31,7 +31,8 @@ func (e *examination) cleanUps() {
 	var names []string
 	oldest, report := open[0], areaConductor.Warn
 	for _, o := range open {
-		if names = append(names, o.name); o.Since.Before(oldest.Since) {
+		names = append(names, o.name)
+		if o.Since.Before(oldest.Since) {
 			oldest = o
 		}
 		if o.Ports {
@@ -61,7 +62,9 @@ func (e *examination) openCleanUps() (open []openCleanUp, err error) {
 			return nil, err
 		}
 		for _, n := range page.Nodes {
-			if c := node.CleanUpOf(n.Internal); c.Open() {
+			record := node.Node{DriverInternalInfo: n.Internal}
+			record.KeysToFields()
+			if c := record.CleanUp(); c.Open() {
 				open = append(open, openCleanUp{cmp.Or(n.Name, n.UUID), c})
 			}
 		}

@@ -75,7 +75,7 @@ func (u *user) end() timeline.End {
 		e.Switched, e.System = false, true
 	}
 	e.VIFs[0], e.Bound[0] = u.VIF, m.Port.Network()
-	e.Unsure = len(node.CleanUpOf(u.DriverInternalInfo).VIFs) > 0
+	e.Unsure = len(u.CleanUp().VIFs) > 0
 	if m.Port.Ours {
 		e.OwnPorts = 1
 	}

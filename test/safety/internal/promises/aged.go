@@ -97,7 +97,7 @@ func staysIdle(env node.Env, n *node.Node) error {
 func keepsGuard(env node.Env, n *node.Node) error {
 	older := n.Clone()
 	if _, kept := n.KeptBMCTask(); !kept {
-		older.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.BMCTaskKey)
+		older.Guard.Forget()
 	}
 	for _, record := range []*node.Node{n, older} {
 		d, err := rules.FromBackup(node.Env{Now: env.Now}, record)

@@ -99,7 +99,7 @@ func checkRecord(n *node.Node) error {
 		}
 	}
 	_, kept := n.KeptBMCTask()
-	guardShows := n.Maintenance && n.DriverInternalInfo["unfinished_bmc_task"] != nil
+	guardShows := n.Maintenance && n.InternalInfo()["unfinished_bmc_task"] != nil
 	switch {
 	case n.ProvisionState.Stable() && n.TargetProvisionState != "":
 		return fmt.Errorf("record: the node rests in %q with target %q", n.ProvisionState, n.TargetProvisionState)

@@ -50,7 +50,7 @@ func (s *Site) facts(n *Node) node.Facts {
 }
 
 func (s *Site) wiring(n *Node) node.Wiring {
-	if write := node.CleanUpOf(n.DriverInternalInfo).Write; write != n.writeSeen {
+	if write := n.CleanUp().Write; write != n.writeSeen {
 		n.writeSeen, n.writeSeenAt = write, s.world.Now()
 	}
 	w := node.Wiring{Cabled: true, OwnPorts: n.OwnPort, Waited: s.world.Now() - n.writeSeenAt}

@@ -68,7 +68,7 @@ func (j *job) sendImage(components []any) {
 }
 
 func (j *job) keep(t node.BMCTask, then ...node.StepSpec) {
-	j.done.Learned = &node.Learned{Internal: map[string]any{node.BMCTaskKey: t.Stored()}, Then: then}
+	j.done.Learned = &node.Learned{Task: &t, Then: then}
 }
 
 // shown returns a task's record after a look at the BMC.
@@ -122,7 +122,7 @@ func (n *Node) flashing() bool {
 }
 
 func (s *Site) checkGuard(n *Node) {
-	if n.flashing() && n.DriverInternalInfo[node.BMCTaskKey] == nil {
+	if n.flashing() && !n.Guard.HasTask() {
 		s.Fail(n, errors.New("S17: the node has forgotten the BMC's task"))
 	}
 }

@@ -29,7 +29,7 @@ func (s *Site) Boot(m *model.Machine) model.Offer {
 		case n.BootsAgent():
 			s.tell(n, node.BootProgress{Stage: node.BootRamdisk})
 			return agentFor(n.Node)
-		case n.BootsInstance(), (n.OwnPort || node.CleanUpOf(n.DriverInternalInfo).Ports) && n.KeptFromDisk():
+		case n.BootsInstance(), (n.OwnPort || n.CleanUp().Ports) && n.KeptFromDisk():
 			return model.Offer{Program: model.Nothing}
 		}
 	}

@@ -35,7 +35,7 @@ func (s *Site) tend(n *Node) {
 	if late || s.Trust.Awaits(n.Node) {
 		s.tell(n, node.Activated{})
 	}
-	if n.OwnPort || node.CleanUpOf(n.DriverInternalInfo).Open() {
+	if n.OwnPort || n.CleanUp().Open() {
 		s.tell(n, node.RepeatCleanUp{})
 	}
 	s.watchTask(n)

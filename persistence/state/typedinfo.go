@@ -1,0 +1,97 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package state
+
+import (
+	"bytes"
+	"slices"
+
+	"ferrite/internal/clusterversion"
+	"ferrite/internal/jsonvalue"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// A node's guard, installation and clean-up have two stored forms (ADR 70). The released form has them in DriverInternalInfo, where 0.4.0
+// finds them. The typed form has them in their fields, and begins with valueVersionTyped, so that 0.4.0 refuses it. Each record says which
+// form it has, so decoding needs no cluster version (L4).
+
+// writer returns the codec for new values, which writes what the cluster version allows.
+func (r *Replica) writer() *Codec {
+	if r.ClusterVersion().Has(clusterversion.TypedInfo) {
+		return r.typedCodec
+	}
+	return r.Codec
+}
+
+// withTypedInfo returns a codec like c that writes the typed form.
+func (c *Codec) withTypedInfo() *Codec {
+	typed := *c
+	typed.typed = true
+	return &typed
+}
+
+// storesTyped reports whether a value is encoded in the typed form.
+func (c *Codec) storesTyped(v any) bool {
+	n, isNode := v.(*node.Node)
+	return c.typed && isNode && n.HasTypedInfo()
+}
+
+// cutTypedMark returns an encoded value without valueVersionTyped, and whether it began with that.
+func cutTypedMark(data []byte) (rest []byte, typed bool) {
+	return bytes.CutPrefix(data, []byte{valueVersionTyped})
+}
+
+// releasedForm converts the pairs of a backup, which 0.4.0 must be able to verify and to restore with every guard. The zero value is ready.
+type releasedForm struct {
+	shift Digest // what the conversions so far have added to the digest
+}
+
+// pair returns the value that the backup gets. Pairs come in the order of their keys, so all nodes precede the digest.
+func (f *releasedForm) pair(key, value []byte) []byte {
+	if bytes.Equal(key, digestPair) {
+		return f.digest(value)
+	}
+	if !bytes.HasPrefix(key, []byte{KeyRecord, byte(persistence.KindNode)}) {
+		return value
+	}
+	k, _ := ParseRecordKey(key) // it has the form
+	released, converted := releasedNode(k, value)
+	if !converted {
+		return value
+	}
+	f.shift.sub(recordDigest(k, pairHash(key, value)))
+	f.shift.add(recordDigest(k, pairHash(key, released)))
+	return released
+}
+
+func (f *releasedForm) digest(record []byte) []byte {
+	kept := decodeDigest(record)
+	if kept.Rev == 0 || f.shift == (Digest{}) {
+		return record
+	}
+	kept.add(f.shift)
+	return encodeDigest(kept)
+}
+
+// releasedNode converts a record of the typed form. Secrets stay as they are sealed, so a rotation of the key meanwhile does not matter.
+// A damaged record is left to the comparison with the digest, which ends the backup and starts the repair (L8).
+func releasedNode(k persistence.Key, record []byte) (_ []byte, converted bool) {
+	header, value, err := DecodeRecord(k, record)
+	value, typed := cutTypedMark(value)
+	if err != nil || !typed || len(value) == 0 {
+		return nil, false
+	}
+	start := 1 // of the JSON
+	if hasRefs(value) {
+		start = bytes.IndexByte(value, '\n') + 1
+	}
+	n := &node.Node{}
+	if jsonvalue.Decode(value[start:], n) != nil {
+		return nil, false
+	}
+	n.FieldsToKeys()
+	value, err = jsonvalue.Append(slices.Clone(value[:start]), asStored(n))
+	return header.Encode(value), err == nil
+}
