@@ -176,14 +176,21 @@ func (b *BMC) flags() [5]byte {
 	return b.boot.data
 }
 
+// report passes an event of the BMC's machine to the witness. A chassis controller has no machine.
+func (b *BMC) report(kind EventKind, detail string) {
+	if !b.isController() {
+		b.f.Report(b.index, kind, detail)
+	}
+}
+
 func (b *BMC) log(c Command) {
 	if len(b.logged) == ringSize {
 		oldest := max(0, slices.IndexFunc(b.logged, Command.ReadsHealth)) // one check of the sensors would push all else out
 		b.logged = slices.Delete(b.logged, oldest, oldest+1)
 	}
 	b.logged = append(b.logged, c)
-	if mutating(c.NetFn, c.Cmd) && !b.isController() {
-		b.f.Report(b.index, Commanded, c.Name)
+	if mutating(c.NetFn, c.Cmd) {
+		b.report(Commanded, c.Name)
 	}
 }
 

@@ -197,6 +197,7 @@ func (b *BMC) control(s *session, d []byte) byte {
 		b.cut = time.Now()
 		b.start()
 	case 4:
+		b.report(NMISent, "")
 	case 5:
 		if b.fault == SoftOffLag && b.power {
 			b.onTill = time.Now().Add(softOffLag)
@@ -240,6 +241,7 @@ func (b *BMC) setBoot(d []byte) byte {
 		}
 		if b.fault != ForgetsBoot {
 			b.boot.data, b.boot.set = [5]byte(d[1:6]), time.Now()
+			b.report(BootSet, "boot device")
 		}
 	default:
 		return ccParameter
@@ -293,6 +295,7 @@ func (b *BMC) app(s *session, cmd byte, d, out []byte) (byte, int) {
 		if b.serial != nil && b.serial.holder != nil {
 			b.drop(b.serial.holder.id)
 		}
+		b.report(BMCRestarts, "")
 		return ok, 0
 	case 0x04:
 		return ok, copy(out, []byte{0x55, 0})

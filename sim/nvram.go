@@ -25,6 +25,7 @@ func (b *BMC) WriteBootEntry() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.nvram.written, b.nvram.flags = true, b.boot.data
+	b.report(SettingsChanged, "boot entry")
 }
 
 // firmwareBoots returns what the machine boots at this start.

@@ -3,11 +3,14 @@
 
 package sim
 
+import "time"
+
 // Event is something that has happened to a machine. The packages that add protocols and software to a fleet report theirs here too.
 type Event struct {
 	Machine int
 	Kind    EventKind
 	Detail  string
+	Ordered time.Time // when the request arrived that has led to it, if a BMC may carry that out later; zero = not known
 }
 
 // EventKind says what has happened, and what the event's Detail holds.
@@ -28,11 +31,23 @@ const (
 	RamdiskStarts                   // Detail is "agent" or "installer"
 	AgentCommanded                  // the agent has begun a command; Detail names it
 	DriveChanged                    // Detail is the name of the disk whose content, or one of whose partitions, was erased or written
+	FilesWritten                    // into the system on the disk; Detail says which
+	ArraysChanged                   // a RAID volume was made or deleted, or its drives or its controller were converted
+	NMISent
+	BootSet           // the boot device, or the image in a virtual drive
+	SettingsChanged   // of the firmware; Detail says which
+	FirmwareInstalled // Detail names the image
+	BMCRestarts       // by a command, or by itself after an update
 )
 
 // Report passes an event to Config.Witness.
 func (f *Fleet) Report(machine int, kind EventKind, detail string) {
+	f.ReportEvent(Event{Machine: machine, Kind: kind, Detail: detail})
+}
+
+// ReportEvent is Report for a whole event.
+func (f *Fleet) ReportEvent(e Event) {
 	if f.cfg.Witness != nil {
-		f.cfg.Witness(Event{machine, kind, detail})
+		f.cfg.Witness(e)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"time"
+
+	"ferrite/sim"
 )
 
 // writes changes the disk, if the agent still lives.
@@ -80,6 +82,7 @@ func applyRAID(key string) func(*process, fields) (any, *failure) {
 		if key != "" && config == nil {
 			return nil, &failure{"SoftwareRAIDError", 500, "Software RAID caused unknown error", "wanted " + key}
 		}
+		p.m.report(sim.ArraysChanged, "")
 		p.buildArrays(config)
 		p.writes(func(d *Disk) { *d = Disk{RAID: config, Erased: d.Erased} })
 		return config, nil
@@ -91,6 +94,7 @@ func injectFiles(p *process, f fields) (any, *failure) {
 	if json.Unmarshal(f["files"], &files) != nil || len(files) == 0 {
 		return nil, &failure{"InvalidCommandParamsError", 400, "Invalid command parameters", "files: wanted a list of objects with path and content"}
 	}
+	p.m.report(sim.FilesWritten, "injected files")
 	p.writes(func(d *Disk) {
 		for _, x := range files {
 			d.Files = append(d.Files, x.Path)

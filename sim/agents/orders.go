@@ -6,6 +6,8 @@ package agents
 import (
 	"encoding/json"
 	"strings"
+
+	"ferrite/sim"
 )
 
 var extensions = []string{"clean", "deploy", "image", "log", "poll", "rescue", "service", "standby", "system"}
@@ -135,6 +137,9 @@ func writeBootloader(p *process, f fields) (any, *failure) {
 	}
 	if (d.Type == "partition" || bios) && !p.installsGRUB {
 		return nil, &failure{"InvalidImage", 500, "The provided image is not valid for use", "the lookup did not set enable_bios_bootloader_install"}
+	}
+	if d.Type == "partition" || bios { // a whole disk for UEFI has its loader already
+		p.m.report(sim.FilesWritten, "boot loader")
 	}
 	d.Bootloader = true
 	return nil, nil

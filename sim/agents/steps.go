@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/sim"
 )
 
 // step is a step that the agent has.
@@ -41,8 +42,8 @@ var steps = []step{
 	{iface: "deploy", name: "erase_devices", kinds: "c", priority: 10, abortable: true, do: erase("erase_devices")},
 	{iface: "deploy", name: "erase_devices_metadata", kinds: "cd", priority: 99, abortable: true, do: erase("erase_devices_metadata")},
 	{iface: "deploy", name: "erase_devices_express", kinds: "c", abortable: true, do: erase("erase_devices_express")},
-	{iface: "deploy", name: "erase_pstore", kinds: "c", abortable: true, do: nothing},
-	{iface: "deploy", name: "clean_uefi_nvram", kinds: "cd", abortable: true, do: nothing, args: map[string]argument{"match_patterns": {"Entries to delete.", false}}},
+	{iface: "deploy", name: "erase_pstore", kinds: "c", abortable: true, do: clearFirmware("pstore")},
+	{iface: "deploy", name: "clean_uefi_nvram", kinds: "cd", abortable: true, do: clearFirmware("boot entries"), args: map[string]argument{"match_patterns": {"Entries to delete.", false}}},
 	{iface: "deploy", name: "burnin_cpu", kinds: "cs", abortable: true, do: nothing},
 	{iface: "deploy", name: "burnin_disk", kinds: "c", abortable: true, do: burnInDrives},
 	{iface: "deploy", name: "burnin_memory", kinds: "cs", abortable: true, do: nothing},
@@ -206,6 +207,14 @@ func (p *process) poison() {
 }
 
 func nothing(*process, fields) (any, *failure) { return nil, nil }
+
+// clearFirmware is a step that deletes something from the firmware's own storage.
+func clearFirmware(what string) func(*process, fields) (any, *failure) {
+	return func(p *process, _ fields) (any, *failure) {
+		p.m.report(sim.SettingsChanged, what)
+		return nil, nil
+	}
+}
 
 func sleep(p *process, f fields) (any, *failure) {
 	seconds := 1.0

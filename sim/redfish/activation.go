@@ -68,7 +68,7 @@ func (c *call) installWithoutTask(install func(), own bool) answer {
 		if b.serviceState = "Complete"; own {
 			install()
 			b.serviceState = ""
-			b.reboot(restartTime)
+			c.restartBMC()
 		} else {
 			b.atBoot(install)
 		}

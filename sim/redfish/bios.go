@@ -6,6 +6,8 @@ package redfish
 import (
 	"maps"
 	"slices"
+
+	"ferrite/sim"
 )
 
 const biosRegistry = "BiosAttributeRegistry.v1_0_0"
@@ -44,7 +46,7 @@ func (v *vendor) biosRoutes(r routes) {
 	r.patch(v.biosSettings, (*call).patchBIOS)
 	r.post(v.bios+"/Actions/Bios.ResetBios", func(c *call) answer {
 		c.pending = nil
-		c.atBoot(func() { c.attributes = nil })
+		c.atBoot(c.resetBIOS)
 		return done
 	})
 	file := root + "/Registries/" + biosRegistry
@@ -116,7 +118,15 @@ func (c *call) patchBIOS() answer {
 			return badValue(name, value)
 		}
 	}
-	return c.accept(func() { c.pending = merged(c.pending, sent) })
+	return c.accept(func() {
+		c.report(sim.SettingsChanged, "BIOS, for the next boot")
+		c.pending = merged(c.pending, sent)
+	})
+}
+
+func (c *call) resetBIOS() {
+	c.report(sim.SettingsChanged, "BIOS")
+	c.attributes = nil
 }
 
 func fits(attribute object, value any) bool {

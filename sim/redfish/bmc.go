@@ -51,6 +51,7 @@ type BMC struct {
 
 	boots        int // of the machine, when the BMC last looked
 	target, mode string
+	newMode      modeChange
 	httpBootURI  any // nil = none
 	dell         dellState
 	secureBoot   bool
@@ -109,6 +110,7 @@ func (b *BMC) catchUp() {
 		}
 		b.staging = nil
 		b.applyBIOS()
+		b.reportMode()
 	}
 	b.tasks = slices.DeleteFunc(b.tasks, b.advance)
 }

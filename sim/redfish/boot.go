@@ -8,6 +8,8 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+
+	"ferrite/sim"
 )
 
 const (
@@ -34,14 +36,42 @@ func (v *vendor) bootRoutes(r routes) {
 		if !ok || on && c.mode != "UEFI" {
 			return badValue("SecureBootEnable", c.body["SecureBootEnable"])
 		}
-		return c.acceptStaged(func() { c.stage(func() { c.secureBoot = on }) })
+		return c.acceptStaged(func() { c.stage(func() { c.setSecureBoot(on) }) })
 	}))
 	r.post(secure+"/Actions/SecureBoot.ResetKeys", licensed(func(c *call) answer {
 		if kind := text(c.body, "ResetKeysType"); kind != "ResetAllKeysToDefault" && kind != "DeleteAllKeys" {
 			return badValue("ResetKeysType", kind)
 		}
-		return c.accept(func() {})
+		return c.accept(func() { c.report(sim.SettingsChanged, "secure boot keys") })
 	}))
+}
+
+func (c *call) setSecureBoot(on bool) {
+	if on != c.secureBoot {
+		c.report(sim.SettingsChanged, "secure boot")
+	}
+	c.secureBoot = on
+}
+
+// modeChange is a change of the boot mode that no boot has used yet.
+type modeChange struct {
+	from string
+	by   *call // nil = there is none
+}
+
+func (c *call) setMode(mode string) {
+	if mode != c.mode {
+		c.newMode = modeChange{from: cmp.Or(c.newMode.from, c.mode), by: c}
+	}
+	c.mode = mode
+}
+
+// reportMode is called at a boot. A mode that was put back before it has never reached the machine.
+func (b *BMC) reportMode() {
+	if b.newMode.by != nil && b.newMode.from != b.mode {
+		b.newMode.by.report(sim.SettingsChanged, "boot mode")
+	}
+	b.newMode = modeChange{}
 }
 
 func licensed(h handler) handler {
@@ -137,6 +167,7 @@ func (c *call) patchBoot() answer {
 }
 
 func (c *call) setOverride(next object, withMode bool) {
+	before := c.override()
 	c.target = text(next, keyTarget)
 	c.httpBootURI = next[keyHTTPBoot]
 	if c.target != "UefiHttp" {
@@ -148,7 +179,10 @@ func (c *call) setOverride(next object, withMode bool) {
 		device = ""
 	}
 	c.machine.SetBootDevice(device, next[keyEnabled] == "Continuous")
+	if !maps.Equal(before, c.override()) { // some BMCs want the present device again with a new mode
+		c.report(sim.BootSet, "boot device")
+	}
 	if withMode {
-		c.stage(func() { c.mode = text(next, keyMode) })
+		c.stage(func() { c.setMode(text(next, keyMode)) })
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+
+	"ferrite/sim"
 )
 
 const dellLifecycle = "/Oem/Dell/DellLCService"
@@ -54,6 +56,7 @@ func (v *vendor) dellRoutes(r routes) {
 			return badValue("Attributes", sent)
 		}
 		return c.accept(func() {
+			c.report(sim.BootSet, "boot device")
 			c.dell.virtualCD = device != ""
 			c.machine.SetBootDevice(device, sent["ServerBoot.1.BootOnce"] == "Disabled")
 		})
@@ -91,6 +94,7 @@ func (c *call) prepareDrives(chosen func(drive int) bool) answer {
 		return failure(http.StatusBadRequest, "Base.1.8.ResourceInUse", "The controller is not ready.")
 	}
 	return c.startTask(false, func() {
+		c.report(sim.ArraysChanged, "")
 		for i := range drives {
 			c.dell.prepared[i] = c.dell.prepared[i] || chosen(i)
 		}
@@ -128,5 +132,10 @@ func (v *vendor) dellRAIDRoutes(r routes) {
 		}
 		o["Oem"], o["@Redfish.Settings"] = oem("DellStorageController", object{"ControllerMode": mode}), object{"SettingsObject": link(chips + "/RAID.1/Settings")}
 	})
-	r.patch(chips+"/RAID.1/Settings", func(c *call) answer { return c.startTask(true, func() { c.dell.raidMode = true }) })
+	r.patch(chips+"/RAID.1/Settings", func(c *call) answer {
+		return c.startTask(true, func() {
+			c.report(sim.ArraysChanged, "")
+			c.dell.raidMode = true
+		})
+	})
 }

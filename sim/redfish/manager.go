@@ -50,7 +50,7 @@ func (v *vendor) managerRoutes(r routes) {
 			c.atRestart()
 			c.atRestart = nil
 		}
-		c.reboot(restartTime)
+		c.restartBMC()
 		return done
 	})
 	if !v.jobService {

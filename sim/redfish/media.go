@@ -6,6 +6,8 @@ package redfish
 import (
 	"net/http"
 	"slices"
+
+	"ferrite/sim"
 )
 
 func (v *vendor) mediaRoutes(r routes) {
@@ -43,6 +45,7 @@ func (c *call) image(slot int) string {
 
 func (c *call) setImage(slot int, url string) answer {
 	return c.accept(func() {
+		c.report(sim.BootSet, "virtual media")
 		switch c.images[slot] = url; {
 		case !c.isCD(slot):
 			c.machine.SetUSB(url)

@@ -222,7 +222,12 @@ func (c *call) pushForm() answer {
 	preserves := p.Oem != nil && p.Oem.Supermicro["BIOS"]["PreserveNVRAM"]
 	newBIOS := supermicro && a.status == http.StatusAccepted && p.Targets[0] == c.bios
 	if newBIOS && !preserves {
-		c.atBoot(func() { c.attributes = nil })
+		c.atBoot(c.resetBIOS)
+	}
+	awaitsBoot := a.status == http.StatusAccepted && len(c.staging) > 0
+	if c.jobService && awaitsBoot && p.ApplyTime == "Immediate" { // an iDRAC does not wait for somebody else's reboot then
+		c.machine.Restart()
+		c.catchUp()
 	}
 	return a
 }

@@ -32,6 +32,19 @@ type call struct {
 	id     string      // its last segment
 	body   object      // nil = none
 	upload *upload     // nil = the request pushes no image
+
+	arrived time.Time
+}
+
+// report passes on what the request has done to the machine, now or long after its answer.
+func (c *call) report(kind sim.EventKind, detail string) {
+	c.s.fleet.ReportEvent(sim.Event{Machine: c.index, Kind: kind, Detail: detail, Ordered: c.arrived})
+}
+
+// restartBMC restarts the BMC because of the request.
+func (c *call) restartBMC() {
+	c.report(sim.BMCRestarts, "")
+	c.reboot(restartTime)
 }
 
 type answer struct {
@@ -80,7 +93,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	flying := b.inFlight.Add(1)
 	time.Sleep(condition.Latency)
-	c := &call{BMC: b, r: r, upload: pushed, header: w.Header(), path: strings.TrimSuffix(r.URL.Path, "/"), id: path.Base(r.URL.Path)}
+	c := &call{BMC: b, r: r, upload: pushed, header: w.Header(), path: strings.TrimSuffix(r.URL.Path, "/"), id: path.Base(r.URL.Path), arrived: time.Now()}
 	status, body, fault := c.respond(raw, int(flying))
 	b.inFlight.Add(-1)
 	if status == 0 || condition.LoseReplies && c.mutates() {

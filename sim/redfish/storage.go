@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"slices"
 	"time"
+
+	"ferrite/sim"
 )
 
 const (
@@ -104,7 +106,11 @@ func (c *call) levels() []string {
 	}
 }
 
-func (c *call) changeVolumes(apply func()) answer {
+func (c *call) changeVolumes(change func()) answer {
+	apply := func() {
+		c.report(sim.ArraysChanged, "")
+		change()
+	}
 	switch c.fault {
 	case RAIDAtReset:
 		c.atBoot(apply)

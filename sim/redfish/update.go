@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"path"
 	"strings"
+
+	"ferrite/sim"
 )
 
 func (v *vendor) updateRoutes(r routes) {
@@ -49,6 +51,7 @@ func (c *call) install(name string) answer {
 		installed = part
 	}
 	install := func() {
+		c.report(sim.FirmwareInstalled, name)
 		if *installed = version; strings.HasPrefix(name, "all") { // a bundle
 			c.nicVersion = version
 		}
@@ -69,7 +72,7 @@ func (c *call) install(name string) answer {
 	}
 	switch {
 	case own:
-		return c.start(&task{writes: true, apply: func() { install(); c.reboot(restartTime) }}, false)
+		return c.start(&task{writes: true, apply: func() { install(); c.restartBMC() }}, false)
 	case c.fault == WritesInBoot:
 		a := idle(message("Update.1.0.AwaitToUpdate", "The image is installed in the next boot."))
 		if a.status == http.StatusAccepted {

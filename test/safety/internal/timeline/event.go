@@ -92,6 +92,14 @@ var sights = map[sim.EventKind]struct{ source, text string }{
 	sim.RamdiskStarts:  {"machine", "runs the"},
 	sim.AgentCommanded: {"agent", "begins"},
 	sim.DriveChanged:   {"disk", "is erased or written:"},
+
+	sim.FilesWritten:      {"disk", "gets new files:"},
+	sim.ArraysChanged:     {"disk", "has its RAID changed"},
+	sim.NMISent:           {"machine", "gets an NMI"},
+	sim.BootSet:           {"BMC", "changes the"},
+	sim.SettingsChanged:   {"machine", "has its settings changed:"},
+	sim.FirmwareInstalled: {"BMC", "has installed"},
+	sim.BMCRestarts:       {"BMC", "restarts"},
 }
 
 // Source implements Event.
