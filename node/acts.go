@@ -61,8 +61,8 @@ func (d Drivers) StepActs(n *Node, st StepSpec, byAgent bool) gate.Acts {
 		return agentActs(st, row)
 	case row == nil: // it fails, because nobody runs it
 		return gate.Reads
-	case row.Acts.Has(gate.Flashes) && st.mayFlashBMC():
-		return row.Acts.Declared() | gate.ResetsBMC
+	case row.Acts.Has(gate.Flashes):
+		return row.Acts.Declared() | st.activationActs()
 	default:
 		return row.Acts.Declared()
 	}
@@ -84,6 +84,8 @@ func agentActs(st StepSpec, row *StepRow) gate.Acts {
 		return row.Acts.Declared()
 	case st.Optional():
 		return gate.Reads
+	case st.Is("deploy", "inject_files"), st.Is("deploy", "prepare_instance_boot"): // they write into the installed system
+		return gate.Erases | gate.Configures
 	case stock, AgentSteps[st.Name()] != nil:
 		return gate.Configures
 	default:
@@ -91,13 +93,24 @@ func agentActs(st StepSpec, row *StepRow) gate.Acts {
 	}
 }
 
-// mayFlashBMC reports whether a step that writes firmware may write the BMC's own, after which a BMC restarts by itself.
-func (st StepSpec) mayFlashBMC() bool {
+// activationActs returns what a BMC may do unasked to put the step's images into effect. It restarts itself for its own image. For
+// any other it may reboot the machine, as an iDRAC does if the image is to be applied at once.
+func (st StepSpec) activationActs() (acts gate.Acts) {
 	components := st.Components()
 	if len(components) == 0 { // it is the follow-up for one image
 		components = []string{Text(st.Args["component"])}
 	}
-	return slices.Contains(components, "bmc") || slices.Contains(components, "")
+	for _, component := range components {
+		switch component {
+		case "bmc":
+			acts |= gate.ResetsBMC
+		case "":
+			acts |= gate.ResetsBMC | gate.Reboots
+		default:
+			acts |= gate.Reboots
+		}
+	}
+	return acts
 }
 
 // Advances reports whether an effect takes a flow further into its work on the machine. A machine that only gets its power back, and the

@@ -29,6 +29,8 @@ func commandActs(d node.Drivers, n *node.Node, i *node.Intent, e node.Effect) ga
 		return gate.Reads
 	case e.Kind == node.DrivePower:
 		return e.Act.Acts()
+	case e.Kind == node.SetBoot && len(i.Steps) > 0: // a flow sets the boot mode and secure boot together with the device
+		return gate.SetsBoot | gate.Configures
 	case e.Kind == node.SetBoot:
 		return gate.SetsBoot
 	case e.Kind == node.RunStep:
