@@ -56,6 +56,8 @@ type Config struct {
 	// Do asks the owner of any node; nil = all nodes are ours.
 	Do    func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error)
 	Clock func() time.Time // wall clock for humans; nil = time.Now
+	// OnEffect sees each effect before it is performed; nil = nobody does.
+	OnEffect func(*node.Node, node.Effect)
 
 	Hints         bool          // Sweep.Hint will be called: keep an index of addresses
 	FirstRead     time.Duration // pause before the first read after a power command; 1 s

@@ -109,6 +109,9 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 			d, finished = node.Done{Err: fmt.Sprintf("internal error: %v", p), Unknown: true}, true
 		}
 	}()
+	if f.cfg.OnEffect != nil {
+		f.cfg.OnEffect(n, e)
+	}
 	switch e.Kind {
 	case node.HoldOff: // S13: the wait was the whole effect
 		return node.Done{}, true

@@ -29,6 +29,7 @@ import (
 	"ferrite/internal/prose"
 	"ferrite/internal/sso"
 	"ferrite/internal/urlhosts"
+	"ferrite/node"
 	"ferrite/notify/nova"
 	"ferrite/openstack"
 	"ferrite/persistence/state"
@@ -63,6 +64,8 @@ type Config struct {
 	Restart func()
 	// ListenTCP opens the ports of the API, the boot server and the log, so that tests can run on a fake clock; nil = net.Listen.
 	ListenTCP func(network, address string) (net.Listener, error)
+	// OnEffect sees each effect before it is performed, so that tests can compare it with what a machine undergoes; nil = nobody does.
+	OnEffect func(*node.Node, node.Effect)
 
 	APIListen      string       `setting:"api_listen"` // host:port; port 0 = any
 	APIListener    net.Listener // instead of APIListen
