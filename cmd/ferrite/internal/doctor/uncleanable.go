@@ -5,11 +5,13 @@ package doctor
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
 	"slices"
+	"time"
 
 	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
@@ -17,6 +19,9 @@ import (
 
 // uncleanableNames bounds the host ranges of one finding, in bytes.
 const uncleanableNames = 300
+
+// cleaningsTimeout is for all pages together. It is enough for 500,000 nodes on a busy conductor.
+const cleaningsTimeout = 5 * time.Minute
 
 // uncleanable is a node whose next automated cleaning or teardown would fail.
 type uncleanable struct{ Node, Kind, Reason string }
@@ -27,7 +32,7 @@ func (e *examination) nextCleanings() {
 	if e.fleet == nil || e.fleet.Nodes == 0 { // a fleet that cannot be read is reported already
 		return
 	}
-	all, status, err := e.planCleanings()
+	all, status, err := e.planCleanings(cleaningsTimeout)
 	switch {
 	case status == http.StatusNotFound && all.checked == 0:
 		e.add(areaConductor.Warn(check, "not checked: this conductor's release cannot tell", wanted, "run doctor again as soon as one conductor is upgraded"))
@@ -49,7 +54,9 @@ type cleanings struct {
 }
 
 // planCleanings reads all pages. After an error, it returns what the earlier ones had.
-func (e *examination) planCleanings() (all cleanings, status int, err error) {
+func (e *examination) planCleanings(timeout time.Duration) (all cleanings, status int, err error) {
+	ctx, cancel := context.WithTimeout(e.ctx, timeout)
+	defer cancel()
 	all.byKind = map[string][]uncleanable{}
 	query := url.Values{}
 	for {
@@ -58,12 +65,15 @@ func (e *examination) planCleanings() (all cleanings, status int, err error) {
 			Nodes   []uncleanable
 			Marker  string
 		}
-		status, err = e.api.json(e.ctx, "/v1/x/uncleanable?"+query.Encode(), &page)
+		status, err = e.api.json(ctx, "/v1/x/uncleanable?"+query.Encode(), &page)
 		if err != nil {
 			return all, status, err
 		}
 		all.checked += page.Checked
 		for _, n := range page.Nodes {
+			if len(all.byKind[n.Kind]) > 0 { // only the first reason of a kind is shown
+				n.Reason = ""
+			}
 			all.byKind[n.Kind] = append(all.byKind[n.Kind], n)
 		}
 		if page.Marker == "" {
