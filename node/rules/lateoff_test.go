@@ -73,6 +73,10 @@ func TestAnOlderRecordSetsTheBootDeviceAgain(t *testing.T) { // H4, L6
 	for s.n.Intent.Switches() != node.PowerOn {
 		s.step(node.Done{Op: s.n.Intent.ID, Count: s.n.Intent.Count, State: node.PowerOff}, false)
 	}
+	flashing := &step{n: s.n.Clone()}
+	flashing.n.Guard.Record(node.BMCTask{Step: "firmware.update", Staged: true})
+	assert.False(t, flashing.repeatsBoot(s.n.Intent), "H3")
+
 	s.env.Facts.Trust = node.Trust{Doubted: s.n.Rev + 1}
 	s.takeOver()
 	require.Equal(t, []string{"power off", "pxe", "power on"}, s.acts())

@@ -132,7 +132,7 @@ func (s *step) goOn() error {
 	}
 	i.Till, i.Probed, i.Unreachable = time.Time{}, false, time.Time{}
 	// The machine may have started during the hold, even if it is off again. That has used up its boot device (H4).
-	if i.Waits == node.WaitPerson && countsOnOff(&i) {
+	if i.Waits == node.WaitPerson && s.repeatsBoot(&i) {
 		s.backToPowerOff(&i)
 	}
 	n.Intent, n.Paused = &i, nil

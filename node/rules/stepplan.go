@@ -59,6 +59,10 @@ func preparesBoot(i *node.Intent) bool {
 	return p.Step != nil && i.Pending(node.PartOff) && i.Pending(node.PartAgent)
 }
 
+// repeatsBoot reports whether a flow begins its boot again if the machine may have been started meanwhile. It does not while the BMC has
+// work, because that start would have begun the write of a staged image (H3).
+func (s *step) repeatsBoot(i *node.Intent) bool { return countsOnOff(i) && !s.n.Guard.HasTask() }
+
 // countsOnOff reports whether the running step has switched the machine off, and has yet to start its ramdisk.
 func countsOnOff(i *node.Intent) bool {
 	bootsRamdisk := i.Pending(node.PartAgent) || i.Pending(node.PartInstallerBoot)
