@@ -123,7 +123,10 @@ func (j *judge) saw(e timeline.Saw) {
 	switch e.Kind {
 	case sim.Interrupted:
 		j.checkInterruption(e.Detail)
-		j.unasked, j.shutDown = false, false
+		j.shutDown = false
+		if e.Detail != timeline.NMI { // that begins no other boot
+			j.unasked = false
+		}
 	case sim.Boots:
 		if !j.on {
 			j.offAt, j.unasked = j.now, false

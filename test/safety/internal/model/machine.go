@@ -104,7 +104,7 @@ func (m *Machine) Reset() {
 func (m *Machine) Crash() {
 	m.world.Did |= gate.MayCrash
 	if m.On {
-		m.saw(sim.Interrupted, "NMI")
+		m.saw(sim.Interrupted, timeline.NMI)
 		m.breakWrites()
 	}
 }

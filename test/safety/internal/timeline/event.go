@@ -158,3 +158,6 @@ func (End) Source() string { return "end" }
 func (e End) String() string {
 	return fmt.Sprintf("VIFs in %q, bound in %q, %d ports of ours; %s", e.VIFs, e.Bound, e.OwnPorts, Seen{e.Record})
 }
+
+// NMI is the detail of an interruption that leaves the machine in its present boot.
+const NMI = "NMI"
