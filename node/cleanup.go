@@ -176,7 +176,13 @@ func (n *Node) KeptFromDisk() bool {
 	i := n.FlowUnderWay()
 	bootsRamdisk := i.Pending(PartAgent) || i.Pending(PartInstallerBoot)
 	awaitsCleanUp := i == nil && (n.Intent.HasYetToRebind() || n.CleanUp().Ports) // an aborted service is active at once
-	return stopped || bootsRamdisk || awaitsCleanUp
+	staysInOurs := awaitsCleanUp || i.beginsWithCleanUp()
+	return stopped || bootsRamdisk || staysInOurs
+}
+
+// beginsWithCleanUp reports whether a flow has yet to finish what an earlier one has left open. The flow may be nil.
+func (i *Intent) beginsWithCleanUp() bool {
+	return i != nil && len(i.Steps) > 0 && i.Steps[0].Is("", StepCleanUp)
 }
 
 // Busy reports whether the node has work that a clean-up must not disturb, or is quarantined.

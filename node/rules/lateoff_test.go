@@ -88,6 +88,14 @@ func TestAFailedTeardownKeepsAMachineFromItsDisk(t *testing.T) { // H4
 	}
 }
 
+func TestAFlowKeepsAMachineFromItsDiskUntilItHasCleanedUp(t *testing.T) { // H4
+	flow := &node.Intent{Verb: node.VerbService, Steps: []node.StepSpec{{Step: node.StepCleanUp}, {Interface: "firmware", Step: "update"}}}
+	n := &node.Node{ProvisionState: node.Servicing, Intent: flow}
+	assert.True(t, n.KeptFromDisk())
+	flow.Steps = flow.Steps[1:]
+	assert.False(t, n.KeptFromDisk())
+}
+
 func TestAHoldOutlastsTheDeadlineOfAnAbort(t *testing.T) {
 	s := &step{env: newStory().env, n: &node.Node{ProvisionState: node.ServiceHold}}
 	held := &node.Intent{Stop: true, Waits: node.WaitPerson, Till: s.env.Now.Add(abortTimeout)}
