@@ -27,7 +27,7 @@ func (noSharing) Unsure() bool                        { return false }
 // Retell rechecks a node against Machines.
 func (f *Fleet) Retell(uuid string) { f.post(uuid, nil, &retold{}) }
 
-// locate returns the address that the BMC's host name resolved to for the effect that just ended, "" = no host name.
+// locate returns the address that the BMC's host name resolves to for the node's commands, "" = no host name.
 func (f *Fleet) locate(n *node.Node) string {
 	d := f.driver(n, "power")
 	if d == nil || d.Locate == nil {
@@ -38,4 +38,16 @@ func (f *Fleet) locate(n *node.Node) string {
 		return ""
 	}
 	return at.String()
+}
+
+// located returns the node with the address to which its commands go now. The record has that only after a reading, so a new or changed
+// host name would otherwise hide the other nodes of its machine from the gate (G2).
+func (f *Fleet) located(n *node.Node) *node.Node {
+	at := f.locate(n)
+	if at == "" || at == n.Resolved {
+		return n
+	}
+	present := *n
+	present.Resolved = at
+	return &present
 }

@@ -133,3 +133,33 @@ func rewrite(t *testing.T, c *Conductor, change func(*node.Node)) {
 		}
 	}
 }
+
+func TestAHostNameThatWasNeverReadDoesNotHideAMachineInUse(t *testing.T) { // G2, H2
+	onFakeClock(t, func(t *testing.T) {
+		f := simulatedFrom(t, 1, netip.MustParseAddr("127.0.0.1"))
+		f.BMC(0).SetPower(true)
+		cfg := settings(t)
+		cfg.SyncInterval, cfg.IPMI.MinCommandInterval = 0, 0
+		c := start(t, cfg)
+		ask(t, c, "POST", "/v1/nodes", simulatedNode(f, 0, "prod", ""))
+		rewrite(t, c, func(n *node.Node) { n.ProvisionState, n.PowerState = node.Active, node.PowerOn })
+		ask(t, c, "POST", "/v1/nodes", strings.Replace(simulatedNode(f, 0, "second", ""), `"127.0.0.1"`, `"localhost"`, 1))
+
+		if code, text := ask(t, c, "PUT", "/v1/nodes/second/states/power", `{"target":"power off"}`); code != 202 {
+			t.Fatalf("%d %s", code, text)
+		}
+		var shown string
+		testwait.Until(t, "the request has ended", func() bool {
+			_, shown = ask(t, c, "GET", "/v1/nodes/second/states", "")
+			return strings.Contains(shown, `"target_power_state":null`)
+		})
+		if !strings.Contains(shown, "has the same machine. The machine is in use.") {
+			t.Errorf("the node does not report the refusal: %s", shown)
+		}
+		for _, x := range f.BMC(0).Commands() {
+			if strings.HasPrefix(x.Name, "chassis control") {
+				t.Errorf("the BMC got %q", x.Name)
+			}
+		}
+	})
+}

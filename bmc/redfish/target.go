@@ -155,12 +155,12 @@ func (d driver) newLogin(n, changed *node.Node) bool {
 	return errA == nil && errB == nil && a.Endpoint == b.Endpoint && (a.User != b.User || a.Password != b.Password)
 }
 
-func (d driver) locate(_ context.Context, n *node.Node) netip.Addr {
+func (d driver) locate(ctx context.Context, n *node.Node) netip.Addr {
 	t, err := d.target(n)
 	if err != nil {
 		return netip.Addr{}
 	}
 	c := d.engine.Open(t.Place)
 	defer c.Release()
-	return c.Address()
+	return c.Locate(ctx)
 }

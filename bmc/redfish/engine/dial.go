@@ -66,6 +66,15 @@ func (c *Client) Address() netip.Addr {
 	return c.addresses[0]
 }
 
+// Locate is Address for a client that may not have connected yet.
+func (c *Client) Locate(ctx context.Context) netip.Addr {
+	if at := c.Address(); at.IsValid() {
+		return at
+	}
+	_, _ = c.resolve(ctx) // the command reports a failed lookup
+	return c.Address()
+}
+
 // ration charges a new connection to the budgets. Readings wait for them; commands count but do not wait.
 func (e *Engine) ration(ctx context.Context, a netip.Addr, wait bool) error {
 	bits := 24
