@@ -174,7 +174,9 @@ func (n *Node) KeptFromDisk() bool {
 	// A failed node can be managed before its port is gone, and a teardown can fail to switch the machine off.
 	stopped := f.Failure || f.Hold || slices.Contains([]State{Manageable, Deleting, ErrorState}, n.ProvisionState)
 	i := n.FlowUnderWay()
-	bootsRamdisk := i.Pending(PartAgent) || i.Pending(PartInstallerBoot)
+	// A flow with an agent leaves our network before it starts the disk, and an older record may be at any of its steps.
+	hasAgent := i != nil && i.Agent
+	bootsRamdisk := hasAgent || i.Pending(PartAgent) || i.Pending(PartInstallerBoot)
 	awaitsCleanUp := i == nil && (n.Intent.HasYetToRebind() || n.CleanUp().Ports) // an aborted service is active at once
 	staysInOurs := awaitsCleanUp || i.beginsWithCleanUp()
 	return stopped || bootsRamdisk || staysInOurs

@@ -102,3 +102,8 @@ func TestAHoldOutlastsTheDeadlineOfAnAbort(t *testing.T) {
 	s.wait(held)
 	assert.False(t, held.Late(s.env.Now.Add(24*time.Hour)))
 }
+
+func TestAFlowWithAnAgentKeepsAMachineFromItsDiskAtEveryStep(t *testing.T) { // H4, L6
+	flow := &node.Intent{Verb: node.VerbService, Agent: true, Steps: []node.StepSpec{{Interface: "power", Step: "power_off"}}}
+	assert.True(t, (&node.Node{ProvisionState: node.Servicing, Intent: flow}).KeptFromDisk())
+}
