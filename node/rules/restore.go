@@ -15,12 +15,32 @@ func FromBackup(env node.Env, n *node.Node) (node.Decision, error) {
 	if _, known := n.BMCTask(); !known { // a flow of 0.2.0 has its task only in its steps (S17)
 		s.trackBMCTask()
 	}
+	s.reopenAbortedService()
 	d, err := s.distrust("restored from a backup")
 	if err != nil {
 		return node.Decision{}, err
 	}
 	d.Node.Owner, d.Node.Fenced = n.Owner, n.Fenced
 	return d, nil
+}
+
+// reopenAbortedService takes back the abort of a service that has yet to bind its VIFs. A restore reads no ports, so it cannot report
+// those VIFs as in doubt. The service fails instead, and another abort binds them (H6).
+func (s *step) reopenAbortedService() {
+	n := s.n
+	if n.ProvisionState != node.Active || !n.Intent.HasYetToRebind() {
+		return
+	}
+	forgetRelease(n.Intent)
+	n.Intent.Verb = node.VerbService
+	n.ProvisionState, n.TargetProvisionState = node.Servicing, node.Active
+}
+
+// forgetRelease gives an operation back what a release by force has replaced. The operation may be nil.
+func forgetRelease(i *node.Intent) {
+	if i != nil && i.Released != nil {
+		i.Verb, i.Phase, i.Class, i.Released = i.Released.Verb, i.Released.Phase, i.Released.Class, nil
+	}
 }
 
 // Protect returns a restored node in maintenance, because its machine may be in use (L6).
@@ -40,10 +60,7 @@ func (s *step) distrust(how string) (node.Decision, error) {
 	n.Doubted, n.Check = false, node.Check{}
 	s.distrustAgent()
 	forgetReturn(n)
-	i := n.Intent
-	if i != nil && i.Released != nil {
-		i.Verb, i.Phase, i.Class, i.Released = i.Released.Verb, i.Released.Phase, i.Released.Class, nil
-	}
+	forgetRelease(n.Intent)
 	if what := n.SideOperation(); what != "" {
 		s.dropOperation(how, what)
 	}

@@ -106,3 +106,15 @@ func TestDoubtHoldsARebootThatHasOnlyBegunToPrepare(t *testing.T) { // L6
 	require.False(t, held(node.Effect{Kind: node.RunStep}))
 	require.True(t, held(node.Effect{Kind: node.SetBoot}))
 }
+
+func TestARestoreLetsAnUnfinishedAbortBeRepeated(t *testing.T) { // H6, L6
+	n := &node.Node{ProvisionState: node.Active, Intent: &node.Intent{
+		Verb: node.VerbSteps, Agent: true, Steps: []node.StepSpec{{Step: node.StepBack}},
+		Plan: node.Plan{Step: node.StepBack, Parts: []string{node.PartOff, "network.enter", node.PartOn}},
+	}}
+	d, err := FromBackup(node.Env{}, n)
+	require.NoError(t, err)
+	assert.Equal(t, node.ServiceFailed, d.Node.ProvisionState)
+	assert.Equal(t, true, d.Node.DriverInternalInfo[node.LeftInRamdiskKey], "so that the next abort binds the VIFs")
+	assert.Equal(t, node.VerbSteps, n.Intent.Verb, "the backup's record is not changed")
+}
