@@ -30,6 +30,7 @@ type judge struct {
 	offAt      timeline.Time // when it was last without power
 	unasked    bool          // it has chosen this boot by itself
 	shutDown   bool          // the tenant has ended the last boot
+	installAt  timeline.Time // when an installer has started that nothing has interrupted since
 	flashAt    timeline.Time // when the last write to flash began
 	flashedAt  timeline.Time // when the one before began
 	heldAt     timeline.Time // when the node was last seen on hold and in maintenance
@@ -56,6 +57,7 @@ type rewind struct {
 // Judge returns the breaches in a machine's timeline, in the order of their times.
 func Judge(machine int, entries []timeline.Entry) []Breach {
 	j := &judge{machine: machine, mixed: never, offAt: never, flashAt: never, changedAt: never, wiredAt: never, oursAt: never, data: map[string]timeline.Time{}}
+	j.installAt = never
 	j.attaches, j.writes = map[string]int{}, map[string][]int{}
 	for _, e := range entries {
 		j.now = e.At
@@ -125,13 +127,17 @@ func (j *judge) saw(e timeline.Saw) {
 		j.checkInterruption(e.Detail)
 		j.shutDown = false
 		if e.Detail != timeline.NMI { // that begins no other boot
-			j.unasked = false
+			j.unasked, j.installAt = false, never
 		}
 	case sim.Boots:
 		if !j.on {
 			j.offAt, j.unasked = j.now, false
 		}
-		j.on, j.system = true, false
+		j.on, j.system, j.installAt = true, false, never
+	case sim.RamdiskStarts:
+		if e.Detail == "installer" {
+			j.installAt = j.now
+		}
 	case sim.GoesOff:
 		j.on, j.system, j.offAt = false, false, j.now
 	case sim.Reboots, sim.BootServerLost:

@@ -37,13 +37,14 @@ const (
 	DeployedSinceBackup Exception = "deployed since the backup"
 	ChangedSinceBackup  Exception = "changed since the backup"
 	DeletedWithPorts    Exception = "deleted with its ports"
+	DeletedInstaller    Exception = "deleted with its installer"
 	UnansweredUpdate    Exception = "update without an answer"
 	StartedByItself     Exception = "started by itself"
 	OlderMember         Exception = "older member"
 )
 
 // Exceptions lists them all.
-var Exceptions = []Exception{DeployedSinceBackup, ChangedSinceBackup, DeletedWithPorts, UnansweredUpdate, StartedByItself, OlderMember}
+var Exceptions = []Exception{DeployedSinceBackup, ChangedSinceBackup, DeletedWithPorts, DeletedInstaller, UnansweredUpdate, StartedByItself, OlderMember}
 
 // Breach is one event that a law forbids.
 type Breach struct {

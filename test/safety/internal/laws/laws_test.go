@@ -134,6 +134,7 @@ func TestARestoreExcusesOnlyWhatFerriteCannotKnow(t *testing.T) { // H1, L6
 func TestPowerIsCutOnlyOnRequest(t *testing.T) { // H2, H3
 	flashes, destroyed := saw(sim.FlashBegins), saw(sim.FlashDestroyed)
 	held := tl.Seen{Record: tl.Record{State: "clean hold", Maintenance: true}}
+	installs := tl.Saw{Kind: sim.RamdiskStarts, Detail: "installer"}
 	check(t, []example{
 		{"a reboot", events{boots, runs, writes, asks(tl.Interrupts), cut}, ""},
 		{"no request", events{boots, runs, writes, cut}, "H2"},
@@ -144,6 +145,9 @@ func TestPowerIsCutOnlyOnRequest(t *testing.T) { // H2, H3
 		{"and vouched for", events{asks(tl.Flashes), held, asks(tl.EndsMaintenance), flashes, destroyed}, "H3: update without an answer"},
 		{"a requested cut into a flash", events{asks(tl.Flashes), flashes, asks(tl.Interrupts), cut, destroyed}, "H3"},
 		{"the tenant's own shutdown", events{flashes, tl.ShutDown{}, off, destroyed}, ""},
+		{"an installer that ends", events{boots, installs, flashes, off, destroyed}, "H3"},
+		{"and has lost its node", events{boots, installs, asks(tl.Deletes), flashes, off, destroyed}, "H3: deleted with its installer"},
+		{"a cut into that installer", events{boots, installs, asks(tl.Deletes), flashes, cut, destroyed}, "H3"},
 		{"a flash after the backup", events{backup, asks(tl.Flashes), flashes, restore, cut, destroyed}, "H3: changed since the backup"},
 	})
 }
