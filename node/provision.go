@@ -56,7 +56,15 @@ func (n *Node) StateRefuses(m SetProvision) string {
 	if n.Allows(m) || n.Intent != nil {
 		return ""
 	}
-	return fmt.Sprintf("The action %q cannot be performed in state %q.", m.Verb, n.ProvisionState)
+	return fmt.Sprintf("The action %q cannot be performed in state %q.", m.Verb, n.ProvisionState) + n.WayOn()
+}
+
+// WayOn is what follows a refusal for the node's state, if the way out of that state is not plain; otherwise "".
+func (n *Node) WayOn() string {
+	if n.ProvisionState != ServiceFailed {
+		return ""
+	}
+	return ` The action "abort" makes the node active again.`
 }
 
 // Allows reports whether the node's state allows a request.

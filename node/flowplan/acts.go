@@ -25,9 +25,15 @@ func (p *planner) planActs(m node.SetProvision) gate.Acts {
 			acts |= gate.Erases
 		}
 		byAgent := slices.Contains(f.Uses, node.UseAgent)
+		wentOff := !f.WithoutAgent
 		for _, st := range f.Steps {
+			ofStep := p.drivers.StepActs(p.n, st, byAgent)
+			if !wentOff && ofStep.Has(gate.Flashes) {
+				acts |= gate.FlashesAtOnce
+			}
+			wentOff = wentOff || ofStep.Has(gate.Cuts)
 			// A flow takes care of the network and of disable_power_off before it switches the machine, and OnDisks knows more than a step.
-			acts |= p.drivers.StepActs(p.n, st, byAgent) &^ (gate.Starts | gate.SwitchesOff | gate.Reboots | gate.Erases)
+			acts |= ofStep &^ (gate.Starts | gate.SwitchesOff | gate.Reboots | gate.Erases)
 		}
 	}
 	return acts

@@ -20,6 +20,7 @@ const (
 	Configures
 	Erases
 	Flashes
+	FlashesAtOnce // a flow does that before it has switched the machine off
 	ResetsBMC
 	Binds
 
@@ -57,6 +58,7 @@ var phrases = []struct {
 	{Configures, "change BIOS or boot settings"},
 	{Erases, "erase or write disks"},
 	{Flashes, "write firmware"},
+	{FlashesAtOnce, "write firmware without a power-off first"},
 	{ResetsBMC, "restart the BMC"},
 	{Binds, "attach networks or volumes"},
 	{Provisions, "deploy, clean, service or rescue"},

@@ -34,12 +34,10 @@ const pageHead = "# Why is it refused?\n\n" +
 from its parent, from a second node with the same BMC address, or from another machine of the same BMC. Ferrite checks them when you ask, and again before each command
 that it sends. A flow that meets one on its way fails, and says why. Only doubt holds it instead. A machine that a reboot has switched off is always switched on again.
 
-**Ferrite knows a second node by its BMC's address and port.** So a machine is not protected from a node that reaches it by the other protocol,
-nor from one that uses a host name and has not been read yet. Verify a new or changed node before you command it, and give each machine one node.
+**Ferrite knows a second node by its BMC's address and port.** So a machine is not protected from a node that reaches it by the other protocol.
+A new host name is resolved before the first command, so that request is accepted and then fails.
 
 Requests are also refused for their provision [state](fsm.md), for a running operation, and for [protected disks](DISKS.md). Those refusals say what to change.
-A pending power-off refuses no request, because most flows switch the machine off first. An update that does not will fail: switch the machine off,
-unset maintenance, abort the failed service, and repeat it.
 A step of your own agent counts as erasing disks and writing firmware. A driver's method that does not declare what it does is stopped by every protection.
 
 This page is made from the table in [node/gate](../node/gate/table.go). The most serious protection comes first.

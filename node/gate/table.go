@@ -41,7 +41,8 @@ var table = []Row{
 	{firmware, Second | Peer, anybody, interrupts | Starts | Configures | Flashes},
 	{[]Kind{Flashing, Guarded, Staged}, Neighbour, anybody, ResetsBMC},
 	{[]Kind{UpdatesBMC}, Neighbour, anybody, Flashes},
-	{[]Kind{GoesOff}, Own | Second | Peer | Parent, Accepted | Flow, Flashes}, // not requests: most flows switch the machine off first
+	{[]Kind{GoesOff}, Own | Second | Peer | Parent, Accepted | Flow, Flashes},
+	{[]Kind{GoesOff}, Own | Second | Peer | Parent, Requests, FlashesAtOnce}, // the power-off of any other flow ends it
 
 	// H1 and H2. An operator may switch a machine through a node that shows its use, and through no other.
 	{[]Kind{Enrolled}, Own, Requests, Provisions | Offers | EndsInstance | TakesDown},

@@ -37,8 +37,8 @@ var relations = map[gate.Relation]string{
 	gate.Neighbour: "has another machine of the same BMC",
 }
 
-// reasonBytes bounds a reason that a user has given.
-const reasonBytes = 300
+// reasonLength bounds a reason that a user has given, in characters.
+const reasonLength = 300
 
 // Explain describes a protection. visible says that the reader may see the node that has it (A2).
 func Explain(p Protection, visible bool) Obstacle {
@@ -54,9 +54,13 @@ func Explain(p Protection, visible bool) Obstacle {
 	if p.Kind != gate.Flashing { // a release does not end the guard of a running flow
 		o.Command = strings.ReplaceAll(about.Command, "NODE", cmp.Or(of.Name, of.UUID))
 	}
-	if p.Kind.IsFirmware() {
+	detail := Detail(of, p.Kind)
+	switch {
+	case p.Kind.IsFirmware():
 		o.Reason = firmwareReason(of)
-	} else if detail := Detail(of, p.Kind); detail != "" {
+	case p.Kind == gate.SharedWithNode && of.Shared != "": // that note names the other node
+		o.Reason = of.Shared
+	case detail != "":
 		o.Reason += " " + detail
 	}
 	if p.Via != gate.Own {
@@ -106,7 +110,10 @@ func Detail(n *node.Node, kind gate.Kind) string {
 	if given == "" {
 		return ""
 	}
-	return fmt.Sprintf("Its reason is %.*q.", reasonBytes, given)
+	if shown := fmt.Sprintf("%.*s", reasonLength, given); shown != given {
+		return fmt.Sprintf("Its reason begins with %q.", shown)
+	}
+	return fmt.Sprintf("Its reason is %q.", given)
 }
 
 // Shows reports whether a text for the users of n may describe another node: each project that reads it sees that node too (A2).
@@ -152,5 +159,5 @@ func Further(n *node.Node, obstacles []Protection) string {
 
 // Passing reports whether an operation of the node can end the protection, so that a request that waits for the lock may then pass.
 func Passing(p Protection) bool {
-	return p.Kind.IsFirmware() || p.Kind == gate.Unread || p.Kind == gate.OurNetwork
+	return p.Kind.IsFirmware() || slices.Contains([]gate.Kind{gate.Unread, gate.OurNetwork, gate.GoesOff}, p.Kind)
 }

@@ -26,7 +26,7 @@ func (s *step) admit(d node.Decision, fault error) (node.Decision, error) {
 	}
 	e, refused := errors.AsType[*node.Error](fault)
 	if refused && !answersBefore(obstacles, e) {
-		return d, withFirmwareWarning(e, obstacles, s.old)
+		return d, withObstacles(e, obstacles, s.old)
 	}
 	refusal := s.refusalFor(obstacles)
 	if _, deletes := s.msg.(node.DeleteNode); deletes {

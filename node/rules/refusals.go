@@ -48,11 +48,16 @@ func answersBefore(obstacles []protection.Protection, fault *node.Error) bool {
 	return false
 }
 
-// withFirmwareWarning adds to a refusal for a lock or a state that the machine must keep its power. A user who is refused without a reason
-// may use the BMC or the plug.
-func withFirmwareWarning(fault *node.Error, obstacles []protection.Protection, n *node.Node) *node.Error {
-	if p := obstacles[0]; p.Kind.IsFirmware() {
-		fault.Text += " " + protection.Explain(p, protection.Shows(n, p.Of)).Reason
+// withObstacles adds to a rule's own refusal what the user would meet next. Even one for a lock or a state says that the machine must keep
+// its power, because a user who is refused without a reason may use the BMC or the plug.
+func withObstacles(fault *node.Error, obstacles []protection.Protection, n *node.Node) *node.Error {
+	first := obstacles[0]
+	badInput := fault.Kind == node.Invalid && !fault.WrongState
+	switch {
+	case first.Kind.IsFirmware():
+		fault.Text += " " + protection.Explain(first, protection.Shows(n, first.Of)).Reason
+	case badInput && fault.Err == nil: // a cause would follow the text
+		fault.Text = strings.TrimSuffix(fault.Text, ".") + ". The request has another obstacle: " + protection.Describe(n, obstacles)
 	}
 	return fault
 }

@@ -343,6 +343,7 @@ func kindOf(err error) node.Kind {
 // wrongState is Ironic's refusal of an action that the node's provision state rules out.
 func wrongState(op string, n *node.Node, action string) *node.Error {
 	e := node.Refuse(op, n, node.Invalid, "The requested action %q can not be performed on node %q while it is in state %q.", action, n.UUID, n.ProvisionState)
+	e.Text += n.WayOn()
 	e.WrongState = true
 	return e
 }

@@ -134,6 +134,8 @@ func ruleOfDetails(kind gate.Kind) *policy.Rule {
 		return getInternal
 	case kind == gate.Quarantined, kind == gate.Maintenance: // a failure copies its error into the reason for maintenance
 		return getLastError
+	case kind == gate.SharedWithNode: // that field has the note
+		return getLastError
 	default:
 		return getNode
 	}
