@@ -164,6 +164,9 @@ func (w Wiring) RetriesAgent(n *Node) bool {
 	if !w.OwnPorts || p == nil || n.Check.Caution != Trusted {
 		return false
 	}
+	if n.ProvisionState.Row().Hold { // only doubt holds a first boot, and the CD of an older record may have been ejected since
+		return false
+	}
 	return p.Verb == VerbInspect || p.Verb == VerbDeploy && p.FirstBoot()
 }
 

@@ -107,3 +107,13 @@ func TestAFlowWithAnAgentKeepsAMachineFromItsDiskAtEveryStep(t *testing.T) { // 
 	flow := &node.Intent{Verb: node.VerbService, Agent: true, Steps: []node.StepSpec{{Interface: "power", Step: "power_off"}}}
 	assert.True(t, (&node.Node{ProvisionState: node.Servicing, Intent: flow}).KeptFromDisk())
 }
+
+func TestAHeldFirstBootIsNotRetriedInOurNetwork(t *testing.T) { // H4, L6
+	s := newStory()
+	s.n.ProvisionState = node.WaitCallBack
+	s.n.Paused = &node.Intent{Verb: node.VerbDeploy, Agent: true, Steps: []node.StepSpec{{Step: node.StepBoot}, {Step: node.StepPlan}}}
+	wiring := node.Wiring{OwnPorts: true}
+	assert.False(t, wiring.InOwnNetwork(s.n))
+	s.n.ProvisionState = node.DeployHold
+	assert.True(t, wiring.InOwnNetwork(s.n))
+}
