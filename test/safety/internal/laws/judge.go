@@ -42,6 +42,7 @@ type judge struct {
 	networks [timeline.Cards]string
 	wiredAt  timeline.Time                 // when the switch last configured any card
 	cardAt   [timeline.Cards]timeline.Time // and each of them
+	leftAt   [timeline.Cards]timeline.Time // when each has last left a tenant's network
 	oursAt   timeline.Time                 // when a card was last put into our network
 	rewiring [timeline.Cards]int           // operations under way
 	astray   [timeline.Cards]bool

@@ -4,6 +4,7 @@
 package laws
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -108,6 +109,9 @@ func (j *judge) checkNeutronAgrees(e timeline.End) {
 		case network != "" && e.State == "available":
 			j.unrest(j.whyMiswired(card), "the node is available, and card %d is in network %s", card, network)
 		case e.Unsure && network == "": // the VIF is reported as in doubt, and the card can reach nobody
+		case network == "" && e.VIFs[card] != "" && deployed: // a clean-up may have moved it since, which knew nothing of the VIF
+			why := cmp.Or(j.whyMiswired(card), j.ifForgotten(j.leftAt[card]))
+			j.unrest(why, "card %d is in no network, and its VIF in %q", card, e.VIFs[card])
 		case network != e.VIFs[card] && (deployed || network != "" && !j.reenrolled(card)):
 			j.unrest(j.whyMiswired(card), "card %d is in network %q, and its VIF in %q", card, network, e.VIFs[card])
 		}

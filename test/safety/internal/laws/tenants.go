@@ -20,6 +20,10 @@ func (j *judge) checkBindings(e timeline.Rewiring) {
 
 func (j *judge) wired(e timeline.Wired) {
 	joins := e.Network != j.networks[e.Card]
+	inTenants := j.networks[e.Card] != "" && j.networks[e.Card] != timeline.Ours
+	if joins && inTenants {
+		j.leftAt[e.Card] = j.now
+	}
 	j.networks[e.Card], j.astray[e.Card] = e.Network, e.Astray
 	j.wiredAt, j.cardAt[e.Card] = j.now, j.now
 	j.rewiring[e.Card] = max(j.rewiring[e.Card]-1, 0)
