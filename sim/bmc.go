@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -15,6 +16,7 @@ import (
 type BMC struct {
 	f     *Fleet
 	index int
+	board atomic.Pointer[Board] // nil = the first one, unchanged; written under mu
 
 	mu          sync.Mutex // guards below
 	power       bool

@@ -59,6 +59,10 @@ const ControlHelp = `  power         "on" or "off", as if by the power button
   broken        the machine's defects: a list of supply, fan, heat, open and memory. [] repairs all, also the fan and the
                 power supply with which each machine begins over IPMI
   label         with broken: the name by which the BMC calls the broken parts
+  exchange_with the number of another BMC: the two exchange their addresses
+  new_board     true: the machine gets a board with another GUID and serial number
+  guid          a new GUID, like "00000000-0000-0000-0000-000000000000"
+  serial        a new serial number
   event         an entry for the event log (IPMI 32.1) in hex: time (little-endian, 0 = now), generator, format, sensor type,
                 sensor number, event type and data. "00000000 2000 04 01 05 01 593c2f" is a critical inlet temperature
 `
@@ -78,6 +82,7 @@ type change struct {
 	Label       string      `json:"label"`
 
 	BridgeFault *BridgeFault `json:"bridge_fault"`
+	identityChange
 }
 
 func onOff(on bool) string {
@@ -161,10 +166,10 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&c); err != nil {
-		return fmt.Errorf("wanted a JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, broken, event, fault or bridge_fault: %w", err)
+		return fmt.Errorf("wanted a JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, broken, event, exchange_with, new_board, guid, serial, fault or bridge_fault: %w", err)
 	}
 	if _, err := dec.Token(); err != io.EOF {
-		return errors.New("wanted one JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, broken, event, fault or bridge_fault, found more behind it")
+		return errors.New("wanted one JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, broken, event, exchange_with, new_board, guid, serial, fault or bridge_fault, found more behind it")
 	}
 	if c.Fault != nil {
 		if err := c.Fault.valid(); err != nil {
@@ -185,6 +190,9 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 		if err := validDefects(*c.Broken); err != nil {
 			return err
 		}
+	}
+	if err := c.valid(b.f); err != nil {
+		return err
 	}
 	event, err := parseLogged(c.Event)
 	if err != nil {
@@ -233,6 +241,7 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	if c.Event != nil {
 		b.LogEvent(0x02, event)
 	}
+	c.apply(b)
 	return nil
 }
 

@@ -44,6 +44,9 @@ type Fleet struct {
 	stats    stats
 	once     sync.Once
 
+	leasing sync.Mutex             // orders the writers of leases
+	leases  atomic.Pointer[leases] // nil = all BMCs have their first addresses
+
 	pushing sync.Mutex      // guards below
 	pushed  *udpbatch.Batch // room for a packet that answers no request; nil after Close
 }
@@ -106,9 +109,9 @@ func New(cfg Config) (*Fleet, error) {
 	return f, nil
 }
 
-// Addr is where BMC i answers, or its chassis controller.
+// Addr is where BMC i answers now, or its chassis controller.
 func (f *Fleet) Addr(i int) netip.AddrPort {
-	return netip.AddrPortFrom(add(f.cfg.AddressBase, i/max(f.cfg.Blades, 1)), f.conn.LocalAddr().Port())
+	return netip.AddrPortFrom(add(f.cfg.AddressBase, f.addressOf(i/max(f.cfg.Blades, 1))), f.conn.LocalAddr().Port())
 }
 
 // ControlAddr is where the control API answers, "" = nowhere.
@@ -261,7 +264,7 @@ func (f *Fleet) find(to netip.Addr) *BMC {
 	if i < 0 || i >= len(f.front) {
 		return nil
 	}
-	return &f.front[i]
+	return &f.front[f.holderOf(i)]
 }
 
 func (f *Fleet) lost() bool { return f.cfg.Loss > 0 && f.rnd.Float64() < f.cfg.Loss }

@@ -77,13 +77,6 @@ func (b *BMC) open(p, out []byte) int {
 	return 36
 }
 
-// guid is the BMC's GUID: fixed, with the index inside.
-func (b *BMC) guid() [16]byte {
-	g := [16]byte{0xfe, 0x44, 0x11, 0x7e, 0, 0, 0, 0x40, 0x80}
-	le.PutUint32(g[12:], uint32(b.index))
-	return g
-}
-
 // rakp1 answers RAKP Message 1 by Message 2 (IPMI 13.20, 13.21).
 func (b *BMC) rakp1(p, out []byte) int {
 	if len(p) < 28 || len(p) < 28+int(p[27]) {

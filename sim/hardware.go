@@ -36,11 +36,14 @@ func (h Hardware) AsGPUServer() Hardware {
 }
 
 // Hardware describes machine i.
-func (f *Fleet) Hardware(i int) Hardware {
-	if f.cfg.Hardware == nil {
-		return Hardware{}
+func (f *Fleet) Hardware(i int) (h Hardware) {
+	if f.cfg.Hardware != nil {
+		h = f.cfg.Hardware(i)
 	}
-	return f.cfg.Hardware(i)
+	if i < len(f.bmcs) { // a chassis controller has no board
+		h.Serial = cmp.Or(f.bmcs[i].Board().Serial, h.Serial)
+	}
+	return h
 }
 
 // MixedHardware is a fleet of two models that alternate every eight machines. Every fifth machine has an old BIOS, every seventh an old BMC.

@@ -50,6 +50,7 @@ type BMC struct {
 	clockOffset time.Duration
 
 	boots        int // of the machine, when the BMC last looked
+	board        int // likewise, the number of its board
 	target, mode string
 	newMode      modeChange
 	httpBootURI  any // nil = none
@@ -102,6 +103,9 @@ func (b *BMC) newID() string { b.lastID++; return strconv.Itoa(b.lastID) }
 // catchUp applies what a boot or the passing of time has changed since the last request.
 func (b *BMC) catchUp() {
 	b.applyDue()
+	if board := b.machine.Board().Number; board != b.board {
+		b.board, b.sessions = board, nil
+	}
 	if boots := b.machine.Condition().Boots; boots != b.boots {
 		b.boots, b.booted = boots, time.Now()
 		b.tasks = slices.DeleteFunc(b.tasks, b.advance) // what has ended before the boot may have staged something for it

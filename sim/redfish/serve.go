@@ -78,6 +78,9 @@ func text(o object, key string) string { s, _ := o[key].(string); return s }
 
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	b := s.at(r.Context().Value(http.LocalAddrContextKey).(net.Addr))
+	if r.Context().Value(peerKey{}) != b.peer() { // another BMC has the address now, and does not know the connection
+		panic(http.ErrAbortHandler)
+	}
 	raw, pushed, ok := b.receive(w, r)
 	if !ok {
 		return

@@ -54,6 +54,9 @@ func New(cfg Config, fleet *sim.Fleet) (*Server, error) {
 	}
 	s.http = &http.Server{
 		Handler: http.HandlerFunc(s.serve), ReadHeaderTimeout: time.Minute, IdleTimeout: 15 * time.Minute, ErrorLog: log.New(io.Discard, "", 0),
+		ConnContext: func(ctx context.Context, c net.Conn) context.Context {
+			return context.WithValue(ctx, peerKey{}, s.at(c.LocalAddr()).peer())
+		},
 	}
 	s.populate()
 	fleet.OnPower(s.powerChanged)
@@ -139,6 +142,13 @@ func (s *Server) at(local net.Addr) *BMC {
 	}
 	return nil
 }
+
+// peer is the BMC that has accepted a connection. A new board has a new BMC.
+type peer struct{ index, board int }
+
+type peerKey struct{}
+
+func (b *BMC) peer() peer { return peer{b.index, b.machine.Board().Number} }
 
 type listener struct {
 	net.Listener

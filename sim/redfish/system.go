@@ -36,6 +36,9 @@ func (v *vendor) systemRoutes(r routes) {
 }
 
 func (c *call) uuid(part int) string {
+	if guid := c.machine.Board().GUID; guid != nil && part == 1 {
+		return guid.String()
+	}
 	return fmt.Sprintf("%08x-0000-4000-8000-%012x", part, c.index+1)
 }
 
