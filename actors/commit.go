@@ -193,6 +193,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 	a.logFault(a.n, n)
 	a.logPowerSync(p.d.Synced, n)
 	a.logSharing(a.n, n)
+	a.logMachine(a.n, n)
 	a.logGuard(a.n, n, p.c)
 	a.logSkippedWork(a.n, n)
 	a.collectLogs(n, p)

@@ -38,6 +38,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	} else {
 		x.PowerInvalid = f.checks.Missing(n, "power")
 	}
+	if seen, ok := m.(node.MachineSeen); ok && n.Machine != nil {
+		x.Holders = f.cfg.Machines.Holders(n, n.Machine.Identity, seen.Identity)
+	}
 	x.RamdiskInvalid = f.checks.Ramdisk(n)
 	if p, ok := m.(node.SetProvision); ok {
 		asked := f.skills.Detected(p.Asked(n), &f.live.Load().Policy)

@@ -21,6 +21,7 @@ import (
 	"ferrite/actors/internal/operation"
 	"ferrite/actors/internal/permit"
 	"ferrite/actors/internal/sweep"
+	"ferrite/actors/internal/witness"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -36,6 +37,7 @@ type Fleet struct {
 	system  *actor.ActorSystem
 	props   *actor.Props
 	sweep   *sweep.Sweep
+	witness *witness.Witness
 	slots   chan struct{} // one token a running effect
 	permits permit.Issuer
 	runner  operation.Runner
@@ -87,10 +89,13 @@ func New(cfg Config) *Fleet {
 		actor.WithDispatcher(&f.workers))
 	f.times.Skills, f.permits.Log, f.permits.Valid = f.skills, cfg.Store, cfg.Policy.Valid
 	f.runner = operation.Runner{Waits: f.ctx, Commands: commands, Permits: &f.permits, Driver: f.driver, Latency: &f.times, Logger: cfg.Logger, FirstRead: cfg.FirstRead}
+	f.witness = witness.New(witness.Config{
+		Context: f.ctx, Node: cfg.Store.Node, Driver: f.driver, Skills: f.skills, Logger: cfg.Logger, Report: f.reportMachine,
+	})
 	f.sweep = sweep.New(sweep.Config{
 		Reporter: sampleReporter{f}, Store: cfg.Store, Drivers: cfg.Drivers, Skills: f.skills, Latency: &f.times, Logger: cfg.Logger, Clock: cfg.Clock,
 		Self: node.Owner{Name: cfg.Self.Name, Incarnation: cfg.Self.Incarnation}, Members: cfg.Members, Wanted: wanted, Shared: cfg.Machines.Shared,
-		Settle: cfg.SubnetSettle, Hints: cfg.Hints,
+		Settle: cfg.SubnetSettle, Hints: cfg.Hints, Identify: f.witness.Ask,
 	}, cfg.forSweep())
 	f.Family = family.New(cfg.Store, cfg.Logger)
 	if cfg.Do == nil {

@@ -73,6 +73,9 @@ func (f *Fleet) refreshHardware(ctx context.Context, uuid string, meta node.Meta
 	if m.Routine && reread.Unchanged(f.cfg.Store, n, l, m.Settings) {
 		return node.HardwareUnchanged{Settings: l.BIOS != nil}, nil
 	}
+	if now, ok := f.cfg.Store.Node(uuid); ok && f.onlyJudged(n, now) {
+		n = now
+	}
 	return f.Do(ctx, uuid, meta, node.RecordHardware{Base: n.Outer, Learned: l})
 }
 
@@ -88,6 +91,9 @@ func (f *Fleet) readHardware(ctx context.Context, n *node.Node, m node.RefreshHa
 	}
 	if err == nil && d.Inventory != nil {
 		l.Inventory, err = d.Inventory.FirmwareInventory(ctx, n)
+	}
+	if err == nil && !m.Routine { // nothing else asks the BMC of a node in maintenance
+		_, err = f.witness.Identify(ctx, n)
 	}
 	if wanted := !m.Routine || len(m.Settings) > 0; err == nil && wanted {
 		if err := reread.Settings(ctx, f.driver(n, "bios"), f.cfg.Store, n, l); err != nil { // many BMCs have none, and the versions count without them

@@ -12,6 +12,8 @@ type Machines interface {
 	// SameMachine and SameBMC are those of node.Kin.
 	SameMachine(n *node.Node) []*node.Node
 	SameBMC(n *node.Node) []*node.Node
+	// Holders returns other nodes whose machines have a value of some identities. Of a value that many have, it returns some.
+	Holders(n *node.Node, identities ...node.Identity) []*node.Node
 	// Unsure reports whether more nodes may still turn out to share a machine.
 	Unsure() bool
 }
@@ -19,10 +21,11 @@ type Machines interface {
 // noSharing is the Machines of a fleet in which every node has a machine of its own.
 type noSharing struct{}
 
-func (noSharing) Shared(*node.Node) string            { return "" }
-func (noSharing) SameMachine(*node.Node) []*node.Node { return nil }
-func (noSharing) SameBMC(*node.Node) []*node.Node     { return nil }
-func (noSharing) Unsure() bool                        { return false }
+func (noSharing) Shared(*node.Node) string                          { return "" }
+func (noSharing) SameMachine(*node.Node) []*node.Node               { return nil }
+func (noSharing) SameBMC(*node.Node) []*node.Node                   { return nil }
+func (noSharing) Holders(*node.Node, ...node.Identity) []*node.Node { return nil }
+func (noSharing) Unsure() bool                                      { return false }
 
 // Retell rechecks a node against Machines.
 func (f *Fleet) Retell(uuid string) { f.post(uuid, nil, &retold{}) }

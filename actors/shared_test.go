@@ -30,6 +30,8 @@ func (x *twins) Shared(n *node.Node) string {
 
 func (*twins) SameMachine(*node.Node) []*node.Node { return nil }
 
+func (*twins) Holders(*node.Node, ...node.Identity) []*node.Node { return nil }
+
 func (*twins) SameBMC(*node.Node) []*node.Node { return nil }
 
 func (*twins) Unsure() bool { return false }

@@ -91,7 +91,7 @@ func defaultToSOL(cc *conductor.Config) {
 func (m *member) do(ctx context.Context, q request) (reply, error) {
 	switch q.Do {
 	case "seed": // N nodes
-		return reply{}, m.c.Seed(ctx, q.N, func(i int) (string, map[string]any) { return ident(i), driverInfo(i, m.s.Port) })
+		return reply{}, m.c.SeedKnown(ctx, "ipmi", q.N, func(i int) (string, map[string]any) { return ident(i), driverInfo(i, m.s.Port) }, setup{}.identity)
 	case "seed fakes": // N nodes without a BMC
 		return reply{}, m.c.SeedAs(ctx, "fake-hardware", q.N, func(i int) (string, map[string]any) { return ident(q.From + i), nil })
 	case "sweep": // how many nodes it has, how many of them were confirmed by their BMC since it has them; the log's leader

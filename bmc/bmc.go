@@ -264,7 +264,8 @@ type Driver struct {
 	BIOS       BIOS
 	BIOSValues BIOSValueReader // only together with BIOS
 	Firmware   Firmware
-	Nameplate  Nameplate         // of the power interface
+	Identifier Identifier        // of the power interface
+	Nameplate  Nameplate         // likewise
 	Inventory  FirmwareInventory // likewise
 
 	// Validate checks driver_info without talking to the BMC; nil = any will do. The error is *node.Error of kind Invalid.

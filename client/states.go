@@ -108,6 +108,12 @@ func (c *Client) SetMaintenance(ctx context.Context, ident, reason string) error
 	return c.call(ctx, http.MethodPut, nodePath(ident, "maintenance"), map[string]any{"reason": reason}, nil)
 }
 
+// Suspect puts a node into maintenance, unless it is already, and has its flows refused until that ends: its machine may be in use. A
+// service before 0.5.0 answers 404.
+func (c *Client) Suspect(ctx context.Context, ident, reason string) error {
+	return c.call(ctx, http.MethodPut, extensionPath(ident, "suspicion"), map[string]any{"reason": reason}, nil)
+}
+
 // UnsetMaintenance takes a node out of maintenance.
 func (c *Client) UnsetMaintenance(ctx context.Context, ident string) error {
 	return c.call(ctx, http.MethodDelete, nodePath(ident, "maintenance"), nil, nil)

@@ -4,6 +4,7 @@
 package conductor
 
 import (
+	"context"
 	"net/netip"
 	"slices"
 
@@ -18,11 +19,21 @@ import (
 // Skills returns the hardware types and what the drivers can do.
 func Skills() node.Catalog { return drivers.Builtin().Catalog() }
 
+// witness is that of the fleet, which is made after the drivers and before their first request.
+type witness struct{ c *Conductor }
+
+func (w witness) Expected(n *node.Node) node.Identity { return w.c.fleet.Witness().Expected(n) }
+
+func (w witness) Reconsider(ctx context.Context, n *node.Node) error {
+	return w.c.fleet.Witness().Reconsider(ctx, n)
+}
+
 // host is what this conductor offers its drivers.
 func (c *Conductor) host() bmc.Host {
 	return bmc.Host{
 		Name: c.cfg.Name, DataDir: c.cfg.DataDir, Logger: c.log, TLS: c.cfg.APITLS, Go: c.spawn, Serve: c.serveHTTP, OnStop: c.began,
 		Networks: persistence.NewSetting(c.store, persistence.NetworksKey),
+		Witness:  witness{c},
 		Hint: func(from netip.Addr) (nodes int, joined bool) {
 			if c.stage.Load() < serving {
 				return 0, false

@@ -25,6 +25,11 @@ func (c *Conductor) Seed(ctx context.Context, count int, info func(i int) (name 
 
 // SeedAs is Seed for a hardware type.
 func (c *Conductor) SeedAs(ctx context.Context, driver string, count int, info func(i int) (name string, driverInfo map[string]any)) error {
+	return c.SeedKnown(ctx, driver, count, info, nil)
+}
+
+// SeedKnown is SeedAs for nodes that have learned their machines (I1). With a nil identity, they do that in the background.
+func (c *Conductor) SeedKnown(ctx context.Context, driver string, count int, info func(i int) (string, map[string]any), identity func(i int) node.Identity) error {
 	now := time.Now().UTC()
 	h, ok := c.catalog.Types.Find(driver)
 	if !ok {
@@ -43,6 +48,9 @@ func (c *Conductor) SeedAs(ctx context.Context, driver string, count int, info f
 				Properties: map[string]any{"cpu_arch": "x86_64", "vendor": "intel corporation"}, PowerState: node.PowerOff,
 				ProvisionState: node.Available, CreatedAt: now, ProvisionUpdatedAt: now, Outer: 1, ResourceClass: c.cfg.Policy.ResourceClass,
 				Owner: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation, Epoch: 1},
+			}
+			if identity != nil {
+				n.Machine = &node.KnownMachine{Identity: identity(i), Source: c.catalog.SourceOf(n)}
 			}
 			key := persistence.Key{Kind: persistence.KindNode, ID: n.UUID}
 			tx.If = append(tx.If, persistence.Cond{Key: key})

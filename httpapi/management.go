@@ -20,6 +20,9 @@ func managementRoutes() []route {
 		method: put, path: "/nodes/{node}/maintenance", rule: policy.Must("node:set_maintenance"), handle: setMaintenance, noHost: http.StatusBadRequest, rank: node.RankCommand,
 		doc: openapi.Accepted("Set maintenance mode", openapi.Object("reason", "string or null")),
 	}, {
+		method: put, path: "/x/nodes/{node}/suspicion", rule: policy.Must("node:set_maintenance"), handle: setSuspicion, rank: node.RankCommand,
+		doc: openapi.Accepted("Set a maintenance that refuses flows, because the machine may be in use", openapi.Object("reason", "string or null")),
+	}, {
 		method: del, path: "/nodes/{node}/maintenance", rule: policy.Must("node:clear_maintenance"), handle: strict(clearMaintenance), noHost: http.StatusBadRequest, rank: node.RankCommand,
 		doc: openapi.Accepted("Clear maintenance mode", nil),
 	}, {
@@ -37,7 +40,13 @@ func managementRoutes() []route {
 	}}
 }
 
-func setMaintenance(r *request) error {
+func setMaintenance(r *request) error { return r.beginMaintenance(node.SetMaintenance{On: true}) }
+
+func setSuspicion(r *request) error {
+	return r.beginMaintenance(node.SetMaintenance{On: true, Suspect: true})
+}
+
+func (r *request) beginMaintenance(m node.SetMaintenance) error {
 	args, err := r.arguments("reason")
 	if err != nil {
 		return err
@@ -46,7 +55,8 @@ func setMaintenance(r *request) error {
 	if v := args["reason"]; v != nil && !ok {
 		return invalid("Invalid reason: wanted a string, found %s", wire.Shown(v))
 	}
-	return r.maintenance(node.SetMaintenance{On: true, Reason: reason})
+	m.Reason = reason
+	return r.maintenance(m)
 }
 
 func clearMaintenance(r *request) error {

@@ -21,7 +21,9 @@ func (Deallocate) MsgName() string { return "Deallocate" }
 
 // Free reports whether a node can be given to an allocation.
 func Free(n *Node) bool {
-	return n.ProvisionState == Available && n.PowerState != PowerUnknown && !n.Maintenance && n.InstanceUUID == "" && n.AllocationUUID == ""
+	usable := n.PowerState != PowerUnknown && !n.Maintenance && n.OtherMachine() == nil
+	unused := n.ProvisionState == Available && n.InstanceUUID == "" && n.AllocationUUID == ""
+	return unused && usable
 }
 
 // AutomaticLessee is the key of driver_internal_info that names the lessee which a deployment has set. In the instance_info of a node that

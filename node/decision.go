@@ -92,6 +92,7 @@ type Done struct {
 	Already      bool       // DrivePower: the first read found the wanted state; nothing was sent
 	State        PowerState // DrivePower, Verify: the power state found last; with Err "" = none was read since the command
 	Vendor       string     // Verify
+	Machine      *Identity  // Verify: nil = the BMC was not asked, or has not answered
 	Address      string     // resolved address of the BMC's host name; "" = it has no host name
 	Err          string     // error of the command or of the wait
 	LoginRefused bool       // with Err or ReadErr: the BMC has refused the login

@@ -13,6 +13,7 @@ import (
 type Policy struct {
 	MaxRetries           int              `setting:"power_state_sync_max_retries"`
 	ForcePower           bool             `setting:"force_power_state_during_sync"`
+	AcceptUnknown        bool             `setting:"accept_unknown_machines"`
 	History              bool             `setting:"node_history"`
 	ChangeTimeout        time.Duration    `setting:"power_state_change_timeout"`
 	SoftTimeout          time.Duration    `setting:"soft_power_off_timeout"`
@@ -103,6 +104,7 @@ type Facts struct {
 	Volumes           Volumes         // SetProvision and SetPower
 	Heard             time.Time       // of a waiting agent: its last heartbeat, or when this conductor took the node if none has come since
 	TeardownsTripped  bool            // T1: for a list of obstacles; a request meets the limit before it comes to its node
+	Holders           []*Node         // MachineSeen: other nodes that have a value of the known or the reported identity
 	Kin               Kin             // nil = the node stands alone
 	Drivers           Drivers         // the drivers' other capabilities
 	Checks            FlowChecks      // the drivers' checks of a plan; nil = all pass

@@ -103,6 +103,8 @@ type Node struct {
 	Unwatched  bool   `json:",omitzero"`  // P9: the machine is in use, was off before a maintenance, and has not been read since
 	Marks      []Mark `json:",omitempty"` // since when its protections hold
 
+	Machine *KnownMachine `json:",omitzero"` // I1: nil = its BMC has not been asked yet
+
 	ErrorCause   ErrorCause `json:",omitzero"` // of LastError
 	GuardWarning string     `json:",omitzero"` // S17: what the guard has added to LastError; "" = nothing
 

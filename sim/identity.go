@@ -47,15 +47,20 @@ func (b *BMC) changeBoard(change func(*Board)) {
 	b.reset()
 }
 
-// guid is the BMC's GUID as IPMI sends it. Like most BMCs, it uses the byte order of SMBIOS. The default has the index inside.
+// guid is the BMC's GUID as IPMI sends it. Like most BMCs, it uses the byte order of SMBIOS.
 func (b *BMC) guid() [16]byte {
 	if board := b.board.Load(); board != nil && board.GUID != nil {
 		g := *board.GUID
 		g[0], g[1], g[2], g[3], g[4], g[5], g[6], g[7] = g[3], g[2], g[1], g[0], g[5], g[4], g[7], g[6]
 		return g
 	}
+	return FirstGUID(b.index)
+}
+
+// FirstGUID is what BMC i sends over IPMI until its board changes.
+func FirstGUID(i int) [16]byte {
 	g := [16]byte{0xfe, 0x44, 0x11, 0x7e, 0, 0, 0, 0x40, 0x80}
-	le.PutUint32(g[12:], uint32(b.index))
+	le.PutUint32(g[12:], uint32(i))
 	return g
 }
 

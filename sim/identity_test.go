@@ -12,7 +12,7 @@ import (
 
 func TestAnAddressLeadsToTheBMCThatHasItNow(t *testing.T) {
 	cfg := Defaults()
-	cfg.BMCs, cfg.Listen = 3, "127.0.0.1:0"
+	cfg.BMCs, cfg.Listen = 3, "0.0.0.0:0"
 	f, err := New(cfg)
 	require.NoError(t, err)
 	defer f.Close()

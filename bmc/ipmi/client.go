@@ -6,6 +6,7 @@ package ipmi
 import (
 	"fmt"
 
+	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/internal/config"
@@ -21,6 +22,8 @@ type Config struct {
 	DisableBootTimeout bool `setting:"ipmi.disable_boot_timeout"`
 	// DefaultBootMode is the boot mode of nodes that name none: "uefi" or "bios".
 	DefaultBootMode string `setting:"deploy.default_boot_mode"`
+	// Witness says which machine each node has; nil = any will do.
+	Witness bmc.Witness
 }
 
 // Defaults returns the settings' defaults, and sensible values for fields without a setting.

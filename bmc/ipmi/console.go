@@ -48,7 +48,11 @@ func (d driver) OpenLine(ctx context.Context, n *node.Node, p bmc.Permit, s bmc.
 	if err != nil {
 		return nil, err
 	}
-	l, err := d.e.OpenLine(ctx, k, &engine.Call{Permit: p, Known: n.Refused, By: requester(ctx, n)}, s, force)
+	var l bmc.Line
+	err = bmc.ForMachine(ctx, d.e.cfg.Witness, n, func(expected node.Identity) (err error) {
+		l, err = d.e.OpenLine(ctx, k, &engine.Call{Permit: p, Known: n.Refused, By: requester(ctx, n), For: expected.GUID}, s, force)
+		return err
+	})
 	if errors.Is(err, rmcp.ErrAnswered) {
 		user, _ := str(n.DriverInfo["ipmi_username"])
 		err = fmt.Errorf("%w (ipmi_username is %q)", err, user)

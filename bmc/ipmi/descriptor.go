@@ -53,6 +53,7 @@ type instance struct {
 
 func (x *instance) start(cfg Config, h bmc.Host) (err error) {
 	cfg.Logger, cfg.StartsFile = cmp.Or(cfg.Logger, h.Logger), cmp.Or(cfg.StartsFile, filepath.Join(h.DataDir, "bmc-starts"))
+	cfg.Witness = h.Witness
 	if x.client, err = New(cfg); err != nil {
 		return fmt.Errorf("IPMI engine: %w", err)
 	}

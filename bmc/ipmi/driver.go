@@ -29,7 +29,7 @@ func (e *Client) Driver() *bmc.Driver {
 			PowerSync:    true, BootDevices: bootDevices, Retry: e.cfg.CommandRetryTimeout, Finish: eraseTime,
 		},
 		Validate: validate, Power: d, Boot: d, Identity: d, Poller: poller{e}, NewLogin: newLogin, Properties: properties,
-		Sensors: d, Events: d, Examiner: d, Light: d, Raw: d, Restarter: d, Nameplate: d, Locate: d.locate, AwaitTurn: d.awaitTurn,
+		Sensors: d, Events: d, Examiner: d, Light: d, Raw: d, Restarter: d, Nameplate: d, Identifier: d, Locate: d.locate, AwaitTurn: d.awaitTurn,
 	}
 }
 
@@ -103,7 +103,7 @@ func (d driver) send(ctx context.Context, n *node.Node, name string, c *engine.C
 		return nil, err
 	}
 	c.Request, c.Patient, c.Known, c.By = r, reserves(r), n.Refused, requester(ctx, n)
-	return d.e.Do(ctx, name, k, c)
+	return d.do(ctx, n, name, k, c)
 }
 
 // requester identifies the user request that a call is for; nil = the conductor acts by itself.

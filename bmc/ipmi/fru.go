@@ -42,12 +42,9 @@ var errDamagedFRU = errors.New("its content is empty or damaged")
 
 // Nameplate reads the device ID and FRU 0. A FRU that cannot be read is no error: Missing says why.
 func (d driver) Nameplate(ctx context.Context, n *node.Node) (*node.Nameplate, error) {
-	limit, spare := nameplateTime, 0
-	if n.Intent != nil {
-		limit = nameplateTimeInOp
-	}
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("no answer within %s", limit))
+	ctx, cancel := withNameplateTime(ctx, n.Intent != nil)
 	defer cancel()
+	spare := 0
 	ask := asker(func(q rmcp.Request) ([]byte, error) {
 		return d.send(ctx, n, "fru print", &engine.Call{Look: true, Spare: &spare}, q)
 	})
@@ -68,6 +65,14 @@ func (d driver) Nameplate(ctx context.Context, n *node.Node) (*node.Nameplate, e
 	}
 	p.Vendor = cmp.Or(p.Vendor, vendor(data))
 	return &p, nil
+}
+
+func withNameplateTime(ctx context.Context, verifies bool) (context.Context, context.CancelFunc) {
+	limit := nameplateTime
+	if verifies {
+		limit = nameplateTimeInOp
+	}
+	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("no answer within %s", limit))
 }
 
 // fruReader reads parts of FRU 0 (IPMI v2.0, section 34).

@@ -97,7 +97,7 @@ func (d driver) asking(ctx context.Context, n *node.Node, name string, spare int
 		return nil, engine.BMC{}, err
 	}
 	ask := func(q rmcp.Request) ([]byte, error) {
-		data, err := d.e.Do(ctx, name, k, &engine.Call{Slow: true, Look: true, Known: n.Refused, By: bmc.Insists(ctx), Spare: &spare, Request: q, Patient: reserves(q)})
+		data, err := d.do(ctx, n, name, k, &engine.Call{Slow: true, Look: true, Known: n.Refused, By: bmc.Insists(ctx), Spare: &spare, Request: q, Patient: reserves(q)})
 		if rmcp.RefusedWith(err, rmcp.CodeReservation) { // one of the concurrent readers must make progress
 			ctxtime.Sleep(ctx, rand.N(d.e.cfg.BusyDelay+1))
 		}

@@ -42,6 +42,7 @@ type Config struct {
 	Firmware       FirmwareStore // nil = the conductor downloads no images
 	KVM            kvm.Config
 	Shares         Shares
+	Witness        bmc.Witness // nil = any machine will do
 }
 
 const defaultPause = 3 * time.Second
@@ -102,7 +103,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 				PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
 				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime,
 			},
-			Validate: d.validate, Power: d, Poller: d, Boot: d, Identity: d, Nameplate: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
+			Validate: d.validate, Power: d, Poller: d, Boot: d, Identity: d, Nameplate: d, Identifier: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
 			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, BIOSValues: d, Firmware: d, Inventory: d, Steps: d, Follower: d, Watcher: d, Passthru: d,
 			Restarter: d, Events: d, Examiner: d, Light: d,
 		}

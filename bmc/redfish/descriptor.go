@@ -46,6 +46,7 @@ func Describe(cfg *Config, boot ImageBoot) bmc.Descriptor {
 		Start: func(h bmc.Host) error {
 			own := *cfg
 			own.Logger, own.SessionsFile, own.KVM.Conductor = h.Logger, filepath.Join(h.DataDir, "redfish-sessions"), h.Name
+			own.Witness = h.Witness
 			client.Store(New(own))
 			h.OnStop("Redfish", client.Load().Close)
 			return nil

@@ -78,7 +78,11 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	if m.by.Request == nil && n.Intent.Asked() {
 		m.by.Request = n.Intent.ID
 	}
-	if command == checkHealth {
+	if command != identify {
+		m.by.Pin = &engine.Pin{}
+	}
+	learns := command == identify && n.Machine == nil && n.Intent == nil
+	if command == checkHealth || learns {
 		m.by = m.by.InBackground()
 	}
 	if err := m.refresh(); err != nil {
@@ -98,11 +102,13 @@ func mayRestart(n *node.Node, command string) bool {
 func (m *machine) refresh() error { return m.whileBusy(m.readSystem) }
 
 func (m *machine) readSystem() error {
-	system, err := m.client.System(m.ctx, m.by, m.systemID)
-	if err == nil {
-		m.system = system
-	}
-	return err
+	return m.pinned(func() error {
+		system, err := m.client.System(m.ctx, m.by, m.systemID)
+		if err == nil {
+			m.system = system
+		}
+		return err
+	})
 }
 
 // require waits until the system shows a property.

@@ -91,8 +91,10 @@ func (m *machine) sendIf(r engine.Request, check func() error) (answer engine.Re
 		if err := check(); err != nil {
 			return err
 		}
-		answer, err = m.client.Do(m.ctx, m.by, r)
-		return err
+		return m.pinned(func() (err error) {
+			answer, err = m.client.Do(m.ctx, m.by, r)
+			return err
+		})
 	})
 	return answer, err
 }

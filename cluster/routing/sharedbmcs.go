@@ -38,6 +38,8 @@ type SharedBMCs struct {
 	twins  map[uint64][]twin   // nodes by hash of the machine, where there are several, as listed last
 	stale  bool                // twins must be rebuilt
 	lost   map[uint64]struct{} // nodes in power sync whose machine is not known yet
+
+	identities identities
 }
 
 // NewSharedBMCs indexes all nodes in the store.
@@ -75,7 +77,9 @@ func (e *SharedBMCs) load() {
 	clear(e.bmcOf)
 	clear(e.behind)
 	e.second, e.stale = 0, true
+	e.identities = identities{map[uint64][2]uint64{}, map[uint64][]string{}}
 	e.store.Nodes(nil, func(n *node.Node) bool {
+		e.identities.put(n.UUID, n)
 		e.put(n.UUID, n)
 		return true
 	})
@@ -89,17 +93,24 @@ func (e *SharedBMCs) follow(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		var related []string
 		e.mu.Lock()
 		for _, c := range changes {
 			if c.Key.Kind == persistence.KindNode {
 				n, _ := c.Value.(*node.Node)
 				e.put(c.Key.ID, n)
+				related = append(related, e.identities.put(c.Key.ID, n)...)
 			}
 		}
 		stale := e.stale
 		e.mu.Unlock()
 		if stale {
 			e.tell()
+		}
+		if e.Told != nil {
+			for _, uuid := range related {
+				e.Told(uuid)
+			}
 		}
 	}
 }

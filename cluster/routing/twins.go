@@ -36,8 +36,19 @@ func (e *SharedBMCs) Warning(n *node.Node, sees func(*node.Node) bool) string {
 	return e.describe(n, e.others(n, func(o *node.Node) bool { return sees(o) || n.LoggedIn() && o.Contends() }), sees)
 }
 
-// others returns the other nodes with n's machine that keep accepts, oldest first.
-func (e *SharedBMCs) others(n *node.Node, keep func(*node.Node) bool) (found []*node.Node) {
+// others returns the other nodes with n's machine that keep accepts.
+func (e *SharedBMCs) others(n *node.Node, keep func(*node.Node) bool) []*node.Node {
+	found := e.atSameAddress(n, keep)
+	for _, other := range e.otherWays(n) {
+		if keep(other) {
+			found = append(found, other)
+		}
+	}
+	return found
+}
+
+// atSameAddress returns those of them that have n's address, oldest first.
+func (e *SharedBMCs) atSameAddress(n *node.Node, keep func(*node.Node) bool) (found []*node.Node) {
 	at := e.drivers.MachineOf(n)
 	if at == "" {
 		return nil

@@ -237,6 +237,7 @@ func TestSerialNumbersRevealSwappedRows(t *testing.T) {
 	n, err := api.GetNode(t.Context(), "n1")
 	require.NoError(t, err)
 	assert.True(t, n.Maintenance)
+	assert.Regexp(t, `(?s)^1\n.*may be in use`, transcript("node provision provide n1"))
 
 	assert.Regexp(t, `^2\n.*\(n1\): .*the first is that of n2`, updateWith(t, rows(0, 2, 1), ""))
 	assert.Regexp(t, `(?s)^0\n.*changed, serial number confirmed: n\[1-2\]`, updateWith(t, rows(0, 1, 2), "--allow swap"))

@@ -39,6 +39,7 @@ type machine struct {
 	givenUp      bool // the power sync has put it into maintenance
 	refused      bool
 	inventory    health.Edition
+	check        health.MachineCheck
 
 	// From its health record.
 	recordIsRead bool // false = it may have changed since
@@ -48,6 +49,7 @@ type machine struct {
 	coverage     health.Coverage
 	hasFaults    bool // of its parts, so they are read in each turn
 	hasSilence   bool
+	storedCheck  health.MachineCheck
 
 	// What the visits have seen. The record has an older copy, or none.
 	signs         health.Signs // at the last reading of the parts
@@ -101,11 +103,13 @@ func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.T
 		m.turn = now
 	}
 	m.bmc, m.examinable, m.leftAlone, m.inventory = bmc, examinable, leftAlone, editionOf(n)
+	m.check = health.CheckMachine(n)
 	m.givenUp, m.refused = n.Maintenance && n.Fault == node.FaultPower, n.Refused != nil
 }
 
 func (m *machine) readRecord(r health.Record) {
 	m.hasFaults, m.hasSilence = r.Has(health.FromParts), r.Has(health.FromContact)
+	m.storedCheck = r.MachineCheck()
 	m.spotless, m.logPath = r.Spotless(m.bmc), r.Log.Path
 	if r.Counted == m.inventory { // by an earlier owner
 		m.readInventory = m.inventory
@@ -137,6 +141,13 @@ func (m *machine) noteContact(p health.Pulse, now time.Time, at pace) {
 	matters := lasts || m.hasSilence && contact != health.Untried
 	if matters && !now.Before(m.contactDue) && len(m.looks) == 0 {
 		m.looks, m.contactDue = append(m.looks, health.Look{At: now, BMC: m.bmc, Contact: contact}), now.Add(at.gap)
+	}
+}
+
+// noteMachine adds a look if the problems do not show which machine answers.
+func (m *machine) noteMachine(now time.Time) {
+	if m.check != m.storedCheck && len(m.looks) == 0 {
+		m.looks = append(m.looks, health.Look{At: now, BMC: m.bmc, Machine: new(m.check)})
 	}
 }
 

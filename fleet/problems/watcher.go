@@ -96,6 +96,7 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 			continue
 		}
 		m.place = i
+		m.noteMachine(now)
 		m.noteContact(p, now, w.pace)
 		v, why := m.visitDue(p, now, w.pace)
 		due := why != notDue && (why != first || firsts > 0)

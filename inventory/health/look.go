@@ -23,6 +23,7 @@ type Look struct {
 	Findings *Findings // an empty Partial one if the reading has failed
 	News     *News
 	Stock    *Inventory
+	Machine  *MachineCheck
 }
 
 // Uneventful reports whether the look has only found that there is nothing new in the event log at a path. Such a look leaves a Spotless
@@ -98,7 +99,10 @@ func (r Record) After(l Look, seen Sightings, settle time.Duration) (Record, boo
 	}
 	if l.Stock != nil {
 		r.Stock = r.Stock.after(*l.Stock)
-		t.shortages(r.Stock.faults())
+		t.replace(FromInventory, r.Stock.faults())
+	}
+	if l.Machine != nil {
+		t.replace(FromIdentity, []Fault{l.Machine.Fault})
 	}
 	if r.Problems = t.result(); bytes.Equal(r.Encode(), before.Encode()) {
 		return before, false
@@ -269,13 +273,13 @@ func (t *tracker) endFrom(source Source, ends func(*Problem) bool) {
 	}
 }
 
-// shortages applies an inventory. Inventories do not flap, so each change counts at once.
-func (t *tracker) shortages(faults []Fault) {
+// replace applies a source that does not flap, such as an inventory, so each change counts at once.
+func (t *tracker) replace(source Source, faults []Fault) {
 	present := worstByID(faults)
-	t.endFrom(FromInventory, func(p *Problem) bool { return present[p.ID] != p.Fault })
+	t.endFrom(source, func(p *Problem) bool { return present[p.ID] != p.Fault })
 	for _, id := range slices.Sorted(maps.Keys(present)) {
-		t.all = slices.DeleteFunc(t.all, func(p Problem) bool { return p.Source == FromInventory && p.ID == id && !p.IsOpen() })
-		t.see(FromInventory, present[id])
+		t.all = slices.DeleteFunc(t.all, func(p Problem) bool { return p.Source == source && p.ID == id && !p.IsOpen() })
+		t.see(source, present[id])
 	}
 }
 

@@ -21,6 +21,7 @@ const (
 	FromParts     Source = "sensors"
 	FromLog       Source = "event log"
 	FromInventory Source = "inventory"
+	FromIdentity  Source = "identity"
 	FromRamdisk   Source = "ramdisk"
 )
 
@@ -110,6 +111,7 @@ func (r Record) Brief() Brief {
 // LeftAlone reports whether the node's record says that its BMC is not read now, or does not answer.
 func LeftAlone(n *node.Node) bool {
 	unmanaged := n.Maintenance || n.ProvisionState == node.Enroll || n.Quarantined != ""
+	unmanaged = unmanaged || n.WrongMachine()
 	return unmanaged || n.SyncFails > 0 || n.Refused != nil
 }
 

@@ -19,6 +19,9 @@ const (
 	StagedForRestart Kind = "firmware_needs_restart" // it waits for the BMC's restart
 	UpdatesBMC       Kind = "firmware_of_bmc"        // in any stage: the BMC may restart by itself at its end
 
+	WrongMachine Kind = "wrong_machine" // I3
+	NewMachine   Kind = "new_machine"   // I4
+
 	GoesOff        Kind = "power_off_pending"
 	Enrolled       Kind = "enrolled_in_use"
 	InUse          Kind = "in_use"
@@ -61,6 +64,18 @@ var abouts = []About{
 		Reason:  "The node is quarantined, because Ferrite's own rules have failed on it.",
 		Ends:    "Report the error, and release the node.",
 		Command: "ferrite node release NODE --force",
+	},
+	{
+		Kinds: []Kind{WrongMachine}, Title: "wrong machine",
+		Reason:  "The BMC's address leads to another machine than before.",
+		Ends:    "It ends when the node's own machine answers again, when you correct the address, or when you accept the other machine.",
+		Command: "ferrite node accept NODE",
+	},
+	{
+		Kinds: []Kind{NewMachine}, Title: "new machine",
+		Reason:  "The BMC's new address leads to another machine than the old one did.",
+		Ends:    "Correct the address if it is mistyped, or accept the machine.",
+		Command: "ferrite node accept NODE",
 	},
 	{
 		Kinds: []Kind{Enrolled}, Title: "enrolled as in use",
@@ -159,3 +174,6 @@ func (k Kind) About() About { return abouts[ranks[k]] }
 
 // IsFirmware reports whether the protection is a stage of a BMC's work.
 func (k Kind) IsFirmware() bool { return slices.Contains(abouts[ranks[Flashing]].Kinds, k) }
+
+// IsIdentity reports whether the protection is about a machine that answers in place of the node's own.
+func (k Kind) IsIdentity() bool { return k == WrongMachine || k == NewMachine }

@@ -44,6 +44,12 @@ var table = []Row{
 	{[]Kind{GoesOff}, Own | Second | Peer | Parent, Accepted | Flow, Flashes},
 	{[]Kind{GoesOff}, Own | Second | Peer | Parent, Requests, FlashesAtOnce}, // the power-off of any other flow ends it
 
+	// I3 and I4. These bind commands too, because a flow cannot finish on another machine. A clean-up may still call Neutron.
+	{[]Kind{WrongMachine}, Own, anybody &^ CleanUp, All &^ (Reads | Forgets)},
+	{[]Kind{WrongMachine}, Own, CleanUp, Starts | Cuts},
+	{[]Kind{NewMachine}, Own, anybody, Erases | Flashes},
+	{[]Kind{NewMachine}, Own, PowerSync, SwitchesOff},
+
 	// H1 and H2. An operator may switch a machine through a node that shows its use, and through no other.
 	{[]Kind{Enrolled}, Own, Requests, Provisions | Offers | EndsInstance | TakesDown},
 	{[]Kind{Enrolled}, Own, Relative, changes &^ Starts},

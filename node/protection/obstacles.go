@@ -58,6 +58,11 @@ func Explain(p Protection, visible bool) Obstacle {
 	switch {
 	case p.Kind.IsFirmware():
 		o.Reason = firmwareReason(of)
+	case p.Kind.IsIdentity():
+		o.Reason = of.OtherMachine().Note
+		if of.OtherMachine().Taken { // accepting is rarely right then
+			o.Command = of.OtherMachine().Fix
+		}
 	case p.Kind == gate.SharedWithNode && of.Shared != "": // that note names the other node
 		o.Reason = of.Shared
 	case detail != "":
@@ -124,7 +129,7 @@ func Shows(n *node.Node, other *node.Node) bool {
 
 // Sentences returns the reason, and how it ends.
 func (o Obstacle) Sentences() string {
-	if o.Kind.IsFirmware() { // the reason has the advice for its stage
+	if o.Kind.IsFirmware() || o.Kind.IsIdentity() { // the reason has the advice for its case
 		return o.Reason
 	}
 	return o.Reason + " " + o.Ends

@@ -60,6 +60,8 @@ func AppendMarks(all []Protection, n *node.Node, via gate.Relation) []Protection
 	stage, busy := firmwareStage(n)
 	mark(stage, busy)
 	mark(gate.Quarantined, n.Quarantined != "")
+	mark(gate.WrongMachine, n.WrongMachine())
+	mark(gate.NewMachine, n.OtherMachine() != nil && !n.WrongMachine())
 	mark(gate.Protected, n.Protected)
 	mark(gate.InUse, n.Deployed())
 	mark(gate.InstallerEnds, n.InstallerHasWritten())

@@ -200,7 +200,12 @@ func guarded(t node.BMCTask) func(*node.Node) bool {
 // protections set the scene, and report whether it is possible.
 var protections = func() map[string]func(*scene) bool {
 	all := map[string]func(*scene) bool{
-		"doubt":       func(s *scene) bool { s.env.Facts.Trust.Doubt = true; return true },
+		"doubt":         func(s *scene) bool { s.env.Facts.Trust.Doubt = true; return true },
+		"wrong machine": func(s *scene) bool { s.n.Machine = &node.KnownMachine{Other: &node.OtherMachine{}}; return true },
+		"new machine": func(s *scene) bool {
+			s.n.Machine = &node.KnownMachine{Other: &node.OtherMachine{Tolerated: true}}
+			return true
+		},
 		"our network": func(s *scene) bool { s.env.Facts.Wiring.OwnPorts = true; return true },
 		"power-off pending": func(s *scene) bool {
 			s.n.MayGoOffTill = s.env.Now.Add(time.Minute)

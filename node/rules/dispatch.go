@@ -52,6 +52,8 @@ func (s *step) dispatch() (node.Decision, error) {
 		return s.onLoginRefused(m)
 	case node.Lookup:
 		return s.onLookup(m)
+	case node.MachineSeen:
+		return s.onMachineSeen(m)
 	case node.ParentDeleted:
 		return s.onParentDeleted(m)
 	case node.Passthru:

@@ -42,7 +42,8 @@ func (s *step) sameMachine(b *node.Node, kind string) bool {
 	unresolved.Resolved = ""
 	sameDrivers := a.Driver == b.Driver && a.Interfaces["power"] == b.Interfaces["power"] && a.Interfaces[kind] == b.Interfaces[kind]
 	sameFeed := !a.Fed() || b.Fed() && a.ParentNode == b.ParentNode
-	return sameDrivers && d.MachineOf(&unresolved) == d.MachineOf(b) && sameFeed
+	sameAddress := d.MachineOf(&unresolved) == d.MachineOf(b) || a.WrongMachine() // I3: the task can only be watched at another one
+	return sameDrivers && sameAddress && sameFeed
 }
 
 // mayPowerOffAfter reports whether the machine of a failed or aborted flow may be powered off.

@@ -21,6 +21,9 @@ func (s *step) onSyncSample(m node.SyncSample) (node.Decision, error) {
 	if m.Rev != s.old.Rev || node.SyncSkipped(n) != "" { // P3: compared under an older record
 		return node.Decision{}, nil
 	}
+	if n.WrongMachine() && !m.Failed { // I3
+		return node.Decision{}, nil
+	}
 	if s.keepRefusal(m.Refused); !m.Failed { // it answers within a session
 		n.Refused = nil
 	}
@@ -110,6 +113,8 @@ func whyNotForced(obstacles []protection.Protection) string {
 	switch {
 	case protection.Has(obstacles, gate.SharedWithNode): // S15
 		return "another node has the same BMC"
+	case protection.Has(obstacles, gate.NewMachine): // I4
+		return "the machine at its new address has not been accepted"
 	case protection.Has(obstacles, gate.OurNetwork):
 		return "a power on could start the system on its disk in the agent's network"
 	case slices.ContainsFunc(obstacles, func(p protection.Protection) bool { return p.Via != gate.Own }):
@@ -181,6 +186,9 @@ func (s *step) onRecoverySample(m node.RecoverySample) (node.Decision, error) {
 	usable := s.env.Policy.Off(s.n, "power") == "" && s.env.Facts.PowerInvalid == ""
 	valid := m.Rev == s.old.Rev && m.State != node.PowerError
 	if !usable || !valid || !node.Recovering(s.n) {
+		return node.Decision{}, nil
+	}
+	if s.n.WrongMachine() { // I3
 		return node.Decision{}, nil
 	}
 	s.n.Maintenance, s.n.MaintenanceReason, s.n.Fault, s.n.Refused, s.n.Unproven = false, "", "", nil, false

@@ -28,6 +28,7 @@ import (
 //	run                 runs what is asked for, with success, until the node is idle
 //	crash [to=NAME]     the effects under way are lost; the same conductor, restarted, or another activates the node
 //	sync, recover       a power reading: "State: ..." or "Err: ..."
+//	seen [at=PLACE]     the BMC reports an identity: fields of Identity
 //	quarantine          the rules failed so
 //	states NAME [minor=N]  the message in each of the 30 provision states, each time on a fresh copy
 //	show FIELD...       fields of the node
@@ -115,6 +116,9 @@ func (s *story) command(t *testing.T, d *datadriven.TestData) string {
 		return "ok"
 	case "env":
 		f := fields(t, d.Input)
+		if f["Holders"] != nil { // they replace the earlier ones
+			s.env.Facts.Holders = nil
+		}
 		fill(t, f, &s.env.Policy)
 		fill(t, f, &s.env.Facts)
 		fill(t, f, &s.env.Meta)
@@ -173,6 +177,11 @@ func (s *story) command(t *testing.T, d *datadriven.TestData) string {
 		m := node.SyncSample{Rev: s.n.Rev}
 		fill(t, fields(t, d.Input), &m)
 		m.Failed = m.Err != ""
+		return s.step(m, dry)
+	case "seen":
+		m := node.MachineSeen{At: s.env.Facts.Drivers.PlaceOf(s.n)}
+		d.MaybeScanArgs(t, "at", &m.At)
+		fill(t, fields(t, d.Input), &m.Identity)
 		return s.step(m, dry)
 	case "recover":
 		m := node.RecoverySample{Rev: s.n.Rev}

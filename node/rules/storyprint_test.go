@@ -100,6 +100,13 @@ func shown(v any) string {
 			return "-"
 		}
 		return v.Format("15:04")
+	case *node.KnownMachine:
+		if v != nil && v.Other != nil { // last_error and the history show the texts
+			short, other := *v, *v.Other
+			short.Other, other.Note, other.Brief, other.Fix = &other, "", "", ""
+			b, _ := json.Marshal(short)
+			return strings.Replace(string(b), `,"Note":"","Brief":""`, "", 1)
+		}
 	case node.Owner:
 		return fmt.Sprintf("%s/%d epoch %d", v.Name, v.Incarnation, v.Epoch)
 	case map[string]any:

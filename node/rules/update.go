@@ -38,6 +38,9 @@ func (s *step) onUpdateNode(m node.UpdateNode) (node.Decision, error) {
 	if m.Veto != "" {
 		return s.refusedUpdate(m, node.Refuse(op, n, cmp.Or(m.VetoKind, node.Invalid), "%s", m.Veto))
 	}
+	if err := s.acceptByPatch(op); err != nil {
+		return s.refusedUpdate(m, err)
+	}
 	s.sideEffects(m)
 	s.notice(node.Notice{Action: "update", Status: node.Start, API: true, Node: s.snap()})
 	s.notice(node.Notice{Action: "update", Status: node.End, API: true})
@@ -159,6 +162,10 @@ func (s *step) sideEffects(m node.UpdateNode) {
 		n.Refused = nil
 	}
 	s.moved()
+	s.readdress()
+	if slices.Contains(m.Changed, "maintenance") && n.Maintenance {
+		s.expectRepair()
+	}
 	if slices.Contains(m.Changed, "deploy_interface") || m.ResetInterfaces { // the operator's choice outlasts the instance
 		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.OriginalDeployKey, node.DetectedDeployKey)
 	}
@@ -186,6 +193,9 @@ func (s *step) onSetMaintenance(m node.SetMaintenance) (node.Decision, error) {
 		s.suspect(m.Reason)
 	} else {
 		n.Maintenance, n.MaintenanceReason = m.On, m.Reason
+	}
+	if m.On && !m.Suspect {
+		s.expectRepair()
 	}
 	if !m.On {
 		n.MaintenanceReason, n.Fault = "", ""

@@ -41,6 +41,9 @@ func setAll(v reflect.Value, path string) {
 		if strings.Count(path, "Earlier") > 1 { // earlier tasks have none themselves
 			return
 		}
+	case node.GUID:
+		v.Set(reflect.ValueOf(node.GUID{1, 2, byte(number)}))
+		return
 	case map[string]any:
 		v.Set(reflect.ValueOf(map[string]any{"in": path}))
 		return

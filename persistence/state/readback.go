@@ -58,6 +58,8 @@ func detach(v reflect.Value) bool {
 			return true
 		}
 		return detachEach(v.NumField(), v.Field)
+	case reflect.Array:
+		return v.Type() == reflect.TypeFor[node.GUID]()
 	case reflect.Pointer:
 		if v.IsNil() {
 			return true

@@ -39,8 +39,13 @@ func (c *call) uuid(part int) string {
 	if guid := c.machine.Board().GUID; guid != nil && part == 1 {
 		return guid.String()
 	}
-	return fmt.Sprintf("%08x-0000-4000-8000-%012x", part, c.index+1)
+	return partUUID(part, c.index)
 }
+
+func partUUID(part, i int) string { return fmt.Sprintf("%08x-0000-4000-8000-%012x", part, i+1) }
+
+// FirstIdentity returns what the system of machine i shows, unless its Hardware or its board says otherwise.
+func FirstIdentity(i int) (uuid, serial string) { return partUUID(1, i), fmt.Sprintf("SN%06d", i) }
 
 func (c *call) health() string {
 	switch {
@@ -76,10 +81,11 @@ func (c *call) getSystem() answer {
 		reset["ResetType@Redfish.AllowableValues"] = c.resets
 	}
 	h := c.hardware()
+	_, plainSerial := FirstIdentity(c.index)
 	o := object{
 		"@odata.type": "#ComputerSystem.v1_13_0.ComputerSystem", "Name": "System", "SystemType": "Physical", "UUID": c.uuid(1),
 		"Manufacturer": cmp.Or(h.Vendor, c.manufacturer), "Model": cmp.Or(h.Model, "Simulated Server"),
-		"SerialNumber": cmp.Or(h.Serial, fmt.Sprintf("SN%06d", c.index)), "SKU": cmp.Or(h.Serial, fmt.Sprintf("TAG%04d", c.index)),
+		"SerialNumber": cmp.Or(h.Serial, plainSerial), "SKU": cmp.Or(h.Serial, fmt.Sprintf("TAG%04d", c.index)),
 		"PowerState": c.powerState(), "Status": status(c.health()), "BiosVersion": c.biosVersion, "Bios": link(c.bios),
 		"MemorySummary": object{"TotalSystemMemoryGiB": cmp.Or(h.MemoryMB>>10, 64)}, "ProcessorSummary": object{"Count": 2},
 		"Links": object{"ManagedBy": links(c.manager), "Chassis": links(c.chassis)},

@@ -108,6 +108,12 @@ func (o *Op) verify() (node.Done, bool) {
 			done.Vendor = vendor
 		}
 	}
+	if d.Identifier != nil && o.n.Machine == nil {
+		done.Machine = readOptional(ctx, o, "identity", func(ctx context.Context, n *node.Node) (*node.Identity, error) {
+			found, err := d.Identifier.ReadIdentity(ctx, n)
+			return &found, err
+		})
+	}
 	if d.Nameplate != nil {
 		done.Learned.Nameplate = readOptional(ctx, o, "model and serial number", d.Nameplate.Nameplate)
 	}

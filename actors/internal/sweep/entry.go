@@ -27,7 +27,6 @@ type entry struct {
 	sched   schedule
 	net     location
 	handle  handle
-	counted atomic.Bool // in Sweep.synced
 }
 
 // A node's mode says what the sweep does with it.
@@ -48,6 +47,8 @@ type expected struct {
 	fails   atomic.Uint32 // failures that the record counts
 	health  atomic.Uint32 // index into healthValues
 	virtual atomic.Bool   // the driver has no machine: its power is the recorded one
+
+	machine atomic.Pointer[node.KnownMachine]
 }
 
 // observed is what the BMC has reported.
@@ -57,6 +58,7 @@ type observed struct {
 	health    atomic.Uint32               // index into healthValues
 	signs     atomic.Uint32               // health.Signs of the last answer
 	hints     atomic.Uint32               // counts the events that it has reported
+	counted   atomic.Bool                 // the entry is in Sweep.synced; here it takes no room
 }
 
 // cleanBit says that the record counts no failure and has no last_error, so that a match needs no commit (P1).
@@ -119,7 +121,7 @@ func (e *entry) update(n *node.Node) {
 // recount keeps Sweep.synced in step with the entry.
 func (e *entry) recount() {
 	switch is := e.synced(); {
-	case e.counted.Swap(is) == is:
+	case e.seen.counted.Swap(is) == is:
 	case is:
 		e.s.synced.Add(1)
 	default:
@@ -142,6 +144,7 @@ func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
 	}
 	e.want.times.Store(e.s.cfg.Latency.For(n))
 	e.want.refused.Store(refused)
+	e.want.machine.Store(n.Machine)
 	e.want.health.Store(healthCode(n.Health))
 	e.want.power.Store(power)
 	e.want.fails.Store(uint32(n.SyncFails))

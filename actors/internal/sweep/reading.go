@@ -25,8 +25,10 @@ type reading struct {
 type request struct {
 	rev       node.Rev // of the expected record
 	began     time.Time
-	lostTurns uint32 // consecutive failures of regular readings; a result includes its own
-	extra     bool   // it comes between two turns, so its failure uses up no retry
+	lostTurns uint32   // consecutive failures of regular readings; a result includes its own
+	extra     bool     // it comes between two turns, so its failure uses up no retry
+	question  Question // from what the answer shows of the machine
+	foreign   bool     // the answer may be another machine's
 }
 
 // result is a finished reading. It is a copy, because the next reading may begin while this one is judged.
@@ -59,6 +61,7 @@ func (e *entry) poll(extra bool) bool {
 	h := e.handle.open
 	e.handle.mu.Unlock()
 	r.began, r.handle = time.Now(), h
+	r.question, r.foreign = 0, false
 	e.s.inFlight.Add(1)
 	e.s.polls.Add(1)
 	if h == nil {
@@ -87,9 +90,15 @@ func (e *entry) PowerPolled(state node.PowerState, err error) {
 		e.resolved(r.addr) // first, because a new address makes the record differ
 	}
 	e.paceAfterAnswer()
-	if r.mode == modeSync && uint64(r.rev) == e.want.rev.Load() && e.want.power.Load() == powerCode(state)|cleanBit {
+	current := r.mode == modeSync && uint64(r.rev) == e.want.rev.Load()
+	matches := current && e.want.power.Load() == powerCode(state)|cleanBit
+	e.identify(&r, matches)
+	switch {
+	case r.foreign:
+		e.net.observe(true)
+	case matches:
 		e.matched(r.rev, now)
-	} else {
+	default:
 		e.differed(&r, state)
 	}
 }

@@ -23,6 +23,8 @@ const (
 type Call struct {
 	Request  rmcp.Request
 	Known    *node.Refusal // login refusal from the node's record, nil = none
+	For      node.GUID     // it is sent only in a session that has this GUID, or none; zero = in any
+	AsksGUID bool          // its result is the session's GUID, in place of the answer
 	Priv     byte          // privilege level that it needs
 	Mutating bool          // it needs a permit
 	Permit   bmc.Permit

@@ -23,6 +23,10 @@ var (
 
 // command sends the job's next command under a new rqSeq.
 func (sh *shard) command(r *record) {
+	if r.meantForAnother() {
+		sh.fail(r, bmc.ErrOtherMachine)
+		return
+	}
 	r.flags &^= flagPriv
 	if c := r.cur; r.has(flagRaise) && r.sess.Priv < r.sess.Most || c != nil && (r.sess.Priv < min(c.Priv, r.sess.Most) || c.Once && !r.has(flagProbed)) {
 		// A command of class once is sent in a session that has just answered, so it is rarely lost.
@@ -309,6 +313,8 @@ func (sh *shard) replied(r *record, p rmcp.Reply) {
 		sh.reading(r, p)
 	case c.opening != nil:
 		sh.activating(r, p)
+	case c.AsksGUID: // any answer shows that the session is the present BMC's
+		sh.endJob(r, outcome{data: append([]byte(nil), r.guid[:]...)})
 	case p.Code == 0:
 		sh.endJob(r, outcome{data: append([]byte(nil), p.Data...)})
 	case rmcp.Completion(p.Code).Busy() && c.pauses() && !(c.Careful && rmcp.Completion(p.Code).Vague()):
@@ -327,6 +333,7 @@ func (sh *shard) reading(r *record, p rmcp.Reply) {
 		return
 	}
 	reportSigns(r.asking, p.Data)
+	reportIdentity(r)
 	switch {
 	case len(p.Data) == 0:
 		sh.answerAll(&r.asking, node.PowerError, nil)

@@ -36,7 +36,7 @@ type opening struct {
 	roundTrip time.Duration
 }
 
-// OpenLine opens the serial line of a BMC as bmc.Serial describes. It uses only as.Permit, as.Known and as.By.
+// OpenLine opens the serial line of a BMC as bmc.Serial describes. It uses only as.Permit, as.Known, as.For and as.By.
 func (e *Engine) OpenLine(ctx context.Context, k BMC, as *Call, sink bmc.LineSink, force bool) (bmc.Line, error) {
 	if k.Route.Bridged() {
 		return nil, &bmc.Error{By: Protocol, Command: SOLActivate, Address: k.Addr.String(), Err: ErrBladeConsole}
@@ -52,7 +52,7 @@ func (e *Engine) OpenLine(ctx context.Context, k BMC, as *Call, sink bmc.LineSin
 	spare := MostBusy
 	for try := 1; ; try++ {
 		o := &opening{line: l, Activation: sol.Activation{Force: force, Quirks: k.Login.Value().Quirks}}
-		c := &Call{Request: o.Request(), Permit: as.Permit, Known: as.Known, By: as.By, Priv: rmcp.PrivOperator, Slow: true, Spare: &spare, opening: o}
+		c := &Call{Request: o.Request(), Permit: as.Permit, Known: as.Known, For: as.For, By: as.By, Priv: rmcp.PrivOperator, Slow: true, Spare: &spare, opening: o}
 		if _, err = e.once(ctx, SOLActivate, k, c); err == nil {
 			return l, nil
 		}

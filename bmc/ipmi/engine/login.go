@@ -142,6 +142,7 @@ func (sh *shard) endHandshake(r *record) {
 func (sh *shard) opened(r *record, s *rmcp.Session) {
 	sh.endHandshake(r)
 	r.sess, r.lastUse, r.fails = s, sh.now, 0
+	r.guid = GUIDOf(s.GUID)
 	s.Most = r.Login.Value().Priv
 	s.Priv = min(rmcp.PrivUser, s.Most)
 	sh.stats.sessions.Add(1)

@@ -10,6 +10,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/node"
 )
 
 // BMC is one BMC as one login sees it, or a blade behind it. Nodes with equal addresses and logins share session and turn.
@@ -52,6 +53,7 @@ type record struct {
 	flags flag
 
 	sess    *rmcp.Session
+	guid    node.GUID      // of the newest session
 	closing closingSession // the previous session
 	hs      *rmcp.Handshake
 	bridge  *bridge // nil = the BMC has not been asked about a blade

@@ -277,5 +277,7 @@ func (h *Handshake) rakp4(p []byte) (*Session, error) {
 	if !hmac.Equal(mac[:h.Suite.ICV], p[8:8+h.Suite.ICV]) {
 		return nil, errKg
 	}
-	return newSession(h.Suite, &h.sik, h.Own, h.BMC), nil
+	s := newSession(h.Suite, &h.sik, h.Own, h.BMC)
+	s.GUID = h.guid
+	return s, nil
 }

@@ -31,14 +31,15 @@ var Suites = map[byte]*Suite{
 // Session is an open RMCP+ session. Its ciphers are made once, so that a packet costs no allocation.
 type Session struct {
 	suite *Suite
-	BMC   uint32 // the BMC's session id: what we send
-	Own   uint32 // ours: what the BMC sends
-	out   uint32 // session sequence of the last packet sent
-	in    uint32 // highest sequence received
-	seen  uint64 // bit k: in-k was received
-	RqSeq byte   // of the command that is outstanding or was last
-	Priv  byte   // privilege level that is set
-	Most  byte   // privilege level that it may be raised to: the login's own, or the BMC's lower limit
+	BMC   uint32   // the BMC's session id: what we send
+	Own   uint32   // ours: what the BMC sends
+	out   uint32   // session sequence of the last packet sent
+	in    uint32   // highest sequence received
+	seen  uint64   // bit k: in-k was received
+	RqSeq byte     // of the command that is outstanding or was last
+	Priv  byte     // privilege level that is set
+	Most  byte     // privilege level that it may be raised to: the login's own, or the BMC's lower limit
+	GUID  [16]byte // as the BMC has sent it at the login
 	block cipher.Block
 	key   macKey // of the AuthCodes
 }

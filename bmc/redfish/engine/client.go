@@ -92,6 +92,8 @@ type Response struct {
 	Object   resource.Object // nil = no JSON
 	Location string          // a path
 	ETag     string
+
+	from origin
 }
 
 // Do sends a request, after a login if there is no session.
@@ -123,6 +125,9 @@ func (c *Client) Do(ctx context.Context, by Caller, r Request) (Response, error)
 // perform sends a request and parses its answer.
 func (c *Client) perform(ctx context.Context, by Caller, x *exchange) (Response, error) {
 	path := x.Target
+	if x.permit != nil {
+		x.pin = by.Pin
+	}
 	err := c.authorized(ctx, by, x)
 	if by.Budget != nil {
 		*by.Budget -= max(len(x.in.Body), minCharge)
@@ -134,7 +139,9 @@ func (c *Client) perform(ctx context.Context, by Caller, x *exchange) (Response,
 	if err != nil && x.Method == http.MethodGet && x.in.Status == http.StatusOK {
 		return Response{}, fmt.Errorf("GET %s: %w", c.url(path), err)
 	}
-	return Response{Status: x.in.Status, Object: o, Location: resource.Path(x.in.Header("Location")), ETag: x.in.Header("ETag")}, nil
+	return Response{
+		Status: x.in.Status, Object: o, Location: resource.Path(x.in.Header("Location")), ETag: x.in.Header("ETag"), from: origin{x.conn, x.Target},
+	}, nil
 }
 
 // Describe classifies an error of this package as a bmc.Error.

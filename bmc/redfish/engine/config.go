@@ -83,6 +83,7 @@ type Caller struct {
 	Refused *node.Refusal // from the node's record
 	Budget  *int          // bytes of answers that the caller still accepts; nil = no bound
 	Until   time.Time     // ends the search for the system; zero = the context does
+	Pin     *Pin          // nil = the requests may go to any machine
 
 	priority priority
 }

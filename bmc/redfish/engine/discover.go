@@ -52,18 +52,23 @@ func (c *Client) Vendor() string { return c.service.Load().vendor }
 
 // Get reads a resource. Its @odata.id is set to the path that was read, and its @odata.etag to the ETag header if there is one.
 func (c *Client) Get(ctx context.Context, by Caller, path string) (resource.Object, error) {
+	r, err := c.get(ctx, by, path)
+	return r.Object, err
+}
+
+func (c *Client) get(ctx context.Context, by Caller, path string) (Response, error) {
 	r, err := c.Do(ctx, by, Request{Method: http.MethodGet, Path: path})
 	if err != nil {
-		return nil, err
+		return r, err
 	}
 	if r.Object == nil {
-		return nil, fmt.Errorf("GET %s: wanted a resource, found status %d without one", c.url(path), r.Status)
+		return r, fmt.Errorf("GET %s: wanted a resource, found status %d without one", c.url(path), r.Status)
 	}
 	r.Object["@odata.id"] = path
 	if r.ETag != "" {
 		r.Object["@odata.etag"] = r.ETag
 	}
-	return r.Object, nil
+	return r, nil
 }
 
 // Members returns the paths of a collection's members, from all its pages.
@@ -134,11 +139,14 @@ func (c *Client) System(ctx context.Context, by Caller, path string) (resource.O
 	if err != nil {
 		return nil, err
 	}
-	o, err := c.Get(ctx, by, path)
+	r, err := c.get(ctx, by, path)
 	if resource.Status(err) == http.StatusNotFound {
 		c.system.Store(nil)
 	}
-	return o, err
+	if err != nil {
+		return nil, err
+	}
+	return r.Object, by.Pin.compare(r.Object, r.from)
 }
 
 // systemPath finds the only system. GPU machines list their baseboard as a second one, which cannot be reset.

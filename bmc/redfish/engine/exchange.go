@@ -52,6 +52,8 @@ type exchange struct {
 	http1.Request
 	permit bmc.Permit // nil = the request does not touch the machine and may be repeated
 	upload *stream    // nil = the body is in Request
+	pin    *Pin       // of a command
+	conn   *conn      // that has carried it last
 	limit  int
 	out    []byte
 	in     http1.Reader
@@ -69,6 +71,7 @@ func newExchange(method, path string) *exchange {
 func (x *exchange) free() {
 	if cap(x.in.Body) <= maxPooled {
 		x.Request, x.permit, x.upload = http1.Request{}, nil, nil
+		x.pin, x.conn = nil, nil
 		exchanges.Put(x)
 	}
 }
@@ -154,6 +157,11 @@ func (c *Client) roundTrip(ctx context.Context, prio priority, x *exchange) erro
 		if err != nil {
 			return &ConnectionError{URL: c.url(x.Target), Err: err}
 		}
+		k, err = c.compared(ctx, prio, k, x)
+		if err != nil {
+			return err
+		}
+		x.conn = k
 		if err := permitted(ctx, x.permit); err != nil {
 			c.keep(k)
 			return err

@@ -67,12 +67,13 @@ type Handle struct {
 	by     Caller
 	wrap   func(error) error
 
-	target   string       // path and query of a reading; owned by the worker, like the next five
-	path     string       // of the system
-	selected bool         // target has $select
-	health   string       // of the last reading
-	signs    health.Signs // likewise
-	serving  []bmc.Sink   // get the answer that is in flight
+	target   string        // path and query of a reading; owned by the worker, like the next six
+	path     string        // of the system
+	selected bool          // target has $select
+	health   string        // of the last reading
+	signs    health.Signs  // likewise
+	shown    shownIdentity // likewise
+	serving  []bmc.Sink    // get the answer that is in flight
 
 	mu      sync.Mutex // guards below
 	waiting []bmc.Sink // share the next answer
@@ -181,6 +182,9 @@ func (h *Handle) serve() {
 			if signs, ok := s.(bmc.SignsSink); ok && err == nil && h.c.e.cfg.Health {
 				signs.SignsPolled(h.signs)
 			}
+			if identity, ok := s.(bmc.IdentitySink); ok && err == nil {
+				identity.IdentityPolled(h.shown.Identity)
+			}
 			s.PowerPolled(state, err)
 		}
 	}
@@ -205,7 +209,7 @@ func (h *Handle) read() (state node.PowerState, err error) {
 			return node.PowerUnknown, err
 		}
 		if h.target, h.selected = h.path, c.service.Load().selects; h.selected {
-			h.target += "?$select=PowerState"
+			h.target += "?$select=PowerState,UUID,SerialNumber"
 		}
 		if h.selected && c.e.cfg.Health {
 			h.target += ",Status"
@@ -236,6 +240,7 @@ func (h *Handle) get(target string) (node.PowerState, error) {
 		return node.PowerUnknown, fmt.Errorf("GET %s: %w", h.c.url(target), err)
 	}
 	h.health, h.signs = healthValues[string(own)], signsOf(own, x.scan.Rollup)
+	h.shown.update(x)
 	state, err := PowerState(power)
 	if err == nil {
 		h.target = x.Target // a redirect is followed only once

@@ -23,13 +23,15 @@ type Scanner struct {
 	in      bytes.Buffer
 	decoder jsontext.Decoder
 
-	Rollup []byte // Status.HealthRollup in the last body
+	Rollup       []byte // Status.HealthRollup in the last body
+	UUID, Serial []byte // its UUID and SerialNumber
 }
 
 // State checks that body is a JSON object and returns its PowerState and Status.Health as they are written, nil where there is no string.
 func (s *Scanner) State(body []byte) (power, health []byte, err error) {
 	body = bytes.TrimPrefix(body, byteOrderMark)
 	s.in, s.Rollup = *bytes.NewBuffer(body), nil
+	s.UUID, s.Serial = nil, nil
 	d := &s.decoder
 	d.Reset(&s.in, lenient...)
 	if t, err := d.ReadToken(); err != nil || t.Kind() != '{' {
@@ -56,6 +58,10 @@ func (s *Scanner) State(body []byte) (power, health []byte, err error) {
 			names[depth] = text
 		case depth == 1 && string(names[1]) == "PowerState":
 			power = text
+		case depth == 1 && string(names[1]) == "UUID":
+			s.UUID = text
+		case depth == 1 && string(names[1]) == "SerialNumber":
+			s.Serial = text
 		case depth == 2 && string(names[1]) == "Status" && string(names[2]) == "Health":
 			health = text
 		case depth == 2 && string(names[1]) == "Status" && string(names[2]) == "HealthRollup":

@@ -132,7 +132,7 @@ func ruleOfDetails(kind gate.Kind) *policy.Rule {
 	switch {
 	case kind.IsFirmware():
 		return getInternal
-	case kind == gate.Quarantined, kind == gate.Maintenance: // a failure copies its error into the reason for maintenance
+	case kind.IsIdentity(), kind == gate.Quarantined, kind == gate.Maintenance: // a failure copies its error into the reason for maintenance
 		return getLastError
 	case kind == gate.SharedWithNode: // that field has the note
 		return getLastError

@@ -73,7 +73,11 @@ func (e *enrollment) createAndCompare(ctx context.Context, api *client.Client, m
 func (w *changeWriter) compareNewBMC(ctx context.Context, c *enroll.Change) (note string, _ error) {
 	var h client.Hardware
 	api := w.api
-	err := w.retry(ctx, true, func() error { return api.RefreshHardware(ctx, c.UUID) })
+	refresh := func() error { return api.RefreshHardware(ctx, c.UUID) }
+	err := w.retry(ctx, true, refresh)
+	if accepted, _ := acceptOtherMachine(ctx, api, c.UUID, c.Serial); accepted { // the file names it; any other stays an obstacle
+		err = w.retry(ctx, true, refresh)
+	}
 	if err == nil {
 		h, err = api.Hardware(ctx, c.UUID)
 	}
@@ -95,12 +99,21 @@ const correctFile = "correct the file, apply it with --update"
 func holdWrongMachine(ctx context.Context, api *client.Client, id, mismatch, next string) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	n, err := api.GetNode(ctx, id)
-	if err == nil && !n.Maintenance {
-		err = api.SetMaintenance(ctx, id, "Its BMC may be that of another machine: "+mismatch)
+	reason := "Its BMC may be that of another machine: " + mismatch
+	err := api.Suspect(ctx, id, reason)
+	if client.Status(err) == http.StatusNotFound { // 0.4.0 has only a plain maintenance
+		err = keepInMaintenance(ctx, api, id, reason)
 	}
 	if err != nil {
 		return fmt.Errorf("%s, and the node could not be put into maintenance: %w", mismatch, err)
 	}
 	return batch.NotSent(fmt.Errorf(`%s; the node is in maintenance: %s, then run "ferrite node maintenance off NAME"`, mismatch, next))
+}
+
+func keepInMaintenance(ctx context.Context, api *client.Client, id, reason string) error {
+	n, err := api.GetNode(ctx, id)
+	if err != nil || n.Maintenance {
+		return err
+	}
+	return api.SetMaintenance(ctx, id, reason)
 }

@@ -27,7 +27,7 @@ func New(env *cmdutil.Env) *cobra.Command {
 			"  ferrite node deploy 'r07n[01-20]' --image http://images.example/debian.raw --wait\n"+
 			"  ferrite node show r07n09",
 		newList(a), newShow(a), newEnroll(a), newSet(a), newDelete(a),
-		newPower(a), newProvision(a), newDeploy(a), newClean(a), newTrait(a), newMaintenance(a), newRelease(a),
+		newPower(a), newProvision(a), newDeploy(a), newClean(a), newTrait(a), newMaintenance(a), newRelease(a), newAccept(a),
 		newProblems(a), newInventory(a), newFirmware(a), newSensors(a), newEvents(a), newTimeline(a), newLogs(a), newIdentify(a), newBootDevice(a), newResetBMC(a))
 	a.Bind(c.PersistentFlags())
 	return c

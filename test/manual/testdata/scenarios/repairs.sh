@@ -9,9 +9,9 @@ ferrite node set r07n01 ip=10.0.0.11/24 gateway=10.0.0.254
 @run REPAIRS.md maintenance on
 says 'power off' field r07n01 power_state
 fails ferrite node provision undeploy r07n01
-@run REPAIRS.md --refresh
+@run REPAIRS.md node accept
 @edit 10.1.7.41 => 127.1.0.141
-@edit ferrite node inventory => says AC000141 ferrite node inventory
+@edit SERIAL => AC000141
 @run REPAIRS.md boot-device
 @run REPAIRS.md port set
 says '00:8d.*10.0.0.254' field r07n01 network_data

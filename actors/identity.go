@@ -1,0 +1,38 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// Witness returns what the drivers ask before they send a request to a machine (I2).
+func (f *Fleet) Witness() bmc.Witness { return f.witness }
+
+// reportMachine hands an identity to a node's actor. Unlike a sample, it is not dropped while the node commits something else.
+func (f *Fleet) reportMachine(uuid string, m node.MachineSeen, done func()) bool {
+	return f.post(uuid, nil, &outcome{msg: m, leave: done})
+}
+
+// onlyJudged reports whether the one visible change of a node is the verdict on its machine, which a reading may cause itself.
+func (f *Fleet) onlyJudged(before, after *node.Node) bool {
+	judged := (before.OtherMachine() == nil) != (after.OtherMachine() == nil)
+	return judged && after.Outer == before.Outer+1 && f.skills.PlaceOf(before) == f.skills.PlaceOf(after)
+}
+
+// logMachine logs when a node's BMC has turned out to have another machine.
+func (a *nodeActor) logMachine(before, after *node.Node) {
+	if before == nil || before.Machine == nil || after.Machine == nil {
+		return
+	}
+	was, is := before.OtherMachine(), after.OtherMachine()
+	switch log := a.f.cfg.Logger; {
+	case is != nil && (was == nil || was.Note != is.Note):
+		log.Warn("the address of a node's BMC leads to another machine", "node", a.uuid, "name", after.Name, "reason", is.Note)
+	case before.Machine.Conflicts(after.Machine.Identity):
+		log.Warn("a node's machine has another identity from now on", "node", a.uuid, "name", after.Name,
+			"serial", after.Machine.Serial, "guid", after.Machine.GUID.String())
+	}
+}

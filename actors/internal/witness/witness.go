@@ -1,0 +1,153 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package witness
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"runtime/debug"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"ferrite/actors/internal/sweep"
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+const (
+	learnRate = 100 // machines a second, so that 50,000 take less than ten minutes and leave the log to others
+	atOnce    = 128 // questions of each kind
+	patience  = time.Minute
+)
+
+// Config is what a Witness needs.
+type Config struct {
+	Context context.Context // ends the work in the background
+	Node    func(uuid string) (*node.Node, bool)
+	Driver  func(n *node.Node, kind string) *bmc.Driver
+	Skills  node.Drivers
+	Logger  *slog.Logger
+	// Report hands an answer to a node's actor, which calls done when it has finished with it. It returns false if there is no actor.
+	Report func(uuid string, m node.MachineSeen, done func()) bool
+}
+
+// Witness implements bmc.Witness.
+type Witness struct {
+	cfg      Config
+	learning *rate.Limiter
+
+	mu      sync.Mutex // guards below
+	open    map[string]bool
+	running map[sweep.Question]int
+}
+
+// New returns a Witness.
+func New(cfg Config) *Witness {
+	return &Witness{cfg: cfg, learning: rate.NewLimiter(learnRate, learnRate), open: map[string]bool{}, running: map[sweep.Question]int{}}
+}
+
+// Expected implements bmc.Witness. The present record counts, because an operation keeps the one that it began with.
+func (w *Witness) Expected(n *node.Node) node.Identity {
+	known := n.Machine
+	if now, ok := w.cfg.Node(n.UUID); ok && now.Rev > n.Rev && now.Machine != nil {
+		known = now.Machine
+	}
+	if known == nil {
+		return node.Identity{}
+	}
+	// The gate has passed this work before anybody knew of the other machine, so the tolerance for a new address is not for it (I4).
+	unaware := n.OtherMachine() == nil
+	if unaware && (n.FlowUnderWay() != nil || n.Intent != nil && n.Intent.Sync) {
+		return known.Identity
+	}
+	return known.Expected()
+}
+
+// Reconsider implements bmc.Witness.
+func (w *Witness) Reconsider(ctx context.Context, n *node.Node) error {
+	seen, err := w.Identify(ctx, n)
+	if err != nil {
+		return fmt.Errorf("%w, and that could not be identified: %s", bmc.ErrOtherMachine, err.Error()) // not wrapped: a retry would not help
+	}
+	if w.Expected(n).Admits(seen) {
+		return nil
+	}
+	if now, ok := w.cfg.Node(n.UUID); ok && now.OtherMachine() != nil {
+		return &node.Error{Node: n.UUID, Kind: node.Conflict, Text: now.OtherMachine().Note, Err: bmc.ErrOtherMachine}
+	}
+	return bmc.ErrOtherMachine
+}
+
+// Identify asks a node's BMC, and returns when the rules have judged its answer.
+func (w *Witness) Identify(ctx context.Context, n *node.Node) (node.Identity, error) {
+	d := w.cfg.Driver(n, "power")
+	if d == nil || d.Identifier == nil {
+		return node.Identity{}, nil
+	}
+	seen, err := d.Identifier.ReadIdentity(ctx, n)
+	if err != nil {
+		return seen, err
+	}
+	return seen, w.report(ctx, n, seen)
+}
+
+func (w *Witness) report(ctx context.Context, n *node.Node, seen node.Identity) error {
+	judged := make(chan struct{})
+	if !w.cfg.Report(n.UUID, node.MachineSeen{Identity: seen, At: w.cfg.Skills.PlaceOf(n)}, func() { close(judged) }) {
+		return nil
+	}
+	select {
+	case <-judged:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// Ask has a question of the power sync answered, if there is room for it. It does not block.
+func (w *Witness) Ask(uuid string, q sweep.Question) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.open[uuid] || w.running[q] == atOnce {
+		return
+	}
+	if q == sweep.Learn && !w.learning.Allow() {
+		return
+	}
+	w.open[uuid] = true
+	w.running[q]++
+	go func() {
+		w.answer(uuid, q)
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		delete(w.open, uuid)
+		w.running[q]--
+	}()
+}
+
+func (w *Witness) answer(uuid string, q sweep.Question) {
+	defer func() {
+		if p := recover(); p != nil { // the answers of one BMC must not end the conductor
+			w.cfg.Logger.Error("the identification of a machine failed in our own code", "node", uuid, "panic", p, "stack", string(debug.Stack()))
+		}
+	}()
+	n, ok := w.cfg.Node(uuid)
+	if !ok {
+		return
+	}
+	ctx, cancel := context.WithTimeout(w.cfg.Context, patience)
+	defer cancel()
+	var err error
+	if other := n.OtherMachine(); q == sweep.Review && other != nil {
+		err = w.report(ctx, n, other.Identity)
+	} else {
+		_, err = w.Identify(ctx, n)
+	}
+	if err != nil && q == sweep.Compare && w.cfg.Context.Err() == nil {
+		w.cfg.Logger.Warn("a BMC shows another machine, which could not be identified: its readings are ignored", "node", uuid, "error", err)
+	}
+}

@@ -1,0 +1,111 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package ipmi
+
+import (
+	"context"
+	"errors"
+
+	"github.com/bougou/go-ipmi/pkg/command/app"
+
+	"ferrite/bmc"
+	"ferrite/bmc/ipmi/engine"
+	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/node"
+)
+
+// readGUID is Ironic's word for the command, as for all others.
+const readGUID = "mc guid"
+
+// do runs a call at the node's own machine (I2). A login shows only the GUID of a blade's chassis controller, so the blade is asked for
+// its own before each change.
+func (d driver) do(ctx context.Context, n *node.Node, name string, k engine.BMC, c *engine.Call) (data []byte, err error) {
+	err = bmc.ForMachine(ctx, d.e.cfg.Witness, n, func(expected node.Identity) (err error) {
+		if k.Route.Bridged() && c.Mutating && !c.Follows {
+			if err := d.compareBlade(ctx, name, k, c, expected); err != nil {
+				return err
+			}
+		}
+		data, err = d.e.Do(ctx, name, k, c.Only(sessionGUID(k, expected)))
+		return err
+	})
+	return data, err
+}
+
+// sessionGUID returns the GUID that a login on the way to a machine must show.
+func sessionGUID(k engine.BMC, machine node.Identity) node.GUID {
+	if k.Route.Bridged() {
+		return machine.Controller
+	}
+	return machine.GUID
+}
+
+func (d driver) compareBlade(ctx context.Context, name string, k engine.BMC, as *engine.Call, expected node.Identity) error {
+	if expected.GUID.IsZero() {
+		return nil
+	}
+	guid, err := bladeGUID(func(q rmcp.Request) ([]byte, error) {
+		return d.e.Do(ctx, name, k, &engine.Call{Request: q, Known: as.Known, By: as.By, For: expected.Controller})
+	})
+	if err == nil && expected.Conflicts(node.Identity{GUID: guid}) {
+		return bmc.ErrOtherMachine
+	}
+	return err
+}
+
+// bladeGUID returns none if the blade does not know the command, which is optional.
+func bladeGUID(ask asker) (node.GUID, error) {
+	data, err := ask(encode(&app.GetSystemGUIDRequest{}))
+	if _, refused := errors.AsType[rmcp.Completion](err); refused {
+		return node.GUID{}, nil
+	}
+	if err != nil || len(data) < len(node.GUID{}) {
+		return node.GUID{}, err
+	}
+	return engine.GUIDOf([16]byte(data)), nil
+}
+
+// ReadIdentity implements bmc.Identifier. A FRU that cannot be read is no error.
+func (d driver) ReadIdentity(ctx context.Context, n *node.Node) (found node.Identity, _ error) {
+	k, err := d.key(ctx, n, readGUID)
+	if err != nil {
+		return found, err
+	}
+	ctx, cancel := withNameplateTime(ctx, n.Machine == nil && n.Intent != nil)
+	defer cancel()
+	learns, spare := n.Machine == nil && n.Intent == nil, 0 // nobody waits for that
+	as := engine.Call{Slow: learns, Look: true, Known: n.Refused, By: requester(ctx, n), Spare: &spare}
+
+	first := as.Only(node.GUID{})
+	first.Request, first.AsksGUID = encode(&app.GetDeviceIDRequest{}), true
+	data, err := d.e.Do(ctx, readGUID, k, first)
+	if err != nil {
+		return found, err
+	}
+	session := node.GUID(data)
+	ask := asker(func(q rmcp.Request) ([]byte, error) { // all values must be of one machine
+		c := as.Only(session)
+		c.Request = q
+		return d.e.Do(ctx, readGUID, k, c)
+	})
+	found.GUID = session
+	if k.Route.Bridged() {
+		found.Controller = session
+		found.GUID, err = bladeGUID(ask)
+	}
+	if err != nil {
+		return node.Identity{}, err
+	}
+
+	plate, err := readFRU(chunkFor(n, fruChunk), ask)
+	if errors.Is(err, bmc.ErrOtherMachine) {
+		return node.Identity{}, err
+	}
+	found.Serial = plate.Serial
+	found.Drawn = errors.Is(err, rmcp.ErrAnswered) && isRandom(found.GUID.Swapped())
+	return found, nil
+}
+
+// isRandom reports whether a GUID was sent as a UUID of version 4. VirtualBMC has no FRU, and draws such a one each time it starts.
+func isRandom(sent [16]byte) bool { return sent[6]>>4 == 4 && sent[8]>>6 == 2 }

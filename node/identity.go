@@ -1,0 +1,172 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// An address is no identity: leases are exchanged, and boards are replaced. So a node remembers what its BMC has said about its machine
+// (I1), and that is compared with what the BMC says now (I2).
+
+// Identity is what a BMC says about which machine it has. Drivers leave out placeholders, and a zero field proves nothing.
+type Identity struct {
+	GUID   GUID   `json:",omitzero"`
+	Serial string `json:",omitzero"`
+
+	Controller GUID `json:",omitzero"` // of a blade's chassis controller; it only shows when the blade must be asked again
+	Drawn      bool `json:",omitzero"` // the BMC has no serial number, and its GUID looks like one that is drawn at each start
+}
+
+// Conflicts reports whether both have a GUID or a serial number, and these differ.
+func (i Identity) Conflicts(other Identity) bool { return !i.Changes(other).IsEmpty() }
+
+// Changes returns those values of a later answer that contradict this one.
+func (i Identity) Changes(later Identity) (changed Identity) {
+	if !i.GUID.IsZero() && !i.GUID.Is(later.GUID) {
+		changed.GUID = later.GUID
+	}
+	if i.Serial != "" && !strings.EqualFold(i.Serial, later.Serial) {
+		changed.Serial = later.Serial
+	}
+	return changed
+}
+
+// Shares reports whether both have the same GUID or the same serial number.
+func (i Identity) Shares(other Identity) bool {
+	sameGUID := !i.GUID.IsZero() && i.GUID.Is(other.GUID)
+	return sameGUID || i.Serial != "" && strings.EqualFold(i.Serial, other.Serial)
+}
+
+// Admits reports whether requests that are meant for this machine may go to one that has shown these values.
+func (i Identity) Admits(shown Identity) bool {
+	otherController := !i.Controller.IsZero() && !shown.Controller.IsZero() && i.Controller != shown.Controller
+	return !otherController && !i.Conflicts(shown)
+}
+
+// With returns the identity with the values that a later answer has.
+func (i Identity) With(later Identity) Identity {
+	i.GUID, i.Serial, i.Controller = cmp.Or(later.GUID, i.GUID), cmp.Or(later.Serial, i.Serial), cmp.Or(later.Controller, i.Controller)
+	return i
+}
+
+// IsEmpty reports whether nothing identifies the machine.
+func (i Identity) IsEmpty() bool { return i.GUID.IsZero() && i.Serial == "" }
+
+// KnownMachine is what a node's record says about the machine behind its BMC's address. It is replaced, never changed.
+type KnownMachine struct {
+	Identity
+	Source string // the protocol that has reported it; see Drivers.SourceOf
+
+	Readdressed bool `json:",omitzero"` // an operator has changed the address, and the machine has not been seen there yet
+	Repaired    bool `json:",omitzero"` // an operator has set maintenance, and the machine has not been seen since its end
+
+	Renewed  time.Time `json:",omitzero"` // when only the GUID last changed
+	Restless bool      `json:",omitzero"` // the GUID changes so often that it is no longer kept
+
+	Other *OtherMachine `json:",omitzero"` // nil = nothing contradicts the identity
+}
+
+// OtherMachine is a machine that answers in place of a node's own.
+type OtherMachine struct {
+	Identity
+	Tolerated bool   `json:",omitzero"` // it is at an address that an operator gave, so only destructive work waits (I4)
+	Taken     bool   `json:",omitzero"` // it is another node's
+	Note      string // what operators read: both machines, whose the other one is, and what to do
+	Brief     string // the same for a list of problems
+	Fix       string `json:",omitzero"` // the part of Note that corrects the addresses; "" = none is known
+}
+
+// AcceptKey is the key of driver_info by which a PATCH accepts the other machine. It is never stored.
+const AcceptKey = "accept_machine"
+
+// OtherMachine returns the machine that answers in place of the node's own; nil = there is none.
+func (n *Node) OtherMachine() *OtherMachine {
+	if n.Machine == nil {
+		return nil
+	}
+	return n.Machine.Other
+}
+
+// WrongMachine reports whether the node is stopped, because its BMC's address leads to another machine (I3).
+func (n *Node) WrongMachine() bool {
+	other := n.OtherMachine()
+	return other != nil && !other.Tolerated
+}
+
+// Expected returns the machine that the node's requests go to.
+func (k *KnownMachine) Expected() Identity {
+	if k.Other != nil && k.Other.Tolerated {
+		return k.Other.Identity
+	}
+	return k.Identity
+}
+
+// MachineSeen is a complete answer of a node's BMC about its machine.
+type MachineSeen struct {
+	Identity
+	At string // Drivers.PlaceOf the record under which the BMC was asked
+}
+
+// MsgName names the message.
+func (MachineSeen) MsgName() string { return "MachineSeen" }
+
+// SourceOf names the protocol of a node's power interface by the key of its address; "" = it has no BMC.
+func (d Drivers) SourceOf(n *Node) string { return d.Of(n, "power").Reach.Address }
+
+// PlaceOf is where driver_info says that a node's machine is. Unlike MachineOf, it stays when a host name is resolved.
+func (d Drivers) PlaceOf(n *Node) string {
+	unresolved := *n
+	unresolved.Resolved = ""
+	return d.SourceOf(n) + " " + d.MachineOf(&unresolved)
+}
+
+// commonFrom is the number of machines from which a value that all of them show is taken for a factory's default. One machine counts
+// twice if it is reached by two protocols.
+const commonFrom = 3
+
+// Telling returns an identity of n without the values that many machines have. holders are other nodes that have any of its values.
+// Another project's BMCs can say anything, so they do not count (A6).
+func (d Drivers) Telling(n *Node, i Identity, holders []*Node) Identity {
+	common := func(value Identity) bool {
+		machines := map[string]bool{}
+		for _, h := range append([]*Node{n}, holders...) {
+			trusted := h.PlacedOwner == "" || h.PlacedOwner == n.PlacedOwner
+			if trusted && h.Machine.Shares(value) {
+				machines[d.MachineOf(h)] = true
+			}
+		}
+		return len(machines) >= commonFrom
+	}
+	if common(Identity{GUID: i.GUID}) {
+		i.GUID = GUID{}
+	}
+	if common(Identity{Serial: i.Serial}) {
+		i.Serial = ""
+	}
+	return i
+}
+
+// OtherWays returns those of some holders that reach n's machine at the same host by another protocol (I6).
+func (d Drivers) OtherWays(n *Node, holders []*Node) []*Node {
+	if n.Machine == nil || len(holders) == 0 {
+		return nil
+	}
+	own, host := d.Telling(n, n.Machine.Identity, holders), d.HostOf(n)
+	return slices.DeleteFunc(slices.Clone(holders), func(h *Node) bool {
+		return h.Machine.Source == n.Machine.Source || d.HostOf(h) != host || !own.Shares(h.Machine.Identity)
+	})
+}
+
+// HostOf returns the IP address of a node's BMC, or else its host name.
+func (d Drivers) HostOf(n *Node) string {
+	if ip := d.BMCAddress(n); ip.IsValid() {
+		return ip.String()
+	}
+	host, _ := d.WhereIs(n)
+	return host
+}
