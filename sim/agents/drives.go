@@ -27,7 +27,11 @@ type Drive struct {
 	Rotational bool   `json:"rotational"`
 	Partitions int    `json:"partitions"`
 
-	// Changes are the steps that have changed it, in order, like "write_image". One that has changed only a partition adds its name.
+	// Members makes it a software array, like /dev/md127, on the disks with these serial numbers.
+	Members []string `json:"members,omitempty"`
+
+	// Changes are the steps that have changed it, in order, like "write_image". One that came through a partition, an array or
+	// another path adds that name. Drives with one WWN and the transport fc or iscsi are one volume, in all machines.
 	Changes []string `json:"changes,omitempty"`
 }
 
@@ -67,15 +71,22 @@ func (p *process) drives() []Drive {
 // changeDrive records that a step has changed a disk, if the agent still lives. It reports whether the installed system is on that disk.
 func (p *process) changeDrive(k int, what string, change func(*machine, *Drive)) bool {
 	p.m.mu.Lock()
-	defer p.m.mu.Unlock()
 	if p.m.agent != p || k >= len(p.m.drives) {
+		p.m.mu.Unlock()
 		return false
 	}
-	d := &p.m.drives[k]
+	change(p.m, &p.m.drives[k])
+	p.m.record(&p.m.drives[k], what)
+	changed, system := p.m.drives[k], k == p.m.systemDrive
+	p.m.mu.Unlock()
+	p.m.spreadChange(changed, what)
+	return system
+}
+
+// record adds to the changes of a disk. The caller holds the lock.
+func (m *machine) record(d *Drive, what string) {
 	d.Changes = append(slices.Clone(d.Changes[max(0, len(d.Changes)-maxChanges+1):]), what)
-	change(p.m, d)
-	p.m.report(sim.DriveChanged, d.Name)
-	return k == p.m.systemDrive
+	m.report(sim.DriveChanged, d.Name)
 }
 
 func unpartitioned(_ *machine, d *Drive) { d.Partitions = 0 }
@@ -125,9 +136,14 @@ func (l skipList) skips(d device) bool {
 }
 
 // eraseDrives runs an erase step, and returns the names of the erased disks. Like a real agent, the steps that remove signatures match
-// each partition against the list by itself, whatever the list says about its disk.
+// each partition against the list by itself, whatever the list says about its disk. All steps leave out the members of an array, and
+// erase the array instead. Like agent 10.2, they ignore volume_name.
 func (p *process) eraseDrives(step string, skip skipList) (erased []string, system bool) {
-	for k, d := range p.drives() {
+	drives := p.drives()
+	for k, d := range drives {
+		if d.inArray(drives) {
+			continue
+		}
 		if !skip.skips(d.device(k)) {
 			erased, system = append(erased, d.Name), p.changeDrive(k, step, unpartitioned) || system
 			continue
@@ -204,7 +220,8 @@ func chooseRoot(drives []Drive, hints map[string]any, skip skipList) int {
 	return best
 }
 
-// rootDrive chooses the disk for an installation. Arrays are not listed as disks here, so hints that match none mean the array.
+// rootDrive chooses the disk for an installation. The arrays that a step builds are not listed as disks here, so hints that match none
+// mean such an array.
 func (p *process) rootDrive(f fields) (int, *failure) {
 	given, skip := rootHints(f), skipListOf(f)
 	if err := checkHints(given); err != nil {

@@ -34,7 +34,10 @@ func installContainer(p *process, f fields) (any, *failure) {
 	p.writes(func(d *Disk) {
 		*d = Disk{Image: source, Type: "bootc", Bootloader: true, RAID: d.RAID, Encrypted: truthy(info["bootc_tpm2_luks"])}
 	})
-	return nil, p.writeDrive(f)
+	if err := p.writeDrive(f); err != nil {
+		return nil, err
+	}
+	return fmt.Sprintf("execute_bootc_install: Container image (%s) written to device %s", source, p.drives()[drive].Name), nil
 }
 
 // truthy judges a value as Python does, for which the string "False" is true.

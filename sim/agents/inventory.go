@@ -55,6 +55,9 @@ func (p *process) inspect() {
 func (p *process) inventory() map[string]any {
 	m := p.m
 	h := m.farm.fleet.Hardware(m.index).OrPlain(m.index)
+	if serial := m.serial.Load(); serial != nil {
+		h.Serial = *serial
+	}
 	bmcAddress := m.farm.fleet.Addr(m.index).Addr().String()
 	m.mu.Lock()
 	if m.fault == NoBMCAddress {

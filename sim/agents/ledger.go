@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"slices"
 	"time"
@@ -67,7 +68,8 @@ const LedgerHelp = `  state        off, firmware, lookup, agent, lost (silent un
   refused      the number of refused commands
   disk         image, checksum, checked, bytes, type, root_uuid, bootloader, config_drive (SHA-256, unpacked),
                config_drive_label, files, erased, erase_method, encrypted, raid and time; null if nothing was written
-  drives       name, model, size, serial, wwn, transport, rotational, partitions and changes (the steps that made them)
+  drives       name, model, size, serial, wwn, transport, rotational, partitions, members (the serial numbers of an
+               array's disks) and changes (the steps that made them)
   rescue_hash  the password hash of a running rescue system
   volumes      the iSCSI volumes of a running system
 It also shows node, mac, fault, boots, installs, heartbeats, last_heartbeat and started_at (by the agent's own clock).
@@ -131,18 +133,24 @@ func (f *Farm) SetFault(i int, fault Fault) error {
 
 func (f *Farm) get(w http.ResponseWriter, _ *http.Request, i int) { reply(w, http.StatusOK, f.Look(i)) }
 
-// put takes {"fault": "dies"}, {"drives": [...]} or both.
+// put takes {"fault": "dies"}, {"drives": [...]}, {"mac": "..."}, {"serial": "..."} or several of them.
 func (f *Farm) put(w http.ResponseWriter, r *http.Request, i int) {
 	var c struct {
 		Fault  *Fault  `json:"fault"`
 		Drives []Drive `json:"drives"`
+		MAC    string  `json:"mac"`
+		Serial string  `json:"serial"`
 	}
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10))
 	dec.DisallowUnknownFields()
 	err := dec.Decode(&c)
-	empty := c.Fault == nil && c.Drives == nil
+	empty := c.Fault == nil && c.Drives == nil && c.MAC+c.Serial == ""
 	if _, more := dec.Token(); err == nil && (more != io.EOF || empty) {
 		err = errors.New("found something else")
+	}
+	var card net.HardwareAddr
+	if err == nil && c.MAC != "" {
+		card, err = net.ParseMAC(c.MAC)
 	}
 	if err == nil && c.Fault != nil {
 		err = f.SetFault(i, *c.Fault)
@@ -150,8 +158,14 @@ func (f *Farm) put(w http.ResponseWriter, r *http.Request, i int) {
 	if err == nil && c.Drives != nil {
 		f.SetDrives(i, c.Drives)
 	}
+	if err == nil && card != nil {
+		f.SetCard(i, card.String())
+	}
+	if err == nil && c.Serial != "" {
+		f.SetSerial(i, c.Serial)
+	}
 	if err != nil {
-		reply(w, http.StatusBadRequest, map[string]string{"error": fmt.Sprintf("wanted a JSON object with fault or drives: %v", err)})
+		reply(w, http.StatusBadRequest, map[string]string{"error": fmt.Sprintf("wanted a JSON object with fault, drives, mac or serial: %v", err)})
 		return
 	}
 	f.get(w, r, i)

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"ferrite/sim"
@@ -37,6 +38,8 @@ const (
 type machine struct {
 	farm  *Farm
 	index int
+
+	card, serial atomic.Pointer[string] // nil = those that the fleet gives it
 
 	mu       sync.Mutex // guards below
 	life     int        // generation, incremented at each start and stop; timers of older ones do nothing
@@ -102,8 +105,6 @@ func (m *machine) moves(life int, to State, note string) bool {
 func (m *machine) report(kind sim.EventKind, detail string) {
 	m.farm.fleet.Report(m.index, kind, detail)
 }
-
-func (m *machine) mac() string { return m.farm.fleet.MAC(m.index) }
 
 const (
 	bootTries = 10 // as long as iPXE retries

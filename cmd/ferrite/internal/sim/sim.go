@@ -52,7 +52,8 @@ channel 7 at 0x82, 0x84 and so on. With --dual-bridging, those are transit addre
 With --agents each machine has a disk, and runs an agent when it boots from network or CD. The steps example_sleep,
 example_fail, example_reboot and example_install stand for a site's own. GET /bmcs/3/agent shows:
 ` + agents.LedgerHelp + `
-PUT /bmcs/3/agent takes {"drives":[...]} with the keys above, and {"fault":NAME}. Faults for that and --agent-fault:
+PUT /bmcs/3/agent takes {"drives":[...]} with the keys above, the "mac" of another card, the "serial" of another board,
+and {"fault":NAME}. Faults for that and --agent-fault:
 ` + faultLines(agents.Faults()) + `
 ` + simRedfishHelp() + `
 --nodes-file writes all machines, with their MAC addresses and passwords, for "ferrite node enroll --file" or
