@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"ferrite/deploy/boot"
 	"ferrite/inventory"
@@ -35,6 +36,26 @@ func (s *Server) nodeOf(ctx context.Context, mac string) (*node.Node, *inventory
 	return nil, nil, boot.ErrUnknown
 }
 
+// passesOver reports whether a card with pxe_enabled false is refused what its node boots from the network. It is answered like a card
+// without a port, because iPXE then asks for the machine's other cards before it goes on to the disk.
+func (s *Server) passesOver(n *node.Node, card *inventory.Port) bool {
+	netboots := n.BootsAgent() || n.BootsInstance() || n.OffersInstaller()
+	if card.PXEEnabled || !netboots {
+		return false
+	}
+	store, err := s.Store()
+	if err != nil {
+		return true
+	}
+	mayBoot := func(p *inventory.Port) bool { return p.PXEEnabled && p.Identifying() }
+	if slices.ContainsFunc(persistence.Of[inventory.Port](store, n.UUID), mayBoot) {
+		s.Logger.Info("a card is not served, because its port has pxe_enabled false", "node", n.UUID, "mac", card.Address)
+		return true
+	}
+	s.Logger.Warn("no port of the node has pxe_enabled, so all its cards are served: set it for the card that boots", "node", n.UUID, "mac", card.Address)
+	return false
+}
+
 // Ramdisk says what the machine with this network card boots now.
 func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (boot.Ramdisk, error) {
 	from := client.Addr
@@ -51,6 +72,9 @@ func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (b
 	}
 	agent := n.BootsAgent()
 	s.Logger.Info("a machine has asked what to boot", "node", n.UUID, "mac", mac, "from", from, "agent", agent)
+	if s.passesOver(n, card) {
+		return boot.Ramdisk{}, boot.ErrUnknown
+	}
 	if n.OffersInstaller() {
 		return (&installers{s: s}).script(ctx, n, from)
 	}
