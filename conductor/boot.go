@@ -20,6 +20,7 @@ import (
 	"ferrite/deploy/imageserver"
 	"ferrite/deploy/imageserver/registry"
 	"ferrite/internal/config"
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/openstack/glance"
 	"ferrite/persistence"
@@ -31,6 +32,8 @@ func (c *Conductor) listenBoot() error {
 	c.cfg.Direct.Drivers, c.cfg.Direct.MACs = c.catalog.Drivers, c.macs
 	c.cfg.Direct.Drives, c.cfg.Direct.InstanceNetwork = &c.shelf, c.instanceNetwork
 	c.cfg.Direct.Disks = func(uuid string) []any { return persistence.DisksOf(c.store, uuid) }
+	c.cfg.Direct.Around = func(n *node.Node) inventory.Around { return persistence.AroundMachine(c.store, n) }
+	c.cfg.Inspect.Drivers = c.catalog.Drivers
 	s := &bootserver.Server{
 		Config: c.cfg.Boot, Store: c.servingStore, Keys: c.clusterKeys, Logger: c.log, Do: entry{c}.Do,
 		DefaultImage: c.cfg.Direct.DefaultImage, Drivers: c.catalog.Drivers,

@@ -249,7 +249,7 @@ func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Pla
 	store, skills := r.s.cfg.Reader, r.s.cfg.Hardware.Drivers().Of(n, "deploy")
 	m := instance.Machine{
 		Node: n, WritesDisks: !skills.Pretends && !skills.Netboot, FromMemory: skills.Netboot, OwnSteps: skills.Install != nil,
-		Ports: persistence.Of[inventory.Port](store, n.UUID), Holder: func(ip netip.Addr) string { return r.holderOf(ip, n) }, Now: time.Now(),
+		Ports: persistence.Of[inventory.Port](store, n.UUID), Holder: func(ip netip.Addr) string { return r.holderOf(ip, n) },
 		Groups: persistence.Of[inventory.Portgroup](store, n.UUID),
 	}
 	asked := image.On(n)

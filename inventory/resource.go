@@ -48,7 +48,9 @@ type Around struct {
 	Groups []*Portgroup                          // of this node
 	Nodes  func(which func(*node.Node) bool) int // counts nodes
 
-	Hardware *Hardware // in an inspection: the result of the last one, nil = none
+	// Only the comparison of an agent with its node, and an inspection, have these.
+	Hardware   *Hardware                   // the result of the last inspection, nil = none
+	PortHolder func(mac string) *node.Node // the node that has a port with an address, nil = none
 }
 
 // Decision is what Step decided: commit Next (or its removal) and Notices in one entry, under the condition that the record is unchanged.

@@ -34,9 +34,9 @@ var StockSteps = map[string]DiskWork{
 // AllowUnmatchedSkips is the key of driver_info that overrides the setting of that name.
 const AllowUnmatchedSkips = "allow_unmatched_skip_block_devices"
 
-// EndangersProtected reports whether a step of the stock agent destroys a disk that the skip list fails to protect, or ignores the list.
-func (st StepSpec) EndangersProtected() bool {
-	return slices.Contains([]DiskWork{ErasesDisks, OverwritesDisks, BuildsArrays}, StockSteps[st.Name()])
+// ChoosesDisks reports whether a step of the stock agent destroys disks that it picks from those which it finds.
+func (st StepSpec) ChoosesDisks() bool {
+	return slices.Contains([]DiskWork{ErasesDisks, WritesRootDisk, OverwritesDisks, BuildsArrays}, StockSteps[st.Name()])
 }
 
 // UncheckedSkips is the warning about a skip list without an inventory.

@@ -25,5 +25,6 @@ type Learned struct {
 
 	Then    []StepSpec // follow-ups that run next
 	Warning string     // for last_error: what the step had to leave undone; the flow continues
+	Note    string     // for the history
 	Edits   any        // changes to the node's ports and volume targets, in the caller's form; the rules only pass them on
 }

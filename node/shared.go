@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -44,6 +45,20 @@ func (n *Node) SharedNote(why string) string {
 // MayName reports whether a text in the record of n may name another node: everybody who reads n's last_error sees that node (A2).
 func (n *Node) MayName(other *Node) bool {
 	return n.PlacedOwner == "" || n.PlacedOwner == other.PlacedOwner || n.PlacedOwner == other.Lessee
+}
+
+// Mention refers to another node in a text of n's record, by its name if MayName allows that.
+func (n *Node) Mention(other *Node) string {
+	if !n.MayName(other) {
+		return "another node"
+	}
+	return "node " + cmp.Or(other.Name, other.UUID)
+}
+
+// Trusts reports whether the serial numbers, cards and disks in the record of another node may stop n. A project can write any of them
+// into its own nodes, so they count only within that project (A6).
+func (n *Node) Trusts(other *Node) bool {
+	return other.PlacedOwner == "" || other.PlacedOwner == n.PlacedOwner
 }
 
 // MachineOf identifies the target of a node's power commands: its BMC's address (a host name counts once resolved) and, behind a

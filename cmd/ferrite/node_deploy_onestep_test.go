@@ -86,6 +86,11 @@ func refusesWhatCannotBootOrFit(t *testing.T, api *client.Client) {
 	files := images(t, content)
 	require.NoError(t, os.WriteFile("user-data", []byte("#cloud-config\n"), 0o600))
 	for name, want := range map[string]string{"bare": "a SquashFS file system without a partition table", "huge": "more than the root disk /dev/sd"} {
+		if name == "huge" {
+			assert.Regexp(t, "(?s)^0\n.*unless the disk has been replaced", transcript("node deploy n1 --dry-run --image "+files+"/huge"))
+			succeeds(t, `node set n1 properties.root_device={"serial":"SIM000000"}`) // a disk with that serial number has not grown
+			succeeds(t, `node set n3 properties.root_device={"serial":"SIM000002"}`)
+		}
 		succeeds(t, "image add "+name+" "+files+"/"+name)
 		for _, image := range []string{name, files + "/" + name} {
 			for _, options := range []string{"", " --dry-run", " --root-disk sda", " --config-drive user-data --dry-run", " n3 --yes"} {
@@ -99,6 +104,7 @@ func refusesWhatCannotBootOrFit(t *testing.T, api *client.Client) {
 			require.ErrorContains(t, api.SetProvisionWith(t.Context(), "n3", "active", map[string]any{}), want, way)
 		}
 	}
+	succeeds(t, "node set n1 n3 --unset properties.root_device --yes")
 	assert.Regexp(t, "(?s)^1\n.*without a partition table", transcript("node deploy n3 --wait --image "+files+"/bare.gz"))
 	succeeds(t, "node provision undeploy n3 --wait")
 }

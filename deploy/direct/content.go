@@ -8,7 +8,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"time"
 
 	"ferrite/deploy/image"
 	"ferrite/deploy/instance"
@@ -42,12 +41,16 @@ func (r *runner) checkContent(n *node.Node, content diskimage.Content, steps []n
 	if !content.Seen {
 		return nil
 	}
-	m := instance.Machine{Node: n, Image: content, Steps: steps, Now: time.Now()}
+	m := instance.Machine{Node: n, Image: content, Steps: steps}
 	if r.cfg.Disks != nil {
 		m.Disks = r.cfg.Disks(n.UUID)
 	}
+	return checkImage(m)
+}
+
+func checkImage(m instance.Machine) error {
 	if _, err := m.CheckImage(); err != nil {
-		return fmt.Errorf("image_source: %.300s: %w", node.MaskURLs(str(n.InstanceInfo, node.ImageSource)), err)
+		return fmt.Errorf("image_source: %.300s: %w", node.MaskURLs(str(m.InstanceInfo, node.ImageSource)), err)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
@@ -17,6 +18,7 @@ import (
 	"ferrite/deploy/imageserver/registry"
 	"ferrite/internal/byteshare"
 	"ferrite/internal/diskimage"
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/gate"
 )
@@ -35,6 +37,8 @@ type Config struct {
 
 	// Disks are the disks of a node's inventory; nil = it has none.
 	Disks func(node string) []any
+	// Around returns the records that an agent is compared with; nil = none is compared.
+	Around func(*node.Node) inventory.Around
 	// Drives reads the config drives that lie outside their nodes' records.
 	Drives DriveReader
 	// InstanceNetwork returns the network data of a node whose network driver has the skill Addresses; nil = it has no address.
@@ -114,6 +118,7 @@ type runner struct {
 	drives   byteshare.Pool // bounds the stored config drives that are in memory
 	networks sync.Map       // the network data for config drives, by StepCall.Run
 	waited   sync.Map       // ids of commands that were polled closely; later a heartbeat prompts each poll
+	volumes  atomic.Value   // remoteDisks, as of the last question
 }
 
 // flows maps a node's state to the agent's name for the flow, which is part of its command names.
@@ -185,10 +190,15 @@ func (r *runner) runStep(ctx context.Context, c bmc.StepCall, complete completer
 	return r.execute(ctx, a, c, complete)
 }
 
-// offer asks which steps the agent has. It changes nothing, and may be asked again.
+// offer asks which steps the agent has. It changes nothing, and may be asked again. It is the first command after each boot, so the
+// agent must show here that it runs on the node's machine.
 func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
+	present, note, err := r.recognized(ctx, a, c.Node)
+	if err != nil {
+		return bmc.StepResult{}, err
+	}
 	flow := flows[c.Node.ProvisionState]
-	said, err := tell(ctx, a, flow+".get_"+flow+"_steps", r.params(c.Node, r.inventoried(c.Node)))
+	said, err := tell(ctx, a, flow+".get_"+flow+"_steps", r.params(r.unlisted(c.Node)))
 	if err == nil && !said.Ended() {
 		said, err = a.Wait(ctx, said.ID)
 	}
@@ -202,9 +212,12 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 	if err != nil {
 		return bmc.StepResult{}, err
 	}
-	l := &node.Learned{Internal: map[string]any{node.HardwareManagers: object(o.Managers)}}
+	l := &node.Learned{Internal: map[string]any{node.HardwareManagers: object(o.Managers)}, Note: note}
 	for _, s := range o.Steps {
 		l.Steps = append(l.Steps, node.StepSpec{Interface: s.Interface, Step: s.Step, Priority: s.Priority, Reboot: s.RebootRequested, Kept: !s.Abortable})
+	}
+	if err := r.checkRoom(ctx, c, present, l.Steps); err != nil {
+		return bmc.StepResult{}, err
 	}
 	return bmc.StepResult{Learned: l}, nil
 }

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -42,13 +43,13 @@ var installers = []struct{ driver, step, image string }{
 type driveRig struct {
 	drivers  map[string]*bmc.Driver
 	agent    string
-	commands chan string
+	commands chan string // other than the question for its hardware
 }
 
 func newDriveRig(t *testing.T, drives DriveReader) *driveRig {
 	rig := &driveRig{drivers: map[string]*bmc.Driver{}, commands: make(chan string, 8)}
 	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if body, _ := io.ReadAll(r.Body); r.Method == http.MethodPost {
+		if body, _ := io.ReadAll(r.Body); r.Method == http.MethodPost && !strings.Contains(string(body), hardwareInfo) {
 			rig.commands <- string(body)
 		}
 		w.WriteHeader(http.StatusBadRequest)

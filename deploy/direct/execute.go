@@ -50,11 +50,11 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall, co
 			return bmc.StepResult{}, err
 		}
 	}
-	disks, err := r.checkedDisks(ctx, a, c)
+	bound, disks, err := r.bound(ctx, a, c)
 	if err != nil {
 		return bmc.StepResult{}, err
 	}
-	params := r.stepParams(c.Node, args, disks)
+	params := r.stepParams(bound, args, disks)
 	params["step"] = map[string]any{"interface": c.Step.Interface, "step": c.Step.Step, "args": object(args), "run": c.Run}
 	params[flow+"_version"] = c.Node.DriverInternalInfo[node.HardwareManagers]
 	said, err := command(ctx, a, c, flow+".execute_"+flow+"_step", params)

@@ -44,7 +44,7 @@ func TestABusyAgentIsNotCommandedAfterThePermit(t *testing.T) {
 		cfg.Dial = func(ctx context.Context, _, _ string) (net.Conn, error) { return ln.DialContext(ctx) }
 		n := &node.Node{ProvisionState: node.Cleaning, Intent: &node.Intent{Phased: time.Now()}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
 		r := &runner{cfg: Config{MACs: func(string) []string { return nil }}, agents: agent.New(cfg)}
-		_, err := r.RunStep(t.Context(), bmc.StepCall{Node: n, Permit: &onePermit{}, Step: node.StepSpec{Interface: "deploy", Step: "erase_devices", Agent: true}})
+		_, err := r.RunStep(t.Context(), bmc.StepCall{Node: n, Permit: &onePermit{}, Step: node.StepSpec{Interface: "deploy", Step: "erase_pstore", Agent: true}})
 		if !errors.Is(err, bmc.ErrPermit) || posts.Load() != 1 {
 			t.Errorf("%d commands, error %v; wanted one, and the end of the permit", posts.Load(), err)
 		}

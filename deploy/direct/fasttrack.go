@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -99,7 +100,8 @@ func (r *runner) proveAgent(ctx context.Context, n *node.Node) error {
 			return fmt.Errorf("it is busy with %s", c.Name)
 		}
 		// It remembers an image that it has written, and would not write it again.
-		if !strings.HasSuffix(c.Name, "_clean_step") && c.Name != "get_clean_steps" && c.Name != "collect_system_logs" {
+		reads := slices.Contains([]string{"get_clean_steps", "collect_system_logs", hardwareInfo}, c.Name)
+		if !reads && !strings.HasSuffix(c.Name, "_clean_step") {
 			return fmt.Errorf("it has run %s, which is no part of a cleaning", c.Name)
 		}
 	}

@@ -10,16 +10,11 @@ import (
 	"math"
 	"strconv"
 
-	"ferrite/deploy/instance"
 	"ferrite/node"
 )
 
-const (
-	// deployedLayout is the key of driver_internal_info with the partition sizes of the instance, as in Ironic. A tear down removes it.
-	deployedLayout = "instance"
-	// largestSize bounds each partition size in its own unit.
-	largestSize = 1 << 24
-)
+// largestSize bounds each partition size in its own unit.
+const largestSize = 1 << 24
 
 // layout is the partitioning that instance_info asks for.
 type layout struct {
@@ -43,7 +38,7 @@ func readLayout(n *node.Node) (l layout, err error) {
 	if l.rootGB == 0 {
 		return l, errors.New("instance_info has no root_gb: wanted the size of the root partition for a partition image, or image_type whole-disk")
 	}
-	if deployed, ok := n.DriverInternalInfo[deployedLayout].(map[string]any); ok && l.preserve {
+	if deployed, _ := n.DriverInternalInfo[node.DeployedKey].(map[string]any); deployed["root_gb"] != nil && l.preserve {
 		for key, size := range l.sizes() {
 			if deployed[key] != size {
 				return l, fmt.Errorf("%s of instance_info is %v: wanted the deployed %v, because preserve_ephemeral keeps the partitions", key, size, deployed[key])
@@ -67,7 +62,7 @@ func preservesEphemeral(n *node.Node) (bool, error) {
 
 // checkWholeDisk refuses to overwrite a whole disk whose ephemeral partition is to be kept.
 func checkWholeDisk(n *node.Node) error {
-	deployed, _ := n.DriverInternalInfo[deployedLayout].(map[string]any)
+	deployed, _ := n.DriverInternalInfo[node.DeployedKey].(map[string]any)
 	var size float64
 	if readSize(deployed, "ephemeral_gb", &size) != nil || size == 0 {
 		return nil //nolint:nilerr // a size that cannot be read has made no partition
@@ -111,16 +106,4 @@ func (l layout) imageInfo(n *node.Node, mode string) map[string]any {
 		info["ephemeral_format"] = cmp.Or(str(n.InstanceInfo, "ephemeral_format"), "ext4")
 	}
 	return info
-}
-
-// writtenLayout records the sizes of a partition image that is now on the disk. A whole-disk image removes them.
-func writtenLayout(n *node.Node) *node.Learned {
-	l, err := readLayout(n)
-	if !instance.HasPartitionImage(n) && n.DriverInternalInfo[deployedLayout] != nil {
-		return &node.Learned{Internal: map[string]any{deployedLayout: nil}}
-	}
-	if err != nil || !instance.HasPartitionImage(n) {
-		return nil
-	}
-	return &node.Learned{Internal: map[string]any{deployedLayout: l.sizes()}}
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/deploy/internal/recognize"
 	"ferrite/internal/prose"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -29,6 +30,8 @@ type Config struct {
 	PCIAliases       string           `setting:"inspector.pci_device_alias"`
 	AcceleratorsFile string           `setting:"inspector.known_accelerators"`
 	Accelerators     []map[string]any // read from AcceleratorsFile by the caller
+
+	Drivers node.Drivers // to find the address of a node's BMC
 }
 
 // Limits that keep the result within one log entry.
@@ -64,7 +67,13 @@ func (c Config) Process(at inventory.Around, report node.Inspection, inBand bool
 	if at.Node.Discovered() {
 		r.plugin = node.With(r.plugin, node.AutoDiscovered, true)
 	}
-	err := r.merge(report)
+	var err error
+	if inBand && at.Nodes != nil { // without the other nodes, a serial number that many machines have would count
+		err = r.checkMachine(at)
+	}
+	if err == nil {
+		err = r.merge(report)
+	}
 	if err == nil && inBand {
 		err = r.runHooks()
 	}
@@ -81,6 +90,15 @@ func (c Config) Process(at inventory.Around, report node.Inspection, inBand bool
 		return inventory.Inspected{Findings: node.Findings{Err: printable(err.Error())}}
 	}
 	return r.Inspected
+}
+
+// checkMachine keeps the inventory of another machine out of the node (D1).
+func (r *run) checkMachine(at inventory.Around) error {
+	note, err := recognize.Compare(at, r.cfg.Drivers, r.inventory)
+	if note != "" {
+		r.log(note)
+	}
+	return err
 }
 
 // merge takes over what a driver has worked out itself.

@@ -8,15 +8,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"ferrite/deploy/configdrive"
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
 )
-
-// trustedAge is how long an inventory is evidence that a machine has no other disks.
-const trustedAge = 90 * 24 * time.Hour
 
 // HasPartitionImage reports whether a node's image is one file system, for which the agent makes the partitions.
 func HasPartitionImage(n *node.Node) bool {
@@ -41,7 +37,7 @@ func (m Machine) CheckImage() (warnings []string, _ error) {
 		return nil, fmt.Errorf("the image is %.80s without a partition table, so the machine could not boot from it: wanted a whole-disk image, "+
 			"or a file system with image_type partition in instance_info", m.Image.Bare)
 	}
-	disk, _ := rootdevice.Choose(m.Disks, m.Properties, m.InstanceInfo) // other checks report bad hints
+	disk, _ := rootdevice.Choose(m.Disks, m.Properties, m.BoundInstanceInfo()) // other checks report bad hints
 	size := rootdevice.Size(disk)
 	if size == 0 || m.need() <= size {
 		return nil, nil
@@ -54,7 +50,7 @@ func (m Machine) CheckImage() (warnings []string, _ error) {
 	if doubt := m.doubt(disk); doubt != "" {
 		return []string{lack + "; " + doubt}, nil
 	}
-	return nil, fmt.Errorf("%s: choose another with --root-disk or root_device hints, or inspect the node again if its disks have changed", lack)
+	return nil, fmt.Errorf("%s: choose another with --root-disk or root_device hints", lack)
 }
 
 // need returns the bytes that the root disk must have; 0 = not known. The agent gives a config drive the end of the disk, in a partition
@@ -74,7 +70,6 @@ func (m Machine) need() int64 {
 func (m Machine) doubt(disk map[string]any) string {
 	traits, _ := m.InstanceInfo["traits"].([]any)
 	buildsRAID := slices.ContainsFunc(m.Steps, func(st node.StepSpec) bool { return st.Interface == "raid" })
-	old := !m.InspectionFinishedAt.IsZero() && m.Now.Sub(m.InspectionFinishedAt) > trustedAge
 	switch {
 	case !seenByAgent(disk):
 		return "the BMC has listed that drive, and the agent may see others"
@@ -82,8 +77,8 @@ func (m Machine) doubt(disk map[string]any) string {
 		return "a RAID volume may take its place"
 	case m.Steps == nil && len(traits) > 0:
 		return "a deploy template may change the disks"
-	case old && !rootdevice.Identifies(m.Properties, m.InstanceInfo):
-		return "the inventory is older than 90 days, so the disks may have changed"
+	case !m.DisksArePresent && !rootdevice.Identifies(m.Properties, m.BoundInstanceInfo()):
+		return "unless the disk has been replaced since the inspection, the deployment fails before it writes"
 	}
 	return ""
 }

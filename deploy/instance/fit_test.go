@@ -6,7 +6,6 @@ package instance
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -22,7 +21,7 @@ func withSDCard(imageGiB int64) Machine {
 		return map[string]any{"name": "/dev/" + name, "size": size * gibibyte, "tran": tran, "serial": "S-" + name}
 	}
 	m.Disks = []any{disk("sda", 447, "sata"), disk("sdb", 32, "sata"), disk("sdc", 15, "usb")}
-	m.Image, m.Now = diskimage.Content{Seen: true, Format: "qcow2", Size: imageGiB * gibibyte}, time.Unix(1e9, 0)
+	m.Image = diskimage.Content{Seen: true, Format: "qcow2", Size: imageGiB * gibibyte}
 	return m
 }
 
@@ -45,7 +44,7 @@ func TestEachWayToARootDiskNamesIt(t *testing.T) {
 }
 
 func TestAnImageMustFitWithItsConfigDrive(t *testing.T) {
-	for choice, size := range map[string]int64{"": 16, "sdb": 40, "smallest": 500} {
+	for choice, size := range map[string]int64{"sdc": 16, "sdb": 40, "smallest": 500} {
 		_, err := Request{RootDisk: choice}.Plan(Image{}, withSDCard(size))
 		require.ErrorContains(t, err, "more than the root disk", choice)
 	}
@@ -58,13 +57,12 @@ func TestAnImageMustFitWithItsConfigDrive(t *testing.T) {
 }
 
 func TestOldOrPartialEvidenceOnlyWarns(t *testing.T) {
-	age := func(m *Machine) { m.InspectionFinishedAt = m.Now.Add(-trustedAge - time.Hour) }
 	for want, change := range map[string]func(*Machine){
-		"older than 90 days": age,
-		"a RAID volume":      func(m *Machine) { m.TargetRaidConfig = map[string]any{"logical_disks": []any{}} },
-		"RAID volume may":    func(m *Machine) { m.Steps = []node.StepSpec{{Interface: "raid", Step: "apply_configuration"}} },
-		"a deploy template":  func(m *Machine) { m.InstanceInfo = map[string]any{"traits": []any{"CUSTOM_RAID0"}} },
-		"the BMC":            func(m *Machine) { m.Disks = []any{map[string]any{"name": "Drive 0", "size": 8e9}} },
+		"has been replaced": func(*Machine) {},
+		"a RAID volume":     func(m *Machine) { m.TargetRaidConfig = map[string]any{"logical_disks": []any{}} },
+		"RAID volume may":   func(m *Machine) { m.Steps = []node.StepSpec{{Interface: "raid", Step: "apply_configuration"}} },
+		"a deploy template": func(m *Machine) { m.InstanceInfo = map[string]any{"traits": []any{"CUSTOM_RAID0"}} },
+		"the BMC":           func(m *Machine) { m.Disks = []any{map[string]any{"name": "Drive 0", "size": 8e9}} },
 	} {
 		m := withSDCard(40)
 		change(&m)
@@ -74,9 +72,11 @@ func TestOldOrPartialEvidenceOnlyWarns(t *testing.T) {
 		assert.Contains(t, warnings[0], want)
 	}
 	m := withSDCard(40)
-	age(&m)
 	_, err := Request{RootDisk: "sdb"}.Plan(Image{}, m)
 	require.ErrorContains(t, err, "more than the root disk", "a disk with that serial number has not grown")
+	m.DisksArePresent = true
+	_, err = m.CheckImage()
+	require.ErrorContains(t, err, "more than the root disk", "the running agent has listed the disks")
 }
 
 func TestOnlyAWholeDiskImageNeedsATable(t *testing.T) {

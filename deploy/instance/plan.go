@@ -11,7 +11,6 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"time"
 
 	"ferrite/internal/diskimage"
 	"ferrite/internal/hostaddr"
@@ -27,9 +26,10 @@ type Machine struct {
 	OwnSteps    bool  // its deploy interface leaves the image to other steps than write_image, so it need not be a disk
 	Disks       []any // of its inventory; nil = not known
 
+	DisksArePresent bool // they are from the running agent instead
+
 	Image diskimage.Content // as far as anybody has read it
 	Steps []node.StepSpec   // of the deployment, if they are known
-	Now   time.Time         // to judge the age of the inventory
 
 	// Only a request that sets the network needs these.
 	Ports  []*inventory.Port

@@ -55,6 +55,29 @@ func (l SkipList) Skips(disk map[string]any) bool {
 	return slices.ContainsFunc(l, func(h Hints) bool { return h.Matches(disk) })
 }
 
+// covered returns those of a machine's devices that the list names, or that are other paths to such a disk.
+func (l SkipList) covered(disks []map[string]any) []bool {
+	covered, volumes := make([]bool, len(disks)), map[string]bool{}
+	for k, disk := range disks {
+		covered[k] = l.Skips(disk)
+		if covered[k] && volumeOf(disk) != "" {
+			volumes[volumeOf(disk)] = true
+		}
+	}
+	for k, disk := range disks {
+		covered[k] = covered[k] || len(volumes) > 0 && volumes[volumeOf(disk)]
+	}
+	return covered
+}
+
+// HintsInForce returns the hints that the agent will use, as they are written; nil = there are none.
+func HintsInForce(properties, instance map[string]any) any {
+	if _, value := inForce(properties, instance); !empty(value) {
+		return value
+	}
+	return nil
+}
+
 // inForce returns the hints that the agent will use, and the field that holds them.
 func inForce(properties, instance map[string]any) (field string, value any) {
 	if !empty(instance[HintsKey]) {
@@ -86,25 +109,45 @@ func Choose(disks []any, properties, instance map[string]any) (map[string]any, e
 	if err != nil {
 		return nil, err
 	}
-	var fit []map[string]any
+	var all []map[string]any
 	for _, d := range disks {
-		if disk, ok := d.(map[string]any); ok && !skip.Skips(disk) && hints.Matches(disk) && (hints != nil || number(disk["size"]) >= smallest) {
-			fit = append(fit, disk)
+		if disk, ok := d.(map[string]any); ok {
+			all = append(all, disk)
 		}
 	}
-	if hints == nil {
+	if disk := choose(all, hints, skip); disk != nil || hints == nil {
+		return disk, nil
+	}
+	field, value := inForce(properties, instance)
+	return nil, fmt.Errorf("none of %d disks matches %s %s%s", len(disks), field, show(value), describe(disks, skip))
+}
+
+// ChooseUnnamed is Choose without the hints that hold for one boot only; nil = no disk suits the others.
+func ChooseUnnamed(disks []map[string]any, properties, instance map[string]any) map[string]any {
+	hints, skip, err := read(properties, instance)
+	if err != nil {
+		return nil
+	}
+	return choose(disks, slices.DeleteFunc(hints, hint.byBoot), skip)
+}
+
+func choose(disks []map[string]any, hints Hints, skip SkipList) map[string]any {
+	var fit []map[string]any
+	for k, covered := range skip.covered(disks) {
+		if !covered && hints.Matches(disks[k]) {
+			fit = append(fit, disks[k])
+		}
+	}
+	if len(hints) == 0 {
+		fit = where(fit, func(d map[string]any) bool { return number(d["size"]) >= smallest })
 		slices.SortStableFunc(fit, func(a, b map[string]any) int {
 			return cmp.Or(cmp.Compare(number(a["size"]), number(b["size"])), cmp.Compare(plain(a["name"]), plain(b["name"])))
 		})
 	}
-	if len(fit) > 0 {
-		return fit[0], nil
+	if len(fit) == 0 {
+		return nil
 	}
-	if hints == nil {
-		return nil, nil
-	}
-	field, value := inForce(properties, instance)
-	return nil, fmt.Errorf("none of %d disks matches %s %s%s", len(disks), field, show(value), describe(disks, skip))
+	return fit[0]
 }
 
 // describe lists the first disks with their exact sizes, since a size hint without an operator must be met exactly.

@@ -33,9 +33,7 @@ func External(disk map[string]any) bool { return slices.Contains(external, Trans
 // Identifies reports whether the hints in force name a disk by its serial number or WWN, which no replacement shares.
 func Identifies(properties, instance map[string]any) bool {
 	hints, _, _ := read(properties, instance)
-	return slices.ContainsFunc(hints, func(h hint) bool {
-		return h.operator == "s==" && h.name != "by_path" && slices.Contains(identities, h.name)
-	})
+	return hints.identifies()
 }
 
 // Kind describes a disk in words that hold for all machines of a model: "/dev/sda (447 GiB, sata, MZ7LH480)".

@@ -116,8 +116,7 @@ func texts(field any) (all []string) {
 
 // HasHints reports whether a node has hints for its root disk.
 func HasHints(properties, instance map[string]any) bool {
-	_, value := inForce(properties, instance)
-	return !empty(value)
+	return HintsInForce(properties, instance) != nil
 }
 
 func labels(disks []map[string]any) string {

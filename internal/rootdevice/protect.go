@@ -16,7 +16,7 @@ import (
 // So the agent must get further entries, or it erases the signatures on the partitions of a disk that it spares.
 type Protection struct {
 	Disks     []map[string]any // as the agent sees them; nil = not known
-	Spared    []bool           // for each of Disks
+	Spared    []bool           // for each of Disks; all paths to a disk are spared together
 	Unmatched []string         // the entries that match none of Disks, as JSON
 	Arrays    []string         // the software RAID volumes that the list names, as JSON
 	BySize    bool             // one of those names a size, which must be exact
@@ -54,6 +54,7 @@ func Protect(properties map[string]any, inventory []any) Protection {
 	if err != nil {
 		return p
 	}
+	p.Spared = list.covered(p.Disks)
 	p.entries, _ = properties[SkipKey].([]any)
 	for _, e := range p.entries {
 		entry, _ := e.(map[string]any)
@@ -61,13 +62,7 @@ func Protect(properties map[string]any, inventory []any) Protection {
 			p.Arrays = append(p.Arrays, show(name))
 			continue
 		}
-		found := false
-		for k, disk := range p.Disks {
-			if list[0].Matches(disk) {
-				p.Spared[k], found = true, true
-			}
-		}
-		if !found && p.Disks != nil {
+		if p.Disks != nil && !slices.ContainsFunc(p.Disks, list[0].Matches) {
 			p.Unmatched, p.BySize = append(p.Unmatched, show(entry)), p.BySize || entry["size"] != nil
 		}
 		p.ByName, list = p.ByName || entry["name"] != nil, list[1:]

@@ -103,9 +103,13 @@ func (p *planner) checkProtection(f *Flow, skip rootdevice.Protection) {
 			"Correct the entry, best by a serial number, or inspect the node if its disks have changed. If that disk is meant to be absent, set driver_info.%s to true",
 			strings.Join(skip.Unmatched, " and "), rootdevice.SkipKey, disks, node.AllowUnmatchedSkips))
 	}
-	if disk := skip.NamedAsRoot(p.n.Properties, p.n.InstanceInfo); disk != nil && f.Does(node.WritesRootDisk) {
-		p.report(ProblemProtection, "", unprotected, fmt.Sprintf("the root_device hints name %s, which properties.%s protects. "+
-			"Choose another root disk, or remove the disk from the list", rootdevice.Label(disk), rootdevice.SkipKey))
+	if disk := skip.NamedAsRoot(p.n.Properties, p.n.BoundInstanceInfo()); disk != nil && f.Does(node.WritesRootDisk) {
+		chosen := "the root_device hints name"
+		if !rootdevice.Identifies(p.n.Properties, p.n.InstanceInfo) {
+			chosen = "the last image was written to"
+		}
+		p.report(ProblemProtection, "", unprotected, fmt.Sprintf("%s %s, which properties.%s protects. "+
+			"Choose another root disk, or remove the disk from the list", chosen, rootdevice.Label(disk), rootdevice.SkipKey))
 	}
 	for _, st := range f.OnDisks {
 		members := rootdevice.ArrayMembers(st.RAID, skip.Disks)
@@ -117,17 +121,6 @@ func (p *planner) checkProtection(f *Flow, skip rootdevice.Protection) {
 			}
 		}
 	}
-}
-
-// CheckProtection repeats the plan's check for such a step just before it is sent. The plan may have had no disks, or another skip list.
-// allowUnmatched is the setting AllowUnmatchedSkips.
-func CheckProtection(st node.StepSpec, n *node.Node, disks []any, allowUnmatched bool) error {
-	p := &planner{n: n, policy: &node.Policy{AllowUnmatchedSkips: allowUnmatched}}
-	p.checkProtection(&Flow{OnDisks: p.diskSteps(st, true)}, rootdevice.Protect(n.Properties, disks))
-	if len(p.problems) == 0 {
-		return nil
-	}
-	return node.Refuse("RunStep", n, node.Invalid, "%s", p.problems[0].Reason)
 }
 
 // ProblemProtection is the kind of a problem that holds work on disks.

@@ -30,6 +30,9 @@ func (s *step) learn(l *node.Learned) error {
 	if l.Warning != "" {
 		s.fail("conductor", "%s", l.Warning)
 	}
+	if l.Note != "" {
+		s.history("conductor", l.Note, false)
+	}
 	s.learnBootSettings(l)
 	if l.BootStaged && n.Intent != nil {
 		n.Intent.ChecksBoot = true

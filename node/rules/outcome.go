@@ -159,7 +159,7 @@ func (s *step) flowDone(m node.Done) (node.Decision, error) {
 func (s *step) clearInstance() {
 	n := s.n
 	n.InstanceInfo, n.InstanceUUID, n.InstanceName, n.AllocationUUID = map[string]any{}, "", "", ""
-	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, "instance", "root_uuid_or_disk_id", "deploy_boot_mode", "is_whole_disk_image", node.RamdiskInstanceKey, node.VolumeInstanceKey, node.LeftInRamdiskKey)
+	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.DeployedKey, "root_uuid_or_disk_id", "deploy_boot_mode", "is_whole_disk_image", node.RamdiskInstanceKey, node.VolumeInstanceKey, node.LeftInRamdiskKey)
 	n.Installer = nil
 }
 

@@ -5,8 +5,6 @@ package loss
 
 import (
 	"slices"
-	"strings"
-	"time"
 
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
@@ -16,16 +14,17 @@ import (
 // disks decides the fates of a machine's disks.
 type disks struct {
 	*Loss
-	node      *node.Node
-	inventory []any
-	skip      rootdevice.Protection
-	rebuilt   bool // arrays have changed, so the inventory no longer shows what the agent sees
-	software  bool // the machine has software arrays, whose members are listed as disks of their own
+	node       *node.Node
+	inventory  []any
+	skip       rootdevice.Protection
+	rebuilt    bool // arrays have changed, so the inventory no longer shows what the agent sees
+	rearranged bool // a step of this flow has changed them
+	software   bool // the machine has software arrays, whose members are listed as disks of their own
 }
 
 func newDisks(l *Loss, n *node.Node, inventory []any) *disks {
 	d := &disks{Loss: l, node: n, inventory: inventory, skip: rootdevice.Protect(n.Properties, inventory)}
-	d.rebuilt, d.software = arraysAreNewer(n), hasSoftwareArrays(n, d.skip.Disks)
+	d.rebuilt, d.software = flowplan.ArraysAreNewer(n), hasSoftwareArrays(n, d.skip.Disks)
 	l.DisksKnown, l.ErasesUnknownDisks = len(inventory) > 0, l.ErasesUnknownDisks || d.skip.Disks == nil
 	for k, item := range inventory {
 		disk, _ := item.(map[string]any)
@@ -41,14 +40,8 @@ func newDisks(l *Loss, n *node.Node, inventory []any) *disks {
 	return d
 }
 
-// arraysAreNewer reports whether arrays were built or deleted after the last inspection.
-func arraysAreNewer(n *node.Node) bool {
-	changed, err := time.Parse(time.DateTime, text(n.RaidConfig["last_updated"]))
-	return err == nil && changed.After(n.InspectionFinishedAt)
-}
-
 func hasSoftwareArrays(n *node.Node, disks []map[string]any) bool {
-	listed := slices.ContainsFunc(disks, func(disk map[string]any) bool { return strings.HasPrefix(text(disk["name"]), "/dev/md") })
+	listed := slices.ContainsFunc(disks, rootdevice.IsArray)
 	volumes, _ := n.RaidConfig["logical_disks"].([]any)
 	return listed || slices.ContainsFunc(volumes, func(v any) bool {
 		volume, _ := v.(map[string]any)
@@ -92,13 +85,14 @@ func (d *disks) apply(st flowplan.DiskStep) {
 		d.writeRoot()
 	case node.BuildsArrays:
 		members := rootdevice.ArrayMembers(st.RAID, d.skip.Disks)
-		if d.rebuilt = true; slices.Contains(members, true) {
+		d.rebuilt, d.rearranged = true, true
+		if slices.Contains(members, true) {
 			d.mark(Erased, func(k int) bool { return members[k] })
 		} else {
 			d.risk(every, "Step %s builds arrays on disks that the plan cannot name.", name)
 		}
 	case node.ChangesArrays:
-		d.rebuilt = true
+		d.rebuilt, d.rearranged = true, true
 		d.risk(every, "Step %s can destroy the data of RAID arrays, also on protected disks. The inventory does not show their members.", name)
 	case node.Installs:
 		d.risk(every, "The installer may erase all disks: only its answer file decides which.")
@@ -124,7 +118,7 @@ func (d *disks) erase() {
 	d.mark(Erased, d.unprotected)
 	switch {
 	case d.software && slices.Contains(d.skip.Spared, true):
-		d.risk(every, "A software array is erased also if it lies on a protected disk. Protect the array by its volume_name.")
+		d.risk(every, "A software array may lie on a protected disk, which can stop the erasure. Protect the array by its volume_name.")
 	case d.rebuilt && d.DisksKnown:
 		d.risk(every, "RAID arrays have changed since the last inspection, so the agent may see other disks. Inspect the node again.")
 	}
@@ -135,13 +129,42 @@ func (d *disks) writeRoot() {
 		return
 	}
 	root, _ := rootdevice.Choose(d.inventory, d.node.Properties, d.node.InstanceInfo)
-	if root == nil || d.rebuilt || d.skip.Disks == nil {
+	written, recorded := d.node.WrittenDisk()
+	recorded = recorded && !d.rearranged
+	if recorded {
+		root = rootdevice.Find(written.Identity, d.skip.Disks)
+	}
+	if recorded && root == nil {
+		d.ErasesUnknownDisks = true
+		d.warn("The image goes to the disk of the last image, which the inventory does not list. If that disk is gone, nothing is written.")
+		return
+	}
+	outdated := d.rebuilt && !recorded
+	if root == nil || outdated || d.skip.Disks == nil {
 		d.risk(d.unprotected, "The inventory does not show which disk the agent chooses for the image.")
 		return
 	}
-	d.mark(Written, func(k int) bool { return d.skip.Disks[k]["name"] == root["name"] })
-	if strings.HasPrefix(text(root["name"]), "/dev/md") {
+	isRoot := func(k int) bool { return rootdevice.Same(d.skip.Disks[k], root) }
+	named := recorded || rootdevice.Identifies(d.node.Properties, d.node.InstanceInfo)
+	if len(d.skip.Unmatched) > 0 && d.node.Deployed() && !named {
+		d.risk(isRoot, "While an entry of skip_block_devices matches no disk, the image needs root_device hints by serial number, or %s.", node.AllowUnmatchedSkips)
+		return
+	}
+	d.mark(Written, isRoot)
+	if rootdevice.IsArray(root) {
 		d.risk(every, "The root disk is a software array, and the inventory does not show its members.")
+	}
+}
+
+// warnOfChecks says what the running agent cannot confirm, and what it may still stop.
+func (d *disks) warnOfChecks() {
+	if d.skip.Disks != nil && d.node.Summary().Serial == "" {
+		d.warn("The machine is unconfirmed: it has no serial number to compare with its agent's.")
+	}
+	for k, disk := range d.skip.Disks {
+		if rootdevice.Remote(disk) && d.Disks[k].Fate != Spared {
+			d.warn("A disk is a volume of a SAN. If a node in use has it too, the flow stops before it changes that disk.")
+		}
 	}
 }
 

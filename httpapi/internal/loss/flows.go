@@ -102,6 +102,7 @@ func (l *Loss) addFlow(n *node.Node, f *flowplan.Flow, inventory func() []any) {
 		d.apply(st)
 	}
 	d.warnOfProtection()
+	d.warnOfChecks()
 	if len(l.Disks) > maxDisks {
 		l.warn("Only %d of %d disks are shown.", maxDisks, len(l.Disks))
 		l.Disks, l.ErasesUnknownDisks = slices.Clone(l.Disks[:maxDisks]), true

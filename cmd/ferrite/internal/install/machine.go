@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
-	"time"
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
@@ -25,13 +24,10 @@ func (o Order) machine(ctx context.Context, api *client.Client, n *client.Node) 
 		UUID: n.UUID, Name: n.Name, ProvisionState: n.ProvisionState, Maintenance: n.Maintenance, Interfaces: map[string]string{"deploy": n.DeployInterface},
 		Properties: n.Properties, InstanceInfo: n.InstanceInfo, NetworkData: n.NetworkData, RaidConfig: n.RaidConfig, TargetRaidConfig: n.TargetRaidConfig,
 	}
-	if n.InspectionFinishedAt != nil {
-		m.InspectionFinishedAt = *n.InspectionFinishedAt
-	}
 	if o.Drive != nil {
 		m.Node = m.WithDrive(o.Drive)
 	}
-	m.Image, m.Now, m.FromMemory = o.content, time.Now(), n.DeployInterface == "ramdisk"
+	m.Image, m.FromMemory = o.content, n.DeployInterface == "ramdisk"
 	m.WritesDisks = !m.FromMemory && !cmdutil.LeavesDisks(n.DeployInterface)
 	m.OwnSteps = n.DeployInterface == "custom-agent" || n.DeployInterface == "bootc"
 	found, err := readInventory(ctx, api, n.UUID, o.Request.RootDisk != "")

@@ -1,0 +1,91 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package direct
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+
+	"ferrite/bmc"
+	"ferrite/deploy/agent"
+	"ferrite/deploy/internal/recognize"
+	"ferrite/internal/rootdevice"
+	"ferrite/node"
+)
+
+const hardwareInfo = "get_hardware_info"
+
+// listing is what a running agent reports about its machine, in the layout of an inventory; nil = it cannot report that.
+type listing map[string]any
+
+func (l listing) disks() []any {
+	disks, _ := l["disks"].([]any)
+	return disks
+}
+
+// recognized returns the listing of a node's agent, unless that runs on another machine (D1). The note is for the node's history.
+func (r *runner) recognized(ctx context.Context, a *agent.Agent, n *node.Node) (_ listing, note string, _ error) {
+	l, err := list(ctx, a)
+	e, byAgent := errors.AsType[*agent.Error](err)
+	unanswered := byAgent && e.Sent && ctx.Err() == nil
+	if unanswered && !rootdevice.HasSkipList(n.Properties) { // a slow listing proves nothing, and the next command shows whether the agent is gone
+		return nil, "", nil
+	}
+	if err != nil {
+		return nil, "", gone(err, err)
+	}
+	if l == nil || r.cfg.Around == nil {
+		return l, "", nil
+	}
+	note, err = recognize.Compare(r.cfg.Around(n), r.cfg.Drivers, l)
+	if err != nil {
+		return nil, "", bmc.LastingError{Err: err}
+	}
+	return l, note, nil
+}
+
+// list asks an agent for its hardware. That can take longer than a permit lasts, and a new permit starts the step again. So an answer
+// that is still in the agent's list of commands is used again, as long as it holds.
+func list(ctx context.Context, a *agent.Agent) (listing, error) {
+	said, _ := a.Commands(ctx) // without them, the agent is asked anew
+	answer, holds := currentListing(said.Commands)
+	var err error
+	if !holds {
+		answer, err = tell(ctx, a, "poll."+hardwareInfo, nil)
+	}
+	if err == nil && !answer.Ended() {
+		answer, err = a.Wait(ctx, answer.ID)
+	}
+	if agent.Is(err, agent.Missing) {
+		return nil, nil
+	}
+	return listingOf(answer), err
+}
+
+// currentListing finds a listing that nothing but erasures has followed. Any other step may have changed the disks, and a second
+// question for the steps begins another flow, for which fast track may have kept the agent for weeks.
+func currentListing(commands []agent.Command) (_ agent.Command, found bool) {
+	flows := 0
+	for _, c := range slices.Backward(commands) {
+		switch {
+		case c.Name == hardwareInfo:
+			return c, flows <= 1
+		case strings.HasSuffix(c.Name, "_steps"):
+			flows++
+		case node.StockSteps[c.Step.Interface+"."+c.Step.Name] != node.ErasesDisks:
+			return agent.Command{}, false
+		}
+	}
+	return agent.Command{}, false
+}
+
+func listingOf(c agent.Command) (l listing) {
+	if c.Status != agent.Succeeded || json.Unmarshal(c.Result, &l) != nil {
+		return nil
+	}
+	return l
+}

@@ -1,0 +1,34 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package persistence
+
+import (
+	"ferrite/inventory"
+	"ferrite/node"
+)
+
+// AroundMachine returns the records that an agent's report is compared with: the node's ports and inventory, and the other nodes.
+func AroundMachine(s Store, n *node.Node) inventory.Around {
+	at := inventory.Around{Node: n, Ports: Of[inventory.Port](s, n.UUID), Groups: Of[inventory.Portgroup](s, n.UUID)}
+	at.Hardware, _ = One[inventory.Hardware](s, n.UUID)
+	at.Nodes = func(which func(*node.Node) bool) (count int) {
+		s.Nodes(nil, func(other *node.Node) bool {
+			if which(other) {
+				count++
+			}
+			return true
+		})
+		return count
+	}
+	at.PortHolder = func(mac string) *node.Node {
+		key, _ := s.Holder("mac/" + mac)
+		port, found := One[inventory.Port](s, key.ID)
+		if !found {
+			return nil
+		}
+		holder, _ := s.Node(port.NodeUUID)
+		return holder
+	}
+	return at
+}
