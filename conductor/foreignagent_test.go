@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -120,6 +121,8 @@ func TestAForeignAgentGetsNoStep(t *testing.T) { // D1
 			name := r.inspected(i, ownDisk(i))
 			r.farm.SetDrives(i+1, ownDisk(i+1))
 			r.set(name, "/driver_info/ipmi_address", fmt.Sprintf("%q", r.bmcs.Addr(i+1).Addr()))
+			time.Sleep(2 * time.Minute) // the power sync finds the other machine
+			r.set(name, "/driver_info/accept_machine", "true")
 			r.move(name, "inspect", "", "inspect failed", "seems to run on another machine")
 			r.want(200, "GET", "nodes/"+name+"/inventory", "", fmt.Sprintf(`"DISK%d"`, i))
 			r.accept(name)
