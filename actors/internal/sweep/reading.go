@@ -25,10 +25,10 @@ type reading struct {
 type request struct {
 	rev       node.Rev // of the expected record
 	began     time.Time
-	lostTurns uint32   // consecutive failures of regular readings; a result includes its own
-	extra     bool     // it comes between two turns, so its failure uses up no retry
-	question  Question // from what the answer shows of the machine
-	foreign   bool     // the answer may be another machine's
+	lostTurns uint32        // consecutive failures of regular readings; a result includes its own
+	extra     bool          // it comes between two turns, so its failure uses up no retry
+	question  node.Question // from what the answer shows of the machine
+	foreign   bool          // the answer may be another machine's
 }
 
 // result is a finished reading. It is a copy, because the next reading may begin while this one is judged.

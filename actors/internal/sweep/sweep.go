@@ -34,13 +34,13 @@ type Config struct {
 	Latency  *latency.Table
 	Logger   *slog.Logger
 	Clock    func() time.Time
-	Self     node.Owner              // without an epoch
-	Members  func() []node.Owner     // the living conductors, this one included
-	Wanted   func(*node.Node) bool   // reports whether a node is this conductor's; nil = all are
-	Shared   func(*node.Node) string // names the other nodes with the same machine (S15)
-	Identify func(string, Question)  // has the machine of a node identified; it must not block. nil = none is
-	Settle   time.Duration           // how long a subnet must be healthy before other conductors learn of it
-	Hints    bool                    // Hint will be called, so addresses are indexed
+	Self     node.Owner                  // without an epoch
+	Members  func() []node.Owner         // the living conductors, this one included
+	Wanted   func(*node.Node) bool       // reports whether a node is this conductor's; nil = all are
+	Shared   func(*node.Node) string     // names the other nodes with the same machine (S15)
+	Identify func(string, node.Question) // has the machine of a node identified; it must not block. nil = none is
+	Settle   time.Duration               // how long a subnet must be healthy before other conductors learn of it
+	Hints    bool                        // Hint will be called, so addresses are indexed
 }
 
 // Settings are the options that can change while a sweep runs.

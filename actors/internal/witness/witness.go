@@ -13,7 +13,6 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"ferrite/actors/internal/sweep"
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -42,29 +41,18 @@ type Witness struct {
 
 	mu      sync.Mutex // guards below
 	open    map[string]bool
-	running map[sweep.Question]int
+	running map[node.Question]int
 }
 
 // New returns a Witness.
 func New(cfg Config) *Witness {
-	return &Witness{cfg: cfg, learning: rate.NewLimiter(learnRate, learnRate), open: map[string]bool{}, running: map[sweep.Question]int{}}
+	return &Witness{cfg: cfg, learning: rate.NewLimiter(learnRate, learnRate), open: map[string]bool{}, running: map[node.Question]int{}}
 }
 
-// Expected implements bmc.Witness. The present record counts, because an operation keeps the one that it began with.
+// Expected implements bmc.Witness.
 func (w *Witness) Expected(n *node.Node) node.Identity {
-	known := n.Machine
-	if now, ok := w.cfg.Node(n.UUID); ok && now.Rev > n.Rev && now.Machine != nil {
-		known = now.Machine
-	}
-	if known == nil {
-		return node.Identity{}
-	}
-	// The gate has passed this work before anybody knew of the other machine, so the tolerance for a new address is not for it (I4).
-	unaware := n.OtherMachine() == nil
-	if unaware && (n.FlowUnderWay() != nil || n.Intent != nil && n.Intent.Sync) {
-		return known.Identity
-	}
-	return known.Expected()
+	now, _ := w.cfg.Node(n.UUID)
+	return n.ExpectedMachine(now)
 }
 
 // Reconsider implements bmc.Witness.
@@ -109,13 +97,13 @@ func (w *Witness) report(ctx context.Context, n *node.Node, seen node.Identity) 
 }
 
 // Ask has a question of the power sync answered, if there is room for it. It does not block.
-func (w *Witness) Ask(uuid string, q sweep.Question) {
+func (w *Witness) Ask(uuid string, q node.Question) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.open[uuid] || w.running[q] == atOnce {
 		return
 	}
-	if q == sweep.Learn && !w.learning.Allow() {
+	if q == node.LearnMachine && !w.learning.Allow() {
 		return
 	}
 	w.open[uuid] = true
@@ -129,7 +117,7 @@ func (w *Witness) Ask(uuid string, q sweep.Question) {
 	}()
 }
 
-func (w *Witness) answer(uuid string, q sweep.Question) {
+func (w *Witness) answer(uuid string, q node.Question) {
 	defer func() {
 		if p := recover(); p != nil { // the answers of one BMC must not end the conductor
 			w.cfg.Logger.Error("the identification of a machine failed in our own code", "node", uuid, "panic", p, "stack", string(debug.Stack()))
@@ -142,12 +130,12 @@ func (w *Witness) answer(uuid string, q sweep.Question) {
 	ctx, cancel := context.WithTimeout(w.cfg.Context, patience)
 	defer cancel()
 	var err error
-	if other := n.OtherMachine(); q == sweep.Review && other != nil {
+	if other := n.OtherMachine(); q == node.ReviewMachine && other != nil {
 		err = w.report(ctx, n, other.Identity)
 	} else {
 		_, err = w.Identify(ctx, n)
 	}
-	if err != nil && q == sweep.Compare && w.cfg.Context.Err() == nil {
+	if err != nil && q == node.CompareMachine && w.cfg.Context.Err() == nil {
 		w.cfg.Logger.Warn("a BMC shows another machine, which could not be identified: its readings are ignored", "node", uuid, "error", err)
 	}
 }
