@@ -12,7 +12,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
-	"ferrite/deploy/internal/recognize"
+	"ferrite/deploy/recognize"
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
 )

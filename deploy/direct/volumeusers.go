@@ -4,11 +4,10 @@
 package direct
 
 import (
-	"slices"
 	"time"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 )
 
 // remoteDisks holds the remote disks in the inventories of the nodes in use, by UUID. Inventories lie on the conductor's disk, and that
@@ -27,19 +26,14 @@ func (r *runner) userOf(n *node.Node, disk map[string]any) *node.Node {
 	}
 	var inUse []*node.Node
 	r.cfg.Around(n).Nodes(func(other *node.Node) bool {
-		if other.InUse() {
+		if flowplan.KeepsVolumes(other) {
 			inUse = append(inUse, other)
 		}
 		return false
 	})
 	volumes := r.volumesOf(inUse)
-	isDisk := func(identity map[string]any) bool { return rootdevice.Find(identity, []map[string]any{disk}) != nil }
 	for _, other := range inUse {
-		if other.UUID == n.UUID || !n.Trusts(other) { // A6
-			continue
-		}
-		root, _ := other.WrittenDisk()
-		if slices.ContainsFunc(volumes[other.UUID].disks, isDisk) || isDisk(root.Identity) || rootdevice.ProtectsByIdentity(other.Properties, disk) {
+		if flowplan.HoldsVolume(n, other, volumes[other.UUID].disks, disk) {
 			return other
 		}
 	}
@@ -53,20 +47,10 @@ func (r *runner) volumesOf(nodes []*node.Node) remoteDisks {
 	for _, n := range nodes {
 		known, ok := earlier[n.UUID]
 		if !ok || !known.inspected.Equal(n.InspectionFinishedAt) {
-			known = inventoriedVolumes{inspected: n.InspectionFinishedAt, disks: remoteIdentities(r.cfg.Disks(n.UUID))}
+			known = inventoriedVolumes{inspected: n.InspectionFinishedAt, disks: flowplan.RemoteIdentities(r.cfg.Disks(n.UUID))}
 		}
 		all[n.UUID] = known
 	}
 	r.volumes.Store(all)
 	return all
-}
-
-func remoteIdentities(inventory []any) (identities []map[string]any) {
-	disks := rootdevice.AgentDisks(inventory)
-	for _, disk := range disks {
-		if rootdevice.Remote(disk) {
-			identities = append(identities, rootdevice.Identity(disk, disks))
-		}
-	}
-	return identities
 }

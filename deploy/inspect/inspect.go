@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/deploy/internal/recognize"
+	"ferrite/deploy/recognize"
 	"ferrite/internal/prose"
 	"ferrite/inventory"
 	"ferrite/node"

@@ -86,7 +86,7 @@ var house = map[string]place{
 	"deploy/internal/padded": {0, nil, "reads a file format"},
 	"deploy/preflight":       {1, []string{"bmc", "node", "node/flowplan", "openstack", "persistence"}, "asks other servers about the files of a plan; it knows no kind of server"},
 	"deploy/webhook":         {1, nil, "one HTTP request from the arguments of a rule"},
-	"deploy/inspect":         {2, append([]string{"inventory/wire", "internal/lldp", "deploy/internal/recognize"}, rules...), "inventory to changes, without IO; rules name fields as the API does"},
+	"deploy/inspect":         {2, append([]string{"inventory/wire", "internal/lldp", "deploy/recognize"}, rules...), "inventory to changes, without IO; rules name fields as the API does"},
 	"inventory/wire":         {1, rules, "Ironic's JSON of nodes and ports, both ways"},
 	"notify":                 {1, rules, "notices of the rules become Ironic's notifications"},
 	"notify/embedded":        {1, nil, "a NATS server knows nothing of ours"},
@@ -114,7 +114,7 @@ var house = map[string]place{
 	"fleet/bulk":                    {2, contracts, "runs bulk jobs from their records; the API sends each request for it"},
 	"client":                        {2, []string{"console/stream", "node"}, "the API from outside: its words, none of the server"},
 	"console":                       {2, contracts, "shares and records serial lines; the actors decide when one opens"},
-	"deploy/direct":                 {2, append([]string{"deploy/configdrive", "deploy/internal/recognize", "deploy/image", "deploy/imageserver", "deploy/imageserver/registry"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
+	"deploy/direct":                 {2, append([]string{"deploy/configdrive", "deploy/recognize", "deploy/image", "deploy/imageserver", "deploy/imageserver/registry"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
 	"fleet/drift":                   {2, contracts, "keeps baselines and compares nodes with them; its caller supplies the readers of BMCs"},
 	"fleet/enroll":                  {2, contracts, "reads lists of machines and checks them by the tables of the API; it sends nothing"},
 	"fleet/enroll/export":           {2, append([]string{"fleet/enroll"}, contracts...), "writes nodes in the columns that enroll reads"},
@@ -166,7 +166,7 @@ var house = map[string]place{
 
 	"internal/launch/launchtest": {0, nil, "ties processes to a test, so that package launch stays free of package testing"},
 
-	"deploy/internal/recognize": {1, rules, "compares an agent's report with the records, for flows and inspections alike"},
+	"deploy/recognize": {1, rules, "compares an agent's report with the records, for flows and inspections alike"},
 
 	"deploy/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
 
