@@ -75,12 +75,15 @@ func (s *step) compareMachine(seen node.Identity) {
 func (s *step) ownersOf(seen, changed node.Identity, agrees bool) []*node.Node {
 	f := &s.env.Facts
 	otherWays := f.Drivers.OtherWays(s.n, f.Holders)
+	// A typing error, or the first of two corrections, also gives two nodes one address, and a default value may be all that agrees.
+	known := s.n.Machine
+	mayBeUpdate := agrees && !known.Readdressed && (known.Other == nil || !known.Other.Taken)
 	return slices.DeleteFunc(slices.Clone(f.Holders), func(h *node.Node) bool {
 		// An update may give a whole rack one GUID. The serial numbers then still tell the machines apart.
-		differs := h.Machine.Source == s.n.Machine.Source && h.Machine.Conflicts(seen)
+		differs := h.Machine.Source == s.n.Machine.Source && h.Machine.Changes(seen).Serial != ""
 		// A second node of this machine has only learned of the update first.
 		second := f.Drivers.MachineOf(h) == f.Drivers.MachineOf(s.n) || slices.Contains(otherWays, h)
-		return !h.Machine.Shares(changed) || differs || agrees && second
+		return !h.Machine.Shares(changed) || differs || mayBeUpdate && second
 	})
 }
 
@@ -132,6 +135,12 @@ func (s *step) stopAt(known node.KnownMachine, seen node.Identity, owners []*nod
 	if isNews {
 		s.fail("monitoring", "%s", other.Note)
 	}
+}
+
+// ignoresReadings reports whether the power state of the machine that answers must stay out of the record (I3). One at a new address
+// counts, but cannot show that the node's own machine is still free (L6).
+func ignoresReadings(n *node.Node) bool {
+	return n.WrongMachine() || n.OtherMachine() != nil && n.Unread
 }
 
 // watchesTask reports whether the node waits for its BMC's work. Another BMC would show that nothing is written (S17).

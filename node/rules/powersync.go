@@ -21,7 +21,7 @@ func (s *step) onSyncSample(m node.SyncSample) (node.Decision, error) {
 	if m.Rev != s.old.Rev || node.SyncSkipped(n) != "" { // P3: compared under an older record
 		return node.Decision{}, nil
 	}
-	if n.WrongMachine() && !m.Failed { // I3
+	if ignoresReadings(n) && !m.Failed {
 		return node.Decision{}, nil
 	}
 	if s.keepRefusal(m.Refused); !m.Failed { // it answers within a session
@@ -188,7 +188,7 @@ func (s *step) onRecoverySample(m node.RecoverySample) (node.Decision, error) {
 	if !usable || !valid || !node.Recovering(s.n) {
 		return node.Decision{}, nil
 	}
-	if s.n.WrongMachine() { // I3
+	if ignoresReadings(s.n) {
 		return node.Decision{}, nil
 	}
 	s.n.Maintenance, s.n.MaintenanceReason, s.n.Fault, s.n.Refused, s.n.Unproven = false, "", "", nil, false
