@@ -61,9 +61,13 @@ func (c *comparison) judge() (foreign bool, owner *node.Node) {
 	if twins > 1 || twins == 1 && c.serial == agrees { // a number that several machines have
 		c.serial = silent
 	}
+	_, neighbour := c.others(c.hasBMC)
+	atNeighbour := neighbour != nil && c.atStrangeBMC()
 	switch {
 	case c.serial == differs && twin != nil:
 		return true, twin
+	case c.disks == differs && atNeighbour: // an equal serial number is then a default that no other record has yet
+		return true, neighbour
 	case c.serial == agrees && c.was.serial != "":
 		return false, nil
 	case c.cards == differs && c.cardHolder() != nil: // the node's BMC has started the machine of another node's ports
@@ -72,8 +76,7 @@ func (c *comparison) judge() (foreign bool, owner *node.Node) {
 		return false, nil
 	case c.address == agrees && c.cards == agrees: // the board and the disks may both be new
 		return false, nil
-	}
-	if _, neighbour := c.others(c.hasBMC); neighbour != nil && c.atStrangeBMC() {
+	case atNeighbour, neighbour != nil && c.disks == differs && c.address != agrees: // the inventory's address may have been exchanged since
 		return true, neighbour
 	}
 	// One part that differs is a repair.
@@ -184,7 +187,8 @@ func (c *comparison) hasSerial(other *node.Node) bool {
 }
 
 func (c *comparison) hasBMC(other *node.Node) bool {
-	return other.LoggedIn() && slices.Contains(c.now.bmcs, c.drivers.BMCAddress(other)) // A6
+	hasSay := other.LoggedIn() || c.Node.Trusts(other) // A6; a machine that is enrolled as in use may never have been verified
+	return hasSay && slices.Contains(c.now.bmcs, c.drivers.BMCAddress(other))
 }
 
 // cardHolder returns another node that has a port for one of the agent's cards; nil = there is none.

@@ -87,7 +87,7 @@ func TestOnlyAContradictionStopsAnAgent(t *testing.T) { // D1
 		"a placeholder on a new board": {was: inspected, now: machine("Default string", "", ownCard)},
 		"a rack's number on it":        {was: inspected, now: machine("SAME", own, ownCard, "a1", "a2"), others: rack},
 		"a sibling's chassis":          {now: machine("B", "", ownCard, "x"), others: b},
-		"an address without a login":   {now: machine("X", next, ownCard), others: with(func(n *node.Node) { n.Unproven = true })},
+		"an address without a login":   {now: machine("X", next, ownCard), others: with(func(n *node.Node) { n.Unproven, n.PlacedOwner = true, "red" })},
 		"the BMC of a child":           {now: machine("X", next, ownCard), others: with(func(n *node.Node) { n.ParentNode = "a" })},
 		"a project's serial number":    {was: inspected, now: machine("B", own, ownCard, "a1"), others: with(func(n *node.Node) { n.PlacedOwner = "red" })},
 
@@ -95,6 +95,9 @@ func TestOnlyAContradictionStopsAnAgent(t *testing.T) { // D1
 		"one disk came with a card":  {was: inspected, now: machine("X", "", ownCard, "a1", "x"), stop: "on another machine"},
 		"another node's board":       {was: inspected, now: machine("B", own, ownCard, "a1", "a2"), others: b, stop: "machine of node b"},
 		"another node's BMC":         {now: machine("X", next, ownCard), others: b, stop: "machine of node b"},
+		"an unverified node's BMC":   {now: machine("X", next, ownCard), others: with(func(n *node.Node) { n.ProvisionState = node.Enroll }), stop: "machine of node b"},
+		"a default seen only once":   {was: inspected, now: machine("A", next, ownCard, "x"), others: b, stop: "machine of node b"},
+		"an address given up since":  {was: machine("", next, ownCard, "a1"), now: machine("", next, ownCard, "x"), others: b, stop: "machine of node b"},
 		"another node's card":        {now: machine("X", own, otherCard), others: b, serial: "X", stop: "machine of node b"},
 		"a rack's number hides none": {was: machine("SAME", own, ownCard, "a1"), now: machine("SAME", hidden, ownCard, "x"), others: rack, stop: "on another machine"},
 	} {
