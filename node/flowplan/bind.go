@@ -35,7 +35,6 @@ type binder struct {
 func Bind(st node.StepSpec, n *node.Node, l Listing) (*node.Node, error) {
 	b := &binder{listing: l, asked: n, n: n.Clone()}
 	b.Earlier, b.Present = rootdevice.AgentDisks(l.Inventory), rootdevice.AgentDisks(l.Present)
-	b.n.InstanceInfo = n.BoundInstanceInfo()
 	p := &planner{n: b.n, policy: &node.Policy{AllowUnmatchedSkips: l.AllowUnmatched}}
 	b.listing.AllowUnmatched = p.allowsUnmatched()
 	flow, disks := &Flow{OnDisks: p.diskSteps(st, true)}, l.Inventory
@@ -51,6 +50,7 @@ func Bind(st node.StepSpec, n *node.Node, l Listing) (*node.Node, error) {
 	if len(p.problems) > 0 {
 		return nil, node.Refuse("RunStep", n, node.Invalid, "%s", p.problems[0].Reason)
 	}
+	b.n.InstanceInfo = n.BoundInstanceInfo() // only now, so that a refusal does not take these hints for the operator's
 	if b.Present == nil {
 		return b.n, nil
 	}

@@ -13,7 +13,7 @@ import (
 // This file says which other node keeps a node from destroying a remote disk (D4).
 
 // KeepsVolumes reports whether a node's remote disks may hold a tenant's data.
-func KeepsVolumes(n *node.Node) bool { return n.InUse() }
+func KeepsVolumes(n *node.Node) bool { return n.InUse() || n.Suspect }
 
 // HoldsVolume reports whether another node has a remote disk of n, runs from it or protects it. inventoried are its RemoteIdentities.
 func HoldsVolume(n, other *node.Node, inventoried []map[string]any, disk map[string]any) bool {
