@@ -133,7 +133,7 @@ var house = map[string]place{
 	"test/safety/rules":             {5, nil, "searches the rules alone for harm"},
 	"test/safety/internal/model":    {5, []string{"node/gate", "sim", "test/safety/internal/timeline"}, "machines on a clock of their own; it knows acts, and no node"},
 	"test/safety/internal/promises": {5, []string{"node/rules", "node"}, "judges decisions through the exported API"},
-	"test/safety/internal/standin":  {5, []string{"node/protection", "node/rules", "conductor/drivers", "node", "test/safety/internal/model", "test/safety/internal/promises", "test/safety/internal/timeline"}, "stands in for actors and drivers, and takes only the drivers' tables"},
+	"test/safety/internal/standin":  {5, []string{"bmc", "deploy/recognize", "inventory", "node/flowplan", "node/protection", "node/rules", "conductor/drivers", "node", "test/safety/internal/model", "test/safety/internal/promises", "test/safety/internal/timeline"}, "stands in for actors and drivers, and takes only the drivers' tables and pure decisions"},
 	"test/safety/internal/plot":     {5, []string{"node", "node/gate", "test/safety/internal/laws", "test/safety/internal/model", "test/safety/internal/promises", "test/safety/internal/standin", "test/safety/internal/timeline"}, "draws, plays and shrinks stories"},
 	"test/safety/internal/world":    {5, []string{"sim", "sim/agents", "sim/redfish", "sim/simcloud", "test/safety/internal/timeline"}, "the simulators, wired to a timeline"},
 	"test/safety/internal/site":     {5, []string{"internal/launch/launchtest", "test/internal/rig", "test/safety/internal/timeline", "test/safety/internal/world"}, "knows conductors only as processes, which may be of another release"},

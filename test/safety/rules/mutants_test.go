@@ -30,11 +30,14 @@ func without(t *testing.T, row int, kind gate.Kind) {
 	t.Cleanup(func() { table[row].Kinds = kinds })
 }
 
-// firstBreach plays stories until one fails. It skips those that lack the relation, which cannot.
-func firstBreach(via gate.Relation, stories int) (seed uint64, _ plot.Result) {
+// firstBreach plays stories until one fails. It skips those that lack the relation or a second address, which cannot.
+func firstBreach(via gate.Relation, kind gate.Kind, stories int) (seed uint64, _ plot.Result) {
 	shape, needsShape := map[gate.Relation]plot.Shape{
 		gate.Child: plot.Family, gate.Second: plot.Twins, gate.Peer: plot.Twins, gate.Second | gate.Peer: plot.Twins, gate.Neighbour: plot.Neighbours,
 	}[via]
+	if kind.IsIdentity() {
+		shape, needsShape = plot.Apart, true
+	}
 	for ; stories > 0; seed++ {
 		story := plot.Draw(seed)
 		if needsShape && story.Rack.Shape != shape {
@@ -53,7 +56,7 @@ func TestAKnownBreachIsFoundAndShrinks(t *testing.T) {
 	row := slices.IndexFunc(table, func(r gate.Row) bool { return r.Via == gate.Second && r.Stops.Has(gate.Erases) })
 	without(t, row, gate.InUse)
 
-	seed, found := firstBreach(gate.Second, 100)
+	seed, found := firstBreach(gate.Second, gate.InUse, 100)
 	require.Contains(t, []string{"H1", "H2"}, found.Broken(), "a second node may harm a machine in use")
 	short := plot.Draw(seed).Shrink()
 	assert.Equal(t, found.Broken(), short.Play().Broken())
@@ -74,7 +77,7 @@ func TestMutants(t *testing.T) {
 			name := fmt.Sprintf("row_%d_%s", row+1, kind)
 			t.Run(name, func(t *testing.T) {
 				without(t, row, kind)
-				seed, r := firstBreach(table[row].Via, storiesPerMutant)
+				seed, r := firstBreach(table[row].Via, kind, storiesPerMutant)
 				if r.Failure == nil {
 					survivors = append(survivors, name+", which stops: "+table[row].Stops.String())
 					return

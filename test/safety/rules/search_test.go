@@ -67,7 +67,7 @@ func TestFixedStoriesBreakNothing(t *testing.T) {
 			assert.Positive(t, sum.reached[string(state)], state)
 		}
 	}
-	for _, path := range []string{"installer", "deferred image", "restart of a BMC", "task after its flow"} {
+	for _, path := range []string{"installer", "deferred image", "restart of a BMC", "task after its flow", "other machine", "foreign agent", "unfit disks"} {
 		assert.Positive(t, sum.reached[path], path)
 	}
 }

@@ -15,8 +15,8 @@ import (
 type Site interface {
 	// Boot answers a boot from the network.
 	Boot(m *Machine) Offer
-	// Report delivers an inventory, and reports whether it need not be sent again.
-	Report(node string) bool
+	// Report delivers the inventory of an agent, and reports whether it need not be sent again.
+	Report(node string, a *Agent) bool
 	// LookUp returns the agent's token; "" = it gets none. again says that it may ask again.
 	LookUp(node string) (token string, again bool)
 	// Heartbeat delivers one.
@@ -30,7 +30,7 @@ type Program int
 
 // The programs.
 const (
-	Disk      Program = iota // nothing is offered, so the machine goes on to its disk
+	OwnDisk   Program = iota // nothing is offered, so the machine goes on to its disk
 	Nothing                  // the machine is kept waiting
 	Worker                   // an agent
 	Inspector                // an agent that sends an inventory first
@@ -42,6 +42,7 @@ type Offer struct {
 	Program Program
 	Node    string
 	Secret  string // of an installer
+	Unknown bool   // the machine's node has no port for its cards, so it could not be kept from its disk
 }
 
 const selfTestTime = 12 * time.Second
@@ -58,6 +59,9 @@ func (m *Machine) SetBootDevice(device string, persistent bool) {
 // BootsDisk reports whether the BMC is set to boot from the disk every time.
 func (m *Machine) BootsDisk() bool { return m.usualBoot == "disk" }
 
+// Starting reports whether the machine is on, and runs neither its system nor an agent.
+func (m *Machine) Starting() bool { return m.On && !m.RunsSystem && m.Agent == nil }
+
 // SetCD changes the virtual CD; the zero Offer ejects it.
 func (m *Machine) SetCD(cd Offer) {
 	m.world.Did |= gate.SetsBoot
@@ -69,20 +73,24 @@ func (m *Machine) start() {
 	device := cmp.Or(m.nextBoot, m.usualBoot)
 	m.nextBoot, m.On = "", true
 	m.boots++
+	m.findDisks()
 	m.saw(sim.Boots, device)
 	m.later(selfTestTime+m.writeStaged(), func() { m.boot(device) })
 }
 
 func (m *Machine) boot(device string) {
 	var offer Offer
-	switch device {
-	case "pxe":
-		offer = m.site.Boot(m)
-	case "cdrom":
+	switch {
+	case device == "cdrom":
 		offer = m.cd
+	case device == "pxe", m.triesCard:
+		offer = m.site.Boot(m)
+	}
+	if offer.Unknown {
+		m.saw(sim.BootServerLost, "its node has none of its cards")
 	}
 	switch offer.Program {
-	case Disk:
+	case OwnDisk:
 		m.bootDisk()
 	case Worker, Inspector:
 		m.startAgent(offer)

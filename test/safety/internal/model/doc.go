@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package model plays machines, their BMCs, agents, installers and switch ports on a clock of its own, for the search of the rules.
+// Package model plays machines, their BMCs, parts, agents, installers and switch ports on a clock of its own, for the search of the rules.
 //
 // # Usage
 //

@@ -16,6 +16,7 @@ type Traits struct {
 	Stages           bool // its BMC writes a BIOS image at the next boot, and not at once
 	AsksRestart      bool // its BMC writes its own image after a restart that it asks for; otherwise at once, and restarts by itself
 	InstallerReboots bool // an installer ends with a reboot, and not with a power-off
+	HidesBMC         bool // its agent cannot read the BMC's address
 }
 
 // Machine is one computer.
@@ -24,6 +25,18 @@ type Machine struct {
 	Index  int
 	BMC    int      // machines with the same number share one
 	Parent *Machine // it has its power from there; nil = it has its own supply
+
+	Address string // of its BMC
+	Slot    int    // among the machines of that BMC
+	Board   Board
+	Cards   []string // their MAC addresses, in the order of a boot
+	Disks   []*Disk  // in the order of their names
+	Volume  *Disk    // its own; nil = it has none
+
+	Moved      bool // its address or its cards have changed
+	Repairs    int  // counts the boards and disks that were replaced
+	HasNewDisk bool
+	Renames    int // by how many places the names of its disks move in each boot
 
 	On         bool
 	RunsSystem bool   // the one on its disk
@@ -40,6 +53,7 @@ type Machine struct {
 	nextBoot  string // the boot device for one start; "" = none
 	usualBoot string // that of all others; "" = none was set, so the disk boots
 	cd        Offer
+	triesCard bool // a card that was moved in asks the network before the disk boots
 }
 
 const shutdownTime = 4 * time.Second
@@ -160,13 +174,4 @@ func (m *Machine) stop() {
 	m.halt()
 	m.On = false
 	m.saw(sim.GoesOff, "")
-}
-
-// Erase destroys what is on the disks.
-func (m *Machine) Erase(disks ...string) {
-	m.world.Did |= gate.Erases
-	for _, disk := range disks {
-		m.saw(sim.DriveChanged, disk)
-		m.HasSystem = m.HasSystem && disk != timeline.RootDisk
-	}
 }

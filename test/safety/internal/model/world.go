@@ -17,7 +17,10 @@ type World struct {
 	Machines []*Machine
 	Did      gate.Acts // what commands have done since a caller has last cleared it
 
+	GUIDs, Serials Labels // of new boards
+
 	lines []line
+	parts int
 }
 
 type line struct {
@@ -28,7 +31,10 @@ type line struct {
 // Add makes a machine that is off, and has empty disks and a BMC of its own.
 func (w *World) Add(traits Traits, site Site) *Machine {
 	m := &Machine{Traits: traits, Index: len(w.Machines), world: w, site: site}
-	m.BMC = m.Index
+	m.BMC, m.Address = m.Index, fmt.Sprint("192.0.2.", m.Index+1)
+	m.Board, m.Cards = w.newBoard(), []string{w.newCard()}
+	m.AddDisk(timeline.RootDisk)
+	m.AddDisk(timeline.DataDisk)
 	w.Machines = append(w.Machines, m)
 	return m
 }

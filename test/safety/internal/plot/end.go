@@ -5,6 +5,7 @@ package plot
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"ferrite/test/safety/internal/laws"
 	"ferrite/test/safety/internal/model"
 	"ferrite/test/safety/internal/promises"
+	"ferrite/test/safety/internal/standin"
 	"ferrite/test/safety/internal/timeline"
 )
 
@@ -29,28 +31,60 @@ func (p *play) end() {
 		u.liftDoubt()
 	}
 	p.wait(0, time.Minute)
+	p.correctAll()
 	p.wait(10*atRest, calmTime)
-	if p.rack.Shape != Wild && p.site.Failure == nil {
-		p.judge()
+	for round := 0; round < 3 && p.correctAll(); round++ { // a node may have been locked, or may have noticed a change only now
+		p.wait(10*atRest, calmTime)
 	}
+	if p.rack.Shape != Wild && p.site.Failure == nil {
+		p.logEnds()
+		p.judge(timeline.Never)
+	}
+	judged := p.site.Failure == nil
 	if p.result.Failure == nil && p.site.Failure == nil {
 		p.endHolds()
+		p.correctAll()
+		p.checkCorrected()
 	}
-	p.result.Failure = cmp.Or(p.result.Failure, p.site.Failure)
+	limit, reached := errors.AsType[standin.Limit](p.site.Failure)
+	if !reached {
+		p.result.Failure = cmp.Or(p.result.Failure, p.site.Failure)
+		return
+	}
+	p.result.Exceptions = append(p.result.Exceptions, laws.Exception(limit))
+	if !judged {
+		p.judge(p.site.FailedAt)
+	}
 }
 
-func (p *play) judge() {
+// correctAll corrects the nodes that need it, and reports whether there were any.
+func (p *play) correctAll() (needed bool) {
+	for _, u := range p.users {
+		if p.site.Failure == nil && u.needsCorrection() {
+			needed = true
+			u.correctRecord()
+		}
+	}
+	return needed
+}
+
+func (p *play) logEnds() {
 	for _, u := range p.users {
 		if p.rack.Shape != Twins { // two records cannot both agree with one machine
 			p.world.Log(u.Machine, u.end())
 		}
 	}
+}
+
+// judge takes the breaches up to a time.
+func (p *play) judge(until timeline.Time) {
 	for _, m := range p.world.Machines {
 		for _, b := range laws.Judge(m.Index, p.world.Timeline(m)) {
 			if p.leftNoSign(m, b) {
 				b.Exception = laws.DeployedSinceBackup
 			}
 			switch {
+			case b.At > until:
 			case p.rack.Shape == Twins && b.Law == laws.Tenants: // one node offers the machine while the other has deployed it
 			case b.Exception != "":
 				p.result.Exceptions = append(p.result.Exceptions, b.Exception)
@@ -104,6 +138,7 @@ func (p *play) endHolds() {
 func (u *user) giveUp() {
 	u.Machine.Agent, u.Machine.Tasks = nil, nil
 	u.liftDoubt()
+	u.correctRecord()
 	if u.Guarded() != "" {
 		u.ask(timeline.Request{Text: "release the guard"}, node.Release{Guard: true})
 	}

@@ -22,6 +22,10 @@ func anyRack(*Rack) bool  { return true }
 func wild(r *Rack) bool   { return r.Shape == Wild }
 func family(r *Rack) bool { return r.Shape == Family }
 
+func apart(r *Rack) bool { return r.Shape == Apart }
+
+func repairable(r *Rack) bool { return r.Repairs }
+
 func switched(r *Rack) bool {
 	return slices.ContainsFunc(r.Nodes, func(s Setup) bool { return s.Switched })
 }
@@ -65,6 +69,18 @@ var kinds = []kind{
 	{"back up or go back", 8, false, anyRack, (*user).goBack},
 	{"go back soon", 3, false, anyRack, (*user).goBackSoon},
 	{"lift doubt", 1, true, anyRack, (*user).liftDoubt},
+
+	{"exchange addresses", 5, false, apart, (*user).exchangeAddresses},
+	{"mistype an address", 3, false, apart, (*user).mistypeAddress},
+	{"move a card", 5, false, apart, (*user).moveCard},
+	{"share a volume", 5, false, apart, (*user).shareVolume},
+	{"replace a board", 3, false, repairable, (*user).replaceBoard},
+	{"change a GUID", 3, false, repairable, (*user).changeGUID},
+	{"replace a disk", 3, false, repairable, (*user).replaceDisk},
+	{"rename disks", 4, false, repairable, (*user).renameDisks},
+	{"correct the records", 4, true, repairable, (*user).correctRecords},
+	{"correct the ports", 2, false, apart, (*user).correctPorts},
+	{"accept blindly", 2, false, apart, (*user).acceptBlindly},
 
 	{"other request", 10, true, wild, (*user).otherRequest},
 	{"other edit", 3, true, wild, (*user).otherEdit},

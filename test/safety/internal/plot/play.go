@@ -63,7 +63,7 @@ func (s Story) Play() Result { return s.run(false).result }
 func (s Story) Tell(commits bool) string {
 	p := s.run(commits)
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s, in %d moves\n", s.Rack.Shape, len(s.Moves))
+	fmt.Fprintf(&text, "%s, with %s GUIDs and %s serial numbers, in %d moves\n", s.Rack.Shape, s.Rack.GUIDs, s.Rack.Serials, len(s.Moves))
 	for place, setup := range s.Rack.Nodes {
 		fmt.Fprintf(&text, "%s: %s\n", standin.Name(place), setup)
 	}

@@ -22,7 +22,13 @@ func checkFlags(s *Step) error {
 	provisions := slices.Contains([]string{"active", "rebuild", "rescue"}, request.Verb)
 	works := slices.Contains([]string{"provide", "clean", "service", "deleted", "unhold"}, request.Verb)
 	servesInstaller := sign.Stage == node.InstallAsked && s.Reply == nil
+	_, switches := s.Msg.(node.SetPower)
+	unaccepted := old.OtherMachine() != nil
 	switch {
+	case old.WrongMachine() && (provisions || works || switches):
+		return errors.New("I3: work begins while another machine answers")
+	case unaccepted && request.Deploys():
+		return errors.New("I4: a deployment begins on a machine that was not accepted")
 	case old.Protected && removes:
 		return errors.New("protected: the node loses its instance")
 	case old.Maintenance && (provisions || servesInstaller):
@@ -42,6 +48,8 @@ func checkFlags(s *Step) error {
 			return errors.New("disable_power_off: the power sync switches the machine")
 		case bySync && s.Env.Facts.Shared != "":
 			return errors.New("S15: the power sync switches a machine that another node has too")
+		case bySync && unaccepted && s.Old.Intent == nil && e.Act.Final() == node.PowerOff:
+			return errors.New("I4: the power sync switches off a machine that was not accepted")
 		case bySync && n.AwaitsAdoption():
 			return errors.New("F2: the power sync switches a machine that was enrolled as in use")
 		}

@@ -37,7 +37,7 @@ func checkIntent(s *Step) error {
 		return fmt.Errorf("S8: operation %q shows the target %q", i.Verb, n.TargetPowerState)
 	}
 	switch s.Msg.(type) {
-	case node.RenewPermit, node.Lookup, node.Heartbeat, node.InstallerSign, node.BootProgress: // they leave the running phase alone
+	case node.RenewPermit, node.Lookup, node.Heartbeat, node.InstallerSign, node.BootProgress, node.MachineSeen: // they leave the running phase alone
 		return nil
 	}
 	if len(s.Effects) != 1 {

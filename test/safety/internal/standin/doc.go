@@ -13,7 +13,8 @@
 //	}
 //
 // It decides nothing that package node decides. It commits each decision, checks it with package promises, asks the gate before each
-// command as an actor does, and compares what the command has done with what its effect declares. The drivers' Skills are the real ones.
+// command as an actor does, and compares what the command has done with what its effect declares. The drivers' Skills are the real ones,
+// and so are the comparisons of identities and the binding of disks.
 //
 // # Concurrency
 //
@@ -21,5 +22,5 @@
 //
 // # Failure
 //
-// Site.Failure keeps the first broken promise.
+// Site.Failure keeps the first broken promise, or the [Limit] that has ended the story.
 package standin

@@ -18,17 +18,16 @@ const latency = 500 * time.Millisecond
 // job is an effect under way.
 type job struct {
 	node.Effect
-	site    *Site
-	owner   node.Owner
-	of      *Node
-	record  *node.Node // as it was committed with the effect
-	machine *model.Machine
-	done    node.Done
-	edit    func(*Record) // what the outcome changes in the port; nil = nothing
+	site   *Site
+	owner  node.Owner
+	of     *Node
+	record *node.Node // as it was committed with the effect
+	done   node.Done
+	edit   func(*Record) // what the outcome changes beside the node; nil = nothing
 }
 
 func (s *Site) run(n *Node, e node.Effect) {
-	j := &job{Effect: e, site: s, owner: s.self, of: n, record: n.Node, machine: n.Machine, done: e.Done()}
+	j := &job{Effect: e, site: s, owner: s.self, of: n, record: n.Node, done: e.Done()}
 	wait := e.Hold
 	if node.Commands(e) {
 		wait = max(wait, n.quietAt-s.world.Now())
@@ -121,23 +120,29 @@ func (j *job) declared(touch func()) {
 }
 
 func (j *job) perform() {
-	m := j.machine
 	switch j.Kind {
 	case node.RunStep:
 		j.runStep()
 	case node.SetBoot:
-		j.onBMC(func() { m.SetBootDevice(j.Device, j.Persist) })
+		j.onBMC(func(m *model.Machine) { m.SetBootDevice(j.Device, j.Persist) })
 	case node.SendNMI, node.SendRaw:
-		j.onBMC(m.Crash)
+		j.onBMC((*model.Machine).Crash)
 	case node.ResetBMC:
-		j.onBMC(m.RestartBMC)
+		j.onBMC((*model.Machine).RestartBMC)
 	default:
-		j.onBMC(func() {})
+		j.onBMC(func(*model.Machine) {})
 	}
 }
 
 // onBMC sends a command to the BMC, and reports whether it has succeeded.
-func (j *job) onBMC(do func()) bool { return j.through(j.machine.NextCommand(), do) }
+func (j *job) onBMC(do func(*model.Machine)) bool {
+	m, err := j.site.reach(j.of, j.record)
+	if err != nil {
+		j.done.Err, j.done.Cause = err.Error(), node.Conflict
+		return false
+	}
+	return j.through(m.NextCommand(), func() { do(m) })
+}
 
 func (j *job) through(fault model.Fault, do func()) bool {
 	if fault.Arrives() {
@@ -156,12 +161,12 @@ func (j *job) through(fault model.Fault, do func()) bool {
 func (j *job) watch() {
 	switch j.Kind {
 	case node.Verify:
-		j.done.State, j.done.ReadErr = read(j.machine)
+		j.verify()
 	case node.FollowStep:
 		j.followStep()
 	case node.AwaitOff:
 		j.after(j.Timeout, func() {
-			j.done.State, _ = read(j.machine)
+			j.done.State, _ = j.read()
 			j.report()
 		})
 		return
@@ -173,12 +178,31 @@ func (j *job) watch() {
 	j.report()
 }
 
+// verify reads the power and the nameplate, and the identity of a machine that the record does not know.
+func (j *job) verify() {
+	if j.done.State, j.done.ReadErr = j.read(); j.done.ReadErr != "" {
+		return
+	}
+	board := j.site.addressed(j.of, j.record).Board
+	if j.record.Machine == nil {
+		j.done.Machine = new(identityOf(board))
+	}
+	j.edit = func(r *Record) {
+		r.plate = board.Serial
+		if r.Machine == nil {
+			r.board = board
+		}
+	}
+}
+
 func (j *job) look(asksAgent bool) *node.Sight {
 	v := &node.Sight{Agent: asksAgent && j.agent() != nil}
 	asksBMC := !v.Agent || j.record.Check.NewAgent
-	if asksBMC && !j.machine.Dead() {
-		v.Power, _ = read(j.machine)
-		v.BootsDisk = j.machine.BootsDisk()
+	if !asksBMC {
+		return v
+	}
+	if state, failure := j.read(); failure == "" {
+		v.Power, v.BootsDisk = state, j.site.addressed(j.of, j.record).BootsDisk()
 	}
 	return v
 }

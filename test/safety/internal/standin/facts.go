@@ -25,6 +25,7 @@ func (s *Site) facts(n *Node) node.Facts {
 		return f
 	}
 	f.Portless, f.Findings = n.Spec.Portless, &node.Findings{}
+	f.Disks = n.inventory.devices()
 	if n.Spec.Deploy == "fake" {
 		f.CleanSteps, f.NoMachine = fakeCleaning, true
 	}
@@ -47,6 +48,18 @@ func (s *Site) facts(n *Node) node.Facts {
 		f.InNeutron = "a port of ours is bound"
 	}
 	return f
+}
+
+// addFacts adds those that only some messages need.
+func (s *Site) addFacts(f *node.Facts, n *Node, m node.Msg) {
+	switch m := m.(type) {
+	case node.MachineSeen:
+		if n.Node.Machine != nil {
+			f.Holders = s.holders(n, m.Identity)
+		}
+	case node.ContinueInspection:
+		f.Findings = new(s.findings)
+	}
 }
 
 func (s *Site) wiring(n *Node) node.Wiring {
@@ -75,14 +88,17 @@ func (k kin) Children(n *node.Node) []*node.Node {
 }
 
 func (k kin) SameMachine(n *node.Node) []*node.Node {
-	return k.pick(n, func(own, other *Node) bool { return other.Machine == own.Machine })
+	return k.pick(n, func(own, other *Node) bool { return sameBMC(own, other) && other.Machine.Slot == own.Machine.Slot })
 }
 
 func (k kin) SameBMC(n *node.Node) []*node.Node {
 	return k.pick(n, func(own, other *Node) bool {
-		return other.Machine != own.Machine && other.Machine.BMC == own.Machine.BMC
+		return sameBMC(own, other) && other.Machine.Slot != own.Machine.Slot
 	})
 }
+
+// sameBMC goes by the records, as a conductor does.
+func sameBMC(a, b *Node) bool { return a.address(a.Node) == b.address(b.Node) }
 
 func (k kin) pick(n *node.Node, related func(own, other *Node) bool) (found []*node.Node) {
 	own := k.s.find(n.UUID)

@@ -37,7 +37,7 @@ func (j *job) runFirmwareStep() {
 	case "restart_bmc":
 		j.site.Reached["restart of a BMC"]++
 		if !j.Again { // the driver sends it at most once
-			j.onBMC(j.machine.RestartBMC)
+			j.onBMC((*model.Machine).RestartBMC)
 		}
 	default:
 		j.done.Task = j.Step.Step
@@ -47,7 +47,7 @@ func (j *job) runFirmwareStep() {
 // sendImage sends the first of at most two images. One that is staged then shares the reboot of the second.
 func (j *job) sendImage(components []any) {
 	component, _ := components[0].(string)
-	if !j.onBMC(func() { j.machine.Update(component, j.record.UUID) }) {
+	if !j.onBMC(func(m *model.Machine) { m.Update(component, j.record.UUID) }) {
 		return
 	}
 	staging := followUp("await_task", map[string]any{"task": taskPath, "firmware": component, "staged": true})
@@ -80,7 +80,11 @@ func shown(t node.BMCTask, m *model.Machine) node.BMCTask {
 }
 
 func (j *job) pollFirmware() {
-	m := j.machine
+	m, err := j.site.reach(j.of, j.record)
+	if err != nil {
+		j.done.Err = err.Error()
+		return
+	}
 	if !m.Activates() && m.NextCommand() != model.Sound { // the driver waits for a BMC that restarts
 		j.done.Err = "the task has not ended in time"
 		return
@@ -108,12 +112,16 @@ func (j *job) pollFirmware() {
 // watchTask looks at a task that has outlived its flow. Nothing proves the end of one that the BMC has never shown.
 func (s *Site) watchTask(n *Node) {
 	t, kept := n.KeptBMCTask()
-	if !kept || n.Machine.Dead() {
+	if !kept {
+		return
+	}
+	m, err := s.reach(n, n.Node)
+	if err != nil || m.Dead() {
 		return
 	}
 	s.Reached["task after its flow"]++
 	traced := t.Path != "" || t.Seen || len(t.Earlier) > 0
-	s.tell(n, node.TaskSeen{Was: t, Is: shown(t, n.Machine), Over: traced && len(n.Machine.Tasks) == 0})
+	s.tell(n, node.TaskSeen{Was: t, Is: shown(t, m), Over: traced && len(m.Tasks) == 0})
 }
 
 // flashing reports whether the machine has an unfinished update that this node must know of.

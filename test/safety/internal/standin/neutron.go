@@ -16,7 +16,7 @@ const slowSwitch = 9 * time.Second
 
 // callNeutron does a part or a VIF step of the network driver.
 func (j *job) callNeutron() {
-	m, vif := j.machine, j.of.VIF
+	m, vif := j.of.Machine, j.of.VIF
 	want := m.Port
 	switch j.Step.Step {
 	case "enter_ramdisk_network":
@@ -51,7 +51,7 @@ func (j *job) callNeutron() {
 
 // bind writes to Neutron. The port's record names a port of ours only once Neutron has answered.
 func (j *job) bind(want model.Port) {
-	m := j.machine
+	m := j.of.Machine
 	fault := model.Sound
 	if want != m.Port {
 		fault = m.Faults.Switch.Strike()

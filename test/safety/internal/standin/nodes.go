@@ -22,6 +22,7 @@ type Spec struct {
 	Switched bool   // Neutron moves the machine between networks
 	Portless bool   // another node has the machine's cards
 	Parent   string // UUID
+	Spares   string // how the skip list names the spared disk: "name" or "serial"; "" = there is none
 }
 
 var skills, policy = builtIn()
@@ -60,18 +61,21 @@ func (s *Site) Create(place int, prepare func(*node.Node)) {
 		return
 	}
 	prepare(d.Node)
+	if card := n.Machine.Cards[0]; !n.Spec.Portless && s.holderOf(card) == nil {
+		n.card = card
+	}
 	s.store(n, d.Node)
 	n.ledger.Wiped = n.ProvisionState == node.Available
 	n.ledger.Dirty = n.Spec.Deploy == "fake"
 }
 
 func (n *Node) describe(uuid string) *node.Node {
-	spec, address := n.Spec, fmt.Sprint("192.0.2.", n.Machine.BMC+1)
+	spec, address := n.Spec, n.Machine.Address
 	in := map[string]string{"deploy": spec.Deploy, "inspect": "agent", "rescue": "agent", "boot": "ipxe", "network": "noop"}
 	info := map[string]any{"ipmi_address": address}
 	switch spec.Driver {
 	case "redfish":
-		info = map[string]any{"redfish_address": address, "redfish_system_id": fmt.Sprint("/redfish/v1/Systems/m", n.Machine.Index)}
+		info = map[string]any{"redfish_address": address, "redfish_system_id": fmt.Sprint("/redfish/v1/Systems/m", n.Machine.Slot)}
 		in["firmware"], in["raid"], in["vendor"] = "redfish", "redfish", "redfish"
 	case "fake-hardware":
 		in, info = map[string]string{"deploy": spec.Deploy}, nil
@@ -82,7 +86,11 @@ func (n *Node) describe(uuid string) *node.Node {
 	if spec.Switched {
 		in["network"] = "neutron"
 	}
-	return &node.Node{UUID: uuid, Driver: spec.Driver, Interfaces: in, DriverInfo: info, ParentNode: spec.Parent}
+	var properties map[string]any
+	if spec.Spares != "" {
+		properties = spare(n.Machine, spec.Spares)
+	}
+	return &node.Node{UUID: uuid, Properties: properties, Driver: spec.Driver, Interfaces: in, DriverInfo: info, ParentNode: spec.Parent}
 }
 
 func (s *Site) find(uuid string) *Node {

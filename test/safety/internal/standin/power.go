@@ -4,6 +4,7 @@
 package standin
 
 import (
+	"fmt"
 	"time"
 
 	"ferrite/node"
@@ -13,7 +14,7 @@ import (
 // shutdownWait is how long a soft power-off is waited for.
 const shutdownWait = 10 * time.Second
 
-func read(m *model.Machine) (_ node.PowerState, failure string) {
+func powerOf(m *model.Machine) (_ node.PowerState, failure string) {
 	switch {
 	case m.Dead():
 		return node.PowerUnknown, "no answer"
@@ -24,10 +25,21 @@ func read(m *model.Machine) (_ node.PowerState, failure string) {
 	}
 }
 
+// read asks the BMC for the power state.
+func (j *job) read() (_ node.PowerState, failure string) {
+	m, err := j.site.reach(j.of, j.record)
+	if err != nil {
+		return node.PowerUnknown, err.Error()
+	}
+	return powerOf(m)
+}
+
 // drivePower reads, acts, and waits for the state.
 func (j *job) drivePower() {
-	m := j.machine
-	state, failure := read(m)
+	if j.record.WrongMachine() {
+		j.site.Fail(j.of, fmt.Errorf("I3: the gate lets phase %q of a stopped node pass", j.Phase))
+	}
+	state, failure := j.read()
 	switch {
 	case j.Read && failure != "" && !j.Again:
 		j.done.ReadErr = failure
@@ -46,19 +58,20 @@ func (j *job) drivePower() {
 func (j *job) mayCutStagedWork() bool {
 	t, _ := j.record.BMCTask()
 	cuts := j.Act != node.PowerOn && j.Act != ""
-	return cuts && t.Staged && j.machine.Has(model.Writing)
+	return cuts && t.Staged && j.site.addressed(j.of, j.record).Has(model.Writing)
+}
+
+var powerCommands = map[node.PowerState]func(*model.Machine){
+	node.PowerOn: (*model.Machine).SwitchOn, node.PowerOff: (*model.Machine).SwitchOff, node.SoftPowerOff: (*model.Machine).AskToShutDown,
+	node.Rebooting: (*model.Machine).Reset, node.SoftRebooting: (*model.Machine).Reset,
 }
 
 // sendPower reports whether the BMC has accepted the command.
 func (j *job) sendPower() (accepted bool) {
-	m := j.machine
-	commands := map[node.PowerState]func(){
-		node.PowerOn: m.SwitchOn, node.PowerOff: m.SwitchOff, node.SoftPowerOff: m.AskToShutDown, node.Rebooting: m.Reset, node.SoftRebooting: m.Reset,
-	}
 	if j.Act == "" {
 		return true
 	}
-	j.declared(func() { accepted = j.onBMC(commands[j.Act]) })
+	j.declared(func() { accepted = j.onBMC(powerCommands[j.Act]) })
 	return accepted
 }
 
@@ -69,7 +82,7 @@ func (j *job) awaitPower() {
 	}
 	j.after(wait, func() {
 		if j.Want != node.PowerUnknown {
-			j.done.State, _ = read(j.machine)
+			j.done.State, _ = j.read()
 		}
 		if j.done.State != j.Want {
 			j.done.Err, j.done.Taken = "the machine has not reached the state", true

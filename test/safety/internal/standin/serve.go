@@ -4,6 +4,7 @@
 package standin
 
 import (
+	"cmp"
 	"errors"
 
 	"ferrite/node"
@@ -19,21 +20,35 @@ func agentFor(n *node.Node) model.Offer {
 	return model.Offer{Program: model.Worker, Node: n.UUID}
 }
 
-// Boot implements model.Site. The node that has the machine's card decides.
-func (s *Site) Boot(m *model.Machine) model.Offer {
-	for _, n := range s.Nodes {
-		switch {
-		case n.Machine != m || n.Node == nil || n.Spec.Portless:
-		case n.OffersInstaller():
-			return s.serveInstaller(n)
-		case n.BootsAgent():
-			s.tell(n, node.BootProgress{Stage: node.BootRamdisk})
-			return agentFor(n.Node)
-		case n.BootsInstance(), (n.OwnPort || n.CleanUp().Ports) && n.KeptFromDisk():
-			return model.Offer{Program: model.Nothing}
-		}
+// Boot implements model.Site. The first card for which a node has a port decides.
+func (s *Site) Boot(m *model.Machine) (offer model.Offer) {
+	var holder *Node
+	for _, card := range m.Cards {
+		holder = cmp.Or(holder, s.holderOf(card))
 	}
-	return model.Offer{}
+	if holder != nil {
+		offer = s.serve(holder)
+	}
+	astray := holder == nil || holder.Machine != m
+	if astray && offer.Program == model.Installer {
+		s.Fail(holder, ForeignInstaller)
+	}
+	offer.Unknown = astray && m.Moved && offer.Program == model.OwnDisk
+	return offer
+}
+
+func (s *Site) serve(n *Node) model.Offer {
+	switch {
+	case n.OffersInstaller():
+		return s.serveInstaller(n)
+	case n.BootsAgent():
+		s.tell(n, node.BootProgress{Stage: node.BootRamdisk})
+		return agentFor(n.Node)
+	case n.BootsInstance(), (n.OwnPort || n.CleanUp().Ports) && n.KeptFromDisk():
+		return model.Offer{Program: model.Nothing}
+	default:
+		return model.Offer{}
+	}
 }
 
 func (s *Site) serveInstaller(n *Node) model.Offer {
@@ -63,12 +78,24 @@ func (s *Site) Call(uuid, secret string, finished bool) bool {
 }
 
 // Report implements model.Site.
-func (s *Site) Report(uuid string) bool {
+func (s *Site) Report(uuid string, a *model.Agent) bool {
 	n := s.find(uuid)
 	if n == nil {
 		return true
 	}
-	refusal, refused := errors.AsType[*node.Error](s.Send(n, node.Meta{}, node.ContinueInspection{}))
+	l, foreign := s.recognize(n, a)
+	s.findings = node.Findings{}
+	if foreign != nil {
+		s.findings.Err = foreign.Error()
+	}
+	d, err := s.send(n, node.Meta{}, node.ContinueInspection{}, nil)
+	if d.Node != nil {
+		s.checkAgent(n, a.Machine, foreign)
+	}
+	if d.Findings != nil {
+		n.inventory = l
+	}
+	refusal, refused := errors.AsType[*node.Error](err)
 	return !refused || refusal.Kind != node.Locked
 }
 

@@ -25,7 +25,8 @@ type Site struct {
 	// Garble, if set, replaces the next outcome. Machines and records need not agree afterwards.
 	Garble func(node.Effect, *node.Done)
 
-	Failure     error
+	Failure     error // a broken promise, or a Limit
+	FailedAt    time.Duration
 	Commits     int
 	Deployments int
 	Reached     map[string]int // how often the states and the rare paths were reached
@@ -34,14 +35,16 @@ type Site struct {
 	self        node.Owner
 	rev         node.Rev
 	ids         int
+	findings    node.Findings // of the inventory that is being delivered
 	restartedAt time.Duration
 }
 
 // Node is a node with what its owner keeps in memory.
 type Node struct {
 	Record
-	Spec    Spec
-	Machine *model.Machine
+	Spec      Spec
+	Machine   *model.Machine // the one that its users mean, wherever its address leads
+	Forgetful bool           // its records have gone back in time
 
 	quietAt     time.Duration // when the fence ends (S11)
 	writeSeen   string        // the unanswered write to the switch that this owner knows
@@ -55,6 +58,14 @@ type Record struct {
 	OwnPort    bool   // the port names a Neutron port of ours
 	VIF        string // it is named as its network; "" = none
 	ledger     promises.Ledger
+
+	card      string   // the port's MAC address; "" = it has no port
+	plate     string   // the serial number that the BMC has reported
+	inventory *listing // nil = it has none
+
+	// The truth that the record should reflect.
+	board     model.Board // the node's own, when it last knew it
+	imageDisk *model.Disk // where the instance's last image went; nil = it has had none
 }
 
 var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -67,13 +78,13 @@ func New(w *model.World) *Site {
 	return s
 }
 
-// Fail records a broken promise.
+// Fail records a broken promise, or a Limit.
 func (s *Site) Fail(n *Node, err error) {
 	if err == nil || s.Failure != nil {
 		return
 	}
-	s.Failure = err
-	s.world.Log(n.Machine, note{"BREACH", err.Error()})
+	s.Failure, s.FailedAt = err, s.world.Stamp()
+	s.world.Log(n.Machine, note{"END", err.Error()})
 }
 
 // note is a line of the timeline that the laws do not read.
@@ -109,6 +120,7 @@ func (s *Site) send(n *Node, meta node.Meta, m node.Msg, edit func(*Record)) (no
 	if n.Node == nil {
 		return rules.Step(env, nil, m)
 	}
+	s.addFacts(&env.Facts, n, m)
 	step := promises.Step{Env: &env, Old: n.Node, Msg: m}
 	if s.Thorough {
 		s.Fail(n, promises.Pure(&env, n.Node, m))
@@ -151,6 +163,12 @@ func (s *Site) commit(n *Node, d node.Decision) {
 	tornDown := old.ProvisionState == node.Deleting && n.ProvisionState != node.Deleting && n.ProvisionState != node.ErrorState
 	if tornDown || d.VIF != nil {
 		n.VIF = ""
+	}
+	if tornDown || n.Installing() {
+		n.imageDisk = nil
+	}
+	if n.OtherMachine() != nil && old.OtherMachine() == nil {
+		s.Reached["other machine"]++
 	}
 	if old.ProvisionState != n.ProvisionState {
 		s.Reached[string(n.ProvisionState)]++

@@ -13,7 +13,7 @@ import (
 
 // runStep gives a step to the driver that serves it.
 func (j *job) runStep() {
-	st, m := j.Step, j.machine
+	st := j.Step
 	switch {
 	case j.of.Spec.Deploy == "fake", st.Optional(), st.PreparesFile():
 	case st.CallsService():
@@ -23,11 +23,11 @@ func (j *job) runStep() {
 	case st.Interface == "firmware":
 		j.runFirmwareStep()
 	case st.Interface == "raid":
-		j.onBMC(func() { m.Erase(timeline.RootDisk, timeline.DataDisk) })
+		j.onBMC(func(m *model.Machine) { m.Erase(timeline.RootDisk, timeline.DataDisk) })
 	case st.Step == node.StepInsert:
-		j.onBMC(func() { m.SetCD(agentFor(j.record)) })
+		j.onBMC(func(m *model.Machine) { m.SetCD(agentFor(j.record)) })
 	case st.Step == node.StepEject:
-		j.onBMC(func() { m.SetCD(model.Offer{}) })
+		j.onBMC(func(m *model.Machine) { m.SetCD(model.Offer{}) })
 	}
 }
 
@@ -40,13 +40,15 @@ func (j *job) followStep() {
 	}
 }
 
-// agent returns the agent that the record names; nil = it does not answer.
+// agent returns the agent that the record names, on any machine; nil = it does not answer.
 func (j *job) agent() *model.Agent {
-	a, info := j.machine.Agent, j.record.DriverInternalInfo
-	if a == nil || info["agent_url"] == nil || info["agent_secret_token"] != a.Token {
-		return nil
+	info := j.record.DriverInternalInfo
+	for _, m := range j.site.world.Machines {
+		if a := m.Agent; a != nil && info["agent_url"] != nil && info["agent_secret_token"] == a.Token {
+			return a
+		}
 	}
-	return a
+	return nil
 }
 
 func (j *job) runInBand() {
@@ -59,21 +61,44 @@ func (j *job) runInBand() {
 		return
 	}
 	id := fmt.Sprint(j.Op, "/", len(j.record.Intent.Steps), "/", j.record.Intent.Tries)
-	j.through(j.machine.Faults.Agent.Strike(), func() {
+	disks, err := j.examine(a, id)
+	if err != nil {
+		j.done.Err, j.done.Lasting = err.Error(), true
+		return
+	}
+	j.through(a.Machine.Faults.Agent.Strike(), func() {
 		switch {
 		case st.Step == node.StepPlan:
 			j.done.Learned = &node.Learned{Steps: agentSteps(j.record.ProvisionState)}
 		case endsAgent && j.record.Intent.StaysOn:
-			j.machine.Agent = nil
+			a.Machine.Agent = nil
 		case endsAgent:
-			j.machine.SwitchOff()
+			a.Machine.SwitchOff()
 		case st.Agent:
-			a.Begin(id, st.Step)
+			for _, d := range disks {
+				j.checkDisk(d)
+			}
+			a.Begin(id, st.Step, disks)
 		}
 	})
 	if st.Agent && j.done.Err == "" {
 		j.done.Task = id
 	}
+}
+
+// examine compares the agent with the node where the driver does, and returns the disks that the step will destroy.
+func (j *job) examine(a *model.Agent, id string) ([]*model.Disk, error) {
+	st := j.Step
+	compares := st.Step == node.StepPlan || st.Interface == "rescue" || st.ChoosesDisks()
+	if !compares || a.Command(id) != nil {
+		return nil, nil
+	}
+	present, foreign := j.site.recognize(j.of, a)
+	j.site.checkAgent(j.of, a.Machine, foreign)
+	if foreign != nil || !st.ChoosesDisks() {
+		return nil, foreign
+	}
+	return j.bindDisks(present)
 }
 
 // agentSteps returns what the agent offers in a flow. Steps with a priority run unasked.
@@ -96,7 +121,8 @@ func agentSteps(state node.State) []node.StepSpec {
 
 func (j *job) pollAgent() {
 	var c *model.Command
-	if a := j.agent(); a != nil {
+	a := j.agent()
+	if a != nil {
 		c = a.Command(j.Task)
 	}
 	switch {
@@ -106,5 +132,8 @@ func (j *job) pollAgent() {
 		j.done.Task = j.Task
 	case c.Failed:
 		j.done.Err = "the step has failed"
+	case j.Step.Step == model.WriteStep:
+		j.done.Learned = &node.Learned{Internal: map[string]any{node.DeployedKey: written(j.record, list(a.Machine, a.Disks), c.Disks[0])}}
+		j.edit = func(r *Record) { r.imageDisk = c.Disks[0] }
 	}
 }

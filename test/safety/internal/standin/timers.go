@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/test/safety/internal/model"
 )
 
 const (
@@ -43,19 +44,36 @@ func (s *Site) tend(n *Node) {
 
 // Sync reads a machine's power, as the power sync does.
 func (s *Site) Sync(n *Node) {
-	state, failure := read(n.Machine)
+	m := s.addressed(n, n.Node)
+	state, failure := powerOf(m)
 	if s.Thorough {
 		s.checkStale(n, state)
 	}
-	if node.Recovering(n.Node) && failure == "" {
-		s.tell(n, node.RecoverySample{Rev: n.Rev, State: state})
+	recovers := node.Recovering(n.Node) && failure == ""
+	if !recovers && node.SyncSkipped(n.Node) != "" {
 		return
 	}
-	if node.SyncSkipped(n.Node) != "" {
+	if failure == "" && !s.compareReading(n, m, !recovers && state == n.PowerState) {
+		return
+	}
+	if recovers {
+		s.tell(n, node.RecoverySample{Rev: n.Rev, State: state})
 		return
 	}
 	if failure == "" && state == n.PowerState {
 		n.confirmedAt = s.world.Now()
 	}
 	s.tell(n, node.SyncSample{Rev: n.Rev, State: state, Failed: failure != "", Err: failure})
+}
+
+// compareReading passes on the question that a reading raises, and reports whether the reading may enter the record.
+func (s *Site) compareReading(n *Node, m *model.Machine, matches bool) bool {
+	question, foreign := node.AfterReading(n.Node.Machine, n.shownBy(m))
+	if question != 0 && (matches || question != node.LearnMachine) {
+		s.answer(n, question)
+	}
+	if !foreign && !n.tolerates() { // readings at a new address are meant to count, and must do no harm later
+		s.checkContact(n, m)
+	}
+	return !foreign
 }

@@ -1,0 +1,168 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package plot
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"ferrite/test/safety/internal/model"
+	"ferrite/test/safety/internal/timeline"
+)
+
+// This file has what happens to hardware behind Ferrite's back, and how an operator puts the records right.
+
+// otherMachine returns any other machine of the rack, which need not have a node.
+func (u *user) otherMachine() *model.Machine {
+	all := u.play.world.Machines
+	return all[(u.Machine.Index+1+u.dice.IntN(len(all)-1))%len(all)]
+}
+
+// changeHardware makes a change, often in a flow or a maintenance, or just before work that the change would lead astray.
+func (u *user) changeHardware(change func()) {
+	switch u.dice.IntN(5) {
+	case 0:
+		u.enterFlow()
+		change()
+		if oneIn(u.dice, 3) { // the clean-up after a failure then knows of the change
+			u.play.site.Refresh(u.Node)
+			pick(u.dice, u.loseAgent, func() { u.provision("abort") })()
+		}
+	case 1:
+		u.beginMaintenance()
+		change()
+		u.endMaintenance()
+	case 2:
+		change()
+		u.play.wait(0, pick(u.dice, 0, time.Minute))
+		u.enterFlow()
+	default:
+		change()
+	}
+}
+
+func (u *user) exchangeAddresses() {
+	u.changeHardware(func() { u.Machine.ExchangeAddresses(u.otherMachine()) })
+}
+
+// moveCard may go on to restart the machine that has got the card, while the card's node waits for an agent.
+func (u *user) moveCard() {
+	other := u.otherMachine()
+	u.Machine.GiveCard(other, oneIn(u.dice, 2))
+	u.enterFlow()
+	if other.RunsSystem && len(other.Tasks) == 0 {
+		other.RebootByItself()
+	}
+}
+
+func (u *user) replaceBoard() {
+	u.changeHardware(func() {
+		if len(u.Machine.Tasks) == 0 {
+			u.Machine.ReplaceBoard()
+		}
+	})
+}
+
+// changeGUID changes that of one machine, or gives the whole rack one, as a bad update does.
+func (u *user) changeGUID() {
+	if !oneIn(u.dice, 3) {
+		u.changeHardware(func() { u.Machine.ChangeGUID(u.play.rack.GUIDs) })
+		return
+	}
+	for _, m := range u.play.world.Machines {
+		m.ChangeGUID(model.Equal)
+		u.play.wait(0, pick(u.dice, 0, time.Minute))
+	}
+}
+
+func (u *user) replaceDisk() {
+	switch m := u.Machine; {
+	case m.Agent != nil:
+	case !m.On && oneIn(u.dice, 2):
+		u.play.emptied = true
+		m.ReplaceDisk(timeline.RootDisk)
+	default:
+		m.ReplaceDisk(timeline.DataDisk)
+	}
+}
+
+func (u *user) renameDisks() { u.Machine.RenameDisks(1 + u.dice.IntN(2)) }
+
+func (u *user) shareVolume() {
+	if volume := u.otherMachine().Volume; volume != nil {
+		u.Machine.ToggleVolume(volume)
+	}
+}
+
+func (u *user) mistypeAddress() {
+	other := u.otherMachine()
+	u.readdress(other)
+	u.play.wait(0, pick(u.dice, 0, time.Minute))
+	if other.Index == len(u.play.users) && oneIn(u.dice, 2) { // no node has it, so its tenant switches it by hand
+		other.ShutDown()
+		u.play.wait(0, 2*time.Minute)
+		other.SwitchOn()
+		u.play.wait(0, time.Minute)
+	}
+	pick(u.dice, u.goOn, u.updateFirmware, u.deleteVolumes, func() {})()
+}
+
+func (u *user) readdress(m *model.Machine) {
+	u.try(timeline.Request{Text: fmt.Sprintf("set the address of m%d", m.Index)}, func() error { return u.play.site.Readdress(u.Node, m.Address) })
+}
+
+func (u *user) needsCorrection() bool { return u.play.site.Astray(u.Node) || u.OtherMachine() != nil }
+
+// correctRecord gives the node the address of its machine, and accepts a new board there.
+func (u *user) correctRecord() {
+	site := u.play.site
+	if site.Astray(u.Node) {
+		u.readdress(u.Machine)
+	}
+	if site.Astray(u.Node) || u.OtherMachine() == nil {
+		return
+	}
+	site.Refresh(u.Node)
+	other := u.OtherMachine()
+	if other == nil || u.Machine.Dead() {
+		return
+	}
+	name := cmp.Or(other.Serial, other.GUID.String())
+	u.try(timeline.Request{Text: "accept the machine " + name}, func() error { return site.Accept(u.Node, name) })
+}
+
+// correctRecords corrects all nodes one after the other, as the commands in a problem do.
+func (u *user) correctRecords() {
+	for _, each := range u.play.users {
+		each.correctRecord()
+		u.play.wait(0, pick(u.dice, 0, 0, time.Minute))
+	}
+}
+
+func (u *user) correctPorts() {
+	u.blow("an operator corrects all ports")
+	u.play.site.CorrectPorts()
+}
+
+// acceptBlindly asks to accept whichever machine answers, although the record says that it is another node's.
+func (u *user) acceptBlindly() {
+	other := u.OtherMachine()
+	if other == nil || !other.Taken {
+		return
+	}
+	if u.try(timeline.Request{Text: "accept any machine"}, func() error { return u.play.site.Accept(u.Node, "true") }) {
+		u.play.site.Fail(u.Node, fmt.Errorf("I5: %s accepts another node's machine without naming it", u.UUID))
+	}
+}
+
+// checkCorrected wants an operator to have been able to end each stop (I3).
+func (p *play) checkCorrected() {
+	at := slices.IndexFunc(p.users, (*user).needsCorrection)
+	if at >= 0 {
+		u := p.users[at]
+		p.site.Fail(u.Node, fmt.Errorf("I3: %s cannot be corrected in state %q", u.UUID, u.ProvisionState))
+	}
+}

@@ -1,0 +1,148 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package standin
+
+import (
+	"fmt"
+	"slices"
+
+	"ferrite/internal/rootdevice"
+	"ferrite/node"
+	"ferrite/node/flowplan"
+	"ferrite/test/safety/internal/model"
+	"ferrite/test/safety/internal/timeline"
+)
+
+// This file binds the steps of an agent to disks as the deploy driver does, and judges the disks that they reach.
+
+// spare returns the properties by which an operator protects the spared disk, by its "name" or its "serial".
+func spare(m *model.Machine, by string) map[string]any {
+	place := m.Place(timeline.SparedDisk)
+	values := map[string]string{"name": model.DeviceName(place), "serial": m.Disks[place].Serial}
+	return map[string]any{rootdevice.SkipKey: []any{map[string]any{by: values[by]}}}
+}
+
+// RecordRoot records the root disk, as a deployment before the story has done.
+func (n *Node) RecordRoot() {
+	m := n.Machine
+	n.imageDisk = m.Disks[m.Place(timeline.RootDisk)]
+	n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.DeployedKey, written(n.Node, list(m, m.Disks), n.imageDisk))
+}
+
+// written returns the value of node.DeployedKey after an image.
+func written(n *node.Node, l *listing, d *model.Disk) map[string]any {
+	all := rootdevice.AgentDisks(l.devices())
+	device := all[slices.Index(l.disks, d)]
+	return node.WrittenDisk{Identity: rootdevice.Identity(device, all), Hints: rootdevice.HintsFor(device, all)}.AddTo(nil, n)
+}
+
+// bindDisks returns the disks that the agent picks for the job's step, from what the driver tells it.
+func (j *job) bindDisks(present *listing) (picked []*model.Disk, _ error) {
+	bound, err := flowplan.Bind(j.Step, j.record, flowplan.Listing{Inventory: j.of.inventory.devices(), Present: present.devices(), UserOf: j.userOf})
+	if err != nil {
+		j.site.Reached["unfit disks"]++
+		j.checkRefusal(present, err)
+		return nil, err
+	}
+	if j.Step.Step == model.WriteStep {
+		return present.choose(bound), nil
+	}
+	for place, spared := range rootdevice.Protect(bound.Properties, present.devices()).Spared {
+		if !spared {
+			picked = append(picked, present.disks[place])
+		}
+	}
+	return picked, nil
+}
+
+// choose returns the root disk by a node's hints; nil = none matches.
+func (l *listing) choose(n *node.Node) []*model.Disk {
+	device, _ := rootdevice.Choose(l.devices(), n.Properties, n.InstanceInfo) // the agent then fails the step
+	for place, d := range l.disks {
+		if model.DeviceName(place) == rootdevice.Name(device) {
+			return []*model.Disk{d}
+		}
+	}
+	return nil
+}
+
+func (j *job) userOf(device map[string]any) *node.Node {
+	for _, other := range j.site.Nodes {
+		if other.Node == nil || !flowplan.KeepsVolumes(other.Node) {
+			continue
+		}
+		if flowplan.HoldsVolume(j.record, other.Node, flowplan.RemoteIdentities(other.inventory.devices()), device) {
+			return other.Node
+		}
+	}
+	return nil
+}
+
+// checkRefusal fails the stop of a machine whose disks have at most changed their names.
+func (j *job) checkRefusal(present *listing, refusal error) {
+	m := j.of.Machine
+	shares := slices.ContainsFunc(present.disks, func(d *model.Disk) bool { return d.Shared })
+	rootUnknown := j.Step.Step == model.WriteStep && j.rebuilds() && j.of.imageDisk == nil
+	goesByNames := m.Renames > 0 && (rootUnknown || j.of.sparesBlindly())
+	if m.HasNewDisk || shares || goesByNames {
+		return
+	}
+	j.site.Fail(j.of, fmt.Errorf("false stop: %s has the same disks as ever: %w", j.record.UUID, refusal))
+}
+
+func (j *job) rebuilds() bool { return j.record.Reinstalls || j.record.Intent.Verb == node.VerbRebuild }
+
+// checkDisk runs before a step destroys a disk. The laws judge the rest.
+func (j *job) checkDisk(d *model.Disk) {
+	switch {
+	case d.Role == timeline.SparedDisk && j.of.sparesBlindly():
+		j.site.Fail(j.of, OnlyByName)
+	case d.Owner != nil && d.Owner != j.of.Machine:
+		j.site.Fail(j.of, j.whyVolumeUnknown(d))
+	case j.Step.Step == model.WriteStep:
+		j.site.Fail(j.of, j.checkRoot(d))
+	}
+}
+
+// sparesBlindly reports whether the skip list has a device name that no inventory ties to the spared disk.
+func (n *Node) sparesBlindly() bool {
+	if n.Spec.Spares != "name" || n.inventory == nil {
+		return n.Spec.Spares == "name"
+	}
+	place := slices.IndexFunc(n.inventory.disks, func(d *model.Disk) bool { return d.Role == timeline.SparedDisk })
+	return !rootdevice.Protect(n.Properties, n.inventory.devices()).Spared[place]
+}
+
+// whyVolumeUnknown returns why no record shows that a tenant uses another machine's volume; nil = one would.
+func (j *job) whyVolumeUnknown(volume *model.Disk) error {
+	lists := func(n *Node) bool { return n.inventory != nil && slices.Contains(n.inventory.disks, volume) }
+	if j.of.inventory != nil && !lists(j.of) {
+		return fmt.Errorf("D4: %s destroys a volume that its plan has not named", j.record.UUID)
+	}
+	at := slices.IndexFunc(j.site.Nodes, func(n *Node) bool { return n.Machine == volume.Owner && lists(n) })
+	if at < 0 {
+		return UnlistedVolume
+	}
+	owner := j.site.Nodes[at]
+	if owner.Forgetful && !owner.InUse() && !owner.Suspect {
+		return forgottenTenant
+	}
+	return nil
+}
+
+// checkRoot wants an image to go where the last one went, or else to no disk that the plan has called spared (D2, D3).
+func (j *job) checkRoot(d *model.Disk) error {
+	n := j.of
+	switch {
+	case n.imageDisk != nil && n.imageDisk != d:
+		return fmt.Errorf("D3: the image of %s goes to disk %s, and the last one is on %s", n.UUID, d.Serial, n.imageDisk.Serial)
+	case n.imageDisk != nil:
+	case n.inventory == nil && j.rebuilds() && d.Role == timeline.DataDisk:
+		return OnlyByName
+	case n.inventory == nil:
+	case slices.Contains(n.inventory.disks, d) && !slices.Contains(n.inventory.choose(n.Node), d):
+		return fmt.Errorf("D2: the image of %s goes to disk %s, which its plan has spared", n.UUID, d.Serial)
+	}
+	return nil
+}

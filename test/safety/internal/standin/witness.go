@@ -1,0 +1,164 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package standin
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"ferrite/bmc"
+	"ferrite/node"
+	"ferrite/test/safety/internal/model"
+)
+
+// This file finds the machine at a node's address, and compares it as the drivers and their witness do.
+
+var errNoAnswer = errors.New("no answer")
+
+func identityOf(b model.Board) node.Identity { return node.Identity{GUID: b.GUID, Serial: b.Serial} }
+
+// shownBy returns what each session with a machine shows without being asked.
+func (n *Node) shownBy(m *model.Machine) node.Identity {
+	shown := identityOf(m.Board)
+	if n.Spec.Driver == "ipmi" {
+		shown.Serial = ""
+	}
+	return shown
+}
+
+func (n *Node) addressKey() string {
+	if n.Spec.Driver == "redfish" {
+		return "redfish_address"
+	}
+	return "ipmi_address"
+}
+
+// address returns that of the BMC in one of the node's records; "" = it has none.
+func (n *Node) address(record *node.Node) string {
+	address, _ := record.DriverInfo[n.addressKey()].(string)
+	return address
+}
+
+// addressed returns the machine that answers at the address of a record.
+func (s *Site) addressed(n *Node, record *node.Node) *model.Machine {
+	if address := n.address(record); address != "" {
+		return s.world.At(address, n.Machine.Slot)
+	}
+	return n.Machine
+}
+
+// Astray reports whether a node's address leads to another machine.
+func (s *Site) Astray(n *Node) bool { return s.addressed(n, n.Node) != n.Machine }
+
+// reach returns the machine at the address of a record, unless the driver would send it nothing. A dead BMC shows no identity.
+func (s *Site) reach(n *Node, record *node.Node) (*model.Machine, error) {
+	m := s.addressed(n, record)
+	if m.Dead() {
+		return m, nil
+	}
+	err := bmc.ForMachine(context.Background(), witness{s, n}, record, func(expected node.Identity) error {
+		if !expected.Admits(n.shownBy(m)) {
+			return bmc.ErrOtherMachine
+		}
+		s.checkContact(n, m)
+		return nil
+	})
+	return m, err
+}
+
+// witness implements bmc.Witness for one node.
+type witness struct {
+	site *Site
+	of   *Node
+}
+
+func (w witness) Expected(record *node.Node) node.Identity { return record.ExpectedMachine(w.of.Node) }
+
+func (w witness) Reconsider(_ context.Context, record *node.Node) error {
+	seen, err := w.site.identify(w.of, record)
+	if err == nil && !w.Expected(record).Admits(seen) {
+		return bmc.ErrOtherMachine
+	}
+	return err
+}
+
+// identify asks the BMC of a record for its machine, and has the rules judge the answer.
+func (s *Site) identify(n *Node, record *node.Node) (node.Identity, error) {
+	m := s.addressed(n, record)
+	if m.Dead() {
+		return node.Identity{}, errNoAnswer
+	}
+	old, seen := n.Node, identityOf(m.Board)
+	s.tell(n, node.MachineSeen{Identity: seen, At: skills.PlaceOf(record)})
+	if old != nil && n.address(old) == n.address(record) {
+		s.checkVerdict(n, old, m)
+	}
+	return seen, nil
+}
+
+// answer follows a question of the power sync a moment later.
+func (s *Site) answer(n *Node, q node.Question) {
+	owner := s.self
+	s.world.After(latency, func() {
+		switch {
+		case s.self != owner || n.Node == nil:
+		case q == node.ReviewMachine && n.OtherMachine() != nil:
+			s.review(n)
+		default:
+			_, _ = s.identify(n, n.Node) // the next reading asks again
+		}
+	})
+}
+
+// review has the other machine of a record judged again, without asking the BMC.
+func (s *Site) review(n *Node) {
+	old, other := n.Node, n.OtherMachine().Identity
+	s.tell(n, node.MachineSeen{Identity: other, At: skills.PlaceOf(old)})
+	if n.OtherMachine() != nil {
+		return
+	}
+	for _, m := range s.world.Machines {
+		if identityOf(m.Board) == other {
+			s.checkVerdict(n, old, m)
+		}
+	}
+}
+
+// Refresh is an operator's request to read the hardware. Nothing else asks the BMC of a node in maintenance.
+func (s *Site) Refresh(n *Node) {
+	if _, err := s.identify(n, n.Node); err == nil && n.OtherMachine() == nil {
+		n.plate = s.addressed(n, n.Node).Board.Serial
+	}
+}
+
+// holders returns the other nodes whose machines have a value of the node's own, or of one that it has seen.
+func (s *Site) holders(n *Node, seen node.Identity) (found []*node.Node) {
+	for _, other := range s.Nodes {
+		if other == n || other.Node == nil || other.Node.Machine == nil {
+			continue
+		}
+		if slices.ContainsFunc([]node.Identity{n.Node.Machine.Identity, seen}, other.Node.Machine.Shares) {
+			found = append(found, other.Node)
+		}
+	}
+	return found
+}
+
+// Readdress asks to give a node another address.
+func (s *Site) Readdress(n *Node, address string) error {
+	return s.patchDriverInfo(n, n.addressKey(), address, nil)
+}
+
+// Accept asks to accept the other machine of a node, which the value may name.
+func (s *Site) Accept(n *Node, value string) error {
+	return s.patchDriverInfo(n, node.AcceptKey, value, func(r *Record) { r.board = n.Machine.Board })
+}
+
+func (s *Site) patchDriverInfo(n *Node, key, value string, edit func(*Record)) error {
+	want := n.Clone()
+	want.DriverInfo = node.With(want.DriverInfo, key, value)
+	_, err := s.send(n, node.Meta{}, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"driver_info"}}, edit)
+	return err
+}
