@@ -91,6 +91,7 @@ func (s *step) ownersOf(seen, changed node.Identity, agrees bool) []*node.Node {
 func (s *step) confirm(known node.KnownMachine, seen node.Identity) {
 	if known.Other != nil {
 		s.history("monitoring", "The node's own machine answers again.", false)
+		s.n.Unproven = true // the recorded power state may be the other machine's, so the first reading switches nothing off
 	}
 	known.Identity = known.With(seen)
 	known.Drawn = seen.Drawn && known.Serial == ""
