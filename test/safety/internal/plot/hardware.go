@@ -26,8 +26,11 @@ func (u *user) changeHardware(change func()) {
 	switch u.dice.IntN(5) {
 	case 0:
 		u.enterFlow()
+		if oneIn(u.dice, 2) {
+			u.await(func() bool { return u.Paused != nil && u.Intent == nil })
+		}
 		change()
-		if oneIn(u.dice, 3) { // the clean-up after a failure then knows of the change
+		if oneIn(u.dice, 2) { // the clean-up after a failure then knows of the change
 			u.play.site.Refresh(u.Node)
 			pick(u.dice, u.loseAgent, func() { u.provision("abort") })()
 		}
@@ -60,7 +63,9 @@ func (u *user) moveCard() {
 
 func (u *user) replaceBoard() {
 	u.changeHardware(func() {
-		if len(u.Machine.Tasks) == 0 {
+		// A power-off may be all that shows the end of an installer.
+		installs := u.Installing() || u.twin() != nil && u.twin().Installing()
+		if len(u.Machine.Tasks) == 0 && !installs {
 			u.Machine.ReplaceBoard()
 		}
 	})
@@ -99,9 +104,13 @@ func (u *user) shareVolume() {
 
 func (u *user) mistypeAddress() {
 	other := u.otherMachine()
+	toStranger := u.play.rack.Stranger && !oneIn(u.dice, 3)
+	if toStranger {
+		other = u.play.world.Machines[len(u.play.users)]
+	}
 	u.readdress(other)
 	u.play.wait(0, pick(u.dice, 0, time.Minute))
-	if other.Index == len(u.play.users) && oneIn(u.dice, 2) { // no node has it, so its tenant switches it by hand
+	if toStranger && !oneIn(u.dice, 3) { // its tenant switches it by hand
 		other.ShutDown()
 		u.play.wait(0, 2*time.Minute)
 		other.SwitchOn()

@@ -160,11 +160,12 @@ func (s *Site) commit(n *Node, d node.Decision) {
 	if n.Fenced != 0 && n.Fenced != old.Fenced {
 		n.quietAt = s.world.Now() + s.Policy.Valid + s.Policy.Valid/10
 	}
-	tornDown := old.ProvisionState == node.Deleting && n.ProvisionState != node.Deleting && n.ProvisionState != node.ErrorState
+	leftDeleting := old.ProvisionState == node.Deleting && n.ProvisionState != node.Deleting
+	tornDown := leftDeleting && n.ProvisionState != node.ErrorState
 	if tornDown || d.VIF != nil {
 		n.VIF = ""
 	}
-	if tornDown || n.Installing() {
+	if leftDeleting || n.Installing() {
 		n.imageDisk = nil
 	}
 	if n.OtherMachine() != nil && old.OtherMachine() == nil {
