@@ -27,7 +27,7 @@ func checkFlags(s *Step) error {
 	switch {
 	case old.WrongMachine() && (provisions || works || switches):
 		return errors.New("I3: work begins while another machine answers")
-	case unaccepted && request.Deploys():
+	case unaccepted && request.Deploys() && old.ProvisionState != node.DeployFailed: // a retry may have only a boot left
 		return errors.New("I4: a deployment begins on a machine that was not accepted")
 	case old.Protected && removes:
 		return errors.New("protected: the node loses its instance")

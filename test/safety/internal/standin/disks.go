@@ -49,8 +49,11 @@ func (j *job) bindDisks(present *listing) (picked []*model.Disk, _ error) {
 		return present.choose(bound), nil
 	}
 	for place, spared := range rootdevice.Protect(bound.Properties, present.devices()).Spared {
+		d := present.disks[place]
 		if !spared {
-			picked = append(picked, present.disks[place])
+			picked = append(picked, d)
+		} else if j.of.tookName(d) {
+			j.site.Fail(j.of, OnlyByName)
 		}
 	}
 	return picked, nil
@@ -112,6 +115,12 @@ func (n *Node) sparesBlindly() bool {
 	}
 	place := slices.IndexFunc(n.inventory.disks, func(d *model.Disk) bool { return d.Role == timeline.SparedDisk })
 	return !rootdevice.Protect(n.Properties, n.inventory.devices()).Spared[place]
+}
+
+// tookName reports whether a disk that the skip list spares is a new one. Nothing says that its operator has not meant it by that name.
+func (n *Node) tookName(d *model.Disk) bool {
+	isNew := n.inventory != nil && !slices.Contains(n.inventory.disks, d)
+	return isNew && n.Spec.Spares == "name"
 }
 
 // whyVolumeUnknown returns why no record shows that a tenant uses another machine's volume; nil = one would.

@@ -104,11 +104,11 @@ func (s *Site) whyBelieved(n *Node, old *node.Node, m *model.Machine) error {
 		return other.Machine == m && other.Node != nil && other.Node.Machine != nil && other.Node.Machine.Shares(telling)
 	}
 	switch unverified := old.ProvisionState == node.Enroll || old.ProvisionState == node.Verifying; {
-	case !was.Conflicts(is), was.Shares(is) && s.looksLikeTwin(old):
+	case !was.Conflicts(is), old.Machine.Shares(is) && s.looksLikeTwin(old):
 		return NoIdentity
 	case slices.ContainsFunc(s.Nodes, knowsIt):
 		return fmt.Errorf("I5: %s accepts m%d, which another node knows as its own", n.UUID, m.Index)
-	case was.Shares(is), telling.IsEmpty():
+	case old.Machine.Shares(is), telling.IsEmpty():
 		return NoIdentity
 	case unverified, old.Machine.Repaired:
 		return TakenForRepair

@@ -36,7 +36,7 @@ func (j *job) read() (_ node.PowerState, failure string) {
 
 // drivePower reads, acts, and waits for the state.
 func (j *job) drivePower() {
-	if j.record.WrongMachine() && j.Act != node.PowerOn { // the second half of a reboot is left to the driver
+	if j.record.WrongMachine() && j.cuts() { // the second half of a reboot is left to the driver
 		j.site.Fail(j.of, fmt.Errorf("I3: the gate lets phase %q of a stopped node pass", j.Phase))
 	}
 	state, failure := j.read()
@@ -54,11 +54,12 @@ func (j *job) drivePower() {
 	j.report()
 }
 
+func (j *job) cuts() bool { return j.Act != node.PowerOn && j.Act != "" }
+
 // mayCutStagedWork is the driver's last look before a cut. The rules allow one for a staged image, whose write may have begun since.
 func (j *job) mayCutStagedWork() bool {
 	t, _ := j.record.BMCTask()
-	cuts := j.Act != node.PowerOn && j.Act != ""
-	return cuts && t.Staged && j.site.addressed(j.of, j.record).Has(model.Writing)
+	return j.cuts() && t.Staged && j.site.addressed(j.of, j.record).Has(model.Writing)
 }
 
 var powerCommands = map[node.PowerState]func(*model.Machine){
