@@ -11,6 +11,10 @@ type Event struct {
 	Kind    EventKind
 	Detail  string
 	Ordered time.Time // when the request arrived that has led to it, if a BMC may carry that out later; zero = not known
+
+	// Of DriveChanged, since names change between boots.
+	Serial string // of the disk
+	System bool   // the machine's system is on that disk, or has just been put there
 }
 
 // EventKind says what has happened, and what the event's Detail holds.

@@ -86,7 +86,13 @@ func (p *process) changeDrive(k int, what string, change func(*machine, *Drive))
 // record adds to the changes of a disk. The caller holds the lock.
 func (m *machine) record(d *Drive, what string) {
 	d.Changes = append(slices.Clone(d.Changes[max(0, len(d.Changes)-maxChanges+1):]), what)
-	m.report(sim.DriveChanged, d.Name)
+	m.reportChange(d)
+}
+
+// reportChange takes one of m.drives. The caller holds the lock.
+func (m *machine) reportChange(d *Drive) {
+	system := m.systemDrive < len(m.drives) && d == &m.drives[m.systemDrive]
+	m.farm.fleet.ReportEvent(sim.Event{Machine: m.index, Kind: sim.DriveChanged, Detail: d.Name, Serial: d.Serial, System: system})
 }
 
 func unpartitioned(_ *machine, d *Drive) { d.Partitions = 0 }

@@ -156,7 +156,7 @@ func (in *installer) erase() {
 	in.whileRunning(func() {
 		m.installs, m.disk = m.installs+1, &Disk{Erased: "installer", Time: time.Now()}
 		if m.systemDrive < len(m.drives) {
-			m.report(sim.DriveChanged, m.drives[m.systemDrive].Name)
+			m.reportChange(&m.drives[m.systemDrive])
 		}
 	})
 	m.farm.later(m.farm.cfg.Step, func() {

@@ -47,6 +47,22 @@ func (f *Farm) ReplaceDrive(i, k int, with Drive) {
 	}
 }
 
+// AttachDrive gives machine i a further disk, such as a volume that is mapped to it.
+func (f *Farm) AttachDrive(i int, d Drive) {
+	m := &f.machines[i]
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.drives = append(m.ownDrives(), d)
+}
+
+// DetachLastDrive takes back AttachDrive.
+func (f *Farm) DetachLastDrive(i int) {
+	m := &f.machines[i]
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.drives = m.drives[:len(m.drives)-1]
+}
+
 // onSAN reports whether the drive is a path to a volume that other paths and machines may lead to.
 func (d Drive) onSAN() bool { return d.WWN != "" && (d.Transport == "fc" || d.Transport == "iscsi") }
 
