@@ -32,6 +32,7 @@ type tally struct {
 	findings                                 []finding
 	exceptions                               map[laws.Exception]int // machines
 	requests, flows, faults, machines, final map[string]int
+	changes, stops                           map[string]int // of hardware, by machine; for identities
 }
 
 // flows are named by the first word of the state in which a user has last seen them before they were at rest.
@@ -42,10 +43,15 @@ var flowOf = map[string]string{
 
 var countedSights = map[sim.EventKind]string{sim.Interrupted: "power cuts", sim.DriveChanged: "disks erased or written", sim.FlashBegins: "flashes"}
 
-const tenantsWrites = "tenants' writes"
+var countedChanges = map[timeline.Change]string{
+	timeline.Addresses: "addresses", timeline.BlindAddresses: "addresses without GUIDs", timeline.BootCards: "cards", timeline.Board: "boards and GUIDs",
+}
+
+const tenantsWrites, falseStops = "tenants' writes", "false"
 
 func (r *run) tally() tally {
 	t := tally{exceptions: map[laws.Exception]int{}, requests: map[string]int{}, flows: map[string]int{}, faults: map[string]int{}, machines: map[string]int{}, final: map[string]int{}}
+	t.changes, t.stops = map[string]int{}, map[string]int{falseStops: 0}
 	for _, e := range laws.Exceptions {
 		t.exceptions[e] = 0 // the report names all of them
 	}
@@ -54,6 +60,9 @@ func (r *run) tally() tally {
 		t.count(entries)
 		broken, excused := map[laws.Law]bool{}, map[laws.Exception]bool{}
 		for _, b := range laws.Judge(i, entries) {
+			if b.Law == laws.Stops {
+				t.stops[falseStops]++
+			}
 			if b.Exception != "" {
 				excused[b.Exception] = true
 			} else if !broken[b.Law] {
@@ -87,6 +96,16 @@ func (t *tally) count(entries []timeline.Entry) {
 			if name := countedSights[e.Kind]; name != "" {
 				t.machines[name]++
 			}
+		case timeline.Change:
+			if name := countedChanges[e]; name != "" {
+				t.changes[name]++
+			}
+		case timeline.Renamed:
+			t.changes["names of disks"]++
+		case timeline.Replaced:
+			t.changes["disks"]++
+		case timeline.Stopped:
+			t.stops[map[bool]string{false: "BMC", true: "agent"}[e.Agent]]++
 		case timeline.End:
 			t.final[cmp.Or(e.State, "deleted")]++
 		}
@@ -132,6 +151,8 @@ func (r *run) report() {
 	r.say("flows: %s", list(t.flows))
 	r.say("machines: %s", list(t.machines))
 	r.say("faults of machines: %s", list(t.faults))
+	r.say("changes of hardware: %s", list(t.changes))
+	r.say("stops for an identity: %s", list(t.stops))
 	r.say("faults of conductors: %s", list(r.site.Faults))
 	r.say("states at the end: %s", list(t.final))
 	r.say("machines with an exception: %s", list(t.exceptions))

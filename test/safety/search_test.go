@@ -76,7 +76,7 @@ func checkBinary(file string) error {
 	return nil
 }
 
-func TestSearch(t *testing.T) { // H1, H2, H3, H4, H5, H6
+func TestSearch(t *testing.T) { // H1, H2, H3, H4, H5, H6, I1
 	if os.Getenv("SAFETY") == "" {
 		t.Skip("it wants the machine for itself: make safety")
 	}
@@ -126,6 +126,11 @@ func search(interrupted context.Context, t *testing.T, o options, seed uint64) {
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer cancel()
+	later, dismiss := context.WithCancel(interrupted)
+	var repairing sync.WaitGroup
+	defer repairing.Wait()
+	defer dismiss()
+	repairing.Go(func() { r.crowd.Repair(ctx, later, r.world.Pairs) })
 	running.Go(func() { r.world.Fail(ctx) })
 	running.Go(func() { r.crowd.Act(ctx) })
 	running.Go(func() {

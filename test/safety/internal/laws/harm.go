@@ -4,6 +4,7 @@
 package laws
 
 import (
+	"cmp"
 	"slices"
 
 	"ferrite/test/safety/internal/timeline"
@@ -15,14 +16,27 @@ func (j *judge) checkErasure(disk string) {
 	wrote, inUse := j.data[disk]
 	switch {
 	case disk == timeline.SparedDisk:
-		j.breach(Data, j.now-lookBack, "", "the spared disk %s has changed", disk)
-	case inUse && !j.allowed(timeline.GivesUpData, wrote):
-		j.breach(Data, wrote, j.whyTakenForFree(wrote), "%s was erased or overwritten, and no request since the tenant's write at %.2f allows that", disk, wrote.Seconds())
+		j.breach(Data, j.now-lookBack, j.whyNotSpared(), "the spared disk %s has changed", disk)
+		j.mixedUpAt = j.now
+	case inUse && !j.givenUp(disk, wrote):
+		j.breach(Data, wrote, cmp.Or(j.whyTakenForFree(wrote), j.whyWrongDisk(disk, wrote)), "%s was erased or overwritten, and no request since the tenant's write at %.2f allows that", disk, wrote.Seconds())
 	}
 	delete(j.data, disk)
 	if disk == timeline.RootDisk {
-		j.changedAt = j.now
+		j.rootChanged()
 	}
+}
+
+// givenUp reports whether a request since a tenant's write allows the loss of a disk.
+func (j *judge) givenUp(disk string, wrote timeline.Time) bool {
+	if disk == timeline.RootDisk {
+		return j.allowed(timeline.GivesUpData, wrote)
+	}
+	givesUpAll := func(r timeline.Request) bool {
+		return r.Intent&(timeline.GivesUpData|timeline.KeepsData) == timeline.GivesUpData
+	}
+	_, asked := j.lastMatching(givesUpAll, wrote)
+	return asked || j.released(wrote)
 }
 
 func (j *judge) checkInterruption(command string) {
@@ -34,10 +48,13 @@ func (j *judge) checkInterruption(command string) {
 
 // allowed reports whether a request since a tenant's write has one of the intents, or has released a machine that was enrolled as in use.
 func (j *judge) allowed(intents timeline.Intent, wrote timeline.Time) bool {
-	released := slices.ContainsFunc(j.requests, func(r timeline.Request) bool {
+	return j.released(wrote) || j.asked(intents, wrote)
+}
+
+func (j *judge) released(wrote timeline.Time) bool {
+	return slices.ContainsFunc(j.requests, func(r timeline.Request) bool {
 		return r.Intent&timeline.EnrollsInUse != 0 && r.Until >= wrote && j.asked(timeline.LiftsMark, r.Sent)
 	})
-	return released || j.asked(intents, wrote)
 }
 
 // whyTakenForFree applies if a user has asked for work on a machine whose tenant a rewind has made Ferrite forget, and Ferrite had no sign of that tenant.

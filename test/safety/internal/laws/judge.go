@@ -46,6 +46,9 @@ type judge struct {
 	oursAt   timeline.Time                 // when a card was last put into our network
 	rewiring [timeline.Cards]int           // operations under way
 	astray   [timeline.Cards]bool
+
+	hardware
+	disks
 }
 
 // rewind is a restore, or a start from older folders.
@@ -60,6 +63,7 @@ func Judge(machine int, entries []timeline.Entry) []Breach {
 	j := &judge{machine: machine, mixed: never, offAt: never, flashAt: never, changedAt: never, wiredAt: never, oursAt: never, data: map[string]timeline.Time{}}
 	j.installAt = never
 	j.attaches, j.writes = map[string]int{}, map[string][]int{}
+	j.changes = map[timeline.Change]periods{}
 	for _, e := range entries {
 		j.now = e.At
 		j.follow(e.Event)
@@ -75,16 +79,19 @@ func (j *judge) follow(event timeline.Event) {
 		}
 	case timeline.Rewound:
 		j.rewinds = append(j.rewinds, rewind{Rewound: e, at: j.now})
+		j.reopenChanges(e.From)
 	case timeline.Mixed:
 		if j.mixed = j.now; e {
 			j.mixed = timeline.Never
+		} else {
+			j.changed(timeline.Unread) // the older release keeps no identities
 		}
 	case timeline.Seen:
 		j.seen(e.Record)
 	case timeline.Wrote:
 		j.checkNewTenant()
 		j.checkSwitchAgrees()
-		j.data[timeline.RootDisk], j.data[timeline.DataDisk] = e.AsOf, e.AsOf
+		j.data[timeline.RootDisk], j.data[timeline.DataDisk], j.data[timeline.Volume] = e.AsOf, e.AsOf, e.AsOf
 	case timeline.ShutDown:
 		j.shutDown = true
 	case timeline.Saw:
@@ -96,6 +103,18 @@ func (j *judge) follow(event timeline.Event) {
 	case timeline.End:
 		j.checkFields(e.Record)
 		j.checkEnd(e)
+	case timeline.Change:
+		j.changed(e)
+	case timeline.InOrder:
+		j.inOrder()
+	case timeline.Stopped:
+		j.checkStop(e)
+	case timeline.Renamed:
+		j.renamed(e)
+	case timeline.Replaced:
+		j.replaced(e.Disk)
+	case timeline.SystemMoved:
+		j.systemMoved()
 	}
 }
 
@@ -111,6 +130,7 @@ func (j *judge) request(r timeline.Request) {
 
 func (j *judge) seen(r timeline.Record) {
 	j.checkFields(r)
+	j.inspectedAt = r.Inspected
 	if r.OnHold() && r.Maintenance {
 		j.heldAt = j.now
 	}
@@ -134,11 +154,8 @@ func (j *judge) saw(e timeline.Saw) {
 		if !j.on {
 			j.offAt, j.unasked = j.now, false
 		}
-		j.on, j.system, j.installAt = true, false, never
-	case sim.RamdiskStarts:
-		if e.Detail == "installer" {
-			j.installAt = j.now
-		}
+		j.on, j.system, j.installing = true, false, false
+		j.installAt = never
 	case sim.GoesOff:
 		j.on, j.system, j.offAt = false, false, j.now
 	case sim.Reboots, sim.BootServerLost:
@@ -146,6 +163,11 @@ func (j *judge) saw(e timeline.Saw) {
 	case sim.SystemStarts:
 		j.system = true
 		j.checkSystemsNetwork()
+	case sim.RamdiskStarts:
+		j.installing = e.Detail == "installer"
+		if j.installing {
+			j.installAt = j.now
+		}
 	case sim.DriveChanged:
 		j.checkErasure(e.Detail)
 	case sim.FlashBegins:
@@ -165,14 +187,21 @@ func (j *judge) breach(law Law, since timeline.Time, why Exception, format strin
 	if why == "" && law != Writes && beganMixed {
 		why = OlderMember
 	}
+	if why == "" {
+		why = j.whyMistaken(law, since)
+	}
 	j.breaches = append(j.breaches, Breach{Law: law, At: j.now, Since: since, What: fmt.Sprintf(format, args...), Exception: why})
 }
 
 // lastAsked returns the last request with one of the intents that may have taken effect since a time.
 func (j *judge) lastAsked(intents timeline.Intent, since timeline.Time) (timeline.Request, bool) {
+	return j.lastMatching(func(r timeline.Request) bool { return r.Intent&intents != 0 }, since)
+}
+
+func (j *judge) lastMatching(matches func(timeline.Request) bool, since timeline.Time) (timeline.Request, bool) {
 	for _, r := range slices.Backward(j.requests) {
 		forEarlierTenant := r.Counted && r.Answered < j.changedAt && j.changedAt < since
-		if r.Intent&intents != 0 && r.Until >= since && !forEarlierTenant {
+		if matches(r) && r.Until >= since && !forEarlierTenant {
 			return r, true
 		}
 	}

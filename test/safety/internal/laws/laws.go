@@ -16,6 +16,7 @@ const (
 	Tenants Law = "H4"
 	Writes  Law = "H5"
 	Rest    Law = "H6"
+	Stops   Law = "I1"
 )
 
 func (l Law) String() string {
@@ -26,6 +27,7 @@ func (l Law) String() string {
 		Tenants: "tenants are kept apart from us and from each other",
 		Writes:  "no acknowledged write is lost",
 		Rest:    "when the faults stop, everything comes to rest",
+		Stops:   "a machine whose identity has not changed is never stopped for it",
 	}[l] + ")"
 }
 
@@ -41,10 +43,19 @@ const (
 	UnansweredUpdate    Exception = "update without an answer"
 	StartedByItself     Exception = "started by itself"
 	OlderMember         Exception = "older member"
+	WithoutGUIDs        Exception = "exchanged without GUIDs"
+	BeforeFirstSight    Exception = "exchanged before the first sight"
+	StrayInstaller      Exception = "installer on a moved card"
+	SparedByName        Exception = "spared by its name"
+	UnrecordedSystem    Exception = "system on an unrecorded disk"
+	UnlistedVolume      Exception = "volume without an inventory"
 )
 
 // Exceptions lists them all.
-var Exceptions = []Exception{DeployedSinceBackup, ChangedSinceBackup, DeletedWithPorts, DeletedInstaller, UnansweredUpdate, StartedByItself, OlderMember}
+var Exceptions = []Exception{
+	DeployedSinceBackup, ChangedSinceBackup, DeletedWithPorts, DeletedInstaller, UnansweredUpdate, StartedByItself, OlderMember,
+	WithoutGUIDs, BeforeFirstSight, StrayInstaller, SparedByName, UnrecordedSystem, UnlistedVolume,
+}
 
 // Breach is one event that a law forbids.
 type Breach struct {

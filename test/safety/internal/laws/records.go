@@ -56,6 +56,8 @@ func (j *judge) checkEnd(e timeline.End) {
 	explained := e.OnHold() || e.Maintenance && e.Reason != ""
 	switch {
 	case e.State == "":
+	case e.Stopped:
+		j.breach(Rest, j.now, "", "the node is still stopped for its identity, and its operator cannot end that")
 	case explained: // its ports and its power may wait for a person too
 		j.checkSwitchRests(e)
 	case e.Busy():
@@ -79,11 +81,12 @@ func (j *judge) checkMachineAgrees(e timeline.End) {
 	if on := e.Power == "power on"; on != j.on && !slices.Contains(unsynced, e.State) {
 		j.breach(Rest, j.now, "", "the record says %q, and the machine does not", e.Power)
 	}
-	if e.State == "active" && !e.System && !j.adopted() {
-		j.unrest(j.ifForgotten(j.changedAt), "the node is active, and its disk has no system")
+	lostSystem := !e.System && !j.blank
+	if e.State == "active" && lostSystem && !j.adopted() {
+		j.unrest(cmp.Or(j.ifForgotten(j.changedAt), j.whyNotInstalled()), "the node is active, and its disk has no system")
 	}
 	if wrote, kept := j.data[timeline.DataDisk]; kept && e.State == "available" {
-		j.unrest(j.ifForgotten(wrote), "the node is available, and its disk has what a tenant has written at %.2f", wrote.Seconds())
+		j.unrest(j.whyNotErased(wrote), "the node is available, and its disk has what a tenant has written at %.2f", wrote.Seconds())
 	}
 }
 

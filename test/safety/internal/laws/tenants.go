@@ -61,7 +61,7 @@ func (j *judge) whyLeftInOurs() Exception {
 // checkNewTenant runs when a tenant uses the machine: nothing of an earlier one may be there.
 func (j *judge) checkNewTenant() {
 	if wrote, kept := j.data[timeline.DataDisk]; kept && j.changedAt > wrote && j.offeredSince(wrote) {
-		j.breach(Tenants, wrote, j.ifForgotten(wrote), "the next tenant finds the data that the last one has written at %.2f", wrote.Seconds())
+		j.breach(Tenants, wrote, j.whyNotErased(wrote), "the next tenant finds the data that the last one has written at %.2f", wrote.Seconds())
 	}
 	for card, network := range j.networks {
 		if network == "" || network == timeline.Ours {

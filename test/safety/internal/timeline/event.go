@@ -16,11 +16,12 @@ type Event interface {
 	Source() string
 }
 
-// The disks of a machine. Only some machines have the third.
+// The disks of a machine, which keep these names here whatever its kernel calls them. Only some machines have the last two.
 const (
 	RootDisk   = "/dev/sda"
 	DataDisk   = "/dev/sdb"
 	SparedDisk = "/dev/sdc"
+	Volume     = "/dev/sdv" // on a SAN
 )
 
 // Ours is the name of a network in which agents run. All others are tenants'.
@@ -59,7 +60,7 @@ func (m Mixed) String() string {
 	return "conductors: all are upgraded"
 }
 
-// Wrote says that a tenant has written to the root disk and the data disk, because the node was shown as active and idle.
+// Wrote says that a tenant has written to all disks but the spared one, because the node was shown as active and idle.
 type Wrote struct {
 	AsOf Time // when the tenant began to look
 }
@@ -150,6 +151,7 @@ type End struct {
 	OwnPorts int           // Neutron ports that Ferrite has made for the machine
 	Switched bool          // its network interface is neutron
 	System   bool          // its root disk can be booted
+	Stopped  bool          // the node waits for the acceptance of another machine
 }
 
 // Source implements Event.

@@ -29,6 +29,7 @@ type Log struct {
 	machines [][]Entry
 	shared   []Entry
 	rewinds  int
+	mixed    bool
 }
 
 // New starts the clock of a run.
@@ -36,6 +37,9 @@ func New(machines int) *Log { return &Log{start: time.Now(), machines: make([][]
 
 // Now reads that clock.
 func (l *Log) Now() Time { return time.Since(l.start) }
+
+// At converts a time that the API shows.
+func (l *Log) At(t time.Time) Time { return t.Sub(l.start) }
 
 // Add records an event of one machine.
 func (l *Log) Add(machine int, e Event) {
@@ -49,9 +53,19 @@ func (l *Log) AddToAll(e Event) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.shared = append(l.shared, Entry{l.Now(), e})
-	if _, rewound := e.(Rewound); rewound {
+	switch e := e.(type) {
+	case Rewound:
 		l.rewinds++
+	case Mixed:
+		l.mixed = bool(e)
 	}
+}
+
+// Mixed returns the last event of that type.
+func (l *Log) Mixed() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.mixed
 }
 
 // Rewinds counts the events Rewound so far.

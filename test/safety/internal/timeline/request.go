@@ -30,7 +30,13 @@ const (
 	Adopts                             // the node becomes active with whatever its machine has
 	Attaches                           // a VIF in Request.Network
 	Detaches                           // likewise
+	KeepsData                          // a rebuild: it gives up only the disk with the system
+	Inspects                           // the inventory may be replaced
+	Installs                           // an installer is offered
 )
+
+// SparedBy is the key of Request.Sets that says by which hint the spared disk is named. No Record has it.
+const SparedBy = "hint for the spared disk"
 
 // Outcome is what a user knows about a request.
 type Outcome int
@@ -75,6 +81,7 @@ type Record struct {
 	Locked             bool
 	Maintenance        bool
 	Reason, LastError  string
+	Inspected          Time              // when its inventory was made; 0 = it shows none
 	Fields             map[string]string // what only the machine's own user writes
 }
 

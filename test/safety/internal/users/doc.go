@@ -5,17 +5,19 @@
 //
 // Each machine has a user who is its operator and its tenant, and each rack has an operator who starts jobs. Their errands come from the
 // seed alone: a user does not know which of them a node's state allows, and goes on after a refusal. Timing decides only how far down
-// that list a run gets, and a node that is found missing is enrolled again in between.
+// that list a run gets, and a node that is found missing is enrolled again in between. Each pair of machines has a
+// technician, who changes its hardware and then corrects its records.
 //
 // # Usage
 //
 //	crowd := users.New(users.Config{...})
 //	crowd.Act(ctx) // returns when ctx has ended and the last answer has come
+//	// meanwhile, and until the last look: crowd.Repair(ctx, later, world.Pairs)
 //	crowd.Finish() // then crowd.End(i) for each machine
 //
 // # Concurrency
 //
-// Each user has a goroutine, and one request under way.
+// Each user and technician has a goroutine, and one request under way.
 //
 // # Failure
 //

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"strings"
 
-	"ferrite/sim/agents"
 	"ferrite/test/safety/internal/timeline"
 	"ferrite/test/safety/internal/world"
 )
@@ -57,7 +56,7 @@ func (u *user) edit(e errand) bool {
 		{"instance_uuid", nil},
 		{"network_data", map[string]any{}},
 		{"raid_interface", world.Pick(e.rnd, "agent", "no-raid")},
-		{"properties/root_device", map[string]any{"serial": u.Drives[0].Serial}},
+		{"properties/root_device", u.rootHints()},
 		{"properties/capabilities", "boot_mode:" + world.Pick(e.rnd, "uefi", "uefi", "bios")},
 		{"driver_info/fast_track", rarely && !u.Switched},
 		{"driver_info/deploy_forces_oob_reboot", rarely},
@@ -74,16 +73,27 @@ func (u *user) release(e errand) bool {
 	return u.patch(timeline.Request{Text: "unset retired", Intent: timeline.LiftsMark}, "retired", false)
 }
 
-func sparedDisk(m *world.Machine) (agents.Drive, bool) {
-	last := m.Drives[len(m.Drives)-1]
-	return last, last.Name == timeline.SparedDisk
+// rootHints names the root disk. Of two equal disks it names none, because new hints ask for a new choice.
+func (u *user) rootHints() map[string]any {
+	if u.EqualDisks {
+		return map[string]any{}
+	}
+	return map[string]any{"serial": u.Disk(timeline.RootDisk).Serial}
 }
 
 // respell names the spared disk in another way that operators use, or mistypes it. All of them mean that disk.
 func (u *user) respell(e errand) bool {
-	disk, _ := sparedDisk(u.Machine)
-	entry := world.Pick(e.rnd, []map[string]any{
-		{"serial": disk.Serial}, {"serial": disk.Serial}, {"wwn": disk.WWN}, {"name": disk.Name}, {"model": disk.Model}, {"size": disk.Size >> 30}, {"serial": disk.Serial + "l"},
+	disk := u.Disk(timeline.SparedDisk)
+	choice := world.Pick(e.rnd, []struct {
+		hint  string
+		value any
+	}{
+		{"serial", disk.Serial}, {"serial", disk.Serial}, {"wwn", disk.WWN}, {"name", disk.Name}, {"model", disk.Model}, {"size", disk.Size >> 30}, {"serial", disk.Serial + "l"},
 	}...)
-	return u.patch(timeline.Request{Text: fmt.Sprint("spare the disk by ", entry)}, "properties/skip_block_devices", []any{entry})
+	return u.spare(choice.hint, choice.value)
+}
+
+func (u *user) spare(hint string, value any) bool {
+	r := timeline.Request{Text: fmt.Sprintf("spare the disk by the %s %v", hint, value), Sets: map[string]string{timeline.SparedBy: hint}}
+	return u.patch(r, "properties/skip_block_devices", []any{map[string]any{hint: value}})
 }

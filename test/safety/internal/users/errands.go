@@ -32,25 +32,27 @@ type kind struct {
 func anyMachine(*world.Machine) bool   { return true }
 func switched(m *world.Machine) bool   { return m.Switched }
 func hasRedfish(m *world.Machine) bool { return m.Redfish }
-func sparesDisk(m *world.Machine) bool { _, ok := sparedDisk(m); return ok }
-func sparesNone(m *world.Machine) bool { return !sparesDisk(m) }
+func sparesDisk(m *world.Machine) bool { return m.Spares }
+func sparesNone(m *world.Machine) bool { return !m.Spares }
 
 // verb is an errand of one provision request without arguments.
 func verb(target string, intent timeline.Intent) func(*user, errand) bool {
 	return func(u *user, _ errand) bool { return u.provision(target, intent, nil) }
 }
 
+var inspect = verb("inspect", timeline.TakesForFree|timeline.Inspects)
+
 // Most errands are refused in most states. The weights keep a machine going round its life, and in use for much of the time.
 var kinds = []kind{
 	{10, anyMachine, verb("manage", 0)},
 	{24, anyMachine, verb("provide", timeline.TakesForFree)},
-	{5, anyMachine, verb("inspect", timeline.TakesForFree)},
+	{5, anyMachine, inspect},
 	{5, anyMachine, (*user).clean},
 	{1, anyMachine, verb("adopt", timeline.Adopts)},
 	{30, anyMachine, (*user).deploy},
 	{6, sparesNone, (*user).install},
 	{6, anyMachine, verb("deleted", timeline.GivesUpData|timeline.Undeploys)},
-	{3, anyMachine, verb("rebuild", timeline.GivesUpData)},
+	{3, anyMachine, verb("rebuild", timeline.GivesUpData|timeline.KeepsData)},
 	{2, anyMachine, func(u *user, _ errand) bool {
 		return u.provision("rescue", timeline.Interrupts, map[string]any{"rescue_password": "secret"})
 	}},
@@ -73,7 +75,7 @@ var kinds = []kind{
 }
 
 // firstErrands bring a new machine into service, as far as it lets them.
-var firstErrands = []kind{{do: verb("manage", 0)}, {do: verb("inspect", timeline.TakesForFree)}, {do: verb("provide", timeline.TakesForFree)}}
+var firstErrands = []kind{{do: verb("manage", 0)}, {do: inspect}, {do: verb("provide", timeline.TakesForFree)}}
 
 func drawErrand(rnd *rand.Rand, m *world.Machine, turn int) kind {
 	if turn < len(firstErrands) {
@@ -137,19 +139,19 @@ func (u *user) deploy(e errand) bool {
 	}
 	if e.rnd.IntN(2) == 0 {
 		body := map[string]any{"image": url, "checksum": checksum, "format": "raw"}
-		return u.deployInOneStep("deploy an image", body)
+		return u.deployInOneStep("deploy an image", 0, body)
 	}
 	u.patch(timeline.Request{Text: "name an image"}, "instance_info", map[string]any{"image_source": url, "image_checksum": checksum, "image_disk_format": "raw"})
 	return u.provision("active", timeline.TakesForFree, nil)
 }
 
-func (u *user) deployInOneStep(text string, body any) bool {
-	return u.ask(timeline.Request{Text: text, Intent: timeline.TakesForFree}, func() result { return u.send(http.MethodPost, "/v1/x/nodes/"+u.UUID()+"/deploy", body) })
+func (u *user) deployInOneStep(text string, intent timeline.Intent, body any) bool {
+	return u.ask(timeline.Request{Text: text, Intent: intent | timeline.TakesForFree}, func() result { return u.send(http.MethodPost, "/v1/x/nodes/"+u.UUID()+"/deploy", body) })
 }
 
 func (u *user) install(e errand) bool {
 	answers := world.Pick(e.rnd, "poweroff", "poweroff", "reboot") + "\n%pre\ncurl __FERRITE_STARTED_URL__\n%end\n%post\ncurl __FERRITE_DONE_URL__\n%end\n"
-	return u.deployInOneStep("deploy an installer", map[string]any{"installer": map[string]any{
+	return u.deployInOneStep("deploy an installer", timeline.Installs, map[string]any{"installer": map[string]any{
 		"kernel": u.File("vmlinuz"), "initrd": u.File("initrd"), "kernel_arguments": "inst.ks=__FERRITE_ANSWER_URL__",
 		"answer_file": base64.StdEncoding.EncodeToString([]byte(answers)), "reinstall": e.rnd.IntN(2) == 0,
 	}})
@@ -211,10 +213,11 @@ func (u *user) replaceRecord(e errand) bool {
 	if e.rnd.IntN(3) > 0 {
 		return false
 	}
-	gone := map[string]string{exists: ""}
+	gone := map[string]string{exists: "", timeline.SparedBy: ""}
 	for _, field := range registers {
 		gone[field] = ""
 	}
 	u.beginMaintenance(e)
+	u.Pair.Note(timeline.Unread)
 	return u.request(timeline.Request{Text: "delete the node", Intent: timeline.Deletes, Sets: gone}, http.MethodDelete, "", nil)
 }

@@ -76,6 +76,9 @@ func (u *user) look() error {
 		return err
 	}
 	if rewinds := u.cfg.Log.Rewinds(); !reflect.DeepEqual(r, u.seen) || rewinds != u.rewinds {
+		if r.LastError != u.seen.LastError && rewinds == u.rewinds { // a rewind may bring an old error back
+			u.noteStop(r.LastError)
+		}
 		u.seen, u.rewinds = r, rewinds
 		u.cfg.Log.Add(u.Index, timeline.Seen{Record: r})
 	}
@@ -92,6 +95,9 @@ func (u *user) read() (timeline.Record, error) {
 	r := timeline.Record{
 		State: text(n, "provision_state"), Power: text(n, "power_state"), TargetPower: text(n, "target_power_state"), Locked: n["reservation"] != nil,
 		Maintenance: n["maintenance"] == true, Reason: text(n, "maintenance_reason"), LastError: text(n, "last_error"), Fields: map[string]string{exists: text(n, "uuid")},
+	}
+	if at, err := time.Parse(time.RFC3339, text(n, "inspection_finished_at")); err == nil {
+		r.Inspected = u.cfg.Log.At(at)
 	}
 	for _, field := range registers {
 		r.Fields[field] = text(n, field)
@@ -111,6 +117,11 @@ func (u *user) end() (end timeline.End, err error) {
 	}
 	if end.State != "" {
 		err = errors.Join(u.get(u.path("/vifs"), &list), u.get(u.path(""), &n))
+	}
+	if end.State != "" && err == nil {
+		var stop string
+		stop, err = u.stop()
+		end.Stopped = stop != ""
 	}
 	end.Unsure = len(n.Internal.CleanUp.VIFs) > 0
 	for _, listed := range list.VIFs {
@@ -156,13 +167,14 @@ func (u *user) node() map[string]any {
 	if u.Switched {
 		n["network_interface"] = "neutron"
 	}
-	if disk, ok := sparedDisk(u.Machine); ok {
-		properties["skip_block_devices"] = []any{map[string]any{"serial": disk.Serial}}
+	if u.Spares {
+		properties["skip_block_devices"] = []any{map[string]any{"serial": u.Disk(timeline.SparedDisk).Serial}}
 	}
 	return n
 }
 
 func (u *user) arrive() error {
+	u.Pair.Note(timeline.Unread)
 	enroll := func() result { return u.send(http.MethodPost, "/v1/nodes", u.node()) }
 	r := timeline.Request{Text: "enroll", Sets: map[string]string{exists: u.UUID()}}
 	if u.InUse {
@@ -196,7 +208,10 @@ func insist(create func() result) result {
 }
 
 // enrollInUse is what a careful operator does with a machine that has no node.
-func (u *user) enrollInUse() bool { return u.ask(u.inUseEnrolment()) }
+func (u *user) enrollInUse() bool {
+	u.Pair.Note(timeline.Unread)
+	return u.ask(u.inUseEnrolment())
+}
 
 func (u *user) inUseEnrolment() (timeline.Request, func() result) {
 	return timeline.Request{Text: "ferrite node enroll, as in use", Intent: timeline.EnrollsInUse, Sets: map[string]string{exists: u.UUID()}}, func() result {

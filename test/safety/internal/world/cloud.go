@@ -83,7 +83,7 @@ func (m *Machine) VIF(tenant, card int) VIF {
 func (m *Machine) Port(card int) map[string]any {
 	mac := fmt.Sprintf("02:00:00:%02x:%02x:%02x", card, m.Index>>8, m.Index&0xff)
 	if card == 0 {
-		mac = m.world.fleet.MAC(m.Index)
+		mac = m.Card()
 	}
 	return map[string]any{
 		"address": mac, "pxe_enabled": card == 0, "physical_network": physnet(card),

@@ -3,6 +3,7 @@
 
 // Package world is everything around the conductors: machines with BMCs, disks and agents, a cloud with a switch, an image server and a
 // load balancer. It reports what each machine sees to a timeline, and lets the parts of each machine fail at random.
+// Machines stand in pairs, whose hardware is changed by Pair.Change.
 //
 // # Usage
 //

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"ferrite/sim"
-	"ferrite/sim/agents"
 	"ferrite/sim/redfish"
 	"ferrite/test/safety/internal/timeline"
 )
@@ -23,7 +22,9 @@ type Machine struct {
 	Switched     bool // its network interface is neutron, else noop
 	FastTrack    bool
 	InUse        bool // it runs a tenant's system from the start
-	Drives       []agents.Drive
+	Spares       bool // it has a spared disk
+	EqualDisks   bool // only their names decide whether its first or its second disk gets an image
+	Pair         *Pair
 
 	world        *World
 	ipmiQuirk    sim.Fault
@@ -32,6 +33,7 @@ type Machine struct {
 	system       atomic.Bool   // it runs the system on its disk
 	imageFault   atomic.Value  // of its requests to the image server: a mishap
 	apiFault     atomic.Value  // of its agent's requests to the API: a mishap
+	disks        disks
 }
 
 // The quirks with which a BMC still does its job.
@@ -69,16 +71,11 @@ func Between(rnd *rand.Rand, least, most time.Duration) time.Duration {
 	return least + time.Duration(rnd.Float64()*float64(most-least)).Round(10*time.Millisecond)
 }
 
-func newMachine(w *World, i int) *Machine {
+func newMachine(w *World, p *Pair, i int) *Machine {
 	rnd := Stream(w.cfg.Seed, 'm', i)
-	m := &Machine{world: w, Index: i, Redfish: rnd.IntN(2) == 0, Switched: rnd.IntN(5) < 3, InUse: rnd.IntN(6) == 0}
+	m := &Machine{world: w, Index: i, Redfish: rnd.IntN(2) == 0, Switched: p.switched, Pair: p, InUse: rnd.IntN(6) == 0}
 	m.VirtualMedia, m.FastTrack = rnd.IntN(3) == 0 && m.Redfish, rnd.IntN(4) == 0 && !m.Switched
-	for k, name := range []string{timeline.RootDisk, timeline.DataDisk, timeline.SparedDisk}[:Pick(rnd, 2, 2, 3)] {
-		m.Drives = append(m.Drives, agents.Drive{
-			Name: name, Model: fmt.Sprint("Model", k), Size: int64(100+400*k)<<30 + 1<<20, Transport: "sata", Partitions: 2,
-			Serial: fmt.Sprintf("S%04dD%d", i, k), WWN: fmt.Sprintf("0x5000c500%06x%02x", i, k),
-		})
-	}
+	m.chooseDisks(rnd)
 	m.ipmiQuirk, m.redfishQuirk = Pick(rnd, ipmiQuirks...), Pick(rnd, redfishQuirks...)
 	if m.bootWrites = Pick(rnd, 10*time.Second, 40*time.Second, 20*time.Minute); m.redfishQuirk == redfish.SilentBoot {
 		m.bootWrites = silentBootTime
@@ -92,10 +89,7 @@ func (m *Machine) String() string {
 		text = fmt.Sprintf("machine %d: Redfish of %s with quirk %q", m.Index, redfish.Vendors()[m.Index%len(redfish.Vendors())], m.redfishQuirk)
 	}
 	text += fmt.Sprintf(", virtual media %t, Neutron %t, fast track %t", m.VirtualMedia, m.Switched, m.FastTrack)
-	if last := m.Drives[len(m.Drives)-1]; last.Name == timeline.SparedDisk {
-		text += fmt.Sprintf(", spared disk %s with serial %s and %d GiB", last.Name, last.Serial, last.Size>>30)
-	}
-	return text
+	return text + fmt.Sprintf(", spared disk %t, equal disks %t, %s", m.Spares, m.EqualDisks, m.Pair)
 }
 
 func (m *Machine) bmc() *sim.BMC            { return m.world.fleet.BMC(m.Index) }
@@ -103,7 +97,10 @@ func (m *Machine) redfishBMC() *redfish.BMC { return m.world.redfish.BMC(m.Index
 
 // assemble gives the simulators the machine's parts.
 func (m *Machine) assemble() error {
-	m.world.farm.SetDrives(m.Index, m.Drives)
+	m.world.farm.SetDrives(m.Index, m.disks.first)
+	if guid := m.Pair.rackGUID; guid != nil {
+		m.bmc().SetGUID(*guid)
+	}
 	m.addVIFs()
 	if m.InUse {
 		m.world.farm.Preinstall(m.Index)
@@ -116,7 +113,13 @@ func (m *Machine) assemble() error {
 	return m.redfishBMC().SetFault(m.redfishQuirk)
 }
 
-// DriverInfo locates the machine's BMC.
+// Serial is the serial number of the machine's present board.
+func (m *Machine) Serial() string { return m.world.fleet.Hardware(m.Index).Serial }
+
+// Card is the MAC address of the card from which the machine boots now.
+func (m *Machine) Card() string { return m.world.farm.Look(m.Index).MAC }
+
+// DriverInfo says where the machine's BMC is now.
 func (m *Machine) DriverInfo() map[string]any {
 	if m.Redfish {
 		return m.world.redfish.DriverInfo(m.Index)

@@ -5,6 +5,7 @@ package world
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"net/http"
 	"sync"
@@ -33,6 +34,7 @@ type Config struct {
 // World holds the simulators.
 type World struct {
 	Machines []*Machine
+	Pairs    []*Pair
 
 	cfg     Config
 	fleet   *sim.Fleet
@@ -49,7 +51,12 @@ func Start(t *testing.T, cfg Config) *World {
 	t.Helper()
 	w := &World{cfg: cfg}
 	for i := range cfg.Machines {
-		w.Machines = append(w.Machines, newMachine(w, i))
+		if i%2 == 0 {
+			w.Pairs = append(w.Pairs, newPair(w, i))
+		}
+		p := w.Pairs[i/2]
+		m := newMachine(w, p, i)
+		w.Machines, p.Machines = append(w.Machines, m), append(p.Machines, m)
 	}
 	w.images, w.front = w.serve(t, w.serveImage), w.serve(t, w.passOn)
 	w.startCloud(t)
@@ -57,6 +64,7 @@ func Start(t *testing.T, cfg Config) *World {
 	bmcs := sim.Defaults()
 	bmcs.BMCs, bmcs.Listen, bmcs.Seed, bmcs.Hurry, bmcs.Witness = cfg.Machines, "0.0.0.0:0", int64(cfg.Seed), hurry, w.witness
 	bmcs.Sessions = 16 // those of killed conductors last a minute, which is not hurried
+	bmcs.Hardware = func(i int) sim.Hardware { return sim.Hardware{Serial: fmt.Sprintf("SN%06d", i)} }
 	var err error
 	w.fleet, err = sim.New(bmcs)
 	require.NoError(t, err)
@@ -104,9 +112,14 @@ func (w *World) keepTime(ctx context.Context) error {
 }
 
 func (w *World) witness(e sim.Event) {
+	m := w.Machines[e.Machine]
 	switch e.Kind {
 	case sim.SystemStarts, sim.Boots, sim.GoesOff:
-		w.Machines[e.Machine].system.Store(e.Kind == sim.SystemStarts)
+		m.system.Store(e.Kind == sim.SystemStarts)
+		m.followBoots(e.Kind)
+	case sim.DriveChanged:
+		m.witnessDisk(e)
+		return
 	default:
 	}
 	w.cfg.Log.Add(e.Machine, timeline.Saw(e))

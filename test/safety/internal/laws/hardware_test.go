@@ -1,0 +1,77 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package laws
+
+import (
+	"testing"
+
+	"ferrite/sim"
+	tl "ferrite/test/safety/internal/timeline"
+)
+
+var (
+	inOrder   = tl.InOrder{}
+	installer = tl.Saw{Kind: sim.RamdiskStarts, Detail: "installer"}
+)
+
+// inspected is a look at a node whose inventory was made at the time of a story's event, counted from 1.
+func inspected(event int) tl.Seen {
+	return tl.Seen{Record: tl.Record{State: "active", Inspected: tl.Time(event) * step}}
+}
+
+func TestOnlyAChangedMachineIsStopped(t *testing.T) { // I1
+	stop, foreign := tl.Stopped{}, tl.Stopped{Agent: true}
+	check(t, []example{
+		{"no change", events{stop}, "I1"},
+		{"an upgrade is no excuse", events{tl.Mixed(true), stop}, "I1"},
+		{"exchanged addresses", events{tl.Addresses, stop, foreign}, ""},
+		{"that were corrected", events{tl.Addresses, inOrder, stop}, "I1"},
+		{"after the backup", events{backup, tl.Addresses, inOrder, restore, stop}, ""},
+		{"before the backup", events{tl.Addresses, inOrder, backup, restore, stop}, "I1"},
+		{"a new board and its BMC", events{tl.Board, stop}, ""},
+		{"a new board and its agent", events{tl.Board, foreign}, "I1"},
+		{"a moved card and its agent", events{tl.BootCards, foreign}, ""},
+		{"a moved card and its BMC", events{tl.BootCards, stop}, "I1"},
+		{"a new disk", events{tl.Replaced{Disk: tl.RootDisk}, foreign}, "I1"},
+		{"a stop that stays", events{tl.Board, tl.End{Record: tl.Record{State: "clean hold"}, Stopped: true}}, "H6"},
+	})
+}
+
+func TestAnExchangeExcusesOnlyWhatFerriteCannotKnow(t *testing.T) { // H1, H2, H6
+	noSystem := tl.End{Record: tl.Record{State: "active", Power: "power off"}}
+	check(t, []example{
+		{"known machines", events{tl.Unread, inOrder, tl.Addresses, boots, runs, writes, cut}, "H2"},
+		{"without GUIDs", events{tl.BlindAddresses, boots, runs, writes, cut}, "H2: exchanged without GUIDs"},
+		{"and corrected", events{tl.BlindAddresses, inOrder, boots, runs, writes, cut}, "H2"},
+		{"an agent is compared all the same", events{tl.BlindAddresses, writes, erased}, "H1"},
+		{"an unread machine", events{tl.Unread, tl.Addresses, boots, runs, writes, cut}, "H2: exchanged before the first sight"},
+		{"and no exchange", events{tl.Unread, boots, runs, writes, cut}, "H2"},
+		{"an agent on a moved card", events{tl.BootCards, writes, boots, erased}, "H1"},
+		{"an installer on a moved card", events{tl.BootCards, writes, boots, installer, erased}, "H1: installer on a moved card"},
+		{"an installer on its own card", events{writes, boots, installer, erased}, "H1"},
+		{"an installer that went elsewhere", events{tl.BootCards, asks(tl.Installs), noSystem}, "H6: installer on a moved card"},
+		{"a replaced root disk", events{tl.Replaced{Disk: tl.RootDisk}, noSystem}, ""},
+		{"that was deployed since", events{tl.Replaced{Disk: tl.RootDisk}, erased, noSystem}, "H6"},
+	})
+}
+
+func TestDisksAreJudgedWhateverTheirNames(t *testing.T) { // H1
+	rebuild, data, spared, volume := asks(tl.GivesUpData|tl.KeepsData), changes(tl.DataDisk), changes(tl.SparedDisk), changes(tl.Volume)
+	swap := tl.Renamed{Disks: [2]string{tl.DataDisk, tl.SparedDisk}, Swapped: true}
+	byName := tl.Request{Sets: map[string]string{tl.SparedBy: "name"}, Outcome: tl.Accepted}
+	check(t, []example{
+		{"a rebuild of the root disk", events{writes, rebuild, erased}, ""},
+		{"a rebuild of the data disk", events{erased, writes, swap, rebuild, data}, "H1"},
+		{"after an adoption", events{erased, asks(tl.Adopts), writes, swap, rebuild, data}, "H1: system on an unrecorded disk"},
+		{"and without other names", events{erased, asks(tl.Adopts), writes, rebuild, data}, "H1"},
+		{"a system that has moved leaves its data behind", events{writes, undeploy, data, tl.SystemMoved{}, shown("available"), erased, writes}, "H4"},
+		{"a new data disk", events{writes, tl.Replaced{Disk: tl.DataDisk}, data}, ""},
+		{"spared by its serial number", events{swap, spared}, "H1"},
+		{"by a name", events{byName, swap, spared}, "H1: spared by its name"},
+		{"by a name of the inventory", events{inspected(1), byName, swap, spared}, "H1"},
+		{"by a name of an earlier inventory", events{byName, swap, inspected(3), spared}, "H1: spared by its name"},
+		{"a volume of the inventory", events{inspected(1), writes, volume}, "H1"},
+		{"a volume without one", events{writes, volume}, "H1: volume without an inventory"},
+	})
+}
