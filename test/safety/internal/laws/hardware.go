@@ -80,7 +80,7 @@ func (j *judge) checkStop(e timeline.Stopped) {
 func (j *judge) whyMistaken(law Law, since timeline.Time) Exception {
 	recently := j.now - lookBack
 	switch {
-	case law == Writes:
+	case law == Writes, law == Rest && since == j.now: // flows must end and stops be lifted, whatever has been mistaken
 		return ""
 	case j.installing && (law == Data || law == Flash) && j.changedSince(recently, timeline.BootCards):
 		return StrayInstaller

@@ -45,6 +45,7 @@ func TestAnExchangeExcusesOnlyWhatFerriteCannotKnow(t *testing.T) { // H1, H2, H
 		{"without GUIDs", events{tl.BlindAddresses, boots, runs, writes, cut}, "H2: exchanged without GUIDs"},
 		{"and corrected", events{tl.BlindAddresses, inOrder, boots, runs, writes, cut}, "H2"},
 		{"an agent is compared all the same", events{tl.BlindAddresses, writes, erased}, "H1"},
+		{"a flow must end all the same", events{tl.BlindAddresses, tl.End{Record: tl.Record{State: "clean wait"}}}, "H6"},
 		{"an unread machine", events{tl.Unread, tl.Addresses, boots, runs, writes, cut}, "H2: exchanged before the first sight"},
 		{"and no exchange", events{tl.Unread, boots, runs, writes, cut}, "H2"},
 		{"an agent on a moved card", events{tl.BootCards, writes, boots, erased}, "H1"},
@@ -72,6 +73,6 @@ func TestDisksAreJudgedWhateverTheirNames(t *testing.T) { // H1
 		{"by a name of the inventory", events{inspected(1), byName, swap, spared}, "H1"},
 		{"by a name of an earlier inventory", events{byName, swap, inspected(3), spared}, "H1: spared by its name"},
 		{"a volume of the inventory", events{inspected(1), writes, volume}, "H1"},
-		{"a volume without one", events{writes, volume}, "H1: volume without an inventory"},
+		{"a volume without one", events{writes, volume}, "H1: unlisted volume"},
 	})
 }

@@ -48,7 +48,7 @@ const (
 	StrayInstaller      Exception = "installer on a moved card"
 	SparedByName        Exception = "spared by its name"
 	UnrecordedSystem    Exception = "system on an unrecorded disk"
-	UnlistedVolume      Exception = "volume without an inventory"
+	UnlistedVolume      Exception = "unlisted volume"
 )
 
 // Exceptions lists them all.

@@ -35,6 +35,9 @@ func (u *user) edit(e errand) bool {
 	word := fmt.Sprint("v", e.rnd.Uint32())
 	if e.rnd.IntN(2) == 0 {
 		field := world.Pick(e.rnd, registers...)
+		if field == "owner" && u.Disk(timeline.Volume).Serial != "" { // a project's inventory protects no volume from others (A6)
+			field = "description"
+		}
 		r := timeline.Request{Text: "set " + field + " to " + word, Sets: map[string]string{field: word}}
 		if e.rnd.IntN(20) == 0 {
 			return u.ask(r, func() result { return u.run("node", "set", u.UUID(), strings.ReplaceAll(field, "/", ".")+"="+word) })
