@@ -61,7 +61,7 @@ func TestEveryRequestIsAnsweredWhileAConductorStarts(t *testing.T) { // R4
 		"GET /healthz", "GET /readyz", "GET /metrics", "GET /v1/x/cluster", "GET /v1/nodes", "GET /v1/nodes/detail", "GET /v1/nodes/n1", "GET /v1/nodes/n1/validate",
 		"GET /v1/nodes/n1/states", "GET /v1/nodes/n1/management/boot_device/supported", "GET /v1/nodes?conductor=c1", "GET /v1/drivers", "GET /v1/drivers/ipmi/properties", "GET /v1/conductors",
 		"GET /v1/chassis", "GET /v1/x/cluster/owners", "GET /v1/x/cluster/owners/n1", "GET /v1/x/notifications", "GET /v1/x/summary", "GET /v1/x/secrets",
-		"GET /v1/x/nodes/n1/sensors", "GET /v1/x/nodes/n1/events", "GET /v1/x/backup",
+		"GET /v1/x/nodes/n1/sensors", "GET /v1/x/nodes/n1/events", "GET /v1/x/backup", "GET /v1/x/nodes/n1/obstacles", "GET /v1/x/uncleanable",
 		`PUT /v1/nodes/n1/maintenance {"reason":"x"}`, `POST /v1/chassis {}`, `PATCH /v1/nodes/n1 [{"op":"add","path":"/extra/a","value":1}]`, `PUT /v1/x/cluster/self {"state":"active"}`,
 	} {
 		asking.Go(func() {

@@ -219,7 +219,8 @@ func (s *Server) begun(t *route) error {
 	if s.cfg.Waits == nil || t.always {
 		return nil
 	}
-	reads := t.method == http.MethodGet && !t.asks && !t.local
+	needsDrivers := t.asks || t.plans
+	reads := t.method == http.MethodGet && !needsDrivers && !t.local
 	err := s.cfg.Waits(reads)
 	if err == nil {
 		return nil

@@ -23,7 +23,7 @@ var (
 
 func obstacleRoutes() []route {
 	return []route{{
-		method: get, path: "/x/nodes/{node}/obstacles", rule: policy.Must("node:obstacles:get"), handle: strict(withNode(listObstacles)),
+		method: get, path: "/x/nodes/{node}/obstacles", rule: policy.Must("node:obstacles:get"), handle: strict(withNode(listObstacles)), plans: true,
 		doc: openapi.OK("List all that stands in the way of a node's requests", openapi.For[obstacle.List]("Obstacles")),
 	}}
 }

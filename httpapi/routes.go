@@ -43,6 +43,7 @@ type route struct {
 
 	noHost int         // status of node.NoHost, 0 = 404
 	asks   bool        // Ironic asks the node's conductor before anything else: without one the request is refused
+	plans  bool        // it needs the rules and drivers, which a conductor that is joining has not started
 	local  bool        // needs no read index: it returns nothing from the store
 	always bool        // served even while the conductor waits for its peers
 	detail bool        // the /detail of a list, which shows all fields

@@ -33,7 +33,7 @@ type uncleanable struct {
 
 func uncleanableRoutes() []route {
 	return []route{{
-		method: get, path: "/x/uncleanable", rule: policy.Must("node:list"), handle: strict(listUncleanable), rank: node.RankBulk,
+		method: get, path: "/x/uncleanable", rule: policy.Must("node:list"), handle: strict(listUncleanable), rank: node.RankBulk, plans: true,
 		doc: openapi.OK("List the nodes whose next cleaning or teardown would fail", openapi.For[uncleanablePage]("Uncleanable"), "marker"),
 	}}
 }
