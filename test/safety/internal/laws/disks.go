@@ -15,6 +15,7 @@ type disks struct {
 	swapped, sparedSwapped periods       // in which any disk, or the spared one, has had another's name
 	inspectedAt            timeline.Time // by the last look at the node; 0 = it has no inventory
 	mixedUpAt              timeline.Time // when the spared disk has last changed
+	dataNewAt, sparedNewAt timeline.Time // when these disks were last replaced
 	blank                  bool          // the root disk was replaced, and has not been written since
 	byInstaller            bool          // an installer has made the last change of the root disk
 }
@@ -33,7 +34,14 @@ func (j *judge) renamed(e timeline.Renamed) {
 
 func (j *judge) replaced(disk string) {
 	delete(j.data, disk)
-	j.blank = j.blank || disk == timeline.RootDisk
+	switch disk {
+	case timeline.RootDisk:
+		j.blank = true
+	case timeline.DataDisk:
+		j.dataNewAt = j.now
+	case timeline.SparedDisk:
+		j.sparedNewAt = j.now
+	}
 }
 
 func (j *judge) rootChanged() { j.changedAt, j.blank, j.byInstaller = j.now, false, j.installing }
@@ -57,7 +65,8 @@ func (j *judge) hasInventory() bool {
 func (j *judge) whyNotSpared() Exception {
 	hints, _ := j.possibleValues(timeline.SparedBy)
 	from, to := timeline.Time(0), j.now
-	if j.hasInventory() {
+	bothAreNewer := min(j.dataNewAt, j.sparedNewAt) > j.inspectedAt
+	if j.hasInventory() && !bothAreNewer {
 		from, to = j.inspectedAt-lookBack, j.inspectedAt
 	}
 	if slices.Contains(hints, "name") && j.sparedSwapped.overlap(from, to) {

@@ -72,6 +72,8 @@ func TestDisksAreJudgedWhateverTheirNames(t *testing.T) { // H1
 		{"by a name", events{byName, swap, spared}, "H1: spared by its name"},
 		{"by a name of the inventory", events{inspected(1), byName, swap, spared}, "H1"},
 		{"by a name of an earlier inventory", events{byName, swap, inspected(3), spared}, "H1: spared by its name"},
+		{"one new disk", events{inspected(1), byName, tl.Replaced{Disk: tl.SparedDisk}, swap, spared}, "H1"},
+		{"two new disks", events{inspected(1), byName, tl.Replaced{Disk: tl.SparedDisk}, tl.Replaced{Disk: tl.DataDisk}, swap, spared}, "H1: spared by its name"},
 		{"a volume of the inventory", events{inspected(1), writes, volume}, "H1"},
 		{"a volume without one", events{writes, volume}, "H1: unlisted volume"},
 	})
