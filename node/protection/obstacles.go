@@ -54,14 +54,14 @@ func Explain(p Protection, visible bool) Obstacle {
 	if p.Kind != gate.Flashing { // a release does not end the guard of a running flow
 		o.Command = strings.ReplaceAll(about.Command, "NODE", cmp.Or(of.Name, of.UUID))
 	}
-	detail := Detail(of, p.Kind)
+	detail, other := Detail(of, p.Kind), of.OtherMachine()
 	switch {
 	case p.Kind.IsFirmware():
 		o.Reason = firmwareReason(of)
-	case p.Kind.IsIdentity():
-		o.Reason = of.OtherMachine().Note
-		if of.OtherMachine().Taken { // accepting is rarely right then
-			o.Command = of.OtherMachine().Fix
+	case p.Kind.IsIdentity() && other != nil: // a plan also asks for the words that fit any node
+		o.Reason = other.Note
+		if other.Taken { // accepting is rarely right then
+			o.Command = other.Fix
 		}
 	case p.Kind == gate.SharedWithNode && of.Shared != "": // that note names the other node
 		o.Reason = of.Shared

@@ -88,3 +88,11 @@ func TestAListOfManySecondNodesIsBoundedAndKeepsTheNodesOwnObstacles(t *testing.
 	assert.Equal(t, 100-maxOfRelatives, list.Omitted)
 	assert.Equal(t, []Request{{"provision", "provide"}}, list.Obstacles[maxOfRelatives].Stops)
 }
+
+func TestAPlanCanGroupNodesWithAWrongMachine(t *testing.T) { // I3
+	n := &node.Node{UUID: "u", ProvisionState: node.Manageable, Machine: &node.KnownMachine{Other: &node.OtherMachine{Note: "It reports S2."}}}
+	list := viewer(machine{n}, "").List(n)
+	require.NotEmpty(t, list.Obstacles)
+	assert.Equal(t, gate.WrongMachine.About().Reason, list.Obstacles[0].General().Reason)
+	assert.Equal(t, "It reports S2.", list.Obstacles[0].Nameless().Reason)
+}
