@@ -30,9 +30,17 @@ type emulated struct {
 	events sync.WaitGroup
 
 	mu    sync.Mutex // guards the fields below
+	parts emulatedParts
 	boots int
 	stop  context.CancelFunc
 	ended chan struct{} // closed when the latest qemu has let go of the disks
+}
+
+// emulatedParts is what a test can change for the next boot.
+type emulatedParts struct {
+	serial     string // of the system
+	diskSerial string // each disk adds its number
+	order      [2]int // the disks by their slots
 }
 
 // The agent takes no disk below 4 GiB for the root device, unless it has a hint.
@@ -41,6 +49,7 @@ const emulatedDiskBytes = 5 << 30
 func newEmulated(t *testing.T, fleet *sim.Fleet, uefi bool) *emulated {
 	m := &emulated{t: t, bmc: fleet.BMC(0), mac: fleet.MAC(0), uefi: uefi, dir: t.TempDir(), stop: func() {}, ended: make(chan struct{})}
 	close(m.ended)
+	m.parts = emulatedParts{serial: "EMULATED1", diskSerial: "disk", order: [2]int{0, 1}}
 	for i := range 2 {
 		require.NoError(t, os.WriteFile(m.disk(i), nil, 0o600))
 		require.NoError(t, os.Truncate(m.disk(i), emulatedDiskBytes))
@@ -66,6 +75,12 @@ func (m *emulated) consoleFile(boot int) string {
 	return filepath.Join(m.dir, fmt.Sprint("console", boot))
 }
 
+func (m *emulated) change(edit func(*emulatedParts)) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	edit(&m.parts)
+}
+
 // booted counts how often the machine has come on.
 func (m *emulated) booted() int {
 	m.mu.Lock()
@@ -88,10 +103,11 @@ func (m *emulated) Boot(_ int, device string) {
 	ctx, stop := context.WithCancel(context.Background())
 	before, ended, console := m.ended, make(chan struct{}), m.consoleFile(m.boots)
 	m.stop, m.ended = stop, ended
+	parts := m.parts
 	m.events.Go(func() {
 		defer close(ended)
 		<-before
-		qemu := exec.CommandContext(ctx, "qemu-system-x86_64", m.arguments(device, console)...)
+		qemu := exec.CommandContext(ctx, "qemu-system-x86_64", m.arguments(parts, device, console)...)
 		qemu.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 		out, err := qemu.CombinedOutput()
 		if ctx.Err() != nil {
@@ -111,7 +127,7 @@ func (m *emulated) Off(int) {
 	m.stop()
 }
 
-func (m *emulated) arguments(device, console string) []string {
+func (m *emulated) arguments(parts emulatedParts, device, console string) []string {
 	card, drive := "virtio-net-pci,netdev=n,mac="+m.mac, "ide-cd,drive=cd"
 	switch device {
 	case "pxe":
@@ -120,10 +136,10 @@ func (m *emulated) arguments(device, console string) []string {
 		drive += ",bootindex=0"
 	}
 	args := strings.Fields("-accel tcg -machine q35 -m 2048 -display none -nodefaults -device virtio-rng-pci -netdev tap,id=n,ifname=guest,script=no,downscript=no")
-	args = append(args, "-serial", "file:"+console, "-device", card)
-	for i := range 2 {
+	args = append(args, "-serial", "file:"+console, "-device", card, "-smbios", "type=1,serial="+parts.serial)
+	for _, i := range parts.order {
 		args = append(args, "-drive", fmt.Sprintf("if=none,id=d%d,format=raw,discard=unmap,cache=unsafe,file=%s", i, m.disk(i)),
-			"-device", fmt.Sprintf("nvme,drive=d%d,serial=disk%[1]d,bootindex=%d", i, i+1))
+			"-device", fmt.Sprintf("nvme,drive=d%d,serial=%s%d,bootindex=%d", i, parts.diskSerial, i, i+1))
 	}
 	if url := m.bmc.CD(); url != "" { // read by ranges while the machine runs, as a BMC does
 		if strings.HasPrefix(url, "https:") {
