@@ -277,8 +277,11 @@ func TestIdentitiesAreLearnedQuietlyAfterAnUpgrade(t *testing.T) { // I1, P1
 			require.NoError(r.t, err)
 			before = append(before, n)
 		}
-		commits := r.c.fleet.Stats().Commits
+		commits, sent := r.c.fleet.Stats().Commits, r.want(200, "GET", "x/notifications", "")
 		r.rounds(10)
+		count := func(list string) int { return strings.Count(list, `"event_type"`) }
+		require.NotZero(r.t, count(sent))
+		assert.Equal(r.t, count(sent), count(r.want(200, "GET", "x/notifications", "")))
 		assert.Equal(r.t, commits+machines, r.c.fleet.Stats().Commits)
 		for i, old := range before {
 			n := r.record(old.Name)

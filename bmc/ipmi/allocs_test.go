@@ -17,8 +17,11 @@ import (
 // tally is a sink that counts answers and signals the last expected one.
 type tally struct {
 	left, failed int // only the shard's goroutine writes, between two sends on done
+	shown        node.Identity
 	done         chan struct{}
 }
+
+func (c *tally) IdentityPolled(shown node.Identity) { c.shown = shown }
 
 func (c *tally) PowerPolled(_ node.PowerState, err error) {
 	if err != nil {
@@ -57,6 +60,9 @@ func TestReadingsAllocateNothing(t *testing.T) {
 			runtime.ReadMemStats(&after)
 			if c.failed > 0 {
 				t.Errorf("%d readings failed", c.failed)
+			}
+			if c.shown.IsEmpty() {
+				t.Error("the readings show no identity")
 			}
 			if n := float64(after.Mallocs-before.Mallocs) / (bmcs * rounds); n > 0.25 {
 				t.Errorf("a reading takes %.2f allocations: wanted none", n)
