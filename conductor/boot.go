@@ -33,6 +33,9 @@ func (c *Conductor) listenBoot() error {
 	c.cfg.Direct.Drives, c.cfg.Direct.InstanceNetwork = &c.shelf, c.instanceNetwork
 	c.cfg.Direct.Disks = func(uuid string) []any { return persistence.DisksOf(c.store, uuid) }
 	c.cfg.Direct.Around = func(n *node.Node) inventory.Around { return persistence.AroundMachine(c.store, n) }
+	c.cfg.Direct.FindVolumes( // the shelf is still empty
+		func(after *node.Node, fn func(*node.Node) bool) { c.shelf.Nodes(after, fn) },
+		func(uuid string) []any { return persistence.DisksOf(c.shelf.Store, uuid) })
 	c.cfg.Inspect.Drivers = c.catalog.Drivers
 	s := &bootserver.Server{
 		Config: c.cfg.Boot, Store: c.servingStore, Keys: c.clusterKeys, Logger: c.log, Do: entry{c}.Do,

@@ -176,6 +176,15 @@ func TestAnImageGoesToTheDiskOfThePlan(t *testing.T) { // D3
 			r.set(name, "/properties/root_device", `{"serial":"OS"}`)
 			r.moveChanges(i, "rebuild", "active", os)
 		},
+		"an entry is mistyped on a free machine": func(r flowRig, i int) {
+			name := r.withImage(r.inspected(i, []agents.Drive{localDrive("sda", "OS", 480), localDrive("sdb", "DATA1", 200)}))
+			r.set(name, "/properties/skip_block_devices", `[{"serial":"DATAl"}]`)
+			require.Equal(r.t, []string{"OS spared", "DATA1 at risk"}, r.fates(name, "active"))
+			r.moveChanges(i, "active", "deploy failed", nil, "DATAl", "matches no disk")
+			r.set(name, "/driver_info/allow_unmatched_skip_block_devices", "true")
+			require.Equal(r.t, []string{"OS spared", "DATA1 written"}, r.fates(name, "active"))
+			r.moveChanges(i, "active", "active", []string{"DATA1"})
+		},
 		"disks with placeholders and equal serial numbers stop nothing": func(r flowRig, i int) {
 			r.deployed(i, localDrive("sda", "0000000000", 480), localDrive("sdb", "CTRL", 800), localDrive("sdc", "CTRL", 800))
 			r.farm.ReplaceDrive(i, 0, localDrive("sda", "Unknown", 500))

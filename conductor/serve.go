@@ -66,7 +66,8 @@ func (c *Conductor) makeAPI() error {
 		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
 		Children:   func(uuid string) []string { return c.fleet.Family.Children(uuid) },
 		Preflight:  c.preflight(),
-		TokenStore: &c.shelf, Lineage: c.lineage,
+		TokenStore: &c.shelf, Lineage: c.lineage, VolumeUsers: c.cfg.Direct.VolumeUsers,
+		Holders: func(n *node.Node, i node.Identity) []*node.Node { return c.sharedBMCs.Holders(n, i) },
 	})
 	if err != nil {
 		return err

@@ -201,6 +201,10 @@ type Config struct {
 
 	// SharedBMC describes the other nodes behind a node's BMC to a caller, "" = there are none; it may be nil.
 	SharedBMC func(n *node.Node, sees func(*node.Node) bool) string
+	// Holders returns other nodes whose machines have a value of an identity; it may be nil.
+	Holders func(n *node.Node, i node.Identity) []*node.Node
+	// VolumeUsers returns a function that finds another node in use with a remote disk (D4). It looks at all nodes, and may be nil.
+	VolumeUsers func() func(n *node.Node, disk map[string]any) *node.Node
 	// AutoCleans reports whether the settings have a node cleaned automatically; nil = they do.
 	AutoCleans func(*node.Node) bool
 }

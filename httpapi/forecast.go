@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+	"sync"
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/loss"
@@ -19,7 +20,6 @@ import (
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/node/protection"
-	"ferrite/persistence"
 )
 
 // forecast works out what the request of a job would cost each node, from the local replica.
@@ -33,6 +33,8 @@ type forecast struct {
 	firmware   firmwareWork      // of a firmware job
 	deployment *instance.Request // in that body; nil = there is none
 	viewer     *obstacle.Viewer
+
+	volumeUsers func() func(*node.Node, map[string]any) *node.Node // it looks at all nodes, so only once, and only for a remote disk
 }
 
 // read parses the body.
@@ -54,6 +56,7 @@ func (f *forecast) read() (err error) {
 	single, _ := f.r.s.jobRoute(f.spec, "{node}")
 	f.rule = single.rule
 	f.viewer = f.r.obstacleViewer()
+	f.volumeUsers = sync.OnceValue(f.r.s.cfg.VolumeUsers)
 	return nil
 }
 
@@ -149,7 +152,7 @@ func (f forecast) of(n *node.Node) (loss.Loss, error) {
 // ofCommand returns the loss of a request that has no plan.
 func (f forecast) ofCommand(n *node.Node, m node.Msg) loss.Loss {
 	acts := protection.RequestActs(n, m, nil)
-	return f.gated(n, acts, func() loss.Loss { return loss.Of(n, acts) })
+	return f.gated(n, acts, func() loss.Loss { return f.machine(n).Warn(loss.Of(n, acts), acts, nil) })
 }
 
 // ofUpdate takes the update of an active node as confirmed: the plan is what its user confirms.
@@ -204,11 +207,6 @@ func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) 
 	}
 	plan := f.r.s.cfg.Hardware.Plan(n, m)
 	acts := protection.RequestActs(n, m, &plan)
-	disks := func() []any {
-		if !getInventory.Allows(f.r.who, targetOf(n)) { // A2
-			return nil
-		}
-		return persistence.DisksOf(f.r.s.cfg.Reader, n.UUID)
-	}
-	return f.gated(n, acts, func() loss.Loss { return loss.OfPlan(n, plan, acts, disks).WithStepsOf(&plan) }), nil
+	machine := f.machine(n)
+	return f.gated(n, acts, func() loss.Loss { return loss.OfPlan(n, plan, acts, machine).WithStepsOf(&plan) }), nil
 }

@@ -97,6 +97,7 @@ type Reach struct {
 	Behind        map[string][]string // by that value: the keys that name the machine there
 	Login         []string            // of driver_info: all keys that locate the BMC and log in to it
 	Properties    []string            // of properties: keys that affect the login
+	ShowsSerial   bool                // the serial number is compared before each command, as the GUID is (I2)
 
 	System       string   // of driver_info: a path whose last segment names one of the BMC's machines
 	FirstSystems []string // such segments that stand for the machine which a node without the key gets

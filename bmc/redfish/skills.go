@@ -16,6 +16,8 @@ func skills(dell bool) *node.Skills {
 		Protocol: "redfish", SoftReset: true, NMI: true, Identify: true, EventLog: true, VirtualMedia: true, Indicators: true, BootMode: true, SecureBoot: true,
 		VendorMethods: []string{node.VerbResetBMC},
 		Reach: node.Reach{
+			ShowsSerial: true,
+
 			Address: "redfish_address", URL: true, DefaultPort: "443", System: "redfish_system_id",
 			FirstSystems: []string{"1", "system", "system.embedded.1", "self", "host"},
 			Login:        []string{"redfish_address", "redfish_username", "redfish_password", "redfish_auth_type"},

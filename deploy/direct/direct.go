@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"net"
 	"sync"
-	"sync/atomic"
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
@@ -39,6 +38,8 @@ type Config struct {
 	Disks func(node string) []any
 	// Around returns the records that an agent is compared with; nil = none is compared.
 	Around func(*node.Node) inventory.Around
+	// VolumeUsers looks at all nodes, and is set by FindVolumes; nil = no other node has a volume.
+	VolumeUsers func() UserOf
 	// Drives reads the config drives that lie outside their nodes' records.
 	Drives DriveReader
 	// InstanceNetwork returns the network data of a node whose network driver has the skill Addresses; nil = it has no address.
@@ -90,6 +91,9 @@ func newRunner(cfg Config) *runner {
 	if cfg.Disks == nil {
 		cfg.Disks = func(string) []any { return nil }
 	}
+	if cfg.VolumeUsers == nil {
+		cfg.FindVolumes(func(*node.Node, func(*node.Node) bool) {}, cfg.Disks)
+	}
 	agents := agent.Defaults()
 	agents.Dial = cfg.DialAgent
 	return &runner{cfg: cfg, sources: cfg.sources(), agents: agent.New(agents), drives: byteshare.Pool{Share: driveShare}}
@@ -118,7 +122,6 @@ type runner struct {
 	drives   byteshare.Pool // bounds the stored config drives that are in memory
 	networks sync.Map       // the network data for config drives, by StepCall.Run
 	waited   sync.Map       // ids of commands that were polled closely; later a heartbeat prompts each poll
-	volumes  atomic.Value   // remoteDisks, as of the last question
 }
 
 // flows maps a node's state to the agent's name for the flow, which is part of its command names.

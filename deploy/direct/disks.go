@@ -7,6 +7,7 @@ import (
 	"context"
 	"regexp"
 	"slices"
+	"sync"
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
@@ -49,9 +50,10 @@ func (r *runner) bound(ctx context.Context, a *agent.Agent, c bmc.StepCall) (*no
 }
 
 func (r *runner) knownDisks(c bmc.StepCall, present listing) flowplan.Listing {
+	users := sync.OnceValue(r.cfg.VolumeUsers)
 	return flowplan.Listing{
 		Inventory: r.cfg.Disks(c.Node.UUID), Present: present.disks(), AllowUnmatched: c.AllowUnmatchedSkips,
-		UserOf: func(disk map[string]any) *node.Node { return r.userOf(c.Node, disk) },
+		UserOf: func(disk map[string]any) *node.Node { return users()(c.Node, disk) },
 	}
 }
 

@@ -104,6 +104,14 @@ func Find(identity map[string]any, among []map[string]any) map[string]any {
 	return found[0]
 }
 
+// IsVolume reports whether a remote disk has an Identity that another machine has reported. A storage system may give its own serial
+// number to all volumes, so two WWNs decide, unless one is only a shorter spelling of the other.
+func IsVolume(identity, disk map[string]any) bool {
+	a, b := strings.TrimPrefix(wwnOf(identity), "0x"), strings.TrimPrefix(wwnOf(disk), "0x")
+	mayBeEqual := strings.Contains(a, b) || strings.Contains(b, a) // also if one is missing
+	return mayBeEqual && Find(identity, []map[string]any{disk}) != nil
+}
+
 // HintsFor returns hints that match a disk under any name, and no other disk among the present ones; nil = there are none.
 func HintsFor(disk map[string]any, among []map[string]any) map[string]any {
 	for _, key := range partitionKeys {
@@ -132,4 +140,27 @@ func ProtectsByIdentity(properties, disk map[string]any) bool {
 	}
 	list, _ := ParseSkipList(properties[SkipKey]) // a list with a mistake protects nothing
 	return slices.ContainsFunc(list, func(h Hints) bool { return h.identifies() && h.Matches(disk) })
+}
+
+// IDs returns the serial numbers and WWNs of some disks, as keys of an index. Find and ProtectsByIdentity match only where keys are equal.
+func IDs(disks ...map[string]any) (ids []string) {
+	for _, disk := range disks {
+		for _, key := range partitionKeys {
+			for _, text := range texts(disk[key]) {
+				ids = append(ids, escape(plain(text)))
+			}
+		}
+	}
+	return ids
+}
+
+// ProtectedIDs returns the IDs that a node's skip list names.
+func ProtectedIDs(properties map[string]any) (ids []string) {
+	list, _ := ParseSkipList(properties[SkipKey]) // a list with a mistake protects nothing
+	for _, h := range slices.Concat(list...) {
+		if (Hints{h}).identifies() {
+			ids = append(ids, h.values...)
+		}
+	}
+	return ids
 }

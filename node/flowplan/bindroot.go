@@ -26,8 +26,7 @@ func (b *binder) bindRoot() error {
 	if rootdevice.Identifies(b.n.Properties, b.n.InstanceInfo) {
 		return b.checkUnused(usual)
 	}
-	doubtful := len(b.skip.Unmatched) > 0 && !b.listing.AllowUnmatched
-	if doubtful && (b.reinstalls() || !b.inventoried(usual)) { // on a free machine, the plan has shown the entry and that disk
+	if len(b.skip.Unmatched) > 0 && !b.listing.AllowUnmatched {
 		return b.stop(nameTheRoot+". Or correct the entry, or set driver_info."+node.AllowUnmatchedSkips+" to true if that disk is meant to be absent",
 			"%.400s of properties.%s matches no disk, so the image could go to the disk that it should protect", b.skip.Unmatched[0], rootdevice.SkipKey)
 	}
@@ -74,16 +73,6 @@ func (b *binder) plannedRoot(usual map[string]any) (map[string]any, error) {
 		return replacement, nil
 	}
 	return nil, b.stop(nameTheRoot, "the plan has named %s, but the image would go to %s", rootdevice.Label(planned), rootdevice.Label(usual))
-}
-
-// inventoried reports whether the inventory has a present disk. One without an identity must have kept its name and size.
-func (b *binder) inventoried(disk map[string]any) bool {
-	if rootdevice.Identity(disk, b.Present) != nil {
-		return b.Before(disk) != nil
-	}
-	return slices.ContainsFunc(b.Earlier, func(d map[string]any) bool {
-		return rootdevice.Name(d) == rootdevice.Name(disk) && rootdevice.Size(d) == rootdevice.Size(disk)
-	})
 }
 
 func (b *binder) chooseUnnamed(disks []map[string]any) map[string]any {

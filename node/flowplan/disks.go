@@ -94,7 +94,8 @@ func (p *planner) checkProtection(f *Flow, skip rootdevice.Protection) {
 	if skip.Unchecked() {
 		f.Notes = append(f.Notes, node.UncheckedSkips)
 	}
-	if len(skip.Unmatched) > 0 && f.Does(node.ErasesDisks) && !p.allowsUnmatched() {
+	f.UnmatchedSkips = len(skip.Unmatched) > 0 && !p.allowsUnmatched()
+	if f.UnmatchedSkips && f.Does(node.ErasesDisks) {
 		disks := skip.Labels()
 		if skip.BySize {
 			disks += `. These sizes are rounded and the agent's are not, so a size needs a comparison such as ">= 400"`

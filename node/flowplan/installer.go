@@ -34,12 +34,9 @@ func (p *planner) installation(f *Flow, asked node.Installer) {
 			"Check the machine, and repeat the request with --reinstall", last.LastSign()))
 	}
 	media := p.drivers.Of(p.n, "boot").BootMedia
-	knownBy := "the BMC that gets its CD"
 	if !media {
 		p.needsPort(badDeployInfo)
-		knownBy = "the MAC address of the card that boots"
 	}
-	f.Warnings = append(f.Warnings, "An installer cannot be asked for its serial number or disks, so the machine is known only by "+knownBy+".")
 	node.Installation{
 		Kernel: asked.Kernel, Initrd: asked.Initrd, ISO: asked.ISO, Arguments: asked.Arguments, AnswerName: asked.AnswerName, Secret: asked.Secret,
 		UntilOff: asked.UntilOff, Fetches: len(asked.Answers) > 0 && asked.ISO == "", Timeout: cmp.Or(asked.Timeout, p.policy.InstallerTimeout),

@@ -46,6 +46,8 @@ type Flow struct {
 
 	OnDisks []DiskStep // what its steps, and those that the stock agent adds, do to the disks
 
+	UnmatchedSkips bool // an entry of skip_block_devices matches no disk of the inventory, and that is not allowed
+
 	AgentAdds bool // the agent adds the steps to which it gives a priority
 	Manual    bool // cleaning: the request gave the steps
 	Returns   bool // manual cleaning: it takes an available node out, and returns it without another cleaning

@@ -20,7 +20,7 @@ func HoldsVolume(n, other *node.Node, inventoried []map[string]any, disk map[str
 	if other.UUID == n.UUID || !n.Trusts(other) { // A6
 		return false
 	}
-	isDisk := func(identity map[string]any) bool { return rootdevice.Find(identity, []map[string]any{disk}) != nil }
+	isDisk := func(identity map[string]any) bool { return rootdevice.IsVolume(identity, disk) }
 	root, _ := other.WrittenDisk()
 	return slices.ContainsFunc(inventoried, isDisk) || isDisk(root.Identity) || rootdevice.ProtectsByIdentity(other.Properties, disk)
 }

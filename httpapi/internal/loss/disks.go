@@ -17,6 +17,7 @@ type disks struct {
 	node       *node.Node
 	inventory  []any
 	skip       rootdevice.Protection
+	unmatched  bool // see flowplan.Flow.UnmatchedSkips
 	rebuilt    bool // arrays have changed, so the inventory no longer shows what the agent sees
 	rearranged bool // a step of this flow has changed them
 	software   bool // the machine has software arrays, whose members are listed as disks of their own
@@ -146,7 +147,7 @@ func (d *disks) writeRoot() {
 	}
 	isRoot := func(k int) bool { return rootdevice.Same(d.skip.Disks[k], root) }
 	named := recorded || rootdevice.Identifies(d.node.Properties, d.node.InstanceInfo)
-	if len(d.skip.Unmatched) > 0 && d.node.Deployed() && !named {
+	if d.unmatched && !named {
 		d.risk(isRoot, "While an entry of skip_block_devices matches no disk, the image needs root_device hints by serial number, or %s.", node.AllowUnmatchedSkips)
 		return
 	}
@@ -156,15 +157,21 @@ func (d *disks) writeRoot() {
 	}
 }
 
-// warnOfChecks says what the running agent cannot confirm, and what it may still stop.
-func (d *disks) warnOfChecks() {
-	if d.skip.Disks != nil && d.node.Summary().Serial == "" {
-		d.warn("The machine is unconfirmed: it has no serial number to compare with its agent's.")
-	}
+// warnOfVolumes names the nodes in use that would lose a remote disk (D4). It only warns, because either inventory may be out of date.
+func (d *disks) warnOfVolumes(userOf func(disk map[string]any) string) {
 	for k, disk := range d.skip.Disks {
-		if rootdevice.Remote(disk) && d.Disks[k].Fate != Spared {
-			d.warn("A disk is a volume of a SAN. If a node in use has it too, the flow stops before it changes that disk.")
+		if !rootdevice.Remote(disk) || d.Disks[k].Fate == Spared {
+			continue
 		}
+		user := clip(userOf(disk), valueBytes)
+		if user == "" {
+			continue
+		}
+		advice := "Unmap it from this machine."
+		if d.Disks[k].Fate == Erased {
+			advice = "The erasure will stop unless you unmap it, or add it to skip_block_devices."
+		}
+		d.warn("The remote disk %s also belongs to %s, which is in use. %s", d.Disks[k].Name, user, advice)
 	}
 }
 

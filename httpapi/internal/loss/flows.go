@@ -33,8 +33,7 @@ func lacksAgent(p flowplan.Problem) bool {
 }
 
 // OfPlan returns what the flows of a request cost a machine. acts are those of the request.
-// inventory is called only if a flow works on disks; its nil means that they are not known.
-func OfPlan(n *node.Node, plan flowplan.Plan, acts gate.Acts, inventory func() []any) Loss {
+func OfPlan(n *node.Node, plan flowplan.Plan, acts gate.Acts, m Machine) Loss {
 	refuses := func(p flowplan.Problem) bool { return !p.Deferred && !mayPass[p.Kind] }
 	if at := slices.IndexFunc(plan.Problems, refuses); at >= 0 {
 		return Refused(n, "The request cannot succeed: "+reason(plan.Problems[at])+".")
@@ -52,12 +51,12 @@ func OfPlan(n *node.Node, plan flowplan.Plan, acts gate.Acts, inventory func() [
 			l.warn("The instance is removed, but the cleaning fails before it erases anything: %s.", reason(plan.Problems[at]))
 			continue
 		}
-		l.addFlow(plan.Node, f, inventory)
+		l.addFlow(plan.Node, f, m)
 	}
 	changes := l.ErasesUnknownDisks || slices.ContainsFunc(l.Disks, func(d Disk) bool { return d.Fate != Spared })
 	l.Lost = l.Lost || l.InUse && changes
 	l.DestroysData = l.Lost || changes
-	return l
+	return m.Warn(l, acts, plan.Flows)
 }
 
 // reason is the cause of a problem in words that nodes can share. The text of a protection names disks, which not every caller may see.
@@ -75,7 +74,7 @@ func (l *Loss) warn(format string, args ...any) {
 	}
 }
 
-func (l *Loss) addFlow(n *node.Node, f *flowplan.Flow, inventory func() []any) {
+func (l *Loss) addFlow(n *node.Node, f *flowplan.Flow, m Machine) {
 	for _, component := range f.Flashes() {
 		if component = clip(cmp.Or(component, unknownComponent), valueBytes); len(l.Firmware) < maxItems && !slices.Contains(l.Firmware, component) {
 			l.Firmware = append(l.Firmware, component)
@@ -97,12 +96,13 @@ func (l *Loss) addFlow(n *node.Node, f *flowplan.Flow, inventory func() []any) {
 	if len(f.OnDisks) == 0 {
 		return
 	}
-	d := newDisks(l, n, inventory())
+	d := newDisks(l, n, m.Disks())
+	d.unmatched = f.UnmatchedSkips
 	for _, st := range f.OnDisks {
 		d.apply(st)
 	}
 	d.warnOfProtection()
-	d.warnOfChecks()
+	d.warnOfVolumes(m.UserOf)
 	if len(l.Disks) > maxDisks {
 		l.warn("Only %d of %d disks are shown.", maxDisks, len(l.Disks))
 		l.Disks, l.ErasesUnknownDisks = slices.Clone(l.Disks[:maxDisks]), true

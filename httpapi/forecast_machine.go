@@ -1,0 +1,67 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"cmp"
+	"slices"
+
+	"ferrite/httpapi/internal/loss"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// machine returns what a node's plan says about its machine, as far as the caller may know it.
+func (f forecast) machine(n *node.Node) loss.Machine {
+	cfg := &f.r.s.cfg
+	drivers := cfg.Hardware.Drivers()
+	reach, boot := drivers.Of(n, "power").Reach, drivers.Of(n, "boot")
+	m := loss.Machine{
+		HasBMC: reach.Address != "", Netboots: !boot.BootMedia && !boot.Pretends,
+		UserOf: func(disk map[string]any) string { return f.userOf(n, disk) },
+	}
+	if n.Machine != nil {
+		shown := f.telling(n, n.Machine.Identity)
+		m.ByBMC = !shown.GUID.IsZero() || reach.ShowsSerial && shown.Serial != ""
+	}
+	if !m.ByBMC && !n.InspectionFinishedAt.IsZero() {
+		m.ByAgent = f.telling(n, node.Identity{Serial: n.Summary().Serial}).Serial != ""
+	}
+	if m.Netboots {
+		ports := slices.DeleteFunc(persistence.Of[inventory.Port](cfg.Reader, n.UUID), func(p *inventory.Port) bool { return !p.Identifying() })
+		m.NoPXEPort = len(ports) > 0 && !slices.ContainsFunc(ports, func(p *inventory.Port) bool { return p.PXEEnabled })
+	}
+	m.Disks = func() []any {
+		if !getInventory.Allows(f.r.who, targetOf(n)) { // A2
+			return nil
+		}
+		return persistence.DisksOf(cfg.Reader, n.UUID)
+	}
+	return m
+}
+
+// telling returns an identity of n without the values that many machines have (I1).
+func (f forecast) telling(n *node.Node, i node.Identity) node.Identity {
+	cfg := &f.r.s.cfg
+	if n.Machine == nil || cfg.Holders == nil {
+		return i
+	}
+	return cfg.Hardware.Drivers().Telling(n, i, cfg.Holders(n, i))
+}
+
+// userOf names the other node that has a volume only to a caller who could read that in its inventory (A2).
+func (f forecast) userOf(n *node.Node, disk map[string]any) string {
+	if f.r.s.cfg.VolumeUsers == nil {
+		return ""
+	}
+	switch user := f.volumeUsers()(n, disk); {
+	case user == nil:
+		return ""
+	case f.r.sees(user) && getInventory.Allows(f.r.who, targetOf(user)):
+		return "node " + cmp.Or(user.Name, user.UUID)
+	default:
+		return "another node"
+	}
+}

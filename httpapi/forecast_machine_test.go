@@ -1,0 +1,45 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"ferrite/httpapi"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/node/flowplan"
+	"ferrite/persistence"
+)
+
+// erasing is hardware whose requests all erase the disks.
+type erasing struct{ hardware }
+
+func (erasing) Plan(n *node.Node, _ node.SetProvision) flowplan.Plan {
+	return flowplan.Plan{Node: n, Flows: []flowplan.Flow{{OnDisks: []flowplan.DiskStep{{Work: node.ErasesDisks}}}}}
+}
+
+func TestAPlanNamesTheUserOfAVolumeOnlyToThoseWhoSeeItsInventory(t *testing.T) { // A2
+	t.Parallel()
+	for _, x := range []struct{ who, owner, lessee, want string }{
+		{sysAdmin, "", "", "node prod"},
+		{"admin@blue", "blue-id", "", "node prod"},
+		{"admin@blue", "", "", "another node"},
+		{"admin@blue", "", "blue-id", "another node"},
+	} {
+		prod := &node.Node{Name: "prod", PlacedOwner: x.owner, Lessee: x.lessee}
+		c := newCloud(t, withJobs, func(cfg *httpapi.Config) {
+			cfg.Hardware = erasing{}
+			cfg.VolumeUsers = func() func(*node.Node, map[string]any) *node.Node {
+				return func(*node.Node, map[string]any) *node.Node { return prod }
+			}
+		})
+		disks := []any{map[string]any{"name": "/dev/sdb", "tran": "fc", "wwn": "0x6001"}}
+		c.put(persistence.KindOf[inventory.Hardware](), sharedID, &inventory.Hardware{UUID: sharedID, Inventory: map[string]any{"disks": disks}})
+		plan := c.want(200, "POST", "/v1/x/plan", `{"verb":"provision","target":"manage","selector":"shared"}`, c.as(x.who)).text
+		assert.Contains(t, plan, "/dev/sdb also belongs to "+x.want+",", x)
+	}
+}

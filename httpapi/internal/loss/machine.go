@@ -1,0 +1,61 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package loss
+
+import (
+	"slices"
+
+	"ferrite/node"
+	"ferrite/node/flowplan"
+	"ferrite/node/gate"
+)
+
+// Machine is what a plan needs to know besides the node's record.
+type Machine struct {
+	HasBMC    bool
+	ByBMC     bool // the BMC shows a value that tells the machine from others, and is compared before each command (I2)
+	ByAgent   bool // so does the serial number in an agent's inventory (D1)
+	Netboots  bool // it boots from the network, and not from a virtual CD
+	NoPXEPort bool // it has ports, and none has pxe_enabled
+
+	// Disks returns the disks of the inventory; nil = they are not known. It is called only if a flow works on disks.
+	Disks func() []any
+	// UserOf refers to another node in use that has a remote disk, in words that the caller may read; "" = there is none.
+	UserOf func(disk map[string]any) string
+}
+
+// Warn adds to the loss of a request what could let it reach another machine. flows are those of the request.
+func (m Machine) Warn(l Loss, acts gate.Acts, flows []flowplan.Flow) Loss {
+	installs := slices.ContainsFunc(flows, func(f flowplan.Flow) bool { return slices.Contains(f.Uses, node.UseInstaller) })
+	asksAgent := slices.ContainsFunc(flows, func(f flowplan.Flow) bool { return f.BootsAgent() })
+	harms := m.HasBMC && acts.Has(gate.Cuts|gate.Erases|gate.Flashes)
+	switch {
+	case installs:
+		l.warn("%s", m.comparedForInstaller())
+	case m.ByBMC, asksAgent && m.ByAgent:
+	case asksAgent:
+		l.warn("The machine is unconfirmed: neither its BMC nor an agent has reported a usable identity.")
+	case harms:
+		l.warn("The machine is unconfirmed: its BMC has reported no usable identity.")
+	}
+	runsFromMemory := slices.ContainsFunc(flows, func(f flowplan.Flow) bool { return slices.Contains(f.Uses, node.UseInstance) })
+	boots := installs || asksAgent || runsFromMemory
+	if boots && m.Netboots && m.NoPXEPort {
+		l.warn("No port has pxe_enabled, so all of the node's cards are served. Set it for the card that boots.")
+	}
+	return l
+}
+
+func (m Machine) comparedForInstaller() string {
+	switch {
+	case m.ByBMC && m.Netboots:
+		return "An installer cannot be asked which machine it runs on. Only the BMC's identity and the MAC address of the booting card are compared."
+	case m.ByBMC:
+		return "An installer cannot be asked which machine it runs on. Only the identity of the BMC that gets its CD is compared."
+	case m.Netboots:
+		return "The machine is unconfirmed: its BMC has reported no usable identity, and an installer cannot be asked. Only the MAC address of the booting card is compared."
+	default:
+		return "The machine is unconfirmed: its BMC has reported no usable identity, and an installer cannot be asked. Nothing is compared."
+	}
+}

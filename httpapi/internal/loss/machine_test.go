@@ -1,0 +1,41 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package loss
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"ferrite/node"
+	"ferrite/node/flowplan"
+	"ferrite/node/gate"
+)
+
+func TestAPlanSaysOnceWhatIsCompared(t *testing.T) {
+	agent := []flowplan.Flow{{Uses: []node.Use{node.UseAgent}}, {Uses: []node.Use{node.UseAgent}}}
+	installer := []flowplan.Flow{{Uses: []node.Use{node.UseInstaller}}}
+	for name, c := range map[string]struct {
+		Machine
+		acts  gate.Acts
+		flows []flowplan.Flow
+		want  string
+	}{
+		"a sound machine":             {Machine{HasBMC: true, ByBMC: true, Netboots: true}, gate.Erases, agent, `^$`},
+		"only the agent knows it":     {Machine{HasBMC: true, ByAgent: true}, gate.Erases, agent, `^$`},
+		"nothing knows it":            {Machine{HasBMC: true}, gate.Erases, agent, `^The machine is unconfirmed: neither[^\n]*$`},
+		"no agent is asked":           {Machine{HasBMC: true, ByAgent: true}, gate.SwitchesOff, nil, `^The machine is unconfirmed: its BMC[^\n]*$`},
+		"nothing is harmed":           {Machine{HasBMC: true}, gate.Starts, nil, `^$`},
+		"there is no machine":         {Machine{}, gate.Erases, nil, `^$`},
+		"an installer by network":     {Machine{ByBMC: true, Netboots: true}, gate.Erases, installer, `^An installer.*BMC's identity and the MAC address[^\n]*$`},
+		"an installer on a CD":        {Machine{ByBMC: true, NoPXEPort: true}, gate.Erases, installer, `^An installer.*BMC that gets its CD[^\n]*$`},
+		"an unconfirmed installer":    {Machine{ByAgent: true, Netboots: true}, gate.Erases, installer, `^The machine is unconfirmed.*Only the MAC address[^\n]*$`},
+		"the same on a CD":            {Machine{ByAgent: true}, gate.Erases, installer, `^The machine is unconfirmed.*Nothing is compared.$`},
+		"no port has pxe_enabled":     {Machine{ByBMC: true, Netboots: true, NoPXEPort: true}, gate.Erases, agent, `^No port has pxe_enabled[^\n]*$`},
+		"that, and nothing is booted": {Machine{ByBMC: true, Netboots: true, NoPXEPort: true}, gate.SwitchesOff, nil, `^$`},
+	} {
+		assert.Regexp(t, c.want, strings.Join(c.Warn(Loss{}, c.acts, c.flows).Warnings, "\n"), name)
+	}
+}
