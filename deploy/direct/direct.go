@@ -197,7 +197,7 @@ func (r *runner) runStep(ctx context.Context, c bmc.StepCall, complete completer
 // agent must show here that it runs on the node's machine.
 func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	present, note, err := r.recognized(ctx, a, c.Node)
-	if err != nil {
+	if err != nil && !unanswered(ctx, err) { // a slow listing proves nothing, and no disk is chosen without one
 		return bmc.StepResult{}, err
 	}
 	flow := flows[c.Node.ProvisionState]

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -46,13 +47,18 @@ type driveRig struct {
 	commands chan string // other than the question for its hardware
 }
 
+func refuseCommand(w http.ResponseWriter) {
+	w.WriteHeader(http.StatusBadRequest)
+	_, _ = io.WriteString(w, `{"faultstring": "Invalid command"}`)
+}
+
 func newDriveRig(t *testing.T, drives DriveReader) *driveRig {
 	rig := &driveRig{drivers: map[string]*bmc.Driver{}, commands: make(chan string, 8)}
 	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if body, _ := io.ReadAll(r.Body); r.Method == http.MethodPost && !strings.Contains(string(body), hardwareInfo) {
 			rig.commands <- string(body)
 		}
-		w.WriteHeader(http.StatusBadRequest)
+		refuseCommand(w)
 	}))
 	t.Cleanup(agent.Close)
 	rig.agent = agent.URL
@@ -151,4 +157,23 @@ func TestAStepWaitsForRoomForItsDrive(t *testing.T) {
 	n.Lessee = "green"
 	require.Error(t, rig.run(t.Context(), "direct", "site_step", n, nil), "this agent refuses everything")
 	assert.Len(t, rig.commands, 1)
+}
+
+func TestNoDiskIsChosenWhileTheAgentsListingIsLost(t *testing.T) { // D1
+	rig := newDriveRig(t, nil)
+	var steps atomic.Int32
+	garbling := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), "erase_devices") {
+			steps.Add(1)
+		}
+		w.WriteHeader(http.StatusBadGateway)
+	}))
+	defer garbling.Close()
+	rig.agent = garbling.URL
+	n := rig.node("", "")
+	n.ProvisionState = node.Cleaning
+
+	_, err := rig.drivers["direct"].Steps.RunStep(t.Context(), bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: "erase_devices", Agent: true}})
+	require.Error(t, err)
+	require.Zero(t, steps.Load())
 }

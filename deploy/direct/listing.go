@@ -13,7 +13,6 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
 	"ferrite/deploy/recognize"
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
 )
 
@@ -30,11 +29,6 @@ func (l listing) disks() []any {
 // recognized returns the listing of a node's agent, unless that runs on another machine (D1). The note is for the node's history.
 func (r *runner) recognized(ctx context.Context, a *agent.Agent, n *node.Node) (_ listing, note string, _ error) {
 	l, err := list(ctx, a)
-	e, byAgent := errors.AsType[*agent.Error](err)
-	unanswered := byAgent && e.Sent && ctx.Err() == nil
-	if unanswered && !rootdevice.HasSkipList(n.Properties) { // a slow listing proves nothing, and the next command shows whether the agent is gone
-		return nil, "", nil
-	}
 	if err != nil {
 		return nil, "", gone(err, err)
 	}
@@ -46,6 +40,12 @@ func (r *runner) recognized(ctx context.Context, a *agent.Agent, n *node.Node) (
 		return nil, "", bmc.LastingError{Err: err}
 	}
 	return l, note, nil
+}
+
+// unanswered reports whether an agent has got a question, and its answer has not come.
+func unanswered(ctx context.Context, err error) bool {
+	e, byAgent := errors.AsType[*agent.Error](err)
+	return byAgent && e.Sent && ctx.Err() == nil
 }
 
 // list asks an agent for its hardware. That can take longer than a permit lasts, and a new permit starts the step again. So an answer
@@ -60,7 +60,7 @@ func list(ctx context.Context, a *agent.Agent) (listing, error) {
 	if err == nil && !answer.Ended() {
 		answer, err = a.Wait(ctx, answer.ID)
 	}
-	if agent.Is(err, agent.Missing) {
+	if agent.Is(err, agent.Missing) || agent.Is(err, agent.Refused) { // a site's own agent need not have the command
 		return nil, nil
 	}
 	return listingOf(answer), err

@@ -143,7 +143,7 @@ func TestAnAgentGetsAPrivateConfigDriveAsContent(t *testing.T) {
 		if body, _ := io.ReadAll(r.Body); r.Method == http.MethodPost {
 			commands.Store(string(body))
 		}
-		w.WriteHeader(http.StatusBadRequest)
+		refuseCommand(w)
 	}))
 	defer agent.Close()
 	descriptor, drivers := Describe(&Config{}), map[string]*bmc.Driver{}
