@@ -135,8 +135,7 @@ func (d Drivers) Telling(n *Node, i Identity, holders []*Node) Identity {
 	common := func(value Identity) bool {
 		machines := map[string]bool{}
 		for _, h := range append([]*Node{n}, holders...) {
-			trusted := h.PlacedOwner == "" || h.PlacedOwner == n.PlacedOwner
-			if trusted && h.Machine.Shares(value) {
+			if n.Trusts(h) && h.Machine.Shares(value) {
 				machines[d.MachineOf(h)] = true
 			}
 		}

@@ -34,7 +34,7 @@ const pageHead = "# Why is it refused?\n\n" +
 from its parent, from a second node with the same BMC address, or from another machine of the same BMC. Ferrite checks them when you ask, and again before each command
 that it sends. A flow that meets one on its way fails, and says why. Only doubt holds it instead. A machine that a reboot has switched off is always switched on again.
 
-**Ferrite knows a second node by its BMC's address and port.** So a machine is not protected from a node that reaches it by the other protocol.
+Ferrite knows a second node by its BMC's address and port, or by the [GUID or serial number](BMCS.md#which-machine-answers) that it has read at the same host over the other protocol.
 A new host name is resolved before the first command, so that request is accepted and then fails.
 
 Requests are also refused for their provision [state](fsm.md), for a running operation, and for [protected disks](DISKS.md). Those refusals say what to change.

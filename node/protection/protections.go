@@ -155,9 +155,8 @@ func appendNeighbours(f *node.Facts, all []Protection, n *node.Node) []Protectio
 // hasSay reports whether another node with the same address has a say about n's machine. Any project can write any address, so a node of
 // another project needs a login there (A6).
 func hasSay(other *node.Node, n *node.Node) bool {
-	trusted := other.PlacedOwner == "" || other.PlacedOwner == n.PlacedOwner
 	verified := other.ProvisionState != node.Enroll && other.ProvisionState != node.Verifying
-	return trusted || verified && !other.Unproven
+	return n.Trusts(other) || verified && !other.Unproven
 }
 
 // firmwareStage returns how far the work of the node's BMC has come, and whether there is any.

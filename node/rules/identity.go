@@ -170,6 +170,16 @@ func (s *step) readdress() {
 	}
 }
 
+// correctsAddress reports whether a PATCH is one that a stopped node takes even while its flow waits (I3). Accepting is none, because the
+// flow would go on with a machine on which it has not begun.
+func correctsAddress(n *node.Node, m node.UpdateNode) bool {
+	if !n.WrongMachine() || !slices.Equal(m.Changed, []string{"driver_info"}) {
+		return false
+	}
+	_, accepts := m.Want.DriverInfo[node.AcceptKey]
+	return !accepts
+}
+
 // expectRepair notes that an operator has set maintenance, after which the machine may have another board.
 func (s *step) expectRepair() {
 	if s.n.Machine != nil && s.n.Machine.Other == nil {

@@ -1,0 +1,31 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"ferrite/node"
+)
+
+func TestAStoppedNodeCanBeCorrectedWhileItsFlowWaits(t *testing.T) { // I3
+	for _, state := range []node.State{node.WaitCallBack, node.DeployHold, node.CleanHold} {
+		s := newStory()
+		s.n = s.fresh("ipmi")
+		s.n.ProvisionState, s.n.TargetProvisionState = state, node.Active
+		patch := func(key, value string) error {
+			want := s.n.Clone()
+			want.DriverInfo = node.With(want.DriverInfo, key, value)
+			_, err := Step(s.tick(), s.n, node.UpdateNode{Base: s.n.Outer, Want: want, Changed: []string{"driver_info"}})
+			return err
+		}
+		assert.ErrorContains(t, patch("ipmi_address", "192.0.2.77"), "transition", state)
+
+		s.n.Machine = &node.KnownMachine{Identity: node.Identity{Serial: "A"}, Other: &node.OtherMachine{Identity: node.Identity{Serial: "B"}}}
+		assert.NoError(t, patch("ipmi_address", "192.0.2.77"), state)
+		assert.ErrorContains(t, patch(node.AcceptKey, "true"), "transition", state)
+	}
+}
