@@ -42,11 +42,11 @@ func TestAnExchangeExcusesOnlyWhatFerriteCannotKnow(t *testing.T) { // H1, H2, H
 	noSystem := tl.End{Record: tl.Record{State: "active", Power: "power off"}}
 	check(t, []example{
 		{"known machines", events{tl.Unread, inOrder, tl.Addresses, boots, runs, writes, cut}, "H2"},
-		{"without GUIDs", events{tl.BlindAddresses, boots, runs, writes, cut}, "H2: exchanged without GUIDs"},
+		{"without GUIDs", events{tl.BlindAddresses, boots, runs, writes, cut}, "H2: no identity"},
 		{"and corrected", events{tl.BlindAddresses, inOrder, boots, runs, writes, cut}, "H2"},
 		{"an agent is compared all the same", events{tl.BlindAddresses, writes, erased}, "H1"},
 		{"a flow must end all the same", events{tl.BlindAddresses, tl.End{Record: tl.Record{State: "clean wait"}}}, "H6"},
-		{"an unread machine", events{tl.Unread, tl.Addresses, boots, runs, writes, cut}, "H2: exchanged before the first sight"},
+		{"an unread machine", events{tl.Unread, tl.Addresses, boots, runs, writes, cut}, "H2: first sight"},
 		{"and no exchange", events{tl.Unread, boots, runs, writes, cut}, "H2"},
 		{"an agent on a moved card", events{tl.BootCards, writes, boots, erased}, "H1"},
 		{"an installer on a moved card", events{tl.BootCards, writes, boots, installer, erased}, "H1: installer on a moved card"},
@@ -69,11 +69,11 @@ func TestDisksAreJudgedWhateverTheirNames(t *testing.T) { // H1
 		{"a system that has moved leaves its data behind", events{writes, undeploy, data, tl.SystemMoved{}, shown("available"), erased, writes}, "H4"},
 		{"a new data disk", events{writes, tl.Replaced{Disk: tl.DataDisk}, data}, ""},
 		{"spared by its serial number", events{swap, spared}, "H1"},
-		{"by a name", events{byName, swap, spared}, "H1: spared by its name"},
+		{"by a name", events{byName, swap, spared}, "H1: disk known only by name"},
 		{"by a name of the inventory", events{inspected(1), byName, swap, spared}, "H1"},
-		{"by a name of an earlier inventory", events{byName, swap, inspected(3), spared}, "H1: spared by its name"},
+		{"by a name of an earlier inventory", events{byName, swap, inspected(3), spared}, "H1: disk known only by name"},
 		{"one new disk", events{inspected(1), byName, tl.Replaced{Disk: tl.SparedDisk}, swap, spared}, "H1"},
-		{"two new disks", events{inspected(1), byName, tl.Replaced{Disk: tl.SparedDisk}, tl.Replaced{Disk: tl.DataDisk}, swap, spared}, "H1: spared by its name"},
+		{"two new disks", events{inspected(1), byName, tl.Replaced{Disk: tl.SparedDisk}, tl.Replaced{Disk: tl.DataDisk}, swap, spared}, "H1: disk known only by name"},
 		{"a volume of the inventory", events{inspected(1), writes, volume}, "H1"},
 		{"a volume without one", events{writes, volume}, "H1: unlisted volume"},
 	})

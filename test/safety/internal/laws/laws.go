@@ -43,10 +43,10 @@ const (
 	UnansweredUpdate    Exception = "update without an answer"
 	StartedByItself     Exception = "started by itself"
 	OlderMember         Exception = "older member"
-	WithoutGUIDs        Exception = "exchanged without GUIDs"
-	BeforeFirstSight    Exception = "exchanged before the first sight"
+	WithoutGUIDs        Exception = "no identity"
+	BeforeFirstSight    Exception = "first sight"
 	StrayInstaller      Exception = "installer on a moved card"
-	SparedByName        Exception = "spared by its name"
+	SparedByName        Exception = "disk known only by name"
 	UnrecordedSystem    Exception = "system on an unrecorded disk"
 	UnlistedVolume      Exception = "unlisted volume"
 )

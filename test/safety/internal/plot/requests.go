@@ -41,12 +41,17 @@ func (u *user) beginMaintenance() {
 
 // endMaintenance looks at the BMC first, as the guard's message demands.
 func (u *user) endMaintenance() {
-	t, kept := u.KeptBMCTask()
-	unproven := kept && t.Path == "" && !t.Seen
-	if unproven && len(u.Machine.Tasks) > 0 {
+	if u.findsUnprovenTask() {
 		return
 	}
 	u.ask(timeline.Request{Text: "unset maintenance", Intent: timeline.EndsMaintenance}, node.SetMaintenance{})
+}
+
+// findsUnprovenTask is the look at the BMC that the exception "update without an answer" asks for before maintenance is unset.
+func (u *user) findsUnprovenTask() bool {
+	t, kept := u.KeptBMCTask()
+	unproven := kept && t.Path == "" && !t.Seen
+	return unproven && len(u.Machine.Tasks) > 0
 }
 
 func (u *user) release() {
@@ -69,6 +74,9 @@ func (u *user) patch(field string, on bool) {
 	want, word := u.Clone(), ""
 	if on {
 		word = fmt.Sprint("v", u.dice.IntN(1000))
+	}
+	if field == "maintenance" && !on && u.findsUnprovenTask() {
+		return
 	}
 	r := timeline.Request{Text: fmt.Sprintf("set %s: %v", field, on)}
 	switch field {

@@ -25,7 +25,7 @@ const (
 	NoIdentity       Limit = "no identity"
 	TakenForRepair   Limit = "taken for a repair"
 	NewAddress       Limit = "new address"
-	ForeignInstaller Limit = "installer by a moved card"
+	ForeignInstaller Limit = "installer on a moved card"
 	OnlyByName       Limit = "disk known only by name"
 	UnlistedVolume   Limit = "unlisted volume"
 

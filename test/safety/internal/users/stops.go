@@ -7,32 +7,39 @@ import (
 	"errors"
 	"strings"
 
-	"ferrite/bmc"
-	"ferrite/client"
-	"ferrite/node"
-	"ferrite/node/gate"
 	"ferrite/test/safety/internal/timeline"
 )
 
 // This file notices that Ferrite takes a machine for another.
 
-// acceptAgentKey is the key of driver_info that the error about a foreign agent names.
-const acceptAgentKey = "accept_agent_of"
+// These are in the errors about a foreign agent, about another machine, and about a command that was kept from it.
+const (
+	acceptAgentKey   = "accept_agent_of"
+	acceptMachineKey = "accept_machine"
+	keptFromMachine  = "it has another machine than the node"
+)
 
 // noteStop reads a new last_error. It is all that is left of a short stop, and of a foreign agent.
 func (u *user) noteStop(lastError string) {
 	agent := strings.Contains(lastError, acceptAgentKey)
-	if agent || strings.Contains(lastError, node.AcceptKey) || strings.Contains(lastError, bmc.ErrOtherMachine.Error()) {
+	if agent || strings.Contains(lastError, acceptMachineKey) || strings.Contains(lastError, keptFromMachine) {
 		u.cfg.Log.Add(u.Index, timeline.Stopped{Agent: agent, Text: lastError})
 	}
 }
 
 // stop returns why the node waits for the acceptance of a machine; "" = it does not.
 func (u *user) stop() (reason string, _ error) {
-	var list client.Obstacles
+	var list struct {
+		Obstacles []struct {
+			Kind   string `json:"kind"`
+			Node   string `json:"other_node_uuid"`
+			Reason string `json:"reason"`
+		} `json:"obstacles"`
+	}
 	err := u.get("/v1/x/nodes/"+u.UUID()+"/obstacles", &list)
 	for _, o := range list.Obstacles {
-		if o.Node == "" && gate.Kind(o.Kind).IsIdentity() {
+		ofIdentity := o.Kind == "wrong_machine" || o.Kind == "new_machine"
+		if o.Node == "" && ofIdentity {
 			return o.Reason, nil
 		}
 	}
