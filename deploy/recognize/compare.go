@@ -43,16 +43,26 @@ func Compare(at inventory.Around, drivers node.Drivers, reported map[string]any)
 	}
 	c.serial, c.address, c.cards, c.disks = c.compareSerial(), c.compareAddress(), c.compareCards(), c.compareDisks()
 	atOwnBMC := c.address == agrees || c.now.bmcs == nil
-	if c.contradictions() == 0 && atOwnBMC || at.Node.DriverInfo[AcceptKey] == c.now.mark() { // the usual case needs no other node
+	if c.contradictions() == 0 && atOwnBMC { // the usual case needs no other node
 		return "", nil
 	}
-	if foreign, owner := c.judge(); foreign {
+	switch foreign, owner := c.judge(); {
+	case foreign && c.endangers(owner):
 		return "", c.refusal(owner)
-	}
-	if c.serial == differs {
+	case at.Node.DriverInfo[AcceptKey] == c.now.mark():
+		return "", nil
+	case foreign:
+		return "", c.refusal(owner)
+	case c.serial == differs:
 		return fmt.Sprintf("The machine is taken to have a new board. Its agent reports %s; the inventory has %s.", c.now, c.was), nil
+	default:
+		return "", nil
 	}
-	return "", nil
+}
+
+// endangers reports whether the agent may see the disks of a node in use, so that no acceptance counts. owner may be nil.
+func (c *comparison) endangers(owner *node.Node) bool {
+	return owner != nil && owner.InUse() && c.disks != agrees
 }
 
 // judge weighs the evidence, the strongest first. owner is the node that the machine seems to belong to; nil = it is not known.
@@ -210,6 +220,10 @@ func (c *comparison) refusal(owner *node.Node) error {
 	earlier := ""
 	if c.was.macs != nil {
 		earlier = "; the inventory has " + c.was.String()
+	}
+	if c.endangers(owner) {
+		return fmt.Errorf("the agent seems to run on %s, which is in use, and stays in the ramdisk until it is restarted. "+
+			"Correct this node's ports or its BMC's address; driver_info.%s cannot accept that machine. The agent reports %s%s", machine, AcceptKey, c.now, earlier)
 	}
 	return fmt.Errorf("the agent seems to run on %s, which stays in the ramdisk until it is restarted. Correct the node's ports or its BMC's address, "+
 		`or accept the machine with "ferrite node set %s driver_info.%s=%s"; then repeat the request. The agent reports %s%s`,

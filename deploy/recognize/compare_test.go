@@ -108,6 +108,16 @@ func TestOnlyAContradictionStopsAnAgent(t *testing.T) { // D1
 			continue
 		}
 		require.ErrorContains(t, err, c.stop, name)
+		if strings.Contains(err.Error(), "which is in use") {
+			n.DriverInfo[AcceptKey] = read(c.now).mark()
+			_, err = Compare(around(n, c.was, c.others...), drivers, c.now)
+			require.ErrorContains(t, err, "cannot accept that machine", name)
+			free := c.others[0].Clone()
+			free.ProvisionState = node.Available
+			c.others, n.DriverInfo[AcceptKey] = []*node.Node{free}, nil
+			_, err = Compare(around(n, c.was, c.others...), drivers, c.now)
+			require.ErrorContains(t, err, c.stop, name)
+		}
 		_, command, _ := strings.Cut(err.Error(), AcceptKey+"=")
 		n.DriverInfo[AcceptKey], _, _ = strings.Cut(command, `"`)
 		_, err = Compare(around(n, c.was, c.others...), drivers, c.now)
