@@ -50,6 +50,9 @@ func (f *Fleet) clearance(self *actor.PID, n *node.Node, e node.Effect) (_ node.
 	if d.NotBegun || !node.Commands(e) {
 		return d, !d.NotBegun
 	}
+	if err := f.learnBeforeCommand(n); err != nil && f.ctx.Err() == nil {
+		return refusedEffect(e, "Another node may have the same machine, and the BMC has not said which one it has: "+err.Error()), false
+	}
 	facts := f.effectFacts(n)
 	_, obstacles := protection.Admit(&facts, n, e)
 	switch {

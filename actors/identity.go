@@ -4,6 +4,9 @@
 package actors
 
 import (
+	"context"
+	"time"
+
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -14,6 +17,17 @@ func (f *Fleet) Witness() bmc.Witness { return f.witness }
 // reportMachine hands an identity to a node's actor. Unlike a sample, it is not dropped while the node commits something else.
 func (f *Fleet) reportMachine(uuid string, m node.MachineSeen, done func()) bool {
 	return f.post(uuid, nil, &outcome{msg: m, leave: done})
+}
+
+// learnBeforeCommand identifies the machine of a node that has never been read, if a node of another protocol may have it too (I6).
+func (f *Fleet) learnBeforeCommand(n *node.Node) error {
+	if n.Machine != nil || !f.cfg.Machines.KnownByOtherProtocol(f.located(n)) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(f.ctx, time.Minute)
+	defer cancel()
+	_, err := f.witness.Identify(ctx, n)
+	return err
 }
 
 // onlyJudged reports whether the one visible change of a node is the verdict on its machine, which a reading may cause itself.

@@ -3,7 +3,11 @@
 
 package actors
 
-import "ferrite/node"
+import (
+	"cmp"
+
+	"ferrite/node"
+)
 
 // Machines reports which nodes share a machine, across all conductors (S15).
 type Machines interface {
@@ -14,6 +18,8 @@ type Machines interface {
 	SameBMC(n *node.Node) []*node.Node
 	// Holders returns other nodes whose machines have a value of some identities. Of a value that many have, it returns some.
 	Holders(n *node.Node, identities ...node.Identity) []*node.Node
+	// KnownByOtherProtocol reports whether a node knows a machine at the host of n's BMC by another protocol.
+	KnownByOtherProtocol(n *node.Node) bool
 	// Unsure reports whether more nodes may still turn out to share a machine.
 	Unsure() bool
 }
@@ -25,6 +31,7 @@ func (noSharing) Shared(*node.Node) string                          { return "" 
 func (noSharing) SameMachine(*node.Node) []*node.Node               { return nil }
 func (noSharing) SameBMC(*node.Node) []*node.Node                   { return nil }
 func (noSharing) Holders(*node.Node, ...node.Identity) []*node.Node { return nil }
+func (noSharing) KnownByOtherProtocol(*node.Node) bool              { return false }
 func (noSharing) Unsure() bool                                      { return false }
 
 // Retell rechecks a node against Machines.
@@ -43,14 +50,13 @@ func (f *Fleet) locate(n *node.Node) string {
 	return at.String()
 }
 
-// located returns the node with the address to which its commands go now. The record has that only after a reading, so a new or changed
-// host name would otherwise hide the other nodes of its machine from the gate (G2).
+// located returns the node with the address and the machine to which its commands go now. The record of an operation lacks them if it
+// has begun before the first reading, and that would hide the other nodes of its machine from the gate (G2, I6).
 func (f *Fleet) located(n *node.Node) *node.Node {
-	at := f.locate(n)
-	if at == "" || at == n.Resolved {
-		return n
-	}
 	present := *n
-	present.Resolved = at
+	present.Resolved = cmp.Or(f.locate(n), n.Resolved)
+	if now, ok := f.cfg.Store.Node(n.UUID); ok && n.Machine == nil {
+		present.Machine = now.Machine
+	}
 	return &present
 }

@@ -31,6 +31,7 @@ func (x *twins) Shared(n *node.Node) string {
 func (*twins) SameMachine(*node.Node) []*node.Node { return nil }
 
 func (*twins) Holders(*node.Node, ...node.Identity) []*node.Node { return nil }
+func (*twins) KnownByOtherProtocol(*node.Node) bool              { return false }
 
 func (*twins) SameBMC(*node.Node) []*node.Node { return nil }
 

@@ -19,6 +19,48 @@ const mostHolders = 32
 type identities struct {
 	keys    map[uint64][2]uint64 // by hash of the node's UUID
 	holders map[uint64][]string  // UUIDs of nodes by key
+
+	places   map[uint64][2]uint64 // by hash of the node's UUID: its placeKeys
+	atPlaces map[uint64]int32     // number of nodes by such a key
+}
+
+func newIdentities() identities {
+	return identities{map[uint64][2]uint64{}, map[uint64][]string{}, map[uint64][2]uint64{}, map[uint64]int32{}}
+}
+
+// placeKeys returns the key of the host of a node's BMC, and that of the host together with the protocol.
+func (e *SharedBMCs) placeKeys(n *node.Node) [2]uint64 {
+	host := e.drivers.HostOf(n)
+	return [2]uint64{xxhash.Sum64String(host), xxhash.Sum64String(e.drivers.SourceOf(n) + " " + host)}
+}
+
+// putPlace counts a node at its host if it knows its machine; nil = the node is gone. The caller holds e.mu.
+func (e *SharedBMCs) putPlace(uuid string, n *node.Node) {
+	x, id := &e.identities, xxhash.Sum64String(uuid)
+	if before, counted := x.places[id]; counted {
+		for _, key := range before {
+			x.atPlaces[key]--
+			if x.atPlaces[key] == 0 {
+				delete(x.atPlaces, key)
+			}
+		}
+		delete(x.places, id)
+	}
+	if n == nil || n.Machine == nil {
+		return
+	}
+	x.places[id] = e.placeKeys(n)
+	for _, key := range x.places[id] {
+		x.atPlaces[key]++
+	}
+}
+
+// KnownByOtherProtocol reports whether a node knows a machine at the host of n's BMC by another protocol.
+func (e *SharedBMCs) KnownByOtherProtocol(n *node.Node) bool {
+	keys := e.placeKeys(n)
+	e.mu.RLock()
+	defer e.mu.RUnlock()
+	return e.identities.atPlaces[keys[0]] > e.identities.atPlaces[keys[1]]
 }
 
 // keysOf returns the keys of an identity's two values; 0 = it lacks that one. The key of a GUID does not depend on its byte order.

@@ -77,9 +77,10 @@ func (e *SharedBMCs) load() {
 	clear(e.bmcOf)
 	clear(e.behind)
 	e.second, e.stale = 0, true
-	e.identities = identities{map[uint64][2]uint64{}, map[uint64][]string{}}
+	e.identities = newIdentities()
 	e.store.Nodes(nil, func(n *node.Node) bool {
 		e.identities.put(n.UUID, n)
+		e.putPlace(n.UUID, n)
 		e.put(n.UUID, n)
 		return true
 	})
@@ -99,6 +100,7 @@ func (e *SharedBMCs) follow(ctx context.Context) error {
 			if c.Key.Kind == persistence.KindNode {
 				n, _ := c.Value.(*node.Node)
 				e.put(c.Key.ID, n)
+				e.putPlace(c.Key.ID, n)
 				related = append(related, e.identities.put(c.Key.ID, n)...)
 			}
 		}

@@ -25,8 +25,8 @@ func (*showingBMC) Close() {}
 func TestAnUnchangedIdentityCostsNoQuestionAndNoAllocation(t *testing.T) { // I1, P1
 	own := node.Identity{GUID: node.ParseGUID("8a95d198-7f46-11e5-bf8b-08002704d48e"), Serial: "S1"}
 	b := sweepOnTable(t, 1, func(_ int, n *node.Node) { n.Machine = &node.KnownMachine{Identity: own} })
-	var questions []Question
-	b.s.cfg.Identify = func(_ string, q Question) { questions = append(questions, q) }
+	var questions []node.Question
+	b.s.cfg.Identify = func(_ string, q node.Question) { questions = append(questions, q) }
 	e, m := b.bmcs[0].e, &showingBMC{}
 	e.handle.open = m
 	for _, m.shown = range []node.Identity{own, {GUID: own.GUID}, {}} {
@@ -37,5 +37,5 @@ func TestAnUnchangedIdentityCostsNoQuestionAndNoAllocation(t *testing.T) { // I1
 
 	m.shown.Serial = "S2"
 	e.poll(false)
-	assert.Equal(t, []Question{Compare}, questions)
+	assert.Equal(t, []node.Question{node.CompareMachine}, questions)
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/actors/internal/sweep"
 	"ferrite/node"
 )
 
@@ -23,16 +22,16 @@ func TestLearningIsPacedAndComparingIsNot(t *testing.T) { // I1
 			begun.Add(1)
 			return nil, false
 		}})
-		answered := func(q sweep.Question) int {
+		answered := func(q node.Question) int {
 			for i := range 1000 {
 				w.Ask(fmt.Sprint(i), q)
 				synctest.Wait() // so the number of open questions limits nothing
 			}
 			return int(begun.Swap(0))
 		}
-		assert.Equal(t, 100, answered(sweep.Learn))
-		assert.Equal(t, 1000, answered(sweep.Compare))
+		assert.Equal(t, 100, answered(node.LearnMachine))
+		assert.Equal(t, 1000, answered(node.CompareMachine))
 		time.Sleep(time.Second / 2)
-		assert.Equal(t, 50, answered(sweep.Learn))
+		assert.Equal(t, 50, answered(node.LearnMachine))
 	})
 }
