@@ -120,15 +120,14 @@ func (s *step) accept(seen node.Identity, why string, warns bool) {
 	s.n.Unproven = true
 }
 
-// stopAt records that another machine answers. At an address that an operator gave, that may be intended. If it is the address of the
-// machine's own node, the gate's rules for second nodes protect it.
+// stopAt records that another machine answers. At an address that an operator gave, that may be intended, unless the machine is
+// another node's: the gate would take two nodes in use at one address for peers, which may switch their machine off.
 func (s *step) stopAt(known node.KnownMachine, seen node.Identity, owners []*node.Node) {
-	d := s.env.Facts.Drivers
-	elsewhere := slices.ContainsFunc(owners, func(o *node.Node) bool { return d.MachineOf(o) != d.MachineOf(s.n) })
+	taken := len(owners) > 0
 	if known.Other != nil && !known.Other.Conflicts(seen) { // a part of this answer may have failed
 		seen = known.Other.With(seen)
 	}
-	other := &node.OtherMachine{Identity: seen, Tolerated: known.Readdressed && !elsewhere && !watchesTask(s.n), Taken: len(owners) > 0}
+	other := &node.OtherMachine{Identity: seen, Tolerated: known.Readdressed && !taken && !watchesTask(s.n), Taken: taken}
 	s.describeOther(other, owners)
 	isNews := known.Other == nil || known.Other.Note != other.Note
 	known.Other = other
@@ -206,7 +205,9 @@ func (s *step) acceptByPatch(op string) error {
 		return node.Refuse(op, n, node.Invalid, "A new address of node %s must be read before its machine can be accepted. Change the address first.", n.UUID)
 	case other == nil:
 		return nil
-	case named == nil && other.Taken, named != nil && !other.Shares(*named):
+	case named != nil && !other.Shares(*named):
+		return node.Refuse(op, n, node.Invalid, "The machine was not accepted, because the request does not name it: the BMC reports %s. Check the BMC's address.", machineText(other.Identity))
+	case named == nil && other.Taken:
 		return node.Refuse(op, n, node.Invalid, "The machine was not accepted, because the request does not name it. %s", other.Note)
 	}
 	s.accept(other.Identity, "it was accepted by "+by(s.env.Meta.By), false)
