@@ -23,7 +23,7 @@ func (s *step) onAllocate(m node.Allocate) (node.Decision, error) {
 		return node.Decision{}, node.Refuse(op, n, node.Conflict, "Cannot backfill an allocation for node %s: it is in state %q, wanted %q.", n.UUID, n.ProvisionState, node.Active)
 	case m.Backfill && n.InstanceUUID != "" && n.InstanceUUID != m.Allocation:
 		return node.Decision{}, node.Refuse(op, n, node.Conflict, "Node %s is associated with instance %s: wanted an allocation with that UUID.", n.UUID, n.InstanceUUID)
-	case !m.Backfill && !node.Free(n):
+	case !m.Backfill && (!node.Free(n) || n.OtherMachine() != nil):
 		return node.Decision{}, node.Refuse(op, n, node.Conflict, "Node %s is not free any more.", n.UUID)
 	}
 	n.InstanceUUID, n.AllocationUUID = m.Allocation, m.Allocation

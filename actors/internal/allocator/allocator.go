@@ -170,14 +170,17 @@ func (a *Allocator) candidates(x *inventory.Allocation, broken map[string]bool) 
 	}
 	fits = where(fits, a.hasFreeMachine)
 	if isEmpty(fits) {
-		return noNodes, "the machines of all suitable nodes are in use through other nodes"
+		return noNodes, "the machines of all suitable nodes are in use through other nodes, or are not the ones that their BMCs had before"
 	}
 	return fits, ""
 }
 
-// hasFreeMachine reports whether no other node has the machine of a free node in use. Other obstacles to a deployment, such as doubt,
+// hasFreeMachine reports whether a free node has its own machine, and no other node has that in use. Other obstacles, such as doubt,
 // end without a change of the node, so they do not keep it from being reserved.
 func (a *Allocator) hasFreeMachine(n *node.Node) bool {
+	if n.OtherMachine() != nil {
+		return false
+	}
 	if a.GateFacts == nil {
 		return true
 	}
