@@ -23,11 +23,11 @@ func (f forecast) machine(n *node.Node) loss.Machine {
 		UserOf: func(disk map[string]any) string { return f.userOf(n, disk) },
 	}
 	if n.Machine != nil {
-		shown := f.telling(n, n.Machine.Identity)
+		shown := f.distinctive(n, n.Machine.Identity)
 		m.ByBMC = !shown.GUID.IsZero() || reach.ShowsSerial && shown.Serial != ""
 	}
 	if !m.ByBMC && !n.InspectionFinishedAt.IsZero() {
-		m.ByAgent = f.telling(n, node.Identity{Serial: n.Summary().Serial}).Serial != ""
+		m.ByAgent = f.distinctive(n, node.Identity{Serial: n.Summary().Serial}).Serial != ""
 	}
 	if m.Netboots {
 		ports := slices.DeleteFunc(persistence.Of[inventory.Port](cfg.Reader, n.UUID), func(p *inventory.Port) bool { return !p.Identifying() })
@@ -42,13 +42,13 @@ func (f forecast) machine(n *node.Node) loss.Machine {
 	return m
 }
 
-// telling returns an identity of n without the values that many machines have (I1).
-func (f forecast) telling(n *node.Node, i node.Identity) node.Identity {
+// distinctive returns an identity of n without the values that many machines have (I1).
+func (f forecast) distinctive(n *node.Node, i node.Identity) node.Identity {
 	cfg := &f.r.s.cfg
 	if n.Machine == nil || cfg.Holders == nil {
 		return i
 	}
-	return cfg.Hardware.Drivers().Telling(n, i, cfg.Holders(n, i))
+	return cfg.Hardware.Drivers().Distinctive(n, i, cfg.Holders(n, i))
 }
 
 // userOf names the other node that has a volume only to a caller who could read that in its inventory (A2).

@@ -129,9 +129,9 @@ func (d Drivers) PlaceOf(n *Node) string {
 // twice if it is reached by two protocols.
 const commonFrom = 3
 
-// Telling returns an identity of n without the values that many machines have. holders are other nodes that have any of its values.
+// Distinctive returns an identity of n without the values that many machines have. holders are other nodes that have any of its values.
 // Another project's BMCs can say anything, so they do not count (A6).
-func (d Drivers) Telling(n *Node, i Identity, holders []*Node) Identity {
+func (d Drivers) Distinctive(n *Node, i Identity, holders []*Node) Identity {
 	common := func(value Identity) bool {
 		machines := map[string]bool{}
 		for _, h := range append([]*Node{n}, holders...) {
@@ -155,7 +155,7 @@ func (d Drivers) OtherWays(n *Node, holders []*Node) []*Node {
 	if n.Machine == nil || len(holders) == 0 {
 		return nil
 	}
-	own, host := d.Telling(n, n.Machine.Identity, holders), d.HostOf(n)
+	own, host := d.Distinctive(n, n.Machine.Identity, holders), d.HostOf(n)
 	return slices.DeleteFunc(slices.Clone(holders), func(h *Node) bool {
 		return h.Machine.Source == n.Machine.Source || d.HostOf(h) != host || !own.Shares(h.Machine.Identity)
 	})

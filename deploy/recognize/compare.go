@@ -68,7 +68,8 @@ func (c *comparison) endangers(owner *node.Node) bool {
 // judge weighs the evidence, the strongest first. owner is the node that the machine seems to belong to; nil = it is not known.
 func (c *comparison) judge() (foreign bool, owner *node.Node) {
 	twins, twin := c.others(c.hasSerial)
-	if twins > 1 || twins == 1 && c.serial == agrees { // a number that several machines have
+	withOwn := twins == 1 && c.serial == agrees
+	if twins > 1 || withOwn { // a number that several machines have
 		c.serial = silent
 	}
 	_, neighbour := c.others(c.hasBMC)

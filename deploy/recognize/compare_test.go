@@ -104,7 +104,7 @@ func TestOnlyAContradictionStopsAnAgent(t *testing.T) { // D1
 		n := enrolled("a", cmp.Or(c.serial, "BY-BMC"), own)
 		_, err := Compare(around(n, c.was, c.others...), drivers, c.now)
 		if c.stop == "" {
-			assert.NoError(t, err, name)
+			require.NoError(t, err, name)
 			continue
 		}
 		require.ErrorContains(t, err, c.stop, name)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func device(name, serial, wwn string, gib float64) map[string]any {
@@ -47,7 +48,7 @@ func TestASkipListFollowsItsDisks(t *testing.T) { // D2
 		"a card has no serial": {map[string]any{"name": "/dev/sdc"}, disks{device("sda", "", "", 2), device("sdc", "OS", "", 9)}, []bool{true, false}},
 	} {
 		followed, err := Change{earlier, c.present}.Follow(map[string]any{SkipKey: []any{c.entry}})
-		assert.NoError(t, err, name)
+		require.NoError(t, err, name)
 		var listed []any
 		for _, disk := range c.present {
 			listed = append(listed, disk)

@@ -48,7 +48,7 @@ func (s *step) compareMachine(seen node.Identity) {
 	}
 
 	// A value that many machines have neither contradicts nor agrees.
-	before, now := f.Drivers.Telling(n, known.Identity, f.Holders), f.Drivers.Telling(n, seen, f.Holders)
+	before, now := f.Drivers.Distinctive(n, known.Identity, f.Holders), f.Drivers.Distinctive(n, seen, f.Holders)
 	agrees := before.Shares(now)
 	owners := s.ownersOf(now, known.Changes(now), agrees)
 	switch unverified := n.ProvisionState == node.Enroll || n.ProvisionState == node.Verifying; {

@@ -6,7 +6,7 @@ package rules
 import (
 	"testing"
 
-	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"ferrite/node"
 )
@@ -22,10 +22,10 @@ func TestAStoppedNodeCanBeCorrectedWhileItsFlowWaits(t *testing.T) { // I3
 			_, err := Step(s.tick(), s.n, node.UpdateNode{Base: s.n.Outer, Want: want, Changed: []string{"driver_info"}})
 			return err
 		}
-		assert.ErrorContains(t, patch("ipmi_address", "192.0.2.77"), "transition", state)
+		require.ErrorContains(t, patch("ipmi_address", "192.0.2.77"), "transition", state)
 
 		s.n.Machine = &node.KnownMachine{Identity: node.Identity{Serial: "A"}, Other: &node.OtherMachine{Identity: node.Identity{Serial: "B"}}}
-		assert.NoError(t, patch("ipmi_address", "192.0.2.77"), state)
-		assert.ErrorContains(t, patch(node.AcceptKey, "true"), "transition", state)
+		require.NoError(t, patch("ipmi_address", "192.0.2.77"), state)
+		require.ErrorContains(t, patch(node.AcceptKey, "true"), "transition", state)
 	}
 }

@@ -99,16 +99,16 @@ func (s *Site) whyBelieved(n *Node, old *node.Node, m *model.Machine) error {
 	if old.Machine == nil {
 		return FirstSight
 	}
-	was, is, telling := n.learned(old), identityOf(m.Board), s.ownValues(m)
+	was, is, distinctive := n.learned(old), identityOf(m.Board), s.ownValues(m)
 	knowsIt := func(other *Node) bool {
-		return other.Machine == m && other.Node != nil && other.Node.Machine != nil && other.Node.Machine.Shares(telling)
+		return other.Machine == m && other.Node != nil && other.Node.Machine != nil && other.Node.Machine.Shares(distinctive)
 	}
 	switch unverified := old.ProvisionState == node.Enroll || old.ProvisionState == node.Verifying; {
 	case !was.Conflicts(is), old.Machine.Shares(is) && s.looksLikeTwin(old):
 		return NoIdentity
 	case slices.ContainsFunc(s.Nodes, knowsIt):
 		return fmt.Errorf("I5: %s accepts m%d, which another node knows as its own", n.UUID, m.Index)
-	case old.Machine.Shares(is), telling.IsEmpty():
+	case old.Machine.Shares(is), distinctive.IsEmpty():
 		return NoIdentity
 	case unverified, old.Machine.Repaired:
 		return TakenForRepair
