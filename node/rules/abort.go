@@ -94,7 +94,9 @@ func (s *step) stopped(i *node.Intent) (node.Decision, error) {
 func (s *step) leaveRamdisk(from node.State, i *node.Intent, cut bool) {
 	n, off := s.n, from.Flow().OffAfterFailure
 	serves := node.FlowOfState[from] == node.ServiceFlow
-	instanceRuns := i.EndsInInstance() && preparesBoot(i) && i.FirstBoot() // it does while the ISO is made
+	beginsFirstBoot := i.EndsInInstance() && preparesBoot(i) && i.FirstBoot()
+	// The instance runs while the ISO is made, unless this repeats a boot that has moved the machine into our network already.
+	instanceRuns := beginsFirstBoot && !s.env.Facts.Wiring.OwnPorts
 	if serves && i.EndsInInstance() && !instanceRuns {
 		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.LeftInRamdiskKey, true)
 	}

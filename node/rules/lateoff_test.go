@@ -117,3 +117,16 @@ func TestAHeldFirstBootIsNotRetriedInOurNetwork(t *testing.T) { // H4, L6
 	s.n.ProvisionState = node.DeployHold
 	assert.True(t, wiring.InOwnNetwork(s.n))
 }
+
+func TestAServiceThatFailsBeforeARepeatedBootStillReturnsToItsInstance(t *testing.T) { // H6
+	flow := &node.Intent{
+		Verb: node.VerbService, Steps: []node.StepSpec{{Step: node.StepBoot}, {Step: node.StepPlan}, {Step: node.StepBack}},
+		Plan: node.Plan{Step: node.StepBoot, Parts: []string{"network.find", node.PartOff, node.PartOn, node.PartAgent}},
+	}
+	for _, moved := range []bool{false, true} {
+		s := &step{old: &node.Node{}, n: &node.Node{ProvisionState: node.ServiceFailed}}
+		s.env.Facts.Wiring.OwnPorts = moved
+		s.leaveRamdisk(node.Servicing, flow, false)
+		assert.Equal(t, moved, s.n.DriverInternalInfo[node.LeftInRamdiskKey] == true)
+	}
+}
