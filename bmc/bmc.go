@@ -146,6 +146,8 @@ type Capabilities struct {
 	Retry time.Duration
 	// Finish is how much longer than Retry an operation may take that does not wait for a power state.
 	Finish time.Duration
+
+	SerialOnPlate bool // the serial number of an identity is that of the Nameplate, so ReadIdentity may leave it out in a verification
 }
 
 // StepCall is one step of a flow that is to run.

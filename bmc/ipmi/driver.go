@@ -26,7 +26,7 @@ func (e *Client) Driver() *bmc.Driver {
 		Skills: &Skills,
 		Caps: bmc.Capabilities{
 			PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
-			PowerSync:    true, BootDevices: bootDevices, Retry: e.cfg.CommandRetryTimeout, Finish: eraseTime,
+			PowerSync:    true, BootDevices: bootDevices, Retry: e.cfg.CommandRetryTimeout, Finish: eraseTime, SerialOnPlate: true,
 		},
 		Validate: validate, Power: d, Boot: d, Identity: d, Poller: poller{e}, NewLogin: newLogin, Properties: properties,
 		Sensors: d, Events: d, Examiner: d, Light: d, Raw: d, Restarter: d, Nameplate: d, Identifier: d, Locate: d.locate, AwaitTurn: d.awaitTurn,

@@ -98,6 +98,11 @@ func (d driver) ReadIdentity(ctx context.Context, n *node.Node) (found node.Iden
 		return node.Identity{}, err
 	}
 
+	// Each part of the FRU counts against the rate limits, and a verification reads it for the nameplate anyway.
+	verifies := n.Machine == nil && n.Intent != nil && n.Intent.Verb == node.VerbVerify
+	if verifies && !isRandom(found.GUID.Swapped()) {
+		return found, nil
+	}
 	plate, err := readFRU(chunkFor(n, fruChunk), ask)
 	if errors.Is(err, bmc.ErrOtherMachine) {
 		return node.Identity{}, err

@@ -117,6 +117,9 @@ func (o *Op) verify() (node.Done, bool) {
 	if d.Nameplate != nil {
 		done.Learned.Nameplate = readOptional(ctx, o, "model and serial number", d.Nameplate.Nameplate)
 	}
+	if plate := done.Learned.Nameplate; d.Caps.SerialOnPlate && done.Machine != nil && plate != nil {
+		done.Machine.Serial = plate.Serial
+	}
 	if d.Inventory != nil {
 		done.Learned.Inventory = readOptional(ctx, o, "firmware inventory", d.Inventory.FirmwareInventory)
 	}
