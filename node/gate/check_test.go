@@ -50,3 +50,9 @@ func TestNoOtherNodeKeepsANodeFromBeingDeleted(t *testing.T) {
 		assert.False(t, kind.Stops(Child|Second|Peer|Neighbour|Parent, Operator, Forgets), kind)
 	}
 }
+
+func TestAWrongMachineDoesNotStopTheUndoingOfAVIFChange(t *testing.T) { // I3, H6
+	assert.False(t, WrongMachine.Stops(Own, Accepted, Binds))
+	assert.True(t, WrongMachine.Stops(Own, Accepted, Starts))
+	assert.True(t, WrongMachine.Stops(Own, Operator, Binds))
+}

@@ -45,7 +45,9 @@ var table = []Row{
 	{[]Kind{GoesOff}, Own | Second | Peer | Parent, Requests, FlashesAtOnce}, // the power-off of any other flow ends it
 
 	// I3 and I4. These bind commands too, because a flow cannot finish on another machine. A clean-up may still call Neutron.
-	{[]Kind{WrongMachine}, Own, anybody &^ CleanUp, All &^ (Reads | Forgets)},
+	// So may the undoing of a VIF's change, which would otherwise fail and lock the node again and again.
+	{[]Kind{WrongMachine}, Own, anybody &^ (CleanUp | Accepted | Resumed), All &^ (Reads | Forgets)},
+	{[]Kind{WrongMachine}, Own, Accepted | Resumed, All &^ (Reads | Forgets | Binds)},
 	{[]Kind{WrongMachine}, Own, CleanUp, Starts | Cuts},
 	{[]Kind{NewMachine}, Own, anybody, Erases | Flashes},
 	{[]Kind{NewMachine}, Own, PowerSync, SwitchesOff},
