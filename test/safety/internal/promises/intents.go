@@ -39,6 +39,10 @@ func checkIntent(s *Step) error {
 	switch s.Msg.(type) {
 	case node.RenewPermit, node.Lookup, node.Heartbeat, node.InstallerSign, node.BootProgress, node.MachineSeen: // they leave the running phase alone
 		return nil
+	case node.ContinueInspection: // so does an inventory that comes before the power-on is confirmed
+		if was := s.Old.Intent; was != nil && was.ID == i.ID && was.Count == i.Count {
+			return nil
+		}
 	}
 	if len(s.Effects) != 1 {
 		return fmt.Errorf("S8: phase %q has %d effects", i.Phase, len(s.Effects))
