@@ -54,7 +54,9 @@ func (n *Node) ExpectedMachine(now *Node) Identity {
 	}
 	// The gate has passed this work before anybody knew of the other machine, so the tolerance for a new address is not for it (I4).
 	unaware := n.OtherMachine() == nil
-	if unaware && (n.FlowUnderWay() != nil || n.Intent != nil && n.Intent.Sync) {
+	bySync := n.Intent != nil && n.Intent.Sync
+	byFlow := n.FlowUnderWay() != nil
+	if unaware && (byFlow || bySync) {
 		return known.Identity
 	}
 	return known.Expected()

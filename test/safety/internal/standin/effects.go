@@ -180,7 +180,8 @@ func (j *job) watch() {
 
 // verify reads the power and the nameplate, and the identity of a machine that the record does not know.
 func (j *job) verify() {
-	if j.done.State, j.done.ReadErr = j.read(); j.done.ReadErr != "" {
+	j.done.State, j.done.ReadErr = j.read()
+	if j.done.ReadErr != "" {
 		return
 	}
 	board := j.site.addressed(j.of, j.record).Board
