@@ -220,7 +220,7 @@ func TestTheClockTakesTheConductorsTime(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "hpe")
 	must(r.flow("management.set_bmc_clock", `{"datetime_local_offset":"+00:00"}`))
-	sent := parse(r.sent()[strings.IndexByte(r.sent(), '{'):])
+	sent := parse(r.sent()[strings.LastIndexByte(r.sent(), '{'):]) // the ETag covers the time, so a new second causes a second request
 	equal(t, "properties, recent", []any{len(sent), time.Since(must(time.Parse(time.RFC3339, sent.Text("DateTime")))) < time.Hour}, []any{1, true})
 }
 
