@@ -55,15 +55,17 @@ func (g GUID) reversed() GUID {
 
 // Is reports whether two GUIDs are the same in any byte order. BMCs use three orders, and some change theirs with an update.
 func (g GUID) Is(other GUID) bool {
-	if g == other || g.Swapped() == other {
+	if g == other {
 		return true
 	}
-	for _, turned := range [...]GUID{g.reversed(), g.Swapped().reversed()} {
-		if turned == other || turned.Swapped() == other {
-			return true
-		}
-	}
-	return false
+	spellings := g.spellings()
+	return slices.Contains(spellings[:], other)
+}
+
+// spellings returns what a GUID becomes when it is sent in one of the three orders and read in another.
+func (g GUID) spellings() [6]GUID {
+	swapped := g.Swapped()
+	return [...]GUID{g, swapped, g.reversed(), g.reversed().Swapped(), swapped.reversed(), swapped.reversed().Swapped()}
 }
 
 // factoryGUIDs are known to be on many machines.
@@ -78,10 +80,21 @@ var factoryGUIDs = []GUID{
 	ParseGUID("12345678-1234-5678-90ab-cddeefaabbcc"),
 }
 
+// isFactoryGUID has all spellings of factoryGUIDs, because each IPMI login looks its GUID up.
+var isFactoryGUID = func() map[GUID]bool {
+	all := map[GUID]bool{}
+	for _, g := range factoryGUIDs {
+		for _, spelling := range g.spellings() {
+			all[spelling] = true
+		}
+	}
+	return all
+}()
+
 // OrNone returns the GUID, or none if it is a placeholder: a factory's default, or one byte over and over.
 func (g GUID) OrNone() GUID {
 	varies := slices.ContainsFunc(g[:], func(b byte) bool { return b != g[0] })
-	if !varies || slices.ContainsFunc(factoryGUIDs, g.Is) {
+	if !varies || isFactoryGUID[g] {
 		return GUID{}
 	}
 	return g
