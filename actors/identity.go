@@ -14,8 +14,8 @@ import (
 // Witness returns what the drivers ask before they send a request to a machine (I2).
 func (f *Fleet) Witness() bmc.Witness { return f.witness }
 
-// reportMachine hands an identity to a node's actor. Unlike a sample, it is not dropped while the node commits something else.
-func (f *Fleet) reportMachine(uuid string, m node.MachineSeen, done func()) bool {
+// reportMachine hands the answer of an identification to a node's actor. Unlike a sample, it is not dropped while the node commits something else.
+func (f *Fleet) reportMachine(uuid string, m node.Msg, done func()) bool {
 	return f.post(uuid, nil, &outcome{msg: m, leave: done})
 }
 

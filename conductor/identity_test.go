@@ -208,6 +208,54 @@ func TestARepairUnderMaintenanceNeedsNoCommand(t *testing.T) { // I5
 	})
 }
 
+// enrollInUse makes a node for machine i that is marked as in use, and is never verified.
+func (r identityRig) enrollInUse(name string, i int, password string) {
+	r.t.Helper()
+	driver, info := "ipmi", r.bmcs.Bridging(i)
+	info["ipmi_address"], info["ipmi_port"] = r.bmcs.Addr(i).Addr().String(), r.bmcs.Addr(i).Port()
+	info["ipmi_username"] = "admin"
+	if r.protocol == "redfish" {
+		driver, info = "redfish", r.redfish.DriverInfo(i)
+	}
+	info[driver+"_password"] = password
+	text, _ := json.Marshal(info)
+	r.want(201, "POST", "nodes", fmt.Sprintf(`{"name":%q,"driver":%q,"driver_info":%s}`, name, driver, text))
+	r.want(200, "PATCH", "nodes/"+name, fmt.Sprintf(`[{"op":"add","path":"/retired","value":true},
+		{"op":"add","path":"/retired_reason","value":%q},{"op":"add","path":"/maintenance","value":true}]`, node.InUsePrefix+"db"))
+}
+
+func TestAMachineThatWasEnrolledAsInUseIsNotTakenForANewBoard(t *testing.T) { // I5
+	onIdentityRig(t, 2, "ipmi redfish", func(r identityRig) {
+		r.add("free", 0)
+		r.bmcs.BMC(1).SetPower(true)
+		r.enrollInUse("prod", 1, "password")
+		r.rounds(3)
+		r.want(202, "PUT", "nodes/free/maintenance", `{}`)
+		r.bmcs.ExchangeAddresses(0, 1)
+		r.want(202, "DELETE", "nodes/free/maintenance", "")
+		r.rounds(5)
+
+		r.power(409, "free", "power off", "the machine of node prod")
+		assert.True(r.t, r.bmcs.BMC(1).Power())
+		assert.Equal(r.t, node.Enroll, r.record("prod").ProvisionState)
+	})
+}
+
+func TestAWrongPasswordOfAMachineInUseIsTriedOnce(t *testing.T) {
+	onIdentityRig(t, 1, "ipmi redfish", func(r identityRig) {
+		r.enrollInUse("prod", 0, "wrong")
+		r.rounds(3)
+		refused := r.record("prod").Refused
+		require.NotNil(r.t, refused)
+		time.Sleep(time.Hour)
+		assert.Equal(r.t, refused, r.record("prod").Refused)
+
+		r.set("prod", "/driver_info/"+r.protocol+"_password", `"password"`)
+		r.rounds(3)
+		assert.NotNil(r.t, r.record("prod").Machine)
+	})
+}
+
 func TestAMistypedAddressIsNotSwitchedOffOrFlashed(t *testing.T) { // I4
 	onIdentityRig(t, 2, "redfish", func(r identityRig) {
 		const flash = `,"disable_ramdisk":true,"clean_steps":[`

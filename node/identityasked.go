@@ -37,6 +37,15 @@ func AfterReading(known *KnownMachine, shown Identity) (_ Question, foreign bool
 	}
 }
 
+// AwaitsIdentity reports whether a node's BMC is to be asked although nothing reads it. A machine that was enrolled as in use may stay
+// unverified for years, and would pass for a new board at another node's address (I5). A refused login is not tried again.
+func (n *Node) AwaitsIdentity() bool {
+	if !n.AwaitsAdoption() || n.Intent != nil || n.Refused != nil {
+		return false
+	}
+	return n.Machine == nil || n.Machine.Readdressed && n.Machine.Other == nil
+}
+
 // stillAnswers reports whether asking the BMC would only repeat an identity. A missing serial number may appear later.
 func stillAnswers(other, shown Identity) bool {
 	return other.Serial != "" && other.Shares(shown) && other.Admits(shown)

@@ -17,3 +17,14 @@ func (e *entry) identify(r *result, matches bool) {
 		e.s.cfg.Identify(e.uuid, r.question)
 	}
 }
+
+// identifyUnread uses the turn of a node that is not read to learn its machine, if the node awaits that.
+func (e *entry) identifyUnread() {
+	if e.s.cfg.Identify == nil || e.mode() != modeSkip {
+		return
+	}
+	n, ok := e.s.cfg.Store.Node(e.uuid)
+	if ok && n.AwaitsIdentity() && e.s.settings.Load().Policy.Off(n, "power") == "" {
+		e.s.cfg.Identify(e.uuid, node.LearnMachine)
+	}
+}

@@ -46,6 +46,7 @@ var errNoHandle = errors.New("driver_info cannot be used: see validate")
 func (e *entry) poll(extra bool) bool {
 	if skip := e.mode() == modeSkip; skip || e.want.virtual.Load() {
 		e.pace.hinted.Store(false)
+		e.identifyUnread()
 		if power := e.want.power.Load(); !skip && power&cleanBit == 0 {
 			e.report(node.SyncSample{Rev: node.Rev(e.want.rev.Load()), State: powerStates[power]})
 		}

@@ -5,6 +5,7 @@ package witness
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime/debug"
@@ -31,7 +32,7 @@ type Config struct {
 	Skills  node.Drivers
 	Logger  *slog.Logger
 	// Report hands an answer to a node's actor, which calls done when it has finished with it. It returns false if there is no actor.
-	Report func(uuid string, m node.MachineSeen, done func()) bool
+	Report func(uuid string, m node.Msg, done func()) bool
 }
 
 // Witness implements bmc.Witness.
@@ -80,12 +81,12 @@ func (w *Witness) Identify(ctx context.Context, n *node.Node) (node.Identity, er
 	if err != nil {
 		return seen, err
 	}
-	return seen, w.report(ctx, n, seen)
+	return seen, w.report(ctx, n, node.MachineSeen{Identity: seen, At: w.cfg.Skills.PlaceOf(n)})
 }
 
-func (w *Witness) report(ctx context.Context, n *node.Node, seen node.Identity) error {
+func (w *Witness) report(ctx context.Context, n *node.Node, m node.Msg) error {
 	judged := make(chan struct{})
-	if !w.cfg.Report(n.UUID, node.MachineSeen{Identity: seen, At: w.cfg.Skills.PlaceOf(n)}, func() { close(judged) }) {
+	if !w.cfg.Report(n.UUID, m, func() { close(judged) }) {
 		return nil
 	}
 	select {
@@ -131,9 +132,12 @@ func (w *Witness) answer(uuid string, q node.Question) {
 	defer cancel()
 	var err error
 	if other := n.OtherMachine(); q == node.ReviewMachine && other != nil {
-		err = w.report(ctx, n, other.Identity)
+		err = w.report(ctx, n, node.MachineSeen{Identity: other.Identity, At: w.cfg.Skills.PlaceOf(n)})
 	} else {
 		_, err = w.Identify(ctx, n)
+	}
+	if b, ok := errors.AsType[*bmc.Error](err); ok && b.Refused != nil { // the record then keeps us from locking the account
+		_ = w.report(ctx, n, node.LoginRefused{Rev: n.Rev, Refused: b.Refused}) // if that is lost, the next question reports it
 	}
 	if err != nil && q == node.CompareMachine && w.cfg.Context.Err() == nil {
 		w.cfg.Logger.Warn("a BMC shows another machine, which could not be identified: its readings are ignored", "node", uuid, "error", err)

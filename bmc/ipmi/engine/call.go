@@ -62,8 +62,17 @@ type outcome struct {
 	data    []byte
 	err     error
 	auth    bool
+	refused *node.Refusal // the last refusal of the login, if that is the cause
 	unknown bool
 	unasked bool // nothing was sent
+}
+
+// failedWith returns the outcome of a call to this BMC that ends with an error.
+func (r *record) failedWith(err error) outcome {
+	if denied(err) {
+		return outcome{err: err, auth: true, refused: r.last}
+	}
+	return outcome{err: err}
 }
 
 // fenced reports whether the call needs a permit. An opening does (S14), but it may be repeated and delays no power command.

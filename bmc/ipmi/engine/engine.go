@@ -189,7 +189,7 @@ func (e *Engine) limited(ctx context.Context) (context.Context, context.CancelFu
 // once hands a call to its BMC's shard and waits for the outcome, until limit ends.
 func (e *Engine) once(limit context.Context, name string, k BMC, c *Call) ([]byte, error) {
 	wrap := func(o outcome) error {
-		return &bmc.Error{By: Protocol, Command: name, Address: k.Addr.String(), Unknown: o.unknown, Auth: o.auth, Unasked: o.unasked, Reached: reached(o.err), Later: passes(o.err), Tries: int(c.sent.Load()), Err: o.err}
+		return &bmc.Error{By: Protocol, Command: name, Address: k.Addr.String(), Unknown: o.unknown, Auth: o.auth, Refused: o.refused, Unasked: o.unasked, Reached: reached(o.err), Later: passes(o.err), Tries: int(c.sent.Load()), Err: o.err}
 	}
 	sh, err := e.shard(k.Addr)
 	if err != nil {

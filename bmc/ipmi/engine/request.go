@@ -41,7 +41,9 @@ func (sh *shard) request(q *request) {
 		sh.insist(r, q.call)
 		sh.attend(q.call)
 		if err := sh.refusal(r); err != nil {
-			q.call.end(outcome{err: sh.later(r, err), auth: denied(err), unasked: true})
+			held := r.failedWith(sh.later(r, err))
+			held.unasked = true
+			q.call.end(held)
 			return
 		}
 		switch q.call.via = q.via; {

@@ -249,7 +249,7 @@ func (sh *shard) endJob(r *record, o outcome) {
 // fail ends the job with an error.
 func (sh *shard) fail(r *record, err error) {
 	err = r.named(err)
-	o := outcome{err: err, auth: denied(err)}
+	o := r.failedWith(err)
 	if c := r.cur; c != nil {
 		o.unknown = c.Mutating && c.state.Load() == callSent && (c.lost || !errors.Is(err, rmcp.ErrAnswered))
 	} else {
@@ -282,7 +282,7 @@ func (sh *shard) failAll(r *record, err error) {
 		for *q != nil {
 			c := *q
 			*q = c.next
-			c.end(outcome{err: err, auth: denied(err)})
+			c.end(r.failedWith(err))
 		}
 	}
 }

@@ -49,6 +49,9 @@ func (s *Site) Sync(n *Node) {
 	if s.Thorough {
 		s.checkStale(n, state)
 	}
+	if n.AwaitsIdentity() {
+		s.answer(n, node.LearnMachine)
+	}
 	recovers := node.Recovering(n.Node) && failure == ""
 	if !recovers && node.SyncSkipped(n.Node) != "" {
 		return
