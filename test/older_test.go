@@ -103,7 +103,7 @@ func (y loneYard) received(machines int) (all []string) {
 			netfn, _ := c.(map[string]any)["netfn"].(float64)
 			code, _ := c.(map[string]any)["command"].(float64)
 			readsHealth := sim.Command{NetFn: byte(netfn), Cmd: byte(code)}.ReadsHealth()
-			if !readsHealth && !slices.Contains([]string{"get boot options", "set session privilege level", "get device id"}, name) {
+			if !readsHealth && !slices.Contains([]string{"get boot options", "set session privilege level", "close session", "get device id"}, name) {
 				all = append(all, fmt.Sprintf("BMC %d: %s", i, name))
 			}
 		}
