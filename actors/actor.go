@@ -336,7 +336,7 @@ func (a *nodeActor) outcome(c actor.Context, o *outcome) {
 	if err != nil {
 		a.f.cfg.Logger.Error("an outcome does not fit its node", "node", a.uuid, "msg", o.msg.MsgName(), "error", err)
 	}
-	if err != nil || d.Node == nil {
+	if err != nil || d.Node == nil || a.staggers(o.msg, d) {
 		if o.tries > 0 { // its first try may have been committed after all
 			a.tell(o.reply)
 		}

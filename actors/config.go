@@ -27,8 +27,9 @@ type Config struct {
 	Drivers map[string]*bmc.Driver // by interface name: "ipmitool", "fake"
 	Self    node.Owner             // Name and Incarnation of this process
 	Encoder Encoder
-	Wanted  func(*node.Node) bool // S3: Owner(node, View) is me; nil = all
-	Groups  func() []string       // conductor groups that are served now; nil = those of Policy
+	Wanted  func(*node.Node) bool   // S3: Owner(node, View) is me; nil = all
+	Owner   func(*node.Node) string // names that owner, "" = none; nil = there are no other conductors
+	Groups  func() []string         // conductor groups that are served now; nil = those of Policy
 	Logger  *slog.Logger
 	// PartsDiffer refuses a flow with parts that drivers declare, while another conductor declares others; nil = none does.
 	PartsDiffer func(*node.Node) error

@@ -15,6 +15,7 @@ import (
 type Settings struct {
 	SyncInterval  time.Duration `setting:"sync_power_state_interval"`                             // 0 = no power sync
 	RecoveryEvery time.Duration `setting:"power_failure_recovery_interval"`                       // 0 = none
+	PowerOnEvery  time.Duration `setting:"forced_power_on_interval"`                              // P10; 0 = no stagger
 	LockRetry     time.Duration `setting:"node_locked_retry_attempts*node_locked_retry_interval"` // S8
 	MaxWaiting    int           `setting:"max_waiting_requests"`                                  // requests that may wait for their nodes; more are refused; 0 = the default
 	// SubnetTopic is the subject prefix of subnet outage notifications; "" = none are published.
@@ -23,7 +24,7 @@ type Settings struct {
 }
 
 func (s *Settings) forSweep() sweep.Settings {
-	return sweep.Settings{Interval: s.SyncInterval, Recovery: s.RecoveryEvery, Topic: s.SubnetTopic, Policy: &s.Policy}
+	return sweep.Settings{Interval: s.SyncInterval, Recovery: s.RecoveryEvery, Stagger: s.PowerOnEvery, Topic: s.SubnetTopic, Policy: &s.Policy}
 }
 
 // Settings returns the current settings.

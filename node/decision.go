@@ -128,6 +128,8 @@ type SyncSample struct {
 
 	Refused *Refusal // with Failed: how the BMC refused the login, if it did
 	Address string   // resolved address of the BMC's host name; "" = it has no host name, or Failed
+
+	Turn bool // P10: the reading comes again, because it is the machine's turn to be switched on
 }
 
 // MsgName names the message.

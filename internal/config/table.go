@@ -109,6 +109,7 @@ var Options = []Option{
 	{Key: "sync_power_state_interval", Kind: Duration, Default: "45s", Min: "0", Zero: "no power sync", Reload: NextInterval, Help: "how often each node's power is read; Ironic's default is 120 s"},
 	{Key: "power_state_sync_max_retries", Kind: Int, Default: "3", Min: "0", Reload: NextOperation, Help: "failures or mismatches in a row before a node goes to maintenance"},
 	{Key: "force_power_state_during_sync", Kind: Bool, Default: "true", Reload: NextOperation, Help: "switch a machine back to its recorded power state, instead of updating the record"},
+	{Key: "forced_power_on_interval", Kind: Duration, Default: "1s", Min: "0", Zero: "no stagger", Reload: NextOperation, Help: "time between two machines that the power sync switches on in one /24 or /64 of BMCs; give all conductors the same"},
 	{Key: "accept_unknown_machines", Kind: Bool, Default: "false", Reload: NextOperation, Help: "only warn when a BMC's address leads to a machine that no node has, instead of stopping its node"},
 	{Key: "power_failure_recovery_interval", Kind: Duration, Default: "300s", Min: "0", Zero: "no recovery", Reload: NextInterval, Help: "how often a node in fault \"power failure\" is tried again"},
 	{Key: "power_state_change_timeout", Kind: Duration, Default: "60s", Min: "2s", Reload: NextOperation, Help: "how long a machine may take to change its power"},

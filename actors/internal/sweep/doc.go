@@ -11,6 +11,7 @@
 // Three kinds of goroutines meet in a node's entry: its actor writes the expected record, the wheel schedules readings, and the driver
 // delivers their answers. A driver never takes the wheel's lock, because it may answer inside Poll; it queues requests for the next tick.
 // Locks are taken in this order: Sweep.mu, hostName.mu, networks.mu, subnet.mu, and then any one of the others.
+// stagger.mu is taken before subnet.mu and the index, and never after another lock.
 //
 // # Failure
 //

@@ -27,7 +27,7 @@ func (e *entry) report(sample node.Msg) {
 	if q.out < MaxSamples {
 		q.out++
 		q.mu.Unlock()
-		if !e.deliver(sample) {
+		if !e.deliver(sample, e.s.freeSlot) {
 			e.s.freeSlot()
 		}
 		return
@@ -43,10 +43,10 @@ func (e *entry) report(sample node.Msg) {
 }
 
 // deliver reports whether the node's actor took a sample. It holds the index, so a forgotten entry cannot reach the node's next actor.
-func (e *entry) deliver(sample node.Msg) bool {
+func (e *entry) deliver(sample node.Msg, done func()) bool {
 	e.s.index.RLock()
 	defer e.s.index.RUnlock()
-	return e.s.all[e.uuid] == e && e.s.cfg.Reporter.Report(e.uuid, sample, e.s.freeSlot)
+	return e.s.all[e.uuid] == e && e.s.cfg.Reporter.Report(e.uuid, sample, done)
 }
 
 // freeSlot passes the slot of a finished sample to the oldest queued one that finds its actor.
@@ -63,7 +63,7 @@ func (s *Sweep) freeSlot() {
 		q.order = q.order[1:]
 		delete(q.newest, e)
 		q.mu.Unlock()
-		if e.deliver(sample) {
+		if e.deliver(sample, s.freeSlot) {
 			return
 		}
 	}

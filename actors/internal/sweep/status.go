@@ -14,6 +14,7 @@ import (
 type Stats struct {
 	Deciding    int64  // samples that are with the actors, now
 	Late        int64  // samples that are queued behind those, now
+	Staggered   int64  // forced power-ons that wait for their turn, now
 	SubnetsDown int64  // subnets in which many BMCs fail at once, now
 	Frozen      uint64 // readings that were ignored because of that
 	Polls       uint64 // readings that were begun
@@ -24,11 +25,12 @@ type Stats struct {
 
 // Stats reads the counters.
 func (s *Sweep) Stats() Stats {
+	_, staggered := s.stagger.size()
 	s.queue.mu.Lock()
 	defer s.queue.mu.Unlock()
 	return Stats{
 		Deciding: int64(s.queue.out), Late: int64(len(s.queue.order)), SubnetsDown: s.nets.down.Load(), Frozen: s.frozen.Load(),
-		Polls: s.polls.Load(), Matches: s.matches.Load(), Samples: s.samples.Load(), Failures: s.failures.Load(),
+		Polls: s.polls.Load(), Matches: s.matches.Load(), Samples: s.samples.Load(), Failures: s.failures.Load(), Staggered: int64(staggered),
 	}
 }
 

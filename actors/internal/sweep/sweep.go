@@ -37,6 +37,7 @@ type Config struct {
 	Self     node.Owner                  // without an epoch
 	Members  func() []node.Owner         // the living conductors, this one included
 	Wanted   func(*node.Node) bool       // reports whether a node is this conductor's; nil = all are
+	Owner    func(*node.Node) string     // names the conductor of a node, "" = none; nil = there are no others
 	Shared   func(*node.Node) string     // names the other nodes with the same machine (S15)
 	Identify func(string, node.Question) // has the machine of a node identified; it must not block. nil = none is
 	Settle   time.Duration               // how long a subnet must be healthy before other conductors learn of it
@@ -47,6 +48,7 @@ type Config struct {
 type Settings struct {
 	Interval time.Duration // between the readings of a node; 0 = no power sync
 	Recovery time.Duration // between the readings of a node in power failure; 0 = none
+	Stagger  time.Duration // between the forced power-ons of a subnet; 0 = they do not wait
 	Topic    string        // subject prefix of outage notifications; "" = none are published
 	Policy   *node.Policy
 }
@@ -74,6 +76,7 @@ type Sweep struct {
 	addresses addressIndex
 	nets      networks
 	queue     sampleQueue
+	stagger   stagger
 
 	synced atomic.Int64 // entries whose power is read and compared
 
@@ -102,14 +105,16 @@ func New(cfg Config, settings Settings) *Sweep {
 	s.addresses.by = map[netip.Addr][]*entry{}
 	s.nets = networks{cfg: &s.cfg, settings: &s.settings, all: map[string]*subnet{}, changed: make(wakeup, 1), peers: peers{stale: make(wakeup, 1)}}
 	s.nets.alarm.rung = make(wakeup, 1)
+	s.stagger.changed = make(wakeup, 1)
 	return s
 }
 
-// Run polls the nodes and announces subnet outages until ctx ends.
+// Run polls the nodes, staggers forced power-ons and announces subnet outages until ctx ends.
 func (s *Sweep) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	wg.Go(func() { s.nets.announceOutages(ctx) })
 	wg.Go(func() { s.nets.countPeersOnDemand(ctx) })
+	wg.Go(func() { s.giveTurns(ctx) })
 	s.turnWheel(ctx)
 	wg.Wait()
 }

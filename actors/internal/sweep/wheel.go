@@ -233,6 +233,7 @@ func (s *Sweep) Configure(settings Settings) {
 		s.move(e, s.now+max(1, uint64(left/s.tick)))
 	}
 	s.nets.alarm.rung.signal()
+	s.stagger.changed.signal()
 }
 
 // noRound is the value of Sweep.enough while no Round waits.

@@ -51,7 +51,7 @@ var shortened = map[string]string{
 	"inspect-wait-timeout": "20s", "agent-deploy-logs-collect": "never",
 	"deploy-installer-timeout": "30s", "deploy-installer-settle-time": "6s",
 	"neutron-timeout": "2s", "neutron-retry-timeout": "6s", "neutron-switch-timeout": "8s",
-	"node-locked-retry-attempts": "1",
+	"node-locked-retry-attempts": "1", "forced-power-on-interval": "50ms",
 }
 
 // The ports of each conductor, which has an address of its own.
