@@ -46,7 +46,7 @@ func (f *Fleet) switchOther(uuid string, want node.PowerState, asker *node.Node)
 	for asked := false; ; {
 		n, ok := f.cfg.Store.Node(uuid)
 		switch {
-		case !ok || n.PowerState == want && (n.Intent == nil || waitsForChildren(n)):
+		case !ok || rests(n, want):
 			return nil
 		case asked && n.Intent == nil:
 			return fmt.Errorf("it is %q: %s", n.PowerState, n.LastError)
@@ -72,6 +72,13 @@ func (f *Fleet) switchOther(uuid string, want node.PowerState, asker *node.Node)
 		}
 		asked = refusal == nil
 	}
+}
+
+// rests reports whether a node needs no request to be in a power state. One that has stayed off after a power failure is asked all the
+// same, so that it forgets that it was running: starting it later would start its parent too (P11).
+func rests(n *node.Node, want node.PowerState) bool {
+	settled := n.Intent == nil || waitsForChildren(n)
+	return n.PowerState == want && settled && n.WantedPower != node.PowerOn
 }
 
 // switchingTo reports whether a node is on its way to a power state.

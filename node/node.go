@@ -100,8 +100,12 @@ type Node struct {
 	Check       Check  `json:",omitzero"` // L6: of the flow under way
 
 	Reinstalls bool   `json:",omitzero"`  // G2: the deployment that runs or has failed follows an instance, whose data the machine still has
-	Unwatched  bool   `json:",omitzero"`  // P9: the machine is in use, was off before a maintenance, and has not been read since
+	Unwatched  bool   `json:",omitzero"`  // P9: the machine was off before a maintenance, has not been read since, and its start would matter
 	Marks      []Mark `json:",omitempty"` // since when its protections hold
+
+	// WantedPower is the power that a machine in use should have, while PowerState does not show it (P11). On: it ran when the power
+	// sync gave up on it. Off: a power-off has ended without success. "" = neither.
+	WantedPower PowerState `json:",omitzero"`
 
 	Machine *KnownMachine `json:",omitzero"` // I1: nil = its BMC has not been asked yet
 

@@ -45,6 +45,11 @@ func Recovering(n *Node) bool {
 	return n.Maintenance && n.Fault == FaultPower && n.ProvisionState != Enroll && n.TargetPowerState == "" && n.Intent == nil
 }
 
+// StayedOff reports whether a machine in use ran before a power failure, and has been off since its BMC came back (P11).
+func (n *Node) StayedOff() bool {
+	return n.WantedPower == PowerOn && n.PowerState == PowerOff && !n.Maintenance
+}
+
 // SyncClearsError reports whether a good reading clears the node's last_error. Unlike in Ironic, a failed or held node keeps it: that the
 // BMC answers says nothing about why provisioning stopped, and the operator has yet to read the reason. So does a node whose console is down.
 func (p *Policy) SyncClearsError(n *Node) bool {

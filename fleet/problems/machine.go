@@ -40,6 +40,7 @@ type machine struct {
 	refused      bool
 	inventory    health.Edition
 	check        health.MachineCheck
+	stayedOff    bool
 
 	// From its health record.
 	recordIsRead bool // false = it may have changed since
@@ -50,6 +51,7 @@ type machine struct {
 	hasFaults    bool // of its parts, so they are read in each turn
 	hasSilence   bool
 	storedCheck  health.MachineCheck
+	listedAsOff  bool
 
 	// What the visits have seen. The record has an older copy, or none.
 	signs         health.Signs // at the last reading of the parts
@@ -103,13 +105,13 @@ func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.T
 		m.turn = now
 	}
 	m.bmc, m.examinable, m.leftAlone, m.inventory = bmc, examinable, leftAlone, editionOf(n)
-	m.check = health.CheckMachine(n)
+	m.check, m.stayedOff = health.CheckMachine(n), n.StayedOff()
 	m.givenUp, m.refused = n.Maintenance && n.Fault == node.FaultPower, n.Refused != nil
 }
 
 func (m *machine) readRecord(r health.Record) {
 	m.hasFaults, m.hasSilence = r.Has(health.FromParts), r.Has(health.FromContact)
-	m.storedCheck = r.MachineCheck()
+	m.storedCheck, m.listedAsOff = r.MachineCheck(), r.Has(health.FromOutage)
 	m.spotless, m.logPath = r.Spotless(m.bmc), r.Log.Path
 	if r.Counted == m.inventory { // by an earlier owner
 		m.readInventory = m.inventory
@@ -144,10 +146,11 @@ func (m *machine) noteContact(p health.Pulse, now time.Time, at pace) {
 	}
 }
 
-// noteMachine adds a look if the problems do not show which machine answers.
+// noteMachine adds a look if the problems do not show what the node's record says: which machine answers, and whether it has stayed off.
 func (m *machine) noteMachine(now time.Time) {
-	if m.check != m.storedCheck && len(m.looks) == 0 {
-		m.looks = append(m.looks, health.Look{At: now, BMC: m.bmc, Machine: new(m.check)})
+	differs := m.check != m.storedCheck || m.stayedOff != m.listedAsOff
+	if differs && len(m.looks) == 0 {
+		m.looks = append(m.looks, health.Look{At: now, BMC: m.bmc, Machine: new(m.check), StayedOff: new(m.stayedOff)})
 	}
 }
 

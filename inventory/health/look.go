@@ -24,6 +24,8 @@ type Look struct {
 	News     *News
 	Stock    *Inventory
 	Machine  *MachineCheck
+
+	StayedOff *bool // as the node's record says
 }
 
 // Uneventful reports whether the look has only found that there is nothing new in the event log at a path. Such a look leaves a Spotless
@@ -103,6 +105,9 @@ func (r Record) After(l Look, seen Sightings, settle time.Duration) (Record, boo
 	}
 	if l.Machine != nil {
 		t.replace(FromIdentity, []Fault{l.Machine.Fault})
+	}
+	if l.StayedOff != nil {
+		t.replace(FromOutage, stayedOffFaults(*l.StayedOff))
 	}
 	if r.Problems = t.result(); bytes.Equal(r.Encode(), before.Encode()) {
 		return before, false

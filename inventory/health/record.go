@@ -23,6 +23,7 @@ const (
 	FromInventory Source = "inventory"
 	FromIdentity  Source = "identity"
 	FromRamdisk   Source = "ramdisk"
+	FromOutage    Source = "power failure"
 )
 
 // Problem is a fault of one part over time.

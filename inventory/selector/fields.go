@@ -57,6 +57,7 @@ var fields = []Field{
 	{Name: "maintenance", Title: "Maintenance", InAnsible: true, text: func(n *node.Node) string { return strconv.FormatBool(n.Maintenance) }, normalize: strings.ToLower, allowed: truths},
 	{Name: "maintenance_reason", Title: "Maintenance reason", text: func(n *node.Node) string { return redact.URLSecrets(n.MaintenanceReason) }},
 	{Name: "fault", Title: "Fault", text: func(n *node.Node) string { return n.Fault }, allowed: faults},
+	{Name: "stayed_off", Title: "Stayed off", text: func(n *node.Node) string { return strconv.FormatBool(n.StayedOff()) }, normalize: strings.ToLower, allowed: truths},
 	{Name: "last_error", Title: "Last error", Rule: "node:get:last_error", text: func(n *node.Node) string { return redact.URLSecrets(n.LastError) }},
 	{Name: "target_provision_state", Title: "Target state", text: func(n *node.Node) string { return string(n.TargetProvisionState) }, allowed: append(states(), "")},
 	{Name: "protected", Title: "Protected", text: func(n *node.Node) string { return strconv.FormatBool(n.Protected) }, normalize: strings.ToLower, allowed: truths},

@@ -97,13 +97,20 @@ func (s *step) startedByOthers(hw node.PowerState) bool {
 func (s *step) acceptStart() (node.Decision, error) {
 	n := s.n
 	n.SyncFails = 0
-	if n.ProvisionState == node.Available {
+	if n.ProvisionState == node.Available && !s.explainsStart() {
 		s.d.Evidence = "the machine runs, although the node is available and was left switched off"
 	}
 	if n.ProvisionState == node.Available || s.env.Facts.Trust.Doubt {
 		s.suspectStart()
 	}
 	return s.believe(node.PowerOn, "the record may be older than the machine")
+}
+
+// explainsStart reports whether a running machine says nothing about the rest of the log: it comes from a maintenance, in which people
+// start machines by hand, and the last downtime was too short for a deployment. It still protects itself.
+func (s *step) explainsStart() bool {
+	t := s.env.Facts.Trust
+	return s.old.Unwatched && t.Down < t.Restarted
 }
 
 // withoutInstance are the states in which the record of an idle node knows of no running instance.

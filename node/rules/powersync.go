@@ -54,6 +54,9 @@ func (s *step) onSyncSample(m node.SyncSample) (node.Decision, error) {
 		if s.env.Policy.SyncClearsError(n) {
 			n.LastError = ""
 		}
+		if m.State == node.PowerOn {
+			s.seenRunning()
+		}
 		return s.counter(0)
 	case n.PowerState == node.PowerUnknown || n.PowerState == node.PowerError: // rows 4c, 4d
 		if s.found(m.State) && s.env.Policy.SyncClearsError(n) {
@@ -63,6 +66,9 @@ func (s *step) onSyncSample(m node.SyncSample) (node.Decision, error) {
 		return s.correct(m.State)
 	case s.arrives(m.State): // P8
 		return s.believe(m.State, "it was asked for, and comes late")
+	case n.WantedPower == node.PowerOn && m.State == node.PowerOn: // P11: its firmware or a person has started it
+		n.SyncFails = 0
+		return s.believe(m.State, "it was running before its power failure")
 	case n.Standby != nil: // a power on would not bring the agent back, but start the system on the disk
 		n.SyncFails = 0
 		return s.believe(m.State, "it was only on for a waiting agent")
@@ -79,7 +85,7 @@ func (s *step) onSyncSample(m node.SyncSample) (node.Decision, error) {
 	case whyNotForced(obstacles) != "":
 		n.SyncFails = 0
 		return s.believe(m.State, whyNotForced(obstacles))
-	case s.old.Unwatched: // P9
+	case s.old.Unwatched && n.InUse(): // P9
 		n.SyncFails = 0
 		return s.believe(m.State, "it is in use, and was started during its maintenance")
 	case exhausted: // row 5
@@ -124,12 +130,16 @@ func whyNotForced(obstacles []protection.Protection) string {
 	}
 }
 
-// keepWatch runs in every commit. Nobody reads a machine in maintenance, so the record does not show whether its tenant has started it (P9).
-func keepWatch(n *node.Node, old *node.Node) {
-	wasUnread := old != nil && old.Maintenance && old.Fault != node.FaultPower
+// keepWatch runs in every commit of an existing node. Nobody reads a machine in maintenance, so the record does not show whether somebody
+// has started it (P9). That matters if it is in use, or if its start would be evidence of an older folder.
+func (s *step) keepWatch() {
+	n := s.n
+	wasUnread := s.old.Maintenance && s.old.Fault != node.FaultPower
 	leaves := wasUnread && !n.Maintenance
-	restsOff := n.InUse() && n.PowerState == node.PowerOff && n.TargetPowerState == ""
-	n.Unwatched = (n.Unwatched || leaves) && restsOff
+	restsOff := n.PowerState == node.PowerOff && n.TargetPowerState == ""
+	examined := n.ProvisionState == node.Available || n.Check.Caution == node.AfterRestart
+	matters := n.InUse() || examined && s.env.Facts.Unconfirmed
+	n.Unwatched = (n.Unwatched || leaves) && restsOff && matters
 }
 
 // counter writes the failure counter, if that or anything else changed (P2).
@@ -139,7 +149,8 @@ func (s *step) counter(fails int) (node.Decision, error) {
 	n, old := s.n, s.old
 	sameErrors := fails == old.SyncFails && n.LastError == old.LastError && n.Refused == old.Refused
 	sameMachine := n.Resolved == old.Resolved && n.Shared == old.Shared && n.Unproven == old.Unproven
-	if sameErrors && sameMachine && n.Unwatched == old.Unwatched {
+	sameMarks := n.Unwatched == old.Unwatched && n.WantedPower == old.WantedPower
+	if sameErrors && sameMachine && sameMarks {
 		return node.Decision{}, nil
 	}
 	return s.commit()
@@ -162,6 +173,7 @@ func (s *step) retriesExceeded(actual node.PowerState, cause string, fails int) 
 	if cause != "" {
 		text += " Error: " + cause
 	}
+	s.rememberRunning()
 	n.PowerState, n.SyncFails = actual, fails
 	s.fail("monitoring", "%s", text)
 	if !n.Maintenance {

@@ -58,6 +58,7 @@ func (s *step) distrust(how string) (node.Decision, error) {
 	n := s.n
 	n.Unread, n.Overdue, n.SyncFails = true, nil, 0
 	n.Doubted, n.Check = false, node.Check{}
+	n.WantedPower = "" // P11: somebody may have switched the machine off since
 	s.distrustAgent()
 	forgetReturn(n)
 	forgetRelease(n.Intent)

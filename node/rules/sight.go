@@ -79,7 +79,8 @@ func (s *step) stopFor(o node.Objection) (node.Decision, error) {
 	if o.Foreign {
 		n.PowerState, s.d.Evidence = node.PowerOn, "the machine does not fit its record: "+o.Why
 	}
-	if n.Check.Caution == node.AfterDoubt { // an operator has been told already, and may have lifted the doubt
+	reported := n.Check.Caution == node.AfterDoubt // an operator may have lifted that doubt
+	if reported || s.explainsStart() {
 		s.d.Evidence = ""
 	}
 	s.trustFlow()

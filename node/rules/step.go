@@ -88,7 +88,10 @@ func (s *step) commit() (node.Decision, error) {
 		s.history("conductor", note, false)
 	}
 	keepUse(s.n, s.old)
-	keepWatch(s.n, s.old)
+	if s.old != nil {
+		s.keepWatch()
+		s.keepWantedPower()
+	}
 	keepMarkTimes(s.n, s.old, s.env.Now)
 	s.endLease()
 	s.resumeReadings()

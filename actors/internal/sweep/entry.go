@@ -135,8 +135,9 @@ func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
 	if n.Refused != nil {
 		refused = n.Refused.At.UnixNano()
 	}
+	offHasFailed := n.WantedPower == node.PowerOff
 	awaitsReading := n.Unproven || n.Unread || n.Unwatched
-	failing := n.SyncFails != 0 || n.Refused != nil
+	failing := n.SyncFails != 0 || n.Refused != nil || offHasFailed
 	clearsError := n.LastError != n.Shared && policy.SyncClearsError(n)
 	moved := n.Shared != n.SharedNote(e.s.cfg.Shared(n)) || e.net.host.Load().addressChanged()
 	if settled := !awaitsReading && !failing; settled && !clearsError && !moved {
