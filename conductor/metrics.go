@@ -40,6 +40,7 @@ var metrics = []metric{
 	{"conductor_bmc_subnet_failures", "Failures of whole subnets that are not over; each is counted by one of all conductors: take sum.", func(f figures) float64 { return float64(f.failures) }},
 	{"conductor_bmc_frozen_readings_total", "Readings that nothing followed from because their subnet was down, or might be.", func(f figures) float64 { return float64(f.fleet.Frozen) }},
 	{"conductor_findings_late", "Findings of the power sweep that wait for their turn behind users' requests.", func(f figures) float64 { return float64(f.fleet.Late) }},
+	{"conductor_power_ons_waiting", "Machines that the power sync will switch on when it is their turn in their subnet.", func(f figures) float64 { return float64(f.fleet.Staggered) }},
 	{"conductor_lock_refusals_total", "Requests refused with NodeLocked.", func(f figures) float64 { return float64(f.fleet.LockRefusals) }},
 	{"conductor_quarantined_total", "Nodes quarantined because their rules failed.", func(f figures) float64 { return float64(f.fleet.Quarantined) }},
 	{"conductor_releases_total", "Operations ended by force.", func(f figures) float64 { return float64(f.fleet.Released) }},
@@ -142,6 +143,7 @@ func (c *Conductor) ownMetrics(s scrape) {
 	}
 	c.ageMetrics(s)
 	c.healthMetrics(s)
+	c.front.tokenMetrics(s)
 	s.add("conductor_power_sync_forces", "1 while force_power_state_during_sync is in effect, else 0.", oneIf(c.fleet.Settings().Policy.ForcePower), nil)
 	c.requestMetrics(s)
 	took := f.cluster.follower.Takeovers

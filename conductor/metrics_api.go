@@ -21,6 +21,14 @@ func (f *front) stats() httpapi.Stats {
 	return httpapi.NoStats()
 }
 
+// tokenMetrics needs a log that has been judged: until then every token looks unconfirmed.
+func (f *front) tokenMetrics(out scrape) {
+	if s := f.Load(); s != nil {
+		out.add("conductor_api_tokens_unconfirmed", "API tokens that do not work until an admin confirms them; every conductor counts all of them: take max, not sum.",
+			float64(s.UnconfirmedTokens()), nil)
+	}
+}
+
 // metrics reads what the API counts.
 func (f *front) metrics(out scrape) {
 	s := f.stats()

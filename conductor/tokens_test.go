@@ -140,6 +140,8 @@ func TestTokensFromOldDataWaitForAnAdmin(t *testing.T) { // A8, L6
 			require.NoError(t, err)
 			require.NoError(t, use(kept))
 			assert.Equal(t, 401, client.Status(use(other)))
+			_, page := get(t, c.apiURL+"/metrics")
+			assert.Contains(t, page, "\nconductor_api_tokens_unconfirmed 1\n")
 		})
 	}
 }

@@ -171,6 +171,14 @@ func (s *Server) KeepTokens(ctx context.Context) error {
 	return nil
 }
 
+// UnconfirmedTokens counts the API tokens that wait for an admin. It needs a conductor that serves.
+func (s *Server) UnconfirmedTokens() int {
+	if s.auth.APITokens == nil {
+		return 0
+	}
+	return s.auth.APITokens.CountUnconfirmed()
+}
+
 // changing stands for a route that needs the whole conductor. Until that has judged its log (L6), no token can be trusted.
 var changing = &route{method: post}
 

@@ -194,6 +194,13 @@ groups:
         annotations:
           summary: 'the data folder may be older than the machines'
           description: 'Nothing is erased, deployed, reset or switched off by force. Read `ferrite doubt show`, then run `ferrite doubt lift`: docs/BACKUP.md.'
+      - alert: FerriteTokensHeld
+        expr: 'max by (job) (conductor_api_tokens_unconfirmed) > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'API tokens do not work since a restore, a recovery or doubt'
+          description: 'Their scripts get 401. `ferrite token list` names them. Repeat any lost revocation, then run `ferrite token confirm --all`: docs/TOKENS.md.'
       - alert: FerriteTeardownLimit
         expr: 'max by (job) (conductor_teardown_limit_tripped) == 1'
         for: 0m

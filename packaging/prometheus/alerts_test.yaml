@@ -413,6 +413,20 @@ tests:
       - {eval_time: 13m, alertname: FerriteTeardownLimit, exp_alerts: []}
   - interval: 1m
     input_series:
+      - {series: 'conductor_api_tokens_unconfirmed{instance="c1"}', values: '2x9 0x5'}
+      - {series: 'conductor_api_tokens_unconfirmed{instance="c2"}', values: '2x9 0x5'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: FerriteTokensHeld, exp_alerts: []}
+      - eval_time: 7m
+        alertname: FerriteTokensHeld
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 'API tokens do not work since a restore, a recovery or doubt'
+              description: 'Their scripts get 401. `ferrite token list` names them. Repeat any lost revocation, then run `ferrite token confirm --all`: docs/TOKENS.md.'
+      - {eval_time: 12m, alertname: FerriteTokensHeld, exp_alerts: []}
+  - interval: 1m
+    input_series:
       - {series: 'conductor_doubt{instance="c1"}', values: '0x4 1x5'}
       - {series: 'conductor_doubt{instance="c2"}', values: '0x4 1x5'}
     alert_rule_test:

@@ -107,6 +107,17 @@ func (k *APITokens) Judge(t *apitoken.Token, now time.Time) Standing {
 	return Standing{State: Active, Principal: who}
 }
 
+// CountUnconfirmed counts the tokens that wait for an admin after a restore, a recovery or doubt (A8).
+func (k *APITokens) CountUnconfirmed() (count int) {
+	now := time.Now()
+	for _, t := range k.List() {
+		if k.Unconfirmed(t) && k.Judge(t, now).State == Unconfirmed { // an expired one needs nobody
+			count++
+		}
+	}
+	return count
+}
+
 // tokenRefusal has a fault code, by which a client tells it from the answer of a conductor that knows no API tokens.
 func tokenRefusal(text string) *wire.Refusal {
 	return &wire.Refusal{Status: http.StatusUnauthorized, Text: text}

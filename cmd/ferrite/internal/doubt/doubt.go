@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/http"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -35,7 +36,7 @@ machines may be in use against their records.`,
 	lift := command(a, (*client.Client).LiftDoubt, printLifted, &cobra.Command{
 		Use: "lift", Short: "End the doubt, and let the held work go on",
 		Long: `End the doubt. Held work goes on where the machine shows that it is not in use. Nodes whose machines may be in use stay in
-maintenance.
+maintenance, and API tokens stay held until "ferrite token confirm". The command lists both.
 
 A machine that was deployed after the folder was copied, and is off now, looks free. If the folder really is older, put the
 available nodes into maintenance first.`,
@@ -44,12 +45,30 @@ available nodes into maintenance first.`,
 	return cmdutil.Group("doubt", "Show or lift the doubt about an older data folder", groupLong, "  ferrite doubt show\n  ferrite doubt lift", show, lift)
 }
 
-// command completes a command that makes one request and reports its answer.
-func command(a *cmdutil.API, request func(*client.Client, context.Context) (*client.Doubt, error), report func(io.Writer, *client.Doubt), c *cobra.Command) *cobra.Command {
-	return cmdutil.Report(a, c, request, func(d *client.Doubt) []byte { return d.Raw }, report)
+// status is the doubt, and the API tokens that stay held when it is lifted.
+type status struct {
+	*client.Doubt
+	tokens    []string // the unconfirmed ones that the caller sees
+	tokensErr error    // why they are not known
 }
 
-func printDoubt(w io.Writer, d *client.Doubt) {
+// command completes a command that makes a request and reports its answer.
+func command(a *cmdutil.API, request func(*client.Client, context.Context) (*client.Doubt, error), report func(io.Writer, status), c *cobra.Command) *cobra.Command {
+	ask := func(api *client.Client, ctx context.Context) (status, error) {
+		d, err := request(api, ctx)
+		if err != nil {
+			return status{}, err
+		}
+		tokens, err := api.Tokens(ctx)
+		if client.Status(err) == http.StatusConflict { // the conductor's way of authentication has no API tokens
+			err = nil
+		}
+		return status{d, client.UnconfirmedTokens(tokens), err}, nil
+	}
+	return cmdutil.Report(a, c, ask, func(s status) []byte { return s.Raw }, report)
+}
+
+func printDoubt(w io.Writer, d status) {
 	if !d.Open {
 		printLifted(w, d)
 		return
@@ -66,16 +85,40 @@ func printDoubt(w io.Writer, d *client.Doubt) {
 	fmt.Fprintln(w, "API tokens from before the doubt do not work until \"ferrite token confirm\", which is a step of its own.")
 }
 
-func printLifted(w io.Writer, d *client.Doubt) {
+func printLifted(w io.Writer, d status) {
 	fmt.Fprintln(w, "There is no doubt about the data folder.")
 	if d.LiftedAt != nil {
 		fmt.Fprintf(w, "The last one was lifted by %s at %s.\n", ui.Plain(d.LiftedBy), d.LiftedAt.Format(time.RFC3339))
 	}
 	printSuspects(w, d)
+	if d.Suspect.Count > 0 {
+		fmt.Fprintln(w, `Adopt a machine that is in use (docs/BACKUP.md). For a free one, run "ferrite node maintenance off NODE".`)
+	}
+	printTokens(w, d)
 }
 
-func printSuspects(w io.Writer, d *client.Doubt) {
+func printSuspects(w io.Writer, d status) {
 	printNodes(w, "Maintenance protects %s, which may be in use. Check each machine before you unset it:", d.Suspect)
+}
+
+// mostTokens is how many tokens are named.
+const mostTokens = 20
+
+func printTokens(w io.Writer, d status) {
+	if d.tokensErr != nil {
+		fmt.Fprintf(w, "\nAPI tokens may still be held, but they could not be listed: %s\nAn admin sees them with \"ferrite token list\".\n", ui.Plain(d.tokensErr.Error()))
+	}
+	if len(d.tokens) == 0 {
+		return
+	}
+	fmt.Fprintf(w, "\nScripts still get 401 with %s, which may have been revoked after the data was copied:\n", prose.Count(len(d.tokens), "API token"))
+	for _, name := range d.tokens[:min(len(d.tokens), mostTokens)] {
+		fmt.Fprintln(w, " ", ui.Plain(name))
+	}
+	if more := len(d.tokens) - mostTokens; more > 0 {
+		fmt.Fprintf(w, "  and %d more\n", more)
+	}
+	fmt.Fprintln(w, `If the data is older, repeat those revocations. Then run "ferrite token confirm --all".`)
 }
 
 // printNodes prints a list that is not empty. The heading has a place for the number of nodes.
