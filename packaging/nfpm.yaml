@@ -69,6 +69,7 @@ contents:
   - {src: bin/docs/HARDWARE.md, dst: /usr/share/doc/ferrite/HARDWARE.md, file_info: {mode: 0644}}
   - {src: bin/docs/DASHBOARD.md, dst: /usr/share/doc/ferrite/DASHBOARD.md, file_info: {mode: 0644}}
   - {src: bin/docs/DISKS.md, dst: /usr/share/doc/ferrite/DISKS.md, file_info: {mode: 0644}}
+  - {src: bin/docs/POWER-CUT.md, dst: /usr/share/doc/ferrite/POWER-CUT.md, file_info: {mode: 0644}}
   - {src: bin/docs/ENROLL.md, dst: /usr/share/doc/ferrite/ENROLL.md, file_info: {mode: 0644}}
   - {src: bin/docs/TIMELINE.md, dst: /usr/share/doc/ferrite/TIMELINE.md, file_info: {mode: 0644}}
   - {src: bin/docs/API.md, dst: /usr/share/doc/ferrite/API.md, file_info: {mode: 0644}}
