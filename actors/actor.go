@@ -353,7 +353,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 		Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self, ID: uuid.NewString(), Meta: meta, Policy: a.f.policy(), Facts: node.Facts{Drivers: a.f.skills},
 	}
 	if a.n != nil && a.n.Quarantined == "" && !releases(a.n) { // it may be the driver's own code that fails on this node
-		env.Facts = a.f.facts(a.n, m)
+		env.Facts = a.f.here().facts(a.n, m)
 		env.Facts.Findings, env.Facts.Heard = a.findings(env, m), a.heard
 	} else if a.n != nil {
 		env.Facts.Wiring = wiring(a.f.cfg.Store, a.f.skills, a.n)

@@ -31,6 +31,8 @@ type Config struct {
 	Owner   func(*node.Node) string // names that owner, "" = none; nil = there are no other conductors
 	Groups  func() []string         // conductor groups that are served now; nil = those of Policy
 	Logger  *slog.Logger
+	// PolicyFor returns own with the hardware types and interfaces of a node's owner; nil = all conductors have the same.
+	PolicyFor func(n *node.Node, own *node.Policy) *node.Policy
 	// PartsDiffer refuses a flow with parts that drivers declare, while another conductor declares others; nil = none does.
 	PartsDiffer func(*node.Node) error
 	// NoInstallers names a conductor that may take a node over and cannot continue an installation; nil or "" = there is none.

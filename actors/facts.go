@@ -22,9 +22,9 @@ type BootPlanner interface {
 }
 
 // facts asks the node's drivers, without IO, what the rules need to know for this message.
-func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
+func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x := f.GateFacts(n)
-	x.Checks, x.CallsGlance, x.SerialLine = &f.checks, f.cfg.Glance, f.serial(n) != nil
+	x.Checks, x.CallsGlance, x.SerialLine = f.checks, f.cfg.Glance, f.serial(n) != nil
 	x.Shared = f.cfg.Machines.Shared(n)
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
 	if x.Shared == "" {
@@ -43,7 +43,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	}
 	x.RamdiskInvalid = f.checks.Ramdisk(n)
 	if p, ok := m.(node.SetProvision); ok {
-		asked := f.skills.Detected(p.Asked(n), &f.live.Load().Policy)
+		asked := f.skills.Detected(p.Asked(n), f.checks.Policy())
 		x.Volumes = f.volumes(asked)
 		if d := f.driver(asked, "deploy"); d != nil && d.Image != nil && x.Volumes.Root == "" {
 			x.CachesImage = d.Image.CachesImage(asked)
@@ -97,7 +97,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 }
 
 // volumes asks the node's storage driver. A volume replaces only an image that an agent would write.
-func (f *Fleet) volumes(n *node.Node) node.Volumes {
+func (f viewpoint) volumes(n *node.Node) node.Volumes {
 	d := f.driver(n, "storage")
 	if d == nil || d.Volumes == nil {
 		return node.Volumes{}
@@ -110,7 +110,7 @@ func (f *Fleet) volumes(n *node.Node) node.Volumes {
 }
 
 // cleanSteps collects the automated clean steps of the node's drivers, each for its own interface.
-func (f *Fleet) cleanSteps(n *node.Node) (steps []node.StepSpec) {
+func (f viewpoint) cleanSteps(n *node.Node) (steps []node.StepSpec) {
 	for _, kind := range node.InterfaceKinds {
 		if d := f.driver(n, kind); d != nil {
 			for _, s := range d.Caps.CleanSteps {

@@ -12,14 +12,16 @@ import (
 
 // Plan returns what a provision request would do to a node. The node's actor makes the same plan again when it decides.
 func (f *Fleet) Plan(n *node.Node, m node.SetProvision) flowplan.Plan {
-	return flowplan.For(node.Env{Policy: f.policy(), Facts: f.facts(n, m)}, n, m)
+	owner := f.atOwner(n)
+	return flowplan.For(node.Env{Policy: owner.policy(), Facts: owner.facts(n, m)}, n, m)
 }
 
 // Validate says of each interface whether it could work (GET validate). It never talks to a BMC or to another server.
 func (f *Fleet) Validate(n *node.Node) map[string]node.Validity {
 	n, unreadable := f.withSmallDrive(n)
-	facts := f.facts(n, node.SetProvision{Verb: node.TargetActive, Resolved: n.ResolvedImage()})
-	verdicts := f.checks.Validate(node.Env{Policy: f.policy(), Facts: facts}, n)
+	owner := f.atOwner(n)
+	facts := owner.facts(n, node.SetProvision{Verb: node.TargetActive, Resolved: n.ResolvedImage()})
+	verdicts := owner.checks.Validate(node.Env{Policy: owner.policy(), Facts: facts}, n)
 	if unreadable != nil && verdicts["deploy"].OK && f.skills.Of(n, "deploy").Agent {
 		verdicts["deploy"] = node.Validity{Reason: unreadable.Error()}
 	}
@@ -31,7 +33,7 @@ func (f *Fleet) AutoCleans(n *node.Node) bool { return f.live.Load().Policy.Auto
 
 // CheckVolume refuses a volume that a project may not attach to a node.
 func (f *Fleet) CheckVolume(ctx context.Context, n *node.Node, id, project string) error {
-	if d := f.driver(n, "storage"); d != nil && d.CheckVolume != nil {
+	if d := f.atOwner(n).driver(n, "storage"); d != nil && d.CheckVolume != nil {
 		return d.CheckVolume(ctx, id, project)
 	}
 	return nil

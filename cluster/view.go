@@ -38,11 +38,12 @@ type Member struct {
 	Settings    string `json:"s,omitempty"` // hash of the settings that must be equal on all members
 	Cluster     string `json:"z,omitempty"` // beginning of the id of its log, "" = has none yet
 
-	AddedSettings string `json:"t,omitempty"` // like Settings, of those that version 0.1.0 does not know
-	NewerNames    string `json:"w,omitempty"` // the drivers' names that it knows beyond both hashes, and whether each is enabled
-	FlowParts     string `json:"p,omitempty"` // digest of the parts that its drivers add to flows; "" = none
-	Outdated      bool   `json:"-"`           // it runs a release before 0.4.0; observed, not self-reported
-	Incomplete    bool   `json:"-"`           // its letter has not arrived, so the fields that may wait there are unknown
+	Drivers       string `json:"dr,omitempty"` // the enabled ones, as encoded by Drivers.Encode; "" = it runs release 0.4.0
+	AddedSettings string `json:"t,omitempty"`  // like Settings, of those that version 0.1.0 does not know
+	NewerNames    string `json:"w,omitempty"`  // the drivers' names that it knows beyond both hashes, and whether each is enabled
+	FlowParts     string `json:"p,omitempty"`  // digest of the parts that its drivers add to flows; "" = none
+	Outdated      bool   `json:"-"`            // it runs a release before 0.4.0; observed, not self-reported
+	Incomplete    bool   `json:"-"`            // its letter has not arrived, so the fields that may wait there are unknown
 }
 
 // View is what one member saw at one moment. It never changes.
@@ -50,6 +51,9 @@ type View struct {
 	Seq      uint64   // grows with every change that this member saw
 	Members  []Member // by name
 	Outdated []Member // those that are too old to take part, by name; they are not among Members
+	Absent   []Member // conductors that are down or joining, as they ran last; only if the drivers differ
+	Drivers  Drivers  // in a View from Among: those of one of its conductors; nil = all have the same
+	offers   *offers  // nil = all have the same drivers
 	seeds    []uint64 // hash of each name
 	held     []share  // of the cordoned members, oldest first
 	digest   uint64
@@ -57,6 +61,9 @@ type View struct {
 
 // Digest is equal, on all members, for Views that place every key alike.
 func (v *View) Digest() uint64 { return v.digest }
+
+// Same reports whether two Views of one member are equal. The absent conductors can change while gossip does not.
+func (v *View) Same(other *View) bool { return v.Seq == other.Seq && v.digest == other.digest }
 
 // share is what a cordoned member keeps.
 type share struct {
@@ -80,7 +87,7 @@ func NewView(seq uint64, members []Member) *View {
 		}
 	}
 	for _, m := range v.Members {
-		v.seeds = append(v.seeds, mix(xxhash.Sum64String(m.Name)))
+		v.seeds = append(v.seeds, seedOf(m.Name))
 		v.digest = xxhash.Sum64(fmt.Appendln(nil, v.digest, m.Name, m.Incarnation, m.Group, m.Draining, m.Cordoned, m.Kept, m.Cut, m.Joining))
 	}
 	for i, m := range v.Members {
@@ -93,6 +100,8 @@ func NewView(seq uint64, members []Member) *View {
 	})
 	return v
 }
+
+func seedOf(name string) uint64 { return mix(xxhash.Sum64String(name)) }
 
 func heldBy(i int, m Member) (share, bool) {
 	b, err := base64.RawStdEncoding.DecodeString(m.Kept)
@@ -143,12 +152,15 @@ func (m *Member) Takes(group string) bool {
 
 // Owner returns the member that should own a key among the members of a group: the one whose name and the key hash highest. Draining
 // members own nothing, nor do joining ones. false = the group has no such member.
-func (v *View) Owner(key, group string) (Member, bool) {
+func (v *View) Owner(key, group string) (Member, bool) { return v.OwnerWithout("", key, group) }
+
+// OwnerWithout is Owner for a View without the named member.
+func (v *View) OwnerWithout(name, key, group string) (Member, bool) {
 	h := xxhash.Sum64String(key)
 	best, at := uint64(0), -1
 	for i := range v.Members {
 		m := &v.Members[i]
-		if !m.Takes(group) {
+		if !m.Takes(group) || m.Name == name {
 			continue
 		}
 		if w := mix(h ^ v.seeds[i]); at < 0 || w > best { // equal: the first name, on every member

@@ -27,7 +27,7 @@ type words struct {
 
 // mayWait returns the fields that may move to a letter, starting with those that are least urgent.
 func mayWait(x *Member) []*string {
-	return []*string{&x.NewerNames, &x.Version, &x.API, &x.Settings, &x.Keys, &x.Kept}
+	return []*string{&x.NewerNames, &x.Version, &x.API, &x.Settings, &x.Keys, &x.Kept, &x.Drivers}
 }
 
 // encode returns a member's metadata, with as little as possible in the letter; a nil letter = none is needed.

@@ -27,26 +27,14 @@ import (
 type hardware struct {
 	*actors.Fleet // validates nodes; nil until the conductor serves
 	policy        node.Policy
+	place         *routing.Placement
 	catalog       node.Catalog
 	drivers       map[string]*bmc.Driver // by interface name
 }
 
-// Types are the enabled hardware types.
-func (h *hardware) Types() []node.HardwareType {
-	return slices.DeleteFunc(slices.Clone(h.catalog.Types), func(t node.HardwareType) bool { return !slices.Contains(h.policy.HardwareTypes, t.Name) })
-}
-
-// Enabled are the enabled interfaces by kind.
-func (h *hardware) Enabled() map[string][]string { return h.policy.Enabled }
-
-// Default is the interface that a new node gets when it names none.
-func (h *hardware) Default(t node.HardwareType, kind string) string {
-	return h.policy.Default(t, kind, nil)
-}
-
 // BootDevices returns the devices that the node's management interface supports.
 func (h *hardware) BootDevices(n *node.Node) ([]string, error) {
-	if err := h.policy.Refuses("BootDevices", n, "management"); err != nil {
+	if err := h.policyFor(n).Refuses("BootDevices", n, "management"); err != nil {
 		return nil, err
 	}
 	d := h.drivers[n.Interfaces["management"]]
@@ -59,7 +47,7 @@ func (h *hardware) BootDevices(n *node.Node) ([]string, error) {
 // Properties explain driver_info (GET /v1/drivers/NAME/properties).
 func (h *hardware) Properties(driver string) (map[string]string, bool) {
 	t, known := h.catalog.Types.Find(driver)
-	if !known || !slices.Contains(h.policy.HardwareTypes, driver) {
+	if !known || len(h.running(driver)) == 0 {
 		return nil, false
 	}
 	if d := h.drivers[t.Interfaces["power"][0]]; d != nil {
@@ -72,7 +60,7 @@ func (h *hardware) screen(n *node.Node) bmc.Screen { return h.drivers[n.Interfac
 
 // FindVIF asks the node's network driver.
 func (h *hardware) FindVIF(ctx context.Context, n *node.Node, id string, by bmc.VIFCaller) (bmc.VIF, error) {
-	if err := h.policy.Refuses("FindVIF", n, "network"); err != nil {
+	if err := h.policyFor(n).Refuses("FindVIF", n, "network"); err != nil {
 		return bmc.VIF{}, err
 	}
 	if d := h.drivers[n.Interfaces["network"]]; d != nil {
@@ -99,6 +87,7 @@ type member struct {
 	Hostname     string
 	Group        string
 	Drivers      []string
+	Announced    string `json:",omitzero"` // its cluster.Member.Drivers, by which its nodes wait for it while it is down
 	CreatedAt    time.Time
 	UpdatedAt    time.Time
 	NotesRuns    bool `json:",omitzero"` // this version notes in its data folder when it runs (L6)
@@ -133,9 +122,9 @@ func (m *members) Conductors() (out []httpapi.Conductor) {
 	return out
 }
 
-// OwnerOf is the conductor that owns a node now, "" = none: only a member of the node's group may.
+// OwnerOf is the conductor that owns a node now, "" = none: only one with the node's group and hardware type may.
 func (m *members) OwnerOf(n *node.Node) string {
-	if !slices.Contains(m.self.Drivers, n.Driver) {
+	if !slices.Contains(m.place.PolicyFor(n, m.policy).HardwareTypes, n.Driver) {
 		return ""
 	}
 	return m.place.Owner(n)
@@ -143,7 +132,7 @@ func (m *members) OwnerOf(n *node.Node) string {
 
 // Served returns an error if no conductor serves the node.
 func (m *members) Served(n *node.Node) error {
-	if err := m.policy.Refuses("request", n); err != nil {
+	if err := m.place.PolicyFor(n, m.policy).Refuses("request", n); err != nil {
 		return err
 	}
 	return m.place.Unserved("request", n)

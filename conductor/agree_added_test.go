@@ -10,6 +10,7 @@ import (
 
 	"ferrite/cluster/clustertest"
 	"ferrite/conductor/agreement"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/slow"
 )
 
@@ -22,7 +23,7 @@ const releasedSettings = `{"Valid":10000000000,"HardwareTypes":["fake-hardware",
 
 func TestDefaultsAgreeWithThoseOfTheRelease(t *testing.T) { // L4
 	c := &Conductor{cfg: Defaults()}
-	if _, what := c.agreed().Differ([]byte(releasedSettings)); what != "" {
+	if _, what := c.agreed().Differ([]byte(releasedSettings), clusterversion.Common); what != "" {
 		t.Errorf("a released conductor is refused: %s", what)
 	}
 	if ours, _ := json.Marshal(c.agreed().Released()); string(ours) != releasedSettings {
@@ -30,9 +31,9 @@ func TestDefaultsAgreeWithThoseOfTheRelease(t *testing.T) { // L4
 	}
 }
 
-func TestAddedNamesMustAgreeAmongNewConductors(t *testing.T) { // L4
+func TestAddedNamesMustAgreeBelowVersion3(t *testing.T) { // L4
 	slow.Test(t, "it waits for real conductors")
-	first := several(t, 1, func(int, *Config) {})[0]
+	first := several(t, 1, func(_ int, c *Config) { c.Bounds.KeepOldFormats = true })[0]
 	if r, _ := first.store.Get(agreement.Key); strings.Contains(string(r.Value.([]byte)), "redfish") {
 		t.Errorf("the record that 0.1.0 reads is %s", r.Value)
 	}

@@ -19,8 +19,8 @@ import (
 	"ferrite/persistence"
 )
 
-// Three conductors are stopped and started with another set of hardware types: they agree on it. One that is started with the old
-// one then is refused, as one with the new one was while the others ran with the old one.
+// Below cluster version 3, three conductors are stopped and started with other hardware types: they agree on them. One that is started with
+// the old ones then is refused, as one with the new ones was while the others ran with the old ones.
 func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
 	slow.Test(t, "it waits for real conductors")
 	network := clustertest.NewNetwork()
@@ -37,6 +37,7 @@ func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
 	for i := range cfgs {
 		cfgs[i] = oneOf(t, network, fmt.Sprint("c", i+1), join...)
 		cfgs[i].Cluster.Gossip, cfgs[i].Cluster.Expect = join[i], 3
+		cfgs[i].Bounds.KeepOldFormats = true
 	}
 	all := func() (cs [3]*Conductor) {
 		t.Helper()
@@ -95,7 +96,7 @@ func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
 // the error names the setting that differs and the members that run another version.
 func TestSettingsInTheWordsOfAnotherVersion(t *testing.T) { // L4
 	slow.Test(t, "it waits for real conductors")
-	cs := several(t, 1, func(_ int, c *Config) { c.Version = "0.1.0" })
+	cs := several(t, 1, func(_ int, c *Config) { c.Version, c.Bounds.KeepOldFormats = "0.1.0", true })
 	first := cs[0]
 	key := agreement.Key
 	write := func(text string) {

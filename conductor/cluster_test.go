@@ -329,11 +329,11 @@ func TestAPatchOfThePlaceIsMadeByTheNewOwner(t *testing.T) {
 	})
 }
 
-func TestSettingsMustAgree(t *testing.T) { // L4
+func TestDriversMustAgreeBelowVersion3(t *testing.T) { // L4
 	net := clustertest.NewNetwork()
 	told := &lines{}
 	first := oneOf(t, net, "c1")
-	first.Logger = slog.New(slog.NewTextHandler(told, nil))
+	first.Logger, first.Bounds.KeepOldFormats = slog.New(slog.NewTextHandler(told, nil)), true
 	c1 := start(t, first)
 	cfg := oneOf(t, net, "c2", c1.membership.Addr())
 	cfg.Policy.HardwareTypes = []string{"fake-hardware"}

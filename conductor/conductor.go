@@ -202,6 +202,7 @@ func (c *Conductor) Shutdown(ctx context.Context) error {
 	c.once.Do(func() {
 		c.stopping.Store(true)
 		c.ended = c.unlessHung(c.cfg.ServeOn+hungGrace, func() error {
+			c.warnOfLastWatch()
 			c.handOver(ctx)
 			if api := c.front.Load(); api != nil {
 				api.Leave()

@@ -37,7 +37,7 @@ func (c *Conductor) diskNearlyFull() bool {
 
 func (h *hardware) hasSerialLine(n *node.Node) bool {
 	d := h.drivers[n.Interfaces["console"]]
-	return d != nil && d.Serial != nil && h.policy.Off(n, "console") == ""
+	return d != nil && d.Serial != nil && h.policyFor(n).Off(n, "console") == ""
 }
 
 // ConsoleStats returns the counters of this conductor's consoles.

@@ -78,7 +78,7 @@ func (c *Conductor) TrapsAt() string { return c.hintPorts["ipmi.pet_listen"] }
 func (c *Conductor) ration(v *cluster.View) {
 	for _, d := range c.descriptors {
 		if d.Share != nil {
-			d.Share(routing.Sharers(v, c.cfg.Name))
+			d.Share(routing.Sharers(v, c.cfg.Name, node.HardwareTypeList(d.Types).Names()))
 		}
 	}
 }

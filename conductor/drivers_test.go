@@ -167,13 +167,8 @@ func TestAPowerOnlyDriverNeedsOnlyItsDescriptor(t *testing.T) {
 func TestAConductorWithANewDriverJoinsOneWithout(t *testing.T) { // L4
 	network := clustertest.NewNetwork()
 	first := start(t, oneOf(t, network, "c1"))
-	start(t, new(outlet).with(oneOf(t, network, "c2", first.membership.Addr())))
-
-	third := new(outlet).with(oneOf(t, network, "c3", first.membership.Addr()))
-	third.Policy.HardwareTypes = Defaults().Policy.HardwareTypes
-	c, err := Start(t.Context(), third)
-	if err == nil {
-		stop(t, c)
-	}
-	assert.ErrorContains(t, err, "enabled_hardware_types includes pdu there only")
+	second := start(t, new(outlet).with(oneOf(t, network, "c2", first.membership.Addr())))
+	agree(t, first, second)
+	assert.Equal(t, "c2", first.placement.Owner(&node.Node{Driver: "pdu"}))
+	assert.Empty(t, second.placement.Successor(&node.Node{Driver: "pdu"}))
 }

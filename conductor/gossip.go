@@ -50,7 +50,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	m := cluster.Member{
 		Name: c.cfg.Name, Incarnation: c.incarnation, Group: c.cfg.Group, API: c.advertisedAPI(),
 		Raft: c.reach(raft.Addr().String()), Remote: c.transport.Addr(), Joining: true, Fresh: fresh, Expect: x.Expect, Version: c.cfg.Version,
-		FlowParts: c.flowParts(),
+		FlowParts: c.flowParts(), Drivers: c.announcedDrivers(),
 	}
 	c.agreed().Announce(&m)
 	c.membership, err = cluster.Join(cluster.Config{
@@ -146,12 +146,13 @@ func (c *Conductor) stranded() (empty, leaderless []string) {
 	return empty, leaderless
 }
 
-func (c *Conductor) own(v *cluster.View) *cluster.View { return c.candidate.Own(c.identity, v) }
-
 func (c *Conductor) agreed() agreement.Settings { return agreement.Of(&c.cfg.Policy) }
 
 func (c *Conductor) agree(ctx context.Context) error {
 	party := agreement.Party{Name: c.cfg.Name, Version: c.cfg.Version, Settings: c.agreed(), Store: c.store, View: c.living}
+	if s, ok := c.store.(*raftstore.Store); ok {
+		party.ClusterVersion = s.ClusterVersion()
+	}
 	return party.Agree(ctx)
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"ferrite/cluster/routing"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
@@ -35,6 +36,9 @@ func (c *Conductor) Reload(next Config) error {
 	}
 	if x := next.Cluster; x != nil && x.TLS != nil && c.speaksTLS() {
 		c.secured.Store(&x.TLS)
+	}
+	if routing.DriversOf(&next.Policy).Encode() != c.announcedDrivers() { // the next start will apply that
+		c.warnOfLastWatch()
 	}
 	c.telling.inner.Store(e)
 	next.SubnetTopic = next.subnetTopic()

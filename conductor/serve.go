@@ -38,8 +38,8 @@ import (
 
 // makeAPI makes the HTTP front, which reads the users' file. It serves once answer is called; waiting.go explains how its parts arrive.
 func (c *Conductor) makeAPI() error {
-	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes}
-	c.hardware.policy, c.hardware.catalog = c.cfg.Policy, c.catalog
+	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group}
+	c.hardware.policy, c.hardware.catalog, c.hardware.place = c.cfg.Policy, c.catalog, c.placement
 	c.jobs = bulk.NewJobs(&c.shelf, node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation})
 	c.jobs.PerProject = c.cfg.JobsPerProject
 	c.baselines.Watcher = drift.New(&c.shelf)
@@ -135,9 +135,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	c.spawn("bulk jobs", (&bulk.Runner{
 		Jobs: c.jobs, Sender: c.front.Load(), Alive: c.placement.Members, Retention: c.cfg.JobRetention, Logger: c.log, Trust: keeper.Trust, Protect: c.protect,
 	}).Run)
-	for _, what := range admin.LeftAlone(c.store, &c.cfg.Policy) {
-		c.log.Warn(what)
-	}
+	c.warnOfDrivers()
 	if c.membership == nil {
 		c.answer()
 		return nil
@@ -153,6 +151,7 @@ func (c *Conductor) register(ctx context.Context) error {
 	now := time.Now().UTC()
 	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes, CreatedAt: now, UpdatedAt: now, NotesRuns: true, MaxTeardowns: c.cfg.MaxTeardowns, Installers: c.cfg.Boot.Listen != ""}
 	self.Consent, self.ChecksHealth = raftstore.ConsentOf(c.cfg.Bounds), c.cfg.Health.on()
+	self.Announced = c.announcedDrivers()
 	put := func(ctx context.Context) error {
 		return again(ctx, func() error { return register(ctx, c.store, self) })
 	}

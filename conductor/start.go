@@ -263,7 +263,7 @@ func (c *Conductor) act(keeper *doubt.Keeper) (err error) {
 		Settings: c.cfg.Settings, History: c.cfg.History, Doubts: keeper,
 		Machines: c.sharedBMCs, Store: c.store, Drivers: c.drivers, Self: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation},
 		Logger: c.log, Encoder: c.encoder(), Lines: c.consoles, Logs: c.ramdiskLogs,
-		Inspector: c.cfg.Inspect, Webhook: webhook.Call, PartsDiffer: c.placement.PartsDiffer, Glance: c.cfg.servesGlance(),
+		Inspector: c.cfg.Inspect, Webhook: webhook.Call, PartsDiffer: c.placement.PartsDiffer, PolicyFor: c.placement.PolicyFor, Glance: c.cfg.servesGlance(),
 		NoInstallers: c.noInstallers, ProblemsSeen: c.healthChecks.Seen, OnEffect: c.cfg.OnEffect, Owner: c.placement.Owner,
 		Wanted: c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.takesHints(),
 		Do: func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {

@@ -118,7 +118,7 @@ type HereStatus struct {
 // Owners is the answer to GET /v1/x/cluster/owners.
 type Owners struct {
 	Nodes      int         `json:"nodes"`
-	Unserved   int         `json:"unserved"` // nodes whose group has no conductor that takes nodes
+	Unserved   int         `json:"unserved"` // nodes whose group and drivers have no conductor that takes nodes
 	Conductors []OwnerRow  `json:"conductors"`
 	Recorded   RecordedSum `json:"recorded"`
 }

@@ -57,12 +57,10 @@ type Resources interface {
 // Hardware provides the driver information that needs no BMC call.
 type Hardware interface {
 	preflight.Planner
-	// Types are the enabled hardware types.
+	// Types are the hardware types that a running conductor has enabled.
 	Types() []node.HardwareType
-	// Enabled are the enabled interfaces by kind.
-	Enabled() map[string][]string
-	// Default is the interface of a kind that a new node of a hardware type gets when it names none.
-	Default(t node.HardwareType, kind string) string
+	// Offered has the interfaces that the running conductors offer for a hardware type, and their defaults.
+	Offered(t node.HardwareType) node.Policy
 	// CheckVolume returns a *node.Error unless a project may attach a volume to the node.
 	CheckVolume(ctx context.Context, n *node.Node, id, project string) error
 	// BootDevices are the boot devices that the node's driver can set.
@@ -85,7 +83,7 @@ type Members interface {
 	Conductors() []Conductor
 	// OwnerOf returns the conductor that manages a node, "" = none.
 	OwnerOf(n *node.Node) string
-	// Served returns an error if no live conductor serves the node's group.
+	// Served returns an error if no live conductor has the node's group and drivers.
 	Served(n *node.Node) error
 	// Self is this conductor's name.
 	Self() string

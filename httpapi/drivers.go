@@ -48,12 +48,12 @@ func driverRoutes() []route {
 // drivers are the enabled hardware types in order of their names, with the live conductors that serve them.
 func (r *request) drivers() []wire.Driver {
 	h, conductors := r.s.cfg.Hardware, r.s.cfg.Members.Conductors()
-	enabled := h.Enabled()
 	var out []wire.Driver
 	for _, t := range h.Types() {
 		d := wire.Driver{Name: t.Name, Hosts: []string{}, Enabled: map[string][]string{}, Defaults: map[string]string{}}
+		offered := h.Offered(t)
 		for _, kind := range node.InterfaceKinds {
-			d.Enabled[kind], d.Defaults[kind] = t.Supported(kind, enabled), h.Default(t, kind)
+			d.Enabled[kind], d.Defaults[kind] = t.Supported(kind, offered.Enabled), offered.Default(t, kind, nil)
 		}
 		for _, c := range conductors {
 			if c.Alive && slices.Contains(c.Drivers, t.Name) {

@@ -173,15 +173,11 @@ var drivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop
 // hardware is a driver catalogue without drivers.
 type hardware struct{}
 
-func (hardware) Types() []node.HardwareType        { return catalog.Types[:2] }
-func (hardware) Enabled() map[string][]string      { return builtin.Builtin().Policy().Enabled }
-func (hardware) Drivers() node.Drivers             { return drivers }
-func (hardware) GateFacts(*node.Node) node.Facts   { return node.Facts{Drivers: drivers} }
-func (hardware) Console(*node.Node) map[string]any { return map[string]any{} }
-func (hardware) Default(t node.HardwareType, kind string) string {
-	p := builtin.Builtin().Policy()
-	return p.Default(t, kind, nil)
-}
+func (hardware) Types() []node.HardwareType            { return catalog.Types[:2] }
+func (hardware) Drivers() node.Drivers                 { return drivers }
+func (hardware) GateFacts(*node.Node) node.Facts       { return node.Facts{Drivers: drivers} }
+func (hardware) Console(*node.Node) map[string]any     { return map[string]any{} }
+func (hardware) Offered(node.HardwareType) node.Policy { return builtin.Builtin().Policy() }
 
 func (hardware) Validate(*node.Node) map[string]node.Validity {
 	out := map[string]node.Validity{}

@@ -337,7 +337,7 @@ func (e *ensemble) refused(s *site, here, there string) {
 	s.p.kill()
 }
 
-// TestClusterRefusesStrangers: another key, a taken name, another cluster's folder and other settings. Each gets a clear
+// TestClusterRefusesStrangers: another key, a taken name and another cluster's folder. Each gets a clear
 // line, and the cluster continues unharmed (L3, L4).
 func TestClusterRefusesStrangers(t *testing.T) {
 	t.Parallel()
@@ -351,10 +351,6 @@ func TestClusterRefusesStrangers(t *testing.T) {
 
 	taken := e.member("c2", "127.0.0.1", "")
 	e.refused(taken, `"c2" is alive at`, "two conductors have one name")
-
-	differs := e.member("c5", "127.0.0.1", "")
-	differs.args = append(differs.args, "--enabled-hardware-types", "fake-hardware")
-	e.refused(differs, "enabled_hardware_types is fake-hardware,ipmi there and fake-hardware here", "its settings differ")
 
 	foreign := &ensemble{t: t, key: e.key, expect: 1, http: e.http}
 	lone := foreign.member("c6", "127.0.0.1", "")

@@ -124,7 +124,7 @@ func TestClusterInit(t *testing.T) {
 func TestJoinByToken(t *testing.T) { // A4
 	t.Parallel()
 	f := initCluster(t, "127.35.2.", "1")
-	first := f.serve("c1", "--enabled-hardware-types", "fake-hardware") // L4 refuses a newcomer that did not inherit this
+	first := f.serve("c1", "--enabled-hardware-types", "fake-hardware") // the newcomers inherit this
 	invite := func() []string {
 		return strings.Fields(f.await("ferrite serve --join https://", "ferrite cluster token 2>/dev/null"))[1:]
 	}
@@ -151,6 +151,7 @@ func TestJoinByToken(t *testing.T) { // A4
 	f.await(threeVoters, "ferrite cluster members")
 	refused(start(two, "c4", "4"), "already used by c2")
 	f.await("c3", "ferrite cluster wait c3 --timeout 10s")
+	assert.Regexp(t, `enabled_hardware_types\W+fake-hardware\s`, f.await("enabled_hardware_types", "ferrite config show --data-dir data3"))
 
 	// Without the sponsor, one restarts with its spent token and one with its data folder alone.
 	for _, p := range []*process{first, second, third} {

@@ -123,9 +123,9 @@ func (f *Follower) Run(ctx context.Context) error {
 		switch {
 		case frozen || lone:
 			f.Place.old.Store(true)
-		case now.Seq != f.Place.view.Load().Seq && sure.of(now) && sure.came:
+		case !now.Same(f.Place.view.Load()) && sure.of(now) && sure.came:
 			f.adopt(ctx, now)
-		case now.Seq != f.Place.view.Load().Seq:
+		case !now.Same(f.Place.view.Load()):
 			if !sure.of(now) {
 				sure = f.prove(ctx, sure, now)
 			}

@@ -65,7 +65,7 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 		}
 		last = "conductor " + to + ", which should own the node, does not take requests"
 		if to == "" {
-			last = Nobody(h.Place.view.Load(), wanted.ConductorGroup)
+			last = Nobody(Among(h.Place.view.Load(), wanted), wanted.ConductorGroup)
 		}
 		if peer, ok := h.Place.view.Load().Find(to); ok && h.Place.answers(peer) { // the View may have changed since, or be about to
 			value, err, again := h.call(ctx, peer, command.Request{Node: uuid, Meta: meta, Msg: forwarded, Owner: n.Owner, Serve: try > 0 || to != h.Place.Owner(n)})
@@ -84,12 +84,12 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 	return nil, h.unavailable(m, uuid, node.NotDone, last+": nothing was done, try again")
 }
 
-// stuck returns the error for a node that no conductor serves. Changing its group is the remedy, unless an operation is open, which
+// stuck returns the error for a node that no conductor serves. Changing its group or drivers is the remedy, unless an operation is open, which
 // the error then says.
 func (h *Hop) stuck(n *node.Node, m node.Msg, refusal error) error {
-	if u, ok := m.(node.UpdateNode); ok && n.Intent != nil && u.Want != nil && h.Place.Serves(u.Want.ConductorGroup) {
+	if u, ok := m.(node.UpdateNode); ok && n.Intent != nil && u.Want != nil && h.Place.serves(patched(u)) {
 		return &node.Error{Op: m.MsgName(), Node: n.UUID, Kind: node.Locked, Text: fmt.Sprintf(
-			"Node %s is locked by host %s, which is gone, and no other conductor serves conductor_group %q: start one, or end the operation with \"ferrite node release %s --force\".",
+			"Node %s is locked by host %s, which is gone, and no other conductor serves conductor_group %q with its drivers: start one, or end the operation with \"ferrite node release %s --force\".",
 			n.UUID, n.Intent.Owner.Name, n.ConductorGroup, n.UUID)}
 	}
 	return refusal
@@ -98,10 +98,13 @@ func (h *Hop) stuck(n *node.Node, m node.Msg, refusal error) error {
 // as returns the node as the request would leave it: a PATCH that changes placement is checked and applied by the new owner (S6).
 func (h *Hop) as(n *node.Node, m node.Msg) *node.Node {
 	u, ok := m.(node.UpdateNode)
-	if !ok || n.Intent != nil || u.Want == nil || u.Want.ConductorGroup == n.ConductorGroup && u.Want.Driver == n.Driver && h.Place.drivers.Endpoint(u.Want) == h.Place.drivers.Endpoint(n) {
+	if !ok || n.Intent != nil || u.Want == nil {
 		return n
 	}
-	return u.Want
+	if want := patched(u); !h.Place.placedAlike(n, want) {
+		return want
+	}
+	return n
 }
 
 func (h *Hop) unavailable(m node.Msg, uuid string, outcome node.Outcome, text string) error {

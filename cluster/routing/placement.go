@@ -47,7 +47,7 @@ func (p *Placement) Key(n *node.Node) string {
 	return n.UUID
 }
 
-// Owner is the member that should own a node, "" = nobody serves its group. An operation under way stays with its owner
+// Owner is the member that should own a node, "" = nobody serves its group and drivers. An operation under way stays with its owner
 // while that lives and has contact to the log: neither a join nor a drain takes a node in mid-operation (S4). A cordoned
 // member keeps what it had.
 func (p *Placement) Owner(n *node.Node) string {
@@ -57,6 +57,7 @@ func (p *Placement) Owner(n *node.Node) string {
 			return m.Name
 		}
 	}
+	v = Among(v, n)
 	key := n.UUID
 	if len(v.Members) != 1 || v.Members[0].Cordoned { // else every key has the same owner, and parsing the address is wasted
 		key = p.Key(n)
@@ -65,6 +66,12 @@ func (p *Placement) Owner(n *node.Node) string {
 		return m.Name
 	}
 	m, _ := v.Owner(key, n.ConductorGroup)
+	return m.Name
+}
+
+// Successor names the conductor that would own a node without this one; "" = none.
+func (p *Placement) Successor(n *node.Node) string {
+	m, _ := Among(p.View(), n).OwnerWithout(p.self, p.Key(n), n.ConductorGroup)
 	return m.Name
 }
 
@@ -100,16 +107,22 @@ func (p *Placement) Members() (out []node.Owner) {
 	return out
 }
 
-// Serves reports whether a living conductor belongs to a group, whether it takes nodes at the moment or not.
-func (p *Placement) Serves(group string) bool { return slices.Contains(p.Groups(), group) }
+// serves reports whether a living conductor has a node's group and drivers, whether it takes nodes at the moment or not.
+func (p *Placement) serves(n *node.Node) bool {
+	return slices.ContainsFunc(Among(p.View(), n).Members, func(m cluster.Member) bool { return m.Group == n.ConductorGroup })
+}
 
-// Unserved is Ironic's refusal of a request for a node of a group that no living conductor serves: conductors of other groups leave
-// such nodes alone, and most likely do not reach their BMCs. nil = the group is served, or the node still has its conductor.
+// Unserved is Ironic's refusal of a request for a node whose group or drivers no living conductor has: the others leave such nodes
+// alone, and most likely do not reach their BMCs. nil = the node is served, or still has its conductor.
 func (p *Placement) Unserved(op string, n *node.Node) error {
-	if p.Owner(n) != "" || p.Serves(n.ConductorGroup) {
+	if p.Owner(n) != "" || p.serves(n) {
 		return nil
 	}
-	return node.NoConductor(op, n)
+	refusal := node.NoConductor(op, n)
+	if down := Among(p.View(), n).Absent; len(down) > 0 {
+		refusal.Text += " The node is left alone, because " + awaited(down) + "."
+	}
+	return refusal
 }
 
 // PartsDiffer is the refusal of a flow with parts that drivers declare, while a conductor that may take the node over declares others,
@@ -117,7 +130,7 @@ func (p *Placement) Unserved(op string, n *node.Node) error {
 func (p *Placement) PartsDiffer(n *node.Node) error {
 	v := p.Newest()
 	self, _ := v.Find(p.self)
-	for _, m := range v.Members {
+	for _, m := range Among(v, n).Members {
 		if m.FlowParts != self.FlowParts && m.Group == n.ConductorGroup && !m.Draining {
 			return &node.Error{
 				Op: node.SetProvision{}.MsgName(), Node: n.UUID, Kind: node.Unavailable, Outcome: node.NotDone, Err: command.ErrOlderOwner,

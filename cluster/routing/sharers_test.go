@@ -15,10 +15,14 @@ func TestByHowManyTheRatesAreDivided(t *testing.T) {
 		others []cluster.Member
 		want   int
 	}{
-		"alone":                     {want: 1},
-		"three":                     {others: []cluster.Member{{Name: "c2"}, {Name: "c3"}}, want: 3},
-		"another group":             {others: []cluster.Member{{Name: "c2", Group: "rack7"}, {Name: "c3"}}, want: 2},
-		"of a group":                {self: cluster.Member{Group: "rack7"}, others: []cluster.Member{{Name: "c2", Group: "rack7"}, {Name: "c3"}}, want: 2},
+		"alone":         {want: 1},
+		"three":         {others: []cluster.Member{{Name: "c2"}, {Name: "c3"}}, want: 3},
+		"another group": {others: []cluster.Member{{Name: "c2", Group: "rack7"}, {Name: "c3"}}, want: 2},
+		"of a group":    {self: cluster.Member{Group: "rack7"}, others: []cluster.Member{{Name: "c2", Group: "rack7"}, {Name: "c3"}}, want: 2},
+		"one lacks the driver": {
+			self: cluster.Member{Drivers: withTypes("ipmi")}, want: 2,
+			others: []cluster.Member{{Name: "c2", Drivers: withTypes("redfish")}, {Name: "c3", Drivers: withTypes("ipmi", "redfish")}},
+		},
 		"one drains":                {others: []cluster.Member{{Name: "c2", Draining: true}, {Name: "c3"}}, want: 2},
 		"it drains":                 {self: cluster.Member{Draining: true}, others: []cluster.Member{{Name: "c2"}, {Name: "c3"}}, want: 3},
 		"one starts":                {others: []cluster.Member{{Name: "c2", Joining: true}}, want: 1},
@@ -27,7 +31,7 @@ func TestByHowManyTheRatesAreDivided(t *testing.T) {
 		"one that is cut off reads": {others: []cluster.Member{{Name: "c2", Cut: true}}, want: 2},
 	} {
 		row.self.Name = "c1"
-		if got := Sharers(cluster.NewView(1, append(row.others, row.self)), "c1"); got != row.want {
+		if got := Sharers(cluster.NewView(1, append(row.others, row.self)).ByDriver(nil), "c1", []string{"ipmi"}); got != row.want {
 			t.Errorf("%s: by %d, wanted %d", what, got, row.want)
 		}
 	}

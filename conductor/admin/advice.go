@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"ferrite/cluster"
-	"ferrite/cluster/routing"
 	"ferrite/httpapi"
 	"ferrite/internal/prose"
 )
@@ -90,14 +89,10 @@ func runs(names []string) string {
 	return prose.And(names) + " run"
 }
 
-// thin names groups that depend on one conductor, or on none (with how many nodes), although others exist.
+// thin names groups that depend on one conductor although others exist, and the nodes without any, which unserved counts by the reason.
 func thin(v *cluster.View, unserved map[string]int) (out []string) {
-	for _, group := range slices.Sorted(maps.Keys(unserved)) {
-		nodes := fmt.Sprintf("%d nodes", unserved[group])
-		if unserved[group] == 1 {
-			nodes = "1 node"
-		}
-		out = append(out, "no conductor manages "+nodes+": "+routing.Nobody(v, group))
+	for _, why := range slices.Sorted(maps.Keys(unserved)) {
+		out = append(out, "no conductor manages "+prose.Count(unserved[why], "node")+": "+why)
 	}
 	if len(v.Members) < 2 {
 		return out

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/httpapi"
 )
 
@@ -61,7 +62,7 @@ func TestAVoterThatIsBehindDoesNotCount(t *testing.T) {
 // The member list explains why a group's nodes have no conductor.
 func TestWhyNobodyLooksAfterNodes(t *testing.T) {
 	v := cluster.NewView(1, []cluster.Member{{Name: "c1", Cordoned: true}, {Name: "c2", Cordoned: true}})
-	got := thin(v, map[string]int{"": 1, "rack7": 3})
+	got := thin(v, map[string]int{routing.Nobody(v, ""): 1, routing.Nobody(v, "rack7"): 3})
 	want := []string{
 		`no conductor manages 1 node: no conductor of conductor_group "" takes nodes now: c1 (cordoned) and c2 (cordoned)`,
 		`no conductor manages 3 nodes: no living conductor serves conductor_group "rack7"`,

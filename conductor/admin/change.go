@@ -42,6 +42,9 @@ func (c Conductor) SetState(ctx context.Context, state string) error {
 		if len(takers) == 0 {
 			return conflict("No other conductor takes nodes of conductor_group %q: no conductor would manage those of %s. Start or uncordon another one first; nothing was changed.", self.Group, c.Name)
 		}
+		if why := c.irreplaceable(); why != "" {
+			return conflict("%s", why)
+		}
 		if c.allBehind(ctx, takers) {
 			return conflict("Only %s could take the nodes of %s, but must catch up with the log first: see \"ferrite cluster wait\". Nothing was changed.", prose.And(takers), c.Name)
 		}

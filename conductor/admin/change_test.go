@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/httpapi"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
@@ -66,7 +67,7 @@ func TestADrainIsRefusedWhileTheOnlyTakerIsBehind(t *testing.T) {
 		})
 		require.NoError(t, err)
 		t.Cleanup(func() { _ = store.Close() })
-		cs = append(cs, Conductor{Name: name, Membership: gossip, Store: store, Log: quiet})
+		cs = append(cs, Conductor{Name: name, Placement: routing.Alone(name, "", 1, nil), Membership: gossip, Store: store, Log: quiet})
 	}
 	c1 := cs[0]
 	testwait.Until(t, "c1 knows c2", func() bool { return len(c1.Membership.View().Members) == 2 })

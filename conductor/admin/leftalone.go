@@ -8,16 +8,18 @@ import (
 	"maps"
 	"slices"
 
+	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/node"
 	"ferrite/persistence"
 )
 
 // LeftAlone reports the machines that settings exclude from reads and commands: the value that each setting lacks, and how many nodes
 // use it.
-func LeftAlone(store persistence.Store, p *node.Policy) (out []string) {
+func LeftAlone(store persistence.Store, v *cluster.View, own *node.Policy) (out []string) {
 	lacking := map[[2]string]int{}
 	store.Nodes(nil, func(n *node.Node) bool {
-		switch {
+		switch p := routing.PolicyFor(v, n, own); {
 		case p.Refuses("", n) != nil:
 			lacking[[2]string{"enabled_hardware_types", n.Driver}]++
 		case p.Off(n, "power") != "":

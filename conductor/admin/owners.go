@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 
+	"ferrite/cluster"
 	"ferrite/cluster/routing"
 	"ferrite/httpapi"
 	"ferrite/node"
@@ -21,9 +22,13 @@ func (c Conductor) Owners() httpapi.Owners {
 	return out
 }
 
-// owners is like Owners, but also counts the unserved nodes by group.
+// owners is like Owners, but also counts the unserved nodes by the reason.
 func (c Conductor) owners() (out httpapi.Owners, unserved map[string]int) {
-	unserved = map[string]int{}
+	type place struct {
+		among *cluster.View
+		group string
+	}
+	waiting := map[place]int{}
 	v := c.Placement.View()
 	rows := map[string]*httpapi.OwnerRow{}
 	row := func(name string) *httpapi.OwnerRow {
@@ -41,7 +46,7 @@ func (c Conductor) owners() (out httpapi.Owners, unserved map[string]int) {
 		to := c.Placement.Owner(n)
 		if to == "" {
 			out.Unserved++
-			unserved[n.ConductorGroup]++
+			waiting[place{routing.Among(v, n), n.ConductorGroup}]++
 		} else {
 			row(to).Placed++
 		}
@@ -68,12 +73,16 @@ func (c Conductor) owners() (out httpapi.Owners, unserved map[string]int) {
 	for _, name := range slices.Sorted(maps.Keys(rows)) {
 		out.Conductors = append(out.Conductors, *rows[name])
 	}
+	unserved = map[string]int{}
+	for at, count := range waiting {
+		unserved[routing.Nobody(at.among, at.group)] += count
+	}
 	return out, unserved
 }
 
 // Owner reports where a node belongs.
 func (c Conductor) Owner(n *node.Node) httpapi.NodeOwner {
-	v := c.Placement.View()
+	v := routing.Among(c.Placement.View(), n)
 	out := httpapi.NodeOwner{
 		Node: n.UUID, Name: n.Name, Group: n.ConductorGroup, Key: c.Placement.Key(n), Placed: c.Placement.Owner(n),
 		Owner: n.Owner.Name, Incarnation: strconv.FormatUint(n.Owner.Incarnation, 16), Epoch: n.Owner.Epoch,
@@ -83,6 +92,8 @@ func (c Conductor) Owner(n *node.Node) httpapi.NodeOwner {
 	switch {
 	case out.Placed == "":
 		out.Why = routing.Nobody(v, n.ConductorGroup)
+	case out.Placed == hashed.Name && v.Drivers != nil:
+		out.Why = "placed there by its drivers and its hash"
 	case out.Placed == hashed.Name:
 		out.Why = "placed there by its hash"
 	case n.Intent != nil && n.Intent.Owner.Name == out.Placed:

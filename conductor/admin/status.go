@@ -190,7 +190,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 		}
 	}
 	if c.Fleet != nil {
-		s.Warnings = slices.Concat(s.Warnings, thin(v, unserved), LeftAlone(c.Store, c.Policy))
+		s.Warnings = slices.Concat(s.Warnings, thin(v, unserved), c.driverWarnings())
 	}
 	return s
 }

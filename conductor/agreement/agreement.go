@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"ferrite/cluster"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/prose"
 	"ferrite/persistence"
 )
@@ -30,11 +31,16 @@ type Party struct {
 	Settings      Settings
 	Store         persistence.Store
 	View          func() *cluster.View // returns the living members
+
+	ClusterVersion clusterversion.Version
 }
 
 // Agree compares this conductor's settings with those of the cluster. A lone living conductor may change them, and so may several
 // that have all been started with the same new ones; one that joins others may not.
 func (c Party) Agree(ctx context.Context) error {
+	if c.ClusterVersion.Has(clusterversion.MixedDrivers) {
+		return c.agreeOnPermits(ctx)
+	}
 	first, added := c.Settings.Released(), c.Settings.added()
 	if err := c.agreeOn(ctx, Key, first, func(m cluster.Member) bool { return m.Settings != first.hash() }); err != nil {
 		return err
@@ -46,7 +52,17 @@ func (c Party) Agree(ctx context.Context) error {
 	return c.agreeOn(ctx, newerKey, Settings{Newer: c.Settings.Newer}, c.Settings.contradicts)
 }
 
-// agreeOn does so for one record. dissents reports whether a member runs with other settings than mine.
+// agreeOnPermits ignores the drivers in the record. It does not remove them, because a conductor with a full disk must be able to start.
+func (c Party) agreeOnPermits(ctx context.Context) error {
+	r, _ := c.Store.Get(Key)
+	b, _ := r.Value.([]byte)
+	if stored, err := decode(b); err == nil && stored.Valid == c.Settings.Valid {
+		return nil
+	}
+	return c.agreeOn(ctx, Key, Settings{Valid: c.Settings.Valid}, func(cluster.Member) bool { return false })
+}
+
+// agreeOn compares one record. dissents reports whether a member runs with other settings than mine.
 func (c Party) agreeOn(ctx context.Context, key persistence.Key, mine Settings, dissents func(cluster.Member) bool) error {
 	for {
 		r, ok := c.Store.Get(key)
@@ -85,12 +101,16 @@ func (c Party) othersKeep(dissents func(cluster.Member) bool) bool {
 }
 
 // differing is the message for a conductor whose settings differ.
-const differing = "the cluster's settings differ from this conductor's: %s. Give all conductors the same; to change it, stop all, and start all with the new ones"
+const differing = "the cluster's settings differ from this conductor's: %s. Give all conductors the same; to change it, stop all, and start all with the new ones. " +
+	`Drivers may differ, and change one conductor at a time, from cluster version 3 on: see "ferrite cluster raise-version"`
 
 // Differ explains why a newcomer's settings are refused, once for the newcomer and once for our log; "" = they are accepted.
 // Settings that this version cannot read are left to Agree.
-func (a Settings) Differ(theirs []byte) (told, tell string) {
+func (a Settings) Differ(theirs []byte, version clusterversion.Version) (told, tell string) {
 	x, err := decode(theirs)
+	if version.Has(clusterversion.MixedDrivers) {
+		a, x = Settings{Valid: a.Valid}, Settings{Valid: x.Valid}
+	}
 	if tell = difference(x, a); err != nil || tell == "" {
 		return "", ""
 	}

@@ -15,6 +15,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/cluster"
 	"ferrite/conductor/drivers"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -50,10 +51,12 @@ type site struct {
 	t     *testing.T
 	store *memory.Store
 	alive map[string]cluster.Member
+
+	version clusterversion.Version
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{t, memory.New(memory.Options{}), map[string]cluster.Member{}}
+	s := &site{t, memory.New(memory.Options{}), map[string]cluster.Member{}, clusterversion.Common}
 	t.Cleanup(func() { assert.NoError(t, s.store.Close()) })
 	return s
 }
@@ -75,7 +78,7 @@ func (s *site) view() *cluster.View {
 // start starts or restarts a conductor, which leaves again if it is refused.
 func (s *site) start(name string, settings Settings) error {
 	s.announce(name, settings)
-	err := Party{Name: name, Settings: settings, Store: s.store, View: s.view}.Agree(s.t.Context())
+	err := Party{Name: name, Settings: settings, Store: s.store, View: s.view, ClusterVersion: s.version}.Agree(s.t.Context())
 	if err != nil {
 		delete(s.alive, name)
 	}
@@ -218,7 +221,7 @@ func TestTheLeaderComparesANewcomer(t *testing.T) { // L4
 	differ := func(newcomer Settings) (string, string) {
 		b, err := json.Marshal(newcomer)
 		require.NoError(t, err)
-		return leader.Differ(b)
+		return leader.Differ(b, clusterversion.Common)
 	}
 	for _, newcomer := range []Settings{leader.Released(), version(nil), version(map[string]bool{"pdu": true, "wol": true})} {
 		refusal, _ := differ(newcomer)
@@ -227,6 +230,26 @@ func TestTheLeaderComparesANewcomer(t *testing.T) { // L4
 	refusal, reason := differ(version(map[string]bool{"pdu": false}))
 	assert.Contains(t, refusal, "includes pdu there only")
 	assert.Contains(t, reason, "includes pdu here only")
-	refusal, _ = leader.Differ([]byte("another format"))
+	refusal, _ = leader.Differ([]byte("another format"), clusterversion.Common)
 	assert.Empty(t, refusal)
+}
+
+func TestFromVersion3OnlyPermitsMustAgree(t *testing.T) { // L4
+	s := newSite(t)
+	require.NoError(t, s.start("c1", version(nil)))
+	s.version = clusterversion.MixedDrivers.Needs
+	commits := s.store.Applied()
+	other, short := version(nil, withoutIPMI), version(nil, func(p *node.Policy) { p.Valid = time.Second })
+	require.NoError(t, s.start("c2", other))
+	assert.Equal(t, commits, s.store.Applied(), "a conductor with a full disk can start")
+	require.ErrorContains(t, s.start("c3", short), "the validity of permits is 10s there and 1s here")
+
+	differ := func(newcomer Settings) string {
+		b, err := json.Marshal(newcomer)
+		require.NoError(t, err)
+		refusal, _ := version(nil).Differ(b, s.version)
+		return refusal
+	}
+	assert.Empty(t, differ(other))
+	assert.Contains(t, differ(short), "the validity of permits")
 }

@@ -7,8 +7,8 @@
 //
 //	err := agreement.Party{Name: name, Settings: agreement.Of(policy), Store: store, View: gossip.View}.Agree(ctx)
 //
-// A conductor announces the names of hardware types and interfaces that it knows, and only names that both sides know are compared.
-// A version with a new driver therefore joins one without it, and a new driver needs no change here.
+// From cluster version 3 on, that is only the validity of permits. Until then a conductor of release 0.4.0 may join, which does not place
+// nodes by driver, so the drivers are compared as that release does it: only the names that both sides know.
 //
 // # Concurrency
 //

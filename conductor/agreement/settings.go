@@ -17,8 +17,9 @@ import (
 	"ferrite/node"
 )
 
-// Settings are the settings that must be equal on all conductors (L4). They have three parts, by the age of the drivers' names. Release
-// 0.4.0 compares the records and the gossiped hashes byte for byte, so each part has a record and a gossip field of its own.
+// Settings are the settings that must be equal on all conductors (L4). The drivers belong to them only below cluster version 3, where
+// a conductor of release 0.4.0 may join. They have three parts, by the age of their names. That
+// release compares the records and the gossiped hashes byte for byte, so each part has a record and a gossip field of its own.
 type Settings struct {
 	Valid         time.Duration
 	HardwareTypes []string            // the enabled ones that version 0.1.0 knows
@@ -27,31 +28,28 @@ type Settings struct {
 	Newer         map[string]bool     `json:",omitempty"` // whether each later name that this version knows is enabled, by "KIND:NAME"
 }
 
-// hardware is the kind under which hardware types are listed beside interfaces.
-const hardware = "hardware"
-
 // released holds, by kind, the names that version 0.1.0 knows and those that 0.2.0 added. It never changes. A name counts
 // even if no driver served it, like "neutron": the releases accept it in their settings, and hash it when it is enabled.
 var released = map[string]struct{ first, added string }{
-	hardware:     {"ipmi fake-hardware", "redfish idrac"},
-	"bios":       {"no-bios fake", "redfish idrac-redfish"},
-	"boot":       {"ipxe pxe http-ipxe http fake", "redfish-virtual-media idrac-redfish-virtual-media redfish-https"},
-	"console":    {"no-console fake", "ipmitool-socat fake-graphical redfish-graphical"},
-	"deploy":     {"fake direct autodetect ramdisk ansible anaconda bootc custom-agent", ""},
-	"firmware":   {"no-firmware fake", "redfish"},
-	"inspect":    {"no-inspect agent fake", "redfish idrac-redfish"},
-	"management": {"ipmitool noop fake", "redfish idrac-redfish"},
-	"network":    {"noop flat neutron", ""},
-	"power":      {"ipmitool fake", "redfish idrac-redfish"},
-	"raid":       {"no-raid agent fake", "redfish idrac-redfish"},
-	"rescue":     {"no-rescue agent fake", ""},
-	"storage":    {"noop cinder external fake", ""},
-	"vendor":     {"ipmitool no-vendor fake", "redfish idrac-redfish"},
+	cluster.Hardware: {"ipmi fake-hardware", "redfish idrac"},
+	"bios":           {"no-bios fake", "redfish idrac-redfish"},
+	"boot":           {"ipxe pxe http-ipxe http fake", "redfish-virtual-media idrac-redfish-virtual-media redfish-https"},
+	"console":        {"no-console fake", "ipmitool-socat fake-graphical redfish-graphical"},
+	"deploy":         {"fake direct autodetect ramdisk ansible anaconda bootc custom-agent", ""},
+	"firmware":       {"no-firmware fake", "redfish"},
+	"inspect":        {"no-inspect agent fake", "redfish idrac-redfish"},
+	"management":     {"ipmitool noop fake", "redfish idrac-redfish"},
+	"network":        {"noop flat neutron", ""},
+	"power":          {"ipmitool fake", "redfish idrac-redfish"},
+	"raid":           {"no-raid agent fake", "redfish idrac-redfish"},
+	"rescue":         {"no-rescue agent fake", ""},
+	"storage":        {"noop cinder external fake", ""},
+	"vendor":         {"ipmitool no-vendor fake", "redfish idrac-redfish"},
 }
 
 // setting returns the key of the setting that enables the names of a kind.
 func setting(kind string) string {
-	if kind == hardware {
+	if kind == cluster.Hardware {
 		return "enabled_hardware_types"
 	}
 	return "enabled_" + kind + "_interfaces"
@@ -60,7 +58,7 @@ func setting(kind string) string {
 // Of extracts the settings from a policy.
 func Of(p *node.Policy) Settings {
 	a := Settings{Valid: p.Valid, Enabled: map[string][]string{}, Added: map[string][]string{}, Newer: map[string]bool{}}
-	a.HardwareTypes = a.split(hardware, p.Types.Names(), slices.Sorted(slices.Values(p.HardwareTypes)))
+	a.HardwareTypes = a.split(cluster.Hardware, p.Types.Names(), slices.Sorted(slices.Values(p.HardwareTypes)))
 	for kind, names := range p.Enabled {
 		a.Enabled[kind] = a.split(kind, p.Types.Interfaces(kind), names)
 	}
@@ -139,8 +137,11 @@ func decode(b []byte) (a Settings, err error) {
 // difference names the first setting that differs, "" = none does. A setting or a name that only one side has is unknown to the other's
 // version and does not count.
 func difference(theirs, mine Settings) string {
+	if theirs.Valid != 0 && theirs.Valid != mine.Valid {
+		return differs("the validity of permits", theirs.Valid, mine.Valid)
+	}
 	if theirs.HardwareTypes != nil && !slices.Equal(theirs.HardwareTypes, mine.HardwareTypes) {
-		return differs(setting(hardware), listed(theirs.HardwareTypes), listed(mine.HardwareTypes))
+		return differs(setting(cluster.Hardware), listed(theirs.HardwareTypes), listed(mine.HardwareTypes))
 	}
 	for _, kind := range slices.Sorted(maps.Keys(theirs.Enabled)) {
 		if here, known := mine.Enabled[kind]; known && !slices.Equal(theirs.Enabled[kind], here) {
@@ -157,9 +158,6 @@ func difference(theirs, mine Settings) string {
 			kind, name, _ := strings.Cut(name, ":")
 			return fmt.Sprintf("%s includes %s %s only", setting(kind), name, map[bool]string{true: "here", false: "there"}[here])
 		}
-	}
-	if theirs.Valid != 0 && theirs.Valid != mine.Valid {
-		return differs("the validity of permits", theirs.Valid, mine.Valid)
 	}
 	return ""
 }

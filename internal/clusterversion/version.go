@@ -38,8 +38,9 @@ var (
 	LargeValues     = Feature{"the storage of large values", V2}
 	TombstoneExpiry = Feature{"the expiry of deleted nodes' tombstones", V2}
 	TypedInfo       = Feature{"the typed form of node records", V3}
+	MixedDrivers    = Feature{"a choice of drivers for each conductor", V3}
 
-	features = []Feature{LargeValues, TombstoneExpiry, TypedInfo}
+	features = []Feature{LargeValues, TombstoneExpiry, TypedInfo, MixedDrivers}
 )
 
 // Has reports whether a cluster of this version may use a feature.

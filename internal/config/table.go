@@ -102,7 +102,7 @@ var Options = []Option{
 	{Key: "tls_ca_key", Kind: String, Help: "key file of tls_ca (PEM): without tls_cert, this conductor issues and renews its own certificate"},
 	{Key: "tls_cert_lifetime", Kind: Duration, Default: "2160h", Min: "10s", Help: "lifetime of certificates issued from tls_ca_key; they are renewed after a third of it"},
 	{Key: "conductor_group", Kind: String, Help: "group of nodes that this conductor serves"},
-	{Key: "enabled_hardware_types", Kind: List, Default: "ipmi,fake-hardware,redfish", Help: "hardware types to serve; nodes of other types are not managed, even if they are already enrolled"},
+	{Key: "enabled_hardware_types", Kind: List, Default: "ipmi,fake-hardware,redfish", Help: "hardware types to serve; this conductor does not manage nodes of other types, even if they are already enrolled"},
 	{Key: "trait_based_networking_config_file", Kind: String, Help: "YAML file that picks or groups the ports for a VIF by the traits of the instance"},
 	{Key: "default_resource_class", Kind: String, Reload: NextOperation, Help: "resource_class of a new node that names none"},
 

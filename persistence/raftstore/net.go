@@ -8,6 +8,8 @@ import (
 	"crypto/tls"
 	"net"
 	"time"
+
+	"ferrite/internal/clusterversion"
 )
 
 // Net configures a member of a replicated log. Without it the log is standalone and has no port.
@@ -46,7 +48,7 @@ type Net struct {
 	// Settings must be equal on all members. Differ compares a new member's settings with them and describes the difference for each side, ""
 	// = none (L4). A member that differs is refused. nil = no comparison.
 	Settings []byte
-	Differ   func(theirs []byte) (told, tell string)
+	Differ   func(theirs []byte, version clusterversion.Version) (told, tell string)
 }
 
 func (n *Net) grace() time.Duration {

@@ -259,7 +259,7 @@ func (s *Store) startRaft(logs logfile.Store, snaps raft.SnapshotStore, c *raft.
 		if err := raft.BootstrapCluster(c, s.logs, s.logs, snaps, trans, servers); err != nil {
 			return fmt.Errorf("starting a new log: %w", err)
 		}
-		s.Versions.founded = true
+		s.Versions.founded.Store(true)
 	}
 	var running atomic.Pointer[raft.Raft] // raft reads its log before it is returned
 	committed := func() node.Rev {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"ferrite/internal/clusterversion"
@@ -40,9 +41,8 @@ type Versions struct {
 	shookAs   sync.Map      // the version that each listed conductor knew in its last handshake, by name
 	marking   sync.Mutex    // is held while the file FORMAT is written
 
-	// Only Watch uses these.
-	founded bool      // this process has begun the log
-	looked  time.Time // when it last looked at the conductors
+	founded atomic.Bool // this process has begun the log, and no founder holds the newest version up
+	looked  time.Time   // when Watch last looked at the conductors
 
 	// Requests that need the common version share one attempt. Its refusal answers for a second, so that a busy API does not question all
 	// members for each request. Only that attempt uses refusal and refusedAt.

@@ -63,7 +63,7 @@ func (vs *Versions) advance(ctx context.Context) (done bool) {
 	var err error
 	switch {
 	case s.ClusterVersion() >= clusterversion.Newest, !s.leading(), s.low.Load():
-	case vs.founded:
+	case vs.founded.Load():
 		err = vs.found(ctx)
 	case time.Since(vs.looked) >= countdownEvery*s.cfg.second:
 		vs.looked = time.Now()
@@ -84,7 +84,7 @@ func (vs *Versions) advance(ctx context.Context) (done bool) {
 func (vs *Versions) found(ctx context.Context) error {
 	holdups := vs.holdups(ctx, vs.concerned(), clusterversion.Newest)
 	if len(holdups) > 0 {
-		vs.founded = !slices.ContainsFunc(holdups, func(h Holdup) bool { return h.Cause != IsSilent })
+		vs.founded.Store(!slices.ContainsFunc(holdups, func(h Holdup) bool { return h.Cause != IsSilent }))
 		return nil
 	}
 	_, err := vs.attempt(clusterversion.Newest)

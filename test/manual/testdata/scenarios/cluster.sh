@@ -15,7 +15,6 @@ ferrite node enroll 'r07n[01-10]' --driver fake-hardware --set driver_info.fake_
 says 'c2 +draining +\w+ +0 ' ferrite cluster members
 @run CLUSTER.md systemctl restart
 @edit || break => || false
-@run OPERATIONS.md ssh c$n systemctl stop
 ferrite cluster wait
 
 @run KEYS.md ferrite secrets status

@@ -1,0 +1,97 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"encoding/json"
+	"slices"
+
+	"ferrite/cluster"
+	"ferrite/cluster/routing"
+	"ferrite/conductor/admin"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// announcedDrivers is this conductor's cluster.Member.Drivers.
+func (c *Conductor) announcedDrivers() string { return routing.DriversOf(&c.cfg.Policy).Encode() }
+
+// own turns gossip's View into the one that places nodes.
+func (c *Conductor) own(v *cluster.View) *cluster.View {
+	v = c.candidate.Own(c.identity, v)
+	return v.ByDriver(absent(c.store, v))
+}
+
+// absent returns the registered conductors that are down or still starting, with the drivers of their last run.
+func absent(store persistence.Store, v *cluster.View) (out []cluster.Member) {
+	store.Scan(persistence.KindConductor, "", func(r persistence.Record) bool {
+		if m, alive := v.Find(r.ID); alive && !m.Joining {
+			return true
+		}
+		var x member
+		b, _ := r.Value.([]byte)
+		if json.Unmarshal(b, &x) == nil {
+			out = append(out, cluster.Member{Name: r.ID, Group: x.Group, Drivers: x.Announced})
+		}
+		return true
+	})
+	return out
+}
+
+// warnOfDrivers logs which machines the cluster's settings leave alone, and whose firmware work hardly any conductor can watch.
+func (c *Conductor) warnOfDrivers() {
+	v := c.placement.View()
+	if c.membership != nil {
+		v = c.own(c.membership.View()) // the View that places nodes may still have the drivers of this conductor's last run
+	}
+	watch := admin.WatchOf(c.store, v, c.cfg.Name, &c.cfg.Policy)
+	for _, what := range slices.Concat(admin.LeftAlone(c.store, v, &c.cfg.Policy), watch.Lost()) {
+		c.log.Warn(what)
+	}
+}
+
+// warnOfLastWatch logs the firmware work that only this conductor can watch. It is called while the operator can still keep the driver (S17).
+func (c *Conductor) warnOfLastWatch() {
+	if c.stage.Load() < serving {
+		return
+	}
+	for _, what := range admin.WatchOf(c.store, c.placement.Newest(), c.cfg.Name, &c.cfg.Policy).OnlyBy(c.cfg.Name) {
+		c.log.Warn(what)
+	}
+}
+
+// policyFor is the policy of a node's conductors.
+func (h *hardware) policyFor(n *node.Node) *node.Policy { return h.place.PolicyFor(n, &h.policy) }
+
+// running returns the drivers of the conductors that serve a hardware type, this one's first.
+func (h *hardware) running(hardwareType string) (all []cluster.Drivers) {
+	all = append(all, routing.DriversOf(&h.policy))
+	for _, m := range h.place.Newest().Members {
+		if m.Drivers != "" && !m.Joining {
+			all = append(all, cluster.DecodeDrivers(m.Drivers))
+		}
+	}
+	return slices.DeleteFunc(all, func(d cluster.Drivers) bool { return !slices.Contains(d[cluster.Hardware], hardwareType) })
+}
+
+// Types are the hardware types that a running conductor has enabled.
+func (h *hardware) Types() []node.HardwareType {
+	return slices.DeleteFunc(slices.Clone(h.catalog.Types), func(t node.HardwareType) bool { return len(h.running(t.Name)) == 0 })
+}
+
+// Offered returns this conductor's policy with the interfaces that any running conductor with a hardware type has enabled.
+func (h *hardware) Offered(t node.HardwareType) node.Policy {
+	p := h.policy
+	p.Enabled = map[string][]string{}
+	for _, d := range h.running(t.Name) {
+		for _, kind := range node.InterfaceKinds {
+			for _, name := range d[kind] {
+				if !slices.Contains(p.Enabled[kind], name) {
+					p.Enabled[kind] = append(p.Enabled[kind], name)
+				}
+			}
+		}
+	}
+	return p
+}
