@@ -48,6 +48,7 @@ var blows = []blow{
 	{"older folder of one", anywhere, true, (*Site).olderFolder},
 	{"backup", anywhere, true, (*Site).backUp},
 	{"copy of all folders", anywhere, true, (*Site).copyFolders},
+	{"other drivers", mayChangeDrivers, true, (*Site).changeDrivers},
 }
 
 // Fail injects faults until ctx ends. They are dealt like cards, so that every kind comes before any is repeated.

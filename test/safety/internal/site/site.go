@@ -66,6 +66,9 @@ type Site struct {
 	help    map[string]string // of "serve", by binary
 	rewind  *rewind           // nil = none is prepared
 
+	knowsMixedDrivers bool // the binary under test lets conductors have different drivers
+	raised            bool // the cluster version does so too
+
 	// Faults counts them by kind; 0 = that kind is not possible here.
 	Faults map[string]int
 }
@@ -75,8 +78,9 @@ type member struct {
 	index             int
 	name, host        string
 	binary, dir, logs string
-	disk              *rig.Disk       // nil = a plain folder
-	process           *launch.Process // the latest; nil = none yet
+	disk              *rig.Disk         // nil = a plain folder
+	drivers           map[string]string // one of fewerDrivers; nil = it has all
+	process           *launch.Process   // the latest; nil = none yet
 }
 
 // Start returns when the cluster is ready. It runs until the test ends.
@@ -102,6 +106,7 @@ func Start(t *testing.T, cfg Config) *Site {
 	if s.mixed() {
 		cfg.Log.AddToAll(timeline.Mixed(true))
 	}
+	s.dealDrivers()
 	s.recover()
 	return s
 }
@@ -146,6 +151,7 @@ func (s *Site) flags(m *member) []string {
 	settings := map[string]string{"boot-listen": m.at(bootPort)}
 	maps.Copy(settings, shortened)
 	maps.Copy(settings, s.cfg.Settings)
+	maps.Copy(settings, m.drivers)
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		if strings.Contains(s.help[m.binary], "--"+name+" ") {
 			flags = append(flags, "--"+name+"="+settings[name])
