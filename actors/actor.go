@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/actors/internal/permit"
+	"ferrite/internal/fair"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/rules"
@@ -26,7 +27,7 @@ type (
 		alone bool // no request follows the activation
 		guest bool // a forced release follows; the node is not ours until then
 	}
-	// outcome is an effect's Done, a sample of the sweep, or an actor's message to itself (renewal, panicked).
+	// outcome is an effect's Done, a sample of the sweep, or an actor's message to itself (panicked).
 	outcome struct {
 		msg    node.Msg
 		sample bool // may be dropped when the node is busy
@@ -117,6 +118,7 @@ type nodeActor struct {
 	waiters map[string]*call // by operation id: requests that wait for an outcome
 	reading *call            // a read of the BMC under the lock
 	effect  string           // operation and phase of the effect that was started last, see under
+	line    fair.Line        // of the operation that it has begun or claimed last, see lineOf
 	fence   uint64           // the last known claim over another owner's operation (S11)
 	quiet   time.Time        // permits from before that claim may be valid until then
 	heard   time.Time        // see node.Facts.Heard
@@ -277,7 +279,7 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		return
 	}
 	if err != nil {
-		a.refused(d)
+		a.refused(q, d)
 		q.answer(nil, err)
 		return
 	}
@@ -311,9 +313,6 @@ func (a *nodeActor) refresh(c actor.Context) {
 // outcome steps an external result. It is never dropped (S13).
 func (a *nodeActor) outcome(c actor.Context, o *outcome) {
 	switch m := o.msg.(type) {
-	case renewal:
-		a.renew(c, m)
-		return
 	case panicked:
 		a.quarantine(c, o, m)
 		return
@@ -380,8 +379,8 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 }
 
 // refused commits the start and error notices of a refused API operation, best effort (N1).
-func (a *nodeActor) refused(d node.Decision) {
+func (a *nodeActor) refused(q *call, d node.Decision) {
 	if events := a.events(d.Notices); len(events) > 0 {
-		a.f.cfg.Store.Submit(persistence.Tx{Events: events}, func(node.Rev, error) {})
+		a.f.cfg.Store.Submit(persistence.Tx{Events: events, Line: requestLine(q.meta, q.msg)}, func(node.Rev, error) {})
 	}
 }

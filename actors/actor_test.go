@@ -256,9 +256,14 @@ func (w *world) applied(n *node.Node) {
 	}
 }
 
+// unknownRequest is refused by the rules.
+type unknownRequest struct{}
+
+func (unknownRequest) MsgName() string { return "Unknown" }
+
 // round sweeps once, after the actor has processed all changes from the store.
 func (w *world) round(id string) int {
-	_, _ = w.do(id, node.RenewPermit{Op: "none"}) // refused, in its turn
+	_, _ = w.do(id, unknownRequest{}) // refused, in its turn
 	return w.f.Sweep().Round(context.Background(), 10)
 }
 
@@ -351,7 +356,7 @@ func TestExpiredPermitIsRenewedNotFailed(t *testing.T) { // S9
 	}
 }
 
-func TestPermitRenewsByACommitWhenOld(t *testing.T) { // S9
+func TestAnOldPermitIsRenewed(t *testing.T) { // S9
 	w := newWorld(t, func(c *Config) { c.Policy.Valid = 40 * time.Millisecond })
 	id := w.create(nil)
 	gate := make(chan struct{})

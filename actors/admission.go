@@ -5,7 +5,9 @@ package actors
 
 import (
 	"fmt"
+	"sync"
 
+	"ferrite/internal/fair"
 	"ferrite/node"
 )
 
@@ -29,10 +31,46 @@ func share(most int, r node.Rank) int {
 	}
 }
 
-// crowded refuses a request when the queue is full. A forced release is exempt, because it may clear the backlog.
-func (f *Fleet) crowded(uuid string, r node.Rank, m node.Msg) error {
-	most, waiting := share(f.Settings().MaxWaiting, r), int(f.stats.waiting.Load())-1 // without this one
-	if _, release := m.(node.Release); release || waiting < most {
+// waitingRequests counts the requests that wait for their nodes.
+type waitingRequests struct {
+	mu       sync.Mutex // guards the fields below
+	byCaller map[uint32]int
+	all      int
+}
+
+// add counts a request, and returns how many were there before it: of its caller, and in all.
+func (w *waitingRequests) add(caller uint32) (own, all int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.byCaller == nil {
+		w.byCaller = map[uint32]int{}
+	}
+	w.byCaller[caller]++
+	w.all++
+	return w.byCaller[caller] - 1, w.all - 1
+}
+
+func (w *waitingRequests) remove(caller uint32) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.all--
+	w.byCaller[caller]--
+	if w.byCaller[caller] == 0 {
+		delete(w.byCaller, caller)
+	}
+}
+
+func (w *waitingRequests) count() int64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return int64(w.all)
+}
+
+// crowded refuses a request when the queue is full, unless others have filled it (Q1). A forced release is exempt, because it may clear
+// the backlog.
+func (f *Fleet) crowded(uuid string, r node.Rank, m node.Msg, own, waiting int) error {
+	most := share(f.Settings().MaxWaiting, r)
+	if _, release := m.(node.Release); release || waiting < most || fair.Spare(most, own, waiting) {
 		return nil
 	}
 	f.stats.shed.Add(1)

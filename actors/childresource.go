@@ -47,7 +47,7 @@ func (a *nodeActor) thing(c actor.Context, q *call, m inventory.Belongs) {
 		return
 	}
 	if err != nil {
-		a.refused(node.Decision{Notices: d.Notices})
+		a.refused(q, node.Decision{Notices: d.Notices})
 		q.answer(nil, err)
 		return
 	}

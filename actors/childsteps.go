@@ -9,8 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -19,7 +17,7 @@ import (
 const childStepLimit = 10 * time.Minute
 
 // runOnChildren runs a step on each child in turn, through the child's owner, and stops at the first failure.
-func (f *Fleet) runOnChildren(self *actor.PID, n *node.Node, e node.Effect) (node.Done, bool) {
+func (f *Fleet) runOnChildren(n *node.Node, e node.Effect) (node.Done, bool) {
 	st := e.Step
 	children := f.Family.Children(n.UUID)
 	if len(st.Children) > 0 { // a runbook may list the children of many parents
@@ -37,7 +35,7 @@ func (f *Fleet) runOnChildren(self *actor.PID, n *node.Node, e node.Effect) (nod
 		}
 	}
 	for _, id := range children {
-		done, finished := f.operate(self, n, e).Step(func(_ context.Context, p bmc.Permit) error { return f.runOnChild(p, n, id, st) })
+		done, finished := f.operate(n, e).Step(func(_ context.Context, p bmc.Permit) error { return f.runOnChild(p, n, id, st) })
 		if !finished || done.Err != "" {
 			done.Unknown = done.Cause == node.Unavailable // a lost owner may have begun the step
 			return done, finished

@@ -51,6 +51,7 @@ func (a *nodeActor) propose(c actor.Context, p *pending, tx persistence.Tx) {
 	if p.c != nil {
 		addPrecondition(&tx, p.c.meta.If)
 	}
+	tx.Line = a.lineOf(p)
 	a.commit, p.tx = p, tx
 	self, root := c.Self(), a.f.system.Root
 	a.f.cfg.Store.Submit(tx, func(rev node.Rev, err error) { root.Send(self, &committed{rev, err}) })
@@ -197,6 +198,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 	a.logGuard(a.n, n, p.c)
 	a.logSkippedWork(a.n, n)
 	a.collectLogs(n, p)
+	a.keepLine(p)
 	a.take(n)
 	if n.Intent != nil {
 		a.f.permits.Grant(n, p.stamp)
@@ -206,7 +208,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 		if node.Commands(e) {
 			e.Hold = max(e.Hold, time.Until(a.quiet)) // S11: also when the answer to the claim itself was lost, or it was not ours
 		}
-		a.f.run(c.Self(), n, e)
+		a.f.run(c.Self(), a.line, n, e)
 	}
 	a.settle(p)
 	a.f.settled(p.o)
@@ -260,7 +262,7 @@ func (a *nodeActor) rejected(c actor.Context, p *pending, err error) {
 			a.f.settled(p.o)
 			return
 		}
-		a.refused(node.Decision{Notices: node.Unstored(p.d.Notices)})
+		a.refused(p.c, node.Decision{Notices: node.Unstored(p.d.Notices)})
 		p.c.answer(nil, e)
 	default:
 		a.retry(c, p, err)

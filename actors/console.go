@@ -105,7 +105,7 @@ func (a *nodeActor) beforeRestore(work func() bool) {
 // The record and the notifications follow later.
 func (a *nodeActor) openLineEarly(self *actor.PID, n *node.Node) {
 	a.beforeRestore(func() bool {
-		a.f.switchConsole(self, n, node.Effect{Kind: node.SwitchConsole, On: true, Acts: gate.Reads})
+		a.f.switchConsole(n, node.Effect{Kind: node.SwitchConsole, On: true, Acts: gate.Reads})
 		return true
 	})
 }
@@ -127,15 +127,15 @@ func (f *Fleet) probeForLine(n *node.Node) bool {
 }
 
 // switchConsole starts or stops a console (S14). The line of a stopped console closes when the outcome is committed.
-func (f *Fleet) switchConsole(self *actor.PID, n *node.Node, e node.Effect) (node.Done, bool) {
+func (f *Fleet) switchConsole(n *node.Node, e node.Effect) (node.Done, bool) {
 	d := f.driver(n, "console")
 	if d == nil || d.Console == nil {
 		return operation.NotBuilt(n, "console"), true
 	}
 	if !e.On {
-		return f.operate(self, n, e).Request(func(ctx context.Context, p bmc.Permit) error { return d.Console.StopConsole(ctx, n, p) })
+		return f.operate(n, e).Request(func(ctx context.Context, p bmc.Permit) error { return d.Console.StopConsole(ctx, n, p) })
 	}
-	done, finished := f.operate(self, n, e).Request(func(ctx context.Context, p bmc.Permit) error { return d.Console.StartConsole(ctx, n, p) })
+	done, finished := f.operate(n, e).Request(func(ctx context.Context, p bmc.Permit) error { return d.Console.StartConsole(ctx, n, p) })
 	if !finished || f.serial(n) == nil {
 		return done, finished
 	}
@@ -143,7 +143,7 @@ func (f *Fleet) switchConsole(self *actor.PID, n *node.Node, e node.Effect) (nod
 		_ = f.cfg.Lines.Open(f.ctx, n, refusedLine(done.Err), nil) // viewers see the reason, and the back-off grows
 		return done, true
 	}
-	return f.openLine(self, n, e, d.Serial)
+	return f.openLine(n, e, d.Serial)
 }
 
 // refusedLine is the line of a console that did not start.
@@ -154,7 +154,7 @@ func (why refusedLine) OpenLine(context.Context, *node.Node, bmc.Permit, bmc.Lin
 	return nil, errors.New(string(why))
 }
 
-func (f *Fleet) openLine(self *actor.PID, n *node.Node, e node.Effect, serial bmc.Serial) (node.Done, bool) {
+func (f *Fleet) openLine(n *node.Node, e node.Effect, serial bmc.Serial) (node.Done, bool) {
 	timeout := lineTimeout
 	if n.RetriesLine() {
 		timeout = lineRetryTimeout
@@ -166,7 +166,7 @@ func (f *Fleet) openLine(self *actor.PID, n *node.Node, e node.Effect, serial bm
 		defer f.lineRetries.Delete(n.Intent.ID)
 		f.WakeLine(n.UUID) // a request may be waiting already
 	}
-	done, finished := f.operate(self, n, e).Request(func(_ context.Context, p bmc.Permit) error { return f.cfg.Lines.Open(ctx, n, serial, p) })
+	done, finished := f.operate(n, e).Request(func(_ context.Context, p bmc.Permit) error { return f.cfg.Lines.Open(ctx, n, serial, p) })
 	if done.Err != "" && errors.Is(ctx.Err(), context.Canceled) {
 		done.Cause = node.Locked
 	}

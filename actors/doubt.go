@@ -7,8 +7,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-
 	"ferrite/node"
 )
 
@@ -42,12 +40,12 @@ func (f *Fleet) unconfirmed(n *node.Node, t node.Trust) bool {
 }
 
 // lookAt reads what a machine shows. Its BMC is not asked if the agent of the record has answered.
-func (f *Fleet) lookAt(self *actor.PID, n *node.Node, askAgent bool) (v node.Sight) {
+func (f *Fleet) lookAt(n *node.Node, askAgent bool) (v node.Sight) {
 	var failed error // such a look shows nothing
 	defer f.catch(&failed, "a look at a machine failed in our own code", "node", n.UUID)
 	answers := askAgent && f.agentAnswers(n)
 	if !answers || n.Check.NewAgent {
-		v = f.operate(self, n, node.Effect{Kind: node.None}).Look()
+		v = f.operate(n, node.Effect{Kind: node.None}).Look()
 	}
 	v.Agent = answers
 	return v

@@ -12,12 +12,13 @@ import (
 
 	"ferrite/actors/internal/failpoint"
 	"ferrite/actors/internal/operation"
+	"ferrite/internal/fair"
 	"ferrite/node"
 )
 
 // run starts an effect outside the actor; its outcome comes back as a message. On shutdown an effect that only waits is abandoned: its
 // intent stays open and resumes after the restart.
-func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
+func (f *Fleet) run(self *actor.PID, line fair.Line, n *node.Node, e node.Effect) {
 	if !f.running.begin() {
 		return
 	}
@@ -37,7 +38,7 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 			f.settled(o)
 			return
 		}
-		cleared, begins := f.clearance(self, n, e)
+		cleared, begins := f.clearance(n, e)
 		if cleared.Sight != nil && f.ctx.Err() != nil { // a look that a shutdown has cut short shows nothing
 			f.settled(o)
 			return
@@ -60,15 +61,13 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 		// A forced release must not queue behind the operations it ends, and neither a long download nor a slow service may take their slots.
 		waits := e.Kind == node.HoldOff || e.Kind == node.AwaitOff
 		if !waits && !e.Step.PreparesFile() && !e.Step.CallsService() {
-			select {
-			case f.slots <- struct{}{}:
-				defer func() { <-f.slots }()
-			case <-f.ctx.Done():
+			if !f.slots.Enter(f.ctx, line) {
 				f.settled(o)
 				return
 			}
+			defer f.slots.Leave(line)
 		}
-		d, finished := f.perform(self, n, e)
+		d, finished := f.perform(n, e)
 		if !finished {
 			f.settled(o)
 			return
@@ -78,14 +77,14 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 		}
 		d.State, d.Sight = d.State.Settled(), cleared.Sight
 		if n.LooksAfter(d) {
-			d.Sight = new(f.lookAt(self, n, false))
+			d.Sight = new(f.lookAt(n, false))
 		}
 		o.msg = d
 		if e.Kind == node.RunStep && d.Task != "" {
 			failpoint.Reach("taken", n.UUID)
 		}
 		failpoint.Reach("after-reply", n.UUID)
-		o.leave = f.flows.QueueOutcome(f.ctx, n, e)
+		o.leave = f.flows.QueueOutcome(f.ctx, line, n, e)
 		f.report(n.UUID, self, o, o)
 	})
 }
@@ -102,7 +101,7 @@ func refusedEffect(e node.Effect, why string) node.Done {
 }
 
 // perform does the effect. finished false means that shutdown came first and nothing is to be reported.
-func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Done, finished bool) {
+func (f *Fleet) perform(n *node.Node, e node.Effect) (d node.Done, finished bool) {
 	defer func() {
 		if p := recover(); p != nil {
 			f.cfg.Logger.Error("an effect failed in our own code", "node", n.UUID, "effect", e.Kind, "panic", p, "stack", string(debug.Stack()))
@@ -116,13 +115,13 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 	case node.HoldOff: // S13: the wait was the whole effect
 		return node.Done{}, true
 	case node.RunStep:
-		return f.runStep(self, n, e)
+		return f.runStep(n, e)
 	case node.FollowStep:
 		return f.followStep(n, e)
 	case node.SwitchConsole:
-		return f.switchConsole(self, n, e)
+		return f.switchConsole(n, e)
 	default:
-		return f.operate(self, n, e).Perform(e)
+		return f.operate(n, e).Perform(e)
 	}
 }
 

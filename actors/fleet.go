@@ -22,6 +22,7 @@ import (
 	"ferrite/actors/internal/permit"
 	"ferrite/actors/internal/sweep"
 	"ferrite/actors/internal/witness"
+	"ferrite/internal/fair"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -38,7 +39,7 @@ type Fleet struct {
 	props   *actor.Props
 	sweep   *sweep.Sweep
 	witness *witness.Witness
-	slots   chan struct{} // one token a running effect
+	slots   *fair.Gate // a place for each running effect
 	permits permit.Issuer
 	runner  operation.Runner
 
@@ -61,6 +62,7 @@ type Fleet struct {
 	flows       *flow.Control
 	reads       singleflight.Group // readings of machines, by node, revision and message
 	readSlots   chan struct{}      // one token for each of them
+	waiting     waitingRequests
 	stats       counters
 	times       latency.Table
 
@@ -71,7 +73,7 @@ type Fleet struct {
 func New(cfg Config) *Fleet {
 	wanted := cfg.Wanted // For the sweep, nil means that there are no other conductors.
 	cfg = cfg.Defaults()
-	f := &Fleet{cfg: cfg, skills: node.Drivers{}, pids: map[string]*actor.PID{}, slots: make(chan struct{}, cfg.MaxOperations), closed: make(chan struct{})}
+	f := &Fleet{cfg: cfg, skills: node.Drivers{}, pids: map[string]*actor.PID{}, slots: fair.NewGate(cfg.MaxOperations), closed: make(chan struct{})}
 	for name, d := range cfg.Drivers {
 		if d.Skills != nil {
 			f.skills[name] = d.Skills
@@ -311,12 +313,13 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 	if q, ok := m.(node.RefreshHardware); ok {
 		return f.refreshHardware(ctx, uuid, meta, q)
 	}
-	f.stats.waiting.Add(1)
-	defer f.stats.waiting.Add(-1)
-	if err := f.crowded(uuid, meta.Rank, m); err != nil {
+	line := requestLine(meta, m)
+	own, all := f.waiting.add(line.Caller)
+	defer f.waiting.remove(line.Caller)
+	if err := f.crowded(uuid, meta.Rank, m, own, all); err != nil {
 		return nil, err
 	}
-	leave := f.flows.QueueRequest(ctx, uuid, m)
+	leave := f.flows.QueueRequest(ctx, line, uuid, m)
 	defer leave()
 	c := &call{meta: meta, msg: m, reply: make(chan reply, 1), ctx: ctx}
 	f.deliver(uuid, c)

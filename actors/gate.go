@@ -8,8 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/asynkron/protoactor-go/actor"
-
+	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
 	"ferrite/node"
 	"ferrite/node/gate"
@@ -41,10 +40,10 @@ func (f *Fleet) GateFacts(n *node.Node) node.Facts {
 
 // clearance decides whether an effect may begin. It returns the outcome of one that may not, and otherwise only the Sight, if it looked.
 // A look takes time, so the gate is asked last.
-func (f *Fleet) clearance(self *actor.PID, n *node.Node, e node.Effect) (_ node.Done, begins bool) {
+func (f *Fleet) clearance(n *node.Node, e node.Effect) (_ node.Done, begins bool) {
 	d := e.Done()
 	if n.LooksFirst(e) { // L6
-		d.Sight = new(f.lookAt(self, n, true))
+		d.Sight = new(f.lookAt(n, true))
 		d.NotBegun = n.Objection(*d.Sight).Why != ""
 	}
 	if d.NotBegun || !node.Commands(e) {
@@ -72,6 +71,11 @@ func (f *Fleet) effectFacts(n *node.Node) node.Facts {
 		facts.Shared = f.cfg.Machines.Shared(n)
 	}
 	return facts
+}
+
+// operate returns the means to carry out an effect of a node's open operation.
+func (f *Fleet) operate(n *node.Node, e node.Effect) *operation.Op {
+	return f.runner.On(n, func(ctx context.Context) (gate.Pass, error) { return f.admitCommand(ctx, n, e) })
 }
 
 // admitCommand asks the gate again for a command of an effect that has begun. That may have waited for other nodes, for its turn, or for

@@ -28,7 +28,7 @@ func (a *nodeActor) wait(c actor.Context, q *call, d node.Decision, err error) {
 	}
 	if q.late || retry <= 0 || len(a.parked) >= maxParked {
 		a.f.stats.lockRefusals.Add(1)
-		a.refused(d)
+		a.refused(q, d)
 		q.answer(nil, err)
 		return
 	}

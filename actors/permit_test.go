@@ -42,7 +42,7 @@ func TestAnOldPermitIsRenewedWhenItsTurnHasCome(t *testing.T) { // S9, S10
 				foreign := *n
 				foreign.Owner.Incarnation++
 				pass, _ := gate.Check[any](gate.Reads, gate.Accepted, nil)
-				_, err := w.f.permits.Take(context.Background(), &foreign, pass, func(ctx context.Context) error { return w.f.askRenewal(ctx, w.f.pid(id), &foreign) })
+				_, err := w.f.permits.Take(context.Background(), &foreign, pass)
 				stolen <- err
 			}
 		})

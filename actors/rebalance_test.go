@@ -87,7 +87,7 @@ func TestConsolesAreRestored(t *testing.T) {
 	for range 300 { // a healthy console is left alone
 		w.f.Reconcile()
 	}
-	if _, err := w.do(id, node.RenewPermit{Op: "none"}); err == nil {
+	if _, err := w.do(id, unknownRequest{}); err == nil {
 		t.Error("a permit without an operation")
 	}
 	if got := c.starts.Load(); got != started {
@@ -194,7 +194,7 @@ func arrivesAfterAnswer(t *testing.T, answer int32, open bool) (arrived bool) {
 		}
 		synctest.Wait()
 		answersLeft.Store(answer)
-		_, _ = w.do(id, node.RenewPermit{Op: "none"}) // refused, by an actor that is made for it
+		_, _ = w.do(id, unknownRequest{}) // refused, by an actor that is made for it
 		synctest.Wait()
 		if arrived = mine.Load(); !arrived {
 			answersLeft.Store(0)

@@ -91,7 +91,7 @@ func (a *nodeActor) watchPause(c actor.Context) {
 	}
 	for _, e := range rules.PauseEffects(n) {
 		a.effect = under(n)
-		a.f.run(c.Self(), n, e)
+		a.f.run(c.Self(), a.line, n, e)
 	}
 }
 
@@ -175,9 +175,6 @@ func (a *nodeActor) forward(m any) {
 			a.f.follows(a.uuid, m)
 		}
 	case *outcome:
-		if r, ok := m.msg.(renewal); ok {
-			r.c.answer(nil, errNotFound(m.msg, a.uuid))
-		}
 		a.f.settled(m)
 	}
 }

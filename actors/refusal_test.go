@@ -29,7 +29,7 @@ func TestARefusedLoginIsRecorded(t *testing.T) { // P1, P2
 	settle := func() *node.Node {
 		t.Helper()
 		w.round(id)
-		_, _ = w.do(id, node.RenewPermit{Op: "none"}) // refused, in its turn
+		_, _ = w.do(id, unknownRequest{}) // refused, in its turn
 		n, _ := w.store.Node(id)
 		return n
 	}

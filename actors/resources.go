@@ -40,11 +40,11 @@ func (r *Resources) Change(ctx context.Context, meta node.Meta, m inventory.Chan
 		events := encoded(r.Encoder, r.Logger, d.Notices)
 		if err != nil {
 			if len(events) > 0 {
-				r.Store.Submit(persistence.Tx{Events: events}, func(node.Rev, error) {}) // best effort (N1)
+				r.Store.Submit(persistence.Tx{Events: events, Line: requestLine(meta, m)}, func(node.Rev, error) {}) // best effort (N1)
 			}
 			return nil, err
 		}
-		tx := persistence.Tx{If: []persistence.Cond{{Key: key, Rev: old.Rev}}, Events: events}
+		tx := persistence.Tx{If: []persistence.Cond{{Key: key, Rev: old.Rev}}, Events: events, Line: requestLine(meta, m)}
 		if d.Delete {
 			tx.Del = []persistence.Key{key}
 		} else {

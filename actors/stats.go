@@ -13,7 +13,7 @@ import (
 
 // counters are what a fleet counts since its start.
 type counters struct {
-	actors, operations, waiting       atomic.Int64
+	actors, operations                atomic.Int64
 	commits, conflicts                atomic.Uint64
 	parked, lockRefusals, quarantined atomic.Uint64
 	released, claims                  atomic.Uint64
@@ -25,10 +25,11 @@ type Stats struct {
 	sweep.Stats
 	Actors, Operations                int64  // now
 	Waiting                           int64  // requests that wait for their node's actor, now
+	Queued                            int    // operations that wait for a slot, now
 	Shed                              uint64 // requests refused because too many wait
 	Commits, Conflicts, Fenced        uint64 // since start
 	Expired                           uint64 // permits that had expired at send time (S9)
-	Renewed                           uint64 // permits that aged while waiting for the BMC and were renewed (S9)
+	Renewed                           uint64 // permits that aged while their operation waited, and were renewed (S9)
 	Parked, LockRefusals, Quarantined uint64
 	Released                          uint64 // operations ended by force (S13)
 	Claims                            uint64 // nodes that this conductor became the owner of by a write (S4)
@@ -38,9 +39,9 @@ type Stats struct {
 func (f *Fleet) Stats() Stats {
 	s := &f.stats
 	return Stats{
-		Actors: s.actors.Load(), Operations: s.operations.Load(), Waiting: s.waiting.Load(), Commits: s.commits.Load(), Conflicts: s.conflicts.Load(),
+		Actors: s.actors.Load(), Operations: s.operations.Load(), Waiting: f.waiting.count(), Commits: s.commits.Load(), Conflicts: s.conflicts.Load(),
 		Fenced: f.permits.Fenced.Load(), Parked: s.parked.Load(), LockRefusals: s.lockRefusals.Load(), Quarantined: s.quarantined.Load(), Released: s.released.Load(), Claims: s.claims.Load(),
-		Shed: s.shed.Load(), Expired: f.permits.Expired.Load(), Renewed: f.permits.Renewed.Load(), Stats: f.sweep.Stats(),
+		Queued: f.slots.Len(), Shed: s.shed.Load(), Expired: f.permits.Expired.Load(), Renewed: f.permits.Renewed.Load(), Stats: f.sweep.Stats(),
 	}
 }
 

@@ -9,8 +9,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/asynkron/protoactor-go/actor"
-
 	"ferrite/actors/internal/failpoint"
 	"ferrite/bmc"
 	"ferrite/inventory"
@@ -49,9 +47,9 @@ func (f *Fleet) nodeOf(instance string) string {
 }
 
 // runStep runs one step on the driver that serves its interface.
-func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done, bool) {
+func (f *Fleet) runStep(n *node.Node, e node.Effect) (node.Done, bool) {
 	if e.Step.OnChildren {
-		return f.runOnChildren(self, n, e)
+		return f.runOnChildren(n, e)
 	}
 	if e.Step.Interface == "" && e.Step.Step == node.StepWebhook {
 		return f.callWebhook(e.Step)
@@ -78,7 +76,7 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 	failpoint.Reach("in-step", n.UUID)
 	var r bmc.StepResult
 	var failed error
-	done, finished := f.operate(self, n, e).Step(func(_ context.Context, p bmc.Permit) (err error) {
+	done, finished := f.operate(n, e).Step(func(_ context.Context, p bmc.Permit) (err error) {
 		call := bmc.StepCall{Node: n, Step: e.Step, Permit: p, Run: fmt.Sprintf("%s/%d", e.Op, len(n.Intent.Steps)), Again: e.Again}
 		call.AllowUnmatchedSkips = f.live.Load().Policy.AllowUnmatchedSkips
 		if e.Step.CallsService() {

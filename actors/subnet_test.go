@@ -49,7 +49,7 @@ func (w *world) rounds(n int, ids []string) {
 	for range n {
 		w.f.Sweep().Round(context.Background(), int64(len(ids)))
 		for _, id := range ids {
-			_, _ = w.do(id, node.RenewPermit{Op: "none"}) // refused, in its turn
+			_, _ = w.do(id, unknownRequest{}) // refused, in its turn
 		}
 	}
 }

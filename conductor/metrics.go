@@ -28,13 +28,14 @@ type metric struct {
 
 var metrics = []metric{
 	{"conductor_operations", "Operations (power, provisioning, management) under way.", func(f figures) float64 { return float64(f.fleet.Operations) }},
+	{"conductor_operations_queued", "Operations that wait because as many run as may.", func(f figures) float64 { return float64(f.fleet.Queued) }},
 	{"conductor_actors", "Node actors alive.", func(f figures) float64 { return float64(f.fleet.Actors) }},
 	{"conductor_power_sync_total", "Power readings asked for by the sweep.", func(f figures) float64 { return float64(f.fleet.Polls) }},
 	{"conductor_power_sync_match_total", "Power readings equal to the record: nothing else happened.", func(f figures) float64 { return float64(f.fleet.Matches) }},
 	{"conductor_power_sync_failures_total", "Power readings that were not answered.", func(f figures) float64 { return float64(f.fleet.Failures) }},
 	{"conductor_fence_rejections_total", "BMC commands refused because the permit was lost.", func(f figures) float64 { return float64(f.fleet.Fenced) }},
 	{"conductor_permits_expired_total", "BMC commands put off because their permit was too old when it came to sending.", func(f figures) float64 { return float64(f.fleet.Expired) }},
-	{"conductor_permits_renewed_total", "Permits that had grown old until their BMC's turn came, and were renewed before the command.", func(f figures) float64 { return float64(f.fleet.Renewed) }},
+	{"conductor_permits_renewed_total", "Permits that had grown old while their operation waited for the log, a slot or the BMC, and were renewed before the command.", func(f figures) float64 { return float64(f.fleet.Renewed) }},
 	{"conductor_requests_shed_total", "Requests refused because too many were waiting.", func(f figures) float64 { return float64(f.fleet.Shed) }},
 	{"conductor_bmc_subnets_down", "Subnets in which many of this conductor's BMCs fail at once: their power states are frozen. Host names of BMCs count as one more: many that cannot be resolved. One that fails is counted by each conductor that sees it: take max, not sum.", func(f figures) float64 { return float64(f.fleet.SubnetsDown) }},
 	{"conductor_bmc_subnet_failures", "Failures of whole subnets that are not over; each is counted by one of all conductors: take sum.", func(f figures) float64 { return float64(f.failures) }},
@@ -146,6 +147,7 @@ func (c *Conductor) ownMetrics(s scrape) {
 	c.front.tokenMetrics(s)
 	s.add("conductor_power_sync_forces", "1 while force_power_state_during_sync is in effect, else 0.", oneIf(c.fleet.Settings().Policy.ForcePower), nil)
 	c.requestMetrics(s)
+	c.backlogMetrics(s)
 	took := f.cluster.follower.Takeovers
 	s.histogram("conductor_takeover_seconds", "From seeing a conductor gone until all of its nodes that fell to this one were active here.", took.Count, took.Sum, took.Buckets, nil)
 	breakers := c.fleet.Sweep().Breakers()

@@ -145,7 +145,7 @@ func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
 func (r *request) rehearse(n *node.Node, m node.SetProvision, waits bool) error {
 	r.node = n.UUID
 	r.leave()
-	ctx, meta := r.job.decorate(node.Meta{By: r.user, RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()})
+	ctx, meta := r.job.decorate(node.Meta{By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()})
 	meta.Ticket, meta.DryRun, meta.Waits, m.Configdrive = node.Ticket{}, true, waits, node.Large{}
 	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
 	defer cancel()

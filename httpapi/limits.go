@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"ferrite/httpapi/internal/limits"
+	"ferrite/internal/fair"
 	"ferrite/node"
 )
 
@@ -35,6 +36,11 @@ func (r *request) rank() node.Rank {
 		return node.RankRecord
 	}
 	return r.route.rank
+}
+
+// callerNumber distinguishes clients for their turns under overload (Q1). The address counts too, because many share a user or have none.
+func (r *request) callerNumber() uint32 {
+	return fair.Caller(r.user, r.via.Token, string(r.ctx.RemoteIP()))
 }
 
 // leave releases the request's work slot before it waits for something else.

@@ -185,7 +185,7 @@ func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
 	r.node, r.validator.once = nodeUUID, true
 	r.tell(node.MannerOf(m).Told...)
 	r.leave()
-	ctx, meta := r.job.decorate(node.Meta{By: r.user, RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()})
+	ctx, meta := r.job.decorate(node.Meta{By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()})
 	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
 	defer cancel()
 	return r.s.cfg.Commands.Do(ctx, nodeUUID, meta, m)

@@ -166,7 +166,7 @@ func (k *resource[T]) carry(r *request, old *T, m node.Msg) (*T, error) {
 func free[T any](r *request, rules *inventory.Resource[T], m node.Msg) (*T, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 	defer cancel()
-	done, err := r.s.cfg.Resources.Change(ctx, node.Meta{By: r.user, RequestID: r.global, Minor: r.minor(), If: r.forwardedPrecondition()}, rules.Change(m))
+	done, err := r.s.cfg.Resources.Change(ctx, node.Meta{By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), If: r.forwardedPrecondition()}, rules.Change(m))
 	x, _ := done.(*T)
 	return x, err
 }

@@ -149,9 +149,3 @@ type Activated struct{}
 
 // MsgName names the message.
 func (Activated) MsgName() string { return "Activated" }
-
-// RenewPermit asks for one more commit under this operation before it may command the BMC (S9).
-type RenewPermit struct{ Op string }
-
-// MsgName names the message.
-func (RenewPermit) MsgName() string { return "RenewPermit" }

@@ -34,6 +34,7 @@ type Meta struct {
 	RequestID string // "req-UUID": the caller's own, else the one in the response
 	Minor     int    // microversion of the request, 115 = 1.115
 	Rank      Rank   // priority under overload
+	Caller    uint32 `json:",omitzero"` // stands for the user, token and address; callers take turns under overload (Q1)
 
 	If Precondition `json:",omitzero"` // must hold when the request is carried out
 

@@ -185,7 +185,7 @@ type Intent struct {
 	Owner   Owner     // who opened or claimed it
 	Since   time.Time // when the operation began, for humans only
 	Phased  time.Time // when this phase was committed, for humans only
-	Renewed uint64    `json:",omitzero"` // counts permit renewals (S9)
+	Renewed uint64    `json:",omitzero"` // 0.4.0 counts its renewals of the permit here
 
 	Target  PowerState    `json:",omitzero"` // power verbs: as asked
 	Timeout time.Duration `json:",omitzero"` // power verbs: time limit of each wait; 0 = the default

@@ -8,6 +8,7 @@ import (
 	"io"
 	"time"
 
+	"ferrite/internal/fair"
 	"ferrite/node"
 )
 
@@ -59,6 +60,8 @@ type Tx struct {
 	Events    []Event
 	// Reserve lets the entry exceed the usual limit a little. It is for changes that finish or undo what was accepted under that limit.
 	Reserve bool
+	// Line says where it waits while the log is behind (Q1). Only transactions of one line keep their order.
+	Line fair.Line
 }
 
 // Outgoing is an event as the outbox hands it to a publisher, in order of (Rev, Index).

@@ -44,7 +44,7 @@ var Options = []Option{
 	{Key: "api.body_timeout", Kind: Duration, Default: "60s", Min: "100ms", Reload: NextRequest, Help: "timeout for reading a request's body"},
 	{Key: "api.write_timeout", Kind: Duration, Default: "60s", Min: "100ms", Reload: NextRequest, Help: "timeout for sending a response"},
 	{Key: "api.idle_timeout", Kind: Duration, Default: "120s", Min: "100ms", Help: "how long an idle connection stays open"},
-	{Key: "max_waiting_requests", Kind: Int, Default: "4096", Min: "1", Reload: NextRequest, Help: "changes that may wait for their nodes at once; more are refused with 503 and Retry-After"},
+	{Key: "max_waiting_requests", Kind: Int, Default: "4096", Min: "1", Reload: NextRequest, Help: "changes that may wait for their nodes at once; more are refused with 503 and Retry-After, except from callers that have few"},
 	{Key: "auth_strategy", Kind: Enum, Default: "noauth", Allowed: []string{"noauth", "http_basic", "keystone"}, Help: "how API clients authenticate"},
 	{Key: "htpasswd_file", Kind: String, Help: "users of http_basic: lines of user:bcrypt"},
 	{Key: "roles_file", Kind: String, Help: "roles of those users: lines of user:reader, user:operator or user:admin, * for all others (default: all are admins)"},

@@ -64,8 +64,6 @@ func (s *step) dispatch() (node.Decision, error) {
 		return s.onRecoverySample(m)
 	case node.Release:
 		return s.onRelease(m)
-	case node.RenewPermit:
-		return s.onRenewPermit(m)
 	case node.RepeatCleanUp:
 		return s.onRepeatCleanUp()
 	case node.RestoreLine:

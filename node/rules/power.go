@@ -291,13 +291,3 @@ func (s *step) managementDone(m node.Done) (node.Decision, error) {
 	}
 	return s.commit()
 }
-
-// onRenewPermit handles one more commit under an old permit (S9): it proves that the record is still ours.
-func (s *step) onRenewPermit(m node.RenewPermit) (node.Decision, error) {
-	i := s.n.Intent
-	if i == nil || i.ID != m.Op || i.Owner.Incarnation != s.env.Self.Incarnation {
-		return s.d, node.Refuse(m.MsgName(), s.n, node.Conflict, "operation %s is no longer under way on node %s", m.Op, s.n.UUID)
-	}
-	i.Renewed++
-	return s.commit()
-}

@@ -72,7 +72,7 @@ func message(t *testing.T, name string, f map[string]any) node.Msg {
 	t.Helper()
 	for _, m := range []node.Msg{
 		&node.CreateNode{Node: &node.Node{}}, &node.DeleteNode{}, &node.SetMaintenance{}, &node.SetPower{}, &node.SetProvision{}, &node.SetBootDevice{}, &node.InjectNMI{},
-		&node.SetConsole{}, &node.SetTraits{}, &node.Release{}, &node.Activated{}, &node.RenewPermit{}, &node.GetBootDevice{},
+		&node.SetConsole{}, &node.SetTraits{}, &node.Release{}, &node.Activated{}, &node.GetBootDevice{},
 		&node.AttachMedia{}, &node.DetachMedia{}, &node.SetIndicator{}, &node.SetBootMode{}, &node.SetSecureBoot{},
 		&node.CallVendor{}, &node.Identify{}, &node.Lookup{}, &node.Heartbeat{}, &node.ContinueInspection{}, &node.BootProgress{}, &node.RunChildStep{}, &node.InstallerSign{},
 		&node.ChangeVIF{}, &node.RepeatCleanUp{},

@@ -140,9 +140,6 @@ func intentChange(old, n *node.Node) string {
 	if i.Sync {
 		text += " by power sync"
 	}
-	if i.Renewed > 0 {
-		text += fmt.Sprintf(" renewed %d times", i.Renewed)
-	}
 	if n.Reservation() == "" {
 		text += " NOT RESERVED"
 	}

@@ -108,6 +108,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} refuses requests: its queue is full'
           description: 'Clients ask for more than the disk can commit. Look at what they do, then at max_waiting_requests and the disk''s latency.'
+      - alert: FerriteBacklog
+        expr: 'conductor_backlog_seconds > 5'
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'changes on {{ $labels.instance }} wait for the log'
+          description: 'Work goes on, but slowly. conductor_backlog_changes shows what waits, and conductor_last_commit_seconds whether a disk or the network is slow. `ferrite doctor` shows both.'
       - alert: FerriteAPIFull
         expr: 'sum by (instance) (rate(conductor_api_connections_refused_total{reason!="idle"}[5m])) + sum by (instance) (rate(conductor_api_requests_refused_total{reason=~"memory|busy"}[5m])) > 0'
         for: 5m

@@ -149,6 +149,7 @@ tests:
       - {series: 'conductor_power_age_seconds_bucket{instance="c1",le="60"}', values: '100x20 90x60'}
       - {series: 'conductor_power_age_seconds_bucket{instance="c1",le="600"}', values: '100x80'}
       - {series: 'conductor_power_age_seconds_bucket{instance="c1",le="+Inf"}', values: '100x80'}
+      - {series: 'conductor_backlog_seconds{instance="c1"}', values: '1x20 40x60'}
       - {series: 'conductor_requests_shed_total{instance="c1"}', values: '5x20 65+60x60'}
       - {series: 'conductor_nodes_unacknowledged{instance="c1",severity="critical"}', values: '0x20 3x60'}
       - {series: 'conductor_nodes_unacknowledged{instance="c2",severity="critical"}', values: '0x20 3x60'}
@@ -224,6 +225,14 @@ tests:
             exp_annotations:
               summary: 'c1 refuses requests: its queue is full'
               description: 'Clients ask for more than the disk can commit. Look at what they do, then at max_waiting_requests and the disk''s latency.'
+      - {eval_time: 20m, alertname: FerriteBacklog, exp_alerts: []}
+      - eval_time: 27m
+        alertname: FerriteBacklog
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: c1}
+            exp_annotations:
+              summary: 'changes on c1 wait for the log'
+              description: 'Work goes on, but slowly. conductor_backlog_changes shows what waits, and conductor_last_commit_seconds whether a disk or the network is slow. `ferrite doctor` shows both.'
       - {eval_time: 20m, alertname: FerriteQuarantined, exp_alerts: []}
       - eval_time: 22m
         alertname: FerriteQuarantined

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/fair"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
@@ -34,7 +35,9 @@ type proposal struct {
 	done   func(node.Rev, error)
 	state  atomic.Int32 // waiting, sent or withdrawn
 	future future
+	line   fair.Line
 	born   time.Time
+	handed time.Time // when its turn came
 	// foreign: it came from another member, which resolves an unknown outcome itself.
 	foreign bool
 	flight  *atomic.Int64 // its in-flight counter; may be nil
@@ -162,12 +165,13 @@ func (s *Store) enqueue(e *state.Entry, done func(node.Rev, error)) (*proposal, 
 		return nil, err
 	}
 	for _, ahead := range e.Ahead {
+		ahead.Line = e.Line                                                   // so that it stays ahead
 		if _, err := s.enqueue(ahead, func(node.Rev, error) {}); err != nil { // if one fails later, the log refuses e
 			return nil, err
 		}
 	}
 	e.Ahead = nil
-	p := &proposal{entry: e, data: data, done: s.Remember(e, done), born: time.Now()}
+	p := &proposal{entry: e, data: data, done: s.Remember(e, done), line: e.Line, born: time.Now()}
 	if err = s.committer.add(p); err != nil {
 		s.Discard(e)
 	}

@@ -143,7 +143,7 @@ func TestCommitGivenUp(t *testing.T) {
 	testwait.Until(t, "a queued write", func() bool {
 		s.committer.mu.Lock()
 		defer s.committer.mu.Unlock()
-		return len(s.committer.pending) != 0
+		return s.committer.pending.Len() != 0
 	})
 	cancel()
 	a = <-late

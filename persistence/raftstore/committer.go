@@ -4,26 +4,34 @@
 package raftstore
 
 import (
+	"cmp"
 	"runtime"
 	"slices"
 	"sync"
 	"time"
 
+	"ferrite/internal/fair"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )
 
-// committer feeds proposals to the log in the order of their arrival. One goroutine sends, so that whatever is pending
-// becomes one write of the log file; one settles, in log order.
+// committer feeds proposals to the log in the order of a fair.Queue (Q1). One goroutine sends, so that whatever is pending becomes one
+// write of the log file. Another settles what was appended here, and a third what was forwarded, each in log order.
+//
+// A follower does not wait for its groups as wholes: the leader orders them again with all others, and an urgent proposal would wait for
+// the least urgent one. Only the queue's limit bounds what it has under way.
 type committer struct {
-	s        *Store
-	inflight chan sentGroup
-	slots    chan struct{} // one for each group under way
-	ended    sync.WaitGroup
+	s          *Store
+	inflight   chan sentGroup
+	slots      chan struct{}  // one for each group under way
+	answered   chan *proposal // by the leader; it has room for all that the queue lets out
+	unanswered sync.WaitGroup // counts forwarded proposals
+	ended      sync.WaitGroup
 
 	mu      sync.Mutex // guards the fields below
 	wake    sync.Cond
-	pending []*proposal
+	pending fair.Queue[*proposal]
+	took    time.Duration // see Backlog.Commit
 	closed  bool
 }
 
@@ -34,10 +42,12 @@ type sentGroup struct {
 }
 
 func newCommitter(s *Store) *committer {
-	c := &committer{s: s, inflight: make(chan sentGroup, groups), slots: make(chan struct{}, groups)}
+	c := &committer{s: s, inflight: make(chan sentGroup, groups), slots: make(chan struct{}, groups), answered: make(chan *proposal, 2*groups*groupSize)}
+	c.pending.Limit = groups * groupSize
 	c.wake.L = &c.mu
 	c.ended.Go(c.send)
 	c.ended.Go(c.settle)
+	c.ended.Go(c.settleForwarded)
 	return c
 }
 
@@ -47,7 +57,7 @@ func (c *committer) add(p *proposal) error {
 	if c.closed {
 		return persistence.ErrClosed
 	}
-	c.pending = append(c.pending, p)
+	c.pending.Push(p.line, p)
 	c.wake.Signal()
 	return nil
 }
@@ -69,61 +79,93 @@ func (c *committer) close(limit time.Duration) {
 }
 
 func (c *committer) send() {
-	defer close(c.inflight)
 	for {
 		c.slots <- struct{}{}
 		group := c.take()
 		if group == nil {
-			return
+			break
 		}
 		var to *line
 		if c.s.full.Load() {
-			group = refuseForeign(group)
+			group = c.refuseForeign(group)
 		}
 		if c.s.port != nil && !c.s.leading() {
-			if group = refuseForeign(group); len(group) > 0 {
+			if group = c.refuseForeign(group); len(group) > 0 {
 				to = c.s.toLeader(c.s.life, leaderWait)
 			}
 		}
-		went := group[:0]
-		for _, p := range group {
-			if p.state.CompareAndSwap(waiting, sent) {
-				p.future = c.s.hand(p, to)
-				went = append(went, p)
-			}
+		group = c.markSent(group)
+		if to != nil {
+			c.forward(group, to)
+		} else {
+			c.appendHere(group)
 		}
-		settled := make(chan struct{})
-		c.inflight <- sentGroup{went, settled}
-		if c.gathersAfter(len(went), to) {
-			<-settled
+	}
+	close(c.inflight)
+	c.unanswered.Wait()
+	close(c.answered)
+}
+
+// markSent returns the proposals that have not been withdrawn, and no longer can be.
+func (c *committer) markSent(group []*proposal) []*proposal {
+	now, went := time.Now(), group[:0]
+	for _, p := range group {
+		if !p.state.CompareAndSwap(waiting, sent) {
+			c.finish(p, 0)
+			continue
 		}
+		p.handed = now
+		went = append(went, p)
+	}
+	return went
+}
+
+func (c *committer) forward(group []*proposal, to *line) {
+	c.unanswered.Add(len(group))
+	for _, p := range group {
+		c.s.forward(p, to, c.answered)
+	}
+	<-c.slots
+}
+
+func (c *committer) appendHere(group []*proposal) {
+	for _, p := range group {
+		p.future = c.s.appendHere(p)
+	}
+	settled := make(chan struct{})
+	c.inflight <- sentGroup{group, settled}
+	if c.gathersAfter(len(group)) {
+		<-settled
 	}
 }
 
 // gathersAfter reports whether the next group waits for this one. Each group of a replicated log costs every member a sync and two
 // messages, so a leader whose proposals queue keeps only one under way. A proposal that came alone holds up nothing.
-func (c *committer) gathersAfter(size int, to *line) bool {
-	appendedHere := to == nil && c.s.leading()
-	return size > 1 && c.s.port != nil && appendedHere
+func (c *committer) gathersAfter(size int) bool {
+	return size > 1 && c.s.port != nil && c.s.leading()
 }
 
 // refuseForeign answers other members' proposals at once, and returns the rest. During a handover the old and the new leader forward
 // to each other; if these refusals were settled in order, each would wait behind a write that waits for the other.
-func refuseForeign(group []*proposal) []*proposal {
+func (c *committer) refuseForeign(group []*proposal) []*proposal {
 	return slices.DeleteFunc(group, func(p *proposal) bool {
 		if p.foreign {
+			c.finish(p, 0)
 			p.done(0, errNotLeader)
 		}
 		return p.foreign
 	})
 }
 
-// take waits for proposals; nil = closed and nothing left.
+// take waits for proposals whose turn has come; nil = closed and nothing left.
 func (c *committer) take() []*proposal {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for len(c.pending) == 0 {
-		if c.closed {
+	for {
+		if group := c.nextGroup(); len(group) > 0 {
+			return group
+		}
+		if c.closed && c.pending.Len() == 0 {
 			return nil
 		}
 		c.wake.Wait()
@@ -131,13 +173,36 @@ func (c *committer) take() []*proposal {
 		runtime.Gosched() // writers that are ready to run join the group
 		c.mu.Lock()
 	}
-	n := min(len(c.pending), groupSize)
-	group := c.pending[:n:n]
-	c.pending = c.pending[n:]
-	if len(c.pending) == 0 {
-		c.pending = nil
+}
+
+func (c *committer) nextGroup() []*proposal {
+	group := make([]*proposal, 0, min(c.pending.Len(), groupSize))
+	for len(group) < groupSize {
+		p, ok := c.pending.Pop()
+		if !ok {
+			break
+		}
+		group = append(group, p)
 	}
 	return group
+}
+
+// finish frees the place of a proposal that take has returned. took is 0 if the log has not committed it.
+func (c *committer) finish(p *proposal, took time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.took = cmp.Or(took, c.took)
+	c.pending.Done(p.line)
+	if c.pending.Len() > 0 {
+		c.wake.Signal()
+	}
+}
+
+func (c *committer) settleForwarded() {
+	for p := range c.answered {
+		c.answer(p)
+		c.unanswered.Done()
+	}
 }
 
 func (c *committer) settle() {
@@ -152,9 +217,11 @@ func (c *committer) settle() {
 
 func (c *committer) answer(p *proposal) {
 	if err := p.future.Error(); err != nil {
+		c.finish(p, 0)
 		c.s.failed(p, err)
 		return
 	}
+	c.finish(p, time.Since(p.handed))
 	out, _ := p.future.Response().(state.Outcome)
 	if out.Err != nil {
 		out.Rev = 0

@@ -11,6 +11,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/clusterversion"
+	"ferrite/internal/fair"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )
@@ -151,51 +153,57 @@ func (s *Store) follow() {
 	}
 }
 
-// forwarded is a proposal that was sent to the leader.
+// forwarded is the leader's answer to a proposal.
 type forwarded struct {
-	ready chan struct{}
-	out   state.Outcome
-	err   error
+	out state.Outcome
+	err error
 }
 
 // Error implements future.
-func (f *forwarded) Error() error {
-	<-f.ready
-	return f.err
-}
+func (f *forwarded) Error() error { return f.err }
 
 // Response implements future.
 func (f *forwarded) Response() any { return f.out }
 
-// hand submits a proposal to the leader at the other end of to.
-func (s *Store) hand(p *proposal, to *line) future {
+// appendHere submits a proposal to this member's raft.
+func (s *Store) appendHere(p *proposal) future {
 	if s.port == nil || s.leading() {
 		return s.raft.Apply(p.data, 0)
 	}
-	f := &forwarded{ready: make(chan struct{})}
-	if to == nil || p.foreign {
-		f.err = errNotLeader
-		close(f.ready)
-		return f
+	return &forwarded{err: errNotLeader}
+}
+
+// forward submits a proposal to the leader at the other end of to. It sends the proposal to answered when that has its future.
+func (s *Store) forward(p *proposal, to *line, answered chan<- *proposal) {
+	done := func(b []byte, err error) {
+		p.future = decodeForwarded(b, err)
+		answered <- p
 	}
-	err := to.send(callPropose, p.data, func(b []byte, err error) {
-		if err == nil {
-			f.out.Rev, err = decodeOutcome(b)
-			var conflict *persistence.Conflict
-			var taken *persistence.NotUnique
-			var refused *refusal
-			if errors.As(err, &conflict) || errors.As(err, &taken) || errors.As(err, &refused) {
-				f.out.Err, err = err, nil
-			}
-		}
-		f.err = err
-		close(f.ready)
-	})
+	kind, body := byte(callPropose), p.data
+	if s.port.knownBy(to.conn) >= linesSince {
+		kind = callProposeInLine
+		body = append(p.line.Append(make([]byte, 0, fair.LineSize+len(p.data))), p.data...)
+	}
+	if err := to.send(kind, body, done); err != nil {
+		done(nil, err)
+	}
+}
+
+// linesSince is the cluster version whose conductors know callProposeInLine. An older leader takes proposals in the order of arrival.
+const linesSince clusterversion.Version = 3
+
+func decodeForwarded(b []byte, err error) *forwarded {
 	if err != nil {
-		f.err = err
-		close(f.ready)
+		return &forwarded{err: err}
 	}
-	return f
+	rev, err := decodeOutcome(b)
+	var conflict *persistence.Conflict
+	var taken *persistence.NotUnique
+	var refused *refusal
+	if errors.As(err, &conflict) || errors.As(err, &taken) || errors.As(err, &refused) {
+		return &forwarded{out: state.Outcome{Rev: rev, Err: err}}
+	}
+	return &forwarded{out: state.Outcome{Rev: rev}, err: err}
 }
 
 // here waits until the local replica has what the leader applied, before the caller gets the result.

@@ -268,7 +268,7 @@ func (s *Store) startRaft(logs logfile.Store, snaps raft.SnapshotStore, c *raft.
 		}
 		return s.Applied()
 	}
-	recent := logfile.NewRecent(leanLog{&roomyLog{Store: logs, s: s}, committed}, recentEntries, recentBytes)
+	recent := logfile.NewRecent(leanLog{&roomyLog{Store: &timedLog{Store: logs, s: s}, s: s}, committed}, recentEntries, recentBytes)
 	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, watchedSnapshots{roomySnapshots{s.watchSnapshots(snaps), s}, s}, trans); err != nil {
 		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
 	}

@@ -37,6 +37,7 @@ type Store struct {
 	dir       datadir.Folder
 	log       *slog.Logger
 	raft      *raft.Raft
+	reloading sync.Mutex // is held while raft's settings are changed
 	logs      logfile.Store
 	id        raft.ServerID
 	process   uint64               // random, of this process's store

@@ -193,6 +193,8 @@ func (kr *Keyring) resealAll(ctx context.Context) (int, error) {
 
 // cutLog replaces the snapshot, and drops the log up to the new one, so that no data sealed with the old key remains.
 func (s *Store) cutLog() error {
+	s.reloading.Lock()
+	defer s.reloading.Unlock()
 	usual := s.raft.ReloadableConfig()
 	short := usual
 	short.TrailingLogs = 0

@@ -14,9 +14,11 @@ import (
 	"net"
 	"runtime"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/fair"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
@@ -32,6 +34,8 @@ const (
 	callRaise   = 6 // a cluster version, in one byte; answered with an encoded outcome whose rev has it
 	callRuling  = 7 // a ruling in JSON; answered with nothing
 	callTerm    = 8 // nothing; answered with a testimony (witness.go)
+
+	callProposeInLine = 16 // a fair.Line and an entry, for leaders that know cluster version 3; answered like callPropose
 )
 
 const (
@@ -194,14 +198,18 @@ func (p *port) serve(c net.Conn) {
 	}
 	_ = frames(c, func(corr uint64, kind byte, body []byte) {
 		switch kind {
-		case callPropose:
+		case callPropose, callProposeInLine:
+			var line fair.Line
+			if kind == callProposeInLine {
+				line, body = fair.CutLine(body)
+			}
 			data := append([]byte(nil), body...)
 			e, err := p.s.Codec.Read(data)
 			if err != nil {
 				reply(corr, encodeOutcome(0, err))
 				return
 			}
-			pr := &proposal{data: data, foreign: true, done: p.s.Remember(e, func(rev node.Rev, err error) {
+			pr := &proposal{data: data, line: line, born: time.Now(), foreign: true, done: p.s.Remember(e, func(rev node.Rev, err error) {
 				select {
 				case out <- frame(corr, 0, encodeOutcome(rev, err)):
 				default: // the peer does not read its responses: the committer must not wait for it

@@ -87,6 +87,16 @@ func (l fakeLog) StoreLogs(entries []*raft.Log) error {
 	return l.Store.StoreLogs(entries)
 }
 
+func (l fakeLog) Set(key, value []byte) error {
+	time.Sleep(4 * time.Duration(l.d.latency.Load()))
+	return l.Store.Set(key, value)
+}
+
+func (l fakeLog) SetUint64(key []byte, value uint64) error {
+	time.Sleep(4 * time.Duration(l.d.latency.Load()))
+	return l.Store.SetUint64(key, value)
+}
+
 func (l fakeLog) GetLog(index uint64, entry *raft.Log) error {
 	l.d.wait(WholeDisk, 0)
 	return l.Store.GetLog(index, entry)

@@ -38,6 +38,8 @@ type transport struct {
 	overdue   time.Duration              // how long after a member's answer to a heartbeat its next one is overdue
 	pipelines sync.Map                   // the open *pipeline of each raft.ServerID
 	snapshots sync.Map                   // the *snapshotReader of each raft.ServerID that is being sent a snapshot
+
+	electionTimeout func() time.Duration // see timedLog
 }
 
 func newTransport(p *port, c *raft.Config) *transport {
@@ -46,9 +48,15 @@ func newTransport(p *port, c *raft.Config) *transport {
 		r := p.of.Load()
 		return r != nil && uint64(p.s.Applied()) > snapshot && r.Snapshot().Error() == nil
 	}
+	electionTimeout := func() time.Duration {
+		if r := p.of.Load(); r != nil {
+			return r.ReloadableConfig().ElectionTimeout
+		}
+		return c.ElectionTimeout
+	}
 	return &transport{
 		logs: p.s.logs, ending: p.ending, activity: &p.s.activity, rollCalls: &p.s.rollCalls,
-		leads: leads, renew: renew, overdue: heartbeatGap(c.HeartbeatTimeout) * 3 / 2,
+		leads: leads, renew: renew, electionTimeout: electionTimeout, overdue: heartbeatGap(c.HeartbeatTimeout) * 3 / 2,
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 			Stream: partingLayer{layer{p}, p.s}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
 		}),

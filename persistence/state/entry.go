@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/internal/fair"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -50,7 +51,8 @@ type Entry struct {
 	Reseal bool // the same values under another key: see applying.reseal
 	large  []largeOp
 
-	Ahead []*Entry // only the proposer has these: they bring large values that do not fit into this entry
+	Ahead []*Entry  // only the proposer has these: they bring large values that do not fit into this entry
+	Line  fair.Line // only the proposer has it
 
 	reserve bool // it may use the reserve; only its proposer knows
 }

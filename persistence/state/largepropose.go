@@ -119,6 +119,7 @@ func (r *Replica) Prepare(tx persistence.Tx) (*Entry, error) {
 	if err != nil {
 		return nil, err
 	}
+	e.Line = tx.Line
 	return e, r.carry(e, large)
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"ferrite/internal/fair"
 	"ferrite/internal/gcburst"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -40,51 +41,49 @@ type Control struct {
 // New returns a Control for the nodes of a store.
 func New(store persistence.Store, skills node.Drivers) *Control {
 	slots := slotsPerCore * runtime.GOMAXPROCS(0)
-	return &Control{store: store, skills: skills, outcomes: make(gate, slots), agentCalls: make(gate, slots), newFlows: make(gate, slots), starting: map[string]*node.Node{}}
+	return &Control{store: store, skills: skills, outcomes: gate{fair.NewGate(slots)}, agentCalls: gate{fair.NewGate(slots)}, newFlows: gate{fair.NewGate(slots)}, starting: map[string]*node.Node{}}
 }
 
 // gate bounds how many messages of agent flows are being decided and committed at once. A thousand deployments then queue
 // here, instead of ahead of users' requests in the scheduler and the log (ADR 38).
-type gate chan struct{}
+type gate struct{ *fair.Gate }
 
 // enter waits for a slot, or for the end of ctx. leave may be called more than once.
-func (g gate) enter(ctx context.Context) (leave func()) {
-	select {
-	case g <- struct{}{}:
-	case <-ctx.Done():
+func (g gate) enter(ctx context.Context, line fair.Line) (leave func()) {
+	if !g.Enter(ctx, line) {
 		return func() {}
 	}
-	lease := time.AfterFunc(slotLease, func() { <-g })
+	lease := time.AfterFunc(slotLease, func() { g.Leave(line) })
 	return func() {
 		if lease.Stop() {
-			<-g
+			g.Leave(line)
 		}
 	}
 }
 
 // QueueOutcome waits for a slot for the outcome of an agent flow's effect; leave is nil if it needs none.
-func (c *Control) QueueOutcome(ctx context.Context, n *node.Node, e node.Effect) (leave func()) {
+func (c *Control) QueueOutcome(ctx context.Context, line fair.Line, n *node.Node, e node.Effect) (leave func()) {
 	resumed := e.Again || e.Hold > 0 && node.Commands(e) // it has waited long enough (S11)
 	if i := cmp.Or(n.Intent, n.Paused); i == nil || !i.Agent || resumed {
 		return nil
 	}
-	if len(c.outcomes) == cap(c.outcomes) {
+	if c.outcomes.Full() {
 		gcburst.Begin()
 	}
-	return c.pass(ctx, c.outcomes)
+	return c.pass(ctx, line, c.outcomes)
 }
 
 // QueueRequest waits for a slot if the request needs one. Requests hold a connection, so they do not queue behind the outcomes.
-func (c *Control) QueueRequest(ctx context.Context, uuid string, m node.Msg) (leave func()) {
+func (c *Control) QueueRequest(ctx context.Context, line fair.Line, uuid string, m node.Msg) (leave func()) {
 	switch m.(type) {
 	case node.SetPower:
 		c.powerCalls.Add(1)
 		return func() { c.powerCalls.Add(-1); c.powerAnswers.Add(1) }
 	case node.Lookup, node.Heartbeat, node.BootProgress:
-		return c.pass(ctx, c.agentCalls)
+		return c.pass(ctx, line, c.agentCalls)
 	case node.SetProvision:
 		if n, ok := c.store.Node(uuid); ok && c.skills.Of(n, "deploy").Agent {
-			return c.pass(ctx, c.newFlows)
+			return c.pass(ctx, line, c.newFlows)
 		}
 	}
 	return func() {}
@@ -92,8 +91,8 @@ func (c *Control) QueueRequest(ctx context.Context, uuid string, m node.Msg) (le
 
 // pass enters a gate, and leaves the CPU to power requests until one is answered. So a stream of them costs each message one short
 // pause, and cannot starve the flows.
-func (c *Control) pass(ctx context.Context, g gate) (leave func()) {
-	leave = g.enter(ctx)
+func (c *Control) pass(ctx context.Context, line fair.Line, g gate) (leave func()) {
+	leave = g.enter(ctx, line)
 	answers := c.powerAnswers.Load()
 	for i := 0; i < maxYields && c.powerCalls.Load() > 0 && c.powerAnswers.Load() == answers; i++ {
 		time.Sleep(yieldPause)

@@ -10,30 +10,31 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/fair"
 	"ferrite/node"
 )
 
 func TestFlowGateFreesSlotsOfStuckFlows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		g, began := make(gate, 1), time.Now()
-		g.enter(t.Context())()
-		stuck := g.enter(t.Context())
+		g, began := gate{fair.NewGate(1)}, time.Now()
+		g.enter(t.Context(), fair.Line{})()
+		stuck := g.enter(t.Context(), fair.Line{})
 		require.Zero(t, time.Since(began))
-		leave := g.enter(t.Context())
+		leave := g.enter(t.Context(), fair.Line{})
 		require.Equal(t, slotLease, time.Since(began))
 		stuck()
-		require.Len(t, g, 1)
+		require.True(t, g.Full())
 		leave()
 		leave()
-		require.Empty(t, g)
+		require.False(t, g.Full())
 	})
 }
 
 func TestResumedEffectsOfEveryKindSkipTheFlowGate(t *testing.T) {
 	f, n := New(nil, nil), &node.Node{Intent: &node.Intent{Agent: true}}
 	for _, kind := range []node.EffectKind{node.DrivePower, node.RunStep, node.SetBoot, node.InsertMedia} {
-		require.Nil(t, f.QueueOutcome(t.Context(), n, node.Effect{Kind: kind, Hold: time.Second}), kind)
-		leave := f.QueueOutcome(t.Context(), n, node.Effect{Kind: kind})
+		require.Nil(t, f.QueueOutcome(t.Context(), fair.Line{}, n, node.Effect{Kind: kind, Hold: time.Second}), kind)
+		leave := f.QueueOutcome(t.Context(), fair.Line{}, n, node.Effect{Kind: kind})
 		require.NotNil(t, leave, kind)
 		leave()
 	}
@@ -42,17 +43,17 @@ func TestResumedEffectsOfEveryKindSkipTheFlowGate(t *testing.T) {
 func TestFlowsYieldToPowerRequestsButGoOn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, began := New(nil, nil), time.Now()
-		answered := f.QueueRequest(t.Context(), "a", node.SetPower{})
-		f.QueueRequest(t.Context(), "b", node.Heartbeat{})()
+		answered := f.QueueRequest(t.Context(), fair.Line{}, "a", node.SetPower{})
+		f.QueueRequest(t.Context(), fair.Line{}, "b", node.Heartbeat{})()
 		require.Equal(t, maxYields*yieldPause, time.Since(began), "one request that hangs")
 
 		began = time.Now()
-		time.AfterFunc(yieldPause/2, f.QueueRequest(t.Context(), "c", node.SetPower{}))
-		f.QueueRequest(t.Context(), "b", node.Heartbeat{})()
+		time.AfterFunc(yieldPause/2, f.QueueRequest(t.Context(), fair.Line{}, "c", node.SetPower{}))
+		f.QueueRequest(t.Context(), fair.Line{}, "b", node.Heartbeat{})()
 		require.Equal(t, yieldPause, time.Since(began), "requests that are answered")
 
 		answered()
-		f.QueueRequest(t.Context(), "b", node.Heartbeat{})()
+		f.QueueRequest(t.Context(), fair.Line{}, "b", node.Heartbeat{})()
 		require.Equal(t, yieldPause, time.Since(began), "no request")
 	})
 }

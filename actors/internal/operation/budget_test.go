@@ -113,7 +113,7 @@ func performOn(t *testing.T, d *bmc.Driver, e node.Effect, outage time.Duration)
 		r := runner(ctx, d, oneNode{n: n, back: time.Now().Add(outage)}) // the BMC says when a permit has ended
 		r.Permits.Grant(n, permit.Now())
 		began := time.Now()
-		done, _ = r.On(n, admitAll, nil).Perform(e)
+		done, _ = r.On(n, admitAll).Perform(e)
 		took = time.Since(began)
 	})
 	return done, took
@@ -211,6 +211,25 @@ func TestAnOutageOfTheLogDoesNotUseUpTheDeadline(t *testing.T) { // S9
 	if done.Err != "" || len(m.sent) != 1 || m.on {
 		t.Errorf("%d commands, on %v: %+v", len(m.sent), m.on, done)
 	}
+}
+
+func TestTheGateIsAskedAfterTheWaitForAPermit(t *testing.T) { // G1, S9
+	synctest.Test(t, func(t *testing.T) {
+		m := careful{&stubborn{on: true, reads: []reaction{{Does: "obey"}}, commands: []reaction{{Does: "obey"}}}}
+		n := &node.Node{UUID: "n", Intent: &node.Intent{ID: "op"}}
+		log := oneNode{n: n, back: time.Now().Add(time.Hour)}
+		r := runner(t.Context(), &bmc.Driver{Caps: bmc.Capabilities{Retry: time.Minute}, Power: m}, log)
+		r.Permits.Grant(n, permit.Stamp{}) // long ago
+		var asked []time.Time
+		admit := func(ctx context.Context) (gate.Pass, error) {
+			asked = append(asked, time.Now())
+			return admitAll(ctx)
+		}
+		done, _ := r.On(n, admit).Perform(node.Effect{Kind: node.DrivePower, Act: node.PowerOff, Want: node.PowerOff, Timeout: time.Minute})
+		if done.Err != "" || len(asked) != 1 || asked[0].Before(log.back) {
+			t.Errorf("the gate was asked at %v, and the log was back at %v: %+v", asked, log.back, done)
+		}
+	})
 }
 
 func TestADeadlineThatEndsBetweenTwoPermitsReportsTimeAndCount(t *testing.T) {

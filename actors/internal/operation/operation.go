@@ -56,15 +56,14 @@ type Op struct {
 	r     *Runner
 	n     *node.Node
 	admit Admit
-	renew permit.Renew
 }
 
 // Admit asks the gate about the next command, with fresh records. An error that wraps bmc.ErrPermit says that there are none yet.
 type Admit func(ctx context.Context) (gate.Pass, error)
 
 // On returns the Op of a committed record.
-func (r *Runner) On(n *node.Node, admit Admit, renew permit.Renew) *Op {
-	return &Op{r, n, admit, renew}
+func (r *Runner) On(n *node.Node, admit Admit) *Op {
+	return &Op{r, n, admit}
 }
 
 // Perform carries out an effect on the BMC.
@@ -191,12 +190,15 @@ func (o *Op) send(op latency.Op, b *budget, command mutation) (node.Done, bool) 
 func (o *Op) try(op latency.Op, b *budget, pass *gate.Pass, command mutation) (stalled time.Duration, err error) {
 	began := time.Now()
 	if !pass.Valid() {
+		if err = o.r.Permits.Renew(o.r.Waits, o.n); err != nil { // G1: that may take long, so the gate is asked afterwards
+			return time.Since(began), err
+		}
 		*pass, err = o.admit(o.r.Waits)
 		if err != nil {
 			return time.Since(began), err
 		}
 	}
-	p, err := o.r.Permits.Take(o.r.Waits, o.n, *pass, o.renew)
+	p, err := o.r.Permits.Take(o.r.Waits, o.n, *pass)
 	if err != nil {
 		return time.Since(began), err
 	}
@@ -208,5 +210,6 @@ func (o *Op) try(op latency.Op, b *budget, pass *gate.Pass, command mutation) (s
 	if err = command(ctx, p); op != untimed && !errors.Is(err, bmc.ErrPermit) {
 		o.r.Latency.For(o.n).Observe(op, err, time.Since(began))
 	}
+	b.refund(p.Waited())
 	return p.Stalled(), err
 }

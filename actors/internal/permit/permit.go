@@ -36,9 +36,6 @@ type Log interface {
 	Node(uuid string) (*node.Node, bool)
 }
 
-// Renew commits an operation once more, and returns when that commit has been granted.
-type Renew func(ctx context.Context) error
-
 // Issuer holds the grants of one conductor.
 type Issuer struct {
 	Log   Log
@@ -67,7 +64,7 @@ func holderOf(n *node.Node) holder {
 // grant is the source of a holder's permits.
 type grant struct {
 	holder
-	at      Stamp        // before the newest commit under the operation was proposed
+	at      Stamp        // before the newest commit or renewal under the operation began
 	revoked *atomic.Bool // shared by all permits of the holder
 }
 
@@ -103,76 +100,103 @@ func (i *Issuer) Current(n *node.Node) bool {
 	return ok && cur.Intent != nil && holderOf(cur) == holderOf(n)
 }
 
-// Take returns a permit for the open operation of n. It is free while the operation's newest commit is younger than half of Valid;
-// otherwise one commit renews it (S9). There is no permit without the gate's pass (G1). Any other error wraps bmc.ErrPermit.
-func (i *Issuer) Take(ctx context.Context, n *node.Node, pass gate.Pass, renew Renew) (*Permit, error) {
-	if !pass.Valid() {
-		return nil, ErrNoPass
+// Renew waits for the log if the grant of the open operation of n is older than half of Valid. It commits nothing, so that operations
+// which have waited add no load to a log that is behind (S9). An error wraps bmc.ErrPermit.
+func (i *Issuer) Renew(ctx context.Context, n *node.Node) error {
+	_, err := i.recentGrant(ctx, n)
+	return err
+}
+
+func (i *Issuer) recentGrant(ctx context.Context, n *node.Node) (*grant, error) {
+	g := i.grantOf(n.UUID)
+	if g == nil || g.holder != holderOf(n) {
+		return nil, errNotOurs(n)
 	}
-	return i.take(ctx, n, renew)
+	if g.at.Within(i.Valid / 2) {
+		return g, nil
+	}
+	at, err := i.confirm(ctx, n, g.at)
+	if err != nil {
+		return nil, err
+	}
+	renewed := &grant{holder: g.holder, at: at, revoked: g.revoked}
+	i.grants.CompareAndSwap(n.UUID, g, renewed) // unless it was revoked or granted anew meanwhile
+	return renewed, nil
+}
+
+// confirm is check (1) of S10, and returns from when a permit counts that has counted from since. The read index shows that no claim was
+// committed before it began. A later claimer begins its wait (S11) after that moment, so a permit may count from there.
+func (i *Issuer) confirm(ctx context.Context, n *node.Node, since Stamp) (Stamp, error) {
+	began, aged := Now(), !since.Within(i.Valid/2)
+	if _, err := i.Log.ReadIndex(ctx); err != nil {
+		return since, fmt.Errorf("%w: %w", bmc.ErrPermit, err)
+	}
+	cur, _ := i.Log.Node(n.UUID)
+	if now := holderOf(cur); !now.open || now != holderOf(n) {
+		i.Fenced.Add(1)
+		return since, errNotOurs(n)
+	}
+	if cur.Quarantined != "" { // S13: its permits run out
+		return since, nil
+	}
+	if aged {
+		i.Renewed.Add(1)
+	}
+	return began, nil
+}
+
+func errNotOurs(n *node.Node) error {
+	return fmt.Errorf("%w: node %s is no longer this conductor's under operation %s", bmc.ErrPermit, n.UUID, holderOf(n).op)
 }
 
 // ErrNoPass is a defect of the caller, which has not asked the gate.
 var ErrNoPass = errors.New("the gate has not passed this command")
 
-func (i *Issuer) take(ctx context.Context, n *node.Node, renew Renew) (*Permit, error) {
-	for range 4 {
-		if g := i.grantOf(n.UUID); g != nil && g.holder == holderOf(n) && g.at.Within(i.Valid/2) {
-			p := &Permit{issuer: i, n: n, renew: renew, revoked: g.revoked}
-			p.from.Store(&g.at)
-			return p, nil
-		}
-		if err := renew(ctx); err != nil {
-			return nil, fmt.Errorf("%w: %w", bmc.ErrPermit, err)
-		}
+// Take returns a permit for the open operation of n, after Renew. There is no permit without the gate's pass (G1). Any other error wraps
+// bmc.ErrPermit.
+func (i *Issuer) Take(ctx context.Context, n *node.Node, pass gate.Pass) (*Permit, error) {
+	if !pass.Valid() {
+		return nil, ErrNoPass
 	}
-	return nil, fmt.Errorf("%w: it could not be renewed in time", bmc.ErrPermit)
+	g, err := i.recentGrant(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	p := &Permit{issuer: i, n: n, revoked: g.revoked}
+	p.from.Store(&g.at)
+	return p, nil
 }
 
 // Permit is the right to command one node's BMC under one operation. It implements bmc.Permit.
 type Permit struct {
-	issuer  *Issuer
-	n       *node.Node // the record with the operation
-	renew   Renew
-	revoked *atomic.Bool
-	from    atomic.Pointer[Stamp] // the clocks before the newest commit that granted it
-	stalled atomic.Int64
+	issuer          *Issuer
+	n               *node.Node // the record with the operation
+	revoked         *atomic.Bool
+	from            atomic.Pointer[Stamp] // the clocks before the newest commit or read index that has confirmed it
+	stalled, waited atomic.Int64
 }
 
 // OK is check (1) of S10: a read index that began after the call, and the record still has this owner and operation. It is called when
-// the BMC's turn has come, and first renews a permit that has aged by then (S9). Otherwise an operation of several commands could lose
-// its permit between two of them, restart, and never end.
+// the BMC's turn has come, and renews the permit (S9). Otherwise an operation of several commands could lose its permit between two of
+// them, restart, and never end.
 func (p *Permit) OK(ctx context.Context) error {
 	began := time.Now()
-	err := p.check(ctx)
-	if err != nil {
+	if err := p.check(ctx); err != nil {
 		p.stalled.Add(int64(time.Since(began)))
+		return err
 	}
-	return err
+	p.waited.Add(int64(time.Since(began)))
+	return nil
 }
 
 func (p *Permit) check(ctx context.Context) error {
-	i := p.issuer
-	if !p.revoked.Load() && !p.from.Load().Within(i.Valid/2) {
-		fresh, err := i.take(ctx, p.n, p.renew)
-		if err != nil {
-			if !i.Current(p.n) {
-				i.Fenced.Add(1)
-			}
-			return err
-		}
-		p.from.Store(fresh.from.Load())
-		i.Renewed.Add(1)
+	from, err := p.issuer.confirm(ctx, p.n, *p.from.Load())
+	if err != nil {
+		return err
 	}
-	if _, err := i.Log.ReadIndex(ctx); err != nil {
-		return fmt.Errorf("%w: %w", bmc.ErrPermit, err)
-	}
-	if !i.Current(p.n) {
-		i.Fenced.Add(1)
-		return fmt.Errorf("%w: node %s is no longer this conductor's under operation %s", bmc.ErrPermit, p.n.UUID, p.n.Intent.ID)
-	}
+	p.from.Store(&from)
 	if !p.Live() {
-		i.Expired.Add(1)
+		p.issuer.Expired.Add(1)
 		return fmt.Errorf("%w: its time is over", bmc.ErrPermit)
 	}
 	return nil
@@ -184,3 +208,6 @@ func (p *Permit) Live() bool { return !p.revoked.Load() && p.from.Load().Within(
 
 // Stalled returns how long failed checks have waited for the log.
 func (p *Permit) Stalled() time.Duration { return time.Duration(p.stalled.Load()) }
+
+// Waited returns how long successful checks have waited for the log.
+func (p *Permit) Waited() time.Duration { return time.Duration(p.waited.Load()) }

@@ -5,7 +5,6 @@ package permit
 
 import (
 	"context"
-	"errors"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -71,7 +70,7 @@ func TestAPermitHoldsOnlyForItsOperationAndOwner(t *testing.T) { // S10
 		log := &replica{mine, mine}
 		i := &Issuer{Log: log, Valid: time.Hour}
 		i.Grant(mine, Now())
-		p, err := i.Take(t.Context(), mine, passed, nil)
+		p, err := i.Take(t.Context(), mine, passed)
 		require.NoError(t, err)
 		i.Grant(mine, Now())
 		i.Revoke("n", mine)
@@ -88,21 +87,59 @@ func TestAPermitHoldsOnlyForItsOperationAndOwner(t *testing.T) { // S10
 func TestAnAgedPermitIsRenewedOrRefused(t *testing.T) { // S9
 	synctest.Test(t, func(t *testing.T) {
 		n := under("a", 1)
-		i := &Issuer{Log: &replica{n, n}, Valid: time.Hour}
-		var refusal error
-		p, err := i.Take(t.Context(), n, passed, func(context.Context) error {
-			if refusal == nil {
-				i.Grant(n, Now())
-			}
-			return refusal
-		})
+		log := &replica{n, n}
+		i := &Issuer{Log: log, Valid: time.Hour}
+		i.Grant(n, Now())
+		time.Sleep(time.Hour)
+		p, err := i.Take(t.Context(), n, passed)
 		require.NoError(t, err)
+		assert.True(t, p.Live())
+		unused, err := i.Take(t.Context(), n, passed)
+		require.NoError(t, err)
+		assert.EqualValues(t, 1, i.Renewed.Load())
 		time.Sleep(time.Hour)
 		assert.False(t, p.Live())
 		require.NoError(t, p.OK(t.Context()))
 		assert.True(t, p.Live())
-		time.Sleep(time.Hour / 2)
-		refusal = errors.New("another owner")
+		assert.False(t, unused.Live(), "a command that was given up must not be revived")
+		assert.EqualValues(t, 2, i.Renewed.Load())
+
+		time.Sleep(time.Hour)
+		quarantined := under("a", 1)
+		quarantined.Quarantined = "panic"
+		for _, log.committed = range []*node.Node{quarantined, under("a", 2)} {
+			require.ErrorIs(t, p.OK(t.Context()), bmc.ErrPermit)
+			assert.False(t, p.Live())
+		}
+		_, err = i.Take(t.Context(), n, passed)
+		require.ErrorIs(t, err, bmc.ErrPermit)
+	})
+}
+
+// slowReplica takes its time for a read index.
+type slowReplica struct {
+	replica
+	takes time.Duration
+}
+
+func (r *slowReplica) ReadIndex(context.Context) (node.Rev, error) {
+	time.Sleep(r.takes)
+	return 1, nil
+}
+
+// A claim may be committed right after the read index began, and its wait runs from there.
+func TestARenewalCountsFromBeforeItsReadIndex(t *testing.T) { // S9, S11
+	synctest.Test(t, func(t *testing.T) {
+		n := under("a", 1)
+		log := &slowReplica{replica{n, n}, 40 * time.Minute}
+		i := &Issuer{Log: log, Valid: time.Hour}
+		i.Grant(n, Now())
+		p, err := i.Take(t.Context(), n, passed)
+		require.NoError(t, err)
+		require.NoError(t, p.OK(t.Context()))
+		time.Sleep(20 * time.Minute)
+		assert.False(t, p.Live())
+		log.takes = time.Hour
 		require.ErrorIs(t, p.OK(t.Context()), bmc.ErrPermit)
 	})
 }
@@ -115,8 +152,8 @@ func TestThereIsNoPermitWithoutAPass(t *testing.T) { // G1
 	i := &Issuer{Valid: time.Hour}
 	i.Grant(n, Now())
 	refused, _ := gate.Check(gate.Erases, gate.Operator, []gate.Protection[any]{{Kind: gate.Protected, Via: gate.Own}})
-	_, err := i.Take(t.Context(), n, refused, nil)
+	_, err := i.Take(t.Context(), n, refused)
 	require.ErrorIs(t, err, ErrNoPass)
-	_, err = i.Take(t.Context(), n, passed, nil)
+	_, err = i.Take(t.Context(), n, passed)
 	require.NoError(t, err)
 }

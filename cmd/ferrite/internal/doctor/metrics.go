@@ -41,6 +41,7 @@ func (e *examination) figures() {
 		e.add(areaConductor.Warn("settings", fmt.Sprintf("the conductor is %q, by these settings it would be %q", name, e.cfg.Name), "the settings of the conductor that runs", "give doctor the same --config, flags and environment"))
 	}
 	e.backlog()
+	e.commitBacklog()
 	e.replica()
 	e.rates()
 	for _, r := range figureRows {

@@ -58,8 +58,6 @@ func (u *user) release() {
 	switch {
 	case u.Guarded() != "" && len(u.Machine.Tasks) == 0:
 		u.ask(timeline.Request{Text: "release the guard"}, node.Release{Guard: true})
-	case u.Intent != nil && oneIn(u.dice, 2):
-		u.ask(timeline.Request{Text: "renew a permit"}, node.RenewPermit{Op: u.Intent.ID})
 	default:
 		u.ask(timeline.Request{Text: "release by force"}, node.Release{})
 	}

@@ -37,7 +37,7 @@ func checkIntent(s *Step) error {
 		return fmt.Errorf("S8: operation %q shows the target %q", i.Verb, n.TargetPowerState)
 	}
 	switch s.Msg.(type) {
-	case node.RenewPermit, node.Lookup, node.Heartbeat, node.InstallerSign, node.BootProgress, node.MachineSeen: // they leave the running phase alone
+	case node.Lookup, node.Heartbeat, node.InstallerSign, node.BootProgress, node.MachineSeen: // they leave the running phase alone
 		return nil
 	case node.ContinueInspection: // so does an inventory that comes before the power-on is confirmed
 		if was := s.Old.Intent; was != nil && was.ID == i.ID && was.Count == i.Count {
@@ -101,26 +101,19 @@ func checkTakeover(s *Step) error {
 	return nil
 }
 
-// checkRelease wants a release to claim the operation and wait for its permits, and a renewal to be counted.
+// checkRelease wants a release to claim the operation and wait for its permits.
 func checkRelease(s *Step) error {
 	was, is := s.Old.Intent, s.Node.Intent
-	switch s.Msg.(type) {
-	case node.RenewPermit:
-		if is.Renewed != was.Renewed+1 {
-			return errors.New("S9: a permit is not renewed")
-		}
-	case node.Release:
-		if was == nil {
-			return nil
-		}
-		claimed := is != nil && is.ID != was.ID && s.Node.Owner.Epoch == s.Old.Owner.Epoch+1
-		if !claimed {
-			return errors.New("S13: an operation is released without a claim")
-		}
-		for _, e := range s.Effects {
-			if e.Kind != node.HoldOff || e.Hold <= s.Env.Policy.Valid {
-				return errors.New("S13: a release does not wait for the earlier permits")
-			}
+	if _, release := s.Msg.(node.Release); !release || was == nil {
+		return nil
+	}
+	claimed := is != nil && is.ID != was.ID && s.Node.Owner.Epoch == s.Old.Owner.Epoch+1
+	if !claimed {
+		return errors.New("S13: an operation is released without a claim")
+	}
+	for _, e := range s.Effects {
+		if e.Kind != node.HoldOff || e.Hold <= s.Env.Policy.Valid {
+			return errors.New("S13: a release does not wait for the earlier permits")
 		}
 	}
 	return nil
