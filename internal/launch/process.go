@@ -38,6 +38,11 @@ func Command(binary string, args ...string) *exec.Cmd {
 
 // Start runs a command. Output that the command does not direct elsewhere is appended to the file log, or kept in memory if log is "".
 func Start(cmd *exec.Cmd, log string) (*Process, error) {
+	return StartAfter(func() error { return nil }, cmd, log)
+}
+
+// StartAfter is Start on a thread that has called prepare. The process inherits from that thread, which ends with it.
+func StartAfter(prepare func() error, cmd *exec.Cmd, log string) (*Process, error) {
 	done := make(chan struct{})
 	p := &Process{Cmd: cmd, Done: done, log: log}
 	var out io.Writer = &p.memory
@@ -61,7 +66,10 @@ func Start(cmd *exec.Cmd, log string) (*Process, error) {
 	go func() {
 		runtime.LockOSThread() // the child dies with the thread that has started it
 		defer close(done)
-		err := cmd.Start()
+		err := prepare()
+		if err == nil {
+			err = cmd.Start()
+		}
 		started <- err
 		if err == nil {
 			_ = cmd.Wait() // ProcessState has the outcome

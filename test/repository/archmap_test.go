@@ -180,6 +180,8 @@ var house = map[string]place{
 	"bench":                   {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/datadir", "persistence/logfile", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/simcloud"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
 	"bench/internal/machines": {4, []string{"node"}, "makes up the data of real servers, and knows no conductor"},
 	"bench/internal/deployed": {4, []string{"client", "conductor/certs"}, "runs conductors as processes, and knows them only by their flags and their API"},
+	"bench/internal/badday":   {4, []string{"bench/internal/slowdisk", "client", "conductor/clusterkey", "sim"}, "overloads conductors of any release, and knows them only by their flags, API and metrics"},
+	"bench/internal/slowdisk": {0, nil, "delays the syncs of any program"},
 	"bench/internal/fill":     {4, append([]string{"client", "conductor"}, contracts...), "gives a conductor's nodes that data, and measures nothing"},
 
 	"cmd/ferrite/internal/sdnotify": {0, nil, "reports readiness to systemd"},
