@@ -23,7 +23,7 @@ type Doubt struct {
 
 // DoubtEvidence is one reason for doubt.
 type DoubtEvidence struct {
-	Kind      string    `json:"kind"` // copied, rewound, downtime or boot
+	Kind      string    `json:"kind"` // copied, rewound, ahead, downtime or boot
 	Conductor string    `json:"conductor"`
 	At        time.Time `json:"found_at"`
 	Text      string    `json:"text"`

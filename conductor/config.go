@@ -62,6 +62,8 @@ type Config struct {
 	Waiting func(c *Conductor, missing string)
 	// Restart replaces the process with a new one, which repairs the data folder; nil = the process exits.
 	Restart func()
+	// Exit ends the process at once, as after a failed write; nil = os.Exit.
+	Exit func(code int)
 	// ListenTCP opens the ports of the API, the boot server and the log, so that tests can run on a fake clock; nil = net.Listen.
 	ListenTCP func(network, address string) (net.Listener, error)
 	// OnEffect sees each effect before it is performed, so that tests can compare it with what a machine undergoes; nil = nobody does.

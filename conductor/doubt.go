@@ -34,6 +34,9 @@ func (c *Conductor) judgeLog(ctx context.Context, firstSeen func() *cluster.View
 		Store: c.store, Folder: datadir.Folder(c.cfg.DataDir), Name: c.cfg.Name, MaxDowntime: c.cfg.MaxDowntime, Logger: c.log,
 		Alone: func() bool { return c.membership == nil || len(c.membership.View().Members) < 2 },
 	})
+	if firstSeen != nil {
+		c.followPeersAhead(k)
+	}
 	if err := again(ctx, func() error { return k.Judge(ctx, start) }); err != nil {
 		return nil, fmt.Errorf("recording this start in the log: %w", err)
 	}
@@ -69,28 +72,60 @@ func (c *Conductor) watchPeers() func() *cluster.View {
 	}
 }
 
-// confirmedByPeer reports whether a conductor that was already serving when it was first seen follows this log. Members that start
-// together need each other for a quorum, so they see each other before any of them serves.
-func (c *Conductor) confirmedByPeer(ctx context.Context, firstSeen *cluster.View) bool {
-	ctx, cancel := context.WithTimeout(ctx, witnessWait)
-	defer cancel()
-	for {
-		waits := false
-		for _, m := range c.own(firstSeen).Members {
-			if m.Name == c.cfg.Name || m.Joining {
-				continue
+// followPeersAhead raises doubt for each peer that has entries which this log lacks. Those that are known already count when it returns.
+func (c *Conductor) followPeersAhead(k *doubt.Keeper) {
+	ahead := c.openLog().Members.Ahead()
+	for len(ahead) > 0 {
+		k.PeerAhead(<-ahead)
+	}
+	c.spawn("peers that are ahead", func(ctx context.Context) error {
+		for {
+			select {
+			case <-ctx.Done():
+				return nil
+			case found := <-ahead:
+				k.PeerAhead(found)
 			}
-			now, _ := c.membership.View().Find(m.Name)
-			lives := now.Incarnation == m.Incarnation
-			if !m.Cut || lives && !now.Cut {
-				return true
-			}
-			waits = waits || lives
 		}
-		if !waits || !ctxtime.Sleep(ctx, witnessPoll) {
+	})
+}
+
+// confirmedByPeer reports whether a conductor that was already serving when it was first seen has applied only entries of this log. That
+// it hears the leader proves nothing: the only voter of a pair leads from any folder.
+func (c *Conductor) confirmedByPeer(ctx context.Context, firstSeen *cluster.View) bool {
+	members := c.openLog().Members
+	for end := time.Now().Add(witnessWait); ; {
+		following, awaited := c.witnesses(firstSeen)
+		last := len(following)+awaited == 0 || time.Now().After(end)
+		var agreeing []string
+		if last || len(following) > 0 { // a peer that cannot confirm may still be ahead
+			agreeing = members.Agreeing(ctx)
+		}
+		switch {
+		case len(members.Ahead()) > 0:
+			return false
+		case slices.ContainsFunc(following, func(name string) bool { return slices.Contains(agreeing, name) }):
+			return true
+		case last || !ctxtime.Sleep(ctx, witnessPoll):
 			return false
 		}
 	}
+}
+
+// witnesses names the running peers that were serving when they were first seen and have followed a leader since, and counts those that
+// still wait for one. Members that start together need each other for a quorum, so they see each other before any of them serves.
+func (c *Conductor) witnesses(firstSeen *cluster.View) (following []string, awaited int) {
+	for _, m := range c.own(firstSeen).Members {
+		now, _ := c.membership.View().Find(m.Name)
+		switch {
+		case m.Name == c.cfg.Name, m.Joining, now.Incarnation != m.Incarnation:
+		case m.Cut && now.Cut:
+			awaited++
+		default:
+			following = append(following, m.Name)
+		}
+	}
+	return following, awaited
 }
 
 // notedLastRun reports whether the version that last ran under this name kept the folder's note. Every version registers at its start,

@@ -181,7 +181,7 @@ func (c *Conductor) joinLog(ctx context.Context, members *raftstore.Net) error {
 	store, err := raftstore.Begin(raftstore.Config{
 		Net: members, Dir: c.cfg.DataDir, Claim: c.claim, Name: c.cfg.Name, Incarnation: c.incarnation, Key: c.cfg.Key, Keys: c.cfg.Keys, Logger: c.log,
 		KeepKey: c.keys.Keep, KeysChanged: c.newKeys, DropKey: c.keys.Drop, Bounds: c.cfg.Bounds,
-		Repairing: c.noteRepair, Restart: c.cfg.Restart, RenewKeys: c.keys.RenewIn(c.cfg.DataDir), Stop: c.stopStart(ctx),
+		Repairing: c.noteRepair, Restart: c.cfg.Restart, Exit: c.cfg.Exit, RenewKeys: c.keys.RenewIn(c.cfg.DataDir), Stop: c.stopStart(ctx),
 	})
 	if err != nil {
 		return refused(err)

@@ -52,7 +52,7 @@ func TestWhatIsAppliedIsNeverCutOff(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := s.logs.DeleteRange(uint64(s.Applied()), last); err == nil || ended != 1 || !strings.Contains(said.String(), "move the data folder away") {
+	if err := s.logs.DeleteRange(uint64(s.Applied()), last); err == nil || ended != 1 || !strings.Contains(said.String(), "keep its data folder") {
 		t.Errorf("cutting off what is applied: %v, ended %d times, said\n%s", err, ended, said.String())
 	}
 	if now, err := s.logs.LastIndex(); err != nil || now != last {

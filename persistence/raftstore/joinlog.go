@@ -17,10 +17,7 @@ import (
 // joinLog waits until this member is part of a log with a leader, and has caught up. It logs what it waits for.
 func (s *Store) joinLog(servers []raft.Server) error {
 	if len(servers) == 1 { // a sole member need not wait for an election timeout
-		req := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
-		if err := s.network.TimeoutNow(s.id, raft.ServerAddress(s.id), req, &raft.TimeoutNowResponse{}); err != nil {
-			s.log.Debug("no early election", "err", err)
-		}
+		s.electNow()
 	}
 	had := s.known > 0
 	tell := time.NewTicker(5 * time.Second)
@@ -59,6 +56,14 @@ func (s *Store) joinLog(servers []raft.Server) error {
 			}
 		case <-time.After(20 * time.Millisecond):
 		}
+	}
+}
+
+// electNow has this member begin an election.
+func (s *Store) electNow() {
+	req := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	if err := s.network.TimeoutNow(s.id, raft.ServerAddress(s.id), req, &raft.TimeoutNowResponse{}); err != nil {
+		s.log.Debug("no early election", "err", err)
 	}
 }
 

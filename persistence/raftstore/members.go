@@ -27,6 +27,8 @@ type Members struct {
 	incompatible incompatiblePeers
 	handing      atomic.Bool // the only vote is being given away
 	refused      chan string // capacity 1: why the leader refuses this member
+	ahead        chan string // see Ahead
+	foundAhead   sync.Map    // its keys are the ids of the members that ahead has named
 	history      history
 	laggards     map[raft.ServerID]laggard   // belongs to care
 	waiting      *waitingReport              // what this member tells those that it asks, while its port does not answer; nil = it answers

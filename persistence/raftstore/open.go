@@ -85,7 +85,7 @@ func newStore(cfg Config) (*Store, *state.Codec, error) {
 		return nil, nil, err
 	}
 	s := &Store{cfg: cfg, dir: datadir.Folder(cfg.Dir), log: cfg.Logger, loaded: make(chan struct{}), process: rand.Uint64()} // distinguishes processes
-	s.Keys, s.Members = &Keyring{s: s}, &Members{s: s, refused: make(chan string, 1)}
+	s.Keys, s.Members = &Keyring{s: s}, &Members{s: s, refused: make(chan string, 1), ahead: make(chan string, mostAhead)}
 	s.compactor, s.lookNow = newCompactor(s), make(chan struct{}, 1)
 	s.repairs.s, s.repairs.wake, s.repairs.check.wake = s, make(chan struct{}, 1), make(chan struct{}, 1)
 	s.Versions = newVersions(s)

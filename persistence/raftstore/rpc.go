@@ -35,6 +35,8 @@ const (
 	callRuling  = 7 // a ruling in JSON; answered with nothing
 	callTerm    = 8 // nothing; answered with a testimony (witness.go)
 
+	callDiverged = 9 // the MemberStatus of a member that ends because of the leader's log; answered with nothing
+
 	callProposeInLine = 16 // a fair.Line and an entry, for leaders that know cluster version 3; answered like callPropose
 )
 
@@ -251,6 +253,14 @@ func (p *port) serve(c net.Conn) {
 			var r ruling
 			if json.Unmarshal(body, &r) == nil {
 				p.s.background.Go(func() { p.s.repairs.obey(r); reply(corr, nil) })
+			}
+		case callDiverged:
+			var st MemberStatus
+			if json.Unmarshal(body, &st) == nil {
+				p.s.background.Go(func() {
+					p.s.Members.refuseDiverged(p.s.life, st)
+					reply(corr, nil)
+				})
 			}
 		case callEvict:
 			name := string(body)

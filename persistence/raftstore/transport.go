@@ -34,6 +34,7 @@ type transport struct {
 	activity  *broadcast.Event // see Store
 	rollCalls *rollCalls       // likewise
 	leads     func() bool
+	isAhead   func(raft.ServerID) bool
 	renew     func(snapshot uint64) bool // takes a snapshot if more has been applied than that one holds, and reports whether it did
 	overdue   time.Duration              // how long after a member's answer to a heartbeat its next one is overdue
 	pipelines sync.Map                   // the open *pipeline of each raft.ServerID
@@ -56,7 +57,7 @@ func newTransport(p *port, c *raft.Config) *transport {
 	}
 	return &transport{
 		logs: p.s.logs, ending: p.ending, activity: &p.s.activity, rollCalls: &p.s.rollCalls,
-		leads: leads, renew: renew, electionTimeout: electionTimeout, overdue: heartbeatGap(c.HeartbeatTimeout) * 3 / 2,
+		leads: leads, isAhead: p.s.Members.isAhead, renew: renew, electionTimeout: electionTimeout, overdue: heartbeatGap(c.HeartbeatTimeout) * 3 / 2,
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 			Stream: partingLayer{layer{p}, p.s}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
 		}),
@@ -113,7 +114,10 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, q
 	return nil
 }
 
-var errSnapshotRenewed = errors.New("the member's log goes beyond the snapshot, so it gets a newer one")
+var (
+	errSnapshotRenewed = errors.New("the member's log goes beyond the snapshot, so it gets a newer one")
+	errMemberAhead     = errors.New("the member has applied entries that this log lacks, so it gets no snapshot")
+)
 
 // InstallSnapshot implements raft.Transport. It sends nothing to a member whose log reaches the snapshot already. Raft does not know that
 // after a batch was delivered in part or an answer was lost, and a member that installs a snapshot older than its log refuses all entries.
@@ -126,6 +130,9 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	if held.Success {
 		*r = raft.InstallSnapshotResponse{RPCHeader: held.RPCHeader, Term: held.Term, Success: true}
 		return nil
+	}
+	if held.LastLog > q.LastLogIndex && t.isAhead(id) {
+		return errMemberAhead
 	}
 	if held.LastLog > q.LastLogIndex && t.renew(q.LastLogIndex) { // it may have cut that entry off its own log
 		return errSnapshotRenewed

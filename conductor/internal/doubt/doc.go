@@ -13,7 +13,7 @@
 //
 // # Concurrency
 //
-// Trust, RestartedAt and Contradicted may be called from any goroutine, and do not block.
+// Trust, RestartedAt, Contradicted and PeerAhead may be called from any goroutine, and do not block.
 //
 // # Failure
 //

@@ -81,6 +81,13 @@ func (k *Keeper) Contradicted(n *node.Node, what string) {
 	k.add(news)
 }
 
+// PeerAhead raises doubt because another conductor has applied entries that the log lacks.
+func (k *Keeper) PeerAhead(found string) {
+	news := k.restart(true)
+	k.note(news, Ahead, found)
+	k.add(news)
+}
+
 // current is the record with the pending findings. Those are read first, because they are dropped only after their commit.
 func (k *Keeper) current() *Record {
 	if news := k.pending.Load(); news != nil {

@@ -21,6 +21,7 @@ type Kind string
 const (
 	Copied   Kind = "copied"   // the data folder is a copy
 	Rewound  Kind = "rewound"  // the log ends before a revision that this folder has seen
+	Ahead    Kind = "ahead"    // another conductor has applied entries that the log lacks
 	Downtime Kind = "downtime" // the conductor has not run for a long time
 	Boot     Kind = "boot"     // a machine runs after a boot that the log does not know
 )
