@@ -26,6 +26,7 @@ import (
 	"ferrite/httpapi"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/config"
+	"ferrite/internal/logqueue"
 	"ferrite/internal/prose"
 	"ferrite/internal/sso"
 	"ferrite/internal/urlhosts"
@@ -62,6 +63,8 @@ type Config struct {
 	Waiting func(c *Conductor, missing string)
 	// Restart replaces the process with a new one, which repairs the data folder; nil = the process exits.
 	Restart func()
+	// LogOutput is the queue that Logger writes to, for the metrics; may be nil.
+	LogOutput *logqueue.Queue
 	// Exit ends the process at once, as after a failed write; nil = os.Exit.
 	Exit func(code int)
 	// ListenTCP opens the ports of the API, the boot server and the log, so that tests can run on a fake clock; nil = net.Listen.

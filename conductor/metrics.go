@@ -119,6 +119,7 @@ var ageBuckets = []float64{1, 2, 5, 10, 20, 45, 60, 90, 120, 300, 900}
 func (c *Conductor) ownMetrics(s scrape) {
 	s.add("conductor_info", "This conductor.", 1, prometheus.Labels{"name": c.cfg.Name, "version": c.cfg.Version, "go": runtime.Version()})
 	c.troubleMetrics(s)
+	c.logOutputMetrics(s)
 	at := c.stage.Load()
 	if at < joining {
 		return // there is no log to report on
@@ -157,6 +158,14 @@ func (c *Conductor) ownMetrics(s scrape) {
 	s.add("ironic_power_sync_nodes", "Nodes that take part in the power sync (Ironic's PowerSyncNodesCount).", float64(breakers["closed"]+breakers["failing"]), nil)
 	s.add("ironic_power_sync_recovery_nodes", "Nodes whose BMC is given up and tried again (Ironic's PowerSyncRecoveryNodeCount).", float64(breakers["open"]), nil)
 	s.add("conductor_notify_lag_seconds", "For how long NATS has not confirmed the notifications that it was given.", lagging(f.bus).Seconds(), nil)
+}
+
+// logOutputMetrics sends the figures of the log's output, which cannot report its own trouble.
+func (c *Conductor) logOutputMetrics(s scrape) {
+	output := c.cfg.LogOutput.Stats()
+	s.add("conductor_log_delay_seconds", "How long the oldest line has waited for the log's output.", output.Delay.Seconds(), nil)
+	s.add("conductor_log_dropped_total", "Log lines that were dropped because the output was blocked or closed, audit lines included.", float64(output.Dropped.Audit+output.Dropped.Other), nil)
+	s.add("conductor_log_audit_dropped_total", "Audit lines among the dropped ones.", float64(output.Dropped.Audit), nil)
 }
 
 // requestMetrics sends the histograms of BMC request times.

@@ -157,6 +157,13 @@ groups:
         annotations:
           summary: '{{ $value }} conductors are missing'
           description: 'Their nodes are with the others; one more loss may be one too many. `ferrite cluster members` says who is missing and what may still be lost. Start them, or replace and evict them.'
+      - alert: FerriteLogBlocked
+        expr: 'conductor_log_delay_seconds > 10 or increase(conductor_log_dropped_total[15m]) > 0'
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: 'the log output of {{ $labels.instance }} is blocked or closed'
+          description: 'The conductor keeps working, but may lose audit lines. Resume what reads its log. If that has ended, restart the conductor.'
       - alert: FerriteCutOff
         expr: 'conductor_raft_contact_age_seconds > 5 unless on (job, instance) conductor_disk_trouble{kind="hung"} == 1'
         for: 1m

@@ -447,3 +447,21 @@ tests:
             exp_annotations:
               summary: 'the data folder may be older than the machines'
               description: 'Nothing is erased, deployed, reset or switched off by force. Read `ferrite doubt show`, then run `ferrite doubt lift`: docs/BACKUP.md.'
+  - interval: 1m
+    input_series:
+      - {series: 'conductor_log_delay_seconds{instance="c1"}', values: '0 0 0 30 90'}
+      - {series: 'conductor_log_dropped_total{instance="c1"}', values: '0x4'}
+      - {series: 'conductor_log_dropped_total{instance="c2"}', values: '0 0 0 5 9'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: FerriteLogBlocked, exp_alerts: []}
+      - eval_time: 4m
+        alertname: FerriteLogBlocked
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: c1}
+            exp_annotations:
+              summary: 'the log output of c1 is blocked or closed'
+              description: 'The conductor keeps working, but may lose audit lines. Resume what reads its log. If that has ended, restart the conductor.'
+          - exp_labels: {severity: warning, instance: c2}
+            exp_annotations:
+              summary: 'the log output of c2 is blocked or closed'
+              description: 'The conductor keeps working, but may lose audit lines. Resume what reads its log. If that has ended, restart the conductor.'

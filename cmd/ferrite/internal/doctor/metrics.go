@@ -61,6 +61,9 @@ var figureRows = []struct {
 	grave                    bool
 }{
 	{"disk", "conductor_disk_low", "changes are refused for lack of disk space (%d)", "make room in the data folder's file system; the conductor recovers automatically", true},
+	{"log output", "conductor_log_delay_seconds", "blocked for %d s: lines wait in memory", "resume or restart what reads the conductor's log, such as journald", false},
+	{"lost log lines", "conductor_log_dropped_total", "%d were dropped since the start", "check what reads the conductor's log; if that has ended, restart the conductor", false},
+	{"lost audit lines", "conductor_log_audit_dropped_total", "%d were dropped since the start", "\"ferrite node timeline\" still shows the requests to each node", false},
 	{"lost notifications", "conductor_notify_dropped_total", "%d were dropped from the full outbox since the start", "consumers must read the nodes again; raise outbox_max_mb", false},
 	{"refused notifications", "conductor_notify_refused_total", "%d were too big for NATS since the start", "raise max_payload there", false},
 	{"overload", "conductor_requests_shed_total", "%d requests were refused since the start because too many waited", "check what clients do, then max_waiting_requests and the disk", false},

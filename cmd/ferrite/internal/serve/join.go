@@ -34,7 +34,7 @@ func joinByToken(c *cobra.Command) error {
 	}
 	host, port, _ := net.SplitHostPort(s.String("gossip_listen"))
 	n.Name, n.Address, n.GossipPort = cmp.Or(s.String("name"), conductor.Defaults().Name), cmp.Or(s.String("advertise_address"), host), port
-	log := logSettings(s, os.Stderr, &slog.LevelVar{})
+	log := slog.New(logSettings(s, &slog.LevelVar{})(os.Stderr))
 	log.Info("asking the cluster for keys and settings", "url", cmdutil.WithoutPassword(n.URL))
 	omitted, err := n.Join(c.Context())
 	if err != nil {

@@ -5,7 +5,6 @@ package serve
 
 import (
 	"crypto/tls"
-	"io"
 	"log/slog"
 	"strings"
 	"sync"
@@ -99,17 +98,4 @@ func setLevel(v *slog.LevelVar, s *config.Config) {
 	var level slog.Level
 	_ = level.UnmarshalText([]byte(s.String("log_level"))) // checked by package config
 	v.Set(level)
-}
-
-// logSettings makes the logger that the settings ask for.
-func logSettings(s *config.Config, w io.Writer, level *slog.LevelVar) *slog.Logger {
-	setLevel(level, s)
-	switch s.String("log_format") {
-	case "json":
-		return slog.New(slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level}))
-	case "text":
-		return slog.New(ui.NewTextHandler(w, level, ui.PaletteFor(w)))
-	default:
-		return ui.NewLogger(w, level)
-	}
 }

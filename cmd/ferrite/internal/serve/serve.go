@@ -18,7 +18,6 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/sdnotify"
 	"ferrite/cmd/ferrite/internal/settings"
-	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor"
 	"ferrite/internal/textfile"
 )
@@ -53,7 +52,7 @@ the htpasswd file are reread whenever they change.`,
 	return c
 }
 
-func serve(c *cobra.Command, env *cmdutil.Env) error {
+func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	if err := joinByToken(c); err != nil {
 		return err
 	}
@@ -70,9 +69,11 @@ func serve(c *cobra.Command, env *cmdutil.Env) error {
 		return err
 	}
 	level := &slog.LevelVar{}
-	log := logSettings(s, ui.WithPriorities(os.Stderr), level)
+	output := openOutput(s, level)
+	defer func() { closeOutput(output, err) }()
+	log := slog.New(output.Handler())
 	slog.SetDefault(log) // for libraries that log without being asked
-	cfg.Logger = log
+	cfg.Logger, cfg.LogOutput = log, output
 	for _, what := range s.Taken() {
 		log.Info("Ironic's option " + what)
 	}
@@ -86,7 +87,7 @@ func serve(c *cobra.Command, env *cmdutil.Env) error {
 		textfile.Tell(log, f.Setting, f.File, f.Remarks)
 	}
 	ctx := c.Context()
-	cfg.Restart = restarter(ctx, log)
+	cfg.Restart, cfg.Exit = restarter(ctx, log, output), exiter(output)
 	hangups := make(chan struct{}, 1) // one pending signal is enough: its reload reads the newest file
 	hangup := func() {
 		select {

@@ -13,12 +13,14 @@ import (
 	"sync"
 )
 
-// NewLogger writes JSON lines, or readable ones when w is a terminal.
-func NewLogger(w io.Writer, level slog.Leveler) *slog.Logger {
-	if IsTerminal(w) {
-		return slog.New(NewTextHandler(w, level, PaletteFor(w)))
+// LogFormat returns the maker of handlers for lines that end up in out. The format is "json", "text", or else text only on a terminal.
+func LogFormat(out io.Writer, format string, level slog.Leveler) func(io.Writer) slog.Handler {
+	automatic := format != "json" && IsTerminal(out)
+	if format == "text" || automatic {
+		colour := PaletteFor(out)
+		return func(w io.Writer) slog.Handler { return NewTextHandler(w, level, colour) }
 	}
-	return slog.New(slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level}))
+	return func(w io.Writer) slog.Handler { return slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level}) }
 }
 
 // textHandler is a human-readable slog.Handler: "15:04:05 WARN message key=value".
