@@ -14,6 +14,7 @@ import (
 
 	"ferrite/actors/internal/permit"
 	"ferrite/internal/fair"
+	"ferrite/internal/wallclock"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/rules"
@@ -363,6 +364,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 	if _, ok := m.(node.Activated); ok {
 		env.Facts.Outdated = a.f.outdated(a.n)
 	}
+	env.Facts.Skipped = wallclock.Skipped
 	env.Quiet = a.n != nil && a.n.Fenced == a.fence && !time.Now().Before(a.quiet)
 	if a.f.cfg.Groups != nil {
 		env.Policy.Groups = a.f.cfg.Groups()

@@ -10,6 +10,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/internal/config"
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
@@ -58,7 +59,7 @@ type Config struct {
 	Members func() []node.Owner
 	// Do asks the owner of any node; nil = all nodes are ours.
 	Do    func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error)
-	Clock func() time.Time // wall clock for humans; nil = time.Now
+	Clock func() time.Time // wall clock for humans; nil = wallclock.Now
 	// OnEffect sees each effect before it is performed; nil = nobody does.
 	OnEffect func(*node.Node, node.Effect)
 
@@ -74,7 +75,7 @@ func (c Config) Defaults() Config {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	if c.Clock == nil {
-		c.Clock = time.Now
+		c.Clock = wallclock.Now
 	}
 	if c.Wanted == nil {
 		c.Wanted = func(*node.Node) bool { return true }

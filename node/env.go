@@ -69,6 +69,7 @@ func NewPolicy() Policy { return Policy{Valid: 10 * time.Second} }
 
 // Facts is what the node's driver says about it, computed by the caller before Step: pure, without asking the BMC.
 type Facts struct {
+	Skipped           ClockSteps      // of this conductor's clock
 	Now               time.Time       // for the protections that end by time; Step takes it from Env
 	PowerInvalid      string          // why driver_info cannot work for power, "" = valid
 	ManagementInvalid string          // likewise for management

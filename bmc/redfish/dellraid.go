@@ -13,6 +13,7 @@ import (
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/raid"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 )
 
@@ -73,7 +74,7 @@ func (m *machine) dellPreparations(changes []node.StepSpec) (steps []node.StepSp
 // awaitRealTime waits until the Lifecycle Controller accepts RAID changes. It keeps the lock, because the query is a POST and needs
 // a permit.
 func (m *machine) awaitRealTime(object) (*node.Learned, error) {
-	began := time.Now()
+	began := wallclock.Now()
 	if m.node.Intent != nil { // the step runs again under each new permit
 		began = m.node.Intent.Phased
 	}
@@ -92,7 +93,7 @@ func (m *machine) awaitRealTime(object) (*node.Learned, error) {
 		if err != nil || status == "Ready" {
 			return nil, err
 		}
-		if time.Since(began) > realTimeWait || !ctxtime.Sleep(m.ctx, m.cfg.Pause) {
+		if wallclock.Since(began) > realTimeWait || !ctxtime.Sleep(m.ctx, m.cfg.Pause) {
 			return nil, m.invalid("The RAID controller of node %s is %.40q after %s: wanted Ready. Check the iDRAC's job queue.", m.node.UUID, status, realTimeWait)
 		}
 	}

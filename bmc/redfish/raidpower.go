@@ -5,10 +5,10 @@ package redfish
 
 import (
 	"slices"
-	"time"
 
 	"ferrite/bmc/redfish/internal/raid"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 )
 
@@ -62,7 +62,7 @@ func (m *machine) bootIntoSetup() {
 
 // justStarted reports whether Ferrite has switched the machine so recently that its firmware may still be looking for devices.
 func (m *machine) justStarted() bool {
-	return time.Since(m.node.SwitchedAt()) < storageTime && !m.booted()
+	return wallclock.Since(m.node.SwitchedAt()) < storageTime && !m.booted()
 }
 
 // booted reports whether the firmware has found all devices: the BMC says so, or an agent runs.

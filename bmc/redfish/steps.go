@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 	"ferrite/node/gate"
 )
@@ -194,7 +195,7 @@ func waited(n *node.Node) time.Duration {
 	if n.Paused == nil {
 		return 0
 	}
-	return max(0, time.Since(n.Paused.Phased))
+	return max(0, wallclock.Since(n.Paused.Phased))
 }
 
 // within reports whether the step had waited less than d when the call began, so that a timeout rests on a reading made after it.

@@ -14,6 +14,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 )
 
@@ -96,7 +97,8 @@ func tell(ctx context.Context, a *agent.Agent, name string, params map[string]an
 // command is tell for commands that change the machine: every try needs the permit (S10). A renewed permit starts the step again, so the
 // time limit counts from the phase.
 func command(ctx context.Context, a *agent.Agent, c bmc.StepCall, name string, params map[string]any) (agent.Command, error) {
-	return tellUntil(ctx, a, c.Permit, c.Node.Intent.Phased.Add(busyMost), name, params)
+	left := busyMost - wallclock.Since(c.Node.Intent.Phased)
+	return tellUntil(ctx, a, c.Permit, time.Now().Add(left), name, params)
 }
 
 func tellUntil(ctx context.Context, a *agent.Agent, p bmc.Permit, end time.Time, name string, params map[string]any) (agent.Command, error) {

@@ -16,6 +16,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 )
 
@@ -41,7 +42,7 @@ func (r *runner) explained(ctx context.Context, a *agent.Agent, n *node.Node, c 
 		cause = fmt.Sprintf("the image's checksum is %s, expected %s: fix the checksum or the image", abbreviate(m[2], m[1]), abbreviate(m[1], m[2]))
 		sum = m[1] + ", found " + m[2]
 	}
-	text := fmt.Sprintf("%s%safter %.0f s", cause, node.DetailsMark, max(time.Since(i.Phased), 0).Seconds())
+	text := fmt.Sprintf("%s%safter %.0f s", cause, node.DetailsMark, max(wallclock.Since(i.Phased), 0).Seconds())
 	if i.Steps[0].Step == "write_image" {
 		if !strings.Contains(cause, source) {
 			text += ", image " + source

@@ -15,6 +15,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
 	"ferrite/deploy/instance"
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 )
 
@@ -100,7 +101,7 @@ func (r *runner) installBootLoader(ctx context.Context, a *agent.Agent, c bmc.St
 
 // bootLoaderOverdue bounds install_bootloader, which can hang in the firmware while the agent's heartbeats go on.
 func bootLoaderOverdue(n *node.Node, c agent.Command) error {
-	if c.Name != "install_bootloader" || c.Ended() || n.Paused == nil || time.Since(n.Paused.Phased) < bootLoaderTimeout {
+	if c.Name != "install_bootloader" || c.Ended() || n.Paused == nil || wallclock.Since(n.Paused.Phased) < bootLoaderTimeout {
 		return nil
 	}
 	return fmt.Errorf("install_bootloader has not ended after %s: check the machine's console", bootLoaderTimeout)

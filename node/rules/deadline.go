@@ -22,7 +22,7 @@ func (s *step) wait(i *node.Intent) {
 	}
 	i.Till = time.Time{}
 	if i.Waits.ForInstaller() {
-		i.Till = installerDeadline(s.n, i, s.env.Now)
+		i.Till = s.installerDeadline(i)
 	} else if limit := s.patience(i); limit > 0 {
 		i.Till = s.env.Now.Add(limit)
 	} else if i.Stop {
@@ -64,13 +64,13 @@ func (s *step) waited(p *node.Intent) (node.Decision, error) {
 	switch {
 	case !late && s.mine(n.Owner):
 		return node.Decision{}, nil
+	case late && s.lateByClockStep(*p):
+		p.Till = time.Time{}
+		return s.waitAgain(p)
 	case late && awaitsHeartbeat && s.mine(n.Owner):
 		return s.agentNeverHeard()
 	case !late, (n.Maintenance || !s.mine(n.Owner)) && !p.Stop: // in maintenance heartbeats start no work, so the agent is not to blame
-		p.Unreachable = time.Time{}
-		s.wait(p)
-		s.look(p)
-		return s.commit()
+		return s.waitAgain(p)
 	case p.Stop:
 		return s.failFlow("", "%s was aborted: step %s.%s did not end in time, and may still be running.", n.ProvisionState.Flow().Title, p.UnderWay().Interface, p.UnderWay().Step)
 	case p.Waits == node.WaitInstallerEnd:
@@ -86,4 +86,20 @@ func (s *step) waited(p *node.Intent) (node.Decision, error) {
 	}
 	n.AgentStart = 0 // the next attempt gets the full time
 	return s.failFlow("", "Timeout reached while waiting for %s (phase %q) since %s: %s.", p.Waits, placeOf(p), p.Phased.UTC().Format(time.RFC3339), s.lastSign(p))
+}
+
+// waitAgain gives a paused operation its full time, and polls its step.
+func (s *step) waitAgain(p *node.Intent) (node.Decision, error) {
+	p.Unreachable = time.Time{}
+	s.wait(p)
+	s.look(p)
+	return s.commit()
+}
+
+// lateByClockStep reports whether a missed deadline may have been set before a step of the clock. The record does not say when it was set,
+// but one that is set after the step cannot pass until a whole wait later.
+func (s *step) lateByClockStep(p node.Intent) bool {
+	p.Till = time.Time{}
+	s.wait(&p)
+	return p.Till.After(s.env.Now) && s.env.Facts.SteppedWithin(p.Till.Sub(s.env.Now))
 }

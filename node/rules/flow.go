@@ -189,7 +189,7 @@ func (s *step) awaitsFileLocked(i *node.Intent, m *node.Done) bool {
 	if _, pauses := node.Next(s.n.ProvisionState, "wait"); pauses || m.Task == "" || m.Err != "" || p.Step == nil || !p.Step.PreparesFile() {
 		return false
 	}
-	if s.env.Now.Sub(i.Since) >= longestLockedWait {
+	if s.env.Since(i.Since) >= longestLockedWait {
 		m.Task, m.Err = "", fmt.Sprintf("the file is not ready after %s", longestLockedWait)
 		return false
 	}

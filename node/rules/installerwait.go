@@ -120,17 +120,19 @@ func installerWatched(f *node.Facts, n *node.Node, m node.Done) (_ node.Done, ov
 		in.KeepIn(n)
 		return node.Done{}, true
 	}
-	return node.Done{}, p.Waits == node.WaitInstallerEnd && !f.Now.Before(p.Till)
+	settled := !f.Now.Before(p.Till) && !f.SteppedWithin(in.Settle)
+	return node.Done{}, p.Waits == node.WaitInstallerEnd && settled
 }
 
 // installerDeadline returns the deadline of a wait that begins, or that a new owner takes over. That of the installation counts from
 // the request, by another conductor's clock perhaps, so it is kept within bounds by this one's.
-func installerDeadline(n *node.Node, i *node.Intent, now time.Time) time.Time {
-	in, _ := n.Installation()
+func (s *step) installerDeadline(i *node.Intent) time.Time {
+	in, _ := s.n.Installation()
 	if i.Waits == node.WaitInstallerEnd {
-		return now.Add(in.Settle)
+		return s.env.Now.Add(in.Settle)
 	}
-	return now.Add(min(max(i.Since.Add(in.Timeout).Sub(now), callGrace), in.Timeout))
+	left := in.Timeout - s.env.Since(i.Since)
+	return s.env.Now.Add(min(max(left, callGrace), in.Timeout))
 }
 
 // interruptInstaller notes a power request that may switch the machine off during an installation.

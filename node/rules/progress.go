@@ -40,7 +40,7 @@ func (s *step) saw(sign node.Sign) {
 // lookedUp learns how long this machine takes from fetching the ramdisk to the lookup.
 func (s *step) lookedUp() {
 	if i := cmp.Or(s.n.Paused, s.n.Intent); i != nil && i.Seen.Stage == node.BootRamdisk {
-		s.n.AgentStart = max(s.env.Now.Sub(i.Seen.At), 0)
+		s.n.AgentStart = max(s.env.Since(i.Seen.At), 0)
 		s.saw(node.Sign{Stage: node.BootLookup, From: i.Seen.From, At: s.env.Now})
 	}
 }
@@ -48,7 +48,7 @@ func (s *step) lookedUp() {
 // lastSign says what was last seen of the machine, and what to check.
 func (s *step) lastSign(p *node.Intent) string {
 	info, next := s.n.DriverInternalInfo, "lookup"
-	since := func(t time.Time) string { return fmt.Sprintf("%.0f s", s.env.Now.Sub(t).Seconds()) }
+	since := func(t time.Time) string { return fmt.Sprintf("%.0f s", s.env.Since(t).Seconds()) }
 	beat := s.n.LastHeartbeat()
 	if s.n.Inspects() {
 		next = "inventory"

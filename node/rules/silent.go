@@ -34,7 +34,7 @@ func (s *step) stillRunning(p *node.Intent) (node.Decision, error) {
 // pollFailed decides whether an agent that did not answer a poll is lost. One failure proves nothing, since the agent may be busy.
 // Heartbeats extend the deadline, so an agent that sends them but answers no poll needs a limit of its own.
 func (s *step) pollFailed(p *node.Intent, m node.Done) (node.Decision, error) {
-	limit, failing := s.patience(p), s.env.Now.Sub(p.Unreachable)
+	limit, failing := s.patience(p), s.env.Since(p.Unreachable)
 	switch {
 	case s.n.Maintenance: // an operator may be working on the machine
 	case !p.Sought.IsZero() && !m.Deaf: // a restarted agent without a token opens no port

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -57,7 +58,7 @@ type decoded struct {
 // NewKeeper returns a Keeper. Nothing is read or written until Judge.
 func NewKeeper(cfg Config) *Keeper {
 	k := &Keeper{cfg: cfg, wake: make(chan struct{}, 1)}
-	k.awake.Store(time.Now().UnixNano())
+	k.awake.Store(wallclock.Now().UnixNano())
 	return k
 }
 
@@ -142,7 +143,7 @@ func (k *Keeper) interval() time.Duration {
 // noticePause treats a jump of the wall clock as a start. A virtual machine that is resumed from a snapshot of its memory shows no other
 // sign. Running peers would bring the log up to date, so it counts only for a conductor that is alone.
 func (k *Keeper) noticePause() {
-	was, now := k.awake.Load(), time.Now().UnixNano()
+	was, now := k.awake.Load(), wallclock.Now().UnixNano()
 	pause := time.Duration(now-was) - k.interval()
 	if pause <= briefDowntime && !k.tooLong(pause) {
 		return
@@ -161,7 +162,7 @@ func (k *Keeper) noticePause() {
 func (k *Keeper) Run(ctx context.Context) error {
 	for {
 		k.noticePause()
-		k.awake.Store(time.Now().UnixNano())
+		k.awake.Store(wallclock.Now().UnixNano())
 		pause := ctxtime.ToBeat(k.interval())
 		if k.flush(ctx) != nil { // the store reports why it takes no writes
 			pause = commitPause

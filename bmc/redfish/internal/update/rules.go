@@ -13,6 +13,7 @@ import (
 
 	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 )
 
@@ -33,7 +34,9 @@ type Rules struct {
 	Activation time.Duration
 }
 
-func (r Rules) lasted(since time.Time, d time.Duration) bool { return r.Now.Sub(since) >= r.Scale(d) }
+func (r Rules) lasted(since time.Time, d time.Duration) bool {
+	return r.Now.Sub(since)-wallclock.Skipped(since) >= r.Scale(d)
+}
 
 // Flashes reports whether a task writes firmware.
 func Flashes(t *node.BMCTask) bool {
