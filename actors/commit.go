@@ -40,6 +40,7 @@ func (a *nodeActor) submit(c actor.Context, p *pending) {
 	a.recordTimeline(&tx, p)
 	redeem(&tx, p.c)
 	tx.Reserve = !p.bringsData()
+	tx.OnLowDisk = a.switchesPower(p)
 	a.propose(c, p, tx)
 }
 

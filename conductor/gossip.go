@@ -94,7 +94,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	}
 	return &raftstore.Net{
 		Dial: dial, Listener: raft, Address: c.logAddress, Live: c.liveNames, Bootstrap: begin, TLS: c.security(), Stop: starting.Done(), Version: c.cfg.Version,
-		Patience: founding.Patience[x.Profile], Settings: settings, Differ: c.agreed().Differ, Stranded: c.stranded, Founders: founders,
+		Patience: founding.Patience[x.Profile], Settings: settings, Differ: c.agreed().Differ, Stranded: c.stranded, LowDisks: c.lowDisks, Founders: founders,
 		Outdated: func(name string) bool { return c.membership.View().IsOutdated(name) },
 	}, nil
 }
@@ -144,6 +144,24 @@ func (c *Conductor) stranded() (empty, leaderless []string) {
 		}
 	}
 	return empty, leaderless
+}
+
+// lowDisks implements raftstore.Net.LowDisks from gossip.
+func (c *Conductor) lowDisks() (names []string) {
+	for _, m := range c.membership.View().Members {
+		if m.Full {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+// fullDisks implements httpapi.Config.FullDisks.
+func (c *Conductor) fullDisks() []string {
+	if log := c.openLog(); log != nil {
+		return log.Members.FullDisks()
+	}
+	return nil
 }
 
 func (c *Conductor) agreed() agreement.Settings { return agreement.Of(&c.cfg.Policy) }

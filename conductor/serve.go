@@ -66,6 +66,7 @@ func (c *Conductor) makeAPI() error {
 		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
 		Children:   func(uuid string) []string { return c.fleet.Family.Children(uuid) },
 		Preflight:  c.preflight(),
+		FullDisks:  c.fullDisks,
 		TokenStore: &c.shelf, Lineage: c.lineage, VolumeUsers: c.cfg.Direct.VolumeUsers,
 		Holders: func(n *node.Node, i node.Identity) []*node.Node { return c.sharedBMCs.Holders(n, i) },
 	})
@@ -157,7 +158,7 @@ func (c *Conductor) register(ctx context.Context) error {
 	}
 	switch err := put(ctx); {
 	case errors.Is(err, persistence.ErrDiskLow):
-		c.log.Error("the disk is nearly full: this conductor answers readers and changes nothing until there is room", "dir", c.cfg.DataDir)
+		c.log.Error("the disk is nearly full: this conductor answers readers and takes only power commands until there is room", "dir", c.cfg.DataDir)
 		later, stop := context.WithCancel(context.Background())
 		done := make(chan struct{})
 		go func() {

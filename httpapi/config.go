@@ -205,6 +205,8 @@ type Config struct {
 	VolumeUsers func() func(n *node.Node, disk map[string]any) *node.Node
 	// AutoCleans reports whether the settings have a node cleaned automatically; nil = they do.
 	AutoCleans func(*node.Node) bool
+
+	FullDisks func() []string // names the conductors whose disks leave the log without a majority; may be nil
 }
 
 func (c Config) withDefaults() Config {

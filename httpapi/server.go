@@ -87,7 +87,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s.encoded.Placement, s.encoded.MaxBytes = cfg.Placement, func() int64 { return s.gate.Limits().CachedBytes }
-	s.replica = &replica.Checker{Log: cfg.Reader, Wait: s.cfg.ReadWait, StaleAfter: s.cfg.StaleAfter, Started: s.began, Life: s.life, Logger: s.cfg.Logger}
+	s.replica = &replica.Checker{Log: cfg.Reader, Wait: s.cfg.ReadWait, StaleAfter: s.cfg.StaleAfter, Started: s.began, Life: s.life, Logger: s.cfg.Logger, FullDisks: cfg.FullDisks}
 	s.watches = watch.NewHub(s.life, watch.Config{Changes: cfg.Changes, Position: s.position, OwnerOf: s.ownerOf, Limits: s.gate.Limits, Logger: s.cfg.Logger})
 	s.requests.New = func() any { return &request{s: s} }
 	if s.auth, err = s.strategy(); err != nil {

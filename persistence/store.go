@@ -62,6 +62,8 @@ type Tx struct {
 	Reserve bool
 	// Line says where it waits while the log is behind (Q1). Only transactions of one line keep their order.
 	Line fair.Line
+	// OnLowDisk lets a small entry that an emergency may need use the space below the disk's watermark.
+	OnLowDisk bool
 }
 
 // Outgoing is an event as the outbox hands it to a publisher, in order of (Rev, Index).

@@ -71,7 +71,7 @@ func fill(t *testing.T, dir string, leave uint64) string {
 	return f.Name()
 }
 
-// TestFullDisk fills the disk: changes are refused with the reason, reads and power readings continue, and when there is room
+// TestFullDisk fills the disk: changes are refused with the reason, reads and single power commands continue, and when there is room
 // again everything resumes by itself.
 func TestFullDisk(t *testing.T) { // R4
 	t.Parallel()
@@ -83,18 +83,14 @@ func TestFullDisk(t *testing.T) { // R4
 	if s.metric("conductor_disk_free_bytes") == 0 || s.metric("conductor_disk_low") != 0 {
 		t.Errorf("free %v, low %v", s.metric("conductor_disk_free_bytes"), s.metric("conductor_disk_low"))
 	}
-	filler := fill(t, s.p.inside(s.dir), 32<<20)
+	filler := fill(t, s.p.inside(s.dir), 48<<20) // between the two marks
 	body := map[string]any{"driver": "fake-hardware"}
 	testwait.Until(t, "changes to be refused", func() bool {
 		code, doc := s.call("POST", "/v1/nodes", body)
 		return code == http.StatusServiceUnavailable && strings.Contains(fmt.Sprint(doc), "the disk is nearly full")
 	})
-	if code, doc := s.call("PUT", "/v1/nodes/n1/states/power", map[string]any{"target": "power off"}); code != http.StatusServiceUnavailable {
-		t.Errorf("power off without room for its intent: %d %v", code, doc)
-	}
-	if got := s.node("n1")["power_state"]; got != "power on" {
-		t.Errorf("power state %v", got)
-	}
+	s.power("n1", "power off")
+	s.await("n1", power("power off"))
 	before := f.get(0)["polls"].(float64)
 	testwait.Until(t, "power readings to go on", func() bool { return f.get(0)["polls"].(float64) > before+3 })
 	if s.metric("conductor_disk_low") != 1 {
@@ -104,8 +100,6 @@ func TestFullDisk(t *testing.T) { // R4
 		t.Fatal(err)
 	}
 	testwait.Until(t, "changes to be taken again", func() bool { code, _ := s.call("POST", "/v1/nodes", body); return code == http.StatusCreated })
-	s.power("n1", "power off")
-	s.await("n1", power("power off"))
 	if got := fmt.Sprint(f.commands(0)); got != "[power on power off]" {
 		t.Errorf("commands %s", got)
 	}
@@ -128,12 +122,12 @@ func TestAStartWithoutRoom(t *testing.T) { // R4
 		code, doc, err := s.try("GET", "/v1/nodes/n1", nil)
 		return err == nil && code == http.StatusOK && doc["power_state"] == "power on"
 	})
-	if code, doc := s.call("PUT", "/v1/nodes/n1/states/power", map[string]any{"target": "power off"}); code != http.StatusServiceUnavailable || !strings.Contains(fmt.Sprint(doc), "the disk is nearly full") {
-		t.Errorf("power off without room for its intent: %d %v", code, doc)
+	if code, doc := s.call("PUT", "/v1/nodes/n1/maintenance", map[string]any{"reason": "a test"}); code != http.StatusServiceUnavailable || !strings.Contains(fmt.Sprint(doc), "the disk is nearly full") {
+		t.Errorf("a change without room: %d %v", code, doc)
 	}
 	before := f.get(0)["polls"].(float64)
 	testwait.Until(t, "power readings to go on", func() bool { return f.get(0)["polls"].(float64) > before+3 })
-	if out := s.p.out.String(); !strings.Contains(out, "answers readers and changes nothing until there is room") {
+	if out := s.p.out.String(); !strings.Contains(out, "answers readers and takes only power commands until there is room") {
 		t.Errorf("it said\n%s", out)
 	}
 	s.p.signal(syscall.SIGTERM)

@@ -16,6 +16,7 @@ import (
 	"ferrite/cluster/routing"
 	"ferrite/conductor/internal/doubt"
 	"ferrite/httpapi"
+	"ferrite/internal/prose"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 )
@@ -174,6 +175,8 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 		s.Advice = cmp.Or(catchingUp(voters, answering, behind), pendingVotes(voters, answering, ready), s.Advice)
 	case heard:
 		s.Advice = uncommitted(c.Name, s.Leader, unproven)
+	case replicated && len(log.Members.FullDisks()) > 0:
+		s.Advice = "no quorum: the disk is full on " + prose.And(log.Members.FullDisks()) + "; free some space there, and the cluster resumes by itself"
 	case replicated && (lostData || len(voters) == 0):
 		s.Advice = "no quorum: " + c.Name + " waits for " + log.Members.WaitsFor()
 	}

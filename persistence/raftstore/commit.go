@@ -122,7 +122,8 @@ func (s *Store) submit(tx persistence.Tx, done func(node.Rev, error)) (*proposal
 	if err := s.Stopped(); err != nil {
 		return nil, err
 	}
-	if s.low.Load() && len(tx.Put)+len(tx.Events) > 0 {
+	grows := len(tx.Put)+len(tx.Events) > 0
+	if s.low.Load() && grows && !tx.OnLowDisk {
 		return nil, persistence.ErrDiskLow
 	}
 	return s.submitSealed(func() (*state.Entry, error) { return s.Prepare(tx) }, done)

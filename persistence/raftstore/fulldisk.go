@@ -4,6 +4,7 @@
 package raftstore
 
 import (
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 	"ferrite/persistence/storage"
 )
 
-// A disk has two marks. Below the watermark a member proposes no records, but still stores the entries of others: members' disks tend to
+// A disk has two marks. Below the watermark a member proposes no records except for single power commands, but still stores the entries of others: members' disks tend to
 // fill together, and they must go on electing, reading and trimming. Below the floor it stores nothing more. It then closes raft's
 // connections until there is room (apart.go).
 
@@ -58,6 +59,23 @@ func (s *Store) checkFloor(free uint64) {
 func (s *Store) soleVoter() bool {
 	voters := s.Members.Voters()
 	return len(voters) == 1 && voters[0] == s.cfg.Name
+}
+
+// FullDisks names the voters whose lack of space leaves the log without a majority; none = space is not what it lacks.
+func (ms *Members) FullDisks() []string {
+	n := ms.s.cfg.Net
+	if n == nil || n.LowDisks == nil {
+		return nil
+	}
+	voters, live, low := ms.Voters(), n.Live(), n.LowDisks()
+	needed := len(voters)/2 + 1
+	there := slices.DeleteFunc(voters, func(name string) bool { return !slices.Contains(live, name) })
+	full := slices.DeleteFunc(slices.Clone(there), func(name string) bool { return !slices.Contains(low, name) })
+	if len(there) < needed || len(there)-len(full) >= needed {
+		return nil
+	}
+	slices.Sort(full)
+	return full
 }
 
 // shortage is a write that did not fit. The member counts as full until the write would fit, but only for a while, because the next one may

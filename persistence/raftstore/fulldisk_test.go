@@ -4,6 +4,7 @@
 package raftstore_test
 
 import (
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -53,6 +54,14 @@ func TestDisksFillFromTheLeaderOnAndNoWriteIsLost(t *testing.T) {
 	for i, name := range []string{"c1", "c2", "c3"} {
 		cfg := c.config(name, i == 0)
 		cfg.MinFree = 256 << 20
+		cfg.Net.LowDisks = func() (low []string) {
+			for i := range free {
+				if free[i].Load() < cfg.MinFree {
+					low = append(low, fmt.Sprint("c", i+1))
+				}
+			}
+			return low
+		}
 		free[i].Store(1 << 40)
 		raftstore.SetFree(&cfg, &free[i])
 		s, err := raftstore.Open(cfg)
@@ -75,16 +84,21 @@ func TestDisksFillFromTheLeaderOnAndNoWriteIsLost(t *testing.T) {
 	free[0].Store(1 << 20)
 	c.eventually("another one leads", func() bool { name, _, _ := all[1].Role(); return name != "" && name != "c1" })
 	rev = c.commit(all[1], putSetting("a", "2", rev))
+	require.Empty(t, all[1].Members.FullDisks(), "the others are a majority")
 
 	setAll(200<<20, true) // below the watermark, above the floor
 	for _, s := range all {
 		reads(s)
 		_, err := s.Commit(t.Context(), putSetting("b", "1", 0))
 		require.ErrorIs(t, err, persistence.ErrDiskLow)
+		urgent := putSetting("a", "urgent", rev)
+		urgent.OnLowDisk = true
+		rev = c.commit(s, urgent)
 	}
 
 	setAll(1<<20, true)
 	c.eventually("nobody leads", func() bool { name, _, _ := all[0].Role(); return name == "" })
+	require.Equal(t, []string{"c1", "c2", "c3"}, all[0].Members.FullDisks())
 	setAll(1<<40, false)
 	reads(all[0])
 	c.commit(all[0], putSetting("a", "3", rev))

@@ -28,6 +28,8 @@ type Net struct {
 	// Stranded lists the live members whose data folder has no log, and those that have a log but no leader. It serves advice only, and
 	// may be nil.
 	Stranded func() (empty, leaderless []string)
+	// LowDisks lists the live members whose disks are nearly full. It serves advice only, and may be nil.
+	LowDisks func() []string
 	// Bootstrap begins a new log with this member as its only voter, if the folder has none. Without it a new folder waits to be admitted by
 	// the leader of an existing log.
 	Bootstrap bool

@@ -30,6 +30,9 @@ func (ms *Members) WaitsFor() string {
 	if leader, _, leads := ms.s.Role(); leader != "" && !leads && !ms.s.open.Load() && time.Since(ms.s.raft.LastContact()) < behindAfter {
 		return "the rest of the log from " + leader + `, where "ferrite cluster members" shows the progress`
 	}
+	if full := ms.FullDisks(); len(full) > 0 {
+		return "room on the disk of " + prose.And(full)
+	}
 	p := presence{live: slices.Sorted(slices.Values(ms.s.cfg.Net.Live()))}
 	if stranded := ms.s.cfg.Net.Stranded; stranded != nil {
 		p.empty, p.leaderless = stranded()

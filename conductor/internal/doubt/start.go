@@ -34,7 +34,7 @@ func (k *Keeper) Judge(ctx context.Context, s Start) error {
 		return nil
 	}
 	k.add(k.weigh(ctx, s))
-	if err := k.flush(ctx); !errors.Is(err, persistence.ErrDiskLow) { // such a conductor serves readers, and commands nothing
+	if err := k.flush(ctx); !errors.Is(err, persistence.ErrDiskLow) { // such a conductor serves readers, and its findings count until it can commit them
 		return err
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/prose"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -40,6 +41,7 @@ type Checker struct {
 	Started    time.Time       // stands in for the last contact until there is one
 	Life       context.Context // ends the probes for a quorum
 	Logger     *slog.Logger
+	FullDisks  func() []string // names the conductors whose disks leave the log without a majority; may be nil
 
 	timeout     sharedTimeout
 	probing     atomic.Bool               // a probe loop is running
@@ -85,6 +87,11 @@ func (c *Checker) explain(err error, silent time.Duration, get bool) string {
 		return "the leader of the log has not confirmed it " + within + ", or this conductor's copy is behind. Try again."
 	}
 	text := fmt.Sprintf("no leader of the log %s, the last one was heard %s ago: too few conductors are there, or this one is cut off from them. Try again, or ask another one", within, silent.Round(time.Second))
+	if c.FullDisks != nil {
+		if full := c.FullDisks(); len(full) > 0 {
+			text = "the log has no leader, because the disk is full on " + prose.And(full) + ". Free some space there"
+		}
+	}
 	if get {
 		text += fmt.Sprintf("; the header \"%s: 1\" brings an answer that may be old", HeaderStale)
 	}
