@@ -74,6 +74,8 @@ type Router struct {
 	slots   chan struct{}
 	workers workers.Pool // serve calls
 
+	diverted sync.Map // the Diversion of each address that does not answer
+
 	mu      sync.Mutex // guards below
 	next    uint64
 	calls   map[uint64]*outgoing
@@ -134,10 +136,13 @@ func NewRouter(t Transport, serve func(ctx context.Context, body []byte) []byte)
 	return r
 }
 
-// Call asks a member. The error is ErrLost, ErrBusy or ErrTooLarge, or that the router is closed.
+// Call asks a member. The error is ErrLost, ErrBusy, ErrTooLarge or ErrNoPath, or that the router is closed.
 func (r *Router) Call(ctx context.Context, to string, body []byte) ([]byte, error) {
 	if len(body) > MostBody {
 		return nil, ErrTooLarge
+	}
+	if d, ok := r.diverted.Load(to); ok {
+		return d.(Diversion).call(ctx, body)
 	}
 	left := time.Minute
 	if at, ok := ctx.Deadline(); ok {
@@ -200,6 +205,7 @@ const flushTime = 20 * time.Millisecond
 // Gone fails the pending calls to a member that has left the View. The member may only be paused and read them later, so cancellations
 // are sent on the same stream before it is dropped (S6).
 func (r *Router) Gone(addr string) {
+	r.diverted.Delete(addr)
 	var lost []byte
 	r.mu.Lock()
 	for corr, o := range r.calls {

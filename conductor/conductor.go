@@ -23,6 +23,7 @@ import (
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/drivers"
 	"ferrite/conductor/founding"
+	"ferrite/conductor/internal/paths"
 	"ferrite/conductor/internal/teardown"
 	"ferrite/console"
 	imagecache "ferrite/deploy/image"
@@ -99,6 +100,7 @@ type Conductor struct {
 	candidate     *founding.Candidate
 	started       func() // marks startup as finished: peers can no longer refuse this conductor
 	follower      *routing.Follower
+	paths         atomic.Pointer[paths.Prober]
 
 	stopping atomic.Bool
 	failed   chan error

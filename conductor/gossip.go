@@ -95,7 +95,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	return &raftstore.Net{
 		Dial: dial, Listener: raft, Address: c.logAddress, Live: c.liveNames, Bootstrap: begin, TLS: c.security(), Stop: starting.Done(), Version: c.cfg.Version,
 		Patience: founding.Patience[x.Profile], Settings: settings, Differ: c.agreed().Differ, Stranded: c.stranded, LowDisks: c.lowDisks, Founders: founders,
-		Outdated: func(name string) bool { return c.membership.View().IsOutdated(name) },
+		Outdated: func(name string) bool { return c.membership.View().IsOutdated(name) }, Warnings: c.brokenPaths,
 	}, nil
 }
 

@@ -120,6 +120,7 @@ func (c *Conductor) ownMetrics(s scrape) {
 	s.add("conductor_info", "This conductor.", 1, prometheus.Labels{"name": c.cfg.Name, "version": c.cfg.Version, "go": runtime.Version()})
 	c.troubleMetrics(s)
 	c.logOutputMetrics(s)
+	c.pathMetrics(s)
 	at := c.stage.Load()
 	if at < joining {
 		return // there is no log to report on

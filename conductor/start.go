@@ -282,10 +282,12 @@ func (c *Conductor) act(keeper *doubt.Keeper) (err error) {
 	c.hop = &routing.Hop{Fleet: c.teardowns.Guard(f), Place: c.placement, Store: c.store} // for requests from conductors without the limit
 	if c.membership != nil {
 		c.spawn("keys", c.tellKeys)
-		c.router = cluster.NewRouter(c.transport, c.consoles.Serve(c.ramdiskLogs.Serve(admin.API(c.parts).Serve(c.cfg.Name, c.hop.Serve))))
+		serve := c.consoles.Serve(c.ramdiskLogs.Serve(admin.API(c.parts).Serve(c.cfg.Name, c.hop.Serve)))
+		c.router = cluster.NewRouter(c.transport, serve)
 		c.peers.Router.Store(c.router)
 		c.hop.Router = c.router
 		c.began("hop", func(context.Context) error { return c.router.Close() })
+		c.watchPaths(serve)
 		if c.relay != nil {
 			c.relay.Hop = c.hop
 			c.spawn("relayed traps", c.relay.Run)

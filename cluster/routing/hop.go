@@ -72,6 +72,9 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 			if !again {
 				return value, err
 			}
+			if errors.Is(err, cluster.ErrNoPath) {
+				last = "conductor " + to + " owns the node, but no path leads there from " + h.Place.self + ` (see "ferrite cluster members")`
+			}
 		}
 		if time.Now().After(end) {
 			break
@@ -121,6 +124,8 @@ func (h *Hop) call(ctx context.Context, to cluster.Member, q command.Request) (v
 	b, err = h.Router.Call(ctx, to.Remote, b)
 	reads := node.MannerOf(q.Msg).Reads
 	switch {
+	case errors.Is(err, cluster.ErrNoPath):
+		return nil, err, true
 	case errors.Is(err, cluster.ErrLost) && reads && ctx.Err() == nil:
 		return nil, nil, true
 	case errors.Is(err, cluster.ErrTooLarge):

@@ -105,6 +105,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 				s.Warnings = append(s.Warnings, noteTrouble(x, m.Status.Trouble)...)
 				x.Applied = uint64(m.Status.Applied)
 				if !m.Lost {
+					s.Warnings = append(s.Warnings, m.Status.Warnings...)
 					x.Behind, x.SnapshotBytes, x.SnapshotSentBytes = m.Behind, m.Snapshot.Size, m.Snapshot.Sent
 				}
 				newest = max(newest, uint64(m.Status.Last))

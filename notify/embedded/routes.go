@@ -52,6 +52,12 @@ func (s *Server) Routes(to []string) error {
 	return s.route()
 }
 
+// HasRoute reports whether the server of that name is connected to this one.
+func (s *Server) HasRoute(name string) bool {
+	all, err := s.nats.Routez(nil)
+	return err == nil && slices.ContainsFunc(all.Routes, func(r *server.RouteInfo) bool { return r.RemoteName == name })
+}
+
 // SetSecrets sets the secret that this server presents to its peers; it accepts that one and those in also. Routes reconnect when
 // secret changes, so for a moment messages do not reach the other servers.
 func (s *Server) SetSecrets(secret string, also ...string) error {

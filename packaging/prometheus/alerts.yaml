@@ -164,6 +164,13 @@ groups:
         annotations:
           summary: 'the log output of {{ $labels.instance }} is blocked or closed'
           description: 'The conductor keeps working, but may lose audit lines. Resume what reads its log. If that has ended, restart the conductor.'
+      - alert: FerritePathBroken
+        expr: 'conductor_broken_paths > 0'
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} gets no answer at the {{ $labels.port }} port of another conductor'
+          description: '`ferrite cluster members` names the other end, and says whether requests go around it. Check the network, and that the port is open on both hosts.'
       - alert: FerriteCutOff
         expr: 'conductor_raft_contact_age_seconds > 5 unless on (job, instance) conductor_disk_trouble{kind="hung"} == 1'
         for: 1m

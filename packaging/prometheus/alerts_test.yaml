@@ -465,3 +465,15 @@ tests:
             exp_annotations:
               summary: 'the log output of c2 is blocked or closed'
               description: 'The conductor keeps working, but may lose audit lines. Resume what reads its log. If that has ended, restart the conductor.'
+  - interval: 1m
+    input_series:
+      - {series: 'conductor_broken_paths{instance="c1",port="remote_listen"}', values: '0 1 0 1x5'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: FerritePathBroken, exp_alerts: []}
+      - eval_time: 6m
+        alertname: FerritePathBroken
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: c1, port: remote_listen}
+            exp_annotations:
+              summary: 'c1 gets no answer at the remote_listen port of another conductor'
+              description: '`ferrite cluster members` names the other end, and says whether requests go around it. Check the network, and that the port is open on both hosts.'

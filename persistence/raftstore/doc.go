@@ -10,7 +10,8 @@
 //	defer s.Close()
 //
 // With Config.Net the log has several members. They communicate over one port (rpcserver.go): raft's own messages, and calls that hand
-// writes and read indexes to the leader (rpc.go, forward.go). The leader admits new members and promotes voters: Store.Members
+// writes and read indexes to the leader (rpc.go, forward.go). Questions and probes use kept connections (keptlines.go), which can
+// also carry the conductors' requests (carrier.go). The leader admits new members and promotes voters: Store.Members
 // (members.go). Store.Keys rotates the cluster key (keyring.go), and Store.Versions raises the cluster version (version.go).
 //
 // A member catches up in messages of bounded size whose deadlines follow their progress (transport.go, batches.go). Until it has, it gets

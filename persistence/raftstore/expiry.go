@@ -6,6 +6,7 @@ package raftstore
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"hash/crc32"
 	"net"
 	"strings"
 	"time"
@@ -60,6 +61,27 @@ func expiryOn(c net.Conn) Expiry {
 		return Expiry{}
 	}
 	return earliest(over.ConnectionState().VerifiedChains)
+}
+
+// leafOn returns a checksum of the peer's certificate; 0 = it has none.
+func leafOn(c net.Conn) uint32 {
+	over, ok := c.(*tls.Conn)
+	if !ok {
+		return 0
+	}
+	return crc32.ChecksumIEEE(over.ConnectionState().PeerCertificates[0].Raw)
+}
+
+// leaf returns what leafOn finds on a new connection to this member.
+func (n *Net) leaf() uint32 {
+	if n.TLS == nil {
+		return 0
+	}
+	own := n.TLS().Certificates
+	if len(own) == 0 {
+		return 0
+	}
+	return crc32.ChecksumIEEE(own[0].Certificate[0])
 }
 
 // earliest returns the expiry of the longest-lived chain. A chain expires with its first expiring certificate.

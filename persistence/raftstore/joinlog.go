@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -67,11 +68,12 @@ func (s *Store) electNow() {
 	}
 }
 
-func (ms *Members) isMember() bool {
-	for _, m := range ms.s.raft.GetConfiguration().Configuration().Servers {
-		if m.ID == ms.s.id {
-			return true
-		}
+func (ms *Members) isMember() bool { return ms.has(ms.s.id) }
+
+// has reports whether the log has a member of that id. A store that waits for its repair has no log.
+func (ms *Members) has(id raft.ServerID) bool {
+	if ms.s.raft == nil {
+		return false
 	}
-	return false
+	return slices.ContainsFunc(ms.s.raft.GetConfiguration().Configuration().Servers, func(m raft.Server) bool { return m.ID == id })
 }

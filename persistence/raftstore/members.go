@@ -64,7 +64,10 @@ type MemberStatus struct {
 	Flying int64    `json:",omitempty"` // its in-flight transactions sealed with a former key
 	Turn   Rotation // how far it has rotated the key
 
-	Certificate Expiry `json:"-"` // of the certificate that it presented, regardless of its files
+	Certificate Expiry `json:"-"`          // of the certificate that it presented, regardless of its files
+	Leaf        uint32 `json:",omitempty"` // checksum of the certificate that it presents now; 0 = it has none, or does not say
+
+	Warnings []string `json:",omitempty"` // see Net.Warnings
 
 	Clock time.Time     `json:",omitzero"` // for warnings only (S11)
 	Ahead time.Duration `json:"-"`         // how far Clock is at least ahead of the asker's; negative = behind
@@ -90,6 +93,7 @@ func (ms *Members) status() MemberStatus {
 	if ms.s.cfg.Net != nil {
 		m.Version, m.Settings = ms.s.cfg.Net.Version, ms.s.cfg.Net.Settings
 		m.Settled, m.Sending = new(ms.settled()), ms.s.network.transfers()
+		m.Leaf, m.Warnings = ms.s.cfg.Net.leaf(), ms.s.cfg.Net.warnings()
 	}
 	m.Protocol, m.KeepsFormats, m.Inline = ms.s.cfg.protocol, ms.s.cfg.KeepOldFormats, ms.s.CountInline()
 	m.Clock, m.Integrity = time.Now(), ms.s.repairs.integrity()
@@ -125,20 +129,29 @@ func (ms *Members) statusOf(ctx context.Context, name string) (MemberStatus, err
 		}
 		return st, nil
 	}
-	l, err := ms.s.port.open(name, time.Second)
-	if err != nil {
-		return st, err
+	st, current, err := ms.askStatus(ctx, name)
+	if err == nil && !current {
+		st, _, err = ms.askStatus(ctx, name)
 	}
-	defer l.end()
+	return st, err
+}
+
+// askStatus asks another member. current is false if that has changed its certificate since the handshake.
+func (ms *Members) askStatus(ctx context.Context, name string) (st MemberStatus, current bool, err error) {
 	asked := time.Now()
-	b, err := l.ask(ctx, callStatus, ms.waiting.encode())
+	b, l, err := ms.s.port.askKept(ctx, name, callStatus, ms.waiting.encode())
 	if err != nil {
-		return st, err
+		return st, false, err
 	}
 	st.Certificate = expiryOn(l.conn)
 	err = json.Unmarshal(b, &st)
 	st.Ahead = ahead(st.Clock, asked, time.Now())
-	return st, err
+	ms.s.Versions.noteKnown(name, ms.s.port.knownBy(l.conn))
+	current = st.Leaf == 0 || st.Leaf == leafOn(l.conn)
+	if !current || !ms.has(raft.ServerID(st.ID)) { // only a handshake shows that a newcomer has joined another cluster meanwhile
+		ms.s.port.discard(l)
+	}
+	return st, current, err
 }
 
 // ahead is how far a peer's clock lies outside of the round trip that read it, so a slow answer is no skew.
@@ -152,7 +165,7 @@ func ahead(clock, asked, answered time.Time) time.Duration {
 // atOnce is how many members are queried concurrently, so that a few unresponsive ones do not delay the rest.
 const atOnce = 16
 
-// statuses queries the members' progress. Each gets one second to connect and one to respond.
+// statuses queries the members' progress. Each gets one second.
 func (ms *Members) statuses(ctx context.Context, names []string) (map[string]MemberStatus, map[string]error) {
 	var mu sync.Mutex // guards the maps
 	at, problems := map[string]MemberStatus{}, map[string]error{}

@@ -30,6 +30,8 @@ type Net struct {
 	Stranded func() (empty, leaderless []string)
 	// LowDisks lists the live members whose disks are nearly full. It serves advice only, and may be nil.
 	LowDisks func() []string
+	// Warnings returns what the list of members should show about this one, whichever member is asked. May be nil.
+	Warnings func() []string
 	// Bootstrap begins a new log with this member as its only voter, if the folder has none. Without it a new folder waits to be admitted by
 	// the leader of an existing log.
 	Bootstrap bool
@@ -70,3 +72,10 @@ func (n *Net) connect(at string, timeout time.Duration) (net.Conn, error) {
 }
 
 func (n *Net) outdated(name string) bool { return n != nil && n.Outdated != nil && n.Outdated(name) }
+
+func (n *Net) warnings() []string {
+	if n.Warnings == nil {
+		return nil
+	}
+	return n.Warnings()
+}

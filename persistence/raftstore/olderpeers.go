@@ -11,11 +11,16 @@ import (
 
 // noteVersion remembers which version a peer knows, and its connection if that is not the newest.
 func (p *port) noteVersion(c net.Conn, theirs hello) {
-	if _, listed := p.s.Get(conductorKey(theirs.Name)); listed {
-		p.s.Versions.shookAs.Store(theirs.Name, theirs.knows())
-	}
+	p.s.Versions.noteKnown(theirs.Name, theirs.knows())
 	if theirs.knows() < clusterversion.Newest {
 		p.older.Store(c, theirs)
+	}
+}
+
+// noteKnown remembers which version a peer knows, if it is on the list of conductors.
+func (vs *Versions) noteKnown(name string, known clusterversion.Version) {
+	if _, listed := vs.s.Get(conductorKey(name)); listed {
+		vs.shookAs.Store(name, known)
 	}
 }
 

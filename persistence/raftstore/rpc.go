@@ -35,7 +35,8 @@ const (
 	callRuling  = 7 // a ruling in JSON; answered with nothing
 	callTerm    = 8 // nothing; answered with a testimony (witness.go)
 
-	callDiverged = 9 // the MemberStatus of a member that ends because of the leader's log; answered with nothing
+	callDiverged = 9  // the MemberStatus of a member that ends because of the leader's log; answered with nothing
+	callCarry    = 10 // the name of a member and a packet for it; answered with nothing (carrier.go)
 
 	callProposeInLine = 16 // a fair.Line and an entry, for leaders that know cluster version 3; answered like callPropose
 )
@@ -143,7 +144,8 @@ func frames(c net.Conn, fn func(corr uint64, kind byte, body []byte)) error {
 			return err
 		}
 		n := int(binary.BigEndian.Uint32(top[:]))
-		if n < 9 || n > maxFrame {
+		tooLarge := n > maxFrame && !carries(in, n)
+		if n < 9 || tooLarge {
 			return fmt.Errorf("a frame of %d bytes", n)
 		}
 		if cap(buf) < n {
@@ -155,6 +157,15 @@ func frames(c net.Conn, fn func(corr uint64, kind byte, body []byte)) error {
 		}
 		fn(binary.BigEndian.Uint64(buf), buf[8], buf[9:])
 	}
+}
+
+// carries reports whether the frame of n bytes that in begins with holds a packet, which may be larger than any entry.
+func carries(in *bufio.Reader, n int) bool {
+	if n > maxCarried {
+		return false
+	}
+	top, err := in.Peek(9)
+	return err == nil && top[8] == callCarry
 }
 
 // pump writes frames, batching all queued ones into one flush.
@@ -254,6 +265,9 @@ func (p *port) serve(c net.Conn) {
 			if json.Unmarshal(body, &r) == nil {
 				p.s.background.Go(func() { p.s.repairs.obey(r); reply(corr, nil) })
 			}
+		case callCarry:
+			p.carrier.arrive(body)
+			reply(corr, nil)
 		case callDiverged:
 			var st MemberStatus
 			if json.Unmarshal(body, &st) == nil {

@@ -33,6 +33,9 @@ type port struct {
 	ending chan struct{} // closed to stop waiting for absent members
 	gone   sync.Once
 
+	kept    keptLines
+	carrier Carrier
+
 	raftConns sync.Map // its keys are the open *heldConn
 	older     sync.Map // the hello of each peer that does not know the newest cluster version, by open connection
 
@@ -41,7 +44,9 @@ type port struct {
 }
 
 func newPort(s *Store) *port {
-	return &port{s: s, ln: s.cfg.Net.Listener, raft: make(chan net.Conn), done: make(chan struct{}), ending: make(chan struct{}), conns: map[net.Conn]bool{}}
+	p := &port{s: s, ln: s.cfg.Net.Listener, raft: make(chan net.Conn), done: make(chan struct{}), ending: make(chan struct{}), conns: map[net.Conn]bool{}}
+	p.kept.to, p.carrier.p = map[string]*keptLine{}, p
+	return p
 }
 
 // begin starts accepting connections.
