@@ -72,7 +72,10 @@ func lagging(members []httpapi.ClusterMember) (out []string) {
 		if !m.Behind || m.Problem != "" { // the problem says why
 			continue
 		}
-		text := fmt.Sprintf("%s is behind the log: it has %d of %d revisions", m.Name, m.Applied, m.Applied+m.Lag)
+		text := m.Name + " is behind the log"
+		if m.Applied > 0 || m.SnapshotBytes == 0 { // a member whose link is full may not say what it has
+			text += fmt.Sprintf(": it has %d of %d revisions", m.Applied, m.Applied+m.Lag)
+		}
 		if m.SnapshotBytes > 0 {
 			text += fmt.Sprintf(", and has been sent %d%% of a snapshot of %.1f MB", 100*m.SnapshotSentBytes/m.SnapshotBytes, float64(m.SnapshotBytes)/1e6)
 		}

@@ -112,6 +112,8 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 				if at := m.Status.Certificate.At; !at.IsZero() {
 					x.CertificateEnds, x.CertificateRenews = &at, m.Status.Certificate.OnSchedule(time.Now())
 				}
+			} else if m.Behind {
+				x.Behind, x.SnapshotBytes, x.SnapshotSentBytes = true, m.Snapshot.Size, m.Snapshot.Sent
 			} else if m.Told.Disables() && x.State != stateGone {
 				noteTrouble(x, m.Told)
 			} else if x.State != stateGone {
@@ -133,7 +135,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 				case x.State == stateGone:
 				case x.Trouble != nil && x.Trouble.Disables:
 					disabled = append(disabled, m.Name)
-				case m.Status == nil:
+				case m.Status == nil && !m.Behind:
 				default:
 					answering = append(answering, m.Name)
 					if m.Behind {

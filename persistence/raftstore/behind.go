@@ -54,7 +54,8 @@ func (ms *Members) hasCaughtUp(st MemberStatus, settled node.Rev) bool {
 	return !st.Trouble.Disables() && st.Applied >= settled && ms.s.raft.LastIndex() <= uint64(st.Last)+lagOK
 }
 
-// markBehind finds the members that are behind, by what all that answer report.
+// markBehind finds the members that are behind, by what all that answer report. One that is being sent a snapshot is behind even
+// if it does not answer, because the snapshot may fill its link.
 func markBehind(members []Member) {
 	var settled node.Rev
 	sending := map[string]Transfer{}
@@ -70,8 +71,11 @@ func markBehind(members []Member) {
 		}
 	}
 	for i, m := range members {
-		if m.Status != nil && !m.Lost && m.Status.Applied < settled {
-			members[i].Behind, members[i].Snapshot = true, sending[m.Status.ID]
+		transfer, sent := sending[m.id]
+		lags := m.Status != nil && !m.Lost && m.Status.Applied < settled
+		silentlyFed := m.Status == nil && sent
+		if lags || silentlyFed {
+			members[i].Behind, members[i].Snapshot = true, transfer
 		}
 	}
 }

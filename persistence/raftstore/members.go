@@ -83,8 +83,10 @@ type Member struct {
 	Problem string              // why not
 	Told    persistence.Trouble // the trouble that a member that does not answer has lately reported
 
-	Behind   bool     // it answers, but lacks entries that another member applied more than two seconds ago
+	Behind   bool     // it lacks entries that another member applied more than two seconds ago
 	Snapshot Transfer // what the leader is sending to a member that is behind; zero = no snapshot
+
+	id string // in the log
 }
 
 // status is this member's report. It does not wait for a disk that is known to hang.
@@ -202,7 +204,7 @@ func (ms *Members) List(ctx context.Context) []Member {
 	at, problems := ms.statuses(ctx, slices.Compact(slices.Sorted(slices.Values(names))))
 	var out []Member
 	for _, m := range servers {
-		x := Member{Name: datadir.MemberName(m.ID), Voter: m.Suffrage == raft.Voter}
+		x := Member{Name: datadir.MemberName(m.ID), Voter: m.Suffrage == raft.Voter, id: string(m.ID)}
 		x.Leader = x.Name == leader
 		if st, ok := at[x.Name]; ok {
 			x.Status, x.Lost = &st, st.ID != string(m.ID)

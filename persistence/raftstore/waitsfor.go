@@ -108,8 +108,8 @@ func (p presence) admission() string {
 	if len(p.leaderless) == 0 || len(p.empty)+len(p.leaderless) < len(p.live) {
 		return goal + "it must reach its --raft-listen address, and hold the same cluster key"
 	}
-	return fmt.Sprintf(`%sthere is none, and %s cannot vote with an empty data folder; the log is on %s, where "ferrite cluster members" says what to do`,
-		goal, prose.And(p.empty), prose.And(p.leaderless))
+	return fmt.Sprintf(`%sthere is none, and %s cannot vote with an empty data folder; the log is on %s: put the old data folders back, or %s`,
+		goal, prose.And(p.empty), prose.And(p.leaderless), seeRecover)
 }
 
 // election describes what a member with a log waits for.

@@ -17,5 +17,5 @@ func TestEmptyFoldersDoNotCountAsVoters(t *testing.T) {
 	assert.Regexp(t, "^an operator.*1 of 3 voters.*c1 and c2 came back without data.*the log on c3.*cluster recover", presence{voters: all, live: all, empty: all[:2]}.election())
 
 	assert.Contains(t, presence{live: all, empty: all[:2]}.admission(), "--raft-listen", "c3 has a leader, which cannot reach the others")
-	assert.Contains(t, presence{live: all, empty: all[:2], leaderless: all[2:]}.admission(), "c1 and c2 cannot vote with an empty data folder; the log is on c3")
+	assert.Contains(t, presence{live: all, empty: all[:2], leaderless: all[2:]}.admission(), "c1 and c2 cannot vote with an empty data folder; the log is on c3: put the old data folders back, or "+seeRecover)
 }
