@@ -106,7 +106,7 @@ soak: build ## an hour of sweep with faults; memory, goroutines and descriptors 
 chaos: build ## conductors killed, paused, upgraded, partitioned and hit by disk and power failures under load, half an hour; some faults need root. NEMESIS_SEED=n repeats a run, NEMESIS_SWITCH=1 partitions without root
 	FERRITE_LONG=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 90m -count 1 -v -run '^TestCluster|^TestJob' ./test
 
-chaos-short: build ## each chaos fault once, a minute and a half
+chaos-short: build ## each fault of the long chaos runs once, a minute and a half
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
 
 # The binary under test, and the release that is upgraded to it; LATEST_BIN= leaves the upgrade out, and so does a FERRITE_BIN of your own.

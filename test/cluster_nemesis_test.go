@@ -25,15 +25,19 @@ type size struct {
 	acts                            int           // at least so many faults
 	least                           time.Duration // and for so long
 	pause                           time.Duration // longest pause, outage or partition
+	blows                           []blow
+	switched                        bool // it needs the build with a switch, even where there are namespaces
 }
 
 func sizes() []size {
 	if os.Getenv("FERRITE_LONG") == "" {
-		return []size{{conductors: 3, machines: 200, registers: 4, disk: "1G", acts: len(blows) - 1, pause: 4 * time.Second}} // unplug, or part two
+		return []size{{conductors: 3, machines: 200, registers: 4, disk: "1G", acts: len(blows) - 1, pause: 4 * time.Second, blows: blows}} // unplug, or part two
 	}
 	return []size{
-		{conductors: 3, machines: 2000, registers: 8, disk: "4G", acts: 30, least: 10 * time.Minute, pause: 20 * time.Second},
-		{conductors: 5, machines: 2000, registers: 8, disk: "4G", acts: 30, least: 10 * time.Minute, pause: 20 * time.Second},
+		{conductors: 3, machines: 2000, registers: 8, disk: "4G", acts: 30, least: 10 * time.Minute, pause: 20 * time.Second, blows: blows},
+		{conductors: 5, machines: 2000, registers: 8, disk: "4G", acts: 30, least: 10 * time.Minute, pause: 20 * time.Second, blows: blows},
+		{conductors: 3, machines: 200, registers: 4, disk: "1G", acts: 9, pause: 4 * time.Second, blows: quietBlows, switched: true},
+		{conductors: 2, machines: 200, registers: 4, disk: "1G", acts: 14, pause: 4 * time.Second, blows: pairBlows(), switched: true},
 	}
 }
 
@@ -59,11 +63,19 @@ func TestClusterNemesis(t *testing.T) {
 	t.Logf("seed %d; run again with NEMESIS_SEED=%d", seed, seed)
 	l := rig.NewLAN(t, 5)
 	var w *switched
-	if l == nil {
+	if l == nil || os.Getenv("FERRITE_LONG") != "" {
 		w = newSwitched(t, 5)
 	}
 	for _, s := range sizes() {
-		t.Run(fmt.Sprintf("%d conductors", s.conductors), func(t *testing.T) { soak(t, s, l, w, seed) })
+		name := fmt.Sprintf("%d conductors", s.conductors)
+		switch {
+		case s.switched:
+			t.Run(name+" with a switch", func(t *testing.T) { soak(t, s, nil, w, seed) })
+		case l != nil:
+			t.Run(name, func(t *testing.T) { soak(t, s, l, nil, seed) })
+		default:
+			t.Run(name, func(t *testing.T) { soak(t, s, nil, w, seed) })
+		}
 	}
 }
 

@@ -167,7 +167,7 @@ func (n *nemesis) part(v, i int, both, yes bool) {
 func (n *nemesis) rage() {
 	var can []blow
 	only := os.Getenv("NEMESIS_ONLY") // kinds by name, with commas between: to look for one cause
-	for _, b := range blows {
+	for _, b := range n.size.blows {
 		why := b.lacks(n)
 		if why != "" {
 			n.t.Logf("SKIPPED: %s: %s", b.name, why)
@@ -275,7 +275,7 @@ func (n *nemesis) versions() {
 // tally is the summary: how many of each, and what could not be done here.
 func (n *nemesis) tally() string {
 	var out []string
-	for _, b := range blows {
+	for _, b := range n.size.blows {
 		if why := b.lacks(n); why != "" {
 			out = append(out, fmt.Sprintf("%s SKIPPED (%s)", b.name, why))
 			continue

@@ -71,7 +71,7 @@ func build(file string, flags ...string) error {
 
 // rewire makes a conductor one of those with a switch.
 func (w *switched) rewire(s *site) {
-	s.bin, s.env = w.bin, []string{"CUTS_FILE=" + w.file}
+	s.bin, s.env = w.bin, []string{"CUTS_FILE=" + w.file, "CLOCK_FILE=" + w.clockFile(s)}
 	s.born = func(pid int) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -82,7 +82,15 @@ func (w *switched) rewire(s *site) {
 // Cut implements wires.
 func (w *switched) Cut(from, to int, yes bool) {
 	w.t.Helper()
-	way := switches.Way{From: w.hosts[from], To: w.hosts[to]}
+	w.set(switches.Way{From: w.hosts[from], To: w.hosts[to]}, yes)
+}
+
+// clockFile says how far the clock of a conductor is ahead.
+func (w *switched) clockFile(s *site) string { return w.file + ".clock." + s.name() }
+
+// set cuts a way, or restores it.
+func (w *switched) set(way switches.Way, yes bool) {
+	w.t.Helper()
 	w.ways = slices.DeleteFunc(w.ways, func(x switches.Way) bool { return x == way })
 	if yes {
 		w.ways = append(w.ways, way)

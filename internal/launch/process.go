@@ -109,6 +109,12 @@ func (p *Process) Kill() {
 	}
 }
 
+// PauseOutput stops reading an output that is kept in memory. The process counts as running until resume is called.
+func (p *Process) PauseOutput() (resume func()) {
+	p.memory.paused.Lock()
+	return p.memory.paused.Unlock
+}
+
 // String returns the output so far. A log file includes that of earlier processes.
 func (p *Process) String() string {
 	if p.log == "" {
@@ -146,11 +152,15 @@ func Await(ctx context.Context, limit time.Duration, check func() error, process
 
 // Buffer collects output that is read while it is written.
 type Buffer struct {
+	paused sync.Mutex // is held while writes must wait
+
 	mu sync.Mutex // guards b
 	b  bytes.Buffer
 }
 
 func (b *Buffer) Write(p []byte) (int, error) {
+	b.paused.Lock()
+	defer b.paused.Unlock()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.b.Write(p)

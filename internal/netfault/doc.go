@@ -16,6 +16,7 @@
 // A cut acts like a broken cable, not like a closed port. A new connection waits for its answer, as long as the caller
 // waits. An existing one delivers nothing, closes and resets included; what was sent meanwhile arrives after the cut, as
 // TCP retransmits, if both sides still want the connection. Datagrams are lost. Each direction is cut by itself.
+// A TO with a port cuts only that port, as a firewall that drops its packets does.
 //
 // The side that dials applies the cut to both directions of a connection, the sender for datagrams. So all processes must follow the
 // same file, and accepted connections need nothing. The kernel's packets for a dead process bypass the switch.

@@ -19,13 +19,15 @@ type line struct {
 	s           *Switch
 	inside, far net.Conn
 	there, back Way
+	port        Way // there, to this line's port alone
 	over        chan struct{}
 	once        sync.Once
 }
 
 // join carries bytes between two connections until one is at its end; false = the switch is closed, and so are they.
-func (s *Switch) join(inside, far net.Conn, peer string) bool {
-	l := &line{s: s, inside: inside, far: far, there: Way{s.self, peer}, back: Way{peer, s.self}, over: make(chan struct{})}
+func (s *Switch) join(inside, far net.Conn, address string) bool {
+	peer := host(address)
+	l := &line{s: s, inside: inside, far: far, there: Way{s.self, peer}, port: Way{s.self, address}, back: Way{peer, s.self}, over: make(chan struct{})}
 	if s.begin(l, l.send, l.receive) {
 		return true
 	}
@@ -50,7 +52,7 @@ func (l *line) send() {
 	b := make([]byte, chunk)
 	for {
 		n, err := l.inside.Read(b)
-		if !l.s.pass(l.over, l.there) {
+		if !l.s.pass(l.over, l.there, l.port) {
 			return
 		}
 		if n > 0 {
@@ -208,7 +210,7 @@ func (r *relay) lead(c net.Conn) {
 		_ = c.Close()
 		return
 	}
-	r.s.join(c, far, host(r.to))
+	r.s.join(c, far, r.to)
 }
 
 // held is a connection that has no line yet.

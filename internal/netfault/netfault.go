@@ -17,7 +17,7 @@ import (
 	"time"
 )
 
-// Way is one direction between two hosts, by their addresses.
+// Way is one direction between two hosts, by their addresses. With a port in To, only that port is meant.
 type Way struct{ From, To string }
 
 // String describes the direction in words.
@@ -107,7 +107,7 @@ func Parse(text string) (out []Way, err error) {
 		if len(f) != 2 {
 			return nil, fmt.Errorf("found %q, wanted FROM TO, two IP addresses", strings.TrimSpace(line))
 		}
-		for _, x := range f {
+		for _, x := range []string{f[0], host(f[1])} {
 			if _, err := netip.ParseAddr(x); err != nil {
 				return nil, fmt.Errorf("found %q, wanted FROM TO, two IP addresses", strings.TrimSpace(line))
 			}
@@ -143,7 +143,7 @@ func (s *Switch) Set(ways ...Way) {
 func (s *Switch) Lost(address string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.cut[Way{s.self, host(address)}]
+	return s.cut[Way{s.self, host(address)}] || s.cut[Way{s.self, address}]
 }
 
 // pass waits until none of these is cut; false = stop or the end of the switch came first.
@@ -184,7 +184,7 @@ func (s *Switch) Dial(ctx context.Context, address string) (net.Conn, error) {
 		_ = far.Close()
 		return nil, err
 	}
-	if !s.join(inside, far, host(address)) {
+	if !s.join(inside, far, address) {
 		_ = near.Close()
 		return nil, net.ErrClosed
 	}
@@ -194,7 +194,7 @@ func (s *Switch) Dial(ctx context.Context, address string) (net.Conn, error) {
 // reach connects to host:port, which needs both directions open.
 func (s *Switch) reach(ctx context.Context, address string) (net.Conn, error) {
 	peer := host(address)
-	if !s.pass(ctx.Done(), Way{s.self, peer}, Way{peer, s.self}) {
+	if !s.pass(ctx.Done(), Way{s.self, peer}, Way{s.self, address}, Way{peer, s.self}) {
 		err := ctx.Err()
 		switch {
 		case err == nil:

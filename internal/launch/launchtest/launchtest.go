@@ -46,7 +46,7 @@ func Get(client *http.Client, url string, into any) error {
 	return json.NewDecoder(r.Body).Decode(into)
 }
 
-// Whole returns nil if a conductor is ready, has a quorum, and knows so many living members with a vote in the log.
+// Whole returns nil if a conductor is ready, has a quorum, and knows so many living members with a vote in the log. Of a pair, only one votes.
 func Whole(client *http.Client, api string, size int) error {
 	if err := Get(client, api+"/readyz", nil); err != nil {
 		return err
@@ -58,9 +58,10 @@ func Whole(client *http.Client, api string, size int) error {
 	if err := Get(client, api+"/v1/x/cluster", &cluster); err != nil {
 		return err
 	}
-	voters := 0
+	voters, pair := 0, size == 2 && len(cluster.Members) == 2
 	for _, m := range cluster.Members {
-		if m.State == "alive" && (m.Role == "leader" || m.Role == "voter") {
+		votes, second := m.Role == "leader" || m.Role == "voter", pair && m.Role == "non-voter"
+		if m.State == "alive" && (votes || second) {
 			voters++
 		}
 	}

@@ -24,8 +24,9 @@ type LAN struct {
 
 // Addresses of a LAN.
 const (
-	Here = "127.77.0.254" // the test's side of the bridge
-	bmcs = "127.1.0.0/16"
+	Here     = "127.77.0.254" // the test's side of the bridge
+	bmcs     = "127.1.0.0/16"
+	switched = "127.78.0.0/24" // conductors that run beside the test, behind a simulated switch
 )
 
 // NewLAN builds the network for the conductors; nil where this process has no network of its own.
@@ -38,6 +39,7 @@ func NewLAN(t *testing.T, conductors int) *LAN {
 	l.sh(`echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
 ip link set lo up
 ip link add br0 type bridge && ip addr add ` + Here + `/24 dev br0 scope global && ip link set br0 up
+ip route add local ` + switched + ` dev lo
 ip route add local 127.0.0.0/16 dev lo && ip route add local ` + bmcs + ` dev lo && ip route del local 127.0.0.0/8 table local`)
 	for i := range conductors {
 		// The holder of the namespace outlives Ctrl-C, and ends with this process, which has the other end of its input.
