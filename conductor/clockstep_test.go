@@ -26,7 +26,7 @@ func TestAStepOfTheClockRestartsADeadlineOnce(t *testing.T) {
 		state := func() string { return field(r.want(http.StatusOK, "GET", "nodes/m0", ""), "provision_state") }
 
 		wallclock.Shift(time.Hour)
-		defer wallclock.Shift(-time.Hour)
+		defer wallclock.Unshift()
 		time.Sleep(110 * time.Second)
 		assert.Equal(t, "wait call-back", state())
 		time.Sleep(90 * time.Second)

@@ -39,6 +39,13 @@ func Shift(by time.Duration) {
 	read(by)
 }
 
+// Unshift takes all shifts back and forgets all steps, so that one test leaves none to the next.
+func Unshift() {
+	clock.Lock()
+	defer clock.Unlock()
+	clock.shift, clock.gaps = 0, nil
+}
+
 // read reads the clock after a further shift. The caller holds the lock.
 func read(shifted time.Duration) time.Time {
 	host, before := time.Now(), clock.last
