@@ -6,6 +6,7 @@ package httpapi_test
 import (
 	"context"
 	"encoding/json"
+	"net"
 	"os"
 	"reflect"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/httpapi"
+	"ferrite/internal/fair"
 	"ferrite/node"
 )
 
@@ -233,7 +235,8 @@ func TestMeta(t *testing.T) {
 	w := newWorld(t, func(c *httpapi.Config) { c.Commands = listener{&meta} })
 	w.seed()
 	a := w.at("1.50").want(204, "DELETE", "/v1/nodes/rack7-u12", "")
-	if want := (node.Meta{RequestID: a.Header.Get("Openstack-Request-Id"), Minor: 50}); meta != want {
+	caller := fair.Caller("", "", string(net.IPv4zero)) // the address of a connection in memory
+	if want := (node.Meta{RequestID: a.Header.Get("Openstack-Request-Id"), Minor: 50, Caller: caller}); meta != want {
 		t.Errorf("meta is %+v, wanted %+v", meta, want)
 	}
 	// A caller may supply its own request ID for tracing. A malformed one is ignored.
