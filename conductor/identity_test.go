@@ -208,6 +208,21 @@ func TestARepairUnderMaintenanceNeedsNoCommand(t *testing.T) { // I5
 	})
 }
 
+func TestAStopEndsInMaintenanceWhenTheMachineIsBack(t *testing.T) { // I3
+	onIdentityRig(t, 2, "ipmi redfish", func(r identityRig) {
+		r.freeAndProd()
+		r.bmcs.ExchangeAddresses(0, 1)
+		r.rounds(5)
+		r.want(202, "PUT", "nodes/free/maintenance", `{}`)
+		r.rounds(3)
+		require.True(r.t, r.record("free").WrongMachine())
+
+		r.bmcs.ExchangeAddresses(0, 1)
+		r.rounds(5)
+		assert.False(r.t, r.record("free").WrongMachine())
+	})
+}
+
 // enrollInUse makes a node for machine i that is marked as in use, and is never verified.
 func (r identityRig) enrollInUse(name string, i int, password string) {
 	r.t.Helper()

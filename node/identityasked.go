@@ -37,13 +37,18 @@ func AfterReading(known *KnownMachine, shown Identity) (_ Question, foreign bool
 	}
 }
 
-// AwaitsIdentity reports whether a node's BMC is to be asked although nothing reads it. A machine that was enrolled as in use may stay
-// unverified for years, and would pass for a new board at another node's address (I5). A refused login is not tried again.
+// AwaitsIdentity reports whether a node's BMC is to be asked for its machine, even while the power sync does not read it.
 func (n *Node) AwaitsIdentity() bool {
-	if !n.AwaitsAdoption() || n.Intent != nil || n.Refused != nil {
+	switch {
+	case n.Intent != nil, n.Refused != nil: // one more refused login could lock the account
+		return false
+	case n.WrongMachine(): // nothing else would notice that its own machine is back (I3)
+		return true
+	case n.AwaitsAdoption(): // it may stay unverified for years, and its machine would pass for a new board at another address (I5)
+		return n.Machine == nil || n.Machine.Readdressed && n.Machine.Other == nil
+	default:
 		return false
 	}
-	return n.Machine == nil || n.Machine.Readdressed && n.Machine.Other == nil
 }
 
 // stillAnswers reports whether asking the BMC would only repeat an identity. A missing serial number may appear later.

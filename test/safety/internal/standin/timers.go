@@ -49,7 +49,7 @@ func (s *Site) Sync(n *Node) {
 	if s.Thorough {
 		s.checkStale(n, state)
 	}
-	if n.AwaitsIdentity() {
+	if n.AwaitsIdentity() && node.SyncSkipped(n.Node) != "" {
 		s.answer(n, node.LearnMachine)
 	}
 	recovers := node.Recovering(n.Node) && failure == ""
