@@ -10,6 +10,7 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/node/protection"
@@ -32,6 +33,7 @@ func (k kin) SameBMC(n *node.Node) []*node.Node     { return k.f.cfg.Machines.Sa
 // GateFacts returns the facts from which the protections of a machine follow. Only the power sync needs Shared too.
 func (f *Fleet) GateFacts(n *node.Node) node.Facts {
 	x := node.Facts{Now: f.cfg.Clock(), Drivers: f.skills, Kin: kin{f}, Trust: f.cfg.Doubts.Trust(), Wiring: wiring(f.cfg.Store, f.skills, n)}
+	x.Skipped = wallclock.Skipped
 	if d := f.cfg.Drivers[n.Interfaces["power"]]; d != nil { // also one that is disabled here, so that every API shows the same obstacles
 		x.NoMachine = d.Caps.Recorded
 	}

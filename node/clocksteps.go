@@ -20,3 +20,12 @@ func (e *Env) Since(t time.Time) time.Duration {
 func (f *Facts) SteppedWithin(span time.Duration) bool {
 	return f.Skipped != nil && f.Skipped(f.Now.Add(-span)) > 0
 }
+
+// MayGoOff is Node.MayGoOff without the steps of the clock, which end no shutdown. The record does not say when the power-off was sent,
+// so the steps of the hour before its end count too.
+func (f *Facts) MayGoOff(n *Node) bool {
+	if f.Skipped == nil || n.MayGoOffTill.IsZero() {
+		return n.MayGoOff(f.Now)
+	}
+	return n.MayGoOff(f.Now.Add(-f.Skipped(n.MayGoOffTill.Add(-time.Hour))))
+}

@@ -23,7 +23,7 @@ func Of(f *node.Facts, n *node.Node, acts gate.Acts) []Protection {
 			all = append(all, Protection{Kind: kind, Via: gate.Own, Of: n})
 		}
 	}
-	own(gate.GoesOff, n.MayGoOff(f.Now))
+	own(gate.GoesOff, f.MayGoOff(n))
 	own(gate.Doubt, f.Trust.Doubt)
 	own(gate.Unread, n.UnreadAndAvailable(f.NoMachine))
 	own(gate.OurNetwork, f.Wiring.InOwnNetwork(n))
@@ -88,7 +88,7 @@ func Switchers(kin node.Kin, n *node.Node) []*node.Node {
 
 // appendGoesOff adds that another node is taking the machine's power, or may yet. A node's own operation excludes its other work anyway.
 func appendGoesOff(f *node.Facts, all []Protection, other *node.Node, via gate.Relation) []Protection {
-	if !other.Intent.CutsPower() && !other.MayGoOff(f.Now) {
+	if !other.Intent.CutsPower() && !f.MayGoOff(other) {
 		return all
 	}
 	return append(all, Protection{Kind: gate.GoesOff, Via: via, Of: other})

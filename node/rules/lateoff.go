@@ -40,7 +40,7 @@ func cutByRelative(f *node.Facts, n *node.Node) bool {
 	}
 	started := n.SwitchedAt().Add(clockSlack)
 	return slices.ContainsFunc(protection.Switchers(f.Kin, n), func(other *node.Node) bool {
-		return other.Intent.CutsPower() || other.MayGoOff(f.Now) || other.SwitchedAt().After(started)
+		return other.Intent.CutsPower() || f.MayGoOff(other) || other.SwitchedAt().After(started)
 	})
 }
 

@@ -17,7 +17,7 @@ func (s *step) rememberRunning() {
 
 // seenRunning forgets a power-off that has failed, once it can no longer take effect.
 func (s *step) seenRunning() {
-	if !s.n.MayGoOff(s.env.Now) {
+	if !s.env.Facts.MayGoOff(s.n) {
 		s.n.WantedPower = ""
 	}
 }
