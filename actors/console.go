@@ -71,7 +71,7 @@ func (a *nodeActor) tendLine(c actor.Context) {
 	case n.Intent != nil:
 		running := n.Intent.Verb != node.VerbConsole && n.Intent.Released == nil && a.effect == under(n)
 		if running && !time.Now().Before(a.quiet) && a.f.cfg.Lines.Due(a.uuid) { // S11
-			a.openLineEarly(c.Self(), n)
+			a.openLineEarly(n)
 		}
 	case a.restoreOwed.Swap(false) && a.f.cfg.Wanted(n):
 		a.handle(c, &outcome{msg: node.RestoreLine{}})
@@ -103,7 +103,7 @@ func (a *nodeActor) beforeRestore(work func() bool) {
 
 // openLineEarly opens the line under the permit of the operation under way, which may last minutes and is what viewers want to see.
 // The record and the notifications follow later.
-func (a *nodeActor) openLineEarly(self *actor.PID, n *node.Node) {
+func (a *nodeActor) openLineEarly(n *node.Node) {
 	a.beforeRestore(func() bool {
 		a.f.switchConsole(n, node.Effect{Kind: node.SwitchConsole, On: true, Acts: gate.Reads})
 		return true

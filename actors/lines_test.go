@@ -92,7 +92,7 @@ func TestACallerWhoFillsAllPlacesLeavesRoomForAnother(t *testing.T) { // Q1
 			all.Go(func() { assert.NoError(t, ask(script, id)) })
 		}
 		synctest.Wait()
-		assert.ErrorContains(t, ask(script, ids[most]), "requests wait for their nodes already")
+		require.ErrorContains(t, ask(script, ids[most]), "requests wait for their nodes already")
 		all.Go(func() {
 			_, err := w.f.Do(t.Context(), ids[most+1], node.Meta{Caller: person, Rank: node.RankCommand}, node.SetMaintenance{})
 			assert.NoError(t, err)

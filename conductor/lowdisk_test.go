@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/testwait"
 	"ferrite/node"
@@ -25,7 +25,7 @@ func TestANearlyFullDiskTakesOnlySinglePowerCommands(t *testing.T) {
 
 		r.want(http.StatusServiceUnavailable, "PUT", "nodes/n1/maintenance", `{}`, "the disk is nearly full")
 		_, err := r.c.hop.Do(t.Context(), uuid, node.Meta{Ticket: node.Ticket{ID: "of a job", Rev: 1}}, node.SetPower{Target: node.PowerOn})
-		assert.ErrorContains(t, err, "the disk is nearly full")
+		require.ErrorContains(t, err, "the disk is nearly full")
 		r.want(http.StatusAccepted, "PUT", "nodes/n1/states/power", `{"target":"power on"}`)
 		testwait.Until(t, "the operation to end", func() bool {
 			n, _ := r.c.store.Node(uuid)

@@ -29,8 +29,9 @@ func flood(t *testing.T, s onDisk, line fair.Line, count int, committed *sync.Wa
 		tx.Line = line
 		s.Submit(tx, func(rev node.Rev, err error) {
 			defer committed.Done()
-			assert.NoError(t, err)
-			assert.Greater(t, rev, last)
+			if assert.NoError(t, err) {
+				assert.Greater(t, rev, last)
+			}
 			last = rev
 		})
 	}
