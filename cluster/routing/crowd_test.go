@@ -32,7 +32,8 @@ import (
 // sight is the log as one member sees it: cut off, its replica stands still and nothing of it is written.
 type sight struct {
 	*memory.Store
-	c *crowd
+	c       *crowd
+	process uint64 // the member's incarnation
 
 	mu    sync.Mutex // guards below
 	cut   bool
@@ -78,7 +79,11 @@ func (s *sight) ReadIndex(ctx context.Context) (node.Rev, error) {
 	if s.blind() {
 		return 0, persistence.ErrNoQuorum
 	}
-	return s.Store.ReadIndex(ctx)
+	rev, err := s.Store.ReadIndex(ctx)
+	if err == nil {
+		s.c.confirmed(s.process)
+	}
+	return rev, err
 }
 
 func (s *sight) Node(id string) (*node.Node, bool) {
@@ -180,7 +185,7 @@ type crowd struct {
 	owner  map[string]node.Owner // who wrote a node last
 	open   map[string]bool       // nodes with an operation under way
 	taken  int                   // operations that another owner has resumed
-	right  map[string]time.Time  // when an operation was committed last, under its owner
+	right  map[string]time.Time  // when the log last showed an owner that an operation is its own
 	once   map[string]int        // commands of class once by operation
 	sent   int
 	hot    int // commands that have passed their permit since the last false alarm
@@ -210,6 +215,22 @@ func (c *crowd) committed(tx persistence.Tx) {
 		if n.Intent != nil {
 			c.right[under(n)] = time.Now()
 		}
+	}
+}
+
+// confirmed notes a read index of a process, which renews the operations that the log has under that process (S9).
+func (c *crowd) confirmed(process uint64) {
+	var own []string
+	c.log.Nodes(nil, func(n *node.Node) bool {
+		if n.Intent != nil && n.Owner.Incarnation == process {
+			own = append(own, under(n))
+		}
+		return true
+	})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, operation := range own {
+		c.right[operation] = time.Now()
 	}
 }
 
@@ -278,6 +299,7 @@ func (b *crowdBMC) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p b
 func (c *crowd) start(name string) {
 	c.inc++
 	m := &crowdMember{Member: cluster.Member{Name: name, Incarnation: c.inc*7919 + 1, Remote: fmt.Sprintf("%s/%d", name, c.inc)}, sight: &sight{Store: c.log, c: c}, ended: make(chan struct{})}
+	m.sight.process = m.Incarnation
 	m.place = Alone(name, "", m.Incarnation, skills)
 	if old := c.ms[name]; old != nil { // what it saw when it ended is as good as anything
 		m.place.view.Store(old.place.view.Load())
