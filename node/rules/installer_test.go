@@ -106,6 +106,22 @@ func TestAnInstallationSurvivesTakeoversAndBootsOnce(t *testing.T) {
 	s.must(node.InstallerSign{Secret: "s", Stage: node.InstallFinished})
 }
 
+func TestATakeoverDoesNotRepeatThePowerOnOfAnInstallerThatHasBooted(t *testing.T) { // H4
+	for stage, want := range map[node.InstallStage]node.EffectKind{node.InstallAsked: node.DrivePower, node.InstallBooted: node.None} {
+		s := newInstalling(t)
+		s.step(node.SetProvision{Verb: node.TargetActive, Installer: &s.asked}, false)
+		for s.n.Intent.Switches() != node.PowerOn {
+			outcome := s.effects[len(s.effects)-1].Done()
+			outcome.State = node.PowerOff
+			s.step(outcome, false)
+		}
+		s.must(node.InstallerSign{Secret: "s", Stage: stage})
+		s.takeOver()
+		require.Equal(t, want, s.done[0].Kind, stage)
+		require.Equal(t, node.WaitCallBack, s.n.ProvisionState, stage)
+	}
+}
+
 func TestAnInstallationHasOneDeadline(t *testing.T) {
 	s := newInstalling(t)
 	deadline := s.env.Now.Add(s.env.Policy.InstallerTimeout)

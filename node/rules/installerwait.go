@@ -64,6 +64,13 @@ func (s *step) onInstallerSign(m node.InstallerSign) (node.Decision, error) {
 	return s.commit()
 }
 
+// startedInstaller reports whether the open power-on has taken effect, because the installer that it starts has booted.
+func startedInstaller(n *node.Node, i *node.Intent) bool {
+	in, _ := n.Installation()
+	startsInstaller := i.Switches() == node.PowerOn && i.Pending(node.PartInstallerBoot)
+	return startsInstaller && in.Stage.Reached(node.InstallBooted)
+}
+
 // overdueText is lastSign with what to check.
 func overdueText(in node.Installation) string {
 	advice := "check that it calls the completion URL, and can reach boot_url; the machine's console may show a question"

@@ -88,6 +88,11 @@ func (s *step) effectAgain() (node.Effect, error) {
 	if !known {
 		return node.Effect{}, node.Refuse("Activated", s.n, node.Internal, "intent %s has an unknown verb %q: it was written by a newer Ferrite", i.ID, i.Verb)
 	}
+	if startedInstaller(s.n, i) {
+		// The installer may have finished and switched the machine off. A second power-on would start its disk in our network (H4).
+		e := op.effect(s, i)
+		return node.Effect{Kind: node.None, Phase: e.Phase, Class: e.Class}, nil
+	}
 	if s.n.Check.Caution >= node.AfterDowntime && s.repeatsBoot(i) {
 		// The machine may have been started since, even if it is off again. That has used up its boot device, and a power-on
 		// would start the system on its disk in our network (H4).
