@@ -135,6 +135,9 @@ func (m *metaStore) note(changing bool) error {
 	if _, err := m.sums.WriteAt(b, 0); err != nil {
 		return fmt.Errorf("%s: %w", m.sums.Name(), err)
 	}
+	if !changing { // if a power cut loses this note, the file is unchecked once, as after a cut during the change; an election saves six syncs
+		return nil
+	}
 	return m.sums.Sync()
 }
 

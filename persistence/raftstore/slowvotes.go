@@ -12,9 +12,10 @@ import (
 	"ferrite/persistence/logfile"
 )
 
-// An election stores a term and a vote at the candidate, and then at a voter: six writes of four syncs each. A candidate that gives up
+// An election stores a term and a vote at the candidate, and then at a voter: six writes of three syncs each. A candidate that gives up
 // before they are done begins a new term, so on slow disks no leader would ever be elected. Its timeout therefore grows with the time
 // of a sync. The timeout after which a silent leader is missed stays as it is.
+// A voter of 0.4.0 needs four syncs for a write.
 const (
 	electionSyncs   = 24
 	longestElection = time.Minute
@@ -60,6 +61,30 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress, q *
 		timedOut := err != nil && time.Since(asked) >= rpcTime
 		if !timedOut || time.Since(began) >= t.electionTimeout() || isClosed(t.ending) {
 			return err
+		}
+	}
+}
+
+// preVotePause is the time between two pre-vote requests of one election.
+const preVotePause = 500 * time.Millisecond
+
+// RequestPreVote implements raft.WithPreVote. A voter refuses while it still trusts the leader, and raft would ask again only after the
+// election timeout. That is long on slow disks, although a pre-vote writes nothing, so a refusal is not final while the election lasts.
+func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, q *raft.RequestPreVoteRequest, r *raft.RequestPreVoteResponse) error {
+	for end := time.Now().Add(t.electionTimeout()); ; {
+		*r = raft.RequestPreVoteResponse{}
+		asked := time.Now()
+		err := t.NetworkTransport.RequestPreVote(id, target, q, r)
+		// A voter that answers late may have been storing a vote for itself. To campaign now would split the vote.
+		grantedAtOnce := r.Granted && time.Since(asked) < preVotePause
+		decided := err == nil && (grantedAtOnce || r.Term > q.Term)
+		if decided || time.Until(end) < preVotePause {
+			return err
+		}
+		select {
+		case <-t.ending:
+			return err
+		case <-time.After(preVotePause):
 		}
 	}
 }
