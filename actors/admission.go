@@ -8,14 +8,16 @@ import (
 	"sync"
 
 	"ferrite/internal/fair"
+	"ferrite/internal/gcburst"
 	"ferrite/node"
 )
 
 // Queue limits. Users have priority over power sync: its samples queue (sweep.MaxSamples), while user requests are admitted or refused at
 // once. Among user requests, commands rank above records and records above bulk: see share.
 const (
-	maxParked = 64  // requests that wait for one node's lock
-	maxQueued = 256 // requests behind one node's commit
+	maxParked = 64   // requests that wait for one node's lock
+	maxQueued = 256  // requests behind one node's commit
+	longQueue = 1024 // waiting requests from which on memory is scarcer than CPU
 )
 
 // share returns the queue limit for a rank. The last quarter of a queue is closed to bulk and the last eighth to records, so that a
@@ -36,6 +38,8 @@ type waitingRequests struct {
 	mu       sync.Mutex // guards the fields below
 	byCaller map[uint32]int
 	all      int
+
+	endBacklog func() // nil while the queue is short
 }
 
 // add counts a request, and returns how many were there before it: of its caller, and in all.
@@ -47,6 +51,9 @@ func (w *waitingRequests) add(caller uint32) (own, all int) {
 	}
 	w.byCaller[caller]++
 	w.all++
+	if w.all >= longQueue && w.endBacklog == nil {
+		w.endBacklog = gcburst.Backlog()
+	}
 	return w.byCaller[caller] - 1, w.all - 1
 }
 
@@ -54,6 +61,10 @@ func (w *waitingRequests) remove(caller uint32) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.all--
+	if w.all < longQueue/8 && w.endBacklog != nil {
+		w.endBacklog()
+		w.endBacklog = nil
+	}
 	w.byCaller[caller]--
 	if w.byCaller[caller] == 0 {
 		delete(w.byCaller, caller)

@@ -2,16 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package gcburst makes the garbage collector run less often during a burst of work, for a bounded amount of memory (ADR 38), and more
-// often when the heap is large. A process that makes little garbage collects it every ten minutes instead of every two (ADR 66).
+// often when the heap is large or thousands of requests wait. A process that makes little garbage collects it every ten minutes instead of every two (ADR 66).
 //
 // # Usage
 //
 //	gcburst.Watch() // once
 //	gcburst.Begin() // whenever work has to queue; the burst ends by itself
+//	end := gcburst.Backlog()
 //
 // # Concurrency
 //
-// Both may be called from any goroutine. They affect the whole process.
+// All may be called from any goroutine. They affect the whole process.
 //
 // # Failure
 //

@@ -16,6 +16,7 @@ import (
 const (
 	length          = 2 * time.Second // the heap is measured again after it
 	usualPercent    = 100
+	backlogPercent  = 50 // less takes so much CPU when the backlog drains that a small host misses heartbeats
 	maxExtraPercent = 300
 	maxExtraBytes   = 256 << 20
 
@@ -28,6 +29,7 @@ const (
 
 var (
 	active, renewed atomic.Bool
+	backlogs        atomic.Int32
 	watching        sync.Once
 
 	mu      sync.Mutex // guards applied
@@ -52,6 +54,16 @@ func renew() {
 	adjust()
 }
 
+// Backlog lowers the collector's target until the first collection after end is called. Thousands of waiting requests take more memory
+// than the fleet, and the usual target would double that while the CPUs wait for the disk.
+func Backlog() (end func()) {
+	backlogs.Add(1)
+	if os.Getenv("GOGC") == "" {
+		adjust()
+	}
+	return func() { backlogs.Add(-1) } // the last collection has measured a heap that is gone, so the target must not follow it
+}
+
 // Watch keeps the collector's target within the budget from now on.
 func Watch() {
 	if os.Getenv("GOGC") == "" {
@@ -72,7 +84,11 @@ func adjust() {
 	defer mu.Unlock()
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}}
 	metrics.Read(heap)
-	if percent := percentFor(heap[0].Value.Uint64()+heap[1].Value.Uint64(), active.Load()); percent != applied {
+	percent := percentFor(heap[0].Value.Uint64()+heap[1].Value.Uint64(), active.Load())
+	if backlogs.Load() > 0 {
+		percent = min(percent, backlogPercent)
+	}
+	if percent != applied {
 		debug.SetGCPercent(percent)
 		if applied == off {
 			debug.SetMemoryLimit(ownLimit)

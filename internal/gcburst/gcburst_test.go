@@ -71,6 +71,21 @@ func TestTheTargetFollowsTheHeap(t *testing.T) {
 	becomes(usualPercent)
 }
 
+func TestABacklogLowersTheTargetWhileItLasts(t *testing.T) {
+	t.Setenv("GOGC", "")
+	Watch()
+	s := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+	end := Backlog()
+	metrics.Read(s)
+	require.EqualValues(t, backlogPercent, s[0].Value.Uint64())
+	end()
+	testwait.Until(t, "the usual target", func() bool {
+		runtime.GC()
+		metrics.Read(s)
+		return s[0].Value.Uint64() == usualPercent
+	})
+}
+
 func TestARestEndsWhenTheHeapReachesItsTarget(t *testing.T) {
 	t.Setenv("GOGC", "")
 	const operators = 1 << 40
