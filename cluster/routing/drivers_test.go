@@ -96,7 +96,7 @@ func TestNodesWaitForAnAbsentConductor(t *testing.T) { // L4
 	starting.Joining = true
 	p = placing([]cluster.Member{c2}, c1, starting)
 	assert.Empty(t, p.Owner(n))
-	assert.NoError(t, p.Unserved("x", n), "the client is told to try again instead")
+	assert.NoError(t, p.Unserved("x", n), "the client is asked to try again instead")
 }
 
 func TestACordonedMemberKeepsItsShareOfADriver(t *testing.T) {

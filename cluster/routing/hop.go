@@ -90,7 +90,9 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 // stuck returns the error for a node that no conductor serves. Changing its group or drivers is the remedy, unless an operation is open, which
 // the error then says.
 func (h *Hop) stuck(n *node.Node, m node.Msg, refusal error) error {
-	if u, ok := m.(node.UpdateNode); ok && n.Intent != nil && u.Want != nil && h.Place.serves(patched(u)) {
+	u, _ := m.(node.UpdateNode)
+	wouldBeServed := u.Want != nil && h.Place.serves(patched(u))
+	if wouldBeServed && n.Intent != nil {
 		return &node.Error{Op: m.MsgName(), Node: n.UUID, Kind: node.Locked, Text: fmt.Sprintf(
 			"Node %s is locked by host %s, which is gone, and no other conductor serves conductor_group %q with its drivers: start one, or end the operation with \"ferrite node release %s --force\".",
 			n.UUID, n.Intent.Owner.Name, n.ConductorGroup, n.UUID)}

@@ -101,7 +101,8 @@ func (r *runner) installBootLoader(ctx context.Context, a *agent.Agent, c bmc.St
 
 // bootLoaderOverdue bounds install_bootloader, which can hang in the firmware while the agent's heartbeats go on.
 func bootLoaderOverdue(n *node.Node, c agent.Command) error {
-	if c.Name != "install_bootloader" || c.Ended() || n.Paused == nil || wallclock.Since(n.Paused.Phased) < bootLoaderTimeout {
+	installs := c.Name == "install_bootloader" && !c.Ended()
+	if !installs || n.Paused == nil || wallclock.Since(n.Paused.Phased) < bootLoaderTimeout {
 		return nil
 	}
 	return fmt.Errorf("install_bootloader has not ended after %s: check the machine's console", bootLoaderTimeout)

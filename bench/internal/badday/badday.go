@@ -111,12 +111,14 @@ func (s *site) withoutLoad(ctx context.Context, f *Figures) error {
 	return nil
 }
 
-func (s *site) atSmallLoads(ctx context.Context, f *Figures) (err error) {
+func (s *site) atSmallLoads(ctx context.Context, f *Figures) error {
 	for _, clients := range smallLoads {
 		s.Say("%d requests at a time with syncs of %s", clients, s.Sync)
-		if f.SmallRates[clients], err = s.rateWith(ctx, clients, s.Sync); err != nil {
+		rate, err := s.rateWith(ctx, clients, s.Sync)
+		if err != nil {
 			return err
 		}
+		f.SmallRates[clients] = rate
 	}
 	return nil
 }

@@ -60,7 +60,8 @@ const longestBackOff = 8 * time.Second
 func (c caller) insist(ctx context.Context, via int, o order) error {
 	for backOff := time.Second; ; backOff = min(2*backOff, longestBackOff) {
 		status, pause, text := c.send(ctx, via, o)
-		if status/100 == 2 || status == http.StatusConflict && o.method == http.MethodPost { // an earlier try has created it
+		createdByEarlierTry := status == http.StatusConflict && o.method == http.MethodPost
+		if status/100 == 2 || createdByEarlierTry {
 			return nil
 		}
 		if status/100 == 4 && status != http.StatusConflict {

@@ -51,7 +51,8 @@ func (s *site) start(ctx context.Context) error {
 		return err
 	}
 	var err error
-	if s.conductors, err = launch.Cluster(key, slices.Repeat([]string{"127.0.0.1"}, conductors)...); err != nil {
+	s.conductors, err = launch.Cluster(key, slices.Repeat([]string{"127.0.0.1"}, conductors)...)
+	if err != nil {
 		return err
 	}
 	for _, c := range s.conductors {
@@ -73,7 +74,8 @@ func (s *site) startMachines(ctx context.Context) error {
 	}
 	cfg := sim.Defaults()
 	cfg.BMCs, cfg.Listen, cfg.AddressBase = s.Machines+2*probes, fmt.Sprint("0.0.0.0:", port), netip.AddrFrom4([4]byte{127, 1, 0, 1})
-	if s.machines, err = sim.New(cfg); err != nil {
+	s.machines, err = sim.New(cfg)
+	if err != nil {
 		return err
 	}
 	s.nodes, s.switchedAt = s.machines.Nodes(), make([]atomic.Pointer[time.Time], cfg.BMCs)
