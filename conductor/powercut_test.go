@@ -130,6 +130,34 @@ func TestOneJobStartsTheMachinesThatStayedOff(t *testing.T) { // P11
 	})
 }
 
+// An operator tries to switch m0 off during a short outage, and puts m1 into maintenance during a long one.
+func TestAMachineThatAnOperatorHasStoppedDuringTheOutageIsNotStarted(t *testing.T) { // P11
+	slow.Test(t, "it runs a whole conductor")
+	onFakeClock(t, func(t *testing.T) {
+		cfg := settings(t)
+		cfg.Policy.MaxRetries = 10
+		r := runningRack(t, start(t, cfg), 2)
+		u := newJobUser(t, r.c)
+		for i := range 2 {
+			r.bmcs.BMC(i).SetDead(true)
+			r.bmcs.BMC(i).SetPower(false)
+		}
+		require.NoError(t, u.SetPower(t.Context(), "m0", node.PowerOff, 0))
+		time.Sleep(3 * time.Minute)
+		r.want(http.StatusOK, "GET", "nodes/m0", "", `"maintenance":false`, `"power_state":"power on"`, "Failed to change power state")
+		r.bmcs.BMC(0).SetDead(false)
+		time.Sleep(time.Hour)
+		require.Equal(t, "m1", u.selected(`fault="power failure"`))
+		r.want(http.StatusAccepted, "PUT", "nodes/m1/maintenance", `{"reason":"the supply smokes"}`)
+		r.bmcs.BMC(1).SetDead(false)
+		time.Sleep(6 * time.Minute)
+
+		assert.Equal(t, "m0 m1", u.selected("power=off maintenance=false"))
+		assert.Empty(t, u.selected("stayed_off=true"))
+		assert.Empty(t, powerCommands(r.bmcs))
+	})
+}
+
 func TestASpareThatWasStartedInMaintenanceProtectsOnlyItself(t *testing.T) { // L6
 	slow.Test(t, "it runs a whole conductor")
 	onFakeClock(t, func(t *testing.T) {

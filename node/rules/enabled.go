@@ -4,6 +4,8 @@
 package rules
 
 import (
+	"slices"
+
 	"fmt"
 
 	"ferrite/node"
@@ -20,6 +22,7 @@ func interfacesOf(n *node.Node, m node.Msg) (kinds []string, works bool) {
 		return []string{"power", m.Step.Interface}, true
 	case node.SetProvision:
 		verb = opens(n.ProvisionState, m.Event())
+		return append(interfacesOfSteps(m), operations[verb].through...), true
 	case node.CallVendor:
 		verb = m.Method
 	case node.ChangeVIF:
@@ -29,6 +32,17 @@ func interfacesOf(n *node.Node, m node.Msg) (kinds []string, works bool) {
 		return operations[verb].through, verb != ""
 	}
 	return operations[verb].through, true
+}
+
+// interfacesOfSteps returns the kinds of interface of the steps that a request names for the node itself. Without this check the flow
+// would begin, and leave the node in a failed state.
+func interfacesOfSteps(m node.SetProvision) (kinds []string) {
+	for _, st := range slices.Concat(m.CleanSteps, m.ServiceSteps) {
+		if !st.OnChildren && !m.FailFlow {
+			kinds = append(kinds, st.Interface)
+		}
+	}
+	return kinds
 }
 
 // verbOfRequest has the requests that always open the same operation, by their names.

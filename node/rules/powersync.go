@@ -69,6 +69,9 @@ func (s *step) onSyncSample(m node.SyncSample) (node.Decision, error) {
 	case n.WantedPower == node.PowerOn && m.State == node.PowerOn: // P11: its firmware or a person has started it
 		n.SyncFails = 0
 		return s.believe(m.State, "it was running before its power failure")
+	case n.WantedPower == node.PowerOff && m.State == node.PowerOff: // P11
+		n.SyncFails = 0
+		return s.believe(m.State, "a power-off was asked for while the BMC did not answer")
 	case n.Standby != nil: // a power on would not bring the agent back, but start the system on the disk
 		n.SyncFails = 0
 		return s.believe(m.State, "it was only on for a waiting agent")

@@ -197,6 +197,7 @@ func (s *step) onSetMaintenance(m node.SetMaintenance) (node.Decision, error) {
 	}
 	if m.On && !m.Suspect {
 		s.expectRepair()
+		s.forgetRunning()
 	}
 	if !m.On {
 		n.MaintenanceReason, n.Fault = "", ""

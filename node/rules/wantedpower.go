@@ -15,6 +15,17 @@ func (s *step) rememberRunning() {
 	}
 }
 
+// forgetRunning runs when a person sets maintenance, who may want the machine to stay off. As in Ironic, a power failure keeps its
+// fault, so its recovery ends this maintenance too.
+func (s *step) forgetRunning() {
+	if s.n.WantedPower == node.PowerOn {
+		s.n.WantedPower = ""
+	}
+	if s.n.Fault == node.FaultPower {
+		s.history("conductor", "This maintenance ends when the BMC answers again, because the node has a power failure. To keep it, end it and set it again.", false)
+	}
+}
+
 // seenRunning forgets a power-off that has failed, once it can no longer take effect.
 func (s *step) seenRunning() {
 	if !s.env.Facts.MayGoOff(s.n) {
