@@ -158,6 +158,17 @@ func TestAFlowWaitsForTheOnlyConductorWithItsDriver(t *testing.T) { // L4, S17
 	})
 }
 
+func TestAStepOfAnInterfaceThatNoConductorHasIsRefused(t *testing.T) { // L4
+	onMixedRig(t, [3]func(*node.Policy){onlyIPMI, onlyIPMI, allDrivers}, func(r *mixedRig) {
+		r.enroll("m", 0, "fake")
+		r.roll(2, lacking("firmware", "redfish"))
+		r.awaitOwner("m", "c3")
+		body := `{"target":"clean","disable_ramdisk":true,"clean_steps":[` + updateStep("bios", "2.1") + `]}`
+		r.want(400, "PUT", "nodes/m/states/provision", body, "enabled_firmware_interfaces")
+		r.settles("m", "manageable")
+	})
+}
+
 func TestTheLastConductorThatCanWatchAFirmwareWriteSaysSo(t *testing.T) { // S17
 	noFirmware := lacking("firmware", "redfish")
 	onMixedRig(t, [3]func(*node.Policy){onlyIPMI, allDrivers, allDrivers}, func(r *mixedRig) {
@@ -167,6 +178,7 @@ func TestTheLastConductorThatCanWatchAFirmwareWriteSaysSo(t *testing.T) { // S17
 		r.roll(1, noFirmware)
 		r.awaitOwner("m", "c3")
 		assert.Zero(r.t, r.log.count("can watch"), "c2 was not the last one")
+		r.want(200, "GET", "x/cluster", "", "only c3 has all interfaces of 1 node with hardware type redfish")
 
 		require.ErrorContains(r.t, r.cs[2].parts().SetState(r.t.Context(), "draining"), last)
 		require.NoError(r.t, r.cs[2].Reload(r.configured(2, allDrivers)))

@@ -5,11 +5,11 @@ package admin
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"ferrite/cluster"
+	"ferrite/cluster/routing"
 	"ferrite/internal/prose"
 	"ferrite/node"
 )
@@ -25,39 +25,60 @@ func (c Conductor) driverWarnings() []string {
 	for _, name := range v.Names() {
 		out = append(out, watch.OnlyBy(name)...)
 	}
-	return append(out, unique(v)...)
+	return slices.Concat(out, uniqueTypes(v), c.uniqueInterfaces(v))
 }
 
-// unique names the drivers that only one of several running conductors of a group has.
-func unique(v *cluster.View) (out []string) {
+// uniqueTypes names the hardware types that only one of several running conductors of a group has.
+func uniqueTypes(v *cluster.View) (out []string) {
 	for _, m := range v.Members {
-		peers := slices.DeleteFunc(slices.Clone(v.Members), func(o cluster.Member) bool {
-			return o.Name == m.Name || o.Group != m.Group || o.Joining
-		})
+		peers := peersOf(v, m)
 		if m.Joining || len(peers) == 0 {
 			continue
 		}
-		if names := lackedBy(peers, cluster.DecodeDrivers(m.Drivers)); len(names) > 0 {
+		var names []string
+		for _, name := range cluster.DecodeDrivers(m.Drivers)[cluster.Hardware] {
+			if !anyHasType(peers, name) {
+				names = append(names, "hardware type "+name)
+			}
+		}
+		if len(names) > 0 {
 			out = append(out, fmt.Sprintf("only %s takes nodes with %s: they are unmanaged while it is down", m.Name, prose.Or(names)))
 		}
 	}
 	return out
 }
 
-// lackedBy describes those of the drivers that none of the members has.
-func lackedBy(members []cluster.Member, drivers cluster.Drivers) (out []string) {
-	for _, kind := range slices.Sorted(maps.Keys(drivers)) {
-		for _, name := range drivers[kind] {
-			switch {
-			case slices.ContainsFunc(members, func(m cluster.Member) bool { return cluster.DecodeDrivers(m.Drivers).Has(kind, name) }):
-			case kind == cluster.Hardware:
-				out = append(out, "hardware type "+name)
-			default:
-				out = append(out, kind+" interface "+name)
-			}
+// uniqueInterfaces counts the nodes whose hardware type several conductors have, but whose interfaces only one of those has.
+func (c Conductor) uniqueInterfaces(v *cluster.View) (out []string) {
+	type need struct{ conductor, driver string }
+	counts := map[need]int{}
+	c.Store.Nodes(nil, func(n *node.Node) bool {
+		if able := running(routing.Among(v, n), n.ConductorGroup); len(able) == 1 {
+			counts[need{able[0].Name, n.Driver}]++
+		}
+		return true
+	})
+	for k, count := range counts {
+		if m, _ := v.Find(k.conductor); anyHasType(peersOf(v, m), k.driver) {
+			out = append(out, fmt.Sprintf("only %s has all interfaces of %s with hardware type %s: they are unmanaged while it is down", k.conductor, prose.Count(count, "node"), k.driver))
 		}
 	}
+	slices.Sort(out)
 	return out
+}
+
+// running returns the conductors of a group that have started.
+func running(v *cluster.View, group string) []cluster.Member {
+	return slices.DeleteFunc(slices.Clone(v.Members), func(m cluster.Member) bool { return m.Group != group || m.Joining })
+}
+
+// peersOf returns the other running conductors of a member's group.
+func peersOf(v *cluster.View, m cluster.Member) []cluster.Member {
+	return slices.DeleteFunc(running(v, m.Group), func(other cluster.Member) bool { return other.Name == m.Name })
+}
+
+func anyHasType(members []cluster.Member, name string) bool {
+	return slices.ContainsFunc(members, func(m cluster.Member) bool { return cluster.DecodeDrivers(m.Drivers).Has(cluster.Hardware, name) })
 }
 
 // irreplaceable refuses a drain if no other conductor has the drivers for some of this one's nodes; "" = the others can take them all.
