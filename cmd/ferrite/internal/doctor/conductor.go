@@ -30,20 +30,25 @@ func (e *examination) conductor() {
 	status, body, err := e.api.get(e.ctx, "/readyz")
 	took := time.Since(began)
 	where := e.api.Base.String()
+	word, ailment, _ := strings.Cut(strings.TrimSpace(string(body)), ", but ")
 	switch {
 	case err != nil:
 		e.absent(where, err)
 		return
-	case status == http.StatusOK && strings.TrimSpace(string(body)) == "ready":
+	case status == http.StatusOK && word == "ready":
 		e.up = true
 		e.readMetrics()
-		e.add(areaConductor.OK("ready", "%s answers in %s", where, took.Round(10*time.Microsecond)))
+		if ailment == "" {
+			e.add(areaConductor.OK("ready", "%s answers in %s", where, took.Round(10*time.Microsecond)))
+		} else {
+			e.add(areaConductor.Warn("ready", where+" is ready, but "+clip(ailment), "a conductor without trouble", e.unlessTroubled("see the findings about its disk")))
+		}
 	case status == http.StatusServiceUnavailable:
 		e.up = true
 		e.readMetrics()
 		do := "see the conductor's log; this is normal while it starts, stops or has no quorum"
 		if strings.Contains(string(body), "waits for ") {
-			do = "start the others, or fix the network to them; this conductor then resumes automatically"
+			do = "start the others, or fix their disks or the network to them; this conductor then resumes automatically"
 		}
 		e.add(areaConductor.Fail("ready", where+" is not ready: "+clip(string(body)), "200 of /readyz", e.unlessTroubled(do)))
 	default:
@@ -176,7 +181,7 @@ func (e *examination) nodes() {
 	delete(faults, "none")
 	if len(faults) > 0 {
 		e.add(areaConductor.Warn("maintenance", fmt.Sprintf("%s, by users: %d; like %s", countsText(faults), f.Maintenance["none"], names(f.Faults)), "no node with a fault",
-			"check their BMCs: \"ferrite node list --maintenance --fields name,fault,last_error\"; they recover automatically when the BMC answers"))
+			"see the causes: \"ferrite node list --maintenance --fields name,fault,last_error\"; only a power failure ends by itself, when the BMC answers"))
 	} else {
 		e.add(areaConductor.OK("maintenance", "no node with a fault, %d by users", f.Maintenance["none"]))
 	}
