@@ -4,6 +4,7 @@
 package drift
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -18,6 +19,7 @@ import (
 const (
 	maxBaselines = 100
 	maxBytes     = 4 << 20
+	maxNames     = 1_000_000 // that their host ranges stand for
 )
 
 // Baselines are stored as settings.
@@ -32,28 +34,77 @@ func setting(id string) persistence.Key {
 
 // catalog is the baselines at one revision of the stamp.
 type catalog struct {
-	rev   node.Rev
-	set   baseline.Set
-	sizes map[string]int // of the records, by name
+	rev     node.Rev
+	set     baseline.Set
+	entries map[string]entry // by name
 }
 
+// entry is a baseline with the record that it was compiled from.
+type entry struct {
+	*baseline.Compiled
+	record []byte
+}
+
+// catalog compiles only the baselines that have changed since the last catalog, because a selector may expand to 100,000 names.
 func (w *Watcher) catalog() *catalog {
 	stamp, _ := w.store.Get(stampKey)
 	if c := w.known.Load(); c != nil && c.rev == stamp.Rev {
 		return c
 	}
-	c := &catalog{rev: stamp.Rev, sizes: map[string]int{}}
+	w.compiling.Lock()
+	defer w.compiling.Unlock()
+	stamp, _ = w.store.Get(stampKey)
+	last := w.known.Load()
+	if last == nil {
+		last = &catalog{}
+	} else if last.rev == stamp.Rev {
+		return last
+	}
+	c := &catalog{rev: stamp.Rev, entries: map[string]entry{}}
 	w.store.Scan(persistence.KindSetting, baselinePrefix, func(r persistence.Record) bool {
-		data, _ := r.Value.([]byte)
-		b := &baseline.Baseline{Name: r.ID[len(baselinePrefix):]}
-		if json.Unmarshal(data, b) != nil { // it stays in the list, so that it can be replaced or deleted, and selects no node
-			b.Selector = ""
+		name := r.ID[len(baselinePrefix):]
+		record, _ := r.Value.([]byte)
+		e, known := last.entries[name]
+		if !known || !bytes.Equal(e.record, record) {
+			e = compile(name, record)
 		}
-		c.set, c.sizes[b.Name] = append(c.set, baseline.Compile(b)), len(data)
+		c.set, c.entries[name] = append(c.set, e.Compiled), e
 		return true
 	})
 	w.known.Store(c)
 	return c
+}
+
+func compile(name string, record []byte) entry {
+	b := &baseline.Baseline{Name: name}
+	if json.Unmarshal(record, b) != nil { // it stays in the list, so that it can be replaced or deleted, and selects no node
+		b.Selector = ""
+	}
+	return entry{baseline.Compile(b), bytes.Clone(record)}
+}
+
+// checkRoom refuses a baseline that would take all of them past a bound. Earlier releases did not count the names, so a baseline that
+// adds none always fits that bound.
+func (c *catalog) checkRoom(added entry) error {
+	old, replaces := c.entries[added.Name]
+	size, names := len(added.record), added.Expanded()
+	for name, e := range c.entries {
+		if name != added.Name {
+			size += len(e.record)
+			names += e.Expanded()
+		}
+	}
+	namesBefore := 0
+	if replaces {
+		namesBefore = old.Expanded()
+	}
+	switch {
+	case !replaces && len(c.set) >= maxBaselines, size > maxBytes:
+		return refuse(node.Invalid, "There is room for %d baselines of %d MiB in all: delete some.", maxBaselines, maxBytes>>20)
+	case names > maxNames && added.Expanded() > namesBefore:
+		return refuse(node.Invalid, "The host ranges of all baselines would stand for %d names, and there is room for %d: use wildcards like r07* or field terms.", names, maxNames)
+	}
+	return nil
 }
 
 // Set returns the baselines in the local replica.
@@ -71,18 +122,12 @@ func (w *Watcher) Put(ctx context.Context, b *baseline.Baseline, replace bool) e
 	if err != nil {
 		return err
 	}
+	added := entry{baseline.Compile(b), data}
 	return w.change(ctx, func(c *catalog) (tx persistence.Tx, _ error) {
-		old, size := c.set.Find(b.Name), len(data)-c.sizes[b.Name]
-		for _, bytes := range c.sizes {
-			size += bytes
-		}
-		switch {
-		case old != nil && old.Digest != b.Digest() && !replace:
+		if old := c.set.Find(b.Name); old != nil && old.Digest != added.Digest && !replace {
 			return tx, refuse(node.Exists, "Another baseline is named %s: replace it, or choose another name.", b.Name)
-		case old == nil && len(c.set) >= maxBaselines, size > maxBytes:
-			return tx, refuse(node.Invalid, "There is room for %d baselines of %d MiB in all: delete some.", maxBaselines, maxBytes>>20)
 		}
-		return persistence.Tx{Put: []persistence.Put{{Key: setting(baselinePrefix + b.Name), Value: data}}}, nil
+		return persistence.Tx{Put: []persistence.Put{{Key: setting(baselinePrefix + b.Name), Value: data}}}, c.checkRoom(added)
 	})
 }
 

@@ -229,3 +229,33 @@ func BenchmarkCount(b *testing.B) {
 		})
 	}
 }
+
+func TestAChangeCompilesOnlyItsOwnBaseline(t *testing.T) {
+	s, ctx := newStore(t), t.Context()
+	w, other := New(s), New(s)
+	require.NoError(t, w.Put(ctx, wanting("a", "a[1-9]", "1"), false))
+	kept := other.Set().Find("a")
+	require.NoError(t, w.Put(ctx, wanting("b", "b[1-9]", "1"), false))
+	assert.Equal(t, 9, other.Set().Find("b").Expanded())
+	require.NoError(t, w.Put(ctx, wanting("b", "b[1-5]", "1"), true))
+	assert.Equal(t, 5, other.Set().Find("b").Expanded())
+	require.NoError(t, w.Delete(ctx, "b"))
+	assert.Equal(t, []string{"a"}, other.Set().Names())
+	assert.Same(t, kept, other.Set().Find("a"))
+}
+
+func TestTheNamesOfAllBaselinesAreBounded(t *testing.T) {
+	entryOf := func(name, selector string) entry {
+		return entry{Compiled: baseline.Compile(wanting(name, selector, "1"))}
+	}
+	c, large := &catalog{entries: map[string]entry{}}, entryOf("large", "r[1-200]n[1-100]")
+	for i := range maxNames/large.Expanded() - 1 {
+		c.entries[fmt.Sprint(i)] = large
+	}
+	require.NoError(t, c.checkRoom(large))
+	c.entries["large"] = large
+	require.ErrorContains(t, c.checkRoom(entryOf("more", "n1")), "use wildcards")
+
+	c.entries["of an earlier release"] = large
+	require.NoError(t, c.checkRoom(entryOf("large", "r[1-100]n[1-100]")), "it adds no names")
+}

@@ -19,6 +19,8 @@ type Watcher struct {
 	store persistence.Store
 	known atomic.Pointer[catalog]
 
+	compiling sync.Mutex // held while known is replaced, so that all callers share the work of one change
+
 	registries persistence.Registries // cleared by each count
 	turn       chan struct{}          // held while all nodes are compared, so that this is not done twice at once
 	compared   atomic.Pointer[pass]   // nil = they never were

@@ -30,6 +30,14 @@ func Compile(b *Baseline) *Compiled {
 	return &Compiled{Baseline: b, Digest: b.Digest(), SettingsKey: crc32.ChecksumIEEE([]byte(strings.Join(b.SettingNames(), "\n"))) | 1, selector: s}
 }
 
+// Expanded returns how many names the host ranges of its selector stand for.
+func (b *Compiled) Expanded() int {
+	if b.selector == nil {
+		return 0
+	}
+	return b.selector.Expanded()
+}
+
 // Find returns the baseline with a name; nil = there is none.
 func (s Set) Find(name string) *Compiled {
 	if i := slices.IndexFunc(s, func(b *Compiled) bool { return b.Name == name }); i >= 0 {

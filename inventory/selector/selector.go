@@ -68,6 +68,9 @@ func Parse(text string) (*Selector, error) {
 	return s, nil
 }
 
+// Expanded returns how many names the selector's host ranges stand for. Its memory grows with that number.
+func (s *Selector) Expanded() int { return s.expanded }
+
 func (s *Selector) add(word string) error {
 	switch {
 	case word == "":

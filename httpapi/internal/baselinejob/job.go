@@ -117,7 +117,17 @@ func Open(source Source, spec inventory.JobSpec, body string) *Job {
 	if job == nil || job.Content == nil {
 		return nil
 	}
-	return &Job{source, baseline.Compile(job.Content), hardware.Update{"disable_ramdisk": job.DisableRamdisk, "allow_mixed_models": job.MixedModels}}
+	return &Job{source, compiled(source, job.Content), hardware.Update{"disable_ramdisk": job.DisableRamdisk, "allow_mixed_models": job.MixedModels}}
+}
+
+// compiled uses the stored baseline while it equals the job's, because each request of the job would otherwise expand its selector.
+func compiled(source Source, content *baseline.Baseline) *baseline.Compiled {
+	if source != nil {
+		if stored := source.Set().Find(content.Name); stored != nil && stored.Digest == content.Digest() {
+			return stored
+		}
+	}
+	return baseline.Compile(content)
 }
 
 // Installed reports whether a node is equal to the job's baseline.
