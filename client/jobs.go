@@ -26,6 +26,10 @@ type JobOptions struct {
 
 	ConfirmActive bool `json:"confirm_active,omitempty"` // a firmware job may reboot the nodes that are active now; a retry does not inherit it
 
+	// AllowMixedModels lets the retry of a firmware job send its image to machines that differ. A retry also inherits that from the
+	// first job, which has allow_mixed_models among its Args.
+	AllowMixedModels bool `json:"allow_mixed_models,omitempty"`
+
 	// ExpectInUse is the number of machines in use that the job may stop, tear down or delete; nil = any. With more, no job starts (409).
 	// The job leaves out machines that come into use later. A retry without it keeps to the machines that the first job counted.
 	ExpectInUse *int `json:"expect_in_use,omitempty"`

@@ -95,6 +95,15 @@ func (c *Client) JobPlan(ctx context.Context, id string, states ...string) (*Pla
 	return c.plan(ctx, http.MethodGet, jobPath(id)+"/plan?"+url.Values{"state": states}.Encode(), nil)
 }
 
+// RetryPlan returns what RetryJob with these options would cost.
+func (c *Client) RetryPlan(ctx context.Context, id string, o JobOptions) (*Plan, error) {
+	query := url.Values{"state": {"failed", "skipped"}}
+	if o.AllowMixedModels {
+		query.Set("allow_mixed_models", "true")
+	}
+	return c.plan(ctx, http.MethodGet, jobPath(id)+"/plan?"+query.Encode(), nil)
+}
+
 func (c *Client) plan(ctx context.Context, method, path string, in any) (*Plan, error) {
 	out := new(Plan)
 	if err := c.call(ctx, method, path, in, out); err != nil {

@@ -24,11 +24,16 @@ import (
 // mixedSite manages machines of sim.MixedHardware as m0, m1 and so on. m0 has IPMI, and the others have Redfish.
 func mixedSite(t *testing.T, machines ...int) (*Conductor, jobUser, *sim.Fleet) {
 	t.Helper()
+	return siteWith(t, sim.MixedHardware, machines...)
+}
+
+func siteWith(t *testing.T, hardware func(i int) sim.Hardware, machines ...int) (*Conductor, jobUser, *sim.Fleet) {
+	t.Helper()
 	slow.Test(t, "it waits for real conductors")
 	cfg := settings(t)
 	cfg.Redfish.Pause, cfg.Redfish.PollInterval = 20*time.Millisecond, 0
 	c := start(t, cfg)
-	fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.Hardware = 9, sim.MixedHardware })
+	fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.Hardware = 9, hardware })
 	u, bmcs := newJobUser(t, c), simtest.Redfish(t, fleet, "hpe")
 	ask(t, c, "POST", "/v1/nodes", simulatedNode(fleet, 0, "m0", ""))
 	for _, i := range machines {

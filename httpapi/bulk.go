@@ -53,7 +53,7 @@ func jobRoutes() []route {
 		doc: openapi.Call("Cancel a job", http.StatusAccepted, nil, progress),
 	}, {
 		method: post, path: "/x/bulk/{job}/retry", rule: policy.Must("bulk:create"), handle: withJobs(retryJob), rank: node.RankBulk,
-		doc: openapi.Call("Retry the failed nodes of a job", http.StatusAccepted, openapi.Object(options...), progress),
+		doc: openapi.Call("Retry the failed nodes of a job", http.StatusAccepted, openapi.Object(slices.Concat(options, []any{mixedModelsOption, "bool"})...), progress),
 	}}
 }
 
@@ -95,7 +95,7 @@ func createJob(r *request) error {
 // retryJob is POST /v1/x/bulk/{job}/retry: a new job for the failed and skipped nodes. It leaves unconfirmed nodes out
 // because their operation may have run.
 func retryJob(r *request) error {
-	args, err := r.jobArguments()
+	args, err := r.jobArguments(mixedModelsOption)
 	if err != nil {
 		return err
 	}
@@ -122,6 +122,9 @@ func retryJob(r *request) error {
 	body, ok := r.s.cfg.Jobs.Body(old.UUID)
 	if !ok || len(targets) == 0 {
 		return refuse(node.Conflict, "Job %s has no failed or skipped node to retry.", old.UUID)
+	}
+	if body, err = retryBody(old.Spec, body, args[mixedModelsOption]); err != nil {
+		return err
 	}
 	job := &inventory.Job{Spec: old.Spec}
 	if err := r.prepareJob(job, body, args); err != nil {

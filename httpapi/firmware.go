@@ -86,7 +86,21 @@ func firmwareJobBody(_ string, args map[string]any, _ any) (any, error) {
 	if err := hardware.Update(args).Check(); err != nil {
 		return nil, invalid("Invalid firmware update: %s.", err)
 	}
-	return args, nil
+	return map[string]any(hardware.Update(args).Stored()), nil
+}
+
+// mixedModelsOption belongs to a retry and its plan. A new job has it among its args.
+const mixedModelsOption = "allow_mixed_models"
+
+// retryBody applies that option to the request of a stored job; nil = it is not given.
+func retryBody(spec inventory.JobSpec, body string, option any) (string, error) {
+	if option == nil {
+		return hardware.RetryBody(spec, body, false), nil
+	} else if !spec.UpdatesFirmware() {
+		return "", invalid("Only a firmware job takes %s.", mixedModelsOption)
+	}
+	allowed, err := wire.ParseBool(mixedModelsOption, option)
+	return hardware.RetryBody(spec, body, allowed), err
 }
 
 // admitUpdate applies confirm_active to the targets of a firmware job. A dry run goes on to report the refusals by node.

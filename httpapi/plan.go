@@ -22,7 +22,7 @@ func planRoutes() []route {
 		doc: openapi.Call("Show what a request would destroy", http.StatusOK, job, plan),
 	}, {
 		method: get, path: "/x/bulk/{job}/plan", rule: policy.Must("bulk:get"), handle: withJobs(strict(showJobPlan)), rank: node.RankBulk,
-		doc: openapi.OK("Show what a job's request would destroy now", plan, "state"),
+		doc: openapi.OK("Show what a job's request would destroy now", plan, "state", mixedModelsOption),
 	}}
 }
 
@@ -77,6 +77,13 @@ func showJobPlan(r *request) error {
 	body, ok := r.s.cfg.Jobs.Body(job.UUID)
 	if !ok && hidesBody(job.Spec) {
 		return refuse(node.Conflict, "Job %s has succeeded, and its request is no longer stored: send the request to /v1/x/plan.", job.UUID)
+	}
+	var mixed any
+	if text, given := r.arg(mixedModelsOption); given {
+		mixed = text
+	}
+	if body, err = retryBody(job.Spec, body, mixed); err != nil {
+		return err
 	}
 	if err := r.authorizeJob(job.Spec, body); err != nil {
 		return err

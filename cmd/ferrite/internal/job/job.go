@@ -100,7 +100,7 @@ func (j *jobCommand) newCancel() *cobra.Command {
 func (j *jobCommand) newRetry() *cobra.Command {
 	var pace batch.Pace
 	var expected batch.Expected
-	var yes bool
+	var yes, mixedModels bool
 	c := &cobra.Command{
 		Use: "retry JOB", Short: "Start a new job for the failed and skipped nodes", Args: oneJob,
 		Long: `Start a new job for the failed and skipped nodes of a finished job, at the same pace unless flags change it.
@@ -110,13 +110,16 @@ Unconfirmed nodes are left out, because their operation may have run. A retry er
 	pace.Bind(c)
 	pace.BindConfirmActive(c)
 	expected.Bind(c)
+	c.Flags().BoolVar(&mixedModels, "allow-mixed-models", false, "the firmware suits all these nodes, although they differ; not needed if the first job had it")
 	c.Flags().BoolVar(&yes, "yes", false, "do not ask before a loss, and include machines in use that the first job did not expect")
 	c.Flags().BoolVar(&j.wait, "wait", false, jobWaitUsage)
 	return j.finish(c, func(api *client.Client, args []string) error {
 		if err := pace.Check(); err != nil {
 			return err
 		}
-		job, err := retry(c, api, args[0], pace.Options(), expected, yes)
+		options := pace.Options()
+		options.AllowMixedModels = mixedModels
+		job, err := retry(c, api, args[0], options, expected, yes)
 		if err != nil {
 			return err
 		}
@@ -141,7 +144,7 @@ func (j *jobCommand) show(c *cobra.Command, api *client.Client, job *client.Job)
 		nodes = append(nodes, n)
 	}
 	if job.DryRun && j.output == "table" {
-		defer orderOf(api, job, nil).Show(c)
+		defer orderOf(api, job).Show(c)
 	}
 	if err := printJob(c.OutOrStdout(), job, nodes, j.output); err != nil || !j.wait || job.State == "succeeded" {
 		return err

@@ -18,11 +18,11 @@ import (
 // retried are the states of the nodes that a retry repeats.
 var retried = []string{"failed", "skipped"}
 
-// orderOf returns a job's request for its nodes in some states, nil = all.
-func orderOf(api *client.Client, job *client.Job, states []string) consent.Order {
+// orderOf returns a job's request for all its nodes.
+func orderOf(api *client.Client, job *client.Job) consent.Order {
 	return consent.Order{
 		What: strings.TrimSuffix(jobAction(job), dryRunMark), Verb: job.Verb, Target: job.Target, API: api,
-		Plan: func(ctx context.Context) (*client.Plan, error) { return api.JobPlan(ctx, job.UUID, states...) },
+		Plan: func(ctx context.Context) (*client.Plan, error) { return api.JobPlan(ctx, job.UUID) },
 	}
 }
 
@@ -33,7 +33,7 @@ func retry(c *cobra.Command, api *client.Client, id string, options client.JobOp
 		return nil, err
 	}
 	if first.Finished() && first.RetriedBy == "" && !first.DryRun {
-		if expected.Shown, err = confirmRetry(c, api, first, yes); err != nil {
+		if expected.Shown, err = confirmRetry(c, api, first, options, yes); err != nil {
 			return nil, err
 		}
 	}
@@ -42,8 +42,9 @@ func retry(c *cobra.Command, api *client.Client, id string, options client.JobOp
 }
 
 // confirmRetry returns the number of machines in use to expect; with nil, the retry is as bounded or unbounded as the first job.
-func confirmRetry(c *cobra.Command, api *client.Client, first *client.Job, yes bool) (*int, error) {
-	order := orderOf(api, first, retried)
+func confirmRetry(c *cobra.Command, api *client.Client, first *client.Job, options client.JobOptions, yes bool) (*int, error) {
+	order := orderOf(api, first)
+	order.Plan = func(ctx context.Context) (*client.Plan, error) { return api.RetryPlan(ctx, first.UUID, options) }
 	for n, err := range api.JobNodes(c.Context(), first.UUID, retried...) {
 		if err != nil {
 			return nil, err
