@@ -29,7 +29,7 @@ type Planner func(q wire.Enrollment, nodes []*node.Node, macs map[string][]strin
 
 func enrollRoutes() []route {
 	enrollment := openapi.Object("names", "string", "bmcs", "string", "file", "string", "filename", "string", "defaults", "object", "only", "array of string", "manage", "bool",
-		"columns", "object", "ignore_other_columns", "bool")
+		"columns", "object", "ignore_other_columns", "bool", "allow", "array of string")
 	machines := openapi.Object("machines!", openapi.Array(openapi.For[wire.Machine]("Machine")), "warnings", "array of string")
 	return []route{{
 		method: post, path: "/x/enroll", rule: policy.Must("node:enroll"), handle: enrollMachines, noHost: http.StatusBadRequest, rank: node.RankBulk,
@@ -105,6 +105,9 @@ func (r *request) planEnrollment() (q wire.Enrollment, plan wire.Plan, err error
 }
 
 func (r *request) enrollMachine(m *wire.Machine, manage bool) (err error) {
+	if m.Refusal != nil {
+		return refuse(node.Conflict, "%s", m.Refusal)
+	}
 	if m.UUID == "" {
 		if m.UUID, err = r.subrequest(http.MethodPost, "/nodes", m.Node); err != nil {
 			return err

@@ -75,3 +75,21 @@ func TestEnrollAddsTheBMCsThatAListOfMAASLacked(t *testing.T) {
 	assert.NotRegexp(t, "error|hush", w.want(200, "POST", "/v1/x/enroll", upload(list+`{"a":{"power_address":"127.1.0.1","power_pass":"hush"}}`, "")).text)
 	assert.Contains(t, w.want(200, "GET", "/v1/nodes/n1", "").text, "127.1.0.1")
 }
+
+func TestAnUploadMarksAReleasedNodeOnlyIfAllowed(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, withPlanner)
+	const csv, others = "name,driver,Do not wipe\nn1,fake-hardware,x\n", `,"ignore_other_columns":true`
+	retired := func() any { return w.want(200, "GET", "/v1/nodes/n1", "").get("retired") }
+	w.want(200, "POST", "/v1/x/enroll", upload(csv, others))
+	assert.Equal(t, true, retired())
+	w.want(200, "PATCH", "/v1/nodes/n1", `[{"op":"add","path":"/retired","value":false}]`)
+
+	again := w.want(200, "POST", "/v1/x/enroll", upload(csv, others)).text
+	assert.Contains(t, again, "Mark released nodes again")
+	assert.NotContains(t, again, "--allow")
+	assert.Equal(t, false, retired())
+	w.want(400, "POST", "/v1/x/enroll", upload(csv, others+`,"allow":["swap"]`))
+	w.want(200, "POST", "/v1/x/enroll", upload(csv, others+`,"allow":["mark"]`))
+	assert.Equal(t, true, retired())
+}

@@ -14,6 +14,9 @@ const (
 	// InUseKey is the mark. It is a key of driver_internal_info, which no request can write.
 	InUseKey = "enrolled_in_use"
 
+	// ReleasedKey replaces InUseKey when the mark is lifted, so that an outdated inventory file does not bring the mark back.
+	ReleasedKey = "released_from_use"
+
 	// InUsePrefix begins the retired_reason of a marked node. Clients set and recognize the mark by it, so it stays in front of any
 	// later reason.
 	InUsePrefix = "In use when it was enrolled: "

@@ -68,7 +68,8 @@ func TestAMachineInUseIsNotErasedUntilItIsReleased(t *testing.T) {
 	assert.Regexp(t, "(?s)^1\n.*retired", transcript("node provision provide n2 --wait --yes"))
 	require.Regexp(t, "^0\n", transcript("node set n2 retired=false maintenance=false"))
 	require.Regexp(t, "^0\n", transcript("node provision provide n2 --wait --yes"))
-	assert.Regexp(t, "(?s)^0\n.*the enrolled node is retired", transcript("node enroll -f maas.json"))
+	assert.Regexp(t, "(?s)^0\n.*n2: the file says in use.*--allow mark", transcript("node enroll -f maas.json"))
+	assert.Regexp(t, "(?s)^0\n.*the enrolled node is retired", transcript("node enroll -f maas.json --allow mark"))
 	for _, change := range []string{"retired_reason=no maintenance=false", "--unset retired_reason"} {
 		require.Regexp(t, "^0\n", transcript("node set n2 "+change))
 		assert.Regexp(t, "(?s)^1\n.*was in use", transcript("node clean n2 --step deploy.erase_devices --yes"), change)

@@ -43,7 +43,7 @@ func TestNodeEnroll(t *testing.T) {
 	assert.Len(t, ports, 2)
 
 	require.NoError(t, os.WriteFile("notes.csv", fmt.Appendf(nil, "name,bmc,Remarks\nn2,%s,loud\n", b), 0o600))
-	assert.Regexp(t, "(?s)^2\n.*-> extra.remarks.*--column Remarks=extra.remarks", transcript(command+"-f notes.csv"))
+	assert.Regexp(t, "(?s)^2\n.*-> left out.*extra.remarks.*--column Remarks=\n", transcript(command+"-f notes.csv"))
 	assert.Equal(t, "0\nalready enrolled: n2\n", transcript(command+"-f notes.csv --ignore-columns Remarks"))
 	assert.Contains(t, transcript(command+"-f rack.csv --set extra.rack=r7"), "already enrolled (extra.rack not changed, use")
 }

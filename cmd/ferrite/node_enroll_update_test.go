@@ -96,7 +96,7 @@ func TestAnEditedExportGoesBackIn(t *testing.T) {
 	file = exported(t)
 
 	edited := file.with("n1 name=web1", "n1 properties.cpus:json=32", "n1 traits=", `n1 extra:json={"a.b":2}`, "n1 bond=all", "n1 vlan=100",
-		"n2 mac=52:54:00:00:02:02", "n2 extra.rack=r9", "n3 extra.rack=r9", "n3 ip=192.0.2.3/24", "n3 traits=custom_b", "n3 maintenance_reason=fan", "n3 provision_state=active")
+		"n2 mac=52:54:00:00:02:02", "n2 extra.rack=r9", "n3 extra.rack=r9", "n3 ip=192.0.2.3/24", "n3 traits=custom_b", "n3 maintenance_reason=fan", "n3 provision_state=available")
 	shown := edited.update(t, "--dry-run")
 	assert.Regexp(t, `(?s)^0\n.*n1: name: "n1" -> "web1"\n.*n1: vlan: \(none\) -> "100"\n.*\n3 to change, 0 new, 0 unchanged\nnothing was written\n`, shown)
 	assert.Contains(t, shown, "n1: the empty cell of traits keeps its value")
@@ -266,7 +266,7 @@ func TestARefusalOfHeadingsPrintsTheCommandThatWorks(t *testing.T) {
 	require.Equal(t, 0, code, notes)
 	n, err := api.GetNode(t.Context(), "n1")
 	require.NoError(t, err)
-	assert.Equal(t, map[string]any{"kim_s_note": "x"}, n.Extra)
+	assert.Empty(t, n.Extra)
 	assert.Equal(t, map[string]any{"root_device": map[string]any{"name": "/dev/sda"}}, n.Properties)
 	assert.Regexp(t, `\nn1,127.1.0.1,52:54:00:00:00:01,192.0.2.7/24,192.0.2.1 192.0.2.2,`, transcript("node list -o csv"))
 }

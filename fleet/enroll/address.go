@@ -97,7 +97,7 @@ func changeNetwork(e Enrolled, changes map[string]any, read CardReader) (network
 	hasAddress := !hostaddr.Text{IP: words(values["ip"]), VLAN: words(values["vlan"])}.Empty()
 	switch onOneCard := hasAddress && words(values["bond"]) == ""; {
 	case !simple && len(e.NetworkData) > 0:
-		return network{}, errors.New("its network_data says more than ip, gateway, dns, bond and vlan: change it as JSON, or first remove it with --unset network_data of \"ferrite node set\"")
+		return network{}, errors.New(`its network_data says more than ip, gateway, dns, bond and vlan: change it as JSON, or first run "ferrite node set NAME --unset network_data"`)
 	case changes["prefix"] != nil && changes["ip"] == nil:
 		return network{}, errors.New("prefix needs ip: write both like ip=192.0.2.7/24")
 	case onOneCard && words(values["ip_mac"]) == "" && len(e.MACs) > 1: // unlike the MAC addresses of a row, ports have no first one

@@ -27,6 +27,7 @@ type Change struct {
 
 	node       *Stored // as the plan has seen it
 	protection []wire.Update
+	refusal    error // why the node cannot get the mark that the user has allowed
 	edits      []edit
 	ports      []portEdit
 	yields     []string // the cells that Release removes
@@ -105,6 +106,9 @@ func (c *Change) Release() Step {
 
 // ProtectionSteps mark the machine as in use. They go before all others, so that no failure leaves it erasable.
 func (c *Change) ProtectionSteps() (steps []Step) {
+	if c.refusal != nil {
+		return []Step{func(*Stored) (*Request, error) { return nil, c.refusal }}
+	}
 	for _, u := range c.protection {
 		steps = append(steps, func(now *Stored) (*Request, error) {
 			if u.Path == "/states/provision" && now.State == node.Manageable {

@@ -30,7 +30,10 @@ func fieldThatReads(path string) string {
 
 var (
 	// secretHeading matches what people write above passwords, beyond the words by which the API masks values.
-	secretHeading  = regexp.MustCompile(`(^|[_.])(pass|pw|pin|login|(api|kg|bmc|license|licence)_?key)($|[_.\d])|passwor|kennwort|contraseña|mot_de_passe`)
+	secretHeading = regexp.MustCompile(`(^|[_.])(pin|psk|creds?|login|(api|kg|bmc|ipmi|luks|license|licence)_?key)($|[_.\d])|(pass|pw)($|[_.\d])|` +
+		`passwor|passcode|kennwort|contraseña|mot_de_passe`)
+	// harmlessPass matches the words that only end like bmcpass.
+	harmlessPass   = regexp.MustCompile(`(by|com|sur|over|under|multi)pass`)
 	nearRootDevice = regexp.MustCompile(`^(root|boot|install)_?(dev|disk|drive)`)
 )
 
@@ -41,7 +44,11 @@ func choosesDisk(name string) bool {
 
 // LooksSecret reports whether the name of a column or member suggests a secret.
 func LooksSecret(name string) bool {
-	return redact.SecretName(folded(name)) || secretHeading.MatchString(folded(name))
+	name = folded(name)
+	if strings.Contains(name, "pass") && !strings.Contains(name, "passw") { // this runs for every member of every node
+		name = harmlessPass.ReplaceAllString(name, "$1")
+	}
+	return redact.SecretName(name) || secretHeading.MatchString(name)
 }
 
 // quoted lists the first of some names that a user wrote.

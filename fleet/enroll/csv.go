@@ -20,8 +20,9 @@ type sheet struct {
 	file    string
 	rows    *rows
 	header  *header
-	lone    []row    // the rows of the last records, as far as each has a single value: they are titles if a header follows
-	skipped []string // warnings for the next record
+	marks   []markColumn // of the header
+	lone    []row        // the rows of the last records, as far as each has a single value: they are titles if a header follows
+	skipped []string     // warnings for the next record
 }
 
 // parseCSV reads tables as spreadsheets save them: with any common separator, titles above the header, and empty rows and columns.
@@ -49,7 +50,7 @@ func parseCSV(file string, rows *rows) (*listing, error) {
 }
 
 func (s *sheet) use(h *header) {
-	s.header, s.lone = h, nil
+	s.header, s.marks, s.lone = h, markColumnsOf(h), nil
 	for _, heading := range h.filled() {
 		name, _ := cell.Heading(heading)
 		s.addHeading(name)
@@ -154,7 +155,7 @@ func (s *sheet) add(r row) error {
 	}
 	s.records = append(s.records, Record{
 		Source: fmt.Sprintf("%s:%d", s.file, r.line), Values: values, header: fmt.Sprintf("%s:%d", s.file, h.line), warnings: append(s.skipped, warnings...),
-		columns: h.keys,
+		columns: h.keys, markCells: markCells(s.marks, r),
 	})
 	s.skipped = nil
 	if len(r.filled()) == 1 && h.column("bmc") >= 0 {

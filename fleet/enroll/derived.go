@@ -54,11 +54,7 @@ func (m *Machine) readDerived(r Record, defaults map[string]any) (err error) {
 	}
 	m.maintenance = words(values["maintenance_reason"])
 	m.Serial = serialOf(values)
-	use := words(values["in_use"])
-	if MeansFree(use) && r.Origin == nil {
-		use = useInReport(r.Values)
-	}
-	if !MeansFree(use) {
+	if use := words(values["in_use"]); !MeansFree(use) {
 		m.hold(fmt.Sprintf("%.200s", use))
 	}
 	if m.maintenance != "" {
@@ -84,6 +80,8 @@ func parseTraits(value any) ([]string, error) {
 // Unverified says why a machine must stay in state enroll; "" = its BMC login may be verified.
 func (m *Machine) Unverified() string {
 	switch {
+	case m.notMarked != "":
+		return "in use by the file, but not marked"
 	case m.InUse != "":
 		return "in use"
 	case m.lacksBMC:

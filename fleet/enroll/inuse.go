@@ -5,18 +5,15 @@ package enroll
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
-
-// inUseHeading matches the folded headings that plainly mean in_use, like "In use?", "InUse" and "Currently in use (y/n)".
-var inUseHeading = regexp.MustCompile(`^[^\pL\d]*((is|currently|still|machine|server|node|host)_?)*in_?use[^\pL\d]*(\(.*\)|\[.*\]|y(es)?_?/_?no?|now|by)?[^\pL\d]*$`)
 
 // idleStates are those in which a node has no instance, and no work under way that disturbs its machine.
 var idleStates = []node.State{node.Enroll, node.Verifying, node.Manageable, node.Available, node.InspectFailed, node.CleanFailed, node.AdoptFailed}
@@ -44,43 +41,56 @@ func (e *Enrolled) use() string {
 	return ""
 }
 
-// meansInUse reports whether a heading is a spelling of in_use. Leaving such a column out would let the machines be erased.
-func meansInUse(heading string) bool {
-	name := folded(heading)
-	likely := strings.Contains(name, "in_use") || strings.Contains(name, "inuse") // this runs for every key of every row
-	return likely && inUseHeading.MatchString(name)
-}
-
-// MeansFree reports whether a value of the column in_use says that the machine may be erased.
-func MeansFree(use string) bool {
-	return slices.Contains([]string{"", "no", "n", "false", "0"}, strings.ToLower(use))
-}
-
 // hold protects a machine that is in use, from the commit that creates its node. The reason of its retirement sets the node's mark.
 func (m *Machine) hold(use string) {
 	m.InUse, m.maintenance = use, cmp.Or(m.maintenance, node.InUsePrefix+use)
-	if own := textOf(m.Body, "retired_reason"); own != "" {
+	if own := textOf(m.Body, "retired_reason"); own != "" && useInReason(own) != use {
 		use += "; " + own
 	}
 	m.Body["retired"], m.Body["retired_reason"] = true, node.InUsePrefix+use
 }
 
-// planProtection lists the requests that protect a machine in use whose node e exists already; nil = it does not. It fails if they cannot.
-func (m *Machine) planProtection(e *Enrolled) error {
-	const release = `"ferrite node set NAME retired=false maintenance=false" releases it`
+const howToRelease = `"ferrite node set NAME retired=false maintenance=false" releases it`
+
+// planProtection lists the requests that protect a machine in use whose node e exists already; nil = it does not. A file is often older
+// than the node, so it marks one that has been taken as free only if the user has allowed that (F4).
+func (m *Machine) planProtection(e *Enrolled, allowed bool) {
 	switch {
 	case m.InUse == "":
-		return nil
 	case e == nil:
-		m.Warnings = append(m.Warnings, fmt.Sprintf("in use (%s), so the node stays in state enroll, retired and in maintenance; %s", m.InUse, release))
-		return nil
+		m.Warnings = append(m.Warnings, fmt.Sprintf("in use (%s), so the node stays in state enroll, retired and in maintenance; %s", m.InUse, howToRelease))
 	case e.showsUse(m.InUse):
-		return nil
+	case !allowed && e.takenAsFree() != "":
+		advice := m.file.advice(
+			"add --allow mark. If the file is outdated, correct it; --ignore-columns in_use takes all rows as free, new ones too",
+			`choose "Mark released nodes again" (allow: ["mark"] in the API). If the file is outdated, correct it; mapping in_use to no field takes all rows as free, new ones too`)
+		m.notMarked = fmt.Sprintf("the file says in use (%s), but %s, so it is not marked and can be erased. If the machine is in use, %s", m.InUse, e.takenAsFree(), advice)
 	case e.InstanceUUID != "" && e.State == node.Available:
-		return fmt.Errorf("in use (%s), but its node is reserved for instance %s: remove that instance or allocation, then enroll again", m.InUse, e.InstanceUUID)
+		m.cannotMark("is reserved for an instance: remove that instance or allocation")
 	case !slices.Contains(idleStates, e.State):
-		return fmt.Errorf("in use (%s), but its node is in state %q: check the machine, abort that work or let it end, then enroll again", m.InUse, e.State)
+		m.cannotMark(fmt.Sprintf("is in state %q: check the machine, abort that work or let it end", e.State))
+	default:
+		m.mark(e)
 	}
+}
+
+// takenAsFree says how Ferrite or an operator has treated the machine as free; "" = neither has.
+func (e *Enrolled) takenAsFree() string {
+	switch {
+	case e.State == node.Available || !slices.Contains(idleStates, e.State):
+		return fmt.Sprintf("the node is in state %q", e.State)
+	case e.Internal.Released:
+		return "an operator has released the node"
+	}
+	return ""
+}
+
+func (m *Machine) cannotMark(why string) {
+	m.notMarked = fmt.Sprintf("in use (%s), but not marked, because its node %s, then enroll again", m.InUse, why)
+	m.Refusal = errors.New(m.notMarked)
+}
+
+func (m *Machine) mark(e *Enrolled) {
 	if e.State == node.Available { // it cannot be retired there
 		m.Protection = append(m.Protection, wire.Update{Method: http.MethodPut, Path: "/states/provision", Body: map[string]any{"target": "manage"}})
 	}
@@ -94,8 +104,7 @@ func (m *Machine) planProtection(e *Enrolled) error {
 	if !e.Maintenance {
 		m.Protection = append(m.Protection, wire.Update{Method: http.MethodPut, Path: "/maintenance", Body: map[string]any{"reason": m.maintenance}})
 	}
-	m.Warnings = append(m.Warnings, fmt.Sprintf("in use (%s), so the enrolled node is retired and put into maintenance; %s", m.InUse, release))
-	return nil
+	m.Warnings = append(m.Warnings, fmt.Sprintf("in use (%s), so the enrolled node is retired and put into maintenance; %s", m.InUse, howToRelease))
 }
 
 // showsUse reports whether the node is already marked or deployed, or whether the use is only what its own export says of it.

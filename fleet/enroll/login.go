@@ -56,7 +56,7 @@ func checkAddress(address, endpoint string, reach node.Reach) error {
 	case !reach.URL && strings.Contains(address, "://"):
 		wanted = "the host alone, and an IPMI port in bmc_port; a URL needs the driver redfish"
 	case !reach.URL && !strings.ContainsAny(endpoint, "[/") && strings.Count(endpoint, ":") == 2:
-		wanted = "the host alone, and the port in the column bmc_port or in --set bmc_port=PORT"
+		wanted = "the host alone, and the port in bmc_port"
 	case metal3 != nil:
 		scheme := "https"
 		if strings.EqualFold(metal3[1], "http") {

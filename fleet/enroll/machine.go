@@ -46,7 +46,9 @@ type Machine struct {
 
 	// Protection holds the requests that mark an enrolled node as in use. They go first, so that no other failure leaves it erasable.
 	Protection []wire.Update
+	Refusal    error // why the node cannot be marked, although the user has allowed it. This machine fails, and the others go on
 
+	notMarked               string // why the enrolled node does not get the mark that the input gives it
 	file                    *input
 	power                   string // its interface
 	endpoint                string // host and port of the BMC

@@ -84,9 +84,9 @@ func (l *listing) addHeading(heading string) {
 	l.headings[folded(heading)] = heading
 }
 
-// apply turns the entries of a file into records with the columns that Plan takes.
-func (c Mapping) apply(l *listing) ([]Record, error) {
-	ignored, has := map[string]bool{}, map[string]bool{}
+// ignoredKeys returns the keys of the columns that are left out by their names, unless the parser of a table has done that.
+func (c Mapping) ignoredKeys(l *listing) (map[string]bool, error) {
+	ignored := map[string]bool{}
 	for _, column := range c.Ignore {
 		ignored[Key(column)] = true
 	}
@@ -98,6 +98,33 @@ func (c Mapping) apply(l *listing) ([]Record, error) {
 			return nil, fmt.Errorf("the mapped heading %.40q is not in the file, which has %s", heading, quoted(slices.Sorted(maps.Keys(l.headings)), 40))
 		}
 	}
+	return ignored, nil
+}
+
+// publishedSecrets warns of the secrets that are mapped to a name by which nothing recognizes them any more.
+func (c Mapping) publishedSecrets() (warnings []string) {
+	for _, heading := range slices.Sorted(maps.Keys(c.fields)) {
+		field := c.fields[heading]
+		if harmless := field == leftOut || field == "bmc_user" || LooksSecret(field); !harmless && LooksSecret(heading) {
+			warnings = append(warnings, fmt.Sprintf("the column %.40q seems to hold a secret, and every reader and export sees it in %.60s", heading, field))
+		}
+	}
+	return warnings
+}
+
+// apply turns the entries of a file into records with the columns that Plan takes.
+func (c Mapping) apply(l *listing) ([]Record, error) {
+	ignored, err := c.ignoredKeys(l)
+	if err != nil {
+		return nil, err
+	}
+	marker, found := newMarker(l), make([]marks, len(l.records))
+	for i, r := range l.records {
+		found[i] = marker.read(r)
+	}
+	replacesUse := slices.Contains(slices.Collect(maps.Values(c.fields)), "in_use")
+	allFree := ignored["in_use"] || c.fields["in_use"] == leftOut && !replacesUse
+	has := map[string]bool{}
 	for heading := range l.headings {
 		has[Key(heading)] = !ignored[Key(heading)]
 	}
@@ -130,16 +157,22 @@ func (c Mapping) apply(l *listing) ([]Record, error) {
 			delete(r.Values, "serial")
 		}
 		for key, value := range r.Values {
-			if isOther(key) {
-				others[key], l.leftOut[key] = append(others[key], words(value)), true
-				delete(r.Values, key)
+			if !isOther(key) {
+				continue
+			}
+			l.leftOut[key] = true
+			delete(r.Values, key)
+			if !marker.marking[key] {
+				others[key] = append(others[key], words(value))
 			}
 		}
+		found[i].putInto(&r, allFree)
 		if format != nil { // its columns have other meanings
 			r.columns = nil
 		}
 		records = append(records, r)
 	}
+	l.warnings = append(l.warnings, c.publishedSecrets()...)
 	if len(others) > 0 {
 		l.warnings = append(l.warnings, "these columns were left out: "+quoted(slices.Sorted(maps.Keys(others)), 40))
 		l.warnings = append(l.warnings, missedColumns(others, records)...)
@@ -202,9 +235,6 @@ func (c Mapping) translate(l *listing, format *foreign.Format, mapped []map[stri
 	for i, r := range l.records {
 		entries[i] = r.Values
 		maps.Copy(r.Values, mapped[i])
-		if status := mapped[i][c.fields["status"]]; status != nil { // it still says whether the machine is in use
-			r.Values["status"] = status
-		}
 	}
 	var failed, skipped problems
 	machines := 0

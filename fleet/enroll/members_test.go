@@ -128,7 +128,7 @@ func TestAdviceMakesNoNoteOfASecretOrASetting(t *testing.T) {
 		require.ErrorContains(t, err, want)
 		assert.NotContains(t, err.Error(), "extra.", heading)
 	}
-	refused(t, "f.csv", map[string]string{withColumn("admin_password,room", "hunter2,x"): `"room" -> extra.room`})
+	refused(t, "f.csv", map[string]string{withColumn("admin_password,room", "hunter2,x"): `map it to extra.room`})
 }
 
 func TestASecretThatTheAPIWouldShowGetsAWarning(t *testing.T) {

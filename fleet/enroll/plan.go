@@ -6,8 +6,10 @@ package enroll
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
+	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
 	"ferrite/node"
 )
@@ -29,12 +31,16 @@ type Enrolled struct {
 	InstanceUUID      string         `json:"instance_uuid"`
 	Maintenance       bool           `json:"maintenance"`
 	MaintenanceReason string         `json:"maintenance_reason"`
+
+	Internal struct {
+		Released bool `json:"released_from_use"` // node.ReleasedKey
+	} `json:"driver_internal_info"`
 }
 
 // EnrolledFields are the fields of a node that Enrolled holds.
 var EnrolledFields = []string{
 	"uuid", "name", "power_interface", "driver_info", "provision_state", "network_data", "traits", "retired", "retired_reason", "instance_uuid",
-	"maintenance", "maintenance_reason", "instance_info",
+	"maintenance", "maintenance_reason", "instance_info", "driver_internal_info",
 }
 
 func (e *Enrolled) label() string { return cmp.Or(e.Name, e.UUID) }
@@ -49,8 +55,8 @@ const maxProblems = 20
 
 // Plan returns the machines of the records. A machine whose name and BMC are already enrolled has its UUID set and keeps only its
 // missing ports, so an interrupted run can be repeated. A node from Ironic is recognized by its UUID instead. Any other name,
-// UUID, BMC, MAC or IP address that occurs twice is an error.
-func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, drivers node.Catalog) ([]*Machine, error) {
+// UUID, BMC, MAC or IP address that occurs twice is an error. Of the risks, only RiskMark can be allowed here.
+func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, drivers node.Catalog, allow ...Risk) ([]*Machine, error) {
 	if err := checkColumns(records, defaults); err != nil {
 		return nil, err
 	}
@@ -99,9 +105,7 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 		if m.lacksPassword && (m.UUID == "" || len(m.Updates) > 0) {
 			found.add(m.Source, errNoPassword.Error())
 		}
-		if err := m.planProtection(existing["UUID "+m.UUID]); err != nil {
-			found.add(m.Source, err.Error())
-		}
+		m.planProtection(existing["UUID "+m.UUID], slices.Contains(allow, RiskMark))
 		m.planUpdates(existing["UUID "+m.UUID])
 		if id != "" {
 			claim(m, "UUID "+id)
@@ -152,6 +156,22 @@ func (p *problems) lines(noun string) (lines []string) {
 	return lines
 }
 
+const (
+	maxNotes = 100 // different warnings about nodes that are listed
+	maxNamed = 200 // bytes of the names in each
+)
+
+// notes is lines for sources that are the names of nodes.
+func (p *problems) notes() (lines []string) {
+	for _, text := range p.texts[:min(len(p.texts), maxNotes)] {
+		lines = append(lines, prose.Visible(hostrange.Shorten(hostrange.Fold(p.sources[text]), maxNamed)+": "+text))
+	}
+	if more := len(p.texts) - maxNotes; more > 0 {
+		lines = append(lines, fmt.Sprintf("and %d more warnings", more))
+	}
+	return lines
+}
+
 func (p *problems) err() error { return p.refusal("nothing was enrolled") }
 
 func (p *problems) refusal(outcome string) error {
@@ -165,9 +185,9 @@ func (p *problems) refusal(outcome string) error {
 	return fmt.Errorf("%s: %s", outcome, strings.Join(lines, "\n"))
 }
 
-// Warnings lists the warnings of machines, each once and with its place in the input.
+// Warnings lists the warnings of machines, each once and with its place in the input. The nodes that are not marked come last, by name.
 func Warnings(machines []*Machine) []string {
-	var found problems
+	var found, notMarked problems
 	if len(machines) > 0 && machines[0].file != nil {
 		for _, text := range machines[0].file.warnings {
 			found.add(machines[0].file.name, text)
@@ -177,6 +197,9 @@ func Warnings(machines []*Machine) []string {
 		for _, text := range m.Warnings {
 			found.add(m.Source, text)
 		}
+		if m.notMarked != "" {
+			notMarked.add(m.Name, m.notMarked)
+		}
 	}
-	return found.lines("warnings")
+	return append(found.lines("warnings"), notMarked.notes()...)
 }

@@ -63,17 +63,6 @@ func (r Record) writable() map[string]any {
 	return values
 }
 
-// useInReport returns the in_use of a row whose read-only columns show that its machine may have an instance; "" = they do not.
-func useInReport(values map[string]any) string {
-	state := node.State(strings.ToLower(words(values["provision_state"])))
-	if slices.Contains(node.States(), state) && state != "" && isBusy(state) {
-		return string(state)
-	} else if !MeansFree(words(values["protected"])) {
-		return "protected"
-	}
-	return ""
-}
-
 // readOnlyWarnings names the read-only columns of a row that enrollment does not store. An export has them without anybody's asking.
 func (r Record) readOnlyWarnings() (warnings []string) {
 	if r.Origin != nil || r.Values[StampColumn] != nil {

@@ -30,12 +30,13 @@ type Record struct {
 	Values map[string]any // by the names that Key returns
 	Origin *Origin        // nil unless it comes from Ironic
 
-	header   string   // where the columns are named, like "rack.csv:1"; empty unless it comes from CSV
-	columns  []string // the keys of that header, those of empty cells included
-	warnings []string
-	file     *input         // nil unless it comes from a file
-	assumed  map[string]any // see foreign.Machine
-	noBMC    string         // see foreign.Format
+	header    string         // where the columns are named, like "rack.csv:1"; empty unless it comes from CSV
+	columns   []string       // the keys of that header, those of empty cells included
+	markCells map[string]any // the cells of a table that can show use, whichever way their columns are mapped; nil = Values has them
+	warnings  []string
+	file      *input         // nil unless it comes from a file
+	assumed   map[string]any // see foreign.Machine
+	noBMC     string         // see foreign.Format
 }
 
 // input is what the records of a file share.
@@ -46,6 +47,14 @@ type input struct {
 	leftOut  map[string]bool   // the keys of the columns that are not read
 	lenient  bool              // its unknown columns are left out, so a serial number that differs is only a warning
 	uploaded bool              // to the API, so that advice about flags does not help
+}
+
+// advice returns the words for a command line, or those for the dashboard and the API.
+func (f *input) advice(flags, uploaded string) string {
+	if f != nil && f.uploaded {
+		return uploaded
+	}
+	return flags
 }
 
 // FromRanges pairs names with the BMC addresses of a host range, in order. bmcs is empty for a driver without a BMC.

@@ -55,8 +55,16 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 			State: n.ProvisionState, NetworkData: n.NetworkData, InstanceInfo: n.InstanceInfo, Traits: n.Traits,
 			Retired: n.Retired, RetiredReason: n.RetiredReason, InstanceUUID: n.InstanceUUID, Maintenance: n.Maintenance, MaintenanceReason: n.MaintenanceReason,
 		}
+		enrolled[i].Internal.Released = n.DriverInternalInfo[node.ReleasedKey] == true
 	}
-	planned, err := Plan(records, defaults, enrolled, drivers)
+	var allow []Risk
+	for _, word := range q.Allow {
+		if Risk(word) != RiskMark {
+			return wire.Plan{}, fmt.Errorf("allow has %.40q: wanted %s", word, RiskMark)
+		}
+		allow = []Risk{RiskMark}
+	}
+	planned, err := Plan(records, defaults, enrolled, drivers, allow...)
 	if err != nil {
 		return wire.Plan{}, err
 	}
@@ -64,10 +72,12 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 	for i, m := range planned {
 		machines[i] = wire.Machine{
 			Name: m.Name, BMC: m.BMC, MACs: m.MACs(), UUID: m.UUID, Unverified: m.Unverified(), Node: m.Body, Ports: m.Ports, Updates: m.Updates,
-			Protection: m.Protection,
+			Protection: m.Protection, Refusal: m.Refusal,
 		}
 		if m.UUID == "" {
 			machines[i].Error = strings.Join(unsupported(m.Body, offered), "; ")
+		} else if m.Refusal != nil {
+			machines[i].Error = m.Refusal.Error()
 		}
 		for _, ip := range m.IPs {
 			machines[i].IPs = append(machines[i].IPs, ip.String())

@@ -26,6 +26,7 @@ func NewStored(raw []byte) (_ *Stored, err error) {
 	if s.Fields, err = wire.DecodeObject(raw); err != nil {
 		return nil, err
 	}
+	delete(s.Fields, "driver_internal_info") // it is large, and Enrolled has what is needed
 	return s, json.Unmarshal(raw, &s.Enrolled)
 }
 

@@ -83,14 +83,17 @@ func checkColumns(records []Record, defaults map[string]any) error {
 	return e
 }
 
-// missedColumns warns of the columns that were left out although they seem to say how a machine is reached.
+// missedColumns warns of the columns that were left out although they seem to say how a machine is reached, or whether it is in use.
 func missedColumns(others map[string][]string, records []Record) (warnings []string) {
+	showsUse := slices.ContainsFunc(records, func(r Record) bool { return r.Values["in_use"] != nil })
 	for _, s := range suggest(others, records, nil) {
 		if isLinkKey(s.Heading) {
 			s.Field = s.Heading
 		}
 		if holdsPorts(s.Field) || IsAddressKey(s.Field) || s.Field == "bmc" {
 			warnings = append(warnings, fmt.Sprintf("the column %.40q was left out: if it means %s, map it to that", s.Heading, s.Field))
+		} else if !showsUse && mayHideUse(s.Heading) {
+			warnings = append(warnings, fmt.Sprintf("the column %.40q was left out: %s", s.Heading, protectsNothing))
 		}
 	}
 	return warnings
@@ -101,8 +104,10 @@ var (
 	dnsHeading     = regexp.MustCompile(`dns|name_?server|resolver`)
 	gatewayHeading = regexp.MustCompile(`gateway|router|(^|_)gw(_|$)`)
 	prefixHeading  = regexp.MustCompile(`mask|prefix`)
-	serialHeading  = regexp.MustCompile(`^((chassis|system|server|machine)_)?seri[ae]`)
-	statusHeading  = regexp.MustCompile(`(^|_)(status|state|usage|used|production)(_|$)`)
+	serialHeading  = regexp.MustCompile(`^((chassis|system|server|machine)_?)?seri(al|en?)_?(n[or]|num|number|nummer)?$`)
+	diskHeading    = regexp.MustCompile(`^(root|boot|install)_?(dev|device|disk|drive)(_(serial|serial_number|sn))?$`)
+	imageHeading   = regexp.MustCompile(`^image_(source|checksum|os_hash_(algo|value)|type|disk_format)$`)
+	loginHeading   = regexp.MustCompile(`^(?:bmc|ipmi|i?drac|ilo\d?|xcc|imm|cimc|i?lom|oob|redfish)_?(?:(user(?:_?name)?)|pass(?:wd|word)?|pwd?)$`)
 	notInNote      = regexp.MustCompile(`[^\pL\d]+`)
 )
 
@@ -117,6 +122,7 @@ type guesser struct {
 }
 
 // suggest returns a suggestion for each column, in the order of their keys. With all of them the file has no unknown column left.
+// A column that is not understood may hold a secret under any heading, so it is left out (F4).
 func suggest(columns map[string][]string, records []Record, defaults map[string]any) []Suggestion {
 	g := guesser{taken: map[string]bool{}}
 	for _, r := range append(slices.Clip(records), Record{Values: defaults}) {
@@ -126,7 +132,7 @@ func suggest(columns map[string][]string, records []Record, defaults map[string]
 	}
 	keys := slices.Sorted(maps.Keys(columns))
 	all := make([]Suggestion, len(keys))
-	for _, guess := range []func(key string, values []string) (field, remark string){g.setting, g.address, g.note} { // an ip needs the others first
+	for _, guess := range []func(key string, values []string) (field, remark string){g.login, g.setting, g.address, leaveOut} { // an ip needs the others first
 		for i, key := range keys {
 			if all[i].Heading != "" {
 				continue
@@ -179,23 +185,38 @@ func (g guesser) unused(name string) string {
 	return field
 }
 
-// setting recognizes the columns that Ferrite acts on. It never guesses what a secret is for, and never makes a note of one.
+// login recognizes the user and the password of a BMC, under headings like Confluent's bmcuser and bmcpass.
+func (guesser) login(key string, _ []string) (field, remark string) {
+	switch match := loginHeading.FindStringSubmatch(key); {
+	case match == nil:
+		return "", ""
+	case match[1] != "":
+		return "bmc_user", ""
+	}
+	return "bmc_password", "it is stored as a secret"
+}
+
+// setting recognizes the columns that Ferrite acts on. It never guesses what a secret is for.
 func (g guesser) setting(key string, values []string) (field, remark string) {
 	const disk = "it chooses the disk that is overwritten"
-	switch reader, ofBMC := fieldThatReads(key), bmcHeading.MatchString(key); {
+	reader, ofBMC := fieldThatReads(key), bmcHeading.MatchString(key)
+	if strings.HasPrefix(key, "image_") && !imageHeading.MatchString(key) {
+		reader = ""
+	}
+	switch {
+	case LooksSecret(key):
+		return "", ""
 	case reader != "":
 		return reader + "." + foldedPath(key), "there it takes effect"
-	case LooksSecret(key):
-		return "", "it seems to hold a secret; map it to bmc_password if it is the BMC's password"
 	case (choosesDisk(key) || key == "disk") && each(values, begins("/dev/disk/by-path/")):
 		return "properties.root_device.by_path", disk
 	case (choosesDisk(key) || key == "disk") && each(values, begins("/dev/")):
 		return "properties.root_device.name", disk
-	case choosesDisk(key):
+	case diskHeading.MatchString(noteName(key)):
 		return "properties.root_device.serial", disk + "; wwn, model or size can replace serial"
 	case !ofBMC && strings.Contains(key, "mac") && each(values, isMAC):
 		return g.unused("mac"), "each address becomes a port"
-	case serialHeading.MatchString(key):
+	case serialHeading.MatchString(noteName(key)):
 		return "serial", "it is compared with the BMC's"
 	case dnsHeading.MatchString(key) && !ofBMC && each(values, isIP):
 		return "dns", ""
@@ -220,18 +241,41 @@ func (g guesser) address(key string, values []string) (field, remark string) {
 	case g.taken["prefix"] || each(values, isPrefix):
 		return "ip", "the static address of the installed system"
 	}
-	return g.unused("extra." + noteName(key)), "to give the installed system this address, map it to ip, and give all nodes a prefix like 24"
+	return "", "to give the installed system this address, map it to ip, and give all nodes a prefix like 24; " + howToKeep(key)
 }
 
-func (g guesser) note(key string, _ []string) (field, remark string) {
+const protectsNothing = "it protects no machine, so mark those that must not be erased in a column in_use"
+
+// mayHideUse reports whether a column may show use in words that are not understood.
+func mayHideUse(key string) bool {
+	kind := markKindOf(key)
+	return kind == noMark && nearUse.MatchString(noteName(key)) || kind == markStatus || key == "state"
+}
+
+func howToKeep(key string) string {
+	return fmt.Sprintf("to keep it as a note that every reader sees, map it to extra.%s", noteName(key))
+}
+
+// leaveOut has a remark for any column.
+func leaveOut(key string, values []string) (field, remark string) {
+	kind := markKindOf(key)
+	isMark := func(value string) bool {
+		use, _ := kind.read(key, value)
+		return use != ""
+	}
 	switch {
-	case statusHeading.MatchString(key):
-		remark = "a note protects no machine; mark those that must not be erased in a column in_use"
+	case LooksSecret(key):
+		return "", "it seems to hold a secret; map it to bmc_password if it is the BMC's password"
+	case loginHeading.MatchString(key):
+		return "", "map it to bmc_user if it is the BMC's user"
+	case slices.ContainsFunc(values, isMark):
+		remark = "the machines that it shows as in use are still protected; "
+	case mayHideUse(key):
+		remark = protectsNothing + "; "
+	case choosesDisk(key):
+		remark = "if it chooses the disk that is overwritten, map it to a hint like properties.root_device.serial; "
 	case strings.Contains(key, "vlan"):
-		remark = "map it to vlan if the installed system must tag its traffic"
+		remark = "map it to vlan if the installed system must tag its traffic; "
 	}
-	if field = g.unused("extra." + noteName(key)); g.taken[field] {
-		return "", "too many headings look alike"
-	}
-	return field, remark
+	return "", remark + howToKeep(key)
 }

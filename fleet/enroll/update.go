@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"ferrite/fleet/enroll/internal/cell"
-	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
 	"ferrite/node"
 )
@@ -26,10 +25,11 @@ const (
 	RiskSwap        Risk = "swap"        // values move between nodes, as they do when a single column is sorted
 	RiskReformatted Risk = "reformatted" // it is what a spreadsheet makes of the stored value
 	RiskSecret      Risk = "secret"      // it replaces a secret, which cannot be compared
+	RiskMark        Risk = "mark"        // it marks a node as in use that has been released, or made available
 )
 
 // Risks lists them.
-var Risks = []Risk{RiskStale, RiskInUse, RiskSwap, RiskReformatted, RiskSecret}
+var Risks = []Risk{RiskStale, RiskInUse, RiskSwap, RiskReformatted, RiskSecret, RiskMark}
 
 // UpdateOptions say how a file is applied to the enrolled nodes.
 type UpdateOptions struct {
@@ -95,7 +95,7 @@ func PlanUpdate(records []Record, nodes []*Stored, options UpdateOptions) (*Upda
 	}
 	var badRows error
 	if len(unknown) > 0 {
-		u.New, badRows = Plan(unknown, options.Defaults, u.enrolled, options.Drivers)
+		u.New, badRows = Plan(unknown, options.Defaults, u.enrolled, options.Drivers, options.Allow...)
 	}
 	u.checkClaims(rows)
 	if err := u.found.refusal("nothing was changed"); err != nil || badRows != nil {
@@ -157,23 +157,10 @@ func (u *updater) match(r Record) (_ *rowUpdate, err error) {
 	return &rowUpdate{Change: &Change{Source: r.Source, UUID: n.UUID, Name: n.label(), node: n}, updater: u, record: r, stamp: stamp}, nil
 }
 
-// maxNamed bounds the bytes of the names in a warning.
-const maxNamed = 200
-
 func (u *updater) warnings(file *input, rows []*rowUpdate) []string {
 	ofFile := []*Machine{{file: file}}
 	for _, row := range rows {
 		ofFile = append(ofFile, &Machine{Source: row.Source, Warnings: row.record.warnings})
 	}
-	all := Warnings(append(ofFile, u.New...))
-	for _, text := range u.notes.texts[:min(len(u.notes.texts), maxNotes)] {
-		all = append(all, prose.Visible(hostrange.Shorten(hostrange.Fold(u.notes.sources[text]), maxNamed)+": "+text))
-	}
-	if more := len(u.notes.texts) - maxNotes; more > 0 {
-		all = append(all, fmt.Sprintf("and %d more warnings", more))
-	}
-	return all
+	return append(Warnings(append(ofFile, u.New...)), u.notes.notes()...)
 }
-
-// maxNotes is how many different warnings about nodes an update lists.
-const maxNotes = 100

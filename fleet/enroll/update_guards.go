@@ -6,11 +6,14 @@ package enroll
 import (
 	"fmt"
 	"maps"
+	"net"
+	"net/netip"
 	"slices"
 	"strings"
 
 	"ferrite/fleet/enroll/internal/cell"
 	"ferrite/internal/prose"
+	"ferrite/node"
 )
 
 // isProtection reports whether a cell keeps Ferrite away from a machine. A file can set it, but never lift it (F2).
@@ -26,6 +29,7 @@ func (r *rowUpdate) isKept(key, text string) bool {
 		r.note("no file changes instance_uuid, so that cell is ignored")
 	case (key == "retired" || key == "retired_reason") && marked:
 		r.note("%s stays, because the machine is marked as in use", key)
+	case isProtection(key) && r.withholdsMark: // compareUse has said why
 	case isProtection(key) && text == "":
 		r.note(`no file lifts %s: "ferrite node set NAME %[1]s=false" does`, key)
 	default:
@@ -35,31 +39,56 @@ func (r *rowUpdate) isKept(key, text string) bool {
 }
 
 // compareUse marks a machine that the row newly calls in use. m collects the requests, as for a row that is enrolled again.
-func (r *rowUpdate) compareUse(m *Machine) error {
+func (r *rowUpdate) compareUse(m *Machine) {
 	use := words(r.record.Values["in_use"])
 	switch now := r.node.use(); {
 	case MeansFree(use):
 		if exported := r.stamp != nil && slices.Contains(r.record.columns, "in_use") && r.node.marked(); now != "" && (use != "" || exported) {
 			r.note(`no file lifts in_use: undeploy the node, or release a marked one with "ferrite node set NAME retired=false maintenance=false"`)
 		}
-		return nil
+		return
 	case r.stamp.Has("in_use", use):
 		if now == "" {
 			r.note("the machine was in use at the export and has been released since, so it stays free")
 		}
-		return nil
+		return
+	case use == now, slices.Contains(workStates, node.State(use)): // a report shows what Ferrite itself was doing
+		return
 	}
 	m.hold(fmt.Sprintf("%.200s", use))
-	if err := m.planProtection(&r.node.Enrolled); err != nil {
-		return err
-	}
-	if r.protection = m.Protection; len(r.protection) > 0 {
+	m.planProtection(&r.node.Enrolled, r.updater.allows(RiskMark))
+	r.protection, r.refusal = m.Protection, m.Refusal
+	if len(r.protection) > 0 || r.refusal != nil {
 		r.Differences = append(r.Differences, Difference{Column: "in_use", New: m.InUse, key: "in_use"})
+	}
+	if m.notMarked != "" {
+		r.withholdsMark = useInReason(textOf(r.record.Values, "retired_reason")) != ""
+		r.note("%s", m.notMarked)
 	}
 	for _, warning := range m.Warnings {
 		r.note("%s", warning)
 	}
-	return nil
+}
+
+// workStates are those in which Ferrite works on a free machine.
+var workStates = []node.State{node.Cleaning, node.CleanWait, node.CleanHold, node.Inspecting, node.InspectWait, node.Deleting}
+
+// keepURL leaves a BMC's URL as it is if the row has only its host, as the list of an asset database does. In an export, that is an edit.
+func (r *rowUpdate) keepURL(wanted map[string]any) {
+	key := "driver_info." + r.reach.Address
+	given, stored := textOf(wanted, key), r.cells[key]
+	hasOtherURL := r.reach.URL && stored != "" && stored != given
+	if !hasOtherURL || r.stamp != nil {
+		return
+	}
+	if ip, err := netip.ParseAddr(given); err == nil {
+		given = ip.String()
+	}
+	host, _, err := net.SplitHostPort(r.updater.Drivers.Endpoint(r.node.probe()))
+	if err == nil && strings.EqualFold(given, host) {
+		wanted[key] = stored
+		r.note("bmc keeps its scheme and port, because the file has only its host; a whole URL changes them")
+	}
 }
 
 // decidesMachine reports whether a cell says which cards, addresses or disks a node stands for, or how it is driven.

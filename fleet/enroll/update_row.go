@@ -27,6 +27,8 @@ type rowUpdate struct {
 	reach   node.Reach        // of the power interface that the node will have
 	emptied []string          // the cells that the node has and the row leaves empty
 	moved   *Enrolled         // the node with its new BMC; nil = its power commands reach the same machine as before
+
+	withholdsMark bool // the row's retirement and maintenance are a mark of use that the node does not get
 }
 
 func (r *rowUpdate) refuse(format string, args ...any) {
@@ -61,9 +63,8 @@ func (r *rowUpdate) compare() error {
 		return err
 	}
 	r.findEmptied(wanted)
-	if err := r.compareUse(given); err != nil {
-		return err
-	}
+	r.keepURL(wanted)
+	r.compareUse(given)
 	for _, key := range slices.Sorted(maps.Keys(wanted)) {
 		if !IsAddressKey(key) && key != "network_data" {
 			r.compareCell(key, wanted[key])

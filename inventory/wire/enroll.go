@@ -12,6 +12,7 @@ type Enrollment struct {
 	Defaults map[string]string `json:"defaults"` // by column
 	Only     []string          `json:"only"`     // the names that this request is for; nil = all
 	Manage   bool              `json:"manage"`   // verify the new nodes
+	Allow    []string          `json:"allow"`    // "mark" = a node that was released or made available may be marked as in use
 
 	Columns            map[string]string `json:"columns"`              // the field for a heading of the file; "" = leave it out
 	IgnoreOtherColumns bool              `json:"ignore_other_columns"` // instead of refusing unknown ones
@@ -39,6 +40,7 @@ type Machine struct {
 	Updates []Update         `json:"-"`
 
 	Protection []Update `json:"-"` // they precede the ports and the other updates
+	Refusal    error    `json:"-"` // why it cannot be protected, so that nothing is written for it
 }
 
 // Update is a request that completes a node after its creation.

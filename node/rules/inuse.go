@@ -21,7 +21,7 @@ func markInUse(n *node.Node) {
 		n.RetiredReason = node.InUsePrefix + n.RetiredReason
 	}
 	if n.DriverInternalInfo[node.InUseKey] != true {
-		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.InUseKey, true)
+		n.DriverInternalInfo = node.With(node.Without(n.DriverInternalInfo, node.ReleasedKey), node.InUseKey, true)
 	}
 }
 
@@ -31,7 +31,7 @@ func keepMark(n *node.Node, old *node.Node, m node.Msg, user string) (note strin
 	had := old != nil && old.EnrolledInUse()
 	switch {
 	case had && !n.Retired && patched:
-		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.InUseKey)
+		n.DriverInternalInfo = node.With(node.Without(n.DriverInternalInfo, node.InUseKey), node.ReleasedKey, true)
 		return fmt.Sprintf("The machine no longer counts as in use: retired was unset by %s.", by(user))
 	case had && !n.Retired:
 		n.RetiredReason = old.RetiredReason

@@ -53,7 +53,8 @@ in_use, any field of a node such as driver, members such as extra.rack or proper
 ipmi_cipher_suite. Flags give the values that the file leaves out. With --wait, serial is compared with the BMC's.
 
 A machine that the file shows as in use stays in state enroll, retired and in maintenance, so that it is not erased.
---ignore-columns in_use takes all machines as free.
+Only --ignore-columns in_use takes all machines as free. A node that has been released or made available is not marked again
+without --allow mark.
 
 Nothing is written if a name, BMC, MAC or IP address occurs twice, in the input or among the enrolled nodes. A node that exists with
 the same name and BMC only gets its missing ports, so the command can be repeated. With --wait, a node that failed verification
@@ -117,7 +118,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 			return err
 		}
 	}
-	machines, err := enroll.Plan(records, defaults, enrolled, conductor.Skills())
+	machines, err := enroll.Plan(records, defaults, enrolled, conductor.Skills(), e.update.risks()...)
 	if err != nil {
 		return refusedInput(c, err)
 	}
@@ -243,6 +244,9 @@ func enrolledNodes(ctx context.Context, api *client.Client) (nodes []enroll.Enro
 
 // create writes a machine's missing records and returns its outcome for the summary.
 func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.Machine) (end string, err error) {
+	if m.Refusal != nil {
+		return "", batch.NotSent(m.Refusal)
+	}
 	for len(m.Protection) > 0 {
 		u := m.Protection[0]
 		if err := api.Do(ctx, u.Method, "/v1/nodes/"+m.UUID+u.Path, u.Body, nil); err != nil {

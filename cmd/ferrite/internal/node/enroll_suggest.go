@@ -22,7 +22,7 @@ import (
 // refusedInput marks the problems of the input as a usage error. For unknown columns, it adds the command that reads them as suggested.
 func refusedInput(c *cobra.Command, err error) error {
 	if unknown, ok := errors.AsType[*enroll.UnknownColumnsError](err); ok {
-		err = fmt.Errorf("%w\nThis command reads them so; --column 'HEADING=' leaves one out:\n%s", err, commandWith(c, unknown.Suggestions))
+		err = fmt.Errorf("%w\nThis command reads them so; --column HEADING=FIELD maps a column, and an empty FIELD leaves it out:\n%s", err, commandWith(c, unknown.Suggestions))
 	}
 	return cmdutil.UsageList(err)
 }

@@ -34,7 +34,8 @@ A row belongs to the node with its uuid, or else with its name; other rows are e
   in-use       the BMC, ports, addresses, driver or disk hints of a machine in use
   swap         names, addresses or other values that move between nodes, as after sorting a single column
   reformatted  what a spreadsheet makes of a value, like 7 for 007
-  secret       a password, which cannot be compared`
+  secret       a password, which cannot be compared
+  mark         in_use for a node that has been released or made available`
 
 // updateFlags are the options of "node enroll --update".
 type updateFlags struct {
@@ -46,7 +47,14 @@ type updateFlags struct {
 func (u *updateFlags) bind(f *pflag.FlagSet) {
 	f.StringVar(&u.file, "update", "", "`file` whose differences from the enrolled nodes are shown and applied; - = standard input")
 	f.BoolVar(&u.clearEmpty, "clear-empty", false, "with --update: an empty cell removes its value")
-	f.StringSliceVar(&u.allow, "allow", nil, "with --update: risky changes to make: "+prose.OneOf(enroll.Risks))
+	f.StringSliceVar(&u.allow, "allow", nil, "risky changes to make: "+prose.OneOf(enroll.Risks)+"; all but mark need --update")
+}
+
+func (u updateFlags) risks() (all []enroll.Risk) {
+	for _, word := range u.allow {
+		all = append(all, enroll.Risk(word))
+	}
+	return all
 }
 
 // checkUpdate makes the file of --update the command's input.
@@ -55,8 +63,8 @@ func (e *enrollment) checkUpdate(c *cobra.Command, args []string) error {
 	looksLikeFlag, hasOtherInput := strings.HasPrefix(u.file, "-") && u.file != "-", e.file+e.bmcs+e.ironic.url != "" || len(args) > 0
 	switch {
 	case !c.Flags().Changed("update"):
-		if u.clearEmpty || len(u.allow) > 0 {
-			return errors.New("--clear-empty and --allow need --update")
+		if u.clearEmpty || slices.ContainsFunc(u.risks(), func(risk enroll.Risk) bool { return risk != enroll.RiskMark }) {
+			return errors.New("--clear-empty and --allow need --update, except for --allow mark")
 		}
 		return nil
 	case u.file == "" || looksLikeFlag || hasOtherInput:
@@ -106,9 +114,7 @@ func (e *enrollment) planUpdate(c *cobra.Command, api *client.Client, records []
 		return nil, cmdutil.Explain(err, e.API)
 	}
 	options := enroll.UpdateOptions{Defaults: defaults, ClearEmpty: e.update.clearEmpty, Drivers: conductor.Skills(), Cards: install.Cards(c.Context(), api)}
-	for _, risk := range e.update.allow {
-		options.Allow = append(options.Allow, enroll.Risk(risk))
-	}
+	options.Allow = e.update.risks()
 	plan, err := enroll.PlanUpdate(records, nodes, options)
 	if stop(); err != nil {
 		return nil, refusedInput(c, err)

@@ -14,6 +14,6 @@
 //
 // # Failure
 //
-// Values are checked later, like those of any file. A status that is not known to mean "free" sets the column in_use. No message
+// Values are checked later, like those of any file. A status that is not known to mean "free" counts as use. No message
 // quotes a password.
 package foreign

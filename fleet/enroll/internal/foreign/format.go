@@ -25,8 +25,9 @@ type Machine struct {
 // Format is the inventory of one tool.
 type Format struct {
 	Translate func(entries []Object) []Machine
-	Caution   string // applies to every file
-	NoBMC     string // how to add the BMC of a machine later; "" = each machine needs one
+	Use       func(entry Object) string // why a machine may be in use, or "" if it is free; nil = the format does not show that
+	Caution   string                    // applies to every file
+	NoBMC     string                    // how to add the BMC of a machine later; "" = each machine needs one
 }
 
 const (
@@ -38,15 +39,15 @@ const (
 func Recognize(has map[string]bool, keyed bool) *Format {
 	switch {
 	case has["apiversion"] && has["kind"]:
-		return &Format{Translate: metal3, Caution: "Metal3 " + stillManaged}
+		return &Format{Translate: metal3, Use: metal3Use, Caution: "Metal3 " + stillManaged}
 	case has["system_id"] && has["power_type"]:
-		return &Format{Translate: maas, Caution: "MAAS " + stillManaged, NoBMC: maasNoBMC}
+		return &Format{Translate: maas, Use: maasUse, Caution: "MAAS " + stillManaged, NoBMC: maasNoBMC}
 	case has["pm_type"]:
 		return &Format{Translate: each(tripleO), Caution: "TripleO's file " + useUnknown}
 	case keyed && (has["nics"] || has["ipv4_address"] || has["host_groups"] || has["driver_info"]):
 		return &Format{Translate: each(bifrost), Caution: "Bifrost's inventory " + useUnknown}
 	case has["status"] && (has["oob_ip"] || has["tenant"] && has["site"] && has["role"]):
-		return &Format{Translate: netBox}
+		return &Format{Translate: netBox, Use: netBoxUse}
 	}
 	return nil
 }

@@ -60,10 +60,15 @@ func maasMachine(m *Machine, entry Object) {
 		traits = append(traits, "CUSTOM_"+notInTrait.ReplaceAllString(strings.ToUpper(text(tag)), "_"))
 	}
 	m.set("traits", strings.Join(traits, " "))
-	// A machine that is broken, being tested or in rescue mode may have been deployed.
-	if status := text(entry, "status_name"); status != "New" && status != "Ready" || entry["locked"] == true {
-		m.set("in_use", fmt.Sprintf("%.40s in MAAS", cmp.Or(status, "no status")))
+}
+
+// maasUse counts a machine that is broken, being tested or in rescue mode too, because it may have been deployed.
+func maasUse(entry Object) string {
+	status := text(entry, "status_name")
+	if free := status == "New" || status == "Ready"; free && entry["locked"] != true {
+		return ""
 	}
+	return fmt.Sprintf("%.40s in MAAS", cmp.Or(status, "no status"))
 }
 
 // maasNetwork makes ports of the physical interfaces, and takes the addresses of the one that boots.

@@ -77,16 +77,21 @@ func metal3Host(m *Machine, host Object) {
 			m.warn("spec.%s is not copied", key)
 		}
 	}
-	switch state := text(host, "status", "provisioning", "state"); {
-	case !slices.Contains(metal3Free, state):
-		m.set("in_use", fmt.Sprintf("%.40s in Metal3", state))
-	case cmp.Or(text(spec, "externallyProvisioned"), "false") != "false":
-		m.set("in_use", "externally provisioned in Metal3")
-	case text(spec, "image", "url") != "" || at(spec, "customDeploy") != nil || at(spec, "consumerRef") != nil:
-		m.set("in_use", "has an image or a consumer in Metal3")
-	case state == "":
+	if text(host, "status", "provisioning", "state") == "" && metal3Use(host) == "" {
 		m.warn("a manifest without a status " + useUnknown)
 	}
+}
+
+func metal3Use(host Object) string {
+	switch spec, state := host["spec"], text(host, "status", "provisioning", "state"); {
+	case !slices.Contains(metal3Free, state):
+		return fmt.Sprintf("%.40s in Metal3", state)
+	case cmp.Or(text(spec, "externallyProvisioned"), "false") != "false":
+		return "externally provisioned in Metal3"
+	case text(spec, "image", "url") != "" || at(spec, "customDeploy") != nil || at(spec, "consumerRef") != nil:
+		return "has an image or a consumer in Metal3"
+	}
+	return ""
 }
 
 // metal3BMC reads an address like idrac-virtualmedia+http://host:8000/redfish/v1/Systems/1. One without a scheme is for IPMI.

@@ -35,11 +35,22 @@ func netBox(entries []Object) []Machine {
 	return machines
 }
 
-func netBoxDevice(m *Machine) {
-	take := func(key string) string { // the API has an object where the table has its name
-		v := m.take(key)
-		return cmp.Or(text(v), text(v, "address"), text(v, "name"), text(v, "model"), text(v, "value"))
+// netBoxText reads a cell of the table, or the object that the API has in its place.
+func netBoxText(v any) string {
+	return cmp.Or(text(v), text(v, "address"), text(v, "name"), text(v, "model"), text(v, "value"))
+}
+
+func netBoxUse(device Object) string {
+	status := netBoxText(device["status"])
+	if slices.Contains(netBoxFree, strings.ToLower(status)) {
+		return ""
 	}
+	return fmt.Sprintf("%.40s in NetBox", cmp.Or(status, "no status"))
+}
+
+func netBoxDevice(m *Machine) {
+	take := func(key string) string { return netBoxText(m.take(key)) }
+	take("status") // netBoxUse reads it
 	m.set("bmc", take("oob_ip"))
 	if m.Values["bmc"] == nil && m.Values["driver_info.redfish_address"] == nil {
 		m.leaveOut("the device has no OOB IP: export all columns, or map the one with the BMC's address to bmc")
@@ -52,9 +63,6 @@ func netBoxDevice(m *Machine) {
 	unit := strings.ReplaceAll(cmp.Or(take("position_(u)"), take("position")), ",", ".")
 	m.set("extra.unit", strings.TrimSuffix(unit, ".0"))
 	m.set("extra.netbox_owner", take("owner")) // here, an owner is a project with access to the node
-	if status := take("status"); !slices.Contains(netBoxFree, strings.ToLower(status)) {
-		m.set("in_use", fmt.Sprintf("%.40s in NetBox", cmp.Or(status, "no status")))
-	}
 	both := cmp.Or(take("ipv4_address"), take("primary_ip4")) + " " + cmp.Or(take("ipv6_address"), take("primary_ip6"))
 	column := "ip"
 	if m.Values["mac"] == nil { // devices have none, unless a custom field adds it
