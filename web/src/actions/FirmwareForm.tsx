@@ -18,6 +18,7 @@ import { useShown } from "../ui/hooks";
 import { JobOptions, someInstances, someNames, TypedCheck } from "./Confirmation";
 import { useForecast } from "./forecast";
 import { Losses } from "./Losses";
+import { MixedModels } from "./MixedModels";
 import { jobOptions, pick, type Values } from "./perform";
 import { Refusals } from "./Refusals";
 
@@ -132,23 +133,7 @@ export function FirmwareForm({ selected, candidates, component }: Props) {
           cuts its power if it does not shut down in time.
         </label>
       )}
-      {forecast.plan?.refusal && (
-        <p class="error" role="alert">
-          {forecast.plan.refusal}
-        </p>
-      )}
-      {(mixed || forecast.plan?.refusal) && (
-        <label class="inline error">
-          <input
-            type="checkbox"
-            name="allow_mixed_models"
-            required
-            checked={mixed}
-            onChange={(event) => setMixed(event.currentTarget.checked)}
-          />
-          The image suits all these machines.
-        </label>
-      )}
+      <MixedModels refusal={forecast.plan?.refusal} allowed={mixed} onChange={setMixed} />
       <Losses forecast={forecast} />
       <TypedCheck action={action} rows={chosen} />
       {chosen.length > 1 && <JobOptions wave="1" failures="0" />}

@@ -20,6 +20,8 @@ export interface Mapping {
   /** The field for each heading; "" leaves the column out. */
   columns?: Record<string, string>;
   ignore_other_columns?: true;
+  /** Lets the file mark a node as in use that has been released or made available. */
+  allow?: ["mark"];
 }
 
 /** A checked input and the machines that it describes. */

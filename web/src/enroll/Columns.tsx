@@ -21,6 +21,7 @@ export function mappingOf(data: FormData): Mapping {
   return {
     columns: pairs.length > 0 ? Object.fromEntries(pairs) : undefined,
     ignore_other_columns: data.has("mapping.others") || undefined,
+    allow: data.has("mapping.mark") ? ["mark"] : undefined,
   };
 }
 
@@ -53,6 +54,10 @@ export function Columns() {
         <label class="inline">
           <input type="checkbox" name="mapping.others" />
           Leave out all other unknown columns
+        </label>
+        <label class="inline">
+          <input type="checkbox" name="mapping.mark" />
+          Mark released nodes again
         </label>
       </div>
     </>

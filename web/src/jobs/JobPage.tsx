@@ -1,8 +1,10 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { useState } from "preact/hooks";
 import { useForecast } from "../actions/forecast";
 import { Losses } from "../actions/Losses";
+import { MixedModels } from "../actions/MixedModels";
 import { jobOptions, type Values } from "../actions/perform";
 import { get, request } from "../api/http";
 import type { Job, JobNode, Plan } from "../api/types";
@@ -23,14 +25,16 @@ import { JobProgress, jobStatus } from "./JobProgress";
 const STATES = ["all", "failed", "unconfirmed", "skipped", "running", "pending", "succeeded"];
 const LIMIT = 500;
 
-const useJobForecast = (job: Job, query = "") => useForecast(job.uuid, () => get<Plan>(`x/bulk/${job.uuid}/plan${query}`));
+const useJobForecast = (job: Job, query = "") => useForecast(job.uuid + query, () => get<Plan>(`x/bulk/${job.uuid}/plan${query}`));
 
 function RetryForm({ job, nodes }: { job: Job; nodes: number }) {
-  const forecast = useJobForecast(job, "?state=failed,skipped");
+  const [mixed, setMixed] = useState(false);
+  const forecast = useJobForecast(job, `?state=failed,skipped${mixed ? "&allow_mixed_models=true" : ""}`);
   const shown = useShown();
 
   async function send({ confirm_active }: Values) {
-    const options = { ...jobOptions(await forecast.agree()), ...(confirm_active && { confirm_active: true }) };
+    const consent = { ...(confirm_active && { confirm_active: true }), ...(mixed && { allow_mixed_models: true }) };
+    const options = { ...jobOptions(await forecast.agree()), ...consent };
     if (shown.current) go(href("job", {}, (await request<Job>("POST", `x/bulk/${job.uuid}/retry`, options)).uuid));
   }
 
@@ -43,6 +47,7 @@ function RetryForm({ job, nodes }: { job: Job; nodes: number }) {
           Include active nodes. Any update but the BMC's reboots the running system, and cuts its power if it does not shut down in time.
         </label>
       )}
+      <MixedModels refusal={forecast.plan?.refusal} allowed={mixed} onChange={setMixed} />
       <Losses forecast={forecast} />
       <CountCheck count={nodes} />
     </Form>
