@@ -50,7 +50,7 @@ func (m Machine) CheckImage() (warnings []string, _ error) {
 	if doubt := m.doubt(disk); doubt != "" {
 		return []string{lack + "; " + doubt}, nil
 	}
-	return nil, fmt.Errorf("%s: choose another with --root-disk or root_device hints", lack)
+	return nil, fmt.Errorf(`%s: choose another with root_device hints or "ferrite node deploy --root-disk"`, lack)
 }
 
 // need returns the bytes that the root disk must have; 0 = not known. The agent gives a config drive the end of the disk, in a partition

@@ -28,10 +28,10 @@ func (p *planner) installation(f *Flow, asked node.Installer) {
 	p.report(ProblemInstaller, "deploy", noInstaller, p.unfitForInstaller(asked))
 	if failed && !asked.Reinstall && last.Stage == node.InstallFinished {
 		p.report(ProblemInstaller, "deploy", noInstaller, `its last installer has finished, and another would erase that system. `+
-			`Start the system with "ferrite node provision active", or repeat the request with --reinstall`)
+			`Start the system with "ferrite node provision active", or install it again with "ferrite node deploy --reinstall"`)
 	} else if failed && !asked.Reinstall { // a script or a job may repeat its request unseen, and a restored record does not know what came after it
 		p.report(ProblemInstaller, "deploy", noInstaller, fmt.Sprintf("its last installer may have run, and another would erase what that has installed (%s). "+
-			"Check the machine, and repeat the request with --reinstall", last.LastSign()))
+			`Check the machine, and install it again with "ferrite node deploy --reinstall"`, last.LastSign()))
 	}
 	media := p.drivers.Of(p.n, "boot").BootMedia
 	if !media {
@@ -92,7 +92,7 @@ func (p *planner) unfitForInstaller(asked node.Installer) string {
 	case len(p.facts.Templates) > 0 || p.facts.TemplateInvalid != "":
 		return "instance_info.traits names deploy templates, whose steps an installation does not run. Run them in a manual cleaning, and remove the traits"
 	case rootdevice.HasSkipList(n.Properties) && !asked.RiskProtected:
-		return "it has properties." + rootdevice.SkipKey + ", which no installer reads. Spare those disks in the answer file, and repeat the request with --risk-protected-disks"
+		return "it has properties." + rootdevice.SkipKey + `, which no installer reads. Spare those disks in the answer file, and use "ferrite node deploy --risk-protected-disks"`
 	}
 	return errorText(p.drivers.CheckBootMode(n))
 }

@@ -137,7 +137,7 @@ func notStartedText(n *node.Node) string {
 	switch {
 	case n.Installing():
 		return fmt.Sprintf("Node %s is not switched on during its installation, because the system on its disk would start in the provisioning network. "+
-			"Abort the deployment, and repeat it with --reinstall.", n.UUID)
+			`Abort the deployment, and repeat it with "ferrite node deploy --reinstall".`, n.UUID)
 	case n.Paused != nil:
 		return fmt.Sprintf("Node %s is not switched on in state %q, because the system on its disk would start in the agent's network. "+
 			"Abort the work, or let it go on: it starts the machine when it needs to.", n.UUID, n.ProvisionState)
