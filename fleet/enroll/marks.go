@@ -99,12 +99,16 @@ func (kind markKind) read(key, text string) (use string, certain bool) {
 		return strings.ReplaceAll(markName(key), "_", " "), true
 	case kind == markNo && MeansFree(text):
 		return "not to be erased", true
-	case kind == markState && slices.Contains(node.States(), state) && isBusy(state):
-		return string(state), true
 	case kind == markReason:
 		return useInReason(text), true
-	case (kind == markState || kind == markStatus) && usedStatus.MatchString(folded(text)):
-		return string(state), false
+	case kind == markState && slices.Contains(node.States(), state):
+		if isBusy(state) {
+			return string(state), true
+		}
+	case (kind == markState || kind == markStatus) && usedStatus.MatchString(noteName(text)):
+		return strings.ReplaceAll(noteName(text), "_", " "), false
+	case kind == markState && markName(key) != "state" && !placeholder.MatchString(string(state)): // it may be a damaged "active"
+		return "unknown provision state", false
 	}
 	return "", false
 }
