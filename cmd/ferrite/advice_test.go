@@ -27,7 +27,7 @@ var (
 	// that such a message names without a command must exist on all of them.
 	shownBy = map[string][]string{
 		"inventory/hardware/":              firmwareCommands,
-		"inventory/baseline/":              {"baseline add", "baseline apply", "job retry"},
+		"inventory/baseline/":              {"baseline apply", "job retry"},
 		"inventory/job":                    {"job retry"},
 		"inventory/selector/":              {"node list", "node power", "baseline add"},
 		"node/":                            {"node power", "node provision", "node deploy", "node clean", "job retry"},
