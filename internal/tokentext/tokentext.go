@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"encoding/base32"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -65,10 +66,40 @@ func NameIn(text string) string {
 	return text
 }
 
-// Mask hides the secrets of the tokens in a text.
+// others are the further credentials that can be recognized: a company session, a JSON Web Token, a join token, a token of Keystone,
+// and the signature of a cookie or a link. A path may have escaped their dots.
+var others = regexp.MustCompile(`(` + SessionPrefix + `)[\w.%-]{20,}|eyJ[\w-]{8,}(?:\.|%2[eE])[\w.%-]{20,}|(ferrite1\.)[\w.]{20,}|gAAAAA[\w=%-]{40,}|\d{10}\.[\w-]{43,}`)
+
+// Mask hides the secrets of the credentials in a text.
 func Mask(text string) string {
-	if !strings.Contains(text, prefix) {
-		return text
+	if strings.Contains(text, prefix) {
+		text = embedded.ReplaceAllString(text, prefix+"${1}_******")
 	}
-	return embedded.ReplaceAllString(text, prefix+"${1}_******")
+	if slices.ContainsFunc(hints, func(hint string) bool { return strings.Contains(text, hint) }) {
+		text = others.ReplaceAllString(text, "${1}${2}******")
+	}
+	return text
+}
+
+// hints spare most texts the regular expression.
+var hints = []string{".", "eyJ", "gAAAAA", SessionPrefix}
+
+// OfCompany says what a text is if it holds a credential of the company sign-in, which has no record that could be revoked; else "".
+func OfCompany(text string) string {
+	switch found := others.FindString(text); {
+	case ValidName(text): // none of them is that short
+		return ""
+	case strings.HasPrefix(found, SessionPrefix):
+		return "a session of the company sign-in"
+	case strings.HasPrefix(found, "eyJ"):
+		return "a token of an issuer"
+	default:
+		return ""
+	}
+}
+
+// NotRevocable is the answer to a request to revoke what OfCompany has recognized.
+func NotRevocable(what string) string {
+	return "This is " + what + `, not an API token, and it still works. To end it, give the same text to "ferrite person block", ` +
+		`or add its user to "blocked" in oidc.roles_file.`
 }
