@@ -28,7 +28,8 @@ type Session struct {
 	Project   string    `json:"project"`  // "" = the system scope
 	Projects  []string  `json:"projects"` // in which the user has a role
 	ExpiresAt time.Time `json:"expires_at"`
-	Token     string    `json:"token"` // for WithToken
+	Warning   string    `json:"warning"` // why the role may be too low; "" = it is not
+	Token     string    `json:"token"`   // for WithToken
 }
 
 // SignInIssuer returns the issuer of the company sign-in, "" = there is none. It needs no credentials.

@@ -30,6 +30,7 @@ type APIToken struct {
 	Creator       string          `json:"creator"`
 	State         string          `json:"state"`
 	Problem       string          `json:"problem"` // why it does not work, and what to do
+	Warning       string          `json:"warning"` // why its role may be too low, now or soon
 	CreatedAt     time.Time       `json:"created_at"`
 	ExpiresAt     time.Time       `json:"expires_at"`   // zero = never
 	LastUsedAt    time.Time       `json:"last_used_at"` // up to five minutes too early; zero = never

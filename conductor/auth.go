@@ -4,10 +4,14 @@
 package conductor
 
 import (
+	"context"
+
 	"ferrite/httpapi"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/sso"
 	"ferrite/openstack/keystone"
 	"ferrite/persistence"
+	"ferrite/persistence/raftstore"
 )
 
 // Keystone holds the settings of auth_strategy keystone.
@@ -29,13 +33,28 @@ func CompanyIssuers(s sso.Settings) ([]string, error) {
 	return grants.Issuers(), err
 }
 
-// lineage identifies the history of the log for API tokens (A8). Until the log has been judged, it is that of no token.
+// lineage identifies the history of the log for API tokens and blocks (A8, A10). Until the log has been judged, it is that of no token.
 func (c *Conductor) lineage() httpapi.Lineage {
 	if c.stage.Load() < serving {
 		return httpapi.Lineage{}
 	}
 	recovery, _ := c.store.Get(persistence.RecoveryKey)
 	return httpapi.Lineage{Cluster: c.identity, Recovered: recovery.Rev, Doubted: c.trust().Doubted}
+}
+
+// versions implements httpapi.Versions. The API asks only once the log is open.
+type versions struct{ c *Conductor }
+
+func (v versions) Has(f clusterversion.Feature) bool {
+	log, ok := v.c.store.(*raftstore.Store)
+	return !ok || log.ClusterVersion().Has(f) // a store in memory has no older members
+}
+
+func (v versions) Require(ctx context.Context, f clusterversion.Feature) error {
+	if log, ok := v.c.store.(*raftstore.Store); ok {
+		return log.Versions.Require(ctx, f)
+	}
+	return nil
 }
 
 // newAPI makes the API server with the configured authentication.

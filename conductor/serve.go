@@ -67,7 +67,7 @@ func (c *Conductor) makeAPI() error {
 		Children:   func(uuid string) []string { return c.fleet.Family.Children(uuid) },
 		Preflight:  c.preflight(),
 		FullDisks:  c.fullDisks,
-		TokenStore: &c.shelf, Lineage: c.lineage, VolumeUsers: c.cfg.Direct.VolumeUsers,
+		TokenStore: &c.shelf, Lineage: c.lineage, Versions: versions{c}, VolumeUsers: c.cfg.Direct.VolumeUsers,
 		Holders: func(n *node.Node, i node.Identity) []*node.Node { return c.sharedBMCs.Holders(n, i) },
 	})
 	if err != nil {
@@ -133,6 +133,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	c.trust = keeper.Trust
 	c.stage.Store(serving)
 	c.spawn("API tokens", c.front.Load().KeepTokens)
+	c.spawn("persons", c.front.Load().KeepPeople)
 	c.spawn("bulk jobs", (&bulk.Runner{
 		Jobs: c.jobs, Sender: c.front.Load(), Alive: c.placement.Members, Retention: c.cfg.JobRetention, Logger: c.log, Trust: keeper.Trust, Protect: c.protect,
 	}).Run)

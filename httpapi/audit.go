@@ -6,6 +6,7 @@ package httpapi
 import (
 	"cmp"
 	"net/http"
+	"strings"
 
 	"ferrite/internal/tokentext"
 )
@@ -21,13 +22,30 @@ func (s *Server) audit(r *request) {
 	}
 	more, _ := r.ctx.UserValue(auditKey{}).([]any)
 	r.auditLine(append([]any{
-		"method", r.method(), "path", tokentext.Mask(r.path()),
+		"method", r.method(), "path", r.loggedPath(),
 		"node", r.node, "status", r.ctx.Response.StatusCode(), "request_id", r.id, "global_request_id", r.global,
 	}, more...)...)
 }
 
+// loggedPath is the path without credentials. What people paste in place of a token's name may be a secret of any kind.
+func (r *request) loggedPath() string {
+	const tokens = "/x/tokens/"
+	path := r.path()
+	before, rest, found := strings.Cut(path, tokens)
+	name, _, _ := strings.Cut(rest, "/")
+	if isName := tokentext.ValidName(tokentext.NameIn(name)); found && !isName {
+		return before + tokens + "******"
+	}
+	return tokentext.Mask(path)
+}
+
 // auditLine logs what the caller did.
 func (r *request) auditLine(what ...any) {
+	for i, value := range what {
+		if text, ok := value.(string); ok {
+			what[i] = tokentext.Mask(text)
+		}
+	}
 	line := []any{"user", cmp.Or(r.user, "anonymous")}
 	if r.userID != "" {
 		line = append(line, "user_id", r.userID)

@@ -12,6 +12,7 @@ import (
 
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/internal/people"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/sso"
 	"ferrite/node"
@@ -33,6 +34,7 @@ func (s *Server) strategy() (*auth.Strategy, error) {
 		basic := auth.BasicConfig{UsersFile: c.HtpasswdFile, RolesFile: c.RolesFile, Signer: c.Keys, Logger: c.Logger, Replica: tokenReplica{s}, Company: c.Company}
 		if c.TokenStore != nil {
 			basic.Tokens = apitoken.NewRegistry(c.TokenStore, c.Lineage)
+			basic.People, basic.Versions = people.NewRegistry(c.TokenStore, c.Lineage), c.Versions
 		}
 		return auth.Basic(basic)
 	default:
@@ -61,6 +63,16 @@ func (s *Server) authenticate(r *request, public bool) error {
 	r.view.MayWrite = s.mayWrite(r.who)
 	if !r.who.System {
 		r.view.Redact = redactor(r.who, s.cfg.Reader)
+	}
+	return nil
+}
+
+// recheck refuses a request whose API token or person has lost rights since it was authenticated.
+func (r *request) recheck() error {
+	if check := r.s.auth.Supervise(r.via, r.who); check != nil {
+		if failure := check(); failure != nil {
+			return failure
+		}
 	}
 	return nil
 }

@@ -121,6 +121,7 @@ func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
 func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body string, target inventory.JobTarget, ticket node.Ticket) (status int, refusal *node.Error) {
 	nodeUUID := target.UUID
 	caller, _ := callerOf(job)
+	lackedRules := s.auth.LacksRules(caller.Via) // the file may be corrected while the rights are looked up
 	r := &request{
 		s: s, ctx: &fasthttp.RequestCtx{}, params: []string{nodeUUID}, version: wire.Version{Minor: wire.MaxMinor},
 		id: job.RequestID, global: job.RequestID, user: job.User, userID: caller.UserID, via: caller.Via, who: s.creatorOf(job),
@@ -146,7 +147,10 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	r.view.Reset(wire.MaxMinor, "")
 	err := r.authorize()                              // R2: the runner has just committed or read the ticket, so the replica is fresh
 	if r.who.Role == policy.None && !r.via.IsZero() { // the policy would say that the node does not exist
-		err = refuse(node.Forbidden, "The job's creator %s has been revoked, or has no role any more. Start the job again as another caller.", job.User)
+		err = refuse(node.Forbidden, "The job's creator %s has been revoked or blocked, or has no role any more. Start the job again as another caller.", job.User)
+		if lackedRules || s.auth.LacksRules(r.via) { // the runner repeats the request for a while
+			err = refuse(node.Unavailable, "The rights of the job's creator %s are not known, because oidc.roles_file cannot be used. Correct the file, and retry the job.", job.User)
+		}
 	}
 	if err == nil {
 		err = r.handleIfSelected(job.Spec, target)

@@ -20,11 +20,12 @@ type companySession struct {
 	Project   string    `json:"project,omitempty"` // "" = the system scope
 	Projects  []string  `json:"projects"`          // in which the user has a role
 	ExpiresAt time.Time `json:"expires_at"`
-	Token     string    `json:"token,omitempty"` // for a device; a browser gets a cookie that its scripts cannot read
+	Warning   string    `json:"warning,omitempty"` // why the role may be too low
+	Token     string    `json:"token,omitempty"`   // for a device; a browser gets a cookie that its scripts cannot read
 }
 
 func showSession(s auth.Session) companySession {
-	return companySession{User: s.User, Role: s.Principal.Role.Label(), Project: s.Principal.Project, Projects: s.Projects, ExpiresAt: s.Expires}
+	return companySession{User: s.User, Role: s.Principal.Role.Label(), Project: s.Principal.Project, Projects: s.Projects, ExpiresAt: s.Expires, Warning: s.Warning}
 }
 
 // companyRoutes are public (isPublic), so they name no rule. The issuer sends a browser back to the dashboard's page, which calls finish:

@@ -4,9 +4,13 @@
 package httpapi_test
 
 import (
+	"context"
 	"encoding/json"
+	"fmt"
+	"maps"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,8 +18,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/sso"
 	"ferrite/internal/sso/ssotest"
+	"ferrite/persistence"
 )
 
 const companyRoles = `roles:
@@ -31,6 +37,20 @@ type company struct {
 	t        *testing.T
 	accounts accounts
 	settings sso.Settings
+	version  atomic.Int64 // of the cluster
+	restores atomic.Int64
+	behavior ssotest.Behavior // of the issuer during a sign-in, apart from the groups
+}
+
+func (c *company) Has(f clusterversion.Feature) bool {
+	return clusterversion.Version(c.version.Load()).Has(f)
+}
+
+func (c *company) Require(_ context.Context, f clusterversion.Feature) error {
+	if c.Has(f) {
+		return nil
+	}
+	return persistence.ErrVersionTooLow
 }
 
 func newCompany(t *testing.T) *company {
@@ -40,14 +60,19 @@ func newCompany(t *testing.T) *company {
 		Issuer: c.URL, ClientID: ssotest.ClientID, ClientSecret: ssotest.ClientSecret, GroupsClaim: "groups",
 		RolesFile: filepath.Join(t.TempDir(), "roles.yaml"), SessionLifetime: time.Hour, TokenGrace: time.Hour,
 	}
+	c.version.Store(int64(clusterversion.V2)) // sessions then work at conductors with other logs too
 	c.setRules(companyRoles)
 	return c
 }
 
 func (c *company) setRules(text string) { accounts{roles: c.settings.RolesFile}.setRoles(c.t, text) }
 
-func (c *company) conductor() *world {
+func (c *company) conductor(changes ...func(*httpapi.Config)) *world {
 	return newWorld(c.t, c.accounts.withTokens, func(cfg *httpapi.Config) {
+		cfg.Versions, cfg.Lineage = c, func() httpapi.Lineage { return httpapi.Lineage{Cluster: fmt.Sprint(c.restores.Load())} }
+		for _, change := range changes {
+			change(cfg)
+		}
 		cfg.Company, cfg.Keys = c.settings, func() [][]byte { return [][]byte{[]byte("key")} }
 	})
 }
@@ -63,7 +88,10 @@ func cookieOf(a answer, name string) string {
 
 // begin starts a browser's sign-in of a user with these groups, and returns the issuer's answer and the cookie of the attempt.
 func (c *company) begin(w *world, body string, groups ...string) (query, cookie string) {
-	c.Set(ssotest.Behavior{User: ssotest.Claims{"groups": groups}, Redirect: "http://h:6385/ui/"})
+	b := c.behavior
+	b.User, b.Redirect = ssotest.Claims{"groups": groups}, "http://h:6385/ui/"
+	maps.Copy(b.User, c.behavior.User)
+	c.Set(b)
 	started := w.want(200, "POST", "/v1/x/oidc/start", body)
 	back := c.Approve(started.get("url").(string))
 	text, err := json.Marshal(map[string]string{"code": back.Get("code"), "state": back.Get("state"), "session_state": "ignored"})
@@ -176,7 +204,7 @@ func TestAPersonsTokensFollowTheLatestSignIn(t *testing.T) { // A7, A9
 	blue := c.session(w, "blue")
 	w.want(403, "POST", "/v1/x/tokens", `{"name":"red","role":"reader","project":"red"}`, blue)
 	assert.Equal(t, "blue", w.want(201, "POST", "/v1/x/tokens", `{"name":"blue","role":"operator"}`, blue).get("project"))
-	assert.Equal(t, []string{"blue:active", "ci:no_role"}, w.tokens(blue))
+	assert.Equal(t, []string{"blue:active"}, w.tokens(blue))
 }
 
 func TestAPersonsTokensLapseWithoutASignIn(t *testing.T) { // A9

@@ -183,7 +183,8 @@ type Config struct {
 
 	TokenStore TokenStore     // keeps the API tokens of http_basic; nil = there are none
 	Lineage    func() Lineage // of that store; needed with it
-	Company    sso.Settings   // the company sign-in of http_basic
+	Company    sso.Settings   // the company sign-in of http_basic; it needs TokenStore and Versions
+	Versions   Versions
 
 	TLS            *tls.Config   // nil = plain HTTP
 	PublicEndpoint string        // base of all links, "http://host:6385"; "" = as the request has it

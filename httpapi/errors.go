@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/limits"
+	"ferrite/internal/tokentext"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -126,7 +127,7 @@ func (r *request) fail(err error) {
 			r.header(name, "1")
 		}
 	case http.StatusInternalServerError:
-		r.s.cfg.Logger.Error("request failed", "request_id", r.id, "method", r.method(), "path", r.path(), "err", err)
+		r.s.cfg.Logger.Error("request failed", "request_id", r.id, "method", r.method(), "path", r.loggedPath(), "err", tokentext.Mask(err.Error()))
 	}
 	// python-ironicclient (5.0, the "baremetal" CLI) fails with a TypeError on an error that has Retry-After, where it would retry a 503
 	// by itself. Ironic never sends one.

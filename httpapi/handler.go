@@ -55,7 +55,7 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 // finish ends a request, one that panicked included.
 func (s *Server) finish(r *request, start time.Time) {
 	if p := recover(); p != nil {
-		s.cfg.Logger.Error("panic in a request handler", "request_id", r.id, "method", r.method(), "path", r.path(), "panic", p, "stack", string(debug.Stack()))
+		s.cfg.Logger.Error("panic in a request handler", "request_id", r.id, "method", r.method(), "path", r.loggedPath(), "panic", p, "stack", string(debug.Stack()))
 		r.ctx.Response.ResetBody()
 		r.fail(&wire.Refusal{Status: http.StatusInternalServerError, Text: "Internal error, request " + r.id + ": the conductor's log has the details."})
 	}
@@ -143,6 +143,11 @@ func (s *Server) answer(r *request) error {
 	}
 	if !t.local && !r.confirmed {
 		if err := s.fresh(r); err != nil {
+			return err
+		}
+	}
+	if !r.confirmed { // a person was judged without a leader, which may have come back with a block
+		if err := r.recheck(); err != nil {
 			return err
 		}
 	}

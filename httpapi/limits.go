@@ -74,10 +74,8 @@ func (r *request) readLargeBody() (err error) {
 	if err := r.s.fresh(r); err != nil {
 		return err
 	}
-	if check := r.s.auth.Supervise(r.via, r.who); check != nil {
-		if failure := check(); failure != nil {
-			return failure
-		}
+	if err := r.recheck(); err != nil {
+		return err
 	}
 	return r.authorize()
 }

@@ -16,7 +16,7 @@ import (
 
 func sessionRoutes() []route {
 	caller := openapi.Object("user!", "string", "role!", "string", "system!", "boolean", "auth!", "string", "conductor!", "string",
-		"rules!", "array of string", "project", "string", "place", "object", "sync_power_state_interval", "any")
+		"rules!", "array of string", "project", "string", "warning", "string", "place", "object", "sync_power_state_interval", "any")
 	return []route{{
 		method: get, path: "/x/me", rule: policy.Must("session"), handle: strict(showCaller), local: true,
 		doc: openapi.OK("Show the caller's name, role and rights", caller),
@@ -45,6 +45,9 @@ func showCaller(r *request) error {
 	me := map[string]any{"user": r.user, "role": role, "system": r.who.System, "auth": r.s.auth.Name, "conductor": cfg.Members.Self(), "rules": rules}
 	if r.who.Project != "" {
 		me["project"] = r.who.Project
+	}
+	if warning := r.s.auth.Company.Warning(r.via, blockPersons.Allows(r.who, own)); warning != "" {
+		me["warning"] = warning
 	}
 	if len(cfg.Place) > 0 {
 		me["place"] = map[string]string{"site": cfg.Place[0], "rack": cfg.Place[1], "unit": cfg.Place[2]}

@@ -64,6 +64,9 @@ func (r *request) principalNamed(user string) (who policy.Principal, source stri
 		if who, ok := a.Lookup(user); ok && err == nil {
 			return who, a.RoleSource, nil
 		}
+		if who, source, ok := a.Company.Explain(user); ok && err == nil {
+			return who, source, nil
+		}
 	}
 	if persona, ok := policy.ParsePersona(user); ok {
 		return persona, "the persona asked about", nil

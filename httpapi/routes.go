@@ -63,7 +63,7 @@ func (s *Server) routes() []route {
 		// The rest is below /v1/x (P6).
 		bmcRoutes(), vifRecordRoutes(), releaseRoutes(), timelineRoutes(), consoleRoutes(), ramdiskLogRoutes(), jobRoutes(), planRoutes(), uncleanableRoutes(), enrollRoutes(), fleetRoutes(), summaryRoutes(),
 		notificationRoutes(), clusterRoutes(), joinRoutes(), backupRoutes(), compactRoutes(), doubtRoutes(), teardownRoutes(), keyRoutes(),
-		sessionRoutes(), tokenRoutes(), companyRoutes(), explainRoutes(), deployRoutes(), baselineRoutes(), problemRoutes(), obstacleRoutes(),
+		sessionRoutes(), tokenRoutes(), companyRoutes(), peopleRoutes(), explainRoutes(), deployRoutes(), baselineRoutes(), problemRoutes(), obstacleRoutes(),
 	)
 	if s.cfg.Resources != nil {
 		table = slices.Concat(table, chassisNodeRoutes(), runbookTraitRoutes())

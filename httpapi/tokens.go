@@ -60,7 +60,7 @@ func withTokens(handle func(*request, auth.TokenDesk) error) func(*request) erro
 			return err
 		}
 		r.validator.volatile = true
-		return handle(r, r.s.auth.APITokens.DeskOf(r.user, r.via, manageAllTokens.Allows(r.who, policy.Target{})))
+		return handle(r, r.s.auth.APITokens.DeskOf(r.user, r.via, r.who, manageAllTokens.Allows(r.who, policy.Target{})))
 	})
 }
 
@@ -194,6 +194,18 @@ func (t tokenReplica) Confirm() error {
 		e.Text = "No leader of the log has confirmed that the API token still holds. Try again, or ask another conductor. A user's password works without a leader."
 	}
 	return err
+}
+
+// reading stands for a route that needs only the local replica.
+var reading = &route{method: get}
+
+func (t tokenReplica) TryConfirm() (fresh bool, err error) {
+	if err := t.s.begun(reading); err != nil {
+		return false, err
+	}
+	judged := t.s.cfg.Waits == nil || t.s.cfg.Waits(false) == nil
+	stale, err := t.s.replica.Confirm("", true, true)
+	return judged && stale == "", err
 }
 
 func (t tokenReplica) CutOff() bool {

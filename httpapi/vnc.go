@@ -26,6 +26,9 @@ const vncPath = "websockify"
 // apiTokenMark comes before the name of the API token that has asked for a console's token, which ends with it.
 const apiTokenMark = "~"
 
+// personMark does the same for the person of an issuer. No name of an API token begins with a dot.
+const personMark = apiTokenMark + "."
+
 // VNC holds the settings of graphical consoles.
 type VNC struct {
 	PublicURL    string        `setting:"vnc.public_url"`    // of the viewer page; "" = /ui/vnc of this API
@@ -55,7 +58,11 @@ func (r *request) vncInfo(n *node.Node) map[string]any {
 	if r.via.Token != "" {
 		facts, suffix = append(facts, r.via.TokenID, r.who.Role.String()), apiTokenMark+r.via.Token
 	}
-	token := auth.Signer(r.s.cfg.Keys).Sign(time.Now().Add(cfg.TokenTimeout), facts...) + suffix
+	expires := time.Now().Add(cfg.TokenTimeout)
+	if holder := r.s.auth.SealHolder(r.via, r.who, expires); holder != "" {
+		facts, suffix = append(facts, holder), personMark+holder
+	}
+	token := auth.Signer(r.s.cfg.Keys).Sign(expires, facts...) + suffix
 	r.validator.volatile = true
 	r.auditVNC(n, "vnc token", right.MayWrite)
 	path := vncPath + "?node=" + n.UUID + "&token=" + token
@@ -72,9 +79,15 @@ func (s *Server) checkVNCToken(uuid, token string) (n *node.Node, mayWrite bool)
 	if !ok || !n.ConsoleEnabled || !s.cfg.Hardware.Drivers().Of(n, "console").Graphical {
 		return nil, false
 	}
+	token, holder, byPerson := strings.Cut(token, personMark)
 	token, name, byAPIToken := strings.Cut(token, apiTokenMark)
 	var more []string
-	if byAPIToken {
+	switch {
+	case byPerson && !s.auth.HolderKeepsRights(holder):
+		return nil, false
+	case byPerson:
+		more = []string{holder}
+	case byAPIToken:
 		id, who := s.auth.APITokens.Working(name)
 		more = []string{id, who.Role.String()}
 	}

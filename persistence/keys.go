@@ -28,6 +28,9 @@ var NetworksKey = Key{Kind: KindSetting, ID: "networks"}
 // APITokenPrefix begins the ID of an API token's setting, which released versions replicate without reading it.
 const APITokenPrefix = "api-token/"
 
+// PersonPrefix begins the ID of the setting that holds a person of an issuer (A9). Released versions replicate it without reading it.
+const PersonPrefix = "person/"
+
 // HistoryKey is the key of an entry of a node's history. A node's keys sort by time.
 func HistoryKey(e *node.Entry) Key {
 	return Key{Kind: KindHistory, ID: fmt.Sprintf("%s/%020d-%s", e.Node, e.CreatedAt.UnixNano(), e.UUID)}

@@ -83,9 +83,9 @@ func TestTokensWithOtherClients(t *testing.T) {
 func TestLoginAndDoctorWithAnIssuer(t *testing.T) {
 	t.Parallel()
 	issuer, rules := ssotest.New(t), filepath.Join(t.TempDir(), "roles.yaml")
-	require.NoError(t, os.WriteFile(rules, []byte("\ufeffroles:\r\n- {group: admins, role: admin}\r\n"), 0o600))
 	flags := append(passwordFlags(t), "--oidc-issuer", issuer.URL, "--oidc-client-id", ssotest.ClientID, "--oidc-client-secret", ssotest.ClientSecret, "--oidc-roles-file", rules)
-	s := newSite(t, flags...)
+	s := newSite(t, flags...) // it starts without the rules
+	require.NoError(t, os.WriteFile(rules, []byte("\ufeffroles:\r\n- {group: admins, role: admin}\r\n"), 0o600))
 
 	issuer.Set(ssotest.Behavior{User: ssotest.Claims{"groups": []string{"guests"}}})
 	_, said := s.typed(1, nil, binary, "login")
@@ -97,6 +97,13 @@ func TestLoginAndDoctorWithAnIssuer(t *testing.T) {
 	_, said = s.typed(0, nil, binary, "token", "create", "ci", "--role", "reader")
 	assert.Contains(t, said, "unless you sign in again")
 	s.typed(1, nil, binary, "node", "list", "--api", strings.Replace(s.api, "127.0.0.1", "localhost", 1)) // another address does not get the session
+	out, _ = s.typed(0, annsPassword, binary, "person", "block", "oidc:ann")
+	assert.Contains(t, out, "That applies to oidc:ann ("+issuer.URL+"#u-1)")
+	_, said = s.typed(1, nil, binary, "node", "list")
+	assert.Contains(t, said, "An admin blocked the user")
+	s.typed(0, annsPassword, binary, "person", "unblock", "oidc:ann")
+	out, _ = s.typed(0, nil, binary, "person", "list")
+	assert.Regexp(t, "oidc:ann +admin", out)
 	s.typed(0, nil, binary, "logout")
 	_, said = s.typed(1, nil, binary, "node", "list")
 	assert.Contains(t, said, "ferrite login")

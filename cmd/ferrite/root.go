@@ -23,6 +23,7 @@ import (
 	"ferrite/cmd/ferrite/internal/login"
 	"ferrite/cmd/ferrite/internal/node"
 	"ferrite/cmd/ferrite/internal/notifications"
+	"ferrite/cmd/ferrite/internal/person"
 	"ferrite/cmd/ferrite/internal/policy"
 	"ferrite/cmd/ferrite/internal/secrets"
 	"ferrite/cmd/ferrite/internal/serve"
@@ -62,7 +63,7 @@ func newRoot() *cobra.Command {
 		serve.New(&env), demo.New(&env), sim.New(), boot.New(&env), config.New(&env), cluster.New(&env), node.New(&env), console.New(&env),
 		image.New(&env), baseline.New(&env), allocation.New(&env),
 		job.New(&env), policy.New(&env), notifications.New(&env), backup.New(&env), backup.NewVerify(), backup.NewRestore(),
-		backup.NewCompact(&env), secrets.New(&env), doubt.New(&env), teardownlimit.New(&env), token.New(&env), login.New(&env), login.NewLogout(&env),
+		backup.NewCompact(&env), secrets.New(&env), doubt.New(&env), teardownlimit.New(&env), token.New(&env), person.New(&env), login.New(&env), login.NewLogout(&env),
 		doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())
 	root.PersistentPreRun = func(c *cobra.Command, _ []string) {
 		if c.Name() == cobra.ShellCompRequestCmd {

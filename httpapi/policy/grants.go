@@ -8,20 +8,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 )
-
-// Person is somebody for whom an issuer has vouched: a user of the company's sign-in, or a program with the issuer's token.
-type Person struct {
-	Issuer, Subject string
-	Name            string    // for people to read; it may change, and need not be unique
-	Matched         []string  // the key of each Grant whose claims the issuer has stated
-	SignedIn        time.Time // when it stated them in a sign-in; zero for a program
-}
-
-// ID is unique among the persons of all issuers.
-func (p *Person) ID() string { return p.Issuer + "#" + p.Subject }
 
 // Grant gives a role to those about whom an issuer states certain claims.
 type Grant struct {
@@ -39,8 +26,7 @@ func NewGrant(issuer string, claims map[string]string, role Role, project string
 	return Grant{Role: role, Project: project, issuer: issuer, claims: claims, key: base64.RawURLEncoding.EncodeToString(digest[:9])}
 }
 
-// Grants say what the persons of issuers may do. A session remembers only which conditions its person has met, so a changed role or a
-// removed grant applies at once.
+// Grants say what the persons of issuers may do.
 type Grants struct {
 	List    []Grant
 	Blocked []string // names, subjects or IDs of persons who get nothing
@@ -56,24 +42,21 @@ func (gs *Grants) Issuers() (all []string) {
 	return all
 }
 
-// Match returns the value of Person.Matched. stated reports whether the issuer has given a claim that value.
-func (gs *Grants) Match(issuer string, stated func(claim, value string) bool) (keys []string) {
-	for _, g := range gs.List {
-		met := g.issuer == issuer && len(g.claims) > 0
-		for claim, value := range g.claims {
-			met = met && stated(claim, value)
-		}
-		if met && !slices.Contains(keys, g.key) {
-			keys = append(keys, g.key)
-		}
+// Digest tells apart grants that differ in their effect. It is "" if there are none.
+func (gs *Grants) Digest() string {
+	if len(gs.List) == 0 {
+		return ""
 	}
-	return keys
+	text := fmt.Appendf(nil, "%q", slices.Sorted(slices.Values(gs.Blocked)))
+	for _, g := range gs.List {
+		text = fmt.Appendf(text, " %s %d %q", g.key, g.Role, g.Project)
+	}
+	digest := sha256.Sum256(text)
+	return fmt.Sprintf("%x", digest[:6])
 }
 
 // Blocks reports whether a person is on the list of blocked ones.
-func (gs *Grants) Blocks(p *Person) bool {
-	return slices.ContainsFunc(gs.Blocked, func(b string) bool { return b == p.Subject || strings.EqualFold(b, p.Name) || b == p.ID() })
-}
+func (gs *Grants) Blocks(p *Person) bool { return slices.ContainsFunc(gs.Blocked, p.Is) }
 
 // Of returns a person's principal in a project, where a role of the system scope counts too. Without a project it is that of the
 // system scope or, if the person has none, of the first project in the list.

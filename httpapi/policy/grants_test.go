@@ -4,7 +4,6 @@
 package policy
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -38,8 +37,8 @@ func TestGrants(t *testing.T) {
 		NewGrant("i", map[string]string{"groups": "blue", "amr": "mfa"}, Admin, ""), NewGrant("other", group("blue"), Admin, ""), NewGrant("i", nil, Admin, ""),
 	}}
 	person := func(values ...string) *Person {
-		stated := func(_, value string) bool { return slices.Contains(values, value) }
-		return &Person{Issuer: "i", Subject: "u-1", Name: "Ann", Matched: gs.Match("i", stated)}
+		stated := Claims{"groups": {Values: values}, "amr": {Values: values}}
+		return &Person{Issuer: "i", Subject: "u-1", Name: "Ann", Matched: gs.Match("i", stated, nil)}
 	}
 	assert.Equal(t, None, gs.Of(person("guests"), "").Role)
 	assert.Equal(t, Principal{Role: Member, Project: "blue"}, gs.Of(person("red", "blue"), ""), "the first project, and not the role of another")

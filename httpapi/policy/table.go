@@ -151,6 +151,8 @@ var Rules = []Rule{
 	{"token:delete", Reader, Reader, None, NoService},
 	{"token:manage_all", Admin, None, None, NoService},
 	{"token:confirm", Admin, None, None, NoService},
+	{"person:get", Admin, None, None, NoService},
+	{"person:block", Admin, None, None, NoService},
 	{"node:enroll", Admin, None, None, NoService}, // a plan names the nodes of all projects
 	{"policy:explain_user", Admin, None, None, NoService},
 	{"default", Admin, None, None, NoService},

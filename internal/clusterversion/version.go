@@ -39,8 +39,9 @@ var (
 	TombstoneExpiry = Feature{"the expiry of deleted nodes' tombstones", V2}
 	TypedInfo       = Feature{"the typed form of node records", V3}
 	MixedDrivers    = Feature{"a choice of drivers for each conductor", V3}
+	Blocks          = Feature{"the blocking of persons by command", V3}
 
-	features = []Feature{LargeValues, TombstoneExpiry, TypedInfo, MixedDrivers}
+	features = []Feature{LargeValues, TombstoneExpiry, TypedInfo, MixedDrivers, Blocks}
 )
 
 // Has reports whether a cluster of this version may use a feature.

@@ -81,7 +81,8 @@ func promptOf(r *oauth2.DeviceAuthResponse) Prompt {
 }
 
 // PollDevice asks once whether the user has approved a device. Until then the cause of its error is Pending or SlowDown.
-func (c *Client) PollDevice(ctx context.Context, a DeviceAttempt) (*Identity, error) {
+// wanted is as for Finish.
+func (c *Client) PollDevice(ctx context.Context, a DeviceAttempt, wanted ...string) (*Identity, error) {
 	ctx, cancel := c.bounded(ctx)
 	defer cancel()
 	cfg, p, err := c.deviceOAuth(ctx)
@@ -104,7 +105,8 @@ func (c *Client) PollDevice(ctx context.Context, a DeviceAttempt) (*Identity, er
 	if err != nil {
 		return nil, err
 	}
-	return id, c.addUserInfo(ctx, p, tokens, id)
+	id.Unanswered = c.addUserInfo(ctx, p, tokens, id, wanted)
+	return id, nil
 }
 
 // withSecret adds a client's credentials to requests.

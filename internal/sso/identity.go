@@ -4,6 +4,7 @@
 package sso
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"time"
@@ -13,7 +14,10 @@ import (
 type Identity struct {
 	Issuer, Subject string
 	Expires         time.Time // of the token
-	claims          map[string]any
+	// Unanswered is why the issuer's userinfo could not be used, or nil. The claims that the token does not settle are then unknown.
+	Unanswered error
+
+	claims map[string]any
 }
 
 // nameClaims may name a user, the best one first.
@@ -27,6 +31,39 @@ func (id *Identity) Name(claim string) string {
 		}
 	}
 	return ""
+}
+
+// Aliases returns the IDs and the names by which the issuer's other tokens may refer to the same person. An ID is "ISSUER#SUBJECT".
+// Okta's access tokens have the subject of a sign-in in uid. Entra ID has another subject for each application, but one oid in a tenant.
+// An address counts even if it is not verified, so aliases must give no rights.
+func (id *Identity) Aliases(userClaim string) (ids, names []string) {
+	text := func(claim string) string {
+		value, _ := find(id.claims, claim).(string)
+		return shown(value)
+	}
+	ids = []string{id.Issuer + "#" + id.Subject}
+	if uid := text("uid"); uid != "" {
+		ids = append(ids, id.Issuer+"#"+uid)
+	}
+	if oid := text("oid"); oid != "" {
+		ids = append(ids, cmp.Or(text("tid"), id.Issuer)+"#"+oid)
+	}
+	for _, claim := range []string{userClaim, "preferred_username", "email", "upn", "unique_name"} {
+		if name := text(claim); name != "" {
+			names = append(names, name)
+		}
+	}
+	return ids, names
+}
+
+// Settles reports whether the issuer has sent a claim, and for an address also whether it is verified.
+func (id *Identity) Settles(claim string) bool {
+	return find(id.claims, claim) != nil && (claim != "email" || id.Settles("email_verified"))
+}
+
+// Unverified reports whether a claim is an address that the issuer has sent, but does not vouch for.
+func (id *Identity) Unverified(claim string) bool {
+	return claim == "email" && id.claims[claim] != nil && id.Values(claim) == nil
 }
 
 // Values returns a claim's value, or the items of its list, as text. A dot leads into an object, as in realm_access.roles, unless it is

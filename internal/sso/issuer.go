@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -91,6 +92,10 @@ func (i *issuer) refresh(ctx context.Context) (*published, error) {
 func (i *issuer) fetch(ctx context.Context) (*published, error) {
 	provider, err := oidc.NewProvider(oidc.ClientContext(ctx, i.http), i.url)
 	if other, ok := errors.AsType[*oidc.IssuerMismatchError](err); ok {
+		if strings.Contains(other.Discovered, "{tenantid}") {
+			return nil, fail(WrongIssuer, "The address %s serves all tenants of Entra ID. An admin must put the ID of the company's tenant in place of "+
+				"\"common\" or \"organizations\" in the settings.", i.url)
+		}
 		return nil, fail(WrongIssuer, "The issuer at %s calls itself %q. An admin must name it exactly so in the settings.", i.url, shown(other.Discovered))
 	}
 	p := &published{provider: provider}

@@ -88,3 +88,19 @@ func (c *Client) ProbeClient(ctx context.Context, redirect string) Verdict {
 		return Unclear
 	}
 }
+
+// IgnoresDeviceSecret reports whether the issuer begins a device flow for the main client without that client's secret. Dex does, and
+// refuses the approval later, because it looks for the secret only in the form. Ferrite does not send it there: Dex would pass it on to
+// the browser of anybody who begins a sign-in.
+func (c *Client) IgnoresDeviceSecret(ctx context.Context) bool {
+	if c.DeviceClientID != "" || c.ClientSecret == "" {
+		return false
+	}
+	ctx, cancel := c.bounded(ctx)
+	defer cancel()
+	cfg, _, err := c.oauth(ctx, c.ClientID, "")
+	if err == nil {
+		_, err = cfg.DeviceAuth(ctx)
+	}
+	return err == nil
+}

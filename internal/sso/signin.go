@@ -10,6 +10,7 @@ import (
 	"crypto/subtle"
 	"errors"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -76,8 +77,8 @@ func (c *Client) Start(ctx context.Context, redirect string) (string, Attempt, e
 	return cfg.AuthCodeURL(a.State, oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier)), a, nil
 }
 
-// Finish checks the issuer's answer to an attempt, and returns who has signed in.
-func (c *Client) Finish(ctx context.Context, a Attempt, answer Answer) (*Identity, error) {
+// Finish checks the issuer's answer to an attempt, and returns who has signed in. It looks for the wanted claims in userinfo too.
+func (c *Client) Finish(ctx context.Context, a Attempt, answer Answer, wanted ...string) (*Identity, error) {
 	switch {
 	case a.State == "" || subtle.ConstantTimeCompare([]byte(a.State), []byte(answer.State)) != 1:
 		return nil, fail(WrongState, "The issuer's answer has the wrong state: it does not belong to the sign-in that this browser began last. Sign in again.")
@@ -104,7 +105,8 @@ func (c *Client) Finish(ctx context.Context, a Attempt, answer Answer) (*Identit
 	if id.claims["nonce"] != a.Nonce {
 		return nil, fail(WrongNonce, "The ID token has the wrong nonce: it was not issued for this sign-in. Sign in again.")
 	}
-	return id, c.addUserInfo(ctx, p, tokens, id)
+	id.Unanswered = c.addUserInfo(ctx, p, tokens, id, wanted)
+	return id, nil
 }
 
 // identify verifies the ID token among an issuer's tokens.
@@ -120,10 +122,21 @@ func (c *Client) identify(ctx context.Context, tokens *oauth2.Token, clientID st
 	return c.verify(ctx, t, c.own, clientID)
 }
 
-// addUserInfo asks for the claims that some issuers, such as Okta, leave out of an ID token. A failure fails the sign-in, because groups
-// that were not shown would count as groups that the user has left.
-func (c *Client) addUserInfo(ctx context.Context, p *published, tokens *oauth2.Token, id *Identity) error {
-	if p.provider.UserInfoEndpoint() == "" || find(id.claims, c.GroupsClaim) != nil {
+// lacksClaims reports whether an ID token leaves out the groups, a wanted claim, or the user's name.
+func (c *Client) lacksClaims(id *Identity, wanted []string) bool {
+	lacks := func(claim string) bool { return !id.Settles(claim) }
+	if lacks(c.GroupsClaim) || slices.ContainsFunc(wanted, lacks) {
+		return true
+	}
+	if c.UserClaim != "" {
+		return lacks(c.UserClaim)
+	}
+	return lacks("preferred_username") && lacks("email")
+}
+
+// addUserInfo asks for the claims that an issuer may leave out of an ID token (OpenID Connect Core 5.4).
+func (c *Client) addUserInfo(ctx context.Context, p *published, tokens *oauth2.Token, id *Identity, wanted []string) error {
+	if p.provider.UserInfoEndpoint() == "" || !c.lacksClaims(id, wanted) {
 		return nil
 	}
 	more := map[string]any{}
@@ -137,7 +150,10 @@ func (c *Client) addUserInfo(ctx context.Context, p *published, tokens *oauth2.T
 	case info.Subject != id.Subject:
 		return fail(Malformed, "The issuer's userinfo describes another user than its ID token.")
 	}
-	if id.claims["email"] != nil && id.claims["email"] != more["email"] { // it would vouch for another address
+	switch email := id.claims["email"]; { // neither may vouch for the other's address
+	case email == nil:
+		delete(id.claims, "email_verified")
+	case !reflect.DeepEqual(email, more["email"]):
 		delete(more, "email_verified")
 	}
 	maps.Copy(more, id.claims)

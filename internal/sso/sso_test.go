@@ -5,6 +5,8 @@ package sso
 
 import (
 	"encoding/base64"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
@@ -134,7 +136,6 @@ func TestBrowserSignIn(t *testing.T) {
 	}{
 		"good":                {},
 		"groups in userinfo":  {issuer: behavior{Thin: true}},
-		"userinfo is down":    {issuer: behavior{Thin: true, NoUserInfo: true}, cause: Unavailable},
 		"state":               {change: func(_ *Attempt, a *Answer) { a.State += "x" }, cause: WrongState},
 		"no state at all":     {change: func(t *Attempt, a *Answer) { t.State, a.State = "", "" }, cause: WrongState},
 		"issuer of an answer": {change: func(_ *Attempt, a *Answer) { a.Issuer = "https://other.example" }, cause: WrongIssuer},
@@ -160,6 +161,22 @@ func TestBrowserSignIn(t *testing.T) {
 			assert.Equal(t, []string{"admins"}, id.Values("groups"), name)
 		}
 	}
+}
+
+func TestUserInfoIsAskedForWhatIsMissing(t *testing.T) {
+	c, issuer := newClient(t)
+	signIn := func(b behavior, wanted ...string) *Identity {
+		issuer.Set(b)
+		_, attempt, err := c.StartDevice(t.Context())
+		require.NoError(t, err)
+		id, err := c.PollDevice(t.Context(), attempt, wanted...)
+		require.NoError(t, err)
+		return id
+	}
+	require.NoError(t, signIn(behavior{NoUserInfo: true}).Unanswered, "the token has all that is needed")
+	assert.Equal(t, Unavailable, CauseOf(signIn(behavior{NoUserInfo: true}, "department").Unanswered))
+	assert.Equal(t, Unavailable, CauseOf(signIn(behavior{Thin: true, NoUserInfo: true}).Unanswered))
+	assert.Equal(t, "ann", signIn(behavior{Bare: true}).Name(""))
 }
 
 func TestDeviceSignIn(t *testing.T) {
@@ -223,8 +240,21 @@ func TestProbes(t *testing.T) {
 		assert.Equal(t, want, verdict, address)
 	}
 	assert.Equal(t, Accepted, c.ProbeClient(t.Context(), redirect))
+	assert.False(t, c.IgnoresDeviceSecret(t.Context()))
+	issuer.Set(behavior{LaxDevices: true})
+	assert.True(t, c.IgnoresDeviceSecret(t.Context()))
 	c.ClientSecret = "wrong"
 	assert.Equal(t, Refused, c.ProbeClient(t.Context(), redirect))
 	_, err = c.Describe(t.Context(), issuer.URL+"/")
 	assert.ErrorContains(t, err, "calls itself")
+}
+
+func TestTheAddressOfAllTenantsIsExplained(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Write([]byte(`{"issuer": "https://login.example/{tenantid}/v2.0"}`))
+	}))
+	defer server.Close()
+	c, _ := newClient(t)
+	_, err := c.Describe(t.Context(), server.URL)
+	assert.ErrorContains(t, err, "the ID of the company's tenant")
 }

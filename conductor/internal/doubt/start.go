@@ -40,10 +40,13 @@ func (k *Keeper) Judge(ctx context.Context, s Start) error {
 	return nil
 }
 
-// hasStakes reports whether an outdated log could do harm: it has nodes, or API tokens that may have been revoked.
+// hasStakes reports whether an outdated log could do harm: it has nodes, API tokens that may have been revoked, or persons who may
+// have been blocked.
 func (k *Keeper) hasStakes() bool {
 	found := k.cfg.Store.Len(persistence.KindNode) > 0
-	k.cfg.Store.Scan(persistence.KindSetting, persistence.APITokenPrefix, func(persistence.Record) bool { found = true; return false })
+	for _, prefix := range []string{persistence.APITokenPrefix, persistence.PersonPrefix} {
+		k.cfg.Store.Scan(persistence.KindSetting, prefix, func(persistence.Record) bool { found = true; return false })
+	}
 	return found
 }
 

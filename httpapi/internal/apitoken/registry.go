@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -143,10 +144,15 @@ func (r *Registry) Confirm(ctx context.Context, t *Token) error {
 	})
 }
 
-// Renew gives the tokens of a person what the issuer has stated in a new sign-in.
-func (r *Registry) Renew(ctx context.Context, creator Creator) error {
+// Renew replaces what the tokens of a person hold of that person. It leaves those that rely on one of the undecided grants, about which
+// the new sign-in says nothing.
+func (r *Registry) Renew(ctx context.Context, creator Creator, undecided ...string) error {
+	isUndecided := func(key string) bool { return slices.Contains(undecided, key) }
 	return r.update(ctx, func(t *Token) change {
-		if !t.Creator.Is(creator) {
+		if !t.Creator.Is(creator) || reflect.DeepEqual(t.Creator, creator) {
+			return keep
+		}
+		if slices.ContainsFunc(t.Creator.Person.Matched, isUndecided) {
 			return keep
 		}
 		t.Creator = creator

@@ -22,7 +22,7 @@ type Lineage struct {
 // Creator is the user whose rights limit a token. Exactly one field is set.
 type Creator struct {
 	User   string         `json:",omitzero"` // of htpasswd_file
-	Person *policy.Person `json:",omitzero"` // as of the latest sign-in
+	Person *policy.Person `json:",omitzero"` // of an issuer
 }
 
 // Is reports whether both are the same user.

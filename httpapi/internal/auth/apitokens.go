@@ -41,10 +41,12 @@ type APITokens struct {
 	log     *slog.Logger
 }
 
-// Replica says whether the local copy of the log shows every revocation.
+// Replica says whether the local copy of the log shows every revocation and block.
 type Replica interface {
 	// Confirm waits until it does (R1), or returns why that cannot be known.
 	Confirm() error
+	// TryConfirm is Confirm for a caller who may read without a leader. It fails only if there is no local copy to read.
+	TryConfirm() (fresh bool, err error)
 	// CutOff reports whether the leader has been silent for long.
 	CutOff() bool
 }
@@ -54,6 +56,9 @@ type Standing struct {
 	State     TokenState
 	Principal policy.Principal // without a role unless it is Active
 	Problem   string           // sentences that say why it is not, and what to do
+	SignInBy  time.Time        // when it stops working unless its creator signs in again; zero = it does not
+
+	creator *standing // nil = a local user
 }
 
 // CreatorName returns the user name of a token's creator.
@@ -64,30 +69,22 @@ func CreatorName(c apitoken.Creator) string {
 	return c.User
 }
 
-// rightsOf returns what a creator may do in a project, "" = in the system scope, and whether the user still exists. The answer is no
-// older than now.
-func (k *APITokens) rightsOf(c apitoken.Creator, project string, now time.Time) (who policy.Principal, exists bool) {
-	if c.Person != nil {
-		return k.company.rights(c.Person, project), true
-	}
-	return k.basic.lookup(c.User, now)
-}
-
-// SignInBy returns when a token stops working unless its creator signs in again; zero = it does not.
-func (k *APITokens) SignInBy(t *apitoken.Token) time.Time {
-	if t.Creator.Person == nil || k.company == nil {
-		return time.Time{}
-	}
-	return t.Creator.Person.SignedIn.Add(k.company.client.TokenGrace)
-}
-
-// Judge returns the standing of a token.
+// Judge returns the standing of a token. What it knows of the creator is no older than now.
 func (k *APITokens) Judge(t *apitoken.Token, now time.Time) Standing {
-	stopped := func(state TokenState, format string, args ...any) Standing {
-		return Standing{State: state, Problem: "The API token " + t.Name + " " + fmt.Sprintf(format, args...)}
+	var s Standing
+	limit, exists := policy.Principal{}, true
+	if t.Creator.Person == nil {
+		limit, exists = k.basic.lookup(t.Creator.User, now)
+	} else {
+		s.creator = k.company.standingOf(t.Creator.Person, apiToken)
+		s.SignInBy = k.signInBy(t, s.creator)
+		limit = s.creator.rights(t.Project)
 	}
-	limit, exists := k.rightsOf(t.Creator, t.Project, now)
-	who, signInBy := t.Principal().Within(limit), k.SignInBy(t)
+	stopped := func(state TokenState, format string, args ...any) Standing {
+		s.State, s.Problem = state, "The API token "+t.Name+" "+fmt.Sprintf(format, args...)
+		return s
+	}
+	who := t.Principal().Within(limit)
 	switch {
 	case t.Expired(now):
 		return stopped(Expired, "expired at %s. Create a new one.", t.ExpiresAt.Format(time.RFC3339))
@@ -99,12 +96,26 @@ func (k *APITokens) Judge(t *apitoken.Token, now time.Time) Standing {
 	case k.Unconfirmed(t):
 		return stopped(Unconfirmed, `comes from data that was restored or may be old, so it may have been revoked since. `+
 			`If it was not, an admin can run "ferrite token confirm %s".`, t.Name)
-	case !signInBy.IsZero() && !now.Before(signInBy):
+	case !s.SignInBy.IsZero() && !now.Before(s.SignInBy):
 		return stopped(NeedsSignIn, "works again when its creator %s signs in. The last sign-in is older than oidc.token_grace.", CreatorName(t.Creator))
+	case who.Role == policy.None && s.creator != nil:
+		return stopped(NoRole, "has no rights, because its creator %s has no role in its scope now. %s", CreatorName(t.Creator), s.creator.whyNoRole(t.Project))
 	case who.Role == policy.None:
 		return stopped(NoRole, "has no rights, because its creator %s has no role in its scope now.", CreatorName(t.Creator))
 	}
-	return Standing{State: Active, Principal: who}
+	s.State, s.Principal = Active, who
+	return s
+}
+
+func (k *APITokens) signInBy(t *apitoken.Token, creator *standing) time.Time {
+	switch {
+	case k.company == nil:
+		return time.Time{}
+	case creator.SignedIn.IsZero(): // the record has expired, so any time in the past will do
+		return t.CreatedAt
+	default:
+		return creator.SignedIn.Add(k.company.client.TokenGrace)
+	}
 }
 
 // CountUnconfirmed counts the tokens that wait for an admin after a restore, a recovery or doubt (A8).

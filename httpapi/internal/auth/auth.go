@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
+	"strings"
 	"time"
 
 	"github.com/valyala/fasthttp"
@@ -102,8 +103,18 @@ func (s *Strategy) Present(id Identity) (who policy.Principal, source string) {
 	if id.Person == nil {
 		return s.APITokens.present(id).Principal, "the API token, within the rights of its creator"
 	}
-	had := policy.Principal{Role: policy.Admin, System: id.Project == "", Project: id.Project}
-	return had.Within(s.Company.rights(id.Person, id.Project)), "oidc.roles_file"
+	return id.scope().Within(s.Company.standingOf(id.Person, kindOf(id.Person)).rights(id.Project)), "oidc.roles_file"
+}
+
+// scope returns the highest role in the scope of a person's credential.
+func (id Identity) scope() policy.Principal {
+	return policy.Principal{Role: policy.Admin, System: id.Project == "", Project: id.Project}
+}
+
+// LacksRules reports whether an identity's rights depend on an oidc.roles_file that cannot be used now, as while somebody edits it.
+func (s *Strategy) LacksRules(id Identity) bool {
+	ofPerson := id.Person != nil || strings.HasPrefix(id.Creator, personPrefix)
+	return ofPerson && s.Company != nil && len(s.Company.grants.get().List) == 0
 }
 
 var errLostRights = &wire.Refusal{Status: http.StatusForbidden, Text: "The caller has lost rights since this connection began: connect again."}

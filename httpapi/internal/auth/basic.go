@@ -15,6 +15,7 @@ import (
 
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/internal/people"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/sso"
 	"ferrite/internal/textfile"
@@ -43,7 +44,10 @@ type BasicConfig struct {
 
 	Tokens  *apitoken.Registry // nil = there are no API tokens
 	Replica Replica            // needed with Tokens
-	Company sso.Settings       // without an issuer there is no company sign-in
+
+	Company  sso.Settings     // without an issuer there is no company sign-in; with one it needs Tokens and the fields below
+	People   *people.Registry // in the store of Tokens
+	Versions Versions
 }
 
 // Basic authenticates the users of an htpasswd file by their password or by a session cookie, and beside them API tokens and the persons

@@ -6,17 +6,16 @@ package auth
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net/http"
-	"slices"
 	"time"
 
 	"golang.org/x/time/rate"
 
 	"ferrite/httpapi/internal/apitoken"
+	"ferrite/httpapi/internal/people"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/prose"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/sso"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -25,13 +24,23 @@ import (
 // personPrefix begins the user name of a person. No name in htpasswd_file has a colon.
 const personPrefix = "oidc:"
 
+// Versions says which features the cluster may use (L1).
+type Versions interface {
+	Has(clusterversion.Feature) bool
+	// Require returns why the cluster may not use a feature yet, or nil.
+	Require(context.Context, clusterversion.Feature) error
+}
+
 // Company authenticates the persons of an OpenID Connect issuer, by a session or by the issuer's own token.
 type Company struct {
-	client *sso.Client
-	grants *followedFile[policy.Grants]
-	signer Signer
-	tokens *apitoken.Registry // nil = there are no API tokens
-	log    *slog.Logger
+	client   *sso.Client
+	grants   *followedFile[policy.Grants]
+	signer   Signer
+	people   *people.Registry
+	tokens   *apitoken.Registry
+	replica  Replica
+	versions Versions
+	log      *slog.Logger
 
 	calls    *rate.Limiter // to the issuer, for callers who are not known yet
 	warnings rate.Sometimes
@@ -43,14 +52,21 @@ func newCompany(c BasicConfig) (*Company, error) {
 		return nil, err
 	}
 	read := func(string) (policy.Grants, error) { return ReadGrants(c.Company) }
-	grants := &followedFile[policy.Grants]{setting: "oidc.roles_file", name: c.Company.RolesFile, parse: read, log: c.Logger}
-	if err := grants.refresh(); err != nil {
-		return nil, fmt.Errorf("oidc.roles_file: %w", err)
-	}
+	grants := &followedFile[policy.Grants]{setting: "oidc.roles_file", name: c.Company.RolesFile, parse: read, log: c.Logger, whom: "no user of the issuer"}
+	grants.get() // a faulty file is only logged: the local admin must get in
 	return &Company{
-		client: client, grants: grants, signer: c.Signer, tokens: c.Tokens, log: c.Logger,
+		client: client, grants: grants, signer: c.Signer, people: c.People, tokens: c.Tokens, replica: c.Replica, versions: c.Versions, log: c.Logger,
 		calls: rate.NewLimiter(50, 200), warnings: rate.Sometimes{Interval: time.Minute},
 	}, nil
+}
+
+// Keep maintains the records of persons until ctx ends. c may be nil.
+func (c *Company) Keep(ctx context.Context, self string, conductors func() []string) {
+	if c == nil {
+		return
+	}
+	digest := func() string { return new(c.grants.get()).Digest() }
+	c.people.Run(ctx, people.Upkeep{Self: self, Conductors: conductors, Digest: digest, Lasts: max(c.client.SessionLifetime, c.client.TokenGrace), Log: c.log})
 }
 
 // SignInIssuer is the issuer at which users can sign in; "" = they cannot. c may be nil.
@@ -61,20 +77,20 @@ func (c *Company) SignInIssuer() string {
 	return c.client.Issuer
 }
 
-// rights returns what a person may do now. c may be nil, when a conductor lacks the settings of the others.
-func (c *Company) rights(p *policy.Person, project string) policy.Principal {
-	if c == nil {
-		return policy.Principal{}
+// admitted judges a credential that is genuine. It asks for the present, so that a block holds from the next request on. Without a
+// leader the local replica counts, and the request's own check then decides whether it may be served (R4).
+func (c *Company) admitted(p *policy.Person, claims policy.Claims, project string, expires time.Time) (Caller, error) {
+	fresh, err := c.replica.TryConfirm()
+	if err != nil {
+		return Caller{}, err
 	}
-	grants := c.grants.get()
-	return grants.Of(p, project)
-}
-
-func (c *Company) caller(p *policy.Person, project string, expires time.Time) Caller {
-	who := c.rights(p, project)
-	return Caller{
-		Principal: who, User: personPrefix + p.Name, UserID: p.ID(), Project: who.Project, Expires: expires, Via: Identity{Person: p, Project: who.Project},
+	s := c.standingOf(p, kindOf(p))
+	if claims != nil {
+		s.claims = claims
 	}
+	caller := s.caller(p, project, expires)
+	caller.Fresh = fresh
+	return caller, s.refusal(project)
 }
 
 // byToken authenticates a token of an issuer.
@@ -84,44 +100,35 @@ func (c *Company) byToken(text string) (Caller, error) {
 	if err != nil {
 		return Caller{}, c.refusal(err)
 	}
-	caller := c.caller(c.personOf(id), "", id.Expires)
-	if caller.Principal.Role == policy.None {
-		return Caller{}, c.noRole(id, caller.Via)
-	}
-	return caller, nil
+	claims := c.claimsOf(id, &grants)
+	return c.admitted(c.personOf(id, claims, &grants), claims, "", id.Expires)
 }
 
-func (c *Company) personOf(id *sso.Identity) *policy.Person {
-	grants, values := c.grants.get(), map[string][]string{}
-	matched := grants.Match(id.Issuer, func(claim, value string) bool {
-		if _, known := values[claim]; !known {
-			values[claim] = id.Values(claim)
+// claimsOf returns the groups, and the other claims that the rules name.
+func (c *Company) claimsOf(id *sso.Identity, grants *policy.Grants) policy.Claims {
+	claims := policy.Claims{}
+	for _, name := range append(grants.ClaimNames(id.Issuer), c.client.GroupsClaim) {
+		claim := policy.Claim{Values: id.Values(name)}
+		switch {
+		case len(claim.Values) > 0:
+		case id.Withheld(name):
+			claim.Gap = policy.TooLong
+		case id.Unanswered != nil && !id.Settles(name):
+			claim.Gap = policy.Unanswered
+		case id.Unverified(name):
+			claim.Gap = policy.Unverified
 		}
-		return slices.Contains(values[claim], value)
-	})
-	return &policy.Person{Issuer: id.Issuer, Subject: id.Subject, Name: id.Name(c.client.UserClaim), Matched: matched}
+		claims[name] = claim
+	}
+	return claims
 }
 
-// noRole explains why somebody whom the issuer knows gets nothing.
-func (c *Company) noRole(id *sso.Identity, via Identity) error {
-	grants, claim, p := c.grants.get(), c.client.GroupsClaim, via.Person
-	groups := id.Values(claim)
-	var why string
-	switch projects := grants.Projects(p); {
-	case grants.Blocks(p):
-		why = "The user is blocked in oidc.roles_file."
-	case len(grants.List) == 0:
-		why = "oidc.roles_file cannot be used; the conductor's log says why."
-	case len(projects) > 0:
-		why = fmt.Sprintf("The user has none in the project %q, but has one in %s.", via.Project, prose.And(prose.Quoted(projects)))
-	case id.Withheld(claim):
-		why = "The issuer has left the groups out, because there are too many. An admin must have it send only the groups that are assigned to Ferrite, or application roles."
-	case len(groups) == 0:
-		why = fmt.Sprintf("No rule of oidc.roles_file applies, and the issuer has sent no claim %q. Ask an admin to add a rule, or to have the issuer send the groups.", claim)
-	default:
-		why = fmt.Sprintf("No rule of oidc.roles_file applies to the user's groups: %.500s. Ask an admin to add one.", prose.And(prose.Quoted(groups)))
+func (c *Company) personOf(id *sso.Identity, claims policy.Claims, grants *policy.Grants) *policy.Person {
+	ids, names := id.Aliases(c.client.UserClaim)
+	return &policy.Person{
+		Issuer: id.Issuer, Subject: id.Subject, Name: id.Name(c.client.UserClaim), Matched: grants.Match(id.Issuer, claims, nil),
+		Aliases: policy.Aliases{IDs: ids}.With(policy.Aliases{Names: names}),
 	}
-	return refuse(node.Forbidden, "The issuer knows %s (subject %q), who has no role here. %s", p.Name, p.Subject, why)
 }
 
 // refusal turns an error of the issuer's client into an answer.

@@ -13,7 +13,6 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/sso"
@@ -28,9 +27,6 @@ const (
 	// attemptCookie follows the name of the session's cookie in that of a browser's attempt.
 	attemptCookie   = "-sign-in"
 	attemptLifetime = 15 * time.Minute
-
-	maxSession = maxCookie - 128 // bytes; the rest is for the cookie's name and attributes
-	renewWait  = 3 * time.Second // signing in must work without a quorum
 )
 
 // sealed is what a client keeps. One of the pointers is set, so no text can stand in for another kind.
@@ -52,6 +48,14 @@ func (c *Company) unseal(text string) (s sealed) {
 	return s
 }
 
+// unsealSession is unseal for the whole text of a session. c may be nil.
+func (c *Company) unsealSession(text string) sealed {
+	if c == nil {
+		return sealed{}
+	}
+	return c.unseal(strings.TrimPrefix(text, tokentext.SessionPrefix))
+}
+
 var errSessionOver = basicRefusal(http.StatusUnauthorized, "The session has expired, or is not of this cluster. Sign in again.")
 
 // bySession authenticates a session. c may be nil.
@@ -59,7 +63,7 @@ func (c *Company) bySession(text string) (Caller, error) {
 	if c == nil {
 		return Caller{}, basicRefusal(http.StatusUnauthorized, "This conductor has no company sign-in: oidc.issuer is not set there.")
 	}
-	s := c.unseal(strings.TrimPrefix(text, tokentext.SessionPrefix))
+	s := c.unsealSession(text)
 	if s.Person == nil {
 		return Caller{}, errSessionOver
 	}
@@ -67,7 +71,7 @@ func (c *Company) bySession(text string) (Caller, error) {
 	if !time.Now().Before(expires) {
 		return Caller{}, errSessionOver
 	}
-	return c.caller(s.Person, s.Project, expires), nil
+	return c.admitted(s.Person, nil, s.Project, expires)
 }
 
 // admit bounds the requests that anybody can make a conductor send to the issuer. c may be nil.
@@ -99,6 +103,7 @@ type Session struct {
 	Caller
 	Text     string   // the credential; it must not be stored or logged
 	Projects []string // in which the person has a role
+	Warning  string   // why the role may be too low; "" = it is not
 }
 
 // Finish ends a browser's sign-in, and returns its Set-Cookie headers. After a refusal, the session still names the user if that is known.
@@ -111,7 +116,7 @@ func (c *Company) Finish(ctx context.Context, h *fasthttp.RequestHeader, overTLS
 		return s, nil, basicRefusal(http.StatusUnauthorized, "The state of this sign-in is unknown: it has taken more than 15 minutes, "+
 			"or began in another browser or under another host name. Sign in again.")
 	}
-	id, err := c.client.Finish(ctx, *attempt.Browser, answer)
+	id, err := c.client.Finish(ctx, *attempt.Browser, answer, c.wantedClaims()...)
 	if err != nil {
 		return s, nil, c.refusal(err)
 	}
@@ -142,7 +147,7 @@ func (c *Company) PollDevice(ctx context.Context, handle string) (s Session, wai
 	if attempt.Device == nil {
 		return s, 0, basicRefusal(http.StatusUnauthorized, "The code has expired before it was approved, or is not of this cluster. Sign in again.")
 	}
-	id, err := c.client.PollDevice(ctx, *attempt.Device)
+	id, err := c.client.PollDevice(ctx, *attempt.Device, c.wantedClaims()...)
 	switch cause := sso.CauseOf(err); {
 	case cause == sso.Pending, cause == sso.SlowDown:
 		return s, cause, nil
@@ -151,38 +156,6 @@ func (c *Company) PollDevice(ctx context.Context, handle string) (s Session, wai
 	}
 	s, err = c.open(ctx, id, attempt.Project)
 	return s, 0, err
-}
-
-// open begins the session of somebody who has signed in.
-func (c *Company) open(ctx context.Context, id *sso.Identity, project string) (Session, error) {
-	p, grants := c.personOf(id), c.grants.get()
-	p.SignedIn = time.Now().UTC().Truncate(time.Second)
-	expires := p.SignedIn.Add(c.client.SessionLifetime)
-	s := Session{Caller: c.caller(p, project, expires), Projects: grants.Projects(p)}
-	text := tokentext.SessionPrefix + c.seal(expires, sealed{Person: p, Project: project})
-	if len(text) > maxSession {
-		return s, refuse(node.Forbidden, "%d rules of oidc.roles_file apply to %s, too many for a cookie. An admin must combine them.", len(p.Matched), p.Name)
-	}
-	if len(grants.List) > 0 { // a file that cannot be used says nothing about the person
-		c.renewTokens(ctx, p)
-	}
-	if s.Principal.Role == policy.None {
-		return s, c.noRole(id, s.Via)
-	}
-	s.Text = text
-	return s, nil
-}
-
-// renewTokens gives a person's API tokens the rights that the person has now, which may be fewer.
-func (c *Company) renewTokens(ctx context.Context, p *policy.Person) {
-	if c.tokens == nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, renewWait)
-	defer cancel()
-	if err := c.tokens.Renew(ctx, apitoken.Creator{Person: p}); err != nil {
-		c.log.Warn("a sign-in did not reach the user's API tokens, which keep the rights and the time of the sign-in before", "user", personPrefix+p.Name, "error", err)
-	}
 }
 
 // sessionCookie returns a request's cookie if it holds the session of a person, or "".

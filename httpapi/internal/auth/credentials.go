@@ -100,7 +100,7 @@ func unknownUser(user string) error {
 	case strings.HasPrefix(user, tokenPrefix):
 		return refuse(node.NotFound, `There is no %q. "ferrite token list" shows the tokens.`, tokentext.Mask(user))
 	case strings.HasPrefix(user, personPrefix):
-		return refuse(node.Invalid, "The groups of %q are at the issuer: wanted your own name, ROLE@system or ROLE@PROJECT.", user)
+		return refuse(node.Invalid, `There is no record of %q, whose groups are at the issuer. "ferrite person list" shows who has signed in; or ask for ROLE@system or ROLE@PROJECT.`, user)
 	default:
 		return refuse(node.NotFound, "User %q is not in htpasswd_file.", user)
 	}
@@ -117,8 +117,8 @@ func (a *accounts) Open(h *fasthttp.RequestHeader, c Caller, overTLS bool) (setC
 // End implements Sessions.
 func (a *accounts) End(h *fasthttp.RequestHeader, overTLS bool) (setCookie, user string) {
 	setCookie, user = a.passwords.End(h, overTLS)
-	if person, err := a.company.bySession(sessionCookie(h)); err == nil {
-		user = person.User
+	if person := a.company.unsealSession(sessionCookie(h)).Person; person != nil {
+		user = personPrefix + person.Name
 	}
 	return setCookie, user
 }

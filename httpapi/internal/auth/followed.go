@@ -4,6 +4,7 @@
 package auth
 
 import (
+	"cmp"
 	"log/slog"
 	"os"
 	"sync"
@@ -15,6 +16,7 @@ type followedFile[T any] struct {
 	setting, name string
 	parse         func(file string) (T, error)
 	log           *slog.Logger
+	whom          string // has a role while the file cannot be used; "" = "nobody"
 
 	mu      sync.Mutex  // guards the fields below
 	read    os.FileInfo // the file that content came from; nil = it could not be used
@@ -38,7 +40,7 @@ func (f *followedFile[T]) since(arrived time.Time) T {
 		f.logged = ""
 	} else if err.Error() != f.logged {
 		f.logged = err.Error()
-		f.log.Warn(f.setting+" cannot be used: nobody has a role", "error", err)
+		f.log.Warn(f.setting+" cannot be used: "+cmp.Or(f.whom, "nobody")+" has a role", "error", err)
 	}
 	return f.content
 }

@@ -21,7 +21,8 @@ type TokenView struct {
 	Project       *string    `json:"project"`        // nil = the system scope
 	Creator       string     `json:"creator"`
 	State         string     `json:"state"`
-	Problem       *string    `json:"problem"` // why it does not work, and what to do
+	Problem       *string    `json:"problem"`           // why it does not work, and what to do
+	Warning       string     `json:"warning,omitempty"` // why its role may be too low, now or soon
 	CreatedAt     time.Time  `json:"created_at"`
 	ExpiresAt     *time.Time `json:"expires_at"`
 	LastUsedAt    *time.Time `json:"last_used_at"`
@@ -33,13 +34,14 @@ type TokenView struct {
 type TokenDesk struct {
 	tokens *APITokens
 	via    Identity
+	who    policy.Principal // the rights of the caller's credential, which may be fewer than its user has
 	self   apitoken.Creator // zero = the caller is itself a token, and owns none
 	all    bool             // the caller manages the tokens of everybody
 }
 
 // DeskOf returns the desk of a caller.
-func (k *APITokens) DeskOf(user string, via Identity, all bool) TokenDesk {
-	d := TokenDesk{tokens: k, via: via, all: all}
+func (k *APITokens) DeskOf(user string, via Identity, who policy.Principal, all bool) TokenDesk {
+	d := TokenDesk{tokens: k, via: via, who: who, all: all}
 	switch {
 	case via.IsZero():
 		d.self.User = user
@@ -51,17 +53,21 @@ func (k *APITokens) DeskOf(user string, via Identity, all bool) TokenDesk {
 
 func (d TokenDesk) sees(t *apitoken.Token) bool {
 	isCaller := d.via.Token != "" && t.ID == d.via.TokenID
-	return d.all || isCaller || t.Creator.Is(d.self)
+	inScope := d.who.System || t.Project == d.who.Project
+	return d.all || isCaller || inScope && t.Creator.Is(d.self)
 }
 
 func (d TokenDesk) view(t *apitoken.Token) TokenView {
 	s := d.tokens.Judge(t, time.Now())
 	v := TokenView{
 		Name: t.Name, Role: t.Role.Label(), Project: unlessZero(t.Project), Creator: CreatorName(t.Creator), State: string(s.State), Problem: unlessZero(s.Problem),
-		CreatedAt: t.CreatedAt, ExpiresAt: unlessZero(t.ExpiresAt), LastUsedAt: unlessZero(t.LastUsed), SignInBy: unlessZero(d.tokens.SignInBy(t)),
+		CreatedAt: t.CreatedAt, ExpiresAt: unlessZero(t.ExpiresAt), LastUsedAt: unlessZero(t.LastUsed), SignInBy: unlessZero(s.SignInBy),
 	}
 	if s.State == Active {
 		v.EffectiveRole = new(s.Principal.Role.Label())
+	}
+	if s.State == Active && s.creator != nil {
+		v.Warning = s.creator.warning(t.Project)
 	}
 	return v
 }
@@ -87,6 +93,9 @@ func (d TokenDesk) List() []TokenView {
 
 // Find returns a token that the caller sees, by its name or its whole text.
 func (d TokenDesk) Find(name string) (*apitoken.Token, error) {
+	if what := tokentext.OfCompany(name); what != "" {
+		return nil, refuse(node.NotFound, "%s", tokentext.NotRevocable(what))
+	}
 	name = tokentext.NameIn(name)
 	if t := d.tokens.Find(name); t != nil && d.sees(t) {
 		return t, nil
@@ -99,9 +108,11 @@ func (d TokenDesk) Create(ctx context.Context, t apitoken.Token) (TokenView, err
 	if t.Creator = d.self; t.Creator == (apitoken.Creator{}) {
 		return TokenView{}, refuse(node.Forbidden, `A token cannot create tokens. Sign in with a password, or with "ferrite login".`)
 	}
-	limit, _ := d.tokens.rightsOf(t.Creator, t.Project, time.Now())
-	if t.Principal().Within(limit).Role < t.Role {
-		return TokenView{}, refuse(node.Forbidden, "A token cannot have more rights than its creator: you asked for %s, and have %s.", t.Principal(), rightsText(limit))
+	if t.Creator.Person != nil {
+		t.Creator.Person = d.tokens.company.creatorOf(t.Creator.Person)
+	}
+	if err := d.checkReach(&t); err != nil {
+		return TokenView{}, err
 	}
 	created, text, err := d.tokens.Create(ctx, t)
 	if err != nil {
@@ -110,6 +121,26 @@ func (d TokenDesk) Create(ctx context.Context, t apitoken.Token) (TokenView, err
 	v := d.view(created)
 	v.Token = text
 	return v, nil
+}
+
+// checkReach refuses a token that would reach further than the caller's credential, or than its creator's newest sign-in (A7).
+func (d TokenDesk) checkReach(t *apitoken.Token) error {
+	if !d.who.System && t.Project != d.who.Project {
+		return refuse(node.Forbidden, `A session has one scope, and this one is for the project %q. For a token of another, sign in with that project.`, d.who.Project)
+	}
+	limits, advice := []policy.Principal{d.who}, ""
+	if p := t.Creator.Person; p != nil {
+		limits = append(limits, d.tokens.company.standingOf(p, apiToken).rights(t.Project))
+		if t.Project != d.who.Project {
+			advice = " If you have a higher role in that project, sign in with that project."
+		}
+	}
+	for _, limit := range limits {
+		if t.Principal().Within(limit).Role < t.Role {
+			return refuse(node.Forbidden, "A token cannot have more rights than its creator: you asked for %s, and have %s.%s", t.Principal(), rightsText(limit), advice)
+		}
+	}
+	return nil
 }
 
 func rightsText(p policy.Principal) string {
@@ -121,7 +152,7 @@ func rightsText(p policy.Principal) string {
 
 // Confirm lets a token work again, and returns what it can do then.
 func (d TokenDesk) Confirm(ctx context.Context, t *apitoken.Token) (TokenView, error) {
-	if _, exists := d.tokens.rightsOf(t.Creator, t.Project, time.Now()); !exists { // the next user of that name would get it
+	if _, exists := d.tokens.basic.lookup(t.Creator.User, time.Now()); !exists && t.Creator.Person == nil { // the next user of that name would get it
 		return TokenView{}, refuse(node.Conflict, "Token %s cannot be confirmed, because its creator %s is not in htpasswd_file. Revoke it.", t.Name, t.Creator.User)
 	}
 	if err := d.tokens.Confirm(ctx, t); err != nil {

@@ -39,6 +39,8 @@ type Behavior struct {
 	Down       bool          // every request gets 503
 	Ahead      time.Duration // its clock, in the header Date
 	Thin       bool          // groups are only in userinfo, as with Okta
+	Bare       bool          // an ID token has groups, but names and addresses are only in userinfo
+	LaxDevices bool          // a device flow begins without a look at the secret, as with Dex
 	NoUserInfo bool          // that endpoint fails
 	DevicePKCE bool          // devices must use PKCE, as Keycloak can demand
 	Symmetric  bool          // tokens are signed with HS256
@@ -154,6 +156,7 @@ func (i *Issuer) answer(q *http.Request, h http.Header) (status int, body any) {
 	switch {
 	case b.Down, path == "/userinfo" && b.NoUserInfo:
 		return http.StatusServiceUnavailable, "down"
+	case path == "/device" && b.LaxDevices:
 	case q.Method == http.MethodPost && secret != url.QueryEscape(ClientSecret):
 		return refusal("invalid_client")
 	}
@@ -208,6 +211,11 @@ func (i *Issuer) redeem(form url.Values) (status int, body any) {
 	claims := i.claims(Claims{"nonce": asked.Get("nonce")}, i.behavior.User)
 	if i.behavior.Thin {
 		delete(claims, "groups")
+	}
+	if i.behavior.Bare {
+		for _, claim := range []string{"preferred_username", "email", "email_verified"} {
+			delete(claims, claim)
+		}
 	}
 	return http.StatusOK, Claims{"access_token": "opaque", "token_type": "Bearer", "id_token": i.sign(claims)}
 }

@@ -10,6 +10,8 @@ export interface Me {
   project?: string;
   auth: string;
   rules: string[];
+  /** Why the role may be too low, or that blocks of persons may be lost. */
+  warning?: string;
   sync_power_state_interval: number;
 }
 

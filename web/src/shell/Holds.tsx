@@ -3,8 +3,9 @@
 
 import { dateTime } from "../model/format";
 import { holds } from "../state/holds";
+import { me } from "../state/session";
 
-/** The banner above every page while something holds the whole cluster up. */
+/** The banner above every page while something holds the whole cluster up, or the sign-in has a warning. */
 export function Holds() {
   return (
     <div class="holds" role="status">
@@ -17,6 +18,11 @@ export function Holds() {
           {text} <code>{command}</code> {link && <a href={link}>Show</a>}
         </p>
       ))}
+      {me.value?.warning && (
+        <p class="error">
+          <strong>Company sign-in.</strong> {me.value.warning}
+        </p>
+      )}
     </div>
   );
 }

@@ -82,6 +82,11 @@ For each option of Ironic's that has another name here, it says which key it bec
 				if files, err = settings.CheckFiles(s); err != nil {
 					err = cmdutil.Usage(err)
 				}
+				for _, f := range files {
+					if f.Err != nil {
+						err = errors.Join(err, cmdutil.Usage(f.Err))
+					}
+				}
 			}
 			if s != nil {
 				for _, what := range append(s.Unenforced(), settings.RuleFlaws(s)...) {

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 	"time"
 
@@ -30,10 +31,13 @@ func (e *examination) company() {
 	}
 	defer c.Close()
 	if d, ok := e.issuer(c, s.Issuer); ok && s.ClientID != "" {
-		e.add(flowsOf(d))
+		e.add(flowsOf(d, d.DeviceFlow && c.IgnoresDeviceSecret(e.ctx)))
 		e.signInClient(c)
 	}
-	others, _ := conductor.CompanyIssuers(s) // likewise
+	others, err := conductor.CompanyIssuers(s)
+	if errors.Is(err, fs.ErrNotExist) { // the check of the files reports other errors
+		e.add(areaCompany.Fail("rules", s.RolesFile+" is missing, so no user of the issuer has a role", "the file of oidc.roles_file", "write the rules (docs/SIGN-IN.md)"))
+	}
 	for _, url := range slices.DeleteFunc(others, func(url string) bool { return url == s.Issuer }) {
 		e.issuer(c, url)
 	}
@@ -70,13 +74,16 @@ func clockOf(url string, d sso.Description) doctor.Finding {
 	}
 }
 
-func flowsOf(d sso.Description) doctor.Finding {
+func flowsOf(d sso.Description, ignoresSecret bool) doctor.Finding {
 	switch {
 	case d.RefusesS256:
 		return areaCompany.Warn("flows", "the issuer does not list S256 among its methods of PKCE", "PKCE with S256", "enable it at the issuer")
 	case !d.DeviceFlow:
 		return areaCompany.Warn("flows", `the issuer does not offer the device flow, so "ferrite login" cannot work`, "a device_authorization_endpoint",
 			"enable it at the issuer, or let users create API tokens on the dashboard")
+	case ignoresSecret:
+		return areaCompany.Warn("flows", `the issuer begins a device flow without the client's secret, so "ferrite login" may end with invalid_client, as it does with Dex`,
+			"a public client for the device flow", "register one, and name it in oidc.device_client_id (docs/SIGN-IN.md)")
 	default:
 		return areaCompany.OK("flows", "the issuer offers the device flow")
 	}

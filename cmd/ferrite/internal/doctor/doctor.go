@@ -118,6 +118,7 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.nats()
 	e.company()
 	e.tokens()
+	e.blocks()
 	e.cloud()
 	e.cleanUps()
 	e.nextCleanings()

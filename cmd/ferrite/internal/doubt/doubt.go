@@ -50,6 +50,7 @@ type status struct {
 	*client.Doubt
 	tokens    []string // the unconfirmed ones that the caller sees
 	tokensErr error    // why they are not known
+	blocks    bool     // the blocks of persons wait for an admin
 }
 
 // command completes a command that makes a request and reports its answer.
@@ -63,7 +64,8 @@ func command(a *cmdutil.API, request func(*client.Client, context.Context) (*cli
 		if client.Status(err) == http.StatusConflict { // the conductor's way of authentication has no API tokens
 			err = nil
 		}
-		return status{d, client.UnconfirmedTokens(tokens), err}, nil
+		blocks, _ := api.Blocks(ctx) // most conductors have no company sign-in, and only admins may ask
+		return status{d, client.UnconfirmedTokens(tokens), err, blocks.Unconfirmed}, nil
 	}
 	return cmdutil.Report(a, c, ask, func(s status) []byte { return s.Raw }, report)
 }
@@ -95,6 +97,9 @@ func printLifted(w io.Writer, d status) {
 		fmt.Fprintln(w, `Adopt a machine that is in use (docs/BACKUP.md). For a free one, run "ferrite node maintenance off NODE".`)
 	}
 	printTokens(w, d)
+	if d.blocks {
+		fmt.Fprintln(w, "\nEarlier company sessions are still held. If the data is older, repeat the lost blocks of persons. Then run \"ferrite person confirm\".")
+	}
 }
 
 func printSuspects(w io.Writer, d status) {

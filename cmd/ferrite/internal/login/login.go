@@ -84,6 +84,9 @@ func report(w io.Writer, s client.Session) {
 		scope = "the project " + s.Project
 	}
 	fmt.Fprintln(w, ui.Plain(fmt.Sprintf("Signed in as %s, with the role %s in %s, until %s.", s.User, s.Role, scope, s.ExpiresAt.Format(time.RFC3339))))
+	if s.Warning != "" {
+		ui.Warn(w, s.Warning)
+	}
 	if others := slices.DeleteFunc(s.Projects, func(p string) bool { return p == s.Project }); len(others) > 0 {
 		fmt.Fprintf(w, "You also have a role in %s: choose one with --project.\n", ui.Plain(prose.And(others)))
 	}

@@ -100,11 +100,12 @@ func hasEffect(s *config.Config, setting string) bool {
 	}
 }
 
-// CheckFiles runs InspectFiles at startup, so that a bad file stops the conductor before it takes part in the cluster.
+// CheckFiles runs InspectFiles at startup, so that a bad file stops the conductor before it takes part in the cluster. A bad
+// oidc.roles_file does not, because the local admin must get in: its error stays in the list.
 func CheckFiles(s *config.Config) ([]FileCheck, error) {
 	looks := InspectFiles(s)
 	for _, l := range looks {
-		if l.Err != nil {
+		if l.Err != nil && l.Setting != "oidc.roles_file" {
 			return nil, cmdutil.Usage(l.Err)
 		}
 	}

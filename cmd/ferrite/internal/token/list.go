@@ -53,6 +53,9 @@ func printList(w io.Writer, tokens []client.APIToken) {
 		if t.Problem != "" && t.State != client.TokenUnconfirmed && t.State != client.TokenExpired {
 			fmt.Fprintln(w, ui.Plain(t.Problem))
 		}
+		if t.Warning != "" {
+			fmt.Fprintln(w, ui.Plain("Token "+t.Name+": "+t.Warning))
+		}
 	}
 	if n := len(client.UnconfirmedTokens(tokens)); n > 0 {
 		fmt.Fprintf(w, "The data was restored or may be old, so %s may have been revoked since. An admin checks that, and then runs \"ferrite token confirm\".\n",

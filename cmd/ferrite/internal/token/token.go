@@ -92,6 +92,10 @@ func explain(err error, a *cmdutil.API) error {
 func forEach(a *cmdutil.API, names []string, do func(name string) error) error {
 	var failures []error
 	for _, name := range names {
+		if what := tokentext.OfCompany(name); what != "" { // it must not get into a path, which proxies log
+			failures = append(failures, errors.New(tokentext.NotRevocable(what)))
+			continue
+		}
 		err := do(tokentext.NameIn(name))
 		aboutThisName := client.Status(err) == http.StatusNotFound && !cmdutil.IsUnknownRoute(err) || client.Status(err) == http.StatusConflict
 		if failures = append(failures, explain(err, a)); err != nil && !aboutThisName {
