@@ -4,6 +4,7 @@
 package inventory
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"regexp"
@@ -67,13 +68,19 @@ var PortRules = resource(Resource[Port]{
 	},
 	Allow: func(at Around, old, next *Port) error {
 		if old == nil { // it takes no lock (spec api-rules.md section 8): no running operation depends on it
-			return mayJoin(at, next)
+			return cmp.Or(mayJoin(at, next), inGroupsNetwork(at, next))
 		}
 		if err := locked(at.Node); err != nil {
 			return err
 		}
 		if next != nil {
 			if err := mayJoin(at, next); err != nil {
+				return err
+			}
+		}
+		// Earlier releases let the two differ, and such a port's other fields can still be changed.
+		if next != nil && (next.PortgroupUUID != old.PortgroupUUID || next.PhysicalNetwork != old.PhysicalNetwork) {
+			if err := inGroupsNetwork(at, next); err != nil {
 				return err
 			}
 		}
@@ -108,6 +115,19 @@ func together(at Around, p *Port) error {
 		if other.PortgroupUUID == p.PortgroupUUID && other.UUID != p.UUID && other.PhysicalNetwork != p.PhysicalNetwork {
 			return no(node.Conflict, "Port %s with physical network %q cannot be in port group %s, whose ports are in physical network %q.",
 				p.UUID, p.PhysicalNetwork, p.PortgroupUUID, other.PhysicalNetwork)
+		}
+	}
+	return nil
+}
+
+// inGroupsNetwork refuses the only port of a group that names another physical network. Further ports must agree with that one.
+func inGroupsNetwork(at Around, p *Port) error {
+	hasOthers := slices.ContainsFunc(at.Ports, func(other *Port) bool { return other.PortgroupUUID == p.PortgroupUUID && other.UUID != p.UUID })
+	for _, g := range at.Groups {
+		differs := g.PhysicalNetwork != "" && g.PhysicalNetwork != p.PhysicalNetwork
+		if g.UUID == p.PortgroupUUID && differs && !hasOthers {
+			return no(node.Conflict, "Port %s with physical network %q cannot be in port group %s, which is in physical network %q. Change one of the two.",
+				p.UUID, p.PhysicalNetwork, g.UUID, g.PhysicalNetwork)
 		}
 	}
 	return nil
