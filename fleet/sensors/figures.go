@@ -85,8 +85,9 @@ func (s *Collector) TellFigures() {
 
 // writeFigures appends the timers under the exporter's names to /metrics/sensors.
 func (s *Collector) writeFigures(out *bufio.Writer) {
-	values := map[string]string{}
-	help := map[string]string{}
+	const sentAt = "conductor_service_last_payload_timestamp_seconds" // the timers below are as of now
+	values := map[string]string{sentAt: `{hostname="` + escape(s.cfg.Host) + `"} ` + strconv.FormatInt(time.Now().Unix(), 10)}
+	help := map[string]string{sentAt: "Time of the conductor's own figures."}
 	for _, f := range s.figures() {
 		labels := `{hostname="` + escape(s.cfg.Host) + `",service="ironic",component="` + f.component + `"`
 		if f.driver != "" {

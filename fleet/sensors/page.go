@@ -18,7 +18,7 @@ import (
 	"ferrite/node"
 )
 
-// samples are the newest values of one machine. Strings are shared by all machines, so that a sample takes 40 bytes.
+// samples are the newest values of one machine. Equal strings are shared by all machines and rounds.
 type samples struct {
 	name, uuid, instance string
 	at                   time.Time
@@ -28,26 +28,38 @@ type samples struct {
 }
 
 type sample struct {
-	metric, entity, sensor, status unique.Handle[string]
-	value                          float64
+	metric unique.Handle[string]
+	labels unique.Handle[string] // all but those of the node, each behind a comma
+	value  float64
 }
 
-// newSamples keeps what ironic-prometheus-exporter would show, and the machine's health, nil = not known.
-func newSamples(n *node.Node, at time.Time, sorted map[string]map[string]map[string]string, health *node.Health) *samples {
+// readingSample is a sample with the labels that the exporter gives IPMI sensors.
+func readingSample(metric, entity, sensor, status string, value float64) sample {
+	labels := `,entity_id="` + escape(entity) + `",sensor_id="` + escape(sensor) + `"`
+	if status != "" {
+		labels += `,status="` + escape(status) + `"`
+	}
+	return sample{unique.Make(metric), unique.Make(labels), value}
+}
+
+// newSamples keeps what ironic-prometheus-exporter would show, and the machine's health. sorted holds the wanted sensors of read.
+func newSamples(n *node.Node, at time.Time, sorted map[string]map[string]map[string]string, read node.Sensors) *samples {
 	x := &samples{name: n.Name, uuid: n.UUID, instance: n.InstanceUUID, at: at}
-	if health != nil {
+	if health := read.Health(at); health != nil {
 		x.health = health.State
 	}
 	x.instance = cmp.Or(x.instance, n.UUID)
 	for kind, entries := range sorted {
 		for id, fields := range entries {
 			if name, value, ok := gauge(kind, id, fields["Sensor Reading"]); ok {
-				x.all = append(x.all, sample{unique.Make(name), unique.Make(fields["Entity ID"]), unique.Make(id), unique.Make(fields["Status"]), value})
+				x.all = append(x.all, readingSample(name, fields["Entity ID"], id, fields["Status"], value))
 			} else if name, value, ok := redfishGauge(kind, fields); ok {
-				x.all = append(x.all, sample{unique.Make(name), unique.Make(fields["physical_context"]), unique.Make(id), unique.Make(fields["health"]), value})
+				x.all = append(x.all, readingSample(name, fields["physical_context"], id, fields["health"], value))
 			}
+			x.all = append(x.all, exporterSamples(kind, id, fields, read.Extra)...)
 		}
 	}
+	slices.SortFunc(x.all, func(a, b sample) int { return strings.Compare(a.labels.Value(), b.labels.Value()) })
 	return x
 }
 
@@ -91,20 +103,9 @@ func (s *Collector) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	writeHealth(out, nodes)
 	for _, metric := range slices.Sorted(maps.Keys(byMetric)) {
 		head(metric, "Sensors of machines as their BMCs report them, under the name that ironic-prometheus-exporter gives them.")
-		lines := byMetric[metric]
-		slices.SortStableFunc(lines, func(a, b line) int {
-			if a.of != b.of {
-				return 0
-			}
-			return strings.Compare(a.of.all[a.at].sensor.Value(), b.of.all[b.at].sensor.Value())
-		})
-		for _, l := range lines {
+		for _, l := range byMetric[metric] {
 			x := l.of.all[l.at]
-			text := metric + "{" + l.of.labels() + `,entity_id="` + escape(x.entity.Value()) + `",sensor_id="` + escape(x.sensor.Value()) + `"`
-			if status := x.status.Value(); status != "" {
-				text += `,status="` + escape(status) + `"`
-			}
-			_, _ = out.WriteString(text + "} " + strconv.FormatFloat(x.value, 'g', -1, 64) + "\n")
+			_, _ = out.WriteString(metric + "{" + l.of.labels() + x.labels.Value() + "} " + strconv.FormatFloat(x.value, 'g', -1, 64) + "\n")
 		}
 	}
 }

@@ -217,7 +217,7 @@ func (s *Collector) one(ctx context.Context, n *node.Node, round time.Time) (ok 
 		return true
 	}
 	s.read.Add(1)
-	now := newSamples(n, at, sorted, all.Health(at))
+	now := newSamples(n, at, sorted, all)
 	now.missing = all.Missing
 	if last := s.keep(n.UUID, now); len(now.missing) > 0 && (last == nil || !slices.Equal(last.missing, now.missing)) {
 		s.log.Warn("a part of a node's sensors cannot be read", "node", n.UUID, "missing", now.missing)
