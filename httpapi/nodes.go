@@ -73,12 +73,15 @@ func createNode(r *request) error {
 // mostAncestors bounds the search for a parent cycle, since one may already exist.
 const mostAncestors = 100
 
-// references resolves the references in a node's fields and refuses a parent cycle.
+// references resolves the references in a node's fields and refuses a parent of another owner and a parent cycle.
 func (r *request) references(n *node.Node) error {
 	self := r.node
 	err := resolve(r, wire.Nodes, n)
 	r.node = self
 	if err != nil {
+		return err
+	}
+	if err := r.guardLink("parent_node", n.PlacedOwner, n.ParentNode); err != nil {
 		return err
 	}
 	up, _ := r.s.cfg.Reader.Node(n.ParentNode)
@@ -177,13 +180,15 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 	if !slices.Contains(m.Changed, "chassis_uuid") && !slices.Contains(m.Changed, "parent_node") {
 		return ask[*node.Node](r, n.UUID, m)
 	}
-	check := node.Node{UUID: n.UUID}
+	check := node.Node{UUID: n.UUID, PlacedOwner: m.Want.PlacedOwner}
 	for _, f := range m.Changed {
 		switch f {
 		case "chassis_uuid":
 			check.ChassisUUID = m.Want.ChassisUUID
 		case "parent_node":
-			check.ParentNode = m.Want.ParentNode
+			if m.Want.ParentNode != n.ParentNode { // the owners of an existing pair may have come to differ
+				check.ParentNode = m.Want.ParentNode
+			}
 		}
 	}
 	if err := r.references(&check); err != nil {

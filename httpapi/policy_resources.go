@@ -67,6 +67,39 @@ func (r *request) authorizeChange(x any) error {
 	return r.require(r.route.rule, t)
 }
 
+// guardMove keeps a resource with the owner of its node (A6). Rights on both nodes are not enough: a lessee has those too.
+func (r *request) guardMove(old, next any) error {
+	from, to := nodeUUIDOf(old), nodeUUIDOf(next)
+	if from == to {
+		return nil
+	}
+	return r.guardLink("node_uuid", nodeTarget(r.s.cfg.Reader, from).Owner, to)
+}
+
+// guardLink refuses a field that would tie what belongs to one owner to a node of another. The caller has seen that node.
+func (r *request) guardLink(field, owner, to string) error {
+	if to == "" || nodeTarget(r.s.cfg.Reader, to).Owner == owner {
+		return nil
+	}
+	return invalid("Unable to apply the requested %s '%s'. Requested value was invalid: wanted two nodes with the same owner.", field, to)
+}
+
+// nodeUUIDOf returns the UUID of the node that a resource is a part of; "" = it is of another kind.
+func nodeUUIDOf(x any) string {
+	switch x := x.(type) {
+	case *inventory.Port:
+		return x.NodeUUID
+	case *inventory.Portgroup:
+		return x.NodeUUID
+	case *inventory.VolumeConnector:
+		return x.NodeUUID
+	case *inventory.VolumeTarget:
+		return x.NodeUUID
+	default:
+		return ""
+	}
+}
+
 // mayWrite returns the wire.View.MayWrite of a caller. One who may not write a field does not see the logins and signatures in it (L3).
 func (s *Server) mayWrite(who policy.Principal) func(x any, field string) bool {
 	if who.Unrestricted() {

@@ -79,6 +79,20 @@ func (r *request) parseQuery() {
 	for k, v := range r.ctx.QueryArgs().All() {
 		r.query = append(r.query, pair{string(k), string(v)})
 	}
+	for _, name := range listFilters {
+		r.joinRepeated(name)
+	}
+}
+
+// listFilters are the filters that take a list. Clients separate its values by commas, or repeat the argument as openstacksdk does.
+var listFilters = []string{"shard", "conductor_groups", "addresses"}
+
+// joinRepeated replaces the repetitions of a query argument by one with all their values.
+func (r *request) joinRepeated(name string) {
+	if values := r.args(name); len(values) > 1 {
+		r.query = slices.DeleteFunc(r.query, func(p pair) bool { return p.key == name })
+		r.query = append(r.query, pair{name, strings.Join(values, ",")})
+	}
 }
 
 // readable reports whether the decoded path and query are UTF-8: responses echo parts of them.

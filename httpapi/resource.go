@@ -151,7 +151,7 @@ func (k *resource[T]) answer(r *request, status int, x *T, fields []*wire.Field[
 func (k *resource[T]) carry(r *request, old *T, m node.Msg) (*T, error) {
 	err := r.authorizeChange(old)
 	if update, ok := m.(inventory.Update[T]); ok && err == nil {
-		err = r.authorizeChange(update.Want)
+		err = cmp.Or(r.authorizeChange(update.Want), r.guardMove(old, update.Want))
 	}
 	if err = cmp.Or(err, r.guardMAC(old, m), r.guardSwitchPort(old, m), r.guardRunbookURLs(old, m)); err != nil {
 		return nil, err

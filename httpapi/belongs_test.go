@@ -1,0 +1,63 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestARepeatedFilterIsTheUnionOfItsValues(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	for i, shard := range []string{"a", "b", "c"} {
+		id := w.create(`{"driver":"fake-hardware","shard":"` + shard + `"}`)
+		w.want(201, "POST", "/v1/ports", fmt.Sprintf(`{"node_uuid":%q,"address":"52:54:00:00:00:0%d"}`, id, i))
+		w.want(201, "POST", "/v1/portgroups", fmt.Sprintf(`{"node_uuid":%q}`, id))
+	}
+	for _, kind := range []string{"nodes", "ports", "portgroups"} {
+		assert.Len(t, w.want(200, "GET", "/v1/"+kind+"?shard=a&shard=b", "").list(kind), 2, kind)
+		assert.Contains(t, w.want(200, "GET", "/v1/"+kind+"/detail?shard=a&limit=1&shard=b,c", "").get("next"), "shard=a%2Cb%2Cc")
+	}
+	assert.Len(t, w.want(200, "GET", "/v1/ports/detail?conductor_groups=&conductor_groups=rack2", "").list("ports"), 3)
+}
+
+func TestNothingMovesToTheNodeOfAnotherOwner(t *testing.T) { // A6
+	t.Parallel()
+	c := newCloud(t)
+	admin := c.as(sysAdmin)
+	create := func(owner string) string {
+		return fmt.Sprintf("%q", c.want(201, "POST", "/v1/nodes", `{"driver":"fake-hardware","owner":"`+owner+`"}`, admin).get("uuid"))
+	}
+	lessees, owners := create("green-id"), create("blue-id")
+	for _, kind := range []string{"volume/connectors", "volume/targets"} {
+		assert.Contains(t, c.want(400, "PATCH", "/v1/"+kind+"/"+sharedID, setField("node_uuid", lessees), c.as("admin@green")).text, "same owner")
+	}
+	for _, kind := range []string{"ports", "portgroups"} {
+		assert.Contains(t, c.want(400, "PATCH", "/v1/"+kind+"/"+sharedID, setField("node_uuid", lessees), admin).text, "same owner")
+		c.want(200, "PATCH", "/v1/"+kind+"/"+sharedID, setField("node_uuid", owners), admin)
+	}
+	c.want(400, "POST", "/v1/nodes", `{"driver":"fake-hardware","parent_node":`+owners+`}`, admin)
+	c.want(400, "PATCH", "/v1/nodes/shared", setField("parent_node", lessees), admin)
+	c.want(200, "PATCH", "/v1/nodes/shared", setField("parent_node", owners), admin)
+	c.want(200, "PATCH", "/v1/nodes/shared", setField("owner", `"red-id"`), admin)
+	c.want(200, "PATCH", "/v1/nodes/shared", setField("parent_node", owners), admin) // it stays
+}
+
+func TestTheFirstPortOfAGroupIsInItsPhysicalNetwork(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	id := w.create(`{"driver":"fake-hardware"}`)
+	group := w.want(201, "POST", "/v1/portgroups", fmt.Sprintf(`{"node_uuid":%q,"physical_network":"a"}`, id)).get("uuid")
+	port := func(name, network string) string {
+		return fmt.Sprintf(`{"node_uuid":%q,"name":%q,"address":"52:54:00:00:00:01","portgroup_uuid":%q,"physical_network":%q}`, id, name, group, network)
+	}
+	w.want(409, "POST", "/v1/ports", port("wrong", "b"))
+	w.want(201, "POST", "/v1/ports", port("right", "a"))
+	w.want(409, "PATCH", "/v1/ports/right", setField("physical_network", `"b"`))
+	w.want(200, "PATCH", fmt.Sprint("/v1/portgroups/", group), setField("physical_network", `"b"`))
+	w.want(200, "PATCH", "/v1/ports/right", setField("extra/a", "1"))
+}
