@@ -20,11 +20,12 @@ type Settings struct {
 	MaxWaiting    int           `setting:"max_waiting_requests"`                                  // requests that may wait for their nodes; more are refused; 0 = the default
 	// SubnetTopic is the subject prefix of subnet outage notifications; "" = none are published.
 	SubnetTopic string
+	EventFormat string      // notification_format, for those notifications
 	Policy      node.Policy // Update takes what its settings allow
 }
 
 func (s *Settings) forSweep() sweep.Settings {
-	return sweep.Settings{Interval: s.SyncInterval, Recovery: s.RecoveryEvery, Stagger: s.PowerOnEvery, Topic: s.SubnetTopic, Policy: &s.Policy}
+	return sweep.Settings{Interval: s.SyncInterval, Recovery: s.RecoveryEvery, Stagger: s.PowerOnEvery, Topic: s.SubnetTopic, Format: s.EventFormat, Policy: &s.Policy}
 }
 
 // Settings returns the current settings.

@@ -25,7 +25,7 @@ func rackWith(t *testing.T, nodes int, change func(*Config)) (w *world, ids []st
 	w = newWorld(t, func(c *Config) {
 		d := c.Drivers["ipmitool"]
 		d.Power, d.Boot, d.Poller = r, r, r
-		c.SubnetTopic = "ferrite"
+		c.SubnetTopic, c.EventFormat = "ferrite", "oslo"
 		c.Policy.MaxRetries, c.Policy.ForcePower = 2, false
 		change(c)
 	})
@@ -64,6 +64,9 @@ func (w *world) subnetEvents() (out []string) {
 	for _, e := range all {
 		if strings.HasPrefix(e.Subject, "ferrite.") {
 			out = append(out, e.Subject)
+			if !strings.HasPrefix(string(e.Body), `{"oslo.version"`) {
+				w.t.Errorf("%s is not in the format of its topic: %s", e.Subject, e.Body)
+			}
 		}
 	}
 	return out

@@ -124,7 +124,8 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 	cfg.Group = strings.ToLower(cfg.Group)  // nodes store theirs in lower case
 	cfg.Policy.Groups = []string{cfg.Group} // one conductor, one group
 	cfg.Policy.Ramdisk = cfg.Direct.HasRamdisk()
-	cfg.SubnetTopic = cfg.subnetTopic()
+	cfg.Policy.Neutron = cfg.Neutron.Enabled()
+	cfg.SubnetTopic, cfg.EventFormat = cfg.subnetTopic(), cfg.NotificationFormat
 	if err := readAccelerators(&cfg.Inspect); err != nil {
 		return nil, fmt.Errorf("inspector.known_accelerators: %w", err)
 	}

@@ -81,6 +81,7 @@ type Config struct {
 	VNC            httpapi.VNC
 	APILimits      httpapi.Limits // limits on the resources that clients can tie up
 	Guards         httpapi.Guards
+	Proxy          httpapi.Proxy
 	AuthStrategy   string `setting:"auth_strategy"` // "noauth", "http_basic" or "keystone"
 	HtpasswdFile   string `setting:"htpasswd_file"`
 	RolesFile      string `setting:"roles_file"`

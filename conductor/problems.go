@@ -41,7 +41,7 @@ func (c *Conductor) newBoard() *problems.Board {
 		Host:    c.cfg.Name,
 		Enabled: func() bool { return c.cfg.Health.on() && settings().SyncInterval > 0 }, // the checks follow the power sync
 		Watched: func(n *node.Node) bool { return checksHealth(c.placement.Owner(n)) },
-		Topic:   func() string { return settings().SubnetTopic },
+		Topic:   func() (string, string) { return settings().SubnetTopic, settings().EventFormat },
 	})
 }
 

@@ -41,7 +41,7 @@ func (c *Conductor) Reload(next Config) error {
 		c.warnOfLastWatch()
 	}
 	c.telling.inner.Store(e)
-	next.SubnetTopic = next.subnetTopic()
+	next.SubnetTopic, next.EventFormat = next.subnetTopic(), next.NotificationFormat
 	c.fleet.Update(next.Settings)
 	return nil
 }

@@ -188,6 +188,7 @@ type Config struct {
 
 	TLS            *tls.Config   // nil = plain HTTP
 	PublicEndpoint string        // base of all links, "http://host:6385"; "" = as the request has it
+	Proxy          Proxy         // what a proxy in front of the API may report and ask
 	HtpasswdFile   string        // http_basic with this file; "" = noauth
 	RolesFile      string        // roles of its users; "" = all are admins
 	NetworkTraits  string        // file of trait-based networking; "" = off

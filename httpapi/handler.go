@@ -8,7 +8,6 @@ import (
 	"errors"
 	"net/http"
 	"runtime/debug"
-	"strings"
 	"time"
 
 	"github.com/valyala/fasthttp"
@@ -184,22 +183,6 @@ func (s *Server) negotiate(r *request, document bool) error {
 	r.header(wire.HeaderVersion, wire.VersionString(v.Minor))
 	r.view.Reset(v.Minor, r.base)
 	return nil
-}
-
-// base returns the URL prefix of links.
-func (s *Server) base(ctx *fasthttp.RequestCtx) string {
-	if s.cfg.PublicEndpoint != "" {
-		return strings.TrimSuffix(strings.TrimSuffix(s.cfg.PublicEndpoint, "/"), "/v1")
-	}
-	scheme := "http://"
-	if s.cfg.TLS != nil || ctx.IsTLS() {
-		scheme = "https://"
-	}
-	host := string(ctx.Host())
-	if host == "" {
-		host = ctx.LocalAddr().String()
-	}
-	return scheme + host
 }
 
 // HeaderStale in a request asks for an answer from the local replica at once, even when it cannot be confirmed; in a response it gives the

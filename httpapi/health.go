@@ -45,7 +45,7 @@ func (s *Server) internal(ctx *fasthttp.RequestCtx) bool {
 			s.metrics(ctx)
 		}
 	default:
-		return s.serveDashboard(ctx)
+		return s.serveHealthcheck(ctx) || s.serveDashboard(ctx)
 	}
 	return true
 }

@@ -55,12 +55,14 @@ type Policy struct {
 	AutomaticLessee      bool             `setting:"automatic_lessee"`
 	LesseeSource         string           `setting:"automatic_lessee_source"`
 	ResourceClass        string           `setting:"default_resource_class"`
+	PreferReal           bool             `setting:"prefer_real_interfaces"`
 	HardwareTypes        []string         `setting:"enabled_hardware_types"` // none = all, as with Enabled
 	Groups               []string         // conductor_group of the live conductors; none = any group is served
 	Types                HardwareTypeList // all that this version knows, enabled or not
 	Enabled              map[string][]string
 	Defaults             map[string]string
 	Ramdisk              bool          // the conductors have a common deploy_kernel and deploy_ramdisk: any machine can boot an agent
+	Neutron              bool          // the conductors call Neutron
 	Valid                time.Duration // S9: how long a permit lasts
 }
 

@@ -20,7 +20,7 @@ type HardwareType struct {
 	Interfaces map[string][]string // kind -> supported names; the first enabled one is the default
 	AnyEnabled bool                // accepts whatever the conductor has enabled (fake-hardware)
 	Manual     bool                // a person switches its machines, although its power interface reports success
-	Agent      map[string]string   // preferred defaults if the machine can boot an agent
+	StandIns   map[string]string   // by kind: the name that leaves a real machine as it is, and is the default only while no other could work
 }
 
 // HardwareTypeList is the hardware types that a version knows.
@@ -82,22 +82,4 @@ func (h HardwareType) Supported(kind string, enabled map[string][]string) []stri
 		}
 	}
 	return out
-}
-
-// Default is the interface that a new node of this hardware type gets when it names none: the configured one where the type supports
-// it, else the one that works through an agent if the machine can boot one, else the first supported one; "" = none. driverInfo is the
-// node's, nil = the default for all nodes.
-func (p *Policy) Default(h HardwareType, kind string, driverInfo map[string]any) string {
-	s := h.Supported(kind, p.Enabled)
-	if c := p.Defaults[kind]; c != "" && slices.Contains(s, c) {
-		return c
-	}
-	boots := p.Ramdisk || Text(driverInfo["deploy_iso"]) != "" || Text(driverInfo["deploy_kernel"]) != "" && Text(driverInfo["deploy_ramdisk"]) != ""
-	if a := h.Agent[kind]; boots && slices.Contains(s, a) {
-		return a
-	}
-	if len(s) == 0 {
-		return ""
-	}
-	return s[0]
 }

@@ -103,6 +103,9 @@ type Node struct {
 	Unwatched  bool   `json:",omitzero"`  // P9: the machine was off before a maintenance, has not been read since, and its start would matter
 	Marks      []Mark `json:",omitempty"` // since when its protections hold
 
+	// ProvisionalDeploy says that nobody has chosen the deploy interface: it is a stand-in, because no ramdisk was named (F5).
+	ProvisionalDeploy bool `json:",omitzero"`
+
 	// WantedPower is the power that a machine in use should have, while PowerState does not show it (P11). On: it ran when the power
 	// sync gave up on it. Off: a power-off has ended without success. "" = neither.
 	WantedPower PowerState `json:",omitzero"`

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"ferrite/internal/jsontext"
 	"ferrite/node"
 )
 
@@ -20,6 +21,14 @@ const (
 	osloHead = `{"oslo.version":"2.0","oslo.message":"`
 	osloTail = `"}`
 )
+
+// inFormat wraps an envelope if the format is Oslo.
+func inFormat(format string, envelope []byte) []byte {
+	if format != Oslo {
+		return envelope
+	}
+	return append(jsontext.AppendEscaped([]byte(osloHead), envelope), osloTail...)
+}
 
 // Place names an event by its position in the log, "revision.index": header Ferrite-Rev, and the name that the message id is made
 // from.

@@ -16,7 +16,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"ferrite/internal/jsontext"
 	"ferrite/node"
 )
 
@@ -141,10 +140,7 @@ func (e *SensorEncoder) message(event string, at time.Time, about string, payloa
 	if err != nil {
 		return nil, fmt.Errorf("notify: %s of node %q: %w", event, about, err)
 	}
-	if e.Format == Oslo {
-		b := append([]byte(nil), osloHead...)
-		body = append(jsontext.AppendEscaped(b, body), osloTail...)
-	}
+	body = inFormat(e.Format, body)
 	topics := e.Topics
 	if len(topics) == 0 {
 		topics = []string{DefaultSensorTopic}

@@ -42,3 +42,22 @@ func TestDoctorNamesTheNodesThatCannotBeCleaned(t *testing.T) {
 	assert.Regexp(t, `^warn: it would fail on 50,?000 nodes: n\[0,2,.*; n0: IDSDM matches no disk$`, found)
 	assert.Less(t, len(found), 1000)
 }
+
+func TestDoctorNamesTheMachinesThatStandInsLeaveUntouched(t *testing.T) {
+	_, address := conductorWithNodes(t, 1)
+	const nodes = `{"nodes":[{"name":"n1","driver":"ipmi","deploy_interface":"fake","network_interface":"flat"},
+		{"name":"n2","driver":"redfish","deploy_interface":"direct","network_interface":"noop"},
+		{"name":"n3","driver":"fake-hardware","deploy_interface":"fake","network_interface":"noop"}]}`
+	api := intercepting(t, address, func(w http.ResponseWriter, r *http.Request) bool {
+		asked := strings.HasSuffix(r.FormValue("fields"), "network_interface")
+		if asked {
+			fmt.Fprint(w, nodes)
+		}
+		return asked
+	})
+	found := examined(t, api, "")
+	assert.Regexp(t, `^warn: .* 1 node: n1$`, found["conductor: untouched disks"])
+	assert.Regexp(t, `^ok: .* 1 node: n2$`, found["conductor: untouched switch ports"])
+	found = examined(t, api, "[neutron]\nauth_type = none\nendpoint_override = "+address)
+	assert.Regexp(t, `^warn: .* 1 node: n2$`, found["conductor: untouched switch ports"])
+}

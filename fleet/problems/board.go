@@ -33,7 +33,8 @@ type Config struct {
 	Host    string                // this conductor's name
 	Enabled func() bool           // whether machines are checked; if not, the records are stale and count for nothing
 	Watched func(*node.Node) bool // whether a node has an owner that checks it
-	Topic   func() string         // subject prefix of notifications; "" = none are published
+	// Topic returns the subject prefix of notifications, "" = none are published, and their notification_format.
+	Topic func() (topic, format string)
 }
 
 // Board is the stored health of all nodes.

@@ -44,7 +44,8 @@ func (b *Board) update(ctx context.Context, nodes []*node.Node, edit editor) (do
 
 // batch fills one transaction, and returns the number of nodes that it covers.
 func (b *Board) batch(nodes []*node.Node, edit editor) (tx persistence.Tx, taken int) {
-	size, topic := 0, b.cfg.Topic()
+	size := 0
+	topic, format := b.cfg.Topic()
 	for ; taken < len(nodes) && len(tx.Put) < batchNodes && size < batchBytes; taken++ {
 		n := nodes[taken]
 		stored, _ := b.store.Get(keyOf(n.UUID))
@@ -59,7 +60,7 @@ func (b *Board) batch(nodes []*node.Node, edit editor) (tx persistence.Tx, taken
 		data := after.Encode()
 		tx.If = append(tx.If, persistence.Cond{Key: keyOf(n.UUID), Rev: stored.Rev})
 		tx.Put, size = append(tx.Put, persistence.Put{Key: keyOf(n.UUID), Value: data}), size+len(data)
-		if event, ok := b.notification(topic, n, before, after); ok {
+		if event, ok := b.notification(topic, format, n, before, after); ok {
 			tx.Events, size = append(tx.Events, event), size+len(event.Body)
 		}
 	}

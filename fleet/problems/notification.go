@@ -4,12 +4,12 @@
 package problems
 
 import (
-	"encoding/json"
 	"slices"
 	"time"
 
 	"ferrite/inventory/health"
 	"ferrite/node"
+	"ferrite/notify"
 	"ferrite/persistence"
 )
 
@@ -18,19 +18,18 @@ const eventType = "ferrite.node.health"
 var priorities = map[string]string{node.HealthCritical: "error", node.HealthWarning: "warn", "": "info"}
 
 // notification reports the problems that a change begins or ends, if there are any. One that gets another cause or severity does both.
-func (b *Board) notification(topic string, n *node.Node, before, after health.Record) (persistence.Event, bool) {
+func (b *Board) notification(topic, format string, n *node.Node, before, after health.Record) (persistence.Event, bool) {
 	begun, ended := onlyIn(n, after, before), onlyIn(n, before, after)
 	if topic == "" || len(begun)+len(ended) == 0 {
 		return persistence.Event{}, false
 	}
-	body, err := json.Marshal(map[string]any{
-		"event_type": eventType, "timestamp": time.Now().UTC().Format(time.RFC3339Nano), "publisher_id": "ferrite-conductor." + b.cfg.Host,
-		"payload": map[string]any{
+	m, err := notify.Own{
+		Host: b.cfg.Host, Type: eventType, Priority: priorities[after.Brief().Worst], At: time.Now(),
+		Payload: map[string]any{
 			"uuid": n.UUID, "name": n.Name, "health": after.Brief().Health(n), "previous_health": before.Brief().Health(n), "begun": begun, "ended": ended,
 		},
-	})
-	// It has no header Ironic-Node, by which consumers recognize the notifications that have Ironic's format.
-	return persistence.Event{Subject: topic + "." + priorities[after.Brief().Worst] + "." + eventType, Body: body}, err == nil
+	}.Encode(topic, format)
+	return persistence.Event{Subject: m.Subject, Body: m.Body}, err == nil
 }
 
 // onlyIn lists the open problems of one record that another lacks.

@@ -71,7 +71,7 @@ type site struct {
 
 func newSite(t testing.TB, nodes int) *site {
 	s := &site{Store: memory.New(memory.Options{}), t: t, hosts: map[string]*host{}, gets: map[persistence.Kind]int{}, stop: func() {}}
-	s.Board = NewBoard(s, Config{Enabled: func() bool { return true }, Watched: func(n *node.Node) bool { return n.ConductorGroup == "" }, Topic: func() string { return "t" }})
+	s.Board = NewBoard(s, Config{Enabled: func() bool { return true }, Watched: func(n *node.Node) bool { return n.ConductorGroup == "" }, Topic: func() (string, string) { return "t", "" }})
 	t.Cleanup(func() { s.stop(); _ = s.Store.Close() })
 	for i := range nodes {
 		s.ids = append(s.ids, uuid.NewSHA1(uuid.Nil, fmt.Append(nil, i)).String())

@@ -12,7 +12,7 @@
 // Few callers read by key: a field of a component's Config names its setting in a tag, `setting:"max_waiting_requests"`, and Fill
 // writes it there. The table says once what the default is (Defaults, Complete), and what may change in a running conductor (Reloaded).
 //
-// A flag wins over the environment, that over the file (YAML, or INI as Ironic's), that over the default. Keys bear Ironic's names; a group
+// A flag wins over the environment, that over the files (YAML, or INI as Ironic's; the last one wins), those over the default. Keys bear Ironic's names; a group
 // other than conductor is a prefix: key ipmi.min_command_interval, flag --ipmi-min-command-interval, environment
 // FERRITE_IPMI_MIN_COMMAND_INTERVAL. Ironic's OS_SECTION__OPTION variables override only an INI file. Its options that have another name
 // here are in the table counterparts; they count only where Ferrite's own key is not set.

@@ -8,7 +8,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,7 +19,14 @@ type File struct {
 	Text []byte // UTF-8, without a byte-order mark
 	// Joined marks the file that a join by token wrote. Its gossip addresses replace the URL that is still in join.
 	Joined bool
+	// INI marks a file that is Ironic's by its place, whatever its first line is.
+	INI bool
+	// Err says why the file could not be read. Load reports it like an error in the file.
+	Err error
 }
+
+// IsINI reports whether the file has Ironic's format.
+func (f File) IsINI() bool { return f.INI || isINI(f.Text) }
 
 // entry is one setting as it appears in a file, or in one of Ironic's variables.
 type entry struct {
@@ -69,16 +75,13 @@ func isINI(text []byte) bool {
 	return false
 }
 
-// file applies the settings of a file. Unknown keys of an INI file get a note, because ironic.conf has many for other parts of Ironic. In
-// YAML, which is written for Ferrite, they are errors.
-func (c *Config) file(f File) []error {
-	if f.Name == "" {
-		return nil
+// entries parses a file.
+func (f File) entries() ([]entry, []error) {
+	if f.Name == "" || f.Err != nil {
+		return nil, []error{f.Err}
 	}
-	c.folder = filepath.Dir(f.Name)
-	source, ini := "file "+f.Name, isINI(f.Text)
-	read := yamlEntries
-	if ini {
+	source, read := "file "+f.Name, yamlEntries
+	if f.IsINI() {
 		read = iniEntries
 	}
 	entries, all := read(f.Text)
@@ -87,8 +90,17 @@ func (c *Config) file(f File) []error {
 	}
 	for i := range entries {
 		entries[i].source, entries[i].at = source, fmt.Sprintf("%s, line %d", source, entries[i].line)
-		if ini {
-			c.remember(entries[i])
+	}
+	return entries, all
+}
+
+// file applies the entries of a file. Unknown keys of an INI file get a note, because ironic.conf has many for other parts of Ironic. In
+// YAML, which is written for Ferrite, they are errors.
+func (c *Config) file(f File, entries []entry) (all []error) {
+	ini := f.IsINI()
+	for _, e := range entries {
+		if ini { // again, because a YAML file before this one may have taken its place
+			c.remember(e)
 		}
 	}
 	lines := map[string]int{} // by key
@@ -105,7 +117,7 @@ func (c *Config) file(f File) []error {
 			all = append(all, fmt.Errorf("%s: %s is a name of Ironic's INI files: wanted %s", e.at, e.key, row.to))
 		case !ours && !ini && !row.inYAML:
 			all = append(all, unknown(e.at, e.key))
-		case twice && ini && key == "inspector.pci_device_alias": // Ironic takes one from each line
+		case ini && key == pciAlias && c.get(key).ironic:
 			e.raw = c.String(key) + "," + e.raw
 			all = append(all, c.apply(e, f.Joined)...)
 		case twice && (row.inYAML || ours && row.to == ""): // otherwise the last one counts, as in Ironic
@@ -175,8 +187,13 @@ func (c *Config) text(e entry, o Option) (string, error) {
 	return c.iniText(e, o)
 }
 
-// flaw returns the error of an entry for a key, unless it matters only if a service is called. judgeFlaws decides on those.
+// flaw returns the error of an entry for a key, unless the option is Lenient or matters only if a service is called. judgeFlaws decides
+// on the latter.
 func (c *Config) flaw(key string, e entry, err error) []error {
+	if o, _ := Find(key); o.Lenient && e.yaml == nil {
+		c.losses = append(c.losses, err.Error()+". The line is ignored")
+		return nil
+	}
 	if e.yaml != nil || neededBy(key) == "" {
 		return []error{err}
 	}

@@ -16,10 +16,14 @@ import (
 type Config struct {
 	values  map[string]value // one for each option
 	ignored map[string]value // keys of an INI file that are no options
-	folder  string           // of the settings file
 	notes   []string         // about unused keys in the file
 	losses  []string         // about those of them whose loss changes behavior
 	flaws   []serviceFlaw    // of INI files
+
+	files      []string // the names of those that were read, weakest first
+	ironicFile string   // the first INI file; "" = there is none
+	peers      value    // join, as the file of a join by token has it
+	held       []string // see Held
 
 	ironic   map[string]entry // all that was given under Ironic's names, by key in lower case
 	others   []entry          // those of them that translate judges, in order
@@ -58,26 +62,25 @@ func Load(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 
 // Read is Load without the relations, for settings that are still incomplete.
 func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
-	c := &Config{values: map[string]value{}, ignored: map[string]value{}, ironic: map[string]entry{}, used: map[string]bool{}}
-	for _, o := range Options {
-		v, err := o.parse(o.Default, byDefault)
-		if err != nil {
-			return nil, err
-		}
-		c.values[o.Key] = v
+	c, err := read(flags, env, files)
+	if err != nil {
+		return nil, err
 	}
+	return c, nil
+}
+
+// read returns the good values also beside an error.
+func read(flags *pflag.FlagSet, env []string, files []File) (*Config, error) {
+	c := &Config{values: map[string]value{}, ignored: map[string]value{}, ironic: map[string]entry{}, used: map[string]bool{}}
 	var all []error
-	var peers value
+	for _, o := range Options {
+		all = append(all, c.set(o, o.Default, byDefault))
+	}
 	variables := ironicVariables(env)
 	for _, e := range variables { // files may refer to them
 		c.remember(e)
 	}
-	for _, file := range files {
-		all = append(all, c.file(file)...)
-		if file.Joined {
-			peers = c.values["join"]
-		}
-	}
+	all = append(all, c.readFiles(files)...)
 	for _, e := range variables {
 		all = append(all, c.variable(e)...)
 	}
@@ -85,13 +88,10 @@ func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 	all = append(all, c.flags(flags)...)
 	all = append(all, c.translate()...)
 	all = append(all, c.judgeFlaws()...)
-	if err := errors.Join(all...); err != nil {
-		return nil, err
+	if c.peers.text != "" && c.JoinsByURL() {
+		c.values["join"] = c.peers
 	}
-	if peers.text != "" && c.JoinsByURL() {
-		c.values["join"] = peers
-	}
-	return c, nil
+	return c, errors.Join(all...)
 }
 
 // set stores one value, overriding weaker sources.

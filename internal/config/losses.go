@@ -56,9 +56,14 @@ var losses = []loss{
 	{keys("disable_file_checksum"), isTrue, nil, "an image with a wrong checksum fails its deployment"},
 	{keys("deploy.power_off_after_deploy_failure"), isTrue, nil, "a machine stays in the ramdisk after a failed deployment"},
 	{keys("inspector.force_dhcp"), isTrue, nil, "the CD of an inspection carries the node's network_data, so the ramdisk may not use DHCP on all cards"},
+	{keys("redfish.inspection_hooks"), isNot("$default_inspection_hooks"), nil, "an inspection through the BMC does not run these hooks"},
+	{keys("audit.enabled"), isTrue, nil, "no CADF events are sent. The log has a line for each change, with its user"},
+	{keys("healthcheck.backends"), isSet, nil, "/healthcheck answers 200 while the process runs, whatever files exist. Balancers should ask /readyz"},
+	{keys("healthcheck.allowed_source_ranges"), isSet, nil, "/healthcheck answers every address"},
+	{keys("api.tls_minimum_version agent.tls_minimum_version webserver_tls_minimum_version"), is("1.3"), nil, "TLS 1.2 is accepted too"},
 	{keys("enable_mdns"), isTrue, nil, "agents cannot find the API by multicast DNS, so a ready-made ramdisk must name it"},
 	{keys("cors.allowed_origin"), isSet, nil, "requests from web pages of other origins are refused"},
-	{keys("oslo_messaging_notifications.driver"), isNot("noop"), nil, "notifications go only to NATS, and Prometheus finds sensor data at /metrics/sensors"},
+	{keys("oslo_messaging_notifications.driver"), isNot("noop"), nil, "notifications go only to NATS, in oslo's wrapper only with notification_format oslo, and Prometheus finds sensor data at /metrics/sensors"},
 	{keys("agent.deploy_logs_local_path"), isSet, nil, `no logs of ramdisks appear there. Read them with "ferrite node logs"`},
 }
 

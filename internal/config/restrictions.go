@@ -60,12 +60,17 @@ func foldersAllowed(c *Config) bool {
 	})
 }
 
-// noPolicy reports whether a key has Ironic's default, and nothing of that name lies beside the settings file, where Ironic would look.
+// noPolicy reports whether a key has Ironic's default, and nothing of that name lies beside a settings file, where Ironic would look.
 func noPolicy(key, byDefault string) func(*Config) bool {
-	return func(c *Config) bool {
-		_, err := os.Stat(filepath.Join(c.folder, byDefault))
-		return c.ignored[key].text == byDefault && errors.Is(err, fs.ErrNotExist)
-	}
+	return func(c *Config) bool { return c.ignored[key].text == byDefault && !c.liesBeside(byDefault) }
+}
+
+// liesBeside reports whether the folder of a settings file may have an entry of that name.
+func (c *Config) liesBeside(name string) bool {
+	return slices.ContainsFunc(c.files, func(file string) bool {
+		_, err := os.Stat(filepath.Join(filepath.Dir(file), name))
+		return !errors.Is(err, fs.ErrNotExist)
+	})
 }
 
 const (

@@ -60,8 +60,9 @@ func TestIronicsDefaultsAreNoRestrictions(t *testing.T) {
 
 func TestAPolicyFileWithTheDefaultNameIsARestriction(t *testing.T) {
 	c := mustLoad(t, nil, nil, "[oslo_policy]\npolicy_file = policy.yaml\npolicy_dirs = policy.d")
-	c.folder = t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(c.folder, "policy.yaml"), []byte("{}"), 0o600))
+	dir := t.TempDir()
+	c.files = []string{filepath.Join(dir, "ironic.conf")}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "policy.yaml"), []byte("{}"), 0o600))
 	got := c.Unenforced()
 	require.Len(t, got, 1)
 	assert.Contains(t, got[0], "policy_file")

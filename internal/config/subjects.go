@@ -13,8 +13,8 @@ type Subject struct {
 
 // subjects assigns options to headings by the beginning of their keys. The longest match wins.
 var subjects = []struct{ title, prefixes string }{
-	{"General", "name data_dir disk_ keep_old_formats log_ pprof_ graceful_"},
-	{"API and dashboard", "api_ api. public_endpoint ui_ max_waiting_ bulk_"},
+	{"General", "name data_dir disk_ keep_old_formats accept_config_ log_ pprof_ graceful_"},
+	{"API and dashboard", "api_ api. public_endpoint oslo_middleware. healthcheck. ui_ max_waiting_ bulk_"},
 	{"Users and access", "auth_ htpasswd_ roles_ insecure rbac_ api.project_ api.disallow_ api.public_ project_ automatic_lessee"},
 	{"Company sign-in", "oidc."},
 	{"Cluster", "cluster_ gossip_ raft_ remote_ nats_routes_ advertise_ join allow_join bootstrap_ tls_ conductor_"},
@@ -29,7 +29,7 @@ var subjects = []struct{ title, prefixes string }{
 	{"Inspection and discovery", "inspect auto_discovery."},
 	{"Consoles", "console vnc."},
 	{"Notifications and sensors", "nats_ outbox_ notification_ versioned_ sensor_ oslo_"},
-	{"Hardware types and interfaces", "enabled_ default_"},
+	{"Hardware types and interfaces", "enabled_ default_ prefer_real_"},
 	{"OpenStack: Keystone", "keystone_"},
 	{"OpenStack: Nova", "nova."},
 	{"OpenStack: Glance", "glance. ignore_project_ allow_image_"},

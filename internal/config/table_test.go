@@ -89,6 +89,20 @@ The file is YAML in UTF-8. A group is a dotted key or a map: ` + "`ipmi.debug: t
 An unknown key, an unknown variable ` + "`FERRITE_…`" + ` and a bad value are errors; the variables that Kubernetes sets for Services are ignored.
 "ferrite config check" finds errors without starting anything; "ferrite config show --effective" shows each value and its source.
 
+## Several files
+
+` + "`--config`" + ` may be repeated, and may name a folder, whose ` + "`*.conf`" + ` files are read in the order of their names. The last file wins.
+Unless a folder is named, Ferrite also reads what Ironic finds beside its file, after the INI files and before a later YAML file:
+
+1. ` + "`ironic-api.conf` and `ironic-conductor.conf`, beside a file named `ironic.conf`" + `
+2. ` + "`ironic.conf.d`, `ironic-api.conf.d` and `ironic-conductor.conf.d`" + `
+
+An Ironic that is started with ` + "`--config-file` and without `--config-dir` lets that file win over the folder. For that order, pass\n`--config ironic.conf.d --config ironic.conf`" + `. "ferrite config check" lists the files, each with the keys that it gives.
+
+Releases before 0.5.0 read only the last file that was named. On their data folders, after a restore, and on a new member of a cluster, the other files
+cannot turn erasing on, or change the drivers, the conductor's name and group, its addresses or its sign-in. Those values stay as they were, with a warning, until you start the
+conductor once with ` + "`--accept-config-files`" + `. Until then, files with an error are left out too, except where they turn erasing off.
+
 ## Ironic's file
 
 A file that begins with a ` + "`[section]`" + ` is read as an ironic.conf. Variables like ` + "`OS_CONDUCTOR__AUTOMATED_CLEAN`" + ` override such a file, but not YAML, and
@@ -101,7 +115,23 @@ These options have other names here. Ferrite's own key wins wherever it is set, 
 
 | Ironic's | here | also gives way to | |
 |---|---|---|---|
-` + ironics()
+` + ironics() + `
+### Defaults that differ
+
+Where an ironic.conf leaves these options out, Ferrite does not behave like the Ironic of August 2026. "ferrite config check" warns of those that your site would notice.
+
+| Ironic's | its default | here |
+|---|---|---|
+` + differing()
+
+// differing lists the defaults that are not Ironic's.
+func differing() string {
+	var b strings.Builder
+	for _, d := range differences {
+		row(&b, code(strings.Join(keys(d.keys), "`, `")), code(d.ironic), d.here)
+	}
+	return b.String()
+}
 
 // ironics lists the keys that have another name here.
 func ironics() string {

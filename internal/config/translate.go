@@ -43,6 +43,7 @@ func (c *Config) translate() (all []error) {
 		}
 	}
 	c.impliedKeystone()
+	c.impliedInterfaces()
 	c.mediaServer()
 	c.noteUnused(reasons)
 	return all
@@ -143,6 +144,14 @@ func (c *Config) impliedKeystone() {
 	}
 }
 
+// impliedInterfaces gives Ironic's file Ironic's choice of interfaces: it has no stand-in for real hardware, so such files name no default.
+func (c *Config) impliedInterfaces() {
+	const key = "prefer_real_interfaces"
+	if c.ironicFile != "" && !c.Given(key) {
+		c.values[key] = value{text: "true", source: "file " + c.ironicFile, translated: true}
+	}
+}
+
 // defaultHooks puts a site's own default_hooks in the place of that word.
 func (c *Config) defaultHooks() {
 	own, ok := c.ignored["inspector.default_hooks"]
@@ -196,7 +205,7 @@ func (c *Config) noteUnused(reasons map[string]error) {
 			plain = append(plain, e)
 		}
 	}
-	c.losses = slices.Concat(lost...)
+	c.losses = append(slices.Concat(lost...), c.losses...)
 	c.foreign(plain)
 }
 

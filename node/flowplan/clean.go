@@ -27,11 +27,11 @@ func (p *planner) planReturn(f *Flow) {
 	}
 }
 
-// expectsAgent reports whether an agent has run on the machine before, or default_deploy_interface or RequireCleaning asks for one.
+// expectsAgent reports whether an agent has run on the machine before, or the settings or RequireCleaning ask for one.
 // Without a ramdisk other nodes go through the states as in 0.1.0, and their history says so.
 func (p *planner) expectsAgent() bool {
 	n, usual := p.n, p.policy.Defaults["deploy"]
-	isUsual := usual == n.Interfaces["deploy"] || usual == n.ConfiguredDeploy()
+	isUsual := p.policy.PreferReal || usual == n.Interfaces["deploy"] || usual == n.ConfiguredDeploy()
 	return n.DriverInternalInfo[node.AgentHeartbeatKey] != nil || isUsual || strings.EqualFold(fmt.Sprint(n.DriverInfo[node.RequireCleaning]), "true")
 }
 
@@ -102,6 +102,9 @@ func (p *planner) checkCleaner(book node.CleaningRunbook) {
 		book.Invalid = "automated_cleaning_step_source is runbook, and no setting names one for this node: set automated_cleaning_runbook"
 	}
 	p.report(ProblemRunbook, "", uncleanable, book.Invalid)
+	if !book.DisableRamdisk {
+		p.checkStandIn(uncleanable)
+	}
 	switch {
 	case !p.drivers.Serves(p.n, "deploy"):
 		if p.expectsAgent() || p.policy.Ramdisk {
@@ -110,6 +113,17 @@ func (p *planner) checkCleaner(book node.CleaningRunbook) {
 	case !book.DisableRamdisk && p.drivers.Of(p.n, "deploy").Agent && p.expectsAgent():
 		p.report(ProblemRamdisk, "boot", noCleanRamdisk, p.facts.RamdiskInvalid)
 	}
+}
+
+// checkStandIn refuses a provisional deploy interface once a ramdisk is named (F5). The plan does not replace it, because the same
+// request would then erase a machine that it has left alone so far.
+func (p *planner) checkStandIn(w wording) {
+	next, now := p.policy.Successor(p.n), p.n.Interfaces["deploy"]
+	if next == "" {
+		return
+	}
+	p.report(ProblemStandIn, "deploy", w, fmt.Sprintf("its deploy interface %q leaves the disks as they are, and only stood in while no ramdisk was named. "+
+		"Set deploy_interface to %q, or to %q again to keep it (on an active node, in maintenance)", now, next, now))
 }
 
 // driverCleanSteps are the drivers' steps of automated cleaning, with the operator's overrides.

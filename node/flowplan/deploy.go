@@ -45,6 +45,7 @@ func (p *planner) deployment(m node.SetProvision) {
 	if !p.drivers.Serves(p.n, "deploy") {
 		p.report(ProblemDriver, "deploy", badDeployInfo, unbuiltText(p.drivers, p.n, "deploy"))
 	}
+	p.checkStandIn(badDeployInfo)
 	p.report(ProblemPower, "power", badDeployInfo, p.facts.PowerInvalid)
 	p.report(ProblemTemplate, "deploy", badDeployInfo, p.facts.TemplateInvalid)
 	onDisk := !driver.Netboot && p.n.RootVolume() == ""

@@ -28,6 +28,7 @@ const (
 	ProblemSteps    ProblemKind = "steps"
 	ProblemParts    ProblemKind = "network or storage"
 	ProblemDriver   ProblemKind = "no driver"
+	ProblemStandIn  ProblemKind = "stand-in"
 	ProblemPower    ProblemKind = "power"
 	ProblemTemplate ProblemKind = "deploy template"
 	ProblemRunbook  ProblemKind = "runbook"

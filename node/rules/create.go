@@ -66,6 +66,9 @@ func (s *step) hardware(op string, n *node.Node, changed []string) error {
 		name := n.Interfaces[kind]
 		if name == "" {
 			in[kind] = p.Default(h, kind, n.DriverInfo)
+			if kind == "deploy" {
+				n.ProvisionalDeploy = p.IsProvisional(h, in[kind])
+			}
 			continue
 		}
 		in[kind] = name

@@ -118,6 +118,26 @@ func TestWhoCanBootAnAgentIsInstalledByIt(t *testing.T) {
 	}
 }
 
+func TestWithIronicsFileAndNeutronANewNodeGetsARealNetwork(t *testing.T) { // F5
+	h, _ := RealPolicy().Types.Find("redfish")
+	for _, c := range []struct {
+		prefer, neutron bool
+		enabled         []string
+		want            string
+	}{
+		{true, true, []string{"noop", "neutron"}, "neutron"},
+		{true, true, []string{"neutron", "flat", "noop"}, "flat"},
+		{true, true, []string{"noop"}, "noop"},
+		{true, false, []string{"flat", "noop"}, "noop"},
+		{false, true, []string{"flat", "noop"}, "noop"},
+	} {
+		p := node.Policy{PreferReal: c.prefer, Neutron: c.neutron, Enabled: map[string][]string{"network": c.enabled}}
+		if got := p.Default(h, "network", nil); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
 // TestStepWithoutNode: only creation needs none.
 func TestStepWithoutNode(t *testing.T) {
 	if _, err := Step(node.Env{}, nil, node.DeleteNode{}); kindOf(err) != node.NotFound {

@@ -42,6 +42,7 @@ func (s *step) onUpdateNode(m node.UpdateNode) (node.Decision, error) {
 		return s.refusedUpdate(m, err)
 	}
 	s.sideEffects(m)
+	s.replaceStandIn(m)
 	s.notice(node.Notice{Action: "update", Status: node.Start, API: true, Node: s.snap()})
 	s.notice(node.Notice{Action: "update", Status: node.End, API: true})
 	s.d.Reply = s.n
@@ -62,6 +63,7 @@ func (s *step) assign(m node.UpdateNode) {
 			maps.Copy(in, s.n.Interfaces)
 			in[kind] = m.Want.Interfaces[kind]
 			s.n.Interfaces = in
+			s.n.ProvisionalDeploy = s.n.ProvisionalDeploy && kind != "deploy" // naming the same one again chooses it
 			continue
 		}
 		node.Patchable.Copy(s.n, m.Want, f)

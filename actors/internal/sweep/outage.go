@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/notify"
 	"ferrite/persistence"
 )
 
@@ -129,14 +130,14 @@ func (n *networks) outageTx(subnet string, before storedOutage, next *outage, ev
 	o := cmp.Or(next, before.outage)
 	for _, event := range events {
 		nodes, failing := n.totals(subnet)
-		body, err := json.Marshal(map[string]any{
-			"event_type": "ferrite.bmc_subnet." + event, "timestamp": n.cfg.Clock().UTC().Format(time.RFC3339Nano), "publisher_id": "ferrite-conductor." + n.cfg.Self.Name,
-			"payload": map[string]any{"subnet": subnet, "nodes": nodes, "failing": failing, "since": o.Since.Format(time.RFC3339Nano), "text": eventText(subnet, event)},
-		})
+		m, err := notify.Own{
+			Host: n.cfg.Self.Name, Type: "ferrite.bmc_subnet." + event, Priority: eventKinds[event].priority, At: n.cfg.Clock(),
+			Payload: map[string]any{"subnet": subnet, "nodes": nodes, "failing": failing, "since": o.Since.Format(time.RFC3339Nano), "text": eventText(subnet, event)},
+		}.Encode(o.Topic, n.settings.Load().Format)
 		if err != nil {
 			return tx, err
 		}
-		tx.Events = append(tx.Events, persistence.Event{Subject: o.Topic + "." + eventKinds[event].priority + ".ferrite.bmc_subnet." + event, Body: body})
+		tx.Events = append(tx.Events, persistence.Event{Subject: m.Subject, Body: m.Body})
 	}
 	return tx, nil
 }

@@ -50,6 +50,7 @@ type Settings struct {
 	Recovery time.Duration // between the readings of a node in power failure; 0 = none
 	Stagger  time.Duration // between the forced power-ons of a subnet; 0 = they do not wait
 	Topic    string        // subject prefix of outage notifications; "" = none are published
+	Format   string        // their notification_format
 	Policy   *node.Policy
 }
 

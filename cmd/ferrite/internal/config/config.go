@@ -4,8 +4,10 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -69,12 +71,13 @@ func newCheck(env *cmdutil.Env) *cobra.Command {
 settings name and reports ignored lines, such as a user without a bcrypt hash. Each error names the key, the value, its
 source and the allowed values. An option of Ironic's that restricts something and has no effect here is an error too, and so is an
 inspection rule that can never work, although "ferrite serve" only warns of them. The exit code is 2 if there is an error.
-For each option of Ironic's that has another name here, it says which key it became.`,
+For each option of Ironic's that has another name here, it says which key it became. It warns of each default that this
+site would notice because it is not Ironic's. With several files, it lists them in their order, each with the keys that it gives.`,
 		Example: "  ferrite config check --config ferrite.yaml",
 		RunE: func(c *cobra.Command, _ []string) error {
 			var cc conductor.Config
 			var files []settings.FileCheck
-			s, err := settings.Load(c)
+			s, surprises, err := settings.LoadForCheck(c)
 			if err == nil {
 				cc, err = settings.Conductor(s, env.Version)
 			}
@@ -95,6 +98,10 @@ For each option of Ironic's that has another name here, it says which key it bec
 			}
 			if err != nil {
 				lines := strings.Split(strings.TrimSpace(err.Error()), "\n")
+				if s != nil { // a site's own file often has a restriction, which must not hide the rest
+					printWarnings(c, s, surprises)
+					printOrigins(c, s)
+				}
 				if len(lines) == 1 {
 					return err
 				}
@@ -103,9 +110,8 @@ For each option of Ironic's that has another name here, it says which key it bec
 				}
 				return cmdutil.Usagef("%d errors in the settings", len(lines))
 			}
-			for _, loss := range s.Losses() {
-				fmt.Fprintln(c.OutOrStdout(), "warning:", loss)
-			}
+			printWarnings(c, s, surprises)
+			printOrigins(c, s)
 			for _, what := range s.Taken() {
 				fmt.Fprintln(c.OutOrStdout(), "taken:", what)
 			}
@@ -124,6 +130,29 @@ For each option of Ironic's that has another name here, it says which key it bec
 	settings.Bind(c)
 	settings.Hide(c)
 	return c
+}
+
+// printWarnings prints what would behave differently than the files say, or than it did in Ironic.
+func printWarnings(c *cobra.Command, s *config.Config, surprises []string) {
+	all := slices.Concat(s.Held(), s.Losses(), s.Differences())
+	if len(surprises) > 0 {
+		all = append(all, "on the data folder of a release before 0.5.0, which ignored some of these files, their values of "+
+			strings.Join(surprises, ", ")+" wait for --accept-config-files. To check a conductor, pass its --data-dir")
+	}
+	for _, what := range all {
+		fmt.Fprintln(c.OutOrStdout(), "warning:", what)
+	}
+}
+
+// printOrigins shows which file has given each value, if there are several.
+func printOrigins(c *cobra.Command, s *config.Config) {
+	all := s.Origins()
+	if len(all) < 2 {
+		return
+	}
+	for _, o := range all {
+		fmt.Fprintf(c.OutOrStdout(), "read: %s gives %s\n", ui.Plain(o.File), cmp.Or(strings.Join(o.Keys, ", "), "no value"))
+	}
 }
 
 func rowsAsTable(c *cobra.Command, rows []config.Row) error {

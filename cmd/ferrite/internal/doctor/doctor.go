@@ -122,6 +122,7 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.cloud()
 	e.cleanUps()
 	e.nextCleanings()
+	e.standIns()
 	e.classes()
 	e.known = knownSecrets(e)
 	for i := range e.findings { // errors may quote their input

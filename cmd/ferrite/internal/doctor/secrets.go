@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/settings"
 	"ferrite/internal/redact"
 	"ferrite/internal/textfile"
 )
@@ -67,7 +68,7 @@ func learnFile(r *redact.Redactor, file string) {
 	}
 }
 
-// learnSettings registers the secrets of the settings file that a command line or environment names, even if it is invalid.
+// learnSettings registers the secrets of the settings files that a command line or environment names, even if they are invalid.
 func learnSettings(r *redact.Redactor, args []string) {
 	for i, a := range args {
 		file, ok := strings.CutPrefix(a, "--config=")
@@ -80,15 +81,22 @@ func learnSettings(r *redact.Redactor, args []string) {
 		if !ok {
 			continue
 		}
-		b, err := textfile.Read(file)
-		if err != nil {
-			continue
+		for _, f := range settings.ReadFiles([]string{file}) {
+			learnLines(r, f.Name)
 		}
-		for line := range strings.Lines(string(b)) {
-			line = strings.TrimSpace(line)
-			if at := strings.IndexAny(line, ":="); at > 0 { // YAML or INI
-				r.Learn([]string{strings.TrimSpace(line[:at]) + "=" + strings.Trim(strings.TrimSpace(line[at+1:]), `"'`)})
-			}
+	}
+}
+
+// learnLines reads the file again, because one that is not UTF-8 has secrets too.
+func learnLines(r *redact.Redactor, file string) {
+	b, err := textfile.Read(file)
+	if err != nil {
+		return
+	}
+	for line := range strings.Lines(string(b)) {
+		line = strings.TrimSpace(line)
+		if at := strings.IndexAny(line, ":="); at > 0 { // YAML or INI
+			r.Learn([]string{strings.TrimSpace(line[:at]) + "=" + strings.Trim(strings.TrimSpace(line[at+1:]), `"'`)})
 		}
 	}
 }

@@ -19,6 +19,9 @@ func (e *examination) guards() {
 	for _, what := range e.settings.Unenforced() {
 		e.add(areaSettings.Fail("restrictions", what, "restrictions that have an effect", "protect the site in another way, then take it out"))
 	}
+	for _, what := range e.settings.Held() {
+		e.add(areaSettings.Warn("files", what, "that all files of settings apply", "see \"Several files\" in docs/config.md"))
+	}
 	g := e.cfg.Guards
 	if g.RamdiskEndpoints && !g.AgentTLS {
 		const found = "agent.require_tls is off: an agent without TLS gets its token, config drive and rescue password in clear"

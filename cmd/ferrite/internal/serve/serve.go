@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -29,7 +30,7 @@ func New(env *cmdutil.Env) *cobra.Command {
 		Long: `Run a conductor until SIGTERM or SIGINT.
 
 Every setting is a flag, an environment variable (FERRITE_ and the flag's name in capitals with underscores) and a key
-of the file that --config names, YAML or Ironic's own INI; flags override the environment, and both the file. Ironic's
+of the files that --config names, YAML or Ironic's own INI; flags override the environment, and both the files. Ironic's
 options keep their names; a group other than conductor is a prefix: --ipmi-min-command-interval,
 FERRITE_IPMI_MIN_COMMAND_INTERVAL, ipmi.min_command_interval. Durations are like 2s, 500ms or plain seconds. Settings that
 have no effect here are accepted and explained ("ferrite config show --effective").
@@ -80,7 +81,7 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	for _, note := range s.Notes() {
 		log.Warn("a setting is accepted, but " + note)
 	}
-	for _, what := range s.Unenforced() {
+	for _, what := range slices.Concat(s.Held(), s.Unenforced(), s.Differences()) {
 		log.Warn(what)
 	}
 	for _, f := range files {
@@ -122,6 +123,9 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 			return nil // stopped during startup
 		}
 		return err
+	}
+	if err := settings.NoteAccepted(s); err != nil {
+		log.Warn("the next start may ask for --accept-config-files", "error", err)
 	}
 	log.Info("ready", "api", run.APIURL(), "nats", cmdutil.WithoutPassword(run.NATSURL()), "data_dir", cfg.DataDir, "name", cfg.Name, "version", env.Version, "pid", os.Getpid(), "dashboard", run.APIURL()+"/ui/")
 	re.take, re.limit = run.Reload, func(d time.Duration) { cfg.DrainTimeout = d }

@@ -23,7 +23,8 @@ func UseLocalAPI(c *cobra.Command) {
 	if api == nil || ca == nil || api.Changed || api.DefValue != cmdutil.DefaultAPI || os.Getenv("FERRITE_API") != "" {
 		return
 	}
-	file, _ := configFile(c)
+	names, _ := configFiles(c)
+	file := names[len(names)-1]
 	if file == "" {
 		return
 	}

@@ -29,69 +29,69 @@ var (
 	SystemDataDir = config.SystemDataDir
 )
 
-// configFile is the file that a command reads, "" = none. installed reports that nobody named it and the package's file applies.
-// "serve" never takes that file by itself: a trial run would start with the service's name and keys.
-func configFile(c *cobra.Command) (file string, installed bool) {
-	if file, _ := c.Flags().GetString("config"); file != "" || c.Flags().Changed("config") {
-		return file, false
+// configFiles are the files and folders that a command is given, weakest first. installed reports that nobody named any and the
+// package's file applies. "serve" never takes that file by itself: a trial run would start with the service's name and keys.
+func configFiles(c *cobra.Command) (names []string, installed bool) {
+	if c.Flags().Changed("config") {
+		given := c.Flags().Lookup("config").Value
+		if several, ok := given.(*pathsFlag); ok {
+			return *several, false
+		}
+		return []string{given.String()}, false
 	}
 	if file, set := os.LookupEnv("FERRITE_CONFIG"); set || c.Name() == "serve" {
-		return file, false
+		return []string{file}, false
 	}
 	dir := os.Getenv("FERRITE_DATA_DIR")
 	if c.Flags().Changed("data-dir") {
 		dir, _ = c.Flags().GetString("data-dir")
 	}
 	if dir != "" && filepath.Clean(dir) != SystemDataDir || unix.Access(SystemFile, unix.R_OK) != nil {
-		return "", false
+		return []string{""}, false
 	}
-	return SystemFile, true
+	return []string{SystemFile}, true
 }
 
-// settingsFiles reads the files of a command's settings, weakest first.
-func settingsFiles(c *cobra.Command, flags *pflag.FlagSet) ([]config.File, error) {
-	name, installed := configFile(c)
-	file, err := ReadFile(name)
+// pathsFlag is --config, which may be repeated. As a string, it is the last one.
+type pathsFlag []string
+
+func (p *pathsFlag) Set(path string) error { *p = append(*p, path); return nil }
+func (p *pathsFlag) Type() string          { return "string" }
+
+func (p *pathsFlag) String() string {
+	if len(*p) == 0 {
+		return ""
+	}
+	return (*p)[len(*p)-1]
+}
+
+// loader turns files into settings.
+type loader struct {
+	flags *pflag.FlagSet
+	whole bool          // the relations between the settings are checked too
+	first []config.File // come before those that are named
+}
+
+// load adds the file of a join, which lies in the data folder that the others name.
+func (l loader) load(files []config.File) (*config.Config, error) {
+	files = slices.Concat(l.first, files)
+	s, err := config.Read(l.flags, os.Environ(), files...)
 	if err != nil {
 		return nil, err
 	}
-	files := []config.File{file}
-	if installed { // the unit passes the data folder as a flag
-		files = slices.Insert(files, 0, config.File{Name: "ferrite.service", Text: []byte("data_dir: " + SystemDataDir)})
-	}
-	s, err := config.Read(flags, os.Environ(), files...)
-	if err != nil {
-		return nil, err
-	}
-	name = join.SettingsFile(s.String("data_dir"))
-	if unix.Access(name, unix.F_OK) == nil {
-		if file, err = ReadFile(name); err != nil {
+	if name := join.SettingsFile(s.String("data_dir")); unix.Access(name, unix.F_OK) == nil {
+		file, err := ReadFile(name)
+		if err != nil {
 			return nil, err
 		}
 		file.Joined = true
 		files = slices.Insert(files, 0, file)
 	}
-	return files, nil
-}
-
-// Peek reads settings without checking their relations. flags is nil for a command whose flags are not settings.
-func Peek(c *cobra.Command, flags *pflag.FlagSet) (*config.Config, error) {
-	files, err := settingsFiles(c, flags)
-	if err != nil {
+	if !l.whole {
+		return config.Read(l.flags, os.Environ(), files...)
+	}
+	if s, err = config.Load(l.flags, os.Environ(), files...); err != nil {
 		return nil, err
-	}
-	return config.Read(flags, os.Environ(), files...)
-}
-
-// Load reads flags, environment and files.
-func Load(c *cobra.Command) (*config.Config, error) {
-	files, err := settingsFiles(c, c.Flags())
-	if err != nil {
-		return nil, cmdutil.Usage(err)
-	}
-	s, err := config.Load(c.Flags(), os.Environ(), files...)
-	if err != nil {
-		return nil, cmdutil.Usage(err)
 	}
 	types := conductor.Skills().Types
 	s.KeepKnown("enabled_hardware_types", types.Names())
@@ -99,6 +99,43 @@ func Load(c *cobra.Command) (*config.Config, error) {
 		s.KeepKnown("enabled_"+kind+"_interfaces", types.Interfaces(kind))
 	}
 	return s, nil
+}
+
+// of reads the settings of a command, and lists those that an upgraded conductor would hold back, although this one does not.
+func (l loader) of(c *cobra.Command) (s *config.Config, surprises []string, err error) {
+	names, installed := configFiles(c)
+	if installed { // the unit passes the data folder as a flag
+		l.first = []config.File{{Name: "ferrite.service", Text: []byte("data_dir: " + SystemDataDir)}}
+	}
+	files := ReadFiles(names)
+	last := slices.IndexFunc(files, func(f config.File) bool { return f.Name == names[len(names)-1] })
+	if len(files) == 1 || last < 0 { // earlier releases read the same file, or refused a folder
+		s, err = l.load(files)
+		return s, nil, err
+	}
+	return l.upgrade(files, files[last])
+}
+
+// Peek reads settings without checking their relations. flags is nil for a command whose flags are not settings.
+func Peek(c *cobra.Command, flags *pflag.FlagSet) (*config.Config, error) {
+	s, _, err := loader{flags: flags}.of(c)
+	return s, err
+}
+
+// Load reads flags, environment and files.
+func Load(c *cobra.Command) (*config.Config, error) {
+	s, _, err := LoadForCheck(c)
+	return s, err
+}
+
+// LoadForCheck is Load for a command that may not know the conductor's data folder. It also lists the settings that would wait for
+// accept_config_files on the folder of an earlier release.
+func LoadForCheck(c *cobra.Command) (s *config.Config, surprises []string, err error) {
+	s, surprises, err = loader{flags: c.Flags(), whole: true}.of(c)
+	if err != nil {
+		return nil, nil, cmdutil.Usage(err)
+	}
+	return s, surprises, nil
 }
 
 // ReadFile reads a settings file, "" = none.
@@ -128,7 +165,7 @@ func Hide(c *cobra.Command) {
 
 // Bind gives a command all settings as flags, and --config.
 func Bind(c *cobra.Command) {
-	c.Flags().String("config", "", "file of settings, YAML or Ironic's INI (environment: FERRITE_CONFIG)")
+	c.Flags().Var(&pathsFlag{}, "config", "file of settings, YAML or Ironic's INI, or a folder of *.conf files; repeat it for more, the last wins (environment: FERRITE_CONFIG)")
 	config.RegisterFlags(c.Flags())
 	c.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		if name == "token" {

@@ -1,0 +1,95 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package config
+
+import (
+	"cmp"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func ironicsDefaults(t *testing.T) map[string]string {
+	t.Helper()
+	text, err := os.ReadFile("testdata/ironic-defaults.txt")
+	require.NoError(t, err)
+	all := map[string]string{}
+	for line := range strings.Lines(string(text)) {
+		if key, value, ok := strings.Cut(line, " ="); ok {
+			all[key] = strings.TrimSpace(value)
+		}
+	}
+	return all
+}
+
+// isOurDefault reports whether an option means the same when it is left out as with a value of Ironic's.
+func isOurDefault(o Option, text string) bool {
+	if o.OptIn {
+		return text == ""
+	}
+	ours := defaults().get(o.Key)
+	if o.Zero != "" {
+		text = cmp.Or(text, "0")
+	}
+	if o.Kind == Duration {
+		theirs, err := duration(text)
+		return err == nil && theirs == defaults().Duration(o.Key)
+	}
+	return strings.EqualFold(ours.text, text)
+}
+
+func TestEachDefaultThatIsNotIronicsIsInTheTable(t *testing.T) {
+	ironics, listed := ironicsDefaults(t), map[string]bool{}
+	for _, d := range differences {
+		for _, key := range keys(d.keys) {
+			theirs, known := ironics[key]
+			assert.True(t, known, "Ironic has no option %s", key)
+			assert.Equal(t, theirs, d.ironic, key)
+			listed[key] = true
+		}
+	}
+	compared := 0
+	for key, theirs := range ironics {
+		o, honored := Find(key)
+		row, renamed := counterpartOf(key)
+		if renamed && !honored && row.take == nil {
+			o, honored = Find(row.to)
+		}
+		byHardwareType := strings.HasSuffix(key, "_interface") && theirs == ""
+		if !honored || o.Note != "" || byHardwareType {
+			continue
+		}
+		compared++
+		assert.Equal(t, !isOurDefault(o, theirs), listed[key], "%s is %q in Ironic and %q here: correct the table in differences.go", key, theirs, o.Default)
+	}
+	assert.Greater(t, compared, 250)
+}
+
+func TestOnlyADefaultThatASiteWouldNoticeIsNamed(t *testing.T) {
+	const neutron = "neutron.endpoint_override: http://192.0.2.1\n"
+	for _, row := range []struct {
+		file, env, key string
+		named          bool
+	}{
+		{"[DEFAULT]", "", "agent.require_tls", true},
+		{"[agent]\nrequire_tls = false", "", "agent.require_tls", false},
+		{"[DEFAULT]", "FERRITE_AGENT_REQUIRE_TLS=true", "agent.require_tls", false},
+		{"log_level: info", "", "agent.require_tls", false},
+		{"[DEFAULT]", "", "api.disallow_clean_steps", true},
+		{"[DEFAULT]\nenabled_hardware_types = redfish", "", "api.disallow_clean_steps", false},
+		{"[DEFAULT]\nauth_strategy = keystone", "", "automatic_lessee", true},
+		{"[DEFAULT]", "", "automatic_lessee", false},
+		{"[DEFAULT]", "", "inspector.add_ports", true},
+		{"[DEFAULT]\nenabled_inspect_interfaces = redfish", "", "inspector.add_ports", false},
+		{neutron, "", "default_network_interface", true},
+		{neutron + "default_network_interface: noop", "", "default_network_interface", false},
+		{"[neutron]\nendpoint_override = http://192.0.2.1", "", "default_network_interface", false},
+	} {
+		all := strings.Join(mustLoad(t, nil, []string{row.env}, row.file).Differences(), "\n")
+		assert.Equal(t, row.named, strings.Contains(all, row.key), "%+v\n%s", row, all)
+	}
+}
