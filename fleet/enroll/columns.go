@@ -30,7 +30,7 @@ func fieldThatReads(path string) string {
 
 var (
 	// secretHeading matches what people write above passwords, beyond the words by which the API masks values.
-	secretHeading = regexp.MustCompile(`(^|[_.])(pin|psk|creds?|login|(api|kg|bmc|ipmi|luks|license|licence)_?key)($|[_.\d])|(pass|pw)($|[_.\d])|` +
+	secretHeading = regexp.MustCompile(`(^|[_.])(pin|psk|creds?|login|(api|kg|bmc|ipmi|luks|license|licence)_?key)($|[_.\d])|(pass|ps?w|p/w)($|[_.\d])|` +
 		`passwor|passcode|kennwort|contraseña|mot_de_passe`)
 	// harmlessPass matches the words that only end like bmcpass.
 	harmlessPass   = regexp.MustCompile(`(by|com|sur|over|under|multi)pass`)

@@ -75,6 +75,8 @@ type listing struct {
 
 	leftOut map[string]bool // see input
 	lenient bool
+
+	mergesRows bool // see workbook.MergesRows
 }
 
 func (l *listing) addHeading(heading string) {
@@ -167,12 +169,16 @@ func (c Mapping) apply(l *listing) ([]Record, error) {
 			}
 		}
 		found[i].putInto(&r, allFree)
+		marker.warnOfUnclear(&r, found[i])
 		if format != nil { // its columns have other meanings
 			r.columns = nil
 		}
 		records = append(records, r)
 	}
 	l.warnings = append(l.warnings, c.publishedSecrets()...)
+	if l.mergesRows && len(marker.marking) > 0 {
+		l.warnings = append(l.warnings, "the workbook has cells that are merged over several rows, and a mark of use in one protects only its first row: repeat it in each")
+	}
 	if len(others) > 0 {
 		l.warnings = append(l.warnings, "these columns were left out: "+quoted(slices.Sorted(maps.Keys(others)), 40))
 		l.warnings = append(l.warnings, missedColumns(others, records)...)

@@ -5,6 +5,7 @@ package enroll
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -26,7 +27,7 @@ const (
 	noMark     markKind = iota
 	markInUse           // in_use itself, whose text is the mark
 	markYes             // any text but a no, as under "Do not wipe"
-	markNo              // a no, as under "Can erase"
+	markNo              // any text but a yes, as under "Can erase"
 	markState           // a provision state of a machine that may have an instance
 	markReason          // the retired_reason of a marked node
 	markStatus          // a word of usedStatus
@@ -52,7 +53,9 @@ var (
 		{regexp.MustCompile(`^((machine|server|node|host|device|asset|life_?cycle|deployment|provision(ing)?)_?)?(status|state)(_name)?$|^life_?cycle$`), markStatus},
 	}
 
-	usedStatus = regexp.MustCompile(`^(active|deployed|provisioned|allocated|live|in_?(use|service)|(in_)?prod(uction)?)$`)
+	usedStatus = regexp.MustCompile(`^(active|deployed|provisioned|allocated|running|live|in_?(use|service)|(in_)?prod(uction)?)(_|$)`)
+	freeStatus = regexp.MustCompile(`^(free|spare|idle|unused|new|ready|available|manageable|enroll|planned|staged|inventory|(in_)?stock|decommissioned)$`)
+	plainYes   = regexp.MustCompile(`^(yes|y|true|1|x|ok)$`)
 
 	// nearUse matches the other headings that may be about use.
 	nearUse = regexp.MustCompile(`(^|_)(usage|used|busy|production|wipe|erase)(_|$)`)
@@ -97,7 +100,7 @@ func (kind markKind) read(key, text string) (use string, certain bool) {
 		return text, false
 	case kind == markYes && !MeansFree(text):
 		return strings.ReplaceAll(markName(key), "_", " "), true
-	case kind == markNo && MeansFree(text):
+	case kind == markNo && !plainYes.MatchString(strings.ToLower(text)):
 		return "not to be erased", true
 	case kind == markReason:
 		return useInReason(text), true
@@ -106,7 +109,7 @@ func (kind markKind) read(key, text string) (use string, certain bool) {
 			return string(state), true
 		}
 	case (kind == markState || kind == markStatus) && usedStatus.MatchString(noteName(text)):
-		return strings.ReplaceAll(noteName(text), "_", " "), false
+		return strings.ReplaceAll(usedStatus.FindStringSubmatch(noteName(text))[1], "_", " "), false
 	case kind == markState && markName(key) != "state" && !placeholder.MatchString(string(state)): // it may be a damaged "active"
 		return "unknown provision state", false
 	}
@@ -147,7 +150,10 @@ func newMarker(l *listing) *marker {
 }
 
 // marks are what one entry says of its machine; "" = nothing.
-type marks struct{ certain, likely string }
+type marks struct {
+	certain, likely string
+	unclear         map[string]string // by key: the statuses that are known to mean neither use nor a free machine
+}
 
 // read returns the marks of a record that no mapping has changed yet.
 func (m *marker) read(r Record) (found marks) {
@@ -159,8 +165,10 @@ func (m *marker) read(r Record) (found marks) {
 		found.likely = m.format.Use(written)
 	}
 	for _, key := range m.keys {
-		use, certain := m.kinds[key].read(key, words(written[key]))
+		text := markText(written[key])
+		use, certain := m.kinds[key].read(key, text)
 		if use == "" {
+			found.noteStatus(m.kinds[key], key, text)
 			continue
 		}
 		m.marking[key] = true
@@ -171,6 +179,39 @@ func (m *marker) read(r Record) (found marks) {
 		}
 	}
 	return found
+}
+
+// markText reads a cell, or the object that some tools have for a choice.
+func markText(value any) string {
+	if choice, ok := value.(map[string]any); ok {
+		return cmp.Or(words(choice["value"]), words(choice["label"]), words(choice["name"]))
+	}
+	return words(value)
+}
+
+// noteStatus remembers a text that has marked nothing, if it is a status that is not understood.
+func (found *marks) noteStatus(kind markKind, key, text string) {
+	isStatus := kind == markStatus || kind == markState
+	understood := text == "" || freeStatus.MatchString(noteName(text)) || slices.Contains(node.States(), node.State(text))
+	if isStatus && !understood {
+		if found.unclear == nil {
+			found.unclear = map[string]string{}
+		}
+		found.unclear[key] = text
+	}
+}
+
+// warnOfUnclear names the statuses of a free machine that are not understood, where other rows of their column give a mark. The user
+// then relies on that column.
+func (m *marker) warnOfUnclear(r *Record, found marks) {
+	if r.Values["in_use"] != nil || m.format != nil {
+		return
+	}
+	for _, key := range m.keys {
+		if text := found.unclear[key]; text != "" && m.marking[key] {
+			r.warnings = append(r.warnings, fmt.Sprintf("%.40q under %.40q is not understood, so the machine can be erased: if it is in use, say so in a column in_use", text, key))
+		}
+	}
 }
 
 // putInto gives a mapped record its final in_use. allFree says that the user has left that column out by its name.
@@ -216,12 +257,10 @@ type markColumn struct {
 	holdsJSON bool
 }
 
-// markColumnsOf leaves out a spelling of in_use that the user has mapped to nothing, because a table may have two.
 func markColumnsOf(h *header) (columns []markColumn) {
 	for i, heading := range h.cells {
 		name, holdsJSON := cell.Heading(heading)
-		kind := markKindOf(Key(name))
-		if dropped := kind == markInUse && h.keys[i] == leftOut; kind != noMark && !dropped {
+		if kind := markKindOf(Key(name)); kind != noMark {
 			columns = append(columns, markColumn{i, Key(name), kind, holdsJSON})
 		}
 	}

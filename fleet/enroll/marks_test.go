@@ -60,7 +60,10 @@ func TestOnlyLeavingOutInUseDropsAMark(t *testing.T) { // F4
 		{"Don't erase! (y/n)", "y", "don t erase"},
 		{"In production?", "x", "in production"},
 		{"OK to wipe", "No", "not to be erased"},
+		{"OK to wipe", "NEVER", "not to be erased"},
+		{"OK to wipe", "Yes", ""},
 		{"Status", "In Service", "in service"},
+		{"Status", "Active (hunter2)", "active"},
 		{"provision_state", "available", ""},
 		{"Do not wipe", "no", ""},
 		{"Status", "Spare", ""},
@@ -96,4 +99,29 @@ func TestARowsOwnNoOverrulesOnlyAStatus(t *testing.T) {
 	machines, err := planMapped("name,bmc,Status\na1,192.0.2.1,Aktiv")
 	require.NoError(t, err)
 	assert.Contains(t, strings.Join(Warnings(machines), " "), `"status" was left out: it protects no machine`)
+}
+
+func TestAMarkThatMayBeLostIsNamed(t *testing.T) { // F4
+	warnings := func(text string, pairs ...string) string {
+		machines, err := planMapped(text, pairs...)
+		require.NoError(t, err)
+		return strings.Join(Warnings(machines), "\n")
+	}
+	assert.Contains(t, warnings("name,bmc,in_use\na1,192.0.2.1,yes", "in_use="), "ignored because in_use is left out")
+
+	statuses := warnings("name,bmc,Status\na1,192.0.2.1,Active\na2,192.0.2.2,Online\na3,192.0.2.3,Spare")
+	assert.Contains(t, statuses, `"Online" under "status" is not understood`)
+	assert.NotContains(t, statuses, "Spare")
+
+	book := excelize.NewFile()
+	for i, row := range [][]string{{"name", "bmc", "Do not wipe"}, {"a1", "192.0.2.1", "yes"}, {"a2", "192.0.2.2"}} {
+		require.NoError(t, book.SetSheetRow("Sheet1", fmt.Sprint("A", i+1), &row))
+	}
+	require.NoError(t, book.MergeCell("Sheet1", "C2", "C3"))
+	merged, err := book.WriteToBuffer()
+	require.NoError(t, err)
+	assert.Contains(t, warnings(merged.String()), "protects only its first row")
+
+	assert.Equal(t, "active", useOf(t, `[{"name": "a1", "bmc": "192.0.2.1", "status": {"value": "active", "label": "Active"}}]`, nil))
+	assert.Equal(t, "yes", useOf(t, "name,bmc,In use?\na1,192.0.2.1,yes", nil, "In use?="))
 }

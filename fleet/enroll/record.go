@@ -156,6 +156,7 @@ func (c Mapping) parseWorkbook(file string, content []byte) (*listing, error) {
 	if err != nil {
 		return nil, fmt.Errorf("first sheet %.40q: %w", sheets[0], err)
 	}
+	l.mergesRows = workbook.MergesRows(content)
 	if len(sheets) > 1 {
 		l.warnings = append(l.warnings, fmt.Sprintf("only the first sheet, %.40q, was read, and not %s", sheets[0], quoted(sheets[1:], 8)))
 	}
