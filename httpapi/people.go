@@ -102,6 +102,9 @@ func (r *request) changeBlock(action string, change func(ctx context.Context, us
 // confirmBlocks is POST /v1/x/blocks/confirm.
 func confirmBlocks(r *request, c *auth.Company) error {
 	r.tell("action", "confirm blocks")
+	if r.via.OfPerson() {
+		return refuse(node.Forbidden, "Only an admin of htpasswd_file can confirm the blocks, because a lost block may be the caller's own. Sign in with a password.")
+	}
 	ctx, cancel := r.waitContext()
 	defer cancel()
 	if err := c.ConfirmBlocks(ctx); err != nil {

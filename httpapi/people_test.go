@@ -254,6 +254,18 @@ func TestABlockFollowsThePersonAndNotTheName(t *testing.T) { // A10
 	assert.Len(t, w.want(200, "GET", "/v1/x/people", "", asAnn).list("people"), 2)
 }
 
+func TestABlockByNameFindsAPersonWithoutARecordByAnAPIToken(t *testing.T) { // A10
+	c := newCompany(t)
+	w := c.conductor()
+	w.newToken(c.session(w, "admins"), `"name":"ci","role":"admin"`)
+	w.forgetPeople()
+	c.version.Store(int64(clusterversion.Newest))
+	nameless := bearer(c.Token(ssotest.Claims{"preferred_username": nil, "email": nil}))
+	w.want(200, "GET", "/v1/nodes", "", nameless)
+	w.block("ann")
+	assert.Contains(t, w.refusalOf(403, nameless), "blocked")
+}
+
 func TestBadRequestsForBlocks(t *testing.T) {
 	c := newCompany(t)
 	w := c.conductor()
@@ -277,6 +289,7 @@ func TestAfterARestoreSessionsWaitForAnAdmin(t *testing.T) { // A10, L6
 	assert.Contains(t, w.want(200, "GET", "/v1/x/me", "", asAnn).get("warning"), "ferrite person confirm")
 	c.behavior.User = ssotest.Claims{"sub": "u-2"}
 	assert.Equal(t, "reader", w.roleOf(c.session(w, "staff")), "the issuer still vouches for this one")
+	w.want(403, "POST", "/v1/x/blocks/confirm", "", c.session(w, "admins"))
 	w.block("another")
 	assert.Equal(t, true, w.want(200, "GET", "/v1/x/blocks", "", asAnn).get("unconfirmed"))
 	assert.Equal(t, false, w.want(200, "POST", "/v1/x/blocks/confirm", "", asAnn).get("unconfirmed"))

@@ -111,10 +111,14 @@ func (id Identity) scope() policy.Principal {
 	return policy.Principal{Role: policy.Admin, System: id.Project == "", Project: id.Project}
 }
 
+// OfPerson reports whether an identity's rights come from an issuer, and not from htpasswd_file.
+func (id Identity) OfPerson() bool {
+	return id.Person != nil || strings.HasPrefix(id.Creator, personPrefix)
+}
+
 // LacksRules reports whether an identity's rights depend on an oidc.roles_file that cannot be used now, as while somebody edits it.
 func (s *Strategy) LacksRules(id Identity) bool {
-	ofPerson := id.Person != nil || strings.HasPrefix(id.Creator, personPrefix)
-	return ofPerson && s.Company != nil && len(s.Company.grants.get().List) == 0
+	return id.OfPerson() && s.Company != nil && len(s.Company.grants.get().List) == 0
 }
 
 var errLostRights = &wire.Refusal{Status: http.StatusForbidden, Text: "The caller has lost rights since this connection began: connect again."}

@@ -136,6 +136,11 @@ func (c *Company) Block(ctx context.Context, user, by string) (BlockChange, erro
 			b.Aliases = b.Aliases.Plus(record.Aliases)
 		}
 	}
+	for _, t := range c.tokens.List() { // one who last signed in at release 0.4.0 has no record
+		if p := t.Creator.Person; p != nil && named.Covers(p, false) {
+			b.Aliases = b.Aliases.Plus(policy.Aliases{IDs: []string{p.ID()}})
+		}
+	}
 	if err := c.people.Block(ctx, b); err != nil {
 		return BlockChange{}, err
 	}

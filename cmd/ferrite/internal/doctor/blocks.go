@@ -28,8 +28,16 @@ func blockFindings(list client.Blocks) (findings []doctor.Finding) {
 			`repeat those that "ferrite person blocks" lacks, then run "ferrite person confirm" (docs/SIGN-IN.md)`))
 	}
 	byRules := map[string][]string{}
+	var without []string
 	for _, r := range list.Rules {
 		byRules[rulesText(r)] = append(byRules[rulesText(r)], r.Conductor)
+		if r.Digest != nil && *r.Digest == "" {
+			without = append(without, r.Conductor)
+		}
+	}
+	if len(without) > 0 {
+		findings = append(findings, areaCompany.Fail("usable rules", "oidc.roles_file cannot be used on "+hostrange.Fold(without)+", so no user of the issuer has a role there",
+			"rules that can be read", "see the cause in the conductor's log, and correct the file"))
 	}
 	if len(byRules) < 2 {
 		return findings

@@ -22,3 +22,9 @@ func TestRulesThatDifferAreNamed(t *testing.T) {
 	assert.Contains(t, findings[0].Found, "may have been lost")
 	assert.Contains(t, findings[1].Found, "c[1-2]: rules aa; c3: rules bb")
 }
+
+func TestRulesThatAreFaultyEverywhereAreNamed(t *testing.T) {
+	findings := blockFindings(client.Blocks{Rules: []client.SignInRules{{Conductor: "c1", Digest: new("")}}})
+	require.Len(t, findings, 1)
+	assert.Contains(t, findings[0].Found, "cannot be used on c1")
+}

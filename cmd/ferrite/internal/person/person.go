@@ -47,20 +47,20 @@ func New(env *cmdutil.Env) *cobra.Command {
 	confirm := cmdutil.Report(a, &cobra.Command{
 		Use: "confirm", Short: "Declare the blocks complete after a restore",
 		Long: `Declare the blocks complete after a restore, a recovery or doubt. Earlier sessions then work again. Older data may lack blocks: find
-them in the audit log (action "block person"), and repeat them first.`,
+them in the audit log (action "block person"), and repeat them first. This needs an admin of htpasswd_file.`,
 		Example: "  ferrite person confirm",
 	}, (*client.Client).ConfirmBlocks, asJSON, printBlocks)
 	block := change(a, (*client.Client).BlockPerson, printBlocked, &cobra.Command{
 		Use: "block USER", Short: "End all access of a person at once", Long: blockLong,
-		Example: "  ferrite person block oidc:bob\n  ferrite person block 'https://login.example#4f2a'",
+		Example: "  ferrite person block oidc:bob@example.com\n  ferrite person block 'https://login.example#4f2a'",
 	})
 	unblock := change(a, (*client.Client).UnblockPerson, printUnblocked, &cobra.Command{
 		Use: "unblock USER", Short: "End the block of a person",
 		Long:    "End a block. The person's API tokens work again, and so do sessions that have not expired, leaked ones included.",
-		Example: "  ferrite person unblock oidc:bob",
+		Example: "  ferrite person unblock oidc:bob@example.com",
 	})
 	return cmdutil.Group("person", "List and block the users of the company sign-in", groupLong,
-		"  ferrite person list\n  ferrite person block oidc:bob", list, block, unblock, blocks, confirm)
+		"  ferrite person list\n  ferrite person block oidc:bob@example.com", list, block, unblock, blocks, confirm)
 }
 
 func asJSON[T any](value T) []byte {
@@ -87,12 +87,19 @@ func change(a *cmdutil.API, request func(*client.Client, context.Context, string
 }
 
 func printBlocked(w io.Writer, done client.BlockChange) {
-	fmt.Fprintln(w, ui.Plain(done.Block.User), "is blocked at every conductor.")
+	user := ui.Plain(done.Block.User)
+	isID := strings.Contains(user, "#")
+	if len(done.Block.UserIDs) == 0 && !isID {
+		fmt.Fprintf(w, "Nobody is known by the name %s, so this block may stop nobody. It holds only for credentials that have exactly that name.\n", user)
+		fmt.Fprintln(w, `Find the person with "ferrite person list" or in the audit log, and block the user_id. Users of htpasswd_file cannot be blocked.`)
+		return
+	}
+	fmt.Fprintln(w, user, "is blocked at every conductor.")
 	for _, p := range done.People {
 		fmt.Fprintln(w, ui.Plain(fmt.Sprintf("That applies to %s (%s).", p.User, p.UserID)))
 	}
 	if len(done.People) == 0 {
-		fmt.Fprintln(w, `No person with a record has that name or ID: compare it with "ferrite person list" and the audit log. Users of htpasswd_file are not affected.`)
+		fmt.Fprintln(w, `That person has no record yet: compare the ID with the audit log.`)
 	}
 }
 
