@@ -123,7 +123,8 @@ func retryJob(r *request) error {
 	if !ok || len(targets) == 0 {
 		return refuse(node.Conflict, "Job %s has no failed or skipped node to retry.", old.UUID)
 	}
-	if body, err = retryBody(old.Spec, body, args[mixedModelsOption]); err != nil {
+	body, err = retryBody(old.Spec, body, args[mixedModelsOption])
+	if err != nil {
 		return err
 	}
 	job := &inventory.Job{Spec: old.Spec}

@@ -82,7 +82,8 @@ func showJobPlan(r *request) error {
 	if text, given := r.arg(mixedModelsOption); given {
 		mixed = text
 	}
-	if body, err = retryBody(job.Spec, body, mixed); err != nil {
+	body, err = retryBody(job.Spec, body, mixed)
+	if err != nil {
 		return err
 	}
 	if err := r.authorizeJob(job.Spec, body); err != nil {

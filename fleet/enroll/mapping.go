@@ -125,7 +125,8 @@ func (c Mapping) apply(l *listing) ([]Record, error) {
 		found[i] = marker.read(r)
 	}
 	replacesUse := slices.Contains(slices.Collect(maps.Values(c.fields)), "in_use")
-	allFree := ignored["in_use"] || c.fields["in_use"] == leftOut && !replacesUse
+	dropsUse := c.fields["in_use"] == leftOut && !replacesUse
+	allFree := ignored["in_use"] || dropsUse
 	has := map[string]bool{}
 	for heading := range l.headings {
 		has[Key(heading)] = !ignored[Key(heading)]

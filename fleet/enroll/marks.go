@@ -119,12 +119,15 @@ func (kind markKind) read(key, text string) (use string, certain bool) {
 // useInReason returns the use that a retired_reason names; "" = it is not that of a marked node.
 func useInReason(reason string) string {
 	use, marked := strings.CutPrefix(reason, strings.TrimSpace(node.InUsePrefix))
-	if use = strings.TrimSpace(use); !marked {
+	use = strings.TrimSpace(use)
+	switch {
+	case !marked:
 		return ""
-	} else if MeansFree(use) {
+	case MeansFree(use):
 		return "yes"
+	default:
+		return use
 	}
-	return use
 }
 
 // marker finds the marks of one file.

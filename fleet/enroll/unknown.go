@@ -249,7 +249,8 @@ const protectsNothing = "it protects no machine, so mark those that must not be 
 // mayHideUse reports whether a column may show use in words that are not understood.
 func mayHideUse(key string) bool {
 	kind := markKindOf(key)
-	return kind == noMark && nearUse.MatchString(noteName(key)) || kind == markStatus || key == "state"
+	soundsLikeUse := kind == noMark && nearUse.MatchString(noteName(key))
+	return soundsLikeUse || kind == markStatus || key == "state"
 }
 
 func howToKeep(key string) string {

@@ -119,7 +119,8 @@ func (g *Grant) unmet(cs Claims) (names []string) {
 func (gs *Grants) Match(issuer string, cs Claims, earlier []string) (keys []string) {
 	for _, g := range gs.List {
 		v := g.test(issuer, cs)
-		counts := v == met || v == undecided && slices.Contains(earlier, g.key)
+		stillCounts := v == undecided && slices.Contains(earlier, g.key)
+		counts := v == met || stillCounts
 		if counts && !slices.Contains(keys, g.key) {
 			keys = append(keys, g.key)
 		}

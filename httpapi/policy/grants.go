@@ -42,7 +42,7 @@ func (gs *Grants) Issuers() (all []string) {
 	return all
 }
 
-// Digest tells apart grants that differ in their effect. It is "" if there are none.
+// Digest distinguishes grants that differ in their effect. It is "" if there are none.
 func (gs *Grants) Digest() string {
 	if len(gs.List) == 0 {
 		return ""

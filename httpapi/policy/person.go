@@ -32,7 +32,8 @@ func (p *Person) ID() string { return p.Issuer + "#" + p.Subject }
 
 // Is reports whether a name, a subject or an ID is this person's.
 func (p *Person) Is(user string) bool {
-	return user == p.Subject || strings.EqualFold(user, p.Name) || user == p.ID() || p.Aliases.Has(user)
+	isID := user == p.Subject || user == p.ID()
+	return isID || strings.EqualFold(user, p.Name) || p.Aliases.Has(user)
 }
 
 // Aliases are the ways in which an issuer refers to one person. They serve to find a block, and never give a right: users can often

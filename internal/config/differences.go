@@ -169,5 +169,6 @@ func (c *Config) passesNeutronBy() bool {
 func (c *Config) mentions(key string) bool {
 	_, written := c.ironic[key]
 	_, ours := Find(key)
-	return written || ours && c.Given(key)
+	given := ours && c.Given(key)
+	return written || given
 }

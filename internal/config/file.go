@@ -19,7 +19,7 @@ type File struct {
 	Text []byte // UTF-8, without a byte-order mark
 	// Joined marks the file that a join by token wrote. Its gossip addresses replace the URL that is still in join.
 	Joined bool
-	// INI marks a file that is Ironic's by its place, whatever its first line is.
+	// INI marks a file that is Ironic's by its place, regardless of its first line.
 	INI bool
 	// Err says why the file could not be read. Load reports it like an error in the file.
 	Err error

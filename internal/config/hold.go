@@ -23,6 +23,7 @@ var erasesMore = map[string]func(from, to value) bool{
 	"deploy.erase_devices_priority":                noLongerZero,
 	"deploy.erase_devices_metadata_priority":       noLongerZero,
 	"clean_step_priority_override":                 enablesStep,
+	"api.disallow_clean_steps":                     dropsEntry,
 	"automated_cleaning_step_source":               differs,
 	"automated_cleaning_runbook":                   differs,
 	"automated_cleaning_runbook_by_resource_class": differs,
@@ -36,6 +37,10 @@ func differs(from, to value) bool      { return from.text != to.text }
 func switchedOn(from, to value) bool   { return differs(from, to) && to.text == "true" }
 func noLongerZero(from, to value) bool { return differs(from, to) && from.text == "0" }
 func firstSet(from, to value) bool     { return differs(from, to) && from.text == "" }
+
+func dropsEntry(from, to value) bool {
+	return slices.ContainsFunc(from.list, func(entry string) bool { return !slices.Contains(to.list, entry) })
+}
 
 // enablesStep compares two lists of priorities. A step that a list lacks has the agent's priority, which is not known here.
 func enablesStep(from, to value) bool {
@@ -99,7 +104,7 @@ func (c *Config) Hold(before *Config) {
 	}
 }
 
-// DoWithout notes that c stands in for the settings of more files, which have an error. It still takes from them whatever turns erasing
+// DoWithout notes that c stands in for the settings of more files, which have an error. It still takes their values that turn erasing
 // off. Call it before the Config is shared.
 func (c *Config) DoWithout(cause error, flags *pflag.FlagSet, env []string, files ...File) {
 	all, _ := read(flags, env, files) // cause has the errors

@@ -58,7 +58,7 @@ var losses = []loss{
 	{keys("inspector.force_dhcp"), isTrue, nil, "the CD of an inspection carries the node's network_data, so the ramdisk may not use DHCP on all cards"},
 	{keys("redfish.inspection_hooks"), isNot("$default_inspection_hooks"), nil, "an inspection through the BMC does not run these hooks"},
 	{keys("audit.enabled"), isTrue, nil, "no CADF events are sent. The log has a line for each change, with its user"},
-	{keys("healthcheck.backends"), isSet, nil, "/healthcheck answers 200 while the process runs, whatever files exist. Balancers should ask /readyz"},
+	{keys("healthcheck.backends"), isSet, nil, "/healthcheck answers 200 while the process runs, and looks for no file. Balancers should ask /readyz"},
 	{keys("healthcheck.allowed_source_ranges"), isSet, nil, "/healthcheck answers every address"},
 	{keys("api.tls_minimum_version agent.tls_minimum_version webserver_tls_minimum_version"), is("1.3"), nil, "TLS 1.2 is accepted too"},
 	{keys("enable_mdns"), isTrue, nil, "agents cannot find the API by multicast DNS, so a ready-made ramdisk must name it"},

@@ -102,6 +102,7 @@ An Ironic that is started with ` + "`--config-file` and without `--config-dir` l
 Releases before 0.5.0 read only the last file that was named. On their data folders, after a restore, and on a new member of a cluster, the other files
 cannot turn erasing on, or change the drivers, the conductor's name and group, its addresses or its sign-in. Those values stay as they were, with a warning, until you start the
 conductor once with ` + "`--accept-config-files`" + `. Until then, files with an error are left out too, except where they turn erasing off.
+A start at which no value waits counts as that confirmation. It leaves the file all-config-files in the data folder.
 
 ## Ironic's file
 

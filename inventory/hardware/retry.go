@@ -20,7 +20,8 @@ func (u Update) Stored() Update { return node.With(u, mixedModels, u[mixedModels
 func RetryBody(spec inventory.JobSpec, body string, allowed bool) string {
 	u := UpdateOf(spec, body)
 	wasNotAsked := u[mixedModels] == nil && u.component() != "" && u.component() != "bios"
-	if u == nil || !allowed && !wasNotAsked {
+	consented := allowed || wasNotAsked
+	if u == nil || !consented {
 		return body
 	}
 	u[mixedModels] = true

@@ -21,7 +21,7 @@ const (
 	issuersToken
 )
 
-// kindOf tells the two credentials apart that an Identity can hold.
+// kindOf distinguishes the two credentials that an Identity can hold.
 func kindOf(p *policy.Person) credential {
 	if p.SignedIn.IsZero() {
 		return issuersToken

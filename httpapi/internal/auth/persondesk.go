@@ -200,7 +200,8 @@ func (c *Company) ConfirmBlocks(ctx context.Context) error { return c.people.Con
 // c may be nil.
 func (c *Company) Explain(user string) (who policy.Principal, source string, ok bool) {
 	name, isPerson := strings.CutPrefix(user, personPrefix)
-	if c == nil || !isPerson && !strings.Contains(user, "#") {
+	namesPerson := isPerson || strings.Contains(user, "#")
+	if c == nil || !namesPerson {
 		return who, "", false
 	}
 	records := slices.DeleteFunc(c.people.List(), func(r *people.Record) bool { return !r.Person().Is(name) })
@@ -211,7 +212,8 @@ func (c *Company) Explain(user string) (who policy.Principal, source string, ok 
 	record := slices.MaxFunc(records, func(a, b *people.Record) int { return a.SignedIn.Compare(b.SignedIn) })
 	s := c.standingOf(record.Person(), apiToken)
 	source = fmt.Sprintf("oidc.roles_file and the sign-in of %s at %s", s.ID(), record.SignedIn.Format(time.RFC3339))
-	if who = s.rights(""); who.Role == policy.None {
+	who = s.rights("")
+	if who.Role == policy.None {
 		source += ". " + s.whyNoRole("")
 	}
 	return who, source, true

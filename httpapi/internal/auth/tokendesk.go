@@ -54,7 +54,8 @@ func (k *APITokens) DeskOf(user string, via Identity, who policy.Principal, all 
 func (d TokenDesk) sees(t *apitoken.Token) bool {
 	isCaller := d.via.Token != "" && t.ID == d.via.TokenID
 	inScope := d.who.System || t.Project == d.who.Project
-	return d.all || isCaller || inScope && t.Creator.Is(d.self)
+	isOwn := inScope && t.Creator.Is(d.self)
+	return d.all || isCaller || isOwn
 }
 
 func (d TokenDesk) view(t *apitoken.Token) TokenView {

@@ -33,7 +33,8 @@ func retry(c *cobra.Command, api *client.Client, id string, options client.JobOp
 		return nil, err
 	}
 	if first.Finished() && first.RetriedBy == "" && !first.DryRun {
-		if expected.Shown, err = confirmRetry(c, api, first, options, yes); err != nil {
+		expected.Shown, err = confirmRetry(c, api, first, options, yes)
+		if err != nil {
 			return nil, err
 		}
 	}

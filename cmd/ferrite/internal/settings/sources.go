@@ -90,7 +90,8 @@ func (l loader) load(files []config.File) (*config.Config, error) {
 	if !l.whole {
 		return config.Read(l.flags, os.Environ(), files...)
 	}
-	if s, err = config.Load(l.flags, os.Environ(), files...); err != nil {
+	s, err = config.Load(l.flags, os.Environ(), files...)
+	if err != nil {
 		return nil, err
 	}
 	types := conductor.Skills().Types
