@@ -40,7 +40,8 @@ func TestNothingMovesToTheNodeOfAnotherOwner(t *testing.T) { // A6
 		assert.Contains(t, c.want(400, "PATCH", "/v1/"+kind+"/"+sharedID, setField("node_uuid", lessees), admin).text, "same owner")
 		c.want(200, "PATCH", "/v1/"+kind+"/"+sharedID, setField("node_uuid", owners), admin)
 	}
-	c.want(400, "POST", "/v1/nodes", `{"driver":"fake-hardware","parent_node":`+owners+`}`, admin)
+	c.want(400, "POST", "/v1/nodes", `{"driver":"fake-hardware","owner":"green-id","parent_node":`+owners+`}`, admin)
+	c.want(201, "POST", "/v1/nodes", `{"driver":"fake-hardware","parent_node":`+owners+`}`, admin)
 	c.want(400, "PATCH", "/v1/nodes/shared", setField("parent_node", lessees), admin)
 	c.want(200, "PATCH", "/v1/nodes/shared", setField("parent_node", owners), admin)
 	c.want(200, "PATCH", "/v1/nodes/shared", setField("owner", `"red-id"`), admin)

@@ -81,7 +81,7 @@ func (r *request) references(n *node.Node) error {
 	if err != nil {
 		return err
 	}
-	if err := r.guardLink("parent_node", n.PlacedOwner, n.ParentNode); err != nil {
+	if err := r.guardParent(n); err != nil {
 		return err
 	}
 	up, _ := r.s.cfg.Reader.Node(n.ParentNode)

@@ -76,6 +76,16 @@ func (r *request) guardMove(old, next any) error {
 	return r.guardLink("node_uuid", nodeTarget(r.s.cfg.Reader, from).Owner, to)
 }
 
+// guardParent is guardLink for a node's parent. The system scope may still link a node that has no owner, as in earlier releases: that is
+// how a chassis of the site holds the blades of projects.
+func (r *request) guardParent(n *node.Node) error {
+	oneIsUnowned := n.PlacedOwner == "" || nodeTarget(r.s.cfg.Reader, n.ParentNode).Owner == ""
+	if r.who.System && oneIsUnowned {
+		return nil
+	}
+	return r.guardLink("parent_node", n.PlacedOwner, n.ParentNode)
+}
+
 // guardLink refuses a field that would tie what belongs to one owner to a node of another. The caller has seen that node.
 func (r *request) guardLink(field, owner, to string) error {
 	if to == "" || nodeTarget(r.s.cfg.Reader, to).Owner == owner {

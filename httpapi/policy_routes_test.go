@@ -89,7 +89,7 @@ func TestPolicyForeignResourcesLookLikeMissingOnes(t *testing.T) {
 
 func TestPolicyNoRouteShowsALesseeTooMuch(t *testing.T) {
 	c := newCloud(t)
-	c.want(200, "PATCH", "/v1/nodes/private", setField("parent_node", `"shared"`), c.as(sysAdmin))
+	c.makePrivateAChild()
 	hidden := regexp.MustCompile(privateID + `|private|red-id|\.internal`)
 	shown := func(user string) (routes []string) {
 		c.sweep(user, "^GET", sharedID, func(route string, a answer) {
