@@ -4,9 +4,8 @@
 package rules
 
 import (
-	"slices"
-
 	"fmt"
+	"slices"
 
 	"ferrite/node"
 )

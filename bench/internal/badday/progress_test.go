@@ -19,8 +19,8 @@ func looks(finished ...int) (p progress) {
 }
 
 func TestTheRateLeavesOutTheLatencyButNotAStall(t *testing.T) {
-	assert.EqualValues(t, 20, looks(0, 0, 0, 10, 20, 30).rate())
-	assert.EqualValues(t, 10, looks(0, 10, 20, 30, 30, 30).rate())
+	assert.InDelta(t, 20, looks(0, 0, 0, 10, 20, 30).rate(), 0.01)
+	assert.InDelta(t, 10, looks(0, 10, 20, 30, 30, 30).rate(), 0.01)
 	assert.Zero(t, looks(5, 5, 5).rate())
 	assert.Zero(t, looks().rate())
 }

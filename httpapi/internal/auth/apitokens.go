@@ -72,7 +72,8 @@ func CreatorName(c apitoken.Creator) string {
 // Judge returns the standing of a token. What it knows of the creator is no older than now.
 func (k *APITokens) Judge(t *apitoken.Token, now time.Time) Standing {
 	var s Standing
-	limit, exists := policy.Principal{}, true
+	var limit policy.Principal
+	exists := true
 	if t.Creator.Person == nil {
 		limit, exists = k.basic.lookup(t.Creator.User, now)
 	} else {
