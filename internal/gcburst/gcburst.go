@@ -16,7 +16,7 @@ import (
 const (
 	length          = 2 * time.Second // the heap is measured again after it
 	usualPercent    = 100
-	backlogPercent  = 50 // less takes so much CPU when the backlog drains that a small host misses heartbeats
+	backlogPercent  = 50 // less would take the CPU that the backlog needs to drain
 	maxExtraPercent = 300
 	maxExtraBytes   = 256 << 20
 
