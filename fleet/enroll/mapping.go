@@ -107,7 +107,8 @@ func (c Mapping) ignoredKeys(l *listing) (map[string]bool, error) {
 func (c Mapping) publishedSecrets() (warnings []string) {
 	for _, heading := range slices.Sorted(maps.Keys(c.fields)) {
 		field := c.fields[heading]
-		if harmless := field == leftOut || field == "bmc_user" || LooksSecret(field); !harmless && LooksSecret(heading) {
+		harmless := field == leftOut || field == "bmc_user" || LooksSecret(field)
+		if !harmless && LooksSecret(heading) {
 			warnings = append(warnings, fmt.Sprintf("the column %.40q seems to hold a secret, and every reader and export sees it in %.60s", heading, field))
 		}
 	}
