@@ -56,7 +56,7 @@ func (c *call) installLate(install func(), own bool) (a answer, started bool) {
 		c.header.Set("Location", tasks+"/"+t.id)
 		return answer{status: http.StatusAccepted}, true
 	default:
-		return a, false
+		return c.installWhileOff(install)
 	}
 	return c.start(t, false), true
 }

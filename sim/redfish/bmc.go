@@ -43,6 +43,7 @@ type BMC struct {
 	lockedTill  time.Time
 	awayTill    time.Time // the BMC restarts
 	restarted   time.Time // when it last did
+	readyAt     time.Time // from when it takes updates again
 	switched    time.Time // last power command
 	transition  string    // PoweringOn, PoweringOff or ""
 	booted      time.Time // when the BMC saw the machine start
@@ -103,6 +104,7 @@ func (b *BMC) newID() string { b.lastID++; return strconv.Itoa(b.lastID) }
 // catchUp applies what a boot or the passing of time has changed since the last request.
 func (b *BMC) catchUp() {
 	b.applyDue()
+	b.beginOffWrites()
 	if board := b.machine.Board().Number; board != b.board {
 		b.board, b.sessions = board, nil
 	}

@@ -75,6 +75,19 @@ const (
 	SlowShutdown Fault = "slow-shutdown"
 	NoShutdown   Fault = "no-shutdown"
 
+	// Updates that need another order of steps, or a request that names their component.
+	WritesWhileOff  Fault = "writes-while-off"
+	WritesLate      Fault = "writes-late"
+	WritesShowingOn Fault = "writes-showing-on"
+	NeedsOff        Fault = "needs-off"
+	SlowToReady     Fault = "slow-to-ready"
+	LosesPassword   Fault = "loses-password"
+	StuckTask       Fault = "stuck-task"
+	ListsTargets    Fault = "lists-targets"
+	NamesComponent  Fault = "names-component"
+	NeedsSystem     Fault = "needs-system"
+	TwoMakes        Fault = "two-makes"
+
 	// BMCs whose changes are not done when they are accepted, and that show less than there is.
 	SlowPower    Fault = "slow-power"
 	HungShutdown Fault = "hung-shutdown"
@@ -153,6 +166,18 @@ var faults = map[Fault]string{
 	OneImage:     "refuses an update while another one waits for the next boot",
 	SlowShutdown: "has a system that takes 90 s to shut down",
 	NoShutdown:   "has a system that ignores a graceful shutdown",
+
+	WritesWhileOff:  "keeps an update Pending until the machine is off, and refuses a power on for the 200 s of its write",
+	WritesLate:      "begins that write 45 s after the machine is off, and ignores a power on until its end",
+	WritesShowingOn: "begins an update at a graceful shutdown, and keeps the machine on for the 12 minutes of its write",
+	NeedsOff:        "fails an update other than its own if the machine runs",
+	SlowToReady:     "answers updates with 503 for 8 minutes after its own",
+	LosesPassword:   "has the password " + FactoryPassword + " after its own update",
+	StuckTask:       "lists an old update that stays Running",
+	ListsTargets:    "allows only entries of its firmware inventory as targets, and takes an image without one for its own, as a Cray does",
+	NamesComponent:  "takes an image without UpdateComponent for its own",
+	NeedsSystem:     "refuses SimpleUpdate unless the system is its target, as sushy-tools does",
+	TwoMakes:        "has a second network adapter of another make",
 
 	SlowPower:    "shows PoweringOn or PoweringOff for 4 s, and drops a power on meanwhile",
 	HungShutdown: "stays PoweringOff after a graceful shutdown, until the power is forced off",

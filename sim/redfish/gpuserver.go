@@ -36,6 +36,8 @@ var partKinds = []partKind{
 
 func (b *BMC) isGPUServer() bool { return b.hardware().GPUModel != "" }
 
+func (b *BMC) listsFirmware() bool { return b.isGPUServer() || b.fault == ListsTargets }
+
 // partVersion returns where the version of the parts that an image's file name stands for is kept; nil = it names none.
 func (b *BMC) partVersion(image string) *string {
 	kind, _, _ := strings.Cut(image, "-")
@@ -67,6 +69,9 @@ func (c *call) firmwareEntries() (all []object) {
 	add("Previous", "BIOS", "0.9", false)
 	add("Installed", "BMC", c.bmcVersion, false)
 	add("Previous", "BMC", "0.9", false)
+	if !c.isGPUServer() {
+		return all
+	}
 	for _, k := range partKinds {
 		for i := range cmp.Or(k.count, c.hardware().GPUs) {
 			add("Installed", fmt.Sprintf(k.id, i+1), *c.partVersion(k.kind), k.readOnly)
@@ -81,7 +86,7 @@ func (v *vendor) gpuServerRoutes(r routes) {
 	list := r[firmwareInventory][http.MethodGet]
 	r.get(firmwareInventory, func(c *call) answer {
 		switch {
-		case !c.isGPUServer():
+		case !c.listsFirmware():
 			return notFound
 		case c.fault == NoFirmwareList:
 			return failure(http.StatusInternalServerError, "Base.1.8.InternalError", "The request failed because of an internal error.")
@@ -90,7 +95,7 @@ func (v *vendor) gpuServerRoutes(r routes) {
 		}
 		return list(c)
 	})
-	r.amendIf(root+"/UpdateService", (*BMC).isGPUServer, func(_ *call, o object) { o["FirmwareInventory"] = link(firmwareInventory) })
+	r.amendIf(root+"/UpdateService", (*BMC).listsFirmware, func(_ *call, o object) { o["FirmwareInventory"] = link(firmwareInventory) })
 	owner := v.system
 	if v.baseboard {
 		owner = root + "/Systems/Baseboard_0"

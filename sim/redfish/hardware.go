@@ -72,10 +72,14 @@ func (v *vendor) hardwareRoutes(r routes) {
 		return []object{{"Id": "0", "ClassCode": "0x020000", "VendorId": "0x15b3", "DeviceId": "0x1015"}}
 	})
 	r.list(v.chassis+"/NetworkAdapters", func(c *call) []object {
-		return []object{{
+		adapters := []object{{
 			"Id": "NIC.1", "Manufacturer": "Example", "Model": "25G Adapter", "Controllers": []object{{"FirmwarePackageVersion": c.nicVersion}},
 			"Ports": link(v.chassis + "/NetworkAdapters/NIC.1/Ports"),
 		}}
+		if c.fault == TwoMakes {
+			adapters = append(adapters, object{"Id": "NIC.2", "Manufacturer": "Other", "Model": "1G Adapter", "Controllers": []object{{"FirmwarePackageVersion": "219.0"}}})
+		}
+		return adapters
 	})
 	r.list(v.chassis+"/NetworkAdapters/NIC.1/Ports", func(c *call) []object {
 		lldp := object{"ChassisId": "02:00:00:00:00:01", "PortId": fmt.Sprint("Ethernet", c.index%48+1), "SystemName": fmt.Sprint("leaf", c.index/48)}

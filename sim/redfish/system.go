@@ -130,6 +130,9 @@ func (c *call) reset() answer {
 	if kind == "PushPowerButton" && on {
 		command = "soft off"
 	}
+	if a, handled := c.switchAroundWrite(command); handled {
+		return a
+	}
 	from, _ := netip.ParseAddrPort(c.r.RemoteAddr) // only for the log
 	switch {
 	case !slices.Contains(c.resets, kind):

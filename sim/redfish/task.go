@@ -103,6 +103,9 @@ func (v *vendor) taskRoutes(r routes) {
 	})
 	r.static(root+"/TaskService", object{"ServiceEnabled": true, "Tasks": link(tasks)})
 	r.list(tasks, func(c *call) (all []object) {
+		if c.fault == StuckTask {
+			all = append(all, object{"Id": "old", "Name": "Firmware update", "TaskState": "Running"})
+		}
 		for _, t := range c.tasks {
 			if t.id == c.id {
 				t.looks++

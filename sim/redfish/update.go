@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"path"
 	"strings"
+	"time"
 
 	"ferrite/sim"
 )
@@ -24,6 +25,7 @@ func (v *vendor) updateRoutes(r routes) {
 	r.post(target, (*call).update)
 	v.taskRoutes(r)
 	v.activationRoutes(r)
+	v.targetRoutes(r)
 }
 
 // update takes component and version from the image's file name: bmc-7.0.bin, nic-23.1.bin, all-3.0.bin for BIOS and adapter,
@@ -37,7 +39,11 @@ func (c *call) update() answer {
 	if !c.reach(http.MethodGet, image, nil) {
 		return c.startTask(false, nil)
 	}
-	return c.install(strings.TrimSuffix(path.Base(u.Path), path.Ext(u.Path)))
+	name := strings.TrimSuffix(path.Base(u.Path), path.Ext(u.Path))
+	if a, misdirected := c.checkTargets(name); misdirected {
+		return a
+	}
+	return c.install(name)
 }
 
 // install starts the task for an image that has arrived in any way.
@@ -58,8 +64,8 @@ func (c *call) install(name string) answer {
 	}
 	idle := func(messages ...object) answer { return c.start(&task{apply: func() {}, messages: messages}, false) }
 	switch {
-	case own && c.body["Targets"] != nil: // a system is no target for the BMC's own image
-		return badValue("Targets", c.body["Targets"])
+	case time.Now().Before(c.readyAt):
+		return failure(http.StatusServiceUnavailable, "Base.1.19.ServiceTemporarilyUnavailable", "The update service is starting.", "30")
 	case c.fault == NotApplicable:
 		return idle(message("Update.1.1.UpdateNotApplicable", "The image does not suit this machine."))
 	case c.fault == UpdateIgnored:
@@ -72,7 +78,7 @@ func (c *call) install(name string) answer {
 	}
 	switch {
 	case own:
-		return c.start(&task{writes: true, apply: func() { install(); c.restartBMC() }}, false)
+		return c.start(&task{writes: true, apply: func() { install(); c.restartBMC(); c.afterOwnUpdate() }}, false)
 	case c.fault == WritesInBoot:
 		a := idle(message("Update.1.0.AwaitToUpdate", "The image is installed in the next boot."))
 		if a.status == http.StatusAccepted {
