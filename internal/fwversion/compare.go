@@ -33,7 +33,7 @@ func Compare(reported, written string) Order {
 	switch {
 	case a.number == "" && b.number == "":
 		return compareNames(reported, written)
-	case a.number == "" || b.number == "", b.name != "" && !strings.EqualFold(a.name, b.name):
+	case a.number == "" || b.number == "", (b.name != "" || a.needsName) && !strings.EqualFold(a.name, b.name):
 		return Incomparable
 	}
 	if order := compareNumbers(a.number, b.number); order != Equal || b.rest == "" {
@@ -48,7 +48,10 @@ func IsVersion(text string) bool { return strings.ContainsAny(text, digits) }
 const digits = "0123456789"
 
 // version is a text around its number: "U30", "2.54" and "(04/2022)". Without a number, all three are empty.
-type version struct{ name, number, rest string }
+type version struct {
+	name, number, rest string
+	needsName          bool // the name ends in digits and a dot, so where the number begins is a guess
+}
 
 // parse finds the first dotted number, or else a first word that is a whole number.
 func parse(text string) version {
@@ -63,11 +66,28 @@ func parse(text string) version {
 	if !dotted && !isWhole(text[start:end]) {
 		return version{}
 	}
+	if dot := start + strings.IndexByte(text[start:], '.'); dotted && endsWord(text[:start], dot-start) {
+		return version{name: text[:dot], number: text[dot+1 : end], rest: strings.TrimSpace(text[end:]), needsName: true}
+	}
 	name := text[:start]
 	if last := len(name) - 1; last >= 0 && lower(name[last]) == 'v' {
 		name = name[:last]
 	}
-	return version{strings.TrimRight(name, " -_"), text[start:end], strings.TrimSpace(text[end:])}
+	return version{name: strings.TrimRight(name, " -_"), number: text[start:end], rest: strings.TrimSpace(text[end:])}
+}
+
+// endsWord reports whether some digits after a text belong to its last word, as in the names C240M5 and S2600. A "v", and letters
+// alone before one or two digits, only mark a version: v2.54, P2.10.
+func endsWord(before string, count int) bool {
+	start := len(before)
+	for start > 0 && (isLetter(before[start-1]) || isDigit(before[start-1])) {
+		start--
+	}
+	word := before[start:]
+	if word == "" || lower(word[len(word)-1]) == 'v' {
+		return false
+	}
+	return count > 2 || strings.ContainsAny(word, digits)
 }
 
 func dottedNumber(text string) (start int, found bool) {

@@ -56,7 +56,20 @@ function compareNumbers(a: string, b: string): Order {
 /** Splits a text around its first dotted number, or else around a first word that is a whole number. */
 function parse(text: string) {
   const match = /^(.*?)(\d+\.\d[^ (,]*)(.*)$/s.exec(text) ?? /^(v?)(\d+)($|[ (,].*)$/s.exec(text);
-  return match && { name: match[1].replace(/[ _-]*v?$/, ""), number: match[2], rest: match[3].trim() };
+  if (!match) return null;
+  const [, before, number, rest] = match;
+  const dot = number.indexOf(".");
+  if (endsWord(before, dot)) {
+    return { name: before + number.slice(0, dot), number: number.slice(dot + 1), rest: rest.trim(), needsName: true };
+  }
+  return { name: before.replace(/[ _-]*v?$/, ""), number, rest: rest.trim(), needsName: false };
+}
+
+/** Reports whether some digits after a text belong to its last word, as in c240m5 and s2600, but not in v2.54 or p2.10. */
+function endsWord(before: string, count: number): boolean {
+  const [word] = /[a-z\d]*$/.exec(before)!;
+  if (!word || word.endsWith("v")) return false;
+  return count > 2 || /\d/.test(word);
 }
 
 /** Compares a node's version with one that the user wrote. Against a bare number, "U30 v2.54 (04/2022)" counts as 2.54. */
@@ -66,7 +79,7 @@ export function versionOrder(found: string, operand: string): Order {
   if (!isVersion(reported) || !isVersion(written)) return NaN;
   const [a, b] = [parse(reported), parse(written)];
   if (!a && !b) return compareNames(reported, written);
-  if (!a || !b || (b.name && a.name !== b.name)) return NaN;
+  if (!a || !b || ((b.name || a.needsName) && a.name !== b.name)) return NaN;
   const order = compareNumbers(a.number, b.number);
   return order === 0 && b.rest ? compareNames(a.rest, b.rest) : order;
 }
