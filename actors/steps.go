@@ -119,7 +119,8 @@ func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 // stepped fills in a step's outcome from its driver's result.
 func stepped(done node.Done, r bmc.StepResult, err error) node.Done {
 	done.Task, done.Learned, done.Poll, done.Unsettled = r.Task, r.Learned, r.Poll, r.Unsettled
-	done.LoginRefused = done.LoginRefused || errors.Is(err, bmc.ErrLogin)
+	done.Reason = r.Reason
+	done.LoginRefused = done.LoginRefused || r.LoginRefused || errors.Is(err, bmc.ErrLogin)
 	done.Unknown = done.Unknown || errors.Is(err, bmc.ErrLost)
 	done.Gone, done.StepsChanged = errors.Is(err, bmc.ErrGone), errors.Is(err, bmc.ErrStepsChanged)
 	done.Deaf = errors.Is(err, bmc.ErrDeaf)

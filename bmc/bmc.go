@@ -171,6 +171,9 @@ type StepResult struct {
 	Learned *node.Learned // facts that the step discovered, nil = none
 	Poll    time.Duration // FollowStep, with Task: when to ask again; 0 = at the next heartbeat
 
+	Reason       string // with Poll: why the step has not ended, as a clause that every user of the node may read; "" = not known
+	LoginRefused bool   // with Poll: that reason is a refused login
+
 	Edits *inventory.Edits // RunStep: committed with the outcome, also if the step returns an error; nil = none
 
 	Unsettled time.Duration // RunStep, with an error: for how long a write to a switch port may still be under way

@@ -133,6 +133,17 @@ var actCases = []actCase{
 		now := a.upload() + `,"parameters":{"@Redfish.OperationApplyTime":"Immediate"}`
 		a.provision("service", stepsOf("service", a.update("bios", now)))
 	}},
+	{"update after a shutdown", andFaulty(nil, "hpe", simredfish.NeedsOff), gate.Flashes | gate.SwitchesOff, func(a *actTrial) {
+		a.power("power on")
+		a.cleanOnBMC(a.update("bios", `,"shut_down_first":true`))
+	}},
+	{"update for a busy BMC", andFaulty(nil, "dell", simredfish.SlowToReady), gate.Flashes, func(a *actTrial) {
+		a.cleanOnBMC(fmt.Sprintf(`management.update_firmware,"args":{"firmware_images":[{"url":%q}]}`, a.imageURL("bmc")))
+		a.cleanOnBMC(a.update("bios", a.upload()))
+	}},
+	{"update without components for a busy BMC", andFaulty(nil, "dell", simredfish.SlowToReady), gate.Flashes, func(a *actTrial) {
+		a.cleanOnBMC(fmt.Sprintf(`management.update_firmware,"args":{"firmware_images":[{"url":%q},{"url":%q%s}]}`, a.imageURL("bmc"), a.imageURL("bios"), a.upload()))
+	}},
 	{"update without components", andFaulty(dellBMC, "hpe", simredfish.AsksRestart), gate.Flashes | gate.ResetsBMC, func(a *actTrial) {
 		a.cleanOnBMC(fmt.Sprintf(`management.update_firmware,"args":{"firmware_images":[{"url":%q,"checksum":%q},{"url":%q}]}`,
 			a.imageURL("bios"), a.sum, a.imageURL("bmc")))

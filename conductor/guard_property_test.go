@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -23,7 +24,10 @@ import (
 var guardFaults = []simredfish.Fault{
 	"", simredfish.TaskToJob, simredfish.TaskLate, simredfish.TaskFlickers, simredfish.TaskInterrupted, simredfish.TaskVanishes, simredfish.WritesInBoot,
 	simredfish.AsksReboot, simredfish.AsksRestart, simredfish.NoTask, simredfish.SlowBoot,
+	simredfish.WritesWhileOff, simredfish.WritesLate, simredfish.WritesShowingOn, simredfish.NeedsOff, simredfish.SlowToReady,
 }
+
+var firstOffFault = slices.Index(guardFaults, simredfish.WritesWhileOff)
 
 // guardWalk sends random requests to one node.
 type guardWalk struct {
@@ -54,6 +58,9 @@ func (w *guardWalk) startFlow(n *node.Node) {
 		update = strings.Replace(update, `}]`, fmt.Sprintf(`},{"component":"nic:NIC.1","url":"nfs://h/nic-%d.bin","version":"%[1]d"}]`, w.updates), 1)
 	case 0:
 		update = fmt.Sprintf(`{"interface":"management","step":"update_firmware","args":{"firmware_images":[{"url":"nfs://h/bios-%d.bin"}]}}`, w.updates)
+	}
+	if !strings.Contains(update, `"bmc"`) && w.random.IntN(3) == 0 {
+		update = strings.Replace(update, `"url"`, `"shut_down_first":true,"url"`, 1)
 	}
 	steps := fmt.Sprintf(`[%s,{"interface":"power","step":%q}],"disable_ramdisk":%s`, update, w.pick("reboot", "power_off"), w.pick("true", "false"))
 	deploySteps := `[` + strings.TrimSuffix(updateStep("bios", strconv.Itoa(w.updates)), "}") + `,"priority":` + w.pick("70", "110") + `}]`
@@ -105,7 +112,7 @@ func TestNoBoardIsDestroyed(t *testing.T) { // S17
 	slow.Test(t, "it runs whole conductors")
 	onFakeClock(t, func(t *testing.T) {
 		const rounds = 3
-		machines, moves := slow.Size(22, 11), slow.Size(50, 25)
+		machines, moves := slow.Size(22, 16), slow.Size(50, 25)
 		r := newGuardRig(t, machines, "")
 		var walks []*guardWalk
 		for i := range machines {
@@ -114,6 +121,9 @@ func TestNoBoardIsDestroyed(t *testing.T) { // S17
 			w := &guardWalk{guardRig: r, random: rand.New(rand.NewPCG(1, uint64(i))), i: i, id: r.record(name).UUID}
 			r.want(201, "POST", "ports", fmt.Sprintf(`{"node_uuid":%q,"address":%q}`, w.id, r.bmcs.MAC(i)))
 			r.redfish.BMC(i).SetFault(guardFaults[i%len(guardFaults)])
+			if i%len(guardFaults) >= firstOffFault { // their writes would outlast the test
+				r.redfish.BMC(i).SetFlashTimes(simredfish.FlashTimes{Boot: time.Second})
+			}
 			r.bmcs.BMC(i).SetPower(true)
 			walks = append(walks, w)
 		}

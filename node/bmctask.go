@@ -44,6 +44,9 @@ type BMCTask struct {
 	BootEnded   time.Time // when it stopped showing that; zero = it has not
 	BootUnsure  bool      // the reboot behind Booted has failed, so the machine may or may not have started
 
+	Unreadable   string // the kind of error that the last look has ended with; "" = it has succeeded
+	SwitchFailed bool   // the update's shutdown or start has failed, and is to be tried once more
+
 	Deferred bool      // the flow sends its next image first, so that one reboot serves both
 	Earlier  []BMCTask // the deferred updates before this one, in their order; they have no Earlier themselves
 }

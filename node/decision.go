@@ -95,7 +95,7 @@ type Done struct {
 	Machine      *Identity  // Verify: nil = the BMC was not asked, or has not answered
 	Address      string     // resolved address of the BMC's host name; "" = it has no host name
 	Err          string     // error of the command or of the wait
-	LoginRefused bool       // with Err or ReadErr: the BMC has refused the login
+	LoginRefused bool       // with Err, ReadErr or Poll: the BMC has refused the login
 	Taken        bool       // with Err: the BMC has accepted the command
 	Unknown      bool       // with Err: the command may or may not have been executed
 	Cause        Kind       // with Err: kind of refusal for a waiting requester, "" = Internal
@@ -107,6 +107,7 @@ type Done struct {
 	Learned      *Learned   // RunStep, FollowStep: what the step has found out, nil = nothing
 
 	Poll   time.Duration  // FollowStep, with Task: poll again after this time; 0 = at the next heartbeat
+	Reason string         // with Poll: see Intent.Reason
 	Result map[string]any // CallPassthru
 
 	Unsettled time.Duration // RunStep, with Err: for how long a write to a switch port may still be under way

@@ -30,8 +30,8 @@ func (i *Intent) RebootsForBMC() bool {
 	}
 	st := i.Steps[0]
 	bootsAgent := st.Is("", StepBoot) && st.Args[ForBMCArg] == true
-	rebootsMachine := st.Is(RebootStep.Interface, RebootStep.Step) && !i.Steps[1].Agent
-	return bootsAgent || rebootsMachine
+	switches := st.Is(RebootStep.Interface, RebootStep.Step) || st.ShutsDownForUpdate() || st.StartsForUpdate()
+	return bootsAgent || switches && !i.Steps[1].Agent
 }
 
 // BusyBMC reports whether the current step keeps the machine from being switched by anybody else.

@@ -81,6 +81,17 @@ func (g *Guard) NoteBoot(now time.Time) {
 	g.Record(t)
 }
 
+// NoteFailedSwitch records that a flow's power command for the task has failed, perhaps because the staged work has begun. again says
+// that the task's driver is to repeat it.
+func (g *Guard) NoteFailedSwitch(again bool) {
+	if !g.HasTask() {
+		return
+	}
+	t := *g.Task
+	t.Staged, t.SwitchFailed = false, again
+	g.Record(t)
+}
+
 // DoubtBoot records that the reboot behind the last NoteBoot has failed.
 func (g *Guard) DoubtBoot() {
 	if !g.HasTask() || g.Task.Booted.IsZero() {

@@ -37,7 +37,7 @@ func (i *Intent) Late(now time.Time) bool { return !i.Till.IsZero() && now.After
 // RebootStep is the follow-up by which a driver reboots the machine, or powers it on if it is off.
 var RebootStep = StepSpec{Interface: "power", Step: "reboot"}
 
-// ForBMCArg is the argument of a stepBoot that a driver has asked for.
+// ForBMCArg is the argument of a StepBoot, ShutdownStep or StartStep that a driver has asked for.
 const ForBMCArg = "for_bmc"
 
 // Is reports whether the step has an interface and a name.

@@ -17,6 +17,7 @@ func (t *BMCTask) members() map[string]any {
 		"version_wanted": &t.Wanted, "may_reboot": &t.MayReboot, "asks_reboot": &t.AsksReboot, "asks_restart": &t.AsksRestart,
 		"restart_type": &t.RestartType, "asks_other": &t.AsksOther, "restarted_at": &t.Restarted, "booting": &t.Booting,
 		"boot_ended_at": &t.BootEnded, "boot_unsure": &t.BootUnsure, "deferred": &t.Deferred, "earlier": &t.Earlier,
+		"unreadable": &t.Unreadable, "switch_failed": &t.SwitchFailed,
 	}
 }
 

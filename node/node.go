@@ -233,6 +233,9 @@ type Intent struct {
 	ChildrenOff []string `json:",omitzero"` // UUIDs of the children that were on when the flow switched the machine off
 	Revives     bool     `json:",omitzero"` // they get their power back even if the flow's steps leave the machine off
 
+	Stopped Stopped `json:",omitzero"` // what a firmware update has shut down and not yet started again
+	Reason  string  `json:",omitzero"` // Paused: why the step's last poll has not ended the wait; "" = its driver gives no reason
+
 	Boot *AgentBoot `json:",omitzero"` // fast track: what the flow's agent was booted from; nil = it must not be kept
 
 	Released *Released `json:",omitzero"` // VerbRelease: the operation that is ended

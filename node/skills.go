@@ -96,6 +96,7 @@ type Reach struct {
 	Bridge        string              // of driver_info: its value says how the machine is reached behind the BMC
 	Behind        map[string][]string // by that value: the keys that name the machine there
 	Login         []string            // of driver_info: all keys that locate the BMC and log in to it
+	Access        []string            // of driver_info: the keys that a BMC's new firmware may make wrong, and that say nothing of where it is
 	Properties    []string            // of properties: keys that affect the login
 	ShowsSerial   bool                // the serial number is compared before each command, as the GUID is (I2)
 

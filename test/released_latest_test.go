@@ -35,7 +35,7 @@ func TestFolderOfTheLatestReleaseOpensWholeAndRises(t *testing.T) { // L1
 		return // the release has only recorded its answers
 	}
 	testwait.Until(t, "the countdown", func() bool { return clusterVersion(s)["rises_at"] != nil })
-	assert.Regexp(t, `The cluster version is 2, and rises to 3 at \S+ \S+ UTC; until it rises, you can go back to 0.4.0; not in use yet: the typed form of node records, a choice of drivers for each conductor and the blocking of persons by command\.`,
+	assert.Regexp(t, `The cluster version is 2, and rises to 3 at \S+ \S+ UTC; until it rises, you can go back to 0.4.0; not in use yet: the typed form of node records, a choice of drivers for each conductor, the blocking of persons by command and the update of firmware while a machine is off\.`,
 		must(t, "", "cluster", "members", "--api", s.api))
 	assert.Contains(t, folderFormat(t, folder), `{"format":1}`)
 	key, backups := filepath.Join(folder, "cluster.key"), t.TempDir()

@@ -14,6 +14,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/kvm"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
 	"ferrite/node"
 )
@@ -40,6 +41,7 @@ type Config struct {
 
 	FirmwareSource string        `setting:"redfish.firmware_source"`
 	Firmware       FirmwareStore // nil = the conductor downloads no images
+	ClusterVersion func() clusterversion.Version
 	KVM            kvm.Config
 	Shares         Shares
 	Witness        bmc.Witness // nil = any machine will do
@@ -49,7 +51,10 @@ const defaultPause = 3 * time.Second
 
 // Defaults returns the default settings.
 func Defaults() Config {
-	return config.Defaults(Config{Config: engine.Defaults(), Pause: defaultPause, SensorTime: defaultSensorTime, KVM: kvm.Config{Linger: 10 * time.Second}})
+	return config.Defaults(Config{
+		Config: engine.Defaults(), Pause: defaultPause, SensorTime: defaultSensorTime, KVM: kvm.Config{Linger: 10 * time.Second},
+		ClusterVersion: func() clusterversion.Version { return clusterversion.Newest },
+	})
 }
 
 // Validate reports an invalid setting.

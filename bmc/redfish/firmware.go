@@ -49,7 +49,7 @@ func (m *machine) updateFirmware(args object) (*node.Learned, error) {
 		wait, _ := waitTime(images[i].wait)
 		e := update.Entry{
 			Component: strings.TrimSpace(setting.Text("component")), Wanted: strings.TrimSpace(setting.Text(argVersion)),
-			Accepted: setting.Texts(argAccepted), Pauses: wait > 0, Request: images[i].request,
+			Accepted: setting.Texts(argAccepted), Pauses: wait > 0, WhileOff: m.sendsWhileOff(images[i]), Request: images[i].request,
 		}
 		entries[i] = e
 		if e.Wanted != "" {
@@ -68,7 +68,7 @@ func (m *machine) updateFirmware(args object) (*node.Learned, error) {
 	mayReboot := spec("firmware.update", args).Restarts()
 	planned, carried := update.Order(entries, func(component string) string { return running[component] })
 	for _, p := range planned {
-		e, flash := entries[p.Index], images[p.Index].args()
+		e, flash := entries[p.Index], m.flashArgs(images[p.Index])
 		maps.Copy(flash, object{"component": e.Component, argVersion: e.Wanted, argMore: p.More, argMayReboot: mayReboot})
 		flashes, needed = append(flashes, spec("firmware.flash_image", flash)), append(needed, images[p.Index])
 	}
@@ -94,7 +94,7 @@ func flashStep(kind string) func(*machine, object) (*node.Learned, error) {
 // flash sends an update. It returns the versions before it, its task, and the follow-ups that see the task to the end.
 // The machine is never rebooted while the task runs, because the BMC may be writing the flash.
 func (m *machine) flash(kind string, args object) (*node.Learned, error) {
-	image, err := m.parseImage("the step", node.Without(args, argMore, argMayReboot))
+	image, err := m.parseImage("the step", node.Without(args, argMore, argMayReboot, argOff))
 	if err != nil {
 		return nil, err
 	}
@@ -110,12 +110,21 @@ func (m *machine) flash(kind string, args object) (*node.Learned, error) {
 	if t.Before, err = m.version(t.Component); err != nil {
 		return nil, err
 	}
-	if update.Runs(t.Before, t.Wanted) { // an earlier image, or an earlier try, has brought it
-		return withoutImage(t), nil
+	wasShutDown := args.Bool(argOff)
+	switch {
+	case update.Runs(t.Before, t.Wanted) && !wasShutDown: // an earlier image, or an earlier try, has brought it
+		return m.withoutImage(t), nil
+	case image.asksShutdown() && !wasShutDown:
+		return then(node.ShutdownStep, spec(kind+".flash_image", node.With(args, argOff, true))), nil
+	case wasShutDown && m.system.Text("PowerState") != "Off":
+		return nil, m.badArgument("No firmware was sent to node %s: its machine was shut down for that, and runs again. Find out what has started it.", m.node.UUID)
 	}
-	answer, err := m.sender().send(image, t.Component)
+	var note string
+	s := m.sender()
+	s.note = func(text string) { note = text }
+	answer, err := s.send(image, t.Component)
 	if refused := resource.Status(err) != 0 && !engine.Describe(err).Unknown; refused && len(t.Earlier) > 0 { // it may take one image for each boot
-		l := withoutImage(t)
+		l := m.withoutImage(t)
 		l.Then = append(l.Then, spec(kind+".flash_image", args))
 		return l, nil
 	}
@@ -131,14 +140,15 @@ func (m *machine) flash(kind string, args object) (*node.Learned, error) {
 		about["url"], about["checksum"] = image.url, image.checksum
 	}
 	l := keep(t)
-	l.Firmware, l.Then = before, firstSteps(t, about, args.Bool(argMore), m.quiet)
+	l.Firmware, l.Then = before, m.firstSteps(t, about, args)
+	l.Note, l.Internal = note, noteBMCUpdate(t.Component)
 	return l, nil
 }
 
 // awaitVersion checks the result of an update, and then turns to the one that was deferred for it.
 func (m *machine) awaitVersion(args object) (*node.Learned, error) {
 	if wait, _ := waitTime(args["wait"]); waited(m.node).Seconds() < float64(wait) {
-		return nil, errPending
+		return nil, pendingError("the pause that the request asks for is still pending")
 	}
 	t, _ := m.node.BMCTask()
 	t.Step, t.Component, t.Before = cmp.Or(t.Step, "firmware.await_version"), args.Text("component"), args.Text("before")
@@ -147,7 +157,7 @@ func (m *machine) awaitVersion(args object) (*node.Learned, error) {
 		err = outcome(m.node, d, "Firmware update failed for node "+m.node.UUID+": ")
 	}
 	l := keep(t)
-	l.Then = afterReset(d, t, "await_version", args)
+	l.Then = m.afterReset(d, t, "await_version", args)
 	if err != nil || l.Then != nil {
 		return l, err
 	}

@@ -52,6 +52,9 @@ func (c *imageCheck) check(entry object, named bool) error {
 	if err != nil {
 		return err
 	}
+	if image.asksShutdown() && c.node.DisablePowerOff {
+		return errors.New("has shut_down_first, and the node has disable_power_off: leave one of them out")
+	}
 	want := delivery.Image{Options: image.options, Cached: image.downloadable()}
 	if image.source != sourceUpload {
 		want.URL = image.url

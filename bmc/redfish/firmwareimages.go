@@ -31,7 +31,7 @@ func (m *machine) updateImages(args object) (*node.Learned, error) {
 		if err != nil {
 			return nil, err
 		}
-		images, flashes = append(images, image), append(flashes, spec("management.flash_image", image.args()))
+		images, flashes = append(images, image), append(flashes, spec("management.flash_image", m.flashArgs(image)))
 	}
 	return then(append(fetchSteps("management", images), flashes...)...), nil
 }

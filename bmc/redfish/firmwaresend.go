@@ -31,6 +31,7 @@ type sender struct {
 	adapters  func() ([]object, error)
 	component func(name string) (node.Component, error)
 	post      func(target string, body any) (engine.Response, error)
+	note      func(text string)                            // for the node's history
 	upload    func(engine.Upload) (engine.Response, error) // it passes no layer that repeats requests (S12)
 }
 
@@ -49,10 +50,13 @@ func (m *machine) sender() sender {
 // name is what errors call it.
 func (s sender) prepare(name string, image firmwareImage, component string) (firmwareImage, error) {
 	r, err := s.request(name, image, component)
-	if err == nil && r.Uploads() {
+	if err == nil && r.Uploads() && r.Otherwise == nil {
 		image.source = sourceUpload
 	}
-	image.request = fmt.Sprint(image.url, image.checksum, r.Way, r.Parameters["Targets"], image.options.Parameters)
+	if image.shutDownFirst == nil {
+		image.shutDownFirst = new(r.ShutDownFirst)
+	}
+	image.request = fmt.Sprint(image.url, image.checksum, r.Way, r.Parameters["Targets"], r.Parameters["UpdateComponent"], image.options.Parameters)
 	return image, err
 }
 
@@ -67,6 +71,11 @@ func (s sender) send(image firmwareImage, component string) (none engine.Respons
 		return s.post(r.Path, r.Parameters)
 	}
 	file, err := s.store.OpenFirmware(s.ctx, image.url, image.checksum)
+	mayBeFetched := r.Otherwise != nil && !image.fetched() // an image with a checksum may have failed for that
+	if err != nil && mayBeFetched && s.ctx.Err() == nil {  // perhaps only the BMC can reach it
+		s.note("The conductor could not download the image, so the BMC fetches it, without the vendor's options that keep its settings.")
+		return s.post(r.Otherwise.Path, r.Otherwise.Parameters)
+	}
 	if err != nil {
 		return none, s.refuse("the image %s was not uploaded: %v", node.MaskURLs(image.url), err)
 	}
@@ -111,9 +120,8 @@ func (s sender) request(name string, image firmwareImage, component string) (r d
 		want.URL = ""
 	}
 	r, err = delivery.Choose(b, want)
-	needsEntry := node.IsInventoryName(component) || r.Way == node.MultipartPush && component != "" // finding it may take many requests
-	if err == nil && needsEntry {
-		if want.Entry, err = s.entry(want); err != nil {
+	if r.Path != "" && delivery.NeedsEntry(b, component, r) {
+		if want.Entry, err = s.entry(want, r); err != nil {
 			return r, s.refuse("%s %v", name, err)
 		}
 		r, err = delivery.Choose(b, want)
@@ -140,17 +148,28 @@ func (s sender) describe() (delivery.BMC, error) {
 	systems, err := s.Optional(root.Link("Systems"))
 	manager, _ := s.Optional(b.Manager) // a reseller's machine may name the maker of its board only there
 	b.OtherSystems, b.Vendor = len(systems.Links("Members")) > 1, slices.Concat(b.Vendor, words(root.Text("Product")+" "+manager.Text("Manufacturer")))
-	b.ActionInfo, _ = s.Optional(delivery.ActionInfoPath(b.Service)) // without it, the BMC decides
+	if strings.EqualFold(manager.Text("Model"), "OpenBMC") {
+		b.Vendor = append(b.Vendor, "openbmc")
+	}
+	var unread error
+	b.ActionInfo, unread = s.Optional(delivery.ActionInfoPath(b.Service))
+	if busy(unread) { // after any other failure, the BMC decides
+		return b, unread
+	}
 	return b, err
 }
 
 // entry returns the path of a component in the firmware inventory; "" = it has none that the BMC can update.
-func (s sender) entry(image delivery.Image) (string, error) {
+func (s sender) entry(image delivery.Image, without delivery.Request) (string, error) {
+	if node.IsNIC(image.Component) { // the inventory has other names for adapters
+		return "", nil
+	}
 	c, err := s.component(image.Component)
-	switch listed := node.IsInventoryName(image.Component); {
+	unnamed := err != nil && !without.Uploads() && without.Parameters["Targets"] == nil // such a BMC may take the image for its own
+	switch required := node.IsInventoryName(image.Component) || unnamed && image.Targets == nil; {
 	case c.Name != "" && !c.ReadOnly:
 		return c.URI, nil
-	case !listed, c.ReadOnly && image.Targets != nil:
+	case !required, c.ReadOnly && image.Targets != nil:
 		return "", nil
 	case c.ReadOnly:
 		return "", readOnly(image.Component)

@@ -17,6 +17,7 @@ import (
 
 	"ferrite/bmc/redfish/internal/delivery"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/internal/clusterversion"
 	"ferrite/node"
 )
 
@@ -38,7 +39,7 @@ const (
 )
 
 var (
-	errDownloading = fmt.Errorf("the download of the image is %w", errPending)
+	errDownloading = error(pendingError("the download of the image is still pending"))
 	hexChecksum    = regexp.MustCompile(`^(|[0-9a-f]{32}|[0-9a-f]{40}|[0-9a-f]{64}|[0-9a-f]{128})$`)
 )
 
@@ -46,11 +47,14 @@ var (
 type firmwareImage struct {
 	url, checksum, source, wait string
 	options                     delivery.Options
+	shutDownFirst               *bool  // nil = the BMC's habit decides; sender.prepare sets it
 	request                     string // see update.Entry; sender.prepare sets it
 }
 
 // fetched reports whether the conductor downloads the image.
 func (f firmwareImage) fetched() bool { return f.source != sourceHTTP || f.checksum != "" }
+
+func (f firmwareImage) asksShutdown() bool { return f.shutDownFirst != nil && *f.shutDownFirst }
 
 // downloadable reports whether the conductor could.
 func (f firmwareImage) downloadable() bool {
@@ -69,8 +73,8 @@ func readImage(entry object, source string) (f firmwareImage, err error) {
 		source: cmp.Or(resource.Text(entry["source"]), source), wait: resource.Text(entry["wait"]),
 	}
 	for _, key := range slices.Sorted(maps.Keys(entry)) { // a misspelt checksum would leave the image unverified
-		if !slices.Contains(append(strings.Fields(imageArguments), "component", argVersion, argAccepted), key) {
-			return f, fmt.Errorf("has the unknown key %.40q: wanted url, version, also_accept, checksum, source, wait, targets or parameters", key)
+		if !slices.Contains(append(strings.Fields(imageArguments), "component", argVersion, argAccepted, node.ShutDownFirstKey), key) {
+			return f, fmt.Errorf("has the unknown key %.40q: wanted url, version, also_accept, checksum, source, wait, targets, parameters or shut_down_first", key)
 		}
 	}
 	u, err := url.Parse(f.url)
@@ -79,7 +83,14 @@ func readImage(entry object, source string) (f firmwareImage, err error) {
 	_, textVersion := entry[argVersion].(string)
 	accepted, _ := entry[argAccepted].([]any)
 	validAccepted := textVersion && len(accepted) > 0 && !slices.ContainsFunc(accepted, isNoText)
+	if first, isBool := entry[node.ShutDownFirstKey].(bool); isBool {
+		f.shutDownFirst = &first
+	}
 	switch {
+	case entry[node.ShutDownFirstKey] != nil && f.shutDownFirst == nil:
+		return f, errors.New("needs true or false for shut_down_first")
+	case f.asksShutdown() && strings.TrimSpace(resource.Text(entry["component"])) == "bmc":
+		return f, errors.New("has shut_down_first, but an update of the BMC leaves the machine running: switch it off yourself")
 	case entry[argAccepted] != nil && !validAccepted:
 		return f, errors.New("has also_accept, which needs a version, and a list of further ones in quotes")
 	case entry[argVersion] != nil && !textVersion: // as a number, 2.10 would be 2.1
@@ -118,6 +129,8 @@ func (m *machine) parseImage(name string, entry object) (firmwareImage, error) {
 		return f, m.badArgument("a firmware update needs a wait state: clean or service the child itself")
 	case err != nil:
 		return f, m.badArgument("%s %v", name, err)
+	case f.asksShutdown() && !m.switchesInSteps():
+		return f, m.badArgument("%s has shut_down_first, which needs cluster version %d and a node without disable_power_off", name, clusterversion.UpdateWhileOff.Needs)
 	case f.fetched() && m.cfg.Firmware == nil:
 		return f, m.badArgument("%s: the conductor has no image cache", name)
 	default:

@@ -4,9 +4,11 @@
 package redfish
 
 import (
+	"slices"
 	"strconv"
 
 	"ferrite/bmc/redfish/internal/update"
+	"ferrite/internal/clusterversion"
 	"ferrite/node"
 )
 
@@ -18,6 +20,7 @@ const (
 	argAccepted  = "also_accept" // see update.Entry.Accepted
 	argMayReboot = "may_reboot"  // see node.BMCTask.MayReboot
 	argMore      = "more"        // see update.State.More
+	argOff       = "off"         // the machine has been shut down for the update
 )
 
 // Arguments without a meaning, which the waits of an update have if 0.3.0 or 0.4.0 has stored them.
@@ -26,21 +29,60 @@ const (
 	oldArgRules = "needs_update_rules"
 )
 
-// firstSteps returns the follow-ups of an image that the BMC has accepted. about has the arguments of its waits for the task.
-func firstSteps(t node.BMCTask, about object, more bool, quiet int) (steps []node.StepSpec) {
+// switchesInSteps reports whether an update may keep its machine off between two steps. Release 0.4.0 would take the first for a user's
+// power_off, and cut the power without a shutdown.
+func (m *machine) switchesInSteps() bool {
+	return m.cfg.ClusterVersion().Has(clusterversion.UpdateWhileOff) && !m.node.DisablePowerOff
+}
+
+// sendsWhileOff reports whether the machine is shut down before a prepared image is sent.
+func (m *machine) sendsWhileOff(image firmwareImage) bool {
+	return image.asksShutdown() && m.switchesInSteps()
+}
+
+// flashArgs returns the arguments of the step that sends a prepared image.
+func (m *machine) flashArgs(image firmwareImage) object {
+	args := image.args()
+	if m.sendsWhileOff(image) {
+		args[node.ShutDownFirstKey] = true
+	}
+	return args
+}
+
+// firstSteps returns the follow-ups of an image that the BMC has accepted from the step with the arguments sent. about has the
+// arguments of its waits for the task.
+func (m *machine) firstSteps(t node.BMCTask, about, sent object) (steps []node.StepSpec) {
 	staging := spec(t.Interface()+".await_task", waitArgs(t, about))
-	switch staging.Args["staged"] = true; {
+	staging.Args["staged"] = true
+	switch {
 	case t.Component == "bmc":
 		steps = untilVerified(t, about)
-	case more: // Staging decides whether the reboot follows
+	case sent.Bool(argOff):
+		steps = slices.Concat(untilStarted(t, about), untilVerified(t, about))
+	case sent.Bool(argMore): // Staging decides whether the reboot follows
 		staging.Args[argMore], steps = true, []node.StepSpec{staging}
 	default:
-		steps = append([]node.StepSpec{staging, node.RebootStep}, untilVerified(t, about)...)
+		steps = slices.Concat([]node.StepSpec{staging}, m.rebootSteps(t, about), untilVerified(t, about))
 	}
-	if quiet > 0 {
-		steps[0].Args["quiet"] = strconv.Itoa(quiet)
+	if m.quiet > 0 {
+		steps[0].Args["quiet"] = strconv.Itoa(m.quiet)
 	}
 	return steps
+}
+
+// rebootSteps returns the steps that reboot the machine for a task.
+func (m *machine) rebootSteps(t node.BMCTask, about object) []node.StepSpec {
+	if !m.switchesInSteps() {
+		return []node.StepSpec{node.RebootStep}
+	}
+	return append([]node.StepSpec{node.ShutdownStep}, untilStarted(t, about)...)
+}
+
+// untilStarted returns the step of the phase Off, and the start after it.
+func untilStarted(t node.BMCTask, about object) []node.StepSpec {
+	off := spec(t.Interface()+".await_task", waitArgs(t, about))
+	off.Args[argOff] = true
+	return []node.StepSpec{off, node.StartStep}
 }
 
 func waitArgs(t node.BMCTask, about object) object {
@@ -63,16 +105,25 @@ func untilVerified(t node.BMCTask, about object) []node.StepSpec {
 }
 
 // afterReset returns the steps of a decision's reset, followed by the step that has decided on it.
-func afterReset(d update.Decision, t node.BMCTask, step string, args object) []node.StepSpec {
+func (m *machine) afterReset(d update.Decision, t node.BMCTask, step string, args object) []node.StepSpec {
 	again := spec(t.Interface()+"."+step, node.Without(args, "quiet", "wait"))
 	switch d.Action {
 	case update.Reboot:
-		return []node.StepSpec{node.RebootStep, again}
+		return append(m.rebootSteps(t, args), again)
+	case update.ShutDown:
+		return []node.StepSpec{lastTry(node.ShutdownStep), again}
+	case update.Start:
+		return []node.StepSpec{lastTry(node.StartStep), again}
 	case update.Restart:
 		return []node.StepSpec{spec(t.Interface()+".restart_bmc", nil), again}
 	default:
 		return nil
 	}
+}
+
+func lastTry(st node.StepSpec) node.StepSpec {
+	st.Args = node.With(st.Args, node.LastTryArg, true)
+	return st
 }
 
 // checkSteps returns the step that checks the versions of components whose image was sent for another one, if there are any.
@@ -88,12 +139,12 @@ func checkSteps(carried map[string]string) []node.StepSpec {
 }
 
 // withoutImage ends a step that has sent nothing. Updates that were deferred for it get their reboot now.
-func withoutImage(t node.BMCTask) *node.Learned {
+func (m *machine) withoutImage(t node.BMCTask) *node.Learned {
 	previous, deferred := t.Previous()
 	if !deferred {
 		return &node.Learned{}
 	}
 	l := keep(previous)
-	l.Then = append([]node.StepSpec{node.RebootStep}, untilVerified(previous, nil)...)
+	l.Then = append(m.rebootSteps(previous, nil), untilVerified(previous, nil)...)
 	return l
 }

@@ -21,6 +21,7 @@ func skills(dell bool) *node.Skills {
 			Address: "redfish_address", URL: true, DefaultPort: "443", System: "redfish_system_id",
 			FirstSystems: []string{"1", "system", "system.embedded.1", "self", "host"},
 			Login:        []string{"redfish_address", "redfish_username", "redfish_password", "redfish_auth_type"},
+			Access:       []string{"redfish_username", "redfish_password", "redfish_auth_type", "redfish_verify_ca"},
 			Keys:         properties, Check: checkInfo,
 		},
 	}

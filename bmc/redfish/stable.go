@@ -33,8 +33,11 @@ func stableCounts(args object) (answers, outages float64) {
 // awaitStable counts one answer of system, manager and chassis.
 func (m *machine) awaitStable(args object) (*node.Learned, error) {
 	t, _ := m.node.BMCTask()
-	if early := m.within(stableInterval) && waited(m.node) < m.cfg.PollInterval; early || m.work().StillBoots(t) {
-		return nil, errPending
+	if m.work().StillBoots(t) {
+		return nil, pendingError("the end of the machine's boot is still pending")
+	}
+	if m.within(stableInterval) && waited(m.node) < m.cfg.PollInterval {
+		return nil, pendingError("the BMC must answer several times in a row, and its next answer is still pending")
 	}
 	if _, err := m.chassis(); err != nil {
 		return nil, err

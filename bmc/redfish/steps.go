@@ -35,8 +35,9 @@ type step struct {
 
 const (
 	imageArguments = "url checksum source wait targets parameters"
-	flashArguments = "component " + argVersion + " " + argMore + " " + argMayReboot + " " + imageArguments
-	awaitArguments = "task staged firmware quiet url checksum " + argMore + " " + oldArgRules + " " + oldArgGuard
+	flashArguments = "component " + argVersion + " " + argMore + " " + argMayReboot + " " + sendArguments
+	sendArguments  = node.ShutDownFirstKey + " " + argOff + " " + imageArguments
+	awaitArguments = "task staged firmware quiet url checksum " + argMore + " " + argOff + " " + oldArgRules + " " + oldArgGuard
 )
 
 var steps = []step{
@@ -51,6 +52,7 @@ var steps = []step{
 
 	{name: "firmware.update", acts: gate.Flashes, arguments: "settings", downloads: "settings", check: checkImages("settings", true), run: (*machine).updateFirmware, once: true},
 	{name: "firmware.fetch_image", acts: gate.Reads, arguments: imageArguments, run: (*machine).fetchImage, waits: true},
+	{name: "firmware.await_ready", acts: gate.Reads, run: (*machine).awaitReady, waits: true},
 	{name: "firmware.flash_image", acts: gate.Flashes, arguments: flashArguments, run: flashStep("firmware"), once: true, internal: true},
 	{name: "firmware.await_task", acts: gate.Reads, arguments: awaitArguments, run: (*machine).awaitTask, waits: true, flashing: true, internal: true},
 	{name: "firmware.await_version", acts: gate.Reads, arguments: "component before wait " + oldArgRules, run: (*machine).awaitVersion, waits: true, internal: true},
@@ -76,7 +78,8 @@ var steps = []step{
 	{name: "management.verify_bmc_clock", acts: gate.Reads, run: (*machine).verifyClock},
 	{name: "management.update_firmware", acts: gate.Flashes, arguments: "firmware_images", downloads: "firmware_images", check: checkImages("firmware_images", false), run: (*machine).updateImages},
 	{name: "management.fetch_image", acts: gate.Reads, arguments: imageArguments, run: (*machine).fetchImage, waits: true},
-	{name: "management.flash_image", acts: gate.Flashes, arguments: imageArguments, run: flashStep("management"), once: true, internal: true},
+	{name: "management.await_ready", acts: gate.Reads, run: (*machine).awaitReady, waits: true},
+	{name: "management.flash_image", acts: gate.Flashes, arguments: sendArguments, run: flashStep("management"), once: true, internal: true},
 	{name: "management.await_task", acts: gate.Reads, arguments: awaitArguments, run: (*machine).awaitTask, waits: true, flashing: true, internal: true},
 	{name: "management.restart_bmc", acts: gate.ResetsBMC, run: restartForUpdate, resets: true, internal: true},
 	{name: "management.await_firmware", acts: gate.Reads, arguments: "quiet", run: (*machine).cacheFirmware, waits: true, internal: true},
@@ -148,6 +151,12 @@ func (d driver) RunStep(ctx context.Context, c bmc.StepCall) (r bmc.StepResult, 
 		defer cancel()
 	}
 	err = d.call(ctx, c.Node, s.name, c.Permit, func(m *machine) (err error) { r.Learned, err = s.run(m, c.Step.Args); return err })
+	if s.acts != gate.Flashes {
+		return r, err
+	}
+	if later := d.cfg.whenReady(c.Node, c.Step, err); later != nil {
+		return bmc.StepResult{Learned: then(later...)}, nil
+	}
 	return r, err
 }
 
@@ -166,7 +175,7 @@ func (d driver) FollowStep(ctx context.Context, n *node.Node, st node.StepSpec, 
 		return r, err
 	}
 	if quiet, _ := waitTime(st.Args["quiet"]); waited(n).Seconds() < float64(quiet) {
-		err = errPending
+		err = pendingError("the time for which the BMC is left alone is still pending")
 	} else {
 		r.Learned, err = query(ctx, d, n, s.name, func(m *machine) (*node.Learned, error) { return s.run(m, st.Args) })
 	}
@@ -181,12 +190,14 @@ func (d driver) FollowStep(ctx context.Context, n *node.Node, st node.StepSpec, 
 	case waited(n) > d.cfg.TaskTimeout:
 		return r, fmt.Errorf("no end within %s: %w", d.cfg.TaskTimeout, err)
 	case errors.Is(err, errDownloading): // the poll itself waits, and the cache reports a failure only briefly
-		return bmc.StepResult{Task: task, Poll: time.Millisecond}, nil
+		return bmc.StepResult{Task: task, Poll: time.Millisecond, Reason: reasonOf(err)}, nil
 	default:
 		if !errors.Is(err, errPending) {
 			r.Learned = unanswered(n, err)
 		}
-		return bmc.StepResult{Task: task, Learned: r.Learned, Poll: min(time.Second+waited(n)/4, max(d.cfg.PollInterval, time.Second))}, nil
+		r.Task, r.Poll = task, min(time.Second+waited(n)/4, max(d.cfg.PollInterval, time.Second))
+		r.Reason, r.LoginRefused = reasonOf(err), errors.Is(err, bmc.ErrLogin)
+		return r, nil
 	}
 }
 

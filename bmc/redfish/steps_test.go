@@ -29,7 +29,11 @@ func (r *rig) flow(name, args string) (l *node.Learned, _ error) {
 	defer func() { r.n.Guard.Forget() }()
 	for todo := []node.StepSpec{spec(name, parse(args))}; len(todo) > 0; {
 		st := todo[0]
-		if todo = todo[1:]; st.Step == node.RebootStep.Step {
+		if todo = todo[1:]; st.ShutsDownForUpdate() {
+			r.host.SetPower(false)
+			continue
+		}
+		if st.Step == node.RebootStep.Step || st.StartsForUpdate() {
 			r.host.SetPower(false)
 			r.host.SetPower(true)
 			if task, ok := r.n.BMCTask(); ok {

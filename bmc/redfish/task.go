@@ -4,6 +4,7 @@
 package redfish
 
 import (
+	"errors"
 	"net/http"
 	"time"
 
@@ -58,15 +59,19 @@ func taskFor(n *node.Node, args object) node.BMCTask {
 	return t
 }
 
-// awaitTask waits for the end of a task and of the job that continues it, or with "staged" until it waits for a reboot.
+// awaitTask waits for the end of a task and of the job that continues it, or with "staged" until it waits for a reboot, or with
+// argOff until the machine may be started.
 func (m *machine) awaitTask(args object) (*node.Learned, error) {
 	if resource.Path(args.Text("task")) == "" {
 		return nil, nil
 	}
 	t := taskFor(m.node, args)
-	state, subject := update.State{Phase: update.Writing, Task: &t, More: args.Bool(argMore)}, taskFailed
-	if args.Bool("staged") {
+	state, subject := update.State{Phase: update.Writing, Task: &t, Waited: m.waited, More: args.Bool(argMore)}, taskFailed
+	switch {
+	case args.Bool("staged"):
 		state.Phase = update.Staging
+	case args.Bool(argOff):
+		state.Phase = update.Off
 	}
 	state.Aborted = m.node.Paused != nil && m.node.Paused.Stop
 	if image := args.Text("firmware"); image != "" {
@@ -80,9 +85,9 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 		return nil, err
 	}
 	l := keep(t)
-	l.Then = afterReset(d, t, "await_task", args)
+	l.Then = m.afterReset(d, t, "await_task", args)
 	if d.Action == update.Proceed && state.More {
-		l.Then = append([]node.StepSpec{node.RebootStep}, untilVerified(t, args)...)
+		l.Then = append(m.rebootSteps(t, args), untilVerified(t, args)...)
 	}
 	return l, err
 }
@@ -95,6 +100,19 @@ type pendingError string
 func (e pendingError) Error() string { return string(e) }
 
 func (pendingError) Unwrap() error { return errPending }
+
+// reasonOf says why a poll that has returned err has not ended its wait; "" = that is not known.
+func reasonOf(err error) string {
+	pending, hasReason := errors.AsType[pendingError](err)
+	switch {
+	case hasReason:
+		return string(pending)
+	case errors.Is(err, errPending):
+		return ""
+	default:
+		return update.Trouble(err)
+	}
+}
 
 // outcome returns the error that a decision means for a step. Only the kind Internal says that nothing is written any more.
 func outcome(n *node.Node, d update.Decision, subject string) error {

@@ -55,6 +55,9 @@ var errWriting = errors.New("the power was not cut, because the BMC may be writi
 func (m *machine) mayCut(a bmc.Action) error {
 	t, known := m.node.BMCTask()
 	_, kept := m.node.KeptBMCTask()
+	if i := m.node.Intent; !known && i.RebootsForBMC() && i.Steps[0].ShutsDownForUpdate() { // it has sent nothing yet, but others may have
+		t, known = node.BMCTask{Step: "firmware.update", Ended: true}, true
+	}
 	ownReboot := !kept && !update.Flashes(&t) // a flow's own settings and volumes need theirs
 	if !known || a == bmc.On || ownReboot {
 		return nil

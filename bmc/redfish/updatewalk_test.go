@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -35,6 +36,7 @@ type updateWalk struct {
 	effects []node.Effect
 	dies    death
 	died    bool                // in the current phase
+	reasons []string            // that the record has shown for its waits
 	meddle  func(w *updateWalk) // runs before each call; may be nil
 }
 
@@ -77,6 +79,9 @@ func (w *updateWalk) update(step, args string) {
 
 func (w *updateWalk) run() {
 	for len(w.effects) > 0 {
+		if w.n.Paused != nil && !slices.Contains(w.reasons, w.n.Paused.Reason) {
+			w.reasons = append(w.reasons, w.n.Paused.Reason)
+		}
 		if w.meddle != nil {
 			if w.meddle(w); len(w.effects) == 0 {
 				return
@@ -133,8 +138,8 @@ func (w *updateWalk) perform(e node.Effect) node.Done {
 	case node.ResetBMC:
 		err = w.ResetBMC(ctx, w.n, e.Cold, permit)
 	case node.DrivePower:
-		done.State = e.Want
 		done.Already, err = w.drivePower(e)
+		done.State, _ = w.PowerState(ctx, w.n)
 	default:
 	}
 	if err != nil {
@@ -143,7 +148,7 @@ func (w *updateWalk) perform(e node.Effect) node.Done {
 	if verdict, ours := errors.AsType[*node.Error](err); ours {
 		done.Cause = verdict.Kind
 	}
-	done.Task, done.Learned, done.Poll = r.Task, r.Learned, r.Poll
+	done.Task, done.Learned, done.Poll, done.Reason, done.LoginRefused = r.Task, r.Learned, r.Poll, r.Reason, r.LoginRefused
 	return done
 }
 
@@ -159,7 +164,12 @@ func (w *updateWalk) drivePower(e node.Effect) (already bool, _ error) {
 			}
 		}
 	}
-	return false, w.SetPower(w.t.Context(), w.n, map[node.PowerState]bmc.Action{node.PowerOn: bmc.On, node.PowerOff: bmc.Off}[e.Act], permit)
+	err := w.SetPower(w.t.Context(), w.n, map[node.PowerState]bmc.Action{node.PowerOn: bmc.On, node.PowerOff: bmc.Off}[e.Act], permit)
+	if err != nil || reached() {
+		return false, err
+	}
+	time.Sleep(e.Timeout)
+	return false, errors.New("the machine has not reached the state")
 }
 
 // watchFor looks at a task that has outlived its flow, for a time or until the guard ends.

@@ -40,8 +40,9 @@ var (
 	TypedInfo       = Feature{"the typed form of node records", V3}
 	MixedDrivers    = Feature{"a choice of drivers for each conductor", V3}
 	Blocks          = Feature{"the blocking of persons by command", V3}
+	UpdateWhileOff  = Feature{"the update of firmware while a machine is off", V3}
 
-	features = []Feature{LargeValues, TombstoneExpiry, TypedInfo, MixedDrivers, Blocks}
+	features = []Feature{LargeValues, TombstoneExpiry, TypedInfo, MixedDrivers, Blocks, UpdateWhileOff}
 )
 
 // Has reports whether a cluster of this version may use a feature.

@@ -69,6 +69,7 @@ var steps = map[string]string{
 	"firmware.update":            "updating firmware",
 	"management.update_firmware": "updating firmware",
 	"fetch_image":                "downloading the image",
+	"await_ready":                "waiting for the busy BMC",
 	"flash_image":                "sending the firmware to the BMC",
 	"await_task":                 "waiting for the BMC's task",
 	"await_version":              "waiting for the new version",

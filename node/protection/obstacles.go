@@ -101,10 +101,18 @@ func firmwareReason(n *node.Node) string {
 	case stage == gate.Staged || stage == gate.StagedForRestart:
 		return n.BMCBusy()
 	case i != nil && i.UnderWay().Interface == "firmware":
-		return "Firmware is being written. Do not cut the power. " + n.BMCBusy()
+		return "Firmware is being written. Do not cut the power. " + n.BMCBusy() + waitReason(n)
 	default:
-		return "Do not cut the power. " + n.BMCBusy()
+		return "Do not cut the power. " + n.BMCBusy() + waitReason(n)
 	}
+}
+
+// waitReason says why the node's step still waits, after a space; "" = that is not known.
+func waitReason(n *node.Node) string {
+	if n.Paused == nil || n.Paused.Reason == "" {
+		return ""
+	}
+	return " The step waits: " + strings.TrimSuffix(n.Paused.Reason, ".") + "."
 }
 
 // Detail returns what the record says about one of its protections, in sentences.

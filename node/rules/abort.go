@@ -54,6 +54,7 @@ func (s *step) abort(i *node.Intent, how string) error {
 	n.CleanStep, n.DeployStep, n.ServiceStep = nil, nil, nil
 	s.d.Notices[len(s.d.Notices)-1].Node = nil // the notice includes last_error too
 	s.leaveRamdisk(from, i, i.MayBeCut())
+	s.startAfterUpdate(from, i)
 	s.backToInstance()
 	return nil
 }

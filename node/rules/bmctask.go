@@ -123,6 +123,7 @@ func (s *step) trackFlow(i *node.Intent) {
 
 // noteEffect records what an effect is about to do to the BMC's work. It is committed before the effect runs.
 func (s *step) noteEffect(i *node.Intent, e node.Effect) {
+	s.noteShutdown(i)
 	sendsStep := e.Kind == node.RunStep && !e.Again
 	switch {
 	case sendsStep && s.n.RunningFlow() == i && s.beginsBMCTask(i):

@@ -42,6 +42,8 @@ func (s *step) stepDone(m node.Done) (node.Decision, error) {
 		i.Tries++
 		s.history(n.ProvisionState.Flow().History, fmt.Sprintf("step %s.%s has failed and is run again: %s", i.Steps[0].Interface, i.Steps[0].Step, failed), true)
 		return s.proceed()
+	case failed != "" && s.repeatsSwitch(i):
+		s.postponeSwitch(i, failed)
 	case failed != "" && p.Optional:
 		s.history(n.ProvisionState.Flow().History, fmt.Sprintf("phase %q has failed, and is passed over: %s", placeOf(i), failed), true)
 	case failed != "":
@@ -135,6 +137,9 @@ func (s *step) switched(want node.PowerState, m node.Done, failed string) {
 	if !m.Already {
 		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.SwitchedAtKey, s.env.Now.UTC().Format(node.SwitchedAtLayout))
 	}
+	if want == node.PowerOn {
+		n.Intent.Stopped = ""
+	}
 	if want == node.PowerOff {
 		s.forgetAgent()
 	} else if !m.Already {
@@ -208,7 +213,8 @@ func shutsDownFirst(n *node.Node, i *node.Intent) bool {
 	case node.Text(n.DriverInternalInfo[node.AgentURLKey]) != "" && !n.SkipsRamdisk():
 		return false
 	case i.RebootsForBMC():
-		return serves || i.Steps[1].Interface == "firmware" || i.Steps[1].Args["firmware"] != nil
+		updates := i.Steps[0].ShutsDownForUpdate() || i.Steps[1].Interface == "firmware" || i.Steps[1].Args["firmware"] != nil
+		return serves || updates
 	default:
 		return serves && i.FirstBoot() && i.Revived == 0 && slices.ContainsFunc(i.Steps, node.StepSpec.Flashes)
 	}

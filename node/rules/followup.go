@@ -10,17 +10,18 @@ import (
 )
 
 // followUp inserts steps after the current one. Long BMC work thus becomes a series of short steps that the log holds, and a new owner
-// continues with the next. A reboot brings up the agent if one is running or needed next.
+// continues with the next. A reboot or start brings up the agent if one has been running, or is needed next.
 func (s *step) followUp(then []node.StepSpec) {
 	i := s.n.Intent
 	if len(then) == 0 || len(i.Steps) == 0 {
 		return
 	}
 	then, rest := slices.Clone(then), i.Steps[1:]
-	running := node.Text(s.n.DriverInternalInfo[node.AgentURLKey]) != "" && !s.n.SkipsRamdisk()
+	running := s.agentRuns() || i.Stopped == node.StoppedAgent
 	for k, st := range then {
 		needsAgent := i.Agent && (running || agentIsNext(rest))
-		if st.Step == node.RebootStep.Step && needsAgent {
+		boots := st.Step == node.RebootStep.Step || st.StartsForUpdate()
+		if boots && needsAgent {
 			then[k], rest = node.StepSpec{Step: node.StepBoot, Args: map[string]any{node.ForBMCArg: true}}, refreshed(rest)
 		}
 		then[k].Priority = i.Steps[0].Priority

@@ -50,9 +50,10 @@ func (s *step) sameMachine(b *node.Node, kind string) bool {
 func (s *step) mayPowerOffAfter(i *node.Intent) bool { return !i.BusyBMC() && s.n.BMCBusy() == "" }
 
 // mayEndAfterStep reports whether an abort may end a flow after its current step. It waits for the work that the BMC has begun, but
-// not for a reboot that would only begin it.
+// not for a reboot that would only begin it. A machine that is off for the BMC's work is started first.
 func (s *step) mayEndAfterStep(i *node.Intent) bool {
-	return !i.RebootsForBMC() && s.awaitingBMC(i.Steps[1:]) == 0
+	offForTask := i.Stopped != "" && s.n.Guard.HasTask()
+	return !i.RebootsForBMC() && !offForTask && s.awaitingBMC(i.Steps[1:]) == 0
 }
 
 // retriesBoot reports whether a machine that does not come up is switched off and on. A boot that writes firmware takes its time.

@@ -21,6 +21,9 @@ func (s *step) settleBMCTask(i *node.Intent, cause node.Kind) {
 	}
 	t, _ := s.n.BMCTask()
 	done, _ := s.msg.(node.Done)
+	if i.RebootsForBMC() && done.Err != "" {
+		s.n.Guard.NoteFailedSwitch(false)
+	}
 	var proven bool
 	switch _, open := i.CurrentPart(); {
 	case s.beginsBMCTask(i): // the BMC has refused the request, or it was not sent

@@ -193,6 +193,7 @@ func (s *step) failFlow(cause node.Kind, format string, args ...any) (node.Decis
 	s.settleBMCTask(i, cause)
 	s.d.Notices[len(s.d.Notices)-1].Node = nil // the error notice includes last_error too
 	s.leaveRamdisk(from, i, false)
+	s.startAfterUpdate(from, i)
 	return s.commit()
 }
 

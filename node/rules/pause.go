@@ -81,6 +81,7 @@ func (s *step) woken(m node.Done) (node.Decision, error) {
 	}
 	if m.Poll > 0 && s.n.Paused.Waits == node.WaitTask && s.mine(s.n.Owner) {
 		s.noteProgress(m.Learned)
+		s.noteReason(s.n.Paused, m)
 		return s.pollAgain(s.n.Paused, m)
 	}
 	switch p := s.n.Paused; {
@@ -103,6 +104,8 @@ func (s *step) woken(m node.Done) (node.Decision, error) {
 		return s.pollFailed(p, m)
 	case p.InBand() && heardSinceLookup(s.n):
 		p.Sought = time.Time{}
+	case p.Reason != "":
+		s.noteReason(p, node.Done{})
 	}
 	if err := s.goOn(); err != nil {
 		return node.Decision{}, err
@@ -117,7 +120,8 @@ func pausedByMaintenance(n *node.Node) bool {
 	if !n.Maintenance || p == nil {
 		return false
 	}
-	if p.Stop || n.ProvisionState.Flow().Inventory {
+	startsMachine := p.Stopped != "" && p.OnBMC() // it would stay off for the whole maintenance
+	if p.Stop || startsMachine || n.ProvisionState.Flow().Inventory {
 		return false
 	}
 	forAgent := p.Agent && p.Waits != node.WaitPerson

@@ -75,7 +75,7 @@ func (s *step) assign(m node.UpdateNode) {
 func (s *step) patchAllowed(op string, m node.UpdateNode) error {
 	n := s.old
 	onlyInstance := slices.Equal(m.Changed, []string{"instance_uuid"}) && m.Want.InstanceUUID == "" && n.Maintenance
-	exempt := onlyInstance || correctsAddress(n, m)
+	exempt := onlyInstance || correctsAddress(n, m) || correctsAccess(s.env.Facts.Drivers, n, m)
 	if n.TargetProvisionState != "" && !n.ProvisionState.Row().Patch && !exempt {
 		refusal := node.Refuse(op, n, node.Conflict, "Node %s can not be updated while a state transition is in progress.", n.UUID)
 		refusal.InTransition = true

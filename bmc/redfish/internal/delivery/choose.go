@@ -40,6 +40,15 @@ type Request struct {
 	Path       string
 	Parameters object // the body of SimpleUpdate, or the other parts of a multipart push
 	MaxSize    int64  // of an uploaded image; 0 = unknown
+
+	Otherwise     *Request // the SimpleUpdate for an image that the conductor fails to download; nil = there is none
+	ShutDownFirst bool     // such BMCs are known to want the machine off when they get it
+}
+
+// NeedsEntry reports whether a request that was chosen without Image.Entry may differ with it. Finding the entry can take many requests.
+func NeedsEntry(b BMC, component string, r Request) bool {
+	usesEntry := r.Way == node.MultipartPush || len(b.allowed("Targets")) > 0
+	return node.IsInventoryName(component) || usesEntry && component != ""
 }
 
 // Uploads reports whether the request carries the image.
@@ -53,25 +62,37 @@ func ActionInfoPath(service object) string {
 	return resource.Path(service.Text("Actions", "#"+simpleUpdate, "@Redfish.ActionInfo"))
 }
 
-// Choose returns the request for an image. SimpleUpdate comes first, unless the BMC says that it cannot serve this image and an upload can.
+// Choose returns the request for an image.
 func Choose(b BMC, image Image) (Request, error) {
 	h := habitOf(b.Vendor, image.Component)
+	r, err := b.choose(image, h)
+	r.ShutDownFirst = h.shutDownFirst
+	return r, err
+}
+
+// choose takes SimpleUpdate, unless an upload can serve the image and SimpleUpdate cannot, or lacks the vendor's options.
+func (b BMC) choose(image Image, h habit) (Request, error) {
 	upload, noUpload := b.upload(image, h)
 	if b.Service.Action(simpleUpdate) == "" || image.URL == "" {
 		return upload, noUpload
 	}
-	fetch := b.fetch(image, h)
+	fetch, noFetch := b.fetch(image, h)
 	scheme := fetch.Parameters.Text("TransferProtocol")
 	untargeted, canUpload := !b.takes("Targets", ""), noUpload == nil
+	lacksTarget := noFetch != nil || image.needsTarget(h) && fetch.Parameters["Targets"] == nil && fetch.Parameters[componentParameter] == nil
+	keepsSettings := h.parameters["Oem"] != nil && upload.Parameters["Oem"] != nil
 	switch {
 	case image.hasParts(), len(image.Targets) > 0 && untargeted: // a BMC that ignores targets would update more than was asked
 		return upload, noUpload
 	case !canUpload:
-		return fetch, nil
-	case !b.takes("TransferProtocol", scheme), image.needsTarget(h) && fetch.Parameters["Targets"] == nil && upload.Way == node.MultipartPush:
+		return fetch, noFetch
+	case lacksTarget && upload.Way == node.MultipartPush, noFetch == nil && !b.takes("TransferProtocol", scheme):
+		return upload, nil
+	case keepsSettings:
+		upload.Otherwise = &fetch
 		return upload, nil
 	default:
-		return fetch, nil
+		return fetch, noFetch
 	}
 }
 
@@ -90,42 +111,6 @@ func Possible(ways node.UpdateWays, vendor []string, image Image) error {
 	image.Targets = nil // only the BMC can judge them
 	_, err := Choose(BMC{Service: service, Vendor: vendor}, image)
 	return err
-}
-
-// needsTarget reports whether the image is for one entry of the firmware inventory, of which a machine may have many alike.
-func (i Image) needsTarget(h habit) bool {
-	return node.IsInventoryName(i.Component) && i.Targets == nil && i.Entry != "" && h.targets != ""
-}
-
-func (b BMC) fetch(image Image, h habit) Request {
-	scheme, _, _ := strings.Cut(image.URL, ":")
-	body := merged(nil, image.Parameters)
-	body["ImageURI"], body["TransferProtocol"] = image.URL, strings.ToUpper(scheme)
-	switch {
-	case len(image.Targets) > 0:
-		body["Targets"] = image.Targets
-	case image.Targets != nil:
-	case image.needsTarget(h):
-		if b.takes("Targets", image.Entry) {
-			body["Targets"] = []string{image.Entry}
-		}
-	case b.OtherSystems && image.Component != "bmc" && b.takes("Targets", ""): // a BMC is no part of a system
-		body["Targets"] = []string{b.System}
-	}
-	return Request{Way: node.SimpleUpdate, Path: b.Service.Action(simpleUpdate), Parameters: body}
-}
-
-// takes reports whether SimpleUpdate has a parameter, and allows a value unless that is empty. What the BMC does not say counts as yes.
-func (b BMC) takes(name, value string) bool {
-	allowed := b.Service.Texts("Actions", "#"+simpleUpdate, name+"@Redfish.AllowableValues")
-	if listed := b.ActionInfo.Objects("Parameters"); listed != nil {
-		i := slices.IndexFunc(listed, func(p object) bool { return p.Text("Name") == name })
-		if i < 0 {
-			return name != "Targets" // the protocol also follows from the URL
-		}
-		allowed = append(allowed, listed[i].Texts("AllowableValues")...)
-	}
-	return value == "" || len(allowed) == 0 || slices.ContainsFunc(allowed, func(a string) bool { return strings.EqualFold(a, value) })
 }
 
 func (b BMC) upload(image Image, h habit) (r Request, _ error) {
@@ -169,9 +154,15 @@ func (b BMC) targets(image Image, h habit) []string {
 	if image.Targets != nil {
 		return image.Targets
 	}
-	own := strings.NewReplacer(ownEntry, image.Entry, ownManager, b.Manager, ownBIOS, strings.TrimSuffix(b.System, "/")+"/Bios")
-	targets := strings.Fields(own.Replace(h.targets))
+	targets := b.paths(h.targets, image)
 	return targets[:min(len(targets), 1)]
+}
+
+// paths returns those of a habit's targets that the machine has.
+func (b BMC) paths(targets string, image Image) []string {
+	bios := strings.TrimSuffix(b.System, "/") + "/Bios"
+	own := strings.NewReplacer(ownEntry, image.Entry, ownManager, b.Manager, ownBIOS, bios, ownSystem, b.System)
+	return strings.Fields(own.Replace(targets))
 }
 
 // checkRaw checks a push to HttpPushUri. It has no parameters, and its targets are a setting of the BMC that all clients share.

@@ -30,11 +30,13 @@ func TestChoose(t *testing.T) {
 		raw      = `"HttpPushUri":"/raw"`
 		both     = simple + "," + form
 		noTarget = `"Parameters":[{"Name":"ImageURI"}]`
+		cray     = `"Parameters":[{"Name":"Targets","AllowableValues":["/other","/e"]}]`
+		gigabyte = `"Parameters":[{"Name":"UpdateComponent","AllowableValues":["BMC","BIOS","MB_CPLD"]}]`
 		fetched  = `/simple {"ImageURI":"http://h/i",`
 	)
 	for name, c := range map[string]struct {
 		service, info, vendor, component, entry, options string
-		noCopy, noURL                                    bool
+		noCopy, noURL, shared                            bool
 		want                                             string
 	}{
 		"SimpleUpdate comes first": {service: both + "," + raw, entry: "/e", want: fetched + `"TransferProtocol":"HTTP"}`},
@@ -55,6 +57,17 @@ func TestChoose(t *testing.T) {
 		"targets would be ignored":  {service: simple, info: noTarget, options: `"targets":["/t"]`, want: "cannot carry this request"},
 		"no targets":                {service: form, entry: "/e", options: `"targets":[]`, want: `/form {}`},
 		"a part of its own":         {service: both, options: `"parameters":{"OemParameters":{}}`, want: `/form {"OemParameters":{}}`},
+
+		"an allowed entry":              {service: simple, info: cray, vendor: "hpe", entry: "/e", want: fetched + `"Targets":["/e"],`},
+		"not the system":                {service: simple, info: cray, entry: "/e", shared: true, want: fetched + `"Targets":["/e"],`},
+		"an allowed manager":            {service: simple, info: strings.Replace(cray, "/e", "/manager/", 1), component: "bmc", want: `"Targets":["/manager/"]`},
+		"only a backup is listed":       {service: both, info: cray, vendor: "lenovo", entry: "/primary", want: fetched + `"TransferProtocol":"HTTP"}`},
+		"it may be a neighbour's":       {service: simple, info: cray, shared: true, want: "give targets from /other, /e"},
+		"a word for the BIOS":           {service: simple, info: gigabyte, want: fetched + `"TransferProtocol":"HTTP","UpdateComponent":"BIOS"}`},
+		"a word for an entry":           {service: both, info: gigabyte, component: "mb_cpld1", entry: "/e", want: `"UpdateComponent":"MB_CPLD"}`},
+		"sushy-tools":                   {service: simple, vendor: "sushy emulator", want: fetched + `"Targets":["/system"],`},
+		"Supermicro keeps its settings": {service: both, vendor: "supermicro", want: `"PreserveNVRAM":true`},
+		"unless they are declined":      {service: both, vendor: "supermicro", options: `"parameters":{"Oem":null}`, want: fetched},
 
 		"bmcweb's BMC":           {service: form, component: "bmc", want: `/form {"@Redfish.OperationApplyTime":"Immediate","Targets":["/manager"]}`},
 		"no such time":           {service: form + `,"MultipartHttpPushUri@Redfish.OperationApplyTimeSupport":{"SupportedValues":["OnReset"]}`, component: "bmc", want: `/form {"Targets"`},
@@ -77,7 +90,7 @@ func TestChoose(t *testing.T) {
 			if !c.noURL {
 				image.URL = "http://h/i"
 			}
-			r, err := Choose(BMC{Service: parse(t, c.service), ActionInfo: parse(t, c.info), Vendor: strings.Fields(c.vendor), System: "/system", Manager: "/manager"}, image)
+			r, err := Choose(BMC{Service: parse(t, c.service), ActionInfo: parse(t, c.info), Vendor: strings.Fields(c.vendor), System: "/system", Manager: "/manager", OtherSystems: c.shared}, image)
 			if err != nil {
 				assert.ErrorContains(t, err, c.want)
 				return

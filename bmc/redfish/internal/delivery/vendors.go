@@ -13,9 +13,10 @@ const (
 	ownEntry   = "{entry}" // the component's entry of the firmware inventory, if the BMC can update that
 	ownManager = "{manager}"
 	ownBIOS    = "{bios}"
+	ownSystem  = "{system}"
 )
 
-// habit is how some BMCs want a component's image. The rows follow the requests of NVIDIA's libredfish and of bmclib.
+// habit is how some BMCs want a component's image. The rows follow the requests of NVIDIA's libredfish and of bmclib, and sushy-tools' source.
 type habit struct {
 	words     string // any of them is in the names of vendor or product; "" = all BMCs
 	component string // "" = all
@@ -23,6 +24,9 @@ type habit struct {
 	targets    string         // of a multipart push: the first of these that the machine has; "" = the image says what it is for
 	parameters map[string]any // of a multipart push
 	ownPush    bool           // HttpPushUri expects a protocol of the vendor
+
+	fetchTarget   string // of SimpleUpdate, which needs it and does not say so
+	shutDownFirst bool   // the image is sent while the machine is off
 }
 
 func at(time string) map[string]any { return map[string]any{applyTime: time} }
@@ -39,6 +43,7 @@ func supermicro(part string, options map[string]any) map[string]any {
 
 // habits are searched from the top.
 var habits = []habit{
+	{words: "sushy", component: "bios", fetchTarget: ownSystem},
 	{words: "supermicro", component: "bios", targets: ownBIOS, parameters: supermicro("BIOS", map[string]any{
 		"PreserveME": true, "PreserveNVRAM": true, "PreserveSMBIOS": true,
 	})},
@@ -51,6 +56,8 @@ var habits = []habit{
 	{words: "hpe hp", ownPush: true},
 	{words: "lenovo", parameters: anywhereAt("Immediate")},
 	{words: "gb200 gb300", component: "bios", targets: "/redfish/v1/Chassis/HGX_Chassis_0"},
+	{words: "nvidia", component: "bios", targets: ownEntry}, // these are OpenBMCs too, but libredfish sends their images without a shutdown
+	{words: "openbmc", component: "bios", targets: ownEntry, shutDownFirst: true},
 	{words: "ami", targets: ownEntry},
 	{component: "bmc", targets: ownEntry + " " + ownManager, parameters: at("Immediate")}, // bmcweb's default waits for a reset that nothing asks for
 	{targets: ownEntry},

@@ -172,6 +172,9 @@ func (b BMC) Follow(s State) (Decision, error) {
 		look = b.LookAtResult
 	}
 	l, err := look(s.Task)
+	if err != nil && b.startsUnseen(s) {
+		return s.leaveOff(), nil
+	}
 	if err != nil {
 		return Decision{}, err
 	}

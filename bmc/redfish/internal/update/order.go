@@ -11,6 +11,7 @@ type Entry struct {
 	Wanted    string   // "" = no version is named
 	Accepted  []string // versions that are left as they are
 	Pauses    bool     // the request names a time to wait after it
+	WhileOff  bool     // it is sent while the machine is off
 	Request   string   // equal for entries that would send the BMC the same request
 }
 
@@ -42,7 +43,7 @@ func Order(entries []Entry, version func(component string) string) (planned []Pl
 			continue
 		}
 		delete(carried, e.Component)
-		alone := e.Component == "bmc" || e.Pauses
+		alone := e.Component == "bmc" || e.Pauses || e.WhileOff
 		if alone || slices.Contains(sharing, e.Component) || len(sharing) == maxShared {
 			sharing = nil
 		}

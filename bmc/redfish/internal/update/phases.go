@@ -16,9 +16,11 @@ import (
 // Phase is how far an update has come. The step that waits stores it.
 type Phase int
 
-// The phases in their order. The machine is rebooted between the first two. An update of the BMC begins with the second.
+// The phases in their order. The machine is shut down before Off, and started after it. An update that is sent after the shutdown begins
+// with Off, and one of the BMC with Writing.
 const (
 	Staging   Phase = iota // until the task has ended, or waits for a reset
+	Off                    // until the BMC shows no write
 	Writing                // until the task has ended, and the boot after it
 	Verifying              // until the new version shows
 )
@@ -28,13 +30,15 @@ type Action int
 
 // The actions. After a reset, the same phase goes on.
 const (
-	Wait    Action = iota // look again later
-	Proceed               // the phase is over
-	Defer                 // Staging is over, and the next image is sent before the reboot
-	Reboot                // reboot the machine
-	Restart               // restart the BMC
-	Fail                  // the work has failed, and nothing is written any more
-	GiveUp                // the flow fails, and the guard stays
+	Wait     Action = iota // look again later
+	Proceed                // the phase is over
+	Defer                  // Staging is over, and the next image is sent before the reboot
+	Reboot                 // reboot the machine
+	ShutDown               // repeat the shutdown
+	Start                  // repeat the start
+	Restart                // restart the BMC
+	Fail                   // the work has failed, and nothing is written any more
+	GiveUp                 // the flow fails, and the guard stays
 )
 
 // Decision is an action with its reason, for those who wait or read the error.
@@ -56,10 +60,16 @@ type State struct {
 func (r Rules) Next(s State, l Look) Decision {
 	t := s.Task
 	if s.Phase == Verifying {
+		if t.Unreadable != "" {
+			noteState(t, cmp.Or(l.Task.State, "Completed"), l.At)
+		}
 		noteBoot(t, l)
 		return r.verify(s, l)
 	}
 	r.Note(t, l)
+	if s.Phase == Off || t.SwitchFailed {
+		return r.whileOff(s, l)
+	}
 	patience := vanishingTime
 	if Flashes(t) {
 		patience = settlingTime
@@ -86,6 +96,8 @@ func (r Rules) Next(s State, l Look) Decision {
 		return Decision{GiveUp, t.Failure}
 	case l.Task.NeedsPerson() && r.lasted(t.Since, settlingTime):
 		return Decision{GiveUp, pending(t) + ". It waits for a person, and names no reset: continue or cancel it on the BMC."}
+	case isOthers(t, l):
+		return Decision{Wait, otherWork(l)}
 	default:
 		return Decision{Wait, pending(t)}
 	}
@@ -134,7 +146,7 @@ func (r Rules) verify(s State, l Look) Decision {
 	wait := Decision{Wait, "the new version is still pending" + quoteBoot(t)}
 	switch {
 	case l.Task.Progress == tasks.Running:
-		return Decision{Wait, "the update is still pending: " + l.Task.State}
+		return Decision{Wait, otherWork(l)}
 	case r.writesAfterReset(t, l):
 		return wait
 	case shown(t, l):
@@ -175,6 +187,15 @@ func result(t *node.BMCTask, l Look) Decision {
 
 func pending(t *node.BMCTask) string {
 	return fmt.Sprintf("task %s is still pending in state %.60q%s", cmp.Or(t.Job, t.Path), t.State, quoteWords(t))
+}
+
+// isOthers reports whether a look shows other work of the BMC in place of the task.
+func isOthers(t *node.BMCTask, l Look) bool {
+	return l.Task.Listed != "" && l.Task.Listed != cmp.Or(t.Job, t.Path)
+}
+
+func otherWork(l Look) string {
+	return fmt.Sprintf("the update is still pending, because the BMC shows more work (%s); if that is an old task that never ends, remove it on the BMC", l.Task.State)
 }
 
 func quoteWords(t *node.BMCTask) string {

@@ -5,12 +5,13 @@ package update
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
+	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/internal/wallclock"
@@ -48,14 +49,31 @@ func noteState(t *node.BMCTask, state string, now time.Time) {
 	if t.State != state && t.State != "" || t.Since.IsZero() {
 		t.Since = now
 	}
-	t.State = state
+	t.State, t.Unreadable = state, ""
 }
 
-// NoteUnreadable notes a look that has failed. What the BMC showed before has not lasted then.
+// NoteUnreadable notes a look that has failed. What the BMC showed before has not lasted then. The first error of each kind stays, so
+// that the record does not change with each look.
 func NoteUnreadable(t *node.BMCTask, err error, now time.Time) {
-	const state = "not readable: "
-	if t.Staged = false; !strings.HasPrefix(t.State, state) { // the first error stays, so that the record does not change with each look
-		noteState(t, state+resource.Clip(node.MaskURLs(err.Error())), now)
+	t.Staged = false
+	if kind := Trouble(err); kind != t.Unreadable {
+		noteState(t, "not readable: "+resource.Clip(node.MaskURLs(err.Error())), now)
+		t.Unreadable = kind
+	}
+}
+
+// Trouble names the kind of a BMC's error, without its address or words.
+func Trouble(err error) string {
+	_, unreachable := errors.AsType[*engine.ConnectionError](err)
+	switch status := resource.Status(err); {
+	case engine.Describe(err).Auth:
+		return "the BMC refuses the login"
+	case unreachable:
+		return "the connection to the BMC fails"
+	case status != 0:
+		return fmt.Sprintf("the BMC answers with status %d", status)
+	default:
+		return "the BMC cannot be read"
 	}
 }
 

@@ -59,6 +59,9 @@ func (j *job) sendImage(components []any) {
 	case len(components) > 1:
 		staging.Args["more"] = true
 		then = []node.StepSpec{staging, followUp("flash_image", map[string]any{"component": components[1]})}
+	case component == "bios": // the order of cluster version 3
+		off := followUp("await_task", map[string]any{"task": taskPath, "firmware": component, "off": true})
+		then = append([]node.StepSpec{staging, node.ShutdownStep, off, node.StartStep}, then...)
 	case component != "bmc":
 		then = append([]node.StepSpec{staging, node.RebootStep}, then...)
 	}
@@ -96,6 +99,11 @@ func (j *job) pollFirmware() {
 	case m.Has(model.Writing):
 		j.done.Task, j.done.Poll = j.Task, taskPoll
 		j.keep(t)
+	case t.SwitchFailed:
+		t.SwitchFailed = false
+		j.keep(t, switchAgain(j.Step), j.Step)
+	case j.Step.Args["off"] == true:
+		j.keep(t)
 	case t.AsksRestart:
 		j.keep(t, followUp("restart_bmc", nil), j.Step)
 	case t.Staged && !staging:
@@ -107,6 +115,16 @@ func (j *job) pollFirmware() {
 	default:
 		j.keep(t)
 	}
+}
+
+// switchAgain returns the step that repeats the power command before a wait.
+func switchAgain(wait node.StepSpec) node.StepSpec {
+	st := node.StartStep
+	if wait.Args["off"] == true {
+		st = node.ShutdownStep
+	}
+	st.Args = node.With(st.Args, node.LastTryArg, true)
+	return st
 }
 
 // watchTask looks at a task that has outlived its flow. Nothing proves the end of one that the BMC has never shown.
