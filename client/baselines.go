@@ -34,6 +34,8 @@ type BaselineComponent struct {
 
 	Targets    *[]string      `json:"targets,omitempty"`    // Redfish paths in place of the component's; empty = the BMC chooses, as for a bundle
 	Parameters map[string]any `json:"parameters,omitempty"` // a vendor's additions to the request
+
+	ShutDownFirst *bool `json:"shut_down_first,omitempty"` // the machine is shut down before the image is sent; nil = as its BMC is known to need
 }
 
 // CapturedBaseline describes one machine as a baseline without a name and without images.

@@ -11,6 +11,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/prose"
 	"ferrite/node"
 )
@@ -260,6 +261,13 @@ func evictMember(r *request) error {
 	}
 	r.empty(http.StatusNoContent)
 	return nil
+}
+
+func (s *Server) require(ctx context.Context, f clusterversion.Feature) error {
+	if s.cfg.Require == nil {
+		return nil
+	}
+	return s.cfg.Require(ctx, f)
 }
 
 // raiseVersion is POST /v1/x/cluster/raise-version.

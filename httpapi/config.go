@@ -15,6 +15,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi/internal/namedimages"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
 	"ferrite/internal/sso"
 	"ferrite/inventory"
@@ -113,6 +114,9 @@ type Config struct {
 
 	// StartWait bounds how long one request is held for Waits; 0 = for as long as a usual start takes.
 	StartWait time.Duration
+
+	// Require returns an error unless the cluster version allows a feature; nil = it allows all.
+	Require func(context.Context, clusterversion.Feature) error
 
 	// Changes is the change log of Reader's store; nil = no watch, no long polling and no indexes.
 	Changes persistence.ChangeLog

@@ -52,6 +52,8 @@ type Component struct {
 
 	Targets    *[]string      `json:"targets,omitempty"`    // Redfish paths in place of the component's; empty = the BMC chooses, as for a bundle
 	Parameters map[string]any `json:"parameters,omitempty"` // a vendor's additions to the request
+
+	ShutDownFirst *bool `json:"shut_down_first,omitempty"` // the machine is shut down before the image is sent; nil = as its BMC is known to need
 }
 
 // Digest identifies the content of a baseline.
@@ -159,6 +161,9 @@ func (c Component) check() error {
 		return errors.New("wanted paths like /redfish/v1/Chassis/1 as the targets")
 	}
 	c.Targets, c.Parameters = nil, nil // the driver judges the rest
+	if c.Component == "bmc" {
+		return hardware.Update(c.update("bmc")).Check()
+	}
 	return hardware.Update(c.update("bios")).Check()
 }
 
@@ -185,6 +190,9 @@ func (c Component) update(component string) map[string]any {
 	}
 	if c.Targets != nil {
 		args["targets"] = *c.Targets
+	}
+	if c.ShutDownFirst != nil {
+		args[node.ShutDownFirstKey] = *c.ShutDownFirst
 	}
 	if len(c.Parameters) > 0 {
 		args["parameters"] = c.Parameters

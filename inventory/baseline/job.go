@@ -53,9 +53,10 @@ func (j *Job) Verify(n *node.Node, t inventory.JobTarget) error {
 type Changes struct {
 	Equal bool // the machine has no findings at all
 
-	baseline *Baseline
-	flashes  []flash
-	settings []string
+	baseline   *Baseline
+	components []Installed // all of the machine
+	flashes    []flash
+	settings   []string
 }
 
 // flash is one component, and the index of the baseline's entry that has its image.
@@ -66,7 +67,7 @@ type flash struct {
 
 // ChangesOf returns the changes for a machine's components, and for the BIOS settings among its findings.
 func (b *Baseline) ChangesOf(components []Installed, findings []Finding) Changes {
-	c := Changes{Equal: len(findings) == 0, baseline: b}
+	c := Changes{Equal: len(findings) == 0, baseline: b, components: components}
 	for entry, wanted := range b.Firmware {
 		for _, i := range components {
 			if wanted.fixes(i) {
@@ -138,6 +139,8 @@ func (c Changes) Steps() (steps []any) {
 type Image struct {
 	Component string
 	Targets   []inventory.JobTarget
+
+	entry Component
 }
 
 // Images returns the images that some of a job's targets get.
@@ -153,7 +156,7 @@ func (b *Baseline) Images(targets []inventory.JobTarget) (images []Image) {
 	}
 	for entry, c := range b.Firmware {
 		if len(getting[entry]) > 0 {
-			images = append(images, Image{c.Component, getting[entry]})
+			images = append(images, Image{c.Component, getting[entry], c})
 		}
 	}
 	return images

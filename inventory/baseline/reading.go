@@ -24,7 +24,7 @@ type Reading struct {
 // Installed is one component of a machine.
 type Installed struct {
 	Component, Version string
-	Device             string // the model of a network adapter
+	Make, Device       string // the manufacturer and the model of a network adapter
 	Staged             string // a version that the BMC holds but has not activated
 	Updating           bool   // the BMC has a task for it
 	Unconfirmed        bool   // the version is from an earlier reading than the last
@@ -60,7 +60,7 @@ func ReadingOf(n *node.Node, firmware *inventory.Firmware, bios *inventory.BIOS)
 	}
 	for _, c := range firmware.Components {
 		if node.IsNIC(c.Component) && !c.Unlisted { // its name is a serial number, so a replaced adapter would stay for ever
-			r.Components = append(r.Components, Installed{Component: c.Component, Version: c.CurrentVersion, Device: c.Model, Updating: c.Component == task.Component})
+			r.Components = append(r.Components, Installed{Component: c.Component, Version: c.CurrentVersion, Make: c.Vendor, Device: c.Model, Updating: c.Component == task.Component})
 		}
 	}
 	return r

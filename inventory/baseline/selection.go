@@ -25,13 +25,18 @@ func (b *Compiled) Select(nodes iter.Seq[*node.Node]) (s Selection) {
 	if b.selector == nil {
 		return s
 	}
-	excluded, found, kinds := b.selector.Excluded(), map[string]bool{}, map[[4]string]bool{}
+	excluded, found, kinds := b.selector.Excluded(), map[string]bool{}, map[[5]string]bool{}
+	byAdapters := slices.ContainsFunc(b.Firmware, Component.meansAnyAdapter)
 	for n := range nodes {
 		if len(excluded) > 0 {
 			found[n.Name], found[n.UUID] = true, true
 		}
 		h := n.Summary()
-		if kind := [4]string{h.Vendor, h.Model, h.BoardID, h.PartNumber}; !kinds[kind] && b.Selects(n) {
+		kind := [5]string{h.Vendor, h.Model, h.BoardID, h.PartNumber}
+		if byAdapters {
+			kind[4] = adapterModels(h)
+		}
+		if !kinds[kind] && b.Selects(n) {
 			kinds[kind], s.Models = true, append(s.Models, inventory.JobTarget{UUID: n.UUID, Name: n.Name})
 		}
 	}

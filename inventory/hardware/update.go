@@ -21,7 +21,7 @@ import (
 )
 
 // UpdateArgs are the arguments of a firmware job. All but jobArgs go to the step firmware.update.
-var UpdateArgs = []string{"component", "url", "checksum", "source", "wait", "version", "targets", "parameters", "disable_ramdisk", mixedModels}
+var UpdateArgs = []string{"component", "url", "checksum", "source", "wait", "version", "targets", "parameters", node.ShutDownFirstKey, "disable_ramdisk", mixedModels}
 
 var jobArgs = []string{"disable_ramdisk", mixedModels}
 
@@ -45,6 +45,7 @@ func (u Update) Check() error {
 	checksum, _ := u["checksum"].(string)
 	wait, isNumber := u["wait"].(float64)
 	_, isBool := u["disable_ramdisk"].(bool)
+	shutsDown, saysWhether := u[node.ShutDownFirstKey].(bool)
 	copied := u["source"] == "local" || u["source"] == "upload"
 	downloaded := checksum != "" || copied
 	switch image, err := url.Parse(address); {
@@ -62,6 +63,10 @@ func (u Update) Check() error {
 		return errors.New("wanted 0 to 3600 seconds for wait")
 	case u["disable_ramdisk"] != nil && !isBool:
 		return errors.New("wanted true or false for disable_ramdisk")
+	case u[node.ShutDownFirstKey] != nil && !saysWhether:
+		return errors.New("wanted true or false for shut_down_first")
+	case shutsDown && component == "bmc":
+		return errors.New("an update of the BMC leaves the machine running: leave shut_down_first out, and switch the machine off yourself")
 	}
 	return cmp.Or(u.checkVersion(), u.checkMixedModels())
 }

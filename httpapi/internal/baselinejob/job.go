@@ -142,6 +142,11 @@ func (j *Job) Request(drivers node.Drivers, n *node.Node, target inventory.JobTa
 	if changes.None() {
 		return nil, refuse(node.Conflict, "Left out: what the job was to change is no longer known to differ. Apply the baseline again for the other nodes.")
 	}
+	for _, image := range j.content.Images([]inventory.JobTarget{{Changes: changes.Mask()}}) { // the machine may have got another adapter since
+		if _, err := j.checkAdapters(image, []inventory.JobTarget{target}, func(string) *node.Node { return n }); err != nil {
+			return nil, err
+		}
+	}
 	return j.options.RequestSteps(drivers, n, target, changes.Steps())
 }
 
@@ -159,9 +164,24 @@ func (j *Job) CheckModels(targets []inventory.JobTarget, find func(uuid string) 
 		if err != nil {
 			return "", err
 		}
-		warning = cmp.Or(warning, found)
+		ofAdapters, err := j.checkAdapters(image, withOthers(image.Targets, models), find)
+		if err != nil {
+			return "", err
+		}
+		warning = cmp.Or(warning, found, ofAdapters)
 	}
 	return warning, nil
+}
+
+func (j *Job) checkAdapters(image baseline.Image, targets []inventory.JobTarget, find func(uuid string) *node.Node) (warning string, _ error) {
+	machines := func(yield func(baseline.Changes) bool) {
+		for _, t := range targets {
+			if n := find(t.UUID); n != nil && !yield(j.source.Changes(n, j.content)) {
+				return
+			}
+		}
+	}
+	return image.CheckAdapters(machines, j.options["allow_mixed_models"] == true)
 }
 
 func withOthers(targets, others []inventory.JobTarget) []inventory.JobTarget {

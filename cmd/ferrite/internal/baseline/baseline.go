@@ -221,20 +221,6 @@ func newShow(a *cmdutil.API) *cobra.Command {
 	return c
 }
 
-func newDelete(a *cmdutil.API) *cobra.Command {
-	return &cobra.Command{
-		Use: "delete BASELINE", Short: "Delete a baseline", Args: cmdutil.ExactArgs("BASELINE"), Example: "  ferrite baseline delete c100",
-		Long: `Delete a baseline. Its machines stay as they are. A job that applies it goes on: "ferrite job cancel" stops that.`,
-		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			if err := api.DeleteBaseline(c.Context(), args[0]); err != nil {
-				return explain(err, a)
-			}
-			fmt.Fprintf(c.OutOrStdout(), "deleted: %s\n", ui.Plain(args[0]))
-			return nil
-		}),
-	}
-}
-
 func cell(text string) string { return cmp.Or(ui.Plain(text), "-") }
 
 // short cuts a list to what fits into a line.

@@ -72,6 +72,12 @@ func parseComponent(n *yaml.Node) (c client.BaselineComponent, _ error) {
 			}
 			return nil
 		},
+		"shut_down_first": func(n *yaml.Node) error {
+			if n.Decode(&c.ShutDownFirst) != nil {
+				return problem(n, "shut_down_first is %.40q: wanted true or false", n.Value)
+			}
+			return nil
+		},
 		"count": func(n *yaml.Node) (err error) {
 			if c.Count, err = strconv.Atoi(n.Value); err != nil {
 				return problem(n, "the count is %.40q: wanted a whole number", n.Value)
@@ -236,6 +242,7 @@ func writeFile(w io.Writer, b client.Baseline) error {
 		line("    source", c.Source)
 		inline("    targets", c.Targets, c.Targets != nil)
 		inline("    parameters", c.Parameters, len(c.Parameters) > 0)
+		inline("    shut_down_first", c.ShutDownFirst, c.ShutDownFirst != nil)
 	}
 	if len(b.BIOS) > 0 {
 		out.WriteString("bios:\n")

@@ -30,6 +30,7 @@ func TestAWrittenFileIsReadBack(t *testing.T) {
 		Firmware: []client.BaselineComponent{{Component: "nic:*", Device: "CX6", Count: 2, Version: "2.10", AlsoAccept: []string{"2.1"}, URL: "file:///a", Checksum: "00", Source: "local"}},
 	}
 	b.Firmware[0].Targets, b.Firmware[0].Parameters = &[]string{}, map[string]any{"ForceUpdate": true}
+	b.Firmware[0].ShutDownFirst = new(false)
 	var file strings.Builder
 	require.NoError(t, writeFile(&file, b))
 	assert.NotContains(t, file.String(), "\x1b")

@@ -109,7 +109,7 @@ func shortRange(nodes string) string {
 
 func newFirmwareUpdate(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a, Timeout: 2 * time.Hour, Steps: &batch.Steps{}}
-	var withoutRamdisk, mixedModels bool
+	var withoutRamdisk, mixedModels, shutDownFirst bool
 	var targets []string
 	var parameters string
 	c := &cobra.Command{
@@ -132,6 +132,9 @@ The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more node
 			}
 			if c.Flags().Changed("redfish-targets") {
 				update["targets"] = append([]string{}, targets...)
+			}
+			if c.Flags().Changed("shut-down-first") {
+				update[node.ShutDownFirstKey] = shutDownFirst
 			}
 			if parameters != "" {
 				var object map[string]any
@@ -161,6 +164,7 @@ The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more node
 	f.String("source", "", "http: the BMC fetches the URL; local: it fetches a copy from the conductor; upload: the conductor sends it, as it does anyway where the BMC needs that")
 	f.StringSliceVar(&targets, "redfish-targets", nil, `Redfish paths to apply the image to, in place of the component's; "" lets the BMC choose`)
 	f.StringVar(&parameters, "parameters", "", `JSON object that is added to the BMC's request, like {"ForceUpdate":true}`)
+	f.BoolVar(&shutDownFirst, "shut-down-first", false, "shut the machine down before the image is sent, and start it afterwards; the default for the BIOS of an OpenBMC")
 	f.BoolVar(&withoutRamdisk, "disable-ramdisk", false, "do not boot the agent on available and manageable nodes; some devices take firmware only while a system runs")
 	m.BindUpdate(c)
 	return c
