@@ -56,8 +56,8 @@ const ControlHelp = `  power         "on" or "off", as if by the power button
   password      a new password of up to 20 bytes; open sessions stay, and "" restores the first one
   fault         a fault's name, or "" for none; this also unlocks the account
   bridge_fault  the name of a fault on the way to a blade, or "" for none
-  broken        the machine's defects: a list of supply, fan, heat, open and memory. [] repairs all, also the fan and the
-                power supply with which each machine begins over IPMI
+  broken        the machine's defects: a list of supply, fan, heat, open, memory, processor, drive, and for a Redfish GPU baseboard xid
+                and gpu. [] repairs all, also the fan and the power supply with which each machine begins over IPMI
   label         with broken: the name by which the BMC calls the broken parts
   exchange_with the number of another BMC: the two exchange their addresses
   new_board     true: the machine gets a board with another GUID and serial number

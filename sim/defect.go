@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Defect is a broken part of a machine, which both of its BMC's protocols show.
+// Defect is a broken part of a machine, which its BMC shows.
 type Defect string
 
 // The defects.
@@ -20,7 +20,15 @@ const (
 	HotInlet    Defect = "heat"
 	OpenChassis Defect = "open"
 	BadMemory   Defect = "memory" // an uncorrectable error, which only the event log shows
+
+	DeadProcessor Defect = "processor" // the generic "state asserted" of a sensor that has no record, in IPMI's log
+	DeadDrive     Defect = "drive"     // a drive fault, likewise without a sensor
+	GPUError      Defect = "xid"       // an entry in the log of a Redfish GPU baseboard
+	DeadGPU       Defect = "gpu"       // the status of such a baseboard and of its first GPU
 )
+
+// GPUSensorType is the vendor's own sensor type under which a machine keeps the events of its GPUs.
+const GPUSensorType = 0xc0
 
 // defects has the sensor of each defect, its state while broken, its event, and its bit in the third byte of the chassis status.
 var defects = map[Defect]struct {
@@ -35,12 +43,17 @@ var defects = map[Defect]struct {
 	HotInlet:    {0x05, 44, 0, [6]byte{0x01, 0x05, 0x01, 0x57, 44, 42}, 0},
 	OpenChassis: {0x73, 0, 1, [6]byte{0x05, 0x73, 0x6f, 0x00, 0xff, 0xff}, 1 << 0},
 	BadMemory:   {0x03, 0, 0, [6]byte{0x0c, 0x03, 0x6f, 0x31, 0xff, 5}, 0},
+
+	DeadProcessor: {0xf0, 0, 0, [6]byte{0x07, 0xf0, 0x03, 0x01, 0xff, 0xff}, 0},
+	DeadDrive:     {0xf1, 0, 0, [6]byte{0x0d, 0xf1, 0x6f, 0x01, 0xff, 0xff}, 0},
+	GPUError:      {0xf2, 0, 0, [6]byte{GPUSensorType, 1, 0x70, 0x00, 0xff, 0xff}, 0},
+	DeadGPU:       {0xf3, 0, 0, [6]byte{GPUSensorType, 2, 0x70, 0x00, 0xff, 0xff}, 0},
 }
 
 func validDefects(all []Defect) error {
 	for _, d := range all {
 		if _, known := defects[d]; !known {
-			return fmt.Errorf("broken has %q: wanted supply, fan, heat, open or memory", d)
+			return fmt.Errorf("broken has %q: wanted supply, fan, heat, open, memory, processor, drive, xid or gpu", d)
 		}
 	}
 	return nil
@@ -82,7 +95,8 @@ func (b *BMC) Break(label string, broken ...Defect) {
 	b.mu.Unlock()
 	for _, d := range slices.Concat(before, broken) {
 		began := !slices.Contains(before, d)
-		if ended := !slices.Contains(broken, d) && d != BadMemory; began || ended {
+		onlyBegins := d == BadMemory || d == GPUError
+		if ended := !slices.Contains(broken, d) && !onlyBegins; began || ended {
 			event := [13]byte{4: 0x20, 0, 4}
 			if copy(event[7:], new(defects[d].event)[:]); ended {
 				event[9] |= 0x80

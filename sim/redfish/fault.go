@@ -105,6 +105,15 @@ const (
 	UnlinkedSD   Fault = "unlinked-sd"
 	KeepsCD      Fault = "keeps-cd"
 
+	// BMCs whose event logs are hard to follow.
+	LogByTime    Fault = "log-by-time"
+	LogInPlace   Fault = "log-in-place"
+	LogLarge     Fault = "log-large"
+	LogPaged     Fault = "log-paged"
+	LogForbidden Fault = "log-forbidden"
+	LogRestarts  Fault = "log-restarts"
+	LogUnlinked  Fault = "log-unlinked"
+
 	// BMCs that have trouble with a pushed image. Mishaps spoil the answer to one that has arrived.
 	UploadCut      Fault = "upload-cut"
 	UploadSlow     Fault = "upload-slow"
@@ -194,6 +203,14 @@ var faults = map[Fault]string{
 	DisplayNames: "has digits as value names in the BIOS registry, and display names in the BIOS",
 	UnlinkedSD:   "does not link to its pending BIOS settings",
 	KeepsCD:      "shows an empty drive after an eject, while the machine still has the CD",
+
+	LogByTime:    "numbers and sorts its log entries by their times, as OpenBMC does, also after its clock has fallen back",
+	LogInPlace:   "counts a repeated event in its first entry, and marks that as repaired when it ends, as an iLO does",
+	LogLarge:     "has 1,000 more log entries, which it sends in one answer of 1.5 MB",
+	LogPaged:     "has 1,000 more log entries in pages of 50, and refuses $top",
+	LogForbidden: "answers 403 for the entries of its logs",
+	LogRestarts:  "restarts its web service for 20 s when its log is read",
+	LogUnlinked:  "does not link its system to its manager",
 
 	UploadCut:      "closes the connection in the middle of an upload",
 	UploadSlow:     "reads an upload at one megabyte a second",

@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"ferrite/sim"
 )
 
 const firmwareInventory = root + "/UpdateService/FirmwareInventory"
@@ -98,7 +100,7 @@ func (v *vendor) gpuServerRoutes(r routes) {
 	r.amendIf(root+"/UpdateService", (*BMC).listsFirmware, func(_ *call, o object) { o["FirmwareInventory"] = link(firmwareInventory) })
 	owner := v.system
 	if v.baseboard {
-		owner = root + "/Systems/Baseboard_0"
+		owner = baseboard
 		r.list(owner+"/Processors", func(*call) []object { return nil })
 		r.amendIf(owner, (*BMC).isGPUServer, func(_ *call, o object) { o["Processors"] = link(owner + "/Processors") })
 		r.amendIf(root, (*BMC).isGPUServer, func(_ *call, o object) {
@@ -113,7 +115,11 @@ func (v *vendor) gpuServerRoutes(r routes) {
 		o["Members"], o["Members@odata.count"] = members, len(members)
 	})
 	r.get(owner+"/GPUs/*", func(c *call) answer {
-		return found(object{"ProcessorType": "GPU", "Name": "Processor", "Manufacturer": "NVIDIA", "Model": c.hardware().GPUModel, "Status": status("OK")})
+		health := "OK"
+		if _, dead := c.machine.Broken(sim.DeadGPU, ""); dead && c.id == "GPU_SXM_1" {
+			health = "Critical"
+		}
+		return found(object{"ProcessorType": "GPU", "Name": "Processor", "Manufacturer": "NVIDIA", "Model": c.hardware().GPUModel, "Status": status(health)})
 	})
 	v.namelessRoutes(r)
 }

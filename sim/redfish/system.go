@@ -20,7 +20,7 @@ import (
 func (v *vendor) systemRoutes(r routes) {
 	all := []string{v.system}
 	if v.baseboard {
-		all = append(all, root+"/Systems/Baseboard_0")
+		all = append(all, baseboard)
 		r.static(all[1], object{"Manufacturer": v.manufacturer, "Boot": object{"BootOrderPropertySelection": "BootOrder"}, "Status": status("OK")})
 	}
 	r.static(root+"/Systems", collection(all...))
