@@ -8,10 +8,12 @@ import (
 	"ferrite/inventory"
 )
 
-// DiskReader is a Reader that can decode the disks of an inventory without the rest, which is about ten times as large.
+// DiskReader is a Reader that can decode the disks of an inventory, or other members, without the rest, which is about ten times as large.
 type DiskReader interface {
 	// StoredDisks returns them as they are stored. It reports no failure: if ok is false, Get has the answer.
 	StoredDisks(nodeUUID string) (disks []any, ok bool)
+	// StoredMembers returns a node's inventory with at least these members of its Inventory and PluginData; nil = it has none.
+	StoredMembers(nodeUUID string, names ...string) *inventory.Hardware
 }
 
 // DisksOf returns the disks of a node's inventory; nil = it has none.

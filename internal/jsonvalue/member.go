@@ -5,6 +5,7 @@ package jsonvalue
 
 import (
 	"bytes"
+	"slices"
 
 	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
@@ -18,6 +19,37 @@ func Member(data []byte, path ...string) (value any, _ error) {
 			return nil, err
 		}
 	}
+	return next(d)
+}
+
+// Members decodes some members of the object that the outermost one has under a name.
+func Members(data []byte, object string, names []string) (map[string]any, error) {
+	d := jsontext.NewDecoder(bytes.NewBuffer(data), jsontext.AllowDuplicateNames(true))
+	if found, err := enter(d, object); !found {
+		return nil, err
+	}
+	if start, err := d.ReadToken(); err != nil || start.Kind() != '{' {
+		return nil, err
+	}
+	all := map[string]any{}
+	for {
+		key, err := d.ReadToken()
+		if err != nil || key.Kind() == '}' {
+			return all, err
+		}
+		if name := key.String(); slices.Contains(names, name) {
+			all[name], err = next(d)
+		} else {
+			_, err = d.ReadValue()
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+}
+
+// next decodes the value that comes next.
+func next(d *jsontext.Decoder) (value any, _ error) {
 	text, err := d.ReadValue()
 	if err != nil {
 		return nil, err

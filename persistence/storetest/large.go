@@ -116,6 +116,10 @@ func testLargeParts(t *testing.T, s *suite) {
 			t.Errorf("the %s record does not come back whole", keys[i].Kind.Info().Name)
 		}
 	}
+	some := s.s.StoredMembers(uuid(1), "cpus", "a", "absent")
+	if some.Inventory["cpus"] != 2.0 || !reflect.DeepEqual(some.PluginData, hardware.PluginData) || s.s.StoredMembers(uuid(2)) != nil {
+		t.Error("StoredMembers differs from Get")
+	}
 	var known persistence.Registries
 	for range 2 {
 		got := s.s.StoredBIOS(uuid(1), &known)
