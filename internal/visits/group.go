@@ -1,0 +1,141 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package visits
+
+import (
+	"context"
+	"slices"
+)
+
+// Limits bound the visits of a group that run at once.
+type Limits struct {
+	Most      int
+	InNetwork int  // in one known network, whose rate limit they share; 0 = no limit
+	Urgent    bool // they go before those of other groups
+}
+
+// Group is visits that share limits and a context.
+type Group struct {
+	s      *Scheduler
+	ctx    context.Context
+	limits Limits
+	idle   chan struct{} // signals that none runs
+
+	networks         map[string]*network
+	queued           []*network // those with visits that wait, in the order of their arrival
+	running, waiting int
+}
+
+// network is a group's visits to one network.
+type network struct {
+	waiting []*Visit
+	running int
+	lost    int // visits in a row that have failed
+}
+
+// load counts failures as visits, so that a rack whose BMCs have just died does not keep the others waiting.
+func (n *network) load() int { return n.running + n.lost }
+
+// Go adds visits. Those of one network begin in this order, unless a controller is taken.
+func (g *Group) Go(all ...Visit) {
+	g.s.mu.Lock()
+	defer g.s.mu.Unlock()
+	for i := range all {
+		n := g.networks[all[i].Network]
+		if n == nil {
+			n = &network{}
+			g.networks[all[i].Network] = n
+		}
+		if len(n.waiting) == 0 {
+			g.queued = append(g.queued, n)
+		}
+		n.waiting = append(n.waiting, &all[i])
+	}
+	g.waiting += len(all)
+	g.s.dispatch()
+}
+
+// Wait ends the group when all its visits have run, or when its context and the running ones have ended. It returns how many never began.
+func (g *Group) Wait() (missed int) {
+	for ended := g.ctx.Done(); ; {
+		if missed, closed := g.closeIfIdle(); closed {
+			return missed
+		}
+		select {
+		case <-g.idle:
+		case <-ended:
+			ended = nil
+		}
+	}
+}
+
+func (g *Group) closeIfIdle() (missed int, closed bool) {
+	g.s.mu.Lock()
+	defer g.s.mu.Unlock()
+	if g.running > 0 || g.waiting > 0 && g.ctx.Err() == nil {
+		return 0, false
+	}
+	g.s.groups = slices.DeleteFunc(g.s.groups, func(other *Group) bool { return other == g })
+	return g.waiting, true
+}
+
+// take returns the first visit with a free controller, from the network with the least load; nil = none can begin.
+func (g *Group) take() *Turn {
+	full := g.running >= g.limits.Most
+	if full || g.waiting == 0 || g.ctx.Err() != nil {
+		return nil
+	}
+	var best *network
+	var first int
+	for _, n := range g.queued {
+		if best != nil && n.load() >= best.load() || g.isCrowded(n) {
+			continue
+		}
+		if i := slices.IndexFunc(n.waiting, g.isFree); i >= 0 {
+			best, first = n, i
+		}
+		if best != nil && best.load() == 0 {
+			break
+		}
+	}
+	if best == nil {
+		return nil
+	}
+	t := &Turn{group: g, network: best, visit: best.waiting[first]}
+	copy(best.waiting[1:], best.waiting[:first]) // few are before it, and thousands may be behind it
+	best.waiting[0], best.waiting = nil, best.waiting[1:]
+	if len(best.waiting) == 0 {
+		g.queued = slices.DeleteFunc(g.queued, func(n *network) bool { return n == best })
+	}
+	best.running++
+	g.running++
+	g.waiting--
+	return t
+}
+
+func (g *Group) isFree(v *Visit) bool { return !g.s.taken[v.controller()] }
+
+func (g *Group) isCrowded(n *network) bool {
+	return g.limits.InNetwork > 0 && n.running >= g.limits.InNetwork && n.waiting[0].Network != ""
+}
+
+// done notes the end of a visit.
+func (g *Group) done(t *Turn) {
+	n := t.network
+	n.running--
+	n.lost++
+	if !t.failed {
+		n.lost = 0
+	}
+	if n.running+len(n.waiting) == 0 {
+		delete(g.networks, t.visit.Network)
+	}
+	g.running--
+	if g.running == 0 {
+		select {
+		case g.idle <- struct{}{}:
+		default:
+		}
+	}
+}
