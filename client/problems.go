@@ -18,13 +18,24 @@ type ProblemReport struct {
 	Nodes   map[string]int `json:"nodes"`   // by their health: ok, warning, critical and unknown
 	Unknown UnknownHealth  `json:"unknown"`
 	Causes  []ProblemCause `json:"causes"`
+	Unread  []UnreadSource `json:"unread"` // the most frequent first
+}
+
+// UnreadSource is the nodes of which one source of health cannot be read.
+type UnreadSource struct {
+	Source  string `json:"source"`  // like "event log"
+	Covered bool   `json:"covered"` // by another source, so that these nodes can be ok
+	Nodes   int    `json:"nodes"`
+	Hosts   string `json:"hosts"`   // their names as ranges
+	Example string `json:"example"` // the name of one of them
+	Reason  string `json:"reason"`  // of that one; it may quote the BMC
 }
 
 // UnknownHealth counts the nodes of unknown health by the reason for that.
 type UnknownHealth struct {
-	LeftAlone  int `json:"left_alone"`  // in state enroll, in maintenance, or failing the power sync
+	LeftAlone  int `json:"left_alone"`  // in state enroll, in maintenance, failing the power sync, or with background readings off
 	NotChecked int `json:"not_checked"` // yet, or their drivers show no health
-	Unreadable int `json:"unreadable"`  // their BMCs answer, but show the state of no part
+	Unreadable int `json:"unreadable"`  // their BMCs answer, but show the state of no part or have a source that cannot be read
 }
 
 // ProblemCause is the problems that have one cause.

@@ -42,6 +42,7 @@ func (c *Conductor) watchBaselines(context.Context) error {
 	}
 	r := &b.rounds
 	r.Watcher, r.Interval, r.Fleet, r.Silent, r.Logger = b.Watcher, max(c.cfg.BaselineInterval, time.Second), c.fleet, c.fleet.Sweep().Silent, c.log
+	r.Visits, r.Place = &c.visits, c.placeOf
 	r.Mine = func(n *node.Node) bool {
 		d := c.drivers[n.Interfaces["power"]]
 		return d != nil && d.Nameplate != nil && c.placement.Mine(n)

@@ -33,6 +33,7 @@ import (
 	"ferrite/fleet/sensors"
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/gcburst"
+	"ferrite/internal/visits"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
@@ -68,6 +69,7 @@ type Conductor struct {
 	sensors      atomic.Pointer[sensors.Collector] // nil = they are not collected, or not yet
 	board        *problems.Board
 	healthChecks problems.Watcher
+	visits       visits.Scheduler
 	keys         *clusterkey.Keeper
 	apiURL       string
 	bootURL      string // "" = nothing is served to machines that boot

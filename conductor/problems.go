@@ -71,8 +71,8 @@ func (c *Conductor) watchHealth(context.Context) error {
 		return nil
 	}
 	w := &c.healthChecks
-	w.Board, w.Interval, w.Pulses, w.Endpoint, w.Logger = c.board, max(c.cfg.Health.Interval, time.Second), c.fleet.Sweep().Pulses, c.catalog.Drivers.Endpoint, c.log
-	w.Network = c.fleet.Sweep().Net
+	w.Board, w.Interval, w.Pulses, w.Logger = c.board, max(c.cfg.Health.Interval, time.Second), c.fleet.Sweep().Pulses, c.log
+	w.Visits, w.Place = &c.visits, c.placeOf
 	w.Examiner = func(n *node.Node) bmc.Examiner {
 		if d := c.drivers[n.Interfaces["power"]]; d != nil {
 			return d.Examiner

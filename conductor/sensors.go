@@ -32,7 +32,7 @@ func (c *Conductor) collect(context.Context) error {
 	collector := sensors.New(sensors.Config{
 		Settings: c.cfg.Sensors, Host: c.cfg.Name, Format: c.cfg.NotificationFormat, Out: out, Logger: c.log,
 		Store: c.store, Wanted: c.placement.Mine, Fleet: c.fleet, Sweep: c.fleet.Sweep(), Drivers: c.drivers, Policy: &c.cfg.Policy,
-		Requests: c.requestTimes,
+		Requests: c.requestTimes, Visits: &c.visits, Place: c.placeOf,
 	})
 	c.sensors.Store(collector)
 	c.spawn("sensors", collector.Run)

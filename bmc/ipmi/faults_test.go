@@ -17,21 +17,17 @@ import (
 	"ferrite/sim"
 )
 
-func TestEveryBrokenStateHasPlainWords(t *testing.T) {
-	named := map[string]bool{}
-	for reading := range byte(0x70) {
-		for kind := range byte(0x30) {
-			for offset := range byte(15) {
-				named[strings.TrimSpace(stateName(kind, reading, offset))] = true
-			}
-		}
-	}
-	for _, w := range brokenWords {
-		assert.True(t, named[w.state], "no sensor has the state %q", w.state)
-		assert.True(t, health.Worse(wordsFor([]string{w.state}).severity, node.HealthOK), w.state)
+// The summary of the last reading goes by the names of the states. It must not call anything broken that the health checks pass over.
+func TestEveryBrokenStateIsAFault(t *testing.T) {
+	judged := map[string]bool{}
+	for _, c := range standardCodes() {
+		v := judge(c)
+		name := strings.TrimSpace(stateName(c.sensorType, c.eventType, c.offset))
+		judged[name] = judged[name] || v.severity != "" && !v.onlyEvent
+		assert.False(t, v.severity != "" && v.condition == "", c)
 	}
 	for _, state := range node.BrokenStates() {
-		assert.NotEmpty(t, wordsFor([]string{state}).condition, state)
+		assert.True(t, judged[state], state)
 	}
 }
 

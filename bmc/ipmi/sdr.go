@@ -67,8 +67,9 @@ type sensor struct {
 	limit                 [limits]byte
 	hystUp, hystDown, oem byte
 	name                  string
-	mixed                 bool // reports both states and a number
-	awake                 bool // is read although the BMC says that it is switched off
+	asserted              uint16 // of a discrete sensor: its states in the last reading, by offset
+	mixed                 bool   // reports both states and a number
+	awake                 bool   // is read although the BMC says that it is switched off
 }
 
 // known applies quirks to the record.

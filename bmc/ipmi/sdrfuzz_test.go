@@ -155,7 +155,7 @@ func FuzzSEL(f *testing.F) {
 			t.Fatalf("%d commands gave %d events, %v: at most %d were wanted", p.asked, len(more), err, limit)
 		}
 		for _, entry := range append(entries, more[:min(len(more), 100)]...) {
-			e := parseEvent(entry, map[byte]string{1: "Temp"})
+			e := parseEvent(entry, sensorNames{byKey: map[sensorKey]string{{0x20, 0, 1, 1}: "Temp"}})
 			if len(e.Data) > 13 || e.Record >= oemUntimed && !e.Time.IsZero() || e.Record == systemKind && len(e.Data) != 3 {
 				t.Fatalf("%x is read as %+v", entry, e)
 			}

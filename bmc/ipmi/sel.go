@@ -46,13 +46,14 @@ func (d driver) Events(ctx context.Context, n *node.Node, limit int) (node.Event
 	return out, nil
 }
 
-// sensorNames returns the names of a BMC's sensors by their numbers, if its records are in the cache.
-func (d driver) sensorNames(k engine.BMC) map[byte]string {
-	names := map[byte]string{}
+// sensorNames returns the names of a BMC's sensors, if its records are in the cache.
+func (d driver) sensorNames(k engine.BMC) sensorNames {
+	names := sensorNames{byKey: map[sensorKey]string{}, blade: k.Route.Target.Address}
 	if known, ok := d.e.sensors.get(k); ok {
 		all, _ := known.sensors()
 		for _, s := range all {
-			names[s.number] = s.name
+			s.onBlade(k.Route)
+			names.byKey[s.key()] = s.name
 		}
 	}
 	return names
@@ -177,7 +178,7 @@ func clearEvents(ctx context.Context, p bmc.Permit, ask func(*engine.Call) asker
 }
 
 // parseEvent reads an entry (IPMI v2.0, section 32). names are the sensors that are known.
-func parseEvent(b [selEntry]byte, names map[byte]string) bmc.Event {
+func parseEvent(b [selEntry]byte, names sensorNames) bmc.Event {
 	e := bmc.Event{ID: binary.LittleEndian.Uint16(b[:]), Record: b[2]}
 	if e.Record < oemUntimed {
 		e.Time = eventTime(binary.LittleEndian.Uint32(b[3:]))
@@ -193,7 +194,7 @@ func parseEvent(b [selEntry]byte, names map[byte]string) bmc.Event {
 	kind, reading := b[10], b[12]&0x7f
 	e.Generator, e.Type, e.Deassert = binary.LittleEndian.Uint16(b[7:]), sensorKind(kind), b[12]&0x80 != 0
 	e.Sensor = fmt.Sprintf("0x%x", b[11])
-	if name, ok := names[b[11]]; ok {
+	if _, name := names.source(b); name != "" {
 		e.Sensor = fmt.Sprintf("%s (0x%x)", name, b[11])
 	}
 	e.Text, e.Data = stateName(kind, reading, b[13]&0xf), slices.Clone(b[13:])

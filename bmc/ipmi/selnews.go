@@ -29,6 +29,7 @@ func (d driver) News(ctx context.Context, n *node.Node, from health.Position) (h
 	if err != nil {
 		return health.News{}, asBMCError(k, "sel list", err)
 	}
+	news.Full = news.Full || endsFull(news.Position)
 	if len(fresh) > 0 {
 		names := d.sensorNames(k)
 		for _, record := range fresh {
@@ -44,7 +45,7 @@ func (d driver) News(ctx context.Context, n *node.Node, from health.Position) (h
 func readNews(ask asker, from health.Position) (news health.News, fresh []selRecord, _ error) {
 	var info storage.GetSELInfoResponse
 	if err := ask.call(&storage.GetSELInfoRequest{}, &info); rmcp.RefusedWith(err, 0xc1) {
-		return health.News{Absent: true}, nil, nil
+		return health.News{Absent: true, Position: from}, nil, nil
 	} else if err != nil {
 		return news, nil, err
 	}
@@ -81,6 +82,16 @@ func readNews(ask asker, from health.Position) (news health.News, fresh []selRec
 	return news, fresh, nil
 }
 
+// endsFull reports whether the newest record of a log says that it is full. Not every BMC also sets the flag of an overflow.
+func endsFull(at health.Position) bool {
+	newest, _ := hex.DecodeString(at.Newest) // recordName has written it
+	if len(newest) != selEntry {
+		return false
+	}
+	const deasserted = 0x80
+	return newest[2] < oemTimed && newest[12]&deasserted == 0 && codeOf(selRecord(newest)) == logIsFull
+}
+
 // recordName is a record's whole content, because a cleared log uses its numbers again.
 func recordName(r selRecord) string { return hex.EncodeToString(r[:]) }
 
@@ -104,25 +115,4 @@ func follow(ask asker, from health.Position, newest selRecord) (fresh []selRecor
 		}
 	}
 	return nil
-}
-
-// entryOf describes a record that is about the health of a part.
-func entryOf(record selRecord, names map[byte]string) (health.Entry, bool) {
-	event := parseEvent(record, names)
-	if event.Record >= oemTimed {
-		return health.Entry{}, false
-	}
-	sensorType, threshold := record[10], record[12]&0x7f == eventThreshold
-	w := wordsFor([]string{event.Text})
-	e := health.Entry{Over: event.Deassert, Fault: health.Fault{
-		ID: fmt.Sprintf("%02x/%02x %s", sensorType, record[11], w.condition), Kind: cmp.Or(kindOfType[sensorType], health.Sensor),
-		Condition: w.condition, Severity: w.severity, Place: names[record[11]], Text: event.Type + " " + event.Sensor + ": " + event.Text,
-	}}
-	const typeMemory, hasModule = 0x0c, 0x30 // the third data byte then names the module (IPMI v2.0, tables 29-6 and 42-3)
-	if sensorType == typeMemory && record[13]&hasModule == hasModule {
-		e.Place = fmt.Sprintf("module %d", record[15])
-		e.ID += " " + e.Place
-	}
-	e.Lasting = w.severity != "" && w.condition != "throttled" && e.Kind.OnlyLogged()
-	return e, threshold || w.severity != ""
 }

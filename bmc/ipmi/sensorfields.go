@@ -159,6 +159,7 @@ func (s *sensor) watched(out *bmc.Sensor, text string, states [2]byte) {
 	addHead(out, "Discrete", text, s)
 	add(out, "Event Message Control", eventControl[s.caps&3])
 	on, named := uint16(states[0])|uint16(states[1]&0x7f)<<8, false
+	s.asserted = on
 	for offset := range byte(15) {
 		if on&(1<<offset) == 0 {
 			continue

@@ -28,9 +28,10 @@ import (
 
 // repositories caches the BMCs' sensor records, so that a round fetches only readings. Machines with identical records share them.
 type repositories struct {
-	mu  sync.Mutex // guards by
-	by  map[engine.BMC]remembered
-	cap int // size at which old entries are evicted
+	mu          sync.Mutex // guards below
+	by          map[engine.BMC]remembered
+	interrupted map[engine.BMC]*sdrProgress
+	cap         int // size at which old entries are evicted
 }
 
 type remembered struct {
@@ -111,17 +112,23 @@ func (d driver) asking(ctx context.Context, n *node.Node, name string, spare int
 
 // Sensors reads all sensors: their records when they have changed, then one reading each.
 func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error) {
+	_, readings, err := d.readAllSensors(ctx, n)
+	return readings, err
+}
+
+// readAllSensors returns the records and their readings, in the same order.
+func (d driver) readAllSensors(ctx context.Context, n *node.Node) ([]sensor, node.Sensors, error) {
 	ask, k, err := d.asking(ctx, n, "sdr", spareBusy)
 	if err != nil {
-		return node.Sensors{}, err
+		return nil, node.Sensors{}, err
 	}
 	r, err := d.repository(k, ask, chunkFor(n, firstChunk))
 	if err != nil {
-		return node.Sensors{}, err
+		return nil, node.Sensors{}, err
 	}
 	once, _, err := d.asking(ctx, n, "sdr", 0)
 	if err != nil {
-		return node.Sensors{}, err
+		return nil, node.Sensors{}, err
 	}
 	known, bad := r.sensors()
 	quirks, _ := nodeQuirks(n, d.e.quirks) // asking has checked them
@@ -131,10 +138,10 @@ func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error)
 	}
 	all, learnt, err := readSensors(known, once, func() bool { return ctxtime.Sleep(ctx, d.e.cfg.BusyDelay) }, d.e.sensors.habits(k))
 	if err != nil {
-		return node.Sensors{}, err
+		return nil, node.Sensors{}, err
 	}
 	d.e.sensors.learn(k, learnt)
-	return node.Sensors{All: all, Missing: few(slices.Concat(r.missing, bad))}, nil
+	return known, node.Sensors{All: all, Missing: few(slices.Concat(r.missing, bad))}, nil
 }
 
 // repository returns the BMC's sensor records, from the cache if they are unchanged.
@@ -147,8 +154,12 @@ func (d driver) repository(k engine.BMC, ask asker, chunk int) (repository, erro
 	if ok && known.place == place && known.stamp == stamp && known.fresh() {
 		return known.repository, nil
 	}
-	r, err := readRepository(place, stamp, chunk, ask)
+	walk := d.e.sensors.resume(k, stamp)
+	r, err := readRepository(place, stamp, chunk, walk.remembering(ask))
 	if err != nil {
+		if !isRecordError(err) { // otherwise the answers themselves were bad
+			d.e.sensors.interrupt(k, walk)
+		}
 		return repository{}, asBMCError(k, "sdr", err)
 	}
 	shared := unique.Make(r.image)

@@ -20,21 +20,31 @@ const checkHealth = "check health"
 func (d driver) Examine(ctx context.Context, n *node.Node) (health.Findings, error) {
 	return query(ctx, d, n, checkHealth, func(m *machine) (health.Findings, error) {
 		m = m.hasty()
-		return survey.Faults(m.forSurvey(), eventlog.Of(m.Reader, m.system, m.managerPaths()), d.surveyTime(m.by))
+		return survey.Faults(m.forSurvey(), m.logs(), d.surveyTime(m.by))
 	})
 }
 
-// News reads the machine's event log from a position.
+// News reads the machine's event logs from a position.
 func (d driver) News(ctx context.Context, n *node.Node, from health.Position) (health.News, error) {
 	return query(ctx, d, n, checkHealth, func(m *machine) (health.News, error) {
-		return eventlog.Of(m.hasty().Reader, m.system, m.managerPaths()).News(from)
+		return m.hasty().logs().News(from)
 	})
+}
+
+// logs returns the machine's event logs. Many BMCs send a log of megabytes in one answer, whatever the query.
+func (m *machine) logs() eventlog.Logs {
+	large := *m
+	large.by.Large = true
+	return eventlog.Logs{
+		Reader: large.reader(), Root: m.Root, System: m.system, Managers: m.managerPaths(),
+		Boards: func() ([]object, error) { return survey.Baseboards(m.forSurvey()) },
+	}
 }
 
 // Events reads the newest entries of the machine's event log.
 func (d driver) Events(ctx context.Context, n *node.Node, limit int) (node.Events, error) {
 	return query(ctx, d, n, "get events", func(m *machine) (node.Events, error) {
-		logs := eventlog.Of(m.Reader, m.system, m.managerPaths())
+		logs := m.logs()
 		service, err := logs.Hardware()
 		if err != nil || service == nil {
 			return node.Events{}, cmp.Or(err, noEventLog(n))
@@ -46,10 +56,13 @@ func (d driver) Events(ctx context.Context, n *node.Node, limit int) (node.Event
 // ClearEvents empties that log.
 func (d driver) ClearEvents(ctx context.Context, n *node.Node, p bmc.Permit) error {
 	return d.call(ctx, n, "clear events", p, func(m *machine) error {
-		logs := eventlog.Of(m.Reader, m.system, m.managerPaths())
+		logs := m.logs()
 		service, err := logs.Hardware()
 		if err != nil || service == nil {
 			return cmp.Or(err, noEventLog(n))
+		}
+		if others, err := logs.Neighbours(); err != nil || len(others) > 0 {
+			return cmp.Or(err, m.invalid("The event log of node %s also holds the events of other machines. Clear it on the BMC's own web page.", n.UUID))
 		}
 		target := service.Action("LogService.ClearLog")
 		if target == "" {

@@ -19,5 +19,5 @@
 //
 // # Failure
 //
-// Refusals are *node.Error. A machine that cannot be read keeps its last reading, whose age grows, and is tried again in the next round.
+// Refusals are *node.Error. A machine that cannot be read keeps its last reading, whose age grows, and is tried again in a later round.
 package drift

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/visits"
 	"ferrite/inventory"
 	"ferrite/inventory/baseline"
 	"ferrite/inventory/hardware"
@@ -136,6 +137,7 @@ func TestARoundIsSpreadOutAndCostsFewCommits(t *testing.T) {
 		defer cancel()
 		r := &Rounds{
 			Watcher: w, Interval: interval, Fleet: fleet, Logger: slog.Default(),
+			Visits: &visits.Scheduler{}, Place: func(n *node.Node) visits.Visit { return visits.Visit{Node: n.UUID} },
 			Mine: func(*node.Node) bool { return true }, Silent: func(uuid string) bool { return uuid == silent },
 		}
 		require.NoError(t, r.Run(ctx))

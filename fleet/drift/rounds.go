@@ -5,15 +5,16 @@ package drift
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/visits"
 	"ferrite/inventory/baseline"
+	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
@@ -35,6 +36,9 @@ type Rounds struct {
 	Mine     func(*node.Node) bool  // whether this conductor owns a node, and its driver can read it
 	Silent   func(uuid string) bool // whether the power sync gets no answer from its BMC
 	Logger   *slog.Logger
+
+	Visits *visits.Scheduler
+	Place  func(*node.Node) visits.Visit // says where a node's BMC is
 
 	Unchanged, Changed, Failed atomic.Uint64 // readings since the start
 }
@@ -59,23 +63,23 @@ func (r *Rounds) Run(ctx context.Context) error {
 func (r *Rounds) readSlot(ctx context.Context, slot int, length time.Duration) {
 	due, members := r.due(slot)
 	var mu sync.Mutex
-	var workers errgroup.Group
-	workers.SetLimit(readers)
+	group := r.Visits.Begin(ctx, visits.Limits{Most: readers})
 	confirmed, begin := map[uint64]confirmation{}, time.Now()
-	for i, uuid := range due {
+	for i, n := range due {
 		if !ctxtime.Sleep(ctx, time.Until(begin.Add(length*time.Duration(i)/time.Duration(len(due))))) {
 			break
 		}
-		workers.Go(func() error {
-			if c, unchanged := r.read(ctx, uuid); unchanged {
+		v := r.Place(n)
+		v.Run = func(ctx context.Context, t *visits.Turn) {
+			if c, unchanged := r.read(ctx, t, n.UUID); unchanged {
 				mu.Lock()
 				defer mu.Unlock()
-				confirmed[idOf(uuid)] = c
+				confirmed[idOf(n.UUID)] = c
 			}
-			return nil
-		})
+		}
+		group.Go(v)
 	}
-	_ = workers.Wait() // none fails
+	group.Wait()
 	if len(confirmed) == 0 || ctx.Err() != nil {
 		return
 	}
@@ -87,13 +91,13 @@ func (r *Rounds) readSlot(ctx context.Context, slot int, length time.Duration) {
 }
 
 // due returns the nodes of a slot that this conductor reads, and the ids of all nodes of the slot.
-func (r *Rounds) due(slot int) (due []string, members map[uint64]bool) {
+func (r *Rounds) due(slot int) (due []*node.Node, members map[uint64]bool) {
 	all := r.Watcher.Set()
 	members = map[uint64]bool{}
 	r.Watcher.store.Nodes(nil, func(n *node.Node) bool {
 		if id := idOf(n.UUID); slotOf(id) == slot {
 			if members[id] = true; r.Mine(n) && len(all.Of(n)) > 0 {
-				due = append(due, n.UUID)
+				due = append(due, n)
 			}
 		}
 		return len(all) > 0
@@ -101,18 +105,13 @@ func (r *Rounds) due(slot int) (due []string, members map[uint64]bool) {
 	return due, members
 }
 
-// leftAlone reports whether a node's BMC must not be asked now. One more refused login could lock its account.
-func (r *Rounds) leftAlone(n *node.Node) bool {
-	busy := n.Intent != nil || n.Paused != nil || n.BMCBusy() != ""
-	troubled := n.SyncFails > 0 || n.Refused != nil || r.Silent(n.UUID)
-	unmanaged := n.Maintenance || n.ProvisionState == node.Enroll || n.Quarantined != ""
-	return busy || troubled || unmanaged
-}
-
 // read has one machine read. The node's actor stores a reading that differs from its records.
-func (r *Rounds) read(ctx context.Context, uuid string) (c confirmation, unchanged bool) {
+func (r *Rounds) read(ctx context.Context, t *visits.Turn, uuid string) (c confirmation, unchanged bool) {
 	n, ok := r.Watcher.store.Node(uuid)
-	if !ok || !r.Mine(n) || r.leftAlone(n) {
+	if !ok || !r.Mine(n) {
+		return c, false
+	}
+	if health.OffLimits(n) || r.Silent(uuid) {
 		return c, false
 	}
 	var b *baseline.Compiled
@@ -122,9 +121,14 @@ func (r *Rounds) read(ctx context.Context, uuid string) (c confirmation, unchang
 		m.Settings = b.SettingNames()
 	}
 	c.at = time.Now()
-	reply, err := r.Fleet.Do(ctx, uuid, node.Meta{Rank: node.RankBulk}, m)
+	var reply any
+	err := t.Read(visits.Source{Name: "firmware", Interval: r.Interval}, func() (err error) {
+		reply, err = r.Fleet.Do(ctx, uuid, node.Meta{Rank: node.RankBulk}, m)
+		return err
+	})
 	same, unchanged := reply.(node.HardwareUnchanged)
 	switch {
+	case errors.Is(err, visits.ErrBackingOff):
 	case err != nil && ctx.Err() == nil:
 		r.Failed.Add(1)
 		r.Logger.Info("the firmware of a node cannot be read again", "node", uuid, "error", err)

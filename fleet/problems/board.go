@@ -89,8 +89,11 @@ func (b *Board) Report(filter func(*node.Node) bool, match func(health.Problem) 
 		data := b.stored(n, enabled)
 		var open []health.Problem
 		brief := b.brief(n, data)
-		if brief.Worst != "" {
+		if brief.Worst != "" || health.HasGaps(data) {
 			record, _ := health.Decode(data)
+			if !health.LeftAlone(n) { // nobody keeps its gaps current
+				tally.AddGaps(n, record.Gaps)
+			}
 			open = slices.DeleteFunc(record.OpenProblems(), func(p health.Problem) bool { return !match(p) })
 		}
 		tally.Add(n, brief, open, limit)

@@ -12,7 +12,7 @@
 //
 // # Concurrency
 //
-// A Board may be used from any goroutine. A Watcher has one loop, which alone decides and commits, and workers that only read BMCs.
+// A Board may be used from any goroutine. A Watcher has one loop, which alone decides and commits, and package visits runs its readings.
 //
 // # Failure
 //

@@ -4,6 +4,7 @@
 package problems
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
@@ -25,11 +26,15 @@ func editionOf(n *node.Node) (e health.Edition) {
 	return e
 }
 
+// counted are the members of an inventory and its plugin data that inventoryOf needs. The others are most of its size.
+var counted = []string{"system_vendor", "memory", "disks", "storage_controllers", "pci_devices", inventory.GPUsKey, inventory.UnknownKey}
+
 // inventoryOf counts the memory, disks and GPUs of a node's last inventory.
 func inventoryOf(store persistence.Store, n *node.Node) *health.Inventory {
-	h, inspected := persistence.One[inventory.Hardware](store, n.UUID)
-	firmware, _ := persistence.One[inventory.Firmware](store, n.UUID)
-	d := hardware.Describe(n, h, firmware, nil)
+	h := store.StoredMembers(n.UUID, counted...)
+	inspected := h != nil
+	d := hardware.Describe(n, h, nil, nil)
+	d.Serial, d.MemoryMB = cmp.Or(n.Summary().Serial, d.Serial), cmp.Or(n.Summary().MemoryMB, d.MemoryMB) // it includes the BMC's nameplate
 	all, basis := &health.Inventory{Edition: editionOf(n), Serial: d.Serial, Counts: map[health.Kind]health.Count{}}, "bmc"
 	if inspected && !h.ByBMC() {
 		basis = "agent"

@@ -5,8 +5,10 @@ package problems
 
 import (
 	"hash/fnv"
+	"slices"
 	"time"
 
+	"ferrite/internal/visits"
 	"ferrite/inventory/health"
 	"ferrite/node"
 )
@@ -22,7 +24,7 @@ type pace struct {
 
 func paceOf(interval time.Duration) pace {
 	gap := min(interval/15, time.Minute)
-	tick := max(gap/12, 20*time.Millisecond)
+	tick := max(gap/6, 20*time.Millisecond)
 	return pace{interval: interval, gap: gap, tick: tick, firstsPerTick: max(1, int(600*tick/gap))}
 }
 
@@ -33,7 +35,8 @@ type machine struct {
 
 	// From the node's record.
 	rev, created node.Rev
-	bmc, network string
+	bmc          string
+	where        visits.Visit
 	examinable   bool
 	leftAlone    bool
 	givenUp      bool // the power sync has put it into maintenance
@@ -46,25 +49,27 @@ type machine struct {
 	recordIsRead bool // false = it may have changed since
 	recordRev    node.Rev
 	spotless     bool
-	logPath      string
 	coverage     health.Coverage
 	hasFaults    bool // of its parts, so they are read in each turn
+	hasEntries   bool // that are problems, so the logs are read in whole: a mark may end them
 	hasSilence   bool
 	storedCheck  health.MachineCheck
 	listedAsOff  bool
 
 	// What the visits have seen. The record has an older copy, or none.
-	signs         health.Signs // at the last reading of the parts
-	reportedSigns health.Signs // in the last look
-	position      health.Position
-	events        uint32
-	readInventory health.Edition
-	seen          health.Sightings
+	signs             health.Signs // at the last reading of the parts
+	reportedSigns     health.Signs // in the last look
+	position          health.Position
+	events            uint32
+	readInventory     health.Edition
+	seen              health.Sightings
+	logGaps, partGaps []health.Gap
 
 	visiting    bool
 	notBefore   time.Time // of the next visit, unless the BMC signals trouble for the first time
 	visited     bool
 	turn        time.Time // of the next reading of its log
+	turnIsFull  bool      // its parts and its whole log are read then
 	silentSince time.Time // zero = it answers
 	contactDue  time.Time // of the next look at that
 	waitsSince  time.Time // its signs have changed, and no visit has followed; zero = they have not
@@ -75,7 +80,7 @@ type machine struct {
 
 func newMachine(n *node.Node, p health.Pulse, now time.Time, at pace) *machine {
 	m := &machine{uuid: n.UUID, created: n.Created, events: p.Events, notBefore: now.Add(at.gap)}
-	m.turn = m.nextTurn(now, at)
+	m.planTurn(now, at)
 	return m
 }
 
@@ -91,14 +96,20 @@ func (m *machine) phase(at time.Time, cycle time.Duration) time.Duration {
 	return time.Duration((uint64(at.UnixNano()) + h.Sum64()>>1) % uint64(cycle))
 }
 
-func (m *machine) nextTurn(now time.Time, at pace) time.Time {
-	return now.Add(at.interval - m.phase(now, at.interval))
+// planTurn sets the next turn. A full reading waits for the end of a gap, so that those of many machines run side by side: each takes
+// dozens of round trips, and waking up for an answer costs more than handling it (ADR 66).
+func (m *machine) planTurn(now time.Time, at pace) {
+	m.turn = now.Add(at.interval - m.phase(now, at.interval))
+	m.turnIsFull = m.phase(m.turn, fullEvery*at.interval) < at.interval
+	if m.turnIsFull {
+		m.turn = m.turn.Add(at.gap - time.Duration(m.turn.UnixNano())%at.gap)
+	}
 }
 
 func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.Time) {
 	if m.bmc != "" && m.bmc != bmc {
 		m.coverage, m.signs, m.position = health.NotChecked, 0, health.Position{}
-		m.spotless = false
+		m.spotless, m.logGaps, m.partGaps = false, nil, nil
 	}
 	leftAlone := health.LeftAlone(n)
 	if m.leftAlone && !leftAlone && m.hasFaults { // somebody may have repaired it
@@ -111,8 +122,11 @@ func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.T
 
 func (m *machine) readRecord(r health.Record) {
 	m.hasFaults, m.hasSilence = r.Has(health.FromParts), r.Has(health.FromContact)
+	m.hasEntries = r.Has(health.FromLog)
+	awaitsWitness := func(p health.Problem) bool { return p.IsOpen() && p.Witness != "" }
+	m.hasFaults = m.hasFaults || slices.ContainsFunc(r.Problems, awaitsWitness)
 	m.storedCheck, m.listedAsOff = r.MachineCheck(), r.Has(health.FromOutage)
-	m.spotless, m.logPath = r.Spotless(m.bmc), r.Log.Path
+	m.spotless = r.Spotless(m.bmc)
 	if r.Counted == m.inventory { // by an earlier owner
 		m.readInventory = m.inventory
 	}
@@ -121,6 +135,7 @@ func (m *machine) readRecord(r health.Record) {
 	}
 	if m.coverage = r.Coverage; !m.visited {
 		m.signs, m.reportedSigns, m.position = r.Signs, r.Signs, r.Log
+		m.partGaps = slices.DeleteFunc(slices.Clone(r.Gaps), func(g health.Gap) bool { return g.Source != health.FromParts })
 	}
 }
 
@@ -180,7 +195,7 @@ const (
 func (m *machine) visitDue(p health.Pulse, now time.Time, at pace) (visit, reason) {
 	v := visit{
 		machine: m, signs: p.Signs, events: p.Events, position: m.position, inventory: m.inventory != m.readInventory,
-		asks: p.Contact == health.Answers && m.examinable && !m.leftAlone,
+		asks: p.Contact == health.Answers && m.examinable && !m.leftAlone, rev: m.rev, bmc: m.bmc, logGaps: m.logGaps, partGaps: m.partGaps,
 	}
 	newTrouble := p.Signs.Bad() && p.Signs != m.signs
 	firstAlarm := !m.visited && v.asks && newTrouble
@@ -193,12 +208,16 @@ func (m *machine) visitDue(p health.Pulse, now time.Time, at pace) (visit, reaso
 	differs, worthALook := p.Signs != m.signs || p.Signs != m.reportedSigns, m.signs != 0 || p.Signs.Bad()
 	changed := p.Signs != 0 && differs && worthALook
 	partsAreDue := changed || settled
-	v.parts = partsAreDue || m.hasFaults || m.coverage != health.Checked
+	incomplete := m.coverage != health.Checked || slices.ContainsFunc(m.partGaps, func(g health.Gap) bool { return !g.Covered })
+	v.parts = partsAreDue || m.hasFaults || incomplete
+	v.position.Thorough = changed || m.hasEntries
 	switch {
 	case v.asks && (partsAreDue || p.Events != m.events):
 		return v, urgent
 	case v.asks && !now.Before(m.turn):
-		v.parts = v.parts || m.phase(m.turn, fullEvery*at.interval) < at.interval
+		if m.turnIsFull {
+			v.parts, v.position.Thorough = true, true
+		}
 		return v, turn
 	case v.asks && m.coverage == health.NotChecked:
 		return v, first
@@ -214,7 +233,7 @@ func (m *machine) visitDue(p health.Pulse, now time.Time, at pace) (visit, reaso
 // begin notes that a visit is in a queue.
 func (m *machine) begin(v visit, now time.Time, at pace) {
 	if m.visiting, m.visited = true, true; v.asks && !now.Before(m.turn) {
-		m.turn = m.nextTurn(now, at)
+		m.planTurn(now, at)
 	}
 	if v.inventory {
 		m.readInventory = m.inventory
@@ -224,9 +243,12 @@ func (m *machine) begin(v visit, now time.Time, at pace) {
 // end takes the result of a visit. A look without a time, or at an address that the node has left, is dropped.
 func (m *machine) end(v visit, l health.Look, now time.Time, at pace) {
 	if m.visiting, m.notBefore = false, now.Add(at.gap); l.At.IsZero() || l.BMC != m.bmc {
-		m.readInventory = health.Edition{}
+		if v.inventory {
+			m.readInventory = health.Edition{}
+		}
 		return
 	}
+	m.logGaps, m.partGaps = v.logGaps, v.partGaps
 	if l.Findings != nil {
 		m.signs, m.coverage = v.signs, health.Unreadable // until apply has judged them
 	}
@@ -239,7 +261,7 @@ func (m *machine) end(v visit, l health.Look, now time.Time, at pace) {
 	if v.asks {
 		m.events = v.events
 	}
-	if m.spotless && len(m.looks) == 0 && l.Uneventful(m.logPath) { // as nearly all are, so their records are not even decoded
+	if m.spotless && len(m.looks) == 0 && l.Uneventful(v.position) { // as nearly all are, so their records are not even decoded
 		return
 	}
 	m.looks = append(m.looks, l)

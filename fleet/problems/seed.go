@@ -29,7 +29,7 @@ func (w *Watcher) Seed(ctx context.Context) error {
 		return fmt.Errorf("reading the first event log: %w", err)
 	}
 	_, err = w.Board.update(ctx, nodes, func(n *node.Node, r health.Record) (health.Record, bool) {
-		r.BMC, r.Coverage, r.Log, r.Counted = w.Endpoint(n), health.Checked, news.Position, editionOf(n)
+		r.BMC, r.Coverage, r.Log, r.Counted = w.Place(n).Controller, health.Checked, news.Position, editionOf(n)
 		return r, true
 	})
 	return err

@@ -13,16 +13,17 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/visits"
 	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
 const (
-	workers     = 32   // for each of the two queues
-	queueLength = 2048 // the other machines wait for the next tick
-	// networkShare bounds the visits to one network. Its rate limit may leave them nothing, and then they must not hold all workers.
-	networkShare  = 8
-	commitTimeout = 10 * time.Second
+	workers = 32 // for the urgent visits, and as many for the others
+	// A network's rate limit is shared by its visits. It may leave them nothing, and then they must not hold all workers.
+	routineInNetwork = 4 // so many IPMI machines with 200 sensors are read within longestVisit
+	urgentInNetwork  = 16
+	commitTimeout    = 10 * time.Second
 )
 
 // Watcher keeps the health of this conductor's nodes current. It follows what the power sync sees, reads each event log once in an
@@ -32,19 +33,18 @@ type Watcher struct {
 	Interval time.Duration
 	Pulses   func([]health.Pulse) []health.Pulse // appends those of the nodes that this conductor owns, best in a stable order
 	Examiner func(*node.Node) bmc.Examiner       // nil = its driver has none
-	Endpoint func(*node.Node) string             // the address of a node's BMC
-	Network  func(*node.Node) string             // names the network of that BMC; "" = unknown
+	Visits   *visits.Scheduler
+	Place    func(*node.Node) visits.Visit // says where a node's BMC is
 	Logger   *slog.Logger
 
 	LogReads, PartReads, Failures atomic.Uint64 // since the start
 
-	mu       sync.Mutex // guards these two, and all fields of the machines
+	mu       sync.Mutex // guards machines, and all fields of the machines
 	machines map[string]*machine
-	visits   map[string]int // that are queued or running, by network
 
 	// These belong to the loop.
 	pace            pace
-	urgent, routine chan visit
+	urgent, routine []visits.Visit // that the present tick has found due
 	pulses          []health.Pulse
 	rests           []rest // by position in pulses
 	began           time.Time
@@ -54,16 +54,17 @@ type Watcher struct {
 
 // Run works until ctx ends.
 func (w *Watcher) Run(ctx context.Context) error {
-	w.pace, w.urgent, w.routine = paceOf(w.Interval), make(chan visit, queueLength), make(chan visit, queueLength)
-	var running sync.WaitGroup
-	defer running.Wait()
-	for range workers {
-		running.Go(func() { w.work(ctx, w.urgent) })
-		running.Go(func() { w.work(ctx, w.routine) })
-	}
+	w.pace = paceOf(w.Interval)
+	urgent := w.Visits.Begin(ctx, visits.Limits{Most: workers, InNetwork: urgentInNetwork, Urgent: true})
+	defer urgent.Wait()
+	routine := w.Visits.Begin(ctx, visits.Limits{Most: workers, InNetwork: routineInNetwork})
+	defer routine.Wait()
 	tidied := time.Now()
 	for ctxtime.Sleep(ctx, ctxtime.ToBeat(w.pace.tick)) {
-		w.flush(ctx, w.plan(time.Now()))
+		pending := w.plan(time.Now())
+		urgent.Go(w.urgent...)
+		routine.Go(w.routine...)
+		w.flush(ctx, pending)
 		if _, _, leads := w.Board.store.Role(); leads && time.Since(tidied) >= w.Interval {
 			tidied = time.Now()
 			limit, cancel := context.WithTimeout(ctx, commitTimeout)
@@ -74,14 +75,15 @@ func (w *Watcher) Run(ctx context.Context) error {
 	return nil
 }
 
-// plan queues the visits that are due, and returns the nodes that have something to record.
+// plan lists the visits that are due, and returns the nodes that have something to record.
 func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 	w.pulses = w.Pulses(w.pulses[:0])
+	w.urgent, w.routine = nil, make([]visits.Visit, 0, len(w.routine))
 	firsts := w.pace.firstsPerTick
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.machines == nil {
-		w.machines, w.visits, w.began = map[string]*machine{}, map[string]int{}, now
+		w.machines, w.began = map[string]*machine{}, now
 	}
 	w.noteChangedRecords()
 	w.rests = append(w.rests[:min(len(w.rests), len(w.pulses))], make([]rest, max(0, len(w.pulses)-len(w.rests)))...)
@@ -99,9 +101,11 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 		m.noteMachine(now)
 		m.noteContact(p, now, w.pace)
 		v, why := m.visitDue(p, now, w.pace)
-		due := why != notDue && (why != first || firsts > 0)
-		if due && w.enqueue(v, why, now) && why == first {
+		if why == first {
 			firsts--
+		}
+		if why != notDue && (why != first || firsts >= 0) {
+			w.enqueue(v, why, now)
 		}
 		if m.noteSigns(p, now, w.pace); why == notDue {
 			r.until = m.restsUntil(v.asks, now, w.pace).Sub(w.began)
@@ -132,8 +136,8 @@ func (w *Watcher) refresh(p health.Pulse, now time.Time) *machine {
 			m = newMachine(n, p, now, w.pace)
 			w.machines[p.UUID] = m
 		}
-		m.rev, m.network = p.Rev, w.Network(n)
-		m.readNode(n, w.Endpoint(n), w.Examiner(n) != nil, now)
+		m.rev, m.where = p.Rev, w.Place(n)
+		m.readNode(n, m.where.Controller, w.Examiner(n) != nil, now)
 	}
 	if !m.recordIsRead {
 		m.recordIsRead = true
@@ -146,22 +150,23 @@ func (w *Watcher) refresh(p health.Pulse, now time.Time) *machine {
 	return m
 }
 
-// enqueue reports whether there is room for a visit. The urgent ones of a network have room of their own.
-func (w *Watcher) enqueue(v visit, why reason, now time.Time) bool {
-	queue, room := w.routine, networkShare
+// enqueue lists a visit for the scheduler. A machine has at most one, which bounds what waits there.
+func (w *Watcher) enqueue(v visit, why reason, now time.Time) {
+	v.machine.begin(v, now, w.pace)
+	next := v.machine.where
+	if !v.asks { // it reads only the store
+		next.Controller, next.Network = "", ""
+	}
+	next.Run = func(ctx context.Context, t *visits.Turn) {
+		l := w.look(ctx, t, &v)
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		v.machine.end(v, l, time.Now(), w.pace)
+	}
 	if why == urgent {
-		queue, room = w.urgent, 2*networkShare
-	}
-	if v.network = v.machine.network; v.network != "" && w.visits[v.network] >= room {
-		return false
-	}
-	select {
-	case queue <- v:
-		w.visits[v.network]++
-		v.machine.begin(v, now, w.pace)
-		return true
-	default:
-		return false
+		w.urgent = append(w.urgent, next)
+	} else {
+		w.routine = append(w.routine, next)
 	}
 }
 

@@ -4,6 +4,7 @@
 package problems
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,6 +21,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/visits"
 	"ferrite/inventory"
 	"ferrite/inventory/health"
 	"ferrite/node"
@@ -43,6 +45,8 @@ type host struct {
 	logReads     int
 	partReads    int
 	partsFailing bool
+	logFailing   bool
+	thorough     int // readings of the log
 }
 
 func (h *host) loseSupply() {
@@ -96,7 +100,7 @@ func (s *site) takeOver() *site {
 	s.stop()
 	s.watcher = &Watcher{
 		Board: s.Board, Interval: interval, Pulses: s.pulses, Logger: slog.New(slog.DiscardHandler),
-		Examiner: func(*node.Node) bmc.Examiner { return s }, Endpoint: func(n *node.Node) string { return "bmc" + n.Description }, Network: shardOf,
+		Examiner: func(*node.Node) bmc.Examiner { return s }, Visits: &visits.Scheduler{}, Place: placeOf,
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -152,7 +156,12 @@ func (s *site) News(_ context.Context, n *node.Node, from health.Position) (heal
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	h := s.hosts[n.UUID]
-	h.logReads++
+	if h.logReads++; h.logFailing {
+		return health.News{}, errors.New("forbidden")
+	}
+	if from.Thorough {
+		h.thorough++
+	}
 	news := health.News{Position: health.Position{Known: true, Count: len(h.log)}}
 	if from.Known {
 		news.Entries = slices.Clone(h.log[from.Count:])
@@ -181,7 +190,11 @@ func (s *site) healthOf(i int) string {
 	return s.HealthOf(n)
 }
 
-func shardOf(n *node.Node) string      { return n.Shard }
+// placeOf gives each node a BMC of its own, unless its description names one.
+func placeOf(n *node.Node) visits.Visit {
+	return visits.Visit{Node: n.UUID, Controller: cmp.Or(n.Description, n.Name), Network: n.Shard, Access: n.DriverInfo}
+}
+
 func nothing()                         {}
 func everyNode(*node.Node) bool        { return true }
 func everyProblem(health.Problem) bool { return true }
@@ -212,13 +225,13 @@ func TestATickReadsOnlyTheRecordsThatHaveChanged(t *testing.T) {
 		s.mu.Unlock()
 		time.Sleep(5 * time.Minute)
 		synctest.Wait()
-		const ticks = 60 // each reads the stamp
+		const ticks = 30 // each reads the stamp
 		assert.Less(t, s.gets[persistence.KindSetting], ticks+20)
 		assert.Equal(t, "critical", s.healthOf(7))
 
 		_, _, err := s.Edit(t.Context(), everyNode, func(r health.Record) (health.Record, int) { return r.Close(everyProblem, time.Now()) })
 		require.NoError(t, err)
-		assert.Equal(t, "Power supply 2: input lost n7\n", s.then(nothing, 10*time.Second), "a record that another has changed ends the rest")
+		assert.Equal(t, "Power supply 2: input lost n7\n", s.then(nothing, 2*paceOf(interval).tick), "a record that another has changed ends the rest")
 	})
 }
 
@@ -306,7 +319,7 @@ func TestAMachineThatCannotBeReadIsNotOK(t *testing.T) {
 		assert.Equal(t, "BMC: does not answer n1\nBMC: refuses the login n2\n", s.then(nothing, 2*interval))
 		assert.Equal(t, health.Reasons{LeftAlone: 1, Unreadable: 1}, s.report().Unknown)
 		assert.Zero(t, s.host(3).logReads)
-		assert.Equal(t, "BMC: refuses the login n2\n", s.then(func() { s.host(1).contact, s.host(0).partsFailing = health.Answers, false }, interval+time.Minute))
+		assert.Equal(t, "BMC: refuses the login n2\n", s.then(func() { s.host(1).contact, s.host(0).partsFailing = health.Answers, false }, 4*interval), "after its back-off")
 		assert.Equal(t, []string{"ok", "ok"}, []string{s.healthOf(0), s.healthOf(1)})
 		s.write(0, func(n *node.Node) { n.ConductorGroup = "without a conductor" })
 		assert.Equal(t, health.Unknown, s.healthOf(0))
@@ -375,13 +388,13 @@ func BenchmarkFleet(b *testing.B) {
 			if n.Created%5 == 0 {
 				found.Faults = []health.Fault{supply}
 			}
-			return r.After(health.Look{At: time.Now(), BMC: "bmc", Signs: health.Heard, Findings: &found}, health.Sightings{}, time.Minute)
+			return r.After(health.Look{At: time.Now(), BMC: placeOf(n).Controller, Signs: health.Heard, Findings: &found}, health.Sightings{}, time.Minute)
 		})
 		require.NoError(b, err)
 		pulses := s.pulses(nil)
 		w := &Watcher{
 			Board: s.Board, pace: paceOf(interval), Pulses: func([]health.Pulse) []health.Pulse { return pulses },
-			Examiner: func(*node.Node) bmc.Examiner { return s }, Endpoint: func(*node.Node) string { return "bmc" }, Network: shardOf,
+			Examiner: func(*node.Node) bmc.Examiner { return s }, Place: placeOf,
 		}
 		for _, work := range []struct {
 			name string

@@ -12,10 +12,10 @@
 //
 // # Concurrency
 //
-// A Collector may be used from any goroutine. Each BMC is asked by one reader at a time, and as many at once as there are workers.
+// A Collector may be used from any goroutine. Package visits runs its readings, as many at once as there are workers.
 //
 // # Failure
 //
-// A machine that cannot be read is logged, counted and retried in the next round; its old values are dropped. A message that NATS does
+// A machine that cannot be read is logged, counted and left out of some rounds; its old values are dropped. A message that NATS does
 // not accept is counted and not sent again.
 package sensors

@@ -5,6 +5,7 @@ package sensors
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"maps"
 	"slices"
@@ -13,6 +14,8 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/visits"
+	"ferrite/inventory/health"
 	"ferrite/node"
 	"ferrite/notify"
 )
@@ -31,6 +34,9 @@ type Config struct {
 	Policy   *node.Policy            // which interfaces are enabled
 	Requests func() map[string]Timer // to BMCs since the start, by the op of conductor_bmc_request_seconds
 	Logger   *slog.Logger
+
+	Visits *visits.Scheduler
+	Place  func(*node.Node) visits.Visit // says where a node's BMC is
 }
 
 // Store lists nodes; persistence.Store implements it.
@@ -43,10 +49,9 @@ type Fleet interface {
 	Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error)
 }
 
-// Sweep is the power sweep: it knows which BMCs respond, and names the network that a BMC is in.
+// Sweep is the power sweep: it knows which BMCs respond.
 type Sweep interface {
 	Silent(uuid string) bool
-	Net(n *node.Node) string
 }
 
 // Collector reads the sensors of this conductor's machines in rounds, publishes to NATS and keeps the newest values for Prometheus.
@@ -113,8 +118,7 @@ func (s *Collector) Run(ctx context.Context) error {
 	}
 }
 
-// Round reads all machines that are due, those whose last reading is the oldest first, but see queue: no subnet keeps the
-// others waiting.
+// Round reads all machines that are due, those whose last reading is the oldest first within each network.
 func (s *Collector) Round(ctx context.Context) {
 	began := time.Now()
 	defer func() { s.spent.Add(int64(time.Since(began))) }()
@@ -124,22 +128,16 @@ func (s *Collector) Round(ctx context.Context) {
 		limit, cancel = context.WithTimeout(ctx, s.cfg.Wait)
 	}
 	defer cancel()
-	waiting := newQueue(due, s.cfg.Sweep.Net)
-	var readers sync.WaitGroup
-	for range min(s.cfg.Workers, len(due)) {
-		readers.Go(func() {
-			for limit.Err() == nil {
-				n, at := waiting.take()
-				if n == nil {
-					return
-				}
-				waiting.done(at, s.one(limit, n, began))
-			}
-		})
+	all := make([]visits.Visit, len(due))
+	for i, n := range due {
+		all[i] = s.cfg.Place(n)
+		all[i].Run = func(ctx context.Context, t *visits.Turn) { s.one(ctx, t, n, began) }
 	}
-	readers.Wait()
+	round := s.cfg.Visits.Begin(limit, visits.Limits{Most: s.cfg.Workers})
+	round.Go(all...)
+	missed := round.Wait()
 	s.rounds.Add(1)
-	if missed := waiting.left; missed > 0 && ctx.Err() == nil {
+	if missed > 0 && ctx.Err() == nil {
 		s.late.Add(uint64(missed))
 		s.log.Warn("a round of sensor readings took too long; who was not reached comes first in the next", "nodes", len(due), "missed", missed, "limit", s.cfg.Wait)
 	}
@@ -171,7 +169,7 @@ func (s *Collector) wants(n *node.Node) bool {
 	switch {
 	case d == nil || d.Sensors == nil, s.cfg.Policy.Off(n, "management") != "", n.Maintenance, n.Fault != "", n.Quarantined != "":
 		return false
-	case n.ProvisionState != node.Active && !s.cfg.Undeployed:
+	case n.ProvisionState != node.Active && !s.cfg.Undeployed, health.ReadingsOff(n):
 		return false
 	case n.SyncFails > 0 || s.cfg.Sweep.Silent(n.UUID): // nothing is recorded of a subnet that fails as a whole
 		return false
@@ -182,39 +180,44 @@ func (s *Collector) wants(n *node.Node) bool {
 	}
 }
 
-// one reads one machine, unless it has fallen silent since the round began. A failed machine is retried in the next round; it reports
-// whether the machine could be read.
-func (s *Collector) one(ctx context.Context, n *node.Node, round time.Time) (ok bool) {
+// one reads one machine, unless it has fallen silent since the round began.
+func (s *Collector) one(ctx context.Context, t *visits.Turn, n *node.Node, round time.Time) {
 	if s.cfg.Sweep.Silent(n.UUID) {
 		s.keep(n.UUID, nil)
-		return false
+		return
 	}
 	at := time.Now()
 	s.mu.Lock()
 	s.begun[n.UUID] = at
 	s.mu.Unlock()
-	reply, err := s.cfg.Fleet.Do(ctx, n.UUID, node.Meta{}, node.GetSensors{})
+	var reply any
+	err := t.Read(visits.Source{Name: "sensor data", Interval: s.cfg.Interval}, func() (err error) {
+		reply, err = s.cfg.Fleet.Do(ctx, n.UUID, node.Meta{}, node.GetSensors{})
+		return err
+	})
 	all, _ := reply.(node.Sensors)
 	sorted := s.encoder.Sorted(all.All)
 	switch {
+	case errors.Is(err, visits.ErrBackingOff):
+		return
 	case err != nil && ctx.Err() != nil: // the round is over: in the next, this machine comes before those that were read
 		s.late.Add(1)
 		s.mu.Lock()
 		s.begun[n.UUID] = round.Add(-1)
 		s.mu.Unlock()
-		return false
+		return
 	case err != nil:
 		s.failed.Add(1)
 		s.keep(n.UUID, nil)
 		s.log.Warn("the sensors of a node cannot be read", "node", n.UUID, "error", err)
-		return false
+		return
 	case len(sorted) == 0 && !s.cfg.Drivers[n.Interfaces["management"]].Skills.Pretends:
 		s.failed.Add(1)
 		s.keep(n.UUID, nil)
 		s.log.Warn("a node has no sensor that is wanted", "node", n.UUID, "found", len(all.All), "data_types", s.cfg.Types)
-		return true // it answers
+		return
 	case len(sorted) == 0:
-		return true
+		return
 	}
 	s.read.Add(1)
 	now := newSamples(n, at, sorted, all)
@@ -223,7 +226,6 @@ func (s *Collector) one(ctx context.Context, n *node.Node, round time.Time) (ok 
 		s.log.Warn("a part of a node's sensors cannot be read", "node", n.UUID, "missing", now.missing)
 	}
 	s.send(s.encoder.Encode(n, time.Now(), s.encoder.Payload(sorted, all)))
-	return true
 }
 
 // send hands a message to NATS, if there is one.

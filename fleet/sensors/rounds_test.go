@@ -15,6 +15,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/internal/config"
+	"ferrite/internal/visits"
 	"ferrite/node"
 )
 
@@ -41,7 +42,8 @@ func newRack(change func(*Settings), names ...string) *rack {
 	set := Settings{Send: true, Nodes: true, Undeployed: true, Workers: 4}
 	change(&set)
 	r.Collector = New(Config{
-		Settings: set, Host: "c1", Store: r, Fleet: r, Sweep: r, Policy: &policy, Logger: slog.New(slog.DiscardHandler),
+		Settings: set, Host: "c1", Visits: &visits.Scheduler{}, Place: func(n *node.Node) visits.Visit { return visits.Visit{Node: n.UUID} },
+		Store: r, Fleet: r, Sweep: r, Policy: &policy, Logger: slog.New(slog.DiscardHandler),
 		Wanted:  func(n *node.Node) bool { return n.ConductorGroup == "" },
 		Drivers: map[string]*bmc.Driver{"ipmitool": {Sensors: r, Skills: &node.Skills{}}, "noop": {Skills: &node.Skills{Pretends: true}}},
 	})
@@ -76,8 +78,7 @@ func (*rack) Sensors(context.Context, *node.Node) (node.Sensors, error) {
 	return node.Sensors{All: []node.Sensor{{ID: "Inlet Temp (0x5)", Type: "Temperature (0x01)"}}}, nil
 }
 
-func (*rack) Silent(string) bool    { return false }
-func (*rack) Net(*node.Node) string { return "192.0.2.0/24" }
+func (*rack) Silent(string) bool { return false }
 
 // TestWhoseSensorsAreRead: Ironic's filters, and ours that protect BMCs.
 func TestWhoseSensorsAreRead(t *testing.T) {
@@ -92,6 +93,9 @@ func TestWhoseSensorsAreRead(t *testing.T) {
 		"failing":     {func(n *node.Node) { n.ProvisionState, n.SyncFails = node.Active, 1 }, false},
 		"refused":     {func(n *node.Node) { n.ProvisionState, n.Refused = node.Active, &node.Refusal{Times: 1} }, false},
 		"quarantined": {func(n *node.Node) { n.ProvisionState, n.Quarantined = node.Active, "x" }, false},
+		"switched off": {func(n *node.Node) {
+			n.ProvisionState, n.DriverInfo = node.Active, map[string]any{"background_readings": false}
+		}, false},
 		"noop": {func(n *node.Node) {
 			n.ProvisionState, n.Interfaces = node.Active, map[string]string{"management": "noop"}
 		}, false},

@@ -47,6 +47,7 @@ const (
 	EventLog    Kind = "Event log"
 	Fan         Kind = "Fan"
 	GPU         Kind = "GPU"
+	GPUSwitch   Kind = "GPU switch"
 	Liquid      Kind = "Liquid cooling"
 	Memory      Kind = "Memory"
 	Network     Kind = "Network adapter"
@@ -60,7 +61,9 @@ const (
 )
 
 // OnlyLogged reports whether errors of such a part are events, which no sensor need show afterwards.
-func (k Kind) OnlyLogged() bool { return slices.Contains([]Kind{Memory, Processor, GPU, PCIe}, k) }
+func (k Kind) OnlyLogged() bool {
+	return slices.Contains([]Kind{Memory, Processor, GPU, GPUSwitch, PCIe}, k)
+}
 
 // Conditions that both protocols report. A condition is a fixed text without the BMC's words, so that machines share their causes.
 const (
@@ -77,6 +80,7 @@ const (
 	Missing        = "missing"
 	Full           = "full"
 	Uncorrectable  = "uncorrectable error"
+	Corrected      = "corrected error"
 	ManyErrors     = "too many corrected errors"
 )
 
@@ -105,6 +109,9 @@ type Fault struct {
 	Place     string `json:",omitzero"` // like "Box 2:Bay 5", or the sensor's name
 	Serial    string `json:",omitzero"`
 	Text      string `json:",omitzero"` // the BMC's own words
+	// Witness names what could confirm a logged fault, in the terms of Findings.Witnesses. The log counts only while that is not read.
+	Witness string `json:",omitzero"`
+	OnBoard bool   `json:",omitzero"` // it is from the log of a further system, so a clearing of the main log does not end it
 }
 
 // Part returns the part in plain words, like "Power supply 2".
@@ -145,7 +152,13 @@ type Findings struct {
 	// Parts has the ID of each part that the BMC lists, and whether it showed that part's state.
 	Parts   map[string]bool
 	Partial bool // the BMC may have more parts than it has listed
+	// Witnesses are the sensors or kinds of parts whose state was read, so that it replaces what the log says about them.
+	Witnesses map[string]bool
+	Gaps      []Gap
 }
+
+// witnesses reports whether the parts have shown the present state of what a logged fault is about. f may be nil.
+func (f *Findings) witnesses(logged Fault) bool { return f != nil && f.Witnesses[logged.Witness] }
 
 // showsWell reports whether a part without a fault is known to be well, or gone.
 func (f *Findings) showsWell(id string) bool {
@@ -165,43 +178,4 @@ func (f *Findings) judges() bool {
 		}
 	}
 	return len(f.Faults) > 0
-}
-
-// Position is how far an event log has been read. It names an entry by its content, so that it needs no clock and survives a clearing.
-type Position struct {
-	Known  bool   `json:",omitzero"` // false = the log has never been read, so all its entries are history
-	Path   string `json:",omitzero"` // where the log is
-	Stamp  string `json:",omitzero"` // changes with the log, and costs one request; "" = the BMC has none
-	Newest string `json:",omitzero"` // the newest entry; "" = the log was empty
-	Count  int    `json:",omitzero"` // of the entries
-}
-
-// Entry is an entry of an event log that concerns the health of a part.
-type Entry struct {
-	Fault
-	Over bool // it reports the end of a fault
-	// Lasting says that only the log shows such a fault, as with a memory error. Any other entry is only a reason to read the parts.
-	Lasting bool
-}
-
-// News is what an event log has gained since a position.
-type News struct {
-	Position Position
-	Entries  []Entry // oldest first
-	Cleared  bool    // the log was emptied meanwhile
-	Full     bool    // it takes no more entries
-	Absent   bool    // the BMC has no log
-}
-
-// After returns the entries that follow the one at a position. all are oldest first, and name returns what Position.Newest holds.
-func After[E any](all []E, from Position, name func(E) string) (fresh []E, cleared bool) {
-	if !from.Known {
-		return nil, false
-	}
-	for i := len(all) - 1; i >= 0; i-- {
-		if name(all[i]) == from.Newest {
-			return all[i+1:], false
-		}
-	}
-	return all, len(all) < from.Count // a log that has only overwritten its oldest entries has not shrunk
 }

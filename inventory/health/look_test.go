@@ -233,11 +233,14 @@ func TestAnUneventfulLookLeavesASpotlessRecordAlone(t *testing.T) { // M2
 		"inventory":   func(l *Look) { l.Stock = &Inventory{Counts: map[Kind]Count{GPU: {Amount: 1}}} },
 		"entry":       func(l *Look) { l.News.Entries = []Entry{{Fault: ecc, Lasting: true}} },
 		"full log":    func(l *Look) { l.News.Full = true },
+		"a baseboard": func(l *Look) { l.News.Position.Boards = []Position{{Known: true}} },
+		"a first set": func(l *Look) { l.News.Position.Seen = &EntrySet{} },
+		"a gap":       func(l *Look) { l.News.Gaps = []Gap{{What: "baseboard"}}; l.LogGaps = &l.News.Gaps },
 		"another log": func(l *Look) { l.News.Position.Path = "other" },
 	} {
 		l := Look{At: time.Now(), BMC: "bmc", Signs: Heard, News: &News{Position: Position{Known: true, Path: "sel", Count: 1}}}
 		change(&l)
 		_, changed := r.After(l, Sightings{}, time.Minute)
-		assert.Equal(t, !changed, l.Uneventful("sel"), name)
+		assert.Equal(t, !changed, l.Uneventful(r.Log), name)
 	}
 }

@@ -4,6 +4,7 @@
 package health
 
 import (
+	"bytes"
 	"encoding/json"
 	"slices"
 	"time"
@@ -73,6 +74,7 @@ type Record struct {
 	Stock    Stock     `json:",omitzero"`
 	Counted  Edition   `json:",omitzero"` // of an inventory that Stock covers, so that a new owner need not read it again
 	Problems []Problem `json:",omitzero"` // the open ones first, and of those the worst
+	Gaps     []Gap     `json:",omitzero"` // release 0.4.0 drops them when it writes the record
 }
 
 // OpenProblems returns the problems that have not ended.
@@ -80,8 +82,10 @@ func (r Record) OpenProblems() []Problem {
 	return slices.DeleteFunc(slices.Clone(r.Problems), func(p Problem) bool { return !p.IsOpen() })
 }
 
-// Spotless reports whether the record has no problem, not even an ended one, and knows the event log of the BMC at an address.
-func (r Record) Spotless(bmc string) bool { return len(r.Problems) == 0 && r.Log.Known && r.BMC == bmc }
+// Spotless reports whether the record has no gap and no problem, not even an ended one, and knows the event log of the BMC at an address.
+func (r Record) Spotless(bmc string) bool {
+	return len(r.Problems)+len(r.Gaps) == 0 && r.Log.Known && r.BMC == bmc
+}
 
 // Has reports whether a source has an open problem.
 func (r Record) Has(source Source) bool {
@@ -90,14 +94,17 @@ func (r Record) Has(source Source) bool {
 
 // Brief is as much of a record as selectors and metrics need.
 type Brief struct {
-	Coverage Coverage
-	Worst    string // severity of the open problems; "" = there are none
-	Unheeded string // the same for those that nobody has acknowledged
+	Coverage Coverage // Unreadable also with a gap that nothing covers
+	Worst    string   // severity of the open problems; "" = there are none
+	Unheeded string   // the same for those that nobody has acknowledged
 }
 
 // Brief summarizes the record.
 func (r Record) Brief() Brief {
 	b := Brief{Coverage: r.Coverage}
+	if slices.ContainsFunc(r.Gaps, func(g Gap) bool { return !g.Covered }) {
+		b.Coverage = Unreadable
+	}
 	for _, p := range r.OpenProblems() {
 		if Worse(p.Severity, b.Worst) {
 			b.Worst = p.Severity
@@ -107,13 +114,6 @@ func (r Record) Brief() Brief {
 		}
 	}
 	return b
-}
-
-// LeftAlone reports whether the node's record says that its BMC is not read now, or does not answer.
-func LeftAlone(n *node.Node) bool {
-	unmanaged := n.Maintenance || n.ProvisionState == node.Enroll || n.Quarantined != ""
-	unmanaged = unmanaged || n.WrongMachine()
-	return unmanaged || n.SyncFails > 0 || n.Refused != nil
 }
 
 // Health returns one of States. A machine is ok only while it is watched.
@@ -155,6 +155,9 @@ func BriefOf(data []byte) Brief {
 	}
 	return Brief{coverages[data[1]], severities[data[2]], severities[data[3]]}
 }
+
+// HasGaps reports whether a stored record names gaps, without decoding it. Quotes in a text are escaped, so only the field matches.
+func HasGaps(data []byte) bool { return bytes.Contains(data, []byte(`"Gaps":[`)) }
 
 // Decode reads a stored record; no data is an empty one. It returns false for another format, which must not be overwritten (L1).
 func Decode(data []byte) (r Record, ok bool) {

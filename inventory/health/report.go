@@ -18,13 +18,14 @@ type Report struct {
 	Nodes   map[string]int `json:"nodes"`   // by their health
 	Unknown Reasons        `json:"unknown"`
 	Causes  []Group        `json:"causes"`
+	Unread  []Unread       `json:"unread"` // the most frequent first
 }
 
 // Reasons counts the nodes of unknown health by the reason for that.
 type Reasons struct {
-	LeftAlone  int `json:"left_alone"`  // in state enroll, in maintenance, or failing the power sync
+	LeftAlone  int `json:"left_alone"`  // in state enroll, in maintenance, failing the power sync, or with background readings off
 	NotChecked int `json:"not_checked"` // yet, or their drivers show no health
-	Unreadable int `json:"unreadable"`  // their BMCs answer, but show the state of no part
+	Unreadable int `json:"unreadable"`  // their BMCs answer, but show the state of no part or have a source that cannot be read
 }
 
 // Group is the problems that have one cause.
@@ -78,6 +79,7 @@ const MaxListed = 100_000
 type Tally struct {
 	nodes   map[string]int
 	unknown Reasons
+	unread  []Unread
 	groups  map[string]*Group
 	names   map[string][]string // of the nodes, by cause
 }
@@ -142,7 +144,7 @@ func later(a, b time.Time) time.Time {
 
 // Report returns what was added.
 func (t *Tally) Report(limit int) Report {
-	r := Report{Nodes: map[string]int{}, Unknown: t.unknown, Causes: []Group{}}
+	r := Report{Nodes: map[string]int{}, Unknown: t.unknown, Causes: []Group{}, Unread: t.unreadSources()}
 	for _, state := range States {
 		r.Nodes[state] = t.nodes[state]
 	}

@@ -183,7 +183,14 @@ func (e *Engine) limited(ctx context.Context) (context.Context, context.CancelFu
 	if end, ok := bmc.RetryEnd(ctx); ok {
 		limit = min(limit, max(time.Until(end), min(e.cfg.MinCommandInterval, limit)+e.cfg.patience()))
 	}
-	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("no success within %s (command_retry_timeout)", e.cfg.CommandRetryTimeout))
+	return context.WithTimeoutCause(ctx, limit, noSuccess(e.cfg.CommandRetryTimeout))
+}
+
+// noSuccess is the error of a command that has used up its time. Each command makes one, so it is formatted only when it is shown.
+type noSuccess time.Duration
+
+func (d noSuccess) Error() string {
+	return fmt.Sprintf("no success within %s (command_retry_timeout)", time.Duration(d))
 }
 
 // once hands a call to its BMC's shard and waits for the outcome, until limit ends.

@@ -84,6 +84,7 @@ type Caller struct {
 	Budget  *int          // bytes of answers that the caller still accepts; nil = no bound
 	Until   time.Time     // ends the search for the system; zero = the context does
 	Pin     *Pin          // nil = the requests may go to any machine
+	Large   bool          // the answers may be as large as a registry, and a collection may have largeFactor times the members
 
 	priority priority
 }

@@ -16,9 +16,10 @@ import (
 )
 
 const (
-	maxMembers = 4096
-	maxPages   = 128
-	maxSystems = 16 // that are read to find the only one with a Reset action
+	maxMembers  = 4096
+	maxPages    = 128
+	largeFactor = 4
+	maxSystems  = 16 // that are read to find the only one with a Reset action
 )
 
 // service is what the engine keeps of a service root.
@@ -57,7 +58,7 @@ func (c *Client) Get(ctx context.Context, by Caller, path string) (resource.Obje
 }
 
 func (c *Client) get(ctx context.Context, by Caller, path string) (Response, error) {
-	r, err := c.Do(ctx, by, Request{Method: http.MethodGet, Path: path})
+	r, err := c.Do(ctx, by, Request{Method: http.MethodGet, Path: path, Large: by.Large})
 	if err != nil {
 		return r, err
 	}
@@ -80,11 +81,15 @@ func (c *Client) Members(ctx context.Context, by Caller, path string) ([]string,
 // Collection reads a collection as if it had one page.
 func (c *Client) Collection(ctx context.Context, by Caller, path string) (all resource.Object, _ error) {
 	members, listed, entries := []any{}, map[string]bool{}, 0
+	mostPages, mostMembers := maxPages, maxMembers
+	if by.Large {
+		mostPages, mostMembers = largeFactor*maxPages, largeFactor*maxMembers
+	}
 	for next, pages := path, map[string]bool{}; next != ""; {
 		if count, _ := all.Number("Members@odata.count"); pages[next] && count > 0 && float64(len(members)) >= count {
 			break // the BMC ignores the query of its own link, but nothing is missing
 		}
-		if pages[next] || len(pages) == maxPages {
+		if pages[next] || len(pages) == mostPages {
 			return nil, fmt.Errorf("the pages of collection %s do not end", c.url(path))
 		}
 		pages[next] = true
@@ -100,8 +105,8 @@ func (c *Client) Collection(ctx context.Context, by Caller, path string) (all re
 			}
 			entries++
 		}
-		if entries > maxMembers {
-			return nil, fmt.Errorf("collection %s has more than %d members", c.url(path), maxMembers)
+		if entries > mostMembers {
+			return nil, fmt.Errorf("collection %s has more than %d members", c.url(path), mostMembers)
 		}
 		if all == nil {
 			all = page

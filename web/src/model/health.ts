@@ -52,13 +52,24 @@ export interface ProblemReport {
   nodes: Record<Health, number>;
   unknown: Record<keyof typeof UNKNOWN_REASONS, number>;
   causes: Cause[];
+  /** Release 0.4.0 leaves it out. */
+  unread?: Unread[];
+}
+
+/** The nodes of which one source of health cannot be read. */
+export interface Unread {
+  source: string;
+  covered: boolean;
+  nodes: number;
+  example: string;
+  reason: string;
 }
 
 /** Why the health of a node can be unknown. */
 export const UNKNOWN_REASONS = {
   not_checked: "not checked yet, or without a BMC",
-  left_alone: "in maintenance, in state enroll or not answering",
-  unreadable: "with a BMC that shows the state of no part",
+  left_alone: "in maintenance, in state enroll, not answering or with background readings off",
+  unreadable: "whose parts or logs could not be read",
 };
 
 /** Orders causes by their severity, and otherwise keeps their order. */

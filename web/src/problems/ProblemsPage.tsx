@@ -16,7 +16,7 @@ const LIMIT = 100;
 
 const ALL_NODES = "*";
 
-function Counts({ report: { nodes, unknown } }: { report: ProblemReport }) {
+function Counts({ report: { nodes, unknown, unread = [] } }: { report: ProblemReport }) {
   const reasons = Object.entries(UNKNOWN_REASONS).flatMap(([key, why]) => {
     const size = unknown[key as keyof typeof unknown];
     return size ? `${number(size)} ${why}` : [];
@@ -33,6 +33,11 @@ function Counts({ report: { nodes, unknown } }: { report: ProblemReport }) {
         ))}
       </ul>
       {reasons.length > 0 && <p class="muted">Unknown: {reasons.join("; ")}.</p>}
+      {unread.map(({ source, covered, nodes, example, reason }) => (
+        <p class="muted" key={`${source} ${covered}`}>
+          Not read{covered && ", but covered by another source"}: {source} of {count(nodes, "node")}. {example}: {reason}
+        </p>
+      ))}
     </div>
   );
 }

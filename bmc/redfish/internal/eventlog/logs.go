@@ -17,18 +17,20 @@ type object = resource.Object
 // Logs are the log services of a machine and of its BMC.
 type Logs struct {
 	resource.Reader
-	system   object
-	managers []string
+	Root     string // path of the service root
+	System   object
+	Managers []string                 // that the system links to
+	Boards   func() ([]object, error) // reads the further systems that belong to the machine
 }
-
-// Of returns the logs of a system. It reads nothing yet.
-func Of(r resource.Reader, system object, managers []string) Logs { return Logs{r, system, managers} }
 
 // hardwareLogs are the known names of the log with the hardware's events, the best first. The owner matters: Supermicro's BMC has
 // another Log1 with its logins.
 var hardwareLogs = []string{
 	"system/iml", "system/platformlog", "system/standardlog", "system/eventlog", "system/sel", "system/log1", "manager/sel", "manager/eventlog",
 }
+
+// unlinkedLogs is hardwareLogs for a system that links to no manager. Such a BMC, Cray's, lists a SEL that stays empty.
+var unlinkedLogs = slices.Concat(hardwareLogs[:len(hardwareLogs)-2], []string{"manager/eventlog", "manager/sel"})
 
 // standingLogs list the faults that are present now.
 var standingLogs = []string{"manager/faultlist", "system/activelog"}
@@ -39,12 +41,54 @@ const maxServices = 12
 // service is a link to a log.
 type service struct{ name, path string }
 
-func (l Logs) services() (all []service, _ error) {
-	manager, err := l.Optional(l.managers...)
+// manager returns the system's manager; nil = it has none. Some systems are only linked from their manager.
+func (l Logs) manager() (object, error) {
+	if len(l.Managers) > 0 {
+		return l.Optional(l.Managers...)
+	}
+	root, err := l.Optional(l.Root)
 	if err != nil {
 		return nil, err
 	}
-	for i, owner := range []object{l.system, manager} {
+	list, err := l.Collection(root.Link("Managers"))
+	if err != nil {
+		return nil, err
+	}
+	paths := list.Links("Members")
+	for _, at := range paths[:min(len(paths), maxServices)] {
+		o, err := l.Optional(at)
+		if err != nil || slices.ContainsFunc(o.Links("Links", "ManagerForServers"), l.isSystem) {
+			return o, err
+		}
+	}
+	return nil, nil
+}
+
+func (l Logs) isSystem(path string) bool { return resource.SamePath(path, l.System.Link()) }
+
+// Neighbours returns the ids of the other machines that share the log of a manager to which the system does not link.
+func (l Logs) Neighbours() (ids []string, _ error) {
+	if len(l.Managers) > 0 || l.System.Link("LogServices") != "" {
+		return nil, nil
+	}
+	manager, err := l.manager()
+	for _, other := range slices.DeleteFunc(manager.Links("Links", "ManagerForServers"), l.isSystem) {
+		ids = append(ids, path.Base(other))
+	}
+	return ids, err
+}
+
+func (l Logs) services() ([]service, error) {
+	manager, err := l.manager()
+	if err != nil {
+		return nil, err
+	}
+	return l.servicesOf(l.System, manager)
+}
+
+// servicesOf lists the logs of a system and of a manager, which may be nil.
+func (l Logs) servicesOf(system, manager object) (all []service, _ error) {
+	for i, owner := range []object{system, manager} {
 		list, err := l.Collection(owner.Link("LogServices"))
 		if err != nil {
 			return nil, err
@@ -74,7 +118,11 @@ func (l Logs) Hardware() (resource.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o, err := l.named(all, hardwareLogs); o != nil || err != nil {
+	names := hardwareLogs
+	if len(l.Managers) == 0 {
+		names = unlinkedLogs
+	}
+	if o, err := l.named(all, names); o != nil || err != nil {
 		return o, err
 	}
 	for _, s := range all[:min(len(all), maxServices)] {
@@ -83,6 +131,16 @@ func (l Logs) Hardware() (resource.Object, error) {
 		}
 	}
 	return nil, nil
+}
+
+// ofBoard returns where the entries of a further system are; "" = it has no log. Its manager's log is about that manager's own load.
+func (l Logs) ofBoard(board object) (string, error) {
+	all, err := l.servicesOf(board, nil)
+	if err != nil {
+		return "", err
+	}
+	o, err := l.named(all, hardwareLogs)
+	return o.Link("Entries"), err
 }
 
 // Standing returns the faults that the BMC lists as present. Few BMCs have such a list.

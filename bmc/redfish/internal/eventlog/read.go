@@ -27,18 +27,23 @@ func (l Logs) entries(collection string, fetched int) (all []object, count int, 
 	if err != nil {
 		return nil, 0, err
 	}
-	all = list.Objects("Members")
-	count = len(all)
+	listed := list.Objects("Members")
+	all, err = l.resolve(listed, fetched)
+	return all, len(listed), err
+}
+
+// resolve turns the members of a log into its entries, oldest first.
+func (l Logs) resolve(listed []object, fetched int) ([]object, error) {
+	all := slices.Clone(listed)
 	oldestFirst(all)
 	if !slices.ContainsFunc(all, isLink) {
-		return all, count, nil
+		return all, nil
 	}
 	var links []string
-	for _, o := range all[max(0, count-fetched):] {
+	for _, o := range all[max(0, len(all)-fetched):] {
 		links = append(links, o.Link())
 	}
-	all, err = l.All(links)
-	return all, count, err
+	return l.All(links)
 }
 
 func isLink(o object) bool { return !o.Has("Id") && !o.Has("Message") }
@@ -83,56 +88,12 @@ func nameOf(o object) string {
 	return strconv.FormatUint(h.Sum64(), 36)
 }
 
-// stamp asks for one entry and the count, which together change with each new entry, in whichever order the BMC lists them. It is ""
-// if the answer shows less.
-func (l Logs) stamp(collection string) (stamp string, count int) {
-	page, _ := l.Get(collection + "?$top=1") // the whole log is read then, with its own error
-	total, _ := page.Number("Members@odata.count")
-	members := page.Objects("Members")
-	if total < 2 || len(members) == 0 || isLink(members[0]) { // some count only the entries of the page
-		return "", 0
-	}
-	return fmt.Sprint(total, " ", nameOf(members[0]), " ", nameOf(members[len(members)-1])), int(min(total, math.MaxInt32))
-}
-
-// News reads what the hardware's log has gained since a position.
-func (l Logs) News(from health.Position) (health.News, error) {
-	if from.Path != "" {
-		if news, err := l.newsAt(from.Path, from); !resource.Absent(err) { // a firmware update may move the log
-			return news, err
-		}
-	}
-	service, err := l.Hardware()
-	if service == nil || err != nil {
-		return health.News{Absent: true}, err
-	}
-	return l.newsAt(service.Link("Entries"), health.Position{})
-}
-
-func (l Logs) newsAt(collection string, from health.Position) (health.News, error) {
-	stamp, counted := l.stamp(collection)
-	if stamp != "" && stamp == from.Stamp {
-		return health.News{Position: from}, nil
-	}
-	all, count, err := l.entries(collection, maxFetched)
-	if err != nil {
-		return health.News{}, err
-	}
-	news := health.News{Position: health.Position{Known: true, Path: collection, Count: count}}
-	if counted == count {
-		news.Position.Stamp = stamp
-	}
-	if len(all) > 0 {
-		news.Position.Newest = nameOf(all[len(all)-1])
-	}
-	fresh, cleared := health.After(all, from, nameOf)
-	news.Cleared = cleared && count < from.Count
-	for _, o := range fresh {
-		if e, concerns := l.entryOf(o); concerns {
-			news.Entries = append(news.Entries, e)
-		}
-	}
-	return news, nil
+// printOf identifies the present state of an entry, which changes when the BMC counts a repetition or somebody marks it.
+func printOf(o object) health.Print {
+	h := fnv.New32a()
+	_, _ = fmt.Fprintln(h, nameOf(o), o.Text("Oem", "Hpe", "Count"), o.Text("Oem", "Hpe", "Updated"), isMarked(o)) // it cannot fail
+	at, _ := time.Parse(time.RFC3339, cmp.Or(o.Text("Created"), o.Text("EventTimestamp")))                         // zero = unknown
+	return health.Print{Digest: h.Sum32(), At: at.Unix()}
 }
 
 // Oldest names the oldest entry of a log service; "" = it has none.

@@ -6,6 +6,7 @@ package eventlog
 import (
 	"cmp"
 	"regexp"
+	"slices"
 
 	"ferrite/inventory/health"
 	"ferrite/node"
@@ -34,11 +35,12 @@ func first[T any](table []meaning[T], text string) (none T) {
 var kinds = []meaning[health.Kind]{
 	means(`leak`, health.Liquid),
 	means(`intrusion|chassis is open|chassis security|physical security`, health.Chassis),
-	means(`temperature|thermal|overheat`, health.Temperature),
+	means(`temperature|temp\b|thermal|overheat`, health.Temperature),
 	means(`fans?\b`, health.Fan),
 	means(`power suppl|power unit|psu`, health.PowerSupply),
 	means(`voltage`, health.Voltage),
 	means(`batter`, health.Battery),
+	means(`nvswitch|sxid\b`, health.GPUSwitch),
 	means(`gpu|xid\b`, health.GPU),
 	means(`memory|dimm|ecc\b`, health.Memory),
 	means(`drive|disk|nvme`, health.Disk),
@@ -47,7 +49,10 @@ var kinds = []meaning[health.Kind]{
 	means(`processor|cpu|machine check`, health.Processor),
 }
 
+const errorReported = "error reported"
+
 var conditions = []meaning[string]{
+	means(`non-?\s?fatal`, errorReported),
 	means(`uncorrectable|multi-bit|fatal`, health.Uncorrectable),
 	means(`correctable`, health.ManyErrors),
 	means(`redundancy`, health.RedundancyLost),
@@ -62,31 +67,60 @@ func classOf(o object) string {
 	return cmp.Or(o.Text("SensorType"), o.Text("Oem", "Hpe", "ClassDescription"))
 }
 
+// isMarked reports whether somebody, or the BMC, has marked an entry as dealt with.
+func isMarked(o object) bool { return o.Bool("Resolved") || o.Bool("Oem", "Hpe", "Repaired") }
+
+func endsAFault(o object) bool { return isMarked(o) || o.Text("EntryCode") == "Deassert" }
+
+// concerns reports whether an entry may be about health.
+func concerns(o object) bool { return health.Severity(o.Text("Severity")) != "" || endsAFault(o) }
+
+// originOf is the resource that an entry or a condition is about.
+func originOf(o object) string {
+	return cmp.Or(o.Link("OriginOfCondition"), o.Link("Links", "OriginOfCondition"))
+}
+
 // FaultOf describes a log entry or a condition of a resource, and reports whether it is a fault.
 func (Logs) FaultOf(o object) (health.Fault, bool) {
-	text := o.Text("Message")
-	f := health.Fault{
-		Kind: cmp.Or(first(kinds, classOf(o)), first(kinds, text), health.Machine), Severity: health.Severity(o.Text("Severity")),
-		Condition: cmp.Or(first(conditions, text), "error reported"), Place: modulePlace.FindString(text), Text: text,
+	m := interpret(o)
+	return m.Fault, m.Severity != "" && !m.harmless
+}
+
+// interpret asks the BMC's class first, then the message's id, and its text last.
+func interpret(o object) message {
+	text, key := o.Text("Message"), keyOf(o)
+	m := message{Fault: health.Fault{
+		Kind: cmp.Or(first(kinds, classOf(o)), first(kinds, wordsOf(key)), first(kinds, text), health.Machine), Severity: health.Severity(o.Text("Severity")),
+		Condition: cmp.Or(first(conditions, wordsOf(key)), first(conditions, text), errorReported), Place: modulePlace.FindString(text), Text: text,
+	}}
+	if m.Kind == health.Chassis {
+		m.Condition = health.Open
 	}
-	if f.Kind == health.Chassis {
-		f.Condition = health.Open
-	}
+	m.refine(key, o)
 	part := cmp.Or(o.Link("OriginOfCondition"), o.Text("MessageId"))
 	if o.Text("SensorNumber") != "" && o.Text("SensorType") != "" {
 		part = o.Text("SensorNumber")
 	}
-	f.ID = string(f.Kind) + " " + part + " " + f.Place
-	return f, f.Severity != ""
+	m.ID = string(m.Kind) + " " + part + " " + cmp.Or(m.subject, m.Place)
+	return m
 }
 
+// witnessed are the parts whose logged faults count on a BMC that shows the state of none of their kind.
+var witnessed = []health.Kind{health.Disk, health.Fan, health.PowerSupply}
+
 // entryOf describes an entry that concerns the health of a part.
-func (l Logs) entryOf(o object) (health.Entry, bool) {
-	f, broken := l.FaultOf(o)
-	e := health.Entry{Fault: f, Over: o.Text("EntryCode") == "Deassert" || o.Bool("Resolved") || o.Bool("Oem", "Hpe", "Repaired")}
-	if e.Lasting = f.Kind.OnlyLogged(); f.Kind == health.Machine && f.Severity == node.HealthCritical {
+func (Logs) entryOf(o object) (health.Entry, bool) {
+	m := interpret(o)
+	e := health.Entry{Fault: m.Fault, Over: endsAFault(o)}
+	switch {
+	case m.passes:
+	case m.Kind == health.Machine && m.Severity == node.HealthCritical:
 		// Vendors also call a failed boot or a watchdog critical, so an entry that names no part keeps no node out of use.
 		e.Lasting, e.Condition, e.Severity = true, "logged a critical event", node.HealthWarning
+	case slices.Contains(witnessed, m.Kind):
+		e.Witness = string(m.Kind)
+	default:
+		e.Lasting = m.Kind.OnlyLogged()
 	}
-	return e, broken || o.Text("EntryCode") == "Deassert"
+	return e, !m.harmless && concerns(o)
 }

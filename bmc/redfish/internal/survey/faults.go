@@ -30,7 +30,7 @@ type faultSurvey struct {
 // if the system does not vouch for them.
 func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) {
 	m.Reader = remembering(m.Reader)
-	s := &faultSurvey{sensorSurvey{survey: survey{Machine: m}, ids: map[string]int{}}, health.Findings{Parts: map[string]bool{}}}
+	s := &faultSurvey{sensorSurvey{survey: survey{Machine: m}, ids: map[string]int{}}, health.Findings{Parts: map[string]bool{}, Witnesses: map[string]bool{}}}
 	s.found = s.sensor
 	system := m.System()
 	s.readAllChassis(limit)
@@ -40,7 +40,10 @@ func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) 
 	}
 	isOff := system.Text("PowerState") != "On" // many BMCs then leave out drives and cards
 	if troubled := severityOf(system) != ""; troubled || isOff || s.failures > 0 {
-		s.boards()
+		s.board(system)
+	}
+	for _, board := range s.systems().baseboards {
+		s.baseboard(board)
 	}
 	if severityOf(system) != "" {
 		s.try("the list of faults", func() error {
@@ -50,7 +53,7 @@ func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) 
 		})
 		s.cards()
 	}
-	for _, o := range append([]object{system}, s.allChassis()...) {
+	for _, o := range slices.Concat([]object{system}, s.systems().baseboards, s.allChassis()) {
 		s.conditions(o, logs)
 	}
 	if system.Text("Oem", "Dell", "DellSystem", "SELRollupStatus") == "Error" {
@@ -63,6 +66,12 @@ func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) 
 	s.Partial = s.failures > 0 || isOff
 	if s.lost != nil && len(s.Faults) == 0 {
 		return health.Findings{}, s.lost
+	}
+	// By the standard, a system's rollup includes its parts. It does not include another system, and a BMC that is gone vouches for nothing.
+	rolledUp := system.Text("Status", "HealthRollup") != "" && s.lost == nil
+	for _, gap := range s.unread {
+		gap.Covered = rolledUp && gap.What != systemsPart
+		s.Gaps = append(s.Gaps, gap)
 	}
 	return s.Findings, nil
 }
@@ -84,6 +93,9 @@ func remembering(r resource.Reader) resource.Reader {
 // part notes a part, and its fault if it has one. An empty bay is no fault, although some BMCs give it a warning.
 func (s *faultSurvey) part(id string, kind health.Kind, o object) *health.Fault {
 	s.Parts[id] = o.IsAbsent() || o.Text("Status", "Health") != ""
+	if s.Parts[id] && !o.IsAbsent() {
+		s.Witnesses[string(kind)] = true
+	}
 	f, broken := describe(kind, o)
 	if f.ID = id; !broken || o.IsAbsent() {
 		return nil
@@ -169,17 +181,27 @@ func (s *faultSurvey) enclosure(chassis object) {
 	}
 }
 
-// boards reads the memory modules, processors and GPUs.
-func (s *faultSurvey) boards() {
-	for _, system := range append([]object{s.System()}, s.systems().baseboards...) {
-		s.parts(health.Memory, s.listAtOnce("memory", system.Link("Memory")))
-		for _, p := range s.listAtOnce("processors", system.Link("Processors")) {
-			kind := health.Processor
-			if p.Text("ProcessorType") == "GPU" {
-				kind = health.GPU
-			}
-			s.part(p.Link(), kind, p)
+// board reads the memory modules, processors and GPUs of a system.
+func (s *faultSurvey) board(system object) {
+	s.parts(health.Memory, s.listAtOnce("memory", system.Link("Memory")))
+	for _, p := range s.listAtOnce("processors", system.Link("Processors")) {
+		kind := health.Processor
+		if p.Text("ProcessorType") == "GPU" {
+			kind = health.GPU
 		}
+		s.part(p.Link(), kind, p)
+	}
+}
+
+// baseboard reads a further system. Its status is a fault of its own unless a part explains it, because the power sync does not see it.
+func (s *faultSurvey) baseboard(board object) {
+	before := len(s.Faults)
+	s.board(board)
+	status := health.Fault{ID: board.Link(), Kind: health.Machine, Condition: "baseboard reports a fault", Severity: severityOf(board), Place: path.Base(board.Link())}
+	status.Text = "Health " + board.Text("Status", "Health") + ", HealthRollup " + board.Text("Status", "HealthRollup")
+	s.Parts[status.ID] = board.Text("Status", "Health")+board.Text("Status", "HealthRollup") != ""
+	if status.Severity != "" && !slices.ContainsFunc(s.Faults[before:], func(f health.Fault) bool { return f.Explains(status) }) {
+		s.Faults = append(s.Faults, status)
 	}
 }
 

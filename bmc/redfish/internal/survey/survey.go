@@ -4,12 +4,15 @@
 package survey
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"ferrite/bmc/redfish/resource"
+	"ferrite/inventory/health"
 )
 
 // Bounds of a survey.
@@ -36,10 +39,11 @@ type Machine struct {
 type survey struct {
 	Machine
 	gaps     []string
-	failures int       // counts the gaps, repeated ones too
-	lost     error     // the BMC has stopped answering, so nothing more is asked
-	until    time.Time // no list is read further after it; zero = no limit
-	expands  *bool     // whether collections can be read with their members in one request; nil = not known yet
+	unread   []health.Gap // the same by part, each once
+	failures int          // counts the gaps, repeated ones too
+	lost     error        // the BMC has stopped answering, so nothing more is asked
+	until    time.Time    // no list is read further after it; zero = no limit
+	expands  *bool        // whether collections can be read with their members in one request; nil = not known yet
 
 	// What several parts need is read once.
 	root         object
@@ -60,6 +64,12 @@ func (s *survey) note(format string, args ...any) {
 	}
 }
 
+func (s *survey) noteUnread(part, reason string) {
+	if !slices.ContainsFunc(s.unread, func(g health.Gap) bool { return g.What == part }) {
+		s.unread = append(s.unread, health.Gap{What: part, Reason: reason})
+	}
+}
+
 // try reads one part and reports whether that has worked. After a failure without a status it checks that the BMC still answers,
 // because otherwise each further part would wait for its own timeout.
 func (s *survey) try(part string, read func() error) bool {
@@ -72,6 +82,7 @@ func (s *survey) try(part string, read func() error) bool {
 		return true
 	}
 	s.note("%s: %v", part, err)
+	s.noteUnread(part, err.Error())
 	if resource.Status(err) == 0 {
 		if _, again := s.Get(s.System().Link()); again != nil {
 			s.lost = err
@@ -86,6 +97,7 @@ func (s *survey) late(part string) bool {
 		return false
 	}
 	s.note("%s: some were left out, because the BMC answers too slowly", part)
+	s.noteUnread(part, "the BMC answers too slowly")
 	return true
 }
 
@@ -222,6 +234,8 @@ func (s *survey) readChassis() (all []object) {
 	return all
 }
 
+const systemsPart = "systems"
+
 // siblings are the BMC's other systems.
 type siblings struct {
 	others     []string // their paths
@@ -230,12 +244,22 @@ type siblings struct {
 	complete   bool     // nothing has failed
 }
 
+// Baseboards returns the further systems that are parts of the machine.
+func Baseboards(m Machine) ([]object, error) {
+	s := &survey{Machine: m}
+	found := s.systems()
+	if !found.complete {
+		return nil, cmp.Or(s.lost, errors.New(strings.Join(s.gaps, "; ")))
+	}
+	return found.baseboards, nil
+}
+
 // systems reads the other systems.
 func (s *survey) systems() *siblings {
 	if s.siblings != nil {
 		return s.siblings
 	}
-	const part = "systems"
+	const part = systemsPart
 	failures, x := s.failures, &siblings{}
 	all := s.paths(part, s.serviceRoot(part).Link("Systems"))
 	x.others = slices.DeleteFunc(slices.Clone(all), func(p string) bool { return resource.SamePath(p, s.System().Link()) })

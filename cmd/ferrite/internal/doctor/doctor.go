@@ -123,6 +123,7 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.cleanUps()
 	e.nextCleanings()
 	e.standIns()
+	e.unreadSources()
 	e.classes()
 	e.known = knownSecrets(e)
 	for i := range e.findings { // errors may quote their input

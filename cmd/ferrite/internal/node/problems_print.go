@@ -31,6 +31,9 @@ func printProblems(out, notes io.Writer, report client.ProblemReport, details bo
 		err = printCauses(out, report.Causes)
 	}
 	fmt.Fprintln(notes, healthSummary(report))
+	for _, u := range report.Unread {
+		fmt.Fprintln(notes, ui.Plain(unreadLine(u)))
+	}
 	if !details && len(report.Causes) > 0 {
 		fmt.Fprintln(notes, "Add --details, or name nodes, for places, serial numbers and the BMCs' own words.")
 	}
@@ -117,8 +120,8 @@ func healthSummary(report client.ProblemReport) string {
 		why   string
 	}{
 		{report.Unknown.NotChecked, "not checked yet, or without a BMC"},
-		{report.Unknown.LeftAlone, "in maintenance, in state enroll or not answering"},
-		{report.Unknown.Unreadable, "whose parts could not be read, as the conductors' logs explain"},
+		{report.Unknown.LeftAlone, "in maintenance, in state enroll, not answering or with background readings off"},
+		{report.Unknown.Unreadable, "whose parts or logs could not be read"},
 	} {
 		if r.count > 0 {
 			reasons = append(reasons, fmt.Sprint(r.count, " ", r.why))
@@ -128,4 +131,13 @@ func healthSummary(report client.ProblemReport) string {
 		text += " (" + strings.Join(reasons, "; ") + ")"
 	}
 	return text + "."
+}
+
+// unreadLine names a source that cannot be read, with the reason of one node.
+func unreadLine(u client.UnreadSource) string {
+	label := "Not read"
+	if u.Covered {
+		label = "Not read, but covered by another source"
+	}
+	return fmt.Sprintf("%s: %s of %s. %s: %s", label, u.Source, shortRange(u.Hosts), u.Example, u.Reason)
 }
