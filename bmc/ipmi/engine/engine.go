@@ -193,8 +193,16 @@ func (d noSuccess) Error() string {
 	return fmt.Sprintf("no success within %s (command_retry_timeout)", time.Duration(d))
 }
 
-// once hands a call to its BMC's shard and waits for the outcome, until limit ends.
+// once is handOver behind Config.Intercept.
 func (e *Engine) once(limit context.Context, name string, k BMC, c *Call) ([]byte, error) {
+	if e.cfg.Intercept == nil {
+		return e.handOver(limit, name, k, c)
+	}
+	return e.cfg.Intercept(c, func() ([]byte, error) { return e.handOver(limit, name, k, c) })
+}
+
+// handOver hands a call to its BMC's shard and waits for the outcome, until limit ends.
+func (e *Engine) handOver(limit context.Context, name string, k BMC, c *Call) ([]byte, error) {
 	wrap := func(o outcome) error {
 		return &bmc.Error{By: Protocol, Command: name, Address: k.Addr.String(), Unknown: o.unknown, Auth: o.auth, Refused: o.refused, Unasked: o.unasked, Reached: reached(o.err), Later: passes(o.err), Tries: int(c.sent.Load()), Err: o.err}
 	}

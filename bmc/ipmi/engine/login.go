@@ -81,7 +81,7 @@ func (sh *shard) handshakeTimer(r *record) {
 		if !heard && sh.guesses(r) { // some BMCs are silent on a suite they do not know
 			r.suite = (r.suite + 1) % uint8(len(sh.order))
 		}
-		if !sh.retry(r, err, heard || r.fails == 0) {
+		if sh.lastLogin(r) || !sh.retry(r, err, heard || r.fails == 0) {
 			sh.handshakeFailed(r, err)
 		}
 	}
@@ -167,6 +167,11 @@ func (sh *shard) opened(r *record, s *rmcp.Session) {
 	sh.command(r)
 }
 
+// lastLogin reports whether Config.OneLogin forbids another handshake after the one that has failed.
+func (sh *shard) lastLogin(r *record) bool {
+	return sh.cfg.OneLogin && r.letIn == 0 && r.hs.Phase != rmcp.PhaseOpen
+}
+
 // handshakeFailed decides what follows a handshake that failed.
 func (sh *shard) handshakeFailed(r *record, err error) {
 	switch {
@@ -176,6 +181,7 @@ func (sh *shard) handshakeFailed(r *record, err error) {
 	case (errors.Is(err, rmcp.ErrSuite) || errors.Is(err, rmcp.ErrNoSlot) && r.hs.Phase == rmcp.PhaseOpen && sh.guesses(r)) && sh.otherSuite(r):
 		sh.startHandshake(r)
 		return
+	case errors.Is(err, rmcp.ErrRestart) && sh.lastLogin(r):
 	case errors.Is(err, rmcp.ErrRestart) && !r.has(flagFresh):
 		r.flags |= flagFresh
 		sh.startHandshake(r)

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"time"
 
+	"ferrite/bmc/redfish/http1"
 	"ferrite/internal/config"
 	"ferrite/node"
 )
@@ -34,6 +35,9 @@ type Config struct {
 
 	// Dial, if set, replaces TCP, so that tests can run on a fake clock.
 	Dial func(ctx context.Context, to netip.AddrPort) (net.Conn, error)
+	// Intercept, if set, gets every request, logins and redirects included. Only a call of send passes it on to the BMC. The answer is
+	// valid until Intercept returns.
+	Intercept func(r *http1.Request, send func() (*http1.Reader, error)) error
 }
 
 // Defaults returns the default limits.

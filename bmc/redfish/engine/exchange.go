@@ -88,7 +88,7 @@ func (c *Client) send(ctx context.Context, prio priority, x *exchange) error {
 		x.IfMatch = ""
 	}
 	for redirects := 0; ; redirects++ {
-		if err := c.roundTrip(ctx, prio, x); err != nil {
+		if err := c.intercepted(ctx, prio, x); err != nil {
 			return err
 		}
 		status := x.in.Status
@@ -112,6 +112,17 @@ func (c *Client) send(ctx context.Context, prio priority, x *exchange) error {
 		}
 		return err
 	}
+}
+
+// intercepted is roundTrip behind Config.Intercept.
+func (c *Client) intercepted(ctx context.Context, prio priority, x *exchange) error {
+	if c.e.cfg.Intercept == nil {
+		return c.roundTrip(ctx, prio, x)
+	}
+	if c.credential.Load() == nil { // on a kept connection, roundTrip would repeat an unanswered login without Intercept seeing it
+		c.closeIdle(0, 0)
+	}
+	return c.e.cfg.Intercept(&x.Request, func() (*http1.Reader, error) { return &x.in, c.roundTrip(ctx, prio, x) })
 }
 
 // redirection explains a redirect that was not followed.
