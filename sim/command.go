@@ -58,7 +58,17 @@ func (b *BMC) message(s *session, from netip.AddrPort, m, out []byte) int {
 		return copy(out, s.lastReply)
 	}
 	var body [maxReplyData]byte
-	cc, n := b.react(s, netfn, cmd, data, body[:])
+	var cc byte
+	var n int
+	if b.isAnsweredElsewhere(s, netfn, cmd) {
+		answer := b.f.cfg.Answer(netfn, m[1]&3, cmd, bytes.Clone(data))
+		if len(answer) == 0 {
+			return 0
+		}
+		cc, n = answer[0], copy(body[:], answer[1:])
+	} else {
+		cc, n = b.react(s, netfn, cmd, data, body[:])
+	}
 	if b.silent {
 		b.silent = false
 		return 0
@@ -87,6 +97,12 @@ func (b *BMC) message(s *session, from netip.AddrPort, m, out []byte) int {
 		}
 	}
 	return end + 1
+}
+
+// isAnsweredElsewhere reports whether a command goes to Config.Answer.
+func (b *BMC) isAnsweredElsewhere(s *session, netfn, cmd byte) bool {
+	managesSession := netfn == app && (cmd == 0x3b || cmd == 0x3c)
+	return b.f.cfg.Answer != nil && s != nil && !managesSession
 }
 
 // mutating reports whether a retransmitted command must not run twice: chassis control, boot options, resets, the erasure of the

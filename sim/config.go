@@ -41,6 +41,10 @@ type Config struct {
 	// Witness sees each event while its machine is locked, so it must call no simulator; nil = none.
 	Witness func(Event)
 
+	// Answer replaces the answers to all commands in a session, except those that manage it. It returns the completion code and the data;
+	// nil = the BMC stays silent.
+	Answer func(netfn, lun, cmd byte, data []byte) []byte
+
 	Socket Socket // replaces the socket of Listen, so that tests can run on a fake clock; nil = none
 }
 
