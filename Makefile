@@ -73,6 +73,10 @@ golden: ## rewrite the documents that are made from tables; read the diff
 	$(GO) test ./internal/config ./node/rules ./node/gate ./httpapi/policy ./inventory/wire -update
 	$(GO) test ./httpapi -run EndpointsPage -update
 
+.PHONY: recordings
+recordings: ## record the simulated BMCs again, after a change to what the drivers read; read the diff
+	$(GO) test ./cmd/ferrite/internal/bmccheck -run '^TestRecordings$$' -update
+
 .PHONY: explore
 explore: ## the property tests with a new seed and twenty times the cases; a failure prints its seed
 	RAPID_CHECKS=2000 $(GO) test -count 1 -timeout 60m $$(git grep -l pgregory.net/rapid -- '*.go' | xargs dirname | sort -u | sed 's|^|./|') ./persistence/memory

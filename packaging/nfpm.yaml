@@ -53,6 +53,8 @@ contents:
   - {src: bin/docs/policy.md, dst: /usr/share/doc/ferrite/policy.md, file_info: {mode: 0644}}
   - {src: bin/docs/BASELINES.md, dst: /usr/share/doc/ferrite/BASELINES.md, file_info: {mode: 0644}}
   - {src: bin/docs/BMCS.md, dst: /usr/share/doc/ferrite/BMCS.md, file_info: {mode: 0644}}
+  - {src: bin/docs/FIRST-SERVER.md, dst: /usr/share/doc/ferrite/FIRST-SERVER.md, file_info: {mode: 0644}}
+  - {src: bin/docs/MODELS.md, dst: /usr/share/doc/ferrite/MODELS.md, file_info: {mode: 0644}}
   - {src: bin/docs/REDFISH.md, dst: /usr/share/doc/ferrite/REDFISH.md, file_info: {mode: 0644}}
   - {src: bin/docs/REFUSALS.md, dst: /usr/share/doc/ferrite/REFUSALS.md, file_info: {mode: 0644}}
   - {src: bin/docs/REPAIRS.md, dst: /usr/share/doc/ferrite/REPAIRS.md, file_info: {mode: 0644}}

@@ -10,6 +10,7 @@ import (
 	"ferrite/cmd/ferrite/internal/backup"
 	"ferrite/cmd/ferrite/internal/baseline"
 	"ferrite/cmd/ferrite/internal/bench"
+	"ferrite/cmd/ferrite/internal/bmc"
 	"ferrite/cmd/ferrite/internal/boot"
 	"ferrite/cmd/ferrite/internal/cluster"
 	"ferrite/cmd/ferrite/internal/cmdutil"
@@ -61,7 +62,7 @@ func newRoot() *cobra.Command {
 	})
 	root.AddCommand(
 		serve.New(&env), demo.New(&env), sim.New(), boot.New(&env), config.New(&env), cluster.New(&env), node.New(&env), console.New(&env),
-		image.New(&env), baseline.New(&env), allocation.New(&env),
+		bmc.New(&env), image.New(&env), baseline.New(&env), allocation.New(&env),
 		job.New(&env), policy.New(&env), notifications.New(&env), backup.New(&env), backup.NewVerify(), backup.NewRestore(),
 		backup.NewCompact(&env), secrets.New(&env), doubt.New(&env), teardownlimit.New(&env), token.New(&env), person.New(&env), login.New(&env), login.NewLogout(&env),
 		doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())

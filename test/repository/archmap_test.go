@@ -193,7 +193,12 @@ var house = map[string]place{
 	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "inventory", "node"}, "the deployment of an image, for node deploy and the demo"},
 	"cmd/ferrite/internal/settings": {5, []string{"internal/sso", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/datadir", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
-	"cmd/ferrite/internal/*": {5, append([]string{"cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "fleet/enroll", "fleet/enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
+	"cmd/ferrite/internal/readonly":  {5, []string{"bmc/ipmi/engine", "bmc/redfish/http1", "bmc/redfish/resource"}, "judges requests by their bytes, and knows no driver"},
+	"cmd/ferrite/internal/recording": {5, []string{"bmc/ipmi/engine", "bmc/ipmi/rmcp", "bmc/redfish/http1", "bmc/redfish/resource", "node"}, "a BMC's answers as a file without secrets; it sends nothing"},
+	"cmd/ferrite/internal/replay":    {5, []string{"cmd/ferrite/internal/recording", "sim"}, "serves a recording, and knows no driver"},
+	"cmd/ferrite/internal/bmccheck":  {5, []string{"bmc", "bmc/ipmi", "bmc/ipmi/engine", "bmc/redfish", "bmc/redfish/engine", "bmc/redfish/http1", "cmd/ferrite/internal/readonly", "cmd/ferrite/internal/recording", "inventory/health", "node"}, "the only user of drivers without a conductor, so always behind the filter (B1)"},
+
+	"cmd/ferrite/internal/*": {5, append([]string{"cmd/ferrite/internal/bmccheck", "cmd/ferrite/internal/recording", "cmd/ferrite/internal/replay", "cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "fleet/enroll", "fleet/enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
 	"cmd/ferrite":            {6, []string{"client", "inventory/wire", "cmd/ferrite/internal/*", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/ui", "node", "persistence/raftstore", "inventory/selector"}, "the list of commands, signals, completion and the version"},
 	"test":                   {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
@@ -213,6 +218,7 @@ var floors = [][]string{
 		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
 	},
 	{"conductor/drivers", "conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
+	{"cmd/ferrite/internal/readonly", "cmd/ferrite/internal/recording", "cmd/ferrite/internal/replay", "cmd/ferrite/internal/bmccheck", "cmd/ferrite/internal/*"},
 	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/*"},
 }
 

@@ -27,7 +27,7 @@ func New() *cobra.Command {
 	var faults, solFaults, bridgeFaults map[string]string
 	var ramdisk simAgents
 	var rf simRedfish
-	var nodesFile string
+	var nodesFile, replayFile string
 	var mixed bool
 	c := &cobra.Command{
 		Use: "sim", Short: "Run simulated BMCs that speak IPMI 2.0 and Redfish", Args: cmdutil.NoArgs,
@@ -57,7 +57,7 @@ and {"fault":NAME}. Faults for that and --agent-fault:
 ` + faultLines(agents.Faults()) + `
 ` + simRedfishHelp() + `
 --nodes-file writes all machines, with their MAC addresses and passwords, for "ferrite node enroll --file" or
-"baremetal create": as ipmi nodes, or with --redfish as redfish nodes.`,
+"baremetal create": as ipmi nodes, or with --redfish as redfish nodes.` + replayHelp,
 		Example: "  ferrite sim --bmcs 50 --control 127.0.0.1:6231\n" +
 			"  ipmitool -I lanplus -H 127.1.0.1 -p 6230 -U admin -P password power status\n" +
 			"  ferrite sim --bmcs 1000 --fault slow=0.05,lossy=0.05,garbage=0.01 --seed 7\n" +
@@ -68,6 +68,9 @@ and {"fault":NAME}. Faults for that and --agent-fault:
 				return cmdutil.Usagef("--address-base is %q: wanted an IPv4 address in 127.0.0.0/8", base)
 			}
 			cfg.AddressBase = a
+			if c.Flags().Changed("replay") {
+				return runReplay(c, replayFile, cfg, rf.cfg.Listen)
+			}
 			if cfg.Faults, err = shares[sim.Fault]("fault", faults); err != nil {
 				return cmdutil.Usage(err)
 			}
@@ -117,6 +120,7 @@ and {"fault":NAME}. Faults for that and --agent-fault:
 	f.Int64Var(&cfg.Seed, "seed", cfg.Seed, "seed of all random choices")
 	f.StringVar(&cfg.Control, "control", cfg.Control, "loopback address of the control API, none when empty")
 	f.StringVar(&nodesFile, "nodes-file", "", "write all machines to this file, for their enrolment")
+	f.StringVar(&replayFile, "replay", "", "serve the machine that is recorded in this file")
 	ramdisk.register(c)
 	rf.register(c)
 	return c

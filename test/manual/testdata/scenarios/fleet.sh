@@ -50,3 +50,8 @@ says suite3 field r01n01 driver_info.ipmi_quirks
 @edit 192.0.2.9 => 127.2.0.1 --set bmc_port=6230
 @edit 0x72 => 0x84
 says 'power off' field b1 power_state
+
+ferrite sim --bmcs 1 --listen 0.0.0.0:623 --redfish :443
+@run FIRST-SERVER.md redfish_verify_ca
+@edit 10.1.7.1 => 127.1.0.1
+@run FIRST-SERVER.md --replay
