@@ -70,6 +70,8 @@ type UpdateRequest struct {
 	Way        node.UpdateWays
 	Path       string
 	Parameters map[string]any // the body of SimpleUpdate, or the other parts of a multipart push
+
+	ShutDownFirst bool // the machine is shut down before it is sent
 }
 
 // anyCache stands for a conductor's image cache. Choosing a request only asks whether there is one.
@@ -81,6 +83,6 @@ func (c *Client) UpdateRequest(ctx context.Context, n *node.Node, component, url
 		s := m.sender()
 		s.store = anyCache{}
 		r, err := s.request("the image", firmwareImage{url: url, source: sourceHTTP}, component)
-		return UpdateRequest{r.Way, r.Path, r.Parameters}, err
+		return UpdateRequest{r.Way, r.Path, r.Parameters, r.ShutDownFirst}, err
 	})
 }

@@ -99,12 +99,21 @@ func (s *session) health(ctx context.Context) (Finding, error) {
 	parts, err := s.Examiner.Examine(ctx, s.node)
 	found := Finding{Result: Works, Detail: prose.Count(len(parts.Parts), "part") + ", " + describeFaults(parts.Faults)}
 	switch {
+	case len(parts.Gaps) > 0:
+		found.Problems = describeGaps(parts.Gaps)
 	case parts.Partial:
 		found.Problems = []string{"the BMC may have more parts than could be read"}
 	case len(parts.Parts)+len(parts.Faults) == 0:
 		found = Finding{Result: Absent}
 	}
 	return found, err
+}
+
+func describeGaps(gaps []health.Gap) (lines []string) {
+	for _, g := range gaps {
+		lines = append(lines, g.What+": "+g.Reason)
+	}
+	return lines
 }
 
 func describeFaults(faults []health.Fault) string {
@@ -126,7 +135,11 @@ func describeFaults(faults []health.Fault) string {
 // eventLog reads the log as the health check does, and then as a user does.
 func (s *session) eventLog(ctx context.Context) (Finding, error) {
 	news, err := s.Examiner.News(ctx, s.node, health.Position{})
-	if err != nil || news.Absent {
+	gaps := describeGaps(news.Gaps)
+	switch {
+	case news.Absent && len(gaps) > 0:
+		return Finding{Result: Failed, Problems: gaps}, err
+	case err != nil || news.Absent:
 		return Finding{Result: Absent}, err
 	}
 	events, err := s.Events.Events(ctx, s.node, maxEvents)
@@ -137,7 +150,7 @@ func (s *session) eventLog(ctx context.Context) (Finding, error) {
 	if news.Full {
 		detail += "; the log is full"
 	}
-	return Finding{Result: Works, Detail: detail, Problems: events.Missing}, err
+	return Finding{Result: Works, Detail: detail, Problems: append(gaps, events.Missing...)}, err
 }
 
 // offered is the finding for changes that the BMC does not rule out.

@@ -20,7 +20,11 @@ func (s *session) redfishFeatures(client *redfish.Client) []feature {
 	update := func(component string) feature {
 		return feature{component + " update", func(ctx context.Context) (Finding, error) {
 			r, err := client.UpdateRequest(ctx, s.node, component, "http://images.example/"+component+".bin")
-			return Finding{Result: NotTried, Detail: updateWays[r.Way], Request: &Request{http.MethodPost, r.Path, r.Parameters}}, err
+			detail := updateWays[r.Way]
+			if r.ShutDownFirst {
+				detail += ", after a shutdown of the machine"
+			}
+			return Finding{Result: NotTried, Detail: detail, Request: &Request{http.MethodPost, r.Path, r.Parameters}}, err
 		}}
 	}
 	return []feature{
