@@ -117,11 +117,11 @@ chaos-short: build ## each fault of the long chaos runs once, a minute and a hal
 safety: SUBJECT = $(abspath $(or $(FERRITE_BIN),$(BIN)))
 safety: LATEST_BIN ?= $(if $(FERRITE_BIN),,$(shell scripts/released-bin 0.4.0))
 .PHONY: safety
-safety: $(if $(FERRITE_BIN),,build) ## random users and faults, judged by the machines (docs/SAFETY.md): SEED=n FOR=10m MACHINES=200
+safety: $(if $(FERRITE_BIN),,build) ## random users and faults, judged by the machines (docs/development/SEARCHES.md): SEED=n FOR=10m MACHINES=200
 	SAFETY=1 FERRITE_BIN="$(SUBJECT)" LATEST_BIN="$(abspath $(LATEST_BIN))" $(GO) test -timeout 0 -count 1 -v -run '^TestSearch$$' ./test/safety
 
 .PHONY: safety-rules
-safety-rules: ## the same laws against the rules alone, on one thread; a seed repeats exactly (docs/SAFETY.md): SEED=n FOR=1m
+safety-rules: ## the same laws against the rules alone, on one thread; a seed repeats exactly (docs/development/SEARCHES.md): SEED=n FOR=1m
 	SAFETY_RULES=1 $(GO) test -timeout 0 -count 1 -v -run '^TestSearch$$' ./test/safety/rules
 
 .PHONY: safety-mutants
@@ -216,8 +216,8 @@ release: deb rpm ## both packages, an archive that is also the container's build
 install: static ## binary, manual pages, bash completion and docs below PREFIX, without a service
 	install -D -t "$(DESTDIR)$(PREFIX)/bin" $(BIN)
 	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/man/man1" bin/man/*
-	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/doc/ferrite" bin/docs/*.* LICENSE NOTICE
-	for d in adr ironic results; do install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/doc/ferrite/$$d" bin/docs/$$d/* || exit; done
+	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/doc/ferrite" LICENSE NOTICE
+	for f in $$(find bin/docs -type f -printf '%P\n'); do install -D -m 0644 bin/docs/$$f "$(DESTDIR)$(PREFIX)/share/doc/ferrite/$$f" || exit; done
 	install -D -m 0644 bin/completion/ferrite.bash "$(DESTDIR)$(PREFIX)/share/bash-completion/completions/ferrite"
 
 alerts: ## check the alert rules (promtool: apt-get install prometheus)

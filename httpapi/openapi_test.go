@@ -21,7 +21,7 @@ import (
 	"ferrite/node"
 )
 
-var updateDocs = flag.Bool("update", false, "rewrite docs/endpoints.md")
+var updateDocs = flag.Bool("update", false, "rewrite docs/reference/endpoints.md")
 
 func (w *world) openAPI() *openapi3.T {
 	w.t.Helper()
@@ -132,7 +132,7 @@ func TestEndpointsPage(t *testing.T) {
 	}
 	page := endpointsIntro + "\n## Ours\n\nNo microversion changes these routes.\n\n| request | purpose | status |\n|---|---|---|\n" + ours.String() +
 		"\n## Ironic's\n\n| request | purpose | status | since |\n|---|---|---|---|\n" + ironic.String()
-	const file = "../docs/endpoints.md"
+	const file = "../docs/reference/endpoints.md"
 	if *updateDocs {
 		require.NoError(t, os.WriteFile(file, []byte(page), 0o600))
 	}

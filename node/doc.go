@@ -14,7 +14,7 @@
 //	rules       Step: what a message does to a node
 //
 // Where to find what: words.go, node.go, message.go and decision.go are the vocabulary. fsm.go is the provision state machine, which
-// docs/fsm.md shows. parts.go has the steps that the conductor does itself, hooks.go lets drivers add parts to them, and stepplan.go
+// docs/reference/fsm.md shows. parts.go has the steps that the conductor does itself, hooks.go lets drivers add parts to them, and stepplan.go
 // stores the parts that remain. skills.go and hardware.go say what drivers can do, and which ones a node may have. guardstate.go,
 // installation.go and cleanup.go have the state that outlives an operation, and internalinfo.go shows it to clients. Words are those of
 // Ironic's API: provision_state is ProvisionState, and "power on" is PowerOn.

@@ -95,7 +95,7 @@ func TestDamagedFolderIsRefused(t *testing.T) { // R3, R5
 			s.p.kill()
 			continue
 		}
-		s.refused(path+" is damaged", "docs/BACKUP.md", "ferrite verify")
+		s.refused(path+" is damaged", "docs/guides/BACKUP.md", "ferrite verify")
 		if now, err := os.ReadFile(path); err != nil || !bytes.Equal(now, bad) {
 			t.Errorf("the refused start changed %s: %v", path, err)
 		}

@@ -87,7 +87,7 @@ func TestManualReadmeAndTour(t *testing.T) {
 	address := func() string { return fmt.Sprint("127.0.0.1:", freePort(t, "tcp")) }
 	api, control, bmcPort := address(), address(), fmt.Sprint(freePort(t, "udp"))
 	start := fmt.Sprintf("DEMO_FLAGS='--api-listen %s --nats-listen %s --sim-control %s --sim-listen 0.0.0.0:%s' make run\nexport FERRITE_API=http://%[1]s", api, address(), control, bmcPort)
-	out := followManual(t, readme+manualPage(t, "docs/DEMO.md"),
+	out := followManual(t, readme+manualPage(t, "docs/guides/DEMO.md"),
 		map[string]string{"go.mod": "module mine\ngo 1.26.0\n", "mine.go": "package mine\nimport _ \"ferrite/client\"\n"},
 		"make run", start, "127.0.0.1:6385", api, "127.0.0.1:6231", control, "6230", bmcPort, "http://127.0.0.1:6386/images", "${IMAGE%/*}")
 	for _, want := range []string{"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]", "rebooted: r07n[01-08]", "ssh 192.0.2.9", "G800", "applied: r05n19"} {
@@ -97,7 +97,7 @@ func TestManualReadmeAndTour(t *testing.T) {
 
 func TestManualFirstRack(t *testing.T) {
 	t.Parallel()
-	page, _, _ := strings.Cut(manualPage(t, "docs/FIRST-RACK.md"), rehearsalHeading)
+	page, _, _ := strings.Cut(manualPage(t, "docs/guides/FIRST-RACK.md"), rehearsalHeading)
 	page += "```sh\nexport FERRITE_API_USER=ann FERRITE_API_PASSWORD=secret\nferrite node power on r07n02 --wait\nferrite backup denied || echo ann is no admin\n```"
 	bmcs := newFarm(t, 200)
 	spreadsheet := "\uFEFFHall 2;;;\r\nName;BMC;BMC Port;MAC\r\n"
@@ -114,7 +114,7 @@ func TestManualFirstRack(t *testing.T) {
 
 func TestManualRehearsal(t *testing.T) {
 	t.Parallel()
-	_, page, _ := strings.Cut(manualPage(t, "docs/FIRST-RACK.md"), rehearsalHeading)
+	_, page, _ := strings.Cut(manualPage(t, "docs/guides/FIRST-RACK.md"), rehearsalHeading)
 	out := followManual(t, page, nil, "ferrite node enroll", "despite_elections ferrite node enroll", "ferrite backup", "despite_elections ferrite backup",
 		"ferrite node power on 'r01", "despite_elections ferrite node power on 'r01",
 		" --tls-cert-lifetime 1m", "", "until grep 'certificate renewed'", "until true", // package manual waits for the renewal

@@ -34,7 +34,7 @@ ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
 // pageStep matches the CSV file, or a block of commands and the service that it restarts.
 var pageStep = regexp.MustCompile("(?s)```(sh|csv)\n(.*?)(?:systemctl restart (\\w+)\n(.*?))?```")
 
-// TestRealAgentFromACSVFileToAnSSHLogin runs the blocks of docs/FIRST-LOGIN.md. The installed system has no DHCP client, so its address,
+// TestRealAgentFromACSVFileToAnSSHLogin runs the blocks of docs/guides/FIRST-LOGIN.md. The installed system has no DHCP client, so its address,
 // name and key can only come from the config drive, through the real cloud-init.
 func TestRealAgentFromACSVFileToAnSSHLogin(t *testing.T) {
 	t.Parallel()
@@ -57,7 +57,7 @@ func TestRealAgentFromACSVFileToAnSSHLogin(t *testing.T) {
 	machine := newEmulated(t, fleet, true)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "pw"), []byte(fleet.Config().Password), 0o600))
 
-	text, err := os.ReadFile("../docs/FIRST-LOGIN.md")
+	text, err := os.ReadFile("../docs/guides/FIRST-LOGIN.md")
 	require.NoError(t, err)
 	page := strings.NewReplacer(
 		"sudo apt", "# apt", "sudo ", "", "/etc/", dir+"/etc/", "~/", dir+"/", "$ipa.kernel", files+"/kernel", "$ipa.initramfs", files+"/ramdisk",

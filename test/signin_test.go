@@ -13,7 +13,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 )
 
-// TestSignIn signs in by http_basic as docs/AUTH.md says: the real baremetal and ours, with the right password, a wrong one and
+// TestSignIn signs in by http_basic as docs/guides/AUTH.md says: the real baremetal and ours, with the right password, a wrong one and
 // none; a users' file that changes counts from the next request on.
 func TestSignIn(t *testing.T) {
 	t.Parallel()

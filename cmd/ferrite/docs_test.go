@@ -70,7 +70,7 @@ func TestDocumentedCommandsExist(t *testing.T) {
 			}
 		}
 	}
-	pages, err := filepath.Glob("../../docs/*.md")
+	pages, err := filepath.Glob("../../docs/*/*.md")
 	require.NoError(t, err)
 	for _, page := range append(pages, "../../README.md", "../../CHANGELOG.md", "../../CONTRIBUTING.md") {
 		text, err := os.ReadFile(page)
@@ -88,13 +88,13 @@ func TestDocumentedCommandsExist(t *testing.T) {
 func TestEveryAlertIsDocumented(t *testing.T) {
 	rules, err := os.ReadFile("../../packaging/prometheus/alerts.yaml")
 	require.NoError(t, err)
-	page, err := os.ReadFile("../../docs/MONITORING.md")
+	page, err := os.ReadFile("../../docs/guides/MONITORING.md")
 	require.NoError(t, err)
 	alerts := regexp.MustCompile(`(?s)alert: (\w+).*?severity: (\w+)`).FindAllStringSubmatch(string(rules), -1)
 	require.NotEmpty(t, alerts)
 	for _, m := range alerts {
 		if row := "| " + m[1] + " | " + m[2] + " |"; !strings.Contains(string(page), row) {
-			t.Errorf("docs/MONITORING.md has no row %q", row)
+			t.Errorf("docs/guides/MONITORING.md has no row %q", row)
 		}
 	}
 }

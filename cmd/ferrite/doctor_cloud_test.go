@@ -108,7 +108,7 @@ func TestDoctorChecksTheCloud(t *testing.T) {
 }
 
 func TestTheManualsSettingsForACloudAreComplete(t *testing.T) {
-	page, err := os.ReadFile("../../docs/OPENSTACK.md")
+	page, err := os.ReadFile("../../docs/guides/OPENSTACK.md")
 	require.NoError(t, err)
 	block := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindSubmatch(page)
 	require.NotNil(t, block)

@@ -4,8 +4,10 @@
 package main
 
 import (
+	"io/fs"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"testing"
@@ -16,36 +18,56 @@ import (
 	"ferrite/internal/slow"
 )
 
-func TestPackageHasNoDeadLinks(t *testing.T) {
+// packagedManual is the manual as the packages install it.
+func packagedManual(t *testing.T) fs.FS {
+	t.Helper()
 	slow.Test(t, "it needs bash")
+	contents, err := os.ReadFile("../../packaging/nfpm.yaml")
+	require.NoError(t, err)
+	require.Contains(t, string(contents), "{src: bin/docs, dst: /usr/share/doc/ferrite,", "the packages take the whole folder")
 	dir := filepath.Join(t.TempDir(), "docs")
 	script := exec.CommandContext(t.Context(), "bash", "scripts/package-docs", dir)
 	script.Dir = "../.."
 	out, err := script.CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	contents, err := os.ReadFile("../../packaging/nfpm.yaml")
-	require.NoError(t, err)
-	packaged := map[string]bool{}
-	for _, m := range regexp.MustCompile(`src: bin/docs/([^,]+)`).FindAllSubmatch(contents, -1) {
-		files, err := filepath.Glob(filepath.Join(dir, string(m[1])))
-		require.NoError(t, err)
-		for _, file := range files {
-			packaged[file], packaged[filepath.Dir(file)] = true, true
+	return os.DirFS(dir)
+}
+
+func TestPackageHasNoDeadLinks(t *testing.T) {
+	manual := packagedManual(t)
+	link := regexp.MustCompile(`\]\(([^):# ]+)[)#]`)
+	linked := map[string]bool{}
+	err := fs.WalkDir(manual, ".", func(page string, _ fs.DirEntry, err error) error {
+		if err != nil || path.Ext(page) != ".md" {
+			return err
 		}
-	}
-	link, linked := regexp.MustCompile(`\]\(([^):# ]+)[)#]`), map[string]bool{}
-	for page := range packaged {
-		if filepath.Ext(page) != ".md" {
-			continue
-		}
-		text, err := os.ReadFile(page)
-		require.NoError(t, err)
+		text, err := fs.ReadFile(manual, page)
 		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
-			linked[m[1]] = true
-			assert.True(t, packaged[filepath.Join(filepath.Dir(page), m[1])], "%s links to %s", page, m[1])
+			target := path.Join(path.Dir(page), m[1])
+			linked[target] = true
+			_, err := fs.Stat(manual, target)
+			assert.NoError(t, err, "%s links to %s", page, m[1])
 		}
-	}
-	for _, target := range []string{"CHANGELOG.md", "quirks.txt", "adr/README.md", "results/README.md"} {
+		return err
+	})
+	require.NoError(t, err)
+	for _, target := range []string{"CHANGELOG.md", "quirks.txt", "development/adr/README.md", "results/README.md"} {
 		assert.True(t, linked[target], "the link to %s was dropped", target)
+	}
+}
+
+// TestPackageKeepsFormerPageNames: the messages of 0.4.0, and alerts that were copied from it, still lead to the right page.
+func TestPackageKeepsFormerPageNames(t *testing.T) {
+	manual := packagedManual(t)
+	for former, present := range map[string]string{
+		"BACKUP.md":     "guides/BACKUP.md",
+		"DISKS.md":      "reference/DATA-FOLDER.md",
+		"OPERATIONS.md": "guides/TROUBLESHOOTING.md",
+		"SAFETY.md":     "development/SEARCHES.md",
+		"config.md":     "reference/config.md",
+	} {
+		text, err := fs.ReadFile(manual, former)
+		require.NoError(t, err)
+		assert.Contains(t, string(text), "]("+present+")", former)
 	}
 }

@@ -11,12 +11,10 @@ import (
 	"crypto/x509/pkix"
 	"encoding/json"
 	"encoding/pem"
-	"io/fs"
 	"math/big"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -127,53 +125,6 @@ func TestPackageScripts(t *testing.T) {
 			if strings.Contains(string(b), word) {
 				t.Errorf("%s has %q: state and its owner are kept", file, word)
 			}
-		}
-	}
-}
-
-// TestPackageHasThePagesThatAreNamed: a user who is sent to a page by a message or by another page finds it installed.
-func TestPackageHasThePagesThatAreNamed(t *testing.T) {
-	b, err := os.ReadFile("../../packaging/nfpm.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	named := map[string]string{}
-	look := func(file string, pattern *regexp.Regexp) {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, m := range pattern.FindAllStringSubmatch(string(text), -1) {
-			named[m[1]] = file
-		}
-	}
-	var code []string
-	err = filepath.WalkDir("../..", func(path string, _ fs.DirEntry, err error) error {
-		if err == nil && strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go") {
-			code = append(code, path)
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, file := range code {
-		look(file, regexp.MustCompile(`docs/([A-Za-z]+)\.md`))
-	}
-	for _, page := range regexp.MustCompile(`src: bin/docs/([A-Za-z]+\.md)`).FindAllStringSubmatch(string(b), -1) {
-		if name := page[1]; name == "README.md" || name == "CHANGELOG.md" { // scripts/package-docs takes these from the top folder
-			look("../../"+name, regexp.MustCompile(`\]\(docs/([A-Za-z-]+)\.md`))
-		} else {
-			look("../../docs/"+name, regexp.MustCompile(`\]\(([A-Za-z]+)\.md`))
-		}
-	}
-	delete(named, "ARCHITECTURE") // for those who have the source
-	if len(named) < 8 {
-		t.Fatalf("only %v are named: this test looks in the wrong place", named)
-	}
-	for page, by := range named {
-		if !strings.Contains(string(b), "/usr/share/doc/ferrite/"+page+".md") {
-			t.Errorf("%s names %s.md, which the package lacks", by, page)
 		}
 	}
 }

@@ -16,14 +16,14 @@ import (
 	"ferrite/internal/slow"
 )
 
-// The table of formats in docs/OPERATIONS.md matches this binary.
+// The table of formats in docs/guides/TROUBLESHOOTING.md matches this binary.
 func TestFormatsAreDocumented(t *testing.T) {
 	code, out, errOut := ferrite("version", "-o", "json")
 	var a about
 	if err := json.Unmarshal([]byte(out), &a); err != nil || code != 0 || len(a.Formats) != 6 {
 		t.Fatalf("%d %v %s%s", code, err, out, errOut)
 	}
-	page, err := os.ReadFile("../../docs/OPERATIONS.md")
+	page, err := os.ReadFile("../../docs/guides/TROUBLESHOOTING.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -49,7 +49,7 @@ func (s *Server) ListenPXE() (*PXE, error) {
 	}
 	conn, err := net.ListenUDP("udp4", addr)
 	if err != nil {
-		return nil, fmt.Errorf("tftp_listen: %w; wanted a free port, and below 1024 CAP_NET_BIND_SERVICE (docs/INSTALL.md)", err)
+		return nil, fmt.Errorf("tftp_listen: %w; wanted a free port, and below 1024 CAP_NET_BIND_SERVICE (docs/guides/INSTALL.md)", err)
 	}
 	p := &PXE{}
 	p.add(conn, func(ctx context.Context) error { return boot.ServeTFTP(ctx, conn, files, s.Logger) })

@@ -7,7 +7,7 @@
 //
 //	result := inspect.Config{Hooks: []string{"$default_hooks"}}.Process(around, report, true, rules)
 //
-// Changes go through the API's tables of fields, so a rule can store only what a PATCH can. docs/INSPECTION.md describes hooks and rules.
+// Changes go through the API's tables of fields, so a rule can store only what a PATCH can. docs/reference/INSPECTION.md describes hooks and rules.
 //
 // # Concurrency
 //

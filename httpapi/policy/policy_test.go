@@ -14,14 +14,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/policy.md")
+var update = flag.Bool("update", false, "rewrite docs/reference/policy.md")
 
 func TestDocument(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(`# Access policy
 
 Generated from ` + "`httpapi/policy/table.go` by `make golden`" + `. Each row gives the least role that an action needs: on the system, in the project that owns the
-resource, or in the project that leases it. The last column says where the role service is enough. See [AUTH.md](AUTH.md).
+resource, or in the project that leases it. The last column says where the role service is enough. See [AUTH.md](../guides/AUTH.md).
 
 | rule | system | owner | lessee | service |
 |---|---|---|---|---|
@@ -30,9 +30,9 @@ resource, or in the project that leases it. The last column says where the role 
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s |\n", r.Name, r.System, r.Owner, r.Lessee, r.Service)
 	}
 	if *update {
-		require.NoError(t, os.WriteFile("../../docs/policy.md", []byte(b.String()), 0o600))
+		require.NoError(t, os.WriteFile("../../docs/reference/policy.md", []byte(b.String()), 0o600))
 	}
-	page, err := os.ReadFile("../../docs/policy.md")
+	page, err := os.ReadFile("../../docs/reference/policy.md")
 	require.NoError(t, err)
 	assert.Equal(t, b.String(), string(page), "run make golden")
 }

@@ -4,7 +4,7 @@
 package policy
 
 // Rules is the policy: name, then the least role on the system, in the owner project and in the lessee project, then where the
-// role "service" is enough. docs/policy.md is generated from it.
+// role "service" is enough. docs/reference/policy.md is generated from it.
 var Rules = []Rule{
 	{"node:list", Reader, Reader, Reader, OwnerService},
 	{"node:get", Reader, Reader, Reader, OwnerService},

@@ -15,7 +15,7 @@ type counterpart struct {
 	empty  bool   // an empty value is a value; otherwise it is the same as none
 	// take converts the value; nil = it stays as it is. An error of type unused is a note, not a failure.
 	take   func(c *Config, text string) (string, error)
-	remark string // for docs/config.md
+	remark string // for docs/reference/config.md
 }
 
 // counterparts are applied in order: a row may depend on the settings of earlier ones. A row whose two keys are equal is a setting

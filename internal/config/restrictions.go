@@ -75,7 +75,7 @@ func (c *Config) liesBeside(name string) bool {
 
 const (
 	useTLS      = "set api_tls_cert and api_tls_key"
-	fixedPolicy = "the policy is fixed: compare yours with docs/policy.md"
+	fixedPolicy = "the policy is fixed: compare yours with docs/reference/policy.md"
 )
 
 // restrictions come from ironic/conf and from the oslo libraries that Ironic loads. Options of parts that Ferrite lacks are left out

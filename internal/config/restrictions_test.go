@@ -19,7 +19,7 @@ func TestARestrictionWithoutEffectIsReported(t *testing.T) {
 		"[api]\nenable_ssl_api = True\n[DEFAULT]\napi_tls_cert = c\napi_tls_key = k": "",
 		"[conductor]\ndisallowed_deployment_boot_modes = bios":                       "disallowed_deployment_boot_modes",
 		"[conductor]\ndisallowed_deployment_boot_modes =":                            "",
-		"[oslo_policy]\npolicy_file = $state_path/policy.yaml":                       "docs/policy.md",
+		"[oslo_policy]\npolicy_file = $state_path/policy.yaml":                       "docs/reference/policy.md",
 		"[agent]\nallow_md5_checksum = false":                                        "MD5",
 		"[agent]\nallow_md5_checksum = true\nverify_ca = True\nrequire_tls = True":   "",
 		"[agent]\nverify_ca = /etc/ca.pem":                                           "agent.verify_ca",

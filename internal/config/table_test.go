@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write docs/config.md anew")
+var update = flag.Bool("update", false, "write docs/reference/config.md anew")
 
 // TestTheTableIsSound: names are unique in each source, and the limits are of the option's own kind.
 func TestTheTableIsSound(t *testing.T) {
@@ -47,9 +47,9 @@ func TestTheTableIsSound(t *testing.T) {
 	}
 }
 
-// TestDocsAreTheTable checks docs/config.md against the table; -update writes it.
+// TestDocsAreTheTable checks docs/reference/config.md against the table; -update writes it.
 func TestDocsAreTheTable(t *testing.T) {
-	path := filepath.Join("..", "..", "docs", "config.md")
+	path := filepath.Join("..", "..", "docs", "reference", "config.md")
 	want := page()
 	if *update {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
@@ -68,7 +68,7 @@ func TestDocsAreTheTable(t *testing.T) {
 
 var intro = `# Settings
 
-This page is generated from the table in [internal/config/table.go](../internal/config/table.go);
+This page is generated from the table in [internal/config/table.go](../../internal/config/table.go);
 ` + "`go test ./internal/config -run Docs -update`" + ` regenerates it.
 
 Each setting is a key of a file (` + "`--config`" + `, or variable ` + "`FERRITE_CONFIG`" + `), an environment variable and a flag. A flag
@@ -145,11 +145,11 @@ func ironics() string {
 	return b.String()
 }
 
-// page is docs/config.md: what has an effect, then what has none and why.
+// page is docs/reference/config.md: what has an effect, then what has none and why.
 func page() string {
 	var b strings.Builder
 	b.WriteString(intro)
-	b.WriteString("\n## With effect\n\nThe SIGHUP column shows when a reloaded value takes effect\n([OPERATIONS.md](OPERATIONS.md#what-may-change-without-a-restart)); if it is empty, the setting needs a restart.\n\n| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
+	b.WriteString("\n## With effect\n\nThe SIGHUP column shows when a reloaded value takes effect\n([TROUBLESHOOTING.md](../guides/TROUBLESHOOTING.md#what-may-change-without-a-restart)); if it is empty, the setting needs a restart.\n\n| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
 	for _, o := range Options {
 		if o.Note == "" {
 			row(&b, "`"+o.Key+"`", string(o.Kind), code(o.Default), limits(o), string(o.Reload), o.Help)

@@ -18,7 +18,7 @@ import (
 type Field[T any] struct {
 	Name   string
 	Since  int    // minimum minor: older requests neither see nor may name it
-	Type   string // for docs/fields.md
+	Type   string // for docs/reference/fields.md
 	Short  bool   // in the short list
 	Create bool   // POST accepts it
 	Patch  bool   // PATCH accepts it as a path

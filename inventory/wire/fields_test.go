@@ -16,7 +16,7 @@ import (
 	"ferrite/node"
 )
 
-var update = flag.Bool("update", false, "write docs/fields.md anew")
+var update = flag.Bool("update", false, "write docs/reference/fields.md anew")
 
 // The table of node fields is Ironic's own, row by row (testdata/node-fields.json: fields of ironic 7bc6aba).
 func TestNodeFieldsAreIronics(t *testing.T) {
@@ -86,10 +86,10 @@ func tagged[T any](t *testing.T, table *Table[T], other func(string) bool, own .
 	}
 }
 
-// docs/fields.md is made from the tables.
+// docs/reference/fields.md is made from the tables.
 func TestDocs(t *testing.T) {
 	var b bytes.Buffer
-	b.WriteString("# Fields of the API\n\nThis page is made from the tables in [inventory/wire](../inventory/wire); `go test ./inventory/wire -run Docs -update` writes it anew.\n")
+	b.WriteString("# Fields of the API\n\nThis page is made from the tables in [inventory/wire](../../inventory/wire); `go test ./inventory/wire -run Docs -update` writes it anew.\n")
 	b.WriteString("*since* is the first microversion that shows and takes the field; *short* says that the plain list has it.\n")
 	document(&b, "Nodes", Nodes)
 	document(&b, "Ports", Ports)
@@ -106,7 +106,7 @@ func TestDocs(t *testing.T) {
 	document(&b, "BIOS settings", BIOSSettings)
 	document(&b, "Firmware components", FirmwareComponents)
 	document(&b, "History", History)
-	const file = "../../docs/fields.md"
+	const file = "../../docs/reference/fields.md"
 	if *update {
 		if err := os.MkdirAll("../../docs", 0o755); err != nil {
 			t.Fatal(err)

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var update = flag.Bool("update", false, "write docs/REFUSALS.md anew")
+var update = flag.Bool("update", false, "write docs/guides/REFUSALS.md anew")
 
-const pagePath = "../../docs/REFUSALS.md"
+const pagePath = "../../docs/guides/REFUSALS.md"
 
 func TestThePageIsTheTable(t *testing.T) {
 	if *update {
@@ -30,14 +30,14 @@ func TestThePageIsTheTable(t *testing.T) {
 const pageHead = "# Why is it refused?\n\n" +
 	"`ferrite node show NODE` begins with everything that protects a machine, and `--dry-run` lists all that would stop one command.\n" +
 	"A refusal gives the most serious obstacle, and names the others.\n\n" +
-	`A protection belongs to the machine, so it can come from another node: from a [child](API.md#parents-and-children) that has its power from the machine,
+	`A protection belongs to the machine, so it can come from another node: from a [child](../reference/API.md#parents-and-children) that has its power from the machine,
 from its parent, from a second node with the same BMC address, or from another machine of the same BMC. Ferrite checks them when you ask, and again before each command
 that it sends. A flow that meets one on its way fails, and says why. Only doubt holds it instead. A machine that a reboot has switched off is always switched on again.
 
-Ferrite knows a second node by its BMC's address and port, or by the [GUID or serial number](BMCS.md#which-machine-answers) that it has read at the same host over the other protocol.
+Ferrite knows a second node by its BMC's address and port, or by the [GUID or serial number](../reference/IPMI.md#which-machine-answers) that it has read at the same host over the other protocol.
 A new host name is resolved before the first command, so that request is accepted and then fails.
 
-Requests are also refused for their provision [state](fsm.md), for a running operation, and for [protected disks](DISKS.md). Those refusals say what to change.
+Requests are also refused for their provision [state](../reference/fsm.md), for a running operation, and for [protected disks](../reference/DATA-FOLDER.md). Those refusals say what to change.
 A step of your own agent counts as erasing disks and writing firmware. A driver's method that does not declare what it does is stopped by every protection.
 
 This page is made from the table in [node/gate](../node/gate/table.go). The most serious protection comes first.

@@ -16,11 +16,11 @@ import (
 	"ferrite/node"
 )
 
-var update = flag.Bool("update", false, "write docs/fsm.md anew")
+var update = flag.Bool("update", false, "write docs/reference/fsm.md anew")
 
-// TestDocsAreTheTable checks docs/fsm.md against the table that the code runs on; -update writes it.
+// TestDocsAreTheTable checks docs/reference/fsm.md against the table that the code runs on; -update writes it.
 func TestDocsAreTheTable(t *testing.T) {
-	path := filepath.Join("..", "..", "docs", "fsm.md")
+	path := filepath.Join("..", "..", "docs", "reference", "fsm.md")
 	want := fsmPage()
 	if *update {
 		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
@@ -42,7 +42,7 @@ func fsmPage() string {
 	var b strings.Builder
 	b.WriteString(`# The provision state machine
 
-This page is made from the table in [node/fsm.go](../node/fsm.go); ` + "`go test ./node/rules -run Docs -update`" + ` writes it anew.
+This page is made from the table in [node/fsm.go](../../node/fsm.go); ` + "`go test ./node/rules -run Docs -update`" + ` writes it anew.
 A test compares the same table with Ironic's, row by row.
 
 `)

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. What each means and what to do: docs/MONITORING.md. Checked by "make alerts".
+# Alert rules for Prometheus. What each means and what to do: docs/guides/MONITORING.md. Checked by "make alerts".
 # The scrape job may have any name; each cluster needs one of its own, because cluster-wide alerts aggregate by job.
 groups:
   - name: ferrite
@@ -79,7 +79,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $value }} machines have a critical problem that nobody has acknowledged'
-          description: '`ferrite node problems --unacknowledged` lists them by cause: docs/PROBLEMS.md.'
+          description: '`ferrite node problems --unacknowledged` lists them by cause: docs/guides/PROBLEMS.md.'
       - alert: FerriteMachineCritical
         expr: 'ferrite_node_health == 2'
         for: 0m
@@ -149,7 +149,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'the cluster has no leader'
-          description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/CLUSTER.md.'
+          description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/guides/CLUSTER.md.'
       - alert: FerriteMemberMissing
         expr: 'max by (job) (conductor_raft_members) - min by (job) (conductor_members) > 0'
         for: 2m
@@ -207,63 +207,63 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'the disk of {{ $labels.instance }} hangs'
-          description: 'It is not ready and changes nothing; in a cluster the others have its nodes. Check the disk and the log of the kernel. The conductor returns by itself when the disk does: docs/DISKS.md.'
+          description: 'It is not ready and changes nothing; in a cluster the others have its nodes. Check the disk and the log of the kernel. The conductor returns by itself when the disk does: docs/reference/DATA-FOLDER.md.'
       - alert: FerriteDoubt
         expr: 'max by (job) (conductor_doubt) == 1'
         for: 0m
         labels: {severity: critical}
         annotations:
           summary: 'the data folder may be older than the machines'
-          description: 'Nothing is erased, deployed, reset or switched off by force. Read `ferrite doubt show`, then run `ferrite doubt lift`: docs/BACKUP.md.'
+          description: 'Nothing is erased, deployed, reset or switched off by force. Read `ferrite doubt show`, then run `ferrite doubt lift`: docs/guides/BACKUP.md.'
       - alert: FerriteTokensHeld
         expr: 'max by (job) (conductor_api_tokens_unconfirmed) > 0'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: 'API tokens do not work since a restore, a recovery or doubt'
-          description: 'Their scripts get 401. `ferrite token list` names them. Repeat any lost revocation, then run `ferrite token confirm --all`: docs/TOKENS.md.'
+          description: 'Their scripts get 401. `ferrite token list` names them. Repeat any lost revocation, then run `ferrite token confirm --all`: docs/guides/TOKENS.md.'
       - alert: FerriteTeardownLimit
         expr: 'max by (job) (conductor_teardown_limit_tripped) == 1'
         for: 0m
         labels: {severity: critical}
         annotations:
           summary: 'the limit on teardowns has tripped'
-          description: 'No machine in use is undeployed, rebuilt or deleted. Find and stop the cause, then run `ferrite teardown-limit lift`: docs/TEARDOWNS.md.'
+          description: 'No machine in use is undeployed, rebuilt or deleted. Find and stop the cause, then run `ferrite teardown-limit lift`: docs/guides/TEARDOWNS.md.'
       - alert: FerriteDataDamaged
         expr: 'conductor_disk_trouble{kind="damaged"} == 1'
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: 'the data of {{ $labels.instance }} is damaged, and not repaired yet'
-          description: 'It is not ready and cannot stand in for another conductor. `ferrite cluster members` and its log say what the repair waits for: docs/DISKS.md.'
+          description: 'It is not ready and cannot stand in for another conductor. `ferrite cluster members` and its log say what the repair waits for: docs/reference/DATA-FOLDER.md.'
       - alert: FerriteDataDisputed
         expr: 'conductor_disk_trouble{kind="disputed"} == 1'
         for: 0m
         labels: {severity: critical}
         annotations:
           summary: 'the digest of the data of {{ $labels.instance }} is disputed'
-          description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and read its log: docs/DISKS.md.'
+          description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and read its log: docs/reference/DATA-FOLDER.md.'
       - alert: FerriteDataRepaired
         expr: 'time() - (max_over_time(conductor_repair_last_time_seconds[6h]) > 0) < 6 * 3600'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has repaired damaged data'
-          description: 'Its log names the file. Check the disk and the log of the kernel: docs/DISKS.md.'
+          description: 'Its log names the file. Check the disk and the log of the kernel: docs/reference/DATA-FOLDER.md.'
       - alert: FerriteRepairsRepeat
         expr: 'changes((conductor_repair_last_time_seconds > 0)[7d:5m]) > 0'
         for: 0m
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} has repaired damaged data more than once in a week'
-          description: 'Its disk, controller or memory is failing. Replace it: docs/DISKS.md.'
+          description: 'Its disk, controller or memory is failing. Replace it: docs/reference/DATA-FOLDER.md.'
       - alert: FerriteScrubOverdue
         expr: 'time() - (conductor_scrub_last_time_seconds > 0 or process_start_time_seconds) > 2 * conductor_scrub_interval_seconds + 3600'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has not read all of its data for two scrub intervals'
-          description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/DISKS.md.'
+          description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/reference/DATA-FOLDER.md.'
       - alert: FerriteNoCommits
         expr: 'conductor_raft_unproven_seconds > 0 and conductor_raft_contact_age_seconds < 2'
         for: 1m
@@ -279,11 +279,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.setting }} of {{ $labels.instance }} expires in {{ $value | printf "%.0f" }} days'
-          description: 'Renew it; the conductor reloads it automatically (docs/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
+          description: 'Renew it; the conductor reloads it automatically (docs/guides/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
       - alert: FerriteCertificateEndsAtOnce
         expr: 'conductor_certificate_days_left < 3'
         for: 0m
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.setting }} of {{ $labels.instance }} expires in {{ $value | printf "%.1f" }} days'
-          description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/FORMING.md, "Certificates".'
+          description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/guides/FORMING.md, "Certificates".'

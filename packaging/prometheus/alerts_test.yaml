@@ -62,7 +62,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 'the cluster has no leader'
-              description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/CLUSTER.md.'
+              description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/guides/CLUSTER.md.'
       - {eval_time: 4m, alertname: FerriteMemberMissing, exp_alerts: []}
       - eval_time: 8m
         alertname: FerriteMemberMissing
@@ -200,7 +200,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: '3 machines have a critical problem that nobody has acknowledged'
-              description: '`ferrite node problems --unacknowledged` lists them by cause: docs/PROBLEMS.md.'
+              description: '`ferrite node problems --unacknowledged` lists them by cause: docs/guides/PROBLEMS.md.'
       - {eval_time: 20m, alertname: FerriteMachineCritical, exp_alerts: []}
       - eval_time: 22m
         alertname: FerriteMachineCritical
@@ -284,7 +284,7 @@ tests:
           - exp_labels: {severity: critical, job: rack-b}
             exp_annotations:
               summary: 'the cluster has no leader'
-              description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/CLUSTER.md.'
+              description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/guides/CLUSTER.md.'
       - {eval_time: 15m, alertname: FerriteMemberMissing, exp_alerts: []}
       - {eval_time: 8m, alertname: FerriteBMCShared, exp_alerts: []}
       - eval_time: 12m
@@ -305,7 +305,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1, setting: tls_cert}
             exp_annotations:
               summary: 'tls_cert of c1 expires in 29 days'
-              description: 'Renew it; the conductor reloads it automatically (docs/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
+              description: 'Renew it; the conductor reloads it automatically (docs/guides/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
       - {eval_time: 37m, alertname: FerriteCertificateEndsAtOnce, exp_alerts: []}
       - eval_time: 41m
         alertname: FerriteCertificateEndsAtOnce
@@ -313,7 +313,7 @@ tests:
           - exp_labels: {severity: critical, instance: c1, setting: tls_cert}
             exp_annotations:
               summary: 'tls_cert of c1 expires in -1.0 days'
-              description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/FORMING.md, "Certificates".'
+              description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/guides/FORMING.md, "Certificates".'
   - interval: 1m
     input_series:
       - {series: 'conductor_disk_trouble{instance="c1",kind="hung"}', values: '0x4 1x15'}
@@ -331,7 +331,7 @@ tests:
           - exp_labels: {severity: critical, instance: c1, kind: hung}
             exp_annotations:
               summary: 'the disk of c1 hangs'
-              description: 'It is not ready and changes nothing; in a cluster the others have its nodes. Check the disk and the log of the kernel. The conductor returns by itself when the disk does: docs/DISKS.md.'
+              description: 'It is not ready and changes nothing; in a cluster the others have its nodes. Check the disk and the log of the kernel. The conductor returns by itself when the disk does: docs/reference/DATA-FOLDER.md.'
       - {eval_time: 10m, alertname: FerriteCutOff, exp_alerts: []}
       - {eval_time: 10m, alertname: FerriteDataDamaged, exp_alerts: []}
       - eval_time: 13m
@@ -340,7 +340,7 @@ tests:
           - exp_labels: {severity: critical, instance: c2, kind: damaged}
             exp_annotations:
               summary: 'the data of c2 is damaged, and not repaired yet'
-              description: 'It is not ready and cannot stand in for another conductor. `ferrite cluster members` and its log say what the repair waits for: docs/DISKS.md.'
+              description: 'It is not ready and cannot stand in for another conductor. `ferrite cluster members` and its log say what the repair waits for: docs/reference/DATA-FOLDER.md.'
       - {eval_time: 3m, alertname: FerriteDataDisputed, exp_alerts: []}
       - eval_time: 5m
         alertname: FerriteDataDisputed
@@ -348,7 +348,7 @@ tests:
           - exp_labels: {severity: critical, instance: c3, kind: disputed}
             exp_annotations:
               summary: 'the digest of the data of c3 is disputed'
-              description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and read its log: docs/DISKS.md.'
+              description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and read its log: docs/reference/DATA-FOLDER.md.'
       - {eval_time: 9m, alertname: FerriteNoCommits, exp_alerts: []}
       - eval_time: 12m
         alertname: FerriteNoCommits
@@ -377,7 +377,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
               summary: 'c1 has repaired damaged data'
-              description: 'Its log names the file. Check the disk and the log of the kernel: docs/DISKS.md.'
+              description: 'Its log names the file. Check the disk and the log of the kernel: docs/reference/DATA-FOLDER.md.'
       - {eval_time: 8h, alertname: FerriteDataRepaired, exp_alerts: []}
       - {eval_time: 8h, alertname: FerriteRepairsRepeat, exp_alerts: []}
       - eval_time: 9h30m
@@ -386,7 +386,7 @@ tests:
           - exp_labels: {severity: critical, instance: c1}
             exp_annotations:
               summary: 'c1 has repaired damaged data more than once in a week'
-              description: 'Its disk, controller or memory is failing. Replace it: docs/DISKS.md.'
+              description: 'Its disk, controller or memory is failing. Replace it: docs/reference/DATA-FOLDER.md.'
       - {eval_time: 2h, alertname: FerriteScrubOverdue, exp_alerts: []}
       - eval_time: 4h
         alertname: FerriteScrubOverdue
@@ -394,18 +394,18 @@ tests:
           - exp_labels: {severity: warning, instance: c2}
             exp_annotations:
               summary: 'c2 has not read all of its data for two scrub intervals'
-              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/DISKS.md.'
+              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/reference/DATA-FOLDER.md.'
       - eval_time: 6h
         alertname: FerriteScrubOverdue
         exp_alerts:
           - exp_labels: {severity: warning, instance: c2}
             exp_annotations:
               summary: 'c2 has not read all of its data for two scrub intervals'
-              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/DISKS.md.'
+              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/reference/DATA-FOLDER.md.'
           - exp_labels: {severity: warning, instance: c3}
             exp_annotations:
               summary: 'c3 has not read all of its data for two scrub intervals'
-              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/DISKS.md.'
+              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/reference/DATA-FOLDER.md.'
   - interval: 1m
     input_series:
       - {series: 'conductor_teardown_limit_tripped{instance="c1"}', values: '0x4 1x5 0x5'}
@@ -418,7 +418,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 'the limit on teardowns has tripped'
-              description: 'No machine in use is undeployed, rebuilt or deleted. Find and stop the cause, then run `ferrite teardown-limit lift`: docs/TEARDOWNS.md.'
+              description: 'No machine in use is undeployed, rebuilt or deleted. Find and stop the cause, then run `ferrite teardown-limit lift`: docs/guides/TEARDOWNS.md.'
       - {eval_time: 13m, alertname: FerriteTeardownLimit, exp_alerts: []}
   - interval: 1m
     input_series:
@@ -432,7 +432,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'API tokens do not work since a restore, a recovery or doubt'
-              description: 'Their scripts get 401. `ferrite token list` names them. Repeat any lost revocation, then run `ferrite token confirm --all`: docs/TOKENS.md.'
+              description: 'Their scripts get 401. `ferrite token list` names them. Repeat any lost revocation, then run `ferrite token confirm --all`: docs/guides/TOKENS.md.'
       - {eval_time: 12m, alertname: FerriteTokensHeld, exp_alerts: []}
   - interval: 1m
     input_series:
@@ -446,7 +446,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 'the data folder may be older than the machines'
-              description: 'Nothing is erased, deployed, reset or switched off by force. Read `ferrite doubt show`, then run `ferrite doubt lift`: docs/BACKUP.md.'
+              description: 'Nothing is erased, deployed, reset or switched off by force. Read `ferrite doubt show`, then run `ferrite doubt lift`: docs/guides/BACKUP.md.'
   - interval: 1m
     input_series:
       - {series: 'conductor_log_delay_seconds{instance="c1"}', values: '0 0 0 30 90'}

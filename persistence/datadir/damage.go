@@ -17,7 +17,7 @@ type Damage struct {
 
 func (d *Damage) Error() string {
 	return fmt.Sprintf("%s is damaged: %s. Keep the folder as it is, and restore the newest backup into another one "+
-		"(docs/BACKUP.md). \"ferrite verify\" shows what else is damaged", d.File, d.Found)
+		"(docs/guides/BACKUP.md). \"ferrite verify\" shows what else is damaged", d.File, d.Found)
 }
 
 // Plain returns an error's text without the startup advice.
@@ -37,7 +37,7 @@ func BeforeRepair(err error) error {
 }
 
 // StartToRepair is the next step for a damaged folder whose conductor has not tried to repair it.
-const StartToRepair = "start its conductor, which repairs the folder or reports why it cannot (docs/DISKS.md)"
+const StartToRepair = "start its conductor, which repairs the folder or reports why it cannot (docs/reference/DATA-FOLDER.md)"
 
 type unrepaired struct{ damage *Damage }
 

@@ -34,7 +34,7 @@ func (s *Store) diverged(from uint64) error {
 
 // keepFolder is the next step for a member that has applied entries which the log lacks.
 func keepFolder(name string) string {
-	return "stop " + name + " and keep its data folder, which may be the only current one: see \"A peer is ahead\" in docs/BACKUP.md"
+	return "stop " + name + " and keep its data folder, which may be the only current one: see \"A peer is ahead\" in docs/guides/BACKUP.md"
 }
 
 // reportToLeader sends the position of this member, which is about to end and cannot be asked for it afterwards.

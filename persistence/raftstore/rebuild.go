@@ -132,7 +132,7 @@ func (r *rebuild) setAside() error {
 	case r.plan.SetAside:
 		return nil
 	case r.plan.Attempts >= mostAttempts:
-		return fmt.Errorf("the data folder %s was damaged again during each of %d repairs (%s): replace its disk, then see docs/DISKS.md", r.cfg.Dir, r.plan.Attempts, r.plan.Found)
+		return fmt.Errorf("the data folder %s was damaged again during each of %d repairs (%s): replace its disk, then see docs/reference/DATA-FOLDER.md", r.cfg.Dir, r.plan.Attempts, r.plan.Found)
 	case r.plan.From == datadir.Peers:
 		if err := r.awaitPeers(); err != nil {
 			return err
@@ -145,7 +145,7 @@ func (r *rebuild) setAside() error {
 // beyondRepair is the error of a start that has nowhere to get a copy from.
 func (r *rebuild) beyondRepair(why string) error {
 	return fmt.Errorf("%s; %s. If other conductors hold the same log, start them and then this one. Otherwise keep the folder as it is, "+
-		"and restore the newest backup into another one (docs/BACKUP.md)", r.plan.Found, why)
+		"and restore the newest backup into another one (docs/guides/BACKUP.md)", r.plan.Found, why)
 }
 
 // report passes on what is damaged and what happens now, and returns that text.
@@ -210,7 +210,7 @@ func (s *Store) missingForCopy() string {
 		return ""
 	}
 	return "for the other conductors to have a leader without this one: start them if they are stopped; if most voters are lost or damaged, " +
-		`run "ferrite cluster recover" on a sound one, or else restore the newest backup (docs/DISKS.md)`
+		`run "ferrite cluster recover" on a sound one, or else restore the newest backup (docs/reference/DATA-FOLDER.md)`
 }
 
 // confirmsLeading reports whether a member leads the log, and a majority has just confirmed that (R1).

@@ -35,7 +35,7 @@ const (
 	operatorNS = "baremetal-operator-system"
 )
 
-// TestManifests follows docs/METAL3.md, and then replaces the pods while machines are installed and a client writes.
+// TestManifests follows docs/guides/METAL3.md, and then replaces the pods while machines are installed and a client writes.
 func TestManifests(t *testing.T) {
 	if os.Getenv("KUBERNETES") == "" {
 		t.Skip("run by make kubernetes")

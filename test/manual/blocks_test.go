@@ -71,7 +71,7 @@ func glob(t *testing.T, pattern string) []string {
 func readManual(t *testing.T) *manual {
 	t.Helper()
 	m := &manual{pages: map[string][]string{}, run: map[string]bool{}}
-	for _, file := range glob(t, source+"/docs/*.md") {
+	for _, file := range glob(t, source+"/docs/*/*.md") {
 		m.pages[filepath.Base(file)] = commandBlocks(readFile(t, file))
 	}
 	for _, file := range glob(t, source+"/*.md") {
@@ -127,7 +127,7 @@ func (m *manual) notRun() (blocks []string) {
 func TestEveryCommandBlockIsRun(t *testing.T) {
 	t.Parallel()
 	m := readManual(t)
-	for _, page := range []string{"README.md", "docs/DEMO.md", "docs/FIRST-LOGIN.md"} { // package test runs their sh blocks, the last with "make agent"
+	for _, page := range []string{"README.md", "docs/guides/DEMO.md", "docs/guides/FIRST-LOGIN.md"} { // package test runs their sh blocks, the last with "make agent"
 		for _, block := range regexp.MustCompile("(?ms)^```sh\n.*?^```").FindAllString(readFile(t, source+"/"+page), -1) {
 			m.run[commandBlocks(block)[0]] = true
 		}

@@ -7,7 +7,7 @@
 //
 // A scenario is a shell script in testdata/scenarios. It prepares what a page assumes, runs the page's blocks and checks their effect:
 //
-//	@run BACKUP.md TEXT     runs each command block of docs/BACKUP.md that contains TEXT
+//	@run BACKUP.md TEXT     runs each command block of docs/guides/BACKUP.md that contains TEXT
 //	@edit OLD => NEW        replaces a placeholder in the blocks of the preceding @run
 //	@skip START => REASON   leaves out their lines that begin with START
 //

@@ -102,7 +102,7 @@ func (m *move) withIronic(t *testing.T) {
 	}
 }
 
-// copyNodes follows docs/OPENSTACK.md up to the moment when Nova is switched.
+// copyNodes follows docs/guides/OPENSTACK.md up to the moment when Nova is switched.
 func (m *move) copyNodes(t *testing.T) {
 	m.compute.kill()
 	var names []string

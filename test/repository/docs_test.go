@@ -17,7 +17,7 @@ import (
 )
 
 // invariants is the page that numbers the invariants.
-const invariants = "docs/ARCHITECTURE.md"
+const invariants = "docs/development/ARCHITECTURE.md"
 
 // TestDocuments: links lead somewhere, and what code cites is written down.
 func TestDocuments(t *testing.T) {
@@ -78,7 +78,7 @@ func TestEveryPackageIsInTheDocuments(t *testing.T) {
 		if owner, _, ok := strings.Cut(pkg, "internal/"); ok {
 			pkg = owner + "internal"
 		}
-		if !strings.Contains(string(page), "](../"+pkg+")") {
+		if !strings.Contains(string(page), "](../../"+pkg+")") {
 			t.Errorf("%s does not link to package %s", invariants, pkg)
 		}
 	}
@@ -86,24 +86,24 @@ func TestEveryPackageIsInTheDocuments(t *testing.T) {
 
 func TestPlantedDocuments(t *testing.T) {
 	tree := fstest.MapFS{
-		invariants: {Data: []byte("[a](../a.go#L3) [adr](adr/) [web](https://x.example/y) [anchor](#here) [gone](gone.md)\n" +
+		invariants: {Data: []byte("[a](../../a.go#L3) [adr](adr/) [web](https://x.example/y) [anchor](#here) [gone](gone.md)\n" +
 			"`[code](nowhere)`\n```\n[block](nowhere)\n```\n| S1 | one |\n| N2 | two |\n")},
-		"docs/adr/1.md":    {Data: []byte("[up](../ARCHITECTURE.md), [out](../../../etc)")},
-		"testdata/note.md": {Data: []byte("[gone](gone.md)")},
-		"a.go":             {Data: []byte("// a is S1, (N2) and S3.\npackage a // but IPV6, S100 and XS4 are no rules\nvar R3 = \"R2\"\n")},
+		"docs/development/adr/1.md": {Data: []byte("[up](../ARCHITECTURE.md), [out](../../../etc)")},
+		"testdata/note.md":          {Data: []byte("[gone](gone.md)")},
+		"a.go":                      {Data: []byte("// a is S1, (N2) and S3.\npackage a // but IPV6, S100 and XS4 are no rules\nvar R3 = \"R2\"\n")},
 	}
 	links, err := deadLinks(tree)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := []string{"docs/ARCHITECTURE.md: links to gone.md, which is not there", "docs/adr/1.md: links to ../../../etc, which is not there"}; !slices.Equal(links, want) {
+	if want := []string{"docs/development/ARCHITECTURE.md: links to gone.md, which is not there", "docs/development/adr/1.md: links to ../../../etc, which is not there"}; !slices.Equal(links, want) {
 		t.Errorf("got  %q\nwant %q", links, want)
 	}
 	cited, err := unknownRules(tree)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := []string{"a.go: cites S3, which docs/ARCHITECTURE.md does not have"}; !slices.Equal(cited, want) {
+	if want := []string{"a.go: cites S3, which docs/development/ARCHITECTURE.md does not have"}; !slices.Equal(cited, want) {
 		t.Errorf("got  %q\nwant %q", cited, want)
 	}
 }
@@ -114,8 +114,8 @@ func TestPlantedSpecs(t *testing.T) {
 		return &fstest.MapFile{Data: []byte(strings.ReplaceAll(text, "SPEC", "spec"))}
 	}
 	got, err := unknownSpecs(fstest.MapFS{
-		"docs/ironic/power.md": {Data: []byte("# Power\n\n## 1. One\n## 2. Two\n")},
-		"b.go":                 file("// b (SPEC power.md section 2 row 3), SPEC power.md 9 and SPEC gone.json\npackage b // SPEC power.md sections 1 and 2\n"),
+		"docs/development/ironic/power.md": {Data: []byte("# Power\n\n## 1. One\n## 2. Two\n")},
+		"b.go":                             file("// b (SPEC power.md section 2 row 3), SPEC power.md 9 and SPEC gone.json\npackage b // SPEC power.md sections 1 and 2\n"),
 		"c.go": file("// c is told elsewhere (SPEC power.md 1,\n// lost.md 2; power.md 8, a word; away.tsv), not in other.md. It ends (SPEC\n" +
 			"//  power.md section 7). See SPEC power.md. So far.md.\npackage c\n"),
 	})
@@ -123,9 +123,9 @@ func TestPlantedSpecs(t *testing.T) {
 		t.Fatal(err)
 	}
 	if want := []string{
-		"b.go: cites section 9 of docs/ironic/power.md, which is not there", "b.go: cites docs/ironic/gone.json, which is not there",
-		"c.go: cites docs/ironic/lost.md, which is not there", "c.go: cites section 8 of docs/ironic/power.md, which is not there",
-		"c.go: cites docs/ironic/away.tsv, which is not there", "c.go: cites section 7 of docs/ironic/power.md, which is not there",
+		"b.go: cites section 9 of docs/development/ironic/power.md, which is not there", "b.go: cites docs/development/ironic/gone.json, which is not there",
+		"c.go: cites docs/development/ironic/lost.md, which is not there", "c.go: cites section 8 of docs/development/ironic/power.md, which is not there",
+		"c.go: cites docs/development/ironic/away.tsv, which is not there", "c.go: cites section 7 of docs/development/ironic/power.md, which is not there",
 	}; !slices.Equal(got, want) {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
@@ -143,13 +143,18 @@ var (
 
 // eachFile gives every file with an extension, outside testdata and hidden folders.
 func eachFile(tree fs.FS, ext string, fn func(name, text string)) error {
+	return eachMatch(tree, func(name string) bool { return path.Ext(name) == ext }, fn)
+}
+
+// eachMatch gives every wanted file, outside testdata and hidden folders.
+func eachMatch(tree fs.FS, wanted func(name string) bool, fn func(name, text string)) error {
 	return fs.WalkDir(tree, ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
 		case d.IsDir() && name != "." && (name == "bin" || d.Name() == "testdata" || strings.HasPrefix(d.Name(), ".")):
 			return fs.SkipDir
-		case d.IsDir() || path.Ext(name) != ext:
+		case d.IsDir() || !wanted(name):
 			return nil
 		}
 		text, err := fs.ReadFile(tree, name)
@@ -201,7 +206,7 @@ func unknownRules(tree fs.FS) (wrong []string, err error) {
 }
 
 // specs are the pages that describe how Ironic behaves.
-const specs = "docs/ironic/"
+const specs = "docs/development/ironic/"
 
 // unknownSpecs finds pages and sections of specs that comments cite and that are not there.
 func unknownSpecs(tree fs.FS) (wrong []string, err error) {

@@ -266,7 +266,7 @@ func (h *Handshake) orUnlike(err error) error {
 	if h.Login.Quirks&(QuirkOpenPriv|QuirkPadUser) != 0 {
 		return err
 	}
-	return fmt.Errorf("%w; or this BMC needs ipmi_quirks or properties/vendor, see Quirks in docs/BMCS.md", err)
+	return fmt.Errorf("%w; or this BMC needs ipmi_quirks or properties/vendor, see Quirks in docs/reference/IPMI.md", err)
 }
 
 func (h *Handshake) rakp4(p []byte) (*Session, error) {

@@ -6,7 +6,7 @@
 // its connection's goroutine.
 //
 // The first limits below are the fields of Limits and default to the settings api.max_* and
-// api.*_timeout (docs/config.md); Gate.Update changes them at runtime, except for two timeouts. The others are fixed, because a client
+// api.*_timeout (docs/reference/config.md); Gate.Update changes them at runtime, except for two timeouts. The others are fixed, because a client
 // cannot discover them. Refusals have Ironic's error form and are counted by reason (Stats); each 503 has Retry-After.
 //
 //	Limits.Page                  entries of a list; a client that asks for more gets this many

@@ -1,4 +1,4 @@
-# Settings of all three conductors; docs/config.md lists the others. Addresses come from site/site.env.
+# Settings of all three conductors; docs/reference/config.md lists the others. Addresses come from site/site.env.
 data_dir: /var/lib/ferrite
 log_format: json
 
@@ -23,7 +23,7 @@ agent.api_ca_file: /etc/ferrite/ca.pem
 boot_tls_listen: 0.0.0.0:6387
 
 # What the operator expects of Ironic. As in Metal3, cleaning erases only the partition tables.
-# A change of the three lists rolls out like any other; see docs/METAL3.md before you remove a name.
+# A change of the three lists rolls out like any other; see docs/guides/METAL3.md before you remove a name.
 enabled_hardware_types: [ipmi, redfish, idrac, fake-hardware, manual-management]
 enabled_boot_interfaces: [ipxe, pxe, http-ipxe, http, fake, redfish-virtual-media, idrac-redfish-virtual-media, redfish-https]
 enabled_deploy_interfaces: [fake, direct, autodetect, ramdisk, custom-agent, bootc]

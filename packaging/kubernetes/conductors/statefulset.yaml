@@ -71,7 +71,7 @@ spec:
             # The load balancer needs a moment to stop sending requests here.
             preStop: {sleep: {seconds: 5}}
           resources:
-            # No CPU limit: a throttled conductor is taken for dead. docs/INSTALL.md has the sizes of larger fleets.
+            # No CPU limit: a throttled conductor is taken for dead. docs/guides/INSTALL.md has the sizes of larger fleets.
             requests: {cpu: 500m, memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false

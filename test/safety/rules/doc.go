@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package rules searches package node/rules for harm, on one thread and without any conductor (docs/SAFETY.md).
+// Package rules searches package node/rules for harm, on one thread and without any conductor (docs/development/SEARCHES.md).
 //
 // # Usage
 //

@@ -86,5 +86,5 @@ func TestMutants(t *testing.T) {
 			})
 		}
 	}
-	t.Logf("%d mutants survive; docs/SAFETY.md says why each refusal is needed:\n%s", len(survivors), strings.Join(survivors, "\n"))
+	t.Logf("%d mutants survive; docs/development/SEARCHES.md says why each refusal is needed:\n%s", len(survivors), strings.Join(survivors, "\n"))
 }

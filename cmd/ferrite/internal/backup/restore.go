@@ -44,7 +44,7 @@ leaves nothing behind.
 Stop all old conductors first, or both they and the new one will command the same machines. Changes made after the backup
 are lost, and its notifications are not sent again. Work that the backup has open is failed or stays held, and the command
 lists those nodes. Nodes that an open job had yet to finish go into maintenance, because they may be in use by now. The same
-may be true of any available node: --protect-available puts them all into maintenance. See docs/BACKUP.md.
+may be true of any available node: --protect-available puts them all into maintenance. See docs/guides/BACKUP.md.
 
 A backup taken during a key rotation may need both keys: repeat --cluster-key-file. The new folder uses the first one.`,
 		Example: "  ferrite restore ferrite.backup --config /etc/ferrite/ferrite.yaml\n" +

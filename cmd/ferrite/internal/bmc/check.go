@@ -49,7 +49,7 @@ wrong ones, so correct a refused login before you run the check again.
 The report ends with the command that enrolls the machine. The exit code is 0 if a protocol has logged in and read the power state.
 
 --record saves the BMC's answers without passwords and tokens, and with other serial numbers, addresses and host names. Read the file
-before you share it. "ferrite sim --replay" serves it. See docs/FIRST-SERVER.md.`,
+before you share it. "ferrite sim --replay" serves it. See docs/guides/FIRST-SERVER.md.`,
 		Example: "  ferrite bmc check 10.1.7.1 --bmc-user admin --bmc-password-file pw\n" +
 			"  ferrite bmc check bmc7.example --bmc-user admin --bmc-password-file pw --set redfish_verify_ca=false --record r640.json",
 		RunE: func(c *cobra.Command, args []string) error {

@@ -26,7 +26,7 @@ func newInit() *cobra.Command {
 		Use: "init", Short: "Write keys, a first user and settings for a new cluster", Args: cmdutil.NoArgs,
 		Long: `Write a folder for each host with its settings, the cluster key, a certificate authority and the first user, and admin.env
 for clients. Conductors issue and renew their certificates from that authority. The command contacts no host and overwrites
-nothing. One host is enough to begin with: "ferrite cluster token" adds more. See docs/FORMING.md.`,
+nothing. One host is enough to begin with: "ferrite cluster token" adds more. See docs/guides/FORMING.md.`,
 		Example: "  ferrite cluster init --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --max-teardowns-per-hour 20\n" +
 			"  ferrite cluster init --hosts '127.0.0.[1-3]'    # try it on this machine",
 		RunE: func(c *cobra.Command, _ []string) (err error) {

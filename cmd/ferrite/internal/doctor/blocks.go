@@ -25,7 +25,7 @@ func (e *examination) blocks() {
 func blockFindings(list client.Blocks) (findings []doctor.Finding) {
 	if list.Unconfirmed {
 		findings = append(findings, areaCompany.Warn("blocks", "blocks of persons may have been lost in a restore or with older data", "blocks that an admin has confirmed",
-			`repeat those that "ferrite person blocks" lacks, then run "ferrite person confirm" (docs/SIGN-IN.md)`))
+			`repeat those that "ferrite person blocks" lacks, then run "ferrite person confirm" (docs/guides/SIGN-IN.md)`))
 	}
 	byRules := map[string][]string{}
 	var without []string

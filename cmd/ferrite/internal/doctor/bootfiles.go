@@ -13,7 +13,7 @@ func (e *examination) bootFiles() {
 	}
 	count, flaws := conductor.CheckFilesByArch(e.cfg)
 	for _, flaw := range flaws {
-		e.add(areaFiles.Warn(check, flaw.Error(), "programs for each architecture of the settings", "see Architectures in docs/BOOT.md"))
+		e.add(areaFiles.Warn(check, flaw.Error(), "programs for each architecture of the settings", "see Architectures in docs/guides/BOOT.md"))
 	}
 	if count > 0 && len(flaws) == 0 {
 		e.add(areaFiles.OK(check, "%d are named, and none is missing or built for another", count))

@@ -10,6 +10,6 @@ func (e *examination) doubt(s client.Cluster) {
 	reported := len(s.Members) > 1 && s.Quorum
 	if !reported && e.metrics.Count("conductor_doubt") > 0 {
 		e.add(areaConductor.Warn("doubt", "the data folder may be older than the machines, so none is erased, deployed or reset", "no doubt",
-			`read "ferrite doubt show", then run "ferrite doubt lift" (docs/BACKUP.md)`))
+			`read "ferrite doubt show", then run "ferrite doubt lift" (docs/guides/BACKUP.md)`))
 	}
 }

@@ -19,7 +19,7 @@ func (e *examination) newerFolder() bool {
 	newer, is := errors.AsType[*datadir.NewerFolder](err)
 	if is {
 		found := fmt.Sprintf("%s has format %d: a newer ferrite wrote it", newer.Dir, newer.Format)
-		e.add(areaFolder.Fail("format", found, fmt.Sprintf("format %d at most", datadir.Format), `upgrade this binary, or see "Go back" in OPERATIONS.md`))
+		e.add(areaFolder.Fail("format", found, fmt.Sprintf("format %d at most", datadir.Format), `upgrade this binary, or see "Go back" in TROUBLESHOOTING.md`))
 	}
 	return is
 }
@@ -28,6 +28,6 @@ func (e *examination) newerFolder() bool {
 func (e *examination) unfinishedRepair() {
 	if r, _ := datadir.Folder(e.cfg.DataDir).Repair(); r != nil { // the check of the folder reports one that cannot be read
 		e.add(areaFolder.Fail("repair", "a repair has not ended: "+r.Found, "sound data",
-			"delete nothing in the folder; the conductor's log says what the repair needs (docs/DISKS.md)"))
+			"delete nothing in the folder; the conductor's log says what the repair needs (docs/reference/DATA-FOLDER.md)"))
 	}
 }

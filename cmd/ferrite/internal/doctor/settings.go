@@ -20,7 +20,7 @@ func (e *examination) guards() {
 		e.add(areaSettings.Fail("restrictions", what, "restrictions that have an effect", "protect the site in another way, then take it out"))
 	}
 	for _, what := range e.settings.Held() {
-		e.add(areaSettings.Warn("files", what, "that all files of settings apply", "see \"Several files\" in docs/config.md"))
+		e.add(areaSettings.Warn("files", what, "that all files of settings apply", "see \"Several files\" in docs/reference/config.md"))
 	}
 	g := e.cfg.Guards
 	if g.RamdiskEndpoints && !g.AgentTLS {
@@ -39,7 +39,7 @@ func (e *examination) guards() {
 
 // configuration reads the settings as "serve" would. If they are invalid, the machine checks use the defaults.
 func (e *examination) configuration(c *cobra.Command) {
-	const do = "correct it; \"ferrite config check\" reports the same, and docs/config.md lists the allowed values"
+	const do = "correct it; \"ferrite config check\" reports the same, and docs/reference/config.md lists the allowed values"
 	var err error
 	e.settings, err = settings.Load(c)
 	if err == nil {

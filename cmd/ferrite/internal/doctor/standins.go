@@ -29,7 +29,7 @@ func (e *examination) standIns() {
 	}
 	if len(disks) > 0 {
 		e.add(areaConductor.Warn("untouched disks", `deploy interface "fake" or "noop" never erases or installs `+named(disks), "disks that are erased between users",
-			`if Ferrite is to do that, name a ramdisk and run "ferrite node set NODES deploy_interface=direct" (docs/DEPLOY.md)`))
+			`if Ferrite is to do that, name a ramdisk and run "ferrite node set NODES deploy_interface=direct" (docs/guides/DEPLOY.md)`))
 	}
 	if len(ports) == 0 {
 		return
@@ -37,7 +37,7 @@ func (e *examination) standIns() {
 	found := `network interface "noop" never configures the switch ports of ` + named(ports)
 	if e.valid && e.cfg.Neutron.Enabled() {
 		e.add(areaConductor.Warn("untouched switch ports", found, "ports that follow their VIFs",
-			`if Neutron is to do that, run "ferrite node set NODES network_interface=neutron", or flat (docs/OPENSTACK.md)`))
+			`if Neutron is to do that, run "ferrite node set NODES network_interface=neutron", or flat (docs/guides/OPENSTACK.md)`))
 		return
 	}
 	e.add(areaConductor.OK("untouched switch ports", "these settings name no Neutron, and %s", found))

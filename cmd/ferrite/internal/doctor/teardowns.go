@@ -19,10 +19,10 @@ func (e *examination) teardownLimit() {
 	switch limit := e.metrics.Count("conductor_teardown_limit"); {
 	case limit == 0:
 		e.add(areaConductor.Warn(check, "off: one mistake can erase all machines in use", "a limit",
-			"set max_teardowns_per_hour on all conductors and restart them (docs/TEARDOWNS.md)"))
+			"set max_teardowns_per_hour on all conductors and restart them (docs/guides/TEARDOWNS.md)"))
 	case e.metrics.Count("conductor_teardown_limit_tripped") > 0:
 		e.add(areaConductor.Fail(check, fmt.Sprintf("the limit of %d in an hour has tripped, so no machine in use is undeployed, rebuilt or deleted", limit), "teardowns within the limit",
-			`find and stop the cause, then run "ferrite teardown-limit lift" (docs/TEARDOWNS.md)`))
+			`find and stop the cause, then run "ferrite teardown-limit lift" (docs/guides/TEARDOWNS.md)`))
 	default:
 		e.add(areaConductor.OK(check, "%d of %d in an hour", e.metrics.Count("conductor_teardown_limit_counted"), limit))
 	}

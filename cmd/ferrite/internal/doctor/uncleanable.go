@@ -43,7 +43,7 @@ func (e *examination) nextCleanings() {
 	}
 	for _, kind := range slices.Sorted(maps.Keys(all.byKind)) {
 		e.add(areaConductor.Warn("cleaning, "+kind, describeUncleanable(all.byKind[kind]), wanted,
-			`correct these nodes, or provide is refused and an undeploy fails; GET /v1/x/uncleanable has the reason for each (docs/STEPS.md)`))
+			`correct these nodes, or provide is refused and an undeploy fails; GET /v1/x/uncleanable has the reason for each (docs/reference/STEPS.md)`))
 	}
 }
 

@@ -22,7 +22,7 @@ import (
 const groupLong = `Show or lift the doubt whether the data folder is older than the machines.
 
 Doubt arises when conductors start without a running peer, and find a copied folder, a long downtime, or a machine that they
-did not start. Until it is lifted, no machine is erased, deployed, reset or switched off by force. See docs/BACKUP.md.`
+did not start. Until it is lifted, no machine is erased, deployed, reset or switched off by force. See docs/guides/BACKUP.md.`
 
 // New returns the command "ferrite doubt".
 func New(env *cmdutil.Env) *cobra.Command {
@@ -83,7 +83,7 @@ func printDoubt(w io.Writer, d status) {
 	printNodes(w, "Work is held on %s:", d.Held)
 	printSuspects(w, d)
 	fmt.Fprintln(w, "\nIf the folder is the newest one, run \"ferrite doubt lift\". If it is older, machines that were deployed since and are off")
-	fmt.Fprintln(w, "look free: put the available nodes into maintenance first. See docs/BACKUP.md.")
+	fmt.Fprintln(w, "look free: put the available nodes into maintenance first. See docs/guides/BACKUP.md.")
 	fmt.Fprintln(w, "API tokens from before the doubt do not work until \"ferrite token confirm\", which is a step of its own.")
 }
 
@@ -94,7 +94,7 @@ func printLifted(w io.Writer, d status) {
 	}
 	printSuspects(w, d)
 	if d.Suspect.Count > 0 {
-		fmt.Fprintln(w, `Adopt a machine that is in use (docs/BACKUP.md). For a free one, run "ferrite node maintenance off NODE".`)
+		fmt.Fprintln(w, `Adopt a machine that is in use (docs/guides/BACKUP.md). For a free one, run "ferrite node maintenance off NODE".`)
 	}
 	printTokens(w, d)
 	if d.blocks {

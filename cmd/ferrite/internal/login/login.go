@@ -27,7 +27,7 @@ func New(env *cmdutil.Env) *cobra.Command {
 		Long: `Sign in with your company account. The command shows a code, which you approve in a browser on any device.
 
 The session is kept in ~/.config/ferrite/logins, for the addresses in --api. Later commands use it unless they are given a user or
-FERRITE_API_TOKEN. See docs/SIGN-IN.md.`,
+FERRITE_API_TOKEN. See docs/guides/SIGN-IN.md.`,
 		Example: "  ferrite login\n  ferrite login --project team-a\n  export OS_TOKEN=$(ferrite login --print)",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if c.Flags().Changed("project") && project == "" {

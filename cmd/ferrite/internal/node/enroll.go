@@ -62,7 +62,7 @@ also gets the BMC user and password again.
 
 --from-ironic copies the named nodes, or all, with their UUIDs, ports, port groups and traits. The copies stay in state enroll,
 where Ferrite leaves the machines alone. --wait takes them over with their instances, VIFs, volumes and allocations: they must be in
-maintenance in Ironic, and active ones are adopted without a reboot. See docs/MIGRATING.md.` + updateHelp,
+maintenance in Ironic, and active ones are adopted without a reboot. See docs/guides/MIGRATING.md.` + updateHelp,
 		Example: "  ferrite node enroll 'r07n[01-40]' --bmc '10.1.7.[1-40]' --bmc-user admin --bmc-password-file pw --wait\n" +
 			"  ferrite node enroll --file rack7.csv --driver redfish --set extra.rack=r07 --dry-run\n" +
 			"  ferrite node enroll --file assets.xlsx --column 'Mgmt IP=bmc' --ignore-other-columns --bmc-password-file pw --dry-run\n" +

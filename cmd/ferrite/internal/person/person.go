@@ -23,7 +23,7 @@ import (
 const groupLong = `List and block the users of the company sign-in.
 
 The log holds one record for each person, as of the newest sign-in. Sessions and API tokens get their rights from that record and from
-oidc.roles_file. These commands are for admins. See docs/SIGN-IN.md.`
+oidc.roles_file. These commands are for admins. See docs/guides/SIGN-IN.md.`
 
 const blockLong = `Block a person at every conductor, from the next request on. That ends the person's sessions, API tokens, tokens of the issuer,
 watches, consoles and bulk jobs. Operations that the person has started on a node go on.

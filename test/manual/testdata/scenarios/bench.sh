@@ -30,4 +30,4 @@ make() {
 }
 @run PERFORMANCE.md
 @skip FERRITE_LONG=1 go test => the hosts have no Go, and "make chaos" runs this test
-command make --dry-run -C /source $(sed -nE 's/^ +make ([a-z-]+).*/\1/p' /source/docs/PERFORMANCE.md) GO=true >/dev/null
+command make --dry-run -C /source $(sed -nE 's/^ +make ([a-z-]+).*/\1/p' /source/docs/reference/PERFORMANCE.md) GO=true >/dev/null

@@ -5,7 +5,7 @@ printf '\125\252' | dd of=/srv/debian.raw bs=1 seek=510 conv=notrunc status=none
 (cd /srv; sha256sum debian.raw >SHA256SUMS)
 terminal images Serving python3 -um http.server 80 --bind 127.0.0.1 --directory /srv
 # Simulated machines follow only loopback addresses.
-sed -n '/^```yaml/,/^```$/{/^```$/q; /^```/!p}' /source/docs/BOOT.md | sed -E 's,https?://[a-z]+\.example,http://127.0.0.1,' >ferrite.yaml
+sed -n '/^```yaml/,/^```$/{/^```$/q; /^```/!p}' /source/docs/guides/BOOT.md | sed -E 's,https?://[a-z]+\.example,http://127.0.0.1,' >ferrite.yaml
 echo '#cloud-config' >user-data.yaml
 @run BOOT.md boot dnsmasq
 dnsmasq --test --conf-file=/etc/dnsmasq.d/ferrite.conf
@@ -32,7 +32,7 @@ says 'train-1 +r07n(1[7-9]|20) ' ferrite allocation list
 
 ferrite node provision provide web1 --wait
 mkdir /srv/rocky; cp /srv/ipa.kernel /srv/rocky/vmlinuz; cp /srv/ipa.initramfs /srv/rocky/initrd.img
-sed -n '/^```text/,/^```$/{/^```/!p}' /source/docs/INSTALLERS.md >ks.cfg
+sed -n '/^```text/,/^```$/{/^```/!p}' /source/docs/guides/INSTALLERS.md >ks.cfg
 @run INSTALLERS.md
 @edit images.example => 127.0.0.1
 says active field web1 provision_state

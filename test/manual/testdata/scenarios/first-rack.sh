@@ -27,8 +27,8 @@ says '410 more' ferrite teardown-limit show
 @run FIRST-RACK.md backup.env
 @run BACKUP.md ferrite-backup.timer
 says '39 nodes' ferrite verify "$(ls /var/lib/ferrite-backups/* | tail -n 1)"
-@run OPERATIONS.md as root
-@run OPERATIONS.md support-bundle
+@run TROUBLESHOOTING.md as root
+@run TROUBLESHOOTING.md support-bundle
 says doctor tar tf FILE.tar.gz
 
 echo "$FERRITE_API_PASSWORD" >admin.pw

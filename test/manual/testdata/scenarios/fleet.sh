@@ -41,12 +41,12 @@ eventually says Fan ferrite node problems r01n01
 @run SENSORS.md node sensors
 says 'pxe, always' ferrite node boot-device show r01n20
 eventually says '^(null)?$' field r01n01 reservation # the BMC's reset locks the node
-@run BMCS.md ipmi_quirks
+@run IPMI.md ipmi_quirks
 says suite3 field r01n01 driver_info.ipmi_quirks
 @run SIMULATOR.md curl
 
 @run SIMULATOR.md --blades
-@run BMCS.md ipmi_bridging
+@run IPMI.md ipmi_bridging
 @edit 192.0.2.9 => 127.2.0.1 --set bmc_port=6230
 @edit 0x72 => 0x84
 says 'power off' field b1 power_state

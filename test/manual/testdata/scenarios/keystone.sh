@@ -25,7 +25,7 @@ account ironic service service
 lab=$(account ann member lab)
 as() { env -u OS_SYSTEM_SCOPE OS_USERNAME="$1" OS_PROJECT_NAME="$2" "${@:3}"; }
 
-sed -n '/^auth_strategy: keystone/,/^```/{/```/!p}' /source/docs/AUTH.md | sed 's,https://keystone.example,http://127.0.0.1,' >ferrite.yaml
+sed -n '/^auth_strategy: keystone/,/^```/{/```/!p}' /source/docs/guides/AUTH.md | sed 's,https://keystone.example,http://127.0.0.1,' >ferrite.yaml
 ferrite serve --config ferrite.yaml
 fails ferrite node list
 @run AUTH.md openstack token

@@ -12,7 +12,7 @@ fails ferrite node provision undeploy r07n01
 @run REPAIRS.md node accept
 @edit 10.1.7.41 => 127.1.0.141
 @edit SERIAL => AC000141
-@run BMCS.md node accept
+@run IPMI.md node accept
 @run REPAIRS.md boot-device
 @run REPAIRS.md port set
 says '00:8d.*10.0.0.254' field r07n01 network_data

@@ -46,7 +46,7 @@ says '"msg":"ready"' tar xOf /shared/bundle.tar.gz
 fails c2 systemctl restart ferrite
 eventually says 'permission denied' journalctl -u ferrite -p err
 dropin() { c2 install -D -m 644 /dev/stdin "/etc/systemd/system/$1"; c2 systemctl daemon-reload; }
-sed -n '/^\[Service\]/,/^```/{/```/!p}' /source/docs/INSTALL.md | dropin ferrite.service.d/ports.conf
+sed -n '/^\[Service\]/,/^```/{/```/!p}' /source/docs/guides/INSTALL.md | dropin ferrite.service.d/ports.conf
 printf '[Service]\nWatchdogSec=10\n' | dropin ferrite.service.d/watchdog.conf
 { echo '[Service]'; grep -E '^#(LoadCredential=cluster|Environment=FERRITE_CLUSTER)' /usr/lib/systemd/system/ferrite.service | cut -c2-; } | dropin ferrite.service.d/key.conf
 c2 systemctl restart ferrite

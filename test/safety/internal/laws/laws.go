@@ -31,7 +31,7 @@ func (l Law) String() string {
 	}[l] + ")"
 }
 
-// Exception names a case that Ferrite cannot know; "" = none applies. docs/SAFETY.md states each as a limit.
+// Exception names a case that Ferrite cannot know; "" = none applies. docs/development/SEARCHES.md states each as a limit.
 type Exception string
 
 // The exceptions.

@@ -11,7 +11,7 @@ import (
 	"ferrite/test/safety/internal/timeline"
 )
 
-// This file makes the corrections that docs/REPAIRS.md asks for. Each reports whether there was nothing left to correct.
+// This file makes the corrections that docs/guides/REPAIRS.md asks for. Each reports whether there was nothing left to correct.
 
 func (t *technician) correct(u *user) bool {
 	var n map[string]any
