@@ -23,6 +23,7 @@ const (
 	NewMachine   Kind = "new_machine"   // I4
 
 	GoesOff        Kind = "power_off_pending"
+	GoesOffStaged  Kind = "power_off_pending_staged" // and a restart of the BMC would begin to write the machine's firmware
 	Enrolled       Kind = "enrolled_in_use"
 	InUse          Kind = "in_use"
 	Protected      Kind = "protected"
@@ -118,7 +119,7 @@ var abouts = []About{
 		Ends:   "It ends when the node is active, or the deployment is aborted.",
 	},
 	{
-		Kinds: []Kind{GoesOff}, Title: "power-off pending",
+		Kinds: []Kind{GoesOff, GoesOffStaged}, Title: "power-off pending",
 		Reason: "A power-off was sent, and the machine has not been seen off yet. It could go down while firmware is written.",
 		Ends:   "It ends when the machine is seen off, as after a power-off or reboot that succeeds, or else after soft_power_off_timeout.",
 	},

@@ -58,6 +58,7 @@ var relationWords = []struct {
 var stageWords = map[Kind]string{
 	Flashing: "while a flow runs it", Guarded: "after its flow", Staged: "while it waits for a boot",
 	StagedForRestart: "while it waits for the BMC's restart", UpdatesBMC: "if it updates the BMC",
+	GoesOffStaged: "while an update waits for the BMC's restart",
 }
 
 var originWords = []struct {

@@ -172,5 +172,5 @@ func Further(n *node.Node, obstacles []Protection) string {
 
 // Passing reports whether an operation of the node can end the protection, so that a request that waits for the lock may then pass.
 func Passing(p Protection) bool {
-	return p.Kind.IsFirmware() || slices.Contains([]gate.Kind{gate.Unread, gate.OurNetwork, gate.GoesOff}, p.Kind)
+	return p.Kind.IsFirmware() || slices.Contains([]gate.Kind{gate.Unread, gate.OurNetwork, gate.GoesOff, gate.GoesOffStaged}, p.Kind)
 }

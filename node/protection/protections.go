@@ -24,6 +24,7 @@ func Of(f *node.Facts, n *node.Node, acts gate.Acts) []Protection {
 		}
 	}
 	own(gate.GoesOff, f.MayGoOff(n))
+	own(gate.GoesOffStaged, goesOffStaged(f, n))
 	own(gate.Doubt, f.Trust.Doubt)
 	own(gate.Unread, n.UnreadAndAvailable(f.NoMachine))
 	own(gate.OurNetwork, f.Wiring.InOwnNetwork(n))
@@ -148,8 +149,21 @@ func appendNeighbours(f *node.Facts, all []Protection, n *node.Node) []Protectio
 		if UpdatesBMC(f.Drivers, other) {
 			all = append(all, Protection{Kind: gate.UpdatesBMC, Via: gate.Neighbour, Of: other})
 		}
+		if goesOffStaged(f, other) {
+			all = append(all, Protection{Kind: gate.GoesOffStaged, Via: gate.Neighbour, Of: other})
+		}
 	}
 	return all
+}
+
+// goesOffStaged reports whether a restart of the BMC would begin a write on a machine that is going down. A pending power-off alone
+// does not stop a restart, which is the usual cure for a BMC that has failed to switch its machine.
+func goesOffStaged(f *node.Facts, n *node.Node) bool {
+	if !n.Intent.CutsPower() && !f.MayGoOff(n) {
+		return false
+	}
+	stage, _ := firmwareStage(n)
+	return stage == gate.StagedForRestart
 }
 
 // hasSay reports whether another node with the same address has a say about n's machine. Any project can write any address, so a node of

@@ -216,6 +216,15 @@ var protections = func() map[string]func(*scene) bool {
 			s.parent.MayGoOffTill = s.env.Now.Add(time.Minute)
 			return true
 		},
+		"staged until BMC restarts, and a power-off pending": func(s *scene) bool {
+			s.n.MayGoOffTill = s.env.Now.Add(time.Minute)
+			return marks["staged until BMC restarts"](s.n)
+		},
+		"another machine of the BMC: staged until BMC restarts, and shuts down": func(s *scene) bool {
+			s.neighbour = newNode("n2", node.Manageable)
+			s.neighbour.Intent = &node.Intent{Verb: node.VerbPower, Target: node.SoftPowerOff}
+			return marks["staged until BMC restarts"](s.neighbour)
+		},
 		"a second node: shuts the machine down": func(s *scene) bool {
 			s.second = newNode("n2", node.Manageable)
 			s.second.Intent = &node.Intent{Verb: node.VerbPower, Target: node.SoftPowerOff}
