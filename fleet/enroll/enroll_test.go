@@ -113,3 +113,10 @@ func FuzzParsers(f *testing.F) {
 		}
 	})
 }
+
+func TestAnIPv6AddressInBracketsIsNoRange(t *testing.T) {
+	records, err := FromRanges([]string{"a", "b"}, "https://[2001:db8::1]:8443,https://[2001:db8::2]")
+	require.NoError(t, err)
+	assert.Equal(t, "https://[2001:db8::1]:8443", records[0].Values["bmc"])
+	assert.Equal(t, "https://[2001:db8::2]", records[1].Values["bmc"])
+}

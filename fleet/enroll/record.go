@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"ferrite/fleet/enroll/internal/workbook"
@@ -66,7 +67,7 @@ func FromRanges(names []string, bmcs string) ([]Record, error) {
 	if bmcs == "" {
 		return records, nil
 	}
-	addresses, err := hostrange.Expand(bmcs, maxRecords)
+	addresses, err := expandAddresses(bmcs)
 	if err != nil {
 		return nil, err
 	}
@@ -77,6 +78,16 @@ func FromRanges(names []string, bmcs string) ([]Record, error) {
 		records[i].Values["bmc"] = address
 	}
 	return records, nil
+}
+
+// bracketedIPv6 matches the host of a URL like https://[2001:db8::7]:8443. A range never has a colon in its brackets.
+var bracketedIPv6 = regexp.MustCompile(`\[[^\]]*:`)
+
+func expandAddresses(bmcs string) ([]string, error) {
+	if bracketedIPv6.MatchString(bmcs) {
+		return strings.Split(bmcs, ","), nil
+	}
+	return hostrange.Expand(bmcs, maxRecords)
 }
 
 // ReadFile reads a CSV, YAML or JSON file, or a workbook.

@@ -111,9 +111,6 @@ func (t *target) enrollCommand(protocols []bmccheck.Protocol) string {
 		address = t.host
 	}
 	words := []string{"ferrite", "node", "enroll", bmccheck.NodeName, "--driver", driver, "--bmc", address}
-	if strings.Contains(address, "[") { // --bmc would take an IPv6 address in brackets for a range
-		words = append(words[:len(words)-2], "--set", "bmc="+address)
-	}
 	if driver == bmccheck.IPMI && t.port != "" {
 		words = append(words, "--bmc-port", t.port)
 	}

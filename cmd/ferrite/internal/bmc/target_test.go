@@ -22,7 +22,7 @@ func TestTheEnrollCommandIsForTheFirstProtocolThatWorks(t *testing.T) {
 		return k.enrollCommand([]bmccheck.Protocol{{Driver: "redfish", Usable: redfish}, {Driver: "ipmi", Usable: ipmi}})
 	}
 	const begin, login = "ferrite node enroll server1 --driver ", ` --bmc-user 'o'\''brien' --bmc-password-file pw --set `
-	assert.Equal(t, begin+"redfish --set 'bmc=https://[::1]:8443'"+login+"redfish_verify_ca=false --wait", command(true, true))
+	assert.Equal(t, begin+"redfish --bmc 'https://[::1]:8443'"+login+"redfish_verify_ca=false --wait", command(true, true))
 	assert.Equal(t, begin+"ipmi --bmc ::1 --bmc-port 6230"+login+"'ipmi_hex_kg_key=******' --wait", command(false, true))
 	assert.Empty(t, command(false, false))
 }
