@@ -76,7 +76,10 @@ func (e *examination) class(c nodeClass, s *sampled) {
 	if refused > 0 && !e.loggedIn("vendor", vendor) {
 		unresolved = fmt.Sprintf("; requests were refused (%d since the start) and none succeeded", refused)
 	}
-	found := fmt.Sprintf("%d nodes, %d failing, %d given up, %d refuse the login%s%s; suites: %s", c.Nodes, c.Failing, c.GivenUp, c.Refused, unresolved, e.latency(vendor), suitesAsked(c.Suites))
+	found := fmt.Sprintf("%d nodes, %d failing, %d given up, %d refuse the login%s%s", c.Nodes, c.Failing, c.GivenUp, c.Refused, unresolved, e.latency(vendor))
+	if c.Driver == "ipmi" {
+		found += "; suites: " + suitesAsked(c.Suites)
+	}
 	name := cmp.Or(c.Sample.Name, c.Sample.Node)
 	if s != nil && s.err == nil {
 		found += fmt.Sprintf("; %s (%s) answers in %s, %s", ui.Plain(name), ui.Plain(c.Sample.Why), s.answer.Took.Round(10*time.Microsecond), suitesOffered(s.answer.Suites))

@@ -149,7 +149,7 @@ func (e *examination) rates() {
 	}
 	longest, _ := m.Value("conductor_bmc_round_seconds")
 	found := fmt.Sprintf("1/%.0f of the BMC rates is this conductor's, which lets it read each node every %s", 1/share, time.Duration(longest*float64(time.Second)).Round(100*time.Millisecond))
-	if longest == 0 {
+	if longest < 0.1 {
 		found = fmt.Sprintf("1/%.0f of the BMC rates is this conductor's, and limits nothing now", 1/share)
 	}
 	var which []string
