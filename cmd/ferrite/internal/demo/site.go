@@ -123,7 +123,7 @@ func (d *demo) conductorFor(path string) string {
 		}
 		api, boot = m.api, m.boot
 	}
-	if strings.HasPrefix(path, "/boot/") {
+	if strings.HasPrefix(path, "/boot/") || strings.HasPrefix(path, "/install/") {
 		return boot
 	}
 	return api
