@@ -72,6 +72,7 @@ stories: ## rewrite the expected answers of the stories; read the diff
 golden: ## rewrite the documents that are made from tables; read the diff
 	$(GO) test ./internal/config ./node/rules ./node/gate ./httpapi/policy ./inventory/wire -update
 	$(GO) test ./httpapi -run EndpointsPage -update
+	$(GO) test ./cmd/ferrite -run CommandsPage -update
 
 .PHONY: recordings
 recordings: ## record the simulated BMCs again, after a change to what the drivers read; read the diff
