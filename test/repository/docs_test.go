@@ -17,7 +17,10 @@ import (
 )
 
 // invariants is the page that numbers the invariants.
-const invariants = "docs/development/ARCHITECTURE.md"
+const invariants = "docs/development/INVARIANTS.md"
+
+// packagesPage is the page that lists the packages.
+const packagesPage = "docs/development/PACKAGES.md"
 
 // TestDocuments: links lead somewhere, and what code cites is written down.
 func TestDocuments(t *testing.T) {
@@ -63,14 +66,14 @@ func TestLinksToSections(t *testing.T) {
 	}
 }
 
-// TestEveryPackageIsInTheDocuments: each package is in the table of ARCHITECTURE.md. Internal packages are listed by their folder, because
+// TestEveryPackageIsInTheDocuments: each package is in the table of PACKAGES.md. Internal packages are listed by their folder, because
 // only their neighbours need to know them.
 func TestEveryPackageIsInTheDocuments(t *testing.T) {
 	packages, _, err := parse(checkout)
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := fs.ReadFile(checkout, invariants)
+	page, err := fs.ReadFile(checkout, packagesPage)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +82,7 @@ func TestEveryPackageIsInTheDocuments(t *testing.T) {
 			pkg = owner + "internal"
 		}
 		if !strings.Contains(string(page), "](../../"+pkg+")") {
-			t.Errorf("%s does not link to package %s", invariants, pkg)
+			t.Errorf("%s does not link to package %s", packagesPage, pkg)
 		}
 	}
 }
@@ -87,8 +90,8 @@ func TestEveryPackageIsInTheDocuments(t *testing.T) {
 func TestPlantedDocuments(t *testing.T) {
 	tree := fstest.MapFS{
 		invariants: {Data: []byte("[a](../../a.go#L3) [adr](adr/) [web](https://x.example/y) [anchor](#here) [gone](gone.md)\n" +
-			"`[code](nowhere)`\n```\n[block](nowhere)\n```\n| S1 | one |\n| N2 | two |\n")},
-		"docs/development/adr/1.md": {Data: []byte("[up](../ARCHITECTURE.md), [out](../../../etc)")},
+			"`[code](nowhere)`\n```\n[block](nowhere)\n```\n### S1. One\n### N2. Two\n")},
+		"docs/development/adr/1.md": {Data: []byte("[up](../INVARIANTS.md), [out](../../../etc)")},
 		"testdata/note.md":          {Data: []byte("[gone](gone.md)")},
 		"a.go":                      {Data: []byte("// a is S1, (N2) and S3.\npackage a // but IPV6, S100 and XS4 are no rules\nvar R3 = \"R2\"\n")},
 	}
@@ -96,14 +99,14 @@ func TestPlantedDocuments(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := []string{"docs/development/ARCHITECTURE.md: links to gone.md, which is not there", "docs/development/adr/1.md: links to ../../../etc, which is not there"}; !slices.Equal(links, want) {
+	if want := []string{"docs/development/INVARIANTS.md: links to gone.md, which is not there", "docs/development/adr/1.md: links to ../../../etc, which is not there"}; !slices.Equal(links, want) {
 		t.Errorf("got  %q\nwant %q", links, want)
 	}
 	cited, err := unknownRules(tree)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := []string{"a.go: cites S3, which docs/development/ARCHITECTURE.md does not have"}; !slices.Equal(cited, want) {
+	if want := []string{"a.go: cites S3, which docs/development/INVARIANTS.md does not have"}; !slices.Equal(cited, want) {
 		t.Errorf("got  %q\nwant %q", cited, want)
 	}
 }
@@ -134,11 +137,11 @@ func TestPlantedSpecs(t *testing.T) {
 var (
 	link  = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	block = regexp.MustCompile("(?s)```.*?```|`[^`\n]*`")
-	rule  = regexp.MustCompile(`\b[FHJSRLNPT][1-9][0-9]?\b`)
+	rule  = regexp.MustCompile(`\b[ABDFGHIJLMNPQRST][1-9][0-9]?\b`)
 	wrap  = regexp.MustCompile(`\n\s*//\s*`)                                             // where a comment continues on the next line
 	spec  = regexp.MustCompile(`\bspec [a-z-]+\.(?:md|json|tsv)\b(?:[^().\n]|\.[a-z])*`) // up to the end of the sentence or bracket
 	cited = regexp.MustCompile(`([a-z-]+\.(?:md|json|tsv))\b(?: (?:sections? )?([0-9]+))?`)
-	row   = regexp.MustCompile(`(?m)^\| ([FHJSRLNPT][1-9][0-9]?) \|`)
+	row   = regexp.MustCompile(`(?m)^### ([A-Z][1-9][0-9]?)\. `)
 )
 
 // eachFile gives every file with an extension, outside testdata and hidden folders.
