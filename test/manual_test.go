@@ -77,6 +77,7 @@ func followManual(t *testing.T, page string, files map[string]string, edits ...s
 	return string(text)
 }
 
+// TestManualReadmeAndTour follows the pages that promise to work in the default demo, in a reader's order.
 func TestManualReadmeAndTour(t *testing.T) {
 	t.Parallel()
 	readme := manualPage(t, "README.md")
@@ -87,10 +88,24 @@ func TestManualReadmeAndTour(t *testing.T) {
 	address := func() string { return fmt.Sprint("127.0.0.1:", freePort(t, "tcp")) }
 	api, control, bmcPort := address(), address(), fmt.Sprint(freePort(t, "udp"))
 	start := fmt.Sprintf("DEMO_FLAGS='--api-listen %s --nats-listen %s --sim-control %s --sim-listen 0.0.0.0:%s' make run\nexport FERRITE_API=http://%[1]s", api, address(), control, bmcPort)
-	out := followManual(t, readme+manualPage(t, "docs/guides/DEMO.md"),
+	pages := readme
+	for _, name := range []string{"DEMO.md", "LIFE.md", "REPAIRS.md"} {
+		pages += manualPage(t, "docs/guides/"+name)
+	}
+	pages += "```sh\nferrite node show r07n01 || echo the rack is gone\n```"
+	// REPAIRS.md asks the reader to repeat the list until the rack is ready to be erased.
+	const erase = "ferrite node clean --select 'r07n*'"
+	const awaitRack = `until [ "$(ferrite node list --select 'r07n* state=manageable' -o csv --fields name | grep -c ^r07n)" = 20 ]; do sleep 1; done`
+	out := followManual(t, pages,
 		map[string]string{"go.mod": "module mine\ngo 1.26.0\n", "mine.go": "package mine\nimport _ \"ferrite/client\"\n"},
-		"make run", start, "127.0.0.1:6385", api, "127.0.0.1:6231", control, "6230", bmcPort, "http://127.0.0.1:6386/images", "${IMAGE%/*}")
-	for _, want := range []string{"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]", "rebooted: r07n[01-08]", "ssh 192.0.2.9", "G800", "applied: r05n19"} {
+		"make run", start, "127.0.0.1:6385", api, "127.0.0.1:6231", control, "6230", bmcPort, "http://127.0.0.1:6386/images", "${IMAGE%/*}",
+		erase, awaitRack+"\n"+erase)
+	for _, want := range []string{
+		"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]", "rebooted: r07n[01-08]", "ssh 192.0.2.9", "G800", "applied: r05n19",
+		"active: r08n02", "available: r08n02",
+		"power off: r07n01", "accepted: r07n01", `r07n01: mac: "52:54:7f:01:00:79" -> "52:54:7f:01:00:ca"`, "power on: r07n01", "available: r07n10",
+		"active: r07n03", "active: r07n02", "manageable: r07n[01-20]", "deleted: r07n[01-20]", "the rack is gone",
+	} {
 		assert.Contains(t, out, want)
 	}
 }

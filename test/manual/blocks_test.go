@@ -127,7 +127,8 @@ func (m *manual) notRun() (blocks []string) {
 func TestEveryCommandBlockIsRun(t *testing.T) {
 	t.Parallel()
 	m := readManual(t)
-	for _, page := range []string{"README.md", "docs/guides/DEMO.md", "docs/guides/FIRST-LOGIN.md"} { // package test runs their sh blocks, the last with "make agent"
+	// Package test runs the sh blocks of these pages, the last with "make agent".
+	for _, page := range []string{"README.md", "docs/guides/DEMO.md", "docs/guides/LIFE.md", "docs/guides/REPAIRS.md", "docs/guides/FIRST-LOGIN.md"} {
 		for _, block := range regexp.MustCompile("(?ms)^```sh\n.*?^```").FindAllString(readFile(t, source+"/"+page), -1) {
 			m.run[commandBlocks(block)[0]] = true
 		}

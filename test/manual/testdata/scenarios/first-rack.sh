@@ -15,12 +15,8 @@ printf 'name,mac,ip,gateway,bond,bond_mode,vlan\nr07n11,%s,10.0.8.11/24,10.0.8.2
   '52:54:00:07:00:0b 52:54:00:07:01:0b' '52:54:00:07:00:0c 52:54:00:07:01:0c' >bonds.csv
 @run ENROLL.md
 @edit 10.1.7. => 127.1.0.
+@run EDIT.md
 says ',10.0.9.21/24,.*,802.3ad,.*,109,' ferrite node list r07n11 -o csv
-ferrite node provision provide 'r07n[21-22]' --wait --yes
-@run FIRST-LOGIN.md allocation create
-says 'train-1.*r07n22' ferrite allocation list
-ferrite allocation delete train-1
-ferrite node provision manage 'r07n[21-22]' --wait
 says '^64$' field r07n09 properties.cpus
 @run TEARDOWNS.md
 says '410 more' ferrite teardown-limit show
