@@ -38,7 +38,7 @@ const (
 	asSetting = "setting"
 )
 
-const unlisted = `these need a row with their format under "What is stored" in docs/guides/TROUBLESHOOTING.md`
+const unlisted = `these need a row with their format under "What is stored" in docs/development/FORMATS.md`
 
 // storedTable is the manual's table. Its names are patterns: * is any text without a slash, and a final slash covers all that follows.
 type storedTable []storedThing
@@ -46,7 +46,7 @@ type storedTable []storedThing
 // storedThings reads the table, and requires a current format of each row.
 func storedThings(t *testing.T) (table storedTable) {
 	t.Helper()
-	page, err := os.ReadFile("../docs/guides/TROUBLESHOOTING.md")
+	page, err := os.ReadFile("../docs/development/FORMATS.md")
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(page), "\n## What is stored\n")
 	section, _, _ = strings.Cut(section, "\n## ")

@@ -77,7 +77,7 @@ func newRoster(s *site) *roster {
 	return l
 }
 
-// changeVersion follows "Go back" in docs/guides/TROUBLESHOOTING.md, in either direction: the binary checks the stopped conductor's settings and
+// changeVersion follows "Go back" in docs/guides/UPGRADE.md, in either direction: the binary checks the stopped conductor's settings and
 // folder, and then runs on it. It finds all nodes there, and writes more.
 func (l *roster) changeVersion(s *site, bin, key string, start func()) {
 	l.t.Helper()

@@ -45,7 +45,7 @@ func TestDebIsNamedByTheBinaryInIt(t *testing.T) {
 		if named, err := os.ReadFile(filepath.Join(dir, "named")); err != nil || string(named) != "0.2.0 amd64\n" {
 			t.Errorf("%s: the package is named %q, %v: wanted version 0.2.0 for amd64\n%s", name, named, err, out)
 		}
-		// docs/guides/TROUBLESHOOTING.md installs bin/ferrite_*.deb, which has to be one.
+		// docs/guides/UPGRADE.md installs bin/ferrite_*.deb, which has to be one.
 		if packages, err := filepath.Glob(filepath.Join(dir, "bin/ferrite_*.deb")); err != nil || len(packages) != 1 {
 			t.Errorf("%s: %v, %v: wanted the new package alone", name, packages, err)
 		}

@@ -16,19 +16,19 @@ import (
 	"ferrite/internal/slow"
 )
 
-// The table of formats in docs/guides/TROUBLESHOOTING.md matches this binary.
+// The table of formats in docs/development/FORMATS.md matches this binary.
 func TestFormatsAreDocumented(t *testing.T) {
 	code, out, errOut := ferrite("version", "-o", "json")
 	var a about
 	if err := json.Unmarshal([]byte(out), &a); err != nil || code != 0 || len(a.Formats) != 6 {
 		t.Fatalf("%d %v %s%s", code, err, out, errOut)
 	}
-	page, err := os.ReadFile("../../docs/guides/TROUBLESHOOTING.md")
+	page, err := os.ReadFile("../../docs/development/FORMATS.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, table, ok := strings.Cut(string(page), "### What the data formats mean\n")
-	table, _, ok2 := strings.Cut(table, "\n### ")
+	_, table, ok := strings.Cut(string(page), "## What the data formats mean\n")
+	table, _, ok2 := strings.Cut(table, "\n## ")
 	told := map[string]string{}
 	for _, row := range regexp.MustCompile("(?m)^\\| (`[^|]*) \\| ([0-9, ]+) \\|").FindAllStringSubmatch(table, -1) {
 		names, numbers := strings.Split(row[1], ", "), strings.Split(row[2], ", ")

@@ -149,7 +149,7 @@ func ironics() string {
 func page() string {
 	var b strings.Builder
 	b.WriteString(intro)
-	b.WriteString("\n## With effect\n\nThe SIGHUP column shows when a reloaded value takes effect\n([TROUBLESHOOTING.md](../guides/TROUBLESHOOTING.md#what-may-change-without-a-restart)); if it is empty, the setting needs a restart.\n\n| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
+	b.WriteString("\n## With effect\n\nThe SIGHUP column shows when a reloaded value takes effect\n([RUNNING.md](RUNNING.md#what-may-change-without-a-restart)); if it is empty, the setting needs a restart.\n\n| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
 	for _, o := range Options {
 		if o.Note == "" {
 			row(&b, "`"+o.Key+"`", string(o.Kind), code(o.Default), limits(o), string(o.Reload), o.Help)

@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var update = flag.Bool("update", false, "write docs/guides/REFUSALS.md anew")
+var update = flag.Bool("update", false, "write docs/reference/PROTECTIONS.md anew")
 
-const pagePath = "../../docs/guides/REFUSALS.md"
+const pagePath = "../../docs/reference/PROTECTIONS.md"
 
 func TestThePageIsTheTable(t *testing.T) {
 	if *update {
@@ -27,20 +27,25 @@ func TestThePageIsTheTable(t *testing.T) {
 	require.Equal(t, page(), string(saved), `run "make golden"`)
 }
 
-const pageHead = "# Why is it refused?\n\n" +
-	"`ferrite node show NODE` begins with everything that protects a machine, and `--dry-run` lists all that would stop one command.\n" +
-	"A refusal gives the most serious obstacle, and names the others.\n\n" +
-	`A protection belongs to the machine, so it can come from another node: from a [child](../reference/API.md#parents-and-children) that has its power from the machine,
-from its parent, from a second node with the same BMC address, or from another machine of the same BMC. Ferrite checks them when you ask, and again before each command
-that it sends. A flow that meets one on its way fails, and says why. Only doubt holds it instead. A machine that a reboot has switched off is always switched on again.
+const pageHead = `# Protections
 
-Ferrite knows a second node by its BMC's address and port, or by the [GUID or serial number](../reference/IPMI.md#which-machine-answers) that it has read at the same host over the other protocol.
-A new host name is resolved before the first command, so that request is accepted and then fails.
+A protection is anything that makes Ferrite leave a machine alone. This page says exactly what each one stops, and the most serious comes first.
+It is made from the table in [node/gate](../../node/gate/table.go). To get past a refusal, read [Why is it refused?](../guides/REFUSALS.md)
 
-Requests are also refused for their provision [state](../reference/fsm.md), for a running operation, and for [protected disks](../reference/DATA-FOLDER.md). Those refusals say what to change.
-A step of your own agent counts as erasing disks and writing firmware. A driver's method that does not declare what it does is stopped by every protection.
+- Ferrite checks the protections when you ask, and again before each command that it sends. A refusal gives the most serious one, and names the others.
+- An operation that meets a protection on its way fails, and says why. Only doubt puts it on hold instead.
+- A machine that a reboot has switched off is always switched on again.
+- A step of your own agent counts as erasing disks and writing firmware. A driver's method that does not declare what it does is stopped by every protection.
+- Requests are also refused for their [provision state](fsm.md), for a running operation, and for [protected disks](STEPS.md#protect-a-disk). Those refusals say what to change.
 
-This page is made from the table in [node/gate](../node/gate/table.go). The most serious protection comes first.
+A protection belongs to the machine, so it can come from another node. The column "on" says which node has it: the node itself,
+a [child](API.md#parents-and-children) that draws its power from the machine, its parent, a second node for the same machine, or another machine of the same BMC.
+
+Ferrite knows a second node by its BMC's address and port, or by the [GUID or serial number](IPMI.md#which-machine-answers) that it has read at the same host over the other protocol.
+A new host name is resolved only before the first command, so that request is accepted and then fails.
+
+The column "it stops" says where a command comes from. A *flow* is an operation that runs as a list of steps, such as a deployment or a cleaning.
+A *clean-up* is what Ferrite does after a flow has failed.
 `
 
 var relationWords = []struct {

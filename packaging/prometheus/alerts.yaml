@@ -235,14 +235,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'the data of {{ $labels.instance }} is damaged, and not repaired yet'
-          description: 'It is not ready and cannot stand in for another conductor. `ferrite cluster members` and its log say what the repair waits for: docs/reference/DATA-FOLDER.md.'
+          description: 'It is not ready and cannot stand in for another conductor. `ferrite cluster members` and its log say what the repair waits for: docs/guides/TROUBLESHOOTING.md, "A repair waits or stops".'
       - alert: FerriteDataDisputed
         expr: 'conductor_disk_trouble{kind="disputed"} == 1'
         for: 0m
         labels: {severity: critical}
         annotations:
           summary: 'the digest of the data of {{ $labels.instance }} is disputed'
-          description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and read its log: docs/reference/DATA-FOLDER.md.'
+          description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and read its log: docs/guides/TROUBLESHOOTING.md, "The conductors disagree".'
       - alert: FerriteDataRepaired
         expr: 'time() - (max_over_time(conductor_repair_last_time_seconds[6h]) > 0) < 6 * 3600'
         for: 0m

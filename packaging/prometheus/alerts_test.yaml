@@ -340,7 +340,7 @@ tests:
           - exp_labels: {severity: critical, instance: c2, kind: damaged}
             exp_annotations:
               summary: 'the data of c2 is damaged, and not repaired yet'
-              description: 'It is not ready and cannot stand in for another conductor. `ferrite cluster members` and its log say what the repair waits for: docs/reference/DATA-FOLDER.md.'
+              description: 'It is not ready and cannot stand in for another conductor. `ferrite cluster members` and its log say what the repair waits for: docs/guides/TROUBLESHOOTING.md, "A repair waits or stops".'
       - {eval_time: 3m, alertname: FerriteDataDisputed, exp_alerts: []}
       - eval_time: 5m
         alertname: FerriteDataDisputed
@@ -348,7 +348,7 @@ tests:
           - exp_labels: {severity: critical, instance: c3, kind: disputed}
             exp_annotations:
               summary: 'the digest of the data of c3 is disputed'
-              description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and read its log: docs/reference/DATA-FOLDER.md.'
+              description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and read its log: docs/guides/TROUBLESHOOTING.md, "The conductors disagree".'
       - {eval_time: 9m, alertname: FerriteNoCommits, exp_alerts: []}
       - eval_time: 12m
         alertname: FerriteNoCommits

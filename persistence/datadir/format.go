@@ -17,7 +17,7 @@ import (
 // an upgrade alone does not close the way back. A file that was lost or damaged is replaced by one with the first number, and raised
 // again when the folder has been opened.
 const (
-	// firstFormat is everything that the table of stored things in docs/guides/TROUBLESHOOTING.md lists, up to cluster version 2.
+	// firstFormat is everything that the table of stored things in docs/development/FORMATS.md lists, up to cluster version 2.
 	firstFormat = 1
 	// Format is the newest that this version opens: a folder whose log has cluster version 3.
 	Format = 2
@@ -36,7 +36,7 @@ type NewerFolder struct {
 
 func (e *NewerFolder) Error() string {
 	return fmt.Sprintf("the data folder %s has format %d, wanted at most %d: it was %v. The folder is not damaged and was not changed; "+
-		"to go back, see \"Go back\" in docs/guides/TROUBLESHOOTING.md", e.Dir, e.Format, Format, ErrNewer)
+		"to go back, see \"Go back\" in docs/guides/UPGRADE.md", e.Dir, e.Format, Format, ErrNewer)
 }
 
 // Unwrap returns ErrNewer.

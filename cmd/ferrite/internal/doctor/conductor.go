@@ -166,7 +166,7 @@ func (e *examination) nodes() {
 	case status == http.StatusUnauthorized:
 		return // already reported
 	case status == http.StatusNotFound:
-		e.add(areaConductor.Warn("nodes", "this conductor's version does not report them", "a newer one", `restart the conductor to use the new binary; for a cluster, follow "Upgrade" in TROUBLESHOOTING.md`))
+		e.add(areaConductor.Warn("nodes", "this conductor's version does not report them", "a newer one", `restart the conductor to use the new binary; for a cluster, follow docs/guides/UPGRADE.md`))
 		return
 	case status == http.StatusServiceUnavailable:
 		e.add(areaConductor.Warn("nodes", fmt.Sprintf("%d: %s", status, reason(body)), "their states", e.unlessTroubled(quorumNeeded)))

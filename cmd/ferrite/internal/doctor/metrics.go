@@ -35,7 +35,7 @@ func (e *examination) figures() {
 	if running == e.version {
 		e.add(areaConductor.OK("version", "%s is %s, as this binary", name, running))
 	} else {
-		e.add(areaConductor.Warn("version", fmt.Sprintf("%s is %s, this binary is %s", name, running, e.version), "the same", `restart the conductor to use the new binary; for a cluster, follow "Upgrade" in TROUBLESHOOTING.md`))
+		e.add(areaConductor.Warn("version", fmt.Sprintf("%s is %s, this binary is %s", name, running, e.version), "the same", `restart the conductor to use the new binary; for a cluster, follow docs/guides/UPGRADE.md`))
 	}
 	if e.valid && e.api.derived && name != e.cfg.Name {
 		e.add(areaConductor.Warn("settings", fmt.Sprintf("the conductor is %q, by these settings it would be %q", name, e.cfg.Name), "the settings of the conductor that runs", "give doctor the same --config, flags and environment"))

@@ -25,7 +25,7 @@ ferrite backup rotated.backup
 ferrite verify rotated.backup --cluster-key-file new.key
 
 ssh c2 'cp /source/dist/ferrite_*.deb ferrite_NEW.deb'
-@run TROUBLESHOOTING.md ssh c2 apt
+@run UPGRADE.md ssh c2 apt
 
 {
 @run FORMING.md cluster token

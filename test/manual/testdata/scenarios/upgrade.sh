@@ -6,17 +6,17 @@ echo 'name: edited' >>/etc/ferrite/ferrite.yaml
 systemctl enable --now ferrite
 baremetal node create --driver fake-hardware --name n1 --driver-info fake_password=x -f value -c uuid
 install -D -m 600 /var/lib/ferrite/cluster.key /srv/keys/cluster.key
-@run TROUBLESHOOTING.md /tmp/new
-@run TROUBLESHOOTING.md restarts a running service
+@run UPGRADE.md /tmp/new
+@run UPGRADE.md restarts a running service
 says "edited .* $(dpkg-deb --field ferrite_NEW.deb Version)" ferrite cluster members
-@run TROUBLESHOOTING.md diff /tmp/before
+@run UPGRADE.md diff /tmp/before
 @skip journalctl => this host does not run systemd; systemd.sh runs the same query
 ferrite node maintenance on n1
-@run TROUBLESHOOTING.md ferrite_OLD.deb
+@run UPGRADE.md ferrite_OLD.deb
 says 'edited .* 0\.4\.0' ferrite cluster members
 says true field n1 maintenance
 
 apt install ./ferrite_NEW.deb
 says 'you can go back to 0\.4\.0' ferrite cluster members
-@run TROUBLESHOOTING.md raise-version
+@run UPGRADE.md raise-version
 says 'version is 3, the newest' ferrite cluster members
