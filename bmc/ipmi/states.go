@@ -11,7 +11,7 @@ import (
 )
 
 // The states of a sensor, and the events of a log, are judged by their codes: the sensor type, the event/reading type and the offset
-// (IPMI v2.0, tables 42-1 to 42-3). docs/guides/PROBLEMS.md says where this differs from FreeIPMI.
+// (IPMI v2.0, tables 42-1 to 42-3). docs/reference/HEALTH.md says where this differs from FreeIPMI.
 
 // Sensor types.
 const (

@@ -4,13 +4,13 @@ install_on c1
 @edit ipmitool -I => eventually ipmitool -I
 @edit sol activate => sol activate <<<'~.'
 ferrite sim --bmcs 30 --control 127.0.0.1:6231
-@run SENSORS.md ferrite serve
+@run SENSOR-DATA.md ferrite serve
 @edit ferrite serve => ferrite serve --health-check-interval 1m
 enroll 'r01n[01-20],r07n01,r07n09' '127.1.0.[1-22]'
 ferrite node power on 'r01n[01-03]' --wait
-@run BULK.md job list
+@run BULK.md
 @edit show JOB => show "$(ferrite job list -o json | jq -r '.[0].uuid')"
-@run BULK.md curl
+@run JOBS.md curl
 eventually says r07 field r07n09 extra.rack
 
 API=$OS_ENDPOINT UUID=$(field r07n09 uuid)
@@ -25,7 +25,7 @@ etag=$(curl -o /dev/null -w '%header{etag}' "$API/v1/nodes/$UUID")
 @edit 4711 => $(curl $API/v1/x/fleet | jq .revision)
 ferrite node power on r07n09 --wait
 eventually grep 'power on' /shared/watch.log
-@run TIMELINE.md
+@run HEALTH.md node timeline
 @run CLUSTER.md curl
 
 @run CONSOLES.md
@@ -37,8 +37,9 @@ says available field n1 provision_state
 
 eventually says Fan ferrite node problems r01n01
 @run PROBLEMS.md
-@run SENSORS.md sensor_health
-@run SENSORS.md node sensors
+@run HEALTH.md background_readings
+@run SENSOR-DATA.md sensor_health
+@run SENSOR-DATA.md node sensors
 says 'pxe, always' ferrite node boot-device show r01n20
 eventually says '^(null)?$' field r01n01 reservation # the BMC's reset locks the node
 @run IPMI.md ipmi_quirks
