@@ -63,7 +63,7 @@ func WithoutPassword(v string) string {
 	return strings.Join(parts, ",")
 }
 
-// HeaderStale allows a stale read in a request, and marks a stale response (docs/guides/CLUSTER.md).
+// HeaderStale allows a stale read in a request, and marks a stale response (docs/reference/CLUSTERING.md).
 const HeaderStale = "Ferrite-Stale"
 
 // EnvironmentHelp ends the help of commands that ask the API.

@@ -10,6 +10,7 @@ cd
 (. ferrite-cluster/admin.env; eventually says 'any 1' ferrite cluster members)
 @run FORMING.md admin.env
 ferrite node enroll 'r07n[01-10]' --driver fake-hardware --set driver_info.fake_password=x --wait
+@run CLUSTER.md cluster members
 @run CLUSTER.md cluster owners
 @run CLUSTER.md cluster drain c2
 says 'c2 +draining +\w+ +0 ' ferrite cluster members

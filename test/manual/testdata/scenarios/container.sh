@@ -5,6 +5,8 @@
 tar xf /source/dist/ferrite_*.tar.gz
 cd ferrite
 install bin/ferrite /usr/bin/
+@run INSTALL.md ferrite version
+@skip sudo apt => first-rack.sh installs the package
 cp packaging/ferrite.yaml .
 
 # The hosts have no cgroups and reach no registry. The base image is replaced by one with the same user and folders.

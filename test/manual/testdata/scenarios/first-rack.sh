@@ -29,6 +29,7 @@ says doctor tar tf FILE.tar.gz
 
 echo "$FERRITE_API_PASSWORD" >admin.pw
 ferrite node power off r07n03 --wait
+@run BACKUP.md date +%F
 @run BACKUP.md admin.pw
 @edit //conductor: => //c1:
 cp /srv/backups/ferrite.backup /etc/ferrite/cluster.key .

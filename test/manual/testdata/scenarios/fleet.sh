@@ -27,6 +27,7 @@ ferrite node power on r07n09 --wait
 eventually grep 'power on' /shared/watch.log
 @run HEALTH.md node timeline
 @run CLUSTER.md curl
+@run CLUSTERING.md curl
 
 @run CONSOLES.md
 says '' ferrite console r07n09 --log --since 2d

@@ -38,5 +38,5 @@ FERRITE_API_TOKEN=$(cat ci.token) says revoked fails ferrite node list
 @run TOKENS.md token confirm
 @run SIGN-IN.md ferrite login
 @skip ferrite login => it needs an issuer and a browser, which "make browser" has
-@run SIGN-IN.md person block
+@run SIGN-IN.md ferrite person
 @skip ferrite person => it needs an issuer, which the tests of package test have
