@@ -25,7 +25,8 @@ func (d driver) Examine(ctx context.Context, n *node.Node) (health.Findings, err
 		found.Parts[reading.ID] = found.Parts[reading.ID] || reading.Known
 		// Fans and voltages have no reading while the machine is off, and many BMCs log that as a crossed threshold.
 		own := s.owner == rmcp.BMCAddress && s.channel == 0
-		if reading.Known || own && s.reading == eventThreshold {
+		ownThreshold := own && s.reading == eventThreshold
+		if reading.Known || ownThreshold {
 			found.Witnesses[s.key().String()] = true
 		}
 		if f, broken := faultOf(s, reading); broken {

@@ -121,7 +121,8 @@ func (s sender) request(name string, image firmwareImage, component string) (r d
 	}
 	r, err = delivery.Choose(b, want)
 	if r.Path != "" && delivery.NeedsEntry(b, component, r) {
-		if want.Entry, err = s.entry(want, r); err != nil {
+		want.Entry, err = s.entry(want, r)
+		if err != nil {
 			return r, s.refuse("%s %v", name, err)
 		}
 		r, err = delivery.Choose(b, want)
@@ -166,7 +167,8 @@ func (s sender) entry(image delivery.Image, without delivery.Request) (string, e
 	}
 	c, err := s.component(image.Component)
 	unnamed := err != nil && !without.Uploads() && without.Parameters["Targets"] == nil // such a BMC may take the image for its own
-	switch required := node.IsInventoryName(image.Component) || unnamed && image.Targets == nil; {
+	required := node.IsInventoryName(image.Component) || unnamed && image.Targets == nil
+	switch {
 	case c.Name != "" && !c.ReadOnly:
 		return c.URI, nil
 	case !required, c.ReadOnly && image.Targets != nil:

@@ -42,7 +42,10 @@ func (w *Watcher) look(ctx context.Context, t *visits.Turn, v *visit) (l health.
 		}
 	}()
 	n, ok := w.Board.store.Node(v.machine.uuid)
-	if !ok || v.asks && health.OffLimits(n) {
+	if !ok {
+		return l
+	}
+	if v.asks && health.OffLimits(n) {
 		return l
 	}
 	if n.Rev != v.rev && w.Place(n).Controller != v.bmc {

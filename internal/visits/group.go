@@ -73,7 +73,8 @@ func (g *Group) Wait() (missed int) {
 func (g *Group) closeIfIdle() (missed int, closed bool) {
 	g.s.mu.Lock()
 	defer g.s.mu.Unlock()
-	if g.running > 0 || g.waiting > 0 && g.ctx.Err() == nil {
+	moreMayBegin := g.waiting > 0 && g.ctx.Err() == nil
+	if g.running > 0 || moreMayBegin {
 		return 0, false
 	}
 	g.s.groups = slices.DeleteFunc(g.s.groups, func(other *Group) bool { return other == g })
@@ -89,7 +90,8 @@ func (g *Group) take() *Turn {
 	var best *network
 	var first int
 	for _, n := range g.queued {
-		if best != nil && n.load() >= best.load() || g.isCrowded(n) {
+		isNoBetter := best != nil && n.load() >= best.load()
+		if isNoBetter || g.isCrowded(n) {
 			continue
 		}
 		if i := slices.IndexFunc(n.waiting, g.isFree); i >= 0 {

@@ -16,7 +16,8 @@ import (
 
 // meansAnyAdapter reports whether an entry has one image for network adapters of any model.
 func (c Component) meansAnyAdapter() bool {
-	return c.URL != "" && c.Device == "" && strings.HasPrefix(c.Component, "nic:") && strings.HasSuffix(c.Component, "*")
+	matchesAdapters := strings.HasPrefix(c.Component, "nic:") && strings.HasSuffix(c.Component, "*")
+	return matchesAdapters && c.URL != "" && c.Device == ""
 }
 
 // maxNamed bounds the kinds of adapters in a message.

@@ -46,7 +46,8 @@ func (t *tracker) observe(source Source, faults []Fault, well func(id string) bo
 func worstByID(faults []Fault) map[string]Fault {
 	by := map[string]Fault{}
 	for _, f := range faults {
-		if f = f.bounded(); Worse(f.Severity, by[f.ID].Severity) {
+		f = f.bounded()
+		if Worse(f.Severity, by[f.ID].Severity) {
 			by[f.ID] = f
 		}
 	}
@@ -82,7 +83,8 @@ func (t *tracker) see(source Source, f Fault) {
 		return
 	}
 	p := &t.all[i]
-	otherPart := f.Serial != "" && p.Serial != "" && f.Serial != p.Serial && t.now.Sub(p.Changed) >= t.settle
+	otherSerial := f.Serial != "" && p.Serial != "" && f.Serial != p.Serial
+	otherPart := otherSerial && t.now.Sub(p.Changed) >= t.settle
 	switch {
 	case otherPart, !p.IsOpen() && t.now.Sub(p.Ended) > remembered:
 		*p = fresh

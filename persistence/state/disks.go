@@ -51,9 +51,11 @@ func (r *Replica) quickMembers(nodeUUID string, names []string) (_ *inventory.Ha
 		return h, ok
 	}
 	err = decodeLarge(v, h.Parts[0], func(plain []byte) (err error) {
-		if h.Inventory, err = jsonvalue.Members(plain, "Inventory", names); err == nil {
-			h.PluginData, err = jsonvalue.Members(plain, "PluginData", names)
+		h.Inventory, err = jsonvalue.Members(plain, "Inventory", names)
+		if err != nil {
+			return err
 		}
+		h.PluginData, err = jsonvalue.Members(plain, "PluginData", names)
 		return err
 	})
 	h.Parts = nil

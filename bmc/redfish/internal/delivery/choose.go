@@ -79,7 +79,8 @@ func (b BMC) choose(image Image, h habit) (Request, error) {
 	fetch, noFetch := b.fetch(image, h)
 	scheme := fetch.Parameters.Text("TransferProtocol")
 	untargeted, canUpload := !b.takes("Targets", ""), noUpload == nil
-	lacksTarget := noFetch != nil || image.needsTarget(h) && fetch.Parameters["Targets"] == nil && fetch.Parameters[componentParameter] == nil
+	namesNothing := fetch.Parameters["Targets"] == nil && fetch.Parameters[componentParameter] == nil
+	lacksTarget := noFetch != nil || image.needsTarget(h) && namesNothing
 	keepsSettings := h.parameters["Oem"] != nil && upload.Parameters["Oem"] != nil
 	switch {
 	case image.hasParts(), len(image.Targets) > 0 && untargeted: // a BMC that ignores targets would update more than was asked

@@ -17,7 +17,8 @@ const componentParameter = "UpdateComponent"
 
 // needsTarget reports whether the image is for one entry of the firmware inventory, of which a machine may have many alike.
 func (i Image) needsTarget(h habit) bool {
-	return node.IsInventoryName(i.Component) && i.Targets == nil && i.Entry != "" && h.targets != ""
+	isOneEntry := node.IsInventoryName(i.Component) && i.Entry != ""
+	return isOneEntry && i.Targets == nil && h.targets != ""
 }
 
 // fetch returns the SimpleUpdate for an image. With an error, it could reach another machine of the BMC.

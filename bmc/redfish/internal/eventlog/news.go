@@ -33,7 +33,8 @@ func (l Logs) News(from health.Position) (health.News, error) {
 	news.Position.Boards, news.Position.Listed = slices.Clone(boards), listed
 	for i := 0; i < len(boards) && !isLost(err); i++ {
 		at := &news.Position.Boards[i]
-		if err = l.addBoard(&news, at, from.Thorough); err != nil {
+		err = l.addBoard(&news, at, from.Thorough)
+		if err != nil {
 			news.Gaps = append(news.Gaps, health.Gap{What: "baseboard", Reason: err.Error()})
 			news.Position.Listed = false // it may have moved
 		}
@@ -72,7 +73,8 @@ func (l Logs) findBoards(known []health.Position) (all []health.Position, _ erro
 	}
 	for _, board := range boards {
 		at := health.Position{System: board.Link()}
-		if at.Path, err = l.ofBoard(board); err != nil {
+		at.Path, err = l.ofBoard(board)
+		if err != nil {
 			return nil, err
 		}
 		if i := slices.IndexFunc(known, func(p health.Position) bool { return p.System == at.System && p.Path == at.Path }); i >= 0 {
@@ -137,7 +139,8 @@ func (l Logs) newsAt(from health.Position) (health.News, error) {
 	if from.Seen == nil { // the log is new, or release 0.4.0 has stored the position
 		fresh = followers
 	}
-	if news.Entries, err = l.entriesOf(fresh, all); err != nil {
+	news.Entries, err = l.entriesOf(fresh, all)
+	if err != nil {
 		return health.News{}, err
 	}
 	isAsBefore := news.Position.Count == from.Count && news.Position.Newest == from.Newest

@@ -31,7 +31,8 @@ type target struct {
 }
 
 func (t *target) parse() (err error) {
-	if t.host, err = hostOf(t.address); err != nil {
+	t.host, err = hostOf(t.address)
+	if err != nil {
 		return err
 	}
 	if t.driver != "" {
@@ -45,7 +46,8 @@ func (t *target) parse() (err error) {
 	if t.user == "" || t.passwordFile == "" {
 		return errors.New("wanted the BMC's login in --bmc-user and --bmc-password-file")
 	}
-	if t.password, err = textfile.ReadPassword(t.passwordFile); err != nil {
+	t.password, err = textfile.ReadPassword(t.passwordFile)
+	if err != nil {
 		return fmt.Errorf("--bmc-password-file: %w", err)
 	}
 	t.settings = map[string]string{}

@@ -46,7 +46,8 @@ var errNoPowerState = errors.New("the BMC shows no power state")
 
 func (s *session) powerState(ctx context.Context) (Finding, error) {
 	state, err := s.Power.PowerState(ctx, s.node)
-	if errors.Is(err, redfishengine.ErrNoPowerState) || err == nil && state == node.PowerError {
+	showsError := err == nil && state == node.PowerError
+	if showsError || errors.Is(err, redfishengine.ErrNoPowerState) {
 		return Finding{}, errNoPowerState
 	}
 	s.report.Usable = err == nil

@@ -48,7 +48,8 @@ func (f *Redfish) Intercept(r *http1.Request, send func() (*http1.Reader, error)
 		return f.failure
 	}
 	answer, err := send()
-	if login || hasPassword && !f.accepted {
+	triesPassword := hasPassword && !f.accepted
+	if login || triesPassword {
 		f.judgeLogin(answer, err)
 	}
 	if login && err == nil && answer.Status < http.StatusMultipleChoices {

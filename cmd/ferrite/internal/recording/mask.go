@@ -140,8 +140,8 @@ func (m *masker) byKey(key, text string) string {
 
 // betrays reports whether a text has to go whole. In a sentence, the gap would give away a password that is a word.
 func (m *masker) betrays(text string) bool {
-	isSentence := strings.Contains(text, " ")
-	return m.password != "" && (text == m.password || isSentence && strings.Contains(text, m.password))
+	inSentence := strings.Contains(text, " ") && strings.Contains(text, m.password)
+	return m.password != "" && (text == m.password || inSentence)
 }
 
 var word = regexp.MustCompile(`[\w-]+`)

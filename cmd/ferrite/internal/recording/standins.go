@@ -49,7 +49,7 @@ func (s standIns) note(value, standIn string) {
 	mixed := strings.ContainsAny(value, digits) && strings.Trim(value, digits) != ""
 	switch {
 	case len(value) < 3 || slices.Contains(common, lower):
-	case len(value) >= 8 || len(value) >= 5 && mixed:
+	case len(value) >= 8, len(value) >= 5 && mixed:
 		for _, spelling := range []string{value, lower, strings.ToUpper(value), url.PathEscape(value)} {
 			s.anywhere[spelling] = cmp.Or(s.anywhere[spelling], standIn)
 		}
