@@ -29,7 +29,7 @@ var (
 		"inventory/hardware/":              firmwareCommands,
 		"inventory/baseline/":              {"baseline apply", "job retry"},
 		"inventory/job":                    {"job retry"},
-		"inventory/selector/":              {"node list", "node power", "baseline add"},
+		"inventory/selector/":              {"node list", "node power", "baseline create"},
 		"node/":                            {"node power", "node provision", "node deploy", "node clean", "job retry"},
 		"deploy/instance/":                 {"node deploy"},
 		"deploy/instance/fit.go":           {"node deploy", "node provision", "job retry"},

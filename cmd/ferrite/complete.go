@@ -76,6 +76,9 @@ func completeFlags(c *cobra.Command) {
 		offer("unset", wire.Nodes.Patchable())
 		_ = c.RegisterFlagCompletionFunc("fields", completeFields) // fails where there is no such flag
 	}
+	if f := local.Lookup("allow"); f != nil {
+		offer("allow", cmdutil.AllowWords(f))
+	}
 	if f := c.Flags().Lookup("output"); f != nil {
 		offer("output", []string{f.DefValue, "json", "yaml"})
 	}

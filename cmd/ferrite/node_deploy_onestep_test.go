@@ -38,7 +38,7 @@ func succeeds(t *testing.T, line string) string {
 }
 
 // inspectedRack has the available machines n1 to n3 with simulated agents, and the images "a" and "b".
-func inspectedRack(t *testing.T) *client.Client {
+func inspectedRack(t *testing.T, changes ...func(*conductor.Config)) *client.Client {
 	files := images(t, map[string]string{"/a.raw": aDisk, "/b.raw": aDisk + "b"})
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
@@ -47,6 +47,9 @@ func inspectedRack(t *testing.T) *client.Client {
 	cfg.DataDir, cfg.APIListen, cfg.NATSListen, cfg.Logger, cfg.ServeOn = t.TempDir(), "127.0.0.1:0", "", slog.New(slog.DiscardHandler), 0
 	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk, cfg.Direct.DownloadSource = free.Addr().String(), files+"/a.raw", files+"/a.raw", "local"
 	cfg.IPMI.MinCommandInterval = 10 * time.Millisecond
+	for _, change := range changes {
+		change(&cfg)
+	}
 	c, err := conductor.Start(t.Context(), cfg)
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = c.Shutdown(context.Background()) })

@@ -24,6 +24,9 @@ func released(t *testing.T, file string) []string {
 	return strings.Split(strings.TrimSpace(string(b)), "\n")
 }
 
+// usageSince are the usage lines that named a flag which is hidden now. The flag has a line of its own in the released list.
+var usageSince = map[string]string{"ferrite node release": "NODE"}
+
 // TestReleasedCommandLineWorks: scripts that were written for the released version find every command and flag, with the same
 // arguments. More may come, and a flag may be hidden.
 func TestReleasedCommandLineWorks(t *testing.T) {
@@ -44,7 +47,7 @@ func TestReleasedCommandLineWorks(t *testing.T) {
 			t.Errorf("%s is gone", path)
 		case alias && c.CommandPath() != same:
 			t.Errorf("%s is %s, and was %s", path, c.CommandPath(), same)
-		case usage && now != strings.TrimSpace(args):
+		case usage && now != cmp.Or(usageSince[path], strings.TrimSpace(args)):
 			t.Errorf("%s takes %q, and took %q", path, now, strings.TrimSpace(args))
 		case name != "" && takes(c, name) == "":
 			t.Errorf("%s -%s is gone", path, flag)

@@ -60,12 +60,13 @@ func newRoot() *cobra.Command {
 		}
 		return cmdutil.Usagef("%w: see \"%s --help\"", err, c.CommandPath())
 	})
-	root.AddCommand(
-		serve.New(&env), demo.New(&env), sim.New(), boot.New(&env), config.New(&env), cluster.New(&env), node.New(&env), console.New(&env),
-		bmc.New(&env), image.New(&env), baseline.New(&env), allocation.New(&env),
-		job.New(&env), policy.New(&env), notifications.New(&env), backup.New(&env), backup.NewVerify(), backup.NewRestore(),
-		backup.NewCompact(&env), secrets.New(&env), doubt.New(&env), teardownlimit.New(&env), token.New(&env), person.New(&env), login.New(&env), login.NewLogout(&env),
-		doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())
+	cmdutil.Section(root, "Work with machines", node.New(&env), console.New(&env), image.New(&env), baseline.New(&env), allocation.New(&env), job.New(&env))
+	cmdutil.Section(root, "Try Ferrite", demo.New(&env), bmc.New(&env), sim.New())
+	cmdutil.Section(root, "Find and end trouble", doctor.New(&env), doctor.NewSupportBundle(&env), doubt.New(&env), teardownlimit.New(&env))
+	cmdutil.Section(root, "Sign in and give access", login.New(&env), login.NewLogout(&env), token.New(&env), person.New(&env), policy.New(&env))
+	cmdutil.Section(root, "Run the service", serve.New(&env), config.New(&env), cluster.New(&env), boot.New(&env), notifications.New(&env), secrets.New(&env))
+	cmdutil.Section(root, "Keep its data", backup.New(&env), backup.NewVerify(), backup.NewRestore(), backup.NewCompact(&env))
+	root.AddCommand(bench.New(&env), newMan(), newVersion())
 	root.PersistentPreRun = func(c *cobra.Command, _ []string) {
 		if c.Name() == cobra.ShellCompRequestCmd {
 			complete(root)

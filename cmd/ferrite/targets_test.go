@@ -22,6 +22,7 @@ import (
 var changesNoTarget = map[string]bool{
 	"node list": true, "node show": true, "node inventory": true, "node firmware": true, "node sensors": true, "node timeline": true, "node trait list": true,
 	"node problems": true, "node problems acknowledge": true, "node problems unacknowledge": true, "node problems close": true,
+	"cluster owners":    true,
 	"allocation create": true, // it reserves only one of them
 }
 
@@ -30,7 +31,6 @@ var aboutOneNode = map[string]string{
 	"node release":     "a person checks the machine first",
 	"node logs":        "its flags name the files of one node",
 	"baseline capture": "one node is the pattern",
-	"cluster owners":   "without a node it covers all",
 	"policy explain":   "it explains one request",
 }
 

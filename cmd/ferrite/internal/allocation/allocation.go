@@ -136,7 +136,7 @@ func list(ctx context.Context, api *client.Client) ([]shown, error) {
 
 func printTable(out io.Writer, all ...shown) error {
 	table := ui.NewTable("Allocation", "Node", "Resource class", "Traits", "State")
-	for _, a := range all {
+	for _, a := range ui.ByName(all, func(a shown) string { return cmp.Or(a.Name, a.UUID) }) {
 		state := strings.TrimSuffix(a.State+": "+a.LastError, ": ")
 		table.Add(ui.Plain(cmp.Or(a.Name, a.UUID)), ui.Plain(a.Node), ui.Plain(a.ResourceClass), ui.Plain(strings.Join(a.Traits, ", ")), ui.Plain(state))
 	}

@@ -43,7 +43,7 @@ The passwords in it are encrypted with the cluster key, which it does not contai
 	}
 	cmdutil.BindAPI(c, a)
 	c.Flags().IntVar(&keep, "keep", 0, "treat FILE as a folder: write a dated backup there, and keep only this many of them")
-	c.Flags().BoolVar(&force, "force", false, "overwrite an existing FILE")
+	cmdutil.AllowOverwrite(c.Flags(), &force, "FILE")
 	return c
 }
 

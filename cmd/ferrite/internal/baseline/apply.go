@@ -27,7 +27,7 @@ func newApply(a *cmdutil.API) *cobra.Command {
 	c := &cobra.Command{
 		Use: "apply BASELINE [TARGETS...]", Short: "Change what differs from a baseline, in waves",
 		Long: `Flash the components and change the BIOS settings that differ from a baseline, on all of its nodes or on some. Machines reboot.
-No disk is erased, and what is unknown is left alone. Without --confirm-active, active nodes are left out, and so are
+No disk is erased, and what is unknown is left alone. Without --allow active, active nodes are left out, and so are
 the parents of machines in use.
 
 The job begins with one machine of each model, and stops if one of those fails. It keeps the baseline as it is now.
@@ -68,7 +68,7 @@ Ctrl-C keeps it from starting more nodes and does not interrupt a flash.` + cons
 		}),
 	}
 	c.Flags().BoolVar(&withoutRamdisk, "disable-ramdisk", false, "do not boot the agent on free nodes; some devices take firmware only while a system runs")
-	c.Flags().BoolVar(&mixedModels, "allow-mixed-models", false, "each image suits all nodes that get it, although their vendors, models or boards differ")
+	batch.AllowMixedModels(c, &mixedModels, "each image suits all nodes that get it, although their vendors, models or boards differ")
 	m.BindUpdate(c)
 	return c
 }
@@ -94,7 +94,7 @@ func announce(w io.Writer, d client.Drift, withActive bool) ([]string, error) {
 	if withActive {
 		ranges = append(ranges, d.Active.Nodes)
 	} else if d.Active.Count > 0 {
-		fmt.Fprintf(w, "Left out, %s: active, or with child nodes in use; --confirm-active lets the job reboot them.\n", short(d.Active.Nodes))
+		fmt.Fprintf(w, "Left out, %s: active, or with child nodes in use; --allow active lets the job reboot them.\n", short(d.Active.Nodes))
 	}
 	for _, b := range d.Blocked {
 		fmt.Fprintf(w, "Left out, %s: %s.\n", short(b.Nodes), ui.Plain(b.Reason))

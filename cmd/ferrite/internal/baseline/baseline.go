@@ -32,8 +32,8 @@ func New(env *cmdutil.Env) *cobra.Command {
 	a := env.API()
 	c := cmdutil.Group("baseline", "Keep firmware and BIOS settings as you want them",
 		`A baseline names the firmware versions and BIOS settings that the nodes of a selector should have. Only "apply" changes a machine.`+cmdutil.EnvironmentHelp,
-		"  ferrite baseline capture c100 r01n16 > c100.yaml\n  ferrite baseline add c100.yaml\n  ferrite baseline diff\n  ferrite baseline apply c100",
-		newCapture(a), newAdd(a), newList(a), newShow(a), newDiff(a), newApply(a), newDelete(a))
+		"  ferrite baseline capture c100 r01n16 > c100.yaml\n  ferrite baseline create c100.yaml\n  ferrite baseline diff\n  ferrite baseline apply c100",
+		newCapture(a), newCreate(a), cmdutil.HiddenAs("add", newCreate(a)), newList(a), newShow(a), newDiff(a), newApply(a), newDelete(a))
 	a.Bind(c.PersistentFlags())
 	return c
 }
@@ -46,7 +46,7 @@ func explain(err error, a *cmdutil.API) error {
 	return cmdutil.Explain(err, a)
 }
 
-const noBaselines = `There are no baselines: "ferrite baseline capture" writes one from a good node, and "ferrite baseline add" stores it.`
+const noBaselines = `There are no baselines: "ferrite baseline capture" writes one from a good node, and "ferrite baseline create" stores it.`
 
 func newCapture(a *cmdutil.API) *cobra.Command {
 	var stored bool
@@ -87,10 +87,10 @@ Nothing is stored. Remove what does not matter to you, give each component the u
 	return c
 }
 
-func newAdd(a *cmdutil.API) *cobra.Command {
+func newCreate(a *cmdutil.API) *cobra.Command {
 	var replace bool
 	c := &cobra.Command{
-		Use: "add FILE", Short: "Store the baseline in a file", Args: cmdutil.ExactArgs("FILE"),
+		Use: "create FILE", Short: "Store the baseline in a file", Args: cmdutil.ExactArgs("FILE"),
 		Long: `Store the baseline in a YAML or JSON file; - is standard input. No machine is changed. A file looks like this:
 
   name: c100
@@ -103,7 +103,7 @@ func newAdd(a *cmdutil.API) *cobra.Command {
       checksum: 9f86d081...    # SHA-256 or SHA-512
   bios:
     ProcVirtualization: Enabled`,
-		Example: "  ferrite baseline add c100.yaml\n  ferrite baseline add c100.yaml --replace",
+		Example: "  ferrite baseline create c100.yaml\n  ferrite baseline create c100.yaml --replace",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			b, err := readFile(args[0], c.InOrStdin())
 			if err != nil {
@@ -190,7 +190,7 @@ func newList(a *cmdutil.API) *cobra.Command {
 				return nil
 			}
 			table := ui.NewTable("Baseline", "Components", "With image", "BIOS settings", "Selector")
-			for _, b := range all {
+			for _, b := range ui.ByName(all, func(b client.Baseline) string { return b.Name }) {
 				images := slices.DeleteFunc(slices.Clone(b.Firmware), func(c client.BaselineComponent) bool { return c.URL == "" })
 				table.Add(cell(b.Name), strconv.Itoa(len(b.Firmware)), strconv.Itoa(len(images)), strconv.Itoa(len(b.BIOS)), short(b.Selector))
 			}

@@ -28,10 +28,11 @@ const (
 	nextReason   = `read the reason for the maintenance with "ferrite node show NODE"; when that is settled: ferrite node maintenance off NODES`
 	nextLogin    = `check the BMC's address; to correct its login: ferrite node set NODES --bmc-user USER --bmc-password-file FILE`
 	nextLogs     = `correct the cause and repeat the command; if the agent had started, its logs may help: ferrite node logs NODE`
-	nextTearDown = `the instance was not removed completely; correct the cause, then: ferrite node provision undeploy NODES --wait`
+	nextTearDown = `the instance was not removed completely; correct the cause, then: ferrite node undeploy NODES --wait`
 	nextManage   = `the node must be manageable first: ferrite node provision manage NODES --wait`
 	nextProvide  = `the node must be available first, and cleaning it erases its disks: ferrite node provision provide NODES --wait`
-	nextUndeploy = `the node has an instance; only if that and the data on all its disks may be destroyed: ferrite node provision undeploy NODES --wait`
+	nextRebuild  = `the node has an instance; only if its root disk may be overwritten, which keeps the other disks: ferrite node rebuild NODES --image IMAGE --wait`
+	nextDeploy   = `the node has no instance to rebuild; to install it: ferrite node deploy NODES --image IMAGE --wait`
 	nextClean    = `the cleaning has failed; correct the cause, end any maintenance, and erase the disks again: ` +
 		`ferrite node provision manage NODES --wait && ferrite node provision provide NODES --wait`
 )
@@ -76,7 +77,9 @@ func nextStep(verb string, n *client.Node) string {
 	case state == node.Manageable && event == "deploy":
 		return nextProvide
 	case state == node.Active && event == "deploy":
-		return nextUndeploy
+		return nextRebuild
+	case state == node.Available && event == "rebuild":
+		return nextDeploy
 	}
 	return ""
 }

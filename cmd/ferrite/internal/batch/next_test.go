@@ -22,7 +22,7 @@ func TestTheNextCommandFollowsFromTheState(t *testing.T) {
 	}{
 		{"deploy", client.Node{ProvisionState: node.Enroll}, nextManage},
 		{"active", client.Node{ProvisionState: node.Manageable}, nextProvide},
-		{"deploy", client.Node{ProvisionState: node.Active}, nextUndeploy},
+		{"deploy", client.Node{ProvisionState: node.Active}, nextRebuild},
 		{"deploy", client.Node{ProvisionState: node.Available}, ""},
 		{"deploy", client.Node{ProvisionState: node.Available, Maintenance: true}, nextReason},
 		{"deploy", client.Node{ProvisionState: node.DeployFailed}, nextLogs},
@@ -43,7 +43,7 @@ func TestTheNextCommandFollowsFromTheState(t *testing.T) {
 
 func TestNoAdviceErasesWhatTheVerbWouldKeep(t *testing.T) {
 	t.Parallel()
-	erasing := []string{nextProvide, nextUndeploy, nextClean, nextTearDown}
+	erasing := []string{nextProvide, nextRebuild, nextClean, nextTearDown}
 	for _, state := range node.States() {
 		for _, verb := range node.Verbs() {
 			if !slices.Contains([]string{"deploy", "provide", "delete"}, node.VerbEvent(verb)) {

@@ -38,6 +38,7 @@ func (m *Runner) BindRead(c *cobra.Command) {
 // Read reads from every node and prints the results in the order in which the nodes were named. It reports unreadable items and failed
 // nodes on standard error. Without columns it prints only those.
 func (m *Runner) Read(c *cobra.Command, what string, names, columns []string, read func(ctx context.Context, name string) ([]Row, []string, error)) error {
+	names = m.inReadingOrder(c, names)
 	return m.gather(c, what, names, read, func(all [][]Row) error {
 		if columns == nil {
 			return nil
@@ -55,6 +56,7 @@ func ReadDocuments[T any](m *Runner, c *cobra.Command, what string, names []stri
 		}
 		return []Row{{Value: document}}, missing, nil
 	}
+	names = m.inReadingOrder(c, names)
 	return m.gather(c, what, names, rows, func(all [][]Row) error {
 		if m.Output != "table" {
 			return m.show(c, names, nil, all)
@@ -71,6 +73,14 @@ func ReadDocuments[T any](m *Runner, c *cobra.Command, what string, names []stri
 		}
 		return nil
 	})
+}
+
+// inReadingOrder sorts the nodes of a selector for a table, n2 before n10. Named nodes and the output for programs keep their order.
+func (m *Runner) inReadingOrder(c *cobra.Command, names []string) []string {
+	if m.Output != "table" || c.Flags().NArg() > 0 {
+		return names
+	}
+	return slices.SortedFunc(slices.Values(names), hostrange.Compare)
 }
 
 func (m *Runner) gather(c *cobra.Command, what string, names []string, read func(ctx context.Context, name string) ([]Row, []string, error), show func([][]Row) error) error {

@@ -61,7 +61,7 @@ func Selects(c *cobra.Command) bool { return c.Flags().Changed("select") }
 
 // NamesOne reports whether a command line names one node, without a range or a selector.
 func NamesOne(c *cobra.Command, targets []string) bool {
-	return len(targets) == 1 && !Selects(c) && !strings.ContainsAny(targets[0], "[{, \n")
+	return len(targets) == 1 && !Selects(c) && !strings.ContainsAny(targets[0], "[{,* \n")
 }
 
 // Nodes returns the nodes in the order of the targets, or by name if there are none. The selector is resolved here, so that a command

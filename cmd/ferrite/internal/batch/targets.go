@@ -103,8 +103,17 @@ func SelectNodes(ctx context.Context, a *cmdutil.API, text string) (names []stri
 // maxTargets is how many nodes one command may name.
 const maxTargets = 100_000
 
-// Targets expands the host ranges of a command line.
+// Targets expands the host ranges of a command line, and refuses patterns.
 func Targets(args []string) ([]string, error) {
+	names, err := TargetsOrPatterns(args)
+	if i := slices.IndexFunc(names, func(name string) bool { return strings.Contains(name, "*") }); i >= 0 {
+		return nil, cmdutil.Usagef("target %.80q is a pattern: wildcards and field terms go into --select, like --select '%.80[1]s'", ui.Plain(names[i]))
+	}
+	return names, err
+}
+
+// TargetsOrPatterns is Targets for a command that passes them on as a selector.
+func TargetsOrPatterns(args []string) ([]string, error) {
 	if len(args) == 0 {
 		return nil, cmdutil.Usagef("no node is named: wanted names, UUIDs or host ranges like 'r[01-10]n[01-20]', or --select")
 	}

@@ -10,9 +10,17 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 )
 
-// BindConfirmActive adds the flag without which a firmware job refuses active nodes.
+// BindConfirmActive adds the word without which a firmware job refuses active nodes.
 func (p *Pace) BindConfirmActive(c *cobra.Command) {
-	c.Flags().BoolVar(&p.confirmActive, "confirm-active", false, "let a firmware update reboot the nodes that are active now, and child nodes in use; a system that does not shut down when asked loses its power")
+	cmdutil.Allow(c.Flags(), &p.confirmActive, cmdutil.Risk{
+		Word: "active", Flag: "confirm-active",
+		Usage: "let a firmware update reboot active nodes, and child nodes in use; a system that does not shut down when asked loses its power",
+	})
+}
+
+// AllowMixedModels adds the word without which a firmware job refuses to send one image to machines that differ.
+func AllowMixedModels(c *cobra.Command, accepted *bool, usage string) {
+	cmdutil.Allow(c.Flags(), accepted, cmdutil.Risk{Word: "mixed-models", Flag: "allow-mixed-models", Usage: usage})
 }
 
 // BindUpdate adds the flags of a firmware update, which takes one node at a time and stops at the first failure unless they say otherwise.

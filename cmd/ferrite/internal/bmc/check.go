@@ -65,7 +65,7 @@ before you share it. "ferrite sim --replay" serves it. See docs/guides/FIRST-SER
 	f.StringArrayVar(&k.set, "set", nil, "KEY=VALUE of a driver, like redfish_verify_ca=false; may be repeated")
 	config.DurationFlag(f, &k.timeout, "timeout", "time after which the check logs out and reports what it has")
 	f.StringVar(&k.record, "record", "", "save the BMC's answers in this file")
-	f.BoolVar(&k.force, "force", false, "replace the file of --record")
+	cmdutil.AllowOverwrite(f, &k.force, "the file of --record")
 	cmdutil.OutputFlag(c, &k.output, "table", "json", "yaml")
 	return c
 }

@@ -18,7 +18,6 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/prose"
-	"ferrite/internal/wording"
 )
 
 func newMembers(a *cmdutil.API) *cobra.Command {
@@ -202,94 +201,4 @@ func memberChanges(out io.Writer, s *client.Cluster, known map[string]string) {
 			fmt.Fprintf(out, "%s  %s  %s -> no member\n", at, ui.Plain(name), was)
 		}
 	}
-}
-
-func newOwners(a *cmdutil.API) *cobra.Command {
-	var output string
-	var summary bool
-	c := &cobra.Command{
-		Use: "owners [NODE]", Short: "Show node counts by conductor, or the owner of a node",
-		Long: `Show how many nodes each conductor has. For one node, show which conductor it belongs to and why, which one wrote it last
-and in which epoch, and its running operation.
-
-A node moves without a write, and its record names the new owner only after the next write. So it is normal that "belongs"
-and "in the record" differ after a membership change.`,
-		Example: "  ferrite cluster owners\n" +
-			"  ferrite cluster owners --summary -o json\n" +
-			"  ferrite cluster owners r07n09",
-		Args: func(c *cobra.Command, args []string) error {
-			if len(args) > 1 || summary && len(args) > 0 {
-				return cmdutil.Usagef("%s: wanted one node, or --summary, found %d arguments", c.CommandPath(), len(args))
-			}
-			return nil
-		},
-		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			out := c.OutOrStdout()
-			if len(args) == 1 {
-				o, err := api.Owner(c.Context(), args[0])
-				if err != nil {
-					return cmdutil.Explain(err, a)
-				}
-				if output != "table" {
-					return ui.PrintRaw(out, o.Raw, output)
-				}
-				return printOwner(out, o)
-			}
-			o, err := api.Owners(c.Context())
-			if err != nil {
-				return cmdutil.Explain(err, a)
-			}
-			if output != "table" {
-				return ui.PrintRaw(out, o.Raw, output)
-			}
-			return printOwners(out, o)
-		}),
-	}
-	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
-	c.Flags().BoolVar(&summary, "summary", false, "show the counts (the default without NODE)")
-	return c
-}
-
-func printOwners(out io.Writer, o *client.Owners) error {
-	w := ui.NewTable("Conductor", "Alive", "Nodes", "In the record", "Operations")
-	for _, r := range o.Conductors {
-		w.Add(ui.Plain(r.Conductor), map[bool]string{true: "True", false: "False"}[r.Alive], r.Placed, r.Recorded, r.Operations)
-	}
-	b := w.Render() + fmt.Sprintf("\n\n%s: %d written last by the conductor that has them, %d by another one, %d by one that is gone, %d by nobody; %s under way.\n",
-		capital(prose.Count(o.Nodes, "node")), o.Recorded.Here, o.Recorded.Other, o.Recorded.Gone, o.Recorded.Nobody, prose.Count(o.Recorded.Pending, "operation"))
-	if o.Unserved > 0 {
-		b += fmt.Sprintf("%s that no conductor manages: \"ferrite cluster members\" says why.\n", prose.Count(o.Unserved, "node"))
-	}
-	_, err := io.WriteString(out, b)
-	return err
-}
-
-func printOwner(out io.Writer, o *client.NodeOwner) error {
-	w := ui.NewTable("Field", "Value")
-	alive := "that process lives"
-	if !o.Alive {
-		alive = "that process has ended"
-	}
-	rows := [][2]string{
-		{"Node", strings.TrimSpace(o.Node + " " + o.Name)},
-		{"Conductor", cmp.Or(o.Placed, "none")},
-		{"Why", o.Why},
-		{"Group", cmp.Or(o.Group, "(none)")},
-		{"Placed by", o.Key},
-		{"In the record", "nobody yet"},
-		{"Operation", "none"},
-	}
-	if o.Owner != "" {
-		rows[5][1] = fmt.Sprintf("%s, incarnation %s, epoch %d; %s", o.Owner, o.Incarnation, o.Epoch, alive)
-	}
-	if x := o.Operation; x != nil {
-		rows[6][1] = wording.Operation(cmp.Or(x.Target, x.Verb)) + ", " + wording.Phase(x.Phase) + ", on " + x.Conductor
-		if x.Since != nil {
-			rows[6][1] += " since " + x.Since.UTC().Format(time.RFC3339)
-		}
-	}
-	for _, r := range rows {
-		w.Add(r[0], ui.Plain(r[1]))
-	}
-	return w.Print(out)
 }

@@ -5,7 +5,6 @@ package cmdutil
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -73,10 +72,26 @@ func Choices(place string) (out []string) {
 
 // Group is a command that only holds others.
 func Group(use, short, long, example string, children ...*cobra.Command) *cobra.Command {
-	c := &cobra.Command{Use: use, Short: short, Long: long, Example: example, SuggestionsMinimumDistance: 2}
+	c := &cobra.Command{Use: use, Short: short, Long: long, Example: example}
 	c.Args = NoArgs
 	c.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
 	c.AddCommand(children...)
+	return c
+}
+
+// Section adds commands to a group, below a heading of its help. Headings appear in the order of the calls.
+func Section(group *cobra.Command, heading string, commands ...*cobra.Command) {
+	group.AddGroup(&cobra.Group{ID: heading, Title: heading + ":"})
+	for _, c := range commands {
+		c.GroupID = heading
+	}
+	group.AddCommand(commands...)
+}
+
+// HiddenAs turns a command into the hidden one with the name that an earlier release gave it. The help would list a cobra alias.
+func HiddenAs(name string, c *cobra.Command) *cobra.Command {
+	c.Use = name + strings.TrimPrefix(c.Use, c.Name())
+	c.Hidden = true
 	return c
 }
 
@@ -90,29 +105,6 @@ func NoArgs(c *cobra.Command, args []string) error {
 		what, hint = "command", suggest(c, args[0])
 	}
 	return Usagef("unknown %s %q for %q%s (see \"%s --help\")", what, args[0], c.CommandPath(), hint, c.CommandPath())
-}
-
-// ironicOnly are commands that Ironic's own client has for nodes and this one does not: it works with the same API.
-var ironicOnly = []string{"add", "create", "history", "remove", "trait", "unset", "validate"}
-
-// suggest suggests a subcommand for an unknown word, "" = none.
-func suggest(c *cobra.Command, word string) string {
-	if near := c.SuggestionsFor(word); len(near) > 0 {
-		return fmt.Sprintf(": did you mean %s?", strings.Join(near, " or "))
-	}
-	var below []string
-	for _, sub := range c.Commands() {
-		if places := strings.Fields(sub.Use); len(places) > 1 && slices.Contains(Choices(places[1]), word) {
-			below = append(below, fmt.Sprintf("%q", sub.CommandPath()+" "+word))
-		}
-	}
-	if len(below) > 0 {
-		return fmt.Sprintf(": did you mean %s?", strings.Join(below, " or "))
-	}
-	if c.Name() == "node" && slices.Contains(ironicOnly, word) {
-		return fmt.Sprintf(": Ironic's client has it, and works here, too: \"baremetal node %s\"", word)
-	}
-	return ""
 }
 
 // OneOf refuses a flag's value that is not allowed.

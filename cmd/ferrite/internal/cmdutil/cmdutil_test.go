@@ -45,7 +45,7 @@ func TestAFileAppearsWholeOrNotAtAll(t *testing.T) {
 	info, err := entries[0].Info()
 	require.NoError(t, err)
 	assert.Equal(t, os.FileMode(0o600), info.Mode())
-	require.ErrorContains(t, RefuseExisting(file, false), "--force")
+	require.ErrorContains(t, RefuseExisting(file, false), "--allow overwrite")
 	require.NoError(t, RefuseExisting(file, true))
 }
 

@@ -11,14 +11,21 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/spf13/pflag"
+
 	"ferrite/persistence/datadir"
 )
 
-// RefuseExisting returns an error if a file exists and the user has not passed --force.
+// AllowOverwrite adds the word with which a command replaces a file.
+func AllowOverwrite(f *pflag.FlagSet, accepted *bool, file string) {
+	Allow(f, accepted, Risk{Word: "overwrite", Flag: "force", Usage: "replace " + file + " if it exists"})
+}
+
+// RefuseExisting returns an error if a file exists and the user has not passed --allow overwrite.
 func RefuseExisting(file string, force bool) error {
 	_, err := os.Lstat(file)
 	if err == nil && !force {
-		return fmt.Errorf("%s already exists: name another file, or pass --force to replace it", file)
+		return fmt.Errorf("%s already exists: name another file, or add --allow overwrite to replace it", file)
 	} else if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

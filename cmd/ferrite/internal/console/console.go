@@ -169,7 +169,7 @@ func (o *consoleCommand) selection(args []string) (string, error) {
 	if len(args) == 0 {
 		return o.selector, nil
 	}
-	names, err := batch.Targets(args)
+	names, err := batch.TargetsOrPatterns(args)
 	return batch.SelectorOf(names) + " " + o.selector, err
 }
 

@@ -102,7 +102,7 @@ func warnOfUnlisted(notes io.Writer, args []string, consoles []stream.Summary) {
 	for _, s := range consoles {
 		listed[s.Name], listed[s.UUID] = true, true
 	}
-	names, _ := batch.Targets(args) // selection has checked them
+	names, _ := batch.TargetsOrPatterns(args) // selection has checked them
 	names = slices.DeleteFunc(names, func(name string) bool { return listed[name] || strings.ContainsAny(name, "*?=") })
 	if len(names) > 0 {
 		fmt.Fprintf(notes, "ferrite: no such node, or its console is not enabled: %s\n", ui.Plain(batch.SelectorOf(names)))
@@ -124,7 +124,7 @@ func (o *consoleCommand) list(c *cobra.Command, args []string) error {
 		return err
 	}
 	w := ui.NewTable("Node", "Line", "Conductor", "Viewers", "Last output (UTC)")
-	for _, s := range list.Consoles {
+	for _, s := range ui.ByName(list.Consoles, func(s stream.Summary) string { return s.Name }) {
 		last := "-"
 		if !s.LastOutput.IsZero() {
 			last = s.LastOutput.UTC().Format(time.DateTime)

@@ -187,7 +187,7 @@ func (e *examination) nodes() {
 	}
 	if f.Quarantined > 0 {
 		e.add(areaConductor.Fail("quarantine", fmt.Sprintf("%d: %s; the first because of: %s", f.Quarantined, names(f.Quarantine), clip(f.Quarantine[0].Why)), "none: a bug caused the quarantine",
-			"keep the log and report it (ferrite support-bundle); \"ferrite node release NODE --force\" puts a node back"))
+			"keep the log and report it (ferrite support-bundle); \"ferrite node release NODE --allow unknown-state\" puts a node back"))
 	} else {
 		e.add(areaConductor.OK("quarantine", "no node"))
 	}
@@ -211,7 +211,7 @@ func (e *examination) operations() {
 	age := time.Since(*f.Oldest.Since).Round(time.Second)
 	found := fmt.Sprintf("%d under way, the oldest (%s of %s) for %s", f.Operations, f.Oldest.Verb, cmp.Or(f.Oldest.Name, f.Oldest.Node), age)
 	if age > tooLong {
-		e.add(areaConductor.Warn("operations", found, tooLong.String()+" at most", "\"ferrite node show "+cmp.Or(f.Oldest.Name, f.Oldest.Node)+"\" shows what it is waiting for; \"ferrite node release NODE --force\" ends it"))
+		e.add(areaConductor.Warn("operations", found, tooLong.String()+" at most", "\"ferrite node show "+cmp.Or(f.Oldest.Name, f.Oldest.Node)+"\" shows what it is waiting for; \"ferrite node release NODE --allow unknown-state\" ends it"))
 		return
 	}
 	e.add(areaConductor.OK("operations", "%s", found))

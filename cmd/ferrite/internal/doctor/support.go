@@ -52,7 +52,7 @@ It changes nothing and works whether or not the conductor runs. FILE has mode 06
 	settings.Hide(c)
 	doctorFlags(c, a)
 	f := c.Flags()
-	f.BoolVar(&o.force, "force", false, "overwrite an existing FILE")
+	cmdutil.AllowOverwrite(f, &o.force, "FILE")
 	f.StringVar(&o.logFile, "log-file", "", "the conductor's log (default: systemd's journal of ferrite.service)")
 	f.IntVar(&o.logLines, "log-lines", 5000, "number of log lines to include")
 	f.BoolVar(&o.quiet, "no-probe", false, "write no file to time the disk, and send nothing to BMCs")

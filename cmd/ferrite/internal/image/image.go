@@ -22,9 +22,9 @@ func New(env *cmdutil.Env) *cobra.Command {
 	a := env.API()
 	c := cmdutil.Group("image", "Name the disk images to deploy",
 		"Name the disk images to deploy. All users can see and deploy them; only system admins can change them."+cmdutil.EnvironmentHelp,
-		"  ferrite image add debian-13 http://images.example/debian-13.qcow2 --ssh-user debian\n"+
+		"  ferrite image create debian-13 http://images.example/debian-13.qcow2 --ssh-user debian\n"+
 			"  ferrite node deploy r07n09 --image debian-13 --ssh-key ~/.ssh/id_ed25519.pub --wait",
-		newAdd(a), newList(a), newDelete(a))
+		newCreate(a), cmdutil.HiddenAs("add", newCreate(a)), newList(a), newDelete(a))
 	a.Bind(c.PersistentFlags())
 	return c
 }
@@ -36,21 +36,21 @@ func explain(err error, a *cmdutil.API) error {
 	return cmdutil.Explain(err, a)
 }
 
-func newAdd(a *cmdutil.API) *cobra.Command {
+func newCreate(a *cmdutil.API) *cobra.Command {
 	var checksum, format, user string
 	var replace bool
 	c := &cobra.Command{
-		Use: "add IMAGE URL", Short: "Give an image a name", Args: cmdutil.ExactArgs("IMAGE", "URL"),
+		Use: "create IMAGE URL", Short: "Give an image a name", Args: cmdutil.ExactArgs("IMAGE", "URL"),
 		Long: `Store the URL and the checksum of an image under the name IMAGE. The file must stay at its URL.
 
 The image is raw or qcow2, and may be compressed with gzip, xz, zstd or bzip2. The URL is http or https, oci://REGISTRY/NAME:TAG,
 or file:///PATH of a file on the conductors.
 
 Without --checksum, the sum of an image on a web server is taken from a file beside it (IMAGE.sha256, SHA256SUMS, SHA512SUMS,
-IMAGE.SHA256SUM, CHECKSUM and others), or computed here by reading the image once. After the file has changed, add it again
+IMAGE.SHA256SUM, CHECKSUM and others), or computed here by reading the image once. After the file has changed, create it again
 with --replace.`,
-		Example: "  ferrite image add debian-13 http://images.example/debian-13.qcow2 --ssh-user debian\n" +
-			"  ferrite image add web file:///srv/images/web.raw --replace",
+		Example: "  ferrite image create debian-13 http://images.example/debian-13.qcow2 --ssh-user debian\n" +
+			"  ferrite image create web file:///srv/images/web.raw --replace",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			image, err := install.Name(c.Context(), c.ErrOrStderr(), client.Image{Name: args[0], URL: args[1], Checksum: checksum, Format: format, User: user})
 			if err != nil {
@@ -88,11 +88,11 @@ boot_listen. With image_download_source local, a conductor fetches an image for 
 			case output != "table":
 				return ui.Print(c.OutOrStdout(), list.Images, output)
 			case len(list.Images) == 0:
-				fmt.Fprintln(c.ErrOrStderr(), `There are no named images: add one with "ferrite image add IMAGE URL".`)
+				fmt.Fprintln(c.ErrOrStderr(), `There are no named images: create one with "ferrite image create IMAGE URL".`)
 				return nil
 			}
 			table := ui.NewTable("Image", "Format", "SSH user", "Checksum", "Cache on "+ui.Plain(list.Conductor), "URL")
-			for _, i := range list.Images {
+			for _, i := range ui.ByName(list.Images, func(i client.ListedImage) string { return i.Name }) {
 				cell := func(text string) string { return ui.Plain(cmp.Or(text, "-")) }
 				table.Add(cell(i.Name), cell(i.Format), cell(i.User), cell(fmt.Sprintf("%.12s", i.Checksum)), cell(i.Cache), cell(i.URL))
 			}

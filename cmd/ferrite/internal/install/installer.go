@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/deploy/instance"
 	"ferrite/internal/answerfile"
 )
@@ -32,14 +33,17 @@ func (o *installerOptions) bind(f *pflag.FlagSet) {
 	f.StringVar(&o.answerFile, "answer-file", "", "`file` with the installer's answers; beside an ISO image it keeps its name, like ks.cfg")
 	f.DurationVar(&o.timeout, "installer-timeout", 0, "how long the installer may take (default: the setting deploy.installer_timeout)")
 	f.BoolVar(&i.UntilPowerOff, "until-power-off", false, "the installation is also complete when the installer switches the machine off")
-	f.BoolVar(&i.Reinstall, "reinstall", false, "run the installer also on nodes whose last installer has failed, and may have left a system")
-	f.BoolVar(&i.RiskProtectedDisks, "risk-protected-disks", false, "run the installer although it ignores the node's skip_block_devices")
+	f.BoolVar(&i.Reinstall, "reinstall", false, "with --image, rebuild nodes that have an instance; with an installer, run it also where the last one has failed")
+	cmdutil.Allow(f, &i.Reinstall, cmdutil.Risk{Word: "reinstall", Usage: "overwrite a system that a node has or may have, as --reinstall does"})
+	cmdutil.Allow(f, &i.RiskProtectedDisks, cmdutil.Risk{
+		Word: "protected-disks", Flag: "risk-protected-disks", Usage: "run the installer although it ignores the node's skip_block_devices",
+	})
 }
 
 // read returns the installer with its answer file; nil = no flag asks for one.
 func (o *installerOptions) read() (*instance.Installer, error) {
 	i := o.asked
-	switched := i.UntilPowerOff || i.Reinstall || i.RiskProtectedDisks
+	switched := i.UntilPowerOff || i.RiskProtectedDisks
 	if cmp.Or(i.Kernel, i.Initrd, i.Arguments, i.ISO, o.answerFile) == "" && o.timeout == 0 && !switched {
 		return nil, nil // the deployment is one of an image
 	}

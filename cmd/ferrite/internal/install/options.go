@@ -36,19 +36,38 @@ type Options struct {
 	keyFiles            []string
 	userFile, driveFile string
 	installer           installerOptions
+	rebuild             bool
 }
 
-// Bind adds the flags.
+// Bind adds the flags of a deployment.
 func (o *Options) Bind(f *pflag.FlagSet) {
+	o.bindSystem(f)
+	f.StringVar(&o.request.RootDisk, "root-disk", "", "disk to overwrite: its serial number, WWN, path, name or model, or smallest or largest")
+	f.BoolVar(&o.request.DryRun, "dry-run", false, "show each node's root disk, host name and address, and change nothing")
+	o.installer.bind(f)
+}
+
+// BindRebuild adds the flags of a rebuild, which keeps its root disk and runs no installer.
+func (o *Options) BindRebuild(f *pflag.FlagSet) {
+	o.rebuild = true
+	o.bindSystem(f)
+}
+
+// Reinstalls reports whether an image shall also go to nodes that have an instance.
+func (o *Options) Reinstalls() bool { return o.installer.asked.Reinstall && o.request.Image != "" }
+
+// bindSystem adds the flags of the image and its config drive.
+func (o *Options) bindSystem(f *pflag.FlagSet) {
 	q := &o.request
 	f.StringVar(&q.Image, "image", "", `name of an image (see "ferrite image"), or its URL`)
 	f.StringVar(&q.Checksum, "checksum", "", "with a URL: its SHA-256 or SHA-512, or the URL of a file with sums")
 	f.StringVar(&q.Format, "format", "", "with a URL that only the machines reach: raw or qcow2")
 	f.StringArrayVar(&o.keyFiles, "ssh-key", nil, "`file` with public SSH keys; may be repeated")
 	f.StringVar(&o.userFile, "user-data", "", "`file` for cloud-init, Ignition or Talos")
-	f.BoolVar(&q.OtherReader, "other-reader", false, "another program reads --user-data or --config-drive: do not refuse its content")
+	cmdutil.Allow(f, &q.OtherReader, cmdutil.Risk{
+		Word: "other-reader", Flag: "other-reader", Usage: "another program reads --user-data or --config-drive, so do not refuse its content",
+	})
 	f.StringVar(&q.Hostname, "hostname", "", "host name, like {name}.example.org (default: the node's name)")
-	f.StringVar(&q.RootDisk, "root-disk", "", "disk to overwrite: its serial number, WWN, path, name or model, or smallest or largest")
 	f.StringVar(&q.IP, "ip", "", "static address of one instance, like 192.0.2.7/24 (default: the node's own)")
 	f.StringVar(&q.Gateway, "gateway", "", "with --ip: the default gateway")
 	f.StringVar(&q.DNS, "dns", "", "with --ip: name servers, separated by commas")
@@ -60,17 +79,19 @@ func (o *Options) Bind(f *pflag.FlagSet) {
 		return err
 	})
 	f.StringVar(&o.driveFile, "config-drive", "", "`file` with a config drive of your own, or with user data")
-	f.BoolVar(&q.DryRun, "dry-run", false, "show each node's root disk, host name and address, and change nothing")
-	o.installer.bind(f)
 }
 
 // Order reads the files and finds the image. several says that it is for more than one node.
 func (o *Options) Order(ctx context.Context, api *client.Client, log io.Writer, several bool) (order Order, err error) {
-	order.Request = o.request
+	order.Request, order.Rebuild = o.request, o.rebuild
+	order.keepsImage = o.rebuild && o.request.Image == ""
+	if order.keepsImage && cmp.Or(o.request.Checksum, o.request.Format) != "" {
+		return order, cmdutil.Usagef("--checksum and --format describe the URL of --image: add that, or leave them out")
+	}
 	if order.Request.Installer, err = o.installer.read(); err != nil {
 		return order, cmdutil.Usage(err)
 	}
-	if o.request.Image == "" && order.Request.Installer == nil {
+	if o.request.Image == "" && order.Request.Installer == nil && !order.keepsImage {
 		return order, cmdutil.Usagef(`--image is missing: wanted a URL, or a name from "ferrite image list"`)
 	}
 	if err := o.readFiles(&order, log); err != nil {
@@ -83,10 +104,13 @@ func (o *Options) Order(ctx context.Context, api *client.Client, log io.Writer, 
 	if order.Drive != nil && q.MakesDrive() {
 		return order, cmdutil.Usagef("--config-drive is the whole drive: with --ssh-key, --hostname, --ip, --bond or --vlan, use --user-data instead")
 	}
+	if order.keepsImage {
+		q.Image = "present" // any name passes the check, which is about the other flags then
+	}
 	if err := q.Check(several); err != nil {
 		return order, cmdutil.Usage(err)
 	}
-	if q.Installer != nil {
+	if q.Installer != nil || order.keepsImage {
 		return order, nil
 	}
 	if instance.IsImageName(q.Image) {

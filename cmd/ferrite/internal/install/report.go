@@ -34,7 +34,7 @@ func (r *Report) Add(name string, d *client.Deployed) {
 // Print writes each warning once, and then where to connect. It leaves out nodes of which nothing is known.
 func (r *Report) Print(out, log io.Writer) error {
 	table, warned := ui.NewTable("Node", "Host name", "Root disk", "Connect"), map[string][]string{}
-	for _, name := range slices.Sorted(maps.Keys(r.nodes)) {
+	for _, name := range slices.SortedFunc(maps.Keys(r.nodes), hostrange.Compare) {
 		d := r.nodes[name]
 		for _, warning := range d.Warnings {
 			warned[warning] = append(warned[warning], name)

@@ -16,6 +16,7 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/internal/byteshare"
 	"ferrite/internal/diskimage"
+	"ferrite/node"
 )
 
 // HasImage describes a node that needs no deployment. That is no failure: a repeated command succeeds once its last failed node is installed.
@@ -29,15 +30,20 @@ type Order struct {
 	Request instance.Request // with the image as the user has named it
 	Image   Image            // as it was found
 	Drive   any              // the user's own config drive; nil = none
+	Rebuild bool             // the nodes have an instance, and keep their other disks
 
-	content diskimage.Content        // of an image that was given by its URL, as it was read here
-	examine func() diskimage.Content // reads a named image here, once; nil = it is not named
+	keepsImage bool                     // a rebuild writes the present image again
+	content    diskimage.Content        // of an image that was given by its URL, as it was read here
+	examine    func() diskimage.Content // reads a named image here, once; nil = it is not named
 }
 
 // Start starts the deployment of a node. Of two commands with different images, one wins and the other leaves the node alone.
 func (o Order) Start(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
 	if o.Request.Installer != nil {
 		return startInOneStep(ctx, api, name, o.Request)
+	}
+	if o.Rebuild { // the conductor's own plan takes only free nodes
+		return o.startByIronicAPI(ctx, api, name)
 	}
 	q := o.Request.Pinned(instance.Image(o.Image), o.content)
 	plain := o.Image.Name == "" && !q.MakesDrive() && q.RootDisk == "" && !q.DryRun // needs only the routes and rights of Ironic's API
@@ -53,6 +59,10 @@ func (o Order) Start(ctx context.Context, api *client.Client, name string) (*cli
 			return nil, err
 		}
 	}
+	return o.startByIronicAPI(ctx, api, name)
+}
+
+func (o Order) startByIronicAPI(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
 	if o.examine != nil {
 		o.content = o.examine()
 	}
@@ -103,7 +113,7 @@ func (o Order) byIronicAPI(ctx context.Context, api *client.Client, name string)
 	if err != nil {
 		return nil, err
 	}
-	plan, err := o.Request.Plan(instance.Image(o.Image), m)
+	plan, err := o.plan(ctx, api, m)
 	if err != nil {
 		return nil, batch.NotSent(err)
 	}
@@ -124,18 +134,50 @@ func (o Order) byIronicAPI(ctx context.Context, api *client.Client, name string)
 	if err != nil {
 		return nil, err
 	}
-	var ops []client.Op
-	for _, op := range plan.Patch {
-		ops = append(ops, client.Op(op))
-	}
-	if n, err = api.IfMatch(n.ETag).Patch(ctx, n.UUID, ops...); err != nil {
-		return nil, err
-	}
 	more := map[string]any{}
 	if packed != "" {
 		more["configdrive"] = packed
 	}
-	return &outcome, api.IfMatch(n.ETag).SetProvisionWith(ctx, n.UUID, "active", more)
+	return &outcome, o.send(ctx, api, n, plan.Patch, more)
+}
+
+func (o Order) plan(ctx context.Context, api *client.Client, m instance.Machine) (instance.Plan, error) {
+	if o.Rebuild {
+		return o.planRebuild(ctx, api, m)
+	}
+	return o.Request.Plan(instance.Image(o.Image), m)
+}
+
+// send changes a node's instance_info, and then makes the provision request.
+func (o Order) send(ctx context.Context, api *client.Client, n *client.Node, patch []instance.Op, more map[string]any) error {
+	verb := node.TargetActive
+	if o.Rebuild {
+		verb = node.VerbRebuild
+	}
+	if o.Rebuild && len(patch) == 0 { // it only gets a new config drive
+		return api.IfMatch(n.ETag).SetProvisionWith(ctx, n.UUID, verb, more)
+	}
+	var ops []client.Op
+	for _, op := range patch {
+		ops = append(ops, client.Op(op))
+	}
+	patched, err := api.IfMatch(n.ETag).Patch(ctx, n.UUID, ops...)
+	if isRefusal(err) {
+		return err
+	}
+	written := change{before: n, idle: n, patch: patch}
+	if err == nil {
+		written.after = patched
+		err = api.IfMatch(patched.ETag).SetProvisionWith(ctx, n.UUID, verb, more)
+	}
+	switch {
+	case !o.Rebuild:
+		return err
+	case err != nil:
+		return written.undo(ctx, api, err)
+	default:
+		return written.undoIfFailed(ctx, api)
+	}
 }
 
 // uploads bounds the config drives that are on their way. A conductor takes no more from one caller, and each is a copy in memory.

@@ -110,7 +110,7 @@ Unconfirmed nodes are left out, because their operation may have run. A retry er
 	pace.Bind(c)
 	pace.BindConfirmActive(c)
 	expected.Bind(c)
-	c.Flags().BoolVar(&mixedModels, "allow-mixed-models", false, "the firmware suits all these nodes, although they differ; not needed if the first job had it")
+	batch.AllowMixedModels(c, &mixedModels, "the firmware suits all these nodes, although they differ; not needed if the first job had it")
 	c.Flags().BoolVar(&yes, "yes", false, "do not ask before a loss, and include machines in use that the first job did not expect")
 	c.Flags().BoolVar(&j.wait, "wait", false, jobWaitUsage)
 	return j.finish(c, func(api *client.Client, args []string) error {

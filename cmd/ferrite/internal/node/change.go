@@ -4,14 +4,10 @@
 package node
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -19,8 +15,6 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/consent"
-	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/internal/wording"
 	"ferrite/node"
 )
 
@@ -72,53 +66,6 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 	return c
 }
 
-// awaitable are the provision verbs that --wait accepts.
-var awaitable = []string{"active", "adopt", "deleted", "deploy", "inspect", "manage", "provide", "rebuild", "undeploy"}
-
-// abortVersion is the first microversion in which a deployment that waits can be aborted.
-const abortVersion = "1.110"
-
-func newProvision(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, Steps: &batch.Steps{}}
-	c := &cobra.Command{
-		Use: "provision VERB TARGETS...", Short: "Change the provision state of nodes",
-		Long: `Send a provision verb to nodes, and print the results. These verbs destroy data:
-
-  deleted (undeploy)   ends the instance, and automated cleaning erases all disks but those in skip_block_devices
-  provide              erases the same disks, if automated cleaning is on
-  active, rebuild      overwrite the root disk with the node's image
-
-Verbs: manage, provide, active (deploy), rebuild, deleted (undeploy), adopt, inspect. Ironic's other verbs, such as abort, work
-without --wait. With --wait, the steps of cleaning and deployment are shown as they run. "ferrite node deploy" installs from an
-image, and "ferrite node clean" runs steps. For rescue and service, use the "baremetal" CLI.` + consent.Help + batch.JobHelp,
-		Example: "  ferrite node provision manage 'r[01-10]n[01-20]' --wait --yes\n" +
-			"  ferrite node provision provide node1,node2 --wait",
-		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			verb, names, err := m.VerbAndNodes(c, args, nil)
-			if err != nil {
-				return err
-			}
-			want := node.VerbEnd(verb)
-			if m.Wait && !slices.Contains(awaitable, verb) {
-				return cmdutil.Usagef("--wait cannot wait for %q: wanted one of %s", verb, strings.Join(awaitable, ", "))
-			}
-			warnUntouched(c.Context(), c.ErrOrStderr(), api, verb, names)
-			m.OfferJob(api, client.JobRequest{Verb: "provision", Target: verb}, m.Awaited(string(want)))
-			m.Provision = verb
-			return m.Run(c, "provision "+verb, names, func(ctx context.Context, name string) (string, error) {
-				if err := m.Retry(ctx, false, func() error { return api.SetProvision(ctx, name, verb) }); err != nil {
-					return "", cmdutil.Explain(err, a)
-				}
-				return m.Await(ctx, string(want), func() (*client.Node, error) { return api.WaitProvision(ctx, name, want) })
-			})
-		}, client.WithLook(m.Observe), client.WithVersion(abortVersion)),
-	}
-	m.BindWait(c)
-	m.BindJob(c)
-	m.BindExpected(c)
-	return c
-}
-
 func newMaintenance(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a}
 	var reason string
@@ -154,67 +101,4 @@ func newMaintenance(a *cmdutil.API) *cobra.Command {
 	m.Bind(c)
 	m.BindJob(c)
 	return c
-}
-
-func newRelease(a *cmdutil.API) *cobra.Command {
-	var force, guard bool
-	var output string
-	c := &cobra.Command{
-		Use: "release NODE --force", Short: "End the operation that holds a node, by force", Args: oneNode,
-		Long: `End the operation that holds a stuck node, and lift the node's quarantine if it has one.
-
-The operation ends with an error, and the state of the machine is unknown: check it before the next change. The release takes
-about 11 seconds, until no earlier command can reach the BMC any more. It is recorded in the audit log.
-
-With --guard it lifts the guard that keeps the power on while the BMC may write firmware, and nothing else. Check on the BMC
-first that nothing is written: a power cut can destroy the board.
-
-Without --force the command only shows what it would end.`,
-		Example: "  ferrite node release r07n09            # what holds it?\n" +
-			"  ferrite node release r07n09 --force",
-		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			release := api.Release
-			if guard {
-				release = api.ReleaseGuard
-			} else if force {
-				fmt.Fprintf(c.ErrOrStderr(), "releasing %s: waiting until commands on their way can no longer be sent\n", ui.Plain(args[0]))
-			}
-			r, err := release(c.Context(), args[0], force)
-			if err != nil {
-				if e, ok := errors.AsType[*client.Error](err); ok && (e.Status == 400 || e.Status == 409) {
-					return errors.New(ui.Plain(e.Text))
-				}
-				return cmdutil.Explain(err, a)
-			}
-			out := c.OutOrStdout()
-			if output != "table" {
-				return ui.Print(out, r, output)
-			}
-			fmt.Fprintf(out, "released %s\n", ui.Plain(cmp.Or(r.Name, r.Node)))
-			if r.Operation != "" {
-				fmt.Fprintf(out, "  ended   the %s, at %q, of conductor %s (operation %s)\n",
-					ui.Plain(wording.Operation(cmp.Or(r.Target, r.Verb))), wording.Phase(r.Phase), ui.Plain(r.Conductor), r.Operation)
-				fmt.Fprintf(out, "  asked   by %s, request %s, %s\n", ui.Plain(cmp.Or(r.By, "nobody by name")), cmp.Or(ui.Plain(r.Request), "none"), since(r.Since))
-			}
-			if r.Quarantined != "" {
-				fmt.Fprintf(out, "  lifted  the quarantine because of: %s\n", ui.Plain(r.Quarantined))
-			}
-			if r.Guard != "" {
-				fmt.Fprintf(out, "  lifted  the guard for %s\n", ui.Plain(r.Guard))
-			}
-			fmt.Fprintf(out, "  next    check the machine, then \"ferrite node show %s\"\n", ui.Plain(cmp.Or(r.Name, r.Node)))
-			return nil
-		}),
-	}
-	c.Flags().BoolVar(&force, "force", false, "end the operation")
-	c.Flags().BoolVar(&guard, "guard", false, "lift the firmware guard instead")
-	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
-	return c
-}
-
-func since(t *time.Time) string {
-	if t == nil {
-		return "at an unknown time"
-	}
-	return "at " + t.UTC().Format(time.RFC3339)
 }

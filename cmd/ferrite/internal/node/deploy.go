@@ -29,18 +29,21 @@ and over USB, Fibre Channel and iSCSI while a local disk fits. An image without 
 the root disk, is refused.
 
 --ssh-key, --user-data, --hostname and --ip make a config drive, which also gets the node's address. User data that cloud-init
-would ignore is refused, unless it is for Ignition or Talos, or --other-reader is given. --config-drive gives the whole drive
-instead: user data alone; a JSON object of meta_data, user_data, network_data and vendor_data; or an ISO 9660 or FAT image. It
+would ignore is refused, unless it is for Ignition or Talos, or --allow other-reader is given. --config-drive gives the whole
+drive instead: user data alone; a JSON object of meta_data, user_data, network_data and vendor_data; or an ISO 9660 or FAT image. It
 may be gzipped or in base64.
 
 --bond and --vlan put the address on a bond, a VLAN, or a VLAN on a bond, for this instance. The address is that of --ip, or else
 the node's own, or else from DHCP. The bond is checked against the node's ports, port groups and inventory.
 
-The image is a name or a URL. "ferrite image add --help" describes URLs and checksums.
+The image is a name or a URL. "ferrite image create --help" describes URLs and checksums.
 
 Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
 active with this image counts as done, whatever its keys. Nodes in maintenance, and those whose deploy interface is fake or noop,
 are refused. One with deploy interface ramdisk boots its own kernel and ramdisk, not the image.
+
+With --image, --reinstall installs active nodes again, as "ferrite node rebuild" does: it overwrites their root disks and keeps
+the others.
 
 --select alone passes over nodes that are reserved by an allocation or for an instance. Name such a node to deploy it.
 
@@ -58,8 +61,13 @@ type deployCommand struct {
 	report  install.Report
 }
 
+func newDeployCommand(a *cmdutil.API, verb string) *deployCommand {
+	// Most of the time is spent waiting for machines.
+	return &deployCommand{Runner: batch.Runner{API: a, Provision: verb, Steps: &batch.Steps{}, Timeout: time.Hour, Fanout: 256}}
+}
+
 func newDeploy(a *cmdutil.API) *cobra.Command {
-	d := &deployCommand{Runner: batch.Runner{API: a, Steps: &batch.Steps{}, Timeout: time.Hour, Fanout: 256}} // most of the time is spent waiting for machines
+	d := newDeployCommand(a, "deploy")
 	c := &cobra.Command{
 		Use: "deploy TARGETS... --image IMAGE", Short: "Install nodes from an image, or by an installer", Long: deployLong + consent.Help + batch.PaceHelp + detachHelp, RunE: d.run,
 		Example: "  ferrite node deploy 'r07n[01-20]' --image debian-13 --ssh-key ~/.ssh/id_ed25519.pub --root-disk smallest --wait\n" +
@@ -68,7 +76,6 @@ func newDeploy(a *cmdutil.API) *cobra.Command {
 			"  ferrite node deploy r07n09 --image http://images.example/debian.raw --config-drive drive.json --wait\n" +
 			"  ferrite node deploy r07n09 --installer-iso http://images.example/rhel.iso --answer-file ks.cfg --wait",
 	}
-	d.Provision = "deploy"
 	d.options.Bind(c.Flags())
 	d.BindWait(c)
 	d.BindJob(c)
@@ -80,8 +87,8 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	for _, flag := range []string{"root-disk", "ip", "bond", "user-data", "answer-file"} {
-		if f := c.Flags().Lookup(flag); f.Changed && f.Value.String() == "" { // often an unset shell variable
+	for _, flag := range []string{"image", "root-disk", "ip", "bond", "user-data", "answer-file"} {
+		if f := c.Flags().Lookup(flag); f != nil && f.Changed && f.Value.String() == "" { // often an unset shell variable
 			return cmdutil.Usagef("--%s is empty: give a value, or leave it out", flag)
 		}
 	}
@@ -99,10 +106,19 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return cmdutil.Explain(err, d.API)
 	}
+	if order.ChangesNothing() {
+		return provision(c, &d.Runner, node.VerbRebuild, node.VerbRebuild, names)
+	}
+	if order.Rebuild || d.options.Reinstalls() {
+		if err := d.prepareRebuild(c, api, &order, names); err != nil {
+			return cmdutil.Explain(err, d.API)
+		}
+	}
 	named := len(args) > 0
-	names, err = d.checkReservations(c, api, names, named)
-	if err != nil {
-		return cmdutil.Explain(err, d.API)
+	if !order.Rebuild { // an instance keeps its own reservation
+		if names, err = d.checkReservations(c, api, names, named); err != nil {
+			return cmdutil.Explain(err, d.API)
+		}
 	}
 	if !c.Flags().Changed("timeout") {
 		d.Timeout = order.Wait(d.Timeout)
@@ -119,8 +135,8 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		}
 	}
 	d.Foresee(api, job, order.Request.DryRun)
-	err = d.Run(c, "deploy", names, func(ctx context.Context, name string) (end string, _ error) {
-		if !named {
+	err = d.Run(c, d.Provision, names, func(ctx context.Context, name string) (end string, _ error) {
+		if !named && !order.Rebuild {
 			if err := install.CheckUnreserved(ctx, api, name); err != nil {
 				return "", cmdutil.Explain(err, d.API)
 			}
@@ -136,6 +152,8 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		switch {
 		case started.Unchanged:
 			end = install.HasImage
+		case order.Request.DryRun && order.Rebuild:
+			end = "would be rebuilt"
 		case order.Request.DryRun:
 			end = "would be deployed"
 		default:

@@ -60,6 +60,11 @@ func (u updateFlags) risks() (all []enroll.Risk) {
 // checkUpdate makes the file of --update the command's input.
 func (e *enrollment) checkUpdate(c *cobra.Command, args []string) error {
 	u := e.update
+	for _, risk := range u.allow {
+		if !slices.Contains(enroll.Risks, enroll.Risk(risk)) {
+			return fmt.Errorf("--allow is %.40q: wanted %s", risk, prose.OneOf(enroll.Risks))
+		}
+	}
 	looksLikeFlag, hasOtherInput := strings.HasPrefix(u.file, "-") && u.file != "-", e.file+e.bmcs+e.ironic.url != "" || len(args) > 0
 	switch {
 	case !c.Flags().Changed("update"):
@@ -69,11 +74,6 @@ func (e *enrollment) checkUpdate(c *cobra.Command, args []string) error {
 		return nil
 	case u.file == "" || looksLikeFlag || hasOtherInput:
 		return errors.New("--update takes the file itself, like --update nodes.csv, and no names, --file, --bmc or --from-ironic")
-	}
-	for _, risk := range u.allow {
-		if !slices.Contains(enroll.Risks, enroll.Risk(risk)) {
-			return fmt.Errorf("--allow is %.40q: wanted %s", risk, prose.OneOf(enroll.Risks))
-		}
 	}
 	e.file = u.file
 	return nil

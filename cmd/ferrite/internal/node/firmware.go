@@ -116,8 +116,8 @@ func newFirmwareUpdate(a *cmdutil.API) *cobra.Command {
 		Use: "update TARGETS...", Short: "Flash a firmware image in waves, and stop at the first failure",
 		Long: `Flash one firmware image on Redfish nodes. Machines reboot, unless the component is the BMC of an active node. No disk is erased.
 
-Nodes must be available, manageable, or active with --confirm-active. A node that becomes active later is never updated.
-A parent needs --confirm-active too if child nodes in use would lose power.
+Nodes must be available, manageable, or active with --allow active. A node that becomes active later is never updated.
+A parent needs --allow active too if child nodes in use would lose power.
 An available node is taken out for its update, and is available again afterwards without another cleaning.
 The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more nodes and does not interrupt a flash.` + consent.Help,
 		Example: "  ferrite node firmware update r07n09 --component bmc --url http://images.example/bmc-7.10.bin\n" +
@@ -159,7 +159,7 @@ The update is a job (see "ferrite job"). Ctrl-C keeps it from starting more node
 	f.String("component", "", `bios, bmc, nic:ID or another name that "ferrite node firmware" lists`)
 	f.String("url", "", "address of the firmware image")
 	f.String("version", "", "version that the image holds: nodes that have it are skipped, and the others must report it afterwards")
-	f.BoolVar(&mixedModels, "allow-mixed-models", false, "the image suits all these nodes, although their vendors, models or boards differ")
+	batch.AllowMixedModels(c, &mixedModels, "the image suits all these nodes, although their vendors, models or boards differ")
 	f.String("checksum", "", "hexadecimal checksum of the image, which is verified before the flash")
 	f.String("source", "", "http: the BMC fetches the URL; local: it fetches a copy from the conductor; upload: the conductor sends it, as it does anyway where the BMC needs that")
 	f.StringSliceVar(&targets, "redfish-targets", nil, `Redfish paths to apply the image to, in place of the component's; "" lets the BMC choose`)

@@ -182,6 +182,6 @@ func adviseOnGaps(w io.Writer, name string, h client.Hardware) {
 		fmt.Fprintln(w, "The machine may have more firmware than is listed. A Redfish BMC can list all of it to --refresh while the machine is on.")
 	}
 	if h.InspectedAt.IsZero() {
-		fmt.Fprintf(w, "To see disks and network cards, inspect the node while it is manageable: ferrite node provision inspect %s\n", name)
+		fmt.Fprintf(w, "To see disks and network cards, inspect the node while it is manageable: ferrite node inspect %s\n", name)
 	}
 }

@@ -21,7 +21,7 @@ import (
 	"ferrite/inventory/selector"
 )
 
-// nodeFields are the columns of a list, and those of --long, by wire name.
+// nodeFields are the fields of a list for programs, and longFields those of --long, by wire name.
 var (
 	nodeFields = []string{"uuid", "name", "instance_uuid", "power_state", "provision_state", "maintenance"}
 	longFields = append(slices.Clone(nodeFields), "driver", "target_power_state", "target_provision_state", "reservation", "fault", "last_error")
@@ -60,6 +60,7 @@ type listing struct {
 	names       []string          // names or UUIDs that were asked for, in order; nil = all
 	found       map[string]bool   // by name: whether the last poll found it
 	sort        string            // field, or field:desc; "" = the server's order
+	byName      bool              // a table without --sort
 	fields      []string
 	output      string
 	long, fold  bool
@@ -76,7 +77,8 @@ func newList(a *cmdutil.API) *cobra.Command {
 	l := &listing{flags: a}
 	c := &cobra.Command{
 		Use: "list [TARGETS...]", Short: "List nodes",
-		Long: `List all nodes or the named ones. Unknown names are reported at the end, with exit code 1.
+		Long: `List all nodes or the named ones. Unknown names are reported at the end, with exit code 1. A table is sorted by name, unless
+--sort is given. --long or --fields adds UUIDs.
 
 ` + fieldsHelp() + `
 
@@ -140,6 +142,9 @@ func (l *listing) run(c *cobra.Command, args []string) (err error) {
 	if l.api, err = l.flags.Client(options...); err != nil {
 		return err
 	}
+	if l.isEveryday() {
+		l.fields = everydayFields(c.Context(), l.api)
+	}
 	if l.watch {
 		return l.follow(c)
 	}
@@ -180,6 +185,7 @@ func (l *listing) check(args []string) error {
 	if err := cmdutil.CheckWatch(l.watch, l.output, l.every); err != nil {
 		return err
 	}
+	l.byName = l.output == "table" && l.sort == "" && !l.fold
 	l.filter = map[string]string{}
 	for key, value := range map[string]string{"provision_state": l.provision, "driver": l.driver, "maintenance": l.maintenance} {
 		if value != "" {

@@ -33,7 +33,9 @@ func (l *listing) each(ctx context.Context, show []string, fn func(item) error) 
 		return fn(i)
 	}
 	key, desc := l.order()
-	if !sortsHere(key) {
+	if l.byName {
+		key = "name"
+	} else if !sortsHere(key) {
 		return l.read(ctx, show, emit)
 	}
 	var all []item

@@ -44,7 +44,7 @@ with agent.deploy_logs_collect = always. Secrets are masked.
 	f.BoolVar(&l.files, "files", false, "list the files")
 	f.StringVar(&l.file, "file", "", "print the file with this name, like journal")
 	f.StringVar(&l.save, "save", "", "write all files to this path, as a gzipped tar archive")
-	f.BoolVar(&l.force, "force", false, "let --save replace a file")
+	cmdutil.AllowOverwrite(f, &l.force, "the file of --save")
 	c.MarkFlagsMutuallyExclusive("files", "file", "save")
 	cmdutil.OutputFlag(c, &l.output, "table", "json", "yaml")
 	return c

@@ -29,10 +29,11 @@ func newShow(a *cmdutil.API) *cobra.Command {
 	var all, watch bool
 	var every time.Duration
 	c := &cobra.Command{
-		Use: "show NODE", Short: "Show all fields of a node, or of several",
+		Use: "show NODE", Short: "Show the state, health and fields of a node, or of several",
 		Annotations: map[string]string{cmdutil.CompleteAs: "TARGETS..."},
-		Long: `Show a node's fields. The table omits empty fields unless --all is given; json and yaml have all of them.
-Above the table stand the node's obstacles: all that makes it refuse requests, each with its reason and the command that ends it.
+		Long: `Show a node. First come its obstacles: all that makes it refuse requests, each with its reason and the command that ends it.
+A summary follows, with state, power, health, problems, model, serial number and addresses, and then the table of its fields.
+The table omits empty fields unless --all is given; json and yaml have all fields and nothing else.
 
 --watch keeps it up to date; without a terminal it prints the node and then each field that changes.` + severalHelp,
 		Example: "  ferrite node show r07n09\n" +

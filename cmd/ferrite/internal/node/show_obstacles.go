@@ -16,9 +16,10 @@ import (
 	"ferrite/internal/prose"
 )
 
-// page is a node as people read it: its obstacles, and then the table of its fields.
+// page is a node as people read it: its obstacles, its summary, and then the table of its fields.
 type page struct {
 	obstacles string // lines
+	summary   string // lines
 	fields    json.RawMessage
 }
 
@@ -27,23 +28,31 @@ func readPage(ctx context.Context, api *client.Client, ident string) (page, erro
 	if err != nil {
 		return page{}, err
 	}
-	return page{obstacles: obstaclesOf(ctx, api, ident), fields: raw}, nil
+	return pageOf(ctx, api, ident, raw), nil
+}
+
+func pageOf(ctx context.Context, api *client.Client, ident string, raw json.RawMessage) page {
+	return page{obstacles: obstaclesOf(ctx, api, ident), summary: summaryOf(ctx, api, raw), fields: raw}
 }
 
 func (p page) print(out io.Writer, all bool) error {
-	if _, err := io.WriteString(out, p.obstacles); err != nil {
+	if _, err := io.WriteString(out, p.obstacles+p.summary); err != nil {
 		return err
 	}
 	return printNode(out, p.fields, "table", all)
 }
 
+// isNotOffered reports whether the service lacks a route, or keeps it from this caller.
+func isNotOffered(err error) bool {
+	status := client.Status(err)
+	return status >= http.StatusBadRequest && status < http.StatusInternalServerError && status != http.StatusTooManyRequests
+}
+
 // obstaclesOf describes a node's obstacles; "" = it has none, or the service does not tell them to this caller.
 func obstaclesOf(ctx context.Context, api *client.Client, ident string) string {
 	list, err := api.Obstacles(ctx, ident)
-	status := client.Status(err)
-	notOffered := status >= http.StatusBadRequest && status < http.StatusInternalServerError && status != http.StatusTooManyRequests
 	switch {
-	case notOffered:
+	case isNotOffered(err):
 		return ""
 	case err != nil: // silence would say that there are none
 		return "The node's obstacles are not known: " + ui.OneLine(err) + "\n\n"

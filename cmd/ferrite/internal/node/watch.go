@@ -60,7 +60,7 @@ func watchNode(c *cobra.Command, a *cmdutil.API, api *client.Client, ident strin
 		}
 		whole := page{fields: raw}
 		if live || first {
-			whole.obstacles = obstaclesOf(c.Context(), api, ident)
+			whole = pageOf(c.Context(), api, ident, raw)
 		}
 		if live {
 			var b bytes.Buffer

@@ -41,7 +41,7 @@ func printList(w io.Writer, tokens []client.APIToken) {
 		return
 	}
 	table := ui.NewTable("Name", "Creator", "Role", "Project", "State", "Expires", "Last used")
-	for _, t := range tokens {
+	for _, t := range ui.ByName(tokens, func(t client.APIToken) string { return t.Name }) {
 		role := t.Role
 		if t.EffectiveRole != "" && t.EffectiveRole != t.Role {
 			role += " (now " + t.EffectiveRole + ")"

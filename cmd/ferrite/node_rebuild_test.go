@@ -1,0 +1,90 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"net/http"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/client"
+	"ferrite/conductor"
+	"ferrite/internal/slow"
+	"ferrite/node"
+)
+
+func readNode(t *testing.T, api *client.Client, name string) *client.Node {
+	t.Helper()
+	n, err := api.GetNode(t.Context(), name)
+	require.NoError(t, err)
+	return n
+}
+
+// withLostImage names an image whose server no longer has it, which only the provision request finds out.
+func withLostImage(t *testing.T, api *client.Client) {
+	lost := client.Image{Name: "lost", URL: images(t, nil) + "/lost.raw", Checksum: "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"}
+	require.NoError(t, api.AddImage(t.Context(), lost, false))
+}
+
+func TestRebuild(t *testing.T) {
+	slow.Test(t, "simulated machines boot several times")
+	api := inspectedRack(t)
+	withLostImage(t, api)
+	succeeds(t, "node deploy n1 --image a --ssh-key key.pub --wait")
+	before := readNode(t, api, "n1")
+	unchanged := func(line, want string) {
+		t.Helper()
+		assert.Regexp(t, "(?s)"+want, transcript(line), line)
+		now := readNode(t, api, "n1")
+		assert.Equal(t, before.InstanceInfo, now.InstanceInfo, line)
+		assert.Equal(t, before.ProvisionUpdatedAt, now.ProvisionUpdatedAt, line)
+	}
+	unchanged("node deploy n1 --image b", "^1\n.*next: .*ferrite node rebuild n1 --image")
+	unchanged("node rebuild n1 --image b --dry-run", "^0\n.*would be rebuilt: n1")
+	unchanged("node deploy n1 --image b --reinstall --dry-run", "^0\n.*would be rebuilt: n1")
+	unchanged("node rebuild n1 --image lost --ip 192.0.2.7/24", "^1\n.*lost.raw")
+	unchanged("node rebuild n1 --image=", "^2\n.*--image is empty")
+	unchanged("node rebuild n1 --image b --detach", "^2\n.*leave --detach out")
+	unchanged("node rebuild n1 --image b --expect-in-use 0", "^2\n.*only a job")
+	unchanged("node deploy n1 --image b --reinstall --root-disk largest", "^2\n.*leave --root-disk out")
+	unchanged("node deploy n[1-2] --image b --reinstall", `^2\n.*instance \(n1\).*free \(n2\)`)
+	unchanged("node rebuild n2 --image b", `^1\n.*it is "available"`)
+	assert.Empty(t, readNode(t, api, "n2").InstanceInfo)
+	succeeds(t, "node set n1 protected=true")
+	unchanged("node rebuild n1 --image b --dry-run", "^1\n.*protected")
+	unchanged("node rebuild n1 --image b", "^1\n.*protected")
+	succeeds(t, "node set n1 protected=false")
+
+	succeeds(t, "node rebuild n1 --hostname web --ip 192.0.2.7/24 --wait")
+	info := readNode(t, api, "n1").InstanceInfo
+	assert.Equal(t, before.InstanceInfo["image_source"], info["image_source"])
+	assert.Contains(t, info, "network_data")
+
+	succeeds(t, "node set n1 --unset instance_info.image_source --yes") // as after an installer or an adoption
+	out := succeeds(t, "node deploy n1 --image b --reinstall --wait")
+	assert.Contains(t, out, "warning: rebuild would ", "the lack of an image has hidden the loss")
+	info = readNode(t, api, "n1").InstanceInfo
+	assert.Equal(t, "b", info["image_name"])
+	assert.NotContains(t, info, "image_user")
+	assert.Contains(t, info, "configdrive")
+
+	before = readNode(t, api, "n1")
+	broken := without(t, os.Getenv("FERRITE_API"), "/v1/nodes/"+before.UUID+"/states/provision", http.StatusInternalServerError)
+	unchanged("node rebuild n1 --image a --api "+broken, "^1\n")
+}
+
+func TestARebuildThatFailsAtOnceKeepsTheImage(t *testing.T) {
+	slow.Test(t, "simulated machines boot several times")
+	api := inspectedRack(t, func(c *conductor.Config) { c.PreflightFailure = "fail" })
+	withLostImage(t, api)
+	succeeds(t, "node deploy n1 --image a --wait")
+	before := readNode(t, api, "n1")
+	assert.Regexp(t, "(?s)^1\n.*failed before it began", transcript("node rebuild n1 --image lost"))
+	now := readNode(t, api, "n1")
+	assert.Equal(t, node.DeployFailed, now.ProvisionState)
+	assert.Equal(t, before.InstanceInfo, now.InstanceInfo)
+}
