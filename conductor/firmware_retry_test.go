@@ -39,7 +39,7 @@ func TestARetryTakesAndKeepsTheConsentToMixedModels(t *testing.T) {
 		turnsOutOther.Store(true)
 		require.NoError(t, u.RefreshHardware(t.Context(), "m2"))
 		_, err = u.RetryJob(t.Context(), job.UUID, client.JobOptions{})
-		require.ErrorContains(t, err, "--allow-mixed-models")
+		require.ErrorContains(t, err, "--allow mixed-models")
 
 		allowed := client.JobOptions{AllowMixedModels: true}
 		plan, err := u.RetryPlan(t.Context(), job.UUID, allowed)

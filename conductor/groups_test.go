@@ -101,7 +101,7 @@ func TestNobodyTouchesTheNodesOfADeadGroup(t *testing.T) { // S6, S13
 		g, _ := cs[0].store.Holder("name/g")
 		h, _ := cs[0].store.Holder("name/h")
 		refusesUnserved(t, g.ID, others...)
-		if code, text := ask(t, cs[0], "PATCH", "/v1/nodes/h", `[{"op":"remove","path":"/conductor_group"}]`); code != 409 || !strings.Contains(text, "ferrite node release "+h.ID+" --force") {
+		if code, text := ask(t, cs[0], "PATCH", "/v1/nodes/h", `[{"op":"remove","path":"/conductor_group"}]`); code != 409 || !strings.Contains(text, "ferrite node release "+h.ID+" --allow unknown-state") {
 			t.Errorf("a node with an operation under way gets another group: %d %s", code, text)
 		}
 		if n := owned(others...); n != 0 {

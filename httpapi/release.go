@@ -139,8 +139,12 @@ func releaseNode(r *request) error {
 		return err
 	}
 	if !said["force"] {
-		return invalid("%sReleasing node %s by force would end %s. Nothing says what the machine does then. It was not released: set force (--force) to confirm.",
-			firmwareWarning(n), n.UUID, h)
+		risk := "unknown-state"
+		if said["guard"] {
+			risk = "power-cut"
+		}
+		return invalid("%sReleasing node %s by force would end %s. Nothing says what the machine does then. It was not released: set force (--allow %s) to confirm.",
+			firmwareWarning(n), n.UUID, h, risk)
 	}
 	r.tell("action", "release", "op", h.Operation, "verb", h.Verb, "phase", h.Phase, "target", h.Target, "owner", h.Owner, "quarantined", h.Quarantined, "guard", h.Guard)
 	if _, err := r.do(n.UUID, node.Release{Op: h.Operation, Guard: said["guard"]}); err != nil {

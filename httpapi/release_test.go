@@ -24,7 +24,7 @@ func TestRelease(t *testing.T) { // S13
 	w.want(202, "PUT", "/v1/nodes/n1/states/power", `{"target":"power on"}`)
 	for _, body := range []string{``, `{}`, `{"force":false}`} {
 		a := w.want(400, "POST", path, body)
-		if !strings.Contains(a.text, "would end operation") || !strings.Contains(a.text, "power on") || !strings.Contains(a.text, "--force") {
+		if !strings.Contains(a.text, "would end operation") || !strings.Contains(a.text, "power on") || !strings.Contains(a.text, "--allow unknown-state") {
 			t.Errorf("refused with %s: it does not say what would be dropped", a.text)
 		}
 	}

@@ -39,7 +39,7 @@ func TestRelease(t *testing.T) { // S13
 	if got := s.node("n1")["reservation"]; got == nil {
 		t.Fatal("no operation is under way")
 	}
-	if out, err := ferrite("release", "n1"); err == nil || !strings.Contains(out, "would end operation") || !strings.Contains(out, "--force") {
+	if out, err := ferrite("release", "n1"); err == nil || !strings.Contains(out, "would end operation") || !strings.Contains(out, "--allow unknown-state") {
 		t.Errorf("release without force: %v %s", err, out)
 	}
 	if got := s.node("n1")["reservation"]; got == nil {
@@ -47,7 +47,7 @@ func TestRelease(t *testing.T) { // S13
 	}
 	f.put(0, map[string]any{"latency": "0s"})
 	f.put(0, map[string]any{"dead": true})
-	out, err := ferrite("release", "n1", "--force")
+	out, err := ferrite("release", "n1", "--allow", "unknown-state")
 	if err != nil || !strings.Contains(out, "released") || !strings.Contains(out, "the power-on") {
 		t.Errorf("release by force: %v %s", err, out)
 	}

@@ -94,7 +94,7 @@ func (h *Hop) stuck(n *node.Node, m node.Msg, refusal error) error {
 	wouldBeServed := u.Want != nil && h.Place.serves(patched(u))
 	if wouldBeServed && n.Intent != nil {
 		return &node.Error{Op: m.MsgName(), Node: n.UUID, Kind: node.Locked, Text: fmt.Sprintf(
-			"Node %s is locked by host %s, which is gone, and no other conductor serves conductor_group %q with its drivers: start one, or end the operation with \"ferrite node release %s --force\".",
+			"Node %s is locked by host %s, which is gone, and no other conductor serves conductor_group %q with its drivers: start one, or end the operation with \"ferrite node release %s --allow unknown-state\".",
 			n.UUID, n.Intent.Owner.Name, n.ConductorGroup, n.UUID)}
 	}
 	return refusal

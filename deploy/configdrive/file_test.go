@@ -208,7 +208,7 @@ func TestTalosIsKnownAndButaneIsNamed(t *testing.T) {
 	require.NoError(t, err)
 	assert.Contains(t, warnings[0], "Talos")
 	_, err = CheckUserData("# Bottlerocket\n[settings]\n")
-	require.ErrorContains(t, err, "--other-reader")
+	require.ErrorContains(t, err, "--allow other-reader")
 	_, _, err = FromFile([]byte("# web\nvariant: fcos\nversion: 1.5.0\n"))
 	require.ErrorContains(t, err, "butane --strict")
 }
@@ -216,7 +216,7 @@ func TestTalosIsKnownAndButaneIsNamed(t *testing.T) {
 func TestNothingIsAMistakeForAnotherReader(t *testing.T) {
 	for _, file := range []string{"[settings]\n", "#cloud-config\n\ta: 1\n", "PK\x03\x04\x14\x00\x00\x00"} {
 		_, _, err := FromFile([]byte(file))
-		require.ErrorContains(t, err, "--other-reader")
+		require.ErrorContains(t, err, "--allow other-reader")
 		drive, warnings, err := FromFileForOtherReader([]byte(file))
 		require.NoError(t, err)
 		assert.NotEmpty(t, drive)

@@ -52,7 +52,7 @@ type unreadError struct {
 }
 
 func (e unreadError) Error() string {
-	return e.error.Error() + "; if another program reads it, use ferrite node deploy --other-reader"
+	return e.error.Error() + "; if another program reads it, use ferrite node deploy --allow other-reader"
 }
 
 // isUserData reports whether an instance knows a text as user data.

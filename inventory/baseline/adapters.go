@@ -50,7 +50,7 @@ func (image Image) CheckAdapters(machines iter.Seq[Changes], mixedModels bool) (
 	}
 	text := "One image is refused for network adapters that differ: " + difference + `. Give the entry a device, as "ferrite baseline capture" does`
 	if len(makes) <= 1 {
-		text += ", or add --allow-mixed-models (allow_mixed_models in the API) if the image suits them all"
+		text += ", or add --allow mixed-models (allow_mixed_models in the API) if the image suits them all"
 	}
 	return "", &node.Error{Op: "baseline", Kind: node.Conflict, Text: text + "."}
 }

@@ -14,7 +14,7 @@ import (
 
 // An update of a parent takes the power from its children, so those in use need the same confirmation as an active node (J6).
 
-const unconfirmedChildren = "child nodes in use would lose power; allow that with --confirm-active (confirm_active in the API)"
+const unconfirmedChildren = "child nodes in use would lose power; accept that with --allow active (confirm_active in the API)"
 
 // AdmitChildren records in the targets of a new job which children in use the user has confirmed. The error names the parents that the
 // job could not update. stopped returns the children in use that the update of a node would stop.

@@ -108,5 +108,5 @@ func (u Update) mixed(difference string) (warning string, _ error) {
 		return "One image goes to machines that differ: " + difference + ".", nil
 	}
 	return "", &node.Error{Op: "firmware", Kind: node.Conflict, Text: "One image is refused for machines that differ: " + difference +
-		". Select one model at a time, or add --allow-mixed-models (" + mixedModels + " in the API) if the image suits them all."}
+		". Select one model at a time, or add --allow mixed-models (" + mixedModels + " in the API) if the image suits them all."}
 }

@@ -94,7 +94,7 @@ func (u Update) RequestSteps(drivers node.Drivers, n *node.Node, target inventor
 	return json.Marshal(map[string]any{"target": verb, verb + "_steps": steps, "disable_ramdisk": u["disable_ramdisk"] == true})
 }
 
-const unconfirmed = "active, and an update can reboot the instance, by a power cut if it does not shut down; allow that with --confirm-active (confirm_active in the API)"
+const unconfirmed = "active, and an update can reboot the instance, by a power cut if it does not shut down; accept that with --allow active (confirm_active in the API)"
 
 // Obstacle says why no confirmation would let a job update a node now; "" = nothing is in the way.
 func Obstacle(drivers node.Drivers, n *node.Node) string {

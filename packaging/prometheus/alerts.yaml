@@ -135,7 +135,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Ferrite''s own rules failed on a node'
-          description: 'A bug: the node is out of service, all others go on. Keep the log, report it; `ferrite node release NODE --force` puts the node back.'
+          description: 'A bug: the node is out of service, all others go on. Keep the log, report it; `ferrite node release NODE --allow unknown-state` puts the node back.'
       - alert: FerriteEngineFailed
         expr: 'increase(conductor_bmc_engine_failures_total[1h]) > 0'
         for: 0m

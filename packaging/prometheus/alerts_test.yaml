@@ -240,7 +240,7 @@ tests:
           - exp_labels: {severity: critical, instance: c1}
             exp_annotations:
               summary: 'Ferrite''s own rules failed on a node'
-              description: 'A bug: the node is out of service, all others go on. Keep the log, report it; `ferrite node release NODE --force` puts the node back.'
+              description: 'A bug: the node is out of service, all others go on. Keep the log, report it; `ferrite node release NODE --allow unknown-state` puts the node back.'
       - {eval_time: 20m, alertname: FerriteEngineFailed, exp_alerts: []}
       - eval_time: 22m
         alertname: FerriteEngineFailed

@@ -51,7 +51,7 @@ func (v *Viewer) lock(n *node.Node) Obstacle {
 		o.Reason = fmt.Sprintf("The operation %q holds the node's lock on conductor %s.", n.Intent.Verb, n.Reservation())
 	}
 	if n.BMCBusy() == "" { // nobody is advised to break off a flow that writes firmware
-		o.Ends += " If it is stuck, release the node: that shows what it would end, and ends it with --force."
+		o.Ends += " If it is stuck, release the node: that shows what it would end, and ends it with --allow unknown-state."
 		o.Command = "ferrite node release " + cmp.Or(n.Name, n.UUID)
 	}
 	return o
