@@ -57,5 +57,7 @@ func reportJobs(c *cobra.Command, api *client.Client, name string, cancel bool) 
 	return nil
 }
 
-// agrees asks a question. Without a terminal, the answer is no.
-func agrees(c *cobra.Command, question string) bool { return cmdutil.Ask(c, question, "") == nil }
+// agrees asks a question. In a script, the answer is no.
+func agrees(c *cobra.Command, question string) bool {
+	return ui.Typed(c.InOrStdin(), c.ErrOrStderr()) && cmdutil.Prompt(c, question) == nil
+}
