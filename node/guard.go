@@ -70,7 +70,7 @@ func (n *Node) UnfinishedStep() string {
 
 // Warning says why a node is guarded after its flow, and how that ends.
 func (t BMCTask) Warning(n *Node) string {
-	release := fmt.Sprintf(`If you have checked on the BMC that nothing is written, run "ferrite node release %s --guard --force"`, n.UUID)
+	release := fmt.Sprintf(`If you have checked on the BMC that nothing is written, run "ferrite node release %s --guard --allow power-cut"`, n.UUID)
 	switch {
 	case t.Staged && t.AsksRestart:
 		return fmt.Sprintf(`The BMC of node %s keeps %s until it restarts. Run "ferrite node bmc-reset warm %s", or cancel it on the BMC: the guard ends with it. %s.`, n.UUID, t, n.UUID, release)

@@ -92,7 +92,7 @@ func (p *planner) unfitForInstaller(asked node.Installer) string {
 	case len(p.facts.Templates) > 0 || p.facts.TemplateInvalid != "":
 		return "instance_info.traits names deploy templates, whose steps an installation does not run. Run them in a manual cleaning, and remove the traits"
 	case rootdevice.HasSkipList(n.Properties) && !asked.RiskProtected:
-		return "it has properties." + rootdevice.SkipKey + `, which no installer reads. Spare those disks in the answer file, and use "ferrite node deploy --risk-protected-disks"`
+		return "it has properties." + rootdevice.SkipKey + `, which no installer reads. Spare those disks in the answer file, and use "ferrite node deploy --allow protected-disks"`
 	}
 	return errorText(p.drivers.CheckBootMode(n))
 }

@@ -258,8 +258,8 @@ func TestWhatKeepsAnInstallerFromANode(t *testing.T) {
 		"deploy templates": func(s *installing) {
 			s.env.Facts.Templates = []node.StepSpec{{Interface: "raid", Step: "x", Priority: 1}}
 		},
-		"no port":                func(s *installing) { s.env.Facts.Portless = true },
-		"--risk-protected-disks": protect,
+		"no port":                 func(s *installing) { s.env.Facts.Portless = true },
+		"--allow protected-disks": protect,
 	} {
 		s := newInstalling(t)
 		change(s)
