@@ -36,7 +36,8 @@ func (r *request) require(rule *policy.Rule, t policy.Target) error {
 }
 
 func denied(rule *policy.Rule, found string) error {
-	return refuse(node.Forbidden, "Access was denied to the following resource: baremetal:%s. Wanted %s; found %s.", rule.Name, rule.Needs(), found)
+	return refuse(node.Forbidden, "Access was denied to the following resource: baremetal:%s. Your role does not allow this (found: %s). "+
+		"Ask an admin for %s.", rule.Name, found, rule.Advice())
 }
 
 func targetOf(n *node.Node) policy.Target {

@@ -40,7 +40,7 @@ func TestPolicyOwnersAndLessees(t *testing.T) {
 		{"member@green", "GET nodes/validate?node=shared", "", 403, "node:validate"},
 		{"admin@green", "GET nodes/states/console/shared", "", 403, "node:get_console"},
 		{"admin@green", "GET nodes/shared/history", "", 403, ""},
-		{"admin@blue", "GET drivers", "", 403, "Wanted system reader"},
+		{"admin@blue", "GET drivers", "", 403, "Ask an admin for the role system reader"},
 
 		{"member@green", "PUT nodes/shared/states/power", on, 202, ""},
 		{"member@green", "PUT nodes/shared/states/provision", manage, 403, "found member of project green-id, the lessee"},

@@ -70,7 +70,8 @@ func toRelease(n *node.Node, guard bool) (held, error) {
 	case work == "" && warning != "":
 		return h, refuse(node.Conflict, "%sIts flow waits for the BMC and holds no lock, so nothing was released.", warning)
 	case guard:
-		return h, refuse(node.Conflict, "Node %s has no guard that has outlived its flow: there is nothing to release.", n.UUID)
+		return h, refuse(node.Conflict, "Node %s has no unfinished firmware work that keeps its power on, so there is nothing to release. "+
+			"To see which operation holds it, leave out guard (--guard).", n.UUID)
 	case work != "":
 		return h, refuse(node.Conflict, "%sNode %s has no operation under way and is not quarantined, so nothing was released.", warning, n.UUID)
 	default:

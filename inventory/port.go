@@ -139,7 +139,7 @@ func locked(n *node.Node) error {
 	if i == nil {
 		return nil
 	}
-	return no(node.Locked, "Node %s is locked by host %s, please retry after the current operation is completed. It runs %q (phase %q), since %s.",
+	return no(node.Locked, "Node %s is locked by host %s, please retry after the current operation is completed. That is %q (phase %q), which was started at %s.",
 		n.UUID, i.Owner.Name, i.Verb, i.Phase, i.Since.UTC().Format(time.RFC3339))
 }
 

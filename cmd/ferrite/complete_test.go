@@ -82,19 +82,23 @@ func TestNamesWithOtherZeros(t *testing.T) {
 	}
 }
 
-// TestWhyNodesFailed: only missing nodes are reported as missing, and the hint names a node's record if it can explain more.
+// TestWhyNodesFailed: only missing nodes are reported as missing, and a refusal does not point to a record that lacks it.
 func TestWhyNodesFailed(t *testing.T) {
 	for text, want := range map[string]struct {
 		status int
 		text   string
 	}{
 		"Node r01n01 could not be found.":                           {http.StatusNotFound, "1 of 1 nodes, since there is no r01n01: "},
-		"No valid host was found. Reason: No conductor service ...": {http.StatusNotFound, "1 of 1 nodes: \"ferrite node show r01n01\" has the details\n"},
+		"No valid host was found. Reason: No conductor service ...": {http.StatusNotFound, "1 of 1 nodes\n"},
 		"Conductor c1 waits for c2 and c3.":                         {http.StatusServiceUnavailable, "1 of 1 nodes\n"},
 	} {
-		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodGet && !strings.HasPrefix(text, "Node ") {
+				_, _ = io.WriteString(w, `{"name": "r01n01"}`)
+				return
+			}
 			w.WriteHeader(want.status)
-			_, _ = io.WriteString(w, `{"error_message": "{\"faultstring\": \"`+text+`\"}"}`)
+			_, _ = io.WriteString(w, `{"error_message": "{\"faultcode\": \"Client\", \"faultstring\": \"`+text+`\"}"}`)
 		}))
 		code, out, errOut := ferrite("node", "power", "on", "r01n01", "--api", s.URL)
 		if code != exitFailed || !strings.Contains(out, text) || !strings.Contains(errOut, "power on failed for "+want.text) {

@@ -20,7 +20,7 @@ func TestAPersonIsAskedBeforeASelectorStopsAMachineInUse(t *testing.T) {
 	succeeds(t, "node power on n[1-3] --wait")
 
 	s := typeCommand(t, "node power off --select n*")
-	assert.Regexp(t, `(?s)n1 \(in use\): loses power.*3 nodes \(1 in use\)\?`, s.question())
+	assert.Regexp(t, `(?s)n1 is in use\. It will be (switched off|restarted).*3 nodes \(1 in use\)\?`, s.question())
 	s.press("\n").end(1)
 	assert.Regexp(t, "(?s)^1\n.*expect_in_use is 0, found 1", transcript("node power off --select n* --expect-in-use 0"))
 	assert.Equal(t, "rebooted: n1\n", typeCommand(t, "node power reboot n1 --wait").end(0))
@@ -49,4 +49,11 @@ func TestUnsettingRetiredSaysThatItLiftsTheMarkOfUse(t *testing.T) { // F2
 	assert.Equal(t, "changed: n4\n", typeCommand(t, "node set --select n4 retired=false").end(0))
 	assert.Contains(t, typeCommand(t, "node set n1 retired=false").end(0), "n1"+lifts)
 	assert.Contains(t, succeeds(t, "node set --select n* retired=false"), "n[2-3]"+lifts)
+}
+
+func TestTheWarningsOfADeploymentComeBeforeItsQuestion(t *testing.T) {
+	inspectedRack(t)
+	s := typeCommand(t, "node deploy n[1-2] --image a")
+	assert.Regexp(t, `(?s)n\[1-2\]: without an SSH key.*will be overwritten`, s.question())
+	s.press("\n").end(1)
 }

@@ -119,32 +119,32 @@ func TestAPersonIsAskedBeforeALossAndAScriptIsWarned(t *testing.T) {
 
 	for _, no := range []string{"\n", "n\n", "\x03", "\x04"} {
 		s := typeCommand(t, "node provision undeploy n[1-2]")
-		assert.Regexp(t, `(?s)undeploy would destroy what runs on 2 machines in use.*n\[1-2\] \(2 nodes, in use\): each loses its instance.*\(2 in use\)\?`, s.question())
+		assert.Regexp(t, `(?s)undeploy" affects 2 machines\. 2 of them are in use.*n\[1-2\] \(2 nodes\) are in use\..*instance will be removed.*\(2 in use\)\?`, s.question())
 		assert.Contains(t, s.press(no).end(1), "nothing was changed")
 	}
 	s := typeCommand(t, "node provision undeploy n[1-2] --select extra.rol!=prod")
 	assert.Regexp(t, `extra.rol!=prod excludes no node.*\n.*extra.rol is not known: n\[1-2\]\.`, s.question())
 	s.press("\n").end(1)
 	s = typeCommand(t, "node power off n[1-9]")
-	assert.Contains(t, s.question(), "power off would stop 8 running systems")
+	assert.Contains(t, s.question(), `"power off" affects 8 machines`)
 	s.press("\n").end(1)
 	assert.Equal(t, "rebooted: n[1-5]\n", typeCommand(t, "node power reboot n[1-5] --wait").end(0))
 
 	noPlan := " --api " + without(t, address, "/v1/x/plan", http.StatusBadGateway)
 	s = typeCommand(t, "node provision undeploy n1 --wave-size 1"+noPlan)
-	assert.Regexp(t, `(?s)n1 \(in use\): loses its instance.*502`, s.question())
+	assert.Regexp(t, `(?s)n1 is in use\..*Its instance will be removed.*502`, s.question())
 	assert.Contains(t, activeNodes(), "n[1-8]")
 	assert.Contains(t, s.press("y\n").end(0), "available: n1")
 
 	code, out, log := ferrite("node", "provision", "undeploy", "--select", "n2 !m*", "--dry-run")
 	assert.Equal(t, []any{0, "would be accepted: n2\n"}, []any{code, out})
-	assert.Regexp(t, `(?s)n2 \(in use\): loses its instance.*!m\* excludes no node`, log)
+	assert.Regexp(t, `(?s)n2 is in use\..*Its instance would be removed.*!m\* excludes no node`, log)
 	jobs, err := api.ListJobs(t.Context())
 	require.NoError(t, err)
 	assert.Nil(t, jobs[1].ExpectInUse, "without a plan, no number was shown")
-	assert.Contains(t, transcript("job show "+jobs[0].UUID), "n2 (in use): loses its instance")
+	assert.Regexp(t, `n2 is in use\..*Its instance would be removed`, transcript("job show "+jobs[0].UUID))
 
-	const warned = `(?s)warning: provision undeploy would destroy what runs on 1 machine in use.*available: n`
+	const warned = `(?s)warning: n\d is in use\..*Its instance will be removed.*available: n`
 	assert.Regexp(t, warned, onTerminal(t, "sh", "-c", "ferrite node provision undeploy n2 --wait; exit").end(0))
 	assert.Regexp(t, warned, typeCommand(t, "node provision undeploy n3 --wait --yes").end(0))
 
@@ -178,7 +178,7 @@ func TestTheWordsAboutALossFitTheRequest(t *testing.T) {
 	require.Regexp(t, "^0\n", transcript("node maintenance on n1"))
 	s := typeCommand(t, "node delete n1,n3")
 	question := s.question()
-	assert.Regexp(t, `(?s)delete would forget 1 machine in use.*n1 \(in use\): loses its node.*stays as it is.*2 nodes \(1 in use\)\?`, question)
+	assert.Regexp(t, `(?s)n1 is in use\. Its node will be deleted.*stays as it is.*2 nodes \(1 in use\)\?`, question)
 	assert.NotContains(t, question, "destroy")
 	s.press("\n").end(1)
 

@@ -94,7 +94,7 @@ func TestNodeSensors(t *testing.T) {
 	if want := "Node  Sensor          Type  Value    Status\nn1    Fan [2J (0x31)  Fan   360 RPM  Lower Critical\nn2    Fan [2J (0x31)  Fan   360 RPM  Lower Critical\n"; code != 1 || out != want {
 		t.Errorf("%d %s\n%s\nwanted\n%s", code, errOut, out, want)
 	}
-	if !strings.Contains(errOut, "sensors failed for 2 of 4 nodes: n8: IPMI call failed: no answer (500); n9: Node n9 could not be found. (404)") {
+	if !strings.Contains(errOut, "sensors failed for 2 of 4 nodes: n8: IPMI call failed: no answer (500); n9: Node n9 could not be found.") {
 		t.Errorf("failures are told as %s", errOut)
 	}
 	code, out, _ = ferrite("node", "sensors", "n[1-2]", "--type", "power", "-o", "json")

@@ -61,6 +61,22 @@ func (r *Rule) Needs() string {
 	return strings.Join(ways, ", or ")
 }
 
+// Advice names the roles that a refused person can ask for. Unlike Needs, it leaves out the role of services.
+func (r *Rule) Advice() string {
+	if r.System == None {
+		return r.Needs()
+	}
+	text := "the role " + Principal{Role: r.System, System: true}.String()
+	switch {
+	case r.Owner != None && r.Owner == r.Lessee:
+		return text + ", or " + r.Owner.String() + " in the project that is the owner or lessee"
+	case r.Owner != None:
+		return text + ", or " + r.Owner.String() + " in the project that is the owner"
+	default:
+		return text
+	}
+}
+
 // Position describes p's roles and how its project relates to t.
 func (p Principal) Position(t Target) string {
 	switch {

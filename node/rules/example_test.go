@@ -49,7 +49,7 @@ func ExampleStep() {
 	// Output:
 	// web1 is "power off", wanted "power on", reserved by conductor-1
 	// effect: drive power, "power on"
-	// meanwhile: Node web1 is locked by host conductor-1, please retry after the current operation is completed. It runs "set power" (phase "on") for the conductor or an anonymous client, since 2026-01-01T12:00:00Z.
+	// meanwhile: Node web1 is locked by host conductor-1, please retry after the current operation is completed. That is "set power" (phase "on"), which was started at 2026-01-01T12:00:00Z.
 	// web1 is "power on", reserved by ""
 	// tell: node.power_set.end
 }

@@ -97,7 +97,7 @@ func (s *step) ownWords(kind gate.Kind) string {
 	case kind == gate.Protected:
 		return protectedText(n, s.msg)
 	case kind == gate.Retired:
-		return fmt.Sprintf("Node %s is retired: wanted a node in service; unset retired first.", n.UUID)
+		return fmt.Sprintf("Node %s is retired, so it is not put back into service. Unset retired first.", n.UUID)
 	case kind == gate.NoPowerOff && switches:
 		return fmt.Sprintf("Node %s has disable_power_off set: wanted %q, which would switch it off. Unset disable_power_off first, or reboot it.", n.UUID, power.Target)
 	case kind == gate.Enrolled:
@@ -105,7 +105,7 @@ func (s *step) ownWords(kind gate.Kind) string {
 	case kind == gate.Suspect:
 		return fmt.Sprintf("The machine of node %s may be in use, although its record does not say so. Check the machine, and unset maintenance if this request is still right.", n.UUID)
 	case kind == gate.Doubt:
-		return fmt.Sprintf("Node %s is not erased, deployed or reset now, because %s. %s.", n.UUID, doubtCause, doubtAdvice)
+		return fmt.Sprintf("Node %s was left alone: its machine could be in use without Ferrite knowing, because %s. %s.", n.UUID, doubtCause, doubtAdvice)
 	case kind == gate.Unread:
 		return fmt.Sprintf("Node %s has not been read since %s, so its machine may be in use. "+
 			"Try again after the next power sync. If the power sync is off, request 'power on' first, which reads the machine.", n.UUID, unreadSince(n))

@@ -21,7 +21,7 @@ func (s *step) onRelease(m node.Release) (node.Decision, error) {
 	case m.Guard && (i != nil || n.Quarantined != ""):
 		return node.Decision{}, node.Refuse("Release", n, node.Conflict, "node %s has an operation under way or is quarantined: wait, or release that first", n.UUID)
 	case m.Guard && n.Guarded() == "":
-		return node.Decision{}, node.Refuse("Release", n, node.Conflict, "node %s has no guard that has outlived its flow: nothing to release", n.UUID)
+		return node.Decision{}, node.Refuse("Release", n, node.Conflict, "node %s has no unfinished firmware work that keeps its power on, so there is nothing to release", n.UUID)
 	case m.Guard:
 		s.releaseGuard()
 		return s.commit()

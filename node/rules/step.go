@@ -243,9 +243,13 @@ func (s *step) locked(op string) error {
 	if i == nil {
 		return nil
 	}
+	started := i.Since.UTC().Format(time.RFC3339)
+	if i.By != "" {
+		started += " by " + i.By
+	}
 	return &node.Error{Op: op, Node: s.old.UUID, Kind: node.Locked, Text: fmt.Sprintf(
-		"Node %s is locked by host %s, please retry after the current operation is completed. It runs %q (phase %q) for %s, since %s.",
-		s.old.UUID, i.Owner.Name, i.Verb, i.Phase, by(i.By), i.Since.UTC().Format(time.RFC3339))}
+		"Node %s is locked by host %s, please retry after the current operation is completed. That is %q (phase %q), which was started at %s.",
+		s.old.UUID, i.Owner.Name, i.Verb, i.Phase, started)}
 }
 
 func by(user string) string {

@@ -189,7 +189,7 @@ var house = map[string]place{
 	"cmd/ferrite/internal/ui":       {5, nil, "output and progress know nothing of the API"},
 	"cmd/ferrite/internal/cmdutil":  {5, []string{"client", "cmd/ferrite/internal/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},
 	"cmd/ferrite/internal/consent":  {5, []string{"client", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "node/gate"}, "shows what a command would destroy, and asks"},
-	"cmd/ferrite/internal/batch":    {5, []string{"client", "inventory/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/ui", "node", "inventory/selector"}, "one request to many nodes"},
+	"cmd/ferrite/internal/batch":    {5, []string{"client", "inventory/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/ui", "node", "node/gate", "inventory/selector"}, "one request to many nodes"},
 	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "inventory", "node"}, "the deployment of an image, for node deploy and the demo"},
 	"cmd/ferrite/internal/settings": {5, []string{"internal/sso", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/datadir", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 

@@ -226,7 +226,7 @@ func TestUndeployShowsTheLossesAndNeedsTyping(t *testing.T) {
 	p.sees("#provision", "^active$")
 	p.press("v")
 	p.click("Undeploy")
-	p.sees(".losses", `r1n1 \(in use\): loses its instance`)
+	p.sees(".losses", `r1n1 \(in use\): .*The instance will be removed`)
 	p.sees(".losses", `erased\s+/dev/sda · Simulated disk · 10.* · sata · SIM000000`)
 	for typed, valid := range map[string]bool{"r1n2": false, "r1n1": true} {
 		p.fill("[name=typed_name]", typed)

@@ -4,6 +4,7 @@
 package engine
 
 import (
+	"fmt"
 	"net/netip"
 
 	"ferrite/bmc/ipmi/rmcp"
@@ -59,7 +60,10 @@ func (sh *shard) probeTimer(r *record) {
 		return
 	}
 	sh.endProbe(r)
-	err := sh.unanswered(r, "questions outside of a session")
+	err := sh.unanswered(r, "a ping")
+	if r.fails > 0 { // otherwise it has sent invalid packets, so it is there
+		err = fmt.Errorf("the BMC does not answer: check its address, power and network (%w)", err)
+	}
 	sh.fail(r, err)
 	sh.failPolls(r, err)
 }

@@ -4,6 +4,7 @@
 package engine
 
 import (
+	"strings"
 	"testing"
 	"time"
 	"unique"
@@ -40,6 +41,9 @@ func TestSilentBMCsAreProbed(t *testing.T) {
 	b.wire.sent = nil
 	if s := p.silence(); s.n != 1 || s.err == nil || b.probes() != probeTries || len(b.wire.sent) != probeTries {
 		t.Fatalf("%d packets, %d of them probes, the poll got %+v: wanted %d probes and one failure", len(b.wire.sent), b.probes(), s, probeTries)
+	}
+	if s := p.silence(); s.err == nil || !strings.Contains(s.err.Error(), "the BMC does not answer: check") {
+		t.Errorf("the failure is %v: wanted it to say that the BMC does not answer", s.err)
 	}
 	b.wire.sent = nil
 	s := p.poll()

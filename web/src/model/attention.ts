@@ -51,10 +51,16 @@ export const brief = (row: Row, message: string) =>
       .replace(/During sync_power_state, .{1,300}? Error: /g, ""),
   );
 
+const isSilent = (row: Row, problem: string) => row.fault === "power failure" && problem.includes("no answer");
+
+/** Puts the cause before the power sync's long account of a silent BMC. */
+export const causeFirst = (row: Row, problem: string) =>
+  isSilent(row, problem) ? `The BMC does not answer. Details: ${problem}` : problem;
+
 /** Reduces a problem to the words that other nodes with the same cause share. */
 function gist(row: Row, problem: string): string {
   // The rest of the message depends on what the BMC was being asked when it fell silent.
-  if (row.fault === "power failure" && problem.includes("no answer")) return "no answer";
+  if (isSilent(row, problem)) return "no answer";
   if (problem === alarmOf(row)) return problem;
   const words = brief(row, problem).split(/[^\w-]+/);
   return words.filter((word) => word !== row.name && !/\d/.test(word)).join(" ");

@@ -13,14 +13,14 @@ const and = (parts: string[]) => [parts.slice(0, -1).join(", "), ...parts.slice(
 const countNodes = (plan: Plan, counts: (group: PlanGroup) => boolean) =>
   plan.groups.filter(counts).reduce((sum, group) => sum + group.count, 0);
 
-/** Says what each node of a group loses, or returns "". */
+/** Says in whole sentences what happens to each machine of a group, or returns "". */
 export function lossesOf(group: PlanGroup): string {
-  const losses = [];
-  if (group.lost) losses.push(group.destroys_data ? "its instance" : "its node");
-  if (changesDisks(group) || (group.destroys_data && !group.lost)) losses.push("data on disks");
-  if (group.stops_system) losses.push("power while it runs");
-  if (group.firmware.length) losses.push(`its present firmware (${group.firmware.join(", ")})`);
-  return and(losses);
+  const sentences = [];
+  if (group.stops_system) sentences.push("The running system will be stopped.");
+  if (changesDisks(group) || (group.destroys_data && !group.lost)) sentences.push("Disks will be erased or overwritten.");
+  if (group.firmware.length) sentences.push(`The firmware (${group.firmware.join(", ")}) will be replaced.`);
+  if (group.lost) sentences.push(group.destroys_data ? "The instance will be removed." : "The node will be deleted.");
+  return sentences.join(" ");
 }
 
 /** Orders groups: harmed machines in use, then those that lose unknown disks, then by the number of disks that they lose. */

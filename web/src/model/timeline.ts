@@ -54,7 +54,9 @@ export function segments(events: TimelineEvent[], kind: string, current: string,
 
 /** Describes an event in one line. */
 export function describeEvent(event: TimelineEvent): string {
-  const transition = [event.from, event.to].filter(Boolean).join(" → ");
+  // An empty power state means that the BMC gave none. Left out, the old state would read as the new one.
+  const states = [event.from, event.to].map((state) => state || (event.kind === "power" ? "unknown" : ""));
+  const transition = event.from || event.to ? states.filter(Boolean).join(" → ") : "";
   return [transition, event.message ?? event.text].filter(Boolean).join(": ");
 }
 

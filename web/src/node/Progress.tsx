@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { adviceFor } from "../model/advice";
-import { failureOf, withoutContext } from "../model/attention";
+import { causeFirst, failureOf, withoutContext } from "../model/attention";
 import type { Row } from "../model/row";
 import { stepsReached, type TimelineEvent } from "../model/timeline";
 import { hrefWith } from "../state/route";
@@ -22,7 +22,7 @@ export function Progress({ row, events }: { row: Row; events: TimelineEvent[] })
     <section class="progress" aria-label="Steps and problems" tabIndex={0}>
       {problem && (
         <div class="error">
-          <Message text={steps.length ? withoutContext(row, problem) : problem} />
+          <Message text={causeFirst(row, steps.length ? withoutContext(row, problem) : problem)} />
         </div>
       )}
       {problem && adviceFor(row) && <p>{adviceFor(row)}</p>}

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { segments, stepsReached, type TimelineEvent } from "../../src/model/timeline";
+import { describeEvent, segments, stepsReached, type TimelineEvent } from "../../src/model/timeline";
 import { equal, test } from "./harness";
 
 const event = (ms: number, kind: string, rest: Partial<TimelineEvent> = {}) => ({
@@ -33,4 +33,10 @@ test("steps are those of the latest operation, also after an abort", () => {
   const request = (target: string) => event(0, "request", { text: `provision target=${target}` });
   const events = [step("erasing"), request("active"), step("booting"), step("writing"), step("writing"), request("abort")];
   equal(stepsReached(events), ["booting", "writing"]);
+});
+
+test("a BMC that falls silent does not read as a power-off", () => {
+  equal(describeEvent(event(0, "power", { from: "power off" })), "power off → unknown");
+  equal(describeEvent(event(0, "power", { to: "power on" })), "unknown → power on");
+  equal(describeEvent(event(0, "provision", { to: "enroll" })), "enroll");
 });

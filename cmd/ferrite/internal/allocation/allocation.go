@@ -88,7 +88,7 @@ func allocate(ctx context.Context, api *client.Client, want client.Allocation) (
 		}
 	}
 	if made.State != "active" {
-		return shown{}, errors.Join(fmt.Errorf("no node was reserved for %s: %s", want.Name, ui.Plain(made.LastError)), api.DeleteAllocation(ctx, made.UUID))
+		return shown{}, errors.Join(fmt.Errorf("no node was reserved for %s: %s", want.Name, ui.Plain(whyNone(ctx, api, want, made))), api.DeleteAllocation(ctx, made.UUID))
 	}
 	result := shown{made, made.NodeUUID}
 	if n, err := api.GetNode(ctx, made.NodeUUID); err == nil { // the UUID will do

@@ -34,7 +34,12 @@ func TestTheNextCommandFollowsFromTheState(t *testing.T) {
 		{"undeploy", client.Node{ProvisionState: node.ErrorState}, nextTearDown},
 		{"clean", client.Node{ProvisionState: node.CleanFailed}, nextManage},
 		{"clean", client.Node{ProvisionState: node.Available}, nextManage},
-		{"provide", client.Node{ProvisionState: node.Available}, ""},
+		{"provide", client.Node{ProvisionState: node.Available}, nextDone},
+		{"manage", client.Node{ProvisionState: node.Active}, nextInUse},
+		{"rebuild", client.Node{ProvisionState: node.Available}, nextDeploy},
+		{"undeploy", client.Node{ProvisionState: node.Available}, nextNotInUse},
+		{"abort", client.Node{ProvisionState: node.Available}, nextNoWork},
+		{"abort", client.Node{ProvisionState: node.Deploying}, ""},
 		{"manage", client.Node{ProvisionState: node.Enroll, LastError: "no answer"}, nextLogin},
 	} {
 		assert.Equal(t, row.want, nextStep(row.verb, &row.node), "%s in %s", row.verb, row.node.ProvisionState)

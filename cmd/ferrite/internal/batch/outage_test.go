@@ -33,7 +33,7 @@ func TestALastingOutageEndsTheCommand(t *testing.T) {
 }
 
 func TestAnExplainedLossOfTheLeaderIsRetried(t *testing.T) {
-	err := cmdutil.Explain(&client.Error{Status: 503, Text: `no leader of the log; the header "Ferrite-Stale: 1" brings an answer`}, &cmdutil.API{})
+	err := cmdutil.Explain(&client.Error{Method: "GET", Status: 503, Unchanged: true, Text: "There is no leader."}, &cmdutil.API{})
 	assert.Equal(t, node.NotDone, outcomeOf(err))
 }
 

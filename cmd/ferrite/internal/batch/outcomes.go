@@ -18,7 +18,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
-	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 	"ferrite/node"
@@ -29,17 +28,15 @@ const neverAsked = "interrupted before the request was sent"
 
 // outcomes collects how the nodes of one command ended.
 type outcomes struct {
-	mu       sync.Mutex          // guards the fields below
-	ends     map[string][]string // nodes by their outcome, with names taken out of error texts
-	whole    map[string]string   // the full text of such an outcome
-	failed   int
-	missing  []string // failed because there is no such node
-	recorded []string // failed in a way that the node's record may explain
-	again    []string // failed although they exist
+	mu     sync.Mutex          // guards the fields below
+	ends   map[string][]string // nodes by their outcome, with names taken out of error texts
+	whole  map[string]string   // the full text of such an outcome
+	errs   map[string]error    // by node; a skipped one has none
+	failed int
 }
 
 func newOutcomes() *outcomes {
-	return &outcomes{ends: map[string][]string{}, whole: map[string]string{}}
+	return &outcomes{ends: map[string][]string{}, whole: map[string]string{}, errs: map[string]error{}}
 }
 
 // add records the outcome or the error of a node and returns how the summary words it.
@@ -48,14 +45,7 @@ func (o *outcomes) add(name, end string, err error) string {
 	defer o.mu.Unlock()
 	if err != nil {
 		o.failed++
-		if cmdutil.IsMissingNode(err) {
-			o.missing = append(o.missing, name)
-		} else {
-			o.again = append(o.again, name)
-			if isRecorded(err) {
-				o.recorded = append(o.recorded, name)
-			}
-		}
+		o.errs[name] = err
 		end = failure + nodeReason(err, name)
 		o.whole[end] = failure + wholeReason(err, name)
 	}
@@ -131,32 +121,35 @@ func (m *Runner) report(c *cobra.Command, what string, names []string, o *outcom
 		groupAlike(o.ends)
 	}
 	restoreSingleReasons(o.ends, o.whole)
+	failed := m.examine(c.Context(), o.errs)
+	if m.Output == "table" {
+		o.ends = failed.reword(o.ends)
+	}
 	if err := m.print(c, names, o.ends); err != nil {
 		return err
 	}
-	m.printNextSteps(c.Context(), c.ErrOrStderr(), o.again)
+	m.printNextSteps(c.Context(), c.ErrOrStderr(), failed)
+	missing := failed.names(func(f failedNode) bool { return f.missing })
 	switch {
 	case o.failed == 0:
 		return nil
 	case m.job.dryRun && !m.job.never:
 		return fmt.Errorf("%s would fail for %d of %d nodes; nothing was changed", what, o.failed, len(names))
-	case o.failed == len(o.missing):
-		slices.Sort(o.missing)
+	case o.failed == len(missing):
 		api, _ := m.API.Client() // without a client the hint is a general one
-		return NoSuchNodes(c.Context(), api, what, o.missing, len(names))
+		return NoSuchNodes(c.Context(), api, what, missing, len(names))
 	}
 	text := fmt.Sprintf("%s failed for %d of %d nodes", what, o.failed, len(names))
-	if len(o.recorded) > 0 {
-		text += fmt.Sprintf(": \"ferrite node show %s\" has the details", slices.Min(o.recorded))
+	if recorded := failed.names(failedNode.isRecorded); len(recorded) > 0 {
+		text += fmt.Sprintf(": \"ferrite node show %s\" has the details", recorded[0])
 	}
-	return errors.New(text + advice(m.Hint, o.again))
+	return errors.New(text + advice(m.Hint, failed.names(func(f failedNode) bool { return !f.missing })))
 }
 
 func advice(hint func([]string) string, failed []string) string {
 	if hint == nil || len(failed) == 0 {
 		return ""
 	}
-	slices.Sort(failed)
 	if next := hint(failed); next != "" {
 		return "; " + next
 	}

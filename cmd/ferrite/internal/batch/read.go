@@ -121,6 +121,7 @@ func (m *Runner) gather(c *cobra.Command, what string, names []string, read func
 	if len(names) == 1 {
 		return fmt.Errorf("%s of %s: %w", what, ui.Plain(names[0]), errs[0])
 	}
+	results.ends = m.examine(c.Context(), results.errs).reword(results.ends)
 	told := make([]string, 0, len(results.ends))
 	for reason, who := range results.ends {
 		told = append(told, fmt.Sprintf("%s: %s", hostrange.Fold(who), strings.TrimPrefix(reason, failure)))

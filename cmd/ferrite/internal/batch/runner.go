@@ -9,8 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -165,11 +163,6 @@ func (m *Runner) directly(ctx context.Context, names []string, results *outcomes
 			return
 		}
 	}
-}
-
-// isRecorded reports whether the node's record may explain an error. It cannot if the conductor was unable to act or unreachable.
-func isRecorded(err error) bool {
-	return client.Status(err) < http.StatusInternalServerError && !errors.As(err, new(*url.Error)) && !errors.As(err, new(notSentError))
 }
 
 // failure is the prefix of a failed node's outcome.

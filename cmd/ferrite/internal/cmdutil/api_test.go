@@ -26,7 +26,7 @@ func TestExplainNamesRefusedAddressesOnce(t *testing.T) {
 }
 
 func TestExplainNamesACommandWithoutALeader(t *testing.T) {
-	err := Explain(&client.Error{Status: 503, Text: `no leader of the log; the header "Ferrite-Stale: 1" brings an answer`}, &API{})
+	err := Explain(&client.Error{Method: "GET", Status: 503, Unchanged: true, Text: "There is no leader."}, &API{})
 	require.ErrorContains(t, err, "ferrite cluster members")
 	assert.Equal(t, 503, client.Status(err))
 }

@@ -9,8 +9,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"syscall"
@@ -45,28 +45,55 @@ func UsageList(err error) error { return ListError{err} }
 // Explain adds what to do next to an error of the API.
 func Explain(err error, a *API) error {
 	switch status := client.Status(err); {
-	case err == nil:
-		return nil
+	case err == nil, errors.As(err, new(elsewhere)):
+		return err
 	case status == 401:
 		return explainRefusedLogin(err, a)
-	case IsMissingNode(err):
-		return Reword(err, strings.TrimSuffix(apiText(err), ".")+`: "ferrite node list" lists the nodes`)
 	case status == 409:
 		return Reword(err, apiText(err))
 	case errors.As(err, new(x509.UnknownAuthorityError)):
 		return fmt.Errorf("%w: name the authority's PEM file with --ca-file or FERRITE_API_CA", err)
-	case status == 400 && strings.Contains(err.Error(), "speaks https"):
+	case isRefusedBelowAPI(err) && strings.HasPrefix(a.URL, "http://"): // as by a port that speaks https
 		return fmt.Errorf("%w Set --api or FERRITE_API, or load the admin.env that \"ferrite cluster init\" wrote", err)
 	case errors.Is(err, io.EOF) && strings.HasPrefix(a.URL, "http://"): // a proxy that speaks https may just hang up
 		return fmt.Errorf("%w: does the API speak https there? --api and FERRITE_API say where it is, now %s", err, WithoutPassword(a.URL))
-	case status == 503 && strings.Contains(err.Error(), "no leader") && strings.Contains(err.Error(), HeaderStale):
-		return Reword(err, `the answer cannot be confirmed now, because no leader is heard: try again in a few seconds; "ferrite cluster members" shows which conductors are missing`)
-	case status == 0 && strings.Count(err.Error(), "refused") > 1 && allRefused(err):
+	case isUnconfirmedRead(err):
+		return Reword(err, apiText(err)+` "ferrite cluster members" shows which conductors are missing`)
+	case strings.Contains(a.URL, ",") && allRefused(err):
 		return Reword(err, "connection refused at "+WithoutPassword(a.URL)+": is a conductor running there? --api and FERRITE_API say where it is")
-	case status == 0 && !errors.Is(err, os.ErrDeadlineExceeded) && strings.Contains(err.Error(), "connect"):
+	case isUnreachable(err):
 		return fmt.Errorf("%w: is a conductor running there? --api and FERRITE_API say where it is, now %s", err, WithoutPassword(a.URL))
 	}
 	return err
+}
+
+// elsewhere is the error of another server than the API.
+type elsewhere struct{ error }
+
+func (e elsewhere) Unwrap() error { return e.error }
+
+// Elsewhere marks the error of another server, so that it gets no advice about the API.
+func Elsewhere(err error) error { return elsewhere{err} }
+
+// isRefusedBelowAPI reports a 400 without a request ID, which the API gives to each request that it has read.
+func isRefusedBelowAPI(err error) bool {
+	e, ok := errors.AsType[*client.Error](err)
+	return ok && e.Status == http.StatusBadRequest && e.RequestID == ""
+}
+
+// isUnconfirmedRead reports a read that has failed for want of another conductor: the log's leader, or the node's owner.
+func isUnconfirmedRead(err error) bool {
+	e, ok := errors.AsType[*client.Error](err)
+	return ok && e.Unchanged && e.Method == http.MethodGet
+}
+
+// isUnreachable reports whether a connection could not be made, or was reset.
+func isUnreachable(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	if !ok || op.Timeout() {
+		return false
+	}
+	return op.Op == "dial" || op.Op == "proxyconnect" || errors.Is(err, syscall.ECONNRESET)
 }
 
 // apiText is an error's text without the method, path and status of the request, which only repeat what the API says.
@@ -124,15 +151,10 @@ func allRefused(err error) bool {
 	return errors.Is(err, syscall.ECONNREFUSED)
 }
 
-// IsMissing reports whether an error says that there is no such record. That no conductor serves a node is a 404, too.
+// IsMissing reports whether the read of a record says that there is none. For other requests a 404 may mean something else, such as
+// that no conductor serves the node.
 func IsMissing(err error) bool {
-	return client.Status(err) == http.StatusNotFound && strings.Contains(err.Error(), "could not be found")
-}
-
-// IsMissingNode is IsMissing for a request that names other things too, such as a runbook.
-func IsMissingNode(err error) bool {
-	answer, ok := errors.AsType[*client.Error](err)
-	return ok && IsMissing(err) && strings.HasPrefix(answer.Text, "Node ")
+	return client.Status(err) == http.StatusNotFound && !IsUnknownRoute(err)
 }
 
 // Fault returns the faultstring in the body of an error response, and the error_message that holds it. Either may be empty.

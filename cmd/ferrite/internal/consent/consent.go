@@ -19,6 +19,7 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
+	"ferrite/node"
 )
 
 // Handful is how many running machines a power command may stop without a question, unless a selector finds one in use.
@@ -77,7 +78,7 @@ func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 		case agreed != nil:
 			fmt.Fprintln(log, "\nThe nodes have changed meanwhile, and more would be lost. Nothing has been sent yet.")
 		}
-		fmt.Fprint(log, describe(o.What, plan, brief))
+		fmt.Fprint(log, o.describe(plan, brief))
 		if err := cmdutil.Prompt(c, question(o.What, len(o.Names), plan)); err != nil {
 			return Given{}, err
 		}
@@ -90,7 +91,7 @@ func (o Order) Show(c *cobra.Command) {
 	plan, err := o.plan(c.Context())
 	switch {
 	case err == nil && isHarmful(plan) && plan.Refusal == "":
-		fmt.Fprint(c.ErrOrStderr(), describe(o.What, plan, full))
+		fmt.Fprint(c.ErrOrStderr(), o.describe(plan, full))
 	case err == nil:
 		fmt.Fprint(c.ErrOrStderr(), notes(plan))
 	case o.worstCase() != harmless && client.Status(err) != http.StatusBadRequest: // the dry run reports a bad request
@@ -130,9 +131,14 @@ func whyNoPlan(err error) string {
 	return strings.TrimSuffix(ui.OneLine(err), ".") + "."
 }
 
+func (o Order) describe(plan *client.Plan, d detail) string {
+	d.restarts = o.Verb == "power" && node.PowerState(o.Target).IsReboot()
+	return describe(o.What, plan, d)
+}
+
 func (o Order) warn(c *cobra.Command, plan *client.Plan) {
 	if o.needsConsent(plan) {
-		fmt.Fprint(c.ErrOrStderr(), "warning: ", describe(o.What, plan, brief))
+		fmt.Fprint(c.ErrOrStderr(), "warning: ", o.describe(plan, brief))
 	} else {
 		fmt.Fprint(c.ErrOrStderr(), notes(plan))
 	}
@@ -155,9 +161,11 @@ func isHarmful(plan *client.Plan) bool { return slices.ContainsFunc(plan.Groups,
 
 func harms(g client.PlanGroup) bool { return len(losses(g)) > 0 }
 
+func harmsUse(g client.PlanGroup) bool { return g.InUse && harms(g) }
+
 func question(what string, nodes int, plan *client.Plan) string {
 	inUse := ""
-	if n := countNodes(plan.Groups, func(g client.PlanGroup) bool { return g.InUse && harms(g) }); n > 0 {
+	if n := countNodes(plan.Groups, harmsUse); n > 0 {
 		inUse = fmt.Sprintf(" (%d in use)", n)
 	}
 	return fmt.Sprintf("Go on with %s of %s%s?", ui.Plain(what), prose.Count(nodes, "node"), inUse)

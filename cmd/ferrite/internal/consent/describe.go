@@ -22,17 +22,20 @@ type detail struct {
 	members int  // nodes whose serial numbers are listed
 	names   int  // bytes of a host range
 	refused bool // name the nodes that would refuse
+
+	will     string // "will", or "would" in a dry run
+	restarts bool   // a machine that is stopped starts again
 }
 
 var (
-	brief = detail{groups: 6, members: 10, names: 300, refused: true} // above a question
-	full  = detail{groups: math.MaxInt, members: 100, names: 2000}    // the conductor bounds the groups; a dry run reports refusals itself
+	brief = detail{groups: 6, members: 10, names: 300, refused: true, will: "will"} // above a question
+	full  = detail{groups: math.MaxInt, members: 100, names: 2000, will: "would"}   // the conductor bounds the groups; a dry run reports refusals itself
 )
 
 // describe returns the losses of a plan: a summary, the groups of nodes, and the warnings.
 func describe(what string, plan *client.Plan, d detail) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s would %s:\n", ui.Plain(what), summary(plan.Groups))
+	b.WriteString(summary(what, plan.Groups))
 	harmed := slices.DeleteFunc(slices.Clone(plan.Groups), func(g client.PlanGroup) bool { return !harms(g) })
 	slices.SortStableFunc(harmed, heaviestFirst)
 	shown := harmed[:min(len(harmed), d.groups)]
@@ -45,13 +48,13 @@ func describe(what string, plan *client.Plan, d detail) string {
 	}
 	d.writeRest(&b, harmed[len(shown):])
 	if g := merge(plan.Groups, func(g client.PlanGroup) bool { return g.Refusal == "" && !g.Unchanged && !harms(g) }); g.Count > 0 {
-		fmt.Fprintf(&b, "  %s: nothing is lost\n", d.nodes(g))
+		fmt.Fprintf(&b, "Nothing is lost on %s.\n", d.nodes(g))
 	}
 	if g := merge(plan.Groups, func(g client.PlanGroup) bool { return g.Unchanged }); g.Count > 0 {
-		fmt.Fprintf(&b, "  %s: already up to date\n", d.nodes(g))
+		fmt.Fprintf(&b, "The firmware of %s is already up to date.\n", d.nodes(g))
 	}
 	if g := merge(plan.Groups, func(g client.PlanGroup) bool { return g.Refusal != "" }); g.Count > 0 && d.refused {
-		fmt.Fprintf(&b, "  %s: would refuse the request now\n", d.nodes(g))
+		fmt.Fprintf(&b, "%s would refuse the request now.\n", d.nodes(g))
 	}
 	return b.String() + notes(plan)
 }
@@ -67,19 +70,21 @@ func notes(plan *client.Plan) string {
 	return b.String()
 }
 
-func summary(groups []client.PlanGroup) string {
-	var parts []string
-	add := func(format, noun string, counts func(client.PlanGroup) bool) {
-		if n := countNodes(groups, counts); n > 0 {
-			parts = append(parts, fmt.Sprintf(format, prose.Count(n, noun)))
-		}
+// summary counts the machines that lose something. A single one needs no summary.
+func summary(what string, groups []client.PlanGroup) string {
+	harmed := countNodes(groups, harms)
+	if harmed < 2 {
+		return ""
 	}
-	add("destroy what runs on %s in use", "machine", endsInstance)
-	add("forget %s in use", "machine", isForgotten)
-	add("erase or overwrite disks of %s", "machine", changesDisks)
-	add("flash firmware on %s", "machine", func(g client.PlanGroup) bool { return len(g.Firmware) > 0 })
-	add("stop %s", "running system", func(g client.PlanGroup) bool { return g.StopsSystem })
-	return cmp.Or(prose.And(parts), "destroy data")
+	text := fmt.Sprintf("%q affects %d machines.", ui.Plain(what), harmed)
+	switch inUse := countNodes(groups, harmsUse); inUse {
+	case 0:
+	case 1:
+		text += " One of them is in use."
+	default:
+		text += fmt.Sprintf(" %d of them are in use.", inUse)
+	}
+	return text + "\n"
 }
 
 func endsInstance(g client.PlanGroup) bool { return g.Lost && !isForgotten(g) }
@@ -107,70 +112,43 @@ func heaviestFirst(a, b client.PlanGroup) int {
 	return slices.Compare(weight(b), weight(a))
 }
 
-// losses lists what each node of a group loses.
-func losses(g client.PlanGroup) []string { return lossesWith(g, "disks") }
-
-// lossesWith is losses with other words for the disks.
-func lossesWith(g client.PlanGroup, disks string) (all []string) {
+// losses names what each node of a group loses, so that plans can be compared.
+func losses(g client.PlanGroup) (all []string) {
 	if endsInstance(g) {
-		all = append(all, "its instance")
+		all = append(all, "instance")
 	}
 	if isForgotten(g) {
-		all = append(all, "its node")
+		all = append(all, "node")
 	}
-	if changesDisks(g) || g.DestroysData && !g.Lost {
-		all = append(all, "data on "+disks)
+	if losesData(g) {
+		all = append(all, "data")
 	}
 	if g.StopsSystem {
-		all = append(all, "power while it runs")
+		all = append(all, "power")
 	}
-	if len(g.Firmware) > 0 {
-		all = append(all, fmt.Sprintf("its present firmware (%s)", strings.Join(g.Firmware, ", ")))
-	}
-	return all
+	return append(all, g.Firmware...)
 }
 
-// lossKind is what groups share whose details are left out.
-type lossKind struct {
-	inUse  bool
-	losses string
-}
-
-func kindOf(g client.PlanGroup) lossKind {
-	disks := "some of its disks"
-	switch {
-	case g.ErasesUnknownDisks:
-		disks = "disks that are not known"
-	case changedDisks(g) == len(g.Disks):
-		disks = "all of its disks"
-	}
-	return lossKind{g.InUse, prose.And(lossesWith(g, disks))}
-}
+func losesData(g client.PlanGroup) bool { return changesDisks(g) || g.DestroysData && !g.Lost }
 
 // writeRest sums groups up, with one line for each kind of loss.
 func (d detail) writeRest(b *strings.Builder, rest []client.PlanGroup) {
-	written := map[lossKind]bool{}
+	kindOf := func(g client.PlanGroup) string { return d.sentences("", true, g, diskShare(g)) }
+	written := map[string]bool{}
 	for _, g := range rest {
 		if kind := kindOf(g); !written[kind] {
 			written[kind] = true
-			d.writeLosses(b, merge(rest, func(other client.PlanGroup) bool { return kindOf(other) == kind }), kind.losses)
+			all := merge(rest, func(other client.PlanGroup) bool { return kindOf(other) == kind })
+			fmt.Fprintln(b, d.sentences(d.counted(all), all.Count > 1, g, diskShare(g)))
 		}
 	}
 	if len(rest) > 0 {
-		fmt.Fprintln(b, "    a --dry-run for the same nodes shows the details of all of them")
+		fmt.Fprintln(b, "A --dry-run for the same nodes shows the details of all of them.")
 	}
-}
-
-func (d detail) writeLosses(b *strings.Builder, g client.PlanGroup, losses string) {
-	loses := "each loses"
-	if g.Count == 1 {
-		loses = "loses"
-	}
-	fmt.Fprintf(b, "  %s: %s %s\n", d.nodes(g), loses, ui.Plain(losses))
 }
 
 func (d detail) writeGroup(b *strings.Builder, g client.PlanGroup) {
-	d.writeLosses(b, g, prose.And(losses(g)))
+	fmt.Fprintln(b, d.sentences(d.counted(g), g.Count > 1, g, diskFates(g)))
 	var lines []string
 	if len(g.Disks) > 0 {
 		lines = strings.Split(diskTable(g), "\n")
@@ -178,11 +156,8 @@ func (d detail) writeGroup(b *strings.Builder, g client.PlanGroup) {
 	for _, m := range g.Members {
 		lines = append(lines, fmt.Sprintf("serial numbers of %s: %s", m.Node, strings.Join(orUnknown(m.Serials...), ", ")))
 	}
-	switch {
-	case g.ErasesUnknownDisks && g.DisksKnown:
-		lines = append(lines, "further disks may be erased or written; which ones is not known")
-	case g.ErasesUnknownDisks:
-		lines = append(lines, "which disks are erased or written is not known")
+	if g.ErasesUnknownDisks {
+		lines = append(lines, "Ferrite cannot name all disks that are erased or overwritten.")
 	}
 	for _, line := range append(lines, g.Warnings...) {
 		fmt.Fprintf(b, "    %s\n", ui.Plain(line))
@@ -217,6 +192,12 @@ func orUnknown(texts ...string) (shown []string) {
 		shown = append(shown, cmp.Or(text, "?"))
 	}
 	return shown
+}
+
+// counted names the nodes of a group, without saying whether they are in use.
+func (d detail) counted(g client.PlanGroup) string {
+	g.InUse = false
+	return d.nodes(g)
 }
 
 // nodes names the nodes of a group.

@@ -28,20 +28,38 @@ func TestADescriptionNamesEachDisk(t *testing.T) {
 		{Nodes: "n6", Count: 1, Refusal: "It is protected."},
 		{Nodes: "n7", Count: 1, Refusal: "It is in maintenance."},
 	}}
-	assert.Equal(t, `clean would destroy what runs on 2 machines in use, erase or overwrite disks of 3 machines, flash firmware on 1 machine and stop 2 running systems:
-  n[1-2] (2 nodes, in use): each loses its instance, data on disks and power while it runs
+	assert.Equal(t, `"clean" affects 4 machines. 2 of them are in use.
+n[1-2] (2 nodes) are in use. Each will be switched off, and /dev/sda erased. Its instance will be removed.
     erased  /dev/sda  PM893 [2J  894 GiB  sata
     serial numbers of n1: S1
     serial numbers of n2: ?
-  n4: loses data on disks
-    which disks are erased or written is not known
-  n3: loses its present firmware (bios)
+On n4, disks will be erased or overwritten.
+    Ferrite cannot name all disks that are erased or overwritten.
+On n3, the firmware (bios) will be replaced.
     spared  /dev/nvme0n1  ?  ?  ?  serial N7  (skip_block_devices)
     The inventory is old.
-  n5: nothing is lost
-  n[6-7] (2 nodes): would refuse the request now
+Nothing is lost on n5.
+n[6-7] (2 nodes) would refuse the request now.
 warning: The term !r4* excludes no node.
 `, describe("clean", plan, brief))
+}
+
+func TestTheLossOfOneMachineIsSaidInWholeSentences(t *testing.T) {
+	disks := []client.PlanDisk{{Fate: client.DiskErased, Name: "/dev/sda"}}
+	for _, row := range []struct {
+		order Order
+		group client.PlanGroup
+		want  string
+	}{
+		{Order{}, client.PlanGroup{InUse: true, StopsSystem: true, Disks: disks}, "n1 is in use. It will be switched off, and /dev/sda erased."},
+		{Order{}, client.PlanGroup{StopsSystem: true, Firmware: []string{"bios"}}, "n1 will be restarted, and the firmware (bios) replaced."},
+		{Order{Verb: "power", Target: "rebooting"}, client.PlanGroup{StopsSystem: true}, "n1 will be restarted."},
+		{Order{}, client.PlanGroup{InUse: true, Lost: true}, "n1 is in use. Its node will be deleted."},
+	} {
+		row.group.Nodes, row.group.Count = "n1", 1
+		first, _, _ := strings.Cut(row.order.describe(&client.Plan{Groups: []client.PlanGroup{row.group}}, brief), "\n")
+		assert.Equal(t, row.want, first)
+	}
 }
 
 func TestAQuestionAboutManyNodesFitsAScreen(t *testing.T) {
@@ -53,9 +71,9 @@ func TestAQuestionAboutManyNodesFitsAScreen(t *testing.T) {
 	}
 	text := describe("undeploy", plan, brief)
 	assert.Less(t, strings.Count(text, "\n"), 24)
-	assert.Contains(t, text, "10000 machines in use")
-	assert.Contains(t, text, "r[006-199]n[01-50] (9700 nodes, in use): each loses its instance and data on all of its disks\n")
-	assert.Equal(t, 200, strings.Count(describe("undeploy", plan, full), "each loses"), "a dry run shows every group")
+	assert.Contains(t, text, "10000 of them are in use")
+	assert.Contains(t, text, "r[006-199]n[01-50] (9700 nodes) are in use. On each, all disks will be erased or overwritten. Its instance will be removed.\n")
+	assert.Equal(t, 200, strings.Count(describe("undeploy", plan, full), "would be removed"), "a dry run shows every group")
 }
 
 func TestTheHeaviestLossesComeFirstAndTheRestHasItsKind(t *testing.T) {
@@ -71,10 +89,10 @@ func TestTheHeaviestLossesComeFirstAndTheRestHasItsKind(t *testing.T) {
 	add("whole", 3, 0)
 	add("unknown", 0, 0)
 	plan.Groups = append(plan.Groups, client.PlanGroup{Nodes: "used", Count: 1, InUse: true, StopsSystem: true})
-	assert.Regexp(t, `(?s):\n  used .*\n  unknown: .*\n  whole: .*\n  n0: .*
-  n\[3-5\] \(3 nodes\): each loses data on some of its disks
-  small: loses data on all of its disks
-    a --dry-run for the same nodes`, describe("provide", plan, brief))
+	assert.Regexp(t, `(?s)\nused .*\nOn unknown, .*\nOn whole, .*\nOn n0, .*
+On n\[3-5\] \(3 nodes\), some disks will be erased or overwritten.
+On small, all disks will be erased or overwritten.
+A --dry-run for the same nodes`, describe("provide", plan, brief))
 }
 
 func TestOnlyANewLossNeedsNewConsent(t *testing.T) {

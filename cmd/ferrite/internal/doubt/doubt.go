@@ -51,11 +51,13 @@ type status struct {
 	tokens    []string // the unconfirmed ones that the caller sees
 	tokensErr error    // why they are not known
 	blocks    bool     // the blocks of persons wait for an admin
+	wasOpen   bool     // there was doubt before the request
 }
 
 // command completes a command that makes a request and reports its answer.
 func command(a *cmdutil.API, request func(*client.Client, context.Context) (*client.Doubt, error), report func(io.Writer, status), c *cobra.Command) *cobra.Command {
 	ask := func(api *client.Client, ctx context.Context) (status, error) {
+		before, _ := api.Doubt(ctx) // the answer to a lift does not say whether there was any doubt
 		d, err := request(api, ctx)
 		if err != nil {
 			return status{}, err
@@ -65,7 +67,7 @@ func command(a *cmdutil.API, request func(*client.Client, context.Context) (*cli
 			err = nil
 		}
 		blocks, _ := api.Blocks(ctx) // most conductors have no company sign-in, and only admins may ask
-		return status{d, client.UnconfirmedTokens(tokens), err, blocks.Unconfirmed}, nil
+		return status{d, client.UnconfirmedTokens(tokens), err, blocks.Unconfirmed, before != nil && before.Open}, nil
 	}
 	return cmdutil.Report(a, c, ask, func(s status) []byte { return s.Raw }, report)
 }
@@ -88,8 +90,12 @@ func printDoubt(w io.Writer, d status) {
 }
 
 func printLifted(w io.Writer, d status) {
-	fmt.Fprintln(w, "There is no doubt about the data folder.")
-	if d.LiftedAt != nil {
+	if d.wasOpen {
+		fmt.Fprintln(w, "The doubt is lifted. Held work goes on, and machines can be erased and deployed again.")
+	} else {
+		fmt.Fprintln(w, "There is no doubt about the data folder, so there is nothing to lift.")
+	}
+	if d.LiftedAt != nil && !d.wasOpen {
 		fmt.Fprintf(w, "The last one was lifted by %s at %s.\n", ui.Plain(d.LiftedBy), d.LiftedAt.Format(time.RFC3339))
 	}
 	printSuspects(w, d)

@@ -109,7 +109,7 @@ func findImage(ctx context.Context, log io.Writer, i Image) (_ Image, readable b
 	head, err := firstOf(ctx, web, i.URL, image.HeadSize)
 	switch {
 	case err != nil && i.Checksum == "":
-		return i, false, fmt.Errorf("image: %w: if only the machines reach it, give its --checksum", err)
+		return i, false, fmt.Errorf("the image cannot be read from here: %w. Check the URL and the image server; if only the machines reach it, add --checksum", err)
 	case err != nil: // the conductors or the nodes may still reach it
 		fmt.Fprintf(log, "ferrite: the image cannot be read from here (%s); the machines will try\n", ui.Plain(err.Error()))
 		if name, _, _ := strings.Cut(i.URL, "?"); strings.HasSuffix(name, ".raw") {
@@ -234,7 +234,7 @@ func openWeb(ctx context.Context, web *http.Client, from string, most int64) (*h
 	}
 	res, err := httprange.Do(web.Do, req)
 	if err != nil {
-		return nil, err
+		return nil, cmdutil.Elsewhere(err)
 	}
 	if res.StatusCode != http.StatusOK && res.StatusCode != http.StatusPartialContent {
 		_ = res.Body.Close()

@@ -5,20 +5,28 @@ package install
 
 import (
 	"cmp"
+	"context"
 	"io"
 	"maps"
 	"slices"
 	"sync"
 
+	"golang.org/x/sync/errgroup"
+
 	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 )
+
+// previewFanout is how many dry runs are on their way at once.
+const previewFanout = 16
 
 // Report collects what a command has deployed. The zero value is ready, and Add is safe for concurrent use.
 type Report struct {
 	mu    sync.Mutex
 	nodes map[string]*client.Deployed
+	early map[string][]string // the warnings that Preview has written, by node
 }
 
 // Add records a node.
@@ -31,20 +39,56 @@ func (r *Report) Add(name string, d *client.Deployed) {
 	r.nodes[name] = d
 }
 
-// Print writes each warning once, and then where to connect. It leaves out nodes of which nothing is known.
-func (r *Report) Print(out, log io.Writer) error {
-	table, warned := ui.NewTable("Node", "Host name", "Root disk", "Connect"), map[string][]string{}
-	for _, name := range slices.SortedFunc(maps.Keys(r.nodes), hostrange.Compare) {
-		d := r.nodes[name]
-		for _, warning := range d.Warnings {
+// Preview writes the warnings of a dry run, so that a person reads them before the question. It ignores errors, which the deployment
+// reports.
+func (r *Report) Preview(ctx context.Context, api *client.Client, log io.Writer, order Order, names []string) {
+	order.Request.DryRun = true
+	var preview Report
+	var runs errgroup.Group
+	runs.SetLimit(previewFanout)
+	for _, name := range names[:min(len(names), batch.ManyNodes)] {
+		runs.Go(func() error {
+			if d, err := order.Start(ctx, api, name); err == nil {
+				preview.Add(name, d)
+			}
+			return nil
+		})
+	}
+	_ = runs.Wait()
+	preview.warn(log)
+	r.early = map[string][]string{}
+	for name, d := range preview.nodes {
+		r.early[name] = d.Warnings
+	}
+}
+
+// Unsaid returns those warnings of a node that Preview has not written.
+func (r *Report) Unsaid(name string, d *client.Deployed) []string {
+	return slices.DeleteFunc(slices.Clone(d.Warnings), func(warning string) bool { return slices.Contains(r.early[name], warning) })
+}
+
+// warn writes each warning once, with its nodes.
+func (r *Report) warn(log io.Writer) {
+	warned := map[string][]string{}
+	for _, name := range slices.Sorted(maps.Keys(r.nodes)) {
+		for _, warning := range r.Unsaid(name, r.nodes[name]) {
 			warned[warning] = append(warned[warning], name)
-		}
-		if cmp.Or(d.Hostname, d.RootDisk, d.Connect) != "" {
-			table.Add(ui.Plain(name), ui.Plain(cmp.Or(d.Hostname, "-")), ui.Plain(cmp.Or(d.RootDisk, "-")), ui.Plain(cmp.Or(d.Connect, "see the leases of your DHCP server")))
 		}
 	}
 	for _, warning := range slices.Sorted(maps.Keys(warned)) {
 		ui.Warn(log, hostrange.Fold(warned[warning])+": "+warning)
+	}
+}
+
+// Print writes each warning once, and then where to connect. It leaves out nodes of which nothing is known.
+func (r *Report) Print(out, log io.Writer) error {
+	r.warn(log)
+	table := ui.NewTable("Node", "Host name", "Root disk", "Connect")
+	for _, name := range slices.SortedFunc(maps.Keys(r.nodes), hostrange.Compare) {
+		d := r.nodes[name]
+		if cmp.Or(d.Hostname, d.RootDisk, d.Connect) != "" {
+			table.Add(ui.Plain(name), ui.Plain(cmp.Or(d.Hostname, "-")), ui.Plain(cmp.Or(d.RootDisk, "-")), ui.Plain(cmp.Or(d.Connect, "see the leases of your DHCP server")))
+		}
 	}
 	if table.Length() == 0 {
 		return nil

@@ -56,7 +56,7 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 				if err := m.Retry(ctx, v.ask == v.want, func() error { return api.SetPower(ctx, name, v.ask, 0) }); err != nil {
 					return "", cmdutil.Explain(err, a)
 				}
-				return m.Await(ctx, string(v.want), func() (*client.Node, error) { return api.WaitPower(ctx, name, v.want) })
+				return m.Await(ctx, string(v.want), func() (*client.Node, error) { return waitPower(ctx, api, name, v.want) })
 			})
 		}, client.WithLook(m.Observe)),
 	}

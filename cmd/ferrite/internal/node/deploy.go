@@ -134,6 +134,9 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 			return err
 		}
 	}
+	if !d.Yes && !order.Request.DryRun && ui.Typed(c.InOrStdin(), log) {
+		d.report.Preview(c.Context(), api, log, order, names)
+	}
 	d.Foresee(api, job, order.Request.DryRun)
 	err = d.Run(c, d.Provision, names, func(ctx context.Context, name string) (end string, _ error) {
 		if !named && !order.Rebuild {
@@ -146,7 +149,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 			return "", cmdutil.Explain(err, d.API)
 		}
 		if len(names) == 1 { // no progress bar is in the way, and there is still time to abort
-			ui.Warn(log, started.Warnings...)
+			ui.Warn(log, d.report.Unsaid(name, started)...)
 			started.Warnings = nil
 		}
 		switch {

@@ -56,7 +56,9 @@ For one line for each node, use "ferrite node list --fields name,model,serial".`
 			} else if m.Output != "table" {
 				return ui.Print(c.OutOrStdout(), h, m.Output)
 			}
-			defer adviseOnGaps(c.ErrOrStderr(), ui.Plain(args[0]), h)
+			n, err := api.GetNode(c.Context(), args[0])
+			usesIPMI := err == nil && n.Driver == "ipmi"
+			defer adviseOnGaps(c.ErrOrStderr(), ui.Plain(args[0]), h, usesIPMI)
 			return printHardware(c.OutOrStdout(), h)
 		}),
 	}
@@ -172,14 +174,17 @@ func componentLabel(component, device string) string {
 	return component + " (" + device + ")"
 }
 
-func adviseOnGaps(w io.Writer, name string, h client.Hardware) {
+func adviseOnGaps(w io.Writer, name string, h client.Hardware, usesIPMI bool) {
 	for _, why := range h.Missing {
 		fmt.Fprintf(w, "Incomplete: %s\n", ui.Plain(why))
 	}
-	if h.ReadAt.IsZero() {
+	switch lacksFirmware := slices.Contains(h.Unknown, "components"); {
+	case h.ReadAt.IsZero():
 		fmt.Fprintln(w, "The BMC has not reported the model and the serial number yet. Add --refresh to ask it.")
-	} else if slices.Contains(h.Unknown, "components") {
-		fmt.Fprintln(w, "The machine may have more firmware than is listed. A Redfish BMC can list all of it to --refresh while the machine is on.")
+	case lacksFirmware && usesIPMI:
+		fmt.Fprintln(w, "The machine may have more firmware than IPMI can report. To list all of it, the node needs the driver redfish.")
+	case lacksFirmware:
+		fmt.Fprintln(w, "The machine may have more firmware than is listed. To list all of it, add --refresh while the machine is on.")
 	}
 	if h.InspectedAt.IsZero() {
 		fmt.Fprintf(w, "To see disks and network cards, inspect the node while it is manageable: ferrite node inspect %s\n", name)

@@ -24,7 +24,7 @@ func printProblems(out, notes io.Writer, report client.ProblemReport, details bo
 		fmt.Fprintln(notes, "No machine is checked: that needs enable_health_monitoring, a health_check_interval and the power sync.")
 		return nil
 	case len(report.Causes) == 0:
-		_, err = fmt.Fprintln(out, "No such problem is known.")
+		_, err = fmt.Fprintln(out, noProblems(report))
 	case details:
 		err = printEachProblem(out, report.Causes)
 	default:
@@ -38,6 +38,15 @@ func printProblems(out, notes io.Writer, report client.ProblemReport, details bo
 		fmt.Fprintln(notes, "Add --details, or name nodes, for places, serial numbers and the BMCs' own words.")
 	}
 	return err
+}
+
+// noProblems words an empty list. It must not read as good health where that is not known.
+func noProblems(report client.ProblemReport) string {
+	unknown := report.Nodes["unknown"]
+	if unknown == 0 {
+		return "No matching problem was found."
+	}
+	return fmt.Sprintf(`No matching problem was found, but the health of %s is not known. "ferrite node sensors NODE" asks a BMC now.`, prose.Count(unknown, "machine"))
 }
 
 func printCauses(out io.Writer, causes []client.ProblemCause) error {

@@ -38,7 +38,11 @@ Without --allow the command only shows what it would end. What MAAS calls a rele
 			"  ferrite node release r07n09 --allow unknown-state\n" +
 			"  ferrite node release r07n09 --guard --allow power-cut",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
-			if guard && unknownState || !guard && powerCut {
+			wrongWord := powerCut
+			if guard {
+				wrongWord = unknownState
+			}
+			if wrongWord {
 				return cmdutil.Usagef("wanted --allow unknown-state to end an operation, or --guard --allow power-cut to lift the guard")
 			}
 			force = force || unknownState || powerCut
@@ -50,12 +54,9 @@ Without --allow the command only shows what it would end. What MAAS calls a rele
 			}
 			r, err := release(c.Context(), args[0], force)
 			if err != nil {
-				if e, ok := errors.AsType[*client.Error](err); ok && (e.Status == 400 || e.Status == 409) {
-					text := e.Text
-					if !guard && e.Status == http.StatusConflict {
-						text += pointToUndeploy(c.Context(), api, args[0])
-					}
-					return errors.New(ui.Plain(text))
+				refusal, refused := errors.AsType[*client.Error](err)
+				if refused && !guard && refusal.Status == http.StatusConflict {
+					refusal.Text += pointToUndeploy(c.Context(), api, args[0])
 				}
 				return cmdutil.Explain(err, a)
 			}

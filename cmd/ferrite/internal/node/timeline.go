@@ -98,8 +98,12 @@ func printTimeline(out io.Writer, events []client.TimelineEvent) error {
 
 func timelineText(e client.TimelineEvent) string {
 	var parts []string
+	unset := "none"
+	if e.Kind == "power" {
+		unset = "unknown"
+	}
 	if e.From != "" || e.To != "" {
-		parts = append(parts, cmp.Or(e.From, "none")+" -> "+cmp.Or(e.To, "none"))
+		parts = append(parts, cmp.Or(e.From, unset)+" → "+cmp.Or(e.To, unset))
 	}
 	if e.Text != "" {
 		parts = append(parts, wording.Event(e.Kind, e.Text))

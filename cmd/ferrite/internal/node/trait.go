@@ -4,7 +4,10 @@
 package node
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -60,7 +63,8 @@ func newTraitChange(a *cmdutil.API, verb, short, end string, change func(context
 			traits := strings.Split(args[0], ",")
 			for _, trait := range traits { // all before any is sent
 				if _, err := wire.ParseTraits([]any{trait}); err != nil {
-					return cmdutil.Usage(err)
+					return cmdutil.Usagef("%.80q is not a valid trait. Your own traits begin with CUSTOM_ and have up to 255 capital letters, digits and _, like %s",
+						trait, customTrait(trait))
 				}
 			}
 			names, err := m.Nodes(c, args[1:])
@@ -80,6 +84,14 @@ func newTraitChange(a *cmdutil.API, verb, short, end string, change func(context
 	m.Bind(c)
 	m.BindPace(c)
 	return c
+}
+
+var notInTrait = regexp.MustCompile(`[^A-Z0-9_]+`)
+
+// customTrait suggests a valid trait for a word.
+func customTrait(word string) string {
+	name := strings.TrimPrefix(notInTrait.ReplaceAllString(strings.ToUpper(word), "_"), "CUSTOM_")
+	return fmt.Sprintf("CUSTOM_%.80s", cmp.Or(name, "GPU"))
 }
 
 // removeTrait accepts a node that does not have the trait, so that the command can be repeated.

@@ -1,0 +1,63 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package batch
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/hostrange"
+	"ferrite/node/gate"
+)
+
+// printObstacleSteps says how each obstacle of some refused nodes ends. The plan of their request has the obstacles.
+func (m *Runner) printObstacleSteps(ctx context.Context, w io.Writer, refused []string) {
+	if len(refused) == 0 || m.job.api == nil || m.job.dryRun { // a dry run has listed them
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, cmdutil.LookTimeout)
+	defer cancel()
+	q := m.job.request
+	q.Selector = selectorOfValid(refused)
+	plan, err := m.job.api.Plan(ctx, q)
+	if err != nil {
+		return
+	}
+	for _, g := range plan.Groups {
+		names, err := hostrange.Expand(g.Nodes, g.Count)
+		if err != nil { // a list that was cut
+			continue
+		}
+		for _, o := range g.Obstacles {
+			fmt.Fprintf(w, "next (%s): %s\n", ui.Plain(o.Title), obstacleStep(o, names))
+		}
+	}
+}
+
+// obstacleStep says how an obstacle of some nodes ends.
+func obstacleStep(o client.Obstacle, names []string) string {
+	kind, shared := gate.Kind(o.Kind), len(names) > 1
+	switch {
+	case kind == gate.Flashing: // nobody is advised to release work that still runs
+		return forNodes(nextWatch, names)
+	case shared && strings.Contains(o.Command, "OTHER"): // the placeholder of a plan
+		return forNodes(nextShow, names)
+	case o.Command == "":
+		return ui.Plain(o.Ends)
+	}
+	text := strings.TrimSuffix(o.Ends, ".") + ": " + o.Command
+	switch {
+	case !shared:
+		return ui.Plain(text)
+	case kind.IsFirmware(), kind == gate.Quarantined: // a release takes one node
+		return forNodes(text, names)
+	default:
+		return forNodes(strings.ReplaceAll(text, "NODE", "NODES"), names)
+	}
+}

@@ -1,0 +1,115 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package consent
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/prose"
+)
+
+// namedDisks is how many disks with one fate a sentence names.
+const namedDisks = 4
+
+// change is something that is done to a machine or a part of it.
+type change struct{ subject, done string }
+
+const erasedOrWritten = "erased or overwritten"
+
+// sentences says what happens to some nodes that are like g, such as "n1 is in use. It will be switched off, and /dev/sda erased."
+func (d detail) sentences(nodes string, several bool, g client.PlanGroup, disks []change) string {
+	var all []string
+	machine, place := nodes, "On "+nodes+", "
+	switch {
+	case g.InUse && several:
+		all, machine, place = append(all, nodes+" are in use."), "Each", "On each, "
+	case g.InUse:
+		all, machine, place = append(all, nodes+" is in use."), "It", "On it, "
+	}
+	var changes []change
+	if g.StopsSystem {
+		changes, place = append(changes, change{machine, d.stopped(g)}), ""
+	}
+	changes = append(changes, disks...)
+	if len(g.Firmware) > 0 {
+		changes = append(changes, change{fmt.Sprintf("the firmware (%s)", strings.Join(g.Firmware, ", ")), "replaced"})
+	}
+	if len(changes) > 0 {
+		all = append(all, place+d.clauses(changes))
+	}
+	switch {
+	case endsInstance(g):
+		all = append(all, "Its instance "+d.will+" be removed.")
+	case isForgotten(g):
+		all = append(all, "Its node "+d.will+" be deleted.")
+	}
+	if len(changes) == 0 && !g.InUse { // nothing has named the nodes yet
+		all[0] = nodes + ": " + all[0]
+	}
+	return ui.Plain(strings.Join(all, " "))
+}
+
+func (d detail) stopped(g client.PlanGroup) string {
+	if d.restarts || len(g.Firmware) > 0 {
+		return "restarted"
+	}
+	return "switched off"
+}
+
+// clauses joins changes into one sentence, in which only the first has the verb.
+func (d detail) clauses(changes []change) string {
+	text := fmt.Sprintf("%s %s be %s", changes[0].subject, d.will, changes[0].done)
+	for i, c := range changes[1:] {
+		text += ", "
+		if i == len(changes)-2 {
+			text += "and "
+		}
+		text += c.subject + " " + c.done
+	}
+	return text + "."
+}
+
+// diskFates names the disks that change.
+func diskFates(g client.PlanGroup) (all []change) {
+	for _, fate := range []struct{ is, done string }{{client.DiskWritten, "overwritten"}, {client.DiskErased, "erased"}, {client.DiskAtRisk, "put at risk"}} {
+		var names []string
+		for _, disk := range g.Disks {
+			if disk.Fate == fate.is {
+				names = append(names, disk.Name)
+			}
+		}
+		if len(names) > namedDisks || slices.Contains(names, "") {
+			names = []string{prose.Count(len(names), "disk")}
+		}
+		if len(names) > 0 {
+			all = append(all, change{prose.And(names), fate.done})
+		}
+	}
+	switch {
+	case all == nil:
+		return diskShare(g)
+	case g.ErasesUnknownDisks:
+		return append(all, change{"further disks", "put at risk"})
+	default:
+		return all
+	}
+}
+
+// diskShare says how many of the disks change, in words that machines with different disks share.
+func diskShare(g client.PlanGroup) []change {
+	switch {
+	case !losesData(g):
+		return nil
+	case g.ErasesUnknownDisks || len(g.Disks) == 0:
+		return []change{{"disks", erasedOrWritten}}
+	case changedDisks(g) == len(g.Disks):
+		return []change{{"all disks", erasedOrWritten}}
+	default:
+		return []change{{"some disks", erasedOrWritten}}
+	}
+}
