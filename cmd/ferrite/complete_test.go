@@ -23,7 +23,7 @@ func fewNodes(t *testing.T) {
 		body, there := answers[r.URL.Path]
 		if !there {
 			w.WriteHeader(http.StatusNotFound)
-			body = `{"error_message": "{\"faultstring\": \"Node could not be found.\"}"}`
+			body = `{"error_message": "{\"faultcode\": \"Client\", \"faultstring\": \"Node could not be found.\"}"}`
 		}
 		_, _ = io.WriteString(w, body)
 	}))

@@ -25,7 +25,7 @@ func TestAPersonIsAskedBeforeASelectorStopsAMachineInUse(t *testing.T) {
 	assert.Regexp(t, "(?s)^1\n.*expect_in_use is 0, found 1", transcript("node power off --select n* --expect-in-use 0"))
 	assert.Equal(t, "rebooted: n1\n", typeCommand(t, "node power reboot n1 --wait").end(0))
 	assert.Equal(t, "power off: n[2-3]\n", typeCommand(t, "node power off --select state=available --wait").end(0))
-	assert.Regexp(t, `(?s)power off: n\[1-3\].*warning: .*n1 \(in use\)`, succeeds(t, "node power off --select n* --wait"))
+	assert.Regexp(t, `(?s)power off: n\[1-3\].*warning: n1 is in use`, succeeds(t, "node power off --select n* --wait"))
 }
 
 func TestUnsettingRetiredSaysThatItLiftsTheMarkOfUse(t *testing.T) { // F2

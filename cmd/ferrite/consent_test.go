@@ -161,11 +161,11 @@ func TestAPersonIsAskedBeforeALossAndAScriptIsWarned(t *testing.T) {
 	require.Contains(t, transcript("job show --wait "+id), "1 skipped: n5")
 	provisionAll(t, "n9", "deploy")
 	s = typeCommand(t, "job retry --wait "+id)
-	assert.Contains(t, s.question(), "n[5,9] (2 nodes, in use)")
+	assert.Contains(t, s.question(), "n[5,9] (2 nodes) are in use")
 	assert.Contains(t, s.press("yes\n").end(0), "2 succeeded")
 
 	s = typeCommand(t, "node provision undeploy --select state=active")
-	assert.Contains(t, s.question(), "n[6-8] (3 nodes, in use)")
+	assert.Contains(t, s.question(), "n[6-8] (3 nodes) are in use")
 	provisionAll(t, "n1", "deploy")
 	assert.Contains(t, s.press("y\n").end(0), "accepted: n[6-8]\n")
 }

@@ -87,7 +87,7 @@ func TestJobCommands(t *testing.T) {
 	assert.Regexp(t, id+` .* provision provide +failed`, transcript("job list --state failed"))
 	transcript("node provision manage n2 --wait")
 	assert.Regexp(t, `(?s)^0\n.*3 succeeded: n\[2-4\]`, transcript("job retry --wait "+id))
-	assert.Regexp(t, `(?s)make it available, job `+id+`.*cleaning -> available`, transcript("node timeline n1 --since 1h"))
+	assert.Regexp(t, `(?s)make it available, job `+id+`.*cleaning → available`, transcript("node timeline n1 --since 1h"))
 
 	id = strings.Fields(transcript("node power on n[1-4] --wave-size 1 --interval 1h --detach"))[1]
 	assert.Regexp(t, `(?s)^0\n.*state +canceled.* skipped: n\[[12]-4\]`, transcript("job cancel "+id))

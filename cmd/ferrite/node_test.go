@@ -98,7 +98,7 @@ func (f *fakeAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	i, err := strconv.Atoi(strings.TrimPrefix(ident, "n"))
 	if i--; err != nil || i < 0 || i >= len(f.power) {
 		w.WriteHeader(http.StatusNotFound)
-		_, _ = io.WriteString(w, `{"error_message":"{\"faultstring\":\"Node `+ident+` could not be found.\"}"}`)
+		_, _ = io.WriteString(w, `{"error_message":"{\"faultcode\":\"Client\",\"faultstring\":\"Node `+ident+` could not be found.\"}"}`)
 		return
 	}
 	if what == "maintenance" {

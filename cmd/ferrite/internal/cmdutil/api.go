@@ -226,6 +226,6 @@ func (a *API) Run(run func(c *cobra.Command, api *client.Client, args []string) 
 			return err
 		}
 		defer api.Close()
-		return forPeople(c.Context(), api, run(c, api, args))
+		return ForPeople(c.Context(), api, run(c, api, args))
 	}
 }

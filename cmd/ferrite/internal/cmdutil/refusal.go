@@ -19,7 +19,7 @@ import (
 const LookTimeout = 10 * time.Second
 
 // nodePath matches the path of a request about one node.
-var nodePath = regexp.MustCompile(`^/v1/(?:x/)?nodes/([^/?]+)`)
+var nodePath = regexp.MustCompile(`^/v1/(?:nodes|x/nodes|x/cluster/owners)/([^/?]+)`)
 
 // IsRefusal reports whether the API has understood a request of a known caller, and said no.
 func IsRefusal(err error) bool {
@@ -31,11 +31,11 @@ func IsRefusal(err error) bool {
 	}
 }
 
-// forPeople rewords the refusal with which a command ends: without the request's path and status, and with the node as the user has
+// ForPeople rewords the refusal with which a command ends: without the request's path and status, and with the node as the user has
 // named it.
-func forPeople(ctx context.Context, api *client.Client, err error) error {
+func ForPeople(ctx context.Context, api *client.Client, err error) error {
 	answer, ok := errors.AsType[*client.Error](err)
-	if !ok || !IsRefusal(err) || answer.Code == "" {
+	if !ok || !IsRefusal(err) || IsUnknownRoute(err) {
 		return err
 	}
 	text := apiText(err)

@@ -13,7 +13,7 @@ import (
 )
 
 func TestAGuessAssumesTheWorstOfEachVerb(t *testing.T) {
-	const stops, destroys = "power while it runs", "its instance"
+	const stops, destroys = "power", "instance"
 	want := map[string]string{
 		"manage": "", "adopt": "", "abort": "", "unhold": "",
 		"inspect": stops, "rescue": stops, "unrescue": stops,

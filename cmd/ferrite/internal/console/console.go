@@ -94,7 +94,7 @@ func New(env *cmdutil.Env) *cobra.Command {
 				return err
 			}
 			defer o.api.Close()
-			return cmdutil.Explain(action.run(o, c, args), o.API)
+			return cmdutil.ForPeople(c.Context(), o.api, cmdutil.Explain(action.run(o, c, args), o.API))
 		},
 	}
 	f := c.Flags()
