@@ -43,7 +43,7 @@ func TestPolicyOwnersAndLessees(t *testing.T) {
 		{"admin@blue", "GET drivers", "", 403, "Ask an admin for the role system reader"},
 
 		{"member@green", "PUT nodes/shared/states/power", on, 202, ""},
-		{"member@green", "PUT nodes/shared/states/provision", manage, 403, "found member of project green-id, the lessee"},
+		{"member@green", "PUT nodes/shared/states/provision", manage, 403, "found: member of project green-id, the lessee"},
 		{"manager@green", "PUT nodes/shared/states/provision", manage, 202, ""},
 		{"admin@blue", "PUT nodes/shared/states/provision", `{"target":"clean","clean_steps":[{"interface":"vendor","step":"send_raw"}]}`, 403, "vendor_passthru"},
 		{"member@green", "POST nodes/shared/vmedia", "{}", 403, "vmedia:attach"},

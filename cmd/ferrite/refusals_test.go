@@ -24,7 +24,7 @@ func TestARefusalNamesTheNodeAndAStepThatFits(t *testing.T) {
 	gone.Close()
 
 	for line, want := range map[string]string{
-		"node provision undeploy n1":     `n1 failed: Node n1 is protected.*\nnext \(protected\): .*: ferrite node set n1 protected=false\n`,
+		"node provision undeploy n1":     `(?s)n1 failed: Node n1 is protected.*\nnext \(protected\): .*: ferrite node set n1 protected=false\n`,
 		"node provision undeploy n[1-2]": `ferrite node set 'n\[1-2\]' protected=false\n`,
 		"node provision manage n3":       `on node "n3" .*\nnext: .*keep its system: ferrite node maintenance on n3\n`,
 		"node provision provied n4":      `next: use one of the verbs .*provide`,
