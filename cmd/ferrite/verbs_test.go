@@ -98,11 +98,11 @@ func TestTablesForPeople(t *testing.T) {
 		}
 		return cells
 	}
-	assert.Equal(t, "Name n2 n9 n10 n11 ", firstCells("node list n[9-11] n2"))
+	assert.Equal(t, "Name n2 n9 n10 n11 ", firstCells("node list n[9-11] n2 --fields name"))
 	assert.Equal(t, "Node n9 n10 ", firstCells("cluster owners --select n[9-10]"))
 	assert.Equal(t, "Node n10 n9 ", firstCells("cluster owners n10,n9"))
 	assert.Regexp(t, `(?s)"instance_uuid".*"n11".*"n2"`, succeeds(t, "node list -o json"))
-	assert.Contains(t, succeeds(t, "node list"), "Machine Health")
+	assert.Regexp(t, `(?s)^UUID +Name +Instance UUID .* n2 .* n11 `, succeeds(t, "node list"), "scripts cut the released columns")
 
 	api := client.New(address)
 	n, err := api.GetNode(t.Context(), "n2")
@@ -111,7 +111,6 @@ func TestTablesForPeople(t *testing.T) {
 	_, out, _ := ferrite("node", "show", "n2")
 	assert.Regexp(t, `(?s)^Node +n2\nState +enroll\nPower .*\nHealth +unknown\n.*MAC addresses +52:54:00:00:00:02\n.*\nField +Value\n`, out)
 	older := " --api " + without(t, address, "/v1/x/fleet", http.StatusNotFound)
-	assert.NotContains(t, succeeds(t, "node list"+older), "Machine Health")
 	assert.NotContains(t, succeeds(t, "node show n2"+older), "Not read")
 	assert.Contains(t, succeeds(t, "node show n2 --api "+without(t, address, "/v1/x/fleet", http.StatusInternalServerError)), "Not read")
 }

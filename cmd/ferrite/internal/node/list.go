@@ -21,7 +21,7 @@ import (
 	"ferrite/inventory/selector"
 )
 
-// nodeFields are the fields of a list for programs, and longFields those of --long, by wire name.
+// nodeFields are the columns of a list, and those of --long, by wire name.
 var (
 	nodeFields = []string{"uuid", "name", "instance_uuid", "power_state", "provision_state", "maintenance"}
 	longFields = append(slices.Clone(nodeFields), "driver", "target_power_state", "target_provision_state", "reservation", "fault", "last_error")
@@ -78,7 +78,7 @@ func newList(a *cmdutil.API) *cobra.Command {
 	c := &cobra.Command{
 		Use: "list [TARGETS...]", Short: "List nodes",
 		Long: `List all nodes or the named ones. Unknown names are reported at the end, with exit code 1. A table is sorted by name, unless
---sort is given. --long or --fields adds UUIDs.
+--sort is given.
 
 ` + fieldsHelp() + `
 
@@ -141,9 +141,6 @@ func (l *listing) run(c *cobra.Command, args []string) (err error) {
 	}
 	if l.api, err = l.flags.Client(options...); err != nil {
 		return err
-	}
-	if l.isEveryday() {
-		l.fields = everydayFields(c.Context(), l.api)
 	}
 	if l.watch {
 		return l.follow(c)

@@ -12,7 +12,6 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 
-	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 )
@@ -52,7 +51,7 @@ func (l *listing) table(ctx context.Context, out io.Writer) error {
 	err := l.each(ctx, l.fields, func(i item) error {
 		row := table.Row{}
 		for k, f := range l.fields {
-			cell := l.cell(i, f)
+			cell := i.text(f)
 			columns[k].WidthMin = max(columns[k].WidthMin, text.StringWidthWithoutEscSequences(cell))
 			row = append(row, cell)
 		}
@@ -66,39 +65,6 @@ func (l *listing) table(ctx context.Context, out io.Writer) error {
 		err = flush()
 	}
 	return err
-}
-
-// isEveryday reports whether the user has left the columns of a table to the command.
-func (l *listing) isEveryday() bool {
-	choseColumns := l.given != "" || l.long || l.fold
-	return l.output == "table" && !choseColumns
-}
-
-// noNode is a selector that picks nothing.
-const noNode = "00000000-0000-0000-0000-000000000000"
-
-// everydayFields returns the columns that people need. A service without the columns of the fleet, such as Ironic, gets only the states.
-func everydayFields(ctx context.Context, api *client.Client) []string {
-	fields := append([]string{"name"}, stateFields...)
-	facts := []string{"machine_health", "model", "ip"}
-	if _, err := readDerived(ctx, api, facts, map[string]string{"selector": noNode}); err != nil {
-		return fields
-	}
-	return append(fields, facts...)
-}
-
-// cell is a field in a table. The everyday table has no column for the UUID, which stands in for a missing name.
-func (l *listing) cell(i item, field string) string {
-	switch {
-	case !l.isEveryday():
-		return i.text(field)
-	case field == "name":
-		return ui.Plain(i.name())
-	case isDerived(field) && isEmpty(i.fields[field]):
-		return "-"
-	default:
-		return i.text(field)
-	}
 }
 
 // groups are the names of the nodes by state.
