@@ -143,7 +143,7 @@ type (
 		Add    string
 		Remove string
 	}
-	// Release is "ferrite node release --force" (S13): it takes the open operation from the conductor that holds it and ends it with an
+	// Release is "ferrite node release --allow unknown-state" (S13): it takes the open operation from the conductor that holds it and ends it with an
 	// error when no command of it can be in flight any more. The receiving conductor handles it, owner or not: it is never forwarded. The
 	// reply (nil) comes when the operation has ended.
 	Release struct {

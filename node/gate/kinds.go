@@ -58,13 +58,13 @@ var abouts = []About{
 		Reason: "The BMC is writing firmware or settings, or may be. Do not cut the power.",
 		Ends: "It ends when the BMC shows the end of that work. Work that waits for a boot or for the BMC's restart lets you ask for that. " +
 			"If the flow is over and you have checked on the BMC that nothing is written, release it.",
-		Command: "ferrite node release NODE --guard --force",
+		Command: "ferrite node release NODE --guard --allow power-cut",
 	},
 	{
 		Kinds: []Kind{Quarantined}, Title: "quarantined",
 		Reason:  "The node is quarantined, because Ferrite's own rules have failed on it.",
 		Ends:    "Report the error, and release the node.",
-		Command: "ferrite node release NODE --force",
+		Command: "ferrite node release NODE --allow unknown-state",
 	},
 	{
 		Kinds: []Kind{WrongMachine}, Title: "wrong machine",

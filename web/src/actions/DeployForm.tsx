@@ -96,7 +96,7 @@ export function DeployForm({ order }: { order: Order }) {
         {catalog.error ??
           (catalog.data?.images.length === 0 && (
             <span>
-              No image has a name yet. Add one with <code>ferrite image add</code>.
+              No image has a name yet. Add one with <code>ferrite image create</code>.
             </span>
           ))}
       </label>

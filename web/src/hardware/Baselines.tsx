@@ -131,7 +131,7 @@ function Baseline({ drift }: { drift: Drift }) {
           To change {count(fixable, "node")}, run{" "}
           <code>
             ferrite baseline apply {drift.name}
-            {drift.active.count > 0 && " --confirm-active"}
+            {drift.active.count > 0 && " --allow active"}
           </code>
           {drift.active.count > 0 && `, which can reboot ${count(drift.active.count, "active node")}`}.
         </p>
