@@ -51,7 +51,7 @@ func (a *nodeActor) recordHardware(tx *persistence.Tx, p *pending) {
 		a.recordBIOS(tx, l)
 	}
 	if inspected == nil {
-		inspected, _ = persistence.One[inventory.Hardware](a.f.cfg.Store, a.uuid)
+		inspected = a.f.cfg.Store.StoredMembers(a.uuid, hardware.Summarized...)
 	}
 	p.d.Node.Hardware = hardware.Summarize(inspected, firmware)
 }

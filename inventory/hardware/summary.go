@@ -14,6 +14,9 @@ import (
 
 const maxComponents = node.MaxSummaryFirmware
 
+// Summarized are the members of an inventory that Summarize reads. The others are most of its size.
+var Summarized = []string{"system_vendor", "cpu", "memory"}
+
 // Summarize joins a node's records, either of which may be nil. The BMC's names come first, so that inspected machines and others of
 // one model have the same. The inventory counts CPUs and memory better.
 func Summarize(h *inventory.Hardware, f *inventory.Firmware) *node.Summary {
