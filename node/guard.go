@@ -34,6 +34,14 @@ func (i *Intent) RebootsForBMC() bool {
 	return bootsAgent || switches && !i.Steps[1].Agent
 }
 
+// AwaitedSwitch returns the power state that such a reboot is waiting for; "" = none.
+func (i *Intent) AwaitedSwitch() PowerState {
+	if !i.RebootsForBMC() {
+		return ""
+	}
+	return i.Switches()
+}
+
 // BusyBMC reports whether the current step keeps the machine from being switched by anybody else.
 func (i *Intent) BusyBMC() bool { return i.OnBMC() || i.flashes() || i.RebootsForBMC() }
 
@@ -49,15 +57,32 @@ func (i *Intent) UnderWay() StepSpec {
 func (n *Node) BMCBusy() string {
 	t, known := n.BMCTask()
 	if i := cmp.Or(n.Paused, n.Intent); i.BusyBMC() || known && n.RunningFlow() != nil {
-		return fmt.Sprintf("The BMC of node %s runs step %s, which must not be interrupted. Try again when it has ended; an abort skips the steps after it.", n.UUID, i.UnderWay().Name())
+		work := "runs step " + i.UnderWay().Name()
+		if i.AwaitedSwitch() != "" {
+			work = "switches the machine for its work"
+		}
+		return fmt.Sprintf("The BMC of node %s %s, which must not be interrupted. Try again when it has ended; an abort skips the steps after it.", n.UUID, work)
 	}
 	if known {
-		return t.Warning(n)
+		return t.Warning(n) + n.StartAdvice()
 	}
 	if name := n.UnfinishedStep(); name != "" {
 		return fmt.Sprintf("The BMC of node %s may still run step %s, which must not be interrupted. Check on the BMC that its task has ended, then unset maintenance.", n.UUID, name)
 	}
 	return ""
+}
+
+// MissedStart reports whether the last power request was to leave the machine on, and has not.
+func (n *Node) MissedStart() bool {
+	return n.Overdue != nil && n.Overdue.State == PowerOn && n.PowerState != PowerOn
+}
+
+// StartAdvice says what to do about that on a guarded node, after a space; "" = no start was missed.
+func (n *Node) StartAdvice() string {
+	if !n.MissedStart() {
+		return ""
+	}
+	return fmt.Sprintf(` The machine has not started, perhaps because the BMC is writing. If it is still off after the BMC's task has ended, run "ferrite node power on %s".`, n.UUID)
 }
 
 // UnfinishedStep names the step of a task that has outlived its flow. A record of 0.2.0 has nothing else.

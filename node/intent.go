@@ -123,3 +123,18 @@ func ShownArgument(args map[string]any) map[string]any {
 	masked, _ := masking{SecretKey, MaskURLs, true}.object(args)
 	return masked
 }
+
+// PausedByMaintenance reports whether the end of a wait must not continue the flow (spec agent.md section 3): an operator may have set
+// maintenance to keep the next step from the disks. An abort still ends it.
+func (n *Node) PausedByMaintenance() bool {
+	p := n.Paused
+	if !n.Maintenance || p == nil {
+		return false
+	}
+	startsMachine := p.Stopped != "" && p.OnBMC() // it would stay off for the whole maintenance
+	if p.Stop || startsMachine || n.ProvisionState.Flow().Inventory {
+		return false
+	}
+	forAgent := p.Agent && p.Waits != WaitPerson
+	return forAgent || p.Waits == WaitFile || p.OnBMC()
+}

@@ -74,7 +74,7 @@ var steps = map[string]string{
 	"await_task":                 "waiting for the BMC's task",
 	"await_version":              "waiting for the new version",
 	"await_firmware":             "waiting for the new version",
-	"await_stable":               "waiting for the BMC to answer again",
+	"await_stable":               "checking that the BMC keeps answering",
 	"await_bmc":                  "waiting for the BMC to answer again",
 	"check_versions":             "checking the firmware versions",
 	"restart_bmc":                "restarting the BMC",

@@ -100,6 +100,9 @@ func firmwareReason(n *node.Node) string {
 	switch {
 	case stage == gate.Staged || stage == gate.StagedForRestart:
 		return n.BMCBusy()
+	case n.PausedByMaintenance(): // the end of the wait is not recorded then, so its last reason may be out of date
+		return fmt.Sprintf(`Maintenance has paused the operation: run "ferrite node maintenance off %s" to let it go on. `+
+			"Do not cut the power, because the BMC may not have finished its work.", n.UUID)
 	case i != nil && i.UnderWay().Interface == "firmware":
 		return "Firmware is being written. Do not cut the power. " + n.BMCBusy() + waitReason(n)
 	default:
@@ -109,10 +112,16 @@ func firmwareReason(n *node.Node) string {
 
 // waitReason says why the node's step still waits, after a space; "" = that is not known.
 func waitReason(n *node.Node) string {
-	if n.Paused == nil || n.Paused.Reason == "" {
+	switch awaited := n.Intent.AwaitedSwitch(); {
+	case awaited == node.PowerOff:
+		return " The step waits: the machine has yet to shut down."
+	case awaited == node.PowerOn:
+		return " The step waits: the machine has yet to start."
+	case n.Paused == nil || n.Paused.Reason == "":
 		return ""
+	default:
+		return " The step waits: " + strings.TrimSuffix(n.Paused.Reason, ".") + "."
 	}
-	return " The step waits: " + strings.TrimSuffix(n.Paused.Reason, ".") + "."
 }
 
 // Detail returns what the record says about one of its protections, in sentences.

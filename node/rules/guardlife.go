@@ -134,6 +134,7 @@ func (s *step) onTaskSeen(m node.TaskSeen) (node.Decision, error) {
 		return node.Decision{}, nil
 	}
 	m.Is.Path, m.Is.Job = cmp.Or(m.Is.Job, m.Is.Path), ""
+	starts := s.repeatsStart(m) // before the guard's maintenance ends
 	switch previous, remains := m.Is.Previous(); {
 	case m.Over && remains:
 		s.history("conductor", strings.TrimSpace(fmt.Sprintf("The guard stays for %s, although %s has ended. %s", previous, m.Is, m.Is.Failure)), m.Is.Failure != "")
@@ -146,6 +147,9 @@ func (s *step) onTaskSeen(m node.TaskSeen) (node.Decision, error) {
 		return node.Decision{}, nil
 	default:
 		s.n.Guard.Record(m.Is)
+	}
+	if starts {
+		s.repeatStart()
 	}
 	return s.commit()
 }

@@ -88,7 +88,7 @@ func (s *step) woken(m node.Done) (node.Decision, error) {
 	case m.Task != "" && p.Waits == node.WaitFile && s.mine(s.n.Owner): // no heartbeat will prompt the next poll
 		s.look(p)
 		return s.commit()
-	case !s.mine(s.n.Owner), pausedByMaintenance(s.n) && (m.Err == "" || !p.OnBMC()): // a BMC may forget that its task has failed
+	case !s.mine(s.n.Owner), s.n.PausedByMaintenance() && (m.Err == "" || !p.OnBMC()): // a BMC may forget that its task has failed
 		return node.Decision{}, nil
 	case p.Waits.ForInstaller():
 		var over bool
@@ -111,21 +111,6 @@ func (s *step) woken(m node.Done) (node.Decision, error) {
 		return node.Decision{}, err
 	}
 	return operations[s.n.Intent.Verb].done(s, m)
-}
-
-// pausedByMaintenance reports whether the end of a wait must not continue the flow (spec agent.md section 3): an operator may have set
-// maintenance to keep the next step from the disks. An abort still ends it.
-func pausedByMaintenance(n *node.Node) bool {
-	p := n.Paused
-	if !n.Maintenance || p == nil {
-		return false
-	}
-	startsMachine := p.Stopped != "" && p.OnBMC() // it would stay off for the whole maintenance
-	if p.Stop || startsMachine || n.ProvisionState.Flow().Inventory {
-		return false
-	}
-	forAgent := p.Agent && p.Waits != node.WaitPerson
-	return forAgent || p.Waits == node.WaitFile || p.OnBMC()
 }
 
 // goOn resumes a paused operation.

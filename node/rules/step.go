@@ -79,7 +79,7 @@ func (s *step) commit() (node.Decision, error) {
 		s.reviewStandby()
 	}
 	if p := s.n.Paused; p != nil && s.n.Intent == nil && s.old.Paused != nil {
-		leavesMaintenance := pausedByMaintenance(s.old) && !pausedByMaintenance(s.n)
+		leavesMaintenance := s.old.PausedByMaintenance() && !s.n.PausedByMaintenance()
 		if s.old.Intent != nil || leavesMaintenance {
 			s.look(p) // the awaited event may have arrived during another operation, or in maintenance
 		}
