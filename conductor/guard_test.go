@@ -151,7 +151,7 @@ func TestAnUpdateWhoseAnswerIsLostIsFoundAndWatched(t *testing.T) { // S17
 		r.settles("watched", "clean hold", `"maintenance":false`, "The guard is lifted")
 
 		r.want(409, "POST", "x/nodes/released/release", `{"force":true}`, "nothing was released", "--guard")
-		r.want(409, "POST", "x/nodes/watched/release", `{"force":true,"guard":true}`, "no guard")
+		r.want(409, "POST", "x/nodes/watched/release", `{"force":true,"guard":true}`, "no unfinished firmware work")
 		r.want(400, "POST", "x/nodes/released/release", `{"guard":true}`, "can destroy the board")
 		r.want(200, "POST", "x/nodes/released/release", `{"force":true,"guard":true}`, `"guard":"the work of step firmware.update (task /redfish/`)
 		r.settles("released", "clean hold", `"maintenance":false`)
