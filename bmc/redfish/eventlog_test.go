@@ -117,7 +117,7 @@ func logTree() map[string]any {
 		"/s":       `{"PowerState":"On","Status":{"HealthRollup":"OK"},"LogServices":</logs>,"Storage":</Storage>,"Actions":{"#ComputerSystem.Reset":{"target":"/reset"}}}`,
 		"/logs":    `{"Members":[</logs/EventLog>]}`, "/logs/EventLog": `{"Entries":</entries>}`, "/entries": `{"Members":[]}`,
 		"/board": `{"LogServices":</blogs>,"Processors":</gpus>}`, "/blogs": `{"Members":[</blogs/EventLog>]}`, "/blogs/EventLog": `{"Entries":</bentries>}`,
-		"/bentries": `{"Members":[]}`,
+		"/bentries": `{"Members":[]}`, "/gpus": `{"Members":[]}`,
 	})
 }
 

@@ -50,7 +50,7 @@ type News struct {
 	Cleared  bool    // the main log was emptied meanwhile
 	Full     bool    // it takes no more entries
 	Absent   bool    // the BMC has no log for the machine's main system
-	Troubled bool    // a further system, whose status the power sync does not see, reports a fault
+	Troubled bool    // a status that the power sync does not see, such as that of a further system, reports a fault
 	Gaps     []Gap   // the logs that could not be read; their positions are unchanged
 }
 

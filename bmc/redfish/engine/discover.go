@@ -94,6 +94,9 @@ func (c *Client) Collection(ctx context.Context, by Caller, path string) (all re
 		}
 		pages[next] = true
 		page, err := c.Get(ctx, by, next)
+		if err == nil && by.Large {
+			err = checkLogPage(page, c.url(next), all == nil)
+		}
 		if err != nil && all != nil { // not wrapped: callers take a 404 for a collection that does not exist
 			return nil, fmt.Errorf("page %d of collection %s cannot be read: %s", len(pages), c.url(path), err.Error())
 		} else if err != nil {
@@ -120,6 +123,20 @@ func (c *Client) Collection(ctx context.Context, by Caller, path string) (all re
 	delete(all, "Members@odata.nextLink")
 	delete(all, "@odata.nextLink")
 	return all, nil
+}
+
+// checkLogPage refuses a page that would pass for an empty log, and so end its problems (M2). Some BMCs leave Members out of an empty
+// collection, and count 0.
+func checkLogPage(page resource.Object, address string, isFirst bool) error {
+	count, counted := page.Number("Members@odata.count")
+	isEmpty := counted && count == 0
+	switch {
+	case page.IsError():
+		return fmt.Errorf("the BMC answers for %s with an error", address)
+	case isFirst && !page.Has("Members") && !isEmpty:
+		return fmt.Errorf("collection %s has neither members nor a count of 0", address)
+	}
+	return nil
 }
 
 // resolve returns the path of a link that may be relative to its page, like "?$skip=50"; "" = there is none.

@@ -123,6 +123,11 @@ func Permits(allowed []string, value string) bool {
 // IsAbsent reports whether the resource stands for an empty socket or bay.
 func (o Object) IsAbsent() bool { return o.Text("Status", "State") == "Absent" }
 
+// IsError reports whether an answer has an error in place of its content. Some BMCs send that with status 200.
+func (o Object) IsError() bool {
+	return o.Value("error") != nil && !o.Has("Status") && len(o.Objects("Members")) == 0
+}
+
 // Capacity returns the bytes of a drive or a volume, 0 if they are unknown.
 func (o Object) Capacity() int64 {
 	n, _ := o.Number("CapacityBytes")

@@ -4,6 +4,7 @@
 package resource
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 )
@@ -12,6 +13,9 @@ import (
 type Reader struct {
 	Get      func(path string) (Object, error) // reads one resource
 	AllPages func(path string) (Object, error) // reads a collection as if it had one page
+
+	// Strict makes it an error if a link leads to nothing, or to an error in place of a resource.
+	Strict bool
 }
 
 // Absent reports whether an error only says that the BMC lacks a resource.
@@ -19,22 +23,25 @@ func Absent(err error) bool {
 	return slices.Contains([]int{http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusNotImplemented}, Status(err))
 }
 
-func ifPresent(read func(string) (Object, error), paths ...string) (Object, error) {
+func (r Reader) ifPresent(read func(string) (Object, error), paths ...string) (Object, error) {
 	if len(paths) == 0 || paths[0] == "" {
 		return nil, nil
 	}
 	o, err := read(paths[0])
-	if Absent(err) {
+	switch {
+	case r.Strict && err == nil && o.IsError():
+		return nil, fmt.Errorf("the BMC answers for %s with an error", paths[0])
+	case !r.Strict && Absent(err):
 		return nil, nil
 	}
 	return o, err
 }
 
 // Optional reads the first of the paths. It returns nil if there is none or the BMC lacks the resource.
-func (r Reader) Optional(paths ...string) (Object, error) { return ifPresent(r.Get, paths...) }
+func (r Reader) Optional(paths ...string) (Object, error) { return r.ifPresent(r.Get, paths...) }
 
 // Collection reads a collection with the members of all its pages. It returns nil if the BMC lacks it.
-func (r Reader) Collection(path string) (Object, error) { return ifPresent(r.AllPages, path) }
+func (r Reader) Collection(path string) (Object, error) { return r.ifPresent(r.AllPages, path) }
 
 // All reads those of the resources that exist.
 func (r Reader) All(paths []string) (found []Object, err error) {

@@ -130,11 +130,13 @@ func (l Logs) Hardware() (resource.Object, error) {
 			return o, err
 		}
 	}
-	return nil, nil
+	l.Strict = true // no other log stands in for one that is listed and missing
+	return l.named(all, names)
 }
 
 // ofBoard returns where the entries of a further system are; "" = it has no log. Its manager's log is about that manager's own load.
 func (l Logs) ofBoard(board object) (string, error) {
+	l.Strict = true
 	all, err := l.servicesOf(board, nil)
 	if err != nil {
 		return "", err

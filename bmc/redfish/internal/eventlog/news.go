@@ -22,6 +22,7 @@ func (l Logs) News(from health.Position) (health.News, error) {
 	if err != nil {
 		return health.News{}, err
 	}
+	news.Troubled = hasBadSummary(l.System)
 	boards, listed := from.Boards, from.Listed
 	if !listed || from.Thorough {
 		boards, err = l.findBoards(from.Boards)
@@ -40,6 +41,14 @@ func (l Logs) News(from health.Position) (health.News, error) {
 		}
 	}
 	return news, nil
+}
+
+// hasBadSummary reports whether a system shows a fault of its processors or memory, which its own status may leave out.
+func hasBadSummary(system object) bool {
+	return slices.ContainsFunc([]string{"ProcessorSummary", "MemorySummary"}, func(name string) bool {
+		status := system.Object(name, "Status")
+		return health.Severity(status.Text("Health"))+health.Severity(status.Text("HealthRollup")) != ""
+	})
 }
 
 func (l Logs) mainNews(from health.Position) (health.News, error) {
@@ -87,7 +96,9 @@ func (l Logs) findBoards(known []health.Position) (all []health.Position, _ erro
 
 // addBoard adds the status and the news of a further system, and moves its position.
 func (l Logs) addBoard(news *health.News, at *health.Position, thorough bool) error {
-	board, err := l.Get(at.System)
+	strict := l.Reader
+	strict.Strict = true
+	board, err := strict.Optional(at.System)
 	if err != nil {
 		return err
 	}
@@ -96,7 +107,7 @@ func (l Logs) addBoard(news *health.News, at *health.Position, thorough bool) er
 		return nil
 	}
 	severity := cmp.Or(health.Severity(board.Text("Status", "Health")), health.Severity(board.Text("Status", "HealthRollup")))
-	news.Troubled = news.Troubled || severity != ""
+	news.Troubled = news.Troubled || severity != "" || hasBadSummary(board)
 	if at.Path == "" {
 		return nil
 	}
@@ -159,7 +170,7 @@ func (l Logs) isUnchanged(from health.Position) (bool, error) {
 	}
 	var stamp string
 	page, err := l.Get(from.Path + from.Query)
-	if err == nil {
+	if err == nil && !page.IsError() {
 		stamp, err = l.stampOf(page)
 	}
 	if isLost(err) {

@@ -26,21 +26,29 @@ type faultSurvey struct {
 	health.Findings
 }
 
-// Faults reads the state of a machine's parts within the limit. Memory, processors and cards take a request each, so they are read only
-// if the system does not vouch for them.
+// Faults reads the state of a machine's parts within the limit. Memory modules and cards are many and take a request each, so they are
+// read only if the system does not vouch for them.
 func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) {
 	m.Reader = remembering(m.Reader)
 	s := &faultSurvey{sensorSurvey{survey: survey{Machine: m}, ids: map[string]int{}}, health.Findings{Parts: map[string]bool{}, Witnesses: map[string]bool{}}}
 	s.found = s.sensor
 	system := m.System()
-	s.readAllChassis(limit)
+	began := time.Now()
+	s.until = began.Add(limit / 2)
+	s.strictly(func() {
+		s.systems()
+		s.allChassis()
+	})
+	s.readAllChassis(limit - time.Since(began))
 	s.storage()
 	for _, chassis := range s.allChassis() {
 		s.enclosure(chassis)
 	}
 	isOff := system.Text("PowerState") != "On" // many BMCs then leave out drives and cards
-	if troubled := severityOf(system) != ""; troubled || isOff || s.failures > 0 {
-		s.board(system)
+	s.processorsIn(system, processorsPart)
+	inDoubt := severityOf(system) != "" || isOff || s.failures > 0
+	if inDoubt || !vouchesForMemory(system) {
+		s.memoryIn(system, "memory")
 	}
 	for _, board := range s.systems().baseboards {
 		s.baseboard(board)
@@ -61,16 +69,16 @@ func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) 
 			ID: "log", Kind: health.EventLog, Condition: "holds critical entries", Severity: node.HealthWarning, Text: "SELRollupStatus: Error",
 		})
 	}
-	rated := system.Text("Status", "Health")+system.Text("Status", "HealthRollup") != ""
-	s.Parts["system"] = rated && s.failures == 0 // it does not speak for parts that fail to answer
+	s.Parts["system"] = isRated(system) && s.failures == 0 // it does not speak for parts that fail to answer
 	s.Partial = s.failures > 0 || isOff
 	if s.lost != nil && len(s.Faults) == 0 {
 		return health.Findings{}, s.lost
 	}
 	// By the standard, a system's rollup includes its parts. It does not include another system, and a BMC that is gone vouches for nothing.
+	// Some rollups stay OK with a dead processor.
 	rolledUp := system.Text("Status", "HealthRollup") != "" && s.lost == nil
 	for _, gap := range s.unread {
-		gap.Covered = rolledUp && gap.What != systemsPart
+		gap.Covered = rolledUp && !slices.Contains([]string{systemsPart, baseboardPart, processorsPart}, gap.What)
 		s.Gaps = append(s.Gaps, gap)
 	}
 	return s.Findings, nil
@@ -178,30 +186,6 @@ func (s *faultSurvey) enclosure(chassis object) {
 		if f := s.part(detector.Link(), health.Liquid, detector); f != nil && health.Severity(detector.Text("DetectorState")) != "" {
 			f.Condition = "leak"
 		}
-	}
-}
-
-// board reads the memory modules, processors and GPUs of a system.
-func (s *faultSurvey) board(system object) {
-	s.parts(health.Memory, s.listAtOnce("memory", system.Link("Memory")))
-	for _, p := range s.listAtOnce("processors", system.Link("Processors")) {
-		kind := health.Processor
-		if p.Text("ProcessorType") == "GPU" {
-			kind = health.GPU
-		}
-		s.part(p.Link(), kind, p)
-	}
-}
-
-// baseboard reads a further system. Its status is a fault of its own unless a part explains it, because the power sync does not see it.
-func (s *faultSurvey) baseboard(board object) {
-	before := len(s.Faults)
-	s.board(board)
-	status := health.Fault{ID: board.Link(), Kind: health.Machine, Condition: "baseboard reports a fault", Severity: severityOf(board), Place: path.Base(board.Link())}
-	status.Text = "Health " + board.Text("Status", "Health") + ", HealthRollup " + board.Text("Status", "HealthRollup")
-	s.Parts[status.ID] = board.Text("Status", "Health")+board.Text("Status", "HealthRollup") != ""
-	if status.Severity != "" && !slices.ContainsFunc(s.Faults[before:], func(f health.Fault) bool { return f.Explains(status) }) {
-		s.Faults = append(s.Faults, status)
 	}
 }
 

@@ -23,6 +23,15 @@ func severityOf(o object) string {
 	return own
 }
 
+// isRated reports whether a resource shows its health, good or bad.
+func isRated(o object) bool {
+	return o.Text("Status", "Health")+o.Text("Status", "HealthRollup") != ""
+}
+
+func statusText(o object) string {
+	return "Health " + cmp.Or(o.Text("Status", "Health"), "not shown") + ", HealthRollup " + cmp.Or(o.Text("Status", "HealthRollup"), "not shown")
+}
+
 // describe returns the fault of a part by its own health, and whether it has one.
 func describe(kind health.Kind, o object) (health.Fault, bool) {
 	f := health.Fault{Kind: kind, Condition: health.Degraded, Severity: health.Severity(o.Text("Status", "Health")), Place: placeOf(o), Serial: fact(o, "SerialNumber")}

@@ -4,8 +4,6 @@
 package survey
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -101,6 +99,14 @@ func (s *survey) late(part string) bool {
 	return true
 }
 
+// strictly reads sources of health. One that the BMC lists and then lacks is a gap, and not a part that is gone (M2).
+func (s *survey) strictly(read func()) {
+	before := s.Strict
+	s.Strict = true
+	read()
+	s.Strict = before
+}
+
 // one reads the resource at a path; nil = there is none, or it cannot be read.
 func (s *survey) one(part, path string) (o object) {
 	s.try(part, func() (err error) { o, err = s.Optional(path); return err })
@@ -183,7 +189,7 @@ func (s *survey) membersAtOnce(part, collection string) []object {
 		s.expands = new(s.root.Bool("ProtocolFeaturesSupported", "ExpandQuery", "NoLinks"))
 	}
 	if *s.expands && !strings.Contains(collection, "?") {
-		if all, err := s.Expand(collection + "?$expand=."); err == nil {
+		if all, err := s.Expand(collection + "?$expand=."); err == nil && !all.IsError() {
 			return all.Objects("Members")
 		}
 		s.expands = new(false)
@@ -232,45 +238,4 @@ func (s *survey) readChassis() (all []object) {
 		}
 	}
 	return all
-}
-
-const systemsPart = "systems"
-
-// siblings are the BMC's other systems.
-type siblings struct {
-	others     []string // their paths
-	alone      bool     // the BMC shows that none of them can be reset, so they are parts of this machine
-	baseboards []object // the others, if the machine is alone
-	complete   bool     // nothing has failed
-}
-
-// Baseboards returns the further systems that are parts of the machine.
-func Baseboards(m Machine) ([]object, error) {
-	s := &survey{Machine: m}
-	found := s.systems()
-	if !found.complete {
-		return nil, cmp.Or(s.lost, errors.New(strings.Join(s.gaps, "; ")))
-	}
-	return found.baseboards, nil
-}
-
-// systems reads the other systems.
-func (s *survey) systems() *siblings {
-	if s.siblings != nil {
-		return s.siblings
-	}
-	const part = systemsPart
-	failures, x := s.failures, &siblings{}
-	all := s.paths(part, s.serviceRoot(part).Link("Systems"))
-	x.others = slices.DeleteFunc(slices.Clone(all), func(p string) bool { return resource.SamePath(p, s.System().Link()) })
-	var boards []object
-	x.alone = len(x.others) < len(all) && len(x.others) <= maxSiblings && !slices.ContainsFunc(x.others, func(path string) bool {
-		o := s.one(part, path)
-		boards = append(boards, o)
-		return o == nil || o.Action("ComputerSystem.Reset") != ""
-	})
-	if x.complete, s.siblings = s.failures == failures, x; x.alone {
-		x.baseboards = boards
-	}
-	return x
 }
