@@ -22,6 +22,11 @@ var (
 	ipv4Form = regexp.MustCompile(`\d+(\.\d+){3,}`)
 	ipv6Form = regexp.MustCompile(`\w*(:\w*){2,}`)
 
+	bareMAC    = regexp.MustCompile(`(?i)^[0-9a-f]{12}$`)
+	dottedMAC  = regexp.MustCompile(`(?i)^[0-9a-f]{4}(\.[0-9a-f]{4}){2}$`)
+	dottedForm = regexp.MustCompile(`[\w-]+(\.[\w-]+){2,}`)
+	shareForm  = regexp.MustCompile(`(\\\\|(?:^|[\s"'=(])//)([\w.-]+)([\\/])`) // a UNC path, with either kind of slash
+
 	serialInText = regexp.MustCompile(`(?i)\b(?:serial(?: ?number| no\.?)?|s/n|sn)[:=# ]+([a-z0-9-]*\d[a-z0-9-]{4,})`)
 	dellPartID   = regexp.MustCompile(`^[A-Z]{2}-?0[A-Z0-9]{5}-?[A-Z0-9]{5}-?[A-Z0-9]{3}-?[A-Z0-9]{4}(-?[AX]\d\d)?$`) // given as a part number, and has a serial number in it
 	versionKey   = regexp.MustCompile(`(?i)version|revision|firmware`)
@@ -39,10 +44,13 @@ func (m *masker) byForm(key, text string) string {
 	for _, found := range serialInText.FindAllStringSubmatch(text, -1) {
 		m.serial(found[1])
 	}
+	text = m.secretsIn(text)
+	text = shareForm.ReplaceAllStringFunc(text, m.share)
 	text = urlForm.ReplaceAllStringFunc(text, m.url)
 	text = mailForm.ReplaceAllStringFunc(text, m.mail)
 	text = uuidForm.ReplaceAllStringFunc(text, m.uuid)
 	text = macForm.ReplaceAllStringFunc(text, m.mac)
+	text = dottedForm.ReplaceAllStringFunc(text, m.dotted)
 	text = ipv4Form.ReplaceAllStringFunc(text, func(found string) string {
 		if addressKey.MatchString(key) {
 			m.versions[found] = false
@@ -54,7 +62,7 @@ func (m *masker) byForm(key, text string) string {
 
 // noteVersions protects versions like 7.00.1.0 from being taken for addresses, unless a property has shown that one is an address.
 func (m *masker) noteVersions(text string) {
-	for _, found := range ipv4Form.FindAllString(text, -1) {
+	for _, found := range append(ipv4Form.FindAllString(text, -1), dottedForm.FindAllString(text, -1)...) {
 		if _, judged := m.versions[found]; !judged {
 			m.versions[found] = true
 		}
@@ -73,6 +81,29 @@ func (m *masker) url(text string) string {
 	}
 	return scheme + m.host(host) + path + query
 }
+
+func (m *masker) share(text string) string {
+	parts := shareForm.FindStringSubmatch(text)
+	if parts[2] == "redfish" { // a link with one slash too many
+		return text
+	}
+	return parts[1] + m.host(parts[2]) + parts[3]
+}
+
+// dotted replaces a host of a known domain, and a MAC address as switches write it. One without a letter may be a version or a date, so it
+// goes only if it is known in another form.
+func (m *masker) dotted(text string) string {
+	mayBeVersion := m.literals == nil || m.versions[text] // while the masker learns, it does not know all versions
+	switch {
+	case dottedMAC.MatchString(text) && hasLetter(text) && !mayBeVersion:
+		return withDots(m.bareMAC(strings.ReplaceAll(text, ".", "")))
+	case m.domains[domainOf(text)] && !standardHost.MatchString(text):
+		return m.host(text)
+	}
+	return text
+}
+
+func withDots(mac string) string { return mac[:4] + "." + mac[4:8] + "." + mac[8:] }
 
 func (m *masker) mail(text string) string {
 	_, domain, _ := strings.Cut(strings.ToLower(text), "@")
@@ -93,17 +124,25 @@ func (m *masker) uuid(text string) string {
 
 func (m *masker) mac(text string) string {
 	separator := text[2:3]
-	bare := strings.ToLower(strings.ReplaceAll(text, separator, ""))
-	if strings.Trim(bare, "0") == "" || strings.Trim(bare, "f") == "" {
-		return text
-	}
-	standIn := m.of("mac", bare, func(n int) string { return fmt.Sprintf("02%0*x", len(bare)-2, n) })
-	m.note(bare, standIn) // ids and host names are made of it
+	bare := strings.ReplaceAll(text, separator, "")
+	standIn := m.bareMAC(bare)
 	var pairs []string
 	for i := 0; i+2 <= len(standIn); i += 2 {
 		pairs = append(pairs, standIn[i:i+2])
 	}
 	return strings.Join(pairs, separator)
+}
+
+// bareMAC replaces a MAC address without separators.
+func (m *masker) bareMAC(text string) string {
+	bare := strings.ToLower(text)
+	if strings.Trim(bare, "0") == "" || strings.Trim(bare, "f") == "" {
+		return text
+	}
+	standIn := m.of("mac", bare, func(n int) string { return fmt.Sprintf("02%0*x", len(bare)-2, n) })
+	m.note(bare, standIn) // ids and host names are made of it
+	m.note(withDots(bare), withDots(standIn))
+	return standIn
 }
 
 // ipv6 leaves alone what mac has just made, since eight pairs are a valid address too. It also finds an address behind a label and a colon.

@@ -13,16 +13,17 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
 // These match the names of the properties that hold such a value, those of vendors included.
 var (
-	secretKey = regexp.MustCompile(`(?i)(pass(word|wd|phrase)|secret|token|community(name|string)?|key(string|tab)?|certificate(string)?|licensestring|diagnosticdata)s?\d*$`)
+	secretKey = regexp.MustCompile(`(?i)(pass(word|wd|phrase)|pwd|psk|credential|(^|admin|user|root|bind|setup|[._])pass|(^|[._ ])pin|(?-i:[a-z]PIN)|secret|token|community(name|string)?|key(string|tab)?|certificate(string)?|licensestring|diagnosticdata)s?\d*$`)
 	serialKey = regexp.MustCompile(`(?i:serial[ _-]?(number|num|no)?|(service|asset)[ _-]?tag|identificationnumber|servicecode|serviceidentification|ppid|durablename|ww[np]?n|wwid|sasaddress|[gu]uid|eui(64)?|[in]qn|initiatorname|fingerprint)s?$|SN$`)
 	hostKey   = regexp.MustCompile(`(?i)((host|domain|dns|server|system|common|machine)_?name|fqdn|domain|(name|ntp)servers|hostaddress)s?$`)
 	personKey = regexp.MustCompile(`(?i)^(.*user_?name|.*contact(name)?|.*phonenumber|organization(alunit)?|street|city|postalcode|building|room(name)?|rack(name)?|datacenter|gpscoords|latitude|longitude)$`)
-	macKey    = regexp.MustCompile(`(?i)mac(addr(ess)?)?$`)
+	macKey    = regexp.MustCompile(`(?i)mac(addr(ess)?)?\d*$`)
 )
 
 // masker replaces what must not be shared. It goes over a file twice: first it learns the values, then it replaces them. So a serial
@@ -30,7 +31,7 @@ var (
 type masker struct {
 	standIns
 	password string
-	versions map[string]bool   // texts that look like IPv4 addresses, and are versions
+	versions map[string]bool   // texts that look like addresses, and are versions
 	literals *strings.Replacer // nil = it is still learning
 }
 
@@ -73,6 +74,7 @@ func (m *masker) texts(all map[string]string) {
 
 func (m *masker) object(name string, o map[string]any) {
 	maker, _ := o["Manufacturer"].(string)
+	label := labelOf(o)
 	for _, key := range slices.Sorted(maps.Keys(o)) { // in order, so that the same answers give the same file
 		meaning := key
 		switch {
@@ -80,6 +82,8 @@ func (m *masker) object(name string, o map[string]any) {
 			meaning = "ServiceTag"
 		case secretKey.MatchString(name) && !strings.HasPrefix(key, "@"): // all of a secret is secret, except a link to it
 			meaning = name
+		case label != "" && (key == "Value" || key == "CurrentValue"):
+			meaning = label
 		}
 		value := m.value(meaning, o[key])
 		if strings.ContainsAny(key, digits) { // the name itself may hold an address or a serial number
@@ -88,6 +92,11 @@ func (m *masker) object(name string, o map[string]any) {
 		}
 		o[key] = value
 	}
+}
+
+// labelOf returns the name in a pair like {"Name": "Password", "Value": "x"}.
+func labelOf(o resource.Object) string {
+	return cmp.Or(o.Text("AttributeName"), o.Text("Key"), o.Text("Name"))
 }
 
 func (m *masker) value(key string, v any) any {
@@ -126,6 +135,8 @@ func (m *masker) byKey(key, text string) string {
 	case secretKey.MatchString(key) || m.betrays(text):
 		return node.Masked
 	case formed && !versionKey.MatchString(key):
+	case macKey.MatchString(key) && bareMAC.MatchString(text):
+		return m.bareMAC(text)
 	case serialKey.MatchString(key), macKey.MatchString(key), dellPartID.MatchString(text):
 		return m.serial(text)
 	case hostKey.MatchString(key):

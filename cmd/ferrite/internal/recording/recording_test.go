@@ -98,3 +98,27 @@ func TestLoadRefusesOtherFiles(t *testing.T) {
 		assert.ErrorContains(t, err, want, text)
 	}
 }
+
+func TestSecretsAndNamesInVendorsFormsAreRemoved(t *testing.T) {
+	const ordinary = `{"Bypass": "Enabled", "MemTestPass": "Full", "SPIN": "Up", "Version": "0a01.0b02.0003", "Build": "2024.0101.1200", "Digest": "abcdef123456",
+		"Pair": {"Name": "Mode", "Value": "Fast"}, "Next": "/redfish/v1/Log?token=2", "Odd": "//redfish/v1/Log", "Type": "#Log.v1_0_0.Log",
+		"Texts": ["The password was changed.", "The community string is wrong.", "Updated to 0a01.0b02.0003"]}`
+	var r Recorder
+	answered(t, &r, "/ordinary", "", ordinary)
+	answered(t, &r, "/log", "", `{"Members": [{"Message": "Mounted //markfiler/iso user=bob password=MARK1x", "MessageArgs": ["MARK1x"]},
+		{"Message": "snmp community MARKtwo"}, {"Message": "Set Pwd: \"a MARK\" and community string MARKthree"},
+		{"Message": "MAC b8ce.f6aa.bb13, B8CEF6AABB12 and 0011.2233.4455 at markother.corp.example.org and markfar.example.org."}]}`)
+	answered(t, &r, "/system", "", `{"HostName": "zeus.corp.example.org", "MACAddress": "B8:CE:F6:AA:BB:12", "PermanentMACAddress": "00:11:22:33:44:55",
+		"Oem": {"Pwd": "MARK", "BindPwd": "MARK", "AdminPass": "MARK", "Credential": "MARK", "PSK": "MARK", "PIN": 778899, "Mac2": "b8cef6aabb11",
+		"Pairs": [{"Name": "Password", "Value": "MARK"}, {"Key": "BindPwd", "Value": "MARK"}], "Share": "\\\\markunc\\share"}}`)
+	f := r.File(Origin{}, nil)
+
+	var text bytes.Buffer
+	require.NoError(t, f.Write(&text))
+	for _, marker := range []string{"mark", "778899", "b8ce", "2233", "example.org"} {
+		assert.NotContains(t, strings.ToLower(text.String()), marker)
+	}
+	kept, err := resource.Parse([]byte(ordinary))
+	require.NoError(t, err)
+	assert.Equal(t, kept, resource.Object(f.Redfish[0].Body))
+}

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"unicode"
 
 	"ferrite/internal/placeholder"
 )
@@ -27,10 +28,11 @@ type standIns struct {
 
 	anywhere map[string]string // values that are unlikely to occur by chance, as they were written
 	words    map[string]string // the others, in lower case
+	domains  map[string]bool   // of the known hosts, as domainOf returns them
 }
 
 func newStandIns() standIns {
-	return standIns{map[string]string{}, map[string]int{}, map[string]string{}, map[string]string{}}
+	return standIns{map[string]string{}, map[string]int{}, map[string]string{}, map[string]string{}, map[string]bool{}}
 }
 
 // of returns the stand-in of a value. form makes the nth of its kind.
@@ -99,6 +101,20 @@ func (s standIns) host(text string) string {
 	if domain == "" {
 		return s.name("host-", text)
 	}
+	if known := domainOf(text); known != "" {
+		s.domains[known] = true
+	}
 	standIn := s.name("host-", first) + "." + s.name("domain-", domain)
 	return s.replace("full name", text, func(int) string { return standIn })
 }
+
+// domainOf returns the last two labels of a host name in lower case; "" = it has none, or is a number.
+func domainOf(host string) string {
+	labels := strings.Split(strings.ToLower(host), ".")
+	if len(labels) < 2 || !hasLetter(labels[len(labels)-1]) {
+		return ""
+	}
+	return strings.Join(labels[len(labels)-2:], ".")
+}
+
+func hasLetter(text string) bool { return strings.ContainsFunc(text, unicode.IsLetter) }
