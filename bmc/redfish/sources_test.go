@@ -113,6 +113,7 @@ func TestProcessorsAndMemoryCount(t *testing.T) { // M2
 		{noRollup + memoryIsOK, map[string]any{"/dimm": deadPart}, "", nil},
 		{rollupIsOK, map[string]any{"/cpus": 500}, "", []string{"processors"}},
 		{noRollup, map[string]any{"/cpus": 500, "/dimms": 500}, "", []string{"memory", "processors"}},
+		{noRollup + memoryIsOK, map[string]any{"/cpus": 404, "/dimms": 404}, "", []string{"processors"}},
 		{noRollup, map[string]any{"/c": 404}, "", []string{"chassis"}},
 		{noRollup, map[string]any{"/dimm": 404}, "", []string{"memory"}},
 	} {

@@ -13,8 +13,9 @@ import (
 
 // This file finds the faults of processors and memory, in the machine's own system and on its baseboards.
 
-// The names of gaps that the system's rollup does not cover.
+// The names of gaps.
 const (
+	memoryPart     = "memory"
 	processorsPart = "processors"
 	baseboardPart  = "baseboard parts"
 )

@@ -48,7 +48,7 @@ func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) 
 	s.processorsIn(system, processorsPart)
 	inDoubt := severityOf(system) != "" || isOff || s.failures > 0
 	if inDoubt || !vouchesForMemory(system) {
-		s.memoryIn(system, "memory")
+		s.memoryIn(system, memoryPart)
 	}
 	for _, board := range s.systems().baseboards {
 		s.baseboard(board)
@@ -78,7 +78,13 @@ func Faults(m Machine, logs Logs, limit time.Duration) (health.Findings, error) 
 	// Some rollups stay OK with a dead processor.
 	rolledUp := system.Text("Status", "HealthRollup") != "" && s.lost == nil
 	for _, gap := range s.unread {
-		gap.Covered = rolledUp && !slices.Contains([]string{systemsPart, baseboardPart, processorsPart}, gap.What)
+		switch gap.What {
+		case systemsPart, baseboardPart, processorsPart:
+		case memoryPart:
+			gap.Covered = rolledUp || s.lost == nil && vouchesForMemory(system)
+		default:
+			gap.Covered = rolledUp
+		}
 		s.Gaps = append(s.Gaps, gap)
 	}
 	return s.Findings, nil
