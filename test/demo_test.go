@@ -4,6 +4,8 @@
 package test
 
 import (
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -42,4 +44,22 @@ func TestDemoShowsHardwareAndInstallsAnyMachine(t *testing.T) {
 	ask("provision manage r01n02,r01n19 --wait", "manageable")
 	ask("provision inspect r01n02,r01n19 --wait", "manageable: r01n[02,19]")
 	ask("deploy r01n16 --image tiny --wait", "active: r01n16")
+
+	images := regexp.MustCompile(`(?m)^  images +(\S+)/tiny.raw$`).FindStringSubmatch(p.out.String())
+	require.NotNil(t, images)
+	answers := filepath.Join(t.TempDir(), "ks.cfg")
+	require.NoError(t, os.WriteFile(answers, []byte("poweroff\n%post\ncurl __FERRITE_DONE_URL__\n%end\n"), 0o600))
+	installer := " --installer-kernel " + images[1] + "/agent.kernel --installer-initrd " + images[1] + "/agent.ramdisk"
+	ask("deploy r01n03 --wait --answer-file "+answers+installer+" --installer-args inst.ks=__FERRITE_ANSWER_URL__", "active: r01n03")
+
+	// A machine that the user enrolls gets its agent from the conductor's settings.
+	spare := regexp.MustCompile(`wait for you to enroll: (\S+) to \S+ port (\d+)`).FindStringSubmatch(p.out.String())
+	require.NotNil(t, spare)
+	password := filepath.Join(t.TempDir(), "pw")
+	require.NoError(t, os.WriteFile(password, []byte("password\n"), 0o600))
+	login := " --bmc " + spare[1] + " --bmc-port " + spare[2] + " --bmc-user admin --bmc-password-file " + password
+	ask("enroll spare --set mac=52:54:7f:01:00:15 --wait"+login, "manageable: spare")
+	ask("inspect spare --wait", "manageable: spare")
+	ask("provision provide spare --wait", "available: spare")
+	ask("deploy spare --image tiny --wait", "active: spare")
 }

@@ -62,13 +62,17 @@ has its own loopback address, so their shared sockets bind 0.0.0.0 and drop traf
 
 It enrolls and inspects --bmcs machines (%d more are left for you), cleans one rack, installs a few machines, and prints
 what to try. Any machine can be inspected and deployed; the last five of a rack speak Redfish and take firmware updates.
-If a port is taken, it names the one that it uses instead. Ctrl-C stops everything and leaves nothing behind.
+Ctrl-C stops everything and leaves nothing behind.
+
+If the port of a flag is taken, the demo names the one that it uses instead. It also opens TCP ports that have no flag:
+a web server with images at %s or the next free port, and any free port for each conductor's boot server and
+for simulated Redfish. Several conductors also take free ports on 127.0.0.1 to talk to each other.
 
 With --conductors 3, three processes share the machines. Keys kill one (SIGKILL) and restart it, and the status line shows
 the takeover. Without a terminal, --kill-after does that once, and the status is printed every 5 s.
 
 If a machine's power differs from its record, the demo updates the record. With --force-power-state-during-sync it switches
-the machine back, as Ironic and "ferrite serve" do by default.`, demoSpare),
+the machine back, as Ironic and "ferrite serve" do by default.`, demoSpare, demoSiteAt),
 		Example: "  ferrite demo\n" +
 			"  ferrite demo --bmcs 1000 --for 60s\n" +
 			"  ferrite demo --conductors 3\n" +
@@ -217,6 +221,8 @@ func (d *demo) startConductor(ctx context.Context) error {
 		return err
 	}
 	cfg.Boot.Listen, cfg.Boot.URL, cfg.Boot.API = d.boot, d.site.url, d.site.url
+	cfg.Direct.Kernel, cfg.Direct.Ramdisk = d.site.image(agentKernel), d.site.image(agentRamdisk)
+	cfg.Policy.Defaults = map[string]string{"inspect": "agent"}
 	var api net.Listener
 	address, err := d.free("the API", "api-listen", d.o.api, func(address string) (err error) {
 		api, err = net.Listen("tcp", address)

@@ -14,7 +14,7 @@ import (
 
 // newNode describes the node of machine i, which an agent can inspect, clean and install.
 func (d *demo) newNode(i int) client.NewNode {
-	n := client.NewNode{Name: demoName(i), ResourceClass: "demo", Fields: map[string]any{"deploy_interface": "direct", "inspect_interface": "agent"}}
+	n := client.NewNode{Name: demoName(i), ResourceClass: "demo", Fields: map[string]any{}}
 	if byRedfish(i) {
 		n.Driver, n.DriverInfo = "redfish", d.redfish.DriverInfo(i)
 	} else {
@@ -22,7 +22,6 @@ func (d *demo) newNode(i int) client.NewNode {
 		n.Driver, n.Fields["console_interface"] = "ipmi", "ipmitool-socat"
 		n.DriverInfo = map[string]any{"ipmi_address": a.Addr().String(), "ipmi_port": int(a.Port()), "ipmi_username": "admin", "ipmi_password": "password"}
 	}
-	n.DriverInfo["deploy_kernel"], n.DriverInfo["deploy_ramdisk"] = d.site.image("agent.kernel"), d.site.image("agent.ramdisk")
 	if !d.o.byAgent(i) {
 		n.Fields["automated_clean"] = false // saves a boot; offer resets it
 	}

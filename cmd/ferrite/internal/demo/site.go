@@ -26,6 +26,12 @@ const (
 	demoImage = imageName + ".raw"
 )
 
+// These files boot the agent. The conductors have them as settings, so that the nodes which a user enrolls get an agent too.
+const (
+	agentKernel  = "agent.kernel"
+	agentRamdisk = "agent.ramdisk"
+)
+
 // demoSiteAt is the address of the site's web server; if it is taken, one of the next ports is used.
 const demoSiteAt = "127.0.0.1:6386"
 
@@ -46,7 +52,7 @@ func (d *demo) startSite() error {
 		return fmt.Errorf("the web server with images: %w", err)
 	}
 	mux := http.NewServeMux()
-	for name, size := range map[string]int{demoImage: 1 << 20, "agent.kernel": 4 << 10, "agent.ramdisk": 4 << 10, biosFile: firmwareSize, bmcFile: firmwareSize, gpuFile: firmwareSize} {
+	for name, size := range map[string]int{demoImage: 1 << 20, agentKernel: 4 << 10, agentRamdisk: 4 << 10, biosFile: firmwareSize, bmcFile: firmwareSize, gpuFile: firmwareSize} {
 		data := filler(name, size)
 		if name == demoImage {
 			data = diskimage.Sample(data)
