@@ -58,7 +58,7 @@ func TestDemoShowsHardwareAndInstallsAnyMachine(t *testing.T) {
 	password := filepath.Join(t.TempDir(), "pw")
 	require.NoError(t, os.WriteFile(password, []byte("password\n"), 0o600))
 	login := " --bmc " + spare[1] + " --bmc-port " + spare[2] + " --bmc-user admin --bmc-password-file " + password
-	ask("enroll spare --set mac=52:54:7f:01:00:15 --wait"+login, "manageable: spare")
+	ask("enroll spare --set inspect_interface=agent --set mac=52:54:7f:01:00:15 --wait"+login, "manageable: spare")
 	ask("inspect spare --wait", "manageable: spare")
 	ask("provision provide spare --wait", "available: spare")
 	ask("deploy spare --image tiny --wait", "active: spare")

@@ -88,7 +88,7 @@ func (d *demo) startCluster(ctx context.Context) error {
 			"--notification-level", "info", "--sync-power-state-interval", d.o.sync.String(), fmt.Sprintf("--force-power-state-during-sync=%t", d.o.force),
 			"--boot-listen", m.boot, "--boot-url", d.site.url, "--agent-api-url", d.site.url, "--log-format", "json", "--ipmi-subnet-rate", "0", "--ipmi-min-command-interval", demoPause.String(),
 			"--redfish-firmware-update-status-interval", demoTaskPoll.String(),
-			"--deploy-kernel", d.site.image(agentKernel), "--deploy-ramdisk", d.site.image(agentRamdisk), "--default-inspect-interface", "agent",
+			"--deploy-kernel", d.site.image(agentKernel), "--deploy-ramdisk", d.site.image(agentRamdisk),
 		})
 		c.members = append(c.members, m)
 	}

@@ -222,7 +222,6 @@ func (d *demo) startConductor(ctx context.Context) error {
 	}
 	cfg.Boot.Listen, cfg.Boot.URL, cfg.Boot.API = d.boot, d.site.url, d.site.url
 	cfg.Direct.Kernel, cfg.Direct.Ramdisk = d.site.image(agentKernel), d.site.image(agentRamdisk)
-	cfg.Policy.Defaults = map[string]string{"inspect": "agent"}
 	var api net.Listener
 	address, err := d.free("the API", "api-listen", d.o.api, func(address string) (err error) {
 		api, err = net.Listen("tcp", address)

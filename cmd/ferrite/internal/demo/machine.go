@@ -14,7 +14,7 @@ import (
 
 // newNode describes the node of machine i, which an agent can inspect, clean and install.
 func (d *demo) newNode(i int) client.NewNode {
-	n := client.NewNode{Name: demoName(i), ResourceClass: "demo", Fields: map[string]any{}}
+	n := client.NewNode{Name: demoName(i), ResourceClass: "demo", Fields: map[string]any{"inspect_interface": "agent"}}
 	if byRedfish(i) {
 		n.Driver, n.DriverInfo = "redfish", d.redfish.DriverInfo(i)
 	} else {
