@@ -74,7 +74,7 @@ func TestNamesWithOtherZeros(t *testing.T) {
 	fewNodes(t)
 	for names, want := range map[string]string{
 		"r01n[1-3]": "power on failed for 3 of 3 nodes, since there is no r01n[1-3]: there is r01n01",
-		"r99n99":    `power on failed for 1 of 1 nodes, since there is no r99n99: "ferrite node list --fold" lists the nodes`,
+		"r99n99":    `power on failed for 1 node, since there is no r99n99: "ferrite node list --fold" lists the nodes`,
 	} {
 		if code, _, errOut := ferrite("node", "power", "on", names); code != exitFailed || !strings.Contains(errOut, want) {
 			t.Errorf("%s: %d %s, wanted %s", names, code, errOut, want)
@@ -88,9 +88,9 @@ func TestWhyNodesFailed(t *testing.T) {
 		status int
 		text   string
 	}{
-		"Node r01n01 could not be found.":                           {http.StatusNotFound, "1 of 1 nodes, since there is no r01n01: "},
-		"No valid host was found. Reason: No conductor service ...": {http.StatusNotFound, "1 of 1 nodes\n"},
-		"Conductor c1 waits for c2 and c3.":                         {http.StatusServiceUnavailable, "1 of 1 nodes\n"},
+		"Node r01n01 could not be found.":                           {http.StatusNotFound, "1 node, since there is no r01n01: "},
+		"No valid host was found. Reason: No conductor service ...": {http.StatusNotFound, "1 node\n"},
+		"Conductor c1 waits for c2 and c3.":                         {http.StatusServiceUnavailable, "1 node\n"},
 	} {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.Method == http.MethodGet && !strings.HasPrefix(text, "Node ") {

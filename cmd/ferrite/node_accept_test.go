@@ -5,10 +5,13 @@ package main
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim/simtest"
 )
 
@@ -23,7 +26,7 @@ func TestAcceptTakesOnlyTheMachineThatIsNamed(t *testing.T) { // I4, I5
 	succeeds(t, "node maintenance on n0")
 	succeeds(t, "node set n0 bmc="+bmcs.Addr(2).Addr().String())
 	assert.Regexp(t, `(?s)^1\n.*not accepted.*"SIM-2"`, transcript("node accept n0 --machine SIM-3"))
-	assert.Contains(t, succeeds(t, "node show n0"), "ferrite node accept n0")
+	assert.Contains(t, succeeds(t, "node show n0"), "$ ferrite node accept n0 --machine SERIAL\n")
 	assert.Contains(t, succeeds(t, "node accept n0 --machine sim-2"), "accepted")
 	assert.NotContains(t, succeeds(t, "node show n0"), "ferrite node accept")
 
@@ -31,4 +34,28 @@ func TestAcceptTakesOnlyTheMachineThatIsNamed(t *testing.T) { // I4, I5
 	succeeds(t, "node set n0 bmc="+bmcs.Addr(1).Addr().String())
 	assert.Regexp(t, `(?s)^1\n.*the machine of node n1`, transcript("node accept n0"))
 	assert.Regexp(t, `^2\n.*one node`, transcript("node accept n[0-1] --machine SIM-1"))
+}
+
+func TestCuttingThePowerOfANewMachineIsAnnounced(t *testing.T) { // I4
+	bmcs := simtest.Fleet(t, nil)
+	conductorWithNodes(t, 50)
+	succeeds(t, fmt.Sprintf("node enroll n0 --bmc %s --bmc-port %d --bmc-user admin --set bmc_password=password --wait", bmcs.Addr(0).Addr(), bmcs.Addr(0).Port()))
+	assert.NotContains(t, succeeds(t, "node power off n0 --wait"), "another machine")
+	succeeds(t, "node set n0 bmc="+bmcs.Addr(2).Addr().String())
+	transcript("node inventory n0 --refresh")
+	require.Contains(t, succeeds(t, "node show n0"), "new machine")
+	assert.NotContains(t, succeeds(t, "node power on n0 --wait"), "another machine")
+
+	const warning = `(?s)warning: n0: "power .*" goes to another machine.*"SIM-2".*"SIM-0"`
+	for _, verb := range []string{"off", "reboot", "soft-off", "soft-reboot"} {
+		s := typeCommand(t, "node power "+verb+" n0 --wait")
+		assert.Regexp(t, warning+`.*reaches 1 other machine\?`, s.question())
+		s.press("\n").end(1)
+	}
+	assert.Contains(t, succeeds(t, "node show n0 -o json"), `"power_state": "power on"`)
+	assert.Regexp(t, warning, typeCommand(t, "node power off n0 --wait --yes").end(0))
+	assert.Regexp(t, warning, succeeds(t, "node power off n0 --wait"))
+
+	testwait.Until(t, "the problem", func() bool { return strings.Contains(transcript("node problems"), "another machine") })
+	assert.Regexp(t, warning, succeeds(t, "node power off n[0-50] --dry-run"), "many nodes")
 }

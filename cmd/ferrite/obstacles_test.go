@@ -12,6 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/client"
+	"ferrite/node"
 	"ferrite/node/gate"
 )
 
@@ -48,4 +50,21 @@ func TestTheCommandsThatEndObstaclesExist(t *testing.T) {
 		line := strings.NewReplacer("ferrite ", "", "NODE", "n1").Replace(kind.About().Command)
 		assert.Regexp(t, "^0\n|nothing to release|no limit to lift", transcript(line), line)
 	}
+}
+
+func TestRefusalsOfActiveNodesAdviseOnce(t *testing.T) {
+	api, _ := conductorWithNodes(t, 2)
+	provisionAll(t, "n[1-2]", "manage", "provide", "deploy")
+	assert.Regexp(t, `(?s)delete node "n\[1-2\]".*only forgets.*ferrite node undeploy 'n\[1-2\]'`, transcript("node delete n[1-2] --yes"))
+
+	succeeds(t, "node set n1 protected=true protected_reason=payroll")
+	succeeds(t, "node maintenance on n1")
+	dryRun := transcript("node rebuild n1 --dry-run")
+	assert.Equal(t, 1, strings.Count(dryRun, "payroll"), dryRun)
+	assert.NotContains(t, dryRun, "next:")
+	assert.Contains(t, dryRun, "would fail for 1 node;")
+
+	_, err := api.Patch(t.Context(), "n2", client.Op{Op: "add", Path: "/retired", Value: true}, client.Op{Op: "add", Path: "/retired_reason", Value: node.InUsePrefix + "web"})
+	require.NoError(t, err)
+	assert.NotContains(t, succeeds(t, "node set n2 retired=false"), "may be erased")
 }

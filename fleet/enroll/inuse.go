@@ -50,7 +50,7 @@ func (m *Machine) hold(use string) {
 	m.Body["retired"], m.Body["retired_reason"] = true, node.InUsePrefix+use
 }
 
-const howToRelease = `"ferrite node set NAME retired=false maintenance=false" releases it`
+const howToFree = `"ferrite node set NAME retired=false maintenance=false" declares the machine free`
 
 // planProtection lists the requests that protect a machine in use whose node e exists already; nil = it does not. A file is often older
 // than the node, so it marks one that has been taken as free only if the user has allowed that (F4).
@@ -58,7 +58,7 @@ func (m *Machine) planProtection(e *Enrolled, allowed bool) {
 	switch {
 	case m.InUse == "":
 	case e == nil:
-		m.Warnings = append(m.Warnings, fmt.Sprintf("in use (%s), so the node stays in state enroll, retired and in maintenance; %s", m.InUse, howToRelease))
+		m.Warnings = append(m.Warnings, fmt.Sprintf("in use (%s), so the node stays in state enroll, retired and in maintenance; %s", m.InUse, howToFree))
 	case e.showsUse(m.InUse):
 	case !allowed && e.takenAsFree() != "":
 		advice := m.file.advice(
@@ -104,7 +104,7 @@ func (m *Machine) mark(e *Enrolled) {
 	if !e.Maintenance {
 		m.Protection = append(m.Protection, wire.Update{Method: http.MethodPut, Path: "/maintenance", Body: map[string]any{"reason": m.maintenance}})
 	}
-	m.Warnings = append(m.Warnings, fmt.Sprintf("in use (%s), so the enrolled node is retired and put into maintenance; %s", m.InUse, howToRelease))
+	m.Warnings = append(m.Warnings, fmt.Sprintf("in use (%s), so the enrolled node is retired and put into maintenance; %s", m.InUse, howToFree))
 }
 
 // showsUse reports whether the node is already marked or deployed, or whether the use is only what its own export says of it.

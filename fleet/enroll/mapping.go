@@ -23,6 +23,7 @@ const leftOut = "-"
 var usualColumns = map[string]string{
 	"site": "extra.site", "rack": "extra.rack", "oob_ip": "bmc",
 	"pm_addr": "bmc", "pm_port": "bmc_port", "pm_user": "bmc_user", "pm_password": "bmc_password",
+	"power_address": "bmc", "power_type": "driver", "power_user": "bmc_user", "power_pass": "bmc_password",
 	"ip_address": "ip", "netmask": "prefix", "subnet_mask": "prefix", "default_gateway": "gateway", "dns_servers": "dns",
 	"serial_number": "serial", "serialnumber": "serial", "serial_no": "serial", "serial_no.": "serial", "serial_#": "serial", "s/n": "serial", "sn": "serial",
 	"service_tag": "serial", "servicetag": "serial", "system_serial_number": "serial",

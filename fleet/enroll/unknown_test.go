@@ -50,3 +50,9 @@ func TestASecretThatTheUserMapsToANoteGetsAWarning(t *testing.T) {
 		assert.False(t, LooksSecret(name), name)
 	}
 }
+
+func TestTheHeadingsOfMAASAreRecognized(t *testing.T) {
+	machines, err := planMapped("hostname,power_type,power_address,power_user,power_pass\na1,ipmi,192.0.2.1,maas,hunter2")
+	require.NoError(t, err)
+	assert.Equal(t, map[string]any{"ipmi_address": "192.0.2.1", "ipmi_username": "maas", "ipmi_password": "hunter2"}, machines[0].Body["driver_info"])
+}

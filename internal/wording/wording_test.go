@@ -26,6 +26,7 @@ func TestEventsAreWorded(t *testing.T) {
 		{"operation", "deploy started, step deploy.deploy", "deployment started: preparing the machine"},
 		{"operation", "service, step firmware.flash_image", "servicing: sending the firmware to the BMC"},
 		{"operation", "clean, step deploy.our_own", "cleaning: deploy.our_own"},
+		{"operation", "deploy, step deploy.boot_installer", "deployment: booting the installer"},
 		{"operation", "rebooting, phase on", "reboot: switching on"},
 		{"operation", "power off by the power sync ended", "power-off by the power sync ended"},
 		{"operation", "console started, phase restore", "console change started: reopening the console"},

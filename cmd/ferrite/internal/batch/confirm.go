@@ -24,15 +24,16 @@ func (m *Runner) Foresee(api *client.Client, request client.JobRequest, dryRun b
 	m.job.api, m.job.request, m.job.dryRun, m.job.never = api, request, dryRun, !m.job.detach
 }
 
-// confirm returns an error unless the request may be sent to the nodes. It asks at most one kind of question.
+// confirm returns an error unless the request may be sent to the nodes. It asks at most one kind of question about losses.
 func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
 	j := &m.job
 	order := consent.Order{What: what, Verb: j.request.Verb, Target: j.request.Target, Names: names, Selected: Selects(c), API: j.api}
+	order.Installer = m.Installer
 	order.Plan = func(ctx context.Context) (*client.Plan, error) { return j.plan(ctx, names) }
 	switch {
 	case j.api == nil:
 	case j.dryRun:
-		order.Show(c)
+		j.obstructed = order.Show(c)
 		return nil
 	case order.MayHarm(), j.review != "", m.usesJob(names):
 		given, err := order.Obtain(c, m.Yes)

@@ -70,12 +70,15 @@ func (m *Runner) examine(ctx context.Context, errs map[string]error) failedNodes
 	return all
 }
 
-// reword returns the outcomes for people: a single node has its name instead of its UUID, and a refusal has no HTTP status.
+// reword returns the outcomes for people: nodes have their names instead of UUIDs, and a refusal has no HTTP status.
 func (all failedNodes) reword(ends map[string][]string) map[string][]string {
 	reworded := make(map[string][]string, len(ends))
 	for end, names := range ends {
 		first := all[names[0]]
-		if cmdutil.IsRefusal(first.err) {
+		if shared := all.sharedRefusal(names); len(names) > 1 && shared != "" {
+			end = failure + shared
+		}
+		if cmdutil.IsRefusal(first.err) || client.Status(first.err) == http.StatusServiceUnavailable { // a limit refuses with 503
 			end = strings.TrimSuffix(end, fmt.Sprintf(" (%d)", client.Status(first.err)))
 		}
 		if len(names) == 1 && first.record != nil {

@@ -43,6 +43,8 @@ type jobFlags struct {
 	end      string // what the summary calls a success
 	expected Expected
 	ownTerms string // field terms that the command adds to those of its user
+
+	obstructed map[string]bool // the nodes whose obstacles a dry run has listed
 }
 
 // BindJob adds the flags of commands that can run as a job.

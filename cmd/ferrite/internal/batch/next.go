@@ -39,7 +39,9 @@ const (
 	nextNoWork   = `nothing needs to be done, because no work waits or is on hold`
 	nextNotInUse = `nothing needs to be done, because the node has no instance`
 	nextShow     = `to see the other node that stands in the way: ferrite node show NODE`
-	nextClean    = `the cleaning has failed; correct the cause, end any maintenance, and erase the disks again: ` +
+	nextUndeploy = `deleting a node in maintenance only forgets its machine, which keeps its system and data; ` +
+		`to end the instance and erase the disks first: ferrite node undeploy NODES --wait`
+	nextClean = `the cleaning has failed; correct the cause, end any maintenance, and erase the disks again: ` +
 		`ferrite node provision manage NODES --wait && ferrite node provision provide NODES --wait`
 )
 
@@ -111,6 +113,10 @@ func (m *Runner) stepFor(f failedNode) string {
 		return ""
 	}
 	isBusy := n.Reservation != "" || n.ProvisionState.Unstable()
+	isDeployed := n.ProvisionState == node.Active && !n.Maintenance
+	if m.job.request.Verb == "delete" && isDeployed && status == http.StatusConflict {
+		return nextUndeploy
+	}
 	if m.Provision == "" {
 		waitsForWork := status == http.StatusConflict || status == http.StatusBadRequest && m.job.request.Verb == "power"
 		if isBusy && waitsForWork && !n.Maintenance {
@@ -140,6 +146,9 @@ func (m *Runner) printNextSteps(ctx context.Context, w io.Writer, failed failedN
 	groups := map[string][]string{}
 	var unadvised []string
 	for name, f := range failed {
+		if m.isExplained(name, f) {
+			continue
+		}
 		if next := m.stepFor(f); next != "" {
 			groups[next] = append(groups[next], name)
 		} else if f.record != nil && cmdutil.IsRefusal(f.err) {

@@ -40,8 +40,30 @@ func (m *Runner) printObstacleSteps(ctx context.Context, w io.Writer, refused []
 	}
 }
 
+// isExplained reports whether a dry run has listed the obstacles of a node in maintenance. That refusal only repeats them, and its
+// advice would cover only one.
+func (m *Runner) isExplained(name string, f failedNode) bool {
+	return m.job.obstructed[name] && cmdutil.IsRefusal(f.err) && m.stepFor(f) == nextReason
+}
+
+// referToObstacles replaces the refusals that a dry run has explained already.
+func (m *Runner) referToObstacles(failed failedNodes, ends map[string][]string) map[string][]string {
+	short := make(map[string][]string, len(ends))
+	for end, names := range ends {
+		for _, name := range names {
+			text := end
+			if m.isExplained(name, failed[name]) {
+				text = failure + "the obstacles above stop the request"
+			}
+			short[text] = append(short[text], name)
+		}
+	}
+	return short
+}
+
 // obstacleStep says how an obstacle of some nodes ends.
 func obstacleStep(o client.Obstacle, names []string) string {
+	o = cmdutil.WithSerial(o)
 	kind, shared := gate.Kind(o.Kind), len(names) > 1
 	switch {
 	case kind == gate.Flashing: // nobody is advised to release work that still runs
@@ -55,7 +77,7 @@ func obstacleStep(o client.Obstacle, names []string) string {
 	switch {
 	case !shared:
 		return ui.Plain(text)
-	case kind.IsFirmware(), kind == gate.Quarantined: // a release takes one node
+	case kind.IsFirmware(), kind == gate.Quarantined, kind.IsIdentity(): // a release takes one node, and so does --machine
 		return forNodes(text, names)
 	default:
 		return forNodes(strings.ReplaceAll(text, "NODE", "NODES"), names)

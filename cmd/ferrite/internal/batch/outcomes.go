@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 	"ferrite/node"
@@ -123,23 +124,24 @@ func (m *Runner) report(c *cobra.Command, what string, names []string, o *outcom
 	restoreSingleReasons(o.ends, o.whole)
 	failed := m.examine(c.Context(), o.errs)
 	if m.Output == "table" {
-		o.ends = failed.reword(o.ends)
+		o.ends = m.referToObstacles(failed, failed.reword(o.ends))
 	}
 	if err := m.print(c, names, o.ends); err != nil {
 		return err
 	}
 	m.printNextSteps(c.Context(), c.ErrOrStderr(), failed)
 	missing := failed.names(func(f failedNode) bool { return f.missing })
+	onlyMissing := o.failed == len(missing)
 	switch {
 	case o.failed == 0:
 		return nil
-	case m.job.dryRun && !m.job.never:
-		return fmt.Errorf("%s would fail for %d of %d nodes; nothing was changed", what, o.failed, len(names))
-	case o.failed == len(missing):
+	case m.job.dryRun && (!m.job.never || !onlyMissing):
+		return fmt.Errorf("%s would fail for %s; nothing was changed", what, Share(o.failed, len(names)))
+	case onlyMissing:
 		api, _ := m.API.Client() // without a client the hint is a general one
 		return NoSuchNodes(c.Context(), api, what, missing, len(names))
 	}
-	text := fmt.Sprintf("%s failed for %d of %d nodes", what, o.failed, len(names))
+	text := fmt.Sprintf("%s failed for %s", what, Share(o.failed, len(names)))
 	if recorded := failed.names(failedNode.isRecorded); len(recorded) > 0 {
 		text += fmt.Sprintf(": \"ferrite node show %s\" has the details", recorded[0])
 	}
@@ -165,15 +167,20 @@ func GroupJobNodes(nodes []*client.JobNode) map[string][]string {
 			end += " (" + upToDate + ")"
 		}
 		if err := jobNodeError(n); err != nil {
-			common, _ := splitFailure(nodeReason(err, name))
-			own, _ := splitFailure(wholeReason(err, name))
+			common, _ := splitFailure(markedReason(err, name, n.UUID))
+			own, _ := splitFailure(cmdutil.WithName(wholeReason(err, name), &client.Node{UUID: n.UUID}, ui.Plain(name)))
 			end += " (" + common + ")"
 			whole[end] = n.State + " (" + own + ")"
 		}
 		groups[end] = append(groups[end], name)
 	}
 	restoreSingleReasons(groups, whole)
-	return groups
+	named := make(map[string][]string, len(groups))
+	for end, names := range groups {
+		end = withNodes(end, names)
+		named[end] = append(named[end], names...)
+	}
+	return named
 }
 
 // notSentError is a failure before the request was sent, so the node's record does not explain it.
@@ -197,7 +204,7 @@ func NoSuchNodes(ctx context.Context, api *client.Client, what string, missing [
 			hint = fmt.Sprintf("there is %s: write the numbers with as many zeros, like 'r[01-10]n01'", ui.Plain(there))
 		}
 	}
-	return fmt.Errorf("%s failed for %d of %d nodes, since there is no %s: %s", what, len(missing), total, ui.Plain(hostrange.Fold(missing)), hint)
+	return fmt.Errorf("%s failed for %s, since there is no %s: %s", what, Share(len(missing), total), ui.Plain(hostrange.Fold(missing)), hint)
 }
 
 // otherZeros is a node whose name differs in leading zeros alone, "" = there is none.

@@ -13,6 +13,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/client"
 )
 
 func TestSilentBMCsShareALine(t *testing.T) {
@@ -68,4 +70,23 @@ n[1-2] failed: the disk is full
 `, report("table"))
 	assert.Contains(t, report("json"), strings.ReplaceAll(text, `"`, `\"`)+"4 s")
 	assert.Contains(t, report("json"), `"end": "power on"`)
+}
+
+func TestAJobNamesItsNodesInTheirErrors(t *testing.T) {
+	t.Parallel()
+	failed := func(digit, text string) *client.JobNode {
+		uuid := "5eed0000-0000-4000-8000-00000000000" + digit
+		return &client.JobNode{Name: "n" + digit, UUID: uuid, State: "failed", Error: strings.ReplaceAll(text, "UUID", uuid)}
+	}
+	const shared = `node "UUID" is busy: run "ferrite node show UUID"`
+	assert.Equal(t, map[string][]string{
+		`failed (node "n[1-2]" is busy: run "ferrite node show 'n[1-2]'")`: {"n1", "n2"},
+		"failed (Firmware update failed for node n3)":                      {"n3"},
+	}, GroupJobNodes([]*client.JobNode{failed("1", shared), failed("2", shared), failed("3", "Firmware update failed for node UUID")}))
+}
+
+func TestTheRefusalOfALimitHasNoStatus(t *testing.T) {
+	t.Parallel()
+	failed := failedNodes{"n1": {err: &client.Error{Status: 503, Text: "A limit is reached."}}}
+	assert.Contains(t, failed.reword(map[string][]string{"failed: A limit is reached. (503)": {"n1"}}), "failed: A limit is reached.")
 }

@@ -37,6 +37,7 @@ type Runner struct {
 	Labels  map[string]string            // the table's words for outcomes whose own name would mislead
 
 	Provision string // the provision verb that the nodes get, so that failed ones are told their next command; "" = none
+	Installer bool   // the verb boots an installer
 
 	Question    string // asked for any number of nodes, for a loss that no plan shows; "" = none
 	OnlyIfTyped bool   // a script does not get the Question, and needs no --yes for it

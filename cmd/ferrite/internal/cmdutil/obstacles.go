@@ -10,12 +10,14 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/node/gate"
 )
 
 // ObstacleLines describes obstacles in indented lines, for below a heading.
 func ObstacleLines(obstacles []client.Obstacle) string {
 	var b strings.Builder
 	for _, o := range obstacles {
+		o = WithSerial(o)
 		title := o.Title
 		if !o.Since.IsZero() {
 			title += ", since " + o.Since.UTC().Format(time.RFC3339)
@@ -28,4 +30,15 @@ func ObstacleLines(obstacles []client.Obstacle) string {
 		}
 	}
 	return b.String()
+}
+
+// WithSerial makes the command that accepts a machine name it, because the bare one also accepts the machine at a mistyped address.
+func WithSerial(o client.Obstacle) client.Obstacle {
+	kind := gate.Kind(o.Kind)
+	accept := strings.TrimSuffix(kind.About().Command, "NODE")
+	if kind.IsIdentity() && strings.HasPrefix(o.Command, accept) { // the command may correct an address instead
+		o.Ends += " Take SERIAL from the label of the machine that the node should have."
+		o.Command += " --machine SERIAL"
+	}
+	return o
 }

@@ -40,6 +40,7 @@ type Order struct {
 	Verb, Target string   // as in a job
 	Names        []string // of the nodes
 	Selected     bool     // a selector has found them, so the user may not know which they are
+	Installer    bool     // the deployment boots an installer
 	API          *client.Client
 	Plan         func(context.Context) (*client.Plan, error)
 }
@@ -54,7 +55,11 @@ type Given struct {
 // Obtain returns an error unless the order may be sent. With yes it warns instead of asking.
 func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 	log := c.ErrOrStderr()
-	if yes || !ui.Typed(c.InOrStdin(), log) {
+	asks := !yes && ui.Typed(c.InOrStdin(), log)
+	if err := o.confirmMachines(c, asks); err != nil {
+		return Given{}, err
+	}
+	if !asks {
 		plan, err := o.plan(c.Context())
 		if err != nil {
 			return Given{}, nil //nolint:nilerr // the request itself reports what is wrong
@@ -86,8 +91,9 @@ func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 	}
 }
 
-// Show prints the losses of a dry run.
-func (o Order) Show(c *cobra.Command) {
+// Show prints the losses of a dry run. It returns the nodes whose obstacles it has listed.
+func (o Order) Show(c *cobra.Command) (obstructed map[string]bool) {
+	o.warnOfNewMachines(c)
 	plan, err := o.plan(c.Context())
 	switch {
 	case err == nil && isHarmful(plan) && plan.Refusal == "":
@@ -97,9 +103,11 @@ func (o Order) Show(c *cobra.Command) {
 	case o.worstCase() != harmless && client.Status(err) != http.StatusBadRequest: // the dry run reports a bad request
 		ui.Warn(c.ErrOrStderr(), "What would be lost is not known: "+whyNoPlan(err))
 	}
-	if err == nil {
-		fmt.Fprint(c.ErrOrStderr(), describeObstacles(plan))
+	if err != nil {
+		return nil
 	}
+	fmt.Fprint(c.ErrOrStderr(), describeObstacles(plan))
+	return nodesWithObstacles(plan)
 }
 
 // MayHarm reports whether the order can need consent. The conductor judges every provision verb and deletion, and even one
@@ -133,6 +141,8 @@ func whyNoPlan(err error) string {
 
 func (o Order) describe(plan *client.Plan, d detail) string {
 	d.restarts = o.Verb == "power" && node.PowerState(o.Target).IsReboot()
+	d.rebuilds = o.Verb == "provision" && node.VerbEvent(o.Target) == "rebuild"
+	d.installer = o.Installer
 	return describe(o.What, plan, d)
 }
 

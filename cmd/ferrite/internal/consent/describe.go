@@ -23,8 +23,10 @@ type detail struct {
 	names   int  // bytes of a host range
 	refused bool // name the nodes that would refuse
 
-	will     string // "will", or "would" in a dry run
-	restarts bool   // a machine that is stopped starts again
+	will      string // "will", or "would" in a dry run
+	restarts  bool   // a machine that is stopped starts again
+	rebuilds  bool   // an instance that ends is replaced
+	installer bool   // it is an installer that puts disks at risk
 }
 
 var (

@@ -46,6 +46,7 @@ warning: The term !r4* excludes no node.
 
 func TestTheLossOfOneMachineIsSaidInWholeSentences(t *testing.T) {
 	disks := []client.PlanDisk{{Fate: client.DiskErased, Name: "/dev/sda"}}
+	risked := client.PlanGroup{ErasesUnknownDisks: true, Disks: []client.PlanDisk{{Fate: client.DiskAtRisk, Name: "/dev/sda"}}}
 	for _, row := range []struct {
 		order Order
 		group client.PlanGroup
@@ -54,6 +55,10 @@ func TestTheLossOfOneMachineIsSaidInWholeSentences(t *testing.T) {
 		{Order{}, client.PlanGroup{InUse: true, StopsSystem: true, Disks: disks}, "n1 is in use. It will be switched off, and /dev/sda erased."},
 		{Order{}, client.PlanGroup{StopsSystem: true, Firmware: []string{"bios"}}, "n1 will be restarted, and the firmware (bios) replaced."},
 		{Order{Verb: "power", Target: "rebooting"}, client.PlanGroup{StopsSystem: true}, "n1 will be restarted."},
+		{Order{Installer: true}, risked, "On n1, the installer may erase /dev/sda and further disks."},
+		{Order{}, risked, "On n1, /dev/sda and further disks may be erased or overwritten."},
+		{Order{}, client.PlanGroup{ErasesUnknownDisks: true, Disks: disks}, "On n1, /dev/sda will be erased. In addition, further disks may be erased or overwritten."},
+		{Order{Verb: "provision", Target: "rebuild"}, client.PlanGroup{InUse: true, Lost: true, DestroysData: true}, "n1 is in use. Its system will be replaced."},
 		{Order{}, client.PlanGroup{InUse: true, Lost: true}, "n1 is in use. Its node will be deleted."},
 	} {
 		row.group.Nodes, row.group.Count = "n1", 1

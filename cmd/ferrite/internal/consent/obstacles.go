@@ -9,6 +9,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
 )
 
@@ -22,4 +23,15 @@ func describeObstacles(plan *client.Plan) string {
 		}
 	}
 	return b.String()
+}
+
+func nodesWithObstacles(plan *client.Plan) map[string]bool {
+	all := map[string]bool{}
+	for _, g := range plan.Groups {
+		names, _ := hostrange.Expand(g.Nodes, g.Count) // a list that was cut names none
+		for _, name := range names {
+			all[name] = all[name] || len(g.Obstacles) > 0
+		}
+	}
+	return all
 }

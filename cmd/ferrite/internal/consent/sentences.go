@@ -21,6 +21,9 @@ type change struct{ subject, done string }
 
 const erasedOrWritten = "erased or overwritten"
 
+// atRisk marks a change that is not certain. It gets a sentence of its own.
+const atRisk = "at risk"
+
 // sentences says what happens to some nodes that are like g, such as "n1 is in use. It will be switched off, and /dev/sda erased."
 func (d detail) sentences(nodes string, several bool, g client.PlanGroup, disks []change) string {
 	var all []string
@@ -35,23 +38,43 @@ func (d detail) sentences(nodes string, several bool, g client.PlanGroup, disks 
 	if g.StopsSystem {
 		changes, place = append(changes, change{machine, d.stopped(g)}), ""
 	}
-	changes = append(changes, disks...)
+	var risked []string
+	for _, c := range disks {
+		if c.done == atRisk {
+			risked = append(risked, c.subject)
+		} else {
+			changes = append(changes, c)
+		}
+	}
 	if len(g.Firmware) > 0 {
 		changes = append(changes, change{fmt.Sprintf("the firmware (%s)", strings.Join(g.Firmware, ", ")), "replaced"})
 	}
 	if len(changes) > 0 {
 		all = append(all, place+d.clauses(changes))
+		place = "In addition, "
+	}
+	if len(risked) > 0 {
+		all = append(all, place+d.risk(risked))
 	}
 	switch {
+	case endsInstance(g) && d.rebuilds:
+		all = append(all, "Its system "+d.will+" be replaced.")
 	case endsInstance(g):
 		all = append(all, "Its instance "+d.will+" be removed.")
 	case isForgotten(g):
 		all = append(all, "Its node "+d.will+" be deleted.")
 	}
-	if len(changes) == 0 && !g.InUse { // nothing has named the nodes yet
+	if len(changes)+len(risked) == 0 && !g.InUse { // nothing has named the nodes yet
 		all[0] = nodes + ": " + all[0]
 	}
 	return ui.Plain(strings.Join(all, " "))
+}
+
+func (d detail) risk(disks []string) string {
+	if d.installer {
+		return "the installer may erase " + prose.And(disks) + "."
+	}
+	return prose.And(disks) + " may be " + erasedOrWritten + "."
 }
 
 func (d detail) stopped(g client.PlanGroup) string {
@@ -76,7 +99,7 @@ func (d detail) clauses(changes []change) string {
 
 // diskFates names the disks that change.
 func diskFates(g client.PlanGroup) (all []change) {
-	for _, fate := range []struct{ is, done string }{{client.DiskWritten, "overwritten"}, {client.DiskErased, "erased"}, {client.DiskAtRisk, "put at risk"}} {
+	for _, fate := range []struct{ is, done string }{{client.DiskWritten, "overwritten"}, {client.DiskErased, "erased"}, {client.DiskAtRisk, atRisk}} {
 		var names []string
 		for _, disk := range g.Disks {
 			if disk.Fate == fate.is {
@@ -86,7 +109,12 @@ func diskFates(g client.PlanGroup) (all []change) {
 		if len(names) > namedDisks || slices.Contains(names, "") {
 			names = []string{prose.Count(len(names), "disk")}
 		}
-		if len(names) > 0 {
+		switch {
+		case fate.done == atRisk: // their sentence joins them
+			for _, name := range names {
+				all = append(all, change{name, atRisk})
+			}
+		case len(names) > 0:
 			all = append(all, change{prose.And(names), fate.done})
 		}
 	}
@@ -94,7 +122,7 @@ func diskFates(g client.PlanGroup) (all []change) {
 	case all == nil:
 		return diskShare(g)
 	case g.ErasesUnknownDisks:
-		return append(all, change{"further disks", "put at risk"})
+		return append(all, change{"further disks", atRisk})
 	default:
 		return all
 	}

@@ -149,7 +149,7 @@ func (j *jobCommand) show(c *cobra.Command, api *client.Client, job *client.Job)
 	if err := printJob(c.OutOrStdout(), job, nodes, j.output); err != nil || !j.wait || job.State == "succeeded" {
 		return err
 	}
-	return fmt.Errorf("job %s: %d of %d nodes did not succeed", job.State, job.Counts.Total-job.Counts.Succeeded, job.Counts.Total)
+	return fmt.Errorf("job %s: %s did not succeed", job.State, batch.Share(job.Counts.Total-job.Counts.Succeeded, job.Counts.Total))
 }
 
 func oneJob(c *cobra.Command, args []string) error {

@@ -16,6 +16,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
+	"ferrite/internal/prose"
 )
 
 const dryRunMark = " (dry run)"
@@ -80,9 +81,9 @@ func printJob(out io.Writer, j *client.Job, nodes []*client.JobNode, form string
 }
 
 func jobPace(j *client.Job) string {
-	pace := fmt.Sprintf("up to %d nodes at once", j.Concurrency)
+	pace := fmt.Sprintf("up to %s at once", prose.Count(j.Concurrency, "node"))
 	if j.WaveSize > 0 {
-		pace = fmt.Sprintf("wave %d of %d, %d nodes each, %gs apart", j.Wave, j.Waves, j.WaveSize, j.Interval)
+		pace = fmt.Sprintf("wave %d of %d, %s each, %gs apart", j.Wave, j.Waves, prose.Count(j.WaveSize, "node"), j.Interval)
 	}
 	if j.MaxFailures != nil {
 		pace += fmt.Sprintf(", max failures %d", *j.MaxFailures)

@@ -23,7 +23,8 @@ func newDelete(a *cmdutil.API) *cobra.Command {
 		Use: "delete TARGETS...", Short: "Delete nodes with their ports and history",
 		Long: `Delete nodes with their ports and history. The machines keep their power state and their disks.
 
-The command asks first, unless --yes is given. A deployed node must be put into maintenance first.` + batch.JobHelp,
+The command asks first, unless --yes is given. Undeploy a deployed node first, which erases its disks. In maintenance it can be
+deleted as it is, but that only forgets the machine.` + batch.JobHelp,
 		Example: "  ferrite node delete r07n09\n" +
 			"  ferrite node delete --select 'r07* state=enroll' --dry-run",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {

@@ -124,6 +124,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		d.Timeout = order.Wait(d.Timeout)
 	}
 	if order.Request.Installer != nil {
+		d.Installer = true
 		d.Hint = func(failed []string) string {
 			return fmt.Sprintf("an installer that has failed may have left a system, so check '%s' and add --reinstall to run one again", hostrange.Fold(failed))
 		}

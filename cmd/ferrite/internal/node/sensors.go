@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -38,13 +39,19 @@ A sensor has a value with a unit, or states. json and yaml include the threshold
 			if err != nil {
 				return err
 			}
-			return m.Read(c, "sensors", names, []string{"Sensor", "Type", "Value", "Status"}, func(ctx context.Context, name string) ([]batch.Row, []string, error) {
+			var checked, shown atomic.Int64
+			err = m.Read(c, "sensors", names, []string{"Sensor", "Type", "Value", "Status"}, func(ctx context.Context, name string) ([]batch.Row, []string, error) {
 				all, err := api.ToldSensors(ctx, name)
 				var out []batch.Row
 				for _, s := range all.All {
-					if kind != "" && !strings.HasPrefix(strings.ToLower(s.Type), strings.ToLower(kind)) || alarms && !alarming(s) {
+					if kind != "" && !strings.HasPrefix(strings.ToLower(s.Type), strings.ToLower(kind)) {
 						continue
 					}
+					checked.Add(1)
+					if alarms && !alarming(s) {
+						continue
+					}
+					shown.Add(1)
 					label := s.ID
 					if !strings.Contains(s.ID, s.Name) { // Redfish ids are only numbers
 						label = s.Name + " (" + s.ID + ")"
@@ -53,6 +60,10 @@ A sensor has a value with a unit, or states. json and yaml include the threshold
 				}
 				return out, all.Missing, cmdutil.Explain(err, a)
 			})
+			if alarms && err == nil && shown.Load() == 0 {
+				fmt.Fprintf(c.ErrOrStderr(), "No alarm was found in %s.\n", prose.Count(int(checked.Load()), "sensor"))
+			}
+			return err
 		}),
 	}
 	c.Flags().StringVar(&kind, "type", "", "only sensors of types with this prefix, like temperature, fan, voltage, \"power supply\"")

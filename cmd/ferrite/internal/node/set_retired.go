@@ -37,8 +37,8 @@ func unsetsRetired(op client.Op) bool {
 // has typed a selector is asked, and a script goes on.
 func (s *fieldChange) announceLiftedMarks(c *cobra.Command, api *client.Client, names []string) {
 	var marked []string
-	err := cmdutil.ForNamed(c.Context(), api, names, []string{"retired_reason"}, func(ident string, n *client.Node) {
-		if strings.HasPrefix(n.RetiredReason, node.InUsePrefix) {
+	err := cmdutil.ForNamed(c.Context(), api, names, []string{"retired_reason", "provision_state"}, func(ident string, n *client.Node) {
+		if strings.HasPrefix(n.RetiredReason, node.InUsePrefix) && n.ProvisionState != node.Active { // an adopted machine stays in use
 			marked = append(marked, ident)
 		}
 	})

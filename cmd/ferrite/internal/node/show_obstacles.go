@@ -59,6 +59,9 @@ func obstaclesOf(ctx context.Context, api *client.Client, ident string) string {
 	case len(list.Obstacles) == 0:
 		return ""
 	}
+	for i, o := range list.Obstacles {
+		list.Obstacles[i].Reason = cmdutil.WithName(o.Reason, &client.Node{UUID: list.Node}, ident)
+	}
 	text := prose.Count(len(list.Obstacles)+list.Omitted, "obstacle") + ":\n" + cmdutil.ObstacleLines(list.Obstacles)
 	if list.Omitted > 0 {
 		text += fmt.Sprintf("  and %d more of other nodes\n", list.Omitted)

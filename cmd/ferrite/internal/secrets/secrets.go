@@ -34,20 +34,24 @@ func newRotate(env *cmdutil.Env) *cobra.Command {
 		Long: `Replace the cluster key and re-encrypt every record with the new one. Requests are not blocked. A conductor that is killed
 meanwhile continues at its next start, with either key.
 
-A single conductor generates the key, or reads --new-key-file on its own host. The new key replaces the old one in the key
-file. The old one is kept as FILE.old-FINGERPRINT: delete it when no backup needs it any more.
+Every setup from "ferrite cluster init" is a cluster, even with one conductor, and does not send the new key over the network.
+Make the key with "ferrite cluster key", append it to the --cluster-key-file of every conductor, reload each ("systemctl reload
+ferrite"), and check with "ferrite secrets status". Then run this command once; it refuses unless all have the key. Finish with
+"ferrite secrets drop".
 
-A cluster does not send the new key over the network. Append it to the --cluster-key-file of every conductor, reload each
-("systemctl reload ferrite"), and check with "ferrite secrets status". Then run this command once; it refuses unless all
-have the key. Finish with "ferrite secrets drop".
+A single conductor that was set up without "ferrite cluster init" needs only this command. It generates the key, or reads
+--new-key-file on its own host. The new key replaces the old one in the key file.
+
+The old key is kept as FILE.old-FINGERPRINT: delete it when no backup needs it any more.
 
 If the old key has leaked, change the BMC passwords too: it still decrypts old backups and disks.`,
-		Example: "  ferrite secrets rotate\n" +
-			"  (umask 077; ferrite cluster key > new.key) && ferrite secrets rotate --new-key-file new.key",
+		Example: "  ferrite cluster key >> /etc/ferrite/cluster.key && systemctl reload ferrite   # with one conductor\n" +
+			"  ferrite secrets rotate\n" +
+			"  ferrite secrets drop",
 		RunE: func(c *cobra.Command, _ []string) error { return rotateSecrets(c, a, file, finger) },
 	}
 	cmdutil.BindAPI(c, a)
-	c.Flags().StringVar(&file, "new-key-file", "", "single conductor: file with the new key, as \"ferrite cluster key\" prints it (default: the conductor makes one)")
+	c.Flags().StringVar(&file, "new-key-file", "", "without \"cluster init\": file with the new key, as \"ferrite cluster key\" prints it (default: the conductor makes one)")
 	c.Flags().StringVar(&finger, "key", "", "cluster: fingerprint of the new key (default: the only other one that they know)")
 	return c
 }
@@ -213,8 +217,8 @@ func printKeyAdvice(c *cobra.Command, s client.KeyStatus) {
 	case s.NextStep != "":
 		fmt.Fprintln(c.OutOrStdout(), "next:", ui.Plain(s.NextStep))
 	case s.KeyFile != "" && len(s.Members) > 1:
-		fmt.Fprintln(c.OutOrStdout(), "kept by each conductor in its key file, by the one that was asked in", ui.Plain(s.KeyFile))
+		fmt.Fprintln(c.OutOrStdout(), "each conductor has its own key file; on the one that answered, the key is kept in", ui.Plain(s.KeyFile))
 	case s.KeyFile != "":
-		fmt.Fprintln(c.OutOrStdout(), "kept in", ui.Plain(s.KeyFile))
+		fmt.Fprintln(c.OutOrStdout(), "the key is kept in", ui.Plain(s.KeyFile))
 	}
 }
