@@ -66,7 +66,7 @@ func TestRebuild(t *testing.T) {
 
 	succeeds(t, "node set n1 --unset instance_info.image_source --yes") // as after an installer or an adoption
 	out := succeeds(t, "node deploy n1 --image b --reinstall --wait")
-	assert.Contains(t, out, "warning: rebuild would ", "the lack of an image has hidden the loss")
+	assert.Contains(t, out, "/dev/sda overwritten. Its system will be replaced.", "the lack of an image has hidden the loss")
 	info = readNode(t, api, "n1").InstanceInfo
 	assert.Equal(t, "b", info["image_name"])
 	assert.NotContains(t, info, "image_user")

@@ -75,7 +75,7 @@ func (all failedNodes) reword(ends map[string][]string) map[string][]string {
 	reworded := make(map[string][]string, len(ends))
 	for end, names := range ends {
 		first := all[names[0]]
-		if shared := all.sharedRefusal(names); len(names) > 1 && shared != "" {
+		if shared := all.sharedReason(names); len(names) > 1 && shared != "" {
 			end = failure + shared
 		}
 		if cmdutil.IsRefusal(first.err) || client.Status(first.err) == http.StatusServiceUnavailable { // a limit refuses with 503

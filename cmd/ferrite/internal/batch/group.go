@@ -38,11 +38,11 @@ func withNodes(marked string, names []string) string {
 	return strings.NewReplacer(`"`+nodeMark, `"`+folded, nodeMark, "'"+folded+"'").Replace(marked)
 }
 
-// sharedRefusal returns the refusal of some nodes with their names in it; "" = they have no such text in common.
-func (all failedNodes) sharedRefusal(names []string) (shared string) {
+// sharedReason returns the reason of some nodes with their names in it; "" = they have no such text in common.
+func (all failedNodes) sharedReason(names []string) (shared string) {
 	for _, name := range names {
 		f := all[name]
-		if f.record == nil || !cmdutil.IsRefusal(f.err) {
+		if f.record == nil {
 			return ""
 		}
 		marked := markedReason(f.err, name, f.record.UUID)

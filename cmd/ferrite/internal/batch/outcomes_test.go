@@ -90,3 +90,12 @@ func TestTheRefusalOfALimitHasNoStatus(t *testing.T) {
 	failed := failedNodes{"n1": {err: &client.Error{Status: 503, Text: "A limit is reached."}}}
 	assert.Contains(t, failed.reword(map[string][]string{"failed: A limit is reached. (503)": {"n1"}}), "failed: A limit is reached.")
 }
+
+func TestACommandInASharedReasonNamesAllNodes(t *testing.T) {
+	t.Parallel()
+	failed := failedNodes{}
+	for _, name := range []string{"n1", "n2"} {
+		failed[name] = failedNode{err: errors.New("run ferrite node set " + name + " x=y"), record: &client.Node{}}
+	}
+	assert.Contains(t, failed.reword(map[string][]string{"failed: run ferrite node set ... x=y": {"n1", "n2"}}), "failed: run ferrite node set 'n[1-2]' x=y")
+}

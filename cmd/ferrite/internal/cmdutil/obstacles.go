@@ -10,7 +10,6 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/node/gate"
 )
 
 // ObstacleLines describes obstacles in indented lines, for below a heading.
@@ -34,9 +33,8 @@ func ObstacleLines(obstacles []client.Obstacle) string {
 
 // WithSerial makes the command that accepts a machine name it, because the bare one also accepts the machine at a mistyped address.
 func WithSerial(o client.Obstacle) client.Obstacle {
-	kind := gate.Kind(o.Kind)
-	accept := strings.TrimSuffix(kind.About().Command, "NODE")
-	if kind.IsIdentity() && strings.HasPrefix(o.Command, accept) { // the command may correct an address instead
+	isIdentity := o.Kind == "new_machine" || o.Kind == "wrong_machine"
+	if isIdentity && strings.HasPrefix(o.Command, "ferrite node accept ") { // the command may correct an address instead
 		o.Ends += " Take SERIAL from the label of the machine that the node should have."
 		o.Command += " --machine SERIAL"
 	}

@@ -16,7 +16,6 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/prose"
-	"ferrite/inventory/health"
 	"ferrite/node/gate"
 )
 
@@ -27,6 +26,9 @@ const (
 	listedProblems = 1000 // of each cause, in the search among more nodes
 	readers        = 16
 )
+
+// identitySource is the source of the problem that a BMC has another machine.
+const identitySource = "identity"
 
 // confirmMachines returns an error if a person declines to switch other machines than the nodes' own.
 func (o Order) confirmMachines(c *cobra.Command, asks bool) error {
@@ -81,7 +83,7 @@ func (o Order) suspects(ctx context.Context) ([]string, error) {
 	listed := map[string]bool{}
 	for _, cause := range report.Causes {
 		for _, p := range cause.Problems {
-			if p.Source == string(health.FromIdentity) {
+			if p.Source == identitySource {
 				listed[p.Name], listed[p.Node] = true, true
 			}
 		}
