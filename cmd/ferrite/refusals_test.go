@@ -27,7 +27,7 @@ func TestARefusalNamesTheNodeAndAStepThatFits(t *testing.T) {
 		"node provision undeploy n1":     `(?s)n1 failed: Node n1 is protected.*\nnext \(protected\): .*: ferrite node set n1 protected=false\n`,
 		"node provision undeploy n[1-2]": `ferrite node set 'n\[1-2\]' protected=false\n`,
 		"node provision manage n3":       `on node "n3" .*\nnext: .*keep its system: ferrite node maintenance on n3\n`,
-		"node provision provied n4":      `next: use one of the verbs .*provide`,
+		"node provision provied n4":      `verb "provied": wanted .*provide`,
 		"node provision clean n5":        `next: the node must be manageable first`,
 		"node release n4 --guard":        `ferrite: Node n4 has no unfinished firmware work`,
 		"node trait add gpu n4":          `like CUSTOM_GPU\n`,
