@@ -102,7 +102,7 @@ func TestTablesForPeople(t *testing.T) {
 	assert.Equal(t, "Node n9 n10 ", firstCells("cluster owners --select n[9-10]"))
 	assert.Equal(t, "Node n10 n9 ", firstCells("cluster owners n10,n9"))
 	assert.Regexp(t, `(?s)"instance_uuid".*"n11".*"n2"`, succeeds(t, "node list -o json"))
-	assert.Regexp(t, `(?s)^UUID +Name +Instance UUID .* n2 .* n11 `, succeeds(t, "node list"), "scripts cut the released columns")
+	assert.Regexp(t, `(?s)^0\nUUID +Name +Instance UUID .* n2 .* n11 `, succeeds(t, "node list"), "scripts cut the released columns")
 
 	api := client.New(address)
 	n, err := api.GetNode(t.Context(), "n2")
