@@ -38,7 +38,7 @@ func newCreate(a *cmdutil.API) *cobra.Command {
 	c := &cobra.Command{
 		Use: "create NAME", Short: "Create a token, and print it once", Args: cmdutil.ExactArgs("NAME"),
 		Long:    "Create a token, and print it alone on standard output. Ferrite keeps only its digest, so it cannot be shown again.",
-		Example: "  ferrite token create ci --role operator --expires 90d > ci.token\n  ferrite token create team-a-ci --role manager --project team-a",
+		Example: "  umask 077; ferrite token create ci --role operator --expires 90d > ci.token\n  ferrite token create team-a-ci --role manager --project team-a",
 	}
 	c.RunE = a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 		switch {
