@@ -90,7 +90,7 @@ func (all failedNodes) reword(ends map[string][]string) map[string][]string {
 }
 
 // adviceFields are the fields of a node that advice depends on.
-var adviceFields = []string{"uuid", "name", "provision_state", "maintenance", "retired", "last_error", "reservation"}
+var adviceFields = []string{"uuid", "name", "provision_state", "maintenance", "retired", "last_error", "reservation", "inspect_interface"}
 
 // currentNodes reads the named nodes: a few one by one, and many from one list of the fleet. A node that does not exist is nil, and one
 // that could not be read is left out.

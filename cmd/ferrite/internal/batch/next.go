@@ -35,6 +35,7 @@ const (
 	nextInUse    = `this needs a node without an instance; to work on the machine and keep its system: ferrite node maintenance on NODES`
 	nextDeploy   = `the node has no instance to rebuild; to install it: ferrite node deploy NODES --image IMAGE --wait`
 	nextSteps    = `this command takes no steps; to name them: ferrite node clean --help`
+	nextInspect  = `to let the agent inspect the machine: ferrite node set NODES inspect_interface=agent`
 	nextDone     = `nothing needs to be done, because the node is in that state already`
 	nextNoWork   = `nothing needs to be done, because no work waits or is on hold`
 	nextNotInUse = `nothing needs to be done, because the node has no instance`
@@ -61,6 +62,7 @@ func nextStep(verb string, n *client.Node) string {
 	isIdle := isFree || state == node.Active
 	deploymentFailed := state == node.DeployFailed && installs
 	inspectionFailed := state == node.InspectFailed && event == "inspect"
+	cannotInspect := n.InspectInterface == "no-inspect" && event == "inspect"
 	switch {
 	case event == "":
 		return "use one of the verbs " + strings.Join(node.Verbs(), ", ")
@@ -88,6 +90,8 @@ func nextStep(verb string, n *client.Node) string {
 		return nextLogs
 	case state == node.ErrorState && event == "delete":
 		return nextTearDown
+	case allowed && cannotInspect:
+		return nextInspect
 	case allowed:
 		return ""
 	case manageable && needsManageable:

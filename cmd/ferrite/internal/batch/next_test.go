@@ -37,6 +37,7 @@ func TestTheNextCommandFollowsFromTheState(t *testing.T) {
 		{"provide", client.Node{ProvisionState: node.Available}, nextDone},
 		{"manage", client.Node{ProvisionState: node.Active}, nextInUse},
 		{"rebuild", client.Node{ProvisionState: node.Available}, nextDeploy},
+		{"inspect", client.Node{ProvisionState: node.Manageable, InspectInterface: "no-inspect"}, nextInspect},
 		{"undeploy", client.Node{ProvisionState: node.Available}, nextNotInUse},
 		{"abort", client.Node{ProvisionState: node.Available}, nextNoWork},
 		{"abort", client.Node{ProvisionState: node.Deploying}, ""},

@@ -90,7 +90,7 @@ func (k *check) run(c *cobra.Command) error {
 	case c.Context().Err() != nil:
 		return errors.New("the check was interrupted")
 	case r.Enroll == "":
-		return errors.New("no protocol has read the power state: see the reasons above, and give a driver's key with --set KEY=VALUE")
+		return errors.New("no protocol has read the power state: the report gives the reasons. If one names a key of the driver, set it with --set KEY=VALUE")
 	default:
 		return nil
 	}
