@@ -47,7 +47,7 @@ func (c *Config) whenReady(n *node.Node, st node.StepSpec, err error) []node.Ste
 		return nil
 	case len(record.Earlier) > 0: // the pause follows no task, so their guard would be dropped
 		return nil
-	case !c.ClusterVersion().Has(clusterversion.UpdateWhileOff):
+	case !c.clusterHas(clusterversion.UpdateWhileOff):
 		return nil
 	default:
 		return []node.StepSpec{spec(st.Interface+".await_ready", nil), st}

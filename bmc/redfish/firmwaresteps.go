@@ -32,7 +32,7 @@ const (
 // switchesInSteps reports whether an update may keep its machine off between two steps. Release 0.4.0 would take the first for a user's
 // power_off, and cut the power without a shutdown.
 func (m *machine) switchesInSteps() bool {
-	return m.cfg.ClusterVersion().Has(clusterversion.UpdateWhileOff) && !m.node.DisablePowerOff
+	return m.cfg.clusterHas(clusterversion.UpdateWhileOff) && !m.node.DisablePowerOff
 }
 
 // sendsWhileOff reports whether the machine is shut down before a prepared image is sent.

@@ -212,7 +212,7 @@ func TestAnUpdateKeepsItsOldOrderBesideTheLastRelease(t *testing.T) {
 		older(w)
 		w.meddle = func(w *updateWalk) {
 			if w.n.Paused != nil {
-				w.cfg.ClusterVersion = Defaults().ClusterVersion
+				w.cfg.ClusterVersion = nil
 			}
 		}
 		w.update("firmware.update", images("bios-2.1"))
