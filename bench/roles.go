@@ -48,6 +48,9 @@ func newSimWorker(ctx context.Context, s setup) (role, error) {
 	if err != nil {
 		return nil, err
 	}
+	for i := range s.BMCs {
+		f.BMC(i).Break("") // the standard sensors show a broken fan and power supply
+	}
 	go func() { _ = f.Run(ctx) }()
 	return simWorker{f}, nil
 }
