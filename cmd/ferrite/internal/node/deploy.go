@@ -116,7 +116,8 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	}
 	named := len(args) > 0
 	if !order.Rebuild { // an instance keeps its own reservation
-		if names, err = d.checkReservations(c, api, names, named); err != nil {
+		names, err = d.checkReservations(c, api, names, named)
+		if err != nil {
 			return cmdutil.Explain(err, d.API)
 		}
 	}
