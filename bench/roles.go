@@ -180,7 +180,9 @@ func (w *conductorWorker) settle(ctx context.Context, q request) (reply, error) 
 			before := w.c.SweepFigures()
 			w.c.Round(ctx, q.Window)
 			after := w.c.SweepFigures()
-			if matches, failures = after.Matches-before.Matches, after.Failures-before.Failures; failures == 0 && matches == uint64(w.n) {
+			matches, failures = after.Matches-before.Matches, after.Failures-before.Failures
+			polls := max(uint64(w.n), after.Polls-before.Polls) // the conductor may read some machines once more by itself
+			if failures == 0 && matches >= polls {
 				return nil
 			}
 		}

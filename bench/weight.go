@@ -169,6 +169,7 @@ func (f *fleet) fill(w *crew) (err error) {
 	}
 	m, err := f.at.ask(request{Do: "memory"})
 	f.memory.set(figFilled, float64(m.RSS)/1e6)
+	f.say("%s take %d MB after filling", f.name, m.RSS/1e6) // a failure in a later part must not lose the figure of so long a wait
 	return err
 }
 
