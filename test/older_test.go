@@ -126,7 +126,10 @@ func copyOver(t *testing.T, from, to string) {
 	require.NoError(t, err, "%s", out)
 }
 
-const noDoubt = "There is no doubt"
+const (
+	noDoubt     = "There is no doubt"
+	doubtLifted = "The doubt is lifted"
+)
 
 // The folder is from a cleaning of m0, when m1 and m2 were available. Since then m0 and m1 were deployed, and m2 was deployed and switched off.
 func TestAnOlderFolderHarmsNoMachine(t *testing.T) { // L6
@@ -172,7 +175,7 @@ func TestAnOlderFolderHarmsNoMachine(t *testing.T) { // L6
 		y.start()
 		require.Contains(t, y.doubt(evidence, "show"), "Maintenance protects 2 nodes")
 
-		require.Contains(t, y.doubt(noDoubt, "lift"), "Maintenance protects 2 nodes")
+		require.Contains(t, y.doubt(doubtLifted, "lift"), "Maintenance protects 2 nodes")
 		testwait.Until(t, "the audit line", func() bool { return strings.Contains(y.p.out.String(), "lift doubt") })
 		y.asks(http.StatusBadRequest, "m1", "active")
 		y.asks(http.StatusAccepted, "m0", "manage")
@@ -204,7 +207,7 @@ func TestAMovedFolderGoesOnWhenTheDoubtIsLifted(t *testing.T) { // L6
 	require.Contains(t, report, "may be older than the machines")
 	require.Equal(t, before, y.received(1))
 
-	y.doubt(noDoubt, "lift")
+	y.doubt(doubtLifted, "lift")
 	y.await("m0", map[string]any{"provision_state": "available", "maintenance": false, "last_error": nil})
 	_, twice := steps(y.machines.ledger(0).Commands)
 	require.Empty(t, twice)
