@@ -99,7 +99,7 @@ func TestShuttingDownFirstNeedsTheClusterVersion(t *testing.T) { // L1
 		step := strings.Replace(updateStep("bios", "3.0"), `"url"`, `"shut_down_first":true,"url"`, 1)
 		r.want(409, "PUT", "nodes/"+name+"/states/provision", `{"target":"service","service_steps":[`+step+`]}`, "needs cluster version 3")
 		bios := client.BaselineComponent{Component: "bios", Version: "3.0", URL: r.url, Checksum: r.sum, ShutDownFirst: new(true)}
-		assert.ErrorContains(r.t, u.AddBaseline(r.t.Context(), client.Baseline{Name: "a", Selector: name, Firmware: []client.BaselineComponent{bios}}, false), "needs cluster version 3")
+		require.ErrorContains(r.t, u.AddBaseline(r.t.Context(), client.Baseline{Name: "a", Selector: name, Firmware: []client.BaselineComponent{bios}}, false), "needs cluster version 3")
 
 		require.NoError(r.t, r.redfish.BMC(0).SetFault(simredfish.TaskStalls))
 		r.want(202, "PUT", "nodes/"+name+"/states/provision", `{"target":"service","service_steps":[`+updateStep("bios", "3.0")+`]}`)
@@ -121,7 +121,7 @@ func TestOneImageIsRefusedForAdaptersOfTwoMakes(t *testing.T) { // J8
 			})
 			return err
 		}
-		assert.ErrorContains(r.t, apply(mixed, ""), "nic:* means Example 25G Adapter and Other 1G Adapter")
+		require.ErrorContains(r.t, apply(mixed, ""), "nic:* means Example 25G Adapter and Other 1G Adapter")
 		assert.ErrorContains(r.t, apply(plain, ""), "network adapters that differ", "the baseline's other nodes show what the image may be for")
 		assert.NoError(r.t, apply(mixed, "25G Adapter"))
 	})

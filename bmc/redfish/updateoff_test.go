@@ -83,7 +83,7 @@ func TestWhoDecidesThatAMachineIsShutDownFirst(t *testing.T) {
 		"the request overrules": {"OpenBMC", "firmware.update", declined, node.ServiceFailed, "image"},
 		"the older step":        {"", "management.update_firmware", `{"firmware_images":[{"url":"nfs://h/bios-2.1.bin","shut_down_first":true}]}`, node.Active, whileOff},
 	} {
-		walkTest(t, name, "ami", simredfish.NeedsOff, nobodyDies, func(t *testing.T, w *updateWalk) {
+		walkTest(t, name, "ami", simredfish.NeedsOff, nobodyDies, func(_ *testing.T, w *updateWalk) {
 			w.bmc.SetUpdates(simredfish.UpdatesSimple)
 			w.n.Properties = map[string]any{"vendor": c.vendor}
 			w.update(c.step, c.args)
@@ -117,7 +117,7 @@ func TestATenantRunsAgainAfterAnUpdateThatFailsWhileOff(t *testing.T) {
 		equal(t, "state, commands", []any{w.n.ProvisionState, w.commands()}, []any{node.ServiceFailed, "GracefulShutdown image"})
 		says(t, w.n.LastError, "ferrite node power on")
 	})
-	walkTest(t, "a task that cannot be read", "hpe", simredfish.WritesWhileOff, nobodyDies, func(t *testing.T, w *updateWalk) {
+	walkTest(t, "a task that cannot be read", "hpe", simredfish.WritesWhileOff, nobodyDies, func(_ *testing.T, w *updateWalk) {
 		w.meddle = func(w *updateWalk) {
 			unreadable := times(10000, simredfish.Unavailable, func(_, path string) bool { return strings.Contains(path, "/Tasks/") })
 			if w.effects[0].Step.Args[argOff] == true {
@@ -181,7 +181,7 @@ func TestAnUpdateKeepsItsOldOrderBesideTheLastRelease(t *testing.T) {
 			}
 		}
 	}
-	walkTest(t, "the vendor's order", "hpe", "", diesAfter, func(t *testing.T, w *updateWalk) {
+	walkTest(t, "the vendor's order", "hpe", "", diesAfter, func(_ *testing.T, w *updateWalk) {
 		older(w)
 		w.update("firmware.update", images("bmc-7", "bios-2.1", "nic-23"))
 		w.ended(node.Active, "image"+reboot)

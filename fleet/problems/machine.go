@@ -192,7 +192,7 @@ const (
 )
 
 // visitDue returns the visit that the machine needs now.
-func (m *machine) visitDue(p health.Pulse, now time.Time, at pace) (visit, reason) {
+func (m *machine) visitDue(p health.Pulse, now time.Time) (visit, reason) {
 	v := visit{
 		machine: m, signs: p.Signs, events: p.Events, position: m.position, inventory: m.inventory != m.readInventory,
 		asks: p.Contact == health.Answers && m.examinable && !m.leftAlone, rev: m.rev, bmc: m.bmc, logGaps: m.logGaps, partGaps: m.partGaps,

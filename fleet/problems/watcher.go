@@ -100,7 +100,7 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 		m.place = i
 		m.noteMachine(now)
 		m.noteContact(p, now, w.pace)
-		v, why := m.visitDue(p, now, w.pace)
+		v, why := m.visitDue(p, now)
 		if why == first {
 			firsts--
 		}

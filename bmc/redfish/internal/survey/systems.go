@@ -23,7 +23,7 @@ type siblings struct {
 }
 
 // Baseboards returns the further systems that are parts of the machine.
-func Baseboards(m Machine) ([]object, error) {
+func Baseboards(m Machine) ([]resource.Object, error) {
 	m.Strict = true
 	s := &survey{Machine: m}
 	found := s.systems()

@@ -78,7 +78,7 @@ func TestTheFilterStopsEveryChangeOfTheDrivers(t *testing.T) {
 				_, changes["raw"] = s.Raw.SendRaw(ctx, n, []byte{0x00, 0x02, 0x00}, p)
 			}
 			for name, err := range changes {
-				assert.ErrorContains(t, err, readonly.ErrNotReading.Error(), name)
+				require.ErrorContains(t, err, readonly.ErrNotReading.Error(), name)
 			}
 			assert.Zero(t, m.web.Stats().Mutations, "%v", m.web.Stats().Log)
 			for _, c := range m.ipmi.Commands() {
