@@ -171,6 +171,7 @@ func TestLossyNetwork(t *testing.T) {
 		f := fleet(t, func(c *sim.Config) { c.BMCs, c.Loss, c.Latency, c.Jitter = 50, 0.1, 2*time.Millisecond, 1 })
 		cfg := quick()
 		cfg.AuthBackOff = 100 * time.Millisecond // of three lost logins in a row
+		cfg.AuthRest = time.Second               // if that repeats; the loop below would sweep through all four hours of the default
 		cfg.Timeouts = []time.Duration{50 * time.Millisecond, 50 * time.Millisecond, 50 * time.Millisecond, 100 * time.Millisecond, 200 * time.Millisecond, 400 * time.Millisecond, 800 * time.Millisecond, 2 * time.Second}
 		e := started(t, cfg)
 		hs := handles(t, e, f)
