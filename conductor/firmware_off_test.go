@@ -122,7 +122,7 @@ func TestOneImageIsRefusedForAdaptersOfTwoMakes(t *testing.T) { // J8
 			return err
 		}
 		require.ErrorContains(r.t, apply(mixed, ""), "nic:* means Example 25G Adapter and Other 1G Adapter")
-		assert.ErrorContains(r.t, apply(plain, ""), "network adapters that differ", "the baseline's other nodes show what the image may be for")
+		require.ErrorContains(r.t, apply(plain, ""), "network adapters that differ", "the baseline's other nodes show what the image may be for")
 		assert.NoError(r.t, apply(mixed, "25G Adapter"))
 	})
 }

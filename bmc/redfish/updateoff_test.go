@@ -186,13 +186,13 @@ func TestAnUpdateKeepsItsOldOrderBesideTheLastRelease(t *testing.T) {
 		w.update("firmware.update", images("bmc-7", "bios-2.1", "nic-23"))
 		w.ended(node.Active, "image"+reboot)
 	})
-	walkTest(t, "an OpenBMC", "ami", "", nobodyDies, func(t *testing.T, w *updateWalk) {
+	walkTest(t, "an OpenBMC", "ami", "", nobodyDies, func(_ *testing.T, w *updateWalk) {
 		older(w)
 		w.n.Properties = map[string]any{"vendor": "OpenBMC"}
 		w.update("firmware.update", images("bios-2.1"))
 		w.ended(node.Active, "image"+reboot)
 	})
-	walkTest(t, "a busy BMC", "hpe", simredfish.SlowToReady, nobodyDies, func(t *testing.T, w *updateWalk) {
+	walkTest(t, "a busy BMC", "hpe", simredfish.SlowToReady, nobodyDies, func(_ *testing.T, w *updateWalk) {
 		older(w)
 		w.update("firmware.update", images("bmc-7", "bios-2.1"))
 		w.ended(node.ServiceFailed, "image")
@@ -208,7 +208,7 @@ func TestAnUpdateKeepsItsOldOrderBesideTheLastRelease(t *testing.T) {
 		w.update("firmware.update", images("bios-2.1"))
 		says(t, w.n.LastError, "must not be interrupted")
 	})
-	walkTest(t, "the version rises meanwhile", "hpe", simredfish.SlowBoot, diesBefore, func(t *testing.T, w *updateWalk) {
+	walkTest(t, "the version rises meanwhile", "hpe", simredfish.SlowBoot, diesBefore, func(_ *testing.T, w *updateWalk) {
 		older(w)
 		w.meddle = func(w *updateWalk) {
 			if w.n.Paused != nil {
@@ -222,7 +222,7 @@ func TestAnUpdateKeepsItsOldOrderBesideTheLastRelease(t *testing.T) {
 
 func TestTheWaitForABusyBMC(t *testing.T) {
 	t.Parallel()
-	walkTest(t, "spans two requests", "hpe", simredfish.SlowToReady, diesAfter, func(t *testing.T, w *updateWalk) {
+	walkTest(t, "spans two requests", "hpe", simredfish.SlowToReady, diesAfter, func(_ *testing.T, w *updateWalk) {
 		w.update("firmware.update", images("bmc-7"))
 		w.update("firmware.update", images("bios-2.1"))
 		w.ended(node.Active, "image"+reboot)
@@ -305,7 +305,7 @@ func TestASupermicroGetsTheOptionsThatKeepItsSettings(t *testing.T) {
 		w.ended(node.Active, "image"+reboot)
 		says(t, w.bmc.Stats().Log[0], "SimpleUpdate")
 	})
-	walkTest(t, "an image with a checksum never goes unverified", "supermicro", "", nobodyDies, func(t *testing.T, w *updateWalk) {
+	walkTest(t, "an image with a checksum never goes unverified", "supermicro", "", nobodyDies, func(_ *testing.T, w *updateWalk) {
 		w.cfg.Firmware = unreachableImages{}
 		w.update("firmware.update", strings.Replace(uploaded("bios-2.1"), `"url"`, `"checksum":"`+strings.Repeat("0", 32)+`","url"`, 1))
 		w.ended(node.ServiceFailed, "")
