@@ -36,8 +36,7 @@ function Group({ group }: { group: PlanGroup }) {
     <div>
       <p>
         <strong class="mono">{group.nodes.length > NAMES ? `${group.nodes.slice(0, NAMES)}…` : group.nodes}</strong>
-        {facts && ` (${facts})`}:{" "}
-        {group.refusal ? "would refuse now." : losses || harmless}
+        {facts && ` (${facts})`}: {group.refusal ? "would refuse now." : losses || harmless}
       </p>
       {group.disks.length > 0 && <Disks group={group} />}
       {group.members && (
