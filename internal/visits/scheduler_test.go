@@ -64,6 +64,7 @@ func TestAFailingSourceIsReadEverMoreRarely(t *testing.T) { // M4
 				v.Access = map[string]any{"password": password}
 				g.Go(v)
 				time.Sleep(sensors.Interval)
+				synctest.Wait() // a sleep alone does not order the visit's use of the diary before ours
 			}
 			return d.lines
 		}
