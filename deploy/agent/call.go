@@ -23,37 +23,22 @@ import (
 
 // Commands returns the commands that the agent has received since its start, and its start time.
 func (ag *Agent) Commands(ctx context.Context) (Said, error) {
-	const op = "list of commands"
 	ctx, cancel := context.WithTimeout(ctx, ag.timeout()) // for all its requests together
 	defer cancel()
-	said, _, err := ag.status(ctx, op)
+	said, _, err := ag.status(ctx, opList)
 	if err != nil {
 		return Said{}, err
 	}
 	for range mostStarts {
-		var list struct {
-			Commands *[]wire `json:"commands"`
-		}
-		kept, err := ag.ask(ctx, op, http.MethodGet, "/v1/commands/", nil, nil, &list)
-		if err != nil {
+		var kept bool
+		if said.Commands, kept, err = ag.list(ctx); err != nil {
 			return Said{}, err
-		}
-		if list.Commands == nil {
-			return Said{}, ag.broken(op, errors.New("wanted a list of commands"))
-		}
-		said.Commands = make([]Command, 0, len(*list.Commands))
-		for _, w := range *list.Commands {
-			c, err := ag.command(w)
-			if err != nil {
-				return Said{}, ag.broken(op, err)
-			}
-			said.Commands = append(said.Commands, c)
 		}
 		if kept {
 			return said, nil
 		}
 		// The list came over a new connection: the agent may have restarted since it reported its start time.
-		again, _, err := ag.status(ctx, op)
+		again, _, err := ag.status(ctx, opList)
 		if err != nil {
 			return Said{}, err
 		}
@@ -62,7 +47,37 @@ func (ag *Agent) Commands(ctx context.Context) (Said, error) {
 		}
 		said = again
 	}
-	return Said{}, ag.broken(op, fmt.Errorf("it has reported another start time %d times in a row", mostStarts))
+	return Said{}, ag.broken(opList, fmt.Errorf("it has reported another start time %d times in a row", mostStarts))
+}
+
+// History is Commands without the start time, which saves a request.
+func (ag *Agent) History(ctx context.Context) ([]Command, error) {
+	commands, _, err := ag.list(ctx)
+	return commands, err
+}
+
+const opList = "list of commands"
+
+// list reads the agent's commands; kept reports whether a connection was reused.
+func (ag *Agent) list(ctx context.Context) (commands []Command, kept bool, err error) {
+	var list struct {
+		Commands *[]wire `json:"commands"`
+	}
+	if kept, err = ag.ask(ctx, opList, http.MethodGet, "/v1/commands/", nil, nil, &list); err != nil {
+		return nil, false, err
+	}
+	if list.Commands == nil {
+		return nil, false, ag.broken(opList, errors.New("wanted a list of commands"))
+	}
+	commands = make([]Command, 0, len(*list.Commands))
+	for _, w := range *list.Commands {
+		c, err := ag.command(w)
+		if err != nil {
+			return nil, false, ag.broken(opList, err)
+		}
+		commands = append(commands, c)
+	}
+	return commands, kept, nil
 }
 
 // mostStarts is how often Commands starts over because the agent has restarted.

@@ -105,9 +105,9 @@ func writtenDisk(ctx context.Context, a *agent.Agent, c agent.Command) (_ node.W
 	if device == nil {
 		return node.WrittenDisk{}, false
 	}
-	said, _ := a.Commands(ctx) // without them, a rebuild goes by the inventory
+	history, _ := a.History(ctx) // without them, a rebuild goes by the inventory
 	var disks []map[string]any
-	for _, command := range said.Commands {
+	for _, command := range history {
 		if command.Name == hardwareInfo {
 			disks = rootdevice.AgentDisks(listingOf(command).disks())
 		}

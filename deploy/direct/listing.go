@@ -51,8 +51,8 @@ func unanswered(ctx context.Context, err error) bool {
 // list asks an agent for its hardware. That can take longer than a permit lasts, and a new permit starts the step again. So an answer
 // that is still in the agent's list of commands is used again, as long as it holds.
 func list(ctx context.Context, a *agent.Agent) (listing, error) {
-	said, _ := a.Commands(ctx) // without them, the agent is asked anew
-	answer, holds := currentListing(said.Commands)
+	history, _ := a.History(ctx) // without them, the agent is asked anew
+	answer, holds := currentListing(history)
 	var err error
 	if !holds {
 		answer, err = tell(ctx, a, "poll."+hardwareInfo, nil)
