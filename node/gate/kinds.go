@@ -69,14 +69,14 @@ var abouts = []About{
 	{
 		Kinds: []Kind{WrongMachine}, Title: "wrong machine",
 		Reason:  "The BMC's address leads to another machine than before.",
-		Ends:    "It ends when the node's own machine answers again, when you correct the address, or when you accept the other machine.",
-		Command: "ferrite node accept NODE",
+		Ends:    "It ends when the node's own machine answers again, when you correct the address, or when you accept the other machine by the serial number on its label.",
+		Command: "ferrite node accept NODE --machine SERIAL",
 	},
 	{
 		Kinds: []Kind{NewMachine}, Title: "new machine",
 		Reason:  "The BMC's new address leads to another machine than the old one did.",
-		Ends:    "Correct the address if it is mistyped, or accept the machine.",
-		Command: "ferrite node accept NODE",
+		Ends:    "Correct the address if it is mistyped, or accept the machine by the serial number on its label.",
+		Command: "ferrite node accept NODE --machine SERIAL",
 	},
 	{
 		Kinds: []Kind{Enrolled}, Title: "enrolled as in use",

@@ -68,6 +68,9 @@ func Explain(p Protection, visible bool) Obstacle {
 	case detail != "":
 		o.Reason += " " + detail
 	}
+	if p.Kind == gate.Maintenance && of.Fault == node.FaultPower {
+		o.Ends = "It ends by itself when the BMC answers again, unless power_failure_recovery_interval is 0. You can also unset it."
+	}
 	if p.Via != gate.Own {
 		o.Node, o.Reason = of.UUID, fmt.Sprintf("Node %s %s. %s", labelOf(of), relations[p.Via], o.Reason)
 	}
@@ -132,10 +135,14 @@ func Detail(n *node.Node, kind gate.Kind) string {
 	if given == "" {
 		return ""
 	}
-	if shown := fmt.Sprintf("%.*s", reasonLength, given); shown != given {
-		return fmt.Sprintf("Its reason begins with %q.", shown)
+	shown := fmt.Sprintf("%.*s", reasonLength, given)
+	if shown == given {
+		return fmt.Sprintf("Its reason is %q.", given)
 	}
-	return fmt.Sprintf("Its reason is %q.", given)
+	if lastBlank := strings.LastIndexByte(shown, ' '); lastBlank > len(shown)/2 {
+		shown = shown[:lastBlank]
+	}
+	return fmt.Sprintf("Its reason begins with %q.", shown)
 }
 
 // Shows reports whether a text for the users of n may describe another node: each project that reads it sees that node too (A2).

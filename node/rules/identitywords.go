@@ -68,10 +68,9 @@ func nodeWord(n *node.Node) string {
 // describeOther writes the note about another machine. It names that machine's node only if all readers see it (A2).
 func (s *step) describeOther(other *node.OtherMachine, owners []*node.Node) {
 	n, whose, advice := s.n, "a machine that no node has", "If the board was replaced"
-	accept, value := "ferrite node accept "+nodeWord(n), "true"
+	machine := "SERIAL" // a person reads it from the label, because the address may be mistyped
 	if other.Taken {
-		whose, advice, value = "the machine of a node outside this project", "Correct the address. If the board has really moved", wordFor(other.Identity)
-		accept += " --machine " + value
+		whose, advice, machine = "the machine of a node outside this project", "Correct the address. If the board has really moved", wordFor(other.Identity)
 	}
 	if other.Taken && protection.Shows(n, owners[0]) {
 		whose, other.Fix = "the machine of node "+cmp.Or(owners[0].Name, owners[0].UUID), s.addressFix(other, owners[0])
@@ -84,8 +83,9 @@ func (s *step) describeOther(other *node.OtherMachine, owners []*node.Node) {
 	if other.Tolerated {
 		effect = "Nothing is erased or flashed there."
 	}
+	accept := fmt.Sprintf("ferrite node accept %s --machine %s", nodeWord(n), machine)
 	other.Note = fmt.Sprintf("The BMC's address leads to %s. It reports %s, and the node's own has %s. %s %s, run %q, or set driver_info/%s to %s.",
-		whose, machineText(other.Identity), machineText(n.Machine.Identity), effect, advice, accept, node.AcceptKey, value)
+		whose, machineText(other.Identity), machineText(n.Machine.Identity), effect, advice, accept, node.AcceptKey, machine)
 }
 
 // addressFix returns the commands that give this node's address to the owner of the machine there, and the owner's to this node if its

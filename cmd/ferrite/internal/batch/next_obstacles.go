@@ -63,7 +63,6 @@ func (m *Runner) referToObstacles(failed failedNodes, ends map[string][]string) 
 
 // obstacleStep says how an obstacle of some nodes ends.
 func obstacleStep(o client.Obstacle, names []string) string {
-	o = cmdutil.WithSerial(o)
 	kind, shared := gate.Kind(o.Kind), len(names) > 1
 	switch {
 	case kind == gate.Flashing: // nobody is advised to release work that still runs
