@@ -24,14 +24,14 @@ func TestAcceptTakesOnlyTheMachineThatIsNamed(t *testing.T) { // I4, I5
 	assert.Contains(t, succeeds(t, "node accept n[0-1]"), "nothing to accept")
 
 	succeeds(t, "node maintenance on n0")
-	succeeds(t, "node set n0 bmc="+bmcs.Addr(2).Addr().String())
+	assert.NotContains(t, succeeds(t, "node set n0 bmc="+bmcs.Addr(2).Addr().String()), "same BMC")
 	assert.Regexp(t, `(?s)^1\n.*not accepted.*"SIM-2"`, transcript("node accept n0 --machine SIM-3"))
 	assert.Contains(t, succeeds(t, "node show n0"), "$ ferrite node accept n0 --machine SERIAL\n")
 	assert.Contains(t, succeeds(t, "node accept n0 --machine sim-2"), "accepted")
 	assert.NotContains(t, succeeds(t, "node show n0"), "ferrite node accept")
 
 	bmcs.ExchangeAddresses(1, 3)
-	succeeds(t, "node set n0 bmc="+bmcs.Addr(1).Addr().String())
+	assert.Contains(t, succeeds(t, "node set n0 bmc="+bmcs.Addr(1).Addr().String()), "n0 now has the same BMC as n1")
 	assert.Regexp(t, `(?s)^1\n.*the machine of node n1`, transcript("node accept n0"))
 	assert.Regexp(t, `^2\n.*one node`, transcript("node accept n[0-1] --machine SIM-1"))
 }

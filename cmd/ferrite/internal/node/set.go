@@ -75,6 +75,7 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 	if err != nil {
 		return cmdutil.Explain(err, s.API)
 	}
+	movesBMC := len(names) == 1 && slices.ContainsFunc(ops, setsBMC)
 	var power string
 	idempotent := len(s.unset) == 0
 	for i := range ops {
@@ -108,7 +109,7 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 	} else if s.DryRun() {
 		s.Yes = true
 	}
-	return s.Run(c, "set", names, func(ctx context.Context, name string) (string, error) {
+	err = s.Run(c, "set", names, func(ctx context.Context, name string) (string, error) {
 		ops := ops
 		if networks != nil && s.DryRun() {
 			return "would get the request", nil
@@ -120,6 +121,10 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 			return err
 		}), s.API)
 	})
+	if err == nil && movesBMC && !s.DryRun() {
+		warnOfSharedBMC(c, api, names[0])
+	}
+	return err
 }
 
 // freeFormMember matches the path of a member of an object that takes any key and value.
