@@ -6,6 +6,7 @@ package httpapi
 import (
 	"context"
 	"errors"
+	"fmt"
 	"reflect"
 	"slices"
 
@@ -68,7 +69,7 @@ func (r *request) refuseChecked(n *node.Node, m node.SetProvision, err error) er
 	case !ofDrive:
 		return r.refuseOrFail(n, m, err)
 	case drive.Busy:
-		return refuse(node.Unavailable, "The deployment of node %s has not begun: %s.", n.UUID, err)
+		return notBegun("The deployment of node %s has not begun: %s.", n.UUID, err)
 	}
 	if err := r.rehearse(n, m, r.job == nil || !r.job.dryRun); err != nil {
 		return err
@@ -135,7 +136,7 @@ func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
 	case errors.Is(err, persistence.ErrTooBig):
 		return r.refuseOrFail(n, m, invalid("The config drive cannot be stored: %s.", err))
 	default: // also an unknown outcome: the node has not been touched
-		return refuse(node.Unavailable, "The config drive could not be stored, and the deployment has not begun: %s. Try again.", err)
+		return notBegun("The config drive could not be stored, and the deployment has not begun: %s. Try again.", err)
 	}
 	return r.start(n, m, "/states")
 }
@@ -151,4 +152,9 @@ func (r *request) rehearse(n *node.Node, m node.SetProvision, waits bool) error 
 	defer cancel()
 	_, err := r.s.cfg.Commands.Do(ctx, n.UUID, meta, m)
 	return err
+}
+
+// notBegun refuses a deployment that may be sent again, because the node has not been touched.
+func notBegun(format string, args ...any) error {
+	return &node.Error{Op: "request", Kind: node.Unavailable, Outcome: node.NotDone, Text: fmt.Sprintf(format, args...)}
 }

@@ -22,8 +22,8 @@ const (
 	outagePause = 250 * time.Millisecond
 )
 
-// saysUnchanged matches the 503 answers of an election or takeover that promise an unchanged node. Some say so only in the text,
-// such as the answer to a config drive that could not be stored.
+// saysUnchanged matches the 503 answers of an election or takeover that promise an unchanged node. It is for conductors up to
+// 0.4.0, which give some or all outcomes only in the text.
 var saysUnchanged = regexp.MustCompile(`nothing was done|[Nn]othing can be (changed|written) now|cannot be confirmed now|is shutting down`)
 
 // outcomeOf says what became of a request that has met an outage.

@@ -108,8 +108,8 @@ func (w *clusterClient) change(c *cobra.Command, name, state string) (client.Mem
 		return m, nil, fmt.Errorf("conductor %s is gone, the others have its nodes already: if it does not come back, \"ferrite cluster evict %s\"", name, name)
 	}
 	if err := api.SetState(c.Context(), name, state); err != nil {
-		api.Close()
-		return m, nil, w.reach(err, m)
+		defer api.Close()
+		return m, nil, w.reach(c.Context(), api, m, err)
 	}
 	return m, api, nil
 }

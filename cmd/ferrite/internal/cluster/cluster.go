@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -159,16 +160,20 @@ func (w *clusterClient) member(ctx context.Context, name string) (client.Member,
 }
 
 // reach explains why a conductor's own API did not do what was asked.
-func (w *clusterClient) reach(err error, m client.Member) error {
+func (w *clusterClient) reach(ctx context.Context, api *client.Client, m client.Member, err error) error {
 	switch {
-	case err == nil:
-		return nil
 	case client.Status(err) == 0 && !errors.Is(err, context.Canceled):
 		return fmt.Errorf("conductor %s says that its API is at %s, which does not answer from here: %w. Run this on its own machine with --api, or start it with an --api-listen or --public-endpoint that can be reached", m.Name, ui.Plain(m.API), err)
-	case client.Status(err) == 409 && strings.Contains(err.Error(), "not "+m.Name):
+	case client.Status(err) == http.StatusConflict && answersAsAnother(ctx, api, m.Name):
 		return fmt.Errorf("%w The address %s of conductor %s leads to another one from here: run this on its own machine with --api, or start it with an --api-listen or --public-endpoint of its own", err, ui.Plain(m.API), m.Name)
 	}
 	return cmdutil.Explain(err, w.flags)
+}
+
+// answersAsAnother reports whether an API belongs to another conductor than the named one.
+func answersAsAnother(ctx context.Context, api *client.Client, name string) bool {
+	s, err := api.Cluster(ctx)
+	return err == nil && s.Conductor != name
 }
 
 // oneMember requires one conductor's name.

@@ -5,7 +5,6 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -82,12 +81,11 @@ func readDerived(ctx context.Context, api *client.Client, fields []string, filte
 
 // explainDerived says what is wrong with a field that the conductor has refused.
 func explainDerived(err error, fields []string) error {
-	unknown := client.Status(err) == http.StatusBadRequest && strings.Contains(err.Error(), "Invalid fields: wanted fields")
-	if !unknown {
+	if client.Status(err) != http.StatusBadRequest {
 		return err
 	}
 	for _, name := range fields {
-		if _, wrong := selector.Find(name); wrong != nil && strings.Contains(err.Error(), fmt.Sprintf("%q", name)) {
+		if _, wrong := selector.Find(name); wrong != nil {
 			return cmdutil.Usagef("field %.80q: %w", name, wrong)
 		}
 	}
