@@ -132,7 +132,7 @@ func TestDeploymentInOneStep(t *testing.T) {
 	assert.Contains(t, info("n1")["root_device"], "serial")
 	assert.Contains(t, info("n1"), "network_data")
 	assert.Regexp(t, `\na .* cached .*\nb .* absent `, succeeds(t, "image list"))
-	assert.Contains(t, succeeds(t, "node deploy n1"+options), "active with this image already")
+	assert.Regexp(t, `(?s)active with this image already.*use "ferrite node rebuild"`, succeeds(t, "node deploy n1"+options))
 	assert.Contains(t, transcript("node deploy n1 --image b"), "left alone")
 	assert.Contains(t, transcript("node deploy n2"+options), "192.0.2.7 belongs to node n1")
 	assert.Regexp(t, `\ndhcp-host=[0-9a-f:]{17},id:\*,192.0.2.7 # n1\n$`, succeeds(t, "boot dnsmasq --boot-url http://b --tftp 192.0.2.1 --reservations"))

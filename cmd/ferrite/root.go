@@ -47,7 +47,7 @@ Exit codes:
 
 Environment:
   FERRITE_...  every setting of "ferrite serve" (see "ferrite config show --effective")
-  NO_COLOR     no colours, whatever the terminal`
+  NO_COLOR     no colours, even in a terminal`
 
 func newRoot() *cobra.Command {
 	root := cmdutil.Group("ferrite", "A bare-metal conductor that speaks OpenStack Ironic's API", rootLong,

@@ -97,7 +97,7 @@ func (c Conductor) Owner(n *node.Node) httpapi.NodeOwner {
 	case out.Placed == hashed.Name:
 		out.Why = "placed there by its hash"
 	case n.Intent != nil && n.Intent.Owner.Name == out.Placed:
-		out.Why = fmt.Sprintf("its operation ends there, then it goes to %s", cmp.Or(hashed.Name, "whoever serves its group"))
+		out.Why = fmt.Sprintf("its operation ends there, then it goes to %s", cmp.Or(hashed.Name, "a conductor that serves its group"))
 	default:
 		out.Why = out.Placed + " is cordoned and keeps it"
 	}

@@ -58,7 +58,7 @@ var faults = []struct {
 	{StaysOn, "fails the command to power off, before it has flushed the disks"},
 	{HangsUp, "begins each command, and closes the connection without an answer to every other one"},
 	{NoBMCAddress, "cannot ask its BMC in band, so its inventory has the BMC address 0.0.0.0"},
-	{FixedOrder, "is in a machine that tries its CD, the network and then its disk, whatever boot device is set"},
+	{FixedOrder, "is in a machine that tries its CD, the network and then its disk, regardless of the boot device"},
 }
 
 // Faults lists all faults.

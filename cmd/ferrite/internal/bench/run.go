@@ -177,7 +177,7 @@ func (f *benchFlags) keep(c *cobra.Command, comparison io.Writer, r *bench.Repor
 	case beside == "":
 		fmt.Fprintln(c.ErrOrStderr(), "kept in", name)
 	default:
-		fmt.Fprintf(c.ErrOrStderr(), "saved as %s, which is never compared with; the same without --compare keeps a run whatever it is\n", name)
+		fmt.Fprintf(c.ErrOrStderr(), "saved as %s, which no later run is compared with; to keep a worse run, leave out --compare\n", name)
 	}
 	return verdict
 }

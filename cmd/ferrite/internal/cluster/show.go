@@ -83,7 +83,7 @@ var stateColours = map[string]string{"alive": ui.Green, "starting": ui.Yellow, "
 
 func printMembers(out io.Writer, s *client.Cluster, colour ui.Palette) error {
 	w := ui.NewTable("Name", "State", "Role", "Nodes", "Lag", "Version", "Group", "API")
-	for _, m := range s.Members {
+	for _, m := range ui.ByName(s.Members, func(m client.Member) string { return m.Name }) {
 		lag := fmt.Sprint(m.Lag)
 		if m.State == client.StateGone || m.Problem != "" {
 			lag = "?"

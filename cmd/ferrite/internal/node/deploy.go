@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -39,7 +40,7 @@ the node's own, or else from DHCP. The bond is checked against the node's ports,
 The image is a name or a URL. "ferrite image create --help" describes URLs and checksums.
 
 Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
-active with this image counts as done, whatever its keys. Nodes in maintenance, and those whose deploy interface is fake or noop,
+active with this image counts as done, even with other keys. Nodes in maintenance, and those whose deploy interface is fake or noop,
 are refused. One with deploy interface ramdisk boots its own kernel and ramdisk, not the image.
 
 With --image, --reinstall installs active nodes again, as "ferrite node rebuild" does: it overwrites their root disks and keeps
@@ -140,6 +141,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		d.report.Preview(c.Context(), api, log, order, names)
 	}
 	d.Foresee(api, job, order.Request.DryRun)
+	var anyUnchanged atomic.Bool
 	err = d.Run(c, d.Provision, names, func(ctx context.Context, name string) (end string, _ error) {
 		if !named && !order.Rebuild {
 			if err := install.CheckUnreserved(ctx, api, name); err != nil {
@@ -157,6 +159,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		switch {
 		case started.Unchanged:
 			end = install.HasImage
+			anyUnchanged.Store(true)
 		case order.Request.DryRun && order.Rebuild:
 			end = "would be rebuilt"
 		case order.Request.DryRun:
@@ -169,6 +172,9 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		}
 		return end, err
 	})
+	if anyUnchanged.Load() {
+		fmt.Fprintln(log, `To install the same image again, use "ferrite node rebuild".`)
+	}
 	if d.Output != "table" {
 		out = log
 	}

@@ -91,7 +91,7 @@ func printFirmware(c *cobra.Command, report client.FirmwareReport, output string
 		fmt.Fprintf(c.ErrOrStderr(), "Add --all to see %s whose versions do not differ.\n", prose.Count(hidden, "more component"))
 	}
 	if u := report.Incomplete; u.Count > 0 {
-		fmt.Fprintf(c.ErrOrStderr(), "Some firmware of %s may be unknown, because a reading failed or the machine was off: %s.\n", prose.Count(u.Count, "node"), shortRange(ui.Plain(u.Nodes)))
+		fmt.Fprintf(c.ErrOrStderr(), "The list may lack components of %s, because a BMC shows some only while its machine is on, or a reading has failed: %s.\n", prose.Count(u.Count, "node"), shortRange(ui.Plain(u.Nodes)))
 	}
 	if u := report.Unknown; u.Count > 0 {
 		fmt.Fprintf(c.ErrOrStderr(), "No version is known of %s: %s. --refresh asks the BMCs.\n", prose.Count(u.Count, "node"), shortRange(ui.Plain(u.Nodes)))

@@ -118,6 +118,7 @@ func printPeople(w io.Writer, people []client.Person) {
 		return
 	}
 	table := ui.NewTable("User", "Role", "Project", "Signed in", "User ID")
+	people = ui.ByName(people, func(p client.Person) string { return p.User })
 	for _, p := range people {
 		role := cmp.Or(p.Role, "none")
 		if p.Blocked {
@@ -138,7 +139,7 @@ func printBlocks(w io.Writer, list client.Blocks) {
 		fmt.Fprintln(w, "There are no blocks, apart from any in oidc.roles_file.")
 	} else {
 		table := ui.NewTable("User", "Known as", "Blocked by", "Since")
-		for _, b := range list.Blocks {
+		for _, b := range ui.ByName(list.Blocks, func(b client.Block) string { return b.User }) {
 			table.Add(ui.Plain(b.User), ui.Plain(cmp.Or(strings.Join(b.Names, ", "), "-")), ui.Plain(b.BlockedBy), b.BlockedAt.Format(time.RFC3339))
 		}
 		fmt.Fprintln(w, table.Render())

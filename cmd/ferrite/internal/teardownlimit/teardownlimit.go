@@ -40,7 +40,7 @@ func newLift(a *cmdutil.API) *cobra.Command {
 	period := time.Hour
 	c := &cobra.Command{
 		Use: "lift", Short: "Let teardowns go on, or allow a large one",
-		Long: `Let teardowns go on, and start a new count. Stop whatever tripped the limit first: Metal3 and scripts repeat their requests.
+		Long: `Let teardowns go on, and start a new count. First stop the program that has tripped the limit: Metal3 and scripts repeat their requests.
 
 With --allow, that many further machines do not count, no matter who tears them down. Each lift replaces the allowance before it.`,
 		Example: "  ferrite teardown-limit lift\n  ferrite teardown-limit lift --allow 400 --for 4h",
