@@ -16,7 +16,7 @@ export PATH := $(PATH):/usr/sbin:/sbin
 .PHONY: run build test test-all deps check lint race stories golden fuzz bench bench-large soak chaos chaos-short tempest tidy release deb alerts
 
 run: ## the demo: a conductor, a simulated fleet, a URL to open
-	@echo "Building Ferrite; the first build takes about two minutes."
+	@echo "Building Ferrite; the first build takes about four minutes on two cores."
 	@$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN) ./cmd/ferrite
 	@$(BIN) demo
 
