@@ -13,6 +13,7 @@ bin/ferrite() {
     [ "${3:-}" != --deployed ] || watchers=() # it opens no watches
     ferrite "$@" --rounds 1 --bmcs 100 --for 200ms "${watchers[@]}"
     ;;
+  bad-day) ferrite "$@" --bmcs 100 --clients 100 --for 4s --sync 20ms ;;
   console) ferrite "$@" --rounds 1 --bmcs 100 --consoles 10 --viewers 5 --for 1s ;;
   takeover) ferrite "$@" --rounds 1 --bmcs 100 --interval 2s ;;
   sync) ferrite "$@" --rounds 1 --bmcs 30 --interval 1s --paced-interval 1s --paced-for 1s ;;
@@ -29,5 +30,6 @@ make() {
   eval "$recipe"
 }
 @run PERFORMANCE.md
+@edit /path/to/ferrite-0.4.0 => /usr/bin/ferrite
 @skip FERRITE_LONG=1 go test => the hosts have no Go, and "make chaos" runs this test
 command make --dry-run -C /source $(sed -nE 's/^ +make ([a-z-]+).*/\1/p' /source/docs/reference/PERFORMANCE.md) GO=true >/dev/null
