@@ -271,7 +271,7 @@ func TestEveryBenchLeavesAChart(t *testing.T) {
 		t.Fatalf("%d kept results, %v", len(kept), err)
 	}
 	dir := t.TempDir()
-	for _, file := range slow.Size(kept, []string{"results/2026-11-22-sync-1000.json"}) {
+	for _, file := range slow.Size(kept, []string{"results/2026-12-31-sync-1000.json"}) {
 		b, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
