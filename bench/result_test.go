@@ -290,7 +290,7 @@ func TestEveryBenchLeavesAChart(t *testing.T) {
 			}
 		}
 	}
-	b, err := os.ReadFile(filepath.Join(dir, "2026-11-22-sync-1000-cpu-us-per-node.svg"))
+	b, err := os.ReadFile(filepath.Join(dir, "2026-12-31-sync-1000-cpu-us-per-node.svg"))
 	if err != nil || !bytes.Contains(b, []byte("ipmitool power status")) {
 		t.Errorf("the chart of the sweep does not name who was compared: %v", err)
 	}

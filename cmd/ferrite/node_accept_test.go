@@ -30,10 +30,13 @@ func TestAcceptTakesOnlyTheMachineThatIsNamed(t *testing.T) { // I4, I5
 	assert.Contains(t, succeeds(t, "node accept n0 --machine sim-2"), "accepted")
 	assert.NotContains(t, succeeds(t, "node show n0"), "ferrite node accept")
 
+	addressOfN1 := bmcs.Addr(1).Addr().String()
 	bmcs.ExchangeAddresses(1, 3)
-	assert.Contains(t, succeeds(t, "node set n0 bmc="+bmcs.Addr(1).Addr().String()), "n0 now has the same BMC as n1")
+	succeeds(t, "node set n0 bmc="+bmcs.Addr(1).Addr().String())
 	assert.Regexp(t, `(?s)^1\n.*the machine of node n1`, transcript("node accept n0"))
 	assert.Regexp(t, `^2\n.*one node`, transcript("node accept n[0-1] --machine SIM-1"))
+
+	assert.Contains(t, succeeds(t, "node set n0 bmc="+addressOfN1), "n0 now has the same BMC as n1")
 }
 
 func TestCuttingThePowerOfANewMachineIsAnnounced(t *testing.T) { // I4
