@@ -30,10 +30,11 @@ func (ag *Agent) Commands(ctx context.Context) (Said, error) {
 		return Said{}, err
 	}
 	for range mostStarts {
-		var kept bool
-		if said.Commands, kept, err = ag.list(ctx); err != nil {
+		commands, kept, err := ag.list(ctx)
+		if err != nil {
 			return Said{}, err
 		}
+		said.Commands = commands
 		if kept {
 			return said, nil
 		}
@@ -63,7 +64,8 @@ func (ag *Agent) list(ctx context.Context) (commands []Command, kept bool, err e
 	var list struct {
 		Commands *[]wire `json:"commands"`
 	}
-	if kept, err = ag.ask(ctx, opList, http.MethodGet, "/v1/commands/", nil, nil, &list); err != nil {
+	kept, err = ag.ask(ctx, opList, http.MethodGet, "/v1/commands/", nil, nil, &list)
+	if err != nil {
 		return nil, false, err
 	}
 	if list.Commands == nil {
