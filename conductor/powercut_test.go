@@ -65,6 +65,9 @@ func TestThreeConductorsStartOneMachineASecond(t *testing.T) { // P10
 		for i := 1; i < machines; i++ {
 			assert.Greater(t, times[i].Sub(times[i-1]), 900*time.Millisecond)
 		}
+		for i := range machines { // the simulator ends first, and a conductor would wait for an unconfirmed power-on
+			r.settles(fmt.Sprint("m", i), "active", `"power_state":"power on"`, `"target_power_state":null`)
+		}
 	})
 }
 
