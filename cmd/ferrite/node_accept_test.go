@@ -30,13 +30,33 @@ func TestAcceptTakesOnlyTheMachineThatIsNamed(t *testing.T) { // I4, I5
 	assert.Contains(t, succeeds(t, "node accept n0 --machine sim-2"), "accepted")
 	assert.NotContains(t, succeeds(t, "node show n0"), "ferrite node accept")
 
-	addressOfN1 := bmcs.Addr(1).Addr().String()
 	bmcs.ExchangeAddresses(1, 3)
 	succeeds(t, "node set n0 bmc="+bmcs.Addr(1).Addr().String())
 	assert.Regexp(t, `(?s)^1\n.*the machine of node n1`, transcript("node accept n0"))
 	assert.Regexp(t, `^2\n.*one node`, transcript("node accept n[0-1] --machine SIM-1"))
+}
 
-	assert.Contains(t, succeeds(t, "node set n0 bmc="+addressOfN1), "n0 now has the same BMC as n1")
+func TestSetWarnsOfASharedBMC(t *testing.T) {
+	conductorWithNodes(t, 0)
+	for i := range 2 {
+		succeeds(t, fmt.Sprintf("node enroll n%d --bmc 127.9.0.%d --bmc-user admin --set bmc_password=password", i, i+1))
+	}
+	for _, c := range []struct{ change, shared string }{
+		{"n0 bmc=127.9.0.2 --dry-run", "n[0-1]"},
+		{"n0 driver_info.ipmi_address=127.9.0.2 --dry-run", "n[0-1]"},
+		{`n0 driver_info:={"ipmi_address":"127.9.0.2"} --dry-run`, "n[0-1]"},
+		{"n[0-1] driver_info.ipmi_address=127.9.9.9 --dry-run", "n[0-1]"},
+		{"n0 bmc=127.9.0.2 bmc_port:=7 --dry-run", ""},
+		{"n1 bmc=127.9.0.2", ""},
+		{"n0 bmc=127.9.0.2 name=renamed", "n[0-1]"},
+	} {
+		out := succeeds(t, "node set "+c.change)
+		if c.shared == "" {
+			assert.NotContains(t, out, "same BMC", c.change)
+		} else {
+			assert.Contains(t, out, "gives the nodes "+c.shared+" the same BMC", c.change)
+		}
+	}
 }
 
 func TestCuttingThePowerOfANewMachineIsAnnounced(t *testing.T) { // I4

@@ -50,24 +50,6 @@ func (e *Enrolled) probe() *node.Node {
 	return &node.Node{Interfaces: map[string]string{"power": e.Power}, DriverInfo: e.DriverInfo}
 }
 
-// SharingBMC returns the names of the other nodes whose BMC settings lead to the same machine as those of the node with a UUID.
-func SharingBMC(enrolled []Enrolled, id string, drivers node.Catalog) (names []string) {
-	at := slices.IndexFunc(enrolled, func(e Enrolled) bool { return e.UUID == id })
-	if at < 0 {
-		return nil
-	}
-	own := drivers.MachineOf(enrolled[at].probe())
-	if own == "" {
-		return nil
-	}
-	for i := range enrolled {
-		if e := &enrolled[i]; i != at && drivers.MachineOf(e.probe()) == own {
-			names = append(names, e.label())
-		}
-	}
-	return names
-}
-
 // maxProblems is how many different problems an error lists.
 const maxProblems = 20
 

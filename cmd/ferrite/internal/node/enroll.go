@@ -227,7 +227,16 @@ func enrolledNodes(ctx context.Context, api *client.Client) (nodes []enroll.Enro
 	for _, p := range ports {
 		macs[p.NodeUUID] = append(macs[p.NodeUUID], p.Address)
 	}
-	q := client.Query{Fields: enroll.EnrolledFields, Filter: map[string]string{"include_children": "true"}}
+	nodes, err = readEnrolled(ctx, api, enroll.EnrolledFields)
+	for i := range nodes {
+		nodes[i].MACs = macs[nodes[i].UUID]
+	}
+	return nodes, err
+}
+
+// readEnrolled returns some fields of all nodes.
+func readEnrolled(ctx context.Context, api *client.Client, fields []string) (nodes []enroll.Enrolled, _ error) {
+	q := client.Query{Fields: fields, Filter: map[string]string{"include_children": "true"}}
 	for raw, err := range api.RawNodes(ctx, q) {
 		var n enroll.Enrolled
 		if err == nil {
@@ -236,7 +245,6 @@ func enrolledNodes(ctx context.Context, api *client.Client) (nodes []enroll.Enro
 		if err != nil {
 			return nil, err
 		}
-		n.MACs = macs[n.UUID]
 		nodes = append(nodes, n)
 	}
 	return nodes, nil

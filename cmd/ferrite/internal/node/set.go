@@ -75,7 +75,6 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 	if err != nil {
 		return cmdutil.Explain(err, s.API)
 	}
-	movesBMC := len(names) == 1 && slices.ContainsFunc(ops, setsBMC)
 	var power string
 	idempotent := len(s.unset) == 0
 	for i := range ops {
@@ -103,13 +102,14 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 	if slices.ContainsFunc(ops, unsetsRetired) {
 		s.announceLiftedMarks(c, api, names)
 	}
+	warnOfSharedBMCs(c, api, names, ops)
 	ops = tolerateMissing(ops)
 	if networks == nil {
 		s.OfferJob(api, client.JobRequest{Verb: "patch", Patch: ops}, "changed")
 	} else if s.DryRun() {
 		s.Yes = true
 	}
-	err = s.Run(c, "set", names, func(ctx context.Context, name string) (string, error) {
+	return s.Run(c, "set", names, func(ctx context.Context, name string) (string, error) {
 		ops := ops
 		if networks != nil && s.DryRun() {
 			return "would get the request", nil
@@ -121,10 +121,6 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 			return err
 		}), s.API)
 	})
-	if err == nil && movesBMC && !s.DryRun() {
-		warnOfSharedBMC(c, api, names[0])
-	}
-	return err
 }
 
 // freeFormMember matches the path of a member of an object that takes any key and value.

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"encoding/json"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -15,27 +16,50 @@ import (
 	"ferrite/internal/hostrange"
 )
 
-// sharingNames bounds the host ranges of the warning about a shared BMC, in bytes.
-const sharingNames = 200
+// These bound the warnings about shared BMCs.
+const (
+	sharingBytes  = 200 // of the host ranges in one
+	sharingGroups = 5
+)
 
-func setsBMC(op client.Op) bool {
-	return op.Op == "add" && (op.Path == "bmc" || op.Path == "bmc_port")
+// bmcChanges returns the members of driver_info by which a patch leads a node to another machine. A removed member is nil.
+func bmcChanges(ops []client.Op) map[string]any {
+	changes, keys := map[string]any{}, enroll.MachineKeys(conductor.Skills().Drivers)
+	for _, op := range ops {
+		value := op.Value
+		if raw, typed := value.(json.RawMessage); typed {
+			_ = json.Unmarshal(raw, &value) // parse has checked it
+		}
+		whole, _ := value.(map[string]any)
+		for _, key := range keys {
+			switch op.Path {
+			case "/driver_info":
+				changes[key] = whole[key]
+			case "/driver_info/" + key:
+				changes[key] = value
+			}
+		}
+	}
+	return changes
 }
 
-// warnOfSharedBMC warns if a node has been given the BMC of another one. That is no error, because two nodes exchange their addresses
-// in two commands.
-func warnOfSharedBMC(c *cobra.Command, api *client.Client, name string) {
-	n, err := api.GetNode(c.Context(), name)
-	var enrolled []enroll.Enrolled
-	if err == nil {
-		enrolled, err = enrolledNodes(c.Context(), api)
+// warnOfSharedBMCs warns if a patch gives nodes the same BMC. That is no error, because two nodes exchange their addresses in two commands.
+func warnOfSharedBMCs(c *cobra.Command, api *client.Client, names []string, ops []client.Op) {
+	changes := bmcChanges(ops)
+	if len(changes) == 0 {
+		return
 	}
+	enrolled, err := readEnrolled(c.Context(), api, enroll.BMCFields)
 	if err != nil {
 		ui.Warn(c.ErrOrStderr(), "It is not known whether another node has the same BMC: "+ui.OneLine(err))
 		return
 	}
-	if others := enroll.SharingBMC(enrolled, n.UUID, conductor.Skills()); len(others) > 0 {
-		ui.Warn(c.ErrOrStderr(), fmt.Sprintf("%s now has the same BMC as %s. If the address is mistyped, correct it before you use either node.",
-			name, hostrange.Shorten(hostrange.Fold(others), sharingNames)))
+	for i, group := range enroll.SharedAfter(enrolled, names, changes, conductor.Skills()) {
+		if i == sharingGroups {
+			ui.Warn(c.ErrOrStderr(), "This change gives more nodes the BMC of another one.")
+			return
+		}
+		ui.Warn(c.ErrOrStderr(), fmt.Sprintf("This change gives the nodes %s the same BMC. If that is a mistake, correct it before you use them.",
+			hostrange.Shorten(hostrange.Fold(group), sharingBytes)))
 	}
 }

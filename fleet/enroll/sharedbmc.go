@@ -1,0 +1,57 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enroll
+
+import (
+	"maps"
+	"slices"
+
+	"ferrite/node"
+)
+
+// BMCFields are the fields of a node that SharedAfter needs.
+var BMCFields = []string{"uuid", "name", "power_interface", "driver_info"}
+
+// MachineKeys returns the keys of driver_info that say, for any driver, which machine a node has.
+func MachineKeys(drivers node.Drivers) (keys []string) {
+	for _, skills := range drivers {
+		r := skills.Reach
+		keys = append(keys, r.Address, r.Port, r.System, r.Bridge)
+		for _, behind := range r.Behind {
+			keys = append(keys, behind...)
+		}
+	}
+	return slices.DeleteFunc(keys, func(key string) bool { return key == "" })
+}
+
+// SharedAfter returns the groups of nodes that would reach one machine if the named nodes got the given members of driver_info; nil
+// removes a member. Names may be UUIDs. A group that the change does not add to is left out.
+func SharedAfter(enrolled []Enrolled, names []string, info map[string]any, drivers node.Catalog) (groups [][]string) {
+	names = slices.Sorted(slices.Values(names))
+	named := func(ident string) bool {
+		_, found := slices.BinarySearch(names, ident)
+		return found
+	}
+	nodesOf, gains := map[string][]string{}, map[string]bool{}
+	for i := range enrolled {
+		e := &enrolled[i]
+		n := e.probe()
+		machine := drivers.MachineOf(n)
+		if named(e.Name) || named(e.UUID) {
+			before := machine
+			n.DriverInfo = map[string]any{}
+			maps.Copy(n.DriverInfo, e.DriverInfo)
+			maps.Copy(n.DriverInfo, info)
+			machine = drivers.MachineOf(n)
+			gains[machine] = gains[machine] || machine != before
+		}
+		nodesOf[machine] = append(nodesOf[machine], e.label())
+	}
+	for _, machine := range slices.Sorted(maps.Keys(gains)) {
+		if gains[machine] && machine != "" && len(nodesOf[machine]) > 1 {
+			groups = append(groups, nodesOf[machine])
+		}
+	}
+	return groups
+}
