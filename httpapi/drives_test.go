@@ -182,7 +182,8 @@ func TestABadDriveIsReportedAfterTheOwnersRefusal(t *testing.T) {
 
 func TestABusyConductorDoesNotBlameTheDrive(t *testing.T) {
 	w := driveWorld(t, &countedDrives{}, withFailingDrive(true))
-	w.want(http.StatusServiceUnavailable, http.MethodPut, provisionN, `{"target":"active"}`)
+	a := w.want(http.StatusServiceUnavailable, http.MethodPut, provisionN, `{"target":"active"}`)
+	assert.NotEmpty(t, a.Header.Get("Ferrite-Unchanged"), "a client may repeat the request")
 }
 
 func TestALockedNodeIsWaitedForOnceWithADriveOfAnySize(t *testing.T) {

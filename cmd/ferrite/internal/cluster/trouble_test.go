@@ -28,3 +28,11 @@ func TestMembersAndWaitNameTheTroubleOfADisk(t *testing.T) {
 	assert.Empty(t, lacking(s, []string{"c1"}))
 	require.ErrorContains(t, noQuorum(s), "c2 is out of service")
 }
+
+func TestMembersAreSortedByName(t *testing.T) {
+	s := &client.Cluster{Raw: []byte(`{"members": [{"name": "c10", "state": "alive"}, {"name": "c2", "state": "alive"}]}`)}
+	require.NoError(t, json.Unmarshal(s.Raw, s))
+	var out strings.Builder
+	require.NoError(t, printMembers(&out, s, false))
+	assert.Regexp(t, `(?s)c2 .*c10 `, out.String())
+}
