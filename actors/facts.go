@@ -41,6 +41,9 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	if seen, ok := m.(node.MachineSeen); ok && n.Machine != nil {
 		x.Holders = f.cfg.Machines.Holders(n, n.Machine.Identity, seen.Identity)
 	}
+	if _, ok := m.(node.UpdateNode); ok && n.OtherMachine() != nil {
+		x.Holders = f.cfg.Machines.Holders(n, n.Machine.Identity, n.OtherMachine().Identity)
+	}
 	x.RamdiskInvalid = f.checks.Ramdisk(n)
 	if p, ok := m.(node.SetProvision); ok {
 		asked := f.skills.Detected(p.Asked(n), f.checks.Policy())

@@ -4,6 +4,7 @@
 package conductor
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"regexp"
@@ -111,6 +112,28 @@ func (r identityRig) setAddress(name, address string) {
 	r.set(name, "/driver_info/"+key, strconv.Quote(address))
 }
 
+// acceptOther returns the PATCH that names the machine which answers in place of a node's own.
+func (r identityRig) acceptOther(name string) string {
+	r.t.Helper()
+	other := r.record(name).OtherMachine()
+	require.NotNil(r.t, other)
+	return fmt.Sprintf(`[{"op":"add","path":"/driver_info/accept_machine","value":%q}]`, cmp.Or(other.Serial, other.GUID.String()))
+}
+
+func TestAfterAnExchangeOfBoardsTheNodeInUseAcceptsFirst(t *testing.T) { // I5
+	onIdentityRig(t, 2, "ipmi redfish", func(r identityRig) {
+		r.freeAndProd()
+		r.bmcs.ExchangeAddresses(0, 1)
+		r.rounds(5)
+		r.want(400, "PATCH", "nodes/free", r.acceptOther("free"), "first accept the machine that the other node has now")
+		r.want(200, "PATCH", "nodes/prod", r.acceptOther("prod"))
+		r.want(200, "PATCH", "nodes/free", r.acceptOther("free"))
+		r.rounds(2)
+		assert.Nil(r.t, r.record("free").OtherMachine())
+		assert.Nil(r.t, r.record("prod").OtherMachine())
+	})
+}
+
 func TestExchangedAddressesStopBothNodes(t *testing.T) { // I2, I3
 	onIdentityRig(t, 2, "ipmi redfish blades", func(r identityRig) {
 		r.freeAndProd()
@@ -124,7 +147,9 @@ func TestExchangedAddressesStopBothNodes(t *testing.T) { // I2, I3
 		assert.Equal(r.t, node.PowerOn, r.record("prod").PowerState)
 		r.power(409, "free", "power off", "the machine of node prod")
 		r.ask(409, "free", "active", "", "the machine of node prod")
-		r.want(400, "PATCH", "nodes/free", `[{"op":"add","path":"/driver_info/accept_machine","value":true}]`, "does not name it")
+		r.want(400, "PATCH", "nodes/free", `[{"op":"add","path":"/driver_info/accept_machine","value":true}]`, "node prod, which is in use")
+		r.want(400, "PATCH", "nodes/free", r.acceptOther("free"), "node prod, which is in use")
+		r.want(400, "PATCH", "nodes/prod", `[{"op":"add","path":"/driver_info/accept_machine","value":true}]`, "does not name it")
 		r.want(200, "GET", "x/nodes/free/obstacles", "", `"wrong_machine"`)
 		assert.Equal(r.t, before, r.changes(0)+r.changes(1))
 

@@ -107,7 +107,7 @@ type Facts struct {
 	Volumes           Volumes         // SetProvision and SetPower
 	Heard             time.Time       // of a waiting agent: its last heartbeat, or when this conductor took the node if none has come since
 	TeardownsTripped  bool            // T1: for a list of obstacles; a request meets the limit before it comes to its node
-	Holders           []*Node         // MachineSeen: other nodes that have a value of the known or the reported identity
+	Holders           []*Node         // MachineSeen, UpdateNode: other nodes that have a value of the known or the other identity
 	Kin               Kin             // nil = the node stands alone
 	Drivers           Drivers         // the drivers' other capabilities
 	Checks            FlowChecks      // the drivers' checks of a plan; nil = all pass

@@ -87,6 +87,27 @@ func (s *step) ownersOf(seen, changed node.Identity, agrees bool) []*node.Node {
 	})
 }
 
+// ownersOfOther returns the nodes that have, at present, the machine which the record knows in place of the node's own.
+func (s *step) ownersOfOther() []*node.Node {
+	other, f := s.n.OtherMachine(), &s.env.Facts
+	if other == nil {
+		return nil
+	}
+	known := s.n.Machine.Identity
+	before, now := f.Drivers.Distinctive(s.n, known, f.Holders), f.Drivers.Distinctive(s.n, other.Identity, f.Holders)
+	return s.ownersOf(now, known.Changes(now), before.Shares(now))
+}
+
+// keeperAmong returns an owner whose machine this node may not accept; nil = there is none. A free node would switch off and erase a
+// machine in use. A node in use may go first, or else two that have exchanged their boards would wait for each other (I5).
+func (s *step) keeperAmong(owners []*node.Node) *node.Node {
+	at := slices.IndexFunc(owners, func(o *node.Node) bool { return o.InUse() || o.Suspect })
+	if at < 0 || s.n.InUse() || s.n.Suspect {
+		return nil
+	}
+	return owners[at]
+}
+
 // confirm notes that the node's own machine has answered.
 func (s *step) confirm(known node.KnownMachine, seen node.Identity) {
 	if known.Other != nil {
@@ -200,6 +221,7 @@ func (s *step) acceptByPatch(op string) error {
 		return nil
 	}
 	named, other := machineNamed(value), n.OtherMachine()
+	keeper := s.keeperAmong(s.ownersOfOther())
 	switch d := s.env.Facts.Drivers; {
 	case d.PlaceOf(n) != d.PlaceOf(s.old):
 		return node.Refuse(op, n, node.Invalid, "A new address of node %s must be read before its machine can be accepted. Change the address first.", n.UUID)
@@ -207,6 +229,8 @@ func (s *step) acceptByPatch(op string) error {
 		return nil
 	case named != nil && !other.Shares(*named):
 		return node.Refuse(op, n, node.Invalid, "The machine was not accepted, because the request does not name it: the BMC reports %s. Check the BMC's address.", machineText(other.Identity))
+	case keeper != nil:
+		return node.Refuse(op, n, node.Invalid, "The machine was not accepted, because it belongs to %s. Correct the address. %s", s.ownerText(keeper), keeperFirst)
 	case named == nil && other.Taken:
 		return node.Refuse(op, n, node.Invalid, "The machine was not accepted, because the request does not name it. %s", other.Note)
 	}

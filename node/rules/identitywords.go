@@ -46,18 +46,6 @@ func machineNamed(value any) *node.Identity {
 	return &node.Identity{GUID: node.ParseGUID(text), Serial: text}
 }
 
-// wordFor returns the value that names a machine in a command.
-func wordFor(i node.Identity) string {
-	switch {
-	case !i.GUID.IsZero():
-		return i.GUID.String()
-	case plainWord.MatchString(i.Serial):
-		return i.Serial
-	default:
-		return "SERIAL"
-	}
-}
-
 func nodeWord(n *node.Node) string {
 	if plainWord.MatchString(n.Name) {
 		return n.Name
@@ -65,27 +53,49 @@ func nodeWord(n *node.Node) string {
 	return n.UUID
 }
 
-// describeOther writes the note about another machine. It names that machine's node only if all readers see it (A2).
+// keeperFirst is the way for a board that has moved from a node in use to a free one.
+const keeperFirst = "If the board has really moved, first accept the machine that the other node has now."
+
+// ownerText names the node that has a machine, but only if all readers see it (A2).
+func (s *step) ownerText(owner *node.Node) string {
+	if !protection.Shows(s.n, owner) {
+		return "a node outside this project"
+	}
+	text := "node " + cmp.Or(owner.Name, owner.UUID)
+	if owner.InUse() {
+		text += ", which is in use"
+	}
+	return text
+}
+
+// describeOther writes the note about another machine.
 func (s *step) describeOther(other *node.OtherMachine, owners []*node.Node) {
-	n, whose, advice := s.n, "a machine that no node has", "If the board was replaced"
-	machine := "SERIAL" // a person reads it from the label, because the address may be mistyped
+	n, keeper := s.n, s.keeperAmong(owners)
+	// A person reads the serial number from the label, because the address may be mistyped.
+	accept := fmt.Sprintf("run %q, or set driver_info/%s to SERIAL.", "ferrite node accept "+nodeWord(n)+" --machine SERIAL", node.AcceptKey)
+	whose, advice := "a machine that no node has", "If the board was replaced, "+accept
 	if other.Taken {
-		whose, advice, machine = "the machine of a node outside this project", "Correct the address. If the board has really moved", wordFor(other.Identity)
-	}
-	if other.Taken && protection.Shows(n, owners[0]) {
-		whose, other.Fix = "the machine of node "+cmp.Or(owners[0].Name, owners[0].UUID), s.addressFix(other, owners[0])
-	}
-	if other.Fix != "" {
-		advice = fmt.Sprintf("To correct the addresses, run %q. If the board has really moved", other.Fix)
+		owner := cmp.Or(keeper, owners[0])
+		whose = "the machine of " + s.ownerText(owner)
+		if protection.Shows(n, owner) {
+			other.Fix = s.addressFix(other, owner)
+		}
+		correct, moved := "Correct the address.", "If the board has really moved, "+accept
+		if other.Fix != "" {
+			correct = fmt.Sprintf("To correct the addresses, run %q.", other.Fix)
+		}
+		if keeper != nil {
+			moved = keeperFirst
+		}
+		advice = correct + " " + moved
 	}
 	other.Brief = fmt.Sprintf("Its address leads to %s. Run: %s", whose, cmp.Or(other.Fix, "ferrite node show "+nodeWord(n)))
 	effect := "The node is stopped."
 	if other.Tolerated {
 		effect = "Nothing is erased or flashed there."
 	}
-	accept := fmt.Sprintf("ferrite node accept %s --machine %s", nodeWord(n), machine)
-	other.Note = fmt.Sprintf("The BMC's address leads to %s. It reports %s, and the node's own has %s. %s %s, run %q, or set driver_info/%s to %s.",
-		whose, machineText(other.Identity), machineText(n.Machine.Identity), effect, advice, accept, node.AcceptKey, machine)
+	other.Note = fmt.Sprintf("The BMC's address leads to %s. It reports %s, and the node's own has %s. %s %s",
+		whose, machineText(other.Identity), machineText(n.Machine.Identity), effect, advice)
 }
 
 // addressFix returns the commands that give this node's address to the owner of the machine there, and the owner's to this node if its

@@ -57,6 +57,10 @@ func (s *Site) addFacts(f *node.Facts, n *Node, m node.Msg) {
 		if n.Node.Machine != nil {
 			f.Holders = s.holders(n, m.Identity)
 		}
+	case node.UpdateNode:
+		if other := n.OtherMachine(); other != nil {
+			f.Holders = s.holders(n, other.Identity)
+		}
 	case node.ContinueInspection:
 		f.Findings = new(s.findings)
 	}
