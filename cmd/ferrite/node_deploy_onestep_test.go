@@ -223,3 +223,15 @@ func TestCleaningTraitsAndAllocations(t *testing.T) {
 	require.NoError(t, err)
 	assert.Empty(t, n.AllocationUUID)
 }
+
+func TestADryRunOfADeploymentFailsAtAnObstacle(t *testing.T) {
+	slow.Test(t, "simulated machines boot several times")
+	api := inspectedRack(t)
+	succeeds(t, "node deploy n1 --image a --wait")
+	info := readNode(t, api, "n1").DriverInfo
+	succeeds(t, fmt.Sprintf("node set n2 bmc=%v", info["ipmi_address"]))
+	out := transcript("node deploy n[1-3] --image a --dry-run")
+	assert.Regexp(t, `(?s)^1\n.*n2 failed: the obstacles above stop the request.*n2: 1 obstacle\n  in use`, out)
+	assert.Contains(t, out, "would be deployed: n3")
+	assert.NotRegexp(t, `n1 [^\n]*fail`, out, "it has the image already")
+}

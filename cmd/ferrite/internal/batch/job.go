@@ -19,6 +19,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 	"ferrite/inventory/selector"
@@ -44,7 +45,7 @@ type jobFlags struct {
 	expected Expected
 	ownTerms string // field terms that the command adds to those of its user
 
-	obstructed map[string]bool // the nodes whose obstacles a dry run has listed
+	obstructed map[string]consent.Obstructed // by name
 }
 
 // BindJob adds the flags of commands that can run as a job.

@@ -5,6 +5,7 @@ package batch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -43,7 +44,19 @@ func (m *Runner) printObstacleSteps(ctx context.Context, w io.Writer, refused []
 // isExplained reports whether a dry run has listed the obstacles of a node in maintenance. That refusal only repeats them, and its
 // advice would cover only one.
 func (m *Runner) isExplained(name string, f failedNode) bool {
-	return m.job.obstructed[name] && cmdutil.IsRefusal(f.err) && m.stepFor(f) == nextReason
+	_, listed := m.job.obstructed[name]
+	return listed && cmdutil.IsRefusal(f.err) && m.stepFor(f) == nextReason
+}
+
+var errObstructed = errors.New("the obstacles above stop the request")
+
+// Obstructed returns the refusal that the plan of a dry run has shown for a node; nil = none. It is for commands whose own dry run does
+// not ask the gate.
+func (m *Runner) Obstructed(name string) error {
+	if m.job.obstructed[name].Refused {
+		return NotSent(errObstructed)
+	}
+	return nil
 }
 
 // referToObstacles replaces the refusals that a dry run has explained already.
@@ -53,7 +66,7 @@ func (m *Runner) referToObstacles(failed failedNodes, ends map[string][]string) 
 		for _, name := range names {
 			text := end
 			if m.isExplained(name, failed[name]) {
-				text = failure + "the obstacles above stop the request"
+				text = failure + errObstructed.Error()
 			}
 			short[text] = append(short[text], name)
 		}

@@ -92,7 +92,7 @@ func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 }
 
 // Show prints the losses of a dry run. It returns the nodes whose obstacles it has listed.
-func (o Order) Show(c *cobra.Command) (obstructed map[string]bool) {
+func (o Order) Show(c *cobra.Command) map[string]Obstructed {
 	o.warnOfNewMachines(c)
 	plan, err := o.plan(c.Context())
 	switch {

@@ -25,12 +25,20 @@ func describeObstacles(plan *client.Plan) string {
 	return b.String()
 }
 
-func nodesWithObstacles(plan *client.Plan) map[string]bool {
-	all := map[string]bool{}
+// Obstructed is a node whose obstacles a dry run has listed.
+type Obstructed struct {
+	Refused bool // otherwise they may end before the request arrives
+}
+
+func nodesWithObstacles(plan *client.Plan) map[string]Obstructed {
+	all := map[string]Obstructed{}
 	for _, g := range plan.Groups {
+		if len(g.Obstacles) == 0 {
+			continue
+		}
 		names, _ := hostrange.Expand(g.Nodes, g.Count) // a list that was cut names none
 		for _, name := range names {
-			all[name] = all[name] || len(g.Obstacles) > 0
+			all[name] = Obstructed{Refused: g.Refusal != ""}
 		}
 	}
 	return all

@@ -160,6 +160,8 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		case started.Unchanged:
 			end = install.HasImage
 			anyUnchanged.Store(true)
+		case d.Obstructed(name) != nil:
+			return "", d.Obstructed(name)
 		case order.Request.DryRun && order.Rebuild:
 			end = "would be rebuilt"
 		case order.Request.DryRun:
