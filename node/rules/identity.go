@@ -101,12 +101,20 @@ func (s *step) ownersOfOther() []*node.Node {
 // keeperAmong returns an owner whose machine this node may not accept; nil = there is none. A free node would switch off and erase a
 // machine in use. A node in use may go first, or else two that have exchanged their boards would wait for each other (I5).
 func (s *step) keeperAmong(owners []*node.Node) *node.Node {
-	at := slices.IndexFunc(owners, func(o *node.Node) bool { return o.InUse() || o.Suspect })
-	if at < 0 || s.n.InUse() || s.n.Suspect {
+	if s.n.InUse() {
 		return nil
 	}
-	return owners[at]
+	for _, owner := range owners {
+		if owner.InUse() && lacksOwnMachine(owner) {
+			return owner
+		}
+	}
+	return nil
 }
+
+// lacksOwnMachine reports whether a node's address leads to another machine, or is new and not read yet. Otherwise a node that sees the
+// same identity may have the same address, which the gate guards (G2), or a second machine with equal values.
+func lacksOwnMachine(n *node.Node) bool { return n.Machine.Other != nil || n.Machine.Readdressed }
 
 // confirm notes that the node's own machine has answered.
 func (s *step) confirm(known node.KnownMachine, seen node.Identity) {
@@ -196,8 +204,13 @@ func correctsAddress(n *node.Node, m node.UpdateNode) bool {
 	if !n.WrongMachine() || !slices.Equal(m.Changed, []string{"driver_info"}) {
 		return false
 	}
-	_, accepts := m.Want.DriverInfo[node.AcceptKey]
-	return !accepts
+	return !acceptsMachine(n, m)
+}
+
+// acceptsMachine reports whether a PATCH asks to accept the machine that answers in place of the node's own.
+func acceptsMachine(n *node.Node, m node.UpdateNode) bool {
+	_, asks := m.Want.DriverInfo[node.AcceptKey]
+	return asks && n.OtherMachine() != nil
 }
 
 // expectRepair notes that an operator has set maintenance, after which the machine may have another board.

@@ -27,5 +27,6 @@ func TestAStoppedNodeCanBeCorrectedWhileItsFlowWaits(t *testing.T) { // I3
 		s.n.Machine = &node.KnownMachine{Identity: node.Identity{Serial: "A"}, Other: &node.OtherMachine{Identity: node.Identity{Serial: "B"}}}
 		require.NoError(t, patch("ipmi_address", "192.0.2.77"), state)
 		require.ErrorContains(t, patch(node.AcceptKey, "true"), "transition", state)
+		require.ErrorContains(t, patch(node.AcceptKey, "true"), "ferrite node provision abort", state)
 	}
 }

@@ -5,6 +5,7 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -79,6 +80,9 @@ func (s *step) patchAllowed(op string, m node.UpdateNode) error {
 	if n.TargetProvisionState != "" && !n.ProvisionState.Row().Patch && !exempt {
 		refusal := node.Refuse(op, n, node.Conflict, "Node %s can not be updated while a state transition is in progress.", n.UUID)
 		refusal.InTransition = true
+		if acceptsMachine(n, m) {
+			refusal.Text += fmt.Sprintf(` Its operation cannot go on with another machine. Let it fail, or run "ferrite node provision abort %s", and then accept the machine.`, nodeWord(n))
+		}
 		return refusal
 	}
 	if n.ProvisionState == node.Inspecting && s.env.Meta.Minor >= 39 {
