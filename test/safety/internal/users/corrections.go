@@ -37,10 +37,17 @@ func (u *user) correctAddress(n map[string]any) bool {
 		return true
 	}
 	corrected := u.patch(timeline.Request{Text: "correct the BMC's address to " + address}, "driver_info/"+key, address)
-	if !corrected && strings.HasSuffix(text(n, "provision_state"), " hold") { // a held flow refuses changes, and never ends by itself
-		u.provision("abort", timeline.Interrupts, nil)
+	if !corrected {
+		u.abortHold(n)
 	}
 	return false
+}
+
+// abortHold ends a held flow, which refuses changes and never ends by itself.
+func (u *user) abortHold(n map[string]any) {
+	if strings.HasSuffix(text(n, "provision_state"), " hold") {
+		u.provision("abort", timeline.Interrupts, nil)
+	}
 }
 
 // correctPorts deletes and creates, because the new address may still be that of the other node's port.

@@ -132,7 +132,11 @@ func (t *technician) confirm(u *user) bool {
 	}
 	if serial := u.Serial(); t.stops[u] != "" {
 		t.read[u] = false
-		u.ask(timeline.Request{Text: "ferrite node accept --machine " + serial}, func() result { return u.run("node", "accept", u.UUID(), "--machine", serial) })
+		accepted := u.ask(timeline.Request{Text: "ferrite node accept --machine " + serial}, func() result { return u.run("node", "accept", u.UUID(), "--machine", serial) })
+		var n map[string]any
+		if !accepted && u.get(u.path(""), &n) == nil {
+			u.abortHold(n)
+		}
 	}
 	return false
 }
