@@ -22,6 +22,14 @@ import (
 // calmTime is enough for the power sync and the clean-ups to correct all that they can.
 const calmTime = 4 * time.Minute
 
+// calmDown lets all work end. A maintenance may end by itself during the calm, and its node's flow then goes on.
+func (p *play) calmDown() {
+	p.wait(10*atRest, calmTime)
+	if slices.ContainsFunc(p.users, (*user).works) {
+		p.wait(10*atRest, calmTime)
+	}
+}
+
 // end stops the faults, lets everything come to rest, and asks the judge.
 func (p *play) end() {
 	p.site.Garble = nil
@@ -32,9 +40,9 @@ func (p *play) end() {
 	}
 	p.wait(0, time.Minute)
 	p.correctAll()
-	p.wait(10*atRest, calmTime)
+	p.calmDown()
 	for round := 0; round < 3 && p.correctAll(); round++ { // a node may have been locked, or may have noticed a change only now
-		p.wait(10*atRest, calmTime)
+		p.calmDown()
 	}
 	if p.rack.Shape != Wild && p.site.Failure == nil {
 		p.logEnds()
