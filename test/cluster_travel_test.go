@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"ferrite/internal/testwait"
 )
@@ -219,6 +220,17 @@ func failed(doc map[string]any) bool {
 	return strings.HasSuffix(s, "failed") || strings.HasSuffix(s, "hold") || s == "error"
 }
 
+// patience is the time in which a journey must end. Each killed conductor leaves its session behind for a minute, so a few rounds fill
+// a BMC's slots. The next owner then backs off for up to another minute.
+func (x *expedition) patience(v *traveller) time.Duration {
+	const slots, longestBackOff = 4, time.Minute
+	if sessions, _ := x.farm.get(v.machine)["sessions"].(float64); sessions < slots {
+		return testwait.Timeout
+	}
+	x.t.Logf("%s: its BMC has no free session slot", v)
+	return testwait.Timeout + longestBackOff
+}
+
 // arrives waits for the end of a journey.
 func (x *expedition) arrives(v *traveller, j journey) {
 	x.t.Helper()
@@ -231,7 +243,7 @@ func (x *expedition) arrives(v *traveller, j journey) {
 			x.t.Errorf("%s: %v, %v; the agent is %s (%s), and was told %+v", v, doc["provision_state"], doc["last_error"], l.State, l.Note, l.Commands[v.told:])
 		}
 	}()
-	testwait.Until(x.t, fmt.Sprintf("the end of %s", v), func() bool {
+	testwait.Within(x.t, x.patience(v), fmt.Sprintf("the end of %s", v), func() bool {
 		code, d, err := x.ask("GET", "/v1/nodes/"+v.uuid, nil)
 		if err != nil || code != http.StatusOK {
 			return false
