@@ -193,7 +193,7 @@ func (x *expedition) depart() {
 			answer <- code
 		}()
 		code := 0
-		testwait.Until(x.t, fmt.Sprintf("%s to stand or end", v), func() bool {
+		testwait.Within(x.t, x.patience(v), fmt.Sprintf("%s to stand or end", v), func() bool {
 			select {
 			case code = <-answer:
 			default:
