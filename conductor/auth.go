@@ -58,7 +58,7 @@ func (v versions) Require(ctx context.Context, f clusterversion.Feature) error {
 }
 
 // newAPI makes the API server with the configured authentication.
-func (c Config) newAPI(api httpapi.Config) (_ *httpapi.Server, err error) {
+func newAPI(c Config, api httpapi.Config) (_ *httpapi.Server, err error) {
 	switch c.AuthStrategy {
 	case "http_basic":
 		api.HtpasswdFile, api.RolesFile, api.Company = c.HtpasswdFile, c.RolesFile, c.Company

@@ -36,7 +36,6 @@ import (
 	"ferrite/internal/visits"
 	"ferrite/node"
 	"ferrite/notify"
-	"ferrite/notify/embedded"
 	"ferrite/notify/nova"
 	"ferrite/openstack/glance"
 	"ferrite/persistence"
@@ -61,7 +60,7 @@ type Conductor struct {
 	ramdiskLogs  *ramdisklogs.Keeper
 	peers        routing.Peers
 	sharedBMCs   *routing.SharedBMCs
-	nats         *embedded.Server
+	nats         natsServer // nil = none is embedded
 	publisher    *notify.Publisher
 	telling      liveEncoder
 	glance       *glance.Client                    // nil = no image comes from there

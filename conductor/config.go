@@ -4,6 +4,7 @@
 package conductor
 
 import (
+	"context"
 	"crypto/tls"
 	"fmt"
 	"log/slog"
@@ -60,7 +61,7 @@ type Config struct {
 
 	Cluster *Cluster // nil = a lone conductor
 	// Waiting is called every few seconds with what is missing while startup waits for other conductors; it may be nil.
-	Waiting func(c *Conductor, missing string)
+	Waiting func(c Liveness, missing string)
 	// Restart replaces the process with a new one, which repairs the data folder; nil = the process exits.
 	Restart func()
 	// LogOutput is the queue that Logger writes to, for the metrics; may be nil.
@@ -125,6 +126,11 @@ type Config struct {
 	PreflightFailure string `setting:"preflight_failure"` // "refuse" or "fail"
 
 	subnetSettle time.Duration // see actors.Config; 0 = its default: tests are quicker
+}
+
+// Liveness is the part of a [Conductor] that may be used before its start has ended.
+type Liveness interface {
+	Alive(context.Context) error
 }
 
 // Defaults returns the default configuration: a lone conductor.

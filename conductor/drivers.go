@@ -17,7 +17,7 @@ import (
 )
 
 // Skills returns the hardware types and what the drivers can do.
-func Skills() node.Catalog { return drivers.Builtin().Catalog() }
+func Skills() node.Catalog { return drivers.Skills() }
 
 // witness is that of the fleet, which is made after the drivers and before their first request.
 type witness struct{ c *Conductor }

@@ -4,15 +4,10 @@
 package conductor
 
 import (
-	"sync/atomic"
-
 	"github.com/prometheus/client_golang/prometheus"
 
 	"ferrite/httpapi"
 )
-
-// front is the API server; none until it answers.
-type front struct{ atomic.Pointer[httpapi.Server] }
 
 func (f *front) stats() httpapi.Stats {
 	if s := f.Load(); s != nil {

@@ -49,7 +49,7 @@ func (c *Conductor) makeAPI() error {
 	c.teardowns = teardown.NewLimiter(&c.shelf, c.cfg.MaxTeardowns, plan, c.log)
 	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
-	api, err := c.cfg.newAPI(httpapi.Config{
+	api, err := newAPI(c.cfg, httpapi.Config{
 		Commands: entry{c}, Reader: &c.shelf, Drives: &c.shelf, Health: c, Waits: c.waits, StartWait: c.startWait(), Metrics: c.metricsHandler(),
 		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.clusterKeys, Place: c.cfg.UIPlace, Planner: enroll.Planner(c.catalog),
 		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval, VNC: c.cfg.VNC, Screen: c.hardware.screen, VIFs: &c.hardware,

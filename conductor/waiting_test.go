@@ -48,9 +48,9 @@ func TestEveryRequestIsAnsweredWhileAConductorStarts(t *testing.T) { // R4
 	waits := make(chan waiter, 1)
 	first := cfgs[0]
 	first.APIListener = ln
-	first.Waiting = func(c *Conductor, missing string) {
+	first.Waiting = func(c Liveness, missing string) {
 		select {
-		case waits <- waiter{c, missing}:
+		case waits <- waiter{c.(*Conductor), missing}:
 		default:
 		}
 	}

@@ -50,6 +50,9 @@ func (l List) Policy() node.Policy {
 	return p
 }
 
+// Skills returns the built-in hardware types, and what their drivers can do.
+func Skills() node.Catalog { return Builtin().Catalog() }
+
 // Validate reports the first invalid setting of a driver.
 func (l List) Validate() (err error) {
 	for _, d := range l {

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/conductor"
+	"ferrite/conductor/drivers"
 	"ferrite/internal/config"
 )
 
@@ -64,7 +64,7 @@ func TestSettingsFollowMetal3(t *testing.T) {
 	}
 
 	assert.Subset(t, s.Strings("enabled_hardware_types"), strings.Fields("fake-hardware idrac ipmi manual-management redfish"))
-	byDefault := conductor.Defaults().Policy.Enabled
+	byDefault := drivers.Builtin().Policy().Enabled
 	for kind, names := range map[string]string{
 		"bios":       "idrac-redfish no-bios redfish",
 		"boot":       "fake idrac-redfish-virtual-media ipxe pxe redfish-https redfish-virtual-media",

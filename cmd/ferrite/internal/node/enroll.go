@@ -21,7 +21,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/conductor"
+	"ferrite/conductor/drivers"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/textfile"
 	"ferrite/node"
@@ -118,7 +118,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 			return err
 		}
 	}
-	machines, err := enroll.Plan(records, defaults, enrolled, conductor.Skills(), e.update.risks()...)
+	machines, err := enroll.Plan(records, defaults, enrolled, drivers.Skills(), e.update.risks()...)
 	if err != nil {
 		return refusedInput(c, err)
 	}

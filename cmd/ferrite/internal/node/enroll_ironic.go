@@ -25,7 +25,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/conductor"
+	"ferrite/conductor/drivers"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/textfile"
@@ -106,7 +106,7 @@ func (e *enrollment) fromIronic(c *cobra.Command, api *client.Client, args []str
 	if err := readIronic(c.Context(), c.ErrOrStderr(), source, im); err != nil {
 		return nil, fmt.Errorf("reading Ironic at %s: %w (see the --ironic-* flags for its login and certificate)", e.ironic.url, err)
 	}
-	records, err := im.Records(names, conductor.Skills())
+	records, err := im.Records(names, drivers.Skills())
 	if err != nil {
 		return nil, cmdutil.Usage(err)
 	}

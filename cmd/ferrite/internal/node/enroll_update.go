@@ -20,7 +20,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/install"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/conductor"
+	"ferrite/conductor/drivers"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/prose"
 )
@@ -113,7 +113,7 @@ func (e *enrollment) planUpdate(c *cobra.Command, api *client.Client, records []
 		stop()
 		return nil, cmdutil.Explain(err, e.API)
 	}
-	options := enroll.UpdateOptions{Defaults: defaults, ClearEmpty: e.update.clearEmpty, Drivers: conductor.Skills(), Cards: install.Cards(c.Context(), api)}
+	options := enroll.UpdateOptions{Defaults: defaults, ClearEmpty: e.update.clearEmpty, Drivers: drivers.Skills(), Cards: install.Cards(c.Context(), api)}
 	options.Allow = e.update.risks()
 	plan, err := enroll.PlanUpdate(records, nodes, options)
 	if stop(); err != nil {

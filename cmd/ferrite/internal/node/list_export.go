@@ -17,7 +17,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/conductor"
+	"ferrite/conductor/drivers"
 	"ferrite/fleet/enroll/export"
 )
 
@@ -41,11 +41,11 @@ func (l *listing) export(ctx context.Context, out, notes io.Writer) error {
 		if l.given != "" {
 			more = l.fields
 		}
-		file, fields = export.NewInventory(conductor.Skills(), more...), slices.Concat(l.defaultFields(ctx, notes, export.InventoryFields), more)
+		file, fields = export.NewInventory(drivers.Skills(), more...), slices.Concat(l.defaultFields(ctx, notes, export.InventoryFields), more)
 	case l.given != "":
-		file, fields = export.NewSheet(conductor.Skills(), l.fields), l.fields
+		file, fields = export.NewSheet(drivers.Skills(), l.fields), l.fields
 	default:
-		file, fields = export.NewSheet(conductor.Skills(), nil), l.defaultFields(ctx, notes, export.SheetFields)
+		file, fields = export.NewSheet(drivers.Skills(), nil), l.defaultFields(ctx, notes, export.SheetFields)
 	}
 	ports := map[string][]map[string]any{}
 	if l.given == "" || l.output == "ansible" {

@@ -19,7 +19,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/conductor"
+	"ferrite/conductor/drivers"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/textfile"
 )
@@ -88,12 +88,12 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 				return cmdutil.Explain(err, s.API)
 			}
 		}
-		if ops[i].Path, err = enroll.PatchPath(key, power, conductor.Skills()); err != nil {
+		if ops[i].Path, err = enroll.PatchPath(key, power, drivers.Skills()); err != nil {
 			return cmdutil.Usage(err)
 		}
 		if ops[i].Op == "add" {
 			var warnings []string
-			if ops[i].Value, warnings, err = enroll.PatchValue(key, ops[i].Value, power, conductor.Skills()); err != nil {
+			if ops[i].Value, warnings, err = enroll.PatchValue(key, ops[i].Value, power, drivers.Skills()); err != nil {
 				return cmdutil.Usage(err)
 			}
 			ui.Warn(c.ErrOrStderr(), warnings...)

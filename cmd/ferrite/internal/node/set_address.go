@@ -17,7 +17,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/install"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/conductor"
+	"ferrite/conductor/drivers"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/hostaddr"
 	"ferrite/internal/hostrange"
@@ -50,7 +50,7 @@ func (s *fieldChange) splitAddress(c *cobra.Command, api *client.Client, names [
 	if err != nil {
 		return nil, nil, err
 	}
-	data, warnings, err := enroll.PatchAddresses(changes, enrolled, conductor.Skills(), install.Cards(c.Context(), api))
+	data, warnings, err := enroll.PatchAddresses(changes, enrolled, drivers.Skills(), install.Cards(c.Context(), api))
 	if err != nil {
 		return nil, nil, cmdutil.UsageList(err)
 	}

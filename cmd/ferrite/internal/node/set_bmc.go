@@ -11,7 +11,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/conductor"
+	"ferrite/conductor/drivers"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/hostrange"
 )
@@ -24,7 +24,7 @@ const (
 
 // bmcChanges returns the members of driver_info by which a patch leads a node to another machine. A removed member is nil.
 func bmcChanges(ops []client.Op) map[string]any {
-	changes, keys := map[string]any{}, enroll.MachineKeys(conductor.Skills().Drivers)
+	changes, keys := map[string]any{}, enroll.MachineKeys(drivers.Skills().Drivers)
 	for _, op := range ops {
 		value := op.Value
 		if raw, typed := value.(json.RawMessage); typed {
@@ -54,7 +54,7 @@ func warnOfSharedBMCs(c *cobra.Command, api *client.Client, names []string, ops 
 		ui.Warn(c.ErrOrStderr(), "It is not known whether another node has the same BMC: "+ui.OneLine(err))
 		return
 	}
-	for i, group := range enroll.SharedAfter(enrolled, names, changes, conductor.Skills()) {
+	for i, group := range enroll.SharedAfter(enrolled, names, changes, drivers.Skills()) {
 		if i == sharingGroups {
 			ui.Warn(c.ErrOrStderr(), "This change gives more nodes the BMC of another one.")
 			return

@@ -110,11 +110,11 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	feed, hungry := context.WithCancel(context.Background())
 	defer hungry()
 	var begun sync.Once
-	watch := func(run *conductor.Conductor) {
-		begun.Do(func() { go feedWatchdog(feed, log, sdnotify.WatchdogInterval(), run.Alive) })
+	watch := func(run conductor.Liveness) {
+		begun.Do(func() { go sdnotify.FeedWatchdog(feed, log, sdnotify.WatchdogInterval(), run.Alive) })
 	}
-	cfg.Waiting = func(run *conductor.Conductor, missing string) {
-		notifySystemd(log, sdnotify.Ready, "STATUS=waits for "+missing) // it responds, and may be waiting for hosts that start after this one
+	cfg.Waiting = func(run conductor.Liveness, missing string) {
+		sdnotify.Report(log, sdnotify.Ready, "STATUS=waits for "+missing) // it responds, and may be waiting for hosts that start after this one
 		watch(run)
 	}
 	run, err := conductor.Start(ctx, cfg)
@@ -129,7 +129,7 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	}
 	log.Info("ready", "api", run.APIURL(), "nats", cmdutil.WithoutPassword(run.NATSURL()), "data_dir", cfg.DataDir, "name", cfg.Name, "version", env.Version, "pid", os.Getpid(), "dashboard", run.APIURL()+"/ui/")
 	re.take, re.limit = run.Reload, func(d time.Duration) { cfg.DrainTimeout = d }
-	notifySystemd(log, sdnotify.Ready, "STATUS=API at "+run.APIURL())
+	sdnotify.Report(log, sdnotify.Ready, "STATUS=API at "+run.APIURL())
 	watch(run)
 	var failed error
 	for running := true; running; {
@@ -145,7 +145,7 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 		running = false
 	}
 	hungry() // from here systemd's TimeoutStopSec is the limit
-	notifySystemd(log, sdnotify.Stopping)
+	sdnotify.Report(log, sdnotify.Stopping)
 	if err := shutdown(run, cfg); err != nil {
 		return errors.Join(failed, err)
 	}

@@ -1,26 +1,24 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package serve
+package sdnotify
 
 import (
 	"context"
 	"log/slog"
 	"time"
-
-	"ferrite/cmd/ferrite/internal/sdnotify"
 )
 
-// notifySystemd sends a state to systemd; a failure is not fatal.
-func notifySystemd(log *slog.Logger, lines ...string) {
-	if err := sdnotify.Send(lines...); err != nil {
+// Report sends a state to systemd; a failure is not fatal.
+func Report(log *slog.Logger, lines ...string) {
+	if err := Send(lines...); err != nil {
 		log.Warn("systemd could not be notified", "error", err)
 	}
 }
 
-// feedWatchdog pings systemd's watchdog periodically while the alive check passes, until ctx ends. Without pings, systemd restarts the
+// FeedWatchdog pings systemd's watchdog periodically while the alive check passes, until ctx ends. Without pings, systemd restarts the
 // conductor.
-func feedWatchdog(ctx context.Context, log *slog.Logger, every time.Duration, alive func(context.Context) error) {
+func FeedWatchdog(ctx context.Context, log *slog.Logger, every time.Duration, alive func(context.Context) error) {
 	if every <= 0 {
 		return
 	}
@@ -36,7 +34,7 @@ func feedWatchdog(ctx context.Context, log *slog.Logger, every time.Duration, al
 		case err != nil:
 			log.Error("the watchdog is not fed, because the conductor does not work", "error", err)
 		default:
-			notifySystemd(log, sdnotify.Watchdog)
+			Report(log, Watchdog)
 		}
 		select {
 		case <-tick.C:

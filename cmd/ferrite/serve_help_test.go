@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package serve
+package main
 
 import (
 	"strings"
@@ -11,10 +11,11 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/serve"
 )
 
-func TestHelpListsEachFlagOnceUnderItsSubject(t *testing.T) {
-	c := New(&cmdutil.Env{})
+func TestServeHelpListsEachFlagOnceUnderItsSubject(t *testing.T) {
+	c := serve.New(&cmdutil.Env{})
 	help := c.UsageString()
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		want := 1

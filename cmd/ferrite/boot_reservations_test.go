@@ -1,10 +1,14 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package boot
+package main
 
 import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -28,9 +32,19 @@ func TestReservationsLeaveOutWhatIsContested(t *testing.T) {
 		nodes = append(nodes, &client.Node{UUID: n.name, NetworkData: c.NetworkData(mac + n.port)})
 		ports = append(ports, &client.Port{NodeUUID: n.name, Address: mac + n.name})
 	}
-	lines, warnings := reservations(nodes, ports)
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		assert.NoError(t, json.NewEncoder(w).Encode(map[string]any{"nodes": nodes, "ports": ports}))
+	}))
+	defer api.Close()
+
+	out := succeeds(t, "boot dnsmasq --boot-url http://b --tftp 192.0.2.1 --reservations --api "+api.URL)
+
+	lines := strings.Join(regexp.MustCompile(`(?m)^dhcp-host=.*\n`).FindAllString(out, -1), "")
 	assert.Equal(t, "dhcp-host=52:54:00:00:00:0b,id:*,192.0.2.7 # b\n", lines)
-	assert.Equal(t, []string{"192.0.2.9 is not reserved: a has no port 52:54:00:00:00:0b", "192.0.2.5 is not reserved: both c and d have it"}, warnings)
+	assert.Equal(t, []string{
+		"warning: 192.0.2.9 is not reserved: a has no port 52:54:00:00:00:0b",
+		"warning: 192.0.2.5 is not reserved: both c and d have it",
+	}, regexp.MustCompile(`warning: .*`).FindAllString(out, -1))
 
 	t.Run("dnsmasq reads them", func(t *testing.T) {
 		slow.Test(t, "it needs dnsmasq")

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package serve
+package sdnotify
 
 import (
 	"bytes"
@@ -26,7 +26,7 @@ func TestWatchdogIsFedOnlyWhileAlive(t *testing.T) {
 	var log bytes.Buffer
 	asked := 0
 	ctx, cancel := context.WithCancel(t.Context())
-	feedWatchdog(ctx, slog.New(slog.NewTextHandler(&log, nil)), time.Millisecond, func(context.Context) error {
+	FeedWatchdog(ctx, slog.New(slog.NewTextHandler(&log, nil)), time.Millisecond, func(context.Context) error {
 		if asked++; asked > 3 {
 			if asked == 6 {
 				cancel()
