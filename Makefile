@@ -1,6 +1,11 @@
-# CONTRIBUTING.md lists the targets, and "make -n TARGET" shows the commands of one. One set of build flags everywhere:
-# other flags are a second full build.
+# CONTRIBUTING.md lists the targets, and "make -n TARGET" shows the commands of one.
 GO ?= go
+
+# All targets and CI share these flags, and with them one build cache; other flags are a second full build. With -trimpath, a clone in
+# any folder finds the cache warm. The compiler writes no data for debuggers, and collects its garbage only when it holds much memory.
+export GOFLAGS := -buildvcs=false -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=off GOMEMLIMIT=1200MiB' $(GOFLAGS)
+export CGO_ENABLED := 0
+
 BIN := bin/ferrite
 # Time and hash of the commit, which distinguish builds between two releases; empty outside of a checkout.
 COMMIT := $(shell TZ=UTC git log -1 --abbrev=7 --date=format-local:%Y%m%d%H%M --format=%cd.%h 2>/dev/null)
@@ -23,18 +28,27 @@ run: ## the demo: a conductor, a simulated fleet, a URL to open
 build:
 	$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN) ./cmd/ferrite
 
+.PHONY: debug env
+debug: ## bin/ferrite-debug, for a debugger; this is a second full build
+	GOFLAGS= $(GO) build -gcflags='all=-N -l' -ldflags "$(LDFLAGS)" -o $(BIN)-debug ./cmd/ferrite
+
+env: ## eval "$(make -s env)" lets your own go commands use the build cache of these targets
+	@echo "export GOFLAGS=\"$$GOFLAGS\" CGO_ENABLED=$$CGO_ENABLED"
+
 deps: ## Debian packages that "make test-all" needs
 	@scripts/test-deps
 
 # One commit gets one verdict: property tests and the nemesis draw the same cases in every run. "make explore" and
 # "make chaos" draw new ones.
 test race test-processes test-full: export RAPID_SEED ?= 1
-test: build ## the tests that need only Go and little time, and three real conductors of which one is killed
-	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) $(filter-out $(APART),$(shell $(GO) list ./...))
+test: ## the tests that need only Go and little time, and three real conductors of which one is killed
+	@echo "Building and testing Ferrite. On two cores, this takes 5 to 10 minutes the first time, and 2 to 4 after a change."
+	@$(MAKE) -s build
+	@FERRITE_BIN=$(CURDIR)/$(BIN) scripts/test-summary $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) $(filter-out $(APART),$(shell $(GO) list ./...))
 
 # The detector would sleep for a second at the end of each package.
 race: deps ## the packages with concurrency or with slow tests, under the race detector
-	packages=$$($(GO) run ./test/internal/racelist) && GORACE=atexit_sleep_ms=0 $(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 45m \
+	packages=$$($(GO) run ./test/internal/racelist) && CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 45m \
 		$$(echo "$$packages" | grep -v -x $(addprefix -e ,$(APART) ferrite/test))
 
 .PHONY: test-processes
@@ -193,7 +207,7 @@ PREFIX ?= /usr/local
 
 .PHONY: static rpm install
 static: ## the binary of packages and images, its shell completion and its manual pages, in bin/
-	CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=false -ldflags "-s -w $(LDFLAGS)" -o $(BIN) ./cmd/ferrite
+	$(GO) build -ldflags "-s -w $(LDFLAGS)" -o $(BIN) ./cmd/ferrite
 	rm -rf bin/man && mkdir -p bin/completion bin/man
 	$(BIN) completion bash > bin/completion/ferrite.bash
 	$(BIN) completion zsh > bin/completion/_ferrite
