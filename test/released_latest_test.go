@@ -35,7 +35,7 @@ func TestFolderOfTheLatestReleaseOpensWholeAndRises(t *testing.T) { // L1
 		return // the release has only recorded its answers
 	}
 	testwait.Until(t, "the countdown", func() bool { return clusterVersion(s)["rises_at"] != nil })
-	assert.Regexp(t, `The cluster version is 2, and rises to 3 at \S+ \S+ UTC; until it rises, you can go back to 0.4.0; not in use yet: the typed form of node records, a choice of drivers for each conductor, the blocking of persons by command and the update of firmware while a machine is off\.`,
+	assert.Regexp(t, `The cluster version is 2, and rises to 4 at \S+ \S+ UTC; until it rises, you can go back to 0.5.0`,
 		must(t, "", "cluster", "members", "--api", s.api))
 	assert.Contains(t, folderFormat(t, folder), `{"format":1}`)
 	key, backups := filepath.Join(folder, "cluster.key"), t.TempDir()
@@ -47,16 +47,16 @@ func TestFolderOfTheLatestReleaseOpensWholeAndRises(t *testing.T) { // L1
 	}
 	assert.NotContains(t, storedIn(t, restore("before")), recordThing(persistence.KindSetting, "version-rises"))
 
-	must(t, "The cluster version is now 3", "cluster", "raise-version", "--yes", "--api", s.api)
+	must(t, "The cluster version is now 4", "cluster", "raise-version", "--yes", "--api", s.api)
 	s.p.kill()
-	assert.Contains(t, folderFormat(t, folder), `{"format":2}`)
+	assert.Contains(t, folderFormat(t, folder), `{"format":3}`)
 	require.NoError(t, os.Remove(filepath.Join(folder, "FORMAT")))
 	s.start()
-	assert.Contains(t, folderFormat(t, folder), `{"format":2}`, "a lost file is written anew")
+	assert.Contains(t, folderFormat(t, folder), `{"format":3}`, "a lost file is written anew")
 	restored := restore("after")
-	assert.Contains(t, folderFormat(t, restored), `{"format":2}`)
-	assert.EqualValues(t, 3, clusterVersion(openReleased(t, restored, "--cluster-key-file", key))["current"])
-	must(t, "The cluster version is 3, the newest", "cluster", "raise-version", "--api", s.api)
+	assert.Contains(t, folderFormat(t, restored), `{"format":3}`)
+	assert.EqualValues(t, 4, clusterVersion(openReleased(t, restored, "--cluster-key-file", key))["current"])
+	must(t, "The cluster version is 4, the newest", "cluster", "raise-version", "--api", s.api)
 	same(t, "0.4.0-folder.json", s.wholeWithoutStartTimes)
 	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/guarded/maintenance", map[string]any{"reason": "a write"}) // it gets the typed form
 	restore("typed")

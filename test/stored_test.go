@@ -157,6 +157,7 @@ func TestStoredFormatsAreThoseOfTheFolder(t *testing.T) { // L1
 	ofFolder := map[int]map[string]int{
 		1: {"log": 3, "record": 1, "value": 2, "backup": 3},
 		2: {"log": 3, "record": 1, "value": 3, "backup": 3},
+		3: {"log": 3, "record": 1, "value": 3, "backup": 3},
 	}
 	assert.Equal(t, ofFolder[datadir.Format], state.Formats())
 }

@@ -85,7 +85,7 @@ func TestUpgradeByAFullStop(t *testing.T) { // L1
 			e.startAll()
 			finish()
 			testwait.Until(t, "the countdown", func() bool { return clusterVersion(e.all[0])["rises_at"] != nil })
-			must(t, "The cluster version is now 3", "cluster", "raise-version", "--yes", "--api", e.all[1].api)
+			must(t, "The cluster version is now 4", "cluster", "raise-version", "--yes", "--api", e.all[1].api)
 		})
 	}
 }
@@ -98,7 +98,7 @@ func TestUpgradeBesideAnOutdatedReleaseIsRefused(t *testing.T) { // L1
 			e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "n", "driver": "fake-hardware"})
 			c1.ends()
 			before := dataIn(t, c1.dir)
-			c1.refusesToStart("", "a release before 0.4.0 runs on c2 and c3")
+			c1.refusesToStart("", "a release before 0.5.0 runs on c2 and c3")
 			require.Equal(t, before, dataIn(t, c1.dir))
 			c1.bin = old
 			e.startAll()
@@ -118,9 +118,9 @@ func TestUpgradeBesideAnOutdatedReleaseIsRefused(t *testing.T) { // L1
 				if err != nil || code != http.StatusAccepted {
 					return false
 				}
-				return strings.Contains(must(t, "", "cluster", "members", "--api", c1.api), "runs a release before 0.4.0, and is kept out")
+				return strings.Contains(must(t, "", "cluster", "members", "--api", c1.api), "runs a release before 0.5.0, and is kept out")
 			})
-			testwait.Until(t, "c3 to log the reason", func() bool { return strings.Contains(c3.p.out.String(), "c3 runs a release before 0.4.0") })
+			testwait.Until(t, "c3 to log the reason", func() bool { return strings.Contains(c3.p.out.String(), "c3 runs a release before 0.5.0") })
 			c3.p.kill()
 			c3.bin = ""
 			e.startAll()

@@ -35,7 +35,7 @@ func (c Conductor) RaiseVersion(ctx context.Context) error {
 // version reports the cluster version, and what waits for the next one.
 func version(s raftstore.VersionStatus) *httpapi.ClusterVersion {
 	v := &httpapi.ClusterVersion{Current: int(s.Version), Newest: int(clusterversion.Newest), Waiting: s.Version.Lacks()}
-	if s.Version <= clusterversion.Common {
+	if s.Version < clusterversion.Newest {
 		v.WayBack = clusterversion.PreviousRelease
 	}
 	var reasons []string

@@ -13,16 +13,17 @@ const (
 	V1 Version = 1 // 0.1.0
 	V2 Version = 2 // 0.3.0
 	V3 Version = 3 // 0.5.0
+	V4 Version = 4 // 0.6.0
 
 	// Newest is the version of a new cluster.
-	Newest = V3
-	// Common is the newest version that PreviousRelease knows. Rising to it closes no supported way back, so a cluster does that as soon
+	Newest = V4
+	// Common is a version that PreviousRelease knows. Rising to it closes no supported way back, so a cluster does that as soon
 	// as a feature needs it.
 	Common = V2
 )
 
 // PreviousRelease is the only earlier release that may run beside this one, and the one to go back to.
-const PreviousRelease = "0.4.0"
+const PreviousRelease = "0.5.0"
 
 // Grace is how long the way back stays open after every member has been upgraded.
 const Grace = 24 * time.Hour

@@ -19,8 +19,10 @@ import (
 const (
 	// firstFormat is everything that the table of stored things in docs/development/FORMATS.md lists, up to cluster version 2.
 	firstFormat = 1
-	// Format is the newest that this version opens: a folder whose log has cluster version 3.
-	Format = 2
+	// typedFormat is a folder whose log has cluster version 3.
+	typedFormat = 2
+	// Format is the newest that this version opens: a folder whose log has cluster version 4.
+	Format = 3
 )
 
 // formatFile is the first line of the file FORMAT; the second is its checksum. Later versions may add fields, and keep this layout.
@@ -78,10 +80,22 @@ func (d Folder) EnsureFormat() error {
 // FollowVersion gives the folder the format of a cluster version, so that an older release refuses it before it opens anything. The
 // caller holds the folder's lock.
 func (d Folder) FollowVersion(v clusterversion.Version) error {
-	if v < clusterversion.V3 || d.readFormat() >= Format {
+	format := formatOf(v)
+	if d.readFormat() >= format {
 		return nil
 	}
-	return d.writeFormat(Format)
+	return d.writeFormat(format)
+}
+
+func formatOf(v clusterversion.Version) int {
+	switch {
+	case v >= clusterversion.V4:
+		return Format
+	case v == clusterversion.V3:
+		return typedFormat
+	default:
+		return firstFormat
+	}
 }
 
 func (d Folder) writeFormat(format int) error {

@@ -10,10 +10,15 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/clusterversion"
 )
 
-// formatOne is the file as this version writes it. Every later version must read it.
-const formatOne = "{\"format\":1}\n0fb4e832\n"
+// The file as the releases write it. Every later version must read it.
+const (
+	formatOne = "{\"format\":1}\n0fb4e832\n" // 0.4.0
+	formatTwo = "{\"format\":2}\n3b5340ab\n" // 0.5.0
+)
 
 // takeAndRelease does to a folder what a start does first.
 func takeAndRelease(d Folder) error {
@@ -70,4 +75,20 @@ func TestNewerFolderIsRefusedBeforeItIsLocked(t *testing.T) { // L1
 	kept, err := os.ReadFile(d.formatPath())
 	require.NoError(t, err)
 	require.Equal(t, newer, kept)
+}
+
+func TestTheFormatFollowsTheClusterVersionAndNeverFalls(t *testing.T) { // L1
+	d := Folder(t.TempDir())
+	fileAt := func(v clusterversion.Version) string {
+		require.NoError(t, d.FollowVersion(v))
+		require.NoError(t, takeAndRelease(d))
+		written, err := os.ReadFile(d.formatPath())
+		require.NoError(t, err)
+		return string(written)
+	}
+
+	require.Equal(t, formatOne, fileAt(clusterversion.V2))
+	require.Equal(t, formatTwo, fileAt(clusterversion.V3), "0.5.0 must still open the folder")
+	require.Contains(t, fileAt(clusterversion.V4), `{"format":3}`)
+	require.Contains(t, fileAt(clusterversion.V3), `{"format":3}`)
 }

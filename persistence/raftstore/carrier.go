@@ -33,7 +33,7 @@ func (c *Carrier) Handle(receive func(packet []byte)) { c.receive.Store(&receive
 // Carry sends a packet to the member next, which passes it on unless it is the target. It does not wait.
 func (c *Carrier) Carry(next, target string, packet []byte) {
 	l, _, _ := c.p.keptNow(next)
-	if l == nil || c.p.knownBy(l.conn) < clusterversion.Newest { // 0.4.0 would never answer
+	if l == nil || c.p.knownBy(l.conn) < clusterversion.V3 { // 0.4.0 would never answer
 		return
 	}
 	body := append(state.AppendString(nil, target), packet...)

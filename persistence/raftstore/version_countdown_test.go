@@ -97,13 +97,13 @@ func TestTheVersionRisesADayAfterTheLastUpgrade(t *testing.T) { // L1
 
 		u.leave("c3") // one that is down has consented at its last start
 		u.pass(time.Hour)
-		u.has(clusterversion.V3)
+		u.has(clusterversion.V4)
 		u.run(state.Bounds{}, "c3")
 		u.pass(0)
 		for _, dir := range u.dirs {
 			format, err := os.ReadFile(filepath.Join(dir, "FORMAT"))
 			require.NoError(t, err)
-			require.Contains(t, string(format), `{"format":2}`)
+			require.Contains(t, string(format), `{"format":3}`)
 		}
 	})
 }
@@ -139,7 +139,7 @@ func TestTheCountdownBeginsAgain(t *testing.T) { // L1
 				u.pass(23 * time.Hour)
 				u.has(clusterversion.V2)
 				u.pass(time.Hour)
-				u.has(clusterversion.V3)
+				u.has(clusterversion.V4)
 			})
 		})
 	}
@@ -163,7 +163,7 @@ func (u *upgrade) restartAll(change func(*raftstore.Config), consent raftstore.C
 
 func TestAFeatureWaitsUntilAnOperatorRaisesTheVersion(t *testing.T) { // L1
 	inUpgrade(t, func(t *testing.T, u *upgrade) {
-		feature := clusterversion.Feature{Name: "teleportation", Needs: clusterversion.V3}
+		feature := clusterversion.Feature{Name: "teleportation", Needs: clusterversion.V4}
 		u.run(state.Bounds{}, "c2")
 		require.ErrorContains(t, u.of["c2"].Versions.Raise(t.Context()), "runs an older version (upgrade it)")
 		u.run(state.Bounds{}, "c1")
@@ -173,7 +173,7 @@ func TestAFeatureWaitsUntilAnOperatorRaisesTheVersion(t *testing.T) { // L1
 		u.run(state.Bounds{}, "c3")
 		err := u.of["c2"].Versions.Require(t.Context(), feature)
 		require.ErrorIs(t, err, persistence.ErrVersionTooLow)
-		require.ErrorContains(t, err, "teleportation needs cluster version 3, and this cluster has version 2")
+		require.ErrorContains(t, err, "teleportation needs cluster version 4, and this cluster has version 2")
 		u.has(clusterversion.V2)
 
 		for _, s := range u.of { // followers and the leader, before and after the rise
@@ -182,7 +182,7 @@ func TestAFeatureWaitsUntilAnOperatorRaisesTheVersion(t *testing.T) { // L1
 		}
 		cfg := u.config("c4", false)
 		raftstore.KnowOnly(clusterversion.V2)(&cfg)
-		require.ErrorContains(t, <-opened(cfg), "has cluster version 3, and c4 knows only version 2")
+		require.ErrorContains(t, <-opened(cfg), "has cluster version 4, and c4 knows only version 2")
 	})
 }
 
@@ -225,7 +225,7 @@ func TestAnOutdatedReleaseIsCutOff(t *testing.T) { // L1
 		time.Sleep(time.Second)
 		_, err := old.Commit(t.Context(), putSetting("after", "x", 0))
 		require.Error(t, err)
-		require.Contains(t, old.Members.Refusal("c1"), "c2 runs a release before 0.4.0")
+		require.Contains(t, old.Members.Refusal("c1"), "c2 runs a release before 0.5.0")
 		_, written := leader.Get(persistence.Key{Kind: persistence.KindSetting, ID: "after"})
 		require.False(t, written)
 	})
