@@ -187,6 +187,40 @@ func TestACardWithoutPXEGoesOnToItsDisk(t *testing.T) {
 			status, _ := get(r.t, r.c.bootURL+"/boot/mac/"+r.bmcs.MAC(i))
 			require.Equal(r.t, 404, status, "only then does iPXE ask for the machine's next card")
 		},
+		"and its node says why": func(r flowRig, i int) {
+			name := installable(r.t, r.c, r.bmcs, i)
+			disable(r, i)
+			r.want(201, "POST", "ports", fmt.Sprintf(`{"node_uuid":%q,"address":"52:54:00:ee:ee:02"}`, field(r.want(200, "GET", "nodes/"+name, ""), "uuid")))
+			r.move(name, "provide", "", "clean wait")
+			for range 10 {
+				get(r.t, r.c.bootURL+"/boot/mac/"+r.bmcs.MAC(i))
+				time.Sleep(time.Minute)
+			}
+			shown := r.want(200, "GET", "nodes/"+name, "", "clean wait", r.bmcs.MAC(i), "--pxe-enabled")
+			command := regexp.MustCompile(`baremetal port set (\S+) --pxe-enabled`)
+			require.Len(r.t, command.FindAllString(r.want(200, "GET", "x/nodes/"+name+"/timeline", ""), -1), 1)
+
+			time.Sleep(time.Hour)
+			r.settles(name, "clean failed", "Timeout reached", command.FindString(shown))
+
+			r.want(202, "PUT", "nodes/"+name+"/maintenance", "{}")
+			r.want(200, "PATCH", "ports/"+command.FindStringSubmatch(shown)[1], `[{"op":"add","path":"/pxe_enabled","value":true}]`)
+			r.afterFailedCleaning(name)
+			r.move(name, "provide", "", "available")
+		},
+		"before an enabled one, which is no error": func(r flowRig, i int) {
+			const second = "52:54:00:ee:ee:04"
+			name := installable(r.t, r.c, r.bmcs, i)
+			id := field(r.want(200, "GET", "nodes/"+name, ""), "uuid")
+			r.want(201, "POST", "ports", fmt.Sprintf(`{"node_uuid":%q,"address":%q}`, id, second))
+			disable(r, i)
+			r.move(name, "provide", "", "clean wait")
+			for _, mac := range []string{r.bmcs.MAC(i), second} {
+				get(r.t, r.c.bootURL+"/boot/mac/"+mac)
+			}
+			time.Sleep(time.Minute)
+			require.NotContains(r.t, r.want(200, "GET", "x/nodes/"+name+"/timeline", ""), "pxe_enabled")
+		},
 		"as the only one": func(r flowRig, i int) {
 			name := installable(r.t, r.c, r.bmcs, i)
 			disable(r, i)

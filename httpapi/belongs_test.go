@@ -25,7 +25,7 @@ func TestARepeatedFilterIsTheUnionOfItsValues(t *testing.T) {
 	assert.Len(t, w.want(200, "GET", "/v1/ports/detail?conductor_groups=&conductor_groups=rack2", "").list("ports"), 3)
 }
 
-func TestNothingMovesToTheNodeOfAnotherOwner(t *testing.T) { // A6
+func TestOnlyTheSystemScopeLinksTheNodesOfDifferentOwners(t *testing.T) { // A6
 	t.Parallel()
 	c := newCloud(t)
 	admin := c.as(sysAdmin)
@@ -36,16 +36,17 @@ func TestNothingMovesToTheNodeOfAnotherOwner(t *testing.T) { // A6
 	for _, kind := range []string{"volume/connectors", "volume/targets"} {
 		assert.Contains(t, c.want(400, "PATCH", "/v1/"+kind+"/"+sharedID, setField("node_uuid", lessees), c.as("admin@green")).text, "same owner")
 	}
+	const child = `{"driver":"fake-hardware","owner":"green-id","parent_node":"` + sharedID + `"}`
+	c.want(403, "POST", "/v1/nodes", child, c.as("admin@green"))
+	c.want(403, "PATCH", "/v1/nodes/shared", setField("parent_node", lessees), c.as("admin@green"))
+
 	for _, kind := range []string{"ports", "portgroups"} {
-		assert.Contains(t, c.want(400, "PATCH", "/v1/"+kind+"/"+sharedID, setField("node_uuid", lessees), admin).text, "same owner")
-		c.want(200, "PATCH", "/v1/"+kind+"/"+sharedID, setField("node_uuid", owners), admin)
+		c.want(200, "PATCH", "/v1/"+kind+"/"+sharedID, setField("node_uuid", owners), c.as("admin@blue"))
+		c.want(200, "PATCH", "/v1/"+kind+"/"+sharedID, setField("node_uuid", lessees), admin)
 	}
-	c.want(400, "POST", "/v1/nodes", `{"driver":"fake-hardware","owner":"green-id","parent_node":`+owners+`}`, admin)
+	c.want(201, "POST", "/v1/nodes", child, admin)
 	c.want(201, "POST", "/v1/nodes", `{"driver":"fake-hardware","parent_node":`+owners+`}`, admin)
-	c.want(400, "PATCH", "/v1/nodes/shared", setField("parent_node", lessees), admin)
-	c.want(200, "PATCH", "/v1/nodes/shared", setField("parent_node", owners), admin)
-	c.want(200, "PATCH", "/v1/nodes/shared", setField("owner", `"red-id"`), admin)
-	c.want(200, "PATCH", "/v1/nodes/shared", setField("parent_node", owners), admin) // it stays
+	c.want(200, "PATCH", "/v1/nodes/shared", setField("parent_node", lessees), admin)
 }
 
 func TestTheFirstPortOfAGroupIsInItsPhysicalNetwork(t *testing.T) {
@@ -57,6 +58,9 @@ func TestTheFirstPortOfAGroupIsInItsPhysicalNetwork(t *testing.T) {
 		return fmt.Sprintf(`{"node_uuid":%q,"name":%q,"address":"52:54:00:00:00:01","portgroup_uuid":%q,"physical_network":%q}`, id, name, group, network)
 	}
 	w.want(409, "POST", "/v1/ports", port("wrong", "b"))
+	first := w.want(201, "POST", "/v1/ports", fmt.Sprintf(`{"node_uuid":%q,"address":"52:54:00:00:00:02","portgroup_uuid":%q}`, id, group))
+	w.want(409, "POST", "/v1/ports", port("second", "b"))
+	w.want(204, "DELETE", fmt.Sprint("/v1/ports/", first.get("uuid")), "")
 	w.want(201, "POST", "/v1/ports", port("right", "a"))
 	w.want(409, "PATCH", "/v1/ports/right", setField("physical_network", `"b"`))
 	w.want(200, "PATCH", fmt.Sprint("/v1/portgroups/", group), setField("physical_network", `"b"`))

@@ -73,15 +73,12 @@ func createNode(r *request) error {
 // mostAncestors bounds the search for a parent cycle, since one may already exist.
 const mostAncestors = 100
 
-// references resolves the references in a node's fields and refuses a parent of another owner and a parent cycle.
+// references resolves the references in a node's fields and refuses a parent cycle.
 func (r *request) references(n *node.Node) error {
 	self := r.node
 	err := resolve(r, wire.Nodes, n)
 	r.node = self
 	if err != nil {
-		return err
-	}
-	if err := r.guardParent(n); err != nil {
 		return err
 	}
 	up, _ := r.s.cfg.Reader.Node(n.ParentNode)
@@ -180,13 +177,13 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 	if !slices.Contains(m.Changed, "chassis_uuid") && !slices.Contains(m.Changed, "parent_node") {
 		return ask[*node.Node](r, n.UUID, m)
 	}
-	check := node.Node{UUID: n.UUID, PlacedOwner: m.Want.PlacedOwner}
+	check := node.Node{UUID: n.UUID}
 	for _, f := range m.Changed {
 		switch f {
 		case "chassis_uuid":
 			check.ChassisUUID = m.Want.ChassisUUID
 		case "parent_node":
-			if m.Want.ParentNode != n.ParentNode { // the owners of an existing pair may have come to differ
+			if m.Want.ParentNode != n.ParentNode {
 				check.ParentNode = m.Want.ParentNode
 			}
 		}

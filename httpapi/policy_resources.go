@@ -68,30 +68,18 @@ func (r *request) authorizeChange(x any) error {
 }
 
 // guardMove keeps a resource with the owner of its node (A6). Rights on both nodes are not enough: a lessee has those too.
+// The system scope may move it anywhere, because it may also change the owners.
 func (r *request) guardMove(old, next any) error {
 	from, to := nodeUUIDOf(old), nodeUUIDOf(next)
-	if from == to {
+	if r.who.System || from == to || to == "" {
 		return nil
 	}
-	return r.guardLink("node_uuid", nodeTarget(r.s.cfg.Reader, from).Owner, to)
-}
 
-// guardParent is guardLink for a node's parent. The system scope may still link a node that has no owner, as in earlier releases: that is
-// how a chassis of the site holds the blades of projects.
-func (r *request) guardParent(n *node.Node) error {
-	oneIsUnowned := n.PlacedOwner == "" || nodeTarget(r.s.cfg.Reader, n.ParentNode).Owner == ""
-	if r.who.System && oneIsUnowned {
+	if nodeTarget(r.s.cfg.Reader, from).Owner == nodeTarget(r.s.cfg.Reader, to).Owner {
 		return nil
 	}
-	return r.guardLink("parent_node", n.PlacedOwner, n.ParentNode)
-}
-
-// guardLink refuses a field that would tie what belongs to one owner to a node of another. The caller has seen that node.
-func (r *request) guardLink(field, owner, to string) error {
-	if to == "" || nodeTarget(r.s.cfg.Reader, to).Owner == owner {
-		return nil
-	}
-	return invalid("Unable to apply the requested %s '%s'. Requested value was invalid: wanted two nodes with the same owner.", field, to)
+	return invalid("Unable to apply the requested node_uuid '%s'. Requested value was invalid: wanted two nodes with the same owner. "+
+		"Ask an operator to move it.", to)
 }
 
 // nodeUUIDOf returns the UUID of the node that a resource is a part of; "" = it is of another kind.

@@ -122,6 +122,10 @@ func together(at Around, p *Port) error {
 
 // inGroupsNetwork refuses the only port of a group that names another physical network. Further ports must agree with that one.
 func inGroupsNetwork(at Around, p *Port) error {
+	if p.PhysicalNetwork == "" { // the group's network then applies
+		return nil
+	}
+
 	hasOthers := slices.ContainsFunc(at.Ports, func(other *Port) bool { return other.PortgroupUUID == p.PortgroupUUID && other.UUID != p.UUID })
 	for _, g := range at.Groups {
 		differs := g.PhysicalNetwork != "" && g.PhysicalNetwork != p.PhysicalNetwork

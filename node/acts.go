@@ -68,6 +68,16 @@ func (d Drivers) StepActs(n *Node, st StepSpec, byAgent bool) gate.Acts {
 	}
 }
 
+// StepActs is Drivers.StepActs with what the site has declared of its own steps. A harmless one counts like a stock step that leaves
+// the disks alone. The acts of a step that Ferrite knows cannot be declared away.
+func (p *Policy) StepActs(d Drivers, n *Node, st StepSpec, byAgent bool) gate.Acts {
+	acts := d.StepActs(n, st, byAgent)
+	if acts == anyOnMachine && slices.Contains(p.HarmlessSteps, st.Name()) {
+		return gate.Configures
+	}
+	return acts
+}
+
 var builtInActs = map[string]gate.Acts{
 	"power_on": gate.Starts, "power_off": gate.SwitchesOff, "reboot": gate.Reboots | gate.Starts, "hold": gate.Reads, "wait": gate.Reads,
 }

@@ -48,6 +48,7 @@ type Policy struct {
 	CleanRunbookFromNode bool             `setting:"automated_cleaning_runbook_from_node"`
 	CleanRunbookTraits   bool             `setting:"automated_cleaning_runbook_validate_traits"`
 	RepeatableSteps      []string         `setting:"repeatable_agent_steps"`
+	HarmlessSteps        []string         `setting:"harmless_agent_steps"`
 	Autodetect           []string         `setting:"autodetect_deploy_interfaces"`
 	DefaultBootMode      string           `setting:"deploy.default_boot_mode"`
 	DeleteAvailable      bool             `setting:"allow_deleting_available_nodes"`

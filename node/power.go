@@ -54,7 +54,8 @@ func (n *Node) StayedOff() bool {
 // BMC answers says nothing about why provisioning stopped, and the operator has yet to read the reason. So does a node whose console is down.
 func (p *Policy) SyncClearsError(n *Node) bool {
 	state := n.ProvisionState.Row()
-	return p.History && !state.Failure && !state.Hold && n.ProvisionState != ErrorState && n.ConsoleError == ""
+	stillHolds := n.ConsoleError != "" || n.DisabledPort() != nil
+	return p.History && !state.Failure && !state.Hold && n.ProvisionState != ErrorState && !stillHolds
 }
 
 // Synced is what the power sync has decided where machine and record differ.

@@ -25,6 +25,14 @@ type Sign struct {
 	At    time.Time
 
 	Failure string `json:",omitzero"` // why the boot server has not served the kernel or the ramdisk; "" = it has reported no reason
+
+	DisabledPort *DisabledPort `json:",omitzero"` // the first one that has asked; nil = none has
+}
+
+// DisabledPort is a port whose card has asked what to boot, and was passed over because it has pxe_enabled false.
+type DisabledPort struct {
+	UUID    string
+	Address string // MAC
 }
 
 // BootProgress reports what the boot server has seen of a machine. The reply is nil.
@@ -34,6 +42,8 @@ type BootProgress struct {
 	Ago   time.Duration // a duration, because conductors' clocks are not compared
 
 	Failure string `json:",omitzero"` // see Sign; with it, the other fields are ignored
+
+	DisabledPort *DisabledPort `json:",omitzero"` // see Sign; it comes without the other fields
 }
 
 // MsgName names the message.
@@ -52,3 +62,24 @@ func (n *Node) Awaits(stage BootStage) bool {
 func (n *Node) AwaitsBootFile() bool {
 	return n.Awaits(BootRamdisk) && cmp.Or(n.Paused, n.Intent).Seen.Failure == ""
 }
+
+// AwaitsBootScript reports whether the node waits for an agent or an installer, and none of its cards has been served in this boot.
+func (n *Node) AwaitsBootScript() bool {
+	if n.OffersInstaller() {
+		in, _ := n.Installation()
+		return in.Stage == InstallOffered
+	}
+	return n.Awaits(BootScript)
+}
+
+// DisabledPort returns the port that may be why the node still waits for its machine; nil = there is none.
+func (n *Node) DisabledPort() *DisabledPort {
+	i := cmp.Or(n.Paused, n.Intent)
+	if i == nil || i.Seen.DisabledPort == nil || !n.AwaitsBootScript() {
+		return nil
+	}
+	return i.Seen.DisabledPort
+}
+
+// AwaitsAnyCard reports whether no card has asked in this boot, not even a disabled one. So a boot loop costs one commit.
+func (n *Node) AwaitsAnyCard() bool { return n.AwaitsBootScript() && n.DisabledPort() == nil }

@@ -73,6 +73,7 @@ func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (b
 	agent := n.BootsAgent()
 	s.Logger.Info("a machine has asked what to boot", "node", n.UUID, "mac", mac, "from", from, "agent", agent)
 	if s.passesOver(n, card) {
+		s.noteDisabledPort(n, card)
 		return boot.Ramdisk{}, boot.ErrUnknown
 	}
 	if n.OffersInstaller() {

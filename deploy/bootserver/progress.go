@@ -8,18 +8,22 @@ import (
 	"context"
 	"time"
 
+	"ferrite/inventory"
 	"ferrite/node"
 )
 
 // progressDelay holds a report back, so that a machine that has advanced by then costs no log entry.
 const progressDelay = 2 * time.Second
 
+// nextCardTime is how long a machine may take to ask through an enabled port, before a disabled one that has asked is reported.
+const nextCardTime = 10 * time.Second
+
 // promptReportTime is how long a report may hold up the answer to a machine.
 const promptReportTime = 5 * time.Second
 
 type progressKey struct {
 	uuid  string
-	stage node.BootStage
+	stage node.BootStage // 0 = the report of a disabled port
 }
 
 // noteScript reports that the machine fetches its boot script. If fast track depends on that, the report is committed before the
@@ -40,27 +44,39 @@ func (s *Server) noteScript(ctx context.Context, n *node.Node, from string) {
 // noteProgress reports to the node's owner how far the machine has come, late and at best effort. After a lost report, a timeout counts
 // from the sign before it and has a less exact text, and seeksMachine holds for longer. No decision may need this report: see noteScript.
 func (s *Server) noteProgress(n *node.Node, stage node.BootStage, from string) {
-	key := progressKey{n.UUID, stage}
-	if s.Do == nil || !n.Awaits(stage) {
+	isNews := func(n *node.Node) bool { return n.Awaits(stage) }
+	s.reportAfter(progressDelay, n, node.BootProgress{Stage: stage, From: from, Ago: progressDelay}, isNews)
+}
+
+// noteDisabledPort reports a card that was passed over, unless another card of its node is served soon.
+func (s *Server) noteDisabledPort(n *node.Node, card *inventory.Port) {
+	report := node.BootProgress{DisabledPort: &node.DisabledPort{UUID: card.UUID, Address: card.Address}}
+	s.reportAfter(nextCardTime, n, report, (*node.Node).AwaitsAnyCard)
+}
+
+// reportAfter sends a report that is still news to the same operation after a delay. Only one of a kind waits for each node.
+func (s *Server) reportAfter(delay time.Duration, n *node.Node, report node.BootProgress, isNews func(*node.Node) bool) {
+	key := progressKey{n.UUID, report.Stage}
+	if s.Do == nil || !isNews(n) {
 		return
 	}
 	if _, pending := s.progress.LoadOrStore(key, true); pending {
 		return
 	}
 	op := cmp.Or(n.Paused, n.Intent)
-	time.AfterFunc(progressDelay, func() {
+	time.AfterFunc(delay, func() {
 		defer s.progress.Delete(key)
 		store, err := s.Store()
 		if err != nil {
 			return
 		}
 		now, ok := store.Node(key.uuid)
-		if !ok || !now.Awaits(stage) || cmp.Or(now.Paused, now.Intent).ID != op.ID {
+		if !ok || !isNews(now) || cmp.Or(now.Paused, now.Intent).ID != op.ID {
 			return
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
-		_, _ = s.Do(ctx, key.uuid, node.Meta{}, node.BootProgress{Stage: stage, From: from, Ago: progressDelay})
+		_, _ = s.Do(ctx, key.uuid, node.Meta{}, report)
 	})
 }
 

@@ -122,7 +122,7 @@ func (c Mapping) apply(l *listing) ([]Record, error) {
 	if err != nil {
 		return nil, err
 	}
-	marker, found := newMarker(l), make([]marks, len(l.records))
+	marker, found := newMarker(l, c.Ignore), make([]marks, len(l.records))
 	for i, r := range l.records {
 		found[i] = marker.read(r)
 	}
@@ -179,6 +179,9 @@ func (c Mapping) apply(l *listing) ([]Record, error) {
 		records = append(records, r)
 	}
 	l.warnings = append(l.warnings, c.publishedSecrets()...)
+	if !allFree && !replacesUse {
+		l.warnings = append(l.warnings, marker.guessWarnings()...)
+	}
 	if l.mergesRows && len(marker.marking) > 0 {
 		l.warnings = append(l.warnings, "the workbook has cells that are merged over several rows, and a mark of use in one protects only its first row: repeat it in each")
 	}

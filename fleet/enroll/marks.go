@@ -18,7 +18,7 @@ import (
 )
 
 // What shows a machine as in use is read from the file as it was written, before any column is mapped, translated or left out. So no flag
-// loses a mark by accident (F4).
+// loses a mark by accident (F4). Only a doubtful mark gives way to the user who ignores its column by name.
 
 // markKind says how the cells of a column show a machine as in use.
 type markKind int
@@ -56,6 +56,9 @@ var (
 	usedStatus = regexp.MustCompile(`^(active|deployed|provisioned|allocated|running|live|in_?(use|service)|(in_)?prod(uction)?)(_|$)`)
 	freeStatus = regexp.MustCompile(`^(free|spare|idle|unused|new|ready|available|manageable|enroll|planned|staged|inventory|(in_)?stock|decommissioned)$`)
 	plainYes   = regexp.MustCompile(`^(yes|y|true|1|x|ok)$`)
+
+	// datedHeading matches the headings of markYes under which an asset list may have the day on which a machine came into its rack.
+	datedHeading = regexp.MustCompile(`^(deployed|provisioned|in_service)$`)
 
 	// nearUse matches the other headings that may be about use.
 	nearUse = regexp.MustCompile(`(^|_)(usage|used|busy|production|wipe|erase)(_|$)`)
@@ -116,6 +119,15 @@ func (kind markKind) read(key, text string) (use string, certain bool) {
 	return "", false
 }
 
+// doubtful reports whether a mark may only say that the machine is in its rack.
+func (kind markKind) doubtful(key, text string) bool {
+	name := markName(key)
+	if name == "state" { // Ferrite's own lists have this heading
+		return !slices.Contains(node.States(), node.State(strings.TrimSpace(text)))
+	}
+	return kind == markStatus || datedHeading.MatchString(name)
+}
+
 // useInReason returns the use that a retired_reason names; "" = it is not that of a marked node.
 func useInReason(reason string) string {
 	use, marked := strings.CutPrefix(reason, strings.TrimSpace(node.InUsePrefix))
@@ -136,10 +148,17 @@ type marker struct {
 	keys    []string            // those keys, sorted
 	format  *foreign.Format     // nil = the file is not another tool's
 	marking map[string]bool     // the keys of the columns that have marked a machine
+
+	ignored map[string]bool // the keys of Mapping.Ignore. Ferrite's own advice maps columns to nothing, so those do not count
+	guessed map[string]bool // the keys of the columns that have given a doubtful mark
 }
 
-func newMarker(l *listing) *marker {
-	m := &marker{kinds: map[string]markKind{}, marking: map[string]bool{}}
+func newMarker(l *listing, ignore []string) *marker {
+	m := &marker{kinds: map[string]markKind{}, marking: map[string]bool{}, ignored: map[string]bool{}, guessed: map[string]bool{}}
+	for _, column := range ignore {
+		m.ignored[Key(column)] = true
+	}
+
 	has := map[string]bool{}
 	for heading := range l.headings {
 		key := Key(heading)
@@ -155,6 +174,7 @@ func newMarker(l *listing) *marker {
 // marks are what one entry says of its machine; "" = nothing.
 type marks struct {
 	certain, likely string
+	dropped         string            // the key of an ignored column with a doubtful mark
 	unclear         map[string]string // by key: the statuses that are known to mean neither use nor a free machine
 }
 
@@ -174,6 +194,16 @@ func (m *marker) read(r Record) (found marks) {
 			found.noteStatus(m.kinds[key], key, text)
 			continue
 		}
+
+		doubtful := m.kinds[key].doubtful(key, text)
+		if doubtful && m.ignored[key] {
+			found.dropped = key
+			continue
+		}
+		if doubtful && m.format == nil {
+			m.guessed[key] = true
+		}
+
 		m.marking[key] = true
 		if certain {
 			found.certain = cmp.Or(found.certain, use)
@@ -229,9 +259,21 @@ func (found marks) putInto(r *Record, allFree bool) {
 		r.warnings = append(r.warnings, "the file shows the machine as in use, which is ignored because in_use is left out")
 	case use != "":
 		r.Values["in_use"] = use
+	case own == "" && found.dropped != "" && !allFree:
+		r.warnings = append(r.warnings, fmt.Sprintf("the ignored column %.40q may show the machine as in use, but it is not marked and can be erased: "+
+			"if it is in use, say so in a column in_use; if all machines are free, --ignore-columns in_use ends this warning", found.dropped))
 	case own == "" && r.Values["instance_uuid"] != nil && !allFree:
 		r.warnings = append(r.warnings, "instance_uuid protects no disk: mark a machine that must not be erased in a column in_use")
 	}
+}
+
+// guessWarnings says how to overrule the columns that have given doubtful marks.
+func (m *marker) guessWarnings() (warnings []string) {
+	for _, key := range slices.Sorted(maps.Keys(m.guessed)) {
+		warnings = append(warnings, fmt.Sprintf("the column %.40q is taken to show machines in use: if it means something else, "+
+			"remove it or name it in --ignore-columns; --ignore-columns in_use takes all machines as free", key))
+	}
+	return warnings
 }
 
 // markCells returns the cells of a table's row that can have a mark, by the keys of their own headings.

@@ -47,7 +47,8 @@ func useOf(t *testing.T, text string, ignore []string, pairs ...string) string {
 	return machines[0].InUse
 }
 
-func TestOnlyLeavingOutInUseDropsAMark(t *testing.T) { // F4
+func TestNoFlagDropsAMarkByAccident(t *testing.T) { // F4
+	doubtful := map[string]bool{"Status": true, "Deployed": true, "STATE": true}
 	for _, c := range [][3]string{
 		{"provision_state", "active", "active"},
 		{"Provisioning State", "Rescue", "rescue"},
@@ -55,6 +56,8 @@ func TestOnlyLeavingOutInUseDropsAMark(t *testing.T) { // F4
 		{"provision_state", "ａｃｔｉｖｅ", "unknown provision state"},
 		{"Status", "Active.", "active"},
 		{"State", "Texas", ""},
+		{"STATE", "Active", "active"},
+		{"Deployed", "2024-03-01", "deployed"},
 		{"protected", "TRUE", "protected"},
 		{"Do not wipe", "hunter2", "do not wipe"},
 		{"Don't erase! (y/n)", "y", "don t erase"},
@@ -70,9 +73,13 @@ func TestOnlyLeavingOutInUseDropsAMark(t *testing.T) { // F4
 		{"Warranty status", "Active", ""},
 	} {
 		heading, want := c[0], c[2]
+		ifIgnored := want
+		if doubtful[heading] {
+			ifIgnored = ""
+		}
 		for format, text := range inEveryFormat(t, heading, c[1]) {
 			got := []string{useOf(t, text, nil), useOf(t, text, []string{heading}), useOf(t, text, nil, heading+"="), useOf(t, text, nil, heading+"=extra.old")}
-			assert.Equal(t, []string{want, want, want, want}, got, "%s in %s", c, format)
+			assert.Equal(t, []string{want, ifIgnored, want, want}, got, "%s in %s", c, format)
 			assert.Empty(t, useOf(t, text, []string{"in_use"})+useOf(t, text, nil, "in_use="), "%s in %s", c, format)
 		}
 	}
@@ -124,4 +131,26 @@ func TestAMarkThatMayBeLostIsNamed(t *testing.T) { // F4
 
 	assert.Equal(t, "active", useOf(t, `[{"name": "a1", "bmc": "192.0.2.1", "status": {"value": "active", "label": "Active"}}]`, nil))
 	assert.Equal(t, "yes", useOf(t, "name,bmc,In use?\na1,192.0.2.1,yes", nil, "In use?="))
+}
+
+func TestADoubtfulColumnIsNamedWhetherItMarksOrNot(t *testing.T) { // F4
+	const text = "name,bmc,Status,Do not wipe\na1,192.0.2.1,Active,\na2,192.0.2.2,Active,yes"
+	plan := func(ignore ...string) (uses []string, warnings string) {
+		records, err := Mapping{IgnoreOthers: true, Ignore: ignore}.Read("f", strings.NewReader(text))
+		require.NoError(t, err)
+		machines, err := Plan(records, defaults, nil, drivers)
+		require.NoError(t, err)
+		return []string{machines[0].InUse, machines[1].InUse}, strings.Join(Warnings(machines), "\n")
+	}
+
+	uses, warnings := plan()
+	assert.Equal(t, []string{"active", "do not wipe"}, uses)
+	assert.Regexp(t, `"status" is taken to show machines in use.*--ignore-columns in_use`, warnings)
+
+	uses, warnings = plan("status")
+	assert.Equal(t, []string{"", "do not wipe"}, uses)
+	assert.Regexp(t, `ignored column "status" .* can be erased.*--ignore-columns in_use`, warnings)
+
+	_, warnings = plan("status", "in_use")
+	assert.NotContains(t, warnings, `"status"`)
 }

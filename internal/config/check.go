@@ -54,7 +54,7 @@ var forms = []rule{
 		return false, ""
 	},
 	func(c *Config) (bool, string) {
-		for _, key := range []string{"repeatable_agent_steps", "api.disallow_clean_steps", "api.disallow_deploy_steps", "api.disallow_service_steps"} {
+		for _, key := range []string{"repeatable_agent_steps", "harmless_agent_steps", "api.disallow_clean_steps", "api.disallow_deploy_steps", "api.disallow_service_steps"} {
 			for _, entry := range c.Strings(key) {
 				if !stepName.MatchString(entry) {
 					return true, fmt.Sprintf("%s has %q: wanted interface.step, like deploy.burnin_cpu", key, entry)

@@ -118,7 +118,25 @@ func (c *Config) DoWithout(cause error, flags *pflag.FlagSet, env []string, file
 		strings.ReplaceAll(cause.Error(), "\n", "; "))
 }
 
-// Held describes what Hold and DoWithout have kept from taking effect.
+// ImpliesRamdisk reports whether new nodes need a ramdisk only because the settings are an ironic.conf, although these name neither one
+// nor Neutron. Such a site may only switch power.
+func (c *Config) ImpliesRamdisk() bool {
+	namesRamdisk := c.String("deploy_ramdisk") != "" || c.get("deploy_ramdisk_by_arch").text != ""
+	return c.impliesReal && c.Bool(preferReal) && !namesRamdisk && !callsNeutron(c)
+}
+
+// KeepStandIns gives prefer_real_interfaces the default of releases before 0.5.0. Call it before the Config is shared.
+func (c *Config) KeepStandIns() {
+	c.keepsStandIns = true
+	c.values[preferReal] = value{text: "false", source: byDefault}
+	c.held = append(c.held, preferReal+" stays off, because the data folder is from a release before 0.5.0 and no ramdisk is named. "+
+		"New nodes get the deploy interface fake, which erases nothing. Set it to false to keep that, or to true for Ironic's behavior")
+}
+
+// KeepsStandIns reports whether KeepStandIns was called.
+func (c *Config) KeepsStandIns() bool { return c.keepsStandIns }
+
+// Held describes what Hold, DoWithout and KeepStandIns have kept from taking effect.
 func (c *Config) Held() []string { return c.held }
 
 // Check applies the relations between the options again, after Hold or DoWithout.

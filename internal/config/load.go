@@ -30,6 +30,9 @@ type Config struct {
 	used     map[string]bool  // the keys of those that have had an effect
 	taken    []string         // see Taken
 	withheld []string         // about those that were not applied, for safety
+
+	impliesReal   bool // no source sets prefer_real_interfaces, and an ironic.conf implies it
+	keepsStandIns bool // see KeepStandIns
 }
 
 // byDefault is the source of an unset value.

@@ -24,7 +24,7 @@ var subjects = []struct{ title, prefixes string }{
 	{"Redfish and virtual media", "redfish. nfs. cifs. bootloader grub_ deploy.external_"},
 	{"Network boot and ramdisks", "boot_ tftp_ proxy_dhcp_ pxe. kernel_ deploy_kernel deploy_ramdisk rescue_kernel rescue_ramdisk agent ramdisk_"},
 	{"Images", "image deploy.image_ oci. webserver_ permitted_image_"},
-	{"Deployment, service and rescue", "deploy preflight_ allow_provisioning_ autodetect_ repeatable_ service_ rescue_ poweroff_ max_concurrent_ max_teardowns_"},
+	{"Deployment, service and rescue", "deploy preflight_ allow_provisioning_ autodetect_ repeatable_ harmless_ service_ rescue_ poweroff_ max_concurrent_ max_teardowns_"},
 	{"Cleaning", "automated_clean clean_ poweroff_in_clean max_concurrent_clean deploy.erase_ deploy.enable_ deploy.continue_ deploy.shred_ deploy.disk_"},
 	{"Inspection and discovery", "inspect auto_discovery."},
 	{"Consoles", "console vnc."},

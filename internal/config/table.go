@@ -296,6 +296,7 @@ var Options = []Option{
 	{Key: "agent_api_url", Kind: String, Help: "the API's URL for agents (default: public_endpoint, else api_listen)"},
 	{Key: "kernel_append_params", Kind: String, Default: "nofb vga=normal", Help: "extra parameters of the agent's kernel"},
 	{Key: "repeatable_agent_steps", Kind: List, Reload: NextRequest, Help: "further steps of the agent, each as interface.step, that run again after a lost agent instead of holding the node"},
+	{Key: "harmless_agent_steps", Kind: List, Reload: NextOperation, Help: "steps of a site's own agent, each as interface.step, that change no disk and no firmware, so that a protected node may run them"},
 	{Key: "deploy_callback_timeout", Kind: Duration, Default: "1800s", Min: "0", Zero: "no limit", Help: "how long a deployment waits to hear from its agent", Reload: NextRequest},
 	{Key: "clean_callback_timeout", Kind: Duration, Default: "1800s", Min: "0", Zero: "no limit", Help: "how long a cleaning waits to hear from its agent", Reload: NextRequest},
 	{Key: "service_callback_timeout", Kind: Duration, Default: "1800s", Min: "0", Zero: "no limit", Help: "how long servicing waits to hear from its agent", Reload: NextRequest},

@@ -144,11 +144,13 @@ func (c *Config) impliedKeystone() {
 	}
 }
 
+const preferReal = "prefer_real_interfaces"
+
 // impliedInterfaces gives Ironic's file Ironic's choice of interfaces: it has no stand-in for real hardware, so such files name no default.
 func (c *Config) impliedInterfaces() {
-	const key = "prefer_real_interfaces"
-	if c.ironicFile != "" && !c.Given(key) {
-		c.values[key] = value{text: "true", source: "file " + c.ironicFile, translated: true}
+	if c.ironicFile != "" && !c.Given(preferReal) {
+		c.impliesReal = true
+		c.values[preferReal] = value{text: "true", source: "file " + c.ironicFile, translated: true}
 	}
 }
 

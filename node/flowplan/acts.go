@@ -27,7 +27,7 @@ func (p *planner) planActs(m node.SetProvision) gate.Acts {
 		byAgent := slices.Contains(f.Uses, node.UseAgent)
 		wentOff := !f.WithoutAgent
 		for _, st := range f.Steps {
-			ofStep := p.drivers.StepActs(p.n, st, byAgent)
+			ofStep := p.policy.StepActs(p.drivers, p.n, st, byAgent)
 			if !wentOff && ofStep.Has(gate.Flashes) {
 				acts |= gate.FlashesAtOnce
 			}

@@ -65,6 +65,7 @@ func (p *planner) diskSteps(st node.StepSpec, byAgent bool) []DiskStep {
 	work, stock := node.StockSteps[name]
 	ours := st.Interface == "" || node.BuiltInSteps[st.Step] != nil || node.AgentSteps[name] != nil
 	onBMC := driver.OutOfBand && driver.Runs(st)
+	unknown := !stock && !driver.Runs(st) && !slices.Contains(p.policy.HarmlessSteps, name)
 	switch {
 	case ours || st.OnChildren:
 		return nil
@@ -72,7 +73,7 @@ func (p *planner) diskSteps(st node.StepSpec, byAgent bool) []DiskStep {
 		return []DiskStep{{Name: name, Work: node.ChangesArrays}}
 	case onBMC || !byAgent:
 		return nil
-	case !stock && !driver.Runs(st):
+	case unknown:
 		return []DiskStep{{Name: name, Work: node.UnknownWork}}
 	case work == 0:
 		return nil

@@ -35,7 +35,7 @@ It is made from the table in [node/gate](../../node/gate/table.go). To get past 
 - Ferrite checks the protections when you ask, and again before each command that it sends. A refusal gives the most serious one, and names the others.
 - An operation that meets a protection on its way fails, and says why. Only doubt puts it on hold instead.
 - A machine that a reboot has switched off is always switched on again.
-- A step of your own agent counts as erasing disks and writing firmware. A driver's method that does not declare what it does is stopped by every protection.
+- A step of your own agent counts as erasing disks and writing firmware, unless you [declare it harmless](STEPS.md#harmless-steps). A driver's method that does not declare what it does is stopped by every protection.
 - Requests are also refused for their [provision state](fsm.md), for a running operation, and for [protected disks](STEPS.md#protect-a-disk). Those refusals say what to change.
 
 A protection belongs to the machine, so it can come from another node. The column "on" says which node has it: the node itself,

@@ -9,8 +9,8 @@ import (
 )
 
 // effectActs returns the acts of an effect of an operation.
-func effectActs(d node.Drivers, n *node.Node, i *node.Intent, e node.Effect) gate.Acts {
-	acts := commandActs(d, n, i, e)
+func effectActs(p *node.Policy, d node.Drivers, n *node.Node, i *node.Intent, e node.Effect) gate.Acts {
+	acts := commandActs(p, d, n, i, e)
 	// Such a power action is older than the doubt, which would have refused it.
 	preparesRestart := preparesPower(i) && (i.Target.IsReboot() || e.Kind == node.SetBoot)
 	// The return to the instance after an abort is the last step of its service, although the node is active already.
@@ -23,7 +23,7 @@ func effectActs(d node.Drivers, n *node.Node, i *node.Intent, e node.Effect) gat
 	return acts
 }
 
-func commandActs(d node.Drivers, n *node.Node, i *node.Intent, e node.Effect) gate.Acts {
+func commandActs(p *node.Policy, d node.Drivers, n *node.Node, i *node.Intent, e node.Effect) gate.Acts {
 	switch {
 	case !node.Commands(e):
 		return gate.Reads
@@ -34,7 +34,7 @@ func commandActs(d node.Drivers, n *node.Node, i *node.Intent, e node.Effect) ga
 	case e.Kind == node.SetBoot:
 		return gate.SetsBoot
 	case e.Kind == node.RunStep:
-		return d.StepActs(n, e.Step, i.Agent && node.AgentSteps[e.Step.Name()] != nil)
+		return p.StepActs(d, n, e.Step, i.Agent && node.AgentSteps[e.Step.Name()] != nil)
 	case e.Kind == node.CallPassthru:
 		method, _ := d.Of(n, "vendor").PassthruMethod(e.Step.Step)
 		return method.Acts.Declared()

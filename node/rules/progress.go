@@ -20,6 +20,9 @@ const (
 func (s *step) onBootProgress(m node.BootProgress) (node.Decision, error) {
 	i := cmp.Or(s.n.Paused, s.n.Intent)
 	switch {
+	case m.DisabledPort != nil && s.n.AwaitsAnyCard():
+		i.Seen.DisabledPort = m.DisabledPort
+		s.fail(s.n.ProvisionState.Flow().History, "%s", disabledPortError(m.DisabledPort))
 	case m.Failure != "" && s.n.AwaitsBootFile():
 		i.Seen.Failure = m.Failure
 	case m.Failure == "" && s.n.Awaits(m.Stage):
@@ -54,6 +57,8 @@ func (s *step) lastSign(p *node.Intent) string {
 		next = "inventory"
 	}
 	switch in, _ := s.n.Installation(); {
+	case s.n.DisabledPort() != nil:
+		return disabledPortText(s.n.DisabledPort())
 	case p.Waits.ForInstaller():
 		return overdueText(in)
 	case p.Waits == node.WaitTask && !p.InBand():

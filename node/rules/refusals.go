@@ -125,7 +125,8 @@ func inMaintenance(op string, n *node.Node) *node.Error {
 func protectedText(n *node.Node, m node.Msg) string {
 	text := fmt.Sprintf("Node %s is protected and cannot be undeployed, rebuilt or deleted", n.UUID)
 	if !node.DeclaredActs(m).Has(gate.EndsInstance | gate.Forgets) {
-		text = fmt.Sprintf("Node %s is protected, and this request could erase or overwrite its disks", n.UUID)
+		text = fmt.Sprintf("Node %s is protected, and this request could erase or overwrite its disks "+
+			"(a step of your own agent counts as that, unless harmless_agent_steps lists it)", n.UUID)
 	}
 	if reason := protection.Detail(n, gate.Protected); reason != "" {
 		text += ". " + reason

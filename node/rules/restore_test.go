@@ -97,7 +97,7 @@ func TestDoubtHoldsARebootThatHasOnlyBegunToPrepare(t *testing.T) { // L6
 	n := &node.Node{Intent: &node.Intent{Verb: node.VerbPower, Target: node.Rebooting, Steps: []node.StepSpec{{Step: node.StepPowerOn}}}}
 	held := func(e node.Effect) bool {
 		facts := node.Facts{Trust: node.Trust{Doubt: true}}
-		e.Acts = effectActs(facts.Drivers, n, n.Intent, e)
+		e.Acts = effectActs(&node.Policy{}, facts.Drivers, n, n.Intent, e)
 		_, obstacles := protection.Admit(&facts, n, e)
 		return protection.HeldByDoubt(obstacles)
 	}

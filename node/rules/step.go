@@ -70,6 +70,7 @@ func (s *step) commit() (node.Decision, error) {
 		s.n.Paused = nil // the paused operation has resumed or was abandoned
 	}
 	if s.old != nil {
+		dropDisabledPortError(s.n, s.old)
 		s.keepGuard()
 		if note := keepCleanUp(&s.env, s.old, s.n, s.msg, s.d.Effects); note != "" {
 			s.history("conductor", note, false)
@@ -191,7 +192,7 @@ func (s *step) want(e node.Effect) {
 	s.noteEffect(i, e)
 	s.trackChildren(i, e)
 	e.Op, e.Count = i.ID, i.Count
-	e.Acts = effectActs(s.env.Facts.Drivers, s.n, i, e)
+	e.Acts = effectActs(&s.env.Policy, s.env.Facts.Drivers, s.n, i, e)
 	s.d.Effects = append(s.d.Effects, e)
 }
 

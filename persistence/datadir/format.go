@@ -61,6 +61,20 @@ func (d Folder) readFormat() int {
 	return file.Format
 }
 
+// RanInFirstFormat reports whether a conductor has run on the folder, and never at cluster version 3 or later. None has run on a folder
+// that was just restored.
+func (d Folder) RanInFirstFormat() bool {
+	switch d.readFormat() {
+	case 0: // releases before 0.4.0 record neither a format nor their last run
+		used, err := d.used()
+		return err == nil && used
+	case firstFormat:
+		return exists(d.LastRunFile())
+	default:
+		return false
+	}
+}
+
 // CheckFormat refuses a folder of a later version with a *NewerFolder. It changes nothing, and precedes every other look into a folder.
 func (d Folder) CheckFormat() error {
 	if found := d.readFormat(); found > Format {

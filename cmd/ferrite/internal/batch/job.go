@@ -236,6 +236,7 @@ func (m *Runner) showSteps(ctx context.Context, id string, before map[string]boo
 		if n, err := m.job.api.GetNode(ctx, name); err == nil {
 			now[name] = true
 			m.Steps.Observe(name, n)
+			m.holdups.sawHoldup(name, n)
 		}
 	}
 	for name := range before {

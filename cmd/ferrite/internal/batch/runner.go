@@ -43,14 +43,16 @@ type Runner struct {
 	OnlyIfTyped bool   // a script does not get the Question, and needs no --yes for it
 
 	outage
-	watch  bool // print each change of an awaited node
-	states stateLog
-	job    jobFlags
+	watch   bool // print each change of an awaited node
+	states  stateLog
+	holdups stateLog // why nodes wait, where that needs an operator
+	job     jobFlags
 }
 
 // Observe is the client's callback for each poll of an awaited node.
 func (m *Runner) Observe(name string, n *client.Node) {
 	m.states.saw(name, n)
+	m.holdups.sawHoldup(name, n)
 	if m.Steps != nil {
 		m.Steps.Observe(name, n)
 	}
@@ -99,6 +101,7 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 		return err
 	}
 	above, step, finish := nodeBar(c, what, len(names), m.Steps)
+	m.holdups.begin(above)
 	switch {
 	case m.watch:
 		m.states.begin(above)

@@ -215,3 +215,10 @@ func (n *stateLog) saw(name string, x *client.Node) {
 	}
 	n.tell(name, power+", "+provision)
 }
+
+// sawHoldup prints the error of a node that still waits. The command would otherwise be silent until the node's timeout.
+func (n *stateLog) sawHoldup(name string, x *client.Node) {
+	if x.ProvisionState.Row().Wait && x.LastError != "" {
+		n.tell(name, x.LastError)
+	}
+}

@@ -4,7 +4,10 @@
 package batch
 
 import (
+	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
 
 	"ferrite/client"
 	"ferrite/node"
@@ -29,4 +32,18 @@ func TestStepsAreShownInWords(t *testing.T) {
 			t.Errorf("%s %v: %q, wanted %q", row.state, row.step, got, row.want)
 		}
 	}
+}
+
+func TestTheErrorOfAWaitingNodeIsShownOnce(t *testing.T) {
+	var out strings.Builder
+	m := &Runner{}
+	m.holdups.begin(&out)
+
+	m.Observe("n1", &client.Node{ProvisionState: node.CleanWait})
+	for range 2 {
+		m.Observe("n1", &client.Node{ProvisionState: node.CleanWait, LastError: "a disabled port"})
+	}
+	m.Observe("n1", &client.Node{ProvisionState: node.CleanFailed, LastError: "the summary shows this"})
+
+	assert.Regexp(t, `^\S+  n1  a disabled port\n$`, out.String())
 }

@@ -53,8 +53,8 @@ in_use, any field of a node such as driver, members such as extra.rack or proper
 ipmi_cipher_suite. Flags give the values that the file leaves out. With --wait, serial is compared with the BMC's.
 
 A machine that the file shows as in use stays in state enroll, retired and in maintenance, so that it is not erased.
-Only --ignore-columns in_use takes all machines as free. A node that has been released or made available is not marked again
-without --allow mark.
+Only --ignore-columns in_use takes all machines as free. A doubtful column like Status only warns if --ignore-columns names it.
+A node that has been released or made available is not marked again without --allow mark.
 
 Nothing is written if a name, BMC, MAC or IP address occurs twice, in the input or among the enrolled nodes. A node that exists with
 the same name and BMC only gets its missing ports, so the command can be repeated. With --wait, a node that failed verification

@@ -117,6 +117,9 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 		sdnotify.Report(log, sdnotify.Ready, "STATUS=waits for "+missing) // it responds, and may be waiting for hosts that start after this one
 		watch(run)
 	}
+	if err := settings.NoteStandIns(s); err != nil {
+		log.Warn("the next start may have another default of prefer_real_interfaces: set it", "error", err)
+	}
 	run, err := conductor.Start(ctx, cfg)
 	if err != nil {
 		if ctx.Err() != nil {

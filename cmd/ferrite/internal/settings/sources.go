@@ -112,9 +112,14 @@ func (l loader) of(c *cobra.Command) (s *config.Config, surprises []string, err 
 	last := slices.IndexFunc(files, func(f config.File) bool { return f.Name == names[len(names)-1] })
 	if len(files) == 1 || last < 0 { // earlier releases read the same file, or refused a folder
 		s, err = l.load(files)
-		return s, nil, err
+	} else {
+		s, surprises, err = l.upgrade(files, files[last])
 	}
-	return l.upgrade(files, files[last])
+
+	if err == nil && keepsStandIns(s) {
+		s.KeepStandIns()
+	}
+	return s, surprises, err
 }
 
 // Peek reads settings without checking their relations. flags is nil for a command whose flags are not settings.
