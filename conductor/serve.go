@@ -50,7 +50,7 @@ func (c *Conductor) makeAPI() error {
 	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
 	api, err := newAPI(c.cfg, httpapi.Config{
-		Commands: entry{c}, Reader: &c.shelf, Drives: &c.shelf, Health: c, Waits: c.waits, StartWait: c.startWait(), Metrics: c.metricsHandler(),
+		Commands: entry{c}, Reader: &c.shelf, Usage: &c.shelf, Drives: &c.shelf, Health: c, Waits: c.waits, StartWait: c.startWait(), Metrics: c.metricsHandler(),
 		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.clusterKeys, Place: c.cfg.UIPlace, Planner: enroll.Planner(c.catalog),
 		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval, VNC: c.cfg.VNC, Screen: c.hardware.screen, VIFs: &c.hardware,
 		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},

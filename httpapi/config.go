@@ -118,6 +118,9 @@ type Config struct {
 	// Require returns an error unless the cluster version allows a feature; nil = it allows all.
 	Require func(context.Context, clusterversion.Feature) error
 
+	// Usage tells what the projects keep in Reader's store; nil = that is not bounded.
+	Usage persistence.UsageReader
+
 	// Changes is the change log of Reader's store; nil = no watch, no long polling and no indexes.
 	Changes persistence.ChangeLog
 	// Placement changes whenever Members.OwnerOf may answer differently for an unchanged node; nil = encoded nodes are not cached.

@@ -148,9 +148,16 @@ func (r *request) rehearse(n *node.Node, m node.SetProvision, waits bool) error 
 	r.leave()
 	ctx, meta := r.job.decorate(node.Meta{By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()})
 	meta.Ticket, meta.DryRun, meta.Waits, m.Configdrive = node.Ticket{}, true, waits, node.Large{}
+
+	release, err := r.reserveForCommand(n, m)
+	if err != nil {
+		return err
+	}
+	defer release()
+
 	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
 	defer cancel()
-	_, err := r.s.cfg.Commands.Do(ctx, n.UUID, meta, m)
+	_, err = r.s.cfg.Commands.Do(ctx, n.UUID, meta, m)
 	return err
 }
 

@@ -15,7 +15,7 @@ import (
 	"ferrite/node"
 )
 
-// Guards are the restrictions that a site may add to the policy. Their defaults restrict nothing.
+// Guards are the restrictions that a site may add to the policy. Their defaults restrict no real use.
 type Guards struct {
 	AgentTLS         bool `setting:"agent.require_tls"`
 	RamdiskEndpoints bool `setting:"api.enable_ramdisk_endpoints"`
@@ -23,7 +23,8 @@ type Guards struct {
 	OwnAddresses     bool `setting:"api.project_can_set_addresses"`
 	PublicSensors    bool `setting:"api.public_sensor_metrics"`
 
-	URLHosts []string `setting:"project_url_hosts"`
+	URLHosts       []string `setting:"project_url_hosts"`
+	ProjectStorage int64    `setting:"project_storage_mb*MB"`
 }
 
 // refuseAgents closes the agents' routes where api.enable_ramdisk_endpoints is off.

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/quota"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -61,6 +62,13 @@ func createNode(r *request) error {
 	if err := r.references(n); err != nil {
 		return err
 	}
+
+	release, err := r.reserve(n, func() int { return quota.Growth(nil, n) })
+	if err != nil {
+		return err
+	}
+	defer release()
+
 	made, err := ask[*node.Node](r, n.UUID, node.CreateNode{Node: n})
 	if err != nil {
 		return err
@@ -173,6 +181,13 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 	if err := r.guardNodeURLs(n, m.Want); err != nil {
 		return nil, err
 	}
+
+	release, err := r.reserve(n, func() int { return quota.Growth(n, m.Want) })
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+
 	m.ResetInterfaces = reset
 	if !slices.Contains(m.Changed, "chassis_uuid") && !slices.Contains(m.Changed, "parent_node") {
 		return ask[*node.Node](r, n.UUID, m)

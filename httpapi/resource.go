@@ -156,6 +156,13 @@ func (k *resource[T]) carry(r *request, old *T, m node.Msg) (*T, error) {
 	if err = cmp.Or(err, r.guardMAC(old, m), r.guardSwitchPort(old, m), r.guardRunbookURLs(old, m)); err != nil {
 		return nil, err
 	}
+
+	release, err := k.reserve(r, old, m)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+
 	if k.send != nil {
 		return k.send(r, old, m)
 	}

@@ -292,6 +292,12 @@ func (r *request) bootSetting(read func(any) (node.Msg, error)) error {
 
 // start hands a message to the node's owner and answers 202. Its outcome will show at the given path below the node.
 func (r *request) start(n *node.Node, m node.Msg, path string) error {
+	release, err := r.reserveForCommand(n, m)
+	if err != nil {
+		return err
+	}
+	defer release()
+
 	if _, err := r.do(n.UUID, m); err != nil {
 		return err
 	}

@@ -101,6 +101,7 @@ type Store interface {
 	LargeReader
 	DiskReader
 	BIOSReader
+	UsageReader
 
 	// Node is the local replica's copy, with Rev and Created filled.
 	Node(uuid string) (*node.Node, bool)

@@ -16,7 +16,7 @@
 //
 // Large values lie outside their records (L7): largeparts.go says which parts of a kind these are, largepropose.go sends them through the
 // log, largeapply.go counts their users, and largestore.go reads them. A node's firmware components lie in its firmware record
-// (components.go). typedinfo.go chooses the stored form of a node's guard, installation and clean-up.
+// (components.go). typedinfo.go chooses the stored form of a node's guard, installation and clean-up. usage.go sums up what projects store.
 //
 // # Concurrency
 //

@@ -30,6 +30,7 @@ type index struct {
 	bytes int // encoded bytes of recs
 
 	inline inlineSet
+	tally  tally
 }
 
 // owned names the records of a kind that belong to a node.
@@ -74,6 +75,7 @@ func newIndex() *index {
 		count: make(map[persistence.Kind]int),
 
 		inline: inlineSet{keys: map[persistence.Key]bool{}, added: make(chan struct{}, 1)},
+		tally:  newTally(),
 	}
 	for _, k := range persistence.Kinds() {
 		info := k.Info()
@@ -108,6 +110,7 @@ func (x *index) put(r *Stored) {
 		return
 	}
 	x.bytes += r.size
+	x.tally.add(r)
 	x.recs[r.Key] = r
 	x.byID[r.Key.Kind].ReplaceOrInsert(r)
 	if n, ok := r.Value.(*node.Node); ok {
@@ -136,6 +139,7 @@ func (x *index) release(r *Stored) {
 		return
 	}
 	x.bytes -= r.size
+	x.tally.remove(r)
 	if x.byAge[r.Key.Kind] != nil {
 		x.detach(r)
 	}

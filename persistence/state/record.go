@@ -33,6 +33,7 @@ type Stored struct {
 	Uniq    []string
 	Value   any    // decoded; nil for kinds on disk only
 	size    int    // encoded bytes
+	weight  int    // as the tally has counted it; 0 = it has not
 	hash    uint64 // of its pair in the storage, for the digest
 }
 

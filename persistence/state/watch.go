@@ -33,10 +33,17 @@ const (
 	changeCost   = 128 // bytes of a change besides its record
 )
 
+// usualSwell is the most that an ordinary record weighs for each of its encoded bytes.
+const usualSwell = 8
+
+// ringSize is what a record counts in the ring. One that swells in memory counts more, or a project could fill the memory with what it
+// has deleted (A5).
+func (r *Stored) ringSize() int { return max(r.size, r.weight/usualSwell) }
+
 func (r *ring) add(c persistence.Change, replaced *Stored, size, limit int) {
 	e := ringEntry{change: c, size: size + changeCost}
 	if replaced != nil && !c.Key.Kind.Info().OnDisk {
-		e.old, e.size = replaced.Value, max(size, replaced.size)+changeCost
+		e.old, e.size = replaced.Value, max(size, replaced.ringSize())+changeCost
 	}
 	r.list = append(r.list, e)
 	r.bytes += e.size

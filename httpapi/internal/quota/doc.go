@@ -1,0 +1,20 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package quota refuses the requests with which a project would store more than its share (A5).
+//
+// # Usage
+//
+//	q := quota.New(store, bound)
+//	release, err := q.Reserve(project, account, quota.Growth(old, next))
+//	defer release() // unless err is set; the store counts the change once it is committed
+//
+// # Concurrency
+//
+// A Quota may be used from any goroutine. It knows the requests under way at its own conductor only, so a burst at several conductors
+// can use the room that is left once at each.
+//
+// # Failure
+//
+// A refusal is a *node.Error of kind Forbidden. Nothing is stored or deleted here, so records beyond a share stay as they are.
+package quota
