@@ -3,7 +3,10 @@ GO ?= go
 
 # All targets and CI share these flags, and with them one build cache; other flags are a second full build. With -trimpath, a clone in
 # any folder finds the cache warm. The compiler writes no data for debuggers, and collects its garbage only when it holds much memory.
-export GOFLAGS := -buildvcs=false -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=off GOMEMLIMIT=1200MiB' $(GOFLAGS)
+# Each of its processes takes half of the cores, because several run at once.
+CORES := $(shell nproc)
+TOOL_ENV := GOGC=off GOMEMLIMIT=1200MiB GOMAXPROCS=$(shell expr \( $(CORES) + 1 \) / 2)
+export GOFLAGS := -buildvcs=false -trimpath -gcflags=all=-dwarf=false '-toolexec=env $(TOOL_ENV)' $(GOFLAGS)
 export CGO_ENABLED := 0
 
 BIN := bin/ferrite
@@ -13,7 +16,7 @@ LDFLAGS = -X main.commit=$(COMMIT)
 # These packages have targets of their own. Compiling their libraries would only delay the other tests.
 APART = ferrite/web/bundle ferrite/web/test ferrite/test/openstack
 # Many unit tests wait for elections and timeouts, so more packages than cores run at once.
-PACKAGES_AT_ONCE ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2)
+PACKAGES_AT_ONCE ?= $(shell expr $(CORES) + 2)
 
 # ipmipower and ipmiping are in /usr/sbin, which a plain user's PATH does not have.
 export PATH := $(PATH):/usr/sbin:/sbin
@@ -40,11 +43,16 @@ deps: ## Debian packages that "make test-all" needs
 
 # One commit gets one verdict: property tests and the nemesis draw the same cases in every run. "make explore" and
 # "make chaos" draw new ones.
-test race test-processes test-full: export RAPID_SEED ?= 1
+test test-costly race test-processes test-full: export RAPID_SEED ?= 1
 test: ## the tests that need only Go and little time, and three real conductors of which one is killed
 	@echo "Building and testing Ferrite. On two cores, this takes 5 to 10 minutes the first time, and 2 to 4 after a change."
 	@$(MAKE) -s build
 	@FERRITE_BIN=$(CURDIR)/$(BIN) scripts/test-summary $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) $(filter-out $(APART),$(shell $(GO) list ./...))
+
+.PHONY: test-costly
+test-costly: ## the packages with tests that "make test" leaves out for their CPU time
+	@COSTLY_TESTS=1 scripts/test-summary $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) \
+		$$(grep -rlF --include='*_test.go' --exclude-dir=bin 'slow.Costly(' . | xargs dirname | sort -u | sed 's/^./ferrite/')
 
 # The detector would sleep for a second at the end of each package.
 race: deps ## the packages with concurrency or with slow tests, under the race detector
@@ -57,6 +65,7 @@ test-processes: deps build ## real conductors with real clients, except for the 
 
 test-all: test ## the Go tests of .ci/run, one after the other
 	$(GO) test ./web/bundle
+	$(MAKE) test-costly
 	$(MAKE) race
 	$(MAKE) test-processes
 	$(MAKE) chaos-short NEMESIS_SEED=$(or $(NEMESIS_SEED),1)
@@ -70,7 +79,7 @@ test-full: deps ## the packages with tests that are smaller under the race detec
 release-check: ## what cannot repeat its result, or needs an emulator or a cloud: hours, and root. PARTS="qemu manual" runs some
 	@scripts/release-check $(PARTS)
 
-check: test ## before every commit
+check: test test-costly ## before every commit
 	@test -z "$$(gofmt -l . | tee /dev/stderr)"
 	$(GO) vet ./...
 

@@ -18,6 +18,7 @@ import (
 	"ferrite/cmd/ferrite/internal/settings"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/launch"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
@@ -33,6 +34,7 @@ func TestMain(m *testing.M) {
 
 // TestScripts runs testdata/script: what a user types and what is answered.
 func TestScripts(t *testing.T) {
+	slow.Costly(t)
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {

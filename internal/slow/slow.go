@@ -3,13 +3,25 @@
 
 package slow
 
-import "testing"
+import (
+	"os"
+	"testing"
+)
 
 // Test skips the test under go test -short. The reason says what the test needs or waits for.
 func Test(t testing.TB, reason string) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("make race runs this test: " + reason)
+	}
+}
+
+// Costly skips the test under go test -short, unless COSTLY_TESTS is set. It is for a test that needs only Go, but more
+// than about a fifth of a CPU second.
+func Costly(t testing.TB) {
+	t.Helper()
+	if testing.Short() && os.Getenv("COSTLY_TESTS") == "" {
+		t.Skip("make test-costly runs this test")
 	}
 }
 

@@ -69,7 +69,7 @@ func TestLinksToSections(t *testing.T) {
 // TestEveryPackageIsInTheDocuments: each package is in the table of PACKAGES.md. Internal packages are listed by their folder, because
 // only their neighbours need to know them.
 func TestEveryPackageIsInTheDocuments(t *testing.T) {
-	packages, _, err := parse(checkout)
+	packages, err := ourPackages()
 	if err != nil {
 		t.Fatal(err)
 	}
