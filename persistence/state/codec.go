@@ -12,23 +12,8 @@ import (
 	"ferrite/internal/jsonvalue"
 	"ferrite/node"
 	"ferrite/persistence"
-	"ferrite/persistence/datadir"
 	"ferrite/persistence/seal"
 )
-
-// The first byte of a record's value is its format (L1). Raise it when a reader of the present format would misread the new one; an added
-// field does not need that.
-const (
-	valueVersionPlain = 1 // JSON with Go's field names follows
-	valueVersionRefs  = 2 // a line with references to large values follows, and then that JSON
-	valueVersionTyped = 3 // a node follows in format 1 or 2, with typed fields that an older reader would drop (typedinfo.go)
-	valueVersion      = valueVersionTyped
-)
-
-func hasRefs(data []byte) bool {
-	data, _ = cutTypedMark(data)
-	return len(data) > 0 && data[0] == valueVersionRefs
-}
 
 // Codec turns record values into bytes and back. It may be used by several goroutines.
 type Codec struct {
@@ -52,20 +37,14 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		return nil, fmt.Errorf("%s %s: its value is %T, wanted a %s", info.Name, k.ID, v, info.Value)
 	}
 	if raw, ok := v.([]byte); ok {
-		if k == VersionKey { // it has no references, but older versions must refuse it
-			return append([]byte{valueVersionRefs}, raw...), nil
-		}
-		return append([]byte{valueVersionPlain}, raw...), nil
+		head := storedValue{hasRefs: k == VersionKey} // it has no references, but older versions must refuse it
+		return append(head.appendHead(nil), raw...), nil
 	}
-	head := make([]byte, 0, usualRecord)
-	if c.storesTyped(v) {
-		head = append(head, valueVersionTyped)
-	}
-	if refs := LargeRefs(k.Kind, v); refs == nil {
-		head = append(head, valueVersionPlain)
-	} else {
+	refs := LargeRefs(k.Kind, v)
+	head := storedValue{typed: c.storesTyped(v), hasRefs: refs != nil}
+	if head.hasRefs {
 		var err error
-		head, err = c.appendRefs(append(head, valueVersionRefs), k.ID, refs)
+		head.refs, err = c.sealRefs(k.ID, refs)
 		if err != nil {
 			return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
 		}
@@ -79,7 +58,7 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		}
 		v = sealed
 	}
-	data, err := jsonvalue.Append(head, v)
+	data, err := jsonvalue.Append(head.appendHead(make([]byte, 0, usualRecord)), v)
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
 	}
@@ -93,33 +72,24 @@ const usualRecord = 2 << 10
 // Large parts stay references.
 func (c *Codec) Decode(k persistence.Key, data []byte) (any, error) {
 	info := k.Kind.Info()
-	if k.Kind == persistence.KindNode {
-		data, _ = cutTypedMark(data)
-	}
-	switch {
-	case !k.Kind.Known():
-		return nil, fmt.Errorf("record %d/%s: unknown kind: %w", k.Kind, k.ID, datadir.ErrNewer)
-	case len(data) == 0:
-		return nil, fmt.Errorf("%s %s: the record is empty", info.Name, k.ID)
-	case data[0] > valueVersionRefs:
-		return nil, fmt.Errorf("%s %s: format %d, this one knows up to %d: %w", info.Name, k.ID, data[0], valueVersion, datadir.ErrNewer)
+	value, err := parseValue(k, data)
+	if err != nil {
+		return nil, err
 	}
 	open := forms[k.Kind].open
 	if open == nil {
-		return append([]byte{}, data[1:]...), nil
+		return append([]byte{}, value.body...), nil
 	}
 	var refs []node.Large
 	var v any
-	var err error
-	body := data[1:]
-	if hasRefs(data) {
-		refs, body, err = c.cutRefs(k.ID, body)
+	if value.hasRefs {
+		refs, err = c.openRefs(k.ID, value.refs)
 		if err == nil && (len(refs) == 0 || partsOf[k.Kind] == nil) {
 			err = errors.New("its references to large values are damaged")
 		}
 	}
 	if err == nil {
-		v, err = open(c, k.ID, body)
+		v, err = open(c, k.ID, value.body)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)

@@ -107,7 +107,7 @@ func MarkComplete(tx storage.Tx, at DigestAt) error {
 
 // encodeDigest returns the setting's record.
 func encodeDigest(at DigestAt) []byte {
-	value := append(make([]byte, 0, 34), valueVersionPlain, digestFormat)
+	value := append(storedValue{}.appendHead(make([]byte, 0, 34)), digestFormat)
 	for _, n := range [...]uint64{uint64(at.Rev), uint64(at.Pairs), at.Sum, at.Loaded} {
 		value = binary.BigEndian.AppendUint64(value, n)
 	}
@@ -116,9 +116,13 @@ func encodeDigest(at DigestAt) []byte {
 
 // decodeDigest reads the setting's record; the zero value = there is none of this format.
 func decodeDigest(record []byte) DigestAt {
-	_, value, err := DecodeRecord(DigestKey, record)
-	r := &Reader{Rest: value}
-	if err != nil || r.byte() != valueVersionPlain || r.byte() != digestFormat {
+	_, data, err := DecodeRecord(DigestKey, record)
+	if err != nil {
+		return DigestAt{}
+	}
+	value, err := parseValue(DigestKey, data)
+	r := &Reader{Rest: value.body}
+	if err != nil || value.hasRefs || r.byte() != digestFormat {
 		return DigestAt{}
 	}
 	at := DigestAt{node.Rev(r.Uint64()), Digest{int64(r.Uint64()), r.Uint64(), r.Uint64()}}

@@ -162,7 +162,7 @@ func (e *Entry) Encode() []byte {
 }
 
 func (e *Entry) appendFormat(b []byte) []byte {
-	large := len(e.large) > 0 || slices.ContainsFunc(e.Puts, func(p EntryPut) bool { return hasRefs(p.Data) })
+	large := len(e.large) > 0 || slices.ContainsFunc(e.Puts, func(p EntryPut) bool { return hasRefs(p.Key, p.Data) })
 	switch {
 	case large && e.Reseal:
 		return appendLargeOps(append(b, entryVersionLarge, 1), e.large)

@@ -79,7 +79,7 @@ func FuzzValue(f *testing.F) {
 			return
 		}
 		refs := LargeRefs(k.Kind, v)
-		if refs != nil && !hasRefs(b) {
+		if refs != nil && !hasRefs(k, b) {
 			t.Fatal("a value of format 1 has references")
 		}
 		data, err := codec.Encode(k, v)

@@ -96,7 +96,7 @@ func (r *Replica) FindInline(ctx context.Context) error {
 			continue
 		}
 		some, err := r.findBelow(RecordKey(persistence.Key{Kind: kind}), func(persistence.Key) bool { return true }, func(k persistence.Key, body []byte) (bool, error) {
-			if ctx.Err() != nil || hasRefs(body) || len(body) < persistence.MinLarge {
+			if ctx.Err() != nil || hasRefs(k, body) || len(body) < persistence.MinLarge {
 				return false, ctx.Err()
 			}
 			if len(body) >= 2*persistence.MinLarge { // the rest of such a record is short

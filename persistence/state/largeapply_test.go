@@ -222,7 +222,10 @@ func TestReferencesAreNeitherExposedNorMissedByARotation(t *testing.T) { // L3
 	found, err := l.Exposed(t.Context())
 	require.NoError(t, err)
 	assert.Empty(t, found)
-	found, err = l.SealedOtherwise("another")
+	another, err := seal.NewKey(storetest.OtherKey)
+	require.NoError(t, err)
+	l.Codec.Ring.Use(l.Codec.Ring.Keys()[0], another)
+	found, err = l.SealedOtherwise(another.Fingerprint)
 	require.NoError(t, err)
 	assert.Equal(t, []persistence.Key{tx.Put[0].Key}, found)
 

@@ -4,7 +4,6 @@
 package state
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -200,8 +199,8 @@ func joinBIOS(x *inventory.BIOS, refs []node.Large, from getter) error {
 	return nil
 }
 
-// appendRefs appends the line that precedes the JSON of a value of format 2: its references, with their keys sealed.
-func (c *Codec) appendRefs(b []byte, id string, refs []node.Large) (_ []byte, err error) {
+// sealRefs encodes the references of a value of format 2, with their keys sealed.
+func (c *Codec) sealRefs(id string, refs []node.Large) (_ []byte, err error) {
 	refs = slices.Clone(refs)
 	for i := range refs {
 		if len(refs[i].ID) != seal.LargeIDLen {
@@ -211,24 +210,22 @@ func (c *Codec) appendRefs(b []byte, id string, refs []node.Large) (_ []byte, er
 			return nil, err
 		}
 	}
-	b, err = jsonvalue.Append(b, &refs)
-	return append(b, '\n'), err
+	return jsonvalue.Append(nil, &refs)
 }
 
-// cutRefs is the inverse of appendRefs. It also returns what follows the line.
-func (c *Codec) cutRefs(id string, data []byte) (refs []node.Large, rest []byte, err error) {
-	line, rest, _ := bytes.Cut(data, []byte{'\n'})
-	if err := jsonvalue.Decode(line, &refs); err != nil {
-		return nil, nil, err
+// openRefs is the inverse of sealRefs.
+func (c *Codec) openRefs(id string, data []byte) (refs []node.Large, err error) {
+	if err := jsonvalue.Decode(data, &refs); err != nil {
+		return nil, err
 	}
 	for i := range refs {
 		key, err := c.Ring.Open(id, refPath(i), refs[i].Key)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		refs[i].Key, _ = key.(string)
 	}
-	return refs, rest, nil
+	return refs, nil
 }
 
 func refPath(i int) string { return "Large/" + strconv.Itoa(i) }

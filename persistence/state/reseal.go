@@ -151,10 +151,27 @@ func (r *Replica) encodeAgain(from getter, k persistence.Key) (put EntryPut, rev
 	return EntryPut{Key: k, Data: data}, c.Rev, parts, err
 }
 
-// SealedOtherwise finds the records with values sealed with a key other than present.
+// SealedOtherwise finds the records that the key with the fingerprint present cannot open alone. The decoder decides
+// that, because only it can tell a sealed value from a user's text that looks like one.
 func (r *Replica) SealedOtherwise(present string) ([]persistence.Key, error) {
+	key := r.Codec.Ring.Of(present)
+	if key == nil {
+		return nil, &seal.WrongKey{Want: present, Have: r.Codec.Ring.Fingerprints()}
+	}
+	alone := NewCodec(&seal.Ring{})
+	alone.Ring.Use(key)
+
 	sealed := func(k persistence.Key) bool { return forms[k.Kind].seal != nil }
-	return r.findRecords(sealed, func(_ persistence.Key, body []byte) (bool, error) { return seal.SealedByOther(body, present) })
+	return r.findRecords(sealed, func(k persistence.Key, body []byte) (bool, error) {
+		if !seal.MayNeedOther(body, present) {
+			return false, nil
+		}
+		_, err := alone.Decode(k, body)
+		if errors.Is(err, seal.ErrWrongKey) {
+			return true, nil
+		}
+		return false, err
+	})
 }
 
 // findRecords reads the records that among accepts, and returns those whose encoded values match.

@@ -4,7 +4,6 @@
 package state
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -37,11 +36,8 @@ func tooBig(size int, puts []EntryPut) error {
 		return fmt.Errorf("%w: %s", persistence.ErrTooBig, text)
 	}
 	text += fmt.Sprintf("; %s %s takes %d KB", of.Kind.Info().Name, of.ID, kilobytes(most))
-	record, _ = cutTypedMark(record)
-	if hasRefs(record) {
-		record = record[bytes.IndexByte(record, '\n'):]
-	}
-	if name, size := largest(record[1:]); name != "" {
+	value, _ := parseValue(of, record) // it has just been encoded
+	if name, size := largest(value.body); name != "" {
 		text += fmt.Sprintf(", %d KB of them %s", kilobytes(size), name)
 		if name == "instance_info/configdrive" {
 			text += " (give it as a http(s) URL, or with the request to deploy once every conductor is upgraded)"

@@ -5,7 +5,6 @@ package state
 
 import (
 	"bytes"
-	"slices"
 
 	"ferrite/internal/clusterversion"
 	"ferrite/internal/jsonvalue"
@@ -36,11 +35,6 @@ func (c *Codec) withTypedInfo() *Codec {
 func (c *Codec) storesTyped(v any) bool {
 	n, isNode := v.(*node.Node)
 	return c.typed && isNode && n.HasTypedInfo()
-}
-
-// cutTypedMark returns an encoded value without valueVersionTyped, and whether it began with that.
-func cutTypedMark(data []byte) (rest []byte, typed bool) {
-	return bytes.CutPrefix(data, []byte{valueVersionTyped})
 }
 
 // releasedForm converts the pairs of a backup, which 0.4.0 must be able to verify and to restore with every guard. The zero value is ready.
@@ -78,20 +72,21 @@ func (f *releasedForm) digest(record []byte) []byte {
 // releasedNode converts a record of the typed form. Secrets stay as they are sealed, so a rotation of the key meanwhile does not matter.
 // A damaged record is left to the comparison with the digest, which ends the backup and starts the repair (L8).
 func releasedNode(k persistence.Key, record []byte) (_ []byte, converted bool) {
-	header, value, err := DecodeRecord(k, record)
-	value, typed := cutTypedMark(value)
-	if err != nil || !typed || len(value) == 0 {
+	header, data, err := DecodeRecord(k, record)
+	if err != nil {
 		return nil, false
 	}
-	start := 1 // of the JSON
-	if hasRefs(value) {
-		start = bytes.IndexByte(value, '\n') + 1
+	value, err := parseValue(k, data)
+	if err != nil || !value.typed {
+		return nil, false
 	}
 	n := &node.Node{}
-	if jsonvalue.Decode(value[start:], n) != nil {
+	if jsonvalue.Decode(value.body, n) != nil {
 		return nil, false
 	}
+
 	n.FieldsToKeys()
-	value, err = jsonvalue.Append(slices.Clone(value[:start]), asStored(n))
-	return header.Encode(value), err == nil
+	value.typed = false
+	data, err = jsonvalue.Append(value.appendHead(nil), asStored(n))
+	return header.Encode(data), err == nil
 }
