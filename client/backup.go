@@ -65,6 +65,9 @@ type KeyStatus struct {
 	KeyFile  string `json:"key_file"`  // where the conductor keeps its key
 	NextStep string `json:"next_step"` // what the operator has to do
 
+	// KeyPlaces has, by fingerprint, the file on the conductor's host that holds each key now; nil = up to 0.5.0.
+	KeyPlaces map[string]string `json:"key_places,omitzero"`
+
 	// In a cluster only:
 	Phase   string      `json:"phase,omitempty"`   // keeping, sealing, sealed, dropping; "" = no rotation is under way
 	NewKey  string      `json:"new_key,omitempty"` // of a rotation that is under way

@@ -39,7 +39,7 @@ func (c *Conductor) listenBoot() error {
 		func(uuid string) []any { return persistence.DisksOf(c.shelf.Store, uuid) })
 	c.cfg.Inspect.Drivers = c.catalog.Drivers
 	s := &bootserver.Server{
-		Config: c.cfg.Boot, Store: c.servingStore, Keys: c.clusterKeys, Logger: c.log, Do: entry{c}.Do,
+		Config: c.cfg.Boot, Store: c.servingStore, Keys: &c.signers, Logger: c.log, Do: entry{c}.Do,
 		DefaultImage: c.cfg.Direct.DefaultImage, Drivers: c.catalog.Drivers,
 		BootFiles: c.cfg.Direct.BootFiles, ReadyISO: c.cfg.Direct.ReadyISO, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
 	}
@@ -145,11 +145,6 @@ func (c *Conductor) servingStore() (persistence.Store, error) {
 		return nil, errors.New("this conductor is starting")
 	}
 	return c.store, nil
-}
-
-// clusterKeys follow rotations in a cluster. The keys from the start stay, for URLs that were signed before a rotation.
-func (c *Conductor) clusterKeys() [][]byte {
-	return slices.Concat(c.gossipKeyring.Get(), [][]byte{c.cfg.Key}, c.cfg.Keys)
 }
 
 // reachable reports whether other machines may reach a URL, judging by its host.

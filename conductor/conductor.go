@@ -70,6 +70,7 @@ type Conductor struct {
 	healthChecks problems.Watcher
 	visits       visits.Scheduler
 	keys         *clusterkey.Keeper
+	signers      clusterkey.Signers
 	apiURL       string
 	bootURL      string // "" = nothing is served to machines that boot
 	front        front

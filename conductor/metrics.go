@@ -127,6 +127,8 @@ func (c *Conductor) ownMetrics(s scrape) {
 	}
 	s.add("conductor_doubt", "1 while the data folder may be older than the machines, so that none is erased, deployed or reset.", oneIf(doubt.Read(c.store).Open()), nil)
 	teardownLimit{c}.report(s)
+	s.add("conductor_key_rotation_seconds", "How long a rotation of the cluster key, or the dropping of the old key, has been going on; 0 = neither is.",
+		c.keys.RotatingFor().Seconds(), nil)
 	f := c.figures()
 	for _, row := range metrics {
 		s.add(row.name, row.help, row.value(f), nil)

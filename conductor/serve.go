@@ -51,7 +51,7 @@ func (c *Conductor) makeAPI() error {
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
 	api, err := newAPI(c.cfg, httpapi.Config{
 		Commands: entry{c}, Reader: &c.shelf, Usage: &c.shelf, Drives: &c.shelf, Health: c, Waits: c.waits, StartWait: c.startWait(), Metrics: c.metricsHandler(),
-		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.clusterKeys, Place: c.cfg.UIPlace, Planner: enroll.Planner(c.catalog),
+		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.signers.InUse, Place: c.cfg.UIPlace, Planner: enroll.Planner(c.catalog),
 		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval, VNC: c.cfg.VNC, Screen: c.hardware.screen, VIFs: &c.hardware,
 		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
 		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, BIOSBootLoader: c.cfg.Direct.BIOSBootLoader, ImageFormats: c.cfg.Direct.Formats, Jobs: c.jobs,

@@ -148,6 +148,7 @@ func (c *Conductor) readKeys() (err error) {
 	}
 	c.keys = clusterkey.NewKeeper(file, c.log)
 	c.cfg.Key, c.cfg.Keys = all[0], all[1:]
+	c.signers.Use(all) // until the store says which of them are in use, before it serves anything
 	if c.cfg.Cluster == nil {
 		return nil
 	}
@@ -180,7 +181,7 @@ func (c *Conductor) joinLog(ctx context.Context, members *raftstore.Net) error {
 	c.stage.Store(opening)
 	store, err := raftstore.Begin(raftstore.Config{
 		Net: members, Dir: c.cfg.DataDir, Claim: c.claim, Name: c.cfg.Name, Incarnation: c.incarnation, Key: c.cfg.Key, Keys: c.cfg.Keys, Logger: c.log,
-		KeepKey: c.keys.Keep, KeysChanged: c.newKeys, DropKey: c.keys.Drop, Bounds: c.cfg.Bounds,
+		KeepKey: c.keys.Keep, KeysChanged: c.newKeys, KeysInUse: c.signers.Use, DropKey: c.keys.Drop, Bounds: c.cfg.Bounds,
 		Repairing: c.noteRepair, Restart: c.cfg.Restart, Exit: c.cfg.Exit, RenewKeys: c.keys.RenewIn(c.cfg.DataDir), Stop: c.stopStart(ctx),
 	})
 	if err != nil {

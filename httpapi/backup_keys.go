@@ -35,6 +35,9 @@ type KeyStatus struct {
 	Kept     string `json:"key_file,omitempty"`  // where the conductor keeps its key
 	Advice   string `json:"next_step,omitempty"` // what the operator has to do
 
+	// Places has, by fingerprint, the file on this conductor's host that holds each key now.
+	Places map[string]string `json:"key_places,omitzero"`
+
 	// Only with several conductors:
 	Phase   string      `json:"phase,omitempty"`   // keeping, sealing, sealed, dropping; none = no rotation is under way
 	New     string      `json:"new_key,omitempty"` // target of the rotation in progress

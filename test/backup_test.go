@@ -300,6 +300,8 @@ func TestRotationSurvivesKill(t *testing.T) { // L3
 			t.Fatalf("round %d: %d %v", round, code, doc)
 		}
 		s.p.kill()
+		atTheKill := filepath.Join(t.TempDir(), "key")
+		joinKeyFiles(t, atTheKill, key)
 		s.start()
 		testwait.Until(t, "the end of the rotation", func() bool {
 			_, doc = s.call("GET", "/v1/x/secrets", nil)
@@ -308,6 +310,7 @@ func TestRotationSurvivesKill(t *testing.T) { // L3
 		if doc["key"] == was {
 			t.Errorf("round %d: the key is still %v", round, was)
 		}
+		s.backupWithKey(atTheKill) // the file had the new key from the beginning
 	}
 	s.p.kill()
 	out := must(t, "50 secrets, all decrypted with the given key", "verify", s.dir, "--cluster-key-file", key)

@@ -8,7 +8,12 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"ferrite/internal/tokentext"
 )
 
 func TestSecretsStatusTellsPrograms(t *testing.T) {
@@ -28,4 +33,30 @@ func TestSecretsStatusTellsPrograms(t *testing.T) {
 	if code, _, _ := ferrite("secrets", "status", "-o", "xml"); code != exitUsage {
 		t.Errorf("-o xml ends with %d", code)
 	}
+}
+
+func TestARotationThatEndsItsOwnSessionSucceeds(t *testing.T) {
+	var begun atomic.Bool
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.Method == http.MethodPost:
+			begun.Store(true)
+			w.WriteHeader(http.StatusAccepted)
+		case begun.Load():
+			w.WriteHeader(http.StatusUnauthorized)
+		default:
+			_, _ = io.WriteString(w, `{"key":"aa"}`)
+		}
+	}))
+	t.Cleanup(s.Close)
+	t.Setenv("FERRITE_API", s.URL)
+
+	code, _, _ := ferrite("secrets", "rotate")
+	assert.NotZero(t, code, "without a session, the refusal has another cause")
+
+	begun.Store(false)
+	t.Setenv("FERRITE_API_TOKEN", tokentext.SessionPrefix+"x")
+	code, out, errOut := ferrite("secrets", "rotate")
+	assert.Zero(t, code, errOut)
+	assert.Contains(t, out, "ferrite login")
 }

@@ -77,7 +77,7 @@ func ReadAll(file string) ([][]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("cluster key file %s, line %d: %w", file, number, err)
 		}
-		if slices.ContainsFunc(keys, func(k []byte) bool { return bytes.Equal(k, key) }) {
+		if contains(keys, key) {
 			return nil, fmt.Errorf("cluster key file %s, line %d: this key is there already: wanted each once", file, number)
 		}
 		keys = append(keys, key)
@@ -149,7 +149,7 @@ func renew(file string, keys [][]byte) (damage, err error) {
 	switch {
 	case damage != nil && datadir.Remedy(damage) != "" && !errors.Is(damage, syscall.EIO):
 		return nil, damage
-	case damage == nil && slices.ContainsFunc(found, func(key []byte) bool { return bytes.Equal(key, keys[0]) }):
+	case damage == nil && contains(found, keys[0]):
 		return nil, nil
 	case damage == nil:
 		damage = datadir.Damaged(file, "it does not hold the key in use")
@@ -178,6 +178,36 @@ func writeKey(file, text string) error {
 		return errors.Join(err, os.Remove(file))
 	}
 	return nil
+}
+
+// oldSuffix and a fingerprint follow the name of the key file in that of a dropped key's file.
+const oldSuffix = ".old-"
+
+// holds reports whether a file can be read and has this key.
+func holds(file string, key []byte) bool {
+	keys, _ := ReadAll(file)
+	return contains(keys, key)
+}
+
+func contains(keys [][]byte, key []byte) bool {
+	return slices.ContainsFunc(keys, func(k []byte) bool { return bytes.Equal(k, key) })
+}
+
+// addKey appends a key to the file, unless it is there.
+func addKey(file string, key []byte) error {
+	keys, err := ReadAll(file)
+	if err != nil || contains(keys, key) {
+		return err
+	}
+	if len(keys) == maxKeys {
+		return fmt.Errorf("it holds %d keys already, and may have no more", maxKeys)
+	}
+
+	text, err := textfile.Read(file)
+	if err != nil {
+		return err
+	}
+	return replaceFile(file, strings.TrimRight(string(text), "\n")+"\n"+base64.StdEncoding.EncodeToString(key))
 }
 
 // rewriteKeys puts key first in the file and moves the key with fingerprint drop to a sibling file named after it. Other keys stay.
@@ -212,10 +242,15 @@ func rewriteKeys(file, drop string, key []byte) error {
 		return nil
 	}
 	if dropped != nil {
-		if err := writeKey(file+".old-"+drop, base64.StdEncoding.EncodeToString(dropped)); err != nil && !errors.Is(err, fs.ErrExist) {
+		if err := writeKey(file+oldSuffix+drop, base64.StdEncoding.EncodeToString(dropped)); err != nil && !errors.Is(err, fs.ErrExist) {
 			return err
 		}
 	}
+	return replaceFile(file, text)
+}
+
+// replaceFile gives the key file this text, or leaves it as it is.
+func replaceFile(file, text string) error {
 	tmp := file + ".new"
 	if err := os.Remove(tmp); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -224,16 +259,8 @@ func rewriteKeys(file, drop string, key []byte) error {
 		return err
 	}
 	if err := os.Rename(tmp, file); err != nil {
+		_ = os.Remove(tmp) // the next attempt removes it too
 		return err
 	}
 	return datadir.SyncDir(filepath.Dir(file))
-}
-
-// writable reports why a file cannot be replaced.
-func writable(file string) error {
-	f, err := os.CreateTemp(filepath.Dir(file), ".ferrite-key-")
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Close(), os.Remove(f.Name()))
 }

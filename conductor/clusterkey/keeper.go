@@ -4,7 +4,6 @@
 package clusterkey
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -15,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"ferrite/httpapi"
 	"ferrite/internal/prose"
@@ -22,15 +22,19 @@ import (
 	"ferrite/persistence/seal"
 )
 
-// Keeper rotates the cluster key and maintains the file that it was read from: when the new key has sealed everything, it replaces the
-// old one there, and the old one stays beside it for older backups. In a cluster each conductor does so with its own file.
+// Keeper rotates the cluster key and maintains the file that it was read from. The new key is added before it seals
+// anything. At the end the old one moves to a file beside it, for older backups. In a cluster each conductor does so
+// with its own file.
 type Keeper struct {
 	file    string // where the key is kept; "" = unknown
 	log     *slog.Logger
 	store   *raftstore.Keyring
 	members *raftstore.Members
+	alone   bool // the conductor cannot have peers
 
-	mu     sync.Mutex // guards the fields below
+	beginning sync.Mutex // lets one request at a time begin a lone rotation
+
+	mu     sync.Mutex // guards the fields below; the store is not called under it
 	source string     // file that the new key was read from
 	advice string
 }
@@ -39,7 +43,10 @@ type Keeper struct {
 func NewKeeper(file string, log *slog.Logger) *Keeper { return &Keeper{file: file, log: log} }
 
 // Attach names the store whose keys are kept. The store is made later than the Keeper, because it calls Keep and Drop.
-func (k *Keeper) Attach(s *raftstore.Store) { k.store, k.members = s.Keys, s.Members }
+func (k *Keeper) Attach(s *raftstore.Store) {
+	k.store, k.members = s.Keys, s.Members
+	k.alone = s.Keys.Alone()
+}
 
 // Reload reads the file again and hands its keys to the store.
 func (k *Keeper) Reload() error {
@@ -59,14 +66,18 @@ func (k *Keeper) Reload() error {
 // RotateKey begins a rotation. A lone conductor rotates to the key in file, to the other key in its own file, or to a new key. A
 // cluster rotates to the key with that fingerprint, or to the only other key that all members know.
 func (k *Keeper) RotateKey(ctx context.Context, file, to string) error {
-	if !k.store.Alone() {
+	if !k.alone {
 		if file != "" {
 			return errors.New("the key of several conductors is not read from a file of one of them: put it below the present one in the cluster_key_file of each, reload all, and rotate without a file")
 		}
 		return k.store.RotateTogether(ctx, to)
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
+	k.beginning.Lock()
+	defer k.beginning.Unlock()
+	if k.store.Rotation().From != "" {
+		return raftstore.ErrRotating
+	}
+
 	var key []byte
 	var err error
 	others, rerr := k.others()
@@ -84,22 +95,31 @@ func (k *Keeper) RotateKey(ctx context.Context, file, to string) error {
 	case k.file == "":
 		return errors.New("the conductor does not know where its key is kept: name a file with a new key")
 	default:
-		if err := writable(k.file); err != nil {
-			return fmt.Errorf("a new key cannot be kept in %s (%w): make one with \"ferrite cluster key\" and name its file", k.file, err)
-		}
 		key, err = Parse(New())
 	}
 	if err != nil {
 		return err
 	}
-	source := k.source
-	k.source, k.advice = file, ""
+
+	former := k.setSource(file)
 	if err := k.store.Rotate(key); err != nil {
-		k.source = source
+		k.setSource(former)
+		var unkept *unkeptKey
+		if errors.As(err, &unkept) { // nobody has this key, so nobody can add it
+			return fmt.Errorf("a new key cannot be kept in %s (%w): make one with \"ferrite cluster key\" and name its file", k.file, unkept.cause)
+		}
 		return err
 	}
 	k.log.Info("the cluster key is being rotated", "from", k.store.Rotation().From, "to", k.store.Rotation().Current)
 	return nil
+}
+
+func (k *Keeper) setSource(file string) (former string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	former = k.source
+	k.source = file
+	return former
 }
 
 // others returns the keys in our file other than the sealing key.
@@ -121,13 +141,18 @@ func (k *Keeper) others() ([][]byte, error) {
 // DropKey begins to drop the old key of a rotation of several conductors.
 func (k *Keeper) DropKey(ctx context.Context) error { return k.store.DropOldKey(ctx) }
 
+// RotatingFor returns how long a rotation, or the dropping of the old key, has been going on; 0 = neither is.
+func (k *Keeper) RotatingFor() time.Duration { return k.store.RotatingFor() }
+
 // KeyStatus reports a rotation's progress and, in a cluster, which keys each member knows.
 func (k *Keeper) KeyStatus(ctx context.Context) httpapi.KeyStatus {
 	r := k.store.Rotation()
 	k.mu.Lock()
 	out := httpapi.KeyStatus{Key: r.Current, Rotating: r.From, Resealed: r.Sealed, Left: r.Left, Problem: r.Problem, Kept: k.file, Advice: k.advice}
+	source := k.source
 	k.mu.Unlock()
-	if k.store.Alone() {
+	out.Places = places(k.file, source)
+	if k.alone {
 		return out
 	}
 	out.Phase, out.New = r.Phase, r.To
@@ -181,40 +206,4 @@ func nextStep(s httpapi.KeyStatus) string {
 		return "give " + key + " to " + prose.And(without) + " too: on a line of its own below the present one in the cluster_key_file, then reload"
 	}
 	return "all conductors know " + key + ": \"ferrite secrets rotate\" makes it the active key"
-}
-
-// Keep puts a key into our file. If that cannot be written but the operator has the key in a file, the operator must install it.
-func (k *Keeper) Keep(key []byte) error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	err := rewriteKeys(k.file, k.store.Rotation().From, key)
-	if err == nil {
-		return nil
-	}
-	if have, rerr := readOne(k.source); rerr == nil && bytes.Equal(have, key) {
-		k.advice = fmt.Sprintf("start the conductor with --cluster-key-file %s from now on: the new key could not be written to %s", k.source, k.file)
-		k.log.Warn("the new cluster key could not be kept where the old one is", "file", k.file, "error", err, "next_step", k.advice)
-		return nil
-	}
-	return err
-}
-
-// Drop removes a key that no longer seals anything from our file. If the file is not writable, the operator must do it.
-func (k *Keeper) Drop(old, key []byte) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.advice = ""
-	if k.file == "" {
-		return
-	}
-	was, err := seal.Fingerprint(old)
-	if err == nil {
-		err = rewriteKeys(k.file, was, key)
-	}
-	if err == nil {
-		return
-	}
-	is, _ := seal.Fingerprint(key) // of a key that seals: cannot fail
-	k.advice = fmt.Sprintf("on this conductor, %s could not be written: make the key with fingerprint %s the first in it, and take out the one with %s", k.file, is, was)
-	k.log.Warn("the old cluster key could not be taken out of its file", "file", k.file, "error", err, "next_step", k.advice)
 }

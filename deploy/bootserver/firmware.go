@@ -81,7 +81,7 @@ func (s *Server) FirmwareURL(n *node.Node, bmcHost, source, checksum string) (st
 // serveFirmware takes the image's source from the node's remaining steps, so any conductor can answer, and only during the update.
 func (s *Server) serveFirmware(w http.ResponseWriter, r *http.Request) {
 	id := r.PathValue("id")
-	n := s.signedNode(w, r, r.PathValue("node"), func(n *node.Node) string { return firmwareSubject(n.UUID, id) })
+	n := s.signedNode(w, r, r.PathValue("node"), s.operationKeys, func(n *node.Node) string { return firmwareSubject(n.UUID, id) })
 	if n == nil {
 		return
 	}

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -104,13 +105,26 @@ func newRig(t *testing.T, n *node.Node) *rig {
 	return r
 }
 
-func keys(names ...string) func() [][]byte {
-	return func() (all [][]byte) {
-		for _, name := range names {
-			all = append(all, []byte(name))
-		}
-		return all
+// fixedKeys are keys in use, and "cluster key" as a dropped one if a time is set.
+type fixedKeys struct {
+	names   []string
+	dropped time.Time
+}
+
+func keys(names ...string) fixedKeys { return fixedKeys{names: names} }
+
+func (k fixedKeys) InUse() (all [][]byte) {
+	for _, name := range k.names {
+		all = append(all, []byte(name))
 	}
+	return all
+}
+
+func (k fixedKeys) UsedSince(since time.Time) [][]byte {
+	if !k.dropped.IsZero() && k.dropped.After(since) {
+		return append(k.InUse(), []byte("cluster key"))
+	}
+	return k.InUse()
 }
 
 // file returns the URL of a new file in boot_folders.

@@ -31,7 +31,7 @@ func (s *Server) ImageURL(n *node.Node, img image.Image) (string, error) {
 // serveImage takes the image's source from the record, so a conductor with an empty cache can stand in for one that has died.
 func (s *Server) serveImage(w http.ResponseWriter, r *http.Request) {
 	uuid, sum := strings.TrimSuffix(r.PathValue("file"), ".raw"), r.PathValue("sum")
-	n := s.signedNode(w, r, uuid, func(*node.Node) string { return imageSubject(uuid, sum) })
+	n := s.signedNode(w, r, uuid, s.operationKeys, func(*node.Node) string { return imageSubject(uuid, sum) })
 	if n == nil {
 		return
 	}

@@ -205,7 +205,7 @@ func (s *Server) openMadeISO(ctx context.Context, n *node.Node, files bootFiles,
 
 // serveISO answers at once, outside the queue of disk images: a BMC reads many small ranges and times out quickly.
 func (s *Server) serveISO(w http.ResponseWriter, r *http.Request) {
-	n := s.signedNode(w, r, strings.TrimSuffix(r.PathValue("file"), ".iso"), s.isoSubject)
+	n := s.signedNode(w, r, strings.TrimSuffix(r.PathValue("file"), ".iso"), s.cdKeys, s.isoSubject)
 	if n == nil {
 		return
 	}

@@ -25,7 +25,7 @@ func (s *Server) RemovableURL(n *node.Node, bmcHost string) (string, error) {
 
 // serveRemovable shares one image among the nodes with equal parameters. It holds no token: the agent gets that at the lookup.
 func (s *Server) serveRemovable(w http.ResponseWriter, r *http.Request) {
-	n := s.signedNode(w, r, strings.TrimSuffix(r.PathValue("file"), ".img"), s.removableSubject)
+	n := s.signedNode(w, r, strings.TrimSuffix(r.PathValue("file"), ".img"), s.cdKeys, s.removableSubject)
 	if n == nil {
 		return
 	}

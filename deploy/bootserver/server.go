@@ -6,8 +6,6 @@ package bootserver
 import (
 	"cmp"
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
 	"fmt"
 	"log/slog"
 	"net"
@@ -64,7 +62,7 @@ type Server struct {
 	Config
 	Addr   *net.TCPAddr                      // of the listener
 	Store  func() (persistence.Store, error) // fails while the conductor starts
-	Keys   func() [][]byte                   // cluster keys, the one in use first
+	Keys   Keys
 	Cache  *image.Cache
 	Logger *slog.Logger
 
@@ -122,22 +120,12 @@ func (s *Server) find(name, distribution string) string {
 	return ""
 }
 
-// signingKeys derive from the cluster keys, so each conductor can check the URLs of the others.
-func (s *Server) signingKeys() (keys [][]byte) {
-	for _, key := range s.Keys() {
-		h := hmac.New(sha256.New, key)
-		h.Write([]byte("boot"))
-		keys = append(keys, h.Sum(nil))
-	}
-	return keys
-}
-
 func (s *Server) sign(subject string, lifetime time.Duration) string {
 	return boot.Sign(s.signingKeys()[0], subject, time.Now().Add(lifetime))
 }
 
 // signedNode checks a request's signature and reads its node. If it returns nil, it has answered the request.
-func (s *Server) signedNode(w http.ResponseWriter, r *http.Request, uuid string, subject func(*node.Node) string) *node.Node {
+func (s *Server) signedNode(w http.ResponseWriter, r *http.Request, uuid string, keys keysOf, subject func(*node.Node) string) *node.Node {
 	store, err := s.Store()
 	if err != nil {
 		unavailable(w, err)
@@ -147,7 +135,7 @@ func (s *Server) signedNode(w http.ResponseWriter, r *http.Request, uuid string,
 	defer cancel()
 	_, _ = store.ReadIndex(ctx) // without a leader the replica will do: a BMC does not repeat a failed read
 	n, ok := store.Node(uuid)
-	if !ok || boot.Check(s.signingKeys(), subject(n), r.PathValue("signature"), time.Now()) != nil {
+	if !ok || boot.Check(keys(n), subject(n), r.PathValue("signature"), time.Now()) != nil {
 		http.Error(w, "the URL has expired, or this cluster has not signed it", http.StatusForbidden)
 		return nil
 	}

@@ -164,6 +164,13 @@ groups:
         annotations:
           summary: 'the log output of {{ $labels.instance }} is blocked or closed'
           description: 'The conductor keeps working, but may lose audit lines. Resume what reads its log. If that has ended, restart the conductor.'
+      - alert: FerriteKeyRotationStalled
+        expr: 'conductor_key_rotation_seconds > 600'
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: 'the rotation of the cluster key does not end on {{ $labels.instance }}'
+          description: '`ferrite secrets status` names what it waits for. Keep both keys until it has ended, because backups need them.'
       - alert: FerritePathBroken
         expr: 'conductor_broken_paths > 0'
         for: 2m

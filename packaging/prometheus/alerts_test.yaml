@@ -467,6 +467,19 @@ tests:
               description: 'The conductor keeps working, but may lose audit lines. Resume what reads its log. If that has ended, restart the conductor.'
   - interval: 1m
     input_series:
+      - {series: 'conductor_key_rotation_seconds{instance="c1"}', values: '0+60x12 0'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FerriteKeyRotationStalled, exp_alerts: []}
+      - eval_time: 11m
+        alertname: FerriteKeyRotationStalled
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: c1}
+            exp_annotations:
+              summary: 'the rotation of the cluster key does not end on c1'
+              description: '`ferrite secrets status` names what it waits for. Keep both keys until it has ended, because backups need them.'
+      - {eval_time: 13m, alertname: FerriteKeyRotationStalled, exp_alerts: []}
+  - interval: 1m
+    input_series:
       - {series: 'conductor_broken_paths{instance="c1",port="remote_listen"}', values: '0 1 0 1x5'}
     alert_rule_test:
       - {eval_time: 4m, alertname: FerritePathBroken, exp_alerts: []}

@@ -35,13 +35,17 @@ type Config struct {
 	Keys [][]byte
 	// Net makes the log replicated; nil = a standalone log.
 	Net *Net
-	// KeepKey persists a new cluster key for the next start. It is called once everything is resealed, before the old key is dropped. An
-	// error postpones the end of the rotation. May be nil.
+	// KeepKey makes sure that the new key of a rotation is stored beside the old one. It is called before that key seals
+	// anything, and again before the old one is dropped. An error holds the rotation up. It must not call the store.
+	// May be nil.
 	KeepKey func(key []byte) error
 	// KeysChanged receives the keys of a replicated log, the current one first, so that derived keys can follow. It must not wait for the
 	// store. May be nil.
 	KeysChanged func(keys [][]byte)
-	// DropKey receives the retired key of a replicated log and its replacement, and removes the old one from key storage. May be nil.
+	// KeysInUse receives the current key, and then the other key of a rotation until that is dropped. It may get the
+	// same keys repeatedly, and must not call the store. May be nil.
+	KeysInUse func(keys [][]byte)
+	// DropKey receives the retired key and its replacement, and removes the old one from key storage. May be nil.
 	DropKey func(old, key []byte)
 	// Logger receives few lines: what was found at the start, and what fails. nil = slog.Default.
 	Logger *slog.Logger

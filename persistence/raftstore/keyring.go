@@ -34,8 +34,10 @@ func (kr *Keyring) takeKeys(into *seal.Ring) error {
 	}
 	into.Use(ring.Keys()...)
 	if turn == nil {
+		kr.tellInUse(into)
 		return nil
 	}
+	kr.tellInUse(into, turn.From, turn.To)
 	fresh, old := into.Of(turn.To), into.Of(turn.From)
 	if kr.s.cfg.Net != nil {
 		if !turn.Several {
@@ -47,6 +49,7 @@ func (kr *Keyring) takeKeys(into *seal.Ring) error {
 	into.First(turn.To) // a standalone store uses the new key at once
 	kr.turn.key, kr.turn.old = fresh.Raw, old.Raw
 	kr.turn.status.From = turn.From
+	kr.turn.setBusy(true)
 	return nil
 }
 
@@ -65,6 +68,31 @@ func (kr *Keyring) told() {
 	if kr.s.cfg.KeysChanged != nil {
 		kr.s.cfg.KeysChanged(kr.s.Codec.Ring.Raw())
 	}
+}
+
+// tellInUse gives Config.KeysInUse the current key of a ring, and those with these fingerprints.
+func (kr *Keyring) tellInUse(ring *seal.Ring, also ...string) {
+	if kr.s.cfg.KeysInUse == nil {
+		return
+	}
+	var keys [][]byte
+	for i, k := range ring.Keys() {
+		if i == 0 || slices.Contains(also, k.Fingerprint) {
+			keys = append(keys, k.Raw)
+		}
+	}
+	kr.s.cfg.KeysInUse(keys)
+}
+
+// keep has the new key of a rotation stored where a start and a restore look for it (L3).
+func (kr *Keyring) keep(key []byte) error {
+	if kr.s.cfg.KeepKey == nil {
+		return nil
+	}
+	if err := kr.s.cfg.KeepKey(key); err != nil {
+		return fmt.Errorf("conductor %s cannot keep the new key: %w", kr.s.cfg.Name, err)
+	}
+	return nil
 }
 
 // SetKeys replaces the decryption keys with those of a reloaded key file. The current key and the keys of a rotation must remain. A

@@ -19,12 +19,26 @@ import (
 
 // turnAtStart switches to the key that the log names, before anything is sealed.
 func (kr *Keyring) turnAtStart() {
-	if t, _, ok := kr.turnRecord(); ok && t.Phase != turnKeeping {
-		if k := kr.s.Codec.Ring.Of(t.To); k != nil {
-			kr.s.Codec.Ring.First(k.Fingerprint)
+	t, _, _ := kr.turnRecord()
+	fresh := kr.s.Codec.Ring.Of(t.To)
+	if fresh != nil && t.Phase != turnKeeping {
+		if err := kr.keep(fresh.Raw); err != nil { // the others use the key already, so waiting would protect nothing
+			kr.s.log.Warn("the key file lacks the cluster key in use", "error", err)
 		}
+		kr.s.Codec.Ring.First(t.To)
 	}
 	kr.told()
+	kr.followPhase(t)
+}
+
+// followPhase updates what depends on the phase. The zero record means that there is no rotation.
+func (kr *Keyring) followPhase(t turnRecord) {
+	kr.turn.setBusy(t.Phase != "" && t.Phase != turnSealed)
+	if t.Phase == turnDropping {
+		kr.tellInUse(kr.s.Codec.Ring, t.To)
+	} else {
+		kr.tellInUse(kr.s.Codec.Ring, t.From, t.To)
+	}
 }
 
 // turnEvery is how often a member polls for rotation work, unless the log stands still and no rotation is under way.
@@ -43,6 +57,7 @@ func (kr *Keyring) turnTogether(ctx context.Context) {
 		}
 		applied := kr.s.Applied()
 		t, rev, ok := kr.turnRecord()
+		kr.followPhase(t)
 		if !ok && kr.idleTurn() {
 			_ = kr.s.WaitApplied(ctx, applied+1) // a rotation begins with an entry
 			continue
@@ -109,13 +124,16 @@ func (kr *Keyring) turnStep(ctx context.Context, t turnRecord, rev node.Rev, ok 
 	return err
 }
 
-// keepBoth writes both keys into the folder: from then on it opens with either.
+// keepBoth has the new key kept, and writes both keys into the folder: from then on it opens with either.
 func (kr *Keyring) keepBoth(t turnRecord) error {
 	kr.turn.mu.Lock()
 	defer kr.turn.mu.Unlock()
 	from, to := kr.s.Codec.Ring.Of(t.From), kr.s.Codec.Ring.Of(t.To)
 	if kr.turn.pinned == t.To || from == nil || to == nil {
 		return nil // without the old key there is nothing to keep: this member has never needed it
+	}
+	if err := kr.keep(to.Raw); err != nil {
+		return err
 	}
 	if err := seal.BeginRotation(kr.s.dir, from.Raw, to.Raw, true); err != nil {
 		return fmt.Errorf("conductor %s cannot write the keys into its folder: %w", kr.s.cfg.Name, err)
@@ -136,11 +154,15 @@ func (kr *Keyring) sealWith(t turnRecord) error {
 	next := &seal.Ring{}
 	next.Use(ring...)
 	next.First(t.To)
+	if err := kr.keep(next.Keys()[0].Raw); err != nil {
+		return err
+	}
 	if err := seal.MarkFolder(kr.s.dir, next); err != nil { // before anything that needs it is in the folder
 		return fmt.Errorf("conductor %s cannot say in its folder which key is active: %w", kr.s.cfg.Name, err)
 	}
 	kr.useRing(next.Keys()...)
 	kr.told()
+	kr.followPhase(t)
 	kr.s.log.Info("the new cluster key is active", "key", t.To, "old", t.From)
 	return nil
 }
@@ -149,6 +171,9 @@ func (kr *Keyring) sealWith(t turnRecord) error {
 func (kr *Keyring) forget(t turnRecord) error {
 	from := kr.s.Codec.Ring.Of(t.From)
 	if from != nil {
+		if err := kr.keep(kr.s.Codec.Ring.Of(t.To).Raw); err != nil { // or the next start would have no key that fits
+			return err
+		}
 		left, err := kr.s.SealedOtherwise(t.To)
 		if err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -17,9 +18,9 @@ import (
 	"ferrite/persistence/state"
 )
 
-// Key rotation: the new key encrypts at once and both decrypt. Every record sealed with the old key is resealed, the log is truncated at a
-// new snapshot, and the old key is dropped. Meanwhile key.rotation holds each key sealed with the other, so that the folder opens with
-// either and a restart resumes the rotation.
+// Key rotation: the new key is added to the key file. From then on it encrypts, and both decrypt. Every record sealed
+// with the old key is resealed, the log is truncated at a new snapshot, and the old key is dropped. Meanwhile
+// key.rotation holds each key sealed with the other, so that the folder opens with either and a restart resumes.
 //
 // A resealed record keeps its revision and ids, so it causes no conflict and no notification.
 
@@ -40,11 +41,31 @@ type Rotation struct {
 
 // rotating is a rotation under way.
 type rotating struct {
+	busySince atomic.Pointer[time.Time] // nil = there is none, or it waits for the operator to drop the old key
+
 	mu     sync.Mutex // guards the fields below, and changes of the ring
 	status Rotation
 	key    []byte // the new one; nil = none under way
 	old    []byte
 	pinned string // replicated log only: fingerprint of the new key, once it is in the folder
+}
+
+func (r *rotating) setBusy(busy bool) {
+	if busy {
+		r.busySince.CompareAndSwap(nil, new(time.Now()))
+	} else {
+		r.busySince.Store(nil)
+	}
+}
+
+// RotatingFor returns how long this process has seen a rotation, or the dropping of the old key, go on; 0 = neither
+// does. It never waits for the disk.
+func (kr *Keyring) RotatingFor() time.Duration {
+	since := kr.turn.busySince.Load()
+	if since == nil {
+		return 0
+	}
+	return time.Since(*since)
 }
 
 // resealPause follows a failure.
@@ -88,10 +109,15 @@ func (kr *Keyring) Rotate(key []byte) error {
 	if fresh.Fingerprint == present.Fingerprint {
 		return fmt.Errorf("the key with fingerprint %s is the present one: wanted a new key", fresh.Fingerprint)
 	}
+	if err := kr.keep(key); err != nil {
+		return err
+	}
 	if err := seal.BeginRotation(kr.s.dir, present.Raw, key, false); err != nil {
 		return fmt.Errorf("the rotation of the cluster key has not begun: %w", err)
 	}
 	kr.useRing(fresh, present)
+	kr.tellInUse(kr.s.Codec.Ring, present.Fingerprint)
+	kr.turn.setBusy(true)
 	kr.turn.old, kr.turn.key = present.Raw, key
 	kr.turn.status.From = present.Fingerprint
 	kr.s.background.Go(kr.rotate)
@@ -118,6 +144,14 @@ func (kr *Keyring) rotate() {
 }
 
 func (kr *Keyring) turnKey(ctx context.Context) error {
+	kr.turn.mu.Lock()
+	key, old := kr.turn.key, kr.turn.old
+	from := kr.turn.status.From
+	kr.turn.mu.Unlock()
+	if err := kr.keep(key); err != nil { // releases up to 0.5.0 began a rotation without that
+		return err
+	}
+
 	// Transactions sealed with the old key were queued before this entry, so they are applied once it is.
 	if _, err := kr.s.propose(ctx, &state.Entry{Reseal: true}); err != nil {
 		return err
@@ -134,13 +168,8 @@ func (kr *Keyring) turnKey(ctx context.Context) error {
 	if err := kr.s.cutLog(); err != nil {
 		return fmt.Errorf("cutting the log: %w", err)
 	}
-	kr.turn.mu.Lock()
-	key, from := kr.turn.key, kr.turn.status.From
-	kr.turn.mu.Unlock()
-	if kr.s.cfg.KeepKey != nil {
-		if err := kr.s.cfg.KeepKey(key); err != nil {
-			return fmt.Errorf("keeping the new key: %w", err)
-		}
+	if err := kr.keep(key); err != nil { // somebody may have put the former file back
+		return err
 	}
 	only, err := seal.NewRing(key)
 	if err != nil {
@@ -154,12 +183,17 @@ func (kr *Keyring) turnKey(ctx context.Context) error {
 	if err := seal.MarkFolder(kr.s.dir, only); err != nil {
 		return err
 	}
+	if kr.s.cfg.DropKey != nil {
+		kr.s.cfg.DropKey(old, key)
+	}
 	if err := seal.EndRotation(kr.s.dir); err != nil {
 		return err
 	}
 	kr.turn.mu.Lock()
 	defer kr.turn.mu.Unlock()
 	kr.s.Codec.Ring.Use(only.Keys()...)
+	kr.tellInUse(only)
+	kr.turn.setBusy(false)
 	kr.turn.key, kr.turn.old = nil, nil
 	kr.turn.status.From, kr.turn.status.Left, kr.turn.status.Problem = "", 0, ""
 	kr.s.log.Info("the cluster key is rotated: nothing is encrypted with the old one any more", "key", only.Fingerprints()[0], "old", from, "records", kr.turn.status.Sealed)

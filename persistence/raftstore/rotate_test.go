@@ -15,6 +15,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/internal/testwait"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"
@@ -129,12 +131,16 @@ func TestRotateGoesOn(t *testing.T) {
 	for name, key := range map[string][]byte{"old": storetest.GoldenKey, "new": storetest.OtherKey} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			asked := make(chan struct{}, 100)
-			s := filledKeeping(t, dir, 20, func([]byte) error { asked <- struct{}{}; return errors.New("the disk is read-only") })
+			var asked atomic.Int32
+			s := filledKeeping(t, dir, 20, func([]byte) error {
+				if asked.Add(1) == 1 { // the rotation may begin
+					return nil
+				}
+				return errors.New("the disk is read-only")
+			})
 			if err := s.Keys.Rotate(storetest.OtherKey); err != nil {
 				t.Fatal(err)
 			}
-			<-asked
 			if err := s.Keys.Rotate(third); !errors.Is(err, ErrRotating) {
 				t.Errorf("a second rotation: %v", err)
 			}
@@ -142,6 +148,7 @@ func TestRotateGoesOn(t *testing.T) {
 			if r := s.Keys.Rotation(); r.From != FingerprintOf(t, storetest.GoldenKey) || r.Current != FingerprintOf(t, storetest.OtherKey) || !strings.Contains(r.Problem, "read-only") {
 				t.Errorf("the rotation tells %+v", r)
 			}
+			require.Positive(t, s.Keys.RotatingFor())
 			if err := s.Close(); err != nil {
 				t.Fatal(err)
 			}
@@ -158,4 +165,15 @@ func TestRotateGoesOn(t *testing.T) {
 			checkSecrets(t, dir, storetest.OtherKey, 20)
 		})
 	}
+}
+
+func TestAKeyThatCannotBeKeptSealsNothing(t *testing.T) { // L3
+	dir := t.TempDir()
+	s := filledKeeping(t, dir, 1, func([]byte) error { return os.ErrPermission })
+	defer shutRaft(t, s)
+
+	require.ErrorIs(t, s.Keys.Rotate(storetest.OtherKey), os.ErrPermission)
+	require.Equal(t, []string{FingerprintOf(t, storetest.GoldenKey)}, s.Keys.Rotation().Keys)
+	require.NoFileExists(t, filepath.Join(dir, "key.rotation"))
+	require.Zero(t, s.Keys.RotatingFor())
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -184,12 +185,20 @@ func (r *Replica) Stats() persistence.Stats {
 
 // Backup implements Store. Unlike a snapshot, a backup has all nodes in the released form.
 func (r *Replica) Backup(w io.Writer) (node.Rev, error) {
+	before := r.Codec.Ring.Fingerprints()
 	v, done, err := r.View()
 	if err != nil {
 		return 0, err
 	}
 	defer done()
-	return writeBackup(w, v, r.BackupInfo(), new(releasedForm).pair)
+
+	info := r.BackupInfo()
+	for _, key := range before {
+		if !slices.Contains(info.Keys, key) { // a rotation has just dropped it, and the view may be older
+			info.Keys = append(info.Keys, key)
+		}
+	}
+	return writeBackup(w, v, info, new(releasedForm).pair)
 }
 
 // BackupInfo returns the header of a backup or snapshot.

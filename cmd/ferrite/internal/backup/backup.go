@@ -31,7 +31,8 @@ func New(env *cmdutil.Env) *cobra.Command {
 		Long: `Write a consistent backup of a running conductor to FILE: nodes, ports, history and unsent notifications. One
 backup covers a whole cluster and blocks nothing. FILE appears only when it is complete, checked and on disk.
 
-The passwords in it are encrypted with the cluster key, which it does not contain. Keep a copy of the key in another place.`,
+The passwords in it are encrypted with the cluster key, which it does not contain. Keep a copy of the key in another place.
+If the conductor's key file alone does not open the backup, a warning says what else to keep.`,
 		Example: "  ferrite backup ferrite-$(date +%F).backup\n" +
 			"  ferrite backup --api https://conductor:6385 --user admin --password-file admin.pw /srv/backups/ferrite.backup",
 		RunE: a.Run(func(c *cobra.Command, from *client.Client, args []string) error {
@@ -68,6 +69,7 @@ func backup(c *cobra.Command, file string, from *client.Client, force bool) erro
 	}
 	fmt.Fprintf(c.OutOrStdout(), "%s: %s, revision %d, %d bytes\n", file, report.BriefContents(), report.Info.Rev, size)
 	fmt.Fprintf(c.OutOrStdout(), "restoring it needs the cluster key with fingerprint %s, which is not in it\n", strings.Join(report.Info.Keys, " and "))
+	warnOfKeys(c, from, report.Info.Keys)
 	return nil
 }
 

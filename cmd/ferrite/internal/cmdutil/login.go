@@ -12,6 +12,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"ferrite/internal/tokentext"
 )
 
 // loginFile is where "ferrite login" keeps the session for one address, so that no other server gets it.
@@ -35,6 +37,12 @@ func savedLogin(api *url.URL) string {
 func (a *API) usesSavedLogin() bool {
 	w, err := a.Resolve()
 	return err == nil && w.token != "" && Token() == ""
+}
+
+// UsesSession reports whether the requests carry a session, saved or from the environment.
+func (a *API) UsesSession() bool {
+	w, err := a.Resolve()
+	return err == nil && strings.HasPrefix(w.token, tokentext.SessionPrefix)
 }
 
 // loginFiles returns the files of all addresses in --api.

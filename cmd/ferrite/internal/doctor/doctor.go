@@ -115,6 +115,7 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.findings = e.findings[:at]
 	e.machine()
 	e.add(told...)
+	e.keyRotation()
 	e.nats()
 	e.company()
 	e.tokens()

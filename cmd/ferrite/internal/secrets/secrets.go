@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"text/tabwriter"
@@ -117,9 +118,16 @@ func runRotationStep(c *cobra.Command, a *cmdutil.API, what string, begin func(c
 	}
 	step, finish := ui.Progress(c.ErrOrStderr(), what)
 	problem, silent := "", 0
+	dropsKey := len(before.Members) == 0 || before.Phase != "" // a cluster's first step drops none
+	endsSession := dropsKey && a.UsesSession()
 	for {
 		s, err := to.KeyStatus(ctx)
 		switch {
+		case endsSession && client.Status(err) == http.StatusUnauthorized:
+			finish()
+			fmt.Fprintln(c.OutOrStdout(), "the sessions of the old key have ended, and so has yours")
+			fmt.Fprintln(c.OutOrStdout(), `next: "ferrite login", and then "ferrite secrets status" shows whether anything is left to do`)
+			return nil
 		case err != nil && len(before.Members) > 1 && ctx.Err() == nil && silent < maxSilent:
 			silent++ // an election, or it is being restarted
 		case err != nil:
