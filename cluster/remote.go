@@ -85,10 +85,12 @@ func RemoteThrough(cable Cable, listen string, t func() *tls.Config) (tr Transpo
 	if cable != nil {
 		options = append(options, grpc.WithContextDialer(cable.Dial))
 	}
+	serverOptions := append(bounded(serve),
+		grpc.StaticStreamWindowSize(window), grpc.StaticConnWindowSize(window), grpc.MaxRecvMsgSize(mostMessage),
+		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second, PermitWithoutStream: true}))
 	c := remote.Configure(bracket(host), port,
 		remote.WithDialOptions(options...),
-		remote.WithServerOptions(grpc.Creds(serve), grpc.StaticStreamWindowSize(window), grpc.StaticConnWindowSize(window),
-			grpc.MaxRecvMsgSize(mostMessage), grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second, PermitWithoutStream: true})),
+		remote.WithServerOptions(serverOptions...),
 		remote.WithEndpointWriterBatchSize(joined),
 		remote.WithEndpointWriterQueueSize(1024), remote.WithEndpointManagerQueueSize(1024), // the default allocates a million slots per peer
 	)

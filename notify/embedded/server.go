@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"ferrite/internal/openfiles"
 )
 
 // DefaultListen is where consumers find the server: loopback, NATS's own port.
@@ -39,13 +41,16 @@ type Config struct {
 	Secret  string
 	Secrets []string
 	TLS     *tls.Config
+
+	maxClients int // for tests; 0 = a share of the files that the process may open
 }
 
 // Server is a running NATS server.
 type Server struct {
-	nats     *server.Server
-	user     string // of routes
-	password string // ours
+	nats       *server.Server
+	user       string // of routes
+	password   string // ours
+	maxClients int
 
 	mu   sync.Mutex      // one change of routes at a time
 	opts *server.Options // as at the start
@@ -70,7 +75,7 @@ func Start(cfg Config) (*Server, error) {
 	port = cmp.Or(port, server.RANDOM_PORT)
 	opts := &server.Options{
 		ServerName: cfg.Name, Host: host, Port: port,
-		MaxPayload: maxPayload, MaxPending: maxPending,
+		MaxPayload: maxPayload, MaxPending: maxPending, MaxConn: cmp.Or(cfg.maxClients, openfiles.ForSidePort()),
 		NoSigs: true, NoSystemAccount: true,
 	}
 	if cfg.Cluster != "" {
@@ -86,9 +91,6 @@ func Start(cfg Config) (*Server, error) {
 	if cfg.Cluster != "" {
 		auth = newSecrets(cfg.Secret, cfg.Secrets...)
 		opts.CustomRouterAuthentication = auth
-		if len(cfg.Users) == 0 {
-			opts.CustomClientAuthentication, opts.AuthTimeout = open{}, helloWait
-		}
 	}
 	kept := opts.Clone()
 	ns, err := server.NewServer(opts)
@@ -103,14 +105,23 @@ func Start(cfg Config) (*Server, error) {
 		ns.WaitForShutdown()
 		return nil, cannotListen(cfg.Listen, log.fatal())
 	}
-	return &Server{nats: ns, opts: kept, user: kept.Cluster.Username, password: password, auth: auth}, nil
+	return &Server{nats: ns, opts: kept, user: kept.Cluster.Username, password: password, auth: auth, maxClients: kept.MaxConn}, nil
 }
 
 // ClientURL is the address for consumers, like nats://127.0.0.1:4222.
 func (s *Server) ClientURL() string { return s.nats.ClientURL() }
 
-// InProcessConn is a connection for a client in the same process, without a socket.
-func (s *Server) InProcessConn() (net.Conn, error) { return s.nats.InProcessConn() }
+// InProcessConn is a connection for a client in the same process, without a socket. If the server is full, its newest
+// client makes room: without the publisher, none of them would get anything.
+func (s *Server) InProcessConn() (net.Conn, error) {
+	if s.Clients() >= s.maxClients {
+		newest, err := s.nats.Connz(&server.ConnzOptions{Sort: server.ByUptime, Limit: 1})
+		if err == nil && len(newest.Conns) > 0 {
+			_ = s.nats.DisconnectClientByID(newest.Conns[0].Cid) // it may have left meanwhile
+		}
+	}
+	return s.nats.InProcessConn()
+}
 
 // Clients is the number of connected clients, our own included.
 func (s *Server) Clients() int { return s.nats.NumClients() }

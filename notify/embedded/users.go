@@ -37,6 +37,7 @@ func ReadUsers(file string) ([]User, error) {
 // conductor.
 func admit(o *server.Options, users []User) (password string, err error) {
 	if len(users) == 0 {
+		o.CustomClientAuthentication, o.AuthTimeout = open{}, helloWait
 		return "", nil
 	}
 	password = rand.Text()
@@ -69,7 +70,7 @@ type open struct{}
 var _ server.Authentication = open{}
 
 // helloWait is how many seconds a new client may stay silent under open; a server without any check has no limit.
-const helloWait = 60
+const helloWait = 10
 
 // Check implements server.Authentication.
 func (open) Check(c server.ClientAuthentication) bool {

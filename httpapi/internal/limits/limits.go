@@ -5,10 +5,10 @@ package limits
 
 import (
 	"fmt"
-	"syscall"
 	"time"
 
 	"ferrite/internal/config"
+	"ferrite/internal/openfiles"
 )
 
 // Limits bound the resources that clients can consume. A zero field is the default of its setting; the package documentation lists them
@@ -32,7 +32,7 @@ func (g *Gate) Limits() *Limits { return g.limits.Load() }
 // Update applies new limits; zero fields mean the defaults. HeaderTimeout and IdleTimeout keep their startup values, as their settings
 // document. Open connections stay open. If a limit is invalid, the error names it and nothing changes.
 func (g *Gate) Update(l Limits) error {
-	most := descriptors() / 2
+	most := openfiles.Limit() / 2
 	if l.Connections > most {
 		return fmt.Errorf("api.max_connections is %d: wanted at most %d, half of the files that the process may open (the store and the BMCs need theirs), or a higher limit of those (LimitNOFILE=)", l.Connections, most)
 	}
@@ -66,12 +66,3 @@ const (
 	maxRefusing = 64               // refused connections at once that get an answer; others are only closed
 	refuseTime  = 2 * time.Second  // timeout for such a response
 )
-
-// descriptors returns the open file limit. Clients must not use up the descriptors that the store and the BMCs need.
-func descriptors() int {
-	var l syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil || l.Cur > 1<<20 {
-		return 1 << 20
-	}
-	return int(l.Cur)
-}
