@@ -4,7 +4,11 @@
 package embedded
 
 import (
+	"bufio"
+	"net"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
@@ -32,4 +36,22 @@ func TestAFullServerRefusesSubscribersButNotThePublisher(t *testing.T) {
 	_, err = connect(nats.InProcessServer(s))
 	require.NoError(t, err)
 	require.NoError(t, oldest.Flush())
+}
+
+func TestALoneServerWithoutUsersNeedsNoConnect(t *testing.T) {
+	s, err := Start(Config{Listen: "127.0.0.1:0"})
+	require.NoError(t, err)
+	defer s.Shutdown()
+	c, err := net.Dial("tcp", strings.TrimPrefix(s.ClientURL(), "nats://"))
+	require.NoError(t, err)
+	defer c.Close()
+	require.NoError(t, c.SetDeadline(time.Now().Add(testwait.Timeout)))
+
+	_, err = c.Write([]byte("SUB > 1\r\n"))
+	require.NoError(t, err)
+
+	lines := bufio.NewScanner(c)
+	require.True(t, lines.Scan(), "the greeting")
+	require.True(t, lines.Scan(), "the answer")
+	require.Equal(t, "+OK", lines.Text())
 }

@@ -37,7 +37,6 @@ func ReadUsers(file string) ([]User, error) {
 // conductor.
 func admit(o *server.Options, users []User) (password string, err error) {
 	if len(users) == 0 {
-		o.CustomClientAuthentication, o.AuthTimeout = open{}, helloWait
 		return "", nil
 	}
 	password = rand.Text()
