@@ -7,10 +7,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
 
 	"go.yaml.in/yaml/v3"
 
+	"ferrite/internal/textfile"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 )
@@ -21,7 +21,7 @@ import (
 // flaws describes the rules that the API would refuse because they can never work. Earlier versions started with those, so they
 // are kept, and fail the inspections that reach them.
 func BuiltInRules(file string) (rules []*inventory.InspectionRule, flaws []string, _ error) {
-	text, err := os.ReadFile(file)
+	text, err := textfile.ReadBytes(file)
 	if err != nil {
 		return nil, nil, err
 	}

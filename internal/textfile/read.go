@@ -6,6 +6,7 @@ package textfile
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 	"unicode/utf8"
@@ -17,10 +18,31 @@ import (
 // mark is the byte-order mark that Windows editors put before the first letter.
 const mark = "\uFEFF"
 
+// maxSize is far above any list of users or certificates. It stops the reading of a device or a disk image.
+const maxSize = 64 << 20
+
+// ReadBytes returns a text file as it is, for a parser that decodes it by itself.
+func ReadBytes(name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+
+	b, err := io.ReadAll(io.LimitReader(f, maxSize+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(b) > maxSize {
+		return nil, fmt.Errorf("%s has more than %d MiB: wanted a text file, so check its name", name, maxSize>>20)
+	}
+	return b, nil
+}
+
 // Read returns the text of a file without its byte-order mark, nor those of files that were put together to make it; UTF-16
 // becomes UTF-8. Other bytes stay as they are: a comment in an old code page is harmless.
 func Read(name string) ([]byte, error) {
-	b, err := os.ReadFile(name)
+	b, err := ReadBytes(name)
 	if err != nil {
 		return nil, err
 	}

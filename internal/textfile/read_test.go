@@ -82,3 +82,13 @@ func TestWhatIsNoUTF8IsNamedWithItsLine(t *testing.T) {
 		}
 	}
 }
+
+func TestAHugeFileIsRefused(t *testing.T) {
+	file := write(t, "disk.img", "")
+	if err := os.Truncate(file, maxSize+1); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := ReadPassword(file); err == nil || !strings.Contains(err.Error(), "disk.img has more than 64 MiB") {
+		t.Errorf("%v: wanted the name and the limit", err)
+	}
+}

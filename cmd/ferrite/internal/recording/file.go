@@ -15,8 +15,7 @@ import (
 
 const (
 	format      = 1
-	maxRecorded = 32 << 20  // bytes of answers
-	maxFile     = 512 << 20 // with indentation and stand-ins
+	maxRecorded = 32 << 20 // bytes of answers
 )
 
 // File is the recording of one machine.
@@ -86,7 +85,7 @@ func Load(name string) (*File, error) {
 	}
 	defer in.Close()
 	var f File
-	decoder := json.NewDecoder(io.LimitReader(in, maxFile))
+	decoder := json.NewDecoder(&meter{from: in})
 	decoder.UseNumber()
 	err = decoder.Decode(&f)
 	const wanted = `wanted a file from "ferrite bmc check --record"`
