@@ -84,6 +84,11 @@ func TestMembersWhoseCertificatesEndAreNamed(t *testing.T) {
 	if len(got) != 2 || !strings.HasPrefix(got[0], "the certificate of c1 and c2 expires in 9 days, on 2028-01-10 00:00:00") || !strings.Contains(got[1], "c4") {
 		t.Errorf("%q", got)
 	}
+
+	got = expiring([]httpapi.ClusterMember{member("c1", 0), member("c2", time.Hour)}, now.Add(80*time.Second))
+	if len(got) != 2 || !strings.Contains(got[0], "c1 expired on 2028-01-01 00:00:00") || !strings.Contains(got[1], "c2 expires in 58m40s") {
+		t.Errorf("%q", got)
+	}
 }
 
 func TestAdviceNamesTheConductorThatGetsTheVote(t *testing.T) {

@@ -31,7 +31,7 @@ func TimeLeft(d time.Duration) string {
 	return d.Round(time.Second).String()
 }
 
-// expiring names the members whose certificate ends soon, one line a day.
+// expiring names the members whose certificate has ended, and those whose certificate ends soon, one line a day.
 func expiring(members []httpapi.ClusterMember, now time.Time) (out []string) {
 	whose, first := map[string][]string{}, map[string]time.Time{}
 	for _, m := range members {
@@ -40,6 +40,11 @@ func expiring(members []httpapi.ClusterMember, now time.Time) (out []string) {
 			continue
 		}
 		day := at.UTC().Format(time.DateOnly)
+		if !at.After(now) {
+			out = append(out, fmt.Sprintf("the certificate of %s expired on %s UTC, and the others refuse it: renew it, see %s",
+				m.Name, at.UTC().Format(time.DateTime), RenewPage))
+			continue
+		}
 		if whose[day] = append(whose[day], m.Name); first[day].IsZero() || at.Before(first[day]) {
 			first[day] = *at
 		}

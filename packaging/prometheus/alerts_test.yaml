@@ -312,7 +312,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: c1, setting: tls_cert}
             exp_annotations:
-              summary: 'tls_cert of c1 expires in -1.0 days'
+              summary: 'tls_cert of c1 has expired'
               description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/guides/FORMING.md, "Certificates".'
   - interval: 1m
     input_series:
