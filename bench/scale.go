@@ -39,11 +39,11 @@ type Demand struct {
 	WriteBytes float64 // of a commit in the log, with its event
 }
 
-// Packets of a reading: a command and its response. A session of its own adds Open Session, RAKP 1 and 3, and Close Session, each with a
-// response.
+// Packets of a reading: a command and its response. A session of its own adds Get Channel Authentication Capabilities,
+// Open Session, RAKP 1 and 3, and Close Session, each with a response.
 const (
 	keptPackets = 2
-	eachPackets = 10
+	eachPackets = 12
 )
 
 // keeps reports whether sessions live from one reading to the next.

@@ -52,13 +52,13 @@ func TestWhereResourcesEnd(t *testing.T) {
 	}
 }
 
-// Above 50 s no session is kept: each reading is a login, and ten packets.
+// Above 50 s no session is kept: each reading is a login, and twelve packets.
 func TestLongIntervalsTakeASessionEach(t *testing.T) {
 	d, p := DefaultDemand(), DefaultPlan()
 	for interval, want := range map[time.Duration]struct{ packets, cpu, logins string }{
 		50 * time.Second: {"1000 packets/s", "0.532", ""},
-		// 50,000 / 100 s / 2 conductors: 250 readings/s of ten packets and 60 us each; 56 commits/s of 100 us more. 500 logins of 1,000/s.
-		100 * time.Second: {"2500 packets/s", "1.03", "50.0"},
+		// 50,000 / 100 s / 2 conductors: 250 readings/s of twelve packets and 60 us each; 56 commits/s of 100 us more. 500 logins of 1,000/s.
+		100 * time.Second: {"3000 packets/s", "1.03", "50.0"},
 	} {
 		d.Interval = interval
 		by := map[string]End{}

@@ -36,6 +36,7 @@ type BMC struct {
 	fru         *FRU // nil = it follows from the Hardware
 	ack         acknowledge
 	sessions    []*session
+	byPort      map[netip.AddrPort]*session // fault Pyghmi
 	polls       uint64
 	logged      []Command // the last ringSize, oldest first
 	lastID      uint32

@@ -361,6 +361,10 @@ func (b *BMC) authCapabilities(d, out []byte) (byte, int) {
 	if len(d) != 2 {
 		return ccLength, 0
 	}
+	if b.fault == NoCapabilities {
+		return ccField, 0
+	}
+	b.silent = b.fault == MuteCapabilities
 	return ok, copy(out, []byte{1, 0x80, 0x04, 0x02, 0, 0, 0, 0})
 }
 

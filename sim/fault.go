@@ -57,6 +57,9 @@ const (
 	Password16       Fault = "password16"
 	MuteLogin        Fault = "mute-login"
 	OperatorOnly     Fault = "operator-only"
+	NoCapabilities   Fault = "no-capabilities"
+	MuteCapabilities Fault = "mute-capabilities"
+	Pyghmi           Fault = "pyghmi"
 
 	// BMCs that send non-standard packets inside a session; Padding is one, too.
 	Checksums Fault = "checksums"
@@ -116,6 +119,9 @@ var faults = []struct {
 	{Password16, "keeps 16 bytes of a password only"},
 	{MuteLogin, "counts an unknown user's login and does not answer it"},
 	{OperatorOnly, "accepts an administrator's login, then grants at most OPERATOR"},
+	{NoCapabilities, "refuses Get Channel Authentication Capabilities"},
+	{MuteCapabilities, "ignores Get Channel Authentication Capabilities"},
+	{Pyghmi, "has one session for each source port, and cannot say who holds its console, as in VirtualBMC"},
 	{Checksums, "sends wrong checksums inside a session"},
 	{Gaps, "leaves out every other session sequence number"},
 	{NoGoodbye, "gives no answer to Close Session, and keeps the slot for a minute"},
@@ -219,6 +225,7 @@ func (b *BMC) SetFault(f Fault) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.fault, b.badLogins, b.lockedTill, b.trouble = f, 0, time.Time{}, trouble{}
+	b.byPort = nil
 	return nil
 }
 

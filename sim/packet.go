@@ -65,6 +65,7 @@ func (b *BMC) sessionless(from netip.AddrPort, in, out []byte) int {
 	if len(in) < hdr || in[4] != 0 || le.Uint32(in[5:]) != 0 || le.Uint32(in[9:]) != 0 || int(in[13]) > len(in)-hdr {
 		return 0
 	}
+	b.forgetPort(from)
 	copy(out, in[:hdr])
 	n := b.message(nil, from, in[hdr:hdr+int(in[13])], out[hdr:])
 	if n == 0 {
@@ -96,8 +97,12 @@ func (b *BMC) plus(from netip.AddrPort, in, out []byte) int {
 	case payloadIPMI:
 		n, reply = b.message(nil, from, payload, out[plusLen:]), payloadIPMI
 	case payloadOpen:
+		if b.fault == Pyghmi {
+			return b.pyghmiOpen(from, payload, out)
+		}
 		n, reply = b.open(payload, out[plusLen:]), payloadOpenReply
 	case payloadRAKP1:
+		b.redirectToPort(from, payload)
 		n, reply = b.rakp1(payload, out[plusLen:]), payloadRAKP2
 	case payloadRAKP3:
 		n, reply = b.rakp3(payload, out[plusLen:]), payloadRAKP4
@@ -130,7 +135,8 @@ func (b *BMC) inSession(from netip.AddrPort, typ byte, id uint32, in, payload, o
 	if t := body[len(body)-2:]; t[1] != nextHeader || plusLen+len(payload)+int(t[0])+2+n != len(in) || !s.fresh(le.Uint32(in[10:])) {
 		return 0
 	}
-	if typ&flagEncrypted == 0 || typ&0x3f != payloadIPMI && !(typ&0x3f == payloadSOL && b.holds(s)) {
+	takesSOL := b.holds(s) || b.fault == Pyghmi
+	if typ&flagEncrypted == 0 || typ&0x3f != payloadIPMI && !(typ&0x3f == payloadSOL && takesSOL) {
 		return 0
 	}
 	msg := s.decrypt(payload)
@@ -139,7 +145,11 @@ func (b *BMC) inSession(from netip.AddrPort, typ byte, id uint32, in, payload, o
 	}
 	s.last, s.peer = time.Now(), from
 	if typ&0x3f == payloadSOL {
-		b.serial.receive(msg)
+		if b.holds(s) {
+			b.serial.receive(msg)
+		} else {
+			b.answerFormerHolder(s, msg)
+		}
 		return handled
 	}
 	b.f.stats.commands.Add(1)

@@ -140,7 +140,7 @@ func (b *BMC) drop(id uint32) bool {
 	for i, s := range b.sessions {
 		if s.id == id {
 			b.sessions = append(b.sessions[:i], b.sessions[i+1:]...)
-			if b.holds(s) && b.solFault != SOLOrphan {
+			if b.holds(s) && !b.keepsOrphans() {
 				b.serial.release()
 			}
 			return true

@@ -83,6 +83,9 @@ func (l *serial) receive(p []byte) {
 	if l.silent() && (seq != 0 && seq != nextSeq(l.inSeq) || ack != 0 && ack != l.outSeq) {
 		return
 	}
+	if l.b.fault == Pyghmi {
+		count = l.sent
+	}
 	if ack == l.outSeq && l.sent > 0 && (!l.silent() || count == l.sent) {
 		l.out, l.sent = l.out[min(count, l.sent):], 0
 	}
@@ -178,7 +181,10 @@ func (l *serial) transmit(now time.Time) {
 			l.outFlag, l.overrun = solOverrun, false
 		}
 	}
-	if l.sent == 0 || !l.silent() {
+	switch {
+	case l.b.fault == Pyghmi:
+		l.sent = cmp.Or(l.sent, min(len(l.out), pyghmiChars))
+	case l.sent == 0 || !l.silent():
 		l.sent = min(len(l.out), solChars-solHeader)
 	}
 	l.retryAt = now.Add(l.b.f.hurried(interval))

@@ -18,7 +18,7 @@ var payloadLengths = map[byte]int{0x48: 6, 0x49: 6, 0x4a: 1, 0x4b: 2, 0x4e: 1, 0
 // payloadCommand executes the commands of IPMI section 24.
 func (b *BMC) payloadCommand(s *session, cmd byte, d, out []byte) (byte, int) {
 	switch length, known := payloadLengths[cmd]; {
-	case !known:
+	case !known, b.fault == Pyghmi && cmd != 0x48 && cmd != 0x49:
 		return ccInvalid, 0
 	case len(d) != length:
 		return ccLength, 0

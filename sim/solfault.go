@@ -74,7 +74,7 @@ func (l *serial) armFault() {
 // expire ends the payload of a session that has timed out, and lets a timed fault strike.
 func (l *serial) expire(now time.Time) {
 	b := l.b
-	if l.holder != nil && b.find(l.holder.id) == nil && b.solFault != SOLOrphan {
+	if l.holder != nil && b.find(l.holder.id) == nil && !b.keepsOrphans() {
 		l.release()
 	}
 	if l.faultAt.IsZero() || now.Before(l.faultAt) {
@@ -94,6 +94,7 @@ func (l *serial) expire(now time.Time) {
 // reset forgets all sessions. The machine keeps running.
 func (b *BMC) reset() {
 	b.sessions = nil
+	b.byPort = nil
 	if b.serial != nil {
 		b.serial.release()
 	}

@@ -482,6 +482,9 @@ func TestIPv6(t *testing.T) {
 	if err := l.SetReadDeadline(time.Now().Add(20 * time.Second)); err != nil {
 		t.Fatal(err)
 	}
+	if _, _, err := l.ReadFrom(b); err != nil { // the greeting
+		t.Fatal(err)
+	}
 	n, _, err := l.ReadFrom(b)
 	if err != nil {
 		t.Fatal(err)

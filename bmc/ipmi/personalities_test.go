@@ -199,6 +199,7 @@ func TestPersonalities(t *testing.T) {
 			})
 		},
 		sim.Suite17Role: onlySuite3, sim.Suite17Parameter: onlySuite3, sim.Suite17Full: onlySuite3, sim.Suite17Empty: onlySuite3,
+		sim.NoCapabilities: unnoticed, sim.MuteCapabilities: unnoticed, sim.Pyghmi: onlySuite3,
 		sim.Padding: unnoticed, sim.Checksums: unnoticed, sim.Gaps: unnoticed, sim.Supermicro20: unnoticed, sim.Sun20: unnoticed, sim.OperatorOnly: unnoticed,
 		sim.MuteLogin: func(t *testing.T, e *Client, f *sim.Fleet) {
 			n := at(f.Addr(0), "ipmi_username", "nobody")

@@ -42,7 +42,7 @@ func patient() Config {
 
 func started(t testing.TB, cfg Config) *Client {
 	t.Helper()
-	if n := memnet.Of(t); n != nil {
+	if n := memnet.Of(t); n != nil && cfg.Listen == nil {
 		cfg.Listen = func() engine.Socket { return n.ListenUDP() }
 	}
 	e, err := New(cfg)

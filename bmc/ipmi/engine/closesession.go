@@ -30,8 +30,9 @@ func (sh *shard) closeSession(r *record) {
 	var id [4]byte
 	binary.LittleEndian.PutUint32(id[:], s.BMC)
 	s.RqSeq = (s.RqSeq + 1) & 0x3f
-	n := s.Seal(sh.sock.room(), rmcp.NetApp, rmcp.CmdCloseSession, id[:], sh.iv())
-	sh.sock.push(n, r.Addr)
+	sock := sh.socks[r.port]
+	n := s.Seal(sock.room(), rmcp.NetApp, rmcp.CmdCloseSession, id[:], sh.iv())
+	sock.push(n, r.Addr)
 	sh.stats.sent.Add(1)
 	sh.forget(r)
 	wait := max(closeRetry, min(closeWait, sh.cfg.Timeouts[0]))

@@ -17,7 +17,7 @@ import (
 type Config struct {
 	Logger *slog.Logger
 
-	// Shards is how many sockets with one goroutine each share the BMCs; 0 = one for each two CPUs, two at the most: one handles
+	// Shards is how many goroutines, each with its own sockets, share the BMCs; 0 = one for each two CPUs, two at the most: one handles
 	// 100,000 readings per CPU second, and two that share CPUs with the rest of the process cost 10 % more per reading.
 	Shards int `setting:"bmc_shards"`
 	// Window is how many BMCs of a shard may have a command outstanding at once; fewer if their answers would not fit into its receive

@@ -15,7 +15,7 @@
 //
 // # Concurrency
 //
-// All methods may be called from anywhere. Inside, a shard is one socket and one goroutine that owns its BMC records: sessions,
+// All methods may be called from anywhere. Inside, a shard is four sockets (ports.go) and one goroutine that owns its BMC records: sessions,
 // timers (a timing wheel) and queues need no lock. There is no goroutine, descriptor or runtime timer per BMC. A BMC has one
 // session per login and one command outstanding; mutating commands go before other calls, those before polls, and all polls that
 // wait share the next reading, which is always sent after they asked. Commands for sensors and the event log give way to all of
@@ -24,12 +24,13 @@
 //
 // Readings wait for tokens (Rate, SubnetRate); foreground calls count but do not wait. Logins are rate-limited (Handshakes),
 // foreground calls first. Several engines split the three rates (Share). A BMC that is polled less often than its sessions expire
-// keeps no session. Close Session is an ordinary command: the next one waits for its response (closesession.go).
+// keeps no session. A login begins with a request outside a session (greeting.go).
+// Close Session is an ordinary command: the next one waits for its response (closesession.go).
 //
 // A blade behind a BMC (BMC.Route) shares all of this. It gives up the turn after each unanswered try (bladeturns.go), and its answers
 // are matched by sequence numbers that rest between uses (sequences.go). A failure that is only the blade's is *bmc.Error with Reached.
 //
-// A serial console (OpenLine) has a second session on the same socket and goroutine; package sol decides what it sends.
+// A serial console (OpenLine) has a second session with another source port; package sol decides what it sends.
 //
 // # Failure
 //

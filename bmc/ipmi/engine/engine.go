@@ -64,7 +64,7 @@ func New(cfg Config) (*Engine, error) {
 	return e, nil
 }
 
-// begin opens a socket and starts its shard.
+// begin opens a shard's sockets and starts it.
 func (e *Engine) begin(six bool, rate float64) (*shard, error) {
 	open := listen
 	if e.cfg.Portable {
@@ -73,11 +73,11 @@ func (e *Engine) begin(six bool, rate float64) (*shard, error) {
 	if e.cfg.Listen != nil {
 		open = func(bool, int) (transport, error) { return &portable{udp: e.cfg.Listen()}, nil }
 	}
-	sock, err := open(six, e.cfg.ReceiveBuffer)
+	socks, err := openSockets(func() (transport, error) { return open(six, e.cfg.ReceiveBuffer) })
 	if err != nil {
 		return nil, err
 	}
-	sh := newShard(&e.cfg, sock, rate)
+	sh := newShard(&e.cfg, socks, rate)
 	sh.wanted.Store(e.share.Load())
 	if six {
 		sh.spread = 1
@@ -141,7 +141,7 @@ func (e *Engine) Close(ctx context.Context) error {
 	return nil
 }
 
-// shard returns a BMC's shard, chosen by address and port so that its sessions share a socket.
+// shard returns a BMC's shard, chosen by address and port so that its sessions share a goroutine.
 func (e *Engine) shard(a netip.AddrPort) (*shard, error) {
 	switch {
 	case a.Addr().Is4() && len(e.four) == 1:

@@ -113,10 +113,11 @@ func (sh *shard) transmit(r *record) {
 		sh.stats.retransmits.Add(1)
 	}
 	netfn, cmd := r.outstanding()
+	sock := sh.socks[r.port]
 	if relaying {
-		sh.sock.push(r.sess.SealVia(sh.sock.room(), r.bridge.via, netfn, cmd, data, sh.iv()), r.Addr)
+		sock.push(r.sess.SealVia(sock.room(), r.bridge.via, netfn, cmd, data, sh.iv()), r.Addr)
 	} else {
-		sh.sock.push(r.sess.Seal(sh.sock.room(), netfn, cmd, data, sh.iv()), r.Addr)
+		sock.push(r.sess.Seal(sock.room(), netfn, cmd, data, sh.iv()), r.Addr)
 	}
 	sh.stats.sent.Add(1)
 	r.try++
@@ -245,17 +246,22 @@ func (sh *shard) packet(b []byte, from netip.AddrPort) {
 	sh.stats.received.Add(1)
 	h, why := rmcp.Parse(b)
 	if why == rmcp.Accepted {
+		if h.Kind == rmcp.PayloadOpenResponse { // pyghmi may send it within the port's previous session
+			delete(sh.owesGreeting, from)
+		}
 		if h.ID == 0 {
 			why = sh.handshakePacket(h, from)
 		} else {
 			why = sh.sessionPacket(b, h, from)
 		}
 	} else if why == rmcp.DropVersion && b[4] == 0 {
-		why = sh.probePacket(b, from)
+		why = sh.capabilitiesPacket(b, from)
 	}
 	if why != rmcp.Accepted {
 		sh.stats.drops[why].Add(1)
-		sh.dropped.note(from, why, sh.now)
+		if !sh.isGreeting(from) { // an odd answer to that says nothing about the login
+			sh.dropped.note(from, why, sh.now)
+		}
 	}
 }
 

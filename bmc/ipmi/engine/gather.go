@@ -22,7 +22,7 @@ func (sh *shard) attend(c *Call) {
 
 // mayGather reports whether many answers are on their way, and none of them to a foreground call or a console.
 func (sh *shard) mayGather() bool {
-	if _, oneByOne := sh.sock.(*portable); oneByOne { // it cannot look into its socket without waiting
+	if _, oneByOne := sh.socks[mainPort].(*portable); oneByOne { // it cannot look into its socket without waiting
 		return false
 	}
 	awaited := sh.now < sh.attentiveTill || len(sh.lines) > 0 || sh.shuttingDown

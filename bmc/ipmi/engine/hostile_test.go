@@ -19,6 +19,7 @@ import (
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/internal/slow"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -548,9 +549,8 @@ func TestHostileBMCOverUDP(t *testing.T) {
 				}
 			}
 			for _, why := range m.why {
-				if e.Stats().Drops[why.String()] == 0 {
-					t.Errorf("nothing was counted as %q: %v", why, e.Stats().Drops)
-				}
+				// Some lies follow the true answer.
+				testwait.Until(t, "a drop as "+why.String(), func() bool { return e.Stats().Drops[why.String()] > 0 })
 			}
 			liar.check(t, m.right)
 		})

@@ -44,8 +44,8 @@ func TestNoGoroutinePerBMC(t *testing.T) {
 func TestThePortableSocketIsChosen(t *testing.T) {
 	cfg := quick()
 	cfg.Portable = true
-	if e := started(t, cfg); reflect.TypeOf(e.four[0].sock) != reflect.TypeFor[*portable]() {
-		t.Errorf("the socket is a %T", e.four[0].sock)
+	if e := started(t, cfg); reflect.TypeOf(e.four[0].socks[mainPort]) != reflect.TypeFor[*portable]() {
+		t.Errorf("the socket is a %T", e.four[0].socks[mainPort])
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 	"ferrite/bmc/ipmi/sol"
 )
 
-// line is a console with a session of its own on the shard's socket. It is a bmc.Line to its user and a sol.Link to its Conn.
+// line is a console with a session of its own on one of the shard's sockets. It is a bmc.Line to its user and a sol.Link to its Conn.
 type line struct {
 	sh       *shard
 	addr     netip.AddrPort
@@ -26,6 +26,7 @@ type line struct {
 
 	// Owned by the shard's goroutine.
 	sess   *rmcp.Session
+	port   port
 	conn   *sol.Conn // nil before the activation and after the release
 	due    int64     // shard time
 	index  int       // in shard.lineTimers
@@ -76,7 +77,7 @@ func (l *line) Event(e bmc.LineEvent) {
 
 // SendPayload sends a SOL packet.
 func (l *line) SendPayload(h sol.Header, chars []byte) {
-	l.push(l.sess.SealSOL(l.sh.sock.room(), h[:], chars, l.sh.iv()))
+	l.push(l.sess.SealSOL(l.sh.socks[l.port].room(), h[:], chars, l.sh.iv()))
 }
 
 // SendCommand sends an IPMI request.
@@ -86,11 +87,11 @@ func (l *line) SendCommand(r rmcp.Request, retransmit bool) {
 	} else {
 		l.sess.RqSeq = (l.sess.RqSeq + 1) & 0x3f
 	}
-	l.push(l.sess.Seal(l.sh.sock.room(), r.NetFn, r.Cmd, r.Data, l.sh.iv()))
+	l.push(l.sess.Seal(l.sh.socks[l.port].room(), r.NetFn, r.Cmd, r.Data, l.sh.iv()))
 }
 
 func (l *line) push(n int) {
-	l.sh.sock.push(n, l.addr)
+	l.sh.socks[l.port].push(n, l.addr)
 	l.sh.stats.sent.Add(1)
 }
 

@@ -15,7 +15,8 @@ import (
 )
 
 // A serial line is opened by a call on the BMC's record, so it takes the BMC's turn and obeys the rates and the lockout rules.
-// When the payload is active, the line takes the session away and the record logs in again for its next job (ADR 31).
+// When the payload is active, the line takes the session away and the record logs in again for its next job, from another
+// port (ADR 31).
 
 // SOLActivate names the opening of a line in errors.
 const SOLActivate = "sol activate"
@@ -80,6 +81,7 @@ func (sh *shard) activating(r *record, p rmcp.Reply) {
 	o.roundTrip = max(o.roundTrip, time.Duration(sh.now-o.sentAt))
 	if sh.lineAt(r.Addr) == nil {
 		o.Previous = r.lineSession
+		o.Abandoned = sh.abandoned[r.Addr]
 	}
 	switch done, err := o.Reply(p, r.sess.BMC); {
 	case err != nil:
@@ -99,6 +101,8 @@ func (sh *shard) startLine(r *record, o *opening) {
 		old.fail("another session took the line")
 	}
 	l := o.line
+	l.port = r.port
+	delete(sh.abandoned, r.Addr)
 	l.sess, r.lineSession, r.sess = r.sess, r.sess.BMC, nil
 	l.conn = sol.NewConn(l, &l.input, sol.Params{
 		Session: l.sess.BMC, Size: o.Size, Quirks: o.Quirks, RoundTrip: o.roundTrip,

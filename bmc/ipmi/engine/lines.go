@@ -60,6 +60,9 @@ func (sh *shard) addLine(l *line) {
 }
 
 func (sh *shard) removeLine(l *line) {
+	if l.conn.Abandoned() && sh.lineAt(l.addr) == l {
+		sh.abandoned.add(l.addr)
+	}
 	delete(sh.lines, l.sess.Own)
 	heap.Remove(&sh.lineTimers, l.index)
 	l.sess, l.conn = nil, nil

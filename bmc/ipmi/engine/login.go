@@ -17,8 +17,14 @@ import (
 // bytes that are allocated.
 var spareHandshakes = sync.Pool{New: func() any { return new(rmcp.Handshake) }}
 
-// startHandshake sends the first handshake message.
+// startHandshake begins a login.
 func (sh *shard) startHandshake(r *record) {
+	sh.newHandshake(r)
+	sh.greet(r)
+}
+
+// newHandshake prepares Open Session.
+func (sh *shard) newHandshake(r *record) {
 	who := r.Login.Value()
 	s := rmcp.Suites[who.Suite]
 	if s == nil && who.Quirks&rmcp.QuirkSuite3 != 0 {
@@ -38,7 +44,6 @@ func (sh *shard) startHandshake(r *record) {
 	r.hs, r.stage = h, handshaking
 	sh.handshakes[r.Addr] = r
 	sh.stats.handshakes.Add(1)
-	sh.sendHandshake(r, true)
 }
 
 // sendHandshake sends the handshake message that awaits its answer. Only Open Session is sent again when that is late. To a BMC each copy of RAKP 1
@@ -51,8 +56,9 @@ func (sh *shard) sendHandshake(r *record, first bool) {
 	} else {
 		sh.stats.retransmits.Add(1)
 	}
-	n := copy(sh.sock.room(), r.hs.Packet[:r.hs.Size])
-	sh.sock.push(n, r.Addr)
+	sock := sh.socks[r.port]
+	n := copy(sock.room(), r.hs.Packet[:r.hs.Size])
+	sock.push(n, r.Addr)
 	sh.stats.sent.Add(1)
 	wait := sh.cfg.Timeouts[min(int(r.try), len(sh.cfg.Timeouts)-1)]
 	if r.hs.Phase != rmcp.PhaseOpen {
@@ -69,6 +75,8 @@ func (sh *shard) handshakeTimer(r *record) {
 	case r.cur != nil && sh.over(r.cur):
 		sh.endHandshake(r)
 		sh.endJob(r, withdrawn(r.cur))
+	case r.has(flagGreeting):
+		sh.endGreeting(r, ungreetedPort)
 	case r.hs.Phase == rmcp.PhaseOpen && int(r.try) < sh.tries(r):
 		sh.sendHandshake(r, false)
 	default:
@@ -101,11 +109,14 @@ func (sh *shard) handshakePacket(h rmcp.Header, from netip.AddrPort) rmcp.Reason
 	case h.Payload[1] != 0: // a refusal without session id, as OpenBMC and OpenIPMI send
 		r = sh.handshakes[from]
 	}
-	if r == nil || r.hs == nil || r.stage != handshaking {
+	if r == nil || r.hs == nil || r.stage != handshaking || r.has(flagGreeting) {
 		return rmcp.DropHandshake
 	}
 	if from != r.Addr {
 		return rmcp.DropSource
+	}
+	if r.hs.Phase != rmcp.PhaseOpen && sh.arrival != r.port {
+		return rmcp.DropHandshake
 	}
 	sh.at = r
 	s, err := r.hs.Receive(h.Kind, h.Payload)
@@ -116,6 +127,7 @@ func (sh *shard) handshakePacket(h rmcp.Header, from netip.AddrPort) rmcp.Reason
 		sh.wheel.clear(r)
 		sh.handshakeFailed(r, err)
 	case s == nil:
+		r.port = sh.arrival // copies of Open Session may have left from two ports
 		r.hs.Undisturbed = r.try == 1
 		sh.sendHandshake(r, true)
 	default:
@@ -179,7 +191,8 @@ func (sh *shard) handshakeFailed(r *record, err error) {
 		sh.endAtShutdown(r)
 		return
 	case (errors.Is(err, rmcp.ErrSuite) || errors.Is(err, rmcp.ErrNoSlot) && r.hs.Phase == rmcp.PhaseOpen && sh.guesses(r)) && sh.otherSuite(r):
-		sh.startHandshake(r)
+		sh.newHandshake(r)
+		sh.sendHandshake(r, true)
 		return
 	case errors.Is(err, rmcp.ErrRestart) && sh.lastLogin(r):
 	case errors.Is(err, rmcp.ErrRestart) && !r.has(flagFresh):

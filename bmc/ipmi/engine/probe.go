@@ -26,23 +26,32 @@ func (sh *shard) doubtful(r *record) bool {
 	return r.has(flagDoubt) || !r.has(flagFresh) && r.fails > 0 && r.fails%probeTrust != 0
 }
 
-// startProbe asks for the authentication capabilities of the channel (IPMI v2.0, section 22.13).
 func (sh *shard) startProbe(r *record) {
 	r.stage, r.try = probing, 0
 	r.flags &^= flagDoubt
-	r.probe = (r.probe + 1 + byte(sh.rng.UintN(62))) & 0x3f
+	sh.renumber(r)
 	sh.probing[r.Addr] = r
 	sh.sendProbe(r)
 }
 
-func (sh *shard) sendProbe(r *record) {
-	b := sh.sock.room()
+// renumber draws another rqSeq for the next probe or greeting.
+func (sh *shard) renumber(r *record) { r.probe = (r.probe + 1 + byte(sh.rng.UintN(62))) & 0x3f }
+
+// askCapabilities sends Get Channel Authentication Capabilities (IPMI v2.0, section 22.13).
+func (sh *shard) askCapabilities(r *record, from port) {
+	const thisChannel = 0x8e // with the data of v2.0
+	sock := sh.socks[from]
+	b := sock.room()
 	clear(b[:probeHeader])
 	b[0], b[2], b[3] = 0x06, 0xff, 0x07
-	n := rmcp.PutMessage(b[probeHeader:], rmcp.NetApp, rmcp.CmdAuthCaps, r.probe, []byte{0x8e, rmcp.PrivAdmin}) // this channel, with the v2.0 data
+	n := rmcp.PutMessage(b[probeHeader:], rmcp.NetApp, rmcp.CmdAuthCaps, r.probe, []byte{thisChannel, r.Login.Value().Priv})
 	b[probeHeader-1] = byte(n)
-	sh.sock.push(probeHeader+n, r.Addr)
+	sock.push(probeHeader+n, r.Addr)
 	sh.stats.sent.Add(1)
+}
+
+func (sh *shard) sendProbe(r *record) {
+	sh.askCapabilities(r, probePort)
 	sh.stats.probes.Add(1)
 	wait := sh.cfg.Timeouts[min(int(r.try), len(sh.cfg.Timeouts)-1)]
 	r.try++
@@ -68,14 +77,23 @@ func (sh *shard) probeTimer(r *record) {
 	sh.failPolls(r, err)
 }
 
-// probePacket handles a sessionless response. Nothing proves its origin; all that follows is a handshake.
-func (sh *shard) probePacket(b []byte, from netip.AddrPort) rmcp.Reason {
-	r := sh.probing[from]
-	if r == nil || r.stage != probing || len(b) < probeHeader || int(b[probeHeader-1]) > len(b)-probeHeader {
+// capabilitiesPacket handles the response to a probe or a greeting. Nothing proves its origin; all that follows is a handshake.
+func (sh *shard) capabilitiesPacket(b []byte, from netip.AddrPort) rmcp.Reason {
+	if len(b) < probeHeader || int(b[probeHeader-1]) > len(b)-probeHeader {
 		return rmcp.DropVersion
 	}
 	p, ok := rmcp.ParseReply(b[probeHeader:probeHeader+int(b[probeHeader-1])], false)
-	if !ok || p.NetFn != rmcp.NetApp|1 || p.Cmd != rmcp.CmdAuthCaps || p.RqSeq != r.probe {
+	if !ok || p.NetFn != rmcp.NetApp|1 || p.Cmd != rmcp.CmdAuthCaps {
+		return rmcp.DropVersion
+	}
+
+	delete(sh.owesGreeting, from)
+	if sh.greetingAnswered(from, p.RqSeq) {
+		return rmcp.Accepted
+	}
+
+	r := sh.probing[from]
+	if r == nil || r.stage != probing || p.RqSeq != r.probe {
 		return rmcp.DropVersion
 	}
 	sh.at = r

@@ -70,7 +70,8 @@ type record struct {
 
 	mute      uint8  // consecutive logins that the BMC began and then left unanswered
 	fails     uint8  // jobs in a row that got no answer at all
-	probe     byte   // rqSeq of the probe that is outstanding or was last
+	probe     byte   // rqSeq of the probe or greeting that is outstanding or was last
+	port      port   // of the session or the handshake
 	forgot    uint8  // readings in a row that found a kept session forgotten
 	short     uint32 // milliseconds: half the idle time before the last such reading
 	lastUse   int64  // when the BMC last proved that the session lives (shard time)
@@ -105,6 +106,7 @@ const (
 	flagLost                       // the session that this reading began in got no answer
 	flagSilent                     // this job is counted in fails
 	flagRaise                      // the BMC wants the login's own privilege level for this job
+	flagGreeting                   // the handshake waits for the answer to its greeting
 )
 
 func (r *record) has(f flag) bool { return r.flags&f != 0 }

@@ -18,7 +18,7 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// shard is one socket and the one goroutine that owns it and every record on it.
+// shard is a few sockets and the one goroutine that owns every record on them.
 type shard struct {
 	cfg    *Config
 	log    *slog.Logger
@@ -31,8 +31,11 @@ type shard struct {
 	stop   chan struct{}
 	ended  chan struct{}
 
+	socks    sockets
+	returned [portCount]chan struct{} // gives a lent batch back to watch
+
 	// Owned by the goroutine.
-	sock         transport
+	arrival      port  // of the packet that is being handled
 	now          int64 // nanoseconds of shard time
 	wheel        wheel
 	fire         func(*record)
@@ -44,6 +47,7 @@ type shard struct {
 	slots        []*record // by console session id; slot 0 is never used
 	free         []uint32
 	handshakes   map[netip.AddrPort]*record // handshakes under way
+	owesGreeting addressSet                 // BMCs that have answered nothing since their last greeting
 	dropped      droppedPackets
 	spare        *waiter
 	rng          *rand.Rand
@@ -65,10 +69,12 @@ type shard struct {
 
 	lines      map[uint32]*line // by our session id
 	lineTimers lineTimers
+	abandoned  addressSet // BMCs at which our last console may have stayed active
 
 	mu       sync.Mutex // guards below
 	nets     map[netip.Prefix]*bucket
 	inbox    []request
+	lent     [portCount]int             // datagrams that watch has received
 	records  map[netip.AddrPort]*record // one of each BMC's; the others are its siblings
 	paced    map[netip.AddrPort]int64   // when the last mutating command to a BMC ended
 	sleeping sleep                      // how to wake the goroutine
@@ -78,18 +84,19 @@ type shard struct {
 	wokenLines []*line // have new input, or were closed
 }
 
-func newShard(cfg *Config, sock transport, rate float64) *shard {
+func newShard(cfg *Config, socks sockets, rate float64) *shard {
 	var seed [32]byte
 	_, _ = crand.Read(seed[:]) // never fails
 	sh := &shard{
-		cfg: cfg, log: cfg.Logger, order: cfg.order(), logins: logins{rate: rate, share: 1}, spread: cfg.shards(), window: cfg.Window, start: time.Now(), sock: sock,
+		cfg: cfg, log: cfg.Logger, order: cfg.order(), logins: logins{rate: rate, share: 1}, spread: cfg.shards(), window: cfg.Window, start: time.Now(), socks: socks,
+		owesGreeting: addressSet{}, abandoned: addressSet{},
 		stop: make(chan struct{}), ended: make(chan struct{}), roused: make(chan struct{}, 1), slots: make([]*record, 1),
 		rng: rand.New(rand.NewChaCha8(seed)),
 		all: newBucket(cfg.Rate/float64(cfg.shards()), 1), probing: map[netip.AddrPort]*record{}, nets: map[netip.Prefix]*bucket{},
 		handshakes: map[netip.AddrPort]*record{}, records: map[netip.AddrPort]*record{}, paced: map[netip.AddrPort]int64{},
 		pauses: newBucket(gatherRate, 1), lines: map[uint32]*line{}, newestLine: map[netip.AddrPort]*line{},
 	}
-	if room := sock.capacity() / packetWeight; room > 0 { // more answers at once than fit would be lost
+	if room := socks[mainPort].capacity() / packetWeight; room > 0 { // more answers at once than fit would be lost
 		sh.window = min(sh.window, max(room, batch))
 	}
 	sh.wanted.Store(1)
@@ -103,17 +110,20 @@ func (sh *shard) clock() int64 { return int64(time.Since(sh.start)) }
 // loop runs until Close. Each turn takes requests, fires timers, starts what may start, sends, and takes packets.
 func (sh *shard) loop() {
 	defer close(sh.ended)
+	awaitWatchers := sh.startWatchers()
+	defer awaitWatchers()
+
 	for busy := false; ; {
 		sh.now = sh.clock()
 		sh.take()
 		busy = busy || len(sh.work) > 0
 		sh.wheel.advance(sh.now, sh.fire)
 		sh.pump()
-		sh.sock.flush()
+		sh.socks.flush()
 		if sh.finished() {
 			return
 		}
-		n, err := sh.sock.receive()
+		n, err := sh.socks[mainPort].receive()
 		switch {
 		case n > 0 || err != nil:
 		case busy && sh.mayGather():
@@ -126,21 +136,22 @@ func (sh *shard) loop() {
 		}
 		if busy = n > 0; busy {
 			sh.now = sh.clock()
-			for i := range n {
-				b, from := sh.sock.packet(i)
-				sh.packet(b, from)
-			}
+			sh.handleBatch(mainPort, n)
 		}
 	}
 }
 
-// take handles the requests queued since the last turn.
+// take handles the requests and lent batches queued since the last turn.
 func (sh *shard) take() {
 	sh.mu.Lock()
 	sh.work, sh.inbox = sh.inbox, sh.work[:0]
 	woken := sh.wokenLines
 	sh.wokenLines = nil
+	lent := sh.lent
+	clear(sh.lent[:])
 	sh.mu.Unlock()
+
+	sh.handleLent(lent)
 	sh.tickLines(woken)
 	for i := range sh.work {
 		sh.request(&sh.work[i])

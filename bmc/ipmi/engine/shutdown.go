@@ -140,7 +140,7 @@ func (sh *shard) finished() bool {
 	for i := range rest {
 		sh.request(&rest[i])
 	}
-	_ = sh.sock.close()
+	sh.socks.close()
 	return true
 }
 

@@ -32,19 +32,20 @@ func (sh *shard) sleep() (int, error) {
 	if ok {
 		until = sh.start.Add(time.Duration(next))
 	}
-	sh.sock.arm(until) // before sleeping is set, so that a wake is not overwritten
+	sh.socks[mainPort].arm(until) // before sleeping is set, so that a wake is not overwritten
 	if !sh.fallAsleep(listening) {
 		return 0, nil
 	}
 	defer sh.getUp()
-	return sh.sock.wait()
+	return sh.socks[mainPort].wait()
 }
 
-// fallAsleep announces a wait, unless a request has come meanwhile.
+// fallAsleep announces a wait, unless a request or a lent batch has come meanwhile.
 func (sh *shard) fallAsleep(how sleep) bool {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
-	if len(sh.inbox) > 0 || len(sh.wokenLines) > 0 || sh.stopped() {
+	hasPackets := sh.lent != [portCount]int{}
+	if hasPackets || len(sh.inbox) > 0 || len(sh.wokenLines) > 0 || sh.stopped() {
 		return false
 	}
 	sh.sleeping = how
@@ -71,7 +72,7 @@ func (sh *shard) rouseLocked() {
 	sh.mu.Unlock()
 	switch asleep {
 	case listening:
-		sh.sock.wake()
+		sh.socks[mainPort].wake()
 	case gathering:
 		select {
 		case sh.roused <- struct{}{}:

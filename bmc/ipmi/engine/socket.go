@@ -14,7 +14,7 @@ const batch = 64
 // past is an expired deadline, used to wake a shard that waits for packets.
 var past = time.Unix(1, 0)
 
-// transport is a shard's socket. All methods but wake and address belong to the shard's goroutine.
+// transport is a shard's socket. One goroutine may receive while another sends, and any may call wake.
 type transport interface {
 	// receive takes what has arrived, without waiting.
 	receive() (int, error)

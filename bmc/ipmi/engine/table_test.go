@@ -20,7 +20,7 @@ import (
 	"ferrite/node"
 )
 
-// wire is a transport that keeps what was sent.
+// wire keeps what was sent from all ports.
 type wire struct {
 	buf  [rmcp.MaxPacket]byte
 	sent []datagram
@@ -29,28 +29,42 @@ type wire struct {
 type datagram struct {
 	to   netip.AddrPort
 	data []byte
+	from port
 }
 
-var _ transport = (*wire)(nil)
+// outlet is one port of a wire.
+type outlet struct {
+	*wire
+	b    *table
+	port port
+}
+
+func (o outlet) push(n int, to netip.AddrPort) {
+	o.sent = append(o.sent, datagram{to, bytes.Clone(o.buf[:n]), o.port})
+	if o.b.sh.isGreeting(to) && !o.b.showGreetings {
+		answer := o.b.capable()
+		o.sent = o.sent[:len(o.sent)-1]
+		o.b.sh.packet(answer, to)
+	}
+}
 
 func (w *wire) receive() (int, error)               { return 0, nil }
 func (w *wire) arm(time.Time)                       {}
 func (w *wire) wait() (int, error)                  { return 0, nil }
 func (w *wire) packet(int) ([]byte, netip.AddrPort) { return nil, netip.AddrPort{} }
 func (w *wire) room() []byte                        { return w.buf[:] }
-func (w *wire) push(n int, to netip.AddrPort) {
-	w.sent = append(w.sent, datagram{to, bytes.Clone(w.buf[:n])})
-}
-func (w *wire) flush()        {}
-func (w *wire) wake()         {}
-func (w *wire) capacity() int { return 0 }
-func (w *wire) close() error  { return nil }
+func (w *wire) flush()                              {}
+func (w *wire) wake()                               {}
+func (w *wire) capacity() int                       { return 0 }
+func (w *wire) close() error                        { return nil }
 
 // table is a shard under test: no goroutine, no socket, and time moves when told to.
 type table struct {
 	t    *testing.T
 	sh   *shard
 	wire *wire
+
+	showGreetings bool // otherwise they are answered at once, and not kept
 }
 
 // sik is any session integrity key.
@@ -75,7 +89,12 @@ func onTable(t *testing.T, change func(*Config)) *table {
 		change(&cfg)
 	}
 	w := &wire{}
-	b := &table{t: t, wire: w, sh: newShard(&cfg, w, cfg.Handshakes)}
+	b := &table{t: t, wire: w}
+	var socks sockets
+	for p := range portCount {
+		socks[p] = outlet{w, b, p}
+	}
+	b.sh = newShard(&cfg, socks, cfg.Handshakes)
 	b.sh.rng = rand.New(rand.NewPCG(1, 1)) // every run draws the same jitter
 	b.sh.now = int64(time.Hour)            // as if it had run for a while
 	b.sh.wheel.now = b.sh.now / int64(tick)

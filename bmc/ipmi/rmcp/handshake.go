@@ -31,10 +31,11 @@ type Handshake struct {
 	Login       Login
 	Own         uint32 // console session id
 	BMC         uint32
-	Undisturbed bool // the previous message was answered at the first try: the network is good
-	Tag         byte // of the message that awaits its answer
-	asked       byte // privilege level in the Open Session Request, 0 = the highest
-	hashed      byte // role byte that the BMC makes its codes and keys with
+	laterBMC    uint32 // the id in the last answer to a copy of Open Session, 0 = none
+	Undisturbed bool   // the previous message was answered at the first try: the network is good
+	Tag         byte   // of the message that awaits its answer
+	asked       byte   // privilege level in the Open Session Request, 0 = the highest
+	hashed      byte   // role byte that the BMC makes its codes and keys with
 	Console     [16]byte
 	remote      [16]byte
 	guid        [16]byte
@@ -152,6 +153,9 @@ func (h *Handshake) message(second byte, id uint32) []byte {
 // Receive handles a response and builds the next message. done is the finished session. All errors but ErrIgnore end the handshake.
 func (h *Handshake) Receive(kind byte, p []byte) (done *Session, err error) {
 	switch {
+	case kind == PayloadOpenResponse && h.Phase == PhaseRAKP2 && len(p) >= 12 && p[1] == 0 && OwnID(p) == h.Own:
+		h.laterBMC = binary.LittleEndian.Uint32(p[8:])
+		return nil, ErrIgnore
 	case kind != messages[h.Phase].answer || !h.ours(p):
 		return nil, ErrIgnore
 	case p[1] != 0:
@@ -216,7 +220,7 @@ func (h *Handshake) rakp2(p []byte) error {
 	copy(h.guid[:], p[24:40])
 	var key macKey
 	switch code := p[40 : 40+h.Suite.Size]; {
-	case h.recognises(code, &key):
+	case h.recognises(code, &key), h.recognisesLater(code, &key):
 	case !slices.ContainsFunc(code, func(b byte) bool { return b != 0 }): // seen with firmware that offers suite 17 and cannot do it
 		return fmt.Errorf("%w: the code in RAKP 2 is empty: the BMC cannot do suite %d", errSuiteLogin, h.Suite.ID)
 	default:
@@ -254,6 +258,16 @@ func (h *Handshake) recognises(code []byte, key *macKey) bool {
 		}
 	}
 	return false
+}
+
+// recognisesLater is recognises for the session that a copy of Open Session has opened. pyghmi goes on with that one, whichever
+// RAKP 1 names, which would look like a wrong password.
+func (h *Handshake) recognisesLater(code []byte, key *macKey) bool {
+	if h.laterBMC == 0 {
+		return false
+	}
+	h.BMC = h.laterBMC
+	return h.recognises(code, key)
 }
 
 // userHead is what precedes the user's name in codes and keys.

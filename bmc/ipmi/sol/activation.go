@@ -33,10 +33,11 @@ var refusals = map[byte]string{
 // Activation is the dialogue that gets the payload for a session. It closes a session that holds the payload instead of only
 // deactivating it: on some BMCs the timeout of that session would end the new console a minute later.
 type Activation struct {
-	Force    bool   // evict any holder
-	Previous uint32 // our own former session, which is evicted without Force too
-	Quirks   rmcp.Quirk
-	Size     int // the result: characters per packet
+	Force     bool   // evict any holder
+	Previous  uint32 // our own former session, which is evicted without Force too
+	Abandoned bool   // Conn.Abandoned of that session: a holder that the BMC cannot name is taken to be it
+	Quirks    rmcp.Quirk
+	Size      int // the result: characters per packet
 
 	next      byte // command; 0 = Activate Payload
 	holder    uint32
@@ -98,7 +99,8 @@ func (a *Activation) activated(p rmcp.Reply) (bool, error) {
 
 func (a *Activation) heldBy(p rmcp.Reply, own uint32) (bool, error) {
 	holder, known := parseHolder(p, a.Quirks)
-	evict := a.Force || known && (holder == 0 || holder == a.Previous)
+	leftByUs := a.Abandoned && p.Code != 0
+	evict := a.Force || leftByUs || known && (holder == 0 || holder == a.Previous)
 	a.holder = holder
 	a.evictions++
 	switch {

@@ -35,13 +35,14 @@ const (
 // Conn is one console from its activation to the end of its session.
 type Conn struct {
 	path
-	params  Params
-	state   connState
-	tx      sender
-	rx      receiver
-	command command
-	holder  uint32 // the session that took the payload
-	ending  bool   // the BMC has announced the end of the payload
+	params   Params
+	state    connState
+	tx       sender
+	rx       receiver
+	command  command
+	holder   uint32 // the session that took the payload
+	ending   bool   // the BMC has announced the end of the payload
+	released bool   // the BMC has answered Deactivate Payload
 }
 
 // NewConn sends the first packet. It is empty, because the BMC may take its number for a repeat from the session before (rule 1).
@@ -56,11 +57,17 @@ func NewConn(link Link, input *Input, p Params, now time.Duration) *Conn {
 
 // Payload handles a SOL payload from the BMC.
 func (c *Conn) Payload(now time.Duration, b []byte) {
-	if c.state != open || len(b) < headerSize {
+	if len(b) < headerSize {
+		return
+	}
+	if c.command.cmd == knock {
+		c.knockAnswered(now, Header(b))
+	}
+	if c.state != open {
 		return
 	}
 	seq, ack, flags := b[0]&0x0f, b[1]&0x0f, b[3]
-	repeated := seq != 0 && !c.rx.receive(now, seq, flags, b[headerSize:min(len(b), headerSize+maxChars)])
+	repeated := seq != 0 && !c.rx.receive(now, seq, flags, charsOf(b))
 	if ack != 0 {
 		c.tx.acknowledged(now, ack, int(b[2]), flags&flagNACK != 0, repeated)
 	}
@@ -99,16 +106,6 @@ func (c *Conn) Due() time.Duration {
 		return c.command.due
 	}
 	return min(c.command.due, c.tx.due, c.rx.due)
-}
-
-// Close starts to release the payload and the session. It asks for the holder first, because Deactivate Payload would also end
-// the console of a session that has taken ours unnoticed.
-func (c *Conn) Close(now time.Duration) {
-	if c.state < closing {
-		c.state = closing
-		c.tx.input.Close()
-		c.ask(now, cmdInstanceInfo)
-	}
 }
 
 // Fail reports the line as lost and closes it.

@@ -101,7 +101,7 @@ func TestArbitraryPayloads(t *testing.T) {
 			}
 			s.screen, s.sent = "", nil
 			if s.conn.Payload(s.now, b); s.screen != "" {
-				require.Equal(t, string(b[headerSize:min(len(b), headerSize+maxChars)]), s.screen, "seed %d", seed)
+				require.Equal(t, string(charsOf(b)), s.screen, "seed %d", seed)
 			}
 			require.LessOrEqual(t, len(s.sent), maxAcks+1, "seed %d", seed)
 			s.screen = ""
@@ -117,5 +117,14 @@ func TestArbitraryPayloads(t *testing.T) {
 		}
 		s.pass(time.Minute)
 		require.True(t, s.conn.Closed(), "seed %d", seed)
+	}
+}
+
+func TestLongPackets(t *testing.T) {
+	for sent, shown := range map[int]int{255: 255, 256: 256, 257: 255, 900: 255} {
+		s := newStage()
+		s.conn.Payload(0, append([]byte{1, 0, 0, 0}, make([]byte, sent)...))
+		require.Len(t, s.screen, shown)
+		require.Equal(t, []string{"> 0001ff00"}, s.sent)
 	}
 }

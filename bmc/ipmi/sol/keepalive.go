@@ -48,7 +48,11 @@ func (c *Conn) sendCommand(now time.Duration) {
 	if c.state == closing {
 		session, wait = c.params.Session, closeWait
 	}
-	c.link.SendCommand(request(c.command.cmd, session), c.command.tries > 0)
+	if c.command.cmd == knock {
+		c.tx.knock()
+	} else {
+		c.link.SendCommand(request(c.command.cmd, session), c.command.tries > 0)
+	}
 	c.command.tries++
 	c.command.due = now + max(wait, c.longest)
 }
@@ -77,7 +81,7 @@ func (c *Conn) tickCommand(now time.Duration) {
 	case q.tries < c.maxTries(now):
 		c.sendCommand(now)
 	case c.state == closing:
-		c.release(now, false)
+		c.release(now, 0, false)
 	case q.cmd == cmdSessionInfo:
 		c.Reply(now, rmcp.Reply{Cmd: cmdSessionInfo})
 	default:
@@ -99,7 +103,8 @@ func (c *Conn) Reply(now time.Duration, p rmcp.Reply) bool {
 	c.tx.unheard = 0
 	holder, known := parseHolder(p, c.params.Quirks)
 	if c.state == closing {
-		c.release(now, q.cmd == cmdInstanceInfo && holder == c.params.Session)
+		c.released = c.released || q.cmd == cmdDeactivate
+		c.release(now, holder, known)
 		return true
 	}
 	c.command = command{due: now + c.params.Keepalive}
@@ -123,17 +128,7 @@ func (c *Conn) checkHolder(now time.Duration, holder uint32, known bool) {
 		c.ask(now, cmdSessionInfo)
 	case known && holder == 0, !known && c.ending:
 		c.Fail(now, "the BMC ended the console")
-	}
-}
-
-// release takes the next step of closing; deactivate says that the payload was just seen to be ours.
-func (c *Conn) release(now time.Duration, deactivate bool) {
-	switch {
-	case deactivate:
-		c.ask(now, cmdDeactivate)
-	case c.command.cmd != rmcp.CmdCloseSession:
-		c.ask(now, rmcp.CmdCloseSession)
-	default:
-		c.state, c.command = closed, command{due: never}
+	case !known && c.tx.tries == 0 && c.kind == answersRepeats: // the answer tells whether the payload has ended
+		c.tx.knock()
 	}
 }

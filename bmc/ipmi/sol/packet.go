@@ -71,6 +71,16 @@ func (p *path) lossy(now time.Duration) bool { return now < p.lossyUntil }
 
 func (p *path) gap(reason string) { p.link.Event(bmc.LineEvent{Kind: bmc.LineGap, Reason: reason}) }
 
+// charsOf returns the characters of a payload. An acknowledgement can count maxChars, and a BMC sends the rest again. pyghmi fills
+// its packets with one more, and ignores the count.
+func charsOf(payload []byte) []byte {
+	chars := payload[headerSize:]
+	if len(chars) > maxChars+1 {
+		return chars[:maxChars]
+	}
+	return chars
+}
+
 // advance returns the sequence number that comes steps after seq.
 func advance(seq byte, steps int) byte { return byte((int(seq)-1+steps)%numbers + 1) }
 

@@ -79,7 +79,7 @@ func (r *receiver) acknowledge(now time.Duration, seq byte, count, times int) {
 		times = maxAcks
 	}
 	for range min(times, maxAcks) {
-		r.link.SendPayload(Header{0, seq, byte(count)}, nil)
+		r.link.SendPayload(Header{0, seq, byte(min(count, maxChars))}, nil)
 	}
 }
 

@@ -123,6 +123,9 @@ func (s *sender) transmit(now time.Duration) {
 	s.due = now + wait
 }
 
+// knock repeats the last number without characters, to see how the BMC answers.
+func (s *sender) knock() { s.link.SendPayload(Header{s.seq}, nil) }
+
 // acknowledged handles an acknowledgement. If it rides on a repeated packet of the BMC it is no new answer.
 func (s *sender) acknowledged(now time.Duration, seq byte, count int, nack, repeated bool) {
 	if seq == s.unheard && !repeated {

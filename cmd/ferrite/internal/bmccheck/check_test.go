@@ -143,7 +143,7 @@ func TestAWrongPasswordIsTriedOnce(t *testing.T) {
 			require.NoError(t, m.ipmi.SetFault(fault))
 			m.Drivers, m.DriverInfo["ipmi_username"] = []string{IPMI}, "nobody"
 			assert.False(t, m.check(t)[0].Usable)
-			assert.EqualValues(t, 2, m.fleet.Stats().PacketsIn, "Open Session and RAKP 1")
+			assert.EqualValues(t, 3, m.fleet.Stats().PacketsIn, "Get Channel Authentication Capabilities, Open Session and RAKP 1")
 		})
 	}
 }
