@@ -23,15 +23,18 @@ func survival(quorum bool, voters, answering, others, mute []string) string {
 	missing := slices.DeleteFunc(slices.Clone(voters), func(name string) bool { return slices.Contains(answering, name) })
 	silent := slices.DeleteFunc(slices.Clone(missing), func(name string) bool { return !slices.Contains(mute, name) })
 	switch {
+	case !quorum && spare >= 0:
+		return fmt.Sprintf("no quorum until a leader is elected: %s, which is enough; on slow disks that can take a minute or two, "+
+			"and after that check the disks and the network between the voters", runs(answering))
 	case !quorum && len(silent) > 0:
 		return fmt.Sprintf("no quorum: changes are refused until %d of the voters %s answer, now %s; %s, but cannot be contacted: see the problem",
 			needed, prose.And(voters), cmp.Or(prose.And(answering), "none"), runs(silent))
 	case len(silent) > 0 && spare <= 0:
 		return fmt.Sprintf("survives the loss of no further voter: %s, but cannot be contacted, see the problem", runs(silent))
 	case !quorum && len(voters) == 1:
-		return fmt.Sprintf("no quorum: changes are refused until %s is there, the only voter; start it, and only if it is permanently lost see \"ferrite cluster recover --help\"", voters[0])
+		return fmt.Sprintf("no quorum: changes are refused until %s is there, the only voter; start it, or check the port of gossip_listen if it runs, and only if it is permanently lost see \"ferrite cluster recover --help\"", voters[0])
 	case !quorum:
-		return fmt.Sprintf("no quorum: changes are refused until %d of the voters %s are there, now %s; start the missing ones, and only if they are permanently lost see \"ferrite cluster recover --help\"",
+		return fmt.Sprintf("no quorum: changes are refused until %d of the voters %s are there, now %s; start the missing ones, or check the port of gossip_listen if they run, and only if they are permanently lost see \"ferrite cluster recover --help\"",
 			needed, prose.And(voters), cmp.Or(prose.And(answering), "none"))
 	case len(voters) == 1 && len(others) == 0:
 		return "one conductor alone: nothing is managed while it is down"

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"ferrite/cluster"
 	"ferrite/cluster/routing"
 	"ferrite/httpapi"
@@ -22,18 +24,30 @@ func TestSurvival(t *testing.T) { // L5
 		mute                      []string
 	}{
 		{true, []string{"a"}, []string{"a"}, []string{"b"}, "survives the loss of b (no vote), but not of a, the only voter; with a third conductor it survives the loss of any one", nil},
-		{false, []string{"a"}, nil, []string{"b"}, "no quorum: changes are refused until a is there, the only voter; start it, and only if it is permanently lost see \"ferrite cluster recover --help\"", nil},
+		{false, []string{"a"}, nil, []string{"b"}, "no quorum: changes are refused until a is there, the only voter; start it, or check the port of gossip_listen if it runs, and only if it is permanently lost see \"ferrite cluster recover --help\"", nil},
 		{true, []string{"a", "b", "c"}, []string{"a", "b"}, nil, "survives the loss of no further voter while c is missing: start it, or add another conductor, which takes over its vote", nil},
 		{true, []string{"a", "b", "c", "d", "e"}, []string{"b", "d", "e"}, nil, "survives the loss of no further voter while a and c are missing: start them, or add other conductors, which take over their votes", nil},
 		{true, []string{"a", "b"}, []string{"a", "b"}, nil, "survives the loss of no voter: 2 of 2 are needed; add another conductor", nil},
 		{true, []string{"a", "b", "c", "d", "e"}, []string{"a", "b", "c", "d", "e"}, nil, "survives the loss of any 2 of the voters a, b, c, d and e", nil},
-		{false, []string{"a", "b", "c"}, []string{"b"}, nil, "no quorum: changes are refused until 2 of the voters a, b and c are there, now b; start the missing ones, and only if they are permanently lost see \"ferrite cluster recover --help\"", nil},
+		{false, []string{"a", "b", "c"}, []string{"b"}, nil, "no quorum: changes are refused until 2 of the voters a, b and c are there, now b; start the missing ones, or check the port of gossip_listen if they run, and only if they are permanently lost see \"ferrite cluster recover --help\"", nil},
 		{true, []string{"a", "b", "c"}, []string{"a"}, nil, "survives the loss of no further voter: b and c run, but cannot be contacted, see the problem", []string{"b", "c"}},
 		{false, []string{"a", "b", "c"}, []string{"a"}, nil, "no quorum: changes are refused until 2 of the voters a, b and c answer, now a; b runs, but cannot be contacted: see the problem", []string{"b"}},
 	} {
 		if got := survival(c.quorum, c.voters, c.answering, c.others, c.mute); got != c.want {
 			t.Errorf("%v: %q, wanted %q", c.voters, got, c.want)
 		}
+	}
+}
+
+func TestVotersThatRunNeedNoStartAndNoRecovery(t *testing.T) {
+	all := []string{"a", "b", "c"}
+	for _, advice := range []string{
+		survival(false, all, all, nil, nil),
+		survival(false, all, all[:2], nil, nil),
+		survival(false, all[:1], all[:1], all[1:2], nil),
+	} {
+		assert.Contains(t, advice, "until a leader is elected")
+		assert.NotRegexp(t, "start|recover", advice)
 	}
 }
 

@@ -88,6 +88,7 @@ func newStore(cfg Config) (*Store, *state.Codec, error) {
 	s.Keys, s.Members = &Keyring{s: s}, &Members{s: s, refused: make(chan string, 1), ahead: make(chan string, mostAhead)}
 	s.compactor, s.lookNow = newCompactor(s), make(chan struct{}, 1)
 	s.repairs.s, s.repairs.wake, s.repairs.check.wake = s, make(chan struct{}, 1), make(chan struct{}, 1)
+	s.elections.reloading = &s.reloading
 	s.Versions = newVersions(s)
 	s.rounds.run, s.leaderRounds.run = s.round, s.readRound
 	s.life, s.end = context.WithCancel(context.Background())
@@ -146,6 +147,9 @@ func (s *Store) begin(c *state.Codec) error {
 	}
 	if s.cfg.Net == nil {
 		rc.LeaderLeaseTimeout = rc.HeartbeatTimeout // the longest that raft allows: there are no followers to check
+	}
+	if s.cfg.Net != nil {
+		s.probeDisk(s.stalls.probe) // the first election must already allow for a slow disk
 	}
 	if err := s.startRaft(w.Outlined(s.logs, uint64(s.known)), snaps, rc); err != nil {
 		return err
@@ -252,7 +256,7 @@ func (s *Store) startRaft(logs logfile.Store, snaps raft.SnapshotStore, c *raft.
 		return err
 	} else if last == 0 && len(list) == 0 && s.mayFound() {
 		// A start that died between the two writes of a bootstrap has left a term and no membership: begin again.
-		if err := s.logs.SetUint64([]byte("CurrentTerm"), 0); err != nil {
+		if err := s.logs.SetUint64([]byte(termKey), 0); err != nil {
 			return err
 		}
 		servers := raft.Configuration{Servers: []raft.Server{{ID: c.LocalID, Address: addr}}}
@@ -268,10 +272,12 @@ func (s *Store) startRaft(logs logfile.Store, snaps raft.SnapshotStore, c *raft.
 		}
 		return s.Applied()
 	}
-	recent := logfile.NewRecent(leanLog{&roomyLog{Store: &timedLog{Store: logs, s: s}, s: s}, committed}, recentEntries, recentBytes)
-	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, watchedSnapshots{roomySnapshots{s.watchSnapshots(snaps), s}, s}, trans); err != nil {
+	recent := logfile.NewRecent(leanLog{&roomyLog{Store: timedLog{logs, &s.elections}, s: s}, committed}, recentEntries, recentBytes)
+	votes := timedLog{s.logs, &s.elections}
+	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, votes, watchedSnapshots{roomySnapshots{s.watchSnapshots(snaps), s}, s}, trans); err != nil {
 		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
 	}
+	s.elections.attach(s.raft)
 	s.observeRoles()
 	running.Store(s.raft)
 	if s.port != nil {

@@ -38,6 +38,7 @@ type Store struct {
 	log       *slog.Logger
 	raft      *raft.Raft
 	reloading sync.Mutex // is held while raft's settings are changed
+	elections electionTimer
 	logs      logfile.Store
 	id        raft.ServerID
 	process   uint64               // random, of this process's store

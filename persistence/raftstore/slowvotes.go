@@ -4,53 +4,10 @@
 package raftstore
 
 import (
-	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"ferrite/persistence/logfile"
 )
-
-// An election stores a term and a vote at the candidate, and then at a voter: six writes of three syncs each. A candidate that gives up
-// before they are done begins a new term, so on slow disks no leader would ever be elected. Its timeout therefore grows with the time
-// of a sync. The timeout after which a silent leader is missed stays as it is.
-// A voter of 0.4.0 needs four syncs for a write.
-const (
-	electionSyncs   = 24
-	longestElection = time.Minute
-)
-
-// timedLog adapts the election timeout to its appends, which take one sync each. Only raft's main loop appends.
-type timedLog struct {
-	logfile.Store
-	s *Store
-
-	recent [3]time.Duration // of the last appends; the shortest counts, so that one pause of the disk delays no failover
-}
-
-// StoreLogs implements raft.LogStore.
-func (l *timedLog) StoreLogs(entries []*raft.Log) error {
-	began := time.Now()
-	err := l.Store.StoreLogs(entries)
-	l.recent = [...]time.Duration{l.recent[1], l.recent[2], time.Since(began)}
-	if l.s.open.Load() {
-		l.allowElection(min(electionSyncs*slices.Min(l.recent[:]), longestElection))
-	}
-	return err
-}
-
-func (l *timedLog) allowElection(needed time.Duration) {
-	if !l.s.reloading.TryLock() { // the next append tries again
-		return
-	}
-	defer l.s.reloading.Unlock()
-	c := l.s.raft.ReloadableConfig()
-	if wanted := max(needed, c.HeartbeatTimeout); wanted != c.ElectionTimeout {
-		c.ElectionTimeout = wanted
-		_ = l.s.raft.ReloadConfig(c) // it refuses only a timeout below the heartbeat's
-	}
-}
 
 // RequestVote implements raft.Transport. A voter on a slow disk needs longer than rpcTime, so it is asked again while the election lasts.
 // It answers a repeated request without another write.

@@ -86,12 +86,15 @@ func (w *stalls) end() {
 }
 
 // probeDisk makes one test write, and reports whether the disk is full. An error is an answer too: the disk may be full, and a failing one
-// ends the process at the next real write.
+// ends the process at the next real write. While the log is idle, only these writes show how long an election would take.
 func (s *Store) probeDisk(probe *stall.Probe) (full bool) {
-	if probe != nil {
-		_ = probe.Sync()
+	began := time.Now()
+	synced := probe != nil && probe.Sync() == nil
+	full = s.lacks(s.floor())
+	if synced {
+		s.elections.synced(time.Since(began))
 	}
-	return s.lacks(s.floor())
+	return full
 }
 
 // noteHang acts on the start or the end of a hang. It logs last, because the log may go to the same disk.

@@ -118,3 +118,12 @@ func (t fakeTx) Commit() error {
 	t.d.wait(StatePart, 4)
 	return t.Tx.Commit()
 }
+
+// ElectionTimeout is what raft would give the next election.
+func (s *Store) ElectionTimeout() time.Duration { return s.raft.ReloadableConfig().ElectionTimeout }
+
+// Crash stops raft, so that Close hands nothing over.
+func (s *Store) Crash() {
+	s.port.end()
+	_ = s.raft.Shutdown().Error()
+}

@@ -40,7 +40,7 @@ type transport struct {
 	pipelines sync.Map                   // the open *pipeline of each raft.ServerID
 	snapshots sync.Map                   // the *snapshotReader of each raft.ServerID that is being sent a snapshot
 
-	electionTimeout func() time.Duration // see timedLog
+	electionTimeout func() time.Duration // see electionTimer
 }
 
 func newTransport(p *port, c *raft.Config) *transport {
