@@ -16,6 +16,7 @@ type offer struct {
 	group, encoded string
 	drivers        Drivers
 	counts         bool // false = only a joining member has it, which may yet be refused
+	takes          bool // a live member that has it takes keys
 }
 
 // offers is what a View knows about conductors with different drivers.
@@ -56,6 +57,7 @@ func (v *View) ByDriver(absent []Member) *View {
 	}
 	for i := range all {
 		all[i].drivers = DecodeDrivers(all[i].encoded)
+		all[i].takes = slices.ContainsFunc(v.Members, func(m Member) bool { return m.has(all[i]) && m.Takes(m.Group) })
 	}
 	out := *v
 	out.Absent, out.digest, out.offers = absent, digest, &offers{all: all, narrowed: map[string]*View{}}
@@ -72,13 +74,22 @@ func (v *View) DriversDiffer() bool { return v.offers != nil }
 // Among returns the View of those conductors of a group whose drivers get the highest score from fit. Absent ones compete too, so that
 // a key waits for its conductor, and does not pass to one that could do less for it. It returns v itself unless the drivers differ.
 func (v *View) Among(group string, fit func(Drivers) int) *View {
+	return v.among(fit, func(o offer) bool { return o.group == group })
+}
+
+// AmongTakers is like Among, but only the conductors that take keys now compete.
+func (v *View) AmongTakers(group string, fit func(Drivers) int) *View {
+	return v.among(fit, func(o offer) bool { return o.group == group && o.takes })
+}
+
+func (v *View) among(fit func(Drivers) int, competes func(offer) bool) *View {
 	if v.offers == nil {
 		return v
 	}
 	scores, best := make([]int, len(v.offers.all)), -1
 	var drivers Drivers
 	for i, o := range v.offers.all {
-		if o.group != group {
+		if !competes(o) {
 			continue
 		}
 		scores[i] = fit(o.drivers)
@@ -88,7 +99,7 @@ func (v *View) Among(group string, fit func(Drivers) int) *View {
 	}
 	chosen := make([]byte, len(scores))
 	for i, o := range v.offers.all {
-		if o.group == group && scores[i] >= best {
+		if competes(o) && scores[i] >= best {
 			chosen[i] = 1
 		}
 	}

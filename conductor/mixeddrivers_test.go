@@ -216,3 +216,32 @@ func TestNodesOfOneBMCWithDifferentOwnersProtectEachOther(t *testing.T) { // S15
 		r.awaitOwner("pxe", "c2")
 	})
 }
+
+func TestPowerAndMaintenanceNeedOnlyTheirOwnDrivers(t *testing.T) { // L4
+	noVendor := lacking("vendor", "redfish")
+	onMixedRig(t, [3]func(*node.Policy){onlyIPMI, noVendor, allDrivers}, func(r *mixedRig) {
+		r.enroll("m", 0, "fake")
+		r.set("m", "/vendor_interface", `"redfish"`)
+		r.move("m", "adopt", "", "active")
+		r.awaitOwner("m", "c3")
+
+		stop(r.t, r.cs[2])
+		agree(r.t, r.cs[:2]...)
+		for _, target := range []string{"power on", "power off"} {
+			r.want(202, "PUT", "nodes/m/states/power", `{"target":"`+target+`"}`)
+			r.settles("m", "active", `"power_state":"`+target+`"`)
+		}
+		r.want(404, "PUT", "nodes/m/states/provision", `{"target":"deleted"}`, "vendor interface redfish", "last enabled on c3")
+		r.want(200, "GET", "x/cluster", "", "power and maintenance work for 1 node, for lack of vendor interface redfish")
+
+		r.begin(2, allDrivers)
+		r.awaitOwner("m", "c3")
+		stop(r.t, r.cs[2])
+		agree(r.t, r.cs[:2]...)
+
+		r.want(202, "PUT", "nodes/m/maintenance", `{}`)
+		r.set("m", "/vendor_interface", `"no-vendor"`)
+		r.want(202, "DELETE", "nodes/m/maintenance", "")
+		r.move("m", "deleted", "", "available")
+	})
+}

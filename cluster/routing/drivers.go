@@ -28,19 +28,28 @@ func Among(v *cluster.View, n *node.Node) *cluster.View {
 	if !v.DriversDiffer() {
 		return v
 	}
-	return v.Among(n.ConductorGroup, func(d cluster.Drivers) int {
-		if !d.Has(cluster.Hardware, n.Driver) {
-			return 0
+	return v.Among(n.ConductorGroup, func(d cluster.Drivers) int { return fit(d, n) })
+}
+
+// fit is the higher, the less of a node's drivers are missing; 0 = its hardware type is.
+func fit(d cluster.Drivers, n *node.Node) int {
+	if !d.Has(cluster.Hardware, n.Driver) {
+		return 0
+	}
+
+	score := 1
+	for _, kind := range byNeed {
+		score *= 2
+		if hasInterface(d, n, kind) {
+			score++
 		}
-		score := 1
-		for _, kind := range byNeed {
-			score *= 2
-			if name := n.Interfaces[kind]; name == "" || d.Has(kind, name) { // a new node gets the missing ones from its owner
-				score++
-			}
-		}
-		return score
-	})
+	}
+	return score
+}
+
+func hasInterface(d cluster.Drivers, n *node.Node, kind string) bool {
+	name := n.Interfaces[kind]
+	return name == "" || d.Has(kind, name) // a new node gets the missing ones from its owner
 }
 
 // PolicyFor returns own with the hardware types and interfaces of a node's conductors, so that any API judges a request as they would.

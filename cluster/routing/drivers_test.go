@@ -82,12 +82,13 @@ func TestAJoiningMemberMovesNoNode(t *testing.T) { // L4
 	}
 }
 
-func TestNodesWaitForAnAbsentConductor(t *testing.T) { // L4
+func TestFlowsWaitForAnAbsentConductor(t *testing.T) { // L4
 	c1, c2 := cluster.Member{Name: "c1", Drivers: withNetworks("noop")}, cluster.Member{Name: "c2", Drivers: withNetworks("noop", "neutron")}
 	p := placing([]cluster.Member{c2}, c1)
-	assert.Equal(t, []string{""}, distinct(ownersOf(p, "ipmi", "neutron")))
 	assert.Equal(t, []string{"c1"}, distinct(ownersOf(p, "ipmi", "noop")))
-	n := &node.Node{Driver: "ipmi", Interfaces: map[string]string{"network": "neutron"}}
+	n := &node.Node{Driver: "ipmi", Interfaces: map[string]string{"network": "neutron"}, Paused: &node.Intent{}}
+	assert.Empty(t, p.Owner(n))
+	require.ErrorContains(t, p.Unserved("x", n), "network interface neutron")
 	require.ErrorContains(t, p.Unserved("x", n), "No valid host was found")
 	require.ErrorContains(t, p.Unserved("x", n), "last enabled on c2")
 	assert.False(t, p.View().Same(placing(nil, c1).View()), "an eviction places the nodes anew")
@@ -131,4 +132,36 @@ func TestOnlyConductorsWithANodesDriversMustAgreeOnItsFlow(t *testing.T) {
 	p := placing(nil, cluster.Member{Name: "c1", Drivers: withNetworks("noop", "neutron"), FlowParts: "a"}, cluster.Member{Name: "c2", Drivers: withNetworks("noop")})
 	require.NoError(t, p.PartsDiffer(&node.Node{Driver: "ipmi", Interfaces: map[string]string{"network": "neutron"}}))
 	require.Error(t, p.PartsDiffer(&node.Node{Driver: "ipmi", Interfaces: map[string]string{"network": "noop"}}))
+}
+
+func TestAConductorWithTheHardwareTypeStandsIn(t *testing.T) { // L4
+	member := func(name, power, vendor string) cluster.Member {
+		d := cluster.Drivers{cluster.Hardware: {"ipmi"}, "power": {power}, "vendor": {vendor}}
+		return cluster.Member{Name: name, Drivers: d.Encode()}
+	}
+	noPower := member("c1", "fake", "ipmitool")
+	noVendor := member("c2", "ipmitool", "no-vendor")
+	down := []cluster.Member{member("c3", "ipmitool", "ipmitool")}
+	cut := down[0]
+	cut.Cut = true
+
+	for why, row := range map[string]struct {
+		place      *Placement
+		verb, want string
+	}{
+		"power counts most":               {placing(down, noPower, noVendor), "", "c2"},
+		"its conductor has lost the log":  {placing(nil, noVendor, cut), "", "c2"},
+		"maintenance needs no interface":  {placing(down, noPower), "", "c1"},
+		"a power action is taken over":    {placing(down, noVendor), node.VerbPower, "c2"},
+		"a power action needs its driver": {placing(down, noPower), node.VerbPower, ""},
+		"a flow waits":                    {placing(down, noVendor), node.VerbDeploy, ""},
+		"the hardware type is missing":    {placing(down, cluster.Member{Name: "c1", Drivers: withTypes("redfish")}), "", ""},
+	} {
+		n := &node.Node{Driver: "ipmi", Interfaces: map[string]string{"power": "ipmitool", "vendor": "ipmitool"}}
+		if row.verb != "" {
+			n.Intent = &node.Intent{Verb: row.verb}
+		}
+		assert.Equal(t, row.want, row.place.ownerFor(n, node.SetMaintenance{}), why)
+		assert.Empty(t, row.place.ownerFor(n, node.SetProvision{}), why)
+	}
 }

@@ -52,12 +52,12 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 			return h.Fleet.Do(ctx, uuid, meta, m) // the fleet builds the error
 		}
 		wanted := h.as(n, m)
-		to := h.Place.Owner(wanted)
+		to := h.Place.ownerFor(wanted, m)
 		if to == h.Place.self {
 			return h.Fleet.Do(ctx, uuid, meta, m)
 		}
-		if err := h.Place.Unserved(m.MsgName(), wanted); err != nil {
-			return nil, h.stuck(n, m, err)
+		if to == "" && !h.Place.serves(wanted) {
+			return nil, h.stuck(n, m, h.Place.noConductor(m.MsgName(), wanted))
 		}
 		forwarded := m
 		if u, ok := m.(node.UpdateNode); ok {
@@ -92,6 +92,9 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 func (h *Hop) stuck(n *node.Node, m node.Msg, refusal error) error {
 	u, _ := m.(node.UpdateNode)
 	wouldBeServed := u.Want != nil && h.Place.serves(patched(u))
+	if wouldBeServed && h.Place.HasStandIn(n) {
+		return h.unavailable(m, n.UUID, node.NotDone, "a power action is under way: nothing was done, try again")
+	}
 	if wouldBeServed && n.Intent != nil {
 		return &node.Error{Op: m.MsgName(), Node: n.UUID, Kind: node.Locked, Text: fmt.Sprintf(
 			"Node %s is locked by host %s, which is gone, and no other conductor serves conductor_group %q with its drivers: start one, or end the operation with \"ferrite node release %s --allow unknown-state\".",

@@ -57,7 +57,14 @@ func (p *Placement) Owner(n *node.Node) string {
 			return m.Name
 		}
 	}
-	v = Among(v, n)
+	if name := p.hashed(Among(v, n), n); name != "" {
+		return name
+	}
+	return p.standIn(v, n)
+}
+
+// hashed names the member of a View that gets a node by its key; "" = none takes it.
+func (p *Placement) hashed(v *cluster.View, n *node.Node) string {
 	key := n.UUID
 	if len(v.Members) != 1 || v.Members[0].Cordoned { // else every key has the same owner, and parsing the address is wasted
 		key = p.Key(n)
@@ -118,9 +125,23 @@ func (p *Placement) Unserved(op string, n *node.Node) error {
 	if p.Owner(n) != "" || p.serves(n) {
 		return nil
 	}
+	return p.noConductor(op, n)
+}
+
+// noConductor is that refusal. It names what the living conductors lack.
+func (p *Placement) noConductor(op string, n *node.Node) error {
+	v := p.View()
 	refusal := node.NoConductor(op, n)
-	if down := Among(p.View(), n).Absent; len(down) > 0 {
+	down := Among(v, n).Absent
+	lacking := Lacking(v, n)
+
+	switch {
+	case len(down) == 0:
+	case lacking == "":
 		refusal.Text += " The node is left alone, because " + awaited(down) + "."
+	default:
+		refusal.Text = fmt.Sprintf("No valid host was found. Reason: The running conductors of conductor group %q "+
+			"with driver %s lack the node's %s; %s.", n.ConductorGroup, n.Driver, lacking, awaited(down))
 	}
 	return refusal
 }

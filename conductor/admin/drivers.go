@@ -25,7 +25,25 @@ func (c Conductor) driverWarnings() []string {
 	for _, name := range v.Names() {
 		out = append(out, watch.OnlyBy(name)...)
 	}
-	return slices.Concat(out, uniqueTypes(v), c.uniqueInterfaces(v))
+	return slices.Concat(out, uniqueTypes(v), c.uniqueInterfaces(v), c.standIns())
+}
+
+// standIns counts the nodes whose owner only stands in, by what it lacks.
+func (c Conductor) standIns() (out []string) {
+	v := c.Placement.View()
+	counts := map[string]int{}
+	c.Store.Nodes(nil, func(n *node.Node) bool {
+		if c.Placement.HasStandIn(n) {
+			counts[routing.Lacking(v, n)+"; "+routing.Nobody(routing.Among(v, n), n.ConductorGroup)]++
+		}
+		return true
+	})
+
+	for why, count := range counts {
+		out = append(out, "at most power and maintenance work for "+prose.Count(count, "node")+", for lack of "+why)
+	}
+	slices.Sort(out)
+	return out
 }
 
 // uniqueTypes names the hardware types that only one of several running conductors of a group has.
@@ -60,7 +78,7 @@ func (c Conductor) uniqueInterfaces(v *cluster.View) (out []string) {
 	})
 	for k, count := range counts {
 		if m, _ := v.Find(k.conductor); anyHasType(peersOf(v, m), k.driver) {
-			out = append(out, fmt.Sprintf("only %s has all interfaces of %s with hardware type %s: they are unmanaged while it is down", k.conductor, prose.Count(count, "node"), k.driver))
+			out = append(out, fmt.Sprintf("only %s has all interfaces of %s with hardware type %s: at most power and maintenance work while it is down", k.conductor, prose.Count(count, "node"), k.driver))
 		}
 	}
 	slices.Sort(out)
@@ -88,7 +106,7 @@ func (c Conductor) irreplaceable() string {
 		return ""
 	}
 	c.Store.Nodes(nil, func(n *node.Node) bool {
-		if c.Placement.Owner(n) == c.Name && c.Placement.Successor(n) == "" {
+		if c.Placement.Owner(n) == c.Name && c.Placement.Successor(n) == "" && !c.Placement.HasStandIn(n) {
 			count++
 		}
 		return true

@@ -92,6 +92,8 @@ func (c Conductor) Owner(n *node.Node) httpapi.NodeOwner {
 	switch {
 	case out.Placed == "":
 		out.Why = routing.Nobody(v, n.ConductorGroup)
+	case c.Placement.HasStandIn(n):
+		out.Why = "it stands in for power and maintenance, because " + routing.Nobody(v, n.ConductorGroup)
 	case out.Placed == hashed.Name && v.Drivers != nil:
 		out.Why = "placed there by its drivers and its hash"
 	case out.Placed == hashed.Name:
