@@ -22,4 +22,5 @@
 //
 // Join fails when its port is taken or a setting is invalid. Peers that do not answer are retried forever, so a partition heals.
 // A peer that drained and left is called several times a second until it is back. Members with another key are ignored; this is logged.
+// A member that gossip misses stays in the View while it answers at its log's port.
 package cluster

@@ -31,6 +31,7 @@ type Config struct {
 	Label     string   // name of the cluster: members with another one are ignored
 	Cable     Cable    // what its sockets send through; nil = the network
 	Through   Through  // nil = use sockets
+	Exchange  Exchange // reaches members that gossip misses; nil = they count as dead
 	Logger    *slog.Logger
 }
 
@@ -43,6 +44,7 @@ const rejoinEvery = 5 * time.Second
 // Membership is this process's part in the gossip.
 type Membership struct {
 	cfg     Config
+	profile Profile
 	list    *memberlist.Memberlist
 	addr    string
 	view    atomic.Pointer[View]
@@ -57,8 +59,10 @@ type Membership struct {
 
 	contacted chan struct{} // see Contacted; only rejoin closes it
 
-	mu      sync.Mutex       // guards below; may be taken under memberlist's own lock, never the other way round
-	seen    map[string]words // by name, this one included
+	mu      sync.Mutex         // guards below; may be taken under memberlist's own lock, never the other way round
+	seen    map[string]words   // by name, this one included
+	missed  map[string]*missed // by name; none of them is in seen
+	closed  bool
 	seq     uint64
 	self    Member
 	meta    []byte
@@ -85,6 +89,7 @@ func Join(cfg Config) (*Membership, error) {
 	m := &Membership{
 		cfg: cfg, changes: make(chan struct{}, 1), taken: make(chan string, 1), ask: make(chan struct{}, 1), done: make(chan struct{}),
 		left: make(chan string, mostLeft), seen: map[string]words{}, letters: map[string]json.RawMessage{}, contacted: make(chan struct{}), self: cfg.Member,
+		profile: p, missed: map[string]*missed{},
 	}
 	m.view.Store(NewView(0, nil))
 	m.self.Keys = ids(cfg.Keys)
@@ -219,6 +224,10 @@ func (m *Membership) Leave(wait time.Duration) error {
 func (m *Membership) Close() error {
 	var err error
 	m.once.Do(func() {
+		m.mu.Lock()
+		m.closed = true
+		m.mu.Unlock()
+
 		close(m.done)
 		err = m.list.Shutdown()
 		m.wg.Wait()
@@ -244,8 +253,13 @@ func (m *Membership) saw(n *memberlist.Node, there bool) {
 			m.cfg.Logger.Warn("a conductor runs a release before 0.4.0, which cannot work beside this one", "name", n.Name, "address", x.Gossip)
 		}
 		m.seen[n.Name] = x
+		delete(m.missed, n.Name)
 	} else {
-		if last := m.seen[n.Name]; last.Draining && n.Name != m.self.Name {
+		last, known := m.seen[n.Name]
+		if known {
+			m.miss(&missed{Member: last.with(m.letters[last.Letter]), inView: true})
+		}
+		if last.Draining && n.Name != m.self.Name {
 			m.expectBack(last.Gossip)
 		}
 		delete(m.seen, n.Name)
@@ -260,6 +274,11 @@ func (m *Membership) publish() {
 	all := make([]Member, 0, len(m.seen))
 	for _, x := range m.seen {
 		all = append(all, x.with(m.letters[x.Letter]))
+	}
+	for _, x := range m.missed {
+		if x.inView {
+			all = append(all, x.Member)
+		}
 	}
 	m.view.Store(NewView(m.seq, all))
 	select {

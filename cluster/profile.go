@@ -45,3 +45,6 @@ func (p Profile) apply(c *memberlist.Config) {
 	c.SuspicionMult, c.SuspicionMaxTimeoutMult = p.SuspicionMult, p.SuspicionMost
 	c.GossipInterval, c.PushPullInterval, c.TCPTimeout, c.RetransmitMult = 100*time.Millisecond, 10*time.Second, 2*time.Second, 4
 }
+
+// tolerated is how long a member may be silent without being taken for dead: a probe, and the shortest suspicion.
+func (p Profile) tolerated() time.Duration { return p.ProbeInterval * time.Duration(1+p.SuspicionMult) }

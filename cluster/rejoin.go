@@ -45,7 +45,7 @@ func (m *Membership) rejoin() {
 			}
 		}
 		contacted()
-		if len(m.View().Members) > 1 || len(missing) == 0 {
+		if !m.gossipsAlone() || len(missing) == 0 {
 			deaf = 0
 		} else if deaf++; deaf%deafRounds == 0 { // all others may have dropped this member's primary key
 			m.keys.turn()
@@ -53,10 +53,13 @@ func (m *Membership) rejoin() {
 	}
 }
 
-// strangers returns the peer addresses without a known member.
+// strangers returns the addresses of the peers and members that gossip does not report.
 func (m *Membership) strangers() (out []string) {
 	known := map[string]bool{m.Addr(): true}
 	for _, x := range m.View().Members {
+		if !known[x.Gossip] && !m.gossipsAt(x.Gossip) {
+			out = append(out, x.Gossip)
+		}
 		known[x.Gossip] = true
 	}
 	for _, p := range m.cfg.Peers {

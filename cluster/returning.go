@@ -39,7 +39,7 @@ func (m *Membership) awaitReturn(addr string) {
 			return
 		case <-tick.C:
 		}
-		if slices.ContainsFunc(m.View().Members, func(x Member) bool { return x.Gossip == addr }) {
+		if m.gossipsAt(addr) {
 			return
 		}
 		// A call that gets no answer lasts for seconds, and must not delay the next one. Rejoin reports a peer that stays away.

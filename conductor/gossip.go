@@ -55,7 +55,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	c.agreed().Announce(&m)
 	c.membership, err = cluster.Join(cluster.Config{
 		Member: m, Listen: x.Gossip, Advertise: x.Advertise, Peers: x.Join, Profile: x.Profile, Keys: secrets, Label: "ferrite", Cable: x.Cable, Logger: c.log,
-		Through: x.Through,
+		Through: x.Through, Exchange: c.introduce,
 	})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("gossip_listen: %w", err), raft.Close())
@@ -96,7 +96,17 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 		Dial: dial, Listener: raft, Address: c.logAddress, Live: c.liveNames, Bootstrap: begin, TLS: c.security(), Stop: starting.Done(), Version: c.cfg.Version,
 		Patience: founding.Patience[x.Profile], Settings: settings, Differ: c.agreed().Differ, Stranded: c.stranded, LowDisks: c.lowDisks, Founders: founders,
 		Outdated: func(name string) bool { return c.membership.View().IsOutdated(name) }, Warnings: c.brokenPaths,
+		Introduced: c.membership.Answer,
 	}, nil
+}
+
+// introduce implements cluster.Exchange.
+func (c *Conductor) introduce(ctx context.Context, name, address string, introduction []byte) ([]byte, error) {
+	log := c.openLog()
+	if log == nil {
+		return nil, errors.New("the log is not open yet")
+	}
+	return log.Members.Introduce(ctx, name, address, introduction)
 }
 
 // reach is an address as others reach it.

@@ -6,6 +6,7 @@ package conductor
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -45,9 +46,28 @@ func (c *Conductor) probeRoute(_ context.Context, m cluster.Member) error {
 	return nil
 }
 
+// pathToUnseenLeader returns the path that keeps the log's leader out of this conductor's View; nil = it is in there.
+// The prober cannot find that one, because it follows the View.
+func (c *Conductor) pathToUnseenLeader() *paths.Broken {
+	leader := c.placement.UnseenLeader()
+	if leader == "" {
+		return nil
+	}
+	return &paths.Broken{From: c.cfg.Name, To: leader, Port: paths.Gossip, Address: "its gossip port", Unseen: true}
+}
+
+// broken returns all broken paths from this conductor.
+func (c *Conductor) broken() []paths.Broken {
+	all := slices.Clone(c.paths.Load().Broken())
+	if b := c.pathToUnseenLeader(); b != nil {
+		all = append(all, *b)
+	}
+	return all
+}
+
 // brokenPaths implements raftstore.Net.Warnings.
 func (c *Conductor) brokenPaths() (warnings []string) {
-	for _, b := range c.paths.Load().Broken() {
+	for _, b := range c.broken() {
 		warnings = append(warnings, b.String())
 	}
 	return warnings
@@ -56,7 +76,7 @@ func (c *Conductor) brokenPaths() (warnings []string) {
 // pathMetrics sends the number of broken paths for each port.
 func (c *Conductor) pathMetrics(s scrape) {
 	broken := map[paths.Port]float64{}
-	for _, b := range c.paths.Load().Broken() {
+	for _, b := range c.broken() {
 		broken[b.Port]++
 	}
 	for _, port := range paths.Ports {

@@ -63,6 +63,10 @@ func (c *Conductor) parts() admin.Conductor {
 
 // waits returns why a request cannot be served yet; nil = it can. Reads are served once a previously filled replica is open.
 func (c *Conductor) waits(reads bool) error {
+	if b := c.pathToUnseenLeader(); b != nil && !reads { // its View would take nodes from their owners
+		return &node.Error{Op: "gossip", Kind: node.Unavailable, Text: "Conductor " + b.String() + ". Ask another one."}
+	}
+
 	switch at := c.stage.Load(); {
 	case at == serving && !reads && c.trouble().Kind == persistence.DiskHung:
 		return &node.Error{Op: "disk", Kind: node.Unavailable, Text: "Conductor " + c.cfg.Name + " cannot serve this request now: its disk hangs. Try again, or ask another one."}
@@ -144,6 +148,9 @@ func (c *Conductor) notReady() error {
 	}
 	if t := c.trouble(); t.Disables() {
 		return errors.New(t.Kind.Summary()) // the cause may name files, and /readyz needs no login
+	}
+	if b := c.pathToUnseenLeader(); b != nil {
+		return errors.New(b.String())
 	}
 	log, replicated := c.store.(*raftstore.Store)
 	replicated = replicated && c.membership != nil

@@ -90,6 +90,7 @@ func (f *Follower) Run(ctx context.Context) error {
 		leader, _, _ := f.Store.Role()
 		_, seen := now.Find(leader)
 		lone := leader != "" && !seen // the log has a leader that gossip considers dead, so gossip is wrong
+		f.Place.noteLeader(leader, lone && quiet <= FreezeAfter)
 		if !lone {
 			f.Calls.Keep(remotes(now))
 		}

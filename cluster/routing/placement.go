@@ -18,6 +18,7 @@ type Placement struct {
 	view    atomic.Pointer[cluster.View]
 	known   atomic.Pointer[cluster.View] // gossip's View, before the log has confirmed it; nil = same as view
 	old     atomic.Bool                  // view is frozen, or the gossip is wrong: see mine
+	unseen  atomic.Pointer[unseenLeader] // nil = there is none
 	self    string
 	drivers node.Drivers // that know the addresses of BMCs
 }
@@ -84,7 +85,9 @@ func (p *Placement) Successor(n *node.Node) string {
 
 // Mine is what S3 calls wanted. Under a stale View another conductor's operation is not: its owner may have joined since (S4, S7).
 func (p *Placement) Mine(n *node.Node) bool {
-	if n.Intent != nil && n.Intent.Owner.Name != p.self && p.old.Load() {
+	runsElsewhere := n.Intent != nil && n.Intent.Owner.Name != p.self
+	waitsElsewhere := n.Paused != nil && n.Owner.Name != p.self
+	if (runsElsewhere || waitsElsewhere) && p.old.Load() {
 		return false
 	}
 	return p.Owner(n) == p.self

@@ -207,3 +207,14 @@ func TestFlowsWithDeclaredPartsWaitForConductorsThatMayTakeThemOver(t *testing.T
 		}
 	}
 }
+
+func TestAStaleViewTakesNoWaitingFlow(t *testing.T) { // S7
+	p := Alone("c1", "", 1, skills)
+	n := &node.Node{UUID: "a", Paused: &node.Intent{}, Owner: node.Owner{Name: "c2"}}
+	for _, stale := range []bool{false, true} {
+		p.old.Store(stale)
+		if p.Mine(n) == stale {
+			t.Errorf("stale = %v, and the node is wanted = %v", stale, p.Mine(n))
+		}
+	}
+}

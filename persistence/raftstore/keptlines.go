@@ -40,13 +40,17 @@ type opening struct {
 
 // keptNow returns the open connection to a member, or else the attempt to make one. It does not wait.
 func (p *port) keptNow(name string) (*line, *opening, error) {
-	address, live := p.s.cfg.Net.Address(name)
+	address, err := p.s.cfg.Net.address(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	return p.keptAt(name, address)
+}
+
+// keptAt is keptNow for a given address.
+func (p *port) keptAt(name, address string) (*line, *opening, error) {
 	p.kept.mu.Lock()
 	defer p.kept.mu.Unlock()
-	if !live {
-		delete(p.kept.to, name)
-		return nil, nil, fmt.Errorf("conductor %s is not a live member", name)
-	}
 	k := p.kept.to[name]
 	if k == nil || k.address != address {
 		k = &keptLine{address: address}
@@ -70,7 +74,7 @@ func (p *port) keptNow(name string) (*line, *opening, error) {
 // reopen makes an attempt to connect, and replaces the kept connection if it succeeds.
 func (p *port) reopen(name string, k *keptLine, attempt *opening) {
 	defer close(attempt.done)
-	attempt.line, attempt.err = p.open(name, time.Second)
+	attempt.line, attempt.err = p.openAt(name, k.address, time.Second)
 	p.kept.mu.Lock()
 	defer p.kept.mu.Unlock()
 	k.opening = nil
@@ -85,8 +89,8 @@ func (p *port) reopen(name string, k *keptLine, attempt *opening) {
 }
 
 // keptTo returns the connection to a member, and waits for it if there is none.
-func (p *port) keptTo(ctx context.Context, name string) (*line, error) {
-	l, attempt, err := p.keptNow(name)
+func (p *port) keptTo(ctx context.Context, name, address string) (*line, error) {
+	l, attempt, err := p.keptAt(name, address)
 	if attempt == nil {
 		return l, err
 	}
@@ -100,8 +104,17 @@ func (p *port) keptTo(ctx context.Context, name string) (*line, error) {
 
 // askKept makes a call that may be repeated, and returns the connection that has carried it.
 func (p *port) askKept(ctx context.Context, name string, kind byte, body []byte) ([]byte, *line, error) {
+	address, err := p.s.cfg.Net.address(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	return p.askKeptAt(ctx, name, address, kind, body)
+}
+
+// askKeptAt is askKept for a given address.
+func (p *port) askKeptAt(ctx context.Context, name, address string, kind byte, body []byte) ([]byte, *line, error) {
 	for try := 0; ; try++ {
-		l, err := p.keptTo(ctx, name)
+		l, err := p.keptTo(ctx, name, address)
 		if err != nil {
 			return nil, nil, err
 		}

@@ -6,6 +6,7 @@ package raftstore
 import (
 	"context"
 	"crypto/tls"
+	"fmt"
 	"net"
 	"time"
 
@@ -32,6 +33,8 @@ type Net struct {
 	LowDisks func() []string
 	// Warnings returns what the list of members should show about this one, whichever member is asked. May be nil.
 	Warnings func() []string
+	// Introduced answers another member's Members.Introduce. It must neither wait nor keep the argument. May be nil.
+	Introduced func(introduction []byte) []byte
 	// Bootstrap begins a new log with this member as its only voter, if the folder has none. Without it a new folder waits to be admitted by
 	// the leader of an existing log.
 	Bootstrap bool
@@ -60,6 +63,15 @@ func (n *Net) grace() time.Duration {
 		return 10 * time.Second
 	}
 	return n.Grace
+}
+
+// address is Address with an error.
+func (n *Net) address(name string) (string, error) {
+	at, live := n.Address(name)
+	if !live {
+		return "", fmt.Errorf("conductor %s is not a live member", name)
+	}
+	return at, nil
 }
 
 func (n *Net) connect(at string, timeout time.Duration) (net.Conn, error) {

@@ -38,6 +38,8 @@ const (
 	callDiverged = 9  // the MemberStatus of a member that ends because of the leader's log; answered with nothing
 	callCarry    = 10 // the name of a member and a packet for it; answered with nothing (carrier.go)
 
+	callIntroduce = 11 // an introduction, for members that know cluster version 4; answered with one (introduce.go)
+
 	callProposeInLine = 16 // a fair.Line and an entry, for leaders that know cluster version 3; answered like callPropose
 )
 
@@ -268,6 +270,8 @@ func (p *port) serve(c net.Conn) {
 		case callCarry:
 			p.carrier.arrive(body)
 			reply(corr, nil)
+		case callIntroduce:
+			reply(corr, p.s.cfg.Net.introduced(body))
 		case callDiverged:
 			var st MemberStatus
 			if json.Unmarshal(body, &st) == nil {

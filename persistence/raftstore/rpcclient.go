@@ -9,7 +9,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"ferrite/persistence"
+	"ferrite/persistence/datadir"
 )
 
 // line is a connection on which calls are made; answers come in any order.
@@ -27,7 +30,15 @@ type line struct {
 
 // open connects to a member.
 func (p *port) open(to string, timeout time.Duration) (*line, error) {
-	c, err := p.dial(to, lineCall, timeout)
+	at, err := p.s.cfg.Net.address(datadir.MemberName(raft.ServerID(to)))
+	if err != nil {
+		return nil, err
+	}
+	return p.openAt(to, at, timeout)
+}
+
+func (p *port) openAt(to, at string, timeout time.Duration) (*line, error) {
+	c, err := p.dial(to, at, lineCall, timeout)
 	if err != nil {
 		return nil, err
 	}

@@ -162,14 +162,9 @@ func (p *port) closeRaftConns() {
 	}
 }
 
-// dial opens a connection to a member.
-func (p *port) dial(name string, kind byte, timeout time.Duration) (net.Conn, error) {
-	id := name
-	name = datadir.MemberName(raft.ServerID(name))
-	at, ok := p.s.cfg.Net.Address(name)
-	if !ok {
-		return nil, fmt.Errorf("conductor %s is not a live member", name)
-	}
+// dial opens a connection to a member at an address. For calls, its name may stand for its id.
+func (p *port) dial(id, at string, kind byte, timeout time.Duration) (net.Conn, error) {
+	name := datadir.MemberName(raft.ServerID(id))
 	c, err := p.s.cfg.Net.connect(at, timeout)
 	if err != nil {
 		return nil, err

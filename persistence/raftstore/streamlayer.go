@@ -42,8 +42,8 @@ func (l layer) Addr() net.Addr { return memberAddr(l.s.id) }
 // members would pile up while there is no quorum.
 func (l layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	for began := time.Now(); ; {
-		if _, ok := l.s.cfg.Net.Address(datadir.MemberName(raft.ServerID(address))); ok {
-			c, err := l.dial(string(address), lineRaft, timeout)
+		if at, ok := l.s.cfg.Net.Address(datadir.MemberName(raft.ServerID(address))); ok {
+			c, err := l.dial(string(address), at, lineRaft, timeout)
 			if err != nil {
 				return nil, err
 			}

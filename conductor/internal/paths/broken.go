@@ -27,6 +27,7 @@ type Broken struct {
 
 	Diverted bool   // Requests: they take the log's port instead
 	Through  string // the member that passes them on; "" = none is needed
+	Unseen   bool   // Gossip: To leads the log, but is not in the View of From
 }
 
 // String describes the path to an operator.
@@ -37,8 +38,10 @@ func (b Broken) String() string {
 
 func (b Broken) consequence() string {
 	switch {
+	case b.Unseen:
+		return "it is not ready, and refuses changes"
 	case b.Port == Gossip:
-		return "they may take each other for dead"
+		return "they watch each other through other conductors or the log's port"
 	case b.Port == Log:
 		return "one may lose the log when the other leads"
 	case b.Port == NATS:
