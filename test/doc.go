@@ -13,6 +13,7 @@
 // A nemesis kills, pauses, ends, upgrades and cuts off real conductors under load, fills their disks and cuts their power
 // (NEMESIS=1, or make chaos-short); the long form of that, with 2,000 machines, three and five conductors, is make chaos.
 // That also closes a port, blocks the log output and steps the clock, with three conductors and with a pair.
+// It starts a cluster on slow disks (SYNC_DELAY=1s, with strace), and closes its gossip port (with nft).
 // Where there are no network namespaces, or with NEMESIS_SWITCH=1, a build with simulated partitions (netfault) is used instead.
 // NEMESIS_SEED=n repeats the same faults, NEMESIS_ONLY=part,kill only some of them.
 //

@@ -105,3 +105,15 @@ func (l *LAN) Cut(from, to int, yes bool) {
 	verb := map[bool]string{true: "add", false: "del"}[yes]
 	l.in(from, fmt.Sprintf("ip route %s blackhole %s/32", verb, l.Hosts[to]))
 }
+
+// ClosePorts makes a conductor's firewall drop all packets to these ports, in both directions, until open is called.
+func (l *LAN) ClosePorts(i int, ports ...string) (open func()) {
+	l.in(i, "nft add table inet closed")
+	for _, hook := range []string{"input", "output"} {
+		l.in(i, fmt.Sprintf("nft 'add chain inet closed %[1]s { type filter hook %[1]s priority 0; }'", hook))
+		for _, port := range ports {
+			l.in(i, fmt.Sprintf("nft 'add rule inet closed %s meta l4proto { tcp, udp } th dport %s drop'", hook, port))
+		}
+	}
+	return func() { l.in(i, "nft delete table inet closed") }
+}
