@@ -17,6 +17,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
 	"ferrite/httpapi"
+	"ferrite/httpapi/internal/auth"
 	"ferrite/internal/clusterversion"
 	"ferrite/internal/sso/ssotest"
 	"ferrite/inventory"
@@ -80,6 +81,37 @@ func TestASessionCreatesAndManagesTokensOnlyInItsScope(t *testing.T) { // A7
 
 	reader := c.session(w, "staff", "red")
 	assert.Contains(t, w.want(403, "POST", "/v1/x/tokens", `{"name":"red","role":"manager","project":"red"}`, reader).text, "sign in with that project")
+}
+
+func TestASessionKeepsTheScopeOfItsSignIn(t *testing.T) { // A9
+	c := upgraded(t)
+	w := c.conductor()
+	w.want(201, "POST", "/v1/nodes", `{"name":"n","owner":"blue","driver":"fake-hardware"}`, asAnn)
+	red := c.session(w, "red")
+	system := c.session(w, "red", "admins")
+	w.want(404, "DELETE", "/v1/nodes/n", "", red)
+	w.want(200, "GET", "/v1/nodes/n", "", system)
+
+	c.session(w, "red", "blue")
+	assert.Equal(t, "red", w.want(200, "GET", "/v1/x/me", "", red).get("project"))
+	assert.Contains(t, w.refusalOf(403, system), "sign in again")
+
+	c.session(w, "blue")
+	assert.Contains(t, w.refusalOf(403, red), "sign in again")
+}
+
+func TestASessionThatNamesNoScopeStillWorks(t *testing.T) { // as release 0.5.0 issues it
+	c := upgraded(t)
+	w := c.conductor()
+	signer := auth.Signer(func() [][]byte { return [][]byte{[]byte("key")} })
+	signedIn := time.Now().Add(-time.Minute).Format(time.RFC3339)
+	content := `{"Person":{"Issuer":"` + c.URL + `","Subject":"u-1","Name":"ann","SignedIn":"` + signedIn + `"}}`
+	session := bearer("ferrite-session_" + signer.Seal(time.Now().Add(time.Hour), content))
+
+	for group, role := range map[string]string{"red": "manager", "admins": "admin"} {
+		c.session(w, group)
+		assert.Equal(t, role, w.roleOf(session))
+	}
 }
 
 func TestTheNewestSignInLimitsAllCredentials(t *testing.T) { // A9

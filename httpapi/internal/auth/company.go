@@ -79,18 +79,21 @@ func (c *Company) SignInIssuer() string {
 
 // admitted judges a credential that is genuine. It asks for the present, so that a block holds from the next request on. Without a
 // leader the local replica counts, and the request's own check then decides whether it may be served (R4).
-func (c *Company) admitted(p *policy.Person, claims policy.Claims, project string, expires time.Time) (Caller, error) {
+func (c *Company) admitted(holder sealed, claims policy.Claims, expires time.Time) (Caller, error) {
 	fresh, err := c.replica.TryConfirm()
 	if err != nil {
 		return Caller{}, err
 	}
-	s := c.standingOf(p, kindOf(p))
+
+	s := c.standingOf(holder.Person, kindOf(holder.Person))
+	s.systemOnly = holder.System
 	if claims != nil {
 		s.claims = claims
 	}
-	caller := s.caller(p, project, expires)
+
+	caller := s.caller(holder.Person, holder.Project, expires)
 	caller.Fresh = fresh
-	return caller, s.refusal(project)
+	return caller, s.refusal(holder.Project)
 }
 
 // byToken authenticates a token of an issuer.
@@ -101,7 +104,7 @@ func (c *Company) byToken(text string) (Caller, error) {
 		return Caller{}, c.refusal(err)
 	}
 	claims := c.claimsOf(id, &grants)
-	return c.admitted(c.personOf(id, claims, &grants), claims, "", id.Expires)
+	return c.admitted(sealed{Person: c.personOf(id, claims, &grants)}, claims, id.Expires)
 }
 
 // claimsOf returns the groups, and the other claims that the rules name.

@@ -33,6 +33,10 @@ func (s *standing) refusal(project string) error {
 		return basicRefusal(http.StatusUnauthorized, "This cluster has no record of the session's sign-in. Sign in again.")
 	}
 	text := fmt.Sprintf("The issuer knows %s (subject %q), who has no role here. %s", s.Name, s.Subject, s.whyNoRole(project))
+	hasOtherScope := s.block == nil && len(s.grants.Projects(&s.Person)) > 0
+	if s.kind == session && hasOtherScope {
+		text += " A session has one scope, so sign in again for another."
+	}
 	return &wire.Refusal{Status: http.StatusForbidden, Text: text}
 }
 

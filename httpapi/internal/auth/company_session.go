@@ -34,7 +34,11 @@ type sealed struct {
 	Browser *sso.Attempt       `json:",omitzero"`
 	Device  *sso.DeviceAttempt `json:",omitzero"`
 	Person  *policy.Person     `json:",omitzero"`
-	Project string             `json:",omitzero"` // that the user has asked for
+	Project string             `json:",omitzero"` // that an attempt asks for, or that a session has got
+
+	// System marks a session of the system scope. One of release 0.5.0 may have neither this nor a project, and then
+	// has the widest scope of its person.
+	System bool `json:",omitzero"`
 }
 
 func (c *Company) seal(expires time.Time, s sealed) string {
@@ -71,7 +75,7 @@ func (c *Company) bySession(text string) (Caller, error) {
 	if !time.Now().Before(expires) {
 		return Caller{}, errSessionOver
 	}
-	return c.admitted(s.Person, nil, s.Project, expires)
+	return c.admitted(s, nil, expires)
 }
 
 // admit bounds the requests that anybody can make a conductor send to the issuer. c may be nil.

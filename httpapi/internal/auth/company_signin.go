@@ -64,7 +64,8 @@ func (c *Company) open(ctx context.Context, id *sso.Identity, project string) (S
 	if recorded && c.recordsRule() {
 		kept.Matched = nil
 	}
-	text := tokentext.SessionPrefix + c.seal(expires, sealed{Person: &kept, Project: project})
+	content := sealed{Person: &kept, Project: s.Principal.Project, System: s.Principal.System}
+	text := tokentext.SessionPrefix + c.seal(expires, content)
 	if len(text) > maxSession {
 		return s, refuse(node.Forbidden, "%d rules of oidc.roles_file apply to %s, too many for a cookie. An admin must combine them.", len(p.Matched), p.Name)
 	}

@@ -39,6 +39,7 @@ type standing struct {
 	claims      policy.Claims // nil = only the credential's copy is known
 	block       *policy.Block // nil = none; one of the file has no time
 	held        bool          // a session from before a restore or doubt
+	systemOnly  bool          // a session of the system scope, for which no role in a project counts
 }
 
 // standingOf judges a credential by the local replica. c may be nil, when a conductor lacks the settings of the others.
@@ -117,7 +118,12 @@ func (s *standing) rights(project string) policy.Principal {
 	if s.block != nil || s.held {
 		return policy.Principal{System: project == "", Project: project}
 	}
-	return s.grants.Of(&s.Person, project)
+
+	who := s.grants.Of(&s.Person, project)
+	if s.systemOnly && !who.System {
+		return policy.Principal{System: true}
+	}
+	return who
 }
 
 // caller describes the sender of a credential that holds p.
