@@ -38,6 +38,11 @@ func writeBackup(r *request) error {
 	if err := r.operator(); err != nil {
 		return err
 	}
+	if r.mayBeBlocked() {
+		return refuse(node.Unavailable, "This conductor has no contact to a leader, so it cannot know whether you are blocked. "+
+			"Ask another conductor, or take the backup with the password of an admin in htpasswd_file.")
+	}
+
 	s, conn, id := r.s, r.ctx.Conn(), r.id
 	remote := r.ctx.RemoteAddr().String()
 	r.auditLine("method", r.method(), "path", r.path(), "request_id", id)

@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"time"
 
+	"ferrite/httpapi/internal/apitoken"
+	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
@@ -17,10 +19,18 @@ import (
 
 // Joins admits new conductors by token. Its errors are *node.Error or the store's.
 type Joins interface {
-	CreateToken(ctx context.Context, ttl time.Duration) (JoinToken, error)
-	RevokeTokens(ctx context.Context) error
-	Redeem(ctx context.Context, r JoinRequest) (JoinGrant, error)
+	CreateToken(ctx context.Context, ttl time.Duration, creator JoinCreator) (JoinToken, error)
+	// RevokeTokens removes the unused tokens that ends picks.
+	RevokeTokens(ctx context.Context, ends func(JoinOrigin) bool) error
+	// Redeem spends a token unless check, which it calls after a read index, refuses.
+	Redeem(ctx context.Context, r JoinRequest, check func(JoinOrigin) error) (JoinGrant, error)
 }
+
+// JoinCreator is the admin who has created a join token.
+type JoinCreator = apitoken.Creator
+
+// JoinOrigin says where a join token comes from.
+type JoinOrigin = auth.JoinOrigin
 
 // JoinToken is the answer to POST /v1/x/cluster/tokens.
 type JoinToken struct {
@@ -44,18 +54,22 @@ type JoinGrant struct {
 	Omitted  []string          `json:"omitted,omitempty"` // settings that could not be adapted to the new host
 }
 
+// MaxJoinTokenTTL is the longest life of a join token.
+const MaxJoinTokenTTL = 24 * time.Hour
+
 const (
 	defaultTokenTTL = 15 * time.Minute
-	maxTokenTTL     = 24 * time.Hour
 	maxJoinRequest  = 4 << 10 // bytes
 )
 
+var manageJoins = policy.Must("secrets:manage")
+
 func joinRoutes() []route {
 	return []route{{
-		method: post, path: "/x/cluster/tokens", rule: policy.Must("secrets:manage"), handle: createJoinToken, local: true,
+		method: post, path: "/x/cluster/tokens", rule: manageJoins, handle: createJoinToken, local: true,
 		doc: openapi.Call("Create a join token", http.StatusOK, openapi.Object("ttl", "string"), openapi.For[JoinToken]("JoinToken")),
 	}, {
-		method: del, path: "/x/cluster/tokens", rule: policy.Must("secrets:manage"), handle: strict(revokeJoinTokens), local: true,
+		method: del, path: "/x/cluster/tokens", rule: manageJoins, handle: strict(revokeJoinTokens), local: true,
 		doc: openapi.NoContent("Revoke all unused join tokens", nil),
 	}, {
 		method: post, path: "/x/cluster/join", handle: joinCluster, local: true, // public (isPublic), so it names no rule
@@ -93,13 +107,13 @@ func createJoinToken(r *request) error {
 	ttl := defaultTokenTTL
 	if v, ok := args["ttl"]; ok {
 		text := fmt.Sprint(v)
-		if ttl, err = time.ParseDuration(text); err != nil || ttl < time.Second || ttl > maxTokenTTL {
+		if ttl, err = time.ParseDuration(text); err != nil || ttl < time.Second || ttl > MaxJoinTokenTTL {
 			return invalid("Invalid ttl: wanted a duration from 1s to 24h, like \"15m\"; found %.40q.", text)
 		}
 	}
 	r.tell("action", "create join token", "ttl", ttl.String())
 	return r.withJoins(func(ctx context.Context, j Joins) error {
-		token, err := j.CreateToken(ctx, ttl)
+		token, err := j.CreateToken(ctx, ttl, r.s.auth.JoinCreator(r.user, r.via))
 		if err != nil {
 			return err
 		}
@@ -111,12 +125,24 @@ func createJoinToken(r *request) error {
 func revokeJoinTokens(r *request) error {
 	r.tell("action", "revoke join tokens")
 	return r.withJoins(func(ctx context.Context, j Joins) error {
-		if err := j.RevokeTokens(ctx); err != nil {
+		if err := j.RevokeTokens(ctx, func(JoinOrigin) bool { return true }); err != nil {
 			return err
 		}
 		r.empty(http.StatusNoContent)
 		return nil
 	})
+}
+
+// revokeBlockedJoins removes the join tokens of blocked persons. A join refuses those anyway, but not at release 0.5.0,
+// and not after the block has been lifted.
+func (s *Server) revokeBlockedJoins(ctx context.Context) {
+	if s.cfg.Joins == nil {
+		return
+	}
+	if err := s.cfg.Joins.RevokeTokens(ctx, s.auth.Company.BlocksJoin); err != nil {
+		s.cfg.Logger.Warn("the join tokens of a blocked person are refused, but could not be removed",
+			"error", err, "next", `run "ferrite cluster token --revoke"`)
+	}
 }
 
 // joinCluster is POST /v1/x/cluster/join (A4). It ignores unknown fields, so that a newer version can join.
@@ -127,7 +153,7 @@ func joinCluster(r *request) error {
 	}
 	r.tell("action", "join", "conductor", q.Name, "address", q.Address)
 	return r.withJoins(func(ctx context.Context, j Joins) error {
-		grant, err := j.Redeem(ctx, q)
+		grant, err := j.Redeem(ctx, q, func(origin JoinOrigin) error { return r.s.auth.CheckJoin(origin, manageJoins) })
 		if err != nil {
 			return err
 		}

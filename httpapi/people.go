@@ -30,7 +30,7 @@ func peopleRoutes() []route {
 		doc: openapi.OK("List the blocks of persons, and the digest of each conductor's rules", blocks),
 	}, {
 		method: post, path: "/x/blocks", rule: blockPersons, handle: withCompany(blockPerson), rank: node.RankCommand,
-		doc: openapi.Call("Block a person at every conductor", http.StatusOK, user, change),
+		doc: openapi.Call("Block a person", http.StatusOK, user, change),
 	}, {
 		method: post, path: "/x/blocks/lift", rule: blockPersons, handle: withCompany(unblockPerson),
 		doc: openapi.Call("End the block of a person", http.StatusOK, user, change),
@@ -71,7 +71,13 @@ func showBlocks(r *request, c *auth.Company) error {
 
 // blockPerson is POST /v1/x/blocks.
 func blockPerson(r *request, c *auth.Company) error {
-	return r.changeBlock("block person", func(ctx context.Context, user string) (auth.BlockChange, error) { return c.Block(ctx, user, r.user) })
+	return r.changeBlock("block person", func(ctx context.Context, user string) (auth.BlockChange, error) {
+		done, err := c.Block(ctx, user, r.user)
+		if err == nil {
+			r.s.revokeBlockedJoins(ctx)
+		}
+		return done, err
+	})
 }
 
 // unblockPerson is POST /v1/x/blocks/lift.
@@ -111,6 +117,15 @@ func confirmBlocks(r *request, c *auth.Company) error {
 		return err
 	}
 	return showBlocks(r, c)
+}
+
+// mayBeBlocked reports whether the caller is a person who was judged by a replica that may lack a block (A10).
+func (r *request) mayBeBlocked() bool {
+	if r.via.Person == nil || r.confirmed {
+		return false
+	}
+	stale := len(r.ctx.Response.Header.Peek(HeaderStale)) > 0
+	return stale || tokenReplica{r.s}.CutOff()
 }
 
 // KeepPeople maintains the records of the company sign-in until ctx ends. The conductor runs it once it serves.

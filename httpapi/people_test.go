@@ -345,6 +345,29 @@ func TestASessionNeedsOneReadIndexAndReadsWithoutIt(t *testing.T) { // A10, R4
 	w.want(503, "POST", "/v1/nodes", `{"driver":"fake-hardware"}`, session)
 }
 
+func TestWithoutALeaderOnlyAPasswordGetsABackup(t *testing.T) { // A10
+	c := upgraded(t)
+	r := &replica{refuses: true}
+	w := c.conductor(func(cfg *httpapi.Config) {
+		r.Store = cfg.Reader.(*memory.Store)
+		cfg.Reader = r
+		cfg.Backups = r.Store
+	})
+	persons := []string{c.session(w, "admins"), bearer(c.Token(ssotest.Claims{"groups": []string{"admins"}}))}
+	for _, person := range persons {
+		w.want(200, "GET", "/v1/x/backup", "", person)
+	}
+
+	const acceptStale = httpapi.HeaderStale + ": 1"
+	for _, silence := range []time.Duration{3 * time.Second, time.Hour} {
+		r.lose(time.Now().Add(-silence))
+		for _, person := range persons {
+			assert.Contains(t, w.want(503, "GET", "/v1/x/backup", "", person, acceptStale).text, "password of an admin")
+		}
+		w.want(200, "GET", "/v1/x/backup", "", asAnn, acceptStale)
+	}
+}
+
 func TestNoCredentialReachesTheAuditLog(t *testing.T) { // L3
 	c := upgraded(t)
 	w := c.conductor()

@@ -52,12 +52,14 @@ func newSponsor(t *testing.T, host string) *Sponsor {
 
 func newToken(t *testing.T, s *Sponsor, ttl time.Duration) token {
 	t.Helper()
-	made, err := s.CreateToken(t.Context(), ttl)
+	made, err := s.CreateToken(t.Context(), ttl, httpapi.JoinCreator{})
 	require.NoError(t, err)
 	parsed, err := parseToken(made.Token + "\r\n")
 	require.NoError(t, err)
 	return parsed
 }
+
+func anyOrigin(httpapi.JoinOrigin) error { return nil }
 
 func TestATokenWorksOnce(t *testing.T) { // A4
 	s := newSponsor(t, "10.0.0.1")
@@ -68,7 +70,7 @@ func TestATokenWorksOnce(t *testing.T) { // A4
 	var all sync.WaitGroup
 	for range 16 {
 		all.Go(func() {
-			if g, _ := s.Redeem(t.Context(), r); len(g.Files) > 0 {
+			if g, _ := s.Redeem(t.Context(), r, anyOrigin); len(g.Files) > 0 {
 				granted.Add(1)
 			}
 		})
@@ -77,12 +79,12 @@ func TestATokenWorksOnce(t *testing.T) { // A4
 	assert.EqualValues(t, 1, granted.Load())
 
 	r = httpapi.JoinRequest{Secret: newToken(t, s, time.Hour).secret, Name: "c3", Address: "10.0.0.3"}
-	g, err := s.Redeem(t.Context(), r)
+	g, err := s.Redeem(t.Context(), r, anyOrigin)
 	require.NoError(t, err)
 	assert.Equal(t, "10.0.0.1:7946,10.0.0.2:7946", g.Settings["join"], "c2 is a peer before it gossips")
 
 	r.Secret = newToken(t, s, -time.Minute).secret
-	_, err = s.Redeem(t.Context(), r)
+	_, err = s.Redeem(t.Context(), r, anyOrigin)
 	require.ErrorContains(t, err, "expired")
 }
 

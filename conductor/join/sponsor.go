@@ -35,6 +35,14 @@ type entry struct {
 	Expires time.Time `json:"expires"`
 	UsedBy  string    `json:"used_by,omitempty"`
 	Gossip  string    `json:"gossip,omitempty"` // address of UsedBy
+
+	// Creator is nil once the token is used. Release 0.5.0 writes none, and drops all when it changes the record.
+	Creator *httpapi.JoinCreator `json:"creator,omitempty"`
+}
+
+func (e entry) origin() httpapi.JoinOrigin {
+	const margin = time.Minute // for rounded times, and clocks that differ
+	return httpapi.JoinOrigin{Creator: e.Creator, NotBefore: e.Expires.Add(-httpapi.MaxJoinTokenTTL - margin)}
 }
 
 // Sponsor is a member that creates join tokens and redeems them. It implements httpapi.Joins.
@@ -80,7 +88,7 @@ func (s *Sponsor) update(ctx context.Context, change func(map[string]entry) erro
 }
 
 // CreateToken records a new token.
-func (s *Sponsor) CreateToken(ctx context.Context, ttl time.Duration) (httpapi.JoinToken, error) {
+func (s *Sponsor) CreateToken(ctx context.Context, ttl time.Duration, creator httpapi.JoinCreator) (httpapi.JoinToken, error) {
 	chain := certs.Shown(s.TLS).Certificate
 	t := token{pin: digest(chain[len(chain)-1]), secret: rand.Text()}
 	expires := time.Now().Add(ttl).UTC().Round(time.Second)
@@ -88,7 +96,7 @@ func (s *Sponsor) CreateToken(ctx context.Context, ttl time.Duration) (httpapi.J
 		if len(tokens) >= maxTokens {
 			return refuse(node.Conflict, "There are %d recent join tokens, which is the limit: \"ferrite cluster token --revoke\" removes the unused ones.", len(tokens))
 		}
-		tokens[digest([]byte(t.secret))] = entry{Expires: expires}
+		tokens[digest([]byte(t.secret))] = entry{Expires: expires, Creator: &creator}
 		return nil
 	})
 	if err != nil {
@@ -98,16 +106,18 @@ func (s *Sponsor) CreateToken(ctx context.Context, ttl time.Duration) (httpapi.J
 	return httpapi.JoinToken{Token: t.text(), URL: self.API, Expires: expires}, nil
 }
 
-// RevokeTokens removes all unused tokens.
-func (s *Sponsor) RevokeTokens(ctx context.Context) error {
+// RevokeTokens removes the unused tokens that ends picks.
+func (s *Sponsor) RevokeTokens(ctx context.Context, ends func(httpapi.JoinOrigin) bool) error {
 	return s.update(ctx, func(tokens map[string]entry) error {
-		maps.DeleteFunc(tokens, func(_ string, e entry) bool { return e.UsedBy == "" })
+		maps.DeleteFunc(tokens, func(_ string, e entry) bool { return e.UsedBy == "" && ends(e.origin()) })
 		return nil
 	})
 }
 
 // Redeem spends a token and returns the newcomer's settings and files (A4).
-func (s *Sponsor) Redeem(ctx context.Context, r httpapi.JoinRequest) (grant httpapi.JoinGrant, err error) {
+func (s *Sponsor) Redeem(
+	ctx context.Context, r httpapi.JoinRequest, check func(httpapi.JoinOrigin) error,
+) (grant httpapi.JoinGrant, err error) {
 	const another = `Create another with "ferrite cluster token".`
 	id := digest([]byte(r.Secret))
 	err = s.update(ctx, func(tokens map[string]entry) (err error) {
@@ -120,10 +130,15 @@ func (s *Sponsor) Redeem(ctx context.Context, r httpapi.JoinRequest) (grant http
 		case time.Now().After(e.Expires):
 			return refuse(node.Forbidden, "The join token expired at %s UTC. %s", e.Expires.Format(time.DateTime), another)
 		}
+		if err := check(e.origin()); err != nil {
+			return err
+		}
+
 		if grant, err = s.grant(r, tokens); err != nil {
 			return err
 		}
 		e.UsedBy, e.Gossip = r.Name, grant.Settings["gossip_listen"]
+		e.Creator = nil
 		tokens[id] = e
 		return nil
 	})

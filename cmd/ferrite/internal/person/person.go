@@ -25,8 +25,9 @@ const groupLong = `List and block the users of the company sign-in.
 The log holds one record for each person, as of the newest sign-in. Sessions and API tokens get their rights from that record and from
 oidc.roles_file. These commands are for admins. See docs/guides/SIGN-IN.md.`
 
-const blockLong = `Block a person at every conductor, from the next request on. That ends the person's sessions, API tokens, tokens of the issuer,
-watches, consoles and bulk jobs. Operations that the person has started on a node go on.
+const blockLong = `Block a person from the next request on. That ends the person's sessions, API tokens, join tokens, tokens of the issuer,
+watches, consoles and bulk jobs. Operations that the person has started on a node go on. A conductor that is cut off from
+the others learns of the block when it is back.
 
 USER is a name or a user_id from the audit log, or a whole session or token of an issuer that you have found somewhere.
 A name blocks everybody who has it or has had it, so prefer the user_id.`
@@ -94,13 +95,14 @@ func printBlocked(w io.Writer, done client.BlockChange) {
 		fmt.Fprintln(w, `Find the person with "ferrite person list" or in the audit log, and block the user_id. Users of htpasswd_file cannot be blocked.`)
 		return
 	}
-	fmt.Fprintln(w, user, "is blocked at every conductor.")
+	fmt.Fprintln(w, user, "is blocked.")
 	for _, p := range done.People {
 		fmt.Fprintln(w, ui.Plain(fmt.Sprintf("That applies to %s (%s).", p.User, p.UserID)))
 	}
 	if len(done.People) == 0 {
 		fmt.Fprintln(w, `That person has no record yet: compare the ID with the audit log.`)
 	}
+	fmt.Fprintln(w, `If a conductor is cut off, the person can still read from it until it is back. See "ferrite cluster members".`)
 }
 
 func printUnblocked(w io.Writer, done client.BlockChange) {
