@@ -5,6 +5,7 @@ package conductor
 
 import (
 	"context"
+	"encoding/json"
 
 	"ferrite/httpapi"
 	"ferrite/internal/clusterversion"
@@ -40,6 +41,24 @@ func (c *Conductor) lineage() httpapi.Lineage {
 	}
 	recovery, _ := c.store.Get(persistence.RecoveryKey)
 	return httpapi.Lineage{Cluster: c.identity, Recovered: recovery.Rev, Doubted: c.trust().Doubted}
+}
+
+// userPeers lists the conductors whose users and roles are compared (A11).
+func (c *Conductor) userPeers() (peers []httpapi.UserPeer) {
+	view := c.living()
+	c.shelf.Scan(persistence.KindConductor, "", func(r persistence.Record) bool {
+		var registered member
+		text, _ := r.Value.([]byte)
+		if json.Unmarshal(text, &registered) != nil || registered.NoLocalUsers {
+			return true
+		}
+
+		seen, alive := view.Find(registered.Hostname)
+		present := alive && !seen.Cut && !seen.Joining
+		peers = append(peers, httpapi.UserPeer{Name: registered.Hostname, Started: registered.UpdatedAt, Present: present})
+		return true
+	})
+	return peers
 }
 
 // versions implements httpapi.Versions. The API asks only once the log is open.

@@ -36,6 +36,10 @@ func TestAlarmsAndDashboardKnowTheMetrics(t *testing.T) {
 	secured.certificateMetrics(ch)
 	require.Len(t, ch, 1)
 	_, text := get(t, serving.APIURL()+"/metrics")
+	withUsers := settings(t)
+	requirePasswords(t, &withUsers)
+	_, ofUsers := get(t, start(t, withUsers).APIURL()+"/metrics")
+	text += ofUsers
 	for _, m := range regexp.MustCompile(`(?:# TYPE |fqName: ")([a-z_]+)`).FindAllStringSubmatch(text+(<-ch).Desc().String(), -1) {
 		known[m[1]] = true
 	}

@@ -149,6 +149,7 @@ func (c *Conductor) ownMetrics(s scrape) {
 	c.ageMetrics(s)
 	c.healthMetrics(s)
 	c.front.tokenMetrics(s)
+	c.front.userFileMetrics(s)
 	s.add("conductor_power_sync_forces", "1 while force_power_state_during_sync is in effect, else 0.", oneIf(c.fleet.Settings().Policy.ForcePower), nil)
 	c.requestMetrics(s)
 	c.backlogMetrics(s)

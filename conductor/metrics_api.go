@@ -24,6 +24,18 @@ func (f *front) tokenMetrics(out scrape) {
 	}
 }
 
+// userFileMetrics names this conductor's own files. The alert gathers those of all conductors.
+func (f *front) userFileMetrics(out scrape) {
+	s := f.Load()
+	if s == nil {
+		return
+	}
+	for _, file := range s.UserFiles() {
+		out.add("conductor_user_file_differs", "1 while another conductor has other users or roles than this file, else 0.",
+			oneIf(file.Differs), prometheus.Labels{"setting": file.Setting, "file": file.Copies[0].Path})
+	}
+}
+
 // metrics reads what the API counts.
 func (f *front) metrics(out scrape) {
 	s := f.stats()

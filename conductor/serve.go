@@ -69,6 +69,7 @@ func (c *Conductor) makeAPI() error {
 		Children:   func(uuid string) []string { return c.fleet.Family.Children(uuid) },
 		Preflight:  c.preflight(),
 		FullDisks:  c.fullDisks,
+		UserPeers:  c.userPeers,
 		TokenStore: &c.shelf, Lineage: c.lineage, Versions: versions{c}, VolumeUsers: c.cfg.Direct.VolumeUsers,
 		Holders: func(n *node.Node, i node.Identity) []*node.Node { return c.sharedBMCs.Holders(n, i) },
 	})
@@ -136,6 +137,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	c.stage.Store(serving)
 	c.spawn("API tokens", c.front.Load().KeepTokens)
 	c.spawn("persons", c.front.Load().KeepPeople)
+	c.spawn("user files", c.front.Load().ReportUserFiles)
 	c.spawn("bulk jobs", (&bulk.Runner{
 		Jobs: c.jobs, Sender: c.front.Load(), Alive: c.placement.Members, Retention: c.cfg.JobRetention, Logger: c.log, Trust: keeper.Trust, Protect: c.protect,
 	}).Run)
@@ -156,6 +158,7 @@ func (c *Conductor) register(ctx context.Context) error {
 	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes, CreatedAt: now, UpdatedAt: now, NotesRuns: true, MaxTeardowns: c.cfg.MaxTeardowns, Installers: c.cfg.Boot.Listen != ""}
 	self.Consent, self.ChecksHealth = raftstore.ConsentOf(c.cfg.Bounds), c.cfg.Health.on()
 	self.Announced = c.announcedDrivers()
+	self.NoLocalUsers = c.cfg.AuthStrategy != "http_basic"
 	put := func(ctx context.Context) error {
 		return again(ctx, func() error { return register(ctx, c.store, self) })
 	}

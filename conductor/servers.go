@@ -27,6 +27,8 @@ type apiServer interface {
 
 	KeepTokens(context.Context) error
 	KeepPeople(context.Context) error
+	ReportUserFiles(context.Context) error
+	UserFiles() []httpapi.UserFile
 
 	Stats() httpapi.Stats
 	UnconfirmedTokens() int

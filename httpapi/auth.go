@@ -13,6 +13,7 @@ import (
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/people"
+	"ferrite/httpapi/internal/userfiles"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/sso"
 	"ferrite/node"
@@ -34,6 +35,7 @@ func (s *Server) strategy() (*auth.Strategy, error) {
 		basic := auth.BasicConfig{UsersFile: c.HtpasswdFile, RolesFile: c.RolesFile, Signer: c.Keys, Logger: c.Logger, Replica: tokenReplica{s}, Company: c.Company}
 		if c.TokenStore != nil {
 			basic.Tokens = apitoken.NewRegistry(c.TokenStore, c.Lineage)
+			basic.Cluster = userfiles.Cluster{Store: c.TokenStore, Self: c.Members.Self, Peers: c.UserPeers, Keys: c.Keys}
 			basic.People, basic.Versions = people.NewRegistry(c.TokenStore, c.Lineage), c.Versions
 		}
 		return auth.Basic(basic)

@@ -193,6 +193,9 @@ type Config struct {
 	Company    sso.Settings   // the company sign-in of http_basic; it needs TokenStore and Versions
 	Versions   Versions
 
+	// UserPeers lists the conductors whose users and roles are compared; nil = this one is alone.
+	UserPeers func() []UserPeer
+
 	TLS            *tls.Config   // nil = plain HTTP
 	PublicEndpoint string        // base of all links, "http://host:6385"; "" = as the request has it
 	Proxy          Proxy         // what a proxy in front of the API may report and ask
@@ -219,6 +222,9 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
+	if c.UserPeers == nil {
+		c.UserPeers = func() []UserPeer { return nil }
+	}
 	if c.Keys == nil {
 		keys := [][]byte{[]byte(rand.Text())}
 		c.Keys = func() [][]byte { return keys }

@@ -229,6 +229,13 @@ groups:
         annotations:
           summary: 'API tokens do not work since a restore, a recovery or doubt'
           description: 'Their scripts get 401. `ferrite token list` names them. Repeat any lost revocation, then run `ferrite token confirm --all`: docs/guides/TOKENS.md.'
+      - alert: FerriteUsersDiffer
+        expr: 'conductor_user_file_differs == 1'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.setting }} differs between conductors: {{ $labels.instance }} reads {{ or $labels.file "no file" }}'
+          description: 'A removed user, an old password or an old role may still work at one of them. `ferrite doctor` shows which files agree. Copy the right one to all: docs/guides/AUTH.md.'
       - alert: FerriteTeardownLimit
         expr: 'max by (job) (conductor_teardown_limit_tripped) == 1'
         for: 0m

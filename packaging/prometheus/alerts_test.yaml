@@ -436,6 +436,25 @@ tests:
       - {eval_time: 12m, alertname: FerriteTokensHeld, exp_alerts: []}
   - interval: 1m
     input_series:
+      - {series: 'conductor_user_file_differs{instance="c1",setting="roles_file",file="/etc/ferrite/roles"}', values: '1x9 0x5'}
+      - {series: 'conductor_user_file_differs{instance="c2",setting="roles_file"}', values: '1x9 0x5'}
+      - {series: 'conductor_user_file_differs{instance="c1",setting="htpasswd_file",file="/etc/ferrite/htpasswd"}', values: '0x5 1x2 0x5'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: FerriteUsersDiffer, exp_alerts: []}
+      - eval_time: 7m
+        alertname: FerriteUsersDiffer
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: c1, setting: roles_file, file: /etc/ferrite/roles}
+            exp_annotations:
+              summary: 'roles_file differs between conductors: c1 reads /etc/ferrite/roles'
+              description: 'A removed user, an old password or an old role may still work at one of them. `ferrite doctor` shows which files agree. Copy the right one to all: docs/guides/AUTH.md.'
+          - exp_labels: {severity: warning, instance: c2, setting: roles_file}
+            exp_annotations:
+              summary: 'roles_file differs between conductors: c2 reads no file'
+              description: 'A removed user, an old password or an old role may still work at one of them. `ferrite doctor` shows which files agree. Copy the right one to all: docs/guides/AUTH.md.'
+      - {eval_time: 12m, alertname: FerriteUsersDiffer, exp_alerts: []}
+  - interval: 1m
+    input_series:
       - {series: 'conductor_doubt{instance="c1"}', values: '0x4 1x5'}
       - {series: 'conductor_doubt{instance="c2"}', values: '0x4 1x5'}
     alert_rule_test:

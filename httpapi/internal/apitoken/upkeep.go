@@ -52,7 +52,7 @@ func (u *uses) take() (byID map[string]time.Time) {
 }
 
 // Run stores last uses, marks the tokens of removed users and deletes those that ended long ago, until ctx ends. removed reports
-// whether a user is known to be missing from the list of users.
+// whether a user is known to be missing on all conductors.
 func (r *Registry) Run(ctx context.Context, removed func(user string) bool, log *slog.Logger) {
 	var missing map[string]bool
 	for sweep := time.After(ctxtime.ToBeat(sweepInterval)); ; {

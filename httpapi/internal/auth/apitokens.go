@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/apitoken"
+	"ferrite/httpapi/internal/userfiles"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/tokentext"
 	"ferrite/inventory/wire"
@@ -39,6 +40,8 @@ type APITokens struct {
 	company *Company // nil = there is none
 	replica Replica
 	log     *slog.Logger
+
+	userFiles *userfiles.Registry
 }
 
 // Replica says whether the local copy of the log shows every revocation and block.
@@ -89,10 +92,13 @@ func (k *APITokens) Judge(t *apitoken.Token, now time.Time) Standing {
 	switch {
 	case t.Expired(now):
 		return stopped(Expired, "expired at %s. Create a new one.", t.ExpiresAt.Format(time.RFC3339))
+	case !exists && t.OrphanedAt.IsZero() && len(k.userFiles.MayStillHave(t.Creator.User)) > 0:
+		return stopped(CreatorRemoved, "does not work at this conductor, whose htpasswd_file lacks its creator %s. "+
+			`Others may still have that user: "ferrite doctor" compares their files.`, t.Creator.User)
 	case !exists:
 		return stopped(CreatorRemoved, "has ended with its creator %s, who is not in htpasswd_file. Create a new one as another user.", t.Creator.User)
 	case !t.OrphanedAt.IsZero():
-		return stopped(CreatorRemoved, `ended at %s, when a conductor missed its creator %s in htpasswd_file. If today's user of that name is the same person, `+
+		return stopped(CreatorRemoved, `ended at %s, when its creator %s was missing from htpasswd_file. If today's user of that name is the same person, `+
 			`an admin can run "ferrite token confirm %s".`, t.OrphanedAt.Format(time.RFC3339), t.Creator.User, t.Name)
 	case k.Unconfirmed(t):
 		return stopped(Unconfirmed, `comes from data that was restored or may be old, so it may have been revoked since. `+
@@ -204,4 +210,4 @@ func (k *APITokens) check(id Identity, had policy.Principal) *wire.Refusal {
 }
 
 // Keep maintains the records of the tokens until ctx ends.
-func (k *APITokens) Keep(ctx context.Context) { k.Run(ctx, k.basic.users.lacks, k.log) }
+func (k *APITokens) Keep(ctx context.Context) { k.Run(ctx, k.removedEverywhere, k.log) }

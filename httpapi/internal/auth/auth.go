@@ -12,6 +12,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/userfiles"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -85,6 +86,8 @@ type Strategy struct {
 
 	APITokens *APITokens // nil = the strategy has none
 	Company   *Company   // nil = there is no company sign-in; its exported methods then refuse
+
+	UserFiles *userfiles.Registry // nil without APITokens
 
 	// Lookup returns a user's present roles without credentials, or false and no roles. It is nil if the conductor has no list of users.
 	Lookup func(user string) (policy.Principal, bool)

@@ -16,6 +16,7 @@ import (
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/people"
+	"ferrite/httpapi/internal/userfiles"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/sso"
 	"ferrite/internal/textfile"
@@ -44,6 +45,7 @@ type BasicConfig struct {
 
 	Tokens  *apitoken.Registry // nil = there are no API tokens
 	Replica Replica            // needed with Tokens
+	Cluster userfiles.Cluster  // needed with Tokens
 
 	Company  sso.Settings     // without an issuer there is no company sign-in; with one it needs Tokens and the fields below
 	People   *people.Registry // in the store of Tokens
@@ -79,6 +81,8 @@ func Basic(c BasicConfig) (_ *Strategy, err error) {
 	}
 	if c.Tokens != nil {
 		a.tokens = &APITokens{Registry: c.Tokens, basic: b, company: a.company, replica: c.Replica, log: c.Logger}
+		s.UserFiles = &userfiles.Registry{Cluster: c.Cluster, Files: a.files, Missing: a.tokens.missingCreators}
+		a.tokens.userFiles = s.UserFiles
 	}
 	s.APITokens, s.Company = a.tokens, a.company
 	return s, nil

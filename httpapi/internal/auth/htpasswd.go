@@ -150,6 +150,14 @@ func (h *htpasswd) has(user string, arrived time.Time) (known, usable bool) {
 	return known, len(h.users) > 0
 }
 
+// all returns the hashes by user. The caller must not change them; a reload makes a new map.
+func (h *htpasswd) all() map[string][]byte {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.loadLocked()
+	return h.users
+}
+
 // lacks reports whether a user is known to be missing. A file that cannot be used says nothing.
 func (h *htpasswd) lacks(user string) bool {
 	known, usable := h.has(user, time.Now())

@@ -118,6 +118,7 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.keyRotation()
 	e.nats()
 	e.company()
+	e.userFiles()
 	e.tokens()
 	e.blocks()
 	e.cloud()

@@ -6,6 +6,7 @@ package doctor
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -31,7 +32,7 @@ func knownSecrets(e *examination) *redact.Redactor {
 		}
 	}
 	for _, args := range lines {
-		r.Learn(args)
+		r.Learn(slices.DeleteFunc(slices.Clone(args), isWorkingFolder))
 		learnSettings(r, args)
 	}
 	files := []string{filepath.Join(e.cfg.DataDir, "cluster.key")}
@@ -45,6 +46,11 @@ func knownSecrets(e *examination) *redact.Redactor {
 		learnFile(r, f)
 	}
 	return r
+}
+
+// isWorkingFolder recognizes two variables of the shell that are named like passwords. Masking them would hide paths.
+func isWorkingFolder(variable string) bool {
+	return strings.HasPrefix(variable, "PWD=/") || strings.HasPrefix(variable, "OLDPWD=/")
 }
 
 // learnFile registers the lines of a small secret file: keys, hashes after a user name, the body of a PEM.

@@ -32,9 +32,11 @@ ssh c2 'cp /source/dist/ferrite_*.deb ferrite_NEW.deb'
 @run FORMING.md cluster token
 } >token
 @run FORMING.md --join
-@edit ferrite serve => terminal c4 ready ssh c4 ferrite serve
+@edit ferrite serve => terminal c4 ready ssh c4 ferrite serve --data-dir /var/lib/ferrite
 @edit ferrite1.… => $(grep -om1 'ferrite1\.[^ ]*' token)
 ferrite cluster wait c4
+@run AUTH.md carol
+FERRITE_API_USER=carol FERRITE_API_PASSWORD=PASSWORD ferrite node list --api https://10.0.0.4:6385
 
 ssh c2 'kill -9 $(cat /run/ferrite.service.pid)'
 ferrite node power on 'r07n[01-10]' --wait

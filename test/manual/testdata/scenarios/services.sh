@@ -26,7 +26,7 @@ export FERRITE_NATS_URL=nats://nats.example:4222 FERRITE_NOVA_PASSWORD=secret
 @run NOTIFICATIONS.md --nova-auth-url
 unset FERRITE_NOVA_PASSWORD
 
-@run AUTH.md htpasswd
+@run AUTH.md htpasswd -cB
 export FERRITE_API_USER=ann FERRITE_API_PASSWORD=PASSWORD
 @run AUTH.md policy explain
 @edit ferrite policy => says 'bob: system member' fails ferrite policy
