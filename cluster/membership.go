@@ -249,8 +249,8 @@ func (m *Membership) saw(n *memberlist.Node, there bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if there {
-		if _, known := m.seen[n.Name]; !known && !x.Recent {
-			m.cfg.Logger.Warn("a conductor runs a release before 0.4.0, which cannot work beside this one", "name", n.Name, "address", x.Gossip)
+		if _, known := m.seen[n.Name]; !known && x.with(nil).Outdated {
+			m.cfg.Logger.Warn("a conductor runs a release before 0.5.0, which cannot work beside this one", "name", n.Name, "address", x.Gossip)
 		}
 		m.seen[n.Name] = x
 		delete(m.missed, n.Name)

@@ -28,12 +28,8 @@ type offers struct {
 }
 
 // ByDriver returns a View that places keys by the members' drivers too (L4). absent are the conductors that belong to the cluster but are
-// down or joining, with the drivers of their last run. It returns v itself if all have the same drivers, and also beside a member that
-// announces none: release 0.4.0 places by group alone, and all members must compute the same owners.
+// down or joining, with the drivers of their last run. It returns v itself if all have the same drivers.
 func (v *View) ByDriver(absent []Member) *View {
-	if slices.ContainsFunc(v.Members, isSilentOnDrivers) {
-		return v
-	}
 	var all []offer
 	var counted []string
 	digest := v.digest
@@ -63,8 +59,6 @@ func (v *View) ByDriver(absent []Member) *View {
 	out.Absent, out.digest, out.offers = absent, digest, &offers{all: all, narrowed: map[string]*View{}}
 	return &out
 }
-
-func isSilentOnDrivers(m Member) bool { return m.Drivers == "" && !m.Joining && !m.Incomplete }
 
 func (m *Member) has(o offer) bool { return m.Group == o.group && m.Drivers == o.encoded }
 

@@ -35,15 +35,12 @@ type Member struct {
 	NATS        string `json:"b,omitempty"` // address for routes between the embedded NATS servers
 	Version     string `json:"v,omitempty"` // of its binary
 	Keys        string `json:"q,omitempty"` // comma-separated short ids of the keys that it accepts
-	Settings    string `json:"s,omitempty"` // hash of the settings that must be equal on all members
 	Cluster     string `json:"z,omitempty"` // beginning of the id of its log, "" = has none yet
 
-	Drivers       string `json:"dr,omitempty"` // the enabled ones, as encoded by Drivers.Encode; "" = it runs release 0.4.0
-	AddedSettings string `json:"t,omitempty"`  // like Settings, of those that version 0.1.0 does not know
-	NewerNames    string `json:"w,omitempty"`  // the drivers' names that it knows beyond both hashes, and whether each is enabled
-	FlowParts     string `json:"p,omitempty"`  // digest of the parts that its drivers add to flows; "" = none
-	Outdated      bool   `json:"-"`            // it runs a release before 0.4.0; observed, not self-reported
-	Incomplete    bool   `json:"-"`            // its letter has not arrived, so the fields that may wait there are unknown
+	Drivers    string `json:"dr,omitempty"` // the enabled ones, as encoded by Drivers.Encode
+	FlowParts  string `json:"p,omitempty"`  // digest of the parts that its drivers add to flows; "" = none
+	Outdated   bool   `json:"-"`            // it runs a release before 0.5.0; observed, not self-reported
+	Incomplete bool   `json:"-"`            // its letter has not arrived, so the fields that may wait there are unknown
 }
 
 // View is what one member saw at one moment. It never changes.

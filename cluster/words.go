@@ -12,9 +12,11 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/hashicorp/memberlist"
+
+	"ferrite/internal/clusterversion"
 )
 
-// letters is the delegate protocol version that members announce. Release 0.4.0 sends letters only if all announce it.
+// letters is the delegate protocol version that members announce.
 const letters = 1
 
 // words is a member's gossiped metadata. Its 512 bytes hold what every version must know at once. The overflow goes into a letter,
@@ -22,18 +24,27 @@ const letters = 1
 type words struct {
 	Member
 	Letter string `json:"l,omitempty"` // name of the letter, "" = there is none
-	Recent bool   `json:"h,omitempty"` // every release from 0.4.0 on says so
+	Recent bool   `json:"h,omitempty"` // every release from 0.4.0 on says so, and 0.5.0 demands it
+
+	Knows clusterversion.Version `json:"cv,omitempty"` // the newest cluster version that it knows; 0 = it runs 0.5.0 or earlier
+}
+
+// outdated reports whether the member runs a release before 0.5.0. That release differs from 0.4.0 only by announcing its drivers, which
+// may be in its letter. complete says that no letter is missing.
+func (w words) outdated(drivers string, complete bool) bool {
+	runs040 := w.Knows == 0 && drivers == "" && complete
+	return !w.Recent || runs040
 }
 
 // mayWait returns the fields that may move to a letter, starting with those that are least urgent.
 func mayWait(x *Member) []*string {
-	return []*string{&x.NewerNames, &x.Version, &x.API, &x.Settings, &x.Keys, &x.Kept, &x.Drivers}
+	return []*string{&x.Version, &x.API, &x.Keys, &x.Kept, &x.Drivers}
 }
 
 // encode returns a member's metadata, with as little as possible in the letter; a nil letter = none is needed.
 func encode(x Member) (meta, letter []byte, err error) {
 	for later := range 1 << len(mayWait(&x)) { // a bit for each field
-		short, rest := words{Member: x, Recent: true}, Member{Name: x.Name}
+		short, rest := words{Member: x, Recent: true, Knows: clusterversion.Newest}, Member{Name: x.Name}
 		from, to := mayWait(&short.Member), mayWait(&rest)
 		for i := range from {
 			if later>>i&1 == 1 {
@@ -84,7 +95,7 @@ func decode(meta []byte, name string) (words, error) {
 // not cordoned.
 func (w words) with(letter []byte) Member {
 	x := w.Member
-	x.Outdated = !w.Recent
+	x.Outdated = w.outdated(x.Drivers, w.Letter == "")
 	if w.Letter == "" {
 		return x
 	}
@@ -99,5 +110,6 @@ func (w words) with(letter []byte) Member {
 			*to[i] = *from[i]
 		}
 	}
+	x.Outdated = w.outdated(x.Drivers, true)
 	return x
 }

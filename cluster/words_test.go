@@ -11,6 +11,8 @@ import (
 
 	"github.com/hashicorp/memberlist"
 	"pgregory.net/rapid"
+
+	"ferrite/internal/clusterversion"
 )
 
 func TestWordsComeBackAsSaid(t *testing.T) {
@@ -19,7 +21,7 @@ func TestWordsComeBackAsSaid(t *testing.T) {
 	if err != nil || letter != nil {
 		t.Fatal(letter, err)
 	}
-	if got, err := decode(b, "c1"); err != nil || got != (words{Member: x, Recent: true}) {
+	if got, err := decode(b, "c1"); err != nil || got != (words{Member: x, Recent: true, Knows: clusterversion.Newest}) {
 		t.Errorf("%v\n got %+v\nwant %+v", err, got, x)
 	}
 	for _, meta := range []string{"", "{}", "null", "[]", `{"n":"c2"}`, `{"n":"c1","i":-1}`, `{"n":"c1"}x`} {
@@ -58,8 +60,8 @@ func TestWhateverTheSizesAllIsHeard(t *testing.T) {
 		host := rapid.SampledFrom([]string{"10.200.130.141", "[2001:db8::aaaa:bbbb:cccc]", "conductor-7.rack-12.example.org"}).Draw(t, "host")
 		x := Member{
 			Name: text("name", 1, 30), Incarnation: rapid.Uint64Min(1).Draw(t, "incarnation"), Group: text("group", 0, 255), Expect: 3, Joining: true, Fresh: true,
-			API: "https://" + host + ":6385", Raft: host + ":6386", Remote: host + ":6387", Version: text("version", 0, 60), Keys: text("keys", 0, 40), Settings: "01234567",
-			NewerNames: text("newer names", 0, 1000),
+			API: "https://" + host + ":6385", Raft: host + ":6386", Remote: host + ":6387", Version: text("version", 0, 60), Keys: text("keys", 0, 40),
+			Drivers: text("drivers", 0, 20),
 		}
 		others := rapid.IntRange(0, 100).Draw(t, "others")
 		if err := fits(x); err != nil {
@@ -129,14 +131,15 @@ func FuzzWords(f *testing.F) {
 	})
 }
 
-func TestOnlyReleasesBefore040AreOutdated(t *testing.T) { // L1
+func TestOnlyReleasesBefore050AreOutdated(t *testing.T) { // L1
 	own, _, err := encode(Member{Name: "c1", Incarnation: 1})
 	if err != nil || !strings.Contains(string(own), `"h":true`) {
-		t.Errorf("release 0.4.0 would take %s for outdated: %v", own, err)
+		t.Errorf("release 0.5.0 would take %s for outdated: %v", own, err)
 	}
 	for meta, outdated := range map[string]bool{
-		`{"n":"c1","i":1,"v":"0.2.0~dev"}`:          true,
-		`{"n":"c1","i":1,"h":true,"v":"0.4.0~dev"}`: false,
+		`{"n":"c1","i":1,"v":"0.2.0~dev"}`:                    true,
+		`{"n":"c1","i":1,"h":true,"v":"0.4.0~dev"}`:           true,
+		`{"n":"c1","i":1,"h":true,"v":"0.5.0~dev","dr":"AQ"}`: false,
 		string(own): false,
 	} {
 		w, err := decode([]byte(meta), "c1")
@@ -147,5 +150,15 @@ func TestOnlyReleasesBefore040AreOutdated(t *testing.T) { // L1
 		if _, owns := v.Owner("key", ""); v.IsOutdated("c1") != outdated || owns == outdated {
 			t.Errorf("%s gives the view %+v", meta, v)
 		}
+	}
+}
+
+func TestAReleaseWithALetterIsJudgedWhenThatArrives(t *testing.T) { // L1
+	w := words{Member: Member{Name: "c1"}, Letter: "l", Recent: true}
+	if w.with(nil).Outdated || w.with([]byte(`{"n":"c1","dr":"AQ"}`)).Outdated {
+		t.Error("0.5.0 is taken for outdated")
+	}
+	if !w.with([]byte(`{"n":"c1","v":"0.4.0"}`)).Outdated {
+		t.Error("0.4.0 may take part")
 	}
 }

@@ -19,7 +19,6 @@ import (
 	imagecache "ferrite/deploy/image"
 	"ferrite/deploy/imageserver"
 	"ferrite/deploy/imageserver/registry"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -44,7 +43,7 @@ func (c *Conductor) listenBoot() error {
 		BootFiles: c.cfg.Direct.BootFiles, ReadyISO: c.cfg.Direct.ReadyISO, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
 	}
 	s.DiskImage = func(n *node.Node) (imagecache.Source, bool) { return c.cfg.Direct.ImageInUse(n) } // with the cache that is set below
-	c.cfg.Redfish.Firmware, c.cfg.Redfish.ClusterVersion = s, func() clusterversion.Version { return c.openLog().ClusterVersion() }
+	c.cfg.Redfish.Firmware = s
 	if err := c.openImageCache(s); err != nil || s.Listen == "" { // firmware checksums need only the cache
 		return err
 	}

@@ -329,19 +329,19 @@ func TestAPatchOfThePlaceIsMadeByTheNewOwner(t *testing.T) {
 	})
 }
 
-func TestDriversMustAgreeBelowVersion3(t *testing.T) { // L4
+func TestTheValidityOfPermitsMustAgree(t *testing.T) { // L4
 	net := clustertest.NewNetwork()
 	told := &lines{}
 	first := oneOf(t, net, "c1")
-	first.Logger, first.Bounds.KeepOldFormats = slog.New(slog.NewTextHandler(told, nil)), true
+	first.Logger = slog.New(slog.NewTextHandler(told, nil))
 	c1 := start(t, first)
 	cfg := oneOf(t, net, "c2", c1.membership.Addr())
-	cfg.Policy.HardwareTypes = []string{"fake-hardware"}
+	cfg.Policy.Valid += time.Millisecond
 	c, err := Start(context.Background(), cfg)
 	if err == nil {
 		stop(t, c)
 	}
-	if err == nil || !strings.Contains(err.Error(), "enabled_hardware_types is fake-hardware,ipmi there and fake-hardware here") {
+	if err == nil || !strings.Contains(err.Error(), "the validity of permits is") {
 		t.Errorf("a conductor with other settings: %v", err)
 	}
 	if n := told.count("its settings differ"); n != 1 {

@@ -93,21 +93,6 @@ func TestALoginIsCorrectedWhileAnUpdateWaits(t *testing.T) {
 	})
 }
 
-func TestShuttingDownFirstNeedsTheClusterVersion(t *testing.T) { // L1
-	onGateRig(t, 1, func(c *Config) { withRealPauses(c); c.KeepOldFormats = true }, func(r *guardRig) {
-		name, u := r.redfishTenant(0, simredfish.SlowBoot), newJobUser(r.t, r.c)
-		step := strings.Replace(updateStep("bios", "3.0"), `"url"`, `"shut_down_first":true,"url"`, 1)
-		r.want(409, "PUT", "nodes/"+name+"/states/provision", `{"target":"service","service_steps":[`+step+`]}`, "needs cluster version 3")
-		bios := client.BaselineComponent{Component: "bios", Version: "3.0", URL: r.url, Checksum: r.sum, ShutDownFirst: new(true)}
-		require.ErrorContains(r.t, u.AddBaseline(r.t.Context(), client.Baseline{Name: "a", Selector: name, Firmware: []client.BaselineComponent{bios}}, false), "needs cluster version 3")
-
-		require.NoError(r.t, r.redfish.BMC(0).SetFault(simredfish.TaskStalls))
-		r.want(202, "PUT", "nodes/"+name+"/states/provision", `{"target":"service","service_steps":[`+updateStep("bios", "3.0")+`]}`)
-		time.Sleep(time.Minute)
-		assert.Equal(r.t, "power.reboot", r.record(name).Paused.Steps[1].Name())
-	})
-}
-
 func TestOneImageIsRefusedForAdaptersOfTwoMakes(t *testing.T) { // J8
 	onGateRig(t, 2, withoutCleaning, func(r *guardRig) {
 		plain, mixed := r.redfishTenant(0, ""), r.redfishTenant(1, simredfish.TwoMakes)

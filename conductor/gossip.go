@@ -52,7 +52,6 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 		Raft: c.reach(raft.Addr().String()), Remote: c.transport.Addr(), Joining: true, Fresh: fresh, Expect: x.Expect, Version: c.cfg.Version,
 		FlowParts: c.flowParts(), Drivers: c.announcedDrivers(),
 	}
-	c.agreed().Announce(&m)
 	c.membership, err = cluster.Join(cluster.Config{
 		Member: m, Listen: x.Gossip, Advertise: x.Advertise, Peers: x.Join, Profile: x.Profile, Keys: secrets, Label: "ferrite", Cable: x.Cable, Logger: c.log,
 		Through: x.Through, Exchange: c.introduce,
@@ -177,10 +176,7 @@ func (c *Conductor) fullDisks() []string {
 func (c *Conductor) agreed() agreement.Settings { return agreement.Of(&c.cfg.Policy) }
 
 func (c *Conductor) agree(ctx context.Context) error {
-	party := agreement.Party{Name: c.cfg.Name, Version: c.cfg.Version, Settings: c.agreed(), Store: c.store, View: c.living}
-	if s, ok := c.store.(*raftstore.Store); ok {
-		party.ClusterVersion = s.ClusterVersion()
-	}
+	party := agreement.Party{Settings: c.agreed(), Store: c.store, View: c.living}
 	return party.Agree(ctx)
 }
 

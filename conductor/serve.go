@@ -25,7 +25,6 @@ import (
 	"ferrite/fleet/drift"
 	"ferrite/fleet/enroll"
 	"ferrite/httpapi"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/redact"
 	"ferrite/inventory/selector"
@@ -60,7 +59,6 @@ func (c *Conductor) makeAPI() error {
 		RamdiskLogs: c.ramdiskLogs, Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
 		NamedImages: &c.shelf, CacheState: c.cacheState, Baselines: c.baselines.Watcher, Problems: c.board,
 		Lookups:   selector.Lookups{"machine_health": func(n *node.Node) []string { return []string{c.board.HealthOf(n)} }},
-		Require:   func(ctx context.Context, f clusterversion.Feature) error { return c.openLog().Versions.Require(ctx, f) },
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Compactor: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 		Doubts: doubts{&c.shelf}, Teardowns: teardownLimit{c}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",

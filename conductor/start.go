@@ -113,6 +113,9 @@ func (c *Conductor) settle(ctx context.Context) error {
 		return err
 	}
 	if s, ok := c.store.(*raftstore.Store); ok {
+		if err := again(ctx, func() error { return s.Versions.ReachFloor(ctx) }); err != nil {
+			return fmt.Errorf("the cluster version could not be raised to the lowest that this release needs: %w", err)
+		}
 		s.Versions.Watch()
 	}
 	return nil

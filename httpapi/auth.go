@@ -36,7 +36,7 @@ func (s *Server) strategy() (*auth.Strategy, error) {
 		if c.TokenStore != nil {
 			basic.Tokens = apitoken.NewRegistry(c.TokenStore, c.Lineage)
 			basic.Cluster = userfiles.Cluster{Store: c.TokenStore, Self: c.Members.Self, Peers: c.UserPeers, Keys: c.Keys}
-			basic.People, basic.Versions = people.NewRegistry(c.TokenStore, c.Lineage), c.Versions
+			basic.People = people.NewRegistry(c.TokenStore, c.Lineage)
 		}
 		return auth.Basic(basic)
 	default:

@@ -14,7 +14,6 @@ import (
 	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/inventory"
 	"ferrite/inventory/baseline"
 	"ferrite/inventory/hardware"
@@ -101,11 +100,6 @@ func addBaseline(r *request) error {
 	}
 	ctx, cancel := r.waitContext()
 	defer cancel()
-	if slices.ContainsFunc(b.Firmware, func(c baseline.Component) bool { return c.ShutDownFirst != nil }) { // 0.4.0 would not read it
-		if err := r.s.require(ctx, clusterversion.UpdateWhileOff); err != nil {
-			return err
-		}
-	}
 	if err := r.s.cfg.Baselines.Put(ctx, b, replace); err != nil {
 		return err
 	}

@@ -69,11 +69,18 @@ type ClusterVersion struct {
 	WayBack  string     `json:"way_back,omitempty"`   // the release that can still open the data; "" = no earlier one can
 }
 
+// Versions says which features the cluster may use (L1).
+type Versions interface {
+	Has(clusterversion.Feature) bool
+	// Require returns why the cluster may not use a feature yet, or nil.
+	Require(context.Context, clusterversion.Feature) error
+}
+
 // FormatStatus says how far the cluster has come with the formats that have large values (L1).
 type FormatStatus struct {
 	New           bool     `json:"new"`                  // they are in use, so older versions cannot read the data
 	RecordsToMove int      `json:"records_to_move"`      // that still hold large values
-	HeldUpBy      []string `json:"held_up_by,omitempty"` // the conductors that prevent the switch
+	HeldUpBy      []string `json:"held_up_by,omitempty"` // only releases up to 0.5.0 have named conductors here
 }
 
 // ClusterMember is one conductor.
@@ -261,13 +268,6 @@ func evictMember(r *request) error {
 	}
 	r.empty(http.StatusNoContent)
 	return nil
-}
-
-func (s *Server) require(ctx context.Context, f clusterversion.Feature) error {
-	if s.cfg.Require == nil {
-		return nil
-	}
-	return s.cfg.Require(ctx, f)
 }
 
 // raiseVersion is POST /v1/x/cluster/raise-version.

@@ -62,7 +62,7 @@ func (w *world) forgetJoinCreators() {
 }
 
 func TestABlockEndsOnlyItsPersonsJoinTokens(t *testing.T) { // A4, A10
-	c := upgraded(t)
+	c := newCompany(t)
 	w := c.conductor(withSponsor)
 	blocked := w.joinToken(c.session(w, "admins"))
 	ofLocalNamesake := w.joinToken(asAnn)
@@ -79,7 +79,7 @@ func TestABlockEndsOnlyItsPersonsJoinTokens(t *testing.T) { // A4, A10
 }
 
 func TestAJoinTokenNeedsTheRightsOfItsCreator(t *testing.T) { // A4
-	c := upgraded(t)
+	c := newCompany(t)
 	w := c.conductor(withSponsor)
 	token := w.joinToken(c.session(w, "admins"))
 	for _, rules := range []string{companyRoles + "blocked: [ann]", "roles: [{group: admins, role: admin, project: red}]"} {
@@ -95,7 +95,7 @@ func TestAJoinTokenNeedsTheRightsOfItsCreator(t *testing.T) { // A4
 }
 
 func TestAnyBlockEndsAJoinTokenWithoutACreator(t *testing.T) { // A4
-	w := upgraded(t).conductor(withSponsor)
+	w := newCompany(t).conductor(withSponsor)
 	first, second := w.joinToken(asAnn), w.joinToken(asAnn)
 	w.forgetJoinCreators()
 	w.joinWith(200, first)

@@ -4,7 +4,6 @@
 package httpapi_test
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -18,10 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/sso"
 	"ferrite/internal/sso/ssotest"
-	"ferrite/persistence"
 )
 
 const companyRoles = `roles:
@@ -37,20 +34,8 @@ type company struct {
 	t        *testing.T
 	accounts accounts
 	settings sso.Settings
-	version  atomic.Int64 // of the cluster
 	restores atomic.Int64
 	behavior ssotest.Behavior // of the issuer during a sign-in, apart from the groups
-}
-
-func (c *company) Has(f clusterversion.Feature) bool {
-	return clusterversion.Version(c.version.Load()).Has(f)
-}
-
-func (c *company) Require(_ context.Context, f clusterversion.Feature) error {
-	if c.Has(f) {
-		return nil
-	}
-	return persistence.ErrVersionTooLow
 }
 
 func newCompany(t *testing.T) *company {
@@ -60,7 +45,6 @@ func newCompany(t *testing.T) *company {
 		Issuer: c.URL, ClientID: ssotest.ClientID, ClientSecret: ssotest.ClientSecret, GroupsClaim: "groups",
 		RolesFile: filepath.Join(t.TempDir(), "roles.yaml"), SessionLifetime: time.Hour, TokenGrace: time.Hour,
 	}
-	c.version.Store(int64(clusterversion.V2)) // sessions then work at conductors with other logs too
 	c.setRules(companyRoles)
 	return c
 }
@@ -69,13 +53,16 @@ func (c *company) setRules(text string) { accounts{roles: c.settings.RolesFile}.
 
 func (c *company) conductor(changes ...func(*httpapi.Config)) *world {
 	return newWorld(c.t, c.accounts.withTokens, func(cfg *httpapi.Config) {
-		cfg.Versions, cfg.Lineage = c, func() httpapi.Lineage { return httpapi.Lineage{Cluster: fmt.Sprint(c.restores.Load())} }
+		cfg.Lineage = func() httpapi.Lineage { return httpapi.Lineage{Cluster: fmt.Sprint(c.restores.Load())} }
 		for _, change := range changes {
 			change(cfg)
 		}
 		cfg.Company, cfg.Keys = c.settings, func() [][]byte { return [][]byte{[]byte("key")} }
 	})
 }
+
+// sharesPeople gives another conductor the records of persons that this one has.
+func (w *world) sharesPeople(cfg *httpapi.Config) { cfg.TokenStore = w.store }
 
 func cookieOf(a answer, name string) string {
 	for _, c := range a.Cookies() {
@@ -111,7 +98,8 @@ func (c *company) session(w *world, groups ...string) string {
 
 func TestEachStepOfASignInMayReachAnotherConductor(t *testing.T) {
 	c := newCompany(t)
-	first, second, third := c.conductor(), c.conductor(), c.conductor()
+	first := c.conductor()
+	second, third := c.conductor(first.sharesPeople), c.conductor(first.sharesPeople)
 	assert.Equal(t, c.URL, first.want(200, "GET", "/v1/x/oidc", "").get("issuer"))
 	query, attempt := c.begin(first, "", "staff", "admins")
 	assert.Contains(t, second.want(401, "POST", "/v1/x/oidc/finish", query).text, "state of this sign-in is unknown")
@@ -156,9 +144,10 @@ func TestASessionFollowsTheRules(t *testing.T) { // A9
 
 func TestPasswordsAndSessionsWorkWhileTheIssuerIsDown(t *testing.T) {
 	c := newCompany(t)
-	session := c.session(c.conductor(), "staff")
+	first := c.conductor()
+	session := c.session(first, "staff")
 	c.Set(ssotest.Behavior{Down: true})
-	w := c.conductor()
+	w := c.conductor(first.sharesPeople)
 	assert.Contains(t, w.want(503, "POST", "/v1/x/oidc/start", "").text, "use a local password")
 	w.want(200, "GET", "/v1/nodes", "", w.session("ann"))
 	w.want(200, "GET", "/v1/nodes", "", session)
@@ -217,7 +206,8 @@ func TestAPersonsTokensLapseWithoutASignIn(t *testing.T) { // A9
 
 func TestDeviceSignInThroughTheAPI(t *testing.T) {
 	c := newCompany(t)
-	first, second := c.conductor(), c.conductor()
+	first := c.conductor()
+	second := c.conductor(first.sharesPeople)
 	c.Set(ssotest.Behavior{Approval: "slow_down"})
 	prompt, err := first.sdk().StartSignIn(t.Context(), "")
 	require.NoError(t, err)

@@ -15,7 +15,6 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi/internal/namedimages"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
 	"ferrite/internal/sso"
 	"ferrite/inventory"
@@ -115,8 +114,8 @@ type Config struct {
 	// StartWait bounds how long one request is held for Waits; 0 = for as long as a usual start takes.
 	StartWait time.Duration
 
-	// Require returns an error unless the cluster version allows a feature; nil = it allows all.
-	Require func(context.Context, clusterversion.Feature) error
+	// Versions is asked by the routes of a feature that needs a cluster version above the floor.
+	Versions Versions
 
 	// Usage tells what the projects keep in Reader's store; nil = that is not bounded.
 	Usage persistence.UsageReader
@@ -190,8 +189,7 @@ type Config struct {
 
 	TokenStore TokenStore     // keeps the API tokens of http_basic; nil = there are none
 	Lineage    func() Lineage // of that store; needed with it
-	Company    sso.Settings   // the company sign-in of http_basic; it needs TokenStore and Versions
-	Versions   Versions
+	Company    sso.Settings   // the company sign-in of http_basic; it needs TokenStore
 
 	// UserPeers lists the conductors whose users and roles are compared; nil = this one is alone.
 	UserPeers func() []UserPeer

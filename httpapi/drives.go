@@ -77,9 +77,6 @@ func (r *request) refuseChecked(n *node.Node, m node.SetProvision, err error) er
 	return r.refuseOrFail(n, m, flowplan.FileRefusal(n, err.Error()))
 }
 
-// maxInlineDrive is the size of one log entry: no larger drive can be stored inside its record.
-const maxInlineDrive = 512 << 10
-
 // checkBesideDrive refuses a large provision request whose bulk is not the content of a config drive.
 func (r *request) checkBesideDrive(args map[string]any) error {
 	if len(r.ctx.PostBody()) <= limits.MaxBesideDrive {
@@ -126,13 +123,10 @@ func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
 	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait+limits.TransferTime(size))
 	defer cancel()
 	ref, release, err := r.s.cfg.Drives.Stash(ctx, m.Configdrive)
-	switch old := errors.Is(err, persistence.ErrVersionTooLow); {
+	switch {
 	case err == nil:
 		defer release()
 		m.Configdrive = ref
-	case old && size <= maxInlineDrive:
-	case old:
-		return r.refuseOrFail(n, m, invalid("The config drive has %d KB, and %s. Finish the upgrade, or give the drive as a http(s) URL.", size>>10, err))
 	case errors.Is(err, persistence.ErrTooBig):
 		return r.refuseOrFail(n, m, invalid("The config drive cannot be stored: %s.", err))
 	default: // also an unknown outcome: the node has not been touched

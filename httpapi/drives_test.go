@@ -66,17 +66,13 @@ func TestPatchKeepsOrEditsAStoredDrive(t *testing.T) {
 	require.ErrorIs(t, err, persistence.ErrLargeGone)
 }
 
-// countedDrives counts the drives that are stashed. With old, the log has the old formats.
+// countedDrives counts the drives that are stashed.
 type countedDrives struct {
 	httpapi.Drives
-	old     bool
 	stashed atomic.Int32
 }
 
 func (d *countedDrives) Stash(ctx context.Context, v any) (node.Large, func(), error) {
-	if d.old {
-		return node.Large{}, nil, persistence.ErrVersionTooLow
-	}
 	d.stashed.Add(1)
 	return d.Drives.Stash(ctx, v)
 }
@@ -120,13 +116,6 @@ func TestARefusedDeploymentStoresNoDrive(t *testing.T) {
 	w.want(http.StatusNotFound, http.MethodPut, "/v1/nodes/absent/states/provision", deployWith(drive))
 	w.want(http.StatusRequestEntityTooLarge, http.MethodPut, provisionN, `{"target":"rescue","rescue_password":"`+drive+`"}`)
 	assert.Zero(t, drives.stashed.Load())
-}
-
-func TestBeforeTheUpgradeOnlyASmallDriveIsTaken(t *testing.T) {
-	w := driveWorld(t, &countedDrives{old: true})
-	a := w.want(http.StatusBadRequest, http.MethodPut, provisionN, deployWith(strings.Repeat("AAAA", 300<<10)))
-	assert.Contains(t, a.text, "Finish the upgrade")
-	w.want(http.StatusAccepted, http.MethodPut, provisionN, deployWith(strings.Repeat("AAAA", 1<<10)))
 }
 
 func TestALargeBodyIsNotAwaitedFromAStranger(t *testing.T) {

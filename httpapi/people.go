@@ -13,9 +13,6 @@ import (
 	"ferrite/node"
 )
 
-// Versions says which features the cluster may use.
-type Versions = auth.Versions
-
 var blockPersons = policy.Must("person:block")
 
 // peopleRoutes take the user in the body: it may be a whole session, and proxies log paths.

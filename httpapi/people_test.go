@@ -4,10 +4,12 @@
 package httpapi_test
 
 import (
+	"context"
 	"encoding/json"
 	"net/url"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,26 +20,12 @@ import (
 	"ferrite/bmc/fake"
 	"ferrite/httpapi"
 	"ferrite/httpapi/internal/auth"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/sso/ssotest"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
 )
-
-// upgraded returns a company whose cluster has the newest version.
-func upgraded(t *testing.T) *company {
-	c := newCompany(t)
-	c.version.Store(int64(clusterversion.Newest))
-	return c
-}
-
-func atBothVersions(t *testing.T, test func(*testing.T, *company)) {
-	t.Parallel()
-	t.Run("beside 0.4.0", func(t *testing.T) { test(t, newCompany(t)) })
-	t.Run("upgraded", func(t *testing.T) { test(t, upgraded(t)) })
-}
 
 func (w *world) roleOf(credential string) any {
 	w.t.Helper()
@@ -60,6 +48,26 @@ func (w *world) unblock(user string) {
 	w.want(200, "POST", "/v1/x/blocks/lift", `{"user":"`+user+`"}`, asAnn)
 }
 
+// withoutPeople is a log that refuses the records of persons. Credentials then have copies of the sign-in, like those of release 0.4.0.
+type withoutPeople struct {
+	httpapi.TokenStore
+	records atomic.Bool // it takes them from now on
+}
+
+func (l *withoutPeople) wrap(cfg *httpapi.Config) {
+	l.TokenStore = cfg.TokenStore
+	cfg.TokenStore = l
+}
+
+func (l *withoutPeople) Commit(ctx context.Context, tx persistence.Tx) (node.Rev, error) {
+	for _, put := range tx.Put {
+		if strings.HasPrefix(put.ID, persistence.PersonPrefix) && !l.records.Load() {
+			return 0, persistence.ErrDiskLow
+		}
+	}
+	return l.TokenStore.Commit(ctx, tx)
+}
+
 // forgetPeople leaves the log as release 0.4.0 would have written it.
 func (w *world) forgetPeople() {
 	absent := persistence.Key{Kind: persistence.KindSetting, ID: "absent"}
@@ -70,7 +78,7 @@ func (w *world) forgetPeople() {
 }
 
 func TestASessionCreatesAndManagesTokensOnlyInItsScope(t *testing.T) { // A7
-	c := upgraded(t)
+	c := newCompany(t)
 	w := c.conductor()
 	w.newToken(c.session(w, "admins"), `"name":"wide","role":"admin"`)
 	blue := cookieOf(c.signIn(w, 200, `{"project":"blue"}`, "admins"), "ferrite")
@@ -84,7 +92,7 @@ func TestASessionCreatesAndManagesTokensOnlyInItsScope(t *testing.T) { // A7
 }
 
 func TestASessionKeepsTheScopeOfItsSignIn(t *testing.T) { // A9
-	c := upgraded(t)
+	c := newCompany(t)
 	w := c.conductor()
 	w.want(201, "POST", "/v1/nodes", `{"name":"n","owner":"blue","driver":"fake-hardware"}`, asAnn)
 	red := c.session(w, "red")
@@ -101,7 +109,7 @@ func TestASessionKeepsTheScopeOfItsSignIn(t *testing.T) { // A9
 }
 
 func TestASessionThatNamesNoScopeStillWorks(t *testing.T) { // as release 0.5.0 issues it
-	c := upgraded(t)
+	c := newCompany(t)
 	w := c.conductor()
 	signer := auth.Signer(func() [][]byte { return [][]byte{[]byte("key")} })
 	signedIn := time.Now().Add(-time.Minute).Format(time.RFC3339)
@@ -115,34 +123,32 @@ func TestASessionThatNamesNoScopeStillWorks(t *testing.T) { // as release 0.5.0 
 }
 
 func TestTheNewestSignInLimitsAllCredentials(t *testing.T) { // A9
-	atBothVersions(t, func(t *testing.T, c *company) {
-		w := c.conductor()
-		first := c.session(w, "admins")
-		token := bearer(w.newToken(first, `"name":"ci","role":"admin"`))
-		c.session(w, "staff")
-		assert.Equal(t, []any{"reader", "reader"}, []any{w.roleOf(first), w.roleOf(token)})
-		w.want(403, "POST", "/v1/x/tokens", `{"name":"again","role":"admin"}`, first)
-		c.signIn(w, 403, "", "guests")
-		assert.Contains(t, w.refusalOf(403, first), "guests")
-		assert.Contains(t, w.refusalOf(401, token), "guests")
-	})
+	c := newCompany(t)
+	w := c.conductor()
+	first := c.session(w, "admins")
+	token := bearer(w.newToken(first, `"name":"ci","role":"admin"`))
+	c.session(w, "staff")
+	assert.Equal(t, []any{"reader", "reader"}, []any{w.roleOf(first), w.roleOf(token)})
+	w.want(403, "POST", "/v1/x/tokens", `{"name":"again","role":"admin"}`, first)
+	c.signIn(w, 403, "", "guests")
+	assert.Contains(t, w.refusalOf(403, first), "guests")
+	assert.Contains(t, w.refusalOf(401, token), "guests")
 }
 
 func TestANewRuleAppliesWithoutASignIn(t *testing.T) { // A9
-	atBothVersions(t, func(t *testing.T, c *company) {
-		w := c.conductor()
-		session := c.session(w, "admins", "new-team")
-		token := bearer(w.newToken(session, `"name":"ci","role":"admin"`))
-		c.setRules("roles: [{group: new-team, role: admin}]")
-		assert.Equal(t, []any{"admin", "admin"}, []any{w.roleOf(session), w.roleOf(token)})
-		c.setRules("roles: [{claims: {department: metal}, role: admin}]")
-		assert.Contains(t, w.refusalOf(403, session), "must sign in again")
-		assert.Contains(t, w.refusalOf(401, token), "must sign in again")
-	})
+	c := newCompany(t)
+	w := c.conductor()
+	session := c.session(w, "admins", "new-team")
+	token := bearer(w.newToken(session, `"name":"ci","role":"admin"`))
+	c.setRules("roles: [{group: new-team, role: admin}]")
+	assert.Equal(t, []any{"admin", "admin"}, []any{w.roleOf(session), w.roleOf(token)})
+	c.setRules("roles: [{claims: {department: metal}, role: admin}]")
+	assert.Contains(t, w.refusalOf(403, session), "must sign in again")
+	assert.Contains(t, w.refusalOf(401, token), "must sign in again")
 }
 
 func TestASecondFactorStaysWithItsSession(t *testing.T) {
-	c := upgraded(t)
+	c := newCompany(t)
 	c.setRules("roles: [{group: staff, role: reader}, {group: staff, claims: {amr: mfa}, role: admin}]")
 	w := c.conductor()
 	plain := c.session(w, "staff")
@@ -152,9 +158,10 @@ func TestASecondFactorStaysWithItsSession(t *testing.T) {
 	w.want(403, "POST", "/v1/x/tokens", `{"name":"up","role":"admin"}`, plain)
 }
 
-func TestCopiesStayOnlyWhileTheOlderReleaseNeedsThem(t *testing.T) {
+func TestCopiesStayOnlyUntilASignInIsRecorded(t *testing.T) {
 	c := newCompany(t)
-	w := c.conductor()
+	log := &withoutPeople{}
+	w := c.conductor(log.wrap)
 	copied := func() []string {
 		var token struct {
 			Creator struct{ Person struct{ Matched []string } }
@@ -166,8 +173,7 @@ func TestCopiesStayOnlyWhileTheOlderReleaseNeedsThem(t *testing.T) {
 	old := c.session(w, "admins")
 	token := bearer(w.newToken(old, `"name":"ci","role":"admin"`))
 	assert.Len(t, copied(), 1)
-	w.forgetPeople()
-	c.version.Store(int64(clusterversion.Newest))
+	log.records.Store(true)
 	assert.Equal(t, []any{"admin", "admin"}, []any{w.roleOf(old), w.roleOf(token)})
 
 	current := c.session(w, "admins")
@@ -179,29 +185,34 @@ func TestCopiesStayOnlyWhileTheOlderReleaseNeedsThem(t *testing.T) {
 }
 
 func TestWithheldGroupsDemoteNobodySilently(t *testing.T) { // A9
-	atBothVersions(t, func(t *testing.T, c *company) {
-		c.setRules(companyRoles + "- {claims: {sub: u-1}, role: reader}")
-		w := c.conductor()
-		token := bearer(w.newToken(c.session(w, "admins"), `"name":"ci","role":"admin"`))
-		if !c.Has(clusterversion.Blocks) {
-			w.forgetPeople()
-		}
-		c.behavior.User = ssotest.Claims{"groups": nil, "hasgroups": true}
-		for range 2 {
-			done := c.signIn(w, 200, "")
-			assert.Contains(t, done.get("warning"), `withheld the claim "groups"`)
-			assert.Contains(t, w.want(200, "GET", "/v1/x/me", "", cookieOf(done, "ferrite")).get("warning"), "withheld")
-			assert.Equal(t, "admin", w.roleOf(token))
-		}
-		assert.Contains(t, w.want(200, "GET", "/v1/x/tokens", "", asAnn).text, "withheld")
-		c.behavior.User = nil
-		assert.Nil(t, c.signIn(w, 200, "", "guests").get("warning"))
-		assert.Equal(t, "reader", w.roleOf(token))
-	})
+	t.Parallel()
+	t.Run("with a record", func(t *testing.T) { withholdGroups(t, true) })
+	t.Run("with only a token", func(t *testing.T) { withholdGroups(t, false) })
+}
+
+func withholdGroups(t *testing.T, recorded bool) {
+	c := newCompany(t)
+	c.setRules(companyRoles + "- {claims: {sub: u-1}, role: reader}")
+	log := &withoutPeople{}
+	log.records.Store(recorded)
+	w := c.conductor(log.wrap)
+	token := bearer(w.newToken(c.session(w, "admins"), `"name":"ci","role":"admin"`))
+	log.records.Store(true)
+	c.behavior.User = ssotest.Claims{"groups": nil, "hasgroups": true}
+	for range 2 {
+		done := c.signIn(w, 200, "")
+		assert.Contains(t, done.get("warning"), `withheld the claim "groups"`)
+		assert.Contains(t, w.want(200, "GET", "/v1/x/me", "", cookieOf(done, "ferrite")).get("warning"), "withheld")
+		assert.Equal(t, "admin", w.roleOf(token))
+	}
+	assert.Contains(t, w.want(200, "GET", "/v1/x/tokens", "", asAnn).text, "withheld")
+	c.behavior.User = nil
+	assert.Nil(t, c.signIn(w, 200, "", "guests").get("warning"))
+	assert.Equal(t, "reader", w.roleOf(token))
 }
 
 func TestUserInfoMattersOnlyWhereARuleNeedsIt(t *testing.T) {
-	c := upgraded(t)
+	c := newCompany(t)
 	c.setRules(companyRoles + "- {claims: {upn: ann@corp}, role: admin}\n- {claims: {email: ops@example.com}, role: operator}")
 	c.behavior = ssotest.Behavior{Thin: true, NoUserInfo: true, User: ssotest.Claims{"upn": "ann@corp"}}
 	done := c.signIn(c.conductor(), 200, "")
@@ -215,7 +226,7 @@ func TestUserInfoMattersOnlyWhereARuleNeedsIt(t *testing.T) {
 }
 
 func TestARefusalNamesTheClaim(t *testing.T) {
-	c := upgraded(t)
+	c := newCompany(t)
 	c.setRules("roles: [{claims: {email: ops@example.com}, role: admin}, {claims: {repository: metal, ref: main}, role: admin}]")
 	w := c.conductor()
 	c.behavior.User = ssotest.Claims{"email": "ops@example.com"}
@@ -226,7 +237,7 @@ func TestARefusalNamesTheClaim(t *testing.T) {
 }
 
 func TestABlockHoldsForEveryCredential(t *testing.T) { // A10
-	c := upgraded(t)
+	c := newCompany(t)
 	w := c.conductor(func(cfg *httpapi.Config) {
 		cfg.VNC.TokenTimeout, cfg.Screen = time.Hour, func(*node.Node) bmc.Screen { return fake.Graphical(fake.Config{}).Screen }
 	})
@@ -272,7 +283,7 @@ func TestABlockHoldsForEveryCredential(t *testing.T) { // A10
 }
 
 func TestABlockFollowsThePersonAndNotTheName(t *testing.T) { // A10
-	c := upgraded(t)
+	c := newCompany(t)
 	w := c.conductor()
 	c.session(w, "admins")
 	w.block("ann")
@@ -291,7 +302,6 @@ func TestABlockByNameFindsAPersonWithoutARecordByAnAPIToken(t *testing.T) { // A
 	w := c.conductor()
 	w.newToken(c.session(w, "admins"), `"name":"ci","role":"admin"`)
 	w.forgetPeople()
-	c.version.Store(int64(clusterversion.Newest))
 	nameless := bearer(c.Token(ssotest.Claims{"preferred_username": nil, "email": nil}))
 	w.want(200, "GET", "/v1/nodes", "", nameless)
 	w.block("ann")
@@ -301,8 +311,6 @@ func TestABlockByNameFindsAPersonWithoutARecordByAnAPIToken(t *testing.T) { // A
 func TestBadRequestsForBlocks(t *testing.T) {
 	c := newCompany(t)
 	w := c.conductor()
-	assert.Contains(t, w.want(409, "POST", "/v1/x/blocks", `{"user":"ann"}`, asAnn).text, "oidc.roles_file")
-	c.version.Store(int64(clusterversion.Newest))
 	for _, user := range []string{"", "oidc:", `a\nb`, "token:ci", "ferrite-session_1.x", "eyJ.a.b", w.newToken(asAnn, `"name":"ci","role":"reader"`)} {
 		w.want(400, "POST", "/v1/x/blocks", `{"user":"`+user+`"}`, asAnn)
 	}
@@ -312,7 +320,7 @@ func TestBadRequestsForBlocks(t *testing.T) {
 }
 
 func TestAfterARestoreSessionsWaitForAnAdmin(t *testing.T) { // A10, L6
-	c := upgraded(t)
+	c := newCompany(t)
 	w := c.conductor()
 	w.block("somebody")
 	session := c.session(w, "admins")
@@ -329,7 +337,7 @@ func TestAfterARestoreSessionsWaitForAnAdmin(t *testing.T) { // A10, L6
 }
 
 func TestASessionNeedsOneReadIndexAndReadsWithoutIt(t *testing.T) { // A10, R4
-	c, r := upgraded(t), &replica{refuses: true}
+	c, r := newCompany(t), &replica{refuses: true}
 	w := c.conductor(func(cfg *httpapi.Config) {
 		r.Store = cfg.Reader.(*memory.Store)
 		cfg.Reader = r
@@ -346,7 +354,7 @@ func TestASessionNeedsOneReadIndexAndReadsWithoutIt(t *testing.T) { // A10, R4
 }
 
 func TestWithoutALeaderOnlyAPasswordGetsABackup(t *testing.T) { // A10
-	c := upgraded(t)
+	c := newCompany(t)
 	r := &replica{refuses: true}
 	w := c.conductor(func(cfg *httpapi.Config) {
 		r.Store = cfg.Reader.(*memory.Store)
@@ -369,7 +377,7 @@ func TestWithoutALeaderOnlyAPasswordGetsABackup(t *testing.T) { // A10
 }
 
 func TestNoCredentialReachesTheAuditLog(t *testing.T) { // L3
-	c := upgraded(t)
+	c := newCompany(t)
 	w := c.conductor()
 	_, session, _ := strings.Cut(c.session(w, "admins"), "=")
 	_, cookie, _ := strings.Cut(w.session("ann"), "=")
@@ -386,7 +394,7 @@ func TestNoCredentialReachesTheAuditLog(t *testing.T) { // L3
 }
 
 func TestAFaultyRulesFileStopsNoConductorAndFailsNoJob(t *testing.T) {
-	c := upgraded(t)
+	c := newCompany(t)
 	require.NoError(t, os.Remove(c.settings.RolesFile))
 	w := c.conductor()
 	uuid := w.want(201, "POST", "/v1/nodes", `{"driver":"fake-hardware"}`, asAnn).get("uuid").(string)

@@ -14,7 +14,6 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/prose"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -180,11 +179,6 @@ func (r *request) provision(target string, args map[string]any) error {
 	ctx, _ := r.job.decorate(node.Meta{})
 	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
 	defer cancel()
-	if slices.ContainsFunc(slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps), node.StepSpec.AsksShutdownFirst) {
-		if err := r.s.require(ctx, clusterversion.UpdateWhileOff); err != nil {
-			return err
-		}
-	}
 	if m, err = r.s.cfg.Preflight.Check(ctx, r.caller(), n, m); err != nil {
 		return r.refuseChecked(n, m, err)
 	}

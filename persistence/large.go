@@ -22,6 +22,6 @@ type LargeReader interface {
 type Stasher interface {
 	// Stash sends a value through the log in pieces, and holds it. A transaction may then put the reference where the value would be. Call
 	// release once that has happened or failed: it does not wait, and the value is deleted unless a record uses it. A hold that is not
-	// released ends after a quarter of an hour. Errors: ErrVersionTooLow, and those of Commit.
+	// released ends after a quarter of an hour. Its errors are those of Commit.
 	Stash(ctx context.Context, v any) (ref node.Large, release func(), err error)
 }

@@ -5,6 +5,7 @@ package test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -18,26 +19,39 @@ import (
 	"ferrite/persistence"
 )
 
-// openInPlace starts a conductor on a folder of 0.4.0 as an upgrade does. With its file last-run, the unpacked folder would be a copy.
+// openInPlace starts a conductor on a folder of a recent release as an upgrade does. With its file last-run, the unpacked folder would be a copy.
 func openInPlace(t *testing.T, folder string, more ...string) *site {
 	t.Helper()
 	require.NoError(t, os.Remove(filepath.Join(folder, "last-run")))
 	return openReleased(t, folder, slices.Concat(more, keepEverything, []string{"--baseline-read-interval", "0"})...)
 }
 
-func TestFolderOfTheLatestReleaseOpensWholeAndRises(t *testing.T) { // L1
+// recentReleases are those whose data has the file last-run, API tokens and problems.
+var recentReleases = []string{"0.4.0", "0.5.0"}
+
+func forRecentReleases(t *testing.T, test func(t *testing.T, release string)) {
 	t.Parallel()
-	folder := filepath.Join(releasedData(t, "0.4.0"), "folder")
+	for _, release := range recentReleases {
+		t.Run(release, func(t *testing.T) { test(t, release) })
+	}
+}
+
+func TestFolderOfARecentReleaseOpensWholeAndRises(t *testing.T) { // L1
+	forRecentReleases(t, opensWholeAndRises)
+}
+
+func opensWholeAndRises(t *testing.T, release string) {
+	folder := filepath.Join(releasedData(t, release), "folder")
 	must(t, "is in order", "verify", folder)
 	s := openInPlace(t, folder)
-	same(t, "0.4.0-folder.json", s.wholeWithoutStartTimes)
+	same(t, release+"-folder.json", s.wholeWithoutStartTimes)
 	if s.bin != "" {
 		return // the release has only recorded its answers
 	}
 	testwait.Until(t, "the countdown", func() bool { return clusterVersion(s)["rises_at"] != nil })
-	assert.Regexp(t, `The cluster version is 2, and rises to 4 at \S+ \S+ UTC; until it rises, you can go back to 0.5.0`,
+	assert.Regexp(t, `The cluster version is 3, and rises to 4 at \S+ \S+ UTC; until it rises, you can go back to 0.5.0`,
 		must(t, "", "cluster", "members", "--api", s.api))
-	assert.Contains(t, folderFormat(t, folder), `{"format":1}`)
+	assert.Contains(t, folderFormat(t, folder), `{"format":2}`)
 	key, backups := filepath.Join(folder, "cluster.key"), t.TempDir()
 	restore := func(name string) (dir string) {
 		dir = filepath.Join(backups, name)
@@ -57,7 +71,7 @@ func TestFolderOfTheLatestReleaseOpensWholeAndRises(t *testing.T) { // L1
 	assert.Contains(t, folderFormat(t, restored), `{"format":3}`)
 	assert.EqualValues(t, 4, clusterVersion(openReleased(t, restored, "--cluster-key-file", key))["current"])
 	must(t, "The cluster version is 4, the newest", "cluster", "raise-version", "--api", s.api)
-	same(t, "0.4.0-folder.json", s.wholeWithoutStartTimes)
+	same(t, release+"-folder.json", s.wholeWithoutStartTimes)
 	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/guarded/maintenance", map[string]any{"reason": "a write"}) // it gets the typed form
 	restore("typed")
 	guarded := typedNodesIn(t, filepath.Join(backups, "typed.backup"), key)["guarded"]
@@ -79,9 +93,12 @@ func folderFormat(t *testing.T, dir string) string {
 	return string(text)
 }
 
-func TestAccessAndProtectionsOfTheLatestReleaseHold(t *testing.T) { // L1
-	t.Parallel()
-	data := releasedData(t, "0.4.0")
+func TestAccessAndProtectionsOfARecentReleaseHold(t *testing.T) { // L1
+	forRecentReleases(t, accessAndProtectionsHold)
+}
+
+func accessAndProtectionsHold(t *testing.T, release string) {
+	data := releasedData(t, release)
 	text, err := os.ReadFile(filepath.Join(data, "notes.json"))
 	require.NoError(t, err)
 	var notes struct{ Tokens map[string]string }
@@ -107,6 +124,40 @@ func TestAccessAndProtectionsOfTheLatestReleaseHold(t *testing.T) { // L1
 	assert.Equal(t, true, teardowns["tripped"], teardowns)
 	_, doubt := get("ci", "/v1/x/doubt")
 	assert.Equal(t, true, doubt["open"], doubt)
+}
+
+// The folder "rack" has what 0.5.0 brought: identities of machines, recorded disks, and the records of persons.
+func TestReleasedMachinesAndPersonsAreRemembered(t *testing.T) { // L1, A9, A10
+	t.Parallel()
+	data := releasedData(t, "0.5.0")
+	text, err := os.ReadFile(filepath.Join(data, "notes.json"))
+	require.NoError(t, err)
+	var notes struct{ People map[string][]string } // a session and a token of each
+	require.NoError(t, json.Unmarshal(text, &notes))
+	users, rules := filepath.Join(data, "users"), filepath.Join(data, "rules.yaml")
+	require.NoError(t, os.WriteFile(users, []byte("admin:"+unusedHash+"\n"), 0o600))
+	require.NoError(t, os.WriteFile(rules, []byte("roles: [{group: ops, role: operator}, {group: staff, role: reader}]"), 0o600))
+
+	s := openInPlace(t, filepath.Join(data, "rack"), "--cluster-key-file", filepath.Join(data, "rack.key"),
+		"--config", filepath.Join(data, "etc", "ironic.conf"), "--prefer-real-interfaces=false",
+		"--auth-strategy", "http_basic", "--htpasswd-file", users,
+		"--oidc-issuer", "http://127.0.0.1:20065", "--oidc-client-id", "ferrite", "--oidc-roles-file", rules,
+		"--oidc-session-lifetime", "438000h", "--oidc-token-grace", "438000h")
+	e := &ensemble{t: t, http: http.DefaultClient}
+	get := func(credential, path string) map[string]any {
+		_, doc, _, err := e.do(s, "GET", path, nil, map[string]string{"Authorization": "Bearer " + credential})
+		require.NoError(t, err)
+		return doc
+	}
+
+	for i := range 2 {
+		assert.Equal(t, "operator", get(notes.People["stays"][i], "/v1/x/me")["role"])
+		assert.Equal(t, "reader", get(notes.People["demoted"][i], "/v1/x/me")["role"])
+		assert.Contains(t, fmt.Sprint(get(notes.People["blocked"][i], "/v1/nodes")), "An admin blocked the user")
+	}
+	same(t, "0.5.0-rack.json", func() map[string]any {
+		return whole(t, func(path string) map[string]any { return get(notes.People["stays"][1], path) })
+	})
 }
 
 // unusedHash has the form of a password's bcrypt hash. No test signs in with it.

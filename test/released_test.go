@@ -24,6 +24,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/testwait"
+	"ferrite/sim/simtest"
 )
 
 // releasedData lays the data of a release out: a folder, a backup of it, and the folders of three members.
@@ -250,6 +251,11 @@ func TestReleasedSensorsAreMeasured(t *testing.T) {
 		}
 		s.await("m1", map[string]any{"reservation": nil, "target_power_state": nil})
 	}
+	bmcs := simtest.Redfish(t, simtest.Fleet(t, nil), "") // some sensors have other names there
+	s.call("POST", "/v1/nodes", map[string]any{"name": "m2", "driver": "redfish", "driver_info": bmcs.DriverInfo(0)})
+	s.call("PUT", "/v1/nodes/m2/states/provision", map[string]any{"target": "manage"})
+	s.await("m2", provision("manageable"))
+	s.call("PUT", "/v1/nodes/m2/states/power", map[string]any{"target": "power on"})
 	s.measures("/metrics/sensors")
 }
 
@@ -298,7 +304,10 @@ func TestReleasedFolderSurvivesCompaction(t *testing.T) {
 // TestReleasedMembersOpen: the folders of three conductors that a released version wrote are one cluster again, with all their data.
 func TestReleasedMembersOpen(t *testing.T) {
 	t.Parallel()
-	for release, answers := range map[string]string{"0.1.0": "members.json", "0.2.0": "0.2.0-members.json", "0.3.0": "0.3.0-members.json", "0.4.0": "0.4.0-members.json"} {
+	for release, answers := range map[string]string{
+		"0.1.0": "members.json", "0.2.0": "0.2.0-members.json", "0.3.0": "0.3.0-members.json",
+		"0.4.0": "0.4.0-members.json", "0.5.0": "0.5.0-members.json",
+	} {
 		t.Run(release, func(t *testing.T) {
 			dir := filepath.Join(releasedData(t, release), "members")
 			e := prepared(t, 3, "--sync-power-state-interval", "1h")
@@ -336,23 +345,27 @@ func largeAnswers(get func(path string) map[string]any) map[string]any {
 	return out
 }
 
-// TestReleasedFolderIsMovedToTheNewFormats compares the answers before the switch, after the move, and after kill -9.
+// TestReleasedFolderIsMovedToTheNewFormats compares the answers after the move and after kill -9 with those that 0.5.0 gives without
+// a move. 0.2.0 itself gave the frequency of processors in another type.
 func TestReleasedFolderIsMovedToTheNewFormats(t *testing.T) { // L1
 	t.Parallel()
 	s := openReleased(t, filepath.Join(releasedData(t, "0.2.0"), "folder"), "--keep-old-formats")
 	get := func(path string) map[string]any { _, doc := s.call("GET", path, nil); return doc }
-	same(t, "0.2.0-folder.json", s.whole)
-	drive, _ := driveOf(1) // those in the folder are small
-	code, _ := s.call("POST", "/v1/nodes", map[string]any{"driver": "fake-hardware", "instance_info": map[string]any{"configdrive": drive}})
-	require.Equal(t, http.StatusCreated, code)
-	require.Contains(t, must(t, "", "cluster", "members", "--api", s.api), "is held up: c1 has keep_old_formats set")
-	before, all := largeAnswers(get), s.whole()
-	s.args = s.args[1:]
+	answers := func() map[string]any { return largeAnswers(get) }
+	if s.bin != "" {
+		same(t, "0.2.0-large.json", answers)
+		return // the release has only recorded its answers
+	}
+
 	for range 2 {
+		testwait.Until(t, "all records to be moved", func() bool {
+			switched, left := formatsOf(get("/v1/x/cluster"))
+			return switched && left == 0
+		})
+		same(t, "0.2.0-large.json", answers)
+		must(t, "The cluster version is 3, and 4 is held up: c1 has keep_old_formats set", "cluster", "members", "--api", s.api)
 		s.p.kill()
 		s.start()
-		testwait.Until(t, "all records to be moved", func() bool { switched, left := formatsOf(get("/v1/x/cluster")); return switched && left == 0 })
-		require.Empty(t, lost("", before, largeAnswers(get)))
 	}
-	testwait.Until(t, "the other answers to be as before", func() bool { return len(lost("", all, s.whole())) == 0 })
+	same(t, "0.2.0-folder.json", s.whole)
 }

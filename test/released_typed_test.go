@@ -56,14 +56,17 @@ func typedNodesIn(t *testing.T, backup, keyFile string) map[string]*node.Node {
 
 func TestReleasedKeysSurviveTheTypedFields(t *testing.T) { // L1
 	t.Parallel()
-	older, latest := releasedData(t, "0.3.0"), releasedData(t, "0.4.0")
+	older := releasedData(t, "0.3.0")
 	nodes := typedNodesIn(t, filepath.Join(older, "ferrite.backup"), filepath.Join(older, "cluster.key"))
 	assert.Equal(t, node.GuardRaised, nodes["guarded"].Guard.State())
 
-	nodes = typedNodesIn(t, filepath.Join(latest, "ferrite.backup"), filepath.Join(latest, "cluster.key"))
-	maps.Copy(nodes, typedNodesIn(t, filepath.Join(latest, "site.backup"), filepath.Join(latest, "site.key")))
-	assert.Equal(t, node.GuardRaised, nodes["guarded"].Guard.State())
-	assert.Equal(t, node.InstallOffered, nodes["installer-offered"].Installer.Stage)
-	assert.Equal(t, node.InstallRunning, nodes["installer-running"].Installer.Stage)
-	assert.True(t, nodes["unplugged"].CleanUp().Open())
+	for _, release := range recentReleases {
+		data := releasedData(t, release)
+		nodes = typedNodesIn(t, filepath.Join(data, "ferrite.backup"), filepath.Join(data, "cluster.key"))
+		maps.Copy(nodes, typedNodesIn(t, filepath.Join(data, "site.backup"), filepath.Join(data, "site.key")))
+		assert.Equal(t, node.GuardRaised, nodes["guarded"].Guard.State())
+		assert.Equal(t, node.InstallOffered, nodes["installer-offered"].Installer.Stage)
+		assert.Equal(t, node.InstallRunning, nodes["installer-running"].Installer.Stage)
+		assert.True(t, nodes["unplugged"].CleanUp().Open())
+	}
 }

@@ -12,8 +12,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"ferrite/internal/testwait"
 )
 
 // mustAs is must with another binary.
@@ -66,14 +64,10 @@ func (l *roster) check(s *site) {
 	require.Equal(l.t, l.values, found)
 }
 
-// newRoster writes the first round, which switches the formats.
+// newRoster writes the first round.
 func newRoster(s *site) *roster {
 	l := &roster{t: s.t, values: map[string]any{}}
 	l.write(s)
-	testwait.Until(s.t, "the switch of formats", func() bool {
-		switched, left := formatsOf(s.expect(http.StatusOK, "GET", "/v1/x/cluster", nil))
-		return switched && left == 0
-	})
 	return l
 }
 
@@ -123,6 +117,7 @@ func TestWayBackThroughABackup(t *testing.T) { // L1
 	key := newKey(t)
 	s, release := upgradedSite(t, "--cluster-key-file", key)
 	l, backup := newRoster(s), filepath.Join(t.TempDir(), "ferrite.backup")
+	must(t, "The cluster version is now 4", "cluster", "raise-version", "--yes", "--api", s.api)
 	must(t, "", "backup", backup, "--api", s.api)
 	s.ends()
 

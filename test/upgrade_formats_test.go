@@ -123,7 +123,7 @@ func (x *expedition) crashWhileDeploying(verb, bin string) {
 }
 
 func TestUpgradeByACrashInTheMiddleOfDeployments(t *testing.T) { // L1
-	for _, release := range []string{"0.2.0", "0.3.0"} {
+	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0"} {
 		t.Run(release, func(t *testing.T) {
 			x := inspectedOn(t, releaseBinary(t, release))
 			x.crashWhileDeploying("active", "")
@@ -161,19 +161,22 @@ func TestUpgradeMovesLargeValues(t *testing.T) { // L1, L7
 		x.deployed(v)
 	}
 
-	// The way back is open while one conductor keeps the old formats.
-	usual := slices.Clone(c3.args)
+	// The previous release can still serve without the move, and so gives the answers to compare with.
 	c3.args = append(c3.args, "--keep-old-formats")
-	x.crashAndStartAs("")
-	require.Contains(t, must(t, "", "cluster", "members", "--api", c1.api), "is held up: c3 has keep_old_formats set")
+	x.crashAndStartAs(releaseBinary(t, latest))
+	require.EqualValues(t, 1, clusterVersion(c1)["current"])
 	before := answers()
 
-	c3.ends()
-	c3.args = usual
-	c3.launch()
+	for _, s := range x.all {
+		s.p.kill()
+		s.bin = ""
+	}
+	for _, s := range x.all {
+		s.launch()
+	}
 	testwait.Until(t, "a part of the records to be moved", func() bool {
 		switched, left := formatsOf(get("/v1/x/cluster"))
-		return switched && left < ballast
+		return switched && left > 0 && left < ballast
 	})
 	for _, s := range x.all {
 		s.p.kill()
@@ -194,6 +197,7 @@ func TestUpgradeMovesLargeValues(t *testing.T) { // L1, L7
 	}
 
 	c3.ends()
+	c3.args = c3.args[:len(c3.args)-1] // 0.2.0 does not know keep_old_formats
 	c3.refusesToStart(previous, "written by a newer ferrite")
 	c3.bin = ""
 	x.startAll()

@@ -73,7 +73,7 @@ func dataIn(t *testing.T, dir string) map[string]string {
 }
 
 func TestUpgradeByAFullStop(t *testing.T) { // L1
-	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0"} {
+	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"} {
 		t.Run(release, func(t *testing.T) {
 			e := runningOn(t, release)
 			finish := upgradeLoad(t, e)
@@ -91,7 +91,7 @@ func TestUpgradeByAFullStop(t *testing.T) { // L1
 }
 
 func TestUpgradeBesideAnOutdatedReleaseIsRefused(t *testing.T) { // L1
-	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0"} {
+	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0"} {
 		t.Run(release, func(t *testing.T) {
 			e := runningOn(t, release)
 			c1, c3, old := e.all[0], e.all[2], e.all[0].bin
@@ -99,6 +99,7 @@ func TestUpgradeBesideAnOutdatedReleaseIsRefused(t *testing.T) { // L1
 			c1.ends()
 			before := dataIn(t, c1.dir)
 			c1.refusesToStart("", "a release before 0.5.0 runs on c2 and c3")
+			require.Contains(t, c1.p.out.String(), "upgrade all conductors to 0.5.0 first")
 			require.Equal(t, before, dataIn(t, c1.dir))
 			c1.bin = old
 			e.startAll()

@@ -14,7 +14,6 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/kvm"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
 	"ferrite/node"
 )
@@ -39,12 +38,12 @@ type Config struct {
 	VerifyClock   bool          `setting:"redfish.enable_verify_bmc_clock"`
 	EventListen   string        `setting:"redfish.event_listen"`
 
-	FirmwareSource string                        `setting:"redfish.firmware_source"`
-	Firmware       FirmwareStore                 // nil = the conductor downloads no images
-	ClusterVersion func() clusterversion.Version // nil = there are no older conductors
-	KVM            kvm.Config
-	Shares         Shares
-	Witness        bmc.Witness // nil = any machine will do
+	FirmwareSource string        `setting:"redfish.firmware_source"`
+	Firmware       FirmwareStore // nil = the conductor downloads no images
+
+	KVM     kvm.Config
+	Shares  Shares
+	Witness bmc.Witness // nil = any machine will do
 }
 
 const defaultPause = 3 * time.Second
@@ -52,11 +51,6 @@ const defaultPause = 3 * time.Second
 // Defaults returns the default settings.
 func Defaults() Config {
 	return config.Defaults(Config{Config: engine.Defaults(), Pause: defaultPause, SensorTime: defaultSensorTime, KVM: kvm.Config{Linger: 10 * time.Second}})
-}
-
-// clusterHas reports whether all conductors know a feature.
-func (c *Config) clusterHas(f clusterversion.Feature) bool {
-	return c.ClusterVersion == nil || c.ClusterVersion().Has(f)
 }
 
 // Validate reports an invalid setting.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"ferrite/bmc/redfish/engine"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 )
 
@@ -46,8 +45,6 @@ func (c *Config) whenReady(n *node.Node, st node.StepSpec, err error) []node.Ste
 	case !tookNothing, sinceBMCUpdate(n) > c.TaskTimeout:
 		return nil
 	case len(record.Earlier) > 0: // the pause follows no task, so their guard would be dropped
-		return nil
-	case !c.clusterHas(clusterversion.UpdateWhileOff):
 		return nil
 	default:
 		return []node.StepSpec{spec(st.Interface+".await_ready", nil), st}

@@ -17,7 +17,6 @@ import (
 
 	"ferrite/bmc/redfish/internal/delivery"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 )
 
@@ -130,7 +129,7 @@ func (m *machine) parseImage(name string, entry object) (firmwareImage, error) {
 	case err != nil:
 		return f, m.badArgument("%s %v", name, err)
 	case f.asksShutdown() && !m.switchesInSteps():
-		return f, m.badArgument("%s has shut_down_first, which needs cluster version %d and a node without disable_power_off", name, clusterversion.UpdateWhileOff.Needs)
+		return f, m.badArgument("%s has shut_down_first, which needs a node without disable_power_off", name)
 	case f.fetched() && m.cfg.Firmware == nil:
 		return f, m.badArgument("%s: the conductor has no image cache", name)
 	default:

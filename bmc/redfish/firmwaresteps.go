@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"ferrite/bmc/redfish/internal/update"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 )
 
@@ -29,10 +28,9 @@ const (
 	oldArgRules = "needs_update_rules"
 )
 
-// switchesInSteps reports whether an update may keep its machine off between two steps. Release 0.4.0 would take the first for a user's
-// power_off, and cut the power without a shutdown.
+// switchesInSteps reports whether an update may keep its machine off between two steps.
 func (m *machine) switchesInSteps() bool {
-	return m.cfg.clusterHas(clusterversion.UpdateWhileOff) && !m.node.DisablePowerOff
+	return !m.node.DisablePowerOff
 }
 
 // sendsWhileOff reports whether the machine is shut down before a prepared image is sent.

@@ -6,14 +6,12 @@ package redfish
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
 )
@@ -166,57 +164,28 @@ func TestAMachineIsNotShutDownDuringSomebodyElsesUpdate(t *testing.T) { // S17
 	})
 }
 
-// Release 0.4.0 may take the node over below cluster version 3, so the log must hold only what it knows.
-func TestAnUpdateKeepsItsOldOrderBesideTheLastRelease(t *testing.T) {
+// Below cluster version 3, the releases have stored one step that reboots the machine.
+func TestAStoredUpdateInTheOldOrderIsFinished(t *testing.T) {
 	t.Parallel()
-	older := func(w *updateWalk) {
-		w.cfg.ClusterVersion = func() clusterversion.Version { return clusterversion.V2 }
+	storedByARelease := func(w *updateWalk) {
+		w.n.DisablePowerOff = true // such a node still gets that step
 		w.meddle = func(w *updateWalk) {
-			for _, i := range []*node.Intent{w.n.Intent, w.n.Paused} {
-				for _, word := range []string{"power_off", "power_on", "await_ready", " off:", "[off:", node.ShutDownFirstKey} {
-					if i != nil && i.Steps[0].Step != "update" && strings.Contains(fmt.Sprint(i.Steps), word) {
-						w.t.Fatalf("the steps have %q: %v", word, i.Steps)
-					}
-				}
+			if w.n.Paused != nil {
+				says(w.t, w.n.Paused.Steps[1].Name(), "power.reboot")
+				w.n.DisablePowerOff, w.n.Paused.StaysOn = false, false
+				w.meddle = nil
 			}
 		}
 	}
-	walkTest(t, "the vendor's order", "hpe", "", diesAfter, func(_ *testing.T, w *updateWalk) {
-		older(w)
-		w.update("firmware.update", images("bmc-7", "bios-2.1", "nic-23"))
-		w.ended(node.Active, "image"+reboot)
-	})
-	walkTest(t, "an OpenBMC", "ami", "", nobodyDies, func(_ *testing.T, w *updateWalk) {
-		older(w)
-		w.n.Properties = map[string]any{"vendor": "OpenBMC"}
+	walkTest(t, "with takeovers", "hpe", simredfish.SlowBoot, diesBefore, func(_ *testing.T, w *updateWalk) {
+		storedByARelease(w)
 		w.update("firmware.update", images("bios-2.1"))
 		w.ended(node.Active, "image"+reboot)
-	})
-	walkTest(t, "a busy BMC", "hpe", simredfish.SlowToReady, nobodyDies, func(_ *testing.T, w *updateWalk) {
-		older(w)
-		w.update("firmware.update", images("bmc-7", "bios-2.1"))
-		w.ended(node.ServiceFailed, "image")
-	})
-	walkTest(t, "the request's order", "hpe", "", nobodyDies, func(t *testing.T, w *updateWalk) {
-		older(w)
-		w.update("firmware.update", shutDownFirst("bios-2.1"))
-		w.ended(node.ServiceFailed, "")
-		says(t, w.n.LastError, "needs cluster version 3")
 	})
 	walkTest(t, "a refused cut gives no wrong advice", "hpe", simredfish.WritesShowingOn, nobodyDies, func(t *testing.T, w *updateWalk) {
-		older(w)
+		storedByARelease(w)
 		w.update("firmware.update", images("bios-2.1"))
 		says(t, w.n.LastError, "must not be interrupted")
-	})
-	walkTest(t, "the version rises meanwhile", "hpe", simredfish.SlowBoot, diesBefore, func(_ *testing.T, w *updateWalk) {
-		older(w)
-		w.meddle = func(w *updateWalk) {
-			if w.n.Paused != nil {
-				w.cfg.ClusterVersion = nil
-			}
-		}
-		w.update("firmware.update", images("bios-2.1"))
-		w.ended(node.Active, "image"+reboot)
 	})
 }
 

@@ -114,7 +114,7 @@ type wireError struct {
 	Ahead                 int          `json:",omitempty"`
 	Limit                 node.Limit   `json:",omitempty"`
 	Outcome               node.Outcome `json:",omitempty"`
-	InTransition          *bool        // a pointer, so that false is sent too: without the field, 0.4.0 guesses from the text
+	InTransition          bool
 }
 
 // EncodeRequest encodes a request.
@@ -132,7 +132,7 @@ func DecodeRequest(b []byte) (Request, error) {
 	if err := jsonvalue.Decode(b, &w); err != nil {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
-	t, ok := messages[plainName(w.Name)]
+	t, ok := messages[w.Name]
 	if !ok {
 		return Request{}, fmt.Errorf("a request %q from another conductor is not known here: upgrade this one", w.Name)
 	}
@@ -147,7 +147,7 @@ func DecodeRequest(b []byte) (Request, error) {
 func EncodeReply(r Reply) ([]byte, error) {
 	w := wireReply[any]{NotOwner: r.NotOwner}
 	if e := r.Err; e != nil {
-		w.Err = &wireError{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, Outcome: e.Outcome, InTransition: &e.InTransition}
+		w.Err = &wireError{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, Outcome: e.Outcome, InTransition: e.InTransition}
 		if e.Err != nil {
 			w.Err.Cause = e.Err.Error()
 		}
@@ -184,7 +184,7 @@ func DecodeReply(b []byte) (Reply, error) {
 	r := Reply{NotOwner: w.NotOwner}
 	if e := w.Err; e != nil {
 		r.Err = &node.Error{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, Outcome: e.Outcome}
-		r.Err.InTransition = e.InTransition != nil && *e.InTransition
+		r.Err.InTransition = e.InTransition
 		if e.Cause != "" {
 			r.Err.Err = errors.New(e.Cause)
 		}

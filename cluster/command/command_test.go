@@ -128,7 +128,7 @@ func TestARefusalSaysWhetherATransitionCausedIt(t *testing.T) {
 	const text = "Node a can not be updated while a state transition is in progress."
 	for _, want := range []bool{true, false} {
 		b, _ := EncodeReply(Reply{Err: &node.Error{Kind: node.Conflict, Text: text, InTransition: want}})
-		if r, err := DecodeReply(b); err != nil || r.Err.Busy() != want || !strings.Contains(string(b), `"InTransition":`) {
+		if r, err := DecodeReply(b); err != nil || r.Err.Busy() != want {
 			t.Errorf("%s: got %+v, %v", b, r.Err, err)
 		}
 	}

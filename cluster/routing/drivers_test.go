@@ -61,9 +61,9 @@ func TestNodesGoToConductorsWithTheirDrivers(t *testing.T) { // L4
 }
 
 func TestPlacementIgnoresDriversThatMakeNoDifference(t *testing.T) { // L4
-	some, all := withTypes("ipmi"), withTypes("ipmi", "redfish")
+	all := withTypes("ipmi", "redfish")
 	released := ownersOf(placing(nil, cluster.Member{Name: "c1"}, cluster.Member{Name: "c2"}, cluster.Member{Name: "c3"}), "redfish", "")
-	for why, drivers := range map[string][3]string{"all have the same": {all, all, all}, "c3 runs 0.4.0": {some, all, ""}} {
+	for why, drivers := range map[string][3]string{"all have the same": {all, all, all}, "the letter of c3 is missing": {all, all, ""}} {
 		p := placing(nil, cluster.Member{Name: "c1", Drivers: drivers[0]}, cluster.Member{Name: "c2", Drivers: drivers[1]}, cluster.Member{Name: "c3", Drivers: drivers[2]})
 		assert.Equal(t, released, ownersOf(p, "redfish", ""), why)
 		n := &node.Node{UUID: "a", Driver: "redfish"}
@@ -72,7 +72,7 @@ func TestPlacementIgnoresDriversThatMakeNoDifference(t *testing.T) { // L4
 }
 
 func TestAJoiningMemberMovesNoNode(t *testing.T) { // L4
-	for why, drivers := range map[string]string{"0.4.0 is about to be refused": "", "it brings better drivers": withNetworks("flat")} {
+	for why, drivers := range map[string]string{"its letter is missing": "", "it brings better drivers": withNetworks("flat")} {
 		p := placing(nil,
 			cluster.Member{Name: "c1", Drivers: withNetworks("noop")},
 			cluster.Member{Name: "c2", Drivers: withTypes("redfish")},

@@ -45,6 +45,9 @@ func TestCommandsOutlastATakeover(t *testing.T) {
 			}
 			if errors.Is(row.answer, persistence.ErrUnknown) {
 				proxy.ServeHTTP(httptest.NewRecorder(), r)
+				w.Header().Set("Ferrite-Outcome-Unknown", "true")
+			} else {
+				w.Header().Set("Ferrite-Unchanged", "true")
 			}
 			http.Error(w, row.answer.Error(), http.StatusServiceUnavailable)
 		}))

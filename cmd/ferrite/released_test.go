@@ -7,11 +7,14 @@ import (
 	"cmp"
 	"encoding/json"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"ferrite/cmd/ferrite/internal/cmdutil"
 )
 
 // released are the lines of a file that the released version wrote about itself.
@@ -23,9 +26,6 @@ func released(t *testing.T, file string) []string {
 	}
 	return strings.Split(strings.TrimSpace(string(b)), "\n")
 }
-
-// usageSince are the usage lines that named a flag which is hidden now. The flag has a line of its own in the released list.
-var usageSince = map[string]string{"ferrite node release": "NODE"}
 
 // TestReleasedCommandLineWorks: scripts that were written for the released version find every command and flag, with the same
 // arguments. More may come, and a flag may be hidden.
@@ -42,15 +42,20 @@ func TestReleasedCommandLineWorks(t *testing.T) {
 		path, same, alias := strings.Cut(path, " = ")
 		c, rest, err := root.Find(strings.Fields(path)[1:])
 		name, kind, _ := strings.Cut(strings.TrimPrefix(flag, "-"), " ")
+		name, word, _ := strings.Cut(name, "=")
 		switch _, now, _ := strings.Cut(c.Use, " "); {
 		case err != nil || len(rest) > 0:
 			t.Errorf("%s is gone", path)
 		case alias && c.CommandPath() != same:
 			t.Errorf("%s is %s, and was %s", path, c.CommandPath(), same)
-		case usage && now != cmp.Or(usageSince[path], strings.TrimSpace(args)):
+		case usage && now != strings.TrimSpace(args):
 			t.Errorf("%s takes %q, and took %q", path, now, strings.TrimSpace(args))
 		case name != "" && takes(c, name) == "":
 			t.Errorf("%s -%s is gone", path, flag)
+		case word != "":
+			if !slices.Contains(cmdutil.AllowWords(c.Flags().Lookup(name)), word) {
+				t.Errorf("%s -%s is gone", path, flag)
+			}
 		case name != "" && kind != "hidden" && takes(c, name) != kind:
 			t.Errorf("%s -%s takes a %s", path, flag, takes(c, name))
 		}
@@ -72,20 +77,6 @@ func takes(c *cobra.Command, name string) string {
 	return cmp.Or(kind, "bool")
 }
 
-// addedSince is what default lists have gained at their ends since the release.
-var addedSince = map[string]string{
-	"enabled_boot_interfaces":       ",redfish-virtual-media,idrac-redfish-virtual-media",
-	"enabled_console_interfaces":    ",ipmitool-socat,fake-graphical,redfish-graphical",
-	"enabled_hardware_types":        ",redfish",
-	"enabled_bios_interfaces":       ",redfish,idrac-redfish",
-	"enabled_inspect_interfaces":    ",redfish,idrac-redfish",
-	"enabled_raid_interfaces":       ",redfish,idrac-redfish",
-	"enabled_vendor_interfaces":     ",redfish,idrac-redfish",
-	"enabled_firmware_interfaces":   ",redfish",
-	"enabled_management_interfaces": ",redfish,idrac-redfish",
-	"enabled_power_interfaces":      ",redfish,idrac-redfish",
-}
-
 // TestReleasedSettingsWork: a settings file of the released version says the same, and what it leaves out is as it was.
 func TestReleasedSettingsWork(t *testing.T) {
 	code, out, errOut := ferrite("config", "show", "--effective", "-o", "json")
@@ -103,7 +94,7 @@ func TestReleasedSettingsWork(t *testing.T) {
 	}
 	for _, line := range lines {
 		key, was, _ := strings.Cut(line, " =")
-		was = strings.TrimSpace(was) + addedSince[key]
+		was = strings.TrimSpace(was)
 		if is, there := now[key]; !there {
 			t.Errorf("%s is gone", key)
 		} else if is != was && was != "(host)" {

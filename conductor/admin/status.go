@@ -79,13 +79,11 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 		unproven = log.Unproven()
 		newest := uint64(0)
 		members := log.Members.List(ctx)
-		var held []string
 		upgrade := log.Versions.Status(members)
-		s.Formats, held = formats(upgrade)
+		s.Formats = httpapi.FormatStatus{New: log.NewFormats(), RecordsToMove: upgrade.Inline}
 		if s.ID != "" { // an empty copy has no version yet
 			s.Version = version(upgrade)
 		}
-		s.Warnings = append(s.Warnings, held...)
 		for _, m := range members {
 			x := by[m.Name]
 			if x == nil {

@@ -55,17 +55,6 @@ func version(s raftstore.VersionStatus) *httpapi.ClusterVersion {
 	return v
 }
 
-// formats reports the move of large values. It warns only if records wait for it.
-func formats(s raftstore.VersionStatus) (status httpapi.FormatStatus, warnings []string) {
-	status = httpapi.FormatStatus{New: s.Version.Has(clusterversion.LargeValues), RecordsToMove: s.Inline}
-	var reasons []string
-	status.HeldUpBy, reasons = describe(s.InlineHoldups)
-	if s.Inline > 0 && len(reasons) > 0 {
-		warnings = []string{fmt.Sprintf("the switch to the new formats, which %s would use, is held up: %s", prose.Count(s.Inline, "record"), prose.And(reasons))}
-	}
-	return status, warnings
-}
-
 func describe(holdups []raftstore.Holdup) (names, reasons []string) {
 	for _, h := range holdups {
 		names = append(names, h.Name)

@@ -66,7 +66,7 @@ func workingInterface(n *node.Node) (kind string, busy bool) {
 
 func canWatch(m cluster.Member, own *node.Policy, n *node.Node, kind string) bool {
 	d := cluster.DecodeDrivers(m.Drivers)
-	if m.Drivers == "" { // a lone conductor, or one of release 0.4.0, which has the same drivers
+	if m.Drivers == "" { // a lone conductor
 		d = routing.DriversOf(own)
 	}
 	return d.Has(cluster.Hardware, n.Driver) && d.Has(kind, n.Interfaces[kind])

@@ -5,10 +5,9 @@
 //
 // # Usage
 //
-//	err := agreement.Party{Name: name, Settings: agreement.Of(policy), Store: store, View: gossip.View}.Agree(ctx)
+//	err := agreement.Party{Settings: agreement.Of(policy), Store: store, View: gossip.View}.Agree(ctx)
 //
-// From cluster version 3 on, that is only the validity of permits. Until then a conductor of release 0.4.0 may join, which does not place
-// nodes by driver, so the drivers are compared as that release does it: only the names that both sides know.
+// The only such setting is the validity of permits.
 //
 // # Concurrency
 //
@@ -16,5 +15,5 @@
 //
 // # Failure
 //
-// A refusal names the first setting that differs, both values, and the members that run another version.
+// A refusal names the setting that differs, and both values.
 package agreement

@@ -8,10 +8,10 @@
 //
 // # Usage
 //
-//	if err := store.Versions.Require(ctx, clusterversion.LargeValues); err != nil {
+//	if err := store.Versions.Require(ctx, feature); err != nil {
 //		return err // a request gets this refusal
 //	}
-//	if store.ClusterVersion().Has(clusterversion.TombstoneExpiry) {
+//	if store.ClusterVersion().Has(feature) {
 //		// an automatic rule; until then it behaves as in the release before
 //	}
 //

@@ -17,9 +17,9 @@ const (
 
 	// Newest is the version of a new cluster.
 	Newest = V4
-	// Common is a version that PreviousRelease knows. Rising to it closes no supported way back, so a cluster does that as soon
-	// as a feature needs it.
-	Common = V2
+	// Floor is the newest version that PreviousRelease knows, and the lowest at which this release serves. Rising to it closes no
+	// supported way back, so a conductor does that when it starts.
+	Floor = V3
 )
 
 // PreviousRelease is the only earlier release that may run beside this one, and the one to go back to.
@@ -34,17 +34,8 @@ type Feature struct {
 	Needs Version
 }
 
-// The features that need more than the first version.
-var (
-	LargeValues     = Feature{"the storage of large values", V2}
-	TombstoneExpiry = Feature{"the expiry of deleted nodes' tombstones", V2}
-	TypedInfo       = Feature{"the typed form of node records", V3}
-	MixedDrivers    = Feature{"a choice of drivers for each conductor", V3}
-	Blocks          = Feature{"the blocking of persons by command", V3}
-	UpdateWhileOff  = Feature{"the update of firmware while a machine is off", V3}
-
-	features = []Feature{LargeValues, TombstoneExpiry, TypedInfo, MixedDrivers, Blocks, UpdateWhileOff}
-)
+// features are those that need more than the Floor.
+var features = []Feature{}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

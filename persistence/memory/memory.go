@@ -23,7 +23,6 @@ type Options struct {
 	Clock  func() time.Time // nil = time.Now
 	Bounds state.Bounds     // of the outbox
 
-	OldFormats bool // Stash is refused, as beside a conductor of an older version
 }
 
 // Fault is what a hook does to a transaction: it waits for Delay, then returns Err instead of applying it, or (Applied) after applying it,
@@ -253,9 +252,6 @@ func (m *Store) SetCursor(ctx context.Context, name string, rev node.Rev, index 
 
 // Stash implements Store.
 func (m *Store) Stash(ctx context.Context, v any) (node.Large, func(), error) {
-	if m.opts.OldFormats {
-		return node.Large{}, nil, persistence.ErrVersionTooLow
-	}
 	if !m.NewFormats() {
 		if _, err := m.commit(state.SwitchFormats()); !m.NewFormats() {
 			return node.Large{}, nil, err

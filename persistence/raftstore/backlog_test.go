@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/bubble"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/fair"
 	"ferrite/node"
 	"ferrite/persistence/raftstore"
@@ -65,26 +64,6 @@ func TestARequestPassesTheBacklogOfAllMembers(t *testing.T) { // Q1
 		for _, s := range all {
 			assert.Zero(t, s.Backlog().Oldest)
 		}
-	})
-}
-
-func TestAnOlderLeaderGetsProposalsWithoutTheirLine(t *testing.T) { // L1
-	bubble.Test(t, func(t *testing.T) {
-		_, all := onDisks(t, 2, func(cfg *raftstore.Config) {
-			if cfg.Name == "c1" {
-				raftstore.KnowOnly(clusterversion.Common)(cfg)
-			}
-		})
-		leader := all[0]
-		leader.disk.Hang(raftstore.LogPart)
-		var committed sync.WaitGroup
-		flood(t, all[1], fair.Line{Class: fair.Automatic}, 300, &committed)
-		time.Sleep(time.Second)
-		waiting := leader.Backlog().Waiting
-		assert.Positive(t, waiting[fair.Request])
-		assert.Zero(t, waiting[fair.Automatic])
-		leader.disk.Hang(raftstore.NoPart)
-		committed.Wait()
 	})
 }
 

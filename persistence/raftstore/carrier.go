@@ -6,7 +6,6 @@ package raftstore
 import (
 	"sync/atomic"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/persistence/state"
 )
 
@@ -33,7 +32,7 @@ func (c *Carrier) Handle(receive func(packet []byte)) { c.receive.Store(&receive
 // Carry sends a packet to the member next, which passes it on unless it is the target. It does not wait.
 func (c *Carrier) Carry(next, target string, packet []byte) {
 	l, _, _ := c.p.keptNow(next)
-	if l == nil || c.p.knownBy(l.conn) < clusterversion.V3 { // 0.4.0 would never answer
+	if l == nil {
 		return
 	}
 	body := append(state.AppendString(nil, target), packet...)

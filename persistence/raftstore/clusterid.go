@@ -45,7 +45,7 @@ func (ms *Members) adoptCluster(theirs hello) (mine hello, why incompatibility, 
 	ms.clusterID.mu.Lock()
 	defer ms.clusterID.mu.Unlock()
 	mine = ms.s.helloAs(ms.clusterID.id)
-	why = ms.checkNewcomer(mine, theirs)
+	why = checkNewcomer(mine, theirs)
 	isNew := mine.Cluster == "" && ms.s.raft.LastIndex() == 0
 	offered := why.kind == compatible && theirs.Cluster != ""
 	if !isNew || !offered {

@@ -112,9 +112,8 @@ func (s *Store) lookFor(e *state.Entry) (node.Rev, error) {
 
 // Submit implements Store. The calls of done come in log order.
 func (s *Store) Submit(tx persistence.Tx, done func(node.Rev, error)) {
-	old := !s.NewFormats()
 	if _, err := s.submit(tx, done); err != nil {
-		go s.submitAfterSwitch(tx, old, err, done)
+		go done(0, err)
 	}
 }
 
@@ -182,15 +181,7 @@ func (s *Store) enqueue(e *state.Entry, done func(node.Rev, error)) (*proposal, 
 // Commit implements Store. When ctx ends before the transaction was handed to the log, nothing was written: the error
 // is ErrNoQuorum and the context's. When it ends later, the log's answer is awaited for two seconds more.
 func (s *Store) Commit(ctx context.Context, tx persistence.Tx) (node.Rev, error) {
-	send := func(done func(node.Rev, error)) (*proposal, error) { return s.submit(tx, done) }
-	old := !s.NewFormats()
-	rev, err := s.wait(ctx, send)
-	if needsSwitch(tx, old, err) {
-		if err = s.switchFor(ctx, err); err == nil {
-			return s.wait(ctx, send)
-		}
-	}
-	return rev, err
+	return s.wait(ctx, func(done func(node.Rev, error)) (*proposal, error) { return s.submit(tx, done) })
 }
 
 // propose commits an internal entry.

@@ -60,7 +60,7 @@ func IsRefusedAsNoLeader(ctx context.Context, t *testing.T, from, to *Store, tx 
 	l, err := from.port.open(string(to.id), time.Minute)
 	require.NoError(t, err)
 	defer l.end()
-	answer, err := l.ask(ctx, callPropose, data)
+	answer, err := l.ask(ctx, callProposeInLine, append(tx.Line.Append(nil), data...))
 	if err == nil {
 		_, err = decodeOutcome(answer)
 	}
@@ -76,9 +76,6 @@ func SetFree(cfg *Config, free *atomic.Uint64) {
 func KnowOnly(v clusterversion.Version) func(*Config) {
 	return func(cfg *Config) { cfg.protocol = v }
 }
-
-// HoldSwitch makes the switch of formats hang.
-func (s *Store) HoldSwitch() (release func()) { return s.Versions.lock() }
 
 // CommitInOldFormats commits like a member that has not applied the switch yet.
 func (s *Store) CommitInOldFormats(ctx context.Context, tx persistence.Tx) error {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/fair"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
@@ -179,18 +178,11 @@ func (s *Store) forward(p *proposal, to *line, answered chan<- *proposal) {
 		p.future = decodeForwarded(b, err)
 		answered <- p
 	}
-	kind, body := byte(callPropose), p.data
-	if s.port.knownBy(to.conn) >= linesSince {
-		kind = callProposeInLine
-		body = append(p.line.Append(make([]byte, 0, fair.LineSize+len(p.data))), p.data...)
-	}
-	if err := to.send(kind, body, done); err != nil {
+	body := append(p.line.Append(make([]byte, 0, fair.LineSize+len(p.data))), p.data...)
+	if err := to.send(callProposeInLine, body, done); err != nil {
 		done(nil, err)
 	}
 }
-
-// linesSince is the cluster version whose conductors know callProposeInLine. An older leader takes proposals in the order of arrival.
-const linesSince clusterversion.Version = 3
 
 func decodeForwarded(b []byte, err error) *forwarded {
 	if err != nil {

@@ -7,7 +7,6 @@ import (
 	"context"
 	"time"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
@@ -15,7 +14,7 @@ import (
 
 // Stash implements Store.
 func (s *Store) Stash(ctx context.Context, v any) (node.Large, func(), error) {
-	if err := s.Versions.Require(ctx, clusterversion.LargeValues); err != nil {
+	if err := s.Versions.ReachFloor(ctx); err != nil {
 		return node.Large{}, nil, err
 	}
 	ref, end, err := s.StashWith(ctx, v, func(ctx context.Context, e *state.Entry) (node.Rev, error) {

@@ -5,20 +5,16 @@ package raftstore
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"time"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )
 
-// Seconds between attempts to switch the formats, between attempts after a failure, and between reports of progress.
+// Seconds between attempts after a failure, and between reports of progress.
 const (
-	switchRetry   = 3
 	migrateRetry  = 10
 	migrateReport = 10
 )
@@ -60,7 +56,7 @@ func (m *migration) advance(ctx context.Context) error {
 	if s.CountInline() == 0 {
 		return nil
 	}
-	if err := s.Versions.Require(ctx, clusterversion.LargeValues); err != nil {
+	if err := s.Versions.ReachFloor(ctx); err != nil {
 		return err
 	}
 	return m.move(ctx, s.Inline())
@@ -81,8 +77,6 @@ func (m *migration) pause(ctx context.Context, err error) {
 		return
 	case err == nil: // more records were written in the old formats meanwhile
 		wait = 1
-	case errors.Is(err, persistence.ErrVersionTooLow):
-		wait = switchRetry
 	}
 	if err != nil && err.Error() != m.problem {
 		m.problem = err.Error()
@@ -132,31 +126,4 @@ func (m *migration) move(ctx context.Context, keys []persistence.Key) (failed er
 		s.log.Info("large values have been moved out of their records", "records", total)
 	}
 	return failed
-}
-
-// needsSwitch reports whether a transaction that was refused with err may fit once the formats are switched. old says whether the log used
-// the old formats before the attempt.
-func needsSwitch(tx persistence.Tx, old bool, err error) bool {
-	return old && errors.Is(err, persistence.ErrTooBig) && state.HasInline(tx)
-}
-
-// switchFor switches the formats for such a transaction. If conductors hold that up, it stays too big, and the error names them.
-func (s *Store) switchFor(ctx context.Context, tooBig error) error {
-	err := s.Versions.Require(ctx, clusterversion.LargeValues)
-	if errors.Is(err, persistence.ErrVersionTooLow) {
-		return fmt.Errorf("%w; %s", tooBig, err.Error())
-	}
-	return err
-}
-
-// submitAfterSwitch answers a transaction that was refused with err, unless the new formats let it pass.
-func (s *Store) submitAfterSwitch(tx persistence.Tx, old bool, err error, done func(node.Rev, error)) {
-	if needsSwitch(tx, old, err) {
-		if err = s.switchFor(s.life, err); err == nil {
-			_, err = s.submit(tx, done)
-		}
-	}
-	if err != nil {
-		done(0, err)
-	}
 }

@@ -46,21 +46,27 @@ func (c *crowd) moved(all ...*raftstore.Store) {
 	}
 }
 
+// onLowDisk pauses the move.
+func onLowDisk(cfg *raftstore.Config) { cfg.MinFree = math.MaxUint64 / 4 }
+
 func TestOldRecordsAreMovedWithoutAChange(t *testing.T) { // L1
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
 		const machines = 12 // they need several entries
-		s := c.joinAs("c1", true, keepOldFormats)
+		c.join("c1", true)
+		c.leave("c1")
+		s := c.joinAs("c1", true, onLowDisk)
 		var revs []node.Rev
 		for i := range byte(machines) {
-			revs = append(revs, c.commit(s, putMachine(i)))
+			require.NoError(t, s.CommitInOldFormats(t.Context(), putMachine(i)))
+			n, _ := s.Node(machineID(i))
+			revs = append(revs, n.Rev)
 		}
 		c.leave("c1")
-		s = c.joinAs("c1", true, keepOldFormats)
+		s = c.joinAs("c1", true, onLowDisk)
 		c.eventually("the leader finds the inventories on disk", func() bool { return s.CountInline() == 2*machines })
 		status := s.Versions.Status(s.Members.List(t.Context()))
-		held := []raftstore.Holdup{{Name: "c1", Cause: raftstore.KeepsFormats}}
-		require.Equal(t, raftstore.VersionStatus{Version: 1, Holdups: held, Inline: 2 * machines, InlineHoldups: held}, status)
+		require.Equal(t, 2*machines, status.Inline)
 
 		c.leave("c1")
 		s = c.join("c1", true)
@@ -96,35 +102,6 @@ func TestTheFirstInventoryStartsTheSwitch(t *testing.T) {
 	})
 }
 
-func TestAnInventoryBeyondOneEntrySwitchesTheFormatsItself(t *testing.T) {
-	t.Parallel()
-	for name, write := range map[string]func(*testing.T, *raftstore.Store, persistence.Tx) error{
-		"Commit": func(t *testing.T, s *raftstore.Store, tx persistence.Tx) error {
-			_, err := s.Commit(t.Context(), tx)
-			return err
-		},
-		"Submit": func(_ *testing.T, s *raftstore.Store, tx persistence.Tx) error {
-			done := make(chan error)
-			s.Submit(tx, func(_ node.Rev, err error) { done <- err })
-			return <-done
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, c *crowd) {
-				c.join("c1", true)
-				tx := putInventory(1, 700<<10)
-				err := write(t, c.joinAs("c2", false, keepOldFormats), tx)
-				require.ErrorIs(t, err, persistence.ErrTooBig)
-				require.ErrorContains(t, err, "c2 has keep_old_formats set")
-				c.leave("c2")
-				follower := c.join("c2", false)
-				time.Sleep(time.Second) // the leader's last refusal expires
-				require.NoError(t, write(t, follower, tx))
-			})
-		})
-	}
-}
-
 func TestAnInventoryThatALaggingMemberWroteInTheOldFormIsFoundAfterARestart(t *testing.T) {
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
@@ -135,26 +112,10 @@ func TestAnInventoryThatALaggingMemberWroteInTheOldFormIsFoundAfterARestart(t *t
 		c.join("c1", true)
 		time.Sleep(time.Second) // its search finds nothing
 		c.leave("c1")
-		s = c.joinAs("c1", true, func(cfg *raftstore.Config) { cfg.MinFree = math.MaxUint64 / 4 }) // a low disk pauses the move
+		s = c.joinAs("c1", true, onLowDisk)
 		require.NoError(t, s.CommitInOldFormats(t.Context(), putInventory(2, 40<<10)))
 		c.leave("c1")
 		s = c.join("c1", true)
 		c.eventually("the inventory is moved", func() bool { return s.Moved() == 1 })
-	})
-}
-
-func TestASubmitIsAnsweredWhileTheSwitchHangs(t *testing.T) {
-	t.Parallel()
-	inBubble(t, func(t *testing.T, c *crowd) {
-		s := c.join("c1", true)
-		release := s.HoldSwitch()
-		done := make(chan error, 1)
-		s.Submit(putInventory(1, 700<<10), func(_ node.Rev, err error) { done <- err })
-		time.Sleep(time.Minute)
-		answered := len(done) > 0
-		release()
-		require.True(t, answered)
-		require.ErrorIs(t, <-done, persistence.ErrNoQuorum)
-		c.switches(s)
 	})
 }

@@ -9,8 +9,6 @@ import (
 	"fmt"
 	"net"
 	"time"
-
-	"ferrite/internal/clusterversion"
 )
 
 // Net configures a member of a replicated log. Without it the log is standalone and has no port.
@@ -55,7 +53,7 @@ type Net struct {
 	// Settings must be equal on all members. Differ compares a new member's settings with them and describes the difference for each side, ""
 	// = none (L4). A member that differs is refused. nil = no comparison.
 	Settings []byte
-	Differ   func(theirs []byte, version clusterversion.Version) (told, tell string)
+	Differ   func(theirs []byte) (told, tell string)
 }
 
 func (n *Net) grace() time.Duration {

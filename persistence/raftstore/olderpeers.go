@@ -32,12 +32,11 @@ func (p *port) knownBy(c net.Conn) clusterversion.Version {
 	return clusterversion.Newest
 }
 
-// dropOlder closes the connections of peers that the cluster version has left behind, or that gossip has since shown to be outdated. Such
-// a peer must not vote or lead.
+// dropOlder closes the connections of peers that the cluster version has left behind. Such a peer must not vote or lead.
 func (p *port) dropOlder() {
 	for c, value := range p.older.Range {
 		theirs := value.(hello)
-		if theirs.knows() < p.s.ClusterVersion() || p.s.cfg.Net.outdated(theirs.Name) {
+		if theirs.knows() < max(p.s.ClusterVersion(), clusterversion.Floor) {
 			p.older.Delete(c)
 			_ = c.(net.Conn).Close()
 		}

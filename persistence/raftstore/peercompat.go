@@ -72,9 +72,9 @@ func checkPeer(mine, theirs hello) incompatibility {
 	return incompatibility{}
 }
 
-// checkNewcomer is checkPeer for a member that calls this one. A handshake does not show whether a release is outdated, but gossip does.
-func (ms *Members) checkNewcomer(mine, theirs hello) incompatibility {
-	if ms.s.cfg.Net.outdated(theirs.Name) {
+// checkNewcomer is checkPeer for a member that calls this one. It also refuses an outdated release.
+func checkNewcomer(mine, theirs hello) incompatibility {
+	if theirs.knows() < clusterversion.Floor {
 		text := fmt.Sprintf("%s runs a release before %s, which cannot work beside that of %s: stop it, and upgrade it", theirs.Name, clusterversion.PreviousRelease, mine.Name)
 		return incompatibility{outdatedRelease, text}
 	}

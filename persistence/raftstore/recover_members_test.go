@@ -238,7 +238,7 @@ func TestALogThatWentAnotherWayIsNotTakenIn(t *testing.T) {
 				if err != nil {
 					return
 				}
-				go member(conn, `{"Version":1,"Name":"`+name+`","ID":"`+name+`#1","Process":1,"Keys":["`+key+`"]}`, text, heard)
+				go member(conn, `{"Version":3,"Name":"`+name+`","ID":"`+name+`#1","Process":1,"Keys":["`+key+`"]}`, text, heard)
 			}
 		}()
 		c.mu.Lock()

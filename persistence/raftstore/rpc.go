@@ -26,21 +26,20 @@ import (
 
 // Calls between members. A frame has its length (4 bytes), a correlation id (8), the call type (1) and the body.
 const (
-	callPropose = 1 // an entry; answered with an encoded outcome
-	callRead    = 2 // a testimony, or nothing; answered with an encoded outcome whose rev is the read index
-	callStatus  = 3 // nothing, or a waitingReport; answered with a MemberStatus in JSON
-	callEvict   = 4 // the name of a member; answered with an encoded outcome
-	callRefuse  = 5 // why a new member is refused; answered with nothing
-	callRaise   = 6 // a cluster version, in one byte; answered with an encoded outcome whose rev has it
-	callRuling  = 7 // a ruling in JSON; answered with nothing
-	callTerm    = 8 // nothing; answered with a testimony (witness.go)
+	callRead   = 2 // a testimony, or nothing; answered with an encoded outcome whose rev is the read index
+	callStatus = 3 // nothing, or a waitingReport; answered with a MemberStatus in JSON
+	callEvict  = 4 // the name of a member; answered with an encoded outcome
+	callRefuse = 5 // why a new member is refused; answered with nothing
+	callRaise  = 6 // a cluster version, in one byte; answered with an encoded outcome whose rev has it
+	callRuling = 7 // a ruling in JSON; answered with nothing
+	callTerm   = 8 // nothing; answered with a testimony (witness.go)
 
 	callDiverged = 9  // the MemberStatus of a member that ends because of the leader's log; answered with nothing
 	callCarry    = 10 // the name of a member and a packet for it; answered with nothing (carrier.go)
 
 	callIntroduce = 11 // an introduction, for members that know cluster version 4; answered with one (introduce.go)
 
-	callProposeInLine = 16 // a fair.Line and an entry, for leaders that know cluster version 3; answered like callPropose
+	callProposeInLine = 16 // a fair.Line and an entry; answered with an encoded outcome
 )
 
 const (
@@ -213,12 +212,9 @@ func (p *port) serve(c net.Conn) {
 	}
 	_ = frames(c, func(corr uint64, kind byte, body []byte) {
 		switch kind {
-		case callPropose, callProposeInLine:
-			var line fair.Line
-			if kind == callProposeInLine {
-				line, body = fair.CutLine(body)
-			}
-			data := append([]byte(nil), body...)
+		case callProposeInLine:
+			line, entry := fair.CutLine(body)
+			data := append([]byte(nil), entry...)
 			e, err := p.s.Codec.Read(data)
 			if err != nil {
 				reply(corr, encodeOutcome(0, err))

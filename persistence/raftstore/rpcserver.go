@@ -94,7 +94,7 @@ func (p *port) greet(c net.Conn) {
 		return
 	}
 	mine := p.s.hello()
-	why := p.s.Members.checkNewcomer(mine, theirs)
+	why := checkNewcomer(mine, theirs)
 	if kind[0] == lineRaft {
 		var err error
 		if mine, why, err = p.s.Members.adoptCluster(theirs); err != nil {

@@ -7,17 +7,12 @@ import (
 	"context"
 	"errors"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/ctxtime"
 	"ferrite/persistence"
 )
 
-const (
-	// tombstonesEvery is the number of seconds between the leader's searches for expired tombstones.
-	tombstonesEvery = 30
-	// worthTheSwitch is how many tombstones must have expired before they justify a rise of the cluster version.
-	worthTheSwitch = 1000
-)
+// tombstonesEvery is the number of seconds between the leader's searches for expired tombstones.
+const tombstonesEvery = 30
 
 // expireTombstones has the leader delete expired tombstones until the store closes (S15).
 func (s *Store) expireTombstones(ctx context.Context) {
@@ -26,7 +21,7 @@ func (s *Store) expireTombstones(ctx context.Context) {
 			continue
 		}
 		err := s.expireTombstonesOnce(ctx)
-		expected := errors.Is(err, persistence.ErrVersionTooLow) || errors.As(err, new(*persistence.Conflict))
+		expected := errors.As(err, new(*persistence.Conflict))
 		if err != nil && !expected && ctx.Err() == nil && s.logged.due("tombstones") {
 			s.log.Warn("the tombstones of deleted nodes are removed later", "error", err)
 		}
@@ -35,10 +30,10 @@ func (s *Store) expireTombstones(ctx context.Context) {
 
 func (s *Store) expireTombstonesOnce(ctx context.Context) error {
 	expired := persistence.ExpiredTombstones(s, s.cfg.Clock())
-	if len(expired) < worthTheSwitch && !s.ClusterVersion().Has(clusterversion.TombstoneExpiry) {
+	if len(expired) == 0 {
 		return nil
 	}
-	err := s.Versions.Require(ctx, clusterversion.TombstoneExpiry)
+	err := s.Versions.ReachFloor(ctx)
 	for err == nil && len(expired) > 0 {
 		var tx persistence.Tx
 		tx, expired = persistence.Expire(s, expired)

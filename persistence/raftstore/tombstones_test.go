@@ -44,8 +44,7 @@ func TestTombstonesExpireByNumberAndAge(t *testing.T) { // S15, L5
 		s := open(t, testConfig(t.TempDir()))
 		bury(t, s, 1, 999, 2*persistence.TombstoneAge)
 		time.Sleep(time.Minute)
-		require.False(t, s.NewFormats(), "a few tombstones must not rule out a downgrade")
-		require.Equal(t, 999, s.Len(persistence.KindTombstone))
+		require.Equal(t, 1, s.Len(persistence.KindTombstone), "only the floor")
 
 		bury(t, s, 1000, 3200, persistence.TombstoneAge-3*time.Minute)
 		time.Sleep(time.Minute)
@@ -69,16 +68,5 @@ func TestTombstonesExpireByNumberAndAge(t *testing.T) { // S15, L5
 		defer restored.Close()
 		require.EqualValues(t, 3200+1000, formerEpoch(restored, "5"))
 		require.True(t, restored.NewFormats(), "older conductors must stay out")
-	})
-}
-
-func TestNoTombstoneExpiresWhileAnOlderVersionMayReturn(t *testing.T) { // S15
-	bubble.Test(t, func(t *testing.T) {
-		cfg := testConfig(t.TempDir())
-		cfg.KeepOldFormats = true
-		s := open(t, cfg)
-		bury(t, s, 1, 1200, 2*persistence.TombstoneAge)
-		time.Sleep(time.Minute)
-		require.Equal(t, 1200, s.Len(persistence.KindTombstone))
 	})
 }

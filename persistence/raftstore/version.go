@@ -29,7 +29,7 @@ func Formats() map[string]int {
 	return all
 }
 
-// Versions raises the cluster version (L1). Only the leader writes it, after it has asked every conductor.
+// Versions raises the cluster version (L1). Above the floor, only the leader writes it, after it has asked every conductor.
 //
 // A member may be put back to an older release after it has answered. The others then close their connections with it (dropOlder),
 // and it catches up when it is upgraded again.
@@ -41,20 +41,13 @@ type Versions struct {
 	shookAs   sync.Map      // the version that each listed conductor knew in its last handshake, by name
 	marking   sync.Mutex    // is held while the file FORMAT is written
 
-	founded atomic.Bool // this process has begun the log, and no founder holds the newest version up
-	looked  time.Time   // when Watch last looked at the conductors
-
-	// Requests that need the common version share one attempt. Its refusal answers for a second, so that a busy API does not question all
-	// members for each request. Only that attempt uses refusal and refusedAt.
-	toCommon  rounds
-	refusal   error
-	refusedAt time.Time
+	founded atomic.Bool            // this process has begun the log, and no founder holds the newest version up
+	looked  time.Time              // when Watch last looked at the conductors
+	marked  clusterversion.Version // that the file FORMAT has followed; marking guards it
 }
 
 func newVersions(s *Store) *Versions {
-	vs := &Versions{s: s, admitting: make(chan struct{}, 1)}
-	vs.toCommon.run = vs.attemptCommon
-	return vs
+	return &Versions{s: s, admitting: make(chan struct{}, 1)}
 }
 
 func (vs *Versions) lock() (unlock func()) {
@@ -62,22 +55,38 @@ func (vs *Versions) lock() (unlock func()) {
 	return func() { <-vs.admitting }
 }
 
-// Require returns nil if the cluster may use a feature. Otherwise the error wraps persistence.ErrVersionTooLow, and says what the feature
-// waits for. Other errors are those of Commit.
-func (vs *Versions) Require(ctx context.Context, f clusterversion.Feature) error {
+// ReachFloor raises the log of an earlier release, or a new one, to the lowest version at which this release serves. It asks nobody:
+// every release that may take part knows that version, and a conductor that is down must not keep the others from starting.
+// It is an ordinary commit, so it works under a leader of the previous release too. Its errors are those of Commit.
+func (vs *Versions) ReachFloor(ctx context.Context) error {
+	s := vs.s
+	cur, _ := s.Get(state.VersionKey) // before the version is read, so that the condition fails if it rises in between
+	was := s.ClusterVersion()
+	if was >= clusterversion.Floor {
+		return nil
+	}
+
+	tx := state.SetVersion(cur, clusterversion.Floor)
+	tx.Del = []persistence.Key{state.CountdownKey} // the previous release was counting down to the floor
+	tx.OnLowDisk = true
+	_, err := s.Commit(ctx, tx)
+	if err == nil && !vs.founded.Load() {
+		s.log.Info("the cluster version is raised to the lowest that this release needs", "from", was, "version", clusterversion.Floor)
+	}
+	if s.ClusterVersion() >= clusterversion.Floor { // another conductor may have been first
+		return nil
+	}
+	return err
+}
+
+// Require returns nil if the cluster may use a feature. Otherwise the error wraps persistence.ErrVersionTooLow.
+func (vs *Versions) Require(_ context.Context, f clusterversion.Feature) error {
 	now := vs.s.ClusterVersion()
 	if now.Has(f) {
 		return nil
 	}
-	waitsFor := `"ferrite cluster members" shows when it rises`
-	if f.Needs <= clusterversion.Common {
-		err := vs.raise(ctx, clusterversion.Common)
-		if !errors.Is(err, persistence.ErrVersionTooLow) {
-			return err
-		}
-		waitsFor = err.Error()
-	}
-	text := fmt.Sprintf("%s needs cluster version %d, and this cluster has version %d: %s", f.Name, f.Needs, now, waitsFor)
+	text := fmt.Sprintf(`%s needs cluster version %d, and this cluster has version %d: "ferrite cluster members" shows when it rises`,
+		f.Name, f.Needs, now)
 	return &refusal{text: text, err: persistence.ErrVersionTooLow}
 }
 
@@ -119,7 +128,7 @@ func (vs *Versions) raise(ctx context.Context, to clusterversion.Version) error 
 func (vs *Versions) askLeader(ctx context.Context, to clusterversion.Version) (node.Rev, error) {
 	s := vs.s
 	if s.port == nil || s.leading() {
-		return vs.raiseHere(ctx, to)
+		return vs.attempt(to)
 	}
 	l := s.toLeader(ctx, 0)
 	if l == nil {
@@ -139,32 +148,12 @@ func (vs *Versions) askLeader(ctx context.Context, to clusterversion.Version) (n
 	return decodeOutcome(b)
 }
 
-// answer serves callRaise. Release 0.4.0 sends no version, and means the common one.
+// answer serves callRaise.
 func (vs *Versions) answer(body []byte) (node.Rev, error) {
-	to := clusterversion.Common
-	if len(body) > 0 {
-		to = min(clusterversion.Version(body[0]), clusterversion.Newest)
+	if len(body) == 0 {
+		return 0, errors.New("the call names no cluster version")
 	}
-	return vs.raiseHere(vs.s.life, to)
-}
-
-// raiseHere is the leader's side.
-func (vs *Versions) raiseHere(ctx context.Context, to clusterversion.Version) (node.Rev, error) {
-	if to <= clusterversion.Common {
-		return vs.toCommon.join(ctx)
-	}
-	return vs.attempt(to)
-}
-
-func (vs *Versions) attemptCommon() (node.Rev, error) {
-	if vs.refusal != nil && time.Since(vs.refusedAt) < vs.s.cfg.second {
-		return 0, vs.refusal
-	}
-	rev, err := vs.attempt(clusterversion.Common)
-	if errors.Is(err, persistence.ErrVersionTooLow) {
-		vs.refusal, vs.refusedAt = err, time.Now()
-	}
-	return rev, err
+	return vs.attempt(min(clusterversion.Version(body[0]), clusterversion.Newest))
 }
 
 // attempt returns a revision that has the version, whichever attempt has written it.
@@ -226,5 +215,14 @@ func (vs *Versions) commit(to clusterversion.Version, conds []persistence.Cond) 
 func (vs *Versions) markFolder() error {
 	vs.marking.Lock()
 	defer vs.marking.Unlock()
-	return vs.s.dir.FollowVersion(vs.s.ClusterVersion())
+	version := vs.s.ClusterVersion()
+	if version == vs.marked {
+		return nil
+	}
+
+	if err := vs.s.dir.FollowVersion(version); err != nil {
+		return err
+	}
+	vs.marked = version
+	return nil
 }

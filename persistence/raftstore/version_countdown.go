@@ -69,10 +69,13 @@ func (vs *Versions) advance(ctx context.Context) (done bool) {
 		vs.looked = time.Now()
 		err = vs.count(ctx)
 	}
-	if s.ClusterVersion() >= clusterversion.Newest {
-		err = vs.markFolder()
-		done = err == nil
+
+	done = s.ClusterVersion() >= clusterversion.Newest
+	if unmarked := vs.markFolder(); unmarked != nil {
+		done = false
+		err = unmarked
 	}
+
 	expected := errors.Is(err, persistence.ErrVersionTooLow) || errors.As(err, new(*persistence.Conflict)) || ctx.Err() != nil
 	if err != nil && !expected && s.logged.due("cluster version") {
 		s.log.Warn("the cluster version could not be recorded, and this is tried again", "error", err)

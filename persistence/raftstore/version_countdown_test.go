@@ -19,7 +19,7 @@ import (
 	"ferrite/persistence/state"
 )
 
-// upgrade is a cluster of three that release 0.4.0 has begun. Its wall clock can jump, because a day of heartbeats would take long.
+// upgrade is a cluster of three that release 0.5.0 has begun. Its wall clock can jump, because a day of heartbeats would take long.
 type upgrade struct {
 	*crowd
 	ahead atomic.Int64
@@ -29,11 +29,11 @@ func inUpgrade(t *testing.T, test func(*testing.T, *upgrade)) {
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
 		u := &upgrade{crowd: c}
-		c.joinAs("c1", true, raftstore.KnowOnly(clusterversion.V2))
+		c.joinAs("c1", true, raftstore.KnowOnly(clusterversion.V3))
 		u.runOlder("c2")
 		u.runOlder("c3")
 		c.voters("c1", "c2", "c3")
-		c.switches(c.of["c1"])
+		require.NoError(t, c.of["c1"].Versions.ReachFloor(t.Context()))
 		test(t, u)
 	})
 }
@@ -55,8 +55,8 @@ func (u *upgrade) restart(name string, change func(*raftstore.Config)) *raftstor
 }
 
 func (u *upgrade) runOlder(name string) {
-	s := u.restart(name, raftstore.KnowOnly(clusterversion.V2))
-	u.register(s, name, raftstore.Consent{Protocol: clusterversion.V2})
+	s := u.restart(name, raftstore.KnowOnly(clusterversion.V3))
+	u.register(s, name, raftstore.Consent{Protocol: clusterversion.V3})
 }
 
 // run starts conductors of this version, as package conductor does.
@@ -93,7 +93,7 @@ func TestTheVersionRisesADayAfterTheLastUpgrade(t *testing.T) { // L1
 		u.run(state.Bounds{}, "c1", "c2", "c3")
 		u.pass(23 * time.Hour)
 		require.Equal(t, due, u.status("c2").RisesAt, "restarts and new leaders keep the countdown")
-		u.has(clusterversion.V2)
+		u.has(clusterversion.V3)
 
 		u.leave("c3") // one that is down has consented at its last start
 		u.pass(time.Hour)
@@ -113,11 +113,11 @@ func TestTheCountdownBeginsAgain(t *testing.T) { // L1
 		"after keep_old_formats": func(u *upgrade) {
 			u.run(state.Bounds{KeepOldFormats: true}, "c2")
 			u.pass(48 * time.Hour)
-			u.has(clusterversion.V2)
+			u.has(clusterversion.V3)
 			u.run(state.Bounds{}, "c2")
 		},
 		"after all conductors have gone back": func(u *upgrade) {
-			u.restartAll(raftstore.KnowOnly(clusterversion.V2), raftstore.Consent{Protocol: clusterversion.V2})
+			u.restartAll(raftstore.KnowOnly(clusterversion.V3), raftstore.Consent{Protocol: clusterversion.V3})
 			u.pass(48 * time.Hour)
 			u.restartAll(func(cfg *raftstore.Config) { cfg.Clock = u.now }, raftstore.ConsentOf(state.Bounds{}))
 			for _, s := range u.of { // no leader has seen an older conductor, or its registration
@@ -137,7 +137,7 @@ func TestTheCountdownBeginsAgain(t *testing.T) { // L1
 				u.pass(23 * time.Hour)
 				interrupt(u)
 				u.pass(23 * time.Hour)
-				u.has(clusterversion.V2)
+				u.has(clusterversion.V3)
 				u.pass(time.Hour)
 				u.has(clusterversion.V4)
 			})
@@ -173,16 +173,16 @@ func TestAFeatureWaitsUntilAnOperatorRaisesTheVersion(t *testing.T) { // L1
 		u.run(state.Bounds{}, "c3")
 		err := u.of["c2"].Versions.Require(t.Context(), feature)
 		require.ErrorIs(t, err, persistence.ErrVersionTooLow)
-		require.ErrorContains(t, err, "teleportation needs cluster version 4, and this cluster has version 2")
-		u.has(clusterversion.V2)
+		require.ErrorContains(t, err, "teleportation needs cluster version 4, and this cluster has version 3")
+		u.has(clusterversion.V3)
 
 		for _, s := range u.of { // followers and the leader, before and after the rise
 			require.NoError(t, s.Versions.Raise(t.Context()))
 			require.NoError(t, s.Versions.Require(t.Context(), feature))
 		}
 		cfg := u.config("c4", false)
-		raftstore.KnowOnly(clusterversion.V2)(&cfg)
-		require.ErrorContains(t, <-opened(cfg), "has cluster version 4, and c4 knows only version 2")
+		raftstore.KnowOnly(clusterversion.V3)(&cfg)
+		require.ErrorContains(t, <-opened(cfg), "has cluster version 4, and c4 knows only version 3")
 	})
 }
 
@@ -193,14 +193,15 @@ func TestANewClusterStartsAtTheNewestVersion(t *testing.T) { // L1
 		want   clusterversion.Version
 	}{
 		"of this release":       {func(*raftstore.Config) {}, clusterversion.Newest},
-		"with an older founder": {raftstore.KnowOnly(clusterversion.V2), clusterversion.V1},
-		"with keep_old_formats": {keepOldFormats, clusterversion.V1},
+		"with an older founder": {raftstore.KnowOnly(clusterversion.V3), clusterversion.Floor},
+		"with keep_old_formats": {keepOldFormats, clusterversion.Floor},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, crowd *crowd) {
 				s := crowd.joinAs("c1", true, func(cfg *raftstore.Config) { cfg.Net.Founders = []string{"c1", "c2"} })
+				require.NoError(t, s.Versions.ReachFloor(t.Context()))
 				s.Versions.Watch()
-				require.Equal(t, clusterversion.V1, s.ClusterVersion(), "c2 has not answered yet")
+				require.Equal(t, clusterversion.Floor, s.ClusterVersion(), "c2 has not answered yet")
 				crowd.joinAs("c2", false, c.second)
 				time.Sleep(5 * time.Second)
 				crowd.leave("c2")
@@ -212,21 +213,10 @@ func TestANewClusterStartsAtTheNewestVersion(t *testing.T) { // L1
 	}
 }
 
-func TestAnOutdatedReleaseIsCutOff(t *testing.T) { // L1
+func TestAnOutdatedReleaseIsRefusedEvenBelowTheFloor(t *testing.T) { // L1
 	t.Parallel()
-	inBubble(t, func(t *testing.T, c *crowd) {
-		var known atomic.Bool // gossip shows it later than its first call
-		leader := c.joinAs("c1", true, func(cfg *raftstore.Config) {
-			cfg.Net.Outdated = func(name string) bool { return name == "c2" && known.Load() }
-		})
-		old := c.joinAs("c2", false, raftstore.KnowOnly(clusterversion.V2))
-		c.commit(old, putSetting("before", "x", 0))
-		known.Store(true)
-		time.Sleep(time.Second)
-		_, err := old.Commit(t.Context(), putSetting("after", "x", 0))
-		require.Error(t, err)
-		require.Contains(t, old.Members.Refusal("c1"), "c2 runs a release before 0.5.0")
-		_, written := leader.Get(persistence.Key{Kind: persistence.KindSetting, ID: "after"})
-		require.False(t, written)
-	})
+	c := newCrowd(t)
+	c.join("c1", true)
+	const hello = `{"Version":1,"Knows":2,"Name":"c2","ID":"c2#1","Process":1}`
+	require.Contains(t, c.greeted("c1", hello), "c2 runs a release before 0.5.0")
 }

@@ -134,8 +134,7 @@ type VersionStatus struct {
 	Holdups []Holdup  // of the newest version
 	RisesAt time.Time // zero = the version is the newest or held up, or the leader has yet to begin the countdown
 
-	Inline        int      // records whose large parts have yet to be moved; only the leader knows all of them
-	InlineHoldups []Holdup // of the version that this needs
+	Inline int // records whose large parts have yet to be moved; only the leader knows all of them
 }
 
 // Status judges by the result of Members.List and by gossip.
@@ -152,9 +151,6 @@ func (vs *Versions) Status(members []Member) VersionStatus {
 		return status
 	}
 	names := vs.concerned()
-	if !status.Version.Has(clusterversion.LargeValues) {
-		status.InlineHoldups = vs.holdupsAmong(names, answers, clusterversion.LargeValues.Needs)
-	}
 	status.Holdups = vs.holdupsAmong(names, answers, clusterversion.Newest)
 	if len(status.Holdups) == 0 && vs.allConsented(names) {
 		status.RisesAt, _ = vs.countdown()

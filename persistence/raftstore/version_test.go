@@ -33,24 +33,22 @@ func (c *crowd) joinAs(name string, bootstrap bool, change func(*raftstore.Confi
 	return s
 }
 
-// heldUpBy waits until a member cannot store a large value for this reason.
+// heldUpBy waits until a member cannot raise the version for this reason.
 func (c *crowd) heldUpBy(s *raftstore.Store, reason string) {
 	c.t.Helper()
-	c.eventually("the switch is held up: "+reason, func() bool {
-		_, _, err := s.Stash(c.t.Context(), "a value")
+	c.eventually("the rise is held up: "+reason, func() bool {
+		err := s.Versions.Raise(c.t.Context())
 		require.Error(c.t, err)
 		return errors.Is(err, persistence.ErrVersionTooLow) && strings.Contains(err.Error(), reason)
 	})
-	require.False(c.t, s.NewFormats())
+	require.Less(c.t, s.ClusterVersion(), clusterversion.Newest)
 }
 
-// switches waits until a member can store a large value.
-func (c *crowd) switches(s *raftstore.Store) {
+// rises waits until a member can raise the version.
+func (c *crowd) rises(s *raftstore.Store) {
 	c.t.Helper()
-	c.eventually("a large value is stored", func() bool {
-		_, _, err := s.Stash(c.t.Context(), "a value")
-		return err == nil
-	})
+	c.eventually("the version rises", func() bool { return s.Versions.Raise(c.t.Context()) == nil })
+	require.Equal(c.t, clusterversion.Newest, s.ClusterVersion())
 }
 
 func inBubble(t *testing.T, test func(*testing.T, *crowd)) {
@@ -59,11 +57,11 @@ func inBubble(t *testing.T, test func(*testing.T, *crowd)) {
 
 func keepOldFormats(cfg *raftstore.Config) { cfg.KeepOldFormats = true }
 
-func TestTheFormatsAreSwitchedOnlyWhenEveryMemberKnowsThem(t *testing.T) { // L1
+func TestTheVersionRisesOnlyWhenEveryMemberKnowsIt(t *testing.T) { // L1
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
 		leader, follower, _ := c.three()
-		c.joinAs("c4", false, raftstore.KnowOnly(clusterversion.V1)) // it has no vote
+		c.joinAs("c4", false, raftstore.KnowOnly(clusterversion.Floor)) // it has no vote
 		c.heldUpBy(leader, "c4 runs an older version")
 		c.heldUpBy(follower, "c4 runs an older version")
 		c.leave("c4")
@@ -72,25 +70,23 @@ func TestTheFormatsAreSwitchedOnlyWhenEveryMemberKnowsThem(t *testing.T) { // L1
 		c.heldUpBy(follower, "c4 has keep_old_formats set")
 		c.leave("c4")
 		c.join("c4", false)
-		require.False(t, leader.NewFormats(), "nothing has needed the formats yet")
-		c.switches(follower)
-		require.True(t, leader.NewFormats())
+		c.rises(follower)
 	})
 }
 
-func TestAnOlderLeaderIsNotAskedForTheSwitch(t *testing.T) {
+func TestAnOlderLeaderIsNotAskedForTheRise(t *testing.T) {
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
-		c.joinAs("c1", true, raftstore.KnowOnly(clusterversion.V1))
+		c.joinAs("c1", true, raftstore.KnowOnly(clusterversion.Floor))
 		follower := c.joinAs("c2", false, keepOldFormats)
-		_, _, err := follower.Stash(t.Context(), "a value")
+		err := follower.Versions.Raise(t.Context())
 		require.ErrorIs(t, err, persistence.ErrVersionTooLow)
 		require.ErrorContains(t, err, "c1 runs an older version")
 		require.ErrorContains(t, err, "c2 has keep_old_formats set")
 	})
 }
 
-func TestConductorsThatAreNotAdmittedYetHoldUpTheSwitch(t *testing.T) {
+func TestConductorsThatAreNotAdmittedYetHoldUpTheRise(t *testing.T) {
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
 		s := c.joinAs("c1", true, func(cfg *raftstore.Config) { cfg.Net.Founders = []string{"c1", "founder"} })
@@ -102,30 +98,30 @@ func TestConductorsThatAreNotAdmittedYetHoldUpTheSwitch(t *testing.T) {
 		delete(c.live, "newcomer")
 		c.mu.Unlock()
 		require.NoError(t, s.Members.Evict(t.Context(), "founder"))
-		c.switches(s)
+		c.rises(s)
 	})
 }
 
-func TestAnOlderConductorIsRefusedAfterTheSwitch(t *testing.T) { // L1
+func TestAnOlderConductorIsRefusedAfterTheRise(t *testing.T) { // L1
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
 		s := c.join("c1", true)
-		c.switches(s)
+		c.rises(s)
 		cfg := c.config("c2", false)
-		raftstore.KnowOnly(clusterversion.V1)(&cfg)
-		require.ErrorContains(t, <-opened(cfg), "c1 has cluster version 2, and c2 knows only version 1: upgrade the older one")
+		raftstore.KnowOnly(clusterversion.Floor)(&cfg)
+		require.ErrorContains(t, <-opened(cfg), "c1 has cluster version 4, and c2 knows only version 3: upgrade the older one")
 		require.Len(t, s.Members.List(t.Context()), 1)
 	})
 }
 
-// The test writes the switch itself, as a leader does whose check the member passed just before it was downgraded.
-func TestAMemberThatWasDowngradedDuringTheSwitchIsCutOffAndCatchesUpLater(t *testing.T) { // L1
+// The test writes the version itself, as a leader does whose check the member passed just before it was downgraded.
+func TestAMemberThatWasDowngradedDuringTheRiseIsCutOffAndCatchesUpLater(t *testing.T) { // L1
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
 		leader, _ := c.join("c1", true), c.join("c2", false)
-		older := c.joinAs("c3", false, raftstore.KnowOnly(clusterversion.V1))
+		older := c.joinAs("c3", false, raftstore.KnowOnly(clusterversion.Floor))
 		c.voters("c1", "c2", "c3")
-		c.commit(leader, state.SwitchFormats())
+		c.commit(leader, state.SetVersion(persistence.Record{}, clusterversion.Newest))
 		time.Sleep(time.Second)
 		rev := c.commit(leader, putSetting("later", "x", 0))
 		time.Sleep(5 * time.Second)
@@ -143,9 +139,9 @@ func TestAStandaloneStoreKeepsTheOldFormatsOnRequest(t *testing.T) {
 	s, err := raftstore.Open(cfg)
 	require.NoError(t, err)
 	defer s.Close()
-	_, _, err = s.Stash(t.Context(), "a value")
-	require.ErrorIs(t, err, persistence.ErrVersionTooLow)
-	require.False(t, s.NewFormats())
+	require.NoError(t, s.Versions.ReachFloor(t.Context()))
+	require.ErrorIs(t, s.Versions.Raise(t.Context()), persistence.ErrVersionTooLow)
+	require.Equal(t, clusterversion.Floor, s.ClusterVersion())
 }
 
 // register writes a conductor's record, as it does at the end of its start.
@@ -156,7 +152,7 @@ func (c *crowd) register(s *raftstore.Store, name string, consent raftstore.Cons
 	require.NoError(c.t, err)
 	cur, _ := s.Get(key)
 	tx := persistence.Tx{If: []persistence.Cond{{Key: key, Rev: cur.Rev}}, Put: []persistence.Put{{Key: key, Value: value}}}
-	if stored, listed := cur.Value.([]byte); listed && consent.Protocol != clusterversion.V2 { // release 0.4.0 deletes nothing
+	if stored, listed := cur.Value.([]byte); listed {
 		var before raftstore.Consent
 		require.NoError(c.t, json.Unmarshal(stored, &before))
 		tx.Del = consent.Registration(before)
@@ -169,7 +165,6 @@ func TestAMemberThatIsDownCountsAsItRanLast(t *testing.T) { // L1
 	inBubble(t, func(t *testing.T, c *crowd) {
 		leader, follower, _ := c.three()
 		silent := func(why string) {
-			time.Sleep(time.Second) // the leader's last refusal expires
 			t.Log(why)
 			c.heldUpBy(follower, "c3 does not answer")
 		}
@@ -180,15 +175,49 @@ func TestAMemberThatIsDownCountsAsItRanLast(t *testing.T) { // L1
 		silent("it kept the old formats")
 
 		c.register(leader, "c3", raftstore.ConsentOf(state.Bounds{}))
-		c.joinAs("c3", false, raftstore.KnowOnly(clusterversion.V1))
+		c.joinAs("c3", false, raftstore.KnowOnly(clusterversion.Floor))
 		c.heldUpBy(follower, "c3 runs an older version")
 		c.leave("c3")
 		silent("an older version has ended before it wrote the record")
 
 		c.join("c3", false)
 		c.leave("c3")
-		require.Empty(t, leader.Versions.Status(leader.Members.List(t.Context())).InlineHoldups)
-		c.switches(follower)
-		c.moved(c.join("c3", false))
+		require.Empty(t, leader.Versions.Status(leader.Members.List(t.Context())).Holdups)
+		c.rises(follower)
+		require.Equal(t, clusterversion.Newest, c.join("c3", false).ClusterVersion())
+	})
+}
+
+func TestNothingHoldsUpTheRiseToTheFloor(t *testing.T) { // L1
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		leader := c.joinAs("c1", true, func(cfg *raftstore.Config) {
+			raftstore.KnowOnly(clusterversion.Floor)(cfg)
+			keepOldFormats(cfg)
+		})
+		c.join("c2", false)
+		c.join("c3", false)
+		c.voters("c1", "c2", "c3")
+		c.commit(leader, state.SwitchFormats())
+		c.commit(leader, putSetting(state.CountdownKey.ID, time.Now().Format(time.RFC3339), 0))
+		c.leave("c2")
+		s := c.joinAs("c2", false, onLowDisk)
+		c.leave("c3") // it has never consented
+
+		require.NoError(t, s.Versions.ReachFloor(t.Context()))
+		require.Equal(t, clusterversion.Floor, leader.ClusterVersion())
+		_, counting := s.Get(state.CountdownKey)
+		require.False(t, counting, "the countdown to the floor must not end the way back to the previous release")
+	})
+}
+
+func TestTheFloorDoesNotLowerTheVersion(t *testing.T) { // L1
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		leader, follower, _ := c.three()
+		c.rises(leader)
+		require.NoError(t, follower.Versions.ReachFloor(t.Context())) // it may not have applied the rise yet
+		require.Equal(t, clusterversion.Newest, follower.ClusterVersion())
+		require.Equal(t, clusterversion.Newest, leader.ClusterVersion())
 	})
 }

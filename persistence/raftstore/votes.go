@@ -185,13 +185,9 @@ func (ms *Members) differs(ctx context.Context, st MemberStatus, refused map[str
 	if ms.s.cfg.Net.Differ == nil || st.Settings == nil {
 		return false
 	}
-	version := ms.s.ClusterVersion()
-	told, tell := ms.s.cfg.Net.Differ(st.Settings, version)
+	told, tell := ms.s.cfg.Net.Differ(st.Settings)
 	if told == "" {
 		return false
-	}
-	if ms.s.Versions.founded.Load() && version < clusterversion.Newest { // the newcomer waits, because the version that is about to come may allow the difference
-		return true
 	}
 	if refused[st.Name] != tell {
 		refused[st.Name] = tell

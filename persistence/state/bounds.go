@@ -20,6 +20,6 @@ type Bounds struct {
 	// ScrubInterval is the time from the start of one scrub to that of the next. ScrubRate bounds its reads, in bytes a second.
 	ScrubInterval time.Duration `setting:"scrub_interval"`
 	ScrubRate     int64         `setting:"scrub_rate_mb*MB"`
-	// KeepOldFormats keeps the cluster version from rising (L1) while this conductor is a member.
+	// KeepOldFormats keeps the cluster version from rising above the floor (L1) while this conductor is a member.
 	KeepOldFormats bool `setting:"keep_old_formats"`
 }

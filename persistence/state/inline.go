@@ -59,11 +59,6 @@ func hasInline(k persistence.Kind, v any) bool {
 	return err != nil
 }
 
-// HasInline reports whether the new formats would make a transaction smaller.
-func HasInline(tx persistence.Tx) bool {
-	return slices.ContainsFunc(tx.Put, func(p persistence.Put) bool { return hasInline(p.Kind, p.Value) })
-}
-
 // CountInline returns the number of records that are known to have large parts inline.
 func (r *Replica) CountInline() int {
 	r.mu.RLock()

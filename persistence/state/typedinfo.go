@@ -16,9 +16,10 @@ import (
 // finds them. The typed form has them in their fields, and begins with valueVersionTyped, so that 0.4.0 refuses it. Each record says which
 // form it has, so decoding needs no cluster version (L4).
 
-// writer returns the codec for new values, which writes what the cluster version allows.
+// writer returns the codec for new values, which writes what the cluster version allows. A leader may reseal an old log
+// before that has reached the floor.
 func (r *Replica) writer() *Codec {
-	if r.ClusterVersion().Has(clusterversion.TypedInfo) {
+	if r.ClusterVersion() >= clusterversion.Floor {
 		return r.typedCodec
 	}
 	return r.Codec
@@ -37,7 +38,8 @@ func (c *Codec) storesTyped(v any) bool {
 	return c.typed && isNode && n.HasTypedInfo()
 }
 
-// releasedForm converts the pairs of a backup, which 0.4.0 must be able to verify and to restore with every guard. The zero value is ready.
+// releasedForm converts the pairs of a backup, because the command "ferrite backup" of 0.3.0 and 0.4.0 refuses the typed form.
+// The zero value is ready.
 type releasedForm struct {
 	shift Digest // what the conversions so far have added to the digest
 }

@@ -47,9 +47,8 @@ type BasicConfig struct {
 	Replica Replica            // needed with Tokens
 	Cluster userfiles.Cluster  // needed with Tokens
 
-	Company  sso.Settings     // without an issuer there is no company sign-in; with one it needs Tokens and the fields below
-	People   *people.Registry // in the store of Tokens
-	Versions Versions
+	Company sso.Settings     // without an issuer there is no company sign-in; with one it needs Tokens and the fields below
+	People  *people.Registry // in the store of Tokens
 }
 
 // Basic authenticates the users of an htpasswd file by their password or by a session cookie, and beside them API tokens and the persons

@@ -15,7 +15,6 @@ import (
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/people"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/sso"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -24,23 +23,15 @@ import (
 // personPrefix begins the user name of a person. No name in htpasswd_file has a colon.
 const personPrefix = "oidc:"
 
-// Versions says which features the cluster may use (L1).
-type Versions interface {
-	Has(clusterversion.Feature) bool
-	// Require returns why the cluster may not use a feature yet, or nil.
-	Require(context.Context, clusterversion.Feature) error
-}
-
 // Company authenticates the persons of an OpenID Connect issuer, by a session or by the issuer's own token.
 type Company struct {
-	client   *sso.Client
-	grants   *followedFile[policy.Grants]
-	signer   Signer
-	people   *people.Registry
-	tokens   *apitoken.Registry
-	replica  Replica
-	versions Versions
-	log      *slog.Logger
+	client  *sso.Client
+	grants  *followedFile[policy.Grants]
+	signer  Signer
+	people  *people.Registry
+	tokens  *apitoken.Registry
+	replica Replica
+	log     *slog.Logger
 
 	calls    *rate.Limiter // to the issuer, for callers who are not known yet
 	warnings rate.Sometimes
@@ -55,7 +46,7 @@ func newCompany(c BasicConfig) (*Company, error) {
 	grants := &followedFile[policy.Grants]{setting: "oidc.roles_file", name: c.Company.RolesFile, parse: read, log: c.Logger, whom: "no user of the issuer"}
 	grants.get() // a faulty file is only logged: the local admin must get in
 	return &Company{
-		client: client, grants: grants, signer: c.Signer, people: c.People, tokens: c.Tokens, replica: c.Replica, versions: c.Versions, log: c.Logger,
+		client: client, grants: grants, signer: c.Signer, people: c.People, tokens: c.Tokens, replica: c.Replica, log: c.Logger,
 		calls: rate.NewLimiter(50, 200), warnings: rate.Sometimes{Interval: time.Minute},
 	}, nil
 }

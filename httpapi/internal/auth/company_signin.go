@@ -10,7 +10,6 @@ import (
 	"ferrite/httpapi/internal/apitoken"
 	"ferrite/httpapi/internal/people"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/sso"
 	"ferrite/internal/tokentext"
 	"ferrite/node"
@@ -61,7 +60,7 @@ func (c *Company) open(ctx context.Context, id *sso.Identity, project string) (S
 
 	kept := *p
 	kept.Aliases = policy.Aliases{}
-	if recorded && c.recordsRule() {
+	if recorded {
 		kept.Matched = nil
 	}
 	content := sealed{Person: &kept, Project: s.Principal.Project, System: s.Principal.System}
@@ -82,9 +81,6 @@ func mannerOf(id *sso.Identity, grants *policy.Grants) policy.Claims {
 	return grants.Trim(manner, mannerRoom)
 }
 
-// recordsRule reports whether all conductors read the records of persons. Until then, credentials need the copy that 0.4.0 reads.
-func (c *Company) recordsRule() bool { return c.versions.Has(clusterversion.Blocks) }
-
 // record stores a sign-in, whether it gives a role or not, and reports whether the log has taken it.
 func (c *Company) record(ctx context.Context, p *policy.Person, claims policy.Claims, grants *policy.Grants) bool {
 	ctx, cancel := context.WithTimeout(ctx, recordWait)
@@ -104,7 +100,7 @@ func (c *Company) record(ctx context.Context, p *policy.Person, claims policy.Cl
 // forToken returns what an API token holds of a person. It has a copy of the sign-in only where the record cannot serve.
 func (c *Company) forToken(p *policy.Person, recorded bool) *policy.Person {
 	kept := &policy.Person{Issuer: p.Issuer, Subject: p.Subject, Name: p.Name}
-	if !recorded || !c.recordsRule() {
+	if !recorded {
 		kept.Matched, kept.SignedIn = p.Matched, p.SignedIn
 	}
 	return kept

@@ -16,10 +16,9 @@ type linkHolder struct {
 	Role policy.Role
 }
 
-// SealHolder returns a text for such a link, by which HolderKeepsRights ends it with the rights of its person. It is "" for other callers,
-// and while release 0.4.0 may have to read the link.
+// SealHolder returns a text for such a link, by which HolderKeepsRights ends it with the rights of its person. It is "" for other callers.
 func (s *Strategy) SealHolder(id Identity, who policy.Principal, expires time.Time) string {
-	if id.Person == nil || !s.Company.recordsRule() {
+	if id.Person == nil {
 		return ""
 	}
 	text, _ := json.Marshal(linkHolder{id, who.Role}) // it always encodes

@@ -6,7 +6,6 @@ package auth
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,12 +13,10 @@ import (
 
 	"ferrite/httpapi/internal/people"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/prose"
 	"ferrite/internal/sso"
 	"ferrite/internal/tokentext"
 	"ferrite/node"
-	"ferrite/persistence"
 )
 
 const maxUser = 1024 // bytes of a name or an ID in a block
@@ -61,7 +58,7 @@ type BlocksView struct {
 // RulesView identifies the oidc.roles_file of one conductor.
 type RulesView struct {
 	Conductor string  `json:"conductor"`
-	Digest    *string `json:"digest"` // "" = the file cannot be used; nil = the conductor has no issuer, or is of release 0.4.0
+	Digest    *string `json:"digest"` // "" = the file cannot be used; nil = the conductor has no issuer
 }
 
 func (c *Company) view(record *people.Record) PersonView {
@@ -118,13 +115,6 @@ func (c *Company) Blocks(conductors []string) BlocksView {
 
 // Block takes all rights from a person, who is given by a name, a subject, an ID, or a whole session or token of an issuer.
 func (c *Company) Block(ctx context.Context, user, by string) (BlockChange, error) {
-	err := c.versions.Require(ctx, clusterversion.Blocks)
-	if errors.Is(err, persistence.ErrVersionTooLow) {
-		err = fmt.Errorf(`%w; until then, add the user to "blocked" in oidc.roles_file on all conductors`, err)
-	}
-	if err != nil {
-		return BlockChange{}, err
-	}
 	b, err := c.blockFor(ctx, strings.TrimSpace(user))
 	if err != nil {
 		return BlockChange{}, err

@@ -7,8 +7,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"regexp"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -22,10 +20,6 @@ const (
 	outagePause = 250 * time.Millisecond
 )
 
-// saysUnchanged matches the 503 answers of an election or takeover that promise an unchanged node. It is for conductors up to
-// 0.4.0, which give some or all outcomes only in the text.
-var saysUnchanged = regexp.MustCompile(`nothing was done|[Nn]othing can be (changed|written) now|cannot be confirmed now|is shutting down`)
-
 // outcomeOf says what became of a request that has met an outage.
 func outcomeOf(err error) node.Outcome {
 	answer, ok := errors.AsType[*client.Error](err)
@@ -34,10 +28,8 @@ func outcomeOf(err error) node.Outcome {
 		return node.NotStated
 	case answer.Unknown:
 		return node.NotKnown
-	case answer.Unchanged, saysUnchanged.MatchString(err.Error()):
+	case answer.Unchanged:
 		return node.NotDone
-	case strings.Contains(err.Error(), "is not known"):
-		return node.NotKnown
 	default:
 		return node.NotStated
 	}

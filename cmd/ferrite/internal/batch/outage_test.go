@@ -24,7 +24,8 @@ func TestALastingOutageEndsTheCommand(t *testing.T) {
 		answer, began := persistence.ErrUnknown, time.Now()
 		request := func() error {
 			defer func() { answer = persistence.ErrNoQuorum }()
-			return &client.Error{Status: http.StatusServiceUnavailable, Text: answer.Error()}
+			unknown := persistence.OutcomeOf(answer) == node.NotKnown
+			return &client.Error{Status: http.StatusServiceUnavailable, Text: answer.Error(), Unknown: unknown, Unchanged: !unknown}
 		}
 		require.ErrorContains(t, o.Retry(t.Context(), true, request), "is not known")
 		require.ErrorContains(t, o.Retry(t.Context(), true, request), "no quorum")

@@ -101,19 +101,8 @@ func holdWrongMachine(ctx context.Context, api *client.Client, id, mismatch, nex
 	defer cancel()
 	reason := "Its BMC may be that of another machine: " + mismatch
 	err := api.Suspect(ctx, id, reason)
-	if client.Status(err) == http.StatusNotFound { // 0.4.0 has only a plain maintenance
-		err = keepInMaintenance(ctx, api, id, reason)
-	}
 	if err != nil {
 		return fmt.Errorf("%s, and the node could not be put into maintenance: %w", mismatch, err)
 	}
 	return batch.NotSent(fmt.Errorf(`%s; the node is in maintenance: %s, then run "ferrite node maintenance off NAME"`, mismatch, next))
-}
-
-func keepInMaintenance(ctx context.Context, api *client.Client, id, reason string) error {
-	n, err := api.GetNode(ctx, id)
-	if err != nil || n.Maintenance {
-		return err
-	}
-	return api.SetMaintenance(ctx, id, reason)
 }

@@ -19,4 +19,4 @@ says true field n1 maintenance
 apt install ./ferrite_NEW.deb
 says 'you can go back to 0\.5\.0' ferrite cluster members
 @run UPGRADE.md raise-version
-says 'version is 3, the newest' ferrite cluster members
+says 'version is 4, the newest' ferrite cluster members

@@ -84,7 +84,7 @@ func (j *judge) follow(event timeline.Event) {
 		if j.mixed = j.now; e {
 			j.mixed = timeline.Never
 		} else {
-			j.changed(timeline.Unread) // the older release keeps no identities
+			j.changed(timeline.Unread) // a release before 0.5.0 keeps no identities
 		}
 	case timeline.Seen:
 		j.seen(e.Record)

@@ -45,10 +45,10 @@ func (s *Site) dealDrivers() {
 	}
 }
 
-// mayChangeDrivers is false while a copy from before the rise of the cluster version waits to be put back, since that would refuse them.
-func mayChangeDrivers(s *Site) bool { return s.knowsMixedDrivers && (s.raised || s.rewind == nil) }
+func mayChangeDrivers(s *Site) bool { return s.knowsMixedDrivers }
 
-// changeDrivers restarts a conductor with other drivers, which may be all of them.
+// changeDrivers restarts a conductor with other drivers, which may be all of them. It first finishes an upgrade, so that the search
+// also meets the rise of the cluster version.
 func (s *Site) changeDrivers(m *member, choice uint64) func() {
 	s.raised = s.raised || testwait.Poll(time.Minute, func() bool {
 		_, err := s.Command("cluster", "raise-version", "--yes", "--api", s.APIs()[0])

@@ -67,7 +67,7 @@ type Site struct {
 	rewind  *rewind           // nil = none is prepared
 
 	knowsMixedDrivers bool // the binary under test lets conductors have different drivers
-	raised            bool // the cluster version does so too
+	raised            bool // the cluster has had the newest version
 
 	// Faults counts them by kind; 0 = that kind is not possible here.
 	Faults map[string]int

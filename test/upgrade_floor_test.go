@@ -1,0 +1,81 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"net/http"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
+)
+
+// A cluster has come from 0.4.0 to 0.5.0, and keep_old_formats holds it at version 2. Its first upgraded conductor takes it to version 3,
+// although 0.5.0 leads. The way back to 0.5.0 stays open.
+func TestUpgradeOneByOneFromVersion2(t *testing.T) { // L1
+	e := runningOn(t, "0.4.0")
+	release := releaseBinary(t, latest)
+	allHave := func(version float64) {
+		t.Helper()
+		for _, s := range e.all {
+			testwait.Until(t, "the cluster version", func() bool { return clusterVersion(s)["current"] == version })
+		}
+	}
+	drive, _ := driveOf(1)
+	e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{
+		"driver": "fake-hardware", "instance_info": map[string]any{"configdrive": drive},
+	})
+	testwait.Until(t, "version 2", func() bool {
+		switched, _ := formatsOf(e.must(http.StatusOK, "GET", "/v1/x/cluster", nil))
+		return switched
+	})
+	const keep = "--keep-old-formats"
+	for _, s := range e.all {
+		s.args = append(s.args, keep)
+	}
+	e.crashAndStartAs(release)
+	allHave(2)
+
+	finish := upgradeLoad(t, e)
+	first := e.others(e.leader())[0]
+	e.restartAs(first, "")
+	allHave(3)
+	e.restartAs(first, release)
+
+	for _, s := range e.all {
+		s.args = slices.DeleteFunc(s.args, func(arg string) bool { return arg == keep })
+		e.restartAs(s, "")
+	}
+	must(t, "you can go back to 0.5.0", "cluster", "members", "--api", first.api)
+	must(t, "The cluster version is now 4", "cluster", "raise-version", "--yes", "--api", first.api)
+	finish()
+}
+
+// The command line of each release reads, changes and backs up a cluster of the newest version that has a node in the typed form.
+func TestUpgradeKeepsTheCommandsOfEveryRelease(t *testing.T) { // L1
+	releaseBinary(t, latest) // without the releases, nothing needs to start
+	s := openInPlace(t, filepath.Join(releasedData(t, latest), "folder"))
+	must(t, "The cluster version is now 4", "cluster", "raise-version", "--yes", "--api", s.api)
+	s.expect(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "n", "driver": "fake-hardware"})
+
+	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"} {
+		t.Run(release, func(t *testing.T) {
+			bin := releaseBinary(t, release)
+			mustAs(t, bin, "guarded", "node", "list", "--api", s.api)
+			mustAs(t, bin, "c1", "cluster", "members", "--api", s.api)
+			mustAs(t, bin, "", "node", "maintenance", "on", "n", "--reason", release, "--api", s.api)
+			require.Equal(t, release, s.node("n")["maintenance_reason"])
+			if release < "0.3.0" {
+				return // its command cannot verify a backup with large values
+			}
+
+			backup := filepath.Join(t.TempDir(), "ferrite.backup")
+			mustAs(t, bin, "", "backup", backup, "--api", s.api)
+			must(t, "is in order", "verify", backup)
+		})
+	}
+}
