@@ -39,15 +39,21 @@ func (a *nodeActor) lineOf(p *pending) fair.Line {
 	if op == nil || op.Sync {
 		return fair.Line{Class: fair.Automatic}
 	}
-	// A takeover. The record names only the user, and thousands of claims must not delay new requests.
+	// The claim of a takeover. The record names only the user, and thousands of claims must not delay new requests.
 	return fair.Line{Caller: fair.Caller(op.By), Class: fair.Job}
 }
 
 // keepLine remembers the line of a commit that begins or claims an operation. It is called before the actor takes the new record.
 func (a *nodeActor) keepLine(p *pending) {
-	if !a.carries(operationOf(a.n)) {
-		a.line = p.tx.Line
-		a.line.Continues = true
+	if a.carries(operationOf(a.n)) {
+		return
+	}
+	a.line = p.tx.Line
+	a.line.Continues = true
+
+	claims := p.c == nil && a.line.Class == fair.Job
+	if claims { // only the claim gives way, so that the operation keeps its pace
+		a.line.Class = fair.Request
 	}
 }
 

@@ -64,7 +64,9 @@ func TestAnOperationStaysInTheLineThatBeganIt(t *testing.T) { // Q1
 		w.end()
 		w.m.set(func() { w.m.gate = nil })
 		takeOver := func() { w.start(node.Owner{Name: "c1", Incarnation: 8}, nil) }
-		assert.Equal(t, both(fair.Line{Caller: fair.Caller("alice"), Class: fair.Job}), w.linesOf(takeOver), "a takeover")
+		claim := fair.Line{Caller: fair.Caller("alice"), Class: fair.Job}
+		outcome := fair.Line{Caller: claim.Caller, Class: fair.Request, Continues: true}
+		assert.Equal(t, []fair.Line{claim, outcome}, w.linesOf(takeOver), "only the claim of a takeover gives way")
 	})
 }
 

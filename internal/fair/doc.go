@@ -18,5 +18,5 @@
 //
 // # Failure
 //
-// Nothing is refused or dropped. The user bounds what waits.
+// Nothing is refused, and only abandoned work is dropped. The user bounds what waits.
 package fair

@@ -100,3 +100,19 @@ func TestALineOnTheWire(t *testing.T) {
 	_, rest = CutLine([]byte{1})
 	assert.Empty(t, rest)
 }
+
+func TestSparePlacesCostAJobNoTurn(t *testing.T) { // Q1
+	q := &Queue[rune]{Limit: 64}
+	push(q, "j"+strings.Repeat("a", 100))
+	require.Contains(t, popAll(q), "j")
+	push(q, "j")
+	order := ""
+	for range patience + 1 {
+		push(q, "b")
+		require.Equal(t, "b", popAll(q))
+		q.Done(lines['b'])
+		q.Done(lines['a'])
+		order += popAll(q)
+	}
+	assert.Equal(t, "aaaaaaaaj", order)
+}

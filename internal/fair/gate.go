@@ -15,18 +15,28 @@ type Gate struct {
 }
 
 type waiter struct {
-	line     Line
 	admitted chan struct{} // is closed when its turn has come
 	gaveUp   <-chan struct{}
 	entered  bool // it has got a place
 }
 
+func (w *waiter) hasGivenUp() bool {
+	select {
+	case <-w.gaveUp:
+		return true
+	default:
+		return false
+	}
+}
+
 // NewGate returns a Gate with that Queue.Limit.
-func NewGate(limit int) *Gate { return &Gate{queue: Queue[*waiter]{Limit: limit}} }
+func NewGate(limit int) *Gate {
+	return &Gate{queue: Queue[*waiter]{Limit: limit, Abandoned: (*waiter).hasGivenUp}}
+}
 
 // Enter waits for a place, which Leave frees. It returns false if ctx has ended first.
 func (g *Gate) Enter(ctx context.Context, l Line) bool {
-	w := &waiter{line: l, admitted: make(chan struct{}), gaveUp: ctx.Done()}
+	w := &waiter{admitted: make(chan struct{}), gaveUp: ctx.Done()}
 	g.mu.Lock()
 	g.queue.Push(l, w)
 	g.admit()
@@ -51,13 +61,8 @@ func (g *Gate) Leave(l Line) {
 
 func (g *Gate) admit() {
 	for w, ok := g.queue.Pop(); ok; w, ok = g.queue.Pop() {
-		select {
-		case <-w.gaveUp:
-			g.queue.Done(w.line)
-		default:
-			w.entered = true
-			close(w.admitted)
-		}
+		w.entered = true
+		close(w.admitted)
 	}
 }
 

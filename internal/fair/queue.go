@@ -15,6 +15,9 @@ const patience = 8
 type Queue[T any] struct {
 	// Limit is how much may be under way. Only callers that have little under way may exceed it: see Spare.
 	Limit int
+	// Abandoned reports whether nobody waits for some work any more. Pop drops such work, which uses up no turn.
+	// It may be nil.
+	Abandoned func(T) bool
 
 	callers  map[Line]*caller[T]   // those with work that waits or is under way; the keys lack Continues
 	turns    [Classes][]*caller[T] // those with work that waits, the next one first
@@ -32,6 +35,7 @@ const (
 
 // caller is the work of one caller in one class.
 type caller[T any] struct {
+	key      Line
 	waiting  [stages][]T
 	passed   [stages]int // see choose
 	underWay int
@@ -52,7 +56,7 @@ func (q *Queue[T]) Push(l Line, work T) {
 	}
 	c := q.callers[keyOf(l)]
 	if c == nil {
-		c = &caller[T]{}
+		c = &caller[T]{key: keyOf(l)}
 		q.callers[keyOf(l)] = c
 	}
 	if !c.waits() {
@@ -68,43 +72,78 @@ func (q *Queue[T]) Push(l Line, work T) {
 
 // Pop returns the work whose turn it is, which is under way until Done. It returns false if none waits, or none may begin.
 func (q *Queue[T]) Pop() (work T, ok bool) {
-	var next [Classes]int
-	var ready [Classes]bool
-	for class, turns := range q.turns {
-		next[class] = slices.IndexFunc(turns, q.admits)
-		ready[class] = next[class] >= 0
+	for {
+		var next [Classes]int
+		var ready [Classes]bool
+		for class, turns := range q.turns {
+			next[class] = slices.IndexFunc(turns, q.admits)
+			ready[class] = next[class] >= 0
+		}
+		class := choose(ready[:], q.passed[:])
+		if class < 0 {
+			return work, false
+		}
+
+		c := q.turns[class][next[class]]
+		readyStages := []bool{len(c.waiting[continuing]) > 0, len(c.waiting[beginning]) > 0}
+		stage := choose(readyStages, c.passed[:])
+		first := c.shift(stage)
+		q.waiting[class]--
+		if q.Abandoned != nil && q.Abandoned(first) {
+			q.afterDrop(c, next[class])
+			continue
+		}
+
+		countTurn(class, ready[:], q.passed[:])
+		countTurn(stage, readyStages, c.passed[:])
+		q.begin(c, next[class])
+		return first, true
 	}
-	class := choose(ready[:], q.passed[:])
-	if class < 0 {
-		return work, false
-	}
-	c := q.turns[class][next[class]]
-	work = c.pop()
-	q.turns[class] = slices.Delete(q.turns[class], next[class], next[class]+1)
-	if c.waits() {
-		q.turns[class] = append(q.turns[class], c)
-	}
-	q.waiting[class]--
-	q.underWay++
-	return work, true
 }
 
 func (q *Queue[T]) admits(c *caller[T]) bool {
 	return !q.Full() || Spare(q.Limit, c.underWay, q.underWay)
 }
 
-func (c *caller[T]) pop() T {
-	stage := choose([]bool{len(c.waiting[continuing]) > 0, len(c.waiting[beginning]) > 0}, c.passed[:])
+// shift removes the oldest work of a stage.
+func (c *caller[T]) shift(stage int) T {
 	line := c.waiting[stage]
 	work := line[0]
 	clear(line[:1]) // the array must not keep it alive
 	c.waiting[stage] = line[1:]
-	c.underWay++
+	if len(line) == 1 {
+		c.passed[stage] = 0
+	}
 	return work
 }
 
-// choose returns the first choice that is ready, unless a later one has run out of patience; -1 = none is ready. passed counts how often
-// each has been passed over since its last turn.
+// begin gives a place to a caller, and moves it from its position to the end of its class.
+func (q *Queue[T]) begin(c *caller[T], position int) {
+	c.underWay++
+	q.underWay++
+
+	class := c.key.Class
+	q.turns[class] = slices.Delete(q.turns[class], position, position+1)
+	if c.waits() {
+		q.turns[class] = append(q.turns[class], c)
+	}
+}
+
+// afterDrop follows the removal of abandoned work. Its caller keeps its position if it has more.
+func (q *Queue[T]) afterDrop(c *caller[T], position int) {
+	if c.waits() {
+		return
+	}
+	class := c.key.Class
+	q.turns[class] = slices.Delete(q.turns[class], position, position+1)
+	if len(q.turns[class]) == 0 {
+		q.passed[class] = 0
+	}
+	q.forgetIfIdle(c)
+}
+
+// choose returns the first choice that is ready, unless a later one has run out of patience; -1 = none is ready.
+// passed counts how often each has been passed over since its last turn.
 func choose(ready []bool, passed []int) int {
 	chosen := -1
 	for i := range ready {
@@ -112,14 +151,17 @@ func choose(ready []bool, passed []int) int {
 			chosen = i
 		}
 	}
+	return chosen
+}
+
+// countTurn records that one choice has got a turn. A choice that could not have taken the place keeps its count.
+func countTurn(chosen int, ready []bool, passed []int) {
 	for i := range ready {
-		if ready[i] && i != chosen {
+		if ready[i] {
 			passed[i]++
-		} else {
-			passed[i] = 0
 		}
 	}
-	return chosen
+	passed[chosen] = 0
 }
 
 // Done ends work that Pop has returned.
@@ -127,8 +169,12 @@ func (q *Queue[T]) Done(l Line) {
 	c := q.callers[keyOf(l)]
 	c.underWay--
 	q.underWay--
+	q.forgetIfIdle(c)
+}
+
+func (q *Queue[T]) forgetIfIdle(c *caller[T]) {
 	if c.underWay == 0 && !c.waits() {
-		delete(q.callers, keyOf(l))
+		delete(q.callers, c.key)
 	}
 }
 

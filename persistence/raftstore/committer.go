@@ -43,12 +43,20 @@ type sentGroup struct {
 
 func newCommitter(s *Store) *committer {
 	c := &committer{s: s, inflight: make(chan sentGroup, groups), slots: make(chan struct{}, groups), answered: make(chan *proposal, 2*groups*groupSize)}
-	c.pending.Limit = groups * groupSize
+	c.pending = newPending()
 	c.wake.L = &c.mu
 	c.ended.Go(c.send)
 	c.ended.Go(c.settle)
 	c.ended.Go(c.settleForwarded)
 	return c
+}
+
+// newPending returns an empty queue of proposals.
+func newPending() fair.Queue[*proposal] {
+	return fair.Queue[*proposal]{
+		Limit:     groups * groupSize,
+		Abandoned: func(p *proposal) bool { return p.state.Load() == withdrawn },
+	}
 }
 
 func (c *committer) add(p *proposal) error {

@@ -21,7 +21,7 @@ var (
 		"cluster",
 		"conductor/admin", "conductor/agreement", "conductor/certs", "conductor/clusterkey", "conductor/founding", "conductor/join",
 		"console",
-		"deploy/inspect", "deploy/webhook",
+		"deploy/inspect", "deploy/recognize", "deploy/webhook",
 		"deploy/imageserver", "deploy/imageserver/registry", "openstack/glance",
 		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/image",
 		"fleet/drift",
@@ -166,6 +166,8 @@ var house = map[string]place{
 	"internal/lldp":      {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
 
 	"internal/launch/launchtest": {0, nil, "ties processes to a test, so that package launch stays free of package testing"},
+
+	"internal/fair/fairtest": {0, nil, "judges the order in which a user of the queue admits work"},
 
 	"deploy/recognize": {1, rules, "compares an agent's report with the records, for flows and inspections alike"},
 
