@@ -42,13 +42,16 @@ func Deploy(ctx context.Context, cfg DeployConfig) (*Report, error) {
 	if err := s.begin(s.startAlone, 0); err != nil {
 		return nil, err
 	}
+	if err := s.inspect(); err != nil {
+		return nil, err
+	}
 	if err := s.enrollSpares(); err != nil {
 		return nil, err
 	}
 	r := newReport("deploy", cfg.BMCs, cfg.Rounds)
 	r.Notes = append(r.Notes, "From the first request to the last active machine. BMCs and agents are simulated by one process and pause as real ones do, "+
 		"but boot and write at once; another process serves the image. The CPU is all that the conductor used meanwhile, its log and new TLS connections included. "+
-		"Power is the time until a request for an idle fake-hardware node is accepted, measured while each round is repeated.")
+		"Power is the time until a request for an idle fake-hardware node is accepted, measured while each round is repeated.", inventoryNote)
 	row := r.row("ferrite, direct deploy", "")
 	for i := range cfg.Rounds {
 		cfg.say("round %d of %d: installing %d machines", i+1, cfg.Rounds, cfg.BMCs)

@@ -48,10 +48,14 @@ func newYardWorker(ctx context.Context, s setup) (role, error) {
 	}
 	a := agents.Defaults()
 	a.BootURL, a.Step, a.Boot = "http://"+s.Boot, s.Step, s.BootTime
+	a.Collected = realCollected
 	farm, err := agents.New(a, f)
 	if err != nil {
 		f.Close()
 		return nil, err
+	}
+	for i := range s.BMCs {
+		farm.SetDrives(i, realDrives(i))
 	}
 	go func() { _ = f.Run(ctx) }()
 	go func() { _ = farm.Run(ctx) }()
@@ -59,7 +63,7 @@ func newYardWorker(ctx context.Context, s setup) (role, error) {
 }
 
 // do tells the addresses of the machines' network cards, their heartbeats as Seen, as Count the mutating commands that ran again,
-// and as Lost the boots beyond the two of one deployment. The request "boots" gets the number of all boots as Count instead.
+// and as Lost the boots beyond the three of an inspection and a deployment. The request "boots" gets the number of all boots as Count instead.
 func (w yardWorker) do(_ context.Context, q request) (a reply, _ error) {
 	for i := range w.n {
 		if q.Do == "boots" {
@@ -69,7 +73,7 @@ func (w yardWorker) do(_ context.Context, q request) (a reply, _ error) {
 		a.Names = append(a.Names, w.f.MAC(i))
 		ledger, ran := w.farm.Look(i), map[string]bool{}
 		a.Seen += ledger.Heartbeats
-		a.Lost += uint64(max(ledger.Boots-2, 0))
+		a.Lost += uint64(max(ledger.Boots-3, 0))
 		for _, c := range ledger.Commands {
 			if ran[c.Name+c.Step] && !strings.Contains(c.Name, ".get_") {
 				a.Count++

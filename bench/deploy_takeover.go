@@ -23,12 +23,15 @@ func DeployTakeover(ctx context.Context, cfg DeployConfig) (*Report, error) {
 	r := newReport("deploy-takeover", cfg.BMCs, cfg.Rounds)
 	r.Notes = append(r.Notes, fmt.Sprintf("One of three conductors gets SIGKILL when the last request has been accepted; it owns about a third of the nodes. "+
 		"Machines and requests use a survivor. A deployment has moved on when its new owner has finished a part of a step, "+
-		"or the agent has accepted a step from it. A step takes the agent %s. Times count from the kill.", takeoverStep))
+		"or the agent has accepted a step from it. A step takes the agent %s. Times count from the kill.", takeoverStep), inventoryNote)
 	row := r.row("ferrite, owner killed", "")
 	var curves []Curve
 	for range cfg.Rounds {
 		s := &installation{ctx: ctx, cfg: cfg, crew: crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}, curves: curves}
-		err := s.killOwner(row)
+		err := s.begin(s.startCluster, takeoverStep)
+		if err == nil {
+			err = s.killOwner(row)
+		}
 		if s.close(); err != nil {
 			return nil, err
 		}
@@ -54,7 +57,7 @@ func (s *installation) startCluster(c setup) (url string, err error) {
 
 func (s *installation) killOwner(row *Row) error {
 	const victim = members - 1
-	if err := s.begin(s.startCluster, takeoverStep); err != nil {
+	if err := s.inspect(); err != nil {
 		return err
 	}
 	if err := s.each(s.setImage); err != nil {

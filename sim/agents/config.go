@@ -26,6 +26,9 @@ type Config struct {
 	BootFile func(mac string) string // the URL of the first script, as DHCP names it; nil or "" = BootURL/boot/ipxe
 	Storage  func(Volume) error      // judges a login to an iSCSI volume; nil = all succeed
 
+	// Collected returns what further collectors add to the inspection of a machine, by name. It may be nil.
+	Collected func(machine int) map[string]any
+
 	Network Network // replaces the host's, so that tests can run on a fake clock; nil = none
 }
 

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"net/http"
 	"strings"
 	"time"
@@ -22,6 +23,9 @@ func (p *process) inspect() {
 		return
 	}
 	report := p.inventory()
+	if p.m.farm.cfg.Collected != nil {
+		maps.Copy(report, p.m.farm.cfg.Collected(p.m.index))
+	}
 	report["logs"] = p.logs()
 	body, err := json.Marshal(report)
 	for try := 0; err == nil && try < 5 && p.alive(); try++ {
