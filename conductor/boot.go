@@ -19,6 +19,7 @@ import (
 	imagecache "ferrite/deploy/image"
 	"ferrite/deploy/imageserver"
 	"ferrite/deploy/imageserver/registry"
+	"ferrite/deploy/recognize"
 	"ferrite/internal/config"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -32,7 +33,12 @@ func (c *Conductor) listenBoot() error {
 	c.cfg.Direct.Drivers, c.cfg.Direct.MACs = c.catalog.Drivers, c.macs
 	c.cfg.Direct.Drives, c.cfg.Direct.InstanceNetwork = &c.shelf, c.instanceNetwork
 	c.cfg.Direct.Disks = func(uuid string) []any { return persistence.DisksOf(c.store, uuid) }
-	c.cfg.Direct.Around = func(n *node.Node) inventory.Around { return persistence.AroundMachine(c.store, n) }
+	c.cfg.Direct.Inventory = func(uuid string) *inventory.Hardware {
+		return persistence.InventoryOf(c.store, uuid, recognize.Members...)
+	}
+	c.cfg.Direct.Around = func(n *node.Node, stored *inventory.Hardware) inventory.Around {
+		return persistence.AroundMachine(c.store, n, stored)
+	}
 	c.cfg.Direct.FindVolumes( // the shelf is still empty
 		func(after *node.Node, fn func(*node.Node) bool) { c.shelf.Nodes(after, fn) },
 		func(uuid string) []any { return persistence.DisksOf(c.shelf.Store, uuid) })

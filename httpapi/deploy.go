@@ -263,7 +263,8 @@ func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Pla
 		m.Image = q.Found.Content
 	}
 	if r.require(policy.Must("node:inventory:get"), targetOf(n)) == nil {
-		if h, ok := persistence.One[inventory.Hardware](store, n.UUID); ok {
+		h := persistence.InventoryOf(store, n.UUID, "disks", "interfaces")
+		if h != nil {
 			found := h.WithAgentTypes()
 			m.Disks, _ = found["disks"].([]any)
 			m.NICs, _ = found["interfaces"].([]any)

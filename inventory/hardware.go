@@ -62,6 +62,15 @@ func (h *Hardware) WithAgentTypes() map[string]any {
 	return node.With(all, "disks", any(disks))
 }
 
+// Disks returns the disks of WithAgentTypes. h may be nil.
+func (h *Hardware) Disks() []any {
+	if h == nil {
+		return nil
+	}
+	disks, _ := h.WithAgentTypes()["disks"].([]any)
+	return disks
+}
+
 // HardwareRules describe the record to the store; no request changes it.
 var HardwareRules = resource(Resource[Hardware]{
 	Object: "inventory", Title: "Inventory",

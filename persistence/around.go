@@ -8,10 +8,11 @@ import (
 	"ferrite/node"
 )
 
-// AroundMachine returns the records that an agent's report is compared with: the node's ports and inventory, and the other nodes.
-func AroundMachine(s Store, n *node.Node) inventory.Around {
+// AroundMachine returns the records that an agent's report is compared with: the node's ports and the other nodes.
+// The caller reads as much of the node's inventory as it needs; nil = it has none.
+func AroundMachine(s Store, n *node.Node, stored *inventory.Hardware) inventory.Around {
 	at := inventory.Around{Node: n, Ports: Of[inventory.Port](s, n.UUID), Groups: Of[inventory.Portgroup](s, n.UUID)}
-	at.Hardware, _ = One[inventory.Hardware](s, n.UUID)
+	at.Hardware = stored
 	at.Nodes = func(which func(*node.Node) bool) (count int) {
 		s.Nodes(nil, func(other *node.Node) bool {
 			if which(other) {

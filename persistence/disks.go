@@ -4,30 +4,28 @@
 package persistence
 
 import (
-	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 )
 
 // DiskReader is a Reader that can decode the disks of an inventory, or other members, without the rest, which is about ten times as large.
 type DiskReader interface {
-	// StoredDisks returns them as they are stored. It reports no failure: if ok is false, Get has the answer.
-	StoredDisks(nodeUUID string) (disks []any, ok bool)
+	// StoredInventory is StoredMembers for the Inventory alone. It does not parse the plugin data.
+	StoredInventory(nodeUUID string, names ...string) *inventory.Hardware
 	// StoredMembers returns a node's inventory with at least these members of its Inventory and PluginData; nil = it has none.
 	StoredMembers(nodeUUID string, names ...string) *inventory.Hardware
 }
 
+// InventoryOf returns a node's inventory with at least these members of its Inventory; nil = it has none.
+func InventoryOf(r Reader, nodeUUID string, names ...string) *inventory.Hardware {
+	if fast, can := r.(DiskReader); can {
+		// The controllers tell a BMC's inventory from an agent's, and complete its disks.
+		return fast.StoredInventory(nodeUUID, append([]string{"storage_controllers"}, names...)...)
+	}
+	h, _ := One[inventory.Hardware](r, nodeUUID)
+	return h
+}
+
 // DisksOf returns the disks of a node's inventory; nil = it has none.
 func DisksOf(r Reader, nodeUUID string) []any {
-	if fast, can := r.(DiskReader); can {
-		disks, ok := fast.StoredDisks(nodeUUID)
-		if byBMC := len(disks) > 0 && rootdevice.AgentDisks(disks) == nil; ok && !byBMC { // those need the inventory's controllers
-			return disks
-		}
-	}
-	h, ok := One[inventory.Hardware](r, nodeUUID)
-	if !ok {
-		return nil
-	}
-	disks, _ := h.WithAgentTypes()["disks"].([]any)
-	return disks
+	return InventoryOf(r, nodeUUID, "disks").Disks()
 }

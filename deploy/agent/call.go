@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/jsonvalue"
 	"ferrite/internal/redact"
 )
 
@@ -212,7 +213,7 @@ func (ag *Agent) ask(ctx context.Context, op, method, path string, query url.Val
 		kind, text := ag.refusal(res.StatusCode, data)
 		return fail(kind, text, nil)
 	}
-	if err := json.Unmarshal(data, into); err != nil {
+	if err := jsonvalue.Unmarshal(data, into); err != nil {
 		return fail(Broken, "", errors.New("wanted JSON, found something else"))
 	}
 	return old.Load(), nil

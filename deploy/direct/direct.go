@@ -36,8 +36,10 @@ type Config struct {
 
 	// Disks are the disks of a node's inventory; nil = it has none.
 	Disks func(node string) []any
+	// Inventory returns a node's inventory with at least the recognize.Members; nil = it has none.
+	Inventory func(node string) *inventory.Hardware
 	// Around returns the records that an agent is compared with; nil = none is compared.
-	Around func(*node.Node) inventory.Around
+	Around func(*node.Node, *inventory.Hardware) inventory.Around
 	// VolumeUsers looks at all nodes, and is set by FindVolumes; nil = no other node has a volume.
 	VolumeUsers func() UserOf
 	// Drives reads the config drives that lie outside their nodes' records.
@@ -91,6 +93,9 @@ func newRunner(cfg Config) *runner {
 	if cfg.Disks == nil {
 		cfg.Disks = func(string) []any { return nil }
 	}
+	if cfg.Inventory == nil {
+		cfg.Inventory = func(string) *inventory.Hardware { return nil }
+	}
 	if cfg.VolumeUsers == nil {
 		cfg.FindVolumes(func(*node.Node, func(*node.Node) bool) {}, cfg.Disks)
 	}
@@ -122,6 +127,8 @@ type runner struct {
 	drives   byteshare.Pool // bounds the stored config drives that are in memory
 	networks sync.Map       // the network data for config drives, by StepCall.Run
 	waited   sync.Map       // ids of commands that were polled closely; later a heartbeat prompts each poll
+
+	sightings sightings
 }
 
 // flows maps a node's state to the agent's name for the flow, which is part of its command names.
@@ -196,7 +203,7 @@ func (r *runner) runStep(ctx context.Context, c bmc.StepCall, complete completer
 // offer asks which steps the agent has. It changes nothing, and may be asked again. It is the first command after each boot, so the
 // agent must show here that it runs on the node's machine.
 func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
-	present, note, err := r.recognized(ctx, a, c.Node)
+	seen, note, err := r.recognized(ctx, a, c.Node)
 	if err != nil && !unanswered(ctx, err) { // a slow listing proves nothing, and no disk is chosen without one
 		return bmc.StepResult{}, err
 	}
@@ -219,7 +226,7 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 	for _, s := range o.Steps {
 		l.Steps = append(l.Steps, node.StepSpec{Interface: s.Interface, Step: s.Step, Priority: s.Priority, Reboot: s.RebootRequested, Kept: !s.Abortable})
 	}
-	if err := r.checkRoom(ctx, c, present, l.Steps); err != nil {
+	if err := r.checkRoom(ctx, c, seen, l.Steps); err != nil {
 		return bmc.StepResult{}, err
 	}
 	return bmc.StepResult{Learned: l}, nil

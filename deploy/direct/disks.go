@@ -34,11 +34,11 @@ func (r *runner) bound(ctx context.Context, a *agent.Agent, c bmc.StepCall) (*no
 		n, disks := r.unlisted(c.Node)
 		return n, disks, nil
 	}
-	present, _, err := r.recognized(ctx, a, c.Node)
+	seen, _, err := r.recognized(ctx, a, c.Node)
 	if err != nil {
 		return nil, nil, err
 	}
-	known := r.knownDisks(c, present)
+	known := r.knownDisks(c, seen)
 	n, err := flowplan.Bind(c.Step, c.Node, known)
 	if err != nil {
 		return nil, nil, bmc.LastingError{Err: err}
@@ -49,23 +49,23 @@ func (r *runner) bound(ctx context.Context, a *agent.Agent, c bmc.StepCall) (*no
 	return n, known.Present, nil
 }
 
-func (r *runner) knownDisks(c bmc.StepCall, present listing) flowplan.Listing {
+func (r *runner) knownDisks(c bmc.StepCall, seen sighting) flowplan.Listing {
 	users := sync.OnceValue(r.cfg.VolumeUsers)
 	return flowplan.Listing{
-		Inventory: r.cfg.Disks(c.Node.UUID), Present: present.disks(), AllowUnmatched: c.AllowUnmatchedSkips,
+		Inventory: seen.stored.Disks(), Present: seen.present.disks(), AllowUnmatched: c.AllowUnmatchedSkips,
 		UserOf: func(disk map[string]any) *node.Node { return users()(c.Node, disk) },
 	}
 }
 
 // checkRoom repeats the request's check that the image fits, with the disks that the agent has now. The agent would find out only after
 // it has wiped the disk.
-func (r *runner) checkRoom(ctx context.Context, c bmc.StepCall, present listing, offered []node.StepSpec) error {
+func (r *runner) checkRoom(ctx context.Context, c bmc.StepCall, seen sighting, offered []node.StepSpec) error {
 	steps := c.Node.Intent.Steps
 	at := slices.IndexFunc(steps, node.StepSpec.WritesImage)
-	if at < 0 || present == nil || r.cfg.Drivers.Of(c.Node, "deploy").Install != nil {
+	if at < 0 || seen.present == nil || r.cfg.Drivers.Of(c.Node, "deploy").Install != nil {
 		return nil
 	}
-	known := r.knownDisks(c, present)
+	known := r.knownDisks(c, seen)
 	if known.Inventory == nil { // nothing has promised room, and a site's own steps may make it
 		return nil
 	}
@@ -86,12 +86,16 @@ var writtenDevice = regexp.MustCompile(`written to device (/dev/[\w-]+)`)
 
 // written records what a successful step has written: the sizes of partitions, and the disk (D3). It goes by the agent's own word, since
 // a site's ramdisk may choose the disk in its own way. What is not known replaces the record of the last image all the same.
-func written(ctx context.Context, a *agent.Agent, n *node.Node, c agent.Command) *node.Learned {
+func (r *runner) written(ctx context.Context, a *agent.Agent, n *node.Node, c agent.Command) *node.Learned {
 	var deployed map[string]any
 	if l, err := readLayout(n); err == nil && c.Step.Name == "write_image" && instance.HasPartitionImage(n) {
 		deployed = l.sizes()
 	}
-	if disk, known := writtenDisk(ctx, a, c); known {
+	present := r.sightings.take(n.UUID, c.ID)
+	if present == nil {
+		present = lastListing(ctx, a)
+	}
+	if disk, known := writtenDisk(present, c); known {
 		deployed = disk.AddTo(deployed, n)
 	}
 	if deployed == nil {
@@ -100,18 +104,12 @@ func written(ctx context.Context, a *agent.Agent, n *node.Node, c agent.Command)
 	return &node.Learned{Internal: map[string]any{node.DeployedKey: deployed}}
 }
 
-func writtenDisk(ctx context.Context, a *agent.Agent, c agent.Command) (_ node.WrittenDisk, known bool) {
+func writtenDisk(present listing, c agent.Command) (_ node.WrittenDisk, known bool) {
 	device := writtenDevice.FindSubmatch(c.Result)
 	if device == nil {
 		return node.WrittenDisk{}, false
 	}
-	history, _ := a.History(ctx) // without them, a rebuild goes by the inventory
-	var disks []map[string]any
-	for _, command := range history {
-		if command.Name == hardwareInfo {
-			disks = rootdevice.AgentDisks(listingOf(command).disks())
-		}
-	}
+	disks := rootdevice.AgentDisks(present.disks())
 	at := slices.IndexFunc(disks, func(d map[string]any) bool { return rootdevice.Name(d) == string(device[1]) })
 	if at < 0 {
 		return node.WrittenDisk{}, false

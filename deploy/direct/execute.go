@@ -68,6 +68,9 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall, co
 	if err != nil {
 		return bmc.StepResult{}, gone(err, err)
 	}
+	if flow == "deploy" && c.Step.ChoosesDisks() {
+		r.sightings.usedBy(c.Node.UUID, said.ID)
+	}
 	return r.explained(ctx, a, c.Node, said)
 }
 

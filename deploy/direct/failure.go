@@ -29,7 +29,7 @@ var lastingFailures = []string{
 func (r *runner) explained(ctx context.Context, a *agent.Agent, n *node.Node, c agent.Command) (bmc.StepResult, error) {
 	result, err := outcome(c)
 	if c.Status == agent.Succeeded && node.StockSteps[c.Step.Interface+"."+c.Step.Name] == node.WritesRootDisk {
-		result.Learned = written(ctx, a, n, c)
+		result.Learned = r.written(ctx, a, n, c)
 	}
 	i := cmp.Or(n.Paused, n.Intent)
 	if !agent.Is(err, agent.Failed) || i == nil || len(i.Steps) == 0 {

@@ -5,7 +5,6 @@ package direct
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
 	"ferrite/deploy/recognize"
+	"ferrite/internal/jsonvalue"
 	"ferrite/node"
 )
 
@@ -26,20 +26,37 @@ func (l listing) disks() []any {
 	return disks
 }
 
-// recognized returns the listing of a node's agent, unless that runs on another machine (D1). The note is for the node's history.
-func (r *runner) recognized(ctx context.Context, a *agent.Agent, n *node.Node) (_ listing, note string, _ error) {
-	l, err := list(ctx, a)
+// recognized returns the sighting of a node's agent, unless that runs on another machine (D1). The note is for the node's history.
+func (r *runner) recognized(ctx context.Context, a *agent.Agent, n *node.Node) (_ sighting, note string, _ error) {
+	answer, err := list(ctx, a)
 	if err != nil {
-		return nil, "", gone(err, err)
+		return sighting{}, "", gone(err, err)
 	}
-	if l == nil || r.cfg.Around == nil {
-		return l, "", nil
+	seen := r.sight(n, answer)
+	if seen.present == nil || r.cfg.Around == nil {
+		return seen, "", nil
 	}
-	note, err = recognize.Compare(r.cfg.Around(n), r.cfg.Drivers, l)
+
+	note, err = recognize.Compare(r.cfg.Around(n, seen.stored), r.cfg.Drivers, seen.present)
 	if err != nil {
-		return nil, "", bmc.LastingError{Err: err}
+		return sighting{}, "", bmc.LastingError{Err: err}
 	}
-	return l, note, nil
+	return seen, note, nil
+}
+
+// sight decodes an answer of list and the node's inventory, unless an earlier step of the deployment has done so.
+func (r *runner) sight(n *node.Node, answer agent.Command) sighting {
+	source := sightingSource{flow: n.Intent.ID, answer: answer.ID}
+	seen, found := r.sightings.find(n.UUID, source)
+	if found {
+		return seen
+	}
+
+	seen = sighting{source: source, present: listingOf(answer), stored: r.cfg.Inventory(n.UUID)}
+	if flows[n.ProvisionState] == "deploy" {
+		r.sightings.keep(n.UUID, seen)
+	}
+	return seen
 }
 
 // unanswered reports whether an agent has got a question, and its answer has not come.
@@ -49,8 +66,8 @@ func unanswered(ctx context.Context, err error) bool {
 }
 
 // list asks an agent for its hardware. That can take longer than a permit lasts, and a new permit starts the step again. So an answer
-// that is still in the agent's list of commands is used again, as long as it holds.
-func list(ctx context.Context, a *agent.Agent) (listing, error) {
+// that is still in the agent's list of commands is used again, as long as it holds. A zero answer means that the agent has none.
+func list(ctx context.Context, a *agent.Agent) (agent.Command, error) {
 	history, _ := a.History(ctx) // without them, the agent is asked anew
 	answer, holds := currentListing(history)
 	var err error
@@ -61,9 +78,9 @@ func list(ctx context.Context, a *agent.Agent) (listing, error) {
 		answer, err = a.Wait(ctx, answer.ID)
 	}
 	if agent.Is(err, agent.Missing) || agent.Is(err, agent.Refused) { // a site's own agent need not have the command
-		return nil, nil
+		return agent.Command{}, nil
 	}
-	return listingOf(answer), err
+	return answer, err
 }
 
 // currentListing finds a listing that nothing but erasures has followed. Any other step may have changed the disks, and a second
@@ -83,8 +100,20 @@ func currentListing(commands []agent.Command) (_ agent.Command, found bool) {
 	return agent.Command{}, false
 }
 
-func listingOf(c agent.Command) (l listing) {
-	if c.Status != agent.Succeeded || json.Unmarshal(c.Result, &l) != nil {
+// lastListing returns the newest listing among an agent's commands.
+func lastListing(ctx context.Context, a *agent.Agent) listing {
+	history, _ := a.History(ctx) // without them, a rebuild goes by the inventory
+	for _, c := range slices.Backward(history) {
+		if c.Name == hardwareInfo {
+			return listingOf(c)
+		}
+	}
+	return nil
+}
+
+func listingOf(c agent.Command) listing {
+	var l map[string]any
+	if c.Status != agent.Succeeded || jsonvalue.Decode(c.Result, &l) != nil {
 		return nil
 	}
 	return l

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -153,12 +152,7 @@ func (c *comparison) compareCards() evidence {
 
 // compareDisks needs most of the disks to agree, because one may have been moved together with the card.
 func (c *comparison) compareDisks() evidence {
-	change, known := rootdevice.Change{Earlier: c.was.disks, Present: c.now.disks}, 0
-	for _, disk := range c.now.disks {
-		if change.Before(disk) != nil {
-			known++
-		}
-	}
+	known := c.now.disks.KnownFrom(c.was.disks)
 	switch {
 	case 2*known > len(c.now.disks):
 		return agrees

@@ -139,3 +139,13 @@ func TestPortsFromABMCsListConfirmNothing(t *testing.T) {
 	_, err = Compare(at, drivers, other)
 	assert.Error(t, err)
 }
+
+func TestMembersHoldTheWholeReport(t *testing.T) {
+	whole := machine("OWN", "10.0.0.1", ownCard, "a")
+	whole["bmc_v6address"] = "2001:db8::1"
+	some := map[string]any{}
+	for _, name := range Members {
+		some[name] = whole[name]
+	}
+	assert.Equal(t, read(whole), read(some))
+}

@@ -23,11 +23,14 @@ type report struct {
 	serial string
 	bmcs   []netip.Addr
 	macs   []string
-	disks  []map[string]any // the built-in ones with a serial number or WWN of their own
+	disks  rootdevice.Index // the built-in ones with a serial number or WWN of their own
 }
 
 // maxParts bounds the cards and disks that are compared, since each disk is compared with all others.
 const maxParts = 256
+
+// Members are the members of an inventory that Compare reads.
+var Members = []string{"system_vendor", "bmc_address", "bmc_v6address", "interfaces", "disks"}
 
 // read takes a report from an inventory in the agent's layout, which may be nil.
 func read(all map[string]any) (r report) {
@@ -47,12 +50,7 @@ func read(all map[string]any) (r report) {
 	}
 	listed, _ := all["disks"].([]any)
 	disks := rootdevice.AgentDisks(listed[:min(len(listed), maxParts)])
-	for _, disk := range disks {
-		builtIn := !rootdevice.External(disk) && !rootdevice.Remote(disk)
-		if builtIn && rootdevice.Identity(disk, disks) != nil {
-			r.disks = append(r.disks, disk)
-		}
-	}
+	r.disks = rootdevice.NewIndex(disks).BuiltIn()
 	return r
 }
 
@@ -75,7 +73,7 @@ func (r report) String() string {
 		facts = append(facts, "card "+r.macs[0])
 	}
 	if r.disks != nil {
-		facts = append(facts, "disk "+rootdevice.Label(r.disks[0]))
+		facts = append(facts, "disk "+rootdevice.Label(r.disks.Disk(0)))
 	}
 	return prose.Printable(strings.Join(facts, ", "))
 }

@@ -7,22 +7,10 @@ import (
 	"bytes"
 	"slices"
 
-	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Member decodes the value at a path of names in nested objects, and reads nothing after it. It returns nil if there is no such value.
-func Member(data []byte, path ...string) (value any, _ error) {
-	d := jsontext.NewDecoder(bytes.NewBuffer(data), jsontext.AllowDuplicateNames(true))
-	for _, name := range path {
-		if found, err := enter(d, name); !found {
-			return nil, err
-		}
-	}
-	return next(d)
-}
-
-// Members decodes some members of the object that the outermost one has under a name.
+// Members decodes some members of the object that the outermost one has under a name, and reads nothing after that object.
 func Members(data []byte, object string, names []string) (map[string]any, error) {
 	d := jsontext.NewDecoder(bytes.NewBuffer(data), jsontext.AllowDuplicateNames(true))
 	if found, err := enter(d, object); !found {
@@ -54,11 +42,7 @@ func next(d *jsontext.Decoder) (value any, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	if longNumber(text) {
-		err = Unmarshal(text, &value)
-		return Settle(value), err
-	}
-	err = jsonv2.Unmarshal(text, &value) // several times as fast as with the rules of encoding/json
+	err = Decode(text, &value)
 	return value, err
 }
 

@@ -10,17 +10,18 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestMember(t *testing.T) {
+func TestMembers(t *testing.T) {
 	for text, want := range map[string]any{
 		`{"b":1,"a":{"c":{"b":2},"b":[3,"x"]},"never read`: []any{3.0, "x"},
 		`{"a":{"b":[9007199254740993,1]}}`:                 []any{json.Number("9007199254740993"), 1.0},
 		`{"a":{"c":1},"b":2}`:                              nil,
 		`{"a":null}`:                                       nil,
 	} {
-		got, err := Member([]byte(text), "a", "b")
+		got, err := Members([]byte(text), "a", []string{"b"})
 		require.NoError(t, err, text)
-		require.Equal(t, want, got, text)
+		require.Equal(t, want, got["b"], text)
+		require.NotContains(t, got, "c")
 	}
-	_, err := Member([]byte(`{"a":{"b":[1`), "a", "b")
+	_, err := Members([]byte(`{"a":{"b":[1`), "a", []string{"b"})
 	require.Error(t, err)
 }

@@ -154,6 +154,8 @@ func plain(value any) string {
 	switch v := value.(type) {
 	case nil:
 		return "none"
+	case string:
+		return strings.ToLower(strings.TrimSpace(v))
 	case float64:
 		return strconv.FormatFloat(v, 'f', -1, 64)
 	default:
@@ -175,6 +177,9 @@ func escape(text string) string {
 }
 
 func number(value any) float64 {
+	if n, ok := value.(float64); ok {
+		return n
+	}
 	n, _ := strconv.ParseFloat(plain(value), 64)
 	return n
 }

@@ -9,38 +9,25 @@ import (
 	"ferrite/persistence"
 )
 
-// StoredDisks implements persistence.DiskReader.
-func (r *Replica) StoredDisks(nodeUUID string) (disks []any, ok bool) {
-	v, done, err := r.View()
-	if err != nil {
-		return nil, false
-	}
-	defer done()
-	h, ok := r.unjoined(v, persistence.Key{Kind: persistence.KindInventory, ID: nodeUUID}).(*inventory.Hardware)
-	if !ok {
-		return nil, false
-	}
-	found := h.Inventory["disks"]
-	if h.Parts != nil {
-		err = decodeLarge(v, h.Parts[0], func(plain []byte) (err error) {
-			found, err = jsonvalue.Member(plain, "Inventory", "disks")
-			return err
-		})
-	}
-	disks, _ = found.([]any)
-	return disks, err == nil
+// StoredInventory implements persistence.DiskReader.
+func (r *Replica) StoredInventory(nodeUUID string, names ...string) *inventory.Hardware {
+	return r.members(nodeUUID, names, nil)
 }
 
 // StoredMembers implements persistence.DiskReader.
 func (r *Replica) StoredMembers(nodeUUID string, names ...string) *inventory.Hardware {
-	h, ok := r.quickMembers(nodeUUID, names)
+	return r.members(nodeUUID, names, names)
+}
+
+func (r *Replica) members(nodeUUID string, ofInventory, ofPlugins []string) *inventory.Hardware {
+	h, ok := r.quickMembers(nodeUUID, ofInventory, ofPlugins)
 	if !ok { // Get also reports what is damaged
 		h, _ = persistence.One[inventory.Hardware](r, nodeUUID)
 	}
 	return h
 }
 
-func (r *Replica) quickMembers(nodeUUID string, names []string) (_ *inventory.Hardware, ok bool) {
+func (r *Replica) quickMembers(nodeUUID string, ofInventory, ofPlugins []string) (_ *inventory.Hardware, ok bool) {
 	v, done, err := r.View()
 	if err != nil {
 		return nil, false
@@ -51,11 +38,11 @@ func (r *Replica) quickMembers(nodeUUID string, names []string) (_ *inventory.Ha
 		return h, ok
 	}
 	err = decodeLarge(v, h.Parts[0], func(plain []byte) (err error) {
-		h.Inventory, err = jsonvalue.Members(plain, "Inventory", names)
-		if err != nil {
+		h.Inventory, err = jsonvalue.Members(plain, "Inventory", ofInventory)
+		if err != nil || ofPlugins == nil {
 			return err
 		}
-		h.PluginData, err = jsonvalue.Members(plain, "PluginData", names)
+		h.PluginData, err = jsonvalue.Members(plain, "PluginData", ofPlugins)
 		return err
 	})
 	h.Parts = nil

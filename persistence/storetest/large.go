@@ -120,6 +120,9 @@ func testLargeParts(t *testing.T, s *suite) {
 	if some.Inventory["cpus"] != 2.0 || !reflect.DeepEqual(some.PluginData, hardware.PluginData) || s.s.StoredMembers(uuid(2)) != nil {
 		t.Error("StoredMembers differs from Get")
 	}
+	if s.s.StoredInventory(uuid(1), "cpus").Inventory["cpus"] != 2.0 || s.s.StoredInventory(uuid(2)) != nil {
+		t.Error("StoredInventory differs from Get")
+	}
 	var known persistence.Registries
 	for range 2 {
 		got := s.s.StoredBIOS(uuid(1), &known)
