@@ -83,7 +83,9 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 		x.ManagementInvalid = f.checks.Missing(n, "management")
 		return x
 	}
-	if d.Validate != nil {
+	if d == f.driver(n, "power") { // it has been asked above
+		x.ManagementInvalid = x.PowerInvalid
+	} else if d.Validate != nil {
 		x.ManagementInvalid = text(d.Validate(n))
 	}
 	x.VerifySteps = d.Caps.VerifySteps

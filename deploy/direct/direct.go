@@ -203,7 +203,7 @@ func (r *runner) runStep(ctx context.Context, c bmc.StepCall, complete completer
 // offer asks which steps the agent has. It changes nothing, and may be asked again. It is the first command after each boot, so the
 // agent must show here that it runs on the node's machine.
 func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
-	seen, note, err := r.recognized(ctx, a, c.Node)
+	seen, note, err := r.recognized(ctx, a, c)
 	if err != nil && !unanswered(ctx, err) { // a slow listing proves nothing, and no disk is chosen without one
 		return bmc.StepResult{}, err
 	}

@@ -34,7 +34,7 @@ func (r *runner) bound(ctx context.Context, a *agent.Agent, c bmc.StepCall) (*no
 		n, disks := r.unlisted(c.Node)
 		return n, disks, nil
 	}
-	seen, _, err := r.recognized(ctx, a, c.Node)
+	seen, _, err := r.recognized(ctx, a, c)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -71,7 +71,7 @@ func (b inBand) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, er
 			return bmc.StepResult{}, fmt.Errorf("%w: %w", bmc.ErrGone, err)
 		}
 	}
-	if _, _, err := b.r.recognized(ctx, a, c.Node); err != nil {
+	if _, _, err := b.r.recognized(ctx, a, c); err != nil {
 		return bmc.StepResult{}, err
 	}
 	hash, err := sha256_crypt.New().Generate([]byte(str(c.Step.Args, node.RescuePassword)), nil) // nil = a random salt

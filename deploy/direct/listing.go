@@ -27,8 +27,9 @@ func (l listing) disks() []any {
 }
 
 // recognized returns the sighting of a node's agent, unless that runs on another machine (D1). The note is for the node's history.
-func (r *runner) recognized(ctx context.Context, a *agent.Agent, n *node.Node) (_ sighting, note string, _ error) {
-	answer, err := list(ctx, a)
+func (r *runner) recognized(ctx context.Context, a *agent.Agent, c bmc.StepCall) (_ sighting, note string, _ error) {
+	n := c.Node
+	answer, err := list(ctx, a, c)
 	if err != nil {
 		return sighting{}, "", gone(err, err)
 	}
@@ -67,8 +68,12 @@ func unanswered(ctx context.Context, err error) bool {
 
 // list asks an agent for its hardware. That can take longer than a permit lasts, and a new permit starts the step again. So an answer
 // that is still in the agent's list of commands is used again, as long as it holds. A zero answer means that the agent has none.
-func list(ctx context.Context, a *agent.Agent) (agent.Command, error) {
-	history, _ := a.History(ctx) // without them, the agent is asked anew
+func list(ctx context.Context, a *agent.Agent, c bmc.StepCall) (agent.Command, error) {
+	var history []agent.Command
+	firstQuestion := c.Step.Interface == "" && c.Step.Step == node.StepPlan && !c.Again // of this boot or flow
+	if !firstQuestion {
+		history, _ = a.History(ctx) // without them, the agent is asked anew
+	}
 	answer, holds := currentListing(history)
 	var err error
 	if !holds {

@@ -17,8 +17,9 @@ func Size(disk map[string]any) int64 { return int64(min(max(number(disk["size"])
 
 // Transport names how a disk is attached, like "sata" or "usb"; "" = not known. Older agents show it only in the disk's path.
 func Transport(disk map[string]any) string {
-	if named := texts(disk["tran"]); len(named) > 0 {
-		return plain(named[0])
+	named := firstText(disk["tran"])
+	if named != "" {
+		return strings.ToLower(named)
 	}
 	path, _ := disk["by_path"].(string)
 	if i := slices.IndexFunc(external, func(name string) bool { return strings.Contains(path, "-"+name+"-") }); i >= 0 {

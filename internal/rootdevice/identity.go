@@ -18,15 +18,23 @@ var placeholders = []string{"0123456789", "0123456789abcdef", "123456789", "1234
 
 // idOf returns a field that can identify a disk, as the agent compares it; "" = it is missing or a placeholder.
 func idOf(disk map[string]any, key string) string {
-	values := texts(disk[key])
-	if len(values) == 0 || len(values[0]) > longestID {
+	text := firstText(disk[key])
+	if text == "" || len(text) > longestID {
 		return ""
 	}
-	id := plain(values[0])
-	if strings.Trim(strings.TrimPrefix(id, "0x"), "0.-_ ") == "" || slices.Contains(placeholders, id) {
+	id := strings.ToLower(text)
+	if strings.TrimLeft(strings.TrimPrefix(id, "0x"), "0.-_ ") == "" || slices.Contains(placeholders, id) {
 		return ""
 	}
 	return id
+}
+
+// firstText returns the first of a field's texts; "" = it has none.
+func firstText(field any) string {
+	if text, ok := field.(string); ok {
+		return strings.TrimSpace(text)
+	}
+	return cmp.Or(texts(field)...)
 }
 
 func serialOf(disk map[string]any) string { return idOf(disk, "serial") }

@@ -3,6 +3,8 @@
 
 package rootdevice
 
+import "slices"
+
 // Index holds the serial numbers and WWNs of a listing, so that comparing all its disks parses each of them once.
 type Index []indexed
 
@@ -53,9 +55,15 @@ func (x Index) BuiltIn() (kept Index) {
 func (x Index) KnownFrom(earlier Index) (count int) {
 	for _, one := range x {
 		change := Change{Earlier: earlier.sharing(one), Present: x.sharing(one)}
-		if change.Before(one.disk) != nil {
+		unambiguous := len(change.Present) == 1 && len(change.Earlier) == 1
+		keepsItsWWN := unambiguous && earlier.hasWWN(one.wwn)
+		if keepsItsWWN || change.Before(one.disk) != nil {
 			count++
 		}
 	}
 	return count
+}
+
+func (x Index) hasWWN(wwn string) bool {
+	return wwn != "" && slices.ContainsFunc(x, func(one indexed) bool { return one.wwn == wwn })
 }

@@ -17,6 +17,9 @@ func outerChanged(a, b *node.Node) bool {
 	if moved || differ(a.InstanceInfo, b.InstanceInfo) || differ(a.Extra, b.Extra) {
 		return true // the common changes need no copies of the nodes
 	}
+	if differ(a.DeployStep, b.DeployStep) || differ(a.DriverInternalInfo, b.DriverInternalInfo) {
+		return true // nor does the progress of a flow
+	}
 	return !reflect.DeepEqual(outer(a), outer(b))
 }
 
