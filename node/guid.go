@@ -5,7 +5,6 @@ package node
 
 import (
 	"encoding/hex"
-	"fmt"
 	"slices"
 	"strings"
 )
@@ -27,7 +26,8 @@ func (g GUID) IsZero() bool { return g == GUID{} }
 
 // String returns the usual form with hyphens.
 func (g GUID) String() string {
-	return fmt.Sprintf("%x-%x-%x-%x-%x", g[:4], g[4:6], g[6:8], g[8:10], g[10:])
+	digits := hex.EncodeToString(g[:])
+	return digits[:8] + "-" + digits[8:12] + "-" + digits[12:16] + "-" + digits[16:20] + "-" + digits[20:]
 }
 
 // MarshalText implements encoding.TextMarshaler.

@@ -12,6 +12,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"ferrite/internal/jsonvalue"
 )
 
 // Status is the state of a command.
@@ -105,11 +107,11 @@ func (ag *Agent) command(w wire) (Command, error) {
 	}
 	if kind, ok := strings.CutPrefix(w.Name, "execute_"); ok && strings.HasSuffix(kind, "_step") && len(w.Result) > 0 && w.Result[0] == '{' {
 		var parts map[string]json.RawMessage
-		if err := json.Unmarshal(w.Result, &parts); err != nil {
+		if err := jsonvalue.Unmarshal(w.Result, &parts); err != nil {
 			return Command{}, fmt.Errorf("command_result: %w", err)
 		}
 		if step := parts[kind]; step != nil {
-			if err := json.Unmarshal(step, &c.Step); err != nil {
+			if err := jsonvalue.Unmarshal(step, &c.Step); err != nil {
 				return Command{}, fmt.Errorf("%s: wanted a step with its interface and step", kind)
 			}
 		}

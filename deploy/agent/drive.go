@@ -98,14 +98,37 @@ func (f *driveFilter) Read(p []byte) (kept int, err error) {
 	f.key = cmp.Or(f.key, driveKey)
 	for n := 0; kept == 0 && err == nil && len(p) > 0; {
 		n, err = f.from.Read(p)
-		for _, c := range p[:n] {
-			if f.keeps(c) {
-				p[kept] = c
-				kept++
-			}
-		}
+		kept = f.filter(p[:n])
 	}
 	return kept, err
+}
+
+// filter moves the bytes that are kept to the start of p, and returns their number.
+func (f *driveFilter) filter(p []byte) (kept int) {
+	for i := 0; i < len(p); i++ {
+		run := f.inertRun(p[i:])
+		if run > 0 && !f.dropping {
+			kept += copy(p[kept:], p[i:i+run])
+		}
+		i += run
+
+		if i < len(p) && f.keeps(p[i]) {
+			p[kept] = p[i]
+			kept++
+		}
+	}
+	return kept
+}
+
+// inertRun counts the bytes at the start of p that change no state: plain ones in a string that is not the key.
+func (f *driveFilter) inertRun(p []byte) (n int) {
+	if !f.inString || f.escaped || f.matched >= 0 {
+		return 0
+	}
+	for n < len(p) && p[n] != '"' && p[n] != '\\' {
+		n++
+	}
+	return n
 }
 
 func (f *driveFilter) keeps(c byte) bool {

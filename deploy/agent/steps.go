@@ -46,7 +46,7 @@ func (c Command) Offer() (Offer, error) {
 	}
 	key, ok := strings.CutPrefix(c.Name, "get_")
 	var parts map[string]json.RawMessage
-	if !ok || json.Unmarshal(c.Result, &parts) != nil || parts[key] == nil {
+	if !ok || jsonvalue.Unmarshal(c.Result, &parts) != nil || parts[key] == nil {
 		return wrong(errors.New("wanted a list of steps"))
 	}
 	var managers map[string][]OfferedStep

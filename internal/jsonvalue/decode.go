@@ -151,7 +151,8 @@ func (r *reader) textMap() (map[string]string, bool) {
 }
 
 func readMap[V any](r *reader, member func() (V, bool)) (map[string]V, bool) {
-	m := map[string]V{}
+	m := make(map[string]V, r.expected)
+	r.expected = 0
 	return m, r.members('{', '}', func() bool {
 		key, ok := r.key()
 		if ok = ok && r.next(':'); ok {
@@ -194,8 +195,11 @@ func (r *reader) untyped() (any, bool) {
 		ok := r.members('[', ']', func() bool {
 			item, ok := r.untyped()
 			items = append(items, item)
+			object, _ := item.(map[string]any)
+			r.expected = len(object)
 			return ok
 		})
+		r.expected = 0
 		return items, ok
 	case 't':
 		return true, r.word("true")

@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -184,5 +185,16 @@ func TestRefusesWhatTheLibraryRefuses(t *testing.T) {
 		_, err := Append(nil, x)
 		require.Error(t, err)
 		assert.Equal(t, reflect.TypeOf(want), reflect.TypeOf(err))
+	}
+}
+
+func TestAppendedTextsOfAnySizeShareNoMemory(t *testing.T) {
+	for size := scratchSize - 10; size < scratchSize+10; size++ {
+		text := strings.Repeat("a", size)
+		first, err := Append([]byte("head"), text)
+		require.NoError(t, err)
+		_, err = Append(nil, "another")
+		require.NoError(t, err)
+		require.Equal(t, `head"`+text+`"`, string(first))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 	"unsafe"
 )
@@ -28,9 +29,26 @@ type writer struct {
 	err  error
 }
 
+const scratchSize = 16 << 10
+
+// scratches hold a text until its length is known, so that the caller's buffer grows at most once.
+var scratches = sync.Pool{New: func() any { return new([scratchSize]byte) }}
+
 func (w *writer) run(v any) ([]byte, error) {
+	if cap(w.b) >= scratchSize {
+		w.untyped(v, 0)
+		return w.b, w.err
+	}
+	scratch := scratches.Get().(*[scratchSize]byte)
+	defer scratches.Put(scratch)
+
+	head := w.b
+	w.b = append(scratch[:0], head...)
 	w.untyped(v, 0)
-	return w.b, w.err
+	if len(w.b) > len(scratch) { // it has moved to memory of its own
+		return w.b, w.err
+	}
+	return append(head, w.b[len(head):]...), w.err
 }
 
 func (w *writer) raw(s string) { w.b = append(w.b, s...) }

@@ -10,6 +10,7 @@ type reader struct {
 	Decoder
 	data      []byte
 	at, depth int
+	expected  int // members of the next object: in a list, as many as the one before has
 }
 
 // peek returns the next byte, and 0 at the end.
