@@ -5,6 +5,7 @@ package bench
 
 import (
 	"context"
+	"fmt"
 
 	"ferrite/bench/internal/machines"
 	"ferrite/client"
@@ -38,30 +39,41 @@ func realCollected(machine int) map[string]any {
 	return collected
 }
 
+// inspectedAtOnce keeps the preparation of a large fleet from overloading its conductors.
+const inspectedAtOnce = 200
+
 // inspect gives all nodes their inventories. It begins and ends with available nodes.
 func (s *installation) inspect() error {
 	s.cfg.say("inspecting %d machines", s.cfg.BMCs)
-	ctx, cancel := context.WithTimeout(s.ctx, longest)
-	defer cancel()
+	for first := 0; first < s.cfg.BMCs; first += inspectedAtOnce {
+		count := min(inspectedAtOnce, s.cfg.BMCs-first)
+		for _, phase := range []func(int) error{s.beginInspection, s.endInspection} {
+			err := inParallel(askers, count, func(i int) error { return phase(first + i) })
+			if err != nil {
+				return fmt.Errorf("inspecting: %w", err)
+			}
+		}
+		s.cfg.step(first+count, s.cfg.BMCs)
+	}
+	return nil
+}
 
-	byAgent := client.Op{Op: "add", Path: "/inspect_interface", Value: "agent"}
-	err := s.each(func(i int) error {
-		if err := s.turn(i, "manage", node.Manageable); err != nil {
-			return err
-		}
-		if _, err := s.api.Patch(ctx, ident(i), byAgent); err != nil {
-			return err
-		}
-		return s.api.SetProvision(ctx, ident(i), "inspect")
-	})
-	if err != nil {
+func (s *installation) beginInspection(i int) error {
+	if err := s.turn(i, "manage", node.Manageable); err != nil {
 		return err
 	}
+	byAgent := client.Op{Op: "add", Path: "/inspect_interface", Value: "agent"}
+	if _, err := s.api.Patch(s.ctx, ident(i), byAgent); err != nil {
+		return err
+	}
+	return s.api.SetProvision(s.ctx, ident(i), "inspect")
+}
 
-	return s.each(func(i int) error {
-		if _, err := s.api.WaitProvision(ctx, ident(i), node.Manageable); err != nil {
-			return err
-		}
-		return s.turn(i, "provide", node.Available)
-	})
+func (s *installation) endInspection(i int) error {
+	ctx, cancel := context.WithTimeout(s.ctx, longest)
+	defer cancel()
+	if _, err := s.api.WaitProvision(ctx, ident(i), node.Manageable); err != nil {
+		return err
+	}
+	return s.turn(i, "provide", node.Available)
 }
