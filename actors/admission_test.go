@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/actors/internal/sweep"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -98,6 +99,7 @@ func TestCommandsFindAPlaceWhereOthersDoNot(t *testing.T) {
 
 // A whole fleet that fails at once must not stand between users and the store (user before sync).
 func TestFindingsTakeTurns(t *testing.T) {
+	slow.Costly(t)
 	const nodes = sweep.MaxSamples + 100
 	w := newWorld(t, nil)
 	var ids []string

@@ -21,6 +21,7 @@ import (
 	"ferrite/bmc/redfish"
 	"ferrite/internal/bubble"
 	"ferrite/internal/memnet"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
@@ -143,6 +144,7 @@ func TestABusyIPMIBMCIsAskedLessAndLessOften(t *testing.T) { // S9
 }
 
 func TestRedfishOperationsSendABoundedNumberOfCommands(t *testing.T) { // S9
+	slow.Costly(t)
 	bubble.Test(t, func(t *testing.T) {
 		network := memnet.Use(t)
 		fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = wireBMCs })

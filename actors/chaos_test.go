@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/slow"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -235,6 +236,7 @@ func paired(events []string) error {
 // Whatever the store, the BMCs and the process do, in the end no operation is open, every request was answered, every
 // start has its end, nothing was sent without its intent and nothing of class once twice (S3, S5, S8, S10, S12, S13, N1).
 func TestChaosEndsInOrder(t *testing.T) {
+	slow.Costly(t)
 	for seed := range uint64(10) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

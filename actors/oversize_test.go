@@ -17,6 +17,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
+	"ferrite/internal/slow"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/notify"
@@ -52,6 +53,7 @@ func (w *world) seedPorts(owner string, count int, internal func(i int) map[stri
 func noVIF(int) map[string]any { return nil }
 
 func TestNodeWithMoreResourcesThanOneEntryHoldsIsDeleted(t *testing.T) {
+	slow.Costly(t)
 	w := newWorld(t, nil)
 	id := w.manageable()
 	w.seedPorts(id, inventory.MaxPerNode+10, noVIF)
@@ -85,6 +87,7 @@ func TestNodeWithMoreResourcesThanOneEntryHoldsIsDeleted(t *testing.T) {
 }
 
 func TestPortBeyondTheLimitIsRefused(t *testing.T) {
+	slow.Costly(t)
 	w := newWorld(t, nil)
 	full, other := w.manageable(), w.manageable()
 	w.seedPorts(full, inventory.MaxPerNode-1, noVIF)

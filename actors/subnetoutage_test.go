@@ -295,6 +295,7 @@ const calm = 3 * time.Minute
 
 // One failure of a rack and its end are each published once, whatever its conductors see of it and even if some die (N1).
 func TestAFailureOfASubnetIsToldOnce(t *testing.T) {
+	slow.Costly(t)
 	for name, life := range map[string]func(c *crew){
 		"nothing happens": func(c *crew) {
 			c.start("c1", "c2", "c3")

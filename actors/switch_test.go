@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/internal/slow"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/sim/simcloud"
@@ -73,6 +74,7 @@ func TestAFailedCleanUpIsRepeatedAndKeepsTheMachineOff(t *testing.T) {
 
 // TestNoWriteOvertakesOneWhoseAnswerWasLost loses the answer to each operation of a machine's life in turn, while the switch is slow.
 func TestNoWriteOvertakesOneWhoseAnswerWasLost(t *testing.T) {
+	slow.Costly(t)
 	const slow = 4 * time.Minute
 	for name, lose := range map[string]func(r *bay, arrived func(simcloud.Call) bool){
 		"broken connection": func(r *bay, arrived func(simcloud.Call) bool) {
@@ -173,6 +175,7 @@ func TestAPowerOnCleansUpFirstOnceNeutronHasRecovered(t *testing.T) {
 }
 
 func TestThePowerSyncStartsNoMachineInOurNetwork(t *testing.T) {
+	slow.Costly(t)
 	inBay(t, func(r *bay) {
 		r.leaveInOurNetwork()
 		r.rewrite(func(n *node.Node) { n.PowerState = node.PowerOn })

@@ -326,6 +326,7 @@ func TestQuickRestartIsAnotherIncarnation(t *testing.T) {
 // A pause that the profile tolerates changes no View. A longer one is a death, and a member that wakes is back in all Views, and all
 // in its own.
 func TestPauseAndResume(t *testing.T) {
+	slow.Costly(t)
 	under(t, 5, "fast mid lan", func(s *sky, p Profile) {
 		for _, name := range []string{"c1", "c5"} {
 			s.gossip.Pause(s.addr(name), true)
@@ -362,6 +363,7 @@ func TestPartitionHeals(t *testing.T) {
 // Two members that do not reach each other, in one direction or both, stay in all Views as long as a third reaches both. One that
 // cannot send at all, or cannot receive, is gone and comes back.
 func TestAsymmetricReachability(t *testing.T) {
+	slow.Costly(t)
 	under(t, 5, "fast", func(s *sky, p Profile) {
 		s.gossip.Cut(s.addr("c1"), s.addr("c2"), true)
 		s.pass(15*time.Second, s.stays("one direction is cut"))
@@ -391,6 +393,7 @@ func TestAsymmetricReachability(t *testing.T) {
 // A member whose links flap faster than the profile detects a death stays in all Views. With its poor local health score it may itself
 // take longer to learn that others are alive; there is no lasting effect.
 func TestFlapping(t *testing.T) {
+	slow.Costly(t)
 	under(t, 3, "fast mid", func(s *sky, p Profile) {
 		for range 8 {
 			s.part([]string{"c2"}, true)

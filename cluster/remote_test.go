@@ -134,6 +134,7 @@ func TestRemoteThroughACable(t *testing.T) {
 
 // Many large calls at once, and one as large as any may be, find their answers, which are as large; so do small ones beside them.
 func TestLargeCallsFindTheirAnswers(t *testing.T) {
+	slow.Costly(t)
 	if ranApart(t) {
 		return
 	}

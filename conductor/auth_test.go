@@ -14,11 +14,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/slow"
 	"ferrite/openstack/keystone/keystonetest"
 )
 
 // Each persona sends each action to one node directly and to its twin as a job.
 func TestJobsAllowExactlyWhatSingleRequestsAllow(t *testing.T) { // J4
+	slow.Costly(t)
 	cfg, identity := settings(t), keystonetest.Start(t)
 	cfg.AuthStrategy, cfg.Keystone.AuthURL = "keystone", identity.URL
 	cfg.Keystone.User, cfg.Keystone.Password, cfg.Keystone.Project = "service@service", keystonetest.Password, "service"

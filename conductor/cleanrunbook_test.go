@@ -3,9 +3,14 @@
 
 package conductor
 
-import "testing"
+import (
+	"testing"
+
+	"ferrite/internal/slow"
+)
 
 func TestAutomatedCleaningByRunbook(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		const provide = `{"target":"provide"}`
 		r := newFlowRig(t, 3, func(c *Config) {

@@ -10,10 +10,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/wallclock"
 )
 
 func TestAStepOfTheClockRestartsADeadlineOnce(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		r := flowRig{t: t, bmcs: simulated(t, 1)} // no agent ever comes
 		r.url, r.sum = image(t)

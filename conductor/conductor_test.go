@@ -19,6 +19,7 @@ import (
 
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/memnet"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 
 	"go.uber.org/goleak"
@@ -122,6 +123,7 @@ func TestItServesAndEnds(t *testing.T) {
 }
 
 func TestAFailedStartLeavesNothing(t *testing.T) {
+	slow.Costly(t)
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

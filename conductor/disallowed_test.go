@@ -3,9 +3,14 @@
 
 package conductor
 
-import "testing"
+import (
+	"testing"
+
+	"ferrite/internal/slow"
+)
 
 func TestForbiddenStepsDoNotReachAnAgent(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		r := newFlowRig(t, 1, func(c *Config) {
 			c.Policy.AutomatedClean, c.Policy.NoCleanSteps = true, []string{"deploy.erase_devices"}

@@ -15,6 +15,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/persistence/datadir"
 )
@@ -31,6 +32,7 @@ func stopWithVote(t *testing.T, voter, peer *Conductor) {
 
 // The voter's folder goes back as a disk snapshot does, which leaves no trace in the folder itself.
 func TestAPeerThatIsAheadProvesAnOlderFolder(t *testing.T) { // L6
+	slow.Costly(t)
 	for name, restarts := range map[string]int{"in one term": 0, "in a later term": 2} {
 		t.Run(name, func(t *testing.T) {
 			onFakeClock(t, func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/persistence/datadir"
 	"ferrite/sim"
@@ -63,6 +64,7 @@ func TestAnUpgradeAfterGoingBackRaisesNoDoubt(t *testing.T) { // L6
 
 // After an hour's downtime the folder shows nothing. m0 and m1 wait for their agents, and m1 has lost its power. m2 is available, and runs.
 func TestAnUnconfirmedStartLooksBeforeItCommands(t *testing.T) { // L6
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		r := flowRig{t: t, bmcs: simulated(t, 3)} // no agent ever comes
 		r.url, r.sum = image(t)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/sim/agents"
 )
 
@@ -62,6 +63,7 @@ func ownDisk(i int) []agents.Drive {
 }
 
 func TestAForeignAgentGetsNoStep(t *testing.T) { // D1
+	slow.Costly(t)
 	movedCard := func(r flowRig, i int, spare string, parts ...string) {
 		r.moveCard(i, i+1)
 		r.restartsFromNetwork(i+1, spare, "provide", "clean wait")
@@ -144,6 +146,7 @@ func TestAForeignAgentGetsNoStep(t *testing.T) { // D1
 }
 
 func TestARepairStopsNoFlow(t *testing.T) { // D1
+	slow.Costly(t)
 	onDisks(t, map[string]func(flowRig, int){
 		"a new board under an instance": func(r flowRig, i int) {
 			name := r.deployed(i, ownDisk(i)...)

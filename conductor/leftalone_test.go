@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
@@ -46,6 +47,7 @@ var managementAsks = []struct{ method, path, body string }{
 // A machine that was enrolled before its hardware type, or an interface, was disabled is neither read nor switched nor put back, while
 // its record stays editable.
 func TestWhatIsSwitchedOffIsLeftAlone(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		bmcs := simulated(t, 1)
 		cfg := settings(t)

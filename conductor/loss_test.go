@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/slow"
 	"ferrite/sim/agents"
 )
 
@@ -34,6 +35,7 @@ func (r flowRig) inspected(i int, drives []agents.Drive) string {
 }
 
 func TestAnEntryWithoutADiskHoldsTheErasure(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		r := newFlowRig(t, 1, func(c *Config) { c.Policy.AutomatedClean = true })
 		u, name := newJobUser(t, r.c), r.inspected(0, lossDrives)
@@ -73,6 +75,7 @@ func TestAnEntryWithoutADiskHoldsTheErasure(t *testing.T) {
 }
 
 func TestWithoutAnInventoryTheRunningAgentListsTheDisks(t *testing.T) { // H1
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		r := newFlowRig(t, 1, func(c *Config) { c.Policy.AutomatedClean = true })
 		r.farm.SetDrives(0, lossDrives)

@@ -83,6 +83,7 @@ func TestImageLayouts(t *testing.T) {
 }
 
 func TestAnImagesGRUBRunsOnlyIfAllowed(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		const advice = "set agent.enable_bios_bootloader_install"
 		newFlowRig(t, 2, nil).together(map[string]func(flowRig){

@@ -19,6 +19,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
@@ -64,6 +65,7 @@ func (c *closingCable) dials() (n int) {
 }
 
 func TestRequestsGoAroundABrokenPath(t *testing.T) { // S20
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		network := clustertest.NewNetwork()
 		var cables []*closingCable

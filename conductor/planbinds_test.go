@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/sim/agents"
 )
 
@@ -94,6 +95,7 @@ func (r flowRig) adopted(i int, drives ...agents.Drive) string {
 }
 
 func TestAnImageGoesToTheDiskOfThePlan(t *testing.T) { // D3
+	slow.Costly(t)
 	os := []string{"OS"}
 	onDisks(t, map[string]func(flowRig, int){
 		"equal disks exchange their names before a rebuild": func(r flowRig, i int) {
@@ -203,6 +205,7 @@ func TestAnImageGoesToTheDiskOfThePlan(t *testing.T) { // D3
 }
 
 func TestAnErasureSparesTheDisksOfThePlan(t *testing.T) { // D2, D4
+	slow.Costly(t)
 	os := []string{"OS"}
 	onDisks(t, map[string]func(flowRig, int){
 		"a protection by name follows its disk": func(r flowRig, i int) {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/sim/agents"
 )
 
@@ -44,6 +45,7 @@ func TestAPlanSaysThatItsBMCProvesNothing(t *testing.T) { // I1
 }
 
 func TestAPlanWarnsOfOtherMachines(t *testing.T) { // D1, D4
+	slow.Costly(t)
 	onDisks(t, map[string]func(flowRig, int){
 		"a sound machine with a volume of its own": func(r flowRig, i int) {
 			own, other := sanDrive("sdb", "0x7001"), sanDrive("sdb", "0x7002")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/sim/simtest"
 )
 
@@ -33,6 +34,7 @@ func (r flowRig) invalid(name string) map[string]string {
 }
 
 func TestValuesThatCannotWorkAreRefusedBeforeTheFirstSwitch(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		const glance = `"8a81759a-f29b-454b-8ab3-161c6ca1882c"`
 		r := newFlowRig(t, 2, func(c *Config) { c.Policy.AutomatedClean, c.Direct.InspectHooks = true, []string{"root-device"} })
@@ -87,6 +89,7 @@ func TestValuesThatCannotWorkAreRefusedBeforeTheFirstSwitch(t *testing.T) {
 }
 
 func TestNoStoredValueKeepsAnInstanceFromBeingRemoved(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		values := map[string][2]string{
 			"boot_mode":          {"/properties/capabilities", `"boot_mode:efi"`},
@@ -117,6 +120,7 @@ func TestNoStoredValueKeepsAnInstanceFromBeingRemoved(t *testing.T) {
 }
 
 func TestTheDefaultBootModeCountsForChecksAndTheAgent(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		rig := newFlowRig(t, 2, func(c *Config) {
 			c.IPMI.DefaultBootMode, c.Policy.DefaultBootMode, c.Direct.DefaultBootMode, c.Boot.DefaultBootMode = "bios", "bios", "bios", "bios"

@@ -12,12 +12,14 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/persistence/archive"
 )
 
 // A cluster starts from data that is older than its machines, which serve tenants by now. The power sync enforces records, as by default.
 func TestOldDataHarmsNoMachineInUse(t *testing.T) { // L6
+	slow.Costly(t)
 	for how, revive := range map[string]func(*testing.T, Config, []byte) string{
 		"restored from a backup": func(t *testing.T, cfg Config, backup []byte) string {
 			dir := t.TempDir()

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
@@ -75,6 +76,7 @@ func TestConductorFigures(t *testing.T) {
 // TestConductorFiguresAreAnOption: send_sensor_data alone decides whether anything is sent, enable_for_conductor whether it
 // is this, and enable_for_nodes=false leaves it alone.
 func TestConductorFiguresAreAnOption(t *testing.T) {
+	slow.Costly(t)
 	for _, x := range []struct {
 		send, nodes, conductor bool
 		want                   string // of the first message; "" = there is no collector

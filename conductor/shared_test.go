@@ -80,6 +80,7 @@ func TestAMachineOfSeveralNodesIsSwitchedByPeopleOnly(t *testing.T) { // S15
 // A conductor that starts knows of machines with two nodes before it reads any, also when the records come from a version that did not
 // store resolved addresses.
 func TestAConductorStartsWithKnowledgeOfSharedMachines(t *testing.T) { // S15
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		f := simulatedFrom(t, 1, netip.MustParseAddr("127.0.0.1"))
 		cfg := settings(t)
@@ -135,6 +136,7 @@ func rewrite(t *testing.T, c *Conductor, change func(*node.Node)) {
 }
 
 func TestAHostNameThatWasNeverReadDoesNotHideAMachineInUse(t *testing.T) { // G2, H2
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		f := simulatedFrom(t, 1, netip.MustParseAddr("127.0.0.1"))
 		f.BMC(0).SetPower(true)

@@ -9,12 +9,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/sim/agents"
 )
 
 // The deadline of every step passes at once here. A healthy agent survives that by answering the poll, however slow the test runs.
 func TestHungAgentIsBootedAgain(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		r := newFlowRig(t, 1, func(c *Config) { c.Policy.CleanWait, c.Policy.BootRetry = time.Millisecond, time.Hour })
 		require.NoError(t, r.farm.SetFault(0, agents.Hangs))

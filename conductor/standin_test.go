@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"ferrite/internal/slow"
 )
 
 // enrollPlainly creates a manageable node with a port. Unless more says so, it names no interface.
@@ -27,6 +29,7 @@ func (r flowRig) nameRamdisk(name, wantDeploy string) {
 }
 
 func TestAStandInLastsOnlyUntilARamdiskIsNamed(t *testing.T) { // F5
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		r := newFlowRig(t, 3, func(c *Config) { c.Direct.Kernel, c.Direct.Ramdisk, c.Policy.AutomatedClean = "", "", true })
 		free, chosen, inUse := r.enrollPlainly(0, ""), r.enrollPlainly(1, `,"deploy_interface":"fake"`), r.enrollPlainly(2, "")

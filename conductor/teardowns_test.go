@@ -16,6 +16,7 @@ import (
 )
 
 func TestTheLimitOnTeardownsHoldsOnEveryRouteUntilItIsLifted(t *testing.T) { // T1
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		cfg := settings(t)
 		cfg.MaxTeardowns = 3

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"ferrite/client"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -40,6 +41,7 @@ func (u jobUser) newToken(name string) client.Option {
 }
 
 func TestARevocationHoldsAtEveryConductor(t *testing.T) { // A8
+	slow.Costly(t)
 	t.Parallel()
 	cs := several(t, 3, func(_ int, cfg *Config) { requirePasswords(t, cfg) })
 	agree(t, cs...)
@@ -97,6 +99,7 @@ func TestARevocationEndsConsolesAndJobs(t *testing.T) { // A8, J4
 }
 
 func TestTokensFromOldDataWaitForAnAdmin(t *testing.T) { // A8, L6
+	slow.Costly(t)
 	for how, revive := range map[string]func(t *testing.T, cfg Config, backup []byte) *Conductor{
 		"a restore": func(t *testing.T, cfg Config, backup []byte) *Conductor {
 			cfg.DataDir = t.TempDir()

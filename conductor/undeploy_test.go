@@ -13,6 +13,7 @@ import (
 )
 
 func TestAMissingRamdiskFailsTheCleaningAndNotTheUndeploy(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		empty := newServer(t, http.NotFoundHandler())
 		t.Cleanup(empty.Close)

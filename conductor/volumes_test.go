@@ -17,11 +17,13 @@ import (
 	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/sim/agents"
 	"ferrite/sim/simcloud"
 )
 
 func TestAnInstanceLivesOnCinderVolumes(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		const initiator = "iqn.2026-01.test:m0"
 		cloud, account := startCloud(t)

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -47,6 +48,7 @@ func (c *cloud) rewriteShared(change func(*node.Node)) {
 }
 
 func TestNamedImagesArePublicAndBounded(t *testing.T) {
+	slow.Costly(t)
 	c := newImageCloud(t)
 	admin := c.as(sysAdmin)
 	assert.Contains(t, c.want(200, "GET", "/v1/x/images", "", c.as("reader@green")).text, "os.raw")

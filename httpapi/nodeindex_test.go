@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"ferrite/httpapi"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -53,6 +54,7 @@ func (w *world) forgetChanges() {
 
 // A second server on the same store, without indexes and cache, is the reference.
 func TestIndexesAndCacheChangeNoAnswer(t *testing.T) {
+	slow.Costly(t)
 	w := newWorld(t, func(c *httpapi.Config) { c.Limits.CachedBytes = 100 << 10 })
 	plain := newWorld(t, func(c *httpapi.Config) { c.Reader, c.Changes, c.Placement = w.store, nil, nil })
 	rng := rand.New(rand.NewPCG(1, 2))

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -123,6 +124,7 @@ func readSpecFSM(t *testing.T) (fsm specFSM) {
 
 // Spec api-rules.md section 6.
 func TestSpecEveryVerbInEveryState(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	const steps = `_steps":[{"interface":"bios","step":"factory_reset"}]`
 	arguments := map[string]string{"clean": `,"clean` + steps, "service": `,"service` + steps, "rescue": `,"rescue_password":"x"`}
@@ -141,6 +143,7 @@ func TestSpecEveryVerbInEveryState(t *testing.T) {
 
 // Spec api-rules.md section 5 row 6, and the endpoints that depend on the provision state.
 func TestSpecOtherRequestsInEveryState(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	w, fsm := newSpecWorld(t), readSpecFSM(t)
 	patch := func(path, value string) string { return "PATCH nodes/n1 " + setField(path, value) }

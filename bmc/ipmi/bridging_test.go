@@ -16,6 +16,7 @@ import (
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -165,6 +166,7 @@ func TestEveryCommandReachesOnlyItsBlade(t *testing.T) {
 
 // More sensors than there are sequence numbers, so that a repeated answer would meet a later request.
 func TestEachBladeHasItsOwnSensors(t *testing.T) {
+	slow.Costly(t)
 	eachForm(t, append(answerForms, sim.BridgeLossy, sim.BridgeBusy), 2, func(t *testing.T, c enclosure) {
 		plain := fleet(t, nil)
 		for i, count := range []int{150, 3} {
@@ -199,6 +201,7 @@ func TestEachBladeHasItsOwnSensors(t *testing.T) {
 
 // Blade 0 is on and answers too late, under the controller's address. Whenever that is, nobody else may be seen on.
 func TestALateAnswerIsNobodysAnswer(t *testing.T) {
+	slow.Costly(t)
 	for _, late := range []time.Duration{1500 * time.Millisecond, 9 * time.Second, 25 * time.Second, 50 * time.Second} {
 		eachForm(t, []sim.BridgeFault{sim.BridgeRepeated, sim.BridgeEmbedded}, 2, func(t *testing.T, c enclosure) {
 			c.BMC(0).SetPower(true)
@@ -275,6 +278,7 @@ func TestBadBladesDoNotFailTheirNeighbours(t *testing.T) {
 
 // Blades that hang use up sequence numbers all the time.
 func TestOneBladeAmongHungOnesIsReadForHours(t *testing.T) {
+	slow.Costly(t)
 	for _, blades := range []int{2, 5, 16} {
 		eachForm(t, []sim.BridgeFault{sim.BridgeAnonymous}, blades, func(t *testing.T, c enclosure) {
 			for i := 1; i < blades; i++ {

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/inventory/health"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
@@ -57,6 +58,7 @@ func (c *checkup) problems() string {
 const badMemory = "Memory: uncorrectable error|critical DIMM A5"
 
 func TestAnErrorIsFoundInEveryFormOfLog(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	for _, row := range []struct {
 		vendor   string

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
@@ -65,6 +66,7 @@ func (r *rig) uploads() (all []string) {
 }
 
 func TestImagesAreUploadedWhereTheBMCNeedsThat(t *testing.T) {
+	slow.Costly(t)
 	eachVendor(t, func(t *testing.T, vendor string, _ *rig) {
 		r := newUploadRig(t, vendor, simredfish.UpdatesPush)
 		must(r.flow("firmware.update", oneImage("bmc", "http://h/bmc-7.0.bin", "")))
@@ -144,6 +146,7 @@ func TestASlowUploadOutlastsTheOtherDeadlines(t *testing.T) {
 }
 
 func TestAnyListedComponentCanBeUpdated(t *testing.T) {
+	slow.Costly(t)
 	for vendor, updates := range map[string]simredfish.Updates{"ami": simredfish.UpdatesPush, "supermicro": simredfish.UpdatesBoth, "dell": simredfish.UpdatesBoth} {
 		t.Run(vendor, func(t *testing.T) {
 			t.Parallel()

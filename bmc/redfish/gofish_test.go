@@ -19,6 +19,7 @@ import (
 
 // The engine and gofish over net/http see the same, or fail alike, with every vendor and fault.
 func TestGofishAgrees(t *testing.T) {
+	slow.Costly(t)
 	eachVendor(t, func(t *testing.T, _ string, r *rig) {
 		client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 		defer client.CloseIdleConnections()

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
@@ -115,6 +116,7 @@ func TestBIOSRefusalHidesPasswords(t *testing.T) {
 }
 
 func TestFirmware(t *testing.T) {
+	slow.Costly(t)
 	empty := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(empty.Close)
 	eachVendor(t, func(t *testing.T, vendor string, r *rig) {
@@ -197,6 +199,7 @@ func TestSubscriptions(t *testing.T) {
 }
 
 func TestUpdateFirmwareImages(t *testing.T) {
+	slow.Costly(t)
 	const name = "management.update_firmware"
 	eachVendor(t, func(t *testing.T, _ string, r *rig) {
 		r.fails(name, `{"firmware_images":[{"url":"nfs://h/a.bin"},{"url":"nfs://h/b.bin","source":"swift"}]}`, `firmware_images[1] has source "swift"`)

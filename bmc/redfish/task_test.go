@@ -58,6 +58,7 @@ func TestAResetDuringAFlashDestroysTheBoard(t *testing.T) {
 }
 
 func TestAnUpdateRebootsOnlyAfterItsWorkHasEnded(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	for _, fault := range []simredfish.Fault{
 		simredfish.TaskToJob, simredfish.TaskLate, simredfish.TaskFlickers, simredfish.TaskInterrupted, simredfish.TaskVanishes, simredfish.WritesInBoot,
@@ -77,6 +78,7 @@ func TestAnUpdateRebootsOnlyAfterItsWorkHasEnded(t *testing.T) {
 }
 
 func TestAnUpdateThatInstallsNothingFails(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	for fault, want := range map[simredfish.Fault]struct {
 		words string
@@ -176,6 +178,7 @@ func TestSettingsThatStayPendingAfterABootDoNotGuardForEver(t *testing.T) {
 }
 
 func TestAStagedImageKeepsTheGuardUntilItIsWritten(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	onFakeClock(t, func(t *testing.T) {
 		for vendor, fault := range map[string]simredfish.Fault{"dell": "", "hpe": simredfish.WritesInBoot} {

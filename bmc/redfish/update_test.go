@@ -31,6 +31,7 @@ func walkTest(t *testing.T, name, vendor string, fault simredfish.Fault, dies de
 
 // Each update ends with its version and exactly the resets that it needs, and destroys no board, whenever its owner dies.
 func TestAnUpdateDoesWhatItsBMCAsksOnce(t *testing.T) { // S12, S17
+	slow.Costly(t)
 	t.Parallel()
 	for _, c := range slow.Sample([]struct {
 		vendor   string
@@ -71,6 +72,7 @@ func TestAnUpdateDoesWhatItsBMCAsksOnce(t *testing.T) { // S12, S17
 }
 
 func TestAnImageWithoutAComponentGetsItsResetsToo(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	for fault, c := range map[simredfish.Fault][2]string{
 		simredfish.SlowBoot:    {"nic-23", "image" + reboot},
@@ -151,6 +153,7 @@ func TestTheRestartOfABMCIsNeverSentTwice(t *testing.T) { // S12
 
 // An abort at any call ends the flow soon. What is staged by then stays guarded through the boot that writes it.
 func TestAnAbortedUpdateEndsAndStaysGuarded(t *testing.T) { // S17
+	slow.Costly(t)
 	t.Parallel()
 	for _, fault := range []simredfish.Fault{simredfish.AsksReboot, simredfish.SlowBoot, simredfish.SlowDownload} {
 		for before := range 2 {
@@ -196,6 +199,7 @@ func TestAFailedImageLeavesTheGuardOfAnEarlierOne(t *testing.T) { // S17
 }
 
 func TestAnUpdateThatAReleaseHasBegunIsFinishedByTheseRules(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	releases := map[string]func(*updateWalk){
 		"0.3.0": func(w *updateWalk) { // it has fewer keys in the task
@@ -237,6 +241,7 @@ func uploaded(entries ...string) string {
 }
 
 func TestAnUploadedImageIsFollowedInTheSameWay(t *testing.T) { // S12, S17
+	slow.Costly(t)
 	t.Parallel()
 	for _, c := range []struct {
 		updates          simredfish.Updates
@@ -258,6 +263,7 @@ func TestAnUploadedImageIsFollowedInTheSameWay(t *testing.T) { // S12, S17
 
 // The owner dies when the BMC has taken the second image. Nothing is sent again, and both images are guarded through their boot.
 func TestAnImageWhoseOwnerDiesIsHeldAndGuarded(t *testing.T) { // S12, S17
+	slow.Costly(t)
 	t.Parallel()
 	for _, updates := range []simredfish.Updates{simredfish.UpdatesBoth, simredfish.UpdatesPush} {
 		walkTest(t, "way "+string(updates), "lenovo", simredfish.SlowBoot, nobodyDies, func(t *testing.T, w *updateWalk) {

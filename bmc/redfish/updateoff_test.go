@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
 )
@@ -34,6 +35,7 @@ func (w *updateWalk) ended(state node.State, commands string) {
 }
 
 func TestAnUpdateWaitsForAWriteWhileItsMachineIsOff(t *testing.T) { // S12, S17
+	slow.Costly(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		fault                  simredfish.Fault
@@ -91,6 +93,7 @@ func TestWhoDecidesThatAMachineIsShutDownFirst(t *testing.T) {
 }
 
 func TestATenantRunsAgainAfterAnUpdateThatFailsWhileOff(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	for _, dies := range []death{diesBefore, diesAfter} {
 		walkTest(t, "its task fails "+string(dies), "hpe", simredfish.TaskFails, dies, func(t *testing.T, w *updateWalk) {
@@ -130,6 +133,7 @@ func TestATenantRunsAgainAfterAnUpdateThatFailsWhileOff(t *testing.T) {
 }
 
 func TestNeitherAnAbortNorAMaintenanceLeavesAMachineOff(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		fault    simredfish.Fault
@@ -190,6 +194,7 @@ func TestAStoredUpdateInTheOldOrderIsFinished(t *testing.T) {
 }
 
 func TestTheWaitForABusyBMC(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	walkTest(t, "spans two requests", "hpe", simredfish.SlowToReady, diesAfter, func(_ *testing.T, w *updateWalk) {
 		w.update("firmware.update", images("bmc-7"))
@@ -205,6 +210,7 @@ func TestTheWaitForABusyBMC(t *testing.T) {
 }
 
 func TestAWaitShowsItsPresentReason(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	walkTest(t, "an old task", "hpe", simredfish.StuckTask, nobodyDies, func(t *testing.T, w *updateWalk) {
 		w.update("firmware.update", images("bios-2.1"))
@@ -236,6 +242,7 @@ func TestAWaitShowsItsPresentReason(t *testing.T) {
 }
 
 func TestAnImageSaysWhatItIsFor(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	for _, c := range []struct {
 		fault          simredfish.Fault

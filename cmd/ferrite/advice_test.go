@@ -18,6 +18,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/slow"
 )
 
 var (
@@ -132,6 +134,7 @@ func wrongFlags(root *cobra.Command, path, text string) (wrong []string) {
 }
 
 func TestAdviceNamesOnlyFlagsThatTheCommandHas(t *testing.T) {
+	slow.Costly(t)
 	root := newRoot()
 	require.Equal(t, []string{"ferrite job retry --url"}, wrongFlags(root, "inventory/hardware/x.go", "add --confirm-active or --url")[1:])
 	require.Len(t, wrongFlags(root, "x.go", `run "ferrite node list --force", or add --nonesuch or --force`), 2)

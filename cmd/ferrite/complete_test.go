@@ -9,6 +9,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"ferrite/internal/slow"
 )
 
 // fewNodes is an API with three nodes and two conductors.
@@ -33,6 +35,7 @@ func fewNodes(t *testing.T) {
 
 // TestTabKnowsVerbsEnumsAndNames: completion offers valid next words, and never falls back to file names.
 func TestTabKnowsVerbsEnumsAndNames(t *testing.T) {
+	slow.Costly(t)
 	fewNodes(t)
 	for line, want := range map[string]string{
 		"node power ":                     "on off reboot soft-off soft-reboot",

@@ -10,10 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/slow"
 	"ferrite/node"
 )
 
 func TestAPersonIsAskedBeforeASelectorStopsAMachineInUse(t *testing.T) {
+	slow.Costly(t)
 	conductorWithNodes(t, 3)
 	provisionAll(t, "n[1-3]", "manage", "provide")
 	provisionAll(t, "n1", "deploy")
@@ -29,6 +31,7 @@ func TestAPersonIsAskedBeforeASelectorStopsAMachineInUse(t *testing.T) {
 }
 
 func TestUnsettingRetiredSaysThatItLiftsTheMarkOfUse(t *testing.T) { // F2
+	slow.Costly(t)
 	api, _ := conductorWithNodes(t, 4)
 	for _, name := range []string{"n1", "n2", "n3"} {
 		_, err := api.Patch(t.Context(), name,
@@ -52,6 +55,7 @@ func TestUnsettingRetiredSaysThatItLiftsTheMarkOfUse(t *testing.T) { // F2
 }
 
 func TestTheWarningsOfADeploymentComeBeforeItsQuestion(t *testing.T) {
+	slow.Costly(t)
 	inspectedRack(t)
 	s := typeCommand(t, "node deploy n[1-2] --image a")
 	assert.Regexp(t, `(?s)n\[1-2\]: without an SSH key.*will be overwritten`, s.question())

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
@@ -112,6 +113,7 @@ func activeNodes() string {
 }
 
 func TestAPersonIsAskedBeforeALossAndAScriptIsWarned(t *testing.T) {
+	slow.Costly(t)
 	api, address := conductorWithNodes(t, 9)
 	provisionAll(t, "n[1-9]", "manage", "provide")
 	provisionAll(t, "n[1-8]", "deploy")
@@ -171,6 +173,7 @@ func TestAPersonIsAskedBeforeALossAndAScriptIsWarned(t *testing.T) {
 }
 
 func TestTheWordsAboutALossFitTheRequest(t *testing.T) {
+	slow.Costly(t)
 	conductorWithNodes(t, 3)
 	provisionAll(t, "n[1-3]", "manage", "provide")
 	provisionAll(t, "n[1-2]", "deploy")
@@ -193,6 +196,7 @@ func TestTheWordsAboutALossFitTheRequest(t *testing.T) {
 }
 
 func TestOnlyAPersonOrAFlagBoundsAJob(t *testing.T) {
+	slow.Costly(t)
 	api, address := conductorWithNodes(t, 51)
 	provisionAll(t, "n[1-3]", "manage", "provide")
 	provisionAll(t, "n1", "deploy")

@@ -11,9 +11,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"ferrite/internal/slow"
 )
 
 func TestDoctorNamesTheNodesThatCannotBeCleaned(t *testing.T) {
+	slow.Costly(t)
 	const path, check = "/v1/x/uncleanable", "conductor: next cleaning"
 	_, address := conductorWithNodes(t, 2)
 	provisionAll(t, "n[1-2]", "manage")

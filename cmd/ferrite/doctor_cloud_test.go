@@ -20,6 +20,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/doctor"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim/simcloud"
 )
@@ -47,6 +48,7 @@ func examinedAs(t *testing.T, api, name, settings string) map[string]string {
 }
 
 func TestDoctorChecksTheCloud(t *testing.T) {
+	slow.Costly(t)
 	cloud := simcloud.Start(t)
 	for _, name := range []string{"provisioning", "twice", "twice"} {
 		cloud.AddNetwork(simcloud.Network{Name: name})

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"ferrite/internal/doctor"
+	"ferrite/internal/slow"
 )
 
 // doctorReport is the output of "doctor -o json".
@@ -74,6 +75,7 @@ func (w ward) ServeHTTP(rw http.ResponseWriter, q *http.Request) {
 
 // TestDoctorJudges: each problem that a conductor reports becomes a finding with the right severity and a remedy.
 func TestDoctorJudges(t *testing.T) {
+	slow.Costly(t)
 	const acme = `{"nodes":20,"maintenance":{},"classes":[{"driver":"ipmi","vendor":"acme","nodes":20,"failing":F,"given_up":G,"login_refused":R,"cipher_suites":{"":20},"sample":{"node_name":"a1","why":"127.0.0.1:623"}}]}`
 	const corrected = `conductor_bmc_logins_refused_total 71
 conductor_bmc_request_seconds_count{vendor="acme",code="auth"} 4

@@ -17,6 +17,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/conductor"
+	"ferrite/internal/slow"
 )
 
 // conductorWithNodes starts a conductor with the fake nodes n1, n2 ... and points the commands at it.
@@ -56,6 +57,7 @@ func transcript(line string) string {
 }
 
 func TestJobsPrintWhatSingleRequestsPrint(t *testing.T) {
+	slow.Costly(t)
 	api, address := conductorWithNodes(t, 52)
 	noJobs := " --api " + withoutJobs(t, address, http.StatusForbidden)
 	lines := []string{"power on n[1-52] --wait", "power off n[3-54],n1 --wait -o json", "provision provide n[1-53]", "maintenance on n[1-52] --reason fan", "power on n[1-52]"}

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/sim/simtest"
 )
@@ -60,6 +61,7 @@ func TestSetWarnsOfASharedBMC(t *testing.T) {
 }
 
 func TestCuttingThePowerOfANewMachineIsAnnounced(t *testing.T) { // I4
+	slow.Costly(t)
 	bmcs := simtest.Fleet(t, nil)
 	conductorWithNodes(t, 50)
 	succeeds(t, fmt.Sprintf("node enroll n0 --bmc %s --bmc-port %d --bmc-user admin --set bmc_password=password --wait", bmcs.Addr(0).Addr(), bmcs.Addr(0).Port()))

@@ -11,11 +11,13 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
 )
 
 func TestACSVExportIsEnrolledUnchanged(t *testing.T) {
+	slow.Costly(t)
 	conductorWithNodes(t, 0)
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("in.yaml", []byte(`

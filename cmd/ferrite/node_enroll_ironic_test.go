@@ -23,6 +23,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/slow"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
 )
@@ -49,6 +50,7 @@ func recordedIronic(t *testing.T, edits ...string) string {
 }
 
 func TestEnrollFromIronic(t *testing.T) {
+	slow.Costly(t)
 	bmcs := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 4 })
 	api, _ := conductorWithNodes(t, 0)
 	t.Setenv("FERRITE_API_USER", "ann")
@@ -138,6 +140,7 @@ func dyingAPI(t *testing.T, address string) (via string, revive func()) {
 }
 
 func TestACloudMovesFromIronicAlthoughEveryWriteIsInterrupted(t *testing.T) {
+	slow.Costly(t)
 	bmcs := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 2 })
 	bmcs.BMC(0).SetPower(true)
 	_, address := conductorWithNodes(t, 0)

@@ -22,6 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/slow"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
 )
@@ -85,6 +86,7 @@ func threeNodes(t *testing.T) (api *client.Client, address string) {
 const nothingChanged = "0\n0 to change, 0 new, 3 unchanged\nnothing was written\n"
 
 func TestAnEditedExportGoesBackIn(t *testing.T) {
+	slow.Costly(t)
 	api, _ := threeNodes(t)
 	file := exported(t)
 	require.Equal(t, nothingChanged, file.update(t, "--clear-empty"))
@@ -134,6 +136,7 @@ func TestAnOldExportUndoesNothing(t *testing.T) {
 }
 
 func TestWhatASpreadsheetDoesIsNoEdit(t *testing.T) {
+	slow.Costly(t)
 	threeNodes(t)
 	file := exported(t)
 	mangled := file.with("n1 extra.tag=7", "n2 extra.tag=1.23457E+11", "n3 extra.tag=1/5/2026", "n1 bmc_password=******", "n2 bmc_password=hunter3")
@@ -272,6 +275,7 @@ func TestARefusalOfHeadingsPrintsTheCommandThatWorks(t *testing.T) {
 }
 
 func TestSetGivesARangeOfAddresses(t *testing.T) {
+	slow.Costly(t)
 	threeNodes(t)
 	before := exported(t)
 	assert.Equal(t, "0\nwould get the request: n[1-3]\n", transcript("node set n[1-3] ip=192.0.2.[2-4]/24 --dry-run"))

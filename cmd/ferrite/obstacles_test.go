@@ -13,11 +13,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/node/gate"
 )
 
 func TestShowAndDryRunsListObstacles(t *testing.T) {
+	slow.Costly(t)
 	_, address := conductorWithNodes(t, 3)
 	provisionAll(t, "n[1-3]", "manage", "provide", "deploy")
 	assert.NotContains(t, transcript("node show n1"), "obstacle")

@@ -15,12 +15,14 @@ import (
 
 	"ferrite/client"
 	"ferrite/conductor"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
 )
 
 func TestBrokenMachinesAreListedAcknowledgedAndKeptOutOfAllocations(t *testing.T) {
+	slow.Costly(t)
 	api, _ := conductorWithNodes(t, 0, func(cfg *conductor.Config) {
 		cfg.SyncInterval, cfg.Health.Interval, cfg.Health.KeepOut, cfg.IPMI.SubnetRate = 100*time.Millisecond, time.Second, 100, 0
 	})

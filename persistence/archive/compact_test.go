@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/raftstore"
@@ -18,6 +19,7 @@ import (
 )
 
 func TestCompactShrinksAStoppedFolderAndKeepsItsData(t *testing.T) {
+	slow.Costly(t)
 	quiet, silent := slog.New(slog.DiscardHandler), func(string, uint64, uint64) {}
 	cfg := raftstore.Config{Dir: t.TempDir(), Name: "c1", Key: storetest.GoldenKey, Logger: quiet}
 	_, err := archive.Compact(t.Context(), cfg.Dir, quiet, silent)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -251,6 +252,7 @@ func (m *ledgerModel) step() {
 }
 
 func TestLargeValuesFollowTheirModel(t *testing.T) { // L4, L7
+	slow.Costly(t)
 	ring, err := seal.NewRing(storetest.GoldenKey, storetest.OtherKey)
 	require.NoError(t, err)
 	m := &ledgerModel{

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -121,6 +122,7 @@ func checkRestored(t *testing.T, old, s persistence.Store, from node.Rev) {
 
 // A restore that is refused says why and leaves the folder as it was.
 func TestRestoreRefuses(t *testing.T) {
+	slow.Costly(t)
 	s := filled(t, t.TempDir(), 3)
 	good := storetest.Backup(t, s)
 	want, _ := seal.Fingerprint(storetest.GoldenKey)

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/internal/bubble"
 	"ferrite/internal/fair"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence/raftstore"
 )
@@ -37,6 +38,7 @@ func flood(t *testing.T, s onDisk, line fair.Line, count int, committed *sync.Wa
 }
 
 func TestARequestPassesTheBacklogOfAllMembers(t *testing.T) { // Q1
+	slow.Costly(t)
 	bubble.Test(t, func(t *testing.T) {
 		const each, group = 1000, 256 // a follower forwards 768 at most
 		_, all := onDisks(t, 3, nil)
@@ -68,6 +70,7 @@ func TestARequestPassesTheBacklogOfAllMembers(t *testing.T) { // Q1
 }
 
 func TestMembersOnSlowDisksElectALeader(t *testing.T) {
+	slow.Costly(t)
 	bubble.Test(t, func(t *testing.T) {
 		c, all := onDisks(t, 3, nil)
 		for _, s := range all {

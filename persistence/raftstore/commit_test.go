@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"ferrite/internal/bubble"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -203,6 +204,7 @@ func TestLookFor(t *testing.T) {
 
 // A history longer than one storage transaction holds is deleted with its node.
 func TestLongPrefix(t *testing.T) {
+	slow.Costly(t)
 	dir := t.TempDir()
 	s := openRaft(t, raftConfigIn(dir))
 	id := func(n, i int) persistence.Key {
@@ -269,6 +271,7 @@ func TestLargestTx(t *testing.T) {
 
 // A record that could not be read back is refused before it is proposed: in the log it would stop every member for good.
 func TestUnreadableIsNotProposed(t *testing.T) {
+	slow.Costly(t)
 	dir := t.TempDir()
 	s := openRaft(t, raftConfigIn(dir))
 	before := putText(t, s, "a", "1")

@@ -48,6 +48,7 @@ func churn(t *testing.T, s *Store, megabytes int) (last []byte) {
 
 // The disk has no room for the history of one record, only for the record.
 func TestOneRecordDoesNotFillASmallDisk(t *testing.T) {
+	slow.Costly(t)
 	cfg := raftConfigIn(t.TempDir())
 	var room atomic.Uint64
 	room.Store(1 << 40)

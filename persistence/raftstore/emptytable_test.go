@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/persistence"
 	"ferrite/persistence/harm"
@@ -79,6 +80,7 @@ func TestEmptyMemoryTableIsAppliedAgain(t *testing.T) {
 
 // R3: a state that is restored from a snapshot records its applied index only when it is complete.
 func TestEmptyMemoryTableOfRestoredState(t *testing.T) {
+	slow.Costly(t)
 	const records = 9000 // of 700 bytes: more than one memory table
 	from := memory.New(memory.Options{})
 	for done := 0; done < records; {

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/bubble"
+	"ferrite/internal/slow"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -19,6 +20,7 @@ import (
 )
 
 func TestLargeValuesSurviveASnapshotAndARotationOfTheCluster(t *testing.T) { // L3, L7
+	slow.Costly(t)
 	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)
 		all := c.threeWith(testKey, newKey)

@@ -23,6 +23,7 @@ import (
 	"time"
 
 	"ferrite/internal/bubble"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -186,6 +187,7 @@ func settingOf(s persistence.Store, id string) string {
 
 // A member that does not lead keeps the store's whole contract.
 func TestFollowerConforms(t *testing.T) {
+	slow.Costly(t)
 	storetest.RunFollower(t, func(t *testing.T) persistence.Store {
 		c := newCrowd(t)
 		c.join("c1", true)

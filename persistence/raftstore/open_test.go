@@ -21,6 +21,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -185,6 +186,7 @@ func TestADamagedStateIsRebuiltAtTheStart(t *testing.T) { // L9
 }
 
 func TestRefusedFolders(t *testing.T) {
+	slow.Costly(t)
 	for name, c := range map[string]struct {
 		spoil func(t *testing.T, dir string, cfg *Config)
 		want  string

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"ferrite/internal/bubble"
+	"ferrite/internal/slow"
 	"ferrite/persistence/raftstore"
 )
 
@@ -157,6 +158,7 @@ func TestARefusedVoterIsNotCounted(t *testing.T) { // L1
 
 // After a restore the voters' names belong to another cluster, of which only the leader calls a member that has no vote.
 func TestANonVoterOfAnotherClusterEnds(t *testing.T) { // L4
+	slow.Costly(t)
 	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)

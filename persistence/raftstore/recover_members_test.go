@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"ferrite/internal/bubble"
+	"ferrite/internal/slow"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/raftstore"
 )
@@ -115,6 +116,7 @@ func TestARecoveredOneDoesNotStartBesideTheOldLog(t *testing.T) {
 
 // Two of three come back with a log that they could continue.
 func TestAMajorityOfBeforeTheRecoveryIsRefused(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	bubble.Test(t, func(t *testing.T) {
 		c := newMemoryCrowd(t)

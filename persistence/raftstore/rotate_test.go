@@ -17,6 +17,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"
@@ -127,6 +128,7 @@ func checkSecrets(t *testing.T, dir string, key []byte, nodes int) {
 
 // An interrupted rotation resumes at the next start, with either key.
 func TestRotateGoesOn(t *testing.T) {
+	slow.Costly(t)
 	third := bytes.Repeat([]byte{44}, seal.KeySize)
 	for name, key := range map[string][]byte{"old": storetest.GoldenKey, "new": storetest.OtherKey} {
 		t.Run(name, func(t *testing.T) {

@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"ferrite/internal/slow"
 )
 
 // dialling names the goroutines that wait for members which are not there.
@@ -24,6 +26,7 @@ func dialling() (out []string) {
 // An isolated member keeps starting elections. Its vote requests to dead members must end, or a night without a quorum would exhaust
 // memory.
 func TestElectionsWithoutQuorumLeaveNothingBehind(t *testing.T) {
+	slow.Costly(t)
 	c := newCrowd(t)
 	c1, _, _ := c.three()
 	c.leave("c2")

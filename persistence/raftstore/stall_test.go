@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/bubble"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
@@ -59,6 +60,7 @@ func leaderOf(s persistence.Store) string {
 }
 
 func TestTheOthersGoOnWithoutALeaderWhoseDiskHangs(t *testing.T) { // S7
+	slow.Costly(t)
 	for name, part := range map[string]raftstore.Part{"log": raftstore.LogPart, "state": raftstore.StatePart, "whole disk": raftstore.WholeDisk} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -138,6 +140,7 @@ func TestSlowDisksCauseNoElection(t *testing.T) {
 }
 
 func TestAVoterWhoseDiskHangsLosesItsVoteToASoundMember(t *testing.T) {
+	slow.Costly(t)
 	bubble.Test(t, func(t *testing.T) {
 		c, all := onDisks(t, 4, nil)
 		require.Equal(t, []string{"c1", "c2", "c3"}, slices.Sorted(slices.Values(all[0].Members.Voters())))
@@ -155,6 +158,7 @@ func TestAVoterWhoseDiskHangsLosesItsVoteToASoundMember(t *testing.T) {
 }
 
 func TestLeadershipDoesNotGoToAMemberWhoseDiskHangs(t *testing.T) {
+	slow.Costly(t)
 	for hung, heir := range map[int]string{1: "c3", 2: "c2"} {
 		bubble.Test(t, func(t *testing.T) {
 			_, all := onDisks(t, 3, nil)
@@ -212,6 +216,7 @@ func TestALoneStoreWhoseDiskHangsRefusesWritesAndServesReads(t *testing.T) {
 
 // The members that hang have a timeout that does not run out, like a version without the watch.
 func TestHeartbeatsAreNoProofThatTheLogCanCommit(t *testing.T) {
+	slow.Costly(t)
 	for sound, hung := range map[int][]int{0: {1, 2}, 1: {0}} {
 		bubble.Test(t, func(t *testing.T) {
 			c, all := onDisks(t, 3, func(cfg *raftstore.Config) {

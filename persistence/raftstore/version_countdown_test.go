@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/clusterversion"
+	"ferrite/internal/slow"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/state"
@@ -81,6 +82,7 @@ func (u *upgrade) has(want clusterversion.Version) {
 }
 
 func TestTheVersionRisesADayAfterTheLastUpgrade(t *testing.T) { // L1
+	slow.Costly(t)
 	inUpgrade(t, func(t *testing.T, u *upgrade) {
 		u.run(state.Bounds{}, "c1", "c2")
 		u.pass(48 * time.Hour)
@@ -109,6 +111,7 @@ func TestTheVersionRisesADayAfterTheLastUpgrade(t *testing.T) { // L1
 }
 
 func TestTheCountdownBeginsAgain(t *testing.T) { // L1
+	slow.Costly(t)
 	for name, interrupt := range map[string]func(*upgrade){
 		"after keep_old_formats": func(u *upgrade) {
 			u.run(state.Bounds{KeepOldFormats: true}, "c2")
@@ -162,6 +165,7 @@ func (u *upgrade) restartAll(change func(*raftstore.Config), consent raftstore.C
 }
 
 func TestAFeatureWaitsUntilAnOperatorRaisesTheVersion(t *testing.T) { // L1
+	slow.Costly(t)
 	inUpgrade(t, func(t *testing.T, u *upgrade) {
 		feature := clusterversion.Feature{Name: "teleportation", Needs: clusterversion.V4}
 		u.run(state.Bounds{}, "c2")
@@ -187,6 +191,7 @@ func TestAFeatureWaitsUntilAnOperatorRaisesTheVersion(t *testing.T) { // L1
 }
 
 func TestANewClusterStartsAtTheNewestVersion(t *testing.T) { // L1
+	slow.Costly(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		second func(*raftstore.Config)

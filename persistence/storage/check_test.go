@@ -245,6 +245,7 @@ func TestDamagedState(t *testing.T) {
 
 // Foreign files are left alone or refused by name; what badger can make again may be gone.
 func TestForeignFiles(t *testing.T) {
+	slow.Costly(t)
 	dir, steps := killedState(t)
 	for name, refuse := range map[string]bool{
 		"notes.txt": false, "backup.sst": true, "1.mem": true, "x.vlog": true, "000001.vlog.bak": false, "core": false, "00000001.sst": true, "MANIFEST-REWRITE": false,

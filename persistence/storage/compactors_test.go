@@ -17,6 +17,8 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/slow"
 )
 
 func TestBadgerIsTheVersionWhosePrivateMethodsWereChecked(t *testing.T) {
@@ -48,6 +50,7 @@ func TestPausedCompactorsDoNotHoldUpARemovalOnAFullDisk(t *testing.T) {
 }
 
 func TestCompactorsPauseWhileIdleAndResumeForWrites(t *testing.T) {
+	slow.Costly(t)
 	// Goroutines inherit the label, which tells them from those of other tests.
 	pprof.SetGoroutineLabels(pprof.WithLabels(t.Context(), pprof.Labels("test", t.Name())))
 	synctest.Test(t, func(t *testing.T) {

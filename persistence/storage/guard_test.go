@@ -101,6 +101,7 @@ func (d *tabled) readAll(t *testing.T, what string) (failed bool) {
 }
 
 func TestADamagedTableIsNeverReadAsOtherData(t *testing.T) {
+	slow.Costly(t)
 	rng, failures := rand.New(rand.NewPCG(3, 4)), 0
 	sound := newTabled(t, 2, 300)
 	for round := range 24 {
@@ -134,6 +135,7 @@ func TestADamagedBloomFilterHidesNoKey(t *testing.T) {
 }
 
 func TestACompactionDropsNothingOfADamagedTable(t *testing.T) {
+	slow.Costly(t)
 	d := newTabled(t, 4, 500) // the fifth table begins a compaction
 	file := harm.Files(t, d.dir, ".sst")[3]
 	harm.Decay(t, file, 100_000)

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/persistence/harm"
 )
 
@@ -39,6 +40,7 @@ func opened(t *testing.T, dir string, log *slog.Logger) (steps int) {
 // A kill between creating and writing a file, or between truncating and removing it, leaves an empty file. The state still opens, and logs
 // which files it removed.
 func TestEmptyFilesAreNoDamage(t *testing.T) {
+	slow.Costly(t)
 	dir, steps := killedState(t)
 	mems, logs := harm.Files(t, dir, ".mem"), harm.Files(t, dir, ".vlog")
 	var first, last, lastLog int
@@ -131,6 +133,7 @@ func TestEmptyValueLogOfOldVersions(t *testing.T) {
 
 // An emptied newest memory table leaves a consistent earlier state. An emptied older one is reported by name.
 func TestEmptyMemoryTables(t *testing.T) {
+	slow.Costly(t)
 	dir, steps := killedState(t)
 	split(t, harm.Files(t, dir, ".mem")[1], 10)
 	mems := harm.Files(t, dir, ".mem")

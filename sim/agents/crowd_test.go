@@ -9,11 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
 // TestCrowd: agents that only wait have no goroutine, and cost little memory.
 func TestCrowd(t *testing.T) {
+	slow.Costly(t)
 	const n = 3000
 	r := newRig(t, n, func(c *Config) { c.Speed = 1 })
 	memory := func() uint64 {
