@@ -15,11 +15,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/cluster/routing"
 	"ferrite/persistence"
 )
 
 func TestARepairAtTheStartIsReportedWithoutItsFiles(t *testing.T) {
-	c := &Conductor{}
+	c := &Conductor{placement: routing.Alone("c1", "", 1, Skills().Drivers)}
 	c.stage.Store(opening)
 	c.repairing.Store(&persistence.Trouble{Kind: persistence.DataDamaged, Text: "/var/lib/ferrite/wal/1.wal has a bad block"})
 	require.EqualError(t, c.Ready(), "waits for the repair of its damaged data")

@@ -22,7 +22,6 @@ type Options struct {
 	Name   string           // Role's leader; "" = "memory"
 	Clock  func() time.Time // nil = time.Now
 	Bounds state.Bounds     // of the outbox
-
 }
 
 // Fault is what a hook does to a transaction: it waits for Delay, then returns Err instead of applying it, or (Applied) after applying it,

@@ -59,7 +59,9 @@ func TestAClusterThatStartsOnSlowDisksElectsALeader(t *testing.T) {
 						disk.Slow(latency)
 						starting.Go(func() {
 							s, err := raftstore.Begin(cfg)
-							assert.NoError(t, err)
+							if !assert.NoError(t, err) {
+								return
+							}
 							all[i] = onDisk{s, disk}
 							t.Cleanup(func() { _ = s.Close() })
 						})

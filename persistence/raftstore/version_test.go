@@ -59,7 +59,7 @@ func keepOldFormats(cfg *raftstore.Config) { cfg.KeepOldFormats = true }
 
 func TestTheVersionRisesOnlyWhenEveryMemberKnowsIt(t *testing.T) { // L1
 	t.Parallel()
-	inBubble(t, func(t *testing.T, c *crowd) {
+	inBubble(t, func(_ *testing.T, c *crowd) {
 		leader, follower, _ := c.three()
 		c.joinAs("c4", false, raftstore.KnowOnly(clusterversion.Floor)) // it has no vote
 		c.heldUpBy(leader, "c4 runs an older version")
