@@ -4,6 +4,8 @@
 package routing
 
 import (
+	"slices"
+
 	"ferrite/cluster"
 	"ferrite/internal/prose"
 	"ferrite/node"
@@ -49,14 +51,24 @@ func (p *Placement) HasStandIn(n *node.Node) bool {
 
 // ownerFor names the conductor that runs a request for a node; "" = none.
 func (p *Placement) ownerFor(n *node.Node, m node.Msg) string {
-	switch m.(type) {
-	case node.SetPower, node.SetMaintenance:
-	default:
-		if p.HasStandIn(n) {
-			return ""
-		}
+	if p.HasStandIn(n) && !suitsStandIn(m) {
+		return ""
 	}
 	return p.Owner(n)
+}
+
+// standInFields are those that a PATCH may change at a stand-in. Power control depends on the login in driver_info.
+var standInFields = []string{"maintenance", "maintenance_reason", "driver_info"}
+
+func suitsStandIn(m node.Msg) bool {
+	switch m := m.(type) {
+	case node.SetPower, node.SetMaintenance:
+		return true
+	case node.UpdateNode:
+		return !slices.ContainsFunc(m.Changed, func(field string) bool { return !slices.Contains(standInFields, field) })
+	default:
+		return false
+	}
 }
 
 // Lacking names the interfaces of a node that its own conductors have, and a stand-in would lack; "" = there are none.
