@@ -34,6 +34,7 @@ func TestADisabledPortIsNamedOnceAndUntilTheMachineBoots(t *testing.T) {
 		s.must(asks("p1"))
 		assert.Contains(t, s.n.LastError, command, name)
 		assert.Contains(t, (&step{n: s.n, env: s.env}).lastSign(s.n.Paused), command, name)
+		assert.Contains(t, s.n.LastError, "maintenance unset "+s.n.UUID, name)
 		assert.Equal(t, deadline, s.n.Paused.Till, name)
 		assert.False(t, s.env.Policy.SyncClearsError(s.n), name)
 

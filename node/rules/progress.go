@@ -22,7 +22,7 @@ func (s *step) onBootProgress(m node.BootProgress) (node.Decision, error) {
 	switch {
 	case m.DisabledPort != nil && s.n.AwaitsAnyCard():
 		i.Seen.DisabledPort = m.DisabledPort
-		s.fail(s.n.ProvisionState.Flow().History, "%s", disabledPortError(m.DisabledPort))
+		s.fail(s.n.ProvisionState.Flow().History, "%s", disabledPortError(s.n))
 	case m.Failure != "" && s.n.AwaitsBootFile():
 		i.Seen.Failure = m.Failure
 	case m.Failure == "" && s.n.Awaits(m.Stage):
@@ -58,7 +58,7 @@ func (s *step) lastSign(p *node.Intent) string {
 	}
 	switch in, _ := s.n.Installation(); {
 	case s.n.DisabledPort() != nil:
-		return disabledPortText(s.n.DisabledPort())
+		return disabledPortText(s.n)
 	case p.Waits.ForInstaller():
 		return overdueText(in)
 	case p.Waits == node.WaitTask && !p.InBand():
