@@ -12,6 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/conductor"
+	"ferrite/conductor/clusterkey"
+	"ferrite/internal/slow"
+	"ferrite/persistence/seal"
 )
 
 func TestRestoreNamesWhatTheSettingsLack(t *testing.T) {
@@ -37,5 +40,36 @@ func TestRestoreTakesMissingFlagsFromConfig(t *testing.T) {
 	for flags, want := range map[string]string{"": "--data-dir d --cluster-key-file k --name c7", others: others} {
 		out := succeeds(t, "restore b --config c7.yaml "+flags)
 		assert.Contains(t, out, "next: ferrite serve --config c7.yaml "+want+"\n")
+	}
+}
+
+func TestABackupWithTwoKeysNamesTheOneThatMatters(t *testing.T) { // L3
+	slow.Costly(t)
+	t.Chdir(t.TempDir())
+	keyIn := func(file string) []byte {
+		text := clusterkey.New()
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+		key, err := clusterkey.Parse(text)
+		require.NoError(t, err)
+		return key
+	}
+	active := keyIn("active")
+	other := keyIn("other")
+	conductorWithNodes(t, 1, func(c *conductor.Config) {
+		c.Key = active
+		c.Keys = [][]byte{other}
+	})
+	succeeds(t, "node set n1 driver_info.ipmi_password=secret")
+	succeeds(t, "backup b")
+
+	const warning = "its sessions would work again"
+	assert.NotContains(t, succeeds(t, "restore b --data-dir d --cluster-key-file active,other"), warning)
+	assert.Contains(t, succeeds(t, "restore b --data-dir e --cluster-key-file other,active"), warning)
+
+	name, err := seal.Fingerprint(active)
+	require.NoError(t, err)
+	require.NoError(t, os.Rename("active", "other.old-"+name))
+	for _, command := range []string{"verify b", "restore b --data-dir f"} {
+		assert.Regexp(t, "(?s)^1\n.*it is in other.old-"+name, transcript(command+" --cluster-key-file other"))
 	}
 }

@@ -119,7 +119,7 @@ func (cfg RestoreConfig) check(from io.Reader, jobs *openJobs) (*inspection, err
 	}
 	i.finish()
 	if err := i.Err(); err != nil {
-		if len(b.Info.Keys) == 0 && i.Secrets > 0 && strings.Contains(i.Problems[0], seal.ErrWrongKeyText) {
+		if i.Secrets > 0 && strings.Contains(i.Problems[0], seal.ErrWrongKeyText) {
 			return nil, fmt.Errorf("%w: %w", wrong, err)
 		}
 		return nil, fmt.Errorf("the backup is not restored, because it holds %w", err)

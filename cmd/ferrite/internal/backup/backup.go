@@ -142,6 +142,7 @@ func verify(c *cobra.Command, path string, keyFiles []string) error {
 	}
 	if n := len(report.Problems) + report.More; n > 0 {
 		next := map[bool]string{true: datadir.StartToRepair, false: "use another backup"}[info.IsDir()]
+		next += oldKeyHint(keyFiles, keys, report.Info.Keys)
 		return fmt.Errorf("%s is not in order: %d problems%s; if it is damaged, %s", path, n, map[bool]string{true: ", of which the first are listed"}[report.More > 0], next)
 	}
 	if info.IsDir() {

@@ -5,12 +5,17 @@ package backup
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"os"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/persistence/seal"
 )
 
 // warnOfKeys says what else to keep, unless the conductor's key file has all the keys of a backup now (L3).
@@ -52,4 +57,48 @@ func olderKeyWarnings(status client.KeyStatus) []string {
 	}
 	return []string{"the key with fingerprint " + status.Key + " may be only in the data folder: " +
 		"keep that folder until the rotation has ended, and then take another backup"}
+}
+
+// warnOfInactiveKey warns if a restore has activated a key that only decrypted at the time of the backup, which names
+// its active key first. The key may have been dropped since, because it had leaked.
+func warnOfInactiveKey(c *cobra.Command, key []byte, ofBackup []string) {
+	used := fingerprint(key)
+	if slices.Index(ofBackup, used) <= 0 {
+		return
+	}
+	fmt.Fprintf(c.ErrOrStderr(), "Warning: the folder uses the first key that was given, %s, but %s was active in the backup. "+
+		"If %[1]s is an old key, its sessions would work again: put %[2]s first in the key file of every conductor, "+
+		"and restore into an empty folder again.\n", used, ui.Plain(ofBackup[0]))
+}
+
+// fingerprint names a key that has been parsed, which cannot fail.
+func fingerprint(key []byte) string {
+	name, _ := seal.Fingerprint(key)
+	return name
+}
+
+// wantedKeys returns the fingerprints that an error asks for.
+func wantedKeys(err error) []string {
+	var wrong *seal.WrongKey
+	if !errors.As(err, &wrong) {
+		return nil
+	}
+	return strings.Split(wrong.Want, " and ")
+}
+
+// oldKeyHint names the file in which a rotation has left a wanted key that was not given, if there is one.
+func oldKeyHint(keyFiles []string, given [][]byte, wanted []string) string {
+	for _, name := range wanted {
+		if slices.ContainsFunc(given, func(key []byte) bool { return fingerprint(key) == name }) {
+			continue
+		}
+
+		for _, file := range keyFiles {
+			old := file + ".old-" + name
+			if _, err := os.Stat(old); err == nil {
+				return fmt.Sprintf("; a key is missing, and it is in %s: pass that with --cluster-key-file too", old)
+			}
+		}
+	}
+	return ""
 }

@@ -23,7 +23,6 @@ import (
 	"ferrite/internal/config"
 	"ferrite/internal/prose"
 	"ferrite/persistence/archive"
-	"ferrite/persistence/seal"
 )
 
 // restoreFlags describe the conductor that a backup is restored for.
@@ -118,8 +117,10 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	out, err := conductor.RestoreWith(f, cfg)
 	finish()
 	if err != nil {
-		return fmt.Errorf("%s was not restored: %w%s", file, err, oldKeyHint(to.keyFiles, err))
+		return fmt.Errorf("%s was not restored: %w%s", file, err, oldKeyHint(to.keyFiles, keys, wantedKeys(err)))
 	}
+	warnOfInactiveKey(c, keys[0], out.Info.Keys)
+
 	w := c.OutOrStdout()
 	fmt.Fprintf(w, "%s: restored %s of revision %d\n", to.dir, out.BriefContents(), out.Info.Rev)
 	if out.Events > 0 {
@@ -186,22 +187,4 @@ func printNames(w io.Writer, names map[string][]string) {
 	for _, key := range slices.Sorted(maps.Keys(names)) {
 		fmt.Fprintf(w, "  %s: %s\n", key, ui.Plain(strings.Join(slices.Sorted(slices.Values(names[key])), " ")))
 	}
-}
-
-// oldKeyHint names the file that a rotation has left the wanted key in, if there is one.
-func oldKeyHint(keyFiles []string, err error) string {
-	var wrong *seal.WrongKey
-	if !errors.As(err, &wrong) {
-		return ""
-	}
-	for _, file := range keyFiles {
-		for _, finger := range strings.Split(wrong.Want, " and ") {
-			if old := file + ".old-" + finger; finger != "" {
-				if _, err := os.Stat(old); err == nil {
-					return fmt.Sprintf("; it is in %s: pass that with --cluster-key-file", old)
-				}
-			}
-		}
-	}
-	return ""
 }

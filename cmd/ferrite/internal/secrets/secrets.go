@@ -75,7 +75,7 @@ func rotateSecrets(c *cobra.Command, a *cmdutil.API, file, finger string) error 
 			if s.OldKey != "" {
 				return fmt.Sprintf("re-encrypted: %d records, with the key with fingerprint %s, on %d conductors", done, s.Key, len(s.Members))
 			}
-			return fmt.Sprintf("re-encrypted: %d records, with the key with fingerprint %s; nothing is encrypted with %s any more", done, s.Key, before.Key)
+			return fmt.Sprintf("re-encrypted: %d records, with the key with fingerprint %s; nothing is encrypted with %s any more, and its sessions have ended", done, s.Key, before.Key)
 		})
 }
 
