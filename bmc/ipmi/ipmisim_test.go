@@ -20,6 +20,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
+	"ferrite/internal/launch"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
@@ -51,12 +52,11 @@ func startOpenIPMIChassis(t *testing.T, blades []string, more string, commands .
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = console.Close() })
-	probe, err := net.ListenPacket("udp", "127.0.0.1:0")
+	address, err := launch.Address("127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	addr := netip.MustParseAddrPort(probe.LocalAddr().String())
-	_ = probe.Close()
+	addr := netip.MustParseAddrPort(address)
 	dir := t.TempDir()
 	put := func(name string, mode os.FileMode, replace ...string) {
 		b, err := os.ReadFile(filepath.Join("testdata", "ipmi_sim", name))
