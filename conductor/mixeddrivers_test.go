@@ -234,7 +234,7 @@ func TestPowerAndMaintenanceNeedOnlyTheirOwnDrivers(t *testing.T) { // L4
 		r.set("m", "/maintenance", "true")
 		r.set("m", "/driver_info/redfish_auth_type", `"basic"`)
 		r.set("m", "/maintenance", "false")
-		r.want(404, "PATCH", "nodes/m", `[{"op":"add","path":"/lessee","value":"x"}]`, "vendor interface redfish")
+		r.want(400, "PATCH", "nodes/m", `[{"op":"add","path":"/lessee","value":"x"}]`, "vendor interface redfish")
 		r.want(404, "PUT", "nodes/m/states/provision", `{"target":"deleted"}`, "vendor interface redfish", "last enabled on c3")
 		r.want(200, "GET", "x/cluster", "", "power and maintenance work for 1 node, for lack of vendor interface redfish")
 

@@ -20,8 +20,10 @@ func TestAStartBearsElections(t *testing.T) {
 	self := member{Hostname: "c1", CreatedAt: time.Unix(1, 0)}
 	cfg := Defaults()
 	writes := map[string]func(ctx context.Context, s persistence.Store) error{
-		"the cluster's id":  func(ctx context.Context, s persistence.Store) error { _, err := identity(ctx, s); return err },
-		"the settings":      func(ctx context.Context, s persistence.Store) error { return (&Conductor{store: s, cfg: cfg}).agree(ctx) },
+		"the cluster's id": func(ctx context.Context, s persistence.Store) error { _, err := identity(ctx, s); return err },
+		"the settings": func(ctx context.Context, s persistence.Store) error {
+			return (&Conductor{store: s, cfg: cfg}).agree(ctx)
+		},
 		"a cursor":          func(ctx context.Context, s persistence.Store) error { return enter(ctx, s, natsCursor, 0) },
 		"a cursor's end":    func(ctx context.Context, s persistence.Store) error { return leave(ctx, s, novaCursor) },
 		"itself":            func(ctx context.Context, s persistence.Store) error { return register(ctx, s, self) },

@@ -51,13 +51,25 @@ func (broken) Backup(w io.Writer) (node.Rev, error) {
 // serveTCP serves over real connections, which have a remote address.
 func serveTCP(t *testing.T, change func(*httpapi.Config)) string {
 	t.Helper()
-	w := newWorld(t, change)
+	return "http://" + newWorld(t, change).useTCP(t)
+}
+
+// useTCP moves a world's requests to real connections, and returns their address. A backup sets its deadlines from a
+// second goroutine, which those in memory do not allow.
+func (w *world) useTCP(t *testing.T) string {
+	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	go func() { _ = w.api.Serve(ln) }() // until the world ends
-	return "http://" + ln.Addr().String()
+
+	address := ln.Addr().String()
+	w.http.CloseIdleConnections()
+	w.http.Transport = &http.Transport{
+		DialContext: func(context.Context, string, string) (net.Conn, error) { return net.Dial("tcp", address) },
+	}
+	return address
 }
 
 func fetch(t *testing.T, method, url, user string) (int, []byte, error) {

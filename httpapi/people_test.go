@@ -361,6 +361,7 @@ func TestWithoutALeaderOnlyAPasswordGetsABackup(t *testing.T) { // A10
 		cfg.Reader = r
 		cfg.Backups = r.Store
 	})
+	w.useTCP(t)
 	persons := []string{c.session(w, "admins"), bearer(c.Token(ssotest.Claims{"groups": []string{"admins"}}))}
 	for _, person := range persons {
 		w.want(200, "GET", "/v1/x/backup", "", person)

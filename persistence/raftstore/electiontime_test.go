@@ -59,7 +59,8 @@ func TestAClusterThatStartsOnSlowDisksElectsALeader(t *testing.T) {
 						disk.Slow(latency)
 						starting.Go(func() {
 							s, err := raftstore.Begin(cfg)
-							if !assert.NoError(t, err) {
+							if err != nil {
+								t.Error(err)
 								return
 							}
 							all[i] = onDisk{s, disk}
