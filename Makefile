@@ -24,7 +24,7 @@ export PATH := $(PATH):/usr/sbin:/sbin
 .PHONY: run build test test-all deps check lint race stories golden fuzz bench bench-large soak chaos chaos-short tempest tidy release deb alerts
 
 run: ## the demo: a conductor, a simulated fleet, a URL to open
-	@echo "Building Ferrite; the first build takes about four minutes on two cores."
+	@echo "Building Ferrite; the first build takes two to five minutes on two cores."
 	@$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN) ./cmd/ferrite
 	@$(BIN) demo
 
@@ -45,7 +45,7 @@ deps: ## Debian packages that "make test-all" needs
 # "make chaos" draw new ones.
 test test-costly race test-processes test-full: export RAPID_SEED ?= 1
 test: ## the tests that need only Go and little time, and three real conductors of which one is killed
-	@echo "Building and testing Ferrite. On two cores, this takes 5 to 10 minutes the first time, and 2 to 4 after a change."
+	@echo "Building and testing Ferrite. On two cores, this takes 5 to 12 minutes the first time, and less after that."
 	@$(MAKE) -s build
 	@FERRITE_BIN=$(CURDIR)/$(BIN) scripts/test-summary $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) $(filter-out $(APART),$(shell $(GO) list ./...))
 
