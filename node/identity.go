@@ -69,7 +69,15 @@ type KnownMachine struct {
 	Restless bool      `json:",omitzero"` // the GUID changes so often that it is no longer kept
 
 	Other *OtherMachine `json:",omitzero"` // nil = nothing contradicts the identity
+
+	Disks Disks `json:",omitzero"`
 }
+
+// Identities returns those by which other nodes find the machine.
+func (k *KnownMachine) Identities() []Identity { return []Identity{k.Identity} }
+
+// AskedBMC reports whether the node's BMC has been asked for its machine. k may be nil.
+func (k *KnownMachine) AskedBMC() bool { return k != nil && k.Source != "" }
 
 // OtherMachine is a machine that answers in place of a node's own.
 type OtherMachine struct {

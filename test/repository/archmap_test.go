@@ -40,14 +40,15 @@ var (
 
 // house is the map: each package of ours, what it may import, and why. A row "folder/*" stands for all packages in that folder.
 var house = map[string]place{
-	"node/gate":        {0, nil, "which protection stops which act; it knows no nodes"},
-	"node":             {0, []string{"node/gate"}, "the record of a node and its vocabulary; it knows no rule"},
-	"node/flowplan":    {0, []string{"node", "node/gate"}, "what a request would do; it decides nothing"},
-	"node/protection":  {0, []string{"node", "node/gate", "node/flowplan"}, "what protects a machine, in words too; it changes no record"},
-	"node/rules":       {0, []string{"node", "node/gate", "node/flowplan", "node/protection"}, "the rules of a node: pure, so that they can be replayed and told as stories"},
-	"inventory":        {0, []string{"node", "node/gate", "node/protection"}, "the rules of what hangs on a node; it speaks node's words"},
-	"inventory/health": {0, []string{"node"}, "turns what BMCs show into problems over time; drivers speak its words"},
-	"httpapi/policy":   {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
+	"node/gate":           {0, nil, "which protection stops which act; it knows no nodes"},
+	"node":                {0, []string{"node/gate"}, "the record of a node and its vocabulary; it knows no rule"},
+	"node/internal/stake": {0, []string{"node"}, "whose machine or data an act would reach"},
+	"node/flowplan":       {0, []string{"node", "node/internal/stake", "node/gate"}, "what a request would do; it decides nothing"},
+	"node/protection":     {0, []string{"node", "node/internal/stake", "node/gate", "node/flowplan"}, "what protects a machine, in words too; it changes no record"},
+	"node/rules":          {0, []string{"node", "node/internal/stake", "node/gate", "node/flowplan", "node/protection"}, "the rules of a node: pure, so that they can be replayed and told as stories"},
+	"inventory":           {0, []string{"node", "node/gate", "node/protection"}, "the rules of what hangs on a node; it speaks node's words"},
+	"inventory/health":    {0, []string{"node"}, "turns what BMCs show into problems over time; drivers speak its words"},
+	"httpapi/policy":      {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
 
 	"deploy/imageserver":          {0, nil, "the authorities and the login for servers of images; it knows no nodes"},
 	"deploy/imageserver/registry": {0, []string{"deploy/imageserver"}, "disk images in OCI registries; it knows no nodes"},
