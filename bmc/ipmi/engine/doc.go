@@ -22,7 +22,7 @@
 // these, one by one. Mutating commands to one BMC are MinCommandInterval apart. Sinks run in the shard's goroutine.
 // While only background work is under way, answers may wait 2 ms in the socket, to be taken together (gather.go).
 //
-// Readings wait for tokens (Rate, SubnetRate); foreground calls count but do not wait. Logins are rate-limited (Handshakes),
+// Readings wait for tokens (Rate, SubnetRate); foreground calls use up to half, and do not wait. Logins are rate-limited (Handshakes),
 // foreground calls first. Several engines split the three rates (Share). A BMC that is polled less often than its sessions expire
 // keeps no session. A login begins with a request outside a session (greeting.go).
 // Close Session is an ordinary command: the next one waits for its response (closesession.go).

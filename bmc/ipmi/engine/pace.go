@@ -14,6 +14,8 @@ type bucket struct {
 	whole int64 // nanoseconds per token at the configured rate
 	step  int64 // the same at this engine's share of it
 	next  int64 // shard time at which the next one is due if nothing is saved up
+
+	charged int64 // shard time up to which foreground calls have used their half of the rate
 }
 
 func newBucket(rate float64, share int32) *bucket {
@@ -32,6 +34,18 @@ func (b *bucket) take(now int64) int64 {
 	t := max(b.next, now-max(0, int64(time.Second)-b.step)) // a burst of at least one, however low the rate
 	b.next = t + b.step
 	return t
+}
+
+// charge takes a token for a foreground call, which does not wait for it. Such calls get a second's worth at once, and half of the rate
+// in the long run. The rest go uncounted: their debt would have no bound, and would stop all readings long after the calls have ended.
+func (b *bucket) charge(now int64) {
+	const halves = 2
+	if b == nil || b.charged >= now+halves*int64(time.Second) {
+		return
+	}
+
+	b.charged = max(b.charged, now) + halves*b.step
+	b.take(now)
 }
 
 // share makes the rate one n-th of the whole one. The burst is kept as time, so it is a second's worth at most at any rate;
@@ -164,12 +178,12 @@ func (sh *shard) subnetLocked(a netip.Addr) *bucket {
 	return b
 }
 
-// wait is how long a record's next job must wait for its turn. Foreground calls take a token without waiting. Readings and
+// wait is how long a record's next job must wait for its turn. Foreground calls are charged without waiting. Readings and
 // background calls wait, as do readings that need a new session during a quiet start.
 func (sh *shard) wait(r *record) time.Duration {
 	if c := r.cur; c != nil && !c.Slow {
-		sh.all.take(sh.now)
-		r.net.take(sh.now)
+		sh.all.charge(sh.now)
+		r.net.charge(sh.now)
 		return 0
 	}
 	if r.cur != nil || r.polls == nil && r.slow == nil || sh.shuttingDown {

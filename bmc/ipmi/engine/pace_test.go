@@ -9,6 +9,8 @@ import (
 	"time"
 	"unique"
 
+	"github.com/stretchr/testify/assert"
+
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
 
@@ -157,5 +159,56 @@ func TestCommandsCountInTheBucket(t *testing.T) {
 		if n := b.pass(300*time.Millisecond, []*peer{p}); n != 1 {
 			t.Errorf("%s: %d readings left in their turn: wanted one", name, n)
 		}
+	}
+}
+
+// Readings make room for commands, but keep half of the rate. They have all of it again soon after the last command.
+func TestCommandsDoNotStarveReadings(t *testing.T) {
+	bySubnet := func(c *Config) { c.SubnetRate = 10 }
+	for name, x := range map[string]struct {
+		limit              func(*Config)
+		commands, readings int // per second
+	}{
+		"a few commands":          {bySubnet, 2, 8},
+		"above the subnet's rate": {bySubnet, 30, 5},
+		"above the rate of all":   {func(c *Config) { c.Rate = 10 }, 30, 5},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := onTable(t, func(c *Config) {
+				c.Shards = 1
+				c.MinCommandInterval = 0
+				x.limit(c)
+			})
+			commanded := b.peer(100)
+			commanded.r.sess.Priv = rmcp.PrivAdmin
+			var peers []*peer
+			for i := range byte(30) {
+				peers = append(peers, b.peer(i+1))
+			}
+
+			readingsPerSecond := func(commands int) float64 {
+				const seconds = 10
+				readings := 0
+				for range seconds {
+					for range commands {
+						commanded.mutate(bmc.Off, bmctest.Permit{})
+						commanded.deliver(commanded.answer(commanded.only(), 0))
+					}
+					for _, p := range peers {
+						if p.r.polls == nil {
+							p.poll()
+						}
+					}
+					readings += b.pass(time.Second, peers)
+				}
+				return float64(readings) / seconds
+			}
+
+			readingsPerSecond(x.commands) // the rates settle
+			assert.InDelta(t, x.readings, readingsPerSecond(x.commands), 1, "beside the commands")
+
+			readingsPerSecond(0)
+			assert.InDelta(t, 10, readingsPerSecond(0), 1, "after the commands")
+		})
 	}
 }
