@@ -136,7 +136,9 @@ func (b *BMC) inSession(from netip.AddrPort, typ byte, id uint32, in, payload, o
 		return 0
 	}
 	takesSOL := b.holds(s) || b.fault == Pyghmi
-	if typ&flagEncrypted == 0 || typ&0x3f != payloadIPMI && !(typ&0x3f == payloadSOL && takesSOL) {
+	isSOL := typ&0x3f == payloadSOL
+	takesPayload := typ&0x3f == payloadIPMI || isSOL && takesSOL
+	if typ&flagEncrypted == 0 || !takesPayload {
 		return 0
 	}
 	msg := s.decrypt(payload)
@@ -144,7 +146,7 @@ func (b *BMC) inSession(from netip.AddrPort, typ byte, id uint32, in, payload, o
 		return 0
 	}
 	s.last, s.peer = time.Now(), from
-	if typ&0x3f == payloadSOL {
+	if isSOL {
 		if b.holds(s) {
 			b.serial.receive(msg)
 		} else {

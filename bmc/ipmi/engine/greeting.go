@@ -49,7 +49,8 @@ func (sh *shard) isGreeting(a netip.AddrPort) bool {
 // greetingAnswered handles the answer to a greeting, and reports whether it belongs to a login that is under way.
 func (sh *shard) greetingAnswered(from netip.AddrPort, rqSeq byte) bool {
 	r := sh.handshakes[from]
-	if r == nil || r.stage != handshaking || rqSeq != r.probe || sh.arrival == probePort {
+	loggingIn := r != nil && r.stage == handshaking
+	if !loggingIn || rqSeq != r.probe || sh.arrival == probePort {
 		return false
 	}
 

@@ -95,6 +95,11 @@ func (sh *shard) handshakeTimer(r *record) {
 	}
 }
 
+// awaitsHandshakeMessage reports whether a login is under way, and past its greeting.
+func (r *record) awaitsHandshakeMessage() bool {
+	return r.hs != nil && r.stage == handshaking && !r.has(flagGreeting)
+}
+
 // handshakePacket accepts a handshake message only from the right BMC, for the session that is being opened, in order.
 func (sh *shard) handshakePacket(h rmcp.Header, from netip.AddrPort) rmcp.Reason {
 	if h.Encrypted || h.Authentic || h.Kind != rmcp.PayloadOpenResponse && h.Kind != rmcp.PayloadRAKP2 && h.Kind != rmcp.PayloadRAKP4 {
@@ -109,7 +114,7 @@ func (sh *shard) handshakePacket(h rmcp.Header, from netip.AddrPort) rmcp.Reason
 	case h.Payload[1] != 0: // a refusal without session id, as OpenBMC and OpenIPMI send
 		r = sh.handshakes[from]
 	}
-	if r == nil || r.hs == nil || r.stage != handshaking || r.has(flagGreeting) {
+	if r == nil || !r.awaitsHandshakeMessage() {
 		return rmcp.DropHandshake
 	}
 	if from != r.Addr {

@@ -45,7 +45,8 @@ func (sh *shard) fallAsleep(how sleep) bool {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	hasPackets := sh.lent != [portCount]int{}
-	if hasPackets || len(sh.inbox) > 0 || len(sh.wokenLines) > 0 || sh.stopped() {
+	hasRequests := len(sh.inbox) > 0 || len(sh.wokenLines) > 0
+	if hasPackets || hasRequests || sh.stopped() {
 		return false
 	}
 	sh.sleeping = how

@@ -150,10 +150,15 @@ func (h *Handshake) message(second byte, id uint32) []byte {
 	return binary.LittleEndian.AppendUint32(append(h.Packet[HeaderSize:HeaderSize], h.Tag, second, 0, 0), id)
 }
 
+// grantsSession reports whether an Open Session Response accepts this handshake, and holds the BMC's session id.
+func (h *Handshake) grantsSession(p []byte) bool {
+	return len(p) >= 12 && p[1] == 0 && OwnID(p) == h.Own
+}
+
 // Receive handles a response and builds the next message. done is the finished session. All errors but ErrIgnore end the handshake.
 func (h *Handshake) Receive(kind byte, p []byte) (done *Session, err error) {
 	switch {
-	case kind == PayloadOpenResponse && h.Phase == PhaseRAKP2 && len(p) >= 12 && p[1] == 0 && OwnID(p) == h.Own:
+	case kind == PayloadOpenResponse && h.Phase == PhaseRAKP2 && h.grantsSession(p):
 		h.laterBMC = binary.LittleEndian.Uint32(p[8:])
 		return nil, ErrIgnore
 	case kind != messages[h.Phase].answer || !h.ours(p):

@@ -100,7 +100,8 @@ func (a *Activation) activated(p rmcp.Reply) (bool, error) {
 func (a *Activation) heldBy(p rmcp.Reply, own uint32) (bool, error) {
 	holder, known := parseHolder(p, a.Quirks)
 	leftByUs := a.Abandoned && p.Code != 0
-	evict := a.Force || leftByUs || known && (holder == 0 || holder == a.Previous)
+	orphaned := known && (holder == 0 || holder == a.Previous)
+	evict := a.Force || leftByUs || orphaned
 	a.holder = holder
 	a.evictions++
 	switch {
