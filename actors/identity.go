@@ -21,7 +21,7 @@ func (f *Fleet) reportMachine(uuid string, m node.Msg, done func()) bool {
 
 // learnBeforeCommand identifies the machine of a node that has never been read, if a node of another protocol may have it too (I6).
 func (f *Fleet) learnBeforeCommand(n *node.Node) error {
-	if n.Machine != nil || !f.cfg.Machines.KnownByOtherProtocol(f.located(n)) {
+	if n.Machine.AskedBMC() || !f.cfg.Machines.KnownByOtherProtocol(f.located(n)) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(f.ctx, time.Minute)
@@ -38,7 +38,7 @@ func (f *Fleet) onlyJudged(before, after *node.Node) bool {
 
 // logMachine logs when a node's BMC has turned out to have another machine.
 func (a *nodeActor) logMachine(before, after *node.Node) {
-	if before == nil || before.Machine == nil || after.Machine == nil {
+	if before == nil || !before.Machine.AskedBMC() || !after.Machine.AskedBMC() {
 		return
 	}
 	was, is := before.OtherMachine(), after.OtherMachine()

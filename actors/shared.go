@@ -55,7 +55,7 @@ func (f *Fleet) locate(n *node.Node) string {
 func (f *Fleet) located(n *node.Node) *node.Node {
 	present := *n
 	present.Resolved = cmp.Or(f.locate(n), n.Resolved)
-	if now, ok := f.cfg.Store.Node(n.UUID); ok && n.Machine == nil {
+	if now, ok := f.cfg.Store.Node(n.UUID); ok && !n.Machine.AskedBMC() {
 		present.Machine = now.Machine
 	}
 	return &present

@@ -22,7 +22,7 @@ func (f forecast) machine(n *node.Node) loss.Machine {
 		HasBMC: reach.Address != "", Netboots: !boot.BootMedia && !boot.Pretends,
 		UserOf: func(disk map[string]any) string { return f.userOf(n, disk) },
 	}
-	if n.Machine != nil {
+	if n.Machine.AskedBMC() {
 		shown := f.distinctive(n, n.Machine.Identity)
 		m.ByBMC = !shown.GUID.IsZero() || reach.ShowsSerial && shown.Serial != ""
 	}
@@ -45,7 +45,7 @@ func (f forecast) machine(n *node.Node) loss.Machine {
 // distinctive returns an identity of n without the values that many machines have (I1).
 func (f forecast) distinctive(n *node.Node, i node.Identity) node.Identity {
 	cfg := &f.r.s.cfg
-	if n.Machine == nil || cfg.Holders == nil {
+	if !n.Machine.AskedBMC() || cfg.Holders == nil {
 		return i
 	}
 	return cfg.Hardware.Drivers().Distinctive(n, i, cfg.Holders(n, i))

@@ -79,6 +79,14 @@ func (k *KnownMachine) Identities() []Identity { return []Identity{k.Identity} }
 // AskedBMC reports whether the node's BMC has been asked for its machine. k may be nil.
 func (k *KnownMachine) AskedBMC() bool { return k != nil && k.Source != "" }
 
+// Copy returns a record that may be changed. k may be nil.
+func (k *KnownMachine) Copy() KnownMachine {
+	if k == nil {
+		return KnownMachine{}
+	}
+	return *k
+}
+
 // OtherMachine is a machine that answers in place of a node's own.
 type OtherMachine struct {
 	Identity

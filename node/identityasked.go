@@ -17,7 +17,7 @@ const (
 
 // AfterReading returns what is to be asked after a reading, and whether that must stay out of the record (I1, I3). known may be nil.
 func AfterReading(known *KnownMachine, shown Identity) (_ Question, foreign bool) {
-	if known == nil {
+	if !known.AskedBMC() {
 		return LearnMachine, false
 	}
 	if known.Restless {
@@ -45,7 +45,7 @@ func (n *Node) AwaitsIdentity() bool {
 	case n.WrongMachine(): // nothing else would notice that its own machine is back (I3)
 		return true
 	case n.AwaitsAdoption(): // it may stay unverified for years, and its machine would pass for a new board at another address (I5)
-		return n.Machine == nil || n.Machine.Readdressed && n.Machine.Other == nil
+		return !n.Machine.AskedBMC() || n.Machine.Readdressed && n.Machine.Other == nil
 	default:
 		return false
 	}
@@ -60,7 +60,7 @@ func stillAnswers(other, shown Identity) bool {
 // so the present one counts; that is nil if the node is gone.
 func (n *Node) ExpectedMachine(now *Node) Identity {
 	known := n.Machine
-	if now != nil && now.Rev > n.Rev && now.Machine != nil {
+	if now != nil && now.Rev > n.Rev && now.Machine.AskedBMC() {
 		known = now.Machine
 	}
 	if known == nil {

@@ -72,9 +72,9 @@ func (d driver) ReadIdentity(ctx context.Context, n *node.Node) (found node.Iden
 	if err != nil {
 		return found, err
 	}
-	ctx, cancel := withNameplateTime(ctx, n.Machine == nil && n.Intent != nil)
+	ctx, cancel := withNameplateTime(ctx, !n.Machine.AskedBMC() && n.Intent != nil)
 	defer cancel()
-	learns, spare := n.Machine == nil && n.Intent == nil, 0 // nobody waits for that
+	learns, spare := !n.Machine.AskedBMC() && n.Intent == nil, 0 // nobody waits for that
 	as := engine.Call{Slow: learns, Look: true, Known: n.Refused, By: requester(ctx, n), Spare: &spare}
 
 	first := as.Only(node.GUID{})
@@ -99,7 +99,7 @@ func (d driver) ReadIdentity(ctx context.Context, n *node.Node) (found node.Iden
 	}
 
 	// Each part of the FRU counts against the rate limits, and a verification reads it for the nameplate anyway.
-	verifies := n.Machine == nil && n.Intent != nil && n.Intent.Verb == node.VerbVerify
+	verifies := !n.Machine.AskedBMC() && n.Intent != nil && n.Intent.Verb == node.VerbVerify
 	if verifies && !isRandom(found.GUID.Swapped()) {
 		return found, nil
 	}

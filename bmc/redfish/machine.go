@@ -81,7 +81,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	if command != identify {
 		m.by.Pin = &engine.Pin{}
 	}
-	learns := command == identify && n.Machine == nil && n.Intent == nil
+	learns := command == identify && !n.Machine.AskedBMC() && n.Intent == nil
 	if command == checkHealth || learns {
 		m.by = m.by.InBackground()
 	}

@@ -46,7 +46,7 @@ func (e *SharedBMCs) putPlace(uuid string, n *node.Node) {
 		}
 		delete(x.places, id)
 	}
-	if n == nil || n.Machine == nil {
+	if n == nil || !n.Machine.AskedBMC() {
 		return
 	}
 	x.places[id] = e.placeKeys(n)

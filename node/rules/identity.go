@@ -32,8 +32,8 @@ func (s *step) onMachineSeen(m node.MachineSeen) (node.Decision, error) {
 // compareMachine updates the record after an answer of its BMC.
 func (s *step) compareMachine(seen node.Identity) {
 	n, f := s.n, &s.env.Facts
-	if n.Machine == nil {
-		n.Machine = &node.KnownMachine{Identity: seen, Source: f.Drivers.SourceOf(n)}
+	if !n.Machine.AskedBMC() {
+		n.Machine = &node.KnownMachine{Identity: seen, Source: f.Drivers.SourceOf(n), Disks: n.Machine.Copy().Disks}
 		return
 	}
 	known := *n.Machine
@@ -145,7 +145,7 @@ func (s *step) renew(known node.KnownMachine, seen node.Identity) {
 func (s *step) accept(seen node.Identity, why string, warns bool) {
 	old := s.n.Machine
 	s.history("conductor", acceptedText(old.Identity, seen, why), warns)
-	s.setMachine(&node.KnownMachine{Identity: seen, Source: old.Source, Repaired: old.Repaired && s.n.Maintenance})
+	s.setMachine(&node.KnownMachine{Identity: seen, Source: old.Source, Repaired: old.Repaired && s.n.Maintenance, Disks: old.Disks})
 	s.n.Unproven = true
 }
 
@@ -188,9 +188,12 @@ func (s *step) setMachine(known *node.KnownMachine) {
 func (s *step) readdress() {
 	d := s.env.Facts.Drivers
 	switch {
-	case s.n.Machine == nil || d.PlaceOf(s.n) == d.PlaceOf(s.old):
+	case !s.n.Machine.AskedBMC() || d.PlaceOf(s.n) == d.PlaceOf(s.old):
 	case d.SourceOf(s.n) != s.n.Machine.Source:
 		s.setMachine(nil)
+		if disks := s.old.Machine.Disks; disks != "" {
+			s.n.Machine = &node.KnownMachine{Disks: disks}
+		}
 	default:
 		known := *s.n.Machine
 		known.Readdressed, known.Other = true, nil
@@ -215,7 +218,7 @@ func acceptsMachine(n *node.Node, m node.UpdateNode) bool {
 
 // expectRepair notes that an operator has set maintenance, after which the machine may have another board.
 func (s *step) expectRepair() {
-	if s.n.Machine != nil && s.n.Machine.Other == nil {
+	if s.n.Machine.AskedBMC() && s.n.Machine.Other == nil {
 		known := *s.n.Machine
 		known.Repaired = true
 		s.n.Machine = &known

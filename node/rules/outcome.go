@@ -56,7 +56,7 @@ func (s *step) verifyDone(m node.Done) (node.Decision, error) {
 	from := n.PowerState
 	n.PowerState = m.State
 	s.learnBootSettings(m.Learned)
-	if m.Machine != nil && n.Machine == nil { // the driver has compared a known one
+	if m.Machine != nil && !n.Machine.AskedBMC() { // the driver has compared a known one
 		s.compareMachine(*m.Machine)
 	}
 	if v, _ := n.Properties["vendor"].(string); v == "" && m.Vendor != "" {

@@ -108,7 +108,7 @@ func (o *Op) verify() (node.Done, bool) {
 			done.Vendor = vendor
 		}
 	}
-	if d.Identifier != nil && o.n.Machine == nil {
+	if d.Identifier != nil && !o.n.Machine.AskedBMC() {
 		done.Machine = readOptional(ctx, o, "identity", func(ctx context.Context, n *node.Node) (*node.Identity, error) {
 			found, err := d.Identifier.ReadIdentity(ctx, n)
 			return &found, err

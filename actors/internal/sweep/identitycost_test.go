@@ -24,7 +24,7 @@ func (*showingBMC) Close() {}
 
 func TestAnUnchangedIdentityCostsNoQuestionAndNoAllocation(t *testing.T) { // I1, P1
 	own := node.Identity{GUID: node.ParseGUID("8a95d198-7f46-11e5-bf8b-08002704d48e"), Serial: "S1"}
-	b := sweepOnTable(t, 1, func(_ int, n *node.Node) { n.Machine = &node.KnownMachine{Identity: own} })
+	b := sweepOnTable(t, 1, func(_ int, n *node.Node) { n.Machine = &node.KnownMachine{Identity: own, Source: "ipmi_address"} })
 	var questions []node.Question
 	b.s.cfg.Identify = func(_ string, q node.Question) { questions = append(questions, q) }
 	e, m := b.bmcs[0].e, &showingBMC{}
