@@ -34,7 +34,7 @@ type identityRig struct {
 }
 
 // onIdentityRig runs a test for each protocol: "ipmi", "redfish" or "blades". Each blade has a chassis of its own.
-func onIdentityRig(t *testing.T, machines int, protocols string, test func(identityRig)) {
+func onIdentityRig(t *testing.T, machines int, protocols string, test func(identityRig), changes ...func(*Config)) {
 	t.Helper()
 	slow.Test(t, "it runs whole conductors")
 	for _, protocol := range strings.Fields(protocols) {
@@ -43,6 +43,9 @@ func onIdentityRig(t *testing.T, machines int, protocols string, test func(ident
 				r := identityRig{&guardRig{flowRig: flowRig{t: t}, cfg: settings(t)}, protocol}
 				r.cfg.Redfish.Pause, r.cfg.Redfish.PollInterval = 20*time.Millisecond, 0
 				r.cfg.Health.Interval = 15 * time.Minute
+				for _, change := range changes {
+					change(&r.cfg)
+				}
 				r.c = start(t, r.cfg)
 				r.bmcs = simtest.Fleet(t, func(c *sim.Config) {
 					c.BMCs, c.Hardware = machines, sim.MixedHardware

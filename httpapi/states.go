@@ -91,7 +91,7 @@ func setPower(r *request) error {
 	if given && (timeout < 1 || timeout > maxSeconds) {
 		return invalid("timeout has to be an integer of 1 or more seconds, found %s", wire.Shown(limit))
 	}
-	m := node.SetPower{Target: target, Timeout: time.Duration(timeout) * time.Second}
+	m := node.SetPower{Target: target, Timeout: time.Duration(timeout) * time.Second, FailFlow: r.failsFlows()}
 	if !slices.Contains(powerTargets, target) {
 		return invalid("Invalid power state '%s': wanted one of %s.", text, prose.OneOf(powerTargets))
 	}
@@ -175,7 +175,7 @@ func (r *request) provision(target string, args map[string]any) error {
 	if err := r.authorizeChildSteps(n, m); err != nil {
 		return err
 	}
-	m.FailFlow = r.s.cfg.FailFlows && (r.job == nil || !r.job.dryRun) // a dry run is there to report refusals
+	m.FailFlow = r.failsFlows()
 	ctx, _ := r.job.decorate(node.Meta{})
 	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
 	defer cancel()
@@ -184,6 +184,9 @@ func (r *request) provision(target string, args map[string]any) error {
 	}
 	return r.startWithDrive(n, m)
 }
+
+// failsFlows reports whether preflight_failure fail applies to the request. A dry run is there to report refusals.
+func (r *request) failsFlows() bool { return r.s.cfg.FailFlows && (r.job == nil || !r.job.dryRun) }
 
 // refuseOrFail answers a provision request whose files have failed a check. With preflight_failure fail, the owner turns a 400 into a
 // failed flow.

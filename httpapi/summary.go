@@ -164,4 +164,4 @@ func (c *class) count(n *node.Node, at string) {
 	}
 }
 
-func powerWord(n *node.Node) string { return cmp.Or(string(n.PowerState), "unknown") }
+func powerWord(n *node.Node) string { return cmp.Or(string(n.ShownPower()), "unknown") }

@@ -97,6 +97,9 @@ type (
 		Target  PowerState
 		Timeout time.Duration // 0 = not given
 		For     string        `json:",omitzero"` // UUID of the parent or child whose power change needs this one; "" = a user asks
+
+		// FailFlow says that preflight_failure is fail, so that a stop is not answered like a busy node (I7).
+		FailFlow bool `json:",omitempty"`
 	}
 	// SetProvision is PUT states/provision. The reply (nil) comes once the new state is committed.
 	SetProvision struct {

@@ -24,7 +24,7 @@ const (
 var fields = []Field{
 	{Name: "name", Title: "Name", text: func(n *node.Node) string { return n.Name }},
 	{
-		Name: "power_state", Alias: "power", Title: "Power", text: func(n *node.Node) string { return powerWord(string(n.PowerState)) },
+		Name: "power_state", Alias: "power", Title: "Power", text: func(n *node.Node) string { return powerWord(string(n.ShownPower())) },
 		normalize: powerWord, allowed: []string{"on", "off", "error", "unknown"},
 	},
 	{Name: "provision_state", Alias: "state", Title: "Provision", InAnsible: true, text: func(n *node.Node) string { return string(n.ProvisionState) }, allowed: states()},

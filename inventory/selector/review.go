@@ -101,7 +101,7 @@ func (t *term) withValue(p pattern) *term {
 func (t *term) isUnknown(n *node.Node) bool {
 	switch {
 	case t.Name == "power_state":
-		return n.PowerState == ""
+		return n.ShownPower() == ""
 	case t.Name == "traits", t.allowed != nil:
 		return false
 	default:

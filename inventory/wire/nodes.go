@@ -21,7 +21,7 @@ var Nodes = newTable("node", []string{"driver"},
 	text("name", 255, func(x *node.Node) *string { return &x.Name }).since(5).editable().short(),
 	text("instance_uuid", 36, func(x *node.Node) *string { return &x.InstanceUUID }).check(checkUUID("instance_uuid")).caseless(func(x *node.Node) *string { return &x.InstanceUUID }).editable().short(),
 	boolean("maintenance", false, func(x *node.Node) *bool { return &x.Maintenance }).editable().short(),
-	text("power_state", 0, func(x *node.Node) *node.PowerState { return &x.PowerState }).short(),
+	shownText("power_state", (*node.Node).ShownPower).short(),
 	provisionState("provision_state", func(x *node.Node) *node.State { return &x.ProvisionState }).short(),
 	maybe("automated_clean", func(x *node.Node) **bool { return &x.AutomatedClean }).since(47).editable(),
 	iface("bios", 40),
@@ -42,7 +42,7 @@ var Nodes = newTable("node", []string{"driver"},
 	object("extra", false, func(x *node.Node) *map[string]any { return &x.Extra }).editable(),
 	text("fault", 0, func(x *node.Node) *string { return &x.Fault }).since(42),
 	iface("firmware", 86),
-	text("health", 0, func(x *node.Node) *string { return &x.Health }).since(109),
+	shownText("health", (*node.Node).ShownHealth).since(109),
 	moment("inspection_finished_at", func(x *node.Node) *time.Time { return &x.InspectionFinishedAt }).since(6),
 	moment("inspection_started_at", func(x *node.Node) *time.Time { return &x.InspectionStartedAt }).since(6),
 	iface("inspect", 31),
@@ -92,7 +92,7 @@ var States = newTable("states", nil,
 	moment("provision_updated_at", func(x *node.Node) *time.Time { return &x.ProvisionUpdatedAt }),
 	boolean("console_enabled", false, func(x *node.Node) *bool { return &x.ConsoleEnabled }),
 	text("last_error", 0, func(x *node.Node) *string { return &x.LastError }),
-	text("power_state", 0, func(x *node.Node) *node.PowerState { return &x.PowerState }),
+	shownText("power_state", (*node.Node).ShownPower),
 	provisionState("provision_state", func(x *node.Node) *node.State { return &x.ProvisionState }),
 	text("target_power_state", 0, func(x *node.Node) *node.PowerState { return &x.TargetPowerState }),
 	text("target_provision_state", 0, func(x *node.Node) *node.State { return &x.TargetProvisionState }),
@@ -101,6 +101,12 @@ var States = newTable("states", nil,
 	text("boot_mode", 0, func(x *node.Node) *string { return &x.BootMode }).since(75),
 	maybe("secure_boot", func(x *node.Node) **bool { return &x.SecureBoot }).since(75),
 )
+
+// shownText is a read-only string that may differ from the stored one.
+func shownText[S ~string](name string, get func(*node.Node) S) Field[node.Node] {
+	write := func(b []byte, _ *View, x *node.Node) []byte { return appendNullable(b, get(x)) }
+	return computed(name, "string or null", write).sorted(func(x *node.Node) string { return string(get(x)) })
+}
 
 func nodeID(x *node.Node) string { return x.UUID }
 

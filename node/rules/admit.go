@@ -29,6 +29,9 @@ func (s *step) admit(d node.Decision, fault error) (node.Decision, error) {
 		return d, withObstacles(e, obstacles, s.old)
 	}
 	refusal := s.refusalFor(obstacles)
+	if s.asksToFail() && onlyStopped(obstacles) {
+		return s.failStopped(refusal)
+	}
 	if _, deletes := s.msg.(node.DeleteNode); deletes {
 		return node.Decision{Notices: node.RefusedNotices(s.env.Now, "delete", s.old)}, refusal
 	}

@@ -23,7 +23,8 @@ func (s *step) onMachineSeen(m node.MachineSeen) (node.Decision, error) {
 		return node.Decision{}, nil
 	}
 	s.compareMachine(m.Identity)
-	if reflect.DeepEqual(s.n.Machine, s.old.Machine) {
+	recovered := s.endPowerFailureAtStop()
+	if !recovered && reflect.DeepEqual(s.n.Machine, s.old.Machine) {
 		return node.Decision{}, nil
 	}
 	return s.commit()
@@ -179,7 +180,8 @@ func watchesTask(n *node.Node) bool { return n.Intent == nil && n.BMCBusy() != "
 func (s *step) setMachine(known *node.KnownMachine) {
 	was := s.n.OtherMachine()
 	s.n.Machine = known
-	if was != nil && s.n.OtherMachine() == nil && s.n.LastError == was.Note {
+	ends := was != nil && s.n.OtherMachine() == nil
+	if ends && s.n.LastError == was.Note && !hasFailed(s.n) { // Metal3 waits for the cause of a failed state
 		s.n.LastError = ""
 	}
 }

@@ -26,6 +26,8 @@ func outerChanged(a, b *node.Node) bool {
 // outer is a node reduced to what a client can see: a missing object is an empty one, as on the wire.
 func outer(n *node.Node) node.Node {
 	o := *n
+	o.PowerState = n.ShownPower()
+	o.Health = n.ShownHealth()
 	o.Owner, o.Intent, o.Paused, o.SyncFails, o.Outer, o.UpdatedAt, o.Rev, o.Created = node.Owner{}, nil, nil, 0, 0, time.Time{}, 0, 0
 	o.ConsoleWanted, o.Quarantined, o.Fenced, o.Refused, o.Resolved, o.Shared, o.Overdue = false, "", 0, nil, "", "", nil
 	o.TimelineSeq, o.ConsoleError, o.ErrorCause, o.GuardWarning = 0, "", "", ""

@@ -38,6 +38,9 @@ func (s *step) onSetProvision(m node.SetProvision) (node.Decision, error) {
 	if err := s.locked(op); err != nil {
 		return s.d, err
 	}
+	if err := s.keepFailedCleaning(op); err != nil {
+		return s.d, err
+	}
 	plan := flowplan.For(s.env, n, m)
 	s.planned = &plan
 	if len(plan.Problems) > 0 && plan.Problems[0].Kind == flowplan.ProblemSize { // a failed flow would not hold such steps either

@@ -97,6 +97,7 @@ func (s *step) commit() (node.Decision, error) {
 	s.endLease()
 	s.resumeReadings()
 	s.untouched()
+	s.keepStopShown()
 	noteCause(s.n, s.old, s.msg)
 	s.own()
 	s.fence()

@@ -116,6 +116,14 @@ func TestWhatNovaIsTold(t *testing.T) {
 			"node.power_set.start, POWER_ON req-of-user, node.power_set.end",
 		},
 		{
+			"the reading of another machine", func(n *node.Node) {
+				n.PowerState = node.PowerOn
+				n.Machine = &node.KnownMachine{Other: &node.OtherMachine{Tolerated: true}}
+			}, believe,
+			[]node.Msg{node.SyncSample{State: node.PowerOff}},
+			"node.power_state_corrected.success",
+		},
+		{
 			"nothing to do", nil, force,
 			[]node.Msg{node.SetPower{Target: node.PowerOff}, node.Done{Already: true, State: node.PowerOff}},
 			"node.power_set.start, node.power_set.end",

@@ -22,6 +22,9 @@ func (c *Checks) Validate(env node.Env, n *node.Node) map[string]node.Validity {
 		verdicts["deploy"] = node.Validity{Reason: why}
 	}
 	flowplan.Judge(env, n, verdicts)
+	if other := n.OtherMachine(); other != nil { // I7
+		verdicts["deploy"] = node.Validity{Reason: other.Note}
+	}
 	return verdicts
 }
 
