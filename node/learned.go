@@ -21,6 +21,8 @@ type Learned struct {
 	SecureBoot *bool               // nil = unknown
 	BootStaged bool                // one of the two was set and does not show yet
 
+	Disks *DiskReport // nil = no news
+
 	Agent *FoundAgent // result of StepFindAgent
 
 	Then    []StepSpec // follow-ups that run next

@@ -22,17 +22,17 @@ type WrittenDisk struct {
 	Hints    map[string]any // they have matched no other disk
 }
 
-// WrittenDisk returns the disk that the next image must go to. false = none is recorded, or its choice no longer holds.
+// WrittenDisk returns the disk of the last image, if one is noted, and whether hints and RAID volumes are as they were then.
 func (n *Node) WrittenDisk() (WrittenDisk, bool) {
 	deployed, _ := n.DriverInternalInfo[DeployedKey].(map[string]any)
 	stored, _ := deployed[writtenDiskKey].(map[string]any)
-	if stored == nil || stored["basis"] != n.rootDiskBasis() {
+	if stored == nil {
 		return WrittenDisk{}, false
 	}
 	var w WrittenDisk
 	w.Identity, _ = stored["identity"].(map[string]any)
 	w.Hints, _ = stored["hints"].(map[string]any)
-	return w, true
+	return w, stored["basis"] == n.rootDiskBasis()
 }
 
 // AddTo returns a value for DeployedKey of node n that also has the disk.

@@ -15,17 +15,33 @@ import (
 // mostHolders bounds the nodes that are looked at for one value. A few show that it is a factory's default.
 const mostHolders = 32
 
-// identities finds nodes by the GUIDs and serial numbers of their machines. SharedBMCs.mu guards it.
+// identities finds nodes by the GUIDs and serial numbers of their machines, and by their disks. SharedBMCs.mu guards it.
 type identities struct {
-	keys    map[uint64][2]uint64 // by hash of the node's UUID
-	holders map[uint64][]string  // UUIDs of nodes by key
+	table   keyTable
+	entries []indexEntry      // by the numbers in the table
+	numbers map[string]uint32 // by UUID
+	free    []uint32          // numbers of deleted nodes
+	unread  map[string]int64  // by UUID: diskSources.inspected, until that inventory is indexed
 
 	places   map[uint64][2]uint64 // by hash of the node's UUID: its placeKeys
 	atPlaces map[uint64]int32     // number of nodes by such a key
 }
 
+// indexEntry is what the index has of one node.
+type indexEntry struct {
+	uuid        string
+	machineKeys []uint32
+	diskKeys    []uint32
+	sources     diskSources
+	keepsDisks  bool
+}
+
 func newIdentities() identities {
-	return identities{map[uint64][2]uint64{}, map[uint64][]string{}, map[uint64][2]uint64{}, map[uint64]int32{}}
+	return identities{
+		table:   keyTable{first: map[uint32]uint32{}, more: map[uint32][]uint32{}},
+		numbers: map[string]uint32{}, unread: map[string]int64{},
+		places: map[uint64][2]uint64{}, atPlaces: map[uint64]int32{},
+	}
 }
 
 // placeKeys returns the key of the host of a node's BMC, and that of the host together with the protocol.
@@ -63,91 +79,137 @@ func (e *SharedBMCs) KnownByOtherProtocol(n *node.Node) bool {
 	return e.identities.atPlaces[keys[0]] > e.identities.atPlaces[keys[1]]
 }
 
-// keysOf returns the keys of an identity's two values; 0 = it lacks that one. The key of a GUID does not depend on its byte order.
-func keysOf(i node.Identity) (keys [2]uint64) {
-	if !i.GUID.IsZero() {
-		slices.Sort(i.GUID[:])
-		keys[0] = xxhash.Sum64(i.GUID[:])
-	}
-	if i.Serial != "" {
-		keys[1] = xxhash.Sum64String(strings.ToUpper(i.Serial))
+// appendKeys appends the keys of those IDs that are not empty.
+func appendKeys(keys []uint32, ids ...string) []uint32 {
+	for _, id := range ids {
+		if id != "" {
+			keys = append(keys, uint32(xxhash.Sum64String(strings.ToLower(id))))
+		}
 	}
 	return keys
 }
 
-// put notes a node's identity; nil = the node is gone. It returns the other nodes that share a value with it, or have done so until now.
-func (x *identities) put(uuid string, n *node.Node) (related []string) {
-	id := xxhash.Sum64String(uuid)
-	var now [2]uint64
-	if n != nil && n.Machine != nil {
-		now = keysOf(n.Machine.Identity)
-	}
-	before := x.keys[id]
-	for k := range now {
-		related = x.appendFew(related, before[k], uuid)
-		if before[k] != now[k] {
-			x.move(uuid, before[k], now[k])
-			related = x.appendFew(related, now[k], uuid)
+func uniqueKeys(keys []uint32) []uint32 {
+	slices.Sort(keys)
+	return slices.Clone(slices.Compact(keys)) // without spare room
+}
+
+// keysOf returns the keys of some identities. That of a GUID does not depend on its byte order.
+func keysOf(identities []node.Identity) []uint32 {
+	keys := make([]uint32, 0, 8)
+	for _, i := range identities {
+		if !i.GUID.IsZero() {
+			slices.Sort(i.GUID[:])
+			keys = append(keys, uint32(xxhash.Sum64(i.GUID[:])))
 		}
+		keys = appendKeys(keys, i.Serial)
 	}
-	x.keys[id] = now
-	if now == [2]uint64{} {
-		delete(x.keys, id)
+	return uniqueKeys(keys)
+}
+
+// put indexes a node; nil = it is gone. It returns the other nodes that share an identity with it, or have done so until now.
+func (x *identities) put(uuid string, n *node.Node) (related []string) {
+	number := x.numberOf(uuid)
+	entry := &x.entries[number]
+	var now []uint32
+	if n != nil && n.Machine != nil {
+		now = keysOf(n.Machine.Identities())
+	}
+
+	related = x.appendFew(related, entry.machineKeys, number)
+	if !slices.Equal(entry.machineKeys, now) {
+		x.table.replace(number, entry.machineKeys, now)
+		entry.machineKeys = now
+		related = x.appendFew(related, now, number)
+	}
+
+	if n == nil {
+		x.release(number)
+	} else {
+		x.putDisks(number, n)
 	}
 	return related
 }
 
-// appendFew appends the other holders of a key, unless they are too many to be nodes of one machine.
-func (x *identities) appendFew(related []string, key uint64, uuid string) []string {
+// numberOf returns the number of a node's entry, and makes one if there is none.
+func (x *identities) numberOf(uuid string) uint32 {
+	number, known := x.numbers[uuid]
+	if known {
+		return number
+	}
+
+	if last := len(x.free) - 1; last >= 0 {
+		number = x.free[last]
+		x.free = x.free[:last]
+	} else {
+		number = uint32(len(x.entries))
+		x.entries = append(x.entries, indexEntry{})
+	}
+	x.entries[number].uuid = uuid
+	x.numbers[uuid] = number
+	return number
+}
+
+func (x *identities) release(number uint32) {
+	x.setDiskKeys(number, nil)
+	delete(x.numbers, x.entries[number].uuid)
+	delete(x.unread, x.entries[number].uuid)
+	x.entries[number] = indexEntry{}
+	x.free = append(x.free, number)
+}
+
+// appendFew appends the other holders of each key, unless they are too many to be nodes of one machine.
+func (x *identities) appendFew(related []string, keys []uint32, own uint32) []string {
 	const few = 4
-	if holders := x.holders[key]; len(holders) <= few {
-		for _, other := range holders {
-			if other != uuid {
-				related = append(related, other)
+	for _, key := range keys {
+		if len(x.table.more[key]) >= few {
+			continue
+		}
+		for other := range x.table.holders(key) {
+			if other != own {
+				related = append(related, x.entries[other].uuid)
 			}
 		}
 	}
 	return related
-}
-
-func (x *identities) move(uuid string, from, to uint64) {
-	x.holders[from] = slices.DeleteFunc(x.holders[from], func(listed string) bool { return listed == uuid })
-	if len(x.holders[from]) == 0 {
-		delete(x.holders, from)
-	}
-	if to != 0 {
-		x.holders[to] = append(x.holders[to], uuid)
-	}
 }
 
 // Holders returns other nodes whose machines have a value of some identities. Of a value that many have, it returns some.
-func (e *SharedBMCs) Holders(n *node.Node, identities ...node.Identity) (found []*node.Node) {
-	for _, identity := range identities {
-		for _, uuid := range e.candidates(identity, n.UUID) {
-			other, ok := e.store.Node(uuid)
-			if !ok || other.Machine == nil || !other.Machine.Shares(identity) {
-				continue
-			}
-			if !slices.ContainsFunc(found, func(f *node.Node) bool { return f.UUID == uuid }) {
-				found = append(found, other)
-			}
+func (e *SharedBMCs) Holders(n *node.Node, identities ...node.Identity) []*node.Node {
+	sought := func(i node.Identity) bool { return slices.ContainsFunc(identities, i.Shares) }
+	return slices.DeleteFunc(e.find(n, keysOf(identities), anyEntry), func(other *node.Node) bool {
+		return other.Machine == nil || !slices.ContainsFunc(other.Machine.Identities(), sought)
+	})
+}
+
+func anyEntry(*indexEntry) bool { return true }
+
+// find returns the wanted nodes, other than n, that have one of some keys.
+func (e *SharedBMCs) find(n *node.Node, keys []uint32, wanted func(*indexEntry) bool) (found []*node.Node) {
+	for _, uuid := range e.candidates(n.UUID, keys, wanted) {
+		if other, ok := e.store.Node(uuid); ok {
+			found = append(found, other)
 		}
 	}
 	return found
 }
 
-func (e *SharedBMCs) candidates(identity node.Identity, except string) (uuids []string) {
+func (e *SharedBMCs) candidates(except string, keys []uint32, wanted func(*indexEntry) bool) (uuids []string) {
 	e.mu.RLock()
 	defer e.mu.RUnlock()
-	for _, key := range keysOf(identity) {
-		holders := e.identities.holders[key]
-		for _, uuid := range holders[:min(len(holders), mostHolders)] {
-			if uuid != except {
-				uuids = append(uuids, uuid)
+	for _, key := range keys {
+		limit := len(uuids) + mostHolders
+		for number := range e.identities.table.holders(key) {
+			if entry := &e.identities.entries[number]; entry.uuid != except && wanted(entry) {
+				uuids = append(uuids, entry.uuid)
+			}
+			if len(uuids) == limit {
+				break
 			}
 		}
 	}
-	return uuids
+	slices.Sort(uuids)
+	return slices.Compact(uuids)
 }
 
 // otherWays returns the nodes that reach n's machine by another protocol (I6).

@@ -40,6 +40,8 @@ type SharedBMCs struct {
 	lost   map[uint64]struct{} // nodes in power sync whose machine is not known yet
 
 	identities identities
+
+	reading sync.Mutex // held during readInventories; it is taken before mu
 }
 
 // NewSharedBMCs indexes all nodes in the store.

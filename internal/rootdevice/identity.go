@@ -17,8 +17,9 @@ const longestID = 200
 var placeholders = []string{"0123456789", "0123456789abcdef", "123456789", "1234567890", "n/a", "none", "not available", "not specified", "null", "unknown"}
 
 // idOf returns a field that can identify a disk, as the agent compares it; "" = it is missing or a placeholder.
-func idOf(disk map[string]any, key string) string {
-	text := firstText(disk[key])
+func idOf(disk map[string]any, key string) string { return asID(firstText(disk[key])) }
+
+func asID(text string) string {
 	if text == "" || len(text) > longestID {
 		return ""
 	}
