@@ -71,9 +71,9 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.CleanSteps = f.cleanSteps(n)
 	if _, ok := m.(node.SetProvision); ok || n.ProvisionState == node.Deleting {
 		x.Runbook, x.Portless = f.cleaningRunbook(n), f.portless(n)
-		if rootdevice.HasSkipList(n.Properties) {
-			x.Disks = persistence.DisksOf(f.cfg.Store, n.UUID)
-		}
+	}
+	if needsInventory(n, m) {
+		x.Disks = persistence.DisksOf(f.cfg.Store, n.UUID)
 	}
 	if _, starts := m.(node.SetProvision); starts || n.Paused != nil || n.Intent != nil && len(n.Intent.Steps) > 0 {
 		x.ChildrenOn = f.Family.ChildrenOn(n)
@@ -99,6 +99,24 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 		}
 	}
 	return x
+}
+
+// needsInventory reports whether the rules will read the disks of a node that has no record of them.
+func needsInventory(n *node.Node, m node.Msg) bool {
+	if n.KnownDisks() != "" {
+		return false
+	}
+	if n.ProvisionState == node.Deleting {
+		return true
+	}
+	switch m := m.(type) {
+	case node.SetProvision, node.ContinueInspection:
+		return rootdevice.HasSkipList(n.Properties)
+	case node.UpdateNode:
+		return m.Want != nil && m.Want.DriverInfo[node.RemovedDiskKey] != nil
+	default:
+		return false
+	}
 }
 
 // volumes asks the node's storage driver. A volume replaces only an image that an agent would write.

@@ -21,6 +21,7 @@ import (
 	"ferrite/deploy/imageserver/registry"
 	"ferrite/deploy/recognize"
 	"ferrite/internal/config"
+	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/openstack/glance"
@@ -39,9 +40,7 @@ func (c *Conductor) listenBoot() error {
 	c.cfg.Direct.Around = func(n *node.Node, stored *inventory.Hardware) inventory.Around {
 		return persistence.AroundMachine(c.store, n, stored)
 	}
-	c.cfg.Direct.FindVolumes( // the shelf is still empty
-		func(after *node.Node, fn func(*node.Node) bool) { c.shelf.Nodes(after, fn) },
-		func(uuid string) []any { return persistence.DisksOf(c.shelf.Store, uuid) })
+	c.cfg.Direct.DiskUsers = func(n *node.Node, disk *rootdevice.Device) []*node.Node { return c.sharedBMCs.DiskUsers(n, disk) }
 	c.cfg.Inspect.Drivers = c.catalog.Drivers
 	s := &bootserver.Server{
 		Config: c.cfg.Boot, Store: c.servingStore, Keys: &c.signers, Logger: c.log, Do: entry{c}.Do,

@@ -102,6 +102,7 @@ func TestAProtectedDiskThatWasReplacedSinceTheInventoryStopsTheErasure(t *testin
 		r.set(name, "/properties/skip_block_devices", `[{"serial":"DATA1"}]`)
 		replaced := slices.Clone(lossDrives)
 		replaced[1].Serial = "DATA2"
+		replaced[1].WWN = "0x5002"
 		r.farm.SetDrives(0, replaced)
 		r.move(name, "provide", "", "clean failed", "DATA1", "DATA2")
 		require.Equal(t, replaced, r.farm.Look(0).Drives)

@@ -22,6 +22,12 @@ func localDrive(name, serial string, gib int64) agents.Drive {
 	return agents.Drive{Name: "/dev/" + name, Model: "Disk", Size: gib << 30, Serial: serial, Transport: "sata", Partitions: 1}
 }
 
+func emptyDrive(name, serial string, gib int64) agents.Drive {
+	d := localDrive(name, serial, gib)
+	d.Partitions = 0
+	return d
+}
+
 func sanDrive(name, wwn string) agents.Drive {
 	return agents.Drive{Name: "/dev/" + name, Model: "LUN", Size: 2000 << 30, Serial: "LUN" + wwn, WWN: wwn, Transport: "fc", Partitions: 1}
 }
@@ -120,27 +126,37 @@ func TestAnImageGoesToTheDiskOfThePlan(t *testing.T) { // D3
 			require.Equal(r.t, []string{"OS spared", "DATA written"}, r.fates(name, "rebuild"))
 			r.moveChanges(i, "rebuild", "active", []string{"DATA"})
 		},
-		"a larger spare replaces the root disk of an instance": func(r flowRig, i int) {
+		"a used spare replaces the root disk of an instance": func(r flowRig, i int) {
 			name := r.deployed(i, localDrive("sda", "OS", 480), localDrive("sdb", "DATA", 800))
 			r.farm.ReplaceDrive(i, 0, localDrive("sda", "SPARE", 960))
-			r.moveChanges(i, "rebuild", "deploy failed", nil, "serial OS), which is gone", "root_device", "The inventory has", "serial SPARE")
+			r.moveChanges(i, "rebuild", "deploy failed", nil, "serial OS), which is gone", "root_device", "serial SPARE")
 			r.set(name, "/instance_info/root_device", `{"serial":"SPARE"}`)
 			r.moveChanges(i, "rebuild", "active", []string{"SPARE"})
 		},
+		"an empty spare replaces it, and Metal3 reinstalls without cleaning": func(r flowRig, i int) {
+			name := r.deployed(i, localDrive("sda", "OS", 480), localDrive("sdb", "DATA", 800))
+			r.farm.ReplaceDrive(i, 0, emptyDrive("sda", "EMPTY", 960))
+			r.moveChanges(i, "rebuild", "active", []string{"EMPTY"})
+
+			r.set(name, "/automated_clean", "false")
+			r.moveChanges(i, "deleted", "available", nil)
+			r.set(name, "/instance_info", fmt.Sprintf(`{"image_source":%q,"image_checksum":%q}`, r.url, r.sum))
+			require.Equal(r.t, []string{"DATA spared", "EMPTY written"}, r.fates(name, "active"))
+			r.moveChanges(i, "active", "active", []string{"EMPTY"})
+		},
 		"a larger spare replaces the root disk of a free machine": func(r flowRig, i int) {
 			name := r.withImage(r.inspected(i, []agents.Drive{localDrive("sda", "OS", 480), localDrive("sdb", "DATA", 800)}))
-			r.farm.ReplaceDrive(i, 0, localDrive("sda", "SPARE", 960))
-			r.moveChanges(i, "active", "active", []string{"SPARE"})
-			g := newJobUser(r.t, r.c).plan(name, "provision", "rebuild", nil).Groups[0]
-			require.True(r.t, g.ErasesUnknownDisks && g.Disks[1].Fate == "spared", "%+v", g)
-			r.moveChanges(i, "rebuild", "active", []string{"SPARE"})
-			r.moveChanges(i, "deleted", "available", []string{"DATA", "SPARE"})
+			r.farm.ReplaceDrive(i, 0, localDrive("sda", "LARGER", 960))
+			r.moveChanges(i, "active", "active", []string{"DATA"}) // it is erased, and the spare is not
+			require.Equal(r.t, []string{"DATA written", "LARGER spared"}, r.fates(name, "rebuild"))
+			r.moveChanges(i, "rebuild", "active", []string{"DATA"})
+			r.moveChanges(i, "deleted", "available", []string{"DATA", "LARGER"})
 			require.NotContains(r.t, r.want(200, "GET", "nodes/"+name, ""), "root_disk")
 		},
 		"the root disk of a free machine has died": func(r flowRig, i int) {
 			r.withImage(r.inspected(i, []agents.Drive{localDrive("sda", "OS", 480), localDrive("sdb", "DATA", 800)}))
 			r.farm.SetDrives(i, []agents.Drive{localDrive("sda", "DATA", 800)})
-			r.moveChanges(i, "active", "deploy failed", nil, "serial OS), but the image would go to /dev/sda (800 GiB")
+			r.moveChanges(i, "active", "active", []string{"DATA"})
 		},
 		"the image needs the larger disk that has been fitted": func(r flowRig, i int) {
 			qcow2 := []byte{'Q', 'F', 'I', 0xfb, 7: 3, 23: 16, 27: 5, 38: 8, 45: 1, 103: 104, 128 << 10: 0} // a blank disk of 20 GiB
@@ -159,7 +175,7 @@ func TestAnImageGoesToTheDiskOfThePlan(t *testing.T) { // D3
 			r.adopted(i, localDrive("sda", "OS", 900), localDrive("sdb", "DATA", 900))
 			r.farm.SwapDrives(i, 0, 1)
 			r.moveChanges(i, "rebuild", "deploy failed", nil, "it is not recorded which disk has the system")
-			r.farm.SwapDrives(i, 0, 1)
+			r.farm.Preinstall(i)
 			r.moveChanges(i, "rebuild", "active", os)
 		},
 		"a protected disk was replaced, and its entry forgotten": func(r flowRig, i int) {
@@ -173,13 +189,15 @@ func TestAnImageGoesToTheDiskOfThePlan(t *testing.T) { // D3
 			name := r.adopted(i, localDrive("sda", "OS", 480), localDrive("sdb", "DATA1", 200))
 			r.farm.ReplaceDrive(i, 1, localDrive("sdb", "DATA2", 200))
 			r.set(name, "/properties/skip_block_devices", `[{"serial":"DATAZ"}]`)
-			r.moveChanges(i, "rebuild", "deploy failed", nil, "DATAZ", "matches no disk", "serial DATA2")
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"rebuild"}`, "DATAZ", "matches no disk")
 			r.set(name, "/properties/skip_block_devices", `[{"serial":"DATA2"}]`)
 			r.set(name, "/properties/root_device", `{"serial":"OS"}`)
 			r.moveChanges(i, "rebuild", "active", os)
 		},
 		"an entry is mistyped on a free machine": func(r flowRig, i int) {
-			name := r.withImage(r.inspected(i, []agents.Drive{localDrive("sda", "OS", 480), localDrive("sdb", "DATA1", 200)}))
+			name := r.inspected(i, []agents.Drive{localDrive("sda", "OS", 480), localDrive("sdb", "DATA1", 200)})
+			r.set(name, "/automated_clean", "false")
+			r.withImage(name)
 			r.set(name, "/properties/skip_block_devices", `[{"serial":"DATAl"}]`)
 			require.Equal(r.t, []string{"OS spared", "DATA1 at risk"}, r.fates(name, "active"))
 			r.moveChanges(i, "active", "deploy failed", nil, "DATAl", "matches no disk")
@@ -189,7 +207,7 @@ func TestAnImageGoesToTheDiskOfThePlan(t *testing.T) { // D3
 		},
 		"disks with placeholders and equal serial numbers stop nothing": func(r flowRig, i int) {
 			r.deployed(i, localDrive("sda", "0000000000", 480), localDrive("sdb", "CTRL", 800), localDrive("sdc", "CTRL", 800))
-			r.farm.ReplaceDrive(i, 0, localDrive("sda", "Unknown", 500))
+			r.farm.ReplaceDrive(i, 0, emptyDrive("sda", "Unknown", 500))
 			r.moveChanges(i, "rebuild", "active", []string{"Unknown"})
 		},
 		"a rebuild that builds arrays chooses anew": func(r flowRig, i int) {

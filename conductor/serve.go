@@ -68,7 +68,7 @@ func (c *Conductor) makeAPI() error {
 		Preflight:  c.preflight(),
 		FullDisks:  c.fullDisks,
 		UserPeers:  c.userPeers,
-		TokenStore: &c.shelf, Lineage: c.lineage, Versions: versions{c}, VolumeUsers: c.cfg.Direct.VolumeUsers,
+		TokenStore: &c.shelf, Lineage: c.lineage, Versions: versions{c}, DiskUsers: c.cfg.Direct.DiskUsers,
 		Holders: func(n *node.Node, i node.Identity) []*node.Node { return c.sharedBMCs.Holders(n, i) },
 	})
 	if err != nil {

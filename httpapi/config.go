@@ -16,6 +16,7 @@ import (
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/internal/config"
+	"ferrite/internal/rootdevice"
 	"ferrite/internal/sso"
 	"ferrite/inventory"
 	"ferrite/inventory/selector"
@@ -211,8 +212,8 @@ type Config struct {
 	SharedBMC func(n *node.Node, sees func(*node.Node) bool) string
 	// Holders returns other nodes whose machines have a value of an identity; it may be nil.
 	Holders func(n *node.Node, i node.Identity) []*node.Node
-	// VolumeUsers returns a function that finds another node in use with a remote disk (D4). It looks at all nodes, and may be nil.
-	VolumeUsers func() func(n *node.Node, disk map[string]any) *node.Node
+	// DiskUsers returns the nodes in use that may have or protect a disk (D4); it may be nil.
+	DiskUsers func(*node.Node, *rootdevice.Device) []*node.Node
 	// AutoCleans reports whether the settings have a node cleaned automatically; nil = they do.
 	AutoCleans func(*node.Node) bool
 

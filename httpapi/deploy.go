@@ -20,9 +20,11 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/hostaddr"
+	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/persistence"
 )
 
@@ -241,6 +243,27 @@ func furtherRules(q instance.Request, network node.Skills) (rules []*policy.Rule
 	return rules
 }
 
+// addHardware gives a machine its disks and network cards. The inventory is read only for what the record lacks.
+func addHardware(m *instance.Machine, store persistence.Reader, q instance.Request) {
+	known := m.KnownDisks()
+	if known == "" || q.SetsNetwork() {
+		if h := persistence.InventoryOf(store, m.UUID, "disks", "interfaces"); h != nil {
+			found := h.WithAgentTypes()
+			m.Disks, _ = found["disks"].([]any)
+			m.NICs, _ = found["interfaces"].([]any)
+		}
+	}
+	if known != "" {
+		m.Disks = known.Devices()
+	}
+	if rootdevice.AgentDisks(m.Disks) != nil {
+		m.Root = func(n *node.Node) (map[string]any, bool) {
+			root := flowplan.ForecastDisks(n, m.Disks).Root()
+			return root.Disk, root.Recorded
+		}
+	}
+}
+
 func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Plan, error) {
 	image, err := q.Source(namedimages.Catalog{Store: r.s.cfg.NamedImages}.Find)
 	if err != nil {
@@ -263,12 +286,7 @@ func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Pla
 		m.Image = q.Found.Content
 	}
 	if r.require(policy.Must("node:inventory:get"), targetOf(n)) == nil {
-		h := persistence.InventoryOf(store, n.UUID, "disks", "interfaces")
-		if h != nil {
-			found := h.WithAgentTypes()
-			m.Disks, _ = found["disks"].([]any)
-			m.NICs, _ = found["interfaces"].([]any)
-		}
+		addHardware(&m, store, q)
 	} else if q.RootDisk != "" {
 		return instance.Plan{}, errors.New("only those who may read its inventory can choose a disk from it")
 	}

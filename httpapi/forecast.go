@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
-	"sync"
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/loss"
@@ -33,8 +32,6 @@ type forecast struct {
 	firmware   firmwareWork      // of a firmware job
 	deployment *instance.Request // in that body; nil = there is none
 	viewer     *obstacle.Viewer
-
-	volumeUsers func() func(*node.Node, map[string]any) *node.Node // it looks at all nodes, so only once, and only for a remote disk
 }
 
 // read parses the body.
@@ -56,7 +53,6 @@ func (f *forecast) read() (err error) {
 	single, _ := f.r.s.jobRoute(f.spec, "{node}")
 	f.rule = single.rule
 	f.viewer = f.r.obstacleViewer()
-	f.volumeUsers = sync.OnceValue(f.r.s.cfg.VolumeUsers)
 	return nil
 }
 

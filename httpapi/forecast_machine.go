@@ -10,6 +10,7 @@ import (
 	"ferrite/httpapi/internal/loss"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/node/flowplan"
 	"ferrite/persistence"
 )
 
@@ -20,7 +21,8 @@ func (f forecast) machine(n *node.Node) loss.Machine {
 	reach, boot := drivers.Of(n, "power").Reach, drivers.Of(n, "boot")
 	m := loss.Machine{
 		HasBMC: reach.Address != "", Netboots: !boot.BootMedia && !boot.Pretends,
-		UserOf: func(disk map[string]any) string { return f.userOf(n, disk) },
+		Mention: f.mention,
+		Fleet:   flowplan.Fleet{Users: cfg.DiskUsers, Inventory: func(uuid string) []any { return persistence.DisksOf(cfg.Reader, uuid) }},
 	}
 	if n.Machine.AskedBMC() {
 		shown := f.distinctive(n, n.Machine.Identity)
@@ -33,11 +35,11 @@ func (f forecast) machine(n *node.Node) loss.Machine {
 		ports := slices.DeleteFunc(persistence.Of[inventory.Port](cfg.Reader, n.UUID), func(p *inventory.Port) bool { return !p.Identifying() })
 		m.NoPXEPort = len(ports) > 0 && !slices.ContainsFunc(ports, func(p *inventory.Port) bool { return p.PXEEnabled })
 	}
-	m.Disks = func() []any {
+	m.Disks = func(planned *node.Node) *flowplan.DiskForecast {
 		if !getInventory.Allows(f.r.who, targetOf(n)) { // A2
-			return nil
+			return flowplan.ForecastDisks(&node.Node{Properties: planned.Properties}, nil)
 		}
-		return persistence.DisksOf(cfg.Reader, n.UUID)
+		return forecastDisks(cfg.Reader, planned)
 	}
 	return m
 }
@@ -51,17 +53,18 @@ func (f forecast) distinctive(n *node.Node, i node.Identity) node.Identity {
 	return cfg.Hardware.Drivers().Distinctive(n, i, cfg.Holders(n, i))
 }
 
-// userOf names the other node that has a volume only to a caller who could read that in its inventory (A2).
-func (f forecast) userOf(n *node.Node, disk map[string]any) string {
-	if f.r.s.cfg.VolumeUsers == nil {
-		return ""
+// forecastDisks reads the record of a node's disks, or else its inventory.
+func forecastDisks(store persistence.Reader, n *node.Node) *flowplan.DiskForecast {
+	if n.KnownDisks() != "" {
+		return flowplan.ForecastDisks(n, nil)
 	}
-	switch user := f.volumeUsers()(n, disk); {
-	case user == nil:
-		return ""
-	case f.r.sees(user) && getInventory.Allows(f.r.who, targetOf(user)):
+	return flowplan.ForecastDisks(n, persistence.DisksOf(store, n.UUID))
+}
+
+// mention names the other node that has a disk only to a caller who could read that in its inventory (A2).
+func (f forecast) mention(user *node.Node) string {
+	if f.r.sees(user) && getInventory.Allows(f.r.who, targetOf(user)) {
 		return "node " + cmp.Or(user.Name, user.UUID)
-	default:
-		return "another node"
 	}
+	return "another node"
 }

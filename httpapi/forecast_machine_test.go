@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/httpapi"
+	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/flowplan"
@@ -33,11 +34,11 @@ func TestAPlanNamesTheUserOfAVolumeOnlyToThoseWhoSeeItsInventory(t *testing.T) {
 		prod := &node.Node{Name: "prod", PlacedOwner: x.owner, Lessee: x.lessee}
 		c := newCloud(t, withJobs, func(cfg *httpapi.Config) {
 			cfg.Hardware = erasing{}
-			cfg.VolumeUsers = func() func(*node.Node, map[string]any) *node.Node {
-				return func(*node.Node, map[string]any) *node.Node { return prod }
-			}
+			cfg.DiskUsers = func(*node.Node, *rootdevice.Device) []*node.Node { return []*node.Node{prod} }
 		})
 		disks := []any{map[string]any{"name": "/dev/sdb", "tran": "fc", "wwn": "0x6001"}}
+		prod.ProvisionState = node.Active
+		prod.Machine = &node.KnownMachine{Disks: node.DisksOf(disks)}
 		c.put(persistence.KindOf[inventory.Hardware](), sharedID, &inventory.Hardware{UUID: sharedID, Inventory: map[string]any{"disks": disks}})
 		plan := c.want(200, "POST", "/v1/x/plan", `{"verb":"provision","target":"manage","selector":"shared"}`, c.as(x.who)).text
 		assert.Contains(t, plan, "/dev/sdb also belongs to "+x.want+",", x)

@@ -41,6 +41,7 @@ type Policy struct {
 	NoServiceSteps       []string         `setting:"api.disallow_service_steps"`
 	AutomatedClean       bool             `setting:"automated_clean"`
 	AllowUnmatchedSkips  bool             `setting:"deploy.allow_unmatched_skip_block_devices"`
+	HoldUnerased         bool             `setting:"deploy.hold_nodes_with_missing_disks"`
 	CleanPriorities      []string         `setting:"clean_step_priority_override"`
 	CleanSource          string           `setting:"automated_cleaning_step_source"`
 	CleanRunbook         string           `setting:"automated_cleaning_runbook"`
@@ -91,7 +92,7 @@ type Facts struct {
 	BootInternal      map[string]any  // SetBootDevice: driver_internal_info as it must be stored, nil = unchanged
 	CleanSteps        []StepSpec      // automated cleaning
 	Runbook           CleaningRunbook // replaces them; known for SetProvision and during tear down
-	Disks             []any           // of the inventory; known with Runbook, and only for a node with skip_block_devices
+	Disks             []any           // of the inventory; known only where the rules need them, and the node has no record of its disks
 	VerifySteps       []StepSpec      // run at the end of manage from enroll
 	ChildrenOn        []string        // UUIDs of the children that are on and have their power from this node
 	RamdiskInvalid    string          // why no agent can be booted on the machine, "" = one can

@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"regexp"
 	"slices"
 	"strings"
@@ -67,24 +68,33 @@ func collectLogs(ctx context.Context, a *agent.Agent, retryUntil time.Time) (str
 	return result.Logs, nil
 }
 
+// logFiles yields the files of an archive by name, as far as it can be read.
+func logFiles(archive string) iter.Seq2[string, io.Reader] {
+	return func(yield func(string, io.Reader) bool) {
+		z, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(archive)))
+		if err != nil {
+			return
+		}
+		for files := tar.NewReader(io.LimitReader(z, logsUnpacked)); ; {
+			h, err := files.Next()
+			if err != nil || !yield(h.Name, files) {
+				return
+			}
+		}
+	}
+}
+
 // logTail finds the agent's log in the archive: "journal" in a ramdisk with systemd, else a file of its own.
 func logTail(archive string) []string {
-	z, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(archive)))
-	if err != nil {
-		return nil
-	}
-	for files := tar.NewReader(io.LimitReader(z, logsUnpacked)); ; {
-		h, err := files.Next()
-		if err != nil {
-			return nil
-		}
-		if h.Name != "journal" && !strings.HasSuffix(h.Name, "ironic-python-agent.log") {
+	for name, file := range logFiles(archive) {
+		if name != "journal" && !strings.HasSuffix(name, "ironic-python-agent.log") {
 			continue
 		}
-		if lines := lastLines(files); len(lines) > 0 {
+		if lines := lastLines(file); len(lines) > 0 {
 			return lines
 		}
 	}
+	return nil
 }
 
 // logRecord captures level, context and message of a line of oslo.log. The lines of a traceback repeat the level, but have no context.

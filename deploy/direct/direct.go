@@ -17,6 +17,7 @@ import (
 	"ferrite/deploy/imageserver/registry"
 	"ferrite/internal/byteshare"
 	"ferrite/internal/diskimage"
+	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/gate"
@@ -40,8 +41,8 @@ type Config struct {
 	Inventory func(node string) *inventory.Hardware
 	// Around returns the records that an agent is compared with; nil = none is compared.
 	Around func(*node.Node, *inventory.Hardware) inventory.Around
-	// VolumeUsers looks at all nodes, and is set by FindVolumes; nil = no other node has a volume.
-	VolumeUsers func() UserOf
+	// DiskUsers returns the nodes in use that may have or protect a disk; nil = there are none.
+	DiskUsers func(*node.Node, *rootdevice.Device) []*node.Node
 	// Drives reads the config drives that lie outside their nodes' records.
 	Drives DriveReader
 	// InstanceNetwork returns the network data of a node whose network driver has the skill Addresses; nil = it has no address.
@@ -96,9 +97,6 @@ func newRunner(cfg Config) *runner {
 	if cfg.Inventory == nil {
 		cfg.Inventory = func(string) *inventory.Hardware { return nil }
 	}
-	if cfg.VolumeUsers == nil {
-		cfg.FindVolumes(func(*node.Node, func(*node.Node) bool) {}, cfg.Disks)
-	}
 	agents := agent.Defaults()
 	agents.Dial = cfg.DialAgent
 	return &runner{cfg: cfg, sources: cfg.sources(), agents: agent.New(agents), drives: byteshare.Pool{Share: driveShare}}
@@ -129,6 +127,7 @@ type runner struct {
 	waited   sync.Map       // ids of commands that were polled closely; later a heartbeat prompts each poll
 
 	sightings sightings
+	looked    sync.Map // rootdevice.Signatures by sightingSource
 }
 
 // flows maps a node's state to the agent's name for the flow, which is part of its command names.
@@ -226,7 +225,8 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 	for _, s := range o.Steps {
 		l.Steps = append(l.Steps, node.StepSpec{Interface: s.Interface, Step: s.Step, Priority: s.Priority, Reboot: s.RebootRequested, Kept: !s.Abortable})
 	}
-	if err := r.checkRoom(ctx, c, seen, l.Steps); err != nil {
+	l.Disks = r.diskReport(c.Node, seen.present)
+	if err := r.checkRoom(ctx, a, c, seen, l.Steps); err != nil {
 		return bmc.StepResult{}, err
 	}
 	return bmc.StepResult{Learned: l}, nil

@@ -7,7 +7,6 @@ import (
 	"context"
 	"regexp"
 	"slices"
-	"sync"
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
@@ -17,12 +16,12 @@ import (
 	"ferrite/node/flowplan"
 )
 
-// unlisted returns the node and the disks for a command that needs no listing. Only a skip list needs the disks of the inventory.
+// unlisted returns the node and the disks for a command that needs no listing. Only a skip list needs the disks.
 func (r *runner) unlisted(n *node.Node) (_ *node.Node, disks []any) {
 	n = n.Clone()
 	n.InstanceInfo = n.BoundInstanceInfo() // the agent installs the boot loader and files on the disk of the last hints that it got
 	if rootdevice.HasSkipList(n.Properties) {
-		disks = r.cfg.Disks(n.UUID)
+		disks = r.storedDisks(n)
 	}
 	return n, disks
 }
@@ -39,36 +38,58 @@ func (r *runner) bound(ctx context.Context, a *agent.Agent, c bmc.StepCall) (*no
 		return nil, nil, err
 	}
 	known := r.knownDisks(c, seen)
+	known.Fleet = flowplan.Fleet{Users: r.cfg.DiskUsers, Inventory: r.cfg.Disks}
+	known.Look = func() rootdevice.Signatures { return r.signatures(ctx, a, seen.source) }
 	n, err := flowplan.Bind(c.Step, c.Node, known)
 	if err != nil {
 		return nil, nil, bmc.LastingError{Err: err}
 	}
 	if known.Present == nil {
-		return n, known.Inventory, nil
+		return n, r.storedDisks(c.Node), nil
 	}
 	return n, known.Present, nil
 }
 
 func (r *runner) knownDisks(c bmc.StepCall, seen sighting) flowplan.Listing {
-	users := sync.OnceValue(r.cfg.VolumeUsers)
-	return flowplan.Listing{
-		Inventory: seen.stored.Disks(), Present: seen.present.disks(), AllowUnmatched: c.AllowUnmatchedSkips,
-		UserOf: func(disk map[string]any) *node.Node { return users()(c.Node, disk) },
+	return flowplan.Listing{Inventory: r.inventoried(c.Node), Present: seen.present.disks(), AllowUnmatched: c.AllowUnmatchedSkips}
+}
+
+// inventoried returns the disks of a node's inventory, if it has no record of them.
+func (r *runner) inventoried(n *node.Node) []any {
+	if n.KnownDisks() != "" {
+		return nil
 	}
+	return r.cfg.Disks(n.UUID)
+}
+
+func (r *runner) storedDisks(n *node.Node) []any {
+	return flowplan.ForecastDisks(n, r.inventoried(n)).Listed
+}
+
+func (r *runner) diskReport(n *node.Node, present listing) *node.DiskReport {
+	return &node.DiskReport{Listed: present.disks(), Inventory: r.inventoried(n)}
+}
+
+// erased reports the disks that a successful erasure has seen (D5).
+func (r *runner) erased(ctx context.Context, a *agent.Agent, n *node.Node) *node.Learned {
+	report := r.diskReport(n, lastListing(ctx, a))
+	report.Work = node.ErasesDisks
+	return &node.Learned{Disks: report}
 }
 
 // checkRoom repeats the request's check that the image fits, with the disks that the agent has now. The agent would find out only after
 // it has wiped the disk.
-func (r *runner) checkRoom(ctx context.Context, c bmc.StepCall, seen sighting, offered []node.StepSpec) error {
+func (r *runner) checkRoom(ctx context.Context, a *agent.Agent, c bmc.StepCall, seen sighting, offered []node.StepSpec) error {
 	steps := c.Node.Intent.Steps
 	at := slices.IndexFunc(steps, node.StepSpec.WritesImage)
 	if at < 0 || seen.present == nil || r.cfg.Drivers.Of(c.Node, "deploy").Install != nil {
 		return nil
 	}
 	known := r.knownDisks(c, seen)
-	if known.Inventory == nil { // nothing has promised room, and a site's own steps may make it
+	if known.Inventory == nil && c.Node.InspectionFinishedAt.IsZero() { // nothing has promised room, and a site's own steps may make it
 		return nil
 	}
+	known.Look = func() rootdevice.Signatures { return r.signatures(ctx, a, seen.source) }
 	n, refused := flowplan.Bind(steps[at], c.Node, known)
 	if refused != nil {
 		return nil //nolint:nilerr // the step is judged in its turn, when RAID steps have run
@@ -95,22 +116,26 @@ func (r *runner) written(ctx context.Context, a *agent.Agent, n *node.Node, c ag
 	if present == nil {
 		present = lastListing(ctx, a)
 	}
-	if disk, known := writtenDisk(present, c); known {
+
+	report := r.diskReport(n, present)
+	report.Work = node.WritesRootDisk
+	if device := writtenDevice.FindSubmatch(c.Result); device != nil {
+		report.Written = string(device[1])
+	}
+	if disk, known := writtenDisk(present, report.Written); known {
 		deployed = disk.AddTo(deployed, n)
 	}
-	if deployed == nil {
-		return &node.Learned{Internal: map[string]any{node.DeployedKey: nil}}
+
+	learned := &node.Learned{Disks: report, Internal: map[string]any{node.DeployedKey: nil}}
+	if deployed != nil {
+		learned.Internal[node.DeployedKey] = deployed
 	}
-	return &node.Learned{Internal: map[string]any{node.DeployedKey: deployed}}
+	return learned
 }
 
-func writtenDisk(present listing, c agent.Command) (_ node.WrittenDisk, known bool) {
-	device := writtenDevice.FindSubmatch(c.Result)
-	if device == nil {
-		return node.WrittenDisk{}, false
-	}
+func writtenDisk(present listing, device string) (_ node.WrittenDisk, known bool) {
 	disks := rootdevice.AgentDisks(present.disks())
-	at := slices.IndexFunc(disks, func(d map[string]any) bool { return rootdevice.Name(d) == string(device[1]) })
+	at := slices.IndexFunc(disks, func(d map[string]any) bool { return rootdevice.Name(d) == device })
 	if at < 0 {
 		return node.WrittenDisk{}, false
 	}

@@ -28,8 +28,14 @@ var lastingFailures = []string{
 // explained is outcome, with what an operator needs in the error of a failed step: the time, the image and the end of the agent's log.
 func (r *runner) explained(ctx context.Context, a *agent.Agent, n *node.Node, c agent.Command) (bmc.StepResult, error) {
 	result, err := outcome(c)
-	if c.Status == agent.Succeeded && node.StockSteps[c.Step.Interface+"."+c.Step.Name] == node.WritesRootDisk {
-		result.Learned = r.written(ctx, a, n, c)
+	if c.Status == agent.Succeeded {
+		switch node.StockSteps[c.Step.Interface+"."+c.Step.Name] {
+		case node.WritesRootDisk:
+			result.Learned = r.written(ctx, a, n, c)
+		case node.ErasesDisks:
+			result.Learned = r.erased(ctx, a, n)
+		default:
+		}
 	}
 	i := cmp.Or(n.Paused, n.Intent)
 	if !agent.Is(err, agent.Failed) || i == nil || len(i.Steps) == 0 {

@@ -96,6 +96,7 @@ func currentListing(commands []agent.Command) (_ agent.Command, found bool) {
 		switch {
 		case c.Name == hardwareInfo:
 			return c, flows <= 1
+		case c.Name == "collect_system_logs":
 		case strings.HasSuffix(c.Name, "_steps"):
 			flows++
 		case node.StockSteps[c.Step.Interface+"."+c.Step.Name] != node.ErasesDisks:
@@ -107,7 +108,7 @@ func currentListing(commands []agent.Command) (_ agent.Command, found bool) {
 
 // lastListing returns the newest listing among an agent's commands.
 func lastListing(ctx context.Context, a *agent.Agent) listing {
-	history, _ := a.History(ctx) // without them, a rebuild goes by the inventory
+	history, _ := a.History(ctx) // without them, nothing is recorded
 	for _, c := range slices.Backward(history) {
 		if c.Name == hardwareInfo {
 			return listingOf(c)

@@ -38,6 +38,9 @@ func (m Machine) CheckImage() (warnings []string, _ error) {
 			"or a file system with image_type partition in instance_info", m.Image.Bare)
 	}
 	disk, _ := rootdevice.Choose(m.Disks, m.Properties, m.BoundInstanceInfo()) // other checks report bad hints
+	if m.Root != nil {
+		disk, _ = m.Root(m.Node)
+	}
 	size := rootdevice.Size(disk)
 	if size == 0 || m.need() <= size {
 		return nil, nil

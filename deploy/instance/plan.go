@@ -28,6 +28,10 @@ type Machine struct {
 
 	DisksArePresent bool // they are from the running agent instead
 
+	// Root foresees the disk of a node's image from the conductor's record, and whether it has the last image. The disk is
+	// nil if that is not certain. Without the function, the agent's own rule is applied to Disks.
+	Root func(*node.Node) (disk map[string]any, recorded bool)
+
 	Image diskimage.Content // as far as anybody has read it
 	Steps []node.StepSpec   // of the deployment, if they are known
 

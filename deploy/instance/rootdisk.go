@@ -60,6 +60,11 @@ func (p *Plan) expectDisk(m Machine) {
 	}
 	disk, err := rootdevice.Choose(m.Disks, m.Properties, m.InstanceInfo)
 	guesses, expected := len(m.Disks) > 1 && !hinted, ""
+	if m.Root != nil {
+		root, recorded := m.Root(m.Node)
+		guesses = guesses && !recorded && rootdevice.Size(root) == rootdevice.Size(disk)
+		disk = root
+	}
 	switch {
 	case seenByAgent(disk):
 		p.RootDisk, expected = rootdevice.Label(disk), ": "+rootdevice.Kind(disk)

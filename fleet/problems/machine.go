@@ -44,6 +44,7 @@ type machine struct {
 	inventory    health.Edition
 	check        health.MachineCheck
 	stayedOff    bool
+	unerased     []health.Fault
 
 	// From its health record.
 	recordIsRead bool // false = it may have changed since
@@ -55,6 +56,7 @@ type machine struct {
 	hasSilence   bool
 	storedCheck  health.MachineCheck
 	listedAsOff  bool
+	listedDisks  []health.Fault
 
 	// What the visits have seen. The record has an older copy, or none.
 	signs             health.Signs // at the last reading of the parts
@@ -118,6 +120,7 @@ func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.T
 	m.bmc, m.examinable, m.leftAlone, m.inventory = bmc, examinable, leftAlone, editionOf(n)
 	m.check, m.stayedOff = health.CheckMachine(n), n.StayedOff()
 	m.givenUp, m.refused = n.Maintenance && n.Fault == node.FaultPower, n.Refused != nil
+	m.unerased = health.Unerased(n)
 }
 
 func (m *machine) readRecord(r health.Record) {
@@ -126,6 +129,7 @@ func (m *machine) readRecord(r health.Record) {
 	awaitsWitness := func(p health.Problem) bool { return p.IsOpen() && p.Witness != "" }
 	m.hasFaults = m.hasFaults || slices.ContainsFunc(r.Problems, awaitsWitness)
 	m.storedCheck, m.listedAsOff = r.MachineCheck(), r.Has(health.FromOutage)
+	m.listedDisks = r.Unerased()
 	m.spotless = r.Spotless(m.bmc)
 	if r.Counted == m.inventory { // by an earlier owner
 		m.readInventory = m.inventory
@@ -161,11 +165,13 @@ func (m *machine) noteContact(p health.Pulse, now time.Time, at pace) {
 	}
 }
 
-// noteMachine adds a look if the problems do not show what the node's record says: which machine answers, and whether it has stayed off.
+// noteMachine adds a look if the problems do not show what the node's record says about its machine, its power and its disks.
 func (m *machine) noteMachine(now time.Time) {
-	differs := m.check != m.storedCheck || m.stayedOff != m.listedAsOff
+	differs := m.check != m.storedCheck || m.stayedOff != m.listedAsOff || !slices.Equal(m.unerased, m.listedDisks)
 	if differs && len(m.looks) == 0 {
-		m.looks = append(m.looks, health.Look{At: now, BMC: m.bmc, Machine: new(m.check), StayedOff: new(m.stayedOff)})
+		m.looks = append(m.looks, health.Look{
+			At: now, BMC: m.bmc, Machine: new(m.check), StayedOff: new(m.stayedOff), Unerased: new(m.unerased),
+		})
 	}
 }
 

@@ -16,8 +16,8 @@ const (
 	SkipKey  = "skip_block_devices"
 )
 
-// smallest is the least size of a disk that the agent takes without hints, in bytes.
-const smallest = 4 * gibibyte
+// SmallestRoot is the least size of a disk that the agent takes without hints, in bytes.
+const SmallestRoot = 4 * gibibyte
 
 // SkipList describes the disks that the agent neither erases nor writes.
 type SkipList []Hints
@@ -122,15 +122,6 @@ func Choose(disks []any, properties, instance map[string]any) (map[string]any, e
 	return nil, fmt.Errorf("none of %d disks matches %s %s%s", len(disks), field, show(value), describe(disks, skip))
 }
 
-// ChooseUnnamed is Choose without the hints that hold for one boot only; nil = no disk suits the others.
-func ChooseUnnamed(disks []map[string]any, properties, instance map[string]any) map[string]any {
-	hints, skip, err := read(properties, instance)
-	if err != nil {
-		return nil
-	}
-	return choose(disks, slices.DeleteFunc(hints, hint.byBoot), skip)
-}
-
 func choose(disks []map[string]any, hints Hints, skip SkipList) map[string]any {
 	var fit []map[string]any
 	for k, covered := range skip.covered(disks) {
@@ -139,7 +130,7 @@ func choose(disks []map[string]any, hints Hints, skip SkipList) map[string]any {
 		}
 	}
 	if len(hints) == 0 {
-		fit = where(fit, func(d map[string]any) bool { return number(d["size"]) >= smallest })
+		fit = where(fit, func(d map[string]any) bool { return number(d["size"]) >= SmallestRoot })
 		slices.SortStableFunc(fit, func(a, b map[string]any) int {
 			return cmp.Or(cmp.Compare(number(a["size"]), number(b["size"])), cmp.Compare(plain(a["name"]), plain(b["name"])))
 		})

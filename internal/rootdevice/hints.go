@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"slices"
 	"strconv"
@@ -119,6 +120,35 @@ func (hints Hints) Matches(disk map[string]any) bool {
 	return !slices.ContainsFunc(hints, func(h hint) bool { return !h.matches(disk[h.name]) })
 }
 
+// ByBoot returns the hints that depend on the order in which the kernel has found the disks.
+func (hints Hints) ByBoot() Hints {
+	return slices.DeleteFunc(slices.Clone(hints), func(h hint) bool { return !h.byBoot() })
+}
+
+// Lasting returns the other hints.
+func (hints Hints) Lasting() Hints { return slices.DeleteFunc(slices.Clone(hints), hint.byBoot) }
+
+func (h hint) byBoot() bool { return h.name == "name" || h.name == "hctl" }
+
+// Spells reports whether one of some fields must have a single value.
+func (hints Hints) Spells(fields ...string) bool {
+	return slices.ContainsFunc(hints, func(h hint) bool { return h.operator == "s==" && slices.Contains(fields, h.name) })
+}
+
+// Has reports whether there is a hint for one of some fields.
+func (hints Hints) Has(fields ...string) bool {
+	return slices.ContainsFunc(hints, func(h hint) bool { return slices.Contains(fields, h.name) })
+}
+
+// Digest returns a short text that is equal for hints of equal meaning. It is stored.
+func (hints Hints) Digest() string {
+	var text []byte
+	for _, h := range hints {
+		text = fmt.Appendf(text, "%s %s %q\n", h.name, h.operator, h.values)
+	}
+	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(text))
+}
+
 func (h hint) matches(value any) bool {
 	switch h.name {
 	case "rotational":
@@ -192,7 +222,7 @@ func boolean(value any) (b, ok bool) {
 
 // empty reports whether the agent takes a value for absent.
 func empty(value any) bool {
-	return slices.Contains([]string{"null", "{}", "[]", `""`, "false", "0"}, show(value))
+	return value == nil || slices.Contains([]string{"null", "{}", "[]", `""`, "false", "0"}, show(value))
 }
 
 // show writes a value for a message: as JSON, and short.

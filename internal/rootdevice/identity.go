@@ -6,6 +6,7 @@ package rootdevice
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 )
@@ -113,14 +114,6 @@ func Find(identity map[string]any, among []map[string]any) map[string]any {
 	return found[0]
 }
 
-// IsVolume reports whether a remote disk has an Identity that another machine has reported. A storage system may give its own serial
-// number to all volumes, so two WWNs decide, unless one is only a shorter spelling of the other.
-func IsVolume(identity, disk map[string]any) bool {
-	a, b := strings.TrimPrefix(wwnOf(identity), "0x"), strings.TrimPrefix(wwnOf(disk), "0x")
-	mayBeEqual := strings.Contains(a, b) || strings.Contains(b, a) // also if one is missing
-	return mayBeEqual && Find(identity, []map[string]any{disk}) != nil
-}
-
 // HintsFor returns hints that match a disk under any name, and no other disk among the present ones; nil = there are none.
 func HintsFor(disk map[string]any, among []map[string]any) map[string]any {
 	for _, key := range partitionKeys {
@@ -139,7 +132,7 @@ func HintsFor(disk map[string]any, among []map[string]any) map[string]any {
 
 // identifies reports whether the hints name a serial number or WWN.
 func (hints Hints) identifies() bool {
-	return slices.ContainsFunc(hints, func(h hint) bool { return h.operator == "s==" && slices.Contains(partitionKeys, h.name) })
+	return hints.Spells(partitionKeys...)
 }
 
 // ProtectsByIdentity reports whether a node's skip list names a disk by its serial number or WWN, so that it means that disk on any machine.
@@ -151,24 +144,13 @@ func ProtectsByIdentity(properties, disk map[string]any) bool {
 	return slices.ContainsFunc(list, func(h Hints) bool { return h.identifies() && h.Matches(disk) })
 }
 
-// IDs returns the serial numbers and WWNs of some disks, as keys of an index. Find and ProtectsByIdentity match only where keys are equal.
-func IDs(disks ...map[string]any) (ids []string) {
-	for _, disk := range disks {
-		for _, key := range partitionKeys {
-			for _, text := range texts(disk[key]) {
-				ids = append(ids, escape(plain(text)))
-			}
-		}
-	}
-	return ids
-}
-
-// ProtectedIDs returns the IDs that a node's skip list names.
+// ProtectedIDs returns the serial numbers and WWNs that a node's skip list names.
 func ProtectedIDs(properties map[string]any) (ids []string) {
 	list, _ := ParseSkipList(properties[SkipKey]) // a list with a mistake protects nothing
 	for _, h := range slices.Concat(list...) {
 		if (Hints{h}).identifies() {
-			ids = append(ids, h.values...)
+			id, _ := url.PathUnescape(h.values[0]) // Parse has escaped it
+			ids = append(ids, id)
 		}
 	}
 	return ids

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 )
 
 func device(name, serial, wwn string, gib float64) map[string]any {
@@ -29,32 +28,6 @@ func TestADiskIsFoundByWhatIsItsOwn(t *testing.T) {
 		"placeholders":              {disks{device("sda", "Unknown", "0x0000", 9)}, disks{device("sda", "Unknown", "0x0000", 9)}, ""},
 		"a twin has been added":     {disks{device("sda", "C", "", 9)}, disks{device("sda", "C", "", 9), device("sdb", "C", "", 9)}, ""},
 	} {
-		assert.Equal(t, c.want, Name(Change{c.earlier, c.present}.Now(c.earlier[0])), name)
-	}
-}
-
-func TestASkipListFollowsItsDisks(t *testing.T) { // D2
-	type disks = []map[string]any
-	earlier := disks{device("sda", "OS", "", 9), device("sdb", "DATA", "", 20), device("sdc", "", "", 2)}
-	for name, c := range map[string]struct {
-		entry   map[string]any
-		present disks
-		spared  []bool
-	}{
-		"swapped":              {map[string]any{"name": "/dev/sdb"}, disks{device("sda", "DATA", "", 20), device("sdb", "OS", "", 9)}, []bool{true, false}},
-		"its name is unused":   {map[string]any{"name": "/dev/sdb"}, disks{device("sda", "DATA", "", 20)}, []bool{true}},
-		"a new disk has it":    {map[string]any{"name": "/dev/sdb"}, disks{device("sda", "DATA", "", 20), device("sdb", "NEW", "", 9)}, []bool{true, true}},
-		"replaced in place":    {map[string]any{"name": "/dev/sdb"}, disks{device("sda", "OS", "", 9), device("sdb", "NEW", "", 20)}, []bool{false, true}},
-		"a card has no serial": {map[string]any{"name": "/dev/sdc"}, disks{device("sda", "", "", 2), device("sdc", "OS", "", 9)}, []bool{true, false}},
-	} {
-		followed, err := Change{earlier, c.present}.Follow(map[string]any{SkipKey: []any{c.entry}})
-		require.NoError(t, err, name)
-		var listed []any
-		for _, disk := range c.present {
-			listed = append(listed, disk)
-		}
-		p := Protect(followed, listed)
-		assert.Equal(t, c.spared, p.Spared, name)
-		assert.Empty(t, p.Unmatched, name)
+		assert.Equal(t, c.want, Name(Find(Identity(c.earlier[0], c.earlier), c.present)), name)
 	}
 }

@@ -39,9 +39,9 @@ func PickFor(inventory []any, properties map[string]any, choice string, need int
 	found := meant(disks, skip, plain(choice), need)
 	switch {
 	case len(found) == 0:
-		return nil, nil, fmt.Errorf("no disk matches %s: found %s", show(choice), labels(disks))
+		return nil, nil, fmt.Errorf("no disk matches %s: found %s", show(choice), Labels(disks))
 	case len(found) > 1:
-		return nil, nil, fmt.Errorf("%d disks match %s: choose one of %s", len(found), show(choice), labels(found))
+		return nil, nil, fmt.Errorf("%d disks match %s: choose one of %s", len(found), show(choice), Labels(found))
 	case skip.Skips(found[0]):
 		return nil, nil, fmt.Errorf("%s is protected by properties.%s", Label(found[0]), SkipKey)
 	}
@@ -79,7 +79,7 @@ func prefer(disks []map[string]any, keep func(map[string]any) bool) []map[string
 }
 
 func meant(disks []map[string]any, skip SkipList, choice string, need int64) []map[string]any {
-	usable := where(disks, func(d map[string]any) bool { return !skip.Skips(d) && Size(d) >= smallest })
+	usable := where(disks, func(d map[string]any) bool { return !skip.Skips(d) && Size(d) >= SmallestRoot })
 	switch choice {
 	case Smallest:
 		roomy := prefer(usable, func(d map[string]any) bool { return Size(d) >= need })
@@ -119,7 +119,8 @@ func HasHints(properties, instance map[string]any) bool {
 	return HintsInForce(properties, instance) != nil
 }
 
-func labels(disks []map[string]any) string {
+// Labels describes the first of some disks to a user.
+func Labels(disks []map[string]any) string {
 	const most = 8
 	var all []string
 	for _, disk := range disks[:min(len(disks), most)] {

@@ -214,7 +214,7 @@ func forLists(entries []any) (more []any) {
 }
 
 // Labels describes the disks to a user.
-func (p Protection) Labels() string { return labels(p.Disks) }
+func (p Protection) Labels() string { return Labels(p.Disks) }
 
 // ArrayMembers returns for each disk whether the agent builds a software array of a RAID configuration on it. The agent does not read
 // the skip list for that.

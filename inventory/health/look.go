@@ -22,7 +22,8 @@ type Look struct {
 	Stock    *Inventory
 	Machine  *MachineCheck
 
-	StayedOff *bool // as the node's record says
+	StayedOff *bool    // as the node's record says
+	Unerased  *[]Fault // likewise
 }
 
 // Uneventful reports whether the look has only found that there is nothing new in the event logs of the last position. Such a look leaves
@@ -112,6 +113,9 @@ func (r Record) After(l Look, seen Sightings, settle time.Duration) (Record, boo
 	}
 	if l.Machine != nil {
 		t.replace(FromIdentity, []Fault{l.Machine.Fault})
+	}
+	if l.Unerased != nil {
+		t.replace(FromCleaning, *l.Unerased)
 	}
 	if l.StayedOff != nil {
 		t.replace(FromOutage, stayedOffFaults(*l.StayedOff))

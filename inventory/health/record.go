@@ -24,6 +24,7 @@ const (
 	FromInventory Source = "inventory"
 	FromIdentity  Source = "identity"
 	FromRamdisk   Source = "ramdisk"
+	FromCleaning  Source = "cleaning"
 	FromOutage    Source = "power failure"
 )
 

@@ -4,56 +4,67 @@
 package flowplan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/internal/stake"
 )
+
+// Fleet finds what other nodes know of a disk.
+type Fleet = stake.Fleet
 
 // Listing is what is known of a machine's disks just before a step is sent.
 type Listing struct {
-	Inventory      []any // by which the plan was made; nil = there is none
+	Inventory      []any // of a node without a record of its disks; nil = there is none
 	Present        []any // from the running agent; nil = it cannot list them
 	AllowUnmatched bool  // the setting AllowUnmatchedSkips
 
-	// UserOf returns another node in use that has or protects a remote disk; nil = there is none.
-	UserOf func(disk map[string]any) *node.Node
+	Fleet Fleet
+	Look  func() rootdevice.Signatures // asks the agent what is on the disks, and keeps the answer; nil = it cannot be asked
 }
 
-// binder holds one step to its plan. The plan is not stored: it follows from the inventory, which no request can replace during a flow.
+// binder holds one step to the record of its node's disks.
 type binder struct {
-	rootdevice.Change
 	listing Listing
+	disks   *stake.Disks
 	asked   *node.Node            // as it is stored
 	n       *node.Node            // as the agent gets it
 	skip    rootdevice.Protection // of n, against the present disks
 }
 
-// Bind returns the node as the agent must get it, so that a step changes the disks that the plan has named, whatever they are called in
-// this boot (D2). It refuses a step whose disks do not fit the plan, or that would defeat a protection. Bind is pure.
+// Bind returns the node as the agent must get it, so that a step changes the intended disks, whatever they are called in
+// this boot (D2). It refuses a step that would destroy somebody's data, or defeat a protection. It does no IO itself.
 func Bind(st node.StepSpec, n *node.Node, l Listing) (*node.Node, error) {
-	b := &binder{listing: l, asked: n, n: n.Clone()}
-	b.Earlier, b.Present = rootdevice.AgentDisks(l.Inventory), rootdevice.AgentDisks(l.Present)
+	b := &binder{listing: l, disks: stake.RecallDisks(n, l.Inventory), asked: n, n: n.Clone()}
 	p := &planner{n: b.n, policy: &node.Policy{AllowUnmatchedSkips: l.AllowUnmatched}}
 	b.listing.AllowUnmatched = p.allowsUnmatched()
-	flow, disks := &Flow{OnDisks: p.diskSteps(st, true)}, l.Inventory
-	if b.Present != nil {
-		followed, err := b.Follow(n.Properties)
-		if err != nil {
-			return nil, b.stop("Name the disk by its serial number", "%s", err)
-		}
-		b.n.Properties, disks = followed, l.Present
+
+	listed := b.disks.Renew(l.Present)
+	if !listed {
+		b.disks.Assume()
 	}
-	b.skip = rootdevice.Protect(b.n.Properties, disks)
+	followed, err := b.disks.Properties()
+	b.n.Properties = followed
+	b.skip = rootdevice.Protect(followed, b.disks.Listed)
+	if err != nil {
+		return nil, b.stop("Name the disk by its serial number", "%s", err)
+	}
+
+	flow := &Flow{OnDisks: p.diskSteps(st, true)}
 	p.checkProtection(flow, b.skip)
 	if len(p.problems) > 0 {
 		return nil, node.Refuse("RunStep", n, node.Invalid, "%s", p.problems[0].Reason)
 	}
-	b.n.InstanceInfo = n.BoundInstanceInfo() // only now, so that a refusal does not take these hints for the operator's
-	if b.Present == nil {
+	if !listed || !flow.Does(node.WritesRootDisk) {
+		b.n.InstanceInfo = n.BoundInstanceInfo()
+	}
+	if !listed {
 		return b.n, nil
 	}
+
 	for _, work := range flow.OnDisks {
 		if err := b.bind(work); err != nil {
 			return nil, err
@@ -67,90 +78,88 @@ func (b *binder) bind(st DiskStep) error {
 	case node.WritesRootDisk:
 		return b.bindRoot()
 	case node.ErasesDisks:
-		if err := b.coverArrays(); err != nil {
-			return err
-		}
-		return b.checkRemote(func(k int) bool { return !b.skip.Spared[k] })
+		return cmp.Or(b.checkAnyDisk(), b.coverArrays(), b.checkOwn(func(k int) bool { return !b.skip.Spared[k] }))
 	case node.OverwritesDisks:
-		return b.checkRemote(func(int) bool { return true })
+		return b.checkOwn(func(int) bool { return true })
 	case node.BuildsArrays:
-		members := rootdevice.ArrayMembers(st.RAID, b.Present)
-		if err := b.checkMembers(st.RAID, members); err != nil {
-			return err
-		}
-		return b.checkRemote(func(k int) bool { return members[k] })
+		members := rootdevice.ArrayMembers(st.RAID, b.skip.Disks)
+		return cmp.Or(b.checkMembers(st.RAID, members), b.checkOwn(func(k int) bool { return members[k] }))
 	default:
 		return nil
 	}
 }
 
-// stop returns the refusal of the step, with the way to go on and both lists of disks.
+// stop returns the refusal of the step, with the way to go on and the agent's disks.
 func (b *binder) stop(advice, format string, args ...any) error {
-	return node.Refuse("RunStep", b.asked, node.Invalid, "the step was not begun, because %s. %s; then repeat the request. %s",
-		fmt.Sprintf(format, args...), advice, b.Change)
+	return node.Refuse("RunStep", b.asked, node.Invalid,
+		"the step was not begun, because %s. %s; then repeat the request. The agent lists %s",
+		fmt.Sprintf(format, args...), advice, cmp.Or(b.skip.Labels(), "no disk"))
 }
 
-// checkRemote refuses to destroy a volume of a SAN that is another machine's, or that the plan could not name (D4). A local disk needs
-// no such check: it is in one machine, so an inventory of another that still lists it is out of date.
-func (b *binder) checkRemote(destroyed func(k int) bool) error {
-	for k, disk := range b.Present {
-		if !destroyed(k) || !rootdevice.Remote(disk) {
+// checkAnyDisk refuses an erasure that would succeed only because the agent sees none of the machine's disks (D5).
+func (b *binder) checkAnyDisk() error {
+	awaited := b.disks.Awaited()
+	builtIn := func(d *stake.Disk) bool { return !d.OnUSB() }
+	if len(awaited) == 0 || slices.ContainsFunc(b.disks.Present(), builtIn) {
+		return nil
+	}
+	return b.stop("Check the controller and the ramdisk's drivers, or fit a disk. If the machine is meant to have none, "+
+		"set driver_info."+node.RemovedDiskKey+" to true", "the machine's disks are missing, such as %s", awaited[0].Label())
+}
+
+// checkOwn refuses to destroy a disk that is, or may be, another machine's (D4).
+func (b *binder) checkOwn(destroyed func(place int) bool) error {
+	for _, disk := range b.disks.Present() {
+		if !destroyed(disk.Place) {
 			continue
 		}
-		if err := b.checkUnused(disk); err != nil {
+		if err := b.refusal(disk, b.disks.Judge(disk, b.listing.Fleet)); err != nil {
 			return err
-		}
-		recognizable := rootdevice.Identity(disk, b.Present) != nil
-		if b.Earlier != nil && recognizable && b.Before(disk) == nil {
-			return b.stop("Unmap it or add it to properties."+rootdevice.SkipKey+", or inspect the node if it is to be erased",
-				"the remote disk %s is not in the inventory, so the plan has not named it", rootdevice.Label(disk))
 		}
 	}
 	return nil
 }
 
-func (b *binder) checkUnused(disk map[string]any) error {
-	if !rootdevice.Remote(disk) {
+func (b *binder) refusal(disk *stake.Disk, v stake.Verdict) error {
+	const spare = "Take it from this machine, or add it to this node's properties." + rootdevice.SkipKey
+	switch v.Row {
+	case stake.Taken:
+		release := fmt.Sprintf(". Only if that node has given up the disk and its data, set its driver_info.%s to %q, "+
+			"and take the disk off its own list", node.RemovedDiskKey, cmp.Or(disk.WWNID(), disk.Serial))
+		return b.stop(spare+release, "the disk %s also belongs to %s, which is in use", disk.Label(), b.asked.Mention(v.Holder))
+	case stake.Unknown:
+		return b.stop(spare+". If nobody needs its data, inspect the node",
+			"the remote disk %s is not in the inventory, and may be another machine's", disk.Label())
+	default:
 		return nil
 	}
-	user := b.listing.UserOf(disk)
-	if user == nil {
-		return nil
-	}
-	return b.stop("Unmap it from this machine, or add it to this node's properties."+rootdevice.SkipKey,
-		"the remote disk %s also belongs to %s, which is in use", rootdevice.Label(disk), b.asked.Mention(user))
 }
 
-// checkMembers refuses to build arrays on a disk that the plan has called spared. On a free machine, disks of one size are as good as
-// each other.
+// checkMembers refuses to build arrays on a disk that the plan has called spared. An erased disk needs no sparing, and on
+// a free machine, disks of one size are as good as each other.
 func (b *binder) checkMembers(config map[string]any, members []bool) error {
-	var planned []map[string]any
-	for k, member := range rootdevice.ArrayMembers(config, b.Earlier) {
+	present := b.disks.Present()
+	var planned []*stake.Disk
+	for k, member := range b.disks.ArrayMembers(config) {
 		if member {
-			planned = append(planned, b.Earlier[k])
+			planned = append(planned, present[k])
 		}
 	}
 	if planned == nil { // the plan has called all disks at risk
 		return nil
 	}
-	for k, disk := range b.Present {
-		before := b.Before(disk)
-		if !members[k] || before == nil {
+
+	for _, disk := range present {
+		if !members[disk.Place] || disk.Content == node.DiskErased || disk.Content == node.DiskAdded {
 			continue
 		}
-		fits := func(d map[string]any) bool {
-			return rootdevice.Same(d, before) || !b.reinstalls() && rootdevice.Size(d) == rootdevice.Size(before)
+		fits := func(d *stake.Disk) bool {
+			return rootdevice.Same(d.Listed, disk.Listed) || !stake.Reinstalls(b.asked) && d.Size == disk.Size
 		}
 		if !slices.ContainsFunc(planned, fits) {
 			return b.stop("Name the physical_disks of the RAID configuration by their serial numbers",
-				"it would build an array on %s, which the plan has spared", rootdevice.Label(disk))
+				"it would build an array on %s, which the plan has spared", disk.Label())
 		}
 	}
 	return nil
-}
-
-// reinstalls reports whether the machine's disks hold a tenant's data. 0.4.0 drops Node.Reinstalls, but keeps the verb.
-func (b *binder) reinstalls() bool {
-	flow := b.asked.FlowUnderWay()
-	return b.asked.Deployed() || flow != nil && flow.Verb == node.VerbRebuild
 }

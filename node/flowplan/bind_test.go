@@ -6,22 +6,298 @@ package flowplan
 import (
 	"testing"
 
-	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/internal/stake"
 )
 
-func TestAMachineThatMayBeInUseKeepsItsVolumes(t *testing.T) { // D4, L6
-	assert.False(t, KeepsVolumes(&node.Node{ProvisionState: node.Available}))
-	assert.True(t, KeepsVolumes(&node.Node{ProvisionState: node.Available, Suspect: true}))
+const (
+	firstName  = `{"name": "s== /dev/sda"}`
+	secondName = `{"name": "s== /dev/sdb"}`
+)
+
+func TestAReinstallationFindsItsDiskOrAnEmptyOne(t *testing.T) { // D3
+	onHosts(t, map[string]func(*testHost, *testDisk, *testDisk){
+		"the only disk is replaced by a used one": func(h *testHost, os, _ *testDisk) {
+			h.has(os).writes("OS").has(full("SPARE", 960)).writes("SPARE")
+		},
+		"a larger spare beside a data disk": func(h *testHost, _, data *testDisk) {
+			h.writes("OS").has(data, blank("SPARE", 960)).writes("SPARE").writes("SPARE")
+		},
+		"a used spare beside a data disk": func(h *testHost, _, data *testDisk) {
+			h.writes("OS").has(full("SPARE", 480), data).refusesImage("rootDeviceHints")
+			h.hints(`{"serial": "SPARE"}`).writes("SPARE")
+		},
+		"only the data disk is left, and a spare comes later": func(h *testHost, _, data *testDisk) {
+			h.writes("OS").has(data).refusesImage("which is gone").refusesImage("which is gone")
+			h.has(data, blank("SPARE", 480)).writes("SPARE")
+		},
+		"only its twin without a serial number is left": func(h *testHost, _, _ *testDisk) {
+			twin := full("TWIN", 480, "serial=")
+			h.has(blank("OS", 480, "serial="), twin).writes("OS").writes("OS").has(twin).refusesImage("which is gone")
+		},
+		"a model hint matches only the replacement": func(h *testHost, os, data *testDisk) {
+			os.reports("model=Boot")
+			h.hints(`{"model": "Boot"}`).writes("OS").has(full("SPARE", 480, "model=Boot"), data).writes("SPARE")
+		},
+		"a step recreates the volume": func(h *testHost, _, data *testDisk) {
+			h.writes("OS").record((*stake.Disks).Rearranged).has(full("VOLUME", 900), data).writes("VOLUME")
+		},
+		"a namespace is recreated smaller": func(h *testHost, os, data *testDisk) {
+			os.reports("wwn=eui.01")
+			h.writes("OS").has(blank("SMALL", 200, "serial=OS", "wwn=eui.02"), data).writes("SMALL")
+		},
+		"two namespaces get respelled EUIs": func(h *testHost, _, _ *testDisk) {
+			a, b := blank("A", 480, "serial=N", "wwn=eui.01"), blank("B", 480, "serial=N", "wwn=eui.02")
+			h.has(a, b).writes("A").has(a.reports("wwn=nvme.8-1"), b.reports("wwn=nvme.8-2")).writes("A")
+		},
+		"it is enlarged": func(h *testHost, _, data *testDisk) {
+			h.writes("OS").has(data, system("OS", 2000)).writes("OS")
+		},
+		"its serial number is respelled, and then lost": func(h *testHost, os, data *testDisk) {
+			os.reports("serial=S4EV 01")
+			h.writes("OS").has(data, os.reports("serial=Disk_S4EV_01")).writes("OS").has(os.reports("serial="), data).writes("OS")
+		},
+		"its serial number, its WWN and its kind of device change in turn": func(h *testHost, os, data *testDisk) {
+			for _, change := range []string{"wwn=0x51", "serial=OTHER", "wwn=0x52", "tran="} {
+				h.has(data, os.reports(change)).writes("OS")
+			}
+		},
+		"a smaller volume is added": func(h *testHost, os, _ *testDisk) {
+			h.has(os).writes("OS").record((*stake.Disks).Rearranged).has(full("VOLUME", 200), os).writes("OS")
+		},
+		"a size hint is loosened": func(h *testHost, _, _ *testDisk) {
+			h.hints(`{"size": ">= 500"}`).writes("DATA").hints(`{"size": ">= 100"}`).writes("DATA")
+		},
+		"a stick is no replacement": func(h *testHost, _, data *testDisk) {
+			h.writes("OS").has(blank("STICK", 16, "tran=usb"), data).refusesImage("which is gone")
+		},
+		"a changed name means the present one": func(h *testHost, _, data *testDisk) {
+			h.inspected().hints(firstName).writes("OS").in(node.Available)
+			h.has(data, blank("SPARE", 480)).hints(secondName).writes("SPARE")
+		},
+		"an unchanged name spares the disk that has taken it": func(h *testHost, _, data *testDisk) {
+			h.inspected().hints(firstName).writes("OS").in(node.Available).has(data, blank("SPARE", 480)).writes("SPARE")
+		},
+		"a changed name is in doubt": func(h *testHost, os, data *testDisk) {
+			h.inspected().writes("OS").has(data, os).hints(firstName).refusesImage("has passed from another disk")
+		},
+		"an added data disk is no replacement": func(h *testHost, os, _ *testDisk) {
+			second := blank("SECOND", 480)
+			h.has(os, second).inspected().hints(firstName).writes("OS").in(node.Available)
+			h.has(second, full("ADDED", 4000)).refusesImage("which is gone")
+		},
+		"an agent that cannot show signatures": func(h *testHost, _, data *testDisk) {
+			h.noLogs = true
+			h.writes("OS").has(full("ADDED", 4000), data).refusesImage("which is gone")
+			h.has(blank("SPARE", 480), data).writes("SPARE")
+		},
+		"the disk is protected now": func(h *testHost, _, _ *testDisk) {
+			h.writes("OS").skips(firstName).refusesImage("the last image was written to /dev/sda")
+		},
+	})
 }
 
-func TestARefusalBlamesNoHintsThatNobodyHasSet(t *testing.T) {
-	n := &node.Node{Properties: map[string]any{rootdevice.SkipKey: []any{map[string]any{"name": "/dev/sda"}}}}
-	root := map[string]any{"name": "/dev/sda", "serial": "S4EV", "size": 1e12}
-	written := node.WrittenDisk{Identity: root, Hints: map[string]any{"serial": "S4EV"}}
-	n.DriverInternalInfo = map[string]any{node.DeployedKey: written.AddTo(nil, n)}
-	_, err := Bind(node.StepSpec{Interface: "deploy", Step: "write_image"}, n, Listing{Present: []any{root}})
-	assert.ErrorContains(t, err, "the last image was written to /dev/sda")
+func TestAReinstallationWithoutARecord(t *testing.T) { // D3
+	onHosts(t, map[string]func(*testHost, *testDisk, *testDisk){
+		"an adopted system lies on the larger disk": func(h *testHost, _, data *testDisk) {
+			h.has(data, system("OS", 960)).adopted().writes("OS")
+		},
+		"no adopted disk shows a system": func(h *testHost, _, data *testDisk) {
+			h.has(data, full("OS", 960)).inspected().adopted().refusesImage("which disk has the system")
+		},
+		"0.4.0, one disk and an entry that matches none": func(h *testHost, os, _ *testDisk) {
+			h.noLogs = true
+			h.has(os).writes("OS").fromRelease("0.4.0").skips(`{"model": "IDSDM"}`).writes("OS")
+		},
+		"0.4.0 and exchanged names": func(h *testHost, os, data *testDisk) {
+			h.inspected().hints(firstName).writes("OS").fromRelease("0.4.0").has(data, os).writes("OS")
+		},
+		"0.4.0 and a replaced disk": func(h *testHost, _, data *testDisk) {
+			h.writes("OS").fromRelease("0.4.0").has(data, blank("SPARE", 960)).writes("SPARE")
+		},
+		"0.5.0 has failed at a replaced disk": func(h *testHost, _, data *testDisk) {
+			h.Reinstalls = true
+			h.inspected().writes("OS").fromRelease("0.5.0").in(node.DeployFailed).has(data, blank("SPARE", 960)).writes("SPARE")
+		},
+		"0.5.0, no inventory, and only the data disk is left": func(h *testHost, _, data *testDisk) {
+			h.writes("OS").fromRelease("0.5.0").has(data).refusesImage("which is gone").refusesImage("which is gone")
+			h.has(data, blank("SPARE", 960)).writes("SPARE")
+		},
+		"0.5.0 and a loosened hint": func(h *testHost, _, _ *testDisk) {
+			h.hints(`{"size": ">= 500"}`).writes("DATA").fromRelease("0.5.0").hints(`{"size": ">= 100"}`).writes("DATA")
+		},
+	})
+}
+
+func TestAFirstImageTakesAnyErasedDisk(t *testing.T) { // D3
+	onHosts(t, map[string]func(*testHost, *testDisk, *testDisk){
+		"the first disk is pulled": func(h *testHost, _, data *testDisk) {
+			h.inspected().erases("OS", "DATA").has(data).writes("DATA")
+		},
+		"it is pulled under a tenant, and has the name in the hints": func(h *testHost, _, data *testDisk) {
+			h.inspected().hints(firstName).writes("OS").has(data).erases("DATA").writes("DATA")
+		},
+		"it is pulled, and nothing cleans": func(h *testHost, _, data *testDisk) {
+			h.inspected().has(data).writes("DATA")
+		},
+		"a stick has left": func(h *testHost, os, data *testDisk) {
+			h.has(full("STICK", 16, "tran=usb"), os, data).inspected().has(os, data).writes("OS")
+		},
+		"a virtual floppy has left": func(h *testHost, os, data *testDisk) {
+			h.has(full("FLOPPY", 0.001, "tran=usb"), os, data).inspected().hints(firstName).has(os, data).writes("OS")
+		},
+		"a stick comes with the spare": func(h *testHost, os, _ *testDisk) {
+			h.has(os).inspected().erases("OS").has(blank("STICK", 16, "tran=usb"), blank("SPARE", 480)).writes("SPARE")
+		},
+		"a card is chosen": func(h *testHost, os, _ *testDisk) {
+			h.has(os, blank("CARD", 16, "tran=usb")).inspected().hints(secondName).writes("CARD").writes("CARD")
+		},
+		"an unknown volume is the only disk": func(h *testHost, _, _ *testDisk) {
+			h.inspected().erases("OS", "DATA").has(full("LUN", 100, "tran=fc")).refusesImage("not in the inventory")
+		},
+	})
+}
+
+func TestACleaningRemembersTheDisksThatItHasMissed(t *testing.T) { // D5
+	onHosts(t, map[string]func(*testHost, *testDisk, *testDisk){
+		"it returns": func(h *testHost, os, data *testDisk) {
+			h.writes("OS").has(os).erases("OS").misses("DATA").inspected().misses("DATA")
+			h.has(os, data).refusesImage("earlier tenant").erases("OS", "DATA").misses().writes("OS")
+		},
+		"it is replaced, and returns all the same": func(h *testHost, os, data *testDisk) {
+			h.writes("OS").has(os, blank("SPARE", 800)).erases("OS", "SPARE").misses()
+			h.has(os, data).refusesImage("earlier tenant")
+		},
+		"a stick does not replace it": func(h *testHost, os, _ *testDisk) {
+			h.writes("OS").has(os, blank("STICK", 16, "tran=usb")).erases("OS", "STICK").misses("DATA")
+		},
+		"it was erased before": func(h *testHost, os, _ *testDisk) {
+			h.erases("OS", "DATA").has(os).erases("OS").misses()
+		},
+		"no disk is found": func(h *testHost, _, _ *testDisk) {
+			h.writes("OS").has().refusesErasure("disks are missing").refusesErasure("disks are missing")
+			h.record(func(d *stake.Disks) { d.Remove("") }).erases().misses()
+		},
+		"a RAID step has deleted the volumes": func(h *testHost, _, _ *testDisk) {
+			h.writes("OS").record((*stake.Disks).Rearranged).has().erases().misses()
+		},
+		"one of two paths has failed": func(h *testHost, os, data *testDisk) {
+			data.reports("tran=fc", "wwn=0x61")
+			h.has(os, data, data).writes("OS").has(os, data).erases("OS", "DATA").misses()
+		},
+	})
+}
+
+func TestAProtectionStaysWithItsDisk(t *testing.T) { // D2
+	onHosts(t, map[string]func(*testHost, *testDisk, *testDisk){
+		"an inspection in another order": func(h *testHost, os, data *testDisk) {
+			h.inspected().skips(secondName).has(data, os).inspected().erases("OS").writes("OS")
+		},
+		"no inspection": func(h *testHost, os, data *testDisk) {
+			h.skips(secondName).erases("OS").has(data, os).erases("OS")
+		},
+		"a spare takes its name": func(h *testHost, _, data *testDisk) {
+			h.skips(secondName).writes("OS").has(data, blank("SPARE", 480)).writes("SPARE")
+		},
+		"a respelled serial number": func(h *testHost, os, data *testDisk) {
+			data.reports("wwn=0x51")
+			h.inspected().skips(`{"serial": "DATA"}`).has(os, data.reports("serial=X")).erases("OS").inspected().erases("OS")
+		},
+		"its name is unused": func(h *testHost, _, data *testDisk) {
+			h.inspected().skips(secondName).has(data).erases()
+		},
+		"a new entry may mean a new disk": func(h *testHost, _, data *testDisk) {
+			h.inspected().skips(secondName).has(data, full("NEW", 480)).erases()
+		},
+		"it is replaced in its place": func(h *testHost, os, _ *testDisk) {
+			h.inspected().skips(secondName).erases("OS").has(os, full("NEW", 800)).erases("OS")
+		},
+		"it has no serial number": func(h *testHost, os, data *testDisk) {
+			h.has(os, data.reports("serial=")).inspected().skips(secondName).has(data, os).erases("OS")
+		},
+		"the entry is removed": func(h *testHost, _, _ *testDisk) {
+			h.skips(secondName).erases("OS").skips("").erases("OS", "DATA")
+		},
+	})
+}
+
+func TestNoStepDestroysTheDiskOfANodeInUse(t *testing.T) { // D4
+	const taken = "also belongs to node prod"
+	lun := func(h *testHost, data *testDisk) *testHost {
+		return h.other.has(blank("PROD", 480), data.reports("tran=fc", "wwn=0x61"))
+	}
+	onHosts(t, map[string]func(*testHost, *testDisk, *testDisk){
+		"its disks move into a spare chassis": func(h *testHost, os, data *testDisk) {
+			h.other.has(os, data).skips(secondName).writes("OS")
+			h.has(blank("OWN", 480)).erases("OWN").has(os, data).refusesImage(taken).has(data).inspected().refusesErasure(taken)
+		},
+		"a plain data disk moves on": func(h *testHost, os, data *testDisk) {
+			h.other.has(blank("PROD", 480), data).writes("PROD")
+			h.has(os).inspected().has(os, data).erases("OS", "DATA")
+		},
+		"a shared enclosure": func(h *testHost, _, data *testDisk) {
+			h.other.has(blank("PROD", 480), data.reports("tran=sas")).skips(secondName).writes("PROD")
+			h.inspected().refusesErasure(taken)
+		},
+		"a volume, and no inventories": func(h *testHost, _, data *testDisk) {
+			lun(h, data).writes("PROD")
+			h.refusesErasure(taken)
+		},
+		"a volume in the inventory of 0.5.0": func(h *testHost, _, data *testDisk) {
+			lun(h, data).inspected().writes("PROD").fromRelease("0.5.0")
+			h.refusesErasure(taken)
+		},
+		"a volume of a machine that may be in use": func(h *testHost, _, data *testDisk) { // L6
+			lun(h, data).inspected().Suspect = true
+			h.refusesErasure(taken)
+		},
+		"a volume of a project": func(h *testHost, _, data *testDisk) { // A6
+			lun(h, data).writes("PROD").PlacedOwner = "red"
+			h.refusesErasure(taken).PlacedOwner = "blue"
+			h.erases("OS", "DATA")
+		},
+		"a project has only typed its WWN": func(h *testHost, _, data *testDisk) { // A6
+			lun(h, data).in(node.Active).skips(`{"wwn": "0x61"}`).PlacedOwner = "red"
+			h.erases("OS", "DATA")
+		},
+		"a newer listing releases a volume": func(h *testHost, _, data *testDisk) {
+			lun(h, data).inspected().writes("PROD").has(h.other.disks[0]).writes("PROD")
+			h.inspected().erases("OS", "DATA")
+		},
+		"an operator releases it": func(h *testHost, _, data *testDisk) {
+			lun(h, data).writes("PROD").record(func(d *stake.Disks) { d.Remove("0x61") })
+			h.erases("OS", "DATA")
+		},
+		"virtual machines have equal serial numbers": func(h *testHost, _, _ *testDisk) {
+			h.other.has(blank("OS", 480)).writes("OS")
+			h.erases("OS", "DATA").writes("OS")
+		},
+		"multipath claims a spare and a new RAID volume": func(h *testHost, os, data *testDisk) {
+			h.has(os.reports("tran="), data.reports("tran=")).inspected().has(os, blank("SPARE", 800, "tran=")).erases("OS", "SPARE")
+			h.record((*stake.Disks).Rearranged).has(blank("VOLUME", 1200, "tran=")).erases("VOLUME").misses()
+		},
+	})
+}
+
+func TestOnlyAStopThatNoRepairEndsRefusesTheRequest(t *testing.T) { // D3
+	problems := func(h *testHost) []Problem {
+		p := newPlanner(&node.Env{}, h.Node)
+		p.flows = []Flow{{OnDisks: []DiskStep{{Work: node.WritesRootDisk}}}}
+		p.planDisks()
+		return p.problems
+	}
+	onHosts(t, map[string]func(*testHost, *testDisk, *testDisk){
+		"an unmatched entry, and an unknown root disk": func(h *testHost, _, _ *testDisk) {
+			require.Len(h.t, problems(h.inspected().adopted().skips(`{"model": "IDSDM"}`)), 1)
+		},
+		"the root disk is protected": func(h *testHost, _, _ *testDisk) {
+			require.Len(h.t, problems(h.writes("OS").skips(firstName)), 1)
+		},
+		"the root disk was missing": func(h *testHost, _, data *testDisk) {
+			require.Empty(h.t, problems(h.skips(secondName).writes("OS").has(data).refusesImage("which is gone")))
+			require.True(h.t, ForecastDisks(h.Node, nil).Root().Gone)
+		},
+	})
 }

@@ -5,7 +5,6 @@ package flowplan
 
 import (
 	"slices"
-	"time"
 
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
@@ -13,12 +12,6 @@ import (
 
 // smallestArray leaves out the mirror of the EFI partition, which the agent adds to an installation on a software array.
 const smallestArray = 1 << 30
-
-// ArraysAreNewer reports whether arrays were built after the last inspection, so that the inventory may lack them.
-func ArraysAreNewer(n *node.Node) bool {
-	changed, err := time.Parse(time.DateTime, node.Text(n.RaidConfig["last_updated"]))
-	return err == nil && changed.After(n.InspectionFinishedAt)
-}
 
 // coverArrays keeps an erasure from reaching a protected disk through a software array (D4). The agent does not say which disks an array
 // lies on. So each array must be accounted for: by the node's RAID configuration, or by an entry with volume_name.
@@ -48,7 +41,7 @@ func (b *binder) arrayStop(array map[string]any) error {
 // exposedArrays returns the arrays that the skip list does not match, if it protects any disk.
 func (b *binder) exposedArrays() (arrays []map[string]any) {
 	protects := false
-	for k, disk := range b.Present {
+	for k, disk := range b.skip.Disks {
 		switch {
 		case !rootdevice.IsArray(disk):
 			protects = protects || b.skip.Spared[k]
@@ -66,7 +59,7 @@ func (b *binder) exposedArrays() (arrays []map[string]any) {
 func (b *binder) ownArrays() (count int) {
 	volumes, _ := b.asked.RaidConfig["logical_disks"].([]any)
 	for _, volume := range volumes {
-		members := rootdevice.ArrayMembers(map[string]any{"logical_disks": []any{volume}}, b.Present)
+		members := rootdevice.ArrayMembers(map[string]any{"logical_disks": []any{volume}}, b.skip.Disks)
 		onProtected := false
 		for k, member := range members {
 			onProtected = onProtected || member && b.skip.Spared[k]

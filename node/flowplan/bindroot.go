@@ -4,84 +4,110 @@
 package flowplan
 
 import (
-	"slices"
+	"fmt"
 
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/internal/stake"
 )
 
-const nameTheRoot = `Name the root disk, as in {"serial": "..."}, in instance_info.root_device or properties.root_device`
+const nameTheRoot = `Name the disk that may be overwritten, as in {"serial": "..."}, in instance_info.root_device or ` +
+	`properties.root_device (in Metal3, rootDeviceHints.serialNumber)`
+
+const correctTheEntry = ". Or correct the entry, or set driver_info." + node.AllowUnmatchedSkips +
+	" to true if that disk is meant to be absent"
+
+// rootStops word the reasons. Each takes the label of a disk.
+var rootStops = map[stake.RootStop]string{
+	stake.RootProtected: "the last image was written to %s, which properties." + rootdevice.SkipKey + " protects",
+	stake.RootGone:      "the root disk was %s, which is gone, and no new, empty disk fits the hints",
+	stake.RootHasData:   "the image would go to %s, which may hold data, and it is not recorded which disk has the system",
+	stake.RootInDoubt:   "the name in the hints has passed from another disk to %s, which may hold data",
+}
 
 // bindRoot gives the agent hints for the disk that the image must go to, where it might choose another by itself (D3).
 func (b *binder) bindRoot() error {
-	if written, ok := b.asked.WrittenDisk(); ok {
-		disk := rootdevice.Find(written.Identity, b.Present)
-		if disk == nil {
-			return b.stop(nameTheRoot, "the last image was written to %s, which is gone", rootdevice.Label(written.Identity))
-		}
-		b.hint(disk)
-		return nil
+	if disk := returned(b.asked, b.disks); disk != nil {
+		return b.stop("Undeploy the node, so that it is cleaned (in Metal3, deprovision the host)",
+			"%s was missing at the last cleaning, and may still hold an earlier tenant's data", disk.Label())
 	}
-	usual, _ := rootdevice.Choose(b.listing.Present, b.n.Properties, b.n.InstanceInfo) // the agent reports hints that match nothing
-	if rootdevice.Identifies(b.n.Properties, b.n.InstanceInfo) {
-		return b.checkUnused(usual)
+
+	look := func() rootdevice.Signatures { return nil }
+	if b.listing.Look != nil {
+		look = b.listing.Look
 	}
-	if len(b.skip.Unmatched) > 0 && !b.listing.AllowUnmatched {
-		return b.stop(nameTheRoot+". Or correct the entry, or set driver_info."+node.AllowUnmatchedSkips+" to true if that disk is meant to be absent",
-			"%.400s of properties.%s matches no disk, so the image could go to the disk that it should protect", b.skip.Unmatched[0], rootdevice.SkipKey)
+	root := b.disks.Root(look)
+	switch {
+	case root.Stop == stake.RootGone:
+		return b.stop("Fit an empty disk, or choose another. "+nameTheRoot, rootStops[root.Stop], root.Disk.Label())
+	case root.Stop != 0:
+		return b.stop(nameTheRoot, rootStops[root.Stop], root.Disk.Label())
+	case root.Guessed && len(b.skip.Unmatched) > 0 && !b.listing.AllowUnmatched:
+		return b.stop(nameTheRoot+correctTheEntry, "%s", unmatchedEntry(b.skip))
+	case root.Disk == nil:
+		return b.checkAgentsChoice()
 	}
-	disk, err := b.plannedRoot(usual)
-	if err != nil || disk == nil {
+
+	if err := b.checkRoot(root.Disk); err != nil {
 		return err
 	}
-	if rootdevice.IsArray(disk) {
-		if b.exposedArrays() != nil && b.ownArrays() == 0 {
-			return b.stop(nameTheRoot, "the image would go to the software array %s, which may lie on protected disks", rootdevice.Label(disk))
+
+	// Without hints, the agent takes its skip list from a lookup, which knows no present names. A first image is otherwise
+	// left to the agent, because a site's ramdisk may have rules of its own.
+	isFirst := root.Disk.Content != node.DiskImage && !stake.Reinstalls(b.asked)
+	if !isFirst || rootdevice.HasSkipList(b.n.Properties) || !rootdevice.Same(root.Disk.Listed, b.agentsChoice()) {
+		b.hint(root.Disk.Listed)
+	}
+	return nil
+}
+
+func unmatchedEntry(skip rootdevice.Protection) string {
+	return fmt.Sprintf("%.400s of properties.%s matches no disk, so the image could go to the disk that it should protect",
+		skip.Unmatched[0], rootdevice.SkipKey)
+}
+
+// returned finds a disk that a cleaning has missed, and that a new tenant would get (D5); nil = there is none.
+func returned(n *node.Node, disks *stake.Disks) *stake.Disk {
+	for _, disk := range disks.Present() {
+		if disk.Has(node.DiskMissed) && disk.Pins == "" && !stake.Reinstalls(n) {
+			return disk
 		}
+	}
+	return nil
+}
+
+func (b *binder) agentsChoice() map[string]any {
+	disk, _ := rootdevice.Choose(b.listing.Present, b.n.Properties, b.n.InstanceInfo) // the agent reports bad hints
+	return disk
+}
+
+func (b *binder) checkAgentsChoice() error {
+	choice := b.agentsChoice()
+	return b.checkOwn(func(k int) bool { return rootdevice.Same(b.skip.Disks[k], choice) })
+}
+
+// checkRoot refuses a root disk through which the image would reach the data of others (D4).
+func (b *binder) checkRoot(disk *stake.Disk) error {
+	if disk.Content == node.DiskImage && stake.Reinstalls(b.asked) {
 		return nil
 	}
-	// Without hints, the agent takes its skip list from a lookup, which knows only the inventory. Otherwise it is left to choose, because a
-	// site's ramdisk may have rules of its own.
-	if !rootdevice.Same(disk, usual) || rootdevice.HasSkipList(b.n.Properties) && b.ownArrays() == 0 {
-		b.hint(disk)
+
+	chosen := rootdevice.Identifies(b.n.Properties, b.n.InstanceInfo)
+	exposed := disk.IsArray() && b.exposedArrays() != nil && b.ownArrays() == 0
+	if exposed && !chosen {
+		return b.stop(nameTheRoot, "the image would go to the software array %s, which may lie on protected disks", disk.Label())
 	}
-	return b.checkUnused(disk)
+
+	verdict := b.disks.Judge(disk, b.listing.Fleet)
+	if verdict.Row == stake.Unknown && chosen {
+		return nil
+	}
+	return b.refusal(disk, verdict)
 }
 
-// plannedRoot returns the disk that the plan has called written, or its replacement. usual is the agent's own choice, and may be nil.
-func (b *binder) plannedRoot(usual map[string]any) (map[string]any, error) {
-	planned, _ := rootdevice.Choose(b.listing.Inventory, b.asked.Properties, b.asked.InstanceInfo)
-	named := b.Earlier != nil && rootdevice.Identity(planned, b.Earlier) != nil
-	if !named || ArraysAreNewer(b.asked) || b.ownArrays() > 0 {
-		return usual, nil
-	}
-	now := b.Now(planned)
-	switch {
-	case now != nil && rootdevice.Same(now, usual):
-		return usual, nil
-	case now != nil && b.reinstalls(): // an earlier version has installed the machine, and either disk may hold its data
-		return nil, b.stop(nameTheRoot, "the plan has named %s, the agent would choose otherwise, and it is not recorded which disk has the system", rootdevice.Label(planned))
-	case now != nil && b.chooseUnnamed([]map[string]any{now}) != nil:
-		return now, nil
-	case usual == nil || b.Before(usual) == nil && !rootdevice.Remote(usual): // a replacement
-		return usual, nil
-	}
-	newDisks := slices.DeleteFunc(slices.Clone(b.Present), func(d map[string]any) bool {
-		return b.Before(d) != nil || rootdevice.External(d) || rootdevice.Identity(d, b.Present) == nil
-	})
-	if replacement := b.chooseUnnamed(newDisks); replacement != nil && !b.reinstalls() {
-		return replacement, nil
-	}
-	return nil, b.stop(nameTheRoot, "the plan has named %s, but the image would go to %s", rootdevice.Label(planned), rootdevice.Label(usual))
-}
-
-func (b *binder) chooseUnnamed(disks []map[string]any) map[string]any {
-	return rootdevice.ChooseUnnamed(disks, b.n.Properties, b.n.InstanceInfo)
-}
-
-// hint names a present disk to the agent. A device name is good enough for a disk that has nothing else, since it is from this boot.
+// hint names a present disk to the agent. A device name will do for one that has nothing else, since it is from this boot.
 func (b *binder) hint(disk map[string]any) {
-	hints := rootdevice.HintsFor(disk, b.Present)
+	hints := rootdevice.HintsFor(disk, b.skip.Disks)
 	if hints == nil {
 		hints = map[string]any{"name": rootdevice.Name(disk)}
 	}

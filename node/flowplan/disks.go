@@ -11,6 +11,7 @@ import (
 
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
+	"ferrite/node/internal/stake"
 )
 
 // DiskStep is a step of a flow that changes disks, or may.
@@ -35,7 +36,25 @@ func (p *planner) planDisks() {
 		f.OnDisks = append(f.OnDisks, DiskStep{Name: "of the ramdisk's installer", Work: node.UnknownWork})
 	}
 	if len(f.OnDisks) > 0 && rootdevice.HasSkipList(p.n.Properties) {
-		p.checkProtection(f, rootdevice.Protect(p.n.Properties, p.facts.Disks))
+		forecast := ForecastDisks(p.n, p.facts.Disks)
+		p.checkProtection(f, forecast.Skip)
+		p.checkRootAhead(f, forecast)
+	}
+}
+
+// checkRootAhead refuses an image that the skip list will stop, before a system is switched off for it. A missing disk
+// refuses nothing here, because it may have been replaced since.
+func (p *planner) checkRootAhead(f *Flow, forecast *DiskForecast) {
+	if f.OnDisks[0].Work != node.WritesRootDisk { // an earlier step changes the disks
+		return
+	}
+	root := forecast.Root()
+	switch {
+	case root.stop.Stop == stake.RootProtected:
+		reason := fmt.Sprintf(rootStops[stake.RootProtected], root.stop.Disk.Label())
+		p.report(ProblemProtection, "", unprotected, reason+". Remove it from the list, or choose another. "+nameTheRoot)
+	case root.Looks && f.UnmatchedSkips && p.n.ProvisionState == node.Active:
+		p.report(ProblemProtection, "", unprotected, unmatchedEntry(forecast.Skip)+". "+nameTheRoot+correctTheEntry)
 	}
 }
 
@@ -105,13 +124,9 @@ func (p *planner) checkProtection(f *Flow, skip rootdevice.Protection) {
 			"Correct the entry, best by a serial number, or inspect the node if its disks have changed. If that disk is meant to be absent, set driver_info.%s to true",
 			strings.Join(skip.Unmatched, " and "), rootdevice.SkipKey, disks, node.AllowUnmatchedSkips))
 	}
-	if disk := skip.NamedAsRoot(p.n.Properties, p.n.BoundInstanceInfo()); disk != nil && f.Does(node.WritesRootDisk) {
-		chosen := "the root_device hints name"
-		if !rootdevice.Identifies(p.n.Properties, p.n.InstanceInfo) {
-			chosen = "the last image was written to"
-		}
-		p.report(ProblemProtection, "", unprotected, fmt.Sprintf("%s %s, which properties.%s protects. "+
-			"Choose another root disk, or remove the disk from the list", chosen, rootdevice.Label(disk), rootdevice.SkipKey))
+	if disk := skip.NamedAsRoot(p.n.Properties, p.n.InstanceInfo); disk != nil && f.Does(node.WritesRootDisk) {
+		p.report(ProblemProtection, "", unprotected, fmt.Sprintf("the root_device hints name %s, which properties.%s protects. "+
+			"Choose another root disk, or remove the disk from the list", rootdevice.Label(disk), rootdevice.SkipKey))
 	}
 	for _, st := range f.OnDisks {
 		members := rootdevice.ArrayMembers(st.RAID, skip.Disks)

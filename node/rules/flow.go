@@ -61,6 +61,9 @@ func (s *step) stepDone(m node.Done) (node.Decision, error) {
 	if err := s.learn(m.Learned); err != nil {
 		return s.failFlow("", "Failed to %s node %s: %s", i.Verb, n.UUID, err)
 	}
+	if p.Runs() {
+		s.afterOwnStep(i)
+	}
 	i.Task = ""
 	s.trackAgent(i, p, m.Learned)
 	finishPart(i)
@@ -101,6 +104,14 @@ func (s *step) proceed() (node.Decision, error) {
 // flowEnds completes an operation with steps successfully.
 func (s *step) flowEnds() (node.Decision, error) {
 	n, i := s.n, s.n.Intent
+	cleaned := n.ProvisionState == node.Cleaning && !i.Manual
+	if missed := unerasedNote(n); missed != "" && cleaned {
+		if s.env.Policy.HoldUnerased {
+			return s.failFlow("", "Failed to clean node %s, since deploy.hold_nodes_with_missing_disks is set. %s", n.UUID, missed)
+		}
+		n.LastError = missed
+	}
+
 	if s.keepsAgent(i) {
 		n.Standby = i.Boot
 	}

@@ -69,8 +69,9 @@ func (s *step) acceptFindings(i *node.Intent) error {
 	if f.Err != "" {
 		return errors.New(f.Err)
 	}
+	before := *s.n
+	s.inspectDisks()
 	if f.Want != nil {
-		before := *s.n
 		m := node.UpdateNode{Want: f.Want, Changed: f.Changed, ResetInterfaces: f.Want.Driver != s.n.Driver}
 		s.assign(m)
 		if err := s.patchRules("inspect", m); err != nil {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"ferrite/node"
+	"ferrite/node/internal/stake"
 )
 
 // learn stores a step's findings.
@@ -16,6 +17,9 @@ func (s *step) learn(l *node.Learned) error {
 		return nil
 	}
 	n := s.n
+	if l.Disks != nil {
+		s.learnDisks(l.Disks)
+	}
 	upgraded := otherManagers(n.DriverInternalInfo[node.HardwareManagers], l.Internal[node.HardwareManagers])
 	for k, v := range l.Internal {
 		if v == nil {
@@ -40,6 +44,7 @@ func (s *step) learn(l *node.Learned) error {
 	s.followUp(l.Then)
 	if l.RaidConfig != nil {
 		s.learnRAID(l.RaidConfig)
+		s.changeDisks((*stake.Disks).Rearranged)
 	}
 	if l.Inspection != nil && s.env.Facts.Findings != nil {
 		if l.Inspection.PortsOnly {

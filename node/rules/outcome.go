@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"ferrite/node"
+	"ferrite/node/internal/stake"
 )
 
 // onDone delivers the outcome of an effect to the operation that asked for it. An outcome of another operation or phase is stale and
@@ -158,6 +159,9 @@ func (s *step) flowDone(m node.Done) (node.Decision, error) {
 // clearInstance forgets the instance, as every tear down does, failed ones too (spec fsm.json instance_uuid.deploy).
 func (s *step) clearInstance() {
 	n := s.n
+	if n.KnownDisks() == "" { // what an earlier version knew of the root disk must outlast the instance (D3)
+		s.storeDisks(stake.RecallDisks(n, s.env.Facts.Disks))
+	}
 	n.InstanceInfo, n.InstanceUUID, n.InstanceName, n.AllocationUUID = map[string]any{}, "", "", ""
 	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.DeployedKey, "root_uuid_or_disk_id", "deploy_boot_mode", "is_whole_disk_image", node.RamdiskInstanceKey, node.VolumeInstanceKey, node.LeftInRamdiskKey)
 	n.Installer = nil

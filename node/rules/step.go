@@ -90,6 +90,7 @@ func (s *step) commit() (node.Decision, error) {
 	}
 	keepUse(s.n, s.old)
 	if s.old != nil {
+		s.keepDisks()
 		s.keepWatch()
 		s.keepWantedPower()
 	}

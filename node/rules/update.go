@@ -42,6 +42,9 @@ func (s *step) onUpdateNode(m node.UpdateNode) (node.Decision, error) {
 	if err := s.acceptByPatch(op); err != nil {
 		return s.refusedUpdate(m, err)
 	}
+	if err := s.removeDiskByPatch(op); err != nil {
+		return s.refusedUpdate(m, err)
+	}
 	s.sideEffects(m)
 	s.replaceStandIn(m)
 	s.notice(node.Notice{Action: "update", Status: node.Start, API: true, Node: s.snap()})

@@ -26,6 +26,7 @@ type Drive struct {
 	Transport  string `json:"transport,omitempty"`
 	Rotational bool   `json:"rotational"`
 	Partitions int    `json:"partitions"`
+	Boots      bool   `json:"boots,omitempty"` // its first partition is marked as bootable
 
 	// Members makes it a software array, like /dev/md127, on the disks with these serial numbers.
 	Members []string `json:"members,omitempty"`
@@ -52,6 +53,9 @@ func (f *Farm) Preinstall(i int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.disk = &Disk{Image: "preinstalled", Bootloader: true, Time: time.Now()}
+	if drives := m.ownDrives(); m.systemDrive < len(drives) {
+		drives[m.systemDrive].Boots = true
+	}
 }
 
 // ownDrives returns the disks for a change. The caller holds the lock.
@@ -95,7 +99,10 @@ func (m *machine) reportChange(d *Drive) {
 	m.farm.fleet.ReportEvent(sim.Event{Machine: m.index, Kind: sim.DriveChanged, Detail: d.Name, Serial: d.Serial, System: system})
 }
 
-func unpartitioned(_ *machine, d *Drive) { d.Partitions = 0 }
+func unpartitioned(_ *machine, d *Drive) {
+	d.Partitions = 0
+	d.Boots = false
+}
 
 func orNull(text string) any {
 	if text == "" {
@@ -254,5 +261,9 @@ func (p *process) rootDrive(f fields) (int, *failure) {
 
 // install records that a step has written a system to a disk.
 func (p *process) install(k int, step string) {
-	p.changeDrive(k, step, func(m *machine, d *Drive) { m.systemDrive, d.Partitions = k, 1 })
+	p.changeDrive(k, step, func(m *machine, d *Drive) {
+		m.systemDrive = k
+		d.Partitions = 1
+		d.Boots = true
+	})
 }

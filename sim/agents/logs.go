@@ -54,6 +54,7 @@ func (p *process) logs() string {
 		{"dmesg", "[    0.000000] Command line:" + cmdline.String() + "\n"},
 		{"ip_addr", "2: eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500\n    link/ether " + p.m.mac() + "\n"},
 		{"lsblk", "KNAME MODEL          SIZE ROTA TYPE\nsda   Simulated disk  10G    0 disk\n"},
+		{"lsblk-full", p.blockDevices()},
 		{"udev/sda", `{"DEVNAME": "/dev/sda", "DEVTYPE": "disk"}`},
 	} {
 		_ = files.WriteHeader(&tar.Header{Name: f[0], Mode: 0o644, Size: int64(len(f[1])), ModTime: now}) // writes to memory cannot fail
@@ -61,4 +62,30 @@ func (p *process) logs() string {
 	}
 	_, _ = files.Close(), z.Close()
 	return base64.StdEncoding.EncodeToString(packed.Bytes())
+}
+
+// blockDevices is a part of what "lsblk --output-all --pairs" prints. Nothing else of an agent shows what is on its disks.
+func (p *process) blockDevices() string {
+	p.m.mu.Lock()
+	defer p.m.mu.Unlock()
+
+	var text strings.Builder
+	row := func(name, kind, parent, flags string) {
+		fmt.Fprintf(&text, "FSTYPE=\"\" KNAME=%q PARTFLAGS=%q PKNAME=%q TYPE=%q\n",
+			strings.TrimPrefix(name, "/dev/"), flags, strings.TrimPrefix(parent, "/dev/"), kind)
+	}
+	for _, d := range p.m.ownDrives() {
+		row(d.Name, "disk", "", "")
+
+		flags := ""
+		if d.Boots {
+			flags = "0x80"
+			d.Partitions = max(d.Partitions, 1)
+		}
+		for number := 1; number <= d.Partitions; number++ {
+			row(fmt.Sprint(d.partition(number)["name"]), "part", d.Name, flags)
+			flags = ""
+		}
+	}
+	return text.String()
 }

@@ -15,7 +15,7 @@ import (
 type disks struct {
 	*Loss
 	node       *node.Node
-	inventory  []any
+	forecast   *flowplan.DiskForecast
 	skip       rootdevice.Protection
 	unmatched  bool // see flowplan.Flow.UnmatchedSkips
 	rebuilt    bool // arrays have changed, so the inventory no longer shows what the agent sees
@@ -23,9 +23,10 @@ type disks struct {
 	software   bool // the machine has software arrays, whose members are listed as disks of their own
 }
 
-func newDisks(l *Loss, n *node.Node, inventory []any) *disks {
-	d := &disks{Loss: l, node: n, inventory: inventory, skip: rootdevice.Protect(n.Properties, inventory)}
-	d.rebuilt, d.software = flowplan.ArraysAreNewer(n), hasSoftwareArrays(n, d.skip.Disks)
+func newDisks(l *Loss, n *node.Node, forecast *flowplan.DiskForecast) *disks {
+	inventory := forecast.Listed
+	d := &disks{Loss: l, node: n, forecast: forecast, skip: forecast.Skip, rebuilt: forecast.Outdated()}
+	d.software = hasSoftwareArrays(n, d.skip.Disks)
 	l.DisksKnown, l.ErasesUnknownDisks = len(inventory) > 0, l.ErasesUnknownDisks || d.skip.Disks == nil
 	for k, item := range inventory {
 		disk, _ := item.(map[string]any)
@@ -117,61 +118,77 @@ func (d *disks) erase() {
 		return
 	}
 	d.mark(Erased, d.unprotected)
+	if d.forecast.Missing() > 0 {
+		d.ErasesUnknownDisks = true
+		d.warn("A disk was missing when the agent last ran. It is erased only if it is back.")
+	}
+	d.forecast.Erase()
 	switch {
 	case d.software && slices.Contains(d.skip.Spared, true):
 		d.risk(every, "A software array may lie on a protected disk, which can stop the erasure. Protect the array by its volume_name.")
 	case d.rebuilt && d.DisksKnown:
-		d.risk(every, "RAID arrays have changed since the last inspection, so the agent may see other disks. Inspect the node again.")
+		d.risk(every, "RAID arrays have changed since the agent last listed the disks, so it may see others.")
 	}
 }
 
 func (d *disks) writeRoot() {
-	if len(d.inventory) == 0 {
+	if !d.DisksKnown {
 		return
 	}
-	root, _ := rootdevice.Choose(d.inventory, d.node.Properties, d.node.InstanceInfo)
-	written, recorded := d.node.WrittenDisk()
-	recorded = recorded && !d.rearranged
-	if recorded {
-		root = rootdevice.Find(written.Identity, d.skip.Disks)
+	if d.forecast.Returned() {
+		d.warn("A disk has missed the last cleaning. The deployment will stop until the node is cleaned again.")
 	}
-	if recorded && root == nil {
+
+	root := d.forecast.Root()
+	isRoot := func(k int) bool { return rootdevice.Same(d.skip.Disks[k], root.Disk) }
+	outdated := d.rearranged || d.rebuilt && !root.Recorded
+	switch {
+	case outdated || d.skip.Disks == nil:
+		d.risk(d.unprotected, unknownRoot)
+	case root.Gone:
+		d.risk(func(k int) bool { return root.Looks && d.unprotected(k) },
+			"The root disk was missing when the agent last ran. Without it or a new, empty disk, the deployment will stop.")
+	case root.Looks:
+		d.risk(d.unprotected, "The record does not decide the root disk. The deployment will stop in the ramdisk unless "+
+			"the agent finds the system or an empty disk. To be sure, name the disk by its serial number in root_device.")
+	case root.Stops():
 		d.ErasesUnknownDisks = true
-		d.warn("The image goes to the disk of the last image, which the inventory does not list. If that disk is gone, nothing is written.")
-		return
-	}
-	outdated := d.rebuilt && !recorded
-	if root == nil || outdated || d.skip.Disks == nil {
-		d.risk(d.unprotected, "The inventory does not show which disk the agent chooses for the image.")
-		return
-	}
-	isRoot := func(k int) bool { return rootdevice.Same(d.skip.Disks[k], root) }
-	named := recorded || rootdevice.Identifies(d.node.Properties, d.node.InstanceInfo)
-	if d.unmatched && !named {
+		d.warn("The deployment will stop unless root_device names the root disk by its serial number.")
+	case root.Disk == nil && root.Recorded:
+		d.ErasesUnknownDisks = true
+		d.warn("The image goes to the disk of the last image, which the inventory does not list.")
+	case root.Disk == nil:
+		d.risk(d.unprotected, unknownRoot)
+	case d.unmatched && root.Guessed:
 		d.risk(isRoot, "While an entry of skip_block_devices matches no disk, the image needs root_device hints by serial number, or %s.", node.AllowUnmatchedSkips)
-		return
-	}
-	d.mark(Written, isRoot)
-	if rootdevice.IsArray(root) {
-		d.risk(every, "The root disk is a software array, and the inventory does not show its members.")
+	default:
+		d.mark(Written, isRoot)
+		if rootdevice.IsArray(root.Disk) {
+			d.risk(every, "The root disk is a software array, and the inventory does not show its members.")
+		}
 	}
 }
 
-// warnOfVolumes names the nodes in use that would lose a remote disk (D4). It only warns, because either inventory may be out of date.
-func (d *disks) warnOfVolumes(userOf func(disk map[string]any) string) {
-	for k, disk := range d.skip.Disks {
-		if !rootdevice.Remote(disk) || d.Disks[k].Fate == Spared {
+const unknownRoot = "The inventory does not show which disk the agent chooses for the image."
+
+// warnOfOthers names the nodes in use that would lose a disk (D4). It only warns, because the disk may have left since.
+func (d *disks) warnOfOthers(m Machine) {
+	for k := range d.skip.Disks {
+		disk := d.Disks[k]
+		if disk.Fate == Spared {
 			continue
 		}
-		user := clip(userOf(disk), valueBytes)
-		if user == "" {
-			continue
+		advice := "Take it from this machine."
+		if disk.Fate == Erased {
+			advice = "The erasure will stop unless you take it from this machine, or add it to skip_block_devices."
 		}
-		advice := "Unmap it from this machine."
-		if d.Disks[k].Fate == Erased {
-			advice = "The erasure will stop unless you unmap it, or add it to skip_block_devices."
+
+		holder, unknown := d.forecast.Stake(k, m.Fleet)
+		if holder != nil {
+			d.warn("The disk %s also belongs to %s, which is in use. %s", disk.Name, clip(m.Mention(holder), valueBytes), advice)
+		} else if unknown && disk.Fate == Erased {
+			d.warn("The remote disk %s has appeared since the last inspection. %s", disk.Name, advice)
 		}
-		d.warn("The remote disk %s also belongs to %s, which is in use. %s", d.Disks[k].Name, user, advice)
 	}
 }
 

@@ -96,13 +96,13 @@ func (l *Loss) addFlow(n *node.Node, f *flowplan.Flow, m Machine) {
 	if len(f.OnDisks) == 0 {
 		return
 	}
-	d := newDisks(l, n, m.Disks())
+	d := newDisks(l, n, m.Disks(n))
 	d.unmatched = f.UnmatchedSkips
 	for _, st := range f.OnDisks {
 		d.apply(st)
 	}
 	d.warnOfProtection()
-	d.warnOfVolumes(m.UserOf)
+	d.warnOfOthers(m)
 	if len(l.Disks) > maxDisks {
 		l.warn("Only %d of %d disks are shown.", maxDisks, len(l.Disks))
 		l.Disks, l.ErasesUnknownDisks = slices.Clone(l.Disks[:maxDisks]), true

@@ -19,10 +19,11 @@ type Machine struct {
 	Netboots  bool // it boots from the network, and not from a virtual CD
 	NoPXEPort bool // it has ports, and none has pxe_enabled
 
-	// Disks returns the disks of the inventory; nil = they are not known. It is called only if a flow works on disks.
-	Disks func() []any
-	// UserOf refers to another node in use that has a remote disk, in words that the caller may read; "" = there is none.
-	UserOf func(disk map[string]any) string
+	// Disks returns what the caller may know of the disks. It is called only if a flow works on them.
+	Disks func(planned *node.Node) *flowplan.DiskForecast
+	// Mention refers to a node of the Fleet, in words that the caller may read.
+	Mention func(*node.Node) string
+	Fleet   flowplan.Fleet
 }
 
 // Warn adds to the loss of a request what could let it reach another machine. flows are those of the request.

@@ -22,6 +22,7 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
+	"ferrite/node"
 )
 
 // Runner sends one request to many nodes. One of the Bind methods ties its options to a command's flags.
@@ -53,6 +54,9 @@ type Runner struct {
 func (m *Runner) Observe(name string, n *client.Node) {
 	m.states.saw(name, n)
 	m.holdups.sawHoldup(name, n)
+	if m.Provision != "" && n.ProvisionState == node.Available && n.LastError != "" {
+		m.holdups.tell(name, n.LastError) // the cleaning has missed a disk that its plan has called erased
+	}
 	if m.Steps != nil {
 		m.Steps.Observe(name, n)
 	}

@@ -31,6 +31,9 @@ func (o Order) machine(ctx context.Context, api *client.Client, n *client.Node) 
 	m.WritesDisks = !m.FromMemory && !cmdutil.LeavesDisks(n.DeployInterface)
 	m.OwnSteps = n.DeployInterface == "custom-agent" || n.DeployInterface == "bootc"
 	found, err := readInventory(ctx, api, n.UUID, o.Request.RootDisk != "")
+	if len(found.Disks) > 0 && !o.Rebuild && o.Request.RootDisk == "" {
+		m.Root = plannedRoot(ctx, api, n.UUID)
+	}
 	if m.Disks, m.NICs = found.Disks, found.Interfaces; err != nil || !o.Request.SetsNetwork() {
 		return m, err
 	}
@@ -40,6 +43,23 @@ func (o Order) machine(ctx context.Context, api *client.Client, n *client.Node) 
 	holders, err := holders(ctx, api, n)
 	m.Holder = func(ip netip.Addr) string { return holders[ip] }
 	return m, err
+}
+
+// plannedRoot asks the conductor where an image will go, because it knows the disks better than the inventory does.
+// nil = it does not say.
+func plannedRoot(ctx context.Context, api *client.Client, id string) func(*node.Node) (map[string]any, bool) {
+	plan, err := api.Plan(ctx, client.JobRequest{Verb: "provision", Target: "active", Selector: id})
+	if err != nil || len(plan.Groups) != 1 || len(plan.Groups[0].Disks) == 0 {
+		return nil
+	}
+
+	var root map[string]any
+	for _, d := range plan.Groups[0].Disks {
+		if d.Fate == client.DiskWritten {
+			root = map[string]any{"name": d.Name, "size": float64(d.SizeBytes), "model": d.Model, "serial": d.Serial, "tran": d.Transport}
+		}
+	}
+	return func(*node.Node) (map[string]any, bool) { return root, false }
 }
 
 // inspected is what a plan reads of an inventory.

@@ -18,6 +18,7 @@ type Disk struct {
 	Role   string   // what the laws call it, such as timeline.RootDisk; "" = it is a volume
 	Owner  *Machine // of a volume: the machine whose tenants keep their data there
 	Shared bool     // a volume has been mapped to another machine too
+	Blank  bool     // it is new or erased, and no system has been installed since
 }
 
 // DeviceName returns the name of the disk at a place in a list.
@@ -57,6 +58,7 @@ func (m *Machine) ToggleVolume(volume *Disk) {
 // ReplaceDisk puts an empty disk in the place of another.
 func (m *Machine) ReplaceDisk(role string) {
 	m.Disks[m.Place(role)] = m.world.newDisk(role)
+	m.Disks[m.Place(role)].Blank = role == timeline.RootDisk // a tenant fills any other at once
 	m.HasSystem = m.HasSystem && role != timeline.RootDisk
 	m.Repairs++
 	m.HasNewDisk = true
@@ -85,6 +87,7 @@ func (m *Machine) Erase(roles ...string) {
 
 // wipe destroys what is on a disk. Another machine's volume counts as the data disk of that machine.
 func (m *Machine) wipe(d *Disk) {
+	d.Blank = true
 	switch d.Owner {
 	case nil:
 		m.Erase(d.Role)
@@ -102,4 +105,7 @@ func (m *Machine) writeImage(d *Disk) {
 		m.Disks[m.Place(timeline.RootDisk)].Role, d.Role = timeline.DataDisk, timeline.RootDisk
 	}
 	m.wipe(d)
+	for _, used := range m.Disks {
+		used.Blank = false
+	}
 }

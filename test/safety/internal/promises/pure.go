@@ -46,7 +46,7 @@ func Outer(s *Step) error {
 		return nil
 	}
 	var changed []string
-	before, after := reflect.ValueOf(s.Old).Elem(), reflect.ValueOf(s.Node).Elem()
+	before, after := shown(*s.Old), shown(*s.Node)
 	for k := range before.NumField() {
 		if looksSame(before.Field(k), after.Field(k)) {
 			continue
@@ -64,6 +64,12 @@ func Outer(s *Step) error {
 		return fmt.Errorf("P7: the version goes from %d to %d, updated_at moves: %v, and %v have changed", s.Old.Outer, s.Node.Outer, dated, changed)
 	}
 	return nil
+}
+
+// shown returns a node with what a stop shows in place of its power and health (I7).
+func shown(n node.Node) reflect.Value {
+	n.PowerState, n.Health = n.ShownPower(), n.ShownHealth()
+	return reflect.ValueOf(n)
 }
 
 // looksSame takes a missing object or list for an empty one, as the API does.

@@ -39,7 +39,9 @@ func written(n *node.Node, l *listing, d *model.Disk) map[string]any {
 
 // bindDisks returns the disks that the agent picks for the job's step, from what the driver tells it.
 func (j *job) bindDisks(present *listing) (picked []*model.Disk, _ error) {
-	bound, err := flowplan.Bind(j.Step, j.record, flowplan.Listing{Inventory: j.of.inventory.devices(), Present: present.devices(), UserOf: j.userOf})
+	bound, err := flowplan.Bind(j.Step, j.record, flowplan.Listing{
+		Inventory: j.of.inventory.devices(), Present: present.devices(), Fleet: j.site.fleet(), Look: present.signatures,
+	})
 	if err != nil {
 		j.site.Reached["unfit disks"]++
 		j.checkRefusal(present, err)
@@ -70,16 +72,41 @@ func (l *listing) choose(n *node.Node) []*model.Disk {
 	return nil
 }
 
-func (j *job) userOf(device map[string]any) *node.Node {
-	for _, other := range j.site.Nodes {
-		if other.Node == nil || !flowplan.KeepsVolumes(other.Node) {
-			continue
+func (s *Site) fleet() flowplan.Fleet {
+	users := func(n *node.Node, _ *rootdevice.Device) (others []*node.Node) {
+		for _, other := range s.Nodes {
+			if other.Node != nil && skills.MachineOf(other.Node) != skills.MachineOf(n) {
+				others = append(others, other.Node)
+			}
 		}
-		if flowplan.HoldsVolume(j.record, other.Node, flowplan.RemoteIdentities(other.inventory.devices()), device) {
-			return other.Node
-		}
+		return others
 	}
-	return nil
+	return flowplan.Fleet{Users: users, Inventory: func(uuid string) []any { return s.find(uuid).inventory.devices() }}
+}
+
+// signatures returns what the agent's logs show on its disks.
+func (l *listing) signatures() rootdevice.Signatures {
+	shown := rootdevice.Signatures{}
+	for place, d := range l.disks {
+		signature := rootdevice.Formatted
+		if d.Blank {
+			signature = rootdevice.Blank
+		} else if d.Role == timeline.RootDisk {
+			signature = rootdevice.Bootable
+		}
+		shown[model.DeviceName(place)] = signature
+	}
+	return shown
+}
+
+// diskReport returns what the driver tells the rules after a step. changed are the disks that it has destroyed.
+func (j *job) diskReport(a *model.Agent, changed []*model.Disk) *node.DiskReport {
+	r := &node.DiskReport{Listed: list(a.Machine, a.Disks).devices(), Inventory: j.of.inventory.devices()}
+	r.Work = node.StockSteps[j.Step.Name()]
+	if r.Work == node.WritesRootDisk {
+		r.Written = model.DeviceName(slices.Index(a.Disks, changed[0]))
+	}
+	return r
 }
 
 // checkRefusal fails the stop of a machine whose disks have at most changed their names.

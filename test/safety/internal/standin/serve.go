@@ -88,7 +88,7 @@ func (s *Site) Report(uuid string, a *model.Agent) bool {
 	if foreign != nil {
 		s.findings.Err = foreign.Error()
 	}
-	d, err := s.send(n, node.Meta{}, node.ContinueInspection{}, nil)
+	d, err := s.send(n, node.Meta{}, node.ContinueInspection{Inventory: l.all}, nil)
 	if d.Node != nil {
 		s.checkAgent(n, a.Machine, foreign)
 	}

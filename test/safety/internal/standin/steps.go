@@ -69,7 +69,7 @@ func (j *job) runInBand() {
 	j.through(a.Machine.Faults.Agent.Strike(), func() {
 		switch {
 		case st.Step == node.StepPlan:
-			j.done.Learned = &node.Learned{Steps: agentSteps(j.record.ProvisionState)}
+			j.done.Learned = &node.Learned{Steps: agentSteps(j.record.ProvisionState), Disks: j.diskReport(a, nil)}
 		case endsAgent && j.record.Intent.StaysOn:
 			a.Machine.Agent = nil
 		case endsAgent:
@@ -135,5 +135,8 @@ func (j *job) pollAgent() {
 	case j.Step.Step == model.WriteStep:
 		j.done.Learned = &node.Learned{Internal: map[string]any{node.DeployedKey: written(j.record, list(a.Machine, a.Disks), c.Disks[0])}}
 		j.edit = func(r *Record) { r.imageDisk = c.Disks[0] }
+		j.done.Learned.Disks = j.diskReport(a, c.Disks)
+	case j.Step.Step == model.EraseStep:
+		j.done.Learned = &node.Learned{Disks: j.diskReport(a, c.Disks)}
 	}
 }

@@ -1,0 +1,69 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/slow"
+	"ferrite/sim/agents"
+)
+
+// problemsSoon returns the list of problems after the watcher's next turns, and wants some parts in it.
+func (r flowRig) problemsSoon(parts ...string) string {
+	time.Sleep(2 * time.Minute)
+	return r.want(200, "GET", "x/problems", "", parts...)
+}
+
+func TestADiskThatMissedItsCleaningReachesNoTenant(t *testing.T) { // D5
+	slow.Costly(t)
+	onFakeClock(t, func(t *testing.T) {
+		r := newFlowRig(t, 1, func(c *Config) {
+			c.Policy.AutomatedClean = true
+			c.Health.Interval = 15 * time.Minute
+		})
+		data := localDrive("sdb", "HIDDEN", 800)
+		name := r.deployed(0, localDrive("sda", "OS", 480), data)
+
+		r.farm.DetachLastDrive(0)
+		r.move(name, "deleted", "", "available", "HIDDEN) was not erased")
+		r.want(200, "GET", "x/nodes/"+name+"/timeline", "", "HIDDEN")
+		r.problemsSoon("missing, and not erased", "HIDDEN")
+
+		r.farm.AttachDrive(0, data)
+		r.set(name, "/instance_info", fmt.Sprintf(`{"image_source":%q,"image_checksum":%q}`, r.url, r.sum))
+		r.moveChanges(0, "active", "deploy failed", nil, "earlier tenant")
+		r.problemsSoon("back, and not erased")
+
+		r.moveChanges(0, "deleted", "available", []string{"HIDDEN", "OS"}, `"last_error":null`)
+		require.NotContains(t, r.problemsSoon(), "not erased")
+	})
+}
+
+func TestASettingHoldsANodeWithAMissingDisk(t *testing.T) { // D5
+	slow.Costly(t)
+	onFakeClock(t, func(t *testing.T) {
+		r := newFlowRig(t, 1, func(c *Config) {
+			c.Policy.AutomatedClean = true
+			c.Policy.HoldUnerased = true
+			c.Health.Interval = 15 * time.Minute
+		})
+		name := r.deployed(0, localDrive("sda", "OS", 480), localDrive("sdb", "PULLED", 800))
+
+		r.farm.DetachLastDrive(0)
+		r.moveChanges(0, "deleted", "clean failed", []string{"OS"}, "PULLED", "removed_disk")
+		r.want(400, "PATCH", "nodes/"+name, `[{"op":"add","path":"/driver_info/removed_disk","value":"TYPO"}]`)
+		r.set(name, "/driver_info/removed_disk", `"pulled"`)
+		r.move(name, "manage", "", "manageable")
+		r.move(r.withImage(name), "active", "", "active")
+		require.NotContains(t, r.problemsSoon(), "not erased")
+
+		r.farm.SetDrives(0, []agents.Drive{})
+		r.move(name, "deleted", "", "clean failed", "The agent lists no disk")
+	})
+}

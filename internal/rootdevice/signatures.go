@@ -1,0 +1,73 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rootdevice
+
+import (
+	"bufio"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Signature is what lsblk finds on a disk, in rising order; 0 = it has not listed the disk.
+type Signature uint8
+
+// The signatures.
+const (
+	Blank     Signature = iota + 1 // no partition, file system or volume; data without a header cannot be seen
+	Formatted                      // it has one of them
+	Bootable                       // it has a partition that firmware boots from, or a config drive
+)
+
+// Signatures holds those of a machine's devices by name; nil = the agent cannot show them.
+type Signatures map[string]Signature
+
+// bootPartitions are the partition types of EFI in GPT and MBR, of GRUB's BIOS stage, and of PReP.
+var bootPartitions = []string{
+	"c12a7328-f81f-11d2-ba4b-00a0c93ec93b", "0xef", "21686148-6449-6e6f-744e-656564454649",
+	"9e1a2d38-c612-4316-aa26-8b49521e5a8b",
+}
+
+var lsblkPair = regexp.MustCompile(`(\S+?)="([^"]*)"`)
+
+// ReadSignatures reads the output of "lsblk --all --output-all --pairs", which lists each device after its parent.
+func ReadSignatures(lsblk io.Reader) Signatures {
+	const mostDevices = 1 << 16
+	found := Signatures{}
+	lines := bufio.NewScanner(lsblk)
+	for len(found) < mostDevices && lines.Scan() {
+		row := map[string]string{}
+		for _, pair := range lsblkPair.FindAllStringSubmatch(lines.Text(), -1) {
+			row[pair[1]] = pair[2]
+		}
+		if _, complete := row["PKNAME"]; complete {
+			found.add(row)
+		}
+	}
+
+	if lines.Err() != nil || len(found) == 0 || len(found) >= mostDevices { // an unread line may be a partition
+		return nil
+	}
+	return found
+}
+
+func (s Signatures) add(row map[string]string) {
+	raise := func(name string, to Signature) { s["/dev/"+name] = max(s["/dev/"+name], to) }
+
+	raise(row["KNAME"], Blank)
+	// A multipath device may have a partition table without devices for its partitions.
+	if row["FSTYPE"] != "" || row["TYPE"] == "mpath" && row["PTTYPE"] != "" {
+		raise(row["KNAME"], Formatted)
+	}
+	if row["PKNAME"] == "" {
+		return
+	}
+
+	raise(row["PKNAME"], Formatted)
+	active := row["PARTFLAGS"] == "0x80"
+	if active || slices.Contains(bootPartitions, row["PARTTYPE"]) || strings.EqualFold(row["LABEL"], "config-2") {
+		raise(row["PKNAME"], Bootable)
+	}
+}

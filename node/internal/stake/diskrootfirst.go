@@ -1,0 +1,86 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package stake
+
+import (
+	"cmp"
+	"slices"
+
+	"ferrite/internal/rootdevice"
+	"ferrite/node"
+)
+
+// firstImage chooses a disk where none is known to hold an image.
+func (c *rootChoice) firstImage() Root {
+	erased := disksWhere(c.fitting, holding(node.DiskErased))
+	if disk := cmp.Or(preferDisks(disksWhere(erased, c.hadName), c.hasName)...); disk != nil {
+		return Root{Disk: disk}
+	}
+
+	named, planned := firstDisk(c.fitting, c.hasName), c.planned()
+	switch {
+	case named == nil && planned == nil:
+		return c.noneNamed()
+	case slices.Contains(erased, named):
+		return Root{Disk: named}
+	case Reinstalls(c.n) || cmp.Or(planned, named).Content == node.DiskUsed:
+		return c.findSystem(named, planned)
+	case planned == nil:
+		return Root{Disk: named, Guessed: c.only() == nil}
+	case planned.missing():
+		return c.replacement(planned)
+	case len(c.names) > 0 && named != nil && named.Content == node.DiskAdded: // both disks were first listed under that name
+		return c.chosen(nil)
+	default:
+		return Root{Disk: planned, Guessed: c.only() == nil}
+	}
+}
+
+// planned returns the disk that the hints have meant before any repair. It may be missing; nil = there is none.
+func (c *rootChoice) planned() *Disk {
+	known := disksWhere(c.all, func(d *Disk) bool {
+		outlived := d.missing() && d.Has(node.DiskMissed)
+		return d.Content != node.DiskAdded && d.Pins == "" && !outlived
+	})
+	planned := firstDisk(c.ranked(known), c.hadName)
+	if planned != nil && planned.present() && !slices.Contains(c.fitting, planned) {
+		return nil
+	}
+	return planned
+}
+
+// findSystem chooses among disks that an instance has used, whose own disk is not recorded: it was adopted, or
+// installed by an installer or by 0.4.0. Either argument may be nil.
+func (c *rootChoice) findSystem(named, planned *Disk) Root {
+	lost := planned != nil && planned.missing()
+	described := alone(c.fitting) && len(c.lasting) > 0
+	if !lost && (described || c.only() != nil) {
+		return Root{Disk: c.fitting[0]}
+	}
+
+	systems := disksWhere(c.fitting, c.shows(rootdevice.Bootable))
+	meant := disksWhere(systems, func(d *Disk) bool { return c.hasName(d) || c.hadName(d) })
+	switch {
+	case alone(meant):
+		return Root{Disk: meant[0]}
+	case lost:
+		return c.replacement(planned)
+	case named == nil:
+		return Root{Disk: planned, Stop: RootHasData}
+	}
+
+	empty := disksWhere(disksWhere(c.fitting, c.hasName), c.empty)
+	if len(empty) > 0 && len(meant) == 0 {
+		return Root{Disk: preferDisks(empty, holding(node.DiskAdded))[0]}
+	}
+
+	// The hints or the agent's own rule count, unless the machine contradicts them.
+	unchanged := named == planned && named.Name == named.FirstName
+	namedAlone := len(c.names) > 0 && len(systems) == 0
+	likely := namedAlone || len(c.hints) > 0 && slices.Contains(systems, named)
+	if unchanged && (likely || c.look() == nil) {
+		return Root{Disk: named, Guessed: true}
+	}
+	return Root{Disk: named, Stop: RootHasData}
+}

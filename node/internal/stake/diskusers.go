@@ -1,0 +1,113 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package stake
+
+import (
+	"slices"
+	"strings"
+
+	"ferrite/internal/rootdevice"
+	"ferrite/node"
+)
+
+// Fleet finds what other nodes know of a disk. The zero value has no other nodes.
+type Fleet struct {
+	// Users returns the nodes of other machines that may have or protect a disk.
+	Users func(n *node.Node, disk *rootdevice.Device) []*node.Node
+	// Inventory returns the disks of a node's inventory. It is asked only about nodes without a record of their disks.
+	Inventory func(uuid string) []any
+}
+
+// diskClaim says how much a node in use depends on a disk, in rising order.
+type diskClaim uint8
+
+const (
+	claimsNothing diskClaim = iota
+	claimsByEntry           // its skip list names the disk, which its agent has never listed
+	claimsByListing
+	claimsAsRoot
+)
+
+// Judge says whose data would be lost with a listed disk (D4).
+func (d *Disks) Judge(disk *Disk, fleet Fleet) Verdict {
+	if holder := d.holderOf(disk, fleet); holder != nil {
+		return Verdict{Row: Taken, Holder: holder}
+	}
+	if disk.Has(node.DiskUnplanned) {
+		return Verdict{Row: Unknown}
+	}
+	return Verdict{Row: Own}
+}
+
+func (d *Disks) holderOf(disk *Disk, fleet Fleet) (holder *node.Node) {
+	if fleet.Users == nil || !disk.mayBeAnothers() {
+		return nil
+	}
+
+	roots := 0
+	for _, other := range fleet.Users(d.n, &disk.Device) {
+		if other.UUID == d.n.UUID || !other.KeepsDisks() {
+			continue
+		}
+		claim := claimOf(other, disk, fleet)
+		believed := d.n.Trusts(other) || d.n.PlacedOwner == "" && claim > claimsByEntry // A6
+		if claim == claimsNothing || !believed {
+			continue
+		}
+		holder = other
+		if claim == claimsAsRoot && d.n.Trusts(other) {
+			roots++
+		}
+	}
+
+	if roots > 1 && !disk.Remote() { // two systems do not run from one local disk, so a factory has repeated its IDs
+		return nil
+	}
+	return holder
+}
+
+// mayBeAnothers reports whether equal IDs in another machine would mean this very disk. Virtual machines and SD cards
+// repeat their serial numbers, and a disk that only one machine can reach is its own once it has been used here.
+func (d *Disk) mayBeAnothers() bool {
+	switch {
+	case d.Remote(), d.Tran == "sas":
+		return true
+	case d.OnUSB():
+		return false
+	case d.Has(node.DiskArrived):
+		return true
+	default:
+		shareable := d.Tran != "sata" && d.Tran != "ata" && !d.onPCI()
+		return d.WWNID() != "" && (shareable || d.Content == node.DiskFound)
+	}
+}
+
+// onPCI reports whether the disk's path shows a local attachment. Older agents name no transport.
+func (d *Disk) onPCI() bool {
+	return strings.Contains(d.Path, "-ata-") || strings.Contains(d.Path, "-nvme-")
+}
+
+func claimOf(other *node.Node, disk *Disk, fleet Fleet) diskClaim {
+	var inventory []any
+	if other.KnownDisks() == "" && fleet.Inventory != nil {
+		inventory = fleet.Inventory(other.UUID)
+	}
+	theirs := disksWhere(RecallDisks(other, inventory).all, func(known *Disk) bool { return known.Is(&disk.Device) })
+
+	runsFrom := func(known *Disk) bool { return known.Content == node.DiskImage && !known.Has(node.DiskRemoved) }
+	keeps := func(known *Disk) bool {
+		protects := known.Pins != "" && !known.Has(node.DiskRemoved)
+		return protects || known.present() && known.Remote()
+	}
+	switch {
+	case slices.ContainsFunc(theirs, runsFrom):
+		return claimsAsRoot
+	case slices.ContainsFunc(theirs, keeps):
+		return claimsByListing
+	case rootdevice.ProtectsByIdentity(other.Properties, disk.Listed):
+		return claimsByEntry
+	default:
+		return claimsNothing
+	}
+}

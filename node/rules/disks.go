@@ -1,0 +1,143 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"ferrite/internal/rootdevice"
+	"ferrite/node"
+	"ferrite/node/internal/stake"
+)
+
+// This file keeps the record of a machine's disks (D2, D3, D5). No change of it has a commit of its own.
+
+func (s *step) storeDisks(disks *stake.Disks) {
+	record := disks.Record()
+	if record == s.n.KnownDisks() {
+		return
+	}
+	known := s.n.Machine.Copy()
+	known.Disks = record
+	s.n.Machine = &known
+}
+
+// changeDisks applies an event to the record, if there is one.
+func (s *step) changeDisks(event func(*stake.Disks)) {
+	if s.n.KnownDisks() != "" {
+		disks := stake.RecallDisks(s.n, nil)
+		event(disks)
+		s.storeDisks(disks)
+	}
+}
+
+// learnDisks takes what a finished step has shown of the disks, or done to them.
+func (s *step) learnDisks(r *node.DiskReport) {
+	disks := stake.RecallDisks(s.n, r.Inventory)
+	listed := disks.Renew(r.Listed)
+	switch {
+	case r.Work == node.WritesRootDisk:
+		disks.Installed(r.Written)
+	case !listed:
+		return
+	case r.Work == node.ErasesDisks:
+		s.noteDisks("The agent has not found %s, so that was not erased, and may still hold data.", disks.Erased(), true)
+	}
+	s.storeDisks(disks)
+}
+
+// noteDisks adds a line about some disks to the history, if there are any.
+func (s *step) noteDisks(format string, disks []*stake.Disk, failure bool) {
+	var devices []map[string]any
+	for _, disk := range disks {
+		devices = append(devices, disk.Map())
+	}
+	if devices != nil {
+		s.history("conductor", fmt.Sprintf(format, rootdevice.Labels(devices)), failure)
+	}
+}
+
+// inspectDisks takes the disks of an agent's inventory. It runs before inspection rules change the skip list, because
+// their names are those of this inventory.
+func (s *step) inspectDisks() {
+	report, _ := s.msg.(node.ContinueInspection)
+	listed, _ := report.Inventory["disks"].([]any)
+	disks := stake.RecallDisks(s.n, s.env.Facts.Disks)
+	if disks.Renew(listed) {
+		disks.Inspected()
+		s.storeDisks(disks)
+	}
+}
+
+// afterOwnStep allows for a site's own step that prepares the disks for an image.
+func (s *step) afterOwnStep(i *node.Intent) {
+	st := i.Steps[0]
+	_, stock := node.StockSteps[st.Name()]
+	unknown := st.Agent && !stock && !slices.Contains(s.env.Policy.HarmlessSteps, st.Name())
+	if unknown && slices.ContainsFunc(i.Steps, node.StepSpec.WritesImage) {
+		s.changeDisks((*stake.Disks).Rearranged)
+	}
+}
+
+// keepDisks runs in every commit. It notes when a system gets the disks, or may have had them (L6).
+func (s *step) keepDisks() {
+	n, old := s.n, s.old
+	begins := n.ProvisionState != old.ProvisionState && n.ProvisionState == node.Active
+	installer := n.Installer != nil && n.ProvisionState == node.Deploying
+	adopted := begins && old.ProvisionState == node.Adopting
+	if installer || adopted {
+		s.changeDisks(func(disks *stake.Disks) { disks.Installed("") })
+	}
+
+	doubted := n.Unread || old.Unread || n.Suspect
+	if begins || doubted || n.AwaitsAdoption() {
+		s.changeDisks((*stake.Disks).Exposed)
+	}
+}
+
+// removeDiskByPatch takes RemovedDiskKey out of driver_info, and does what it asks.
+func (s *step) removeDiskByPatch(op string) error {
+	value, given := s.n.DriverInfo[node.RemovedDiskKey]
+	if !given {
+		return nil
+	}
+	s.n.DriverInfo = node.Without(s.n.DriverInfo, node.RemovedDiskKey)
+	if _, leftOver := s.old.DriverInfo[node.RemovedDiskKey]; leftOver { // an earlier version has stored it
+		return nil
+	}
+
+	id := node.Text(value)
+	all := value == true || strings.EqualFold(id, "true")
+	disks := stake.RecallDisks(s.n, s.env.Facts.Disks)
+	var removed []*stake.Disk
+	if all {
+		removed = disks.Remove("")
+	} else if id != "" {
+		removed = disks.Remove(id)
+	}
+	if !all && len(removed) == 0 {
+		return node.Refuse(op, s.n, node.Invalid, "driver_info.%s is %.80q: wanted the serial number or WWN of a disk of "+
+			"node %s as text, or true for all its missing disks.", node.RemovedDiskKey, fmt.Sprint(value), s.n.UUID)
+	}
+
+	s.noteDisks("An operator has confirmed that the machine no longer has %s.", removed, false)
+	s.storeDisks(disks)
+	if s.n.LastError != "" && s.n.LastError == unerasedNote(s.old) {
+		s.n.LastError = unerasedNote(s.n)
+	}
+	return nil
+}
+
+// unerasedNote names a disk that a cleaning has left unerased (D5); "" = there is none.
+func unerasedNote(n *node.Node) string {
+	unerased := n.KnownDisks().Unerased()
+	if len(unerased) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("The disk %s was not erased, because the agent did not find it. Replace it or bring it back, and "+
+		"clean the node again. If it has left the machine for good, set driver_info.%s to true.",
+		rootdevice.Label(unerased[0].Map()), node.RemovedDiskKey)
+}
