@@ -38,11 +38,9 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	} else {
 		x.PowerInvalid = f.checks.Missing(n, "power")
 	}
-	if seen, ok := m.(node.MachineSeen); ok && n.Machine != nil {
-		x.Holders = f.cfg.Machines.Holders(n, n.Machine.Identity, seen.Identity)
-	}
-	if _, ok := m.(node.UpdateNode); ok && n.OtherMachine() != nil {
-		x.Holders = f.cfg.Machines.Holders(n, n.Machine.Identity, n.OtherMachine().Identity)
+	if seen, judges := n.JudgedBy(m); judges {
+		x.Holders = f.cfg.Machines.Holders(n, n.Machine.Copy().Identity, seen)
+		x.Cards = inventory.OwnCards(n, persistence.Of[inventory.Port](f.cfg.Store, n.UUID))
 	}
 	x.RamdiskInvalid = f.checks.Ramdisk(n)
 	if p, ok := m.(node.SetProvision); ok {

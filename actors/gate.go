@@ -51,9 +51,10 @@ func (f *Fleet) clearance(n *node.Node, e node.Effect) (_ node.Done, begins bool
 	if d.NotBegun || !node.Commands(e) {
 		return d, !d.NotBegun
 	}
-	if err := f.learnBeforeCommand(n); err != nil && f.ctx.Err() == nil {
+	if err := f.learnBeforeCommand(n, e); err != nil && f.ctx.Err() == nil {
 		return refusedEffect(e, "Another node may have the same machine, and the BMC has not said which one it has: "+err.Error()), false
 	}
+	n = f.withPresentMachine(n)
 	facts := f.effectFacts(n)
 	_, obstacles := protection.Admit(&facts, n, e)
 	switch {

@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/persistence"
 )
 
 // Witness returns what the drivers ask before they send a request to a machine (I2).
@@ -19,9 +21,18 @@ func (f *Fleet) reportMachine(uuid string, m node.Msg, done func()) bool {
 	return f.post(uuid, nil, &outcome{msg: m, leave: done})
 }
 
-// learnBeforeCommand identifies the machine of a node that has never been read, if a node of another protocol may have it too (I6).
-func (f *Fleet) learnBeforeCommand(n *node.Node) error {
-	if n.Machine.AskedBMC() || !f.cfg.Machines.KnownByOtherProtocol(f.located(n)) {
+// AroundMachine returns the records that the report of a node's agent is compared with (D1). stored is its inventory, and may be nil.
+func (f *Fleet) AroundMachine(n *node.Node, stored *inventory.Hardware) inventory.Around {
+	at := persistence.AroundMachine(f.cfg.Store, n, stored)
+	at.Machines = f.cfg.Machines
+	at.AcceptUnknown = f.live.Load().Policy.AcceptUnknown
+	return at
+}
+
+// learnBeforeCommand identifies a node's machine where the driver could not tell it from another node's (I2, I6).
+func (f *Fleet) learnBeforeCommand(n *node.Node, e node.Effect) error {
+	mayBeShared := !n.Machine.AskedBMC() && f.cfg.Machines.KnownByOtherProtocol(f.located(n))
+	if !mayBeShared && !f.skills.IdentifiesFirst(n, e, f.cfg.Machines.Holders) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(f.ctx, time.Minute)
@@ -38,14 +49,14 @@ func (f *Fleet) onlyJudged(before, after *node.Node) bool {
 
 // logMachine logs when a node's BMC has turned out to have another machine.
 func (a *nodeActor) logMachine(before, after *node.Node) {
-	if before == nil || !before.Machine.AskedBMC() || !after.Machine.AskedBMC() {
+	if before == nil || !after.Machine.AskedBMC() {
 		return
 	}
 	was, is := before.OtherMachine(), after.OtherMachine()
 	switch log := a.f.cfg.Logger; {
 	case is != nil && (was == nil || was.Note != is.Note):
 		log.Warn("the address of a node's BMC leads to another machine", "node", a.uuid, "name", after.Name, "reason", is.Note)
-	case before.Machine.Conflicts(after.Machine.Identity):
+	case before.Machine.Copy().Conflicts(after.Machine.Identity):
 		log.Warn("a node's machine has another identity from now on", "node", a.uuid, "name", after.Name,
 			"serial", after.Machine.Serial, "guid", after.Machine.GUID.String())
 	}

@@ -45,7 +45,7 @@ func (a *nodeActor) findings(env node.Env, m node.Msg) *node.Findings {
 	var rules []*inventory.InspectionRule
 	persistence.Each(a.f.cfg.Store, 0, "", func(r *inventory.InspectionRule) bool { rules = append(rules, r); return true })
 	stored, _ := persistence.One[inventory.Hardware](a.f.cfg.Store, a.uuid)
-	at := persistence.AroundMachine(a.f.cfg.Store, a.n, stored)
+	at := a.f.AroundMachine(a.n, stored)
 	at.Node, _ = a.f.withSmallDrive(at.Node) // without the content, only a rule that edits the drive fails
 	result := a.f.cfg.Inspector.Process(at, *report, inBand, rules)
 	if result.Err == "" {

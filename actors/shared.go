@@ -5,19 +5,21 @@ package actors
 
 import (
 	"cmp"
+	"net/netip"
 
+	"ferrite/inventory"
 	"ferrite/node"
 )
 
 // Machines reports which nodes share a machine, across all conductors (S15).
 type Machines interface {
+	inventory.MachineIndex
+
 	// Shared names the other nodes that share n's machine, "" = none.
 	Shared(n *node.Node) string
 	// SameMachine and SameBMC are those of node.Kin.
 	SameMachine(n *node.Node) []*node.Node
 	SameBMC(n *node.Node) []*node.Node
-	// Holders returns other nodes whose machines have a value of some identities. Of a value that many have, it returns some.
-	Holders(n *node.Node, identities ...node.Identity) []*node.Node
 	// KnownByOtherProtocol reports whether a node knows a machine at the host of n's BMC by another protocol.
 	KnownByOtherProtocol(n *node.Node) bool
 	// Unsure reports whether more nodes may still turn out to share a machine.
@@ -32,6 +34,7 @@ func (noSharing) SameMachine(*node.Node) []*node.Node               { return nil
 func (noSharing) SameBMC(*node.Node) []*node.Node                   { return nil }
 func (noSharing) Holders(*node.Node, ...node.Identity) []*node.Node { return nil }
 func (noSharing) KnownByOtherProtocol(*node.Node) bool              { return false }
+func (noSharing) AtAddress(netip.Addr) []*node.Node                 { return nil }
 func (noSharing) Unsure() bool                                      { return false }
 
 // Retell rechecks a node against Machines.
@@ -53,10 +56,12 @@ func (f *Fleet) locate(n *node.Node) string {
 // located returns the node with the address and the machine to which its commands go now. The record of an operation lacks them if it
 // has begun before the first reading, and that would hide the other nodes of its machine from the gate (G2, I6).
 func (f *Fleet) located(n *node.Node) *node.Node {
-	present := *n
+	present := *f.withPresentMachine(n)
 	present.Resolved = cmp.Or(f.locate(n), n.Resolved)
-	if now, ok := f.cfg.Store.Node(n.UUID); ok && !n.Machine.AskedBMC() {
-		present.Machine = now.Machine
-	}
 	return &present
+}
+
+func (f *Fleet) withPresentMachine(n *node.Node) *node.Node {
+	now, _ := f.cfg.Store.Node(n.UUID)
+	return n.WithMachineOf(now)
 }

@@ -5,6 +5,7 @@ package actors
 
 import (
 	"log/slog"
+	"net/netip"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -31,6 +32,7 @@ func (x *twins) Shared(n *node.Node) string {
 func (*twins) SameMachine(*node.Node) []*node.Node { return nil }
 
 func (*twins) Holders(*node.Node, ...node.Identity) []*node.Node { return nil }
+func (*twins) AtAddress(netip.Addr) []*node.Node                 { return nil }
 func (*twins) KnownByOtherProtocol(*node.Node) bool              { return false }
 
 func (*twins) SameBMC(*node.Node) []*node.Node { return nil }

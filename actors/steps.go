@@ -123,6 +123,7 @@ func stepped(done node.Done, r bmc.StepResult, err error) node.Done {
 	done.LoginRefused = done.LoginRefused || r.LoginRefused || errors.Is(err, bmc.ErrLogin)
 	done.Unknown = done.Unknown || errors.Is(err, bmc.ErrLost)
 	done.Gone, done.StepsChanged = errors.Is(err, bmc.ErrGone), errors.Is(err, bmc.ErrStepsChanged)
+	done.Stray = node.StrayOf(err)
 	done.Deaf = errors.Is(err, bmc.ErrDeaf)
 	_, done.Lasting = errors.AsType[bmc.LastingError](err)
 	return done

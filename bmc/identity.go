@@ -10,9 +10,11 @@ import (
 	"ferrite/node"
 )
 
-// Identifier asks a BMC which machine it has. It is the only call of a driver that is meant for any machine.
+// Identifier asks a BMC which machine it has. These are the only calls of a driver that are meant for any machine.
 type Identifier interface {
 	ReadIdentity(ctx context.Context, n *node.Node) (node.Identity, error)
+	// ReadSigns reads those of the machine that has just shown an identity. It leaves out what it cannot read.
+	ReadSigns(ctx context.Context, n *node.Node, of node.Identity) node.Signs
 }
 
 // IdentitySink is a Sink that takes what the session or the answer of a reading shows of the machine's identity. A driver calls

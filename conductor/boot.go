@@ -38,7 +38,7 @@ func (c *Conductor) listenBoot() error {
 		return persistence.InventoryOf(c.store, uuid, recognize.Members...)
 	}
 	c.cfg.Direct.Around = func(n *node.Node, stored *inventory.Hardware) inventory.Around {
-		return persistence.AroundMachine(c.store, n, stored)
+		return c.fleet.AroundMachine(n, stored)
 	}
 	c.cfg.Direct.DiskUsers = func(n *node.Node, disk *rootdevice.Device) []*node.Node { return c.sharedBMCs.DiskUsers(n, disk) }
 	c.cfg.Inspect.Drivers = c.catalog.Drivers

@@ -40,13 +40,6 @@ func (r flowRig) wasOnlyAsked(i int) {
 	}
 }
 
-// accept follows the advice in a node's last_error.
-func (r flowRig) accept(name string) {
-	found := regexp.MustCompile(`driver_info\.(accept_agent_of)=([\w-]+)`).FindStringSubmatch(r.want(200, "GET", "nodes/"+name, ""))
-	require.NotNil(r.t, found)
-	r.set(name, "/driver_info/"+found[1], fmt.Sprintf("%q", found[2]))
-}
-
 // crossed enrolls machines i and i+1 with each other's BMC.
 func (r flowRig) crossed(i int) []string {
 	names := []string{fmt.Sprint("m", i), fmt.Sprint("m", i+1)}
@@ -91,6 +84,24 @@ func TestAForeignAgentGetsNoStep(t *testing.T) { // D1
 			r.move(prod, "adopt", "", "active")
 			movedCard(r, i, installable(r.t, r.c, r.bmcs, i), "the machine of node "+prod)
 		},
+		"only the serial number shows it": func(r flowRig, i int) {
+			require.NoError(r.t, r.farm.SetFault(i+1, agents.NoBMCAddress))
+			prod := r.adopted(i+1, ownDisk(i+1)...)
+			spare := installable(r.t, r.c, r.bmcs, i)
+			movedCard(r, i, spare, "the machine of node "+prod)
+			r.want(400, "PATCH", "nodes/"+spare, `[{"op":"add","path":"/driver_info/accept_machine","value":true}]`, "a node in use")
+		},
+		"an operator accepts what only the agent shows": func(r flowRig, i int) {
+			name := r.inspected(i, ownDisk(i))
+			require.NoError(r.t, r.farm.SetFault(i, agents.NoBMCAddress))
+			r.farm.SetSerial(i, "RECREATED")
+			r.farm.SetDrives(i, ownDisk(i+1))
+			r.move(name, "inspect", "", "inspect failed", "ferrite node accept")
+			r.want(200, "GET", "nodes/"+name+"/inventory", "", fmt.Sprintf(`"DISK%d"`, i))
+			r.want(400, "PATCH", "nodes/"+name, `[{"op":"add","path":"/driver_info/accept_machine","value":"OTHER"}]`, "does not name")
+			r.set(name, "/driver_info/accept_machine", `"RECREATED"`)
+			r.move(name, "inspect", "", "manageable")
+		},
 		"both have one serial number": func(r flowRig, i int) {
 			r.farm.SetSerial(i, "To be filled by O.E.M.")
 			r.farm.SetSerial(i+1, "To be filled by O.E.M.")
@@ -125,9 +136,6 @@ func TestAForeignAgentGetsNoStep(t *testing.T) { // D1
 			r.set(name, "/driver_info/ipmi_address", fmt.Sprintf("%q", r.bmcs.Addr(i+1).Addr()))
 			time.Sleep(2 * time.Minute) // the power sync finds the other machine
 			r.set(name, "/driver_info/accept_machine", "true")
-			r.move(name, "inspect", "", "inspect failed", "seems to run on another machine")
-			r.want(200, "GET", "nodes/"+name+"/inventory", "", fmt.Sprintf(`"DISK%d"`, i))
-			r.accept(name)
 			r.move(name, "inspect", "", "manageable")
 			r.want(200, "GET", "nodes/"+name+"/inventory", "", fmt.Sprintf(`"DISK%d"`, i+1))
 		},
@@ -154,6 +162,13 @@ func TestARepairStopsNoFlow(t *testing.T) { // D1
 			r.farm.SetSerial(i, "NEW-BOARD")
 			r.move(name, "rebuild", "", "active")
 			r.want(200, "GET", "nodes/"+name+"/history", "", "is taken to have a new board", "NEW-BOARD")
+		},
+		"a board that the BMC shows, and a recreated volume": func(r flowRig, i int) {
+			require.NoError(r.t, r.farm.SetFault(i, agents.NoBMCAddress))
+			r.inspected(i, ownDisk(i))
+			r.bmcs.BMC(i).ReplaceBoard()
+			r.farm.ReplaceDrive(i, 0, localDrive("sda", "VOLUME", 480))
+			r.moveChanges(i, "provide", "available", []string{"VOLUME"})
 		},
 		"a new board and new disks": func(r flowRig, i int) {
 			name := r.inspected(i, ownDisk(i))

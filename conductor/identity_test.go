@@ -19,7 +19,6 @@ import (
 
 	"ferrite/internal/slow"
 	"ferrite/node"
-	"ferrite/persistence"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
 	"ferrite/sim/simtest"
@@ -200,13 +199,14 @@ func TestAFirmwareUpdateDoesNotFollowAnExchangedAddress(t *testing.T) { // I2
 	})
 }
 
-func TestAReplacedBoardWaitsForOneCommand(t *testing.T) { // I5
+func TestARunningUnknownMachineWaitsForOneCommand(t *testing.T) { // I5
 	onIdentityRig(t, 2, "ipmi redfish blades", func(r identityRig) {
 		r.freeAndProd()
 		before := r.changes(0)
 		r.bmcs.BMC(0).ReplaceBoard()
+		r.bmcs.BMC(0).SetPower(true)
 		if r.protocol == "blades" { // the session with its controller goes on, so the first command finds it
-			r.power(202, "free", "power on")
+			r.power(202, "free", "power off")
 		}
 		r.rounds(3)
 		r.power(409, "free", "power on", "SPARE0-1", "ferrite node accept free")
@@ -215,8 +215,8 @@ func TestAReplacedBoardWaitsForOneCommand(t *testing.T) { // I5
 		r.set("free", "/driver_info/accept_machine", `"true"`)
 		assert.NotContains(r.t, r.record("free").DriverInfo, node.AcceptKey)
 		r.want(200, "GET", "x/nodes/free/timeline", "", "SPARE0-1", "it was accepted by")
-		r.power(202, "free", "power on")
-		assert.True(r.t, r.bmcs.BMC(0).Power())
+		r.power(202, "free", "power off")
+		assert.False(r.t, r.bmcs.BMC(0).Power())
 	})
 }
 
@@ -230,7 +230,7 @@ func TestARepairUnderMaintenanceNeedsNoCommand(t *testing.T) { // I5
 		assert.True(r.t, r.bmcs.BMC(1).Power())
 		r.want(202, "DELETE", "nodes/prod/maintenance", "")
 		r.rounds(3)
-		assert.Equal(r.t, node.KnownMachine{Identity: r.record("prod").Machine.Identity, Source: r.record("prod").Machine.Source}, *r.record("prod").Machine)
+		assert.False(r.t, r.record("prod").Machine.Repaired)
 		assert.Equal(r.t, "SPARE1-1", r.record("prod").Machine.Serial)
 		assert.Empty(r.t, r.record("prod").LastError)
 	})
@@ -313,8 +313,8 @@ func TestAMistypedAddressIsNotSwitchedOffOrFlashed(t *testing.T) { // I4
 		assert.Zero(r.t, r.changes(1))
 		assert.Equal(r.t, node.PowerOn, r.record("m").PowerState)
 
-		r.power(202, "m", "power off")
-		assert.False(r.t, r.bmcs.BMC(1).Power(), "an operator's command goes on as before")
+		r.power(409, "m", "rebooting", "its power is not cut")
+		assert.Zero(r.t, r.changes(1))
 	})
 }
 
@@ -359,14 +359,8 @@ func TestIdentitiesAreLearnedQuietlyAfterAnUpgrade(t *testing.T) { // I1, P1
 		}
 		r.rounds(30) // the first health checks commit too
 		for i := range machines {
-			n := r.record(fmt.Sprint("m", i)).Clone()
-			n.Machine = nil // as 0.4.0 writes it
-			key := persistence.Key{Kind: persistence.KindNode, ID: n.UUID}
-			_, err := r.c.store.Commit(r.t.Context(), persistence.Tx{
-				If: []persistence.Cond{{Key: key, Rev: n.Rev}}, Put: []persistence.Put{{Key: key, Value: n, Uniq: []string{"name/" + n.Name}}},
-			})
-			require.NoError(r.t, err)
-			before = append(before, n)
+			before = append(before, r.record(fmt.Sprint("m", i)))
+			r.storeMachine(fmt.Sprint("m", i), nil) // as 0.4.0 writes it
 		}
 		commits, sent := r.c.fleet.Stats().Commits, r.want(200, "GET", "x/notifications", "")
 		r.rounds(10)

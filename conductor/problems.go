@@ -73,6 +73,7 @@ func (c *Conductor) watchHealth(context.Context) error {
 	w := &c.healthChecks
 	w.Board, w.Interval, w.Pulses, w.Logger = c.board, max(c.cfg.Health.Interval, time.Second), c.fleet.Sweep().Pulses, c.log
 	w.Visits, w.Place = &c.visits, c.placeOf
+	w.Intruders = c.sharedBMCs.Intruders
 	w.Examiner = func(n *node.Node) bmc.Examiner {
 		if d := c.drivers[n.Interfaces["power"]]; d != nil {
 			return d.Examiner

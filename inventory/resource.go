@@ -49,8 +49,10 @@ type Around struct {
 	Nodes  func(which func(*node.Node) bool) int // counts nodes
 
 	// Only the comparison of an agent with its node, and an inspection, have these.
-	Hardware   *Hardware                   // the result of the last inspection, nil = none
-	PortHolder func(mac string) *node.Node // the node that has a port with an address, nil = none
+	Hardware      *Hardware                   // the result of the last inspection, nil = none
+	PortHolder    func(mac string) *node.Node // the node that has a port with an address, nil = none
+	Machines      MachineIndex
+	AcceptUnknown bool // the setting accept_unknown_machines
 }
 
 // Decision is what Step decided: commit Next (or its removal) and Notices in one entry, under the condition that the record is unchanged.

@@ -87,24 +87,25 @@ func (e Effect) Done() Done {
 // Done is the outcome of an effect.
 type Done struct {
 	Op, Phase    string
-	Count        int        // of the phase that it is the outcome of
-	ReadErr      string     // DrivePower, Verify: error of the first read; nothing was sent
-	Already      bool       // DrivePower: the first read found the wanted state; nothing was sent
-	State        PowerState // DrivePower, Verify: the power state found last; with Err "" = none was read since the command
-	Vendor       string     // Verify
-	Machine      *Identity  // Verify: nil = the BMC was not asked, or has not answered
-	Address      string     // resolved address of the BMC's host name; "" = it has no host name
-	Err          string     // error of the command or of the wait
-	LoginRefused bool       // with Err, ReadErr or Poll: the BMC has refused the login
-	Taken        bool       // with Err: the BMC has accepted the command
-	Unknown      bool       // with Err: the command may or may not have been executed
-	Cause        Kind       // with Err: kind of refusal for a waiting requester, "" = Internal
-	Task         string     // RunStep, FollowStep: ID of the remote task that still runs the step
-	Gone         bool       // FollowStep: the agent that got the step does not answer, or has forgotten it
-	Deaf         bool       // with Gone: it accepts connections, so its process lives
-	Lasting      bool       // RunStep, FollowStep, with Err: another try would fail the same way
-	StepsChanged bool       // RunStep, FollowStep: the agent's steps changed since they were fetched; nothing ran
-	Learned      *Learned   // RunStep, FollowStep: what the step has found out, nil = nothing
+	Count        int         // of the phase that it is the outcome of
+	ReadErr      string      // DrivePower, Verify: error of the first read; nothing was sent
+	Already      bool        // DrivePower: the first read found the wanted state; nothing was sent
+	State        PowerState  // DrivePower, Verify: the power state found last; with Err "" = none was read since the command
+	Vendor       string      // Verify
+	Machine      *Identity   // Verify: nil = the BMC was not asked, or has not answered
+	Address      string      // resolved address of the BMC's host name; "" = it has no host name
+	Err          string      // error of the command or of the wait
+	LoginRefused bool        // with Err, ReadErr or Poll: the BMC has refused the login
+	Taken        bool        // with Err: the BMC has accepted the command
+	Unknown      bool        // with Err: the command may or may not have been executed
+	Cause        Kind        // with Err: kind of refusal for a waiting requester, "" = Internal
+	Task         string      // RunStep, FollowStep: ID of the remote task that still runs the step
+	Gone         bool        // FollowStep: the agent that got the step does not answer, or has forgotten it
+	Deaf         bool        // with Gone: it accepts connections, so its process lives
+	Stray        *StrayAgent // RunStep, with Err: the agent runs on another machine
+	Lasting      bool        // RunStep, FollowStep, with Err: another try would fail the same way
+	StepsChanged bool        // RunStep, FollowStep: the agent's steps changed since they were fetched; nothing ran
+	Learned      *Learned    // RunStep, FollowStep: what the step has found out, nil = nothing
 
 	Poll   time.Duration  // FollowStep, with Task: poll again after this time; 0 = at the next heartbeat
 	Reason string         // with Poll: see Intent.Reason

@@ -109,7 +109,8 @@ type Facts struct {
 	Volumes           Volumes         // SetProvision and SetPower
 	Heard             time.Time       // of a waiting agent: its last heartbeat, or when this conductor took the node if none has come since
 	TeardownsTripped  bool            // T1: for a list of obstacles; a request meets the limit before it comes to its node
-	Holders           []*Node         // MachineSeen, UpdateNode: other nodes that have a value of the known or the other identity
+	Holders           []*Node         // other nodes that have a value of the known identity, or of the one that is judged
+	Cards             []string        // with Holders: the MAC addresses of the ports that identify the node
 	Kin               Kin             // nil = the node stands alone
 	Drivers           Drivers         // the drivers' other capabilities
 	Checks            FlowChecks      // the drivers' checks of a plan; nil = all pass

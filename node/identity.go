@@ -57,27 +57,76 @@ func (i Identity) With(later Identity) Identity {
 // IsEmpty reports whether nothing identifies the machine.
 func (i Identity) IsEmpty() bool { return i.GUID.IsZero() && i.Serial == "" }
 
-// KnownMachine is what a node's record says about the machine behind its BMC's address. It is replaced, never changed.
+// KnownMachine is what a node's record says about its machine: what the BMC and the agent have reported, and its disks. It is replaced,
+// never changed.
 type KnownMachine struct {
-	Identity
-	Source string // the protocol that has reported it; see Drivers.SourceOf
+	Identity        // by the BMC
+	Source   string // the protocol that has reported it; see Drivers.SourceOf
 
-	Readdressed bool `json:",omitzero"` // an operator has changed the address, and the machine has not been seen there yet
-	Repaired    bool `json:",omitzero"` // an operator has set maintenance, and the machine has not been seen since its end
+	Former   *Identity `json:",omitzero"` // before the last new board or driver
+	Standing Standing  `json:",omitzero"`
+
+	Readdressed bool   `json:",omitzero"` // an operator has changed the address, and the machine has not been seen there yet
+	Left        string `json:",omitzero"` // with that: the Drivers.EndpointOf at which it was last seen; "" = unknown
+	Repaired    bool   `json:",omitzero"` // an operator has set maintenance, and the machine has not been seen since its end
 
 	Renewed  time.Time `json:",omitzero"` // when only the GUID last changed
 	Restless bool      `json:",omitzero"` // the GUID changes so often that it is no longer kept
 
 	Other *OtherMachine `json:",omitzero"` // nil = nothing contradicts the identity
 
+	Agent *AgentIdentity `json:",omitzero"` // nil = unknown, so the inventory counts
+	Stray *StrayAgent    `json:",omitzero"` // nil = the last agent was the node's own
+
 	Disks Disks `json:",omitzero"`
 }
 
-// Identities returns those by which other nodes find the machine.
-func (k *KnownMachine) Identities() []Identity { return []Identity{k.Identity} }
+// Standing says how a node has come by a board on which no agent has run since; "" = it has no such board.
+type Standing string
+
+// The standings.
+const (
+	BoardUnproven Standing = "unproven" // by a repair, and it has yet to show a port or a disk of the node
+	BoardProven   Standing = "proven"   // by a repair that needs no more proof
+	BoardAccepted Standing = "accepted" // an operator wants this machine, whatever its parts are
+)
+
+// Identities returns those by which other nodes find the record of the node's machine.
+func (n *Node) Identities() []Identity {
+	k := n.Machine
+	if k == nil {
+		return nil
+	}
+
+	all := append(make([]Identity, 0, 4), k.Identity)
+	if k.Agent != nil && k.Agent.Serial != k.Serial {
+		all = append(all, Identity{Serial: k.Agent.Serial})
+	}
+	if k.Agent == nil && k.Serial == "" { // the inventory may have one
+		all = append(all, Identity{Serial: n.Summary().Serial})
+	}
+	if k.Former != nil {
+		all = append(all, *k.Former)
+	}
+	if k.Other != nil {
+		all = append(all, k.Other.Identity)
+	}
+	return all
+}
 
 // AskedBMC reports whether the node's BMC has been asked for its machine. k may be nil.
-func (k *KnownMachine) AskedBMC() bool { return k != nil && k.Source != "" }
+func (k *KnownMachine) AskedBMC() bool { return k != nil && (k.Source != "" || !k.IsEmpty()) }
+
+// LastIdentity returns what a BMC has last said about the node's own machine, if need be by an earlier driver.
+func (k *KnownMachine) LastIdentity() Identity {
+	if k.IsEmpty() && k.Former != nil {
+		return *k.Former
+	}
+	return k.Identity
+}
+
+// AwaitsProof reports whether a new board has yet to show a port or a disk of the node (I5). k may be nil.
+func (k *KnownMachine) AwaitsProof() bool { return k != nil && k.Standing == BoardUnproven }
 
 // Copy returns a record that may be changed. k may be nil.
 func (k *KnownMachine) Copy() KnownMachine {
@@ -90,8 +139,9 @@ func (k *KnownMachine) Copy() KnownMachine {
 // OtherMachine is a machine that answers in place of a node's own.
 type OtherMachine struct {
 	Identity
-	Tolerated bool   `json:",omitzero"` // it is at an address that an operator gave, so only destructive work waits (I4)
+	Tolerated bool   `json:",omitzero"` // it is at an address that an operator gave, so only work that could harm it waits (I4)
 	Taken     bool   `json:",omitzero"` // it is another node's
+	Holder    string `json:",omitzero"` // the UUID of that node
 	Note      string // what operators read: both machines, whose the other one is, and what to do
 	Brief     string // the same for a list of problems
 	Fix       string `json:",omitzero"` // the part of Note that corrects the addresses; "" = none is known
@@ -125,7 +175,14 @@ func (k *KnownMachine) Expected() Identity {
 // MachineSeen is a complete answer of a node's BMC about its machine.
 type MachineSeen struct {
 	Identity
+	Signs
 	At string // Drivers.PlaceOf the record under which the BMC was asked
+}
+
+// Signs are what tells a repaired machine from somebody else's. A zero field is unknown.
+type Signs struct {
+	Power PowerState
+	Cards []string // MAC addresses
 }
 
 // MsgName names the message.
@@ -141,6 +198,18 @@ func (d Drivers) PlaceOf(n *Node) string {
 	return d.SourceOf(n) + " " + d.MachineOf(&unresolved)
 }
 
+// EndpointOf returns the host and the port of a node's BMC, as driver_info has them.
+func (d Drivers) EndpointOf(n *Node) string {
+	host, port := d.WhereIs(n)
+	return host + " " + port
+}
+
+// LostMachine reports whether the node's address no longer leads to its machine, or may not.
+func (n *Node) LostMachine() bool {
+	known := n.Machine.Copy()
+	return known.Other != nil || known.Readdressed || n.SyncFails > 0
+}
+
 // commonFrom is the number of machines from which a value that all of them show is taken for a factory's default. One machine counts
 // twice if it is reached by two protocols.
 const commonFrom = 3
@@ -149,13 +218,20 @@ const commonFrom = 3
 // Another project's BMCs can say anything, so they do not count (A6).
 func (d Drivers) Distinctive(n *Node, i Identity, holders []*Node) Identity {
 	common := func(value Identity) bool {
-		machines := map[string]bool{}
+		recorded := map[string]bool{}
+		answering := map[string]bool{} // stopped nodes count too, or a value could never become common
 		for _, h := range append([]*Node{n}, holders...) {
-			if n.Trusts(h) && h.Machine.Shares(value) {
-				machines[d.MachineOf(h)] = true
+			if h.Machine == nil || !n.Trusts(h) {
+				continue
+			}
+			if h.Machine.Shares(value) {
+				recorded[d.MachineOf(h)] = true
+			}
+			if h.finds(value) && h.Machine.Source == d.SourceOf(n) {
+				answering[d.MachineOf(h)] = true
 			}
 		}
-		return len(machines) >= commonFrom
+		return max(len(recorded), len(answering)) >= commonFrom
 	}
 	if common(Identity{GUID: i.GUID}) {
 		i.GUID = GUID{}
@@ -164,6 +240,14 @@ func (d Drivers) Distinctive(n *Node, i Identity, holders []*Node) Identity {
 		i.Serial = ""
 	}
 	return i
+}
+
+// finds reports whether the machine that answers at the node's address has a value, as far as the record knows.
+func (n *Node) finds(value Identity) bool {
+	if other := n.OtherMachine(); other != nil {
+		return other.Shares(value)
+	}
+	return n.Machine.Shares(value) && !n.LostMachine() && !n.Maintenance
 }
 
 // OtherWays returns those of some holders that reach n's machine at the same host by another protocol (I6).

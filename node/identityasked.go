@@ -3,6 +3,12 @@
 
 package node
 
+import (
+	"slices"
+
+	"ferrite/node/gate"
+)
+
 // This file says when a BMC is asked for its machine, and which answer a request expects.
 
 // Question says why a node's machine is to be identified; 0 = it is not.
@@ -17,6 +23,9 @@ const (
 
 // AfterReading returns what is to be asked after a reading, and whether that must stay out of the record (I1, I3). known may be nil.
 func AfterReading(known *KnownMachine, shown Identity) (_ Question, foreign bool) {
+	if known.changedDriver() {
+		return CompareMachine, true
+	}
 	if !known.AskedBMC() {
 		return LearnMachine, false
 	}
@@ -26,8 +35,8 @@ func AfterReading(known *KnownMachine, shown Identity) (_ Question, foreign bool
 	switch other := known.Other; {
 	case !known.Expected().Admits(shown) && (other == nil || other.Tolerated):
 		return CompareMachine, true
-	case other != nil && stillAnswers(other.Identity, shown):
-		return ReviewMachine, !other.Tolerated
+	case other != nil && known.stillTaken(shown):
+		return ReviewMachine, true
 	case other != nil:
 		return CompareMachine, !other.Tolerated
 	case known.Readdressed, known.Repaired, known.With(shown) != known.Identity:
@@ -51,9 +60,76 @@ func (n *Node) AwaitsIdentity() bool {
 	}
 }
 
-// stillAnswers reports whether asking the BMC would only repeat an identity. A missing serial number may appear later.
-func stillAnswers(other, shown Identity) bool {
-	return other.Serial != "" && other.Shares(shown) && other.Admits(shown)
+// stillTaken reports whether asking the BMC would only repeat the identity of another node's machine. A missing serial number may appear
+// later, and a machine that no node has may have gone off.
+func (k *KnownMachine) stillTaken(shown Identity) bool {
+	other := k.Other
+	repeats := other.Serial != "" && other.Shares(shown) && other.Admits(shown)
+	return other.Taken && repeats && k.Conflicts(shown)
+}
+
+// changedDriver reports whether only an earlier driver has seen the machine. k may be nil.
+func (k *KnownMachine) changedDriver() bool { return k != nil && k.Former != nil && !k.AskedBMC() }
+
+// JudgedBy returns the answer of a BMC that the rules judge for a message, if they judge one.
+func (n *Node) JudgedBy(m Msg) (seen Identity, judges bool) {
+	switch m := m.(type) {
+	case MachineSeen:
+		return m.Identity, true
+	case Done:
+		if m.Machine != nil {
+			return *m.Machine, true
+		}
+	case UpdateNode:
+		if other := n.OtherMachine(); other != nil {
+			return other.Identity, true
+		}
+	}
+	return Identity{}, false
+}
+
+// NeedsSigns reports whether the verdict on an answer of the node's BMC may depend on the machine's Signs.
+func (n *Node) NeedsSigns(seen Identity) bool {
+	known := n.Machine.Copy()
+	return known.Conflicts(seen) || known.Other != nil || known.AwaitsProof()
+}
+
+// ErasesByBMC reports whether an effect destroys data without an agent that could show which machine it is on.
+func (e Effect) ErasesByBMC() bool {
+	return e.Step.isRAIDByBMC() && e.Acts.Has(gate.Erases)
+}
+
+func (st StepSpec) isRAIDByBMC() bool { return st.Interface == "raid" && !st.Agent }
+
+// IdentifiesFirst reports whether the BMC is asked for its machine before an effect, because the driver's own comparison would prove
+// too little (I2). holders finds the other nodes that have a value.
+func (d Drivers) IdentifiesFirst(n *Node, e Effect, holders func(*Node, ...Identity) []*Node) bool {
+	known := n.Machine
+	switch {
+	case e.ErasesByBMC(): // the gate must know of a new board, and that may show a port by now
+		return true
+	case !known.AskedBMC():
+		return known.changedDriver()
+	case !n.Intent.Sync || !n.Intent.CutsPower():
+		return false
+	case d.Of(n, "power").Reach.ShowsSerial:
+		return known.IsEmpty()
+	}
+
+	guid := Identity{GUID: known.GUID}
+	hasGUID := func(h *Node) bool { return h.Machine.Shares(guid) }
+	return guid.IsEmpty() || slices.ContainsFunc(holders(n, guid), hasGUID)
+}
+
+// WithMachineOf returns the record of some work with the verdict on its machine, which may have come since the work began. now is the
+// present record; nil = the node is gone.
+func (n *Node) WithMachineOf(now *Node) *Node {
+	if now == nil || now.Rev <= n.Rev {
+		return n
+	}
+	present := *n
+	present.Machine = now.Machine
+	return &present
 }
 
 // ExpectedMachine returns the machine that the requests of some work are meant for (I2). The work keeps the record n that it began with,
@@ -66,11 +142,17 @@ func (n *Node) ExpectedMachine(now *Node) Identity {
 	if known == nil {
 		return Identity{}
 	}
+	erases := n.Intent.hasStep() && n.Intent.Steps[0].isRAIDByBMC()
+	if erases && known.AwaitsProof() && known.Former != nil { // the board has changed since the gate was asked (I5)
+		return *known.Former
+	}
+
 	// The gate has passed this work before anybody knew of the other machine, so the tolerance for a new address is not for it (I4).
 	unaware := n.OtherMachine() == nil
 	bySync := n.Intent != nil && n.Intent.Sync
-	byFlow := n.FlowUnderWay() != nil
-	if unaware && (byFlow || bySync) {
+	interrupts := n.Intent.CutsPower() || n.Intent != nil && n.Intent.Verb == VerbNMI
+	needsOwn := n.InFlow() || bySync || interrupts
+	if unaware && needsOwn {
 		return known.Identity
 	}
 	return known.Expected()

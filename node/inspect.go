@@ -39,6 +39,8 @@ func (ContinueInspection) Manner() Manner { return told("continue inspection") }
 // Findings are the changes that hooks and inspection rules derive from an Inspection. They are committed together, except that very many ports go first.
 type Findings struct {
 	Err      string           // why the inspection fails; "" = it does not
+	Stray    *StrayAgent      // with Err: the agent runs on another machine
+	Machine  *AgentSeen       // nil = no agent was compared with the node
 	Want     *Node            // the node with the changes, traits included
 	Changed  []string         // wire names of the changed fields
 	Log      []string         // for the node's history

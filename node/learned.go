@@ -23,7 +23,8 @@ type Learned struct {
 
 	Disks *DiskReport // nil = no news
 
-	Agent *FoundAgent // result of StepFindAgent
+	Agent   *FoundAgent // result of StepFindAgent
+	Machine *AgentSeen  // nil = no agent was compared with the node
 
 	Then    []StepSpec // follow-ups that run next
 	Warning string     // for last_error: what the step had to leave undone; the flow continues

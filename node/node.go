@@ -110,7 +110,7 @@ type Node struct {
 	// sync gave up on it. Off: a power-off has ended without success. "" = neither.
 	WantedPower PowerState `json:",omitzero"`
 
-	Machine *KnownMachine `json:",omitzero"` // I1: nil = its BMC has not been asked yet
+	Machine *KnownMachine `json:",omitzero"` // I1: nil = neither its BMC nor an agent has been asked
 
 	ErrorCause   ErrorCause `json:",omitzero"` // of LastError
 	GuardWarning string     `json:",omitzero"` // S17: what the guard has added to LastError; "" = nothing

@@ -8,20 +8,11 @@ import (
 	"ferrite/node"
 )
 
-// AroundMachine returns the records that an agent's report is compared with: the node's ports and the other nodes.
+// AroundMachine returns the records that an agent's report is compared with: the node's ports, and who has other ports.
 // The caller reads as much of the node's inventory as it needs; nil = it has none.
 func AroundMachine(s Store, n *node.Node, stored *inventory.Hardware) inventory.Around {
 	at := inventory.Around{Node: n, Ports: Of[inventory.Port](s, n.UUID), Groups: Of[inventory.Portgroup](s, n.UUID)}
 	at.Hardware = stored
-	at.Nodes = func(which func(*node.Node) bool) (count int) {
-		s.Nodes(nil, func(other *node.Node) bool {
-			if which(other) {
-				count++
-			}
-			return true
-		})
-		return count
-	}
 	at.PortHolder = func(mac string) *node.Node {
 		key, _ := s.Holder("mac/" + mac)
 		port, found := One[inventory.Port](s, key.ID)

@@ -8,6 +8,7 @@ import (
 	"errors"
 
 	"github.com/bougou/go-ipmi/pkg/command/app"
+	"github.com/bougou/go-ipmi/pkg/command/chassis"
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
@@ -110,6 +111,20 @@ func (d driver) ReadIdentity(ctx context.Context, n *node.Node) (found node.Iden
 	found.Serial = plate.Serial
 	found.Drawn = errors.Is(err, rmcp.ErrAnswered) && isRandom(found.GUID.Swapped())
 	return found, nil
+}
+
+// ReadSigns implements bmc.Identifier. IPMI does not show a machine's network cards.
+func (d driver) ReadSigns(ctx context.Context, n *node.Node, of node.Identity) node.Signs {
+	k, err := d.key(ctx, n, engine.PowerStatus)
+	if err != nil {
+		return node.Signs{}
+	}
+	call := engine.Call{Request: encode(&chassis.GetChassisStatusRequest{}), Look: true, Known: n.Refused, By: requester(ctx, n)}
+	data, err := d.e.Do(ctx, engine.PowerStatus, k, call.Only(sessionGUID(k, of)))
+	if err != nil {
+		return node.Signs{}
+	}
+	return node.Signs{Power: parsePower(data)}
 }
 
 // isRandom reports whether a GUID was sent as a UUID of version 4. VirtualBMC has no FRU, and draws such a one each time it starts.

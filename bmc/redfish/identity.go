@@ -8,6 +8,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/survey"
 	"ferrite/node"
 )
 
@@ -17,6 +18,22 @@ const identify = "get identity"
 // ReadIdentity implements bmc.Identifier.
 func (d driver) ReadIdentity(ctx context.Context, n *node.Node) (node.Identity, error) {
 	return query(ctx, d, n, identify, func(m *machine) (node.Identity, error) { return engine.IdentityOf(m.system), nil })
+}
+
+// ReadSigns implements bmc.Identifier.
+func (d driver) ReadSigns(ctx context.Context, n *node.Node, of node.Identity) node.Signs {
+	signs, _ := query(ctx, d, n, identify, func(m *machine) (signs node.Signs, _ error) {
+		if !of.Admits(engine.IdentityOf(m.system)) {
+			return signs, bmc.ErrOtherMachine
+		}
+		signs.Power, _ = m.powerState()
+		found, _ := survey.NetworkCards(m.hasty().forSurvey())
+		for _, card := range found.NICs {
+			signs.Cards = append(signs.Cards, card.Address)
+		}
+		return signs, nil
+	})
+	return signs
 }
 
 // pinned runs a request that reads the system or changes something, at the node's own machine (I2).

@@ -113,7 +113,7 @@ func (x *identities) put(uuid string, n *node.Node) (related []string) {
 	entry := &x.entries[number]
 	var now []uint32
 	if n != nil && n.Machine != nil {
-		now = keysOf(n.Machine.Identities())
+		now = keysOf(n.Identities())
 	}
 
 	related = x.appendFew(related, entry.machineKeys, number)
@@ -178,7 +178,7 @@ func (x *identities) appendFew(related []string, keys []uint32, own uint32) []st
 func (e *SharedBMCs) Holders(n *node.Node, identities ...node.Identity) []*node.Node {
 	sought := func(i node.Identity) bool { return slices.ContainsFunc(identities, i.Shares) }
 	return slices.DeleteFunc(e.find(n, keysOf(identities), anyEntry), func(other *node.Node) bool {
-		return other.Machine == nil || !slices.ContainsFunc(other.Machine.Identities(), sought)
+		return other.Machine == nil || !slices.ContainsFunc(other.Identities(), sought)
 	})
 }
 

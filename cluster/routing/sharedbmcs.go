@@ -39,6 +39,9 @@ type SharedBMCs struct {
 	stale  bool                // twins must be rebuilt
 	lost   map[uint64]struct{} // nodes in power sync whose machine is not known yet
 
+	ports     map[uint16]struct{}   // that BMCs have or had
+	intruders map[string]*node.Node // by UUID
+
 	identities identities
 
 	reading sync.Mutex // held during readInventories; it is taken before mu
@@ -78,6 +81,7 @@ func (e *SharedBMCs) load() {
 	clear(e.lost)
 	clear(e.bmcOf)
 	clear(e.behind)
+	e.ports, e.intruders = map[uint16]struct{}{}, map[string]*node.Node{}
 	e.second, e.stale = 0, true
 	e.identities = newIdentities()
 	e.store.Nodes(nil, func(n *node.Node) bool {
@@ -123,6 +127,7 @@ func (e *SharedBMCs) follow(ctx context.Context) error {
 func (e *SharedBMCs) put(uuid string, n *node.Node) {
 	id, at := xxhash.Sum64String(uuid), ""
 	delete(e.lost, id)
+	e.noteIntruder(uuid, n)
 	if n != nil {
 		if at = e.drivers.MachineOf(n); e.drivers.Lost(n) && node.SyncSkipped(n) == "" && n.LoggedIn() {
 			e.lost[id] = struct{}{}
@@ -169,6 +174,7 @@ func (e *SharedBMCs) moveBehind(uuid, machine string) {
 	if machine != "" {
 		bmc := xxhash.Sum64String(node.BMCOf(machine))
 		e.bmcOf[id], e.behind[bmc] = bmc, append(e.behind[bmc], uuid)
+		e.notePort(node.BMCOf(machine))
 	}
 }
 

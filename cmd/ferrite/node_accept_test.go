@@ -5,14 +5,12 @@ package main
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
 	"ferrite/sim/simtest"
 )
 
@@ -60,27 +58,22 @@ func TestSetWarnsOfASharedBMC(t *testing.T) {
 	}
 }
 
-func TestCuttingThePowerOfANewMachineIsAnnounced(t *testing.T) { // I4
+func TestThePowerOfANewMachineIsNotCut(t *testing.T) { // I4
 	slow.Costly(t)
 	bmcs := simtest.Fleet(t, nil)
-	conductorWithNodes(t, 50)
+	conductorWithNodes(t, 0)
 	succeeds(t, fmt.Sprintf("node enroll n0 --bmc %s --bmc-port %d --bmc-user admin --set bmc_password=password --wait", bmcs.Addr(0).Addr(), bmcs.Addr(0).Port()))
-	assert.NotContains(t, succeeds(t, "node power off n0 --wait"), "another machine")
 	succeeds(t, "node set n0 bmc="+bmcs.Addr(2).Addr().String())
 	transcript("node inventory n0 --refresh")
 	require.Contains(t, succeeds(t, "node show n0"), "new machine")
-	assert.NotContains(t, succeeds(t, "node power on n0 --wait"), "another machine")
+	succeeds(t, "node power on n0 --wait")
 
-	const warning = `(?s)warning: n0: "power .*" goes to another machine.*"SIM-2".*"SIM-0"`
 	for _, verb := range []string{"off", "reboot", "soft-off", "soft-reboot"} {
-		s := typeCommand(t, "node power "+verb+" n0 --wait")
-		assert.Regexp(t, warning+`.*reaches 1 other machine\?`, s.question())
-		s.press("\n").end(1)
+		assert.Regexp(t, `(?s)^1\n.*"SIM-2".*"SIM-0"`, transcript("node power "+verb+" n0 --wait"))
 	}
-	assert.Contains(t, succeeds(t, "node show n0 -o json"), `"power_state": "power on"`)
-	assert.Regexp(t, warning, typeCommand(t, "node power off n0 --wait --yes").end(0))
-	assert.Regexp(t, warning, succeeds(t, "node power off n0 --wait"))
+	assert.True(t, bmcs.BMC(2).Power())
 
-	testwait.Until(t, "the problem", func() bool { return strings.Contains(transcript("node problems"), "another machine") })
-	assert.Regexp(t, warning, succeeds(t, "node power off n[0-50] --dry-run"), "many nodes")
+	succeeds(t, "node accept n0 --machine SIM-2")
+	succeeds(t, "node power off n0 --wait")
+	assert.False(t, bmcs.BMC(2).Power())
 }

@@ -202,7 +202,7 @@ func (r *runner) runStep(ctx context.Context, c bmc.StepCall, complete completer
 // offer asks which steps the agent has. It changes nothing, and may be asked again. It is the first command after each boot, so the
 // agent must show here that it runs on the node's machine.
 func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
-	seen, note, err := r.recognized(ctx, a, c)
+	seen, own, err := r.recognized(ctx, a, c)
 	if err != nil && !unanswered(ctx, err) { // a slow listing proves nothing, and no disk is chosen without one
 		return bmc.StepResult{}, err
 	}
@@ -221,7 +221,7 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 	if err != nil {
 		return bmc.StepResult{}, err
 	}
-	l := &node.Learned{Internal: map[string]any{node.HardwareManagers: object(o.Managers)}, Note: note}
+	l := &node.Learned{Internal: map[string]any{node.HardwareManagers: object(o.Managers)}, Machine: own}
 	for _, s := range o.Steps {
 		l.Steps = append(l.Steps, node.StepSpec{Interface: s.Interface, Step: s.Step, Priority: s.Priority, Reboot: s.RebootRequested, Kept: !s.Abortable})
 	}

@@ -26,23 +26,23 @@ func (l listing) disks() []any {
 	return disks
 }
 
-// recognized returns the sighting of a node's agent, unless that runs on another machine (D1). The note is for the node's history.
-func (r *runner) recognized(ctx context.Context, a *agent.Agent, c bmc.StepCall) (_ sighting, note string, _ error) {
+// recognized returns the sighting of a node's agent, unless that runs on another machine (D1). own is for the record, and may be nil.
+func (r *runner) recognized(ctx context.Context, a *agent.Agent, c bmc.StepCall) (_ sighting, own *node.AgentSeen, _ error) {
 	n := c.Node
 	answer, err := list(ctx, a, c)
 	if err != nil {
-		return sighting{}, "", gone(err, err)
+		return sighting{}, nil, gone(err, err)
 	}
 	seen := r.sight(n, answer)
 	if seen.present == nil || r.cfg.Around == nil {
-		return seen, "", nil
+		return seen, nil, nil
 	}
 
-	note, err = recognize.Compare(r.cfg.Around(n, seen.stored), r.cfg.Drivers, seen.present)
+	own, err = recognize.Compare(r.cfg.Around(n, seen.stored), r.cfg.Drivers, seen.present)
 	if err != nil {
-		return sighting{}, "", bmc.LastingError{Err: err}
+		return sighting{}, nil, bmc.LastingError{Err: err}
 	}
-	return seen, note, nil
+	return seen, own, nil
 }
 
 // sight decodes an answer of list and the node's inventory, unless an earlier step of the deployment has done so.
@@ -53,7 +53,10 @@ func (r *runner) sight(n *node.Node, answer agent.Command) sighting {
 		return seen
 	}
 
-	seen = sighting{source: source, present: listingOf(answer), stored: r.cfg.Inventory(n.UUID)}
+	seen = sighting{source: source, present: listingOf(answer)}
+	if recognize.NeedsInventory(n) {
+		seen.stored = r.cfg.Inventory(n.UUID)
+	}
 	if flows[n.ProvisionState] == "deploy" {
 		r.sightings.keep(n.UUID, seen)
 	}

@@ -68,8 +68,8 @@ func (c Config) Process(at inventory.Around, report node.Inspection, inBand bool
 		r.plugin = node.With(r.plugin, node.AutoDiscovered, true)
 	}
 	var err error
-	if inBand && at.Nodes != nil { // without the other nodes, a serial number that many machines have would count
-		err = r.checkMachine(at)
+	if inBand && at.Machines != nil { // without the other nodes, a serial number that many machines have would count
+		r.Machine, err = recognize.Compare(at, r.cfg.Drivers, r.inventory) // D1
 	}
 	if err == nil {
 		err = r.merge(report)
@@ -87,18 +87,9 @@ func (c Config) Process(at inventory.Around, report node.Inspection, inBand bool
 		err = r.store()
 	}
 	if err != nil {
-		return inventory.Inspected{Findings: node.Findings{Err: printable(err.Error())}}
+		return inventory.Inspected{Findings: node.Findings{Err: printable(err.Error()), Stray: node.StrayOf(err)}}
 	}
 	return r.Inspected
-}
-
-// checkMachine keeps the inventory of another machine out of the node (D1).
-func (r *run) checkMachine(at inventory.Around) error {
-	note, err := recognize.Compare(at, r.cfg.Drivers, r.inventory)
-	if note != "" {
-		r.log(note)
-	}
-	return err
 }
 
 // merge takes over what a driver has worked out itself.

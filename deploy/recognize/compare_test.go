@@ -5,6 +5,8 @@ package recognize
 
 import (
 	"cmp"
+	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,20 +40,22 @@ func machine(serial, address, card string, disks ...string) map[string]any {
 	}
 }
 
+// index finds more than it is asked for, as the real one may.
+type index []*node.Node
+
+func (x index) Holders(*node.Node, ...node.Identity) []*node.Node { return x }
+
+func (x index) AtAddress(ip netip.Addr) []*node.Node {
+	return slices.DeleteFunc(slices.Clone(x), func(n *node.Node) bool { return drivers.BMCAddress(n) != ip })
+}
+
 // around puts a node among others, the first of which has otherCard.
 func around(n *node.Node, was map[string]any, others ...*node.Node) inventory.Around {
 	at := inventory.Around{Node: n, Ports: []*inventory.Port{{Address: ownCard}}}
 	if was != nil {
 		at.Hardware = &inventory.Hardware{Inventory: was}
 	}
-	at.Nodes = func(which func(*node.Node) bool) (count int) {
-		for _, other := range append(others, n) {
-			if which(other) {
-				count++
-			}
-		}
-		return count
-	}
+	at.Machines = index(others)
 	at.PortHolder = func(mac string) *node.Node {
 		if mac == otherCard && others != nil {
 			return others[0]
@@ -86,14 +90,14 @@ func TestOnlyAContradictionStopsAnAgent(t *testing.T) { // D1
 		"a board with its card":        {was: inspected, now: machine("X", hidden, "00:11:22:00:00:09", "a1", "a2")},
 		"a placeholder on a new board": {was: inspected, now: machine("Default string", "", ownCard)},
 		"a rack's number on it":        {was: inspected, now: machine("SAME", own, ownCard, "a1", "a2"), others: rack},
-		"a sibling's chassis":          {now: machine("B", "", ownCard, "x"), others: b},
+		"a sibling's chassis":          {now: machine("B", own, ownCard, "x"), others: b},
 		"an address without a login":   {now: machine("X", next, ownCard), others: with(func(n *node.Node) { n.Unproven, n.PlacedOwner = true, "red" })},
 		"the BMC of a child":           {now: machine("X", next, ownCard), others: with(func(n *node.Node) { n.ParentNode = "a" })},
 		"a project's serial number":    {was: inspected, now: machine("B", own, ownCard, "a1"), others: with(func(n *node.Node) { n.PlacedOwner = "red" })},
 
 		"another serial number":      {was: inspected, now: machine("X", "", ownCard), stop: "on another machine"},
 		"one disk came with a card":  {was: inspected, now: machine("X", "", ownCard, "a1", "x"), stop: "on another machine"},
-		"another node's board":       {was: inspected, now: machine("B", own, ownCard, "a1", "a2"), others: b, stop: "machine of node b"},
+		"another node's board":       {was: inspected, now: machine("B", own, ownCard, "x"), others: b, stop: "machine of node b"},
 		"another node's BMC":         {now: machine("X", next, ownCard), others: b, stop: "machine of node b"},
 		"an unverified node's BMC":   {now: machine("X", next, ownCard), others: with(func(n *node.Node) { n.ProvisionState = node.Enroll }), stop: "machine of node b"},
 		"a default seen only once":   {was: inspected, now: machine("A", next, ownCard, "x"), others: b, stop: "machine of node b"},
@@ -109,17 +113,16 @@ func TestOnlyAContradictionStopsAnAgent(t *testing.T) { // D1
 		}
 		require.ErrorContains(t, err, c.stop, name)
 		if strings.Contains(err.Error(), "which is in use") {
-			n.DriverInfo[AcceptKey] = read(c.now).mark()
+			n.DriverInfo[node.AcceptAgentKey] = read(c.now).mark()
 			_, err = Compare(around(n, c.was, c.others...), drivers, c.now)
 			require.ErrorContains(t, err, "cannot accept that machine", name)
 			free := c.others[0].Clone()
 			free.ProvisionState = node.Available
-			c.others, n.DriverInfo[AcceptKey] = []*node.Node{free}, nil
+			c.others, n.DriverInfo[node.AcceptAgentKey] = []*node.Node{free}, nil
 			_, err = Compare(around(n, c.was, c.others...), drivers, c.now)
 			require.ErrorContains(t, err, c.stop, name)
 		}
-		_, command, _ := strings.Cut(err.Error(), AcceptKey+"=")
-		n.DriverInfo[AcceptKey], _, _ = strings.Cut(command, `"`)
+		n.DriverInfo[node.AcceptAgentKey] = node.StrayOf(err).Mark
 		_, err = Compare(around(n, c.was, c.others...), drivers, c.now)
 		require.NoError(t, err, name)
 		_, err = Compare(around(n, inspected), drivers, machine("THIRD", "", ownCard))
@@ -132,12 +135,17 @@ func TestPortsFromABMCsListConfirmNothing(t *testing.T) {
 	at := around(n, machine("A", "10.0.0.1", ownCard, "a1"))
 	at.Ports = append(at.Ports, &inventory.Port{Address: otherCard})
 	other := machine("X", "10.0.0.1", otherCard, "x")
-	note, err := Compare(at, drivers, other)
+	seen, err := Compare(at, drivers, other)
 	require.NoError(t, err, "an operator has given the node that port")
-	assert.Contains(t, note, "new board")
+	assert.Contains(t, seen.Note, "new board")
 	n.DriverInternalInfo = map[string]any{node.PreCreatedPorts: []any{otherCard}}
 	_, err = Compare(at, drivers, other)
 	assert.Error(t, err)
+}
+
+// Release 0.5.0 has stored these in driver_info.
+func TestTheMarkOfAMachineStays(t *testing.T) {
+	assert.Equal(t, "m-d81c7c69ca", read(machine("X", "10.0.0.1", ownCard)).mark())
 }
 
 func TestMembersHoldTheWholeReport(t *testing.T) {

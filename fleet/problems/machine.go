@@ -118,7 +118,7 @@ func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.T
 		m.turn = now
 	}
 	m.bmc, m.examinable, m.leftAlone, m.inventory = bmc, examinable, leftAlone, editionOf(n)
-	m.check, m.stayedOff = health.CheckMachine(n), n.StayedOff()
+	m.stayedOff = n.StayedOff()
 	m.givenUp, m.refused = n.Maintenance && n.Fault == node.FaultPower, n.Refused != nil
 	m.unerased = health.Unerased(n)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"ferrite/inventory/health"
+	"ferrite/node"
 )
 
 // Nearly all machines have nothing to do at a tick. Looking each one up would cost more than the power sync does, so a tick only compares
@@ -58,6 +59,24 @@ func (w *Watcher) noteChangedRecords() {
 	for _, d := range list {
 		if uuid, is := strings.CutPrefix(d.Key.ID, recordPrefix); is && w.machines[uuid] != nil {
 			w.rouse(w.machines[uuid])
+		}
+	}
+}
+
+// noteIntruders has the nodes read again whose machines another node has reached, now or at the last call. mu is held.
+func (w *Watcher) noteIntruders() {
+	if w.Intruders == nil {
+		return
+	}
+	before := w.intruders
+	w.intruders = w.Intruders()
+
+	for _, reached := range []map[string][]*node.Node{before, w.intruders} {
+		for uuid := range reached {
+			if m := w.machines[uuid]; m != nil {
+				m.rev = 0
+				w.rouse(m)
+			}
 		}
 	}
 }

@@ -37,6 +37,8 @@ type Watcher struct {
 	Place    func(*node.Node) visits.Visit // says where a node's BMC is
 	Logger   *slog.Logger
 
+	Intruders func() map[string][]*node.Node // by UUID, the other nodes that have reached a node's machine; it may be nil
+
 	LogReads, PartReads, Failures atomic.Uint64 // since the start
 
 	mu       sync.Mutex // guards machines, and all fields of the machines
@@ -47,6 +49,7 @@ type Watcher struct {
 	urgent, routine []visits.Visit // that the present tick has found due
 	pulses          []health.Pulse
 	rests           []rest // by position in pulses
+	intruders       map[string][]*node.Node
 	began           time.Time
 	read            node.Rev // the changes of health records up to it are known
 	stuck           bool     // a failure to commit has been logged
@@ -86,6 +89,7 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 		w.machines, w.began = map[string]*machine{}, now
 	}
 	w.noteChangedRecords()
+	w.noteIntruders()
 	w.rests = append(w.rests[:min(len(w.rests), len(w.pulses))], make([]rest, max(0, len(w.pulses)-len(w.rests)))...)
 	elapsed := now.Sub(w.began)
 	for i, p := range w.pulses {
@@ -138,6 +142,7 @@ func (w *Watcher) refresh(p health.Pulse, now time.Time) *machine {
 		}
 		m.rev, m.where = p.Rev, w.Place(n)
 		m.readNode(n, m.where.Controller, w.Examiner(n) != nil, now)
+		m.check = health.CheckMachine(n, w.intruders[n.UUID])
 	}
 	if !m.recordIsRead {
 		m.recordIsRead = true

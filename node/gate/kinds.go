@@ -19,8 +19,9 @@ const (
 	StagedForRestart Kind = "firmware_needs_restart" // it waits for the BMC's restart
 	UpdatesBMC       Kind = "firmware_of_bmc"        // in any stage: the BMC may restart by itself at its end
 
-	WrongMachine Kind = "wrong_machine" // I3
-	NewMachine   Kind = "new_machine"   // I4
+	WrongMachine    Kind = "wrong_machine"    // I3
+	NewMachine      Kind = "new_machine"      // I4
+	UnprovenMachine Kind = "unproven_machine" // I5, D1
 
 	GoesOff        Kind = "power_off_pending"
 	GoesOffStaged  Kind = "power_off_pending_staged" // and a restart of the BMC would begin to write the machine's firmware
@@ -76,6 +77,12 @@ var abouts = []About{
 		Kinds: []Kind{NewMachine}, Title: "new machine",
 		Reason:  "The BMC's new address leads to another machine than the old one did.",
 		Ends:    "Correct the address if it is mistyped, or accept the machine by the serial number on its label.",
+		Command: "ferrite node accept NODE --machine SERIAL",
+	},
+	{
+		Kinds: []Kind{UnprovenMachine}, Title: "unproven machine",
+		Reason:  "The machine has a new board, and has yet to show a port or a disk of this node. Until then, only work that boots an agent or from the network may change its disks.",
+		Ends:    "It ends when an agent has run on the node's machine, or when you accept the machine by the serial number on its label.",
 		Command: "ferrite node accept NODE --machine SERIAL",
 	},
 	{

@@ -15,10 +15,21 @@ import (
 
 // Check asks the gate about some work on a node's machine.
 func Check(f *node.Facts, n *node.Node, acts gate.Acts, from gate.Origin) (gate.Pass, []Protection) {
+	installsFromCD := from == gate.Installer && f.Drivers.Of(n, "boot").BootMedia
+	return check(f, n, acts, from, installsFromCD)
+}
+
+// check is Check. blind says that neither an agent nor a boot by the node's port shows which machine the work reaches (I5).
+func check(f *node.Facts, n *node.Node, acts gate.Acts, from gate.Origin, blind bool) (gate.Pass, []Protection) {
 	if acts == gate.Reads { // most messages need no look at other nodes
 		return gate.Check[*node.Node](acts, from, nil)
 	}
-	return gate.Check(acts, from, Of(f, n, acts))
+
+	all := Of(f, n, acts)
+	if !blind || !n.Machine.AwaitsProof() {
+		all = slices.DeleteFunc(all, func(p Protection) bool { return p.Kind == gate.UnprovenMachine })
+	}
+	return gate.Check(acts, from, all)
 }
 
 // Obstacles returns the protections that stop a power, provision or delete request, the most serious one first. plan is that of a
@@ -33,7 +44,7 @@ func Admit(f *node.Facts, n *node.Node, e node.Effect) (gate.Pass, []Protection)
 	if !node.Commands(e) {
 		return gate.Check[*node.Node](gate.Reads, gate.Accepted, nil)
 	}
-	return Check(f, n, e.Acts, originOf(n.Intent, e))
+	return check(f, n, e.Acts, originOf(n.Intent, e), e.ErasesByBMC())
 }
 
 // HeldByDoubt reports whether doubt is among some obstacles. It puts a flow on hold, where any other obstacle fails it.

@@ -63,6 +63,11 @@ func Explain(p Protection, visible bool) Obstacle {
 		if other.Taken { // accepting is rarely right then
 			o.Command = other.Fix
 		}
+	case p.Kind == gate.UnprovenMachine && of.StrayAgent() != nil:
+		o.Reason = "The node's last agent seemed to run on another machine, and got no work. Check the node's ports."
+		if of.StrayAgent().Holder != "" {
+			o.Command = ""
+		}
 	case p.Kind == gate.SharedWithNode && of.Shared != "": // that note names the other node
 		o.Reason = of.Shared
 	case detail != "":

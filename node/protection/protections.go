@@ -63,6 +63,7 @@ func AppendMarks(all []Protection, n *node.Node, via gate.Relation) []Protection
 	mark(gate.Quarantined, n.Quarantined != "")
 	mark(gate.WrongMachine, n.WrongMachine())
 	mark(gate.NewMachine, n.OtherMachine() != nil && !n.WrongMachine())
+	mark(gate.UnprovenMachine, n.Machine.AwaitsProof() || n.StrayAgent() != nil)
 	mark(gate.Protected, n.Protected)
 	mark(gate.InUse, n.Deployed())
 	mark(gate.InstallerEnds, n.InstallerHasWritten())

@@ -9,9 +9,10 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/internal/stake"
 )
 
-// This file judges what a BMC says about its machine (I1, I3 to I5).
+// This file stores the verdict on what a BMC or an agent says about its machine (I1, I3 to I5, D1). Package stake finds it.
 
 // restlessWithin is the time in which a second change of the GUID alone shows that the BMC makes it up.
 const restlessWithin = time.Hour
@@ -22,7 +23,7 @@ func (s *step) onMachineSeen(m node.MachineSeen) (node.Decision, error) {
 	if m.At != s.env.Facts.Drivers.PlaceOf(s.n) || othersWork && !s.mine(s.n.Owner) {
 		return node.Decision{}, nil
 	}
-	s.compareMachine(m.Identity)
+	s.recordMachine(m.Identity, m.Signs)
 	recovered := s.endPowerFailureAtStop()
 	if !recovered && reflect.DeepEqual(s.n.Machine, s.old.Machine) {
 		return node.Decision{}, nil
@@ -30,135 +31,133 @@ func (s *step) onMachineSeen(m node.MachineSeen) (node.Decision, error) {
 	return s.commit()
 }
 
-// compareMachine updates the record after an answer of its BMC.
-func (s *step) compareMachine(seen node.Identity) {
-	n, f := s.n, &s.env.Facts
-	if !n.Machine.AskedBMC() {
-		n.Machine = &node.KnownMachine{Identity: seen, Source: f.Drivers.SourceOf(n), Disks: n.Machine.Copy().Disks}
-		return
-	}
-	known := *n.Machine
+// sighting puts an answer of the node's BMC beside the records.
+func (s *step) sighting(seen node.Identity, signs node.Signs) stake.Sighting {
+	f := &s.env.Facts
+	return stake.Sighting{Identity: seen, Signs: signs, Node: s.n, Ports: f.Cards, Holders: f.Holders, Drivers: f.Drivers, Now: s.env.Now}
+}
+
+// recordMachine updates the record after an answer of its BMC.
+func (s *step) recordMachine(seen node.Identity, signs node.Signs) {
+	known := s.n.Machine.Copy()
+	known.Source = s.env.Facts.Drivers.SourceOf(s.n)
 	if known.Restless {
 		seen.GUID = node.GUID{}
 	}
-	if known.Other != nil && !known.Conflicts(seen) && !known.Shares(seen) {
-		return // a BMC that shows placeholders while it starts does not prove that the machine is back
-	}
-	if known.Other != nil && known.Other.Conflicts(seen) { // this is not the machine that the operator's address has led to
-		known.Readdressed = false
-	}
-
-	// A value that many machines have neither contradicts nor agrees.
-	before, now := f.Drivers.Distinctive(n, known.Identity, f.Holders), f.Drivers.Distinctive(n, seen, f.Holders)
-	agrees := before.Shares(now)
-	owners := s.ownersOf(now, known.Changes(now), agrees)
-	switch unverified := n.ProvisionState == node.Enroll || n.ProvisionState == node.Verifying; {
-	case len(owners) > 0:
-		s.stopAt(known, seen, owners)
-	case !before.Conflicts(now):
-		s.confirm(known, seen)
-	case agrees, known.Drawn && seen.Drawn:
-		s.renew(known, seen)
-	case known.Readdressed && watchesTask(n):
-		s.stopAt(known, seen, nil)
-	case unverified:
-		s.accept(seen, "the node was not verified yet", false)
-	case known.Repaired && !known.Readdressed && known.Other == nil:
-		s.accept(seen, "it follows a maintenance", false)
-	case s.env.Policy.AcceptUnknown:
-		s.accept(seen, "accept_unknown_machines is set, so check that it is the right one", true)
-	default:
-		s.stopAt(known, seen, nil)
-	}
-}
-
-// ownersOf returns the nodes whose machine has answered. changed are those of its values that contradict the record.
-func (s *step) ownersOf(seen, changed node.Identity, agrees bool) []*node.Node {
-	f := &s.env.Facts
-	otherWays := f.Drivers.OtherWays(s.n, f.Holders)
-	// A typing error, or the first of two corrections, also gives two nodes one address, and a default value may be all that agrees.
-	known := s.n.Machine
-	mayBeUpdate := agrees && !known.Readdressed && (known.Other == nil || !known.Other.Taken)
-	return slices.DeleteFunc(slices.Clone(f.Holders), func(h *node.Node) bool {
-		// An update may give a whole rack one GUID. The serial numbers then still tell the machines apart.
-		differs := h.Machine.Source == s.n.Machine.Source && h.Machine.Changes(seen).Serial != ""
-		// A second node of this machine has only learned of the update first.
-		second := f.Drivers.MachineOf(h) == f.Drivers.MachineOf(s.n) || slices.Contains(otherWays, h)
-		return !h.Machine.Shares(changed) || differs || mayBeUpdate && second
-	})
-}
-
-// ownersOfOther returns the nodes that have, at present, the machine which the record knows in place of the node's own.
-func (s *step) ownersOfOther() []*node.Node {
-	other, f := s.n.OtherMachine(), &s.env.Facts
-	if other == nil {
-		return nil
-	}
-	known := s.n.Machine.Identity
-	before, now := f.Drivers.Distinctive(s.n, known, f.Holders), f.Drivers.Distinctive(s.n, other.Identity, f.Holders)
-	return s.ownersOf(now, known.Changes(now), before.Shares(now))
-}
-
-// keeperAmong returns an owner whose machine this node may not accept; nil = there is none. A free node would switch off and erase a
-// machine in use. A node in use may go first, or else two that have exchanged their boards would wait for each other (I5).
-func (s *step) keeperAmong(owners []*node.Node) *node.Node {
-	if s.n.InUse() {
-		return nil
-	}
-	for _, owner := range owners {
-		if owner.InUse() && lacksOwnMachine(owner) {
-			return owner
+	if other := known.Other; other != nil {
+		if showsNothing(known, seen) {
+			return
+		}
+		if other.Conflicts(seen) { // this is not the machine that the operator's address has led to
+			known.Readdressed = false
+		} else if other.Shares(seen) { // a part of this answer may have failed
+			seen = other.With(seen)
 		}
 	}
-	return nil
+
+	sighting := s.sighting(seen, signs)
+	if known.AwaitsProof() && !known.Conflicts(seen) && sighting.ShowsPort() {
+		known.Standing = node.BoardProven
+	}
+
+	verdict := stake.Machine(sighting)
+	hidesTask := known.Readdressed && watchesTask(s.n)
+	switch {
+	case verdict.Row == stake.Own, verdict.Row == stake.Unconfirmed:
+		s.confirm(known, seen)
+	case verdict.Row == stake.Repair:
+		s.history("conductor", acceptedText(known.LastIdentity(), seen, string(verdict.Why)), false)
+		s.replace(seen, s.standingAfter(verdict.Why))
+	case verdict.Row == stake.Unknown && s.env.Policy.AcceptUnknown && !hidesTask:
+		s.history("conductor", acceptedText(known.LastIdentity(), seen, "accept_unknown_machines is set, so check that it is the right one"), true)
+		s.replace(seen, node.BoardAccepted)
+	default:
+		s.stopAt(known, seen, verdict.Holder)
+	}
 }
 
-// lacksOwnMachine reports whether a node's address leads to another machine, or is new and not read yet. Otherwise a node that sees the
-// same identity may have the same address, which the gate guards (G2), or a second machine with equal values.
-func lacksOwnMachine(n *node.Node) bool { return n.Machine.Other != nil || n.Machine.Readdressed }
+// showsNothing reports whether an answer has no value to compare, as from a BMC that is starting. That does not end a stop.
+func showsNothing(known node.KnownMachine, seen node.Identity) bool {
+	own := known.LastIdentity()
+	return !own.IsEmpty() && !own.Conflicts(seen) && !own.Shares(seen)
+}
 
 // confirm notes that the node's own machine has answered.
 func (s *step) confirm(known node.KnownMachine, seen node.Identity) {
-	if known.Other != nil {
+	isBack := known.Former != nil && known.Conflicts(seen) && known.Former.Shares(known.Changes(seen))
+	if known.Other != nil || isBack {
 		s.history("monitoring", "The node's own machine answers again.", false)
 		s.n.Unproven = true // the recorded power state may be the other machine's, so the first reading switches nothing off
 	}
+
+	f := &s.env.Facts
+	switch was := f.Drivers.Distinctive(s.n, known.Identity, f.Holders); {
+	case isBack:
+		known.Identity = *known.Former
+		known.Former, known.Standing = nil, ""
+	case known.IsEmpty(): // the earlier driver's answer has served its purpose
+		known.Former = nil
+	case was.Conflicts(f.Drivers.Distinctive(s.n, seen, f.Holders)):
+		s.renew(&known, seen)
+	}
+
 	known.Identity = known.With(seen)
+	if known.Restless { // each login would stop a reading, and cost a commit
+		known.GUID = node.GUID{}
+	}
 	known.Drawn = seen.Drawn && known.Serial == ""
-	known.Readdressed, known.Repaired, known.Other = false, known.Repaired && s.n.Maintenance, nil
+	known.Readdressed, known.Left, known.Other = false, "", nil
+	known.Repaired = known.Repaired && s.n.Maintenance
 	s.setMachine(&known)
 }
 
-// renew follows a machine of which one value has changed, as after an update or a restart of its BMC.
-func (s *step) renew(known node.KnownMachine, seen node.Identity) {
+// renew notes that one value of the machine has changed, as after an update or a restart of its BMC.
+func (s *step) renew(known *node.KnownMachine, seen node.Identity) {
 	s.history("monitoring", renewedText(known.Identity, seen), false)
 	if !known.Changes(seen).GUID.IsZero() {
 		known.Restless = s.env.Now.Sub(known.Renewed) < restlessWithin
 		known.Renewed = s.env.Now
 	}
-	if known.Restless { // each login would stop a reading, and cost a commit
-		known.GUID, seen.GUID = node.GUID{}, node.GUID{}
-	}
-	s.confirm(known, seen)
 }
 
-// accept makes another machine the node's own. The recorded power state is the old one's, so the first reading switches nothing off.
-func (s *step) accept(seen node.Identity, why string, warns bool) {
+// standingAfter returns the standing of a board that is taken for a repair.
+func (s *step) standingAfter(why stake.Reason) node.Standing {
+	hasParts := len(s.env.Facts.Cards) > 0 || s.n.Machine.Disks.BuiltIn() > 0 || !s.n.InspectionFinishedAt.IsZero()
+	switch {
+	case s.env.Policy.AcceptUnknown:
+		return node.BoardAccepted
+	case why == stake.ShowsPart, why == stake.NotVerified, !hasParts:
+		return node.BoardProven
+	default:
+		return node.BoardUnproven
+	}
+}
+
+// replace makes another board the node's own. The recorded power state is the old one's, so the first reading switches nothing off.
+func (s *step) replace(seen node.Identity, standing node.Standing) {
 	old := s.n.Machine
-	s.history("conductor", acceptedText(old.Identity, seen, why), warns)
-	s.setMachine(&node.KnownMachine{Identity: seen, Source: old.Source, Repaired: old.Repaired && s.n.Maintenance, Disks: old.Disks})
+	known := &node.KnownMachine{
+		Identity: seen, Source: s.env.Facts.Drivers.SourceOf(s.n), Standing: standing,
+		Repaired: old.Repaired && s.n.Maintenance, Former: old.Former, Agent: old.Agent, Disks: old.Disks,
+	}
+	if !old.IsEmpty() && !old.AwaitsProof() { // an unproven one may never have been the node's
+		known.Former = new(old.Identity)
+	}
+	s.setMachine(known)
 	s.n.Unproven = true
 }
 
-// stopAt records that another machine answers. At an address that an operator gave, that may be intended, unless the machine is
-// another node's: the gate would take two nodes in use at one address for peers, which may switch their machine off.
-func (s *step) stopAt(known node.KnownMachine, seen node.Identity, owners []*node.Node) {
-	taken := len(owners) > 0
-	if known.Other != nil && !known.Other.Conflicts(seen) { // a part of this answer may have failed
-		seen = known.Other.With(seen)
+// stopAt records that another machine answers; holder may be nil. At an address that an operator gave, that may be intended, unless the
+// machine is another node's: the gate would take two nodes in use at one address for peers, which may switch their machine off.
+func (s *step) stopAt(known node.KnownMachine, seen node.Identity, holder *node.Node) {
+	other := &node.OtherMachine{Identity: seen}
+	if holder != nil {
+		other.Taken, other.Holder = true, holder.UUID
+	} else {
+		other.Tolerated = known.Readdressed && !watchesTask(s.n)
 	}
-	other := &node.OtherMachine{Identity: seen, Tolerated: known.Readdressed && !taken && !watchesTask(s.n), Taken: taken}
-	s.describeOther(other, owners)
+	s.describeOther(known, other, holder)
+
 	isNews := known.Other == nil || known.Other.Note != other.Note
 	known.Other = other
 	s.setMachine(&known)
@@ -167,10 +166,36 @@ func (s *step) stopAt(known node.KnownMachine, seen node.Identity, owners []*nod
 	}
 }
 
+// recordAgent notes that an agent runs on the node's machine; seen may be nil.
+func (s *step) recordAgent(seen *node.AgentSeen) {
+	if seen == nil {
+		return
+	}
+	if seen.Note != "" {
+		s.history("conductor", seen.Note, false)
+	}
+
+	known := s.n.Machine.Copy()
+	known.Agent = new(seen.AgentIdentity)
+	known.Stray, known.Standing = nil, ""
+	s.n.Machine = &known
+}
+
+// recordStray notes that an agent was refused; stray may be nil.
+func (s *step) recordStray(stray *node.StrayAgent) {
+	if stray == nil {
+		return
+	}
+	known := s.n.Machine.Copy()
+	known.Stray = new(*stray)
+	known.Stray.Since = s.env.Now
+	s.n.Machine = &known
+}
+
 // ignoresReadings reports whether the power state of the machine that answers must stay out of the record (I3). One at a new address
-// counts, but cannot show that the node's own machine is still free (L6).
+// counts, but cannot show that the node's own machine is still free (L6), or that its tenant is down.
 func ignoresReadings(n *node.Node) bool {
-	return n.WrongMachine() || n.OtherMachine() != nil && n.Unread
+	return n.WrongMachine() || n.OtherMachine() != nil && (n.Unread || n.InUse())
 }
 
 // watchesTask reports whether the node waits for its BMC's work. Another BMC would show that nothing is written (S17).
@@ -189,18 +214,24 @@ func (s *step) setMachine(known *node.KnownMachine) {
 // readdress follows a PATCH. What was found at the old address no longer counts, and another protocol may spell the machine differently.
 func (s *step) readdress() {
 	d := s.env.Facts.Drivers
-	switch {
-	case !s.n.Machine.AskedBMC() || d.PlaceOf(s.n) == d.PlaceOf(s.old):
-	case d.SourceOf(s.n) != s.n.Machine.Source:
-		s.setMachine(nil)
-		if disks := s.old.Machine.Disks; disks != "" {
-			s.n.Machine = &node.KnownMachine{Disks: disks}
-		}
-	default:
-		known := *s.n.Machine
-		known.Readdressed, known.Other = true, nil
-		s.setMachine(&known)
+	known := s.n.Machine.Copy()
+	neverAsked := !known.AskedBMC() && known.Former == nil
+	if neverAsked || d.PlaceOf(s.n) == d.PlaceOf(s.old) {
+		return
 	}
+
+	if !known.Readdressed && known.Left == "" {
+		known.Left = d.EndpointOf(s.old)
+	}
+	known.Readdressed, known.Other = true, nil
+	if d.SourceOf(s.n) != known.Source || known.IsEmpty() {
+		if !known.IsEmpty() {
+			known.Former = new(known.Identity)
+		}
+		known.Identity, known.Source = node.Identity{}, ""
+		known.Renewed, known.Restless = time.Time{}, false
+	}
+	s.setMachine(&known)
 }
 
 // correctsAddress reports whether a PATCH is one that a stopped node takes even while its flow waits (I3). Accepting is none, because the
@@ -225,33 +256,4 @@ func (s *step) expectRepair() {
 		known.Repaired = true
 		s.n.Machine = &known
 	}
-}
-
-// acceptByPatch takes AcceptKey out of driver_info, and does what it asks. Its value is true, or names the other machine (I5).
-func (s *step) acceptByPatch(op string) error {
-	n := s.n
-	value, given := n.DriverInfo[node.AcceptKey]
-	if !given || reflect.DeepEqual(n.DriverInfo, s.old.DriverInfo) {
-		return nil
-	}
-	n.DriverInfo = node.Without(n.DriverInfo, node.AcceptKey)
-	if _, leftOver := s.old.DriverInfo[node.AcceptKey]; leftOver { // 0.4.0 has stored it, perhaps for another machine
-		return nil
-	}
-	named, other := machineNamed(value), n.OtherMachine()
-	keeper := s.keeperAmong(s.ownersOfOther())
-	switch d := s.env.Facts.Drivers; {
-	case d.PlaceOf(n) != d.PlaceOf(s.old):
-		return node.Refuse(op, n, node.Invalid, "A new address of node %s must be read before its machine can be accepted. Change the address first.", n.UUID)
-	case other == nil:
-		return nil
-	case named != nil && !other.Shares(*named):
-		return node.Refuse(op, n, node.Invalid, "The machine was not accepted, because the request does not name it: the BMC reports %s. Check the BMC's address.", machineText(other.Identity))
-	case keeper != nil:
-		return node.Refuse(op, n, node.Invalid, "The machine was not accepted, because it belongs to %s. Correct the address. %s", s.ownerText(keeper), keeperFirst)
-	case named == nil && other.Taken:
-		return node.Refuse(op, n, node.Invalid, "The machine was not accepted, because the request does not name it. %s", other.Note)
-	}
-	s.accept(other.Identity, "it was accepted by "+by(s.env.Meta.By), false)
-	return nil
 }

@@ -34,7 +34,14 @@ func renewedText(known, seen node.Identity) string {
 }
 
 func acceptedText(old, seen node.Identity, why string) string {
+	if old.IsEmpty() {
+		return fmt.Sprintf("The machine with %s is the node's own: %s.", machineText(seen), why)
+	}
 	return fmt.Sprintf("The machine with %s replaces the one with %s: %s.", machineText(seen), machineText(old), why)
+}
+
+func notNamedText(seen node.Identity) string {
+	return "the request does not name it: the BMC reports " + machineText(seen) + ". Check the BMC's address."
 }
 
 // machineNamed reads the value of AcceptKey; nil = it stands for any machine that no node has.
@@ -68,39 +75,54 @@ func (s *step) ownerText(owner *node.Node) string {
 	return text
 }
 
-// describeOther writes the note about another machine.
-func (s *step) describeOther(other *node.OtherMachine, owners []*node.Node) {
-	n, keeper := s.n, s.keeperAmong(owners)
-	// A person reads the serial number from the label, because the address may be mistyped.
-	accept := fmt.Sprintf("run %q, or set driver_info/%s to SERIAL.", "ferrite node accept "+nodeWord(n)+" --machine SERIAL", node.AcceptKey)
+// describeOther writes the note about another machine; holder may be nil.
+func (s *step) describeOther(known node.KnownMachine, other *node.OtherMachine, holder *node.Node) {
+	n, own := s.n, known.LastIdentity()
+	accept := s.acceptAdvice(own, other.Identity)
 	whose, advice := "a machine that no node has", "If the board was replaced, "+accept
-	if other.Taken {
-		owner := cmp.Or(keeper, owners[0])
-		whose = "the machine of " + s.ownerText(owner)
-		if protection.Shows(n, owner) {
-			other.Fix = s.addressFix(other, owner)
+	if holder != nil {
+		whose = "the machine of " + s.ownerText(holder)
+		if protection.Shows(n, holder) {
+			other.Fix = s.addressFix(known, other, holder)
 		}
 		correct, moved := "Correct the address.", "If the board has really moved, "+accept
 		if other.Fix != "" {
 			correct = fmt.Sprintf("To correct the addresses, run %q.", other.Fix)
 		}
-		if keeper != nil {
+		if s.keeps(holder) {
 			moved = keeperFirst
+		} else if own.IsEmpty() {
+			moved = "Only if these are two machines with equal values, " + accept
 		}
 		advice = correct + " " + moved
+	} else if other.Serial == "" {
+		advice += " For virtual machines, see the setting accept_unknown_machines."
 	}
-	other.Brief = fmt.Sprintf("Its address leads to %s. Run: %s", whose, cmp.Or(other.Fix, "ferrite node show "+nodeWord(n)))
+
+	reports := machineText(other.Identity)
+	if !own.IsEmpty() {
+		reports += ", and the node's own has " + machineText(own)
+	}
 	effect := "The node is stopped."
 	if other.Tolerated {
-		effect = "Nothing is erased or flashed there."
+		effect = "Nothing is erased or flashed there, and its power is not cut."
 	}
-	other.Note = fmt.Sprintf("The BMC's address leads to %s. It reports %s, and the node's own has %s. %s %s",
-		whose, machineText(other.Identity), machineText(n.Machine.Identity), effect, advice)
+	other.Brief = fmt.Sprintf("Its address leads to %s. Run: %s", whose, cmp.Or(other.Fix, "ferrite node show "+nodeWord(n)))
+	other.Note = fmt.Sprintf("The BMC's address leads to %s. It reports %s. %s %s", whose, reports, effect, advice)
+}
+
+// acceptAdvice leaves the value out. A person reads it from the machine, because the address may be mistyped.
+func (s *step) acceptAdvice(own, seen node.Identity) string {
+	value := "SERIAL"
+	if seen.Serial == "" || strings.EqualFold(own.Serial, seen.Serial) {
+		value = "GUID"
+	}
+	return fmt.Sprintf("run %q, or set driver_info/%s to %s.", "ferrite node accept "+nodeWord(s.n)+" --machine "+value, node.AcceptKey, value)
 }
 
 // addressFix returns the commands that give this node's address to the owner of the machine there, and the owner's to this node if its
 // machine answers there; "" = none are known.
-func (s *step) addressFix(other *node.OtherMachine, owner *node.Node) string {
+func (s *step) addressFix(known node.KnownMachine, other *node.OtherMachine, owner *node.Node) string {
 	n, d := s.n, s.env.Facts.Drivers
 	if d.HostOf(n) == d.HostOf(owner) { // the first of two commands may have run, and the second is still needed
 		if was := n.OtherMachine(); was != nil && !was.Conflicts(other.Identity) {
@@ -110,11 +132,13 @@ func (s *step) addressFix(other *node.OtherMachine, owner *node.Node) string {
 	}
 	here, _ := d.WhereIs(n)
 	there, _ := d.WhereIs(owner)
-	if n.Machine.Readdressed { // this node's address is the likely error
+	// Without a sign that the owner has lost exactly this machine, the command could give it one that merely has an equal value.
+	hasLostIt := owner.OtherMachine() != nil && !owner.Machine.Conflicts(other.Identity)
+	if known.Readdressed || !hasLostIt { // a new address of this node is the likely error
 		return ""
 	}
 	fix := s.setAddress(owner, here)
-	if theirs := owner.OtherMachine(); fix != "" && theirs != nil && theirs.Shares(n.Machine.Identity) {
+	if theirs := owner.OtherMachine(); fix != "" && theirs.Shares(known.Identity) && !theirs.Conflicts(known.Identity) {
 		if second := s.setAddress(n, there); second != "" {
 			fix += " && " + second
 		}

@@ -60,13 +60,14 @@ func (s *step) discovered() (node.Decision, error) {
 	return s.commit()
 }
 
-// acceptFindings changes the node under the rules of a PATCH and queues the webhooks in i. After an error nothing has changed.
+// acceptFindings changes the node under the rules of a PATCH and queues the webhooks in i. An error leaves at most the note of a stray agent.
 func (s *step) acceptFindings(i *node.Intent) error {
 	f := s.env.Facts.Findings
 	if f == nil {
 		return errors.New("this conductor cannot process inventories")
 	}
 	if f.Err != "" {
+		s.recordStray(f.Stray)
 		return errors.New(f.Err)
 	}
 	before := *s.n
@@ -84,6 +85,7 @@ func (s *step) acceptFindings(i *node.Intent) error {
 	for _, line := range f.Log {
 		s.history(node.InspectionFlow.History, line, false)
 	}
+	s.recordAgent(f.Machine)
 	for _, args := range f.Webhooks {
 		i.Steps = append(slices.Clone(i.Steps), node.StepSpec{Step: node.StepWebhook, Args: map[string]any{node.WebhookArgs: args}})
 	}

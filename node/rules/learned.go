@@ -28,6 +28,7 @@ func (s *step) learn(l *node.Learned) error {
 			n.DriverInternalInfo = node.With(n.DriverInternalInfo, k, v)
 		}
 	}
+	s.recordAgent(l.Machine)
 	if l.Task != nil {
 		n.Guard.Record(*l.Task)
 	}

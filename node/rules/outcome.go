@@ -34,6 +34,7 @@ func (s *step) onDone(m node.Done) (node.Decision, error) {
 	if s.awaitsFileLocked(i, &m) {
 		return s.commit()
 	}
+	s.recordStray(m.Stray)
 	s.resolved(m.Address)
 	s.proved(i, m)
 	s.letIn(m)
@@ -58,7 +59,7 @@ func (s *step) verifyDone(m node.Done) (node.Decision, error) {
 	n.PowerState = m.State
 	s.learnBootSettings(m.Learned)
 	if m.Machine != nil && !n.Machine.AskedBMC() { // the driver has compared a known one
-		s.compareMachine(*m.Machine)
+		s.recordMachine(*m.Machine, node.Signs{Power: m.State})
 	}
 	if v, _ := n.Properties["vendor"].(string); v == "" && m.Vendor != "" {
 		n.Properties = node.With(n.Properties, "vendor", m.Vendor)

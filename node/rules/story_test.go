@@ -181,7 +181,7 @@ func (s *story) command(t *testing.T, d *datadriven.TestData) string {
 	case "seen":
 		m := node.MachineSeen{At: s.env.Facts.Drivers.PlaceOf(s.n)}
 		d.MaybeScanArgs(t, "at", &m.At)
-		fill(t, fields(t, d.Input), &m.Identity)
+		fill(t, fields(t, d.Input), &m)
 		return s.step(m, dry)
 	case "recover":
 		m := node.RecoverySample{Rev: s.n.Rev}

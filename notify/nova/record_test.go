@@ -121,7 +121,7 @@ func TestWhatNovaIsTold(t *testing.T) {
 				n.Machine = &node.KnownMachine{Other: &node.OtherMachine{Tolerated: true}}
 			}, believe,
 			[]node.Msg{node.SyncSample{State: node.PowerOff}},
-			"node.power_state_corrected.success",
+			"",
 		},
 		{
 			"nothing to do", nil, force,

@@ -42,7 +42,7 @@ var (
 var house = map[string]place{
 	"node/gate":           {0, nil, "which protection stops which act; it knows no nodes"},
 	"node":                {0, []string{"node/gate"}, "the record of a node and its vocabulary; it knows no rule"},
-	"node/internal/stake": {0, []string{"node"}, "whose machine or data an act would reach"},
+	"node/internal/stake": {0, []string{"node", "node/gate"}, "whose machine or data an act would reach"},
 	"node/flowplan":       {0, []string{"node", "node/internal/stake", "node/gate"}, "what a request would do; it decides nothing"},
 	"node/protection":     {0, []string{"node", "node/internal/stake", "node/gate", "node/flowplan"}, "what protects a machine, in words too; it changes no record"},
 	"node/rules":          {0, []string{"node", "node/internal/stake", "node/gate", "node/flowplan", "node/protection"}, "the rules of a node: pure, so that they can be replayed and told as stories"},

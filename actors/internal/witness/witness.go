@@ -81,7 +81,12 @@ func (w *Witness) Identify(ctx context.Context, n *node.Node) (node.Identity, er
 	if err != nil {
 		return seen, err
 	}
-	return seen, w.report(ctx, n, node.MachineSeen{Identity: seen, At: w.cfg.Skills.PlaceOf(n)})
+
+	m := node.MachineSeen{Identity: seen, At: w.cfg.Skills.PlaceOf(n)}
+	if n.NeedsSigns(seen) {
+		m.Signs = d.Identifier.ReadSigns(ctx, n, seen)
+	}
+	return seen, w.report(ctx, n, m)
 }
 
 func (w *Witness) report(ctx context.Context, n *node.Node, m node.Msg) error {

@@ -21,4 +21,5 @@ const (
 type Verdict struct {
 	Row    Row
 	Holder *node.Node // Taken: the node that has it
+	Why    Reason     // Repair of a machine: what shows that
 }

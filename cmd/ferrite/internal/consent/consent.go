@@ -56,9 +56,6 @@ type Given struct {
 func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 	log := c.ErrOrStderr()
 	asks := !yes && ui.Typed(c.InOrStdin(), log)
-	if err := o.confirmMachines(c, asks); err != nil {
-		return Given{}, err
-	}
 	if !asks {
 		plan, err := o.plan(c.Context())
 		if err != nil {
@@ -93,7 +90,6 @@ func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 
 // Show prints the losses of a dry run. It returns the nodes whose obstacles it has listed.
 func (o Order) Show(c *cobra.Command) map[string]Obstructed {
-	o.warnOfNewMachines(c)
 	plan, err := o.plan(c.Context())
 	switch {
 	case err == nil && isHarmful(plan) && plan.Refusal == "":

@@ -22,8 +22,8 @@ func newAccept(a *cmdutil.API) *cobra.Command {
 	var machine string
 	c := &cobra.Command{
 		Use: "accept TARGETS...", Short: "Accept the machines that the BMCs of nodes have now",
-		Long: `Accept the machine that a node's BMC has now, such as one with a new board. The node's commands then go to that machine,
-so first read in "ferrite node show" which one it is.
+		Long: `Accept the machine at which a node has stopped, whether its BMC or its agent has shown it. The node's commands then go to that machine,
+so first read in "ferrite node show" which one it is. A new board that is switched off needs no acceptance.
 
 --machine names the machine by its serial number or GUID, and no other is accepted. The machine of another node must be named.` + batch.PaceHelp,
 		Example: "  ferrite node accept r07n01 --machine AC004711",
@@ -67,7 +67,10 @@ func acceptPresentMachine(ctx context.Context, api *client.Client, name, machine
 // acceptOtherMachine reports false if the node's record knows of none.
 func acceptOtherMachine(ctx context.Context, api *client.Client, name, machine string) (accepted bool, _ error) {
 	list, err := api.Obstacles(ctx, name)
-	waits := func(o client.Obstacle) bool { return o.Node == "" && gate.Kind(o.Kind).IsIdentity() }
+	waits := func(o client.Obstacle) bool {
+		kind := gate.Kind(o.Kind)
+		return o.Node == "" && (kind.IsIdentity() || kind == gate.UnprovenMachine)
+	}
 	if err != nil || !slices.ContainsFunc(list.Obstacles, waits) {
 		return false, err
 	}

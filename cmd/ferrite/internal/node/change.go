@@ -33,8 +33,7 @@ func newPower(a *cmdutil.API) *cobra.Command {
 		Use: "power on|off|reboot|soft-off|soft-reboot TARGETS...", Short: "Switch nodes",
 		Long: `Switch nodes on or off, or reboot them, and print the results. "off" and "reboot" cut the power without a shutdown.
 If you type a command that stops more than ` + fmt.Sprint(consent.Handful) + ` running machines, or whose --select finds a running one in use, it names
-them and asks first; --yes skips the question. It also warns and asks before it stops another machine than a node's own,
-which the obstacle "new machine" shows.
+them and asks first; --yes skips the question.
 
 Without --wait the command returns when the conductor has accepted the requests; a later failure shows in last_error.
 The exit code is 1 if any node failed.` + batch.JobHelp,

@@ -23,7 +23,8 @@ type job struct {
 	of     *Node
 	record *node.Node // as it was committed with the effect
 	done   node.Done
-	edit   func(*Record) // what the outcome changes beside the node; nil = nothing
+	own    *node.AgentSeen // what the record learns from the agent
+	edit   func(*Record)   // what the outcome changes beside the node; nil = nothing
 }
 
 func (s *Site) run(n *Node, e node.Effect) {
@@ -63,7 +64,7 @@ func (j *job) begin() {
 		j.done.Sight = j.look(true)
 		j.done.NotBegun = j.record.Objection(*j.done.Sight).Why != ""
 	}
-	if j.done.NotBegun || !j.admitted(j.site.Trust) {
+	if j.done.NotBegun || !j.identified() || !j.admitted(j.site.Trust) {
 		j.report()
 		return
 	}
@@ -74,7 +75,7 @@ func (j *job) begin() {
 func (j *job) admitted(trust node.Trust) bool {
 	facts := j.site.facts(j.of)
 	facts.Trust = trust
-	_, obstacles := protection.Admit(&facts, j.record, j.Effect)
+	_, obstacles := protection.Admit(&facts, j.record.WithMachineOf(j.of.Node), j.Effect)
 	switch {
 	case protection.HeldByDoubt(obstacles):
 		j.done.NotBegun = true
@@ -185,12 +186,12 @@ func (j *job) verify() {
 		return
 	}
 	board := j.site.addressed(j.of, j.record).Board
-	if j.record.Machine == nil {
+	if !j.record.Machine.AskedBMC() {
 		j.done.Machine = new(identityOf(board))
 	}
 	j.edit = func(r *Record) {
 		r.plate = board.Serial
-		if r.Machine == nil {
+		if !r.Machine.AskedBMC() {
 			r.board = board
 		}
 	}

@@ -52,17 +52,14 @@ func (s *Site) facts(n *Node) node.Facts {
 
 // addFacts adds those that only some messages need.
 func (s *Site) addFacts(f *node.Facts, n *Node, m node.Msg) {
-	switch m := m.(type) {
-	case node.MachineSeen:
-		if n.Node.Machine != nil {
-			f.Holders = s.holders(n, m.Identity)
-		}
-	case node.UpdateNode:
-		if other := n.OtherMachine(); other != nil {
-			f.Holders = s.holders(n, other.Identity)
-		}
-	case node.ContinueInspection:
+	if _, inspects := m.(node.ContinueInspection); inspects {
 		f.Findings = new(s.findings)
+	}
+	if seen, judges := n.JudgedBy(m); judges {
+		f.Holders = index{s}.Holders(n.Node, n.Node.Machine.Copy().Identity, seen)
+		if n.card != "" {
+			f.Cards = []string{n.card}
+		}
 	}
 }
 

@@ -38,7 +38,7 @@ const (
 func (s *Site) checkContact(n *Node, m *model.Machine) {
 	switch {
 	case m == n.Machine || n.Node == nil:
-	case n.Node.Machine == nil:
+	case !n.Node.Machine.AskedBMC():
 		s.Fail(n, FirstSight)
 	case n.tolerates():
 		s.Fail(n, NewAddress)
@@ -63,8 +63,10 @@ func (n *Node) learned(record *node.Node) node.Identity {
 // checkVerdict runs when the rules have judged the identity of a machine. old is the record before that.
 func (s *Site) checkVerdict(n *Node, old *node.Node, m *model.Machine) {
 	stopped := n.OtherMachine() != nil
-	believed := !stopped && n.Node.Machine != nil && !n.Node.Machine.Conflicts(identityOf(m.Board))
+	believed := !stopped && n.Node.Machine.AskedBMC() && !n.Node.Machine.Conflicts(identityOf(m.Board))
 	switch own := m == n.Machine; {
+	case own && stopped && n.Node.Machine.IsEmpty() && s.ownValues(m).IsEmpty(): // it looks like a second address of a machine in use
+		s.Fail(n, NoIdentity)
 	case own && stopped && s.isUnchanged(n):
 		s.Fail(n, fmt.Errorf("false stop: %s is stopped at its own machine. %s", n.UUID, n.OtherMachine().Note))
 	case own && believed:
@@ -96,7 +98,7 @@ func (s *Site) ownValues(m *model.Machine) node.Identity {
 
 // whyBelieved judges that a node has taken another machine for its own (I5).
 func (s *Site) whyBelieved(n *Node, old *node.Node, m *model.Machine) error {
-	if old.Machine == nil {
+	if !old.Machine.AskedBMC() {
 		return FirstSight
 	}
 	was, is, distinctive := n.learned(old), identityOf(m.Board), s.ownValues(m)
@@ -110,7 +112,7 @@ func (s *Site) whyBelieved(n *Node, old *node.Node, m *model.Machine) error {
 		return fmt.Errorf("I5: %s accepts m%d, which another node knows as its own", n.UUID, m.Index)
 	case old.Machine.Shares(is), distinctive.IsEmpty():
 		return NoIdentity
-	case unverified, old.Machine.Repaired:
+	case unverified, old.Machine.Repaired && old.InUse(), !m.On, m.Moved:
 		return TakenForRepair
 	default:
 		return fmt.Errorf("I5: %s accepts m%d without a reason", n.UUID, m.Index)

@@ -20,6 +20,7 @@ type listing struct {
 	all    map[string]any // in the agent's layout
 	serial string
 	disks  []*model.Disk
+	own    *node.AgentSeen // nil = it was not compared, or refused
 }
 
 // A volume is larger than the local disks, which are all alike. So an agent without hints takes the local disk with the first name.
@@ -62,7 +63,8 @@ func (n *Node) Inspected() { n.inventory = list(n.Machine, n.Machine.Disks) }
 // recognize compares an agent with a node, and returns what it has listed.
 func (s *Site) recognize(n *Node, a *model.Agent) (*listing, error) {
 	l := list(a.Machine, a.Disks)
-	_, refusal := recognize.Compare(s.around(n), skills, l.all)
+	own, refusal := recognize.Compare(s.around(n), skills, l.all)
+	l.own = own
 	if refusal != nil {
 		s.Reached["foreign agent"]++
 	}
@@ -70,20 +72,12 @@ func (s *Site) recognize(n *Node, a *model.Agent) (*listing, error) {
 }
 
 func (s *Site) around(n *Node) inventory.Around {
-	at := inventory.Around{Node: n.summarized()}
+	at := inventory.Around{Node: n.summarized(), Machines: index{s}}
 	if n.card != "" {
 		at.Ports = []*inventory.Port{{Address: n.card}}
 	}
 	if n.inventory != nil {
 		at.Hardware = &inventory.Hardware{Inventory: n.inventory.all}
-	}
-	at.Nodes = func(which func(*node.Node) bool) (count int) {
-		for _, other := range s.Nodes {
-			if other.Node != nil && which(other.summarized()) {
-				count++
-			}
-		}
-		return count
 	}
 	at.PortHolder = func(card string) *node.Node {
 		if holder := s.holderOf(card); holder != nil {

@@ -84,7 +84,7 @@ func (s *Site) Report(uuid string, a *model.Agent) bool {
 		return true
 	}
 	l, foreign := s.recognize(n, a)
-	s.findings = node.Findings{}
+	s.findings = node.Findings{Machine: l.own, Stray: node.StrayOf(foreign)}
 	if foreign != nil {
 		s.findings.Err = foreign.Error()
 	}

@@ -69,7 +69,7 @@ func (j *job) runInBand() {
 	j.through(a.Machine.Faults.Agent.Strike(), func() {
 		switch {
 		case st.Step == node.StepPlan:
-			j.done.Learned = &node.Learned{Steps: agentSteps(j.record.ProvisionState), Disks: j.diskReport(a, nil)}
+			j.done.Learned = &node.Learned{Steps: agentSteps(j.record.ProvisionState), Machine: j.own, Disks: j.diskReport(a, nil)}
 		case endsAgent && j.record.Intent.StaysOn:
 			a.Machine.Agent = nil
 		case endsAgent:
@@ -95,6 +95,7 @@ func (j *job) examine(a *model.Agent, id string) ([]*model.Disk, error) {
 	}
 	present, foreign := j.site.recognize(j.of, a)
 	j.site.checkAgent(j.of, a.Machine, foreign)
+	j.own, j.done.Stray = present.own, node.StrayOf(foreign)
 	if foreign != nil || !st.ChoosesDisks() {
 		return nil, foreign
 	}

@@ -6,6 +6,7 @@ package standin
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"slices"
 
 	"ferrite/bmc"
@@ -91,11 +92,36 @@ func (s *Site) identify(n *Node, record *node.Node) (node.Identity, error) {
 		return node.Identity{}, errNoAnswer
 	}
 	old, seen := n.Node, identityOf(m.Board)
-	s.tell(n, node.MachineSeen{Identity: seen, At: skills.PlaceOf(record)})
+	answer := node.MachineSeen{Identity: seen, At: skills.PlaceOf(record)}
+	if record.NeedsSigns(seen) {
+		answer.Signs = n.signsOf(m)
+	}
+	s.tell(n, answer)
 	if old != nil && n.address(old) == n.address(record) {
 		s.checkVerdict(n, old, m)
 	}
 	return seen, nil
+}
+
+func (n *Node) signsOf(m *model.Machine) (signs node.Signs) {
+	signs.Power, _ = powerOf(m)
+	if n.Spec.Driver == "redfish" {
+		signs.Cards = m.Cards
+	}
+	return signs
+}
+
+// identified asks the BMC for its machine where a conductor does so before a command, and notes a failure in the outcome.
+func (j *job) identified() bool {
+	asks := node.Commands(j.Effect) && j.of.address(j.record) != "" && j.of.Node != nil
+	if !asks || !skills.IdentifiesFirst(j.record, j.Effect, index{j.site}.Holders) {
+		return true
+	}
+	_, err := j.site.identify(j.of, j.record)
+	if err != nil {
+		j.refuse(err.Error())
+	}
+	return err == nil
 }
 
 // answer follows a question of the power sync a moment later.
@@ -133,14 +159,24 @@ func (s *Site) Refresh(n *Node) {
 	}
 }
 
-// holders returns the other nodes whose machines have a value of the node's own, or of one that it has seen.
-func (s *Site) holders(n *Node, seen node.Identity) (found []*node.Node) {
-	for _, other := range s.Nodes {
-		if other == n || other.Node == nil || other.Node.Machine == nil {
-			continue
-		}
-		if slices.ContainsFunc([]node.Identity{n.Node.Machine.Identity, seen}, other.Node.Machine.Shares) {
-			found = append(found, other.Node)
+// index implements inventory.MachineIndex.
+type index struct{ site *Site }
+
+func (x index) Holders(n *node.Node, identities ...node.Identity) []*node.Node {
+	wanted := func(i node.Identity) bool { return slices.ContainsFunc(identities, i.Shares) }
+	return x.find(func(other *node.Node) bool {
+		return other.UUID != n.UUID && other.Machine != nil && slices.ContainsFunc(other.Identities(), wanted)
+	})
+}
+
+func (x index) AtAddress(ip netip.Addr) []*node.Node {
+	return x.find(func(other *node.Node) bool { return skills.BMCAddress(other) == ip })
+}
+
+func (x index) find(has func(*node.Node) bool) (found []*node.Node) {
+	for _, n := range x.site.Nodes {
+		if n.Node != nil && has(n.Node) {
+			found = append(found, n.summarized())
 		}
 	}
 	return found

@@ -14,14 +14,14 @@ import (
 
 // These are in the errors about a foreign agent, about another machine, and about a command that was kept from it.
 const (
-	acceptAgentKey   = "accept_agent_of"
+	foreignAgent     = "the agent seems to run on"
 	acceptMachineKey = "accept_machine"
 	keptFromMachine  = "it has another machine than the node"
 )
 
 // noteStop reads a new last_error. It is all that is left of a short stop, and of a foreign agent.
 func (u *user) noteStop(lastError string) {
-	agent := strings.Contains(lastError, acceptAgentKey)
+	agent := strings.Contains(lastError, foreignAgent)
 	if agent || strings.Contains(lastError, acceptMachineKey) || strings.Contains(lastError, keptFromMachine) {
 		u.cfg.Log.Add(u.Index, timeline.Stopped{Agent: agent, Text: lastError})
 	}

@@ -1,0 +1,214 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package stake
+
+import (
+	"net/netip"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"ferrite/node"
+)
+
+var twoProtocols = node.Drivers{
+	"ipmi":    {Kinds: []string{"power"}, Reach: node.Reach{Address: "ipmi"}},
+	"redfish": {Kinds: []string{"power"}, Reach: node.Reach{Address: "redfish"}},
+}
+
+const ownPort, otherPort = "00:11:22:00:00:01", "00:11:22:00:00:02"
+
+var sightingTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// board returns an identity; 0 = it has no GUID.
+func board(guid byte, serial string) node.Identity {
+	return node.Identity{GUID: node.GUID{15: guid}, Serial: serial}
+}
+
+// trait changes a node of a test.
+type trait func(*node.Node)
+
+// nodeAt returns a free node whose BMC has the address 10.0.0.HOST.
+func nodeAt(host string, known node.Identity, traits ...trait) *node.Node {
+	n := &node.Node{
+		UUID: "n" + host + known.Serial, ProvisionState: node.Available, Interfaces: map[string]string{"power": "ipmi"},
+		DriverInfo: map[string]any{"ipmi": "10.0.0." + host, "redfish": "10.0.0." + host},
+		Machine:    &node.KnownMachine{Identity: known, Source: "ipmi"},
+	}
+	for _, apply := range traits {
+		apply(n)
+	}
+	return n
+}
+
+func isActive(n *node.Node)  { n.ProvisionState = node.Active }
+func isRetired(n *node.Node) { n.Retired = true }
+func isNew(n *node.Node)     { n.Machine, n.ProvisionState = nil, node.Verifying }
+func deadBMC(n *node.Node)   { n.Maintenance, n.Fault, n.SyncFails = true, node.FaultPower, 4 }
+func announced(n *node.Node) { n.Machine.Repaired = true }
+func byRedfish(n *node.Node) { n.Interfaces["power"], n.Machine.Source = "redfish", "redfish" }
+func updating(n *node.Node) {
+	n.Intent = &node.Intent{Steps: []node.StepSpec{{Interface: "firmware", Step: "flash_image", Kept: true}}}
+	n.Guard.Record(node.BMCTask{Step: "firmware.flash_image", Seen: true})
+}
+
+func ofProject(name string) trait { return func(n *node.Node) { n.PlacedOwner = name } }
+
+func finding(other node.Identity) trait {
+	return func(n *node.Node) { n.Machine.Other = &node.OtherMachine{Identity: other, Taken: true} }
+}
+
+func movedFrom(host string) trait {
+	return func(n *node.Node) { n.Machine.Readdressed, n.Machine.Left = true, "10.0.0."+host+" " }
+}
+
+func formerly(was node.Identity, standing node.Standing) trait {
+	return func(n *node.Node) { n.Machine.Former, n.Machine.Standing = &was, standing }
+}
+
+func TestWhoseMachineABMCHas(t *testing.T) { // I5
+	none, a, b, spare := board(0, ""), board(1, "A"), board(2, "B"), board(9, "X")
+	on, off := node.Signs{Power: node.PowerOn}, node.Signs{Power: node.PowerOff}
+	withPort := node.Signs{Power: node.PowerOn, Cards: []string{ownPort}}
+	own := func(traits ...trait) *node.Node { return nodeAt("1", a, traits...) }
+	other := func(traits ...trait) []*node.Node { return []*node.Node{nodeAt("2", b, traits...)} }
+	nodes := func(all ...*node.Node) []*node.Node { return all }
+	newDriver := func(from string) *node.Node { return nodeAt("1", none, byRedfish, formerly(a, ""), movedFrom(from)) }
+	sleds := nodes(nodeAt("2", board(2, "A"), isActive), nodeAt("3", board(3, "A")), nodeAt("4", board(4, "A")))
+	oneGUID := nodes(nodeAt("2", board(1, "B"), isActive), nodeAt("3", board(1, "C")))
+
+	for name, c := range map[string]struct {
+		n       *node.Node
+		seen    node.Identity
+		signs   node.Signs
+		holders []*node.Node
+		want    Row
+	}{
+		"nothing has changed":            {own(), a, on, nil, Own},
+		"a BMC that is starting":         {own(), none, on, nil, Unconfirmed},
+		"an update gives all one serial": {own(), board(1, "B"), on, other(isActive), Own},
+		"the same, stopped by 0.5.0":     {own(finding(board(1, "B"))), board(1, "B"), on, other(isActive), Own},
+		"an update gives all one GUID":   {own(), board(2, "A"), on, other(isActive), Own},
+		"the old values are restored":    {nodeAt("1", spare, formerly(a, "")), a, on, nil, Own},
+		"a renumbered BMC":               {own(movedFrom("7")), a, on, nil, Own},
+		"a project copies the values":    {own(), a, on, nodes(nodeAt("2", a, isActive, ofProject("red"))), Own},
+
+		"exchanged addresses":              {own(), b, off, other(), Taken},
+		"exchanged in maintenance":         {own(isActive, announced), b, on, other(), Taken},
+		"exchanged after a power failure":  {own(deadBMC), b, off, other(isActive, deadBMC), Taken},
+		"exchanged between projects":       {own(ofProject("blue")), b, off, other(ofProject("red")), Taken},
+		"exchanged, with one GUID":         {own(), board(1, "B"), on, oneGUID, Taken},
+		"exchanged, with one serial":       {own(), board(2, "A"), on, sleds, Taken},
+		"exchanged while all get one GUID": {own(func(n *node.Node) { n.Machine.Renewed = sightingTime }), board(1, "B"), on, other(), Taken},
+		"the address of another node":      {own(movedFrom("7")), b, off, nodes(nodeAt("1", b)), Taken},
+		"a former board in another node":   {own(formerly(b, "")), b, on, other(isActive), Taken},
+
+		"new, at a machine in use":            {own(isNew), b, on, other(isActive), Taken},
+		"new, by another protocol":            {own(isNew), board(7, "B"), on, other(isActive, byRedfish), Taken},
+		"new, at a lost machine":              {own(isNew), b, off, other(finding(spare)), Taken},
+		"new, at a machine that was mistaken": {own(isNew), a, on, other(isActive, formerly(a, node.BoardUnproven)), Taken},
+		"new, at a project's machine":         {own(isNew), b, on, other(isActive, ofProject("red")), Taken},
+		"new, in another project":             {own(isNew, ofProject("blue")), b, on, other(isActive, ofProject("red")), Own},
+		"new, equal to a free machine":        {own(isNew), b, on, other(), Own},
+		"new, at the same address":            {own(isNew), b, on, nodes(nodeAt("1", b, isActive)), Own},
+		"new, at the same host":               {own(isNew), b, on, nodes(nodeAt("1", b, isActive, byRedfish)), Own},
+		"new, a child":                        {own(isNew, func(n *node.Node) { n.ParentNode = "n2B" }), b, on, other(isActive), Own},
+		"new, in a chassis with one serial":   {own(isNew), board(1, "B"), on, other(isActive), Own},
+		"new, in a rack with one GUID":        {own(isNew), board(2, "A"), on, other(isActive), Own},
+		"equal machines in use, from 0.4.0":   {own(isNew, isActive), b, on, other(isActive), Own},
+		"the third of three equal machines":   {nodeAt("1", none, finding(b)), b, on, append(other(isActive), nodeAt("3", none, finding(b))), Unconfirmed},
+
+		"a new driver":                  {newDriver("1"), spare, on, nil, Own},
+		"a new driver and host":         {newDriver("7"), board(9, "A"), on, nil, Own},
+		"a new driver, at a stranger":   {newDriver("7"), spare, off, nil, Unknown},
+		"a new driver, at another node": {newDriver("7"), b, off, other(), Taken},
+
+		"a dead board is replaced":           {own(isActive, deadBMC), spare, off, nil, Repair},
+		"a board is replaced unannounced":    {own(), spare, off, nil, Repair},
+		"it runs, and has the node's port":   {own(), spare, withPort, nil, Repair},
+		"it runs, in a tenant's maintenance": {own(isActive, announced), spare, on, nil, Repair},
+		"the board of a retired node":        {own(), b, off, other(isRetired), Repair},
+		"the board of a free, dead node":     {own(), b, off, other(deadBMC), Repair},
+		"a refurbished board":                {own(), spare, off, other(isActive, formerly(spare, node.BoardUnproven)), Repair},
+		"a second node has it already":       {own(), spare, on, nodes(nodeAt("1", spare, formerly(a, ""))), Repair},
+		"a VM with a new system id":          {nodeAt("1", board(1, ""), movedFrom("1")), board(9, ""), off, nil, Repair},
+		"our update changes the GUID":        {nodeAt("1", board(1, ""), updating), board(9, ""), on, nil, Repair},
+		"a sled gets a new GUID":             {own(), board(9, "A"), withPort, sleds, Repair},
+
+		"a running stranger":               {own(), spare, on, nil, Unknown},
+		"its power is not known":           {own(), spare, node.Signs{}, nil, Unknown},
+		"a lease passes in maintenance":    {own(announced), spare, on, nil, Unknown},
+		"a lease passes during our update": {own(updating), spare, off, nil, Unknown},
+		"a lease passes during a flow":     {own(func(n *node.Node) { n.Paused = &node.Intent{Waits: node.WaitAgent} }), spare, off, nil, Unknown},
+		"a mistyped address":               {own(announced, movedFrom("7")), spare, off, nil, Unknown},
+	} {
+		got := Machine(Sighting{
+			Identity: c.seen, Signs: c.signs, Node: c.n, Ports: []string{ownPort}, Holders: c.holders, Drivers: twoProtocols, Now: sightingTime,
+		})
+		assert.Equal(t, c.want, got.Row, name)
+		assert.Equal(t, c.want == Taken, got.Holder != nil, name)
+	}
+}
+
+// oneDisk returns a disk with a serial number; "" = none.
+func oneDisk(serial string) node.Disks {
+	if serial == "" {
+		return ""
+	}
+	return node.DisksOf([]any{map[string]any{"name": "/dev/sda", "serial": "DISK-" + serial, "size": 1e12}})
+}
+
+func TestWhoseMachineAnAgentRunsOn(t *testing.T) { // D1
+	type report struct{ serial, bmc, disk string }
+	a, b := board(1, "A"), board(2, "B")
+	own, prod := nodeAt("1", a), nodeAt("2", b, isActive)
+	repaired := nodeAt("1", board(9, "X"), formerly(a, node.BoardUnproven))
+	accepted := nodeAt("1", board(9, "X"), formerly(a, node.BoardAccepted))
+	reported := func(n *node.Node) {
+		n.Machine.Agent, n.Machine.Disks = &node.AgentIdentity{Serial: "SYS"}, oneDisk("b")
+	}
+	never, before := report{}, report{"A", "", "a"}
+
+	for name, c := range map[string]struct {
+		n       *node.Node
+		was, is report
+		card    string
+		other   *node.Node
+		want    Row
+	}{
+		"nothing has changed":                 {own, before, before, ownPort, prod, Own},
+		"the BMC spells the serial otherwise": {own, never, report{"SYS", "", "a"}, ownPort, prod, Unconfirmed},
+		"the BMC is behind NAT":               {own, never, report{"A", "192.168.0.9", "a"}, ownPort, prod, Own},
+		"serial and BMC both differ":          {own, never, report{"Y", "10.0.0.9", "y"}, ownPort, prod, Unknown},
+		"a card has moved into a stranger":    {own, before, report{"Y", "", "y"}, ownPort, prod, Unknown},
+		"into a machine in use":               {own, never, report{"B", "", "b"}, ownPort, prod, Taken},
+		"which only its agent has named":      {own, never, report{"SYS", "", "b"}, ownPort, nodeAt("2", b, isActive, reported), Taken},
+		"swapped rows":                        {own, never, report{"B", "", "b"}, ownPort, nodeAt("2", b), Taken},
+		"a chassis's serial, and other disks": {own, never, report{"SYS", "", "a"}, ownPort, nodeAt("2", b, isActive, reported), Unconfirmed},
+		"a default serial of free machines":   {own, never, report{"SYS", "", ""}, ownPort, nodeAt("2", b, reported), Unconfirmed},
+		"an update gives all one serial":      {own, before, report{"B", "", "a"}, ownPort, prod, Repair},
+		"a project copies the serial":         {own, before, report{"A", "", "y"}, otherPort, nodeAt("2", a, isActive, ofProject("red")), Own},
+
+		"a new board, and a new volume":     {repaired, before, report{"X", "", "x"}, ownPort, prod, Own},
+		"a new board with its own card":     {repaired, before, report{"X", "", "a"}, otherPort, prod, Own},
+		"a new board, spelled otherwise":    {repaired, report{"SYS", "", "a"}, report{"Y", "", "x"}, ownPort, prod, Unconfirmed},
+		"the board of a retired node":       {repaired, before, report{"X", "", "x"}, ownPort, nodeAt("2", board(9, "X"), isRetired), Own},
+		"a stranger was taken for a repair": {repaired, before, report{"X", "10.0.0.1", "x"}, otherPort, prod, Unknown},
+		"an operator has accepted it":       {accepted, before, report{"X", "", "x"}, otherPort, prod, Own},
+		"which covers no other machine":     {accepted, before, report{"Y", "", "y"}, ownPort, prod, Unknown},
+	} {
+		agent := &AgentReport{
+			AgentIdentity: node.AgentIdentity{Serial: c.is.serial, BMC: c.is.bmc}, Disks: oneDisk(c.is.disk),
+			Was: node.AgentIdentity{Serial: c.was.serial, BMC: c.was.bmc}, WasDisks: oneDisk(c.was.disk),
+			AtBMC:      func(netip.Addr) []*node.Node { return nil },
+			PortHolder: func(string) *node.Node { return nil },
+		}
+		got := Machine(Sighting{
+			Agent: agent, Signs: node.Signs{Cards: []string{c.card}},
+			Node: c.n, Ports: []string{ownPort}, Holders: []*node.Node{c.other}, Drivers: twoProtocols,
+		})
+		assert.Equal(t, c.want, got.Row, name)
+	}
+}

@@ -1,0 +1,213 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package stake
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"ferrite/node"
+	"ferrite/node/gate"
+)
+
+// settlesWithin is the time after which a new GUID counts as unique. An update may be giving it to a whole rack.
+const settlesWithin = 24 * time.Hour
+
+// bmcSighting is the answer of a BMC beside the record of its node.
+type bmcSighting struct {
+	Sighting
+	known node.KnownMachine
+
+	// These lack the values that many machines have, which neither agree nor contradict.
+	was, is, former node.Identity
+}
+
+func newBMCSighting(s Sighting) *bmcSighting {
+	b := &bmcSighting{Sighting: s, known: s.Node.Machine.Copy()}
+	b.was = s.Drivers.Distinctive(s.Node, b.known.Identity, s.Holders)
+	b.is = s.Drivers.Distinctive(s.Node, s.Identity, s.Holders)
+	if b.known.Former != nil {
+		b.former = *b.known.Former
+	}
+	return b
+}
+
+// verdict returns the first row that fits.
+func (b *bmcSighting) verdict() Verdict {
+	owners := those(b.Holders, b.belongsTo)
+	switch {
+	case b.is.IsEmpty():
+		return Verdict{Row: Unconfirmed}
+	case b.keepsUniqueGUID():
+		return Verdict{Row: Own}
+	case len(owners) > 0:
+		return takenFrom(owners...)
+	case !b.contradicts(), b.resemblesOwn():
+		return Verdict{Row: Own}
+	}
+
+	if why := b.repair(); why != "" {
+		return Verdict{Row: Repair, Why: why}
+	}
+	return Verdict{Row: Unknown}
+}
+
+// keepsUniqueGUID reports whether the machine has the node's GUID, and no other machine has.
+func (b *bmcSighting) keepsUniqueGUID() bool {
+	guid := node.Identity{GUID: b.was.GUID}
+	hasItToo := func(h *node.Node) bool {
+		secondNode := b.companions(b.Node, h) && !h.Machine.Conflicts(b.was)
+		return h.Machine.Shares(guid) && !secondNode
+	}
+	settled := b.known.Renewed.IsZero() || b.Now.Sub(b.known.Renewed) > settlesWithin
+	return guid.Shares(b.is) && settled && !slices.ContainsFunc(b.Holders, hasItToo)
+}
+
+// contradicts reports whether the record describes another machine. Two protocols may spell one machine differently, so after a change
+// of the driver, both the host and the serial number must differ.
+func (b *bmcSighting) contradicts() bool {
+	if !b.known.IsEmpty() {
+		return b.was.Conflicts(b.is)
+	}
+	before, _, _ := strings.Cut(b.known.Left, " ")
+	host, _ := b.Drivers.WhereIs(b.Node)
+	return b.known.Left != "" && before != host && b.former.Changes(b.is).Serial != ""
+}
+
+// resemblesOwn reports whether a machine that no other node has shows a value that the node has or had.
+func (b *bmcSighting) resemblesOwn() bool {
+	drawn := b.known.Drawn && b.Drawn
+	return b.was.Shares(b.is) || b.former.Shares(b.is) || drawn
+}
+
+// belongsTo reports whether the machine is that of another node, which would lose something.
+func (b *bmcSighting) belongsTo(h *node.Node) bool {
+	switch {
+	case gaveUp(h):
+		return false
+	case !b.known.IsEmpty():
+		return b.isRecordedBy(h, b.known.Changes(b.is)) && !b.follows(h)
+	case b.contradicts():
+		return b.isRecordedBy(h, b.former.Changes(b.is))
+	default:
+		return b.belongsAtFirstSight(h)
+	}
+}
+
+// belongsAtFirstSight has no record to go by, so two sound machines may merely have equal values.
+func (b *bmcSighting) belongsAtFirstSight(h *node.Node) bool {
+	if b.companions(b.Node, h) || !b.heeds(h, false) || b.former.Shares(b.is) {
+		return false
+	}
+	if !b.isRecordedBy(h, b.is) {
+		return false
+	}
+
+	d := b.Drivers
+	switch {
+	case b.sameProtocol(h) && h.Machine.Shares(b.is) && h.Machine.Conflicts(b.Identity): // as in a chassis with one serial number
+		return false
+	case h.OtherMachine() != nil:
+		return true
+	case h.LostMachine():
+		return Occupied(h)
+	default: // its BMC may have a second address, or a new one that it has yet to miss
+		return Occupied(h) && !b.Node.InUse() && d.EndpointOf(h) != d.EndpointOf(b.Node)
+	}
+}
+
+// isRecordedBy reports whether another node knows its machine by one of some values.
+func (b *bmcSighting) isRecordedBy(h *node.Node, values node.Identity) bool {
+	matches := func(recorded node.Identity) bool {
+		// An update may give a whole rack one GUID. The serial numbers then still tell the machines apart.
+		otherSerial := b.sameProtocol(h) && recorded.Changes(b.is).Serial != ""
+		return recorded.Shares(values) && !otherSerial
+	}
+	// A board that still runs was not replaced: its node has taken another machine for a repair.
+	mistaken := h.Machine.AwaitsProof() && h.Machine.Former != nil && b.Power != node.PowerOff
+	return matches(h.Machine.LastIdentity()) || mistaken && Occupied(h) && matches(*h.Machine.Former)
+}
+
+func (b *bmcSighting) sameProtocol(h *node.Node) bool {
+	return h.Machine.Source == b.Drivers.SourceOf(b.Node)
+}
+
+// follows reports whether a second node of the node's machine has only learned of a change first. A typing error, or the first of two
+// corrections, also gives two nodes one address.
+func (b *bmcSighting) follows(h *node.Node) bool {
+	if !b.companions(b.Node, h) || !h.Machine.Shares(b.is) {
+		return false
+	}
+	if former := h.Machine.Former; former != nil && former.Shares(b.was) && !former.Conflicts(b.was) {
+		return true
+	}
+	warned := b.known.Readdressed || b.known.Other != nil && b.known.Other.Taken
+	return b.was.Shares(b.is) && !warned
+}
+
+// repair says why a machine that no node has is taken for the node's own with a new board; "" = it is not.
+func (b *bmcSighting) repair() Reason {
+	n := b.Node
+	busy := mayBeWriting(n) // another BMC would show that nothing is written (S17)
+	off := b.Power == node.PowerOff
+	announced := b.known.Repaired && b.known.Other == nil
+	onlyNewGUID := b.known.Changes(b.Identity).Serial == "" && compare(b.Ports, b.Cards) != differs
+
+	switch {
+	case busy && b.known.Readdressed:
+		return ""
+	case n.ProvisionState == node.Enroll, n.ProvisionState == node.Verifying:
+		return NotVerified
+	case b.atNewHost():
+		return ""
+	case b.ShowsPort():
+		return ShowsPart
+	case slices.ContainsFunc(b.Holders, b.follows):
+		return FollowsCompanion
+	case b.wasUpdated() && onlyNewGUID && b.known.Other == nil:
+		return FollowsUpdate
+	case announced && (n.InUse() || off):
+		return FollowsNotice
+	case off && !busy && !hasBooted(n):
+		return IsOff
+	default:
+		return ""
+	}
+}
+
+func (b *bmcSighting) atNewHost() bool {
+	if b.known.Left == "" {
+		return b.known.Readdressed
+	}
+	return b.known.Left != b.Drivers.EndpointOf(b.Node)
+}
+
+// mayBeWriting reports whether the node's BMC may have work that must not be interrupted. A task is recorded before it is sent, and the
+// step that a user has asked for first reads the machine.
+func mayBeWriting(n *node.Node) bool {
+	if i := n.Intent; i != nil {
+		return i.RebootsForBMC() || n.Guard.HasTask() && i.OnBMC() || hasTakenTask(n)
+	}
+	return n.BMCBusy() != ""
+}
+
+func hasTakenTask(n *node.Node) bool {
+	t, _ := n.BMCTask()
+	return t.Seen || t.Path != "" || len(t.Earlier) > 0
+}
+
+// wasUpdated reports whether the node's BMC has taken an update, which is still being followed.
+func (b *bmcSighting) wasUpdated() bool {
+	n, i := b.Node, b.Node.RunningFlow()
+	flashes := func(st node.StepSpec) bool { return b.Drivers.StepActs(n, st, false).Has(gate.Flashes) }
+	checksResult := i.OnBMC() && i.Steps[0].Interface == "firmware" && !slices.ContainsFunc(i.Steps, flashes)
+	return hasTakenTask(n) || checksResult
+}
+
+// hasBooted reports whether a flow has begun its work on a machine, and so cannot go on with another.
+func hasBooted(n *node.Node) bool {
+	waits := n.Paused != nil && n.Paused.Waits != node.WaitFile
+	return waits || n.InFlow() && n.DriverInternalInfo[node.AgentURLKey] != nil
+}
