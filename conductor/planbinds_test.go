@@ -144,6 +144,16 @@ func TestAnImageGoesToTheDiskOfThePlan(t *testing.T) { // D3
 			require.Equal(r.t, []string{"DATA spared", "EMPTY written"}, r.fates(name, "active"))
 			r.moveChanges(i, "active", "active", []string{"EMPTY"})
 		},
+		"an image breaks off on the empty spare": func(r flowRig, i int) {
+			name := r.deployed(i, localDrive("sda", "OS", 480), localDrive("sdb", "DATA", 800))
+			r.farm.ReplaceDrive(i, 0, emptyDrive("sda", "HALF", 960))
+			r.set(name, "/instance_info/image_checksum", fmt.Sprintf(`"%064d"`, 1))
+			r.move(name, "rebuild", "", "deploy failed", "fix the checksum")
+
+			r.farm.ReplaceDrive(i, 0, localDrive("sda", "HALF", 960)) // a real agent streams it before it compares
+			r.set(name, "/instance_info/image_checksum", fmt.Sprintf("%q", r.sum))
+			r.moveChanges(i, "rebuild", "active", []string{"HALF"})
+		},
 		"a larger spare replaces the root disk of a free machine": func(r flowRig, i int) {
 			name := r.withImage(r.inspected(i, []agents.Drive{localDrive("sda", "OS", 480), localDrive("sdb", "DATA", 800)}))
 			r.farm.ReplaceDrive(i, 0, localDrive("sda", "LARGER", 960))

@@ -26,28 +26,48 @@ func (r *runner) unlisted(n *node.Node) (_ *node.Node, disks []any) {
 	return n, disks
 }
 
-// bound returns the node as the agent must get it for a step, and the disks against which its skip list is resolved. It refuses a step
-// on another machine, or on other disks than those of the plan (H1).
-func (r *runner) bound(ctx context.Context, a *agent.Agent, c bmc.StepCall) (*node.Node, []any, error) {
+// boundStep is what the agent must get for a step.
+type boundStep struct {
+	node  *node.Node
+	disks []any         // against which its skip list is resolved
+	begun *node.Learned // to be recorded once the step is sent; it may be nil
+}
+
+// bound refuses a step on another machine, or on disks with somebody's data (H1).
+func (r *runner) bound(ctx context.Context, a *agent.Agent, c bmc.StepCall) (boundStep, error) {
 	if !c.Step.ChoosesDisks() {
 		n, disks := r.unlisted(c.Node)
-		return n, disks, nil
+		return boundStep{node: n, disks: disks}, nil
 	}
 	seen, _, err := r.recognized(ctx, a, c)
 	if err != nil {
-		return nil, nil, err
+		return boundStep{}, err
 	}
+
+	looked := false
 	known := r.knownDisks(c, seen)
 	known.Fleet = flowplan.Fleet{Users: r.cfg.DiskUsers, Inventory: r.cfg.Disks}
-	known.Look = func() rootdevice.Signatures { return r.signatures(ctx, a, seen.source) }
+	known.Look = func() rootdevice.Signatures {
+		looked = true
+		return r.signatures(ctx, a, seen.source)
+	}
 	n, err := flowplan.Bind(c.Step, c.Node, known)
 	if err != nil {
-		return nil, nil, bmc.LastingError{Err: err}
+		return boundStep{}, bmc.LastingError{Err: err}
 	}
+
+	bound := boundStep{node: n, disks: known.Present}
 	if known.Present == nil {
-		return n, r.storedDisks(c.Node), nil
+		bound.disks = r.storedDisks(c.Node)
 	}
-	return n, known.Present, nil
+	if looked { // half an image would hide from the next try why this disk was chosen
+		root, _ := rootdevice.Choose(known.Present, n.Properties, n.InstanceInfo)
+		report := r.diskReport(c.Node, seen.present)
+		report.Work = node.WritesRootDisk
+		report.Written = rootdevice.Name(root)
+		bound.begun = &node.Learned{Disks: report}
+	}
+	return bound, nil
 }
 
 func (r *runner) knownDisks(c bmc.StepCall, seen sighting) flowplan.Listing {

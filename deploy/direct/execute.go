@@ -51,11 +51,11 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall, co
 			return bmc.StepResult{}, err
 		}
 	}
-	bound, disks, err := r.bound(ctx, a, c)
+	bound, err := r.bound(ctx, a, c)
 	if err != nil {
 		return bmc.StepResult{}, err
 	}
-	params := r.stepParams(bound, args, disks)
+	params := r.stepParams(bound.node, args, bound.disks)
 	params["step"] = map[string]any{"interface": c.Step.Interface, "step": c.Step.Step, "args": object(args), "run": c.Run}
 	params[flow+"_version"] = c.Node.DriverInternalInfo[node.HardwareManagers]
 	said, err := command(ctx, a, c, flow+".execute_"+flow+"_step", params)
@@ -71,7 +71,12 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall, co
 	if flow == "deploy" && c.Step.ChoosesDisks() {
 		r.sightings.usedBy(c.Node.UUID, said.ID)
 	}
-	return r.explained(ctx, a, c.Node, said)
+
+	result, err := r.explained(ctx, a, c.Node, said)
+	if result.Learned == nil {
+		result.Learned = bound.begun
+	}
+	return result, err
 }
 
 // imageCall completes write_image.

@@ -28,7 +28,7 @@ var rootStops = map[stake.RootStop]string{
 // bindRoot gives the agent hints for the disk that the image must go to, where it might choose another by itself (D3).
 func (b *binder) bindRoot() error {
 	if disk := returned(b.asked, b.disks); disk != nil {
-		return b.stop("Undeploy the node, so that it is cleaned (in Metal3, deprovision the host)",
+		return b.stop("Undeploy the node with automated cleaning on (in Metal3, deprovision the host)",
 			"%s was missing at the last cleaning, and may still hold an earlier tenant's data", disk.Label())
 	}
 

@@ -34,7 +34,7 @@ func (s *step) changeDisks(event func(*stake.Disks)) {
 	}
 }
 
-// learnDisks takes what a finished step has shown of the disks, or done to them.
+// learnDisks takes what a step has shown of the disks, or done to them. It may still run, or have failed.
 func (s *step) learnDisks(r *node.DiskReport) {
 	disks := stake.RecallDisks(s.n, r.Inventory)
 	listed := disks.Renew(r.Listed)
@@ -72,13 +72,17 @@ func (s *step) inspectDisks() {
 	}
 }
 
-// afterOwnStep allows for a site's own step that prepares the disks for an image.
-func (s *step) afterOwnStep(i *node.Intent) {
+// allowForStep follows a step that may have changed the disks without a report. A BMC's volumes can show in a listing
+// before it has confirmed them.
+func (s *step) allowForStep(i *node.Intent) {
 	st := i.Steps[0]
 	_, stock := node.StockSteps[st.Name()]
 	unknown := st.Agent && !stock && !slices.Contains(s.env.Policy.HarmlessSteps, st.Name())
-	if unknown && slices.ContainsFunc(i.Steps, node.StepSpec.WritesImage) {
+	switch {
+	case st.Interface == "raid" && st.Restarts(), unknown && slices.ContainsFunc(i.Steps, node.StepSpec.WritesImage):
 		s.changeDisks((*stake.Disks).Rearranged)
+	case unknown && s.n.ProvisionState == node.Cleaning && !i.Manual:
+		s.changeDisks((*stake.Disks).PerhapsErased)
 	}
 }
 

@@ -22,6 +22,9 @@ func (s *step) stepDone(m node.Done) (node.Decision, error) {
 	failed, waited := node.MaskURLs(cmp.Or(m.Err, m.ReadErr)), i.Waits
 	i.Waits = ""
 	s.noteProgress(m.Learned)
+	if m.Learned != nil && m.Learned.Disks != nil {
+		s.learnDisks(m.Learned.Disks)
+	}
 	if want := i.Switches(); want != "" && waited == "" {
 		s.switched(want, m, failed)
 	}
@@ -62,7 +65,7 @@ func (s *step) stepDone(m node.Done) (node.Decision, error) {
 		return s.failFlow("", "Failed to %s node %s: %s", i.Verb, n.UUID, err)
 	}
 	if p.Runs() {
-		s.afterOwnStep(i)
+		s.allowForStep(i)
 	}
 	i.Task = ""
 	s.trackAgent(i, p, m.Learned)

@@ -17,9 +17,6 @@ func (s *step) learn(l *node.Learned) error {
 		return nil
 	}
 	n := s.n
-	if l.Disks != nil {
-		s.learnDisks(l.Disks)
-	}
 	upgraded := otherManagers(n.DriverInternalInfo[node.HardwareManagers], l.Internal[node.HardwareManagers])
 	for k, v := range l.Internal {
 		if v == nil {

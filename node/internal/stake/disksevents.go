@@ -103,6 +103,15 @@ func (d *Disks) Exposed() {
 	}
 }
 
+// PerhapsErased follows a site's own step in an automated cleaning. A disk that looks empty may then get an image.
+func (d *Disks) PerhapsErased() {
+	for _, disk := range d.Present() {
+		if disk.Content == node.DiskUsed && disk.Pins == "" {
+			disk.Content = node.DiskFound
+		}
+	}
+}
+
 // Rearranged follows a step that may have made or removed volumes.
 func (d *Disks) Rearranged() { d.list.Arrays = node.ArraysFresh }
 

@@ -6,6 +6,7 @@ package stake
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
@@ -111,7 +112,10 @@ func (d *Disk) takeNames() {
 }
 
 // mayBeVolume reports whether a RAID controller may have made the disk.
-func (d *Disk) mayBeVolume() bool { return !d.OnSAN() && !d.OnUSB() && d.Tran != "nvme" }
+func (d *Disk) mayBeVolume() bool {
+	isNVMe := d.Tran == "nvme" || strings.HasPrefix(d.Name, "/dev/nvme")
+	return !d.OnSAN() && !d.OnUSB() && !isNVMe
+}
 
 // lose marks a disk that the listing lacks.
 func (d *Disks) lose(disk *Disk) {
@@ -119,11 +123,13 @@ func (d *Disks) lose(disk *Disk) {
 
 	deleted := disk.IsArray() || d.Outdated() && disk.mayBeVolume()
 	visitor := disk.Has(node.DiskUnplanned) || disk.OnUSB() && disk.Content != node.DiskImage
-	if deleted || visitor {
-		disk.Marks |= node.DiskRemoved
-		disk.Marks &^= node.DiskMissed
+	if !deleted && !visitor {
+		return
 	}
-	if (deleted || visitor) && disk.Content != node.DiskImage {
+
+	disk.Marks |= node.DiskRemoved
+	disk.Marks &^= node.DiskMissed
+	if disk.Content != node.DiskImage && disk.Pins == "" {
 		disk.Content = node.DiskErased // nothing of the machine's is left on it
 	}
 }

@@ -1,0 +1,58 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/node"
+)
+
+// withDisk returns a step for a node with one disk.
+func withDisk(state node.State, content node.DiskContent) *step {
+	disk := node.NewDisk(map[string]any{"name": "/dev/sda", "serial": "A"})
+	disk.Content = content
+	n := &node.Node{ProvisionState: state, Machine: &node.KnownMachine{Disks: node.DiskList{Disks: []node.Disk{disk}}.Pack()}}
+	return &step{old: n, n: n.Clone()}
+}
+
+func TestADiskIsErasedOnlyUntilASystemMayHaveRun(t *testing.T) { // D2, L6
+	for name, change := range map[string]func(*node.Node){
+		"a restore":    func(n *node.Node) { n.Unread = true },
+		"a suspicion":  func(n *node.Node) { n.Suspect = true },
+		"any instance": func(n *node.Node) { n.ProvisionState = node.Active },
+	} {
+		s := withDisk(node.Available, node.DiskErased)
+		s.keepDisks()
+		require.Same(t, s.old.Machine, s.n.Machine)
+
+		change(s.n)
+		s.keepDisks()
+		require.Equal(t, node.DiskUsed, s.n.KnownDisks().Unpack().Disks[0].Content, name)
+	}
+}
+
+func TestStepsThatMayHaveChangedTheDisks(t *testing.T) { // D3
+	own := node.StepSpec{Interface: "deploy", Step: "example", Agent: true}
+	after := func(state node.State, steps ...node.StepSpec) node.DiskList {
+		s := withDisk(state, node.DiskUsed)
+		s.allowForStep(&node.Intent{Steps: steps})
+		return s.n.KnownDisks().Unpack()
+	}
+
+	require.Equal(t, node.ArraysFresh, after(node.Deploying, own, node.StepSpec{Interface: "deploy", Step: "write_image"}).Arrays)
+	require.Equal(t, node.ArraysUnchanged, after(node.Deploying, own).Arrays)
+	require.Equal(t, node.ArraysFresh, after(node.Cleaning, node.StepSpec{Interface: "raid", Step: "delete_configuration"}).Arrays)
+	require.Equal(t, node.DiskFound, after(node.Cleaning, own).Disks[0].Content)
+	require.Equal(t, node.DiskUsed, after(node.Servicing, own).Disks[0].Content)
+}
+
+func TestTheRootDiskOfAnEarlierVersionOutlastsItsInstance(t *testing.T) { // D3
+	n := &node.Node{ProvisionState: node.Deleting}
+	n.DriverInternalInfo = map[string]any{node.DeployedKey: node.WrittenDisk{Identity: map[string]any{"serial": "A"}}.AddTo(nil, n)}
+	(&step{n: n}).clearInstance()
+	require.Equal(t, node.DiskImage, n.KnownDisks().Unpack().Disks[0].Content)
+}
