@@ -124,6 +124,7 @@ func stepped(done node.Done, r bmc.StepResult, err error) node.Done {
 	done.Unknown = done.Unknown || errors.Is(err, bmc.ErrLost)
 	done.Gone, done.StepsChanged = errors.Is(err, bmc.ErrGone), errors.Is(err, bmc.ErrStepsChanged)
 	done.Stray = node.StrayOf(err)
+	done.TakenDisk = node.TakenDiskOf(err)
 	done.Deaf = errors.Is(err, bmc.ErrDeaf)
 	_, done.Lasting = errors.AsType[bmc.LastingError](err)
 	return done

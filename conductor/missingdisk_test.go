@@ -67,3 +67,22 @@ func TestASettingHoldsANodeWithAMissingDisk(t *testing.T) { // D5
 		r.move(name, "deleted", "", "clean failed", "The agent lists no disk")
 	})
 }
+
+func TestBothNodesShowASharedDiskUntilItIsGivenUp(t *testing.T) { // D4
+	slow.Costly(t)
+	onFakeClock(t, func(t *testing.T) {
+		r := newFlowRig(t, 2, func(c *Config) {
+			c.Policy.AutomatedClean = true
+			c.Health.Interval = 15 * time.Minute
+		})
+		prod := r.deployed(1, localDrive("sda", "PROD", 480), sanDrive("sdb", "0x61"))
+		free := r.inspected(0, []agents.Drive{localDrive("sda", "OS", 480), sanDrive("sdb", "0x61")})
+		r.moveChanges(0, "provide", "clean failed", nil, "removed_disk")
+		r.problemsSoon("also found in another machine", "belongs to another node")
+
+		r.set(prod, "/driver_info/removed_disk", `"0x61"`)
+		r.afterFailedCleaning(free)
+		r.moveChanges(0, "provide", "available", []string{"LUN0x61", "OS"})
+		require.NotContains(t, r.problemsSoon(), "another")
+	})
+}

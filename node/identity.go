@@ -78,7 +78,8 @@ type KnownMachine struct {
 	Agent *AgentIdentity `json:",omitzero"` // nil = unknown, so the inventory counts
 	Stray *StrayAgent    `json:",omitzero"` // nil = the last agent was the node's own
 
-	Disks Disks `json:",omitzero"`
+	Disks Disks      `json:",omitzero"`
+	Taken *TakenDisk `json:",omitzero"`
 }
 
 // Standing says how a node has come by a board on which no agent has run since; "" = it has no such board.

@@ -73,13 +73,16 @@ type AgentSeen struct {
 	Note string // for the history; "" = there is nothing to say
 }
 
-// Intrudes returns the UUID of another node whose machine this node's agent or address has reached; "" = there is none.
+// Intrudes returns the UUID of another node whose machine or disk this node's agent or address has reached; "" = there is none.
 func (n *Node) Intrudes() string {
 	if stray := n.StrayAgent(); stray != nil && stray.Holder != "" {
 		return stray.Holder
 	}
 	if other := n.OtherMachine(); other != nil {
 		return other.Holder
+	}
+	if disk := n.TakenDisk(); disk != nil {
+		return disk.Holder
 	}
 	return ""
 }

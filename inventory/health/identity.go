@@ -35,6 +35,9 @@ func checkIntruders(n *node.Node, intruders []*node.Node) MachineCheck {
 	byAddress := slices.IndexFunc(intruders, func(other *node.Node) bool {
 		return other.OtherMachine() != nil && other.OtherMachine().Holder == n.UUID
 	})
+	byDisk := slices.IndexFunc(intruders, func(other *node.Node) bool {
+		return other.TakenDisk() != nil && other.TakenDisk().Holder == n.UUID
+	})
 
 	f := Fault{Kind: Machine, Severity: node.HealthWarning}
 	switch {
@@ -50,10 +53,21 @@ func checkIntruders(n *node.Node, intruders []*node.Node) MachineCheck {
 	case n.StrayAgent() != nil:
 		f.ID, f.Condition = "stray agent", "was not the one that booted the agent"
 		f.Text = "The node's last agent seemed to run on another machine. Check the node's ports."
+	case byDisk >= 0 && n.KeepsDisks():
+		f = sharedDisk(intruders[byDisk], "also found in another machine")
+		f.Text = "The agent of " + mention(n, intruders[byDisk]) + " has listed this disk. That node has stopped before changing it."
+	case n.TakenDisk() != nil:
+		f = sharedDisk(n, "belongs to another node")
+		f.Text = "A step has stopped, because a node in use has this disk. Take it from this machine or protect it, and try again."
 	default:
 		return MachineCheck{}
 	}
 	return MachineCheck{f.bounded()}
+}
+
+// sharedDisk returns a fault for the disk at which a node has stopped (D4).
+func sharedDisk(stopped *node.Node, condition string) Fault {
+	return Fault{ID: "shared disk", Kind: Disk, Condition: condition, Severity: node.HealthWarning, Serial: stopped.TakenDisk().ID}
 }
 
 // runsAgentOf reports whether the agent of another node has run on n's machine, and n has not switched that since.

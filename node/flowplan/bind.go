@@ -124,9 +124,11 @@ func (b *binder) refusal(disk *stake.Disk, v stake.Verdict) error {
 	const spare = "Take it from this machine, or add it to this node's properties." + rootdevice.SkipKey
 	switch v.Row {
 	case stake.Taken:
+		id := cmp.Or(disk.WWNID(), disk.Serial)
 		release := fmt.Sprintf(". Only if that node has given up the disk and its data, set its driver_info.%s to %q, "+
-			"and take the disk off its own list", node.RemovedDiskKey, cmp.Or(disk.WWNID(), disk.Serial))
-		return b.stop(spare+release, "the disk %s also belongs to %s, which is in use", disk.Label(), b.asked.Mention(v.Holder))
+			"and take the disk off its own list", node.RemovedDiskKey, id)
+		err := b.stop(spare+release, "the disk %s also belongs to %s, which is in use", disk.Label(), b.asked.Mention(v.Holder))
+		return &node.TakenDiskError{Disk: node.TakenDisk{ID: id, Holder: v.Holder.UUID}, Err: err}
 	case stake.Unknown:
 		return b.stop(spare+". If nobody needs its data, inspect the node",
 			"the remote disk %s is not in the inventory, and may be another machine's", disk.Label())

@@ -25,6 +25,14 @@ func (s *step) storeDisks(disks *stake.Disks) {
 	s.n.Machine = &known
 }
 
+func (s *step) setTakenDisk(disk *node.TakenDisk) {
+	if disk != s.n.TakenDisk() {
+		known := s.n.Machine.Copy()
+		known.Taken = disk
+		s.n.Machine = &known
+	}
+}
+
 // changeDisks applies an event to the record, if there is one.
 func (s *step) changeDisks(event func(*stake.Disks)) {
 	if s.n.KnownDisks() != "" {
@@ -35,7 +43,16 @@ func (s *step) changeDisks(event func(*stake.Disks)) {
 }
 
 // learnDisks takes what a step has shown of the disks, or done to them. It may still run, or have failed.
-func (s *step) learnDisks(r *node.DiskReport) {
+func (s *step) learnDisks(m node.Done) {
+	if m.TakenDisk != nil {
+		s.setTakenDisk(m.TakenDisk)
+	}
+	if m.Learned == nil || m.Learned.Disks == nil {
+		return
+	}
+	s.setTakenDisk(nil)
+
+	r := m.Learned.Disks
 	disks := stake.RecallDisks(s.n, r.Inventory)
 	listed := disks.Renew(r.Listed)
 	switch {
@@ -67,6 +84,7 @@ func (s *step) inspectDisks() {
 	listed, _ := report.Inventory["disks"].([]any)
 	disks := stake.RecallDisks(s.n, s.env.Facts.Disks)
 	if disks.Renew(listed) {
+		s.setTakenDisk(nil)
 		disks.Inspected()
 		s.storeDisks(disks)
 	}

@@ -22,9 +22,7 @@ func (s *step) stepDone(m node.Done) (node.Decision, error) {
 	failed, waited := node.MaskURLs(cmp.Or(m.Err, m.ReadErr)), i.Waits
 	i.Waits = ""
 	s.noteProgress(m.Learned)
-	if m.Learned != nil && m.Learned.Disks != nil {
-		s.learnDisks(m.Learned.Disks)
-	}
+	s.learnDisks(m)
 	if want := i.Switches(); want != "" && waited == "" {
 		s.switched(want, m, failed)
 	}
