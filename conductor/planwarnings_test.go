@@ -60,6 +60,8 @@ func TestAPlanWarnsOfOtherMachines(t *testing.T) { // D1, D4
 			free := r.inspected(i, []agents.Drive{localDrive("sda", "OS", 480), sanDrive("sdc", "0x7003")})
 			require.Contains(r.t, r.warnings(free, "provision", "provide"), "/dev/sdc also belongs to node "+prod+", which is in use")
 			r.set(prod, "/owner", `"red"`)
+			require.Contains(r.t, r.warnings(free, "provision", "provide"), prod)
+			r.set(free, "/owner", `"blue"`)
 			require.Empty(r.t, r.warnings(free, "provision", "provide")) // A6
 			r.set(free, "/owner", `"red"`)
 			require.Contains(r.t, r.warnings(free, "provision", "provide"), prod)

@@ -142,6 +142,9 @@ func TestAFirstImageTakesAnyErasedDisk(t *testing.T) { // D3
 		"it is pulled, and nothing cleans": func(h *testHost, _, data *testDisk) {
 			h.inspected().has(data).writes("DATA")
 		},
+		"it is replaced, and the erased disk is larger": func(h *testHost, _, data *testDisk) {
+			h.erases("OS", "DATA").has(blank("SPARE", 480), data).writes("SPARE")
+		},
 		"a stick has left": func(h *testHost, os, data *testDisk) {
 			h.has(full("STICK", 16, "tran=usb"), os, data).inspected().has(os, data).writes("OS")
 		},

@@ -15,7 +15,7 @@ import (
 func (c *rootChoice) firstImage() Root {
 	erased := disksWhere(c.fitting, holding(node.DiskErased))
 	if disk := cmp.Or(preferDisks(disksWhere(erased, c.hadName), c.hasName)...); disk != nil {
-		return Root{Disk: disk}
+		return Root{Disk: cmp.Or(c.spareBefore(disk), disk)}
 	}
 
 	named, planned := firstDisk(c.fitting, c.hasName), c.planned()
@@ -35,6 +35,18 @@ func (c *rootChoice) firstImage() Root {
 	default:
 		return Root{Disk: planned, Guessed: c.only() == nil}
 	}
+}
+
+// spareBefore returns a new, empty disk that is smaller than an erased one, and so more likely meant for the system;
+// nil = there is none.
+func (c *rootChoice) spareBefore(erased *Disk) *Disk {
+	if len(c.names) > 0 {
+		return nil
+	}
+	return firstDisk(c.fitting, func(d *Disk) bool {
+		isSpare := d.Content == node.DiskAdded && !d.OnSAN()
+		return isSpare && d.Bytes() < erased.Bytes() && c.empty(d)
+	})
 }
 
 // planned returns the disk that the hints have meant before any repair. It may be missing; nil = there is none.
