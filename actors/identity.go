@@ -38,7 +38,10 @@ func (f *Fleet) learnBeforeCommand(n *node.Node, e node.Effect) error {
 	ctx, cancel := context.WithTimeout(f.ctx, time.Minute)
 	defer cancel()
 	_, err := f.witness.Identify(ctx, n)
-	return err
+	if mayBeShared || n.NeedsAnswer() {
+		return err
+	}
+	return nil
 }
 
 // onlyJudged reports whether the one visible change of a node is the verdict on its machine, which a reading may cause itself.

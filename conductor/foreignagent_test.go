@@ -102,6 +102,14 @@ func TestAForeignAgentGetsNoStep(t *testing.T) { // D1
 			r.set(name, "/driver_info/accept_machine", `"RECREATED"`)
 			r.move(name, "inspect", "", "manageable")
 		},
+		"the next attempt asks the BMC for a serial number that no reading shows": func(r flowRig, i int) {
+			require.NoError(r.t, r.farm.SetFault(i, agents.NoBMCAddress))
+			name := r.inspected(i, ownDisk(i))
+			r.bmcs.BMC(i).SetSerial("RESPELLED")
+			r.farm.SetDrives(i, ownDisk(i+1))
+			r.move(name, "inspect", "", "inspect failed", "RESPELLED")
+			r.move(name, "inspect", "", "manageable")
+		},
 		"both have one serial number": func(r flowRig, i int) {
 			r.farm.SetSerial(i, "To be filled by O.E.M.")
 			r.farm.SetSerial(i+1, "To be filled by O.E.M.")

@@ -100,6 +100,21 @@ func TestANewNodeLeavesAKnownMachineInUseAlone(t *testing.T) { // I1, I3
 	})
 }
 
+func TestANodeThatWasNeverAskedLooksBeforeItCuts(t *testing.T) { // I1
+	onIdentityRig(t, 2, "ipmi redfish", func(r identityRig) {
+		r.freeAndProd()
+		r.want(202, "PUT", "nodes/free/maintenance", `{}`)
+		r.storeMachine("free", nil)
+		before := r.changes(1)
+		r.bmcs.ExchangeAddresses(0, 1)
+		r.rounds(3)
+
+		r.power(202, "free", "power off")
+		assert.Equal(r.t, before, r.changes(1))
+		assert.True(r.t, r.record("free").WrongMachine())
+	})
+}
+
 func TestAChangeOfDriverRemembersTheMachine(t *testing.T) { // I4
 	onIdentityRig(t, 2, "ipmi", func(r identityRig) {
 		r.add("m", 0)

@@ -103,8 +103,8 @@ func (n *Node) Identities() []Identity {
 	if k.Agent != nil && k.Agent.Serial != k.Serial {
 		all = append(all, Identity{Serial: k.Agent.Serial})
 	}
-	if k.Agent == nil && k.Serial == "" { // the inventory may have one
-		all = append(all, Identity{Serial: n.Summary().Serial})
+	if label := n.Summary().Serial; label != k.Serial { // from the nameplate or the inventory
+		all = append(all, Identity{Serial: label})
 	}
 	if k.Former != nil {
 		all = append(all, *k.Former)

@@ -109,7 +109,10 @@ func (d Drivers) IdentifiesFirst(n *Node, e Effect, holders func(*Node, ...Ident
 	case e.ErasesByBMC(): // the gate must know of a new board, and that may show a port by now
 		return true
 	case !known.AskedBMC():
-		return known.changedDriver()
+		verified := n.ProvisionState != Enroll && n.ProvisionState != Verifying
+		return known.changedDriver() || verified && e.Acts.Has(gate.Cuts|gate.Flashes)
+	case n.StrayAgent() != nil && n.InFlow(): // the agent's serial number may be one that the BMC has too by now
+		return e.Act == PowerOn
 	case !n.Intent.Sync || !n.Intent.CutsPower():
 		return false
 	case d.Of(n, "power").Reach.ShowsSerial:
@@ -120,6 +123,9 @@ func (d Drivers) IdentifiesFirst(n *Node, e Effect, holders func(*Node, ...Ident
 	hasGUID := func(h *Node) bool { return h.Machine.Shares(guid) }
 	return guid.IsEmpty() || slices.ContainsFunc(holders(n, guid), hasGUID)
 }
+
+// NeedsAnswer reports whether a command is withheld if that question fails. Any other goes on unconfirmed, and meets the failure itself.
+func (n *Node) NeedsAnswer() bool { return n.Intent.Sync || n.Machine.changedDriver() }
 
 // WithMachineOf returns the record of some work with the verdict on its machine, which may have come since the work began. now is the
 // present record; nil = the node is gone.

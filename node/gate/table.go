@@ -51,7 +51,7 @@ var table = []Row{
 	{[]Kind{WrongMachine}, Own, Accepted | Resumed, All &^ (Reads | Forgets | Binds)},
 	{[]Kind{WrongMachine}, Own, CleanUp, Starts | Cuts},
 	{[]Kind{NewMachine}, Own, anybody, Cuts | MayCrash | Erases | Flashes},
-	{[]Kind{UnprovenMachine}, Own, Flow | Installer, Erases}, // I5: only work that cannot bring the proof itself meets this one
+	{[]Kind{UnprovenMachine}, Own, Flow, Erases}, // I5: only work that cannot bring the proof itself meets this one
 
 	// H1 and H2. An operator may switch a machine through a node that shows its use, and through no other.
 	{[]Kind{Enrolled}, Own, Requests, Provisions | Offers | EndsInstance | TakesDown},

@@ -15,8 +15,7 @@ import (
 
 // Check asks the gate about some work on a node's machine.
 func Check(f *node.Facts, n *node.Node, acts gate.Acts, from gate.Origin) (gate.Pass, []Protection) {
-	installsFromCD := from == gate.Installer && f.Drivers.Of(n, "boot").BootMedia
-	return check(f, n, acts, from, installsFromCD)
+	return check(f, n, acts, from, false)
 }
 
 // check is Check. blind says that neither an agent nor a boot by the node's port shows which machine the work reaches (I5).
@@ -44,7 +43,14 @@ func Admit(f *node.Facts, n *node.Node, e node.Effect) (gate.Pass, []Protection)
 	if !node.Commands(e) {
 		return gate.Check[*node.Node](gate.Reads, gate.Accepted, nil)
 	}
+	if n.Machine.AwaitsProof() && startsInstallerFromCD(f, n, e) { // that need not ask Ferrite before it erases
+		return check(f, n, e.Acts|gate.Erases, originOf(n.Intent, e), true)
+	}
 	return check(f, n, e.Acts, originOf(n.Intent, e), e.ErasesByBMC())
+}
+
+func startsInstallerFromCD(f *node.Facts, n *node.Node, e node.Effect) bool {
+	return e.Acts.Has(gate.SetsBoot|gate.Starts|gate.Reboots) && n.Installing() && f.Drivers.Of(n, "boot").BootMedia
 }
 
 // HeldByDoubt reports whether doubt is among some obstacles. It puts a flow on hold, where any other obstacle fails it.

@@ -73,7 +73,10 @@ func (s *step) keeps(holder *node.Node) bool {
 	if s.n.Suspect && !holder.InUse() { // swapped rows of a file leave both nodes so
 		return false
 	}
-	return holder.LostMachine() || holder.Maintenance || holder.Machine.AwaitsProof()
+
+	d := s.env.Facts.Drivers
+	unsure := holder.Maintenance || holder.Machine.AwaitsProof()
+	return holder.LostMachine() || unsure && d.MachineOf(holder) != d.MachineOf(s.n) // at one address, the gate guards it (G2)
 }
 
 // acceptBoard spares a new board its proof.

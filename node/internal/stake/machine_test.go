@@ -92,6 +92,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"the same, stopped by 0.5.0":     {own(finding(board(1, "B"))), board(1, "B"), on, other(isActive), Own},
 		"an update gives all one GUID":   {own(), board(2, "A"), on, other(isActive), Own},
 		"the old values are restored":    {nodeAt("1", spare, formerly(a, "")), a, on, nil, Own},
+		"its agent has shown it first":   {own(func(n *node.Node) { n.Machine.Agent = &node.AgentIdentity{Serial: "X"} }), spare, on, nil, Own},
 		"a renumbered BMC":               {own(movedFrom("7")), a, on, nil, Own},
 		"a project copies the values":    {own(), a, on, nodes(nodeAt("2", a, isActive, ofProject("red"))), Own},
 
@@ -102,6 +103,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"exchanged, with one GUID":         {own(), board(1, "B"), on, oneGUID, Taken},
 		"exchanged, with one serial":       {own(), board(2, "A"), on, sleds, Taken},
 		"exchanged while all get one GUID": {own(func(n *node.Node) { n.Machine.Renewed = sightingTime }), board(1, "B"), on, other(), Taken},
+		"exchanged, with a new serial":     {own(), board(2, "X"), off, other(), Taken},
 		"the address of another node":      {own(movedFrom("7")), b, off, nodes(nodeAt("1", b)), Taken},
 		"a former board in another node":   {own(formerly(b, "")), b, on, other(isActive), Taken},
 
@@ -132,6 +134,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"the board of a retired node":        {own(), b, off, other(isRetired), Repair},
 		"the board of a free, dead node":     {own(), b, off, other(deadBMC), Repair},
 		"a refurbished board":                {own(), spare, off, other(isActive, formerly(spare, node.BoardUnproven)), Repair},
+		"it runs, with this node's port":     {own(), spare, withPort, other(isActive, formerly(spare, node.BoardUnproven)), Repair},
 		"a second node has it already":       {own(), spare, on, nodes(nodeAt("1", spare, formerly(a, ""))), Repair},
 		"a VM with a new system id":          {nodeAt("1", board(1, ""), movedFrom("1")), board(9, ""), off, nil, Repair},
 		"our update changes the GUID":        {nodeAt("1", board(1, ""), updating), board(9, ""), on, nil, Repair},
@@ -169,6 +172,7 @@ func TestWhoseMachineAnAgentRunsOn(t *testing.T) { // D1
 	reported := func(n *node.Node) {
 		n.Machine.Agent, n.Machine.Disks = &node.AgentIdentity{Serial: "SYS"}, oneDisk("b")
 	}
+	tagged := func(n *node.Node) { n.Hardware = &node.Summary{Serial: "TAG"} }
 	never, before := report{}, report{"A", "", "a"}
 
 	for name, c := range map[string]struct {
@@ -181,10 +185,12 @@ func TestWhoseMachineAnAgentRunsOn(t *testing.T) { // D1
 		"nothing has changed":                 {own, before, before, ownPort, prod, Own},
 		"the BMC spells the serial otherwise": {own, never, report{"SYS", "", "a"}, ownPort, prod, Unconfirmed},
 		"the BMC is behind NAT":               {own, never, report{"A", "192.168.0.9", "a"}, ownPort, prod, Own},
+		"both at once":                        {own, never, report{"SYS", "192.168.0.9", "a"}, ownPort, prod, Unconfirmed},
 		"serial and BMC both differ":          {own, never, report{"Y", "10.0.0.9", "y"}, ownPort, prod, Unknown},
 		"a card has moved into a stranger":    {own, before, report{"Y", "", "y"}, ownPort, prod, Unknown},
 		"into a machine in use":               {own, never, report{"B", "", "b"}, ownPort, prod, Taken},
 		"which only its agent has named":      {own, never, report{"SYS", "", "b"}, ownPort, nodeAt("2", b, isActive, reported), Taken},
+		"or only its nameplate":               {own, never, report{"TAG", "", "b"}, ownPort, nodeAt("2", b, isActive, tagged), Taken},
 		"swapped rows":                        {own, never, report{"B", "", "b"}, ownPort, nodeAt("2", b), Taken},
 		"a chassis's serial, and other disks": {own, never, report{"SYS", "", "a"}, ownPort, nodeAt("2", b, isActive, reported), Unconfirmed},
 		"a default serial of free machines":   {own, never, report{"SYS", "", ""}, ownPort, nodeAt("2", b, reported), Unconfirmed},

@@ -4,7 +4,6 @@
 package stake
 
 import (
-	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -129,16 +128,16 @@ func (a *agentSighting) changedParts() int {
 	return len(slices.DeleteFunc([]evidence{a.address, a.cards, a.disks}, func(e evidence) bool { return e != differs }))
 }
 
-// contradictsBMC reports whether a first agent has neither the serial number nor the address of the node's BMC. One of them alone may
-// be another spelling, or a proxy.
+// contradictsBMC reports whether a first agent has neither the serial number nor the address of the node's BMC. The first alone may be
+// another spelling, and an address in a distant network may be behind a proxy.
 func (a *agentSighting) contradictsBMC() bool {
-	sameFamily := slices.ContainsFunc(a.bmcs, func(ip netip.Addr) bool { return ip.Is4() == a.ownBMC.Is4() })
-	otherAddress := sameFamily && a.atStrangeBMC()
+	nearby := netip.PrefixFrom(a.ownBMC, a.ownBMC.BitLen()/2)
+	otherAddress := slices.ContainsFunc(a.bmcs, nearby.Contains) && a.atStrangeBMC()
 	return a.Agent.Was.Serial == "" && a.lacksSerialOfBMC() && otherAddress
 }
 
 func (a *agentSighting) lacksSerialOfBMC() bool {
-	return a.known.Conflicts(node.Identity{Serial: a.Agent.Serial})
+	return a.known.Conflicts(node.Identity{Serial: a.Agent.Serial}) && !a.isLabelOf(a.Node)
 }
 
 // compareSerial lets the BMC's serial number confirm a machine, but not contradict one.
@@ -147,7 +146,7 @@ func (a *agentSighting) compareSerial() evidence {
 	switch {
 	case is == "":
 		return silent
-	case strings.EqualFold(is, was), strings.EqualFold(is, serialByBMC(a.Node)):
+	case strings.EqualFold(is, was), a.isLabelOf(a.Node):
 		return agrees
 	case was == "", a.expectsAnySerial():
 		return silent
@@ -163,7 +162,10 @@ func (a *agentSighting) expectsAnySerial() bool {
 	return a.known.Standing != "" && !foretold
 }
 
-func serialByBMC(n *node.Node) string { return cmp.Or(n.Machine.Copy().Serial, n.Summary().Serial) }
+// isLabelOf reports whether the BMC of a node has the agent's serial number. Its nameplate may have a service tag beside that of the board.
+func (a *agentSighting) isLabelOf(n *node.Node) bool {
+	return strings.EqualFold(a.Agent.Serial, n.Machine.Copy().Serial) || strings.EqualFold(a.Agent.Serial, n.Summary().Serial)
+}
 
 // compareAddress does not hold the node's address against the agent's, since the conductor may reach the BMC through a proxy or NAT.
 func (a *agentSighting) compareAddress() evidence {
@@ -200,7 +202,7 @@ func (a *agentSighting) hasSerial(h *node.Node) bool {
 		return false
 	}
 	agent := h.Machine.Copy().Agent
-	has := strings.EqualFold(serial, serialByBMC(h)) || agent != nil && strings.EqualFold(serial, agent.Serial)
+	has := a.isLabelOf(h) || agent != nil && strings.EqualFold(serial, agent.Serial)
 	if a.serial == agrees { // another project cannot take the node's own number from it (A6)
 		return has && a.Node.Trusts(h)
 	}
@@ -222,7 +224,7 @@ func (a *agentSighting) mayRunOn(h *node.Node) bool {
 	if a.Agent.HasOtherDisks(h.Machine.Copy().Disks) {
 		return false
 	}
-	byBothBMCs := a.lacksSerialOfBMC() && strings.EqualFold(a.Agent.Serial, serialByBMC(h))
+	byBothBMCs := a.lacksSerialOfBMC() && a.isLabelOf(h)
 	return Occupied(h) || a.serial == differs || byBothBMCs
 }
 

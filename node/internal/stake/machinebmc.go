@@ -79,13 +79,15 @@ func (b *bmcSighting) contradicts() bool {
 // resemblesOwn reports whether a machine that no other node has shows a value that the node has or had.
 func (b *bmcSighting) resemblesOwn() bool {
 	drawn := b.known.Drawn && b.Drawn
-	return b.was.Shares(b.is) || b.former.Shares(b.is) || drawn
+	byBMC := b.was.Shares(b.is) || b.former.Shares(b.is)
+	byAgent := b.known.Agent != nil && b.is.Shares(node.Identity{Serial: b.known.Agent.Serial})
+	return byBMC || byAgent || drawn
 }
 
 // belongsTo reports whether the machine is that of another node, which would lose something.
 func (b *bmcSighting) belongsTo(h *node.Node) bool {
 	switch {
-	case gaveUp(h):
+	case gaveUp(h) && !b.was.Shares(b.is): // with an equal value, it would pass without a proof
 		return false
 	case !b.known.IsEmpty():
 		return b.isRecordedBy(h, b.known.Changes(b.is)) && !b.follows(h)
@@ -105,11 +107,13 @@ func (b *bmcSighting) belongsAtFirstSight(h *node.Node) bool {
 		return false
 	}
 
-	d := b.Drivers
-	switch {
+	d, guid := b.Drivers, node.Identity{GUID: b.is.GUID}
+	switch other := h.OtherMachine(); {
+	case other != nil && h.Machine.Shares(guid) && !other.Shares(guid):
+		return true
 	case b.sameProtocol(h) && h.Machine.Shares(b.is) && h.Machine.Conflicts(b.Identity): // as in a chassis with one serial number
 		return false
-	case h.OtherMachine() != nil:
+	case other != nil:
 		return true
 	case h.LostMachine():
 		return Occupied(h)
@@ -123,10 +127,14 @@ func (b *bmcSighting) isRecordedBy(h *node.Node, values node.Identity) bool {
 	matches := func(recorded node.Identity) bool {
 		// An update may give a whole rack one GUID. The serial numbers then still tell the machines apart.
 		otherSerial := b.sameProtocol(h) && recorded.Changes(b.is).Serial != ""
-		return recorded.Shares(values) && !otherSerial
+		looksOwn := b.known.Shares(node.Identity{Serial: b.Serial}) || b.ShowsPort()
+		toldApart := otherSerial && looksOwn
+		return recorded.Shares(values) && !toldApart
 	}
 	// A board that still runs was not replaced: its node has taken another machine for a repair.
-	mistaken := h.Machine.AwaitsProof() && h.Machine.Former != nil && b.Power != node.PowerOff
+	runsElsewhere := b.Power != node.PowerOff && !b.ShowsPort()
+	repaired := h.Machine.AwaitsProof() || h.Machine.Standing == node.BoardProven
+	mistaken := repaired && h.Machine.Former != nil && runsElsewhere
 	return matches(h.Machine.LastIdentity()) || mistaken && Occupied(h) && matches(*h.Machine.Former)
 }
 

@@ -118,10 +118,11 @@ func (j *job) identified() bool {
 		return true
 	}
 	_, err := j.site.identify(j.of, j.record)
-	if err != nil {
+	if err != nil && j.record.NeedsAnswer() {
 		j.refuse(err.Error())
+		return false
 	}
-	return err == nil
+	return true
 }
 
 // answer follows a question of the power sync a moment later.
