@@ -100,6 +100,8 @@ func TestManualReadmeAndTour(t *testing.T) {
 	const (
 		protect       = "ferrite node set r07n01 protected=true"
 		tryUndeploy   = "ferrite node undeploy r07n01 || echo the undeploy was refused"
+		secondBoard   = "echo password > pw"
+		useFirstBoard = "ferrite node power on r07n01 --wait\nferrite node power off r07n01 --wait\nferrite node timeline r07n01 -o json"
 		replaceCard   = "ferrite node enroll --update card.csv"
 		giveAddress   = "ferrite node set r07n01 ip=192.0.2.1/24 gateway=192.0.2.254"
 		bringBack     = "ferrite node maintenance off r07n01"
@@ -108,16 +110,18 @@ func TestManualReadmeAndTour(t *testing.T) {
 	out := followManual(t, pages,
 		map[string]string{"go.mod": "module mine\ngo 1.26.0\n", "mine.go": "package mine\nimport _ \"ferrite/client\"\n"},
 		"make run", start, "127.0.0.1:6385", api, "127.0.0.1:6231", control, "6230", bmcPort, "http://127.0.0.1:6386/images", "${IMAGE%/*}",
-		erase, awaitRack+"\n"+erase, protect, protect+"\n"+tryUndeploy, replaceCard, giveAddress+"\n"+replaceCard, bringBack, bringBack+"\n"+checkRepaired)
+		erase, awaitRack+"\n"+erase, protect, protect+"\n"+tryUndeploy, replaceCard, giveAddress+"\n"+replaceCard, bringBack, bringBack+"\n"+checkRepaired,
+		secondBoard, useFirstBoard+"\n"+secondBoard)
 	for _, want := range []string{
 		"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]", "rebooted: r07n[01-08]", "ssh 192.0.2.9", "G800", "applied: r05n19",
 		"active: r11n[01-03]", "active: r08n02", "available: r08n02",
-		"power off: r07n01", "accepted: r07n01", `r07n01: mac: "52:54:7f:01:00:79" -> "52:54:00:07:01:01"`, "power on: r07n01", "available: r07n10",
-		"r07n01 is protected", "the undeploy was refused", "Serial number  SPARE120-1", "active: r07n01",
+		"power off: r07n01", "accepted: r07n01", `r07n01: mac: "52:54:7f:01:00:79" -> "52:54:00:07:01:01"`, "power on: r07n01",
+		"r07n01 is protected", "the undeploy was refused", "active: r07n01",
 		"spared   /dev/sdb", "active: r07n11", "active: r07n02", "manageable: r07n[01-20]", "deleted: r07n[01-20]", "the rack is gone",
 	} {
 		assert.Contains(t, out, want)
 	}
+	assert.Regexp(t, `SPARE120-1.* replaces the one with`, out)
 	assert.Regexp(t, `"ethernet_mac_address":"52:54:00:07:01:01".*"ip_address":"192.0.2.1".*"gateway":"192.0.2.254"`, out)
 }
 
