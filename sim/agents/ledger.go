@@ -69,7 +69,7 @@ const LedgerHelp = `  state        off, firmware, lookup, agent, lost (silent un
   disk         image, checksum, checked, bytes, type, root_uuid, bootloader, config_drive (SHA-256, unpacked),
                config_drive_label, files, erased, erase_method, encrypted, raid and time; null if nothing was written
   drives       name, model, size, serial, wwn, transport, rotational, partitions, members (the serial numbers of an
-               array's disks) and changes (the steps that made them)
+               array's disks), boots (it has a boot partition) and changes (the steps that made them)
   rescue_hash  the password hash of a running rescue system
   volumes      the iSCSI volumes of a running system
 It also shows node, mac, fault, boots, installs, heartbeats, last_heartbeat and started_at (by the agent's own clock).
