@@ -83,7 +83,7 @@ func TestRealAgentKeepsToThePlan(t *testing.T) {
 	m.request("provide")
 	m.rests("available")
 	for _, c := range []struct{ list, choice, root string }{
-		{`[]`, "", "/dev/mmcblk0"},
+		{`[]`, "", "/dev/sdc"},
 		{`[{"model": "Card"}]`, "", "/dev/sdc"},
 		{`[{"model": "Card"}, {"serial": "CTRL"}]`, "", "/dev/sda"},
 		{`[{"size": "< 200"}, {"serial": "ROOT1"}]`, "", "/dev/sdb"},

@@ -114,6 +114,14 @@ func TestAReinstallationWithoutARecord(t *testing.T) { // D3
 		"0.4.0 and exchanged names": func(h *testHost, os, data *testDisk) {
 			h.inspected().hints(firstName).writes("OS").fromRelease("0.4.0").has(data, os).writes("OS")
 		},
+		"0.4.0 has installed an SD card beside a data disk": func(h *testHost, _, data *testDisk) {
+			h.has(data, system("CARD", 16).reports("tran=usb")).in(node.Active).writes("CARD")
+			h.noLogs = true
+			h.fromRelease("0.4.0").writes("CARD")
+		},
+		"0.4.0 and a forgotten rescue stick": func(h *testHost, os, _ *testDisk) {
+			h.has(os).writes("OS").fromRelease("0.4.0").has(system("STICK", 16).reports("tran=usb"), os).writes("OS")
+		},
 		"0.4.0 and a replaced disk": func(h *testHost, _, data *testDisk) {
 			h.writes("OS").fromRelease("0.4.0").has(data, blank("SPARE", 960)).writes("SPARE")
 		},

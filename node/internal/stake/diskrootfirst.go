@@ -18,6 +18,10 @@ func (c *rootChoice) firstImage() Root {
 		return Root{Disk: cmp.Or(c.spareBefore(disk), disk)}
 	}
 
+	if card := c.systemCard(); card != nil {
+		return Root{Disk: card, Guessed: true}
+	}
+
 	named, planned := firstDisk(c.fitting, c.hasName), c.planned()
 	switch {
 	case named == nil && planned == nil:
@@ -47,6 +51,27 @@ func (c *rootChoice) spareBefore(erased *Disk) *Disk {
 		isSpare := d.Content == node.DiskAdded && !d.OnSAN()
 		return isSpare && d.Bytes() < erased.Bytes() && c.empty(d)
 	})
+}
+
+// systemCard returns a USB device that has the machine's system, as an internal SD card may; nil = there is none. Where
+// the agent cannot show that, its own rule holds, by which earlier versions have chosen.
+func (c *rootChoice) systemCard() *Disk {
+	card := firstDisk(c.usable, func(d *Disk) bool {
+		passedOver := d.OnUSB() && !slices.Contains(c.fitting, d) && d.Bytes() >= rootdevice.SmallestRoot
+		return passedOver && d.Content != node.DiskAdded && c.hints.Matches(d.Listed)
+	})
+	if card == nil || len(c.fitting) == 0 {
+		return nil
+	}
+
+	boots := c.shows(rootdevice.Bootable)
+	bootsAlone := boots(card) && !slices.ContainsFunc(c.fitting, boots)
+	isSmallest := len(c.hints) == 0 && card.Bytes() < c.fitting[0].Bytes()
+	sparesData := bootsAlone && !c.empty(c.fitting[0])
+	if sparesData || isSmallest && c.look()[card.Name] == 0 {
+		return card
+	}
+	return nil
 }
 
 // planned returns the disk that the hints have meant before any repair. It may be missing; nil = there is none.
