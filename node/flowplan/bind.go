@@ -124,7 +124,7 @@ func (b *binder) refusal(disk *stake.Disk, v stake.Verdict) error {
 	const spare = "Take it from this machine, or add it to this node's properties." + rootdevice.SkipKey
 	switch v.Row {
 	case stake.Taken:
-		id := cmp.Or(disk.WWNID(), disk.Serial)
+		id := disk.ID()
 		release := fmt.Sprintf(". Only if that node has given up the disk and its data, set its driver_info.%s to %q, "+
 			"and take the disk off its own list", node.RemovedDiskKey, id)
 		err := b.stop(spare+release, "the disk %s also belongs to %s, which is in use", disk.Label(), b.asked.Mention(v.Holder))

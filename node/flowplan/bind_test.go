@@ -252,9 +252,9 @@ func TestNoStepDestroysTheDiskOfANodeInUse(t *testing.T) { // D4
 			h.other.has(blank("PROD", 480), data.reports("tran=sas")).skips(secondName).writes("PROD")
 			h.inspected().refusesErasure(taken)
 		},
-		"a volume, and no inventories": func(h *testHost, _, data *testDisk) {
+		"a volume, and no inventories": func(h *testHost, os, data *testDisk) {
 			lun(h, data).writes("PROD")
-			h.refusesErasure(taken)
+			h.refusesErasure(taken).has(os).erases("OS").misses()
 		},
 		"a volume in the inventory of 0.5.0": func(h *testHost, _, data *testDisk) {
 			lun(h, data).inspected().writes("PROD").fromRelease("0.5.0")

@@ -204,6 +204,7 @@ func (h *testHost) refusesErasure(text string) *testHost {
 	h.t.Helper()
 	_, err := h.in(node.Cleaning).bind("erase_devices")
 	require.ErrorContains(h.t, err, text)
+	h.Machine.Taken = node.TakenDiskOf(err)
 	return h
 }
 

@@ -50,11 +50,11 @@ func (s *step) learnDisks(m node.Done) {
 	if m.Learned == nil || m.Learned.Disks == nil {
 		return
 	}
-	s.setTakenDisk(nil)
 
 	r := m.Learned.Disks
 	disks := stake.RecallDisks(s.n, r.Inventory)
 	listed := disks.Renew(r.Listed)
+	s.setTakenDisk(nil)
 	switch {
 	case r.Work == node.WritesRootDisk:
 		disks.Installed(r.Written)

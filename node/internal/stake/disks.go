@@ -4,6 +4,7 @@
 package stake
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -32,6 +33,9 @@ type Disk struct {
 
 // Label describes the disk to a user.
 func (d *Disk) Label() string { return rootdevice.Label(d.Map()) }
+
+// ID is what a user names the disk by.
+func (d *Disk) ID() string { return cmp.Or(d.WWNID(), d.Serial) }
 
 func (d *Disk) present() bool { return !d.Has(node.DiskMissing) }
 func (d *Disk) missing() bool { return d.Has(node.DiskMissing) }

@@ -122,8 +122,7 @@ func (d *Disks) lose(disk *Disk) {
 	disk.Marks |= node.DiskMissing
 
 	deleted := disk.IsArray() || d.Outdated() && disk.mayBeVolume()
-	visitor := disk.Has(node.DiskUnplanned) || disk.OnUSB() && disk.Content != node.DiskImage
-	if !deleted && !visitor {
+	if !deleted && !d.onlyVisited(disk) {
 		return
 	}
 
@@ -132,6 +131,15 @@ func (d *Disks) lose(disk *Disk) {
 	if disk.Content != node.DiskImage && disk.Pins == "" {
 		disk.Content = node.DiskErased // nothing of the machine's is left on it
 	}
+}
+
+// onlyVisited reports whether a disk was never the machine's own: a stick, an unknown volume, or a disk of another node
+// and those that came with it.
+func (d *Disks) onlyVisited(disk *Disk) bool {
+	if taken := d.n.TakenDisk(); taken != nil && (taken.ID == disk.ID() || disk.Content == node.DiskAdded) {
+		return true
+	}
+	return disk.Has(node.DiskUnplanned) || disk.OnUSB() && disk.Content != node.DiskImage
 }
 
 // admit judges a disk that the record does not have.
