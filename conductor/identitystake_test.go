@@ -50,6 +50,18 @@ func TestANewBoardThatIsOffNeedsNoCommand(t *testing.T) { // I5
 	})
 }
 
+func TestANewBoardIsSeenBeforeItStartsWhereTheOldOneHadNoGUID(t *testing.T) { // I5
+	onIdentityRig(t, 1, "ipmi", func(r identityRig) {
+		r.bmcs.BMC(0).SetGUID(uuid.Nil)
+		r.add("m", 0)
+		r.bmcs.BMC(0).ReplaceBoard()
+		r.power(202, "m", "power on")
+
+		assert.Nil(r.t, r.record("m").OtherMachine())
+		assert.Equal(r.t, "SPARE0-1", r.record("m").Machine.Serial)
+	})
+}
+
 func TestARunningNewBoardIsKnownByItsPort(t *testing.T) { // I5
 	onIdentityRig(t, 1, "redfish", func(r identityRig) {
 		r.add("m", 0)

@@ -39,6 +39,8 @@ func AfterReading(known *KnownMachine, shown Identity) (_ Question, foreign bool
 		return ReviewMachine, true
 	case other != nil:
 		return CompareMachine, !other.Tolerated
+	case known.GUID.IsZero() && !shown.GUID.IsZero(): // it may be a new board, which must be seen while it is off
+		return CompareMachine, false
 	case known.Readdressed, known.Repaired, known.With(shown) != known.Identity:
 		return LearnMachine, false
 	default:
@@ -104,18 +106,22 @@ func (st StepSpec) isRAIDByBMC() bool { return st.Interface == "raid" && !st.Age
 // IdentifiesFirst reports whether the BMC is asked for its machine before an effect, because the driver's own comparison would prove
 // too little (I2). holders finds the other nodes that have a value.
 func (d Drivers) IdentifiesFirst(n *Node, e Effect, holders func(*Node, ...Identity) []*Node) bool {
-	known := n.Machine
+	known, showsSerial := n.Machine.Copy(), d.Of(n, "power").Reach.ShowsSerial
+	onlyBySerial := known.GUID.IsZero() && known.Serial != "" && !showsSerial
+
 	switch {
 	case e.ErasesByBMC(): // the gate must know of a new board, and that may show a port by now
 		return true
 	case !known.AskedBMC():
 		verified := n.ProvisionState != Enroll && n.ProvisionState != Verifying
 		return known.changedDriver() || verified && e.Acts.Has(gate.Cuts|gate.Flashes)
+	case e.Kind == DrivePower && onlyBySerial:
+		return true
 	case n.StrayAgent() != nil && n.InFlow(): // the agent's serial number may be one that the BMC has too by now
 		return e.Act == PowerOn
 	case !n.Intent.Sync || !n.Intent.CutsPower():
 		return false
-	case d.Of(n, "power").Reach.ShowsSerial:
+	case showsSerial:
 		return known.IsEmpty()
 	}
 

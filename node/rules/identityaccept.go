@@ -52,7 +52,7 @@ func (s *step) acceptOther(named *node.Identity) (refusal string) {
 	switch {
 	case named != nil && !other.Shares(*named):
 		return notNamedText(other.Identity)
-	case s.keeps(holder):
+	case s.keeps(holder, other.Identity):
 		return "it belongs to " + s.ownerText(holder) + ". Correct the address. " + keeperFirst
 	case named == nil && (other.Taken || holder != nil):
 		return "the request does not name it. " + other.Note
@@ -66,7 +66,7 @@ func (s *step) acceptOther(named *node.Identity) (refusal string) {
 // keeps reports whether this node may not accept the machine of a holder, which may be nil. A free node would switch off and erase a
 // machine in use. A node in use may go first, or else two that have exchanged their boards would wait for each other. And a holder that
 // finds its machine at its own address may have a second one with equal values.
-func (s *step) keeps(holder *node.Node) bool {
+func (s *step) keeps(holder *node.Node, machine node.Identity) bool {
 	if holder == nil || s.n.InUse() || !stake.Occupied(holder) {
 		return false
 	}
@@ -75,7 +75,7 @@ func (s *step) keeps(holder *node.Node) bool {
 	}
 
 	d := s.env.Facts.Drivers
-	unsure := holder.Maintenance || holder.Machine.AwaitsProof()
+	unsure := holder.Maintenance || holder.Machine.AwaitsProof() && holder.Machine.Conflicts(machine)
 	return holder.LostMachine() || unsure && d.MachineOf(holder) != d.MachineOf(s.n) // at one address, the gate guards it (G2)
 }
 

@@ -89,7 +89,7 @@ func (s *step) describeOther(known node.KnownMachine, other *node.OtherMachine, 
 		if other.Fix != "" {
 			correct = fmt.Sprintf("To correct the addresses, run %q.", other.Fix)
 		}
-		if s.keeps(holder) {
+		if s.keeps(holder, other.Identity) {
 			moved = keeperFirst
 		} else if own.IsEmpty() {
 			moved = "Only if these are two machines with equal values, " + accept

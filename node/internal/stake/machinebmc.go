@@ -117,6 +117,8 @@ func (b *bmcSighting) belongsAtFirstSight(h *node.Node) bool {
 		return true
 	case h.LostMachine():
 		return Occupied(h)
+	case h.Machine.Changes(b.Identity).Serial != "" && h.Machine.Shares(guid): // a rack with one GUID, or another protocol's spelling
+		return Occupied(h) && h.Maintenance
 	default: // its BMC may have a second address, or a new one that it has yet to miss
 		return Occupied(h) && !b.Node.InUse() && d.EndpointOf(h) != d.EndpointOf(b.Node)
 	}
@@ -127,7 +129,7 @@ func (b *bmcSighting) isRecordedBy(h *node.Node, values node.Identity) bool {
 	matches := func(recorded node.Identity) bool {
 		// An update may give a whole rack one GUID. The serial numbers then still tell the machines apart.
 		otherSerial := b.sameProtocol(h) && recorded.Changes(b.is).Serial != ""
-		looksOwn := b.known.Shares(node.Identity{Serial: b.Serial}) || b.ShowsPort()
+		looksOwn := b.known.Shares(node.Identity{Serial: b.Serial}) && !b.known.Readdressed || b.ShowsPort()
 		toldApart := otherSerial && looksOwn
 		return recorded.Shares(values) && !toldApart
 	}
