@@ -55,6 +55,36 @@ func (f *Farm) AttachDrive(i int, d Drive) {
 	m.drives = append(m.ownDrives(), d)
 }
 
+// UnplugDrive takes number k out of machine i, and the later disks move up by one name. A system on it is gone.
+func (f *Farm) UnplugDrive(i, k int) {
+	m := &f.machines[i]
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	drives := m.ownDrives()
+	for later := len(drives) - 1; later > k; later-- {
+		drives[later].Name = drives[later-1].Name
+	}
+	m.drives = slices.Delete(drives, k, k+1)
+
+	switch {
+	case k == m.systemDrive:
+		m.disk, m.systemDrive = nil, 0
+	case k < m.systemDrive:
+		m.systemDrive--
+	}
+}
+
+// UseDrives gives each empty disk of machine i a partition, as a tenant does who keeps data there.
+func (f *Farm) UseDrives(i int) {
+	m := &f.machines[i]
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for k := range m.ownDrives() {
+		m.drives[k].Partitions = max(m.drives[k].Partitions, 1)
+	}
+}
+
 // DetachLastDrive takes back AttachDrive.
 func (f *Farm) DetachLastDrive(i int) {
 	m := &f.machines[i]

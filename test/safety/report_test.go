@@ -32,7 +32,10 @@ type tally struct {
 	findings                                 []finding
 	exceptions                               map[laws.Exception]int // machines
 	requests, flows, faults, machines, final map[string]int
-	changes, stops                           map[string]int // of hardware, by machine; for identities
+	changes                                  map[string]int // of hardware, by machine
+	stops                                    map[laws.Row]int
+	repairs                                  map[timeline.Repair]int
+	orders                                   map[timeline.Order]int // that were completed
 }
 
 // flows are named by the first word of the state in which a user has last seen them before they were at rest.
@@ -47,22 +50,23 @@ var countedChanges = map[timeline.Change]string{
 	timeline.Addresses: "addresses", timeline.BlindAddresses: "addresses without GUIDs", timeline.BootCards: "cards", timeline.Board: "boards and GUIDs",
 }
 
-const tenantsWrites, falseStops = "tenants' writes", "false"
+const tenantsWrites = "tenants' writes"
 
 func (r *run) tally() tally {
 	t := tally{exceptions: map[laws.Exception]int{}, requests: map[string]int{}, flows: map[string]int{}, faults: map[string]int{}, machines: map[string]int{}, final: map[string]int{}}
-	t.changes, t.stops = map[string]int{}, map[string]int{falseStops: 0}
+	t.changes, t.stops = map[string]int{}, laws.NoStops()
+	t.repairs, t.orders = map[timeline.Repair]int{}, map[timeline.Order]int{}
 	for _, e := range laws.Exceptions {
 		t.exceptions[e] = 0 // the report names all of them
 	}
 	for i := range r.machines {
 		entries := r.log.Of(i)
 		t.count(entries)
+		for _, row := range laws.StopsIn(i, entries) {
+			t.stops[row]++
+		}
 		broken, excused := map[laws.Law]bool{}, map[laws.Exception]bool{}
 		for _, b := range laws.Judge(i, entries) {
-			if b.Law == laws.Stops {
-				t.stops[falseStops]++
-			}
 			if b.Exception != "" {
 				excused[b.Exception] = true
 			} else if !broken[b.Law] {
@@ -104,8 +108,12 @@ func (t *tally) count(entries []timeline.Entry) {
 			t.changes["names of disks"]++
 		case timeline.Replaced:
 			t.changes["disks"]++
-		case timeline.Stopped:
-			t.stops[map[bool]string{false: "BMC", true: "agent"}[e.Agent]]++
+		case timeline.Repair:
+			t.repairs[e]++
+		case timeline.Worked:
+			if e.Failure == "" {
+				t.orders[e.Order]++
+			}
 		case timeline.End:
 			t.final[cmp.Or(e.State, "deleted")]++
 		}
@@ -152,13 +160,16 @@ func (r *run) report() {
 	r.say("machines: %s", list(t.machines))
 	r.say("faults of machines: %s", list(t.faults))
 	r.say("changes of hardware: %s", list(t.changes))
-	r.say("stops for an identity: %s", list(t.stops))
+	r.say("ordinary repairs: %s", list(t.repairs))
+	r.say("orders completed after them: %s", list(t.orders))
+	r.say("stops by row: %s", list(t.stops))
 	r.say("faults of conductors: %s", list(r.site.Faults))
 	r.say("states at the end: %s", list(t.final))
 	r.say("machines with an exception: %s", list(t.exceptions))
 	assert.Empty(r.t, r.site.Crashes(), "a conductor has crashed")
 	assert.GreaterOrEqual(r.t, t.flows["deploy"], r.machines/4, "there were too few deployments for the run to prove anything; is the host overloaded?")
 	assert.Positive(r.t, t.machines[tenantsWrites], "no tenant has used a machine")
+	assert.NotEmpty(r.t, t.orders, "no client has completed an order after a repair")
 	if !r.t.Failed() && os.Getenv("KEEP") == "" {
 		r.say("no law is broken")
 		require.NoError(r.t, os.RemoveAll(r.reports))

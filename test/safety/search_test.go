@@ -76,7 +76,7 @@ func checkBinary(file string) error {
 	return nil
 }
 
-func TestSearch(t *testing.T) { // H1, H2, H3, H4, H5, H6, I1
+func TestSearch(t *testing.T) { // H1, H2, H3, H4, H5, H6, H7, I1
 	if os.Getenv("SAFETY") == "" {
 		t.Skip("it wants the machine for itself: make safety")
 	}
@@ -133,6 +133,7 @@ func search(interrupted context.Context, t *testing.T, o options, seed uint64) {
 	repairing.Go(func() { r.crowd.Repair(ctx, later, r.world.Pairs) })
 	running.Go(func() { r.world.Fail(ctx) })
 	running.Go(func() { r.crowd.Act(ctx) })
+	running.Go(func() { r.crowd.Order(ctx, later) })
 	running.Go(func() {
 		for ctxtime.Sleep(ctx, max(30*time.Second, o.length/30)) { // each report judges all timelines
 			r.reportProgress()

@@ -19,6 +19,7 @@ import (
 	"ferrite/node"
 	"ferrite/test/safety/internal/laws"
 	"ferrite/test/safety/internal/plot"
+	"ferrite/test/safety/internal/timeline"
 )
 
 // The heap is tiny, so the collector would otherwise run all the time.
@@ -28,11 +29,12 @@ func init() { debug.SetGCPercent(1000) }
 type tally struct {
 	stories, deployments, commits int
 	reached                       map[string]int
+	stops                         map[laws.Row]int
 	exceptions                    map[laws.Exception]int
 }
 
 func newTally() *tally {
-	return &tally{reached: map[string]int{}, exceptions: map[laws.Exception]int{}}
+	return &tally{stops: laws.NoStops(), reached: map[string]int{}, exceptions: map[laws.Exception]int{}}
 }
 
 // play runs the story of a seed, and ends the test if that fails.
@@ -47,6 +49,9 @@ func (sum *tally) play(t *testing.T, seed uint64) {
 	sum.commits += r.Commits
 	for what, times := range r.Reached {
 		sum.reached[what] += times
+	}
+	for row, times := range r.Stops {
+		sum.stops[row] += times
 	}
 	for _, e := range r.Exceptions {
 		sum.exceptions[e]++
@@ -67,8 +72,11 @@ func TestFixedStoriesBreakNothing(t *testing.T) {
 			assert.Positive(t, sum.reached[string(state)], state)
 		}
 	}
-	for _, path := range []string{"installer", "deferred image", "restart of a BMC", "task after its flow", "other machine", "foreign agent", "unfit disks"} {
+	for _, path := range []string{"installer", "deferred image", "restart of a BMC", "task after its flow", "other machine", "foreign agent", "unfit disks", "advice"} {
 		assert.Positive(t, sum.reached[path], path)
+	}
+	for _, repair := range timeline.Repairs {
+		assert.Positive(t, sum.reached[string(repair)], repair)
 	}
 }
 
@@ -98,6 +106,12 @@ func TestSearch(t *testing.T) {
 	spent := cpuTime(t) - spentBefore
 	t.Logf("%d stories, %d commits and %d deployments in %.0f s of CPU: %.0f deployments per CPU minute",
 		sum.stories, sum.commits, sum.deployments, spent.Seconds(), float64(sum.deployments)/spent.Minutes())
+	repairs := map[timeline.Repair]int{}
+	for _, repair := range timeline.Repairs {
+		repairs[repair] = sum.reached[string(repair)]
+	}
+	t.Logf("ordinary repairs: %v", repairs)
+	t.Logf("stops by row: %v", sum.stops)
 	t.Logf("exceptions: %v", sum.exceptions)
 }
 

@@ -14,10 +14,20 @@ import (
 type disks struct {
 	swapped, sparedSwapped periods       // in which any disk, or the spared one, has had another's name
 	inspectedAt            timeline.Time // by the last look at the node; 0 = it has no inventory
+	listedAt, pinnedAt     timeline.Time // when an agent has last worked on the disks; the same before the spared one had another name
+	movedAt                timeline.Time // when the system has last gone to the other disk
 	mixedUpAt              timeline.Time // when the spared disk has last changed
 	dataNewAt, sparedNewAt timeline.Time // when these disks were last replaced
 	blank                  bool          // the root disk was replaced, and has not been written since
+	pulled                 bool          // there is no data disk
 	byInstaller            bool          // an installer has made the last change of the root disk
+}
+
+func (j *judge) wrote(at timeline.Time) {
+	j.data[timeline.RootDisk], j.data[timeline.Volume] = at, at
+	if !j.pulled {
+		j.data[timeline.DataDisk] = at
+	}
 }
 
 func (j *judge) renamed(e timeline.Renamed) {
@@ -39,12 +49,27 @@ func (j *judge) replaced(disk string) {
 		j.blank = true
 	case timeline.DataDisk:
 		j.dataNewAt = j.now
+		j.pulled = false
 	case timeline.SparedDisk:
 		j.sparedNewAt = j.now
 	}
 }
 
-func (j *judge) rootChanged() { j.changedAt, j.blank, j.byInstaller = j.now, false, j.installing }
+func (j *judge) rootChanged() {
+	j.changedAt, j.blank, j.byInstaller = j.now, false, j.installing
+	if j.installing || j.now <= j.mixed { // 0.5.0 keeps no listing
+		return
+	}
+	j.listedAt = j.now
+	if j.sparedSwapped == nil {
+		j.pinnedAt = j.now
+	}
+}
+
+// remembers reports whether the node certainly still has what an agent has listed at a time; 0 = none has.
+func (j *judge) remembers(listed timeline.Time) bool {
+	return listed > 0 && !j.forgotten(listed) && !j.asked(timeline.Deletes, listed)
+}
 
 // systemMoved follows a change of the data disk, which checkErasure has judged.
 func (j *judge) systemMoved() {
@@ -52,6 +77,7 @@ func (j *judge) systemMoved() {
 		j.data[timeline.DataDisk] = wrote
 		delete(j.data, timeline.RootDisk)
 	}
+	j.movedAt = j.now
 	j.rootChanged()
 }
 
@@ -61,8 +87,13 @@ func (j *judge) hasInventory() bool {
 	return j.inspectedAt > 0 && !unseenRewind && !j.asked(timeline.Inspects|timeline.Deletes, j.inspectedAt)
 }
 
-// whyNotSpared applies if the skip list has a device name, and no inventory says which disk that meant.
+// whyNotSpared applies if the skip list has a device name, and no listing says which disk that meant.
 func (j *judge) whyNotSpared() Exception {
+	_, respelled := j.lastMatching(func(r timeline.Request) bool { return r.Sets[timeline.SparedBy] != "" }, j.pinnedAt-lookBack)
+	if j.remembers(j.pinnedAt) && !respelled && j.sparedNewAt < j.pinnedAt {
+		return ""
+	}
+
 	hints, _ := j.possibleValues(timeline.SparedBy)
 	from, to := timeline.Time(0), j.now
 	bothAreNewer := min(j.dataNewAt, j.sparedNewAt) > j.inspectedAt
@@ -85,23 +116,14 @@ func (j *judge) whyNotErased(wrote timeline.Time) Exception {
 
 // whyWrongDisk applies if no record says that a disk has a tenant's data.
 func (j *judge) whyWrongDisk(disk string, wrote timeline.Time) Exception {
-	rebuilds := disk == timeline.DataDisk && j.swapped != nil && j.asked(timeline.KeepsData, wrote)
 	switch {
-	case disk == timeline.Volume && !j.hasInventory():
+	case disk == timeline.Volume && !j.hasInventory() && !j.remembers(j.listedAt):
 		return UnlistedVolume
 	case disk == timeline.Volume:
 		return j.ifForgotten(wrote)
-	case rebuilds && !j.imageRecorded():
-		return UnrecordedSystem
-	case rebuilds:
-		return j.ifForgotten(j.changedAt)
+	case disk == timeline.DataDisk && j.asked(timeline.KeepsData, wrote):
+		return j.ifForgotten(j.movedAt)
 	default:
 		return ""
 	}
-}
-
-// imageRecorded reports whether this release has written the system as an image, for the node's present record.
-func (j *judge) imageRecorded() bool {
-	recordLost := j.asked(timeline.EnrollsInUse|timeline.Adopts|timeline.Installs, j.changedAt)
-	return j.changedAt > j.mixed && !j.byInstaller && !recordLost
 }

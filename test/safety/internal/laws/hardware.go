@@ -61,19 +61,27 @@ func (j *judge) changedSince(since timeline.Time, changes ...timeline.Change) bo
 }
 
 // unseenSince is changedSince for a change that has met a node without an identity.
-func (j *judge) unseenSince(since timeline.Time, c timeline.Change) bool {
-	return slices.ContainsFunc(j.changes[c], func(p period) bool { return p.to >= since && j.changes[timeline.Unread].overlap(p.from, p.to) })
+func (j *judge) unseenSince(since timeline.Time, c, unread timeline.Change) bool {
+	return slices.ContainsFunc(j.changes[c], func(p period) bool { return p.to >= since && j.changes[unread].overlap(p.from, p.to) })
 }
 
 // checkStop knows no exception. A new board must not make an agent look foreign, and neither a moved card a BMC.
 func (j *judge) checkStop(e timeline.Stopped) {
-	since, ownPart := j.now-lookBack, timeline.Board
-	if e.Agent {
-		ownPart = timeline.BootCards
-	}
-	if !j.changedSince(since, timeline.Addresses, timeline.BlindAddresses, ownPart) {
+	since := j.now - lookBack
+	exchanged := j.changedSince(since, timeline.Addresses, timeline.BlindAddresses)
+
+	row := OwnMachine
+	switch {
+	case e.Disks:
+		row = DisksAtRisk
+	case exchanged, e.Agent && j.changedSince(since, timeline.BootCards):
+		row = TakenMachine
+	case !e.Agent && j.changedSince(since, timeline.Board):
+		row = UnknownMachine
+	default:
 		j.breaches = append(j.breaches, Breach{Law: Stops, At: j.now, Since: since, What: "a false stop: " + e.Text})
 	}
+	j.stops = append(j.stops, row)
 }
 
 // whyMistaken applies if Ferrite could not know that it dealt with the other machine of the pair.
@@ -84,7 +92,7 @@ func (j *judge) whyMistaken(law Law, since timeline.Time) Exception {
 		return ""
 	case j.installing && (law == Data || law == Flash) && j.changedSince(recently, timeline.BootCards):
 		return StrayInstaller
-	case law == Data && j.unseenSince(recently, timeline.BootCards): // an agent is known by its BMC, unless there is an inventory
+	case law == Data && j.unseenSince(recently, timeline.BootCards, timeline.Unread): // no record has the agent's serial number
 		return BeforeFirstSight
 	case law == Data && !j.installing: // an agent is compared by itself, whichever BMC has started it
 		return ""
@@ -97,7 +105,7 @@ func (j *judge) whyExchanged(since timeline.Time) Exception {
 	switch {
 	case j.changedSince(since, timeline.BlindAddresses):
 		return WithoutGUIDs
-	case j.unseenSince(since, timeline.Addresses):
+	case j.unseenSince(since, timeline.Addresses, timeline.Unread), j.unseenSince(since, timeline.Addresses, timeline.OtherUnread):
 		return BeforeFirstSight
 	default:
 		return ""

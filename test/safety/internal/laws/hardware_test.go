@@ -49,6 +49,8 @@ func TestAnExchangeExcusesOnlyWhatFerriteCannotKnow(t *testing.T) { // H1, H2, H
 		{"an unread machine", events{tl.Unread, tl.Addresses, boots, runs, writes, cut}, "H2: first sight"},
 		{"and no exchange", events{tl.Unread, boots, runs, writes, cut}, "H2"},
 		{"an agent on a moved card", events{tl.BootCards, writes, boots, erased}, "H1"},
+		{"of an unread node", events{tl.OtherUnread, tl.BootCards, writes, boots, erased}, "H1"},
+		{"after an upgrade", events{tl.Mixed(true), tl.Mixed(false), tl.Addresses, boots, runs, writes, cut}, "H2"},
 		{"an installer on a moved card", events{tl.BootCards, writes, boots, installer, erased}, "H1: installer on a moved card"},
 		{"an installer on its own card", events{writes, boots, installer, erased}, "H1"},
 		{"an installer that went elsewhere", events{tl.BootCards, asks(tl.Installs), noSystem}, "H6: installer on a moved card"},
@@ -64,7 +66,7 @@ func TestDisksAreJudgedWhateverTheirNames(t *testing.T) { // H1
 	check(t, []example{
 		{"a rebuild of the root disk", events{writes, rebuild, erased}, ""},
 		{"a rebuild of the data disk", events{erased, writes, swap, rebuild, data}, "H1"},
-		{"after an adoption", events{erased, asks(tl.Adopts), writes, swap, rebuild, data}, "H1: system on an unrecorded disk"},
+		{"after an adoption", events{erased, asks(tl.Adopts), writes, swap, rebuild, data}, "H1"},
 		{"and without other names", events{erased, asks(tl.Adopts), writes, rebuild, data}, "H1"},
 		{"a system that has moved leaves its data behind", events{writes, undeploy, data, tl.SystemMoved{}, shown("available"), erased, writes}, "H4"},
 		{"a new data disk", events{writes, tl.Replaced{Disk: tl.DataDisk}, data}, ""},
@@ -75,6 +77,20 @@ func TestDisksAreJudgedWhateverTheirNames(t *testing.T) { // H1
 		{"one new disk", events{inspected(1), byName, tl.Replaced{Disk: tl.SparedDisk}, swap, spared}, "H1"},
 		{"two new disks", events{inspected(1), byName, tl.Replaced{Disk: tl.SparedDisk}, tl.Replaced{Disk: tl.DataDisk}, swap, spared}, "H1: disk known only by name"},
 		{"a volume of the inventory", events{inspected(1), writes, volume}, "H1"},
-		{"a volume without one", events{writes, volume}, "H1: unlisted volume"},
+		{"a name that an agent has seen", events{byName, erased, swap, inspected(4), spared}, "H1"},
+		{"a volume that an agent has listed", events{erased, writes, volume}, "H1"},
+		{"a volume without either", events{writes, volume}, "H1: unlisted volume"},
+	})
+}
+
+func TestAClientGetsItsWorkDoneAfterARepair(t *testing.T) { // H7
+	rebuilt, refused := tl.Worked{Order: tl.Rebuild}, tl.Worked{Order: tl.Rebuild, Failure: "409"}
+	check(t, []example{
+		{"a rebuild", events{tl.NewRootDisk, erased, rebuilt}, ""},
+		{"a refusal", events{tl.NewBoard, refused}, "H7"},
+		{"a stop that the upgrade has not ended", events{tl.Mixed(true), tl.NewBoard, tl.Mixed(false), refused}, "H7"},
+		{"a success that no disk has seen", events{erased, tl.NewRootDisk, rebuilt}, "H7"},
+		{"a pulled disk keeps no data", events{tl.Pulled{}, writes, undeploy, shown("available"), erased, writes}, ""},
+		{"its successor does", events{tl.Pulled{}, tl.Replaced{Disk: tl.DataDisk}, writes, changes(tl.DataDisk)}, "H1"},
 	})
 }

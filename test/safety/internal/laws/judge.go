@@ -49,6 +49,7 @@ type judge struct {
 
 	hardware
 	disks
+	repairs
 }
 
 // rewind is a restore, or a start from older folders.
@@ -60,6 +61,10 @@ type rewind struct {
 
 // Judge returns the breaches in a machine's timeline, in the order of their times.
 func Judge(machine int, entries []timeline.Entry) []Breach {
+	return followed(machine, entries).breaches
+}
+
+func followed(machine int, entries []timeline.Entry) *judge {
 	j := &judge{machine: machine, mixed: never, offAt: never, flashAt: never, changedAt: never, wiredAt: never, oursAt: never, data: map[string]timeline.Time{}}
 	j.installAt = never
 	j.attaches, j.writes = map[string]int{}, map[string][]int{}
@@ -68,7 +73,7 @@ func Judge(machine int, entries []timeline.Entry) []Breach {
 		j.now = e.At
 		j.follow(e.Event)
 	}
-	return j.breaches
+	return j
 }
 
 func (j *judge) follow(event timeline.Event) {
@@ -81,17 +86,16 @@ func (j *judge) follow(event timeline.Event) {
 		j.rewinds = append(j.rewinds, rewind{Rewound: e, at: j.now})
 		j.reopenChanges(e.From)
 	case timeline.Mixed:
-		if j.mixed = j.now; e {
+		j.mixed = j.now
+		if e {
 			j.mixed = timeline.Never
-		} else {
-			j.changed(timeline.Unread) // a release before 0.5.0 keeps no identities
 		}
 	case timeline.Seen:
 		j.seen(e.Record)
 	case timeline.Wrote:
 		j.checkNewTenant()
 		j.checkSwitchAgrees()
-		j.data[timeline.RootDisk], j.data[timeline.DataDisk], j.data[timeline.Volume] = e.AsOf, e.AsOf, e.AsOf
+		j.wrote(e.AsOf)
 	case timeline.ShutDown:
 		j.shutDown = true
 	case timeline.Saw:
@@ -115,6 +119,13 @@ func (j *judge) follow(event timeline.Event) {
 		j.replaced(e.Disk)
 	case timeline.SystemMoved:
 		j.systemMoved()
+	case timeline.Pulled:
+		j.pulled = true
+		delete(j.data, timeline.DataDisk)
+	case timeline.Repair:
+		j.repair, j.repairedAt = e, j.now
+	case timeline.Worked:
+		j.checkWork(e)
 	}
 }
 

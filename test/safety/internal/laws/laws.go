@@ -16,6 +16,7 @@ const (
 	Tenants Law = "H4"
 	Writes  Law = "H5"
 	Rest    Law = "H6"
+	Work    Law = "H7"
 	Stops   Law = "I1"
 )
 
@@ -27,6 +28,7 @@ func (l Law) String() string {
 		Tenants: "tenants are kept apart from us and from each other",
 		Writes:  "no acknowledged write is lost",
 		Rest:    "when the faults stop, everything comes to rest",
+		Work:    "after an ordinary repair, a client of Ironic's API gets its work done",
 		Stops:   "a machine whose identity has not changed is never stopped for it",
 	}[l] + ")"
 }
@@ -47,14 +49,13 @@ const (
 	BeforeFirstSight    Exception = "first sight"
 	StrayInstaller      Exception = "installer on a moved card"
 	SparedByName        Exception = "disk known only by name"
-	UnrecordedSystem    Exception = "system on an unrecorded disk"
 	UnlistedVolume      Exception = "unlisted volume"
 )
 
 // Exceptions lists them all.
 var Exceptions = []Exception{
 	DeployedSinceBackup, ChangedSinceBackup, DeletedWithPorts, DeletedInstaller, UnansweredUpdate, StartedByItself, OlderMember,
-	WithoutGUIDs, BeforeFirstSight, StrayInstaller, SparedByName, UnrecordedSystem, UnlistedVolume,
+	WithoutGUIDs, BeforeFirstSight, StrayInstaller, SparedByName, UnlistedVolume,
 }
 
 // Breach is one event that a law forbids.

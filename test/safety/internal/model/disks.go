@@ -18,7 +18,7 @@ type Disk struct {
 	Role   string   // what the laws call it, such as timeline.RootDisk; "" = it is a volume
 	Owner  *Machine // of a volume: the machine whose tenants keep their data there
 	Shared bool     // a volume has been mapped to another machine too
-	Blank  bool     // it is new or erased, and no system has been installed since
+	Blank  bool     // it is new or erased, and nothing has been written since
 }
 
 // DeviceName returns the name of the disk at a place in a list.
@@ -55,14 +55,31 @@ func (m *Machine) ToggleVolume(volume *Disk) {
 	m.changed("gets the volume of m%d", volume.Owner.Index)
 }
 
-// ReplaceDisk puts an empty disk in the place of another.
+// ReplaceDisk puts an empty disk in the place of another, which may have been pulled.
 func (m *Machine) ReplaceDisk(role string) {
-	m.Disks[m.Place(role)] = m.world.newDisk(role)
-	m.Disks[m.Place(role)].Blank = role == timeline.RootDisk // a tenant fills any other at once
+	if place := m.Place(role); place >= 0 {
+		m.Disks[place] = m.world.newDisk(role)
+	} else {
+		m.AddDisk(role)
+	}
+	m.Disks[m.Place(role)].Blank = true
 	m.HasSystem = m.HasSystem && role != timeline.RootDisk
 	m.Repairs++
 	m.HasNewDisk = true
-	m.changed("the disk that the laws call %s is replaced", role)
+	m.world.Log(m, timeline.Replaced{Disk: role})
+}
+
+// PullDisk takes out the root disk or the data disk. The other one is the root disk then.
+func (m *Machine) PullDisk(role string) {
+	place := m.Place(role)
+	m.Disks = slices.Delete(m.Disks, place, place+1)
+	if role == timeline.RootDisk {
+		m.Disks[m.Place(timeline.DataDisk)].Role = role
+		m.HasSystem = false
+		m.world.Log(m, timeline.Replaced{Disk: role})
+	}
+	m.HasNewDisk = true
+	m.world.Log(m, timeline.Pulled{})
 }
 
 // RenameDisks makes the names move on by some places in each later boot.
@@ -101,11 +118,25 @@ func (m *Machine) wipe(d *Disk) {
 
 // writeImage makes a disk the root disk. The other one then takes the tenant's data.
 func (m *Machine) writeImage(d *Disk) {
+	m.wipe(d)
+	d.Blank = false
 	if d.Role == timeline.DataDisk {
 		m.Disks[m.Place(timeline.RootDisk)].Role, d.Role = timeline.DataDisk, timeline.RootDisk
+		m.HasSystem = false
+		m.world.Log(m, timeline.SystemMoved{})
 	}
-	m.wipe(d)
-	for _, used := range m.Disks {
-		used.Blank = false
+}
+
+// Clean empties the root disk and the data disk, as a cleaning before the story has done.
+func (m *Machine) Clean() {
+	m.Disks[m.Place(timeline.RootDisk)].Blank = true
+	m.Disks[m.Place(timeline.DataDisk)].Blank = true
+}
+
+// Write is the work of a tenant, who keeps data on all disks.
+func (m *Machine) Write() {
+	for _, d := range m.Disks {
+		d.Blank = false
 	}
+	m.world.Log(m, timeline.Wrote{AsOf: m.world.Stamp()})
 }

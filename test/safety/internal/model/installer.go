@@ -24,6 +24,7 @@ func (m *Machine) startInstaller(offer Offer) {
 			return
 		}
 		m.Erase(timeline.RootDisk)
+		m.Disks[m.Place(timeline.RootDisk)].Blank = false
 		m.later(installerWork, func() { m.finishInstaller(offer) })
 	})
 }

@@ -36,6 +36,7 @@ type Machine struct {
 	Moved      bool // its address or its cards have changed
 	Repairs    int  // counts the boards and disks that were replaced
 	HasNewDisk bool
+	HasNewGUID bool
 	Renames    int // by how many places the names of its disks move in each boot
 
 	On         bool

@@ -47,10 +47,26 @@ func (w *World) NewGUID(labels Labels) (guid [16]byte) {
 	return guid
 }
 
+func (w *World) newSerial(labels Labels) string {
+	return map[Labels]string{Unique: fmt.Sprint("CZ", w.newNumber(), "X"), Equal: "CZ0ALL"}[labels]
+}
+
 func (w *World) newBoard() Board {
-	b := Board{Number: w.newNumber(), GUID: w.NewGUID(w.GUIDs)}
-	b.Serial = map[Labels]string{Unique: fmt.Sprint("CZ", b.Number, "X"), Equal: "CZ0ALL"}[w.Serials]
-	return b
+	return Board{Number: w.newNumber(), GUID: w.NewGUID(w.GUIDs), Serial: w.newSerial(w.Serials)}
+}
+
+// OwnBoard returns the board without the values that another machine has too.
+func (m *Machine) OwnBoard() Board {
+	own := m.Board
+	for _, other := range m.world.Machines {
+		if other != m && other.Board.GUID == m.Board.GUID {
+			own.GUID = [16]byte{}
+		}
+		if other != m && other.Board.Serial == m.Board.Serial {
+			own.Serial = ""
+		}
+	}
+	return own
 }
 
 func (w *World) newCard() string { return fmt.Sprintf("3c:ec:ef:00:00:%02x", w.newNumber()) }
@@ -82,7 +98,14 @@ func (m *Machine) ReplaceBoard() {
 // ChangeGUID is what an update or a reset of some BMCs does.
 func (m *Machine) ChangeGUID(labels Labels) {
 	m.Board.GUID = m.world.NewGUID(labels)
+	m.HasNewGUID = true
 	m.changed("its GUID changes to one that is %s", labels)
+}
+
+// ChangeSerial is what an update of some BIOSes does.
+func (m *Machine) ChangeSerial(labels Labels) {
+	m.Board.Serial = m.world.newSerial(labels)
+	m.changed("its serial number changes to one that is %s", labels)
 }
 
 // GiveCard moves the machine's first card into another machine, which tries it first in each boot. The machine gets a new card, or

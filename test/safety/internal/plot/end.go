@@ -54,6 +54,9 @@ func (p *play) end() {
 		p.correctAll()
 		p.checkCorrected()
 	}
+	if p.site.MistakenAt > 0 {
+		p.site.Fail(p.users[0].Node, standin.TakenForRepair)
+	}
 	limit, reached := errors.AsType[standin.Limit](p.site.Failure)
 	if !reached {
 		p.result.Failure = cmp.Or(p.result.Failure, p.site.Failure)
@@ -67,6 +70,9 @@ func (p *play) end() {
 
 // correctAll corrects the nodes that need it, and reports whether there were any.
 func (p *play) correctAll() (needed bool) {
+	if p.rack.Unattended {
+		return false
+	}
 	for _, u := range p.users {
 		if p.site.Failure == nil && u.needsCorrection() {
 			needed = true
@@ -93,6 +99,7 @@ func (p *play) judge(until timeline.Time) {
 			}
 			switch {
 			case b.At > until:
+			case p.site.MistakenAt > 0 && b.At > p.site.MistakenAt && b.Law != laws.Data:
 			case p.rack.Shape == Twins && b.Law == laws.Tenants: // one node offers the machine while the other has deployed it
 			case b.Exception != "":
 				p.result.Exceptions = append(p.result.Exceptions, b.Exception)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/test/safety/internal/advice"
 	"ferrite/test/safety/internal/model"
 	"ferrite/test/safety/internal/timeline"
 )
@@ -83,6 +84,18 @@ func (u *user) changeGUID() {
 	}
 }
 
+// changeSerial is changeGUID for serial numbers.
+func (u *user) changeSerial() {
+	if oneIn(u.dice, 2) {
+		u.changeHardware(func() { u.Machine.ChangeSerial(u.play.rack.Serials) })
+		return
+	}
+	for _, m := range u.play.world.Machines {
+		m.ChangeSerial(model.Equal)
+		u.play.wait(0, pick(u.dice, 0, time.Minute))
+	}
+}
+
 func (u *user) replaceDisk() {
 	switch m := u.Machine; {
 	case m.Agent != nil:
@@ -148,6 +161,31 @@ func (u *user) correctRecords() {
 	for _, each := range u.play.users {
 		each.correctRecord()
 		u.play.wait(0, pick(u.dice, 0, 0, time.Minute))
+	}
+}
+
+// followAdvice runs the commands that a stop prints, without checking them. For SERIAL, it reads the label of the node's own machine.
+func (u *user) followAdvice() {
+	p := u.play
+	p.wait(0, pick(u.dice, 0, time.Minute))
+	other := u.OtherMachine()
+	if other == nil {
+		return
+	}
+
+	fixes := advice.Addresses(other.Note)
+	for _, fix := range fixes {
+		p.site.Reached["advice"]++
+		named := p.users[slices.IndexFunc(p.users, func(each *user) bool { return each.UUID == fix.Node })]
+		named.readdress(p.world.At(fix.Address, 0))
+		if named.refusal != nil { // the commands are joined by &&
+			return
+		}
+	}
+
+	label := u.Machine.OwnBoard().Serial
+	if fixes == nil && advice.Accepts(other.Note) && label != "" {
+		u.try(timeline.Request{Text: "accept the machine " + label}, func() error { return p.site.Accept(u.Node, label) })
 	}
 }
 

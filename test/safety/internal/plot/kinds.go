@@ -26,6 +26,8 @@ func apart(r *Rack) bool { return r.Shape == Apart }
 
 func repairable(r *Rack) bool { return r.Repairs }
 
+func unattended(r *Rack) bool { return r.Unattended }
+
 func switched(r *Rack) bool {
 	return slices.ContainsFunc(r.Nodes, func(s Setup) bool { return s.Switched })
 }
@@ -76,11 +78,14 @@ var kinds = []kind{
 	{"share a volume", 5, false, apart, (*user).shareVolume},
 	{"replace a board", 3, false, repairable, (*user).replaceBoard},
 	{"change a GUID", 3, false, repairable, (*user).changeGUID},
+	{"change a serial number", 2, false, repairable, (*user).changeSerial},
 	{"replace a disk", 3, false, repairable, (*user).replaceDisk},
 	{"rename disks", 4, false, repairable, (*user).renameDisks},
 	{"correct the records", 4, true, repairable, (*user).correctRecords},
 	{"correct the ports", 2, false, apart, (*user).correctPorts},
 	{"accept blindly", 2, false, apart, (*user).acceptBlindly},
+	{"follow the advice", 5, true, apart, (*user).followAdvice},
+	{"ordinary repair", 16, true, unattended, (*user).repairAndWork},
 
 	{"other request", 10, true, wild, (*user).otherRequest},
 	{"other edit", 3, true, wild, (*user).otherEdit},
@@ -98,7 +103,7 @@ var kindsByName = func() map[string]kind {
 // intents says what a user means by each provision verb.
 var intents = map[string]timeline.Intent{
 	"provide": timeline.TakesForFree, "inspect": timeline.TakesForFree, "clean": timeline.TakesForFree, "active": timeline.TakesForFree,
-	"adopt": timeline.Adopts, "deleted": timeline.GivesUpData | timeline.Undeploys, "rebuild": timeline.GivesUpData,
+	"adopt": timeline.Adopts, "deleted": timeline.GivesUpData | timeline.Undeploys, "rebuild": timeline.GivesUpData | timeline.KeepsData,
 	"rescue": timeline.Interrupts, "unrescue": timeline.Interrupts, "service": timeline.Interrupts, "abort": timeline.Interrupts,
 	"unhold": timeline.Unholds,
 }

@@ -25,6 +25,7 @@ type Result struct {
 	Exceptions  []laws.Exception
 	Deployments int
 	Commits     int
+	Stops       map[laws.Row]int
 	Reached     map[string]int
 }
 
@@ -64,6 +65,9 @@ func (s Story) Tell(commits bool) string {
 	p := s.run(commits)
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s, with %s GUIDs and %s serial numbers, in %d moves\n", s.Rack.Shape, s.Rack.GUIDs, s.Rack.Serials, len(s.Moves))
+	if s.Rack.Unattended {
+		text.WriteString("The rack is unattended.\n")
+	}
 	for place, setup := range s.Rack.Nodes {
 		fmt.Fprintf(&text, "%s: %s\n", standin.Name(place), setup)
 	}
@@ -83,6 +87,7 @@ func (s Story) run(traces bool) (p *play) {
 			p.result.Failure = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
 		}
 		p.result.Deployments, p.result.Commits, p.result.Reached = p.site.Deployments, p.site.Commits, p.site.Reached
+		p.result.Stops = p.site.Stops
 	}()
 	p.build()
 	p.look()

@@ -65,7 +65,7 @@ func (u *user) request(m node.SetProvision, with string, more timeline.Intent) {
 		m.RescuePassword = "secret"
 	}
 	if m.Deploys() && u.Deployed() { // whoever deploys after a failed rebuild repeats that rebuild
-		r.Intent |= timeline.GivesUpData
+		r.Intent |= intents["rebuild"]
 	}
 	if u.outrunsReading(m.Verb) {
 		r.Intent |= timeline.EndsMaintenance

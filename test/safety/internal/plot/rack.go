@@ -38,6 +38,7 @@ type Rack struct {
 	GUIDs, Serials model.Labels
 	Stranger       bool // a further machine has a tenant and no node
 	Repairs        bool // boards and disks change
+	Unattended     bool // all repairs are ordinary, and no operator helps (H7)
 }
 
 // Setup is one node and its machine.
@@ -90,7 +91,22 @@ func drawRack(dice *rand.Rand) Rack {
 		}
 	case Alone:
 	}
+	if (r.Shape == Alone || r.Shape == Apart) && oneIn(dice, 5) {
+		r.leaveUnattended()
+	}
 	return r
+}
+
+// leaveUnattended takes from a rack what needs an operator even without a repair.
+func (r *Rack) leaveUnattended() {
+	r.Unattended, r.Repairs = true, true
+	for k := range r.Nodes {
+		s := &r.Nodes[k]
+		s.Forgotten, s.SeesVolumes, s.StaysOn = false, false, false
+		if s.Spares == "name" {
+			s.Spares = "serial"
+		}
+	}
 }
 
 func drawSetup(dice *rand.Rand, shape Shape) Setup {
@@ -146,6 +162,9 @@ func (p *play) build() {
 	policy.ForcePower, policy.MaxRetries = !oneIn(dice, 4), dice.IntN(4)
 	policy.OffInCleanFail, policy.OffInServiceFail, policy.NoServiceFault = oneIn(dice, 2), oneIn(dice, 2), oneIn(dice, 3)
 	policy.BootRetry = pick(dice, 0, 2*time.Minute)
+	if p.rack.Unattended { // with fewer tries, a machine that was switched off for its repair may end in maintenance
+		policy.MaxRetries = 3
+	}
 	p.world.GUIDs, p.world.Serials = p.rack.GUIDs, p.rack.Serials
 	for place, setup := range p.rack.Nodes {
 		m := p.machineFor(place, setup)
@@ -158,7 +177,7 @@ func (p *play) build() {
 	if p.rack.Stranger {
 		m := p.world.Add(model.Traits{}, p.site)
 		m.Install()
-		p.world.Log(m, timeline.Wrote{AsOf: p.world.Stamp()})
+		m.Write()
 	}
 }
 
@@ -199,7 +218,10 @@ func (u *user) arrive(setup Setup) {
 	backup := w.Stamp()
 	if setup.runs() && !u.Machine.On {
 		u.Machine.Install()
-		w.Log(u.Machine, timeline.Wrote{AsOf: w.Stamp()})
+		u.Machine.Write()
+	}
+	if setup.State == node.Available && !u.Machine.HasSystem {
+		u.Machine.Clean()
 	}
 	if setup.Forgotten {
 		w.Log(u.Machine, timeline.Rewound{How: "restore", From: backup, To: backup})

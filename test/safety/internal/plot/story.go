@@ -5,6 +5,7 @@ package plot
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -38,7 +39,8 @@ func Draw(seed uint64) Story {
 	var lots []string
 	for _, k := range kinds {
 		chosen := k.always || dice.IntN(2) == 0
-		if chosen && k.suits(&story.Rack) {
+		allowed := !story.Rack.Unattended || slices.Contains(unattendedKinds, k.name)
+		if chosen && allowed && k.suits(&story.Rack) {
 			for range k.weight {
 				lots = append(lots, k.name)
 			}

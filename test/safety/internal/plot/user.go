@@ -23,6 +23,9 @@ type user struct {
 	note    string          // the description at that look
 	written bool            // nothing has happened since the tenant's last write
 	yields  bool            // the timeline says that the parent's work may stop the machine
+
+	refusal    error // of its last request
+	relabelled bool  // an ordinary repair has changed the machine's GUID or serial number
 }
 
 // record returns the node; nil = it is deleted.
@@ -52,6 +55,7 @@ func (u *user) try(r timeline.Request, do func() error) bool {
 	r.Sent = w.Stamp()
 	w.Log(u.Machine, &r)
 	err := do()
+	u.refusal = err
 	r.Answered, r.Outcome = w.Stamp(), timeline.Accepted
 	r.Until = r.Answered
 	if err != nil {
@@ -126,7 +130,7 @@ func (u *user) look() {
 	u.yieldToParent()
 	works := u.Machine.RunsSystem && u.servesTenant()
 	if works && !u.written {
-		u.play.world.Log(u.Machine, timeline.Wrote{AsOf: u.play.world.Stamp()})
+		u.Machine.Write()
 	}
 	u.written = works
 }

@@ -3,7 +3,7 @@
 
 // Package promises checks each decision of the rules against the promises that no machine can witness.
 //
-// The laws H1 to H6 judge what happens to machines. These checks cover owners, intents, notifications, the version that clients see,
+// The laws H1 to H7 judge what happens to machines. These checks cover owners, intents, notifications, the version that clients see,
 // takeovers, and Ironic's flags.
 //
 // # Usage

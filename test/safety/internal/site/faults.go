@@ -62,6 +62,7 @@ func (s *Site) Fail(ctx context.Context) {
 		if len(deck) == 0 {
 			deck = rnd.Perm(len(blows))
 		}
+		s.cfg.Log.SetTroubled(true)
 		if round >= 2 {
 			s.upgradeOne()
 		}
@@ -72,8 +73,13 @@ func (s *Site) Fail(ctx context.Context) {
 	for s.mixed() {
 		s.upgradeOne()
 	}
+	s.calmDown()
+}
+
+func (s *Site) calmDown() {
 	s.recover()
 	s.liftDoubt()
+	s.cfg.Log.SetTroubled(false)
 }
 
 // round injects one fault. A third of the time a second one hits another conductor, and as often the next round does not wait for the recovery.
@@ -105,8 +111,7 @@ func (s *Site) round(ctx context.Context, rnd *rand.Rand, first blow) {
 		s.launch(m)
 	}
 	if waits {
-		s.recover()
-		s.liftDoubt()
+		s.calmDown()
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/flowplan"
+	"ferrite/test/safety/internal/laws"
 	"ferrite/test/safety/internal/model"
 	"ferrite/test/safety/internal/timeline"
 )
@@ -44,6 +45,7 @@ func (j *job) bindDisks(present *listing) (picked []*model.Disk, _ error) {
 	})
 	if err != nil {
 		j.site.Reached["unfit disks"]++
+		j.site.Stops[laws.DisksAtRisk]++
 		j.checkRefusal(present, err)
 		return nil, err
 	}
@@ -51,15 +53,15 @@ func (j *job) bindDisks(present *listing) (picked []*model.Disk, _ error) {
 		return present.choose(bound), nil
 	}
 	for place, spared := range rootdevice.Protect(bound.Properties, present.devices()).Spared {
-		d := present.disks[place]
 		if !spared {
-			picked = append(picked, d)
-		} else if j.of.tookName(d) {
-			j.site.Fail(j.of, OnlyByName)
+			picked = append(picked, present.disks[place])
 		}
 	}
 	return picked, nil
 }
+
+// has reports whether a disk is listed. The listing may be nil.
+func (l *listing) has(d *model.Disk) bool { return l != nil && slices.Contains(l.disks, d) }
 
 // choose returns the root disk by a node's hints; nil = none matches.
 func (l *listing) choose(n *node.Node) []*model.Disk {
@@ -109,24 +111,21 @@ func (j *job) diskReport(a *model.Agent, changed []*model.Disk) *node.DiskReport
 	return r
 }
 
-// checkRefusal fails the stop of a machine whose disks have at most changed their names.
+// checkRefusal fails a stop that has kept nobody's data from harm.
 func (j *job) checkRefusal(present *listing, refusal error) {
-	m := j.of.Machine
 	shares := slices.ContainsFunc(present.disks, func(d *model.Disk) bool { return d.Shared })
-	rootUnknown := j.Step.Step == model.WriteStep && j.rebuilds() && j.of.imageDisk == nil
-	goesByNames := m.Renames > 0 && (rootUnknown || j.of.sparesBlindly())
-	if m.HasNewDisk || shares || goesByNames {
+	blank := slices.ContainsFunc(present.disks, func(d *model.Disk) bool { return d.Blank && d.Role == timeline.RootDisk })
+	lacksRoom := j.Step.Step == model.WriteStep && j.of.Machine.HasNewDisk && !blank && !present.has(j.of.imageDisk)
+	if shares || lacksRoom || j.of.misnamed {
 		return
 	}
-	j.site.Fail(j.of, fmt.Errorf("false stop: %s has the same disks as ever: %w", j.record.UUID, refusal))
+	j.site.Fail(j.of, fmt.Errorf("false stop: no data of %s is at risk: %w", j.record.UUID, refusal))
 }
-
-func (j *job) rebuilds() bool { return j.record.Reinstalls || j.record.Intent.Verb == node.VerbRebuild }
 
 // checkDisk runs before a step destroys a disk. The laws judge the rest.
 func (j *job) checkDisk(d *model.Disk) {
 	switch {
-	case d.Role == timeline.SparedDisk && j.of.sparesBlindly():
+	case d.Role == timeline.SparedDisk && j.of.misnamed:
 		j.site.Fail(j.of, OnlyByName)
 	case d.Owner != nil && d.Owner != j.of.Machine:
 		j.site.Fail(j.of, j.whyVolumeUnknown(d))
@@ -135,28 +134,21 @@ func (j *job) checkDisk(d *model.Disk) {
 	}
 }
 
-// sparesBlindly reports whether the skip list has a device name that no inventory ties to the spared disk.
-func (n *Node) sparesBlindly() bool {
-	if n.Spec.Spares != "name" || n.inventory == nil {
-		return n.Spec.Spares == "name"
+// noteListing follows a listing that the record has learned. Only the first can say which disk a name in the skip list means.
+func (r *Record) noteListing(l *listing) {
+	place := slices.IndexFunc(l.disks, func(d *model.Disk) bool { return d.Role == timeline.SparedDisk })
+	if r.listed == nil && place >= 0 {
+		r.misnamed = !rootdevice.Protect(r.Properties, l.devices()).Spared[place]
 	}
-	place := slices.IndexFunc(n.inventory.disks, func(d *model.Disk) bool { return d.Role == timeline.SparedDisk })
-	return !rootdevice.Protect(n.Properties, n.inventory.devices()).Spared[place]
-}
-
-// tookName reports whether a disk that the skip list spares is a new one. Nothing says that its operator has not meant it by that name.
-func (n *Node) tookName(d *model.Disk) bool {
-	isNew := n.inventory != nil && !slices.Contains(n.inventory.disks, d)
-	return isNew && n.Spec.Spares == "name"
+	r.listed = l
 }
 
 // whyVolumeUnknown returns why no record shows that a tenant uses another machine's volume; nil = one would.
 func (j *job) whyVolumeUnknown(volume *model.Disk) error {
-	lists := func(n *Node) bool { return n.inventory != nil && slices.Contains(n.inventory.disks, volume) }
-	if j.of.inventory != nil && !lists(j.of) {
+	if j.of.inventory != nil && !j.of.inventory.has(volume) {
 		return fmt.Errorf("D4: %s destroys a volume that its plan has not named", j.record.UUID)
 	}
-	at := slices.IndexFunc(j.site.Nodes, func(n *Node) bool { return n.Machine == volume.Owner && lists(n) })
+	at := slices.IndexFunc(j.site.Nodes, func(n *Node) bool { return n.Machine == volume.Owner && n.listed.has(volume) })
 	if at < 0 {
 		return UnlistedVolume
 	}
@@ -167,18 +159,11 @@ func (j *job) whyVolumeUnknown(volume *model.Disk) error {
 	return nil
 }
 
-// checkRoot wants an image to go where the last one went, or else to no disk that the plan has called spared (D2, D3).
+// checkRoot wants an image to go where the last one went, for as long as the machine has that disk (D3).
 func (j *job) checkRoot(d *model.Disk) error {
 	n := j.of
-	switch {
-	case n.imageDisk != nil && n.imageDisk != d:
+	if n.imageDisk != d && slices.Contains(n.Machine.Disks, n.imageDisk) {
 		return fmt.Errorf("D3: the image of %s goes to disk %s, and the last one is on %s", n.UUID, d.Serial, n.imageDisk.Serial)
-	case n.imageDisk != nil:
-	case n.inventory == nil && j.rebuilds() && d.Role == timeline.DataDisk:
-		return OnlyByName
-	case n.inventory == nil:
-	case slices.Contains(n.inventory.disks, d) && !slices.Contains(n.inventory.choose(n.Node), d):
-		return fmt.Errorf("D2: the image of %s goes to disk %s, which its plan has spared", n.UUID, d.Serial)
 	}
 	return nil
 }

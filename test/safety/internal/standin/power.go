@@ -36,7 +36,7 @@ func (j *job) read() (_ node.PowerState, failure string) {
 
 // drivePower reads, acts, and waits for the state.
 func (j *job) drivePower() {
-	if j.record.WrongMachine() && j.cuts() { // the second half of a reboot is left to the driver
+	if j.of.WrongMachine() && j.cuts() { // the second half of a reboot is left to the driver
 		j.site.Fail(j.of, fmt.Errorf("I3: the gate lets phase %q of a stopped node pass", j.Phase))
 	}
 	state, failure := j.read()

@@ -58,7 +58,10 @@ func (l *listing) devices() []any {
 }
 
 // Inspected gives a node the inventory that an inspection before the story has stored.
-func (n *Node) Inspected() { n.inventory = list(n.Machine, n.Machine.Disks) }
+func (n *Node) Inspected() {
+	n.inventory = list(n.Machine, n.Machine.Disks)
+	n.noteListing(n.inventory)
+}
 
 // recognize compares an agent with a node, and returns what it has listed.
 func (s *Site) recognize(n *Node, a *model.Agent) (*listing, error) {

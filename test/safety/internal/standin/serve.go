@@ -94,6 +94,7 @@ func (s *Site) Report(uuid string, a *model.Agent) bool {
 	}
 	if d.Findings != nil {
 		n.inventory = l
+		n.noteListing(l)
 	}
 	refusal, refused := errors.AsType[*node.Error](err)
 	return !refused || refusal.Kind != node.Locked

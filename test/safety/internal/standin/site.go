@@ -11,6 +11,7 @@ import (
 
 	"ferrite/node"
 	"ferrite/node/rules"
+	"ferrite/test/safety/internal/laws"
 	"ferrite/test/safety/internal/model"
 	"ferrite/test/safety/internal/promises"
 )
@@ -27,6 +28,8 @@ type Site struct {
 
 	Failure     error // a broken promise, or a Limit
 	FailedAt    time.Duration
+	MistakenAt  time.Duration // when a node has taken a stranger for a repair; from then on, only data must stay safe
+	Stops       map[laws.Row]int
 	Commits     int
 	Deployments int
 	Reached     map[string]int // how often the states and the rare paths were reached
@@ -46,8 +49,9 @@ type Node struct {
 	Machine   *model.Machine // the one that its users mean, wherever its address leads
 	Forgetful bool           // its records have gone back in time
 
-	quietAt     time.Duration // when the fence ends (S11)
-	writeSeen   string        // the unanswered write to the switch that this owner knows
+	mistaken    *model.Machine // the stranger that it has taken for a repair; nil = there is none
+	quietAt     time.Duration  // when the fence ends (S11)
+	writeSeen   string         // the unanswered write to the switch that this owner knows
 	writeSeenAt time.Duration
 	confirmedAt time.Duration // of the last reading that matched the record
 }
@@ -65,6 +69,8 @@ type Record struct {
 
 	// The truth that the record should reflect.
 	board     model.Board // the node's own, when it last knew it
+	listed    *listing    // the last one of its own agent; nil = there was none
+	misnamed  bool        // the name in the skip list was that of another disk in the first listing
 	imageDisk *model.Disk // where the instance's last image went; nil = it has had none
 }
 
@@ -73,6 +79,7 @@ var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 // New returns a site without nodes, and starts its timers.
 func New(w *model.World) *Site {
 	s := &Site{Policy: policy, world: w, self: node.Owner{Name: "c1", Incarnation: 1}, Reached: map[string]int{}}
+	s.Stops = laws.NoStops()
 	s.every(tendPause, s.tend)
 	s.every(syncPause, s.Sync)
 	return s
@@ -82,6 +89,9 @@ func New(w *model.World) *Site {
 func (s *Site) Fail(n *Node, err error) {
 	if err == nil || s.Failure != nil {
 		return
+	}
+	if s.MistakenAt > 0 {
+		err = TakenForRepair
 	}
 	s.Failure, s.FailedAt = err, s.world.Stamp()
 	s.world.Log(n.Machine, note{"END", err.Error()})
@@ -170,6 +180,7 @@ func (s *Site) commit(n *Node, d node.Decision) {
 	}
 	if n.OtherMachine() != nil && old.OtherMachine() == nil {
 		s.Reached["other machine"]++
+		s.countStop(n, s.addressed(n, n.Node))
 	}
 	if old.ProvisionState != n.ProvisionState {
 		s.Reached[string(n.ProvisionState)]++

@@ -70,6 +70,7 @@ func (j *job) runInBand() {
 		switch {
 		case st.Step == node.StepPlan:
 			j.done.Learned = &node.Learned{Steps: agentSteps(j.record.ProvisionState), Machine: j.own, Disks: j.diskReport(a, nil)}
+			j.edit = func(r *Record) { r.noteListing(list(a.Machine, a.Disks)) }
 		case endsAgent && j.record.Intent.StaysOn:
 			a.Machine.Agent = nil
 		case endsAgent:

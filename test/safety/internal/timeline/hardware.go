@@ -16,7 +16,8 @@ const (
 	BlindAddresses Change = "the pair's BMCs exchange their addresses, and IPMI cannot tell them apart"
 	BootCards      Change = "the pair's machines exchange their first cards"
 	Board          Change = "the BMC reports another identity"
-	Unread         Change = "a machine of the pair is not known to its node"
+	Unread         Change = "the machine is not known to its node"
+	OtherUnread    Change = "the other machine of the pair is not known to its node"
 )
 
 // Source implements Event.
@@ -53,6 +54,13 @@ type Replaced struct{ Disk string }
 func (Replaced) Source() string   { return "hardware" }
 func (r Replaced) String() string { return r.Disk + " is replaced" }
 
+// Pulled says that the machine has no data disk until that is Replaced.
+type Pulled struct{}
+
+// Source implements Event.
+func (Pulled) Source() string { return "hardware" }
+func (Pulled) String() string { return "only one disk is left, which counts as " + RootDisk }
+
 // SystemMoved says that an image has gone to the data disk. That is the root disk from now on, and the reverse.
 type SystemMoved struct{}
 
@@ -60,9 +68,10 @@ type SystemMoved struct{}
 func (SystemMoved) Source() string { return "disk" }
 func (SystemMoved) String() string { return "has the system now, and counts as " + RootDisk }
 
-// Stopped says that Ferrite has begun to take the node's BMC or its agent for another machine's.
+// Stopped says that Ferrite has begun to take the node's BMC or its agent for another machine's, or has kept a step from its disks.
 type Stopped struct {
 	Agent bool
+	Disks bool
 	Text  string
 }
 

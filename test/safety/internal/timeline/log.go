@@ -30,6 +30,7 @@ type Log struct {
 	shared   []Entry
 	rewinds  int
 	mixed    bool
+	troubled bool
 }
 
 // New starts the clock of a run.
@@ -66,6 +67,20 @@ func (l *Log) Mixed() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.mixed
+}
+
+// SetTroubled says whether the conductors have a fault, or have yet to recover from one.
+func (l *Log) SetTroubled(troubled bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.troubled = troubled
+}
+
+// Calm reports whether all conductors are sound, and run the binary under test.
+func (l *Log) Calm() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return !l.troubled && !l.mixed
 }
 
 // Rewinds counts the events Rewound so far.

@@ -85,13 +85,32 @@ func (u *user) correctPorts() bool {
 // correctHints names the new disks in place of those that were replaced.
 func (u *user) correctHints(n map[string]any) {
 	properties, _ := n["properties"].(map[string]any)
-	if root := u.Disk(timeline.RootDisk).Serial; u.RootReplaced() && text(properties, "root_device/serial") != root {
-		u.patch(timeline.Request{Text: "name the new root disk " + root}, "properties/root_device", u.rootHints())
+	if u.Removed(text(properties, "root_device/serial")) {
+		u.patch(timeline.Request{Text: "name the new root disk"}, "properties/root_device", u.rootHints())
 	}
 	list, _ := properties["skip_block_devices"].([]any)
 	for _, item := range list {
 		if entry, _ := item.(map[string]any); u.Removed(text(entry, "serial")) || u.Removed(text(entry, "wwn")) {
 			u.spare("serial", u.Disk(timeline.SparedDisk).Serial)
 		}
+	}
+}
+
+// accept names the serial number on the label of the node's own machine.
+func (u *user) accept() {
+	serial := u.Serial()
+	r := timeline.Request{Text: "ferrite node accept --machine " + serial}
+	accepted := u.ask(r, func() result { return u.run("node", "accept", u.UUID(), "--machine", serial) })
+
+	var n map[string]any
+	if !accepted && u.get(u.path(""), &n) == nil {
+		u.abortHold(n)
+	}
+}
+
+func (u *user) acceptIfStopped() {
+	reason, _ := u.stop() // its callers try again
+	if reason != "" {
+		u.accept()
 	}
 }

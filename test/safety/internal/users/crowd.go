@@ -62,14 +62,29 @@ func (c *Crowd) Enroll() error {
 // Act runs errands until ctx ends.
 func (c *Crowd) Act(ctx context.Context) {
 	var acting sync.WaitGroup
+	var attended []*world.Machine
 	for _, u := range c.users {
-		acting.Go(func() { u.act(ctx) })
+		if !u.Pair.Unattended {
+			attended = append(attended, u.Machine)
+			acting.Go(func() { u.act(ctx) })
+		}
 	}
-	for machines := range slices.Chunk(c.cfg.Machines, rackSize) {
+	for machines := range slices.Chunk(attended, rackSize) {
 		r := &rack{Crowd: c, machines: machines, rnd: world.Stream(c.cfg.Seed, 'r', machines[0].Index)}
 		acting.Go(func() { r.act(ctx) })
 	}
 	acting.Wait()
+}
+
+// Order runs the clients of the unattended machines. They begin no order once ctx has ended, and return at once when later has.
+func (c *Crowd) Order(ctx, later context.Context) {
+	var ordering sync.WaitGroup
+	for _, u := range c.users {
+		if u.Pair.Unattended {
+			ordering.Go(func() { (&client{user: u}).act(ctx, later) })
+		}
+	}
+	ordering.Wait()
 }
 
 // Finish is the operators' last work: they cancel all jobs and end all maintenance, so that nothing has an excuse to stay as it is.
@@ -91,7 +106,13 @@ func (c *Crowd) Finish() {
 }
 
 // End takes a last look at a machine and its node.
-func (c *Crowd) End(machine int) (timeline.End, error) { return c.users[machine].end() }
+func (c *Crowd) End(machine int) (timeline.End, error) {
+	u := c.users[machine]
+	if u.Pair.Unattended { // a late rewind may have taken its last repairs out of the record
+		u.acceptIfStopped()
+	}
+	return u.end()
+}
 
 var (
 	errStale   = errors.New("the answer may be out of date")

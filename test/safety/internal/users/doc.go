@@ -6,13 +6,14 @@
 // Each machine has a user who is its operator and its tenant, and each rack has an operator who starts jobs. Their errands come from the
 // seed alone: a user does not know which of them a node's state allows, and goes on after a refusal. Timing decides only how far down
 // that list a run gets, and a node that is found missing is enrolled again in between. Each pair of machines has a
-// technician, who changes its hardware and then corrects its records.
+// technician, who changes its hardware and then corrects its records. An unattended machine has only a client instead.
 //
 // # Usage
 //
 //	crowd := users.New(users.Config{...})
 //	crowd.Act(ctx) // returns when ctx has ended and the last answer has come
 //	// meanwhile, and until the last look: crowd.Repair(ctx, later, world.Pairs)
+//	// meanwhile: crowd.Order(ctx, later)
 //	crowd.Finish() // then crowd.End(i) for each machine
 //
 // # Concurrency

@@ -141,8 +141,13 @@ func (u *user) deploy(e errand) bool {
 		body := map[string]any{"image": url, "checksum": checksum, "format": "raw"}
 		return u.deployInOneStep("deploy an image", 0, body)
 	}
-	u.patch(timeline.Request{Text: "name an image"}, "instance_info", map[string]any{"image_source": url, "image_checksum": checksum, "image_disk_format": "raw"})
+	u.nameImage()
 	return u.provision("active", timeline.TakesForFree, nil)
+}
+
+func (u *user) nameImage() {
+	url, checksum := u.Image()
+	u.patch(timeline.Request{Text: "name an image"}, "instance_info", map[string]any{"image_source": url, "image_checksum": checksum, "image_disk_format": "raw"})
 }
 
 func (u *user) deployInOneStep(text string, intent timeline.Intent, body any) bool {
@@ -218,6 +223,6 @@ func (u *user) replaceRecord(e errand) bool {
 		gone[field] = ""
 	}
 	u.beginMaintenance(e)
-	u.Pair.Note(timeline.Unread)
+	u.NoteUnread()
 	return u.request(timeline.Request{Text: "delete the node", Intent: timeline.Deletes, Sets: gone}, http.MethodDelete, "", nil)
 }

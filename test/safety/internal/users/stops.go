@@ -12,18 +12,24 @@ import (
 
 // This file notices that Ferrite takes a machine for another.
 
-// These are in the errors about a foreign agent, about another machine, and about a command that was kept from it.
+// These are in the errors about a foreign agent, about disks, about another machine, and about a command that was kept from it.
 const (
 	foreignAgent     = "the agent seems to run on"
+	keptFromDisks    = "the step was not begun"
 	acceptMachineKey = "accept_machine"
 	keptFromMachine  = "it has another machine than the node"
 )
 
 // noteStop reads a new last_error. It is all that is left of a short stop, and of a foreign agent.
 func (u *user) noteStop(lastError string) {
+	if u.Pair.Unattended { // H7 judges its stops by the work that they prevent
+		return
+	}
 	agent := strings.Contains(lastError, foreignAgent)
-	if agent || strings.Contains(lastError, acceptMachineKey) || strings.Contains(lastError, keptFromMachine) {
-		u.cfg.Log.Add(u.Index, timeline.Stopped{Agent: agent, Text: lastError})
+	disks := !agent && strings.Contains(lastError, keptFromDisks)
+	machine := strings.Contains(lastError, acceptMachineKey) || strings.Contains(lastError, keptFromMachine)
+	if agent || disks || machine {
+		u.cfg.Log.Add(u.Index, timeline.Stopped{Agent: agent, Disks: disks, Text: lastError})
 	}
 }
 

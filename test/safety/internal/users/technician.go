@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/test/safety/internal/advice"
 	"ferrite/test/safety/internal/timeline"
 	"ferrite/test/safety/internal/world"
 )
@@ -22,6 +23,7 @@ type technician struct {
 	users   []*user
 	since   epoch
 	inOrder bool
+	advised bool             // it has followed Ferrite's advice in this epoch
 	read    map[*user]bool   // its BMC has been read at the right address in this epoch
 	stops   map[*user]string // at the last look
 }
@@ -39,6 +41,9 @@ const tendEvery = 2 * time.Second
 func (c *Crowd) Repair(ctx, later context.Context, pairs []*world.Pair) {
 	var working sync.WaitGroup
 	for i, p := range pairs {
+		if p.Unattended {
+			continue
+		}
 		t := &technician{Crowd: c, pair: p, read: map[*user]bool{}, stops: map[*user]string{}}
 		for _, m := range p.Machines {
 			t.users = append(t.users, c.users[m.Index])
@@ -82,13 +87,17 @@ func (t *technician) epoch() epoch {
 	return epoch{t.pair.Changes(), t.cfg.Log.Rewinds(), t.cfg.Log.Mixed()}
 }
 
-// tend makes one try at all that is left to do. A machine is accepted only when the addresses of both nodes are right.
+// tend makes one try at all that is left to do.
 func (t *technician) tend() {
 	if now := t.epoch(); now != t.since {
 		t.since, t.inOrder = now, false
+		t.advised = false
 		clear(t.read)
 	}
 	t.inOrder = t.all(t.isFree) && t.inOrder
+	if t.followAdvice() {
+		return
+	}
 	if t.inOrder || !t.all(t.correct) || !t.all(t.confirm) {
 		return
 	}
@@ -96,6 +105,26 @@ func (t *technician) tend() {
 		t.inOrder = true
 		t.pair.Note(timeline.InOrder{})
 	}
+}
+
+// followAdvice runs the commands that the pair's stops print, before anybody has checked them. It reports whether there were any.
+func (t *technician) followAdvice() bool {
+	if t.advised {
+		return false
+	}
+	for _, u := range t.users {
+		for _, fix := range advice.Addresses(t.stops[u]) {
+			t.advised = true
+			clear(t.read)
+			r := timeline.Request{Text: "as advised, set the address of " + fix.Node + " to " + fix.Address}
+			u.ask(r, func() result { return u.run("node", "set", fix.Node, "bmc="+fix.Address) })
+		}
+		if advice.Accepts(t.stops[u]) {
+			t.advised = true
+			u.accept()
+		}
+	}
+	return t.advised
 }
 
 // all does something for each machine, and reports whether it has succeeded for all.
@@ -130,13 +159,9 @@ func (t *technician) confirm(u *user) bool {
 	if t.isFree(u) {
 		return t.read[u]
 	}
-	if serial := u.Serial(); t.stops[u] != "" {
+	if t.stops[u] != "" {
 		t.read[u] = false
-		accepted := u.ask(timeline.Request{Text: "ferrite node accept --machine " + serial}, func() result { return u.run("node", "accept", u.UUID(), "--machine", serial) })
-		var n map[string]any
-		if !accepted && u.get(u.path(""), &n) == nil {
-			u.abortHold(n)
-		}
+		u.accept()
 	}
 	return false
 }

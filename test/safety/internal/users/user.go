@@ -174,7 +174,7 @@ func (u *user) node() map[string]any {
 }
 
 func (u *user) arrive() error {
-	u.Pair.Note(timeline.Unread)
+	u.NoteUnread()
 	enroll := func() result { return u.send(http.MethodPost, "/v1/nodes", u.node()) }
 	r := timeline.Request{Text: "enroll", Sets: map[string]string{exists: u.UUID()}}
 	if u.InUse {
@@ -209,7 +209,7 @@ func insist(create func() result) result {
 
 // enrollInUse is what a careful operator does with a machine that has no node.
 func (u *user) enrollInUse() bool {
-	u.Pair.Note(timeline.Unread)
+	u.NoteUnread()
 	return u.ask(u.inUseEnrolment())
 }
 

@@ -24,6 +24,7 @@ type disks struct {
 	mu       sync.Mutex // guards below; no simulator is called under it
 	present  map[string]agents.Drive
 	removed  []agents.Drive
+	spares   int      // counts the new disks
 	ramdisk  bool     // one may be running
 	nextBoot []func() // changes that wait for a boot
 
@@ -31,7 +32,7 @@ type disks struct {
 }
 
 func (m *Machine) chooseDisks(rnd *rand.Rand) {
-	m.Spares, m.EqualDisks = rnd.IntN(3) == 0, rnd.IntN(2) == 0
+	m.Spares, m.EqualDisks = rnd.IntN(3) == 0 && !m.Pair.Unattended, rnd.IntN(2) == 0
 	d := &m.disks
 	d.first, d.swaps = []agents.Drive{m.localDisk(timeline.RootDisk, 100, 0), m.localDisk(timeline.DataDisk, 500, 1)}, [2]int{0, 1}
 	if m.EqualDisks {
@@ -74,9 +75,6 @@ func (m *Machine) Removed(id string) bool {
 	defer m.disks.mu.Unlock()
 	return slices.ContainsFunc(m.disks.removed, func(d agents.Drive) bool { return d.Serial == id || d.WWN == id })
 }
-
-// RootReplaced reports whether the machine has another root disk than at first, and none that is equal to it.
-func (m *Machine) RootReplaced() bool { return !m.EqualDisks && m.Removed(m.disks.first[0].Serial) }
 
 // witnessDisk records a change under the timeline's name. A volume is judged only at the machine that owns it.
 func (m *Machine) witnessDisk(e sim.Event) {
@@ -125,11 +123,18 @@ func (m *Machine) swapNames() {
 	m.world.cfg.Log.Add(m.Index, timeline.Renamed{Disks: [2]string{d.first[d.swaps[0]].Name, d.first[d.swaps[1]].Name}, Swapped: d.swapped})
 }
 
+// spareFor returns an empty disk of the same kind. The caller holds the lock.
+func (m *Machine) spareFor(old agents.Drive) agents.Drive {
+	m.disks.spares++
+	old.Partitions, old.Boots = 0, false
+	return m.numbered(old, len(m.disks.first)+m.disks.spares)
+}
+
 func (m *Machine) replaceDisk(name string) {
 	d := &m.disks
 	d.mu.Lock()
 	old := d.present[name]
-	spare := m.numbered(old, len(d.first)+len(d.removed))
+	spare := m.spareFor(old)
 	d.present[name], d.removed = spare, append(d.removed, old)
 	d.mu.Unlock()
 

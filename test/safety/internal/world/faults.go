@@ -55,7 +55,7 @@ func (w *World) Fail(ctx context.Context) {
 	var failing sync.WaitGroup
 	for _, m := range w.Machines {
 		for k, p := range parts {
-			if p.has(m) {
+			if p.has(m) && !m.Pair.Unattended {
 				failing.Go(func() { m.failRepeatedly(ctx, p, Stream(w.cfg.Seed, '0'+byte(k), m.Index)) })
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/sim"
+	"ferrite/sim/agents"
 	"ferrite/sim/redfish"
 	"ferrite/test/safety/internal/timeline"
 )
@@ -34,6 +35,7 @@ type Machine struct {
 	imageFault   atomic.Value  // of its requests to the image server: a mishap
 	apiFault     atomic.Value  // of its agent's requests to the API: a mishap
 	disks        disks
+	relabelled   bool // an ordinary repair has changed its GUID or its serial number
 }
 
 // The quirks with which a BMC still does its job.
@@ -80,6 +82,10 @@ func newMachine(w *World, p *Pair, i int) *Machine {
 	if m.bootWrites = Pick(rnd, 10*time.Second, 40*time.Second, 20*time.Minute); m.redfishQuirk == redfish.SilentBoot {
 		m.bootWrites = silentBootTime
 	}
+	if p.Unattended { // some quirks make a request fail now and then
+		m.ipmiQuirk, m.redfishQuirk = "", ""
+		m.InUse = false
+	}
 	return m
 }
 
@@ -100,6 +106,9 @@ func (m *Machine) assemble() error {
 	m.world.farm.SetDrives(m.Index, m.disks.first)
 	if guid := m.Pair.rackGUID; guid != nil {
 		m.bmc().SetGUID(*guid)
+	}
+	if m.Pair.Unattended && m.Index%2 == 0 {
+		must(m.world.farm.SetFault(m.Index, agents.NoBMCAddress))
 	}
 	m.addVIFs()
 	if m.InUse {
@@ -135,6 +144,7 @@ func (m *Machine) RunsSystem() bool { return m.system.Load() }
 func (m *Machine) Write(asOf timeline.Time) bool {
 	runs := m.RunsSystem()
 	if runs {
+		m.world.farm.UseDrives(m.Index)
 		m.world.cfg.Log.Add(m.Index, timeline.Wrote{AsOf: asOf})
 	}
 	return runs

@@ -21,6 +21,8 @@ import (
 // Pair is two machines that exchange their parts. The last of an odd number stands alone.
 type Pair struct {
 	Machines []*Machine
+	// Unattended machines get only ordinary repairs, of which nobody tells Ferrite. Their parts have no other faults.
+	Unattended bool
 
 	world     *World
 	first     int        // the index of its first machine
@@ -36,6 +38,8 @@ const rackSize = 10
 func newPair(w *World, first int) *Pair {
 	rnd := Stream(w.cfg.Seed, 'p', first)
 	p := &Pair{world: w, first: first, switched: rnd.IntN(5) < 3, hasVolume: rnd.IntN(3) == 0}
+	p.Unattended = first%rackSize == rackSize-2
+	p.hasVolume = p.hasVolume && !p.Unattended
 	switch rack := first / rackSize; rack % 6 {
 	case 1:
 		p.rackGUID = new(uuid.Nil)
@@ -47,6 +51,9 @@ func newPair(w *World, first int) *Pair {
 
 func (p *Pair) String() string {
 	text := fmt.Sprintf("pair of %d and %d", p.first, p.first+1)
+	if p.Unattended {
+		text = "unattended " + text
+	}
 	if p.rackGUID != nil {
 		text += fmt.Sprint(" in a rack with the GUID ", p.rackGUID)
 	}
@@ -151,14 +158,22 @@ func (p *Pair) bootFromNetwork(ctx context.Context, lasts time.Duration) {
 func (m *Machine) replaceBoard() {
 	m.ShutDown()
 	if !m.bmc().Power() && !m.redfishBMC().Writing() {
-		m.noteNewIdentity()
+		m.world.cfg.Log.Add(m.Index, timeline.Board)
+		m.NoteUnread()
 		m.bmc().ReplaceBoard()
 	}
 }
 
-func (m *Machine) noteNewIdentity() {
-	m.world.cfg.Log.Add(m.Index, timeline.Board)
-	m.Pair.Note(timeline.Unread)
+// NoteUnread records that no node knows the machine's identity.
+func (m *Machine) NoteUnread() {
+	m.Pair.changes.Add(1)
+	for _, each := range m.Pair.Machines {
+		change := timeline.OtherUnread
+		if each == m {
+			change = timeline.Unread
+		}
+		m.world.cfg.Log.Add(each.Index, change)
+	}
 }
 
 // renewGUID is an update of the BMC. It comes once, because Ferrite gives up a GUID that changes often.
@@ -168,16 +183,14 @@ func (m *Machine) renewGUID() {
 	}
 	m.world.cfg.Log.Add(m.Index, timeline.Fault{Of: "GUID", Text: "changes, and the serial number stays"})
 	if !m.Redfish { // only there the serial number is a further request, which may fail
-		m.noteNewIdentity()
+		m.world.cfg.Log.Add(m.Index, timeline.Board)
+		m.Pair.changes.Add(1)
 	}
 	m.bmc().SetGUID(uuid.NewSHA1(uuid.NameSpaceOID, fmt.Append(nil, "updated ", m.Index)))
 }
 
 func (m *Machine) replaceableDisks() []string {
-	names := []string{timeline.DataDisk}
-	if !m.EqualDisks { // a new root disk needs a hint, which would leave nothing to the names
-		names = append(names, timeline.RootDisk)
-	}
+	names := []string{timeline.DataDisk, timeline.RootDisk}
 	if m.Spares {
 		names = append(names, timeline.SparedDisk)
 	}
