@@ -32,7 +32,7 @@ func TestADiskThatMissedItsCleaningReachesNoTenant(t *testing.T) { // D5
 
 		r.farm.DetachLastDrive(0)
 		r.move(name, "deleted", "", "available", "HIDDEN) was not erased")
-		r.want(200, "GET", "x/nodes/"+name+"/timeline", "", "HIDDEN")
+		r.want(200, "GET", "x/nodes/"+name+"/timeline", "", "HIDDEN", "teardown ended")
 		r.problemsSoon("missing, and not erased", "HIDDEN")
 
 		r.farm.AttachDrive(0, data)

@@ -167,7 +167,9 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		case order.Request.DryRun:
 			end = "would be deployed"
 		default:
-			end, err = d.Await(ctx, string(node.Active), func() (*client.Node, error) { return api.WaitProvision(ctx, name, node.Active) })
+			end, err = d.Await(ctx, string(node.Active), func() (*client.Node, error) {
+				return install.AwaitActive(ctx, api, name, started)
+			})
 		}
 		if err == nil {
 			d.report.Add(name, started)
