@@ -66,6 +66,7 @@ const (
 	DiskMissed                          // a cleaning has not seen it, and none has erased it since
 	DiskUnplanned                       // it is remote, and has appeared since the last inspection
 	DiskArrived                         // it came after the first listing, and was neither erased nor written here
+	DiskSpare                           // it has taken the place of a disk that no instance had used; no further bit fits the packed form
 )
 
 // RemovedDiskKey is the key of driver_info by which a PATCH says that a disk has left the machine. It is never stored.

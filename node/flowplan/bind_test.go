@@ -20,7 +20,17 @@ const (
 func TestAReinstallationFindsItsDiskOrAnEmptyOne(t *testing.T) { // D3
 	onHosts(t, map[string]func(*testHost, *testDisk, *testDisk){
 		"the only disk is replaced by a used one": func(h *testHost, os, _ *testDisk) {
-			h.has(os).writes("OS").has(full("SPARE", 960)).writes("SPARE")
+			h.has(os.reports("by_path=bay1")).writes("OS").has(full("SPARE", 960, "by_path=bay1")).writes("SPARE")
+		},
+		"only a data disk is left that was added in another slot": func(h *testHost, os, _ *testDisk) {
+			h.has(os.reports("by_path=bay1")).hints(`{"model": "Disk"}`).writes("OS")
+			h.has(full("ADDED", 480, "by_path=bay2")).refusesImage("which is gone")
+		},
+		"only an added data disk is left, and no slots are listed": func(h *testHost, os, _ *testDisk) {
+			h.has(os).writes("OS").has(full("ADDED", 4000)).refusesImage("which is gone")
+		},
+		"the hints name the replaced disk": func(h *testHost, _, data *testDisk) {
+			h.hints(`{"serial": "OS"}`).writes("OS").has(blank("SPARE", 480), data).refusesImage("the root device hints name")
 		},
 		"a larger spare beside a data disk": func(h *testHost, _, data *testDisk) {
 			h.writes("OS").has(data, blank("SPARE", 960)).writes("SPARE").writes("SPARE")
@@ -104,6 +114,17 @@ func TestAReinstallationWithoutARecord(t *testing.T) { // D3
 		"an adopted system lies on the larger disk": func(h *testHost, _, data *testDisk) {
 			h.has(data, system("OS", 960)).adopted().writes("OS")
 		},
+		"an adopted system has no boot partition, and its data no header": func(h *testHost, _, _ *testDisk) {
+			h.has(full("OS", 480), blank("RAW", 960)).inspected().adopted().writes("OS")
+		},
+		"an adopted system is mirrored": func(h *testHost, _, data *testDisk) {
+			h.has(system("OS", 480), system("COPY", 480), data).adopted().writes("OS")
+		},
+		"0.5.0, no inventory, and two disks look empty": func(h *testHost, _, _ *testDisk) {
+			raw := blank("RAW", 800)
+			h.writes("OS").fromRelease("0.5.0").has(blank("LARGE", 2000), raw).refusesImage("which is gone")
+			h.has(blank("SPARE", 480), raw).writes("SPARE")
+		},
 		"no adopted disk shows a system": func(h *testHost, _, data *testDisk) {
 			h.has(data, full("OS", 960)).inspected().adopted().refusesImage("which disk has the system")
 		},
@@ -152,6 +173,13 @@ func TestAFirstImageTakesAnyErasedDisk(t *testing.T) { // D3
 		},
 		"it is replaced, and the erased disk is larger": func(h *testHost, _, data *testDisk) {
 			h.erases("OS", "DATA").has(blank("SPARE", 480), data).writes("SPARE")
+		},
+		"it is replaced by a used one": func(h *testHost, _, data *testDisk) {
+			h.erases("OS", "DATA").has(full("SPARE", 480), data).writes("SPARE")
+		},
+		"it is replaced by a used one, and nothing cleans": func(h *testHost, os, _ *testDisk) {
+			second := blank("SECOND", 960)
+			h.has(os, second).inspected().has(full("SPARE", 480), second).writes("SPARE")
 		},
 		"a stick has left": func(h *testHost, os, data *testDisk) {
 			h.has(full("STICK", 16, "tran=usb"), os, data).inspected().has(os, data).writes("OS")
@@ -284,6 +312,18 @@ func TestNoStepDestroysTheDiskOfANodeInUse(t *testing.T) { // D4
 		"virtual machines have equal serial numbers": func(h *testHost, _, _ *testDisk) {
 			h.other.has(blank("OS", 480)).writes("OS")
 			h.erases("OS", "DATA").writes("OS")
+		},
+		"a virtual machine gets a disk with a usual serial number": func(h *testHost, os, _ *testDisk) {
+			h.other.has(blank("QM00002", 480)).writes("QM00002")
+			h.has(os).erases("OS").has(os, blank("QM00002", 480)).erases("OS", "QM00002")
+		},
+		"controllers repeat a serial number": func(h *testHost, os, _ *testDisk) {
+			h.other.has(blank("OS", 480, "tran=sas")).writes("OS")
+			h.has(os.reports("tran=sas")).erases("OS").writes("OS")
+		},
+		"it runs from a disk in a shared enclosure": func(h *testHost, _, data *testDisk) {
+			h.other.has(data.reports("tran=sas", "wwn=0x51")).writes("DATA")
+			h.refusesErasure(taken)
 		},
 		"multipath claims a spare and a new RAID volume": func(h *testHost, os, data *testDisk) {
 			h.has(os.reports("tran="), data.reports("tran=")).inspected().has(os, blank("SPARE", 800, "tran=")).erases("OS", "SPARE")

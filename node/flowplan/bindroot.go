@@ -19,10 +19,11 @@ const correctTheEntry = ". Or correct the entry, or set driver_info." + node.All
 
 // rootStops word the reasons. Each takes the label of a disk.
 var rootStops = map[stake.RootStop]string{
-	stake.RootProtected: "the last image was written to %s, which properties." + rootdevice.SkipKey + " protects",
-	stake.RootGone:      "the root disk was %s, which is gone, and no new, empty disk fits the hints",
-	stake.RootHasData:   "the image would go to %s, which may hold data, and it is not recorded which disk has the system",
-	stake.RootInDoubt:   "the name in the hints has passed from another disk to %s, which may hold data",
+	stake.RootProtected:     "the last image was written to %s, which properties." + rootdevice.SkipKey + " protects",
+	stake.RootGone:          "the root disk was %s, which is gone, and no new, empty disk fits the hints",
+	stake.RootHasData:       "the image would go to %s, which may hold data, and it is not recorded which disk has the system",
+	stake.RootHintsOutdated: "the root device hints name %s, which is gone",
+	stake.RootInDoubt:       "the name in the hints has passed from another disk to %s, which may hold data",
 }
 
 // bindRoot gives the agent hints for the disk that the image must go to, where it might choose another by itself (D3).

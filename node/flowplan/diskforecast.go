@@ -71,7 +71,7 @@ func (f *DiskForecast) Root() RootForecast {
 		return nil
 	})
 
-	gone := root.Stop == stake.RootGone
+	gone := root.Stop == stake.RootGone || root.Stop == stake.RootHintsOutdated
 	switch {
 	case looks:
 		return RootForecast{Looks: true, Gone: gone}

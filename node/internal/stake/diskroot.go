@@ -16,10 +16,11 @@ type RootStop uint8
 
 // The reasons. Root.Disk is the disk that each speaks of.
 const (
-	RootProtected RootStop = iota + 1 // the last image is on a disk that is protected now
-	RootGone                          // the intended disk is missing, and each other may hold data
-	RootHasData                       // the disk may hold data, and nothing shows that it is meant
-	RootInDoubt                       // the name in the hints has passed to this disk from another
+	RootProtected     RootStop = iota + 1 // the last image is on a disk that is protected now
+	RootGone                              // the intended disk is missing, and each other may hold data
+	RootHasData                           // the disk may hold data, and nothing shows that it is meant
+	RootInDoubt                           // the name in the hints has passed to this disk from another
+	RootHintsOutdated                     // the hints identify the disk of the last image, which is missing
 )
 
 // Root says where an image goes (D3).
@@ -57,7 +58,7 @@ func (d *Disks) Root(look func() rootdevice.Signatures) Root {
 		}
 		return Root{Disk: image}
 	case hints.Spells("serial", "wwn", "wwn_with_extension"):
-		return Root{Disk: firstDisk(c.usable, func(disk *Disk) bool { return hints.Matches(disk.Listed) })}
+		return c.identified(image)
 	case redirected:
 		return c.chosen(image)
 	case image != nil:
@@ -158,6 +159,16 @@ func (c *rootChoice) only() *Disk {
 	return disks[0]
 }
 
+// identified follows hints with a serial number or WWN. image may be nil.
+func (c *rootChoice) identified(image *Disk) Root {
+	disk := firstDisk(c.usable, func(d *Disk) bool { return c.hints.Matches(d.Listed) })
+	namesLostDisk := image != nil && image.missing() && c.hints.Matches(image.Map())
+	if disk == nil && namesLostDisk {
+		return Root{Disk: image, Stop: RootHintsOutdated}
+	}
+	return Root{Disk: disk}
+}
+
 // chosen follows new hints. A name in them means the present one.
 func (c *rootChoice) chosen(image *Disk) Root {
 	named := disksWhere(c.fitting, c.hasName)
@@ -181,48 +192,4 @@ func (c *rootChoice) noneNamed() Root {
 		return Root{Disk: taken, Stop: RootHasData}
 	}
 	return Root{}
-}
-
-// replacement finds a disk in place of a missing one, and spares all that may hold data.
-func (c *rootChoice) replacement(gone *Disk) Root {
-	candidates := disksWhere(c.fitting, func(d *Disk) bool {
-		attachedAlike := d.OnUSB() == gone.OnUSB() && d.OnSAN() == gone.OnSAN()
-		builtIn := !d.OnUSB() && !d.OnSAN()
-		return d.Content != node.DiskUsed && (builtIn || attachedAlike)
-	})
-	if only := c.only(); slices.Contains(candidates, only) && c.nothingBeside(gone, only) {
-		return Root{Disk: only}
-	}
-
-	isNew := alone(c.fitting) && len(candidates) > 0 && candidates[0].Has(node.DiskArrived)
-	if isNew && c.hints.Has("model", "by_path") { // the user has described this disk, and no other
-		return Root{Disk: candidates[0]}
-	}
-
-	takesPlace := func(d *Disk) bool {
-		if d.Path != "" && gone.Path != "" {
-			return d.Path == gone.Path
-		}
-		return d.Size == gone.Size && d.Model == gone.Model && d.Name == gone.Name
-	}
-	empty := disksWhere(candidates, func(d *Disk) bool {
-		if d.Content == node.DiskFound && !c.hasName(d) {
-			return false
-		}
-		likelySpare := d.Has(node.DiskArrived) && takesPlace(d)
-		return c.empty(d) || likelySpare && c.look() == nil
-	})
-	if len(empty) == 0 {
-		return Root{Disk: gone, Stop: RootGone}
-	}
-	return Root{Disk: preferDisks(preferDisks(empty, takesPlace), c.hasName)[0]}
-}
-
-// nothingBeside reports whether the only disk cannot be a data disk that the record fails to recognize.
-func (c *rootChoice) nothingBeside(gone, only *Disk) bool {
-	if c.list.Partial {
-		return only.Size == gone.Size || only.SerialID() != "" && only.SerialID() == gone.SerialID()
-	}
-	mayBeIt := func(d *Disk) bool { return d != gone && d.Content == node.DiskUsed && d.Size == only.Size }
-	return !slices.ContainsFunc(c.Awaited(), mayBeIt)
 }

@@ -41,15 +41,16 @@ func (c *rootChoice) firstImage() Root {
 	}
 }
 
-// spareBefore returns a new, empty disk that is smaller than an erased one, and so more likely meant for the system;
+// spareBefore returns a spare or a new, empty disk that is smaller than an erased one, and so more likely meant for the system;
 // nil = there is none.
 func (c *rootChoice) spareBefore(erased *Disk) *Disk {
 	if len(c.names) > 0 {
 		return nil
 	}
 	return firstDisk(c.fitting, func(d *Disk) bool {
-		isSpare := d.Content == node.DiskAdded && !d.OnSAN()
-		return isSpare && d.Bytes() < erased.Bytes() && c.empty(d)
+		isNew := d.Content == node.DiskAdded && !d.OnSAN()
+		comesFirst := isNew && d.Bytes() < erased.Bytes()
+		return comesFirst && (d.isSpare() || c.empty(d))
 	})
 }
 
@@ -105,6 +106,8 @@ func (c *rootChoice) findSystem(named, planned *Disk) Root {
 		return c.replacement(planned)
 	case named == nil:
 		return Root{Disk: planned, Stop: RootHasData}
+	case c.holdsAllContent(named):
+		return Root{Disk: named, Guessed: true}
 	}
 
 	empty := disksWhere(disksWhere(c.fitting, c.hasName), c.empty)
@@ -115,9 +118,19 @@ func (c *rootChoice) findSystem(named, planned *Disk) Root {
 	// The hints or the agent's own rule count, unless the machine contradicts them.
 	unchanged := named == planned && named.Name == named.FirstName
 	namedAlone := len(c.names) > 0 && len(systems) == 0
-	likely := namedAlone || len(c.hints) > 0 && slices.Contains(systems, named)
+	mirrored := !slices.ContainsFunc(systems, func(d *Disk) bool { return d.Size != named.Size })
+	bootsAsMeant := slices.Contains(systems, named) && (len(c.hints) > 0 || mirrored)
+	likely := namedAlone || bootsAsMeant
 	if unchanged && (likely || c.look() == nil) {
 		return Root{Disk: named, Guessed: true}
 	}
 	return Root{Disk: named, Stop: RootHasData}
+}
+
+// holdsAllContent reports whether the machine still has the disks of its inspection, and all others look empty. The
+// system must then be on this one, even without a boot partition.
+func (c *rootChoice) holdsAllContent(disk *Disk) bool {
+	mayHaveSystem := func(d *Disk) bool { return !d.isPathTo(disk) && !c.empty(d) }
+	complete := c.list.Inspected && !slices.ContainsFunc(c.all, (*Disk).missing)
+	return complete && !slices.ContainsFunc(c.all, mayHaveSystem)
 }

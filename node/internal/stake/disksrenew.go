@@ -155,6 +155,11 @@ func (d *Disks) admit(disk *Disk) {
 	replaced := d.predecessor(disk)
 	if replaced != nil {
 		replaced.Marks |= node.DiskRemoved
+
+		wasUnused := replaced.Content == node.DiskErased || replaced.Content == node.DiskFound
+		if wasUnused && replaced.Pins == "" && replaced.mayBeReplacedBy(disk) {
+			disk.Marks |= node.DiskSpare
+		}
 	}
 
 	// Multipath may claim local disks too. Such a device is taken for local if a repair or a RAID step explains it.

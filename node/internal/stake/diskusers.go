@@ -4,6 +4,7 @@
 package stake
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -46,13 +47,17 @@ func (d *Disks) holderOf(disk *Disk, fleet Fleet) (holder *node.Node) {
 	}
 
 	roots := 0
+	if disk.Content == node.DiskImage {
+		roots++
+	}
 	for _, other := range fleet.Users(d.n, &disk.Device) {
 		if other.UUID == d.n.UUID || !other.KeepsDisks() {
 			continue
 		}
 		claim := claimOf(other, disk, fleet)
 		believed := d.n.Trusts(other) || d.n.PlacedOwner == "" && claim > claimsByEntry // A6
-		if claim == claimsNothing || !believed {
+		repeated := claim == claimsAsRoot && disk.mayRepeatSerial()
+		if claim == claimsNothing || !believed || repeated {
 			continue
 		}
 		holder = other
@@ -73,7 +78,7 @@ func (d *Disk) mayBeAnothers() bool {
 	switch {
 	case d.Remote(), d.Tran == "sas":
 		return true
-	case d.OnUSB():
+	case d.OnUSB(), d.WWNID() == "" && virtualSerial.MatchString(d.SerialID()):
 		return false
 	case d.Has(node.DiskArrived):
 		return true
@@ -81,6 +86,15 @@ func (d *Disk) mayBeAnothers() bool {
 		shareable := d.Tran != "sata" && d.Tran != "ata" && !d.onPCI()
 		return d.WWNID() != "" && (shareable || d.Content == node.DiskFound)
 	}
+}
+
+// virtualSerial matches the serial numbers that QEMU and libvirt derive from a disk's place in its machine.
+var virtualSerial = regexp.MustCompile(`^(qm\d{5}|drive-.*)$`)
+
+// mayRepeatSerial reports whether a local disk has always been in this machine, and has no WWN. A disk in a shared
+// enclosure has one, whereas some controllers give their first volume the same serial number in every machine.
+func (d *Disk) mayRepeatSerial() bool {
+	return !d.Remote() && !d.Has(node.DiskArrived) && d.WWNID() == ""
 }
 
 // onPCI reports whether the disk's path shows a local attachment. Older agents name no transport.
