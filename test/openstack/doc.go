@@ -12,7 +12,7 @@
 // The tests judge by the machines' disks and BMCs and by the records of Neutron and Cinder.
 //
 // To keep a cloud between runs, leave "testdata/cloud.sh FOLDER" running in a terminal, and set OPENSTACK_CLOUD=FOLDER.
-// The flag "-skip TestCloud/move" of go test leaves out the move.
+// The flag "-skip TestCloud/move" of go test leaves out the move, and "-run 'TestCloud/(boards|disks|lost)'" runs only the repairs.
 //
 // # Concurrency
 //

@@ -31,6 +31,9 @@ func TestCloud(t *testing.T) {
 	vlan := &server{machine: c.newMachine(t, 2, "neutron", "neutron", ""), network: "tenant"}
 	san := &server{machine: c.newMachine(t, 3, "volume", "neutron", ""), network: "tenant"}
 	old := c.newMove(t)
+	boards := &server{machine: c.newMachine(t, 7, "boards", "flat", ""), network: "flat"}
+	disks := &server{machine: c.newMachine(t, 8, "disks", "flat", ""), network: "flat"}
+	lost := &server{machine: c.newMachine(t, 9, "lost", "flat", ""), network: "flat"}
 
 	var r story
 	moved := t.Run("move/create servers with Ironic", old.withIronic) && old.compute != nil // -skip can leave the move out
@@ -61,6 +64,12 @@ func TestCloud(t *testing.T) {
 				r.run(t, v, step{"reboot", v.rebootFromVolume}, step{"delete", v.deleteWithVolume})
 			}
 		},
+	)
+	// The repairs have their own turn, because Neutron is slow with many servers at once.
+	r.together(
+		func() { r.run(t, boards, boards.lifeWithNewBoards()...) },
+		func() { r.run(t, disks, disks.lifeWithFailingDisks()...) },
+		func() { r.run(t, lost, lost.lifeWithALostAddress()...) },
 	)
 }
 

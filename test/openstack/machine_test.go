@@ -70,6 +70,11 @@ func (c *cloud) newMachine(t *testing.T, number byte, name, driver, fallbackAPI 
 	var err error
 	m.agents, err = agents.New(cfg, m.fleet)
 	require.NoError(t, err)
+
+	// The first machines of all fleets would have the same board and disk.
+	m.answerAs(newBoard(), false)
+	m.agents.SetDrives(0, []agents.Drive{newDrive("/dev/sda", 10)})
+
 	done := make(chan error, 1)
 	go func() { done <- m.agents.Run(context.Background()) }()
 	t.Cleanup(func() { m.agents.Close(); assert.NoError(t, <-done) })
@@ -155,14 +160,31 @@ func (m *machine) hypervisor(t *testing.T) string {
 func (m *machine) awaitOffer(t *testing.T) {
 	t.Helper()
 	await(t, func() error {
-		var offers struct {
-			Providers object `json:"provider_summaries"`
-		}
-		if err := m.admin.get(placement+"/allocation_candidates?resources="+m.class()+":1", &offers); err != nil {
+		offered, err := m.offered()
+		if err != nil {
 			return err
 		}
-		return unless(offers.Providers[m.node] != nil && m.hypervisor(t) != "", "Nova does not offer the machine")
+		return unless(offered && m.hypervisor(t) != "", "Nova does not offer the machine")
 	})
+}
+
+// awaitNoOffer waits until Nova has withdrawn the machine.
+func (m *machine) awaitNoOffer(t *testing.T) {
+	t.Helper()
+	await(t, func() error {
+		offered, err := m.offered()
+		require.NoError(t, err)
+		return unless(!offered, "Nova still offers the machine: %+v", m.record(t))
+	})
+}
+
+// offered reports whether Placement names the machine to Nova's scheduler.
+func (m *machine) offered() (bool, error) {
+	var offers struct {
+		Providers object `json:"provider_summaries"`
+	}
+	err := m.admin.get(placement+"/allocation_candidates?resources="+m.class()+":1", &offers)
+	return offers.Providers[m.node] != nil, err
 }
 
 // port is a port in Neutron.
