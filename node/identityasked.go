@@ -114,7 +114,7 @@ func (d Drivers) IdentifiesFirst(n *Node, e Effect, holders func(*Node, ...Ident
 		return true
 	case !known.AskedBMC():
 		verified := n.ProvisionState != Enroll && n.ProvisionState != Verifying
-		return known.changedDriver() || verified && e.Acts.Has(gate.Cuts|gate.Flashes)
+		return known.changedDriver() || verified && e.Acts.Has(gate.Cuts|gate.MayCrash|gate.Flashes)
 	case e.Kind == DrivePower && onlyBySerial:
 		return true
 	case n.StrayAgent() != nil && n.InFlow(): // the agent's serial number may be one that the BMC has too by now

@@ -53,7 +53,7 @@ func (s *step) acceptOther(named *node.Identity) (refusal string) {
 	case named != nil && !other.Shares(*named):
 		return notNamedText(other.Identity)
 	case s.keeps(holder, other.Identity):
-		return "it belongs to " + s.ownerText(holder) + ". Correct the address. " + keeperFirst
+		return "it belongs to " + s.ownerText(holder) + ". Correct the address. " + s.keeperFirst(holder)
 	case named == nil && (other.Taken || holder != nil):
 		return "the request does not name it. " + other.Note
 	}
@@ -75,7 +75,9 @@ func (s *step) keeps(holder *node.Node, machine node.Identity) bool {
 	}
 
 	d := s.env.Facts.Drivers
-	unsure := holder.Maintenance || holder.Machine.AwaitsProof() && holder.Machine.Conflicts(machine)
+	theirs := holder.Machine
+	wasTheirs := theirs.Former != nil && theirs.Former.Shares(theirs.Changes(machine))
+	unsure := holder.Maintenance || theirs.AwaitsProof() && wasTheirs
 	return holder.LostMachine() || unsure && d.MachineOf(holder) != d.MachineOf(s.n) // at one address, the gate guards it (G2)
 }
 

@@ -60,8 +60,14 @@ func nodeWord(n *node.Node) string {
 	return n.UUID
 }
 
-// keeperFirst is the way for a board that has moved from a node in use to a free one.
-const keeperFirst = "If the board has really moved, first accept the machine that the other node has now."
+// keeperFirst returns the way for a board that has moved from a node in use to a free one.
+func (s *step) keeperFirst(holder *node.Node) string {
+	unread := holder.Maintenance && !holder.LostMachine()
+	if unread && protection.Shows(s.n, holder) {
+		return "If the address is right, first end the other node's maintenance once that is safe, so that its machine is read."
+	}
+	return "If the board has really moved, first accept the machine that the other node has now."
+}
 
 // ownerText names the node that has a machine, but only if all readers see it (A2).
 func (s *step) ownerText(owner *node.Node) string {
@@ -90,7 +96,7 @@ func (s *step) describeOther(known node.KnownMachine, other *node.OtherMachine, 
 			correct = fmt.Sprintf("To correct the addresses, run %q.", other.Fix)
 		}
 		if s.keeps(holder, other.Identity) {
-			moved = keeperFirst
+			moved = s.keeperFirst(holder)
 		} else if own.IsEmpty() {
 			moved = "Only if these are two machines with equal values, " + accept
 		}

@@ -91,6 +91,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"an update gives all one serial": {own(), board(1, "B"), on, other(isActive), Own},
 		"the same, stopped by 0.5.0":     {own(finding(board(1, "B"))), board(1, "B"), on, other(isActive), Own},
 		"an update gives all one GUID":   {own(), board(2, "A"), on, other(isActive), Own},
+		"the same, at a new address":     {own(movedFrom("7")), board(2, "A"), on, other(isActive), Own},
 		"the old values are restored":    {nodeAt("1", spare, formerly(a, "")), a, on, nil, Own},
 		"its agent has shown it first":   {own(func(n *node.Node) { n.Machine.Agent = &node.AgentIdentity{Serial: "X"} }), spare, on, nil, Own},
 		"a renumbered BMC":               {own(movedFrom("7")), a, on, nil, Own},
@@ -105,6 +106,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"exchanged while all get one GUID":  {own(func(n *node.Node) { n.Machine.Renewed = sightingTime }), board(1, "B"), on, other(), Taken},
 		"exchanged, with a new serial":      {own(), board(2, "X"), off, other(), Taken},
 		"mistyped while all get one serial": {own(movedFrom("7")), board(2, "A"), off, nodes(nodeAt("1", b)), Taken},
+		"mistyped while all get one GUID":   {own(movedFrom("7")), board(1, "B"), on, nodes(nodeAt("1", b)), Taken},
 		"the address of another node":       {own(movedFrom("7")), b, off, nodes(nodeAt("1", b)), Taken},
 		"a former board in another node":    {own(formerly(b, "")), b, on, other(isActive), Taken},
 
@@ -120,6 +122,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"new, a child":                        {own(isNew, func(n *node.Node) { n.ParentNode = "n2B" }), b, on, other(isActive), Own},
 		"new, in a chassis with one serial":   {own(isNew), board(1, "B"), on, other(isActive), Own},
 		"new, in a rack with one GUID":        {own(isNew), board(2, "A"), on, other(isActive), Own},
+		"the same among projects":             {own(isNew), board(2, "A"), on, append(other(isActive, byRedfish, deadBMC), nodeAt("3", board(2, "C"), ofProject("red"))), Own},
 		"the same by another protocol":        {own(isNew), board(2, "A"), on, other(isActive, byRedfish), Own},
 		"equal machines in use, from 0.4.0":   {own(isNew, isActive), b, on, other(isActive), Own},
 		"the third of three equal machines":   {nodeAt("1", none, finding(b)), b, on, append(other(isActive), nodeAt("3", none, finding(b))), Unconfirmed},

@@ -59,7 +59,8 @@ func (b *bmcSighting) keepsUniqueGUID() bool {
 	guid := node.Identity{GUID: b.was.GUID}
 	hasItToo := func(h *node.Node) bool {
 		secondNode := b.companions(b.Node, h) && !h.Machine.Conflicts(b.was)
-		return h.Machine.Shares(guid) && !secondNode
+		mayHaveGotIt := b.wasSentTo(h) && h.Machine.Shares(b.is)
+		return (h.Machine.Shares(guid) || mayHaveGotIt) && !secondNode
 	}
 	settled := b.known.Renewed.IsZero() || b.Now.Sub(b.known.Renewed) > settlesWithin
 	return guid.Shares(b.is) && settled && !slices.ContainsFunc(b.Holders, hasItToo)
@@ -103,7 +104,7 @@ func (b *bmcSighting) belongsAtFirstSight(h *node.Node) bool {
 	if b.companions(b.Node, h) || !b.heeds(h, false) || b.former.Shares(b.is) {
 		return false
 	}
-	if !b.isRecordedBy(h, b.is) {
+	if !b.isRecordedBy(h, b.is) || b.sharesOnlyRackGUID(h) {
 		return false
 	}
 
@@ -124,12 +125,23 @@ func (b *bmcSighting) belongsAtFirstSight(h *node.Node) bool {
 	}
 }
 
+// sharesOnlyRackGUID reports whether the machine and two nodes have one GUID with three serial numbers. The third may be any project's,
+// because it cannot hide a machine that shows its node's serial number (A6).
+func (b *bmcSighting) sharesOnlyRackGUID(h *node.Node) bool {
+	hasOnlyGUID := func(n *node.Node) bool { return n.Machine.Shares(b.is) && n.Machine.Changes(b.Identity).Serial != "" }
+	isThird := func(third *node.Node) bool {
+		apart := third.Machine.Conflicts(h.Machine.Identity) && !b.companions(third, h)
+		return hasOnlyGUID(third) && apart
+	}
+	return hasOnlyGUID(h) && slices.ContainsFunc(b.Holders, isThird)
+}
+
 // isRecordedBy reports whether another node knows its machine by one of some values.
 func (b *bmcSighting) isRecordedBy(h *node.Node, values node.Identity) bool {
 	matches := func(recorded node.Identity) bool {
 		// An update may give a whole rack one GUID. The serial numbers then still tell the machines apart.
 		otherSerial := b.sameProtocol(h) && recorded.Changes(b.is).Serial != ""
-		looksOwn := b.known.Shares(node.Identity{Serial: b.Serial}) && !b.known.Readdressed || b.ShowsPort()
+		looksOwn := b.known.Shares(node.Identity{Serial: b.Serial}) && !b.wasSentTo(h) || b.ShowsPort()
 		toldApart := otherSerial && looksOwn
 		return recorded.Shares(values) && !toldApart
 	}
@@ -138,6 +150,12 @@ func (b *bmcSighting) isRecordedBy(h *node.Node, values node.Identity) bool {
 	repaired := h.Machine.AwaitsProof() || h.Machine.Standing == node.BoardProven
 	mistaken := repaired && h.Machine.Former != nil && runsElsewhere
 	return matches(h.Machine.LastIdentity()) || mistaken && Occupied(h) && matches(*h.Machine.Former)
+}
+
+// wasSentTo reports whether an operator has given the node the address at which another node finds its own machine.
+func (b *bmcSighting) wasSentTo(h *node.Node) bool {
+	settled := h.OtherMachine() == nil && !h.Machine.Readdressed
+	return b.known.Readdressed && b.companions(b.Node, h) && settled
 }
 
 func (b *bmcSighting) sameProtocol(h *node.Node) bool {
