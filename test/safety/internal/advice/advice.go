@@ -23,3 +23,8 @@ func Addresses(message string) (fixes []Fix) {
 
 // Accepts reports whether a message offers to accept a machine.
 func Accepts(message string) bool { return strings.Contains(message, "ferrite node accept ") }
+
+// EndsMaintenance reports whether a message asks to end the maintenance of another node.
+func EndsMaintenance(message string) bool {
+	return strings.Contains(message, "end the other node's maintenance")
+}

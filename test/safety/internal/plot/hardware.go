@@ -154,6 +154,24 @@ func (u *user) correctRecord() {
 	}
 	name := cmp.Or(other.Serial, other.GUID.String())
 	u.try(timeline.Request{Text: "accept the machine " + name}, func() error { return site.Accept(u.Node, name) })
+	if u.refusal == nil || !advice.EndsMaintenance(u.refusal.Error()) {
+		return
+	}
+	for _, holder := range u.play.users {
+		if holder != u && holder.Maintenance && holder.OtherMachine() == nil {
+			holder.dice = u.dice
+			holder.cancelStagedImage()
+			holder.endMaintenance()
+		}
+	}
+}
+
+// cancelStagedImage does on the BMC what the guard's message asks for, and releases the guard.
+func (u *user) cancelStagedImage() {
+	if u.Guarded() != "" && !u.Machine.Has(model.Writing) {
+		u.Machine.Tasks = nil
+		u.release()
+	}
 }
 
 // correctRecords corrects all nodes one after the other, as the commands in a problem do.
@@ -185,6 +203,7 @@ func (u *user) followAdvice() {
 
 	label := u.Machine.OwnBoard().Serial
 	if fixes == nil && advice.Accepts(other.Note) && label != "" {
+		p.site.Refresh(u.Node)
 		u.try(timeline.Request{Text: "accept the machine " + label}, func() error { return p.site.Accept(u.Node, label) })
 	}
 }

@@ -72,7 +72,7 @@ func (u *user) request(m node.SetProvision, with string, more timeline.Intent) {
 	}
 	if m.Verb == "active" && u.VIF == "" && u.Spec.Switched && !u.Busy() { // as Nova does
 		u.attach()
-		u.play.wait(1, 0)
+		u.await(func() bool { return u.Intent == nil })
 	}
 	u.ask(r, m)
 }

@@ -74,7 +74,8 @@ func (u *user) repair(repair timeline.Repair) {
 			m.ChangeGUID(model.Unique)
 			m.ChangeSerial(model.Unique)
 		}
-		u.relabelled = u.relabelled || p.rack.GUIDs != model.Unique // IPMI does not show the new serial number unasked
+		keepsDefault := p.rack.GUIDs != model.Unique || p.rack.Serials != model.Unique // so only one value has changed
+		u.relabelled = u.relabelled || keepsDefault
 	case timeline.NewGUID:
 		u.relabelled = true
 		m.ChangeGUID(model.Unique)

@@ -54,7 +54,8 @@ func (s *Site) checkContact(n *Node, m *model.Machine) {
 // keeperOf returns the node that has learned a value which only its machine has; nil = there is none.
 func (s *Site) keeperOf(m *model.Machine) *Node {
 	for _, n := range s.Nodes {
-		if n.Machine == m && n.Node != nil && identityOf(n.board).Shares(ownValues(m)) {
+		hasRead := n.Node != nil && n.Node.Machine.AskedBMC()
+		if n.Machine == m && hasRead && n.learned(n.Node).Shares(ownValues(m)) {
 			return n
 		}
 	}
@@ -132,8 +133,9 @@ func (s *Site) whyBelieved(n *Node, old *node.Node, m *model.Machine) error {
 	resembles := was.Shares(is) || n.listed != nil && is.Shares(node.Identity{Serial: n.listed.serial})
 	hasCard := slices.Contains(m.Cards, n.card)
 	keeper := s.keeperOf(m)
+	sentToKeeper := keeper != nil && old.Machine.Readdressed && s.isSettled(keeper)
 	// One value is the node's and one the keeper's, and no record shows which of them an update has given to both machines.
-	ambiguous := keeper != nil && keeper.board != m.Board && !old.Machine.Readdressed
+	ambiguous := keeper != nil && keeper.board != m.Board && !sentToKeeper
 
 	switch {
 	case !was.Conflicts(is), was.Shares(is) && s.looksLikeTwin(old):
@@ -153,6 +155,11 @@ func (s *Site) whyBelieved(n *Node, old *node.Node, m *model.Machine) error {
 	default:
 		return fmt.Errorf("I5: %s accepts m%d without a reason", n.UUID, m.Index)
 	}
+}
+
+// isSettled reports whether a node's address leads to its machine, and its record says so.
+func (s *Site) isSettled(n *Node) bool {
+	return !s.Astray(n) && n.OtherMachine() == nil && !n.Node.Machine.Readdressed
 }
 
 // mayGiveBoardAway reports whether the node is free, and retired or without a BMC.

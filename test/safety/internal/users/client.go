@@ -7,6 +7,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"net/http"
+	"strings"
 	"time"
 
 	"ferrite/internal/ctxtime"
@@ -26,6 +27,8 @@ const (
 	// usableWithin is how long a client waits for a node to show a power state, and to leave Ferrite's own maintenance.
 	usableWithin = 15 * time.Second
 	longestFlow  = 2 * time.Minute
+	// doubtsFolder is in the messages about a doubt, which any machine can raise after a restart, and only an operator ends.
+	doubtsFolder = "the data folder may be older"
 )
 
 // act has the machine repaired until ctx ends, and goes on with its last order until later ends.
@@ -59,7 +62,8 @@ func (c *client) insistOn(ctx context.Context, order timeline.Order) bool {
 			tries++
 		}
 		failure := c.try(ctx, order)
-		if ctx.Err() != nil || c.outdated() {
+		doubted := strings.Contains(failure+c.seen.Reason+c.seen.LastError, doubtsFolder)
+		if ctx.Err() != nil || c.outdated() || doubted {
 			return false
 		}
 		if failure == "" || tries == mostTries {
