@@ -42,6 +42,9 @@ func (i Identity) Shares(other Identity) bool {
 	return sameGUID || i.Serial != "" && strings.EqualFold(i.Serial, other.Serial)
 }
 
+// IsSame reports whether a value agrees, and none differs.
+func (i Identity) IsSame(other Identity) bool { return i.Shares(other) && !i.Conflicts(other) }
+
 // Admits reports whether requests that are meant for this machine may go to one that has shown these values.
 func (i Identity) Admits(shown Identity) bool {
 	otherController := !i.Controller.IsZero() && !shown.Controller.IsZero() && i.Controller != shown.Controller
@@ -218,17 +221,18 @@ const commonFrom = 3
 // Distinctive returns an identity of n without the values that many machines have. holders are other nodes that have any of its values.
 // Another project's BMCs can say anything, so they do not count (A6).
 func (d Drivers) Distinctive(n *Node, i Identity, holders []*Node) Identity {
+	all := append([]*Node{n}, holders...)
 	common := func(value Identity) bool {
 		recorded := map[string]bool{}
 		answering := map[string]bool{} // stopped nodes count too, or a value could never become common
-		for _, h := range append([]*Node{n}, holders...) {
+		for _, h := range all {
 			if h.Machine == nil || !n.Trusts(h) {
 				continue
 			}
 			if h.Machine.Shares(value) {
 				recorded[d.MachineOf(h)] = true
 			}
-			if h.finds(value) && h.Machine.Source == d.SourceOf(n) {
+			if h.finds(value) && h.Machine.Source == d.SourceOf(n) && !h.findsOneOf(all) {
 				answering[d.MachineOf(h)] = true
 			}
 		}
@@ -249,6 +253,18 @@ func (n *Node) finds(value Identity) bool {
 		return other.Shares(value)
 	}
 	return n.Machine.Shares(value) && !n.LostMachine() && !n.Maintenance
+}
+
+// findsOneOf reports whether the machine of one of some nodes has answered in place of the node's own. That shows no further machine,
+// because one whose address keeps changing is found by several nodes in turn.
+func (n *Node) findsOneOf(nodes []*Node) bool {
+	other := n.OtherMachine()
+	if other == nil || n.Machine.IsEmpty() {
+		return false
+	}
+	return slices.ContainsFunc(nodes, func(h *Node) bool {
+		return h.Machine != nil && h.Machine.IsSame(other.Identity)
+	})
 }
 
 // OtherWays returns those of some holders that reach n's machine at the same host by another protocol (I6).

@@ -76,7 +76,7 @@ func (s *step) keeps(holder *node.Node, machine node.Identity) bool {
 
 	d := s.env.Facts.Drivers
 	theirs := holder.Machine
-	wasTheirs := theirs.Former != nil && theirs.Former.Shares(theirs.Changes(machine))
+	wasTheirs := theirs.Former != nil && theirs.Former.IsSame(machine)
 	unsure := holder.Maintenance || theirs.AwaitsProof() && wasTheirs
 	return holder.LostMachine() || unsure && d.MachineOf(holder) != d.MachineOf(s.n) // at one address, the gate guards it (G2)
 }

@@ -107,6 +107,8 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"exchanged, with a new serial":      {own(), board(2, "X"), off, other(), Taken},
 		"mistyped while all get one serial": {own(movedFrom("7")), board(2, "A"), off, nodes(nodeAt("1", b)), Taken},
 		"mistyped while all get one GUID":   {own(movedFrom("7")), board(1, "B"), on, nodes(nodeAt("1", b)), Taken},
+		"three addresses that rotate":       {own(finding(b)), b, on, append(other(isActive), nodeAt("3", spare, finding(b))), Taken},
+		"only a former board's GUID":        {own(formerly(b, "")), board(2, "X"), on, nil, Unknown},
 		"the address of another node":       {own(movedFrom("7")), b, off, nodes(nodeAt("1", b)), Taken},
 		"a former board in another node":    {own(formerly(b, "")), b, on, other(isActive), Taken},
 

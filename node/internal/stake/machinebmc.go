@@ -80,7 +80,7 @@ func (b *bmcSighting) contradicts() bool {
 // resemblesOwn reports whether a machine that no other node has shows a value that the node has or had.
 func (b *bmcSighting) resemblesOwn() bool {
 	drawn := b.known.Drawn && b.Drawn
-	byBMC := b.was.Shares(b.is) || b.former.Shares(b.is)
+	byBMC := b.was.Shares(b.is) || b.former.IsSame(b.is)
 	byAgent := b.known.Agent != nil && b.is.Shares(node.Identity{Serial: b.known.Agent.Serial})
 	return byBMC || byAgent || drawn
 }
@@ -168,7 +168,7 @@ func (b *bmcSighting) follows(h *node.Node) bool {
 	if !b.companions(b.Node, h) || !h.Machine.Shares(b.is) {
 		return false
 	}
-	if former := h.Machine.Former; former != nil && former.Shares(b.was) && !former.Conflicts(b.was) {
+	if former := h.Machine.Former; former != nil && former.IsSame(b.was) {
 		return true
 	}
 	warned := b.known.Readdressed || b.known.Other != nil && b.known.Other.Taken
