@@ -29,6 +29,9 @@ const (
 	Equal   Labels = "equal"
 )
 
+// defaultSerial is the serial number of boards whose labels are Equal.
+const defaultSerial = "CZ0ALL"
+
 // newNumber returns one that no other part has.
 func (w *World) newNumber() int {
 	w.parts++
@@ -48,23 +51,21 @@ func (w *World) NewGUID(labels Labels) (guid [16]byte) {
 }
 
 func (w *World) newSerial(labels Labels) string {
-	return map[Labels]string{Unique: fmt.Sprint("CZ", w.newNumber(), "X"), Equal: "CZ0ALL"}[labels]
+	return map[Labels]string{Unique: fmt.Sprint("CZ", w.newNumber(), "X"), Equal: defaultSerial}[labels]
 }
 
 func (w *World) newBoard() Board {
 	return Board{Number: w.newNumber(), GUID: w.NewGUID(w.GUIDs), Serial: w.newSerial(w.Serials)}
 }
 
-// OwnBoard returns the board without the values that another machine has too.
+// OwnBoard returns the board without default values, which other machines have or have had.
 func (m *Machine) OwnBoard() Board {
 	own := m.Board
-	for _, other := range m.world.Machines {
-		if other != m && other.Board.GUID == m.Board.GUID {
-			own.GUID = [16]byte{}
-		}
-		if other != m && other.Board.Serial == m.Board.Serial {
-			own.Serial = ""
-		}
+	if own.GUID == m.world.NewGUID(Equal) {
+		own.GUID = [16]byte{}
+	}
+	if own.Serial == defaultSerial {
+		own.Serial = ""
 	}
 	return own
 }

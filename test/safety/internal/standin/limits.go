@@ -39,6 +39,8 @@ const (
 func (s *Site) checkContact(n *Node, m *model.Machine) {
 	switch {
 	case m == n.Machine, n.Node == nil:
+	case m == n.mistaken && slices.Contains(m.Cards, n.card):
+		s.Fail(n, TakenForRepair)
 	case n.tolerates(), m == n.mistaken: // the laws judge what that does
 	case !n.Node.Machine.AskedBMC():
 		if !s.isKnownInUse(n.Node, m) {
@@ -208,14 +210,18 @@ func (n *Node) LooksForeign() bool {
 		return false
 	}
 	newSerial := m.Board.Serial != n.listed.serial && m.Board.Serial != n.board.Serial
-	return newSerial && slices.ContainsFunc(m.Disks, func(d *model.Disk) bool { return !n.listed.has(d) })
+	return newSerial && n.hasUnlistedDisk()
 }
 
-// hasNewDefault reports whether the node's machine has got the serial number of another, and no record says so or knows its disks.
+func (n *Node) hasUnlistedDisk() bool {
+	return slices.ContainsFunc(n.Machine.Disks, func(d *model.Disk) bool { return !n.listed.has(d) })
+}
+
+// hasNewDefault reports whether the node's machine has got the serial number of another, and no record says so or knows all its disks.
 func (n *Node) hasNewDefault() bool {
 	serial := n.Machine.Board.Serial
 	shared := serial != ownValues(n.Machine).Serial
-	return shared && serial != n.board.Serial && n.listed == nil
+	return shared && serial != n.board.Serial && n.hasUnlistedDisk()
 }
 
 // givesItselfAway reports whether an agent on another machine has another serial number than the node's last agent, or that of
