@@ -20,7 +20,7 @@ import (
 )
 
 // emulated is the machine behind a simulated BMC: qemu runs while the BMC has the power on. It has one network card on the tap device
-// "guest", two NVMe disks, and a CD drive that reads the BMC's virtual medium.
+// "guest", two NVMe disks at first, and a CD drive that reads the BMC's virtual medium.
 type emulated struct {
 	t      *testing.T
 	bmc    *sim.BMC
@@ -40,7 +40,7 @@ type emulated struct {
 type emulatedParts struct {
 	serial     string // of the system
 	diskSerial string // each disk adds its number
-	order      [2]int // the disks by their slots
+	order      []int  // the disks by their slots
 }
 
 // The agent takes no disk below 4 GiB for the root device, unless it has a hint.
@@ -49,10 +49,9 @@ const emulatedDiskBytes = 5 << 30
 func newEmulated(t *testing.T, fleet *sim.Fleet, uefi bool) *emulated {
 	m := &emulated{t: t, bmc: fleet.BMC(0), mac: fleet.MAC(0), uefi: uefi, dir: t.TempDir(), stop: func() {}, ended: make(chan struct{})}
 	close(m.ended)
-	m.parts = emulatedParts{serial: "EMULATED1", diskSerial: "disk", order: [2]int{0, 1}}
+	m.parts = emulatedParts{serial: "EMULATED1", diskSerial: "disk", order: []int{0, 1}}
 	for i := range 2 {
-		require.NoError(t, os.WriteFile(m.disk(i), nil, 0o600))
-		require.NoError(t, os.Truncate(m.disk(i), emulatedDiskBytes))
+		m.createDisk(i)
 	}
 	variables, err := os.ReadFile("/usr/share/OVMF/OVMF_VARS_4M.fd")
 	require.NoError(t, err)
@@ -70,6 +69,12 @@ func newEmulated(t *testing.T, fleet *sim.Fleet, uefi bool) *emulated {
 }
 
 func (m *emulated) disk(i int) string { return filepath.Join(m.dir, fmt.Sprint("disk", i)) }
+
+// createDisk makes an empty disk. The machine has it once emulatedParts.order names it.
+func (m *emulated) createDisk(i int) {
+	require.NoError(m.t, os.WriteFile(m.disk(i), nil, 0o600))
+	require.NoError(m.t, os.Truncate(m.disk(i), emulatedDiskBytes))
+}
 
 func (m *emulated) consoleFile(boot int) string {
 	return filepath.Join(m.dir, fmt.Sprint("console", boot))

@@ -18,8 +18,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestRealAgentOnDisksInAnotherOrder rebuilds and cleans a machine whose two equal disks have exchanged their names. By itself, the agent
-// would write the image to the data disk, and spare the other one. At last, the machine's card moves into another machine.
+// TestRealAgentOnDisksInAnotherOrder rebuilds a machine whose two equal disks have exchanged their names, rebuilds it
+// onto a new root disk, and cleans it. By itself, the agent would write both images to the data disk, which comes first,
+// and then erase it. At last, the machine's card moves into another machine.
 func TestRealAgentOnDisksInAnotherOrder(t *testing.T) { // D1 to D3
 	t.Parallel()
 	if inAgentNet(t) {
@@ -40,30 +41,45 @@ func TestRealAgentOnDisksInAnotherOrder(t *testing.T) { // D1 to D3
 	}
 	r.image("disk.qcow2")
 	require.Equal(t, "/dev/nvme0n1", install("deploy", "#first"))
-	const dataDisk = 1
+	const (
+		rootDisk = iota
+		dataDisk
+		usedDisk
+		spareDisk
+	)
 	r.machine.fill(dataDisk)
 	data := r.machine.digest(dataDisk)
 
-	r.machine.change(func(h *emulatedParts) { h.order = [2]int{1, 0} })
+	r.machine.change(func(h *emulatedParts) { h.order = []int{dataDisk, rootDisk} })
 	require.Equal(t, "/dev/nvme1n1", install("rebuild", "#second"))
 	require.Equal(t, data, r.machine.digest(dataDisk))
 
-	// The inventory has the data disk under the name that the root disk has now.
+	// The root disk fails. Its slot gets a disk with data, so only the agent can show which of the new disks is empty.
+	r.machine.createDisk(usedDisk)
+	r.machine.createDisk(spareDisk)
+	r.machine.fill(usedDisk)
+	used := r.machine.digest(usedDisk)
+	r.machine.change(func(h *emulatedParts) { h.order = []int{dataDisk, usedDisk, spareDisk} })
+	require.Equal(t, "/dev/nvme2n1", install("rebuild", "#third"))
+	require.Equal(t, data, r.machine.digest(dataDisk))
+
+	// The inventory has the data disk under the name that the used disk has now, so that name protects both.
 	r.must(http.StatusOK, "PATCH", "/v1/nodes/m", []any{
 		map[string]any{"op": "add", "path": "/properties/skip_block_devices", "value": []any{map[string]any{"name": "/dev/nvme1n1"}}},
 		map[string]any{"op": "add", "path": "/automated_clean", "value": true},
 	})
-	require.True(t, r.machine.hasPartitions(0))
+	require.True(t, r.machine.hasPartitions(spareDisk))
 	r.client.cli("node", "undeploy", "m")
 	r.reaches("available")
-	require.False(t, r.machine.hasPartitions(0))
+	require.False(t, r.machine.hasPartitions(spareDisk))
 	require.Equal(t, data, r.machine.digest(dataDisk))
+	require.Equal(t, used, r.machine.digest(usedDisk))
 
 	r.machine.change(func(h *emulatedParts) { h.serial, h.diskSerial = "FOREIGN1", "foreign" })
 	r.image("disk.qcow2")
 	r.client.cli("node", "deploy", "m")
-	require.Regexp(t, `seems to run on another machine.* serial number FOREIGN1,.*; the inventory has serial number EMULATED1,`, r.reaches("deploy failed")["last_error"])
-	require.False(t, r.machine.hasPartitions(0))
+	require.Regexp(t, `seems to run on another machine.* serial number FOREIGN1,.*; the record has serial number EMULATED1,`, r.reaches("deploy failed")["last_error"])
+	require.False(t, r.machine.hasPartitions(spareDisk))
 	require.Equal(t, data, r.machine.digest(dataDisk))
 }
 
