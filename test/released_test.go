@@ -159,11 +159,12 @@ func lost(at string, was, is any) (out []string) {
 }
 
 // same compares with the released version's responses for the same data. RELEASED_BIN=its binary regenerates them. Work that starts when
-// the data is opened, like restoring a console, finishes first.
-func same(t *testing.T, file string, look func() map[string]any) {
+// the data is opened, like restoring a console, finishes first. corrected are the differences that must be found.
+func same(t *testing.T, file string, look func() map[string]any, corrected ...string) {
 	t.Helper()
 	file = "testdata/released/" + file
 	if os.Getenv("RELEASED_BIN") != "" {
+		corrected = nil
 		time.Sleep(5 * time.Second)
 		b, err := json.MarshalIndent(look(), "", " ")
 		if err == nil {
@@ -185,8 +186,8 @@ func same(t *testing.T, file string, look func() map[string]any) {
 		t.Fatalf("%s holds next to nothing", file)
 	}
 	var all []string
-	if !testwait.Poll(patience/2, func() bool { all = lost("", was, look()); return len(all) == 0 }) {
-		t.Errorf("%d things are lost or changed:\n%s", len(all), strings.Join(all[:min(len(all), 20)], "\n"))
+	if !testwait.Poll(patience/2, func() bool { all = lost("", was, look()); return slices.Equal(all, corrected) }) {
+		t.Errorf("%d things are lost or changed, wanted %q:\n%s", len(all), corrected, strings.Join(all[:min(len(all), 20)], "\n"))
 	}
 }
 
