@@ -45,7 +45,8 @@ func TestNovaSeesNoPowerStateDuringAStop(t *testing.T) {
 
 		r.bmcs.ExchangeAddresses(0, 1)
 		r.rounds(5)
-		require.Equal(r.t, before, r.want(200, "GET", list, ""))
+		after := r.want(200, "GET", list, "")
+		require.Equal(r.t, before, after)
 		passes, reason = r.deployVerdict("free")
 		require.True(r.t, passes, reason)
 	})

@@ -20,11 +20,11 @@ func TestBothNodesShowAStrayAgent(t *testing.T) { // D1
 
 	assert.Contains(t, CheckMachine(free, nil).Fault.Text, "Check the node's ports")
 	assert.Contains(t, ofProd().Text, "the ramdisk of node free")
-	assert.EqualValues(t, node.HealthCritical, ofProd().Severity)
+	assert.Equal(t, node.HealthCritical, ofProd().Severity)
 
 	prod.PlacedOwner, free.PlacedOwner = "red", "blue"
 	assert.Contains(t, ofProd().Text, "the ramdisk of another node") // A2
-	assert.EqualValues(t, node.HealthWarning, ofProd().Severity)     // A6
+	assert.Equal(t, node.HealthWarning, ofProd().Severity)           // A6
 
 	prod.DriverInternalInfo = map[string]any{node.SwitchedAtKey: "2026-01-01T12:05:00.000000"}
 	assert.Zero(t, ofProd(), "it was restarted")
