@@ -37,7 +37,7 @@ func (u *user) repairAndWork() {
 	p.wait(0, pick(u.dice, 0, time.Minute)) // the power sync may or may not come first
 
 	order := pick(u.dice, repair.Orders(deployed)...)
-	mayFailOnce := u.LooksForeign()
+	mayFailOnce := u.LooksForeign() && u.Spec.Driver == "ipmi" // over Redfish, the order's first command reads the serial number
 	failure := u.fulfil(order)
 	if failure != "" && mayFailOnce {
 		failure = u.tryAgain(order)

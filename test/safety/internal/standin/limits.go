@@ -203,10 +203,10 @@ func (s *Site) checkAgent(n *Node, m *model.Machine, refusal error) {
 }
 
 // LooksForeign reports whether the node's agent would show what a stranger shows that has got the node's card and one of its disks.
-// Only the BMC can tell the two apart, and over IPMI it shows a new serial number only if it is asked.
+// Only the BMC can tell the two apart, and it has not been asked since the serial number changed.
 func (n *Node) LooksForeign() bool {
 	m := n.Machine
-	if n.Spec.Driver != "ipmi" || !m.HidesBMC || n.listed == nil {
+	if !m.HidesBMC || n.listed == nil {
 		return false
 	}
 	newSerial := m.Board.Serial != n.listed.serial && m.Board.Serial != n.board.Serial
