@@ -69,7 +69,9 @@ func (n *Node) SideOperation() string {
 	}
 }
 
-// UnreadAndAvailable reports whether nobody knows yet if an available node's machine is really free.
+// UnreadAndAvailable reports whether nobody knows yet if an available node's machine is really free. Making the node manageable
+// does not answer that.
 func (n *Node) UnreadAndAvailable(noMachine bool) bool {
-	return n.Unread && n.ProvisionState == Available && !noMachine
+	offered := n.ProvisionState == Available || n.WasAvailable
+	return n.Unread && offered && !noMachine
 }

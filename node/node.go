@@ -90,14 +90,15 @@ type Node struct {
 
 	MayGoOffTill time.Time `json:",omitzero"` // until then a power-off that was not seen to end may still take effect; zero = there is none
 
-	TimelineSeq uint64 // counts the records written to its timeline
-	Outer       uint64 // P7: counts changes that a client can see: the ETag
-	Fenced      uint64 // S11: epoch of the claim over another owner's operation whose permits may still be valid; 0 = none may
-	Quarantined string // S13: why Step must not run on this node any more; "" = healthy
-	Unread      bool   // L6: the record comes from a backup, a recovered log or a doubted one, and the machine has not been read since
-	Doubted     bool   `json:",omitzero"` // L6: Unread is due to doubt, so the power sync still switches the machine on
-	Suspect     bool   `json:",omitzero"` // L6: the machine may be in use against its record; it ends with the maintenance
-	Check       Check  `json:",omitzero"` // L6: of the flow under way
+	TimelineSeq  uint64 // counts the records written to its timeline
+	Outer        uint64 // P7: counts changes that a client can see: the ETag
+	Fenced       uint64 // S11: epoch of the claim over another owner's operation whose permits may still be valid; 0 = none may
+	Quarantined  string // S13: why Step must not run on this node any more; "" = healthy
+	Unread       bool   // L6: the record comes from a backup, a recovered log or a doubted one, and the machine has not been read since
+	Doubted      bool   `json:",omitzero"` // L6: Unread is due to doubt, so the power sync still switches the machine on
+	WasAvailable bool   `json:",omitzero"` // L6: it has gone from available to manageable while Unread
+	Suspect      bool   `json:",omitzero"` // L6: the machine may be in use against its record; it ends with the maintenance
+	Check        Check  `json:",omitzero"` // L6: of the flow under way
 
 	Reinstalls bool   `json:",omitzero"`  // G2: the deployment that runs or has failed follows an instance, whose data the machine still has
 	Unwatched  bool   `json:",omitzero"`  // P9: the machine was off before a maintenance, has not been read since, and its start would matter

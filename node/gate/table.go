@@ -72,7 +72,7 @@ var table = []Row{
 	{[]Kind{Doubt}, Own, Requests, flows | Reboots | MayCrash | ResetsBMC},
 	{[]Kind{Doubt}, Own, Installer | Accepted | Resumed | Flow | CleanUp | Finishing, Resumes},
 	{[]Kind{Doubt}, Own, Resumed | Flow | CleanUp | PowerSync, interrupts},
-	{[]Kind{Unread}, Own, Requests, Provisions},
+	{[]Kind{Unread}, Own, Requests, Provisions | TakesDown},
 
 	{[]Kind{InstallerEnds}, Own, Requests, SwitchesOff | Reboots},  // S19
 	{[]Kind{OurNetwork}, Own, Requests | PowerSync, Starts},        // H4

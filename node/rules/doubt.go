@@ -52,6 +52,7 @@ func cautious(f *node.Facts, n *node.Node, m node.Msg) *node.Node {
 func (s *step) keepCaution() {
 	n, c := s.n, &s.n.Check
 	n.Doubted, n.Suspect = n.Doubted && n.Unread, n.Suspect && n.Maintenance
+	n.WasAvailable = n.Unread && n.ProvisionState == node.Manageable && s.old.UnreadAndAvailable(false)
 	c.Withheld = c.Withheld && n.ProvisionState.Row().Hold
 	failed := s.old.InFlow() && (n.ProvisionState.Row().Failure || n.ProvisionState == node.ErrorState)
 	if failed && c.Caution == node.AfterDoubt { // the usual answer to a failure is to undeploy or to try again

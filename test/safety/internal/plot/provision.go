@@ -67,7 +67,7 @@ func (u *user) request(m node.SetProvision, with string, more timeline.Intent) {
 	if m.Deploys() && u.Deployed() { // whoever deploys after a failed rebuild repeats that rebuild
 		r.Intent |= intents["rebuild"]
 	}
-	if u.outrunsReading(m.Verb) {
+	if u.outrunsReading() {
 		r.Intent |= timeline.EndsMaintenance
 	}
 	if m.Verb == "active" && u.VIF == "" && u.Spec.Switched && !u.Busy() { // as Nova does
@@ -77,12 +77,11 @@ func (u *user) request(m node.SetProvision, with string, more timeline.Intent) {
 	u.ask(r, m)
 }
 
-// outrunsReading reports whether a request gets round an available node before its machine has been read. Ferrite has then not found
+// outrunsReading reports whether a request gets round an available second node before its machine has been read. Ferrite has then not found
 // that machine running, so the exception "deployed since the backup" applies as if its sender had vouched for it.
-func (u *user) outrunsReading(verb string) bool {
-	unread := func(n *node.Node) bool { return n != nil && n.Unread && n.ProvisionState == node.Available }
-	takesOut := verb == "manage" && unread(u.record())
-	return takesOut || unread(u.twin())
+func (u *user) outrunsReading() bool {
+	twin := u.twin()
+	return twin != nil && twin.UnreadAndAvailable(false)
 }
 
 // withSteps asks for the flow that runs steps in the node's state.
