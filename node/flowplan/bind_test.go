@@ -48,8 +48,12 @@ func TestAReinstallationFindsItsDiskOrAnEmptyOne(t *testing.T) { // D3
 			h.has(blank("OS", 480, "serial="), twin).writes("OS").writes("OS").has(twin).refusesImage("which is gone")
 		},
 		"a model hint matches only the replacement": func(h *testHost, os, data *testDisk) {
+			os.reports("model=Boot", "by_path=bay1")
+			h.hints(`{"model": "Boot"}`).writes("OS").has(full("SPARE", 480, "model=Boot", "by_path=bay1"), data).writes("SPARE")
+		},
+		"a model hint matches only an added data disk": func(h *testHost, os, data *testDisk) {
 			os.reports("model=Boot")
-			h.hints(`{"model": "Boot"}`).writes("OS").has(full("SPARE", 480, "model=Boot"), data).writes("SPARE")
+			h.hints(`{"model": "Boot"}`).writes("OS").has(full("ADDED", 480, "model=Boot"), data).refusesImage("which is gone")
 		},
 		"a step recreates the volume": func(h *testHost, _, data *testDisk) {
 			h.writes("OS").record((*stake.Disks).Rearranged).has(full("VOLUME", 900), data).writes("VOLUME")

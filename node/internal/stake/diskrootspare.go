@@ -48,7 +48,8 @@ func (c *rootChoice) replacement(gone *Disk) Root {
 // neither. It need not be empty, unless it may have been added for the instance's data.
 func (c *rootChoice) soleCandidate(gone *Disk, candidates []*Disk) *Disk {
 	disk := c.only()
-	if !slices.Contains(candidates, disk) || !c.nothingBeside(gone, disk) {
+	isOnly := slices.Contains(candidates, disk) && c.nothingBeside(gone, disk)
+	if !isOnly {
 		isNew := alone(c.fitting) && len(candidates) > 0 && candidates[0].Has(node.DiskArrived)
 		if !isNew || !c.hints.Has("model", "by_path") {
 			return nil
@@ -56,7 +57,8 @@ func (c *rootChoice) soleCandidate(gone *Disk, candidates []*Disk) *Disk {
 		disk = candidates[0]
 	}
 
-	mayBeData := gone.Content != node.DiskFound && disk.Has(node.DiskArrived) && !gone.mayBeReplacedBy(disk)
+	inItsPlace := gone.mayBeReplacedBy(disk) && (isOnly || disk.Path != "") // all disks of a model have one size
+	mayBeData := gone.Content != node.DiskFound && disk.Has(node.DiskArrived) && !inItsPlace
 	if mayBeData && !c.empty(disk) && c.look() != nil {
 		return nil
 	}
