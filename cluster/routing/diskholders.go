@@ -73,11 +73,6 @@ func diskKeys(disks []node.Disk) (keys []uint32) {
 	return keys
 }
 
-// DiskHolders returns other nodes that may have a disk of a listing. Of a value that many have, it returns some.
-func (e *SharedBMCs) DiskHolders(n *node.Node, listed node.Disks) []*node.Node {
-	return e.find(n, diskKeys(listed.Unpack().Disks), anyEntry)
-}
-
 // DiskUsers returns the nodes in use, of other machines, that may have or protect a disk (D4).
 func (e *SharedBMCs) DiskUsers(n *node.Node, disk *rootdevice.Device) []*node.Node {
 	if disk.Remote() {

@@ -52,7 +52,7 @@ func TestTheIndexFindsTheUsersOfADisk(t *testing.T) { // D4
 		return uuids
 	}
 	require.Equal(t, []string{"inspected", "lists", "protects", "runs"}, users())
-	require.Len(t, e.DiskHolders(&node.Node{}, listed.Disks), mostHolders)
+	require.Len(t, e.find(&node.Node{}, diskKeys(listed.Disks.Unpack().Disks), anyEntry), mostHolders)
 
 	e.identities.put("protects", &node.Node{UUID: "protects", ProvisionState: node.Active})
 	e.identities.put("runs", nil)
