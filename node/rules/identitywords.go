@@ -62,7 +62,7 @@ func nodeWord(n *node.Node) string {
 
 // keeperFirst returns the way for a board that has moved from a node in use to a free one.
 func (s *step) keeperFirst(holder *node.Node) string {
-	unread := holder.Maintenance && !holder.LostMachine()
+	unread := holder.Maintenance && holder.OtherMachine() == nil
 	if unread && protection.Shows(s.n, holder) {
 		return "If the address is right, first end the other node's maintenance once that is safe, so that its machine is read."
 	}
