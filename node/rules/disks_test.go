@@ -56,3 +56,15 @@ func TestTheRootDiskOfAnEarlierVersionOutlastsItsInstance(t *testing.T) { // D3
 	(&step{n: n}).clearInstance()
 	require.Equal(t, node.DiskImage, n.KnownDisks().Unpack().Disks[0].Content)
 }
+
+func TestARestoreMakesNoRecordThatWouldHideTheInventory(t *testing.T) { // D2, L6
+	r := installed(t, node.Active)
+	root := node.WrittenDisk{Identity: map[string]any{"serial": "A"}}
+	r.n.DriverInternalInfo = map[string]any{node.DeployedKey: root.AddTo(nil, r.n)}
+	r.send(node.SetProvision{Verb: "deleted"})
+
+	d, err := FromBackup(node.Env{}, r.n)
+	require.NoError(t, err)
+	require.Equal(t, node.ErrorState, d.Node.ProvisionState)
+	require.Empty(t, d.Node.KnownDisks())
+}

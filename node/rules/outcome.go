@@ -160,7 +160,11 @@ func (s *step) flowDone(m node.Done) (node.Decision, error) {
 // clearInstance forgets the instance, as every tear down does, failed ones too (spec fsm.json instance_uuid.deploy).
 func (s *step) clearInstance() {
 	n := s.n
-	if n.KnownDisks() == "" { // what an earlier version knew of the root disk must outlast the instance (D3)
+
+	// What an earlier version knew of the root disk must outlast the instance (D3). But a restore reads no inventory,
+	// and a record without it would hide which disks the names in the skip list mean (D2).
+	mayLackInventory := n.Unread && s.env.Facts.Disks == nil
+	if n.KnownDisks() == "" && !mayLackInventory {
 		s.storeDisks(stake.RecallDisks(n, s.env.Facts.Disks))
 	}
 	n.InstanceInfo, n.InstanceUUID, n.InstanceName, n.AllocationUUID = map[string]any{}, "", "", ""
