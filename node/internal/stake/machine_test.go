@@ -110,6 +110,8 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"three addresses that rotate":       {own(finding(b)), b, on, append(other(isActive), nodeAt("3", spare, finding(b))), Taken},
 		"only a former board's GUID":        {own(formerly(b, "")), board(2, "X"), on, nil, Unknown},
 		"the address of another node":       {own(movedFrom("7")), b, off, nodes(nodeAt("1", b)), Taken},
+		"a retired machine that runs":       {own(isActive), b, withPort, other(isRetired), Taken},
+		"exchanged, with outdated cards":    {own(isRetired), b, withPort, nodes(nodeAt("2", a, isActive, formerly(b, node.BoardProven))), Taken},
 		"a former board in another node":    {own(formerly(b, "")), b, on, other(isActive), Taken},
 
 		"new, at a machine in use":            {own(isNew), b, on, other(isActive), Taken},

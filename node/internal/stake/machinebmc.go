@@ -87,8 +87,9 @@ func (b *bmcSighting) resemblesOwn() bool {
 
 // belongsTo reports whether the machine is that of another node, which would lose something.
 func (b *bmcSighting) belongsTo(h *node.Node) bool {
+	mayBeSpare := gaveUp(h) && b.Power != node.PowerOn
 	switch {
-	case gaveUp(h) && !b.was.Shares(b.is): // with an equal value, it would pass without a proof
+	case mayBeSpare && !b.was.Shares(b.is): // with an equal value, it would pass without a proof
 		return false
 	case !b.known.IsEmpty():
 		return b.isRecordedBy(h, b.known.Changes(b.is)) && !b.follows(h)
@@ -145,8 +146,10 @@ func (b *bmcSighting) isRecordedBy(h *node.Node, values node.Identity) bool {
 		toldApart := otherSerial && looksOwn
 		return recorded.Shares(values) && !toldApart
 	}
-	// A board that still runs was not replaced: its node has taken another machine for a repair.
-	runsElsewhere := b.Power != node.PowerOff && !b.ShowsPort()
+	// A board that still runs was not replaced: its node has taken another machine for a repair. If that is this node's
+	// machine, even a port proves nothing, because a BMC may list a card that has moved on.
+	fittedHere := b.ShowsPort() && !h.Machine.Shares(b.was)
+	runsElsewhere := b.Power != node.PowerOff && !fittedHere
 	repaired := h.Machine.AwaitsProof() || h.Machine.Standing == node.BoardProven
 	mistaken := repaired && h.Machine.Former != nil && runsElsewhere
 	return matches(h.Machine.LastIdentity()) || mistaken && Occupied(h) && matches(*h.Machine.Former)
