@@ -35,6 +35,10 @@ func TestAReinstallationFindsItsDiskOrAnEmptyOne(t *testing.T) { // D3
 		"a larger spare beside a data disk": func(h *testHost, _, data *testDisk) {
 			h.writes("OS").has(data, blank("SPARE", 960)).writes("SPARE").writes("SPARE")
 		},
+		"a service has erased the spare": func(h *testHost, _, data *testDisk) {
+			h.writes("OS").has(blank("SPARE", 480), data).in(node.Servicing).listed(func(d *stake.Disks) { d.Erased() })
+			h.in(node.Active).record((*stake.Disks).Exposed).writes("SPARE")
+		},
 		"a used spare beside a data disk": func(h *testHost, _, data *testDisk) {
 			h.writes("OS").has(full("SPARE", 480), data).refusesImage("rootDeviceHints")
 			h.hints(`{"serial": "SPARE"}`).writes("SPARE")

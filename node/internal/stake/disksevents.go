@@ -36,12 +36,15 @@ func (d *Disks) Inspected() {
 // Erased follows an erasure of the listed disks. It returns the awaited disks that no cleaning had missed before.
 func (d *Disks) Erased() (missed []*Disk) {
 	keepsInstance := Reinstalls(d.n)
+	inService := d.n.ProvisionState == node.Servicing || d.n.ProvisionState == node.ServiceWait
 	sparesArrays := len(rootdevice.Protect(d.n.Properties, nil).Arrays) > 0
 	for _, disk := range d.all {
 		switch {
 		case disk.Content == node.DiskImage && keepsInstance: // the next image belongs there
 		case disk.Pins != "" || disk.wasPinned:
 			disk.endImage()
+		case inService && disk.present() && disk.Content == node.DiskAdded: // it stays new, since it may await the next image
+			disk.Marks &^= node.DiskMissed
 		case disk.present():
 			disk.Marks &^= node.DiskMissed | node.DiskArrived
 			disk.Content = node.DiskErased
