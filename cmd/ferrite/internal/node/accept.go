@@ -52,25 +52,22 @@ so first read in "ferrite node show" which one it is. A new board that is switch
 
 // acceptPresentMachine has the BMC read if no other machine is known yet, as in maintenance or just after a change of the address.
 func acceptPresentMachine(ctx context.Context, api *client.Client, name, machine string) (end string, _ error) {
-	accepted, err := acceptOtherMachine(ctx, api, name, machine)
+	accepted, err := acceptOtherMachine(ctx, api, name, machine, gate.WrongMachine, gate.NewMachine)
 	if err != nil || accepted {
 		return "accepted", err
 	}
 	readErr := api.RefreshHardware(ctx, name) // it fails if it finds a wrong machine
-	accepted, err = acceptOtherMachine(ctx, api, name, machine)
+	accepted, err = acceptOtherMachine(ctx, api, name, machine, gate.WrongMachine, gate.NewMachine, gate.UnprovenMachine)
 	if err != nil || accepted {
 		return "accepted", err
 	}
 	return "nothing to accept", readErr
 }
 
-// acceptOtherMachine reports false if the node's record knows of none.
-func acceptOtherMachine(ctx context.Context, api *client.Client, name, machine string) (accepted bool, _ error) {
+// acceptOtherMachine reports false if the node has no obstacle of these kinds.
+func acceptOtherMachine(ctx context.Context, api *client.Client, name, machine string, kinds ...gate.Kind) (accepted bool, _ error) {
 	list, err := api.Obstacles(ctx, name)
-	waits := func(o client.Obstacle) bool {
-		kind := gate.Kind(o.Kind)
-		return o.Node == "" && (kind.IsIdentity() || kind == gate.UnprovenMachine)
-	}
+	waits := func(o client.Obstacle) bool { return o.Node == "" && slices.Contains(kinds, gate.Kind(o.Kind)) }
 	if err != nil || !slices.ContainsFunc(list.Obstacles, waits) {
 		return false, err
 	}
