@@ -157,7 +157,7 @@ func TestReleasedMachinesAndPersonsAreRemembered(t *testing.T) { // L1, A9, A10
 	}
 	same(t, "0.5.0-rack.json", func() map[string]any {
 		return whole(t, func(path string) map[string]any { return get(notes.People["stays"][1], path) })
-	}, "/v1/nodes/detail nodes 4 power_state: was power off, is <nil>") // 0.5.0 has stopped that node, but hid it from Nova (I7)
+	}, " /v1/nodes/detail nodes 4 power_state: was power off, is <nil>") // 0.5.0 has stopped that node, but hid it from Nova (I7)
 }
 
 // unusedHash has the form of a password's bcrypt hash. No test signs in with it.
