@@ -177,6 +177,7 @@ func (u *user) cancelStagedImage() {
 // correctRecords corrects all nodes one after the other, as the commands in a problem do.
 func (u *user) correctRecords() {
 	for _, each := range u.play.users {
+		each.dice = u.dice
 		each.correctRecord()
 		u.play.wait(0, pick(u.dice, 0, 0, time.Minute))
 	}
