@@ -52,20 +52,21 @@ so first read in "ferrite node show" which one it is. A new board that is switch
 
 // acceptPresentMachine has the BMC read if no other machine is known yet, as in maintenance or just after a change of the address.
 func acceptPresentMachine(ctx context.Context, api *client.Client, name, machine string) (end string, _ error) {
-	accepted, err := acceptOtherMachine(ctx, api, name, machine, gate.WrongMachine, gate.NewMachine)
+	accepted, err := acceptOtherMachine(ctx, api, name, machine)
 	if err != nil || accepted {
 		return "accepted", err
 	}
 	readErr := api.RefreshHardware(ctx, name) // it fails if it finds a wrong machine
-	accepted, err = acceptOtherMachine(ctx, api, name, machine, gate.WrongMachine, gate.NewMachine, gate.UnprovenMachine)
+	accepted, err = acceptOtherMachine(ctx, api, name, machine, gate.UnprovenMachine)
 	if err != nil || accepted {
 		return "accepted", err
 	}
 	return "nothing to accept", readErr
 }
 
-// acceptOtherMachine reports false if the node has no obstacle of these kinds.
-func acceptOtherMachine(ctx context.Context, api *client.Client, name, machine string, kinds ...gate.Kind) (accepted bool, _ error) {
+// acceptOtherMachine reports false if the node has neither a wrong or new machine nor an obstacle of the further kinds.
+func acceptOtherMachine(ctx context.Context, api *client.Client, name, machine string, further ...gate.Kind) (accepted bool, _ error) {
+	kinds := append([]gate.Kind{gate.WrongMachine, gate.NewMachine}, further...)
 	list, err := api.Obstacles(ctx, name)
 	waits := func(o client.Obstacle) bool { return o.Node == "" && slices.Contains(kinds, gate.Kind(o.Kind)) }
 	if err != nil || !slices.ContainsFunc(list.Obstacles, waits) {
