@@ -24,6 +24,37 @@ type Plan struct {
 	Warnings []string    `json:"warnings"` // about the plan as a whole; whole sentences
 
 	Refusal string `json:"refusal,omitempty"` // why no job would start, whatever its single nodes say: its image is for machines that differ
+
+	// Notices has what else the conductor knows of the nodes. Warnings has their sentences too.
+	Notices []PlanNotice `json:"notices,omitempty"`
+	// Text is the plan for people. A conductor before 0.6.0 sends none.
+	Text *PlanText `json:"text,omitempty"`
+}
+
+// PlanNotice is a fact about some nodes that may change the decision.
+type PlanNotice struct {
+	Kind     string `json:"kind"`  // for programs, like "critical_problem"; later versions may add kinds
+	Nodes    string `json:"nodes"` // as in a PlanGroup
+	Count    int    `json:"count"`
+	Sentence string `json:"sentence"`       // it names the nodes
+	Asks     bool   `json:"asks,omitempty"` // a person should be asked, even if nothing is lost
+}
+
+// PlanText is a plan in whole sentences. They say "would" for a dry run, and "will" otherwise. Show them as text.
+type PlanText struct {
+	Summary string     `json:"summary,omitempty"` // counts the machines that lose something, if there are several
+	Losses  []PlanLoss `json:"losses"`            // one for each group that loses something, the heaviest first
+	Rest    []string   `json:"rest,omitempty"`    // sums up the losses that are Folded
+	Spared  []string   `json:"spared,omitempty"`  // names the nodes that lose nothing
+	Refused string     `json:"refused,omitempty"` // names the nodes that would refuse
+}
+
+// PlanLoss says what the nodes of one group lose.
+type PlanLoss struct {
+	Group    int    `json:"group"` // the index in Plan.Groups
+	Sentence string `json:"sentence"`
+	Caveat   string `json:"caveat,omitempty"` // about the group's list of disks
+	Folded   bool   `json:"folded,omitempty"` // where room is short, PlanText.Rest can stand for it
 }
 
 // PlanGroup is the loss of each of some nodes. Its texts come from users and machines: show them as text.
@@ -44,6 +75,8 @@ type PlanGroup struct {
 	ErasesUnknownDisks bool `json:"erases_unknown_disks"`
 	// Members has the serial numbers of a group with 2 to 20 nodes. For those of a larger group, ask for the plan of fewer nodes.
 	Members []PlanMember `json:"members,omitempty"`
+
+	Image string `json:"image,omitempty"` // that is installed: its name, or its address without login and query
 
 	Firmware []string `json:"firmware"` // the components that are flashed: "bios", "bmc", "nic:ID"
 	Warnings []string `json:"warnings"` // whole sentences

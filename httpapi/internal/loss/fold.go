@@ -37,6 +37,8 @@ type Plan struct {
 	Groups       []*Group `json:"groups"`
 	Warnings     []string `json:"warnings"`
 	Refusal      string   `json:"refusal,omitempty"`
+
+	Notices []SharedNotice `json:"notices,omitempty"`
 }
 
 // Group is some nodes with the same loss, apart from serial numbers.
@@ -64,6 +66,7 @@ type Folder struct {
 	coarse int               // nodes whose details were dropped
 
 	obstructed int // groups with obstacles
+	notices    notices
 }
 
 // Add records the loss of a node, which has a name, a UUID or both. It takes over l.Disks. A job counts the node as a machine in use
@@ -71,6 +74,9 @@ type Folder struct {
 func (f *Folder) Add(name, uuid string, counted bool, l Loss) {
 	f.count(l, counted)
 	member := Member{Node: cmp.Or(name, uuid)}
+	for _, n := range l.Notices {
+		f.notices.add(member.Node, n)
+	}
 	for k := range l.Disks {
 		member.Serials, l.Disks[k].Serial = append(member.Serials, l.Disks[k].Serial), ""
 	}
@@ -156,6 +162,7 @@ func (f *Folder) Plan() *Plan {
 		g.finish()
 		roomForObstacles = g.useOwnWords(roomForObstacles)
 	}
+	f.notices.addTo(p)
 	if f.coarse > 0 {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("The nodes differ too much to show the details of %d of them. Select fewer nodes to see those.", f.coarse))
 	}

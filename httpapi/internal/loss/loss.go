@@ -50,6 +50,8 @@ type Loss struct {
 
 	Unchanged bool `json:"unchanged,omitempty"`
 
+	Notices []Notice `json:"-"` // the plan lists them apart from its groups
+
 	cutsPower bool                    // even of a machine that runs no system
 	stepsStop func(child string) bool // by UUID; nil = the request has no steps
 }

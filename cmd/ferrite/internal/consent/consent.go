@@ -154,6 +154,9 @@ func (o Order) needsConsent(plan *client.Plan) bool {
 	if plan.Refusal != "" { // the job is about to say why
 		return false
 	}
+	if slices.ContainsFunc(plan.Notices, func(n client.PlanNotice) bool { return n.Asks }) {
+		return true
+	}
 	if o.Verb == "power" {
 		mayBeUnknown := o.Selected && slices.ContainsFunc(plan.Groups, stopsUse)
 		return plan.Running > Handful || mayBeUnknown
