@@ -234,7 +234,7 @@ type fence struct {
 
 // fences are the libraries that are hard to replace, or easy to misuse. Any package may use the others.
 var fences = []fence{
-	{"github.com/bougou/go-ipmi", []string{"bmc/ipmi", "sim"}, "its client can be crashed by one datagram and believes unauthenticated replies (docs/development/adr/0007)"},
+	{"github.com/bougou/go-ipmi", []string{"bmc/ipmi", "sim"}, "its client can be crashed by one datagram and believes unauthenticated replies (ADR 7)"},
 	{"github.com/asynkron/protoactor-go", []string{"actors", "cluster"}, "actors are how we run rules, not what the rules are; global defaults stay in one place"},
 	{"github.com/hashicorp/raft", []string{"persistence/archive", "persistence/datadir", "persistence/logfile", "persistence/raftstore"}, "all others see a log with conditions, not raft"},
 	{"github.com/hashicorp/raft-wal", []string{"persistence/logfile"}, "all others see a log with conditions, not its file"},
@@ -245,7 +245,7 @@ var fences = []fence{
 	{"github.com/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"oras.land/oras-go", []string{"deploy/imageserver/registry"}, "its errors may quote a login, and its default client knows none of the site's settings"},
 	{"github.com/gophercloud/gophercloud", []string{"openstack"}, "it signs in; its own calls would repeat a write after a 401 without a check of the permit"},
-	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/development/adr/0030)"},
+	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (ADR 30)"},
 	{"github.com/spf13/cobra", []string{"cmd/ferrite", "cmd/ferrite/internal/*", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/settings"}, "libraries do not parse command lines"},
 	{"github.com/xuri/excelize", []string{"fleet/enroll/internal/workbook"}, "by default it unpacks gigabytes, also into temporary files"},
 	{"github.com/coreos/go-oidc", []string{"internal/sso"}, "all others see an identity, or the typed cause of a refusal"},

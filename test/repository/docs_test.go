@@ -42,6 +42,31 @@ func TestDocuments(t *testing.T) {
 	}
 }
 
+// namedAnchor matches an anchor that stays when its heading is reworded.
+var namedAnchor = regexp.MustCompile(`<a id="([\w-]+)">`)
+
+// TestCitedDecisionsExist: each decision that code cites by its number has one entry.
+func TestCitedDecisionsExist(t *testing.T) {
+	const decisions = "docs/development/DECISIONS.md"
+	page, err := fs.ReadFile(checkout, decisions)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	citation := regexp.MustCompile(`ADR ([0-9]+)`)
+	err = eachFile(checkout, ".go", func(name, text string) {
+		for _, m := range citation.FindAllStringSubmatch(text, -1) {
+			entries := strings.Count(string(page), `<a id="adr-`+m[1]+`">`)
+			if entries != 1 {
+				t.Errorf("%s cites %s, which has %d entries in %s", name, m[0], entries, decisions)
+			}
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 // TestLinksToSections: the heading that a link names exists.
 func TestLinksToSections(t *testing.T) {
 	pages, anchors := map[string]string{}, map[string]bool{}
@@ -50,6 +75,9 @@ func TestLinksToSections(t *testing.T) {
 		pages[name] = block.ReplaceAllString(text, "")
 		for _, m := range heading.FindAllStringSubmatch(strings.ToLower(text), -1) {
 			anchors[name+"#"+strings.ReplaceAll(punctuation.ReplaceAllString(m[1], ""), " ", "-")] = true
+		}
+		for _, m := range namedAnchor.FindAllStringSubmatch(text, -1) {
+			anchors[name+"#"+m[1]] = true
 		}
 	})
 	if err != nil {
