@@ -47,6 +47,7 @@ func isActive(n *node.Node)  { n.ProvisionState = node.Active }
 func isRetired(n *node.Node) { n.Retired = true }
 func isNew(n *node.Node)     { n.Machine, n.ProvisionState = nil, node.Verifying }
 func deadBMC(n *node.Node)   { n.Maintenance, n.Fault, n.SyncFails = true, node.FaultPower, 4 }
+func restless(n *node.Node)  { n.Machine.Restless = true }
 func announced(n *node.Node) { n.Machine.Repaired = true }
 func byRedfish(n *node.Node) { n.Interfaces["power"], n.Machine.Source = "redfish", "redfish" }
 func updating(n *node.Node) {
@@ -104,6 +105,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"exchanged, with one GUID":          {own(), board(1, "B"), on, oneGUID, Taken},
 		"exchanged, with one serial":        {own(), board(2, "A"), on, sleds, Taken},
 		"exchanged while all get one GUID":  {own(func(n *node.Node) { n.Machine.Renewed = sightingTime }), board(1, "B"), on, other(), Taken},
+		"exchanged, its GUID not recorded":  {own(), board(1, "B"), on, nodes(nodeAt("2", board(0, "B"), restless)), Taken},
 		"exchanged, with a new serial":      {own(), board(2, "X"), off, other(), Taken},
 		"mistyped while all get one serial": {own(movedFrom("7")), board(2, "A"), off, nodes(nodeAt("1", b)), Taken},
 		"mistyped while all get one GUID":   {own(movedFrom("7")), board(1, "B"), on, nodes(nodeAt("1", b)), Taken},

@@ -59,7 +59,8 @@ func (b *bmcSighting) keepsUniqueGUID() bool {
 	guid := node.Identity{GUID: b.was.GUID}
 	hasItToo := func(h *node.Node) bool {
 		secondNode := b.companions(b.Node, h) && !h.Machine.Conflicts(b.was)
-		mayHaveGotIt := b.wasSentTo(h) && h.Machine.Shares(b.is)
+		mayBeUnrecorded := b.wasSentTo(h) || h.Machine.Restless
+		mayHaveGotIt := mayBeUnrecorded && h.Machine.Shares(b.is)
 		return (h.Machine.Shares(guid) || mayHaveGotIt) && !secondNode
 	}
 	settled := b.known.Renewed.IsZero() || b.Now.Sub(b.known.Renewed) > settlesWithin
