@@ -45,6 +45,41 @@ func TestADiskThatMissedItsCleaningReachesNoTenant(t *testing.T) { // D5
 	})
 }
 
+func TestAReturnedDiskStopsDeploymentsWithoutAnImage(t *testing.T) { // D5
+	slow.Costly(t)
+	onFakeClock(t, func(t *testing.T) {
+		r := newFlowRig(t, 1, func(c *Config) {
+			c.Policy.AutomatedClean = true
+			c.Policy.Enabled["deploy"] = append(c.Policy.Enabled["deploy"], "custom-agent", "ramdisk")
+		})
+		data := localDrive("sdb", "HIDDEN", 800)
+		name := r.deployed(0, localDrive("sda", "OS", 480), data)
+		missAndReturn := func() {
+			r.farm.DetachLastDrive(0)
+			r.move(name, "deleted", "", "available")
+			r.farm.AttachDrive(0, data)
+		}
+
+		missAndReturn()
+		r.set(name, "/deploy_interface", `"custom-agent"`)
+		r.move(name, "active", stepsOf("deploy", `deploy.example_install,"args":{},"priority":80`), "deploy failed", "earlier tenant")
+
+		missAndReturn()
+		r.set(name, "/deploy_interface", `"ramdisk"`)
+		r.set(name, "/instance_info", fmt.Sprintf(`{"kernel":%q,"ramdisk":%[1]q}`, r.url))
+		r.want(200, "POST", "x/plan", fmt.Sprintf(`{"verb":"provision","target":"active","selector":"name=%s"}`, name), "will not notice")
+
+		r.move(name, "manage", "", "manageable")
+		r.move(name, "inspect", "", "manageable")
+		r.set(name, "/automated_clean", "false")
+		r.move(name, "provide", "", "available")
+		r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"active"}`, "earlier tenant")
+
+		r.set(name, "/driver_info/removed_disk", `"HIDDEN"`)
+		r.move(name, "active", "", "active")
+	})
+}
+
 func TestASettingHoldsANodeWithAMissingDisk(t *testing.T) { // D5
 	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {

@@ -226,6 +226,9 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 		l.Steps = append(l.Steps, node.StepSpec{Interface: s.Interface, Step: s.Step, Priority: s.Priority, Reboot: s.RebootRequested, Kept: !s.Abortable})
 	}
 	l.Disks = r.diskReport(c.Node, seen.present)
+	if err := r.checkReturned(c, seen); err != nil {
+		return bmc.StepResult{}, err
+	}
 	if err := r.checkRoom(ctx, a, c, seen, l.Steps); err != nil {
 		return bmc.StepResult{}, err
 	}

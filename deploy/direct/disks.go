@@ -97,6 +97,19 @@ func (r *runner) erased(ctx context.Context, a *agent.Agent, n *node.Node) *node
 	return &node.Learned{Disks: report}
 }
 
+// checkReturned stops a deployment by a site's own steps at a disk that has missed its cleaning (D5). A stock step that
+// installs the system is judged in its turn.
+func (r *runner) checkReturned(c bmc.StepCall, seen sighting) error {
+	installs := func(st node.StepSpec) bool { return node.StockSteps[st.Name()] == node.WritesRootDisk }
+	if c.Node.ProvisionState != node.Deploying || slices.ContainsFunc(c.Node.Intent.Steps, installs) {
+		return nil
+	}
+	if err := flowplan.CheckReturned(c.Node, r.knownDisks(c, seen)); err != nil {
+		return bmc.LastingError{Err: err}
+	}
+	return nil
+}
+
 // checkRoom repeats the request's check that the image fits, with the disks that the agent has now. The agent would find out only after
 // it has wiped the disk.
 func (r *runner) checkRoom(ctx context.Context, a *agent.Agent, c bmc.StepCall, seen sighting, offered []node.StepSpec) error {

@@ -35,10 +35,20 @@ type binder struct {
 	skip    rootdevice.Protection // of n, against the present disks
 }
 
+func newBinder(n *node.Node, l Listing) *binder {
+	return &binder{listing: l, disks: stake.RecallDisks(n, l.Inventory), asked: n, n: n.Clone()}
+}
+
+// protect holds the skip list of some properties against the listing.
+func (b *binder) protect(properties map[string]any) {
+	b.n.Properties = properties
+	b.skip = rootdevice.Protect(properties, b.disks.Listed)
+}
+
 // Bind returns the node as the agent must get it, so that a step changes the intended disks, whatever they are called in
 // this boot (D2). It refuses a step that would destroy somebody's data, or defeat a protection. It does no IO itself.
 func Bind(st node.StepSpec, n *node.Node, l Listing) (*node.Node, error) {
-	b := &binder{listing: l, disks: stake.RecallDisks(n, l.Inventory), asked: n, n: n.Clone()}
+	b := newBinder(n, l)
 	p := &planner{n: b.n, policy: &node.Policy{AllowUnmatchedSkips: l.AllowUnmatched}}
 	b.listing.AllowUnmatched = p.allowsUnmatched()
 
@@ -47,8 +57,7 @@ func Bind(st node.StepSpec, n *node.Node, l Listing) (*node.Node, error) {
 		b.disks.Assume()
 	}
 	followed, err := b.disks.Properties()
-	b.n.Properties = followed
-	b.skip = rootdevice.Protect(followed, b.disks.Listed)
+	b.protect(followed)
 	if err != nil {
 		return nil, b.stop("Name the disk by its serial number", "%s", err)
 	}

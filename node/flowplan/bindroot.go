@@ -28,9 +28,8 @@ var rootStops = map[stake.RootStop]string{
 
 // bindRoot gives the agent hints for the disk that the image must go to, where it might choose another by itself (D3).
 func (b *binder) bindRoot() error {
-	if disk := returned(b.asked, b.disks); disk != nil {
-		return b.stop("Undeploy the node with automated cleaning on (in Metal3, deprovision the host)",
-			"%s was missing at the last cleaning, and may still hold an earlier tenant's data", disk.Label())
+	if err := b.checkReturned(); err != nil {
+		return err
 	}
 
 	look := func() rootdevice.Signatures { return nil }
@@ -65,16 +64,6 @@ func (b *binder) bindRoot() error {
 func unmatchedEntry(skip rootdevice.Protection) string {
 	return fmt.Sprintf("%.400s of properties.%s matches no disk, so the image could go to the disk that it should protect",
 		skip.Unmatched[0], rootdevice.SkipKey)
-}
-
-// returned finds a disk that a cleaning has missed, and that a new tenant would get (D5); nil = there is none.
-func returned(n *node.Node, disks *stake.Disks) *stake.Disk {
-	for _, disk := range disks.Present() {
-		if disk.Has(node.DiskMissed) && disk.Pins == "" && !stake.Reinstalls(n) {
-			return disk
-		}
-	}
-	return nil
 }
 
 func (b *binder) agentsChoice() map[string]any {

@@ -35,6 +35,9 @@ func (p *planner) planDisks() {
 	if f.Kind == node.FlowDeploy && f.AgentAdds && !f.Does(node.WritesRootDisk) {
 		f.OnDisks = append(f.OnDisks, DiskStep{Name: "of the ramdisk's installer", Work: node.UnknownWork})
 	}
+	if f.Kind == node.FlowDeploy && !byAgent {
+		p.checkMissedAhead(f)
+	}
 	if len(f.OnDisks) > 0 && rootdevice.HasSkipList(p.n.Properties) {
 		forecast := ForecastDisks(p.n, p.facts.Disks)
 		p.checkProtection(f, forecast.Skip)
