@@ -23,6 +23,10 @@ type BootPlanner interface {
 
 // facts asks the node's drivers, without IO, what the rules need to know for this message.
 func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
+	if request, ok := m.(node.SetProvision); ok {
+		n = request.Changed(n)
+	}
+
 	x := f.GateFacts(n)
 	x.Checks, x.CallsGlance, x.SerialLine = f.checks, f.cfg.Glance, f.serial(n) != nil
 	x.Shared = f.cfg.Machines.Shared(n)

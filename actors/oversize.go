@@ -39,7 +39,8 @@ func (p *pending) bringsData() bool {
 	case node.SetMaintenance:
 		return len(m.Reason) > longestReason
 	case node.SetProvision:
-		return m.Deploys() || m.RescuePassword != "" || len(m.CleanSteps)+len(m.ServiceSteps) > 0 // templates may add steps to a deployment
+		hasSteps := m.Deploys() || len(m.CleanSteps)+len(m.ServiceSteps) > 0 // templates may add steps to a deployment
+		return hasSteps || m.RescuePassword != "" || m.Changes != nil
 	default:
 		return false
 	}

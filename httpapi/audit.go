@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 
+	"ferrite/httpapi/internal/ops"
 	"ferrite/internal/tokentext"
 )
 
@@ -21,10 +22,14 @@ func (s *Server) audit(r *request) {
 		return
 	}
 	more, _ := r.ctx.UserValue(auditKey{}).([]any)
-	r.auditLine(append([]any{
-		"method", r.method(), "path", r.loggedPath(),
-		"node", r.node, "status", r.ctx.Response.StatusCode(), "request_id", r.id, "global_request_id", r.global,
-	}, more...)...)
+	line := ops.Line{Method: r.method(), Path: r.loggedPath(), Node: r.node, Status: r.ctx.Response.StatusCode(), Told: more}
+	r.auditLine(auditFields(line, r.id, r.global)...)
+}
+
+// auditFields returns the keys and values that describe a change.
+func auditFields(l ops.Line, id, globalID string) []any {
+	fields := []any{"method", l.Method, "path", l.Path, "node", l.Node, "status", l.Status, "request_id", id, "global_request_id", globalID}
+	return append(fields, l.Told...)
 }
 
 // loggedPath is the path without credentials. What people paste in place of a token's name may be a secret of any kind.

@@ -14,6 +14,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
@@ -62,11 +63,11 @@ func (r *request) authorizeJob(spec inventory.JobSpec, body string) error {
 	single, _ := r.s.jobRoute(spec, "{node}")
 	rules := []*policy.Rule{r.s.rules.Of(single.rule)}
 	if spec.Verb == inventory.JobPatch {
-		ops, err := wire.Nodes.ParsePatch([]byte(body), wire.MaxMinor)
+		changes, err := wire.Nodes.ParsePatch([]byte(body), wire.MaxMinor)
 		if err != nil {
 			return err
 		}
-		rules = patchRules(ops)
+		rules = ops.PatchRules(changes)
 	}
 	for _, rule := range rules {
 		if !rule.Allows(r.who, policy.Target{Owner: r.who.Project}) {

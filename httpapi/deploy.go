@@ -203,7 +203,7 @@ func (r *request) deploy(body []byte) error {
 		}
 		if i := plan.Installer; i != nil { // before the PATCH, and for a dry run
 			flows := r.s.cfg.Hardware.Plan(instance.Image{}.On(n), node.SetProvision{Verb: node.TargetActive, Installer: i})
-			if err := cmp.Or(r.guardArgument("the installer", []any{i.Kernel, i.Initrd, i.ISO}), flows.Refusal()); err != nil {
+			if err := cmp.Or(r.caller().GuardArgument("the installer", []any{i.Kernel, i.Initrd, i.ISO}), flows.Refusal()); err != nil {
 				return nil, err
 			}
 			i.Secret = rand.Text()
@@ -276,7 +276,7 @@ func (r *request) planDeployment(q instance.Request, n *node.Node) (instance.Pla
 		Groups: persistence.Of[inventory.Portgroup](store, n.UUID),
 	}
 	asked := image.On(n)
-	barred := cmp.Or(r.require(policy.Must("node:update_instance_info"), targetOf(n)), r.guardMembers("instance_info", nil, asked.InstanceInfo))
+	barred := cmp.Or(r.require(policy.Must("node:update_instance_info"), targetOf(n)), r.caller().GuardMembers("instance_info", nil, asked.InstanceInfo))
 	if barred == nil && m.WritesDisks && q.Installer == nil { // nothing is fetched for a caller who will be refused
 		r.leave()
 		ctx, _ := r.job.decorate(node.Meta{})
@@ -324,7 +324,7 @@ func (r *request) prepareDeployment(n *node.Node, changes []instance.Op, dryRun 
 	if err != nil {
 		return nil, err
 	} else if dryRun {
-		return n, r.authorizePatch(n, ops)
+		return n, r.caller().AuthorizePatch(n, ops)
 	}
 	if job := r.job; job != nil {
 		r.job = &jobCall{ctx: job.ctx}

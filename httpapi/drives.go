@@ -4,16 +4,13 @@
 package httpapi
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 
 	"ferrite/httpapi/internal/limits"
 	"ferrite/inventory/wire"
 	"ferrite/node"
-	"ferrite/node/flowplan"
 	"ferrite/persistence"
 )
 
@@ -61,22 +58,6 @@ func (r *request) keepEqualDrive(n, want *node.Node) *node.Node {
 	return want.WithDrive(ref)
 }
 
-// refuseChecked answers a provision request whose files or config drive have failed their check. The drive comes last in the order of
-// checks, so the owner's own refusal takes precedence.
-func (r *request) refuseChecked(n *node.Node, m node.SetProvision, err error) error {
-	drive, ofDrive := errors.AsType[node.DriveError](err)
-	switch {
-	case !ofDrive:
-		return r.refuseOrFail(n, m, err)
-	case drive.Busy:
-		return notBegun("The deployment of node %s has not begun: %s.", n.UUID, err)
-	}
-	if err := r.rehearse(n, m, r.job == nil || !r.job.dryRun); err != nil {
-		return err
-	}
-	return r.refuseOrFail(n, m, flowplan.FileRefusal(n, err.Error()))
-}
-
 // checkBesideDrive refuses a large provision request whose bulk is not the content of a config drive.
 func (r *request) checkBesideDrive(args map[string]any) error {
 	if len(r.ctx.PostBody()) <= limits.MaxBesideDrive {
@@ -89,73 +70,4 @@ func (r *request) checkBesideDrive(args map[string]any) error {
 		return limits.ErrDriveSize
 	}
 	return nil
-}
-
-// driveSize returns about how many bytes a drive's content has; 0 = there is none, or a URL.
-func (r *request) driveSize(drive any) int {
-	switch d := drive.(type) {
-	case string:
-		if !wire.IsDriveURL(d) {
-			return len(d)
-		}
-	case map[string]any:
-		if size := len(r.ctx.PostBody()); size > 2*limits.MaxBesideDrive { // it is not worth a copy
-			return size
-		}
-		return len(wire.AppendValue(nil, d))
-	}
-	return 0
-}
-
-// startWithDrive hands a checked provision request to the node's owner. A large config drive goes through the log first, and the owner
-// gets its reference (L7).
-func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
-	size := r.driveSize(m.Configdrive)
-	if size < persistence.MinLarge || r.s.cfg.Drives == nil || r.job != nil && r.job.dryRun {
-		return r.start(n, m, "/states")
-	}
-	r.ctx.Request.ResetBody() // it is a second copy of the drive
-	if err := r.rehearse(n, m, true); err != nil {
-		r.tell(node.MannerOf(m).Told...)
-		return err
-	}
-	ctx, _ := r.job.decorate(node.Meta{})
-	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait+limits.TransferTime(size))
-	defer cancel()
-	ref, release, err := r.s.cfg.Drives.Stash(ctx, m.Configdrive)
-	switch {
-	case err == nil:
-		defer release()
-		m.Configdrive = ref
-	case errors.Is(err, persistence.ErrTooBig):
-		return r.refuseOrFail(n, m, invalid("The config drive cannot be stored: %s.", err))
-	default: // also an unknown outcome: the node has not been touched
-		return notBegun("The config drive could not be stored, and the deployment has not begun: %s. Try again.", err)
-	}
-	return r.start(n, m, "/states")
-}
-
-// rehearse has the owner check a request without its drive, so that a request which it refuses writes nothing to the log. With waits, it
-// waits for a locked node.
-func (r *request) rehearse(n *node.Node, m node.SetProvision, waits bool) error {
-	r.node = n.UUID
-	r.leave()
-	ctx, meta := r.job.decorate(node.Meta{By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()})
-	meta.Ticket, meta.DryRun, meta.Waits, m.Configdrive = node.Ticket{}, true, waits, node.Large{}
-
-	release, err := r.reserveForCommand(n, m)
-	if err != nil {
-		return err
-	}
-	defer release()
-
-	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
-	defer cancel()
-	_, err = r.s.cfg.Commands.Do(ctx, n.UUID, meta, m)
-	return err
-}
-
-// notBegun refuses a deployment that may be sent again, because the node has not been touched.
-func notBegun(format string, args ...any) error {
-	return &node.Error{Op: "request", Kind: node.Unavailable, Outcome: node.NotDone, Text: fmt.Sprintf(format, args...)}
 }

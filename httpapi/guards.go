@@ -6,10 +6,12 @@ package httpapi
 import (
 	"net/http"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -36,42 +38,6 @@ func (s *Server) refuseAgents(resource string) error {
 		"(api.enable_ramdisk_endpoints is false): set agent_api_url to one that does.", resource)
 }
 
-// mayAddress reports whether the caller may say which machine a record stands for.
-func (r *request) mayAddress() bool { return r.who.System || r.s.cfg.Guards.OwnAddresses }
-
-func addressRefused(field string) error {
-	return refuse(node.Forbidden, "A project may not set %s (api.project_can_set_addresses is false): ask an operator to set it.", field)
-}
-
-// guardBMCAddress keeps a project from pointing its node at a BMC of its choice. The answer does not depend on other nodes, so it
-// reveals no address.
-func (r *request) guardBMCAddress(old, next map[string]any) error {
-	if err := r.guardOperatorKeys(old, next); err != nil || r.mayAddress() {
-		return err
-	}
-	for _, key := range r.s.cfg.Hardware.Drivers().AddressKeys() {
-		if !reflect.DeepEqual(old[key], next[key]) {
-			return addressRefused("driver_info." + key)
-		}
-	}
-	return nil
-}
-
-// guardOperatorKeys keeps a project from choosing what a driver would use with the conductors' rights, such as another project's network.
-func (r *request) guardOperatorKeys(old, next map[string]any) error {
-	if r.who.System {
-		return nil
-	}
-	for _, skills := range r.s.cfg.Hardware.Drivers() {
-		for _, key := range skills.OperatorKeys {
-			if !reflect.DeepEqual(old[key], next[key]) {
-				return refuse(node.Forbidden, "A project may not change driver_info.%s: ask an operator to set it.", key)
-			}
-		}
-	}
-	return nil
-}
-
 // guardMAC keeps a project from claiming a network card, by which a booting machine would be taken for its node. x is the resource
 // that m creates or changes.
 func (r *request) guardMAC(x any, m node.Msg) error {
@@ -83,8 +49,8 @@ func (r *request) guardMAC(x any, m node.Msg) error {
 		old, _ := x.(*inventory.Port)
 		claims = m.Want.Address != old.Address
 	}
-	if claims && !r.mayAddress() {
-		return addressRefused("the address of a port")
+	if claims && !r.caller().MayAddress() {
+		return ops.AddressRefused("the address of a port")
 	}
 	return nil
 }
@@ -126,4 +92,17 @@ func (s *Server) admitScraper(ctx *fasthttp.RequestCtx) bool {
 		return false
 	}
 	return true
+}
+
+// guardRunbookURLs checks the steps that m writes. Only system users write deploy templates.
+func (r *request) guardRunbookURLs(x any, m node.Msg) error {
+	switch m := m.(type) {
+	case inventory.Create[inventory.Runbook]:
+		return r.caller().GuardStepURLs(x.(*inventory.Runbook).Steps)
+	case inventory.Update[inventory.Runbook]:
+		if slices.Contains(m.Changed, "steps") {
+			return r.caller().GuardStepURLs(m.Want.Steps)
+		}
+	}
+	return nil
 }

@@ -114,7 +114,7 @@ func (r *request) changed(m node.Msg) error {
 
 // submit hands a message to the owner of n and answers with a status and no body.
 func (r *request) submit(n *node.Node, m node.Msg, status int) error {
-	release, err := r.reserveForCommand(n, m)
+	release, err := r.caller().ReserveForCommand(n, m)
 	if err != nil {
 		return err
 	}

@@ -56,14 +56,14 @@ func createNode(r *request) error {
 	if n.UUID == "" {
 		n.UUID = uuid.NewString()
 	}
-	if err := r.admitNode(n); err != nil {
+	if err := r.caller().AdmitNode(n); err != nil {
 		return err
 	}
 	if err := r.references(n); err != nil {
 		return err
 	}
 
-	release, err := r.reserve(n, func() int { return quota.Growth(nil, n) })
+	release, err := r.caller().Reserve(n, func() int { return quota.Growth(nil, n) })
 	if err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func patchNode(r *request) error {
 
 // update applies ops to n and hands the result to its owner.
 func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, error) {
-	if err := r.authorizePatch(n, ops); err != nil {
+	if err := r.caller().AuthorizePatch(n, ops); err != nil {
 		return nil, err
 	}
 	edited, err := r.withEditedDrive(n, ops)
@@ -174,15 +174,15 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 	}
 	m.Want = r.keepEqualDrive(n, m.Want)
 	if slices.Contains(m.Changed, "driver_info") {
-		if err := r.guardBMCAddress(n.DriverInfo, m.Want.DriverInfo); err != nil {
+		if err := r.caller().GuardBMCAddress(n.DriverInfo, m.Want.DriverInfo); err != nil {
 			return nil, err
 		}
 	}
-	if err := r.guardNodeURLs(n, m.Want); err != nil {
+	if err := r.caller().GuardNodeURLs(n, m.Want); err != nil {
 		return nil, err
 	}
 
-	release, err := r.reserve(n, func() int { return quota.Growth(n, m.Want) })
+	release, err := r.caller().Reserve(n, func() int { return quota.Growth(n, m.Want) })
 	if err != nil {
 		return nil, err
 	}
@@ -255,7 +255,7 @@ func validateNode(r *request) error {
 	if err != nil {
 		return err
 	}
-	found, err := r.s.cfg.Preflight.Validate(context.Background(), r.caller(), n, r.guardProvisionURLs(n, node.SetProvision{Verb: node.TargetActive}, false))
+	found, err := r.s.cfg.Preflight.Validate(context.Background(), r.caller().ForServers(), n, r.caller().GuardProvisionURLs(n, node.SetProvision{Verb: node.TargetActive}, false))
 	if err != nil {
 		return err
 	}

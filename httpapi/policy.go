@@ -6,6 +6,7 @@ package httpapi
 import (
 	"strings"
 
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 )
@@ -35,15 +36,6 @@ func (r *request) require(rule *policy.Rule, t policy.Target) error {
 	return denied(rule, r.who.Position(t))
 }
 
-func denied(rule *policy.Rule, found string) error {
-	return refuse(node.Forbidden, "Access was denied to the following resource: baremetal:%s. Your role does not allow this (found: %s). "+
-		"Ask an admin for %s.", rule.Name, found, rule.Advice())
-}
-
-func targetOf(n *node.Node) policy.Target {
-	return policy.Target{Owner: n.PlacedOwner, Lessee: n.Lessee}
-}
-
 // nodeTarget returns the target of a node by its UUID. A deleted node belongs to no project.
 func nodeTarget(store Reader, uuid string) policy.Target {
 	if n, ok := store.Node(uuid); ok {
@@ -56,3 +48,7 @@ var getNode = policy.Must("node:get")
 
 // sees reports whether a node exists for the caller (A2).
 func (r *request) sees(n *node.Node) bool { return getNode.Allows(r.who, targetOf(n)) }
+
+func targetOf(n *node.Node) policy.Target { return ops.TargetOf(n) }
+
+func denied(rule *policy.Rule, found string) error { return ops.Denied(rule, found) }

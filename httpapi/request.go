@@ -194,17 +194,6 @@ func neededString(args map[string]any, name string) (string, error) {
 	return s, nil
 }
 
-// do hands a message to the owner of a node.
-func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
-	r.node, r.validator.once = nodeUUID, true
-	r.tell(node.MannerOf(m).Told...)
-	r.leave()
-	ctx, meta := r.job.decorate(node.Meta{By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()})
-	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
-	defer cancel()
-	return r.s.cfg.Commands.Do(ctx, nodeUUID, meta, m)
-}
-
 // waitContext releases the work slot, and returns the context for a call to the conductors. That does not depend on the request.
 func (r *request) waitContext() (context.Context, context.CancelFunc) {
 	r.leave()

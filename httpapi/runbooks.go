@@ -145,7 +145,7 @@ func (r *request) runbookFor(n *node.Node) func(ident string) (*inventory.Runboo
 	return func(ident string) (*inventory.Runbook, error) {
 		x, err := runbooks.one(r, ident)
 		if err == nil && !x.Public {
-			err = cmp.Or(r.require(policy.Must("runbook:use"), policy.Target{Owner: x.PlacedOwner}), r.guardStepURLs(x.Steps))
+			err = cmp.Or(r.require(policy.Must("runbook:use"), policy.Target{Owner: x.PlacedOwner}), r.caller().GuardStepURLs(x.Steps))
 		}
 		if err == nil && !x.Fits(n) {
 			err = invalid("Runbook %s is not for node %s: wanted a node with one of the traits %s, found %s.",

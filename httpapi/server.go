@@ -20,6 +20,7 @@ import (
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/nodefields"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/quota"
 	"ferrite/httpapi/internal/replica"
 	"ferrite/httpapi/internal/router"
@@ -46,6 +47,7 @@ type Server struct {
 	deploys  limits.Turns[string] // by node UUID
 	gate     *limits.Gate
 	quota    *quota.Quota
+	site     *ops.Site
 	began    time.Time
 	replica  *replica.Checker
 	life     context.Context // ends with Shutdown
@@ -73,6 +75,7 @@ func New(cfg Config) (*Server, error) {
 	s.ownerOf, s.indexes = cfg.Members.OwnerOf, listcache.NewIndexes(cfg.Reader.Nodes, cfg.Changes)
 	s.cfg.Lookups = nodefields.NewLookups(cfg.Lookups, cfg.Reader, cfg.Hardware.Drivers, cfg.Baselines)
 	s.quota = quota.New(cfg.Usage, s.cfg.Guards.ProjectStorage)
+	s.site = s.newSite()
 	s.kinds = nodesKinds
 	if cfg.Resources != nil {
 		s.kinds = slices.Concat(nodesKinds, freeKinds)

@@ -5,8 +5,6 @@ package httpapi
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"strconv"
@@ -166,7 +164,7 @@ func (r *request) provision(target string, args map[string]any) error {
 	if err := authorizeSteps(r.who, n, slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps)); err != nil {
 		return err
 	}
-	if err := r.guardProvisionURLs(n, m, args["runbook"] != nil); err != nil {
+	if err := r.caller().GuardProvisionURLs(n, m, args["runbook"] != nil); err != nil {
 		return err
 	}
 	if since, _ := node.VerbSince(target, n.ProvisionState); since > r.minor() {
@@ -176,27 +174,18 @@ func (r *request) provision(target string, args map[string]any) error {
 		return err
 	}
 	m.FailFlow = r.failsFlows()
-	ctx, _ := r.job.decorate(node.Meta{})
-	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
-	defer cancel()
-	if m, err = r.s.cfg.Preflight.Check(ctx, r.caller(), n, m); err != nil {
-		return r.refuseChecked(n, m, err)
+
+	r.ctx.Request.ResetBody() // it may be a second copy of a large drive
+	ctx, _ := r.meta()
+	if err := r.caller().Provision(ctx, n, m); err != nil {
+		return err
 	}
-	return r.startWithDrive(n, m)
+	r.accepted("/v1/nodes/" + r.param(0) + "/states")
+	return nil
 }
 
 // failsFlows reports whether preflight_failure fail applies to the request. A dry run is there to report refusals.
 func (r *request) failsFlows() bool { return r.s.cfg.FailFlows && (r.job == nil || !r.job.dryRun) }
-
-// refuseOrFail answers a provision request whose files have failed a check. With preflight_failure fail, the owner turns a 400 into a
-// failed flow.
-func (r *request) refuseOrFail(n *node.Node, m node.SetProvision, refusal error) error {
-	if e, ok := errors.AsType[*node.Error](refusal); !ok || e.Kind != node.Invalid || !m.FailFlow {
-		return refusal
-	}
-	m.Failure, m.Configdrive, m.Images = refusal.Error(), nil, nil
-	return r.start(n, m, "/states")
-}
 
 // setRaid stores the target RAID configuration for cleaning (spec api-endpoints.md, PUT states/raid).
 func setRaid(r *request, n *node.Node) error {
@@ -289,7 +278,7 @@ func (r *request) bootSetting(read func(any) (node.Msg, error)) error {
 
 // start hands a message to the node's owner and answers 202. Its outcome will show at the given path below the node.
 func (r *request) start(n *node.Node, m node.Msg, path string) error {
-	release, err := r.reserveForCommand(n, m)
+	release, err := r.caller().ReserveForCommand(n, m)
 	if err != nil {
 		return err
 	}

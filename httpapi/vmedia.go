@@ -121,7 +121,7 @@ func (r *request) mediaToAttach() (m node.AttachMedia, err error) {
 			return m, err
 		}
 	}
-	return m, r.guardURL("image_url", m.URL)
+	return m, r.caller().GuardURL("image_url", m.URL)
 }
 
 // detachMedia reads the devices from wherever clients put them: the path, the query (repeated or with commas) or the body.

@@ -79,3 +79,16 @@ const RescuePassword = "rescue_password"
 
 // Rescues reports whether the ramdisk that the machine boots now is the rescue system.
 func (n *Node) Rescues() bool { return n.ProvisionState.Flow().rescue }
+
+// Changed returns the node that the verb is for: n with the fields of the request's Changes.
+func (m SetProvision) Changed(n *Node) *Node {
+	if m.Changes == nil {
+		return n
+	}
+
+	n = n.Clone()
+	for _, field := range m.Changes.Changed {
+		Patchable.Copy(n, m.Changes.Want, field)
+	}
+	return n
+}

@@ -97,6 +97,8 @@ type wireRequest[M any] struct {
 	Owner node.Owner
 	Serve bool
 	Drive *node.Large `json:",omitempty"`
+
+	KeptDrive *node.Large `json:",omitempty"` // in the Changes of a provision request
 }
 
 // wireReply has a V like the M of a wireRequest.
@@ -123,7 +125,8 @@ func EncodeRequest(r Request) ([]byte, error) {
 		return nil, fmt.Errorf("message %s does not travel between conductors", r.Msg.MsgName())
 	}
 	msg, drive := detachDrive(r.Msg)
-	return encode(&wireRequest[any]{r.Node, r.Meta, r.Msg.MsgName(), pointerTo(msg), r.Owner, r.Serve, drive})
+	msg, kept := detachKeptDrive(msg)
+	return encode(&wireRequest[any]{r.Node, r.Meta, r.Msg.MsgName(), pointerTo(msg), r.Owner, r.Serve, drive, kept})
 }
 
 // DecodeRequest decodes a request.
@@ -140,7 +143,8 @@ func DecodeRequest(b []byte) (Request, error) {
 	if err != nil {
 		return Request{}, fmt.Errorf("a request %s from another conductor: %w", w.Name, err)
 	}
-	return Request{w.Node, w.Meta, attachDrive(v.Elem().Interface(), w.Drive).(node.Msg), w.Owner, w.Serve}, nil
+	msg := attachKeptDrive(attachDrive(v.Elem().Interface(), w.Drive), w.KeptDrive)
+	return Request{w.Node, w.Meta, msg.(node.Msg), w.Owner, w.Serve}, nil
 }
 
 // EncodeReply encodes a reply.

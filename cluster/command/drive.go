@@ -51,3 +51,26 @@ func attachDrive(v any, ref *node.Large) any {
 	}
 	return v
 }
+
+// detachKeptDrive is detachDrive for the changes of a provision request, which may name the old drive beside the request's new one.
+func detachKeptDrive(v any) (any, *node.Large) {
+	m, _ := v.(node.SetProvision)
+	if m.Changes == nil {
+		return v, nil
+	}
+
+	changes, ref := detachDrive(m.Changes.Reduced())
+	m.Changes = new(changes.(node.UpdateNode))
+	return m, ref
+}
+
+// attachKeptDrive is the inverse of detachKeptDrive.
+func attachKeptDrive(v any, ref *node.Large) any {
+	m, _ := v.(node.SetProvision)
+	if m.Changes == nil {
+		return v
+	}
+
+	m.Changes = new(attachDrive(*m.Changes, ref).(node.UpdateNode))
+	return m
+}

@@ -34,8 +34,11 @@ type Feature struct {
 	Needs Version
 }
 
+// Operations lets one message carry a whole operation. A member of 0.5.0 would drop a part of it, and carry out the rest.
+var Operations = Feature{Name: "deploying, rebuilding or enrolling in one commit", Needs: V4}
+
 // features are those that need more than the Floor.
-var features = []Feature{}
+var features = []Feature{Operations}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

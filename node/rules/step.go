@@ -18,6 +18,10 @@ import (
 // Step decides what a message does to a node. n is nil for CreateNode alone. It never changes n. A refusal is an
 // *Error; then nothing is to be committed but Decision's notices (N1: start and error of a refused API operation).
 func Step(env node.Env, n *node.Node, m node.Msg) (node.Decision, error) {
+	if request, ok := m.(node.SetProvision); ok && request.Changes != nil {
+		return stepWithChanges(env, n, request)
+	}
+
 	env.Facts.Now = env.Now
 	s := &step{env: env, msg: m}
 	if n != nil {

@@ -42,6 +42,7 @@ func provisionGrowth(m node.SetProvision) int {
 		return 0
 	}
 
+	m.Changes = nil                                      // their sender knows what they add to the record
 	if drive, isText := m.Configdrive.(string); isText { // it will be stored outside the record
 		m.Configdrive = node.Large{Size: len(drive)}
 	}

@@ -1,0 +1,61 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"context"
+
+	"ferrite/httpapi/internal/namedimages"
+	"ferrite/httpapi/internal/ops"
+	"ferrite/internal/clusterversion"
+	"ferrite/node"
+)
+
+// newSite gives the operations their parts of the server.
+func (s *Server) newSite() *ops.Site {
+	c := &s.cfg
+	return &ops.Site{
+		Commands: c.Commands, Reader: c.Reader, Hardware: c.Hardware, Drives: c.Drives, Preflight: c.Preflight,
+		Images: namedimages.Catalog{Store: c.NamedImages}, Quota: s.quota, Served: c.Members.Served, AutoCleans: c.AutoCleans,
+		URLHosts: c.Guards.URLHosts, OwnAddresses: c.Guards.OwnAddresses, CommandWait: c.CommandWait,
+		Has: func(f clusterversion.Feature) bool { return c.Versions == nil || c.Versions.Has(f) },
+	}
+}
+
+// caller returns the sender of the request, for package ops.
+func (r *request) caller() ops.Caller {
+	_, meta := r.meta()
+	return ops.Caller{Site: r.s.site, Origin: requestOrigin{r}, Who: r.who, Admin: r.admin, Token: r.token, Calls: r.calls, Meta: meta}
+}
+
+// meta returns the context and the metadata of the request's messages.
+func (r *request) meta() (context.Context, node.Meta) {
+	return r.job.decorate(node.Meta{
+		By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition(),
+	})
+}
+
+// do hands a message to the owner of a node.
+func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
+	r.node = nodeUUID
+	r.validator.once = true
+	r.tell(node.MannerOf(m).Told...)
+
+	ctx, _ := r.job.decorate(node.Meta{})
+	return r.caller().Send(ctx, nodeUUID, m)
+}
+
+// requestOrigin is a request as an ops.Origin.
+type requestOrigin struct{ r *request }
+
+func (o requestOrigin) Leave()           { o.r.leave() }
+func (o requestOrigin) Refresh() error   { return o.r.s.fresh(o.r) }
+func (o requestOrigin) Tell(args ...any) { o.r.tell(args...) }
+
+func (o requestOrigin) Audit(l ops.Line) {
+	if l.Err != nil {
+		l.Status, _ = o.r.statusOf(l.Err)
+	}
+	o.r.auditLine(auditFields(l, o.r.id, o.r.global)...)
+}

@@ -1,0 +1,47 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package ops
+
+import (
+	"reflect"
+
+	"ferrite/node"
+)
+
+// MayAddress reports whether the caller may say which machine a record stands for.
+func (c Caller) MayAddress() bool { return c.Who.System || c.OwnAddresses }
+
+// AddressRefused is the refusal of a caller who may not.
+func AddressRefused(field string) error {
+	return refuse(node.Forbidden, "A project may not set %s (api.project_can_set_addresses is false): ask an operator to set it.", field)
+}
+
+// GuardBMCAddress keeps a project from pointing its node at a BMC of its choice. The answer does not depend on other nodes, so it
+// reveals no address.
+func (c Caller) GuardBMCAddress(old, next map[string]any) error {
+	if err := c.guardOperatorKeys(old, next); err != nil || c.MayAddress() {
+		return err
+	}
+	for _, key := range c.Hardware.Drivers().AddressKeys() {
+		if !reflect.DeepEqual(old[key], next[key]) {
+			return AddressRefused("driver_info." + key)
+		}
+	}
+	return nil
+}
+
+// guardOperatorKeys keeps a project from choosing what a driver would use with the conductors' rights, such as another project's network.
+func (c Caller) guardOperatorKeys(old, next map[string]any) error {
+	if c.Who.System {
+		return nil
+	}
+	for _, skills := range c.Hardware.Drivers() {
+		for _, key := range skills.OperatorKeys {
+			if !reflect.DeepEqual(old[key], next[key]) {
+				return refuse(node.Forbidden, "A project may not change driver_info.%s: ask an operator to set it.", key)
+			}
+		}
+	}
+	return nil
+}
