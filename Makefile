@@ -1,4 +1,4 @@
-# CONTRIBUTING.md lists the targets, and "make -n TARGET" shows the commands of one.
+# CONTRIBUTING.md lists the daily targets, and "make -n TARGET" shows the commands of one.
 GO ?= go
 
 # All targets and CI share these flags, and with them one build cache; other flags are a second full build. With -trimpath, a clone in
@@ -83,7 +83,7 @@ check: test test-costly ## before every commit
 	@test -z "$$(gofmt -l . | tee /dev/stderr)"
 	$(GO) vet ./...
 
-# Built from its Go module, so that everybody has the same one.
+# Built from its Go module, so that everybody has the same one. GOLANGCI_LINT=golangci-lint takes an installed one.
 GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 
 lint: ## all code, tests too; it yields the CPU to tests that run beside it
