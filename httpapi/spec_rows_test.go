@@ -114,7 +114,7 @@ type specFSM struct {
 
 func readSpecFSM(t *testing.T) (fsm specFSM) {
 	t.Helper()
-	text, err := os.ReadFile("../docs/development/ironic/fsm.json")
+	text, err := os.ReadFile("../test/ironic/fsm.json")
 	require.NoError(t, err)
 	require.NoError(t, json.Unmarshal(text, &fsm))
 	require.NotEmpty(t, fsm.States)

@@ -21,7 +21,7 @@ import (
 	"ferrite/node"
 )
 
-// spec is docs/development/ironic/notifications.json, the list that Ironic's code was read into.
+// spec is test/ironic/notifications.json, the list that Ironic's code was read into.
 type spec struct {
 	Events []struct {
 		Object, Action, Publisher, Payload string
@@ -37,7 +37,7 @@ type spec struct {
 
 func readSpec(t *testing.T) spec {
 	t.Helper()
-	b, err := os.ReadFile("../docs/development/ironic/notifications.json")
+	b, err := os.ReadFile("../test/ironic/notifications.json")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,7 +17,7 @@ import (
 	"ferrite/node"
 )
 
-// reference is docs/development/ironic/fsm.json: the state machine as it was read out of Ironic, row by row.
+// reference is test/ironic/fsm.json: the state machine as it was read out of Ironic, row by row.
 type reference struct {
 	Initial string `json:"initial_state"`
 	States  map[node.State]struct {
@@ -47,7 +47,7 @@ type reference struct {
 
 func loadReference(t *testing.T) reference {
 	t.Helper()
-	b, err := os.ReadFile("../../docs/development/ironic/fsm.json")
+	b, err := os.ReadFile("../../test/ironic/fsm.json")
 	if err != nil {
 		t.Fatal(err)
 	}

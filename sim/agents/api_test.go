@@ -26,7 +26,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// api is a conductor as far as agents see one (docs/development/ironic/agent.md sections 2 and 3), and a boot server.
+// api is a conductor as far as agents see one (test/ironic/agent.md sections 2 and 3), and a boot server.
 type api struct {
 	*httptest.Server
 	t testing.TB

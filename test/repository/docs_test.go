@@ -145,8 +145,8 @@ func TestPlantedSpecs(t *testing.T) {
 		return &fstest.MapFile{Data: []byte(strings.ReplaceAll(text, "SPEC", "spec"))}
 	}
 	got, err := unknownSpecs(fstest.MapFS{
-		"docs/development/ironic/power.md": {Data: []byte("# Power\n\n## 1. One\n## 2. Two\n")},
-		"b.go":                             file("// b (SPEC power.md section 2 row 3), SPEC power.md 9 and SPEC gone.json\npackage b // SPEC power.md sections 1 and 2\n"),
+		"test/ironic/power.md": {Data: []byte("# Power\n\n## 1. One\n## 2. Two\n")},
+		"b.go":                 file("// b (SPEC power.md section 2 row 3), SPEC power.md 9 and SPEC gone.json\npackage b // SPEC power.md sections 1 and 2\n"),
 		"c.go": file("// c is told elsewhere (SPEC power.md 1,\n// lost.md 2; power.md 8, a word; away.tsv), not in other.md. It ends (SPEC\n" +
 			"//  power.md section 7). See SPEC power.md. So far.md.\npackage c\n"),
 	})
@@ -154,9 +154,9 @@ func TestPlantedSpecs(t *testing.T) {
 		t.Fatal(err)
 	}
 	if want := []string{
-		"b.go: cites section 9 of docs/development/ironic/power.md, which is not there", "b.go: cites docs/development/ironic/gone.json, which is not there",
-		"c.go: cites docs/development/ironic/lost.md, which is not there", "c.go: cites section 8 of docs/development/ironic/power.md, which is not there",
-		"c.go: cites docs/development/ironic/away.tsv, which is not there", "c.go: cites section 7 of docs/development/ironic/power.md, which is not there",
+		"b.go: cites section 9 of test/ironic/power.md, which is not there", "b.go: cites test/ironic/gone.json, which is not there",
+		"c.go: cites test/ironic/lost.md, which is not there", "c.go: cites section 8 of test/ironic/power.md, which is not there",
+		"c.go: cites test/ironic/away.tsv, which is not there", "c.go: cites section 7 of test/ironic/power.md, which is not there",
 	}; !slices.Equal(got, want) {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
@@ -237,7 +237,7 @@ func unknownRules(tree fs.FS) (wrong []string, err error) {
 }
 
 // specs are the pages that describe how Ironic behaves.
-const specs = "docs/development/ironic/"
+const specs = "test/ironic/"
 
 // unknownSpecs finds pages and sections of specs that comments cite and that are not there.
 func unknownSpecs(tree fs.FS) (wrong []string, err error) {

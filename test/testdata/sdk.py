@@ -1,6 +1,6 @@
 # Copyright 2026 The Ferrite Authors
 # SPDX-License-Identifier: Apache-2.0
-"""The main jobs of openstacksdk (docs/development/ironic/clients.md section 2), against the conductor at $ENDPOINT."""
+"""The main jobs of openstacksdk (test/ironic/clients.md section 2), against the conductor at $ENDPOINT."""
 import os
 import time
 import unittest
