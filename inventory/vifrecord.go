@@ -11,9 +11,9 @@ import (
 )
 
 // RecordVIFs returns the updates after which a node has exactly the given VIFs, by the UUID of their port or group. It is for a node that
-// another service has deployed.
+// another service has deployed, and that is not yet taken over.
 func RecordVIFs(at Around, vifs map[string]string) ([]node.Msg, error) {
-	if n := at.Node; n.ProvisionState != node.Enroll {
+	if n := at.Node; n.ProvisionState != node.Enroll && !n.EnrolledInUse() {
 		return nil, no(node.Conflict, "Cannot record the VIFs of node %s while it is in state %q: wanted %q. Attach or detach them instead.", n.UUID, n.ProvisionState, node.Enroll)
 	}
 	var updates []node.Msg

@@ -71,7 +71,7 @@ func (r Rank) String() string {
 type (
 	// CreateNode stores a new node; defaults of interfaces are filled in. Reply: *Node.
 	CreateNode struct {
-		Node *Node // as asked for, UUID set; ProvisionState enroll, or available below 1.11
+		Node *Node // as asked for, UUID set; ProvisionState enroll, or available below 1.11. Enrolling adds traits and a maintenance
 	}
 	// UpdateNode replaces the root fields named in Changed (wire names) by those of Want, if the node's Outer is still
 	// Base; else Kind Stale: read again and repeat. Reply: *Node.
@@ -124,6 +124,9 @@ type (
 		// Returns lets a manual cleaning take an available node, which is available again if it succeeds. The node's children then get
 		// their power back, whatever its state was. Only jobs set it.
 		Returns bool `json:",omitempty"`
+
+		// Uncleaned makes a Newcomer available without a cleaning, because Ironic has cleaned it. Only a takeover sets it.
+		Uncleaned bool `json:",omitempty"`
 
 		// FailFlow asks for a failed flow in place of a refusal for what the node names or lacks (preflight_failure).
 		FailFlow bool `json:",omitempty"`

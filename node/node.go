@@ -113,6 +113,8 @@ type Node struct {
 
 	Machine *KnownMachine `json:",omitzero"` // I1: nil = neither its BMC nor an agent has been asked
 
+	Newcomer Newcomer `json:",omitzero"` // F6
+
 	ErrorCause   ErrorCause `json:",omitzero"` // of LastError
 	GuardWarning string     `json:",omitzero"` // S17: what the guard has added to LastError; "" = nothing
 

@@ -73,13 +73,14 @@ func TestEnrollFromIronic(t *testing.T) {
 	assert.Contains(t, enroll("--dry-run"), "not copied: instance_info.configdrive of n1")
 
 	assert.Regexp(t, `^0\nenrolled: n\[1-2\]\n`, enroll("n[1-2] --set network_interface=flat", neutron...))
+	assert.Contains(t, transcript("node show n1"), "in Ironic, and not taken over yet")
 	for range 2 {
 		assert.Regexp(t, "^0\nactive: n1\nenroll: 0.*4\nmanageable: n2\nmanageable, in maintenance: n3\n", enroll("--wait"))
 	}
 	assert.Contains(t, transcript("node provision provide n2"), "cannot be cleaned: no agent can be booted")
 	const id = "00000000-0000-4000-8000-00000000000"
 	for path, want := range map[string]map[string]any{
-		"nodes/n1": {"uuid": id + "1", "instance_uuid": id + "b", "protected": true, "maintenance": false, "traits": []any{"CUSTOM_GPU"}, "network_interface": "noop"},
+		"nodes/n1": {"uuid": id + "1", "instance_uuid": id + "b", "protected": true, "retired": false, "maintenance": false, "traits": []any{"CUSTOM_GPU"}, "network_interface": "noop"},
 		"nodes/n3": {"maintenance_reason": "bad DIMM", "resource_class": "gold"},
 	} {
 		var got map[string]any

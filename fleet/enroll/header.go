@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/fleet/enroll/internal/cell"
+	"ferrite/internal/cell"
 )
 
 // maxTitleRows is how many rows may precede the header.

@@ -34,6 +34,7 @@ type Origin struct {
 	Instance    map[string]any   // fields that are set at the takeover, because they go stale while Ironic manages the node
 	Protection  map[string]any   // fields that only an active node accepts
 	Maintenance string           // the reason for staying in maintenance; "" = none
+	InUse       bool             // its copy is marked until the takeover
 	Dropped     []string         // what is not copied
 	Notes       []string         // what else the operator must know
 
@@ -109,6 +110,7 @@ func importNode(n map[string]any, ports, groups []map[string]any) Record {
 	values := creatable(wire.Nodes, n)
 	o := &Origin{State: node.State(textOf(n, "provision_state")), Instance: map[string]any{}, VIFs: map[string]string{}}
 	o.Goal = goals[o.State]
+	o.InUse = isBusy(o.State) || textOf(n, "instance_uuid") != ""
 	o.Traits, _ = n["traits"].([]any)
 	if info, ok := values["instance_info"].(map[string]any); ok {
 		values["instance_info"] = o.withoutMasked("instance_info", info)

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/fleet/enroll/internal/cell"
 	"ferrite/fleet/enroll/internal/foreign"
+	"ferrite/internal/cell"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )

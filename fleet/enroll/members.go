@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/fleet/enroll/internal/cell"
+	"ferrite/internal/cell"
 	"ferrite/internal/rootdevice"
 	"ferrite/internal/textfile"
 	"ferrite/inventory/wire"

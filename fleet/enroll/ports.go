@@ -10,7 +10,7 @@ import (
 	"net"
 	"strings"
 
-	"ferrite/fleet/enroll/internal/cell"
+	"ferrite/internal/cell"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"ferrite/fleet/enroll/internal/cell"
+	"ferrite/internal/cell"
 	"ferrite/node"
 )
 
@@ -33,14 +33,12 @@ const (
 // CompareSerials compares the serial number in a file with the one that a BMC has reported, which may be "".
 func CompareSerials(given, reported string) Agreement {
 	switch {
-	case reported == "":
-		return NotComparable
-	case strings.EqualFold(given, reported), given == strings.TrimLeft(reported, "0"):
+	case cell.Spells(given, reported):
 		return Agree
-	case cell.Damaged(given), cell.Reformatted(reported, given):
-		return NotComparable
+	case cell.Contradicts(given, reported):
+		return Differ
 	}
-	return Differ
+	return NotComparable
 }
 
 // SerialMismatch words a difference. other says where else the numbers occur; "" = nowhere.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/fleet/enroll/internal/cell"
+	"ferrite/internal/cell"
 	"ferrite/inventory/wire"
 )
 

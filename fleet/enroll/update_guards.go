@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/fleet/enroll/internal/cell"
+	"ferrite/internal/cell"
 	"ferrite/internal/prose"
 	"ferrite/node"
 )

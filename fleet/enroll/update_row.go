@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/fleet/enroll/internal/cell"
+	"ferrite/internal/cell"
 	"ferrite/internal/redact"
 	"ferrite/inventory/wire"
 	"ferrite/node"

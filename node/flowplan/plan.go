@@ -115,6 +115,9 @@ func (p *planner) request(m node.SetProvision) {
 		p.tearDown()
 		p.automatedCleaning(true)
 	case "provide":
+		if m.Uncleaned {
+			p.n.AutomatedClean = new(false) // only in the planner's copy
+		}
 		p.automatedCleaning(false)
 	case "clean":
 		p.manualCleaning(m)

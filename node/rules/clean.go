@@ -12,6 +12,12 @@ import (
 
 // startCleaning starts an automated or a manual cleaning.
 func (s *step) startCleaning(m node.SetProvision, f *flowplan.Flow) error {
+	if m.Uncleaned {
+		if err := s.skipCleaning(m.MsgName()); err != nil {
+			return err
+		}
+	}
+
 	target := node.State("")
 	if f.Returns {
 		if err := s.event("manage", false, ""); err != nil {

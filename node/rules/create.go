@@ -36,6 +36,7 @@ func (s *step) onCreateNode(m node.CreateNode) (node.Decision, error) {
 	s.notice(node.Notice{Action: "create", Status: node.Start, API: true, Node: s.snap()})
 	n.CreatedAt = s.env.Now
 	s.notice(node.Notice{Action: "create", Status: node.End, API: true})
+	s.announceSource()
 	s.d.Create, s.d.Reply = true, n
 	return s.commit()
 }

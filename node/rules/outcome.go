@@ -61,6 +61,7 @@ func (s *step) verifyDone(m node.Done) (node.Decision, error) {
 	if m.Machine != nil && !n.Machine.AskedBMC() { // the driver has compared a known one
 		s.recordMachine(*m.Machine, node.Signs{Power: m.State})
 	}
+	s.meetMachine(m)
 	if v, _ := n.Properties["vendor"].(string); v == "" && m.Vendor != "" {
 		n.Properties = node.With(n.Properties, "vendor", m.Vendor)
 	}

@@ -33,6 +33,7 @@ func outer(n *node.Node) node.Node {
 	o.TimelineSeq, o.ConsoleError, o.ErrorCause, o.GuardWarning = 0, "", "", ""
 	o.Unread, o.Doubted, o.Suspect, o.Check = false, false, false, node.Check{}
 	o.WasAvailable = false
+	o.Newcomer = ""
 	o.Unproven, o.StoredSteps, o.Standby, o.Hardware = false, nil, nil, nil
 	o.Machine, o.ProvisionalDeploy = nil, false
 	o.Undo, o.Marks, o.Reinstalls, o.Unwatched = nil, nil, false, false

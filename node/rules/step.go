@@ -13,6 +13,7 @@ import (
 
 	"ferrite/node"
 	"ferrite/node/flowplan"
+	"ferrite/node/gate"
 )
 
 // Step decides what a message does to a node. n is nil for CreateNode alone. It never changes n. A refusal is an
@@ -199,6 +200,9 @@ func (s *step) want(e node.Effect) {
 	s.trackChildren(i, e)
 	e.Op, e.Count = i.ID, i.Count
 	e.Acts = effectActs(&s.env.Policy, s.env.Facts.Drivers, s.n, i, e)
+	if e.Acts.Has(gate.Erases) {
+		s.n.Newcomer = ""
+	}
 	s.d.Effects = append(s.d.Effects, e)
 }
 
@@ -294,6 +298,9 @@ func (s *step) event(ev string, work bool, target node.State) error {
 	}
 	if work {
 		s.n.LastError = ""
+	}
+	if to == node.Deploying || to == node.Active {
+		s.n.Newcomer = ""
 	}
 	s.n.ProvisionUpdatedAt = s.env.Now
 	s.inspectionTimes(from, to)

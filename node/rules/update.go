@@ -135,7 +135,8 @@ func (s *step) patchRules(op string, m node.UpdateNode) error {
 	if leavesAllocation && !free && !a.Maintenance {
 		return node.Refuse(op, a, node.Conflict, "Cannot remove instance_uuid of node %s while it is in state %q and allocated: set maintenance first.", a.UUID, a.ProvisionState)
 	}
-	protectable := a.ProvisionState == node.Active || a.ProvisionState == node.Rescue || a.Reinstalls
+	runs := a.ProvisionState == node.Active || a.ProvisionState == node.Rescue
+	protectable := runs || a.Reinstalls || a.AwaitsAdoption()
 	if b.Protected && !a.Protected && !protectable {
 		return node.Refuse(op, a, node.Conflict, "Node %s can not be protected in state %q: wanted \"active\" or \"rescue\".", a.UUID, a.ProvisionState)
 	}

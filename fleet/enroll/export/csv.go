@@ -16,7 +16,7 @@ import (
 	"unicode"
 	"unicode/utf16"
 
-	"ferrite/fleet/enroll/internal/cell"
+	"ferrite/internal/cell"
 	"ferrite/node"
 )
 

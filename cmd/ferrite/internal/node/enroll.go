@@ -264,7 +264,7 @@ func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.M
 	}
 	var n *client.Node
 	if end = "enrolled"; m.UUID == "" {
-		n, err = api.CreateNode(ctx, client.NewNode{Fields: m.Body})
+		n, err = api.CreateNode(ctx, client.NewNode{Fields: markedBody(m)})
 	} else {
 		end = "already enrolled"
 		n, err = api.GetNode(ctx, m.UUID)

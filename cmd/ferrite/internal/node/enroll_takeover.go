@@ -22,7 +22,7 @@ import (
 // completeCopy adds the traits and port groups of a node from Ironic, and refreshes the fields of an earlier copy.
 func completeCopy(ctx context.Context, api *client.Client, m *enroll.Machine) error {
 	if m.UUID != "" {
-		if err := setFields(ctx, api, m.UUID, m.Body); err != nil {
+		if err := setFields(ctx, api, m.UUID, markedBody(m)); err != nil {
 			return err
 		}
 	}
@@ -61,6 +61,10 @@ func takeOver(ctx context.Context, api *client.Client, m *enroll.Machine, n *cli
 	if err == nil && o.Goal == node.Active && (state == node.Manageable || state == node.Adopting || state == node.AdoptFailed) {
 		err = advance(ctx, api, m.Name, "adopt", state == node.Adopting, node.Active)
 		state = node.Active
+	}
+	if err == nil && o.InUse && o.State != node.AdoptFailed && (state == o.Goal || marked) {
+		err = setFields(ctx, api, m.Name, map[string]any{"retired": false})
+		err = cmp.Or(err, setFields(ctx, api, m.Name, map[string]any{"retired": m.Body["retired"], "retired_reason": m.Body["retired_reason"]}))
 	}
 	if err == nil && marked {
 		state, err = finishMove(ctx, api, m, state)
@@ -142,4 +146,12 @@ func setFields(ctx context.Context, api *client.Client, name string, fields map[
 	}
 	_, err := api.Patch(ctx, name, ops...)
 	return err
+}
+
+// markedBody returns the fields of a node, with the mark if Ironic has the machine in use.
+func markedBody(m *enroll.Machine) map[string]any {
+	if m.Origin == nil || !m.Origin.InUse {
+		return m.Body
+	}
+	return node.With(node.With(m.Body, "retired", true), "retired_reason", node.InUsePrefix+"in Ironic, and not taken over yet")
 }

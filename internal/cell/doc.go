@@ -7,6 +7,7 @@
 //
 // [Protect] keeps a spreadsheet from computing a text, and [Unprotect] undoes it. The cells of a column whose heading ends in
 // [JSONSuffix] hold JSON. A [Stamp] and [Reformatted] tell which cells of an export a person has edited.
+// [Spells] and [Contradicts] compare a cell with what a machine reports.
 //
 // # Concurrency
 //

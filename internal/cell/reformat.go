@@ -168,3 +168,14 @@ func recoded(stored, saved string) bool {
 	misread, _ := charmap.Windows1252.NewDecoder().String(stored) // it replaces what it does not know
 	return saved == misread || slices.EqualFunc([]rune(stored), []rune(saved), func(a, b rune) bool { return a == b || a > unicode.MaxASCII && b == '?' })
 }
+
+// Spells reports whether a cell holds a label, such as a serial number, apart from case and leading zeros.
+func Spells(text, label string) bool {
+	return label != "" && (strings.EqualFold(text, label) || text == strings.TrimLeft(label, "0"))
+}
+
+// Contradicts reports whether a cell differs from a known label in a way that no spreadsheet explains.
+func Contradicts(text, label string) bool {
+	explained := Spells(text, label) || Damaged(text) || Reformatted(label, text)
+	return label != "" && !explained
+}
