@@ -78,7 +78,11 @@ func (f *Fleet) effectFacts(n *node.Node) node.Facts {
 
 // operate returns the means to carry out an effect of a node's open operation.
 func (f *Fleet) operate(n *node.Node, e node.Effect) *operation.Op {
-	return f.runner.On(n, func(ctx context.Context) (gate.Pass, error) { return f.admitCommand(ctx, n, e) })
+	acts := gate.Reads
+	if node.Commands(e) {
+		acts = e.Acts
+	}
+	return f.runner.On(n, acts, func(ctx context.Context) (gate.Pass, error) { return f.admitCommand(ctx, n, e) })
 }
 
 // admitCommand asks the gate again for a command of an effect that has begun. That may have waited for other nodes, for its turn, or for

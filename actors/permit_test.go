@@ -41,8 +41,8 @@ func TestAnOldPermitIsRenewedWhenItsTurnHasCome(t *testing.T) { // S9, S10
 				n, _ := w.store.Node(id)
 				foreign := *n
 				foreign.Owner.Incarnation++
-				pass, _ := gate.Check[any](gate.Reads, gate.Accepted, nil)
-				_, err := w.f.permits.Take(context.Background(), &foreign, pass)
+				pass, _ := gate.Check[any](id, gate.Reads, gate.Accepted, nil)
+				_, err := w.f.permits.Take(context.Background(), &foreign, gate.Reads, pass)
 				stolen <- err
 			}
 		})

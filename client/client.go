@@ -25,6 +25,7 @@ const DefaultVersion = "1.89"
 
 const (
 	headerExtensions = "Ferrite-Extensions"
+	headerBatch      = "Ferrite-Batch"
 	headerStale      = "Ferrite-Stale"
 	headerUnchanged  = "Ferrite-Unchanged"
 	headerUnknown    = "Ferrite-Outcome-Unknown"
@@ -56,6 +57,7 @@ type Client struct {
 	extended bool
 	fallback []string
 	ifMatch  string
+	batch    bool
 }
 
 // Option changes a Client in New.
@@ -146,6 +148,14 @@ func (c *Client) IfMatch(etag string) *Client {
 	return &conditional
 }
 
+// InBatch returns a client whose requests say that they go to many nodes. Setting maintenance then keeps earlier reasons, and ending
+// it gives status 409 if the machine may be in use. Ironic and a service before 0.6.0 ignore that.
+func (c *Client) InBatch() *Client {
+	many := *c
+	many.batch = true
+	return &many
+}
+
 // call sends one request, with in as its JSON body (nil = none), and decodes the answer into out (nil = not wanted).
 // path is the escaped path from the root, with its query.
 func (c *Client) call(ctx context.Context, method, path string, in, out any) error {
@@ -214,6 +224,9 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	q.Header.Set("User-Agent", c.agent)
 	if body != nil {
 		q.Header.Set("Content-Type", "application/json")
+	}
+	if c.batch {
+		q.Header.Set(headerBatch, "1")
 	}
 	if c.ifMatch != "" && method != http.MethodGet {
 		q.Header.Set("If-Match", c.ifMatch)

@@ -84,7 +84,7 @@ func showDoubt(r *request) error {
 	s.Held.Nodes, s.Suspect.Nodes = []DoubtNode{}, []DoubtNode{}
 	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
 		if n.Suspect {
-			s.Suspect.add(n, n.MaintenanceReason)
+			s.Suspect.add(n, cmp.Or(n.HoldReason(node.HoldSuspect), n.MaintenanceReason))
 		} else if n.Check.Held {
 			s.Held.add(n, "")
 		}

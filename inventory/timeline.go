@@ -136,7 +136,7 @@ func (t *TimelineRecord) operation(old, next *node.Node) {
 	for _, i := range before {
 		if i != nil && sameVerb(after, i) == nil {
 			e := TimelineEvent{Kind: EventOperation, Text: operationName(i) + " ended"}
-			hasNewError := next.LastError != "" && next.LastError != old.LastError && next.LastError != next.Shared
+			hasNewError := next.LastError != old.LastError && next.HasOwnError()
 			cleaned := old.ProvisionState == node.Cleaning && next.ProvisionState != node.CleanFailed
 			onlyWarns := cleaned && len(next.KnownDisks().Unerased()) > 0 // D5
 			if hasNewError && !onlyWarns {

@@ -5,7 +5,6 @@ package node
 
 import (
 	"fmt"
-	"strings"
 )
 
 // Kind says what sort of refusal an Error is; the API's status follows from it by one table (httpapi).
@@ -113,7 +112,7 @@ func (n *Node) LoginFails() bool {
 	case n.Refused != nil && n.SyncFails > 0: // the power sync sets last_error only when it gives up
 		return true
 	case n.ErrorCause == "": // a record up to 0.3.0 has only the text
-		return strings.Contains(n.LastError, "the BMC refused the login")
+		return n.oldLoginFails()
 	default:
 		return n.ErrorCause == CauseLogin
 	}

@@ -3,10 +3,6 @@
 
 package node
 
-import (
-	"strings"
-)
-
 // A machine that was in use when it was enrolled runs a system that its provision state does not show. Its node carries a mark, which
 // only a request that unsets retired lifts. Once the node is adopted, its state shows that use, and the rules for deployed nodes apply.
 
@@ -26,7 +22,7 @@ const (
 // has unset retired still has the key.
 func (n *Node) EnrolledInUse() bool {
 	marked := n.Retired && n.DriverInternalInfo[InUseKey] == true
-	return marked || strings.HasPrefix(n.RetiredReason, InUsePrefix)
+	return marked || n.oldMarkOfUse()
 }
 
 // AwaitsAdoption reports whether the node has the mark and no instance. Nothing but a request to this node may switch its machine.

@@ -39,6 +39,7 @@ type Meta struct {
 	If Precondition `json:",omitzero"` // must hold when the request is carried out
 
 	Ticket Ticket `json:",omitzero"` // makes a request of a bulk job take effect at most once (J1); zero = none
+	Batch  bool   `json:",omitzero"` // a command or job sends the request to many nodes (G3)
 	DryRun bool   `json:",omitzero"` // the rules check the request, and nothing is committed
 	Waits  bool   `json:",omitzero"` // a dry run waits for a locked node, as a real request does
 
@@ -91,6 +92,8 @@ type (
 		On      bool
 		Reason  string
 		Suspect bool `json:",omitzero"` // with On: the conductor sets it, because the machine may be in use (L6)
+
+		EvenIfInUse bool `json:",omitzero"` // without On: the request of a batch ends that hold too (G3)
 	}
 	// SetPower is PUT states/power. The reply (nil) comes once the intent is committed.
 	SetPower struct {

@@ -40,7 +40,7 @@ type Node struct {
 	// Interfaces by kind ("power" -> "ipmitool"); every kind of InterfaceKinds has a value once the node exists.
 	Interfaces map[string]string
 
-	// Flags with reasons. A reason is only set while its flag is.
+	// Flags with reasons. A reason is only set while its flag is. The first three follow from the node's Holds.
 	Maintenance       bool `patch:"maintenance"`
 	MaintenanceReason string
 	Fault             string
@@ -97,7 +97,7 @@ type Node struct {
 	Unread       bool   // L6: the record comes from a backup, a recovered log or a doubted one, and the machine has not been read since
 	Doubted      bool   `json:",omitzero"` // L6: Unread is due to doubt, so the power sync still switches the machine on
 	WasAvailable bool   `json:",omitzero"` // L6: it has gone from available to manageable while Unread
-	Suspect      bool   `json:",omitzero"` // L6: the machine may be in use against its record; it ends with the maintenance
+	Suspect      bool   `json:",omitzero"` // L6: it has a hold of the kind HoldSuspect
 	Check        Check  `json:",omitzero"` // L6: of the flow under way
 
 	Reinstalls bool   `json:",omitzero"`  // G2: the deployment that runs or has failed follows an instance, whose data the machine still has
@@ -115,6 +115,9 @@ type Node struct {
 
 	Newcomer Newcomer `json:",omitzero"` // F6
 
+	StoredHolds []Hold `json:",omitempty"` // G3: read them with Holds, which also understands an old record
+
+	ErrorNote    ErrorNote  `json:",omitzero"` // of LastError
 	ErrorCause   ErrorCause `json:",omitzero"` // of LastError
 	GuardWarning string     `json:",omitzero"` // S17: what the guard has added to LastError; "" = nothing
 

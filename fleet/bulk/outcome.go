@@ -64,11 +64,11 @@ func goal(spec inventory.JobSpec, n *node.Node) (wanted string, reached bool) {
 	if spec.Verb == inventory.JobPower {
 		// A failed reboot leaves the machine on, so the state alone proves nothing. The warning of S15 is no failure.
 		want := node.PowerState(spec.Target).Final()
-		return fmt.Sprintf("power state %q", want), n.PowerState == want && (n.LastError == "" || n.LastError == n.Shared)
+		return fmt.Sprintf("power state %q", want), n.PowerState == want && !n.HasOwnError()
 	}
 	if spec.UpdatesFirmware() { // an aborted update can end in the same state, with an error
 		back := slices.Contains([]node.State{node.Manageable, node.Available, node.Active}, n.ProvisionState)
-		return "a finished update", back && (n.LastError == "" || n.LastError == n.Shared)
+		return "a finished update", back && !n.HasOwnError()
 	}
 	if want := node.VerbEnd(spec.Target); want != "" {
 		return fmt.Sprintf("provision state %q", want), n.ProvisionState == want

@@ -15,21 +15,31 @@ type Protection[Record any] struct {
 	Of   Record
 }
 
-// Pass shows that Check has found no obstacle. The zero value is none.
-type Pass struct{ valid bool }
+// Pass shows that Check has found no obstacle to some acts on one node. The zero value covers nothing.
+type Pass struct {
+	node string
+	acts Acts
+}
 
-// Valid reports whether Check has issued the pass.
-func (p Pass) Valid() bool { return p.valid }
+// Covers reports whether Check has issued the pass for this node, and for all of these acts.
+func (p Pass) Covers(nodeUUID string, acts Acts) bool {
+	return p.node == nodeUUID && acts.Declared()&^p.acts == 0
+}
 
-// Check returns the protections that stop some work, the most serious one first. The pass is valid if there is none.
-func Check[Record any](acts Acts, from Origin, protections []Protection[Record]) (_ Pass, obstacles []Protection[Record]) {
+// Check returns the protections that stop some work on a node, the most serious one first. If there is none, it issues a pass.
+func Check[Record any](nodeUUID string, acts Acts, from Origin, protections []Protection[Record]) (Pass, []Protection[Record]) {
+	var obstacles []Protection[Record]
 	for _, p := range protections {
 		if p.Kind.Stops(p.Via, from, acts) {
 			obstacles = append(obstacles, p)
 		}
 	}
+	if len(obstacles) == 0 {
+		return Pass{node: nodeUUID, acts: acts.Declared()}, nil
+	}
+
 	Sort(obstacles)
-	return Pass{valid: len(obstacles) == 0}, obstacles
+	return Pass{}, obstacles
 }
 
 // Sort puts the most serious protection first.

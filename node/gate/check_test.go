@@ -12,12 +12,12 @@ import (
 
 func TestCheckReturnsAllObstaclesInOrder(t *testing.T) {
 	protections := []Protection[string]{{Maintenance, Own, "a"}, {InUse, Own, "a"}, {Doubt, Own, "a"}, {Protected, Own, "a"}, {Guarded, Child, "b"}}
-	pass, obstacles := Check(Provisions|EndsInstance|TakesDown, Operator, protections)
-	assert.False(t, pass.Valid())
+	pass, obstacles := Check("n", Provisions|EndsInstance|TakesDown, Operator, protections)
+	assert.False(t, pass.Covers("n", Provisions))
 	assert.Equal(t, []Protection[string]{{Guarded, Child, "b"}, {Protected, Own, "a"}, {Doubt, Own, "a"}, {Maintenance, Own, "a"}}, obstacles)
 
-	pass, obstacles = Check(Reads, Operator, protections)
-	assert.True(t, pass.Valid())
+	pass, obstacles = Check("n", Reads, Operator, protections)
+	assert.True(t, pass.Covers("n", Reads))
 	assert.Empty(t, obstacles)
 }
 

@@ -8,7 +8,7 @@
 //
 // # Usage
 //
-//	pass, obstacles := gate.Check(gate.SwitchesOff, gate.Operator, protections)
+//	pass, obstacles := gate.Check(n.UUID, gate.SwitchesOff, gate.Operator, protections)
 //	if len(obstacles) > 0 {
 //		return refusal(obstacles[0]) // the most serious one
 //	}

@@ -21,14 +21,14 @@ func Check(f *node.Facts, n *node.Node, acts gate.Acts, from gate.Origin) (gate.
 // check is Check. blind says that neither an agent nor a boot by the node's port shows which machine the work reaches (I5).
 func check(f *node.Facts, n *node.Node, acts gate.Acts, from gate.Origin, blind bool) (gate.Pass, []Protection) {
 	if acts == gate.Reads { // most messages need no look at other nodes
-		return gate.Check[*node.Node](acts, from, nil)
+		return gate.Check[*node.Node](n.UUID, acts, from, nil)
 	}
 
 	all := Of(f, n, acts)
 	if !blind || !n.Machine.AwaitsProof() {
 		all = slices.DeleteFunc(all, func(p Protection) bool { return p.Kind == gate.UnprovenMachine })
 	}
-	return gate.Check(acts, from, all)
+	return gate.Check(n.UUID, acts, from, all)
 }
 
 // Obstacles returns the protections that stop a power, provision or delete request, the most serious one first. plan is that of a
@@ -41,10 +41,10 @@ func Obstacles(f *node.Facts, n *node.Node, m node.Msg, plan *flowplan.Plan, fro
 // Admit asks the gate about an effect of the node's open operation. A permit needs the pass.
 func Admit(f *node.Facts, n *node.Node, e node.Effect) (gate.Pass, []Protection) {
 	if !node.Commands(e) {
-		return gate.Check[*node.Node](gate.Reads, gate.Accepted, nil)
+		return gate.Check[*node.Node](n.UUID, gate.Reads, gate.Accepted, nil)
 	}
 	if n.Machine.AwaitsProof() && startsInstallerFromCD(f, n, e) { // that need not ask Ferrite before it erases
-		return check(f, n, e.Acts|gate.Erases, originOf(n.Intent, e), true)
+		return check(f, n, e.Acts.Declared()|gate.Erases, originOf(n.Intent, e), true)
 	}
 	return check(f, n, e.Acts, originOf(n.Intent, e), e.ErasesByBMC())
 }

@@ -73,7 +73,7 @@ func Explain(p Protection, visible bool) Obstacle {
 	case detail != "":
 		o.Reason += " " + detail
 	}
-	if p.Kind == gate.Maintenance && of.Fault == node.FaultPower {
+	if p.Kind == gate.Maintenance && of.Fault == node.FaultPower && !of.HasHold(node.HoldBatch) {
 		o.Ends = "It ends by itself when the BMC answers again, unless power_failure_recovery_interval is 0. You can also unset it."
 	}
 	if p.Via != gate.Own {
@@ -132,10 +132,20 @@ func waitReason(n *node.Node) string {
 	}
 }
 
+// hiddenEvidence returns why a machine may be in use, unless the reason of its maintenance begins with that.
+func hiddenEvidence(n *node.Node) string {
+	holds := n.Holds()
+	if len(holds) > 0 && holds[0].Kind == node.HoldSuspect && !n.HasHold(node.HoldOperator) {
+		return ""
+	}
+	return n.HoldReason(node.HoldSuspect)
+}
+
 // Detail returns what the record says about one of its protections, in sentences.
 func Detail(n *node.Node, kind gate.Kind) string {
 	given := map[gate.Kind]string{
 		gate.Protected: n.ProtectedReason, gate.Retired: n.RetiredReason, gate.Maintenance: n.MaintenanceReason, gate.Quarantined: n.Quarantined,
+		gate.Suspect: hiddenEvidence(n),
 	}[kind]
 	if given == "" {
 		return ""

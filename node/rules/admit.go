@@ -13,8 +13,8 @@ import (
 
 // gateStops reports whether any protection stops some work.
 func gateStops(f *node.Facts, n *node.Node, acts gate.Acts, from gate.Origin) bool {
-	pass, _ := protection.Check(f, n, acts, from)
-	return !pass.Valid()
+	_, obstacles := protection.Check(f, n, acts, from)
+	return len(obstacles) > 0
 }
 
 // admit asks the gate about the message of a step, and returns its rule's answer or the gate's refusal. Rules are pure, so the rule

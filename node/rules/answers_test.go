@@ -287,9 +287,9 @@ func (s *scene) ask(q question) string {
 
 // stops says what becomes of an effect that may not run; "" = it may.
 func (s *scene) stops(n *node.Node, e node.Effect) string {
-	pass, obstacles := protection.Admit(&s.env.Facts, n, e)
+	_, obstacles := protection.Admit(&s.env.Facts, n, e)
 	switch {
-	case pass.Valid():
+	case len(obstacles) == 0:
 		return ""
 	case protection.HeldByDoubt(obstacles):
 		return held

@@ -27,7 +27,7 @@ func disabledPortError(n *node.Node) string {
 // dropDisabledPortError runs in every commit. It ends that error when the machine has booted after all, or is booted anew.
 func dropDisabledPortError(n, old *node.Node) {
 	ended := old.DisabledPort() != nil && n.DisabledPort() == nil
-	if ended && n.LastError == disabledPortError(old) {
-		n.LastError = ""
+	if ended {
+		n.DropError(node.NoteDisabledPort)
 	}
 }

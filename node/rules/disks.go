@@ -147,8 +147,8 @@ func (s *step) removeDiskByPatch(op string) error {
 
 	s.noteDisks("An operator has confirmed that the machine no longer has %s.", removed, false)
 	s.storeDisks(disks)
-	if s.n.LastError != "" && s.n.LastError == unerasedNote(s.old) {
-		s.n.LastError = unerasedNote(s.n)
+	if s.n.ErrorIs(node.NoteUnerased) {
+		s.n.SetError(node.NoteUnerased, unerasedNote(s.n))
 	}
 	return nil
 }

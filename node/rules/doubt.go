@@ -51,7 +51,7 @@ func cautious(f *node.Facts, n *node.Node, m node.Msg) *node.Node {
 // keepCaution runs in every commit. It ends the marks whose reason has ended, and tells the operator of a flow that doubt holds.
 func (s *step) keepCaution() {
 	n, c := s.n, &s.n.Check
-	n.Doubted, n.Suspect = n.Doubted && n.Unread, n.Suspect && n.Maintenance
+	n.Doubted = n.Doubted && n.Unread
 	n.WasAvailable = n.Unread && n.ProvisionState == node.Manageable && s.old.UnreadAndAvailable(false)
 	c.Withheld = c.Withheld && n.ProvisionState.Row().Hold
 	failed := s.old.InFlow() && (n.ProvisionState.Row().Failure || n.ProvisionState == node.ErrorState)
@@ -70,16 +70,6 @@ func (s *step) keepCaution() {
 		*c = node.Check{}
 	} else if c.Caution != node.Trusted {
 		c.InRamdisk = c.InRamdisk || inRamdisk(n)
-	}
-}
-
-// suspect takes a node out of service because its machine may be in use. Unsetting maintenance ends that.
-func (s *step) suspect(why string) {
-	n := s.n
-	n.Suspect = true
-	endsByItself := n.Fault == node.FaultPower || n.MaintenanceReason == guardReason
-	if !n.Maintenance || endsByItself {
-		n.Maintenance, n.MaintenanceReason, n.Fault = true, why, ""
 	}
 }
 

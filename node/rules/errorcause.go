@@ -11,6 +11,7 @@ import (
 
 // noteCause runs in every commit, on the node that message m has made of old.
 func noteCause(n *node.Node, old *node.Node, m node.Msg) {
+	n.SettleErrorNote()
 	switch {
 	case n.LastError == "":
 		n.ErrorCause, n.GuardWarning = "", ""

@@ -35,10 +35,10 @@ func TestLiftingTheGuardReplacesOnlyItsOwnWarning(t *testing.T) {
 	n := &node.Node{UUID: "n"}
 	n.GuardWarning = node.BMCTask{Step: "firmware.update"}.Warning(n)
 	n.LastError = failure + n.GuardWarning
-	before, _ := beforeGuardWarning(n)
+	before, _ := n.ErrorBeforeGuard()
 	assert.Equal(t, failure, before)
 
 	n.LastError, n.GuardWarning = "Failed. "+n.GuardWarning, "" // as 0.3.0 leaves it
-	before, _ = beforeGuardWarning(n)
+	before, _ = n.ErrorBeforeGuard()
 	assert.Equal(t, "Failed. ", before)
 }

@@ -110,7 +110,7 @@ func (s *step) flowEnds() (node.Decision, error) {
 		if s.env.Policy.HoldUnerased {
 			return s.failFlow("", "Failed to clean node %s, since deploy.hold_nodes_with_missing_disks is set. %s", n.UUID, missed)
 		}
-		n.LastError = missed
+		n.SetError(node.NoteUnerased, missed)
 	}
 
 	if s.keepsAgent(i) {

@@ -44,8 +44,7 @@ func (s *step) settleBMCTask(i *node.Intent, cause node.Kind) {
 	}
 }
 
-// guardReason is the reason of a maintenance that only the guard needs, and that ends with it. Records mark that
-// maintenance only by this text. An operator who replaces it takes the maintenance over.
+// guardReason is the reason of the guard's hold. A conductor of 0.5.0 knows that hold only by this text.
 const guardReason = "The BMC has unfinished work: see bmc_task in driver_internal_info. This maintenance ends with that work."
 
 // keepGuard runs in every commit. A node whose task has outlived its flow is in maintenance and has its guard raised, however the
@@ -85,40 +84,23 @@ func (s *step) raiseGuard(t node.BMCTask) {
 		n.GuardWarning = warning
 		s.history(cmp.Or(flow.History, "conductor"), warning, true)
 		if n.LastError != "" && !strings.HasSuffix(n.LastError, ".") {
-			warning = ". " + warning
-		} else if n.LastError != "" {
-			warning = " " + warning
+			n.LastError += "."
 		}
-		n.LastError += warning
+		n.AddError(warning)
 	}
-	if !n.Maintenance || n.Fault == node.FaultPower { // the recovery from a power failure would end the maintenance
-		n.Maintenance, n.MaintenanceReason, n.Fault = true, guardReason, flow.Fault
-	}
+	s.protect(node.Hold{Kind: node.HoldGuard, Reason: guardReason, Fault: flow.Fault})
 }
 
-// liftGuard forgets the node's task, and ends a maintenance that was only for the guard.
+// liftGuard forgets the node's task, and ends its hold.
 func (s *step) liftGuard(text string, failed bool) {
 	n := s.n
 	n.Guard.Lift()
-	if n.MaintenanceReason == guardReason {
-		n.Maintenance, n.MaintenanceReason, n.Fault = false, "", ""
-	}
-	if before, found := beforeGuardWarning(n); found {
+	n.EndHolds(node.HoldGuard)
+	if before, found := n.ErrorBeforeGuard(); found {
 		n.LastError = before + text
 	}
 	n.GuardWarning = ""
 	s.history("conductor", text, failed)
-}
-
-// beforeGuardWarning returns the part of last_error that precedes the guard's warning, and whether that is still there.
-func beforeGuardWarning(n *node.Node) (before string, found bool) {
-	if n.GuardWarning != "" {
-		before, _, found = strings.Cut(n.LastError, n.GuardWarning)
-		return before, found
-	}
-	// A conductor up to 0.3.0 has written the record, and leaves only the text.
-	before, _, found = strings.Cut(n.LastError, "The BMC of node "+n.UUID+" ")
-	return before, found && strings.Contains(n.LastError, "ferrite node release")
 }
 
 // releaseGuard lifts the guard on an operator's word.

@@ -162,7 +162,7 @@ func (s *step) stopAt(known node.KnownMachine, seen node.Identity, holder *node.
 	known.Other = other
 	s.setMachine(&known)
 	if isNews {
-		s.fail("monitoring", "%s", other.Note)
+		s.failWith(node.NoteOtherMachine, "monitoring", other.Note)
 	}
 }
 
@@ -206,8 +206,8 @@ func (s *step) setMachine(known *node.KnownMachine) {
 	was := s.n.OtherMachine()
 	s.n.Machine = known
 	ends := was != nil && s.n.OtherMachine() == nil
-	if ends && s.n.LastError == was.Note && !hasFailed(s.n) { // Metal3 waits for the cause of a failed state
-		s.n.LastError = ""
+	if ends && !hasFailed(s.n) { // Metal3 waits for the cause of a failed state
+		s.n.DropError(node.NoteOtherMachine)
 	}
 }
 

@@ -39,7 +39,7 @@ func (s *step) repeatsStart(m node.TaskSeen) bool {
 	if !ends || !n.MissedStart() || s.env.Since(n.Overdue.Till) > lateStartTime {
 		return false
 	}
-	if n.MaintenanceReason != guardReason { // somebody may want the machine to stay off (P11)
+	if !n.HeldOnlyBy(node.HoldGuard) { // somebody may want the machine to stay off (P11)
 		return false
 	}
 	return s.mayCleanUp() && f.PowerInvalid == "" && !gateStops(f, n, gate.Starts, gate.Operator)

@@ -197,8 +197,8 @@ func (s *step) failFlow(cause node.Kind, format string, args ...any) (node.Decis
 	}
 	n.CleanStep, n.DeployStep, n.ServiceStep = nil, nil, nil
 	s.fail(from.Flow().History, format, args...)
-	if fault := from.Flow().Fault; running && !n.Maintenance && setsFault(&s.env.Policy, fault, i.Steps[0]) {
-		n.Maintenance, n.MaintenanceReason, n.Fault = true, n.LastError, fault
+	if fault := from.Flow().Fault; running && setsFault(&s.env.Policy, fault, i.Steps[0]) {
+		n.AddHold(node.Hold{Kind: node.HoldStep, Reason: n.LastError, Fault: fault})
 	}
 	s.settleBMCTask(i, cause)
 	s.d.Notices[len(s.d.Notices)-1].Node = nil // the error notice includes last_error too

@@ -34,6 +34,8 @@ func outer(n *node.Node) node.Node {
 	o.Unread, o.Doubted, o.Suspect, o.Check = false, false, false, node.Check{}
 	o.WasAvailable = false
 	o.Newcomer = ""
+	o.StoredHolds = nil
+	o.ErrorNote = node.ErrorNote{}
 	o.Unproven, o.StoredSteps, o.Standby, o.Hardware = false, nil, nil, nil
 	o.Machine, o.ProvisionalDeploy = nil, false
 	o.Undo, o.Marks, o.Reinstalls, o.Unwatched = nil, nil, false, false

@@ -180,7 +180,7 @@ func (s *step) retriesExceeded(actual node.PowerState, cause string, fails int) 
 	n.PowerState, n.SyncFails = actual, fails
 	s.fail("monitoring", "%s", text)
 	if !n.Maintenance {
-		n.Maintenance, n.MaintenanceReason, n.Fault = true, text, node.FaultPower
+		n.AddHold(node.Hold{Kind: node.HoldPower, Reason: text, Fault: node.FaultPower})
 	}
 	if from != actual {
 		s.notice(node.Notice{Action: "power_state_corrected", Status: node.Success, FromPower: from})
@@ -206,7 +206,9 @@ func (s *step) onRecoverySample(m node.RecoverySample) (node.Decision, error) {
 	if ignoresReadings(s.n) {
 		return node.Decision{}, nil
 	}
-	s.n.Maintenance, s.n.MaintenanceReason, s.n.Fault, s.n.Refused, s.n.Unproven = false, "", "", nil, false
+	s.endPowerFailure()
+	s.n.Refused = nil
+	s.n.Unproven = false
 	s.seenAgain(m.State)
 	if s.n.PowerState == m.State {
 		return s.commit()

@@ -22,7 +22,7 @@ func (s *step) onBootProgress(m node.BootProgress) (node.Decision, error) {
 	switch {
 	case m.DisabledPort != nil && s.n.AwaitsAnyCard():
 		i.Seen.DisabledPort = m.DisabledPort
-		s.fail(s.n.ProvisionState.Flow().History, "%s", disabledPortError(s.n))
+		s.failWith(node.NoteDisabledPort, s.n.ProvisionState.Flow().History, disabledPortError(s.n))
 	case m.Failure != "" && s.n.AwaitsBootFile():
 		i.Seen.Failure = m.Failure
 	case m.Failure == "" && s.n.Awaits(m.Stage):

@@ -5,6 +5,7 @@ package rules
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 
 	"ferrite/node"
@@ -158,7 +159,11 @@ func (s *step) failAtOnce(m node.SetProvision, why string) (node.Decision, error
 	if err := s.event("fail", false, target); err != nil {
 		return node.Decision{}, err
 	}
-	s.fail(history, "%.4096s", why)
+	note := node.NoNote
+	if s.n.OtherMachine() != nil {
+		note = node.NoteOtherMachine
+	}
+	s.failWith(note, history, fmt.Sprintf("%.4096s", why))
 	s.d.Notices[len(s.d.Notices)-1].Node = nil // the error notice includes last_error too
 	return s.commit()
 }

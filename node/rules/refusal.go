@@ -5,7 +5,6 @@ package rules
 
 import (
 	"reflect"
-	"strings"
 	"time"
 
 	"ferrite/node"
@@ -41,35 +40,22 @@ func (s *step) keepRefusal(r *node.Refusal) bool {
 	return true
 }
 
-// The start and the end of the text that says that readings are suspended.
-const (
-	suspended    = "Power readings are suspended until "
-	suspendedEnd = "a changed login and a power command are tried at once."
-)
-
 // saySuspended tells the operator that the readings pause after a refusal. Another last_error stays.
 func (s *step) saySuspended(r *node.Refusal) {
-	text := suspended + r.Until.UTC().Format(time.RFC3339) + ", so power_state may be out of date: the BMC refused the login, and more tries " +
-		"could lock the account. Correct the login in driver_info or on the BMC; " + suspendedEnd
-	if rest, said := withoutSuspension(s.n.LastError); said || rest == "" {
-		s.n.LastError = strings.TrimSpace(text + " " + rest)
+	text := "Power readings are suspended until " + r.Until.UTC().Format(time.RFC3339) +
+		", so power_state may be out of date: the BMC refused the login, and more tries " +
+		"could lock the account. Correct the login in driver_info or on the BMC; a changed login and a power command are tried at once."
+	if rest, said := s.n.ErrorAfter(node.NoteSuspended); said || rest == "" {
+		s.n.SetError(node.NoteSuspended, text)
+		s.n.AddError(rest)
 	}
 	s.history("monitoring", text, true)
 }
 
-// withoutSuspension returns what other errors have added to that text, and whether it was there.
-func withoutSuspension(lastError string) (rest string, said bool) {
-	if !strings.HasPrefix(lastError, suspended) {
-		return lastError, false
-	}
-	_, rest, _ = strings.Cut(lastError, suspendedEnd)
-	return strings.TrimSpace(rest), true
-}
-
 // resumeReadings removes the text once the refusal is gone, also from a node whose errors the power sync leaves alone.
 func (s *step) resumeReadings() {
-	if s.n.Refused == nil {
-		s.n.LastError, _ = withoutSuspension(s.n.LastError)
+	if rest, said := s.n.ErrorAfter(node.NoteSuspended); said && s.n.Refused == nil {
+		s.n.SetError(node.NoNote, rest)
 	}
 }
 

@@ -91,10 +91,10 @@ func (s *step) dropOperation(how, what string) {
 	if console { // a console that is wanted comes back, as after a restart (N4)
 		return
 	}
-	earlier := n.LastError
+	earlier, note := n.LastError, n.ErrorNote
 	s.fail("takeover", "The node was %s while %q was under way, and that is not continued. Ask again if it is still wanted.", how, what)
 	if earlier != "" && n.ProvisionState.Row().Failure { // the operator still needs to know why the flow failed
-		n.LastError = earlier
+		n.LastError, n.ErrorNote = earlier, note
 	}
 	if target != "" {
 		s.notice(node.Notice{Action: "power_set", Status: node.Failure, ToPower: target})

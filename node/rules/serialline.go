@@ -30,10 +30,8 @@ func (s *step) lineFailed(m node.Done) {
 	}
 	s.clearConsoleError()
 	n.ConsoleError = strings.TrimSpace(fmt.Sprintf("Failed to restore the console of node %s on conductor %s: %s", n.UUID, s.env.Self.Name, m.Err))
-	if n.LastError == n.Shared { // that text returns by itself
-		n.LastError = ""
-	}
-	n.LastError = strings.TrimSpace(n.LastError + " " + n.ConsoleError) // the operator may not have read an earlier error yet
+	n.DropError(node.NoteShared) // that text returns by itself
+	n.AddError(n.ConsoleError)   // the operator may not have read an earlier error yet
 	if first {
 		s.history("console", n.ConsoleError, true)
 		s.notice(node.Notice{Action: "console_restore", Status: node.Failure})

@@ -33,16 +33,14 @@ func (s *step) share(why string) {
 	switch why = n.SharedNote(why); why {
 	case n.Shared:
 	case "":
-		if n.LastError == n.Shared {
-			n.LastError = ""
-		}
+		n.DropError(node.NoteShared)
 		s.history("monitoring", "No other node has the BMC any more: the power sync puts the machine back to its recorded state again.", false)
 	default:
-		s.fail("monitoring", "%s", why)
+		s.failWith(node.NoteShared, "monitoring", why)
 	}
 	n.Shared = why
 	if n.LastError == "" {
-		n.LastError = why
+		n.SetError(node.NoteShared, why)
 	}
 }
 

@@ -29,6 +29,7 @@ func Step(env node.Env, n *node.Node, m node.Msg) (node.Decision, error) {
 		n = cautious(&env.Facts, n, m)
 		s.old = n
 		s.n = n.Clone()
+		s.n.SettleErrorNote() // while an old record still has the condition of its note
 		if n.Quarantined != "" && !passesQuarantine(m) {
 			return node.Decision{}, node.Refuse(m.MsgName(), n, node.Quarantined,
 				"node %s is quarantined because its rules failed: %s; wanted a healthy node; release it by force, or delete and enroll it again", n.UUID, n.Quarantined)
@@ -51,6 +52,11 @@ func Step(env node.Env, n *node.Node, m node.Msg) (node.Decision, error) {
 	if s.losesGuard(m) && n.Intent == nil { // otherwise the lock refuses it
 		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict, "%s", s.n.BMCBusy())
 	}
+	if s.inBatch() {
+		if err := n.RefusesInBatch(m); err != nil {
+			return node.Decision{}, err
+		}
+	}
 	return s.admit(s.dispatch())
 }
 
@@ -64,84 +70,6 @@ type step struct {
 	ids int
 
 	planned *flowplan.Plan // of a provision request; nil = its rule has not come so far
-}
-
-// commit ends a step that writes the node: ownership, times and the outer counter follow from what changed.
-func (s *step) commit() (node.Decision, error) {
-	if s.withholds() { // L6
-		return s.withhold()
-	}
-	if f := s.n.ProvisionState.Row(); !f.Wait && !f.Hold {
-		s.n.Paused = nil // the paused operation has resumed or was abandoned
-	}
-	if s.old != nil {
-		dropDisabledPortError(s.n, s.old)
-		s.keepGuard()
-		if note := keepCleanUp(&s.env, s.old, s.n, s.msg, s.d.Effects); note != "" {
-			s.history("conductor", note, false)
-		}
-		s.keepCaution()
-		s.keepLateOff()
-		s.reviewStandby()
-	}
-	if p := s.n.Paused; p != nil && s.n.Intent == nil && s.old.Paused != nil {
-		leavesMaintenance := s.old.PausedByMaintenance() && !s.n.PausedByMaintenance()
-		if s.old.Intent != nil || leavesMaintenance {
-			s.look(p) // the awaited event may have arrived during another operation, or in maintenance
-		}
-	}
-	if note := keepMark(s.n, s.old, s.msg, s.env.Meta.By); note != "" {
-		s.history("conductor", note, false)
-	}
-	keepUse(s.n, s.old)
-	if s.old != nil {
-		s.keepDisks()
-		s.keepWatch()
-		s.keepWantedPower()
-	}
-	keepMarkTimes(s.n, s.old, s.env.Now)
-	s.endLease()
-	s.resumeReadings()
-	s.untouched()
-	s.keepStopShown()
-	noteCause(s.n, s.old, s.msg)
-	s.own()
-	s.fence()
-	if s.old == nil || outerChanged(s.old, s.n) {
-		s.n.Outer++
-		if s.old != nil {
-			s.n.UpdatedAt = s.env.Now // P7: outer changes only
-		}
-	}
-	s.d.Node = s.n
-	for i := range s.d.Notices {
-		if s.d.Notices[i].Node == nil {
-			s.d.Notices[i].Node = s.n
-		}
-	}
-	return s.d, nil
-}
-
-// own makes this conductor the owner if it is not: an idle node's first write claims it (S4).
-func (s *step) own() {
-	if !s.mine(s.n.Owner) {
-		s.n.Owner = node.Owner{Name: s.env.Self.Name, Incarnation: s.env.Self.Incarnation, Epoch: s.n.Owner.Epoch + 1}
-	}
-	if s.n.Intent != nil {
-		s.n.Intent.Owner = s.n.Owner
-	}
-}
-
-// fence marks a node whose operation another owner held. That owner may only be suspended, and its permits stay valid for a while. The
-// mark is stored because this conductor may die before they expire, and no conductor may send a command until then (S11).
-func (s *step) fence() {
-	wasOpen := s.old != nil && s.old.Intent != nil
-	switch {
-	case wasOpen && !operations[s.old.Intent.Verb].readOnly && !s.mine(s.old.Intent.Owner):
-		s.n.Fenced = s.n.Owner.Epoch
-	case s.env.Quiet:
-		s.n.Fenced = 0
-	}
 }
 
 // mine reports whether an owner is this conductor in its current incarnation.
@@ -222,8 +150,12 @@ func (s *step) history(kind, text string, failed bool) {
 
 // fail sets last_error and adds it to the history.
 func (s *step) fail(kind, format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
-	s.n.LastError = text
+	s.failWith(node.NoNote, kind, fmt.Sprintf(format, args...))
+}
+
+// failWith is fail for a text that a rule may take back.
+func (s *step) failWith(note node.NoteKind, kind, text string) {
+	s.n.SetError(note, text)
 	s.history(kind, text, true)
 }
 

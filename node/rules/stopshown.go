@@ -20,7 +20,7 @@ import (
 // keepStopShown runs in every commit. Metal3 reads from last_error why a machine is not switched.
 func (s *step) keepStopShown() {
 	if s.n.ShowsStop() && s.n.LastError == "" {
-		s.n.LastError = s.n.OtherMachine().Note
+		s.n.SetError(node.NoteOtherMachine, s.n.OtherMachine().Note)
 	}
 }
 
@@ -32,9 +32,9 @@ func (s *step) endPowerFailureAtStop() bool {
 		return false
 	}
 
-	n.Maintenance, n.MaintenanceReason, n.Fault = false, "", ""
+	s.endPowerFailure()
 	n.SyncFails = 0
-	n.LastError = n.OtherMachine().Note
+	n.SetError(node.NoteOtherMachine, n.OtherMachine().Note)
 	return true
 }
 

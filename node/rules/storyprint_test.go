@@ -56,8 +56,9 @@ func (s *story) print(d node.Decision, err error) string {
 // quiet are fields that change with every message and are printed in a better way, or not at all.
 var quiet = map[string]bool{
 	"Rev": true, "Created": true, "Intent": true, "Paused": true, "UpdatedAt": true, "CreatedAt": true, "UUID": true,
-	"Marks":      true,                       // it only adds times to other fields
-	"ErrorCause": true, "GuardWarning": true, // they only repeat LastError
+	"Marks":       true,                                           // it only adds times to other fields
+	"StoredHolds": true,                                           // the fields of the maintenance follow from it
+	"ErrorNote":   true, "ErrorCause": true, "GuardWarning": true, // they only repeat LastError
 }
 
 // changes lists the fields that differ, old -> new.

@@ -181,7 +181,7 @@ func (s *step) sideEffects(m node.UpdateNode) {
 		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.OriginalDeployKey, node.DetectedDeployKey)
 	}
 	if slices.Contains(m.Changed, "maintenance") && !n.Maintenance {
-		n.MaintenanceReason, n.Fault = "", ""
+		n.EndMaintenance()
 	}
 	if !n.Protected {
 		n.ProtectedReason = ""
@@ -195,29 +195,6 @@ func (s *step) sideEffects(m node.UpdateNode) {
 	if d, _ := n.InstanceInfo["display_name"].(string); slices.Contains(m.Changed, "instance_info") && n.InstanceName == "" {
 		n.InstanceName = d
 	}
-}
-
-// onSetMaintenance handles PUT and DELETE /maintenance: one commit, no intent (S8).
-func (s *step) onSetMaintenance(m node.SetMaintenance) (node.Decision, error) {
-	n := s.n
-	if m.On && m.Suspect {
-		s.suspect(m.Reason)
-	} else {
-		n.Maintenance, n.MaintenanceReason = m.On, m.Reason
-	}
-	if m.On && !m.Suspect {
-		s.expectRepair()
-		s.forgetRunning()
-	}
-	if !m.On {
-		n.MaintenanceReason, n.Fault = "", ""
-	}
-	if err := s.locked(m.MsgName()); err != nil {
-		return s.refused("maintenance_set", err)
-	}
-	s.notice(node.Notice{Action: "maintenance_set", Status: node.Start, API: true, Node: s.snap()})
-	s.notice(node.Notice{Action: "maintenance_set", Status: node.End, API: true})
-	return s.commit()
 }
 
 // traitsAfter returns the node's traits after the change.

@@ -15,14 +15,10 @@ func (s *step) rememberRunning() {
 	}
 }
 
-// forgetRunning runs when a person sets maintenance, who may want the machine to stay off. As in Ironic, a power failure keeps its
-// fault, so its recovery ends this maintenance too.
+// forgetRunning runs when a person sets maintenance, who may want the machine to stay off.
 func (s *step) forgetRunning() {
 	if s.n.WantedPower == node.PowerOn {
 		s.n.WantedPower = ""
-	}
-	if s.n.Fault == node.FaultPower {
-		s.history("conductor", "This maintenance ends when the BMC answers again, because the node has a power failure. To keep it, end it and set it again.", false)
 	}
 }
 

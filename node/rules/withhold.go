@@ -82,15 +82,13 @@ func (s *step) endPowerNotice() {
 
 // noteHeld says in last_error that doubt holds the flow.
 func (s *step) noteHeld() {
-	s.fail(s.n.ProvisionState.Flow().History, "%s", heldText)
+	s.failWith(node.NoteHeld, s.n.ProvisionState.Flow().History, heldText)
 	s.n.Check.Held = true
 }
 
 // endHeld takes that note back.
 func (s *step) endHeld() {
-	if s.n.LastError == heldText {
-		s.n.LastError = ""
-	}
+	s.n.DropError(node.NoteHeld)
 	s.n.Check.Held, s.n.Check.Withheld = false, false
 }
 

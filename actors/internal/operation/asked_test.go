@@ -293,7 +293,7 @@ func (l *life) live(t *testing.T) string {
 				time.AfterFunc(dies, stop)
 			}
 			time.Sleep(e.Hold)
-			done, finished := r.On(n, admitAll).Perform(*e)
+			done, finished := r.unprotected(n).Perform(*e)
 			if finished && r.Waits.Err() == nil {
 				done.Op, done.Phase, done.Count = e.Op, e.Phase, e.Count
 				e = step(done)

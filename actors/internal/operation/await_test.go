@@ -85,7 +85,7 @@ func TestAwait(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				o := runner(t.Context(), nil, nil).On(&node.Node{}, admitAll)
+				o := runner(t.Context(), nil, nil).unprotected(&node.Node{})
 				m := &slow{began: time.Now(), at: c.at}
 				done, ok := o.await(&bmc.Driver{Power: m}, node.Effect{Want: node.PowerOn, Timeout: time.Minute}, nil)
 				if !ok || !strings.Contains(done.Err, c.err) || (done.Err == "") != (c.err == "") || done.State != c.state || done.Taken != (c.err != "") {
@@ -108,7 +108,7 @@ func TestAgentGetsTimeToPowerOff(t *testing.T) {
 			}
 			return node.PowerOff, nil
 		}}
-		done, _ := runner(t.Context(), &bmc.Driver{Power: m}, nil).On(&node.Node{}, admitAll).drivePower(node.Effect{Want: node.PowerOff, Grace: 30 * time.Second})
+		done, _ := runner(t.Context(), &bmc.Driver{Power: m}, nil).unprotected(&node.Node{}).drivePower(node.Effect{Want: node.PowerOff, Grace: 30 * time.Second})
 		require.Equal(t, node.Done{State: node.PowerOff}, done)
 	})
 }

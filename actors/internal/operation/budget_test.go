@@ -113,7 +113,7 @@ func performOn(t *testing.T, d *bmc.Driver, e node.Effect, outage time.Duration)
 		r := runner(ctx, d, oneNode{n: n, back: time.Now().Add(outage)}) // the BMC says when a permit has ended
 		r.Permits.Grant(n, permit.Now())
 		began := time.Now()
-		done, _ = r.On(n, admitAll).Perform(e)
+		done, _ = r.unprotected(n).Perform(e)
 		took = time.Since(began)
 	})
 	return done, took
@@ -223,9 +223,9 @@ func TestTheGateIsAskedAfterTheWaitForAPermit(t *testing.T) { // G1, S9
 		var asked []time.Time
 		admit := func(ctx context.Context) (gate.Pass, error) {
 			asked = append(asked, time.Now())
-			return admitAll(ctx)
+			return r.unprotected(n).admit(ctx)
 		}
-		done, _ := r.On(n, admit).Perform(node.Effect{Kind: node.DrivePower, Act: node.PowerOff, Want: node.PowerOff, Timeout: time.Minute})
+		done, _ := r.On(n, gate.SwitchesOff, admit).Perform(node.Effect{Kind: node.DrivePower, Act: node.PowerOff, Want: node.PowerOff, Timeout: time.Minute})
 		if done.Err != "" || len(asked) != 1 || asked[0].Before(log.back) {
 			t.Errorf("the gate was asked at %v, and the log was back at %v: %+v", asked, log.back, done)
 		}
@@ -243,8 +243,8 @@ func TestADeadlineThatEndsBetweenTwoPermitsReportsTimeAndCount(t *testing.T) {
 	}
 }
 
-// admitAll is the gate of a machine without protections.
-func admitAll(context.Context) (gate.Pass, error) {
-	pass, _ := gate.Check[any](gate.All, gate.Accepted, nil)
-	return pass, nil
+// unprotected returns the Op of a machine without protections.
+func (r *Runner) unprotected(n *node.Node) *Op {
+	pass, _ := gate.Check[any](n.UUID, gate.All, gate.Accepted, nil)
+	return r.On(n, gate.All, func(context.Context) (gate.Pass, error) { return pass, nil })
 }

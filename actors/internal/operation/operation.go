@@ -55,15 +55,16 @@ func (r *Runner) Sleep(d time.Duration) bool {
 type Op struct {
 	r     *Runner
 	n     *node.Node
+	acts  gate.Acts
 	admit Admit
 }
 
 // Admit asks the gate about the next command, with fresh records. An error that wraps bmc.ErrPermit says that there are none yet.
 type Admit func(ctx context.Context) (gate.Pass, error)
 
-// On returns the Op of a committed record.
-func (r *Runner) On(n *node.Node, admit Admit) *Op {
-	return &Op{r, n, admit}
+// On returns the Op of a committed record. Its commands need a pass for acts.
+func (r *Runner) On(n *node.Node, acts gate.Acts, admit Admit) *Op {
+	return &Op{r, n, acts, admit}
 }
 
 // Perform carries out an effect on the BMC.
@@ -189,7 +190,7 @@ func (o *Op) send(op latency.Op, b *budget, command mutation) (node.Done, bool) 
 // it, because the driver may be half done when a permit ends (S9).
 func (o *Op) try(op latency.Op, b *budget, pass *gate.Pass, command mutation) (stalled time.Duration, err error) {
 	began := time.Now()
-	if !pass.Valid() {
+	if !pass.Covers(o.n.UUID, o.acts) {
 		if err = o.r.Permits.Renew(o.r.Waits, o.n); err != nil { // G1: that may take long, so the gate is asked afterwards
 			return time.Since(began), err
 		}
@@ -198,7 +199,7 @@ func (o *Op) try(op latency.Op, b *budget, pass *gate.Pass, command mutation) (s
 			return time.Since(began), err
 		}
 	}
-	p, err := o.r.Permits.Take(o.r.Waits, o.n, *pass)
+	p, err := o.r.Permits.Take(o.r.Waits, o.n, o.acts, *pass)
 	if err != nil {
 		return time.Since(began), err
 	}

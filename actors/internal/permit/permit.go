@@ -152,10 +152,10 @@ func errNotOurs(n *node.Node) error {
 // ErrNoPass is a defect of the caller, which has not asked the gate.
 var ErrNoPass = errors.New("the gate has not passed this command")
 
-// Take returns a permit for the open operation of n, after Renew. There is no permit without the gate's pass (G1). Any other error wraps
-// bmc.ErrPermit.
-func (i *Issuer) Take(ctx context.Context, n *node.Node, pass gate.Pass) (*Permit, error) {
-	if !pass.Valid() {
+// Take returns a permit for the open operation of n, after Renew. There is no permit without the gate's pass for this node
+// and these acts (G1). Any other error wraps bmc.ErrPermit.
+func (i *Issuer) Take(ctx context.Context, n *node.Node, acts gate.Acts, pass gate.Pass) (*Permit, error) {
+	if !pass.Covers(n.UUID, acts) {
 		return nil, ErrNoPass
 	}
 	g, err := i.recentGrant(ctx, n)

@@ -70,7 +70,7 @@ func TestAPermitHoldsOnlyForItsOperationAndOwner(t *testing.T) { // S10
 		log := &replica{mine, mine}
 		i := &Issuer{Log: log, Valid: time.Hour}
 		i.Grant(mine, Now())
-		p, err := i.Take(t.Context(), mine, passed)
+		p, err := i.Take(t.Context(), mine, gate.Starts, passed(mine.UUID))
 		require.NoError(t, err)
 		i.Grant(mine, Now())
 		i.Revoke("n", mine)
@@ -91,10 +91,10 @@ func TestAnAgedPermitIsRenewedOrRefused(t *testing.T) { // S9
 		i := &Issuer{Log: log, Valid: time.Hour}
 		i.Grant(n, Now())
 		time.Sleep(time.Hour)
-		p, err := i.Take(t.Context(), n, passed)
+		p, err := i.Take(t.Context(), n, gate.Starts, passed(n.UUID))
 		require.NoError(t, err)
 		assert.True(t, p.Live())
-		unused, err := i.Take(t.Context(), n, passed)
+		unused, err := i.Take(t.Context(), n, gate.Starts, passed(n.UUID))
 		require.NoError(t, err)
 		assert.EqualValues(t, 1, i.Renewed.Load())
 		time.Sleep(time.Hour)
@@ -111,7 +111,7 @@ func TestAnAgedPermitIsRenewedOrRefused(t *testing.T) { // S9
 			require.ErrorIs(t, p.OK(t.Context()), bmc.ErrPermit)
 			assert.False(t, p.Live())
 		}
-		_, err = i.Take(t.Context(), n, passed)
+		_, err = i.Take(t.Context(), n, gate.Starts, passed(n.UUID))
 		require.ErrorIs(t, err, bmc.ErrPermit)
 	})
 }
@@ -134,7 +134,7 @@ func TestARenewalCountsFromBeforeItsReadIndex(t *testing.T) { // S9, S11
 		log := &slowReplica{replica{n, n}, 40 * time.Minute}
 		i := &Issuer{Log: log, Valid: time.Hour}
 		i.Grant(n, Now())
-		p, err := i.Take(t.Context(), n, passed)
+		p, err := i.Take(t.Context(), n, gate.Starts, passed(n.UUID))
 		require.NoError(t, err)
 		require.NoError(t, p.OK(t.Context()))
 		time.Sleep(20 * time.Minute)
@@ -144,16 +144,25 @@ func TestARenewalCountsFromBeforeItsReadIndex(t *testing.T) { // S9, S11
 	})
 }
 
-// passed is the pass for work that nothing stops.
-var passed, _ = gate.Check[any](gate.Reads, gate.Accepted, nil)
+// passed is the pass for a power-on that nothing stops.
+func passed(uuid string) gate.Pass {
+	pass, _ := gate.Check[any](uuid, gate.Starts, gate.Accepted, nil)
+	return pass
+}
 
 func TestThereIsNoPermitWithoutAPass(t *testing.T) { // G1
 	n := &node.Node{UUID: "n", Intent: &node.Intent{ID: "op"}}
 	i := &Issuer{Valid: time.Hour}
 	i.Grant(n, Now())
-	refused, _ := gate.Check(gate.Erases, gate.Operator, []gate.Protection[any]{{Kind: gate.Protected, Via: gate.Own}})
-	_, err := i.Take(t.Context(), n, refused)
+	refused, _ := gate.Check(n.UUID, gate.Erases, gate.Operator, []gate.Protection[any]{{Kind: gate.Protected, Via: gate.Own}})
+	_, err := i.Take(t.Context(), n, gate.Erases, refused)
 	require.ErrorIs(t, err, ErrNoPass)
-	_, err = i.Take(t.Context(), n, passed)
+	_, err = i.Take(t.Context(), n, gate.Starts, passed("another node"))
+	require.ErrorIs(t, err, ErrNoPass)
+	for _, acts := range []gate.Acts{gate.Erases, gate.Starts | gate.SwitchesOff, 0} {
+		_, err = i.Take(t.Context(), n, acts, passed(n.UUID))
+		require.ErrorIs(t, err, ErrNoPass, acts)
+	}
+	_, err = i.Take(t.Context(), n, gate.Starts, passed(n.UUID))
 	require.NoError(t, err)
 }

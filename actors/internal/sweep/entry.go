@@ -138,7 +138,8 @@ func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
 	offHasFailed := n.WantedPower == node.PowerOff
 	awaitsReading := n.Unproven || n.Unread || n.Unwatched
 	failing := n.SyncFails != 0 || n.Refused != nil || offHasFailed
-	clearsError := n.LastError != n.Shared && policy.SyncClearsError(n)
+	lacksNote := n.LastError == "" && n.Shared != ""
+	clearsError := (n.HasOwnError() || lacksNote) && policy.SyncClearsError(n)
 	moved := n.Shared != n.SharedNote(e.s.cfg.Shared(n)) || e.net.host.Load().addressChanged()
 	if settled := !awaitsReading && !failing; settled && !clearsError && !moved {
 		power |= cleanBit

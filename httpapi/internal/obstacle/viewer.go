@@ -49,7 +49,7 @@ func (v *Viewer) Stopping(n *node.Node, acts gate.Acts) []protection.Protection 
 		return nil
 	}
 	facts := v.facts(n)
-	_, stopping := gate.Check(acts, gate.Operator, protection.Of(&facts, n, acts))
+	_, stopping := gate.Check(n.UUID, acts, gate.Operator, protection.Of(&facts, n, acts))
 	return stopping
 }
 
@@ -134,7 +134,7 @@ func ruleOfDetails(kind gate.Kind) *policy.Rule {
 		return getInternal
 	case kind.IsIdentity(), kind == gate.Quarantined, kind == gate.Maintenance: // a failure copies its error into the reason for maintenance
 		return getLastError
-	case kind == gate.SharedWithNode: // that field has the note
+	case kind == gate.SharedWithNode, kind == gate.Suspect: // that field has the note, and may have the evidence
 		return getLastError
 	default:
 		return getNode

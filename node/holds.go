@@ -1,0 +1,214 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"ferrite/internal/redact"
+)
+
+// A node is in maintenance for as long as it has a hold (G3). Only this file writes Maintenance, MaintenanceReason, Fault and
+// Suspect, which follow from the holds.
+
+// HoldKind says who or what keeps a node in maintenance. The words are stored.
+type HoldKind string
+
+// The kinds of holds. A node has at most one of each, except of HoldBatch.
+const (
+	HoldOperator HoldKind = "operator"      // a request for this node alone
+	HoldBatch    HoldKind = "batch"         // a command or job for many nodes
+	HoldPower    HoldKind = "power_failure" // the power sync has given up
+	HoldStep     HoldKind = "failed_step"   // a step has left the machine in an unknown state
+	HoldGuard    HoldKind = "guard"         // S17: the BMC has unfinished work
+	HoldSuspect  HoldKind = "may_be_in_use" // L6: the machine may be in use against its record
+)
+
+// Bounds of what a record keeps beside maintenance_reason.
+const (
+	maxBatchHolds = 4
+	maxHoldReason = 500 // characters
+)
+
+// Hold is one cause of a maintenance.
+type Hold struct {
+	Kind   HoldKind
+	Reason string `json:",omitzero"`
+	Fault  string `json:",omitzero"` // the node's fault while this is its first hold
+}
+
+// Holds returns a copy of the node's holds, the oldest one first.
+func (n *Node) Holds() []Hold {
+	if !n.Maintenance {
+		return nil
+	}
+
+	stored := n.StoredHolds
+	fits := len(stored) > 0 && stored[0].Fault == n.Fault
+	if !fits || n.Suspect != (indexOfHold(stored, HoldSuspect) >= 0) {
+		return n.oldHolds()
+	}
+
+	holds := slices.Clone(stored)
+	if shown := shownHolds(holds); len(shown) == 1 {
+		holds[shown[0]].Reason = n.MaintenanceReason
+	}
+	return holds
+}
+
+// HasHold reports whether the node has a hold of a kind.
+func (n *Node) HasHold(kind HoldKind) bool { return indexOfHold(n.Holds(), kind) >= 0 }
+
+// HeldOnlyBy reports whether a hold of a kind is the node's only one.
+func (n *Node) HeldOnlyBy(kind HoldKind) bool {
+	holds := n.Holds()
+	return len(holds) == 1 && holds[0].Kind == kind
+}
+
+// HoldReason returns the reason of the node's first hold of a kind; "" = there is none.
+func (n *Node) HoldReason(kind HoldKind) string {
+	holds := n.Holds()
+	if at := indexOfHold(holds, kind); at >= 0 {
+		return holds[at].Reason
+	}
+	return ""
+}
+
+// AddHold puts the node into maintenance. An operator's hold replaces those that people have set, as Ironic's request replaces the
+// reason. That of a batch replaces none. A hold that a conductor sets keeps its first reason.
+func (n *Node) AddHold(h Hold) {
+	holds := n.Holds()
+	switch {
+	case h.Kind == HoldOperator:
+		n.setHolds(withOperator(holds, h))
+	case h.Kind == HoldBatch:
+		n.setHolds(withBatch(holds, h))
+	case h.Kind == HoldSuspect && n.HeldOnlyBy(HoldGuard): // the guard's reason promises that the maintenance ends by itself
+		n.setHolds([]Hold{h, holds[0]})
+	case indexOfHold(holds, h.Kind) < 0:
+		n.setHolds(append(holds, h))
+	}
+}
+
+// EndHolds ends the holds of some kinds. The maintenance ends with the last one.
+func (n *Node) EndHolds(kinds ...HoldKind) {
+	ends := func(h Hold) bool { return slices.Contains(kinds, h.Kind) }
+	if holds := n.Holds(); slices.ContainsFunc(holds, ends) {
+		n.setHolds(slices.DeleteFunc(holds, ends))
+	}
+}
+
+// EndMaintenance ends all holds.
+func (n *Node) EndMaintenance() { n.setHolds(nil) }
+
+// SettleHolds gives holds to a record that has only Ironic's fields: an old one, a new one, or one whose flag a PATCH has set.
+func (n *Node) SettleHolds() {
+	if n.Maintenance {
+		n.StoredHolds = storedHolds(n.Holds())
+		return
+	}
+	n.StoredHolds = nil
+	n.Suspect = false
+}
+
+func (n *Node) setHolds(holds []Hold) {
+	n.Maintenance = len(holds) > 0
+	n.MaintenanceReason = shownReason(holds)
+	n.Suspect = indexOfHold(holds, HoldSuspect) >= 0
+	n.Fault = ""
+	n.StoredHolds = nil
+	if n.Maintenance {
+		n.Fault = holds[0].Fault
+		n.StoredHolds = storedHolds(holds)
+	}
+}
+
+func withOperator(holds []Hold, h Hold) []Hold {
+	byPerson := func(h Hold) bool { return h.Kind == HoldOperator || h.Kind == HoldBatch }
+	at := slices.IndexFunc(holds, byPerson)
+	if at < 0 {
+		return append(holds, h)
+	}
+	return slices.Insert(slices.DeleteFunc(holds, byPerson), at, h)
+}
+
+// withBatch adds nothing for a repeated request. Beyond the bound, the newest hold gives way: the oldest is the easiest to forget.
+func withBatch(holds []Hold, h Hold) []Hold {
+	var batches []int
+	for at, other := range holds {
+		if other.Kind != HoldBatch {
+			continue
+		}
+		if storedReason(other.Reason) == storedReason(h.Reason) {
+			return holds
+		}
+		batches = append(batches, at)
+	}
+
+	if len(batches) < maxBatchHolds {
+		return append(holds, h)
+	}
+	holds[batches[len(batches)-1]] = h
+	return holds
+}
+
+// shownHolds returns the indexes of the holds in maintenance_reason: the operator's or else the first, and those of batches.
+func shownHolds(holds []Hold) (shown []int) {
+	leading := max(indexOfHold(holds, HoldOperator), 0)
+	for at, h := range holds {
+		if at == leading || h.Kind == HoldBatch {
+			shown = append(shown, at)
+		}
+	}
+	return shown
+}
+
+func shownReason(holds []Hold) string {
+	var reasons []string
+	for _, at := range shownHolds(holds) {
+		if reason := holds[at].Reason; reason != "" && !slices.Contains(reasons, reason) {
+			reasons = append(reasons, reason)
+		}
+	}
+	return strings.Join(reasons, "; ")
+}
+
+// storedHolds changes holds into their stored form. A reason that is the whole of maintenance_reason is stored only there.
+func storedHolds(holds []Hold) []Hold {
+	if shown := shownHolds(holds); len(shown) == 1 {
+		holds[shown[0]].Reason = ""
+	}
+	for at := range holds {
+		holds[at].Reason = storedReason(holds[at].Reason)
+	}
+	return holds
+}
+
+// storedReason masks secrets, because the store seals only those in the node's own text fields.
+func storedReason(reason string) string {
+	return fmt.Sprintf("%.*s", maxHoldReason, redact.URLSecrets(reason))
+}
+
+func indexOfHold(holds []Hold, kind HoldKind) int {
+	return slices.IndexFunc(holds, func(h Hold) bool { return h.Kind == kind })
+}
+
+// RefusesInBatch returns the refusal of a request that is one of many, and would end the hold "may be in use" without saying so.
+func (n *Node) RefusesInBatch(m Msg) error {
+	var ends bool
+	switch m := m.(type) {
+	case SetMaintenance:
+		ends = !m.On && !m.EvenIfInUse
+	case UpdateNode:
+		ends = slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance
+	}
+	if !ends || !n.Suspect {
+		return nil
+	}
+
+	return Refuse(m.MsgName(), n, Conflict, "The node stays in maintenance, because its machine may be in use. Check the machine. "+
+		`Then end the maintenance of this node alone, or use "ferrite node maintenance off --even-if-in-use".`)
+}

@@ -1,0 +1,58 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"ferrite/node"
+	"ferrite/node/gate"
+)
+
+// onSetMaintenance handles PUT and DELETE /maintenance: one commit, no intent (S8).
+func (s *step) onSetMaintenance(m node.SetMaintenance) (node.Decision, error) {
+	switch {
+	case !m.On:
+		s.n.EndMaintenance()
+	case m.Suspect:
+		s.suspect(m.Reason)
+	default:
+		s.holdForPerson(m.Reason)
+	}
+	if err := s.locked(m.MsgName()); err != nil {
+		return s.refused("maintenance_set", err)
+	}
+
+	s.notice(node.Notice{Action: "maintenance_set", Status: node.Start, API: true, Node: s.snap()})
+	s.notice(node.Notice{Action: "maintenance_set", Status: node.End, API: true})
+	return s.commit()
+}
+
+// inBatch reports whether the step's request goes to many nodes (G3). A job that 0.5.0 runs shows only by its ticket.
+func (s *step) inBatch() bool { return s.env.Meta.Batch || s.origin() == gate.Job }
+
+func (s *step) holdForPerson(reason string) {
+	s.expectRepair()
+	s.forgetRunning()
+	if s.inBatch() {
+		s.n.AddHold(node.Hold{Kind: node.HoldBatch, Reason: reason})
+		return
+	}
+
+	s.n.AddHold(node.Hold{Kind: node.HoldOperator, Reason: reason})
+	if s.n.HasHold(node.HoldPower) {
+		s.remark("This maintenance ends when the BMC answers again, because the node has a power failure. To keep it, end it and set it again.")
+	}
+}
+
+// endPowerFailure ends that hold. As in Ironic, a maintenance that was set for this node meanwhile ends with it.
+func (s *step) endPowerFailure() { s.n.EndHolds(node.HoldPower, node.HoldOperator) }
+
+// protect adds a hold that keeps a machine from harm. It replaces a power failure, because that fault tells clients and
+// conductors of 0.5.0 that the whole maintenance ends when the BMC answers.
+func (s *step) protect(h node.Hold) {
+	s.n.EndHolds(node.HoldPower)
+	s.n.AddHold(h)
+}
+
+// suspect takes a node out of service because its machine may be in use. Only a person ends that.
+func (s *step) suspect(why string) { s.protect(node.Hold{Kind: node.HoldSuspect, Reason: why}) }

@@ -1,0 +1,140 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/node"
+	"ferrite/node/gate"
+	"ferrite/node/protection"
+)
+
+func (r *replay) holdInBatch(reason string) {
+	r.env.Meta.Batch = true
+	r.send(node.SetMaintenance{On: true, Reason: reason})
+	r.env.Meta.Batch = false
+}
+
+func TestABatchLeavesMayBeInUseAlone(t *testing.T) { // G3
+	r := installed(t, node.Manageable)
+	r.send(node.SetMaintenance{On: true, Suspect: true, Reason: "wrong serial"})
+	r.holdInBatch("switch work")
+	assert.Equal(t, "wrong serial; switch work", r.n.MaintenanceReason)
+
+	patch := node.UpdateNode{Base: r.n.Outer, Want: &node.Node{}, Changed: []string{"maintenance"}}
+	ends := func(env node.Env, m node.Msg) {
+		d, err := Step(env, r.n, m)
+		require.NoError(t, err)
+		assert.False(t, d.Node.Maintenance || d.Node.Suspect)
+		assert.Nil(t, d.Node.StoredHolds)
+	}
+	for _, m := range []node.Msg{node.SetMaintenance{}, patch} {
+		ends(r.env, m)
+		for _, meta := range []node.Meta{{Batch: true}, {Ticket: node.Ticket{ID: "job", Rev: 1}}} {
+			env := r.env
+			env.Meta = meta
+			_, err := Step(env, r.n, m)
+			require.ErrorContains(t, err, "may be in use")
+			ends(env, node.SetMaintenance{EvenIfInUse: true})
+		}
+	}
+}
+
+func TestIronicsRequestReplacesTheReasonButNotTheEvidence(t *testing.T) {
+	r := installed(t, node.Manageable)
+	r.send(node.SetMaintenance{On: true, Suspect: true, Reason: "wrong serial"})
+	r.holdInBatch("switch work")
+	for _, reason := range []string{"fan", "", strings.Repeat("long ", 500) + "https://ann:secret@tickets/1"} {
+		r.send(node.SetMaintenance{On: true, Reason: reason})
+		assert.Equal(t, reason, r.n.MaintenanceReason)
+		assert.Equal(t, `Its reason is "wrong serial".`, protection.Detail(r.n, gate.Suspect))
+	}
+}
+
+func TestTheReasonsOfBatchesAreBoundedAndKeepNoSecret(t *testing.T) {
+	r := installed(t, node.Manageable)
+	for _, reason := range []string{"DIMM", "a", "a", "b", "c", "d"} {
+		r.holdInBatch(reason)
+	}
+	assert.Equal(t, "DIMM; a; b; d", r.n.MaintenanceReason)
+
+	r.holdInBatch("https://ann:secret@tickets/1 " + strings.Repeat("long ", 500))
+	stored := fmt.Sprint(r.n.StoredHolds)
+	assert.NotContains(t, stored, "secret")
+	assert.Less(t, len(stored), 600)
+}
+
+func TestARecoveryLeavesTheHoldOfABatch(t *testing.T) {
+	r := installed(t, node.Manageable)
+	r.n.AddHold(node.Hold{Kind: node.HoldPower, Reason: "silent", Fault: node.FaultPower})
+	r.holdInBatch("switch work")
+	assert.Equal(t, node.FaultPower, r.n.Fault)
+
+	r.send(node.RecoverySample{Rev: r.n.Rev, State: node.PowerOff})
+	assert.Equal(t, []node.Hold{{Kind: node.HoldBatch, Reason: "switch work"}}, r.n.Holds())
+	assert.Empty(t, r.n.Fault)
+}
+
+func TestAnOperatorsWordsAreNotTakenForTheGuards(t *testing.T) {
+	r := installed(t, node.Manageable)
+	r.send(node.SetMaintenance{On: true, Reason: guardReason})
+	(&step{n: r.n}).liftGuard("lifted", false)
+	assert.True(t, r.n.Maintenance)
+}
+
+func TestAnOldRecordGetsItsHold(t *testing.T) {
+	for _, h := range []node.Hold{
+		{Kind: node.HoldOperator, Reason: "DIMM"},
+		{Kind: node.HoldPower, Reason: "silent", Fault: node.FaultPower},
+		{Kind: node.HoldStep, Reason: "failed", Fault: node.FaultService},
+		{Kind: node.HoldGuard, Reason: guardReason, Fault: node.FaultService},
+		{Kind: node.HoldSuspect, Reason: "it runs"},
+	} {
+		r := installed(t, node.Manageable)
+		r.n.AddHold(h)
+		r.n.StoredHolds = nil // as 0.5.0 writes it
+		r.send(node.SetTraits{Add: "CUSTOM_A"})
+		assert.Equal(t, []node.Hold{{Kind: h.Kind, Fault: h.Fault}}, r.n.StoredHolds)
+		assert.Equal(t, []node.Hold{h}, r.n.Holds())
+	}
+}
+
+func TestANoteIsKnownByItsKindAndOnlyInAnOldRecordByItsText(t *testing.T) {
+	suspended := &step{n: &node.Node{}}
+	suspended.saySuspended(&node.Refusal{Until: time.Unix(1, 0)})
+	waiting := newInstalling(t)
+	waiting.must(node.SetProvision{Verb: node.TargetActive})
+	waiting.must(node.BootProgress{DisabledPort: &node.DisabledPort{UUID: "p1"}})
+
+	for kind, text := range map[node.NoteKind]string{
+		node.NoteHeld:         heldText,
+		node.NoteSuspended:    suspended.n.LastError,
+		node.NoteDisabledPort: waiting.n.LastError,
+		node.NoteShared:       "shared",
+	} {
+		n := &node.Node{LastError: text, Shared: "shared"}
+		assert.True(t, n.ErrorIs(kind), text)
+		n.SetError(node.NoNote, text)
+		assert.False(t, n.ErrorIs(kind), text)
+
+		n.SetError(kind, "Other words.")
+		n.AddError("The console has failed.")
+		n.DropError(kind)
+		rest, found := n.ErrorAfter(kind)
+		assert.True(t, found)
+		assert.Equal(t, "The console has failed.", rest)
+	}
+
+	waiting.n.SetError(node.NoteDisabledPort, "Another release has worded this.")
+	waiting.must(node.BootProgress{Stage: node.BootScript})
+	assert.Empty(t, waiting.n.LastError)
+	assert.Zero(t, waiting.n.ErrorNote)
+}
