@@ -106,19 +106,6 @@ func provisionJobBody(target string, args map[string]any, _ any) (any, error) {
 	return node.With(args, "target", target), err
 }
 
-func maintenanceJobBody(target string, args map[string]any, _ any) (any, error) {
-	reason, ok := args["reason"].(string)
-	switch {
-	case target == "off":
-		return nil, onlyArgs(args)
-	case target != "on":
-		return nil, invalid(`Invalid target: wanted "on" or "off", found %.80q`, target)
-	case !ok && args["reason"] != nil:
-		return nil, invalid("Invalid reason: wanted a string, found %s", wire.Shown(args["reason"]))
-	}
-	return map[string]any{"reason": reason}, onlyArgs(args, "reason")
-}
-
 // patchJobBody leaves the operations to authorizeJob, which has to parse them.
 func patchJobBody(_ string, _ map[string]any, patch any) (any, error) {
 	if ops, _ := patch.([]any); len(ops) == 0 {

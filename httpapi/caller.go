@@ -33,6 +33,7 @@ func (r *request) caller() ops.Caller {
 func (r *request) meta() (context.Context, node.Meta) {
 	return r.job.decorate(node.Meta{
 		By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition(),
+		Batch: r.inBatch(),
 	})
 }
 
@@ -41,6 +42,9 @@ func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
 	r.node = nodeUUID
 	r.validator.once = true
 	r.tell(node.MannerOf(m).Told...)
+	if err := r.checkBatch(nodeUUID, m); err != nil {
+		return nil, err
+	}
 
 	ctx, _ := r.job.decorate(node.Meta{})
 	return r.caller().Send(ctx, nodeUUID, m)

@@ -32,6 +32,8 @@ type forecast struct {
 	firmware   firmwareWork      // of a firmware job
 	deployment *instance.Request // in that body; nil = there is none
 	viewer     *obstacle.Viewer
+
+	maintenance *loss.Maintenance // nil = the job neither sets nor ends one
 }
 
 // read parses the body.
@@ -60,6 +62,8 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	if err := cmp.Or(f.r.checkJobCalls(f.spec, targets), f.read()); err != nil {
 		return nil, err
 	}
+	f.maintenance = f.maintenanceOf(targets)
+
 	var family loss.Family
 	var all loss.Folder
 	teardowns := 0
@@ -124,6 +128,8 @@ func (f forecast) of(n *node.Node) (loss.Loss, error) {
 		return loss.Loss{}, err
 	}
 	switch {
+	case f.maintenance != nil:
+		return f.ofMaintenance(n), nil
 	case f.spec.Verb == inventory.JobPower:
 		return f.ofCommand(n, node.SetPower{Target: node.PowerState(f.spec.Target)}), nil
 	case f.spec.Verb == inventory.JobDelete && n.InUse() && !n.Protected && !f.spec.Loses(n): // its state keeps the node

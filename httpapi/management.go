@@ -40,37 +40,6 @@ func managementRoutes() []route {
 	}}
 }
 
-func setMaintenance(r *request) error { return r.beginMaintenance(node.SetMaintenance{On: true}) }
-
-func setSuspicion(r *request) error {
-	return r.beginMaintenance(node.SetMaintenance{On: true, Suspect: true})
-}
-
-func (r *request) beginMaintenance(m node.SetMaintenance) error {
-	args, err := r.arguments("reason")
-	if err != nil {
-		return err
-	}
-	reason, ok := args["reason"].(string)
-	if v := args["reason"]; v != nil && !ok {
-		return invalid("Invalid reason: wanted a string, found %s", wire.Shown(v))
-	}
-	m.Reason = reason
-	return r.maintenance(m)
-}
-
-func clearMaintenance(r *request) error {
-	return r.maintenance(node.SetMaintenance{})
-}
-
-func (r *request) maintenance(m node.SetMaintenance) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
-	return r.submit(n, m, http.StatusAccepted)
-}
-
 func showBootDevice(r *request, n *node.Node) error {
 	d, err := ask[node.BootDevice](r, n.UUID, node.GetBootDevice{})
 	if err != nil {

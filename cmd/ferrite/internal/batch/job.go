@@ -60,6 +60,9 @@ func (m *Runner) Narrow(terms string) { m.job.ownTerms = terms }
 // Detaches reports whether the user wants a job, and will not wait for it.
 func (m *Runner) Detaches() bool { return m.job.detach }
 
+// NeedsJob reports whether the user has given a flag that only a job can honor.
+func (m *Runner) NeedsJob() bool { return m.job.isSet() || m.job.dryRun || m.job.detach }
+
 // DryRun reports whether the user only wants to know what would happen.
 func (m *Runner) DryRun() bool { return m.job.dryRun }
 
@@ -69,7 +72,7 @@ func (m *Runner) checkJob() error {
 	if s, err := selector.Parse(j.selector); err == nil { // Nodes reports an error
 		j.fieldTerms = strings.TrimSpace(s.FieldTerms() + " " + j.ownTerms)
 	}
-	m.Wait, j.required = m.Wait || m.watch || paced, paced || j.dryRun || j.detach
+	m.Wait, j.required = m.Wait || m.watch || paced, m.NeedsJob()
 	j.required = j.required || j.expected.stated != nil
 	switch {
 	case j.interval > 0 && j.waveSize == 0:

@@ -42,6 +42,7 @@ type Runner struct {
 
 	Question    string // asked for any number of nodes, for a loss that no plan shows; "" = none
 	OnlyIfTyped bool   // a script does not get the Question, and needs no --yes for it
+	Notices     bool   // the plan is shown although the request harms no machine
 
 	outage
 	watch   bool // print each change of an awaited node

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -69,9 +70,11 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 func newMaintenance(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a}
 	var reason string
+	var evenIfInUse bool
 	c := &cobra.Command{
 		Use: "maintenance on|off TARGETS...", Short: "Put nodes into maintenance, or take them out",
-		Long: `Put nodes into maintenance, or take them out. The change is complete when the command returns.` + batch.JobHelp,
+		Long: `Put nodes into maintenance, or take them out. The change is complete when the command returns.
+For several nodes or a selector, "on" keeps earlier reasons. "off" names them, and fails for machines that may be in use.` + batch.JobHelp,
 		Example: "  ferrite node maintenance on r07n09 --reason 'fan 3'\n" +
 			"  ferrite node maintenance off 'r07n[1-9]'",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
@@ -82,10 +85,23 @@ func newMaintenance(a *cmdutil.API) *cobra.Command {
 			if verb == "off" && reason != "" {
 				return cmdutil.Usagef("--reason goes with maintenance on only")
 			}
+			if verb == "on" && evenIfInUse {
+				return cmdutil.Usagef("--even-if-in-use goes with maintenance off only")
+			}
+
+			many := len(names) > 1 || batch.Selects(c)
+			m.Notices = many
 			job := client.JobRequest{Verb: "maintenance", Target: verb}
 			if reason != "" {
 				job.Args = map[string]any{"reason": reason}
 			}
+			switch {
+			case many && !evenIfInUse:
+				api = api.InBatch()
+			case verb == "off" && (many || m.NeedsJob()):
+				job = endingAllHolds(c.Context(), api, job, names)
+			}
+
 			m.OfferJob(api, job, "maintenance "+verb)
 			return m.Run(c, "maintenance "+verb, names, func(ctx context.Context, name string) (string, error) {
 				return "maintenance " + verb, cmdutil.Explain(m.Retry(ctx, true, func() error {
@@ -98,7 +114,18 @@ func newMaintenance(a *cmdutil.API) *cobra.Command {
 		}),
 	}
 	c.Flags().StringVar(&reason, "reason", "", "why, with maintenance on")
+	c.Flags().BoolVar(&evenIfInUse, "even-if-in-use", false, "with maintenance off of several nodes: include machines that may be in use")
 	m.Bind(c)
 	m.BindJob(c)
 	return c
+}
+
+// endingAllHolds lets a job end "may be in use". A conductor of 0.5.0 refuses that argument, and needs none.
+func endingAllHolds(ctx context.Context, api *client.Client, job client.JobRequest, names []string) client.JobRequest {
+	job.Args = map[string]any{"even_if_in_use": true}
+	job.Selector = batch.SelectorOf(names)
+	if _, err := api.Plan(ctx, job); client.Status(err) == http.StatusBadRequest {
+		job.Args = nil
+	}
+	return job
 }

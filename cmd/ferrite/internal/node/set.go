@@ -102,6 +102,10 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 	if slices.ContainsFunc(ops, unsetsRetired) {
 		s.announceLiftedMarks(c, api, names)
 	}
+	if len(names) > 1 || batch.Selects(c) {
+		api = api.InBatch()
+		s.Notices = s.Notices || slices.ContainsFunc(ops, func(op client.Op) bool { return op.Path == "/maintenance" })
+	}
 	warnOfSharedBMCs(c, api, names, ops)
 	ops = tolerateMissing(ops)
 	if networks == nil {

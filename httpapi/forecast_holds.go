@@ -1,0 +1,61 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"slices"
+
+	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory"
+	"ferrite/inventory/wire"
+	"ferrite/node"
+	"ferrite/node/gate"
+)
+
+// readReasons is the rule for the reasons of holds, which may be copies of last_error.
+var readReasons = policy.Must("node:get:last_error")
+
+// maintenanceOf returns what the job does to the maintenance of its nodes; nil = nothing that concerns other holds.
+func (f forecast) maintenanceOf(targets []inventory.JobTarget) *loss.Maintenance {
+	var request node.SetMaintenance
+	switch {
+	case f.spec.Verb == inventory.JobMaintenance && f.spec.Target == "on":
+		args, _ := wire.DecodeObject([]byte(f.body)) // maintenanceJobBody has made it
+		own := node.Hold{Kind: node.HoldBatch, Reason: node.Text(args["reason"])}
+		return &loss.Maintenance{Request: node.SetMaintenance{On: true}, Routine: own}
+	case f.spec.Verb == inventory.JobMaintenance:
+		request = endMaintenanceOf([]byte(f.body))
+	case f.spec.Verb != inventory.JobPatch || !unsetsMaintenance(f.body):
+		return nil
+	}
+
+	var nodes []*node.Node
+	for _, t := range targets {
+		if n := f.find(t.UUID); n != nil {
+			nodes = append(nodes, n)
+		}
+	}
+	return &loss.Maintenance{Request: request, Routine: loss.RoutineHold(nodes)}
+}
+
+// unsetsMaintenance reports whether a patch would take a node out of maintenance.
+func unsetsMaintenance(patch string) bool {
+	ops, err := wire.Nodes.ParsePatch([]byte(patch), wire.MaxMinor)
+	if err != nil {
+		return false
+	}
+	ops = slices.DeleteFunc(ops, func(op wire.Op) bool { return op.Parts[0] != "maintenance" })
+	update, err := wire.PatchNode(&node.Node{Driver: "any", Maintenance: true}, ops, wire.MaxMinor)
+	return err == nil && !update.Want.Maintenance
+}
+
+func (f forecast) ofMaintenance(n *node.Node) loss.Loss {
+	l := loss.Of(n, gate.Reads)
+	if err := n.RefusesInBatch(f.maintenance.Request); err != nil {
+		l = loss.Refused(n, err.Error())
+	}
+	l.Notices = append(l.Notices, f.maintenance.Notices(n, f.viewer.May(readReasons, n))...)
+	return l
+}

@@ -1,0 +1,100 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package loss
+
+import (
+	"fmt"
+	"strings"
+
+	"ferrite/internal/redact"
+	"ferrite/node"
+)
+
+// The notices about holds.
+const (
+	noticeOtherHold  NoticeKind = "other_hold"
+	noticeMayBeInUse NoticeKind = "may_be_in_use"
+)
+
+// Maintenance is a request that sets or ends the maintenance of many nodes (G3).
+type Maintenance struct {
+	Request node.SetMaintenance
+	Routine node.Hold // the hold that the request is taken to mean; zero = none
+}
+
+// RoutineHold returns the hold of a batch that more of the nodes have than any other; zero = there is none.
+func RoutineHold(nodes []*node.Node) (routine node.Hold) {
+	counts := map[node.Hold]int{}
+	most := 0
+	for _, n := range nodes {
+		for _, h := range n.Holds() {
+			if h.Kind != node.HoldBatch {
+				continue
+			}
+			h = withoutSecrets(h)
+			counts[h]++
+			if counts[h] > most {
+				most = counts[h]
+				routine = h
+			} else if counts[h] == most {
+				routine = node.Hold{}
+			}
+		}
+	}
+	return routine
+}
+
+// Notices names the other holds of a node. A person is asked before the end of one that would not come back by itself.
+func (m Maintenance) Notices(n *node.Node, withReasons bool) (all []Notice) {
+	refused := n.RefusesInBatch(m.Request) != nil
+	for _, h := range n.Holds() {
+		h = withoutSecrets(h)
+		if h == withoutSecrets(m.Routine) {
+			continue
+		}
+
+		notice := Notice{Kind: noticeOtherHold}
+		if h.Kind == node.HoldSuspect {
+			notice.Kind = noticeMayBeInUse
+		}
+		cause := causeOfHold(h, n, withReasons)
+		switch {
+		case m.Request.On, h.Kind == node.HoldGuard: // the rules decide whether the guard lets the maintenance end
+			notice.Text = "The node is in maintenance, because " + cause + "."
+		case refused:
+			notice.Text = "The node stays in maintenance, because " + cause + "."
+		default:
+			notice.Text = "The node is in maintenance, because " + cause + ". This request ends that."
+			notice.Asks = h.Kind != node.HoldPower
+		}
+		all = append(all, notice)
+	}
+	return all
+}
+
+func withoutSecrets(h node.Hold) node.Hold {
+	h.Reason = redact.URLSecrets(h.Reason)
+	return h
+}
+
+// causeOfHold completes "because ...". It quotes no error, so that the nodes of one outage share a sentence.
+func causeOfHold(h node.Hold, n *node.Node, withReason bool) string {
+	var quote string
+	if withReason && h.Reason != "" {
+		quote = fmt.Sprintf(": %q", clip(strings.ReplaceAll(h.Reason, n.UUID, "NODE"), textBytes/2))
+	}
+
+	switch h.Kind {
+	case node.HoldPower:
+		return "its power sync has failed"
+	case node.HoldStep:
+		return "a step has failed (" + h.Fault + ")"
+	case node.HoldGuard:
+		return "its BMC has unfinished work"
+	case node.HoldSuspect:
+		return "its machine may be in use" + quote
+	default:
+		return "somebody has set it" + quote
+	}
+}

@@ -1,0 +1,95 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"net/http"
+
+	"ferrite/inventory/wire"
+	"ferrite/node"
+)
+
+const (
+	headerBatch    = "Ferrite-Batch"  // with the value 1: the client sends this request to many nodes
+	evenIfInUseArg = "even_if_in_use" // of a job that ends maintenance
+)
+
+func setMaintenance(r *request) error { return r.beginMaintenance(node.SetMaintenance{On: true}) }
+
+func setSuspicion(r *request) error {
+	return r.beginMaintenance(node.SetMaintenance{On: true, Suspect: true})
+}
+
+func (r *request) beginMaintenance(m node.SetMaintenance) error {
+	args, err := r.arguments("reason")
+	if err != nil {
+		return err
+	}
+	reason, ok := args["reason"].(string)
+	if v := args["reason"]; v != nil && !ok {
+		return invalid("Invalid reason: wanted a string, found %s", wire.Shown(v))
+	}
+	m.Reason = reason
+	return r.maintenance(m)
+}
+
+func clearMaintenance(r *request) error {
+	return r.maintenance(endMaintenanceOf(r.ctx.PostBody()))
+}
+
+func (r *request) maintenance(m node.SetMaintenance) error {
+	n, err := r.theNode()
+	if err != nil {
+		return err
+	}
+	return r.submit(n, m, http.StatusAccepted)
+}
+
+func maintenanceJobBody(target string, args map[string]any, _ any) (any, error) {
+	reason, ok := args["reason"].(string)
+	switch {
+	case target == "off":
+		return endMaintenanceBody(args)
+	case target != "on":
+		return nil, invalid(`Invalid target: wanted "on" or "off", found %.80q`, target)
+	case !ok && args["reason"] != nil:
+		return nil, invalid("Invalid reason: wanted a string, found %s", wire.Shown(args["reason"]))
+	}
+	return map[string]any{"reason": reason}, onlyArgs(args, "reason")
+}
+
+// endMaintenanceBody is empty, as in Ironic's request, unless the job also ends "may be in use".
+func endMaintenanceBody(args map[string]any) (any, error) {
+	even, isBool := args[evenIfInUseArg].(bool)
+	if !isBool && args[evenIfInUseArg] != nil {
+		return nil, invalid("Invalid %s: wanted true or false, found %s", evenIfInUseArg, wire.Shown(args[evenIfInUseArg]))
+	}
+	if !even {
+		return nil, onlyArgs(args, evenIfInUseArg)
+	}
+	return args, onlyArgs(args, evenIfInUseArg)
+}
+
+// endMaintenanceOf returns the message for such a body.
+func endMaintenanceOf(body []byte) node.SetMaintenance {
+	args, _ := wire.DecodeObject(body) // Ironic ignores any body
+	return node.SetMaintenance{EvenIfInUse: args[evenIfInUseArg] == true}
+}
+
+// inBatch reports whether a job or a command sends the request to many nodes (G3).
+func (r *request) inBatch() bool {
+	return r.job != nil || string(r.ctx.Request.Header.Peek(headerBatch)) == "1"
+}
+
+// checkBatch refuses what the rules would, because an owner of 0.5.0 knows no batches. The next release deletes it.
+func (r *request) checkBatch(nodeUUID string, m node.Msg) error {
+	if !r.inBatch() {
+		return nil
+	}
+	n, found := r.s.cfg.Reader.Node(nodeUUID)
+	if !found {
+		return nil
+	}
+	return n.RefusesInBatch(m)
+}
