@@ -103,6 +103,10 @@ func checkRecord(n *node.Node) error {
 	switch {
 	case n.ProvisionState.Stable() && n.TargetProvisionState != "":
 		return fmt.Errorf("record: the node rests in %q with target %q", n.ProvisionState, n.TargetProvisionState)
+	case n.HasHold(node.HoldGuard) && !n.Guard.HasTask():
+		return errors.New("G3: the guard's hold has outlived its task")
+	case n.HasHold(node.HoldPower) != (n.Fault == node.FaultPower):
+		return errors.New("G3: a power failure is not shown as the fault, so no recovery would end its hold")
 	case n.Forgotten():
 		return fmt.Errorf("S3: nothing moves the node on from %q", n.ProvisionState)
 	case OnHold(n.ProvisionState) && !n.Maintenance && n.BMCBusy() != "":
