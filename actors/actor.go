@@ -291,7 +291,7 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 	if a.cleansUpBefore(c, q, d) {
 		return
 	}
-	if m, ok := q.msg.(node.UpdateNode); ok && a.newLogin(q, d.Node) {
+	if m, ok := q.msg.(node.UpdateNode); ok && a.newLogin(q, m, d.Node) {
 		a.prove(c, q, m, d.Node)
 		return
 	}

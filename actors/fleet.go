@@ -325,6 +325,9 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 	f.deliver(uuid, c)
 	select {
 	case r := <-c.reply:
+		if u, _ := m.(node.UpdateNode); u.SwitchesDriver && !meta.DryRun {
+			f.rereadHardware(ctx, r)
+		}
 		return r.value, r.err
 	case <-f.closed:
 		select {

@@ -5,6 +5,7 @@ package actors
 
 import (
 	"context"
+	"errors"
 	"runtime"
 	"sync"
 	"time"
@@ -13,6 +14,7 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/actors/internal/reread"
+	"ferrite/bmc"
 	"ferrite/internal/ctxtime"
 	"ferrite/inventory"
 	"ferrite/inventory/hardware"
@@ -77,6 +79,43 @@ func (f *Fleet) refreshHardware(ctx context.Context, uuid string, meta node.Meta
 		n = now
 	}
 	return f.Do(ctx, uuid, meta, node.RecordHardware{Base: n.Outer, Learned: l})
+}
+
+const (
+	rereadTime  = 45 * time.Second // with driverProofTime, less than a request may take
+	rereadPause = 100 * time.Millisecond
+)
+
+// rereadHardware follows a change of the driver. The new one may spell the model differently, and would then refuse to send firmware.
+// The change stands even if this fails.
+func (f *Fleet) rereadHardware(ctx context.Context, change reply) {
+	changed, _ := change.value.(*node.Node)
+	if changed == nil || changed.ProvisionState == node.Enroll {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, rereadTime)
+	defer cancel()
+
+	for pause := rereadPause; ctxtime.Sleep(ctx, pause); pause *= 2 {
+		before, ok := f.cfg.Store.Node(changed.UUID)
+		if !ok {
+			return
+		}
+		if before.Rev < changed.Rev || before.Intent != nil { // the replica lags, or the console is being reopened
+			continue
+		}
+
+		_, err := f.refreshHardware(ctx, changed.UUID, node.Meta{}, node.RefreshHardware{})
+		if err == nil {
+			return
+		}
+		f.cfg.Logger.Info("the hardware was not read through the new driver", "node", changed.UUID, "error", err)
+		refusal, _ := errors.AsType[*node.Error](err)
+		overtaken := refusal != nil && refusal.Kind == node.Conflict && !errors.Is(err, bmc.ErrOtherMachine)
+		if !overtaken || before.Paused != nil || before.BMCBusy() != "" {
+			return
+		}
+	}
 }
 
 func (f *Fleet) readHardware(ctx context.Context, n *node.Node, m node.RefreshHardware) (l *node.Learned, err error) {

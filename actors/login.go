@@ -18,24 +18,34 @@ import (
 // proofTime is how long a BMC may take to accept or refuse a new login.
 const proofTime = 5 * time.Second
 
+// driverProofTime is the same for a new driver, which first has to connect and to find the machine.
+const driverProofTime = 20 * time.Second
+
 // errProofTime is the error when proofTime expires.
 var errProofTime = fmt.Errorf("no success within %s", proofTime)
 
 // proved ends the trial of a new login.
 type proved struct{ c *call }
 
-// newLogin reports whether a PATCH would replace a login that is in use. In maintenance, and before the first login was
-// verified, nothing is tried: that is the way to store a login that the BMC does not know yet.
-func (a *nodeActor) newLogin(q *call, changed *node.Node) bool {
+// newLogin reports whether a PATCH would replace a login that is in use, or the driver that uses it. In maintenance, and before the
+// first login was verified, nothing is tried: that is the way to store a login that the BMC does not know yet.
+func (a *nodeActor) newLogin(q *call, m node.UpdateNode, changed *node.Node) bool {
+	if q.proven || a.n.ProvisionState == node.Enroll || a.n.Maintenance {
+		return false
+	}
+	if m.SwitchesDriver {
+		d := a.f.driver(changed, "power")
+		return d != nil && d.Identifier != nil
+	}
+
 	d := a.f.driver(a.n, "power")
-	return !q.proven && d != nil && d.NewLogin != nil && d.Power != nil && a.n.ProvisionState != node.Enroll && !a.n.Maintenance &&
-		a.n.Driver == changed.Driver && d.NewLogin(a.n, changed)
+	canTry := d != nil && d.NewLogin != nil && d.Power != nil
+	return canTry && a.n.Driver == changed.Driver && d.NewLogin(a.n, changed)
 }
 
-// prove tries the new login before the old one is dropped (L3). The PATCH is refused only when the BMC refuses the new
-// login and still takes the old one, or when it could not be asked; one that does not answer says nothing about either.
+// prove tries the new login before the old one is dropped (L3), and hands the PATCH back with the verdict.
 func (a *nodeActor) prove(c actor.Context, q *call, m node.UpdateNode, changed *node.Node) {
-	f, self, old, d := a.f, c.Self(), a.n, a.f.driver(a.n, "power")
+	f, self, old := a.f, c.Self(), a.n
 	if !f.running.begin() {
 		q.answer(nil, errDraining(q.msg, a.uuid))
 		return
@@ -44,19 +54,43 @@ func (a *nodeActor) prove(c actor.Context, q *call, m node.UpdateNode, changed *
 	a.reading = q
 	go func() {
 		defer f.running.end()
-		switch err := f.refusedLogin(d, old, changed); {
-		case err == nil:
-		case untried(err):
-			m.VetoKind = node.Conflict
-			m.Veto = fmt.Sprintf("Whether the new login is better than the present one could not be found out, so nothing was changed (%v). "+
-				"Try again in a minute, or set maintenance to store the login without trying it.", err)
-		default:
-			m.Veto = fmt.Sprintf("The BMC refuses the new login, and the present one still works: nothing was changed (%v). "+
-				"Change the BMC first, or set maintenance to store the login without trying it.", err)
+		if m.SwitchesDriver {
+			m.Veto = f.vetoOfDriver(changed)
+		} else {
+			m.VetoKind, m.Veto = f.vetoOfLogin(old, changed)
 		}
 		q.msg = m
 		f.system.Root.Send(self, &proved{q})
 	}()
+}
+
+// vetoOfDriver refuses a new driver that cannot read the BMC. Which machine it finds there is judged after the change (I2).
+func (f *Fleet) vetoOfDriver(changed *node.Node) string {
+	defer f.catch(new(error), "the trial of a driver failed in our own code", "node", changed.UUID)
+	ctx, cancel := context.WithTimeout(bmc.Insist(f.ctx), driverProofTime)
+	defer cancel()
+
+	_, err := f.driver(changed, "power").Identifier.ReadIdentity(ctx, changed)
+	if err == nil {
+		return ""
+	}
+	return fmt.Sprintf("Driver %s cannot read the BMC, so nothing was changed (%v). Repeat the change with the address, login or "+
+		"other driver_info that it needs, or set maintenance to store it without trying it.", changed.Driver, err)
+}
+
+// vetoOfLogin refuses a login only when the BMC refuses it and still takes the old one, or when it could not be asked. A BMC that does
+// not answer says nothing about either.
+func (f *Fleet) vetoOfLogin(old, changed *node.Node) (node.Kind, string) {
+	switch err := f.refusedLogin(f.driver(old, "power"), old, changed); {
+	case err == nil:
+		return "", ""
+	case untried(err):
+		return node.Conflict, fmt.Sprintf("Whether the new login is better than the present one could not be found out, so nothing was changed (%v). "+
+			"Try again in a minute, or set maintenance to store the login without trying it.", err)
+	default:
+		return node.Invalid, fmt.Sprintf("The BMC refuses the new login, and the present one still works: nothing was changed (%v). "+
+			"Change the BMC first, or set maintenance to store the login without trying it.", err)
+	}
 }
 
 // untried reports whether a live BMC could not be tried: it is out of session slots, which wrong passwords alone can cause, or it is

@@ -103,5 +103,9 @@ func HardwareType(name string, own map[string][]string) node.HardwareType {
 		"raid": {"no-raid", "agent"}, "rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"}, "vendor": {"no-vendor"},
 	}
 	maps.Copy(all, own)
-	return node.HardwareType{Name: name, Interfaces: all, StandIns: map[string]string{"deploy": "fake", "network": "noop"}}
+	return node.HardwareType{
+		Name: name, Interfaces: all,
+		StandIns:  map[string]string{"deploy": "fake", "network": "noop"},
+		ForRepair: map[string]string{"rescue": "agent"},
+	}
 }

@@ -29,6 +29,8 @@ type Witness interface {
 	Expected(n *node.Node) node.Identity
 	// Reconsider has the BMC identified and its answer judged. It returns nil if the machine that answers is expected from now on.
 	Reconsider(ctx context.Context, n *node.Node) error
+	// Host returns the host at which Reconsider has the BMC identified: that of the power interface.
+	Host(n *node.Node) string
 }
 
 // ErrOtherMachine says that a request was not sent, because the BMC has shown another machine than the expected one.

@@ -24,6 +24,8 @@ type witness struct{ c *Conductor }
 
 func (w witness) Expected(n *node.Node) node.Identity { return w.c.fleet.Witness().Expected(n) }
 
+func (w witness) Host(n *node.Node) string { return w.c.fleet.Witness().Host(n) }
+
 func (w witness) Reconsider(ctx context.Context, n *node.Node) error {
 	return w.c.fleet.Witness().Reconsider(ctx, n)
 }

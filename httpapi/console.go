@@ -65,8 +65,8 @@ func withConsoles(handle func(context.Context, *request) error) func(*request) e
 func (r *request) serialNode() (*node.Node, error) {
 	n, err := r.theNode()
 	if err == nil && !r.s.cfg.HasSerialLine(n) {
-		err = invalid("Node %s has no serial console: its console_interface is %q. For IPMI, run \"baremetal node set %s --console-interface ipmitool-socat\".",
-			r.param(0), n.Interfaces["console"], r.param(0))
+		err = invalid("Node %s has no serial console: its console_interface is %q. %s",
+			r.param(0), n.Interfaces["console"], node.HardwareTypeList(r.s.cfg.Hardware.Types()).ConsoleAdvice(n))
 	}
 	return n, err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"ferrite/httpapi/internal/driverswitch"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/quota"
 	"ferrite/httpapi/policy"
@@ -172,6 +173,11 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 	if err != nil {
 		return nil, err
 	}
+	m.ResetInterfaces = reset
+	m, err = r.switchDriver(n, m)
+	if err != nil {
+		return nil, err
+	}
 	m.Want = r.keepEqualDrive(n, m.Want)
 	if slices.Contains(m.Changed, "driver_info") {
 		if err := r.caller().GuardBMCAddress(n.DriverInfo, m.Want.DriverInfo); err != nil {
@@ -188,7 +194,6 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 	}
 	defer release()
 
-	m.ResetInterfaces = reset
 	if !slices.Contains(m.Changed, "chassis_uuid") && !slices.Contains(m.Changed, "parent_node") {
 		return ask[*node.Node](r, n.UUID, m)
 	}
@@ -213,6 +218,15 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 		m.Want.ChassisUUID = check.ChassisUUID
 	}
 	return ask[*node.Node](r, n.UUID, m)
+}
+
+// switchDriver completes a change of the driver. That writes driver_info, so the caller needs the right to do so.
+func (r *request) switchDriver(n *node.Node, m node.UpdateNode) (node.UpdateNode, error) {
+	m, err := driverswitch.Complete(r.s.cfg.Hardware, n, m)
+	if err != nil || !m.SwitchesDriver {
+		return m, err
+	}
+	return m, r.caller().AuthorizePatch(n, []wire.Op{{Op: "add", Path: "/driver_info", Parts: []string{"driver_info"}}})
 }
 
 // resetInterfaces reads ?reset_interfaces=, which only goes with a change of driver.

@@ -6,12 +6,15 @@ package node
 import "slices"
 
 // Default is the interface that a new node of this hardware type gets when it names none: the configured one where the type supports
-// it, else the first supported one; "" = none. A stand-in is passed over if another could work. driverInfo is the node's, nil = the
-// default for all nodes.
+// it, else a preferred one, else the first supported one; "" = none. A stand-in is passed over if another could work. driverInfo is
+// the node's, nil = the default for all nodes.
 func (p *Policy) Default(h HardwareType, kind string, driverInfo map[string]any) string {
 	s := h.Supported(kind, p.Enabled)
 	if c := p.Defaults[kind]; c != "" && slices.Contains(s, c) {
 		return c
+	}
+	if p.PreferRepair && slices.Contains(s, h.ForRepair[kind]) {
+		return h.ForRepair[kind]
 	}
 	if len(s) > 1 && s[0] == h.StandIns[kind] && p.expectsReal(kind, driverInfo) {
 		return s[1]

@@ -58,6 +58,7 @@ type Policy struct {
 	LesseeSource         string           `setting:"automatic_lessee_source"`
 	ResourceClass        string           `setting:"default_resource_class"`
 	PreferReal           bool             `setting:"prefer_real_interfaces"`
+	PreferRepair         bool             `setting:"prefer_console_and_rescue"`
 	HardwareTypes        []string         `setting:"enabled_hardware_types"` // none = all, as with Enabled
 	Groups               []string         // conductor_group of the live conductors; none = any group is served
 	Types                HardwareTypeList // all that this version knows, enabled or not

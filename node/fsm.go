@@ -99,6 +99,14 @@ func Verbs() []string { return slices.Sorted(maps.Keys(VerbTable)) }
 // VerbEnd returns the state in which a provision verb succeeds. Abort and unhold have none, because their end depends on the flow.
 func VerbEnd(target string) State { return VerbTable[target].End }
 
+// VerbEndFor is VerbEnd for a node that may be retired. An undeploy has then done its work when the node is manageable.
+func VerbEndFor(target string, retired bool) State {
+	if retired && VerbEvent(target) == "delete" {
+		return Manageable
+	}
+	return VerbEnd(target)
+}
+
 // RetiredStays explains why a node has not reached the end of its verb.
 const RetiredStays = "the node is retired, so it stays manageable until retired is unset"
 

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -21,6 +22,9 @@ type HardwareType struct {
 	AnyEnabled bool                // accepts whatever the conductor has enabled (fake-hardware)
 	Manual     bool                // a person switches its machines, although its power interface reports success
 	StandIns   map[string]string   // by kind: the name that leaves a real machine as it is, and is the default only while no other could work
+
+	ForRepair     map[string]string // by kind: the default with prefer_console_and_rescue; it needs no driver_info of its own
+	ConsoleAdvice string            // sentences on how a node gets a serial console; "" = it cannot have one
 }
 
 // HardwareTypeList is the hardware types that a version knows.
@@ -38,6 +42,12 @@ func (l HardwareTypeList) Find(name string) (HardwareType, bool) {
 func (l HardwareTypeList) Manual(n *Node) bool {
 	h, _ := l.Find(n.Driver)
 	return h.Manual
+}
+
+// ConsoleAdvice says how a node gets a console.
+func (l HardwareTypeList) ConsoleAdvice(n *Node) string {
+	h, _ := l.Find(n.Driver)
+	return cmp.Or(h.ConsoleAdvice, "Set the node's console_interface to another one.")
 }
 
 // Names returns the names of the types, in their order.

@@ -5,6 +5,7 @@ package node
 
 import (
 	"slices"
+	"strings"
 
 	"ferrite/node/gate"
 )
@@ -106,6 +107,9 @@ type Reach struct {
 	Keys  map[string]string // of driver_info: those that the driver documents
 	Check func(*Node) error // why no conductor can use such a driver_info; it does no IO. nil = any will do
 }
+
+// Key returns the driver's key of driver_info for "address", "port", "username" or "password".
+func (r Reach) Key(part string) string { return strings.TrimSuffix(r.Address, "address") + part }
 
 // Drivers are the skills of all drivers, by the names of their interfaces.
 type Drivers map[string]*Skills

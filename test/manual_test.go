@@ -93,9 +93,6 @@ func TestManualReadmeAndTour(t *testing.T) {
 		pages += manualPage(t, "docs/guides/"+name)
 	}
 	pages += "```sh\nferrite node show r07n01 || echo the rack is gone\n```"
-	// REPAIRS.md asks the reader to repeat the list until the rack is ready to be erased.
-	const erase = "ferrite node clean --select 'r07n*'"
-	const awaitRack = `until [ "$(ferrite node list --select 'r07n* state=manageable' -o csv --fields name | grep -c ^r07n)" = 20 ]; do sleep 1; done`
 	// These check what REPAIRS.md only says: a protected node keeps its system, the address follows the card, and the disk outlives the board.
 	const (
 		protect       = "ferrite node set r07n01 protected=true"
@@ -110,7 +107,7 @@ func TestManualReadmeAndTour(t *testing.T) {
 	out := followManual(t, pages,
 		map[string]string{"go.mod": "module mine\ngo 1.26.0\n", "mine.go": "package mine\nimport _ \"ferrite/client\"\n"},
 		"make run", start, "127.0.0.1:6385", api, "127.0.0.1:6231", control, "6230", bmcPort, "http://127.0.0.1:6386/images", "${IMAGE%/*}",
-		erase, awaitRack+"\n"+erase, protect, protect+"\n"+tryUndeploy, replaceCard, giveAddress+"\n"+replaceCard, bringBack, bringBack+"\n"+checkRepaired,
+		protect, protect+"\n"+tryUndeploy, replaceCard, giveAddress+"\n"+replaceCard, bringBack, bringBack+"\n"+checkRepaired,
 		secondBoard, useFirstBoard+"\n"+secondBoard)
 	for _, want := range []string{
 		"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]", "rebooted: r07n[01-08]", "ssh 192.0.2.9", "G800", "applied: r05n19",
@@ -128,6 +125,7 @@ func TestManualReadmeAndTour(t *testing.T) {
 func TestManualFirstRack(t *testing.T) {
 	t.Parallel()
 	page, _, _ := strings.Cut(manualPage(t, "docs/guides/FIRST-RACK.md"), rehearsalHeading)
+	page += "```sh\nferrite console r07n03 --enable\n```\n"
 	page += "```sh\nexport FERRITE_API_USER=ann FERRITE_API_PASSWORD=secret\nferrite node power on r07n02 --wait\nferrite backup denied || echo ann is no admin\n```"
 	bmcs := newFarm(t, 200)
 	spreadsheet := "\uFEFFHall 2;;;\r\nName;BMC;BMC Port;MAC\r\n"
@@ -135,7 +133,7 @@ func TestManualFirstRack(t *testing.T) {
 		spreadsheet += fmt.Sprintf("r%02dn%02d;%s;%d;52-54-00-07-00-%02X\r\n", 7+i/40, 1+i%40, bmcs.address(i), bmcs.port, i)
 	}
 	out := followManual(t, page, map[string]string{"pw": "password\n", "rack.csv": spreadsheet}, "10.0.0.", privateSubnet(t))
-	for _, want := range []string{"manageable: r[07-11]n[01-40]", "200 nodes, 200 ports", "ann is no admin"} {
+	for _, want := range []string{"manageable: r[07-11]n[01-40]", "200 nodes, 200 ports", "console enabled: r07n03", "ann is no admin"} {
 		assert.Contains(t, out, want)
 	}
 	assert.Empty(t, bmcs.commands(0), "the page promises to switch nothing")

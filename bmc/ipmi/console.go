@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
@@ -49,7 +50,12 @@ func (d driver) OpenLine(ctx context.Context, n *node.Node, p bmc.Permit, s bmc.
 		return nil, err
 	}
 	var l bmc.Line
+	reconsidered := false
 	err = bmc.ForMachine(ctx, d.e.cfg.Witness, n, func(expected node.Identity) (err error) {
+		if reconsidered && d.vouchedFor(n) {
+			expected = node.Identity{}
+		}
+		reconsidered = true
 		l, err = d.e.OpenLine(ctx, k, &engine.Call{Permit: p, Known: n.Refused, By: requester(ctx, n), For: expected.GUID}, s, force)
 		return err
 	})
@@ -58,4 +64,10 @@ func (d driver) OpenLine(ctx context.Context, n *node.Node, p bmc.Permit, s bmc.
 		err = fmt.Errorf("%w (ipmi_username is %q)", err, user)
 	}
 	return l, err
+}
+
+// vouchedFor reports whether another protocol identifies the machine at the console's host. Its GUID need not be that of IPMI (I2).
+func (d driver) vouchedFor(n *node.Node) bool {
+	host := node.Host(node.Text(n.DriverInfo["ipmi_address"]))
+	return n.Interfaces["power"] != "ipmitool" && strings.TrimSuffix(host, ".") == d.e.cfg.Witness.Host(n)
 }

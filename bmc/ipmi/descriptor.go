@@ -20,11 +20,7 @@ import (
 func Describe(cfg *Config, trapAddress string) bmc.Descriptor {
 	x := &instance{}
 	return bmc.Descriptor{
-		Types: []node.HardwareType{bmc.HardwareType("ipmi", map[string][]string{
-			"power": {"ipmitool"}, "management": {"ipmitool", "noop"}, "vendor": {"ipmitool", "no-vendor"},
-			"console": {"no-console", "fake", "ipmitool-socat", "fake-graphical"}, "network": {"noop", "flat", "neutron"},
-			"deploy": {"fake", "direct", "autodetect", "ramdisk", "ansible", "anaconda", "bootc", "custom-agent"},
-		})},
+		Types: []node.HardwareType{hardwareType()},
 		Interfaces: []bmc.Interface{
 			{Name: "ipmitool", Skills: &Skills, New: func() *bmc.Driver { return x.client.Driver() }},
 			{Name: "ipmitool-socat", Skills: &ConsoleSkills, New: func() *bmc.Driver { return x.client.ConsoleDriver() }, Late: true},
@@ -41,6 +37,17 @@ func Describe(cfg *Config, trapAddress string) bmc.Descriptor {
 		Share:   func(conductors int) { x.client.Share(conductors) },
 		Metrics: x.metrics,
 	}
+}
+
+func hardwareType() node.HardwareType {
+	h := bmc.HardwareType("ipmi", map[string][]string{
+		"power": {"ipmitool"}, "management": {"ipmitool", "noop"}, "vendor": {"ipmitool", "no-vendor"},
+		"console": {"no-console", "fake", "ipmitool-socat", "fake-graphical"}, "network": {"noop", "flat", "neutron"},
+		"deploy": {"fake", "direct", "autodetect", "ramdisk", "ansible", "anaconda", "bootc", "custom-agent"},
+	})
+	h.ForRepair["console"] = "ipmitool-socat"
+	h.ConsoleAdvice = `Run "ferrite node set NODE console_interface=ipmitool-socat", and try again.`
+	return h
 }
 
 // instance is the driver in one conductor.

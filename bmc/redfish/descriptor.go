@@ -62,11 +62,14 @@ func hardwareType(name string, own ...string) node.HardwareType {
 	for _, name := range own {
 		boot = append(boot, name+"-virtual-media")
 	}
-	return bmc.HardwareType(name, map[string][]string{
+	h := bmc.HardwareType(name, map[string][]string{
 		"power": own, "management": or("noop"), "boot": append(boot, "redfish-https", "fake"),
 		"bios": or("no-bios"), "firmware": {"redfish", "no-firmware"}, "inspect": or("agent", "no-inspect"), "raid": or("no-raid", "agent"), "vendor": or("no-vendor"),
 		"console": {"no-console", "fake", "fake-graphical", graphicalName, "ipmitool-socat"},
 	})
+	h.ConsoleAdvice = `Run "ferrite node set NODE console_interface=ipmitool-socat", and try again. That console speaks IPMI, so add ` +
+		`"driver_info.ipmi_address=HOST driver_info.ipmi_username=USER driver_info.ipmi_password=PASSWORD" unless the node has those.`
+	return h
 }
 
 // metrics reads a client's counters; a nil client has counted nothing.

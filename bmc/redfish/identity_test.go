@@ -23,6 +23,8 @@ type strictWitness struct{ machine *node.Identity }
 
 func (w strictWitness) Expected(*node.Node) node.Identity { return *w.machine }
 
+func (strictWitness) Host(*node.Node) string { return "" }
+
 func (strictWitness) Reconsider(context.Context, *node.Node) error { return bmc.ErrOtherMachine }
 
 // The addresses are exchanged after a call has read its system, and before it sends its command.

@@ -188,7 +188,7 @@ func TestTheWordsAboutALossFitTheRequest(t *testing.T) {
 	assert.NotContains(t, transcript("node provision undeploy n2 --dry-run"), "data on disks", "the fake driver erases nothing")
 	assert.NotContains(t, transcript("node provision provide n2"), "clean failed", "a refused request has not cleaned")
 	require.Regexp(t, "^0\n", transcript("node set n2 retired=true"))
-	assert.Regexp(t, `(?s)^1\n.*is retired, so it stays manageable`, transcript("node provision undeploy n2 --wait"))
+	assert.Regexp(t, `^0\nmanageable: n2\n`, transcript("node provision undeploy n2 --wait"))
 
 	missing := transcript("node clean n2 --runbook CUSTOM_NONE")
 	assert.Contains(t, missing, "CUSTOM_NONE could not be found")

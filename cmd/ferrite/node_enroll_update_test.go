@@ -180,7 +180,7 @@ func TestAFileLeavesAMachineInUseAlone(t *testing.T) {
 		assert.Regexp(t, "^2\n.*the machine is in use.*--allow in-use", file.with(edit).update(t, ""), edit)
 	}
 	assert.Regexp(t, "^2\n.*the machine is in use.*--allow in-use", updateWith(t, "name,in_use,bmc\nn2,yes,127.1.0.77\n", ""))
-	assert.Regexp(t, "^2\n.*--reset-interfaces", updateWith(t, "name,driver,bmc\nn2,redfish,https://127.1.0.77\n", ""))
+	assert.Regexp(t, "^2\n.*ferrite node set NAME driver=redfish", updateWith(t, "name,driver,bmc\nn2,redfish,https://127.1.0.77\n", ""))
 	assert.Regexp(t, "(?s)^0\n.*changed: n1", file.with("n1 bmc=127.1.0.9").update(t, "--allow in-use"))
 	n, err := api.GetNode(t.Context(), "n1")
 	require.NoError(t, err)

@@ -91,6 +91,7 @@ func (p Plan) settings(h Host) map[string]string {
 		"api_listen": h.at(portAPI), "api_tls_auto": "true", "auth_strategy": "http_basic", "agent.require_tls": "true",
 		"gossip_listen": h.at(portGossip), "nats_routes_listen": h.at(portRoutes),
 		"join": strings.Join(peers, ","), "bootstrap_expect": strconv.Itoa(len(peers)), "allow_join": "true",
+		"prefer_console_and_rescue": "true",
 	}
 	if p.MaxTeardowns > 0 {
 		settings["max_teardowns_per_hour"] = strconv.Itoa(p.MaxTeardowns)

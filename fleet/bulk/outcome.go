@@ -70,7 +70,7 @@ func goal(spec inventory.JobSpec, n *node.Node) (wanted string, reached bool) {
 		back := slices.Contains([]node.State{node.Manageable, node.Available, node.Active}, n.ProvisionState)
 		return "a finished update", back && !n.HasOwnError()
 	}
-	if want := node.VerbEnd(spec.Target); want != "" {
+	if want := node.VerbEndFor(spec.Target, n.Retired); want != "" {
 		return fmt.Sprintf("provision state %q", want), n.ProvisionState == want
 	}
 	return "the end of " + spec.Target, spec.Target == "abort" || !strings.HasSuffix(string(n.ProvisionState), "failed")

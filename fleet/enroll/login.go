@@ -26,7 +26,7 @@ var (
 )
 
 func infoKey(reach node.Reach, short string) string {
-	return strings.TrimSuffix(reach.Address, "address") + loginKeys[short]
+	return reach.Key(loginKeys[short])
 }
 
 // withoutPrefixLength turns the address of an interface, as in NetBox's 192.0.2.7/24, into that of the host. A network stays as it is.

@@ -24,6 +24,17 @@ var (
 // DependsOnDriver reports whether each driver stores a key under its own name, as with bmc_user.
 func DependsOnDriver(key string) bool { return loginKeys[key] != "" }
 
+// PowerOfDriver returns a power interface by whose keys the driver that a patch sets finds its BMC; "" = that depends on the node.
+func PowerOfDriver(driver any, drivers node.Catalog) string {
+	t, _ := drivers.Types.Find(strings.ToLower(node.Text(driver)))
+	for _, name := range t.Interfaces["power"] {
+		if skills := drivers.Drivers[name]; skills != nil && skills.Reach.Address != "" {
+			return name
+		}
+	}
+	return ""
+}
+
 // PatchPath returns the JSON pointer of a key in a node with the given power interface.
 func PatchPath(key, power string, drivers node.Catalog) (string, error) {
 	if DependsOnDriver(key) {

@@ -86,5 +86,5 @@ func (r *rowUpdate) checkDriver(power string) error {
 	if !known || driver == r.cells["driver"] || r.stamp.Has("driver", driver) || slices.Contains(t.Interfaces["power"], power) {
 		return nil
 	}
-	return fmt.Errorf(`driver %s has no power interface %.40q: first run "baremetal node set NAME --driver %[1]s --reset-interfaces", then export again`, driver, power)
+	return fmt.Errorf(`driver %s has no power interface %.40q: first run "ferrite node set NAME driver=%[1]s", then export again`, driver, power)
 }

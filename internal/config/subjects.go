@@ -29,7 +29,7 @@ var subjects = []struct{ title, prefixes string }{
 	{"Inspection and discovery", "inspect auto_discovery."},
 	{"Consoles", "console vnc."},
 	{"Notifications and sensors", "nats_ outbox_ notification_ versioned_ sensor_ oslo_"},
-	{"Hardware types and interfaces", "enabled_ default_ prefer_real_"},
+	{"Hardware types and interfaces", "enabled_ default_ prefer_"},
 	{"OpenStack: Keystone", "keystone_"},
 	{"OpenStack: Nova", "nova."},
 	{"OpenStack: Glance", "glance. ignore_project_ allow_image_"},

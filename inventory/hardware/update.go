@@ -100,7 +100,7 @@ const unconfirmed = "active, and an update can reboot the instance, by a power c
 func Obstacle(drivers node.Drivers, n *node.Node) string {
 	switch {
 	case !drivers.Serves(n, "firmware"):
-		return "no firmware interface; updates need a Redfish driver"
+		return "no firmware interface; " + howToGetFirmware(drivers, n)
 	case n.EnrolledInUse() && n.ProvisionState != node.Active:
 		return "in use when it was enrolled; adopt it, or unset retired if it is free"
 	case n.Maintenance:
@@ -114,6 +114,14 @@ func Obstacle(drivers node.Drivers, n *node.Node) string {
 	default:
 		return `in state "` + string(n.ProvisionState) + `"; wanted available, manageable or active`
 	}
+}
+
+// howToGetFirmware names the command that gives a node a firmware interface.
+func howToGetFirmware(drivers node.Drivers, n *node.Node) string {
+	if drivers.Of(n, "power").Protocol == "redfish" {
+		return `run "ferrite node set NODE firmware_interface=redfish" first`
+	}
+	return `updates need a Redfish driver: run "ferrite node set NODE driver=redfish" first`
 }
 
 // Admit records in the targets of a new job which active nodes the user has confirmed (J6). The error names the nodes that the job could

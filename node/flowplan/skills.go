@@ -41,18 +41,18 @@ func unbuiltText(d node.Drivers, n *node.Node, kind string) string {
 	return kind + " interface " + strconv.Quote(n.Interfaces[kind]) + " is not built yet; wanted " + strings.Join(served, " or ") + "."
 }
 
-// howToEnable names the field to set, and the interfaces of a kind that work through an agent or through the node's BMC.
+// howToEnable names the commands that set the interfaces of a kind that work through an agent or through the node's BMC.
 func howToEnable(d node.Drivers, n *node.Node, kind string) string {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(d)) {
 		if slices.Contains(d[name].Kinds, kind) && (d[name].Agent || name == n.Interfaces["management"]) {
-			names = append(names, strconv.Quote(name))
+			names = append(names, strconv.Quote("ferrite node set NODE "+kind+"_interface="+name))
 		}
 	}
 	if len(names) == 0 {
 		return "Set the node's " + kind + "_interface to another one."
 	}
-	return "Set the node's " + kind + "_interface to " + strings.Join(names, " or ") + "."
+	return "Run " + strings.Join(names, " or ") + ", and try again."
 }
 
 // absentText says that the node's interface of a kind is the one that stands for none.

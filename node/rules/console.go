@@ -11,7 +11,8 @@ import (
 func (s *step) onSetConsole(m node.SetConsole) (node.Decision, error) {
 	op, n := m.MsgName(), s.n
 	if !s.env.Facts.Drivers.Serves(n, "console") {
-		return s.d, node.Refuse(op, n, node.Unsupported, "Driver %s does not support console (disabled or not implemented): its console interface is %q.", n.Driver, n.Interfaces["console"])
+		return s.d, node.Refuse(op, n, node.Unsupported, "Driver %s does not support console (disabled or not implemented): its console interface is %q. %s",
+			n.Driver, n.Interfaces["console"], s.env.Policy.Types.ConsoleAdvice(n))
 	}
 	if n.ConsoleEnabled == m.Enabled && (m.Enabled || !n.ConsoleWanted) {
 		return node.Decision{}, nil

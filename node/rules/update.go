@@ -99,31 +99,8 @@ func (s *step) patchRules(op string, m node.UpdateNode) error {
 	a, b := s.old, s.n
 	changed := func(f string) bool { return slices.Contains(m.Changed, f) }
 	free := slices.Contains(loose, a.ProvisionState)
-	if changed("driver") && a.Driver != b.Driver && a.ConsoleEnabled {
-		if s.env.Policy.Refuses(op, a) == nil {
-			return node.Refuse(op, a, node.Conflict, "Node %s has its console enabled: wanted it disabled before the driver changes.", a.UUID)
-		}
-		b.ConsoleEnabled, b.ConsoleWanted = false, false // a disabled hardware type has no console, and could not disable it
-	}
-	var kinds []string
-	for _, f := range m.Changed {
-		if kind, ok := strings.CutSuffix(f, "_interface"); ok && a.Interfaces[kind] != b.Interfaces[kind] {
-			kinds = append(kinds, kind)
-		}
-	}
-	if len(kinds) > 0 && !free && !a.Maintenance {
-		return node.Refuse(op, a, node.Conflict, "Cannot change interfaces of node %s while it is in state %q: wanted one of %s, or maintenance.", a.UUID, a.ProvisionState, prose.OneOf(loose))
-	}
-	if changed("driver") {
-		if m.ResetInterfaces {
-			b.Interfaces = keep(b.Interfaces, m.Changed)
-		}
-		kinds = append(kinds, "driver")
-	}
-	if len(kinds) > 0 || changed("conductor_group") {
-		if err := s.hardware(op, b, append([]string{}, kinds...)); err != nil {
-			return err
-		}
+	if err := s.patchInterfaces(op, m); err != nil {
+		return err
 	}
 	if a.ResourceClass != "" && a.ResourceClass != b.ResourceClass && !free {
 		return node.Refuse(op, a, node.Conflict, "Cannot change resource_class of node %s while it is in state %q: wanted one of %s.", a.UUID, a.ProvisionState, prose.OneOf(loose))
@@ -153,17 +130,6 @@ func (s *step) patchRules(op string, m node.UpdateNode) error {
 		return node.Refuse(op, a, node.Conflict, "Cannot change owner of node %s while it is allocated.", a.UUID)
 	}
 	return nil
-}
-
-// keep drops all interfaces but those that the patch itself names, so that the others get the new driver's defaults.
-func keep(in map[string]string, changed []string) map[string]string {
-	out := map[string]string{}
-	for _, f := range changed {
-		if kind, ok := strings.CutSuffix(f, "_interface"); ok {
-			out[kind] = in[kind]
-		}
-	}
-	return out
 }
 
 // sideEffects applies the changes that a PATCH implies (spec api-rules.md section 5 row 7).

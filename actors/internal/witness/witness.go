@@ -56,6 +56,12 @@ func (w *Witness) Expected(n *node.Node) node.Identity {
 	return n.ExpectedMachine(now)
 }
 
+// Host implements bmc.Witness.
+func (w *Witness) Host(n *node.Node) string {
+	host, _ := w.cfg.Skills.WhereIs(n)
+	return host
+}
+
 // Reconsider implements bmc.Witness.
 func (w *Witness) Reconsider(ctx context.Context, n *node.Node) error {
 	seen, err := w.Identify(ctx, n)

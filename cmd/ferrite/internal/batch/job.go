@@ -221,6 +221,8 @@ func (m *Runner) followJob(ctx context.Context, id string, names []string, resul
 			results.skip("not asked: the job was "+ui.Plain(job.Reason), name)
 		case n.State == "unconfirmed" && interrupted:
 			results.add(name, "", context.Canceled)
+		case m.Wait && m.Ends[name] != "":
+			results.add(name, string(m.Ends[name]), jobNodeError(n))
 		default:
 			results.add(name, m.job.end, jobNodeError(n))
 		}

@@ -36,6 +36,7 @@ type Runner struct {
 	Steps   *Steps                       // shows the progress of awaited nodes; nil = the operation has no steps
 	Hint    func(failed []string) string // what to do about nodes that failed; nil = nothing is known
 	Labels  map[string]string            // the table's words for outcomes whose own name would mislead
+	Ends    map[string]node.State        // the awaited state of each node, if it is not the same for all
 
 	Provision string // the provision verb that the nodes get, so that failed ones are told their next command; "" = none
 	Installer bool   // the verb boots an installer
@@ -55,7 +56,7 @@ type Runner struct {
 func (m *Runner) Observe(name string, n *client.Node) {
 	m.states.saw(name, n)
 	m.holdups.sawHoldup(name, n)
-	if m.Provision != "" && n.ProvisionState == node.Available && n.LastError != "" {
+	if m.Provision != "" && n.ProvisionState == cmp.Or(m.Ends[name], node.Available) && n.LastError != "" {
 		m.holdups.tell(name, n.LastError) // the cleaning has missed a disk that its plan has called erased
 	}
 	if m.Steps != nil {

@@ -108,7 +108,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		return cmdutil.Explain(err, d.API)
 	}
 	if order.ChangesNothing() {
-		return provision(c, &d.Runner, node.VerbRebuild, node.VerbRebuild, names)
+		return provision(c, &d.Runner, node.VerbRebuild, node.VerbRebuild, names, nil)
 	}
 	if order.Rebuild || d.options.Reinstalls() {
 		if err := d.prepareRebuild(c, api, &order, names); err != nil {

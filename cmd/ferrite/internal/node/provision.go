@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -15,17 +16,19 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/consent"
+	"ferrite/internal/textfile"
 	"ferrite/node"
 )
 
 // awaitable are the provision verbs that --wait accepts.
-var awaitable = []string{"active", "adopt", "deleted", "deploy", "inspect", "manage", "provide", "rebuild", "undeploy"}
+var awaitable = []string{"active", "adopt", "deleted", "deploy", "inspect", "manage", "provide", "rebuild", "rescue", "undeploy", "unrescue"}
 
 // abortVersion is the first microversion in which a deployment that waits can be aborted.
 const abortVersion = "1.110"
 
 func newProvision(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a, Steps: &batch.Steps{}}
+	var passwordFile string
 	c := &cobra.Command{
 		Use: "provision VERB TARGETS...", Short: "Change the provision state of nodes",
 		Long: `Send a provision verb to nodes, and print the results. These verbs destroy data:
@@ -34,9 +37,9 @@ func newProvision(a *cmdutil.API) *cobra.Command {
   provide              erases the same disks, if automated cleaning is on
   active, rebuild      overwrite the root disk with the node's image
 
-Verbs: manage, provide, active (deploy), rebuild, deleted (undeploy), adopt, inspect. Ironic's other verbs, such as abort, work
-without --wait. With --wait, the steps of cleaning and deployment are shown as they run. "ferrite node deploy" and "ferrite node
-rebuild" take an image, and "ferrite node clean" runs steps. For rescue and service, use the "baremetal" CLI.` + consent.Help + batch.JobHelp,
+Verbs: manage, provide, active (deploy), rebuild, deleted (undeploy), adopt, inspect, rescue, unrescue. Ironic's other verbs, such
+as abort, work without --wait. With --wait, the steps of cleaning and deployment are shown as they run. "ferrite node deploy" and
+"ferrite node rebuild" take an image, and "ferrite node clean" runs steps. For service, use the "baremetal" CLI.` + consent.Help + batch.JobHelp,
 		Example: "  ferrite node provision manage 'r[01-10]n[01-20]' --wait --yes\n" +
 			"  ferrite node provision provide node1,node2 --wait",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -44,9 +47,20 @@ rebuild" take an image, and "ferrite node clean" runs steps. For rescue and serv
 			if err != nil {
 				return err
 			}
-			return provision(c, m, "provision "+verb, verb, names)
+			if (verb == node.VerbRescue) != (passwordFile != "") {
+				return cmdutil.Usagef("rescue needs --rescue-password-file FILE, and no other verb takes it")
+			}
+			body := map[string]any{}
+			if passwordFile != "" {
+				body[node.RescuePassword], err = textfile.ReadPassword(passwordFile)
+				if err != nil {
+					return cmdutil.Usagef("--rescue-password-file: %w", err)
+				}
+			}
+			return provision(c, m, "provision "+verb, verb, names, body)
 		},
 	}
+	c.Flags().StringVar(&passwordFile, "rescue-password-file", "", `file that holds a password for the user "rescue" of the rescue system`)
 	bindProvision(c, m)
 	return c
 }
@@ -79,7 +93,7 @@ func withVerb(a *cmdutil.API, c *cobra.Command) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return provision(c, m, c.Name(), c.Name(), names)
+		return provision(c, m, c.Name(), c.Name(), names, nil)
 	}
 	bindProvision(c, m)
 	return c
@@ -92,7 +106,7 @@ func bindProvision(c *cobra.Command, m *batch.Runner) {
 }
 
 // provision sends a verb to nodes. what names the request as the user has typed it.
-func provision(c *cobra.Command, m *batch.Runner, what, verb string, names []string) error {
+func provision(c *cobra.Command, m *batch.Runner, what, verb string, names []string, body map[string]any) error {
 	if m.Wait && !slices.Contains(awaitable, verb) {
 		return cmdutil.Usagef("--wait cannot wait for %q: wanted one of %s", verb, strings.Join(awaitable, ", "))
 	}
@@ -102,13 +116,18 @@ func provision(c *cobra.Command, m *batch.Runner, what, verb string, names []str
 	}
 	defer api.Close()
 	want := node.VerbEnd(verb)
+	if !m.DryRun() && want != node.VerbEndFor(verb, true) {
+		m.Ends = map[string]node.State{}
+		forReadable(c.Context(), api, names, "retired", func(name string, n *client.Node) { m.Ends[name] = node.VerbEndFor(verb, n.Retired) })
+	}
 	warnUntouched(c.Context(), c.ErrOrStderr(), api, verb, names)
-	m.OfferJob(api, client.JobRequest{Verb: "provision", Target: verb}, m.Awaited(string(want)))
+	m.OfferJob(api, client.JobRequest{Verb: "provision", Target: verb, Args: body}, m.Awaited(string(want)))
 	m.Provision = verb
 	return m.Run(c, what, names, func(ctx context.Context, name string) (string, error) {
-		if err := m.Retry(ctx, false, func() error { return api.SetProvision(ctx, name, verb) }); err != nil {
+		if err := m.Retry(ctx, false, func() error { return api.SetProvisionWith(ctx, name, verb, body) }); err != nil {
 			return "", cmdutil.Explain(err, m.API)
 		}
+		want := cmp.Or(m.Ends[name], want)
 		return m.Await(ctx, string(want), func() (*client.Node, error) { return api.WaitProvision(ctx, name, want) })
 	})
 }

@@ -39,7 +39,7 @@ func newSet(a *cmdutil.API) *cobra.Command {
 
 Keys: bmc, bmc_port, bmc_user, bmc_password, any field such as name or resource_class, and members such as extra.rack.
 KEY=VALUE stores text; KEY:=JSON stores a number, a boolean, a list or an object. A new login changes what Ferrite
-sends, not the account on the BMC.
+sends, not the account on the BMC. driver=redfish also changes the interfaces, and keeps the login and, without bmc, the host.
 
 ip (like 10.0.0.7/24), gateway, dns, ip_mac, bond, bond_mode and vlan change network_data, for the next deployment. For several
 nodes, ip is a range in the order of their names, like '10.0.0.[11-50]/24'.
@@ -76,6 +76,9 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 		return cmdutil.Explain(err, s.API)
 	}
 	var power string
+	if i := slices.IndexFunc(ops, func(op client.Op) bool { return op.Path == "driver" }); i >= 0 {
+		power = enroll.PowerOfDriver(ops[i].Value, drivers.Skills())
+	}
 	idempotent := len(s.unset) == 0
 	for i := range ops {
 		key := ops[i].Path

@@ -26,18 +26,21 @@ func warnUntouched(ctx context.Context, w io.Writer, api *client.Client, verb st
 		return
 	}
 	by := map[string][]string{} // the nodes of each deploy interface
-	if len(names) == 1 {
-		if n, err := api.GetNode(ctx, names[0]); err == nil {
-			by[n.DeployInterface] = names
-		}
-	} else {
-		_ = cmdutil.ForNamed(ctx, api, names, []string{"deploy_interface"}, func(ident string, n *client.Node) {
-			by[n.DeployInterface] = append(by[n.DeployInterface], ident)
-		})
-	}
+	forReadable(ctx, api, names, "deploy_interface", func(ident string, n *client.Node) {
+		by[n.DeployInterface] = append(by[n.DeployInterface], ident)
+	})
 	for _, name := range slices.Sorted(maps.Keys(by)) {
 		if cmdutil.LeavesDisks(name) {
 			ui.Warn(w, fmt.Sprintf(`nothing is %s the disks of %s: the deploy interface %q only goes through the states`, diskWork[verb], hostrange.Fold(by[name]), name))
 		}
+	}
+}
+
+// forReadable calls fn for each named node of which it can read a field.
+func forReadable(ctx context.Context, api *client.Client, names []string, field string, fn func(ident string, n *client.Node)) {
+	if len(names) != 1 {
+		_ = cmdutil.ForNamed(ctx, api, names, []string{field}, fn)
+	} else if n, err := api.GetNode(ctx, names[0]); err == nil {
+		fn(names[0], n)
 	}
 }

@@ -199,3 +199,6 @@ func (s *Site) patchDriverInfo(n *Node, key, value string, edit func(*Record)) e
 	_, err := s.send(n, node.Meta{}, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"driver_info"}}, edit)
 	return err
 }
+
+// Host matters only to consoles, which the search does not open.
+func (witness) Host(*node.Node) string { return "" }
