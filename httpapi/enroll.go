@@ -5,16 +5,18 @@ package httpapi
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"slices"
 
-	"github.com/valyala/fasthttp"
-
-	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
-	"ferrite/httpapi/internal/router"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/cell"
+	"ferrite/internal/clusterversion"
+	"ferrite/internal/hostrange"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -37,12 +39,17 @@ func enrollRoutes() []route {
 	}, {
 		method: post, path: "/x/enroll/plan", rule: policy.Must("node:enroll"), handle: showEnrollment, rank: node.RankBulk,
 		doc: openapi.Call("Check host ranges or a file of machines", http.StatusOK, enrollment, machines),
+	}, {
+		method: post, path: "/x/enroll/machine", rule: policy.Must("node:create"), handle: strict(enrollMachine),
+		noHost: http.StatusBadRequest, rank: node.RankBulk,
+		doc: openapi.Call("Enroll one machine, or take it over from Ironic", http.StatusOK,
+			openapi.For[wire.Arrival]("Arrival"), openapi.For[wire.Arrived]("Arrived")),
 	}}
 }
 
 // showEnrollment is POST /v1/x/enroll/plan. It writes nothing.
 func showEnrollment(r *request) error {
-	_, plan, err := r.planEnrollment()
+	plan, err := r.planEnrollment()
 	if err != nil {
 		return err
 	}
@@ -51,7 +58,7 @@ func showEnrollment(r *request) error {
 
 // enrollMachines is POST /v1/x/enroll. It creates only what is missing, so it can be repeated.
 func enrollMachines(r *request) error {
-	q, plan, err := r.planEnrollment()
+	plan, err := r.planEnrollment()
 	if err != nil {
 		return err
 	}
@@ -60,107 +67,123 @@ func enrollMachines(r *request) error {
 		return invalid(`Wanted at most %d machines in one request, found %d: send it several times, with some of the names in "only".`, maxEnrolled, len(machines))
 	}
 	r.leave()
+
 	status, text := 0, ""
+	warned := map[string][]string{}
 	for i := range machines {
-		machines[i].Error = ""                       // the request itself decides
+		m := &machines[i]
 		if status == http.StatusServiceUnavailable { // each further machine would wait for the same timeout
-			machines[i].Error = "Not tried after this error: " + text
-		} else if err := r.enrollMachine(&machines[i], q.Manage); err != nil {
-			status, text = r.statusOf(err)
-			machines[i].Error = text
+			m.Error = "Not tried after this error: " + text
+			continue
 		}
+
+		m.Error = "" // the request itself decides
+		warnings, err := r.enrollPlanned(m)
+		if err != nil {
+			status, text = r.statusOf(err)
+			m.Error = text
+		}
+		for _, warning := range warnings {
+			warned[warning] = append(warned[warning], m.Name)
+		}
+	}
+
+	for _, warning := range slices.Sorted(maps.Keys(warned)) {
+		plan.Warnings = append(plan.Warnings, hostrange.Fold(warned[warning])+": "+warning)
 	}
 	return r.document(plan)
 }
 
-func (r *request) planEnrollment() (q wire.Enrollment, plan wire.Plan, err error) {
+func (r *request) planEnrollment() (plan wire.Plan, err error) {
 	if r.s.cfg.Planner == nil {
-		return q, plan, errNoRoute
+		return plan, errNoRoute
 	}
 	if err := r.allow(); err != nil {
-		return q, plan, err
+		return plan, err
 	}
+	var q wire.Enrollment
 	body := json.NewDecoder(bytes.NewReader(r.ctx.PostBody()))
 	body.DisallowUnknownFields()
 	if err := body.Decode(&q); err != nil {
-		return q, plan, invalid("Invalid enrollment: wanted an object with names and bmcs, or with file (base64) and filename: %.200s", err)
+		return plan, invalid("Invalid enrollment: wanted an object with names and bmcs, or with file (base64) and filename: %.200s", err)
 	}
 	if len(q.Only) > maxEnrolled {
-		return q, plan, invalid(`Wanted at most %d names in "only", found %d.`, maxEnrolled, len(q.Only))
+		return plan, invalid(`Wanted at most %d names in "only", found %d.`, maxEnrolled, len(q.Only))
 	}
 	var nodes []*node.Node
 	macs := map[string][]string{}
 	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool { nodes = append(nodes, n); return true })
 	persistence.Each(r.s.cfg.Reader, 0, "", func(p *inventory.Port) bool { macs[p.NodeUUID] = append(macs[p.NodeUUID], p.Address); return true })
 	if plan, err = r.s.cfg.Planner(q, nodes, macs, r.drivers()); err != nil {
-		return q, plan, invalid("%s", err)
+		return plan, invalid("%s", err)
 	}
 	if q.Only != nil {
 		plan.Machines = slices.DeleteFunc(plan.Machines, func(m wire.Machine) bool { return !slices.Contains(q.Only, m.Name) })
 	}
 	if len(plan.Machines) < len(q.Only) {
-		return q, plan, invalid(`Wanted the names of different machines of the input in "only", found %d that are not.`, len(q.Only)-len(plan.Machines))
+		return plan, invalid(`Wanted the names of different machines of the input in "only", found %d that are not.`, len(q.Only)-len(plan.Machines))
 	}
-	return q, plan, nil
+
+	hasSerial := func(m wire.Machine) bool { return m.Arrival.Serial != "" }
+	if !r.s.site.Has(clusterversion.Operations) && slices.ContainsFunc(plan.Machines, hasSerial) {
+		plan.Warnings = append(plan.Warnings, "a conductor of 0.5.0 compares no serial numbers: enroll the file again once the nodes are verified")
+	}
+	return plan, nil
 }
 
-func (r *request) enrollMachine(m *wire.Machine, manage bool) (err error) {
+// enrollPlanned enrolls one machine of a plan, and returns the warnings about it.
+func (r *request) enrollPlanned(m *wire.Machine) ([]string, error) {
 	if m.Refusal != nil {
-		return refuse(node.Conflict, "%s", m.Refusal)
+		return nil, refuse(node.Conflict, "%s", m.Refusal)
 	}
-	if m.UUID == "" {
-		if m.UUID, err = r.subrequest(http.MethodPost, "/nodes", m.Node); err != nil {
-			return err
-		}
-	} else if n, ok := r.s.cfg.Reader.Node(m.UUID); !ok || n.ProvisionState != node.Enroll {
-		manage = false
+
+	outcome, err := r.arrive(m.Arrival)
+	if outcome.State != "" {
+		m.UUID = m.Arrival.UUID
 	}
-	for _, u := range m.Protection {
-		if _, err := r.subrequest(u.Method, "/nodes/"+m.UUID+u.Path, u.Body); err != nil {
-			return err
-		}
+	if given := m.Arrival.Serial; given != "" && cell.Contradicts(given, outcome.Serial) {
+		return append(outcome.Warnings, node.WrongSerialReason(given, outcome.Serial)+"."), err
 	}
-	for _, port := range m.Ports {
-		if _, err := r.subrequest(http.MethodPost, "/ports", node.With(port, "node_uuid", m.UUID)); err != nil {
-			return err
-		}
-	}
-	for _, u := range m.Updates {
-		if _, err := r.subrequest(u.Method, "/nodes/"+m.UUID+u.Path, u.Body); err != nil {
-			return err
-		}
-	}
-	if manage && m.Unverified == "" {
-		_, err = r.subrequest(http.MethodPut, "/nodes/"+m.UUID+"/states/provision", map[string]any{"target": node.TargetManage})
-	}
-	return err
+	return outcome.Warnings, err
 }
 
-// subrequest runs another route as the caller, with its policy and audit line, and returns the node that it changed.
-func (r *request) subrequest(method, path string, body any) (nodeUUID string, err error) {
-	if !r.calls.Allow(method, "/v1"+path) {
-		return "", refuse(node.Forbidden, "%s", auth.NoRuleFor(method, "/v1"+path))
+// enrollMachine is POST /v1/x/enroll/machine. A refusal of the machine is part of the answer, which says how far the work has come.
+func enrollMachine(r *request) error {
+	if _, err := wire.DecodeObject(r.ctx.PostBody()); err != nil {
+		return err
 	}
-	encoded, err := json.Marshal(body)
-	if err != nil {
-		return "", err
+	var a wire.Arrival
+	body := json.NewDecoder(bytes.NewReader(r.ctx.PostBody()))
+	body.DisallowUnknownFields()
+	body.UseNumber()
+	if err := body.Decode(&a); err != nil {
+		return invalid("Invalid machine: wanted an object with uuid and node: %.200s", err)
 	}
-	sub := &request{s: r.s, ctx: &fasthttp.RequestCtx{}, version: wire.Version{Minor: wire.MaxMinor}, id: r.id, global: r.global, user: r.user, userID: r.userID, who: r.who, token: r.token, via: r.via}
-	sub.ctx.Init(&fasthttp.Request{}, r.ctx.RemoteAddr(), nil)
-	sub.ctx.Request.Header.SetMethod(method)
-	sub.ctx.Request.SetRequestURI("/v1" + path)
-	sub.ctx.Request.SetBodyRaw(encoded)
-	sub.view.Conductor = r.s.ownerOf
-	sub.view.Reset(wire.MaxMinor, r.base)
-	if sub.route, err = r.s.match(sub, router.Segments(path)); err != nil {
-		return "", err
-	}
-	defer r.s.audit(sub)
-	for _, stage := range []func(*request) error{(*request).checkBody, r.s.fresh, (*request).authorize, sub.route.handle} {
-		if err := stage(sub); err != nil {
-			sub.fail(err)
-			return "", err
+
+	if versions := r.s.cfg.Versions; a.Ironic != nil && versions != nil {
+		ctx, cancel := r.waitContext()
+		defer cancel()
+		if err := versions.Require(ctx, clusterversion.Operations); err != nil {
+			return err
 		}
 	}
-	return sub.node, nil
+
+	r.unchanged = true // each write has its own audit line
+	outcome, err := r.arrive(a)
+	if err != nil {
+		outcome.Status, outcome.Error = r.statusOf(err)
+	}
+	return r.document(outcome)
+}
+
+// arrive runs the operation for a machine's source. Its bodies are those of the latest microversion.
+func (r *request) arrive(a wire.Arrival) (wire.Arrived, error) {
+	r.version.Minor = wire.MaxMinor
+	defer func() { r.node = "" }()
+
+	q := ops.Enrollment{Arrival: a, Into: registry{r}}
+	if a.Ironic != nil {
+		return ops.TakeOver(context.Background(), r.caller(), q)
+	}
+	return ops.Enroll(context.Background(), r.caller(), q)
 }

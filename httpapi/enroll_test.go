@@ -93,3 +93,52 @@ func TestAnUploadMarksAReleasedNodeOnlyIfAllowed(t *testing.T) {
 	w.want(200, "POST", "/v1/x/enroll", upload(csv, others+`,"allow":["mark"]`))
 	assert.Equal(t, true, retired())
 }
+
+const (
+	arrivalPath = "/v1/x/enroll/machine"
+	arrivingID  = "00000000-0000-4000-8000-0000000000aa"
+)
+
+func arrival(id, more string) string {
+	return `{"uuid":"` + id + `","node":{"name":"new","driver":"fake-hardware"}` + more + `}`
+}
+
+func TestARefusedMachineLeavesNoRecord(t *testing.T) {
+	t.Parallel()
+	c := newCloud(t)
+	admin := c.as(sysAdmin)
+	for _, refused := range []struct{ token, more, want string }{
+		{admin, `,"ports":[{"address":"52:54:00:00:00:00"}]`, "already exists"},
+		{admin, `,"ports":[{"address":"nonsense"}]`, "nonsense"},
+		{admin, `,"traits":["gpu"]`, "gpu"},
+		{admin, `,"mark":true`, "Invalid mark"},
+		{admin, `,"manage":true,"ironic":{"state":"deploying"}`, "Invalid goal"},
+		{c.limited("POST /v1/x/**", "POST /v1/nodes"), `,"manage":true`, "no access rule for PUT"},
+		{c.as("admin@blue"), `,"manage":true,"ironic":{"state":"active","goal":"active","vifs":{"a":"b"}}`, "node:vif:record"},
+	} {
+		for _, dry := range []string{"", `,"dry_run":true`} {
+			assert.Contains(t, c.want(200, "POST", arrivalPath, arrival(arrivingID, refused.more+dry), refused.token).get("error"), refused.want)
+			c.want(404, "GET", "/v1/nodes/new", "", admin)
+		}
+	}
+	c.want(400, "POST", arrivalPath, arrival(arrivingID, `,"port":[]`), admin)
+	assert.Contains(t, c.want(200, "POST", arrivalPath, arrival("a/b", ""), admin).get("error"), "Invalid uuid")
+}
+
+func TestAProjectEnrollsOnlyItsOwnMachines(t *testing.T) {
+	t.Parallel()
+	c := newCloud(t)
+	blue := c.as("admin@blue")
+	c.want(403, "POST", arrivalPath, arrival(arrivingID, ""), c.as("member@blue"))
+
+	others := c.want(200, "POST", arrivalPath, arrival(privateID, `,"manage":true`), blue)
+	assert.Contains(t, others.get("error"), "already exists")
+	assert.NotContains(t, others.text, `"state"`)
+
+	own := c.want(200, "POST", arrivalPath, arrival(arrivingID, `,"traits":["CUSTOM_A"],"ports":[{"address":"52:54:00:00:00:aa"}]`), blue)
+	assert.JSONEq(t, `{"state":"enroll","created":true}`, own.text)
+	assert.Equal(t, "blue-id", c.want(200, "GET", "/v1/nodes/new", "", blue).get("owner"))
+	for _, line := range []string{`/nodes","node":%q,"status":201`, `/traits","node":%q,"status":204`, `/ports","node":%q,"status":201`} {
+		assert.Contains(t, c.audit.String(), fmt.Sprintf(line, arrivingID))
+	}
+}

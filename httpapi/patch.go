@@ -124,5 +124,5 @@ func (k *resource[T]) apply(r *request, x *T, ops []wire.Op) (*T, error) {
 	if err != nil {
 		return nil, err
 	}
-	return k.carry(r, x, inventory.Update[T]{Want: &want, Changed: append(done.Changed, implied...)})
+	return k.carry(r, r.route.rule, x, inventory.Update[T]{Want: &want, Changed: append(done.Changed, implied...)})
 }

@@ -57,14 +57,14 @@ func (r *request) defaultOwner(x any) {
 	}
 }
 
-// authorizeChange applies the route's rule to a resource. An update is checked before and after, so that it cannot move a
+// authorizeChange applies a rule to a resource. An update is checked before and after, so that it cannot move a
 // resource to a node or project on which the caller has no such right.
-func (r *request) authorizeChange(x any) error {
+func (r *request) authorizeChange(rule *policy.Rule, x any) error {
 	t, _ := access(r.s.cfg.Reader, x)
 	if book, ok := x.(*inventory.Runbook); ok && book.Public {
 		return r.require(policy.Must("runbook:update:public"), t)
 	}
-	return r.require(r.route.rule, t)
+	return r.require(rule, t)
 }
 
 // guardMove keeps a resource with the owner of its node (A6). Rights on both nodes are not enough: a lessee has those too.

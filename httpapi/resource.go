@@ -148,10 +148,10 @@ func (k *resource[T]) answer(r *request, status int, x *T, fields []*wire.Field[
 }
 
 // carry dispatches a message to the component that executes it.
-func (k *resource[T]) carry(r *request, old *T, m node.Msg) (*T, error) {
-	err := r.authorizeChange(old)
+func (k *resource[T]) carry(r *request, rule *policy.Rule, old *T, m node.Msg) (*T, error) {
+	err := r.authorizeChange(rule, old)
 	if update, ok := m.(inventory.Update[T]); ok && err == nil {
-		err = cmp.Or(r.authorizeChange(update.Want), r.guardMove(old, update.Want))
+		err = cmp.Or(r.authorizeChange(rule, update.Want), r.guardMove(old, update.Want))
 	}
 	if err = cmp.Or(err, r.guardMAC(old, m), r.guardSwitchPort(old, m), r.guardRunbookURLs(old, m)); err != nil {
 		return nil, err
@@ -183,32 +183,44 @@ func (k *resource[T]) create(r *request) error {
 	if err != nil {
 		return err
 	}
-	x := new(T)
-	if k.blank != nil {
-		x = k.blank()
-	}
-	if err := k.table.Create(x, body, r.minor()); err != nil {
-		return err
-	}
-	r.defaultOwner(x)
-	if err := resolve(r, k.table, x); err != nil {
-		return err
-	}
-	if k.check != nil {
-		if err := k.check(r, body, x); err != nil {
-			return err
-		}
-	}
-	if id := k.rules.Head(x).UUID; *id == "" {
-		*id = uuid.NewString()
-	}
-	made, err := k.carry(r, x, inventory.Create[T]{New: x})
+	made, err := k.insert(r, body)
 	if err != nil {
 		return err
 	}
 	r.location("/v1/" + k.path + "/" + *k.rules.Head(made).UUID)
 	k.answer(r, http.StatusCreated, made, k.table.Detail(r.minor()))
 	return nil
+}
+
+// decode returns the resource that the body of a POST describes.
+func (k *resource[T]) decode(r *request, body map[string]any) (*T, error) {
+	x := new(T)
+	if k.blank != nil {
+		x = k.blank()
+	}
+	return x, k.table.Create(x, body, r.minor())
+}
+
+// insert checks and stores a new resource.
+func (k *resource[T]) insert(r *request, body map[string]any) (*T, error) {
+	x, err := k.decode(r, body)
+	if err != nil {
+		return nil, err
+	}
+	r.defaultOwner(x)
+	if err := resolve(r, k.table, x); err != nil {
+		return nil, err
+	}
+	if k.check != nil {
+		if err := k.check(r, body, x); err != nil {
+			return nil, err
+		}
+	}
+
+	if id := k.rules.Head(x).UUID; *id == "" {
+		*id = uuid.NewString()
+	}
+	return k.carry(r, k.rule("create"), x, inventory.Create[T]{New: x})
 }
 
 func (k *resource[T]) show(r *request) error {
@@ -221,15 +233,20 @@ func (k *resource[T]) show(r *request) error {
 }
 
 func (k *resource[T]) delete(r *request) error {
-	x, err := k.one(r, r.param(0))
-	if err != nil {
-		return err
-	}
-	if _, err := k.carry(r, x, inventory.Delete[T]{UUID: *k.rules.Head(x).UUID}); err != nil {
+	if err := k.remove(r, r.param(0)); err != nil {
 		return err
 	}
 	r.empty(http.StatusNoContent)
 	return nil
+}
+
+func (k *resource[T]) remove(r *request, ident string) error {
+	x, err := k.one(r, ident)
+	if err != nil {
+		return err
+	}
+	_, err = k.carry(r, k.rule("delete"), x, inventory.Delete[T]{UUID: *k.rules.Head(x).UUID})
+	return err
 }
 
 func (k *resource[T]) list(r *request) error {

@@ -131,7 +131,7 @@ func (r *request) runbookTraits(change func(now []string) []string) error {
 		if err := wire.CheckTraitCount(len(want.Traits)); err != nil {
 			return nil, err
 		}
-		return runbooks.carry(r, x, inventory.Update[inventory.Runbook]{Want: &want, Changed: []string{"traits"}})
+		return runbooks.carry(r, r.route.rule, x, inventory.Update[inventory.Runbook]{Want: &want, Changed: []string{"traits"}})
 	})
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -24,6 +25,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/slow"
+	"ferrite/node"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
 )
@@ -49,10 +51,29 @@ func recordedIronic(t *testing.T, edits ...string) string {
 	return s.URL + "/baremetal/v1/"
 }
 
-func TestEnrollFromIronic(t *testing.T) {
+// withBothReleases runs a test against a conductor, and against one that lacks the operation, as 0.5.0 does.
+func withBothReleases(t *testing.T, test func(t *testing.T, api *client.Client, address string)) {
 	slow.Costly(t)
+	for _, release := range []string{"this", "previous"} {
+		t.Run(release, func(t *testing.T) {
+			_, address := conductorWithNodes(t, 0)
+			api := client.New(address, client.WithVersion("latest"))
+			defer api.Close()
+			if release == "previous" {
+				address = without(t, address, arrivalPath, http.StatusNotFound)
+				t.Setenv("FERRITE_API", address)
+			}
+			test(t, api, address)
+		})
+	}
+}
+
+const arrivalPath = "/v1/x/enroll/machine"
+
+func TestEnrollFromIronic(t *testing.T) { withBothReleases(t, enrollFromIronic) }
+
+func enrollFromIronic(t *testing.T, api *client.Client, _ string) {
 	bmcs := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 4 })
-	api, _ := conductorWithNodes(t, 0)
 	t.Setenv("FERRITE_API_USER", "ann")
 	here := []string{": 16230", fmt.Sprint(": ", bmcs.Addr(0).Port())}
 	for i := range 4 {
@@ -73,7 +94,7 @@ func TestEnrollFromIronic(t *testing.T) {
 	assert.Contains(t, enroll("--dry-run"), "not copied: instance_info.configdrive of n1")
 
 	assert.Regexp(t, `^0\nenrolled: n\[1-2\]\n`, enroll("n[1-2] --set network_interface=flat", neutron...))
-	assert.Contains(t, transcript("node show n1"), "in Ironic, and not taken over yet")
+	assert.Contains(t, transcript("node show n1"), "by Ironic's record")
 	for range 2 {
 		assert.Regexp(t, "^0\nactive: n1\nenroll: 0.*4\nmanageable: n2\nmanageable, in maintenance: n3\n", enroll("--wait"))
 	}
@@ -127,12 +148,20 @@ func dyingAPI(t *testing.T, address string) (via string, revive func()) {
 		body, _ := io.ReadAll(r.Body)
 		r.Body = io.NopCloser(bytes.NewReader(body))
 		if !dead.Load() {
-			if _, old := seen.LoadOrStore(r.Method+r.URL.Path+string(body), true); old || r.Method == http.MethodGet {
-				proxy.ServeHTTP(w, r)
+			answer := httptest.NewRecorder()
+			proxy.ServeHTTP(answer, r)
+			write := r.Method + r.URL.Path + string(body)
+			if r.URL.Path == arrivalPath { // all its stages have the same body
+				write += answer.Body.String()
+			}
+			_, old := seen.LoadOrStore(write, true)
+			if old || r.Method == http.MethodGet || answer.Code == http.StatusNotFound {
+				maps.Copy(w.Header(), answer.Header())
+				w.WriteHeader(answer.Code)
+				_, _ = w.Write(answer.Body.Bytes())
 				return
 			}
 			dead.Store(true)
-			proxy.ServeHTTP(httptest.NewRecorder(), r)
 		}
 		w.WriteHeader(http.StatusTeapot)
 	}))
@@ -140,17 +169,51 @@ func dyingAPI(t *testing.T, address string) (via string, revive func()) {
 	return s.URL, func() { dead.Store(false) }
 }
 
-func TestACloudMovesFromIronicAlthoughEveryWriteIsInterrupted(t *testing.T) {
-	slow.Costly(t)
+// recordedCloud returns the machines of cloudEdits, and a function that enrolls them with more arguments and edits.
+func recordedCloud(t *testing.T) (*sim.Fleet, func(args string, more ...string) string) {
 	bmcs := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 2 })
 	bmcs.BMC(0).SetPower(true)
-	_, address := conductorWithNodes(t, 0)
-	api := client.New(address, client.WithVersion("latest"))
-	defer api.Close()
 	edits := append(cloudEdits(t), ": 16230", fmt.Sprint(": ", bmcs.Addr(0).Port()), "127.1.0.1", bmcs.Addr(0).Addr().String(), "127.1.0.2", bmcs.Addr(1).Addr().String())
-	enroll := func(args string, more ...string) string {
+	return bmcs, func(args string, more ...string) string {
 		return transcript("node enroll n[1-2] --bmc-passwords testdata/ironic/passwords.txt --from-ironic " + recordedIronic(t, append(more, edits...)...) + " " + args)
 	}
+}
+
+func TestATakeoverCompletesWhatWasTriedBefore(t *testing.T) {
+	slow.Costly(t)
+	for _, name := range []string{"wrong password", "verified", "adopted"} {
+		t.Run(name, func(t *testing.T) {
+			_, address := conductorWithNodes(t, 0)
+			api := client.New(address, client.WithVersion("latest"))
+			defer api.Close()
+			_, enroll := recordedCloud(t)
+
+			if name == "wrong password" {
+				assert.Regexp(t, "(?s)^1\n.*refused", enroll("--wait --set driver_info.ipmi_password=typo"))
+			} else {
+				assert.Regexp(t, `(?s)^0\n.*n\[1-2\]: The machine is in use in Ironic`, enroll(""))
+				succeeds(t, "node provision manage n[1-2] --wait")
+				assert.Regexp(t, "(?s)^1\n.*in use", transcript("node provision provide n1"))
+			}
+			if name == "adopted" {
+				succeeds(t, "node provision adopt n1 --wait")
+			}
+			n, err := api.GetNode(t.Context(), "n1")
+			require.NoError(t, err)
+			assert.True(t, n.Retired)
+
+			assert.Regexp(t, "^0\nactive: n1\navailable: n2\n", enroll("--wait --keep-available"))
+			checkMovedCloud(t, api)
+		})
+	}
+}
+
+func TestACloudMovesFromIronicAlthoughEveryWriteIsInterrupted(t *testing.T) {
+	withBothReleases(t, moveInterrupted)
+}
+
+func moveInterrupted(t *testing.T, api *client.Client, address string) {
+	bmcs, enroll := recordedCloud(t)
 	assert.Contains(t, enroll("", `"auth_method"`, `"redacted_contents"`), "n1: Ironic hides the properties of volume targets")
 	notes := enroll("--dry-run")
 	for _, want := range []string{
@@ -166,24 +229,15 @@ func TestACloudMovesFromIronicAlthoughEveryWriteIsInterrupted(t *testing.T) {
 		require.Less(t, runs, 60, out)
 		revive()
 		out = enroll("--wait --keep-available --api " + via)
+		if n, err := api.GetNode(t.Context(), "n1"); err == nil {
+			require.True(t, n.Protected || strings.HasPrefix(n.RetiredReason, node.InUsePrefix), "%+v", n)
+		}
 		if n, err := api.GetNode(t.Context(), "n2"); err == nil && n.AutomatedClean != nil {
 			require.True(t, n.Maintenance, "no instance may land on a node whose cleaning is off")
 		}
 	}
 	assert.Regexp(t, "^0\nactive: n1\navailable: n2\n", out)
-	const id = "00000000-0000-4000-8000-00000000000"
-	for path, want := range map[string]map[string]any{
-		"nodes/n1":                      {"instance_uuid": id + "b", "allocation_uuid": id + "b", "lessee": "p1", "power_state": "power on", "protected": true},
-		"nodes/n2":                      {"allocation_uuid": id + "e", "maintenance": false, "automated_clean": nil},
-		"portgroups/bond0":              {"internal_info": map[string]any{"tenant_vif_port_id": "blue"}},
-		"volume/connectors/" + id + "c": {"node_uuid": id + "1", "connector_id": "iqn.2026-01.example:n1"},
-		"volume/targets/" + id + "d":    {"properties": map[string]any{"auth_method": "CHAP", "auth_username": "u", "target_lun": 1.0}},
-		"allocations/web":               {"uuid": id + "b", "node_uuid": id + "1", "traits": []any{"CUSTOM_GPU"}},
-	} {
-		var got map[string]any
-		require.NoError(t, api.Do(t.Context(), http.MethodGet, "/v1/"+path, nil, &got))
-		assert.Subset(t, got, want, path)
-	}
+	checkMovedCloud(t, api)
 	n, err := api.GetNode(t.Context(), "n1")
 	require.NoError(t, err)
 	assert.Equal(t, "p1", n.DriverInternalInfo["automatic_lessee"])
@@ -197,6 +251,22 @@ func TestACloudMovesFromIronicAlthoughEveryWriteIsInterrupted(t *testing.T) {
 	require.NoError(t, api.Do(t.Context(), http.MethodDelete, "/v1/allocations/spare", nil, nil))
 	require.NoError(t, api.SetProvision(t.Context(), "n2", "manage"))
 	assert.Contains(t, enroll("--wait --keep-available"), "manageable since an earlier run")
+}
+
+func checkMovedCloud(t *testing.T, api *client.Client) {
+	const id = "00000000-0000-4000-8000-00000000000"
+	for path, want := range map[string]map[string]any{
+		"nodes/n1":                      {"instance_uuid": id + "b", "allocation_uuid": id + "b", "lessee": "p1", "power_state": "power on", "protected": true, "retired": false},
+		"nodes/n2":                      {"allocation_uuid": id + "e", "maintenance": false, "automated_clean": nil},
+		"portgroups/bond0":              {"internal_info": map[string]any{"tenant_vif_port_id": "blue"}},
+		"volume/connectors/" + id + "c": {"node_uuid": id + "1", "connector_id": "iqn.2026-01.example:n1"},
+		"volume/targets/" + id + "d":    {"properties": map[string]any{"auth_method": "CHAP", "auth_username": "u", "target_lun": 1.0}},
+		"allocations/web":               {"uuid": id + "b", "node_uuid": id + "1", "traits": []any{"CUSTOM_GPU"}},
+	} {
+		var got map[string]any
+		require.NoError(t, api.Do(t.Context(), http.MethodGet, "/v1/"+path, nil, &got))
+		assert.Subset(t, got, want, path)
+	}
 }
 
 func TestEnrollNeverGivesTheAPILoginToBMCs(t *testing.T) {

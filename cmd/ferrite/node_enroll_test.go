@@ -82,7 +82,7 @@ func TestPlainHTTPToTLSNamesAdminEnv(t *testing.T) {
 	assert.Regexp(t, "^1\n.*admin.env", transcript("node enroll n1 --api "+api.URL))
 }
 
-// The first POST is refused. The next two, of the node and of a port, take effect and get 503 too.
+// The first POST is refused. The next two take effect and get 503 too.
 func TestEnrollSurvivesUnknownOutcomes(t *testing.T) {
 	slow.Test(t, "it waits for real retries")
 	api, address := conductorWithNodes(t, 0)

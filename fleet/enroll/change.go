@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/inventory/wire"
+	"ferrite/fleet/enroll/intake"
 	"ferrite/node"
 )
 
@@ -26,7 +26,7 @@ type Change struct {
 	Needs []*Change
 
 	node       *Stored // as the plan has seen it
-	protection []wire.Update
+	protection []intake.Request
 	refusal    error // why the node cannot get the mark that the user has allowed
 	edits      []edit
 	ports      []portEdit
@@ -169,7 +169,7 @@ func (c *Change) pending(now *Stored, chosen func(key string) bool) (pending []e
 }
 
 func (c *Change) checkFree(now *Stored) error {
-	marksIt := len(c.protection) > 0 && !isBusy(now.State) && now.InstanceUUID == ""
+	marksIt := len(c.protection) > 0 && !intake.Busy(now.State) && now.InstanceUUID == ""
 	if use := now.use(); c.onlyIfFree && use != "" && !marksIt {
 		return fmt.Errorf("its machine has come into use (%s) since the differences were shown", use)
 	}

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
@@ -17,7 +16,7 @@ import (
 	"ferrite/node"
 )
 
-// isDerived reports whether a column is turned into other fields, or into a request after the node's creation.
+// isDerived reports whether a column is turned into other fields, or into another part of the arrival.
 func isDerived(key string) bool {
 	return IsAddressKey(key) || key == "in_use" || key == "traits" || key == "maintenance_reason" || key == "serial" || key == StampColumn
 }
@@ -90,27 +89,12 @@ func (m *Machine) Unverified() string {
 	return ""
 }
 
-// planUpdates lists the requests that complete a new node, or one that an interrupted run has left in state enroll.
-func (m *Machine) planUpdates(e *Enrolled) {
-	if e == nil {
-		e = &Enrolled{State: node.Enroll, Maintenance: true}
+// warnOfTraits says if the enrolled node e keeps other traits; nil = there is none.
+func (m *Machine) warnOfTraits(e *Enrolled) {
+	if e == nil || e.State == node.Enroll && len(e.Traits) == 0 {
+		return
 	}
-	if e.State == node.Enroll && len(m.Traits) > 0 && len(e.Traits) == 0 {
-		m.Updates = append(m.Updates, wire.Update{Method: http.MethodPut, Path: "/traits", Body: map[string]any{"traits": m.Traits}})
-	} else if slices.ContainsFunc(m.Traits, func(trait string) bool { return !slices.Contains(e.Traits, trait) }) {
+	if slices.ContainsFunc(m.Traits, func(trait string) bool { return !slices.Contains(e.Traits, trait) }) {
 		m.Warnings = append(m.Warnings, "the node is already enrolled, so its traits are not changed")
 	}
-	if e.State == node.Enroll && m.maintenance != "" && e.Maintenance && e.MaintenanceReason == "" {
-		m.Updates = append(m.Updates, wire.Update{Method: http.MethodPut, Path: "/maintenance", Body: map[string]any{"reason": m.maintenance}})
-	}
-}
-
-// planBMC gives its BMC to a node that was enrolled without one.
-func (m *Machine) planBMC() {
-	var patch []map[string]any
-	info, _ := m.Body["driver_info"].(map[string]any)
-	for _, key := range slices.Sorted(maps.Keys(info)) {
-		patch = append(patch, map[string]any{"op": "add", "path": "/driver_info/" + pointerEscapes.Replace(key), "value": info[key]})
-	}
-	m.Updates = append(m.Updates, wire.Update{Method: http.MethodPatch, Body: patch})
 }

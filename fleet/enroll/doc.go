@@ -7,7 +7,8 @@
 // # Usage
 //
 // [FromRanges], [Mapping.ReadFile] and [Import.Records] return records. [Plan] validates them by the API's own tables and the drivers' own rules, and
-// compares them with one another and with the enrolled nodes. [PatchValue] applies the same rules to one value. The package sends no request.
+// compares them with one another and with the enrolled nodes. [PatchValue] applies the same rules to one value. The package sends no request:
+// [Machine.Arrival] is what the conductor gets, and package intake decides what that writes.
 //
 // [PlanUpdate] compares each row with its node, cell by cell. The [Stamp] of an export tells which cells a person has edited, so that the
 // others undo nothing. Each [Change] gives its requests as steps, which check the node again just before they write.

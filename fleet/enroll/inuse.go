@@ -7,21 +7,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net/http"
-	"slices"
 	"strings"
 
-	"ferrite/inventory/wire"
+	"ferrite/fleet/enroll/intake"
 	"ferrite/node"
 )
-
-// idleStates are those in which a node has no instance, and no work under way that disturbs its machine.
-var idleStates = []node.State{node.Enroll, node.Verifying, node.Manageable, node.Available, node.InspectFailed, node.CleanFailed, node.AdoptFailed}
-
-// isBusy reports whether the machine of a node in a state may run somebody's system, or Ferrite is working on it.
-func isBusy(state node.State) bool {
-	return state == node.AdoptFailed || !slices.Contains(idleStates, state)
-}
 
 // marked reports whether the node was enrolled as in use.
 func (e *Enrolled) marked() bool {
@@ -31,7 +21,7 @@ func (e *Enrolled) marked() bool {
 // use says why the machine may be in use; "" = it is free.
 func (e *Enrolled) use() string {
 	switch {
-	case isBusy(e.State):
+	case intake.Busy(e.State):
 		return string(e.State)
 	case e.InstanceUUID != "":
 		return Allocated
@@ -67,7 +57,7 @@ func (m *Machine) planProtection(e *Enrolled, allowed bool) {
 		m.notMarked = fmt.Sprintf("the file says in use (%s), but %s, so it is not marked and can be erased. If the machine is in use, %s", m.InUse, e.takenAsFree(), advice)
 	case e.InstanceUUID != "" && e.State == node.Available:
 		m.cannotMark("is reserved for an instance: remove that instance or allocation")
-	case !slices.Contains(idleStates, e.State):
+	case !intake.Idle(e.State):
 		m.cannotMark(fmt.Sprintf("is in state %q: check the machine, abort that work or let it end", e.State))
 	default:
 		m.mark(e)
@@ -77,7 +67,7 @@ func (m *Machine) planProtection(e *Enrolled, allowed bool) {
 // takenAsFree says how Ferrite or an operator has treated the machine as free; "" = neither has.
 func (e *Enrolled) takenAsFree() string {
 	switch {
-	case e.State == node.Available || !slices.Contains(idleStates, e.State):
+	case e.State == node.Available || !intake.Idle(e.State):
 		return fmt.Sprintf("the node is in state %q", e.State)
 	case e.Internal.Released:
 		return "an operator has released the node"
@@ -91,18 +81,12 @@ func (m *Machine) cannotMark(why string) {
 }
 
 func (m *Machine) mark(e *Enrolled) {
-	if e.State == node.Available { // it cannot be retired there
-		m.Protection = append(m.Protection, wire.Update{Method: http.MethodPut, Path: "/states/provision", Body: map[string]any{"target": "manage"}})
-	}
-	reason := textOf(m.Body, "retired_reason")
-	if e.RetiredReason != "" && !strings.HasSuffix(reason, e.RetiredReason) {
-		reason += "; " + e.RetiredReason
-	}
-	m.Protection = append(m.Protection, wire.Update{Method: http.MethodPatch, Body: []map[string]any{
-		{"op": "add", "path": "/retired", "value": true}, {"op": "add", "path": "/retired_reason", "value": reason},
-	}})
-	if !e.Maintenance {
-		m.Protection = append(m.Protection, wire.Update{Method: http.MethodPut, Path: "/maintenance", Body: map[string]any{"reason": m.maintenance}})
+	n := &node.Node{ProvisionState: e.State, RetiredReason: e.RetiredReason, Maintenance: e.Maintenance}
+	for _, w := range intake.Mark(n, textOf(m.Body, "retired_reason"), m.maintenance) {
+		for _, q := range w.Requests(e.UUID) {
+			q.Path = strings.TrimPrefix(q.Path, intake.NodePath(e.UUID))
+			m.Protection = append(m.Protection, q)
+		}
 	}
 	m.Warnings = append(m.Warnings, fmt.Sprintf("in use (%s), so the enrolled node is retired and put into maintenance; %s", m.InUse, howToFree))
 }
@@ -110,7 +94,7 @@ func (m *Machine) mark(e *Enrolled) {
 // showsUse reports whether the node is already marked or deployed, or whether the use is only what its own export says of it.
 func (e *Enrolled) showsUse(use string) bool {
 	n := node.Node{ProvisionState: e.State, Retired: e.Retired, RetiredReason: e.RetiredReason}
-	exported := use == Allocated && e.InstanceUUID != "" || use == string(e.State) && !slices.Contains(idleStates, e.State)
+	exported := use == Allocated && e.InstanceUUID != "" || use == string(e.State) && !intake.Idle(e.State)
 	return n.InUse() || exported
 }
 

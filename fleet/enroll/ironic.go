@@ -27,21 +27,12 @@ type Import struct {
 
 // Origin is what a node has in Ironic beyond the requests that create it and its ports.
 type Origin struct {
-	State       node.State // in Ironic
-	Goal        node.State // in Ferrite after the takeover; "" = it cannot be taken over now
-	Traits      []any
-	Portgroups  []map[string]any // bodies of POST /v1/portgroups
-	Instance    map[string]any   // fields that are set at the takeover, because they go stale while Ironic manages the node
-	Protection  map[string]any   // fields that only an active node accepts
-	Maintenance string           // the reason for staying in maintenance; "" = none
-	InUse       bool             // its copy is marked until the takeover
-	Dropped     []string         // what is not copied
-	Notes       []string         // what else the operator must know
+	wire.InIronic
 
-	// Like Instance, these are copied at the takeover.
-	VIFs                map[string]string // by the UUID of their port or port group
-	Connectors, Targets []map[string]any  // bodies of POST /v1/volume/connectors and /v1/volume/targets
-	Allocation          map[string]any    // body of POST /v1/allocations; nil = none
+	Traits      []any
+	Maintenance string   // the reason for staying in maintenance; "" = none
+	Dropped     []string // what is not copied
+	Notes       []string // what else the operator must know
 }
 
 // goals include available only with KeepAvailable, because the usual way there erases disks.
@@ -108,9 +99,8 @@ func (im *Import) Records(names []string, drivers node.Catalog) (records []Recor
 
 func importNode(n map[string]any, ports, groups []map[string]any) Record {
 	values := creatable(wire.Nodes, n)
-	o := &Origin{State: node.State(textOf(n, "provision_state")), Instance: map[string]any{}, VIFs: map[string]string{}}
-	o.Goal = goals[o.State]
-	o.InUse = isBusy(o.State) || textOf(n, "instance_uuid") != ""
+	state := node.State(textOf(n, "provision_state"))
+	o := &Origin{InIronic: wire.InIronic{State: state, Goal: goals[state], Instance: map[string]any{}, VIFs: map[string]string{}}}
 	o.Traits, _ = n["traits"].([]any)
 	if info, ok := values["instance_info"].(map[string]any); ok {
 		values["instance_info"] = o.withoutMasked("instance_info", info)

@@ -12,6 +12,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
+
+	"ferrite/fleet/enroll/intake"
 	"ferrite/internal/hostaddr"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -37,15 +40,14 @@ type Machine struct {
 	// Login holds the members of driver_info with the BMC user and password.
 	Login map[string]any
 
-	IPs     []netip.Prefix // of the column ip
-	Link    hostaddr.Link  // of the columns bond and vlan
-	Serial  string         // of the column serial
-	Traits  []string
-	InUse   string        // what the input says of its use; "" = nothing, or that it is free
-	Updates []wire.Update // the requests that follow those for its ports
+	IPs    []netip.Prefix // of the column ip
+	Link   hostaddr.Link  // of the columns bond and vlan
+	Serial string         // of the column serial
+	Traits []string
+	InUse  string // what the input says of its use; "" = nothing, or that it is free
 
-	// Protection holds the requests that mark an enrolled node as in use. They go first, so that no other failure leaves it erasable.
-	Protection []wire.Update
+	// Protection holds the requests that mark an enrolled node as in use, with paths below the node's.
+	Protection []intake.Request
 	Refusal    error // why the node cannot be marked, although the user has allowed it. This machine fails, and the others go on
 
 	notMarked               string // why the enrolled node does not get the mark that the input gives it
@@ -54,6 +56,7 @@ type Machine struct {
 	endpoint                string // host and port of the BMC
 	maintenance             string // the reason
 	lacksBMC, lacksPassword bool
+	addsBMC                 bool // its node was enrolled without one
 }
 
 // MACs returns the addresses of Ports.
@@ -63,6 +66,23 @@ func (m *Machine) MACs() []string {
 		macs[i] = textOf(port, "address")
 	}
 	return macs
+}
+
+// Arrival returns what the conductor is told of the machine. It chooses the UUID of a new node, so that the request can be repeated.
+func (m *Machine) Arrival(manage bool) wire.Arrival {
+	a := wire.Arrival{
+		UUID: cmp.Or(m.UUID, strings.ToLower(textOf(m.Body, "uuid")), uuid.NewString()),
+		Node: m.Body, Ports: m.Ports, Traits: m.Traits, Maintenance: m.maintenance,
+		Serial: m.Serial, Advisory: m.SerialIsAdvisory(),
+		Mark: len(m.Protection) > 0, AddBMC: m.addsBMC, Login: m.Login,
+		Manage: manage && m.Unverified() == "",
+	}
+	if o := m.Origin; o != nil {
+		a.Ironic = &o.InIronic
+		a.Maintenance = o.Maintenance
+		a.Traits = strings.Fields(words(o.Traits))
+	}
+	return a
 }
 
 // newMachine builds the requests of a record. Its own values take precedence over the defaults.

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/fleet/enroll/intake"
 	"ferrite/fleet/enroll/internal/foreign"
 	"ferrite/internal/cell"
 	"ferrite/inventory/wire"
@@ -108,7 +109,7 @@ func (kind markKind) read(key, text string) (use string, certain bool) {
 	case kind == markReason:
 		return useInReason(text), true
 	case kind == markState && slices.Contains(node.States(), state):
-		if isBusy(state) {
+		if intake.Busy(state) {
 			return string(state), true
 		}
 	case (kind == markState || kind == markStatus) && usedStatus.MatchString(noteName(text)):

@@ -93,7 +93,7 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 		} else if e := existing["name "+m.Name]; e != nil && m.Origin == nil {
 			m.UUID, m.WasVerified = e.UUID, e.State != node.Enroll && e.State != node.Verifying
 			if r.noBMC != "" && bmcOf(e) == "" && m.BMC != "" && e.State == node.Enroll && e.Power == m.power {
-				m.planBMC()
+				m.addsBMC = true
 			} else if bmcOf(e) != m.BMC && !m.lacksBMC {
 				found.add(m.Source, fmt.Sprintf("name %s belongs to an enrolled node with BMC %s, not %s", m.Name, cmp.Or(bmcOf(e), "none"), cmp.Or(m.BMC, "none")))
 				found.advice = `to correct enrolled nodes, use "ferrite node enroll --update FILE", or "ferrite node set NAME bmc=ADDRESS" (or bmc_port=PORT)`
@@ -102,11 +102,11 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 		if m.UUID == "" {
 			m.keepSerial(r)
 		}
-		if m.lacksPassword && (m.UUID == "" || len(m.Updates) > 0) {
+		if m.lacksPassword && (m.UUID == "" || m.addsBMC) {
 			found.add(m.Source, errNoPassword.Error())
 		}
 		m.planProtection(existing["UUID "+m.UUID], slices.Contains(allow, RiskMark))
-		m.planUpdates(existing["UUID "+m.UUID])
+		m.warnOfTraits(existing["UUID "+m.UUID])
 		if id != "" {
 			claim(m, "UUID "+id)
 		}

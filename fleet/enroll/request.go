@@ -71,8 +71,8 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 	machines := make([]wire.Machine, len(planned))
 	for i, m := range planned {
 		machines[i] = wire.Machine{
-			Name: m.Name, BMC: m.BMC, MACs: m.MACs(), UUID: m.UUID, Unverified: m.Unverified(), Node: m.Body, Ports: m.Ports, Updates: m.Updates,
-			Protection: m.Protection, Refusal: m.Refusal,
+			Name: m.Name, BMC: m.BMC, MACs: m.MACs(), UUID: m.UUID, Unverified: m.Unverified(),
+			Arrival: m.Arrival(q.Manage), Refusal: m.Refusal,
 		}
 		if m.UUID == "" {
 			machines[i].Error = strings.Join(unsupported(m.Body, offered), "; ")
@@ -84,8 +84,9 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 		}
 	}
 	warnings := Warnings(planned)
-	if slices.ContainsFunc(planned, func(m *Machine) bool { return m.Serial != "" }) {
-		warnings = append(warnings, `the serial numbers are not compared with the BMCs' here: once the nodes are verified, "ferrite node enroll --update FILE --dry-run" does that`)
+	if slices.ContainsFunc(planned, func(m *Machine) bool { return m.Serial != "" && m.SerialIsAdvisory() }) {
+		warnings = append(warnings, `in this kind of file, a serial number that is not the BMC's holds no node: `+
+			`once the nodes are verified, "ferrite node enroll --update FILE --dry-run" compares them`)
 	}
 	return wire.Plan{Machines: machines, Warnings: warnings}, nil
 }

@@ -35,17 +35,6 @@ type Machine struct {
 	IPs        []string `json:"ips,omitempty"`        // of the column ip
 	Unverified string   `json:"unverified,omitempty"` // why it stays in state enroll despite Manage
 
-	Node    map[string]any   `json:"-"`
-	Ports   []map[string]any `json:"-"`
-	Updates []Update         `json:"-"`
-
-	Protection []Update `json:"-"` // they precede the ports and the other updates
-	Refusal    error    `json:"-"` // why it cannot be protected, so that nothing is written for it
-}
-
-// Update is a request that completes a node after its creation.
-type Update struct {
-	Method string
-	Path   string // below that of the node
-	Body   any
+	Arrival Arrival `json:"-"`
+	Refusal error   `json:"-"` // why it cannot be protected, so that nothing is written for it
 }

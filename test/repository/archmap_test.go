@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "node/gate", "node/flowplan", "node/protection", "inventory", "inventory/health"}
-	contracts = append([]string{"bmc", "cluster/command", "console/stream", "deploy/agent", "deploy/preflight", "inventory/wire", "internal/sso", "inventory/baseline", "inventory/hardware", "deploy/instance", "openstack/keystone", "openstack", "notify", "persistence", "httpapi/policy", "inventory/selector"}, rules...)
+	contracts = append([]string{"bmc", "cluster/command", "console/stream", "deploy/agent", "deploy/preflight", "inventory/wire", "internal/sso", "inventory/baseline", "inventory/hardware", "deploy/instance", "fleet/enroll/intake", "openstack/keystone", "openstack", "notify", "persistence", "httpapi/policy", "inventory/selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"fleet/bulk",
@@ -118,6 +118,7 @@ var house = map[string]place{
 	"deploy/direct":                 {2, append([]string{"deploy/configdrive", "deploy/recognize", "deploy/image", "deploy/imageserver", "deploy/imageserver/registry"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
 	"fleet/drift":                   {2, contracts, "keeps baselines and compares nodes with them; its caller supplies the readers of BMCs"},
 	"fleet/enroll":                  {2, contracts, "reads lists of machines and checks them by the tables of the API; it sends nothing"},
+	"fleet/enroll/intake":           {1, append([]string{"inventory/wire"}, rules...), "what enrolling and a takeover write next; pure, so that the search of the rules can play it"},
 	"fleet/enroll/export":           {2, append([]string{"fleet/enroll"}, contracts...), "writes nodes in the columns that enroll reads"},
 	"httpapi":                       {2, contracts, "reads the replica, hands commands over; it does not know that actors exist"},
 	"cluster/routing":               {2, append([]string{"cluster"}, contracts...), "a node's owner follows from the live members; it reaches the actors through an interface"},
@@ -135,7 +136,7 @@ var house = map[string]place{
 	"test/safety/internal/model":    {5, []string{"node/gate", "sim", "test/safety/internal/timeline"}, "machines on a clock of their own; it knows acts, and no node"},
 	"test/safety/internal/promises": {5, []string{"node/rules", "node"}, "judges decisions through the exported API"},
 	"test/safety/internal/standin":  {5, []string{"bmc", "deploy/recognize", "inventory", "node/flowplan", "node/protection", "node/rules", "conductor/drivers", "node", "test/safety/internal/model", "test/safety/internal/promises", "test/safety/internal/timeline"}, "stands in for actors and drivers, and takes only the drivers' tables and pure decisions"},
-	"test/safety/internal/plot":     {5, []string{"node", "node/gate", "test/safety/internal/laws", "test/safety/internal/model", "test/safety/internal/promises", "test/safety/internal/standin", "test/safety/internal/timeline"}, "draws, plays and shrinks stories"},
+	"test/safety/internal/plot":     {5, []string{"fleet/enroll/intake", "inventory/wire", "node", "node/gate", "test/safety/internal/laws", "test/safety/internal/model", "test/safety/internal/promises", "test/safety/internal/standin", "test/safety/internal/timeline"}, "draws, plays and shrinks stories"},
 	"test/safety/internal/world":    {5, []string{"sim", "sim/agents", "sim/redfish", "sim/simcloud", "test/safety/internal/timeline"}, "the simulators, wired to a timeline"},
 	"test/safety/internal/site":     {5, []string{"internal/launch/launchtest", "test/internal/rig", "test/safety/internal/timeline", "test/safety/internal/world"}, "knows conductors only as processes, which may be of another release"},
 	"test/safety/internal/users":    {5, []string{"sim/agents", "test/safety/internal/timeline", "test/safety/internal/world"}, "plain HTTP: package client would repeat requests, and hide what became of each"},
@@ -214,6 +215,7 @@ var floors = [][]string{
 	{"test/safety/internal/timeline", "test/safety/internal/laws", "test/safety/internal/world", "test/safety/internal/site", "test/safety/internal/users"},
 	{"test/safety/internal/timeline", "test/safety/internal/laws", "test/safety/internal/model", "test/safety/internal/promises", "test/safety/internal/standin", "test/safety/internal/plot"},
 	{"deploy/configdrive", "deploy/instance"},
+	{"inventory/wire", "fleet/enroll/intake"},
 	{"inventory/selector", "inventory/hardware", "inventory/baseline"},
 	{"bmc", "persistence", "deploy/preflight"},
 	{

@@ -56,6 +56,7 @@ func OfPlan(n *node.Node, plan flowplan.Plan, acts gate.Acts, m Machine) Loss {
 	changes := l.ErasesUnknownDisks || slices.ContainsFunc(l.Disks, func(d Disk) bool { return d.Fate != Spared })
 	l.Lost = l.Lost || l.InUse && changes
 	l.DestroysData = l.Lost || changes
+	l.noteFoundRunning(n)
 	return m.Warn(l, acts, plan.Flows)
 }
 

@@ -24,7 +24,6 @@ import (
 	"ferrite/conductor/drivers"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/textfile"
-	"ferrite/node"
 )
 
 // enrollment holds the options of "node enroll".
@@ -39,6 +38,8 @@ type enrollment struct {
 	dryRun                                 bool
 
 	rowOfSerial map[string]string // the names of the machines, by their serial numbers in lower case
+	previous    previousRelease
+	warnings    nodeWarnings
 }
 
 func newEnroll(a *cmdutil.API) *cobra.Command {
@@ -50,7 +51,7 @@ Bifrost's inventory, instackenv.json, MAAS's machine list and BareMetalHost mani
 
 Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, ip (like 10.0.0.7/24), gateway, dns, bond, bond_mode, vlan, serial, traits,
 in_use, any field of a node such as driver, members such as extra.rack or properties.root_device.serial, and keys of a driver such as
-ipmi_cipher_suite. Flags give the values that the file leaves out. With --wait, serial is compared with the BMC's.
+ipmi_cipher_suite. Flags give the values that the file leaves out. Verification compares serial with the BMC's.
 
 A machine that the file shows as in use stays in state enroll, retired and in maintenance, so that it is not erased.
 Only --ignore-columns in_use takes all machines as free. A doubtful column like Status only warns if --ignore-columns names it.
@@ -61,7 +62,7 @@ the same name and BMC only gets its missing ports, so the command can be repeate
 also gets the BMC user and password again.
 
 --from-ironic copies the named nodes, or all, with their UUIDs, ports, port groups and traits. The copies stay in state enroll,
-where Ferrite leaves the machines alone. --wait takes them over with their instances, VIFs, volumes and allocations: they must be in
+and those in use are marked so. --wait takes them over with their instances, VIFs, volumes and allocations: they must be in
 maintenance in Ironic, and active ones are adopted without a reboot. See docs/guides/MIGRATING.md.` + updateHelp,
 		Example: "  ferrite node enroll 'r07n[01-40]' --bmc '10.1.7.[1-40]' --bmc-user admin --bmc-password-file pw --wait\n" +
 			"  ferrite node enroll --file rack7.csv --driver redfish --set extra.rack=r07 --dry-run\n" +
@@ -104,6 +105,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 		return err
 	}
 	defer api.Close()
+	defer e.warnings.print(c.ErrOrStderr())
 	if e.update.file != "" {
 		return e.runUpdate(c, api, records, defaults)
 	}
@@ -114,6 +116,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 		return cmdutil.Explain(err, a)
 	}
 	if e.ironic.url != "" {
+		e.previous.findMoves(enrolled)
 		if records, err = e.fromIronic(c, api, args, defaults); err != nil {
 			return err
 		}
@@ -135,7 +138,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 	}
 	e.Hint = func(failed []string) string { return enrollHint(failed, byName) }
 	return e.Run(c, "enroll", names, func(ctx context.Context, name string) (string, error) {
-		return e.createAndCompare(ctx, api, byName[name])
+		return e.bring(ctx, api, byName[name])
 	})
 }
 
@@ -248,59 +251,4 @@ func readEnrolled(ctx context.Context, api *client.Client, fields []string) (nod
 		nodes = append(nodes, n)
 	}
 	return nodes, nil
-}
-
-// create writes a machine's missing records and returns its outcome for the summary.
-func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.Machine) (end string, err error) {
-	if m.Refusal != nil {
-		return "", batch.NotSent(m.Refusal)
-	}
-	for len(m.Protection) > 0 {
-		u := m.Protection[0]
-		if err := api.Do(ctx, u.Method, "/v1/nodes/"+m.UUID+u.Path, u.Body, nil); err != nil {
-			return "", fmt.Errorf("the machine is in use, and its node is not fully protected: %w", err)
-		}
-		m.Protection = m.Protection[1:] // a retry must not repeat it
-	}
-	var n *client.Node
-	if end = "enrolled"; m.UUID == "" {
-		n, err = api.CreateNode(ctx, client.NewNode{Fields: markedBody(m)})
-	} else {
-		end = "already enrolled"
-		n, err = api.GetNode(ctx, m.UUID)
-	}
-	if err == nil && m.Origin != nil && n.ProvisionState == node.Enroll {
-		err = completeCopy(ctx, api, m)
-	}
-	if err == nil && m.Origin == nil && e.Wait && n.ProvisionState == node.Enroll && n.LastError != "" {
-		err = replaceLogin(ctx, api, m)
-	}
-	if err != nil {
-		return "", err
-	}
-	var note string
-	if m.UUID != "" && m.Origin == nil {
-		note = unapplied(m, n)
-	}
-	m.UUID = n.UUID
-	for _, port := range m.Ports {
-		if err := api.Do(ctx, http.MethodPost, "/v1/ports", node.With(port, "node_uuid", n.UUID), nil); err != nil {
-			return "", err
-		}
-	}
-	for _, u := range m.Updates {
-		if err := api.Do(ctx, u.Method, "/v1/nodes/"+n.UUID+u.Path, u.Body, nil); err != nil {
-			return "", err
-		}
-	}
-	if why := m.Unverified(); why != "" && n.ProvisionState == node.Enroll {
-		return fmt.Sprintf("%s, not verified (%s)%s", end, why, note), nil
-	}
-	if e.Wait && m.Origin != nil {
-		return takeOver(ctx, api, m, n)
-	}
-	if !e.Wait || n.ProvisionState != node.Enroll && n.ProvisionState != node.Verifying {
-		return end + note, nil
-	}
-	return string(node.Manageable) + note, advance(ctx, api, m.Name, "manage", n.ProvisionState == node.Verifying, node.Manageable)
 }

@@ -4,7 +4,6 @@
 package node
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"os"
@@ -13,21 +12,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/fleet/enroll"
 )
-
-// replaceLogin gives a node that failed verification the login of the input, so that a repeated command corrects a typo.
-func replaceLogin(ctx context.Context, api *client.Client, m *enroll.Machine) error {
-	var ops []client.Op
-	for key, value := range m.Login {
-		ops = append(ops, client.Op{Op: "add", Path: "/driver_info/" + key, Value: value})
-	}
-	if len(ops) == 0 {
-		return nil
-	}
-	_, err := api.Patch(ctx, m.UUID, ops...)
-	return err
-}
 
 // borrowLogin takes --user and --password-file as the login of the BMCs of --bmc if there is no other, and if they cannot be meant
 // for the API. An API password must never be sent to BMCs.

@@ -4,18 +4,17 @@
 package node
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
-	"reflect"
+	"maps"
 	"slices"
 	"strings"
+	"sync"
 
-	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/hostaddr"
+	"ferrite/internal/hostrange"
 	"ferrite/node"
 )
 
@@ -64,27 +63,27 @@ func addressText(m *enroll.Machine) string {
 	return text
 }
 
-// unapplied names the descriptive columns in which the input differs from an enrolled node, as a note for the summary; "" = none.
-func unapplied(m *enroll.Machine, n *client.Node) string {
-	var columns []string
-	for field, stored := range map[string]map[string]any{"extra": n.Extra, "properties": n.Properties} {
-		given, _ := m.Body[field].(map[string]any)
-		for key, value := range given {
-			a, _ := json.Marshal(value) // both came from text
-			if b, _ := json.Marshal(stored[key]); !bytes.Equal(a, b) {
-				columns = append(columns, field+"."+ui.Plain(key))
-			}
-		}
+// nodeWarnings gathers the nodes of each warning.
+type nodeWarnings struct {
+	mu    sync.Mutex
+	names map[string][]string
+}
+
+func (w *nodeWarnings) add(name string, warnings []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.names == nil {
+		w.names = map[string][]string{}
 	}
-	if class, _ := m.Body["resource_class"].(string); class != "" && class != n.ResourceClass {
-		columns = append(columns, "resource_class")
+	for _, text := range warnings {
+		w.names[text] = append(w.names[text], name)
 	}
-	if addressText(m) != "" && !reflect.DeepEqual(m.Body["network_data"], n.NetworkData) {
-		columns = append(columns, "ip")
+}
+
+func (w *nodeWarnings) print(out io.Writer) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, text := range slices.Sorted(maps.Keys(w.names)) {
+		ui.Warn(out, ui.Plain(hostrange.Fold(w.names[text])+": "+text))
 	}
-	if len(columns) == 0 {
-		return ""
-	}
-	slices.Sort(columns)
-	return fmt.Sprintf(` (%s not changed, use --update)`, strings.Join(columns, ", "))
 }

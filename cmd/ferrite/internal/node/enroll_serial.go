@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/fleet/enroll"
+	"ferrite/inventory/wire"
 )
 
 // These end the outcome of a node.
@@ -36,17 +36,12 @@ func (e *enrollment) noteSerials(machines []*enroll.Machine) (warnings []string)
 	return warnings
 }
 
-// createAndCompare enrolls a machine, and compares its serial number with the one that verification has read.
-func (e *enrollment) createAndCompare(ctx context.Context, api *client.Client, m *enroll.Machine) (string, error) {
-	end, err := e.createWithRetries(ctx, api, m)
-	if err != nil || m.Serial == "" || !e.Wait {
-		return end, err
+// withSerial adds to the end of an enrolment how the serial number compares with the one that verification has read.
+func (e *enrollment) withSerial(end string, m *enroll.Machine, found wire.Arrived) (string, error) {
+	if m.Serial == "" || !e.Wait {
+		return end, nil
 	}
-	h, err := api.Hardware(ctx, m.UUID)
-	if status := client.Status(err); err != nil && status != http.StatusNotFound && status != http.StatusForbidden {
-		return "", fmt.Errorf("reading its serial number: %w", err)
-	}
-	switch agreement := enroll.CompareSerials(m.Serial, h.Serial); {
+	switch agreement := enroll.CompareSerials(m.Serial, found.Serial); {
 	case agreement == enroll.Differ:
 	case m.SerialIsAdvisory(): // scripts know the outcomes of such files
 		return end, nil
@@ -56,17 +51,17 @@ func (e *enrollment) createAndCompare(ctx context.Context, api *client.Client, m
 		return end + serialNotCompared, nil
 	}
 	var other string
-	if name := e.rowOfSerial[strings.ToLower(h.Serial)]; name != "" {
+	if name := e.rowOfSerial[strings.ToLower(found.Serial)]; name != "" {
 		other = "the file has that for " + name
 	}
-	mismatch := enroll.SerialMismatch(m.Serial, h.Serial, other)
+	mismatch := enroll.SerialMismatch(m.Serial, found.Serial, other)
 	switch {
 	case m.SerialIsAdvisory():
 		return end + ", but " + mismatch, nil
-	case m.WasVerified: // a node that has been at work is not stopped for a wrong list
+	case !found.Held: // a node that has been at work is not stopped for a wrong list
 		return "", batch.NotSent(errors.New(mismatch))
 	}
-	return "", holdWrongMachine(ctx, api, m.UUID, mismatch, correctFile)
+	return "", heldError(mismatch, correctFile)
 }
 
 // compareNewBMC has a node's new BMC read, and compares its serial number with the file's. It returns a note for the summary.
@@ -104,5 +99,9 @@ func holdWrongMachine(ctx context.Context, api *client.Client, id, mismatch, nex
 	if err != nil {
 		return fmt.Errorf("%s, and the node could not be put into maintenance: %w", mismatch, err)
 	}
+	return heldError(mismatch, next)
+}
+
+func heldError(mismatch, next string) error {
 	return batch.NotSent(fmt.Errorf(`%s; the node is in maintenance: %s, then run "ferrite node maintenance off NAME"`, mismatch, next))
 }

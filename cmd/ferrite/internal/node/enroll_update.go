@@ -185,7 +185,7 @@ func (e *enrollment) applyUpdate(c *cobra.Command, api *client.Client, plan *enr
 	}
 	return e.Run(c, "update", report.names, func(ctx context.Context, name string) (end string, err error) {
 		if m := machines[name]; m != nil {
-			end, err = e.createAndCompare(ctx, api, m)
+			end, err = e.bring(ctx, api, m)
 		} else {
 			end, err = w.apply(ctx, changes[name])
 		}

@@ -1,6 +1,6 @@
-# Two machines of a rack move from a real Ironic to Ferrite, and back.
+# Two machines of a rack move from a real Ironic to Ferrite, and back. Two active ones follow, after a verification and a wrong password.
 install_on c1
-ferrite sim --bmcs 2 --control 127.0.0.1:6231
+ferrite sim --bmcs 4 --control 127.0.0.1:6231
 export FERRITE_API=http://127.0.0.2:6385
 ferrite serve --api-listen 127.0.0.2:6385
 . /source/test/manual/testdata/ironic.sh
@@ -37,4 +37,30 @@ says '"provision_state": "active' ironic nodes/r07n02/states
 for n in 1 2; do
   eventually says '"power_state": "power on' ironic nodes/r07n0$n/states
   says '"power": ?"on"' curl http://127.0.0.1:6231/bmcs/$((n - 1))
+done
+
+for n in 3 4; do
+  uuid=$(ironic nodes --json '{"name": "r08n0'$n'", "driver": "ipmi", "lessee": "blue", "instance_uuid": "00000000-0000-4000-8000-00000000000'$n'",
+    "instance_info": {"image_source": "file:///srv/image", "image_type": "whole-disk"},
+    "driver_info": {"ipmi_address": "127.1.0.'$n'", "ipmi_port": 6230, "ipmi_username": "admin", "ipmi_password": "password",
+    "deploy_kernel": "file:///srv/kernel", "deploy_ramdisk": "file:///srv/ramdisk"}}' | jq .uuid)
+  ironic ports -o /dev/null --json '{"address": "52:54:00:08:00:0'$n'", "node_uuid": '$uuid'}'
+  ironic nodes/r08n0$n/states/provision -X PUT --json '{"target": "manage"}'
+  eventually says '"provision_state": "manageable' ironic nodes/r08n0$n/states
+  eventually ironic nodes/r08n0$n/states/provision -X PUT --json '{"target": "adopt"}'
+  eventually says '"provision_state": "active' ironic nodes/r08n0$n/states
+  eventually ironic nodes/r08n0$n -o /dev/null -X PATCH --json '[{"op": "add", "path": "/protected", "value": true}]'
+  eventually ironic nodes/r08n0$n/maintenance -X PUT --json '{"reason": "moved to Ferrite"}'
+done
+move() { ferrite node enroll 'r08n0[3-4]' --from-ironic "$OS_ENDPOINT" --bmc-passwords logins.csv "$@"; }
+has() { ferrite node show "$1" -o json | jq -e "$2"; }
+printf 'name,bmc_password\nr08n03,password\nr08n04,typo\n' >logins.csv
+move
+ferrite node provision manage r08n03 --wait
+fails move --wait
+has r08n04 '.provision_state == "enroll" and .driver_internal_info.enrolled_in_use'
+sed -i s/typo/password/ logins.csv
+move --wait
+for n in 3 4; do
+  has r08n0$n '.provision_state == "active" and .protected and .instance_uuid and .lessee == "blue" and (.retired | not)'
 done

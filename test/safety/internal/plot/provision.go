@@ -38,6 +38,8 @@ func (u *user) goOn() {
 		u.liftDoubt()
 	case n.Suspect && u.Machine.On && oneIn(u.dice, 2):
 		u.switchTo(node.PowerOff)
+	case careful && u.arrival != nil:
+		u.continueArrival()
 	case careful && n.Maintenance:
 		u.endMaintenance()
 	case careful && n.Protected:

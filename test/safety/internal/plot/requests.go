@@ -132,7 +132,7 @@ func (u *user) enrollAgain() {
 	}
 	r := timeline.Request{Text: "delete the node", Intent: timeline.Deletes, Sets: map[string]string{"description": ""}}
 	if u.ask(r, node.DeleteNode{}) {
-		u.enrollInUse()
+		u.beginArrival()
 	}
 }
 

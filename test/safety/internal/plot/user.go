@@ -6,6 +6,7 @@ package plot
 import (
 	"math/rand/v2"
 
+	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/test/safety/internal/standin"
@@ -23,6 +24,8 @@ type user struct {
 	note    string          // the description at that look
 	written bool            // nothing has happened since the tenant's last write
 	yields  bool            // the timeline says that the parent's work may stop the machine
+
+	arrival *wire.Arrival // that was interrupted; nil = none
 
 	refusal    error // of its last request
 	relabelled bool  // an ordinary repair has changed the machine's GUID or serial number

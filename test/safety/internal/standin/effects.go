@@ -189,6 +189,7 @@ func (j *job) verify() {
 	if !j.record.Machine.AskedBMC() {
 		j.done.Machine = new(identityOf(board))
 	}
+	j.done.Learned = &node.Learned{Nameplate: &node.Nameplate{Serial: board.Serial}}
 	j.edit = func(r *Record) {
 		r.plate = board.Serial
 		if !r.Machine.AskedBMC() {

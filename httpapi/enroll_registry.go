@@ -1,0 +1,84 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"cmp"
+	"strings"
+
+	"ferrite/fleet/enroll/intake"
+	"ferrite/httpapi/internal/router"
+	"ferrite/httpapi/policy"
+	"ferrite/inventory"
+	"ferrite/inventory/wire"
+	"ferrite/node"
+)
+
+// registry is a request as an ops.Registry.
+type registry struct{ r *request }
+
+// part is a resource that a machine brings with it.
+type part interface {
+	checkNew(r *request, body map[string]any) error
+	add(r *request, body map[string]any) error
+	remove(r *request, ident string) error
+}
+
+var partKinds = map[intake.Collection]part{
+	intake.Ports: ports, intake.Portgroups: groups, intake.Allocations: allocations,
+	intake.Connectors: volumeConnectors, intake.Targets: volumeTargets,
+}
+
+func (g registry) Rule(q intake.Request) *policy.Rule {
+	found, _ := g.r.s.router.Find(router.Segments(strings.TrimPrefix(q.Path, "/v1")), nil)
+	return g.r.s.rules.Of(found.Route(q.Method).rule)
+}
+
+func (g registry) Resolve(n *node.Node) error { return g.r.references(n) }
+
+func (g registry) Update(n *node.Node, changes []wire.Op) error {
+	_, err := g.r.update(n, changes, false)
+	return err
+}
+
+func (g registry) Check(to intake.Collection, body map[string]any) error {
+	return partKinds[to].checkNew(g.r, body)
+}
+
+func (g registry) Add(to intake.Collection, body map[string]any) error {
+	return partKinds[to].add(g.r, body)
+}
+
+func (g registry) Remove(from intake.Collection, id string) error {
+	return partKinds[from].remove(g.r, id)
+}
+
+func (g registry) TakeTold() []any {
+	told, _ := g.r.ctx.UserValue(auditKey{}).([]any)
+	g.r.ctx.RemoveUserValue(auditKey{})
+	return told
+}
+
+// checkNew makes those checks of a new resource that do not need its node.
+func (k *resource[T]) checkNew(r *request, body map[string]any) error {
+	x, err := k.decode(r, body)
+	port, isPort := any(x).(*inventory.Port)
+	if err != nil || !isPort {
+		return err
+	}
+
+	m := inventory.Create[inventory.Port]{New: port}
+	if err := cmp.Or(wire.CheckNewPort(body, port), wire.CheckLink(port, r.minor()), r.guardMAC(port, m), r.guardSwitchPort(port, m)); err != nil {
+		return err
+	}
+	if _, taken := r.s.cfg.Reader.Holder("mac/" + port.Address); taken {
+		return refuse(node.Exists, "A port with MAC address %s already exists.", port.Address)
+	}
+	return nil
+}
+
+func (k *resource[T]) add(r *request, body map[string]any) error {
+	_, err := k.insert(r, body)
+	return err
+}
