@@ -65,7 +65,7 @@ func (m Maintenance) Notices(n *node.Node, withReasons bool) (all []Notice) {
 		case refused:
 			notice.Text = "The node stays in maintenance, because " + cause + "."
 		default:
-			notice.Text = "The node is in maintenance, because " + cause + ". This request ends that."
+			notice.Text = "The node is in maintenance, because " + cause + ". This request would end that."
 			notice.Asks = h.Kind != node.HoldPower
 		}
 		all = append(all, notice)
