@@ -3,7 +3,10 @@
 
 package node
 
-import "strings"
+import (
+	"math"
+	"strings"
+)
 
 // Some texts in last_error describe a condition, and are taken back when it ends. The record says which of these notes it has,
 // so that no rule depends on their wording (G3).
@@ -25,7 +28,11 @@ const (
 // ErrorNote describes the note with which last_error begins. It means nothing while last_error is empty.
 type ErrorNote struct {
 	Kind   NoteKind
-	Length uint32 `json:",omitzero"` // in bytes; other errors may follow
+	Length uint16 `json:",omitzero"` // in bytes; other errors may follow
+}
+
+func noteOf(kind NoteKind, text string) ErrorNote {
+	return ErrorNote{Kind: kind, Length: uint16(min(len(text), math.MaxUint16))}
 }
 
 // SetError replaces last_error.
@@ -33,7 +40,7 @@ func (n *Node) SetError(kind NoteKind, text string) {
 	n.LastError = text
 	n.ErrorNote = ErrorNote{Kind: kind}
 	if kind != NoNote {
-		n.ErrorNote.Length = uint32(len(text))
+		n.ErrorNote = noteOf(kind, text)
 	}
 }
 

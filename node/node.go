@@ -100,12 +100,14 @@ type Node struct {
 	Suspect      bool   `json:",omitzero"` // L6: it has a hold of the kind HoldSuspect
 	Check        Check  `json:",omitzero"` // L6: of the flow under way
 
-	Reinstalls bool   `json:",omitzero"`  // G2: the deployment that runs or has failed follows an instance, whose data the machine still has
-	Unwatched  bool   `json:",omitzero"`  // P9: the machine was off before a maintenance, has not been read since, and its start would matter
-	Marks      []Mark `json:",omitempty"` // since when its protections hold
+	Reinstalls bool `json:",omitzero"` // G2: the deployment that runs or has failed follows an instance, whose data the machine still has
+	Unwatched  bool `json:",omitzero"` // P9: the machine was off before a maintenance, has not been read since, and its start would matter
 
 	// ProvisionalDeploy says that nobody has chosen the deploy interface: it is a stand-in, because no ramdisk was named (F5).
 	ProvisionalDeploy bool `json:",omitzero"`
+
+	ErrorNote ErrorNote `json:",omitzero"`  // of LastError; beside the flags, it takes no further memory
+	Marks     []Mark    `json:",omitempty"` // since when its protections hold
 
 	// WantedPower is the power that a machine in use should have, while PowerState does not show it (P11). On: it ran when the power
 	// sync gave up on it. Off: a power-off has ended without success. "" = neither.
@@ -117,7 +119,6 @@ type Node struct {
 
 	StoredHolds []Hold `json:",omitempty"` // G3: read them with Holds, which also understands an old record
 
-	ErrorNote    ErrorNote  `json:",omitzero"` // of LastError
 	ErrorCause   ErrorCause `json:",omitzero"` // of LastError
 	GuardWarning string     `json:",omitzero"` // S17: what the guard has added to LastError; "" = nothing
 

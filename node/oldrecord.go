@@ -44,16 +44,16 @@ var oldNotes = []struct {
 func (n *Node) oldErrorNote() ErrorNote {
 	text := n.LastError
 	if text == n.Shared {
-		return ErrorNote{Kind: NoteShared, Length: uint32(len(text))}
+		return noteOf(NoteShared, text)
 	}
 	if other := n.OtherMachine(); other != nil && strings.HasPrefix(text, other.Note) {
-		return ErrorNote{Kind: NoteOtherMachine, Length: uint32(len(other.Note))}
+		return noteOf(NoteOtherMachine, other.Note)
 	}
 
 	for _, note := range oldNotes {
 		end := strings.Index(text, note.ends)
 		if end >= 0 && strings.HasPrefix(text, note.begins) {
-			return ErrorNote{Kind: note.kind, Length: uint32(end + len(note.ends))}
+			return noteOf(note.kind, text[:end+len(note.ends)])
 		}
 	}
 	return ErrorNote{Kind: NoNote}
