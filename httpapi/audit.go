@@ -58,7 +58,11 @@ func (r *request) auditLine(what ...any) {
 	if r.via.Token != "" {
 		line = append(line, "creator", r.via.Creator)
 	}
-	r.s.cfg.Audit.Info("audit", append(append(line, "remote", r.ctx.RemoteAddr().String()), what...)...)
+	remote := "0.0.0.0:0"
+	if r.job == nil {
+		remote = r.ctx.RemoteAddr().String()
+	}
+	r.s.cfg.Audit.Info("audit", append(append(line, "remote", remote), what...)...)
 }
 
 // auditKey is the key under which a request stores extra fields for its audit line.
@@ -66,6 +70,10 @@ type auditKey struct{}
 
 // tell adds keys and values to the request's audit line. Nothing secret may be among them.
 func (r *request) tell(args ...any) {
+	if r.job != nil {
+		r.job.told = append(r.job.told, args...)
+		return
+	}
 	more, _ := r.ctx.UserValue(auditKey{}).([]any)
 	r.ctx.SetUserValue(auditKey{}, append(more, args...))
 }

@@ -196,6 +196,12 @@ func (r *request) startJob(job *inventory.Job, body string, targets []inventory.
 	if err := cmp.Or(err, r.checkJobCalls(job.Spec, targets), r.admitUpdate(job.Spec, body, targets, args, f.find), countInUse(&job.Spec, args, targets, machines)); err != nil {
 		return err
 	}
+	if err := cmp.Or(r.authorizeDeploymentJob(job.Spec, body), r.s.requireRunners(job.Spec, body)); err != nil {
+		return err
+	}
+	if err := bindToSeen(&job.Spec, args, targets, machines); err != nil {
+		return err
+	}
 	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(targets), "dry_run", job.Spec.DryRun)
 	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 	defer cancel()

@@ -27,6 +27,7 @@ type jobCall struct {
 	ctx    context.Context // handlers take no context
 	ticket node.Ticket
 	dryRun bool
+	told   []any // for its audit line
 
 	returnsFree bool // see JobSpec.ReturnsFreeNodes
 }
@@ -74,7 +75,7 @@ func (r *request) authorizeJob(spec inventory.JobSpec, body string) error {
 			return denied(rule, r.who.String())
 		}
 	}
-	return r.authorizeDeploymentJob(body)
+	return nil
 }
 
 // checkJobCalls refuses a job with a request that the access rules of the caller's token do not allow (J4). The rules never change, so they
@@ -124,26 +125,22 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	caller, _ := callerOf(job)
 	lackedRules := s.auth.LacksRules(caller.Via) // the file may be corrected while the rights are looked up
 	r := &request{
-		s: s, ctx: &fasthttp.RequestCtx{}, params: []string{nodeUUID}, version: wire.Version{Minor: wire.MaxMinor},
+		s: s, params: []string{nodeUUID}, version: wire.Version{Minor: wire.MaxMinor},
 		id: job.RequestID, global: job.RequestID, user: job.User, userID: caller.UserID, via: caller.Via, who: s.creatorOf(job),
 		job: &jobCall{ctx: ctx, ticket: ticket, dryRun: job.Spec.DryRun, returnsFree: job.Spec.ReturnsFreeNodes()},
 	}
+	var path string
+	r.route, path = s.jobRoute(job.Spec, nodeUUID)
 	defer func() {
 		if p := recover(); p != nil {
 			s.cfg.Logger.Error("panic in a request of a bulk job", "job", job.UUID, "node", nodeUUID, "panic", p, "stack", string(debug.Stack()))
 			status, refusal = http.StatusInternalServerError, &node.Error{Kind: node.Internal, Text: "Internal error: the conductor's log has the details."}
 		}
 		if !job.Spec.DryRun {
-			r.ctx.SetStatusCode(status)
 			r.tell("job", job.UUID)
-			s.audit(r)
+			requestOrigin{r}.Audit(ops.Line{Method: r.route.method, Path: path, Node: r.node, Status: status, Told: r.job.told})
 		}
 	}()
-	var path string
-	r.route, path = s.jobRoute(job.Spec, nodeUUID)
-	r.ctx.Request.Header.SetMethod(r.route.method)
-	r.ctx.Request.SetRequestURI(path)
-	r.ctx.Request.SetBodyRaw([]byte(body))
 	r.view.Conductor = s.cfg.Members.OwnerOf
 	r.view.Reset(wire.MaxMinor, "")
 	err := r.authorize()                              // R2: the runner has just committed or read the ticket, so the replica is fresh
@@ -154,10 +151,10 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 		}
 	}
 	if err == nil {
-		err = r.handleIfSelected(job.Spec, target)
+		status, err = r.handleIfSelected(job.Spec, body, target)
 	}
 	if err == nil {
-		return r.ctx.Response.StatusCode(), nil
+		return status, nil
 	}
 	refusal = &node.Error{Kind: node.Internal}
 	if cause, ok := errors.AsType[*node.Error](err); ok {
@@ -169,46 +166,65 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 
 // handleIfSelected runs a job's request only on a version of the node that satisfies the field terms (J5, J7). If an earlier copy
 // of the request is what changed the node, the ticket is used and the runner cannot record this refusal (J1).
-func (r *request) handleIfSelected(spec inventory.JobSpec, target inventory.JobTarget) error {
+func (r *request) handleIfSelected(spec inventory.JobSpec, body string, target inventory.JobTarget) (int, error) {
 	if spec.ExpectInUse != nil {
 		if n, ok := r.s.cfg.Reader.Node(target.UUID); ok {
-			if err := target.CheckChildren(forecast{r: r, spec: spec, body: string(r.ctx.PostBody())}.childrenInUse(n)); err != nil {
-				return err
+			if err := target.CheckChildren(forecast{r: r, spec: spec, body: body}.childrenInUse(n)); err != nil {
+				return 0, err
 			}
 		}
 	}
 	terms := spec.FieldTerms()
 	if terms == "" && !spec.UpdatesFirmware() && !spec.Counted() {
-		return r.route.handle(r)
+		return r.handleForJob(spec, body)
 	}
 	_, matches, err := selectorFor(r.s.fieldsFor(r.who), "* "+terms)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	n, err := r.theNode()
 	if err != nil {
-		return err
+		return 0, err
 	}
-	work := r.s.firmwareWorkOf(spec, string(r.ctx.PostBody()))
+	work := r.s.firmwareWorkOf(spec, body)
 	if work.Installed(n) && !target.First { // J8: a first machine that is skipped has tried nothing
-		r.ctx.SetStatusCode(http.StatusNotModified)
-		return nil
+		return http.StatusNotModified, nil
 	}
 	if !matches(n) {
-		return refuse(node.PreconditionFailed, "Left out: the node no longer matches %.200q.", terms)
+		return 0, refuse(node.PreconditionFailed, "Left out: the node no longer matches %.200q.", terms)
 	}
 	if err := spec.CheckCounted(n, target); err != nil {
-		return err
+		return 0, err
 	}
 	if spec.UpdatesFirmware() {
-		if err := r.chooseUpdate(spec, work, n, target); err != nil {
-			return err
+		body, err = r.chooseUpdate(spec, body, work, n, target)
+		if err != nil {
+			return 0, err
 		}
 	}
 	r.precondition = node.Precondition{Kind: uint8(persistence.KindNode), UUID: n.UUID, Version: n.Outer}
-	err = r.route.handle(r)
+	status, err := r.handleForJob(spec, body)
 	if changed := new(node.Error); errors.As(err, &changed) && changed.Kind == node.PreconditionFailed {
-		return refuse(node.Unavailable, "The node changed between the check of the selector and the request.") // the runner repeats both
+		return 0, refuse(node.Unavailable, "The node changed between the check of the selector and the request.") // the runner repeats both
 	}
-	return err
+	return status, err
+}
+
+// handleForJob calls a job's operation, or the handler of the request of Ironic's API that the job stands for. It returns the status.
+func (r *request) handleForJob(spec inventory.JobSpec, body string) (int, error) {
+	deployment, err := deploymentIn(spec, body)
+	if err != nil {
+		return 0, err
+	}
+	if deployment != nil {
+		return r.installForJob(*deployment)
+	}
+
+	_, path := r.s.jobRoute(spec, r.param(0))
+	r.ctx = &fasthttp.RequestCtx{}
+	r.ctx.Request.Header.SetMethod(r.route.method)
+	r.ctx.Request.SetRequestURI(path)
+	r.ctx.Request.SetBodyRaw([]byte(body))
+	err = r.route.handle(r)
+	return r.ctx.Response.StatusCode(), err
 }

@@ -97,7 +97,7 @@ func provisionJobBody(target string, args map[string]any, _ any) (any, error) {
 		return nil, invalid("Invalid target: wanted one of %s, found %.80q", prose.OneOf(node.Verbs()), target)
 	}
 	if args[deploymentArg] != nil {
-		return node.With(args, "target", target), checkDeploymentJob(target, args)
+		return deploymentJobBody(target, args)
 	}
 	err := onlyArgs(args, provisionArgs...)
 	if err == nil && args["runbook"] == nil { // whether a runbook fits depends on the node

@@ -18,7 +18,7 @@ func (s *Server) newSite() *ops.Site {
 	return &ops.Site{
 		Commands: c.Commands, Reader: c.Reader, Hardware: c.Hardware, Drives: c.Drives, Preflight: c.Preflight,
 		Images: namedimages.Catalog{Store: c.NamedImages}, Quota: s.quota, Served: c.Members.Served, AutoCleans: c.AutoCleans,
-		URLHosts: c.Guards.URLHosts, OwnAddresses: c.Guards.OwnAddresses, CommandWait: c.CommandWait,
+		URLHosts: c.Guards.URLHosts, OwnAddresses: c.Guards.OwnAddresses, CommandWait: c.CommandWait, FailFlows: c.FailFlows,
 		Has: func(f clusterversion.Feature) bool { return c.Versions == nil || c.Versions.Has(f) },
 	}
 }
@@ -54,7 +54,6 @@ func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
 type requestOrigin struct{ r *request }
 
 func (o requestOrigin) Leave()           { o.r.leave() }
-func (o requestOrigin) Refresh() error   { return o.r.s.fresh(o.r) }
 func (o requestOrigin) Tell(args ...any) { o.r.tell(args...) }
 
 func (o requestOrigin) Audit(l ops.Line) {
@@ -62,4 +61,9 @@ func (o requestOrigin) Audit(l ops.Line) {
 		l.Status, _ = o.r.statusOf(l.Err)
 	}
 	o.r.auditLine(auditFields(l, o.r.id, o.r.global)...)
+}
+
+func (o requestOrigin) Refresh() error {
+	_, err := o.r.s.replica.Confirm(o.r.id, false, false)
+	return err
 }

@@ -126,10 +126,9 @@ func (r *request) admitUpdate(spec inventory.JobSpec, body string, targets []inv
 	return err
 }
 
-// chooseUpdate replaces the body of a firmware job's request by the cleaning or service that suits the node (J6).
-func (r *request) chooseUpdate(spec inventory.JobSpec, work firmwareWork, n *node.Node, target inventory.JobTarget) error {
-	stopped := forecast{r: r, spec: spec, body: string(r.ctx.PostBody())}.stoppedInUse(n.UUID)
-	body, err := work.Request(r.s.cfg.Hardware.Drivers(), n, target)
-	r.ctx.Request.SetBodyRaw(body)
-	return cmp.Or(err, hardware.CheckChildren(target, stopped))
+// chooseUpdate returns the body of the provision request that updates one node of a job.
+func (r *request) chooseUpdate(spec inventory.JobSpec, body string, work firmwareWork, n *node.Node, target inventory.JobTarget) (string, error) {
+	stopped := forecast{r: r, spec: spec, body: body}.stoppedInUse(n.UUID)
+	chosen, err := work.Request(r.s.cfg.Hardware.Drivers(), n, target)
+	return string(chosen), cmp.Or(err, hardware.CheckChildren(target, stopped))
 }

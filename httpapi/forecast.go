@@ -5,13 +5,11 @@ package httpapi
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 	"strings"
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/loss"
-	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/obstacle"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory"
@@ -43,13 +41,9 @@ func (f *forecast) read() (err error) {
 			return err
 		}
 	}
-	if body := deploymentOf([]byte(f.body)); body != nil {
-		q, err := parseDeployment(body, true)
-		if err != nil {
-			return err
-		}
-		q.Found = cmp.Or(namedimages.PinnedIn([]byte(f.body)), q.Found)
-		f.deployment = &q
+	f.deployment, err = deploymentIn(f.spec, f.body)
+	if err != nil {
+		return err
 	}
 	f.firmware = f.r.s.firmwareWorkOf(f.spec, f.body)
 	single, _ := f.r.s.jobRoute(f.spec, "{node}")
@@ -78,6 +72,7 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 			_, why := f.r.statusOf(err)
 			l = f.refused(n, why)
 		}
+		l.Notices = append(l.Notices, f.reservation(n)...)
 		counted := f.spec.Loses(n) && !l.Unchanged
 		all.Add(n.Name, n.UUID, counted, l)
 		family.Selected(n, counted, l)
@@ -141,11 +136,7 @@ func (f forecast) of(n *node.Node) (loss.Loss, error) {
 	case f.spec.UpdatesFirmware():
 		return f.ofUpdate(n)
 	case f.deployment != nil:
-		plan, err := f.r.planDeployment(*f.deployment, n)
-		if err != nil {
-			return loss.Loss{}, invalid("Cannot deploy %s: %s.", n.UUID, err)
-		}
-		return f.ofDeployment(n, plan)
+		return f.ofDeployment(n)
 	default:
 		return f.ofProvision(n, f.spec.Target, f.args)
 	}
@@ -174,26 +165,6 @@ func (f forecast) ofUpdate(n *node.Node) (loss.Loss, error) {
 	return f.ofProvision(n, target, args)
 }
 
-// ofDeployment applies the PATCH of a deployment to a copy of the node.
-func (f forecast) ofDeployment(n *node.Node, plan instance.Plan) (loss.Loss, error) {
-	if plan.Unchanged {
-		return loss.Of(n, gate.Reads), nil
-	}
-	body, err := json.Marshal(plan.Patch)
-	if err != nil {
-		return loss.Loss{}, err
-	}
-	ops, err := wire.Nodes.ParsePatch(body, wire.MaxMinor)
-	if err != nil {
-		return loss.Loss{}, err
-	}
-	update, err := wire.PatchNode(n, ops, wire.MaxMinor)
-	if err != nil {
-		return loss.Loss{}, err
-	}
-	return f.ofProvision(update.Want, node.TargetActive, map[string]any{wire.InstallerArg: plan.Installer})
-}
-
 func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) (loss.Loss, error) {
 	// No loss depends on the config drive, which would be unpacked for each node.
 	m, err := wire.Provision(target, node.Without(args, "configdrive"), wire.MaxMinor, f.r.runbookFor(n))
@@ -204,6 +175,14 @@ func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) 
 		return loss.Loss{}, err
 	}
 	m.Returns = f.spec.ReturnsFreeNodes()
+	return f.ofMessage(n, m)
+}
+
+// ofMessage returns the loss of an authorized provision request.
+func (f forecast) ofMessage(n *node.Node, m node.SetProvision) (loss.Loss, error) {
+	if err := f.r.s.site.CheckChecksum(n, m); err != nil {
+		return loss.Loss{}, err
+	}
 	if why := n.StateRefuses(m); why != "" {
 		return f.refused(n, why), nil
 	}

@@ -48,7 +48,7 @@ func (r *request) checkPatchBase(version uint64) error { return r.precondition.C
 
 // forwardedPrecondition is the precondition that the writer must check; see checkPatchBase for why PATCH has none.
 func (r *request) forwardedPrecondition() node.Precondition {
-	if r.ctx.IsPatch() {
+	if r.route != nil && r.route.method == patch {
 		return node.Precondition{}
 	}
 	return r.precondition

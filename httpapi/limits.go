@@ -5,6 +5,7 @@ package httpapi
 
 import (
 	"net/http"
+	"slices"
 
 	"ferrite/httpapi/internal/limits"
 	"ferrite/internal/fair"
@@ -40,6 +41,9 @@ func (r *request) rank() node.Rank {
 
 // callerNumber distinguishes clients for their turns under overload (Q1). The address counts too, because many share a user or have none.
 func (r *request) callerNumber() uint32 {
+	if r.job != nil {
+		return fair.Caller(r.user, r.via.Token, "")
+	}
 	return fair.Caller(r.user, r.via.Token, string(r.ctx.RemoteIP()))
 }
 
@@ -57,7 +61,7 @@ func (r *request) checkBody() error {
 // readLargeBody reads the body of an authorized provision request. That can take minutes, so the replica, a token and the policy
 // are checked again.
 func (r *request) readLargeBody() (err error) {
-	if r.route.path != provisionPath { // another path with the same end
+	if !slices.Contains([]string{provisionPath, deployPath, rebuildPath}, r.route.path) { // another path with the same end
 		return limits.ErrDriveSize
 	}
 	project := r.who.Project

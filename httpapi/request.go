@@ -30,7 +30,7 @@ import (
 // request is one request being answered; owned by its connection's goroutine and pooled.
 type request struct {
 	s       *Server
-	ctx     *fasthttp.RequestCtx
+	ctx     *fasthttp.RequestCtx // nil in a job, unless that runs a handler
 	route   *route
 	params  []string // of the route's pattern, in order
 	version wire.Version

@@ -44,7 +44,6 @@ type Server struct {
 	requests sync.Pool               // *request
 	markers  listcache.Markers
 	patches  limits.Turns[string] // by path
-	deploys  limits.Turns[string] // by node UUID
 	gate     *limits.Gate
 	quota    *quota.Quota
 	site     *ops.Site

@@ -123,11 +123,6 @@ var provisionArgs = []string{
 // setProvision checks in the order of spec fsm.json request_check_order; package node checks the FSM. If an argument is wrong and the FSM
 // would refuse too, the refusal is left to the FSM: both are 400.
 func setProvision(r *request) error {
-	if r.job != nil {
-		if body := deploymentOf(r.ctx.PostBody()); body != nil {
-			return r.deploy(body)
-		}
-	}
 	args, err := r.arguments(provisionArgs...)
 	if err := cmp.Or(r.checkBesideDrive(args), err); err != nil {
 		return err

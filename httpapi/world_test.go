@@ -168,7 +168,7 @@ func taken(m node.Msg, err error) error {
 }
 
 // drivers are the capabilities of the real drivers.
-var drivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": catalog.Drivers["flat"], "fake-graphical": &fake.GraphicalSkills}
+var drivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": catalog.Drivers["flat"], "fake-graphical": &fake.GraphicalSkills, "direct": catalog.Drivers["direct"]}
 
 // hardware is a driver catalogue without drivers.
 type hardware struct{}

@@ -67,6 +67,9 @@ func Timeline(old, next *node.Node, meta node.Meta, m node.Msg, now time.Time) *
 		if meta.RequestID != "" {
 			t.RequestID, t.User = meta.RequestID, meta.By
 			job, _, _ := strings.Cut(meta.Ticket.ID, "/")
+			if request, _ := m.(node.SetProvision); request.Changes != nil {
+				t.add(TimelineEvent{Kind: EventRequest, Text: describe(*request.Changes), Job: job})
+			}
 			t.add(TimelineEvent{Kind: EventRequest, Text: describe(m), Job: job})
 		}
 	}

@@ -31,3 +31,17 @@ func TestOnlyAReferenceArrivesAsAReference(t *testing.T) {
 		assert.Equal(t, drive, n.InstanceInfo["configdrive"], "the sender's node is left alone")
 	}
 }
+
+func TestARebuildCarriesItsOldAndItsNewDrive(t *testing.T) {
+	n := (&node.Node{UUID: "u"}).WithDrive(node.Large{ID: "old", Size: 7})
+	m := node.SetProvision{
+		Verb: "rebuild", Configdrive: node.Large{ID: "new", Size: 8},
+		Changes: &node.UpdateNode{Base: 3, Want: n, Changed: []string{"instance_info"}},
+	}
+	sent, err := EncodeRequest(Request{Msg: m})
+	require.NoError(t, err)
+
+	got, err := DecodeRequest(sent)
+	require.NoError(t, err)
+	assert.Equal(t, m, got.Msg)
+}

@@ -168,8 +168,8 @@ func TestDeploymentInOneStep(t *testing.T) {
 func TestDeploymentBySelector(t *testing.T) {
 	slow.Test(t, "simulated machines boot three times")
 	api := inspectedRack(t)
-	assert.Regexp(t, "(?s)active: n\\[1-2\\]\n.*wave 2 of 2: n2", succeeds(t, "node deploy n[1-2] --select state=available --image a --wave-size 1 --max-failures 0"))
-	assert.Regexp(t, "^2\n.*neither --config-drive nor --ip", transcript("node deploy n3 --image a --ip 192.0.2.7/24 --detach"))
+	assert.Regexp(t, "(?s)active: n\\[1-2\\]\n.*n2 +- +/dev/sda.*\njob [-0-9a-f]{36}\n", succeeds(t, "node deploy n[1-2] --select state=available --image a --wave-size 1 --max-failures 0"))
+	assert.Regexp(t, "^2\n.*neither --ip nor", transcript("node deploy n3 --image a --ip 192.0.2.7/24 --detach"))
 	job := strings.Fields(succeeds(t, "node deploy --select state=available --image b --ssh-key key.pub --max-failures 0 --detach"))[1]
 	assert.Contains(t, succeeds(t, "job show --wait "+job), "1 succeeded: n3")
 	n, err := api.GetNode(t.Context(), "n3")

@@ -45,7 +45,7 @@ type installing struct {
 }
 
 func (i *installing) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.URL.Path == "/v1/x/plan" { // which changes nothing
+	if strings.HasPrefix(r.URL.Path, "/v1/x/") { // so the command uses only the routes of Ironic
 		http.NotFound(w, r)
 		return
 	}

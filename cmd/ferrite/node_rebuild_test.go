@@ -5,8 +5,13 @@ package main
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -48,8 +53,8 @@ func TestRebuild(t *testing.T) {
 	unchanged("node deploy n1 --image b --reinstall --dry-run", "^0\n.*would be rebuilt: n1")
 	unchanged("node rebuild n1 --image lost --ip 192.0.2.7/24", "^1\n.*lost.raw")
 	unchanged("node rebuild n1 --image=", "^2\n.*--image is empty")
-	unchanged("node rebuild n1 --image b --detach", "^2\n.*leave --detach out")
-	unchanged("node rebuild n1 --image b --expect-in-use 0", "^2\n.*only a job")
+	unchanged("node rebuild n1 --image b --ip 192.0.2.7/24 --detach", "^2\n.*leave --detach")
+	unchanged("node rebuild n1 --image b --expect-in-use 0", "^1\n.*more machines in use than expected")
 	unchanged("node deploy n1 --image b --reinstall --root-disk largest", "^2\n.*leave --root-disk out")
 	unchanged("node deploy n[1-2] --image b --reinstall", `^2\n.*instance \(n1\).*free \(n2\)`)
 	unchanged("node rebuild n2 --image b", `^1\n.*it is "available"`)
@@ -74,7 +79,7 @@ func TestRebuild(t *testing.T) {
 
 	before = readNode(t, api, "n1")
 	broken := without(t, os.Getenv("FERRITE_API"), "/v1/nodes/"+before.UUID+"/states/provision", http.StatusInternalServerError)
-	unchanged("node rebuild n1 --image a --api "+broken, "^1\n")
+	unchanged("node rebuild n1 --image a --api "+withoutRebuildRoute(t, broken), "^1\n")
 }
 
 func TestARebuildThatFailsAtOnceKeepsTheImage(t *testing.T) {
@@ -83,8 +88,74 @@ func TestARebuildThatFailsAtOnceKeepsTheImage(t *testing.T) {
 	withLostImage(t, api)
 	succeeds(t, "node deploy n1 --image a --wait")
 	before := readNode(t, api, "n1")
-	assert.Regexp(t, "(?s)^1\n.*failed before it began", transcript("node rebuild n1 --image lost"))
+	assert.Regexp(t, "(?s)^1\n.*lost.raw", transcript("node rebuild n1 --image lost"))
+	assert.Equal(t, before.ProvisionUpdatedAt, readNode(t, api, "n1").ProvisionUpdatedAt)
+
+	older := withoutRebuildRoute(t, os.Getenv("FERRITE_API"))
+	assert.Regexp(t, "(?s)^1\n.*failed before it began", transcript("node rebuild n1 --image lost --api "+older))
 	now := readNode(t, api, "n1")
 	assert.Equal(t, node.DeployFailed, now.ProvisionState)
 	assert.Equal(t, before.InstanceInfo, now.InstanceInfo)
+}
+
+// withoutRebuildRoute makes a conductor look like one of 0.5.0 to a command for n1.
+func withoutRebuildRoute(t *testing.T, address string) string {
+	return without(t, address, "/v1/x/nodes/n1/rebuild", http.StatusNotFound)
+}
+
+func TestARollingRebuildSparesWhatWasDeployedAfterItsQuestion(t *testing.T) {
+	slow.Test(t, "simulated machines boot several times")
+	api := inspectedRack(t)
+	direct := os.Getenv("FERRITE_API")
+	succeeds(t, "node deploy n[1-2] --image a --wait")
+
+	for _, address := range []string{direct, withoutJobs(t, direct, http.StatusForbidden), withoutRebuildRoute(t, direct)} {
+		colleague := sync.OnceFunc(func() { // n2 gets another instance, and n3 its first
+			assert.Regexp(t, "^0\n", transcript("node rebuild n2 --wait"))
+			assert.Regexp(t, "^0\n", transcript("node deploy n3 --image a --wait"))
+		})
+		late := intercepting(t, address, func(_ http.ResponseWriter, r *http.Request) bool {
+			if r.URL.Path == "/v1/x/bulk" || r.Method == http.MethodPatch {
+				colleague()
+			}
+			return false
+		})
+
+		out := transcript("node rebuild n[1-3] --image b --wave-size 1 --yes --api " + late)
+		assert.Regexp(t, `(?s)^1\nactive: n1\nn\[2-3\] failed: [^\n]*has changed since`, out)
+		for name, image := range map[string]string{"n1": "b", "n2": "a", "n3": "a"} {
+			assert.Equal(t, image, readNode(t, api, name).InstanceInfo["image_name"], name)
+		}
+		succeeds(t, "node undeploy n3 --wait")
+	}
+
+	jobs, err := api.ListJobs(t.Context())
+	require.NoError(t, err)
+	assert.Len(t, jobs, 1)
+}
+
+func TestARebuildRefusesAnOutdatedChecksumBeforeThePowerOff(t *testing.T) {
+	slow.Test(t, "simulated machines boot several times")
+	api := inspectedRack(t)
+	var content atomic.Value
+	content.Store(aDisk)
+	files := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		http.ServeContent(w, r, "", time.Time{}, strings.NewReader(content.Load().(string)))
+	}))
+	t.Cleanup(files.Close)
+	succeeds(t, "image create os "+files.URL+"/os.raw")
+	succeeds(t, "node deploy n1 --image os --wait")
+	content.Store(aDisk + "patched")
+	succeeds(t, "image create os "+files.URL+"/os.raw --replace")
+
+	before := readNode(t, api, "n1")
+	for _, flags := range []string{"", " --dry-run", " --hostname web", " --wave-size 1"} {
+		assert.Regexp(t, `(?s)^1\n.*ferrite node rebuild n1 --image os`, transcript("node rebuild n1"+flags), flags)
+	}
+	plan, err := api.Plan(t.Context(), client.JobRequest{Selector: "n1", Verb: "provision", Target: "rebuild"})
+	require.NoError(t, err)
+	assert.Contains(t, plan.Groups[0].Refusal, "ferrite node rebuild n1 --image os")
+	assert.Equal(t, before.ProvisionUpdatedAt, readNode(t, api, "n1").ProvisionUpdatedAt)
+
+	succeeds(t, "node rebuild n1 --image os --wait")
 }

@@ -112,7 +112,7 @@ func (q Request) planInstaller(m Machine) (p Plan, err error) {
 		p.connect("", network)
 		return p, nil
 	}
-	if err := m.checkFree(); err != nil {
+	if err := q.Admit(m.Node); err != nil {
 		return p, err
 	}
 	p.setImage(Image{}, m.InstanceInfo) // a rebuild must not write the image of an earlier attempt

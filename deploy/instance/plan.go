@@ -5,7 +5,6 @@ package instance
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -65,7 +64,7 @@ type Answer struct {
 	Image diskimage.Content `json:"image"` // as the plan knows it
 }
 
-// Plan is a deployment of one node. Both requests must be conditional on the node's version, because the plan holds for that one only.
+// Plan is a deployment of one node. It holds only for the version of the node that it was made from.
 type Plan struct {
 	Answer
 	Patch []Op
@@ -84,18 +83,30 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 	switch { // instance_info records what a machine runs and what a rebuild installs, so these come before any change
 	case !m.WritesDisks && !m.FromMemory:
 		return p, fmt.Errorf(`its deploy interface is %q, which writes nothing: run "ferrite node set %s deploy_interface=direct"`, m.Interfaces["deploy"], name)
-	case m.ProvisionState == node.Active && image.isIn(m.InstanceInfo):
+	case !q.Rebuild && m.ProvisionState == node.Active && image.isIn(m.InstanceInfo):
 		if p.Unchanged = true; q.MakesDrive() || q.RootDisk != "" {
 			p.Warnings = append(p.Warnings, "an active node keeps the keys, address and disk that it was deployed with")
 		}
 		p.connect(image.User, m.network())
 		return p, nil
 	}
-	if err := m.checkFree(); err != nil {
+	if err := q.Admit(m.Node); err != nil {
 		return p, err
 	}
+	if q.Configdrive != nil {
+		p.Drive = q.Configdrive
+		m.Node = m.WithDrive(q.Configdrive)
+	}
+	if q.Rebuild { // it chooses no disk, and the checks of its provision request hold the image against the recorded one
+		m.Disks, m.Root = nil, nil
+	}
+
 	image, unseen := image.observed(m.Image)
-	p.setImage(image, m.InstanceInfo)
+	if q.KeepsImage() {
+		image.User = node.Text(m.InstanceInfo["image_user"])
+	} else {
+		p.setImage(image, m.InstanceInfo)
+	}
 	if m.FromMemory {
 		p.Warnings = append(p.Warnings, fmt.Sprintf(`the image is not used and no disk is written: deploy interface %q boots the kernel and ramdisk, or the boot_iso, `+
 			`of instance_info; "ferrite node provision deploy" does that without an image`, m.Interfaces["deploy"]))
@@ -124,17 +135,6 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 		p.Warnings = append(p.Warnings, "the address is not written to a config drive, so it holds only with a DHCP reservation or your own network_data")
 	}
 	return p, err
-}
-
-// checkFree refuses a node that takes no deployment now.
-func (m Machine) checkFree() error {
-	switch {
-	case m.ProvisionState != node.Available && m.ProvisionState != node.DeployFailed:
-		return fmt.Errorf("it is %q and was left alone: wanted %q or %q", m.ProvisionState, node.Available, node.DeployFailed)
-	case m.Maintenance:
-		return errors.New("it is in maintenance and was left alone")
-	}
-	return nil
 }
 
 // setNetwork returns the network_data of the instance, and records it if the request sets it.

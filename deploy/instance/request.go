@@ -12,9 +12,10 @@ import (
 
 	"ferrite/deploy/configdrive"
 	"ferrite/internal/diskimage"
+	"ferrite/node"
 )
 
-// Request is a deployment as a user asks for it. Only Image, or else Installer, is required.
+// Request is a deployment as a user asks for it. Only Image, or else Installer, is required, and a rebuild needs neither.
 type Request struct {
 	Image    string `json:"image"`              // a name in the catalog, or a URL
 	Checksum string `json:"checksum,omitempty"` // with a URL
@@ -40,6 +41,14 @@ type Request struct {
 	Installer *Installer `json:"installer,omitempty"` // replaces Image
 
 	Found *Found `json:"found,omitempty"` // with a URL
+
+	Configdrive any `json:"configdrive,omitempty"` // the user's own, as in a provision request
+
+	SpareReserved bool `json:"spare_reserved,omitempty"` // a node with an instance_uuid refuses the deployment
+	SkipInstalled bool `json:"skip_installed,omitempty"` // in a job, a node that has the image already counts as done
+	Seen          Seen `json:"seen,omitzero"`
+
+	Rebuild bool `json:"-"` // the node keeps its instance and its other disks; the route or the job says so
 }
 
 // Found is what the sender of a request has found out about the image at its URL.
@@ -63,10 +72,27 @@ func (q Request) MakesDrive() bool {
 	return cmp.Or(q.SSHKeys, q.UserData, q.Hostname) != "" || q.SetsNetwork()
 }
 
+// KeepsImage reports whether the request writes the node's present image again.
+func (q Request) KeepsImage() bool { return q.Rebuild && q.Image == "" }
+
+// Verb returns the target of the provision request.
+func (q Request) Verb() string {
+	if q.Rebuild {
+		return node.VerbRebuild
+	}
+	return node.TargetActive
+}
+
 // Check refuses what would be wrong for any node. several says that the request may go to more than one.
 func (q Request) Check(several bool) error {
 	switch {
-	case q.Image == "" && q.Installer == nil:
+	case q.Rebuild && (q.RootDisk != "" || q.Installer != nil):
+		return errors.New("a rebuild writes an image to the disk that got the last one: leave root_disk and installer out")
+	case q.KeepsImage() && cmp.Or(q.Checksum, q.Format) != "":
+		return errors.New("checksum and format describe the URL of a new image: add that, or leave them out")
+	case q.Configdrive != nil && (q.MakesDrive() || q.Installer != nil):
+		return errors.New("configdrive is the whole drive: leave keys, user data, host name, network and installer out")
+	case q.Image == "" && q.Installer == nil && !q.Rebuild:
 		return errors.New("the image is missing: wanted its name or URL")
 	case IsImageName(q.Image) && cmp.Or(q.Checksum, q.Format) != "":
 		return errors.New("a named image has its own checksum and format: leave them out")
@@ -82,9 +108,9 @@ func (q Request) Check(several bool) error {
 	return q.checkInstaller()
 }
 
-// Source returns the request's image, which is empty for an installer. named looks in the catalog.
+// Source returns the request's image, which is empty if it names none. named looks in the catalog.
 func (q Request) Source(named func(name string) (Image, error)) (Image, error) {
-	if q.Installer != nil {
+	if q.Installer != nil || q.KeepsImage() {
 		return Image{}, nil
 	}
 	if IsImageName(q.Image) {
@@ -103,8 +129,8 @@ var (
 	notInLabels = strings.NewReplacer("_", "-", "~", "-") // but in the names of nodes
 )
 
-func (q Request) hostname(node string) string {
-	return strings.ReplaceAll(cmp.Or(q.Hostname, nodeName), nodeName, notInLabels.Replace(node))
+func (q Request) hostname(name string) string {
+	return strings.ReplaceAll(cmp.Or(q.Hostname, nodeName), nodeName, notInLabels.Replace(name))
 }
 
 func checkHostname(host string) error {
@@ -115,8 +141,8 @@ func checkHostname(host string) error {
 }
 
 // drive returns the parts of a node's config drive, except its network.
-func (q Request) drive(node string) (drive map[string]any, warnings []string, err error) {
-	host := q.hostname(node)
+func (q Request) drive(name string) (drive map[string]any, warnings []string, err error) {
+	host := q.hostname(name)
 	if err := checkHostname(host); err != nil {
 		return nil, nil, err
 	}

@@ -18,7 +18,6 @@ import (
 // verb is known and not too new; find looks for a runbook that may run on the node.
 func Provision(verb string, args map[string]any, minor int, find func(ident string) (*inventory.Runbook, error)) (node.SetProvision, error) {
 	m := node.SetProvision{Verb: verb}
-	m.Installer, _ = args[InstallerArg].(*node.Installer)
 	for _, check := range []func(*node.SetProvision, map[string]any, int) error{
 		configdrive, runbook(find), ramdisk, steps("clean_steps", node.FlowClean, 15, func(m *node.SetProvision) *[]node.StepSpec { return &m.CleanSteps }),
 		steps("deploy_steps", node.FlowDeploy, 69, func(m *node.SetProvision) *[]node.StepSpec { return &m.DeploySteps }),
@@ -31,9 +30,6 @@ func Provision(verb string, args map[string]any, minor int, find func(ident stri
 	}
 	return m, nil
 }
-
-// InstallerArg is the argument by which a deployment in one step passes its *node.Installer on. No JSON can stand for it.
-const InstallerArg = "installer"
 
 func configdrive(m *node.SetProvision, args map[string]any, minor int) error {
 	drive := args["configdrive"]

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/netip"
+	"regexp"
 	"strconv"
 	"sync/atomic"
 	"time"
@@ -30,6 +31,18 @@ func unauthorized(text string) *wire.Refusal {
 		b = fmt.Appendf(b, `{"error":{"code":%d,"title":"Unauthorized","message":`, status)
 		return append(wire.AppendString(b, text), "}}"...)
 	}}
+}
+
+var installationPath = regexp.MustCompile(`^/v1/x/nodes/([\w.~-]+)/(?:deploy|rebuild)$`)
+
+// allowsCall applies a token's access rules. A deployment or a rebuild needs no rule of its own beside those of Ironic's two requests,
+// which the operation checks.
+func allowsCall(rules keystone.AccessRules, method, path string) bool {
+	if rules.Allow(method, path) {
+		return true
+	}
+	found := installationPath.FindStringSubmatch(path)
+	return found != nil && rules.Allow(http.MethodPut, "/v1/nodes/"+found[1]+"/states/provision")
 }
 
 // NoRuleFor explains why a token's access rules refuse a call.
@@ -74,7 +87,7 @@ func (k *tokens) Authenticate(c Credentials) (Caller, error) {
 	case err != nil:
 		k.warn("cannot validate Keystone tokens", err)
 		return Caller{}, &wire.Refusal{Status: http.StatusServiceUnavailable, Text: "Keystone could not validate the token; the conductor's log says why. Try again later."}
-	case t.Rules.Limited() && !t.Rules.Allow(string(c.Header.Method()), string(c.Path)):
+	case t.Rules.Limited() && !allowsCall(t.Rules, string(c.Header.Method()), string(c.Path)):
 		return Caller{}, unauthorized(NoRuleFor(string(c.Header.Method()), string(c.Path))) // 401, as from every OpenStack service
 	}
 	who := policy.Principal{System: t.System, Project: t.ProjectID}.WithRoles(t.Roles...)

@@ -39,7 +39,11 @@ var errNoDriveRoom = &wire.Refusal{
 }
 
 func carriesDrive(h *fasthttp.RequestHeader) bool {
-	return h.IsPut() && bytes.HasSuffix(pathOf(h), []byte("/states/provision"))
+	path := pathOf(h)
+	if h.IsPost() {
+		return bytes.HasSuffix(path, []byte("/deploy")) || bytes.HasSuffix(path, []byte("/rebuild"))
+	}
+	return h.IsPut() && bytes.HasSuffix(path, []byte("/states/provision"))
 }
 
 // ReadLarge reads the rest of a large body, of which start has been read. It first waits for room in the project's share, at most for half

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/deploy/preflight"
+	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/quota"
 	"ferrite/httpapi/policy"
@@ -36,6 +37,9 @@ type Site struct {
 	URLHosts     []string
 	OwnAddresses bool
 	CommandWait  time.Duration
+	FailFlows    bool
+
+	installations limits.Turns[string] // by node UUID
 }
 
 // Commands hands a message to its node's owner.

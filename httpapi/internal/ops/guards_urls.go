@@ -33,7 +33,7 @@ func (c Caller) GuardNodeURLs(old, next *node.Node) error {
 	if old == nil {
 		old = &node.Node{}
 	}
-	if err := cmp.Or(c.GuardMembers("driver_info", old.DriverInfo, next.DriverInfo), c.GuardMembers("instance_info", old.InstanceInfo, next.InstanceInfo)); err != nil {
+	if err := cmp.Or(c.guardMembers("driver_info", old.DriverInfo, next.DriverInfo), c.guardMembers("instance_info", old.InstanceInfo, next.InstanceInfo)); err != nil {
 		return err
 	}
 	if err := c.guardImages(node.AgentImageKeys, old.DriverInfo, next.DriverInfo); err != nil {
@@ -57,7 +57,7 @@ func (c Caller) guardImages(keys []string, old, next map[string]any) error {
 	return nil
 }
 
-func (c Caller) GuardMembers(field string, old, next map[string]any) error {
+func (c Caller) guardMembers(field string, old, next map[string]any) error {
 	if c.Who.System || len(c.URLHosts) == 0 {
 		return nil
 	}
@@ -87,7 +87,7 @@ func (c Caller) GuardProvisionURLs(n *node.Node, m node.SetProvision, runbook bo
 		if m.Configdrive != nil {
 			instance = node.With(instance, "configdrive", m.Configdrive)
 		}
-		if err := c.GuardMembers("instance_info", nil, instance); err != nil {
+		if err := c.guardMembers("instance_info", nil, instance); err != nil {
 			return err
 		}
 	}
@@ -100,20 +100,20 @@ func (c Caller) GuardProvisionURLs(n *node.Node, m node.SetProvision, runbook bo
 // GuardStepURLs checks the URLs in the arguments of steps.
 func (c Caller) GuardStepURLs(steps []node.StepSpec) (err error) {
 	for _, st := range steps {
-		err = cmp.Or(err, c.GuardArgument("step "+st.Interface+"."+st.Step, st.Args))
+		err = cmp.Or(err, c.guardArgument("step "+st.Interface+"."+st.Step, st.Args))
 	}
 	return err
 }
 
-func (c Caller) GuardArgument(place string, v any) (err error) {
+func (c Caller) guardArgument(place string, v any) (err error) {
 	switch v := v.(type) {
 	case map[string]any:
 		for _, item := range v {
-			err = cmp.Or(err, c.GuardArgument(place, item))
+			err = cmp.Or(err, c.guardArgument(place, item))
 		}
 	case []any:
 		for _, item := range v {
-			err = cmp.Or(err, c.GuardArgument(place, item))
+			err = cmp.Or(err, c.guardArgument(place, item))
 		}
 	default:
 		err = c.GuardURL(place, v)

@@ -17,10 +17,14 @@ import (
 
 // Provision asks the servers about the files of an authorized provision request, and hands it to the owner of n.
 func (c Caller) Provision(ctx context.Context, n *node.Node, m node.SetProvision) error {
+	asked := m.Changed(n)
+	if err := c.CheckChecksum(asked, m); err != nil {
+		return err
+	}
+
 	checking, cancel := context.WithTimeout(ctx, c.CommandWait)
 	defer cancel()
 	changes := m.Changes
-	asked := m.Changed(n)
 	m.Changes = nil // the checks make changes of their own to that node
 	m, err := c.Preflight.Check(checking, c.ForServers(), asked, m)
 	m.Changes = changes
@@ -38,6 +42,23 @@ func (c Caller) Provision(ctx context.Context, n *node.Node, m node.SetProvision
 	default:
 		return c.startWithLargeDrive(ctx, n, m, size)
 	}
+}
+
+// CheckChecksum refuses a rebuild with a checksum that the node's named image no longer has. The agent would find that out only after
+// the system has been stopped, and its disk overwritten.
+func (s *Site) CheckChecksum(n *node.Node, m node.SetProvision) error {
+	name := node.Text(n.InstanceInfo["image_name"])
+	rebuilds := m.Verb == node.VerbRebuild && n.Allows(m)
+	if name == "" || !rebuilds || s.Hardware.Drivers().Of(n, "deploy").Netboot {
+		return nil
+	}
+
+	image, _ := s.Images.Find(name) // a name that is gone says nothing about the file
+	if !image.Outdates(n.InstanceInfo) {
+		return nil
+	}
+	return invalid(`Image %s has another checksum now than the node has recorded, so the rebuild would stop the system and then fail. `+
+		`To install the present image, run "ferrite node rebuild %[2]s --image %[1]s".`, name, n.UUID)
 }
 
 // start hands a checked request to the node's owner.

@@ -75,6 +75,9 @@ func TestFixedStoriesBreakNothing(t *testing.T) {
 	for _, path := range []string{"installer", "deferred image", "restart of a BMC", "task after its flow", "other machine", "foreign agent", "unfit disks", "advice"} {
 		assert.Positive(t, sum.reached[path], path)
 	}
+	for _, outcome := range []string{"deploy", "rebuild", "refused"} {
+		assert.Positive(t, sum.reached[outcome+" with changes"], outcome)
+	}
 	for _, repair := range timeline.Repairs {
 		assert.Positive(t, sum.reached[string(repair)], repair)
 	}

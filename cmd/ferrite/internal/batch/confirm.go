@@ -19,11 +19,6 @@ import (
 	"ferrite/inventory/wire"
 )
 
-// Foresee says which job would do the same harm as a command that runs as one only with --detach.
-func (m *Runner) Foresee(api *client.Client, request client.JobRequest, dryRun bool) {
-	m.job.api, m.job.request, m.job.dryRun, m.job.never = api, request, dryRun, !m.job.detach
-}
-
 // confirm returns an error unless the request may be sent to the nodes. It asks at most one kind of question about losses.
 func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
 	j := &m.job

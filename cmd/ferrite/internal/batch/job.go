@@ -45,6 +45,7 @@ type jobFlags struct {
 	expected Expected
 	ownTerms string // field terms that the command adds to those of its user
 
+	operation  Operation
 	obstructed map[string]consent.Obstructed // by name
 }
 
@@ -143,7 +144,7 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 		}
 		return nil, cmdutil.Usagef("target %q: wanted a name or a UUID; wildcards and field terms go into --select", names[i])
 	}
-	q := j.request
+	q := *cmp.Or(j.operation.Job, &j.request)
 	q.Selector, q.JobOptions = strings.TrimSpace(SelectorOf(names)+" "+j.fieldTerms), j.Options()
 	q.Concurrency, q.Timeout, q.Wait, q.DryRun = m.Fanout, m.Timeout.Seconds(), &m.Wait, j.dryRun
 	q.ExpectInUse = j.expected.Number()
@@ -153,6 +154,8 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 		return job, nil
 	case mayHaveStarted(err):
 		return nil, fmt.Errorf("%w; the job may have started: see \"ferrite job show %s\" before trying again", cmdutil.Explain(err, m.API), q.UUID)
+	case j.operation.Job != nil && !m.InsistsOnJob():
+		return nil, nil
 	case j.required, j.fieldTerms != "" && client.Status(err) == http.StatusBadRequest: // the nodes may no longer match
 		return nil, ExplainJob(err, m.API)
 	case j.hasMoreInUse(ctx, names, err):
@@ -213,14 +216,17 @@ func (m *Runner) followJob(ctx context.Context, id string, names []string, resul
 		switch n := byName[name]; {
 		case n == nil:
 			results.skip("renamed or no longer selected when the job was created", name)
-		case n.Unchanged:
-			results.add(name, upToDate, nil)
 		case n.State == "skipped" && interrupted:
 			results.skip(neverAsked, name)
 		case n.State == "skipped":
 			results.skip("not asked: the job was "+ui.Plain(job.Reason), name)
 		case n.State == "unconfirmed" && interrupted:
 			results.add(name, "", context.Canceled)
+		case m.job.operation.Ended != nil:
+			end, err := m.job.operation.Ended(name, n.Unchanged, jobNodeError(n))
+			results.add(name, end, err)
+		case n.Unchanged:
+			results.add(name, upToDate, nil)
 		case m.Wait && m.Ends[name] != "":
 			results.add(name, string(m.Ends[name]), jobNodeError(n))
 		default:

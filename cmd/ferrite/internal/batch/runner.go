@@ -50,6 +50,7 @@ type Runner struct {
 	states  stateLog
 	holdups stateLog // why nodes wait, where that needs an operator
 	job     jobFlags
+	leftOut []nodeResult
 }
 
 // Observe is the client's callback for each poll of an awaited node.
@@ -222,6 +223,8 @@ type nodeResult struct {
 	OK    bool   `json:"ok"`
 	End   string `json:"end,omitempty" yaml:",omitempty"`
 	Error string `json:"error,omitempty" yaml:",omitempty"`
+
+	LeftOut bool `json:"left_out,omitempty" yaml:"left_out,omitempty"`
 }
 
 // print writes the outcomes in the requested format. Machine-readable output keeps the order in which the nodes were named.
@@ -245,7 +248,7 @@ func (m *Runner) print(c *cobra.Command, names []string, ends map[string][]strin
 	for i, name := range names {
 		all[i] = of[name]
 	}
-	return ui.Encode(c.OutOrStdout(), all, m.Output)
+	return ui.Encode(c.OutOrStdout(), append(all, m.leftOut...), m.Output)
 }
 
 // printEnds prints one line per outcome with the nodes folded. Failures come last, with their details indented.

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"ferrite/client"
+	"ferrite/deploy/instance"
 )
 
 // images is a web server with files by path, and what was asked for.
@@ -79,7 +80,7 @@ func TestWhatIsLearntOfAnImage(t *testing.T) {
 
 // A rival's deployment begins after one of the command's first requests. Whatever the command sends later must not take effect.
 func TestADeploymentLeavesTheNodeToAQuickerRival(t *testing.T) {
-	for _, rivalAfter := range []int64{1, 2, 3, 4} {
+	for _, rivalAfter := range []int64{1, 2, 3} { // the fourth request starts the deployment
 		var requests atomic.Int64
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			state, version := "available", `"1"`
@@ -96,7 +97,7 @@ func TestADeploymentLeavesTheNodeToAQuickerRival(t *testing.T) {
 			w.Header().Set("ETag", version)
 			_ = json.NewEncoder(w).Encode(map[string]any{"uuid": "n1", "provision_state": state})
 		}))
-		_, err := Order{}.Start(t.Context(), client.New(s.URL), "n1")
+		_, err := Order{Request: instance.Request{Image: "file:///a", Configdrive: "http://a/drive"}, older: true}.Start(t.Context(), client.New(s.URL), "n1")
 		s.Close()
 		if err == nil || !strings.Contains(err.Error(), `it is "deploying" and was left alone`) {
 			t.Errorf("rival after %d requests: %v", rivalAfter, err)

@@ -67,7 +67,7 @@ const installerWait = 6 * time.Hour
 
 // Wait returns how long a command should wait for the order, given the time that suits an image.
 func (o Order) Wait(forImage time.Duration) time.Duration {
-	if i := o.Request.Installer; i != nil {
+	if i := o.Installer; i != nil {
 		return forImage + cmp.Or(time.Duration(i.Timeout)*time.Second, installerWait)
 	}
 	return forImage

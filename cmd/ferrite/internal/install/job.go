@@ -4,42 +4,51 @@
 package install
 
 import (
+	"errors"
+	"unicode/utf8"
+
 	"ferrite/client"
-	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/deploy/instance"
+	"ferrite/node"
 )
 
-// Job returns the job that would destroy the same as the order. It has all that the choice of the root disk depends on, but not the
+// PlanJob returns the job that would destroy the same as the order. It has all that the choice of the root disk depends on, but not the
 // config drive or the answer file, which may be large and hold secrets.
-func (o Order) Job() client.JobRequest {
-	if o.Rebuild {
-		return rebuildJob()
+func (o Order) PlanJob() client.JobRequest {
+	if o.Rebuild && o.older {
+		return client.JobRequest{Verb: "provision", Target: o.Verb()}
 	}
-	q := instance.Request{RootDisk: o.Request.RootDisk, AssumeDrive: o.Request.MakesDrive() || o.Drive != nil}
-	q = q.Pinned(instance.Image(o.Image), o.content)
-	if o.Request.Installer != nil {
-		bare := *o.Request.Installer
+	if o.Installer != nil {
+		bare := *o.Installer
 		bare.AnswerFile, bare.Arguments, bare.UntilPowerOff = nil, "", true
-		q = instance.Request{Installer: &bare}
+		return jobOf(instance.Request{Installer: &bare})
 	}
-	return jobOf(q)
+	return jobOf(instance.Request{
+		Rebuild: o.Rebuild, Image: o.Image, Checksum: o.Checksum, Format: o.Format, Found: o.Found,
+		RootDisk: o.RootDisk, AssumeDrive: o.MakesDrive() || o.Configdrive != nil,
+	})
 }
 
-// WholeJob returns the job that carries out the order.
-func (o Order) WholeJob() (client.JobRequest, error) {
-	if o.Rebuild {
-		return client.JobRequest{}, cmdutil.Usagef("a job rebuilds nodes only with the image and the config drive that they have: leave --detach out")
+// Job returns the job that carries out the order, or why there is none.
+func (o Order) Job(names []string, detached bool) (client.JobRequest, error) {
+	parts, _ := o.Configdrive.(map[string]any)
+	if o.IP != "" || driveSize(o.Configdrive) > maxText || !utf8.ValidString(node.Text(parts["user_data"])) {
+		return client.JobRequest{}, errors.New("a job takes neither --ip nor a large or binary --config-drive")
 	}
-	if o.Drive != nil || o.Request.IP != "" {
-		return client.JobRequest{}, cmdutil.Usagef("a job takes neither --config-drive nor --ip: leave --detach out, or use --user-data and each node's own address")
+	if o.older && (o.Rebuild || o.Configdrive != nil) {
+		return client.JobRequest{}, errors.New("a job of 0.5.0 takes neither --config-drive nor a rebuild with changes")
 	}
+
 	q := o.Request
-	if q.DryRun = false; q.Installer == nil { // a job has a dry run of its own
-		q = q.Pinned(instance.Image(o.Image), o.content)
+	q.DryRun = false // a job has a dry run of its own
+	q.SkipInstalled = !detached
+	q.SpareReserved = q.SpareReserved && !detached // the selector of a detached job leaves them out, in every release
+	if q.Rebuild || !detached {
+		q.Seen = o.seen(names...)
 	}
 	return jobOf(q), nil
 }
 
 func jobOf(q instance.Request) client.JobRequest {
-	return client.JobRequest{Verb: "provision", Target: "active", Args: map[string]any{"deployment": q}}
+	return client.JobRequest{Verb: "provision", Target: q.Verb(), Args: map[string]any{"deployment": q}}
 }

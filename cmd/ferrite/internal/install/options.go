@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"strings"
-	"sync"
 
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/pflag"
@@ -36,7 +35,6 @@ type Options struct {
 	keyFiles            []string
 	userFile, driveFile string
 	installer           installerOptions
-	rebuild             bool
 }
 
 // Bind adds the flags of a deployment.
@@ -49,7 +47,7 @@ func (o *Options) Bind(f *pflag.FlagSet) {
 
 // BindRebuild adds the flags of a rebuild, which keeps its root disk and runs no installer.
 func (o *Options) BindRebuild(f *pflag.FlagSet) {
-	o.rebuild = true
+	o.request.Rebuild = true
 	o.bindSystem(f)
 }
 
@@ -83,42 +81,41 @@ func (o *Options) bindSystem(f *pflag.FlagSet) {
 
 // Order reads the files and finds the image. several says that it is for more than one node.
 func (o *Options) Order(ctx context.Context, api *client.Client, log io.Writer, several bool) (order Order, err error) {
-	order.Request, order.Rebuild = o.request, o.rebuild
-	order.keepsImage = o.rebuild && o.request.Image == ""
-	if order.keepsImage && cmp.Or(o.request.Checksum, o.request.Format) != "" {
+	order.Request = o.request
+	if order.KeepsImage() && cmp.Or(o.request.Checksum, o.request.Format) != "" {
 		return order, cmdutil.Usagef("--checksum and --format describe the URL of --image: add that, or leave them out")
 	}
-	if order.Request.Installer, err = o.installer.read(); err != nil {
+	if order.Installer, err = o.installer.read(); err != nil {
 		return order, cmdutil.Usage(err)
 	}
-	if o.request.Image == "" && order.Request.Installer == nil && !order.keepsImage {
+	if o.request.Image == "" && order.Installer == nil && !order.KeepsImage() {
 		return order, cmdutil.Usagef(`--image is missing: wanted a URL, or a name from "ferrite image list"`)
 	}
 	if err := o.readFiles(&order, log); err != nil {
 		return order, cmdutil.Usage(err)
 	}
 	q := order.Request
-	if order.Drive != nil && q.Installer != nil {
+	if order.Configdrive != nil && q.Installer != nil {
 		return order, cmdutil.Usagef("an installer gets no config drive: leave --config-drive out, and use --answer-file")
 	}
-	if order.Drive != nil && q.MakesDrive() {
+	if order.Configdrive != nil && q.MakesDrive() {
 		return order, cmdutil.Usagef("--config-drive is the whole drive: with --ssh-key, --hostname, --ip, --bond or --vlan, use --user-data instead")
-	}
-	if order.keepsImage {
-		q.Image = "present" // any name passes the check, which is about the other flags then
 	}
 	if err := q.Check(several); err != nil {
 		return order, cmdutil.Usage(err)
 	}
-	if q.Installer != nil || order.keepsImage {
+	if q.Installer != nil || order.KeepsImage() {
 		return order, nil
 	}
+
+	var image Image
+	var content diskimage.Content
 	if instance.IsImageName(q.Image) {
-		order.Image, err = named(ctx, api, q.Image)
-		order.examine = sync.OnceValue(func() diskimage.Content { return examine(ctx, order.Image.URL) })
+		image, err = named(ctx, api, q.Image)
 	} else {
-		order.Image, order.content, err = Describe(ctx, log, Image{URL: q.Image, Checksum: q.Checksum, Format: q.Format})
+		image, content, err = Describe(ctx, log, Image{URL: q.Image, Checksum: q.Checksum, Format: q.Format})
 	}
+	order.Request = q.Pinned(instance.Image(image), content)
 	return order, err
 }
 
@@ -150,12 +147,12 @@ func (o *Options) readFiles(order *Order, log io.Writer) error {
 		return nil
 	}
 	read := configdrive.FromFile
-	if order.Request.OtherReader {
+	if order.OtherReader {
 		read = configdrive.FromFileForOtherReader
 	}
 	return readFile("--config-drive", o.driveFile, maxDriveFile, func(data []byte) (err error) {
 		var warnings []string
-		order.Drive, warnings, err = read(data)
+		order.Configdrive, warnings, err = read(data)
 		for _, warning := range warnings {
 			ui.Warn(log, "--config-drive "+o.driveFile+": "+warning)
 		}
@@ -170,16 +167,16 @@ func (o *Order) addKeys(data []byte) error {
 		return err
 	}
 	keys, err := instance.ParseKeys(string(text))
-	o.Request.SSHKeys += strings.Join(keys, "\n") + "\n"
+	o.SSHKeys += strings.Join(keys, "\n") + "\n"
 	return err
 }
 
 func (o *Order) setUserData(data []byte) (err error) {
-	if o.Request.UserData, err = configdrive.UserDataFromFile(data); len(o.Request.UserData) > maxText {
+	if o.UserData, err = configdrive.UserDataFromFile(data); len(o.UserData) > maxText {
 		return fmt.Errorf("it has more than %d KiB: give it with --config-drive", maxText>>10)
 	}
-	if err == nil && !o.Request.OtherReader {
-		_, err = configdrive.CheckUserData(o.Request.UserData)
+	if err == nil && !o.OtherReader {
+		_, err = configdrive.CheckUserData(o.UserData)
 	}
 	return err
 }

@@ -14,7 +14,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"ferrite/client"
-	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 )
@@ -26,7 +25,7 @@ const previewFanout = 16
 type Report struct {
 	mu    sync.Mutex
 	nodes map[string]*client.Deployed
-	early map[string][]string // the warnings that Preview has written, by node
+	early map[string]*client.Deployed // what Preview has found; it has written those warnings
 }
 
 // Add records a node.
@@ -42,11 +41,11 @@ func (r *Report) Add(name string, d *client.Deployed) {
 // Preview writes the warnings of a dry run, so that a person reads them before the question. It ignores errors, which the deployment
 // reports.
 func (r *Report) Preview(ctx context.Context, api *client.Client, log io.Writer, order Order, names []string) {
-	order.Request.DryRun = true
+	order.DryRun = true
 	var preview Report
 	var runs errgroup.Group
 	runs.SetLimit(previewFanout)
-	for _, name := range names[:min(len(names), batch.ManyNodes)] {
+	for _, name := range names {
 		runs.Go(func() error {
 			if d, err := order.Start(ctx, api, name); err == nil {
 				preview.Add(name, d)
@@ -56,15 +55,25 @@ func (r *Report) Preview(ctx context.Context, api *client.Client, log io.Writer,
 	}
 	_ = runs.Wait()
 	preview.warn(log)
-	r.early = map[string][]string{}
-	for name, d := range preview.nodes {
-		r.early[name] = d.Warnings
+	r.early = preview.nodes
+}
+
+// AddPreviewed records a node that a job has deployed.
+func (r *Report) AddPreviewed(ctx context.Context, api *client.Client, name string) {
+	d := r.early[name]
+	if d == nil {
+		return
 	}
+	if n, err := api.GetNode(ctx, name); err == nil {
+		d.RootDisk = writtenDisk(n, d.RootDisk)
+	}
+	r.Add(name, d)
 }
 
 // Unsaid returns those warnings of a node that Preview has not written.
 func (r *Report) Unsaid(name string, d *client.Deployed) []string {
-	return slices.DeleteFunc(slices.Clone(d.Warnings), func(warning string) bool { return slices.Contains(r.early[name], warning) })
+	said := cmp.Or(r.early[name], &client.Deployed{}).Warnings
+	return slices.DeleteFunc(slices.Clone(d.Warnings), func(warning string) bool { return slices.Contains(said, warning) })
 }
 
 // warn writes each warning once, with its nodes.

@@ -6,7 +6,9 @@ package node
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"sync/atomic"
 	"time"
 
@@ -40,26 +42,32 @@ the node's own, or else from DHCP. The bond is checked against the node's ports,
 The image is a name or a URL. "ferrite image create --help" describes URLs and checksums.
 
 Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
-active with this image counts as done, even with other keys. Nodes in maintenance, and those whose deploy interface is fake or noop,
-are refused. One with deploy interface ramdisk boots its own kernel and ramdisk, not the image.
+active with this image counts as done, even with other keys, except with --detach. Nodes in maintenance, and those whose deploy
+interface is fake or noop, are refused. One with deploy interface ramdisk boots its own kernel and ramdisk, not the image.
 
 With --image, --reinstall installs active nodes again, as "ferrite node rebuild" does: it overwrites their root disks and keeps
 the others.
 
---select alone passes over nodes that are reserved by an allocation or for an instance. Name such a node to deploy it.
+--select alone passes over nodes that are reserved by an allocation or for an instance. To deploy those, name them or add
+--allow reserved.
 
 An installer replaces the image: --installer-kernel with --installer-initrd, or --installer-iso. It boots once, and MAY ERASE ALL
 DISKS. Its --answer-file and --installer-args may contain __FERRITE_HOSTNAME__, __FERRITE_IP__ and further placeholders, which
 INSTALLERS.md lists. The node becomes active after the installer has fetched __FERRITE_DONE_URL__. A node whose installer has
 failed is retried only with --reinstall.`
 
-const detachHelp = `
-With --detach, a job in the cluster does that. It takes neither --config-drive nor --ip, and fails a node that has the image already.`
+const installJobHelp = `
+
+With --wave-size, --max-failures or --detach, a job in the cluster does the work (see "ferrite job"): Ctrl-C cancels it, a lost
+connection does not. A job takes neither --ip nor a large --config-drive, so the command itself then keeps the pace.`
 
 type deployCommand struct {
 	batch.Runner
 	options install.Options
 	report  install.Report
+
+	takesReserved bool
+	anyUnchanged  atomic.Bool
 }
 
 func newDeployCommand(a *cmdutil.API, verb string) *deployCommand {
@@ -70,7 +78,7 @@ func newDeployCommand(a *cmdutil.API, verb string) *deployCommand {
 func newDeploy(a *cmdutil.API) *cobra.Command {
 	d := newDeployCommand(a, "deploy")
 	c := &cobra.Command{
-		Use: "deploy TARGETS... --image IMAGE", Short: "Install nodes from an image, or by an installer", Long: deployLong + consent.Help + batch.PaceHelp + detachHelp, RunE: d.run,
+		Use: "deploy TARGETS... --image IMAGE", Short: "Install nodes from an image, or by an installer", Long: deployLong + consent.Help + installJobHelp, RunE: d.run,
 		Example: "  ferrite node deploy 'r07n[01-20]' --image debian-13 --ssh-key ~/.ssh/id_ed25519.pub --root-disk smallest --wait\n" +
 			"  ferrite node deploy --select 'model=G400 state=available' --image debian-13 --wave-size 10 --max-failures 2\n" +
 			"  ferrite node deploy r07n09 --image debian-13 --user-data web.yaml --ip 192.0.2.9/24 --gateway 192.0.2.1 --dry-run\n" +
@@ -78,6 +86,7 @@ func newDeploy(a *cmdutil.API) *cobra.Command {
 			"  ferrite node deploy r07n09 --installer-iso http://images.example/rhel.iso --answer-file ks.cfg --wait",
 	}
 	d.options.Bind(c.Flags())
+	cmdutil.Allow(c.Flags(), &d.takesReserved, cmdutil.Risk{Word: "reserved", Usage: "let --select take reserved nodes too"})
 	d.BindWait(c)
 	d.BindJob(c)
 	return c
@@ -110,73 +119,28 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	if order.ChangesNothing() {
 		return provision(c, &d.Runner, node.VerbRebuild, node.VerbRebuild, names, nil)
 	}
-	if order.Rebuild || d.options.Reinstalls() {
-		if err := d.prepareRebuild(c, api, &order, names); err != nil {
-			return cmdutil.Explain(err, d.API)
-		}
-	}
-	named := len(args) > 0
-	if !order.Rebuild { // an instance keeps its own reservation
-		names, err = d.checkReservations(c, api, names, named)
-		if err != nil {
-			return cmdutil.Explain(err, d.API)
-		}
+
+	names, err = d.choose(c, api, &order, names, len(args) == 0)
+	if err != nil {
+		return cmdutil.Explain(err, d.API)
 	}
 	if !c.Flags().Changed("timeout") {
 		d.Timeout = order.Wait(d.Timeout)
 	}
-	if order.Request.Installer != nil {
+	if order.Installer != nil {
 		d.Installer = true
 		d.Hint = func(failed []string) string {
 			return fmt.Sprintf("an installer that has failed may have left a system, so check '%s' and add --reinstall to run one again", hostrange.Fold(failed))
 		}
 	}
-	job := order.Job()
-	if d.Detaches() {
-		if job, err = order.WholeJob(); err != nil {
-			return err
-		}
+	if err := d.offer(c, api, order, names); err != nil {
+		return err
 	}
-	if !d.Yes && !order.Request.DryRun && ui.Typed(c.InOrStdin(), log) {
-		d.report.Preview(c.Context(), api, log, order, names)
-	}
-	d.Foresee(api, job, order.Request.DryRun)
-	var anyUnchanged atomic.Bool
-	err = d.Run(c, d.Provision, names, func(ctx context.Context, name string) (end string, _ error) {
-		if !named && !order.Rebuild {
-			if err := install.CheckUnreserved(ctx, api, name); err != nil {
-				return "", cmdutil.Explain(err, d.API)
-			}
-		}
-		started, err := order.Start(ctx, api, name)
-		if err != nil {
-			return "", cmdutil.Explain(err, d.API)
-		}
-		if len(names) == 1 { // no progress bar is in the way, and there is still time to abort
-			ui.Warn(log, d.report.Unsaid(name, started)...)
-			started.Warnings = nil
-		}
-		switch {
-		case started.Unchanged:
-			end = install.HasImage
-			anyUnchanged.Store(true)
-		case d.Obstructed(name) != nil:
-			return "", d.Obstructed(name)
-		case order.Request.DryRun && order.Rebuild:
-			end = "would be rebuilt"
-		case order.Request.DryRun:
-			end = "would be deployed"
-		default:
-			end, err = d.Await(ctx, string(node.Active), func() (*client.Node, error) {
-				return install.AwaitActive(ctx, api, name, started)
-			})
-		}
-		if err == nil {
-			d.report.Add(name, started)
-		}
-		return end, err
+
+	err = d.Run(c, d.Provision, names, func(ctx context.Context, name string) (string, error) {
+		return d.install(ctx, api, log, order, name, len(names) == 1)
 	})
-	if anyUnchanged.Load() {
+	if d.anyUnchanged.Load() {
 		fmt.Fprintln(log, `To install the same image again, use "ferrite node rebuild".`)
 	}
 	if d.Output != "table" {
@@ -185,15 +149,103 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	return cmp.Or(err, d.report.Print(out, log))
 }
 
-// checkReservations returns the nodes to deploy. A user who names a reserved node has probably reserved it, but a selector finds those of
-// other people too.
-func (d *deployCommand) checkReservations(c *cobra.Command, api *client.Client, names []string, named bool) ([]string, error) {
-	if named {
-		install.WarnOfReserved(c.Context(), api, c.ErrOrStderr(), names)
+// choose completes the order from its nodes, and returns those that get it. A user who names a reserved node has probably reserved it,
+// but a selector finds those of other people too.
+func (d *deployCommand) choose(c *cobra.Command, api *client.Client, order *install.Order, names []string, selected bool) ([]string, error) {
+	if err := order.ReadNodes(c.Context(), api, names); err != nil {
+		return nil, err
+	}
+	order.FindRelease(c.Context(), api, names[0])
+	if d.options.Reinstalls() {
+		if err := order.Reinstall(); err != nil {
+			return nil, err
+		}
+	}
+
+	d.Provision = node.VerbEvent(order.Verb())
+	order.DryRun = order.DryRun || d.DryRun()
+	order.SpareReserved = selected && !d.takesReserved && !order.Rebuild // an instance keeps its own reservation
+	if !order.SpareReserved {
 		return names, nil
 	}
-	if d.Detaches() { // otherwise the command itself checks each node at its turn
-		d.Narrow(install.Unreserved)
+
+	if d.Detaches() {
+		d.Narrow(`instance_uuid=""`)
 	}
-	return install.PassOverReserved(c.Context(), api, c.ErrOrStderr(), names)
+	for _, notice := range order.Reserved(c.Context(), api, names) {
+		names = d.LeaveOut(c.ErrOrStderr(), names, notice)
+	}
+	if len(names) == 0 {
+		return nil, cmp.Or(d.PrintLeftOut(c), errAllReserved)
+	}
+	return names, nil
+}
+
+var errAllReserved = errors.New("all selected nodes are reserved, so nothing was changed; deploy a reserved node by its name, or add --allow reserved")
+
+// offer gives the runner the plan and the job of the order, and shows the warnings that must come before them.
+func (d *deployCommand) offer(c *cobra.Command, api *client.Client, order install.Order, names []string) error {
+	operation := batch.Operation{Plan: order.PlanJob(), DryRun: order.DryRun}
+	operation.Ended = func(name string, unchanged bool, err error) (string, error) {
+		if err == nil {
+			d.report.AddPreviewed(c.Context(), api, name)
+		}
+		if unchanged {
+			d.anyUnchanged.Store(true)
+			return install.HasImage, nil
+		}
+		if order.DryRun { // only a rebuild has --expect-in-use
+			return "would be rebuilt", install.Shorten(err)
+		}
+		return d.Awaited(string(node.Active)), install.Shorten(err)
+	}
+
+	job, err := order.Job(names, d.Detaches())
+	if err != nil && d.InsistsOnJob() {
+		return cmdutil.Usagef("%w: leave --detach and --expect-in-use out", err)
+	}
+	hasWaves := d.Paces() && !order.DryRun
+	if err == nil && (hasWaves || d.InsistsOnJob()) {
+		operation.Job = &job
+	}
+	d.Offer(api, operation)
+
+	switch log := c.ErrOrStderr(); {
+	case operation.Job != nil && !d.Detaches(): // its results have no host names and addresses
+		d.report.Preview(c.Context(), api, log, order, names)
+	case !d.Yes && !order.DryRun && ui.Typed(c.InOrStdin(), log):
+		d.report.Preview(c.Context(), api, log, order, names[:min(len(names), batch.ManyNodes)])
+	}
+	return nil
+}
+
+// install sends the order to one node, and returns the label of its outcome.
+func (d *deployCommand) install(ctx context.Context, api *client.Client, log io.Writer, order install.Order, name string, alone bool) (end string, _ error) {
+	started, err := order.Start(ctx, api, name)
+	if err != nil {
+		return "", cmp.Or(d.Obstructed(name), cmdutil.Explain(err, d.API))
+	}
+	if alone { // no progress bar is in the way, and there is still time to abort
+		ui.Warn(log, d.report.Unsaid(name, started)...)
+		started.Warnings = nil
+	}
+	switch {
+	case started.Unchanged:
+		end = install.HasImage
+		d.anyUnchanged.Store(true)
+	case d.Obstructed(name) != nil:
+		return "", d.Obstructed(name)
+	case order.DryRun && order.Rebuild:
+		end = "would be rebuilt"
+	case order.DryRun:
+		end = "would be deployed"
+	default:
+		end, err = d.Await(ctx, string(node.Active), func() (*client.Node, error) {
+			return install.AwaitActive(ctx, api, name, started)
+		})
+	}
+	if err == nil {
+		d.report.Add(name, started)
+	}
+	return end, err
 }

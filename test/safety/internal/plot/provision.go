@@ -76,6 +76,10 @@ func (u *user) request(m node.SetProvision, with string, more timeline.Intent) {
 		u.attach()
 		u.await(func() bool { return u.Intent == nil })
 	}
+	if m.Deploys() && u.Node.Node != nil && u.Outer%2 == 0 {
+		u.askWithImage(r, m)
+		return
+	}
 	u.ask(r, m)
 }
 

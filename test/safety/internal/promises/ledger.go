@@ -46,7 +46,7 @@ func (l *Ledger) Check(s *Step) error {
 		return checkFlags(s)
 	}
 	return cmp.Or(checkOwner(s), checkIntent(s), checkTakeover(s), checkRelease(s), checkRecord(s.Node), checkFlags(s), checkDoubt(s),
-		l.checkNotices(s), l.checkWiped(s))
+		checkChanges(s), l.checkNotices(s), l.checkWiped(s))
 }
 
 // checkForm wants complete notices and refusals, and nothing done without a commit.
