@@ -61,6 +61,12 @@ func finding(other node.Identity) trait {
 	return func(n *node.Node) { n.Machine.Other = &node.OtherMachine{Identity: other, Taken: true} }
 }
 
+func stoppedAt(holder *node.Node) trait {
+	return func(n *node.Node) {
+		n.Machine.Other = &node.OtherMachine{Identity: holder.Machine.Identity, Taken: true, Holder: holder.UUID}
+	}
+}
+
 func movedFrom(host string) trait {
 	return func(n *node.Node) { n.Machine.Readdressed, n.Machine.Left = true, "10.0.0."+host+" " }
 }
@@ -109,6 +115,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"exchanged, with a new serial":      {own(), board(2, "X"), off, other(), Taken},
 		"mistyped while all get one serial": {own(movedFrom("7")), board(2, "A"), off, nodes(nodeAt("1", b)), Taken},
 		"mistyped while all get one GUID":   {own(movedFrom("7")), board(1, "B"), on, nodes(nodeAt("1", b)), Taken},
+		"one address, and two machines":     {own(), board(1, "B"), on, nodes(nodeAt("1", board(1, "B"), stoppedAt(own()))), Taken},
 		"three addresses that rotate":       {own(finding(b)), b, on, append(other(isActive), nodeAt("3", spare, finding(b))), Taken},
 		"only a former board's GUID":        {own(formerly(b, "")), board(2, "X"), on, nil, Unknown},
 		"the address of another node":       {own(movedFrom("7")), b, off, nodes(nodeAt("1", b)), Taken},

@@ -176,7 +176,8 @@ func (b *bmcSighting) follows(h *node.Node) bool {
 		return true
 	}
 	warned := b.known.Readdressed || b.known.Other != nil && b.known.Other.Taken
-	return b.was.Shares(b.is) && !warned
+	hasMetOurs := h.Intrudes() == b.Node.UUID
+	return b.was.Shares(b.is) && !warned && !hasMetOurs
 }
 
 // repair says why a machine that no node has is taken for the node's own with a new board; "" = it is not.
