@@ -5,6 +5,7 @@ package conductor
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -45,6 +46,12 @@ func TestPlanCountsMachinesInUse(t *testing.T) {
 	u.results(job, err)
 	dry, err := u.JobPlan(ctx, job.UUID)
 	require.NoError(t, err)
+	assert.Equal(t, "The request affects 3 machines. 3 of them are in use.", undeploy.Text.Summary)
+	assert.Equal(t, "n3 is in use. Its instance will be removed.", undeploy.Text.Losses[1].Sentence)
+	for k, l := range dry.Text.Losses {
+		assert.NotContains(t, l.Sentence, "will")
+		dry.Text.Losses[k].Sentence = strings.ReplaceAll(l.Sentence, "would", "will")
+	}
 	assert.Equal(t, undeploy, dry)
 	assert.Equal(t, "n1 n2 n3", u.selected("state=active"))
 }

@@ -32,6 +32,7 @@ type forecast struct {
 	viewer     *obstacle.Viewer
 
 	maintenance *loss.Maintenance // nil = the job neither sets nor ends one
+	imageURLs   map[string]string // of the named images
 }
 
 // read parses the body.
@@ -57,6 +58,7 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 		return nil, err
 	}
 	f.maintenance = f.maintenanceOf(targets)
+	f.imageURLs = imageURLs(f.r.s.cfg.NamedImages)
 
 	var family loss.Family
 	var all loss.Folder
@@ -73,6 +75,7 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 			l = f.refused(n, why)
 		}
 		l.Notices = append(l.Notices, f.reservation(n)...)
+		f.noteFacts(n, &l)
 		counted := f.spec.Loses(n) && !l.Unchanged
 		all.Add(n.Name, n.UUID, counted, l)
 		family.Selected(n, counted, l)
@@ -83,6 +86,7 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	}
 	family.AddTo(&all)
 	plan := all.Plan()
+	plan.Word(f.spec.Target, f.spec.DryRun)
 	plan.Warnings = append(plan.Warnings, teardownWarnings(f.r.s.cfg.Teardowns, teardowns, f.r.who)...)
 	if f.spec.UpdatesFirmware() {
 		f.compareModels(targets, plan)

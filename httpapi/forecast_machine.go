@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/loss"
+	"ferrite/httpapi/internal/namedimages"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/node/flowplan"
@@ -21,8 +22,8 @@ func (f forecast) machine(n *node.Node) loss.Machine {
 	reach, boot := drivers.Of(n, "power").Reach, drivers.Of(n, "boot")
 	m := loss.Machine{
 		HasBMC: reach.Address != "", Netboots: !boot.BootMedia && !boot.Pretends,
-		Mention: f.mention,
-		Fleet:   flowplan.Fleet{Users: cfg.DiskUsers, Inventory: func(uuid string) []any { return persistence.DisksOf(cfg.Reader, uuid) }},
+		Mention: f.mention, ImageURLs: f.imageURLs,
+		Fleet: flowplan.Fleet{Users: cfg.DiskUsers, Inventory: func(uuid string) []any { return persistence.DisksOf(cfg.Reader, uuid) }},
 	}
 	if n.Machine.AskedBMC() {
 		shown := f.distinctive(n, n.Machine.Identity)
@@ -42,6 +43,16 @@ func (f forecast) machine(n *node.Node) loss.Machine {
 		return forecastDisks(cfg.Reader, planned)
 	}
 	return m
+}
+
+// noteFacts adds to a loss what the records show against the request, as far as the caller may know it (A2).
+func (f forecast) noteFacts(n *node.Node, l *loss.Loss) {
+	l.NoteMisspelledProtection(n)
+
+	problems := f.r.s.cfg.Problems
+	if problems != nil && l.NeedsSoundMachine() && getProblems.Allows(f.r.who, targetOf(n)) {
+		l.NoteProblems(problems.OpenProblems(n))
+	}
 }
 
 // distinctive returns an identity of n without the values that many machines have (I1).
@@ -67,4 +78,18 @@ func (f forecast) mention(user *node.Node) string {
 		return "node " + cmp.Or(user.Name, user.UUID)
 	}
 	return "another node"
+}
+
+// imageURLs returns the addresses of the named images.
+func imageURLs(store namedimages.Store) map[string]string {
+	if store == nil {
+		return nil
+	}
+
+	urls := map[string]string{}
+	images, _ := namedimages.Catalog{Store: store}.List() // without them, a plan shows addresses
+	for _, image := range images {
+		urls[image.Name] = image.URL
+	}
+	return urls
 }

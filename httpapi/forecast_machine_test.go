@@ -44,3 +44,28 @@ func TestAPlanNamesTheUserOfAVolumeOnlyToThoseWhoSeeItsInventory(t *testing.T) {
 		assert.Contains(t, plan, "/dev/sdb also belongs to "+x.want+",", x)
 	}
 }
+
+// deploying is hardware whose requests all deploy.
+type deploying struct{ hardware }
+
+func (deploying) Plan(n *node.Node, _ node.SetProvision) flowplan.Plan {
+	return flowplan.Plan{Node: n, Flows: []flowplan.Flow{{Kind: node.FlowDeploy}}}
+}
+
+func TestAPlanNamesCriticalProblemsOnlyToThoseWhoMayReadThem(t *testing.T) { // A2
+	t.Parallel()
+	c := newCloud(t, withJobs, func(cfg *httpapi.Config) {
+		cfg.Hardware = deploying{}
+		cfg.Problems = &brokenFans{}
+	})
+	plan := func(who, verb, target string) string {
+		return c.want(200, "POST", "/v1/x/plan", `{"verb":"`+verb+`","target":"`+target+`","selector":"shared"}`, c.as(who)).text
+	}
+
+	assert.Contains(t, plan("admin@blue", "provision", "manage"), "shared: The machine has 1 critical problem (Fan: failed).")
+	assert.NotContains(t, plan("admin@blue", "power", "power off"), "critical")
+
+	leased := plan("admin@green", "provision", "manage")
+	assert.Contains(t, leased, `"refused":0`)
+	assert.NotContains(t, leased, "critical")
+}

@@ -57,6 +57,7 @@ func TestOpenAPIMatchesExtensions(t *testing.T) {
 	doc, fill := w.openAPI(), strings.NewReplacer("{node}", sampleNode, "{job}", sampleGroup)
 	for _, request := range []string{
 		"GET nodes/{node}/sensors", "GET nodes/{node}/events", "GET nodes/{node}/timeline", "GET nodes/{node}/obstacles", "GET summary", "GET fleet", "GET me",
+		"GET advice?node={node}&verb=provision&target=x", `POST plan {"selector":"rack7-u12","verb":"power","target":"power off"}`,
 		"GET cluster", "GET cluster/owners", "GET cluster/owners/{node}", `PUT cluster/self {"state":"draining"}`,
 		`POST bulk {"uuid":"{job}","selector":"rack7-u12","verb":"delete"}`, "GET bulk", "GET bulk/{job}", "GET bulk/{job}/nodes", "POST bulk/{job}/cancel",
 		"GET policy/explain?verb=power", "GET secrets", "POST secrets/rotate", "POST secrets/drop", `POST nodes/{node}/release {"force":true}`,

@@ -26,6 +26,7 @@ import (
 type Problems interface {
 	Report(filter func(*node.Node) bool, match func(health.Problem) bool, limit int) health.Report
 	Edit(ctx context.Context, filter func(*node.Node) bool, edit func(health.Record) (health.Record, int)) (nodes, problems int, _ error)
+	OpenProblems(n *node.Node) []health.Problem
 	Strayed(ctx context.Context, n *node.Node) error
 }
 

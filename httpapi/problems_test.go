@@ -41,6 +41,8 @@ func (b *brokenFans) Edit(_ context.Context, filter func(*node.Node) bool, edit 
 	return nodes, problems, nil
 }
 
+func (*brokenFans) OpenProblems(*node.Node) []health.Problem { return brokenFan.Problems }
+
 func (*brokenFans) Strayed(context.Context, *node.Node) error { return nil }
 
 func TestAProjectSeesAndChangesOnlyTheProblemsOfItsOwnNodes(t *testing.T) { // A2

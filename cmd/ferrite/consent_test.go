@@ -121,14 +121,14 @@ func TestAPersonIsAskedBeforeALossAndAScriptIsWarned(t *testing.T) {
 
 	for _, no := range []string{"\n", "n\n", "\x03", "\x04"} {
 		s := typeCommand(t, "node provision undeploy n[1-2]")
-		assert.Regexp(t, `(?s)undeploy" affects 2 machines\. 2 of them are in use.*n\[1-2\] \(2 nodes\) are in use\..*instance will be removed.*\(2 in use\)\?`, s.question())
+		assert.Regexp(t, `(?s)The request affects 2 machines\. 2 of them are in use.*n\[1-2\] \(2 nodes\) are in use\..*instance will be removed.*\(2 in use\)\?`, s.question())
 		assert.Contains(t, s.press(no).end(1), "nothing was changed")
 	}
 	s := typeCommand(t, "node provision undeploy n[1-2] --select extra.rol!=prod")
 	assert.Regexp(t, `extra.rol!=prod excludes no node.*\n.*extra.rol is not known: n\[1-2\]\.`, s.question())
 	s.press("\n").end(1)
 	s = typeCommand(t, "node power off n[1-9]")
-	assert.Contains(t, s.question(), `"power off" affects 8 machines`)
+	assert.Contains(t, s.question(), `The request affects 8 machines`)
 	s.press("\n").end(1)
 	assert.Equal(t, "rebooted: n[1-5]\n", typeCommand(t, "node power reboot n[1-5] --wait").end(0))
 

@@ -45,6 +45,10 @@ type installing struct {
 }
 
 func (i *installing) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == "/v1/x/advice" {
+		_, _ = io.WriteString(w, `{"advice": {"n2": {"text": "read the logs", "command": "ferrite node logs NODE"}}}`)
+		return
+	}
 	if strings.HasPrefix(r.URL.Path, "/v1/x/") { // so the command uses only the routes of Ironic
 		http.NotFound(w, r)
 		return
@@ -100,7 +104,7 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), `failed for 2 of 3 nodes: "ferrite node show n2"`) {
 		t.Errorf("the end is %v", err)
 	}
-	if !strings.Contains(told.String(), "next: correct the cause and repeat the command; if the agent had started, its logs may help: ferrite node logs n2\n") {
+	if !strings.Contains(told.String(), "next: read the logs: ferrite node logs n2\n") {
 		t.Errorf("the failed deployment has no next command: %s", told.String())
 	}
 	for _, want := range []string{"active: n1\n", "n2 failed: the disk is full\n", `its deploy interface is "fake"`} {

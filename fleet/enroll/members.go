@@ -213,8 +213,8 @@ func misplaced(field, member string, reach node.Reach) string {
 	switch reads := readMembers[field].MatchString(member); {
 	case nearRootDevice.MatchString(name) && !reads && (field != "extra" || head == rootdevice.HintsKey):
 		return "does not choose a disk: use properties.root_device"
-	case head == rootdevice.SkipKey && !reads:
-		return "protects no disk: use properties." + head
+	case rootdevice.ResemblesSkipKey(head) && !reads:
+		return "protects no disk: use properties." + rootdevice.SkipKey
 	case !reads && name != member && readMembers[field].MatchString(name):
 		return "is stored as it is spelled, but Ferrite reads " + field + "." + name
 	case field == "extra" && !LooksSecret(member) && readMembers["driver_info"].MatchString(name):

@@ -65,6 +65,7 @@ func TestADiskHintThatCannotWorkIsNamed(t *testing.T) {
 	warned(t, "f.csv", map[string]string{
 		withColumn("extra.root_device", "/dev/sdb"):           "does not choose a disk",
 		withColumn("properties.root_device_hint", "/dev/sdb"): "does not choose a disk",
+		withColumn("properties.skip_block_device", "sdb"):     "protects no disk: use properties.skip_block_devices",
 		withColumn("extra.skip_block_devices", "/dev/sdb"):    "protects no disk",
 	})
 }

@@ -67,6 +67,16 @@ func (b *Board) brief(n *node.Node, data []byte) health.Brief {
 	return brief
 }
 
+// OpenProblems returns the problems of a node that have not ended.
+func (b *Board) OpenProblems(n *node.Node) []health.Problem {
+	data := b.stored(n, b.cfg.Enabled())
+	if health.BriefOf(data).Worst == "" {
+		return nil
+	}
+	record, _ := health.Decode(data) // a damaged record has none
+	return record.OpenProblems()
+}
+
 // HealthOf returns one of health.States.
 func (b *Board) HealthOf(n *node.Node) string {
 	return b.brief(n, b.stored(n, b.cfg.Enabled())).Health(n)

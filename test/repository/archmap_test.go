@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "node/gate", "node/flowplan", "node/protection", "inventory", "inventory/health"}
-	contracts = append([]string{"bmc", "cluster/command", "console/stream", "deploy/agent", "deploy/preflight", "inventory/wire", "internal/sso", "inventory/baseline", "inventory/hardware", "deploy/instance", "fleet/enroll/intake", "openstack/keystone", "openstack", "notify", "persistence", "httpapi/policy", "inventory/selector"}, rules...)
+	contracts = append([]string{"bmc", "cluster/command", "console/stream", "deploy/agent", "deploy/preflight", "inventory/wire", "internal/sso", "internal/plantext", "inventory/advice", "inventory/baseline", "inventory/hardware", "deploy/instance", "fleet/enroll/intake", "openstack/keystone", "openstack", "notify", "persistence", "httpapi/policy", "inventory/selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"fleet/bulk",
@@ -163,6 +163,8 @@ var house = map[string]place{
 
 	"inventory/hardware": {1, append([]string{"internal/lldp"}, rules...), "describes machines from their records, and says which may be flashed; it reads no store"},
 	"inventory/baseline": {1, append([]string{"inventory/hardware", "inventory/selector"}, rules...), "compares readings with baselines, and says what would fix them; it reads no store"},
+	"inventory/advice":   {1, rules, "names the next step after a failure from the record; it decides nothing"},
+	"internal/plantext":  {0, nil, "the sentences of a plan; it knows neither nodes nor the API"},
 	"internal/sso":       {0, nil, "says who somebody is by OpenID Connect, and knows neither roles nor requests"},
 	"internal/memnet":    {0, nil, "a network in memory for tests; its UDP sockets also serve batches of datagrams"},
 	"internal/lldp":      {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
@@ -192,7 +194,7 @@ var house = map[string]place{
 	"cmd/ferrite/internal/sdnotify": {0, nil, "reports readiness to systemd"},
 	"cmd/ferrite/internal/ui":       {5, nil, "output and progress know nothing of the API"},
 	"cmd/ferrite/internal/cmdutil":  {5, []string{"client", "cmd/ferrite/internal/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},
-	"cmd/ferrite/internal/consent":  {5, []string{"client", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "node/gate"}, "shows what a command would destroy, and asks"},
+	"cmd/ferrite/internal/consent":  {5, []string{"client", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "internal/plantext", "node", "node/gate"}, "shows what a command would destroy, and asks"},
 	"cmd/ferrite/internal/batch":    {5, []string{"client", "inventory/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/ui", "node", "node/gate", "inventory/selector"}, "one request to many nodes"},
 	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "inventory", "node"}, "the deployment of an image, for node deploy and the demo"},
 	"cmd/ferrite/internal/settings": {5, []string{"internal/sso", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/datadir", "persistence/raftstore"}, "reads a conductor's settings into its Config"},

@@ -226,7 +226,7 @@ func TestUndeployShowsTheLossesAndNeedsTyping(t *testing.T) {
 	p.sees("#provision", "^active$")
 	p.press("v")
 	p.click("Undeploy")
-	p.sees(".losses", `r1n1 \(in use\): .*The instance will be removed`)
+	p.sees(".losses", `r1n1 is in use\. .*Its instance will be removed`)
 	p.sees(".losses", `erased\s+/dev/sda · Simulated disk · 10.* · sata · SIM000000`)
 	for typed, valid := range map[string]bool{"r1n2": false, "r1n1": true} {
 		p.fill("[name=typed_name]", typed)
@@ -238,13 +238,13 @@ func TestUndeployShowsTheLossesAndNeedsTyping(t *testing.T) {
 
 	dry := r.call("POST", "x/bulk", object{"selector": "r1n*", "verb": "provision", "target": "deleted", "dry_run": true})
 	p.visit(fmt.Sprint("job=", dry["uuid"]))
-	p.sees("main", "destroy what runs on 2 machines in use")
+	p.sees("main", "affects 2 machines. 2 of them are in use")
 	p.audit("dry-run")
 
 	p.finds("provision:active", "r1n1 r1n2")
 	p.press("a", "v")
 	p.click("Undeploy")
-	p.sees("dialog", "destroy what runs on 2 machines in use")
+	p.sees("dialog", "affects 2 machines. 2 of them are in use")
 	p.fill("[name=count]", "2"+kb.Enter)
 	p.sees(".notice", "job started")
 	assert.Contains(t, fmt.Sprint(r.call("GET", "x/bulk", nil)), "expect_in_use:2")

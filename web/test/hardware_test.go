@@ -192,7 +192,7 @@ func TestAFirmwareJobLeavesActiveNodesOutUntilTheyAreConfirmed(t *testing.T) {
 	assert.False(t, eval[bool](p, `$("dialog form").checkValidity()`), "only an active node is left")
 	assert.NotContains(t, fmt.Sprint(bmcs.BMC(0).Stats().Log), image)
 	p.until(`$("[name=confirm_active]").click() ?? true`)
-	p.sees(".losses", `r1n1 \(in use\)`)
+	p.sees(".losses", `r1n1 is in use`)
 	p.fill("[name=typed_name]", "r1n1")
 	p.click("Update 1 node")
 	p.sees("tbody", `^r1n1\s+succeeded`)

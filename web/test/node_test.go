@@ -79,7 +79,7 @@ func TestAFailedStepShowsItsReasonAndAdvice(t *testing.T) {
 	p.sees("[aria-current=step]", "hold")
 	choose("clean hold", "Unhold")
 	p.sees("[aria-current=step]", "creating RAID volumes")
-	p.sees(".progress", "logical_disks[^]*Fix the cause")
+	p.sees(".progress", "logical_disks[^]*correct the cause")
 	p.audit("failed-step")
 
 	manage := func() {

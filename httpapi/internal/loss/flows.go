@@ -76,6 +76,9 @@ func (l *Loss) warn(format string, args ...any) {
 }
 
 func (l *Loss) addFlow(n *node.Node, f *flowplan.Flow, m Machine) {
+	if f.Kind == node.FlowDeploy {
+		l.addDeployment(n, f, m)
+	}
 	for _, component := range f.Flashes() {
 		if component = clip(cmp.Or(component, unknownComponent), valueBytes); len(l.Firmware) < maxItems && !slices.Contains(l.Firmware, component) {
 			l.Firmware = append(l.Firmware, component)

@@ -12,9 +12,10 @@ import (
 
 	"ferrite/httpapi/internal/obstacle"
 	"ferrite/internal/hostrange"
+	"ferrite/internal/plantext"
 )
 
-// Bounds of a plan. Together they keep it below a megabyte.
+// Bounds of a plan. Together they keep it below a megabyte, and its sentences below another.
 const (
 	detailBytes = 256 << 10 // of the losses of all groups; further kinds of loss are folded without their details
 	memberBytes = 128 << 10 // of the serial numbers of all groups
@@ -39,6 +40,7 @@ type Plan struct {
 	Refusal      string   `json:"refusal,omitempty"`
 
 	Notices []SharedNotice `json:"notices,omitempty"`
+	Text    plantext.Text  `json:"text"`
 }
 
 // Group is some nodes with the same loss, apart from serial numbers.
@@ -134,6 +136,7 @@ func (l Loss) withoutDetails() Loss {
 	changes := slices.ContainsFunc(l.Disks, func(d Disk) bool { return d.Fate != Spared })
 	l.DisksKnown, l.Disks, l.ErasesUnknownDisks = false, nil, l.ErasesUnknownDisks || changes
 	l.Obstacles = nil
+	l.Image = ""
 	l.Warnings = []string{"The details of these nodes are left out."}
 	if len(l.Firmware) > 0 {
 		l.Firmware = []string{unknownComponent}

@@ -42,6 +42,8 @@ type Loss struct {
 	Disks              []Disk `json:"disks"`
 	ErasesUnknownDisks bool   `json:"erases_unknown_disks"`
 
+	Image string `json:"image,omitempty"`
+
 	Firmware []string `json:"firmware"`
 	Warnings []string `json:"warnings"`
 	Refusal  string   `json:"refusal"`
@@ -52,6 +54,8 @@ type Loss struct {
 
 	Notices []Notice `json:"-"` // the plan lists them apart from its groups
 
+	deploys   bool
+	installer bool                    // it deploys by an installer
 	cutsPower bool                    // even of a machine that runs no system
 	stepsStop func(child string) bool // by UUID; nil = the request has no steps
 }

@@ -21,6 +21,8 @@ type Machine struct {
 
 	// Disks returns what the caller may know of the disks. It is called only if a flow works on them.
 	Disks func(planned *node.Node) *flowplan.DiskForecast
+	// ImageURLs has the addresses of the named images.
+	ImageURLs map[string]string
 	// Mention refers to a node of the Fleet, in words that the caller may read.
 	Mention func(*node.Node) string
 	Fleet   flowplan.Fleet

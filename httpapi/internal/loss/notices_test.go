@@ -39,3 +39,13 @@ func TestManyNoticesOfOneKindHideNoOtherKind(t *testing.T) {
 		"n[05-99]: Further notices (bad part) are left out. Select fewer nodes to see them.", "last: It is held.",
 	}, plan.Warnings[maxNotices:])
 }
+
+func TestAQuestionAboutANoticeDoesNotSayThatNothingIsLost(t *testing.T) {
+	for asks, want := range map[bool][]string{false: {"Nothing is lost on n1."}, true: nil} {
+		var all Folder
+		all.Add("n1", "", false, Loss{Notices: []Notice{{Kind: "held", Asks: asks}}})
+		plan := all.Plan()
+		plan.Word("off", false)
+		assert.Equal(t, want, plan.Text.Spared)
+	}
+}

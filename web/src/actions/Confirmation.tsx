@@ -5,7 +5,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type Args, planOf } from "../api/actions";
 import { type Action, canHarm, deployInterfaces, diskCaveat, needsTyping } from "../model/actions";
-import { count, number, some } from "../model/format";
+import { number, some } from "../model/format";
 import { isStopped } from "../model/obstacles";
 import type { Row } from "../model/row";
 import { closeDialog } from "../ui/Dialog";
@@ -99,7 +99,8 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
   const caveat = diskCaveat(action, rows);
   const active = rows.filter((row) => row.provision === "active");
   const [values, setValues] = useState<Values>({});
-  const args = canHarm(action) ? planArgs(values) : undefined;
+  const meetsHolds = many && action.verb === "maintenance";
+  const args = canHarm(action) || meetsHolds ? planArgs(values) : undefined;
   const forecast = useForecast(JSON.stringify(args), () => planOf(action, rows, args!));
   const stopped = isStopped(forecast.plan);
   const shown = useShown();
@@ -117,11 +118,7 @@ export function Confirmation({ order: { action, rows, refused, skipped }, submit
       {refused.length > 0 && <Refusal action={action} rows={refused} />}
       {action.warning && <p>{action.warning}</p>}
       {caveat && <p class="error">{caveat}</p>}
-      {action.warning && active.length > 0 && (
-        <p class="error">
-          This affects {count(active.length, "active instance")}: {someInstances(active)}.
-        </p>
-      )}
+      {action.warning && active.length > 0 && <p>Active instances: {someInstances(active)}.</p>}
       {children}
       <Losses forecast={forecast} />
       {!stopped && <TypedCheck action={action} rows={rows} />}

@@ -1,14 +1,10 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import type { PlanGroup } from "../api/types";
-import { count, size } from "../model/format";
-import { heaviestFirst, lossesOf, summaryOf } from "../model/plan";
+import type { Plan, PlanGroup } from "../api/types";
+import { clipped, size } from "../model/format";
 import type { Forecast } from "./forecast";
 import { Obstacles } from "./Obstacles";
-
-/** How many characters of a group's host ranges are shown. The conductor bounds the number of groups. */
-const NAMES = 200;
 
 function Disks({ group }: { group: PlanGroup }) {
   return (
@@ -27,16 +23,12 @@ function Disks({ group }: { group: PlanGroup }) {
   );
 }
 
-function Group({ group }: { group: PlanGroup }) {
-  const losses = lossesOf(group);
-  const harmless = group.unchanged ? "already up to date." : "nothing is lost.";
+function Group({ group, sentence, caveat }: { group: PlanGroup; sentence?: string; caveat?: string }) {
   const refusalIsListed = group.obstacles?.some(({ reason }) => reason === group.refusal);
-  const facts = [group.count > 1 && count(group.count, "node"), group.in_use && "in use"].filter(Boolean).join(", ");
   return (
     <div>
       <p>
-        <strong class="mono">{group.nodes.length > NAMES ? `${group.nodes.slice(0, NAMES)}…` : group.nodes}</strong>
-        {facts && ` (${facts})`}: {group.refusal ? "would refuse now." : losses || harmless}
+        {sentence ? <strong class={group.in_use ? "bad" : ""}>{sentence}</strong> : <span class="mono">{clipped(group.nodes, 200)}:</span>}
       </p>
       {group.disks.length > 0 && <Disks group={group} />}
       {group.members && (
@@ -49,7 +41,7 @@ function Group({ group }: { group: PlanGroup }) {
           ))}
         </details>
       )}
-      {group.erases_unknown_disks && <p>Which {group.disks_known && "further "}disks are erased or written is not known.</p>}
+      {caveat && <p>{caveat}</p>}
       {[!refusalIsListed && group.refusal, ...group.warnings].filter(Boolean).map((text) => (
         <p class="muted">{text}</p>
       ))}
@@ -58,20 +50,26 @@ function Group({ group }: { group: PlanGroup }) {
   );
 }
 
-/** Shows what a request would cost, by groups of nodes with the same loss. */
+const UNWORDED: NonNullable<Plan["text"]> = { summary: "An older conductor has answered. More may be lost than is listed.", losses: [] };
+
+const hasRemarks = (group: PlanGroup) => group.refusal || group.obstacles || group.warnings.length > 0;
+
+/** Shows what a request would cost, in the conductor's sentences. */
 export function Losses({ forecast: { wanted, plan, error } }: { forecast: Forecast }) {
   if (!wanted) return null;
   if (!plan) return <p class="muted">{error ? `What would be lost is not known. ${error}` : "Working out what would be lost…"}</p>;
-  const summary = summaryOf(plan);
+  const { summary, losses, spared = [], refused } = plan.text ?? UNWORDED;
+  const others = plan.groups.filter((group, n) => (hasRemarks(group) || !plan.text) && !losses.some((loss) => loss.group === n));
   return (
     <>
-      {summary && <p class="error">{summary}</p>}
-      {plan.warnings.map((warning) => (
-        <p class="error">{warning}</p>
-      ))}
-      <section class="losses" aria-label="Losses" tabIndex={0}>
-        {[...plan.groups].sort(heaviestFirst).map((group) => (
-          <Group key={group.nodes} group={group} />
+      {[summary, ...plan.warnings].map((text) => text && <p class="error">{text}</p>)}
+      <section class="losses" aria-label="Losses" tabIndex={0} hidden={!refused && losses.length + spared.length + others.length === 0}>
+        {losses.map((loss) => (
+          <Group {...loss} group={plan.groups[loss.group]} />
+        ))}
+        {[...spared, refused].map((text) => text && <p>{text}</p>)}
+        {others.map((group) => (
+          <Group group={group} />
         ))}
       </section>
     </>

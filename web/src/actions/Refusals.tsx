@@ -2,10 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { Refused } from "../api/types";
-import { count } from "../model/format";
-
-/** How many characters of a reason's host ranges are shown. */
-const NAMES = 100;
+import { clipped, count } from "../model/format";
 
 /** Lists why nodes cannot be updated, with the number and names of the nodes for each reason. */
 export function Refusals({ refusals, id }: { refusals: Refused[]; id?: string }) {
@@ -13,7 +10,7 @@ export function Refusals({ refusals, id }: { refusals: Refused[]; id?: string })
     <div class="refusals muted" id={id}>
       {refusals.map(({ reason, count: nodes, nodes: names }) => (
         <p key={names}>
-          {count(nodes, "node")} (<span class="mono">{names.length > NAMES ? `${names.slice(0, NAMES)}…` : names}</span>): {reason}
+          {count(nodes, "node")} (<span class="mono">{clipped(names, 100)}</span>): {reason}
         </p>
       ))}
     </div>

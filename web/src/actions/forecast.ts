@@ -3,8 +3,7 @@
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../api/http";
-import type { Plan } from "../api/types";
-import { exceeds } from "../model/plan";
+import type { Plan, PlanGroup } from "../api/types";
 
 /** How long the user must pause before a changed form gets a new plan. */
 const PAUSE_MS = 250;
@@ -18,6 +17,18 @@ export interface Forecast {
   /** Returns the job's expected number of machines in use. It throws if more would be lost by now than was shown. */
   agree: () => Promise<{ expect_in_use?: string }>;
 }
+
+const isHarmed = (group: PlanGroup) => group.destroys_data || group.stops_system || group.firmware.length > 0;
+const total = (parts: { count: number }[] = []) => parts.reduce((sum, part) => sum + part.count, 0);
+const costs = (plan: Plan) => [
+  plan.in_use,
+  plan.lost,
+  total(plan.groups.filter(isHarmed)),
+  total(plan.notices?.filter(({ asks }) => asks)),
+];
+
+/** Reports whether a plan loses more than the one that the user has seen. */
+const exceeds = (plan: Plan, seen: Plan) => costs(plan).some((cost, n) => cost > costs(seen)[n]);
 
 /** Reads a plan, and again whenever key changes. Without a key there is none. */
 export function useForecast(key: string | undefined, read: () => Promise<Plan>): Forecast {

@@ -180,22 +180,26 @@ export interface Job {
 export interface Plan {
   in_use: number;
   lost: number;
-  destroys_data: boolean;
   groups: PlanGroup[];
   /** Why no job would start: its image is for machines that differ. */
   refusal?: string;
   warnings: string[];
+  notices?: { count: number; asks?: boolean }[];
+  /** A conductor before 0.6.0 sends none. */
+  text?: { summary?: string; losses: { group: number; sentence: string; caveat?: string }[]; spared?: string[]; refused?: string };
+}
+
+/** The next steps of nodes, by their UUIDs. */
+export interface Advice {
+  advice: Record<string, { text: string; command?: string } | undefined>;
 }
 
 export interface PlanGroup {
   nodes: string;
   count: number;
   in_use: boolean;
-  lost: boolean;
   stops_system: boolean;
   destroys_data: boolean;
-  disks_known: boolean;
-  erases_unknown_disks: boolean;
   disks: { fate: string; protected: boolean; name: string; model: string; size_bytes: number; serial: string; transport: string }[];
   members?: { node: string; serials: string[] }[];
   firmware: string[];

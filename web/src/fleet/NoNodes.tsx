@@ -8,7 +8,7 @@ import { hrefWith } from "../state/route";
 import { may } from "../state/session";
 
 function whyNone(): string {
-  if (filterWaits.value) return `Reading ${filter.value.needs.join(", ")} …`;
+  if (filterWaits.value) return `Reading ${filter.value.needs.join(", ") || "the selection"} …`;
   return filter.value.hint ?? ((filter.value.needs.length && fetchError.value) || "No node matches.");
 }
 

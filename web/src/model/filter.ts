@@ -141,6 +141,23 @@ function parseTerm(source: string) {
   return { negated: !!not !== differs, prefix: key, operator: inner ? inner[1] : operator, value: inner ? inner[2] : value };
 }
 
+/** Reports whether a term is written as in a selector, and has a key that is not just the dashboard's. */
+function isFieldTerm(source: string): boolean {
+  const [, not, key, operator = ":"] = TERM.exec(source)!;
+  const isOwn = KEYS.has(key) && !HELD.has(key) && key !== "state" && key !== "power";
+  return !not && operator !== ":" && !isOwn;
+}
+
+const NAME_TERM = /^!?[\w.~*,[\]-]+$/;
+const VERSION_TERM = /^firmware\.(bios|bmc|nic|nic:[^<>=!]+)([<>]=?|!?=)[^*]*\d[^*]*$/;
+
+/** Takes the selector out of a query, for the conductor to judge. Versions stay, so that the legend can name the incomparable ones. */
+export function splitQuery(query: string): { selector: string; search: string } {
+  const terms = termsOf(query);
+  const taken = terms.some(isFieldTerm) ? terms.filter((one) => NAME_TERM.test(one) || (isFieldTerm(one) && !VERSION_TERM.test(one))) : [];
+  return { selector: taken.join(" "), search: terms.filter((one) => !taken.includes(one)).join(" ") };
+}
+
 /** A compiled query. */
 interface Filter {
   matches: Predicate;
@@ -196,7 +213,7 @@ export const filterKeys = (listed: Field[]) =>
 
 const refuse = (hint: string) => ({ matches: () => false, hint, needs: [] });
 
-/** Compiles a query. Values of the same key are alternatives, comparisons and all other terms must hold, and "!" negates one. */
+/** Compiles a query. KEY:VALUE terms with the same key are alternatives, all other terms must hold, and "!" negates one. */
 export function compileFilter(query: string, listed: Field[] = []): Filter {
   const clauses = new Map<string, Test[]>();
   const needs = new Set<string>();
@@ -214,7 +231,7 @@ export function compileFilter(query: string, listed: Field[] = []): Filter {
     if (read && !HELD.has(read.name)) needs.add(read.name);
     if (typeof test === "string") return refuse(test);
     comparesFirmware ||= known && isFirmware(prefix);
-    const isAlternative = !negated && operator !== "!=" && !(operator in COMPARISONS);
+    const isAlternative = !negated && (operator === ":" || !!address);
     const clause = key && isAlternative ? `${key}:` : source;
     clauses.set(clause, [...(clauses.get(clause) ?? []), negated ? opposite(test) : test]);
   }

@@ -39,3 +39,6 @@ export function size(bytes: number): string {
   const gib = bytes / 2 ** 30;
   return gib >= 1024 ? `${number(gib / 1024)} TiB` : `${number(gib >= 100 ? Math.round(gib) : gib)} GiB`;
 }
+
+/** Cuts a text to some characters, and marks the cut. */
+export const clipped = (text: string, most: number) => (text.length > most ? `${text.slice(0, most)}…` : text);

@@ -1,16 +1,31 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { adviceFor } from "../model/advice";
+import type { Advice } from "../api/types";
 import { causeFirst, failureOf, withoutContext } from "../model/attention";
 import type { Row } from "../model/row";
 import { stepsReached, type TimelineEvent } from "../model/timeline";
 import { hrefWith } from "../state/route";
 import { may } from "../state/session";
+import { useAPI } from "../ui/hooks";
 import { Mark } from "../ui/Mark";
 import { Message } from "../ui/Message";
 
 const RAMDISK_FAILURES = ["inspect failed", "clean failed", "deploy failed", "rescue failed", "service failed"];
+
+/** The conductor's advice for a node that has failed. */
+function NextStep({ row }: { row: Row }) {
+  const next = useAPI<Advice>(may("node:obstacles:get") && `x/advice?node=${row.uuid}`, 10_000, row.version).data?.advice[row.uuid];
+  const named = (text: string) => text.replace(/NODES?/g, () => row.name);
+  if (!next) return null;
+  return (
+    <p id="next">
+      Next: {named(next.text)}
+      {next.command && ": "}
+      {next.command && <code>{named(next.command)}</code>}
+    </p>
+  );
+}
 
 /** The steps of a running or failed operation, the node's problem and what to do about it. */
 export function Progress({ row, events }: { row: Row; events: TimelineEvent[] }) {
@@ -25,7 +40,8 @@ export function Progress({ row, events }: { row: Row; events: TimelineEvent[] })
           <Message text={causeFirst(row, steps.length ? withoutContext(row, problem) : problem)} />
         </div>
       )}
-      {problem && adviceFor(row) && <p>{adviceFor(row)}</p>}
+      {problem && <NextStep key={row.provision} row={row} />}
+      {row.overdue && <p>Check the BMC's network and login.</p>}
       {steps.length > 0 && (
         <ol class="buttons">
           {steps.map((step, n) => {

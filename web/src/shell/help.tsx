@@ -40,7 +40,8 @@ export function showHelp() {
       </dl>
       <p class="muted">
         Find takes words, MAC and IP addresses, and terms such as <code>rack:r07 !power:on provision:"clean failed"</code>. The keys are{" "}
-        {filterKeys(listed.value)}. Numbers and versions can be compared: <code>{"cpus>=64 memory_mb>200000 firmware.bios<2.10"}</code>.
+        {filterKeys(listed.value)}. Numbers and versions can be compared: <code>{"cpus>=64 memory_mb>200000 firmware.bios<2.10"}</code>. A
+        search with such a term, or with <code>=</code>, is a selector, as after <code>--select</code>.
       </p>
       <label class="inline">
         <input

@@ -7,8 +7,9 @@ import { computed, signal } from "@preact/signals";
 import { get, messageOf } from "../api/http";
 import type { Fleet } from "../model/columns";
 import { type Field, HELD, toValue } from "../model/fields";
-import { compileFilter } from "../model/filter";
+import { compileFilter, splitQuery } from "../model/filter";
 import { HEALTH_FIELD } from "../model/health";
+import type { Row } from "../model/row";
 import { columnsOf, DEFAULT_COLUMNS, findColumn, MAX_COLUMNS, sortKeyOf } from "../model/table";
 import { mergeColumns } from "./fleet";
 import { query, route } from "./route";
@@ -27,8 +28,37 @@ const sortKey = computed(() => (route.value.page === "nodes" ? sortKeyOf(route.v
 /** The columns of the node table. */
 export const columns = computed(() => columnsOf(listed.value, chosen.value.split(",")).slice(0, MAX_COLUMNS));
 
+/** The part of the query that the conductor judges, or "". */
+export const selector = computed(() => splitQuery(query.value).selector);
+
+const judged = signal<{ selector: string; uuids: string; hint?: string }>({ selector: "", uuids: "" });
+const selectorWaits = computed(() => !!selector.value && judged.value.selector !== selector.value);
+
+/** Asks the conductor which nodes the selector chooses. Without an answer it chooses none. */
+export async function readSelected() {
+  const asked = selector.value;
+  if (!asked && !judged.value.selector) return;
+  try {
+    const uuids = asked && (await get<Fleet>(`x/fleet?fields=uuid&selector=${encodeURIComponent(asked)}`)).uuids;
+    judged.value = { selector: asked, uuids };
+  } catch (error) {
+    judged.value = { selector: asked, uuids: "", hint: messageOf(error) };
+  }
+}
+
+// An answer that repeats the last one changes neither of these, so the filter is not applied again.
+const chosenIDs = computed(() => (selectorWaits.value ? "" : judged.value.uuids));
+const refusal = computed(() => judged.value.hint);
+
 /** The compiled filter. */
-export const filter = computed(() => compileFilter(query.value, listed.value));
+export const filter = computed(() => {
+  const search = compileFilter(splitQuery(query.value).search, listed.value);
+  if (!selector.value) return search;
+  const ids = new Set(chosenIDs.value.match(/.{32}/g));
+  const among = (test: (row: Row) => boolean) => (row: Row) => ids.has(row.id) && test(row);
+  const incomparable = search.incomparable && among(search.incomparable);
+  return { ...search, matches: among(search.matches), incomparable, hint: search.hint ?? refusal.value };
+});
 
 /** The names of the fields that must be fetched for the page, joined by commas. */
 export const wantedFields = computed(() => {
@@ -51,7 +81,7 @@ export const liveColumnsRead = signal(false);
 const hasArrived = (name: string) => (name === HEALTH_FIELD ? liveColumnsRead.value : fetchedFields.value.includes(name));
 
 /** Whether the filter waits for values. */
-export const filterWaits = computed(() => !fetchError.value && !filter.value.needs.every(hasArrived));
+export const filterWaits = computed(() => selectorWaits.value || (!fetchError.value && !filter.value.needs.every(hasArrived)));
 
 /** Reads the wanted fields of all nodes. The rows forget any other, so that no old value decides a later filter. */
 export async function readWantedFields() {

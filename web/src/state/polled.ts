@@ -12,7 +12,7 @@ import { findField } from "../model/fields";
 import { text } from "../model/format";
 import { HARDWARE_FIELDS, machineOf } from "../model/hardware";
 import { HEALTH_FIELD, toHealth } from "../model/health";
-import { listed, liveColumnsRead, readWantedFields, wantedFields } from "./fields";
+import { listed, liveColumnsRead, readSelected, readWantedFields, selector, wantedFields } from "./fields";
 import { loaded, mergeAllocations, mergeColumns, rows } from "./fleet";
 import { readHolds } from "./holds";
 import { Poller } from "./poller";
@@ -66,6 +66,8 @@ const columnsPoller = new Poller(readLiveColumns, pause);
 
 const fieldsPoller = new Poller(readWantedFields, pause);
 
+const selectorPoller = new Poller(readSelected, () => pause() / 5);
+
 const problemsPoller = new Poller(readProblems, pause);
 
 /** Keeps holds current. */
@@ -86,12 +88,13 @@ const allocationsPoller = new Poller(async () => {
 
 /** Polls from the moment the fleet is loaded until the session ends. */
 export function startPolling() {
-  const pollers = [clusterPoller, columnsPoller, fieldsPoller, problemsPoller, holdsPoller, allocationsPoller];
+  const pollers = [clusterPoller, columnsPoller, fieldsPoller, selectorPoller, problemsPoller, holdsPoller, allocationsPoller];
   effect(() => {
     if (challenge.value) pollers.forEach((poller) => poller.stop());
     else if (loaded.value && placement.value) untracked(() => pollers.forEach((poller) => poller.refresh()));
   });
   wantedFields.subscribe(() => loaded.peek() && fieldsPoller.refresh());
+  selector.subscribe(() => loaded.peek() && selectorPoller.refresh());
   searching.subscribe((begun) => begun && allocationsPoller.refresh());
   onClusterPage.subscribe((open) => open && clusterPoller.refresh());
 }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { compileFilter, term, toggleTerm } from "../../src/model/filter";
+import { compileFilter, splitQuery, term, toggleTerm } from "../../src/model/filter";
 import { namePattern } from "../../src/model/names";
 import { href, parseRoute } from "../../src/model/route";
 import { tableLines } from "../../src/model/table";
@@ -61,4 +61,15 @@ test("ranges respect padding, and wildcards do not backtrack", () => {
 test("the table sorts within groups in natural order", () => {
   equal(names(tableLines(fleet, "power", "rack", new Set(["r2"]))), "r1 r1n02 r1n01 r2 r10 r10n01");
   equal(tableLines(fleet, "-provision", "", new Set())[0].name, "r2n01");
+});
+
+test("a field term makes a selector, and the dashboard keeps its own terms", () => {
+  for (const [query, selector, search] of [
+    ["gpu r1* rack:r1", "", "gpu r1* rack:r1"],
+    ["r1* !r1n01 trait=A state:failed cpus>8", "r1* !r1n01 trait=A cpus>8", "state:failed"],
+    ['gpu rack=r1 !power=on "a=b" https://bmc/?a=b', "", 'gpu rack=r1 !power=on "a=b" https://bmc/?a=b'],
+    ["n1 firmware.bios<2.10 firmware.bmc=U3* firmware.cpld=1", "n1 firmware.bmc=U3* firmware.cpld=1", "firmware.bios<2.10"],
+  ])
+    equal(splitQuery(query), { selector, search }, query);
+  equal(names(fleet.filter(compileFilter("rack=r1,r2 rack=r2").matches)), "r2n01");
 });

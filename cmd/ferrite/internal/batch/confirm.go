@@ -53,6 +53,7 @@ func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
 func (j *jobFlags) plan(ctx context.Context, names []string) (*client.Plan, error) {
 	q := j.request
 	q.ConfirmActive = j.confirmActive
+	q.DryRun = j.dryRun
 	var reviewed *client.Plan
 	if q.Selector = j.review; q.Selector != "" {
 		reviewed, _ = j.api.Plan(ctx, q) // the second request reports an error
@@ -66,6 +67,9 @@ func (j *jobFlags) plan(ctx context.Context, names []string) (*client.Plan, erro
 	q.Selector = selectorOfValid(names)
 	plan, err := j.api.Plan(ctx, q)
 	if err == nil && reviewed != nil {
+		for _, n := range reviewed.Notices { // they are about other nodes
+			reviewed.Warnings = slices.DeleteFunc(reviewed.Warnings, func(w string) bool { return w == n.Sentence })
+		}
 		plan.Warnings = append(slices.DeleteFunc(plan.Warnings, func(w string) bool { return slices.Contains(reviewed.Warnings, w) }), reviewed.Warnings...)
 	}
 	return plan, err

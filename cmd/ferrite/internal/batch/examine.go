@@ -18,11 +18,12 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 )
 
-// failedNode is the error of a node, with its record from after the failure. Advice follows from these, never from the error's text.
+// failedNode is the error of a node, with its record from after the failure and the conductor's advice.
 type failedNode struct {
 	err     error
 	record  *client.Node // nil = it was not read
 	missing bool         // there is no such node
+	next    client.Advice
 }
 
 // isRecorded reports whether the node's record explains the failure. A request that was refused or never sent leaves no trace there.
@@ -67,6 +68,7 @@ func (m *Runner) examine(ctx context.Context, errs map[string]error) failedNodes
 	for name, n := range currentNodes(ctx, api, names) {
 		all[name] = failedNode{err: errs[name], record: n, missing: n == nil && client.Status(errs[name]) == http.StatusNotFound}
 	}
+	m.advise(ctx, api, all)
 	return all
 }
 
@@ -89,9 +91,6 @@ func (all failedNodes) reword(ends map[string][]string) map[string][]string {
 	return reworded
 }
 
-// adviceFields are the fields of a node that advice depends on.
-var adviceFields = []string{"uuid", "name", "provision_state", "maintenance", "retired", "last_error", "reservation", "inspect_interface"}
-
 // currentNodes reads the named nodes: a few one by one, and many from one list of the fleet. A node that does not exist is nil, and one
 // that could not be read is left out.
 func currentNodes(ctx context.Context, api *client.Client, names []string) map[string]*client.Node {
@@ -110,7 +109,7 @@ func currentNodes(ctx context.Context, api *client.Client, names []string) map[s
 	for _, name := range names {
 		wanted[name], found[name] = name, nil
 	}
-	for n, err := range api.Nodes(ctx, client.Query{Fields: adviceFields}) {
+	for n, err := range api.Nodes(ctx, client.Query{Fields: []string{"uuid", "name", "last_error"}}) {
 		if err != nil {
 			return nil
 		}

@@ -45,7 +45,7 @@ func (m *Runner) printObstacleSteps(ctx context.Context, w io.Writer, refused []
 // advice would cover only one.
 func (m *Runner) isExplained(name string, f failedNode) bool {
 	_, listed := m.job.obstructed[name]
-	return listed && cmdutil.IsRefusal(f.err) && m.stepFor(f) == nextReason
+	return listed && cmdutil.IsRefusal(f.err) && f.next.Kind == "maintenance"
 }
 
 var errObstructed = errors.New("the obstacles above stop the request")
@@ -79,9 +79,9 @@ func obstacleStep(o client.Obstacle, names []string) string {
 	kind, shared := gate.Kind(o.Kind), len(names) > 1
 	switch {
 	case kind == gate.Flashing: // nobody is advised to release work that still runs
-		return forNodes(nextWatch, names)
+		return forNodes("the conductor is still at work; to follow it: ferrite node list NODES --watch", names)
 	case shared && strings.Contains(o.Command, "OTHER"): // the placeholder of a plan
-		return forNodes(nextShow, names)
+		return forNodes("to see the other node that stands in the way: ferrite node show NODE", names)
 	case o.Command == "":
 		return ui.Plain(o.Ends)
 	}

@@ -19,7 +19,6 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
-	"ferrite/node"
 )
 
 // Handful is how many running machines a power command may stop without a question, unless a selector finds one in use.
@@ -80,7 +79,7 @@ func (o Order) Obtain(c *cobra.Command, yes bool) (Given, error) {
 		case agreed != nil:
 			fmt.Fprintln(log, "\nThe nodes have changed meanwhile, and more would be lost. Nothing has been sent yet.")
 		}
-		fmt.Fprint(log, o.describe(plan, brief))
+		fmt.Fprint(log, o.describe(plan, false))
 		if err := cmdutil.Prompt(c, question(o.What, len(o.Names), plan)); err != nil {
 			return Given{}, err
 		}
@@ -93,7 +92,7 @@ func (o Order) Show(c *cobra.Command) map[string]Obstructed {
 	plan, err := o.plan(c.Context())
 	switch {
 	case err == nil && isHarmful(plan) && plan.Refusal == "":
-		fmt.Fprint(c.ErrOrStderr(), o.describe(plan, full))
+		fmt.Fprint(c.ErrOrStderr(), o.describe(plan, true))
 	case err == nil:
 		fmt.Fprint(c.ErrOrStderr(), notes(plan))
 	case o.worstCase() != harmless && client.Status(err) != http.StatusBadRequest: // the dry run reports a bad request
@@ -135,16 +134,9 @@ func whyNoPlan(err error) string {
 	return strings.TrimSuffix(ui.OneLine(err), ".") + "."
 }
 
-func (o Order) describe(plan *client.Plan, d detail) string {
-	d.restarts = o.Verb == "power" && node.PowerState(o.Target).IsReboot()
-	d.rebuilds = o.Verb == "provision" && node.VerbEvent(o.Target) == "rebuild"
-	d.installer = o.Installer
-	return describe(o.What, plan, d)
-}
-
 func (o Order) warn(c *cobra.Command, plan *client.Plan) {
 	if o.needsConsent(plan) {
-		fmt.Fprint(c.ErrOrStderr(), "warning: ", o.describe(plan, brief))
+		fmt.Fprint(c.ErrOrStderr(), "warning: ", o.describe(plan, false))
 	} else {
 		fmt.Fprint(c.ErrOrStderr(), notes(plan))
 	}
@@ -168,7 +160,7 @@ func stopsUse(g client.PlanGroup) bool { return g.InUse && g.StopsSystem }
 
 func isHarmful(plan *client.Plan) bool { return slices.ContainsFunc(plan.Groups, harms) }
 
-func harms(g client.PlanGroup) bool { return len(losses(g)) > 0 }
+func harms(g client.PlanGroup) bool { return len(factsOf(g).Losses()) > 0 }
 
 func harmsUse(g client.PlanGroup) bool { return g.InUse && harms(g) }
 
@@ -200,23 +192,36 @@ type nodeLoss struct {
 func lossesByNode(plan *client.Plan) map[nodeLoss]bool {
 	all := map[nodeLoss]bool{}
 	for _, g := range plan.Groups {
-		names, err := hostrange.Expand(g.Nodes, g.Count)
-		if err != nil { // a list that was cut
-			names = []string{g.Nodes}
-		}
-		lost := losses(g)
+		lost := factsOf(g).Losses()
 		for _, d := range g.Disks {
 			if d.Fate != client.DiskSpared {
 				lost = append(lost, d.Name)
 			}
 		}
-		for _, name := range names {
+		for _, name := range expand(g.Nodes, g.Count) {
 			for _, loss := range lost {
 				all[nodeLoss{name, loss, g.InUse}] = true
 			}
 		}
 	}
+
+	for _, n := range plan.Notices {
+		if n.Asks {
+			for _, name := range expand(n.Nodes, n.Count) {
+				all[nodeLoss{node: name, loss: n.Kind}] = true
+			}
+		}
+	}
 	return all
+}
+
+// expand returns the names in some host ranges, or the ranges themselves if the conductor has cut them.
+func expand(ranges string, count int) []string {
+	names, err := hostrange.Expand(ranges, count)
+	if err != nil {
+		return []string{ranges}
+	}
+	return names
 }
 
 func countNodes(groups []client.PlanGroup, counts func(client.PlanGroup) bool) (nodes int) {

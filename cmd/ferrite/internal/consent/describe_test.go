@@ -28,7 +28,7 @@ func TestADescriptionNamesEachDisk(t *testing.T) {
 		{Nodes: "n6", Count: 1, Refusal: "It is protected."},
 		{Nodes: "n7", Count: 1, Refusal: "It is in maintenance."},
 	}}
-	assert.Equal(t, `"clean" affects 4 machines. 2 of them are in use.
+	assert.Equal(t, `The request affects 4 machines. 2 of them are in use.
 n[1-2] (2 nodes) are in use. Each will be switched off, and /dev/sda erased. Its instance will be removed.
     erased  /dev/sda  PM893 [2J  894 GiB  sata
     serial numbers of n1: S1
@@ -41,7 +41,7 @@ On n3, the firmware (bios) will be replaced.
 Nothing is lost on n5.
 n[6-7] (2 nodes) would refuse the request now.
 warning: The term !r4* excludes no node.
-`, describe("clean", plan, brief))
+`, Order{}.describe(plan, false))
 }
 
 func TestTheLossOfOneMachineIsSaidInWholeSentences(t *testing.T) {
@@ -62,7 +62,7 @@ func TestTheLossOfOneMachineIsSaidInWholeSentences(t *testing.T) {
 		{Order{}, client.PlanGroup{InUse: true, Lost: true}, "n1 is in use. Its node will be deleted."},
 	} {
 		row.group.Nodes, row.group.Count = "n1", 1
-		first, _, _ := strings.Cut(row.order.describe(&client.Plan{Groups: []client.PlanGroup{row.group}}, brief), "\n")
+		first, _, _ := strings.Cut(row.order.describe(&client.Plan{Groups: []client.PlanGroup{row.group}}, false), "\n")
 		assert.Equal(t, row.want, first)
 	}
 }
@@ -74,11 +74,11 @@ func TestAQuestionAboutManyNodesFitsAScreen(t *testing.T) {
 			Nodes: fmt.Sprintf("r%03dn[01-50]", rack), Count: 50, InUse: true, Lost: true, DisksKnown: true, Disks: []client.PlanDisk{{Fate: client.DiskErased}},
 		})
 	}
-	text := describe("undeploy", plan, brief)
+	text := Order{}.describe(plan, false)
 	assert.Less(t, strings.Count(text, "\n"), 24)
 	assert.Contains(t, text, "10000 of them are in use")
 	assert.Contains(t, text, "r[006-199]n[01-50] (9700 nodes) are in use. On each, all disks will be erased or overwritten. Its instance will be removed.\n")
-	assert.Equal(t, 200, strings.Count(describe("undeploy", plan, full), "would be removed"), "a dry run shows every group")
+	assert.Equal(t, 200, strings.Count(Order{}.describe(plan, true), "would be removed"), "a dry run shows every group")
 }
 
 func TestTheHeaviestLossesComeFirstAndTheRestHasItsKind(t *testing.T) {
@@ -97,7 +97,7 @@ func TestTheHeaviestLossesComeFirstAndTheRestHasItsKind(t *testing.T) {
 	assert.Regexp(t, `(?s)\nused .*\nOn unknown, .*\nOn whole, .*\nOn n0, .*
 On n\[3-5\] \(3 nodes\), some disks will be erased or overwritten.
 On small, all disks will be erased or overwritten.
-A --dry-run for the same nodes`, describe("provide", plan, brief))
+A --dry-run for the same nodes`, Order{}.describe(plan, false))
 }
 
 func TestOnlyANewLossNeedsNewConsent(t *testing.T) {
@@ -109,4 +109,22 @@ func TestOnlyANewLossNeedsNewConsent(t *testing.T) {
 	assert.False(t, exceeds(lost("n2", 1, client.DiskSpared), agreed))
 	assert.True(t, exceeds(lost("n[2-3]", 2, client.DiskSpared), agreed))
 	assert.True(t, exceeds(lost("n[1-2]", 2, client.DiskErased), agreed))
+}
+
+func TestTheConductorsSentencesAreShownAsText(t *testing.T) {
+	plan := &client.Plan{
+		Groups: []client.PlanGroup{{Nodes: "n1", Count: 1, Lost: true, Warnings: []string{"It is old."}}},
+		Text:   &client.PlanText{Losses: []client.PlanLoss{{Sentence: "n1 will\x1b[2J melt."}}},
+	}
+	assert.Equal(t, "n1 will [2J melt.\n    It is old.\n", Order{}.describe(plan, false))
+}
+
+func TestANoticeThatAsksNeedsConsentForEachNode(t *testing.T) {
+	held := func(nodes string, count int, asks bool) *client.Plan {
+		return &client.Plan{Notices: []client.PlanNotice{{Kind: "held", Nodes: nodes, Count: count, Asks: asks}}}
+	}
+	assert.True(t, Order{}.needsConsent(held("n1", 1, true)))
+	assert.False(t, Order{}.needsConsent(held("n1", 1, false)))
+	assert.True(t, exceeds(held("n[1-2]", 2, true), held("n1", 1, true)))
+	assert.False(t, exceeds(held("n1", 1, true), held("n[1-2]", 2, true)))
 }

@@ -24,7 +24,7 @@ func TestAGuessAssumesTheWorstOfEachVerb(t *testing.T) {
 	for _, verb := range node.Verbs() {
 		heaviest := ""
 		if worst := (Order{Verb: "provision", Target: verb}).worstCase(); worst != harmless {
-			heaviest = losses(inUse.loss(worst))[0]
+			heaviest = factsOf(inUse.loss(worst)).Losses()[0]
 		}
 		assert.Equal(t, want[verb], heaviest, verb)
 	}

@@ -9,7 +9,9 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/hostrange"
+	"ferrite/internal/plantext"
 	"ferrite/internal/prose"
 )
 
@@ -18,7 +20,8 @@ func describeObstacles(plan *client.Plan) string {
 	var b strings.Builder
 	for _, g := range plan.Groups {
 		if len(g.Obstacles) > 0 {
-			fmt.Fprintf(&b, "%s: %s\n", full.nodes(g), prose.Count(len(g.Obstacles), "obstacle"))
+			nodes := plantext.Request{DryRun: true}.Nodes(factsOf(g))
+			fmt.Fprintf(&b, "%s: %s\n", ui.Plain(nodes), prose.Count(len(g.Obstacles), "obstacle"))
 			b.WriteString(cmdutil.ObstacleLines(g.Obstacles))
 		}
 	}

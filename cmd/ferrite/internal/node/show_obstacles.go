@@ -11,6 +11,7 @@ import (
 	"net/http"
 
 	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/prose"
@@ -32,7 +33,11 @@ func readPage(ctx context.Context, api *client.Client, ident string) (page, erro
 }
 
 func pageOf(ctx context.Context, api *client.Client, ident string, raw json.RawMessage) page {
-	return page{obstacles: obstaclesOf(ctx, api, ident), summary: summaryOf(ctx, api, raw), fields: raw}
+	return page{
+		obstacles: obstaclesOf(ctx, api, ident),
+		summary:   summaryOf(ctx, api, raw) + adviceOf(ctx, api, ident),
+		fields:    raw,
+	}
 }
 
 func (p page) print(out io.Writer, all bool) error {
@@ -67,4 +72,13 @@ func obstaclesOf(ctx context.Context, api *client.Client, ident string) string {
 		text += fmt.Sprintf("  and %d more of other nodes\n", list.Omitted)
 	}
 	return text + "\n"
+}
+
+// adviceOf returns the next step for a node that has failed, or "".
+func adviceOf(ctx context.Context, api *client.Client, ident string) string {
+	advice, _ := api.Advice(ctx, client.Failure{}, ident) // the page is complete without it
+	if next, found := advice[ident]; found {
+		return batch.NextLine(next, ident) + "\n\n"
+	}
+	return ""
 }

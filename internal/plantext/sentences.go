@@ -1,31 +1,26 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package consent
+package plantext
 
 import (
 	"fmt"
 	"slices"
 	"strings"
 
-	"ferrite/client"
-	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/prose"
 )
 
 // namedDisks is how many disks with one fate a sentence names.
 const namedDisks = 4
 
-// change is something that is done to a machine or a part of it.
+// change is something that is done to a machine or a part of it. One that is atRisk gets a sentence of its own.
 type change struct{ subject, done string }
 
 const erasedOrWritten = "erased or overwritten"
 
-// atRisk marks a change that is not certain. It gets a sentence of its own.
-const atRisk = "at risk"
-
 // sentences says what happens to some nodes that are like g, such as "n1 is in use. It will be switched off, and /dev/sda erased."
-func (d detail) sentences(nodes string, several bool, g client.PlanGroup, disks []change) string {
+func (q Request) sentences(nodes string, several bool, g Group, disks []change) string {
 	var all []string
 	machine, place := nodes, "On "+nodes+", "
 	switch {
@@ -34,9 +29,10 @@ func (d detail) sentences(nodes string, several bool, g client.PlanGroup, disks 
 	case g.InUse:
 		all, machine, place = append(all, nodes+" is in use."), "It", "On it, "
 	}
+
 	var changes []change
 	if g.StopsSystem {
-		changes, place = append(changes, change{machine, d.stopped(g)}), ""
+		changes, place = append(changes, change{machine, q.stopped(g)}), ""
 	}
 	var risked []string
 	for _, c := range disks {
@@ -49,44 +45,52 @@ func (d detail) sentences(nodes string, several bool, g client.PlanGroup, disks 
 	if len(g.Firmware) > 0 {
 		changes = append(changes, change{fmt.Sprintf("the firmware (%s)", strings.Join(g.Firmware, ", ")), "replaced"})
 	}
+
 	if len(changes) > 0 {
-		all = append(all, place+d.clauses(changes))
+		all = append(all, place+q.clauses(changes))
 		place = "In addition, "
 	}
 	if len(risked) > 0 {
-		all = append(all, place+d.risk(risked))
+		all = append(all, place+g.risk(risked))
 	}
 	switch {
-	case endsInstance(g) && d.rebuilds:
-		all = append(all, "Its system "+d.will+" be replaced.")
-	case endsInstance(g):
-		all = append(all, "Its instance "+d.will+" be removed.")
-	case isForgotten(g):
-		all = append(all, "Its node "+d.will+" be deleted.")
+	case g.endsInstance() && q.Rebuilds:
+		all = append(all, "Its system "+q.will()+" be replaced.")
+	case g.endsInstance():
+		all = append(all, "Its instance "+q.will()+" be removed.")
+	case g.isForgotten():
+		all = append(all, "Its node "+q.will()+" be deleted.")
 	}
 	if len(changes)+len(risked) == 0 && !g.InUse { // nothing has named the nodes yet
 		all[0] = nodes + ": " + all[0]
 	}
-	return ui.Plain(strings.Join(all, " "))
+	return strings.Join(all, " ")
 }
 
-func (d detail) risk(disks []string) string {
-	if d.installer {
+func (q Request) will() string {
+	if q.DryRun {
+		return "would"
+	}
+	return "will"
+}
+
+func (g Group) risk(disks []string) string {
+	if g.Installer {
 		return "the installer may erase " + prose.And(disks) + "."
 	}
 	return prose.And(disks) + " may be " + erasedOrWritten + "."
 }
 
-func (d detail) stopped(g client.PlanGroup) string {
-	if d.restarts || len(g.Firmware) > 0 {
+func (q Request) stopped(g Group) string {
+	if q.Restarts || len(g.Firmware) > 0 {
 		return "restarted"
 	}
 	return "switched off"
 }
 
 // clauses joins changes into one sentence, in which only the first has the verb.
-func (d detail) clauses(changes []change) string {
-	text := fmt.Sprintf("%s %s be %s", changes[0].subject, d.will, changes[0].done)
+func (q Request) clauses(changes []change) string {
+	text := fmt.Sprintf("%s %s be %s", changes[0].subject, q.will(), changes[0].done)
 	for i, c := range changes[1:] {
 		text += ", "
 		if i == len(changes)-2 {
@@ -98,8 +102,8 @@ func (d detail) clauses(changes []change) string {
 }
 
 // diskFates names the disks that change.
-func diskFates(g client.PlanGroup) (all []change) {
-	for _, fate := range []struct{ is, done string }{{client.DiskWritten, "overwritten"}, {client.DiskErased, "erased"}, {client.DiskAtRisk, atRisk}} {
+func diskFates(g Group) (all []change) {
+	for _, fate := range []struct{ is, done string }{{written, "overwritten"}, {erased, "erased"}, {atRisk, atRisk}} {
 		var names []string
 		for _, disk := range g.Disks {
 			if disk.Fate == fate.is {
@@ -129,13 +133,13 @@ func diskFates(g client.PlanGroup) (all []change) {
 }
 
 // diskShare says how many of the disks change, in words that machines with different disks share.
-func diskShare(g client.PlanGroup) []change {
+func diskShare(g Group) []change {
 	switch {
-	case !losesData(g):
+	case !g.losesData():
 		return nil
 	case g.ErasesUnknownDisks || len(g.Disks) == 0:
 		return []change{{"disks", erasedOrWritten}}
-	case changedDisks(g) == len(g.Disks):
+	case g.changedDisks() == len(g.Disks):
 		return []change{{"all disks", erasedOrWritten}}
 	default:
 		return []change{{"some disks", erasedOrWritten}}

@@ -1,0 +1,64 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package loss
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"ferrite/internal/prose"
+	"ferrite/internal/rootdevice"
+	"ferrite/inventory/health"
+	"ferrite/node"
+)
+
+// Kinds of notices about what the records show.
+const (
+	CriticalProblem      NoticeKind = "critical_problem"
+	MisspelledProtection NoticeKind = "misspelled_protection"
+)
+
+// NeedsSoundMachine reports whether the request installs a system or firmware.
+func (l Loss) NeedsSoundMachine() bool { return l.deploys || len(l.Firmware) > 0 }
+
+// NoteProblems names the critical ones of a machine's open problems. An acknowledgement repairs nothing, so it hides none.
+func (l *Loss) NoteProblems(open []health.Problem) {
+	var causes []string
+	for _, p := range open {
+		if p.Severity == node.HealthCritical {
+			causes = append(causes, p.Cause())
+		}
+	}
+	if len(causes) == 0 {
+		return
+	}
+
+	count := prose.Count(len(causes), "critical problem")
+	slices.Sort(causes)
+	text := fmt.Sprintf("The machine has %s (%s).", count, strings.Join(slices.Compact(causes), "; "))
+	l.Notices = append(l.Notices, Notice{Kind: CriticalProblem, Text: text})
+}
+
+// NoteMisspelledProtection names the keys that look like a list of protected disks and are none, if data is destroyed.
+func (l *Loss) NoteMisspelledProtection(n *node.Node) {
+	if !l.DestroysData {
+		return
+	}
+
+	const right = "properties." + rootdevice.SkipKey
+	var wrong []string
+	for field, members := range map[string]map[string]any{"properties.": n.Properties, "extra.": n.Extra} {
+		for key := range members {
+			if rootdevice.ResemblesSkipKey(key) && field+key != right {
+				wrong = append(wrong, field+key)
+			}
+		}
+	}
+
+	slices.Sort(wrong)
+	for _, key := range wrong {
+		l.Notices = append(l.Notices, Notice{Kind: MisspelledProtection, Text: key + " protects no disk: use " + right + "."})
+	}
+}

@@ -1,0 +1,106 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/client"
+	"ferrite/node"
+)
+
+func TestTheDashboardTheCommandAndTheAPIHaveTheSameSentences(t *testing.T) {
+	r := newRack(t, 1)
+	r.move("r1n1", "inspect", node.Manageable)
+	r.move("r1n1", "provide", node.Available)
+	sh := newShell(t, r.url())
+	sh.run("node", "deploy", "r1n1", "--image", "debian", "--wait")
+	r.set("r1n1", "properties/skip_block_device", []object{{"serial": "S1"}})
+
+	const (
+		sentence = "r1n1 is in use. It will be switched off, and /dev/sda overwritten. Its system will be replaced. The image is debian."
+		notice   = "r1n1: properties.skip_block_device protects no disk: use properties.skip_block_devices."
+	)
+	plan, err := r.api.Plan(t.Context(), client.JobRequest{Selector: "r1n1", Verb: "provision", Target: "rebuild"})
+	require.NoError(t, err)
+	assert.Equal(t, []client.PlanLoss{{Sentence: sentence}}, plan.Text.Losses)
+	assert.Equal(t, []string{notice}, plan.Warnings)
+
+	p := browse(t, r.url()+"/ui/#node=r1n1")
+	p.sees("#provision", "^active$")
+	p.press("v")
+	p.click("Rebuild")
+	p.sees(".losses p", "^"+regexp.QuoteMeta(sentence)+"$")
+	p.sees("dialog p", "^"+regexp.QuoteMeta(notice)+"$")
+	p.audit("rebuild")
+	p.click("Cancel")
+
+	out, err := sh.command("node", "rebuild", "r1n1", "--wait").CombinedOutput()
+	require.NoError(t, err, string(out))
+	assert.Contains(t, string(out), sentence+"\n")
+	assert.Contains(t, string(out), notice+"\n")
+
+	out, err = sh.command("node", "rebuild", "r1n1", "--image", r.image, "--checksum", strings.Repeat("0", 64), "--wait").CombinedOutput()
+	require.Error(t, err)
+	assert.Contains(t, string(out), "The image is "+r.image+".\n", "the new one")
+	advice, err := r.api.Advice(t.Context(), client.Failure{}, "r1n1")
+	require.NoError(t, err)
+	next := regexp.MustCompile("NODES?").ReplaceAllString(advice["r1n1"].Text+": "+advice["r1n1"].Command, "r1n1")
+	assert.Regexp(t, "still in use; do not undeploy.*: ferrite node rebuild r1n1", next)
+	assert.Contains(t, string(out), "next: "+next+"\n")
+	assert.Contains(t, sh.run("node", "show", "r1n1"), "next: "+next+"\n")
+	p.sees("#next", "^Next: "+regexp.QuoteMeta(next)+"$")
+	p.audit("rebuild-failed")
+	p.auditOnPhone("rebuild-failed")
+}
+
+func TestASelectorChoosesTheSameNodesInTheDashboard(t *testing.T) {
+	s := newSite(t, 1).enroll(4, 4)
+	for _, trait := range []string{"r1n1/traits/CUSTOM_GPU", "r1n2/traits/CUSTOM_GPU", "r1n2/traits/CUSTOM_TEST", "r1n3/traits/CUSTOM_TEST"} {
+		s.call("PUT", "nodes/"+trait, nil)
+	}
+	s.set("r1n1", "owner", "Lab")
+	s.set("r1n2", "owner", "lab")
+	s.set("r1n4", "name", "r1n10")
+
+	sh := newShell(t, s.url())
+	p := browse(t, s.url()+"/ui/")
+	for query, want := range map[string]string{
+		"trait=CUSTOM_GPU trait=CUSTOM_TEST": "r1n2",
+		"trait=CUSTOM_GPU,CUSTOM_TEST":       "r1n1 r1n2 r1n3",
+		"owner=Lab":                          "r1n1",
+		`owner="*ab"`:                        "r1n1 r1n2",
+		"r1n1 r1n3 power=on":                 "r1n1 r1n3",
+		"!r1n1 trait!=CUSTOM_TEST":           "r1n10",
+	} {
+		listed := sh.run("node", "list", "--select", query, "--fields", "name", "-o", "csv")
+		assert.ElementsMatch(t, strings.Fields("name "+want), strings.Fields(listed), query)
+		p.finds(query, want)
+	}
+
+	p.finds("state!=activ", "")
+	p.sees(".no-nodes", `is never "activ"`)
+	p.finds("trait:CUSTOM_GPU trait:CUSTOM_TEST", "r1n1 r1n2 r1n3")
+	p.finds("owner=lab trait:CUSTOM_TEST", "r1n2")
+	s.set("r1n3", "owner", "lab")
+	p.sees("tbody", "r1n2[^]*r1n3")
+}
+
+func TestTheMaintenanceOfSeveralNodesNamesOtherHolds(t *testing.T) {
+	s := newSite(t, 1).enroll(2, 2)
+	s.call("PUT", "x/nodes/r1n1/suspicion", object{"reason": "wrong serial " + markup})
+
+	p := browse(t, s.url()+"/ui/#nodes")
+	p.sees("#total", "^2 nodes")
+	p.press("a", "m")
+	p.click("Clear maintenance")
+	p.sees("dialog .error", "^r1n1: .*wrong serial")
+	p.sees(".losses", "r1n1 would refuse the request now")
+	p.audit("other-holds")
+}
