@@ -20,6 +20,9 @@ func (p *planner) compareLate() {
 	if cell.Contradicts(p.a.Serial, p.Outcome.Serial) {
 		p.Protection = append(p.Protection, SetMaintenance{Reason: node.WrongSerialReason(p.a.Serial, p.Outcome.Serial), Suspect: true})
 		p.Outcome.Held = true
+		if !p.a.Manage { // the sender does not expect a comparison
+			p.warn("The node was put into maintenance, because its BMC reports another serial number.")
+		}
 	}
 	p.patch(unset("/driver_info/" + node.ExpectedSerialKey))
 }
