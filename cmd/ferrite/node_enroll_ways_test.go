@@ -74,9 +74,10 @@ func TestEveryWayOfEnrollingEndsAlike(t *testing.T) {
 		"killed with the previous release": func(t *testing.T, api *client.Client, address string) {
 			killed(t, api, without(t, address, arrivalPath, http.StatusNotFound))
 		},
-		"verified by a job": func(t *testing.T, _ *client.Client, _ string) {
+		"verified later": func(t *testing.T, _ *client.Client, _ string) {
 			succeeds(t, command)
-			succeeds(t, "node provision manage --select retired=false --wait")
+			assert.Contains(t, succeeds(t, "node provision manage --select retired=false --wait"), named)
+			assert.Contains(t, succeeds(t, "node provision provide running --dry-run"), named)
 		},
 		"API": func(t *testing.T, api *client.Client, _ string) {
 			file, err := os.ReadFile("rack.csv")

@@ -16,6 +16,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/consent"
+	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/textfile"
 	"ferrite/node"
 )
@@ -123,6 +124,9 @@ func provision(c *cobra.Command, m *batch.Runner, what, verb string, names []str
 	warnUntouched(c.Context(), c.ErrOrStderr(), api, verb, names)
 	m.OfferJob(api, client.JobRequest{Verb: "provision", Target: verb, Args: body}, m.Awaited(string(want)))
 	m.Provision = verb
+	if verb == node.TargetManage && m.Wait {
+		defer warnFoundRunning(c, api, names)
+	}
 	return m.Run(c, what, names, func(ctx context.Context, name string) (string, error) {
 		if err := m.Retry(ctx, false, func() error { return api.SetProvisionWith(ctx, name, verb, body) }); err != nil {
 			return "", cmdutil.Explain(err, m.API)
@@ -130,4 +134,17 @@ func provision(c *cobra.Command, m *batch.Runner, what, verb string, names []str
 		want := cmp.Or(m.Ends[name], want)
 		return m.Await(ctx, string(want), func() (*client.Node, error) { return api.WaitProvision(ctx, name, want) })
 	})
+}
+
+// warnFoundRunning names the unmarked machines that verification has found running, and that "provide" would erase.
+func warnFoundRunning(c *cobra.Command, api *client.Client, names []string) {
+	plan, err := api.Plan(c.Context(), client.JobRequest{Selector: batch.SelectorOf(names), Verb: "provision", Target: "provide"})
+	if err != nil { // it is advice, which that verb repeats
+		return
+	}
+	for _, notice := range plan.Notices {
+		if notice.Kind == "found_running" {
+			ui.Warn(c.ErrOrStderr(), ui.Plain(notice.Sentence))
+		}
+	}
 }
