@@ -184,7 +184,8 @@ func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) 
 
 // ofMessage returns the loss of an authorized provision request.
 func (f forecast) ofMessage(n *node.Node, m node.SetProvision) (loss.Loss, error) {
-	if err := f.r.s.site.CheckChecksum(n, m); err != nil {
+	warning, err := f.r.s.site.CheckChecksum(n, m)
+	if err != nil {
 		return loss.Loss{}, err
 	}
 	if why := n.StateRefuses(m); why != "" {
@@ -193,5 +194,9 @@ func (f forecast) ofMessage(n *node.Node, m node.SetProvision) (loss.Loss, error
 	plan := f.r.s.cfg.Hardware.Plan(n, m)
 	acts := protection.RequestActs(n, m, &plan)
 	machine := f.machine(n)
-	return f.gated(n, acts, func() loss.Loss { return loss.OfPlan(n, plan, acts, machine).WithStepsOf(&plan) }), nil
+	l := f.gated(n, acts, func() loss.Loss { return loss.OfPlan(n, plan, acts, machine).WithStepsOf(&plan) })
+	if warning != "" {
+		l.Notices = append(l.Notices, loss.Notice{Kind: otherChecksum, Text: warning})
+	}
+	return l, nil
 }

@@ -16,6 +16,9 @@ import (
 	"ferrite/persistence"
 )
 
+// otherChecksum is the notice of a rebuild whose checksum is not that of its named image.
+const otherChecksum loss.NoticeKind = "other_checksum"
+
 // ofDeployment returns the loss of the message that a deployment or a rebuild would send.
 func (f forecast) ofDeployment(n *node.Node) (loss.Loss, error) {
 	ctx, _ := f.r.meta()

@@ -4,6 +4,8 @@
 package main
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -158,4 +160,9 @@ func TestARebuildRefusesAnOutdatedChecksumBeforeThePowerOff(t *testing.T) {
 	assert.Equal(t, before.ProvisionUpdatedAt, readNode(t, api, "n1").ProvisionUpdatedAt)
 
 	succeeds(t, "node rebuild n1 --image os --wait")
+
+	// This time the node learns of the new content first, and the name is outdated.
+	content.Store(aDisk + "patched again")
+	succeeds(t, fmt.Sprintf("node set n1 instance_info.image_os_hash_value=%x --yes", sha256.Sum256([]byte(aDisk+"patched again"))))
+	assert.Contains(t, succeeds(t, "node rebuild n1 --wait"), "n1: Its checksum is not that of image os.")
 }

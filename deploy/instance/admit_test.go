@@ -13,11 +13,11 @@ import (
 	"ferrite/node"
 )
 
-func TestOnlyAnotherChecksumOfTheSameFileIsOutdated(t *testing.T) {
+func TestOnlyAnotherChecksumOfTheSameFileDiffers(t *testing.T) {
 	image := Image{URL: "http://a/os.raw", Checksum: strings.Repeat("a", 64)}
 	for _, c := range []struct {
 		url, sum string
-		outdated bool
+		differs  bool
 	}{
 		{image.URL, strings.Repeat("b", 64), true},
 		{image.URL, strings.Repeat("A", 64), false},
@@ -27,7 +27,7 @@ func TestOnlyAnotherChecksumOfTheSameFileIsOutdated(t *testing.T) {
 		{"http://a/old.raw", strings.Repeat("b", 64), false},
 	} {
 		n := Image{URL: c.url, Checksum: c.sum}.On(&node.Node{})
-		assert.Equal(t, c.outdated, image.Outdates(n.InstanceInfo), c)
+		assert.Equal(t, c.differs, image.OtherChecksum(n.InstanceInfo) != "", c)
 	}
 }
 

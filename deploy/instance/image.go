@@ -137,9 +137,12 @@ func (i Image) isIn(instance map[string]any) bool {
 	return instance["image_source"] == i.URL && (strings.EqualFold(sum, i.Checksum) || instance["image_checksum"] == i.Checksum)
 }
 
-// Outdates reports whether an instance_info has this image's URL with another checksum of the same kind.
-func (i Image) Outdates(instance map[string]any) bool {
+// OtherChecksum returns the checksum of an instance_info that has this image's URL with another checksum of the same kind; otherwise "".
+func (i Image) OtherChecksum(instance map[string]any) string {
 	sum := cmp.Or(node.Text(instance["image_os_hash_value"]), node.Text(instance["image_checksum"]))
 	sameKind := i.algorithm() != "" && Image{Checksum: sum}.algorithm() == i.algorithm()
-	return instance["image_source"] == i.URL && sameKind && !strings.EqualFold(sum, i.Checksum)
+	if instance["image_source"] != i.URL || !sameKind || strings.EqualFold(sum, i.Checksum) {
+		return ""
+	}
+	return strings.ToLower(sum)
 }

@@ -32,7 +32,7 @@ type Store interface {
 // Catalog is the named images in a store. Without a store it is empty.
 type Catalog struct{ Store Store }
 
-type byName = map[string]instance.Image
+type byName = map[string]entry
 
 func (c Catalog) read() (all byName, _ node.Rev, err error) {
 	if all = (byName{}); c.Store == nil {
@@ -48,17 +48,21 @@ func (c Catalog) read() (all byName, _ node.Rev, err error) {
 // List returns the images, sorted by name.
 func (c Catalog) List() ([]instance.Image, error) {
 	all, _, err := c.read()
-	return slices.SortedFunc(maps.Values(all), func(a, b instance.Image) int { return strings.Compare(a.Name, b.Name) }), err
+	var images []instance.Image
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		images = append(images, all[name].Image)
+	}
+	return images, err
 }
 
 // Find returns the image with a name.
 func (c Catalog) Find(name string) (instance.Image, error) {
 	all, _, err := c.read()
-	image, ok := all[name]
+	found, ok := all[name]
 	if err == nil && !ok {
 		err = instance.UnknownImage(name)
 	}
-	return image, err
+	return found.Image, err
 }
 
 // Add stores an image. Adding the same one again succeeds, so that a request with an unknown outcome can be repeated.
@@ -68,10 +72,10 @@ func (c Catalog) Add(ctx context.Context, image instance.Image, replace bool) er
 		return refuse(node.Invalid, "Cannot add the image: %s.", err)
 	}
 	return c.change(ctx, func(all byName) error {
-		if old, taken := all[image.Name]; taken && old != image && !replace {
+		if old, taken := all[image.Name]; taken && old.Image != image && !replace {
 			return refuse(node.Exists, "Another image is named %s: replace it, or choose another name.", image.Name)
 		}
-		all[image.Name] = image
+		all[image.Name] = all[image.Name].replacedBy(image)
 		return nil
 	})
 }
@@ -109,6 +113,12 @@ func (c Catalog) try(ctx context.Context, edit func(byName) error) error {
 		return err
 	}
 	data, err := json.Marshal(all)
+	if len(data) > maxBytes { // former checksums give way to images
+		for name, e := range all {
+			all[name] = entry{Image: e.Image}
+		}
+		data, err = json.Marshal(all)
+	}
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 
 	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/internal/namedimages"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/node/flowplan"
@@ -18,7 +19,7 @@ import (
 // Provision asks the servers about the files of an authorized provision request, and hands it to the owner of n.
 func (c Caller) Provision(ctx context.Context, n *node.Node, m node.SetProvision) error {
 	asked := m.Changed(n)
-	if err := c.CheckChecksum(asked, m); err != nil {
+	if _, err := c.CheckChecksum(asked, m); err != nil {
 		return err
 	}
 
@@ -45,20 +46,24 @@ func (c Caller) Provision(ctx context.Context, n *node.Node, m node.SetProvision
 }
 
 // CheckChecksum refuses a rebuild with a checksum that the node's named image no longer has. The agent would find that out only after
-// the system has been stopped, and its disk overwritten.
-func (s *Site) CheckChecksum(n *node.Node, m node.SetProvision) error {
-	name := node.Text(n.InstanceInfo["image_name"])
+// the system has been stopped, and its disk overwritten. Any other difference gets a warning, because the name may be the outdated one.
+func (s *Site) CheckChecksum(n *node.Node, m node.SetProvision) (warning string, _ error) {
 	rebuilds := m.Verb == node.VerbRebuild && n.Allows(m)
-	if name == "" || !rebuilds || s.Hardware.Drivers().Of(n, "deploy").Netboot {
-		return nil
+	if !rebuilds || s.Hardware.Drivers().Of(n, "deploy").Netboot {
+		return "", nil
 	}
 
-	image, _ := s.Images.Find(name) // a name that is gone says nothing about the file
-	if !image.Outdates(n.InstanceInfo) {
-		return nil
+	name := node.Text(n.InstanceInfo["image_name"])
+	switch s.Images.Judge(n.InstanceInfo) {
+	case namedimages.Outdated:
+		return "", invalid(`Image %s has been replaced, and the node has its old checksum, so the rebuild would stop the system and then fail. `+
+			`To install the present image, run "ferrite node rebuild %[2]s --image %[1]s".`, name, n.UUID)
+	case namedimages.Differs:
+		return fmt.Sprintf("Its checksum is not that of image %s. If the image's is the right one, the rebuild stops the system and "+
+			"then fails: add --image %[1]s.", name), nil
+	default:
+		return "", nil
 	}
-	return invalid(`Image %s has another checksum now than the node has recorded, so the rebuild would stop the system and then fail. `+
-		`To install the present image, run "ferrite node rebuild %[2]s --image %[1]s".`, name, n.UUID)
 }
 
 // start hands a checked request to the node's owner.
