@@ -89,6 +89,8 @@ func (u *user) write(w intake.Write) bool {
 		})
 	case intake.Patch:
 		return u.ask(timeline.Request{Text: fmt.Sprint("patch ", w)}, *u.changes(w))
+	case intake.SetTraits:
+		return u.ask(timeline.Request{Text: "set traits"}, node.SetTraits{Traits: w})
 	case intake.SetMaintenance:
 		return u.ask(timeline.Request{Text: "set maintenance"}, node.SetMaintenance{On: true, Reason: w.Reason, Suspect: w.Suspect})
 	case intake.Provision:

@@ -101,6 +101,7 @@ func (s *Site) checkVerdict(n *Node, old *node.Node, m *model.Machine) {
 	switch own := m == n.Machine; {
 	case own && stopped && n.Node.Machine.IsEmpty() && ownValues(m).IsEmpty(): // it looks like a second address of a machine in use
 		s.Fail(n, NoIdentity)
+	case own && stopped && s.looksMistyped(n): // the next verdict must end this stop, once the other node knows better
 	case own && stopped && s.isUnchanged(n):
 		s.Fail(n, fmt.Errorf("false stop: %s is stopped at its own machine. %s", n.UUID, n.OtherMachine().Note))
 	case own && believed:
@@ -117,6 +118,17 @@ func (s *Site) isUnchanged(n *Node) bool {
 		own.GUID = node.GUID{}
 	}
 	return n.Machine.Board == n.board || n.learned(n.Node).Shares(own)
+}
+
+// looksMistyped reports whether a node was given the address at which another one still expects its own machine, and has found a value
+// there that is new to it, and in the other's record.
+func (s *Site) looksMistyped(n *Node) bool {
+	news := n.learned(n.Node).Changes(identityOf(n.Machine.Board))
+	expectsThem := func(other *node.Node) bool {
+		known := other.Machine.Copy()
+		return known.Other == nil && !known.Readdressed && known.Shares(news)
+	}
+	return n.Node.Machine.Readdressed && slices.ContainsFunc(kin{s}.SameMachine(n.Node), expectsThem)
 }
 
 func ownValues(m *model.Machine) node.Identity { return identityOf(m.OwnBoard()) }
