@@ -129,7 +129,7 @@ var (
 	nextService = Step{
 		Kind:    "service_failed",
 		Text:    "the machine is still in use; correct the cause and try again, or abort to make the node active",
-		Command: "ferrite node provision abort NODES --wait",
+		Command: "ferrite node provision abort NODES",
 	}
 	nextBMC = Step{
 		Kind: "power_failure",
