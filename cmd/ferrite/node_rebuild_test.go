@@ -51,6 +51,9 @@ func TestRebuild(t *testing.T) {
 		assert.Equal(t, before.ProvisionUpdatedAt, now.ProvisionUpdatedAt, line)
 	}
 	unchanged("node deploy n1 --image b", "^1\n.*next: .*ferrite node rebuild n1 --image")
+	assert.Contains(t, transcript("node rebuild n1 --image b --dry-run"), "would be replaced. The image is b.\n")
+	mixed := withoutRebuildRoute(t, os.Getenv("FERRITE_API"))
+	assert.Contains(t, transcript("node rebuild n1 --image b --dry-run --api "+mixed), "would be replaced.\n", "the old image is not named")
 	unchanged("node rebuild n1 --image b --dry-run", "^0\n.*would be rebuilt: n1")
 	unchanged("node deploy n1 --image b --reinstall --dry-run", "^0\n.*would be rebuilt: n1")
 	unchanged("node rebuild n1 --image lost --ip 192.0.2.7/24", "^1\n.*lost.raw")
