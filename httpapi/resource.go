@@ -267,7 +267,8 @@ func (k *resource[T]) listing(r *request) listing[T] {
 		older: func(a, b *T) int {
 			ca, ida := age(a)
 			cb, idb := age(b)
-			return cmp.Or(cmp.Compare(ca, cb), strings.Compare(ida, idb))
+			byTime := k.rules.Head(a).CreatedAt.Compare(*k.rules.Head(b).CreatedAt)
+			return cmp.Or(cmp.Compare(ca, cb), byTime, strings.Compare(ida, idb))
 		},
 		id: func(x *T) string { return *k.rules.Head(x).UUID },
 		find: func(marker string) (*T, error) {

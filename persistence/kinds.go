@@ -7,6 +7,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"time"
 
 	"ferrite/inventory"
 	"ferrite/node"
@@ -57,6 +58,8 @@ type Info struct {
 	// Of resources: Owner is the UUID of the node that one belongs to (nil = to none), Unique are the keys that it holds.
 	Owner  func(v any) string
 	Unique func(v any) []string
+	// Of resources: CreatedAt orders those that one entry has created.
+	CreatedAt func(v any) time.Time
 }
 
 // kinds is the table of record kinds. A resource is a row.
@@ -118,6 +121,7 @@ func resource[T any](rules *inventory.Resource[T], owner func(*T) string) Info {
 			*h.Rev, *h.Created = rev, created
 			return *h.UUID
 		},
+		CreatedAt: func(v any) time.Time { return *rules.Head(v.(*T)).CreatedAt },
 		Unique: func(v any) []string {
 			if rules.Unique == nil {
 				return nil

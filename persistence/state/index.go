@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"time"
 
 	"github.com/google/btree"
 
@@ -83,18 +84,33 @@ func newIndex() *index {
 			x.byID[k] = btree.NewG(degree, func(a, b *Stored) bool { return a.Key.ID < b.Key.ID })
 		}
 		if info.Head != nil && k != persistence.KindNode {
-			x.byAge[k] = btree.NewG(degree, func(a, b *Stored) bool { return older(a.Created, a.Key.ID, b.Created, b.Key.ID) })
+			x.byAge[k] = btree.NewG(degree, func(a, b *Stored) bool { return olderResource(a.record(), b.record()) })
 		}
 	}
 	return x
 }
 
-// older is the order of creation: records of one entry are ordered by ID.
+// older is the order in which nodes were created: those of one entry are ordered by ID.
 func older(ac node.Rev, aid string, bc node.Rev, bid string) bool {
 	if ac != bc {
 		return ac < bc
 	}
 	return aid < bid
+}
+
+// olderResource is the order in which resources were created: those of one entry are ordered by their time, and then by ID.
+func olderResource(a, b persistence.Record) bool {
+	if a.Created != b.Created {
+		return a.Created < b.Created
+	}
+	return cmp.Or(createdAt(a).Compare(createdAt(b)), strings.Compare(a.ID, b.ID)) < 0
+}
+
+func createdAt(r persistence.Record) time.Time {
+	if r.Value == nil { // the marker of a list, whose record is gone
+		return time.Time{}
+	}
+	return r.Kind.Info().CreatedAt(r.Value)
 }
 
 // put stores r. The record that it replaces must have been released.
@@ -111,6 +127,7 @@ func (x *index) put(r *Stored) {
 	}
 	x.bytes += r.size
 	x.tally.add(r)
+	replaced := x.recs[r.Key]
 	x.recs[r.Key] = r
 	x.byID[r.Key.Kind].ReplaceOrInsert(r)
 	if n, ok := r.Value.(*node.Node); ok {
@@ -118,6 +135,9 @@ func (x *index) put(r *Stored) {
 		return
 	}
 	if t := x.byAge[r.Key.Kind]; t != nil {
+		if replaced != nil && !createdAt(replaced.record()).Equal(createdAt(r.record())) {
+			t.Delete(replaced)
+		}
 		t.ReplaceOrInsert(r)
 		x.attach(r)
 	}
@@ -174,7 +194,7 @@ func (r *Stored) ownedBy() (k owned, ok bool) {
 
 // place returns the position of r in a list in order of creation, or where it belongs.
 func (r *Stored) place(list []persistence.Record) int {
-	return sort.Search(len(list), func(i int) bool { return !older(list[i].Created, list[i].ID, r.Created, r.Key.ID) })
+	return sort.Search(len(list), func(i int) bool { return !olderResource(list[i], r.record()) })
 }
 
 // attach adds r to its node's list. Adding the newest copies nothing, and neither does removing the newest or the oldest.

@@ -158,7 +158,12 @@ func (r *Replica) List(k persistence.Kind, after persistence.Record, fn func(per
 		return
 	}
 	t := snapshotOf(r, at, func() *btree.BTreeG[*Stored] { return r.x.byAge[k].Clone() })
-	t.AscendGreaterOrEqual(&Stored{Key: after.Key, Created: after.Created}, func(c *Stored) bool {
+	marker := &Stored{Key: after.Key, Created: after.Created}
+	if after.ID != "" {
+		stored, _ := r.Get(after.Key)
+		marker.Value = stored.Value
+	}
+	t.AscendGreaterOrEqual(marker, func(c *Stored) bool {
 		return c.Created == after.Created && c.Key.ID == after.ID || fn(c.record())
 	})
 }
