@@ -77,6 +77,8 @@ type call struct {
 	unclean   error // the refusal for which a clean-up was begun; nil = none was
 	cleanedUp bool  // it is a deletion, and has had its clean-up
 
+	machine *inventory.CreateMachine // has the parts of the node that msg creates; nil = there are none
+
 	shows *persistence.Key // the record that answers it once its operation has succeeded; nil = none
 }
 
@@ -102,6 +104,8 @@ type pending struct {
 	o     *outcome         // the outcome, nil for requests
 	stamp permit.Stamp     // read before proposing (S9)
 	thing inventory.Change // what it does to something that belongs to the node; nil = it is about the node
+
+	parts []inventory.NewPart // that are created with the node
 
 	tx   persistence.Tx   // the entry that was proposed last
 	rest []persistence.Tx // the entries that follow it, if the decision was split
@@ -268,6 +272,10 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		return
 	}
 	d, err := a.step(q.meta, q.msg)
+	if err == nil && q.machine != nil {
+		a.createMachine(c, q, d)
+		return
+	}
 	if q.meta.DryRun && (!q.meta.Waits || !isLocked(err)) {
 		q.answer(d.Reply, err)
 		return

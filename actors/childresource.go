@@ -38,7 +38,7 @@ func (a *nodeActor) thing(c actor.Context, q *call, m inventory.Belongs) {
 		q.answer(nil, err)
 		return
 	}
-	key := persistence.Key{Kind: persistence.KindFor(change.Kind()), ID: change.UUID()}
+	key := keyOf(change)
 	old, _ := a.f.cfg.Store.Get(key)
 	env := node.Env{Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self, ID: uuid.NewString(), Meta: q.meta, Policy: a.f.policy()}
 	d, err := change.Step(env, at, old.Value)

@@ -15,6 +15,7 @@ import (
 
 	"ferrite/actors/internal/failpoint"
 	"ferrite/actors/internal/permit"
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -35,6 +36,7 @@ func (a *nodeActor) submit(c actor.Context, p *pending) {
 		d.History, d.Notices = nil, nil
 	}
 	tx := a.tx(d)
+	addParts(&tx, p.parts)
 	a.recordLearned(&tx, p.o)
 	a.recordHardware(&tx, p)
 	a.recordTimeline(&tx, p)
@@ -256,6 +258,8 @@ func (a *nodeActor) rejected(c actor.Context, p *pending, err error) {
 		a.stepAgain(c, p)
 	case p.d.Findings != nil && errors.Is(err, persistence.ErrTooBig):
 		a.findingsRefused(c, p, err)
+	case p.parts != nil && errors.Is(err, persistence.ErrTooBig):
+		p.c.answer(inventory.TooBig{}, nil)
 	case errors.As(err, &taken):
 		e := notUnique(a.uuid, p, taken)
 		if p.c == nil { // outcomes take no unique keys: nothing that a later try could change
@@ -344,8 +348,8 @@ func notUnique(uuid string, p *pending, t *persistence.NotUnique) *node.Error {
 	if p.c != nil {
 		op = p.c.msg.MsgName()
 	}
-	if p.thing != nil {
-		e := p.thing.Refusal(op, t.Uniq)
+	if change := p.claimant(t.Uniq); change != nil {
+		e := change.Refusal(op, t.Uniq)
 		e.Node = uuid
 		return e
 	}

@@ -295,6 +295,7 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 	if f.running.draining.Load() {
 		return nil, errDraining(m, uuid)
 	}
+	m, machine := nodeAndMachine(m)
 	_, create := m.(node.CreateNode)
 	if !create && f.pid(uuid) == nil {
 		if _, ok := f.cfg.Store.Node(uuid); !ok {
@@ -321,7 +322,7 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 	}
 	leave := f.flows.QueueRequest(ctx, line, uuid, m)
 	defer leave()
-	c := &call{meta: meta, msg: m, reply: make(chan reply, 1), ctx: ctx}
+	c := &call{meta: meta, msg: m, machine: machine, reply: make(chan reply, 1), ctx: ctx}
 	f.deliver(uuid, c)
 	select {
 	case r := <-c.reply:

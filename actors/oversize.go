@@ -73,8 +73,9 @@ func (p *pending) bare() bool { return p.o != nil && p.o.bare || p.c != nil && p
 // whether a commit is under way again, or else the decision's error. The node's own entry is the last, so the decision counts only when
 // all are applied. None is proposed unless all fit: what is refused for its size changes nothing.
 func (a *nodeActor) proposeNext(c actor.Context, p *pending, err error) (proposed bool, _ error) {
+	maySplit := p.thing == nil && p.rest == nil && !p.d.Create // no part may be stored before its node
 	switch {
-	case errors.Is(err, persistence.ErrTooBig) && p.thing == nil && p.rest == nil:
+	case errors.Is(err, persistence.ErrTooBig) && maySplit:
 		p.rest = split.Dependents(p.tx)
 		for _, tx := range slices.Backward(p.rest) {
 			if err := a.f.cfg.Store.Check(tx); err != nil {

@@ -7,6 +7,8 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"ferrite/fleet/enroll/intake"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/policy"
@@ -22,6 +24,7 @@ type registry struct{ r *request }
 type part interface {
 	checkNew(r *request, body map[string]any) error
 	add(r *request, body map[string]any) error
+	include(r *request, m *inventory.CreateMachine, body map[string]any) error
 	remove(r *request, ident string) error
 }
 
@@ -54,6 +57,17 @@ func (g registry) Remove(from intake.Collection, id string) error {
 	return partKinds[from].remove(g.r, id)
 }
 
+func (g registry) Include(m *inventory.CreateMachine, to intake.Collection, body map[string]any) error {
+	return partKinds[to].include(g.r, m, body)
+}
+
+func (g registry) GuardVolume(n *node.Node, t *inventory.VolumeTarget) error {
+	if !g.r.attachesVolumes() {
+		return nil
+	}
+	return g.r.nameVolume(n, t)
+}
+
 func (g registry) TakeTold() []any {
 	told, _ := g.r.ctx.UserValue(auditKey{}).([]any)
 	g.r.ctx.RemoveUserValue(auditKey{})
@@ -74,6 +88,31 @@ func (k *resource[T]) checkNew(r *request, body map[string]any) error {
 	}
 	if _, taken := r.s.cfg.Reader.Holder("mac/" + port.Address); taken {
 		return refuse(node.Exists, "A port with MAC address %s already exists.", port.Address)
+	}
+	return nil
+}
+
+func (k *resource[T]) include(r *request, m *inventory.CreateMachine, body map[string]any) error {
+	x, err := k.decode(r, body)
+	if err != nil {
+		return err
+	}
+	if id := k.rules.Head(x).UUID; *id == "" {
+		*id = uuid.NewString()
+	}
+
+	switch x := any(x).(type) {
+	case *inventory.Portgroup:
+		m.Groups = append(m.Groups, x)
+	case *inventory.Port:
+		x.PortgroupUUID = strings.ToLower(x.PortgroupUUID)
+		m.Ports = append(m.Ports, x)
+	case *inventory.VolumeConnector:
+		m.Connectors = append(m.Connectors, x)
+	case *inventory.VolumeTarget:
+		m.Targets = append(m.Targets, x)
+	default:
+		return refuse(node.Internal, "A node cannot be created together with its %s.", k.path)
 	}
 	return nil
 }

@@ -6,12 +6,16 @@ package httpapi_test
 import (
 	"encoding/base64"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"ferrite/fleet/enroll"
 	"ferrite/httpapi"
+	"ferrite/inventory"
+	"ferrite/persistence"
 )
 
 func withPlanner(c *httpapi.Config) { c.Planner = enroll.Planner(catalog) }
@@ -141,4 +145,41 @@ func TestAProjectEnrollsOnlyItsOwnMachines(t *testing.T) {
 	for _, line := range []string{`/nodes","node":%q,"status":201`, `/traits","node":%q,"status":204`, `/ports","node":%q,"status":201`} {
 		assert.Contains(t, c.audit.String(), fmt.Sprintf(line, arrivingID))
 	}
+}
+
+func TestThePartsOfANewMachineMeetQuotaAndGuards(t *testing.T) {
+	t.Parallel()
+	c := newCloud(t, smallShares, func(cfg *httpapi.Config) { cfg.Hardware = volumeService{} })
+	blue := c.as("admin@blue")
+	send := func(more string) any {
+		return c.want(200, "POST", arrivalPath, arrival(arrivingID, more), blue).get("error")
+	}
+	withVolume := func(id string) string {
+		return `,"manage":true,"ironic":{"state":"enroll","goal":"enroll",` +
+			`"targets":[{"volume_type":"iscsi","boot_index":0,"volume_id":"` + id + `"}]}`
+	}
+
+	var heavy []string
+	for i := range 100 {
+		heavy = append(heavy, fmt.Sprintf(`{"address":"52:54:00:00:01:%02x","extra":{"a":[%s0]}}`, i, strings.Repeat(`{"b":1},`, 100)))
+	}
+	assert.Contains(t, send(`,"ports":[`+strings.Join(heavy, ",")+`]`), "project_storage_mb")
+	assert.Contains(t, send(withVolume("red-id")), "foreign volume")
+	c.want(404, "GET", "/v1/nodes/new", "", blue)
+
+	require.Nil(t, send(withVolume("blue-id")))
+	assert.Equal(t, "blue-id", persistence.Of[inventory.VolumeTarget](c.store, arrivingID)[0].Project)
+	assert.Regexp(t, `/targets","node":"`+arrivingID+`","status":201.*CreateVolumeTarget`, c.audit.String())
+}
+
+func TestEnrollingBesideThePreviousRelease(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, func(c *httpapi.Config) { c.Versions = olderCluster{} })
+	w.want(200, "POST", arrivalPath, arrival(arrivingID, `,"ports":[{"address":"52:54:00:00:00:aa"}]`))
+
+	w.owner.mu.Lock()
+	defer w.owner.mu.Unlock()
+	require.Len(t, w.owner.asked, 2)
+	assert.Equal(t, "CreateNode", w.owner.asked[0].MsgName())
+	assert.Equal(t, "CreatePort", w.owner.asked[1].MsgName())
 }

@@ -46,11 +46,11 @@ func guardVolumes(k *resource[inventory.VolumeTarget]) *resource[inventory.Volum
 		}
 		switch change := m.(type) {
 		case inventory.Create[inventory.VolumeTarget]:
-			err = r.nameVolume(change.New)
+			err = r.nameVolume(r.lookupNode(change.New.NodeUUID), change.New)
 		case inventory.Update[inventory.VolumeTarget]:
 			if want := change.Want; want.VolumeID != old.VolumeID || want.NodeUUID != old.NodeUUID {
 				change.Changed = append(change.Changed, "project")
-				m, err = change, r.nameVolume(want)
+				m, err = change, r.nameVolume(r.lookupNode(want.NodeUUID), want)
 			}
 		}
 		if err != nil {
@@ -73,12 +73,12 @@ func (r *request) attachesVolumes() bool {
 
 // nameVolume lets a project name only its own volumes. The target records the project, because the volume may change hands, or the node
 // its storage interface, before it is attached. Nova has checked its user's access, and is known by the role "service".
-func (r *request) nameVolume(t *inventory.VolumeTarget) error {
+// n is the target's node; nil = it is gone.
+func (r *request) nameVolume(n *node.Node, t *inventory.VolumeTarget) error {
 	if t.Project = ""; r.who.System || r.who.Service {
 		return nil
 	}
 	t.Project = r.who.Project
-	n := r.lookupNode(t.NodeUUID)
 	if n == nil {
 		return refuse(node.NotFound, "Node %s could not be found.", t.NodeUUID)
 	}

@@ -58,6 +58,8 @@ func (o *owner) Do(ctx context.Context, id string, meta node.Meta, m node.Msg) (
 		}
 	}
 	switch m := m.(type) {
+	case inventory.CreateMachine:
+		return o.machine(id, meta, m)
 	case inventory.Belongs:
 		return o.thing(id, meta, m)
 	case node.GetIndicators:
@@ -375,3 +377,24 @@ func (w *world) create(body string) string {
 }
 
 var catalog = builtin.Builtin().Catalog()
+
+// machine stores a node and then its parts. Package conductor tests that the real owner needs one commit.
+func (o *owner) machine(id string, meta node.Meta, m inventory.CreateMachine) (any, error) {
+	reply, err := o.step(id, meta, node.CreateNode{Node: m.Node})
+	if err != nil || meta.DryRun {
+		return reply, err
+	}
+	for _, part := range m.Parts() {
+		if _, err := o.thing(id, meta, readyChange{part, part}); err != nil {
+			return nil, err
+		}
+	}
+	return reply, nil
+}
+
+type readyChange struct {
+	node.Msg
+	change inventory.Change
+}
+
+func (m readyChange) Change(inventory.Around) (inventory.Change, error) { return m.change, nil }

@@ -87,6 +87,7 @@ func ToOwner(m node.Msg) node.Msg {
 // row here.
 func Travelling() (requests []node.Msg, things []any) {
 	return []node.Msg{
+		CreateMachine{},
 		CreatePort{},
 		UpdatePort{},
 		DeletePort{},
@@ -103,5 +104,5 @@ func Travelling() (requests []node.Msg, things []any) {
 		DetachVIF{},
 		AttachNeutronVIF{},
 		DetachNeutronVIF{},
-	}, []any{Port{}, Portgroup{}, VolumeConnector{}, VolumeTarget{}}
+	}, []any{Port{}, Portgroup{}, VolumeConnector{}, VolumeTarget{}, TooBig{}}
 }

@@ -13,6 +13,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/command"
 	"ferrite/internal/ctxtime"
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -46,6 +47,9 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 	for try := 0; ; try++ {
 		n, ok := h.Store.Node(uuid)
 		if create, is := m.(node.CreateNode); is && !ok {
+			n, ok = create.Node, true
+		}
+		if create, is := m.(inventory.CreateMachine); is && !ok {
 			n, ok = create.Node, true
 		}
 		if !ok {

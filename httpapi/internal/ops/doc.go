@@ -3,8 +3,17 @@
 
 // Package ops holds Ferrite's own operations on nodes, and the checks that they share with Ironic's requests.
 //
-// An operation is a typed function with its policy, audit and dry run. Handlers and jobs call it, and it knows nothing of HTTP. The rules
-// get one message for each node, and commit all of it or nothing.
+// An operation is a typed function with its policy, audit and dry run. Handlers and jobs call it, and it knows nothing of HTTP.
+//
+// # Commits
+//
+// With clusterversion.Operations, each of these is one message, of which the rules commit all or nothing:
+//
+//   - the start of a deployment or a rebuild, with its changes to the node;
+//   - the creation of a node with its port groups, ports, volume connectors and volume targets, if they fit into one log entry;
+//   - the start of an adoption, with its instance and protection.
+//
+// Every other write of [Enroll] and [TakeOver] is a commit of its own. F6 lists them.
 //
 // # Usage
 //
@@ -12,5 +21,6 @@
 //
 // # Concurrency and failure
 //
-// A Site is shared by all requests. A Caller belongs to one request and its goroutine. A refusal is a *node.Error, and changes no record.
+// A Site is shared by all requests. A Caller belongs to one request and its goroutine. A refusal is a *node.Error.
+// A refused message changes no record, but the earlier commits of [Enroll] and [TakeOver] stay. The same request finishes the work.
 package ops

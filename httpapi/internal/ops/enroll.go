@@ -29,6 +29,11 @@ type Registry interface {
 	Add(intake.Collection, map[string]any) error
 	Remove(from intake.Collection, uuid string) error
 
+	// Include puts a part that has passed Check into the message that creates its node.
+	Include(*inventory.CreateMachine, intake.Collection, map[string]any) error
+	// GuardVolume checks the volume that a target of a new node names, and notes the caller's project in the target.
+	GuardVolume(*node.Node, *inventory.VolumeTarget) error
+
 	// TakeTold returns what the audit line has been told since the last call, and removes it there.
 	TakeTold() []any
 }

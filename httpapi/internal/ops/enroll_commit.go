@@ -29,8 +29,10 @@ func (e enroller) commit(ctx context.Context, writes []intake.Write) error {
 			return err
 		}
 	}
-	if e.q.DryRun {
-		return nil
+
+	writes, err := e.createMachine(ctx, writes)
+	if err != nil || e.q.DryRun {
+		return err
 	}
 
 	for _, w := range writes {
