@@ -13,7 +13,7 @@
 // Sync and Growth measure the power sync, API the requests, Commit the log and the hop, Takeover the loss of a conductor, Deploy the
 // installation of machines, Console serial consoles, Weight what real nodes cost beside bare ones, BadDay overload on slow disks.
 // Measured, Ends, Simulate and Scale work out from kept results what a fleet of a million takes. docs/reference/PERFORMANCE.md has
-// the commands, and bench/results the figures.
+// the commands and the figures.
 //
 // # Concurrency
 //

@@ -17,7 +17,7 @@ import (
 var errMalformed = errors.New("the BMC sent invalid sensor data")
 
 // answerSizes has the least number of bytes that each command's answer must have. Where BMCs leave out trailing fields that go-ipmi
-// insists on, padTo is the length that it wants (docs/development/adr/0007).
+// insists on, padTo is the length that it wants (ADR 7).
 var answerSizes = map[types.Command]struct{ least, padTo int }{
 	types.CommandGetDeviceID:             {least: 11},
 	types.CommandGetChassisStatus:        {least: 1, padTo: 3},

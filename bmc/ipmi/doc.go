@@ -5,7 +5,7 @@
 // The BMC may be that of a blade behind a chassis controller (bridging.go).
 //
 // It builds on three packages: engine keeps sessions with tens of thousands of BMCs, sol is the protocol of serial consoles, rmcp
-// encodes and decodes their packets. The commands are types of go-ipmi, behind the guard in command.go (docs/development/adr/0007).
+// encodes and decodes their packets. The commands are types of go-ipmi, behind the guard in command.go (ADR 7).
 //
 // # Usage
 //

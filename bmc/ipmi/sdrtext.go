@@ -11,7 +11,7 @@ import (
 )
 
 // Sensor texts are ipmitool's, since Ironic's sensor data is ipmitool's output. Types, units and states that go-ipmi spells the
-// same come from there (docs/development/adr/0007).
+// same come from there (ADR 7).
 
 // sensorKind names a sensor type.
 func sensorKind(kind byte) string {

@@ -10,7 +10,7 @@
 //	d := c.Drivers()["redfish"]
 //	state, err := d.Power.PowerState(ctx, n)
 //
-// It builds on three packages (docs/development/adr/0019, 0030): http1 frames requests, resource reads JSON, and engine keeps connections and
+// It builds on three packages (ADR 19, ADR 30): http1 frames requests, resource reads JSON, and engine keeps connections and
 // sessions. This package turns a node into requests, and answers into what the API shows. It follows links and never builds a URL.
 // The packages below internal interpret what is read, and change nothing: survey, raid, biosregistry and tasks.
 //

@@ -11,7 +11,7 @@
 //	c, err := a.Tell(ctx, "clean.execute_clean_step", params)      // answers at once; quick commands have ended by then
 //	c, err = a.Wait(ctx, c.ID)                                     // until it has ended
 //
-// The protocol is in docs/development/ironic/agent.md, sections 4, 5 and 7.
+// The protocol is in test/ironic/agent.md, sections 4, 5 and 7.
 //
 // # Rules for callers
 //

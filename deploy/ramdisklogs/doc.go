@@ -11,7 +11,7 @@
 //	k.Await(ctx, uuid)                  // before anything that may end the ramdisk
 //	k.List(ctx, conductors, node)       // Serve answers the other conductors
 //
-// A bundle is one file, outside the log and the backups (docs/development/adr/0050-ramdisk-logs-stay-on-conductors.md).
+// A bundle is one file, outside the log and the backups (ADR 50).
 //
 // # Concurrency
 //

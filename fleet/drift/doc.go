@@ -10,7 +10,7 @@
 //	report := w.Report(drivers, "", all) // compare
 //	go drift.Rounds{Watcher: w, ...}.Run(ctx)
 //
-// Package baseline has the rules, and docs/development/adr/0061 explains the design.
+// Package baseline has the rules, and ADR 61 explains the design.
 //
 // # Concurrency
 //

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package clusterversion lists the versions of a cluster, and the features that need them (L1, docs/development/adr/0068).
+// Package clusterversion lists the versions of a cluster, and the features that need them (L1, ADR 68).
 //
 // The log holds one version. It only rises, and only when every member knows the new one. From then on older members are kept out, so
 // the code of a feature never has to consider them.

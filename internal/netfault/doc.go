@@ -11,7 +11,7 @@
 //	if s.Lost("127.78.0.2:7946") { return }              // before a datagram is sent
 //	at, err := s.Relay("127.78.0.2:4248")                // for a caller that dials by itself: dialling at leads there
 //
-// It is for tests, and no part of a normal ferrite: only a build with -tags cuttable has it (docs/development/adr/0014-switch-in-the-cables.md).
+// It is for tests, and no part of a normal ferrite: only a build with -tags cuttable has it (ADR 14).
 //
 // A cut acts like a broken cable, not like a closed port. A new connection waits for its answer, as long as the caller
 // waits. An existing one delivers nothing, closes and resets included; what was sent meanwhile arrives after the cut, as

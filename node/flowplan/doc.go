@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package flowplan says what a provision request would do to a node, and what it needs for that (F1, docs/development/adr/0055).
+// Package flowplan says what a provision request would do to a node, and what it needs for that (F1, ADR 55).
 //
 // # Usage
 //

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package gate decides what may be done to a machine. Permits decide who may do it (G1, docs/development/adr/0069).
+// Package gate decides what may be done to a machine. Permits decide who may do it (G1, ADR 69).
 //
 // Work declares its [Acts] and has an [Origin]. A machine has protections, which come from its node and from the nodes around it. One
 // table, in table.go, says which protection stops which act from which origin. docs/reference/PROTECTIONS.md is made from it.

@@ -17,7 +17,7 @@
 // A member catches up in messages of bounded size whose deadlines follow their progress (transport.go, batches.go). Until it has, it gets
 // no vote (behind.go).
 //
-// A write returns once it is in the log and visible in memory; badger gets it moments later, in a batch (docs/development/adr/0016).
+// A write returns once it is in the log and visible in memory; badger gets it moments later, in a batch (ADR 16).
 //
 // The folder is kept within a multiple of its live data (compact.go). A member whose disk is full leaves the log until there is room
 // (fulldisk.go).

@@ -19,7 +19,7 @@ import (
 // A leader proves that it leads by a majority of voters that were still in its term after the read had arrived: no later leader can have
 // been elected without one of them (R1). Of up to three voters, it needs only one besides itself. So a follower sends its term with its
 // request for a read index, and for its own reads the leader asks a single voter, its witness. Raft's heartbeats to all members remain
-// for larger logs and for a witness that is slow (rollcall.go, docs/development/adr/0065).
+// for larger logs and for a witness that is slow (rollcall.go, ADR 65).
 
 const (
 	witnessWait  = 50 * time.Millisecond // for its answer

@@ -15,7 +15,7 @@
 //
 // A machine that is switched on or reset boots from its boot device. It reads a virtual CD by ranges. From the network it asks
 // BootURL/boot/mac/MAC for its iPXE script, follows the lines "kernel" and "initrd", and the agent follows the kernel's parameters:
-// inventory if asked for, lookup, heartbeats at the times of the real one (docs/development/ironic/agent.md sections 1 to 3). It takes the
+// inventory if asked for, lookup, heartbeats at the times of the real one (test/ironic/agent.md sections 1 to 3). It takes the
 // commands of sections 4 and 5, with their pitfalls. A disk that an image was written to boots without an agent, and so does an iSCSI
 // volume that the script attaches with "sanhook". Control API: GET and PUT /bmcs/{i}/agent.
 //

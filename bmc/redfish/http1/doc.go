@@ -8,7 +8,7 @@
 //	out = request.Append(out[:0])
 //	err := reader.Read(conn, limit)   // then reader.Status, reader.Body, reader.Header("ETag")
 //
-// A Reader owns the buffers and a connection owns none, so an idle connection costs only its TLS state (docs/development/adr/0030).
+// A Reader owns the buffers and a connection owns none, so an idle connection costs only its TLS state (ADR 30).
 //
 // # Concurrency
 //

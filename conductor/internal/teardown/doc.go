@@ -6,7 +6,7 @@
 // # Usage
 //
 // A [Limiter] wraps each way from a request to a node's actor. It counts a machine in the log before it passes the request on, so the
-// node's owner need not know the limit. docs/development/adr/0056 explains the design.
+// node's owner need not know the limit. ADR 56 explains the design.
 //
 // # Concurrency
 //

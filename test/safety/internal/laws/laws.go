@@ -33,7 +33,7 @@ func (l Law) String() string {
 	}[l] + ")"
 }
 
-// Exception names a case that Ferrite cannot know; "" = none applies. docs/development/SEARCHES.md states each as a limit.
+// Exception names a case that Ferrite cannot know; "" = none applies. docs/reference/KNOWN-LIMITS.md states each as a limit.
 type Exception string
 
 // The exceptions.

@@ -16,7 +16,7 @@ import (
 // This file knows which machine is which. It judges each meeting of a node with another machine than its own, and each stop.
 
 // Limit is a case in which Ferrite cannot know that it has the wrong machine or disk. No law holds afterwards, so it ends the story as
-// its Site.Failure. docs/development/SEARCHES.md has a section for each.
+// its Site.Failure. docs/reference/KNOWN-LIMITS.md has a section for each.
 type Limit string
 
 func (l Limit) Error() string { return string(l) }
