@@ -252,6 +252,21 @@ func TestSerialNumbersRevealSwappedRows(t *testing.T) {
 	assert.Regexp(t, `(?s)^1\n.*n0 failed: it was changed, but its new BMC could not be asked.*refused.*the node is in maintenance`, updateWith(t, rows(0), ""))
 }
 
+func TestAFileCorrectsOrDropsTheExpectedSerialNumber(t *testing.T) {
+	api, _ := conductorWithNodes(t, 0)
+	t.Chdir(t.TempDir())
+	const row = "name,bmc,Service Tag\nn1,127.1.0.1,"
+	require.NoError(t, os.WriteFile("in.csv", []byte(row+"WRONG\n"), 0o600))
+	const enroll = "node enroll -f in.csv --bmc-user admin --set bmc_password=password"
+	succeeds(t, enroll)
+
+	assert.Regexp(t, "^0\n", updateWith(t, row+"RIGHT\n", ""))
+	assert.Equal(t, "RIGHT", readNode(t, api, "n1").DriverInfo["expected_serial"])
+
+	succeeds(t, enroll+" --ignore-columns serial")
+	assert.NotContains(t, readNode(t, api, "n1").DriverInfo, "expected_serial")
+}
+
 func TestARefusalOfHeadingsPrintsTheCommandThatWorks(t *testing.T) {
 	api, _ := conductorWithNodes(t, 0)
 	t.Chdir(t.TempDir())

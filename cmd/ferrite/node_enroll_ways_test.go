@@ -76,7 +76,9 @@ func TestEveryWayOfEnrollingEndsAlike(t *testing.T) {
 		},
 		"verified later": func(t *testing.T, _ *client.Client, _ string) {
 			succeeds(t, command)
-			assert.Contains(t, succeeds(t, "node provision manage --select retired=false --wait"), named)
+			out := succeeds(t, "node provision manage --select retired=false --wait")
+			assert.Contains(t, out, named)
+			assert.Contains(t, out, "swapped: The node is held")
 			assert.Contains(t, succeeds(t, "node provision provide running --dry-run"), named)
 		},
 		"API": func(t *testing.T, api *client.Client, _ string) {

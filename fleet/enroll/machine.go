@@ -73,7 +73,7 @@ func (m *Machine) Arrival(manage bool) wire.Arrival {
 	a := wire.Arrival{
 		UUID: cmp.Or(m.UUID, strings.ToLower(textOf(m.Body, "uuid")), uuid.NewString()),
 		Node: m.Body, Ports: m.Ports, Traits: m.Traits, Maintenance: m.maintenance,
-		Serial: m.Serial, Advisory: m.SerialIsAdvisory(),
+		Serial: m.Serial, Advisory: m.SerialIsAdvisory() || m.ignoresSerial(),
 		Mark: len(m.Protection) > 0, AddBMC: m.addsBMC, Login: m.Login,
 		Manage: manage && m.Unverified() == "",
 	}

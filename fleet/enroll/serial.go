@@ -53,6 +53,16 @@ func SerialMismatch(given, reported, other string) string {
 // SerialIsAdvisory reports whether a serial number that differs is only a warning. Such a file was read without that column before 0.4.0.
 func (m *Machine) SerialIsAdvisory() bool { return m.file != nil && m.file.lenient }
 
+func (m *Machine) ignoresSerial() bool { return m.file != nil && m.file.leftOut["serial"] }
+
+// renewExpectedSerial lets a row correct the number that the node's verification has yet to compare.
+func (r *rowUpdate) renewExpectedSerial(wanted map[string]any) {
+	const key = "driver_info." + node.ExpectedSerialKey
+	if given := serialOf(r.record.Values); given != "" && r.cells[key] != "" {
+		wanted[key] = given
+	}
+}
+
 // keepSerial stores the serial number of a new node as a note, because its BMC may not report any. That of an export is the BMC's own.
 func (m *Machine) keepSerial(r Record) {
 	extra, isObject := m.Body["extra"].(map[string]any)

@@ -62,6 +62,7 @@ func (r *rowUpdate) compare() error {
 	if err != nil {
 		return err
 	}
+	r.renewExpectedSerial(wanted)
 	r.findEmptied(wanted)
 	r.keepURL(wanted)
 	r.compareUse(given)

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 
+	"ferrite/internal/cell"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -54,6 +55,31 @@ func (p *planner) withExpectedSerial() map[string]any {
 	return node.With(p.a.Node, "driver_info", node.With(p.givenDriverInfo(), node.ExpectedSerialKey, p.a.Serial))
 }
 
+// compareLate holds a verified node for a serial number that its verification has not compared. Either a conductor of 0.5.0 has left
+// that in the record, or it comes only now, and the machine runs a system that Ferrite did not install.
+func (p *planner) compareLate() {
+	contradicts := p.expectsSerial() && cell.Contradicts(p.a.Serial, p.Outcome.Serial)
+	atStake := p.n.DriverInfo[node.ExpectedSerialKey] != nil || p.n.FoundRunning()
+	switch {
+	case contradicts && atStake && !p.n.Suspect:
+		p.Protection = append(p.Protection, SetMaintenance{Reason: node.WrongSerialReason(p.a.Serial, p.Outcome.Serial), Suspect: true})
+		p.Outcome.Held = true
+	case !contradicts && p.n.Suspect:
+		p.warn(`The node is held in maintenance, because its machine may be in use. Read why with "ferrite node show", ` +
+			`and end that with "ferrite node maintenance off --even-if-in-use".`)
+	}
+
+	if p.expectsSerial() {
+		p.forgetExpectedSerial()
+	}
+}
+
+func (p *planner) forgetExpectedSerial() {
+	if p.n.DriverInfo[node.ExpectedSerialKey] != nil {
+		p.patch(unset("/driver_info/" + node.ExpectedSerialKey))
+	}
+}
+
 // protect marks an enrolled node, unless it has got work since the sender has looked.
 func (p *planner) protect() {
 	n := p.n
@@ -86,6 +112,9 @@ func (p *planner) complete() {
 		info[node.ExpectedSerialKey] = a.Serial
 	}
 	p.patch(set("/driver_info/", info))
+	if a.Advisory {
+		p.forgetExpectedSerial()
+	}
 
 	if len(a.Traits) > 0 && len(n.Traits) == 0 {
 		p.write(SetTraits(a.Traits))

@@ -76,6 +76,21 @@ func TestATakeoverGoesByBothRecords(t *testing.T) {
 	}
 }
 
+func TestAVerifiedCopyGetsWhatIronicHasLearnedSince(t *testing.T) {
+	a := wire.Arrival{
+		Node:   map[string]any{"owner": "bob", "automated_clean": false, "properties": map[string]any{"skip_block_devices": "DATA", "cpus": 8}},
+		Ironic: &wire.InIronic{State: node.Active, Goal: node.Active},
+		Manage: true,
+	}
+	n := &node.Node{ProvisionState: node.Manageable, Retired: true, RetiredReason: copyMark, Properties: map[string]any{"cpus": 4}}
+
+	stage := TakeOver(a, Records{Node: n})
+	assert.Equal(t, "/automated_clean=false /owner=bob /properties/skip_block_devices=DATA adopt warns", told(stage))
+	assert.Contains(t, stage.Outcome.Warnings[0], "its own properties.cpus")
+
+	assert.Empty(t, told(TakeOver(a, Records{Node: &node.Node{ProvisionState: node.Active}})), "the takeover is over")
+}
+
 func TestEnrollingAgain(t *testing.T) {
 	marks := wire.Arrival{Mark: true, Node: map[string]any{"retired_reason": copyMark}}
 	numbered := wire.Arrival{Serial: "A", Manage: true}
@@ -90,6 +105,17 @@ func TestEnrollingAgain(t *testing.T) {
 		"a new number":     {numbered, node.Node{ProvisionState: node.Enroll}, "/driver_info/expected_serial=A manage"},
 		"an advisory one":  {wire.Arrival{Serial: "A", Advisory: true}, node.Node{ProvisionState: node.Enroll}, ""},
 		"verified earlier": {numbered, node.Node{ProvisionState: node.Manageable, Hardware: other}, ""},
+		"verified earlier, and running": {
+			numbered, node.Node{ProvisionState: node.Manageable, Hardware: other, Newcomer: node.NewcomerRunning}, "SetMaintenance warns",
+		},
+		"the column is left out now": {
+			wire.Arrival{Advisory: true},
+			node.Node{ProvisionState: node.Enroll, DriverInfo: map[string]any{node.ExpectedSerialKey: "A"}},
+			"/driver_info/expected_serial=<nil>",
+		},
+		"held, and corrected since": {
+			wire.Arrival{Serial: "B"}, node.Node{ProvisionState: node.Manageable, Hardware: other, Suspect: true}, "warns",
+		},
 		"verified by the previous release": {
 			numbered,
 			node.Node{ProvisionState: node.Manageable, Hardware: other, DriverInfo: map[string]any{node.ExpectedSerialKey: "A"}},

@@ -79,6 +79,9 @@ func (t takeover) copyNode() {
 	if t.lacksMark() {
 		t.mark(copyMark, "")
 	}
+	if t.mayLagBehind() {
+		t.catchUp()
+	}
 	if n.ProvisionState != node.Enroll {
 		return
 	}

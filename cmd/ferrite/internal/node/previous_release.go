@@ -145,6 +145,7 @@ func (p *previousRelease) read(ctx context.Context, api *client.Client, a wire.A
 		DriverInfo: n.DriverInfo, DriverInternalInfo: n.DriverInternalInfo, CleanStep: n.CleanStep, Traits: n.Traits,
 		Extra: n.Extra, Properties: n.Properties, ResourceClass: n.ResourceClass, NetworkData: n.NetworkData,
 		InstanceUUID: n.InstanceUUID, InstanceInfo: n.InstanceInfo, Lessee: n.Lessee, Protected: n.Protected,
+		PlacedOwner: n.Owner, AutomatedClean: n.AutomatedClean,
 		Maintenance: n.Maintenance, MaintenanceReason: n.MaintenanceReason, Retired: n.Retired, RetiredReason: n.RetiredReason,
 	}
 	if _, verified := p.verified.Load(a.UUID); verified && a.Ironic == nil && n.PowerState == node.PowerOn {

@@ -19,6 +19,7 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/textfile"
 	"ferrite/node"
+	"ferrite/node/gate"
 )
 
 // awaitable are the provision verbs that --wait accepts.
@@ -137,10 +138,17 @@ func provision(c *cobra.Command, m *batch.Runner, what, verb string, names []str
 }
 
 // warnFoundRunning names the unmarked machines that verification has found running, and that "provide" would erase.
+// It also names those that are held, as for a wrong serial number.
 func warnFoundRunning(c *cobra.Command, api *client.Client, names []string) {
 	plan, err := api.Plan(c.Context(), client.JobRequest{Selector: batch.SelectorOf(names), Verb: "provision", Target: "provide"})
 	if err != nil { // it is advice, which that verb repeats
 		return
+	}
+	for _, g := range plan.Groups {
+		isHold := func(o client.Obstacle) bool { return gate.Kind(o.Kind) == gate.Suspect }
+		if slices.ContainsFunc(g.Obstacles, isHold) {
+			ui.Warn(c.ErrOrStderr(), ui.Plain(g.Nodes)+`: The node is held, because its machine may be in use. Read why with "ferrite node show".`)
+		}
 	}
 	for _, notice := range plan.Notices {
 		if notice.Kind == "found_running" {
