@@ -184,10 +184,6 @@ func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) 
 
 // ofMessage returns the loss of an authorized provision request.
 func (f forecast) ofMessage(n *node.Node, m node.SetProvision) (loss.Loss, error) {
-	warning, err := f.r.s.site.CheckChecksum(n, m)
-	if err != nil {
-		return loss.Loss{}, err
-	}
 	if why := n.StateRefuses(m); why != "" {
 		return f.refused(n, why), nil
 	}
@@ -195,7 +191,7 @@ func (f forecast) ofMessage(n *node.Node, m node.SetProvision) (loss.Loss, error
 	acts := protection.RequestActs(n, m, &plan)
 	machine := f.machine(n)
 	l := f.gated(n, acts, func() loss.Loss { return loss.OfPlan(n, plan, acts, machine).WithStepsOf(&plan) })
-	if warning != "" {
+	if warning, _ := f.r.s.site.CheckChecksum(n, m); warning != "" {
 		l.Notices = append(l.Notices, loss.Notice{Kind: otherChecksum, Text: warning})
 	}
 	return l, nil

@@ -139,6 +139,20 @@ func TestARollingRebuildSparesWhatWasDeployedAfterItsQuestion(t *testing.T) {
 	assert.Len(t, jobs, 1)
 }
 
+func TestADetachedDeploymentIsBoundToTheMachinesInUseThatItSaw(t *testing.T) {
+	slow.Test(t, "simulated machines boot several times")
+	api := inspectedRack(t)
+	assert.Contains(t, succeeds(t, "node deploy n1 --image a --expect-in-use 0 --dry-run"), "would be deployed")
+
+	code, out, log := ferrite("node", "deploy", "n1", "--image", "a", "--detach")
+	require.Zero(t, code, log)
+	id := strings.TrimSpace(out)
+	var job map[string]any
+	require.NoError(t, api.Do(t.Context(), http.MethodGet, "/v1/x/bulk/"+id, nil, &job))
+	assert.EqualValues(t, 0, job["expect_in_use"])
+	succeeds(t, "job show --wait "+id)
+}
+
 func TestARebuildRefusesAnOutdatedChecksumBeforeThePowerOff(t *testing.T) {
 	slow.Test(t, "simulated machines boot several times")
 	api := inspectedRack(t)
@@ -159,7 +173,8 @@ func TestARebuildRefusesAnOutdatedChecksumBeforeThePowerOff(t *testing.T) {
 	}
 	plan, err := api.Plan(t.Context(), client.JobRequest{Selector: "n1", Verb: "provision", Target: "rebuild"})
 	require.NoError(t, err)
-	assert.Contains(t, plan.Groups[0].Refusal, "ferrite node rebuild n1 --image os")
+	assert.Contains(t, plan.Warnings, "n1: It has a former checksum of image os, so a rebuild is refused without --image.")
+	assert.Empty(t, plan.Groups[0].Refusal, "the command of 0.5.0 reads this plan before it changes the image")
 	assert.Equal(t, before.ProvisionUpdatedAt, readNode(t, api, "n1").ProvisionUpdatedAt)
 
 	succeeds(t, "node rebuild n1 --image os --wait")

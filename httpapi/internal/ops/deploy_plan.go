@@ -147,9 +147,11 @@ func addHardware(m *instance.Machine, store persistence.Reader, q instance.Reque
 
 // holderOf names another node with an address. Only nodes of the same owner count: projects may use the same networks (A2, A6).
 func (c Caller) holderOf(ip netip.Addr, n *node.Node) (name string) {
+	isIP := func(a hostaddr.Address) bool { return a.IP.Addr() == ip }
 	c.Reader.Nodes(nil, func(other *node.Node) bool {
-		if other.UUID != n.UUID && other.PlacedOwner == n.PlacedOwner && c.Require(policy.Must("node:get"), TargetOf(other)) == nil &&
-			slices.ContainsFunc(hostaddr.Held(other.NetworkData, other.InstanceInfo), func(a hostaddr.Address) bool { return a.IP.Addr() == ip }) {
+		isNeighbour := other.UUID != n.UUID && other.PlacedOwner == n.PlacedOwner
+		hasIt := isNeighbour && slices.ContainsFunc(hostaddr.Held(other.NetworkData, other.InstanceInfo), isIP)
+		if hasIt && c.Require(policy.Must("node:get"), TargetOf(other)) == nil {
 			name = cmp.Or(other.Name, other.UUID)
 		}
 		return name == ""

@@ -24,7 +24,8 @@ func (e enroller) commit(ctx context.Context, writes []intake.Write) error {
 	n := e.find()
 	for _, w := range writes {
 		var err error
-		if n, err = e.admit(ctx, n, w); err != nil {
+		n, err = e.admit(ctx, n, w)
+		if err != nil {
 			e.audit(w, err)
 			return err
 		}
@@ -105,7 +106,8 @@ func (e enroller) newNode(w intake.Create) (*node.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	if n.Traits, err = checkedTraits(w.Traits); err != nil {
+	n.Traits, err = checkedTraits(w.Traits)
+	if err != nil {
 		return nil, err
 	}
 	if w.Maintenance != "" {

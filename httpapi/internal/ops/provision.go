@@ -47,6 +47,7 @@ func (c Caller) Provision(ctx context.Context, n *node.Node, m node.SetProvision
 
 // CheckChecksum refuses a rebuild with a checksum that the node's named image no longer has. The agent would find that out only after
 // the system has been stopped, and its disk overwritten. Any other difference gets a warning, because the name may be the outdated one.
+// A refusal comes with a warning too, which is all that a plan shows: its reader may be about to change the image.
 func (s *Site) CheckChecksum(n *node.Node, m node.SetProvision) (warning string, _ error) {
 	rebuilds := m.Verb == node.VerbRebuild && n.Allows(m)
 	if !rebuilds || s.Hardware.Drivers().Of(n, "deploy").Netboot {
@@ -56,7 +57,8 @@ func (s *Site) CheckChecksum(n *node.Node, m node.SetProvision) (warning string,
 	name := node.Text(n.InstanceInfo["image_name"])
 	switch s.Images.Judge(n.InstanceInfo) {
 	case namedimages.Outdated:
-		return "", invalid(`Image %s has been replaced, and the node has its old checksum, so the rebuild would stop the system and then fail. `+
+		warning = fmt.Sprintf("It has a former checksum of image %s, so a rebuild is refused without --image.", name)
+		return warning, invalid(`Image %s has been replaced, and the node has its old checksum, so the rebuild would stop the system and then fail. `+
 			`To install the present image, run "ferrite node rebuild %[2]s --image %[1]s".`, name, n.UUID)
 	case namedimages.Differs:
 		return fmt.Sprintf("Its checksum is not that of image %s. If the image's is the right one, the rebuild stops the system and "+

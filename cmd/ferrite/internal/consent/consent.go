@@ -135,7 +135,7 @@ func whyNoPlan(err error) string {
 }
 
 func (o Order) warn(c *cobra.Command, plan *client.Plan) {
-	if o.needsConsent(plan) {
+	if o.needsConsent(plan) && isHarmful(plan) {
 		fmt.Fprint(c.ErrOrStderr(), "warning: ", o.describe(plan, false))
 	} else {
 		fmt.Fprint(c.ErrOrStderr(), notes(plan))

@@ -43,7 +43,7 @@ func (o Order) Job(names []string, detached bool) (client.JobRequest, error) {
 	q.DryRun = false // a job has a dry run of its own
 	q.SkipInstalled = !detached
 	q.SpareReserved = q.SpareReserved && !detached // the selector of a detached job leaves them out, in every release
-	if q.Rebuild || !detached {
+	if !o.older || !detached {
 		q.Seen = o.seen(names...)
 	}
 	return jobOf(q), nil

@@ -85,7 +85,8 @@ func (o *Options) Order(ctx context.Context, api *client.Client, log io.Writer, 
 	if order.KeepsImage() && cmp.Or(o.request.Checksum, o.request.Format) != "" {
 		return order, cmdutil.Usagef("--checksum and --format describe the URL of --image: add that, or leave them out")
 	}
-	if order.Installer, err = o.installer.read(); err != nil {
+	order.Installer, err = o.installer.read()
+	if err != nil {
 		return order, cmdutil.Usage(err)
 	}
 	if o.request.Image == "" && order.Installer == nil && !order.KeepsImage() {
@@ -172,7 +173,8 @@ func (o *Order) addKeys(data []byte) error {
 }
 
 func (o *Order) setUserData(data []byte) (err error) {
-	if o.UserData, err = configdrive.UserDataFromFile(data); len(o.UserData) > maxText {
+	o.UserData, err = configdrive.UserDataFromFile(data)
+	if len(o.UserData) > maxText {
 		return fmt.Errorf("it has more than %d KiB: give it with --config-drive", maxText>>10)
 	}
 	if err == nil && !o.OtherReader {

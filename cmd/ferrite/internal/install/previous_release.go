@@ -110,7 +110,8 @@ func patchAndProvision(ctx context.Context, api *client.Client, n *client.Node, 
 		undo = append(undo, back)
 	}
 	if len(patch) > 0 {
-		if n, err = api.IfMatch(n.ETag).Patch(ctx, n.UUID, patch...); err != nil {
+		n, err = api.IfMatch(n.ETag).Patch(ctx, n.UUID, patch...)
+		if err != nil {
 			return err
 		}
 	}

@@ -87,8 +87,7 @@ func newDeploy(a *cmdutil.API) *cobra.Command {
 	}
 	d.options.Bind(c.Flags())
 	cmdutil.Allow(c.Flags(), &d.takesReserved, cmdutil.Risk{Word: "reserved", Usage: "let --select take reserved nodes too"})
-	d.BindWait(c)
-	d.BindJob(c)
+	bindProvision(c, &d.Runner)
 	return c
 }
 
@@ -194,8 +193,8 @@ func (d *deployCommand) offer(c *cobra.Command, api *client.Client, order instal
 			d.anyUnchanged.Store(true)
 			return install.HasImage, nil
 		}
-		if order.DryRun { // only a rebuild has --expect-in-use
-			return "would be rebuilt", install.Shorten(err)
+		if order.DryRun {
+			return dryRunEnd(order), install.Shorten(err)
 		}
 		return d.Awaited(string(node.Active)), install.Shorten(err)
 	}
@@ -219,11 +218,22 @@ func (d *deployCommand) offer(c *cobra.Command, api *client.Client, order instal
 	return nil
 }
 
+func dryRunEnd(order install.Order) string {
+	if order.Rebuild {
+		return "would be rebuilt"
+	}
+	return "would be deployed"
+}
+
 // install sends the order to one node, and returns the label of its outcome.
 func (d *deployCommand) install(ctx context.Context, api *client.Client, log io.Writer, order install.Order, name string, alone bool) (end string, _ error) {
 	started, err := order.Start(ctx, api, name)
+	repeatsObstacles := client.Status(err) != 0 && d.Obstructed(name) != nil
+	if repeatsObstacles && d.Output == "table" {
+		return "", d.Obstructed(name)
+	}
 	if err != nil {
-		return "", cmp.Or(d.Obstructed(name), cmdutil.Explain(err, d.API))
+		return "", cmdutil.Explain(err, d.API)
 	}
 	if alone { // no progress bar is in the way, and there is still time to abort
 		ui.Warn(log, d.report.Unsaid(name, started)...)
@@ -235,10 +245,8 @@ func (d *deployCommand) install(ctx context.Context, api *client.Client, log io.
 		d.anyUnchanged.Store(true)
 	case d.Obstructed(name) != nil:
 		return "", d.Obstructed(name)
-	case order.DryRun && order.Rebuild:
-		end = "would be rebuilt"
 	case order.DryRun:
-		end = "would be deployed"
+		end = dryRunEnd(order)
 	default:
 		end, err = d.Await(ctx, string(node.Active), func() (*client.Node, error) {
 			return install.AwaitActive(ctx, api, name, started)
