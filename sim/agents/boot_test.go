@@ -96,9 +96,8 @@ func TestUnwellServers(t *testing.T) {
 
 // TestWithoutABootServer agents ask the API that they were given.
 func TestWithoutABootServer(t *testing.T) {
-	gone := newAPI(t, nil)
-	gone.Close()
-	for _, boot := range []string{"", gone.URL} {
+	const gone = "http://127.0.0.1:1" // the port of a closed server could be given to the next one
+	for _, boot := range []string{"", gone} {
 		r := newRig(t, 1, func(c *Config) { c.APIURL, c.BootURL = c.BootURL, boot })
 		r.on(0)
 	}
