@@ -61,6 +61,16 @@ func finding(other node.Identity) trait {
 	return func(n *node.Node) { n.Machine.Other = &node.OtherMachine{Identity: other, Taken: true} }
 }
 
+func withDisk(serial string) trait { return func(n *node.Node) { n.Machine.Disks = oneDisk(serial) } }
+
+func startingAgent(n *node.Node) {
+	n.ProvisionState = node.Deploying
+	n.Intent = &node.Intent{Verb: node.VerbDeploy, Agent: true, Steps: []node.StepSpec{{Interface: "deploy", Step: "deploy"}}}
+	for n.Intent.Switches() != node.PowerOn && len(n.Intent.Remaining()) > 0 {
+		n.Intent.Part++
+	}
+}
+
 func stoppedAt(holder *node.Node) trait {
 	return func(n *node.Node) {
 		n.Machine.Other = &node.OtherMachine{Identity: holder.Machine.Identity, Taken: true, Holder: holder.UUID}
@@ -116,6 +126,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"mistyped while all get one serial": {own(movedFrom("7")), board(2, "A"), off, nodes(nodeAt("1", b)), Taken},
 		"mistyped while all get one GUID":   {own(movedFrom("7")), board(1, "B"), on, nodes(nodeAt("1", b)), Taken},
 		"one address, and two machines":     {own(), board(1, "B"), on, nodes(nodeAt("1", board(1, "B"), stoppedAt(own()))), Taken},
+		"one address, and other disks":      {own(withDisk("1")), spare, on, nodes(nodeAt("1", spare, formerly(a, ""), withDisk("2"))), Taken},
 		"three addresses that rotate":       {own(finding(b)), b, on, append(other(isActive), nodeAt("3", spare, finding(b))), Taken},
 		"only a former board's GUID":        {own(formerly(b, "")), board(2, "X"), on, nil, Unknown},
 		"the address of another node":       {own(movedFrom("7")), b, off, nodes(nodeAt("1", b)), Taken},
@@ -163,6 +174,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"a lease passes in maintenance":    {own(announced), spare, on, nil, Unknown},
 		"a lease passes during our update": {own(updating), spare, off, nil, Unknown},
 		"a lease passes during a flow":     {own(func(n *node.Node) { n.Paused = &node.Intent{Waits: node.WaitAgent} }), spare, off, nil, Unknown},
+		"a new board just before the boot": {own(startingAgent), spare, off, nil, Unknown},
 		"a mistyped address":               {own(announced, movedFrom("7")), spare, off, nil, Unknown},
 	} {
 		got := Machine(Sighting{

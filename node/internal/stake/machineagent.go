@@ -29,7 +29,11 @@ func (r *AgentReport) HasOwnDisks() bool { return 2*r.WasDisks.Shares(r.Disks) >
 
 // HasOtherDisks reports whether none of the disks is on a record that has some.
 func (r *AgentReport) HasOtherDisks(recorded node.Disks) bool {
-	return recorded.BuiltIn() > 0 && r.Disks.BuiltIn() > 0 && recorded.Shares(r.Disks) == 0
+	return areOtherDisks(recorded, r.Disks)
+}
+
+func areOtherDisks(a, b node.Disks) bool {
+	return a.BuiltIn() > 0 && b.BuiltIn() > 0 && a.Shares(b) == 0
 }
 
 // agentSighting is the report of an agent beside the record of its node.

@@ -173,7 +173,7 @@ func (b *bmcSighting) follows(h *node.Node) bool {
 		return false
 	}
 	if former := h.Machine.Former; former != nil && former.IsSame(b.was) {
-		return true
+		return !areOtherDisks(b.known.Disks, h.Machine.Disks) // the former values may have been a factory's default
 	}
 	warned := b.known.Readdressed || b.known.Other != nil && b.known.Other.Taken
 	hasMetOurs := h.Intrudes() == b.Node.UUID
@@ -193,7 +193,7 @@ func (b *bmcSighting) repair() Reason {
 		return ""
 	case n.ProvisionState == node.Enroll, n.ProvisionState == node.Verifying:
 		return NotVerified
-	case b.atNewHost():
+	case b.atNewHost(), off && hasSetBootDevice(n):
 		return ""
 	case b.ShowsPort():
 		return ShowsPart
@@ -237,6 +237,11 @@ func (b *bmcSighting) wasUpdated() bool {
 	flashes := func(st node.StepSpec) bool { return b.Drivers.StepActs(n, st, false).Has(gate.Flashes) }
 	checksResult := i.OnBMC() && i.Steps[0].Interface == "firmware" && !slices.ContainsFunc(i.Steps, flashes)
 	return hasTakenTask(n) || checksResult
+}
+
+// hasSetBootDevice reports whether a flow is about to start its agent. Another board would lack that setting, and boot the disk (H4).
+func hasSetBootDevice(n *node.Node) bool {
+	return n.Intent != nil && n.Intent.Switches() == node.PowerOn && n.BootsAgent()
 }
 
 // hasBooted reports whether a flow has begun its work on a machine, and so cannot go on with another.
