@@ -63,6 +63,8 @@ func finding(other node.Identity) trait {
 
 func withDisk(serial string) trait { return func(n *node.Node) { n.Machine.Disks = oneDisk(serial) } }
 
+func refusedAgent(n *node.Node) { n.Machine.Stray = &node.StrayAgent{} }
+
 func startingAgent(n *node.Node) {
 	n.ProvisionState = node.Deploying
 	n.Intent = &node.Intent{Verb: node.VerbDeploy, Agent: true, Steps: []node.StepSpec{{Interface: "deploy", Step: "deploy"}}}
@@ -124,6 +126,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"exchanged, its GUID not recorded":  {own(), board(1, "B"), on, nodes(nodeAt("2", board(0, "B"), restless)), Taken},
 		"exchanged, with a new serial":      {own(), board(2, "X"), off, other(), Taken},
 		"mistyped while all get one serial": {own(movedFrom("7")), board(2, "A"), off, nodes(nodeAt("1", b)), Taken},
+		"the same, with a moved card":       {own(movedFrom("7")), board(2, "A"), withPort, nodes(nodeAt("1", b)), Taken},
 		"mistyped while all get one GUID":   {own(movedFrom("7")), board(1, "B"), on, nodes(nodeAt("1", b)), Taken},
 		"one address, and two machines":     {own(), board(1, "B"), on, nodes(nodeAt("1", board(1, "B"), stoppedAt(own()))), Taken},
 		"one address, and other disks":      {own(withDisk("1")), spare, on, nodes(nodeAt("1", spare, formerly(a, ""), withDisk("2"))), Taken},
@@ -164,6 +167,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"the board of a free, dead node":     {own(), b, off, other(deadBMC), Repair},
 		"a refurbished board":                {own(), spare, off, other(isActive, formerly(spare, node.BoardUnproven)), Repair},
 		"it runs, with this node's port":     {own(), spare, withPort, other(isActive, formerly(spare, node.BoardUnproven)), Repair},
+		"first asked just before the boot":   {own(startingAgent, refusedAgent), spare, off, nil, Repair},
 		"a second node has it already":       {own(), spare, on, nodes(nodeAt("1", spare, formerly(a, ""))), Repair},
 		"a VM with a new system id":          {nodeAt("1", board(1, ""), movedFrom("1")), board(9, ""), off, nil, Repair},
 		"our update changes the GUID":        {nodeAt("1", board(1, ""), updating), board(9, ""), on, nil, Repair},

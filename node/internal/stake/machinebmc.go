@@ -143,8 +143,8 @@ func (b *bmcSighting) isRecordedBy(h *node.Node, values node.Identity) bool {
 	matches := func(recorded node.Identity) bool {
 		// An update may give a whole rack one GUID. The serial numbers then still tell the machines apart.
 		otherSerial := b.sameProtocol(h) && recorded.Changes(b.is).Serial != ""
-		looksOwn := b.known.Shares(node.Identity{Serial: b.Serial}) && !b.wasSentTo(h) || b.ShowsPort()
-		toldApart := otherSerial && looksOwn
+		looksOwn := b.known.Shares(node.Identity{Serial: b.Serial}) || b.ShowsPort()
+		toldApart := otherSerial && looksOwn && !b.wasSentTo(h)
 		return recorded.Shares(values) && !toldApart
 	}
 	// A board that still runs was not replaced: its node has taken another machine for a repair. If that is this node's
@@ -193,7 +193,7 @@ func (b *bmcSighting) repair() Reason {
 		return ""
 	case n.ProvisionState == node.Enroll, n.ProvisionState == node.Verifying:
 		return NotVerified
-	case b.atNewHost(), off && hasSetBootDevice(n):
+	case b.atNewHost(), off && lacksBootDevice(n):
 		return ""
 	case b.ShowsPort():
 		return ShowsPart
@@ -239,9 +239,11 @@ func (b *bmcSighting) wasUpdated() bool {
 	return hasTakenTask(n) || checksResult
 }
 
-// hasSetBootDevice reports whether a flow is about to start its agent. Another board would lack that setting, and boot the disk (H4).
-func hasSetBootDevice(n *node.Node) bool {
-	return n.Intent != nil && n.Intent.Switches() == node.PowerOn && n.BootsAgent()
+// lacksBootDevice reports whether another board has come since a flow chose its agent's boot device, and would boot the disk (H4).
+// After a refused agent, the BMC is asked only at this point, so the change may be older.
+func lacksBootDevice(n *node.Node) bool {
+	startsAgent := n.Intent != nil && n.Intent.Switches() == node.PowerOn && n.BootsAgent()
+	return startsAgent && n.StrayAgent() == nil
 }
 
 // hasBooted reports whether a flow has begun its work on a machine, and so cannot go on with another.
