@@ -225,6 +225,7 @@ func TestWhoseMachineAnAgentRunsOn(t *testing.T) { // D1
 		"into a machine in use":               {own, never, report{"B", "", "b"}, ownPort, prod, Taken},
 		"which only its agent has named":      {own, never, report{"SYS", "", "b"}, ownPort, nodeAt("2", b, isActive, reported), Taken},
 		"or only its nameplate":               {own, never, report{"TAG", "", "b"}, ownPort, nodeAt("2", b, isActive, tagged), Taken},
+		"whose node has a mistyped address":   {own, never, report{"B", "", "b"}, ownPort, nodeAt("1", b, isActive, movedFrom("2")), Taken},
 		"swapped rows":                        {own, never, report{"B", "", "b"}, ownPort, nodeAt("2", b), Taken},
 		"a chassis's serial, and other disks": {own, never, report{"SYS", "", "a"}, ownPort, nodeAt("2", b, isActive, reported), Unconfirmed},
 		"a default serial of free machines":   {own, never, report{"SYS", "", ""}, ownPort, nodeAt("2", b, reported), Unconfirmed},

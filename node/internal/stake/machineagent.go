@@ -202,7 +202,9 @@ func (a *agentSighting) compareDisks() evidence {
 // hasSerial reports whether the machine of another node has the agent's serial number.
 func (a *agentSighting) hasSerial(h *node.Node) bool {
 	serial := a.Agent.Serial
-	if serial == "" || a.companions(a.Node, h) || gaveUp(h) {
+	mayBeMistyped := h.LostMachine() && a.lacksSerialOfBMC()
+	secondNode := a.companions(a.Node, h) && !mayBeMistyped
+	if serial == "" || secondNode || gaveUp(h) {
 		return false
 	}
 	agent := h.Machine.Copy().Agent
