@@ -28,3 +28,8 @@ func Accepts(message string) bool { return strings.Contains(message, "ferrite no
 func EndsMaintenance(message string) bool {
 	return strings.Contains(message, "end the other node's maintenance")
 }
+
+// AcceptsHolderFirst reports whether a refused acceptance asks for that of the other node's present machine.
+func AcceptsHolderFirst(text string) bool {
+	return strings.Contains(text, "first accept the machine that the other node has now")
+}

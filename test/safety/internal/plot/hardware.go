@@ -154,6 +154,9 @@ func (u *user) correctRecord() {
 	}
 	name := cmp.Or(other.Serial, other.GUID.String())
 	u.try(timeline.Request{Text: "accept the machine " + name}, func() error { return site.Accept(u.Node, name) })
+	if u.refusal != nil && advice.AcceptsHolderFirst(u.refusal.Error()) {
+		u.play.acceptNewBoards()
+	}
 	if u.refusal == nil || !advice.EndsMaintenance(u.refusal.Error()) {
 		return
 	}
@@ -180,6 +183,18 @@ func (u *user) correctRecords() {
 		each.dice = u.dice
 		each.correctRecord()
 		u.play.wait(0, pick(u.dice, 0, 0, time.Minute))
+	}
+}
+
+// acceptNewBoards accepts the boards that await their proof at a correct address.
+func (p *play) acceptNewBoards() {
+	for _, u := range p.users {
+		n := u.record()
+		if n == nil || !n.Machine.AwaitsProof() || u.needsCorrection() {
+			continue
+		}
+		name := cmp.Or(n.Machine.Serial, n.Machine.GUID.String())
+		u.try(timeline.Request{Text: "accept the machine " + name}, func() error { return p.site.Accept(u.Node, name) })
 	}
 }
 
