@@ -133,6 +133,9 @@ func TestAReinstallationWithoutARecord(t *testing.T) { // D3
 			h.writes("OS").fromRelease("0.5.0").has(blank("LARGE", 2000), raw).refusesImage("which is gone")
 			h.has(blank("SPARE", 480), raw).writes("SPARE")
 		},
+		"an empty volume of a SAN is no spare": func(h *testHost, _, data *testDisk) {
+			h.has(data, blank("LUN", 960, "tran=fc")).adopted().refusesImage("which disk has the system")
+		},
 		"no adopted disk shows a system": func(h *testHost, _, data *testDisk) {
 			h.has(data, full("OS", 960)).inspected().adopted().refusesImage("which disk has the system")
 		},

@@ -110,7 +110,8 @@ func (c *rootChoice) findSystem(named, planned *Disk) Root {
 		return Root{Disk: named, Guessed: true}
 	}
 
-	empty := disksWhere(disksWhere(c.fitting, c.hasName), c.empty)
+	// A volume of a storage system is no spare part, and may be another machine's.
+	empty := disksWhere(c.fitting, func(d *Disk) bool { return c.hasName(d) && !d.OnSAN() && c.empty(d) })
 	if len(empty) > 0 && len(meant) == 0 {
 		return Root{Disk: preferDisks(empty, holding(node.DiskAdded))[0]}
 	}
