@@ -199,7 +199,10 @@ func ignoresReadings(n *node.Node) bool {
 }
 
 // watchesTask reports whether the node waits for its BMC's work. Another BMC would show that nothing is written (S17).
-func watchesTask(n *node.Node) bool { return n.Intent == nil && n.BMCBusy() != "" }
+func watchesTask(n *node.Node) bool {
+	flowIsOver := n.Intent == nil || n.Intent.Cleanup
+	return flowIsOver && n.BMCBusy() != ""
+}
 
 // setMachine also removes the note of an earlier contradiction from last_error.
 func (s *step) setMachine(known *node.KnownMachine) {

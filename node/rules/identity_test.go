@@ -30,3 +30,12 @@ func TestAStoppedNodeCanBeCorrectedWhileItsFlowWaits(t *testing.T) { // I3
 		require.ErrorContains(t, patch(node.AcceptKey, "true"), "ferrite node provision abort", state)
 	}
 }
+
+func TestAGuardedNodeWatchesItsTaskDuringACleanUp(t *testing.T) { // S17
+	n := &node.Node{ProvisionState: node.CleanFailed, Intent: &node.Intent{Cleanup: true}}
+	require.False(t, watchesTask(n))
+
+	n.Guard.Record(node.BMCTask{Step: "firmware.flash_image", Seen: true})
+	n.Guard.Raise()
+	require.True(t, watchesTask(n), "another BMC would be tolerated, and show that nothing is written")
+}
