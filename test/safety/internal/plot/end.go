@@ -30,6 +30,13 @@ func (p *play) calmDown() {
 	}
 }
 
+// correctInRounds repeats the corrections, because a node may have been locked, or may have noticed a change only now.
+func (p *play) correctInRounds() {
+	for round := 0; round < 3 && p.correctAll(); round++ {
+		p.calmDown()
+	}
+}
+
 // end stops the faults, lets everything come to rest, and asks the judge.
 func (p *play) end() {
 	p.site.Garble = nil
@@ -41,9 +48,7 @@ func (p *play) end() {
 	p.wait(0, time.Minute)
 	p.correctAll()
 	p.calmDown()
-	for round := 0; round < 3 && p.correctAll(); round++ { // a node may have been locked, or may have noticed a change only now
-		p.calmDown()
-	}
+	p.correctInRounds()
 	if p.rack.Shape != Wild && p.site.Failure == nil {
 		p.logEnds()
 		p.judge(timeline.Never)
@@ -51,7 +56,7 @@ func (p *play) end() {
 	judged := p.site.Failure == nil
 	if p.result.Failure == nil && p.site.Failure == nil {
 		p.endHolds()
-		p.correctAll()
+		p.correctInRounds()
 		p.checkCorrected()
 	}
 	if p.site.MistakenAt > 0 {
