@@ -8,6 +8,7 @@ import (
 	"errors"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -94,7 +95,7 @@ func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device strin
 		if err != nil {
 			return err
 		}
-		if persistent && !m.has(onceOnly) && resource.Permits(m.system.Object("Boot").Allowed(keyEnabled), continuous) {
+		if persistent && !m.has(quirks.OnceOnly) && resource.Permits(m.system.Object("Boot").Allowed(keyEnabled), continuous) {
 			lasts, err := o.setDevice(device, continuous)
 			if err == nil && !lasts {
 				l.Internal[storedDevice] = device

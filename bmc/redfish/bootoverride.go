@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/bmc/redfish/resource"
 )
 
@@ -57,7 +58,7 @@ func (o *override) active() object {
 
 // change sends each property to the settings object if that has it, else to the system. It returns the last answer.
 func (o *override) change(boot object) (engine.Response, error) {
-	if o.has(bootFull) {
+	if o.has(quirks.BootFull) {
 		for key, fallback := range map[string]string{keyTarget: "None", keyEnabled: "Disabled", keyMode: "UEFI"} {
 			boot[key] = cmp.Or(boot.Text(key), o.value(key), fallback)
 		}
@@ -110,18 +111,18 @@ func (o *override) setDevice(device, enabled string) (lasts bool, _ error) {
 		return enabled == continuous, err
 	}
 	target, values := bootTargets[device], o.system.Object("Boot").Allowed(keyTarget)
-	if target == "Cd" && o.has(usbCD) && slices.Contains(values, "UsbCd") {
+	if target == "Cd" && o.has(quirks.UsbCD) && slices.Contains(values, "UsbCd") {
 		target = "UsbCd"
 	}
 	if !resource.Permits(values, target) {
 		return false, o.notAllowed(keyTarget, target, values)
 	}
 	boot, mode := object{keyTarget: target}, o.value(keyMode)
-	if enabled != o.value(keyEnabled) || o.has(bootEnabled) { // some BMCs refuse an unchanged value
+	if enabled != o.value(keyEnabled) || o.has(quirks.BootEnabled) { // some BMCs refuse an unchanged value
 		boot[keyEnabled] = enabled
 	}
 	r, err := o.change(boot)
-	if err = o.confirmForBoot(r, err, o.boots(target)); err == nil && mode != "" && o.has(bootEnabled) && o.value(keyMode) != mode {
+	if err = o.confirmForBoot(r, err, o.boots(target)); err == nil && mode != "" && o.has(quirks.BootEnabled) && o.value(keyMode) != mode {
 		r, err = o.change(object{keyMode: mode})
 		err = o.confirmForBoot(r, err, func() error { return cmp.Or(o.hasMode(mode)(), o.boots(target)()) })
 	}

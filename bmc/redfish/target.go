@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -84,8 +85,8 @@ func (c *Client) target(n *node.Node) (t target, err error) {
 		return t, badValue(n, keyReadBack, "true or false")
 	}
 	t.quirks = words(resource.Text(info["redfish_quirks"]))
-	if slices.ContainsFunc(t.quirks, func(q string) bool { return !slices.Contains(allQuirks, q) }) {
-		return t, badValue(n, "redfish_quirks", "some of "+strings.Join(allQuirks, ", "))
+	if slices.ContainsFunc(t.quirks, func(q string) bool { return !slices.Contains(quirks.Optional, q) }) {
+		return t, badValue(n, "redfish_quirks", "some of "+strings.Join(quirks.Optional, ", "))
 	}
 	return t, nil
 }

@@ -26,7 +26,7 @@ type Error struct {
 	Extended      string        // ids, texts and arguments of the extended messages
 	RetryAfter    time.Duration // how long the BMC has asked to be left alone; 0 = it has not
 
-	searchable string // all texts in lower case, for Mentions; never shown
+	searchable string // all texts, for Mentions and Refusal; never shown
 }
 
 const masked = "******"
@@ -46,7 +46,7 @@ func NewError(method, url string, status int, body []byte, secret string) *Error
 	e := &Error{Method: method, URL: url, Status: status}
 	hides := func(s string) bool { return secret != "" && strings.Contains(s, secret) }
 	clean := func(s string) string {
-		if e.searchable += strings.ToLower(Clip(s)) + " "; hides(s) && !registryID.MatchString(s) {
+		if e.searchable += Clip(s) + " "; hides(s) && !registryID.MatchString(s) {
 			return masked
 		}
 		return Clip(s)
@@ -76,7 +76,7 @@ func NewError(method, url string, status int, body []byte, secret string) *Error
 	if shown[message] {
 		e.Message = Clip(message)
 	}
-	e.searchable += strings.ToLower(Clip(strings.Join(all, "; ")))
+	e.searchable += Clip(strings.Join(all, "; "))
 	return e
 }
 
@@ -133,6 +133,6 @@ func RetryAfter(err error) time.Duration {
 func Mentions(err error, phrases ...string) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && slices.ContainsFunc(phrases, func(p string) bool {
-		return strings.Contains(e.searchable, strings.ToLower(p))
+		return strings.Contains(strings.ToLower(e.searchable), strings.ToLower(p))
 	})
 }

@@ -1,0 +1,33 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package quirks
+
+// Quirk is a deviation from the standard.
+type Quirk string
+
+// Quirks of the boot override.
+const (
+	BootFull    Quirk = "bootfull"    // a boot change needs target, enabled and mode together
+	BootEnabled Quirk = "bootenabled" // enabled is needed even if unchanged, and a boot change resets the mode
+	UsbCD       Quirk = "usbcd"       // the virtual CD boots as UsbCd
+	OnceOnly    Quirk = "onceonly"    // a continuous override does not work
+)
+
+// Optional are the quirks that a node's redfish_quirks may add.
+var Optional = []string{string(BootFull), string(BootEnabled), string(UsbCD), string(OnceOnly)}
+
+// row gives a quirk to the BMCs that meet all its conditions.
+type row struct {
+	quirk       Quirk
+	vendors     string   // any of these words is in a name of the vendor; "" = all
+	software    Software // "" = all
+	exceptModel string   // of the system
+	source      string
+}
+
+var table = []row{
+	{quirk: BootFull, vendors: "ami megatrends asrockrack redfish_compatible", source: "Ironic, redfish/management.py"},
+	{quirk: BootEnabled, vendors: "supermicro", source: "Ironic, redfish/management.py"},
+	{quirk: UsbCD, vendors: "supermicro", exceptModel: "ars-111gl-nhr", source: "sushy, system/system.py"},
+}

@@ -1,0 +1,16 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package quirks
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestEveryRowHasASource(t *testing.T) {
+	for _, r := range table {
+		assert.NotEmpty(t, r.source, r.quirk)
+	}
+}
