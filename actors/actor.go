@@ -6,7 +6,6 @@ package actors
 import (
 	"context"
 	"errors"
-	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -113,33 +112,30 @@ type pending struct {
 
 // nodeActor owns one node. All fields are owned by Receive.
 type nodeActor struct {
-	f       *Fleet
-	uuid    string
-	n       *node.Node // as committed; nil = does not exist
-	commit  *pending
-	now     any              // message that is being handled, for recovered
-	queue   []any            // messages behind the commit, in order
-	parked  []*call          // requests that wait for the lock
-	waiters map[string]*call // by operation id: requests that wait for an outcome
-	reading *call            // a read of the BMC under the lock
-	effect  string           // operation and phase of the effect that was started last, see under
-	line    fair.Line        // of the operation that it has begun or claimed last, see lineOf
-	fence   uint64           // the last known claim over another owner's operation (S11)
-	quiet   time.Time        // permits from before that claim may be valid until then
-	heard   time.Time        // see node.Facts.Heard
-	gone    bool             // removed from the map and about to stop; forwards late messages
-	looks   uint8            // reviews since the console was tried last
-	tries   uint8            // attempts to restore the console
-	guest   bool             // here only to release the node by force
-	orphan  bool             // a review of a dead owner's operation is scheduled, see orphaned
+	f    *Fleet
+	uuid string
 
+	// n is the record as committed; nil = it does not exist. It holds the state machine's state (ProvisionState) and the power
+	// sync's retry counter (SyncFails), so both outlive this actor and its conductor.
+	n        *node.Node
+	console  consoleState
+	fence    fence
+	requests openRequests
+
+	commit *pending
+	now    any   // message that is being handled, for recovered
+	queue  []any // messages behind the commit, in order
+
+	effect  string        // operation and phase of the effect that was started last, see under
+	line    fair.Line     // of the operation that it has begun or claimed last, see lineOf
+	heard   time.Time     // see node.Facts.Heard
+	cleanUp *cleanUpClock // nil = none is open
+
+	gone       bool // removed from the map and about to stop; forwards late messages
+	guest      bool // here only to release the node by force
+	orphan     bool // a review of a dead owner's operation is scheduled, see orphaned
 	watching   bool // a look at its BMC task, or the pause after one, is under way
 	recovering bool // the first write after a recovery has been tried, see outdated
-
-	hasLine               bool        // Lines tracks its console
-	lineBusy, restoreOwed atomic.Bool // shared with the goroutine of beforeRestore
-
-	cleanUp *cleanUpClock // nil = none is open
 
 	unstorable error // why the store refused the inspection that is being stepped again; nil otherwise
 }
@@ -219,7 +215,7 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 	case *readDone:
 		a.readDone(m)
 	case *proved:
-		a.reading = nil
+		a.requests.reading = nil
 		a.request(c, m.c)
 	}
 }
@@ -263,7 +259,7 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		a.thing(c, q, m)
 		return
 	}
-	if a.reading != nil && !node.MannerOf(q.msg).Free {
+	if a.requests.reading != nil && !node.MannerOf(q.msg).Free {
 		a.wait(c, q, node.Decision{}, a.busyReading())
 		return
 	}
@@ -373,7 +369,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 		env.Facts.Outdated = a.f.outdated(a.n)
 	}
 	env.Facts.Skipped = wallclock.Skipped
-	env.Quiet = a.n != nil && a.n.Fenced == a.fence && !time.Now().Before(a.quiet)
+	env.Quiet = a.n != nil && a.fence.passed(a.n.Fenced)
 	if a.f.cfg.Groups != nil {
 		env.Policy.Groups = a.f.cfg.Groups()
 	}

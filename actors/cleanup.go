@@ -115,7 +115,7 @@ func (a *nodeActor) cleanUpNow(c actor.Context) {
 		k.timer.Stop()
 		k.timer = nil
 	}
-	if a.mayCleanUp() && a.reading == nil && a.f.cfg.Wanted(a.n) {
+	if a.mayCleanUp() && a.requests.reading == nil && a.f.cfg.Wanted(a.n) {
 		a.outcome(c, &outcome{msg: node.RepeatCleanUp{}})
 	}
 }

@@ -209,7 +209,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 	for _, e := range p.d.Effects {
 		a.effect = under(n)
 		if node.Commands(e) {
-			e.Hold = max(e.Hold, time.Until(a.quiet)) // S11: also when the answer to the claim itself was lost, or it was not ours
+			e.Hold = max(e.Hold, a.fence.left()) // S11: also when the answer to the claim itself was lost, or it was not ours
 		}
 		a.f.run(c.Self(), a.line, n, e)
 	}
@@ -220,10 +220,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 // settle answers the requester, now or when the operation's outcome is committed.
 func (a *nodeActor) settle(p *pending) {
 	if p.c != nil && p.d.Wait && a.n.Intent != nil {
-		if a.waiters == nil {
-			a.waiters = map[string]*call{}
-		}
-		a.waiters[a.n.Intent.ID] = p.c
+		a.requests.await(a.n.Intent.ID, p.c)
 		a.tell(a.cutShort()) // a release replaced the operation that callers wait for
 		return
 	}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -25,6 +26,33 @@ type Lines interface {
 	Due(uuid string) bool
 	Open(ctx context.Context, n *node.Node, serial bmc.Serial, p bmc.Permit) error
 	Release(uuid string)
+}
+
+// consoleState is what an actor knows of its console besides the record, which says whether the console is wanted and enabled.
+type consoleState struct {
+	hasLine bool // Lines tracks it
+	backoff restoreBackoff
+
+	// These are shared with the goroutine of beforeRestore.
+	preparing   atomic.Bool // that goroutine runs
+	restoreOwed atomic.Bool // the line is restored as soon as no operation is open
+}
+
+// restoreBackoff spaces the attempts to restore a console that has no line.
+type restoreBackoff struct {
+	reviews uint8 // since the last attempt
+	tries   uint8
+}
+
+// due counts a review, and reports whether it makes an attempt. The first one does, then every second, every fourth ... every 64th.
+func (b *restoreBackoff) due() bool {
+	b.reviews++
+	if b.reviews < 1<<b.tries {
+		return false
+	}
+	b.reviews = 0
+	b.tries = min(b.tries+1, 6)
+	return true
 }
 
 // An attempt to open a line locks its node, so it is bounded.
@@ -49,12 +77,12 @@ func (f *Fleet) WakeLine(uuid string) { f.post(uuid, nil, &lineDue{}) }
 
 // trackLine keeps Lines in step with the actor's record.
 func (a *nodeActor) trackLine() {
-	n, had := a.n, a.hasLine
-	a.hasLine = n != nil && (n.ConsoleWanted || n.ConsoleEnabled) && a.f.serial(n) != nil
-	if a.hasLine {
+	n, had := a.n, a.console.hasLine
+	a.console.hasLine = n != nil && (n.ConsoleWanted || n.ConsoleEnabled) && a.f.serial(n) != nil
+	if a.console.hasLine {
 		a.f.cfg.Lines.Track(n, fmt.Sprintln(n.Owner.Epoch, n.Interfaces["console"], a.f.skills.Endpoint(n)+a.f.skills.Behind(n)))
 	} else if had {
-		a.restoreOwed.Store(false)
+		a.console.restoreOwed.Store(false)
 		a.f.cfg.Lines.Release(a.uuid)
 	}
 }
@@ -62,18 +90,18 @@ func (a *nodeActor) trackLine() {
 // tendLine restores a line that is not open (N4).
 func (a *nodeActor) tendLine(c actor.Context) {
 	switch n := a.n; {
-	case !a.hasLine || n == nil || a.commit != nil:
-	case n.RetriesLine() && len(a.parked) > 0: // a dead line must not keep users from the node
+	case !a.console.hasLine || n == nil || a.commit != nil:
+	case n.RetriesLine() && len(a.requests.parked) > 0: // a dead line must not keep users from the node
 		if cancel, ok := a.f.lineRetries.Load(n.Intent.ID); ok {
 			cancel.(context.CancelFunc)()
 		}
-	case n.Quarantined != "" || a.reading != nil || a.guest || a.lineBusy.Load() || a.f.running.draining.Load():
+	case n.Quarantined != "" || a.requests.reading != nil || a.guest || a.console.preparing.Load() || a.f.running.draining.Load():
 	case n.Intent != nil:
 		running := n.Intent.Verb != node.VerbConsole && n.Intent.Released == nil && a.effect == under(n)
-		if running && !time.Now().Before(a.quiet) && a.f.cfg.Lines.Due(a.uuid) { // S11
+		if running && a.fence.left() == 0 && a.f.cfg.Lines.Due(a.uuid) { // S11
 			a.openLineEarly(n)
 		}
-	case a.restoreOwed.Swap(false) && a.f.cfg.Wanted(n):
+	case a.console.restoreOwed.Swap(false) && a.f.cfg.Wanted(n):
 		a.handle(c, &outcome{msg: node.RestoreLine{}})
 	case !a.f.cfg.Lines.Due(a.uuid) || !a.f.cfg.Wanted(n):
 	case n.ConsoleError != "":
@@ -89,15 +117,15 @@ func (a *nodeActor) beforeRestore(work func() bool) {
 	if !f.running.begin() {
 		return
 	}
-	a.lineBusy.Store(true)
+	a.console.preparing.Store(true)
 	go func() {
 		defer f.running.end()
 		defer func() {
-			a.lineBusy.Store(false)
+			a.console.preparing.Store(false)
 			f.WakeLine(uuid)
 		}()
 		defer f.catch(new(error), "panic while restoring a console", "node", uuid)
-		a.restoreOwed.Store(work())
+		a.console.restoreOwed.Store(work())
 	}()
 }
 

@@ -131,7 +131,7 @@ func (a *nodeActor) read(c actor.Context, q *call) {
 		q.answer(nil, errNotFound(q.msg, a.uuid))
 		return
 	}
-	if a.reading != nil || a.n.Intent != nil {
+	if a.requests.reading != nil || a.n.Intent != nil {
 		a.wait(c, q, node.Decision{}, a.busyReading())
 		return
 	}
@@ -155,7 +155,7 @@ func (a *nodeActor) read(c actor.Context, q *call) {
 		q.answer(nil, errDraining(q.msg, a.uuid))
 		return
 	}
-	a.reading = q
+	a.requests.reading = q
 	go func() {
 		defer f.running.end()
 		result := &readDone{c: q}
@@ -167,7 +167,7 @@ func (a *nodeActor) read(c actor.Context, q *call) {
 }
 
 func (a *nodeActor) readDone(m *readDone) {
-	a.reading = nil
+	a.requests.reading = nil
 	if m.err == nil {
 		m.c.answer(m.value, nil)
 	} else if refusal, ok := errors.AsType[*node.Error](m.err); ok {

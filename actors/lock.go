@@ -26,7 +26,7 @@ func (a *nodeActor) wait(c actor.Context, q *call, d node.Decision, err error) {
 	if q.cleanedUp {
 		retry = max(retry, deletionWait)
 	}
-	if q.late || retry <= 0 || len(a.parked) >= maxParked {
+	if q.late || retry <= 0 || len(a.requests.parked) >= maxParked {
 		a.f.stats.lockRefusals.Add(1)
 		a.refused(q, d)
 		q.answer(nil, err)
@@ -37,31 +37,31 @@ func (a *nodeActor) wait(c actor.Context, q *call, d node.Decision, err error) {
 		q.timer = time.AfterFunc(retry, func() { root.Send(self, &expired{q}) })
 		a.f.stats.parked.Add(1)
 	}
-	a.parked = append(a.parked, q)
+	a.requests.park(q)
 }
 
 // expired retries a request once more when its wait times out: it is carried out, or its refusal names the blocking operation.
 func (a *nodeActor) expired(c actor.Context, q *call) {
 	q.late = true
-	for i, p := range a.parked {
-		if p == q {
-			a.parked = append(a.parked[:i:i], a.parked[i+1:]...)
-			a.request(c, q)
-			return
-		}
+	if a.requests.unpark(q) {
+		a.request(c, q)
 	}
 }
 
 // unpark tries the requests that waited for the lock, oldest first, as soon as no operation is open.
 func (a *nodeActor) unpark(c actor.Context) {
-	for len(a.parked) > 0 && a.commit == nil && a.reading == nil && (a.n == nil || a.n.Intent == nil) {
-		q := a.parked[0]
-		if a.parked = a.parked[1:]; len(a.parked) == 0 {
-			a.parked = nil
-		}
+	for len(a.requests.parked) > 0 && a.unlocked() {
+		q := a.requests.parked[0]
+		a.requests.unpark(q)
 		a.now = q
 		a.request(c, q)
 	}
+}
+
+// unlocked reports whether no commit, read or operation is under way.
+func (a *nodeActor) unlocked() bool {
+	operates := a.n != nil && a.n.Intent != nil
+	return a.commit == nil && a.requests.reading == nil && !operates
 }
 
 func (a *nodeActor) busyReading() error {

@@ -51,7 +51,7 @@ func (a *nodeActor) prove(c actor.Context, q *call, m node.UpdateNode, changed *
 		return
 	}
 	q.proven = true
-	a.reading = q
+	a.requests.reading = q
 	go func() {
 		defer f.running.end()
 		if m.SwitchesDriver {

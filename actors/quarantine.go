@@ -43,8 +43,7 @@ func (a *nodeActor) recovered(c actor.Context) {
 		}
 		a.f.settled(m.o)
 	}
-	for op, q := range a.waiters {
-		delete(a.waiters, op)
+	for _, q := range a.requests.takeEnded("") {
 		q.answer(nil, err)
 	}
 	if !again {

@@ -87,17 +87,11 @@ func (a *nodeActor) reviewed(c actor.Context) {
 	a.outcome(c, &outcome{msg: node.Activated{}})
 }
 
-// waits reports whether a console retry is still in backoff: after the first failure the next Reconcile retries, then every second,
-// every fourth ... every 64th.
+// waits reports whether the next attempt to restore the console is not due yet. The first one after a takeover never waits.
 func (a *nodeActor) waits() bool {
 	if a.n.Owner.Incarnation != a.f.cfg.Self.Incarnation {
-		a.looks, a.tries = 0, 0
+		a.console.backoff = restoreBackoff{}
 		return false
 	}
-	if a.looks++; a.looks < 1<<min(a.tries, 6) {
-		return true
-	}
-	a.looks = 0
-	a.tries++
-	return false
+	return !a.console.backoff.due()
 }

@@ -18,11 +18,7 @@ func (a *nodeActor) take(n *node.Node) {
 	a.n = n
 	a.trackLine()
 	a.f.permits.Revoke(a.uuid, n)
-	if a.fence != n.Fenced {
-		if a.fence = n.Fenced; a.fence != 0 { // no earlier permit is younger than this moment
-			a.quiet = time.Now().Add(a.f.cfg.Policy.Valid + a.f.cfg.Policy.Valid/10)
-		}
-	}
+	a.fence.observe(n.Fenced, a.f.cfg.Policy.Valid)
 	if n.Intent != nil && n.Intent.Owner.Incarnation != a.f.cfg.Self.Incarnation {
 		a.effect = "" // the local effect ended with its permit; if the operation returns, the effect restarts
 	}
@@ -115,24 +111,24 @@ func (a *nodeActor) lost(by *call) {
 	if by != nil {
 		by.answer(nil, nil)
 	}
-	for _, q := range a.parked {
+	for _, q := range a.requests.unparkAll() {
 		if _, create := q.msg.(node.CreateNode); create {
 			a.queue = append(a.queue, q)
 			continue
 		}
 		q.answer(nil, errNotFound(q.msg, a.uuid))
 	}
-	a.parked = nil
 	a.tell(errNotFound(node.DeleteNode{}, a.uuid))
 }
 
 // tell answers the callers that wait for an operation that has ended, with an error if result is one.
 func (a *nodeActor) tell(result any) {
-	for op, q := range a.waiters {
-		if a.n != nil && a.n.Intent != nil && a.n.Intent.ID == op {
-			continue
-		}
-		delete(a.waiters, op)
+	running := ""
+	if a.n != nil && a.n.Intent != nil {
+		running = a.n.Intent.ID
+	}
+
+	for _, q := range a.requests.takeEnded(running) {
 		if e, ok := result.(error); ok {
 			q.answer(nil, e)
 		} else if q.shows != nil {
@@ -147,7 +143,7 @@ func (a *nodeActor) tell(result any) {
 // retire takes the actor of a node that does not exist off the map and stops it. A sender sends under the map's
 // lock: nothing that needs an answer comes after the poison.
 func (a *nodeActor) retire(c actor.Context) {
-	if a.gone || a.n != nil || a.commit != nil || a.reading != nil {
+	if a.gone || a.n != nil || a.commit != nil || a.requests.reading != nil {
 		return
 	}
 	if _, ok := a.f.cfg.Store.Node(a.uuid); ok { // a creation whose answer was lost

@@ -44,7 +44,7 @@ func (a *nodeActor) cutShort() error {
 // stolen answers the local callers that wait for an operation that another conductor has taken over; nothing else would.
 func (a *nodeActor) stolen() {
 	n := a.n
-	if len(a.waiters) == 0 || n == nil || n.Owner.Name == a.f.cfg.Self.Name && n.Owner.Incarnation == a.f.cfg.Self.Incarnation {
+	if len(a.requests.byOperation) == 0 || n == nil || n.Owner.Name == a.f.cfg.Self.Name && n.Owner.Incarnation == a.f.cfg.Self.Incarnation {
 		return
 	}
 	a.tell(&node.Error{Op: "wait", Node: a.uuid, Kind: node.Unavailable, Outcome: node.NotKnown, Text: fmt.Sprintf(
@@ -58,8 +58,8 @@ func (a *nodeActor) leave(c actor.Context) {
 	if n == nil || a.gone || a.inCharge() {
 		return
 	}
-	waitsForAnswer := a.commit != nil || a.reading != nil
-	hasMessages := len(a.queue) > 0 || len(a.parked) > 0
+	waitsForAnswer := a.commit != nil || a.requests.reading != nil
+	hasMessages := len(a.queue) > 0 || len(a.requests.parked) > 0
 	runsHere := n.Intent != nil && n.Intent.Owner.Incarnation == a.f.cfg.Self.Incarnation && n.Quarantined == ""
 	if waitsForAnswer || hasMessages || runsHere {
 		return
@@ -70,8 +70,8 @@ func (a *nodeActor) leave(c actor.Context) {
 	}
 	// The sweep and the line come first, because the node's next actor may start as soon as this one is off the map.
 	a.f.sweep.Forget(a.uuid)
-	if a.hasLine {
-		a.hasLine = false
+	if a.console.hasLine {
+		a.console.hasLine = false
 		a.f.cfg.Lines.Release(a.uuid)
 	}
 	if a.gone = a.f.forget(a.uuid, c.Self()); !a.gone {
