@@ -24,7 +24,8 @@ import (
 type (
 	activate struct {
 		uuid  string
-		alone bool // no request follows the activation
+		seat  *seat
+		alone bool // no request follows the activation; if the node is gone by then, so is the seat
 		guest bool // a forced release follows; the node is not ours until then
 	}
 	// outcome is an effect's Done, a sample of the sweep, or an actor's message to itself (panicked).
@@ -110,10 +111,11 @@ type pending struct {
 	rest []persistence.Tx // the entries that follow it, if the decision was split
 }
 
-// nodeActor owns one node. All fields are owned by Receive.
+// nodeActor owns one node. All fields are owned by Receive. It stops when it is idle, and idle.go says what becomes of them.
 type nodeActor struct {
 	f    *Fleet
 	uuid string
+	seat *seat
 
 	// n is the record as committed; nil = it does not exist. It holds the state machine's state (ProvisionState) and the power
 	// sync's retry counter (SyncFails), so both outlive this actor and its conductor.
@@ -131,7 +133,9 @@ type nodeActor struct {
 	heard   time.Time     // see node.Facts.Heard
 	cleanUp *cleanUpClock // nil = none is open
 
-	gone       bool // removed from the map and about to stop; forwards late messages
+	idleTimer *time.Timer // nil = no idleCheck is on its way
+
+	gone       bool // its seat is removed, and it is about to stop; forwards late messages
 	guest      bool // here only to release the node by force
 	orphan     bool // a review of a dead owner's operation is scheduled, see orphaned
 	watching   bool // a look at its BMC task, or the pause after one, is under way
@@ -142,13 +146,22 @@ type nodeActor struct {
 
 // Receive handles one message; it never blocks.
 func (a *nodeActor) Receive(c actor.Context) {
-	defer a.recovered(c)
+	defer a.recovered()
 	switch m := c.Message().(type) {
 	case *activate:
 		a.uuid, a.guest, a.heard = m.uuid, m.guest, a.f.cfg.Clock()
+		a.seat = m.seat
 		a.activate(c)
 		if m.alone {
 			a.work(c) // the node may have been deleted since somebody saw it
+		}
+	case *wake:
+		a.wake(m)
+	case *idleCheck:
+		a.stopIfIdle(c, m)
+	case *actor.Stopping:
+		if a.idleTimer != nil {
+			a.idleTimer.Stop()
 		}
 	case *committed:
 		a.committed(c, m)
@@ -176,11 +189,12 @@ func (a *nodeActor) work(c actor.Context) {
 		a.queue = nil
 	}
 	a.tendLine(c)
-	a.watchTask(c)
-	a.tendCleanUp(c)
+	a.watchTask()
+	a.tendCleanUp()
 	a.now = nil
-	a.leave(c)
+	a.leave()
 	a.retire(c)
+	a.timeIdleness(c)
 }
 
 func (a *nodeActor) handle(c actor.Context, m any) {
@@ -201,7 +215,7 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 			a.outcome(c, m.o)
 		}
 	case *changed:
-		a.changed(c, m)
+		a.changed(m)
 	case *review:
 		a.reviewed(c)
 	case *taskWatched:
@@ -242,7 +256,7 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		q.answer(nil, &node.Error{Op: q.msg.MsgName(), Node: a.uuid, Kind: node.Unavailable, Text: "the request was given up before its turn came"})
 		return
 	}
-	a.refresh(c)
+	a.refresh()
 	if a.f.outdated(a.n) {
 		a.recoverBefore(c, q)
 		return
@@ -308,10 +322,10 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 
 // refresh takes what the replica has applied and the watch has yet to deliver (R2). A refusal, a dry run and a request that changes
 // nothing commit nothing, so no compare-and-set would notice that they rest on an old record.
-func (a *nodeActor) refresh(c actor.Context) {
+func (a *nodeActor) refresh() {
 	before := a.n
 	if a.reload(); a.n != before {
-		a.orphaned(c) // changed will find nothing new
+		a.orphaned() // changed will find nothing new
 	}
 }
 

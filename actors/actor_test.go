@@ -188,6 +188,7 @@ func (w *world) start(me node.Owner, change func(*Config)) {
 	cfg := Config{
 		Settings: Settings{Policy: config.Defaults(drivers.Builtin().Policy()), LockRetry: 50 * time.Millisecond, SyncInterval: time.Hour, RecoveryEvery: time.Hour},
 		Store:    w.store, Self: me, Encoder: &notify.Encoder{Host: me.Name, Level: "info"}, FirstRead: time.Millisecond,
+		IdleTime: *idleTime,
 	}
 	cfg.Drivers = map[string]*bmc.Driver{"ipmitool": w.m.driver(), "fake": {Skills: &fake.Skills, Steps: w.m}}
 	if change != nil {

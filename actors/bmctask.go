@@ -6,8 +6,6 @@ package actors
 import (
 	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-
 	"ferrite/node"
 )
 
@@ -19,7 +17,7 @@ type taskWatched struct{}
 
 // watchTask looks at the task that an ended flow has left, again and again (S17). It follows the record and not an event, so it goes on
 // after a restart or a takeover. It only reads, and needs no permit.
-func (a *nodeActor) watchTask(c actor.Context) {
+func (a *nodeActor) watchTask() {
 	n, f := a.n, a.f
 	if a.watching || a.gone || a.guest || n == nil || a.commit != nil || n.Intent != nil || n.Quarantined != "" {
 		return
@@ -29,7 +27,7 @@ func (a *nodeActor) watchTask(c actor.Context) {
 		return
 	}
 	a.watching = true
-	self := c.Self()
+	self := a.seat
 	go func() {
 		seen, pause, ok := f.lookAtTask(n, t)
 		if ok {

@@ -72,7 +72,7 @@ func wiring(store persistence.Reader, drivers node.Drivers, n *node.Node) node.W
 
 // tendCleanUp schedules the next try of an idle node's clean-up. It follows the records and not an event, so it also finds what a
 // takeover, a restore or an earlier version has left.
-func (a *nodeActor) tendCleanUp(c actor.Context) {
+func (a *nodeActor) tendCleanUp() {
 	n, f := a.n, a.f
 	if !a.mayCleanUp() {
 		return
@@ -97,7 +97,7 @@ func (a *nodeActor) tendCleanUp(c actor.Context) {
 		k.pause = min(max(2*k.pause, cleanUpFirst), cleanUpMost)
 		left = k.pause
 	}
-	self, uuid := c.Self(), a.uuid
+	self, uuid := a.seat, a.uuid
 	k.timer = time.AfterFunc(left, func() { f.post(uuid, self, &cleanUpDue{}) })
 }
 

@@ -154,7 +154,7 @@ func (a *nodeActor) committed(c actor.Context, m *committed) {
 		a.f.flows.Release(p.c.msg, a.uuid)
 	}
 	if err == nil {
-		a.accepted(c, p, m.rev)
+		a.accepted(p, m.rev)
 	} else {
 		a.rejected(c, p, err)
 	}
@@ -163,7 +163,7 @@ func (a *nodeActor) committed(c actor.Context, m *committed) {
 }
 
 // accepted makes the decision the actor's state and runs its effects (R3: from the decision, not from the replica).
-func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
+func (a *nodeActor) accepted(p *pending, rev node.Rev) {
 	a.f.stats.commits.Add(1)
 	if p.thing != nil && p.d.Node == nil {
 		value := p.d.Reply
@@ -211,7 +211,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 		if node.Commands(e) {
 			e.Hold = max(e.Hold, a.fence.left()) // S11: also when the answer to the claim itself was lost, or it was not ours
 		}
-		a.f.run(c.Self(), a.line, n, e)
+		a.f.run(a.seat, a.line, n, e)
 	}
 	a.settle(p)
 	a.f.settled(p.o)
@@ -309,27 +309,27 @@ func (a *nodeActor) retry(c actor.Context, p *pending, err error) {
 		}
 		p.c.answer(nil, &node.Error{Op: p.c.msg.MsgName(), Node: a.uuid, Kind: kind, Text: text, Outcome: persistence.OutcomeOf(err)})
 		if !closed && !big {
-			a.later(c, retryFirst, nil)
+			a.later(retryFirst, nil)
 		}
 	case closed:
 		a.f.settled(p.o)
 	case p.o.sample:
 		a.f.settled(p.o)
-		a.later(c, retryFirst, nil)
+		a.later(retryFirst, nil)
 	default:
 		pause := min(retryFirst<<min(p.o.tries, 6), retryMost)
 		p.o.tries++
 		if p.o.tries == 1 {
 			a.f.cfg.Logger.Warn("an outcome could not be stored, trying again", "node", a.uuid, "msg", p.o.msg.MsgName(), "error", err)
 		}
-		a.later(c, pause, p.o)
+		a.later(pause, p.o)
 	}
 }
 
 // later makes the actor look at the store again after a pause, and step o once more if there is one. A fleet that drains
 // does not wait for that: the intent is still there after the restart.
-func (a *nodeActor) later(c actor.Context, pause time.Duration, o *outcome) {
-	self, uuid, f := c.Self(), a.uuid, a.f
+func (a *nodeActor) later(pause time.Duration, o *outcome) {
+	self, uuid, f := a.seat, a.uuid, a.f
 	time.AfterFunc(pause, func() {
 		if f.ctx.Err() != nil {
 			f.settled(o)

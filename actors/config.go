@@ -65,6 +65,7 @@ type Config struct {
 
 	Hints         bool          // Sweep.Hint will be called: keep an index of addresses
 	FirstRead     time.Duration // pause before the first read after a power command; 1 s
+	IdleTime      time.Duration // an idle actor stops after this long without a message; 1 s
 	History       HistoryLimit  // what is kept of a node's history; zero = all
 	MaxOperations int           // effects that may run at once; more wait
 }
@@ -95,6 +96,9 @@ func (c Config) Defaults() Config {
 	}
 	if c.FirstRead == 0 {
 		c.FirstRead = time.Second
+	}
+	if c.IdleTime == 0 {
+		c.IdleTime = time.Second
 	}
 	if c.MaxOperations == 0 {
 		c.MaxOperations = 8192

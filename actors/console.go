@@ -38,6 +38,9 @@ type consoleState struct {
 	restoreOwed atomic.Bool // the line is restored as soon as no operation is open
 }
 
+// restoring reports whether a restore is being prepared or is owed. beforeRestore writes the two in the opposite order.
+func (s *consoleState) restoring() bool { return s.preparing.Load() || s.restoreOwed.Load() }
+
 // restoreBackoff spaces the attempts to restore a console that has no line.
 type restoreBackoff struct {
 	reviews uint8 // since the last attempt

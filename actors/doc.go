@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package actors runs one actor a node: it steps the rules, commits what they decide, and only then acts on the BMC.
+// Package actors makes each node a virtual actor: it steps the rules, commits what they decide, and only then acts on the BMC.
 //
 // # Usage
 //
@@ -17,6 +17,8 @@
 // are then refused (S8). Every queue is bounded. A filling queue refuses bulk first, then records, then commands (share), and the
 // refusal gives its length. Reads of a machine (sensors, events) bypass its actor: they need no lock, and identical concurrent reads
 // are merged. There is one power sweep per conductor (internal/sweep), not a timer per node.
+//
+// An actor runs only while its node has work. Messages go to the node's seat, which starts an actor if none runs (S22).
 //
 // # Failure
 //

@@ -9,8 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-
 	"ferrite/node"
 )
 
@@ -101,11 +99,13 @@ func (f *Fleet) Close() {
 		f.cut()
 		f.sweep.Close()
 		f.mu.Lock()
-		pids := f.pids
-		f.pids = map[string]*actor.PID{}
+		seats := f.seats
+		f.seats = map[string]*seat{}
 		f.mu.Unlock()
-		for _, pid := range pids {
-			f.system.Root.Stop(pid)
+		for _, s := range seats {
+			if pid := s.occupant(); pid != nil {
+				f.system.Root.Stop(pid)
+			}
 		}
 		close(f.closed)
 		f.workers.Close()

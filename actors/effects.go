@@ -18,7 +18,7 @@ import (
 
 // run starts an effect outside the actor; its outcome comes back as a message. On shutdown an effect that only waits is abandoned: its
 // intent stays open and resumes after the restart.
-func (f *Fleet) run(self *actor.PID, line fair.Line, n *node.Node, e node.Effect) {
+func (f *Fleet) run(self *seat, line fair.Line, n *node.Node, e node.Effect) {
 	if !f.running.begin() {
 		return
 	}

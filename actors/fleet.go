@@ -51,8 +51,8 @@ type Fleet struct {
 
 	running inflight // effects under way, until their outcomes are settled
 
-	mu   sync.RWMutex          // guards pids
-	pids map[string]*actor.PID // by node UUID
+	mu    sync.RWMutex     // guards seats
+	seats map[string]*seat // by node UUID
 
 	live     atomic.Pointer[Settings] // settings that may change at run time
 	updating sync.Mutex               // one Update at a time
@@ -73,7 +73,7 @@ type Fleet struct {
 func New(cfg Config) *Fleet {
 	wanted := cfg.Wanted // For the sweep, nil means that there are no other conductors.
 	cfg = cfg.Defaults()
-	f := &Fleet{cfg: cfg, skills: node.Drivers{}, pids: map[string]*actor.PID{}, slots: fair.NewGate(cfg.MaxOperations), closed: make(chan struct{})}
+	f := &Fleet{cfg: cfg, skills: node.Drivers{}, seats: map[string]*seat{}, slots: fair.NewGate(cfg.MaxOperations), closed: make(chan struct{})}
 	for name, d := range cfg.Drivers {
 		if d.Skills != nil {
 			f.skills[name] = d.Skills
@@ -192,7 +192,7 @@ func (f *Fleet) follow(ctx context.Context, from node.Rev) (node.Rev, error) {
 // reconcileEvery is how often activation is checked in full (S3).
 const reconcileEvery = 30 * time.Second
 
-// catchUp sends every actor its stored record.
+// catchUp sends every actor its stored record. It wakes only those whose record has changed.
 func (f *Fleet) catchUp() {
 	applied, known := f.cfg.Store.Applied(), map[string]bool{}
 	f.Family.Load()
@@ -203,89 +203,17 @@ func (f *Fleet) catchUp() {
 	})
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	for uuid, pid := range f.pids {
+	for uuid, s := range f.seats {
 		if !known[uuid] {
-			f.system.Root.Send(pid, &changed{nil, applied})
+			f.send(uuid, s, &changed{nil, applied})
 		}
 	}
 }
 
-// follows forwards a change to a node's actor, or spawns the actor if the node is wanted.
+// follows forwards a change to a node's actor, or activates the node if it is wanted.
 func (f *Fleet) follows(uuid string, m *changed) {
 	if !f.post(uuid, nil, m) && m.n != nil && f.cfg.Wanted(m.n) {
 		f.ensure(uuid)
-	}
-}
-
-func (f *Fleet) pid(uuid string) *actor.PID {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	return f.pids[uuid]
-}
-
-// ensure makes the node's actor if there is none.
-func (f *Fleet) ensure(uuid string) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.ensureLocked(uuid, true, false)
-}
-
-// post sends a message to a node's actor, and reports whether there is one. If only is not nil, no other incarnation of the actor gets
-// it. It sends under the map's lock, so an actor that goes off the map has got everything that was sent to it before.
-func (f *Fleet) post(uuid string, only *actor.PID, m any) bool {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	pid := f.pids[uuid]
-	if pid == nil || only != nil && !pid.Equal(only) {
-		return false
-	}
-	f.system.Root.Send(pid, m)
-	return true
-}
-
-// deliver gives a request to the node's actor, and makes that if there is none.
-func (f *Fleet) deliver(uuid string, c *call) {
-	if f.post(uuid, nil, c) {
-		return
-	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	_, release := c.msg.(node.Release)
-	f.system.Root.Send(f.ensureLocked(uuid, false, release), c)
-}
-
-// ensureLocked returns the node's actor, making it if there is none; its first message activates it. alone says that no request
-// follows: if the node is gone by then, so is the actor. guest says that a forced release follows: the node's open operation is not
-// resumed before it.
-func (f *Fleet) ensureLocked(uuid string, alone, guest bool) *actor.PID {
-	if pid := f.pids[uuid]; pid != nil {
-		return pid
-	}
-	pid := f.system.Root.Spawn(f.props)
-	f.pids[uuid] = pid
-	f.stats.actors.Add(1)
-	f.system.Root.Send(pid, &activate{uuid: uuid, alone: alone, guest: guest})
-	return pid
-}
-
-// forget takes a node's actor off the map and lets it stop once it has handled what was sent to it; the next message
-// makes a new one. It reports false when the actor is not on the map.
-func (f *Fleet) forget(uuid string, pid *actor.PID) bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if p := f.pids[uuid]; p == nil || !p.Equal(pid) {
-		return false
-	}
-	delete(f.pids, uuid)
-	f.stats.actors.Add(-1)
-	f.system.Root.Poison(pid)
-	return true
-}
-
-// report gives a node's actor a message about an outcome (nil = none), which is settled when the actor is off the map.
-func (f *Fleet) report(uuid string, pid *actor.PID, m any, o *outcome) {
-	if !f.post(uuid, pid, m) {
-		f.settled(o) // the node was deleted under a released operation
 	}
 }
 
@@ -297,7 +225,7 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 	}
 	m, machine := nodeAndMachine(m)
 	_, create := m.(node.CreateNode)
-	if !create && f.pid(uuid) == nil {
+	if !create && f.seatOf(uuid) == nil {
 		if _, ok := f.cfg.Store.Node(uuid); !ok {
 			return nil, errNotFound(m, uuid)
 		}

@@ -22,7 +22,7 @@ func (panicked) MsgName() string { return "Panicked" }
 
 // recovered confines a panic in the rules to its node; the process and all other nodes keep running (S13). A caller that waits for the
 // message that failed, or for an operation that cannot end now, is answered.
-func (a *nodeActor) recovered(c actor.Context) {
+func (a *nodeActor) recovered() {
 	p := recover()
 	if p == nil {
 		return
@@ -47,7 +47,7 @@ func (a *nodeActor) recovered(c actor.Context) {
 		q.answer(nil, err)
 	}
 	if !again {
-		a.f.system.Root.Send(c.Self(), &outcome{msg: panicked{fmt.Sprint(p)}})
+		a.f.post(a.uuid, a.seat, &outcome{msg: panicked{fmt.Sprint(p)}})
 	}
 }
 

@@ -13,19 +13,19 @@ import (
 // when the View changes and every half minute.
 type review struct{}
 
-// Reconcile activates every wanted node that has no actor, and stops every actor whose node is not wanted any more (S3). It returns
+// Reconcile activates every wanted node that is not active, and lets go of every node that is not wanted any more (S3). It returns
 // how many it activated.
 func (f *Fleet) Reconcile() int {
 	gained, _ := f.Rebalance()
 	return gained
 }
 
-// Rebalance is like Reconcile, but also returns how many actors were asked to stop. They stop once they are idle.
+// Rebalance is like Reconcile, but also returns how many nodes were asked to leave. They leave once they are idle.
 func (f *Fleet) Rebalance() (gained, left int) {
 	var missing, asked []string
 	trust := f.cfg.Doubts.Trust() // it reads the clock
 	f.cfg.Store.Nodes(nil, func(n *node.Node) bool {
-		wanted, here := f.cfg.Wanted(n), f.pid(n.UUID) != nil
+		wanted, here := f.cfg.Wanted(n), f.seatOf(n.UUID) != nil
 		switch {
 		case wanted && !here:
 			missing = append(missing, n.UUID)
@@ -46,11 +46,11 @@ func (f *Fleet) Rebalance() (gained, left int) {
 	return len(missing), left
 }
 
-// Len is how many actors there are.
+// Len is how many nodes are active here, whether or not their actors run.
 func (f *Fleet) Len() int {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	return len(f.pids)
+	return len(f.seats)
 }
 
 // abandoned reports whether a node that is wanted here has an operation of another owner, who by S4 is not alive, or lacks the console

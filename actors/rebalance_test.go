@@ -107,7 +107,7 @@ func TestNodesComeAndGo(t *testing.T) {
 		t.Errorf("%d actors were asked to go, wanted 2", left)
 	}
 	until(t, "the idle one is gone", func() bool { return w.f.Len() == 1 })
-	if w.f.pid(idleOne) != nil || w.f.pid(busy) == nil {
+	if w.f.seatOf(idleOne) != nil || w.f.seatOf(busy) == nil {
 		t.Error("the wrong one is gone")
 	}
 	close(gate)

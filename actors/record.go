@@ -40,11 +40,11 @@ func (a *nodeActor) reload() {
 
 // changed keeps the actor in sync with the store whatever became of its own commits: a write with an unknown outcome may be applied at
 // any later time (S3, S13).
-func (a *nodeActor) changed(c actor.Context, m *changed) {
+func (a *nodeActor) changed(m *changed) {
 	switch {
 	case a.n == nil || m.rev > a.n.Rev:
 		a.reload()
-		a.orphaned(c)
+		a.orphaned()
 	case m.n != nil && m.n.Rev == a.n.Rev:
 		a.n = m.n // the same record: keep only one copy in memory
 	}
@@ -55,13 +55,13 @@ const orphanAfter = time.Second
 
 // orphaned handles an operation that its owner opened just before dying. The change arrived after the View had given us the node, so
 // nothing else would notice it before the next full reconciliation (S3).
-func (a *nodeActor) orphaned(c actor.Context) {
+func (a *nodeActor) orphaned() {
 	newlyOpen := !a.orphan && a.n != nil && a.n.Intent != nil
 	if !newlyOpen || !a.inCharge() || !a.isAbandoned() {
 		return
 	}
 	a.orphan = true
-	self, uuid, f := c.Self(), a.uuid, a.f
+	self, uuid, f := a.seat, a.uuid, a.f
 	time.AfterFunc(orphanAfter, func() { f.post(uuid, self, &review{}) })
 }
 
@@ -69,7 +69,7 @@ func (a *nodeActor) orphaned(c actor.Context) {
 // like one found at a start (S3, S13). So is one of an earlier incarnation of this conductor, whose last write the store applied only
 // now. An operation of another conductor is not touched (S4).
 func (a *nodeActor) resume(c actor.Context) {
-	a.watchPause(c)
+	a.watchPause()
 	n := a.n
 	if a.commit != nil || n == nil || n.Intent == nil || n.Quarantined != "" || a.f.running.draining.Load() ||
 		n.Intent.Owner.Name != a.f.cfg.Self.Name || a.effect == under(n) {
@@ -80,14 +80,14 @@ func (a *nodeActor) resume(c actor.Context) {
 
 // watchPause starts the effects of a pause if no commit has started them here. Otherwise the flow would stand until the next
 // heartbeat, or for ever if it waits for a timer or a download.
-func (a *nodeActor) watchPause(c actor.Context) {
+func (a *nodeActor) watchPause() {
 	n := a.n
 	if a.commit != nil || a.gone || n == nil || n.Paused == nil || n.Owner.Incarnation != a.f.cfg.Self.Incarnation || a.effect == under(n) {
 		return
 	}
 	for _, e := range rules.PauseEffects(n) {
 		a.effect = under(n)
-		a.f.run(c.Self(), a.line, n, e)
+		a.f.run(a.seat, a.line, n, e)
 	}
 }
 
@@ -151,7 +151,7 @@ func (a *nodeActor) retire(c actor.Context) {
 		a.resume(c)
 		return
 	}
-	a.gone = a.f.forget(a.uuid, c.Self())
+	a.gone = a.f.forget(a.uuid, a.seat)
 }
 
 // forward passes on messages that reach a removed actor: a node with this UUID may have been recreated.

@@ -6,8 +6,6 @@ package actors
 import (
 	"fmt"
 
-	"github.com/asynkron/protoactor-go/actor"
-
 	"ferrite/node"
 )
 
@@ -53,7 +51,7 @@ func (a *nodeActor) stolen() {
 
 // leave removes the actor of a node that now belongs to another conductor, or that this one was only asked to release. The owner
 // continues with the node, and one sweep is enough. An operation that runs here finishes here (S4).
-func (a *nodeActor) leave(c actor.Context) {
+func (a *nodeActor) leave() {
 	n := a.n
 	if n == nil || a.gone || a.inCharge() {
 		return
@@ -74,7 +72,7 @@ func (a *nodeActor) leave(c actor.Context) {
 		a.console.hasLine = false
 		a.f.cfg.Lines.Release(a.uuid)
 	}
-	if a.gone = a.f.forget(a.uuid, c.Self()); !a.gone {
+	if a.gone = a.f.forget(a.uuid, a.seat); !a.gone {
 		return
 	}
 	a.n = nil

@@ -133,7 +133,7 @@ func TestReleaseOfWhatNeverEnds(t *testing.T) { // S13
 				t.Errorf("%d releases counted", got)
 			}
 			if other {
-				until(t, "the other conductor keeps nothing of the node", func() bool { return by.f.Stats().Actors == 0 && by.f.Sweep().Len() == 0 })
+				until(t, "the other conductor keeps nothing of the node", func() bool { return by.servesNone() && by.f.Sweep().Len() == 0 })
 			}
 			w.must(id, node.SetPower{Target: node.PowerOn}) // by placement it is still c1's (S4)
 			if n := w.wait(id, "power on", idle); n.PowerState != node.PowerOn || n.LastError != "" || n.Owner.Name != "c1" {
@@ -336,7 +336,7 @@ func TestAGuestTouchesNothing(t *testing.T) { // S4, S13
 	if _, err := o.do(id, node.Release{Op: "another"}); !errors.As(err, &e) || e.Kind != node.Conflict {
 		t.Errorf("told %v", err)
 	}
-	until(t, "the guest is gone", func() bool { return o.f.Stats().Actors == 0 && o.f.Sweep().Len() == 0 })
+	until(t, "the guest is gone", func() bool { return o.servesNone() && o.f.Sweep().Len() == 0 })
 	if n, _ := w.store.Node(id); n.Owner.Name != "c1" || n.Owner.Epoch != 1 {
 		t.Errorf("claimed by %+v", n.Owner)
 	}

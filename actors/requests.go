@@ -12,6 +12,11 @@ type openRequests struct {
 	reading     *call            // waits for a read of the BMC, and holds the lock meanwhile
 }
 
+// empty reports whether no request waits.
+func (r *openRequests) empty() bool {
+	return len(r.parked) == 0 && len(r.byOperation) == 0 && r.reading == nil
+}
+
 // park puts a request at the end of those that wait for the lock.
 func (r *openRequests) park(q *call) { r.parked = append(r.parked, q) }
 

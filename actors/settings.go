@@ -46,8 +46,8 @@ func (f *Fleet) Update(s Settings) {
 	f.sweep.Configure(s.forSweep())
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	for _, pid := range f.pids { // the set of nodes in the sweep may have changed
-		f.system.Root.Send(pid, &retold{})
+	for uuid, s := range f.seats { // the set of nodes in the sweep may have changed
+		f.send(uuid, s, &retold{})
 	}
 }
 

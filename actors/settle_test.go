@@ -63,7 +63,7 @@ func TestLostAnswersToCreateAndDelete(t *testing.T) { // S13: what was written c
 	if _, err := w.do(id, node.DeleteNode{}); err == nil {
 		t.Error("the requester was told that all is well")
 	}
-	until(t, "the node is out of the sweep, its actor gone", func() bool { return w.f.Sweep().Len() == 0 && w.f.Stats().Actors == 0 })
+	until(t, "the node is out of the sweep, its actor gone", func() bool { return w.f.Sweep().Len() == 0 && w.servesNone() })
 }
 
 // A write with an unknown outcome may be applied long after the actor has looked for it.
@@ -91,7 +91,7 @@ func lateIntent(t *testing.T, restart bool) {
 	if restart {
 		w.end()
 		w.start(node.Owner{Name: "c1", Incarnation: 3}, brief) // incarnations are random, not in order (S1)
-		until(t, "the actor is there", func() bool { return w.f.Stats().Actors == 1 })
+		until(t, "the actor is there", func() bool { return w.f.Len() == 1 })
 	}
 	time.Sleep(2 * retryFirst) // the actor has looked and found nothing
 	if _, err := w.store.Commit(context.Background(), <-late); err != nil {
@@ -179,7 +179,7 @@ func TestRefusedCreatesLeaveNoActor(t *testing.T) {
 			t.Fatal("it was created")
 		}
 	}
-	until(t, "no actors", func() bool { return w.f.Stats().Actors == 0 })
+	until(t, "no actors", func() bool { return w.servesNone() })
 }
 
 // Every request that races with a deletion is answered, and a node may be recreated under the UUID at once.
@@ -203,7 +203,7 @@ func TestDeleteAndCreateMeet(t *testing.T) {
 	}
 	all.Wait()
 	_, exists := w.store.Node(id)
-	until(t, "the sweep agrees with the store", func() bool { return (w.f.Sweep().Len() == 1) == exists && (w.f.Stats().Actors == 1) == exists })
+	until(t, "the sweep agrees with the store", func() bool { return (w.f.Sweep().Len() == 1) == exists && (w.f.Len() == 1) == exists })
 }
 
 // The claim of a foreign operation whose own answer is lost must not shorten the wait for the old owner's permit.
@@ -461,9 +461,9 @@ func TestOldNewsLeavesNoActor(t *testing.T) {
 	id := w.create(nil)
 	n, _ := w.store.Node(id)
 	w.must(id, node.DeleteNode{})
-	until(t, "no actor", func() bool { return w.f.Stats().Actors == 0 })
+	until(t, "no actor", func() bool { return w.servesNone() })
 	w.f.follows(id, &changed{n: n})
-	until(t, "no actor after old news", func() bool { return w.f.Stats().Actors == 0 && w.f.pid(id) == nil })
+	until(t, "no actor after old news", func() bool { return w.servesNone() })
 }
 
 // A node that waits for old permits holds no slot: other nodes proceed, however many operations were taken over.

@@ -20,8 +20,8 @@ import (
 
 // Reporter receives the samples that need a decision.
 type Reporter interface {
-	// Report hands a sample to a node's actor, which calls done once when it has finished with it. It returns false if the node has no
-	// actor. It must neither block nor call the sweep or done itself.
+	// Report hands a sample to a node's actor, which calls done once when it has finished with it. It returns false if the node is not
+	// active. It must neither block nor call the sweep or done itself.
 	Report(uuid string, sample node.Msg, done func()) bool
 }
 
