@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -30,7 +31,13 @@ func (f *Fleet) run(self *seat, line fair.Line, n *node.Node, e node.Effect) {
 	f.stats.operations.Add(1)
 	f.workers.Schedule(func() {
 		defer f.stats.operations.Add(-1)
-		if e.Hold > 0 && !f.runner.Sleep(e.Hold) { // S11: all at the same time, however many were taken over
+		holdEnds := time.Now().Add(e.Hold)
+		if done, ended := f.endEarly(n, e, holdEnds); ended {
+			o.msg = done
+			f.report(n.UUID, self, o, o)
+			return
+		}
+		if e.Hold > 0 && !f.runner.Sleep(time.Until(holdEnds)) { // S11: all at the same time, however many were taken over
 			f.settled(o)
 			return
 		}

@@ -3,7 +3,11 @@
 
 package actors
 
-import "time"
+import (
+	"time"
+
+	"ferrite/node"
+)
 
 // fence is the wait after a takeover, during which the former owner may still have a valid permit (S11). The record names the claim,
 // and each conductor times the wait by its own clock.
@@ -28,3 +32,26 @@ func (f *fence) left() time.Duration { return max(0, time.Until(f.ends)) }
 
 // passed reports whether all permits from before a claim have ended.
 func (f *fence) passed(claim uint64) bool { return claim == f.claim && f.left() == 0 }
+
+// endEarly watches the machine of an effect that waits for the fence, and returns the outcome if nothing is left to do. It only reads.
+// The record keeps its fence, so the next command still waits.
+func (f *Fleet) endEarly(n *node.Node, e node.Effect, holdEnds time.Time) (done node.Done, ended bool) {
+	if !e.EndsEarly {
+		return done, false
+	}
+	defer f.catch(new(error), "a read failed in our own code", "node", n.UUID)
+
+	relatives, _ := f.Family.SwitchFirst(n, e) // they are a part of the operation
+	if len(relatives) > 0 || !f.operate(n, e).Reaches(e.Want, holdEnds) {
+		return done, false
+	}
+
+	done, cleared := f.clearance(n, e) // the reading may be of another node's machine
+	if !cleared || f.ctx.Err() != nil {
+		return done, false
+	}
+	done.Already = true
+	done.State = e.Want
+	done.Address = f.locate(n)
+	return done, true
+}

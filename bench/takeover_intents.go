@@ -14,9 +14,8 @@ import (
 // openIntents is how many nodes, at most, have a power operation under way when their owner dies.
 const openIntents = 64
 
-// quietTime delays the polling of operations: they cannot end before the dead owner's permits expire, and the other measurements are over
-// by then.
-const quietTime = 8 * time.Second
+// quietTime delays the polling of operations, so that it does not slow the first writes down. Hardly any ends sooner.
+const quietTime = 2 * time.Second
 
 // switching holds the power fields of a node in the API.
 type switching struct {

@@ -74,8 +74,9 @@ type Effect struct {
 	On      bool          // SwitchConsole, SwitchSecureBoot
 	Cold    bool          // ResetBMC
 	Raw     []byte        // SendRaw
-	Hold    time.Duration // wait before touching the BMC: a foreign permit may still be good (S11)
+	Hold    time.Duration // wait before commanding the BMC: a foreign permit may still be good (S11)
 
+	EndsEarly bool // DrivePower: the machine is read during Hold, and the effect ends as soon as that shows Want (S11)
 	Postponed bool // None: it stands for a clean-up that must wait for an earlier write to the switch
 }
 

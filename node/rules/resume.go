@@ -10,7 +10,7 @@ import (
 )
 
 // onActivated decides what to do with what a former owner left behind, ourselves before a restart included (S3, S11, S12).
-// With an open intent the decision is the claim; its effect waits until every permit of the old owner has ended.
+// With an open intent the decision is the claim; its effect sends nothing until every permit of the old owner has ended.
 func (s *step) onActivated() (node.Decision, error) {
 	trust := s.env.Facts.Trust
 	switch { // L6
@@ -75,10 +75,21 @@ func (s *step) resume() (node.Decision, error) {
 	}
 	if from.Incarnation != s.env.Self.Incarnation && node.Commands(e) {
 		e.Hold = s.env.Policy.Valid + s.env.Policy.Valid/10 // S11
+		e.EndsEarly = mayEndEarly(s.old)
 	}
 	s.history("takeover", fmt.Sprintf("operation %q, phase %q, of conductor %s continues here after a takeover or restart", i.Verb, i.Phase, from.Name), false)
 	s.next(e)
 	return s.commit()
+}
+
+// mayEndEarly reports whether the operation that another owner has left may end before that owner's permits have (S11). That is so if
+// every command that may still arrive leaves a machine at the target as it is. A reboot does not, and a soft power-off may be a press
+// of the button, which starts a machine that is off. Behind an earlier fence, the command of another operation may arrive.
+func mayEndEarly(n *node.Node) bool {
+	i := n.Intent
+	switches := i.IsPowerAction() && (i.Target == node.PowerOn || i.Target == node.PowerOff)
+	alone := !preparesPower(i) && n.Paused == nil
+	return switches && alone && n.Fenced == 0
 }
 
 // effectAgain is the effect of the phase that the intent is in, with a read first wherever that is possible.

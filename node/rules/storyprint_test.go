@@ -189,6 +189,9 @@ func effect(e node.Effect) string {
 	if e.Hold > 0 {
 		text += fmt.Sprintf(", hold %s", e.Hold)
 	}
+	if e.EndsEarly {
+		text += " or until the target is seen"
+	}
 	return text
 }
 

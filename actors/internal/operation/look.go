@@ -33,6 +33,25 @@ func (o *Op) Look() node.Sight {
 	return v
 }
 
+// Reaches reports whether the machine shows a power state before end. It sends no command, and gives up at the first failed reading.
+func (o *Op) Reaches(want node.PowerState, end time.Time) bool {
+	d := o.r.Driver(o.n, "power")
+	if d == nil || d.Power == nil {
+		return false
+	}
+
+	for pause := o.r.FirstRead; ; pause *= 2 {
+		var s reading
+		s.read(o, d, time.Until(end))
+		if s.state == want {
+			return true
+		}
+		if s.err != nil || pause >= time.Until(end) || !o.r.Sleep(pause) {
+			return false
+		}
+	}
+}
+
 // awaitOff reads the power state until the effect's time has passed. It reports "off" only after two such readings in a row, because some
 // machines are off for a moment when they reboot.
 func (o *Op) awaitOff(e node.Effect) (done node.Done, finished bool) {

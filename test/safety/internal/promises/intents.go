@@ -94,6 +94,9 @@ func checkTakeover(s *Step) error {
 		if sends && !fenced && e.Hold <= s.Env.Policy.Valid {
 			return fmt.Errorf("S11: phase %q does not wait for the former owner's permit", e.Phase)
 		}
+		if e.EndsEarly && (s.Node.Fenced == 0 || e.Want != was.Target) {
+			return fmt.Errorf("S11: phase %q may end while the former owner can still undo it", e.Phase)
+		}
 		if e.Class == node.Once {
 			return fmt.Errorf("S12: phase %q is sent again", e.Phase)
 		}

@@ -33,7 +33,29 @@ func (s *Site) run(n *Node, e node.Effect) {
 	if node.Commands(e) {
 		wait = max(wait, n.quietAt-s.world.Now())
 	}
+	if e.EndsEarly {
+		j.after(latency, func() { j.endEarly(wait - latency) })
+		return
+	}
 	j.after(wait, j.begin)
+}
+
+// endEarly ends a job whose machine has reached its target. Any other begins after the rest of its wait (S11).
+func (j *job) endEarly(rest time.Duration) {
+	if !j.permitted() {
+		return
+	}
+
+	state, _ := j.read()
+	reached := state == j.Want && len(j.relatives(j.Want)) == 0
+	if reached && j.identified() && j.admitted(j.site.Trust) {
+		j.done.State = state
+		j.done.Already = true
+		j.report()
+		return
+	}
+	j.done = j.Done()
+	j.after(rest, j.begin)
 }
 
 // after goes on with the job later, unless its conductor has ended by then.

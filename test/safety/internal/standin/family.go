@@ -31,15 +31,19 @@ func (j *job) switchRelatives(then func()) {
 	if j.record.Intent.IsPowerAction() {
 		want = j.record.Intent.Target
 	}
-	var others []*Node
+	j.switchEach(j.relatives(want), want, false, then)
+}
+
+// relatives returns the nodes that must have a power state before the job's node gets it.
+func (j *job) relatives(want node.PowerState) []*Node {
 	switch parent := j.site.find(j.record.ParentNode); {
 	case j.Kind != node.DrivePower:
 	case want == node.PowerOn && parent != nil:
-		others = []*Node{parent}
+		return []*Node{parent}
 	case want == node.PowerOff:
-		others = j.children()
+		return j.children()
 	}
-	j.switchEach(others, want, false, then)
+	return nil
 }
 
 // switchEach brings nodes into a power state, one after the other. asked says that the first has accepted the request.
