@@ -37,7 +37,8 @@ func (c *Client) tlsAdvice(err error) string {
 	case name && c.place.CA == "" && strings.Contains(err.Error(), "Common Name"):
 		return "set redfish_verify_ca to the file of the certificate or its authority, which makes the common name count, or to false"
 	case name:
-		return "put a name from the certificate into redfish_address, give the BMC a certificate for this one, or set redfish_verify_ca to false"
+		return "put a name from the certificate into redfish_address, give the BMC a certificate for this one, " +
+			"or set redfish_verify_ca to a file with this very certificate, or to false"
 	case isInvalid && invalid.Reason == x509.Expired:
 		return "renew the BMC's certificate, or set redfish_verify_ca to false"
 	case unverified:

@@ -88,7 +88,8 @@ func (c *Client) handshake(ctx context.Context, raw net.Conn, oldSuites bool) (_
 }
 
 // verify checks a certificate against the operator's own authorities. Many BMCs have one without alternative names: then the common
-// name counts, unless an authority restricts names, since such restrictions do not cover it.
+// name counts, unless an authority restricts names, since such restrictions do not cover it. A certificate that the operator has listed
+// itself needs no name, because a factory cannot know the BMC's address.
 func verify(s tls.ConnectionState, roots *x509.CertPool, host string) error {
 	if s.DidResume { // the ticket is from a verified connection of this client
 		return nil
@@ -98,7 +99,8 @@ func verify(s tls.ConnectionState, roots *x509.CertPool, host string) error {
 		between.AddCert(cert)
 	}
 	chains, err := leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: between})
-	if err == nil {
+	isListed := slices.ContainsFunc(chains, func(chain []*x509.Certificate) bool { return len(chain) == 1 })
+	if err == nil && !isListed {
 		named := len(leaf.DNSNames)+len(leaf.IPAddresses) == 0 && strings.EqualFold(leaf.Subject.CommonName, host)
 		if !named || slices.ContainsFunc(slices.Concat(chains...), restrictsNames) {
 			err = leaf.VerifyHostname(host)
