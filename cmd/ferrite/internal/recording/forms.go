@@ -69,12 +69,15 @@ func (m *masker) noteVersions(text string) {
 	}
 }
 
-// url drops a login, and a query unless it is one of Redfish's own, because it may be a signature.
+// url drops a login, the path of an image, and a query unless it is one of Redfish's own, because it may be a signature.
 func (m *masker) url(text string) string {
 	parts := urlForm.FindStringSubmatch(text)
 	scheme, host, path, query := parts[1], parts[3], parts[4], parts[5]
 	if standardHost.MatchString(host) {
 		return text
+	}
+	if imageType(path) != "" {
+		path = "/image" + imageType(path)
 	}
 	if query != "" && !strings.HasPrefix(query, "?$") {
 		query = "?" + node.Masked

@@ -86,6 +86,10 @@ func (m *masker) object(name string, o map[string]any) {
 			meaning = label
 		}
 		value := m.value(meaning, o[key])
+		_, isObject := value.(map[string]any) // a list of locations has a drive's bay or a registry's files
+		if isObject && m.literals != nil && locationKey.MatchString(key) {
+			value = withoutLocation(value)
+		}
 		if strings.ContainsAny(key, digits) { // the name itself may hold an address or a serial number
 			delete(o, key)
 			key = m.property("", key)
@@ -134,6 +138,8 @@ func (m *masker) byKey(key, text string) string {
 		return text
 	case secretKey.MatchString(key) || m.betrays(text):
 		return node.Masked
+	case imageKey.MatchString(key):
+		return m.image(text)
 	case formed && !versionKey.MatchString(key):
 	case macKey.MatchString(key) && bareMAC.MatchString(text):
 		return m.bareMAC(text)

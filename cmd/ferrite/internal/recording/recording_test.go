@@ -122,3 +122,20 @@ func TestSecretsAndNamesInVendorsFormsAreRemoved(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, kept, resource.Object(f.Redfish[0].Body))
 }
+
+func TestLocationsAndThePathsOfImagesAreRemoved(t *testing.T) {
+	var r Recorder
+	answered(t, &r, "/chassis", "", `{"Location": {"Info": "mark1;mark2;;;7", "Placement": {"Row": "mark3", "RackOffset": 778899},
+		"PostalAddress": {"Name": "mark4", "Location": "mark5"}, "Oem": {"Acme": [{"Cage": "mark6"}]},
+		"PartLocation": {"ServiceLabel": "Sled 2"}}, "Drive": {"Location": [{"Info": "Bay 5"}]}}`)
+	answered(t, &r, "/slots", "", `{"Members": [{"Image": "https://h:8443/mark7/my mark.iso?mark", "ImageName": "markname.iso"},
+		{"Image": "nas:/mark8/a.mark"}, {"Image": "\\\\nas\\mark9\\b.img"}, {"Image": "None"},
+		{"Message": "Mounted markname.iso in place of http://h/mark10/old.iso."}]}`)
+
+	var text bytes.Buffer
+	require.NoError(t, r.File(Origin{}, nil).Write(&text))
+	assert.NotRegexp(t, "mark|778899", text.String())
+	for _, kept := range []string{"Sled 2", "Bay 5", "https://host-1/image.iso", "image.img", "None"} {
+		assert.Contains(t, text.String(), kept)
+	}
+}
