@@ -14,6 +14,7 @@ import (
 
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/delivery"
+	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/bmc/redfish/internal/survey"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
@@ -149,8 +150,9 @@ func (s sender) describe() (delivery.BMC, error) {
 	systems, err := s.Optional(root.Link("Systems"))
 	manager, _ := s.Optional(b.Manager) // a reseller's machine may name the maker of its board only there
 	b.OtherSystems, b.Vendor = len(systems.Links("Members")) > 1, slices.Concat(b.Vendor, words(root.Text("Product")+" "+manager.Text("Manufacturer")))
-	if strings.EqualFold(manager.Text("Model"), "OpenBMC") {
-		b.Vendor = append(b.Vendor, "openbmc")
+	b.Software = quirks.SoftwareOf(manager)
+	if slices.Contains(b.Vendor, string(quirks.OpenBMC)) {
+		b.Software = quirks.OpenBMC
 	}
 	var unread error
 	b.ActionInfo, unread = s.Optional(delivery.ActionInfoPath(b.Service))

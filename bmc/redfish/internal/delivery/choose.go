@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -20,6 +21,7 @@ type BMC struct {
 	Service    object   // UpdateService; nil = it has none
 	ActionInfo object   // of SimpleUpdate; nil = it has none
 	Vendor     []string // words of the names of vendor and product, in lower case
+	Software   quirks.Software
 
 	System, Manager string // paths
 	OtherSystems    bool
@@ -64,7 +66,7 @@ func ActionInfoPath(service object) string {
 
 // Choose returns the request for an image.
 func Choose(b BMC, image Image) (Request, error) {
-	h := habitOf(b.Vendor, image.Component)
+	h := b.habitFor(image.Component)
 	r, err := b.choose(image, h)
 	r.ShutDownFirst = h.shutDownFirst
 	return r, err

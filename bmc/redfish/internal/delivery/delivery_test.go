@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/node"
 )
 
@@ -141,4 +142,22 @@ image
 
 	_, err = r.Upload("http://h/a.bin", strings.NewReader("images"), 6)
 	assert.ErrorContains(t, err, "takes at most 5")
+}
+
+func TestTheSoftwareDecidesBeforeTheBrand(t *testing.T) {
+	choose := func(names, extension, component string) Request {
+		service := parse(t, `"MultipartHttpPushUri":"/form","Oem":{"`+extension+`":{}}`)
+		b := BMC{Service: service, Vendor: strings.Fields(names), Software: quirks.OpenBMC}
+		r, err := Choose(b, Image{Component: component, Entry: "/e", Cached: true})
+		require.NoError(t, err)
+		return r
+	}
+
+	assert.Equal(t, object{"Targets": []string{hgxChassis}}, choose("supermicro gb nvl", "Nvidia", "bios").Parameters)
+	assert.NotContains(t, choose("supermicro gb nvl", "Nvidia", "bmc").Parameters, "Oem")
+	assert.Contains(t, choose("supermicro", "Supermicro", "bmc").Parameters, "Oem", "it would lose its settings")
+	assert.True(t, choose("dell", "OpenBMC", "bios").ShutDownFirst)
+
+	extended := BMC{Software: quirks.OpenBMC, Service: parse(t, `"Actions":{"Oem":{"#DellUpdateService.Install":{}}}`)}
+	assert.Equal(t, "OnReset", extended.habitFor("bios").parameters[applyTime])
 }
