@@ -71,6 +71,7 @@ func TestAnErrorIsFoundInEveryFormOfLog(t *testing.T) {
 		{"supermicro", simredfish.LogLarge, 2},
 		{"lenovo", simredfish.LogPaged, 2},
 		{"dell", simredfish.LogPaged, 2},
+		{"supermicro", simredfish.LogUnrated, 2},
 		{"dell", simredfish.LogUnlinked, 2},
 		{"ami", "", 5}, // links need two, and so does the baseboard
 	} {
@@ -83,6 +84,20 @@ func TestAnErrorIsFoundInEveryFormOfLog(t *testing.T) {
 		assert.Less(t, len(c.record.Encode()), 1000, row)
 		assert.NotEmpty(t, must(c.Events(t.Context(), c.n, 1)).All, row)
 	}
+}
+
+func TestAnUpgradeMakesNoProblemOfOldEntriesWithoutASeverity(t *testing.T) {
+	c := faultyCheckup(t, "supermicro", simredfish.LogUnrated)
+	c.host.Break("", sim.BadMemory)
+	c.at = must(c.News(t.Context(), c.n, health.Position{})).Position
+	c.at.Seen = &health.EntrySet{} // as release 0.5.0 leaves it
+	c.at.Inferred = false
+	c.record.Log = c.at
+	assert.Empty(t, c.problems())
+
+	c.at = c.record.Log // another conductor takes over
+	c.host.LogEvent(2, [13]byte{0: 1, 7: 0x0c, 3, 0x6f, 1})
+	assert.Equal(t, badMemory, c.problems())
 }
 
 func TestAMarkEndsAProblem(t *testing.T) {

@@ -20,6 +20,9 @@ type Position struct {
 	System string     `json:",omitzero"` // in Boards: where the system is. It may have no log.
 	Listed bool       `json:",omitzero"` // Boards is complete
 
+	// Inferred says that Seen also covers the entries to which the BMC gave no severity. Release 0.5.0 drops it.
+	Inferred bool `json:",omitzero"`
+
 	// Thorough asks a driver to search for the logs again and to trust no stamp, because an entry may have changed in place.
 	Thorough bool `json:"-"`
 }
@@ -30,7 +33,7 @@ const MaxBoards = 4
 // sameLogs reports whether two positions follow the same logs in the same way. If not, a new owner would miss entries, so the later one
 // must be stored.
 func (p Position) sameLogs(q Position) bool {
-	alike := p.Known == q.Known && (p.Seen == nil) == (q.Seen == nil)
+	alike := p.Known == q.Known && (p.Seen == nil) == (q.Seen == nil) && p.Inferred == q.Inferred
 	return alike && p.Path == q.Path && slices.EqualFunc(p.Boards, q.Boards, Position.sameLogs)
 }
 

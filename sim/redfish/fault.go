@@ -112,6 +112,7 @@ const (
 	LogPaged     Fault = "log-paged"
 	LogForbidden Fault = "log-forbidden"
 	LogRestarts  Fault = "log-restarts"
+	LogUnrated   Fault = "log-unrated"
 	LogUnlinked  Fault = "log-unlinked"
 
 	// BMCs that have trouble with a pushed image. Mishaps spoil the answer to one that has arrived.
@@ -210,6 +211,7 @@ var faults = map[Fault]string{
 	LogPaged:     "has 1,000 more log entries in pages of 50, and refuses $top",
 	LogForbidden: "answers 403 for the entries of its logs",
 	LogRestarts:  "restarts its web service for 20 s when its log is read",
+	LogUnrated:   "gives its log entries no severity, as a Supermicro X10 does",
 	LogUnlinked:  "does not link its system to its manager",
 
 	UploadCut:      "closes the connection in the middle of an upload",

@@ -114,6 +114,9 @@ func (c *call) logEntries() []object {
 		if c.name != "lenovo" {
 			o["SensorType"], o["SensorNumber"] = words[0], record[11]
 		}
+		if c.fault == LogUnrated {
+			delete(o, "Severity")
+		}
 		if c.fault != LogInPlace || !changeInPlace(all, o, words[1]) {
 			all = append(all, o)
 		}

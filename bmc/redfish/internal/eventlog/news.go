@@ -140,7 +140,7 @@ func (l Logs) newsAt(from health.Position) (health.News, error) {
 	if err != nil {
 		return health.News{}, err
 	}
-	news := health.News{Position: health.Position{Known: true, Path: from.Path, Count: len(listed)}}
+	news := health.News{Position: health.Position{Known: true, Path: from.Path, Count: len(listed), Inferred: true}}
 	if len(all) > 0 {
 		news.Position.Newest = nameOf(all[len(all)-1])
 	}
@@ -149,6 +149,9 @@ func (l Logs) newsAt(from health.Position) (health.News, error) {
 	fresh := l.compare(all, from, &news.Position)
 	if from.Seen == nil { // the log is new, or release 0.4.0 has stored the position
 		fresh = followers
+	}
+	if !from.Inferred { // an earlier release has passed over these, so they may be years old
+		fresh = slices.DeleteFunc(slices.Clone(fresh), isInferred)
 	}
 	news.Entries, err = l.entriesOf(fresh, all)
 	if err != nil {
@@ -165,7 +168,8 @@ func (l Logs) newsAt(from health.Position) (health.News, error) {
 
 // isUnchanged compares the stamp. A BMC that refuses its page has the whole log read, with an error of its own.
 func (l Logs) isUnchanged(from health.Position) (bool, error) {
-	if from.Stamp == "" || from.Seen == nil || from.Thorough {
+	isComplete := from.Seen != nil && from.Inferred
+	if from.Stamp == "" || !isComplete || from.Thorough {
 		return false, nil
 	}
 	var stamp string

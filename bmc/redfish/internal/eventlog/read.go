@@ -130,7 +130,7 @@ func eventOf(o object) node.Event {
 	const systemEvent = 2
 	e := node.Event{
 		Name: resource.Clip(idOf(o)), Time: createdAt(o), Record: systemEvent, Type: resource.Clip(classOf(o)), Text: resource.Clip(node.MaskURLs(o.Text("Message"))),
-		Severity: cmp.Or(health.Severity(o.Text("Severity")), node.HealthOK), Deassert: o.Text("EntryCode") == "Deassert",
+		Severity: cmp.Or(rate(o).severity, node.HealthOK), Deassert: o.Text("EntryCode") == "Deassert",
 	}
 	if id, err := strconv.ParseUint(e.Name, 10, 16); err == nil {
 		e.ID = uint16(id)

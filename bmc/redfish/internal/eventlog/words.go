@@ -73,7 +73,7 @@ func isMarked(o object) bool { return o.Bool("Resolved") || o.Bool("Oem", "Hpe",
 func endsAFault(o object) bool { return isMarked(o) || o.Text("EntryCode") == "Deassert" }
 
 // concerns reports whether an entry may be about health.
-func concerns(o object) bool { return health.Severity(o.Text("Severity")) != "" || endsAFault(o) }
+func concerns(o object) bool { return rate(o).severity != "" || endsAFault(o) }
 
 // originOf is the resource that an entry or a condition is about.
 func originOf(o object) string {
@@ -89,9 +89,11 @@ func (Logs) FaultOf(o object) (health.Fault, bool) {
 // interpret asks the BMC's class first, then the message's id, and its text last.
 func interpret(o object) message {
 	text, key := o.Text("Message"), keyOf(o)
+	rated := rate(o)
 	m := message{Fault: health.Fault{
-		Kind: cmp.Or(first(kinds, classOf(o)), first(kinds, wordsOf(key)), first(kinds, text), health.Machine), Severity: health.Severity(o.Text("Severity")),
-		Condition: cmp.Or(first(conditions, wordsOf(key)), first(conditions, text), errorReported), Place: modulePlace.FindString(text), Text: text,
+		Kind:      cmp.Or(first(kinds, classOf(o)), first(kinds, wordsOf(key)), first(kinds, text), health.Machine),
+		Condition: cmp.Or(rated.condition, first(conditions, wordsOf(key)), first(conditions, text), errorReported),
+		Severity:  rated.severity, Place: modulePlace.FindString(text), Text: text,
 	}}
 	if m.Kind == health.Chassis {
 		m.Condition = health.Open
