@@ -56,6 +56,9 @@ func fail(uuid string, at engine.Endpoint, command string, err error) error {
 	if _, ours := errors.AsType[*node.Error](err); err == nil || ours {
 		return err
 	}
+	if resource.Mentions(err, "PasswordChangeRequired") { // libredfish, network.rs
+		err = fmt.Errorf("%w; choose a new password on the BMC's web page, and put it into redfish_password", err)
+	}
 	b := engine.Describe(err)
 	b.Command, b.Address = command, at.String()
 	if e, ok := errors.AsType[*exhausted](err); ok {

@@ -7,12 +7,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"net/http"
 	"strings"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/mediaform"
+	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/internal/ctxtime"
 	"ferrite/node"
@@ -49,26 +50,40 @@ func (d driver) AttachMedia(ctx context.Context, n *node.Node, device, url strin
 		if err := m.eject(own); err != nil {
 			return err
 		}
-		return m.mount(own, url)
+		return m.mount(own, url, device)
 	})
 }
 
-// mount inserts the image into the first slot that accepts it.
-func (m *machine) mount(slots []object, url string) (err error) {
+// mount inserts the image into the first slot that accepts it as one of the devices.
+func (m *machine) mount(slots []object, url string, devices ...string) error {
 	if len(slots) == 0 {
 		return m.invalid("No suitable virtual media device found for node %s to mount image %s", m.node.UUID, node.MaskURLs(url))
 	}
-	for _, s := range slots {
-		if err = m.insert(s.Link(), url); resource.Status(err) != http.StatusBadRequest && !resource.Absent(err) {
-			return m.cfg.Shares.hidePassword(err, url)
-		}
-		err = m.cfg.Shares.hidePassword(err, url)
+	if m.has(quirks.UploadSlots) {
+		slots = uploadSlotsLast(slots)
 	}
-	return m.invalid("Virtual media mount failed for node %s with image %s. Error: %s", m.node.UUID, node.MaskURLs(url), node.MaskURLs(err.Error()))
+
+	var reason error // of the best slot that takes such requests
+	for _, s := range slots {
+		err := m.insert(s.Link(), url, typeFor(s, devices))
+		err = m.cfg.Shares.hidePassword(err, url)
+		if _, refused := resource.Refused(err); !refused && !resource.Absent(err) {
+			return err
+		}
+		if reason == nil || resource.Absent(reason) {
+			reason = err
+		}
+	}
+
+	text := node.MaskURLs(reason.Error())
+	if strings.HasPrefix(url, "http:") && m.has(quirks.NoPlainMedia) {
+		text += "; most builds of OpenBMC take only HTTPS and CIFS: give an https URL, or set boot_tls_listen for the conductor's own images"
+	}
+	return m.invalid("Virtual media mount failed for node %s with image %s. Error: %s", m.node.UUID, node.MaskURLs(url), text)
 }
 
-// insert starts with the image alone, because BMCs refuse parameters that they do not know, and adds what the refusals name.
-func (m *machine) insert(path, url string) error {
+// insert returns when the slot holds the image.
+func (m *machine) insert(path, url, mediaType string) error {
 	slot, err := m.Get(path) // an eject changes ETag and actions
 	if err != nil {
 		return err
@@ -76,45 +91,35 @@ func (m *machine) insert(path, url string) error {
 	if !occupied(slot) && slot.Text("Image") != "" { // the remains of a failed insertion can block the next
 		_, _ = m.sendEject(slot) // the insertion reports whether it mattered
 	}
-	body := object{"Image": url}
-	maps.Copy(body, m.cfg.Shares.login(url))
-	if protocol, err := m.protocolFor(slot, url); err != nil {
+
+	protocol, err := m.protocolFor(slot, url)
+	if err != nil {
 		return err
-	} else if protocol != "" {
-		body[keyProtocol] = protocol
 	}
 	target := slot.Action("VirtualMedia.InsertMedia")
-	if target == "" {
-		body["Inserted"], body["WriteProtected"] = true, true
-	}
-	scheme, _, _ := strings.Cut(url, ":")
-	onDemand := map[string]object{
-		keyProtocol:      {keyProtocol: cmp.Or(body.Text(keyProtocol), strings.ToUpper(scheme))},
-		"TransferMethod": {"TransferMethod": "Stream"},
-		"UserName":       {"UserName": "none", "Password": "none"},
-	}
-	if body.Has("UserName") {
-		delete(onDemand, "UserName")
-	}
-	for tries := 1; ; {
-		var r engine.Response
-		if target == "" {
-			r, err = m.modify(slot, body)
-		} else {
-			r, err = m.post(target, body)
-		}
-		sent := len(body)
-		for name, parameters := range onDemand {
-			if target != "" && resource.Mentions(err, name) {
-				maps.Copy(body, parameters)
-			}
-		}
-		if len(body) > sent {
-			continue
-		}
+	medium := mediaform.Medium{URL: url, Type: mediaType, Protocol: protocol, Login: m.cfg.Shares.login(url)}
+	form := mediaform.Insert(medium, target == "")
+
+	for tries := 1; ; tries++ {
+		r, err := m.sendForms(slot, target, form)
 		err = m.confirm(r, err, m.holds(path, true))
-		if tries++; !stillEjecting(err) || tries > insertTries || !ctxtime.Sleep(m.ctx, m.cfg.Pause) {
+		if !stillEjecting(err) || tries == insertTries || !ctxtime.Sleep(m.ctx, m.cfg.Pause) {
 			return err
+		}
+		form.Complete(err)
+	}
+}
+
+// sendForms calls an action, or without one patches the slot, until the BMC's answer suggests no other form.
+func (m *machine) sendForms(slot object, action string, form *mediaform.Form) (r engine.Response, err error) {
+	for {
+		if action == "" {
+			r, err = m.modify(slot, form.Body)
+		} else {
+			r, err = m.post(action, form.Body)
+		}
+		if stillEjecting(err) || !form.Adapt(err) {
+			return r, err
 		}
 	}
 }
@@ -191,5 +196,5 @@ func (m *machine) sendEject(slot object) (engine.Response, error) {
 	if target := slot.Action("VirtualMedia.EjectMedia"); target != "" {
 		return m.post(target, nil)
 	}
-	return m.modify(slot, object{"Image": nil, "Inserted": false})
+	return m.sendForms(slot, "", mediaform.Eject())
 }

@@ -11,13 +11,14 @@ import (
 	"strings"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/internal/mediaform"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
 const (
 	keyTransport = "vmedia_transport_protocol"
-	keyProtocol  = "TransferProtocolType"
+	keyProtocol  = mediaform.Protocol
 )
 
 // removableKeys are a key of driver_info and its old name.
@@ -94,6 +95,6 @@ func (d driver) AttachRemovable(ctx context.Context, n *node.Node, url string, p
 			m.cfg.Logger.Warn("config_via_removable is set, but the BMC has no free USB or floppy slot", "node", n.UUID)
 			return nil
 		}
-		return m.mount(slots, url)
+		return m.mount(slots, url, node.MediaDisk, node.MediaFloppy)
 	})
 }

@@ -39,11 +39,15 @@ func (m *machine) managerSlots() (slots []object, _ error) {
 func slotsFor(slots []object, device string) (fit []object) {
 	for _, kind := range mediaTypes[device] {
 		for _, s := range slots {
-			if slices.Contains(s.Texts("MediaTypes"), kind) && !slices.ContainsFunc(fit, func(o object) bool { return o.Link() == s.Link() }) {
+			if slices.Contains(typesOf(s), kind) && !slices.ContainsFunc(fit, func(o object) bool { return o.Link() == s.Link() }) {
 				fit = append(fit, s)
 			}
 		}
 	}
+	if certain := slices.DeleteFunc(slices.Clone(fit), isUntyped); len(certain) > 0 {
+		fit = certain
+	}
+
 	own := slices.DeleteFunc(slices.Clone(fit), takesCD)
 	if device != node.MediaCD && len(own) > 0 {
 		return own
@@ -51,7 +55,53 @@ func slotsFor(slots []object, device string) (fit []object) {
 	return fit
 }
 
-func takesCD(slot object) bool { return slices.Contains(slot.Texts("MediaTypes"), "CD") }
+func takesCD(slot object) bool { return slices.Contains(typesOf(slot), "CD") }
+
+func isUntyped(slot object) bool { return len(slot.Texts("MediaTypes")) == 0 }
+
+// typesOf returns the media that a slot takes. Gigabyte's show none, nor do some of Lenovo's (bmclib, lenovo/virtual_media.go).
+func typesOf(slot object) []string {
+	switch {
+	case !isUntyped(slot):
+		return slot.Texts("MediaTypes")
+	case isCalled(slot, "cd", "dvd"):
+		return []string{"CD"}
+	case isCalled(slot, "floppy", "hd", "removable"):
+		return []string{"USBStick", "Floppy"}
+	default:
+		return []string{"CD", "USBStick", "Floppy"}
+	}
+}
+
+func isCalled(slot object, prefixes ...string) bool {
+	name := strings.ToLower(path.Base(slot.Link()))
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+}
+
+// typeFor returns the slot's best type for one of the devices.
+func typeFor(slot object, devices []string) string {
+	for _, device := range devices {
+		for _, kind := range mediaTypes[device] {
+			if slices.Contains(typesOf(slot), kind) {
+				return kind
+			}
+		}
+	}
+	return ""
+}
+
+// uploadSlotsLast orders the slots of a BMC with quirks.UploadSlots.
+func uploadSlotsLast(slots []object) []object {
+	var first, last []object
+	for _, s := range slots {
+		if isCalled(s, "rdoc") {
+			last = append(last, s)
+		} else {
+			first = append(first, s)
+		}
+	}
+	return append(first, last...)
+}
 
 // occupied reports whether a slot holds a medium. Some BMCs show only its image.
 func occupied(slot object) bool {

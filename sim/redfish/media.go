@@ -17,12 +17,7 @@ func (v *vendor) mediaRoutes(r routes) {
 		paths = append(paths, p)
 		r.get(p, func(c *call) answer { return c.getSlot(i) })
 		if v.patchMedia {
-			r.patch(p, func(c *call) answer {
-				if c.body["Inserted"] == false {
-					return c.setImage(i, "")
-				}
-				return c.insert(i)
-			})
+			r.patch(p, func(c *call) answer { return c.patchSlot(i) })
 			continue
 		}
 		r.post(p+"/Actions/VirtualMedia.InsertMedia", func(c *call) answer { return c.insert(i) })
@@ -66,6 +61,9 @@ func (c *call) getSlot(slot int) answer {
 	if image != "" {
 		o["Image"] = image
 	}
+	if c.fault == MediaUntyped {
+		delete(o, "MediaTypes")
+	}
 	switch {
 	case c.patchMedia:
 	case c.plainMedia && image == "":
@@ -76,7 +74,24 @@ func (c *call) getSlot(slot int) answer {
 	return found(o)
 }
 
+func (c *call) patchSlot(slot int) answer {
+	image, hasImage := c.body["Image"]
+	ejects := c.body["Inserted"] == false || hasImage && image == nil
+	if !ejects {
+		return c.insert(slot)
+	}
+
+	if refusal, refused := c.refusesMedia(slot); refused {
+		return refusal
+	}
+	return c.setImage(slot, "")
+}
+
 func (c *call) insert(slot int) answer {
+	if refusal, refused := c.refusesMedia(slot); refused {
+		return refusal
+	}
+
 	image := text(c.body, "Image")
 	switch {
 	case image == "":

@@ -17,6 +17,12 @@ const (
 // Optional are the quirks that a node's redfish_quirks may add.
 var Optional = []string{string(BootFull), string(BootEnabled), string(UsbCD), string(OnceOnly)}
 
+// Quirks of virtual media.
+const (
+	NoPlainMedia Quirk = "noplainmedia" // an http URL may be refused, with words that blame the image
+	UploadSlots  Quirk = "uploadslots"  // the slots named RDOC are for images that are stored on the BMC
+)
+
 // row gives a quirk to the BMCs that meet all its conditions.
 type row struct {
 	quirk       Quirk
@@ -27,6 +33,9 @@ type row struct {
 }
 
 var table = []row{
+	{quirk: NoPlainMedia, software: OpenBMC, source: "bmcweb, virtual_media.hpp"},
+	{quirk: UploadSlots, vendors: "lenovo", source: "bmclib, lenovo/virtual_media.go; pyghmi, lenovo/xcc.py"},
+
 	{quirk: BootFull, vendors: "ami megatrends asrockrack redfish_compatible", source: "Ironic, redfish/management.py"},
 	{quirk: BootEnabled, vendors: "supermicro", source: "Ironic, redfish/management.py"},
 	{quirk: UsbCD, vendors: "supermicro", exceptModel: "ars-111gl-nhr", source: "sushy, system/system.py"},

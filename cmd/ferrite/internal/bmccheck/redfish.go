@@ -64,6 +64,9 @@ func (s *session) virtualMedia(ctx context.Context) (Finding, error) {
 	for _, slot := range slots {
 		types = append(types, slot.Types...)
 	}
+	if len(slots) > 0 && len(types) == 0 {
+		types = []string{"drives that show no media types"}
+	}
 	slices.Sort(types)
 	return offered(slices.Compact(types)), err
 }
