@@ -63,6 +63,9 @@ type Config struct {
 	// OnEffect sees each effect before it is performed; nil = nobody does.
 	OnEffect func(*node.Node, node.Effect)
 
+	// Excused is that of sweep.Config.
+	Excused func(uuid, subnet string, last bool) bool
+
 	Hints         bool          // Sweep.Hint will be called: keep an index of addresses
 	FirstRead     time.Duration // pause before the first read after a power command; 1 s
 	IdleTime      time.Duration // an idle actor stops after this long without a message; 1 s

@@ -97,7 +97,7 @@ func New(cfg Config) *Fleet {
 	f.sweep = sweep.New(sweep.Config{
 		Reporter: sampleReporter{f}, Store: cfg.Store, Drivers: cfg.Drivers, Skills: f.skills, Latency: &f.times, Logger: cfg.Logger, Clock: cfg.Clock,
 		Self: node.Owner{Name: cfg.Self.Name, Incarnation: cfg.Self.Incarnation}, Members: cfg.Members, Wanted: wanted, Shared: cfg.Machines.Shared,
-		Settle: cfg.SubnetSettle, Hints: cfg.Hints, Identify: f.witness.Ask, Owner: cfg.Owner,
+		Settle: cfg.SubnetSettle, Hints: cfg.Hints, Identify: f.witness.Ask, Owner: cfg.Owner, Excused: cfg.Excused,
 	}, cfg.forSweep())
 	f.Family = family.New(cfg.Store, cfg.Logger)
 	if cfg.Do == nil {

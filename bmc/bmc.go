@@ -277,6 +277,9 @@ type Driver struct {
 	Validate func(n *node.Node) error
 	// Locate resolves the host name of a node's BMC as its commands do; zero = no name, or address unknown. nil = BMCs have no names.
 	Locate func(ctx context.Context, n *node.Node) netip.Addr
+	// Ping returns nil if the network leads to a node's BMC. It sends no credentials and takes no session, so any
+	// conductor may call it (S21). ctx must have a deadline. nil = the driver has no such request.
+	Ping func(ctx context.Context, n *node.Node) error
 	// AwaitTurn returns when a BMC that the node shares with other blades is free for its next change, or the error of ctx. That time does
 	// not count against an operation's deadline (S9). nil = no node has to wait for another.
 	AwaitTurn func(ctx context.Context, n *node.Node) error

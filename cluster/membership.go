@@ -161,7 +161,10 @@ func (m *Membership) Addr() string { return m.addr }
 
 // SetDraining announces that this member starts or stops draining.
 func (m *Membership) SetDraining(yes bool) error {
-	return m.Update(func(x *Member) { x.Draining = yes })
+	return m.Update(func(x *Member) {
+		x.Draining = yes
+		x.Aside = false
+	})
 }
 
 // Update changes this member's metadata and announces it; its name and incarnation stay.

@@ -15,12 +15,13 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// Member is a conductor as it describes itself.
+// Member is a conductor as it describes itself. Earlier releases have used up the keys "s", "t" and "w".
 type Member struct {
 	Name        string `json:"n"`           // stable: a restarted conductor gets its old share back
 	Incarnation uint64 `json:"i,omitempty"` // random per process start (S1)
 	Group       string `json:"g,omitempty"` // conductor_group that it serves
 	Draining    bool   `json:"d,omitempty"` // gets nothing new and hands over what it has
+	Aside       bool   `json:"y,omitempty"` // it drains by its own decision, and ends that by itself (S21)
 	Cordoned    bool   `json:"c,omitempty"` // gets nothing new and keeps what it has
 	Kept        string `json:"k,omitempty"` // a cordoned member's share, as encoded by View.Hold
 	Cut         bool   `json:"x,omitempty"` // has no contact to the log's leader: what it holds may be claimed (S7)

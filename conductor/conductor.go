@@ -24,6 +24,7 @@ import (
 	"ferrite/conductor/drivers"
 	"ferrite/conductor/founding"
 	"ferrite/conductor/internal/paths"
+	"ferrite/conductor/internal/reach"
 	"ferrite/conductor/internal/teardown"
 	"ferrite/console"
 	imagecache "ferrite/deploy/image"
@@ -103,6 +104,7 @@ type Conductor struct {
 	started       func() // marks startup as finished: peers can no longer refuse this conductor
 	follower      *routing.Follower
 	paths         atomic.Pointer[paths.Prober]
+	bmcReach      reach.Watcher
 
 	stopping atomic.Bool
 	failed   chan error

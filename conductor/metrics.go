@@ -121,6 +121,7 @@ func (c *Conductor) ownMetrics(s scrape) {
 	c.troubleMetrics(s)
 	c.logOutputMetrics(s)
 	c.pathMetrics(s)
+	c.reachMetrics(s)
 	at := c.stage.Load()
 	if at < joining {
 		return // there is no log to report on

@@ -70,6 +70,9 @@ func (c *Conductor) brokenPaths() (warnings []string) {
 	for _, b := range c.broken() {
 		warnings = append(warnings, b.String())
 	}
+	if lost := c.bmcReach.Report(); len(lost.Subnets) > 0 {
+		warnings = append(warnings, lost.String())
+	}
 	return warnings
 }
 

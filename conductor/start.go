@@ -18,6 +18,7 @@ import (
 	"ferrite/conductor/certs"
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/internal/doubt"
+	"ferrite/conductor/internal/reach"
 	"ferrite/deploy/webhook"
 	"ferrite/node"
 	"ferrite/notify"
@@ -270,6 +271,7 @@ func (c *Conductor) act(keeper *doubt.Keeper) (err error) {
 		Inspector: c.cfg.Inspect, Webhook: webhook.Call, PartsDiffer: c.placement.PartsDiffer, PolicyFor: c.placement.PolicyFor, Glance: c.cfg.servesGlance(),
 		NoInstallers: c.noInstallers, ProblemsSeen: c.healthChecks.Seen, OnEffect: c.cfg.OnEffect, Owner: c.placement.Owner,
 		Wanted: c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.takesHints(),
+		Excused: c.bmcReach.Excused,
 		Do: func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
 			<-routed
 			return c.hop.Do(ctx, uuid, meta, m)
@@ -287,11 +289,13 @@ func (c *Conductor) act(keeper *doubt.Keeper) (err error) {
 	if c.membership != nil {
 		c.spawn("keys", c.tellKeys)
 		serve := c.consoles.Serve(c.ramdiskLogs.Serve(admin.API(c.parts).Serve(c.cfg.Name, c.hop.Serve)))
+		serve = reach.Serve(c.pingBMC, serve)
 		c.router = cluster.NewRouter(c.transport, serve)
 		c.peers.Router.Store(c.router)
 		c.hop.Router = c.router
 		c.began("hop", func(context.Context) error { return c.router.Close() })
 		c.watchPaths(serve)
+		c.watchReach()
 		if c.relay != nil {
 			c.relay.Hop = c.hop
 			c.spawn("relayed traps", c.relay.Run)

@@ -90,6 +90,7 @@ func RunIn(t *testing.T, wrap func(*testing.T, func(*testing.T)), start func(t *
 		{"boot device", bootDevice},
 		{"validation", validation},
 		{"polls", polls},
+		{"ping", ping},
 		{"closed handle", closedHandle},
 		{"shared handles", sharedHandles},
 		{"cancelled context", cancelled},
@@ -215,6 +216,20 @@ func validation(t *testing.T, h Harness) {
 		if !errors.As(err, &refused) || refused.Kind != node.Invalid {
 			t.Errorf("%s of a bad node gave %v: wanted *node.Error of kind invalid", name, err)
 		}
+	}
+}
+
+// ping: a BMC that works answers it.
+func ping(t *testing.T, h Harness) {
+	if h.Driver.Ping == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+
+	require.NoError(t, h.Driver.Ping(ctx, h.Node))
+	if h.Bad != nil {
+		require.Error(t, h.Driver.Ping(ctx, h.Bad))
 	}
 }
 

@@ -30,6 +30,7 @@ func (e *Client) Driver() *bmc.Driver {
 		},
 		Validate: validate, Power: d, Boot: d, Identity: d, Poller: poller{e}, NewLogin: newLogin, Properties: properties,
 		Sensors: d, Events: d, Examiner: d, Light: d, Raw: d, Restarter: d, Nameplate: d, Identifier: d, Locate: d.locate, AwaitTurn: d.awaitTurn,
+		Ping: d.ping,
 	}
 }
 
@@ -94,6 +95,15 @@ func (d driver) locate(ctx context.Context, n *node.Node) netip.Addr {
 	}
 	k, _ := d.e.Find(ctx, t.Place)
 	return k.Addr.Addr()
+}
+
+// ping implements bmc.Driver.Ping.
+func (d driver) ping(ctx context.Context, n *node.Node) error {
+	k, err := d.key(ctx, n, "ping")
+	if err != nil {
+		return err
+	}
+	return d.e.Ping(ctx, k)
 }
 
 // send runs a raw command as one call.

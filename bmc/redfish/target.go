@@ -165,3 +165,14 @@ func (d driver) locate(ctx context.Context, n *node.Node) netip.Addr {
 	defer c.Release()
 	return c.Locate(ctx)
 }
+
+// ping implements bmc.Driver.Ping.
+func (d driver) ping(ctx context.Context, n *node.Node) error {
+	t, err := d.target(n)
+	if err != nil {
+		return err
+	}
+	c := d.engine.Open(t.Place)
+	defer c.Release()
+	return c.Ping(ctx)
+}

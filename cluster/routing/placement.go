@@ -83,6 +83,12 @@ func (p *Placement) Successor(n *node.Node) string {
 	return m.Name
 }
 
+// OnlyHere reports whether this conductor has a node's group and drivers, and no other one would take the node.
+func (p *Placement) OnlyHere(n *node.Node) bool {
+	self, able := Among(p.View(), n).Find(p.self)
+	return able && self.Group == n.ConductorGroup && p.Successor(n) == ""
+}
+
 // Mine is what S3 calls wanted. Under a stale View another conductor's operation is not: its owner may have joined since (S4, S7).
 func (p *Placement) Mine(n *node.Node) bool {
 	runsElsewhere := n.Intent != nil && n.Intent.Owner.Name != p.self

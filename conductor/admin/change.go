@@ -57,6 +57,7 @@ func (c Conductor) SetState(ctx context.Context, state string) error {
 	}
 	err := c.Membership.Update(func(m *cluster.Member) {
 		m.Draining, m.Cordoned, m.Kept = state == httpapi.StateDraining, state == httpapi.StateCordoned, kept
+		m.Aside = false // the state is the operator's now
 	})
 	if err != nil {
 		return &node.Error{Op: "cluster", Kind: node.Unavailable, Err: err, Text: "The other conductors may not have heard of it: " + err.Error() + ". Try again."}

@@ -178,6 +178,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} gets no answer at the {{ $labels.port }} port of another conductor'
           description: '`ferrite cluster members` names the other end, and says whether requests go around it. Check the network, and that the port is open on both hosts.'
+      - alert: FerriteBMCNetworkLost
+        expr: 'conductor_bmc_subnets_lost > 0'
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} has lost BMCs that other conductors reach'
+          description: '`ferrite cluster members` names the subnets, and says whether its nodes have moved. Check the link, routes and firewall of that host.'
       - alert: FerriteCutOff
         expr: 'conductor_raft_contact_age_seconds > 5 unless on (job, instance) conductor_disk_trouble{kind="hung"} == 1'
         for: 1m

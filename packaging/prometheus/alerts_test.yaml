@@ -499,6 +499,18 @@ tests:
       - {eval_time: 13m, alertname: FerriteKeyRotationStalled, exp_alerts: []}
   - interval: 1m
     input_series:
+      - {series: 'conductor_bmc_subnets_lost{instance="c1"}', values: '0 1 0 1x5'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: FerriteBMCNetworkLost, exp_alerts: []}
+      - eval_time: 6m
+        alertname: FerriteBMCNetworkLost
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: c1}
+            exp_annotations:
+              summary: 'c1 has lost BMCs that other conductors reach'
+              description: '`ferrite cluster members` names the subnets, and says whether its nodes have moved. Check the link, routes and firewall of that host.'
+  - interval: 1m
+    input_series:
       - {series: 'conductor_broken_paths{instance="c1",port="remote_listen"}', values: '0 1 0 1x5'}
     alert_rule_test:
       - {eval_time: 4m, alertname: FerritePathBroken, exp_alerts: []}

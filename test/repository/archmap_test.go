@@ -27,7 +27,7 @@ var (
 		"fleet/drift",
 		"fleet/enroll",
 		"httpapi",
-		"conductor/internal/doubt", "conductor/internal/paths", "fleet/problems", "conductor/internal/teardown",
+		"conductor/internal/doubt", "conductor/internal/paths", "conductor/internal/reach", "fleet/problems", "conductor/internal/teardown",
 		"conductor/drivers",
 		"deploy/ramdisklogs",
 		"notify/embedded", "notify/nova",
@@ -154,6 +154,7 @@ var house = map[string]place{
 	"fleet/problems":                  {2, contracts, "keeps the health of nodes in the log; its caller supplies the power sync and the drivers"},
 	"conductor/internal/doubt":        {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
 	"conductor/internal/paths":        {2, []string{"cluster"}, "probes the ports of the other members, and diverts requests; it knows neither the log nor nodes"},
+	"conductor/internal/reach":        {2, []string{"cluster"}, "compares the BMCs that the members reach; it knows neither the log nor drivers"},
 	"conductor/internal/glancesource": {2, []string{"deploy/preflight", "node", "openstack/glance"}, "Glance as one source of the checks before a flow"},
 
 	"httpapi/internal/*":       {2, contracts, "the parts of the API that need no request: authentication, limits, watches, sockets, caches"},

@@ -129,6 +129,19 @@ func (e *entry) observeFailure(r *result, err error) (frozen bool) {
 	return e.net.observe(bmc.Reached(err))
 }
 
+// blamesNetwork counts a failed reading, and reports whether it must be ignored: because its subnet is frozen, or
+// because the fault may lie with this conductor's own link (S21).
+func (e *entry) blamesNetwork(r *result, err error) bool {
+	frozen := e.observeFailure(r, err)
+	u := e.net.silentIn()
+	if e.s.cfg.Excused == nil || u == nil || bmc.Reached(err) {
+		return frozen
+	}
+
+	excused := e.s.cfg.Excused(e.uuid, u.name, e.lastRetry())
+	return frozen || excused
+}
+
 // mayBeOutage reports whether it is too soon to distinguish a node's failure from a network outage, given enough nodes for one. That
 // holds for the first regular failure that this conductor sees, even with no retries left (power_state_sync_max_retries 0, or a node
 // taken over with all used up). By the next one, all nodes that fail with it have been read. A name gets namesHold instead.

@@ -175,7 +175,7 @@ func (e *entry) failed(r *result, err error) {
 	case r.mode == modeSkip: // the node was released meanwhile, as at shutdown, which says nothing about the network
 		return
 	case skipped(err):
-	case e.observeFailure(r, err), regular && e.lastRetry() && e.mayBeOutage(r, err):
+	case e.blamesNetwork(r, err), regular && e.lastRetry() && e.mayBeOutage(r, err):
 		e.s.frozen.Add(1)
 	case regular:
 		e.report(node.SyncSample{Rev: r.rev, Err: err.Error(), Failed: true, Refused: refusal})

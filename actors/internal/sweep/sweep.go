@@ -42,6 +42,10 @@ type Config struct {
 	Identify func(string, node.Question) // has the machine of a node identified; it must not block. nil = none is
 	Settle   time.Duration               // how long a subnet must be healthy before other conductors learn of it
 	Hints    bool                        // Hint will be called, so addresses are indexed
+
+	// Excused is told of each reading that got no answer, and reports whether it must not count against the node (S21).
+	// last says that it would begin a maintenance. It must not block. nil = all count.
+	Excused func(uuid, subnet string, last bool) bool
 }
 
 // Settings are the options that can change while a sweep runs.

@@ -37,16 +37,19 @@ func (sh *shard) startProbe(r *record) {
 // renumber draws another rqSeq for the next probe or greeting.
 func (sh *shard) renumber(r *record) { r.probe = (r.probe + 1 + byte(sh.rng.UintN(62))) & 0x3f }
 
-// askCapabilities sends Get Channel Authentication Capabilities (IPMI v2.0, section 22.13).
-func (sh *shard) askCapabilities(r *record, from port) {
+// putCapabilitiesRequest writes Get Channel Authentication Capabilities (IPMI v2.0, section 22.13), and returns its size.
+func putCapabilitiesRequest(b []byte, rqSeq, privilege byte) int {
 	const thisChannel = 0x8e // with the data of v2.0
-	sock := sh.socks[from]
-	b := sock.room()
 	clear(b[:probeHeader])
 	b[0], b[2], b[3] = 0x06, 0xff, 0x07
-	n := rmcp.PutMessage(b[probeHeader:], rmcp.NetApp, rmcp.CmdAuthCaps, r.probe, []byte{thisChannel, r.Login.Value().Priv})
+	n := rmcp.PutMessage(b[probeHeader:], rmcp.NetApp, rmcp.CmdAuthCaps, rqSeq, []byte{thisChannel, privilege})
 	b[probeHeader-1] = byte(n)
-	sock.push(probeHeader+n, r.Addr)
+	return probeHeader + n
+}
+
+func (sh *shard) askCapabilities(r *record, from port) {
+	sock := sh.socks[from]
+	sock.push(putCapabilitiesRequest(sock.room(), r.probe, r.Login.Value().Priv), r.Addr)
 	sh.stats.sent.Add(1)
 }
 

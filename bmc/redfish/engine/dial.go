@@ -132,17 +132,7 @@ func (c *Client) connect(ctx context.Context, a netip.Addr, oldSuites bool) (*co
 	ctx, cancel := context.WithTimeout(ctx, c.e.cfg.ConnectTimeout)
 	defer cancel()
 	c.e.dials.Add(1)
-	dialer := net.Dialer{KeepAlive: time.Minute}
-	var raw net.Conn
-	var err error
-	switch to := netip.AddrPortFrom(a, c.place.Port); {
-	case c.e.cfg.Dial != nil:
-		raw, err = c.e.cfg.Dial(ctx, to)
-	case c.proxy != nil:
-		raw, err = c.proxy.dial(ctx, &dialer, c.place)
-	default:
-		raw, err = dialer.DialContext(ctx, "tcp", to.String())
-	}
+	raw, err := c.dialTCP(ctx, a)
 	if err != nil {
 		return nil, err
 	}
@@ -156,4 +146,16 @@ func (c *Client) connect(ctx context.Context, a netip.Addr, oldSuites bool) (*co
 	}
 	limitRetransmission(raw, commandRetransmission)
 	return k, nil
+}
+
+func (c *Client) dialTCP(ctx context.Context, a netip.Addr) (net.Conn, error) {
+	dialer := net.Dialer{KeepAlive: time.Minute}
+	switch to := netip.AddrPortFrom(a, c.place.Port); {
+	case c.e.cfg.Dial != nil:
+		return c.e.cfg.Dial(ctx, to)
+	case c.proxy != nil:
+		return c.proxy.dial(ctx, &dialer, c.place)
+	default:
+		return dialer.DialContext(ctx, "tcp", to.String())
+	}
 }

@@ -117,3 +117,11 @@ func (l *LAN) ClosePorts(i int, ports ...string) (open func()) {
 	}
 	return func() { l.in(i, "nft delete table inet closed") }
 }
+
+// DropBMCs makes a conductor's firewall drop all packets from the BMCs, until repair is called.
+func (l *LAN) DropBMCs(i int) (repair func()) {
+	l.in(i, `nft add table inet bmcs
+nft 'add chain inet bmcs input { type filter hook input priority 0; }'
+nft add rule inet bmcs input ip saddr `+bmcs+` drop`)
+	return func() { l.in(i, "nft delete table inet bmcs") }
+}

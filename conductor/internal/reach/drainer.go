@@ -1,0 +1,109 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package reach
+
+import (
+	"slices"
+	"time"
+
+	"ferrite/cluster"
+)
+
+// turnTime separates the next tries of conductors that have all stepped aside at once, and so had to return.
+const turnTime = 5 * time.Second
+
+// drainer carries out the verdicts, and remembers what they need of the past.
+type drainer struct {
+	*Config
+	last      Report
+	overruled bool // until the loss ends
+	holdOff   time.Duration
+
+	lostAt, returnedAt, restsUntil time.Time
+}
+
+// follow drains the conductor or ends its drain, as the loss demands.
+func (d *drainer) follow(now time.Time, l loss) Report {
+	self := d.Gossip.Self()
+	lost := len(l.subnets) > 0
+	if lost {
+		d.lostAt = now
+	}
+	wasDraining := d.last.verdict == aside || d.last.verdict == drained
+	uncordoned := wasDraining && !self.Draining
+	d.overruled = lost && (d.overruled || uncordoned)
+
+	v := judge(d.situation(now, self, l))
+	switch {
+	case v == aside && !self.Aside:
+		d.holdOff = nextHoldOff(d.holdOff, now.Sub(d.returnedAt))
+		d.announce(true)
+	case v != aside && self.Aside:
+		d.returnedAt = now
+		if lost {
+			turn := slices.Index(d.View().Names(), self.Name)
+			d.restsUntil = now.Add(d.holdOff + time.Duration(turn)*turnTime)
+		}
+		d.announce(false)
+	}
+
+	r := Report{Subnets: l.subnets, name: self.Name, verdict: v, back: !lost, holdOff: d.holdOff}
+	if v == aside && !lost {
+		r.Subnets = d.last.Subnets
+	}
+	d.logChange(r)
+	d.last = r
+	return r
+}
+
+func (d *drainer) situation(now time.Time, self cluster.Member, l loss) situation {
+	s := situation{
+		lost: len(l.subnets) > 0, missed: l.nodes,
+		aside: self.Aside, drained: self.Draining && !self.Aside, overruled: d.overruled,
+		steady: now.Sub(d.lostAt) >= d.holdOff, resting: now.Before(d.restsUntil),
+	}
+	if !s.lost && !s.aside {
+		return s
+	}
+
+	s.owned = d.Owned()
+	s.needed = d.Needed()
+	for _, m := range d.peers() {
+		s.otherAside = s.otherAside || m.Aside
+		if !m.Takes(self.Group) {
+			continue
+		}
+		s.takers++
+		switch reaches, tried := l.peers[m.Name]; {
+		case reaches:
+			s.able++
+		case tried:
+			s.unable++
+		}
+	}
+	return s
+}
+
+// announce begins or ends the drain, unless an operator or a shutdown has begun one meanwhile. A cordon stays.
+func (d *drainer) announce(drains bool) {
+	err := d.Gossip.Update(func(m *cluster.Member) {
+		if m.Aside || !m.Draining {
+			m.Draining = drains
+			m.Aside = drains
+		}
+	})
+	if err != nil {
+		d.Logger.Error("the other conductors cannot be told whether this one takes nodes", "error", err)
+	}
+}
+
+func (d *drainer) logChange(r Report) {
+	changed := r.verdict != d.last.verdict || r.back != d.last.back
+	switch {
+	case len(r.Subnets) > 0 && changed:
+		d.Logger.Warn("this conductor has trouble with its network to the BMCs", "problem", r.String())
+	case len(r.Subnets) == 0 && len(d.last.Subnets) > 0:
+		d.Logger.Info("this conductor no longer misses BMCs that others reach")
+	}
+}

@@ -1,0 +1,116 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package reach
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"ferrite/cluster"
+	"ferrite/internal/ctxtime"
+)
+
+// Gossip holds what this conductor says about itself. cluster.Membership implements it.
+type Gossip interface {
+	Self() cluster.Member
+	Update(change func(*cluster.Member)) error
+}
+
+// Config is what a Watcher needs.
+type Config struct {
+	Gossip Gossip
+	View   func() *cluster.View
+	Call   func(ctx context.Context, conductor string, body []byte) ([]byte, error)
+	Ping   Ping
+	Silent func(uuid string) bool // the node is this conductor's, and its last reading has failed
+	Owned  func() int             // counts this conductor's nodes in power sync
+	Needed func() bool            // some node's drivers are only here
+	Logger *slog.Logger
+}
+
+// peers returns the other running conductors of the group.
+func (cfg *Config) peers() []cluster.Member {
+	self := cfg.Gossip.Self()
+	return slices.DeleteFunc(slices.Clone(cfg.View().Members), func(m cluster.Member) bool {
+		return m.Name == self.Name || m.Group != self.Group || m.Joining
+	})
+}
+
+// Watcher compares what one conductor reaches with its peers. It excuses nothing until Run.
+type Watcher struct {
+	report atomic.Pointer[Report]
+
+	mu     sync.Mutex // guards ledger and all that is in it
+	ledger ledger
+}
+
+// Excused notes a reading without an answer, and reports whether it must not count against its node. last says that it
+// would begin a maintenance.
+func (w *Watcher) Excused(uuid, subnet string, last bool) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.ledger != nil && w.ledger.excused(time.Now(), uuid, subnet, last)
+}
+
+// Report returns the current state.
+func (w *Watcher) Report() Report {
+	if r := w.report.Load(); r != nil {
+		return *r
+	}
+	return Report{}
+}
+
+// Run watches until ctx ends. Decisions do not wait for pings: if the last peer dies, the nodes must return at once.
+func (w *Watcher) Run(ctx context.Context, cfg Config) error {
+	w.mu.Lock()
+	w.ledger = ledger{}
+	w.mu.Unlock()
+
+	var rounds sync.WaitGroup
+	defer rounds.Wait()
+	rounds.Go(func() {
+		for ctxtime.Sleep(ctx, ctxtime.ToBeat(time.Second)) {
+			w.round(ctx, &cfg)
+		}
+	})
+
+	d := drainer{Config: &cfg}
+	for ctxtime.Sleep(ctx, ctxtime.ToBeat(time.Second)) {
+		w.mu.Lock()
+		lost := w.ledger.loss()
+		w.mu.Unlock()
+
+		report := d.follow(time.Now(), lost)
+		w.report.Store(&report)
+	}
+	return nil
+}
+
+// round compares the subnets that are due. It sends nothing while all BMCs answer.
+func (w *Watcher) round(ctx context.Context, cfg *Config) {
+	isAside := cfg.Gossip.Self().Aside
+	w.mu.Lock()
+	w.ledger.prune(cfg.Silent, isAside)
+	trials := w.ledger.plan(time.Now())
+	w.mu.Unlock()
+	if len(trials) == 0 {
+		return
+	}
+
+	var nodes []string
+	for _, t := range trials {
+		nodes = append(nodes, t.pinged...)
+	}
+	result := cfg.compare(ctx, nodes)
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, t := range trials {
+		t.record(time.Now(), result, isAside)
+	}
+}
