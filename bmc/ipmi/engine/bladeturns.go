@@ -128,7 +128,12 @@ func (sh *shard) beginBridged(r *record) {
 	s := sh.choose(r, true)
 	next := s.best(b.retried)
 	if next.exists() && !next.foreground() {
-		if wait := sh.wait(r); wait > 0 {
+		wait := sh.wait(r)
+		if wait > 0 && s.background.exists() {
+			next = s.background
+			wait = sh.untilPass(r, *next.call, wait)
+		}
+		if wait > 0 {
 			s = sh.choose(r, false)
 			s.wakeAt(sh.now + int64(wait))
 			next = s.best(b.retried)

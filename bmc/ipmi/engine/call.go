@@ -39,6 +39,7 @@ type Call struct {
 
 	bladeTurn
 	due        int64 // shard time before which a call that has given up its turn is not sent again
+	passesAt   int64 // shard time at which a background call goes ahead of the readings, 0 = it has no such turn
 	next       *Call
 	opening    *opening     // set if the call opens a serial line
 	lost       bool         // a packet got no response, or an ambiguous one

@@ -16,6 +16,7 @@ type bucket struct {
 	next  int64 // shard time at which the next one is due if nothing is saved up
 
 	charged int64 // shard time up to which foreground calls have used their half of the rate
+	lane    int64 // shard time at which the next background call may pass the readings, see passing.go
 }
 
 func newBucket(rate float64, share int32) *bucket {
@@ -76,6 +77,9 @@ type logins struct {
 	at         int64   // when they were counted
 }
 
+// longestDebt bounds how long readings make up for the logins of foreground calls after those have ended.
+const longestDebt = 10 * time.Second
+
 // fill adds the tokens of the time that has passed, up to a tenth of a second's worth, or one.
 func (l *logins) fill(now int64) {
 	passed := time.Duration(now - l.at).Seconds()
@@ -94,7 +98,7 @@ func (l *logins) take(awaited bool) bool {
 		return false
 	}
 	l.whole--
-	l.own--
+	l.own = max(l.own-1, -longestDebt.Seconds()*l.rate/float64(l.share))
 	return true
 }
 

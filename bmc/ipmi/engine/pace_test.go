@@ -212,3 +212,50 @@ func TestCommandsDoNotStarveReadings(t *testing.T) {
 		})
 	}
 }
+
+func TestReadingsDoNotStarveBackgroundCalls(t *testing.T) {
+	for name, limit := range map[string]func(*Config){
+		"subnet": func(c *Config) { c.SubnetRate = 10 },
+		"all":    func(c *Config) { c.Rate = 10 },
+	} {
+		b := onTable(t, limit)
+		var peers []*peer
+		for i := range byte(60) {
+			peers = append(peers, b.peer(i+1))
+		}
+
+		sent := map[byte]int{}
+		for tenth := range 400 {
+			if tenth == 100 { // the rates have settled
+				clear(sent)
+			}
+			for i, p := range peers {
+				for _, q := range p.took() {
+					sent[q.cmd]++
+					p.deliver(p.answer(q, 0, 1))
+				}
+				if p.r.polls == nil {
+					p.poll()
+				}
+				if i < 2 && p.r.slow == nil {
+					p.until(&Call{Slow: true, Request: rmcp.Request{NetFn: rmcp.NetSensor, Cmd: cmdReading}}, time.Hour)
+				}
+			}
+			b.advance(100 * time.Millisecond)
+		}
+		assert.InDelta(t, 30, sent[cmdReading], 3, name)
+		assert.InDelta(t, 270, sent[rmcp.CmdChassisStatus], 10, name)
+	}
+}
+
+func TestLoginsForCommandsLeaveABoundedDebt(t *testing.T) {
+	l := logins{rate: 9, share: 3}
+	for range 5000 {
+		l.fill(l.at + int64(time.Second/8))
+		assert.True(t, l.take(true))
+	}
+	assert.False(t, l.take(false))
+
+	l.fill(l.at + int64(11*time.Second))
+	assert.True(t, l.take(false))
+}

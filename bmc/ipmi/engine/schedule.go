@@ -96,10 +96,17 @@ func (sh *shard) begin(r *record) {
 	if r.cur == nil && r.reads != nil {
 		r.cur, r.reads = r.reads, r.reads.next
 	}
-	if r.cur == nil && r.polls == nil && r.slow != nil && sh.wait(r) <= 0 {
-		r.cur, r.slow = r.slow, r.slow.next
+	wait := sh.wait(r)
+	readsNow := r.polls != nil && wait <= 0
+	if r.cur == nil && r.slow != nil && !readsNow {
+		if wait > 0 {
+			wait = sh.untilPass(r, r.slow, wait)
+		}
+		if wait <= 0 {
+			r.cur, r.slow = r.slow, r.slow.next
+		}
 	}
-	if wait := sh.wait(r); wait > 0 {
+	if wait > 0 {
 		if pause > 0 {
 			wait = min(wait, pause)
 		}
