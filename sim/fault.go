@@ -116,6 +116,8 @@ var faults = []struct {
 	{Suite17Full, "refuses cipher suite 17 with status 0x01, as if it had no free session slot"},
 	{Suite17Empty, "accepts cipher suite 17 but sends no authentication code"},
 	{Suite17User, "grants at most USER with cipher suite 17"},
+	{Suite17Only, "refuses cipher suite 3 with status 0x01, as if it had no free session slot"},
+	{OperatorRole, "refuses a login above OPERATOR as an invalid role or an unknown name"},
 	{Password16, "keeps 16 bytes of a password only"},
 	{MuteLogin, "counts an unknown user's login and does not answer it"},
 	{OperatorOnly, "accepts an administrator's login, then grants at most OPERATOR"},

@@ -59,6 +59,9 @@ func (b *BMC) open(p, out []byte) int {
 	if status := suite17Refused[b.fault]; status != 0 && chosen == &suites[1] {
 		return refuse(status)
 	}
+	if b.fault == Suite17Only && chosen != &suites[1] {
+		return refuse(statusNoResources)
+	}
 	asked := p[1] & 0xf
 	priv := cmp.Or(asked, privAdmin)
 	if !b.room() || b.fault == Full { // the same request once more takes a slot of its own: BMCs do not compare
@@ -113,6 +116,8 @@ func (b *BMC) rakp1(p, out []byte) int {
 		return refuse(b.unknownName(name))
 	case role&0xf > privAdmin || role&0xf == 0:
 		return refuse(statusBadRole)
+	case role&0xf > privOperator && b.fault == OperatorRole:
+		return refuse(b.any(statusBadRole, statusBadName))
 	case role&0xf > s.maxPriv:
 		return refuse(statusRoleTooHigh)
 	}

@@ -3,6 +3,12 @@
 
 package sim
 
+// Refusals of a login whose status misleads.
+const (
+	Suite17Only  Fault = "suite17-only"  // FreeIPMI's list of bugs, LAN authentication 28: Intel M50CYP
+	OperatorRole Fault = "operator-role" // pyghmi, commit 5c36f63
+)
+
 // suite17Refused maps the faults that disable cipher suite 17 to the status in their Open Session Response.
 var suite17Refused = map[Fault]byte{Suite17Role: statusRoleTooHigh, Suite17Parameter: statusBadParameter, Suite17Full: statusNoResources}
 

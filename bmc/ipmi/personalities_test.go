@@ -244,6 +244,9 @@ func TestPersonalities(t *testing.T) {
 		},
 		sim.Intel20: quirky("intel20"),
 
+		sim.Suite17Only:  onlySuite17,
+		sim.OperatorRole: operatorRole,
+
 		sim.BusySensor:      busySensor,
 		sim.SilentSensor:    silentSensor,
 		sim.LostRecord:      lostRecord,

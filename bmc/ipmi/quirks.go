@@ -43,6 +43,9 @@ var quirkNames = map[string]struct {
 	"idzero":                 {rmcp.QuirkOld, "nothing: about IPMI 1.5"},
 	"unexpectedauth":         {rmcp.QuirkOld, "nothing: about IPMI 1.5"},
 	"forcepermsg":            {rmcp.QuirkOld, "nothing: about IPMI 1.5"},
+	"endianseq":              {rmcp.QuirkOld, "nothing: about IPMI 1.5"},
+	"noauthcodecheck":        {rmcp.QuirkOld, "nothing: about IPMI 1.5, and AuthCodes are always checked"},
+	"ipmiping":               {rmcp.QuirkOld, "nothing: probes are always IPMI requests"},
 	"integritycheckvalue":    {rmcp.QuirkOld, "nothing: about cipher suite 0"},
 }
 

@@ -87,7 +87,7 @@ func (sh *shard) handshakeTimer(r *record) {
 			return
 		}
 		if !heard && sh.guesses(r) { // some BMCs are silent on a suite they do not know
-			r.suite = (r.suite + 1) % uint8(len(sh.order))
+			sh.skipSuite(r)
 		}
 		if sh.lastLogin(r) || !sh.retry(r, err, heard || r.fails == 0) {
 			sh.handshakeFailed(r, err)
@@ -169,7 +169,7 @@ func (sh *shard) opened(r *record, s *rmcp.Session) {
 	if r.has(flagLogged) {
 		sh.log.Info("BMC accepts the login again", "bmc", r.Addr.String())
 	}
-	r.flags = r.flags&^flagLogged | flagProven
+	r.flags = r.flags&^(flagLogged|flagSkipped) | flagProven
 	r.heldTill, r.cause, r.mute = 0, nil, 0
 	if r.cur != nil {
 		r.cur.held.Store(nil)

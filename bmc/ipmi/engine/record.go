@@ -107,6 +107,7 @@ const (
 	flagSilent                     // this job is counted in fails
 	flagRaise                      // the BMC wants the login's own privilege level for this job
 	flagGreeting                   // the handshake waits for the answer to its greeting
+	flagSkipped                    // a suite was passed over while the BMC answered nothing at all
 )
 
 func (r *record) has(f flag) bool { return r.flags&f != 0 }

@@ -19,17 +19,26 @@ func (sh *shard) guesses(r *record) bool {
 	return who.Suite == 0 && who.Quirks&rmcp.QuirkSuite3 == 0 && !r.has(flagProven)
 }
 
+// skipSuite goes on to the next suite after Open Session got no answer. If the greeting got none either, the BMC may
+// only have been away, and may know no other suite (FreeIPMI's list of bugs, LAN authentication 28: Intel M50CYP).
+func (sh *shard) skipSuite(r *record) {
+	r.suite = (r.suite + 1) % uint8(len(sh.order))
+	if sh.owesGreeting[r.Addr] {
+		r.flags |= flagSkipped
+	}
+}
+
 // otherSuite chooses the suite to try after a refused one, if there is one left. If a proven suite is refused, all are tried again:
-// the BMC's firmware or settings have changed.
+// the BMC's firmware or settings have changed. So they are if one was skipped.
 func (sh *shard) otherSuite(r *record) bool {
 	if who := r.Login.Value(); who.Suite != 0 || who.Quirks&rmcp.QuirkSuite3 != 0 {
 		return false
 	}
 	next := r.suite + 1
-	if r.has(flagProven) && r.suite > 0 {
+	if r.has(flagProven|flagSkipped) && r.suite > 0 {
 		next = 0
 	}
-	r.flags &^= flagProven
+	r.flags &^= flagProven | flagSkipped
 	r.suite = next % uint8(len(sh.order))
 	return int(next) < len(sh.order)
 }

@@ -104,6 +104,11 @@ func (h *Handshake) statusError(code byte) error {
 	if !errors.Is(err, ErrLogin) {
 		s.hint = ""
 	}
+	// pyghmi (commit 5c36f63) logs in again as an operator after these two. Here a second refusal could lock the account.
+	mayMeanLevel := !open && (code == 0x09 || code == 0x0d)
+	if mayMeanLevel && h.Login.Priv > PrivOperator {
+		s.hint += "; if the user is no administrator, set ipmi_priv_level=OPERATOR"
+	}
 	err = fmt.Errorf("%w: %s answered 0x%02x, %s%s", err, h.Phase, code, s.text, s.hint)
 	switch {
 	case open:
