@@ -98,7 +98,7 @@ func (e *examination) class(c nodeClass, s *sampled) {
 	case c.Refused > 0 || unresolved != "":
 		e.add(areaBMC.Warn(check, found, "no refused logins", "correct user and password in driver_info: \"ferrite node list --fields name,last_error\""))
 	case (c.Failing+c.GivenUp)*10 > c.Nodes:
-		e.add(areaBMC.Warn(check, found, "fewer than 10 % failing", "check what these BMCs share: firmware, switch, credentials"))
+		e.add(areaBMC.Warn(check, found, "fewer than 10 % failing", "check what these BMCs share: conductor, firmware, switch, credentials"))
 	default:
 		e.add(areaBMC.OK(check, "%s", found))
 	}
