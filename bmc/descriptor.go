@@ -92,6 +92,14 @@ type Metric struct {
 	Labels     map[string]string
 }
 
+// RateShort is the metric of a rate limit that can hold the power sync up.
+func RateShort(setting string, short int) Metric {
+	return Metric{
+		Name: "conductor_bmc_rate_short", Value: float64(short), Labels: map[string]string{"setting": setting},
+		Help: "Limits that do not let this conductor read its nodes every sync_power_state_interval: subnets for a subnet's rate, else 0 or 1.",
+	}
+}
+
 // HardwareType returns a type for real machines. own holds the supported interfaces by kind, best first, and must name "power". The
 // other kinds get the interfaces that need nothing of a BMC. Unlike in Ironic, deploy interface "fake" is among them: it is the default
 // where no ramdisk with an agent is named, because nothing else could work there.

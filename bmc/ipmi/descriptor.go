@@ -107,10 +107,7 @@ func (x *instance) metrics() []bmc.Metric {
 	}
 	short := r.Short()
 	for _, setting := range RateSettings {
-		all = append(all, bmc.Metric{
-			Name: "conductor_bmc_rate_short", Value: float64(short[setting]), Labels: map[string]string{"setting": setting},
-			Help: "Limits that do not let this conductor read its nodes every sync_power_state_interval: subnets for ipmi.subnet_rate, else 0 or 1.",
-		})
+		all = append(all, bmc.RateShort(setting, short[setting]))
 	}
 	return all
 }

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/engine"
 	"ferrite/node"
 )
 
@@ -75,8 +76,10 @@ func hardwareType(name string, own ...string) node.HardwareType {
 // metrics reads a client's counters; a nil client has counted nothing.
 func metrics(c *Client) []bmc.Metric {
 	var s Stats
+	var short engine.Shortfalls
 	if c != nil {
 		s = c.Stats()
+		short = c.engine.Shortfalls()
 	}
 	return []bmc.Metric{
 		{Name: "conductor_redfish_requests_total", Help: "Requests sent to Redfish BMCs.", Value: float64(s.Requests)},
@@ -84,5 +87,7 @@ func metrics(c *Client) []bmc.Metric {
 		{Name: "conductor_redfish_logins_total", Help: "Redfish sessions asked for.", Value: float64(s.Logins)},
 		{Name: "conductor_redfish_certificate_changes_total", Help: "Unverified BMC certificates that differed from the previous one.", Value: float64(s.CertificateChanges)},
 		{Name: "conductor_redfish_kept_connections", Help: "Connections to Redfish BMCs that are kept open.", Value: float64(s.Kept)},
+		bmc.RateShort("redfish.connect_rate", short.Overall),
+		bmc.RateShort("redfish.subnet_connect_rate", short.Subnets),
 	}
 }

@@ -84,6 +84,8 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	learns := command == identify && !n.Machine.AskedBMC() && n.Intent == nil
 	if command == checkHealth || learns {
 		m.by = m.by.InBackground()
+		m.client.Begin(m.by)
+		defer m.client.End(m.by)
 	}
 	if err := m.refresh(); err != nil {
 		return fail(n.UUID, t.Endpoint, command, bareError{err})

@@ -40,14 +40,14 @@ func TestAReadingIsOneRequest(t *testing.T) {
 	}
 }
 
-func TestConnectionsBeyondTheBoundUseTickets(t *testing.T) {
+func TestConnectionsBeyondTheBoundLastAReadingAndUseTickets(t *testing.T) {
 	r := newRig(t, "dell", func(c *Config) { c.KeptConnections = 1 })
 	first, second := r.handle(), must(r.Prepare(&node.Node{DriverInfo: r.server.DriverInfo(1)}))
 	for range 5 {
 		equal(t, "readings", []reading{poll(first), poll(second)}, []reading{off, off})
 	}
 	s := r.server.BMC(1).Stats()
-	equal(t, "connections, handshakes, logins", []int{r.bmc.Stats().Connections, s.Connections, s.FullHandshakes, s.Logins}, []int{1, s.Requests, 1, 1})
+	equal(t, "connections, handshakes, logins", []int{r.bmc.Stats().Connections, s.Connections, s.FullHandshakes, s.Logins}, []int{1, 5, 1, 1})
 }
 
 func TestNewConnectionsKeepTheirBudget(t *testing.T) {

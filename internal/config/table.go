@@ -199,8 +199,8 @@ var Options = []Option{
 	{Key: "redfish.firmware_source", Kind: Enum, Default: "http", Allowed: []string{"http", "local"}, Help: "where BMCs fetch firmware images unless a step says otherwise: http = at the given URL, local = from the image cache, by boot_listen"},
 	{Key: "redfish.enable_verify_bmc_clock", Kind: Bool, Default: "false", Help: "at manage from enroll, set a BMC's clock if it is off by more than a second"},
 	{Key: "redfish.event_listen", Kind: String, Help: "TCP address for the events that BMCs push, like 0.0.0.0:6387, with the API's certificate if it has one: each triggers a reading of that BMC (default: none are received)"},
-	{Key: "redfish.kept_connections", Kind: Int, Default: "5000", Min: "0", Zero: "a connection for each request", Help: "connections to BMCs that a conductor keeps open, a descriptor each; further BMCs get a resumed TLS connection for each request"},
-	{Key: "redfish.connect_rate", Kind: Int, Default: "500", Min: "0", Zero: "no limit", Help: "maximum new connections per second for one conductor; commands count but do not wait"},
+	{Key: "redfish.kept_connections", Kind: Int, Default: "5000", Min: "0", Zero: "a connection for each request", Help: "connections to BMCs that a conductor keeps open, a descriptor each; further BMCs get a resumed TLS connection for each reading. Unless you set it, more are kept while descriptors are spare"},
+	{Key: "redfish.connect_rate", Kind: Int, Default: "500", Min: "0", Zero: "no limit", Help: "maximum new connections per second for one conductor; commands count but do not wait. Unless you set it, it rises to a fifteenth of the conductor's Redfish nodes"},
 	{Key: "redfish.subnet_connect_rate", Kind: Int, Default: "50", Min: "0", Zero: "no limit", Help: "maximum new connections per second to one subnet (IPv4 /24, IPv6 /64)"},
 
 	{Key: "fake.power_delay", Kind: String, Default: "0", Help: "seconds that the fake power interface takes: \"N\", or \"A,B\" for a random time between"},

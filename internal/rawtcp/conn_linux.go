@@ -13,6 +13,8 @@ import (
 	"sync"
 	"syscall"
 	"unsafe"
+
+	"golang.org/x/sys/unix"
 )
 
 // maxRaw bounds the bytes of one raw call, because the garbage collector cannot stop the world during one.
@@ -71,18 +73,20 @@ func (c *conn) failure(op string, waiting error, errno syscall.Errno) error {
 	return &net.OpError{Op: op, Net: "tcp", Source: c.LocalAddr(), Addr: c.RemoteAddr(), Err: cause}
 }
 
-// call is one Read or Write. Calls are pooled, because a closure would allocate.
+// call is one Read, Write or Readable. Calls are pooled, because a closure would allocate.
 type call struct {
 	trap  uintptr
 	p     []byte
 	done  int
 	errno syscall.Errno
 	try   func(fd uintptr) bool // attempt, bound once
+	look  func(fd uintptr)      // poll, likewise
 }
 
 var calls = sync.Pool{New: func() any {
 	x := new(call)
 	x.try = x.attempt
+	x.look = x.poll
 	return x
 }}
 
@@ -93,7 +97,7 @@ func newCall(trap uintptr, p []byte) *call {
 }
 
 func (x *call) free() {
-	*x = call{try: x.try}
+	*x = call{try: x.try, look: x.look}
 	calls.Put(x)
 }
 
@@ -114,5 +118,26 @@ func (x *call) attempt(fd uintptr) bool {
 			x.errno = errno
 			return true
 		}
+	}
+}
+
+// Readable reports whether a Read of a connection from Wrap would return at once, with data, an error or the end of the stream.
+func Readable(c net.Conn) bool {
+	wrapped, ok := c.(*conn)
+	if !ok {
+		return false
+	}
+	x := newCall(syscall.SYS_PPOLL, nil)
+	defer x.free()
+	return wrapped.raw.Control(x.look) != nil || x.done > 0
+}
+
+// poll counts the socket as done if it is readable.
+func (x *call) poll(fd uintptr) {
+	socket := unix.PollFd{Fd: int32(fd), Events: unix.POLLIN}
+	var noWait syscall.Timespec
+	n, _, errno := syscall.RawSyscall6(x.trap, uintptr(unsafe.Pointer(&socket)), 1, uintptr(unsafe.Pointer(&noWait)), 0, 0, 0)
+	if errno == 0 {
+		x.done = int(n)
 	}
 }

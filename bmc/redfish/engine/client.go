@@ -36,7 +36,7 @@ type Client struct {
 	credential atomic.Pointer[credential]
 	refusal    atomic.Pointer[refusal]
 	loggedIn   atomic.Bool  // a login was sent at some time, so there may be a session
-	oldSuites  atomic.Bool  // the BMC needs RSA key exchange
+	offer      atomic.Int32 // for the next TLS handshake
 	unread     atomic.Int32 // readings in a row that the BMC has answered badly
 	rescues    atomic.Int32 // sessions that were replaced because of them
 	pardons    atomic.Int32 // what is left of maxPardon; 0 until the password has worked
@@ -46,6 +46,7 @@ type Client struct {
 	mu          sync.Mutex         // guards below
 	idle        []*conn            // the most recently used one is last
 	idleRoom    [maxInFlight]*conn // backs idle, see Handle.sinks
+	series      int                // calls of Begin without their End
 	closesTill  time.Time          // the BMC drops connections after each answer: none is kept until then
 	addresses   []netip.Addr
 	resolved    time.Time
@@ -124,6 +125,9 @@ func (c *Client) Do(ctx context.Context, by Caller, r Request) (Response, error)
 
 // perform sends a request and parses its answer.
 func (c *Client) perform(ctx context.Context, by Caller, x *exchange) (Response, error) {
+	c.Begin(by)
+	defer c.End(by)
+
 	path := x.Target
 	if x.permit != nil {
 		x.pin = by.Pin

@@ -27,6 +27,9 @@ type Config struct {
 	UseProxy          bool          `setting:"redfish.use_proxy"`
 	Health            bool          `setting:"enable_health_monitoring"`
 
+	// A limit that has its default value grows with the fleet, unless the site has given that value.
+	KeptConnectionsGiven, ConnectRateGiven bool
+
 	Linger       time.Duration // how long a second connection, or a session that no sweep uses, stays idle
 	AuthBackOff  time.Duration // pause after the first refused login
 	AuthRest     time.Duration // pause after each further one
@@ -43,6 +46,14 @@ type Config struct {
 // Defaults returns the default limits.
 func Defaults() Config {
 	return config.Defaults(Config{Linger: 30 * time.Second, AuthBackOff: 5 * time.Minute, AuthRest: 4 * time.Hour})
+}
+
+func (c Config) poolFollowsFleet() bool {
+	return !c.KeptConnectionsGiven && c.KeptConnections == Defaults().KeptConnections
+}
+
+func (c Config) rateFollowsFleet() bool {
+	return !c.ConnectRateGiven && c.ConnectRate == Defaults().ConnectRate
 }
 
 // Authentication types.

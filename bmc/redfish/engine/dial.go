@@ -11,8 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/time/rate"
-
+	"ferrite/internal/openfiles"
 	"ferrite/internal/rawtcp"
 )
 
@@ -24,13 +23,6 @@ const (
 	// takeover (S10).
 	commandRetransmission = 4 * time.Second
 )
-
-func limiter(perSecond int) *rate.Limiter {
-	if perSecond == 0 {
-		return rate.NewLimiter(rate.Inf, 0)
-	}
-	return rate.NewLimiter(rate.Limit(perSecond), perSecond)
-}
 
 // resolve returns the BMC's addresses in a stable order. While the resolver is down, the last ones stay valid.
 func (c *Client) resolve(ctx context.Context) ([]netip.Addr, error) {
@@ -75,43 +67,15 @@ func (c *Client) Locate(ctx context.Context) netip.Addr {
 	return c.Address()
 }
 
-// ration charges a new connection to the budgets. Readings wait for them; commands count but do not wait.
-func (e *Engine) ration(ctx context.Context, a netip.Addr, wait bool) error {
-	bits := 24
-	if a.Is6() {
-		bits = 64
-	}
-	prefix, _ := a.Prefix(bits) // the length fits the address
-	e.mu.Lock()
-	subnet := e.subnets[prefix]
-	if subnet == nil {
-		subnet = limiter(e.cfg.SubnetConnectRate)
-		e.subnets[prefix] = subnet
-	}
-	e.mu.Unlock()
-	for _, l := range []*rate.Limiter{subnet, e.connects} {
-		if !wait {
-			l.Reserve()
-		} else if err := l.Wait(ctx); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func (c *Client) dial(ctx context.Context, prio priority, addresses []netip.Addr) (k *conn, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.e.ctx, cancel)()
 	for _, a := range addresses {
-		if err := c.e.ration(ctx, a, prio == periodic); err != nil {
+		if err := c.ration(ctx, a, prio); err != nil {
 			return nil, err
 		}
-		old := c.oldSuites.Load()
-		if k, err = c.connect(ctx, a, old); !old && c.place.Ciphers == "" && handshakeRefused(err) {
-			k, err = c.connect(ctx, a, true)
-			c.oldSuites.Store(err == nil)
-		}
+		k, err = c.negotiate(ctx, a)
 		if err == nil {
 			break
 		}
@@ -128,17 +92,23 @@ func (c *Client) dial(ctx context.Context, prio priority, addresses []netip.Addr
 	return k, nil
 }
 
-func (c *Client) connect(ctx context.Context, a netip.Addr, oldSuites bool) (*conn, error) {
+func (c *Client) connect(ctx context.Context, a netip.Addr, o offer) (*conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.e.cfg.ConnectTimeout)
 	defer cancel()
 	c.e.dials.Add(1)
+	c.e.connecting.Add(1)
+	defer c.e.connecting.Add(-1)
+	openfiles.Opened()
+
 	raw, err := c.dialTCP(ctx, a)
 	if err != nil {
 		return nil, err
 	}
-	k := &conn{Conn: rawtcp.Wrap(raw), tcp: raw, address: a}
+
+	socket := rawtcp.Wrap(raw)
+	k := &conn{Conn: socket, socket: socket, tcp: raw, address: a}
 	if !c.place.Plain {
-		k.Conn, err = c.handshake(ctx, k.Conn, oldSuites)
+		err = c.handshake(ctx, k, o)
 	}
 	if err != nil {
 		_ = raw.Close()

@@ -14,11 +14,11 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"golang.org/x/net/http/httpproxy"
-	"golang.org/x/time/rate"
+
+	"ferrite/internal/openfiles"
 )
 
 const (
@@ -36,20 +36,21 @@ type Engine struct {
 	stop     context.CancelFunc
 	journal  *journal
 	proxies  func(*url.URL) (*url.URL, error) // as the environment says
-	connects *rate.Limiter
+	connects *budget
+	room     *room
 	work     chan *Handle  // to idle workers; nil ends one
 	logouts  chan struct{} // semaphore
 	closing  atomic.Bool
 	open     sync.Map // set of *conn
 	pools    sync.Map // *authorities by path
 
-	kept, workers                             atomic.Int64
+	handles, connecting, workers              atomic.Int64
 	requests, dials, logins, certificateSwaps atomic.Uint64
 
 	mu      sync.Mutex // guards below, host.clients and the use counts of clients
 	clients map[Place]*Client
 	hosts   map[Endpoint]*host
-	subnets map[netip.Prefix]*rate.Limiter
+	subnets map[netip.Prefix]*budget
 }
 
 // host is what all logins to one BMC share.
@@ -58,6 +59,7 @@ type host struct {
 	reading sync.Mutex // leaves one slot to commands
 	login   semaphore  // one login or logout at a time, so that refusals are counted exactly
 	upload  semaphore  // one upload at a time; nil until the first, guarded by Engine.mu
+	haste   haste
 	clients []*Client
 }
 
@@ -87,14 +89,10 @@ type Stats struct {
 // New starts an engine.
 func New(cfg Config) *Engine {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
-	var files syscall.Rlimit
-	if syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files) == nil { // the API may take half, and the log needs its own
-		cfg.KeptConnections = min(cfg.KeptConnections, int(min(files.Cur/4, 1<<30)))
-	}
 	e := &Engine{
-		cfg: cfg, journal: openJournal(cfg.SessionsFile, cfg.Logger), connects: limiter(cfg.ConnectRate),
+		cfg: cfg, journal: openJournal(cfg.SessionsFile, cfg.Logger), connects: newBudget(cfg.ConnectRate), room: newRoom(cfg),
 		proxies: httpproxy.FromEnvironment().ProxyFunc(), work: make(chan *Handle), logouts: make(chan struct{}, maxLogouts),
-		clients: map[Place]*Client{}, hosts: map[Endpoint]*host{}, subnets: map[netip.Prefix]*rate.Limiter{},
+		clients: map[Place]*Client{}, hosts: map[Endpoint]*host{}, subnets: map[netip.Prefix]*budget{},
 	}
 	e.ctx, e.stop = context.WithCancel(context.Background())
 	go e.tidy()
@@ -103,7 +101,7 @@ func New(cfg Config) *Engine {
 
 // Stats reads the counters.
 func (e *Engine) Stats() Stats {
-	return Stats{e.requests.Load(), e.dials.Load(), e.logins.Load(), e.certificateSwaps.Load(), e.kept.Load()}
+	return Stats{e.requests.Load(), e.dials.Load(), e.logins.Load(), e.certificateSwaps.Load(), int64(e.room.kept())}
 }
 
 // Open returns the client of a place. The caller must release it.
@@ -155,10 +153,13 @@ func (c *Client) retire() {
 	}
 }
 
-// tidy ends idle connections, sessions and workers.
+// tidy ends idle connections, sessions and workers, and fits the limits to the fleet.
 func (e *Engine) tidy() {
 	tick := time.NewTicker(max(e.cfg.Linger/6, 10*time.Millisecond))
 	defer tick.Stop()
+	defer openfiles.Borrow(e.giveBack)()
+	follows := e.cfg.rateFollowsFleet()
+
 	for {
 		select {
 		case <-e.ctx.Done():
@@ -168,9 +169,16 @@ func (e *Engine) tidy() {
 			return
 		case <-tick.C:
 		}
+
+		now := time.Now()
 		for _, c := range e.all() {
 			c.closeIdle(1, e.cfg.Linger)
+			c.reap(now)
 			e.expire(c)
+		}
+		e.giveBack()
+		if follows {
+			e.followFleet()
 		}
 		e.endIdleWorkers()
 	}

@@ -226,5 +226,7 @@ func (c *Client) transfer(ctx context.Context, k *conn, x *exchange) error {
 	if _, err := k.Write(x.out); err != nil {
 		return err
 	}
-	return x.in.Read(k.Conn, x.limit)
+	err := x.in.Read(k.Conn, x.limit)
+	k.largest = max(k.largest, len(x.in.Body))
+	return err
 }

@@ -93,6 +93,7 @@ func (h namedHandle) Address() netip.Addr { return h.c.Address() }
 func (e *Engine) Handle(p Place, system string, refused *node.Refusal, wrap func(error) error) bmc.Handle {
 	h := &Handle{c: e.Open(p), system: system, by: Caller{Refused: refused, priority: periodic}, wrap: wrap}
 	h.waiting, h.serving = h.sinks[0][:0], h.sinks[1][:0]
+	e.handles.Add(1)
 	if h.c.named {
 		return namedHandle{h}
 	}
@@ -132,6 +133,7 @@ func (h *Handle) Close() {
 }
 
 func (h *Handle) release() {
+	h.c.e.handles.Add(-1)
 	if h.c.release() {
 		go h.c.retire()
 	}
@@ -196,6 +198,8 @@ func (h *Handle) read() (state node.PowerState, err error) {
 	c := h.c
 	c.host.reading.Lock()
 	defer c.host.reading.Unlock()
+	c.Begin(h.by)
+	defer c.End(h.by)
 	defer func() {
 		if p := recover(); p != nil {
 			c.e.cfg.Logger.Error("a Redfish reading has panicked", "bmc", c.place.String(), "panic", p, "stack", string(debug.Stack()))

@@ -7,15 +7,14 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"net/netip"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/rawtcp"
 	"ferrite/internal/testwait"
 )
 
@@ -62,35 +61,32 @@ func TestTheFirstConnectionsAreKeptUpToTheBound(t *testing.T) {
 	require.EqualValues(t, 1, e.Stats().Kept)
 }
 
-func TestReadingsWaitForTheConnectRatesAndCommandsDoNot(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		e := start(t, func(c *Config) { c.ConnectRate, c.SubnetConnectRate = 4, 1 })
-		waits := func(address string, reading bool) time.Duration {
-			began := time.Now()
-			require.NoError(t, e.ration(t.Context(), netip.MustParseAddr(address), reading))
-			return time.Since(began)
-		}
-		require.Zero(t, waits("127.1.1.1", true))
-		require.Zero(t, waits("127.1.1.2", false))
-		require.Zero(t, waits("127.1.2.1", true), "another subnet")
-		require.Zero(t, waits("127.1.3.1", true))
-		require.Equal(t, time.Second/4, waits("127.1.4.1", true), "the rate of the whole engine")
-		require.Equal(t, 2*time.Second-time.Second/4, waits("127.1.1.3", true), "the command was counted")
-	})
+func TestAConnectionThatTheBMCHasClosedGetsNoRequestAndLosesItsPlace(t *testing.T) {
+	server, place := tlsBMC(t, nil)
+	e := start(t)
+	c := e.Open(place)
+	hangUp := func() {
+		k := c.idle[0]
+		k.used = k.used.Add(-time.Minute)
+		server.CloseClientConnections()
+		testwait.Until(t, "the farewell", func() bool { return rawtcp.Readable(k.socket) })
+	}
+	require.NoError(t, get(t, c, Caller{}))
+	c.reap(time.Now().Add(time.Second))
+	require.EqualValues(t, 1, e.Stats().Kept, "an open one stays")
+
+	hangUp()
+	before := e.Stats().Requests
+	require.NoError(t, get(t, c, Caller{}))
+	require.Equal(t, before+1, e.Stats().Requests)
+
+	hangUp()
+	c.reap(time.Now())
+	require.Zero(t, e.Stats().Kept)
 }
 
-// The budget of the next hour is used up, so a request that has to wait for it sees at once that it cannot meet its deadline.
-func TestThePriorityAndNotTheContextDecidesWhoWaitsToConnect(t *testing.T) {
-	for prio, waits := range map[priority]bool{periodic: true, urgent: false} {
-		b := newBMC(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{}`) })
-		e := start(t, func(c *Config) { c.ConnectRate = 1 })
-		for range 3600 {
-			e.connects.Reserve()
-		}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		_, err := e.Open(b.place(goodPassword)).Get(ctx, Caller{priority: prio}, systemPath)
-		cancel()
-		require.Equal(t, waits, err != nil, "%v", err)
-		require.Equal(t, waits, e.Stats().Connections == 0)
-	}
+func TestWithoutAPoolEachRequestHasItsOwnConnection(t *testing.T) {
+	e := start(t, func(c *Config) { c.KeptConnections = 0 })
+	require.NoError(t, get(t, e.Open(newBMC(t, nil).place(goodPassword)), Caller{}))
+	require.Equal(t, e.Stats().Requests, e.Stats().Connections)
 }

@@ -53,6 +53,9 @@ func (c *Client) login(ctx context.Context, by Caller, stale *credential) (*cred
 	if err := c.mayConnect(by); err != nil {
 		return nil, err
 	}
+	c.Begin(by)
+	defer c.End(by)
+
 	svc, err := c.discover(ctx, by.priority) // outside the lock: a dead BMC must not make callers wait in line
 	if err != nil {
 		return nil, err

@@ -24,9 +24,6 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// curves leaves out the post-quantum key share, which triples the size of the hello.
-var curves = []tls.CurveID{tls.X25519, tls.CurveP256, tls.CurveP384, tls.CurveP521}
-
 // ticket is a session cache for one server. It holds the session encoded, because a parsed certificate takes several kilobytes.
 type ticket struct {
 	saved atomic.Pointer[savedSession]
@@ -59,32 +56,40 @@ func (t *ticket) Put(_ string, s *tls.ClientSessionState) {
 	t.saved.Store(saved)
 }
 
-func (c *Client) handshake(ctx context.Context, raw net.Conn, oldSuites bool) (_ net.Conn, err error) {
+// handshake secures a new connection.
+func (c *Client) handshake(ctx context.Context, k *conn, o offer) (err error) {
 	p := c.place
 	cfg := &tls.Config{
-		ServerName: p.Host, InsecureSkipVerify: p.Insecure, MinVersion: p.MinVersion, CurvePreferences: curves,
+		ServerName: p.Host, InsecureSkipVerify: p.Insecure, MinVersion: p.MinVersion, CurvePreferences: o.curves(),
 		ClientSessionCache: &c.ticket, CipherSuites: CipherSuites(p.Ciphers),
 	}
-	if oldSuites {
+	if o == offerOldSuites {
 		cfg.CipherSuites = CipherSuites("ALL")
 	}
 	if p.CA != "" {
 		if cfg.RootCAs, err = c.e.authorities(p.CA); err != nil {
-			return nil, err
+			return err
 		}
 		cfg.InsecureSkipVerify = true // verify takes the place of the built-in check
 		cfg.VerifyConnection = func(s tls.ConnectionState) error { return verify(s, cfg.RootCAs, p.Host) }
 	}
-	secured := tls.Client(raw, cfg)
+	secured := tls.Client(k.socket, cfg)
 	if err := secured.HandshakeContext(ctx); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) {
-		return nil, fmt.Errorf("%w (%w)", errHungUp, err)
+		return fmt.Errorf("%w (%w)", errHungUp, err)
 	} else if err != nil {
-		return nil, err
+		return err
+	}
+
+	state := secured.ConnectionState()
+	k.Conn = secured
+	k.curve = state.CurveID
+	for _, cert := range state.PeerCertificates {
+		k.certificates += len(cert.Raw)
 	}
 	if p.Insecure {
-		c.noteCertificate(sha256.Sum256(secured.ConnectionState().PeerCertificates[0].Raw))
+		c.noteCertificate(sha256.Sum256(state.PeerCertificates[0].Raw))
 	}
-	return secured, nil
+	return nil
 }
 
 // verify checks a certificate against the operator's own authorities. Many BMCs have one without alternative names: then the common

@@ -15,6 +15,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/internal/openfiles"
 	"ferrite/internal/rawtcp"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -46,6 +47,7 @@ func (l *listener) Accept() (net.Conn, error) {
 		case err != nil:
 			return nil, err
 		}
+		openfiles.Opened()
 		if in := l.gate.admit(c); in != nil {
 			return in, nil
 		}

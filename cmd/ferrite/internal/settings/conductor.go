@@ -24,6 +24,8 @@ func Conductor(s *config.Config, version string) (conductor.Config, error) {
 	c := conductor.Defaults()
 	c.Version = version
 	s.Fill(&c)
+	c.Redfish.KeptConnectionsGiven = s.Given("redfish.kept_connections")
+	c.Redfish.ConnectRateGiven = s.Given("redfish.connect_rate")
 	if name := s.String("name"); name != "" {
 		c.Name = name
 	}

@@ -32,6 +32,18 @@ func TestErasePrioritiesApplyOnlyWhenGiven(t *testing.T) {
 	require.Equal(t, []string{"deploy.erase_devices:0", "deploy.erase_devices:5"}, c.Policy.CleanPriorities)
 }
 
+func TestRedfishLimitsCountAsGivenAlsoAtTheirDefaults(t *testing.T) {
+	c, err := configOf(t, "--redfish-connect-rate=500")
+	require.NoError(t, err)
+	require.True(t, c.Redfish.ConnectRateGiven)
+	require.False(t, c.Redfish.KeptConnectionsGiven)
+
+	c, err = configOf(t, "--redfish-kept-connections=5000")
+	require.NoError(t, err)
+	require.False(t, c.Redfish.ConnectRateGiven)
+	require.True(t, c.Redfish.KeptConnectionsGiven)
+}
+
 const version = "0.0.1"
 
 // configOf converts flags to a conductor.Config.
