@@ -6,7 +6,9 @@ package bench
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -22,8 +24,28 @@ const (
 type pacedSweep struct {
 	cfg  SyncConfig
 	crew *crew
-	all  []*helper // the second one, if any, has bare nodes beside the real ones of the first
-	warm time.Time // when their logins and the work of their start are over
+	all  []*pacedConductor // ours is the first; others have bare nodes beside its real ones, or are of another release
+	warm time.Time         // when their logins and the work of their start are over
+}
+
+// pacedConductor is a conductor with a simulator of its own.
+type pacedConductor struct {
+	*helper
+	bmcs   *helper
+	before reply // what the BMCs had counted when the measurement began
+}
+
+const pacedMethod = "A paced conductor has the default rate limits, health checks and embedded NATS server. Its machines count as checked " +
+	"once before. It is measured after two intervals, while only paced conductors run, and all CPU of its process is divided by its readings. " +
+	"If no garbage collection falls into that time, its share of one is added, which gc_us_per_node shows."
+
+func (c SyncConfig) pacedSetup() setup {
+	return setup{Kind: "sim", BMCs: c.BMCs, Redfish: c.Redfish, Sessions: slots, Paced: true, Interval: c.PacedInterval}
+}
+
+// besideName returns the name of the other release's row for one of ours.
+func (c SyncConfig) besideName(ours string) string {
+	return "release " + filepath.Base(c.Beside) + strings.TrimPrefix(ours, us)
 }
 
 // startPaced starts the conductors, which warm up while other contenders take turns. The caller ends the crew, also after an error.
@@ -32,68 +54,144 @@ func startPaced(ctx context.Context, cfg SyncConfig, r *Report) (*pacedSweep, er
 	if !cfg.runs(partPaced) {
 		return p, nil
 	}
-	for _, kind := range cfg.kinds(pacedName) {
-		cfg.say("starting %s", kind.name)
-		port, err := freePort()
-		if err != nil {
-			return p, err
-		}
-		s := setup{Kind: "sim", BMCs: cfg.BMCs, Port: port, Redfish: cfg.Redfish, Sessions: slots, Paced: true, Interval: cfg.PacedInterval}
-		if _, err := p.crew.hire(s); err != nil {
-			return p, err
-		}
-		h, err := p.crew.hireSettled(s, kind.Heft)
-		if err != nil {
-			return p, err
-		}
-		h.row = r.row(kind.name, fmt.Sprintf("every %s, for %s", cfg.PacedInterval, cfg.PacedFor))
-		p.all = append(p.all, h)
-	}
-	p.warm = time.Now().Add(2 * cfg.PacedInterval)
-	return p, nil
+	return p, p.start(r, pacedName, cfg.pacedSetup())
 }
 
-// measure divides all CPU of each conductor by its readings, and compares that with the rounds of an unpaced one.
+// start starts our conductor, and those that it is compared with.
+func (p *pacedSweep) start(r *Report, name string, bmcs setup) error {
+	for _, k := range p.cfg.kinds(name) {
+		if err := p.add(r, k, bmcs, ""); err != nil {
+			return err
+		}
+	}
+	if p.cfg.Beside == "" {
+		return nil
+	}
+	return p.add(r, kind{p.cfg.besideName(name), p.cfg.Heft}, bmcs, p.cfg.Beside)
+}
+
+func (p *pacedSweep) add(r *Report, k kind, s setup, binary string) (err error) {
+	p.cfg.say("starting %s", k.name)
+	if s.Port, err = freePort(); err != nil {
+		return err
+	}
+	bmcs, err := p.crew.hire(s)
+	if err != nil {
+		return err
+	}
+
+	s.Binary = binary
+	h, err := p.crew.hireSettled(s, k.Heft)
+	if err != nil {
+		return err
+	}
+	h.row = r.row(k.name, fmt.Sprintf("every %s, for %s", p.cfg.PacedInterval, p.cfg.PacedFor))
+	p.all = append(p.all, &pacedConductor{helper: h, bmcs: bmcs})
+	p.warm = time.Now().Add(2 * p.cfg.PacedInterval)
+	return nil
+}
+
+// measure runs the conductors, and compares ours with the rounds of an unpaced one.
 func (p *pacedSweep) measure(ctx context.Context, r *Report, unpaced *Row) error {
 	if len(p.all) == 0 {
 		return nil
 	}
-	if err := p.cfg.wait(ctx, "warming up the paced sweep", time.Until(p.warm)); err != nil {
+	if err := p.run(ctx, r); err != nil {
 		return err
 	}
-	for _, do := range []string{"collect", "begin"} {
-		for _, h := range p.all {
-			if _, err := h.ask(request{Do: do}); err != nil {
-				return err
-			}
-		}
-	}
-	if err := p.cfg.wait(ctx, "measuring the paced sweep", p.cfg.PacedFor); err != nil {
-		return err
-	}
-	for _, h := range p.all {
-		if err := p.note(r, h); err != nil {
-			return fmt.Errorf("%s: %w", h.row.Name, err)
-		}
-	}
-	p.crew.goHome()
+
 	ours := p.all[0].row
 	r.compare(ours, unpaced, figCPU)
 	if p.cfg.hasPacedGoal() {
 		r.goal("CPU of a reading, paced : unpaced", ratioOf(ours, unpaced, figCPU), pacedGoal)
 	}
-	r.compareWithBare(ours, "CPU of a paced reading")
-	r.Notes = append(r.Notes, "A paced conductor has the default rate limits, health checks and embedded NATS server. Its machines count as checked "+
-		"once before. It is measured after two intervals, while nothing else of the bench runs, and all CPU of its process is divided by its readings. "+
-		"If no garbage collection falls into that time, its share of one is added, which gc_us_per_node shows.")
+	r.Notes = append(r.Notes, pacedMethod)
 	return nil
+}
+
+// run divides all CPU of each conductor by its readings, and ends them. They run at the same time, so other work disturbs them alike.
+func (p *pacedSweep) run(ctx context.Context, r *Report) error {
+	if err := p.cfg.wait(ctx, "warming up the paced sweep", time.Until(p.warm)); err != nil {
+		return err
+	}
+	if err := p.each((*pacedConductor).collect, (*pacedConductor).begin); err != nil {
+		return err
+	}
+	if err := p.cfg.wait(ctx, "measuring the paced sweep", p.cfg.PacedFor); err != nil {
+		return err
+	}
+	note := func(h *pacedConductor) error { return p.note(r, h) }
+	if err := p.each(note, (*pacedConductor).noteMemory); err != nil {
+		return err
+	}
+	p.crew.goHome()
+
+	ours := p.all[0].row
+	r.compareWithBare(ours, "CPU of a paced reading")
+	r.compare(ours, r.find(p.cfg.besideName(ours.Name)), figCPU)
+	return nil
+}
+
+// each takes all conductors through one step after the other.
+func (p *pacedSweep) each(steps ...func(*pacedConductor) error) error {
+	for _, step := range steps {
+		for _, h := range p.all {
+			if err := step(h); err != nil {
+				return fmt.Errorf("%s: %w", h.row.Name, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (h *pacedConductor) collect() error {
+	_, err := h.ask(request{Do: "collect"})
+	return err
+}
+
+func (h *pacedConductor) begin() (err error) {
+	if _, err := h.ask(request{Do: "begin"}); err != nil {
+		return err
+	}
+	h.before, err = h.traffic()
+	return err
+}
+
+// traffic returns the counts of the BMCs, with the conductor's readings as Writes.
+func (h *pacedConductor) traffic() (reply, error) {
+	own, err := h.ask(request{Do: "cpu"})
+	if err != nil {
+		return reply{}, err
+	}
+	counts, err := h.bmcs.ask(request{})
+	counts.Writes = own.Writes
+	return counts, err
+}
+
+// noteTraffic adds what Redfish BMCs have got.
+func (h *pacedConductor) noteTraffic() error {
+	now, err := h.traffic()
+	if err != nil {
+		return err
+	}
+	readings := float64(max(1, now.Writes-h.before.Writes))
+	h.row.set("requests_per_reading", float64(now.Seen-h.before.Seen)/readings)
+	h.row.set("connections_per_reading", float64(now.Conns-h.before.Conns)/readings)
+	h.row.set("logins", float64(now.Count))
+	return nil
+}
+
+func (h *pacedConductor) noteMemory() error {
+	m, err := h.ask(request{Do: "grown"})
+	h.row.RSS = &m.RSS
+	return err
 }
 
 // hasPacedGoal reports whether the run is one for which pacedGoal holds. In a small fleet, a reading carries the cost of an idle conductor.
 func (c SyncConfig) hasPacedGoal() bool { return c.BMCs >= pacedGoalFrom && !c.Paced && !c.Redfish }
 
 // note fills a conductor's row.
-func (p *pacedSweep) note(r *Report, h *helper) error {
+func (p *pacedSweep) note(r *Report, h *pacedConductor) error {
 	a, err := h.ask(request{Do: "end"})
 	if err != nil {
 		return err
@@ -109,6 +207,9 @@ func (p *pacedSweep) note(r *Report, h *helper) error {
 	h.row.set("age_max_s", percentile(ages.Values, 100))
 	if unread := p.cfg.BMCs - len(ages.Values); unread > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("%s: %d BMCs were never read, so the figures include logins. The rate limits need a longer --paced-interval.", h.row.Name, unread))
+	}
+	if p.cfg.Redfish {
+		return h.noteTraffic()
 	}
 	return nil
 }

@@ -47,7 +47,7 @@ func (s setup) driverInfo(i int) map[string]any {
 
 func (s setup) redfishConfig() redfish.Config {
 	cfg := redfish.Defaults()
-	if cfg.KeptConnections = s.BMCs; s.PerPoll {
+	if s.PerPoll {
 		cfg.KeptConnections = 0
 	}
 	if !s.Paced {
@@ -56,7 +56,7 @@ func (s setup) redfishConfig() redfish.Config {
 	return cfg
 }
 
-// redfishSim is the BMCs. It reports their requests as Seen and their logins as Count.
+// redfishSim is the BMCs. It reports their requests as Seen, their logins as Count and their connections as Conns.
 type redfishSim struct {
 	fleet  *sim.Fleet
 	server *simredfish.Server
@@ -69,7 +69,8 @@ func newRedfishSim(ctx context.Context, s setup, cfg sim.Config) (role, error) {
 	if err != nil {
 		return nil, err
 	}
-	server, err := simredfish.New(simredfish.Config{Listen: listen, Vendor: benchVendor, Plain: s.Plain}, fleet)
+	web := simredfish.Config{Listen: listen, Vendor: benchVendor, Plain: s.Plain, IdleTimeout: s.Idle, NoTickets: s.NoTickets}
+	server, err := simredfish.New(web, fleet)
 	if err != nil {
 		return nil, err
 	}
@@ -81,6 +82,7 @@ func (w redfishSim) do(context.Context, request) (a reply, _ error) {
 	for i := range w.fleet.Len() {
 		s := w.server.BMC(i).Stats()
 		a.Seen, a.Count = a.Seen+s.Requests, a.Count+s.Logins
+		a.Conns += s.Connections
 	}
 	return a, nil
 }
@@ -139,18 +141,42 @@ func (*clientWorker) close() {} // the connections end with the process
 func connectPlain(authority string) (reader, error) {
 	c, err := net.Dial("tcp", authority)
 	c = rawtcp.Wrap(c)
-	ask := fmt.Appendf(nil, "GET %s?$select=PowerState,Status HTTP/1.1\r\nHost: %s\r\nAccept: application/json\r\nOData-Version: 4.0\r\nAuthorization: Basic %s\r\n\r\n",
-		benchSystem, authority, base64.StdEncoding.EncodeToString([]byte("admin:password")))
+	ask := bareRequest(authority)
+	return func(buffer []byte) error { return bareExchange(c, ask, buffer) }, err
+}
+
+// connectEachTime is the limit where BMCs close connections: a handshake with the cheapest key exchange, one write and one read.
+func connectEachTime(authority string) (reader, error) {
+	cfg := &tls.Config{
+		InsecureSkipVerify: true, CurvePreferences: []tls.CurveID{tls.CurveP256}, ClientSessionCache: tls.NewLRUClientSessionCache(1),
+	}
+	dialer := net.Dialer{KeepAlive: -1}
+	ask := bareRequest(authority)
 	return func(buffer []byte) error {
-		if _, err := c.Write(ask); err != nil {
+		c, err := dialer.Dial("tcp", authority)
+		if err != nil {
 			return err
 		}
-		n, err := c.Read(buffer)
-		if err == nil && !bytes.Contains(buffer[:n], []byte(`"Off"`)) {
-			err = fmt.Errorf("no power state in %q", buffer[:n])
-		}
+		defer c.Close()
+		return bareExchange(tls.Client(rawtcp.Wrap(c), cfg), ask, buffer)
+	}, nil
+}
+
+func bareRequest(authority string) []byte {
+	const form = "GET %s?$select=PowerState,Status HTTP/1.1\r\nHost: %s\r\nAccept: application/json\r\nOData-Version: 4.0\r\n" +
+		"Authorization: Basic %s\r\n\r\n"
+	return fmt.Appendf(nil, form, benchSystem, authority, base64.StdEncoding.EncodeToString([]byte("admin:password")))
+}
+
+func bareExchange(c net.Conn, ask, buffer []byte) error {
+	if _, err := c.Write(ask); err != nil {
 		return err
-	}, err
+	}
+	n, err := c.Read(buffer)
+	if err == nil && !bytes.Contains(buffer[:n], []byte(`"Off"`)) {
+		err = fmt.Errorf("no power state in %q", buffer[:n])
+	}
+	return err
 }
 
 var gofishClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}

@@ -34,6 +34,8 @@ type SyncConfig struct {
 	Parts         []string      // some of SyncParts; not for Mixed
 	PacedInterval time.Duration // of the paced sweep
 	PacedFor      time.Duration // how long that is measured
+	Fleets        []string      // some of RedfishFleets, whose paced sweeps replace the parts
+	Beside        string        // the binary of another release; "" = none
 
 	Heft
 	Progress
@@ -54,6 +56,8 @@ func (c SyncConfig) bareBench() string {
 	switch {
 	case c.Mixed:
 		return name + "-mixed"
+	case len(c.Fleets) > 0:
+		return name + "-redfish-fleets"
 	case c.Redfish:
 		name += "-redfish"
 	}
@@ -96,6 +100,9 @@ func Sync(ctx context.Context, cfg SyncConfig) (*Report, error) {
 	if cfg.Mixed {
 		return syncMixed(ctx, cfg)
 	}
+	if len(cfg.Fleets) > 0 {
+		return syncFleets(ctx, cfg)
+	}
 	if !cfg.runs(partRounds) {
 		cfg.Against = nil
 	}
@@ -123,6 +130,7 @@ func Sync(ctx context.Context, cfg SyncConfig) (*Report, error) {
 		return nil, err
 	}
 	r.compareWithBare(r.find(whole), "CPU of a reading in a round")
+	r.compare(r.find(whole), r.find(cfg.besideName(whole)), figCPU)
 	if len(cfg.Dead) > 0 {
 		if err := freshness(ctx, cfg, r); err != nil {
 			return nil, err
@@ -195,18 +203,25 @@ func ours(w *crew, cfg SyncConfig, r *Report, port int) (all []contender, _ erro
 	type own struct {
 		kind
 		whole, perPoll bool
+		binary         string
 	}
 	var wanted []own
 	for _, k := range cfg.kinds(keptWhole) {
-		wanted = append(wanted, own{k, true, false})
+		wanted = append(wanted, own{kind: k, whole: true})
+	}
+	if cfg.Beside != "" {
+		wanted = append(wanted, own{kind: kind{cfg.besideName(keptWhole), cfg.Heft}, whole: true, binary: cfg.Beside})
 	}
 	if cfg.runs(partRounds) {
-		wanted = append(wanted, own{kind{name: keptEngine}, false, false}, own{kind{eachWhole, cfg.Heft}, true, true}, own{kind{name: eachEngine}, false, true})
+		wanted = append(wanted,
+			own{kind: kind{name: keptEngine}},
+			own{kind: kind{eachWhole, cfg.Heft}, whole: true, perPoll: true},
+			own{kind: kind{name: eachEngine}, perPoll: true})
 	}
 	var hired []*helper
 	for _, x := range wanted {
 		cfg.say("starting %s", x.name)
-		h, err := w.hireOurs(setup{BMCs: cfg.BMCs, Port: port, PerPoll: x.perPoll, Paced: cfg.Paced}, x.whole, x.Heft)
+		h, err := w.hireOurs(setup{BMCs: cfg.BMCs, Port: port, PerPoll: x.perPoll, Paced: cfg.Paced, Binary: x.binary}, x.whole, x.Heft)
 		if err != nil {
 			return nil, err
 		}

@@ -5,6 +5,7 @@ package bench
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -54,6 +55,10 @@ type setup struct {
 	Cloud    string        `json:"cloud,omitempty"`     // Keystone's URL, for Glance and Neutron
 	Mbit     int           `json:"mbit,omitempty"`      // a second, of the link to the host Slow; 0 = no limit
 	Slow     string        `json:"slow,omitempty"`
+
+	Idle      time.Duration `json:"idle,omitempty"`       // after which Redfish BMCs close a connection; 0 = they keep it
+	NoTickets bool          `json:"no_tickets,omitempty"` // they resume no TLS session
+	Binary    string        `json:"-"`                    // of another release, which runs the worker; "" = this one
 }
 
 // request is one thing to do.
@@ -75,6 +80,7 @@ type reply struct {
 	Heap   int64     `json:"heap,omitempty"`
 	Count  int       `json:"count,omitempty"`
 	Seen   int       `json:"seen,omitempty"`
+	Conns  int       `json:"conns,omitempty"`
 	Lost   uint64    `json:"lost,omitempty"`
 	Writes uint64    `json:"writes,omitempty"`
 	Text   string    `json:"text,omitempty"`
@@ -112,7 +118,7 @@ type role interface {
 // workers maps kinds to their constructors.
 var workers = map[string]func(context.Context, setup) (role, error){
 	"sim": newSimWorker, "conductor": newConductorWorker, "engine": newEngineWorker, "echo": newEchoWorker, "echo-server": newEchoServer,
-	"tcp": clientsOf(connectPlain), "gofish": clientsOf(connectGofish),
+	"tcp": clientsOf(connectPlain), "tls": clientsOf(connectEachTime), "gofish": clientsOf(connectGofish),
 	"member": newMember, "hop": newHopWorker, "yard": newYardWorker, "images": newImageWorker,
 }
 
@@ -204,7 +210,7 @@ func hire(ctx context.Context, self string, s setup) (*helper, error) {
 
 // start begins a worker without waiting for it: members of a cluster wait for each other.
 func start(ctx context.Context, self string, s setup) (*helper, error) {
-	c := exec.CommandContext(ctx, self, "bench", "worker")
+	c := exec.CommandContext(ctx, cmp.Or(s.Binary, self), "bench", "worker")
 	c.Stderr = os.Stderr
 	in, err := c.StdinPipe()
 	if err != nil {

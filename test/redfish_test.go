@@ -97,6 +97,17 @@ func TestRedfishBenchHasAllContenders(t *testing.T) {
 	}
 }
 
+func TestRedfishBenchComparesClosingFleets(t *testing.T) {
+	t.Parallel()
+	args := strings.Fields("bench sync --protocol redfish --bmcs 3 --rounds 1 --fleets closing-no-tickets --paced-interval 500ms --paced-for 2s")
+	out, err := exec.CommandContext(t.Context(), binary, append(args, "--beside", binary)...).CombinedOutput()
+	for _, want := range []string{"BMCs : release ferrite", "BMCs : a bare TLS handshake and GET", "connections_per_reading"} {
+		if err != nil || !strings.Contains(string(out), want) {
+			t.Fatalf("wanted %q: %v\n%s", want, err, out)
+		}
+	}
+}
+
 func TestRedfishInterfacesAllCheckDriverInfo(t *testing.T) {
 	t.Parallel()
 	b := &bootSite{site: newSite(t)}

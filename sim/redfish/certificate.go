@@ -60,7 +60,7 @@ func (s *Server) tlsConfig(hello *tls.ClientHelloInfo) (_ *tls.Config, err error
 			return nil, err
 		}
 	}
-	return &tls.Config{
+	cfg := &tls.Config{
 		Certificates: []tls.Certificate{{Certificate: [][]byte{b.certificate}, PrivateKey: ca.key}}, SessionTicketsDisabled: b.fault == NewCertificate,
 		VerifyConnection: func(state tls.ConnectionState) error {
 			b.mu.Lock()
@@ -70,5 +70,10 @@ func (s *Server) tlsConfig(hello *tls.ClientHelloInfo) (_ *tls.Config, err error
 			}
 			return nil
 		},
-	}, nil
+	}
+	if s.cfg.NoTickets {
+		cfg.MaxVersion = tls.VersionTLS12
+		cfg.SessionTicketsDisabled = true
+	}
+	return cfg, nil
 }

@@ -9,6 +9,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Config says how the fleet's BMCs speak Redfish.
@@ -17,6 +18,9 @@ type Config struct {
 	Vendor string            // of all BMCs; "" = BMC i has vendor i mod 5
 	Plain  bool              // HTTP without TLS
 	Faults map[Fault]float64 // share of BMCs with each fault
+
+	IdleTimeout time.Duration // after which a BMC closes an unused connection; 0 = 15 minutes
+	NoTickets   bool          // the BMCs speak TLS 1.2, and resume no session
 
 	Updates Updates // of all BMCs
 

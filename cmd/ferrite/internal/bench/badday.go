@@ -6,7 +6,6 @@ package bench
 import (
 	"cmp"
 	"context"
-	"os/exec"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -28,8 +27,8 @@ time until the usual rate is back once the disks have recovered, and memory agai
 		Example: `  ferrite bench bad-day --beside /opt/ferrite-0.4.0/ferrite
   ferrite bench bad-day --bmcs 3000 --for 30s --kill-leader`,
 		PreRunE: func(c *cobra.Command, _ []string) error {
-			if _, err := exec.LookPath(cfg.Beside); cfg.Beside != "" && err != nil {
-				return cmdutil.Usagef("--beside is %q: wanted the binary of another release: %w", cfg.Beside, err)
+			if err := checkBeside(cfg.Beside); err != nil {
+				return err
 			}
 			if err := f.check(c, cfg.Name(), cfg.Machines); err != nil {
 				return err

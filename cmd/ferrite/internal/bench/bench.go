@@ -5,6 +5,7 @@ package bench
 
 import (
 	"context"
+	"os/exec"
 	"os/signal"
 	"slices"
 	"strings"
@@ -45,9 +46,15 @@ alone, with kept sessions and with a session for each reading. These take turns 
 batching), the engine without batching (portable), "ipmipower --stat" (5,000 hosts at a time) and "ipmitool power status"
 (200 BMCs). A tool that fails is repeated with fewer BMCs at a time, or left out.
 
+With --protocol redfish, --fleets replaces both parts by a paced sweep of each named fleet. Its BMCs keep idle connections, or close
+them after a ninth of the interval, with or without TLS tickets. Closing ones are also read with a bare TLS handshake and GET.
+
+--beside adds a conductor of another release, from 0.5.0 on. It runs at the same time as each paced one, and takes turns in IPMI's rounds.
+
 With --dead, conductors then sweep side by side at --interval, to measure the age of the live nodes' power states. With --real,
 conductors with bare nodes take part too. The simulator, the echo server and each contender are separate processes.`,
 		Example: `  ferrite bench sync --bmcs 50000 --only paced
+  ferrite bench sync --protocol redfish --bmcs 15000 --fleets keeping,closing
   ferrite bench sync --bmcs 1000 --rounds 9 --only rounds
   ferrite bench sync --bmcs 50000 --rounds 5 --against echo --dead 0.05,0.2 --out bench/results`,
 		PreRunE: func(c *cobra.Command, _ []string) error {
@@ -69,6 +76,9 @@ conductors with bare nodes take part too. The simulator, the echo server and eac
 			}
 			if cfg.Mixed && cfg.Real {
 				return cmdutil.Usagef("--real is for --protocol ipmi and redfish, not for mixed")
+			}
+			if err := checkComparisons(cfg); err != nil {
+				return err
 			}
 			cfg.Paced, cfg.Against = pacing == "on", nil
 			for _, v := range cfg.Dead {
@@ -107,7 +117,32 @@ conductors with bare nodes take part too. The simulator, the echo server and eac
 	c.Flags().StringSliceVar(&cfg.Parts, "only", bench.SyncParts(), "the parts to run; --protocol mixed has none")
 	c.Flags().DurationVar(&cfg.PacedInterval, "paced-interval", 45*time.Second, "sync_power_state_interval of the paced sweep")
 	c.Flags().DurationVar(&cfg.PacedFor, "paced-for", 90*time.Second, "how long the paced sweep is measured")
+	c.Flags().StringSliceVar(&cfg.Fleets, "fleets", nil, "Redfish fleets to sweep: "+strings.Join(bench.RedfishFleets(), ", "))
+	c.Flags().StringVar(&cfg.Beside, "beside", "", "binary of another release, which is measured too")
 	return c
+}
+
+// checkComparisons checks --fleets and --beside.
+func checkComparisons(cfg bench.SyncConfig) error {
+	for _, name := range cfg.Fleets {
+		if err := cmdutil.OneOf("fleets", name, bench.RedfishFleets()...); err != nil {
+			return err
+		}
+	}
+	switch {
+	case len(cfg.Fleets) > 0 && (!cfg.Redfish || len(cfg.Dead) > 0):
+		return cmdutil.Usagef("--fleets is for --protocol redfish without --dead")
+	case cfg.Beside != "" && cfg.Mixed:
+		return cmdutil.Usagef("--beside is for --protocol ipmi and redfish, not for mixed")
+	}
+	return checkBeside(cfg.Beside)
+}
+
+func checkBeside(binary string) error {
+	if _, err := exec.LookPath(binary); binary != "" && err != nil {
+		return cmdutil.Usagef("--beside is %q: wanted the binary of another release: %w", binary, err)
+	}
+	return nil
 }
 
 func newGrowth(env *cmdutil.Env) *cobra.Command {
