@@ -42,21 +42,17 @@ type machine struct {
 	givenUp      bool // the power sync has put it into maintenance
 	refused      bool
 	inventory    health.Edition
-	check        health.MachineCheck
-	stayedOff    bool
-	unerased     []health.Fault
+	concerns     *concerns
 
 	// From its health record.
-	recordIsRead bool // false = it may have changed since
 	recordRev    node.Rev
+	recordIsRead bool // false = it may have changed since
 	spotless     bool
 	coverage     health.Coverage
 	hasFaults    bool // of its parts, so they are read in each turn
 	hasEntries   bool // that are problems, so the logs are read in whole: a mark may end them
 	hasSilence   bool
-	storedCheck  health.MachineCheck
-	listedAsOff  bool
-	listedDisks  []health.Fault
+	listed       *concerns
 
 	// What the visits have seen. The record has an older copy, or none.
 	signs             health.Signs // at the last reading of the parts
@@ -68,10 +64,10 @@ type machine struct {
 	logGaps, partGaps []health.Gap
 
 	visiting    bool
-	notBefore   time.Time // of the next visit, unless the BMC signals trouble for the first time
 	visited     bool
+	turnIsFull  bool      // its parts and its whole log are read in the next turn
+	notBefore   time.Time // of the next visit, unless the BMC signals trouble for the first time
 	turn        time.Time // of the next reading of its log
-	turnIsFull  bool      // its parts and its whole log are read then
 	silentSince time.Time // zero = it answers
 	contactDue  time.Time // of the next look at that
 	waitsSince  time.Time // its signs have changed, and no visit has followed; zero = they have not
@@ -118,9 +114,7 @@ func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.T
 		m.turn = now
 	}
 	m.bmc, m.examinable, m.leftAlone, m.inventory = bmc, examinable, leftAlone, editionOf(n)
-	m.stayedOff = n.StayedOff()
 	m.givenUp, m.refused = n.Maintenance && n.Fault == node.FaultPower, n.Refused != nil
-	m.unerased = health.Unerased(n)
 }
 
 func (m *machine) readRecord(r health.Record) {
@@ -128,8 +122,7 @@ func (m *machine) readRecord(r health.Record) {
 	m.hasEntries = r.Has(health.FromLog)
 	awaitsWitness := func(p health.Problem) bool { return p.IsOpen() && p.Witness != "" }
 	m.hasFaults = m.hasFaults || slices.ContainsFunc(r.Problems, awaitsWitness)
-	m.storedCheck, m.listedAsOff = r.MachineCheck(), r.Has(health.FromOutage)
-	m.listedDisks = r.Unerased()
+	m.listed = concernsIn(r)
 	m.spotless = r.Spotless(m.bmc)
 	if r.Counted == m.inventory { // by an earlier owner
 		m.readInventory = m.inventory
@@ -167,12 +160,12 @@ func (m *machine) noteContact(p health.Pulse, now time.Time, at pace) {
 
 // noteMachine adds a look if the problems do not show what the node's record says about its machine, its power and its disks.
 func (m *machine) noteMachine(now time.Time) {
-	differs := m.check != m.storedCheck || m.stayedOff != m.listedAsOff || !slices.Equal(m.unerased, m.listedDisks)
-	if differs && len(m.looks) == 0 {
-		m.looks = append(m.looks, health.Look{
-			At: now, BMC: m.bmc, Machine: new(m.check), StayedOff: new(m.stayedOff), Unerased: new(m.unerased),
-		})
+	if m.concerns.equal(m.listed) || len(m.looks) > 0 {
+		return
 	}
+
+	c := m.concerns.orNone()
+	m.looks = append(m.looks, health.Look{At: now, BMC: m.bmc, Machine: &c.check, StayedOff: &c.stayedOff, Unerased: &c.unerased})
 }
 
 // noteSigns adds a look at bad signs whose visit is late, as when thousands of machines fail at once. The machine is not ok meanwhile.

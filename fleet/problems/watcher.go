@@ -142,7 +142,7 @@ func (w *Watcher) refresh(p health.Pulse, now time.Time) *machine {
 		}
 		m.rev, m.where = p.Rev, w.Place(n)
 		m.readNode(n, m.where.Controller, w.Examiner(n) != nil, now)
-		m.check = health.CheckMachine(n, w.intruders[n.UUID])
+		m.concerns = concernsOf(n, w.intruders[n.UUID])
 	}
 	if !m.recordIsRead {
 		m.recordIsRead = true
