@@ -154,7 +154,7 @@ type hardwarePart struct{ Inventory, PluginData map[string]any }
 func splitHardware(x *inventory.Hardware) []any {
 	part := hardwarePart{x.Inventory, x.PluginData}
 	x.Inventory, x.PluginData = nil, nil
-	return []any{part}
+	return []any{&part}
 }
 
 func joinHardware(x *inventory.Hardware, refs []node.Large, from getter) error {
@@ -179,7 +179,7 @@ func splitBIOS(x *inventory.BIOS) []any {
 		registry[i].Value, registry[i].CreatedAt, registry[i].UpdatedAt = "", time.Time{}, time.Time{}
 	}
 	x.Settings = nil
-	return []any{registry, values}
+	return []any{&registry, &values}
 }
 
 func joinBIOS(x *inventory.BIOS, refs []node.Large, from getter) error {

@@ -4,14 +4,17 @@
 package state
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
+	"sync"
 	"time"
 
 	"ferrite/internal/jsontext"
+	"ferrite/internal/jsonvalue"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
@@ -38,7 +41,26 @@ func marshalLarge(v any) ([]byte, error) {
 	if text, ok := v.(string); ok && len(text) > MaxEntry {
 		return jsontext.Append(make([]byte, 0, len(text)+len(text)/32), text), nil // with room for escaped line breaks
 	}
-	return json.Marshal(v)
+
+	scratch := largeScratches.Get().(*largeScratch)
+	defer largeScratches.Put(scratch)
+	text, err := jsonvalue.Append(scratch[:0], v)
+	if len(text) <= len(scratch) {
+		text = bytes.Clone(text)
+	}
+	return text, err
+}
+
+// largeScratch holds a usual inventory until its length is known.
+type largeScratch [256 << 10]byte
+
+var largeScratches = sync.Pool{New: func() any { return new(largeScratch) }}
+
+// tooDeep reports whether valid JSON is nested deeper than the decoder follows. Counting spares most texts the parsing.
+func tooDeep(text []byte) bool {
+	const decodersDepth = 10_000
+	brackets := bytes.Count(text, []byte("{")) + bytes.Count(text, []byte("["))
+	return brackets >= decodersDepth && !json.Valid(text)
 }
 
 // pack packs values, unless they have fewer than least bytes together.
@@ -59,7 +81,7 @@ func (c *Codec) pack(least int, values ...any) ([]packed, error) {
 		if len(text) > seal.MaxLarge {
 			return nil, fmt.Errorf("%w: a value takes %d MiB, wanted at most %d MiB", persistence.ErrTooBig, len(text)>>20, seal.MaxLarge>>20)
 		}
-		if _, flat := values[i].(string); !flat && !json.Valid(text) { // it is nested deeper than the decoder follows
+		if _, flat := values[i].(string); !flat && tooDeep(text) {
 			return nil, persistence.ErrUnreadable
 		}
 		var err error

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync"
 )
 
 // Ports is the number of a machine's network ports.
@@ -71,6 +72,12 @@ func Switch(index, port int) (id, name, at string) {
 		fmt.Sprintf("Ethernet%d/%d", index%40+1, port/2+1)
 }
 
+// gzipWriters take 700 KB each.
+var gzipWriters = sync.Pool{New: func() any {
+	z, _ := gzip.NewWriterLevel(nil, gzip.NoCompression) // the level is valid
+	return z
+}}
+
 // Drive returns a config drive as clients send it, gzipped and in base64. The text has about size bytes, and its content is random.
 func Drive(index, size int) string {
 	const framing = 32 // of gzip
@@ -78,8 +85,10 @@ func Drive(index, size int) string {
 	content[0] = 0 // it must not be mistaken for a script
 	var packed bytes.Buffer
 	packed.Grow(size)
-	z, _ := gzip.NewWriterLevel(&packed, gzip.NoCompression) // the level is valid, and writes to a buffer cannot fail
-	_, _ = z.Write(content)
+	z := gzipWriters.Get().(*gzip.Writer)
+	defer gzipWriters.Put(z)
+	z.Reset(&packed)
+	_, _ = z.Write(content) // writes to a buffer cannot fail
 	_ = z.Close()
 	return base64.StdEncoding.EncodeToString(packed.Bytes())
 }
