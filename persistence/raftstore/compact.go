@@ -129,7 +129,7 @@ func (c *compactor) check(ctx context.Context) error {
 	}
 	c.seen = applied
 	size := c.stateSize()
-	if review || size > c.measured+8<<20+c.live.Load()/8 {
+	if review || size > c.measured+c.growthToMeasure() {
 		began := time.Now()
 		c.measure()
 		if review {
@@ -158,6 +158,17 @@ func (c *compactor) check(ctx context.Context) error {
 		err = errors.Join(err, c.rewrite(ctx))
 	}
 	return err
+}
+
+// growthToMeasure returns by how much the state may grow before its live data is measured again. That walks every version of every
+// key, so it is done seldom while the disk is far from tight.
+func (c *compactor) growthToMeasure() uint64 {
+	const ampleRoom = 1 << 30
+	share := c.live.Load() / 8
+	if c.s.diskFree.Load() > c.tightBelow()+ampleRoom {
+		return 64<<20 + share
+	}
+	return 8<<20 + share
 }
 
 // atRest reports whether changes have all but stopped. A start counts as a change, so that no copy competes with it.
