@@ -13,6 +13,7 @@ import (
 	"ferrite/cluster/routing"
 	"ferrite/conductor/admin"
 	"ferrite/internal/ctxtime"
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -36,6 +37,16 @@ type shelf struct {
 	persistence.Store           // from joining on
 	written           time.Time // when the copy was written last before this process, or made
 }
+
+var _ persistence.PortSearcher = (*shelf)(nil)
+
+// FindPorts implements persistence.PortSearcher.
+func (s *shelf) FindPorts(after *inventory.Port, wanted, fn func(*inventory.Port) bool) {
+	persistence.FindPorts(s.Store, after, wanted, fn)
+}
+
+// PortAddresses implements persistence.PortSearcher.
+func (s *shelf) PortAddresses(node string) []string { return persistence.PortAddresses(s.Store, node) }
 
 // LeaderContact returns the time of the last contact with the leader or, before the first, of the replica's last write.
 func (s *shelf) LeaderContact() time.Time {

@@ -33,13 +33,13 @@ func ofNode[T any](k *resource[T], since int) []route {
 
 // within narrows a listing to one node's resources without a full scan.
 func within[T any](r *request, l *listing[T], n *node.Node) {
-	l.walk = func(after *T, fn func(*T) bool) {
+	l.narrow(func(after *T, fn func(*T) bool) {
 		for _, x := range persistence.Of[T](r.s.cfg.Reader, n.UUID) {
 			if (after == nil || l.older(x, after) > 0) && !fn(x) {
 				return
 			}
 		}
-	}
+	})
 }
 
 // placed narrows a listing by a filter on the resources' nodes; ok = the query argument is such a filter.

@@ -19,6 +19,21 @@ func keepsAll[T any](keep []func(*T) bool, x *T) bool {
 	return true
 }
 
+// narrow replaces the source of the items.
+func (l *listing[T]) narrow(walk func(after *T, fn func(*T) bool)) {
+	l.walk = walk
+	l.search = nil
+}
+
+// each yields the wanted items that follow after, in order of creation.
+func (l *listing[T]) each(after *T, wanted, fn func(*T) bool) {
+	if l.search != nil {
+		l.search(after, wanted, fn)
+		return
+	}
+	l.walk(after, func(x *T) bool { return !wanted(x) || fn(x) })
+}
+
 // page collects the items, unless it is known that the client has them.
 func (l *listing[T]) page(rev node.Rev, p *paging[T]) (items []*T, unchanged bool) {
 	if l.tagged == nil {
@@ -30,16 +45,15 @@ func (l *listing[T]) page(rev node.Rev, p *paging[T]) (items []*T, unchanged boo
 // collect gives the page's items. With an index, and in order of creation, it walks no further than needed.
 func (l *listing[T]) collect(p *paging[T]) []*T {
 	items := make([]*T, 0, min(p.limit, 1024))
+	wanted := func(x *T) bool { return keepsAll(l.keep, x) }
 	add := func(x *T) bool {
-		if keepsAll(l.keep, x) {
-			items = append(items, x)
-		}
+		items = append(items, x)
 		return len(items) < p.limit
 	}
 	switch {
-	case l.index != nil && l.index(p, add):
+	case l.index != nil && l.index(p, func(x *T) bool { return !wanted(x) || add(x) }):
 	case p.compare == nil && !p.desc:
-		l.walk(p.after, add)
+		l.each(p.after, wanted, add)
 	default:
 		return l.collectSorted(p)
 	}
@@ -63,12 +77,17 @@ func (l *listing[T]) collectSorted(p *paging[T]) []*T {
 	}
 	var items []*T
 	var last *T // of the best page so far
-	l.walk(nil, func(x *T) bool {
-		if (last == nil || order(x, last) < 0) && (p.after == nil || order(x, p.after) > 0) && keepsAll(l.keep, x) {
-			if items = append(items, x); len(items) == 2*p.limit {
-				slices.SortFunc(items, order)
-				items, last = items[:p.limit], items[p.limit-1]
-			}
+	wanted := func(x *T) bool {
+		if last != nil && order(x, last) >= 0 {
+			return false
+		}
+		return (p.after == nil || order(x, p.after) > 0) && keepsAll(l.keep, x)
+	}
+	l.each(nil, wanted, func(x *T) bool {
+		items = append(items, x)
+		if len(items) == 2*p.limit {
+			slices.SortFunc(items, order)
+			items, last = items[:p.limit], items[p.limit-1]
 		}
 		return true
 	})

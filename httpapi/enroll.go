@@ -17,7 +17,6 @@ import (
 	"ferrite/internal/cell"
 	"ferrite/internal/clusterversion"
 	"ferrite/internal/hostrange"
-	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -112,8 +111,11 @@ func (r *request) planEnrollment() (plan wire.Plan, err error) {
 	}
 	var nodes []*node.Node
 	macs := map[string][]string{}
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool { nodes = append(nodes, n); return true })
-	persistence.Each(r.s.cfg.Reader, 0, "", func(p *inventory.Port) bool { macs[p.NodeUUID] = append(macs[p.NodeUUID], p.Address); return true })
+	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+		nodes = append(nodes, n)
+		macs[n.UUID] = persistence.PortAddresses(r.s.cfg.Reader, n.UUID)
+		return true
+	})
 	if plan, err = r.s.cfg.Planner(q, nodes, macs, r.drivers()); err != nil {
 		return plan, invalid("%s", err)
 	}

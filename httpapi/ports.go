@@ -18,7 +18,7 @@ import (
 var ports = &resource[inventory.Port]{
 	path: "ports", param: "{port}", rulePrefix: "port", table: wire.Ports, rules: inventory.PortRules, fieldsSince: 8, detail: true,
 	blank: inventory.Defaults, check: checkPort, patch: wire.CheckPortPatch, find: portByName, send: belonging(nodeOfPort),
-	args: slices.Sorted(maps.Keys(portFilters)), keep: filterPorts,
+	args: slices.Sorted(maps.Keys(portFilters)), keep: filterPorts, search: persistence.FindPorts,
 }
 
 // checkPort checks the port rules that the field table cannot express.
@@ -94,11 +94,11 @@ func filterPorts(r *request, l *listing[inventory.Port]) error {
 
 // portAt narrows a listing to the one port that can have an address, without a full scan.
 func (r *request) portAt(l *listing[inventory.Port], address string) {
-	l.walk = func(after *inventory.Port, fn func(*inventory.Port) bool) {
+	l.narrow(func(after *inventory.Port, fn func(*inventory.Port) bool) {
 		mac, _ := inventory.NormalizeMAC(address) // checked by the filter
 		k, _ := r.s.cfg.Reader.Holder("mac/" + mac)
 		if p, ok := persistence.One[inventory.Port](r.s.cfg.Reader, k.ID); ok && (after == nil || l.older(p, after) > 0) {
 			fn(p)
 		}
-	}
+	})
 }

@@ -48,6 +48,9 @@ type resource[T any] struct {
 
 	// settle applies what a PATCH implies for other fields and returns their names; nil = it implies nothing.
 	settle func(r *request, old, want *T) (changed []string, err error)
+
+	// search finds the items of a list faster than a walk over all; may be nil.
+	search func(store persistence.Reader, after *T, wanted, fn func(*T) bool)
 }
 
 // kind is a resource of any type.
@@ -262,7 +265,7 @@ func (k *resource[T]) list(r *request) error {
 // listing returns the unfiltered list.
 func (k *resource[T]) listing(r *request) listing[T] {
 	age := func(x *T) (node.Rev, string) { h := k.rules.Head(x); return *h.Created, *h.UUID }
-	return listing[T]{
+	l := listing[T]{
 		table: k.table, envelope: cmp.Or(k.envelope, k.path), since: cmp.Or(k.fieldsSince, k.since), detailSince: k.detailSince, changing: true,
 		older: func(a, b *T) int {
 			ca, ida := age(a)
@@ -286,4 +289,8 @@ func (k *resource[T]) listing(r *request) listing[T] {
 			persistence.Each(r.s.cfg.Reader, created, id, fn)
 		},
 	}
+	if k.search != nil {
+		l.search = func(after *T, wanted, fn func(*T) bool) { k.search(r.s.cfg.Reader, after, wanted, fn) }
+	}
+	return l
 }

@@ -234,7 +234,7 @@ func (a *applying) check(e *Entry) (refused, err error) {
 	var claimed map[string]persistence.Key
 	for _, p := range e.Puts {
 		for _, u := range p.uniq {
-			if k, ok := a.r.x.uniq[u]; ok && k != p.Key && !e.touches(k) {
+			if k, ok := a.r.x.holder(u); ok && k != p.Key && !e.touches(k) {
 				return &persistence.NotUnique{Uniq: u, Holder: k}, nil
 			}
 			if len(e.Puts) == 1 {

@@ -62,23 +62,23 @@ func (r *Replica) ChangedSince(kinds []persistence.Kind, from, upto node.Rev, li
 		return nil, false
 	}
 	var list []persistence.Delta
+	inRange := func(rev node.Rev) bool { return from < rev && rev <= upto }
 	add := func(c persistence.Change) {
-		if c.Rev <= from || c.Rev > upto {
-			return
-		}
 		if list = append(list, persistence.Delta{Change: c}); len(list) == cap(list) && len(list) >= 2*limit {
 			list = oldest(list, limit)
 			upto = list[len(list)-1].Rev
 		}
 	}
 	for _, c := range deleted.list {
-		if slices.Contains(kinds, c.Key.Kind) {
+		if inRange(c.Rev) && slices.Contains(kinds, c.Key.Kind) {
 			add(c)
 		}
 	}
 	for _, t := range trees {
 		t.Ascend(func(s *Stored) bool {
-			add(persistence.Change{Rev: s.Rev, Key: s.Key, Value: s.Value})
+			if inRange(s.Rev) {
+				add(persistence.Change{Rev: s.Rev, Key: s.Key, Value: s.value()})
+			}
 			return true
 		})
 	}

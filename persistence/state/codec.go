@@ -184,6 +184,7 @@ func decodeNode(c *Codec, id string, data []byte) (any, error) {
 	restoreBootDigests(n)
 	n.KeysToFields()
 	c.interned.summary(n.Hardware)
+	n.Properties = c.interned.object(n.Properties)
 	n.Driver, n.ResourceClass = c.interned.intern(n.Driver), c.interned.intern(n.ResourceClass)
 	n.ConductorGroup, n.Owner.Name = c.interned.intern(n.ConductorGroup), c.interned.intern(n.Owner.Name)
 	n.PowerState, n.ProvisionState = node.PowerState(c.interned.intern(string(n.PowerState))), node.State(c.interned.intern(string(n.ProvisionState)))

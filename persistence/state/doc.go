@@ -18,6 +18,8 @@
 // log, largeapply.go counts their users, and largestore.go reads them. A node's firmware components lie in its firmware record
 // (components.go). typedinfo.go chooses the stored form of a node's guard, installation and clean-up. usage.go sums up what projects store.
 //
+// In memory, ports are packed (ports.go), and records share what they have in common (intern.go).
+//
 // # Concurrency
 //
 // One goroutine at a time calls Apply; readers may run in any goroutine and see each entry atomically. Values that are handed out are

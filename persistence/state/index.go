@@ -21,11 +21,11 @@ import (
 // no lock: see replica.
 type index struct {
 	recs  map[persistence.Key]*Stored
-	uniq  map[string]persistence.Key
+	uniq  map[string]*Stored
 	byID  map[persistence.Kind]*btree.BTreeG[*Stored]
 	nodes *btree.BTreeG[*node.Node]
 	byAge map[persistence.Kind]*btree.BTreeG[*Stored] // resources other than nodes, in order of creation
-	owned map[owned][]persistence.Record              // in order of creation; no element that a reader has seen is written to
+	owned map[owned][]*Stored                         // in order of creation; no element that a reader has seen is written to
 	vifs  *btree.BTreeG[vifUse]
 	count map[persistence.Kind]int
 	bytes int // encoded bytes of recs
@@ -54,8 +54,10 @@ func (a vifUse) less(b vifUse) bool {
 // vifUse returns r's entry in the index of VIFs; ok = it has a VIF.
 func (r *Stored) vifUse() (u vifUse, ok bool) {
 	switch v := r.Value.(type) {
-	case *inventory.Port:
-		u = vifUse{strings.ToLower(v.VIF()), v.NodeUUID, r.Key}
+	case *packedPort:
+		var port inventory.Port
+		v.copyTo(&port, r)
+		u = vifUse{strings.ToLower(port.VIF()), v.node, r.Key}
 	case *inventory.Portgroup:
 		u = vifUse{strings.ToLower(v.VIF()), v.NodeUUID, r.Key}
 	}
@@ -67,11 +69,11 @@ const degree = 16
 func newIndex() *index {
 	x := &index{
 		recs:  make(map[persistence.Key]*Stored),
-		uniq:  make(map[string]persistence.Key),
+		uniq:  make(map[string]*Stored),
 		byID:  make(map[persistence.Kind]*btree.BTreeG[*Stored]),
 		nodes: btree.NewG(degree, func(a, b *node.Node) bool { return older(a.Created, a.UUID, b.Created, b.UUID) }),
 		byAge: make(map[persistence.Kind]*btree.BTreeG[*Stored]),
-		owned: make(map[owned][]persistence.Record),
+		owned: make(map[owned][]*Stored),
 		vifs:  btree.NewG(degree, vifUse.less),
 		count: make(map[persistence.Kind]int),
 
@@ -84,7 +86,7 @@ func newIndex() *index {
 			x.byID[k] = btree.NewG(degree, func(a, b *Stored) bool { return a.Key.ID < b.Key.ID })
 		}
 		if info.Head != nil && k != persistence.KindNode {
-			x.byAge[k] = btree.NewG(degree, func(a, b *Stored) bool { return olderResource(a.record(), b.record()) })
+			x.byAge[k] = btree.NewG(degree, olderResource)
 		}
 	}
 	return x
@@ -99,24 +101,54 @@ func older(ac node.Rev, aid string, bc node.Rev, bid string) bool {
 }
 
 // olderResource is the order in which resources were created: those of one entry are ordered by their time, and then by ID.
-func olderResource(a, b persistence.Record) bool {
+func olderResource(a, b *Stored) bool {
 	if a.Created != b.Created {
 		return a.Created < b.Created
 	}
-	return cmp.Or(createdAt(a).Compare(createdAt(b)), strings.Compare(a.ID, b.ID)) < 0
+	return cmp.Or(a.createdAt().Compare(b.createdAt()), strings.Compare(a.Key.ID, b.Key.ID)) < 0
 }
 
-func createdAt(r persistence.Record) time.Time {
-	if r.Value == nil { // the marker of a list, whose record is gone
+func (r *Stored) createdAt() time.Time {
+	switch v := r.Value.(type) {
+	case nil: // the marker of a list, whose record is gone
 		return time.Time{}
+	case *packedPort:
+		return v.createdAt
+	default:
+		return r.Key.Kind.Info().CreatedAt(v)
 	}
-	return r.Kind.Info().CreatedAt(r.Value)
+}
+
+// holder returns the record that holds a unique key.
+func (x *index) holder(uniq string) (persistence.Key, bool) {
+	r := x.uniq[uniq]
+	if r == nil {
+		return persistence.Key{}, false
+	}
+	return r.Key, true
+}
+
+// shrink makes a record take less memory. No reader may have seen it yet. replaced is its former version, or nil.
+func (x *index) shrink(r, replaced *Stored) {
+	switch v := r.Value.(type) {
+	case *node.Node:
+		if replaced != nil { // other packages keep the UUID of the version that they saw first
+			r.Key.ID = replaced.Key.ID
+			v.UUID = r.Key.ID
+		}
+	case *inventory.Port:
+		packed := packPort(v, r.Uniq)
+		if n := x.recs[persistence.Key{Kind: persistence.KindNode, ID: v.NodeUUID}]; n != nil {
+			packed.node = n.Key.ID // shares the string's memory
+		}
+		r.Value = packed
+	}
 }
 
 // put stores r. The record that it replaces must have been released.
 func (x *index) put(r *Stored) {
 	for _, u := range r.Uniq {
-		x.uniq[u] = r.Key
+		x.uniq[u] = r
 	}
 	x.count[r.Key.Kind]++
 	if r.size >= persistence.MinLarge && hasInline(r.Key.Kind, r.Value) {
@@ -125,9 +157,10 @@ func (x *index) put(r *Stored) {
 	if r.Key.Kind.Info().OnDisk {
 		return
 	}
-	x.bytes += r.size
-	x.tally.add(r)
+	x.bytes += int(r.size)
 	replaced := x.recs[r.Key]
+	x.shrink(r, replaced)
+	x.tally.add(r)
 	x.recs[r.Key] = r
 	x.byID[r.Key.Kind].ReplaceOrInsert(r)
 	if n, ok := r.Value.(*node.Node); ok {
@@ -135,7 +168,7 @@ func (x *index) put(r *Stored) {
 		return
 	}
 	if t := x.byAge[r.Key.Kind]; t != nil {
-		if replaced != nil && !createdAt(replaced.record()).Equal(createdAt(r.record())) {
+		if replaced != nil && !replaced.createdAt().Equal(r.createdAt()) {
 			t.Delete(replaced)
 		}
 		t.ReplaceOrInsert(r)
@@ -149,7 +182,7 @@ func (x *index) put(r *Stored) {
 // release takes r out of the counts, the unique keys and its node's list. It stays in the trees, where put overwrites it in place.
 func (x *index) release(r *Stored) {
 	for _, u := range r.Uniq {
-		if x.uniq[u] == r.Key {
+		if k, _ := x.holder(u); k == r.Key {
 			delete(x.uniq, u)
 		}
 	}
@@ -158,7 +191,7 @@ func (x *index) release(r *Stored) {
 	if r.Key.Kind.Info().OnDisk {
 		return
 	}
-	x.bytes -= r.size
+	x.bytes -= int(r.size)
 	x.tally.remove(r)
 	if x.byAge[r.Key.Kind] != nil {
 		x.detach(r)
@@ -185,6 +218,10 @@ func (x *index) drop(r *Stored) {
 
 // ownedBy returns r's key in the per-node index; ok = it belongs to a node.
 func (r *Stored) ownedBy() (k owned, ok bool) {
+	if p, isPort := r.Value.(*packedPort); isPort {
+		return owned{r.Key.Kind, p.node}, true
+	}
+
 	owner := r.Key.Kind.Info().Owner
 	if owner == nil {
 		return owned{}, false
@@ -193,26 +230,21 @@ func (r *Stored) ownedBy() (k owned, ok bool) {
 }
 
 // place returns the position of r in a list in order of creation, or where it belongs.
-func (r *Stored) place(list []persistence.Record) int {
-	return sort.Search(len(list), func(i int) bool { return !olderResource(list[i], r.record()) })
+func (r *Stored) place(list []*Stored) int {
+	return sort.Search(len(list), func(i int) bool { return !olderResource(list[i], r) })
 }
 
 // attach adds r to its node's list. Adding the newest copies nothing, and neither does removing the newest or the oldest.
 func (x *index) attach(r *Stored) {
-	if p, ok := r.Value.(*inventory.Port); ok { // nobody has seen it yet
-		if n := x.recs[persistence.Key{Kind: persistence.KindNode, ID: p.NodeUUID}]; n != nil {
-			p.NodeUUID = n.Key.ID // shares the string's memory
-		}
-	}
 	k, ok := r.ownedBy()
 	if !ok {
 		return
 	}
 	list := x.owned[k]
 	if at := r.place(list); at < len(list) {
-		x.owned[k] = slices.Concat(list[:at], []persistence.Record{r.record()}, list[at:])
+		x.owned[k] = slices.Concat(list[:at], []*Stored{r}, list[at:])
 	} else {
-		x.owned[k] = append(list, r.record())
+		x.owned[k] = append(list, r)
 	}
 }
 
@@ -223,7 +255,7 @@ func (x *index) detach(r *Stored) {
 	}
 	list := x.owned[k]
 	switch at := r.place(list); {
-	case at == len(list) || list[at].ID != r.Key.ID:
+	case at == len(list) || list[at].Key.ID != r.Key.ID:
 	case len(list) == 1:
 		delete(x.owned, k)
 	case at == 0:

@@ -6,6 +6,8 @@ package state
 import (
 	"encoding/json"
 	"hash/maphash"
+	"maps"
+	"math"
 	"sync"
 	"sync/atomic"
 
@@ -25,6 +27,8 @@ type interned struct {
 	values [1 << 14]atomic.Value
 	seed   maphash.Seed
 
+	objects [1 << 10]atomic.Value // recent properties of nodes, likewise
+
 	decoder jsonvalue.Decoder // shares keys and sets
 }
 
@@ -32,6 +36,9 @@ const (
 	maxInterned    = 4096
 	maxInternedLen = 48
 	maxSets        = 256
+
+	maxSharedObject  = 1 << 10 // bytes of keys and texts
+	maxSharedMembers = 16
 )
 
 func newInterned() *interned {
@@ -85,6 +92,49 @@ func (i *interned) text(s string, v any) any {
 	}
 	slot.Store(v)
 	return v
+}
+
+// object returns a map that equals m. Machines of one model mostly have the same properties, and stored values are immutable.
+func (i *interned) object(m map[string]any) map[string]any {
+	if !isSmallAndFlat(m) {
+		return m
+	}
+
+	var hash uint64
+	for key, value := range m {
+		hash += maphash.String(i.seed, key) ^ maphash.Comparable(i.seed, value)
+	}
+	slot := &i.objects[hash%uint64(len(i.objects))]
+	known, _ := slot.Load().(map[string]any)
+	if maps.Equal(known, m) {
+		return known
+	}
+	slot.Store(m)
+	return m
+}
+
+// isSmallAndFlat reports whether an object has a few short members, which == compares exactly.
+func isSmallAndFlat(m map[string]any) bool {
+	if len(m) == 0 || len(m) > maxSharedMembers {
+		return false
+	}
+
+	size := 0
+	for key, value := range m {
+		size += len(key)
+		switch v := value.(type) {
+		case nil, bool:
+		case string:
+			size += len(v)
+		case float64:
+			if math.Signbit(v) { // -0 equals 0
+				return false
+			}
+		default:
+			return false
+		}
+	}
+	return size <= maxSharedObject
 }
 
 // interfaces decodes a node's interfaces. A fleet has few different sets, and stored values are immutable, so nodes share one map.

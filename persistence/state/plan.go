@@ -59,7 +59,7 @@ func (a *applying) plan(rev node.Rev, e *Entry) (*plan, error) {
 			return nil, err
 		}
 		data := c.Encode(ep.Data)
-		c.size = len(data)
+		c.size = int32(len(data))
 		p.puts = append(p.puts, planPut{old: old, rec: c, data: data})
 	}
 	for i, v := range e.events {
@@ -213,7 +213,7 @@ func (a *applying) show(p *plan) {
 	}
 	for _, w := range p.puts { // after all drops: a unique key may have moved from one to the other
 		r.x.put(w.rec)
-		r.ring.add(persistence.Change{Rev: p.rev, Key: w.rec.Key, Value: w.rec.Value}, w.old, w.rec.ringSize(), limit)
+		r.ring.add(persistence.Change{Rev: p.rev, Key: w.rec.Key, Value: w.rec.value()}, w.old, w.rec.ringSize(), limit)
 	}
 	if p.trim != nil && p.cut > 0 {
 		r.queue.drop(p.cut)

@@ -6,7 +6,6 @@ package state
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/google/btree"
@@ -135,8 +134,7 @@ func (r *Replica) fill(c *Stored, body []byte, v any) (err error) {
 func (r *Replica) Holder(uniq string) (persistence.Key, bool) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	k, ok := r.x.uniq[uniq]
-	return k, ok
+	return r.x.holder(uniq)
 }
 
 // Nodes implements Store.
@@ -153,6 +151,11 @@ func (r *Replica) Nodes(after *node.Node, fn func(*node.Node) bool) {
 
 // List implements Store.
 func (r *Replica) List(k persistence.Kind, after persistence.Record, fn func(persistence.Record) bool) {
+	r.walk(k, after, func(c *Stored) bool { return fn(c.record()) })
+}
+
+// walk is List for the records as the index keeps them.
+func (r *Replica) walk(k persistence.Kind, after persistence.Record, fn func(*Stored) bool) {
 	at := r.ageTrees[k]
 	if at == nil {
 		return
@@ -164,7 +167,7 @@ func (r *Replica) List(k persistence.Kind, after persistence.Record, fn func(per
 		marker.Value = stored.Value
 	}
 	t.AscendGreaterOrEqual(marker, func(c *Stored) bool {
-		return c.Created == after.Created && c.Key.ID == after.ID || fn(c.record())
+		return c.Created == after.Created && c.Key.ID == after.ID || fn(c)
 	})
 }
 
@@ -187,9 +190,22 @@ func snapshotOf[T any](r *Replica, at **btree.BTreeG[T], clone func() *btree.BTr
 
 // Owned implements Store.
 func (r *Replica) Owned(k persistence.Kind, node string) []persistence.Record {
+	list := r.belongingTo(k, node)
+	if len(list) == 0 {
+		return nil
+	}
+
+	records := make([]persistence.Record, len(list))
+	for i, c := range list {
+		records[i] = c.record()
+	}
+	return records
+}
+
+func (r *Replica) belongingTo(k persistence.Kind, node string) []*Stored {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return slices.Clip(r.x.owned[owned{k, node}])
+	return r.x.owned[owned{k, node}]
 }
 
 // NodesWithVIF implements Store.

@@ -31,15 +31,23 @@ type Stored struct {
 	born    txid // the transaction that created it (L2)
 	last    txid // the transaction that wrote it last (L2)
 	Uniq    []string
-	Value   any    // decoded; nil for kinds on disk only
-	size    int    // encoded bytes
-	weight  int    // as the tally has counted it; 0 = it has not
+	Value   any    // decoded; nil for kinds on disk only. The index packs a port: see value
+	size    int32  // encoded bytes
+	weight  int32  // as the tally has counted it; 0 = it has not
 	hash    uint64 // of its pair in the storage, for the digest
 }
 
 // record is what callers see of it.
 func (r *Stored) record() persistence.Record {
-	return persistence.Record{Key: r.Key, Rev: r.Rev, Created: r.Created, Value: r.Value}
+	return persistence.Record{Key: r.Key, Rev: r.Rev, Created: r.Created, Value: r.value()}
+}
+
+// value returns the value in the type of its kind.
+func (r *Stored) value() any {
+	if p, ok := r.Value.(*packedPort); ok {
+		return p.unpack(r)
+	}
+	return r.Value
 }
 
 // RecordKey is a record's key in the storage.
@@ -79,7 +87,7 @@ func DecodeRecord(k persistence.Key, b []byte) (*Stored, []byte, error) {
 		return nil, nil, fmt.Errorf("record %d/%s: header of an unknown format: %w", k.Kind, k.ID, datadir.ErrNewer)
 	}
 	r := &Reader{Rest: b[1:]}
-	out := &Stored{Key: k, Rev: node.Rev(r.Uint64()), Created: node.Rev(r.Uint64()), size: len(b)}
+	out := &Stored{Key: k, Rev: node.Rev(r.Uint64()), Created: node.Rev(r.Uint64()), size: int32(len(b))}
 	copy(out.born[:], r.take(len(out.born)))
 	copy(out.last[:], r.take(len(out.last)))
 	out.Uniq = r.strings()

@@ -49,7 +49,7 @@ func (a *applying) reseal(e *Entry, size int) (refused, err error) {
 		}
 		if missing == nil {
 			data := next.Encode(p.Data)
-			next.size = len(data)
+			next.size = int32(len(data))
 			puts = append(puts, planPut{old: cur, rec: &next, data: data})
 		}
 	}

@@ -57,7 +57,7 @@ func accountOf(value any) persistence.Account {
 func (t *tally) add(r *Stored) {
 	_, isPart := r.ownedBy()
 	if isPart || accountOf(r.Value).Owner != "" {
-		r.weight = persistence.Weight(r.Value)
+		r.weight = int32(persistence.Weight(r.value()))
 	}
 	t.count(r, +1)
 }
@@ -71,7 +71,7 @@ func (t *tally) count(r *Stored, sign int) {
 	}
 
 	account := accountOf(r.Value)
-	change := persistence.Amount{Weight: sign * r.weight}
+	change := persistence.Amount{Weight: sign * int(r.weight)}
 	part, isPart := r.ownedBy()
 	switch {
 	case isPart:

@@ -55,14 +55,14 @@ func TestTheTallyFollowsAnyChangesInAnyOrder(t *testing.T) { // A5
 func recount(r *Replica, a persistence.Account) (sum persistence.Amount) {
 	for key, rec := range r.x.recs {
 		holder := rec
-		if port, ok := rec.Value.(*inventory.Port); ok {
+		if port, ok := rec.value().(*inventory.Port); ok {
 			holder = r.x.recs[persistence.Key{Kind: persistence.KindNode, ID: port.NodeUUID}]
 		}
 		if holder == nil || accountOf(holder.Value) != a {
 			continue
 		}
 
-		sum.Weight += persistence.Weight(rec.Value)
+		sum.Weight += persistence.Weight(rec.value())
 		if key.Kind == persistence.KindNode {
 			sum.Nodes++
 		}

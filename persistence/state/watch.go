@@ -38,12 +38,12 @@ const usualSwell = 8
 
 // ringSize is what a record counts in the ring. One that swells in memory counts more, or a project could fill the memory with what it
 // has deleted (A5).
-func (r *Stored) ringSize() int { return max(r.size, r.weight/usualSwell) }
+func (r *Stored) ringSize() int { return int(max(r.size, r.weight/usualSwell)) }
 
 func (r *ring) add(c persistence.Change, replaced *Stored, size, limit int) {
 	e := ringEntry{change: c, size: size + changeCost}
 	if replaced != nil && !c.Key.Kind.Info().OnDisk {
-		e.old, e.size = replaced.Value, max(size, replaced.ringSize())+changeCost
+		e.old, e.size = replaced.value(), max(size, replaced.ringSize())+changeCost
 	}
 	r.list = append(r.list, e)
 	r.bytes += e.size

@@ -38,10 +38,8 @@ func NewLookups(conductors selector.Lookups, store persistence.Reader, drivers f
 }
 
 // macsOf includes the addresses of bonds, because a switch sees those. The store has an index by node.
-func macsOf(store persistence.Reader, n *node.Node) (macs []string) {
-	for _, port := range persistence.Of[inventory.Port](store, n.UUID) {
-		macs = append(macs, port.Address)
-	}
+func macsOf(store persistence.Reader, n *node.Node) []string {
+	macs := persistence.PortAddresses(store, n.UUID)
 	for _, group := range persistence.Of[inventory.Portgroup](store, n.UUID) {
 		if group.Address != "" {
 			macs = append(macs, strings.ToLower(group.Address))
