@@ -15,17 +15,17 @@ import (
 // DeployedName is the name of DeployedAPI's report.
 const DeployedName = "api-deployed"
 
-// Goals of the deployed API: CPU for a request against that of /healthz, and the secured set-up against the plain one.
+// Goals of the deployed API: CPU for a GET against that of /healthz, and the secured set-up against the plain one.
 const (
 	goalGet     = 2.5
-	goalPatch   = 50
 	goalSecured = 1.3
 )
 
 // deployedCase is one kind of request, and where it is sent.
 type deployedCase struct {
 	name    string
-	goal    float64 // against /healthz in the plain set-up; 0 = none
+	judged  bool   // by goalSecured
+	put     string // the row of etcd with which a change is compared; "" = it is a read
 	at      func(leaderFirst []string) []string
 	request func(s *apiCaller, i int) apiRequest
 	polls   bool // it reads unchanged nodes: each conductor has answered for each once before the turn
@@ -38,13 +38,13 @@ func atAll(apis []string) []string      { return apis }
 func getNode(s *apiCaller, i int) apiRequest { return get("/v1/nodes/" + s.name(i)) }
 
 var (
-	deployedHealth = deployedCase{"/healthz at a follower", 0, atFollower, func(*apiCaller, int) apiRequest { return get("/healthz") }, false}
+	deployedHealth = deployedCase{name: "/healthz at a follower", at: atFollower, request: func(*apiCaller, int) apiRequest { return get("/healthz") }}
 	deployedCases  = []deployedCase{
-		{us + ", GET one node at the leader", goalGet, atLeader, getNode, true},
-		{us + ", GET one node at a follower", goalGet, atFollower, getNode, true},
-		{us + ", GET one node, spread", goalGet, atAll, getNode, true},
-		{us + ", PATCH at a follower", goalPatch, atFollower, (*apiCaller).patch, false},
-		{us + ", PATCH, spread", 0, atAll, (*apiCaller).patch, false},
+		{name: us + ", GET one node at the leader", judged: true, at: atLeader, request: getNode, polls: true},
+		{name: us + ", GET one node at a follower", judged: true, at: atFollower, request: getNode, polls: true},
+		{name: us + ", GET one node, spread", judged: true, at: atAll, request: getNode, polls: true},
+		{name: us + ", PATCH at a follower", judged: true, at: atFollower, request: (*apiCaller).patch, put: "etcd, put at a follower"},
+		{name: us + ", PATCH, spread", at: atAll, request: (*apiCaller).patch, put: "etcd, put, spread"},
 	}
 )
 
@@ -56,7 +56,7 @@ type deployment struct {
 }
 
 // DeployedAPI measures what a request costs three conductors together. A plain cluster with small nodes takes turns with one that has
-// TLS, an API token and real nodes. This process is only their client.
+// TLS, an API token and real nodes, and with etcd where that is installed. This process is only their client.
 func DeployedAPI(ctx context.Context, cfg APIConfig) (*Report, error) {
 	cases, err := chosen(deployedCases, func(x deployedCase) string { return x.name }, cfg.Only)
 	if err != nil {
@@ -83,18 +83,48 @@ func DeployedAPI(ctx context.Context, cfg APIConfig) (*Report, error) {
 			r.row(x.name+d.label, "")
 		}
 	}
+	etcd, err := newEtcdSite(ctx, cfg, cases, r)
+	if err != nil {
+		return nil, err
+	}
+	if etcd != nil {
+		defer etcd.cluster.Stop()
+	}
+
 	for i := range cfg.Rounds * len(turns) {
-		x := turns[i%len(turns)]
-		for _, d := range both {
-			if err := d.measure(ctx, x, r.find(x.name+d.label)); err != nil {
-				return nil, fmt.Errorf("%s%s: %w", x.name, d.label, err)
-			}
+		if err := takeDeployedTurns(ctx, r, turns[i%len(turns)], both, etcd); err != nil {
+			return nil, err
 		}
 		cfg.step(i+1, cfg.Rounds*len(turns))
 	}
 	r.sum()
 	judgeDeployed(r, cases, both[0].label, both[1].label)
 	return r, nil
+}
+
+// takeDeployedTurns measures a case in each set-up. etcd, which may be nil, follows the plain one.
+func takeDeployedTurns(ctx context.Context, r *Report, x deployedCase, both []*deployment, etcd *etcdSite) error {
+	for _, d := range both {
+		row := r.find(x.name + d.label)
+		if x.put == "" || d.tls != nil {
+			if _, err := d.measure(ctx, x, row); err != nil {
+				return fmt.Errorf("%s: %w", row.Name, err)
+			}
+			continue
+		}
+
+		size, err := d.measureChanges(ctx, x, row)
+		if err != nil {
+			return fmt.Errorf("%s: %w", row.Name, err)
+		}
+		if etcd == nil {
+			continue
+		}
+		if err := etcd.measure(ctx, x, size, r.find(x.put)); err != nil {
+			return fmt.Errorf("%s: %w", x.put, err)
+		}
+	}
+	return nil
 }
 
 // newDeployment fills a lone conductor's folder, and starts a cluster from it. Every node is then changed once, so that its owner has
@@ -132,38 +162,61 @@ func newDeployment(ctx context.Context, cfg APIConfig, secured bool) (_ *deploym
 	return d, nil
 }
 
-// measure makes one turn.
-func (d *deployment) measure(ctx context.Context, x deployedCase, row *Row) error {
+// measureChanges makes one turn, and returns the bytes that a request has added to the log.
+func (d *deployment) measureChanges(ctx context.Context, x deployedCase, row *Row) (int, error) {
+	before, err := d.cluster.LogBytes(ctx)
+	if err != nil {
+		return 0, err
+	}
+	requests, err := d.measure(ctx, x, row)
+	if err != nil {
+		return 0, err
+	}
+	after, err := d.cluster.LogBytes(ctx)
+	if err != nil {
+		return 0, err
+	}
+
+	size := (after - before) / requests
+	row.set(figEntry, float64(size))
+	return size, nil
+}
+
+// measure makes one turn, and returns the number of its requests.
+func (d *deployment) measure(ctx context.Context, x deployedCase, row *Row) (int, error) {
 	apis, err := d.cluster.APIs(ctx)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	request := func(i int) apiRequest { return x.request(d.apiCaller, i) }
 	if x.polls {
 		for _, host := range x.at(apis) {
 			d.hosts = []string{host}
 			if _, err := d.load(ctx, apiLoad{clients: d.Clients, count: d.Nodes, request: request}, nil); err != nil {
-				return err
+				return 0, err
 			}
 		}
 	}
 	d.hosts = x.at(apis)
-	_, err = d.load(ctx, apiLoad{clients: d.Clients, request: request}, row)
-	return err
+	return d.load(ctx, apiLoad{clients: d.Clients, request: request}, row)
 }
 
 // judgeDeployed adds the ratios and the goals. plain and secured are the labels of the set-ups.
 func judgeDeployed(r *Report, cases []deployedCase, plain, secured string) {
-	for _, label := range []string{plain, secured} {
-		for _, x := range cases {
-			r.compare(r.find(x.name+label), r.find(deployedHealth.name+label), figRequestCPU)
-		}
-	}
 	for _, x := range cases {
 		a, b := r.find(x.name+plain), r.find(x.name+secured)
+		if x.put == "" {
+			health := r.find(deployedHealth.name + plain)
+			r.compare(a, health, figRequestCPU)
+			r.compare(b, r.find(deployedHealth.name+secured), figRequestCPU)
+			r.goal(a.Name+": CPU against /healthz", ratioOf(a, health, figRequestCPU), goalGet)
+		} else if put := r.find(x.put); put != nil {
+			r.compare(a, put, figRequestCPU)
+			r.goal(a.Name+": CPU against a put in etcd", ratioOf(a, put, figRequestCPU), goalPuts)
+		}
+
 		r.compare(b, a, figRequestCPU)
-		if x.goal > 0 {
-			r.goal(a.Name+": CPU against /healthz", ratioOf(a, r.find(deployedHealth.name+plain), figRequestCPU), x.goal)
+		if x.judged {
 			r.goal(x.name+": CPU, secured against plain", ratioOf(b, a, figRequestCPU), goalSecured)
 		}
 	}

@@ -72,23 +72,35 @@ type apiLoad struct {
 
 // load sends the requests, notes their figures in row unless that is nil, and returns their number.
 func (s *apiCaller) load(ctx context.Context, l apiLoad, row *Row) (int, error) {
+	return s.drive(ctx, l, row, func(ctx context.Context) (sender, error) {
+		if s.netHTTP != nil {
+			return func(i int) error { return s.getWithNetHTTP(ctx, l.request(i).path) }, nil
+		}
+		c, err := s.dial(ctx)
+		return func(i int) error { return c.do(l.request(i)) }, err
+	})
+}
+
+// sender makes the i-th request of a load.
+type sender func(i int) error
+
+// drive is load for any protocol. connect opens a connection that ends with its context.
+func (s *apiCaller) drive(ctx context.Context, l apiLoad, row *Row, connect func(context.Context) (sender, error)) (int, error) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	var wg sync.WaitGroup
-	var next atomic.Int64
-	times := make([][]float64, l.clients)
-	clients := make([]func(apiRequest) error, l.clients)
+
+	clients := make([]sender, l.clients)
 	for i := range clients {
-		if s.netHTTP != nil {
-			clients[i] = func(x apiRequest) error { return s.getWithNetHTTP(ctx, x.path) }
-			continue
-		}
-		c, err := s.dial(ctx) // fail closes it
+		send, err := connect(ctx)
 		if err != nil {
 			return 0, err
 		}
-		clients[i] = c.do
+		clients[i] = send
 	}
+
+	var wg sync.WaitGroup
+	var next atomic.Int64
+	times := make([][]float64, l.clients)
 	var cpu time.Duration
 	if row != nil {
 		cpu = s.cpu()
@@ -106,7 +118,7 @@ func (s *apiCaller) load(ctx context.Context, l apiLoad, row *Row) (int, error) 
 					time.Sleep(time.Duration(i)*time.Second/time.Duration(l.rate) - time.Since(start))
 				}
 				sent := time.Now()
-				if err := clients[c](l.request(i)); err != nil {
+				if err := clients[c](i); err != nil {
 					fail(err)
 				}
 				times[c] = append(times[c], millis(time.Since(sent)))

@@ -81,6 +81,7 @@ var metrics = []metric{
 	{"conductor_raft_voter", "1 on a conductor that votes in the log.", func(f figures) float64 { return oneIf(f.cluster.log.HasVoter) }},
 	{"conductor_raft_voters", "Conductors that vote in the log.", func(f figures) float64 { return float64(f.cluster.log.Voters) }},
 	{"conductor_raft_members", "Conductors that keep the log, voters included.", func(f figures) float64 { return float64(f.cluster.log.Members) }},
+	{"conductor_raft_applied_bytes_total", "Bytes of the log's entries that this conductor has applied.", func(f figures) float64 { return float64(f.cluster.log.Bytes) }},
 	{"conductor_raft_lag_entries", "Entries of the log that are here and not applied yet.", func(f figures) float64 { return float64(f.cluster.log.Unheld) }},
 	{"conductor_raft_unproven_seconds", "For how long this conductor has seen no proof that the log can commit; 0 while the last proof is recent.", func(f figures) float64 { return f.cluster.unproven.Seconds() }},
 	{"conductor_raft_contact_age_seconds", "For how long the log's leader has not been heard; 0 on the leader.", func(f figures) float64 { return f.cluster.silence.Seconds() }},

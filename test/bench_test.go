@@ -173,11 +173,20 @@ func TestDeployBench(t *testing.T) {
 func TestDeployedAPIBench(t *testing.T) {
 	t.Parallel()
 	r := benchReport(t, "api --deployed --bmcs 100 --drive-kb 1 --clients 3 --rounds 1 --for 50ms --only spread")
-	require.Len(t, r.Results, 6, "/healthz, GET and PATCH in two set-ups")
+	ofEtcd := 0
+	if _, err := exec.LookPath("etcd"); err == nil {
+		ofEtcd = 1
+	}
+	require.Len(t, r.Results, 6+ofEtcd, "/healthz, GET and PATCH in two set-ups, and a put")
+	size := r.Results[2].Figures["log_bytes_per_request"].Median
+	require.Positive(t, size)
+	for _, put := range r.Results[6:] {
+		require.InDelta(t, size, put.Figures["log_bytes_per_request"].Median, 0)
+	}
 	for _, row := range r.Results {
 		require.Positive(t, row.Figures["cpu_ms_per_request"].Median, row.Name)
 		require.Positive(t, row.Figures["p99_ms"].Median, row.Name)
 	}
-	require.Len(t, r.Ratios, 6)
-	require.Len(t, r.Goals, 2)
+	require.Len(t, r.Ratios, 4+ofEtcd)
+	require.Len(t, r.Goals, 2+ofEtcd)
 }

@@ -14,10 +14,8 @@ import (
 	"strconv"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"ferrite/client"
-	"ferrite/internal/ctxtime"
+	"ferrite/internal/doctor"
 	"ferrite/internal/launch"
 )
 
@@ -37,9 +35,10 @@ type Cluster struct {
 	Authorization string      // the value of that header; "" = none is needed
 
 	conductors []launch.Conductor
-	all        []*launch.Process // in the same order
+	processes  // in the same order
 	http       *http.Client
 	api        *client.Client // of the founder
+	metricsURL string         // likewise
 }
 
 // formTime is for all conductors to have the founder's data.
@@ -65,6 +64,7 @@ func (c *Cluster) start(ctx context.Context, cfg Config) (err error) {
 		c.TLS, scheme = login.tls, "https://"
 	}
 	founder := scheme + apiAddress(cfg.Hosts[0])
+	c.metricsURL = founder + "/metrics"
 	c.http = &http.Client{Transport: &http.Transport{TLSClientConfig: c.TLS}, Timeout: time.Minute}
 	c.api = client.New(founder, client.WithHTTPClient(c.http), client.WithBasicAuth(user, login.password))
 	for i, host := range cfg.Hosts {
@@ -138,42 +138,29 @@ func (c *Cluster) APIs(ctx context.Context) ([]string, error) {
 	return apis, nil
 }
 
-// CPU returns the time that all conductors have used so far.
-func (c *Cluster) CPU() (used time.Duration) {
-	for _, p := range c.all {
-		const scheduledTime = 2 // see clock_getcpuclockid(3); that clock counts nanoseconds where /proc counts ticks
-		var clock unix.Timespec
-		_ = unix.ClockGettime(int32(^p.Cmd.Process.Pid<<3|scheduledTime), &clock) // it stays 0 for a process that has ended
-		used += time.Duration(clock.Nano())
-	}
-	return used
+// LogBytes returns the size of the entries that the first conductor has applied.
+func (c *Cluster) LogBytes(ctx context.Context) (int, error) {
+	metrics, err := readMetrics(ctx, c.http, c.metricsURL)
+	return metrics.Count("conductor_raft_applied_bytes_total"), err
 }
 
-// Conductors are at rest when they use less than restShare of a core together. They get restWait to come to that.
-const (
-	restShare = 0.1
-	restWait  = 30 * time.Second
-)
-
-// Rest waits for the work that follows requests, such as writing the state and collecting garbage. It returns CPU as of the start of
-// the first quiet moment.
-func (c *Cluster) Rest(ctx context.Context) time.Duration {
-	ctx, cancel := context.WithTimeout(ctx, restWait)
-	defer cancel()
-	const moment = 200 * time.Millisecond // longer than the state waits to be written
-	for {
-		before := c.CPU()
-		if !ctxtime.Sleep(ctx, moment) || (c.CPU()-before).Seconds() < restShare*moment.Seconds() {
-			return before
-		}
+func readMetrics(ctx context.Context, with *http.Client, url string) (doctor.Metrics, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return nil, err
 	}
+	answer, err := with.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Body.Close()
+
+	return doctor.ReadMetrics(answer.Body)
 }
 
 // Stop ends the conductors at once.
 func (c *Cluster) Stop() {
-	for _, p := range c.all {
-		p.Kill()
-	}
+	c.kill()
 	if c.http != nil {
 		c.http.CloseIdleConnections()
 	}

@@ -13,6 +13,8 @@
 // The first conductor opens a data folder that a lone conductor has filled, and the others join it. All have the default settings, except
 // that they send notifications and ask no BMC. Their logs, with the audit lines, go to files.
 //
+// StartEtcd runs a cluster of etcd, to which the cost of a change is compared.
+//
 // # Concurrency
 //
 // One goroutine uses a Cluster.

@@ -26,7 +26,8 @@ a time. Reads and PATCH also run on a tenth of the fleet. Client and server shar
 
 --deployed measures GET and PATCH of one node in clusters of three "ferrite serve" processes with notifications. A plain cluster
 with small nodes takes turns with one that has TLS, an API token and real nodes. It reports latency, and the CPU of all conductors
-for a request against /healthz. Its defaults are --bmcs 2000 --clients 64 --drive-kb 20.`,
+for a request. A GET is compared with /healthz. If etcd is installed, the bench starts three members of it, and compares a PATCH
+with a put of the same size. Its defaults are --bmcs 2000 --clients 64 --drive-kb 20.`,
 		Example: `  ferrite bench api --deployed
   ferrite bench api --bmcs 1000 --clients 8
   ferrite bench api --bmcs 50000 --clients 64 --watchers 5000
