@@ -305,6 +305,13 @@ var ErrNoSlot = errors.New("the BMC has no free session slot")
 // ErrBusy says that a BMC stayed busy with requests under another login.
 var ErrBusy = errors.New("the BMC is busy with what is asked of it under another login")
 
+// ErrNoPowerState says that the node's BMC has answered, and shows the machine neither on nor off.
+var ErrNoPowerState = errors.New("the BMC reports no power state")
+
+// ErrOtherWay says that a command of a reboot was not carried out, and that the other way to reboot may work: a shutdown and a
+// power-on in place of a soft reset, or a reset in place of a power-off and a power-on.
+var ErrOtherWay = errors.New("the machine cannot be rebooted in this way")
+
 // ErrLost says that a step may or may not have been done.
 var ErrLost = errors.New("whether the step was done is not known")
 

@@ -64,6 +64,7 @@ type Effect struct {
 	Insist  bool          // DrivePower: the BMC must accept the command; the machine was never seen in another state, so a match may be stale
 	Pause   time.Duration // DrivePower: wait this long after the command before the first read
 	Timeout time.Duration // DrivePower: limit of the wait; Light: duration
+	Startup time.Duration // DrivePower: limit of the wait for a machine that shows PoweringOn at Timeout
 	Step    StepSpec      // RunStep, FollowStep
 	Task    string        // FollowStep: ID of the remote task
 	Device  string        // SetBoot, InsertMedia; SwitchIndicator: its name
@@ -99,6 +100,7 @@ type Done struct {
 	LoginRefused bool        // with Err, ReadErr or Poll: the BMC has refused the login
 	Taken        bool        // with Err: the BMC has accepted the command
 	Unknown      bool        // with Err: the command may or may not have been executed
+	OtherWay     bool        // DrivePower, with Err: nothing was done, and the reboot must take its other way
 	Cause        Kind        // with Err: kind of refusal for a waiting requester, "" = Internal
 	Task         string      // RunStep, FollowStep: ID of the remote task that still runs the step
 	Gone         bool        // FollowStep: the agent that got the step does not answer, or has forgotten it

@@ -59,8 +59,9 @@ func (d driver) BootDevice(ctx context.Context, n *node.Node) (bmc.BootDevice, e
 		}
 		boot, stored := o.active(), resource.Text(n.DriverInternalInfo[storedDevice])
 		b := bmc.BootDevice{Known: boot != nil, Persistent: boot.Text(keyEnabled) == continuous}
+		shown := o.shownTarget(boot)
 		for device, target := range bootTargets {
-			if t := boot.Text(keyTarget); t == target || t == "Usb"+target && device == "cdrom" {
+			if standsFor(shown, target) {
 				b.Device = device
 			}
 		}
@@ -95,7 +96,7 @@ func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device strin
 		if err != nil {
 			return err
 		}
-		if persistent && !m.has(quirks.OnceOnly) && resource.Permits(m.system.Object("Boot").Allowed(keyEnabled), continuous) {
+		if persistent && !m.has(quirks.OnceOnly) && resource.Permits(o.allowed(keyEnabled), continuous) {
 			lasts, err := o.setDevice(device, continuous)
 			if err == nil && !lasts {
 				l.Internal[storedDevice] = device

@@ -10,6 +10,8 @@ import (
 	"net/http"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -19,14 +21,59 @@ func (d driver) BootMode(ctx context.Context, n *node.Node) (string, error) {
 	return query(ctx, d, n, "get boot mode", (*machine).bootMode)
 }
 
+// modeValues are Redfish's names of the boot modes.
+var modeValues = map[string]string{"uefi": "UEFI", "bios": "Legacy"}
+
 func (m *machine) bootMode() (string, error) {
 	o, err := m.override()
-	return map[string]string{"UEFI": "uefi", "Legacy": "bios"}[cmp.Or(m.system.Text("Boot", keyMode), o.settings.Text("Boot", keyMode))], err
+	if err != nil {
+		return "", err
+	}
+	return map[string]string{"UEFI": "uefi", "Legacy": "bios"}[o.machineMode()], nil
+}
+
+// machineMode returns the mode in which the machine boots, "" if that is unknown. A disabled override may rest at Legacy on a UEFI
+// machine, so the boot menu decides then. A node that counts as legacy stays so, because its system may have been installed that way.
+func (o *override) machineMode() string {
+	shown := cmp.Or(o.system.Text("Boot", keyMode), o.settings.Text("Boot", keyMode))
+	rests := shown == "Legacy" && o.active() == nil && !o.has(quirks.ModeIsSetting)
+	if !rests || o.node.DeployBootMode("") == "bios" {
+		return shown
+	}
+
+	options, err := o.bootOptions()
+	switch {
+	case err != nil && engine.Describe(err).Later:
+		return ""
+	case onlyUEFI(options):
+		return "UEFI"
+	default:
+		return shown
+	}
+}
+
+// modeToBoot returns the mode for a new override: the node's stated one, or else the machine's own. Where that would change a setting
+// of the BIOS, it is left to SetBootMode.
+func (o *override) modeToBoot() string {
+	present := o.value(keyMode)
+	staged := present != cmp.Or(o.system.Text("Boot", keyMode), present)
+	if present == "" || o.has(quirks.ModeIsSetting) {
+		return present
+	}
+
+	mode := modeValues[o.node.RequestedBootMode()]
+	if mode == "" && !staged {
+		mode = cmp.Or(o.machineMode(), modeValues[o.node.BootMode])
+	}
+	if mode == "" || !resource.Permits(o.allowed(keyMode), mode) {
+		return present
+	}
+	return mode
 }
 
 // SetBootMode sets the mode, which some machines adopt only at their next boot.
 func (d driver) SetBootMode(ctx context.Context, n *node.Node, mode string, p bmc.Permit) error {
-	value := map[string]string{"uefi": "UEFI", "bios": "Legacy"}[mode]
+	value := modeValues[mode]
 	if value == "" {
 		return refusal(n, node.Invalid, "Invalid boot mode %q: wanted uefi or bios.", mode)
 	}

@@ -6,8 +6,6 @@ package redfish
 import (
 	"cmp"
 	"maps"
-	"slices"
-	"strings"
 
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/quirks"
@@ -18,15 +16,20 @@ import (
 type override struct {
 	*machine
 	settings object // nil = none
+	moved    string // path of the settings object that a refusal has named
 }
 
 func (m *machine) override() (*override, error) {
 	o := &override{machine: m}
 	err := m.require("Boot")
 	if err == nil {
-		o.settings, err = m.Optional(m.system.Link("@Redfish.Settings", "SettingsObject"))
+		o.settings, err = m.Optional(o.settingsPath())
 	}
 	return o, err
+}
+
+func (o *override) settingsPath() string {
+	return cmp.Or(o.moved, o.system.Link("@Redfish.Settings", "SettingsObject"))
 }
 
 // reread reads system and settings object again.
@@ -34,9 +37,12 @@ func (o *override) reread() error {
 	if err := o.refresh(); err != nil {
 		return err
 	}
-	fresh, err := o.machine.override()
+	if err := o.require("Boot"); err != nil {
+		return err
+	}
+	fresh, err := o.Optional(o.settingsPath())
 	if err == nil {
-		o.settings = fresh.settings
+		o.settings = fresh
 	}
 	return err
 }
@@ -75,12 +81,34 @@ func (o *override) change(boot object) (engine.Response, error) {
 			return r, err
 		}
 	}
-	return o.modify(o.system, object{"Boot": boot})
+	return o.changeSystem(boot)
 }
 
-// standsFor reports whether the target that a BMC shows is the one that was set, or a more exact name for it such as UefiHdd or UsbCd.
-func standsFor(shown, target string) bool {
-	return shown == target || shown == "Uefi"+target || target == "Cd" && strings.HasSuffix(shown, target)
+// changeSystem follows a refusal that names a settings object below the system, as AMI's does (Redfish-Tacklebox, issue 144).
+func (o *override) changeSystem(boot object) (engine.Response, error) {
+	r, failure := o.modify(o.system, object{"Boot": boot})
+	said, _ := resource.Refused(failure)
+	path := said.PathBelow(o.system.Link())
+	if path == "" {
+		return r, failure
+	}
+
+	settings, err := o.Optional(path)
+	if err != nil {
+		return r, err
+	}
+	if settings == nil { // it may exist only after its first change
+		settings = object{"@odata.id": path}
+	}
+	if enabled := o.value(keyEnabled); boot.Has(keyTarget) && enabled != "" { // what is unchanged in the system may differ there
+		boot[keyEnabled] = cmp.Or(boot.Text(keyEnabled), enabled)
+	}
+
+	r, err = o.modify(settings, object{"Boot": boot})
+	if _, refused := resource.Refused(err); !refused {
+		o.moved = path
+	}
+	return r, err
 }
 
 // boots reads the target back. Once and Continuous both pass, because the next boot is right either way.
@@ -91,7 +119,7 @@ func (o *override) boots(target string) readBack {
 		}
 		found := o.value(keyTarget)
 		switch {
-		case standsFor(o.active().Text(keyTarget), target):
+		case standsFor(o.shownTarget(o.active()), target):
 			return nil
 		case found == "":
 			return errNotShown
@@ -110,21 +138,34 @@ func (o *override) setDevice(device, enabled string) (lasts bool, _ error) {
 	if done, err := o.setDellDevice(device, enabled); done || err != nil {
 		return enabled == continuous, err
 	}
-	target, values := bootTargets[device], o.system.Object("Boot").Allowed(keyTarget)
-	if target == "Cd" && o.has(quirks.UsbCD) && slices.Contains(values, "UsbCd") {
-		target = "UsbCd"
+	target, err := o.targetFor(device)
+	if err != nil {
+		return false, err
 	}
-	if !resource.Permits(values, target) {
-		return false, o.notAllowed(keyTarget, target, values)
+
+	mode := o.modeToBoot()
+	r, err := o.change(o.request(target, enabled, mode))
+	if _, refused := resource.Refused(err); refused && !busy(err) && mode != o.value(keyMode) { // bmclib and pyghmi do the same
+		o.cfg.Logger.Warn("a BMC has refused a boot device with a boot mode, and is asked without it", "node", o.node.UUID, "mode", mode)
+		mode = o.value(keyMode)
+		r, err = o.change(o.request(target, enabled, mode))
 	}
-	boot, mode := object{keyTarget: target}, o.value(keyMode)
-	if enabled != o.value(keyEnabled) || o.has(quirks.BootEnabled) { // some BMCs refuse an unchanged value
-		boot[keyEnabled] = enabled
-	}
-	r, err := o.change(boot)
+
 	if err = o.confirmForBoot(r, err, o.boots(target)); err == nil && mode != "" && o.has(quirks.BootEnabled) && o.value(keyMode) != mode {
 		r, err = o.change(object{keyMode: mode})
 		err = o.confirmForBoot(r, err, func() error { return cmp.Or(o.hasMode(mode)(), o.boots(target)()) })
 	}
 	return enabled == continuous && o.value(keyEnabled) != once, err
+}
+
+// request returns the properties that set a target. It leaves out what is unchanged, which some BMCs refuse.
+func (o *override) request(target, enabled, mode string) object {
+	boot := object{keyTarget: target}
+	if enabled != o.value(keyEnabled) || o.has(quirks.BootEnabled) {
+		boot[keyEnabled] = enabled
+	}
+	if mode != o.value(keyMode) {
+		boot[keyMode] = mode
+	}
+	return boot
 }

@@ -62,6 +62,7 @@ func (d driver) syncBootMode(ctx context.Context, n *node.Node, p bmc.Permit, l 
 		return nil
 	}
 	if mode, err := d.BootMode(ctx, n); err != nil || mode == "" || mode == want {
+		l.BootMode = mode // the record may still have the mode of a disabled override
 		return err
 	}
 	if err := d.SetBootMode(ctx, n, want, p); err != nil {

@@ -70,7 +70,7 @@ func TestAnswersAreBounded(t *testing.T) {
 		{"more than 4096 members", constant(`{"Members":[` + strings.Repeat(`{"@odata.id":"/s"},`, 4097) + `{}]}`)},
 		{"returned code 302", func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/loop", http.StatusFound) }},
 		{"System count is not exactly one. Set redfish_system_id to one of [/a, /b]", constant(`{"Boot":{},"Members":[{"@odata.id":"/a"},{"@odata.id":"/b"}]}`)},
-		{`wanted On or Off, found "Paused"`, constant(strings.Replace(oneSystem, "Off", "Paused", 1))},
+		{`wanted On or Off, found "Reset"`, constant(strings.Replace(oneSystem, "Off", "Reset", 1))},
 	} {
 		s := httptest.NewServer(broken(row.h))
 		says(t, poll(must(r.Prepare(nodeAt(s.URL)))).err, row.want)

@@ -65,15 +65,24 @@ func (m *machine) confirm(r engine.Response, err error, read readBack) error {
 	}
 	began := time.Now()
 	if err = m.awaitAccepted(r, taskPatience*m.cfg.Retry); err == nil {
-		err = m.poll(m.cfg.Retry/2, read)
+		err = m.poll(m.timeToShow(), read)
 	}
 	if _, pending := errors.AsType[notYet](err); pending {
+		m.dropped = true
 		return quoting{fmt.Errorf("%w after %s (%w); %s", errNotInForce, time.Since(began).Round(time.Second), err, ifMisreported), m.lastWords(r.Object)}
 	}
 	if errors.Is(err, errNotShown) {
 		return nil
 	}
 	return err
+}
+
+// timeToShow is how long a change may take to read back. A second form gets less, so that the requester is still there to hear why.
+func (m *machine) timeToShow() time.Duration {
+	if m.dropped {
+		return m.cfg.Retry / 6
+	}
+	return m.cfg.Retry / 2
 }
 
 // confirmForBoot is confirm for a change that only the next boot needs. Its task may wait for that boot, and so may its value if the

@@ -5,11 +5,13 @@ package redfish
 
 import (
 	"context"
+	"net/http"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
 
+	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -25,9 +27,18 @@ func bootsDellMedia(n *node.Node) bool { return n.Interfaces["boot"] == idrac+"-
 
 // dellBoot returns the manager's attributes; nil means that the node boots the standard way.
 func (m *machine) dellBoot() (object, error) {
-	if !bootsDellMedia(m.node) {
+	switch {
+	case bootsDellMedia(m.node):
+		return m.dellAttributes()
+	case m.has(quirks.PhysicalCD):
+		attributes, _ := m.hasty().dellAttributes() // only the virtual CD needs them
+		return attributes, nil
+	default:
 		return nil, nil
 	}
+}
+
+func (m *machine) dellAttributes() (object, error) {
 	manager, err := m.Optional(m.managerPaths()...)
 	if manager == nil {
 		return nil, err
@@ -40,11 +51,36 @@ func bootsVirtualCD(attributes object) bool {
 	return strings.EqualFold(attributes.Text("Attributes", dellFirstDevice), dellVirtualCD)
 }
 
+// needsDellCD reports whether a boot from CD means the virtual one, and needs the attributes for that.
+func (m *machine) needsDellCD() (bool, error) {
+	if bootsDellMedia(m.node) {
+		return true, nil
+	}
+	if !m.has(quirks.PhysicalCD) {
+		return false, nil
+	}
+	slots, err := m.slots()
+	if resource.Status(err) == http.StatusForbidden { // virtual media needs a license and a right of its own
+		return false, nil
+	}
+	return slices.ContainsFunc(slotsFor(slots, node.MediaCD), occupied), err
+}
+
 // setDellDevice selects the virtual CD and reports true, or deselects it for another device.
 func (m *machine) setDellDevice(device, enabled string) (bool, error) {
 	attributes, err := m.dellBoot()
+	virtual := false
+	if err == nil && device == node.MediaCD {
+		virtual, err = m.needsDellCD()
+	}
+
 	switch {
-	case attributes != nil && device == node.MediaCD:
+	case err != nil:
+		return false, err
+	case virtual && attributes == nil && !bootsDellMedia(m.node):
+		return false, m.invalid("The iDRAC of node %s would boot a physical CD, and does not show the attributes that select the virtual one. "+
+			"Update its firmware, or choose the virtual CD as the first boot device in the iDRAC.", m.node.UUID)
+	case virtual && attributes != nil:
 		bootOnce := map[string]string{once: "Enabled", continuous: "Disabled"}[enabled]
 		return true, m.set(attributes, object{"Attributes": object{dellFirstDevice: dellVirtualCD, dellBootOnce: bootOnce}})
 	case bootsVirtualCD(attributes):
@@ -53,13 +89,13 @@ func (m *machine) setDellDevice(device, enabled string) (bool, error) {
 		}
 		return false, m.refresh() // the standard override may have followed
 	default:
-		return false, err
+		return false, nil
 	}
 }
 
 // bootableSlots leaves only slot 1 on an iDRAC 10 (generation 17 and later), which boots no other.
 func (m *machine) bootableSlots(slots []object, device string) ([]object, error) {
-	if device != node.MediaCD || !bootsDellMedia(m.node) {
+	if device != node.MediaCD || !bootsDellMedia(m.node) && !m.has(quirks.PhysicalCD) {
 		return slots, nil
 	}
 	manager, err := m.Optional(m.managerPaths()...)
@@ -81,7 +117,8 @@ func (d driver) CheckBoot(ctx context.Context, n *node.Node) error {
 	return d.call(ctx, n, "get firmware", nil, func(m *machine) error {
 		manager, err := m.Optional(m.managerPaths()...)
 		version := manager.Text("FirmwareVersion")
-		if err != nil || strings.HasPrefix(version, "6.") || strings.HasPrefix(version, "7.") {
+		dell := quirks.BMC{Vendor: m.vendorWords(), Manager: func() object { return manager }}
+		if err != nil || !dell.Has(quirks.PhysicalCD) {
 			return err
 		}
 		return m.badArgument("The boot interface redfish-virtual-media is not suitable for node %s with iDRAC firmware %.40q: use idrac-redfish-virtual-media of hardware type idrac.", n.UUID, version)

@@ -7,7 +7,6 @@ import (
 	"context"
 
 	"ferrite/bmc"
-	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -22,8 +21,10 @@ func (c *Client) HTTPBoot() HTTPBoot { return HTTPBoot{driver{c, Skills["redfish
 // CheckBoot refuses a system that lists its boot targets without UefiHttp.
 func (h HTTPBoot) CheckBoot(ctx context.Context, n *node.Node) error {
 	return h.d.call(ctx, n, "get boot device", nil, func(m *machine) error {
-		if values := m.system.Object("Boot").Allowed(keyTarget); !resource.Permits(values, bootTargets["uefihttp"]) {
-			return m.badArgument("%v Use boot interface redfish-virtual-media.", m.notAllowed(keyTarget, bootTargets["uefihttp"], values))
+		o := &override{machine: m}
+		o.settings, _ = m.hasty().Optional(o.settingsPath()) // without it, the system's list decides
+		if _, err := o.targetFor("uefihttp"); err != nil {
+			return m.badArgument("%v Use boot interface redfish-virtual-media.", err)
 		}
 		return nil
 	})

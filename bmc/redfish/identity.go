@@ -8,6 +8,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/bmc/redfish/internal/survey"
 	"ferrite/node"
 )
@@ -34,6 +35,25 @@ func (d driver) ReadSigns(ctx context.Context, n *node.Node, of node.Identity) n
 		return signs, nil
 	})
 	return signs
+}
+
+// recognizer returns engine.Caller.Recognizes for a node. The sweep keeps it, so it does not hold on to the record.
+func (c *Client) recognizer(n *node.Node) func(object) bool {
+	uuid := n.UUID
+	return func(system object) bool {
+		model := quirks.BMC{Vendor: words(system.Text("Manufacturer")), Model: system.Text("Model")}
+		if model.Has(quirks.OnlyHost) {
+			return true
+		}
+		if c.cfg.Witness == nil {
+			return false
+		}
+
+		expected := c.cfg.Witness.Expected(&node.Node{UUID: uuid}) // it looks up the present record
+		shown := engine.IdentityOf(system)
+		haveGUIDs := !expected.GUID.IsZero() && !shown.GUID.IsZero() // the machines of one chassis may share its serial number
+		return haveGUIDs && expected.IsSame(shown)
+	}
 }
 
 // pinned runs a request that reads the system or changes something, at the node's own machine (I2).

@@ -44,8 +44,11 @@ type machine struct {
 	permit bmc.Permit // nil = nothing can be changed
 	system object     // as read last
 
+	options []object // see bootOptions
+
 	waited  time.Duration // by the node's step, before this call has read anything
 	retried time.Duration // spent on requests that had to be repeated; Config.Retry at most
+	dropped bool          // the BMC has accepted a change of this call, and never shown it
 	hurries bool          // see hasty
 }
 
@@ -74,6 +77,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	defer m.client.Release()
 	m.Reader = m.reader()
 	m.by = engine.Caller{Request: bmc.Insists(ctx), Query: p == nil && command != powerStatus, Refused: n.Refused, Budget: new(maxCallBytes)}
+	m.by.Recognizes = d.recognizer(n)
 	m.by.Restart = m.by.Request == nil && mayRestart(n, command)
 	if m.by.Request == nil && n.Intent.Asked() {
 		m.by.Request = n.Intent.ID

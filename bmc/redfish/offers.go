@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"ferrite/bmc"
-	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -24,7 +23,7 @@ func (c *Client) standard() driver { return driver{c, Skills["redfish"]} }
 func (c *Client) PowerActions(ctx context.Context, n *node.Node) ([]bmc.Action, error) {
 	return query(ctx, c.standard(), n, "get power actions", func(m *machine) (offered []bmc.Action, _ error) {
 		for _, a := range []bmc.Action{bmc.On, bmc.Off, bmc.SoftOff, bmc.Reset, bmc.SoftReset, bmc.NMI} {
-			_, err := m.resetType(resets[a].resetType)
+			_, err := m.resetTypes(a)
 			_, ruledOut := errors.AsType[*node.Error](err)
 			if err == nil {
 				offered = append(offered, a)
@@ -39,13 +38,13 @@ func (c *Client) PowerActions(ctx context.Context, n *node.Node) ([]bmc.Action, 
 // BootTargets returns the boot devices that the BMC does not rule out.
 func (c *Client) BootTargets(ctx context.Context, n *node.Node) ([]string, error) {
 	return query(ctx, c.standard(), n, "get boot devices", func(m *machine) ([]string, error) {
-		if err := m.require("Boot"); err != nil {
+		o, err := m.override()
+		if err != nil {
 			return nil, err
 		}
-		allowed := m.system.Object("Boot").Allowed(keyTarget)
 		return slices.DeleteFunc(slices.Clone(bootDevices), func(device string) bool {
-			target := bootTargets[device]
-			return !resource.Permits(allowed, target) && !slices.Contains(allowed, "Usb"+target)
+			_, err := o.targetFor(device)
+			return err != nil
 		}), nil
 	})
 }

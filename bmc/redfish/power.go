@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"slices"
 	"strings"
 
 	"ferrite/bmc"
@@ -56,7 +55,8 @@ func (d driver) Prepare(n *node.Node) (bmc.Handle, error) {
 		return nil, err
 	}
 	uuid, at := n.UUID, t.Endpoint
-	return d.engine.Handle(t.Place, t.systemID, n.Refused, func(err error) error { return fail(uuid, at, powerStatus, err) }), nil
+	by := engine.Caller{Refused: n.Refused, Recognizes: d.recognizer(n)}
+	return d.engine.Handle(t.Place, t.systemID, by, func(err error) error { return fail(uuid, at, powerStatus, err) }), nil
 }
 
 // SetPower sends one reset action (spec redfish-driver.md section 3).
@@ -66,9 +66,12 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 		return refusal(n, node.Invalid, "Power action %q is not known.", a)
 	}
 	return d.call(ctx, n, r.command, p, func(m *machine) error {
-		resetType, err := m.resetType(r.resetType)
+		if m.needsRestart(a) {
+			return bmc.ErrOtherWay
+		}
+		types, err := m.resetTypes(a)
 		if err != nil {
-			return err
+			return orShutdown(a, err)
 		}
 		switch state, _ := m.powerState(); {
 		case a == bmc.On && state == node.PoweringOn, a == bmc.SoftOff && state == node.PoweringOff:
@@ -76,7 +79,6 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 		case a == bmc.On && state == node.PoweringOff: // BMCs accept the command and go off all the same
 			return errStillShuttingDown
 		}
-		target := m.system.Action("ComputerSystem.Reset")
 		if r.boots {
 			if err := m.reapplyBootDevice(); errors.Is(err, bmc.ErrPermit) {
 				return err
@@ -84,10 +86,10 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 				return errors.New("the persistent boot device could not be set again: " + err.Error())
 			}
 		}
-		answer, err := m.sendIf(engine.Request{Method: http.MethodPost, Path: target, Body: object{"ResetType": resetType}}, func() error { return m.mayCut(a) })
+		answer, err := m.sendReset(a, types)
 		switch {
 		case r.reaches == "": // no power state will show whether it was done
-			return m.accepted(answer, err)
+			return m.accepted(answer, orShutdown(a, err))
 		case m.alreadyIn(r.reaches, err):
 			return nil
 		case resource.Status(err) != 0 && n.Intent != nil && n.Intent.Target == node.Rebooting:
@@ -110,31 +112,4 @@ func (m *machine) alreadyIn(wanted node.PowerState, refusal error) bool {
 	}
 	word := strings.TrimPrefix(string(wanted), "power ")
 	return resource.Mentions(refusal, "host is powered "+word, "already powered "+word)
-}
-
-// resetType checks a reset type against the values that the action or its ActionInfo allows.
-func (m *machine) resetType(wanted string) (string, error) {
-	if err := m.require("Actions"); err != nil {
-		return "", err
-	}
-	action := m.system.Object("Actions", "#ComputerSystem.Reset")
-	values := action.Allowed("ResetType")
-	if values == nil {
-		info, _ := m.hasty().Optional(resource.Path(action.Text("@Redfish.ActionInfo"))) // without it, the BMC decides
-		for _, p := range info.Objects("Parameters") {
-			if p.Text("Name") == "ResetType" {
-				values = p.Texts("AllowableValues")
-			}
-		}
-	}
-	switch {
-	case action == nil:
-		return "", m.unsupported("ComputerSystem.Reset")
-	case resource.Permits(values, wanted):
-		return wanted, nil
-	case wanted == "On" && slices.Contains(values, "ForceOn"):
-		return "ForceOn", nil
-	default:
-		return "", m.notAllowed("ResetType", wanted, values)
-	}
 }

@@ -25,6 +25,9 @@ const (
 // resetPause is how long a chassis reset is left alone before its state is read (spec power.md section 12).
 const resetPause = 15 * time.Second
 
+// longestStartup is how long a machine may show that it is powering on.
+const longestStartup = 5 * time.Minute
+
 // agentKeys are wiped from driver_internal_info by off and both reboots (spec power.md section 2 row 6).
 var agentKeys = []string{
 	"agent_url", "agent_cached_deploy_steps", "agent_cached_clean_steps", "agent_verify_ca", "agent_start_attempted",
@@ -135,6 +138,27 @@ func powerEffect(target node.PowerState, phase string, timeout time.Duration) no
 	return e
 }
 
+// startupTime returns Effect.Startup. A request that has chosen another timeout than the usual one keeps it.
+func (s *step) startupTime(e node.Effect) time.Duration {
+	if e.Want == node.PowerOn && e.Timeout == s.env.Policy.ChangeTimeout {
+		return longestStartup
+	}
+	return 0
+}
+
+// otherWay returns the phase with which a reboot goes on if the machine cannot take the present one; "" = there is none.
+// A soft reboot stays soft, and neither kind changes its way twice.
+func otherWay(n *node.Node) string {
+	switch i := n.Intent; {
+	case i.Target == node.SoftRebooting && i.Phase == phaseReset && !n.DisablePowerOff:
+		return phaseSoftOff
+	case i.Target == node.Rebooting && (i.Phase == phaseOff || i.Phase == phaseOn):
+		return phaseReset
+	default:
+		return ""
+	}
+}
+
 // powerDone is the outcome of one phase (spec power.md section 2 rows 4a, 4b, 10, 11).
 func (s *step) powerDone(m node.Done) (node.Decision, error) {
 	n, i := s.n, s.n.Intent
@@ -142,6 +166,9 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 	mayBeSent := m.Err == "" || m.Taken || m.Unknown
 	s.powerChanged(m)
 	switch {
+	case m.OtherWay && otherWay(n) != "":
+		i.OffErr = ""
+		s.next(powerEffect(target, otherWay(n), i.Timeout))
 	case m.ReadErr != "":
 		if target.IsReboot() {
 			s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", target.Final(), target, m.ReadErr))

@@ -45,7 +45,7 @@ type BMC struct {
 	restarted   time.Time // when it last did
 	readyAt     time.Time // from when it takes updates again
 	switched    time.Time // last power command
-	transition  string    // PoweringOn, PoweringOff or ""
+	transition  string    // PoweringOn, PoweringOff, Paused or ""
 	booted      time.Time // when the BMC saw the machine start
 	delayed     []delayed
 	clockOffset time.Duration

@@ -189,6 +189,12 @@ var faults = map[Fault]string{
 	NeedsSystem:     "refuses SimpleUpdate unless the system is its target, as sushy-tools does",
 	TwoMakes:        "has a second network adapter of another make",
 
+	Pauses:          "shows Paused instead of going off, until it gets a reset",
+	BrokenBaseboard: "answers 500 for the system of its GPU baseboard (ami)",
+	RestsAtLegacy:   "shows the mode Legacy while its boot override is disabled",
+	ShowsBootNext:   "shows the boot target Pxe as UefiBootNext",
+	MovedBoot:       "names the place of its boot override only in a refusal (ami)",
+
 	SlowPower:    "shows PoweringOn or PoweringOff for 4 s, and drops a power on meanwhile",
 	HungShutdown: "stays PoweringOff after a graceful shutdown, until the power is forced off",
 	LateChanges:  "applies changes of media, boot, LEDs, clock and subscriptions 2 s after it has answered",

@@ -101,7 +101,7 @@ func (v *vendor) routes() routes {
 	r.static(root, service)
 	for _, add := range []func(routes){
 		v.sessionRoutes, v.systemRoutes, v.bootRoutes, v.managerRoutes, v.mediaRoutes, v.hardwareRoutes, v.biosRoutes, v.storageRoutes,
-		v.updateRoutes, v.eventRoutes, v.dellRoutes, v.gpuServerRoutes, v.pushRoutes, v.logRoutes,
+		v.updateRoutes, v.eventRoutes, v.dellRoutes, v.gpuServerRoutes, v.pushRoutes, v.logRoutes, v.oddSystemRoutes,
 	} {
 		add(r)
 	}

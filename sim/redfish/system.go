@@ -29,6 +29,9 @@ func (v *vendor) systemRoutes(r routes) {
 		if c.body["Boot"] != nil && !v.bootInSettings {
 			return c.patchBoot()
 		}
+		if c.body["Boot"] != nil {
+			return failure(http.StatusBadRequest, "Ami.1.0.OperationSupportedInFutureStateURI", "Send this to URI("+v.bootSettings+")")
+		}
 		return c.patchLED()
 	})
 	r.post(v.system+"/Actions/ComputerSystem.Reset", (*call).reset)
@@ -141,7 +144,7 @@ func (c *call) reset() answer {
 		return failure(http.StatusConflict, "Base.1.12.ActionParameterValueConflict", "The value On conflicts with the present state.", "ResetType", "On")
 	case c.fault == AsyncFails && (command == "reset" || command == "nmi"):
 		return c.accept(nil)
-	case c.switchSlowly(command, from):
+	case c.switchPaused(command), c.switchSlowly(command, from):
 	case c.strictPower && on == (command == "power on"), !c.machine.Control(command, from):
 		if c.emptyBody {
 			return failure(http.StatusBadRequest, "iLO.2.24.InvalidOperationForSystemState", "That is not possible in this power state.")

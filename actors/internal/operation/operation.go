@@ -155,6 +155,7 @@ func (o *Op) send(op latency.Op, b *budget, command mutation) (node.Done, bool) 
 		reported := b.count(err)
 		if !errors.Is(err, bmc.ErrPermit) || unknown && o.n.Intent.AtMostOnce() {
 			done := node.Done{Err: reported.Error(), Unknown: unknown || lost > 0 && Transient(err), LoginRefused: errors.Is(err, bmc.ErrLogin)}
+			done.OtherWay = errors.Is(err, bmc.ErrOtherWay)
 			if r, ok := errors.AsType[*node.Error](err); ok && cause == nil {
 				done.Cause = r.Kind
 			}

@@ -30,7 +30,7 @@ var actions = map[node.PowerState]bmc.Action{
 
 // drivePower is read, act, wait (spec power.md section 2 rows 4 and 9). Only the machine's power state decides success: a BMC's error
 // for a read, or for a command that it may have executed, does not. All of it shares one budget, Capabilities.Retry plus e.Timeout; only
-// the last reading may end later, by leastRead.
+// the last reading may end later, by leastRead. For a machine that shows PoweringOn, e.Startup takes the place of e.Timeout.
 func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 	d := o.r.Driver(o.n, "power")
 	if d == nil || d.Power == nil {
@@ -67,6 +67,7 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 			return node.Done{}, false
 		case err == nil && state == e.Want:
 			return node.Done{Already: true, State: state}, true
+		case !e.Again && o.switchesUnread(err):
 		case err != nil && !e.Again:
 			return node.Done{ReadErr: err.Error(), LoginRefused: errors.Is(err, bmc.ErrLogin)}, true
 		case err != nil && e.Act == node.SoftPowerOff, // the machine may be off, and its button would switch it on
@@ -101,6 +102,20 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 	return o.await(d, e, again)
 }
 
+// switchesUnread reports whether the command is sent although the reading has failed with err: somebody has asked for just this
+// command, and the BMC answers. The power sync and the flows act only on a state that they know.
+func (o *Op) switchesUnread(err error) bool {
+	i := o.n.Intent
+	requested := i != nil && i.IsPowerAction() && !i.Sync
+	if !requested || !errors.Is(err, bmc.ErrNoPowerState) {
+		return false
+	}
+
+	// A power-on that was sent counts as proof that the machine was off (L6), and that it has booted (S17).
+	needsProof := o.n.Unread || o.n.Guard.HasTask()
+	return i.Target != node.PowerOn || !needsProof
+}
+
 func (o *Op) setPower(d *bmc.Driver, act bmc.Action) mutation {
 	return func(ctx context.Context, p bmc.Permit) error { return d.Power.SetPower(ctx, o.n, act, p) }
 }
@@ -116,6 +131,9 @@ func (o *Op) command(d *bmc.Driver, e node.Effect, act bmc.Action, b *budget) (n
 	unknown, retry := e.Again, d.Caps.Retry
 	for try := 1; ; try++ {
 		done, finished := o.send(requestKinds[act], b, o.setPower(d, act))
+		if done.OtherWay {
+			return done, finished
+		}
 		unknown = unknown || done.Unknown
 		if !finished || done.Err == "" || !Transient(b.last) && !unknown && b.left() > 0 {
 			return done, finished

@@ -29,6 +29,9 @@ const minResend = 5 * time.Second
 // leastRead is how long the last read of a wait may go on after its end, as a multiple of the first pause.
 const leastRead = 10
 
+// startupPause is the pause between the reads of a machine that is slow to start, likewise.
+const startupPause = 5
+
 var errNeither = errors.New("the BMC answered with a power state that is neither on nor off")
 
 // ErrSilent is the cause of a read that has timed out.
@@ -48,8 +51,8 @@ func (o *Op) ask(d *bmc.Driver, b *budget) (node.PowerState, error) {
 	reads := *b // they are not tries of the command
 	for pause := o.r.FirstRead; ; pause = longer(pause) {
 		state, err := d.Power.PowerState(ctx, o.n)
-		if err == nil {
-			return state, nil
+		if err == nil || o.switchesUnread(err) {
+			return state, err
 		}
 		if err = reads.count(err); Transient(err) && d.Caps.Retry > 0 && pause <= b.retryLeft() && o.r.Sleep(pause) {
 			continue
@@ -77,6 +80,10 @@ func (o *Op) await(d *bmc.Driver, e node.Effect, again func(left time.Duration) 
 		left = max(e.Timeout-time.Since(began), 0)
 		s, ok = o.watch(d, e.Want, left, left)
 	}
+	if ok && s.state == node.PoweringOn && e.Startup > e.Timeout {
+		e.Timeout = e.Startup
+		s, ok = o.watchStartup(d, began.Add(e.Startup))
+	}
 	waited, limit := time.Since(began).Round(time.Second), e.Timeout.Round(time.Second)
 	switch {
 	case !ok:
@@ -94,6 +101,18 @@ func (o *Op) await(d *bmc.Driver, e node.Effect, again func(left time.Duration) 
 		return node.Done{Taken: true, State: s.state, Err: fmt.Sprintf("Failed to set node power state to %s. After %s of waiting (limit %s) it is still %q.",
 			e.Want, waited, limit, s.state)}, true
 	}
+}
+
+// watchStartup polls a machine that is powering on, until its BMC shows another state. false = shutdown came first.
+func (o *Op) watchStartup(d *bmc.Driver, end time.Time) (reading, bool) {
+	s := reading{state: node.PoweringOn}
+	for (s.state == node.PoweringOn || s.err != nil) && time.Now().Before(end) {
+		if !o.r.Sleep(min(startupPause*o.r.FirstRead, time.Until(end))) {
+			return s, false
+		}
+		s.read(o, d, time.Until(end)+leastRead*o.r.FirstRead)
+	}
+	return s, o.r.Waits.Err() == nil
 }
 
 // watch polls a machine's power with backoff until it is as wanted. It gives up after span, or after most while the BMC reports no

@@ -33,6 +33,7 @@ type Client struct {
 
 	service    atomic.Pointer[service]
 	system     atomic.Pointer[string] // path of the only system
+	recognized atomic.Pointer[string] // path of a system that a caller has recognized beside an unreadable one
 	credential atomic.Pointer[credential]
 	refusal    atomic.Pointer[refusal]
 	loggedIn   atomic.Bool  // a login was sent at some time, so there may be a session

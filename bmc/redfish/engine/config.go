@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/bmc/redfish/http1"
+	"ferrite/bmc/redfish/resource"
 	"ferrite/internal/config"
 	"ferrite/node"
 )
@@ -100,6 +101,9 @@ type Caller struct {
 	Until   time.Time     // ends the search for the system; zero = the context does
 	Pin     *Pin          // nil = the requests may go to any machine
 	Large   bool          // the answers may be as large as a registry, and a collection may have largeFactor times the members
+
+	// Recognizes reports whether a system is certainly the right one, whatever the others are; nil = none is.
+	Recognizes func(system resource.Object) bool
 
 	priority priority
 }

@@ -184,33 +184,71 @@ func (c *Client) systemPath(ctx context.Context, by Caller, given string) (strin
 	if path := c.system.Load(); path != nil {
 		return *path, nil
 	}
+	if path := c.recognized.Load(); path != nil { // this may be another node's, so it is compared each time
+		system, err := c.Get(ctx, by, *path)
+		if err != nil && !resource.Absent(err) {
+			return "", err
+		}
+		if err == nil && by.recognizes(system) {
+			return *path, nil
+		}
+	}
+	return c.searchSystem(ctx, by)
+}
+
+func (c Caller) recognizes(system resource.Object) bool {
+	return c.Recognizes != nil && c.Recognizes(system)
+}
+
+// searchSystem reads the list of systems. One that cannot be read may be the caller's machine, so another is then taken only if the
+// caller recognizes it (I2).
+func (c *Client) searchSystem(ctx context.Context, by Caller) (string, error) {
 	all, err := c.Members(ctx, by, c.service.Load().systems)
 	if err != nil {
 		return "", err
 	}
-	hosts := all
-	if len(all) > 1 && len(all) <= maxSystems {
-		var resettable, bootable []string
-		for _, path := range all {
-			o, err := c.Get(ctx, by, path)
-			if err != nil {
-				return "", err
-			}
-			if o.Action("ComputerSystem.Reset") != "" {
-				resettable = append(resettable, path)
-			} else if o.Has("Boot") {
-				bootable = append(bootable, path)
-			}
-		}
-		if hosts = resettable; len(hosts) == 0 { // some BMCs hide the actions while the machine starts
-			hosts = bootable
+	if len(all) == 1 {
+		c.system.Store(&all[0])
+		return all[0], nil
+	}
+
+	var hosts []resource.Object
+	if len(all) <= maxSystems {
+		hosts, err = c.readHosts(ctx, by, all)
+	}
+	switch {
+	case len(hosts) == 1 && err == nil:
+		c.system.Store(new(hosts[0].Link()))
+	case len(hosts) == 1 && by.recognizes(hosts[0]):
+		c.recognized.Store(new(hosts[0].Link()))
+	default:
+		return "", fmt.Errorf("%w. Set redfish_system_id to one of [%s]", cmp.Or(err, ErrSystemCount), resource.Clip(strings.Join(all, ", ")))
+	}
+	return hosts[0].Link(), nil
+}
+
+// readHosts returns those of the readable systems that are machines, and the first failure to read one.
+func (c *Client) readHosts(ctx context.Context, by Caller, paths []string) (resettable []resource.Object, unread error) {
+	var bootable []resource.Object
+	for _, path := range paths {
+		o, err := c.Get(ctx, by, path)
+		switch {
+		case unauthorized(err) || AtLogin(err): // more requests could lock the account
+			return nil, err
+		case err != nil:
+			unread = cmp.Or(unread, err)
+		case o.IsError():
+			unread = cmp.Or(unread, fmt.Errorf("the BMC answers for %s with an error", c.url(path)))
+		case o.Action("ComputerSystem.Reset") != "":
+			resettable = append(resettable, o)
+		case o.Has("Boot"):
+			bootable = append(bootable, o)
 		}
 	}
-	if len(hosts) != 1 {
-		return "", fmt.Errorf("%w. Set redfish_system_id to one of [%s]", ErrSystemCount, resource.Clip(strings.Join(all, ", ")))
+	if len(resettable) == 0 && unread == nil { // some BMCs hide the actions while the machine starts
+		return bootable, nil
 	}
-	c.system.Store(&hosts[0])
-	return hosts[0], nil
+	return resettable, unread
 }
 
 // ErrSystemCount says that a BMC has no machine or several, and the node names none.

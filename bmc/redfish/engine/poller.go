@@ -28,7 +28,7 @@ const (
 var errSlowSearch = errors.New("the BMC takes too long to list its systems: set redfish_system_id")
 
 // ErrNoPowerState marks a system that is neither on nor off. That is a failed reading, never a reason to switch a machine.
-var ErrNoPowerState = errors.New("the BMC reports no power state")
+var ErrNoPowerState = bmc.ErrNoPowerState
 
 var healthValues = map[string]string{"OK": "OK", "Warning": "Warning", "Critical": "Critical"}
 
@@ -47,7 +47,7 @@ func signsOf(own, rollup []byte) health.Signs {
 // PowerState translates the PowerState of a system.
 func PowerState[T string | []byte](state T) (node.PowerState, error) {
 	switch string(state) {
-	case "On":
+	case "On", "Paused": // a paused machine has power
 		return node.PowerOn, nil
 	case "Off":
 		return node.PowerOff, nil
@@ -90,8 +90,8 @@ type namedHandle struct{ *Handle }
 func (h namedHandle) Address() netip.Addr { return h.c.Address() }
 
 // Handle returns the sweep's handle for a system; wrap formats its errors.
-func (e *Engine) Handle(p Place, system string, refused *node.Refusal, wrap func(error) error) bmc.Handle {
-	h := &Handle{c: e.Open(p), system: system, by: Caller{Refused: refused, priority: periodic}, wrap: wrap}
+func (e *Engine) Handle(p Place, system string, by Caller, wrap func(error) error) bmc.Handle {
+	h := &Handle{c: e.Open(p), system: system, by: by.InBackground(), wrap: wrap}
 	h.waiting, h.serving = h.sinks[0][:0], h.sinks[1][:0]
 	e.handles.Add(1)
 	if h.c.named {

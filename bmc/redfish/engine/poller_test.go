@@ -39,12 +39,12 @@ func unwrapped(err error) error { return err }
 
 func TestAReadingReportsOnlySettledPowerStates(t *testing.T) {
 	for shown, want := range map[string]node.PowerState{
-		`"On"`: node.PowerOn, `"Off"`: node.PowerOff, `"Paused"`: node.PowerUnknown, `null`: node.PowerUnknown,
+		`"On"`: node.PowerOn, `"Off"`: node.PowerOff, `"Paused"`: node.PowerOn, `"Reset"`: node.PowerUnknown, `null`: node.PowerUnknown,
 		`"PoweringOn"`: node.PoweringOn.Settled(), `"PoweringOff"`: node.PoweringOff.Settled(),
 	} {
 		b := newBMC(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, `{"PowerState":%s}`, shown) })
 		s := make(sink, 1)
-		start(t).Handle(b.place(goodPassword), "", nil, unwrapped).Poll(s)
+		start(t).Handle(b.place(goodPassword), "", Caller{}, unwrapped).Poll(s)
 		got := <-s
 		require.Equal(t, want, got.state, shown)
 		if want == node.PowerUnknown {
@@ -56,7 +56,7 @@ func TestAReadingReportsOnlySettledPowerStates(t *testing.T) {
 func TestPollsDuringAReadingShareTheNextOne(t *testing.T) {
 	b, open := gatedBMC(t)
 	e, s := start(t), make(sink, 4)
-	h := e.Handle(b.place(goodPassword), systemPath, nil, unwrapped)
+	h := e.Handle(b.place(goodPassword), systemPath, Caller{}, unwrapped)
 	h.Poll(s)
 	testwait.Until(t, "the first reading", func() bool { return b.seen().requests == 1 })
 	for range 3 {
@@ -73,7 +73,7 @@ func TestReadingsLeaveASlotToCommands(t *testing.T) {
 	b, open := gatedBMC(t)
 	e, s := start(t), make(sink, 3)
 	for range cap(s) {
-		e.Handle(b.place(goodPassword), systemPath, nil, unwrapped).Poll(s)
+		e.Handle(b.place(goodPassword), systemPath, Caller{}, unwrapped).Poll(s)
 	}
 	testwait.Until(t, "the first reading", func() bool { return b.seen().requests > 0 })
 	_, err := e.Open(b.place(goodPassword)).Members(t.Context(), Caller{}, "/redfish/v1/Systems")
@@ -87,7 +87,7 @@ func TestReadingsLeaveASlotToCommands(t *testing.T) {
 
 func TestAClosedHandleLogsOutAndStillAnswers(t *testing.T) {
 	b, s := newBMC(t, nil), make(sink, 1)
-	h := start(t).Handle(b.place(goodPassword), "", nil, unwrapped)
+	h := start(t).Handle(b.place(goodPassword), "", Caller{}, unwrapped)
 	h.Poll(s)
 	require.NoError(t, (<-s).err)
 	h.Close()

@@ -43,7 +43,23 @@ func (b BMC) meets(r row) bool {
 		return false
 	case r.exceptModel != "" && strings.EqualFold(b.Model, r.exceptModel):
 		return false
+	case r.model != "" && !strings.EqualFold(b.Model, r.model):
+		return false
+	case r.exceptMajor != "" && slices.Contains(strings.Fields(r.exceptMajor), b.majorVersion()):
+		return false
 	default:
-		return r.software == "" || r.software == SoftwareOf(b.Manager())
+		return r.software == "" || r.software == SoftwareOf(b.manager())
 	}
+}
+
+func (b BMC) manager() resource.Object {
+	if b.Manager == nil {
+		return nil
+	}
+	return b.Manager()
+}
+
+func (b BMC) majorVersion() string {
+	major, _, _ := strings.Cut(b.manager().Text("FirmwareVersion"), ".")
+	return major
 }

@@ -13,4 +13,7 @@ func TestEveryRowHasASource(t *testing.T) {
 	for _, r := range table {
 		assert.NotEmpty(t, r.source, r.quirk)
 	}
+	for _, n := range otherNames {
+		assert.NotEmpty(t, n.source, n.other)
+	}
 }

@@ -76,7 +76,16 @@ func (s *session) identity(ctx context.Context) (Finding, error) {
 
 func (s *session) bootDevice(ctx context.Context) (Finding, error) {
 	device, err := s.Boot.BootDevice(ctx, s.node)
-	return Finding{Result: Works, Detail: cmp.Or(device.Device, "the machine's own order")}, err
+	found := Finding{Result: Works, Detail: cmp.Or(device.Device, "the machine's own order")}
+	if err != nil || s.BootMode == nil {
+		return found, err
+	}
+
+	mode, err := s.BootMode.BootMode(ctx, s.node)
+	if mode != "" {
+		found.Detail += ", in boot mode " + mode
+	}
+	return found, err
 }
 
 func (s *session) sensors(ctx context.Context) (Finding, error) {

@@ -1,0 +1,102 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package operation
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"ferrite/actors/internal/permit"
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+func TestTheWaitGoesOnWhileAMachinePowersOn(t *testing.T) {
+	for name, c := range map[string]struct {
+		lasts, ends time.Duration
+		then, want  node.PowerState
+	}{
+		"it starts":       {80 * time.Second, 80 * time.Second, node.PowerOn, node.PowerOn},
+		"it falls back":   {80 * time.Second, 80 * time.Second, node.PowerOff, node.PowerOff},
+		"it never begins": {0, time.Minute, node.PowerOff, node.PowerOff},
+		"it never ends":   {time.Hour, 5 * time.Minute, node.PowerOn, node.PoweringOn},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			m := &slow{began: time.Now(), at: func(_ context.Context, since time.Duration) (node.PowerState, error) {
+				if since < c.lasts {
+					return node.PoweringOn, nil
+				}
+				return c.then, nil
+			}}
+			e := node.Effect{Want: node.PowerOn, Timeout: time.Minute, Startup: 5 * time.Minute}
+			done, _ := runner(t.Context(), nil, nil).unprotected(&node.Node{}).await(&bmc.Driver{Power: m}, e, nil)
+
+			assert.Equal(t, c.want, done.State, name)
+			assert.Equal(t, c.want == node.PowerOn, done.Err == "", name)
+			assert.Equal(t, c.ends, time.Since(m.began), name)
+		})
+	}
+}
+
+// unreadable is a BMC whose readings fail, and which counts its commands.
+type unreadable struct {
+	reading, answer error
+	sent            int
+}
+
+func (u *unreadable) PowerState(context.Context, *node.Node) (node.PowerState, error) {
+	return node.PowerUnknown, &bmc.Error{Later: true, Err: u.reading}
+}
+
+func (u *unreadable) SetPower(context.Context, *node.Node, bmc.Action, bmc.Permit) error {
+	u.sent++
+	return u.answer
+}
+
+func (u *unreadable) drive(t *testing.T, n *node.Node) (done node.Done) {
+	synctest.Test(t, func(t *testing.T) {
+		r := runner(t.Context(), &bmc.Driver{Power: u, Caps: bmc.Capabilities{Retry: time.Minute}}, nil)
+		r.Permits.Grant(n, permit.Now())
+		target := n.Intent.Target
+		done, _ = r.unprotected(n).drivePower(node.Effect{Act: target, Want: target, Read: true, Timeout: time.Minute})
+	})
+	return done
+}
+
+func TestOnlyARequestSwitchesAMachineWithoutAState(t *testing.T) {
+	off := node.Intent{Verb: node.VerbPower, Target: node.PowerOff}
+	on := node.Intent{Verb: node.VerbPower, Target: node.PowerOn}
+	for name, c := range map[string]struct {
+		intent   node.Intent
+		reading  error
+		restored bool
+		sent     int
+	}{
+		"off":                {off, bmc.ErrNoPowerState, false, 1},
+		"on":                 {on, bmc.ErrNoPowerState, false, 1},
+		"on after a restore": {on, bmc.ErrNoPowerState, true, 0},
+		"a silent BMC":       {off, ErrSilent, false, 0},
+		"the power sync":     {node.Intent{Verb: node.VerbPower, Target: node.PowerOff, Sync: true}, bmc.ErrNoPowerState, false, 0},
+		"a flow":             {node.Intent{Verb: node.VerbDeploy, Target: node.PowerOff}, bmc.ErrNoPowerState, false, 0},
+	} {
+		n := &node.Node{UUID: "n", Intent: &c.intent}
+		n.Unread = c.restored
+		u := &unreadable{reading: c.reading}
+		done := u.drive(t, n)
+
+		assert.Equal(t, c.sent, u.sent, name)
+		assert.NotEmpty(t, done.Err+done.ReadErr, "%s: no reading has shown a success", name)
+	}
+}
+
+func TestTheRulesHearOfAnotherWay(t *testing.T) {
+	u := &unreadable{reading: bmc.ErrNoPowerState, answer: &bmc.Error{Later: true, Err: bmc.ErrOtherWay}}
+	done := u.drive(t, &node.Node{UUID: "n", Intent: &node.Intent{Verb: node.VerbPower, Target: node.PowerOff}})
+	assert.True(t, done.OtherWay)
+	assert.Equal(t, 1, u.sent)
+}
