@@ -85,8 +85,16 @@ func (a *nodeActor) timeIdleness(c actor.Context) {
 	}
 	self, root := c.Self(), a.f.system.Root
 	check := &idleCheck{sent: a.seat.count()}
-	a.idleTimer = time.AfterFunc(a.f.cfg.IdleTime, func() { root.Send(self, check) })
+
+	wait := a.f.cfg.IdleTime
+	if check.sent == 0 && !a.replicaLags() { // it has only activated its node, as tens of thousands do at a start
+		wait = 0
+	}
+	a.idleTimer = time.AfterFunc(wait, func() { root.Send(self, check) })
 }
+
+// replicaLags reports whether the next actor might load an older record than this one has (R3).
+func (a *nodeActor) replicaLags() bool { return a.f.cfg.Store.Applied() < a.n.Rev }
 
 // stopIfIdle stops the actor if no message has come for the idle time. The counted messages were ahead of the check in the mailbox, and
 // vacate fails after any other. So no message is left behind, and none has to be passed on.
@@ -97,8 +105,7 @@ func (a *nodeActor) stopIfIdle(c actor.Context, m *idleCheck) {
 	}
 
 	kept := keepsake{rev: a.n.Rev, fence: a.fence, heard: a.heard, hasLine: a.console.hasLine, backoff: a.console.backoff}
-	replicaLags := a.f.cfg.Store.Applied() < a.n.Rev // the next actor would load an older record (R3)
-	if replicaLags || !a.seat.vacate(m.sent, kept) {
+	if a.replicaLags() || !a.seat.vacate(m.sent, kept) {
 		a.timeIdleness(c)
 		return
 	}

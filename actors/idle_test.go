@@ -75,7 +75,9 @@ func TestBackgroundWorkWakesNoActor(t *testing.T) { // S22, P1
 		w.letActorsStop()
 		w.end()
 		w.start(node.Owner{Name: "c1", Incarnation: 8}, func(c *Config) { c.SyncInterval = time.Minute })
-		w.letActorsStop()
+		synctest.Wait()
+		time.Sleep(time.Millisecond)
+		assert.Zero(t, w.f.Stats().Actors)
 
 		time.Sleep(5 * time.Minute)
 		w.f.catchUp()
@@ -221,7 +223,8 @@ func TestAnActorStaysUntilTheReplicaHasItsRecord(t *testing.T) { // R3, S22
 // Each node gets bursts of messages, at about the moment at which its actor stops. A second actor would cause a conflict, or a data race.
 func TestMessagesRaceWithStopping(t *testing.T) { // S22
 	slow.Costly(t)
-	const nodes, bursts = 4, 3000
+	const nodes = 4
+	bursts := slow.Size(3000, 500)
 	w := newWorld(t, func(c *Config) { c.IdleTime = time.Nanosecond })
 
 	var senders sync.WaitGroup
