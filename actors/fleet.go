@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"github.com/asynkron/protoactor-go/eventstream"
 	"golang.org/x/sync/singleflight"
 
 	"ferrite/actors/internal/drivercheck"
@@ -86,7 +87,9 @@ func New(cfg Config) *Fleet {
 	f.cut = cut
 	f.system = actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger {
 		return slog.New(slog.DiscardHandler) // protoactor's own log lines add nothing to ours
-	}), actor.WithDeadLetterThrottleInterval(time.Millisecond)) // its goroutine must not outlive Close
+	}))
+	// A timer may fire while its actor stops. The default stream would log that, with a goroutine that outlives Close.
+	f.system.EventStream = eventstream.NewEventStream()
 	f.props = actor.PropsFromProducer(func() actor.Actor { return &nodeActor{f: f} }, actor.WithMailbox(actor.UnboundedLockfree()),
 		actor.WithDispatcher(&f.workers))
 	f.times.Skills, f.permits.Log, f.permits.Valid = f.skills, cfg.Store, cfg.Policy.Valid

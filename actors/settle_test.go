@@ -470,8 +470,7 @@ func TestOldNewsLeavesNoActor(t *testing.T) {
 func TestWhoWaitsForOldPermitsTakesNoPlace(t *testing.T) { // S11
 	w := newWorld(t, nil)
 	taken, other := w.create(nil), w.create(nil)
-	w.m.set(func() { w.m.gate = make(chan struct{}) })
-	w.must(taken, node.SetPower{Target: node.PowerOn})
+	w.hang(taken, node.SetPower{Target: node.Rebooting}) // both nodes have one machine, so a power-on would end early
 	w.end()
 	w.m.set(func() { w.m.gate = nil })
 	w.start(node.Owner{Name: "c1", Incarnation: 8}, func(c *Config) { c.Policy.Valid, c.MaxOperations = time.Hour, 1 })
