@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	reservePart = 5  // of the limit is never spare
-	recallPart  = 32 // of the limit may be opened between two calls of the borrowers
+	reservePart  = 5    // of the limit is never spare
+	leastReserve = 2048 // some bursts, such as the logouts of a shutdown, are as large under a small limit
+	recallPart   = 32   // of the limit may be opened between two calls of the borrowers
 )
 
 var (
@@ -28,7 +29,7 @@ func Spare() int {
 	if err != nil {
 		open = limit
 	}
-	return limit - limit/reservePart - open
+	return limit - max(limit/reservePart, leastReserve) - open
 }
 
 func count() (int, error) {

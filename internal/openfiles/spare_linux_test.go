@@ -18,7 +18,7 @@ func TestAnOpenFileIsNotSpare(t *testing.T) {
 	}
 	open() // the runtime opens its poller too
 	before := Spare()
-	require.Positive(t, before)
+	require.Less(t, before, Limit()-leastReserve)
 	require.Less(t, before, Limit()*4/5)
 
 	open()
