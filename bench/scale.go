@@ -27,6 +27,7 @@ type Costs struct {
 	Missing      []string // costs that no saved result has, and that are assumed
 	Cores        float64
 	EventsPerSec float64 // that a publisher hands to NATS
+	Redfish      RedfishCosts
 }
 
 // Demand is what a fleet asks for.
@@ -117,6 +118,9 @@ func Measured(dir string) (Costs, error) {
 		take(weight, fmt.Sprintf("%s, %d real nodes, memory", us, weight.BMCs), figPerNode, &whole, whole)
 	}
 	c.CopyBytes = max(0, whole-c.OwnedBytes)
+	if fleets := load("sync-redfish-fleets"); fleets != nil {
+		c.Redfish = redfishCosts(fleets)
+	}
 	c.EventsPerSec = 50_000
 	c.Missing = append(c.Missing, "notifications that a publisher hands to NATS each second: 50,000")
 	return c, nil
@@ -184,14 +188,7 @@ func Scale(c Costs, d Demand, p Plan) string {
 	}
 	fmt.Fprintf(&b, "Demand: each power read every %s; %g commits a node and day; waves in which %.0f %% of the nodes take %g commits each within %s. Plan: %d nodes in cells of %d with %d conductors each: %d cells, %d conductors.\n\n",
 		d.Interval, d.Writes, d.Wave*100, d.WaveWrites, d.WaveFor, p.Nodes, p.Cell, p.Conductors, cells(p.Nodes, p.Cell), cells(p.Nodes, p.Cell)*p.Conductors)
-	fmt.Fprintf(&b, "| resource | used in a cell of %d | ends at a cell of (%.0f %% used) | |\n|---|---|---|---|\n", p.Cell, p.Load*100)
-	for _, e := range Ends(c, d, p) {
-		at := short(float64(e.Cell/1000*1000)) + " nodes"
-		if e.Cell > 50_000_000 {
-			at = "no end in sight"
-		}
-		fmt.Fprintf(&b, "| %s | %s %% | %s | %s |\n", e.Resource, digits(e.Used*100), at, e.Why)
-	}
+	writeEnds(&b, "resource", Ends(c, d, p), p)
 	fmt.Fprintf(&b, "\nA simulated day of one cell: changes at random, a wave at eight, the loss of a conductor in the middle of it. A reading is late when it is made more than a tenth of an interval after it was due.\n\n")
 	fmt.Fprintf(&b, "| nodes of a cell | cells for %s | commits a day | busiest second | longest wait for the log, s | seconds at the log's limit | each power is read every, s | readings late | logged in again after, s |\n|---|---|---|---|---|---|---|---|---|\n", short(float64(p.Nodes)))
 	for _, size := range []int{10_000, 50_000, 100_000, 250_000, 1_000_000} {
@@ -200,7 +197,19 @@ func Scale(c Costs, d Demand, p Plan) string {
 		x := Simulate(c, d, q, 1)
 		fmt.Fprintf(&b, "| %d | %d | %d | %.0f | %.2f | %d | %.1f | %s %% | %.1f |\n", size, cells(p.Nodes, size), x.Commits, x.PeakRate, x.LongestWait, x.BusySeconds, x.Every, digits(100*float64(x.ReadingsLate)/float64(max(1, x.Readings))), x.LoginsTook)
 	}
+	writeRedfish(&b, c, d, p)
 	return b.String()
+}
+
+func writeEnds(b *strings.Builder, heading string, ends []End, p Plan) {
+	fmt.Fprintf(b, "| %s | used in a cell of %d | ends at a cell of (%.0f %% used) | |\n|---|---|---|---|\n", heading, p.Cell, p.Load*100)
+	for _, e := range ends {
+		at := short(float64(e.Cell/1000*1000)) + " nodes"
+		if e.Cell > 50_000_000 {
+			at = "no end in sight"
+		}
+		fmt.Fprintf(b, "| %s | %s %% | %s | %s |\n", e.Resource, digits(e.Used*100), at, e.Why)
+	}
 }
 
 func cells(nodes, cell int) int { return (nodes + cell - 1) / cell }

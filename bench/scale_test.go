@@ -81,6 +81,26 @@ func TestLongIntervalsTakeASessionEach(t *testing.T) {
 	}
 }
 
+func TestRedfishEndsAtTheCPU(t *testing.T) {
+	r := &Report{}
+	for i, cpu := range []float64{100, 500, 900} {
+		r.row(redfishFleets[i].rowOf(pacedName), "").set(figCPU, cpu)
+	}
+	r.sum()
+	c := costs()
+	c.Redfish = redfishCosts(r)
+	d := DefaultDemand()
+	d.Interval = 48 * time.Second
+
+	// Each of two survivors may use 45 s of CPU in a turn. 30,000 kept connections take 3 s, which leaves enough for 84,000 others.
+	ends := redfishEnds(c, d, DefaultPlan())
+	for i, want := range []End{{Cell: 228_000, Used: 2.5 / 90}, {Cell: 180_000, Used: 12.5 / 90}, {Cell: 100_000, Used: 0.25}} {
+		if ends[i].Cell != want.Cell || math.Abs(ends[i].Used-want.Used) > 1e-9 {
+			t.Errorf("%+v, wanted %+v", ends[i], want)
+		}
+	}
+}
+
 func TestSimulatedDay(t *testing.T) {
 	d, p := DefaultDemand(), DefaultPlan()
 	a, again := Simulate(costs(), d, p, 7), Simulate(costs(), d, p, 7)

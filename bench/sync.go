@@ -56,7 +56,9 @@ func (c SyncConfig) bareBench() string {
 	switch {
 	case c.Mixed:
 		return name + "-mixed"
-	case len(c.Fleets) > 0:
+	case len(c.Fleets) == 1:
+		return name + "-redfish-" + c.Fleets[0]
+	case len(c.Fleets) > 1:
 		return name + "-redfish-fleets"
 	case c.Redfish:
 		name += "-redfish"
