@@ -31,10 +31,11 @@ func (o offer) curves() []tls.CurveID {
 
 // after returns the offer for the next connection, once this one has led to a curve.
 func (o offer) after(chosen tls.CurveID) offer {
+	fast := chosen == tls.X25519 || chosen == tls.CurveP256 // a resumed session of TLS 1.2 shows its first curve
 	switch {
-	case o == offerFirst && (chosen == tls.X25519 || chosen == tls.CurveP256):
+	case o == offerFirst && fast:
 		return offerP256
-	case o == offerP256 && chosen != tls.CurveP256:
+	case o == offerP256 && !fast:
 		return offerAllCurves
 	default:
 		return o

@@ -31,6 +31,13 @@ func tlsBMC(t *testing.T, cfg *tls.Config) (*httptest.Server, Place) {
 	return server, p
 }
 
+func TestASessionThatBeganWithX25519IsResumedWithTheCheaperOffer(t *testing.T) {
+	_, place := tlsBMC(t, &tls.Config{MaxVersion: tls.VersionTLS12})
+	c := start(t, func(c *Config) { c.KeptConnections = 0 }).Open(place)
+	require.NoError(t, get(t, c, Caller{}))
+	require.Equal(t, offerP256, offer(c.offer.Load()))
+}
+
 func TestLaterConnectionsUseP256WhereTheBMCHasIt(t *testing.T) {
 	const x25519, p256, p384 = tls.X25519, tls.CurveP256, tls.CurveP384
 	for _, x := range []struct {
