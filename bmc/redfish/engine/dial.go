@@ -67,10 +67,23 @@ func (c *Client) Locate(ctx context.Context) netip.Addr {
 	return c.Address()
 }
 
-func (c *Client) dial(ctx context.Context, prio priority, addresses []netip.Addr) (k *conn, err error) {
+// untilClosed returns a context that also ends with the engine.
+func (e *Engine) untilClosed(ctx context.Context) (context.Context, context.CancelFunc) {
+	if ctx.Done() == nil { // a reading
+		return e.ctx, func() {}
+	}
+
 	ctx, cancel := context.WithCancel(ctx)
+	stop := context.AfterFunc(e.ctx, cancel)
+	return ctx, func() {
+		stop()
+		cancel()
+	}
+}
+
+func (c *Client) dial(ctx context.Context, prio priority, addresses []netip.Addr) (k *conn, err error) {
+	ctx, cancel := c.e.untilClosed(ctx)
 	defer cancel()
-	defer context.AfterFunc(c.e.ctx, cancel)()
 	for _, a := range addresses {
 		if err := c.ration(ctx, a, prio); err != nil {
 			return nil, err

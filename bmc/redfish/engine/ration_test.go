@@ -111,9 +111,9 @@ func TestTheConnectRateFollowsTheFleetUnlessItIsGiven(t *testing.T) {
 			e := start(t, func(c *Config) { c.ConnectRate, c.ConnectRateGiven = x.rate, x.given })
 			e.connecting.Store(int64(x.connecting))
 			for range x.nodes {
-				e.Handle(Place{}, "", nil, unwrapped)
+				e.Handle(Place{}, "", Caller{}, unwrapped)
 			}
-			e.Handle(Place{}, "", nil, unwrapped).Close()
+			e.Handle(Place{}, "", Caller{}, unwrapped).Close()
 
 			time.Sleep(e.cfg.Linger)
 			require.Equal(t, x.want, e.connects.limiter.Limit(), name)

@@ -24,37 +24,19 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// ticket is a session cache for one server. It holds the session encoded, because a parsed certificate takes several kilobytes.
+// ticket is a session cache for one server. Its parsed certificates are shared with a kept connection, and save a new one their parsing.
 type ticket struct {
-	saved atomic.Pointer[savedSession]
+	saved atomic.Pointer[tls.ClientSessionState]
 }
-
-type savedSession struct{ ticket, state []byte }
 
 // Get implements tls.ClientSessionCache.
 func (t *ticket) Get(string) (*tls.ClientSessionState, bool) {
-	saved := t.saved.Load()
-	if saved == nil {
-		return nil, false
-	}
-	state, err := tls.ParseSessionState(saved.state)
-	if err != nil {
-		return nil, false
-	}
-	s, err := tls.NewResumptionState(saved.ticket, state)
-	return s, err == nil
+	s := t.saved.Load()
+	return s, s != nil
 }
 
 // Put implements tls.ClientSessionCache.
-func (t *ticket) Put(_ string, s *tls.ClientSessionState) {
-	var saved *savedSession
-	if id, state, err := s.ResumptionState(); err == nil && state != nil {
-		if encoded, err := state.Bytes(); err == nil {
-			saved = &savedSession{slices.Clone(id), slices.Clone(encoded)}
-		}
-	}
-	t.saved.Store(saved)
-}
+func (t *ticket) Put(_ string, s *tls.ClientSessionState) { t.saved.Store(s) }
 
 // handshake secures a new connection.
 func (c *Client) handshake(ctx context.Context, k *conn, o offer) (err error) {
