@@ -102,6 +102,7 @@ func New(cfg Config) *Fleet {
 		Self: node.Owner{Name: cfg.Self.Name, Incarnation: cfg.Self.Incarnation}, Members: cfg.Members, Wanted: wanted, Shared: cfg.Machines.Shared,
 		Settle: cfg.SubnetSettle, Hints: cfg.Hints, Identify: f.witness.Ask, Owner: cfg.Owner, Excused: cfg.Excused,
 	}, cfg.forSweep())
+	f.runner.AwaitRepeat = f.sweep.AwaitRepeat
 	f.Family = family.New(cfg.Store, cfg.Logger)
 	if cfg.Do == nil {
 		f.cfg.Do = f.Do

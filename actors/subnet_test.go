@@ -94,8 +94,9 @@ func TestASubnetThatFailsIsNotItsMachines(t *testing.T) {
 	}
 	ms[0].set(func() { ms[0].readErr, ms[0].power = nil, node.PowerOn }) // the first one is back, and not as it was
 	w.rounds(2, ids)
-	if n, _ := w.store.Node(ids[0]); n.PowerState != node.PowerOff {
-		t.Errorf("a power state was followed while the subnet was down: %q", n.PowerState)
+	w.wait(ids[0], "followed in the outage", func(n *node.Node) bool { return n.PowerState == node.PowerOn })
+	if w.f.Stats().SubnetsDown != 1 {
+		t.Error("one answer has ended the outage")
 	}
 	w.must(ids[1], node.SetMaintenance{On: true, Reason: "mine"}) // a commit in between disturbs no count
 	w.must(ids[1], node.SetMaintenance{})
@@ -103,7 +104,6 @@ func TestASubnetThatFailsIsNotItsMachines(t *testing.T) {
 		m.set(func() { m.readErr = nil })
 	}
 	w.rounds(3, ids)
-	w.wait(ids[0], "followed again", func(n *node.Node) bool { return n.PowerState == node.PowerOn })
 	if s := w.f.Stats(); s.SubnetsDown != 0 {
 		t.Errorf("%d subnets down in the end", s.SubnetsDown)
 	}

@@ -197,7 +197,7 @@ func lagging(s notify.Stats) time.Duration {
 // ageMetrics makes the freshness histogram from the sweep's own marks.
 func (c *Conductor) ageMetrics(out scrape) {
 	count, sum, counts := uint64(0), 0.0, make([]uint64, len(ageBuckets))
-	unread := c.fleet.Sweep().Ages(time.Now(), func(age time.Duration) {
+	observe := func(age time.Duration) {
 		s := age.Seconds()
 		count++
 		sum += s
@@ -206,13 +206,17 @@ func (c *Conductor) ageMetrics(out scrape) {
 				counts[i]++
 			}
 		}
-	})
+	}
+	unread := c.fleet.Sweep().Ages(time.Now(), observe)
+	overdue := c.fleet.Sweep().Overdue(time.Now(), observe)
+
 	buckets := make(map[float64]uint64, len(counts))
 	for i, b := range ageBuckets {
 		buckets[b] = counts[i]
 	}
 	out.add("conductor_power_unread_nodes", "Synchronised nodes whose power state this conductor has not confirmed yet.", float64(unread), nil)
-	out.histogram("conductor_power_age_seconds", "How long ago each synchronised node's power state was last confirmed.", count, sum, buckets, nil)
+	out.add("conductor_power_overdue_nodes", "Synchronised nodes whose first reading by this conductor is overdue.", float64(overdue), nil)
+	out.histogram("conductor_power_age_seconds", "How long ago each synchronised node's power state was last confirmed, or how long an overdue one has waited.", count, sum, buckets, nil)
 }
 
 // metricsHandler serves /metrics.

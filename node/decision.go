@@ -135,7 +135,8 @@ type SyncSample struct {
 	Refused *Refusal // with Failed: how the BMC refused the login, if it did
 	Address string   // resolved address of the BMC's host name; "" = it has no host name, or Failed
 
-	Turn bool // P10: the reading comes again, because it is the machine's turn to be switched on
+	AfterGap bool // P11: the BMC was silent, or this conductor did not read it, since the machine was last seen as recorded
+	Turn     bool // P10: the reading comes again, because it is the machine's turn to be switched on
 }
 
 // MsgName names the message.

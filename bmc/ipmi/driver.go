@@ -154,6 +154,10 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 	if !ok {
 		return invalid(n, "Power action %q is not known: wanted on, off, soft off, reset or nmi.", a)
 	}
+	if err := bmc.AwaitStart(ctx); err != nil {
+		return err
+	}
+
 	var before []rmcp.Request
 	if a == bmc.On || a == bmc.Reset {
 		var err error
@@ -169,8 +173,11 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 	}
 	// A blade cannot recognize a request that was sent again, and would press the power button twice.
 	once := a.Class() == node.Once || a == bmc.SoftOff && bridged(n)
-	_, err := d.send(ctx, n, ctl.name, &engine.Call{Priv: rmcp.PrivOperator, Mutating: true, Careful: true, Once: once, Permit: p},
-		encode(&chassis.ChassisControlRequest{ChassisControl: ctl.value}))
+	call := &engine.Call{Priv: rmcp.PrivOperator, Mutating: true, Careful: true, Once: once, Permit: p}
+	if bmc.StartIsPaced(ctx) {
+		call.Spare = new(0) // the caller asks a busy BMC again, in another turn
+	}
+	_, err := d.send(ctx, n, ctl.name, call, encode(&chassis.ChassisControlRequest{ChassisControl: ctl.value}))
 	return err
 }
 

@@ -129,7 +129,7 @@ func (m *machine) restartManager(wanted string) error {
 	}
 	info, _ := m.hasty().Optional(resource.Path(manager.Text("Actions", "#Manager.Reset", "@Redfish.ActionInfo"))) // without it, the BMC decides
 	r := engine.Request{Method: http.MethodPost, Path: target, Body: object{"ResetType": update.RestartType(manager, info, wanted)}}
-	answer, err := m.sendIf(r, func() error { return m.mayCut(bmc.Reset) })
+	answer, err := m.sendIf(r, m.mayCut)
 	return cmp.Or(err, m.rejection(answer)) // a task would end with the BMC
 }
 

@@ -51,7 +51,7 @@ func (m *machine) sendReset(a bmc.Action, types []string) (answer engine.Respons
 	r := engine.Request{Method: http.MethodPost, Path: m.system.Action("ComputerSystem.Reset")}
 	for _, resetType := range types {
 		r.Body = object{"ResetType": resetType}
-		answer, err = m.sendIf(r, func() error { return m.mayCut(a) })
+		answer, err = m.sendIf(r, func() error { return m.maySwitch(a) })
 		if !lacksType(err) {
 			break
 		}

@@ -50,16 +50,24 @@ func (d driver) WatchTask(ctx context.Context, n *node.Node, t node.BMCTask) (no
 // errWriting refuses a power cut.
 var errWriting = errors.New("the power was not cut, because the BMC may be writing")
 
+// maySwitch runs before each try of a power command.
+func (m *machine) maySwitch(a bmc.Action) error {
+	if a == bmc.On {
+		return bmc.AwaitStart(m.ctx)
+	}
+	return m.mayCut()
+}
+
 // mayCut looks at the node's task right before a command that cuts the power. The rules have allowed the command on an older look, and
 // the task may have started since (S17).
-func (m *machine) mayCut(a bmc.Action) error {
+func (m *machine) mayCut() error {
 	t, known := m.node.BMCTask()
 	_, kept := m.node.KeptBMCTask()
 	if i := m.node.Intent; !known && i.RebootsForBMC() && i.Steps[0].ShutsDownForUpdate() { // it has sent nothing yet, but others may have
 		t, known = node.BMCTask{Step: "firmware.update", Ended: true}, true
 	}
 	ownReboot := !kept && !update.Flashes(&t) // a flow's own settings and volumes need theirs
-	if !known || a == bmc.On || ownReboot {
+	if !known || ownReboot {
 		return nil
 	}
 	work := m.work()

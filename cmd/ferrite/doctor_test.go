@@ -103,7 +103,7 @@ conductor_bmc_request_seconds_count{vendor="acme",code="ok"} 20
 		{"an outbox that another one tells", ward{metrics: "conductor_notify_outbox 10\nconductor_notify_up 0\nconductor_notify_publisher 0\n"}, "conductor: outbox", doctor.OK, "10 events wait for NATS or Nova; another conductor, the leader of the log, publishes them"},
 		{"an outbox that waits", ward{metrics: "conductor_notify_outbox 7\nconductor_notify_lag_seconds 61\n"}, "conductor: outbox", doctor.Warn, "7 events wait for NATS or Nova, for 61 s"},
 		{"subnets", ward{metrics: "conductor_bmc_subnets_down 2\n"}, "conductor: subnets", doctor.Fail, "2 subnets"},
-		{"rates that allow enough", ward{metrics: "conductor_bmc_rate_share 0.333333\nconductor_bmc_round_seconds 5\nconductor_bmc_rate_short{setting=\"ipmi.subnet_rate\"} 0\n"}, "conductor: rates", doctor.OK, "1/3 of the BMC rates is this conductor's, which lets it read each node every 5s"},
+		{"rates that allow enough", ward{metrics: "conductor_bmc_rate_share 0.333333\nconductor_bmc_round_seconds 5\nconductor_bmc_rate_short{setting=\"ipmi.subnet_rate\"} 0\n"}, "conductor: rates", doctor.OK, "1/3 of the BMC rates is this conductor's, which lets it read each IPMI node every 5s"},
 		{"rates without nodes", ward{metrics: "conductor_bmc_rate_share 1\nconductor_bmc_round_seconds 0\n"}, "conductor: rates", doctor.OK, "1/1 of the BMC rates is this conductor's, and limits nothing now"},
 		{
 			"rates that allow too little",
@@ -115,6 +115,8 @@ conductor_bmc_request_seconds_count{vendor="acme",code="ok"} 20
 		{"partly corrected logins", ward{metrics: corrected, fleet: class("0", "0", "2")}, "conductor: logins", doctor.Warn, "2 BMCs refuse the login now"},
 		{"a corrected class", ward{metrics: corrected, fleet: class("0", "0", "0")}, "BMCs: ipmi / acme", doctor.OK, "0 refuse the login; "},
 		{"a full disk", ward{metrics: "conductor_disk_low 1\n"}, "conductor: disk", doctor.Fail, "refused"},
+		{"a limit of Redfish", ward{metrics: "conductor_bmc_rate_short{setting=\"redfish.connect_rate\"} 1\n"}, "conductor: rates", doctor.Warn, "allowed by redfish.connect_rate"},
+		{"nodes that were never read", ward{metrics: "conductor_power_unread_nodes 50\nconductor_power_overdue_nodes 44\n"}, "conductor: power sync", doctor.Warn, "never read 44"},
 		{"old power states", ward{metrics: "conductor_power_age_seconds_bucket{le=\"300\"} 5\nconductor_power_age_seconds_bucket{le=\"900\"} 10\nconductor_power_age_seconds_bucket{le=\"+Inf\"} 10\n"}, "conductor: power sync", doctor.Warn, "5 minutes"},
 		{"a replica", ward{metrics: "conductor_raft_voters 3\nconductor_raft_members 4\nconductor_raft_term 7\n"}, "conductor: replica", doctor.OK, "follows in term 7, 0 entries behind, leader heard 0 s ago; 3 of 4 members vote"},
 		{"a leader", ward{metrics: "conductor_raft_voters 2\nconductor_raft_leader 1\n"}, "conductor: replica", doctor.Warn, "leads"},

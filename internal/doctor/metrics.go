@@ -69,6 +69,17 @@ func (m Metrics) Label(name, key string, labels ...string) string {
 	return ""
 }
 
+// Labels returns the values of a label in all series of a name, sorted.
+func (m Metrics) Labels(name, key string) (values []string) {
+	for _, s := range m {
+		if matches(s, name, nil) {
+			values = append(values, label(s, key))
+		}
+	}
+	slices.Sort(values)
+	return slices.Compact(values)
+}
+
 // Quantile is the bound below which that share of a histogram's values is, over all series with these labels; ok = it has
 // any value. +Inf is beyond the last bound.
 func (m Metrics) Quantile(q float64, name string, labels ...string) (bound float64, ok bool) {

@@ -104,6 +104,9 @@ func (s *step) onSyncSample(m node.SyncSample) (node.Decision, error) {
 		s.openPower(n.PowerState, 0, true)
 		return s.commit()
 	default: // row 7
+		if m.AfterGap { // P11: without a gap, it was shut down and has not lost its power
+			s.rememberRunning()
+		}
 		n.SyncFails = fails
 		return s.believe(m.State, s.unforced())
 	}

@@ -8,7 +8,8 @@ import "ferrite/node"
 // When the power sync gives up on a node, power_state loses the fact that its machine was running. WantedPower keeps that fact for as
 // long as nobody can have meant the machine to be off (P11).
 
-// rememberRunning runs before the power sync gives up. A machine that somebody has tried to switch off is not remembered.
+// rememberRunning runs before the power sync gives up, or believes a machine after an outage. A machine that somebody has tried to
+// switch off is not remembered.
 func (s *step) rememberRunning() {
 	if n := s.n; n.PowerState == node.PowerOn && n.WantedPower == "" {
 		n.WantedPower = node.PowerOn

@@ -93,7 +93,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'power states on {{ $labels.instance }} are minutes old'
-          description: 'The sweep does not keep up, or many BMCs fail. Compare conductor_bmc_request_seconds and the CPU.'
+          description: 'The sweep does not keep up, or many BMCs fail. If FerriteRatesTooLow names no setting, compare conductor_bmc_request_seconds and the CPU.'
       - alert: FerriteRatesTooLow
         expr: 'max by (job, setting) (conductor_bmc_rate_short) > 0'
         for: 10m

@@ -216,7 +216,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
               summary: 'power states on c1 are minutes old'
-              description: 'The sweep does not keep up, or many BMCs fail. Compare conductor_bmc_request_seconds and the CPU.'
+              description: 'The sweep does not keep up, or many BMCs fail. If FerriteRatesTooLow names no setting, compare conductor_bmc_request_seconds and the CPU.'
       - {eval_time: 20m, alertname: FerriteShedding, exp_alerts: []}
       - eval_time: 27m
         alertname: FerriteShedding

@@ -39,6 +39,9 @@ type Runner struct {
 	Latency   *latency.Table
 	Logger    *slog.Logger
 	FirstRead time.Duration // the pause before the first regular read after a power command
+
+	// AwaitRepeat waits until a power-on of the power sync may be sent again (P10).
+	AwaitRepeat func(context.Context, *node.Node) error
 }
 
 // Sleep waits, and returns false if a shutdown came first.
@@ -57,6 +60,8 @@ type Op struct {
 	n     *node.Node
 	acts  gate.Acts
 	admit Admit
+
+	turnUsed bool // P10: of the turn in which a forced power-on was begun
 }
 
 // Admit asks the gate about the next command, with fresh records. An error that wraps bmc.ErrPermit says that there are none yet.
@@ -64,13 +69,14 @@ type Admit func(ctx context.Context) (gate.Pass, error)
 
 // On returns the Op of a committed record. Its commands need a pass for acts.
 func (r *Runner) On(n *node.Node, acts gate.Acts, admit Admit) *Op {
-	return &Op{r, n, acts, admit}
+	return &Op{r: r, n: n, acts: acts, admit: admit}
 }
 
 // Perform carries out an effect on the BMC.
 func (o *Op) Perform(e node.Effect) (done node.Done, finished bool) {
 	switch e.Kind {
 	case node.DrivePower:
+		o.turnUsed = e.Again
 		return o.drivePower(e)
 	case node.Verify:
 		return o.verify()

@@ -117,7 +117,26 @@ func (o *Op) switchesUnread(err error) bool {
 }
 
 func (o *Op) setPower(d *bmc.Driver, act bmc.Action) mutation {
-	return func(ctx context.Context, p bmc.Permit) error { return d.Power.SetPower(ctx, o.n, act, p) }
+	return func(ctx context.Context, p bmc.Permit) error {
+		if act == bmc.On && o.n.Intent.Sync {
+			ctx = bmc.PaceStart(ctx, o.awaitTurn)
+		}
+		return d.Power.SetPower(ctx, o.n, act, p)
+	}
+}
+
+// awaitTurn precedes each try of a forced power-on. The wait counts towards the operation's deadline, and a shutdown ends it.
+func (o *Op) awaitTurn(ctx context.Context) error {
+	if !o.turnUsed {
+		o.turnUsed = true
+		return nil
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stop := context.AfterFunc(o.r.Waits, cancel)
+	defer stop()
+	return o.r.AwaitRepeat(ctx, o.n)
 }
 
 // command sends a power command until the BMC accepts it or the machine reaches the state anyway: a response may be lost or

@@ -54,11 +54,26 @@ type expected struct {
 // observed is what the BMC has reported.
 type observed struct {
 	confirmed atomic.Int64                // Unix nanoseconds of the last answer that matched; 0 = none
+	heard     atomic.Int64                // the same of any power state; until the first, minus the time since which one is due
 	sensors   atomic.Pointer[node.Health] // from the latest sensor reading; nil = none
 	health    atomic.Uint32               // index into healthValues
 	signs     atomic.Uint32               // health.Signs of the last answer
 	hints     atomic.Uint32               // counts the events that it has reported
-	counted   atomic.Bool                 // the entry is in Sweep.synced; here it takes no room
+	counted   atomic.Bool                 // the entry is in Sweep.synced
+	followed  atomic.Bool                 // the machine was seen as recorded, and no reading has failed since (P11)
+}
+
+// awaitFirst restarts the wait for the first answer, unless that has come.
+func (o *observed) awaitFirst(now time.Time) {
+	if was := o.heard.Load(); was <= 0 {
+		o.heard.CompareAndSwap(was, -now.UnixNano())
+	}
+}
+
+// awaitedSince returns when that wait began, if it goes on.
+func (o *observed) awaitedSince() (since time.Time, waits bool) {
+	heard := o.heard.Load()
+	return time.Unix(0, -heard), heard < 0 && o.confirmed.Load() == 0
 }
 
 // cleanBit says that the record counts no failure and has no last_error, so that a match needs no commit (P1).
@@ -78,6 +93,9 @@ func (e *entry) mode() uint32 { return e.want.mode.Load() }
 // synced reports whether the node's power is read from a BMC and compared.
 func (e *entry) synced() bool { return e.mode() == modeSync && !e.want.virtual.Load() }
 
+// lastAnswer returns when the sweep or an operation has last read the machine's power, in Unix nanoseconds; 0 = never.
+func (e *entry) lastAnswer() int64 { return max(e.seen.heard.Load(), e.seen.confirmed.Load()) }
+
 // update applies a committed record to all parts of the entry. Only the node's actor calls it.
 func (e *entry) update(n *node.Node) {
 	s, settings := e.s, e.s.settings.Load()
@@ -93,10 +111,17 @@ func (e *entry) update(n *node.Node) {
 	oldMode, oldPower, first := e.mode(), e.want.power.Load()&^cleanBit, e.want.rev.Load() == 0
 	e.locate(n)
 	forgiven := mode == modeSync && n.SyncFails == 0 && e.pace.missed.Swap(0) != 0
+	if mode == modeSync && oldMode != modeSync {
+		e.seen.awaitFirst(time.Now())
+	}
+	if n.Maintenance && n.Fault != node.FaultPower { // anybody may switch the machine off by hand meanwhile
+		e.seen.followed.Store(true)
+	}
 	e.expect(n, mode, settings.Policy)
 	if !first && oldPower != powerCode(n.PowerState) {
 		if n.PowerState == node.PowerOn || n.PowerState == node.PowerOff { // the state was read before it was written
 			e.seen.confirmed.Store(time.Now().UnixNano())
+			e.seen.followed.Store(true)
 		}
 		e.readSooner()
 	} else if forgiven {
@@ -184,6 +209,13 @@ func (e *entry) prepare(p bmc.Poller, n *node.Node) {
 	if err == nil {
 		h.open = fresh
 	}
+}
+
+// usable reports whether the node has a BMC that can be asked.
+func (h *handle) usable() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.open != nil
 }
 
 // release stops the readings and closes the handle for good.

@@ -32,7 +32,6 @@ type pace struct {
 	quick   atomic.Uint32 // quick readings that are left after a change
 	differs atomic.Bool   // the last answer was not the recorded state
 	resting atomic.Bool   // the last reading was skipped because of the BMC's backoff, so the next is a regular one
-	dropped atomic.Bool   // an answer was dropped because its subnet was frozen
 	hinted  atomic.Bool   // the BMC has reported an event, and no reading has begun since
 	pending atomic.Bool   // the entry is in Sweep.pending
 }
@@ -201,7 +200,7 @@ func (s *Sweep) untilProbe(e *entry, u *subnet, own uint64) uint64 {
 	return min(at.probeAt-s.now, own)
 }
 
-// repollSubnets schedules the silent BMCs of the subnets that show life, and the BMCs whose answers were dropped, for the next tick.
+// repollSubnets schedules the silent BMCs of the subnets that show life for the next tick.
 // A single answer triggers that at most once in half a turn. One scan of all nodes serves all subnets. mu is held.
 func (s *Sweep) repollSubnets() {
 	due := s.nets.revived.take()
@@ -220,7 +219,7 @@ func (s *Sweep) repollSubnets() {
 		switch {
 		case e.mode() == modeSkip || !due[e.net.subnet.Load()] && (host == nil || !due[host.subnet.Load()]):
 			continue
-		case !e.pace.dropped.Swap(false) && !e.net.silent.Load() && (host == nil || !host.silent.Load()):
+		case !e.net.silent.Load() && (host == nil || !host.silent.Load()):
 			continue
 		}
 		if e.pace.missed.Load() > quickReadings { // a BMC that is still silent is asked again soon, as others come back one by one

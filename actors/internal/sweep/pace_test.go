@@ -144,7 +144,7 @@ func TestSettledNodesAreReadOnceAnInterval(t *testing.T) {
 			} else {
 				sooner, later = sooner || gap < roundTicks-driftTicks/2, later || gap > roundTicks+driftTicks/2
 			}
-			at := int((m.asked[k]+roundTicks/2-m.e.sched.phase)%roundTicks) - roundTicks/2
+			at := int((m.asked[k]+roundTicks/2-uint64(m.e.sched.phase))%roundTicks) - roundTicks/2
 			least, greatest = min(least, at), max(greatest, at)
 		}
 		if m.e.seen.confirmed.Load() == 0 {

@@ -22,7 +22,7 @@ func (s *Sweep) Pulses(all []health.Pulse) []health.Pulse {
 	defer s.index.RUnlock()
 	for _, e := range s.inOrder {
 		p := health.Pulse{UUID: e.uuid, Rev: node.Rev(e.want.rev.Load()), Signs: health.Signs(e.seen.signs.Load()), Events: e.seen.hints.Load()}
-		switch heard := p.Signs != 0 || e.seen.confirmed.Load() != 0; {
+		switch heard := p.Signs != 0 || e.lastAnswer() != 0; {
 		case e.silent():
 			p.Contact = health.Silent
 		case e.synced() && heard:

@@ -90,6 +90,7 @@ func (e *entry) PowerPolled(state node.PowerState, err error) {
 	if r.named && r.mode != modeSkip {
 		e.resolved(r.addr) // first, because a new address makes the record differ
 	}
+	e.seen.heard.Store(now.UnixNano())
 	e.paceAfterAnswer()
 	current := r.mode == modeSync && uint64(r.rev) == e.want.rev.Load()
 	matches := current && e.want.power.Load() == powerCode(state)|cleanBit
@@ -130,6 +131,9 @@ func (e *entry) matched(rev node.Rev, now time.Time) {
 		e.report(node.HealthSample{Rev: rev, Health: healthValues[health]})
 	}
 	e.seen.confirmed.Store(now.UnixNano())
+	if !e.seen.followed.Load() {
+		e.seen.followed.Store(true)
+	}
 	if e.pace.differs.Load() {
 		e.pace.differs.Store(false)
 	}
@@ -138,20 +142,16 @@ func (e *entry) matched(rev node.Rev, now time.Time) {
 	}
 }
 
-// differed reports an answer that needs a decision, unless its subnet is frozen: no machine is switched and no reading is recorded then.
+// differed reports an answer that needs a decision. It does so in a frozen subnet too, where only silence is ignored.
 func (e *entry) differed(r *result, state node.PowerState) {
-	if e.net.observe(true) {
-		e.s.frozen.Add(1)
-		e.pace.dropped.Store(true)
-		return
-	}
+	e.net.observe(true)
 	e.s.samples.Add(1)
 	switch {
 	case r.mode == modeSync:
 		if e.want.power.Load()&^cleanBit != powerCode(state) && e.pace.differs.CompareAndSwap(false, true) {
 			e.readSooner()
 		}
-		sample := node.SyncSample{Rev: r.rev, State: state}
+		sample := node.SyncSample{Rev: r.rev, State: state, AfterGap: !e.seen.followed.Load()}
 		if r.named {
 			sample.Address = r.addr.String()
 		}
@@ -165,6 +165,7 @@ func (e *entry) differed(r *result, state node.PowerState) {
 // failed reports a failure if it counts against the node's retries. Otherwise it reports only a refused login that the record lacks.
 func (e *entry) failed(r *result, err error) {
 	e.s.failures.Add(1)
+	e.seen.followed.Store(false)
 	var refusal *node.Refusal
 	if b, ok := errors.AsType[*bmc.Error](err); ok && b.Refused != nil && b.Refused.At.UnixNano() != e.want.refused.Load() {
 		refusal = b.Refused

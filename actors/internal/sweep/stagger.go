@@ -39,6 +39,9 @@ type line struct {
 	order  []*entry
 	busy   bool      // its last turn is with the actor
 	lastAt time.Time // when that turn ended
+
+	repeats  []chan struct{} // of power-ons that are to be sent again; closing one gives it the turn
+	repeated bool            // the last turn went to one of them
 }
 
 // deferred is the newest reading of a node that waits.
@@ -57,19 +60,52 @@ func (s *Sweep) Stagger(n *node.Node, sample node.SyncSample) bool {
 	name, g := s.lineName(n), &s.stagger
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if len(g.lines) == 0 {
-		g.lines, g.waiting = map[string]*line{}, map[*entry]deferred{}
-		g.changed.signal()
-	}
+	l := g.line(name)
 	if _, waits := g.waiting[e]; !waits {
-		if g.lines[name] == nil {
-			g.lines[name] = &line{}
-		}
-		g.lines[name].order = append(g.lines[name].order, e)
+		l.order = append(l.order, e)
 	}
 	sample.Turn = true
 	g.waiting[e] = deferred{sample, time.Now()}
 	return true
+}
+
+// AwaitRepeat waits for another turn for a forced power-on that is to be sent again. BMCs that were busy together would otherwise start
+// their machines together.
+func (s *Sweep) AwaitRepeat(ctx context.Context, n *node.Node) error {
+	if s.settings.Load().Stagger <= 0 {
+		return nil
+	}
+
+	g := &s.stagger
+	name := s.lineName(n)
+	turn := make(chan struct{})
+	g.mu.Lock()
+	l := g.line(name)
+	l.repeats = append(l.repeats, turn)
+	g.mu.Unlock()
+
+	select {
+	case <-turn:
+		return nil
+	case <-ctx.Done():
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		l.repeats = slices.DeleteFunc(l.repeats, func(c chan struct{}) bool { return c == turn })
+		return context.Cause(ctx)
+	}
+}
+
+// line returns the line of a subnet, and forms it if there is none. mu is held.
+func (g *stagger) line(name string) *line {
+	if len(g.lines) == 0 {
+		g.lines = map[string]*line{}
+		g.waiting = map[*entry]deferred{}
+		g.changed.signal()
+	}
+	if g.lines[name] == nil {
+		g.lines[name] = &line{}
+	}
+	return g.lines[name]
 }
 
 // lineName goes by the record alone, so that all conductors agree. Nodes without a known address share the line "".
@@ -121,7 +157,7 @@ func (s *Sweep) serveLines(length time.Duration) {
 		tooSoon := l.busy || time.Since(l.lastAt) < length/2
 		switch {
 		case tooSoon:
-		case len(l.order) == 0:
+		case len(l.order)+len(l.repeats) == 0:
 			delete(g.lines, name)
 		case hasSlot(owners[name], s.cfg.Self.Name, slot) && g.out < MaxSamples:
 			s.giveTurn(l)
@@ -134,8 +170,22 @@ func hasSlot(owners []string, self string, slot int64) bool {
 	return len(owners) == 0 || owners[slot%int64(len(owners))] == self
 }
 
-// giveTurn reports the sample of the first node in a line that still needs its power-on. stagger.mu is held.
+// giveTurn serves first and repeated power-ons alternately, so that neither kind holds the other up. stagger.mu is held.
 func (s *Sweep) giveTurn(l *line) {
+	if l.repeated || len(l.repeats) == 0 {
+		s.giveFirstTurn(l)
+	}
+
+	l.repeated = !l.busy && len(l.repeats) > 0
+	if l.repeated {
+		close(l.repeats[0])
+		l.repeats = l.repeats[1:]
+		l.lastAt = time.Now()
+	}
+}
+
+// giveFirstTurn reports the sample of the first node in a line that still needs its power-on. stagger.mu is held.
+func (s *Sweep) giveFirstTurn(l *line) {
 	g := &s.stagger
 	done := func() {
 		g.mu.Lock()
@@ -159,9 +209,7 @@ func (s *Sweep) giveTurn(l *line) {
 func (e *entry) stillAsRead(d deferred) bool {
 	sameRecord := uint64(d.sample.Rev) == e.want.rev.Load()
 	seenRunning := e.seen.confirmed.Load() > d.at.UnixNano()
-	u := e.net.subnet.Load()
-	unreachable := e.pace.missed.Load() > 0 || u != nil && u.frozen()
-	return sameRecord && !seenRunning && !unreachable
+	return sameRecord && !seenRunning && !e.silent()
 }
 
 // subnetOwners returns this conductor, and the others that own nodes, for each subnet; nil = it is alone.

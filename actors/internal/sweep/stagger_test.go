@@ -129,3 +129,25 @@ func TestAReloadEndsTheStagger(t *testing.T) { // P10
 		assert.False(t, b.s.Stagger(b.nodes[0], node.SyncSample{Rev: 1, State: node.PowerOff}))
 	})
 }
+
+func TestABusyBMCGetsEveryOtherTurn(t *testing.T) { // P10
+	synctest.Test(t, func(t *testing.T) {
+		b, r := staggered(t, "10.0.0.1", "10.0.0.2")
+		ctx, cancel := context.WithCancel(t.Context())
+		go func() {
+			for b.s.AwaitRepeat(ctx, b.nodes[0]) == nil {
+				r.Report("busy", node.SyncSample{Turn: true}, func() {})
+			}
+		}()
+
+		for _, want := range []string{"busy", "n0", "busy", "n1", "busy", "busy"} {
+			time.Sleep(time.Second)
+			assert.Equal(t, []string{want}, r.take(true))
+		}
+
+		cancel()
+		time.Sleep(time.Second)
+		lines, _ := b.s.stagger.size()
+		assert.Zero(t, lines)
+	})
+}

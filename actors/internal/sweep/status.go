@@ -16,7 +16,7 @@ type Stats struct {
 	Late        int64  // samples that are queued behind those, now
 	Staggered   int64  // forced power-ons that wait for their turn, now
 	SubnetsDown int64  // subnets in which many BMCs fail at once, now
-	Frozen      uint64 // readings that were ignored because of that
+	Frozen      uint64 // failures that were ignored because of that
 	Polls       uint64 // readings that were begun
 	Matches     uint64 // readings that equalled the record, so that nothing else happened (P1)
 	Samples     uint64 // readings that were answered and sent to the actor
@@ -65,6 +65,30 @@ func (s *Sweep) Ages(now time.Time, fn func(time.Duration)) (unread int) {
 		}
 	}
 	return unread
+}
+
+// A first reading needs a login, and all nodes need theirs together after a start or a takeover. So it is due only after both of these.
+const (
+	firstReadingIntervals = 3
+	firstReadingTime      = 2 * time.Minute
+)
+
+// Overdue reports how long each node has waited whose first reading is overdue, and counts them.
+func (s *Sweep) Overdue(now time.Time, fn func(time.Duration)) (count int) {
+	fair := max(firstReadingIntervals*s.settings.Load().Interval, firstReadingTime)
+	for e := range s.entries {
+		since, waits := e.seen.awaitedSince()
+		if !waits || !e.synced() {
+			continue
+		}
+
+		waited := now.Sub(since)
+		if waited > fair && e.handle.usable() {
+			fn(waited)
+			count++
+		}
+	}
+	return count
 }
 
 // Breakers counts the nodes of the power sync by the state of their BMC: "closed" answers, "failing" has retries left, and "open" has
@@ -170,7 +194,7 @@ func (e *entry) silent() bool {
 	if e.mode() == modeSkip || e.want.virtual.Load() {
 		return false
 	}
-	return e.pace.missed.Load() > 0 || e.net.failing.Load() || e.net.subnet.Load().wentDownAfter(e.seen.confirmed.Load())
+	return e.pace.missed.Load() > 0 || e.net.failing.Load() || e.net.subnet.Load().wentDownAfter(e.lastAnswer())
 }
 
 // Net names the network that a node's BMC is in, because BMCs of one network fail together. It is "" if that is not known.

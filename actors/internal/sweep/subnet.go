@@ -10,8 +10,8 @@ import (
 )
 
 // When many BMCs of one subnet stop answering at once (whichever conductors own them, see peers.go), it is the network that
-// failed, not the machines: no power record is touched, no node goes to maintenance, nothing is switched, until most of them answer
-// again. The freeze has a time limit, after which silent BMCs count as failed.
+// failed, not the machines: their silence changes no record until most of them answer again. A BMC that answers is heard all the
+// same. The freeze has a time limit, after which silent BMCs count as failed.
 const (
 	minNodes    = 20        // nodes in power sync that make a percentage meaningful
 	downPercent = 30        // percentage of failing nodes that starts an outage
@@ -171,7 +171,7 @@ func (m *member) leave() {
 	m.setSilent(false)
 }
 
-// observe notes whether the node's BMC answered, and reports whether the reading must be ignored for now. When a silent BMC answers, the
+// observe notes whether the node's BMC answered, and reports whether a failure must be ignored for now. When a silent BMC answers, the
 // other silent ones are polled.
 func (m *member) observe(answered bool) (frozen bool) {
 	u := m.subnet.Load()
@@ -191,7 +191,7 @@ func (m *member) observe(answered bool) (frozen bool) {
 	return u.down.Load() && !u.expired
 }
 
-// frozen reports whether readings in this subnet must be ignored for now.
+// frozen reports whether failures in this subnet must be ignored for now.
 func (u *subnet) frozen() bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()

@@ -37,8 +37,7 @@ func readsSince(ms []*tableBMC, since uint64) (n int) {
 }
 
 // While a subnet is down a few of its BMCs are asked in each turn, never the same ones, and none of them less than every 15 minutes.
-// When they are back, all are read within an interval, however long it has lasted, and those that answered before the subnet was up
-// are read again.
+// When they are back, all are read within an interval, however long it has lasted.
 func TestARackThatIsBackIsFollowedWithinAnInterval(t *testing.T) {
 	for _, outage := range []time.Duration{2 * time.Minute, 10 * time.Minute, 50 * time.Minute} {
 		b := rackOnTable(t, 100, nil)

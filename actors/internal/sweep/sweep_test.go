@@ -59,7 +59,7 @@ func TestQueuedSamplesAreReportedInOrderAndInTheirNewestVersion(t *testing.T) {
 	b.s.find(first.UUID).poll(false)
 	assert.EqualValues(t, 2, b.s.Stats().Late)
 	b.done[0]()
-	assert.Equal(t, map[string]node.Msg{first.UUID: node.SyncSample{Rev: newer.Rev, State: node.PowerOn}}, b.reported)
+	assert.Equal(t, map[string]node.Msg{first.UUID: node.SyncSample{Rev: newer.Rev, State: node.PowerOn, AfterGap: true}}, b.reported)
 	for i := 1; i < len(b.done); i++ {
 		b.done[i]()
 	}

@@ -29,13 +29,13 @@ const (
 
 // schedule is an entry's place on the wheel. Times are in ticks. Sweep.mu guards it.
 type schedule struct {
-	phase      uint64 // its offset within every turn; constant
 	base, due  uint64 // its phase in the coming turn, and its next reading
 	hintFrom   uint64 // the first tick at which a hint may trigger a reading
 	probeAt    uint64 // its next reading on behalf of its subnet, see untilProbe
 	next, prev *entry
-	position   int32 // in Sweep.inOrder
-	extra      bool  // the reading at due comes between two turns
+	position   int32  // in Sweep.inOrder
+	phase      uint16 // its offset within every turn; constant
+	extra      bool   // the reading at due comes between two turns
 }
 
 // shortened returns 15/16 of an interval, which is one turn. With the jitter, two readings of a settled node then lie 88 to 99 % of the
@@ -50,10 +50,10 @@ func tickOf(s Settings) time.Duration {
 	return max(shortened(s.Interval)/roundTicks, minTick)
 }
 
-func phaseOf(uuid string) uint64 {
+func phaseOf(uuid string) uint16 {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(uuid))
-	return uint64(h.Sum32() % roundTicks)
+	return uint16(h.Sum32() % roundTicks)
 }
 
 // move schedules an entry's next reading. mu is held.
@@ -82,7 +82,7 @@ func (s *Sweep) unlink(e *entry) {
 
 // nextPhase sets an entry's base to its next phase, and returns that. mu is held.
 func (s *Sweep) nextPhase(e *entry) uint64 {
-	if e.sched.base = s.now - s.now%roundTicks + e.sched.phase; e.sched.base <= s.now {
+	if e.sched.base = s.now - s.now%roundTicks + uint64(e.sched.phase); e.sched.base <= s.now {
 		e.sched.base += roundTicks
 	}
 	return e.sched.base

@@ -112,7 +112,7 @@ func TestTheWheelSleepsThroughEmptySlotsAndWakesForWork(t *testing.T) {
 		s.Forget(b.nodes[0].UUID)
 		time.Sleep(testInterval * 5 / 2)
 		b.track(b.nodes[1], second)
-		wait := (second.e.sched.phase + roundTicks - 1 - s.clock()%roundTicks) % roundTicks
+		wait := (uint64(second.e.sched.phase) + roundTicks - 1 - s.clock()%roundTicks) % roundTicks
 		time.Sleep(time.Duration(wait) * s.tick)
 		early, _ := look(second)
 		time.Sleep(2 * s.tick)

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"math"
 	"net/http"
-	"strings"
 	"time"
 
 	"ferrite/internal/doctor"
@@ -41,6 +40,7 @@ func (e *examination) figures() {
 		e.add(areaConductor.Warn("settings", fmt.Sprintf("the conductor is %q, by these settings it would be %q", name, e.cfg.Name), "the settings of the conductor that runs", "give doctor the same --config, flags and environment"))
 	}
 	e.backlog()
+	e.powerSync()
 	e.commitBacklog()
 	e.replica()
 	e.rates()
@@ -92,19 +92,6 @@ func (e *examination) backlog() {
 	default:
 		e.add(areaConductor.OK("outbox", "%s", found))
 	}
-	name := e.metrics.Label("conductor_info", "name")
-	if forces, ok := e.metrics.Value("conductor_power_sync_forces"); ok && forces == 0 {
-		e.add(areaConductor.OK("forcing power", "%s only observes (force_power_state_during_sync is false)", name))
-	}
-	if p99, ok := e.metrics.Quantile(0.99, "conductor_power_age_seconds"); ok && p99 > 300 {
-		e.add(areaConductor.Warn("power sync", "more than 1 % of the power states are older than 5 minutes", "each confirmed every "+e.cfg.SyncInterval.String(), "check the CPU and the BMC classes below"))
-	} else if unread, counted := e.metrics.Value("conductor_power_unread_nodes"); unread > 0 {
-		e.add(areaConductor.OK("power sync", "%s has yet to read %.0f of its nodes", name, unread))
-	} else if ok && counted {
-		e.add(areaConductor.OK("power sync", "99 %% of the power states are younger than %s; %s has read all its nodes", seconds(p99), name))
-	} else if ok {
-		e.add(areaConductor.OK("power sync", "99 %% of the power states are younger than %s", seconds(p99)))
-	}
 }
 
 // seconds formats a histogram bound for display.
@@ -138,36 +125,6 @@ func (e *examination) replica() {
 	default:
 		e.add(areaConductor.OK("replica", "%s", found))
 	}
-}
-
-// rates checks that the rate limits for BMCs and their networks allow the power sync interval.
-func (e *examination) rates() {
-	const short = "conductor_bmc_rate_short"
-	m := e.metrics
-	share, known := m.Value("conductor_bmc_rate_share")
-	if !known || share <= 0 {
-		return // an older conductor
-	}
-	longest, _ := m.Value("conductor_bmc_round_seconds")
-	found := fmt.Sprintf("1/%.0f of the BMC rates is this conductor's, which lets it read each node every %s", 1/share, time.Duration(longest*float64(time.Second)).Round(100*time.Millisecond))
-	if longest < 0.1 {
-		found = fmt.Sprintf("1/%.0f of the BMC rates is this conductor's, and limits nothing now", 1/share)
-	}
-	var which []string
-	if n := m.Count(short, "setting", "ipmi.subnet_rate"); n > 0 {
-		which = append(which, fmt.Sprintf("ipmi.subnet_rate (subnets: %d)", n))
-	}
-	for _, setting := range []string{"ipmi.rate", "ipmi.handshake_rate"} {
-		if m.Count(short, "setting", setting) > 0 {
-			which = append(which, setting)
-		}
-	}
-	if len(which) == 0 {
-		e.add(areaConductor.OK("rates", "%s", found))
-		return
-	}
-	e.add(areaConductor.Warn("rates", found+" at best; too little is allowed by "+strings.Join(which, ", "), "each node's power read every sync_power_state_interval",
-		"make that longer, or the rate higher if BMCs and switches can handle it; the log names subnets and figures"))
 }
 
 const quorumNeeded = "without a quorum of the conductors nothing is confirmed: start the others, or fix the network to them"

@@ -1,0 +1,27 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/node"
+)
+
+func TestAnObserverRemembersWhatRanBeforeAnOutage(t *testing.T) { // P11
+	for _, c := range []struct {
+		state       node.State
+		gap, listed bool
+	}{{node.Active, true, true}, {node.Active, false, false}, {node.Manageable, true, false}} {
+		r := installed(t, c.state)
+		r.env.Policy.ForcePower = false
+		r.n.PowerState = node.PowerOn
+
+		r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOff, AfterGap: c.gap})
+		require.Equal(t, node.PowerOff, r.n.PowerState)
+		require.Equal(t, c.listed, r.n.StayedOff(), c)
+	}
+}
