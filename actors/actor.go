@@ -354,7 +354,8 @@ func (a *nodeActor) outcome(c actor.Context, o *outcome) {
 	if err != nil {
 		a.f.cfg.Logger.Error("an outcome does not fit its node", "node", a.uuid, "msg", o.msg.MsgName(), "error", err)
 	}
-	if err != nil || d.Node == nil || a.staggers(o.msg, d) {
+	decided := err == nil && d.Node != nil
+	if !decided || a.staggers(o.msg, d) || a.f.looksBeforeCut(a.n, o.msg, d) {
 		if o.tries > 0 { // its first try may have been committed after all
 			a.tell(o.reply)
 		}
@@ -367,6 +368,11 @@ func (a *nodeActor) outcome(c actor.Context, o *outcome) {
 
 // step runs the rules on the node as committed.
 func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
+	whole := m
+	if looked, ok := m.(node.LookedBeforeCut); ok { // it needs the facts of the message that it repeats
+		m = looked.Msg
+	}
+
 	env := node.Env{
 		Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self, ID: uuid.NewString(), Meta: meta, Policy: a.f.policy(), Facts: node.Facts{Drivers: a.f.skills},
 	}
@@ -387,7 +393,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 	if a.f.cfg.Groups != nil {
 		env.Policy.Groups = a.f.cfg.Groups()
 	}
-	d, err := rules.Step(env, a.n, m)
+	d, err := rules.Step(env, a.n, whole)
 	if _, beats := m.(node.Heartbeat); beats && err == nil {
 		a.heard = env.Now
 	}

@@ -22,10 +22,11 @@ const longestRead = 15 * time.Minute
 
 var errLongRead = fmt.Errorf("the reading has not ended within %s", longestRead)
 
-// readsSensors reports whether a message reads sensors, the event log, virtual media or indicators. That needs no lock and no actor: it changes nothing.
+// readsSensors reports whether a message reads sensors, the event log, virtual media, indicators or tasks. That needs no lock and no
+// actor: it changes nothing.
 func readsSensors(m node.Msg) bool {
 	switch m.(type) {
-	case node.GetSensors, node.GetEvents, node.GetMedia, node.GetIndicators:
+	case node.GetSensors, node.GetEvents, node.GetMedia, node.GetIndicators, node.GetFirmwareWrite:
 		return true
 	default:
 		return false
@@ -84,6 +85,9 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (any,
 	}
 	if q, ok := m.(node.RefreshHardware); ok {
 		return f.readHardware(ctx, n, q)
+	}
+	if _, ok := m.(node.GetFirmwareWrite); ok {
+		return f.findWrite(ctx, n), nil
 	}
 	if err := f.live.Load().Policy.Refuses(op, n, "management"); err != nil {
 		return nil, err

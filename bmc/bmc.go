@@ -246,6 +246,7 @@ type Driver struct {
 	Follower StepFollower
 	Prober   AgentProber
 	Watcher  TaskWatcher
+	Writes   WriteFinder
 
 	Ramdisk RamdiskValidator
 	Image   ImageValidator // set together with Ramdisk

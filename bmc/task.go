@@ -15,3 +15,8 @@ import (
 type TaskWatcher interface {
 	WatchTask(ctx context.Context, n *node.Node, t node.BMCTask) (node.TaskSeen, time.Duration)
 }
+
+// WriteFinder looks for a firmware write among the BMC's tasks, whoever has begun it (P12). It changes nothing.
+type WriteFinder interface {
+	FindWrite(ctx context.Context, n *node.Node) node.FirmwareWrite
+}

@@ -59,11 +59,12 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 	}
 	f.maintenance = f.maintenanceOf(targets)
 	f.imageURLs = imageURLs(f.r.s.cfg.NamedImages)
+	writes := f.findWrites(targets)
 
 	var family loss.Family
 	var all loss.Folder
 	teardowns := 0
-	for _, t := range targets {
+	for i, t := range targets {
 		n := f.find(t.UUID)
 		if n == nil {
 			all.Add(t.Name, t.UUID, false, loss.Refused(nil, "There is no such node."))
@@ -76,6 +77,7 @@ func (f forecast) plan(targets []inventory.JobTarget) (*loss.Plan, error) {
 		}
 		l.Notices = append(l.Notices, f.reservation(n)...)
 		f.noteFacts(n, &l)
+		l.NoteWrite(n, writes[i])
 		counted := f.spec.Loses(n) && !l.Unchanged
 		all.Add(n.Name, n.UUID, counted, l)
 		family.Selected(n, counted, l)

@@ -37,7 +37,7 @@ func showPlan(r *request) error {
 	if err != nil {
 		return err
 	}
-	spec.DryRun = args["dry_run"] == true // it changes only the sentences
+	spec.DryRun = args["dry_run"] == true // it changes the sentences, and has BMCs asked for firmware writes
 	if err := r.authorizeJob(spec, body); err != nil {
 		return err
 	}

@@ -23,6 +23,7 @@ const (
 	NoteSuspended                        // power readings pause after a refused login
 	NoteShared                           // S15: another node has the same machine
 	NoteOtherMachine                     // I3: another machine answers
+	NoteWriteWait                        // P12: a power cut waits for a firmware write
 )
 
 // ErrorNote describes the note with which last_error begins. It means nothing while last_error is empty.

@@ -55,7 +55,9 @@ func (n *Node) StayedOff() bool {
 func (p *Policy) SyncClearsError(n *Node) bool {
 	state := n.ProvisionState.Row()
 	stillHolds := n.ConsoleError != "" || n.DisabledPort() != nil || n.ShowsStop()
-	return p.History && !state.Failure && !state.Hold && n.ProvisionState != ErrorState && !stillHolds
+	stopped := state.Failure || state.Hold || n.ProvisionState == ErrorState
+	keeps := stopped || stillHolds || n.WaitsForWrite()
+	return p.History && !keeps
 }
 
 // Synced is what the power sync has decided where machine and record differ.

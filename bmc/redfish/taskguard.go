@@ -55,7 +55,39 @@ func (m *machine) maySwitch(a bmc.Action) error {
 	if a == bmc.On {
 		return bmc.AwaitStart(m.ctx)
 	}
+	if err := m.mayForceOff(); err != nil {
+		return err
+	}
 	return m.mayCut()
+}
+
+// FindWrite implements bmc.WriteFinder.
+func (d driver) FindWrite(ctx context.Context, n *node.Node) node.FirmwareWrite {
+	write, err := query(ctx, d, n, "list tasks", func(m *machine) (node.FirmwareWrite, error) {
+		return m.hasty().work().FindWrite(), nil
+	})
+	if err != nil {
+		return node.FirmwareWrite{Sign: node.WriteUnreadable}
+	}
+	return write
+}
+
+// lookLife is how long the look before a power-off of the power sync counts.
+const lookLife = 5 * time.Second
+
+// mayForceOff repeats that look if a takeover, a queue or a busy BMC has delayed the command (P12).
+func (m *machine) mayForceOff() error {
+	i := m.node.Intent
+	delayed := i != nil && i.Sync && time.Since(i.Since) > lookLife
+	if !delayed || m.node.OutwaitedWrite(i.Since) {
+		return nil
+	}
+
+	write := m.hasty().work().FindWrite()
+	if write.Sign == node.WriteRunning {
+		return fmt.Errorf("%w: %.200q", errWriting, write.Task)
+	}
+	return nil
 }
 
 // mayCut looks at the node's task right before a command that cuts the power. The rules have allowed the command on an older look, and

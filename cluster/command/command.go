@@ -64,6 +64,7 @@ var messages = func() map[string]reflect.Type {
 		node.GetMedia{},
 		node.SetIndicator{},
 		node.GetIndicators{},
+		node.GetFirmwareWrite{},
 		node.Allocate{},
 		node.Deallocate{},
 		node.Lookup{},
@@ -82,7 +83,7 @@ var messages = func() map[string]reflect.Type {
 var values = func() map[string]reflect.Type {
 	m := map[string]reflect.Type{}
 	_, things := inventory.Travelling()
-	for _, x := range append(things, node.Node{}, node.BootDevice{}, node.Sensors{}, node.Events{}, node.Confirmed{}, node.AgentToken{}, node.MediaSlots{}, node.Indicators{}, node.PassthruResult{}, node.InstallerWithheld{}) {
+	for _, x := range append(things, node.Node{}, node.BootDevice{}, node.Sensors{}, node.Events{}, node.Confirmed{}, node.AgentToken{}, node.MediaSlots{}, node.Indicators{}, node.FirmwareWrite{}, node.PassthruResult{}, node.InstallerWithheld{}) {
 		m[reflect.TypeOf(x).Name()] = reflect.TypeOf(x)
 	}
 	return m

@@ -39,6 +39,7 @@ func TestRequestsComeBackAsSent(t *testing.T) {
 		node.GetMedia{},
 		node.SetIndicator{Name: "led@system", State: "off"},
 		node.GetIndicators{},
+		node.GetFirmwareWrite{},
 		node.GetConfirmed{},
 		node.GetConfirmed{Nodes: []string{"v", "w"}, Health: true},
 		node.GetConfirmed{BMCs: []netip.Addr{netip.MustParseAddr("192.0.2.7")}},

@@ -57,6 +57,8 @@ func (s *step) settleMachine() {
 	s.keepDisks()
 	s.keepWatch()
 	s.keepWantedPower()
+	s.keepWriteWait()
+	s.d.UnaskedCut = s.cutsUnasked()
 }
 
 // settleReports updates what clients read. It changes no protection.

@@ -98,10 +98,11 @@ func (s *step) acceptStart() (node.Decision, error) {
 }
 
 // explainsStart reports whether a running machine says nothing about the rest of the log: it comes from a maintenance, in which people
-// start machines by hand, and the last downtime was too short for a deployment. It still protects itself.
+// start machines by hand, or was left on for a firmware write, and the last downtime was too short for a deployment.
+// It still protects itself.
 func (s *step) explainsStart() bool {
 	t := s.env.Facts.Trust
-	return s.old.Unwatched && t.Down < t.Restarted
+	return (s.old.Unwatched || s.old.WaitsForWrite()) && t.Down < t.Restarted
 }
 
 // withoutInstance are the states in which the record of an idle node knows of no running instance.

@@ -200,6 +200,7 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 			n.DriverInternalInfo = bootedOnce(n.DriverInternalInfo)
 		}
 		n.PowerState, n.TargetPowerState = target.Final(), ""
+		endWriteWait(n)
 		s.closePower()
 		s.notice(node.Notice{Action: "power_set", Status: node.End, ToPower: target})
 	}

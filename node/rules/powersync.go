@@ -51,6 +51,9 @@ func (s *step) onSyncSample(m node.SyncSample) (node.Decision, error) {
 	case n.Unread: // L6
 		return s.firstSample(m.State)
 	case m.State == n.PowerState: // row 3
+		if n.Paused == nil || m.State == node.PowerOff {
+			endWriteWait(n)
+		}
 		if s.env.Policy.SyncClearsError(n) {
 			n.LastError = ""
 		}
@@ -91,7 +94,7 @@ func (s *step) onSyncSample(m node.SyncSample) (node.Decision, error) {
 	case s.old.Unwatched && n.InUse(): // P9
 		n.SyncFails = 0
 		return s.believe(m.State, "it is in use, and was started during its maintenance")
-	case exhausted: // row 5
+	case exhausted && !n.WaitsForWrite(): // row 5, P12
 		return s.retriesExceeded(m.State, "", fails)
 	case s.env.Policy.ForcePower && s.env.Facts.PowerSync && len(obstacles) == 0: // row 6, P4
 		if s.env.Facts.PowerInvalid != "" {
@@ -155,7 +158,7 @@ func (s *step) counter(fails int) (node.Decision, error) {
 	n, old := s.n, s.old
 	sameErrors := fails == old.SyncFails && n.LastError == old.LastError && n.Refused == old.Refused
 	sameMachine := n.Resolved == old.Resolved && n.Shared == old.Shared && n.Unproven == old.Unproven
-	sameMarks := n.Unwatched == old.Unwatched && n.WantedPower == old.WantedPower
+	sameMarks := n.Unwatched == old.Unwatched && n.WantedPower == old.WantedPower && hasWriteWait(n) == hasWriteWait(old)
 	if sameErrors && sameMachine && sameMarks {
 		return node.Decision{}, nil
 	}

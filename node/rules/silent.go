@@ -27,6 +27,7 @@ func (s *step) stillRunning(p *node.Intent) (node.Decision, error) {
 		return node.Decision{}, nil
 	}
 	p.Unreachable, p.Sought = time.Time{}, time.Time{}
+	endWriteWait(s.n)
 	s.wait(p)
 	return s.commit()
 }

@@ -23,6 +23,10 @@ func Step(env node.Env, n *node.Node, m node.Msg) (node.Decision, error) {
 		return stepWithChanges(env, n, request)
 	}
 
+	if looked, ok := m.(node.LookedBeforeCut); ok {
+		return stepAfterLook(env, n, looked)
+	}
+
 	env.Facts.Now = env.Now
 	s := &step{env: env, msg: m}
 	if n != nil {

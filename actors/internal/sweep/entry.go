@@ -166,7 +166,9 @@ func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
 	lacksNote := n.LastError == "" && n.Shared != ""
 	clearsError := (n.HasOwnError() || lacksNote) && policy.SyncClearsError(n)
 	moved := n.Shared != n.SharedNote(e.s.cfg.Shared(n)) || e.net.host.Load().addressChanged()
-	if settled := !awaitsReading && !failing; settled && !clearsError && !moved {
+	_, putOffCut := n.WriteWait()
+	settled := !awaitsReading && !failing && !putOffCut
+	if settled && !clearsError && !moved {
 		power |= cleanBit
 	}
 	e.want.times.Store(e.s.cfg.Latency.For(n))

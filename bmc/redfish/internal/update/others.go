@@ -5,8 +5,10 @@ package update
 
 import (
 	"cmp"
+	"net/http"
 	"path"
 	"regexp"
+	"slices"
 
 	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
@@ -52,6 +54,23 @@ func (b BMC) hadItsBoot(t *node.BMCTask) bool {
 	return !t.Booted.IsZero() && b.lasted(t.Booted, b.Activation) && b.System.Text("PowerState") == "On"
 }
 
+// FindWrite looks for anybody's firmware write. An account that may not read the tasks never will, so waiting would not help it.
+func (b BMC) FindWrite() node.FirmwareWrite {
+	work, found, err := b.openWork(aboutUpdate)
+	switch {
+	case found && work.Progress == tasks.Running:
+		return node.FirmwareWrite{Sign: node.WriteRunning, Task: work.State}
+	case found:
+		return node.FirmwareWrite{Sign: node.WriteScheduled, Task: work.State}
+	case err != nil && resource.Status(err) != http.StatusForbidden:
+		return node.FirmwareWrite{Sign: node.WriteUnreadable}
+	case showsBoot(b.System):
+		return node.FirmwareWrite{Sign: node.WriteBooting}
+	default:
+		return node.FirmwareWrite{}
+	}
+}
+
 // openWork returns the most active of the BMC's open tasks and jobs that are about a subject.
 func (b BMC) openWork(about *regexp.Regexp) (most tasks.Observation, found bool, _ error) {
 	root, err := b.Get(b.Root)
@@ -78,7 +97,7 @@ func (b BMC) openWork(about *regexp.Regexp) (most tasks.Observation, found bool,
 	return most, found, err
 }
 
-// listed reads the newest members of a service's collection.
+// listed reads the newest members of a service's collection. With an error, it returns those that are newer than the failed one.
 func (b BMC) listed(servicePath, name string) ([]object, error) {
 	service, err := b.Optional(servicePath)
 	if service.Link(name) == "" {
@@ -88,7 +107,18 @@ func (b BMC) listed(servicePath, name string) ([]object, error) {
 	if err != nil && !resource.Absent(err) {
 		return nil, err
 	}
-	return b.All(paths[max(0, len(paths)-maxListed):])
+
+	var members []object
+	for _, at := range slices.Backward(paths[max(0, len(paths)-maxListed):]) {
+		member, err := b.Optional(at)
+		if err != nil {
+			return members, err
+		}
+		if member != nil {
+			members = slices.Insert(members, 0, member)
+		}
+	}
+	return members, nil
 }
 
 // pendingSettings reports whether the next boot changes BIOS settings.

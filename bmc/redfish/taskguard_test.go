@@ -1,0 +1,48 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/bmc"
+	"ferrite/node"
+	simredfish "ferrite/sim/redfish"
+)
+
+func TestADelayedForcedOffLooksAgain(t *testing.T) { // P12
+	r := flashRig(t, "dell", simredfish.StuckTask)
+	r.n.Intent = &node.Intent{Verb: node.VerbPower, Sync: true, Since: time.Now().Add(-time.Minute)}
+	require.ErrorContains(t, r.SetPower(t.Context(), r.n, bmc.Off, permit), errWriting.Error())
+
+	r.n.SetWriteWait(node.WriteWait{Since: time.Now().Add(-3 * time.Hour), Seen: true, Over: true})
+	require.NoError(t, r.SetPower(t.Context(), r.n, bmc.Off, permit))
+}
+
+func TestEachTryOfAPacedStartTakesATurn(t *testing.T) { // P10
+	r := flashRig(t, "dell", "")
+	r.host.SetPower(false)
+	r.bmc.SetMishaps(func(_, path string) simredfish.Mishap {
+		if strings.HasSuffix(path, ".Reset") {
+			return "503"
+		}
+		return ""
+	})
+
+	turns := 0
+	ctx := bmc.PaceStart(t.Context(), func(context.Context) error {
+		turns++
+		if turns == 3 {
+			r.bmc.SetMishaps(nil)
+		}
+		return nil
+	})
+	require.NoError(t, r.SetPower(ctx, r.n, bmc.On, permit))
+	require.Equal(t, 3, turns)
+}

@@ -1,0 +1,81 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/sim"
+	simredfish "ferrite/sim/redfish"
+)
+
+func withForcedPower(c *Config) {
+	withRealPauses(c)
+	c.SyncInterval = 45 * time.Second
+	c.PowerOnEvery = time.Second
+	c.Policy.ForcePower = true
+}
+
+func TestThePowerSyncWaitsForAnotherToolsWrite(t *testing.T) { // P12
+	onGateRig(t, 2, withForcedPower, func(r *guardRig) {
+		var names []string
+		for i := range 2 {
+			names = append(names, r.redfishNode(r.redfish, i, `,"deploy_interface":"fake"`))
+			require.NoError(r.t, r.redfish.BMC(i).SetFault(simredfish.StuckTask))
+			r.bmcs.BMC(i).SetPower(true)
+		}
+		plan := `{"selector":"` + names[0] + `","verb":"power","target":"power off"`
+		require.Contains(r.t, r.want(200, "POST", "x/plan", plan+`,"dry_run":true}`), "shows a running firmware write")
+
+		time.Sleep(5 * time.Minute)
+		for i, name := range names {
+			require.True(r.t, r.bmcs.BMC(i).Power())
+			require.Contains(r.t, r.record(name).LastError, "shows a firmware write")
+			require.False(r.t, r.record(name).Maintenance)
+		}
+		require.Contains(r.t, r.want(200, "POST", "x/plan", plan+"}"), "may be writing firmware")
+
+		r.want(202, "PUT", "nodes/"+names[0]+"/states/power", `{"target":"power off"}`)
+		require.NoError(r.t, r.redfish.BMC(1).SetFault(""))
+		time.Sleep(2 * time.Minute)
+		for i, name := range names {
+			require.False(r.t, r.bmcs.BMC(i).Power())
+			require.Empty(r.t, r.record(name).LastError)
+		}
+	})
+}
+
+func TestBusyBMCsStartTheirMachinesInTurn(t *testing.T) { // P10
+	const machines = 12
+	onGateRig(t, machines, withForcedPower, func(r *guardRig) {
+		for i := range machines {
+			r.adopted(i)
+		}
+		for i := range machines {
+			r.bmcs.BMC(i).SetReactions(sim.IsBusy)
+			r.bmcs.BMC(i).SetPower(false)
+		}
+		time.Sleep(45 * time.Second)
+		for i := 1; i < machines; i++ { // the first one stays busy
+			r.bmcs.BMC(i).SetReactions()
+		}
+
+		running := 0
+		for range 60 {
+			time.Sleep(800 * time.Millisecond)
+			before := running
+			running = 0
+			for i := range machines {
+				if r.bmcs.BMC(i).Power() {
+					running++
+				}
+			}
+			require.LessOrEqual(r.t, running-before, 1)
+		}
+		require.Equal(r.t, machines-1, running)
+	})
+}

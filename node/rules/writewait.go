@@ -1,0 +1,166 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"fmt"
+	"time"
+
+	"ferrite/node"
+)
+
+// A power cut that nobody has asked for is decided twice (P12). The first decision is marked, and its actor looks at the BMC instead of
+// committing it. The message then comes again with that look.
+
+// writeLookPause is the time between the looks for a flow that has missed its deadline.
+const writeLookPause = time.Minute
+
+// cutsUnasked reports whether the decision is a power-off of the power sync, or takes down a machine that a flow no longer hears from.
+func (s *step) cutsUnasked() bool {
+	if synced := s.d.Synced; synced != nil {
+		return synced.Forced && synced.To == node.PowerOff
+	}
+
+	was, i := s.old.Paused, s.n.Intent
+	resumes := was != nil && s.old.Intent == nil && i != nil
+	if !resumes || was.Stop || s.env.Facts.Outdated {
+		return false
+	}
+
+	_, timedOut := s.msg.(node.Activated)
+	poll, _ := s.msg.(node.Done)
+	bootsAgain := i.Revived > was.Revived
+	givesUp := s.n.ProvisionState.Row().Failure && i.CutsPower()
+	return (timedOut || poll.Gone) && (bootsAgain || givesUp)
+}
+
+// stepAfterLook lets such a cut through, or puts it off. The message has aged during the look, so it decides nothing else.
+func stepAfterLook(env node.Env, n *node.Node, m node.LookedBeforeCut) (node.Decision, error) {
+	_, isPoll := m.Msg.(node.Done) // it names its phase, and heartbeats change the revision all the time
+	if n == nil || n.Rev != m.Rev && !isPoll {
+		return node.Decision{}, nil
+	}
+
+	cut, err := Step(env, withWaitOver(n), m.Msg)
+	if err != nil || !cut.UnaskedCut {
+		return node.Decision{}, err
+	}
+	cut.UnaskedCut = false
+
+	wait, found := n.WriteWait()
+	if !found {
+		wait.Since = env.Now
+	}
+	wait.Seen = wait.Seen || m.Write.Sign == node.WriteRunning
+	wait.Over = false
+	why := whyWait(m.Write, wait)
+	if why == "" {
+		return cut, nil
+	}
+
+	env.Facts.Now = env.Now
+	n = cautious(&env.Facts, n, m.Msg)
+	s := &step{env: env, msg: m, old: n, n: n.Clone()}
+	if env.Since(wait.Since) < wait.Limit() {
+		return s.putOffCut(wait, why)
+	}
+
+	s.history("monitoring", fmt.Sprintf("The power is cut after a wait of %.0f minutes, although %s.", wait.Limit().Minutes(), why), true)
+	cut.History = append(s.d.History, cut.History...)
+	return cut, nil
+}
+
+// withWaitOver returns the record from which the cut is decided. It has all its retries.
+func withWaitOver(n *node.Node) *node.Node {
+	if !n.WaitsForWrite() {
+		return n
+	}
+
+	wait, _ := n.WriteWait()
+	wait.Over = true
+	n = n.Clone()
+	n.SetWriteWait(wait)
+	n.SyncFails = 0
+	dropWriteNote(n)
+	return n
+}
+
+// whyWait words what a look has shown; "" = it holds nothing up.
+func whyWait(write node.FirmwareWrite, wait node.WriteWait) string {
+	switch {
+	case write.Sign == node.WriteRunning:
+		return fmt.Sprintf("the BMC shows a firmware write (%.200q)", write.Task)
+	case write.Sign == node.WriteScheduled:
+		return fmt.Sprintf("the BMC has scheduled a firmware write (%.200q)", write.Task)
+	case write.Sign == node.WriteUnreadable:
+		return "the BMC's tasks cannot be read, and may include a firmware write"
+	case write.Sign == node.WriteBooting && wait.Seen:
+		return "the machine boots after a firmware write, which may go on in that boot"
+	default:
+		return ""
+	}
+}
+
+// putOffCut records the wait and its reason. For the power sync, it commits only what has changed.
+func (s *step) putOffCut(wait node.WriteWait, why string) (node.Decision, error) {
+	n := s.n
+	before, _ := n.WriteWait()
+	isNews := !n.WaitsForWrite() || before.Seen != wait.Seen
+	text := fmt.Sprintf(`An automatic power-off waits until %s at most, because %s. To cut the power now, run "ferrite node power off %s".`,
+		wait.Since.Add(wait.Limit()).UTC().Format(time.RFC3339), why, n.UUID)
+	if isNews {
+		s.history("monitoring", text, false)
+	}
+
+	n.SetWriteWait(wait)
+	showWriteNote(n, text)
+	n.SyncFails = 0
+
+	unchanged := !isNews && n.LastError == s.old.LastError && s.old.SyncFails == 0
+	switch {
+	case n.Paused != nil && n.Paused.Late(s.env.Now):
+		n.Paused.Till = s.env.Now.Add(writeLookPause)
+	case unchanged:
+		return node.Decision{}, nil
+	}
+	return s.commit()
+}
+
+// showWriteNote puts the note before an ordinary error. There is room for one note only, so another one stays.
+func showWriteNote(n *node.Node, text string) {
+	dropWriteNote(n)
+	n.SettleErrorNote()
+
+	earlier := n.LastError
+	if earlier == "" || n.ErrorNote.Kind == node.NoNote {
+		n.SetError(node.NoteWriteWait, text)
+		n.AddError(earlier)
+	}
+}
+
+func dropWriteNote(n *node.Node) {
+	rest, found := n.ErrorAfter(node.NoteWriteWait)
+	if found {
+		n.SetError(node.NoNote, rest)
+	}
+}
+
+func hasWriteWait(n *node.Node) bool {
+	_, found := n.WriteWait()
+	return found
+}
+
+func endWriteWait(n *node.Node) {
+	dropWriteNote(n)
+	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.WriteWaitKey)
+}
+
+// keepWriteWait runs in every commit of an existing node. It ends a wait whose cut is no longer due.
+func (s *step) keepWriteWait() {
+	n, old := s.n, s.old
+	movedOn := n.PowerState != old.PowerState || n.ProvisionState != old.ProvisionState
+	if hasWriteWait(n) && (movedOn || n.Maintenance) {
+		endWriteWait(n)
+	}
+}

@@ -1,0 +1,132 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rules
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/node"
+)
+
+func recordedOff(t *testing.T, state node.State) *replay {
+	r := installed(t, state)
+	r.n.PowerState = node.PowerOff
+	r.env.Policy.ForcePower = true
+	r.env.Policy.History = true
+	r.env.Facts.PowerSync = true
+	return r
+}
+
+// cutsAfter sends a message that calls for a cut, as an actor does, and reports whether the cut has begun.
+func (r *replay) cutsAfter(pause time.Duration, m node.Msg, sign node.WriteSign) bool {
+	r.t.Helper()
+	r.env.Now = r.env.Now.Add(pause)
+	d, err := Step(r.env, r.n, m)
+	require.NoError(r.t, err)
+	require.True(r.t, d.UnaskedCut)
+
+	r.send(node.LookedBeforeCut{Msg: m, Rev: r.n.Rev, Write: node.FirmwareWrite{Sign: sign, Task: "JID_1"}})
+	require.False(r.t, r.n.Maintenance)
+	return r.n.Intent != nil
+}
+
+func (r *replay) foundOn() node.Msg { return node.SyncSample{Rev: r.n.Rev, State: node.PowerOn} }
+
+func TestTheWaitForAWriteIsBounded(t *testing.T) { // P12
+	for _, c := range []struct {
+		first, then node.WriteSign
+		minutes     int
+	}{
+		{node.WriteNone, node.WriteNone, 0},
+		{node.WriteBooting, node.WriteBooting, 0},
+		{node.WriteRunning, node.WriteNone, 1},
+		{node.WriteScheduled, node.WriteScheduled, 10},
+		{node.WriteUnreadable, node.WriteUnreadable, 10},
+		{node.WriteScheduled, node.WriteRunning, 120},
+		{node.WriteRunning, node.WriteUnreadable, 120},
+		{node.WriteRunning, node.WriteBooting, 120},
+	} {
+		r := recordedOff(t, node.Manageable)
+		minutes := 0
+		for sign := c.first; minutes < 200 && !r.cutsAfter(time.Minute, r.foundOn(), sign); sign = c.then {
+			require.Contains(t, r.n.LastError, "firmware write")
+			require.Zero(t, r.n.SyncFails)
+			r.takeOver()
+			minutes++
+		}
+		require.Equal(t, c.minutes, minutes, c)
+
+		r.answer()
+		require.Empty(t, r.n.LastError)
+		require.False(t, hasWriteWait(r.n))
+	}
+}
+
+func TestAFailedCutBeginsNoSecondWait(t *testing.T) { // P12
+	r := recordedOff(t, node.Manageable)
+	require.False(t, r.cutsAfter(0, r.foundOn(), node.WriteRunning))
+	r.n.SyncFails = r.env.Policy.MaxRetries // the BMC was silent for a while
+
+	for try := range r.env.Policy.MaxRetries {
+		require.True(t, r.cutsAfter(2*time.Hour, r.foundOn(), node.WriteRunning))
+		failed := r.effects[try].Done()
+		failed.Err = "refused"
+		r.send(failed)
+	}
+
+	r.send(r.foundOn())
+	require.True(t, r.n.Maintenance)
+	require.False(t, hasWriteWait(r.n))
+}
+
+func TestAWaitCommitsOnceAndKeepsAFailure(t *testing.T) { // P12
+	r := recordedOff(t, node.DeployFailed)
+	r.n.SetError(node.NoNote, "No disk.")
+	require.False(t, r.cutsAfter(0, r.foundOn(), node.WriteRunning))
+	require.Regexp(t, `JID_1.* No disk\.$`, r.n.LastError)
+
+	waiting := r.n
+	require.False(t, r.cutsAfter(time.Minute, r.foundOn(), node.WriteRunning))
+	require.Same(t, waiting, r.n)
+
+	r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOff})
+	require.Equal(t, "No disk.", r.n.LastError)
+	require.False(t, hasWriteWait(r.n))
+}
+
+func TestAMissedDeadlineWaitsForAWrite(t *testing.T) { // P12
+	for retry, ends := range map[time.Duration]node.State{0: node.CleanFailed, time.Minute: node.Cleaning} {
+		r := recordedOff(t, node.Manageable)
+		r.env.Policy.BootRetry = retry
+		r.env.Policy.AutomatedClean = true
+		r.env.Policy.OffInCleanFail = true
+		r.send(node.SetProvision{Verb: "provide"})
+		for len(r.effects) > 0 {
+			r.answer()
+		}
+
+		require.False(t, r.cutsAfter(time.Hour, node.Activated{}, node.WriteRunning))
+		require.Equal(t, node.CleanWait, r.n.ProvisionState)
+		require.False(t, r.n.Paused.Late(r.env.Now))
+
+		require.True(t, r.cutsAfter(2*time.Hour, node.Activated{}, node.WriteRunning))
+		require.Equal(t, ends, r.n.ProvisionState)
+		require.False(t, hasWriteWait(r.n))
+	}
+}
+
+func TestARestartDuringAWaitRaisesNoDoubt(t *testing.T) { // L6
+	r := recordedOff(t, node.Available)
+	require.False(t, r.cutsAfter(0, r.foundOn(), node.WriteRunning))
+
+	r.env.Facts.Unconfirmed = true
+	r.env.Facts.Trust.Restarted = r.n.Rev + 1
+	d, err := Step(r.env, r.n, r.foundOn())
+	require.NoError(t, err)
+	require.Empty(t, d.Evidence)
+	require.Empty(t, d.Effects)
+}
