@@ -81,7 +81,7 @@ type Record interface {
 // Demand is what the power sweep asks for: one reading of each of its nodes in each interval.
 type Demand struct {
 	Interval time.Duration
-	Nodes    int            // nodes in power sync whose power is read from a BMC
+	Nodes    int            // nodes in power sync whose power is read by IPMI
 	Subnets  map[string]int // those nodes by the /24 or /64 of their BMC; a host name counts by its last address
 }
 

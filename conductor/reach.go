@@ -20,7 +20,7 @@ func (c *Conductor) watchReach() {
 		Call:   c.peers.Call,
 		Ping:   c.pingBMC,
 		Silent: sweep.Silent,
-		Owned:  func() int { return sweep.Demand().Nodes },
+		Owned:  sweep.Synced,
 		Needed: c.hasUniqueDrivers,
 		Logger: c.log,
 	}

@@ -47,6 +47,7 @@ type expected struct {
 	fails   atomic.Uint32 // failures that the record counts
 	health  atomic.Uint32 // index into healthValues
 	virtual atomic.Bool   // the driver has no machine: its power is the recorded one
+	ipmi    atomic.Bool   // its readings count against the rates of IPMI
 
 	machine atomic.Pointer[node.KnownMachine]
 }
@@ -59,7 +60,6 @@ type observed struct {
 	health    atomic.Uint32               // index into healthValues
 	signs     atomic.Uint32               // health.Signs of the last answer
 	hints     atomic.Uint32               // counts the events that it has reported
-	counted   atomic.Bool                 // the entry is in Sweep.synced
 	followed  atomic.Bool                 // the machine was seen as recorded, and no reading has failed since (P11)
 }
 
@@ -136,21 +136,10 @@ func (e *entry) update(n *node.Node) {
 	}
 	if d := s.cfg.Drivers[n.Interfaces["power"]]; d != nil && !disabled {
 		e.want.virtual.Store(d.Caps.Recorded)
+		e.want.ipmi.Store(s.cfg.Skills.Of(n, "power").Protocol == "")
 		if d.Poller != nil && !d.Caps.Recorded && mode != modeSkip {
 			e.prepare(d.Poller, n)
 		}
-	}
-	e.recount()
-}
-
-// recount keeps Sweep.synced in step with the entry.
-func (e *entry) recount() {
-	switch is := e.synced(); {
-	case e.seen.counted.Swap(is) == is:
-	case is:
-		e.s.synced.Add(1)
-	default:
-		e.s.synced.Add(-1)
 	}
 }
 
@@ -223,7 +212,6 @@ func (h *handle) usable() bool {
 // release stops the readings and closes the handle for good.
 func (e *entry) release() {
 	e.want.mode.Store(modeSkip)
-	e.recount()
 	e.handle.mu.Lock()
 	defer e.handle.mu.Unlock()
 	if e.handle.open != nil {

@@ -108,16 +108,34 @@ func (s *Sweep) Breakers() map[string]int {
 	return out
 }
 
-// Demand counts the nodes that the sweep reads in each interval. Without power sync there are none.
+// Synced counts the nodes whose power is read and compared.
+func (s *Sweep) Synced() (count int) {
+	s.index.RLock()
+	defer s.index.RUnlock()
+	for _, e := range s.inOrder {
+		if e.synced() {
+			count++
+		}
+	}
+	return count
+}
+
+// Demand counts the nodes that the sweep reads by IPMI in each interval. Without power sync there are none.
 func (s *Sweep) Demand() bmc.Demand {
 	d := bmc.Demand{Interval: s.settings.Load().Interval, Subnets: map[string]int{}}
 	if d.Interval <= 0 {
 		return d
 	}
-	d.Nodes = int(s.synced.Load())
-	for name, u := range s.nets.snapshot {
-		if u.synced > 0 && name != namesNet {
-			d.Subnets[name] = u.synced
+
+	s.index.RLock()
+	defer s.index.RUnlock()
+	for _, e := range s.inOrder {
+		if !e.synced() || !e.want.ipmi.Load() {
+			continue
+		}
+		d.Nodes++
+		if u := e.net.subnet.Load(); u != nil {
+			d.Subnets[u.name]++
 		}
 	}
 	return d

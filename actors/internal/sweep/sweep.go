@@ -83,8 +83,6 @@ type Sweep struct {
 	queue     sampleQueue
 	stagger   stagger
 
-	synced atomic.Int64 // entries whose power is read and compared
-
 	inFlight atomic.Int64 // polls without an answer yet
 	enough   atomic.Int64 // a Round waits until this many polls are left, or noRound
 	drained  wakeup       // inFlight has fallen to enough

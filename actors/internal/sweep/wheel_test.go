@@ -175,3 +175,15 @@ func TestScansAndCountsFollowTheNodesThatComeAndGo(t *testing.T) {
 	require.Equal(t, []string{b.nodes[0].UUID, b.nodes[3].UUID, b.nodes[2].UUID}, listed)
 	require.Equal(t, 2, b.s.Demand().Nodes)
 }
+
+func TestRedfishNodesDemandNothingOfIPMI(t *testing.T) {
+	b := rackOnTable(t, 3, nil)
+	skills := *b.s.cfg.Skills["ipmitool"]
+	skills.Protocol = "redfish"
+	b.s.cfg.Skills["ipmitool"] = &skills
+	b.s.Track(b.nodes[0])
+
+	require.Equal(t, 3, b.s.Synced())
+	require.Equal(t, 2, b.s.Demand().Nodes)
+	require.Equal(t, map[string]int{"192.0.2.0/24": 2}, b.s.Demand().Subnets)
+}
