@@ -36,7 +36,7 @@ type pacedConductor struct {
 }
 
 const pacedMethod = "A paced conductor has the default rate limits, health checks and embedded NATS server. Its machines count as checked " +
-	"once before. It is measured after two intervals, while only paced conductors run, and all CPU of its process is divided by its readings. " +
+	"once before. It is measured after two intervals or more, while only paced conductors run, and all CPU of its process is divided by its readings. " +
 	"If no garbage collection falls into that time, its share of one is added, which gc_us_per_node shows."
 
 func (c SyncConfig) pacedSetup() setup {
@@ -111,7 +111,7 @@ func (p *pacedSweep) measure(ctx context.Context, r *Report, unpaced *Row) error
 
 // run divides all CPU of each conductor by its readings, and ends them. They run at the same time, so other work disturbs them alike.
 func (p *pacedSweep) run(ctx context.Context, r *Report) error {
-	if err := p.cfg.wait(ctx, "warming up the paced sweep", time.Until(p.warm)); err != nil {
+	if err := p.warmUp(ctx); err != nil {
 		return err
 	}
 	if err := p.each((*pacedConductor).collect, (*pacedConductor).begin); err != nil {
@@ -129,6 +129,36 @@ func (p *pacedSweep) run(ctx context.Context, r *Report) error {
 	ours := p.all[0].row
 	r.compareWithBare(ours, "CPU of a paced reading")
 	r.compare(ours, r.find(p.cfg.besideName(ours.Name)), figCPU)
+	return nil
+}
+
+// warmUp lasts two intervals. If a conductor has not read all its BMCs by then, it lasts up to four more, so that no login is measured.
+func (p *pacedSweep) warmUp(ctx context.Context) error {
+	const what = "warming up the paced sweep"
+	if err := p.cfg.wait(ctx, what, time.Until(p.warm)); err != nil {
+		return err
+	}
+
+	for extra := range 4 {
+		done := true
+		for _, h := range p.all {
+			ages, err := h.ask(request{Do: "ages"})
+			if err != nil {
+				return err
+			}
+			unread := p.cfg.BMCs - len(ages.Values)
+			if extra == 0 {
+				h.row.set("unread_after_2_intervals", float64(unread))
+			}
+			done = done && unread == 0
+		}
+		if done {
+			return nil
+		}
+		if err := p.cfg.wait(ctx, what, p.cfg.PacedInterval); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
