@@ -41,8 +41,8 @@ type shelf struct {
 var _ persistence.PortSearcher = (*shelf)(nil)
 
 // FindPorts implements persistence.PortSearcher.
-func (s *shelf) FindPorts(after *inventory.Port, wanted, fn func(*inventory.Port) bool) {
-	persistence.FindPorts(s.Store, after, wanted, fn)
+func (s *shelf) FindPorts(q persistence.PortSearch, fn func(*inventory.Port) bool) {
+	persistence.FindPorts(s.Store, q, fn)
 }
 
 // PortAddresses implements persistence.PortSearcher.

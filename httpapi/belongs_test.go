@@ -66,3 +66,16 @@ func TestTheFirstPortOfAGroupIsInItsPhysicalNetwork(t *testing.T) {
 	w.want(200, "PATCH", fmt.Sprint("/v1/portgroups/", group), setField("physical_network", `"b"`))
 	w.want(200, "PATCH", "/v1/ports/right", setField("extra/a", "1"))
 }
+
+func TestListsShowTheLinksOfPackedPorts(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	id := w.create(`{"driver":"fake-hardware"}`)
+	link := `{"port_id":"Ethernet7","switch_id":"52:54:00:00:00:ff"}`
+	w.want(201, "POST", "/v1/ports", fmt.Sprintf(`{"node_uuid":%q,"address":"52:54:00:00:00:01","local_link_connection":%s}`, id, link))
+
+	for _, list := range []string{"/detail", "/detail?sort_key=address", "?fields=local_link_connection", "?detail=true&node=" + id} {
+		assert.Contains(t, w.want(200, "GET", "/v1/ports"+list, "").text, link, list)
+	}
+	w.want(400, "GET", "/v1/ports?sort_key=local_link_connection", "") // a search would not see it
+}

@@ -26,9 +26,9 @@ func (l *listing[T]) narrow(walk func(after *T, fn func(*T) bool)) {
 }
 
 // each yields the wanted items that follow after, in order of creation.
-func (l *listing[T]) each(after *T, wanted, fn func(*T) bool) {
+func (l *listing[T]) each(p *paging[T], after *T, wanted, fn func(*T) bool) {
 	if l.search != nil {
-		l.search(after, wanted, fn)
+		l.search(after, p.fields, wanted, fn)
 		return
 	}
 	l.walk(after, func(x *T) bool { return !wanted(x) || fn(x) })
@@ -53,7 +53,7 @@ func (l *listing[T]) collect(p *paging[T]) []*T {
 	switch {
 	case l.index != nil && l.index(p, func(x *T) bool { return !wanted(x) || add(x) }):
 	case p.compare == nil && !p.desc:
-		l.each(p.after, wanted, add)
+		l.each(p, p.after, wanted, add)
 	default:
 		return l.collectSorted(p)
 	}
@@ -83,7 +83,7 @@ func (l *listing[T]) collectSorted(p *paging[T]) []*T {
 		}
 		return (p.after == nil || order(x, p.after) > 0) && keepsAll(l.keep, x)
 	}
-	l.each(nil, wanted, func(x *T) bool {
+	l.each(p, nil, wanted, func(x *T) bool {
 		items = append(items, x)
 		if len(items) == 2*p.limit {
 			slices.SortFunc(items, order)

@@ -37,8 +37,9 @@ type listing[T any] struct {
 
 	// walk yields the items that follow after, in order of creation (nil = from the start).
 	walk func(after *T, fn func(*T) bool)
-	// search is a faster walk that yields only the wanted items; nil = there is none. wanted must not keep its argument.
-	search func(after *T, wanted, fn func(*T) bool)
+	// search is a faster walk that yields only the wanted items, with at least the fields to show and those that sort.
+	// nil = there is none. wanted must not keep its argument.
+	search func(after *T, fields []*wire.Field[T], wanted, fn func(*T) bool)
 	// older is the order of creation.
 	older func(a, b *T) int
 	// find looks a marker up.

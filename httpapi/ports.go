@@ -18,7 +18,7 @@ import (
 var ports = &resource[inventory.Port]{
 	path: "ports", param: "{port}", rulePrefix: "port", table: wire.Ports, rules: inventory.PortRules, fieldsSince: 8, detail: true,
 	blank: inventory.Defaults, check: checkPort, patch: wire.CheckPortPatch, find: portByName, send: belonging(nodeOfPort),
-	args: slices.Sorted(maps.Keys(portFilters)), keep: filterPorts, search: persistence.FindPorts,
+	args: slices.Sorted(maps.Keys(portFilters)), keep: filterPorts, search: searchPorts,
 }
 
 // checkPort checks the port rules that the field table cannot express.
@@ -59,6 +59,12 @@ var portFilters = map[string]int{
 }
 
 func nodeOfPort(p *inventory.Port) string { return p.NodeUUID }
+
+// searchPorts has the links unpacked only for a list that shows them. No list is filtered or sorted by them.
+func searchPorts(store persistence.Reader, after *inventory.Port, fields []*wire.Field[inventory.Port], wanted, fn func(*inventory.Port) bool) {
+	showsLinks := slices.Contains(wire.Ports.Names(fields), "local_link_connection")
+	persistence.FindPorts(store, persistence.PortSearch{After: after, Wanted: wanted, WithoutLinks: !showsLinks}, fn)
+}
 
 // filterPorts narrows a list by the query.
 func filterPorts(r *request, l *listing[inventory.Port]) error {

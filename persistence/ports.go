@@ -11,24 +11,30 @@ import (
 // PortSearcher is a Reader that keeps its ports packed, and searches them without unpacking each. Its methods do what the functions of
 // the same names do.
 type PortSearcher interface {
-	FindPorts(after *inventory.Port, wanted, fn func(*inventory.Port) bool)
+	FindPorts(q PortSearch, fn func(*inventory.Port) bool)
 	PortAddresses(node string) []string
 }
 
-// FindPorts is Each for the wanted ports that follow after; nil = from the start. wanted must neither keep its argument nor read its
-// LocalLinkConnection.
-func FindPorts(r Reader, after *inventory.Port, wanted, fn func(*inventory.Port) bool) {
+// PortSearch says which ports are to be found.
+type PortSearch struct {
+	After        *inventory.Port            // nil = from the start
+	Wanted       func(*inventory.Port) bool // it must neither keep its argument nor read its LocalLinkConnection
+	WithoutLinks bool                       // the ports that are found may lack that field too
+}
+
+// FindPorts is Each for the ports of a search.
+func FindPorts(r Reader, q PortSearch, fn func(*inventory.Port) bool) {
 	if s, ok := r.(PortSearcher); ok {
-		s.FindPorts(after, wanted, fn)
+		s.FindPorts(q, fn)
 		return
 	}
 
 	var created node.Rev
 	var uuid string
-	if after != nil {
-		created, uuid = after.Created, after.UUID
+	if q.After != nil {
+		created, uuid = q.After.Created, q.After.UUID
 	}
-	Each(r, created, uuid, func(p *inventory.Port) bool { return !wanted(p) || fn(p) })
+	Each(r, created, uuid, func(p *inventory.Port) bool { return !q.Wanted(p) || fn(p) })
 }
 
 // PortAddresses returns the MAC addresses of a node's ports, in order of creation.

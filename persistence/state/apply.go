@@ -280,7 +280,7 @@ func covers(p, k persistence.Key) bool {
 // current is the record as the entries before this one left it, decoded; nil = absent.
 func (a *applying) current(k persistence.Key) (*Stored, error) {
 	if !k.Kind.Info().OnDisk {
-		return a.r.x.recs[k], nil
+		return a.r.x.get(k), nil
 	}
 	data, err := a.tx.Get(RecordKey(k))
 	if data == nil || err != nil {

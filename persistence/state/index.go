@@ -20,7 +20,7 @@ import (
 // index is the materialised replica: the decoded records. It holds every kind but those on disk only; of these it keeps the count. It has
 // no lock: see replica.
 type index struct {
-	recs  map[persistence.Key]*Stored
+	recs  map[persistence.Key]*Stored // without the ports: see get
 	uniq  map[string]*Stored
 	byID  map[persistence.Kind]*btree.BTreeG[*Stored]
 	nodes *btree.BTreeG[*node.Node]
@@ -28,7 +28,7 @@ type index struct {
 	owned map[owned][]*Stored                         // in order of creation; no element that a reader has seen is written to
 	vifs  *btree.BTreeG[vifUse]
 	count map[persistence.Kind]int
-	bytes int // encoded bytes of recs
+	bytes int // encoded bytes of the records in memory
 
 	inline inlineSet
 	tally  tally
@@ -119,6 +119,15 @@ func (r *Stored) createdAt() time.Time {
 	}
 }
 
+// get returns a record that is kept in memory, or nil. Ports are many and seldom read singly, so their tree is fast enough.
+func (x *index) get(k persistence.Key) *Stored {
+	if k.Kind != persistence.KindPort {
+		return x.recs[k]
+	}
+	port, _ := x.byID[k.Kind].Get(&Stored{Key: k})
+	return port
+}
+
 // holder returns the record that holds a unique key.
 func (x *index) holder(uniq string) (persistence.Key, bool) {
 	r := x.uniq[uniq]
@@ -158,10 +167,12 @@ func (x *index) put(r *Stored) {
 		return
 	}
 	x.bytes += int(r.size)
-	replaced := x.recs[r.Key]
+	replaced := x.get(r.Key)
 	x.shrink(r, replaced)
 	x.tally.add(r)
-	x.recs[r.Key] = r
+	if r.Key.Kind != persistence.KindPort {
+		x.recs[r.Key] = r
+	}
 	x.byID[r.Key.Kind].ReplaceOrInsert(r)
 	if n, ok := r.Value.(*node.Node); ok {
 		x.nodes.ReplaceOrInsert(n)

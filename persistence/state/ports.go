@@ -117,17 +117,25 @@ func (l *packedLink) unpack() map[string]any {
 var _ persistence.PortSearcher = (*Replica)(nil)
 
 // FindPorts implements PortSearcher.
-func (r *Replica) FindPorts(after *inventory.Port, wanted, fn func(*inventory.Port) bool) {
+func (r *Replica) FindPorts(q persistence.PortSearch, fn func(*inventory.Port) bool) {
 	marker := persistence.Record{Key: persistence.Key{Kind: persistence.KindPort}}
-	if after != nil {
-		marker.ID, marker.Created = after.UUID, after.Created
+	if q.After != nil {
+		marker.ID, marker.Created = q.After.UUID, q.After.Created
 	}
 
 	var candidate inventory.Port
 	r.walk(persistence.KindPort, marker, func(c *Stored) bool {
 		packed := c.Value.(*packedPort)
 		packed.copyTo(&candidate, c)
-		return !wanted(&candidate) || fn(packed.unpack(c))
+		if !q.Wanted(&candidate) {
+			return true
+		}
+
+		found := candidate
+		if !q.WithoutLinks {
+			found.LocalLinkConnection = packed.link.unpack()
+		}
+		return fn(&found)
 	})
 }
 

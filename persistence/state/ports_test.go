@@ -65,8 +65,9 @@ func TestASearchUnpacksOnlyThePortsThatItFinds(t *testing.T) {
 		link := map[string]any{"port_id": id}
 		ports = append(ports, &inventory.Port{UUID: id, NodeUUID: fmt.Sprint(i % 50), Address: id, LocalLinkConnection: link, Created: 1})
 	}
+	q := persistence.PortSearch{After: ports[7], Wanted: func(p *inventory.Port) bool { return p.NodeUUID == "7" }}
 	search := func(in persistence.Reader) (found []*inventory.Port) {
-		persistence.FindPorts(in, ports[7], func(p *inventory.Port) bool { return p.NodeUUID == "7" }, func(p *inventory.Port) bool {
+		persistence.FindPorts(in, q, func(p *inventory.Port) bool {
 			found = append(found, p)
 			return len(found) < 2
 		})

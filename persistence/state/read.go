@@ -27,7 +27,7 @@ func (r *Replica) Node(uuid string) (*node.Node, bool) {
 func (r *Replica) lookup(k persistence.Key) *Stored {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
-	return r.x.recs[k]
+	return r.x.get(k)
 }
 
 // Get implements Store.

@@ -35,7 +35,7 @@ func TestResealPassesChanges(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := l.x.recs[k]
+	got := l.x.get(k)
 	if n := got.Value.(*node.Node); n.DriverInfo["ipmi_password"] != "two" || got.Rev != 2 {
 		t.Errorf("the storage holds %v of revision %d, wanted what was written at 2", n.DriverInfo, got.Rev)
 	}

@@ -32,7 +32,7 @@ func TestTheTallyFollowsAnyChangesInAnyOrder(t *testing.T) { // A5
 				&inventory.Allocation{UUID: id, Name: name, PlacedOwner: owner},
 			}).Draw(t, "record")
 			key := persistence.Key{Kind: persistence.KindFor(value), ID: id}
-			if old := r.x.recs[key]; old != nil {
+			if old := r.x.get(key); old != nil {
 				r.x.drop(old)
 			}
 			if rapid.Bool().Draw(t, "stays") {
@@ -44,16 +44,27 @@ func TestTheTallyFollowsAnyChangesInAnyOrder(t *testing.T) { // A5
 			require.Equal(t, want, r.Usage(leased))
 		}
 
-		for _, rec := range r.x.recs {
+		for _, rec := range recordsOf(r.x) {
 			r.x.drop(rec)
 		}
 		require.Equal(t, newTally(), r.x.tally)
 	})
 }
 
+func recordsOf(x *index) map[persistence.Key]*Stored {
+	all := map[persistence.Key]*Stored{}
+	for _, tree := range x.byID {
+		tree.Ascend(func(r *Stored) bool {
+			all[r.Key] = r
+			return true
+		})
+	}
+	return all
+}
+
 // recount sums up an account from all records.
 func recount(r *Replica, a persistence.Account) (sum persistence.Amount) {
-	for key, rec := range r.x.recs {
+	for key, rec := range recordsOf(r.x) {
 		holder := rec
 		if port, ok := rec.value().(*inventory.Port); ok {
 			holder = r.x.recs[persistence.Key{Kind: persistence.KindNode, ID: port.NodeUUID}]
