@@ -41,7 +41,8 @@ func TestGofishAgrees(t *testing.T) {
 				}
 			}
 			readable := fault != simredfish.Half && fault != simredfish.NullPower
-			equal(t, string(fault), []bool{slices.Contains(ours, want), slices.Contains(theirs, want)}, []bool{readable, readable})
+			partial := fault == simredfish.PartialSystem || fault == simredfish.PartialNameless // gofish goes by the status
+			equal(t, string(fault), []bool{slices.Contains(ours, want), slices.Contains(theirs, want)}, []bool{readable, readable && !partial})
 		}
 	})
 }

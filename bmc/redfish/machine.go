@@ -78,6 +78,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	m.Reader = m.reader()
 	m.by = engine.Caller{Request: bmc.Insists(ctx), Query: p == nil && command != powerStatus, Refused: n.Refused, Budget: new(maxCallBytes)}
 	m.by.Recognizes = d.recognizer(n)
+	m.by.Partial = takesPartial(n, command)
 	m.by.Restart = m.by.Request == nil && mayRestart(n, command)
 	if m.by.Request == nil && n.Intent.Asked() {
 		m.by.Request = n.Intent.ID

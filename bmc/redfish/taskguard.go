@@ -61,10 +61,16 @@ func (m *machine) maySwitch(a bmc.Action) error {
 	return m.mayCut()
 }
 
+const listTasks = "list tasks"
+
 // FindWrite implements bmc.WriteFinder.
 func (d driver) FindWrite(ctx context.Context, n *node.Node) node.FirmwareWrite {
-	write, err := query(ctx, d, n, "list tasks", func(m *machine) (node.FirmwareWrite, error) {
-		return m.hasty().work().FindWrite(), nil
+	write, err := query(ctx, d, n, listTasks, func(m *machine) (node.FirmwareWrite, error) {
+		found := m.hasty().work().FindWrite()
+		if found == (node.FirmwareWrite{}) && m.isPartial() { // the missing part may be the progress of a boot
+			found.Sign = node.WriteUnreadable
+		}
+		return found, nil
 	})
 	if err != nil {
 		return node.FirmwareWrite{Sign: node.WriteUnreadable}

@@ -191,6 +191,8 @@ var faults = map[Fault]string{
 
 	Pauses:          "shows Paused instead of going off, until it gets a reset",
 	BrokenBaseboard: "answers 500 for the system of its GPU baseboard (ami)",
+	PartialSystem:   "shows its system with status 500, as OpenBMC does while one of its daemons fails",
+	PartialNameless: "shows its system with status 500, and without UUID and serial number",
 	RestsAtLegacy:   "shows the mode Legacy while its boot override is disabled",
 	ShowsBootNext:   "shows the boot target Pxe as UefiBootNext",
 	MovedBoot:       "names the place of its boot override only in a refusal (ami)",

@@ -130,6 +130,7 @@ func (c *Client) perform(ctx context.Context, by Caller, x *exchange) (Response,
 	defer c.End(by)
 
 	path := x.Target
+	x.partial = by.partialUse()
 	if x.permit != nil {
 		x.pin = by.Pin
 	}

@@ -101,6 +101,7 @@ type Caller struct {
 	Until   time.Time     // ends the search for the system; zero = the context does
 	Pin     *Pin          // nil = the requests may go to any machine
 	Large   bool          // the answers may be as large as a registry, and a collection may have largeFactor times the members
+	Partial bool          // a system that comes with status 500 will do, if it shows its power state
 
 	// Recognizes reports whether a system is certainly the right one, whatever the others are; nil = none is.
 	Recognizes func(system resource.Object) bool

@@ -58,6 +58,8 @@ type exchange struct {
 	out    []byte
 	in     http1.Reader
 	scan   resource.Scanner
+
+	partial partialUse
 }
 
 var exchanges = sync.Pool{New: func() any { return new(exchange) }}
@@ -72,6 +74,7 @@ func (x *exchange) free() {
 	if cap(x.in.Body) <= maxPooled {
 		x.Request, x.permit, x.upload = http1.Request{}, nil, nil
 		x.pin, x.conn = nil, nil
+		x.partial = partialUse{}
 		exchanges.Put(x)
 	}
 }
@@ -93,6 +96,9 @@ func (c *Client) send(ctx context.Context, prio priority, x *exchange) error {
 		}
 		status := x.in.Status
 		if status < 300 || status == http.StatusSeeOther && x.permit != nil {
+			return nil
+		}
+		if x.takesPartial() {
 			return nil
 		}
 		moved := status == http.StatusTemporaryRedirect || status == http.StatusPermanentRedirect || status < 304 && x.Method == http.MethodGet

@@ -63,6 +63,7 @@ func (c *Client) compared(ctx context.Context, prio priority, k *conn, command *
 	x := newExchange(http.MethodGet, pin.seen.target)
 	defer x.free()
 	x.Host, x.Credential, x.Proxied, x.ProxyLogin = command.Host, command.Credential, command.Proxied, command.ProxyLogin
+	x.partial = command.partial
 	x.out = x.Append(x.out[:0])
 	err := c.transfer(ctx, k, x)
 	if err != nil {
@@ -87,7 +88,7 @@ func (c *Client) compared(ctx context.Context, prio priority, k *conn, command *
 }
 
 func (c *Client) compareAnswer(pin *Pin, k *conn, x *exchange) error {
-	if x.in.Status != http.StatusOK {
+	if x.in.Status != http.StatusOK && !x.takesPartial() {
 		return resource.NewError(x.Method, c.url(x.Target), x.in.Status, x.in.Body, c.place.Password)
 	}
 	system, err := resource.Parse(x.in.Body)

@@ -67,9 +67,10 @@ type Handle struct {
 	by     Caller
 	wrap   func(error) error
 
-	target   string        // path and query of a reading; owned by the worker, like the next six
+	target   string        // path and query of a reading; owned by the worker, like the next seven
 	path     string        // of the system
 	selected bool          // target has $select
+	partial  bool          // the last reading has come with an error, which may hide a fault
 	health   string        // of the last reading
 	signs    health.Signs  // likewise
 	shown    shownIdentity // likewise
@@ -177,11 +178,12 @@ func (h *Handle) serve() {
 		if h.c.judge(err); err != nil {
 			err = h.wrap(err)
 		}
+		showsHealth := err == nil && h.c.e.cfg.Health && !h.partial
 		for _, s := range h.serving {
-			if hs, ok := s.(bmc.HealthSink); ok && err == nil && h.c.e.cfg.Health {
+			if hs, ok := s.(bmc.HealthSink); ok && showsHealth {
 				hs.HealthPolled(h.health)
 			}
-			if signs, ok := s.(bmc.SignsSink); ok && err == nil && h.c.e.cfg.Health {
+			if signs, ok := s.(bmc.SignsSink); ok && showsHealth {
 				signs.SignsPolled(h.signs)
 			}
 			if identity, ok := s.(bmc.IdentitySink); ok && err == nil {
@@ -236,6 +238,7 @@ func (h *Handle) read() (state node.PowerState, err error) {
 func (h *Handle) get(target string) (node.PowerState, error) {
 	x := newExchange(http.MethodGet, target)
 	defer x.free()
+	x.partial.allowed = true
 	if err := h.c.authorized(context.Background(), h.by, x); err != nil {
 		return node.PowerUnknown, err
 	}
@@ -244,6 +247,7 @@ func (h *Handle) get(target string) (node.PowerState, error) {
 		return node.PowerUnknown, fmt.Errorf("GET %s: %w", h.c.url(target), err)
 	}
 	h.health, h.signs = healthValues[string(own)], signsOf(own, x.scan.Rollup)
+	h.partial = x.in.Status == http.StatusInternalServerError
 	h.shown.update(x)
 	state, err := PowerState(power)
 	if err == nil {

@@ -1,0 +1,33 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"maps"
+	"net/http"
+)
+
+// The faults of OpenBMC's bmcweb while one of the daemons behind it fails.
+const (
+	PartialSystem   Fault = "partial-system"
+	PartialNameless Fault = "partial-nameless"
+)
+
+func (v *vendor) openBMCRoutes(r routes) {
+	whole := r.find(v.system)[http.MethodGet]
+	r.get(v.system, func(c *call) answer {
+		a := whole(c)
+		if c.fault != PartialSystem && c.fault != PartialNameless {
+			return a
+		}
+
+		partial := failure(http.StatusInternalServerError, "Base.1.19.InternalError", "A part of the system cannot be read.")
+		maps.Copy(partial.body, a.body)
+		if c.fault == PartialNameless {
+			delete(partial.body, "UUID")
+			delete(partial.body, "SerialNumber")
+		}
+		return partial
+	})
+}
