@@ -66,7 +66,7 @@ const listTasks = "list tasks"
 // FindWrite implements bmc.WriteFinder.
 func (d driver) FindWrite(ctx context.Context, n *node.Node) node.FirmwareWrite {
 	write, err := query(ctx, d, n, listTasks, func(m *machine) (node.FirmwareWrite, error) {
-		found := m.hasty().work().FindWrite()
+		found := m.findWrite()
 		if found == (node.FirmwareWrite{}) && m.isPartial() { // the missing part may be the progress of a boot
 			found.Sign = node.WriteUnreadable
 		}
@@ -76,6 +76,11 @@ func (d driver) FindWrite(ctx context.Context, n *node.Node) node.FirmwareWrite 
 		return node.FirmwareWrite{Sign: node.WriteUnreadable}
 	}
 	return write
+}
+
+func (m *machine) findWrite() node.FirmwareWrite {
+	wait, _ := m.node.WriteWait()
+	return m.hasty().work().FindWrite(wait.Seen)
 }
 
 // lookLife is how long the look before a power-off of the power sync counts.
@@ -89,7 +94,7 @@ func (m *machine) mayForceOff() error {
 		return nil
 	}
 
-	write := m.hasty().work().FindWrite()
+	write := m.findWrite()
 	if write.Sign == node.WriteRunning {
 		return fmt.Errorf("%w: %.200q", errWriting, write.Task)
 	}

@@ -5,7 +5,6 @@ package update
 
 import (
 	"cmp"
-	"net/http"
 	"path"
 	"regexp"
 	"slices"
@@ -15,13 +14,16 @@ import (
 	"ferrite/node"
 )
 
-// maxListed is how many tasks, and how many jobs, are read from the end of a BMC's list.
-const maxListed = 100
+// How many tasks, and how many jobs, are read from the end and from the start of a BMC's list. Most lists have the newest at the end.
+const (
+	lastListed  = 100
+	firstListed = 10
+)
 
 var (
 	// What the name, the request or the messages of a task say if it matters. BMCs also list jobs that never end, such as power schedules.
-	aboutUpdate = regexp.MustCompile(`(?i)update|firmware|flash`)
-	aboutChange = regexp.MustCompile(`(?i)update|firmware|flash|bios|raid|storage|volume|config`)
+	aboutUpdate = regexp.MustCompile(`(?i)update|upgrad|firmware|flash`)
+	aboutChange = regexp.MustCompile(`(?i)update|upgrad|firmware|flash|bios|raid|storage|volume|config`)
 )
 
 // amongOthers corrects a look at a task by what else the BMC shows: the work may go on under another address, or somebody else's may run.
@@ -54,25 +56,12 @@ func (b BMC) hadItsBoot(t *node.BMCTask) bool {
 	return !t.Booted.IsZero() && b.lasted(t.Booted, b.Activation) && b.System.Text("PowerState") == "On"
 }
 
-// FindWrite looks for anybody's firmware write. An account that may not read the tasks never will, so waiting would not help it.
-func (b BMC) FindWrite() node.FirmwareWrite {
-	work, found, err := b.openWork(aboutUpdate)
-	switch {
-	case found && work.Progress == tasks.Running:
-		return node.FirmwareWrite{Sign: node.WriteRunning, Task: work.State}
-	case found:
-		return node.FirmwareWrite{Sign: node.WriteScheduled, Task: work.State}
-	case err != nil && resource.Status(err) != http.StatusForbidden:
-		return node.FirmwareWrite{Sign: node.WriteUnreadable}
-	case showsBoot(b.System):
-		return node.FirmwareWrite{Sign: node.WriteBooting}
-	default:
-		return node.FirmwareWrite{}
-	}
-}
-
 // openWork returns the most active of the BMC's open tasks and jobs that are about a subject.
 func (b BMC) openWork(about *regexp.Regexp) (most tasks.Observation, found bool, _ error) {
+	return b.openWorkExcept(about, func(object) bool { return false })
+}
+
+func (b BMC) openWorkExcept(about *regexp.Regexp, harmless func(object) bool) (most tasks.Observation, found bool, _ error) {
 	root, err := b.Get(b.Root)
 	if err != nil {
 		return most, false, err
@@ -85,7 +74,7 @@ func (b BMC) openWork(about *regexp.Regexp) (most tasks.Observation, found bool,
 	for _, list := range [][2]string{{"Tasks", "Tasks"}, {"JobService", "Jobs"}} {
 		all, failed := b.listed(root.Link(list[0]), list[1])
 		err = cmp.Or(err, failed)
-		for _, o := range all {
+		for _, o := range slices.DeleteFunc(all, harmless) {
 			if s, open := tasks.ObserveOpen(o, about); open && (!found || s.Progress == tasks.Running) {
 				most, found = s, true
 			}
@@ -97,7 +86,7 @@ func (b BMC) openWork(about *regexp.Regexp) (most tasks.Observation, found bool,
 	return most, found, err
 }
 
-// listed reads the newest members of a service's collection. With an error, it returns those that are newer than the failed one.
+// listed reads the members of a service's collection, from the end. With an error, it returns those that follow the failed one.
 func (b BMC) listed(servicePath, name string) ([]object, error) {
 	service, err := b.Optional(servicePath)
 	if service.Link(name) == "" {
@@ -108,8 +97,12 @@ func (b BMC) listed(servicePath, name string) ([]object, error) {
 		return nil, err
 	}
 
+	if len(paths) > firstListed+lastListed {
+		paths = slices.Concat(paths[:firstListed], paths[len(paths)-lastListed:])
+	}
+
 	var members []object
-	for _, at := range slices.Backward(paths[max(0, len(paths)-maxListed):]) {
+	for _, at := range slices.Backward(paths) {
 		member, err := b.Optional(at)
 		if err != nil {
 			return members, err
