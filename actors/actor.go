@@ -188,6 +188,7 @@ func (a *nodeActor) work(c actor.Context) {
 	if len(a.queue) == 0 {
 		a.queue = nil
 	}
+	a.tendStartup()
 	a.tendLine(c)
 	a.watchTask()
 	a.tendCleanUp()

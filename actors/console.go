@@ -95,9 +95,7 @@ func (a *nodeActor) tendLine(c actor.Context) {
 	switch n := a.n; {
 	case !a.console.hasLine || n == nil || a.commit != nil:
 	case n.RetriesLine() && len(a.requests.parked) > 0: // a dead line must not keep users from the node
-		if cancel, ok := a.f.lineRetries.Load(n.Intent.ID); ok {
-			cancel.(context.CancelFunc)()
-		}
+		a.f.endWait(n)
 	case n.Quarantined != "" || a.requests.reading != nil || a.guest || a.console.preparing.Load() || a.f.running.draining.Load():
 	case n.Intent != nil:
 		running := n.Intent.Verb != node.VerbConsole && n.Intent.Released == nil && a.effect == under(n)
@@ -193,9 +191,8 @@ func (f *Fleet) openLine(n *node.Node, e node.Effect, serial bmc.Serial) (node.D
 	ctx, cancel := context.WithTimeoutCause(f.ctx, timeout, errors.New("the BMC does not answer"))
 	defer cancel()
 	if n.RetriesLine() {
-		f.lineRetries.Store(n.Intent.ID, cancel)
-		defer f.lineRetries.Delete(n.Intent.ID)
-		f.WakeLine(n.UUID) // a request may be waiting already
+		stop := f.giveWay(n, cancel)
+		defer stop()
 	}
 	done, finished := f.operate(n, e).Request(func(_ context.Context, p bmc.Permit) error { return f.cfg.Lines.Open(ctx, n, serial, p) })
 	if done.Err != "" && errors.Is(ctx.Err(), context.Canceled) {

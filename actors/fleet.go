@@ -58,14 +58,14 @@ type Fleet struct {
 	live     atomic.Pointer[Settings] // settings that may change at run time
 	updating sync.Mutex               // one Update at a time
 
-	lineRetries sync.Map // operation id -> context.CancelFunc
-	workers     dispatcher
-	flows       *flow.Control
-	reads       singleflight.Group // readings of machines, by node, revision and message
-	readSlots   chan struct{}      // one token for each of them
-	waiting     waitingRequests
-	stats       counters
-	times       latency.Table
+	givingWay sync.Map // operation id -> context.CancelFunc of a wait that a request may end
+	workers   dispatcher
+	flows     *flow.Control
+	reads     singleflight.Group // readings of machines, by node, revision and message
+	readSlots chan struct{}      // one token for each of them
+	waiting   waitingRequests
+	stats     counters
+	times     latency.Table
 
 	unsummarized nodeSet // see restoreSummaries
 }
@@ -102,6 +102,7 @@ func New(cfg Config) *Fleet {
 		Self: node.Owner{Name: cfg.Self.Name, Incarnation: cfg.Self.Incarnation}, Members: cfg.Members, Wanted: wanted, Shared: cfg.Machines.Shared,
 		Settle: cfg.SubnetSettle, Hints: cfg.Hints, Identify: f.witness.Ask, Owner: cfg.Owner, Excused: cfg.Excused,
 	}, cfg.forSweep())
+	f.runner.GiveWay = f.giveWay
 	f.runner.AwaitRepeat = f.sweep.AwaitRepeat
 	f.Family = family.New(cfg.Store, cfg.Logger)
 	if cfg.Do == nil {

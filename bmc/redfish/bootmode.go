@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
@@ -29,31 +30,82 @@ func (m *machine) bootMode() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return map[string]string{"UEFI": "uefi", "Legacy": "bios"}[o.machineMode()], nil
+	mode, _ := o.machineMode()
+	return map[string]string{"UEFI": "uefi", "Legacy": "bios"}[mode], nil
 }
 
 // machineMode returns the mode in which the machine boots, "" if that is unknown. A disabled override may rest at Legacy on a UEFI
-// machine, so the boot menu decides then. A node that counts as legacy stays so, because its system may have been installed that way.
-func (o *override) machineMode() string {
+// machine, so it is only a guess for which the firmware is asked. A node that counts as legacy stays so, because its system may have
+// been installed that way.
+func (o *override) machineMode() (mode string, known bool) {
 	shown := cmp.Or(o.system.Text("Boot", keyMode), o.settings.Text("Boot", keyMode))
 	rests := shown == "Legacy" && o.active() == nil && !o.has(quirks.ModeIsSetting)
-	if !rests || o.node.DeployBootMode("") == "bios" {
-		return shown
+	countsAsLegacy := o.node.DeployBootMode("") == "bios" && !doubtsStatedMode(o.node)
+	if !rests || countsAsLegacy {
+		return shown, shown != ""
 	}
 
-	options, err := o.bootOptions()
-	switch {
-	case err != nil && engine.Describe(err).Later:
+	proven, err := o.firmwareMode()
+	if err != nil && engine.Describe(err).Later {
+		return "", false
+	}
+	return cmp.Or(proven, shown), proven != ""
+}
+
+// firmwareMode returns the mode that a BIOS attribute states, or else the one that the boot menu proves.
+func (m *machine) firmwareMode() (string, error) {
+	if name := quirks.ModeAttribute(m.vendorWords()); name != "" {
+		bios, err := m.hasty().Optional(m.system.Link("Bios"))
+		if err != nil && engine.Describe(err).Later {
+			return "", err
+		}
+		for _, mode := range modeValues {
+			if strings.EqualFold(bios.Text("Attributes", name), mode) {
+				return mode, nil
+			}
+		}
+	}
+
+	options, err := m.bootOptions()
+	return modeOfMenu(options), err
+}
+
+// doubtsStatedMode reports whether a machine in use is asked for a mode in which it was neither seen nor installed.
+// Its system might not boot in that mode.
+func doubtsStatedMode(n *node.Node) bool {
+	installs := n.ProvisionState == node.Deploying || n.ProvisionState == node.WaitCallBack
+	stated := n.RequestedBootMode()
+	if !n.InUse() || installs || stated == "" {
+		return false
+	}
+	return stated != n.BootMode && stated != node.Text(n.DriverInternalInfo[node.InstalledModeKey])
+}
+
+// keptMode returns the known mode of a machine in use, if that outranks the stated one.
+func (o *override) keptMode() string {
+	if !doubtsStatedMode(o.node) {
 		return ""
-	case onlyUEFI(options):
-		return "UEFI"
+	}
+
+	mode, known := o.machineMode()
+	switch {
+	case known:
+		return mode
+	case mode == "" || o.node.BootMode == "uefi": // a recorded "bios" may stem from the same guess
+		return modeValues[o.node.BootMode]
 	default:
-		return shown
+		return ""
 	}
 }
 
-// modeToBoot returns the mode for a new override: the node's stated one, or else the machine's own. Where that would change a setting
-// of the BIOS, it is left to SetBootMode.
+// keepsMode reports whether a flow leaves the machine's mode alone, although the node states another.
+func (m *machine) keepsMode() (bool, error) {
+	o, err := m.override()
+	return err == nil && o.keptMode() != "", err
+}
+
+// modeToBoot returns the mode for a new override: the kept one, the stated one, or else the machine's own. Where that would change
+// a setting of the BIOS, it is left to SetBootMode.
 func (o *override) modeToBoot() string {
 	present := o.value(keyMode)
 	staged := present != cmp.Or(o.system.Text("Boot", keyMode), present)
@@ -61,9 +113,15 @@ func (o *override) modeToBoot() string {
 		return present
 	}
 
-	mode := modeValues[o.node.RequestedBootMode()]
+	kept := o.keptMode()
+	if kept != "" && staged { // somebody has requested that change
+		return present
+	}
+
+	mode := cmp.Or(kept, modeValues[o.node.RequestedBootMode()])
 	if mode == "" && !staged {
-		mode = cmp.Or(o.machineMode(), modeValues[o.node.BootMode])
+		own, _ := o.machineMode()
+		mode = cmp.Or(own, modeValues[o.node.BootMode])
 	}
 	if mode == "" || !resource.Permits(o.allowed(keyMode), mode) {
 		return present

@@ -4,6 +4,7 @@
 package redfish
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -50,16 +51,28 @@ func targetOfOption(option object) string {
 	return ""
 }
 
-// onlyUEFI reports whether a boot menu has a UEFI device and no legacy one. The built-in shell proves nothing, as both modes have it.
-func onlyUEFI(options []object) (found bool) {
+// driveName matches the name of an entry for a drive. An entry that is named after an operating system exists only with UEFI.
+var driveName = regexp.MustCompile(`(?i)sata|scsi|nvme|raid|ssd|hdd|disk|drive|\b(sas|ahci|ide|p\d+)\b`)
+
+// modeOfMenu returns the mode that a boot menu proves, "" if it proves none. Both modes have the built-in shell, and a machine with
+// UEFI network entries may still boot its drive the legacy way.
+func modeOfMenu(options []object) string {
+	var hasUEFI, hasUnclearDrive bool
 	for _, o := range options {
 		path := o.Text("UefiDevicePath")
 		name := words(o.Text("DisplayName"))
-		if strings.Contains(path, "BBS(") || slices.Contains(name, "legacy") {
-			return false
+		switch {
+		case strings.Contains(path, "BBS(") || slices.Contains(name, "legacy"):
+			return "Legacy"
+		case path != "" || slices.Contains(name, "uefi"):
+			hasUEFI = hasUEFI || targetOfOption(o) != ""
+		case driveName.MatchString(o.Text("DisplayName")):
+			hasUnclearDrive = true
 		}
-		isUEFI := path != "" || slices.Contains(name, "uefi")
-		found = found || isUEFI && targetOfOption(o) != ""
 	}
-	return found
+
+	if hasUEFI && !hasUnclearDrive {
+		return "UEFI"
+	}
+	return ""
 }

@@ -65,6 +65,11 @@ func (d driver) syncBootMode(ctx context.Context, n *node.Node, p bmc.Permit, l 
 		l.BootMode = mode // the record may still have the mode of a disabled override
 		return err
 	}
+	if doubtsStatedMode(n) {
+		if keeps, err := query(ctx, d, n, "get boot mode", (*machine).keepsMode); keeps || err != nil {
+			return err
+		}
+	}
 	if err := d.SetBootMode(ctx, n, want, p); err != nil {
 		return err
 	}

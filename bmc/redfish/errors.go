@@ -64,8 +64,9 @@ func fail(uuid string, at engine.Endpoint, command string, err error) error {
 	if e, ok := errors.AsType[*exhausted](err); ok {
 		b.Tries = e.tries
 	}
-	b.Later = b.Later || busy(err) || errors.Is(err, engine.ErrNoPowerState) ||
+	wrongMoment := errors.Is(err, engine.ErrNoPowerState) || errors.As(err, &earlyStart{}) ||
 		resource.Mentions(err, "ActionParameterValueConflict", "InvalidOperationForSystemState")
+	b.Later = b.Later || busy(err) || wrongMoment
 	switch _, unreachable := errors.AsType[*engine.ConnectionError](err); {
 	case unreachable:
 		return &failure{fmt.Sprintf("Redfish connection failed for node %s: %v", uuid, err), &b}

@@ -111,6 +111,9 @@ func (m *machine) refresh() error { return m.whileBusy(m.readSystem) }
 func (m *machine) readSystem() error {
 	return m.pinned(func() error {
 		system, err := m.client.System(m.ctx, m.by, m.systemID)
+		if standard := engine.Respelled(system.Text("PowerState")); standard != "" {
+			system["PowerState"] = standard
+		}
 		if err == nil {
 			m.system = system
 		}

@@ -126,10 +126,74 @@ func TestADisabledOverrideProvesNoMode(t *testing.T) {
 
 func TestWhichBootMenusProveUEFI(t *testing.T) {
 	pxe := object{"DisplayName": "UEFI PXE IPv4"}
-	assert.True(t, onlyUEFI([]object{pxe, {"DisplayName": "debian"}}))
-	assert.False(t, onlyUEFI([]object{pxe, {"UefiDevicePath": "BBS(HD,,0x0)"}}))
-	assert.False(t, onlyUEFI([]object{{"DisplayName": "UEFI: Shell"}, {"DisplayName": "Hard Disk"}}))
-	assert.False(t, onlyUEFI(nil))
+	assert.Equal(t, "UEFI", modeOfMenu([]object{pxe, {"DisplayName": "debian"}}))
+	assert.Equal(t, "Legacy", modeOfMenu([]object{pxe, {"UefiDevicePath": "BBS(HD,,0x0)"}}))
+	assert.Empty(t, modeOfMenu([]object{pxe, {"DisplayName": "SATA P0: ST1000"}}))
+	assert.Empty(t, modeOfMenu([]object{{"DisplayName": "UEFI: Shell"}}))
+	assert.Empty(t, modeOfMenu(nil))
+}
+
+// restingGigabyte has a disabled legacy override, a BIOS setting for its mode, and one entry in its boot menu.
+func restingGigabyte(t *testing.T, setting, entry string) *sample {
+	s := newSample(t, "supermicro")
+	must(s.run(
+		edit("Options/1", `{"DisplayName":"`+entry+`"}`),
+		edit("B", `{"Attributes":{"FBO001":"`+setting+`"}}`),
+		edit("Systems/1", `{"Manufacturer":"GIGABYTE","Bios":{"@odata.id":"/redfish/v1/B"},"Boot":{
+			"BootSourceOverrideEnabled":"Disabled","BootSourceOverrideMode":"Legacy","BootOptions":{"@odata.id":"/redfish/v1/Options"}}}`),
+	))
+	return s
+}
+
+func TestABIOSSettingOutranksTheBootMenu(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ setting, entry, want string }{
+		{"LEGACY", "UEFI PXE", "bios"}, {"UEFI", "SATA P0", "uefi"}, {"DUAL", "UEFI PXE", "uefi"},
+	} {
+		s := restingGigabyte(t, c.setting, c.entry)
+		equal(t, c.setting, must(s.BootMode(t.Context(), s.n)), c.want)
+	}
+}
+
+func TestABootDeviceKeepsTheKnownModeOfAMachineInUse(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		state                           node.State
+		setting, recorded, stated, want string
+	}{
+		"legacy":       {node.Active, "LEGACY", "bios", "uefi", "bios"},
+		"UEFI":         {node.Active, "UEFI", "uefi", "bios", "uefi"},
+		"only guessed": {node.Active, "", "bios", "uefi", "uefi"},
+		"a rescue":     {node.Rescuing, "LEGACY", "bios", "uefi", "bios"},
+		"a rebuild":    {node.Deploying, "LEGACY", "bios", "uefi", "uefi"},
+	} {
+		s := restingGigabyte(t, c.setting, "Shell")
+		s.n.ProvisionState = c.state
+		s.n.Reinstalls = c.state == node.Deploying
+		s.n.BootMode = c.recorded
+		s.n.Properties = map[string]any{"capabilities": "boot_mode:" + c.stated}
+		if c.state != node.Active {
+			s.n.Intent = &node.Intent{Steps: []node.StepSpec{{Interface: "deploy", Step: "deploy"}}}
+		}
+
+		must(s.run(booting("pxe", false)))
+		equal(t, name, must(s.BootMode(t.Context(), s.n)), c.want)
+	}
+}
+
+func TestAPowerOnThatComesTooEarlyIsWorthAnotherTry(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		status int
+		id     string
+		later  bool
+	}{{409, "GeneralError", true}, {400, "ResourceInUse", true}, {400, "GeneralError", false}} {
+		_, err := newSample(t, "hpe").run(edit("Systems/1", `{"PowerState":"Off"}`), refusingAs(c.status, c.id), switching(bmc.On))
+		var b *bmc.Error
+		require.ErrorAs(t, err, &b)
+		assert.Equal(t, c.later, b.Later, c)
+		assert.False(t, b.Unknown, c)
+	}
 }
 
 func TestARefusedModeIsLeftOut(t *testing.T) {

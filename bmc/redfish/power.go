@@ -87,6 +87,9 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 			}
 		}
 		answer, err := m.sendReset(a, types)
+		if a == bmc.On && m.startsLater(err) {
+			err = earlyStart{err}
+		}
 		switch {
 		case r.reaches == "": // no power state will show whether it was done
 			return m.accepted(answer, orShutdown(a, err))
@@ -112,4 +115,17 @@ func (m *machine) alreadyIn(wanted node.PowerState, refusal error) bool {
 	}
 	word := strings.TrimPrefix(string(wanted), "power ")
 	return resource.Mentions(refusal, "host is powered "+word, "already powered "+word)
+}
+
+// earlyStart is the refusal of a power-on that is worth another try.
+type earlyStart struct{ error }
+
+func (e earlyStart) Unwrap() error { return e.error }
+
+// startsLater reports whether a power-on was refused as some BMCs do for seconds after a power-off. Under the guard, the end of
+// the BMC's task repeats the start instead.
+func (m *machine) startsLater(refusal error) bool {
+	state, _ := m.powerState()
+	inTransition := resource.Status(refusal) == http.StatusConflict || resource.Mentions(refusal, "ResourceInUse")
+	return inTransition && state == node.PowerOff && !m.node.Guard.HasTask()
 }

@@ -187,6 +187,7 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 		s.unsettled(m)
 		s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", target.Final(), target, failureText(i, m)))
 		s.noteMissedStart(i, m)
+		s.rememberRebooted(i, m)
 	case i.Phase == phaseReset:
 		s.next(powerEffect(target, phaseResetWait, i.Timeout))
 	case i.OffErr != "":

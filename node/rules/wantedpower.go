@@ -16,6 +16,24 @@ func (s *step) rememberRunning() {
 	}
 }
 
+// rememberRebooted runs when a power action has failed. A machine in use that a reboot may have left off is remembered, unless the
+// power sync will start it, or the end of its BMC's task.
+func (s *step) rememberRebooted(i *node.Intent, m node.Done) {
+	n := s.n
+	_, guarded := n.KeptBMCTask()
+	leftOff := i.Target.IsReboot() && i.Phase == phaseOn && m.State != node.PowerOn
+	ran := n.InUse() && s.old.PowerState == node.PowerOn
+	if !leftOff || !ran || guarded {
+		return
+	}
+
+	syncStarts := s.env.Policy.ForcePower && !n.EnrolledInUse()
+	if m.State == node.PowerOff && !syncStarts {
+		n.PowerState = node.PowerOff
+	}
+	n.WantedPower = node.PowerOn // keepWantedPower drops it if the record still says on
+}
+
 // forgetRunning runs when a person sets maintenance, who may want the machine to stay off.
 func (s *step) forgetRunning() {
 	if s.n.WantedPower == node.PowerOn {

@@ -25,3 +25,24 @@ func TestAnObserverRemembersWhatRanBeforeAnOutage(t *testing.T) { // P11
 		require.Equal(t, c.listed, r.n.StayedOff(), c)
 	}
 }
+
+func TestAMachineThatARebootLeftOffIsStartedOrListed(t *testing.T) { // P11
+	for _, c := range []struct {
+		read           node.PowerState
+		force, started bool
+	}{{node.PowerOff, true, true}, {node.PowerOff, false, false}, {node.PowerUnknown, true, false}} {
+		r := installed(t, node.Active)
+		r.env.Policy.ForcePower = c.force
+		r.n.PowerState = node.PowerOn
+
+		r.send(node.SetPower{Target: node.Rebooting})
+		for r.n.Intent.Phase != phaseOn {
+			r.send(node.Done{Op: r.n.Intent.ID, Count: r.n.Intent.Count})
+		}
+		r.send(node.Done{Op: r.n.Intent.ID, Count: r.n.Intent.Count, Err: "refused", State: c.read})
+		r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOff})
+
+		require.Equal(t, c.started, r.n.TargetPowerState == node.PowerOn, c)
+		require.Equal(t, !c.started, r.n.StayedOff(), c)
+	}
+}

@@ -34,13 +34,37 @@ func TestTheWaitGoesOnWhileAMachinePowersOn(t *testing.T) {
 				return c.then, nil
 			}}
 			e := node.Effect{Want: node.PowerOn, Timeout: time.Minute, Startup: 5 * time.Minute}
-			done, _ := runner(t.Context(), nil, nil).unprotected(&node.Node{}).await(&bmc.Driver{Power: m}, e, nil)
+			r := runner(t.Context(), nil, nil)
+			r.GiveWay = requestAfter(time.Hour)
+			done, _ := r.unprotected(&node.Node{}).await(&bmc.Driver{Power: m}, e, nil)
 
 			assert.Equal(t, c.want, done.State, name)
 			assert.Equal(t, c.want == node.PowerOn, done.Err == "", name)
 			assert.Equal(t, c.ends, time.Since(m.began), name)
 		})
 	}
+}
+
+// requestAfter is a Runner.GiveWay whose request comes after a while.
+func requestAfter(d time.Duration) func(*node.Node, context.CancelFunc) func() {
+	return func(_ *node.Node, cancel context.CancelFunc) func() {
+		timer := time.AfterFunc(d, cancel)
+		return func() { timer.Stop() }
+	}
+}
+
+func TestARequestEndsOnlyTheExtraWaitForAStartup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := &slow{began: time.Now(), at: func(context.Context, time.Duration) (node.PowerState, error) { return node.PoweringOn, nil }}
+		r := runner(t.Context(), nil, nil)
+		r.GiveWay = requestAfter(7 * time.Second)
+		e := node.Effect{Want: node.PowerOn, Timeout: time.Minute, Startup: 5 * time.Minute}
+		done, finished := r.unprotected(&node.Node{}).await(&bmc.Driver{Power: m}, e, nil)
+
+		assert.True(t, finished)
+		assert.Equal(t, node.PoweringOn, done.State)
+		assert.Equal(t, 67*time.Second, time.Since(m.began))
+	})
 }
 
 // unreadable is a BMC whose readings fail, and which counts its commands.
@@ -99,4 +123,27 @@ func TestTheRulesHearOfAnotherWay(t *testing.T) {
 	done := u.drive(t, &node.Node{UUID: "n", Intent: &node.Intent{Verb: node.VerbPower, Target: node.PowerOff}})
 	assert.True(t, done.OtherWay)
 	assert.Equal(t, 1, u.sent)
+}
+
+// staysOff is a BMC that refuses every command for good.
+type staysOff struct{}
+
+func (staysOff) PowerState(context.Context, *node.Node) (node.PowerState, error) {
+	return node.PowerOff, nil
+}
+
+func (staysOff) SetPower(context.Context, *node.Node, bmc.Action, bmc.Permit) error {
+	return &bmc.Error{Err: assert.AnError}
+}
+
+func TestARefusedStartOfARebootHasAKnownOutcome(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &node.Node{UUID: "n", Intent: &node.Intent{Verb: node.VerbPower, Target: node.Rebooting}}
+		r := runner(t.Context(), &bmc.Driver{Power: staysOff{}, Caps: bmc.Capabilities{Retry: time.Minute}}, nil)
+		r.Permits.Grant(n, permit.Now())
+		done, _ := r.unprotected(n).drivePower(node.Effect{Act: node.PowerOn, Want: node.PowerOn, Timeout: time.Minute})
+
+		assert.NotEmpty(t, done.Err)
+		assert.Equal(t, node.PowerOff, done.State)
+	})
 }

@@ -42,6 +42,9 @@ type Runner struct {
 
 	// AwaitRepeat waits until a power-on of the power sync may be sent again (P10).
 	AwaitRepeat func(context.Context, *node.Node) error
+
+	// GiveWay has cancel called for a request that should not wait for the node's operation, until stop is called.
+	GiveWay func(n *node.Node, cancel context.CancelFunc) (stop func())
 }
 
 // Sleep waits, and returns false if a shutdown came first.

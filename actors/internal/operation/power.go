@@ -154,8 +154,14 @@ func (o *Op) command(d *bmc.Driver, e node.Effect, act bmc.Action, b *budget) (n
 			return done, finished
 		}
 		unknown = unknown || done.Unknown
-		if !finished || done.Err == "" || !Transient(b.last) && !unknown && b.left() > 0 {
+		if !finished || done.Err == "" {
 			return done, finished
+		}
+		if !Transient(b.last) && !unknown && b.left() > 0 {
+			if act == bmc.On && !done.LoginRefused && o.rebootLeftOff(d) {
+				done.State = node.PowerOff
+			}
+			return done, true
 		}
 		pause := bmc.Backoff(retry/firstPart, retry/largestPart, try)
 		if done.Unknown {
@@ -186,6 +192,17 @@ func (o *Op) command(d *bmc.Driver, e node.Effect, act bmc.Action, b *budget) (n
 			return done, true
 		}
 	}
+}
+
+// rebootLeftOff reports whether the machine reads off after a reboot's power-on was refused for good.
+func (o *Op) rebootLeftOff(d *bmc.Driver) bool {
+	if !o.n.Intent.Target.IsReboot() {
+		return false
+	}
+
+	var s reading
+	s.read(o, d, leastRead*o.r.FirstRead)
+	return s.state == node.PowerOff
 }
 
 // Transient reports whether an error is transient, so that a retry a few seconds later may succeed.

@@ -103,14 +103,26 @@ func (o *Op) await(d *bmc.Driver, e node.Effect, again func(left time.Duration) 
 	}
 }
 
-// watchStartup polls a machine that is powering on, until its BMC shows another state. false = shutdown came first.
+// watchStartup polls a machine that is powering on, until its BMC shows another state or a request ends the wait.
+// false = shutdown came first.
 func (o *Op) watchStartup(d *bmc.Driver, end time.Time) (reading, bool) {
+	ctx, cancel := context.WithCancel(o.r.Waits)
+	defer cancel()
+	stop := o.r.GiveWay(o.n, cancel)
+	defer stop()
+
 	s := reading{state: node.PoweringOn}
 	for (s.state == node.PoweringOn || s.err != nil) && time.Now().Before(end) {
-		if !o.r.Sleep(min(startupPause*o.r.FirstRead, time.Until(end))) {
-			return s, false
+		var next reading
+		select {
+		case <-time.After(min(startupPause*o.r.FirstRead, time.Until(end))):
+			next.readWithin(ctx, o, d, time.Until(end)+leastRead*o.r.FirstRead)
+		case <-ctx.Done():
 		}
-		s.read(o, d, time.Until(end)+leastRead*o.r.FirstRead)
+		if ctx.Err() != nil {
+			break
+		}
+		s = next
 	}
 	return s, o.r.Waits.Err() == nil
 }
@@ -157,7 +169,11 @@ func (o *Op) watch(d *bmc.Driver, want node.PowerState, span, most time.Duration
 
 // read asks for the power state, and waits for limit at most. A BMC that answers with an error, or not at all, yields no state.
 func (s *reading) read(o *Op, d *bmc.Driver, limit time.Duration) {
-	ctx, cancel := context.WithTimeoutCause(o.r.Waits, limit, ErrSilent)
+	s.readWithin(o.r.Waits, o, d, limit)
+}
+
+func (s *reading) readWithin(ctx context.Context, o *Op, d *bmc.Driver, limit time.Duration) {
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, ErrSilent)
 	defer cancel()
 	if s.state, s.err = d.Power.PowerState(ctx, o.n); s.err == nil && s.state == node.PowerError {
 		s.err = errNeither

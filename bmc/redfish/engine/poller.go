@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/netip"
 	"runtime/debug"
+	"strings"
 	"sync"
 	"time"
 
@@ -47,7 +48,7 @@ func signsOf(own, rollup []byte) health.Signs {
 // PowerState translates the PowerState of a system.
 func PowerState[T string | []byte](state T) (node.PowerState, error) {
 	switch string(state) {
-	case "On", "Paused": // a paused machine has power
+	case "On", "Paused", "Sleeping", "Hibernating": // a suspended system has not ended, and the power sync must not wake it
 		return node.PowerOn, nil
 	case "Off":
 		return node.PowerOff, nil
@@ -56,8 +57,21 @@ func PowerState[T string | []byte](state T) (node.PowerState, error) {
 	case "PoweringOff":
 		return node.PoweringOff, nil
 	default:
+		if standard := Respelled(string(state)); standard != "" {
+			return PowerState(standard)
+		}
 		return node.PowerUnknown, fmt.Errorf("%w: wanted On or Off, found %.40q", ErrNoPowerState, string(state))
 	}
+}
+
+// Respelled returns the standard name of a power state that differs from it only in case, and otherwise "".
+func Respelled(state string) string {
+	for _, standard := range []string{"On", "Off", "PoweringOn", "PoweringOff", "Paused", "Sleeping", "Hibernating"} {
+		if state != standard && strings.EqualFold(state, standard) {
+			return standard
+		}
+	}
+	return ""
 }
 
 // Handle reads the power of one system for the sweep.

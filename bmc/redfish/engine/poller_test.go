@@ -40,6 +40,7 @@ func unwrapped(err error) error { return err }
 func TestAReadingReportsOnlySettledPowerStates(t *testing.T) {
 	for shown, want := range map[string]node.PowerState{
 		`"On"`: node.PowerOn, `"Off"`: node.PowerOff, `"Paused"`: node.PowerOn, `"Reset"`: node.PowerUnknown, `null`: node.PowerUnknown,
+		`"ON"`: node.PowerOn, `"off"`: node.PowerOff, `"Sleeping"`: node.PowerOn, `"Hibernating"`: node.PowerOn,
 		`"PoweringOn"`: node.PoweringOn.Settled(), `"PoweringOff"`: node.PoweringOff.Settled(),
 	} {
 		b := newBMC(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, `{"PowerState":%s}`, shown) })

@@ -31,3 +31,18 @@ func Names(usual string, allowed []string) []string {
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return !resource.Permits(allowed, name) })
 }
+
+// modeAttributes are the BIOS attributes that state the boot mode, as UEFI or Legacy in any case.
+var modeAttributes = []struct{ vendor, name, source string }{
+	{vendor: "gigabyte", name: "FBO001", source: "Cray's csm-redfish-interface-emulator, the recorded H262-Z63"},
+}
+
+// ModeAttribute returns that attribute for the words of a vendor's name, "" if none is known.
+func ModeAttribute(vendor []string) string {
+	for _, a := range modeAttributes {
+		if slices.Contains(vendor, a.vendor) {
+			return a.name
+		}
+	}
+	return ""
+}

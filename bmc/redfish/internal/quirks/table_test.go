@@ -13,6 +13,9 @@ func TestEveryRowHasASource(t *testing.T) {
 	for _, r := range table {
 		assert.NotEmpty(t, r.source, r.quirk)
 	}
+	for _, a := range modeAttributes {
+		assert.NotEmpty(t, a.source, a.name)
+	}
 	for _, n := range otherNames {
 		assert.NotEmpty(t, n.source, n.other)
 	}

@@ -1,0 +1,38 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"context"
+	"slices"
+
+	"ferrite/node"
+)
+
+// giveWay lets the node's actor cancel a wait of the open operation, until stop is called.
+func (f *Fleet) giveWay(n *node.Node, cancel context.CancelFunc) (stop func()) {
+	f.givingWay.Store(n.Intent.ID, cancel)
+	f.WakeLine(n.UUID) // a request may be waiting already
+	return func() { f.givingWay.Delete(n.Intent.ID) }
+}
+
+// endWait cancels such a wait, if there is one.
+func (f *Fleet) endWait(n *node.Node) {
+	if cancel, ok := f.givingWay.Load(n.Intent.ID); ok {
+		cancel.(context.CancelFunc)()
+	}
+}
+
+// tendStartup ends a power action's extra wait for a slow start when a power-off or a reboot waits. A flow keeps its time.
+func (a *nodeActor) tendStartup() {
+	switches := a.n != nil && a.n.Intent != nil && a.n.Intent.IsPowerAction()
+	if switches && slices.ContainsFunc(a.requests.parked, stopsMachine) {
+		a.f.endWait(a.n)
+	}
+}
+
+func stopsMachine(q *call) bool {
+	m, ok := q.msg.(node.SetPower)
+	return ok && m.Target != node.PowerOn
+}
