@@ -6,6 +6,7 @@ package bench
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -31,8 +32,11 @@ type pacedSweep struct {
 // pacedConductor is a conductor with a simulator of its own.
 type pacedConductor struct {
 	*helper
+	setup  setup
 	bmcs   *helper
 	before reply // what the BMCs had counted when the measurement began
+
+	earlierLogins int // during the filling
 }
 
 const pacedMethod = "A paced conductor has the default rate limits, health checks and embedded NATS server. Its machines count as checked " +
@@ -64,12 +68,22 @@ func (p *pacedSweep) start(r *Report, name string, bmcs setup) error {
 			return err
 		}
 	}
-	if p.cfg.Beside == "" {
-		return nil
+	if p.cfg.Beside != "" {
+		if err := p.add(r, kind{p.cfg.besideName(name), p.cfg.Heft}, bmcs, p.cfg.Beside); err != nil {
+			return err
+		}
 	}
-	return p.add(r, kind{p.cfg.besideName(name), p.cfg.Heft}, bmcs, p.cfg.Beside)
+
+	if bmcs.Redfish {
+		if err := p.each(p.restart); err != nil {
+			return err
+		}
+	}
+	p.warm = time.Now().Add(2 * p.cfg.PacedInterval)
+	return nil
 }
 
+// add starts a conductor and its BMCs. With Redfish it does not sweep yet, because on a busy host the handshakes would starve the filling.
 func (p *pacedSweep) add(r *Report, k kind, s setup, binary string) (err error) {
 	p.cfg.say("starting %s", k.name)
 	if s.Port, err = freePort(); err != nil {
@@ -81,13 +95,37 @@ func (p *pacedSweep) add(r *Report, k kind, s setup, binary string) (err error) 
 	}
 
 	s.Binary = binary
+	if s.Redfish {
+		s.Interval = 0
+	}
+	if s.Dir, err = os.MkdirTemp(p.cfg.Dir, "conductor"); err != nil {
+		return err
+	}
 	h, err := p.crew.hireSettled(s, k.Heft)
 	if err != nil {
 		return err
 	}
 	h.row = r.row(k.name, fmt.Sprintf("every %s, for %s", p.cfg.PacedInterval, p.cfg.PacedFor))
-	p.all = append(p.all, &pacedConductor{helper: h, bmcs: bmcs})
-	p.warm = time.Now().Add(2 * p.cfg.PacedInterval)
+	p.all = append(p.all, &pacedConductor{helper: h, setup: s, bmcs: bmcs})
+	return nil
+}
+
+// restart lets a filled conductor sweep, from a start without sessions.
+func (p *pacedSweep) restart(h *pacedConductor) error {
+	h.fire()
+	counts, err := h.bmcs.ask(request{})
+	if err != nil {
+		return err
+	}
+	h.earlierLogins = counts.Count
+
+	h.setup.Interval = p.cfg.PacedInterval
+	again, err := p.crew.hireSettled(h.setup, Heft{})
+	if err != nil {
+		return err
+	}
+	again.row = h.row
+	h.helper = again
 	return nil
 }
 
@@ -207,7 +245,7 @@ func (h *pacedConductor) noteTraffic() error {
 	readings := float64(max(1, now.Writes-h.before.Writes))
 	h.row.set("requests_per_reading", float64(now.Seen-h.before.Seen)/readings)
 	h.row.set("connections_per_reading", float64(now.Conns-h.before.Conns)/readings)
-	h.row.set("logins", float64(now.Count))
+	h.row.set("logins", float64(now.Count-h.earlierLogins))
 	return nil
 }
 

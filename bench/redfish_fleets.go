@@ -75,6 +75,9 @@ func (f redfishFleet) measure(ctx context.Context, cfg SyncConfig, r *Report) er
 	if err := p.run(ctx, r); err != nil {
 		return err
 	}
+	for _, h := range p.all { // a failure with a later fleet must not lose these
+		cfg.say("%s: %.0f us a reading", h.row.Name, h.row.spread(figCPU).Median)
+	}
 	if !f.closes {
 		return nil
 	}
