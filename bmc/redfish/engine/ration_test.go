@@ -121,6 +121,26 @@ func TestTheConnectRateFollowsTheFleetUnlessItIsGiven(t *testing.T) {
 	}
 }
 
+func TestTheRatesLetOneOfTwoSurvivorsReadHalfOf50000BMCsInAnInterval(t *testing.T) {
+	const nodes = 25_000
+	for _, given := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			e := start(t, func(c *Config) {
+				*c = Defaults()
+				c.ConnectRateGiven = given
+			})
+			e.handles.Store(nodes)
+			c := e.Open(Place{})
+
+			began := time.Now()
+			for i := range nodes {
+				require.NoError(t, c.ration(t.Context(), netip.AddrFrom4([4]byte{127, 1, byte(i % 100), 1}), periodic))
+			}
+			require.Equal(t, given, time.Since(began) > 40*time.Second, time.Since(began))
+		})
+	}
+}
+
 func TestARateIsShortWhileItsQueueIsLong(t *testing.T) {
 	for _, want := range []Shortfalls{{Overall: 1}, {Subnets: 1}} {
 		synctest.Test(t, func(t *testing.T) {
