@@ -56,14 +56,12 @@ func takesNoopForFlat(c *Config) bool {
 
 // inSections returns the keys of an option in the section of each service and in that of Keystone's tokens.
 func inSections(name string) string {
-	return strings.Join(append([]string{"keystone_authtoken"}, Services...), "."+name+" ") + "." + name
+	return strings.Join(append([]string{"keystone_authtoken", catalog}, Services...), "."+name+" ") + "." + name
 }
 
 // differences are in the order in which they are reported, the worst first.
 var differences = []difference{
 	{"auth_strategy", "keystone", equals("auth_strategy", "noauth"), "nobody has to sign in"},
-	{"oslo_policy.policy_file", "policy.yaml", func(c *Config) bool { return c.liesBeside("policy.yaml") }, "the file of that name is not read, because " + fixedPolicy},
-	{"oslo_policy.policy_dirs", "policy.d", func(c *Config) bool { return c.liesBeside("policy.d") }, "the folder of that name is not read, because " + fixedPolicy},
 	{"agent.require_tls", "true", always, "an agent without TLS gets its token and config drive in clear"},
 	{
 		"api.disallow_clean_steps api.disallow_deploy_steps api.disallow_service_steps", "vendor.send_raw",
@@ -127,8 +125,8 @@ var differences = []difference{
 	{"host", "the host's full name", nil, "it is the name that the kernel has"},
 	{"http_basic_auth_user_file", "/etc/ironic/htpasswd", nil, "http_basic does not start without a file"},
 	{"auto_discovery.driver", "", nil, "discovered nodes are of type ipmi"},
-	{"nova.timeout glance.timeout neutron.timeout cinder.timeout keystone_authtoken.http_connect_timeout", "", nil, "each call has a time limit"},
-	{"nova.auth_type glance.auth_type neutron.auth_type cinder.auth_type", "", nil, "it is password"},
+	{"nova.timeout glance.timeout neutron.timeout cinder.timeout service_catalog.timeout keystone_authtoken.http_connect_timeout", "", nil, "each call has a time limit"},
+	{"nova.auth_type glance.auth_type neutron.auth_type cinder.auth_type service_catalog.auth_type", "", nil, "it is password"},
 	{inSections("user_domain_name") + " " + inSections("project_domain_name"), "", nil, "it is the domain Default"},
 }
 
@@ -140,7 +138,7 @@ func (c *Config) Differences() (out []string) {
 		out = append(out, "default_network_interface is not set, so new nodes get noop although Neutron is called, and their switch ports are never "+
 			"configured. Set it, or prefer_real_interfaces")
 	}
-	if c.ironicFile == "" {
+	if len(c.ironicFiles) == 0 {
 		return out
 	}
 	for _, d := range differences {

@@ -117,7 +117,7 @@ func (c *Config) file(f File, entries []entry) (all []error) {
 			all = append(all, fmt.Errorf("%s: %s is a name of Ironic's INI files: wanted %s", e.at, e.key, row.to))
 		case !ours && !ini && !row.inYAML:
 			all = append(all, unknown(e.at, e.key))
-		case ini && key == pciAlias && c.get(key).ironic:
+		case ini && repeats(key) && c.get(key).ironic:
 			e.raw = c.String(key) + "," + e.raw
 			all = append(all, c.apply(e, f.Joined)...)
 		case twice && (row.inYAML || ours && row.to == ""): // otherwise the last one counts, as in Ironic

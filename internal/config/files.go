@@ -4,13 +4,14 @@
 package config
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 )
 
-// pciAlias is the one option of which Ironic takes every line, and not only the last.
-const pciAlias = "inspector.pci_device_alias"
+// repeats reports whether Ironic takes every line of an option, and not only the last.
+func repeats(key string) bool {
+	return key == "inspector.pci_device_alias" || key == policyDirs || key == "oslo_messaging_notifications.driver"
+}
 
 // readFiles applies the files in their order. As in Ironic, the INI files count as one: a value may refer to an option of a later
 // file, and a line that a later file replaces is not judged.
@@ -26,7 +27,7 @@ func (c *Config) readFiles(files []File) (all []error) {
 		if !f.IsINI() {
 			continue
 		}
-		c.ironicFile = cmp.Or(c.ironicFile, f.Name)
+		c.ironicFiles = append(c.ironicFiles, f.Name)
 		for _, e := range entries[i] {
 			last[strings.ToLower(e.key)] = i
 			c.remember(e)
@@ -34,7 +35,7 @@ func (c *Config) readFiles(files []File) (all []error) {
 	}
 	for i, f := range files {
 		if f.IsINI() {
-			entries[i] = slices.DeleteFunc(entries[i], func(e entry) bool { return last[strings.ToLower(e.key)] != i && e.key != pciAlias })
+			entries[i] = slices.DeleteFunc(entries[i], func(e entry) bool { return last[strings.ToLower(e.key)] != i && !repeats(e.key) })
 		}
 		all = append(all, c.file(f, entries[i])...)
 		if f.Joined {

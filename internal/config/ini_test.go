@@ -18,7 +18,7 @@ host = c1.example
 debug = True
 enabled_hardware_types = ipmi,
   fake-hardware
-transport_url = rabbit://ironic:hidden@mq
+rpc_transport = hidden
 my_ip=10.0.0.1
 
 [Conductor]
@@ -61,7 +61,7 @@ func TestIronicsOwnFile(t *testing.T) {
 	}
 	notes := c.Notes()
 	for _, want := range []string{
-		"transport_url (line 9) of f.yaml has no effect: Ferrite has no such option",
+		"rpc_transport (line 9) of f.yaml has no effect: Ferrite has no such option",
 		"my_ip (line 10) of f.yaml has no effect: Ferrite has no such option",
 		"database.connection (line 18), database.max_retries (line 19) of f.yaml have no effect: Ferrite has no such option",
 		`nova.usernam (line 25; did you mean "nova.username"?) of f.yaml has no effect: Ferrite has no such option`,

@@ -57,7 +57,7 @@ func ifSSL(c *Config, text string) (string, error) {
 // apiAddress joins host_ip and port. The address stays closed if it would be less protected than the file says or than api_listen
 // allows. That is no error, because earlier versions started with such a file.
 func apiAddress(c *Config, _ string) (string, error) {
-	if c.ignored["api.unix_socket"].text != "" {
+	if c.String("api.unix_socket") != "" {
 		return "", unused("api.unix_socket replaces it")
 	}
 	host, port, _ := net.SplitHostPort(c.String("api_listen"))

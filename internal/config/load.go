@@ -20,10 +20,10 @@ type Config struct {
 	losses  []string         // about those of them whose loss changes behavior
 	flaws   []serviceFlaw    // of INI files
 
-	files      []string // the names of those that were read, weakest first
-	ironicFile string   // the first INI file; "" = there is none
-	peers      value    // join, as the file of a join by token has it
-	held       []string // see Held
+	files       []string // the names of those that were read, weakest first
+	ironicFiles []string // those of them that have Ironic's format
+	peers       value    // join, as the file of a join by token has it
+	held        []string // see Held
 
 	ironic   map[string]entry // all that was given under Ironic's names, by key in lower case
 	others   []entry          // those of them that translate judges, in order

@@ -63,7 +63,6 @@ var losses = []loss{
 	{keys("api.tls_minimum_version agent.tls_minimum_version webserver_tls_minimum_version"), is("1.3"), nil, "TLS 1.2 is accepted too"},
 	{keys("enable_mdns"), isTrue, nil, "agents cannot find the API by multicast DNS, so a ready-made ramdisk must name it"},
 	{keys("cors.allowed_origin"), isSet, nil, "requests from web pages of other origins are refused"},
-	{keys("oslo_messaging_notifications.driver"), isNot("noop"), nil, "notifications go only to NATS, in oslo's wrapper only with notification_format oslo, and Prometheus finds sensor data at /metrics/sensors"},
 	{keys("agent.deploy_logs_local_path"), isSet, nil, `no logs of ramdisks appear there. Read them with "ferrite node logs"`},
 }
 

@@ -4,10 +4,7 @@
 package config
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -60,29 +57,12 @@ func foldersAllowed(c *Config) bool {
 	})
 }
 
-// noPolicy reports whether a key has Ironic's default, and nothing of that name lies beside a settings file, where Ironic would look.
-func noPolicy(key, byDefault string) func(*Config) bool {
-	return func(c *Config) bool { return c.ignored[key].text == byDefault && !c.liesBeside(byDefault) }
-}
-
-// liesBeside reports whether the folder of a settings file may have an entry of that name.
-func (c *Config) liesBeside(name string) bool {
-	return slices.ContainsFunc(c.files, func(file string) bool {
-		_, err := os.Stat(filepath.Join(filepath.Dir(file), name))
-		return !errors.Is(err, fs.ErrNotExist)
-	})
-}
-
-const (
-	useTLS      = "set api_tls_cert and api_tls_key"
-	fixedPolicy = "the policy is fixed: compare yours with docs/reference/policy.md"
-)
+const useTLS = "set api_tls_cert and api_tls_key"
 
 // restrictions come from ironic/conf and from the oslo libraries that Ironic loads. Options of parts that Ferrite lacks are left out
 // if nothing is open without them, like those of json_rpc. Ironic's default of an option is no decision of the site, so it never counts.
 var restrictions = []restriction{
 	{keys("api.enable_ssl_api vnc.enable_ssl"), isTrue, (*Config).HTTPS, useTLS},
-	{keys("api.unix_socket"), isSet, given("api_listen"), "the API listens on TCP: set api_listen, and point the proxy there"},
 	{keys("ssl.ca_file"), isSet, nil, "the API asks for no client certificates: use auth_strategy, or a proxy"},
 	{keys("vnc.tls_minimum_version"), is("1.3"), nil, "TLS 1.2 is accepted too"},
 	{keys("api.tls_ciphers vnc.tls_ciphers agent.tls_ciphers webserver_tls_ciphers ssl.ciphers"), isSet, nil, "the cipher suites are Go's defaults"},
@@ -91,8 +71,6 @@ var restrictions = []restriction{
 	{keys("api.max_json_body_depth"), below(25), nil, "a body may have 25 levels"},
 	{keys("api.max_json_body_size api.max_json_body_size_provision api.max_json_body_size_inspection"), below(1 << 10), nil, "a body may have 1 MB"},
 	{keys("api.disallowed_enrollment_boot_modes disallowed_deployment_boot_modes"), isSet, nil, "both boot modes are allowed"},
-	{keys("oslo_policy.policy_file"), isSet, noPolicy("oslo_policy.policy_file", "policy.yaml"), fixedPolicy},
-	{keys("oslo_policy.policy_dirs"), isSet, noPolicy("oslo_policy.policy_dirs", "policy.d"), fixedPolicy},
 	{keys("keystone_authtoken.enforce_token_bind"), func(v string) bool { return v != "" && v != "permissive" && v != "disabled" }, nil, "token binding is not checked"},
 
 	{keys("agent.verify_ca"), isPath, nil, "an agent is trusted by the certificate in its first heartbeat, or else by the system's authorities"},

@@ -4,12 +4,9 @@
 package config
 
 import (
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 )
 
 func TestARestrictionWithoutEffectIsReported(t *testing.T) {
@@ -19,7 +16,6 @@ func TestARestrictionWithoutEffectIsReported(t *testing.T) {
 		"[api]\nenable_ssl_api = True\n[DEFAULT]\napi_tls_cert = c\napi_tls_key = k": "",
 		"[conductor]\ndisallowed_deployment_boot_modes = bios":                       "disallowed_deployment_boot_modes",
 		"[conductor]\ndisallowed_deployment_boot_modes =":                            "",
-		"[oslo_policy]\npolicy_file = $state_path/policy.yaml":                       "docs/reference/policy.md",
 		"[agent]\nallow_md5_checksum = false":                                        "MD5",
 		"[agent]\nallow_md5_checksum = true\nverify_ca = True\nrequire_tls = True":   "",
 		"[agent]\nverify_ca = /etc/ca.pem":                                           "agent.verify_ca",
@@ -56,16 +52,6 @@ func TestIronicsDefaultsAreNoRestrictions(t *testing.T) {
 	} {
 		assert.Empty(t, mustLoad(t, nil, nil, text).Unenforced(), text)
 	}
-}
-
-func TestAPolicyFileWithTheDefaultNameIsARestriction(t *testing.T) {
-	c := mustLoad(t, nil, nil, "[oslo_policy]\npolicy_file = policy.yaml\npolicy_dirs = policy.d")
-	dir := t.TempDir()
-	c.files = []string{filepath.Join(dir, "ironic.conf")}
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "policy.yaml"), []byte("{}"), 0o600))
-	got := c.Unenforced()
-	require.Len(t, got, 1)
-	assert.Contains(t, got[0], "policy_file")
 }
 
 func TestNoRestrictionIsListedThatFerriteApplies(t *testing.T) {

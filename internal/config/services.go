@@ -40,7 +40,7 @@ func serviceOptions(section, name, endpoint string) []Option {
 		{Key: "insecure", Kind: Bool, Default: "false", Help: "do not check their certificates"},
 		{Key: "timeout", Kind: Duration, Default: "10s", Min: "100ms", Help: "how long " + name + " or Keystone may take to answer"},
 	}
-	if section != "nova" {
+	if section != "nova" && section != catalog {
 		all[len(all)-1].Default = "45s"
 		all = append(all,
 			Option{Key: "retry_timeout", Kind: Duration, Default: "600s", Min: "100ms", Help: "how long one part of a flow keeps trying to reach " + name + " before the flow fails"},
@@ -54,7 +54,7 @@ func serviceOptions(section, name, endpoint string) []Option {
 
 // settleDomains lets a section's default domain replace the one named Default.
 func (c *Config) settleDomains() {
-	for _, section := range Services {
+	for _, section := range append([]string{catalog}, Services...) {
 		if c.String(section+".default_domain_id") == "" && c.String(section+".default_domain_name") == "" {
 			continue
 		}

@@ -14,7 +14,7 @@ import (
 
 // translate applies Ironic's options that have counterparts. All sources must have been read, because Ferrite's own keys win.
 func (c *Config) translate() (all []error) {
-	for _, section := range append([]string{"keystone_authtoken"}, Services...) {
+	for _, section := range append([]string{"keystone_authtoken", catalog}, Services...) {
 		all = append(all, c.authSection(section)...)
 	}
 	c.defaultHooks()
@@ -148,9 +148,9 @@ const preferReal = "prefer_real_interfaces"
 
 // impliedInterfaces gives Ironic's file Ironic's choice of interfaces: it has no stand-in for real hardware, so such files name no default.
 func (c *Config) impliedInterfaces() {
-	if c.ironicFile != "" && !c.Given(preferReal) {
+	if len(c.ironicFiles) > 0 && !c.Given(preferReal) {
 		c.impliesReal = true
-		c.values[preferReal] = value{text: "true", source: "file " + c.ironicFile, translated: true}
+		c.values[preferReal] = value{text: "true", source: "file " + c.ironicFiles[0], translated: true}
 	}
 }
 

@@ -4,6 +4,7 @@
 package settings
 
 import (
+	"slices"
 	"strings"
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
@@ -32,6 +33,12 @@ func inEffect(r config.Row, c *conductor.Config) config.Row {
 // Hidden stands for a password.
 const Hidden = "******"
 
+// isSecret reports whether all of a setting's value is hidden. A transport_url has a password for each of its hosts.
+func isSecret(key string) bool {
+	endings := []string{"password", "secret", "join_token", "transport_url"}
+	return slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(key, ending) })
+}
+
 // MaskRow masks the secrets in a setting.
 func MaskRow(r config.Row) config.Row {
 	r.Value = cmdutil.WithoutPassword(r.Value)
@@ -42,7 +49,7 @@ func MaskRow(r config.Row) config.Row {
 		}
 		r.Value = strings.Join(pairs, ",")
 	}
-	if (strings.HasSuffix(r.Key, "password") || strings.HasSuffix(r.Key, "secret") || r.Key == "join_token") && r.Value != "" {
+	if isSecret(r.Key) && r.Value != "" {
 		r.Value = Hidden
 	}
 	return r
