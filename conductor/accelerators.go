@@ -13,6 +13,9 @@ import (
 	"ferrite/node"
 )
 
+// InspectionHooks returns the words that inspector.hooks may have.
+func InspectionHooks() []string { return inspect.KnownHooks() }
+
 // CheckAccelerators reports why a file of inspector.known_accelerators cannot be used.
 func CheckAccelerators(file string) error {
 	return readAccelerators(&inspect.Config{AcceleratorsFile: file})

@@ -35,6 +35,9 @@ var hooks = map[string]func(*run) error{
 	"raid-device":           (*run).raidDevice,
 }
 
+// KnownHooks returns the words that the list of hooks may have.
+func KnownHooks() []string { return append(slices.Sorted(maps.Keys(hooks)), "$default_hooks") }
+
 // hookNames expands $default_hooks.
 func (c Config) hookNames() (names []string) {
 	for _, name := range c.Hooks {

@@ -22,12 +22,13 @@ func (c *Config) IssuesAPICertificate() bool {
 	return c.Bool("api_tls_auto") && c.String("api_tls_cert") == ""
 }
 
-// AllGiven returns the settings that were set anywhere, by key. It includes passwords.
+// AllGiven returns the settings that were set anywhere, by key. It includes passwords. Dormant settings are left out, because a
+// conductor of 0.5.0 would refuse their keys in the file of a join.
 func (c *Config) AllGiven() map[string]string {
 	all := map[string]string{}
-	for key, v := range c.values {
-		if c.Given(key) {
-			all[key] = v.text
+	for _, o := range Options {
+		if c.Given(o.Key) && !c.isDormant(o) {
+			all[o.Key] = c.String(o.Key)
 		}
 	}
 	return all

@@ -5,26 +5,11 @@ package config
 
 import (
 	"cmp"
-	"os"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 )
-
-func ironicsDefaults(t *testing.T) map[string]string {
-	t.Helper()
-	text, err := os.ReadFile("testdata/ironic-defaults.txt")
-	require.NoError(t, err)
-	all := map[string]string{}
-	for line := range strings.Lines(string(text)) {
-		if key, value, ok := strings.Cut(line, " ="); ok {
-			all[key] = strings.TrimSpace(value)
-		}
-	}
-	return all
-}
 
 // isOurDefault reports whether an option means the same when it is left out as with a value of Ironic's.
 func isOurDefault(o Option, text string) bool {
@@ -43,17 +28,9 @@ func isOurDefault(o Option, text string) bool {
 }
 
 func TestEachDefaultThatIsNotIronicsIsInTheTable(t *testing.T) {
-	ironics, listed := ironicsDefaults(t), map[string]bool{}
-	for _, d := range differences {
-		for _, key := range keys(d.keys) {
-			theirs, known := ironics[key]
-			assert.True(t, known, "Ironic has no option %s", key)
-			assert.Equal(t, theirs, d.ironic, key)
-			listed[key] = true
-		}
-	}
 	compared := 0
-	for key, theirs := range ironics {
+	for _, ironics := range ironicOptions() {
+		key, theirs := ironics.key(), ironics.byDefault
 		o, honored := Find(key)
 		row, renamed := counterpartOf(key)
 		if renamed && !honored && row.take == nil {
@@ -64,7 +41,7 @@ func TestEachDefaultThatIsNotIronicsIsInTheTable(t *testing.T) {
 			continue
 		}
 		compared++
-		assert.Equal(t, !isOurDefault(o, theirs), listed[key], "%s is %q in Ironic and %q here: correct the table in differences.go", key, theirs, o.Default)
+		assert.Equal(t, !isOurDefault(o, theirs), ironics.difference.here != "", "%s is %q in Ironic and %q here: correct ifUnset in its row", key, theirs, o.Default)
 	}
 	assert.Greater(t, compared, 250)
 }

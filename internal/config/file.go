@@ -35,8 +35,10 @@ type entry struct {
 	source string // "file NAME" or "environment NAME"
 	at     string // source and line
 
-	raw  string                       // of Ironic's sources: the value, with its references to other options
-	yaml func(Option) (string, error) // of YAML: the text for the option that it sets
+	place place                        // of Ironic's sources: the section and the name as they were written
+	file  int                          // of Ironic's sources: the index of its file; variables come after the last
+	raw   string                       // of Ironic's sources: the value, with its references to other options
+	yaml  func(Option) (string, error) // of YAML: the text for the option that it sets
 }
 
 func (e entry) isEmpty() bool {
@@ -117,9 +119,6 @@ func (c *Config) file(f File, entries []entry) (all []error) {
 			all = append(all, fmt.Errorf("%s: %s is a name of Ironic's INI files: wanted %s", e.at, e.key, row.to))
 		case !ours && !ini && !row.inYAML:
 			all = append(all, unknown(e.at, e.key))
-		case ini && repeats(key) && c.get(key).ironic:
-			e.raw = c.String(key) + "," + e.raw
-			all = append(all, c.apply(e, f.Joined)...)
 		case twice && (row.inYAML || ours && row.to == ""): // otherwise the last one counts, as in Ironic
 			key = cmp.Or(o.Key, row.to)
 			all = append(all, c.flaw(key, e, fmt.Errorf("%s: %s is given twice: it is in line %d already", e.at, key, first))...)
@@ -187,17 +186,25 @@ func (c *Config) text(e entry, o Option) (string, error) {
 	return c.iniText(e, o)
 }
 
-// flaw returns the error of an entry for a key, unless the option is Lenient or matters only if a service is called. judgeFlaws decides
-// on the latter.
+// flaw returns the error of an entry for a key, unless the entry is Ironic's and the conductor can do without it. judgeFlaws decides on
+// those that matter only if a service is called.
 func (c *Config) flaw(key string, e entry, err error) []error {
-	if o, _ := Find(key); o.Lenient && e.yaml == nil {
-		c.losses = append(c.losses, err.Error()+". The line is ignored")
-		return nil
-	}
-	if e.yaml != nil || neededBy(key) == "" {
+	o, _ := Find(key)
+	ignored := err.Error() + ". The line is ignored"
+	switch {
+	case e.yaml != nil:
+		return []error{err}
+	case o.Note != "":
+		c.notes = append(c.notes, ignored)
+	case neededBy(key) != "":
+		c.flaws = append(c.flaws, serviceFlaw{neededBy(key), err})
+	case strings.HasPrefix(key, "oslo_policy."):
+		c.withheld = append(c.withheld, ignored)
+	case o.Lenient:
+		c.losses = append(c.losses, ignored)
+	default:
 		return []error{err}
 	}
-	c.flaws = append(c.flaws, serviceFlaw{neededBy(key), err})
 	return nil
 }
 
@@ -205,7 +212,7 @@ func (c *Config) flaw(key string, e entry, err error) []error {
 const typo = 3
 
 // foreign notes the keys of Ironic's that Ferrite does not use, by section.
-func (c *Config) foreign(list []entry) {
+func (c *Config) foreign(list []entry, why string) {
 	group := func(e entry) string { before, _, _ := strings.Cut(e.key, "."); return before }
 	for len(list) > 0 {
 		n := 1
@@ -218,10 +225,13 @@ func (c *Config) foreign(list []entry) {
 			if e.line != 0 {
 				where = fmt.Sprint("line ", e.line)
 			}
-			names = append(names, fmt.Sprintf("%s (%s%s)", e.key, where, near(e.key, Option.name, typo)))
+			if findIronic(e.key) == nil {
+				where += near(e.key, Option.name, typo)
+			}
+			names = append(names, fmt.Sprintf("%s (%s)", e.key, where))
 		}
 		have := map[bool]string{true: "has", false: "have"}[n == 1]
-		c.notes = append(c.notes, fmt.Sprintf("%s of %s %s no effect: Ferrite has no such option", strings.Join(names, ", "), strings.TrimPrefix(list[0].source, "file "), have))
+		c.notes = append(c.notes, fmt.Sprintf("%s of %s %s no effect: %s", strings.Join(names, ", "), strings.TrimPrefix(list[0].source, "file "), have, why))
 		list = list[n:]
 	}
 }

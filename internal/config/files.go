@@ -3,47 +3,56 @@
 
 package config
 
-import (
-	"slices"
-	"strings"
-)
-
-// repeats reports whether Ironic takes every line of an option, and not only the last.
-func repeats(key string) bool {
-	return key == "inspector.pci_device_alias" || key == policyDirs || key == "oslo_messaging_notifications.driver"
-}
-
-// readFiles applies the files in their order. As in Ironic, the INI files count as one: a value may refer to an option of a later
-// file, and a line that a later file replaces is not judged.
-func (c *Config) readFiles(files []File) (all []error) {
-	entries, last := make([][]entry, len(files)), map[string]int{} // last: by key, the index of the last INI file that has it
+// readSources applies the files in their order, and then Ironic's variables. As in Ironic, its files count as one: a value may refer to
+// an option of a later file, and a line that a later one replaces is not judged.
+func (c *Config) readSources(files []File, variables []entry) (all []error) {
+	byFile := make([][]entry, len(files)+1) // the last are the variables
+	var ironics []entry
 	for i, f := range files {
-		var errs []error
-		entries[i], errs = f.entries()
+		entries, errs := f.entries()
 		all = append(all, errs...)
 		if f.Name != "" {
 			c.files = append(c.files, f.Name)
 		}
-		if !f.IsINI() {
-			continue
-		}
-		c.ironicFiles = append(c.ironicFiles, f.Name)
-		for _, e := range entries[i] {
-			last[strings.ToLower(e.key)] = i
-			c.remember(e)
+		if f.IsINI() {
+			c.ironicFiles = append(c.ironicFiles, f.Name)
+			ironics = append(ironics, ofFile(i, entries)...)
+		} else {
+			byFile[i] = entries
 		}
 	}
+
+	ironics = append(ironics, ofFile(len(files), variables)...)
+	c.fromIronic = len(c.ironicFiles) > 0 || len(variables) > 0
+	for _, e := range c.resolve(ironics) {
+		c.remember(e)
+		byFile[e.file] = append(byFile[e.file], e)
+	}
+
 	for i, f := range files {
-		if f.IsINI() {
-			entries[i] = slices.DeleteFunc(entries[i], func(e entry) bool { return last[strings.ToLower(e.key)] != i && !repeats(e.key) })
-		}
-		all = append(all, c.file(f, entries[i])...)
+		all = append(all, c.file(f, byFile[i])...)
 		if f.Joined {
 			c.peers = c.values["join"]
 		}
 	}
+	for _, e := range byFile[len(files)] {
+		all = append(all, c.variable(e)...)
+	}
 	return all
 }
+
+func ofFile(index int, entries []entry) []entry {
+	for i := range entries {
+		entries[i].file = index
+	}
+	return entries
+}
+
+// FromIronic reports whether the sources include a file or a variable of Ironic's.
+func (c *Config) FromIronic() bool { return c.fromIronic }
+
+// Ironics returns what Ironic's files and variables say for one of its options, or "".
+func (c *Config) Ironics(key string) string { return c.plainText(c.ironic[key]) }
 
 // Origin is a file that was read, and the settings that have their values from it.
 type Origin struct {

@@ -33,6 +33,11 @@ var erasesMore = map[string]func(from, to value) bool{
 	"deploy_kernel": firstSet, "deploy_ramdisk": firstSet, "deploy_kernel_by_arch": firstSet, "deploy_ramdisk_by_arch": firstSet,
 }
 
+// choosesErasure reports whether a setting decides on erasing, other than by naming the ramdisk that does it.
+func choosesErasure(key string) bool {
+	return erasesMore[key] != nil && !strings.HasPrefix(key, "deploy_")
+}
+
 func differs(from, to value) bool      { return from.text != to.text }
 func switchedOn(from, to value) bool   { return differs(from, to) && to.text == "true" }
 func noLongerZero(from, to value) bool { return differs(from, to) && from.text == "0" }
@@ -107,7 +112,7 @@ func (c *Config) Hold(before *Config) {
 // DoWithout notes that c stands in for the settings of more files, which have an error. It still takes their values that turn erasing
 // off. Call it before the Config is shared.
 func (c *Config) DoWithout(cause error, flags *pflag.FlagSet, env []string, files ...File) {
-	all, _ := read(flags, env, files) // cause has the errors
+	all, _ := c.reading.read(flags, env, files) // cause has the errors
 	for key, more := range erasesMore {
 		mine, theirs := c.get(key), all.get(key)
 		if all.Given(key) && more(theirs, mine) && !more(mine, theirs) {
@@ -136,8 +141,11 @@ func (c *Config) KeepStandIns() {
 // KeepsStandIns reports whether KeepStandIns was called.
 func (c *Config) KeepsStandIns() bool { return c.keepsStandIns }
 
-// Held describes what Hold, DoWithout and KeepStandIns have kept from taking effect.
-func (c *Config) Held() []string { return c.held }
+// HoldsFiles reports whether Hold, DoWithout or KeepStandIns has kept something from taking effect.
+func (c *Config) HoldsFiles() bool { return len(c.held) > 0 }
+
+// Held describes all that waits for a confirmation.
+func (c *Config) Held() []string { return slices.Concat(c.held, c.waiting) }
 
 // Check applies the relations between the options again, after Hold or DoWithout.
 func (c *Config) Check() error { return errors.Join(c.check()...) }

@@ -51,7 +51,8 @@ func iniEntries(text []byte) (list []entry, all []error) {
 			value := &strings.Builder{}
 			value.WriteString(unquote(strings.TrimSpace(line[at+1:])))
 			values, open = append(values, value), true
-			list = append(list, entry{key: keyOf(group, strings.TrimSpace(line[:at])), line: number})
+			written := place{group, strings.TrimSpace(line[:at])}
+			list = append(list, entry{key: written.key(), place: written, line: number})
 		}
 	}
 	for i, value := range values {
@@ -116,9 +117,22 @@ func (c *Config) expand(e entry, o Option, budget *int) (text string, err error)
 				err = cmp.Or(err, deeper)
 				return value
 			}
+			preset := presetOf(name)
+			if preset != "" && c.reading == AsIronic && *budget > 0 {
+				return preset
+			}
 		}
 		err = errReference
 		return found
 	})
 	return text, err
+}
+
+// presetOf returns Ironic's default of an option, unless that is unknown or refers to another option.
+func presetOf(key string) string {
+	o := findIronic(key)
+	if o == nil || strings.Contains(o.byDefault, "$") {
+		return ""
+	}
+	return o.byDefault
 }

@@ -64,7 +64,7 @@ func TestIronicsOwnFile(t *testing.T) {
 		"rpc_transport (line 9) of f.yaml has no effect: Ferrite has no such option",
 		"my_ip (line 10) of f.yaml has no effect: Ferrite has no such option",
 		"database.connection (line 18), database.max_retries (line 19) of f.yaml have no effect: Ferrite has no such option",
-		`nova.usernam (line 25; did you mean "nova.username"?) of f.yaml has no effect: Ferrite has no such option`,
+		`nova.usernam (line 25; did you mean "nova.username"?) of f.yaml has no effect: it is not known as an option of Ironic's or Ferrite's`,
 		"workers_pool_size has no effect: " + noWorkers,
 	} {
 		if !slices.Contains(notes, want) {
@@ -79,7 +79,7 @@ func TestIronicsOwnFile(t *testing.T) {
 func TestINIErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"[DEFAULT]\nauth_strategy = kerberos\n":         `line 2: auth_strategy is "kerberos": wanted one of noauth, http_basic`,
-		"[DEFAULT]\nhost = a\nhost = b\n":               "line 3: name is given twice: it is in line 2 already",
+		"[DEFAULT]\nname = a\nname = b\n":               "line 3: name is given twice: it is in line 2 already",
 		"[DEFAULT]\nhost = $my_ip\n":                    "line 2: host: holds a $ with a name behind it",
 		"[nova]\npassword = a${B}c\n":                   "line 2: nova.password: holds a $ with a name behind it",
 		"[DEFAULT]\ndebug = perhaps\n":                  `line 2: log_level is "perhaps"`,

@@ -69,18 +69,6 @@ func accountNames() (all []counterpart) {
 	return all
 }
 
-// instead says what does the job of an option of Ironic's that cannot be converted.
-var instead = map[string]string{
-	"deploy.http_root":         "conductors serve boot files themselves, at boot_listen",
-	"pxe.tftp_root":            "conductors serve iPXE themselves, at tftp_listen",
-	"pxe.instance_master_path": "the image cache is in image_cache_dir, which must be a folder of its own",
-	"isolinux_bin":             "ISOLINUX comes from boot_folders, or from Debian's package",
-	"esp_image":                "set bootloader to its URL",
-	"pxe.ipxe_fallback_script": "unknown machines boot the agent with auto_discovery.enabled",
-	"log_dir":                  "the log goes to standard error",
-	"log_file":                 "the log goes to standard error",
-}
-
 // accountKeys are the keys that auth_section moves to another section.
 const accountKeys = "auth_type auth_url username user_id password user_domain_name user_domain_id project_name project_id project_domain_name " +
 	"project_domain_id default_domain_name default_domain_id system_scope application_credential_id application_credential_name application_credential_secret"

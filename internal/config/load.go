@@ -23,7 +23,11 @@ type Config struct {
 	files       []string // the names of those that were read, weakest first
 	ironicFiles []string // those of them that have Ironic's format
 	peers       value    // join, as the file of a join by token has it
-	held        []string // see Held
+	held        []string // see HoldsFiles
+
+	reading    Reading  // the one that is in force
+	waiting    []string // about what HoldReading has kept from taking effect
+	fromIronic bool     // see FromIronic
 
 	ironic   map[string]entry // all that was given under Ironic's names, by key in lower case
 	others   []entry          // those of them that translate judges, in order
@@ -49,10 +53,18 @@ type value struct {
 	inherited  bool // from the conductor that this one has joined
 }
 
+// isIronics reports whether a value comes from an option of Ironic's, under whichever name.
+func (v value) isIronics() bool { return v.ironic || v.translated }
+
 // Load reads all sources, weakest first, and returns every error that it finds, joined. env is like os.Environ; flags may
 // be nil; a later file overrides an earlier one. The options' relations to one another are checked once each value is good.
 func Load(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
-	c, err := Read(flags, env, files...)
+	return AsIronic.Load(flags, env, files...)
+}
+
+// Load is the function Load with this reading.
+func (r Reading) Load(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
+	c, err := r.Read(flags, env, files...)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +77,12 @@ func Load(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 
 // Read is Load without the relations, for settings that are still incomplete.
 func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
-	c, err := read(flags, env, files)
+	return AsIronic.Read(flags, env, files...)
+}
+
+// Read is the function Read with this reading.
+func (r Reading) Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
+	c, err := r.read(flags, env, files)
 	if err != nil {
 		return nil, err
 	}
@@ -73,24 +90,20 @@ func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 }
 
 // read returns the good values also beside an error.
-func read(flags *pflag.FlagSet, env []string, files []File) (*Config, error) {
-	c := &Config{values: map[string]value{}, ignored: map[string]value{}, ironic: map[string]entry{}, used: map[string]bool{}}
+func (r Reading) read(flags *pflag.FlagSet, env []string, files []File) (*Config, error) {
+	c := &Config{reading: r, values: map[string]value{}, ignored: map[string]value{}, ironic: map[string]entry{}, used: map[string]bool{}}
 	var all []error
 	for _, o := range Options {
 		all = append(all, c.set(o, o.Default, byDefault))
 	}
-	variables := ironicVariables(env)
-	for _, e := range variables { // files may refer to them
-		c.remember(e)
-	}
-	all = append(all, c.readFiles(files)...)
-	for _, e := range variables {
-		all = append(all, c.variable(e)...)
-	}
+	all = append(all, c.readSources(files, ironicVariables(env))...)
 	all = append(all, c.environment(env)...)
 	all = append(all, c.flags(flags)...)
 	all = append(all, c.translate()...)
 	all = append(all, c.judgeFlaws()...)
+	if r == Before060 {
+		c.forgetLate()
+	}
 	if c.peers.text != "" && c.JoinsByURL() {
 		c.values["join"] = c.peers
 	}

@@ -4,76 +4,121 @@
 package config
 
 import (
-	"regexp"
+	"fmt"
 	"slices"
-	"strconv"
+	"strings"
 )
 
-// loss is an option of Ironic's that has no effect here, and without which machines or clients are treated differently. Most other
-// ignored options concern only how Ironic itself runs.
-type loss struct {
-	keys        []string
-	matters     func(value string) bool // whether a value asks for something that Ferrite does not do anyway
-	unless      func(*Config) bool      // whether other settings do its job; nil = none can
-	consequence string                  // what happens here, and what to do about it
+// ignore remembers an entry of Ironic's that is no option here.
+func (c *Config) ignore(e entry) {
+	c.ignored[strings.ToLower(e.key)] = value{text: c.plainText(e), source: e.at}
 }
 
-func above(limit int) func(string) bool {
-	return func(value string) bool { n, err := strconv.Atoi(value); return err == nil && n > limit }
+// plainText is the value of an entry with those references replaced that can be.
+func (c *Config) plainText(e entry) string {
+	text, _ := c.text(e, Option{Note: "unused"}) // only the value of an option in use can be refused
+	return strings.TrimSpace(text)
 }
 
-func servesBootFiles(c *Config) bool { return c.String("boot_listen") != "" }
+// objection returns what happens here instead of what the site has asked for with an option, or "".
+func (c *Config) objection(o *ironicOption, restricts bool) string {
+	e, written := c.ironic[o.key()]
+	setting, ours := c.values[o.key()]
+	overridden := ours && !setting.ironic
+	if !written || overridden {
+		return ""
+	}
 
-// losses come from ironic/conf. The worst are first, and that is the order in which they are reported.
-var losses = []loss{
-	{keys("deploy.http_url"), isSet, servesBootFiles, "machines get no boot script or CD from the conductors. To let them serve those, set boot_listen, like 0.0.0.0:6386"},
-	{keys("deploy.ramdisk_image_download_source"), isNot("http"), nil, "a BMC fetches a live ISO from its own URL, and cannot boot it unless it reaches that server"},
-	{keys("agent.image_download_source"), is("local"), servesBootFiles, "each machine downloads its image from the source, because conductors serve images only with boot_listen"},
-	{keys("agent.manage_agent_boot"), isFalse, nil, "Ferrite boots the agent itself, and needs deploy_kernel and deploy_ramdisk"},
-	{
-		keys("deploy.delete_configuration_priority deploy.create_configuration_priority"), above(0), nil,
-		"automated cleaning leaves RAID arrays as they are, unless clean_step_priority_override names the step",
-	},
-	{
-		keys("verify_step_priority_override"), regexp.MustCompile(`:\s*0*[1-9]`).MatchString, nil,
-		`"manage" runs no further steps, so an iDRAC keeps its old jobs. Run such steps with "ferrite node clean"`,
-	},
-	{keys("default_conductor_group"), isSet, nil, "a new node is in no conductor group unless its request names one"},
-	{keys("default_portgroup_mode"), isNot("active-backup"), nil, "a new port group has the mode active-backup unless its request names another"},
-	{
-		keys("pxe.ipxe_config_template pxe.ipxe_boot_script pxe.pxe_config_template pxe.uefi_pxe_config_template pxe.pxe_config_template_by_arch " +
-			"grub_config_template isolinux_config_template"), isSet, nil,
-		"machines boot by Ferrite's own scripts, without your changes to the template. Put kernel parameters into kernel_append_params",
-	},
-	{
-		keys("pxe.ipxe_fallback_script"), isSet, func(c *Config) bool { return c.Bool("auto_discovery.enabled") },
-		"unknown machines start from their disks, except during an inspection. With auto_discovery.enabled they boot the agent",
-	},
-	{keys("pxe.ip_version"), is("6"), nil, "TFTP and proxy-DHCP work only over IPv4"},
-	{keys("agent.max_command_attempts"), above(3), nil, "a command for an unreachable agent is tried for one minute, and then the agent counts as lost"},
-	{keys("agent.stream_raw_images"), isFalse, nil, "the agent writes a raw image while it downloads it, so it finds a wrong checksum only afterwards"},
-	{keys("disable_deep_image_inspection"), isTrue, nil, "conductors and agents examine images, and refuse unsafe ones and formats outside permitted_image_formats"},
-	{keys("disable_file_checksum"), isTrue, nil, "an image with a wrong checksum fails its deployment"},
-	{keys("deploy.power_off_after_deploy_failure"), isTrue, nil, "a machine stays in the ramdisk after a failed deployment"},
-	{keys("inspector.force_dhcp"), isTrue, nil, "the CD of an inspection carries the node's network_data, so the ramdisk may not use DHCP on all cards"},
-	{keys("redfish.inspection_hooks"), isNot("$default_inspection_hooks"), nil, "an inspection through the BMC does not run these hooks"},
-	{keys("audit.enabled"), isTrue, nil, "no CADF events are sent. The log has a line for each change, with its user"},
-	{keys("healthcheck.backends"), isSet, nil, "/healthcheck answers 200 while the process runs, and looks for no file. Balancers should ask /readyz"},
-	{keys("healthcheck.allowed_source_ranges"), isSet, nil, "/healthcheck answers every address"},
-	{keys("api.tls_minimum_version agent.tls_minimum_version webserver_tls_minimum_version"), is("1.3"), nil, "TLS 1.2 is accepted too"},
-	{keys("enable_mdns"), isTrue, nil, "agents cannot find the API by multicast DNS, so a ready-made ramdisk must name it"},
-	{keys("cors.allowed_origin"), isSet, nil, "requests from web pages of other origins are refused"},
-	{keys("agent.deploy_logs_local_path"), isSet, nil, `no logs of ramdisks appear there. Read them with "ferrite node logs"`},
+	text := c.plainText(e)
+	for _, ob := range o.objections {
+		matters := text != "" && !o.isDefault(text) && !o.isDefault(e.raw)
+		if ob.matters != nil {
+			matters = ob.matters(text)
+		}
+		excused := ob.unless != nil && ob.unless(c)
+		if ob.restricts == restricts && matters && !excused {
+			return ob.here
+		}
+	}
+	return ""
 }
 
-// lossOf returns the index of the row of losses that applies to an ignored option, or -1.
-func (c *Config) lossOf(key string) int {
-	value, ignored := c.ignored[key]
-	return slices.IndexFunc(losses, func(l loss) bool {
-		applies := ignored && slices.Contains(l.keys, key) && l.matters(value.text)
-		return applies && (l.unless == nil || !l.unless(c))
-	})
+func (o ironicOption) isDefault(text string) bool {
+	if o.kind == onOff {
+		return isTrue(text) == isTrue(o.byDefault)
+	}
+	return strings.Join(strings.Fields(text), "") == o.byDefault
+}
+
+// noteLosses notes the options whose values ask for something that Ferrite does not do, and returns their keys.
+func (c *Config) noteLosses() (noted []string) {
+	if len(c.ironic) == 0 {
+		return nil
+	}
+
+	var losses []string
+	for _, o := range ironicOptions() {
+		here := c.objection(o, false)
+		if here != "" {
+			losses = append(losses, fmt.Sprintf("%s (%s) has no effect: %s", o.key(), c.ironic[o.key()].at, here))
+			noted = append(noted, o.key())
+		}
+	}
+	c.losses = append(losses, c.losses...)
+	return noted
 }
 
 // Losses returns the first of the Notes: those that describe a change for machines or clients, each with the consequence.
 func (c *Config) Losses() []string { return c.losses }
+
+// Unenforced describes the given options that restrict something in Ironic and have no effect here. "config check" fails for them.
+func (c *Config) Unenforced() (out []string) {
+	if len(c.ironic) == 0 {
+		return nil
+	}
+
+	for _, o := range ironicOptions() {
+		here := c.objection(o, true)
+		if here != "" {
+			out = append(out, fmt.Sprintf("%s: %s is a restriction that Ferrite does not apply: %s. Remove it once you accept that",
+				c.ironic[o.key()].at, o.key(), here))
+		}
+	}
+	return append(out, c.withheld...)
+}
+
+// KeepKnown removes the names that Ferrite lacks from a list that was written for Ironic, and notes them. A list without any known name
+// stays, to be refused: an empty one would mean the default. Call it before the Config is shared.
+func (c *Config) KeepKnown(key string, known []string) {
+	v := c.get(key)
+	isKnown := func(name string) bool { return slices.Contains(known, name) }
+	lacking := slices.DeleteFunc(slices.Clone(v.list), isKnown)
+	if !v.isIronics() || len(lacking) == 0 {
+		return
+	}
+
+	c.losses = append(c.losses, fmt.Sprintf("%s in %s (%s) has no effect: no node can use it, because Ferrite knows only %s",
+		strings.Join(lacking, ", "), key, v.source, strings.Join(known, ", ")))
+	if len(lacking) < len(v.list) {
+		c.setList(key, slices.DeleteFunc(slices.Clone(v.list), func(name string) bool { return !isKnown(name) }))
+	}
+}
+
+// NoteUnbuilt notes the names in a list of interfaces that a node may have, although Ferrite has no driver for them. Call it before the
+// Config is shared.
+func (c *Config) NoteUnbuilt(key string, isBuilt func(name string) bool) {
+	v := c.get(key)
+	lacking := slices.DeleteFunc(slices.Clone(v.list), isBuilt)
+	if v.isIronics() && len(lacking) > 0 {
+		c.losses = append(c.losses, fmt.Sprintf("%s in %s (%s) is only a name here: Ferrite has no such driver, "+
+			"so give its nodes another interface", strings.Join(lacking, ", "), key, v.source))
+	}
+}
+
+// setList changes the entries of a list, and keeps its source.
+func (c *Config) setList(key string, list []string) {
+	v := c.get(key)
+	v.list = list
+	v.text = strings.Join(list, ",")
+	c.values[key] = v
+}

@@ -22,6 +22,14 @@ func TestOnlyAValueThatChangesBehaviorIsALoss(t *testing.T) {
 		{"[deploy]\nhttp_url = http://192.0.2.1:8080", "", "set boot_listen"},
 		{"[deploy]\nhttp_url = http://192.0.2.1:8080", "FERRITE_BOOT_LISTEN=:6386", ""},
 		{"[pxe]\nipxe_fallback_script = a.ipxe\n[auto_discovery]\nenabled = true", "", ""},
+		{"[dhcp]\ndhcp_provider = dnsmasq", "", "no files for dnsmasq"},
+		{"[dhcp]\ndhcp_provider = dnsmasq", "FERRITE_DHCP_DHCP_PROVIDER=none", ""},
+		{"[conductor]\nconfigdrive_use_swift = true", "", "not in Swift"},
+		{"[pxe]\ndefault_ephemeral_format = xfs", "", "ext4"},
+		{"[pxe]\ndefault_ephemeral_format = ext4", "", ""},
+		{"[glance]\ncertfile = c\nauth_url = http://k", "", "client certificate"},
+		{"[glance]\ncertfile = c", "", ""},
+		{"[service_catalog]\nauth_type = http_basic", "", ""},
 		{"[database]\nconnection = sqlite://", "", ""},
 	} {
 		c := mustLoad(t, nil, []string{row.env}, row.file)
@@ -34,18 +42,9 @@ func TestOnlyAValueThatChangesBehaviorIsALoss(t *testing.T) {
 }
 
 func TestLossesComeFirstAndOnce(t *testing.T) {
-	notes := mustLoad(t, nil, nil, "[DEFAULT]\nworkers_pool_size = 8\nmy_ip = 192.0.2.1\nenable_mdns = true\n[agent]\nmanage_agent_boot = false").Notes()
+	notes := mustLoad(t, nil, nil, "[DEFAULT]\nworkers_pool_size = 8\nmy_ip = 192.0.2.1\n[conductor]\nenable_mdns = true\n[agent]\nmanage_agent_boot = false").Notes()
 	require.Len(t, notes, 4)
 	for i, key := range keys("agent.manage_agent_boot enable_mdns workers_pool_size my_ip") {
 		assert.True(t, strings.HasPrefix(notes[i], key+" "), notes[i])
-	}
-}
-
-func TestNoLossIsASetting(t *testing.T) {
-	for _, l := range losses {
-		for _, key := range l.keys {
-			_, found := Find(key)
-			assert.False(t, found, "%s has an effect now: remove its row", key)
-		}
 	}
 }

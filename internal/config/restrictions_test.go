@@ -53,12 +53,3 @@ func TestIronicsDefaultsAreNoRestrictions(t *testing.T) {
 		assert.Empty(t, mustLoad(t, nil, nil, text).Unenforced(), text)
 	}
 }
-
-func TestNoRestrictionIsListedThatFerriteApplies(t *testing.T) {
-	for _, r := range restrictions {
-		for _, key := range r.keys {
-			_, ours := Find(key)
-			assert.False(t, ours, "%s is a setting: remove its row", key)
-		}
-	}
-}

@@ -78,7 +78,7 @@ func neededBy(key string) string {
 	switch section, name, _ := strings.Cut(key, "."); {
 	case section == "nova", name == "auth_url", name == "endpoint_override":
 		return ""
-	case slices.Contains(Services, section):
+	case slices.Contains(Services, section), section == catalog:
 		return section
 	case slices.ContainsFunc(networkOptions(), func(o Option) bool { return o.Key == key }):
 		return "neutron"
@@ -86,14 +86,27 @@ func neededBy(key string) string {
 	return ""
 }
 
+// calls reports whether the service of a section is in use.
+func (c *Config) calls(section string) bool {
+	if section == catalog {
+		return c.String(catalog+".auth_url") != "" && c.String("agent_api_url") == ""
+	}
+	return c.String(section+".auth_url") != "" || c.String(section+".endpoint_override") != ""
+}
+
 // judgeFlaws returns the flaws of the services that are called, and makes notes of the others. All sources must have been read.
 func (c *Config) judgeFlaws() (all []error) {
 	for _, f := range c.flaws {
-		if c.String(f.section+".auth_url") != "" || c.String(f.section+".endpoint_override") != "" {
+		switch {
+		case f.section == catalog && c.calls(catalog): // earlier releases started with it
+			c.losses = append(c.losses, f.err.Error()+". The line is ignored")
+		case f.section == catalog:
+			c.notes = append(c.notes, f.err.Error()+". The line is ignored")
+		case c.calls(f.section):
 			all = append(all, f.err)
-			continue
+		default:
+			c.notes = append(c.notes, f.err.Error()+". The line is ignored while ["+f.section+"] has neither auth_url nor endpoint_override")
 		}
-		c.notes = append(c.notes, f.err.Error()+". The line is ignored while ["+f.section+"] has neither auth_url nor endpoint_override")
 	}
 	return all
 }

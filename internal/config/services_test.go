@@ -14,8 +14,8 @@ import (
 func TestBadLineForAServiceIsRefusedOnlyIfTheServiceIsCalled(t *testing.T) {
 	for text, section := range map[string]string{
 		"[glance]\nauth_type = http_basic":                "GLANCE",
-		"[cinder]\ntimeout =":                             "CINDER",
-		"[neutron]\ntenant_name = a\ntenant_name = a":     "NEUTRON",
+		"[cinder]\ntimeout = soon":                        "CINDER",
+		"[neutron]\nmax_calls = 1\nmax_calls = 1":         "NEUTRON",
 		"[neutron]\npassword = $service_catalog.password": "NEUTRON",
 		"[pxe]\ntftp_server = $my_ipv6":                   "NEUTRON",
 	} {

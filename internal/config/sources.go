@@ -92,7 +92,11 @@ func ironicVariables(env []string) (list []entry) {
 	for _, kv := range env {
 		if m := ironicVariable.FindStringSubmatch(kv); m != nil {
 			source := "environment " + m[1]
-			list = append(list, entry{key: keyOf(strings.ToLower(m[2]), strings.ToLower(m[3])), source: source, at: source, raw: strings.TrimSpace(m[4])})
+			written := place{strings.ToLower(m[2]), strings.ToLower(m[3])}
+			if m[2] == "DEFAULT" {
+				written.section = m[2]
+			}
+			list = append(list, entry{key: written.key(), place: written, source: source, at: source, raw: strings.TrimSpace(m[4])})
 		}
 	}
 	return list

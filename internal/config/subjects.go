@@ -13,7 +13,7 @@ type Subject struct {
 
 // subjects assigns options to headings by the beginning of their keys. The longest match wins.
 var subjects = []struct{ title, prefixes string }{
-	{"General", "name data_dir disk_ keep_old_formats accept_config_ log_ pprof_ graceful_"},
+	{"General", "name data_dir disk_ keep_old_formats accept_ log_ pprof_ graceful_"},
 	{"API and dashboard", "api_ api. public_endpoint oslo_middleware. healthcheck. ui_ max_waiting_ bulk_"},
 	{"Users and access", "auth_ htpasswd_ roles_ insecure rbac_ oslo_policy. api.project_ api.disallow_ api.public_ project_ automatic_lessee"},
 	{"Company sign-in", "oidc."},

@@ -28,6 +28,7 @@ var Options = []Option{
 	{Key: "max_downtime", Kind: Duration, Default: "6h", Min: "0", Zero: "no limit", Help: "after a longer downtime of all conductors the data folder may be out of date, so nothing is erased, deployed, reset or switched off by force until ferrite doubt lift"},
 	{Key: "keep_old_formats", Kind: Bool, Default: "false", Help: "keep the cluster version from rising, so that the previous release can still join and open the data"},
 	{Key: "accept_config_files", Kind: Bool, Default: "false", Help: "confirm the values in ironic.conf.d and other files that releases before 0.5.0 ignored, where they turn erasing on or change drivers; one start with it is enough"},
+	{Key: "accept_ironic_options", Kind: Bool, Default: "false", Help: "confirm what releases before 0.6.0 ignored or read differently in Ironic's files, such as a policy, RabbitMQ and cleaning priorities; one start with it is enough"},
 	{Key: "api_listen", Kind: String, Default: "127.0.0.1:6385", Help: "address of the API"},
 	{Key: "api_tls_cert", Kind: String, Reload: AtOnce, Help: "certificate file of the API (PEM); needs api_tls_key"},
 	{Key: "api_tls_key", Kind: String, Reload: AtOnce, Help: "key file of the API (PEM); needs api_tls_cert"},

@@ -7,6 +7,8 @@ import "slices"
 
 // lateOptions are the options of Ironic's that releases before 0.6.0 ignored in its files.
 var lateOptions = []Option{
+	{Key: "keystone_authtoken.insecure", Kind: Bool, Default: "false", Help: "do not check Keystone's certificate; keystone_authtoken.cafile is safer"},
+
 	{Key: "api.unix_socket", Kind: String, Help: "Unix socket at which the API is served to a proxy on the same host (default: none)"},
 	{Key: "api.unix_socket_mode", Kind: String, Help: "its permissions in octal, like 0660 (default: by the umask)"},
 

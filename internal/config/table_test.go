@@ -99,18 +99,22 @@ Unless a folder is named, Ferrite also reads what Ironic finds beside its file, 
 
 An Ironic that is started with ` + "`--config-file` and without `--config-dir` lets that file win over the folder. For that order, pass\n`--config ironic.conf.d --config ironic.conf`" + `. "ferrite config check" lists the files, each with the keys that it gives.
 
-Releases before 0.5.0 read only the last file that was named. On their data folders, after a restore, and on a new member of a cluster, the other files
-cannot turn erasing on, or change the drivers, the conductor's name and group, its addresses or its sign-in. Those values stay as they were, with a warning, until you start the
-conductor once with ` + "`--accept-config-files`" + `. Until then, files with an error are left out too, except where they turn erasing off.
-A start at which no value waits counts as that confirmation. It leaves the file all-config-files in the data folder.
-
 ## Ironic's file
 
 A file that begins with a ` + "`[section]`" + ` is read as an ironic.conf. Variables like ` + "`OS_CONDUCTOR__AUTOMATED_CLEAN`" + ` override such a file, but not YAML, and
-` + "`FERRITE_…`" + ` overrides them. In both, options, hardware types and interfaces that Ferrite lacks get a note.
+` + "`FERRITE_…`" + ` overrides them. In both, options, hardware types, interfaces and inspection hooks that Ferrite lacks get a note.
 "ferrite config check" begins with those whose loss changes behavior, as warnings with the consequence. ` + "`$my_ip`" + ` and other references
 work if that option is set. So do ` + "`auth_section` and `inspector.default_hooks`" + `. With ` + "`keystone_authtoken.auth_url`" + ` and without
 ` + "`insecure`, `auth_strategy` defaults to `keystone`" + ` if the API listens beyond loopback.
+
+The files are read by the rules of oslo.config:
+
+* The last line of an option wins, also under a former name. An empty number is unset.
+* All lines of all files add up for ` + "`clean_step_priority_override`" + `, ` + "`inspector.pci_device_alias`" + `, ` + "`oslo_policy.policy_dirs`" + ` and ` + "`oslo_messaging_notifications.driver`" + `.
+* Each option of Ironic's belongs to either ` + "`[DEFAULT]`" + ` or ` + "`[conductor]`" + `. A line in the other one gets a warning. It counts only if the proper section lacks the option,
+  and never if it turns cleaning on or off or chooses its steps. Ferrite's own settings may stand in both.
+
+The inspect interface ` + "`inspector`" + ` is taken as ` + "`agent`" + `. The settings, rules and data of the service ironic-inspector do not carry over.
 
 These options have other names here. Ferrite's own key wins wherever it is set, and "ferrite config check" lists what was taken.
 
@@ -123,13 +127,37 @@ Where an ironic.conf leaves these options out, Ferrite does not behave like the 
 
 | Ironic's | its default | here |
 |---|---|---|
-` + differing()
+` + differing() + `
+## After an upgrade
+
+### From a release before 0.6.0
+
+Those releases ignored parts of Ironic's files and variables. On their data folders, the following waits until you start the conductor once with
+` + "`--accept-ironic-options`" + `. Until then, the start, "ferrite doctor" and "ferrite config check --data-dir" warn of it.
+
+* policy files, the other options of ` + "`[oslo_policy]`" + `, and ` + "`keystone_authtoken.insecure`" + `
+* notifications to RabbitMQ
+* ` + "`api.unix_socket`" + `, and the agents' URL from ` + "`[service_catalog]`" + `
+* every setting whose lines now give another value, such as cleaning priorities in several files, or a line in the wrong section
+
+An error in what waits does not stop the conductor. To find it beforehand, pass the flag to "ferrite config check".
+A start at which nothing waits counts as the confirmation, which is the file all-ironic-options in the data folder.
+
+Nothing waits on a new data folder, or on one restored from a backup of cluster version 4. So confirm on all conductors before you add or replace one.
+
+### From a release before 0.5.0
+
+Those releases read only the last file that was named. On their data folders, after a restore, and on a new member of a cluster, the other files
+cannot turn erasing on, or change the drivers, the conductor's name and group, its addresses or its sign-in. Those values stay as they were, with a warning, until you start the
+conductor once with ` + "`--accept-config-files`" + `. Until then, files with an error are left out too, except where they turn erasing off.
+A start at which no value waits counts as that confirmation. It leaves the file all-config-files in the data folder.
+`
 
 // differing lists the defaults that are not Ironic's.
 func differing() string {
 	var b strings.Builder
-	for _, d := range differences {
-		row(&b, code(strings.Join(keys(d.keys), "`, `")), code(d.ironic), d.here)
+	for _, d := range differences() {
+		row(&b, code(strings.Join(keysOf(d), "`, `")), code(d[0].byDefault), d[0].difference.here)
 	}
 	return b.String()
 }

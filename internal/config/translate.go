@@ -18,6 +18,7 @@ func (c *Config) translate() (all []error) {
 		all = append(all, c.authSection(section)...)
 	}
 	c.defaultHooks()
+	c.inspectorAsAgent()
 	reasons := map[string]error{}
 	for _, row := range counterparts {
 		keys := slices.DeleteFunc(keys(row.from), func(key string) bool {
@@ -163,6 +164,33 @@ func (c *Config) defaultHooks() {
 	}
 }
 
+// inspectorAsAgent replaces the inspect interface that called the service ironic-inspector by its successor.
+func (c *Config) inspectorAsAgent() {
+	const enabledKey, defaultKey, old, successor = "enabled_inspect_interfaces", "default_inspect_interface", "inspector", "agent"
+	enabled, chosen := c.get(enabledKey), c.get(defaultKey)
+	isEnabled := enabled.ironic && slices.Contains(enabled.list, old)
+	isChosen := chosen.ironic && chosen.text == old
+	wasLeftOut := c.reading == Before060 && !isChosen && len(enabled.list) > 1 // those releases refused it otherwise
+	if wasLeftOut || !isEnabled && !isChosen {
+		return
+	}
+
+	if isEnabled {
+		list := slices.DeleteFunc(slices.Clone(enabled.list), is(old))
+		if !slices.Contains(list, successor) {
+			list = append(list, successor)
+		}
+		c.setList(enabledKey, list)
+	}
+	if isChosen {
+		chosen.text = successor
+		c.values[defaultKey] = chosen
+	}
+	c.losses = append(c.losses, "the inspect interface inspector is taken as agent: ironic-inspector is not called, and its settings, "+
+		"rules and stored data do not carry over. Move its hooks to inspector.hooks, its rules to inspection rules, "+
+		"and its discovery to auto_discovery.enabled")
+}
+
 // mediaServer looks at external_http_url, which in Ironic's file names the TLS port of its web server. A boot server that has taken that
 // server's place takes this port too. Otherwise the URL may lead to a proxy, so it only gets a note.
 func (c *Config) mediaServer() {
@@ -183,32 +211,33 @@ func (c *Config) mediaServer() {
 
 // noteUnused notes the options of Ironic's that have set nothing. reasons has the cause for those with a counterpart.
 func (c *Config) noteUnused(reasons map[string]error) {
-	var plain []entry
-	lost := make([][]string, len(losses))
+	var needless, strange []entry
+	losses := c.noteLosses()
 	for _, e := range c.others {
 		key := strings.ToLower(e.key)
 		reason, known := reasons[key]
 		_, option := Find(key)
 		hidden, refused := errors.AsType[withheld](reason)
 		why, _ := errors.AsType[unused](reason)
-		row := c.lossOf(key)
+		row := findIronic(key)
 		switch {
 		case c.used[key] && !refused, option && !known, !known && e.isEmpty() && hasCounterpart(key):
 		case refused && key == "api.port" && c.ignored["api.host_ip"].text != "": // one line is enough for an address
 		case refused:
 			c.withheld = append(c.withheld, fmt.Sprintf("%s: %s is not applied: %s", e.at, e.key, hidden))
+		case slices.Contains(losses, key):
 		case errors.Is(reason, errReference):
 			c.notes = append(c.notes, fmt.Sprintf("%s (%s) has no effect: it %v", e.key, e.at, errReference))
-		case row >= 0:
-			lost[row] = append(lost[row], fmt.Sprintf("%s (%s) has no effect: %s", e.key, e.at, losses[row].consequence))
-		case known || instead[key] != "":
-			c.notes = append(c.notes, fmt.Sprintf("%s (%s) has no effect: %s", e.key, e.at, string(why)+instead[key]))
+		case row == nil:
+			strange = append(strange, e)
+		case known || row.advice != "":
+			c.notes = append(c.notes, fmt.Sprintf("%s (%s) has no effect: %s", e.key, e.at, string(why)+row.advice))
 		default:
-			plain = append(plain, e)
+			needless = append(needless, e)
 		}
 	}
-	c.losses = append(slices.Concat(lost...), c.losses...)
-	c.foreign(plain)
+	c.foreign(strange, "it is not known as an option of Ironic's or Ferrite's")
+	c.foreign(needless, "Ferrite has no such option")
 }
 
 func hasCounterpart(key string) bool {
@@ -224,19 +253,4 @@ func counterpartOf(key string) (counterpart, bool) {
 		}
 	}
 	return counterpart{}, false
-}
-
-// KeepKnown removes the names that Ferrite lacks from a list that was written for Ironic, and notes them. A list without any known name
-// stays, to be refused: an empty one would mean the default. Call it before the Config is shared.
-func (c *Config) KeepKnown(key string, known []string) {
-	v := c.get(key)
-	kept := slices.DeleteFunc(slices.Clone(v.list), func(name string) bool { return !slices.Contains(known, name) })
-	if !v.ironic || len(kept) == 0 || len(kept) == len(v.list) {
-		return
-	}
-	lacking := slices.DeleteFunc(slices.Clone(v.list), func(name string) bool { return slices.Contains(known, name) })
-	c.losses = append(c.losses, fmt.Sprintf("%s in %s (%s) has no effect: no node can use it, because Ferrite has only %s",
-		strings.Join(lacking, ", "), key, v.source, strings.Join(known, ", ")))
-	v.list, v.text = kept, strings.Join(kept, ",")
-	c.values[key] = v
 }

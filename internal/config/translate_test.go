@@ -152,7 +152,7 @@ func TestOnlyIronicsListsMayHaveUnknownNames(t *testing.T) {
 		c := mustLoad(t, nil, nil, text)
 		c.KeepKnown("enabled_hardware_types", []string{"ipmi"})
 		assert.Equal(t, want, c.AllGiven()["enabled_hardware_types"], text)
-		assert.Equal(t, want == "ipmi", len(c.Notes()) == 1, text)
+		assert.Equal(t, want != "ilo,ipmi", len(c.Notes()) == 1, text)
 	}
 }
 
@@ -166,9 +166,5 @@ func TestCounterpartsNameSettings(t *testing.T) {
 			_, ours := Find(key)
 			assert.Equal(t, row.from == row.to, ours, key)
 		}
-	}
-	for key := range instead {
-		_, ours := Find(key)
-		assert.False(t, ours || hasCounterpart(key), key)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -118,6 +120,19 @@ func answering(t *testing.T, text string) *Validator {
 	t.Cleanup(k.Close)
 	_, v, _ := start(t, func(c *Config) { c.AuthURL = k.URL })
 	return v
+}
+
+func TestASelfSignedKeystoneNeedsInsecure(t *testing.T) {
+	behind, err := url.Parse(answering(t, inDomain("own", "2100-01-01T00:00:00Z")).cfg.AuthURL)
+	require.NoError(t, err)
+	k := httptest.NewTLSServer(httputil.NewSingleHostReverseProxy(behind))
+	t.Cleanup(k.Close)
+	overTLS := func(c *Config) { c.AuthURL = k.URL }
+
+	_, strict, _ := start(t, overTLS)
+	require.Error(t, check(strict, "token"))
+	_, lax, _ := start(t, overTLS, func(c *Config) { c.Insecure = true })
+	require.NoError(t, check(lax, "token"))
 }
 
 func inDomain(id, expires string) string {

@@ -75,6 +75,9 @@ func (d Folder) RanInFirstFormat() bool {
 	}
 }
 
+// HasVersion4 reports whether the folder's log has reached cluster version 4, which no release before 0.6.0 opens.
+func (d Folder) HasVersion4() bool { return d.readFormat() > typedFormat }
+
 // CheckFormat refuses a folder of a later version with a *NewerFolder. It changes nothing, and precedes every other look into a folder.
 func (d Folder) CheckFormat() error {
 	if found := d.readFormat(); found > Format {

@@ -120,6 +120,9 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 		return fmt.Errorf("%s was not restored: %w%s", file, err, oldKeyHint(to.keyFiles, keys, wantedKeys(err)))
 	}
 	warnOfInactiveKey(c, keys[0], out.Info.Keys)
+	if err := settings.NoteRestored(to.dir); err != nil {
+		fmt.Fprintln(c.ErrOrStderr(), "warning: the first start may ask for --accept-ironic-options:", err)
+	}
 
 	w := c.OutOrStdout()
 	fmt.Fprintf(w, "%s: restored %s of revision %d\n", to.dir, out.BriefContents(), out.Info.Rev)

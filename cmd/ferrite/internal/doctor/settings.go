@@ -20,7 +20,7 @@ func (e *examination) guards() {
 		e.add(areaSettings.Fail("restrictions", what, "restrictions that have an effect", "protect the site in another way, then take it out"))
 	}
 	for _, what := range e.settings.Held() {
-		e.add(areaSettings.Warn("files", what, "that all files of settings apply", "see \"Several files\" in docs/reference/config.md"))
+		e.add(areaSettings.Warn("files", what, "that all files of settings apply", "see \"After an upgrade\" in docs/reference/config.md"))
 	}
 	g := e.cfg.Guards
 	if g.RamdiskEndpoints && !g.AgentTLS {

@@ -120,6 +120,9 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	if err := settings.NoteStandIns(s); err != nil {
 		log.Warn("the next start may have another default of prefer_real_interfaces: set it", "error", err)
 	}
+	if err := settings.NoteNewFolder(s); err != nil {
+		log.Warn("the next start may ask for --accept-ironic-options", "error", err)
+	}
 	run, err := conductor.Start(ctx, cfg)
 	if err != nil {
 		if ctx.Err() != nil {
@@ -129,6 +132,9 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	}
 	if err := settings.NoteAccepted(s); err != nil {
 		log.Warn("the next start may ask for --accept-config-files", "error", err)
+	}
+	if err := settings.NoteReading(s); err != nil {
+		log.Warn("the next start may ask for --accept-ironic-options", "error", err)
 	}
 	log.Info("ready", "api", run.APIURL(), "nats", cmdutil.WithoutPassword(run.NATSURL()), "data_dir", cfg.DataDir, "name", cfg.Name, "version", env.Version, "pid", os.Getpid(), "dashboard", run.APIURL()+"/ui/")
 	re.take, re.limit = run.Reload, func(d time.Duration) { cfg.DrainTimeout = d }

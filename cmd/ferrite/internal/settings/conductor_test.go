@@ -120,8 +120,9 @@ func other(o config.Option) string {
 var elsewhereUsed = map[string]string{
 	"tls_ca_key": "TestClusterInit of package test", "tls_cert_lifetime": "the same", "api_tls_auto": "the same",
 	"allow_join": "TestJoinByToken of package test", "join_token": "the same",
-	"accept_config_files": "the script config_files of package main",
-	"insecure":            "judged by package config", "log_level": "logSettings", "log_format": "logSettings",
+	"accept_ironic_options": "TestAnUpgradeWaitsForItsOwnConfirmation",
+	"accept_config_files":   "the script config_files of package main",
+	"insecure":              "judged by package config", "log_level": "logSettings", "log_format": "logSettings",
 	"tls_ca": "TestConductorsSpeakTLS of package test", "tls_cert": "the same", "tls_key": "the same",
 	"api_tls_cert": "TestFilesAreRead", "api_tls_key": "TestFilesAreRead", "cluster_key_file": "TestFilesAreRead",
 	"boot_tls_listen": "TestBootServerSpeaksTLS of package test", "boot_tls_url": "the same", "boot_tls_clients": "the same",

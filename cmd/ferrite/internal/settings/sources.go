@@ -72,10 +72,10 @@ type loader struct {
 	first []config.File // come before those that are named
 }
 
-// load adds the file of a join, which lies in the data folder that the others name.
-func (l loader) load(files []config.File) (*config.Config, error) {
+// readAs adds the file of a join, which lies in the data folder that the others name.
+func (l loader) readAs(reading config.Reading, files []config.File) (*config.Config, error) {
 	files = slices.Concat(l.first, files)
-	s, err := config.Read(l.flags, os.Environ(), files...)
+	s, err := reading.Read(l.flags, os.Environ(), files...)
 	if err != nil {
 		return nil, err
 	}
@@ -88,18 +88,25 @@ func (l loader) load(files []config.File) (*config.Config, error) {
 		files = slices.Insert(files, 0, file)
 	}
 	if !l.whole {
-		return config.Read(l.flags, os.Environ(), files...)
+		return reading.Read(l.flags, os.Environ(), files...)
 	}
-	s, err = config.Load(l.flags, os.Environ(), files...)
+	s, err = reading.Load(l.flags, os.Environ(), files...)
 	if err != nil {
 		return nil, err
 	}
-	types := conductor.Skills().Types
-	s.KeepKnown("enabled_hardware_types", types.Names())
-	for _, kind := range node.InterfaceKinds {
-		s.KeepKnown("enabled_"+kind+"_interfaces", types.Interfaces(kind))
-	}
+	noteLacking(s)
 	return s, nil
+}
+
+// noteLacking names the hardware types, interfaces and hooks of Ironic's files that Ferrite does not have.
+func noteLacking(s *config.Config) {
+	skills := conductor.Skills()
+	s.KeepKnown("enabled_hardware_types", skills.Types.Names())
+	for _, kind := range node.InterfaceKinds {
+		s.KeepKnown("enabled_"+kind+"_interfaces", skills.Types.Interfaces(kind))
+	}
+	s.NoteUnbuilt("enabled_deploy_interfaces", func(name string) bool { return skills.Drivers[name] != nil })
+	s.KeepKnown("inspector.hooks", conductor.InspectionHooks())
 }
 
 // of reads the settings of a command, and lists those that an upgraded conductor would hold back, although this one does not.

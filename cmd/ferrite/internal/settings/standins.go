@@ -30,7 +30,7 @@ func keepsStandIns(s *config.Config) bool {
 	}
 
 	// Every start of 0.5.0 leaves acceptedFile, unless a value waits.
-	return len(s.Held()) == 0 && datadir.Folder(s.String("data_dir")).RanInFirstFormat()
+	return !s.HoldsFiles() && datadir.Folder(s.String("data_dir")).RanInFirstFormat()
 }
 
 // NoteStandIns records in the data folder whether the conductor keeps its stand-ins. Call it before the folder is opened.

@@ -81,7 +81,7 @@ func mayHaveRun(s *config.Config) bool {
 
 // NoteAccepted marks the data folder of a conductor that has started, unless a value still waits for accept_config_files.
 func NoteAccepted(s *config.Config) error {
-	if _, err := os.Stat(acceptedPath(s)); err == nil || len(s.Held()) > 0 {
+	if _, err := os.Stat(acceptedPath(s)); err == nil || s.HoldsFiles() {
 		return nil
 	}
 	return datadir.WriteFile(acceptedPath(s), nil)

@@ -1,0 +1,127 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package settings
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/clusterversion"
+	"ferrite/internal/config"
+	"ferrite/persistence/datadir"
+)
+
+// strayLine turned cleaning off in 0.5.0, and has no effect in Ironic.
+const strayLine = "[DEFAULT]\nautomated_clean = false\n"
+
+// siteFolder has a site's ironic.conf, and is its data folder too.
+type siteFolder struct {
+	t   *testing.T
+	dir string
+}
+
+func newSiteFolder(t *testing.T, conf string, emptyFiles ...string) siteFolder {
+	f := siteFolder{t, t.TempDir()}
+	f.write("ironic.conf", conf)
+	for _, name := range emptyFiles {
+		f.write(name, "")
+	}
+	return f
+}
+
+func (f siteFolder) write(name, text string) {
+	path := filepath.Join(f.dir, name)
+	require.NoError(f.t, os.MkdirAll(filepath.Dir(path), 0o700))
+	require.NoError(f.t, os.WriteFile(path, []byte(text), 0o600))
+}
+
+func (f siteFolder) load(args ...string) (*config.Config, error) {
+	c := &cobra.Command{Use: "serve"}
+	Bind(c)
+	require.NoError(f.t, c.ParseFlags(append(args, "--data-dir", f.dir, "--config", filepath.Join(f.dir, "ironic.conf"))))
+	return Load(c)
+}
+
+// start leaves the marks that a start leaves.
+func (f siteFolder) start(args ...string) *config.Config {
+	s, err := f.load(args...)
+	require.NoError(f.t, err)
+	_, err = Conductor(s, version)
+	require.NoError(f.t, err)
+
+	require.NoError(f.t, NoteAccepted(s))
+	require.NoError(f.t, NoteReading(s))
+	return s
+}
+
+func TestAnUpgradeWaitsForItsOwnConfirmation(t *testing.T) {
+	f := newSiteFolder(t, strayLine, "wal/1.wal", acceptedFile)
+	assert.False(t, f.start().Bool("automated_clean"))
+	assert.False(t, f.start("--accept-config-files").Bool("automated_clean"))
+
+	f.write("ironic.conf.d/a.conf", "[conductor]\nsync_power_state_interval = -1")
+	assert.False(t, f.start().Bool("automated_clean"), "a value that 0.5.0 refused confirms nothing")
+
+	assert.True(t, f.start("--accept-ironic-options").Bool("automated_clean"))
+	assert.True(t, f.start().Bool("automated_clean"), "one confirmation is enough")
+}
+
+func TestAStartAtWhichNothingWaitsIsAConfirmation(t *testing.T) {
+	f := newSiteFolder(t, "[DEFAULT]\ntransport_url = rabbit://a", "wal/1.wal", acceptedFile)
+	assert.Empty(t, f.start().Held())
+
+	f.write("ironic.conf", strayLine)
+	assert.Empty(t, f.start().Held())
+}
+
+func TestAnInterruptedFirstStartLeavesANewFolder(t *testing.T) {
+	f := newSiteFolder(t, strayLine)
+	s, err := f.load()
+	require.NoError(t, err)
+	require.NoError(t, NoteNewFolder(s))
+
+	f.write("wal/1.wal", "")
+	assert.True(t, f.start().Bool("automated_clean"))
+}
+
+func TestOnlyTheBackupOfAnEarlierVersionNeedsAConfirmation(t *testing.T) {
+	for v, waits := range map[clusterversion.Version]bool{clusterversion.V3: true, clusterversion.V4: false} {
+		f := newSiteFolder(t, strayLine, "wal/1.wal")
+		require.NoError(t, datadir.Folder(f.dir).FollowVersion(v))
+		require.NoError(t, NoteRestored(f.dir))
+		assert.Equal(t, waits, len(f.start().Held()) > 0, v)
+	}
+}
+
+func TestAnErrorInWhatWasIgnoredDoesNotStopAnUpgrade(t *testing.T) {
+	f := newSiteFolder(t, "[conductor]\nclean_step_priority_override = nonsense", "wal/1.wal", acceptedFile)
+	f.write("ironic.conf.d/a.conf", "[conductor]\nclean_step_priority_override = deploy.erase_devices:0")
+	s := f.start()
+	assert.Equal(t, "deploy.erase_devices:0", s.String("clean_step_priority_override"))
+	assert.Contains(t, strings.Join(s.Held(), "\n"), "nonsense")
+
+	_, err := f.load("--accept-ironic-options")
+	require.ErrorContains(t, err, "nonsense")
+}
+
+func TestWhatFerriteLacksIsNamedExactly(t *testing.T) {
+	s := newSiteFolder(t, "[DEFAULT]\nenabled_hardware_types = ilo,ipmi,snmp\n"+
+		"enabled_deploy_interfaces = direct,ansible,autodetect,bootc,custom-agent,fake,noop,ramdisk\n"+
+		"[inspector]\nhooks = $default_hooks,one,memory,two").start()
+
+	var named []string
+	for _, loss := range s.Losses() {
+		what, _, _ := strings.Cut(loss, " (")
+		named = append(named, what)
+	}
+	assert.ElementsMatch(t, []string{
+		"ilo, snmp in enabled_hardware_types", "ansible in enabled_deploy_interfaces", "one, two in inspector.hooks",
+	}, named)
+}
