@@ -92,6 +92,7 @@ func enrollFromIronic(t *testing.T, api *client.Client, _ string) {
 	assert.Contains(t, enroll("--wait", `"active"`, `"deploying"`), `n1: it is in state "deploying"`)
 	assert.Contains(t, enroll("--dry-run", `"active"`, `"deploying"`), `n1: cannot be taken over yet: it is in state "deploying"`)
 	assert.Contains(t, enroll("--dry-run"), "not copied: instance_info.configdrive of n1")
+	assert.Regexp(t, "(?s)^0\n.*gets the inspect interface agent", enroll("--dry-run", `"no-inspect"`, `"inspector"`))
 
 	assert.Regexp(t, `^0\nenrolled: n\[1-2\]\n`, enroll("n[1-2] --set network_interface=flat", neutron...))
 	assert.Contains(t, transcript("node show n1"), "by Ironic's record")

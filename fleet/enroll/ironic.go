@@ -74,6 +74,7 @@ func (im *Import) Records(names []string, drivers node.Catalog) (records []Recor
 			held = nil
 		}
 		maps.Copy(r.Values, im.Set)
+		inspectorAsAgent(r)
 		for key := range loginKeys { // these only fill gaps: one user for all would not fit the passwords of Ironic's nodes
 			delete(r.Values, key)
 		}
@@ -134,6 +135,15 @@ func importNode(n map[string]any, ports, groups []map[string]any) Record {
 		o.Portgroups = append(o.Portgroups, creatable(wire.Portgroups, group))
 	}
 	return Record{Source: cmp.Or(textOf(n, "name"), textOf(n, "uuid")), Values: values, Origin: o}
+}
+
+// inspectorAsAgent replaces the inspect interface that called the service ironic-inspector by its successor.
+func inspectorAsAgent(r Record) {
+	if textOf(r.Values, "inspect_interface") != "inspector" {
+		return
+	}
+	r.Values["inspect_interface"] = "agent"
+	r.Origin.Notes = append(r.Origin.Notes, "gets the inspect interface agent: the rules and data of ironic-inspector are not copied")
 }
 
 // notReleased says why Ironic may still command the BMC of a node that is to be taken over.
