@@ -32,7 +32,14 @@ func isNot(words ...string) func(string) bool {
 
 func isAnything(string) bool { return true }
 
+// isOwnFile reports whether a path lies outside Ironic's package.
+func isOwnFile(path string) bool { return path != "" && !strings.HasPrefix(path, "$pybasedir/") }
+
+// isOtherLoader reports whether the name of a boot file is none that iPXE has.
+func isOtherLoader(name string) bool { return name != "" && !namesIPXE(name) }
+
 var (
+	namesIPXE     = regexp.MustCompile(`ipxe|undionly|snponly`).MatchString
 	enablesAStep  = regexp.MustCompile(`:\s*0*[1-9]`).MatchString
 	disablesAStep = regexp.MustCompile(`:\s*0+\b`).MatchString
 

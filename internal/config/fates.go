@@ -57,6 +57,7 @@ type ironicOption struct {
 	difference  difference
 	advice      string // what does its job here
 	isGrave     bool   // its warning comes before the others
+	showsValue  bool   // its warning ends with the value, which is no secret
 	negativeOff bool   // a negative number means the same as 0
 }
 
@@ -131,6 +132,11 @@ func (o ironicOption) ifUnset(noticed func(*Config) bool, here string) ironicOpt
 
 func (o ironicOption) instead(advice string) ironicOption {
 	o.advice = advice
+	return o
+}
+
+func (o ironicOption) showingValue() ironicOption {
+	o.showsValue = true
 	return o
 }
 

@@ -174,15 +174,15 @@ func flowSections() []ironicSection {
 			honored(oneText, "uefi_ipxe_bootfile_name").preset("snponly.efi"),
 			lost(oneText, "default_ephemeral_format").preset("ext4").
 				loss(changed, "a data partition gets ext4 unless its instance names another file system"),
-			lost(onOff, "enable_insecure_template_override").preset("false").loss(changed, ownScripts),
+			lost(onOff, "enable_insecure_template_override").preset("false").loss(isTrue, ownScripts),
 			lost(onOff, "enable_netboot_fallback").preset("false").
 				loss(isTrue, "no boot files are written for deployed machines").unless(servesBootFiles),
 			lost(oneText, "initial_grub_template").preset("$pybasedir/drivers/modules/initial_grub_cfg.template").
-				loss(changed, ownScripts),
+				loss(isOwnFile, ownScripts),
 			lost(oneText, "ip_version").preset("4").loss(is("6"), "TFTP and proxy-DHCP work only over IPv4"),
-			lost(oneText, "ipxe_boot_script").preset("$pybasedir/drivers/modules/boot.ipxe").loss(changed, ownScripts),
+			lost(oneText, "ipxe_boot_script").preset("$pybasedir/drivers/modules/boot.ipxe").loss(isOwnFile, ownScripts),
 			lost(oneText, "ipxe_config_template").preset("$pybasedir/drivers/modules/ipxe_config.template").
-				loss(changed, ownScripts),
+				loss(isOwnFile, ownScripts),
 			lost(oneText, "ipxe_fallback_script").
 				loss(isSet,
 					"unknown machines start from their disks, except during an inspection. With auto_discovery.enabled "+
@@ -195,16 +195,16 @@ func flowSections() []ironicSection {
 				loss(isTrue, "boot files come from boot_listen, not from Swift, so that address must be reachable"),
 			lost(pairs, "loader_file_paths").loss(changed, "no boot loaders are copied. Put iPXE into boot_folders"),
 			lost(oneText, "pxe_bootfile_name").preset("pxelinux.0").
-				loss(changed, "machines load iPXE, also with the boot interface pxe"),
+				loss(isOtherLoader, "machines load iPXE, also with the boot interface pxe"),
 			lost(pairs, "pxe_bootfile_name_by_arch").
-				loss(changed, "machines load iPXE, also with the boot interface pxe"),
+				loss(isOtherLoader, "machines load iPXE, also with the boot interface pxe"),
 			lost(oneText, "pxe_config_template").preset("$pybasedir/drivers/modules/pxe_config.template").
-				loss(changed, ownScripts),
-			lost(pairs, "pxe_config_template_by_arch").loss(changed, ownScripts),
+				loss(isOwnFile, ownScripts),
+			lost(pairs, "pxe_config_template_by_arch").loss(isOwnFile, ownScripts),
 			lost(oneText, "uefi_pxe_bootfile_name").preset("bootx64.efi").
-				loss(changed, "machines load iPXE, also with the boot interface pxe"),
+				loss(isOtherLoader, "machines load iPXE, also with the boot interface pxe"),
 			lost(oneText, "uefi_pxe_config_template").preset("$pybasedir/drivers/modules/pxe_grub_config.template").
-				loss(changed, ownScripts),
+				loss(isOwnFile, ownScripts),
 			moot(number, "boot_retry_check_interval dir_permission file_permission image_cache_ttl"),
 			moot(oneText, "images_path pxe_config_subdir tftp_master_path"),
 			moot(oneText, "instance_master_path").

@@ -96,7 +96,7 @@ func hardwareSections() []ironicSection {
 			lost(number, "connection_retry_interval").preset("4").
 				loss(changed, "redfish.command_retry_timeout limits the retries"),
 			lost(oneText, "default_inspection_hooks").preset("validate-interfaces,ports,architecture").
-				loss(changed, "an inspection through the BMC does not run these hooks"),
+				loss(changed, "an inspection through the BMC does not run these hooks").showingValue(),
 			lost(number, "firmware_update_bmc_timeout").preset("300").
 				loss(changed, "redfish.task_timeout limits the tasks of a BMC"),
 			lost(number, "firmware_update_nic_starting_wait").preset("30").
@@ -114,7 +114,7 @@ func hardwareSections() []ironicSection {
 				loss(changed,
 					"an update goes on by what the BMC shows. For a slow one, raise redfish.firmware_activation_time"),
 			lost(oneText, "inspection_hooks").preset("$default_inspection_hooks").
-				loss(changed, "an inspection through the BMC does not run these hooks"),
+				loss(changed, "an inspection through the BMC does not run these hooks").showingValue(),
 			lost(number, "post_boot_retry_attempts power_on_conflict_retry_attempts").preset("6").
 				loss(changed, "redfish.command_retry_timeout limits the retries"),
 			lost(number, "power_on_conflict_retry_interval").preset("10").

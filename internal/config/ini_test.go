@@ -64,7 +64,7 @@ func TestIronicsOwnFile(t *testing.T) {
 		"rpc_transport (line 9) of f.yaml has no effect: Ferrite has no such option",
 		"my_ip (line 10) of f.yaml has no effect: Ferrite has no such option",
 		"database.connection (line 18), database.max_retries (line 19) of f.yaml have no effect: Ferrite has no such option",
-		`nova.usernam (line 25; did you mean "nova.username"?) of f.yaml has no effect: it is not known as an option of Ironic's or Ferrite's`,
+		`nova.usernam (line 25; did you mean "nova.username"?) of f.yaml has no effect: Ferrite knows no such option, nor one of Ironic's`,
 		"workers_pool_size has no effect: " + noWorkers,
 	} {
 		if !slices.Contains(notes, want) {

@@ -59,10 +59,15 @@ func (c *Config) noteLosses() (noted []string) {
 	var losses []string
 	for _, o := range ironicOptions() {
 		here := c.objection(o, false)
-		if here != "" {
-			losses = append(losses, fmt.Sprintf("%s (%s) has no effect: %s", o.key(), c.ironic[o.key()].at, here))
-			noted = append(noted, o.key())
+		if here == "" {
+			continue
 		}
+
+		if o.showsValue {
+			here += ": " + strings.Join(strings.Fields(c.Ironics(o.key())), "")
+		}
+		losses = append(losses, fmt.Sprintf("%s (%s) has no effect: %s", o.key(), c.ironic[o.key()].at, here))
+		noted = append(noted, o.key())
 	}
 	c.losses = append(losses, c.losses...)
 	return noted

@@ -30,6 +30,9 @@ func TestOnlyAValueThatChangesBehaviorIsALoss(t *testing.T) {
 		{"[glance]\ncertfile = c\nauth_url = http://k", "", "client certificate"},
 		{"[glance]\ncertfile = c", "", ""},
 		{"[service_catalog]\nauth_type = http_basic", "", ""},
+		{"[redfish]\ninspection_hooks = ports,own", "", "these hooks: ports,own"},
+		{"[pxe]\nuefi_pxe_bootfile_name = grubx64.efi", "", "load iPXE"},
+		{"[pxe]\npxe_bootfile_name = undionly.kpxe\npxe_config_template = $pybasedir/drivers/modules/ipxe_config.template", "", ""},
 		{"[database]\nconnection = sqlite://", "", ""},
 	} {
 		c := mustLoad(t, nil, []string{row.env}, row.file)

@@ -236,7 +236,7 @@ func (c *Config) noteUnused(reasons map[string]error) {
 			needless = append(needless, e)
 		}
 	}
-	c.foreign(strange, "it is not known as an option of Ironic's or Ferrite's")
+	c.foreign(strange, "Ferrite knows no such option, nor one of Ironic's")
 	c.foreign(needless, "Ferrite has no such option")
 }
 
