@@ -183,6 +183,8 @@ var ironicOptions = sync.OnceValue(func() []*ironicOption {
 			}
 		}
 	}
+
+	slices.SortStableFunc(grave, func(a, b *ironicOption) int { return strings.Compare(a.section, b.section) })
 	return append(grave, rest...)
 })
 
