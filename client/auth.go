@@ -41,3 +41,39 @@ func (c *Client) ExplainPolicy(ctx context.Context, user, verb, ident string) (E
 	err := c.call(ctx, http.MethodGet, "/v1/x/policy/explain?"+query.Encode(), nil, &e)
 	return e, err
 }
+
+// Policy is what a conductor has in place of the built-in rules.
+type Policy struct {
+	Conductor  string          `json:"conductor"`
+	Files      []string        `json:"files"`  // weakest first
+	Digest     string          `json:"digest"` // of their rules; "built-in" = they change nothing
+	Rules      []PolicyRule    `json:"rules"`
+	Findings   []PolicyFinding `json:"findings"`
+	Conductors []PolicyPeer    `json:"conductors"` // the living ones
+}
+
+// PolicyRule is a rule that differs from the built-in one.
+type PolicyRule struct {
+	Name   string `json:"name"`
+	Rule   string `json:"rule"`
+	Source string `json:"source"` // a file or a setting
+}
+
+// PolicyFinding is something in a policy file that does not work as it is written.
+type PolicyFinding struct {
+	Text    string `json:"text"`
+	Serious bool   `json:"serious"`
+}
+
+// PolicyPeer says which policy files a conductor obeys.
+type PolicyPeer struct {
+	Name   string `json:"name"`
+	Digest string `json:"digest"` // "" = it runs a release that ignores them
+}
+
+// Policy returns the policy of the conductor that answers.
+func (c *Client) Policy(ctx context.Context) (Policy, error) {
+	var p Policy
+	err := c.call(ctx, http.MethodGet, "/v1/x/policy", nil, &p)
+	return p, err
+}

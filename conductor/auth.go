@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 
 	"ferrite/httpapi"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/clusterversion"
 	"ferrite/internal/sso"
 	"ferrite/openstack/keystone"
@@ -20,6 +21,8 @@ type Keystone struct {
 	keystone.Config
 	ElevateService bool   `setting:"rbac_service_role_elevated_access"`
 	ServiceProject string `setting:"rbac_service_project_name"`
+
+	PolicyFiles policy.Files // as they were at the start
 }
 
 // CheckRoles reports why a roles_file cannot be used.
@@ -86,6 +89,7 @@ func newAPI(c Config, api httpapi.Config) (_ *httpapi.Server, err error) {
 		if api.Tokens, err = keystone.NewValidator(k.Config); err != nil {
 			return nil, err
 		}
+		api.PolicyFiles = k.PolicyFiles
 		if k.ElevateService {
 			api.ServiceProject = k.ServiceProject
 		}

@@ -207,7 +207,7 @@ func (c Config) Validate() error {
 	if err := c.Console.Validate(); err != nil {
 		return err
 	}
-	if _, err := policy.ParseConsoleAccess(c.ConsoleAccess); err != nil {
+	if _, err := policy.New(policy.Settings{ConsoleAccess: c.ConsoleAccess}); err != nil {
 		return err
 	}
 	if err := httpapi.CheckPlace(c.UIPlace); err != nil {

@@ -67,7 +67,7 @@ func (c *Conductor) makeAPI() error {
 		Children:   func(uuid string) []string { return c.fleet.Family.Children(uuid) },
 		Preflight:  c.preflight(),
 		FullDisks:  c.fullDisks,
-		UserPeers:  c.userPeers,
+		UserPeers:  c.userPeers, PolicyPeers: c.policyPeers,
 		TokenStore: &c.shelf, Lineage: c.lineage, Versions: versions{c}, DiskUsers: c.cfg.Direct.DiskUsers,
 		Holders: func(n *node.Node, i node.Identity) []*node.Node { return c.sharedBMCs.Holders(n, i) },
 	})
@@ -157,6 +157,7 @@ func (c *Conductor) register(ctx context.Context) error {
 	self.Consent, self.ChecksHealth = raftstore.ConsentOf(c.cfg.Bounds), c.cfg.Health.on()
 	self.Announced = c.announcedDrivers()
 	self.NoLocalUsers = c.cfg.AuthStrategy != "http_basic"
+	self.PolicyDigest = c.cfg.Keystone.PolicyFiles.Digest()
 	put := func(ctx context.Context) error {
 		return again(ctx, func() error { return register(ctx, c.store, self) })
 	}

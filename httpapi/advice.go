@@ -41,7 +41,7 @@ func showAdvice(r *request) error {
 	list := adviceList{Advice: map[string]advice.Step{}}
 	for _, ident := range idents {
 		n := r.lookupNode(ident)
-		if n == nil || !r.s.rules.Of(r.route.rule).Allows(r.who, targetOf(n)) {
+		if n == nil || !r.route.rule.Allows(r.who, targetOf(n)) {
 			continue
 		}
 		if step := failure.Next(n); step.Kind != "" {

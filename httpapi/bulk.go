@@ -174,7 +174,7 @@ func (r *request) prepareJob(job *inventory.Job, body string, args map[string]an
 		}
 		job.UUID = strings.ToLower(id)
 	}
-	caller, err := json.Marshal(jobCaller{r.who, r.userID, r.via})
+	caller, err := json.Marshal(r.asCreator())
 	if err != nil {
 		return err
 	}

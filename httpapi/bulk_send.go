@@ -62,7 +62,7 @@ func (s *Server) jobRoute(spec inventory.JobSpec, nodeUUID string) (*route, stri
 // authorizeJob refuses a job that the caller could not run on any node. SendJobRequest checks each node.
 func (r *request) authorizeJob(spec inventory.JobSpec, body string) error {
 	single, _ := r.s.jobRoute(spec, "{node}")
-	rules := []*policy.Rule{r.s.rules.Of(single.rule)}
+	rules := []*policy.Rule{single.rule}
 	if spec.Verb == inventory.JobPatch {
 		changes, err := wire.Nodes.ParsePatch([]byte(body), wire.MaxMinor)
 		if err != nil {
@@ -71,8 +71,8 @@ func (r *request) authorizeJob(spec inventory.JobSpec, body string) error {
 		rules = ops.PatchRules(changes)
 	}
 	for _, rule := range rules {
-		if !rule.Allows(r.who, policy.Target{Owner: r.who.Project}) {
-			return denied(rule, r.who.String())
+		if err := r.requireSome(rule); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -96,6 +96,22 @@ type jobCaller struct {
 	policy.Principal
 	UserID string        `json:",omitempty"`
 	Via    auth.Identity `json:",omitzero"`
+
+	// UnderFiles takes the place of Principal if policy files apply. Release 0.5.0 would ignore them, and so finds no role.
+	UnderFiles *tokenHolder `json:",omitzero"`
+}
+
+type tokenHolder struct {
+	policy.Principal
+	Facts *policy.Token
+}
+
+// asCreator returns the caller as a job stores it.
+func (r *request) asCreator() jobCaller {
+	if r.who.UnderFiles() {
+		return jobCaller{UserID: r.userID, UnderFiles: &tokenHolder{r.who, r.facts}}
+	}
+	return jobCaller{Principal: r.who, UserID: r.userID, Via: r.via}
 }
 
 func callerOf(job *inventory.Job) (c jobCaller, ok bool) {
@@ -111,10 +127,12 @@ func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
 		who, _ = s.auth.Present(caller.Via)
 	case s.auth.Lookup != nil:
 		who, _ = s.auth.Lookup(job.User)
+	case ok && caller.UnderFiles != nil:
+		return s.policy.Bind(caller.UnderFiles.Principal, caller.UnderFiles.Facts)
 	case ok:
 		who = caller.Principal
 	}
-	return who
+	return s.policy.Bind(who, nil)
 }
 
 // SendJobRequest sends a job's request to one node through the policy, the handler and the audit log of the single

@@ -175,7 +175,7 @@ func clusterRoutes() []route {
 		method: get, path: "/x/cluster/owners", rule: policy.Must("cluster:get"), handle: withCluster(strict(showOwners)), rank: node.RankBulk,
 		doc: openapi.OK("Count nodes by conductor", openapi.For[Owners]("Owners")),
 	}, {
-		method: get, path: "/x/cluster/owners/{node}", rule: policy.Must("cluster:get"), handle: withCluster(strict(withNode(showOwner))),
+		method: get, path: "/x/cluster/owners/{node}", rule: policy.Must("cluster:get_nodes"), handle: withCluster(strict(withNode(showOwner))),
 		doc: openapi.OK("Show which conductor owns a node", openapi.For[NodeOwner]("NodeOwner")),
 	}, {
 		method: put, path: "/x/cluster/self", rule: policy.Must("cluster:update"), handle: withCluster(setSelf), local: true, rank: node.RankCommand,

@@ -15,6 +15,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi/internal/namedimages"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/config"
 	"ferrite/internal/rootdevice"
 	"ferrite/internal/sso"
@@ -194,6 +195,11 @@ type Config struct {
 
 	// UserPeers lists the conductors whose users and roles are compared; nil = this one is alone.
 	UserPeers func() []UserPeer
+
+	// PolicyFiles change the policy for callers from Keystone.
+	PolicyFiles policy.Files
+	// PolicyPeers lists the policies of the living conductors; nil = this one is alone.
+	PolicyPeers func() []PolicyPeer
 
 	TLS            *tls.Config   // nil = plain HTTP
 	PublicEndpoint string        // base of all links, "http://host:6385"; "" = as the request has it

@@ -13,6 +13,7 @@ import (
 	"ferrite/console/stream"
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/node"
 )
@@ -40,10 +41,10 @@ func consoleRoutes() []route {
 		method: post, path: "/x/nodes/{node}/console", rule: policy.Must("node:console:write"), handle: withConsoles(typeOnConsole), rank: node.RankCommand,
 		doc: openapi.NoContent("Type on a serial console", openapi.Object("text!", "string")),
 	}, {
-		method: get, path: "/x/nodes/{node}/console/log", rule: policy.Must("node:console:read"), handle: withConsoles(showConsoleLog), rank: node.RankBulk,
+		method: get, path: "/x/nodes/{node}/console/log", rule: policy.ConsoleLog, handle: withConsoles(showConsoleLog), rank: node.RankBulk,
 		doc: openapi.Stream("Read a serial console's recording", "text/plain", "since", "format", "raw"),
 	}, {
-		method: get, path: "/x/consoles", rule: policy.Must("node:console:read"), handle: withConsoles(listConsoles), rank: node.RankBulk,
+		method: get, path: "/x/consoles", rule: policy.ConsoleLog, handle: withConsoles(listConsoles), rank: node.RankBulk,
 		doc: openapi.OK("List or search serial consoles", openapi.For[stream.Listing]("Consoles"), "grep", "since", "lines", "limit", "selector"),
 	}}
 }
@@ -90,7 +91,7 @@ func attachConsole(ctx context.Context, r *request) error {
 		return refuse(node.Forbidden, "%s", auth.NoRuleFor(post, r.path()))
 	}
 	if a.Mode != stream.Read && !a.MayWrite {
-		return denied(r.s.rules.Of(policy.ConsoleWrite), r.who.Position(targetOf(n)))
+		return ops.DeniedOn(policy.ConsoleWrite, r.who, targetOf(n))
 	}
 	if from, ok := r.arg("from"); ok {
 		if err := a.From.UnmarshalText([]byte(from)); err != nil {

@@ -20,9 +20,9 @@ import (
 func (r *request) attachment(n *node.Node) stream.Attachment {
 	a := stream.Attachment{Node: n.UUID, User: r.user, Creator: r.via.Creator}
 	switch {
-	case r.s.rules.Of(policy.ConsoleWrite).Allows(r.who, targetOf(n)) && r.mayType(n):
+	case policy.ConsoleWrite.Allows(r.who, targetOf(n)) && r.mayType(n):
 		a.Mode, a.MayWrite = stream.Write, true
-	case r.s.rules.Of(policy.ConsoleRead).Allows(r.who, targetOf(n)):
+	case policy.ConsoleRead.Allows(r.who, targetOf(n)):
 		a.Mode = stream.Read
 	}
 	return a

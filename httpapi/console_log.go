@@ -117,7 +117,9 @@ func listConsoles(ctx context.Context, r *request) error {
 	}
 	var nodes []*node.Node
 	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
-		if (n.ConsoleEnabled || !q.Since.IsZero()) && r.s.cfg.HasSerialLine(n) && r.attachment(n).Mode != "" && selected(n) {
+		hasOutput := (n.ConsoleEnabled || !q.Since.IsZero()) && r.s.cfg.HasSerialLine(n)
+		readable := hasOutput && finds(r.who, n) && r.route.rule.Allows(r.who, targetOf(n))
+		if readable && selected(n) {
 			nodes = append(nodes, n)
 		}
 		return true

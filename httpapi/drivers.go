@@ -25,13 +25,13 @@ func driverRoutes() []route {
 		method: get, path: "/drivers/{driver}", rule: policy.Must("driver:get"), handle: strict(showDriver), local: true,
 		doc: openapi.OK("Show a hardware type", openapi.Lazy(wire.Drivers.Schema), "fields"),
 	}, {
-		method: get, path: "/drivers/{driver}/properties", rule: policy.Must("driver:get"), handle: showDriverProperties, local: true,
+		method: get, path: "/drivers/{driver}/properties", rule: policy.Must("driver:get_properties"), handle: showDriverProperties, local: true,
 		doc: openapi.OK("Explain the keys of driver_info", texts),
 	}, {
-		method: get, path: "/drivers/properties", rule: policy.Must("driver:get"), handle: showDriverProperties, local: true,
+		method: get, path: "/drivers/properties", rule: policy.Must("driver:get_properties"), handle: showDriverProperties, local: true,
 		doc: openapi.OK("Explain the keys of driver_info", texts, "driver_name"),
 	}, {
-		method: get, path: "/drivers/{driver}/raid/logical_disk_properties", since: 12, old: notMine, rule: policy.Must("driver:get"), handle: showDiskProperties, local: true,
+		method: get, path: "/drivers/{driver}/raid/logical_disk_properties", since: 12, old: notMine, rule: policy.Must("driver:get_raid_logical_disk_properties"), handle: showDiskProperties, local: true,
 		doc: openapi.OK("Explain the properties of logical disks", texts),
 	}, {
 		method: get, path: "/conductors", since: 49, old: gonePlain, rule: policy.Must("conductor:get"), handle: strict(listConductors),

@@ -35,7 +35,7 @@ var partKinds = map[intake.Collection]part{
 
 func (g registry) Rule(q intake.Request) *policy.Rule {
 	found, _ := g.r.s.router.Find(router.Segments(strings.TrimPrefix(q.Path, "/v1")), nil)
-	return g.r.s.rules.Of(found.Route(q.Method).rule)
+	return found.Route(q.Method).rule
 }
 
 func (g registry) Resolve(n *node.Node) error { return g.r.references(n) }

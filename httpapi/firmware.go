@@ -63,20 +63,36 @@ func showFleetFirmware(r *request) error {
 	if err := anyUpdate.read(); err != nil {
 		return err
 	}
-	now, mayUpdate := time.Now(), r.s.rules.Of(anyUpdate.rule)
+	now := time.Now()
 	census.All, census.Planned = all, func(n *node.Node) string {
-		if !mayUpdate.Allows(r.who, targetOf(n)) { // all others get the same plan
+		if !r.getsCommonPlan(n) {
 			return ""
 		}
 		return r.s.updates.Reason(n, now, anyUpdate.refusal)
 	}
 	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
-		if t := targetOf(n); getFirmware.Allows(r.who, t) && matches(n) { // A2
+		if t := targetOf(n); finds(r.who, n) && getFirmware.Allows(r.who, t) && matches(n) { // A2
 			census.Add(n, getInventory.Allows(r.who, t))
 		}
 		return true
 	})
 	return r.marshal(http.StatusOK, census.Report())
+}
+
+// getsCommonPlan reports whether no rule refuses or hides a part of the plan to update a node's firmware. Such callers share that plan.
+func (r *request) getsCommonPlan(n *node.Node) bool {
+	t := targetOf(n)
+	if !policy.Must("node:set_provision_state").Allows(r.who, t) {
+		return false
+	}
+	if !r.who.UnderFiles() {
+		return true
+	}
+
+	update := []node.StepSpec{{Interface: "firmware", Step: "update"}}
+	refusal := r.authorizeSteps(n, node.SetProvision{CleanSteps: update, ServiceSteps: update}, nil)
+	readsCauses := redactedFields["last_error"].rule.Allows(r.who, t) && redactedFields["driver_internal_info"].rule.Allows(r.who, t)
+	return refusal == nil && readsCauses
 }
 
 func firmwareJobBody(_ string, args map[string]any, _ any) (any, error) {

@@ -45,7 +45,7 @@ func fleetRoutes() []route {
 // showFleet is GET /v1/x/fleet (P6): all nodes as columns, with the revision at which a watch continues.
 func showFleet(r *request) error {
 	fields, keep, err := r.fleetQuery()
-	if err == nil && r.who.System && slices.Contains(wire.Nodes.Names(fields), driftField) {
+	if err == nil && getBaseline.AllowsAll(r.who) && slices.Contains(wire.Nodes.Names(fields), driftField) {
 		err = awaitDrift(r.s.cfg.Baselines, r.waitContext)
 	}
 	if err != nil {
@@ -107,8 +107,8 @@ func (r *request) fleetQuery(more ...string) (fields []*wire.Field[node.Node], k
 			keep = append(keep, fn)
 		}
 	}
-	if who := r.who; !who.System { // A2
-		keep = append(keep, func(n *node.Node) bool { return getNode.Allows(who, targetOf(n)) })
+	if who := r.who; !listNode.AllowsAll(who) { // A2
+		keep = append(keep, func(n *node.Node) bool { return listNode.Allows(who, targetOf(n)) })
 	}
 	fields, err = wire.Columns(r.args("fields"), r.s.fieldsFor(r.who).Column, r.s.cfg.Place...)
 	return fields, keep, err

@@ -5,7 +5,6 @@ package httpapi
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"ferrite/deploy/instance"
@@ -125,7 +124,7 @@ func (f forecast) refusal(n *node.Node) string {
 
 // of returns the loss of one node, or the refusal of its request.
 func (f forecast) of(n *node.Node) (loss.Loss, error) {
-	if err := f.r.require(f.r.s.rules.Of(f.rule), targetOf(n)); err != nil {
+	if err := f.r.require(f.rule, targetOf(n)); err != nil {
 		return loss.Loss{}, err
 	}
 	switch {
@@ -177,7 +176,7 @@ func (f forecast) ofProvision(n *node.Node, target string, args map[string]any) 
 	if err != nil {
 		return loss.Loss{}, err
 	}
-	if err := authorizeSteps(f.r.who, n, slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps)); err != nil {
+	if err := f.r.authorizeSteps(n, m, args["runbook"]); err != nil {
 		return loss.Loss{}, err
 	}
 	m.Returns = f.spec.ReturnsFreeNodes()

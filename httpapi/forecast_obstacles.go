@@ -40,7 +40,7 @@ func showsLoss(n *node.Node, p protection.Protection) bool {
 // refused is the loss of a node that refuses before the gate is asked. It lists the obstacles that would come next.
 func (f forecast) refused(n *node.Node, why string) loss.Loss {
 	l := loss.Refused(n, why)
-	if f.r.s.rules.Of(f.rule).Allows(f.r.who, targetOf(n)) {
+	if f.rule.Allows(f.r.who, targetOf(n)) {
 		l.Obstacles = f.viewer.Explain(f.viewer.Stopping(n, f.declaredActs()))
 	}
 	return l

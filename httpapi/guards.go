@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
 	"reflect"
 	"slices"
@@ -87,22 +88,32 @@ func (s *Server) admitScraper(ctx *fasthttp.RequestCtx) bool {
 		r.fail(err)
 		return false
 	}
-	if err := r.require(policy.Must("node:sensors:get"), policy.Target{}); err != nil {
+	if !policy.Must("node:sensors:get").AllowsAll(r.who) || !listNode.AllowsAll(r.who) {
 		ctx.Error("/metrics/sensors shows the nodes of all projects: wanted a system reader, found "+r.who.String()+".\n", http.StatusForbidden)
 		return false
 	}
 	return true
 }
 
-// guardRunbookURLs checks the steps that m writes. Only system users write deploy templates.
-func (r *request) guardRunbookURLs(x any, m node.Msg) error {
+// guardWrittenSteps checks the steps that m writes into a runbook or a deploy template.
+func (r *request) guardWrittenSteps(m node.Msg) error {
 	switch m := m.(type) {
 	case inventory.Create[inventory.Runbook]:
-		return r.caller().GuardStepURLs(x.(*inventory.Runbook).Steps)
+		return r.guardRunbookSteps(m.New.Steps)
 	case inventory.Update[inventory.Runbook]:
+		if slices.Contains(m.Changed, "steps") {
+			return r.guardRunbookSteps(m.Want.Steps)
+		}
+	case inventory.Create[inventory.DeployTemplate]:
+		return r.caller().GuardStepURLs(m.New.Steps)
+	case inventory.Update[inventory.DeployTemplate]:
 		if slices.Contains(m.Changed, "steps") {
 			return r.caller().GuardStepURLs(m.Want.Steps)
 		}
 	}
 	return nil
+}
+
+func (r *request) guardRunbookSteps(steps []node.StepSpec) error {
+	return cmp.Or(r.requireSteps(steps, policy.Target{}), r.caller().GuardStepURLs(steps))
 }

@@ -29,11 +29,11 @@ func sessionRoutes() []route {
 	}}
 }
 
-// showCaller is GET /v1/x/me. For a project, the rules are those that apply to what it owns.
+// showCaller is GET /v1/x/me. The rules are those that the caller passes for some resource.
 func showCaller(r *request) error {
-	own, rules := policy.Target{Owner: r.who.Project}, []string{}
+	rules := []string{}
 	for i, rule := range policy.Rules {
-		if r.s.rules.Of(&policy.Rules[i]).Allows(r.who, own) {
+		if policy.Rules[i].AllowsSome(r.who) {
 			rules = append(rules, rule.Name)
 		}
 	}
@@ -46,7 +46,7 @@ func showCaller(r *request) error {
 	if r.who.Project != "" {
 		me["project"] = r.who.Project
 	}
-	if warning := r.s.auth.Company.Warning(r.via, blockPersons.Allows(r.who, own)); warning != "" {
+	if warning := r.s.auth.Company.Warning(r.via, blockPersons.AllowsAll(r.who)); warning != "" {
 		me["warning"] = warning
 	}
 	if len(cfg.Place) > 0 {

@@ -5,7 +5,6 @@ package httpapi
 
 import (
 	"encoding/binary"
-	"fmt"
 	"slices"
 
 	"ferrite/httpapi/internal/listcache"
@@ -66,5 +65,5 @@ func (r *request) viewKey() string {
 	if r.who.Unrestricted() {
 		return ""
 	}
-	return fmt.Sprintf("%#v", r.who)
+	return r.who.Key()
 }

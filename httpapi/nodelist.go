@@ -183,7 +183,7 @@ func (r *request) nodeListing() listing[node.Node] {
 				return nil, invalid("Expected a UUID but received %s.", marker)
 			}
 			n, ok := r.s.cfg.Reader.Node(strings.ToLower(marker))
-			if !ok || !r.sees(n) {
+			if !ok || !r.listed(n) {
 				return nil, refuse(node.NotFound, "Node %s could not be found.", marker)
 			}
 			return n, nil

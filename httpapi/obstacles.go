@@ -43,11 +43,11 @@ func (r *request) obstacleViewer() *obstacle.Viewer {
 	if r.s.cfg.Teardowns != nil {
 		limit := r.s.cfg.Teardowns.Status()
 		v.Tripped = limit.Tripped
-		if getTeardownLimit.Allows(r.who, policy.Target{}) {
+		if getTeardownLimit.AllowsAll(r.who) {
 			v.TrippedAt = limit.TrippedAt
 		}
 	}
-	if r.s.cfg.Doubts != nil && getDoubt.Allows(r.who, policy.Target{}) {
+	if r.s.cfg.Doubts != nil && getDoubt.AllowsAll(r.who) {
 		v.DoubtSince = r.s.cfg.Doubts.Status().since()
 	}
 	return v

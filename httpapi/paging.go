@@ -125,7 +125,7 @@ func (l *listing[T]) paging(r *request) (paging[T], error) {
 	}
 	if marker, ok := r.arg("marker"); ok && marker != "" {
 		var err error
-		if p.after, _ = r.s.markers.Find(listcache.MarkerKey(l.envelope+l.of, p.sortKey, marker)).(*T); p.after == nil || !r.visible(p.after) {
+		if p.after, _ = r.s.markers.Find(listcache.MarkerKey(l.envelope+l.of, p.sortKey, marker)).(*T); p.after == nil || !r.listed(p.after) {
 			p.after, err = l.find(marker)
 		}
 		if err != nil {
@@ -196,8 +196,8 @@ func (l *listing[T]) answer(r *request) error {
 	if err != nil {
 		return err
 	}
-	if !r.who.System { // A2
-		l.keep = append(l.keep, func(x *T) bool { return r.visible(x) })
+	if rule := readRulesOf((*T)(nil)).list; rule != nil && !rule.AllowsAll(r.who) { // A2
+		l.keep = append(l.keep, func(x *T) bool { return r.reads(rule, x) })
 	}
 	items, unchanged := l.page(r.tellRevision(), &p)
 	more := len(items) == p.limit && !l.noNext

@@ -12,20 +12,17 @@ import (
 )
 
 // authorize applies the route's rule before the handler runs (A1). With a node in the path it checks that node. Otherwise it
-// checks that the caller could act on a resource of its own project, and the lookup of the resource checks the rest.
+// checks that the caller could act on some resource, and the lookup of the resource checks the rest.
 func (r *request) authorize() error {
-	rule := r.s.rules.Of(r.route.rule)
-	if !r.who.System && strings.Contains(r.route.path, "/nodes/{node}") {
+	nodeMatters := !r.who.System || r.who.UnderFiles()
+	if nodeMatters && strings.Contains(r.route.path, "/nodes/{node}") {
 		n, err := r.findNode(r.param(0))
 		if err != nil {
 			return err
 		}
-		return r.require(rule, targetOf(n))
+		return r.require(r.route.rule, targetOf(n))
 	}
-	if !rule.Allows(r.who, policy.Target{Owner: r.who.Project}) {
-		return denied(rule, r.who.String())
-	}
-	return nil
+	return r.requireSome(r.route.rule)
 }
 
 // require returns a 403 unless the rule allows the caller to act on t.
@@ -33,7 +30,15 @@ func (r *request) require(rule *policy.Rule, t policy.Target) error {
 	if rule.Allows(r.who, t) {
 		return nil
 	}
-	return denied(rule, r.who.Position(t))
+	return ops.DeniedOn(rule, r.who, t)
+}
+
+// requireSome returns a 403 if the rule allows the caller to act on nothing.
+func (r *request) requireSome(rule *policy.Rule) error {
+	if rule.AllowsSome(r.who) {
+		return nil
+	}
+	return ops.Denied(rule, r.who)
 }
 
 // nodeTarget returns the target of a node by its UUID. A deleted node belongs to no project.
@@ -44,11 +49,17 @@ func nodeTarget(store Reader, uuid string) policy.Target {
 	return policy.Target{}
 }
 
-var getNode = policy.Must("node:get")
+var (
+	getNode  = policy.Must("node:get")
+	listNode = policy.Must("node:list")
+)
 
 // sees reports whether a node exists for the caller (A2).
 func (r *request) sees(n *node.Node) bool { return getNode.Allows(r.who, targetOf(n)) }
 
-func targetOf(n *node.Node) policy.Target { return ops.TargetOf(n) }
+// finds reports whether a search may show a node that the caller has not named, with more than a list shows of it.
+func finds(who policy.Principal, n *node.Node) bool {
+	return listNode.Allows(who, targetOf(n)) && getNode.Allows(who, targetOf(n))
+}
 
-func denied(rule *policy.Rule, found string) error { return ops.Denied(rule, found) }
+func targetOf(n *node.Node) policy.Target { return ops.TargetOf(n) }

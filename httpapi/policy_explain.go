@@ -30,7 +30,6 @@ func explainPolicy(r *request) error {
 	if !ok {
 		return invalid("Unknown verb %q: wanted one of %s, or a rule that \"ferrite policy list\" shows.", verb, strings.Join(slices.Sorted(maps.Keys(policy.Verbs)), ", "))
 	}
-	rule = r.s.rules.Of(rule)
 	user, _ := r.arg("user")
 	who, source, err := r.principalNamed(user)
 	if err != nil {
@@ -45,7 +44,7 @@ func explainPolicy(r *request) error {
 		t = targetOf(n)
 	}
 	return r.document(map[string]any{
-		"allowed": rule.Allows(who, t), "rule": rule.Name, "needs": rule.Needs(), "has": who.Position(t), "source": source,
+		"allowed": rule.Allows(who, t), "rule": rule.Name, "needs": rule.Needs(who), "has": who.Position(t), "source": source,
 		"owner": t.Owner, "lessee": t.Lessee,
 	})
 }
@@ -62,13 +61,13 @@ func (r *request) principalNamed(user string) (who policy.Principal, source stri
 	if a.Lookup != nil { // not everybody may learn which users there are
 		err = r.require(policy.Must("policy:explain_user"), policy.Target{})
 		if who, ok := a.Lookup(user); ok && err == nil {
-			return who, a.RoleSource, nil
+			return r.s.policy.Bind(who, nil), a.RoleSource, nil
 		}
 		if who, source, ok := a.Company.Explain(user); ok && err == nil {
-			return who, source, nil
+			return r.s.policy.Bind(who, nil), source, nil
 		}
 	}
-	if persona, ok := policy.ParsePersona(user); ok {
+	if persona, ok := r.s.policy.Persona(user); ok {
 		return persona, "the persona asked about", nil
 	}
 	return r.who, a.RoleSource, cmp.Or(err, a.Unknown(user))

@@ -7,17 +7,44 @@ import (
 	"cmp"
 	"slices"
 
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 
-// authorizeSteps keeps callers from running a vendor method as a step that they may not call directly.
-func authorizeSteps(who policy.Principal, n *node.Node, steps []node.StepSpec) error {
-	rule, t := policy.Must("node:vendor_passthru"), targetOf(n)
-	if !rule.Allows(who, t) && slices.ContainsFunc(steps, func(s node.StepSpec) bool { return s.Interface == "vendor" }) {
-		return denied(rule, who.Position(t))
+// authorizeSteps checks the steps of a provision request. runbook is the argument that has led to them; nil = the caller wrote them.
+func (r *request) authorizeSteps(n *node.Node, m node.SetProvision, runbook any) error {
+	steps := slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps)
+	own := steps
+	if runbook != nil { // runbookFor has checked the others
+		own = m.DeploySteps
+	}
+
+	for _, check := range []struct {
+		applies bool
+		rule    string
+	}{
+		{slices.ContainsFunc(steps, func(s node.StepSpec) bool { return s.Interface == "vendor" }), "node:vendor_passthru"},
+		{runbook == nil && len(m.CleanSteps) > 0, "node:set_provision_state:clean_steps"},
+		{runbook == nil && len(m.ServiceSteps) > 0, "node:set_provision_state:service_steps"},
+	} {
+		rule := policy.Must(check.rule)
+		if check.applies && !rule.Allows(r.who, targetOf(n)) {
+			return ops.DeniedOn(rule, r.who, targetOf(n))
+		}
+	}
+	return r.requireSteps(own, targetOf(n))
+}
+
+// requireSteps applies the rules that policy files have for single steps.
+func (r *request) requireSteps(steps []node.StepSpec, t policy.Target) error {
+	for _, step := range steps {
+		rule := r.who.StepRule(step.Interface, step.Step)
+		if rule != nil && !rule.Allows(r.who, t) {
+			return ops.DeniedOn(rule, r.who, t)
+		}
 	}
 	return nil
 }
@@ -34,7 +61,23 @@ var redactedFields = map[string]struct {
 	wire.SensorHealthSensors: {policy.Must("node:sensors:get"), `null`},
 }
 
-// redactor returns the wire.View.Redact of a project-scoped caller.
+var viewTargetProperties = policy.Must("volume:view_target_properties")
+
+// fieldRules are all rules by which redactor hides a value.
+var fieldRules = func() []*policy.Rule {
+	rules := []*policy.Rule{viewTargetProperties}
+	for _, f := range redactedFields {
+		rules = append(rules, f.rule)
+	}
+	return rules
+}()
+
+// readsAllFields reports whether nothing is ever redacted for a caller.
+func readsAllFields(who policy.Principal) bool {
+	return who.Unrestricted() || !slices.ContainsFunc(fieldRules, func(rule *policy.Rule) bool { return !rule.AllowsAll(who) })
+}
+
+// redactor returns the wire.View.Redact of any other caller.
 func redactor(who policy.Principal, store Reader) func(x any, field string) string {
 	return func(x any, field string) string {
 		switch x := x.(type) {
@@ -45,7 +88,7 @@ func redactor(who policy.Principal, store Reader) func(x any, field string) stri
 				return f.text
 			}
 		case *inventory.VolumeTarget:
-			if field == "properties" && !policy.Must("volume:view_target_properties").Allows(who, nodeTarget(store, x.NodeUUID)) {
+			if field == "properties" && !viewTargetProperties.Allows(who, nodeTarget(store, x.NodeUUID)) {
 				return `{"redacted_contents":"** Value redacted: Requires permission baremetal:volume:view_target_properties access. Permission denied. **"}`
 			}
 		}

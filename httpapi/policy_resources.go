@@ -11,47 +11,63 @@ import (
 	"ferrite/node"
 )
 
-// access describes a resource other than a node to the policy: the projects that it belongs to and the rule for reading it.
-// The rule is nil for kinds that belong to no project; only the rules of their routes guard those.
-func access(store Reader, x any) (policy.Target, *policy.Rule) {
+// resourceTarget returns the projects that a resource belongs to.
+func resourceTarget(store Reader, x any) policy.Target {
 	switch x := x.(type) {
-	case *inventory.Port:
-		return nodeTarget(store, x.NodeUUID), policy.Must("port:get")
-	case *inventory.Portgroup:
-		return nodeTarget(store, x.NodeUUID), policy.Must("portgroup:get")
-	case *inventory.VolumeConnector:
-		return nodeTarget(store, x.NodeUUID), policy.Must("volume:get")
-	case *inventory.VolumeTarget:
-		return nodeTarget(store, x.NodeUUID), policy.Must("volume:get")
+	case *node.Node:
+		return targetOf(x)
 	case *inventory.Allocation:
-		return policy.Target{Owner: x.PlacedOwner}, policy.Must("allocation:get")
+		return policy.Target{Owner: x.PlacedOwner}
 	case *inventory.Runbook:
-		return policy.Target{Owner: x.PlacedOwner}, policy.Must("runbook:get")
+		return policy.Target{Owner: x.PlacedOwner}
 	default:
-		return policy.Target{}, nil
+		return nodeTarget(store, nodeUUIDOf(x))
+	}
+}
+
+// readRules say whether a resource exists for a caller who names it, and whether lists show it. They are nil for kinds that belong to
+// no project; only the rules of their routes guard those.
+type readRules struct{ exists, list *policy.Rule }
+
+func readRulesOf(x any) readRules {
+	switch x.(type) {
+	case *node.Node:
+		return readRules{getNode, listNode}
+	case *inventory.Port:
+		return readRules{getNode, policy.Must("port:list")}
+	case *inventory.Portgroup:
+		return readRules{getNode, policy.Must("portgroup:list")}
+	case *inventory.VolumeConnector, *inventory.VolumeTarget:
+		return readRules{getNode, policy.Must("volume:list")}
+	case *inventory.Allocation:
+		return readRules{policy.Must("allocation:get"), policy.Must("allocation:list")}
+	case *inventory.Runbook:
+		return readRules{policy.Must("runbook:get"), policy.Must("runbook:list")}
+	default:
+		return readRules{}
 	}
 }
 
 // visible reports whether a resource exists for a caller that has passed the route's rule (A2).
-func (r *request) visible(x any) bool {
-	if r.who.System {
-		return true
-	}
-	if n, ok := x.(*node.Node); ok {
-		return r.sees(n)
-	}
+func (r *request) visible(x any) bool { return r.reads(readRulesOf(x).exists, x) }
+
+// listed reports whether a list shows it to such a caller.
+func (r *request) listed(x any) bool { return r.reads(readRulesOf(x).list, x) }
+
+func (r *request) reads(rule *policy.Rule, x any) bool {
 	if book, ok := x.(*inventory.Runbook); ok && book.Public {
 		return true
 	}
-	t, read := access(r.s.cfg.Reader, x)
-	return read == nil || read.Allows(r.who, t)
+	return rule == nil || rule.Allows(r.who, resourceTarget(r.s.cfg.Reader, x))
 }
 
 // defaultOwner makes the caller's project the owner of a new resource that names none.
 func (r *request) defaultOwner(x any) {
 	switch x := x.(type) {
 	case *inventory.Allocation:
-		x.PlacedOwner = cmp.Or(x.PlacedOwner, r.who.Project)
+		if r.who.OwnsNewAllocations() {
+			x.PlacedOwner = cmp.Or(x.PlacedOwner, r.who.Project)
+		}
 	case *inventory.Runbook:
 		x.PlacedOwner = cmp.Or(x.PlacedOwner, r.who.Project)
 	}
@@ -60,9 +76,9 @@ func (r *request) defaultOwner(x any) {
 // authorizeChange applies a rule to a resource. An update is checked before and after, so that it cannot move a
 // resource to a node or project on which the caller has no such right.
 func (r *request) authorizeChange(rule *policy.Rule, x any) error {
-	t, _ := access(r.s.cfg.Reader, x)
+	t := resourceTarget(r.s.cfg.Reader, x)
 	if book, ok := x.(*inventory.Runbook); ok && book.Public {
-		return r.require(policy.Must("runbook:update:public"), t)
+		return cmp.Or(r.require(policy.Must("runbook:update:public"), t), r.require(rule, t))
 	}
 	return r.require(rule, t)
 }
@@ -108,10 +124,10 @@ func (s *Server) mayWrite(who policy.Principal) func(x any, field string) bool {
 			if field == "maintenance_reason" {
 				field = "maintenance"
 			}
-			return s.rules.Of(policy.ForNodeField(field)).Allows(who, targetOf(n))
+			return policy.ForNodeField(field).Allows(who, targetOf(n))
 		}
-		t, _ := access(s.cfg.Reader, x)
-		return s.rules.Of(policy.Must(updateRule(x))).Allows(who, t)
+		t := resourceTarget(s.cfg.Reader, x)
+		return policy.Must(updateRule(x)).Allows(who, t)
 	}
 }
 

@@ -45,7 +45,7 @@ func filterGroups(r *request, l *listing[inventory.Portgroup]) error {
 
 func groupPortRoutes() []route {
 	return withDetail(route{
-		method: get, path: "/portgroups/{portgroup}/ports", since: 24, old: gonePlain, rule: policy.Must("port:get"), handle: strict(listGroupPorts), rank: node.RankBulk,
+		method: get, path: "/portgroups/{portgroup}/ports", since: 24, old: gonePlain, rule: policy.Must("port:list"), handle: strict(listGroupPorts), rank: node.RankBulk,
 		doc: listDoc("List the ports of a portgroup", "ports", openapi.Lazy(wire.Ports.Schema)),
 	})
 }

@@ -120,7 +120,7 @@ func listProblems(r *request) error {
 }
 
 func allowedBy(rule *policy.Rule, who policy.Principal, matches func(*node.Node) bool) func(*node.Node) bool {
-	return func(n *node.Node) bool { return rule.Allows(who, targetOf(n)) && matches(n) }
+	return func(n *node.Node) bool { return finds(who, n) && rule.Allows(who, targetOf(n)) && matches(n) }
 }
 
 // lastSeen asks the owners of nodes when they last saw their problems, which they do not commit (M2). A late answer is left out.

@@ -50,6 +50,7 @@ type request struct {
 	job     *jobCall // nil = a client sent it
 
 	who          policy.Principal     // roles and scope of the caller
+	facts        *policy.Token        // that who was bound with; nil = no policy file applies
 	via          auth.Identity        // the caller's API token, or its person at an issuer
 	confirmed    bool                 // authentication has confirmed the replica
 	token        string               // the caller's Keystone token, "" = none, as in a bulk job; it must not be stored or logged

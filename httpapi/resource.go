@@ -103,10 +103,14 @@ func (k *resource[T]) rule(action string) *policy.Rule {
 	return policy.Must(k.rulePrefix + ":" + action)
 }
 
+func (k *resource[T]) listRule() *policy.Rule {
+	return cmp.Or(readRulesOf((*T)(nil)).list, k.rule("get"))
+}
+
 // listRoutes completes the row of a list of these resources, and adds its /detail if they have one. The summary is prefix and their name.
 func (k *resource[T]) listRoutes(list route, prefix string, filters ...string) []route {
 	plural := strings.TrimSuffix(strings.ToLower(k.rules.Title), "s") + "s"
-	list.method, list.rule, list.doc = get, k.rule("get"), listDoc(prefix+plural, cmp.Or(k.envelope, k.path), openapi.Lazy(k.table.Schema), filters...)
+	list.method, list.rule, list.doc = get, k.listRule(), listDoc(prefix+plural, cmp.Or(k.envelope, k.path), openapi.Lazy(k.table.Schema), filters...)
 	if !k.detail {
 		return []route{list}
 	}
@@ -156,7 +160,7 @@ func (k *resource[T]) carry(r *request, rule *policy.Rule, old *T, m node.Msg) (
 	if update, ok := m.(inventory.Update[T]); ok && err == nil {
 		err = cmp.Or(r.authorizeChange(rule, update.Want), r.guardMove(old, update.Want))
 	}
-	if err = cmp.Or(err, r.guardMAC(old, m), r.guardSwitchPort(old, m), r.guardRunbookURLs(old, m)); err != nil {
+	if err = cmp.Or(err, r.guardMAC(old, m), r.guardSwitchPort(old, m), r.guardWrittenSteps(m)); err != nil {
 		return nil, err
 	}
 
@@ -231,6 +235,11 @@ func (k *resource[T]) show(r *request) error {
 	if err != nil {
 		return err
 	}
+	if nodeUUIDOf(x) != "" { // so far, only its node has been checked
+		if err := r.require(r.route.rule, resourceTarget(r.s.cfg.Reader, x)); err != nil {
+			return err
+		}
+	}
 	k.answer(r, http.StatusOK, x, fields)
 	return nil
 }
@@ -277,6 +286,9 @@ func (k *resource[T]) listing(r *request) listing[T] {
 		find: func(marker string) (*T, error) {
 			if !wire.IsUUID(marker) {
 				return nil, invalid("Expected a UUID but received %s.", marker)
+			}
+			if x, ok := persistence.One[T](r.s.cfg.Reader, strings.ToLower(marker)); ok && r.listed(x) {
+				return x, nil
 			}
 			return k.one(r, marker)
 		},

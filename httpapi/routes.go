@@ -65,7 +65,7 @@ func (s *Server) routes() []route {
 		notificationRoutes(), clusterRoutes(), joinRoutes(), backupRoutes(), compactRoutes(), doubtRoutes(), teardownRoutes(), keyRoutes(),
 		sessionRoutes(), tokenRoutes(), companyRoutes(), peopleRoutes(), explainRoutes(), deployRoutes(), baselineRoutes(), problemRoutes(), obstacleRoutes(),
 		adviceRoutes(),
-		userFileRoutes(),
+		userFileRoutes(), policyRoutes(),
 	)
 	if s.cfg.Resources != nil {
 		table = slices.Concat(table, chassisNodeRoutes(), runbookTraitRoutes())

@@ -144,8 +144,8 @@ func (r *request) runbookTraits(change func(now []string) []string) error {
 func (r *request) runbookFor(n *node.Node) func(ident string) (*inventory.Runbook, error) {
 	return func(ident string) (*inventory.Runbook, error) {
 		x, err := runbooks.one(r, ident)
-		if err == nil && !x.Public {
-			err = cmp.Or(r.require(policy.Must("runbook:use"), policy.Target{Owner: x.PlacedOwner}), r.caller().GuardStepURLs(x.Steps))
+		if err == nil {
+			err = r.authorizeRunbook(x, n)
 		}
 		if err == nil && !x.Fits(n) {
 			err = invalid("Runbook %s is not for node %s: wanted a node with one of the traits %s, found %s.",
@@ -153,4 +153,21 @@ func (r *request) runbookFor(n *node.Node) func(ident string) (*inventory.Runboo
 		}
 		return x, err
 	}
+}
+
+// authorizeRunbook checks the use of a runbook. An operator has approved the steps of one that is public or has no owner.
+func (r *request) authorizeRunbook(x *inventory.Runbook, n *node.Node) error {
+	use := policy.Must("runbook:use")
+	if x.Public && !use.Overridden(r.who) {
+		return nil
+	}
+
+	err := r.require(use, policy.Target{Owner: x.PlacedOwner})
+	if err != nil || x.Public {
+		return err
+	}
+	if x.PlacedOwner != "" {
+		err = r.requireSteps(x.Steps, targetOf(n))
+	}
+	return cmp.Or(err, r.caller().GuardStepURLs(x.Steps))
 }

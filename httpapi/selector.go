@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/nodefields"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory"
 	"ferrite/inventory/selector"
@@ -46,7 +47,7 @@ func selectorFor(fields nodefields.View, text string) (*selector.Selector, func(
 		return nil, nil, invalid("Invalid selector: %s", err)
 	}
 	if rule := fields.Denied(s.Fields()...); rule != nil {
-		return nil, nil, denied(rule, fields.Who.String())
+		return nil, nil, ops.Denied(rule, fields.Who)
 	}
 	s = s.Bind(fields.Lookups)
 	readable := fields.Readable(s.Fields()...)
@@ -68,7 +69,7 @@ func reviewSelector(text string, fields nodefields.View, reader Reader) []string
 func eachReadable(s *selector.Selector, fields nodefields.View, reader Reader, add func(*node.Node)) {
 	readable := fields.Readable(s.Fields()...)
 	reader.Nodes(nil, func(n *node.Node) bool {
-		if getNode.Allows(fields.Who, targetOf(n)) && readable(n) {
+		if finds(fields.Who, n) && readable(n) {
 			add(n)
 		}
 		return true
@@ -125,7 +126,7 @@ func (r *request) selectTargets(spec *inventory.JobSpec, text string) ([]invento
 	var targets []inventory.JobTarget
 	seen := map[string]bool{}
 	add := func(n *node.Node) bool {
-		if !seen[n.UUID] && r.sees(n) && matches(n) {
+		if !seen[n.UUID] && matches(n) {
 			seen[n.UUID] = true
 			targets = append(targets, inventory.JobTarget{UUID: n.UUID, Name: n.Name})
 		}
@@ -141,7 +142,7 @@ func (r *request) selectTargets(spec *inventory.JobSpec, text string) ([]invento
 		}
 	}
 	if r.node = ""; !complete {
-		r.s.cfg.Reader.Nodes(nil, add)
+		r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool { return !finds(r.who, n) || add(n) })
 	}
 	switch {
 	case len(seen) == 0:

@@ -39,7 +39,7 @@ type Server struct {
 	openAPI  func() ([]byte, error)
 	auth     *auth.Strategy
 	blind    auth.BlindAccounts
-	rules    policy.Overrides
+	policy   *policy.Policy
 	metrics  fasthttp.RequestHandler // nil = none
 	requests sync.Pool               // *request
 	markers  listcache.Markers
@@ -81,12 +81,10 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.router = newRouter(s.routes())
 	s.openAPI = sync.OnceValues(s.openAPIDocument)
-	rules, err := policy.ParseConsoleAccess(cfg.ConsoleAccess)
+	var err error
+	s.policy, err = newPolicy(&s.cfg)
 	if err != nil {
 		return nil, err
-	}
-	if s.rules = rules; !s.cfg.Guards.OwnNodes {
-		s.rules.ReserveEnrollment()
 	}
 	if s.gate, err = limits.NewGate(cfg.Limits, cfg.TLS, s.cfg.Logger, s.Handler); err != nil {
 		return nil, err

@@ -156,7 +156,7 @@ func (r *request) provision(target string, args map[string]any) error {
 	}
 	m.Project = r.who.Project
 	m.Returns = r.job != nil && r.job.returnsFree
-	if err := authorizeSteps(r.who, n, slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps)); err != nil {
+	if err := r.authorizeSteps(n, m, args["runbook"]); err != nil {
 		return err
 	}
 	if err := r.caller().GuardProvisionURLs(n, m, args["runbook"] != nil); err != nil {

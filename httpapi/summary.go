@@ -64,7 +64,7 @@ type class struct {
 
 func summaryRoutes() []route {
 	return []route{{
-		method: get, path: "/x/summary", rule: policy.Must("cluster:get"), handle: strict(summarize), rank: node.RankBulk,
+		method: get, path: "/x/summary", rule: policy.Must("cluster:get_nodes"), handle: strict(summarize), rank: node.RankBulk,
 		doc: openapi.OK("Count nodes by state", openapi.For[summary]("Summary")),
 	}}
 }

@@ -60,7 +60,7 @@ func withTokens(handle func(*request, auth.TokenDesk) error) func(*request) erro
 			return err
 		}
 		r.validator.volatile = true
-		return handle(r, r.s.auth.APITokens.DeskOf(r.user, r.via, r.who, manageAllTokens.Allows(r.who, policy.Target{})))
+		return handle(r, r.s.auth.APITokens.DeskOf(r.user, r.via, r.who, manageAllTokens.AllowsAll(r.who)))
 	})
 }
 

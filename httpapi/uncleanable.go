@@ -49,7 +49,7 @@ func listUncleanable(r *request) error {
 	}
 	var nodes []*node.Node
 	r.s.cfg.Reader.Nodes(after, func(n *node.Node) bool {
-		if r.sees(n) && n.ProvisionState != node.Enroll { // such a node need not be complete yet
+		if finds(r.who, n) && n.ProvisionState != node.Enroll { // such a node need not be complete yet
 			nodes = append(nodes, n)
 		}
 		return len(nodes) < plansPerPage

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/internal/socket"
 	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/policy"
@@ -149,18 +150,21 @@ func (r *request) topic() (*watch.Topic, error) {
 	return t, nil
 }
 
-// authorizeWatch applies the rule of a kind's list. A project watches only nodes and jobs: a port enters and leaves its view with the node,
-// without a change of its own.
+// authorizeWatch applies the rule of a kind's list. Only nodes and jobs can be watched in part: a port enters and leaves a project's
+// view with the node, without a change of its own.
 func (r *request) authorizeWatch(k watch.Kind) error {
+	rule := r.s.routeAt(get, "/"+k.Name).rule
+	isFiltered := k.Stored == persistence.KindNode || k.Stored == persistence.KindJob
 	switch {
-	case k.Stored == persistence.KindNode:
-		return nil // the route's rule
-	case k.Stored == persistence.KindJob:
-		return r.require(getJob, policy.Target{Owner: r.who.Project})
-	case !r.who.System:
+	case isFiltered:
+		return r.requireSome(rule)
+	case rule.AllowsAll(r.who):
+		return nil
+	case r.who.Project != "":
 		return refuse(node.Forbidden, "A project can watch only nodes and x/bulk, found %s: list them with the header Prefer: wait=60 instead.", k.Name)
+	default:
+		return ops.Denied(rule, r.who)
 	}
-	return r.require(r.s.routeAt(get, "/"+k.Name).rule, policy.Target{})
 }
 
 // tellRevision sets HeaderRevision; it must come before the records are read.

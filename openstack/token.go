@@ -19,6 +19,9 @@ type Token struct {
 	Expires            time.Time
 	AccessRules        []AccessRule // of its application credential; nil = it is not limited
 
+	UserDomainID        string
+	OutsideAdminProject bool // Keystone has an admin project, and the token is for another
+
 	catalog []catalogEntry
 }
 
@@ -41,9 +44,9 @@ func (t *Token) UnmarshalJSON(data []byte) error {
 	type named struct{ ID, Name string }
 	var answer struct {
 		Token struct {
-			ExpiresAt string `json:"expires_at"`
-			User      named
-			Project   struct {
+			ExpiresAt     string `json:"expires_at"`
+			AdminProject  *bool  `json:"is_admin_project"`
+			User, Project struct {
 				named
 				Domain named
 			}
@@ -64,6 +67,7 @@ func (t *Token) UnmarshalJSON(data []byte) error {
 	*t = Token{
 		User: a.User.Name, UserID: a.User.ID, System: a.System.All, Expires: expires,
 		ProjectID: a.Project.ID, Project: a.Project.Name, ProjectDomainID: a.Project.Domain.ID, AccessRules: a.Credential.Rules, catalog: a.Catalog,
+		UserDomainID: a.User.Domain.ID, OutsideAdminProject: a.AdminProject != nil && !*a.AdminProject,
 	}
 	for _, role := range a.Roles {
 		t.Roles = append(t.Roles, role.Name)

@@ -28,6 +28,7 @@ var fileNames = map[string]string{
 	"htpasswd_file":                   "htpasswd",
 	"roles_file":                      "roles",
 	"oidc.roles_file":                 "oidc-roles.yaml",
+	policyFile:                        "policy.json",
 	"oidc.cafile":                     "oidc-ca.pem",
 	"nats_htpasswd_file":              "nats-htpasswd",
 	"keystone_authtoken.cafile":       "keystone-ca.pem",

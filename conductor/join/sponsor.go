@@ -20,6 +20,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/conductor/certs"
 	"ferrite/httpapi"
+	"ferrite/httpapi/policy"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -53,6 +54,7 @@ type Sponsor struct {
 	View     func() *cluster.View
 	Keys     func() [][]byte          // cluster keys, the one in use first
 	Settings func() map[string]string // those that the operator has set
+	Policy   policy.Files
 }
 
 func refuse(kind node.Kind, format string, args ...any) error {
@@ -159,6 +161,7 @@ func (s *Sponsor) grant(r httpapi.JoinRequest, tokens map[string]entry) (g httpa
 	if g, err = inherit(settings, from, host); err != nil {
 		return g, refuse(node.Conflict, "Conductor %s cannot read a file to pass on: %v.", s.Name, err)
 	}
+	passOnPolicy(&g, s.Policy)
 	if r.GossipPort != "" {
 		if _, err := strconv.ParseUint(r.GossipPort, 10, 16); err != nil {
 			return g, refuse(node.Invalid, "Invalid gossip_port: wanted a number up to 65535.")

@@ -4,7 +4,6 @@
 package policy
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,20 +13,15 @@ import (
 var (
 	ConsoleRead  = Must("node:console:read")
 	ConsoleWrite = Must("node:console:write")
+	ConsoleLog   = Must("node:console:log")
 )
-
-// Overrides replace rules of the table.
-type Overrides map[*Rule]*Rule
-
-// Of returns the rule that applies in place of r.
-func (o Overrides) Of(r *Rule) *Rule { return cmp.Or(o[r], r) }
 
 var consoleRights = []string{"none", "read", "write"}
 
-// ParseConsoleAccess reads ROLE:RIGHT entries. A role that is not named keeps its default, unless a higher role has less
+// consoleRows reads ROLE:RIGHT entries. A role that is not named keeps its default, unless a higher role has less
 // or a lower role has more.
-func ParseConsoleAccess(entries []string) (Overrides, error) {
-	overrides := Overrides{}
+func consoleRows(entries []string) (map[*Rule]*Rule, error) {
+	rows := map[*Rule]*Rule{}
 	for i, base := range []*Rule{ConsoleRead, ConsoleWrite} {
 		rule, denied, granted := *base, None, Admin+1 // the highest role without the right, and the lowest with it
 		for _, entry := range entries {
@@ -52,7 +46,13 @@ func ParseConsoleAccess(entries []string) (Overrides, error) {
 			rule.System = None
 		}
 		rule.Owner = rule.System
-		overrides[base] = &rule
+		if rule != *base {
+			rows[base] = &rule
+		}
 	}
-	return overrides, nil
+
+	if read := rows[ConsoleRead]; read != nil {
+		rows[ConsoleLog] = read
+	}
+	return rows, nil
 }

@@ -15,15 +15,15 @@ func TestConsoleAccess(t *testing.T) {
 	for setting, want := range map[string]string{
 		"": "-www-w", "reader:read": "rwww-w", "Operator:READ": "-rww-r", "admin:read": "-rrw-r", "admin:none service:none": "------",
 	} {
-		rules, err := ParseConsoleAccess(strings.Fields(setting))
+		rules, err := New(Settings{ConsoleAccess: strings.Fields(setting)})
 		require.NoError(t, err)
 		got := ""
 		for _, persona := range strings.Fields("reader@system operator@system admin@system service@system admin@lessee member@owner") {
-			who, _ := ParsePersona(persona)
+			who, _ := rules.Persona(persona)
 			switch node := (Target{Owner: "owner", Lessee: "lessee"}); {
-			case rules.Of(ConsoleWrite).Allows(who, node):
+			case ConsoleWrite.Allows(who, node):
 				got += "w"
-			case rules.Of(ConsoleRead).Allows(who, node):
+			case ConsoleRead.Allows(who, node):
 				got += "r"
 			default:
 				got += "-"
@@ -32,7 +32,7 @@ func TestConsoleAccess(t *testing.T) {
 		assert.Equal(t, want, got, setting)
 	}
 	for _, setting := range []string{"reader", "guest:read", "reader:all", "reader@p:read", "reader:write admin:read", "reader:read reader:none"} {
-		_, err := ParseConsoleAccess(strings.Fields(setting))
+		_, err := New(Settings{ConsoleAccess: strings.Fields(setting)})
 		require.ErrorContains(t, err, "console_access", setting)
 	}
 }

@@ -9,5 +9,7 @@
 //	who := policy.Principal{Role: policy.Member, Project: "p1"}
 //	policy.Must("node:set_power_state").Allows(who, policy.Target{Lessee: "p1"}) // true
 //
+// A site changes the table by settings and by the files of oslo.policy. [New] merges them into a [Policy], which binds each caller.
+//
 // The package does no IO and is safe for concurrent use. The zero Principal is denied everything.
 package policy

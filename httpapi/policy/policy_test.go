@@ -29,6 +29,20 @@ resource, or in the project that leases it. The last column says where the role 
 	for _, r := range Rules {
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s |\n", r.Name, r.System, r.Owner, r.Lessee, r.Service)
 	}
+	b.WriteString(`
+## With policy files
+
+Ferrite's own rules follow Ironic's. A caller whom the files refuse a rule of the second column is refused. A caller who gets a rule of the third
+from the files is allowed, if it passes all of the second. Without a node, the system scope must pass them for every resource.
+
+| rule | needs | comes with |
+|---|---|---|
+`)
+	for _, r := range Rules {
+		if f := followers[r.Name]; f.needs != nil || f.gains != nil {
+			fmt.Fprintf(&b, "| `%s` | %s | %s |\n", r.Name, strings.Join(f.needs, ", "), strings.Join(f.gains, ", "))
+		}
+	}
 	if *update {
 		require.NoError(t, os.WriteFile("../../docs/reference/policy.md", []byte(b.String()), 0o600))
 	}

@@ -6,6 +6,7 @@ package policy
 import (
 	"slices"
 	"strings"
+	"unique"
 )
 
 // Role is a level of access. Each role includes the ones below it.
@@ -47,6 +48,10 @@ type Principal struct {
 	Service bool   // has the role "service", which is outside the order of the others
 	System  bool   // the roles apply to the whole system
 	Project string // else the ID of the project that they apply to; "" = they apply nowhere
+
+	// Policy.Bind sets these.
+	policy *Policy              // nil = the table applies as it is
+	token  unique.Handle[Token] // zero without policy files
 }
 
 // SystemAdmin returns the principal that every rule allows.
@@ -62,8 +67,8 @@ func (p Principal) WithRoles(names ...string) Principal {
 	return p
 }
 
-// Unrestricted reports whether every rule allows p.
-func (p Principal) Unrestricted() bool { return p.System && p.Role == Admin }
+// Unrestricted reports whether p may see and change every field of every resource.
+func (p Principal) Unrestricted() bool { return p.System && p.Role == Admin && !p.UnderFiles() }
 
 // Within returns p with no more rights than limit has.
 func (p Principal) Within(limit Principal) Principal {
@@ -102,10 +107,13 @@ func (p Principal) String() string {
 	if p.Service {
 		roles = append(roles, "service")
 	}
+	if p.UnderFiles() {
+		roles = append(roles, p.otherRoles()...)
+	}
 	switch {
 	case len(roles) == 0:
 		return "no role"
-	case p.System && p.Role == Member && !p.Service:
+	case p.System && p.Role == Member && len(roles) == 1:
 		return "system member (operator)"
 	case p.System:
 		return "system " + strings.Join(roles, " and ")
@@ -114,6 +122,13 @@ func (p Principal) String() string {
 	default:
 		return strings.Join(roles, " and ") + " of project " + p.Project
 	}
+}
+
+// otherRoles returns the roles that only policy files can give a meaning.
+func (p Principal) otherRoles() []string {
+	return slices.DeleteFunc(strings.Split(p.token.Value().Roles, ","), func(name string) bool {
+		return name == "" || Principal{}.WithRoles(name) != Principal{}
+	})
 }
 
 // ParsePersona reads ROLE@system or ROLE@PROJECT, which stands for any user with that role.

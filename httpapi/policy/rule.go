@@ -28,23 +28,8 @@ type Rule struct {
 	Service               ServiceScope
 }
 
-// Allows reports whether p may perform the action on t.
-func (r *Rule) Allows(p Principal, t Target) bool {
-	has := func(least Role) bool { return least != None && p.Role >= least }
-	switch {
-	case p.System:
-		return has(r.System) || p.Service && r.Service >= SystemService
-	case p.Project == "": // must not match a resource without an owner
-		return false
-	case p.Project == t.Owner && (has(r.Owner) || p.Service && r.Service >= OwnerService):
-		return true
-	default:
-		return p.Project == t.Lessee && has(r.Lessee)
-	}
-}
-
-// Needs lists the least roles that the rule allows.
-func (r *Rule) Needs() string {
+// leastRoles lists the least roles that the rule allows.
+func (r *Rule) leastRoles() string {
 	if r.System == None {
 		return "a role that the configuration allows"
 	}
@@ -61,10 +46,10 @@ func (r *Rule) Needs() string {
 	return strings.Join(ways, ", or ")
 }
 
-// Advice names the roles that a refused person can ask for. Unlike Needs, it leaves out the role of services.
-func (r *Rule) Advice() string {
+// rolesOfPeople is leastRoles without the role of services.
+func (r *Rule) rolesOfPeople() string {
 	if r.System == None {
-		return r.Needs()
+		return r.leastRoles()
 	}
 	text := "the role " + Principal{Role: r.System, System: true}.String()
 	switch {

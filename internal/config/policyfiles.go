@@ -49,6 +49,15 @@ func (c *Config) PolicyFiles() (paths []string, err error) {
 	return paths, nil
 }
 
+// MissingPolicyFile returns the name of a policy file that the settings give, but that does not exist; "" = there is none.
+func (c *Config) MissingPolicyFile() string {
+	name := c.String(policyFile)
+	if !c.Given(policyFile) || c.locate(policyFile, name) != "" {
+		return ""
+	}
+	return name
+}
+
 // locate returns the path of a file that a setting names, or "" if there is none. A relative name lies beside one of Ironic's files.
 // If it comes from one of Ferrite's own sources, the working directory is tried first, as for every other setting.
 func (c *Config) locate(key, name string) string {

@@ -78,7 +78,7 @@ func Find(name string) (Field, error) {
 		if !isComponent(component) {
 			return Field{}, fmt.Errorf(`unknown component %.80q: wanted bios, bmc, nic, nic:ID or a name that "ferrite node firmware --all" lists`, component)
 		}
-		return Field{Name: name, component: component, many: component == node.AnyNIC}, nil
+		return Field{Name: name, Rule: "node:firmware:get", component: component, many: component == node.AnyNIC}, nil
 	}
 	path := strings.Split(name, ".")
 	object := objects[path[0]]

@@ -39,7 +39,7 @@ var fields = []Field{
 	{Name: "cpus", Title: "CPU threads", Kind: Number, Rule: seeInventory, count: func(n *node.Node) int { return n.Summary().CPUs }},
 	{Name: "memory_mb", Title: "Memory (MiB)", Kind: Number, Rule: seeInventory, count: func(n *node.Node) int { return n.Summary().MemoryMB }},
 
-	{Name: "mac", Title: "MAC", Kind: MAC, Rule: "port:get", Source: Elsewhere, many: true},
+	{Name: "mac", Title: "MAC", Kind: MAC, Rule: "port:list", Source: Elsewhere, many: true},
 	{Name: "ip", Title: "IP", Kind: IP, list: staticAddresses, many: true},
 	{Name: "bmc", Title: "BMC", Kind: Host, Rule: "node:get:driver_info", Source: Driver},
 

@@ -147,7 +147,7 @@ var house = map[string]place{
 	"conductor/agreement":  {3, []string{"cluster", "node", "persistence"}, "compares settings across gossip and log"},
 	"conductor/founding":   {3, []string{"cluster"}, "decides from gossip alone, before a log exists"},
 	"conductor/certs":      {3, []string{"conductor/admin", "persistence/raftstore"}, "certificates and their expiry; it opens no port"},
-	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
+	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "httpapi/policy", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
 	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
 	"conductor/internal/teardown":     {2, []string{"node", "node/flowplan", "node/protection", "node/gate", "persistence"}, "counts teardowns in the log before it passes them on; it knows no peer and no actor"},
@@ -156,6 +156,8 @@ var house = map[string]place{
 	"conductor/internal/paths":        {2, []string{"cluster"}, "probes the ports of the other members, and diverts requests; it knows neither the log nor nodes"},
 	"conductor/internal/reach":        {2, []string{"cluster"}, "compares the BMCs that the members reach; it knows neither the log nor drivers"},
 	"conductor/internal/glancesource": {2, []string{"deploy/preflight", "node", "openstack/glance"}, "Glance as one source of the checks before a flow"},
+
+	"httpapi/policy/internal/oslo": {0, nil, "the language of policy files, without Ironic's rules"},
 
 	"httpapi/internal/*":       {2, contracts, "the parts of the API that need no request: authentication, limits, watches, sockets, caches"},
 	"httpapi/internal/openapi": {2, []string{"inventory/wire"}, "sees descriptions of endpoints, and no handler or request"},
@@ -198,7 +200,7 @@ var house = map[string]place{
 	"cmd/ferrite/internal/consent":  {5, []string{"client", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "internal/plantext", "node", "node/gate"}, "shows what a command would destroy, and asks"},
 	"cmd/ferrite/internal/batch":    {5, []string{"client", "inventory/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/ui", "node", "node/gate", "inventory/selector"}, "one request to many nodes"},
 	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "inventory", "node"}, "the deployment of an image, for node deploy and the demo"},
-	"cmd/ferrite/internal/settings": {5, []string{"internal/sso", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/datadir", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
+	"cmd/ferrite/internal/settings": {5, []string{"httpapi/policy", "internal/sso", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/datadir", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
 	"cmd/ferrite/internal/readonly":  {5, []string{"bmc/ipmi/engine", "bmc/redfish/http1", "bmc/redfish/resource"}, "judges requests by their bytes, and knows no driver"},
 	"cmd/ferrite/internal/recording": {5, []string{"bmc/ipmi/engine", "bmc/ipmi/rmcp", "bmc/redfish/http1", "bmc/redfish/resource", "node"}, "a BMC's answers as a file without secrets; it sends nothing"},
@@ -264,7 +266,7 @@ var purity = struct {
 	packages, stdlib, time []string
 	why                    string
 }{
-	[]string{"node", "node/gate", "node/flowplan", "node/protection", "node/rules", "inventory", "httpapi/policy"},
+	[]string{"node", "node/gate", "node/flowplan", "node/protection", "node/rules", "inventory", "httpapi/policy", "httpapi/policy/internal/oslo"},
 	[]string{
 		"bytes", "cmp", "crypto/sha1", "crypto/sha256", "crypto/subtle", "encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math", "math/bits", "net/netip", "reflect",
 		"regexp", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8", "unique",

@@ -10,7 +10,9 @@ import (
 	"net/http"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -51,9 +53,9 @@ func NoRuleFor(method, path string) string {
 }
 
 // Keystone authenticates a request by its X-Auth-Token or by a session cookie. The role service in serviceProject counts as a system
-// member; "" is no project.
-func Keystone(v *keystone.Validator, serviceProject string, signer Signer, log *slog.Logger) *Strategy {
-	k := &tokens{validator: v, serviceProject: serviceProject, signer: signer, log: log, backoff: newBackoff()}
+// member; "" is no project. withFacts asks for Caller.Facts.
+func Keystone(v *keystone.Validator, serviceProject string, withFacts bool, signer Signer, log *slog.Logger) *Strategy {
+	k := &tokens{validator: v, serviceProject: serviceProject, withFacts: withFacts, signer: signer, log: log, backoff: newBackoff()}
 	return &Strategy{
 		Method: k, Sessions: k, Name: "keystone", Required: true, RoleSource: "the Keystone token", Close: v.Close,
 		Unknown: func(user string) error {
@@ -67,6 +69,7 @@ func Keystone(v *keystone.Validator, serviceProject string, signer Signer, log *
 type tokens struct {
 	validator      *keystone.Validator
 	serviceProject string
+	withFacts      bool
 	signer         Signer
 	log            *slog.Logger
 	warned         atomic.Int64 // Unix minute of the last warning
@@ -96,7 +99,25 @@ func (k *tokens) Authenticate(c Credentials) (Caller, error) {
 	if who.Service && t.ServiceDomain && k.serviceProject != "" && t.Project == k.serviceProject {
 		who = policy.Principal{System: true, Role: policy.Member}
 	}
-	return Caller{Principal: who, Admin: admin, User: t.User, UserID: t.UserID, Project: t.ProjectID, Private: private, Token: text, Expires: t.Expires, Rules: t.Rules}, nil
+	return Caller{
+		Principal: who, Admin: admin, User: t.User, UserID: t.UserID, Project: t.ProjectID, Private: private,
+		Token: text, Expires: t.Expires, Rules: t.Rules, Facts: k.factsOf(&t),
+	}, nil
+}
+
+func (k *tokens) factsOf(t *keystone.Token) *policy.Token {
+	if !k.withFacts {
+		return nil
+	}
+
+	facts := &policy.Token{
+		Roles: strings.Join(slices.Sorted(slices.Values(t.Roles)), ","), System: t.System, UserID: t.UserID, UserDomainID: t.UserDomainID,
+		ProjectID: t.ProjectID, ProjectName: t.Project, ProjectDomainID: t.ProjectDomainID, AdminProject: !t.OutsideAdminProject,
+	}
+	if t.ServiceDomain {
+		facts.ServiceProject = k.serviceProject
+	}
+	return facts
 }
 
 // token returns a request's token: that of its header, else a new one for a sign-in, else that of its session.

@@ -41,7 +41,7 @@ func (c Creator) Prepare(spec *inventory.JobSpec, body string, targets []invento
 	switch {
 	case job == nil:
 		return body, targets, nil
-	case c.Source == nil || !mayApply.Allows(c.Who, policy.Target{}):
+	case c.Source == nil || !mayApply.AllowsAll(c.Who):
 		return "", nil, refuse(node.Forbidden, "Applying a baseline needs the role member in the system scope (rule baseline:apply).")
 	}
 	b, concerns, err := c.content(job)

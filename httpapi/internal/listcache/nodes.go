@@ -34,7 +34,7 @@ type Nodes struct {
 type Key struct {
 	Minor int
 	Base  string
-	Who   policy.Principal // of system scope: its role decides which secrets it sees
+	Who   policy.Principal // no field is redacted for it, but its rights decide which secrets it sees
 }
 
 type variant struct {

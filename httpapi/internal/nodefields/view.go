@@ -23,7 +23,7 @@ type View struct {
 // Denied returns the rule that keeps the caller from reading one of the fields on any node; nil = there is none.
 func (v View) Denied(fields ...selector.Field) *policy.Rule {
 	for _, rule := range rulesOf(fields) {
-		if !rule.Allows(v.Who, policy.Target{Owner: v.Who.Project}) {
+		if !rule.AllowsSome(v.Who) {
 			return rule
 		}
 	}
@@ -32,8 +32,8 @@ func (v View) Denied(fields ...selector.Field) *policy.Rule {
 
 // Readable returns the predicate of the nodes on which the caller may read all of the fields.
 func (v View) Readable(fields ...selector.Field) func(*node.Node) bool {
-	rules := rulesOf(fields)
-	if len(rules) == 0 || v.Who.System && v.Denied(fields...) == nil {
+	rules := slices.DeleteFunc(rulesOf(fields), func(rule *policy.Rule) bool { return rule.AllowsAll(v.Who) })
+	if len(rules) == 0 {
 		return func(*node.Node) bool { return true }
 	}
 	return func(n *node.Node) bool {

@@ -96,7 +96,7 @@ var createNode = policy.Must("node:create")
 // find returns the node; nil = there is none that the caller could have enrolled (A2).
 func (e enroller) find() *node.Node {
 	n, found := e.Reader.Node(e.q.UUID)
-	if !found || !createNode.Allows(e.Who, TargetOf(n)) {
+	if !found || !createNode.Allows(e.Who, TargetOf(n)) || !policy.Must("node:get").Allows(e.Who, TargetOf(n)) {
 		return nil
 	}
 	return n

@@ -18,7 +18,7 @@ func (c Caller) Require(rule *policy.Rule, t policy.Target) error {
 	if rule.Allows(c.Who, t) {
 		return nil
 	}
-	return Denied(rule, c.Who.Position(t))
+	return DeniedOn(rule, c.Who, t)
 }
 
 // RequireCall refuses a request to a path below a node that the access rules of the caller's token allow by neither UUID nor name.
@@ -30,10 +30,17 @@ func (c Caller) RequireCall(method string, n *node.Node, below string) error {
 	return refuse(node.Forbidden, "%s", auth.NoRuleFor(method, path))
 }
 
-// Denied is the refusal by a rule. found describes the caller.
-func Denied(rule *policy.Rule, found string) error {
+// Denied is the refusal by a rule, whatever the resource.
+func Denied(rule *policy.Rule, who policy.Principal) error { return denied(rule, who, who.String()) }
+
+// DeniedOn is the refusal by a rule for one resource.
+func DeniedOn(rule *policy.Rule, who policy.Principal, t policy.Target) error {
+	return denied(rule, who, who.Position(t))
+}
+
+func denied(rule *policy.Rule, who policy.Principal, found string) error {
 	return refuse(node.Forbidden, "Access was denied to the following resource: baremetal:%s. Your role does not allow this (found: %s). "+
-		"Ask an admin for %s.", rule.Name, found, rule.Advice())
+		"Ask an admin for %s.", rule.Name, found, rule.Advice(who))
 }
 
 // TargetOf returns a node as the policy sees it.
@@ -46,9 +53,11 @@ func (c Caller) AdmitNode(n *node.Node) error {
 	if c.Who.System {
 		return nil
 	}
-	n.PlacedOwner = cmp.Or(n.PlacedOwner, c.Who.Project)
-	if n.PlacedOwner != c.Who.Project {
-		return invalid("Cannot create a node with owner %s: wanted the token's project, %s, or no owner.", n.PlacedOwner, c.Who.Project)
+	if c.Who.OwnsNewNodes() {
+		n.PlacedOwner = cmp.Or(n.PlacedOwner, c.Who.Project)
+		if n.PlacedOwner != c.Who.Project {
+			return invalid("Cannot create a node with owner %s: wanted the token's project, %s, or no owner.", n.PlacedOwner, c.Who.Project)
+		}
 	}
 	for _, field := range []struct {
 		set  bool
@@ -89,7 +98,18 @@ func PatchRules(ops []wire.Op) []*policy.Rule {
 			rules = append(rules, rule)
 		}
 	}
+	if slices.ContainsFunc(ops, endsMaintenance) {
+		rules = append(rules, policy.Must("node:clear_maintenance"))
+	}
 	return rules
+}
+
+func endsMaintenance(op wire.Op) bool {
+	if op.Parts[0] != "maintenance" {
+		return false
+	}
+	on, _ := wire.ParseBool("maintenance", op.Value)
+	return op.Op == "remove" || !on
 }
 
 // AuthorizePatch checks a patch field by field. It runs before the patch is applied, whose errors reveal the keys of redacted
@@ -105,10 +125,10 @@ func (c Caller) AuthorizePatch(n *node.Node, ops []wire.Op) error {
 	}
 	for _, rule := range rules {
 		if !rule.Allows(who, t) {
-			return Denied(rule, who.Position(t))
+			return DeniedOn(rule, who, t)
 		}
 		if deployed := policy.Must("node:update_owner_provisioned"); rule.Name == "node:update:owner" && n.ProvisionState == node.Active && !deployed.Allows(who, t) {
-			return refuse(node.Conflict, "Cannot update owner of node %q while it is in state %q: wanted %s.", n.UUID, n.ProvisionState, deployed.Needs())
+			return refuse(node.Conflict, "Cannot update owner of node %q while it is in state %q: wanted %s.", n.UUID, n.ProvisionState, deployed.Needs(who))
 		}
 	}
 	return nil

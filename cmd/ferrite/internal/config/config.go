@@ -92,7 +92,8 @@ site would notice because it is not Ironic's. With several files, it lists them 
 				}
 			}
 			if s != nil {
-				for _, what := range append(s.Unenforced(), settings.RuleFlaws(s)...) {
+				ofPolicy, _ := settings.PolicyFindings(s)
+				for _, what := range slices.Concat(s.Unenforced(), settings.RuleFlaws(s), ofPolicy) {
 					err = errors.Join(err, cmdutil.Usage(errors.New(what)))
 				}
 			}
@@ -134,7 +135,8 @@ site would notice because it is not Ironic's. With several files, it lists them 
 
 // printWarnings prints what would behave differently than the files say, or than it did in Ironic.
 func printWarnings(c *cobra.Command, s *config.Config, surprises []string) {
-	all := slices.Concat(s.Held(), s.Losses(), s.Differences())
+	_, ofPolicy := settings.PolicyFindings(s)
+	all := slices.Concat(s.Held(), s.Losses(), s.Differences(), ofPolicy)
 	if len(surprises) > 0 {
 		all = append(all, "on the data folder of a release before 0.5.0, which ignored some of these files, their values of "+
 			strings.Join(surprises, ", ")+" wait for --accept-config-files. To check a conductor, pass its --data-dir")

@@ -119,6 +119,7 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.nats()
 	e.company()
 	e.userFiles()
+	e.policyFiles()
 	e.tokens()
 	e.blocks()
 	e.cloud()

@@ -22,14 +22,15 @@ import (
 // New returns the command "ferrite policy".
 func New(env *cmdutil.Env) *cobra.Command {
 	return cmdutil.Group("policy", "See who may do what", "See the API's access policy, and why it allows or denies an action.",
-		"  ferrite policy list\n  ferrite policy explain ann power r07n09", newList(), newExplain(env))
+		"  ferrite policy list\n  ferrite policy show\n  ferrite policy explain ann power r07n09", newList(), newShow(env), newExplain(env))
 }
 
 func newList() *cobra.Command {
 	return &cobra.Command{
 		Use: "list", Short: "Print the policy table", Args: cmdutil.NoArgs, Example: "  ferrite policy list | grep node:update",
 		Long: `Print each rule with the least role that it needs on the system, in the project that owns the resource, or in the
-project that leases it. The operator of http_basic is a system member. SERVICE says where the role service is enough.`,
+project that leases it. The operator of http_basic is a system member. SERVICE says where the role service is enough.
+These are the built-in rules; "ferrite policy show" prints what a conductor has in their place.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			w := tabwriter.NewWriter(c.OutOrStdout(), 0, 0, 2, ' ', 0)
 			fmt.Fprintln(w, "RULE\tSYSTEM\tOWNER\tLESSEE\tSERVICE")

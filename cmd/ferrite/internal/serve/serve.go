@@ -84,6 +84,7 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	for _, what := range slices.Concat(s.Held(), s.Unenforced(), s.Differences()) {
 		log.Warn(what)
 	}
+	logPolicy(log, s, cfg.Keystone.PolicyFiles)
 	for _, f := range files {
 		textfile.Tell(log, f.Setting, f.File, f.Remarks)
 	}

@@ -29,7 +29,7 @@ func Conductor(s *config.Config, version string) (conductor.Config, error) {
 	if name := s.String("name"); name != "" {
 		c.Name = name
 	}
-	for _, part := range []func(*config.Config, *conductor.Config) error{policySettings, driverSettings, clusterSettings, fileSettings, bootTLSSettings, issuedAPICertificate} {
+	for _, part := range []func(*config.Config, *conductor.Config) error{policySettings, driverSettings, clusterSettings, fileSettings, policyFileSettings, bootTLSSettings, issuedAPICertificate} {
 		if err := part(s, &c); err != nil {
 			return c, cmdutil.Usage(err)
 		}

@@ -127,6 +127,9 @@ var elsewhereUsed = map[string]string{
 	"api_tls_cert": "TestFilesAreRead", "api_tls_key": "TestFilesAreRead", "cluster_key_file": "TestFilesAreRead",
 	"boot_tls_listen": "TestBootServerSpeaksTLS of package test", "boot_tls_url": "the same", "boot_tls_clients": "the same",
 	"boot_tls_cert": "the same", "boot_tls_key": "the same", "agent.api_ca_file": "the same",
+
+	"oslo_policy.policy_file": "TestPolicyFilesBesideIronicsFile", "oslo_policy.policy_dirs": "the same",
+	"oslo_policy.enforce_new_defaults": "the same", "oslo_policy.enforce_scope": "the same",
 }
 
 // needs are the flags that an option makes no sense without.
