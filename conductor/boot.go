@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"net/url"
 	"path/filepath"
 	"slices"
 	"time"
@@ -20,7 +19,6 @@ import (
 	"ferrite/deploy/imageserver"
 	"ferrite/deploy/imageserver/registry"
 	"ferrite/deploy/recognize"
-	"ferrite/internal/config"
 	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -43,7 +41,7 @@ func (c *Conductor) listenBoot() error {
 	c.cfg.Direct.DiskUsers = func(n *node.Node, disk *rootdevice.Device) []*node.Node { return c.sharedBMCs.DiskUsers(n, disk) }
 	c.cfg.Inspect.Drivers = c.catalog.Drivers
 	s := &bootserver.Server{
-		Config: c.cfg.Boot, Store: c.servingStore, Keys: &c.signers, Logger: c.log, Do: entry{c}.Do,
+		Config: c.cfg.Boot.WithoutWildcards(), Store: c.servingStore, Keys: &c.signers, Logger: c.log, Do: entry{c}.Do,
 		DefaultImage: c.cfg.Direct.DefaultImage, Drivers: c.catalog.Drivers,
 		BootFiles: c.cfg.Direct.BootFiles, ReadyISO: c.cfg.Direct.ReadyISO, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
 	}
@@ -52,10 +50,7 @@ func (c *Conductor) listenBoot() error {
 	if err := c.openImageCache(s); err != nil || s.Listen == "" { // firmware checksums need only the cache
 		return err
 	}
-	s.API = cmp.Or(s.API, c.cfg.PublicEndpoint, c.apiURL)
-	if !config.Loopback(s.Listen) && !reachable(s.API) {
-		c.log.Warn("agents are told to find the API where no other machine reaches it: set agent_api_url", "url", s.API)
-	}
+	c.directAgents(s)
 	ln, err := c.cfg.listen(s.Listen)
 	if err != nil {
 		return fmt.Errorf("boot_listen %s: %w", s.Listen, err)
@@ -149,14 +144,4 @@ func (c *Conductor) servingStore() (persistence.Store, error) {
 		return nil, errors.New("this conductor is starting")
 	}
 	return c.store, nil
-}
-
-// reachable reports whether other machines may reach a URL, judging by its host.
-func reachable(text string) bool {
-	u, err := url.Parse(text)
-	if err != nil {
-		return false
-	}
-	ip := net.ParseIP(u.Hostname())
-	return u.Hostname() != "localhost" && (ip == nil || !ip.IsLoopback() && !ip.IsUnspecified())
 }

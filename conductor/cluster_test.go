@@ -419,7 +419,7 @@ func TestWhoBeginsALogSaysSoFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer ln.Close()
-	c := &Conductor{cfg: cfg, log: slog.New(slog.DiscardHandler), incarnation: 1, listener: ln, placement: routing.Alone("c1", "", 1, Skills().Drivers)}
+	c := &Conductor{cfg: cfg, log: slog.New(slog.DiscardHandler), incarnation: 1, listeners: []net.Listener{ln}, placement: routing.Alone("c1", "", 1, Skills().Drivers)}
 	c.failed = make(chan error, 4)
 	if err := c.makeConsoles(); err != nil {
 		t.Fatal(err)

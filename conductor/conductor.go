@@ -75,8 +75,8 @@ type Conductor struct {
 	apiURL       string
 	bootURL      string // "" = nothing is served to machines that boot
 	front        front
-	listener     net.Listener // of the API
-	answers      bool         // the API is served
+	listeners    []net.Listener // of the API; its port comes first
+	answers      bool           // the API is served
 	placement    *routing.Placement
 	hop          *routing.Hop
 	teardowns    *teardown.Limiter

@@ -16,6 +16,8 @@ import (
 
 	"ferrite/actors"
 	"ferrite/conductor/drivers"
+	"ferrite/conductor/internal/catalogurl"
+	"ferrite/conductor/internal/unixsocket"
 	"ferrite/console"
 	"ferrite/deploy/bootserver"
 	imagecache "ferrite/deploy/image"
@@ -80,6 +82,8 @@ type Config struct {
 	APIHosts       []string     `setting:"api_hosts"`       // see httpapi.Config.Hosts
 	UIPlace        []string     `setting:"ui_place"`        // see httpapi.Config.Place
 	VNC            httpapi.VNC
+	APISocket      unixsocket.Config
+	Catalog        catalogurl.Config
 	APILimits      httpapi.Limits // limits on the resources that clients can tie up
 	Guards         httpapi.Guards
 	Proxy          httpapi.Proxy
@@ -190,6 +194,12 @@ func (c Config) Validate() error {
 		return err
 	}
 	if err := c.Glance.Account.Validate(openstack.Image); err != nil && c.servesGlance() {
+		return err
+	}
+	if err := c.Catalog.Account.Validate(openstack.BareMetal); err != nil && c.asksCatalog() {
+		return err
+	}
+	if err := c.APISocket.Validate(); err != nil {
 		return err
 	}
 	if err := c.Direct.ByArch.Validate(); err != nil {

@@ -222,14 +222,3 @@ func TestAgentsThatFail(t *testing.T) {
 		flowRig{t: t, farm: farm}.together(scenarios)
 	})
 }
-
-func TestWhereAgentsCannotFindTheAPI(t *testing.T) {
-	for url, want := range map[string]bool{
-		"http://127.0.0.1:6385": false, "http://[::1]:6385": false, "http://localhost:6385": false, "http://0.0.0.0:6385": false, "http://[::]:6385": false,
-		"https://ironic.example:6385": true, "http://10.0.0.1:6385": true, "http://[2001:db8::1]:6385": true,
-	} {
-		if got := reachable(url); got != want {
-			t.Errorf("%s: other machines reach it: %v", url, got)
-		}
-	}
-}

@@ -121,18 +121,17 @@ func (c *Conductor) advertisedAPI() string {
 	if c.cfg.PublicEndpoint != "" {
 		return strings.TrimSuffix(c.cfg.PublicEndpoint, "/v1")
 	}
-	scheme := "http://"
-	if c.cfg.APITLS != nil {
-		scheme = "https://"
+	if c.cfg.onlySocket() {
+		return ""
 	}
-	host, port, _ := net.SplitHostPort(c.listener.Addr().String())
+	host, port, _ := net.SplitHostPort(c.listeners[0].Addr().String())
 	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
 		host = c.cfg.Cluster.Advertise
 		if host == "" {
 			host, _, _ = net.SplitHostPort(c.cfg.Cluster.Gossip)
 		}
 	}
-	return scheme + net.JoinHostPort(host, port)
+	return c.cfg.apiScheme() + net.JoinHostPort(host, port)
 }
 
 func (c *Conductor) logAddress(name string) (string, bool) {

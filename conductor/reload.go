@@ -64,12 +64,12 @@ func (c *Conductor) Alive(ctx context.Context) error {
 			return err
 		}
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.apiURL+"/healthz", nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.cfg.apiScheme()+"localhost/healthz", nil)
 	if err != nil {
 		return err
 	}
 	// This call goes to our own address: there is no name to check a certificate against.
-	t := &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}
+	t := &http.Transport{DialContext: c.dialAPI, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true}
 	r, err := (&http.Client{Transport: t}).Do(req)
 	if err != nil {
 		return fmt.Errorf("the API does not answer: %w", err)

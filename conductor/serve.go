@@ -99,11 +99,13 @@ func (c *Conductor) answer() {
 	}
 	c.answers = true
 	api := c.front.Load()
-	go func() {
-		if err := api.Serve(c.listener); err != nil && !c.stopping.Load() {
-			c.failed <- fmt.Errorf("API: %w", err)
-		}
-	}()
+	for _, ln := range c.listeners {
+		go func() {
+			if err := api.Serve(ln); err != nil && !c.stopping.Load() {
+				c.failed <- fmt.Errorf("API: %w", err)
+			}
+		}()
+	}
 }
 
 // confirmedAt is when a node's BMC confirmed its power state last, zero = not yet.

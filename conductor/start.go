@@ -122,24 +122,6 @@ func (c *Conductor) settle(ctx context.Context) error {
 	return nil
 }
 
-// listen binds the port of the API.
-func (c *Conductor) listen() error {
-	c.listener = c.cfg.APIListener
-	if c.listener == nil {
-		var err error
-		c.listener, err = c.cfg.listen(c.cfg.APIListen)
-		if err != nil {
-			return fmt.Errorf("api_listen %s: %w", c.cfg.APIListen, err)
-		}
-	}
-	c.apiURL = "http://" + c.listener.Addr().String()
-	if c.cfg.APITLS != nil {
-		c.apiURL = "https://" + c.listener.Addr().String()
-	}
-	c.began("port of the API", func(context.Context) error { _ = c.listener.Close(); return nil }) // the server has usually closed it already
-	return nil
-}
-
 // readKeys reads the cluster keys, or makes the first one.
 func (c *Conductor) readKeys() (err error) {
 	file := c.cfg.KeyFile

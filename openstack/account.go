@@ -38,6 +38,9 @@ var (
 	Volume   = Kind{Name: "Cinder", Section: "cinder", Types: []string{"block-storage", "volumev3"}, Version: "v3", Project: true, Roles: adminAndService}
 )
 
+// BareMetal is Ferrite itself, which is only looked up.
+var BareMetal = Kind{Name: "Ferrite", Section: "service_catalog", Types: []string{"baremetal", "bare-metal"}, Version: "v1"}
+
 // Values of auth_type, with keystoneauth's names.
 const (
 	None                  = "none" // no token is sent

@@ -37,6 +37,7 @@ var fileNames = map[string]string{
 	"oci.verify_ca":                   "registry-ca.pem",
 	"oci.authentication_config":       "registry-logins.json",
 	"nova.cafile":                     "nova-ca.pem",
+	"service_catalog.cafile":          "catalog-ca.pem",
 	"glance.cafile":                   "glance-ca.pem",
 	"neutron.cafile":                  "neutron-ca.pem",
 	"cinder.cafile":                   "cinder-ca.pem",

@@ -21,6 +21,7 @@ import (
 var hostOnly = []string{
 	"name", "data_dir", "conductor_group", "advertise_address", "join", "join_token", "bootstrap_expect", "cluster_key_file",
 	"tls_cert", "tls_key", "api_tls_cert", "api_tls_key", "pprof_listen", "image_cache_dir", "proxy_dhcp_interfaces", "console.socat_address",
+	"api.unix_socket", "api.unix_socket_mode",
 	"boot_tls_cert", "boot_tls_key", "accept_config_files", "accept_ironic_options",
 	policyFile, "oslo_policy.policy_dirs", // see passOnPolicy
 }

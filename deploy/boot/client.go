@@ -6,18 +6,20 @@ package boot
 import (
 	"net"
 	"net/http"
+	"net/url"
 
 	"ferrite/internal/cpuarch"
 )
 
 // Client is the machine that asks.
 type Client struct {
-	Addr string // used as a sign of life
-	Arch string // as its iPXE reports it; "" = not reported
+	Addr  string // used as a sign of life
+	Arch  string // as its iPXE reports it; "" = not reported
+	Asked string // the host to which it has sent its request
 }
 
 func clientOf(r *http.Request) Client {
-	c := Client{Addr: r.RemoteAddr}
+	c := Client{Addr: r.RemoteAddr, Asked: (&url.URL{Host: r.Host}).Hostname()}
 	if host, _, err := net.SplitHostPort(r.RemoteAddr); err == nil {
 		c.Addr = host
 	}

@@ -16,14 +16,6 @@ const siteWord = "%default%"
 // bootsByBMC reports whether a node's boot interface is one of those that Ironic's section [redfish] is for.
 func bootsByBMC(n *node.Node) bool { return strings.Contains(n.Interfaces["boot"], "redfish") }
 
-// agentAPI returns where a node's agent finds the API. A machine that its BMC boots may be outside the provisioning network.
-func (s *Server) agentAPI(n *node.Node) string {
-	if bootsByBMC(n) {
-		return cmp.Or(s.RedfishAPI, s.API)
-	}
-	return s.API
-}
-
 // appended returns the further kernel parameters of a node's agent, or of its ramdisk instance. Unlike in Ironic, instance_info has no
 // say over the agent: a lessee may write it, and the agent erases the disks for the next tenant.
 func (s *Server) appended(n *node.Node, instance bool) string {

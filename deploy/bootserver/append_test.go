@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/deploy/boot"
 	"ferrite/node"
 )
 
@@ -29,16 +30,19 @@ func TestTheWordDefaultStandsForTheSitesKernelParameters(t *testing.T) {
 			row.n.Interfaces = map[string]string{"boot": row.boot}
 			row.n.DriverInfo = map[string]any{"kernel_append_params": row.driver}
 			row.n.InstanceInfo = map[string]any{"kernel_append_params": row.instance}
-			s := &Server{Config: Config{Append: "site=1", RedfishAppend: "cd=1"}}
-			require.Equal(t, row.want, s.params(row.n, false).Append)
+			s := &Server{Config: Config{API: "http://api", Append: "site=1", RedfishAppend: "cd=1"}}
+			p, err := s.params(t.Context(), row.n, false, boot.Client{})
+			require.NoError(t, err)
+			require.Equal(t, row.want, p.Append)
 		})
 	}
 }
 
 func TestOnlyAgentsThatABMCBootsGetTheExternalURL(t *testing.T) {
 	s := &Server{Config: Config{API: "http://inside", RedfishAPI: "https://outside/"}}
-	for boot, want := range map[string]string{"ipxe": "http://inside", "idrac-redfish-virtual-media": "https://outside"} {
-		p := s.params(&node.Node{Interfaces: map[string]string{"boot": boot}}, true)
+	for name, want := range map[string]string{"ipxe": "http://inside", "idrac-redfish-virtual-media": "https://outside"} {
+		p, err := s.params(t.Context(), &node.Node{Interfaces: map[string]string{"boot": name}}, true, boot.Client{})
+		require.NoError(t, err)
 		require.Equal(t, []string{want, want + "/v1/continue_inspection"}, []string{p.API, p.Inspection})
 	}
 }

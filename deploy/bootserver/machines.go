@@ -64,7 +64,8 @@ func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (b
 		s.Logger.Info("an unknown machine has asked what to boot", "mac", mac, "from", from)
 		if n := s.standIn(client.Arch); n != nil {
 			s.prefetch(n)
-			return boot.Ramdisk{Node: unknownMachine, Params: s.params(n, true), Fallback: true}, nil
+			params, err := s.params(ctx, n, true, client)
+			return boot.Ramdisk{Node: unknownMachine, Params: params, Fallback: true}, err
 		}
 	}
 	if err != nil {
@@ -102,7 +103,8 @@ func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (b
 		return boot.Ramdisk{}, err
 	}
 	s.prefetch(n)
-	return boot.Ramdisk{Node: n.UUID, Params: s.params(n, n.Inspects())}, nil
+	params, err := s.params(ctx, n, n.Inspects(), client)
+	return boot.Ramdisk{Node: n.UUID, Params: params}, err
 }
 
 // Open returns the kernel, ramdisk or ISO image of a node that boots an agent or a ramdisk instance.

@@ -53,7 +53,7 @@ func (s *Server) ISOURL(n *node.Node, bmcHost string) (string, error) {
 
 // AgentSetup returns a text that changes with the parameters of the node's agent, apart from its token and those of an inspection.
 func (s *Server) AgentSetup(n *node.Node) string {
-	p := s.agentParams(n, false)
+	p := s.agentParams(n, s.configuredAPI(n), false)
 	trust := sha256.Sum256(p.Trust)
 	p.Trust = trust[:]
 	return fmt.Sprintf("%+v", p)
@@ -170,7 +170,10 @@ func (s *Server) OpenISO(ctx context.Context, n *node.Node, wait time.Duration) 
 		}
 		return f.Content, err
 	}
-	params := s.params(n, n.Inspects())
+	params, err := s.params(ctx, n, n.Inspects(), boot.Client{})
+	if err != nil {
+		return nil, err
+	}
 	if !params.Instance {
 		params.Token, params.Media = text(n.DriverInternalInfo, "agent_secret_token"), n.UUID
 	}

@@ -5,6 +5,7 @@ package bootserver
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
@@ -47,11 +48,13 @@ func (s *Server) seeksMachine() (found bool) {
 }
 
 // params is the kernel's command line, whether the machine boots from the network or from a CD.
-func (s *Server) params(n *node.Node, inspects bool) boot.Params {
+func (s *Server) params(ctx context.Context, n *node.Node, inspects bool, client boot.Client) (boot.Params, error) {
 	if n.BootsInstance() {
-		return s.instanceParams(n)
+		return s.instanceParams(n), nil
 	}
-	return s.agentParams(n, inspects)
+
+	api, err := s.agentAPI(ctx, n, client)
+	return s.agentParams(n, api, inspects), err
 }
 
 // CheckParams reports kernel parameters with which the node's agent, or its ramdisk instance, could not be booted.
@@ -59,20 +62,20 @@ func (s *Server) CheckParams(n *node.Node, instance, inspects bool) error {
 	if instance {
 		return s.instanceParams(n).Validate()
 	}
-	return s.agentParams(n, inspects).Validate()
+	return s.agentParams(n, s.configuredAPI(n), inspects).Validate()
 }
 
 func (s *Server) instanceParams(n *node.Node) boot.Params {
 	return boot.Params{Instance: true, Append: "root=/dev/ram0 " + s.appended(n, true) + " " + text(n.InstanceInfo, "ramdisk_kernel_arguments")}
 }
 
-func (s *Server) agentParams(n *node.Node, inspects bool) boot.Params {
+func (s *Server) agentParams(n *node.Node, urls string, inspects bool) boot.Params {
 	var apis, callbacks []string
 	callback := "/v1/continue_inspection"
 	if i := cmp.Or(n.Paused, n.Intent); i != nil && i.Media { // only this node's machine gets the CD, so it needs no address to be recognized
 		callback += "?node_uuid=" + n.UUID
 	}
-	for api := range strings.SplitSeq(s.agentAPI(n), ",") {
+	for api := range strings.SplitSeq(urls, ",") {
 		api = strings.TrimSuffix(strings.TrimRight(api, "/"), "/v1") // the agent appends it
 		apis, callbacks = append(apis, api), append(callbacks, api+callback)
 	}

@@ -16,7 +16,7 @@ func TestOnlyACDNamesItsNodeInTheCallback(t *testing.T) {
 		true:  "http://a/v1/continue_inspection?node_uuid=U,http://b/v1/continue_inspection?node_uuid=U",
 		false: "http://a/v1/continue_inspection,http://b/v1/continue_inspection",
 	} {
-		if got := s.agentParams(&node.Node{UUID: "U", Paused: &node.Intent{Media: media}}, true).Inspection; got != want {
+		if got := s.agentParams(&node.Node{UUID: "U", Paused: &node.Intent{Media: media}}, s.API, true).Inspection; got != want {
 			t.Errorf("found %s, wanted %s", got, want)
 		}
 	}

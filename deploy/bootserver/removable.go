@@ -35,7 +35,10 @@ func (s *Server) serveRemovable(w http.ResponseWriter, r *http.Request) {
 
 // RemovableImage returns the drive with the parameters of a node's agent.
 func (s *Server) RemovableImage(ctx context.Context, n *node.Node) (image.Image, error) {
-	params := s.params(n, n.Inspects())
+	params, err := s.params(ctx, n, n.Inspects(), boot.Client{})
+	if err != nil {
+		return image.Image{}, err
+	}
 	params.Trust = nil // the agent reads no files from this drive
 	return s.Cache.Build(ctx, image.Recipe{
 		Name: fmt.Sprintf("agent parameters %x", sha256.Sum256(fmt.Appendf(nil, "%#v", params))), Overhead: boot.RemovableSize,

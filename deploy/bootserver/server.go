@@ -70,6 +70,8 @@ type Server struct {
 
 	Discovery bool // unknown machines boot the inspection ramdisk
 
+	// CatalogAPI returns the API's URL in Keystone's catalog. If it fails or is nil, agents get API.
+	CatalogAPI func(context.Context) (string, error)
 	// BootFiles returns the URLs of the kernel and the ramdisk that a node boots.
 	BootFiles func(*node.Node) (kernel, ramdisk string)
 	// ReadyISO returns the URL of a ready-made ISO image that a node boots instead, or "".
@@ -96,6 +98,7 @@ const (
 func (s *Server) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/boot/", s.byListener(boot.Handler{Machines: s, Keys: s.signingKeys, URL: s.URL, EFI: s.ipxeByHTTP()}))
+	mux.Handle("GET /boot.ipxe", http.RedirectHandler("/boot/ipxe", http.StatusFound)) // what DHCP servers name for Ironic
 	mux.HandleFunc("GET /images/{sum}/{signature}/{file}", s.serveImage)
 	mux.HandleFunc("GET /media/{signature}/{file}", s.serveISO)
 	mux.HandleFunc("GET /media/{signature}/removable/{file}", s.serveRemovable)

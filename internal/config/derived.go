@@ -33,3 +33,8 @@ func (c *Config) AllGiven() map[string]string {
 	}
 	return all
 }
+
+// OnlySocket reports whether the API has a Unix socket and no port. The proxy in front of it usually has that port, and checks the logins.
+func (c *Config) OnlySocket() bool {
+	return c.String("api.unix_socket") != "" && !c.Given("api_listen")
+}

@@ -9,7 +9,7 @@ import "slices"
 var lateOptions = []Option{
 	{Key: "keystone_authtoken.insecure", Kind: Bool, Default: "false", Help: "do not check Keystone's certificate; keystone_authtoken.cafile is safer"},
 
-	{Key: "api.unix_socket", Kind: String, Help: "Unix socket at which the API is served to a proxy on the same host (default: none)"},
+	{Key: "api.unix_socket", Kind: String, Help: "Unix socket at which the API is served to a proxy on the same host; no port is opened then, unless api_listen is set too (default: none)"},
 	{Key: "api.unix_socket_mode", Kind: String, Help: "its permissions in octal, like 0660 (default: by the umask)"},
 
 	{Key: "oslo_policy.policy_file", Kind: String, Default: "policy.yaml", Help: "file of rules that replace those of the built-in policy; a relative name is looked for beside Ironic's files"},

@@ -8,6 +8,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"net"
 	"net/netip"
 	"net/url"
 	"slices"
@@ -70,13 +71,15 @@ func (d DHCP) validate() error {
 
 // baseURL returns where machines reach the boot server.
 func (d DHCP) baseURL() (string, error) {
-	if d.BootURL != "" {
+	u, err := url.Parse(d.BootURL)
+	wildcard := err == nil && net.ParseIP(u.Hostname()).IsUnspecified()
+	if d.BootURL != "" && !wildcard {
 		return strings.TrimRight(d.BootURL, "/"), nil
 	}
 	if at, err := netip.ParseAddrPort(d.BootListen); err == nil && !at.Addr().IsUnspecified() && at.Port() != 0 {
 		return "http://" + at.String(), nil
 	}
-	return "", errors.New("boot_url is empty, so Neutron's DHCP server cannot name the boot script: set it, or dhcp.dhcp_provider = none")
+	return "", errors.New("boot_url is empty or a wildcard, so Neutron's DHCP server cannot name the boot script: set it, or dhcp.dhcp_provider = none")
 }
 
 // tftpServer returns the address from which firmware loads iPXE. That of the boot server comes before our own, which dies with us.

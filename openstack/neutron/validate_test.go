@@ -31,6 +31,7 @@ func TestFlowsThatMustFailAreRefusedWithoutACall(t *testing.T) {
 		{"neutron", "service", func(r *rig) { r.node.DisablePowerOff, r.cfg.AllowStaysOn = true, true }, ""},
 		{"neutron", "rescue", func(r *rig) { r.node.DriverInfo = map[string]any{"rescuing_network": 5.0} }, "wanted a network's name"},
 		{"flat", "deploy", func(r *rig) { r.node.DriverInfo = map[string]any{"fail_on_binding_failure": "maybe"} }, "wanted true or false"},
+		{"flat", "deploy", func(r *rig) { r.cfg.DHCP.BootURL = "http://[::]:6386" }, "boot_url is empty or a wildcard"},
 		{"flat", "deploy", func(r *rig) { r.cfg.DHCP.BootURL = "" }, "boot_url is empty"},
 		{"flat", "clean", func(r *rig) { r.cfg.DHCP.BootURL = "http://boot.example" }, "pxe.tftp_server is empty"},
 	} {

@@ -59,5 +59,14 @@ func (c *Cloud) catalog(project string) []object {
 			entries = append(entries, object{"id": kind, "type": kind, "name": s.name, "endpoints": endpoints})
 		}
 	}
-	return entries
+	return append(entries, c.keystone.listed...)
+}
+
+// ListBareMetal sets the catalog's internal and public URL of the bare metal service.
+func (c *Cloud) ListBareMetal(internal, public string) {
+	entry := object{"id": "baremetal", "type": "baremetal", "name": "ironic", "endpoints": []object{
+		{"id": "ironic-public", "interface": "public", "region": Region, "region_id": Region, "url": public},
+		{"id": "ironic-internal", "interface": "internal", "region": Region, "region_id": Region, "url": internal},
+	}}
+	c.locked(func() { c.keystone.listed = []object{entry} })
 }

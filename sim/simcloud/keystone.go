@@ -60,6 +60,7 @@ type keystone struct {
 	tokens      map[string]*token
 	life        time.Duration
 	policies    Policies
+	listed      []object // entries of the catalog for services outside the cloud
 }
 
 func (c *Cloud) newKeystone() *service {

@@ -29,6 +29,7 @@ var (
 		"httpapi",
 		"conductor/internal/doubt", "conductor/internal/paths", "conductor/internal/reach", "fleet/problems", "conductor/internal/teardown",
 		"conductor/drivers",
+		"conductor/internal/catalogurl", "conductor/internal/unixsocket",
 		"deploy/ramdisklogs",
 		"notify/embedded", "notify/nova",
 		"persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "persistence/state",
@@ -155,6 +156,8 @@ var house = map[string]place{
 	"conductor/internal/doubt":        {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
 	"conductor/internal/paths":        {2, []string{"cluster"}, "probes the ports of the other members, and diverts requests; it knows neither the log nor nodes"},
 	"conductor/internal/reach":        {2, []string{"cluster"}, "compares the BMCs that the members reach; it knows neither the log nor drivers"},
+	"conductor/internal/catalogurl":   {2, []string{"openstack"}, "follows the API's URL in Keystone's catalog"},
+	"conductor/internal/unixsocket":   {0, nil, "opens the API's Unix socket"},
 	"conductor/internal/glancesource": {2, []string{"deploy/preflight", "node", "openstack/glance"}, "Glance as one source of the checks before a flow"},
 
 	"httpapi/policy/internal/oslo": {0, nil, "the language of policy files, without Ironic's rules"},

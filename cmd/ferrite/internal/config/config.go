@@ -65,6 +65,7 @@ The YAML output is a file for --config, without the passwords, which are not sho
 }
 
 func newCheck(env *cmdutil.Env) *cobra.Command {
+	var dropIn bool
 	c := &cobra.Command{
 		Use: "check", Short: "Check settings without starting anything", Args: cmdutil.NoArgs,
 		Long: `Check flags, environment and file as "ferrite serve" would, without starting anything. It also reads the files that the
@@ -72,9 +73,17 @@ settings name and reports ignored lines, such as a user without a bcrypt hash. E
 source and the allowed values. An option of Ironic's that restricts something and has no effect here is an error too, and so is an
 inspection rule that can never work, although "ferrite serve" only warns of them. The exit code is 2 if there is an error.
 For each option of Ironic's that has another name here, it says which key it became. It warns of each default that this
-site would notice because it is not Ironic's. With several files, it lists them in their order, each with the keys that it gives.`,
-		Example: "  ferrite config check --config ferrite.yaml",
+site would notice because it is not Ironic's. With several files, it lists them in their order, each with the keys that it gives.
+
+If no client could reach the conductor or no machine could boot from it, the check prints the lines that are missing, and
+ends with "incomplete" instead of "ok". The exit code is still 0, because a site may have servers of its own for that.`,
+		Example: "  ferrite config check --config ferrite.yaml\n" +
+			"  ferrite config check --config ironic.conf --drop-in > " + dropInName,
 		RunE: func(c *cobra.Command, _ []string) error {
+			if dropIn {
+				return printDropIn(c)
+			}
+
 			var cc conductor.Config
 			var files []settings.FileCheck
 			s, surprises, err := settings.LoadForCheck(c)
@@ -102,6 +111,7 @@ site would notice because it is not Ironic's. With several files, it lists them 
 				if s != nil { // a site's own file often has a restriction, which must not hide the rest
 					printWarnings(c, s, surprises)
 					printOrigins(c, s)
+					printGaps(c, s.Gaps())
 				}
 				if len(lines) == 1 {
 					return err
@@ -124,12 +134,17 @@ site would notice because it is not Ironic's. With several files, it lists them 
 					fmt.Fprintf(c.OutOrStdout(), "note: %s %s, %s\n", f.Setting, f.File, ui.Plain(r.String()))
 				}
 			}
+			if gaps := s.Gaps(); len(gaps) > 0 {
+				printGaps(c, gaps)
+				return nil
+			}
 			fmt.Fprintf(c.OutOrStdout(), "ok: %d settings differ from their defaults or repeat them\n", len(settings.Rows(s, &cc, false)))
 			return nil
 		},
 	}
 	settings.Bind(c)
 	settings.Hide(c)
+	c.Flags().BoolVar(&dropIn, "drop-in", false, "only print the missing lines, as a file for ironic.conf.d")
 	return c
 }
 

@@ -65,6 +65,9 @@ func (e *examination) configuration(c *cobra.Command) {
 	for _, note := range e.settings.Notes() {
 		e.add(areaSettings.Warn("in use", note, "settings that have an effect", "take it out"))
 	}
+	for _, gap := range e.settings.Gaps() {
+		e.add(areaSettings.Warn("addresses", gap.Problem, "a conductor that clients and machines reach", `add the lines that "ferrite config check" prints`))
+	}
 	e.guards()
 	if _, _, err := net.SplitHostPort(e.cfg.APIListen); err == nil && e.cfg.AuthStrategy == "noauth" && !config.Loopback(e.cfg.APIListen) {
 		e.add(areaSettings.Warn("who may use the API", "everybody who reaches "+e.cfg.APIListen, "users that sign in", "auth_strategy: http_basic, htpasswd_file and api_tls_cert"))

@@ -85,6 +85,9 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 		log.Warn(what)
 	}
 	logPolicy(log, s, cfg.Keystone.PolicyFiles)
+	for _, gap := range s.Gaps() {
+		log.Warn(gap.Problem + `; "ferrite config check" prints the lines to add`)
+	}
 	for _, f := range files {
 		textfile.Tell(log, f.Setting, f.File, f.Remarks)
 	}

@@ -26,6 +26,9 @@ func Conductor(s *config.Config, version string) (conductor.Config, error) {
 	s.Fill(&c)
 	c.Redfish.KeptConnectionsGiven = s.Given("redfish.kept_connections")
 	c.Redfish.ConnectRateGiven = s.Given("redfish.connect_rate")
+	if s.OnlySocket() {
+		c.APIListen = ""
+	}
 	if name := s.String("name"); name != "" {
 		c.Name = name
 	}

@@ -252,3 +252,13 @@ func TestFilesAreRead(t *testing.T) {
 		t.Errorf("TLS %v, key of %d bytes", got.APITLS, len(got.Key))
 	}
 }
+
+func TestASocketReplacesOnlyTheDefaultPort(t *testing.T) {
+	c, err := configOf(t, "--api-unix-socket=api")
+	require.NoError(t, err)
+	require.Empty(t, c.APIListen, "the port would lead around the proxy's login")
+
+	c, err = configOf(t, "--api-unix-socket=api", "--api-listen=127.0.0.1:1")
+	require.NoError(t, err)
+	require.Equal(t, "127.0.0.1:1", c.APIListen)
+}

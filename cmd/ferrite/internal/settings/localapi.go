@@ -63,6 +63,10 @@ func ownAuthority(s *config.Config) string {
 
 // OwnAPI is the address of the API that the settings describe, as seen from this machine.
 func OwnAPI(s *config.Config) string {
+	if proxy := s.String("public_endpoint"); s.OnlySocket() && proxy != "" {
+		return proxy
+	}
+
 	scheme := "http://"
 	if s.HTTPS() {
 		scheme = "https://"

@@ -16,6 +16,13 @@ done
 eventually ironic nodes/r07n02/states/provision -X PUT --json '{"target": "provide"}'
 eventually says '"provision_state": "available' ironic nodes/r07n02/states
 
+mkdir copy
+cd copy
+printf '[deploy]\nhttp_url = http://127.0.0.2:8080\n' >ironic.conf
+@run MIGRATING.md --drop-in
+says 'boot_url +http://127.0.0.2:6386' ferrite config show --config ironic.conf
+cd ..
+
 sqlite3 -csv -header ironic.db 'SELECT uuid, driver_info FROM nodes' >passwords.txt # exports.sh runs the page's block
 @run MIGRATING.md --dry-run
 @run MIGRATING.md moved to Ferrite

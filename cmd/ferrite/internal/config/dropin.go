@@ -1,0 +1,47 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package config
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/cmd/ferrite/internal/settings"
+	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/config"
+)
+
+// dropInName sorts after the site's own files, so that its lines win.
+const dropInName = "ironic.conf.d/zz-ferrite.conf"
+
+// printDropIn prints nothing but the file, so that it can be redirected.
+func printDropIn(c *cobra.Command) error {
+	s, err := settings.Load(c)
+	if err != nil {
+		return err
+	}
+
+	_, err = fmt.Fprint(c.OutOrStdout(), config.DropIn(s.Gaps()))
+	return err
+}
+
+// printGaps ends the report on settings with which clients or machines would not find the conductor.
+func printGaps(c *cobra.Command, gaps []config.Gap) {
+	if len(gaps) == 0 {
+		return
+	}
+
+	out := c.OutOrStdout()
+	for _, gap := range gaps {
+		fmt.Fprintln(out, "missing:", ui.Plain(gap.Problem))
+	}
+
+	fmt.Fprintln(out)
+	for line := range strings.SplitSeq(config.DropIn(gaps), "\n") {
+		fmt.Fprintln(out, strings.TrimRight("    "+ui.Plain(line), " "))
+	}
+	fmt.Fprintf(out, "incomplete: add these lines, for example by repeating the command with --drop-in > %s\n", dropInName)
+}
