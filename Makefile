@@ -176,6 +176,11 @@ tempest: build ## Ironic's own API tests against a conductor with Keystone token
 	@scripts/test-deps tempest
 	TEMPEST=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v -run '^TestTempest$$' ./test
 
+.PHONY: rabbitmq
+rabbitmq: build ## notifications reach oslo.messaging's listener through Debian's RabbitMQ, while the broker and the leader are killed
+	scripts/test-deps rabbitmq
+	RABBITMQ=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v -run '^TestRabbit' ./test
+
 .PHONY: qemu
 qemu: build ## real firmware and a real kernel under emulation boot from a conductor in each way, a few minutes
 	scripts/test-deps qemu && scripts/qemu-guest

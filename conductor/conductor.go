@@ -24,6 +24,7 @@ import (
 	"ferrite/conductor/drivers"
 	"ferrite/conductor/founding"
 	"ferrite/conductor/internal/paths"
+	"ferrite/conductor/internal/rabbit"
 	"ferrite/conductor/internal/reach"
 	"ferrite/conductor/internal/teardown"
 	"ferrite/console"
@@ -63,6 +64,8 @@ type Conductor struct {
 	sharedBMCs   *routing.SharedBMCs
 	nats         natsServer // nil = none is embedded
 	publisher    *notify.Publisher
+	toRabbit     *notify.Publisher // nil = no notifications go to RabbitMQ
+	sensorRelay  *rabbit.Relay     // nil = no sensor data does
 	telling      liveEncoder
 	glance       *glance.Client                    // nil = no image comes from there
 	nova         *nova.Caller                      // nil = no callbacks to Nova

@@ -17,6 +17,7 @@ import (
 	"ferrite/actors"
 	"ferrite/conductor/drivers"
 	"ferrite/conductor/internal/catalogurl"
+	"ferrite/conductor/internal/rabbit"
 	"ferrite/conductor/internal/unixsocket"
 	"ferrite/console"
 	"ferrite/deploy/bootserver"
@@ -104,6 +105,7 @@ type Config struct {
 	Topics             []string    `setting:"versioned_notifications_topics"`
 	NovaPower          bool        `setting:"nova.send_power_notifications"`
 	Nova               nova.Config // Nova's endpoint; none = no callbacks
+	Rabbit             rabbit.Settings
 
 	DrainTimeout time.Duration `setting:"graceful_shutdown_timeout"`
 	ServeOn      time.Duration // how long requests are still served after /readyz has turned red

@@ -54,7 +54,7 @@ var metrics = []metric{
 	{"conductor_nova_superseded_total", "Power updates not sent because a newer one of the same server was.", func(f figures) float64 { return float64(f.nova.Superseded) }},
 	{"conductor_nova_failed_total", "Requests to Nova or Keystone that failed; each is tried three times.", func(f figures) float64 { return float64(f.nova.Failed) }},
 	{"conductor_nova_dropped_total", "Power updates that Nova refused, or did not take in three tries.", func(f figures) float64 { return float64(f.nova.Dropped) }},
-	{"conductor_notify_outbox", "Events in the outbox that have yet to be sent to NATS or Nova; every conductor knows it: take max, not sum.", func(f figures) float64 { return float64(f.store.OutboxDepth) }},
+	{"conductor_notify_outbox", "Events in the outbox that have yet to be sent to NATS, RabbitMQ or Nova; every conductor knows it: take max, not sum.", func(f figures) float64 { return float64(f.store.OutboxDepth) }},
 	{"conductor_notify_dropped_total", "Notifications dropped because the outbox was full; every conductor counts all of them: take max, not sum.", func(f figures) float64 { return float64(f.store.OutboxDropped) }},
 	{"conductor_mailbox_depth", "Requests that wait for their node's actor.", func(f figures) float64 { return float64(f.fleet.Waiting) }},
 	{"conductor_bmc_shared_nodes", "Nodes whose BMC address another, earlier node has too.", func(f figures) float64 { return float64(f.twice) }},
@@ -148,6 +148,7 @@ func (c *Conductor) ownMetrics(s scrape) {
 		s.add("conductor_notify_up", "0 while this conductor publishes and NATS does not confirm it, else 1.", oneIf(!f.bus.Stuck), nil)
 		s.add("conductor_notify_publisher", "1 on the conductor that publishes notifications: the one that leads the log.", oneIf(f.bus.Runs), nil)
 	}
+	c.rabbitMetrics(s)
 	c.ageMetrics(s)
 	c.healthMetrics(s)
 	c.front.tokenMetrics(s)

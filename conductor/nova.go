@@ -57,8 +57,13 @@ func (c Config) subnetTopic() string {
 	}
 }
 
-// checkMessaging returns an error that names an invalid setting of NATS, the outbox or Nova.
+// checkMessaging returns an error that names an invalid setting of NATS, RabbitMQ, the outbox or Nova.
 func (c Config) checkMessaging() error {
+	err := c.Rabbit.Validate()
+	if err != nil {
+		return err
+	}
+
 	switch {
 	case c.NATSJetStream && c.NATSURL == "":
 		return fmt.Errorf("nats_jetstream is set, but nats_url is not: the embedded server stores nothing, wanted a NATS with JetStream")

@@ -27,10 +27,16 @@ func (c *Conductor) collect(context.Context) error {
 		if err != nil {
 			return fmt.Errorf("nats_url: %w", err)
 		}
-		out = notify.NewCasual(bus, c.log)
+		out = notify.NewCasual(bus, "NATS", c.log)
 	}
+
+	toRabbit, err := c.relaySensors()
+	if err != nil {
+		return err
+	}
+
 	collector := sensors.New(sensors.Config{
-		Settings: c.cfg.Sensors, Host: c.cfg.Name, Format: c.cfg.NotificationFormat, Out: out, Logger: c.log,
+		Settings: c.cfg.Sensors, Host: c.cfg.Name, Format: c.cfg.NotificationFormat, Out: out, Copy: toRabbit, Logger: c.log,
 		Store: c.store, Wanted: c.placement.Mine, Fleet: c.fleet, Sweep: c.fleet.Sweep(), Drivers: c.drivers, Policy: &c.cfg.Policy,
 		Requests: c.requestTimes, Visits: &c.visits, Place: c.placeOf,
 	})

@@ -45,7 +45,7 @@ func (c *Conductor) start(ctx context.Context) error {
 		return err
 	}
 	act := func(context.Context) error { return c.act(keeper) }
-	for _, next := range []func(context.Context) error{c.messaging, c.callback, act, c.collect, c.watchBaselines, c.watchHealth} {
+	for _, next := range []func(context.Context) error{c.messaging, c.callback, c.sendToRabbit, act, c.collect, c.watchBaselines, c.watchHealth} {
 		if err := next(ctx); err != nil {
 			return err
 		}

@@ -5,6 +5,7 @@ package notify
 
 import (
 	"bytes"
+	"encoding/json"
 	"strconv"
 
 	"github.com/google/uuid"
@@ -30,6 +31,22 @@ func inFormat(format string, envelope []byte) []byte {
 	return append(jsontext.AppendEscaped([]byte(osloHead), envelope), osloTail...)
 }
 
+// Reformat returns a body of either format in the given one.
+func Reformat(body []byte, format string) ([]byte, error) {
+	if !bytes.HasPrefix(body, []byte(osloHead)) {
+		return inFormat(format, body), nil
+	}
+	if format == Oslo {
+		return body, nil
+	}
+
+	var wrapper struct {
+		Envelope string `json:"oslo.message"`
+	}
+	err := json.Unmarshal(body, &wrapper)
+	return []byte(wrapper.Envelope), err
+}
+
 // Place names an event by its position in the log, "revision.index": header Ferrite-Rev, and the name that the message id is made
 // from.
 func Place(rev node.Rev, index int) string {
@@ -44,19 +61,23 @@ func messageID(space uuid.UUID, place string) string {
 	return uuid.NewSHA1(space, []byte(place)).String()
 }
 
-// withID returns a copy of an encoded body with its message_id as first key, in either format. A body that is no JSON object is returned as it is: it came from elsewhere.
-func withID(body []byte, id string) []byte {
-	at, key, end := 1, `"message_id":"`, `"`
+// withID returns a copy of an encoded body with its message_id.
+func withID(body []byte, id string) []byte { return WithField(body, "message_id", id) }
+
+// WithField returns a copy of an encoded body with a new first field, in either format. Its name and value must need no escaping.
+// A body that is no JSON object is returned as it is: it came from elsewhere.
+func WithField(body []byte, name, value string) []byte {
+	at, key, end := 1, `"`+name+`":"`, `"`
 	if bytes.HasPrefix(body, []byte(osloHead)) {
-		at, key, end = len(osloHead)+1, `\"message_id\":\"`, `\"`
+		at, key, end = len(osloHead)+1, `\"`+name+`\":\"`, `\"`
 	}
 	if len(body) <= at || body[at-1] != '{' {
 		return body
 	}
-	out := make([]byte, 0, len(body)+len(key)+len(id)+len(end)+1)
+	out := make([]byte, 0, len(body)+len(key)+len(value)+len(end)+1)
 	out = append(out, body[:at]...)
 	out = append(out, key...)
-	out = append(out, id...)
+	out = append(out, value...)
 	out = append(out, end...)
 	if body[at] != '}' {
 		out = append(out, ',')

@@ -28,6 +28,8 @@ type Config struct {
 	Cluster string
 	// Takes selects this publisher's events by subject; it skips the others. nil = all but Internal ones.
 	Takes func(subject string) bool
+	// Receiver is what the log calls the other end of the bus; "" = NATS.
+	Receiver string
 }
 
 const (
@@ -50,7 +52,7 @@ func placeOf(o Outgoing) place { return place{o.Rev, o.Index} }
 // before reports whether a lies before b.
 func (a place) before(b place) bool { return a.rev < b.rev || a.rev == b.rev && a.index < b.index }
 
-// Publisher carries events from the log to NATS: in order, at least once (N2). Only the leader of the log runs one.
+// Publisher carries events from the log to a bus: in order, at least once (N2). Only the leader of the log runs one.
 type Publisher struct {
 	feed  Feed
 	bus   Bus
@@ -80,7 +82,8 @@ func New(cfg Config) *Publisher {
 		p.takes = func(subject string) bool { return !Internal(subject) }
 	}
 	p.reading = outage{what: "notifications cannot be read from the log", over: "notifications can be read from the log again"}
-	p.sending = outage{what: "notifications wait: NATS does not take them", over: "NATS takes notifications again"}
+	receiver := cmp.Or(cfg.Receiver, "NATS")
+	p.sending = outage{what: "notifications wait: " + receiver + " does not take them", over: receiver + " takes notifications again"}
 	p.saving = outage{what: "the position of the notification publisher cannot be saved: some will come twice", over: "the position of the notification publisher is saved again"}
 	return p
 }

@@ -162,9 +162,10 @@ func nullable(s string) any {
 // casualPause is how long nothing is sent after a failure: best-effort messages are not worth waiting for.
 const casualPause = 15 * time.Second
 
-// Casual sends packets that bypass the log: at most once, and not at all for a while after NATS did not take one. It may be used
+// Casual sends packets that bypass the log: at most once, and not at all for a while after the bus did not take one. It may be used
 // from any goroutine.
 type Casual struct {
+	name string // of the receiver
 	log  *slog.Logger
 	life context.Context // of the connection: it outlives the caller who happened to make it
 	end  context.CancelFunc
@@ -174,14 +175,14 @@ type Casual struct {
 	until time.Time // nothing is sent before
 }
 
-// NewCasual sends over a bus that nobody else uses.
-func NewCasual(bus Bus, log *slog.Logger) *Casual {
-	c := &Casual{bus: bus, log: log}
+// NewCasual sends over a bus that nobody else uses. The log calls its other end receiver.
+func NewCasual(bus Bus, receiver string, log *slog.Logger) *Casual {
+	c := &Casual{bus: bus, name: receiver, log: log}
 	c.life, c.end = context.WithCancel(context.Background())
 	return c
 }
 
-// Send reports whether NATS accepted the packets of one message. It reconnects once if the connection has broken.
+// Send reports whether the bus accepted the packets of one message. It reconnects once if the connection has broken.
 func (c *Casual) Send(packets []Packet) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -197,13 +198,13 @@ func (c *Casual) Send(packets []Packet) bool {
 		if c.life.Err() != nil {
 			return false
 		}
-		if errors.Is(err, ErrRefused) { // this message, not NATS
-			c.log.Warn("sensor data was refused by NATS", "node", packets[0].Node, "bytes", len(packets[0].Body), "error", err)
+		if errors.Is(err, ErrRefused) { // this message, not the bus
+			c.log.Warn("sensor data was refused by "+c.name, "node", packets[0].Node, "bytes", len(packets[0].Body), "error", err)
 			return false
 		}
 	}
 	c.until = time.Now().Add(casualPause)
-	c.log.Warn("sensor data is not sent for a while: NATS does not take it", "pause", casualPause.String(), "error", err)
+	c.log.Warn("sensor data is not sent for a while: "+c.name+" does not take it", "pause", casualPause.String(), "error", err)
 	return false
 }
 

@@ -116,7 +116,7 @@ func TestSensorMessage(t *testing.T) {
 // TestCasual: a broken connection is made again once; after that nothing is sent for a while, and nobody waits.
 func TestCasual(t *testing.T) {
 	bus := &faulty{}
-	c := NewCasual(bus, slog.New(slog.DiscardHandler))
+	c := NewCasual(bus, "NATS", slog.New(slog.DiscardHandler))
 	two := []Packet{{Subject: "a"}, {Subject: "b"}}
 	if !c.Send(two) || !slices.Equal(bus.taken, []string{"a", "b"}) {
 		t.Fatalf("sent %q", bus.taken)

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/openstack/keystone/keystonetest"
+	"ferrite/test/internal/rabbitmq"
 )
 
 // outdated are tests of plugin 2.5.0 that must fail. They expect that the volumes of a powered-on node in state enroll cannot be
@@ -27,8 +28,13 @@ func TestTempest(t *testing.T) {
 	if os.Getenv("TEMPEST") == "" {
 		t.Skip("run by make tempest")
 	}
+	broker := rabbitmq.Start(t, "")
+	bus := rabbitmq.Settings(t, broker.URL(), "")
+	listener := rabbitmq.Listen(t, bus, rabbitmq.Topic)
+
 	// With an agent ramdisk, ipmi defaults to deploy interface direct as in Ironic. No test boots it.
-	_, k := newKeystoneSite(t, "--deploy-kernel", "file:///unused/kernel", "--deploy-ramdisk", "file:///unused/ramdisk")
+	_, k := newKeystoneSite(t, "--transport-url", broker.URL(), "--oslo-messaging-notifications-driver", "messagingv2",
+		"--deploy-kernel", "file:///unused/kernel", "--deploy-ramdisk", "file:///unused/ramdisk")
 	dir := t.TempDir()
 	fill := strings.NewReplacer("@DIR@", dir, "@KEYSTONE@", k.URL, "@PASSWORD@", keystonetest.Password)
 	for _, name := range []string{"tempest.conf", "accounts.yaml"} {
@@ -55,4 +61,5 @@ func TestTempest(t *testing.T) {
 	t.Log(summary[0])
 	ran, _ := strconv.Atoi(summary[1])
 	assert.Greater(t, ran, 200)
+	listener.Await("baremetal.node.create.end", "baremetal.port.delete.end", "baremetal.node.power_set.end")
 }

@@ -45,6 +45,10 @@ var fileNames = map[string]string{
 	"inspection_rules.built_in_rules": "inspection-rules.yaml",
 
 	"trait_based_networking_config_file": "network-traits.yaml",
+
+	"oslo_messaging_rabbit.ssl_ca_file":   "rabbitmq-ca.pem",
+	"oslo_messaging_rabbit.ssl_cert_file": "rabbitmq.pem",
+	"oslo_messaging_rabbit.ssl_key_file":  "rabbitmq.key",
 }
 
 func keyText(keys [][]byte) (text []byte) {

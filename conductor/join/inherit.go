@@ -33,7 +33,10 @@ var clusterPorts = []string{"api_listen", "gossip_listen", "raft_listen", "remot
 var ownURLs = []string{"public_endpoint", "boot_url", "boot_tls_url", "agent_api_url", "deploy.external_http_url", "deploy.external_callback_url"}
 
 // optionalFiles are the settings that may hold a boolean, or name a file that does not exist.
-var optionalFiles = []string{"webserver_verify_ca", "oci.verify_ca", "oci.authentication_config"}
+var optionalFiles = []string{
+	"webserver_verify_ca", "oci.verify_ca", "oci.authentication_config",
+	"oslo_messaging_rabbit.ssl_ca_file", "oslo_messaging_rabbit.ssl_cert_file", "oslo_messaging_rabbit.ssl_key_file",
+}
 
 func exists(file string) bool {
 	_, err := os.Stat(file)

@@ -26,6 +26,7 @@ type Config struct {
 	Host     string                  // this conductor's name
 	Format   string                  // of the messages: "bare" or "oslo"
 	Out      *notify.Casual          // nil = there is no NATS
+	Copy     func([]notify.Packet)   // also gets each message, and must not wait; may be nil
 	Store    Store                   // has the nodes of all conductors
 	Wanted   func(n *node.Node) bool // whether this conductor owns a node
 	Fleet    Fleet                   // reads a machine's sensors
@@ -228,8 +229,12 @@ func (s *Collector) one(ctx context.Context, t *visits.Turn, n *node.Node, round
 	s.send(s.encoder.Encode(n, time.Now(), s.encoder.Payload(sorted, all)))
 }
 
-// send hands a message to NATS, if there is one.
+// send hands a message to NATS and to Copy, where those exist.
 func (s *Collector) send(packets []notify.Packet, err error) {
+	if err == nil && s.cfg.Copy != nil {
+		s.cfg.Copy(packets)
+	}
+
 	switch {
 	case err != nil:
 		s.log.Error("sensor data cannot be encoded", "error", err)

@@ -110,7 +110,7 @@ func librarySections() []ironicSection {
 		}},
 		{"oslo_messaging_rabbit", []ironicOption{
 			honored(onOff, "amqp_auto_delete").preset("false").formerly("DEFAULT.amqp_auto_delete"),
-			honored(onOff, "amqp_durable_queues rabbit_quorum_queue").preset("false"),
+			honored(onOff, "amqp_durable_queues rabbit_quorum_queue ssl_enforce_hostname_verification").preset("false"),
 			honored(onOff, "rabbit_ha_queues").preset("false").formerly("DEFAULT.rabbit_ha_queues"),
 			honored(number, "rabbit_quorum_delivery_limit").preset("0"),
 			honored(number, "rabbit_quorum_max_memory_bytes").preset("0").formerly("rabbit_quroum_max_memory_bytes"),
@@ -126,7 +126,7 @@ func librarySections() []ironicSection {
 			lost(onOff, "ssl_enforce_fips_mode").preset("false").loss(isTrue, "the cipher suites are Go's defaults").
 				unless(not(sendsToRabbit)),
 			moot(onOff, "direct_mandatory_flag enable_cancel_on_failover heartbeat_in_pthread rabbit_stream_fanout "+
-				"rabbit_transient_quorum_queue ssl_enforce_hostname_verification use_queue_manager"),
+				"rabbit_transient_quorum_queue use_queue_manager"),
 			moot(number, "heartbeat_rate heartbeat_timeout_threshold kombu_missing_consumer_retry_timeout "+
 				"kombu_reconnect_timeout rabbit_interval_max rabbit_qos_prefetch_count rabbit_retry_backoff "+
 				"rabbit_retry_interval rabbit_transient_queues_ttl"),

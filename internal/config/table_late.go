@@ -29,7 +29,8 @@ var lateOptions = []Option{
 	{Key: "oslo_messaging_rabbit.rabbit_quorum_max_memory_length", Kind: Int, Default: "0", Min: "0", Zero: "none", Help: "its x-max-in-memory-length"},
 	{Key: "oslo_messaging_rabbit.rabbit_quorum_max_memory_bytes", Kind: Int, Default: "0", Min: "0", Zero: "none", Help: "its x-max-in-memory-bytes"},
 	{Key: "oslo_messaging_rabbit.ssl", Kind: Bool, Default: "false", Help: "connect to RabbitMQ with TLS"},
-	{Key: "oslo_messaging_rabbit.ssl_ca_file", Kind: String, Help: "certificates of RabbitMQ's CA (PEM)"},
+	{Key: "oslo_messaging_rabbit.ssl_ca_file", Kind: String, Help: "certificates of RabbitMQ's CA (PEM; default: the system's)"},
+	{Key: "oslo_messaging_rabbit.ssl_enforce_hostname_verification", Kind: Bool, Default: "false", Help: "with ssl_ca_file: RabbitMQ's certificate must also name its host"},
 	{Key: "oslo_messaging_rabbit.ssl_cert_file", Kind: String, Help: "client certificate for RabbitMQ (PEM)"},
 	{Key: "oslo_messaging_rabbit.ssl_key_file", Kind: String, Help: "its key (PEM)"},
 }

@@ -31,13 +31,20 @@ groups:
         annotations:
           summary: 'NATS does not confirm notifications from {{ $labels.instance }}'
           description: 'Operations continue, and notifications wait in the outbox. Check NATS and nats_url.'
+      - alert: FerriteRabbitMQBacklog
+        expr: 'max by (job) (conductor_rabbitmq_backlog_seconds) > 300'
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'notifications have waited for RabbitMQ for more than 5 minutes'
+          description: 'Operations and NATS continue. Run ferrite doctor on the leader, which must have the settings for RabbitMQ.'
       - alert: FerriteNotificationsLost
-        expr: 'max by (job) (increase(conductor_notify_dropped_total[15m])) > 0 or sum by (job) (increase(conductor_notify_refused_total[15m])) > 0'
+        expr: 'max by (job) (increase(conductor_notify_dropped_total[15m])) > 0 or sum by (job) (increase(conductor_notify_refused_total[15m])) > 0 or sum by (job) (increase(conductor_rabbitmq_refused_total[15m])) > 0'
         for: 0m
         labels: {severity: critical}
         annotations:
           summary: 'notifications were lost'
-          description: 'The outbox was full (NATS away for too long), or a message is too big for NATS (max_payload). Consumers must read the nodes again.'
+          description: 'The outbox was full (NATS or RabbitMQ away for too long), or a message is too big for one of them. Consumers must read the nodes again.'
       - alert: FerriteNovaDropped
         expr: 'increase(conductor_nova_dropped_total[15m]) > 0'
         for: 0m

@@ -135,7 +135,28 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: notifications were lost
-              description: The outbox was full (NATS away for too long), or a message is too big for NATS (max_payload). Consumers must read the nodes again.
+              description: The outbox was full (NATS or RabbitMQ away for too long), or a message is too big for one of them. Consumers must read the nodes again.
+  - interval: 1m # RabbitMQ refuses a message at 10 minutes, and stops at 20
+    input_series:
+      - {series: 'conductor_rabbitmq_backlog_seconds{instance="c1"}', values: '1x20 60+60x20'}
+      - {series: 'conductor_rabbitmq_backlog_seconds{instance="c2"}', values: '1x20 60+60x20'}
+      - {series: 'conductor_rabbitmq_refused_total{instance="c1"}', values: '0x10 1x30'}
+    alert_rule_test:
+      - {eval_time: 24m, alertname: FerriteRabbitMQBacklog, exp_alerts: []}
+      - eval_time: 28m
+        alertname: FerriteRabbitMQBacklog
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 'notifications have waited for RabbitMQ for more than 5 minutes'
+              description: 'Operations and NATS continue. Run ferrite doctor on the leader, which must have the settings for RabbitMQ.'
+      - eval_time: 12m
+        alertname: FerriteNotificationsLost
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: 'notifications were lost'
+              description: 'The outbox was full (NATS or RabbitMQ away for too long), or a message is too big for one of them. Consumers must read the nodes again.'
   - interval: 1m # what goes wrong at 20 minutes; before that no alarm
     input_series:
       - {series: 'conductor_notify_up{instance="c1"}', values: '1x20 0x60'}

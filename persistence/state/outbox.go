@@ -165,6 +165,25 @@ func (r *Replica) Cursor(name string) (node.Rev, int) {
 	return rev, int(index)
 }
 
+// Unsent counts the events after a cursor, and returns the age of the oldest by its writer's clock. Nothing waits for a cursor that
+// does not exist. It does not use the disk.
+func (r *Replica) Unsent(name string, now time.Time) (events int, age time.Duration) {
+	c := r.lookup(persistence.Key{Kind: persistence.KindCursor, ID: name})
+	if c == nil {
+		return 0, 0
+	}
+	rev, index := decodeCursor(c.Value)
+
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	waiting := r.queue.live()[r.queue.count(rev, index, r.queue.len()):]
+	if len(waiting) == 0 {
+		return 0, 0
+	}
+	oldest := waiting[0].at
+	return len(waiting), time.Duration(max(seconds(now), oldest)-oldest) * time.Second
+}
+
 // MoveCursor moves a cursor forward, and trims the outbox up to the lowest one in the same entry. commit proposes an
 // entry and waits for it.
 func (r *Replica) MoveCursor(ctx context.Context, name string, rev node.Rev, index int, commit func(context.Context, *Entry) (node.Rev, error)) error {

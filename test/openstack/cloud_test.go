@@ -35,6 +35,7 @@ const (
 	neutron   = "http://127.0.0.1:22004/v2.0"
 	cinder    = "http://127.0.0.1:22006/v3"
 	ironic    = "http://127.0.0.1:22012"
+	broker    = "rabbit://guest:guest@127.0.0.1:22009/"
 
 	apiAddress  = "127.0.0.1:22005" // the bare metal service of the catalog
 	bootAddress = "127.0.0.1:22014"

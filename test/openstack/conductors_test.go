@@ -21,6 +21,7 @@ import (
 
 	"ferrite/internal/launch"
 	"ferrite/internal/launch/launchtest"
+	"ferrite/test/internal/rabbitmq"
 )
 
 // child prepares a process that inherits no settings.
@@ -109,6 +110,7 @@ func (c *cloud) startConductors(t *testing.T) {
 		--public-endpoint http://` + apiAddress + ` --boot-url http://` + bootAddress + `
 		--enabled-network-interfaces noop,flat,neutron --console-tcp --console-tcp-from 127.0.0.0/8 --ipmi-min-command-interval 0
 		--sync-power-state-interval 3s --force-power-state-during-sync=false
+		--notification-level info --oslo-messaging-notifications-driver messagingv2 --transport-url ` + broker + `
 		--deploy-kernel ` + c.kernel.ID + ` --deploy-ramdisk ` + c.ramdisk.ID + `
 		--neutron-provisioning-network provisioning --neutron-cleaning-network provisioning --neutron-rescuing-network provisioning --neutron-switch-timeout 15s`
 	for _, section := range []string{"keystone-authtoken", "nova", "glance", "neutron", "cinder"} {
@@ -135,9 +137,16 @@ func (c *cloud) ferrite(t *testing.T, args ...string) string {
 // doctor checks the cloud with the settings of a conductor.
 func (c *cloud) doctor(t *testing.T) {
 	report := c.ferrite(t, append([]string{"doctor"}, c.conductors[0].args[2:]...)...)
-	for _, service := range []string{"glance", "neutron", "cinder"} {
+	for _, service := range []string{"glance", "neutron", "cinder", "rabbitmq"} {
 		assert.Regexp(t, `(?mi)^ok .*`+service, report)
 	}
+}
+
+// notifications checks that all that the cluster has recorded waits in the cloud's RabbitMQ, although conductors were killed.
+func (c *cloud) notifications(t *testing.T) {
+	first := c.conductors[0]
+	recorded := rabbitmq.Recorded(t, first.client, first.api, c.system.token)
+	rabbitmq.Listen(t, rabbitmq.Settings(t, broker, ""), rabbitmq.Topic).AwaitAll(recorded)
 }
 
 // startBalancer runs HAProxy with the packaged configuration. Only addresses and files differ, and that clients use plain HTTP.

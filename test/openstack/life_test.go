@@ -71,6 +71,7 @@ func TestCloud(t *testing.T) {
 		func() { r.run(t, disks, disks.lifeWithFailingDisks()...) },
 		func() { r.run(t, lost, lost.lifeWithALostAddress()...) },
 	)
+	t.Run("notifications", c.notifications)
 }
 
 type step struct {

@@ -33,7 +33,7 @@ func New(env *cmdutil.Env) *cobra.Command {
 	a := env.API()
 	c := &cobra.Command{
 		Use: "doctor", Short: "Check a conductor and its host, and suggest fixes", Args: cmdutil.NoArgs,
-		Long: `Check the settings, the data folder, clocks, limits, ports, the running conductor, NATS, the company sign-in, OpenStack's services
+		Long: `Check the settings, the data folder, clocks, limits, ports, the running conductor, NATS, RabbitMQ, the company sign-in, OpenStack's services
 and each class of BMCs (driver and vendor). Each problem comes with the expected value and advice.
 The exit code is 1 if a check fails.
 
@@ -117,6 +117,7 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.add(told...)
 	e.keyRotation()
 	e.nats()
+	e.rabbit()
 	e.company()
 	e.userFiles()
 	e.policyFiles()

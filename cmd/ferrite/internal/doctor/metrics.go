@@ -66,6 +66,7 @@ var figureRows = []struct {
 	{"lost audit lines", "conductor_log_audit_dropped_total", "%d were dropped since the start", "\"ferrite node timeline\" still shows the requests to each node", false},
 	{"lost notifications", "conductor_notify_dropped_total", "%d were dropped from the full outbox since the start", "consumers must read the nodes again; raise outbox_max_mb", false},
 	{"refused notifications", "conductor_notify_refused_total", "%d were too big for NATS since the start", "raise max_payload there", false},
+	{"refused by RabbitMQ", "conductor_rabbitmq_refused_total", "%d notifications were too big since the start", "raise max_message_size there", false},
 	{"overload", "conductor_requests_shed_total", "%d requests were refused since the start because too many waited", "check what clients do, then max_waiting_requests and the disk", false},
 	{"own failures", "conductor_bmc_engine_failures_total", "%d failures of the IPMI engine's code since the start", "a bug: keep the log and report it (ferrite support-bundle)", false},
 	{"network", "conductor_bmc_socket_errors_total", "%d errors of receiving from BMCs since the start", "check the log and \"ip -s link\"", false},
@@ -81,6 +82,9 @@ func (e *examination) backlog() {
 	up, _ := e.metrics.Value("conductor_notify_up")
 	publishes, publisher := e.metrics.Value("conductor_notify_publisher")
 	found := fmt.Sprintf("%d events wait for NATS or Nova", waiting)
+	if e.metrics.Count("conductor_rabbitmq_backlog") > 0 {
+		found = fmt.Sprintf("%d events wait for NATS, RabbitMQ or Nova", waiting)
+	}
 	if publisher && publishes == 0 {
 		found += "; another conductor, the leader of the log, publishes them"
 	}

@@ -21,7 +21,7 @@ import (
 func knownSecrets(e *examination) *redact.Redactor {
 	r := redact.New(e.api.Password, cmdutil.Token())
 	for _, row := range e.settings.Effective() {
-		r.Learn([]string{row.Key + "=" + row.Value})
+		learn(r, []string{row.Key + "=" + row.Value})
 	}
 	lines := [][]string{os.Args, os.Environ()}
 	if e.pid != 0 { // its flags and environment may differ; only root and its user may read them
@@ -32,7 +32,7 @@ func knownSecrets(e *examination) *redact.Redactor {
 		}
 	}
 	for _, args := range lines {
-		r.Learn(slices.DeleteFunc(slices.Clone(args), isWorkingFolder))
+		learn(r, slices.DeleteFunc(slices.Clone(args), isWorkingFolder))
 		learnSettings(r, args)
 	}
 	files := []string{filepath.Join(e.cfg.DataDir, "cluster.key")}
@@ -46,6 +46,16 @@ func knownSecrets(e *examination) *redact.Redactor {
 		learnFile(r, f)
 	}
 	return r
+}
+
+// learn registers the secrets of settings or arguments, including the login of each further host in a transport_url.
+func learn(r *redact.Redactor, args []string) {
+	r.Learn(args)
+	for _, a := range args {
+		if strings.Contains(a, "rabbit://") || strings.Contains(a, "kombu://") {
+			r.Learn([]string{strings.ReplaceAll(a, ",", " rabbit://")})
+		}
+	}
 }
 
 // isWorkingFolder recognizes two variables of the shell that are named like passwords. Masking them would hide paths.
@@ -102,7 +112,7 @@ func learnLines(r *redact.Redactor, file string) {
 	for line := range strings.Lines(string(b)) {
 		line = strings.TrimSpace(line)
 		if at := strings.IndexAny(line, ":="); at > 0 { // YAML or INI
-			r.Learn([]string{strings.TrimSpace(line[:at]) + "=" + strings.Trim(strings.TrimSpace(line[at+1:]), `"'`)})
+			learn(r, []string{strings.TrimSpace(line[:at]) + "=" + strings.Trim(strings.TrimSpace(line[at+1:]), `"'`)})
 		}
 	}
 }

@@ -117,6 +117,13 @@ func CheckFiles(s *config.Config) ([]FileCheck, error) {
 	return looks, nil
 }
 
+// BrokerWarnings describes where notifications would not go as they do with Ironic.
+func BrokerWarnings(s *config.Config) []string {
+	var c conductor.Config
+	s.Fill(&c.Rabbit)
+	return c.Rabbit.Warnings()
+}
+
 // RuleFlaws describes the built-in inspection rules that can never work. A conductor starts with them, and warns.
 func RuleFlaws(s *config.Config) []string {
 	_, flaws, _ := conductor.BuiltInRules(s.String("inspection_rules.built_in_rules")) // InspectFiles reports a file that cannot be used

@@ -177,7 +177,7 @@ func TestEverySettingWithoutANoteReachesTheConductor(t *testing.T) {
 	}
 	reached := 0
 	for _, o := range config.Options {
-		if o.Note != "" || o.Late || elsewhereUsed[o.Key] != "" {
+		if o.Note != "" || elsewhereUsed[o.Key] != "" {
 			continue
 		}
 		args := []string{"--" + o.Flag() + "=" + other(o)}
