@@ -83,6 +83,7 @@ export function ConsolePanel({ uuid, driver, enabled, consoleInterface, tabs }: 
   const absent = consoleInterface === "no-console";
   const graphical = consoleInterface?.endsWith("graphical");
   const serial = !!consoleInterface && !absent && !graphical;
+  const replayable = serial && may("node:console:log");
 
   function switchConsole() {
     setParams({ tab: "console" });
@@ -97,7 +98,7 @@ export function ConsolePanel({ uuid, driver, enabled, consoleInterface, tabs }: 
         {screen && !replaying && enabled && <LiveControls uuid={uuid} screen={screen} />}
         <div class="buttons push">
           {screen && <Search screen={screen} />}
-          {serial && <button onClick={() => setReplaying(!replaying)}>{replaying ? "End replay" : "Replay"}</button>}
+          {replayable && <button onClick={() => setReplaying(!replaying)}>{replaying ? "End replay" : "Replay"}</button>}
           {(serial || graphical) && !replaying && may("node:set_console_state") && (
             <button class={enabled ? "" : "primary"} onClick={switchConsole}>
               {enabled ? "Disable" : "Enable console"}

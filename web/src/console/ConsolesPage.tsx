@@ -63,7 +63,7 @@ export function ConsolesPage() {
     const timer = setTimeout(() => setSearch(typed), TYPING_PAUSE_MS);
     return () => clearTimeout(timer);
   }, [typed]);
-  const allowed = may("node:console:read");
+  const allowed = may("node:console:log");
   const { data, error } = useAPI<ConsoleList>(allowed && `x/consoles?${search}`, grep && since ? 15_000 : 1500, enabled.value.length);
   if (!allowed)
     return (

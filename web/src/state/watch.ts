@@ -33,7 +33,7 @@ const SILENCE_MS = 35_000;
 /** Follows one socket until it ends. Returns the revision to resume from, or undefined if the fleet must be read again. */
 function follow(from: number): Promise<number | undefined> {
   return new Promise((resolve) => {
-    const kinds = ["nodes", may("bulk:get") && "x/bulk", me.value?.system && may("port:get") && "ports"].filter(Boolean);
+    const kinds = ["nodes", may("bulk:get") && "x/bulk", me.value?.system && may("port:list") && "ports"].filter(Boolean);
     const socket = openSocket(`x/watch?from=${from}&kinds=${kinds}&fields=${ROW_FIELDS},${BMC_FIELDS},${HARDWARE_FIELDS}`);
     // A browser hides the status of a refused upgrade, so a socket without any message counts as a 410.
     let revision: number | undefined;
