@@ -14,6 +14,8 @@ import (
 
 	"ferrite/httpapi"
 	"ferrite/node"
+	"ferrite/openstack/keystone"
+	"ferrite/openstack/keystone/keystonetest"
 	"ferrite/persistence"
 )
 
@@ -78,8 +80,20 @@ func (yes) Do(_ context.Context, _ string, _ node.Meta, m node.Msg) (any, error)
 }
 
 func benchmarkRequest(b *testing.B, nodes int, method, uri, body string) {
+	benchmarkRequestOf(b, "", nodes, method, uri, body)
+}
+
+// benchmarkRequestOf sends the request of a user of Keystone; "" = there is no authentication.
+func benchmarkRequestOf(b *testing.B, user string, nodes int, method, uri, body string) {
+	var tokens *keystone.Validator
+	var token string
+	if user != "" {
+		k := keystonetest.Start(b)
+		tokens, token = validatorOf(b, k), k.Token(user)
+	}
+
 	discard := slog.New(slog.DiscardHandler)
-	api, err := httpapi.New(httpapi.Config{Commands: yes{}, Reader: newShelf(nodes), Hardware: hardware{}, Members: members{}, Logger: discard, Audit: discard})
+	api, err := httpapi.New(httpapi.Config{Commands: yes{}, Reader: newShelf(nodes), Hardware: hardware{}, Members: members{}, Logger: discard, Audit: discard, Tokens: tokens})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -91,6 +105,9 @@ func benchmarkRequest(b *testing.B, nodes int, method, uri, body string) {
 		ctx.Request.SetRequestURI(uri)
 		ctx.Request.Header.SetHost("h:6385")
 		ctx.Request.Header.Set("X-OpenStack-Ironic-API-Version", "1.115")
+		if token != "" {
+			ctx.Request.Header.Set("X-Auth-Token", token)
+		}
 		ctx.Request.SetBodyString(body)
 		api.Handler(&ctx)
 	}
@@ -107,6 +124,15 @@ func benchmarkRequest(b *testing.B, nodes int, method, uri, body string) {
 
 func BenchmarkGetNode(b *testing.B) {
 	benchmarkRequest(b, 1000, "GET", "/v1/nodes/"+fleetID(500), "")
+}
+
+func BenchmarkGetNodeWithKeystone(b *testing.B) {
+	benchmarkRequestOf(b, "member@system", 1000, "GET", "/v1/nodes/"+fleetID(500), "")
+}
+
+// The project has no nodes, so this measures 1,000 verdicts.
+func BenchmarkListOfAProject(b *testing.B) {
+	benchmarkRequestOf(b, "member@blue", 1000, "GET", "/v1/nodes", "")
 }
 
 func BenchmarkListDetail1000(b *testing.B) {

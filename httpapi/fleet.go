@@ -107,8 +107,8 @@ func (r *request) fleetQuery(more ...string) (fields []*wire.Field[node.Node], k
 			keep = append(keep, fn)
 		}
 	}
-	if who := r.who; !listNode.AllowsAll(who) { // A2
-		keep = append(keep, func(n *node.Node) bool { return listNode.Allows(who, targetOf(n)) })
+	if !listNode.AllowsAll(r.who) { // A2
+		keep = append(keep, readableBy[node.Node](r.who, listNode, r.s.cfg.Reader))
 	}
 	fields, err = wire.Columns(r.args("fields"), r.s.fieldsFor(r.who).Column, r.s.cfg.Place...)
 	return fields, keep, err

@@ -55,10 +55,23 @@ func (r *request) visible(x any) bool { return r.reads(readRulesOf(x).exists, x)
 func (r *request) listed(x any) bool { return r.reads(readRulesOf(x).list, x) }
 
 func (r *request) reads(rule *policy.Rule, x any) bool {
-	if book, ok := x.(*inventory.Runbook); ok && book.Public {
-		return true
+	return rule == nil || isPublicRunbook(x) || rule.Allows(r.who, resourceTarget(r.s.cfg.Reader, x))
+}
+
+// readableBy returns reads for the items of a list.
+func readableBy[T any](who policy.Principal, rule *policy.Rule, store Reader) func(*T) bool {
+	positions := rule.Positions(who)
+	return func(x *T) bool {
+		if n, ok := any(x).(*node.Node); ok && positions != nil { // the longest lists take the shortest way
+			return positions.Allow(targetOf(n))
+		}
+		return isPublicRunbook(x) || rule.Allows(who, resourceTarget(store, x))
 	}
-	return rule == nil || rule.Allows(r.who, resourceTarget(r.s.cfg.Reader, x))
+}
+
+func isPublicRunbook(x any) bool {
+	book, ok := x.(*inventory.Runbook)
+	return ok && book.Public
 }
 
 // defaultOwner makes the caller's project the owner of a new resource that names none.
@@ -77,7 +90,7 @@ func (r *request) defaultOwner(x any) {
 // resource to a node or project on which the caller has no such right.
 func (r *request) authorizeChange(rule *policy.Rule, x any) error {
 	t := resourceTarget(r.s.cfg.Reader, x)
-	if book, ok := x.(*inventory.Runbook); ok && book.Public {
+	if isPublicRunbook(x) {
 		return cmp.Or(r.require(policy.Must("runbook:update:public"), t), r.require(rule, t))
 	}
 	return r.require(rule, t)

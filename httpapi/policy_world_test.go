@@ -40,13 +40,19 @@ func (c *cloud) as(user string) string {
 	return "X-Auth-Token: " + c.tokens[user]
 }
 
+func validatorOf(t testing.TB, k *keystonetest.Server) *keystone.Validator {
+	t.Helper()
+	tokens, err := keystone.NewValidator(keystone.Config{
+		AuthURL: k.URL, User: "service@service", Password: keystonetest.Password, Project: "service", Timeout: time.Minute, CacheTime: time.Hour,
+	})
+	require.NoError(t, err)
+	return tokens
+}
+
 func newCloud(t *testing.T, change ...func(*httpapi.Config)) *cloud {
 	t.Helper()
 	c := &cloud{keystone: keystonetest.Start(t), tokens: map[string]string{}}
-	tokens, err := keystone.NewValidator(keystone.Config{
-		AuthURL: c.keystone.URL, User: "service@service", Password: keystonetest.Password, Project: "service", Timeout: time.Minute, CacheTime: time.Hour,
-	})
-	require.NoError(t, err)
+	tokens := validatorOf(t, c.keystone)
 	resources := &clerk{}
 	c.world = newWorld(t, append([]func(*httpapi.Config){func(cfg *httpapi.Config) { cfg.Tokens, cfg.Resources = tokens, resources }}, change...)...)
 	resources.Resources = &actors.Resources{Store: c.store, Encoder: resources, Logger: slog.New(slog.DiscardHandler)}

@@ -18,6 +18,27 @@ func (r *Rule) AllowsSome(p Principal) bool { return r.verdict(&question{who: p,
 // AllowsAll reports whether p may perform the action on every resource, whoever owns or leases it.
 func (r *Rule) AllowsAll(p Principal) bool { return r.verdict(&question{who: p, reach: oslo.Every}) }
 
+// Positions are the three verdicts that a row has for a caller. A long list gets them once.
+type Positions struct {
+	project                   string
+	always, asOwner, asLessee bool
+}
+
+// Positions returns the verdicts for p; nil = policy files may tell more cases apart.
+func (r *Rule) Positions(p Principal) *Positions {
+	if r.Overridden(p) {
+		return nil
+	}
+	return &Positions{p.Project, r.AllowsAll(p), r.Allows(p, Target{Owner: p.Project}), r.Allows(p, Target{Lessee: p.Project})}
+}
+
+// Allow picks the verdict for a resource.
+func (v *Positions) Allow(t Target) bool {
+	owns := v.asOwner && t.Owner == v.project
+	leases := v.asLessee && t.Lessee == v.project
+	return v.always || owns || leases
+}
+
 // verdict is where every decision about access is made (A1).
 func (r *Rule) verdict(q *question) bool {
 	p := q.who.policy
