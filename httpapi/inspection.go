@@ -59,8 +59,16 @@ func showInventory(r *request, n *node.Node) error {
 func showHardware(r *request, n *node.Node) error {
 	store := r.s.cfg.Reader
 	inspected, _ := persistence.One[inventory.Hardware](store, n.UUID)
-	firmware, _ := persistence.One[inventory.Firmware](store, n.UUID)
-	return r.marshal(http.StatusOK, hardware.Describe(n, inspected, firmware, persistence.Of[inventory.Port](store, n.UUID)))
+
+	var firmware *inventory.Firmware
+	if policy.Must("node:firmware:get").Allows(r.who, targetOf(n)) {
+		firmware, _ = persistence.One[inventory.Firmware](store, n.UUID)
+	}
+	var cards []*inventory.Port
+	if policy.Must("port:list").Allows(r.who, targetOf(n)) {
+		cards = persistence.Of[inventory.Port](store, n.UUID)
+	}
+	return r.marshal(http.StatusOK, hardware.Describe(n, inspected, firmware, cards))
 }
 
 func refreshHardware(r *request, n *node.Node) error {
