@@ -23,7 +23,7 @@ import (
 // deleted, which later Ironic allows (spec conductor-rpc.md).
 var outdated = []string{"test_delete_volume_connector_error", "test_delete_volume_target_error"}
 
-// TestTempest runs ironic_tempest_plugin.tests.api as a system admin. Only tests that need Neutron may be skipped.
+// TestTempest runs ironic_tempest_plugin.tests.api as a system admin, under a policy file. Only tests that need Neutron may be skipped.
 func TestTempest(t *testing.T) {
 	if os.Getenv("TEMPEST") == "" {
 		t.Skip("run by make tempest")
@@ -32,9 +32,18 @@ func TestTempest(t *testing.T) {
 	bus := rabbitmq.Settings(t, broker.URL(), "")
 	listener := rabbitmq.Listen(t, bus, rabbitmq.Topic)
 
+	policy, err := filepath.Abs("testdata/tempest/policy.yaml")
+	require.NoError(t, err)
+
 	// With an agent ramdisk, ipmi defaults to deploy interface direct as in Ironic. No test boots it.
-	_, k := newKeystoneSite(t, "--transport-url", broker.URL(), "--oslo-messaging-notifications-driver", "messagingv2",
-		"--deploy-kernel", "file:///unused/kernel", "--deploy-ramdisk", "file:///unused/ramdisk")
+	s, k := newKeystoneSite(t, "--transport-url", broker.URL(), "--oslo-messaging-notifications-driver", "messagingv2",
+		"--deploy-kernel", "file:///unused/kernel", "--deploy-ramdisk", "file:///unused/ramdisk",
+		"--oslo-policy-policy-file", policy)
+
+	reader := runAs(t, binary, []string{"FERRITE_API_TOKEN=" + k.Token("reader@system")}, "policy", "explain", "reader@system", "list", "--api", s.api)
+	require.Equal(t, 1, reader.exit())
+	require.Contains(t, reader.out.String(), "the site's policy")
+
 	dir := t.TempDir()
 	fill := strings.NewReplacer("@DIR@", dir, "@KEYSTONE@", k.URL, "@PASSWORD@", keystonetest.Password)
 	for _, name := range []string{"tempest.conf", "accounts.yaml"} {

@@ -113,6 +113,9 @@ func (c *cloud) startConductors(t *testing.T) {
 		--notification-level info --oslo-messaging-notifications-driver messagingv2 --transport-url ` + broker + `
 		--deploy-kernel ` + c.kernel.ID + ` --deploy-ramdisk ` + c.ramdisk.ID + `
 		--neutron-provisioning-network provisioning --neutron-cleaning-network provisioning --neutron-rescuing-network provisioning --neutron-switch-timeout 15s`
+	policy, err := filepath.Abs("testdata/policy.yaml")
+	require.NoError(t, err)
+	settings += " --oslo-policy-policy-file " + policy
 	for _, section := range []string{"keystone-authtoken", "nova", "glance", "neutron", "cinder"} {
 		settings += strings.ReplaceAll(" --S-auth-url "+keystone+" --S-username ironic --S-password secret --S-project-name service", "S", section)
 	}
@@ -147,6 +150,13 @@ func (c *cloud) notifications(t *testing.T) {
 	first := c.conductors[0]
 	recorded := rabbitmq.Recorded(t, first.client, first.api, c.system.token)
 	rabbitmq.Listen(t, rabbitmq.Settings(t, broker, ""), rabbitmq.Topic).AwaitAll(recorded)
+}
+
+// obeysPolicy checks the two verdicts that testdata/policy.yaml reverses for the tenant.
+func (c *cloud) obeysPolicy(t *testing.T) {
+	require.ErrorContains(t, c.demo.get(bareMetal+"/nodes", nil), "403 Forbidden")
+	require.NoError(t, c.demo.get(bareMetal+"/conductors", nil))
+	assert.Contains(t, c.ferrite(t, "policy", "show"), "testdata/policy.yaml")
 }
 
 // startBalancer runs HAProxy with the packaged configuration. Only addresses and files differ, and that clients use plain HTTP.

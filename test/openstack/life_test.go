@@ -42,6 +42,7 @@ func TestCloud(t *testing.T) {
 	old.stopIronic()
 	c.startBalancer(t)
 	t.Run("doctor", c.doctor)
+	t.Run("policy", c.obeysPolicy)
 	c.startClients(t)
 	r.together(
 		func() { r.run(t, flat, step{"provide", flat.provide}) },
