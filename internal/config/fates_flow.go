@@ -53,11 +53,9 @@ func flowSections() []ironicSection {
 		{"agent_containers", []ironicOption{
 			lost(onOff, "allow_arbitrary_containers").preset("false").
 				loss(changed, "agents are told nothing about containers, so set it in the ramdisk"),
-			lost(commas, "allowed_containers pull_options").
+			lost(commas, "allowed_containers pull_options run_options").
 				loss(changed, "agents are told nothing about containers, so set it in the ramdisk"),
 			lost(oneText, "container_steps_file").preset("/etc/ironic-python-agent.d/mysteps.yaml").
-				loss(changed, "agents are told nothing about containers, so set it in the ramdisk"),
-			lost(commas, "run_options").preset("--rm,--network=host").
 				loss(changed, "agents are told nothing about containers, so set it in the ramdisk"),
 			lost(oneText, "runner").preset("podman").
 				loss(changed, "agents are told nothing about containers, so set it in the ramdisk"),
