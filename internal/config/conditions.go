@@ -103,9 +103,11 @@ func not(holds func(*Config) bool) func(*Config) bool {
 func callsNeutron(c *Config) bool    { return c.calls("neutron") }
 func usesKeystone(c *Config) bool    { return c.String("auth_strategy") == "keystone" }
 func servesBootFiles(c *Config) bool { return c.String("boot_listen") != "" }
+
 func cachesImages(c *Config) bool {
 	return c.String("image_download_source") == "local" || c.calls("glance")
 }
+
 func enablesTraits(c *Config) bool { return isTrue(c.ignored["enable_trait_based_networking"].text) }
 
 var (

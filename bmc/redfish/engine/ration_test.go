@@ -23,7 +23,7 @@ import (
 func waited(t *testing.T, e *Engine, address string, prio priority) time.Duration {
 	began := time.Now()
 	c := e.Open(Place{Endpoint: Endpoint{Host: address}})
-	assert.NoError(t, c.ration(t.Context(), netip.MustParseAddr(address), prio))
+	assert.NoError(t, c.ration(t.Context(), netip.MustParseAddr(address), prio)) //nolint:testifylint // goroutines call this
 	return time.Since(began)
 }
 
@@ -116,7 +116,7 @@ func TestTheConnectRateFollowsTheFleetUnlessItIsGiven(t *testing.T) {
 			e.Handle(Place{}, "", Caller{}, unwrapped).Close()
 
 			time.Sleep(e.cfg.Linger)
-			require.Equal(t, x.want, e.connects.limiter.Limit(), name)
+			require.InDelta(t, float64(x.want), float64(e.connects.limiter.Limit()), 0, name)
 		})
 	}
 }

@@ -46,13 +46,10 @@ func (f *Follower) Run(ctx context.Context) error {
 	pause := f.refresh(ctx)
 	close(f.tried)
 
-	for {
-		ctxtime.Sleep(ctx, pause)
-		if ctx.Err() != nil {
-			return nil
-		}
+	for ctxtime.Sleep(ctx, pause) {
 		pause = f.refresh(ctx)
 	}
+	return nil
 }
 
 // URL waits only for the first lookup. It fails as long as none has succeeded.

@@ -34,8 +34,8 @@ func (l loader) load(files []config.File) (*config.Config, error) {
 	if err == nil {
 		s.HoldReading(before)
 		err = l.usable(s)
-		if err == nil || l.usable(before) != nil { // the caller reports an error that both have
-			return s, nil
+		if err == nil || l.usable(before) != nil {
+			return s, nil //nolint:nilerr // the caller reports an error that both have
 		}
 	}
 	before.KeepReading(err)
