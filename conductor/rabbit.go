@@ -45,6 +45,11 @@ func (c *Conductor) sendToRabbit(ctx context.Context) error {
 
 // tendRabbitCursor keeps the list of senders true, also after a failed write or the removal of a conductor.
 func (c *Conductor) tendRabbitCursor(ctx context.Context) error {
+	if c.cfg.Rabbit.Suspended() { // a slip in the settings must not discard what waits
+		<-ctx.Done()
+		return nil
+	}
+
 	update := func() error {
 		if c.cfg.Rabbit.Enabled() {
 			return rabbit.Enter(ctx, c.store, c.cfg.Name)

@@ -62,7 +62,7 @@ func (f Files) reviewHeirs() []Finding {
 // review returns the findings about one rule, as predicates.
 func (d *definition) review(used bool) (all []Finding) {
 	for _, flaw := range d.expr.Flaws() {
-		text := "allows nobody by what cannot be evaluated: " + flaw.Cause + "; correct or remove that"
+		text := "has a part that cannot be evaluated, and that part allows nobody: " + flaw.Cause + "; correct or remove it"
 		all = append(all, Finding{Text: text, Serious: !flaw.Inert})
 	}
 

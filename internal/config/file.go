@@ -198,8 +198,8 @@ func (c *Config) flaw(key string, e entry, err error) []error {
 		c.notes = append(c.notes, ignored)
 	case neededBy(key) != "":
 		c.flaws = append(c.flaws, serviceFlaw{neededBy(key), err})
-	case strings.HasPrefix(key, "oslo_policy."):
-		c.withheld = append(c.withheld, ignored)
+	case key == policyFile || key == policyDirs: // the other options of the section fall back on their stricter value
+		c.withheld = append(c.withheld, err.Error()+". Correct it, or the rules that it names do not apply")
 	case o.Lenient:
 		c.losses = append(c.losses, ignored)
 	default:

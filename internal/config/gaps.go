@@ -9,19 +9,37 @@ import (
 	"net/url"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 )
 
 // The ports that a drop-in file gives to the boot server. Ironic's web server keeps its own, because it also has the site's images.
 const (
-	bootPort    = "6386"
-	bootTLSPort = "6387"
+	bootPort    = 6386
+	bootTLSPort = 6387
 )
 
 // Gaps finds what keeps clients or machines from the conductor. Ironic leaves much of that to other programs, so its files do not say
 // it. A gap is no error, because the site may have a proxy or boot server that the settings do not show.
 func (c *Config) Gaps() []Gap {
 	return slices.Concat(c.apiGap(), c.bootGaps(), c.bootURLGap(), c.folderGap(), c.agentGap())
+}
+
+// freePort returns the first port from the given one on that the settings give to nothing else. It takes every second port, so that
+// the two of the boot server never meet.
+func (c *Config) freePort(port int) string {
+	taken := []string{c.Ironics("api.port")}
+	for _, o := range Options {
+		if strings.HasSuffix(o.Key, "_listen") && !strings.HasPrefix(o.Key, "boot_") {
+			_, listens, _ := net.SplitHostPort(c.String(o.Key)) // a listener that is off has none
+			taken = append(taken, listens)
+		}
+	}
+
+	for slices.Contains(taken, strconv.Itoa(port)) {
+		port += 2
+	}
+	return strconv.Itoa(port)
 }
 
 // chosen reports whether a setting was given under its own name.
@@ -88,14 +106,14 @@ func (c *Config) bootGaps() []Gap {
 	gap := Gap{
 		Problem: "no machine can boot from this conductor, because boot_listen is not set",
 		advice:  "Machines fetch boot scripts, ramdisks and images here, without a login. Open the port to the provisioning network.",
-		lines:   []dropInLine{ownLine("boot_listen", "0.0.0.0:"+bootPort)},
+		lines:   []dropInLine{ownLine("boot_listen", "0.0.0.0:"+c.freePort(bootPort))},
 	}
 	if c.String("boot_listen") != "" {
 		gap.Problem = "the boot server would need the port of deploy.http_url, but that web server stays as the proxy for api.unix_socket"
 	}
 
 	host := c.bootHost()
-	at := "http://" + net.JoinHostPort(cmp.Or(host, "THIS-HOST"), bootPort)
+	at := "http://" + net.JoinHostPort(cmp.Or(host, "THIS-HOST"), c.freePort(bootPort))
 	if c.chosen("boot_url") {
 		at = c.String("boot_url")
 	} else if host != "" {
@@ -148,9 +166,9 @@ func (c *Config) mediaGap() []Gap {
 		Problem: key + " sends BMCs to Ironic's web server, which does not have Ferrite's CDs",
 		advice:  "BMCs fetch their CDs from the conductor too.",
 	}
-	at := "http://" + net.JoinHostPort(host, bootPort)
+	at := "http://" + net.JoinHostPort(host, c.freePort(bootPort))
 	if strings.HasPrefix(c.String(key), "https:") {
-		at = "https://" + net.JoinHostPort(host, bootTLSPort)
+		at = "https://" + net.JoinHostPort(host, c.freePort(bootTLSPort))
 		c.addBootTLS(&gap)
 	}
 	gap.lines = append(gap.lines, dropInLine{"deploy", "external_http_url", at})
@@ -158,7 +176,7 @@ func (c *Config) mediaGap() []Gap {
 }
 
 func (c *Config) addBootTLS(gap *Gap) {
-	gap.lines = append(gap.lines, ownLine("boot_tls_listen", "0.0.0.0:"+bootTLSPort))
+	gap.lines = append(gap.lines, ownLine("boot_tls_listen", "0.0.0.0:"+c.freePort(bootTLSPort)))
 	if c.HTTPS() || c.String("boot_tls_cert") != "" {
 		return
 	}

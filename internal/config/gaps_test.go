@@ -32,6 +32,7 @@ func TestTheDropInClosesTheGaps(t *testing.T) {
 		"a standalone site":      {users + web, "host_ip=0.0.0.0 " + server},
 		"only a port":            {users + noBoot + "my_ip = 192.0.2.2\n[api]\nport = 6385", "host_ip=0.0.0.0"},
 		"IPv6":                   {open + "[DEFAULT]\nmy_ip = fd00::1", listener + " boot_url=http://[fd00::1]:6386"},
+		"a port that is taken":   {open + "port = 6386\n" + web, "boot_listen=0.0.0.0:6388 boot_url=http://192.0.2.1:6388"},
 		"a wildcard":             {open + "[DEFAULT]\nmy_ip = 0.0.0.0", listener},
 		"files without a folder": {open + web + files, server + " boot_folders=/srv/boot"},
 		"files among secrets":    {open + "[conductor]\ndeploy_kernel = file:///etc/k", listener + " #boot_folders=/etc"},

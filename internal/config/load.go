@@ -29,6 +29,9 @@ type Config struct {
 	waiting    []string // about what HoldReading has kept from taking effect
 	fromIronic bool     // see FromIronic
 
+	written     map[string][]entry // all lines and variables of Ironic's sources, by option
+	moreErasure []string           // see MoreErasure
+
 	ironic   map[string]entry // all that was given under Ironic's names, by key in lower case
 	others   []entry          // those of them that translate judges, in order
 	used     map[string]bool  // the keys of those that have had an effect

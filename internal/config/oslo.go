@@ -27,6 +27,7 @@ func (c *Config) resolve(entries []entry) (counting []entry) {
 		}
 		rivals[key] = append(rivals[key], e)
 	}
+	c.written = rivals
 
 	for _, key := range order {
 		counting = append(counting, c.choose(findIronic(key), rivals[key])...)

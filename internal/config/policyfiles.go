@@ -49,13 +49,71 @@ func (c *Config) PolicyFiles() (paths []string, err error) {
 	return paths, nil
 }
 
-// MissingPolicyFile returns the name of a policy file that the settings give, but that does not exist; "" = there is none.
-func (c *Config) MissingPolicyFile() string {
-	name := c.String(policyFile)
-	if !c.Given(policyFile) || c.locate(policyFile, name) != "" {
-		return ""
+// UnreadPolicy describes the policy files and folders that are named but missing, or present but not read. It is a failure where the
+// site has likely lost its rules.
+func (c *Config) UnreadPolicy() (failures, warnings []string) {
+	read, _ := c.PolicyFiles() // whoever reads them reports the error
+
+	for _, key := range []string{policyFile, policyDirs} {
+		for _, name := range c.missing(key) {
+			text := fmt.Sprintf("%s names %s, which does not exist, so no rules from there apply: ", key, name)
+			const advice = "copy it to this host, or remove the line"
+			namesake := c.unreadBeside(filepath.Base(name), read)
+
+			switch {
+			case namesake != "":
+				failures = append(failures, text+"correct the line if you mean "+namesake+", which is not read")
+			case filepath.IsAbs(name):
+				failures = append(failures, text+advice)
+			default:
+				warnings = append(warnings, text+advice)
+			}
+		}
 	}
-	return name
+
+	isHeld := c.String(policyFile) == "" && !c.Given(policyFile)
+	for _, name := range []string{"policy.yml", "policy.json"} {
+		path := c.unreadBeside(name, read)
+		if path != "" && !isHeld {
+			warnings = append(warnings, path+" is not read: if its rules should apply, name it in "+policyFile)
+		}
+	}
+	return failures, warnings
+}
+
+// missing returns the names that were given for policyFile or policyDirs, and do not exist.
+func (c *Config) missing(key string) []string {
+	if !c.Given(key) {
+		return nil
+	}
+
+	names := slices.Clone(c.Strings(key))
+	if key == policyFile {
+		names = []string{c.String(key)}
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return name == "" || c.locate(key, name) != "" })
+}
+
+// unreadBeside returns the path of a file or folder of that name beside one of Ironic's files, unless it is read; "" = there is none.
+func (c *Config) unreadBeside(name string, read []string) string {
+	for _, file := range c.ironicFiles {
+		path := filepath.Join(filepath.Dir(file), name)
+		info, err := os.Stat(path)
+		if err != nil {
+			continue
+		}
+
+		covers := func(other string) bool { return leadsTo(other, info) || leadsTo(filepath.Dir(other), info) }
+		if !slices.ContainsFunc(read, covers) {
+			return path
+		}
+	}
+	return ""
+}
+
+func leadsTo(path string, file fs.FileInfo) bool {
+	info, err := os.Stat(path)
+	return err == nil && os.SameFile(info, file)
 }
 
 // locate returns the path of a file that a setting names, or "" if there is none. A relative name lies beside one of Ironic's files.

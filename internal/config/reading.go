@@ -146,3 +146,10 @@ func (c *Config) KeepReading(cause error) {
 	c.waiting = append(c.waiting, "what releases before 0.6.0 ignored in Ironic's files is not applied yet, because it has an error. "+
 		"Correct it, and start once with --accept-ironic-options: "+strings.ReplaceAll(cause.Error(), "\n", "; "))
 }
+
+// BrokerIsOptional reports whether a conductor starts although its settings for RabbitMQ are unusable. That holds if Ironic's sources
+// ask for the broker, because earlier releases started with them, and for a conductor that has taken them over in a join.
+func (c *Config) BrokerIsOptional() bool {
+	v := c.get("oslo_messaging_notifications.driver")
+	return v.isIronics() || v.inherited
+}

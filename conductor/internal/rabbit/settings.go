@@ -45,6 +45,9 @@ type Settings struct {
 	CertFile  string `setting:"oslo_messaging_rabbit.ssl_cert_file"`
 	KeyFile   string `setting:"oslo_messaging_rabbit.ssl_key_file"`
 	CheckName bool   `setting:"oslo_messaging_rabbit.ssl_enforce_hostname_verification"`
+
+	// Flaw is an error of Validate with which the conductor starts all the same. Nothing goes to RabbitMQ then.
+	Flaw error
 }
 
 func (s Settings) transportURL() string { return cmp.Or(s.URL, s.DefaultURL) }
@@ -54,7 +57,12 @@ func (s Settings) wraps() bool { return slices.Contains(s.Drivers, wrappedDriver
 func (s Settings) hasDriver() bool { return s.wraps() || slices.Contains(s.Drivers, bareDriver) }
 
 // Enabled reports whether anything goes to RabbitMQ. A URL alone is not enough, because Ironic also uses it for its own calls.
-func (s Settings) Enabled() bool { return s.hasDriver() && namesBroker(s.transportURL()) }
+func (s Settings) Enabled() bool {
+	return s.hasDriver() && s.Flaw == nil && namesBroker(s.transportURL())
+}
+
+// Suspended reports whether the settings ask for a broker, but name none that can be used.
+func (s Settings) Suspended() bool { return s.hasDriver() && !s.Enabled() }
 
 // Validate returns an error that names an invalid setting. Settings that are not in use are not judged.
 func (s Settings) Validate() error {
@@ -83,7 +91,7 @@ func (s Settings) Warnings() (all []string) {
 		}
 	}
 
-	if !s.hasDriver() {
+	if !s.hasDriver() || s.Flaw != nil {
 		return all
 	}
 	if !s.Enabled() {

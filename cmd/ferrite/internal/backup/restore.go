@@ -120,7 +120,8 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 		return fmt.Errorf("%s was not restored: %w%s", file, err, oldKeyHint(to.keyFiles, keys, wantedKeys(err)))
 	}
 	warnOfInactiveKey(c, keys[0], out.Info.Keys)
-	if err := settings.NoteRestored(to.dir); err != nil {
+	waits, err := settings.NoteRestored(to.dir)
+	if err != nil {
 		fmt.Fprintln(c.ErrOrStderr(), "warning: the first start may ask for --accept-ironic-options:", err)
 	}
 
@@ -131,6 +132,10 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	}
 	if to.config == "" {
 		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
+	}
+	if waits {
+		fmt.Fprintln(w, "with an ironic.conf, its policy files and all else that 0.5.0 ignored do not apply "+
+			"until you start with --accept-ironic-options, even if you have done so before this backup")
 	}
 	fmt.Fprintln(w, `API tokens may have been revoked since, so they do not work until an admin runs "ferrite token confirm"`)
 	fmt.Fprintln(w, `with a company sign-in, later blocks of persons are lost: repeat them, then run "ferrite person confirm"`)

@@ -151,7 +151,7 @@ ends with "incomplete" instead of "ok". The exit code is still 0, because a site
 // printWarnings prints what would behave differently than the files say, or than it did in Ironic.
 func printWarnings(c *cobra.Command, s *config.Config, surprises []string) {
 	_, ofPolicy := settings.PolicyFindings(s)
-	all := slices.Concat(s.Held(), s.Losses(), s.Differences(), ofPolicy, settings.BrokerWarnings(s))
+	all := slices.Concat(s.MoreErasure(), s.Held(), s.Losses(), s.Differences(), ofPolicy, settings.BrokerWarnings(s))
 	if len(surprises) > 0 {
 		all = append(all, "on the data folder of a release before 0.5.0, which ignored some of these files, their values of "+
 			strings.Join(surprises, ", ")+" wait for --accept-config-files. To check a conductor, pass its --data-dir")

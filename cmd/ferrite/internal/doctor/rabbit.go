@@ -14,6 +14,10 @@ const areaRabbit doctor.Area = "RabbitMQ"
 
 // rabbit signs in at each host of transport_url, and checks what waits for them.
 func (e *examination) rabbit() {
+	if e.cfg.Rabbit.Flaw != nil {
+		e.add(areaRabbit.Fail("settings", e.cfg.Rabbit.Flaw.Error(), "usable settings",
+			"correct them and restart the conductor; until then, notifications go only to NATS"))
+	}
 	for _, what := range e.cfg.Rabbit.Warnings() {
 		e.add(areaRabbit.Warn("settings", what, "settings that work as in Ironic", "see docs/reference/NOTIFICATIONS.md"))
 	}

@@ -19,6 +19,9 @@ func (e *examination) guards() {
 	for _, what := range e.settings.Unenforced() {
 		e.add(areaSettings.Fail("restrictions", what, "restrictions that have an effect", "protect the site in another way, then take it out"))
 	}
+	for _, what := range e.settings.MoreErasure() {
+		e.add(areaSettings.Warn("erasure", what, "files that erase the same in each release", "keep one line, with the value that you want"))
+	}
 	for _, what := range e.settings.Held() {
 		e.add(areaSettings.Warn("files", what, "that all files of settings apply", "see \"After an upgrade\" in docs/reference/config.md"))
 	}

@@ -81,7 +81,7 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	for _, note := range s.Notes() {
 		log.Warn("a setting is accepted, but " + note)
 	}
-	for _, what := range slices.Concat(s.Held(), s.Unenforced(), s.Differences(), settings.BrokerWarnings(s)) {
+	for _, what := range slices.Concat(s.MoreErasure(), s.Held(), s.Unenforced(), s.Differences(), settings.BrokerWarnings(s)) {
 		log.Warn(what)
 	}
 	logPolicy(log, s, cfg.Keystone.PolicyFiles)

@@ -121,7 +121,13 @@ func CheckFiles(s *config.Config) ([]FileCheck, error) {
 func BrokerWarnings(s *config.Config) []string {
 	var c conductor.Config
 	s.Fill(&c.Rabbit)
-	return c.Rabbit.Warnings()
+	tolerateBrokerFlaw(s, &c)
+
+	all := c.Rabbit.Warnings()
+	if c.Rabbit.Flaw != nil {
+		all = append(all, "notifications go only to NATS until the settings for RabbitMQ are corrected: "+c.Rabbit.Flaw.Error())
+	}
+	return all
 }
 
 // RuleFlaws describes the built-in inspection rules that can never work. A conductor starts with them, and warns.

@@ -26,6 +26,7 @@ func Conductor(s *config.Config, version string) (conductor.Config, error) {
 	s.Fill(&c)
 	c.Redfish.KeptConnectionsGiven = s.Given("redfish.kept_connections")
 	c.Redfish.ConnectRateGiven = s.Given("redfish.connect_rate")
+	tolerateBrokerFlaw(s, &c)
 	if s.OnlySocket() {
 		c.APIListen = ""
 	}
@@ -46,6 +47,13 @@ func Conductor(s *config.Config, version string) (conductor.Config, error) {
 		return c, cmdutil.Usage(err)
 	}
 	return c, nil
+}
+
+// tolerateBrokerFlaw lets a conductor start without RabbitMQ if Ironic's settings for it are unusable.
+func tolerateBrokerFlaw(s *config.Config, c *conductor.Config) {
+	if s.BrokerIsOptional() {
+		c.Rabbit.Flaw = c.Rabbit.Validate()
+	}
 }
 
 func policySettings(s *config.Config, c *conductor.Config) error {

@@ -4,7 +4,6 @@
 package settings
 
 import (
-	"fmt"
 	"strings"
 
 	"ferrite/conductor"
@@ -48,9 +47,7 @@ func PolicyFindings(s *config.Config) (failures, warnings []string) {
 		return nil, warnings
 	}
 
-	if name := s.MissingPolicyFile(); name != "" {
-		warnings = []string{fmt.Sprintf("oslo_policy.policy_file names %s, which does not exist: copy it to this host if it has rules", name)}
-	}
+	failures, warnings = s.UnreadPolicy()
 	for _, f := range files.Findings() {
 		if f.Serious {
 			failures = append(failures, f.Text)

@@ -20,6 +20,7 @@ const readingFile = "all-ironic-options"
 func (l loader) load(files []config.File) (*config.Config, error) {
 	s, err := l.readAs(config.AsIronic, files)
 	if err == nil && !awaitsConfirmation(s) {
+		l.noteMoreErasure(s, files)
 		return s, nil
 	}
 
@@ -40,6 +41,18 @@ func (l loader) load(files []config.File) (*config.Config, error) {
 	}
 	before.KeepReading(err)
 	return before, nil
+}
+
+// noteMoreErasure compares settings that apply in full with what earlier releases made of the same files.
+func (l loader) noteMoreErasure(s *config.Config, files []config.File) {
+	if !l.whole || !s.FromIronic() {
+		return
+	}
+
+	before, err := l.readAs(config.Before060, files)
+	if err == nil { // otherwise no such release has run with them
+		s.NoteMoreErasure(before)
+	}
 }
 
 // awaitsConfirmation reports whether Ironic's files may have been read by an earlier release, and nobody has confirmed their new reading.
@@ -90,10 +103,11 @@ func NoteReading(s *config.Config) error {
 	return markReading(s.String("data_dir"))
 }
 
-// NoteRestored marks a restored data folder like a new one, unless an earlier release may have written its backup.
-func NoteRestored(dir string) error {
+// NoteRestored marks a restored data folder like a new one, unless an earlier release may have written its backup. In that case
+// Ironic's options wait for a confirmation.
+func NoteRestored(dir string) (waits bool, err error) {
 	if !datadir.Folder(dir).HasVersion4() {
-		return nil
+		return !hasReadingMark(dir), nil
 	}
-	return markReading(dir)
+	return false, markReading(dir)
 }

@@ -95,7 +95,9 @@ func TestOnlyTheBackupOfAnEarlierVersionNeedsAConfirmation(t *testing.T) {
 	for v, waits := range map[clusterversion.Version]bool{clusterversion.V3: true, clusterversion.V4: false} {
 		f := newSiteFolder(t, strayLine, "wal/1.wal")
 		require.NoError(t, datadir.Folder(f.dir).FollowVersion(v))
-		require.NoError(t, NoteRestored(f.dir))
+		announced, err := NoteRestored(f.dir)
+		require.NoError(t, err)
+		assert.Equal(t, waits, announced, v)
 		assert.Equal(t, waits, len(f.start().Held()) > 0, v)
 	}
 }
@@ -124,4 +126,43 @@ func TestWhatFerriteLacksIsNamedExactly(t *testing.T) {
 	assert.ElementsMatch(t, []string{
 		"ilo, snmp in enabled_hardware_types", "ansible in enabled_deploy_interfaces", "one, two in inspector.hooks",
 	}, named)
+}
+
+func TestANewFolderSaysThatItErasesMore(t *testing.T) {
+	found := newSiteFolder(t, strayLine).start().MoreErasure()
+	require.Len(t, found, 1)
+	assert.Contains(t, found[0], `ironic.conf, line 2) with "automated_clean = false" in [conductor]`)
+
+	f := newSiteFolder(t, "[conductor]\nclean_step_priority_override = deploy.erase_devices:50")
+	assert.Empty(t, f.start().MoreErasure())
+	f.write("ironic.conf.d/a.conf", "[conductor]\nclean_step_priority_override = raid.delete_configuration:0")
+	assert.Regexp(t, `ironic.conf, line 2; .*a.conf, line 2`, f.start().MoreErasure())
+
+	assert.Empty(t, newSiteFolder(t, strayLine, "wal/1.wal").start().MoreErasure(), "an old folder holds it back")
+}
+
+func TestIronicsUnusableBrokerDoesNotStopANewFolder(t *testing.T) {
+	const usable = "rabbit://u:Zq9@127.0.0.1/\n[oslo_messaging_rabbit]\n"
+	for _, rest := range []string{
+		"rabbit://u:Zq9/Zq9@127.0.0.1/",
+		"rabbit://u:Zq9,Zq9@127.0.0.1/",
+		usable + "ssl = true\nssl_ca_file = absent.pem",
+		usable + "rabbit_quorum_queue = true\namqp_auto_delete = true",
+	} {
+		f := newSiteFolder(t, "[oslo_messaging_notifications]\ndriver = messagingv2\ntransport_url = "+rest)
+		s := f.start()
+		cfg, err := Conductor(s, version)
+		require.NoError(t, err)
+		assert.True(t, cfg.Rabbit.Suspended(), rest)
+
+		warnings := BrokerWarnings(s)
+		require.Len(t, warnings, 1)
+		assert.NotContains(t, warnings[0], "Zq9")
+
+		driver, _ := config.Find("oslo_messaging_notifications.driver")
+		s, err = f.load("--"+driver.Flag(), "messagingv2")
+		require.NoError(t, err)
+		_, err = Conductor(s, version)
+		require.Error(t, err, "Ferrite's own sources stay strict")
+	}
 }
