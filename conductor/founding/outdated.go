@@ -53,5 +53,5 @@ func outdatedAtWork(v *cluster.View) error {
 		return nil
 	}
 	return fmt.Errorf("a release before %[1]s runs on %[2]s, and this version cannot work beside it: upgrade all conductors to %[1]s first, "+
-		"or stop them all and then start each with this version (\"From a release before %[1]s\" in docs/reference/VERSIONS.md)", clusterversion.PreviousRelease, prose.And(names))
+		"or stop them all and then start each with this version (\"From a release before %[1]s\" in docs/guides/UPGRADE.md)", clusterversion.PreviousRelease, prose.And(names))
 }
