@@ -1,4 +1,4 @@
-# Restores a backup into the first conductor's new volume. It needs ../backup. Follow docs/reference/KUBERNETES.md, and then remove it again.
+# Restores a backup into the first conductor's new volume. It needs ../backup. Follow docs/guides/METAL3.md, and then remove it again.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

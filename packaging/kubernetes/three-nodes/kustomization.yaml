@@ -1,4 +1,4 @@
-# Three conductors. Uncomment the parts that you want; docs/reference/KUBERNETES.md describes them.
+# Three conductors. Uncomment the parts that you want; docs/guides/METAL3.md describes them.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
