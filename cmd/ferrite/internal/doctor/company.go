@@ -52,7 +52,7 @@ func (e *examination) issuer(c *sso.Client, url string) (sso.Description, bool) 
 			found = url + ": " + details.Error()
 		}
 		e.add(areaCompany.Fail("issuer", found, "an issuer that describes itself at /.well-known/openid-configuration, under exactly this URL",
-			"correct the URL or the network to it; oidc.cafile names a private authority. After a 401 or 403, let the issuer show its description and keys without a login (docs/reference/OIDC.md)"))
+			"correct the URL or the network to it; oidc.cafile names a private authority. After a 401 or 403, let the issuer show its description and keys without a login (docs/guides/SIGN-IN.md)"))
 		return d, false
 	}
 	e.add(areaCompany.OK("issuer", "%s publishes %s", url, prose.Count(d.Keys, "key")), clockOf(url, d))
@@ -83,7 +83,7 @@ func flowsOf(d sso.Description, ignoresSecret bool) doctor.Finding {
 			"enable it at the issuer, or let users create API tokens on the dashboard")
 	case ignoresSecret:
 		return areaCompany.Warn("flows", `the issuer begins a device flow without the client's secret, so "ferrite login" may end with invalid_client, as it does with Dex`,
-			"a public client for the device flow", "register one, and name it in oidc.device_client_id (docs/reference/OIDC.md)")
+			"a public client for the device flow", "register one, and name it in oidc.device_client_id (docs/guides/SIGN-IN.md)")
 	default:
 		return areaCompany.OK("flows", "the issuer offers the device flow")
 	}
