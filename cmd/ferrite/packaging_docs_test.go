@@ -56,7 +56,7 @@ func TestPackageHasNoDeadLinks(t *testing.T) {
 	}
 }
 
-// TestPackageKeepsFormerPageNames: the messages of 0.4.0, and alerts that were copied from it, still lead to the right page.
+// TestPackageKeepsFormerPageNames: the messages of earlier releases, and alerts that were copied from them, still lead to the right page.
 func TestPackageKeepsFormerPageNames(t *testing.T) {
 	manual := packagedManual(t)
 	for former, present := range map[string]string{
@@ -65,6 +65,9 @@ func TestPackageKeepsFormerPageNames(t *testing.T) {
 		"OPERATIONS.md": "guides/TROUBLESHOOTING.md",
 		"SAFETY.md":     "development/SEARCHES.md",
 		"config.md":     "reference/config.md",
+
+		"reference/OIDC.md":     "../guides/SIGN-IN.md",
+		"reference/VERSIONS.md": "../guides/UPGRADE.md",
 	} {
 		text, err := fs.ReadFile(manual, former)
 		require.NoError(t, err)
