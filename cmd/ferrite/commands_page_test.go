@@ -26,9 +26,17 @@ const commandsPage = "../../docs/reference/commands.md"
 
 const commandsIntroduction = `# Commands
 
-This page has the help of every command, as "--help" prints it. "make golden" generates it from the program, so do not edit it.
-Flags that all subcommands share, such as "--api", are listed once, with their parent. For shell completion, see "ferrite completion --help".
+This page has the help of the commands. "make golden" generates it from the program, so do not edit it.
+For the details of "ferrite bench", "ferrite sim" and "ferrite completion", see their "--help".
+
+## Shared flags
+
+Many commands take these flags, and list only their names. Where a flag has another meaning or default, the command explains it.
+The flags of a group, such as "ferrite node", also apply to its subcommands.
 `
+
+// sharedFrom is the number of commands that must describe a flag alike for the page to explain it only once.
+const sharedFrom = 6
 
 func TestCommandsPage(t *testing.T) {
 	for _, variable := range os.Environ() {
@@ -36,9 +44,15 @@ func TestCommandsPage(t *testing.T) {
 			t.Setenv(name, "") // it could be the default of a flag
 		}
 	}
+
+	root := newRoot()
+	shared := sharedFlags(root)
+
 	var page strings.Builder
 	page.WriteString(strings.ReplaceAll(commandsIntroduction, `"`, "`"))
-	writeCommand(&page, newRoot())
+	fmt.Fprintf(&page, "\n```text\n%s```\n", shared.FlagUsages())
+	writeCommand(&page, root, shared)
+
 	if *updateDocs {
 		require.NoError(t, os.WriteFile(commandsPage, []byte(page.String()), 0o644))
 	}
@@ -48,14 +62,65 @@ func TestCommandsPage(t *testing.T) {
 	assert.Contains(t, page.String(), "\n### ferrite node power\n")
 	assert.NotContains(t, page.String(), "ferrite bench worker", "a hidden command")
 	assert.NotContains(t, page.String(), "--scrub-rate-mb", "a setting")
+	assert.Equal(t, 1, strings.Count(page.String(), shared.Lookup("ca-file").Usage), "a shared flag")
+	assert.Contains(t, page.String(), "how many nodes at once (default 16)", "a shared flag with another default")
+}
+
+// sharedFlags returns the flags that many commands describe alike. Of several with one name, it takes the most frequent.
+func sharedFlags(root *cobra.Command) *pflag.FlagSet {
+	uses := map[string]int{}
+	commonest := map[string]*pflag.Flag{}
+	for queue := []*cobra.Command{root}; len(queue) > 0; queue = append(queue[1:], subcommands(queue[0])...) {
+		for _, f := range listedFlags(queue[0]) {
+			uses[flagLine(f)]++
+			rival := commonest[f.Name]
+			if rival == nil || uses[flagLine(f)] > uses[flagLine(rival)] {
+				commonest[f.Name] = f
+			}
+		}
+	}
+
+	shared := pflag.NewFlagSet("", pflag.ContinueOnError)
+	for _, f := range commonest {
+		if uses[flagLine(f)] >= sharedFrom {
+			shared.AddFlag(f)
+		}
+	}
+	return shared
+}
+
+// flagLine is the line of a flag in a help text.
+func flagLine(f *pflag.Flag) string {
+	alone := pflag.NewFlagSet("", pflag.ContinueOnError)
+	alone.AddFlag(f)
+	return alone.FlagUsages()
+}
+
+// listedFlags returns the flags that the section of a command names.
+func listedFlags(c *cobra.Command) (flags []*pflag.Flag) {
+	if isTestTool(c) {
+		return nil
+	}
+
+	c.NonInheritedFlags().VisitAll(func(f *pflag.Flag) {
+		onSettingsPage := isServe(c) && isSetting(f)
+		if !f.Hidden && !onSettingsPage {
+			flags = append(flags, f)
+		}
+	})
+	return flags
+}
+
+func subcommands(c *cobra.Command) []*cobra.Command {
+	return slices.DeleteFunc(slices.Clone(c.Commands()), func(child *cobra.Command) bool { return !child.IsAvailableCommand() })
 }
 
 // writeCommand writes the sections of a command and of its subcommands. cobra's own Markdown would lose the tables in help texts,
 // and repeat the inherited flags and four headings for each command.
-func writeCommand(page *strings.Builder, c *cobra.Command) {
+func writeCommand(page *strings.Builder, c *cobra.Command, shared *pflag.FlagSet) {
 	depth := max(1, strings.Count(c.CommandPath(), " "))
 	fmt.Fprintf(page, "\n#%s %s\n\n", strings.Repeat("#", depth), c.CommandPath())
-	children := slices.DeleteFunc(slices.Clone(c.Commands()), func(child *cobra.Command) bool { return !child.IsAvailableCommand() })
+	children := subcommands(c)
 	if len(children) > 0 {
 		page.WriteString("| command | what it does |\n|---|---|\n")
 		for _, child := range children {
@@ -64,16 +129,20 @@ func writeCommand(page *strings.Builder, c *cobra.Command) {
 		}
 		page.WriteString("\n")
 	}
-	fmt.Fprintf(page, "```text\n%s\n```\n", helpText(c))
+	fmt.Fprintf(page, "```text\n%s\n```\n", helpText(c, shared))
 	if isServe(c) {
 		page.WriteString("\nEach [setting](config.md) is also a flag of this command.\n")
 	}
 	for _, child := range children {
-		writeCommand(page, child)
+		writeCommand(page, child, shared)
 	}
 }
 
-func helpText(c *cobra.Command) string {
+func helpText(c *cobra.Command, shared *pflag.FlagSet) string {
+	if isTestTool(c) {
+		return fmt.Sprintf("%s\n\nSee \"%s --help\".", c.Short, c.CommandPath())
+	}
+
 	parts := []string{cmp.Or(c.Long, c.Short)}
 	if !isGroup(c) {
 		parts = append(parts, "Usage:\n  "+c.UseLine())
@@ -81,16 +150,30 @@ func helpText(c *cobra.Command) string {
 	if c.HasExample() {
 		parts = append(parts, "Examples:\n"+c.Example)
 	}
-	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
-	c.NonInheritedFlags().VisitAll(func(f *pflag.Flag) {
-		if !isServe(c) || !isSetting(f) {
-			flags.AddFlag(f)
+
+	own := pflag.NewFlagSet("", pflag.ContinueOnError)
+	var sharedNames []string
+	for _, f := range listedFlags(c) {
+		common := shared.Lookup(f.Name)
+		if common != nil && flagLine(common) == flagLine(f) {
+			sharedNames = append(sharedNames, "--"+f.Name)
+		} else {
+			own.AddFlag(f)
 		}
-	})
-	if flags.HasAvailableFlags() {
-		parts = append(parts, "Flags:\n"+strings.TrimRight(flags.FlagUsages(), "\n"))
+	}
+
+	if own.HasAvailableFlags() {
+		parts = append(parts, "Flags:\n"+strings.TrimRight(own.FlagUsages(), "\n"))
+	}
+	if len(sharedNames) > 0 {
+		parts = append(parts, "Shared flags: "+strings.Join(sharedNames, ", "))
 	}
 	return strings.Join(parts, "\n\n")
+}
+
+// isTestTool reports whether a command serves only tests and measurements. The page leaves its long help to the program.
+func isTestTool(c *cobra.Command) bool {
+	return strings.HasPrefix(c.CommandPath(), "ferrite bench") || strings.HasPrefix(c.CommandPath(), "ferrite sim")
 }
 
 func isServe(c *cobra.Command) bool { return c.CommandPath() == "ferrite serve" }
