@@ -15,8 +15,9 @@ const rebuildLong = `Install nodes again that have an instance. This overwrites 
 their allocations, and their config drives with keys and addresses. --dry-run shows the disks.
 
 Without --image, each node gets its present image again. A node that refuses the rebuild keeps the record of its present image.
-If Ferrite has written no image to a machine, as after an installer or an adoption, its root_device hints choose the disk, or
-else the smallest of at least 4 GiB is taken.
+If Ferrite has written no image to a machine, as after an installer or an adoption, the image goes to the disk that seems to
+hold the system, or else to an empty one. The root_device hints limit that choice. If the agent cannot show what the disks
+hold, the hints alone decide, or else the smallest disk of at least 4 GiB is taken.
 
 --ssh-key, --user-data, --hostname, --ip, --bond, --vlan and --config-drive replace the whole config drive, so give all that the
 new one needs. "ferrite node deploy --help" describes them.` + consent.Help + installJobHelp
