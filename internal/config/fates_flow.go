@@ -100,8 +100,10 @@ func flowSections() []ironicSection {
 		}},
 		{"dhcp", []ironicOption{
 			honored(oneText, "dhcp_provider").preset("neutron").
-				loss(is("dnsmasq"), "Ferrite writes no files for dnsmasq. Give dnsmasq the lines of \"ferrite boot dnsmasq\"").
-				grave(),
+				loss(is("dnsmasq"),
+					"Ferrite writes no files for dnsmasq. Replace its dhcp-boot lines, if any, by the output of \"ferrite boot dnsmasq\". "+
+						"For each machine that has moved, delete ironic-MAC.conf in dnsmasq.dhcp_hostsdir, which makes dnsmasq "+
+						"ignore the machine. Then restart dnsmasq").grave(),
 		}},
 		{"disk_partitioner", []ironicOption{
 			moot(number, "check_device_interval check_device_max_retries"),

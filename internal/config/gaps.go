@@ -120,7 +120,8 @@ func (c *Config) bootGaps() []Gap {
 		gap.lines = append(gap.lines, ownLine("boot_url", at))
 	}
 	if !c.setsDHCPOptions() {
-		gap.advice += "\nFor network boot, your DHCP server must send iPXE to " + at + "/boot/ipxe."
+		gap.advice += "\nFor network boot, your DHCP server must send iPXE to " + at + "/boot/ipxe.\n" +
+			"With dnsmasq, replace the dhcp-boot lines by the output of \"ferrite boot dnsmasq\"."
 	}
 
 	// They go together, because the others are no longer found once there is a boot server.

@@ -23,6 +23,7 @@ func TestOnlyAValueThatChangesBehaviorIsALoss(t *testing.T) {
 		{"[deploy]\nhttp_url = http://192.0.2.1:8080", "FERRITE_BOOT_LISTEN=:6386", ""},
 		{"[pxe]\nipxe_fallback_script = a.ipxe\n[auto_discovery]\nenabled = true", "", ""},
 		{"[dhcp]\ndhcp_provider = dnsmasq", "", "no files for dnsmasq"},
+		{"[dhcp]\ndhcp_provider = dnsmasq", "", "delete ironic-MAC.conf"},
 		{"[dhcp]\ndhcp_provider = dnsmasq", "FERRITE_DHCP_DHCP_PROVIDER=none", ""},
 		{"[conductor]\nconfigdrive_use_swift = true", "", "not in Swift"},
 		{"[pxe]\ndefault_ephemeral_format = xfs", "", "ext4"},
