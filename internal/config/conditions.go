@@ -122,6 +122,12 @@ var (
 // staysOnLoopback reports whether the API has its default host, which api.port alone does not change.
 func staysOnLoopback(c *Config) bool { return !c.Given("api_listen") || c.get("api_listen").translated }
 
+// inspectsOutsideNeutron reports whether Neutron's DHCP server boots every agent except that of an inspection.
+func inspectsOutsideNeutron(c *Config) bool {
+	usesAgent := lists("enabled_inspect_interfaces", "agent")(c)
+	return usesAgent && c.setsDHCPOptions() && !c.Given("neutron.inspection_network")
+}
+
 // takesNoopForFlat reports whether both are enabled, and nothing serves flat.
 func takesNoopForFlat(c *Config) bool {
 	return !callsNeutron(c) && enables("network", "flat")(c) && enables("network", "noop")(c)

@@ -44,6 +44,12 @@ func (c *Config) Differences() (out []string) {
 	if len(c.ironicFiles) == 0 {
 		return out
 	}
+
+	if inspectsOutsideNeutron(c) {
+		out = append(out, "neutron.inspection_network is not set, so Neutron boots no agent for an inspection. Set it, "+
+			"or let the DHCP server of your inspections send iPXE to /boot/ipxe at boot_url")
+	}
+
 	for _, group := range differences() {
 		d := group[0].difference
 		unset := slices.DeleteFunc(keysOf(group), c.mentions)

@@ -48,6 +48,7 @@ func TestEachDefaultThatIsNotIronicsIsInTheTable(t *testing.T) {
 
 func TestOnlyADefaultThatASiteWouldNoticeIsNamed(t *testing.T) {
 	const neutron = "neutron.endpoint_override: http://192.0.2.1\n"
+	const inspector = "[DEFAULT]\nenabled_inspect_interfaces = inspector\n[neutron]\nauth_url = http://k\n"
 	for _, row := range []struct {
 		file, env, key string
 		named          bool
@@ -62,6 +63,9 @@ func TestOnlyADefaultThatASiteWouldNoticeIsNamed(t *testing.T) {
 		{"[DEFAULT]", "", "automatic_lessee", false},
 		{"[DEFAULT]", "", "inspector.add_ports", true},
 		{"[DEFAULT]\nenabled_inspect_interfaces = redfish", "", "inspector.add_ports", false},
+		{inspector, "", "neutron.inspection_network", true},
+		{inspector + "inspection_network = i", "", "neutron.inspection_network", false},
+		{inspector + "[dhcp]\ndhcp_provider = none", "", "neutron.inspection_network", false},
 		{neutron, "", "default_network_interface", true},
 		{neutron + "default_network_interface: noop", "", "default_network_interface", false},
 		{"[neutron]\nendpoint_override = http://192.0.2.1", "", "default_network_interface", false},

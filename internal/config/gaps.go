@@ -125,7 +125,7 @@ func (c *Config) bootGaps() []Gap {
 	}
 
 	// They go together, because the others are no longer found once there is a boot server.
-	all := slices.Concat([]Gap{gap}, c.mediaGap(), c.tftpGap(), c.catalogGap(), c.inspectionGap())
+	all := slices.Concat([]Gap{gap}, c.mediaGap(), c.tftpGap(), c.catalogGap(), c.inspectionGap(), c.inspectionNetworkGap())
 	manual := slices.ContainsFunc(all, func(g Gap) bool { return g.manual })
 	for i := range all {
 		all[i].manual = manual
@@ -232,6 +232,21 @@ func (c *Config) inspectionGap() []Gap {
 		Problem: "new IPMI nodes cannot be inspected, because " + key + " is not set",
 		advice:  "New nodes are inspected by the agent. Ironic does that for IPMI nodes, and here it goes for Redfish nodes too.",
 		lines:   []dropInLine{ownLine(key, "agent")},
+	}}
+}
+
+// inspectionNetworkGap finds a site whose inspections boot from a DHCP server of their own, which names a script of Ironic's.
+// It takes the cleaning network, because agents of manageable nodes run there already.
+func (c *Config) inspectionNetworkGap() []Gap {
+	network := c.String("neutron.cleaning_network")
+	if network == "" || !inspectsOutsideNeutron(c) {
+		return nil
+	}
+
+	return []Gap{{
+		Problem: "no agent boots for an inspection, because neutron.inspection_network is not set",
+		advice:  "Nodes with ports are inspected in the cleaning network. For others, your own DHCP server must name the boot server.",
+		lines:   []dropInLine{{"neutron", "inspection_network", network}},
 	}}
 }
 

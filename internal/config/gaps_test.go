@@ -53,6 +53,14 @@ func TestTheDropInClosesTheGaps(t *testing.T) {
 			open + "[DEFAULT]\nenabled_inspect_interfaces = no-inspect,agent",
 			listener + " default_inspect_interface=agent",
 		},
+		"inspection outside Neutron": {
+			open + web + neutron + "cleaning_network = c\n[DEFAULT]\nenabled_inspect_interfaces = inspector",
+			server + " inspection_network=c",
+		},
+		"a network for inspections": {
+			open + web + neutron + "cleaning_network = c\ninspection_network = i\n[DEFAULT]\nenabled_inspect_interfaces = agent",
+			server,
+		},
 		"only TFTP": {
 			open + "[pxe]\ntftp_server = 192.0.2.1\n[DEFAULT]\nenabled_boot_interfaces = pxe",
 			server + " tftp_listen=0.0.0.0:69",
