@@ -82,6 +82,7 @@ func RemoteThrough(cable Cable, listen string, t func() *tls.Config) (tr Transpo
 	dial, serve = rawCalls{dial}, rawCalls{serve}
 	options := []grpc.DialOption{grpc.WithTransportCredentials(dial), grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 2 * time.Second})}
 	options = append(options, grpc.WithStaticStreamWindowSize(window), grpc.WithStaticConnWindowSize(window))
+	options = append(options, grpc.WithStreamInterceptor(closeQuietly))
 	if cable != nil {
 		options = append(options, grpc.WithContextDialer(cable.Dial))
 	}
