@@ -60,7 +60,7 @@ func readOne(file string) ([]byte, error) {
 const maxKeys = 4
 
 // ReadAll reads a key file that may hold several keys, each on a line of its own; empty lines, and those that begin with #, are
-// skipped.
+// skipped. A repeated key counts once, at its first place.
 func ReadAll(file string) ([][]byte, error) {
 	text, err := textfile.Read(file)
 	if err != nil {
@@ -77,10 +77,9 @@ func ReadAll(file string) ([][]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("cluster key file %s, line %d: %w", file, number, err)
 		}
-		if contains(keys, key) {
-			return nil, fmt.Errorf("cluster key file %s, line %d: this key is there already: wanted each once", file, number)
+		if !contains(keys, key) {
+			keys = append(keys, key)
 		}
-		keys = append(keys, key)
 	}
 	if len(keys) == 0 || len(keys) > maxKeys {
 		return nil, fmt.Errorf("cluster key file %s: found %d keys, wanted 1 to %d, each on a line of its own, as \"ferrite cluster key\" prints it", file, len(keys), maxKeys)
@@ -216,15 +215,16 @@ func rewriteKeys(file, drop string, key []byte) error {
 	if err != nil {
 		return fmt.Errorf("cluster key: %w", err)
 	}
-	keys, err := ReadAll(file)
-	if err != nil {
+	if _, err := ReadAll(file); err != nil {
 		return err
 	}
 	text, dropped := base64.StdEncoding.EncodeToString(key)+"\n", []byte(nil)
 	for line := range strings.Lines(string(data)) {
 		if !noKey(line) {
-			here := keys[0]
-			keys = keys[1:]
+			here, err := Parse(line)
+			if err != nil {
+				return err
+			}
 			finger, err := seal.Fingerprint(here)
 			switch {
 			case err != nil:

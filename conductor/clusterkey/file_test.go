@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/persistence/seal"
 )
 
@@ -27,7 +29,7 @@ func TestKeyFiles(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                 "found 0 keys",
 		"# nothing\n":                      "found 0 keys",
-		a + "\n" + a + "\n":                "line 2: this key is there already",
+		a + "\n" + b + "\n" + a:            "",
 		a + "\n\nxyz\n":                    "line 3: wanted 32 bytes",
 		strings.Repeat(New()+"\n", 1) + a:  "",
 		"# c\n\n " + a + " \n" + b:         "",
@@ -77,4 +79,23 @@ func TestKeys(t *testing.T) {
 			t.Errorf("%q: %v", bad, err)
 		}
 	}
+}
+
+func TestARotationEndsAlthoughKeysAreRepeated(t *testing.T) {
+	a, b := New()+"\n", New()+"\n"
+	old, _ := Parse(a)
+	next, _ := Parse(b)
+	k := &Keeper{file: filepath.Join(t.TempDir(), "key"), log: slog.New(slog.DiscardHandler)}
+
+	require.NoError(t, os.WriteFile(k.file, []byte(a+b+"typo\n"), 0o600))
+	require.ErrorContains(t, k.Keep(next), "repair that file")
+
+	require.NoError(t, os.WriteFile(k.file, []byte(a+b+b+a+b), 0o600))
+	require.NoError(t, k.Keep(next))
+	k.Drop(old, next)
+
+	text, err := os.ReadFile(k.file)
+	require.NoError(t, err)
+	require.Equal(t, b, string(text))
+	require.True(t, holds(k.file+oldSuffix+fingerprint(old), old))
 }

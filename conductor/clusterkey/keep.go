@@ -16,9 +16,13 @@ import (
 type unkeptKey struct {
 	file, fingerprint string
 	cause             error
+	unreadable        bool // so it may well have the key
 }
 
 func (e *unkeptKey) Error() string {
+	if e.unreadable {
+		return fmt.Sprintf("%v; repair that file, and see that it has the key with fingerprint %s", e.cause, e.fingerprint)
+	}
 	return fmt.Sprintf("%s lacks the key with fingerprint %s (%v): add that key to it, or let the conductor write there",
 		e.file, e.fingerprint, e.cause)
 }
@@ -47,7 +51,8 @@ func (k *Keeper) Keep(key []byte) error {
 			"start the conductor with --cluster-key-file %s from now on: the new key could not be written to %s",
 			k.source, k.file))
 	default:
-		return &unkeptKey{file: k.file, fingerprint: fingerprint(key), cause: err}
+		_, unread := ReadAll(k.file)
+		return &unkeptKey{file: k.file, fingerprint: fingerprint(key), cause: err, unreadable: unread != nil}
 	}
 	return nil
 }
