@@ -90,7 +90,7 @@ func missedColumns(others map[string][]string, records []Record) (warnings []str
 		if isLinkKey(s.Heading) {
 			s.Field = s.Heading
 		}
-		if holdsPorts(s.Field) || IsAddressKey(s.Field) || s.Field == "bmc" {
+		if holdsPorts(s.Field) || IsAddressKey(s.Field) || s.Field == "bmc" || s.Field == "driver" {
 			warnings = append(warnings, fmt.Sprintf("the column %.40q was left out: if it means %s, map it to that", s.Heading, s.Field))
 		} else if !showsUse && mayHideUse(s.Heading) {
 			warnings = append(warnings, fmt.Sprintf("the column %.40q was left out: %s", s.Heading, protectsNothing))
@@ -108,6 +108,7 @@ var (
 	diskHeading    = regexp.MustCompile(`^(root|boot|install)_?(dev|device|disk|drive)(_(serial|serial_number|sn))?$`)
 	imageHeading   = regexp.MustCompile(`^image_(source|checksum|os_hash_(algo|value)|type|disk_format)$`)
 	loginHeading   = regexp.MustCompile(`^(?:bmc|ipmi|i?drac|ilo\d?|xcc|imm|cimc|i?lom|oob|redfish)_?(?:(user(?:_?name)?)|pass(?:wd|word)?|pwd?)$`)
+	driverName     = regexp.MustCompile(`^(?i:ipmi|redfish|idrac)$`)
 	notInNote      = regexp.MustCompile(`[^\pL\d]+`)
 )
 
@@ -130,6 +131,9 @@ func suggest(columns map[string][]string, records []Record, defaults map[string]
 			g.taken[key] = true
 		}
 	}
+	// There is always a default driver, which a column overrides.
+	g.taken["driver"] = slices.ContainsFunc(records, func(r Record) bool { return r.Values["driver"] != nil })
+
 	keys := slices.Sorted(maps.Keys(columns))
 	all := make([]Suggestion, len(keys))
 	for _, guess := range []func(key string, values []string) (field, remark string){g.login, g.setting, g.address, leaveOut} { // an ip needs the others first
@@ -156,6 +160,8 @@ func each(values []string, test func(word string) bool) bool {
 	}
 	return true
 }
+
+func isNoDriver(value string) bool { return !driverName.MatchString(value) }
 
 func isMAC(word string) bool {
 	mac, err := net.ParseMAC(word)
@@ -216,6 +222,8 @@ func (g guesser) setting(key string, values []string) (field, remark string) {
 		return "properties.root_device.serial", disk + "; wwn, model or size can replace serial"
 	case !ofBMC && strings.Contains(key, "mac") && each(values, isMAC):
 		return g.unused("mac"), "each address becomes a port"
+	case !slices.ContainsFunc(values, isNoDriver):
+		return "driver", ""
 	case serialHeading.MatchString(noteName(key)):
 		return "serial", "it is compared with the BMC's"
 	case dnsHeading.MatchString(key) && !ofBMC && each(values, isIP):

@@ -56,3 +56,16 @@ func TestTheHeadingsOfMAASAreRecognized(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, map[string]any{"ipmi_address": "192.0.2.1", "ipmi_username": "maas", "ipmi_password": "hunter2"}, machines[0].Body["driver_info"])
 }
+
+func TestAColumnOfProtocolsIsSuggestedAsTheDriver(t *testing.T) {
+	const sheet = "name,bmc,Protocol\na1,192.0.2.1,IPMI\na2,https://192.0.2.2,Redfish\na3,192.0.2.3,\n"
+	_, err := planFile(t, "f.csv", sheet)
+	require.ErrorContains(t, err, `"Protocol" -> driver`)
+
+	machines, err := planMapped(sheet, "Protocol=driver")
+	require.NoError(t, err)
+	assert.Equal(t, "redfish", machines[1].Body["driver"])
+
+	_, err = planFile(t, "f.csv", sheet+"a4,192.0.2.4,SSH\n")
+	require.ErrorContains(t, err, `"Protocol" -> left out`)
+}
