@@ -74,8 +74,11 @@ func (m *Machine) Arrival(manage bool) wire.Arrival {
 		UUID: cmp.Or(m.UUID, strings.ToLower(textOf(m.Body, "uuid")), uuid.NewString()),
 		Node: m.Body, Ports: m.Ports, Traits: m.Traits, Maintenance: m.maintenance,
 		Serial: m.Serial, Advisory: m.SerialIsAdvisory() || m.ignoresSerial(),
-		Mark: len(m.Protection) > 0, AddBMC: m.addsBMC, Login: m.Login,
+		Mark: len(m.Protection) > 0, AddBMC: m.addsBMC,
 		Manage: manage && m.Unverified() == "",
+	}
+	if manage { // also for a machine in use, which its operator verifies
+		a.Login = m.Login
 	}
 	if o := m.Origin; o != nil {
 		a.Ironic = &o.InIronic

@@ -105,8 +105,11 @@ func (p *planner) complete() {
 	if a.AddBMC {
 		maps.Copy(info, p.givenDriverInfo())
 	}
-	if a.Manage && n.LastError != "" {
+	staysUntried := !a.Manage && !a.AddBMC
+	if n.LastError != "" {
 		maps.Copy(info, a.Login)
+	} else if staysUntried && len(a.Login) > 0 {
+		p.warn(`The node keeps its earlier BMC login, which has not been tried. If that is wrong, change it with "ferrite node set".`)
 	}
 	if p.expectsSerial() && node.Text(n.DriverInfo[node.ExpectedSerialKey]) != a.Serial {
 		info[node.ExpectedSerialKey] = a.Serial

@@ -125,3 +125,12 @@ func TestEnrollingAgain(t *testing.T) {
 		assert.Equal(t, c.want, told(Enroll(c.a, Records{Node: &c.n})), name)
 	}
 }
+
+func TestANodeInUseGetsTheCorrectedLoginOrAWarning(t *testing.T) {
+	a := wire.Arrival{Login: map[string]any{"ipmi_password": "right"}}
+	n := &node.Node{ProvisionState: node.Enroll, Retired: true, RetiredReason: node.InUsePrefix + "db"}
+	assert.Equal(t, "warns", told(Enroll(a, Records{Node: n})))
+
+	n.LastError = "the BMC refused the login"
+	assert.Equal(t, "/driver_info/ipmi_password=right", told(Enroll(a, Records{Node: n})))
+}
