@@ -208,3 +208,17 @@ func TestEachOwnRuleSaysWhatItFollows(t *testing.T) {
 	}
 	assert.Len(t, ironicDefaults(), 122, "the number of Ironic's actions")
 }
+
+func TestAChangeSaysWhetherItWidensOrNarrowsAnOwnRule(t *testing.T) {
+	const power = prefix + "node:set_power_state"
+	p := mustNew(t, Settings{Files: filesOf(map[string]any{power: "role:admin"})})
+	shown := map[string]string{}
+	for _, c := range p.Changes() {
+		shown[c.Name] = c.Rule
+	}
+
+	assert.True(t, may(p, "member@system", "bulk:create"))
+	assert.Equal(t, "its usual roles, and callers whom the files add to "+power+"; each request of a job must also pass its own rule",
+		shown[prefix+"bulk:create"])
+	assert.Equal(t, "its usual roles, but no caller who is refused "+power, shown[prefix+"node:release"])
+}

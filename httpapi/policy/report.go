@@ -121,13 +121,36 @@ func (p *Policy) Changes() []Change {
 	for i := range Rules {
 		r := &Rules[i]
 		if isOwn(r.Name) && p.overridden(r) {
-			all = append(all, Change{Name: prefix + r.Name, Rule: "follows " + p.overrides[r].names(), Source: "Ferrite"})
+			all = append(all, Change{Name: prefix + r.Name, Rule: p.followed(r), Source: "Ferrite"})
 		}
 		if row := p.rows[r]; row != nil {
 			all = append(all, Change{Name: prefix + r.Name, Rule: row.leastRoles(), Source: "the settings"})
 		}
 	}
 	return all
+}
+
+// followed says how the files change one of Ferrite's own rules. Some of Ironic's rules can only widen it, and some only narrow it.
+func (p *Policy) followed(r *Rule) string {
+	changed := func(actions []string) string {
+		var o override
+		for _, other := range rulesNamed(actions) {
+			o.dependOn(p.overrides[other].from...)
+		}
+		return o.names()
+	}
+
+	text := "its usual roles"
+	if names := changed(followers[r.Name].gains); names != "" {
+		text += ", and callers whom the files add to " + names
+	}
+	if names := changed(followers[r.Name].needs); names != "" {
+		text += ", but no caller who is refused " + names
+	}
+	if r.Name == "bulk:create" {
+		text += "; each request of a job must also pass its own rule"
+	}
+	return text
 }
 
 func (o override) names() string {
