@@ -58,3 +58,21 @@ func TestNodeSetChangesTheLogin(t *testing.T) {
 	assert.Equal(t, "0\nchanged: m\n", transcript("node set m --bmc-user admin --bmc-password-file pw"))
 	assert.Regexp(t, "^0\nmanageable: m\n", transcript("node provision manage m --wait"))
 }
+
+func TestNodeSetGivesAMixedRackOneLogin(t *testing.T) {
+	api, _ := conductorWithNodes(t, 1)
+	succeeds(t, "node enroll ipmi --bmc 127.0.0.1 --bmc-user root --set bmc_password=x")
+	succeeds(t, "node enroll redfish --driver redfish --bmc 127.0.0.2 --bmc-user root --set bmc_password=x")
+
+	assert.Regexp(t, "^2\n.*--select driver=ipmi", transcript("node set ipmi redfish --bmc-user job --detach"))
+	assert.Regexp(t, "^0\nchanged: ipmi\n", transcript("node set --select driver=ipmi --bmc-user job --wave-size 1"))
+	assert.Equal(t, "0\nchanged: ipmi,redfish\n", transcript("node set ipmi redfish --bmc-user admin"))
+	succeeds(t, "node set ipmi redfish --bmc-user dry --dry-run")
+
+	for name, other := range map[string]string{"ipmi": "redfish", "redfish": "ipmi"} {
+		n, err := api.GetNode(t.Context(), name)
+		require.NoError(t, err)
+		assert.Equal(t, "admin", n.DriverInfo[name+"_username"])
+		assert.NotContains(t, n.DriverInfo, other+"_username")
+	}
+}

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,8 +17,6 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
-	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/conductor/drivers"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/textfile"
 )
@@ -75,33 +72,20 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 	if err != nil {
 		return cmdutil.Explain(err, s.API)
 	}
-	var power string
-	if i := slices.IndexFunc(ops, func(op client.Op) bool { return op.Path == "driver" }); i >= 0 {
-		power = enroll.PowerOfDriver(ops[i].Value, drivers.Skills())
-	}
 	idempotent := len(s.unset) == 0
-	for i := range ops {
-		key := ops[i].Path
-		if ops[i].Op == "add" && (key == "name" || key == "bmc") && len(names) > 1 {
+	for _, op := range ops {
+		key := op.Path
+		if op.Op == "add" && (key == "name" || key == "bmc") && len(names) > 1 {
 			return cmdutil.Usagef("each node needs its own %s: wanted one node, found %d", key, len(names))
 		}
 		idempotent = idempotent && key != "name"
-		if power == "" && enroll.DependsOnDriver(key) {
-			if power, err = commonPowerInterface(c.Context(), api, names); err != nil {
-				return cmdutil.Explain(err, s.API)
-			}
-		}
-		if ops[i].Path, err = enroll.PatchPath(key, power, drivers.Skills()); err != nil {
-			return cmdutil.Usage(err)
-		}
-		if ops[i].Op == "add" {
-			var warnings []string
-			if ops[i].Value, warnings, err = enroll.PatchValue(key, ops[i].Value, power, drivers.Skills()); err != nil {
-				return cmdutil.Usage(err)
-			}
-			ui.Warn(c.ErrOrStderr(), warnings...)
-		}
 	}
+
+	patches, err := s.patchesFor(c, api, names, ops)
+	if err != nil {
+		return err
+	}
+	ops = patches.first
 	if slices.ContainsFunc(ops, unsetsRetired) {
 		s.announceLiftedMarks(c, api, names)
 	}
@@ -110,21 +94,23 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 		s.Notices = s.Notices || slices.ContainsFunc(ops, func(op client.Op) bool { return op.Path == "/maintenance" })
 	}
 	warnOfSharedBMCs(c, api, names, ops)
-	ops = tolerateMissing(ops)
-	if networks == nil {
-		s.OfferJob(api, client.JobRequest{Verb: "patch", Patch: ops}, "changed")
+	if networks == nil && !patches.differ {
+		s.OfferJob(api, client.JobRequest{Verb: "patch", Patch: tolerateMissing(ops)}, "changed")
 	} else if s.DryRun() {
 		s.Yes = true
 	}
 	return s.Run(c, "set", names, func(ctx context.Context, name string) (string, error) {
-		ops := ops
+		ops, err := patches.of(ctx, api, name)
+		if err != nil {
+			return "", cmdutil.Explain(err, s.API)
+		}
 		if networks != nil && s.DryRun() {
 			return "would get the request", nil
 		} else if networks != nil {
 			ops = append(slices.Clip(ops), client.Op{Op: "add", Path: "/network_data", Value: networks[name]})
 		}
 		return "changed", cmdutil.Explain(s.Retry(ctx, idempotent, func() error {
-			_, err := api.Patch(ctx, name, ops...)
+			_, err := api.Patch(ctx, name, tolerateMissing(ops)...)
 			return err
 		}), s.API)
 	})
@@ -188,20 +174,4 @@ func (s *fieldChange) parse(args []string) (ops []client.Op, ranges []string, er
 		return nil, nil, errors.New("no change is given: wanted KEY=VALUE, --unset, --bmc-user or --bmc-password-file")
 	}
 	return ops, ranges, nil
-}
-
-// commonPowerInterface returns the power interface of the nodes. They must share it, because all get the same patch.
-func commonPowerInterface(ctx context.Context, api *client.Client, names []string) (string, error) {
-	found := map[string]bool{}
-	if err := cmdutil.ForNamed(ctx, api, names, []string{"power_interface"}, func(_ string, n *client.Node) { found[n.PowerInterface] = true }); err != nil {
-		return "", err
-	}
-	switch kinds := slices.Sorted(maps.Keys(found)); len(kinds) {
-	case 0:
-		return "", batch.NoSuchNodes(ctx, api, "set", slices.Sorted(slices.Values(names)), len(names))
-	case 1:
-		return kinds[0], nil
-	default:
-		return "", cmdutil.Usagef("BMC settings need nodes of one power interface, found %s: add --select driver=NAME", strings.Join(kinds, ", "))
-	}
 }

@@ -43,7 +43,7 @@ func (s *fieldChange) splitAddress(c *cobra.Command, api *client.Client, names [
 		return ops, nil, nil
 	case slices.ContainsFunc(others, func(op client.Op) bool { return strings.HasPrefix(op.Path, "network_data") }):
 		return nil, nil, cmdutil.Usagef("ip, gateway and dns replace network_data: change it in a command of its own")
-	case len(names) > 1 && slices.ContainsFunc([]string{"wave-size", "max-failures", "detach"}, c.Flags().Changed):
+	case len(names) > 1 && slices.ContainsFunc(jobFlags, c.Flags().Changed):
 		return nil, nil, cmdutil.Usagef("each node gets a network_data of its own, which no job can do: leave out --wave-size, --max-failures and --detach")
 	}
 	changes, enrolled, err := addressChanges(c, api, names, values)
