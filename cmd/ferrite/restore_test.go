@@ -41,6 +41,21 @@ func TestRestoreTakesMissingFlagsFromConfig(t *testing.T) {
 		out := succeeds(t, "restore b --config c7.yaml "+flags)
 		assert.Contains(t, out, "next: ferrite serve --config c7.yaml "+want+"\n")
 	}
+
+	require.NoError(t, os.Mkdir("ironic.conf.d", 0o700))
+	require.NoError(t, os.WriteFile("ironic.conf", []byte("[DEFAULT]\nhost = c1\n"), 0o600))
+	require.NoError(t, os.WriteFile("ironic.conf.d/own.conf", []byte("[DEFAULT]\ndata_dir = f\nnats_listen = 127.0.0.1:1\ncluster_key_file = k\n"), 0o600))
+	out := transcript("restore b --config ironic.conf")
+	assert.Regexp(t, "nats_listen .* --accept-config-files", out)
+	assert.Contains(t, out, "serve --config ironic.conf --data-dir f --cluster-key-file k --name c1\n")
+
+	const both = "--config ironic.conf --config ironic.conf.d/own.conf --data-dir g"
+	assert.Contains(t, succeeds(t, "restore b "+both), "serve "+both+" --cluster-key-file k --name c1\n")
+
+	t.Setenv("FERRITE_CONFIG", "c7.yaml")
+	assert.Contains(t, succeeds(t, "restore b --data-dir h"), "serve --config c7.yaml --data-dir h --cluster-key-file k --name c7\n")
+	t.Setenv("FERRITE_CONFIG", "gone.yaml")
+	assert.Contains(t, succeeds(t, "restore b --data-dir i --cluster-key-file k"), "FERRITE_CONFIG are not used")
 }
 
 func TestABackupWithTwoKeysNamesTheOneThatMatters(t *testing.T) { // L3

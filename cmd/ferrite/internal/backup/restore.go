@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/settings"
@@ -27,9 +28,9 @@ import (
 
 // restoreFlags describe the conductor that a backup is restored for.
 type restoreFlags struct {
-	config, dir, name string
-	keyFiles          []string
-	protectAvailable  bool
+	dir, name        string
+	keyFiles         []string
+	protectAvailable bool
 }
 
 // NewRestore returns the command "ferrite restore".
@@ -45,13 +46,15 @@ are lost, and its notifications are not sent again. Work that the backup has ope
 lists those nodes. Nodes that an open job had yet to finish go into maintenance, because they may be in use by now. The same
 may be true of any available node: --protect-available puts them all into maintenance. See docs/guides/BACKUP.md.
 
+With --config, the settings supply the folder, the key and the name. They are read as "ferrite serve" reads them.
+
 A backup taken during a key rotation may need both keys: repeat --cluster-key-file. The new folder uses the first one.`,
 		Example: "  ferrite restore ferrite.backup --config /etc/ferrite/ferrite.yaml\n" +
 			"  ferrite restore ferrite.backup --data-dir /var/lib/ferrite --cluster-key-file cluster.key",
 		RunE: func(c *cobra.Command, args []string) error { return restore(c, args[0], to) },
 	}
 	f := c.Flags()
-	f.StringVar(&to.config, "config", "", "settings of the conductor; they supply the other flags")
+	settings.BindFiles(c)
 	f.StringVar(&to.dir, "data-dir", "", "folder to create (required)")
 	f.StringVar(&to.name, "name", "", "name of the conductor that will run on it (default: the host's name)")
 	f.StringSliceVar(&to.keyFiles, "cluster-key-file", nil, "cluster key that the backup is encrypted with (required)")
@@ -59,25 +62,54 @@ A backup taken during a key rotation may need both keys: repeat --cluster-key-fi
 	return c
 }
 
-// complete fills in missing flags from --config. It returns the arguments of "serve" for the restored folder.
-func (r *restoreFlags) complete() (serve string, err error) {
-	if r.config != "" {
-		file, err := settings.ReadFile(r.config)
-		if err != nil {
-			return "", err
-		}
-		s, err := config.Read(nil, os.Environ(), file)
-		if err != nil {
-			return "", err
-		}
-		if r.dir == "" && s.Given("data_dir") {
-			r.dir = s.String("data_dir")
-		}
-		if key := s.String("cluster_key_file"); len(r.keyFiles) == 0 && key != "" {
-			r.keyFiles = []string{key}
-		}
-		r.name, serve = cmp.Or(r.name, s.String("name")), "--config "+r.config+" "
+// readSettings returns those that "serve" would now have on the folder.
+func (r *restoreFlags) readSettings(c *cobra.Command) (*config.Config, error) {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.String("data-dir", r.dir, "")
+	flags.Lookup("data-dir").Changed = r.dir != ""
+	return settings.Peek(c, flags)
+}
+
+// warnOfHeldFiles names the settings that wait for a confirmation, because the earlier one was lost with the old folder.
+func (r *restoreFlags) warnOfHeldFiles(c *cobra.Command) {
+	if len(settings.Named(c)) == 0 {
+		return
 	}
+	if s, err := r.readSettings(c); err == nil && s.HoldsFiles() {
+		ui.Warn(c.ErrOrStderr(), s.Held()...)
+	}
+}
+
+// takeSettings fills in missing flags from the settings.
+func (r *restoreFlags) takeSettings(c *cobra.Command) error {
+	s, err := r.readSettings(c)
+	if err != nil {
+		return err
+	}
+
+	if r.dir == "" && s.Given("data_dir") {
+		r.dir = s.String("data_dir")
+	}
+	if key := s.String("cluster_key_file"); len(r.keyFiles) == 0 && key != "" {
+		r.keyFiles = []string{key}
+	}
+	r.name = cmp.Or(r.name, s.String("name"))
+	return nil
+}
+
+// complete fills in missing flags. It returns the arguments of "serve" for the restored folder.
+func (r *restoreFlags) complete(c *cobra.Command) (serve string, err error) {
+	if files := settings.Named(c); len(files) > 0 {
+		switch err := r.takeSettings(c); {
+		case err == nil:
+			serve = "--config " + strings.Join(files, " --config ") + " "
+		case c.Flags().Changed("config"):
+			return "", err
+		default: // the flags may be enough
+			ui.Warn(c.ErrOrStderr(), "The settings of FERRITE_CONFIG are not used: "+ui.OneLine(err))
+		}
+	}
+
 	r.name = cmp.Or(r.name, conductor.Defaults().Name)
 	switch {
 	case r.dir == "":
@@ -89,8 +121,9 @@ func (r *restoreFlags) complete() (serve string, err error) {
 }
 
 func restore(c *cobra.Command, file string, to restoreFlags) error {
-	serve, err := to.complete()
+	serve, err := to.complete(c)
 	if err != nil {
+		to.warnOfHeldFiles(c)
 		return cmdutil.Usage(err)
 	}
 	keys, err := readKeys(to.keyFiles)
@@ -130,7 +163,7 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	if out.Events > 0 {
 		fmt.Fprintf(w, "%d earlier notifications are not sent again\n", out.Events)
 	}
-	if to.config == "" {
+	if len(settings.Named(c)) == 0 {
 		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
 	}
 	if waits {
@@ -146,6 +179,7 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	}
 	printOpenNodes(w, out.Open)
 	printProtectedNodes(w, out.Protected)
+	to.warnOfHeldFiles(c)
 	fmt.Fprintln(w, "next: ferrite serve", serve)
 	return nil
 }

@@ -52,6 +52,15 @@ func configFiles(c *cobra.Command) (names []string, installed bool) {
 	return []string{SystemFile}, true
 }
 
+// Named returns the files and folders that --config or FERRITE_CONFIG name, weakest first.
+func Named(c *cobra.Command) []string {
+	names, installed := configFiles(c)
+	if installed {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })
+}
+
 // pathsFlag is --config, which may be repeated. As a string, it is the last one.
 type pathsFlag []string
 
@@ -176,9 +185,14 @@ func Hide(c *cobra.Command) {
 	c.Long += "\n\nAll flags of \"ferrite serve\" are accepted."
 }
 
+// BindFiles gives a command --config.
+func BindFiles(c *cobra.Command) {
+	c.Flags().Var(&pathsFlag{}, "config", "file of settings, YAML or Ironic's INI, or a folder of *.conf files; repeat it for more, the last wins (environment: FERRITE_CONFIG)")
+}
+
 // Bind gives a command all settings as flags, and --config.
 func Bind(c *cobra.Command) {
-	c.Flags().Var(&pathsFlag{}, "config", "file of settings, YAML or Ironic's INI, or a folder of *.conf files; repeat it for more, the last wins (environment: FERRITE_CONFIG)")
+	BindFiles(c)
 	config.RegisterFlags(c.Flags())
 	c.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		if name == "token" {
