@@ -60,7 +60,7 @@ type observed struct {
 	health    atomic.Uint32               // index into healthValues
 	signs     atomic.Uint32               // health.Signs of the last answer
 	hints     atomic.Uint32               // counts the events that it has reported
-	followed  atomic.Bool                 // the machine was seen as recorded, and no reading has failed since (P11)
+	followed  atomic.Bool                 // the machine was seen as recorded, and no reading has failed or stalled since (P11)
 }
 
 // awaitFirst restarts the wait for the first answer, unless that has come.

@@ -17,6 +17,7 @@ import (
 // reading is the poll in flight. The goroutine that set busy owns the other fields, and passes them on to the driver's with Poll.
 type reading struct {
 	busy   atomic.Bool
+	took   int32 // milliseconds of the reading before
 	handle bmc.Handle
 	request
 }
@@ -79,9 +80,10 @@ func (e *entry) HealthPolled(health string) { e.seen.health.Store(healthCode(hea
 // PowerPolled implements bmc.Sink. It judges one answer in the driver's goroutine (P1, P3).
 func (e *entry) PowerPolled(state node.PowerState, err error) {
 	var r result
+	now := time.Now()
+	e.noteStall(now)
 	e.finish(&r, err)
 	defer e.s.countAnswer()
-	now := time.Now()
 	e.want.times.Load().Observe(latency.Status, err, now.Sub(r.began))
 	if err != nil {
 		e.failed(&r, err)
@@ -103,6 +105,19 @@ func (e *entry) PowerPolled(state node.PowerState, err error) {
 	default:
 		e.differed(&r, state)
 	}
+}
+
+// stallTime is how much longer than the one before a reading takes if its BMC was away meanwhile.
+const stallTime = 10 * time.Second
+
+// noteStall notices an outage that fails no reading, because the driver has waited for its end (P11).
+func (e *entry) noteStall(now time.Time) {
+	took := now.Sub(e.reading.began)
+	before := time.Duration(e.reading.took) * time.Millisecond
+	if took-before >= stallTime {
+		e.seen.followed.Store(false)
+	}
+	e.reading.took = int32(took.Milliseconds())
 }
 
 // finish copies the reading into r, and then allows the next one to begin.

@@ -56,6 +56,25 @@ func TestOnlyAnOutageIsAGap(t *testing.T) { // P11
 	}
 }
 
+func TestAStalledReadingIsAGapUnlessTheBMCIsAlwaysSlow(t *testing.T) { // P11
+	for usual, gap := range map[time.Duration]bool{time.Second: true, 15 * time.Second: false} {
+		synctest.Test(t, func(t *testing.T) {
+			b := sweepOnTable(t, 1, func(_ int, n *node.Node) { n.PowerState = node.PowerOn })
+			m := b.bmcs[0]
+			m.dead = true // the test answers in its place
+			answer := func(after time.Duration, state node.PowerState) {
+				m.e.poll(false)
+				time.Sleep(after)
+				m.e.PowerPolled(state, nil)
+			}
+
+			answer(usual, node.PowerOn)
+			answer(20*time.Second, node.PowerOff)
+			require.Equal(t, node.SyncSample{Rev: 1, State: node.PowerOff, AfterGap: gap}, b.reported[m.e.uuid])
+		})
+	}
+}
+
 func TestANodeIsOverdueOnlyAfterItsFairTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := sweepOnTable(t, 3, func(i int, n *node.Node) { n.Maintenance = i == 2 })
