@@ -19,6 +19,7 @@ type drainer struct {
 	last      Report
 	overruled bool // until the loss ends
 	holdOff   time.Duration
+	expected  expectedPeers
 
 	lostAt, returnedAt, restsUntil time.Time
 }
@@ -34,7 +35,10 @@ func (d *drainer) follow(now time.Time, l loss) Report {
 	uncordoned := wasDraining && !self.Draining
 	d.overruled = lost && (d.overruled || uncordoned)
 
-	v := judge(d.situation(now, self, l))
+	s := d.situation(now, self, l)
+	s.awaitsPeer = d.expected.update(now, self, d.View())
+
+	v := judge(s)
 	switch {
 	case v == aside && !self.Aside:
 		d.holdOff = nextHoldOff(d.holdOff, now.Sub(d.returnedAt))

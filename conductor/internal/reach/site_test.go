@@ -24,6 +24,7 @@ type site struct {
 
 	mu      sync.Mutex // guards the fields below
 	members []cluster.Member
+	paused  int // how many of the last members the View lacks
 	cut     func(conductor, uuid string) bool
 	older   bool                // the peers run 0.5.0
 	silent  map[string][]string // by conductor
@@ -100,7 +101,7 @@ func (g gossip) Update(change func(*cluster.Member)) error {
 }
 
 func (s *site) view() *cluster.View {
-	return locked(s, func() *cluster.View { return cluster.NewView(0, s.members) })
+	return locked(s, func() *cluster.View { return cluster.NewView(0, s.members[:len(s.members)-s.paused]) })
 }
 
 func (s *site) nodesOf(name string) []string {

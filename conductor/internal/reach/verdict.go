@@ -33,6 +33,7 @@ type situation struct {
 	unable     int  // those that have tried in vain
 	needed     bool // some node's drivers are only here
 	otherAside bool
+	awaitsPeer bool // one that took nodes has just fallen silent
 
 	aside, drained, overruled bool
 
@@ -50,6 +51,8 @@ func judge(s situation) verdict {
 		return sound
 	case s.overruled:
 		return overruled
+	case s.aside && s.awaitsPeer:
+		return aside
 	case s.takers == 0 || s.needed:
 		return needed
 	case s.aside && s.unable < s.takers:

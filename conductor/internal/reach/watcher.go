@@ -65,7 +65,7 @@ func (w *Watcher) Report() Report {
 	return Report{}
 }
 
-// Run watches until ctx ends. Decisions do not wait for pings: if the last peer dies, the nodes must return at once.
+// Run watches until ctx ends. Decisions do not wait for pings: if the last peer drains, the nodes must return at once.
 func (w *Watcher) Run(ctx context.Context, cfg Config) error {
 	w.mu.Lock()
 	w.ledger = ledger{}
@@ -79,7 +79,7 @@ func (w *Watcher) Run(ctx context.Context, cfg Config) error {
 		}
 	})
 
-	d := drainer{Config: &cfg}
+	d := drainer{Config: &cfg, expected: expectedPeers{}}
 	for ctxtime.Sleep(ctx, ctxtime.ToBeat(time.Second)) {
 		w.mu.Lock()
 		lost := w.ledger.loss()

@@ -101,6 +101,31 @@ func TestWhatHappensWhileAConductorStandsAside(t *testing.T) {
 			s.pass(3*time.Minute, everything)
 			assert.Equal(t, 1, s.outcome().moves)
 		},
+		"the peers pause": func(t *testing.T, s *site) {
+			s.change(func() { s.paused = 2 })
+			s.pass(10*time.Second, allOfC1)
+			s.change(func() {
+				s.paused = 1
+				s.members[1].Cut = true
+			})
+			s.pass(5*time.Second, allOfC1)
+			s.change(func() { s.members[1].Cut = false })
+			s.pass(3*time.Minute, allOfC1)
+			assert.Equal(t, c1Aside, s.outcome())
+		},
+		"the peers stay away": func(t *testing.T, s *site) {
+			s.change(func() {
+				s.paused = 2
+				s.members[0].Cut = true
+			})
+			s.pass(3*time.Minute, allOfC1)
+			s.change(func() { s.members[0].Cut = false })
+			s.pass(25*time.Second, allOfC1)
+			assert.Equal(t, c1Aside, s.outcome(), "the time without a majority does not count")
+
+			s.pass(10*time.Second, allOfC1)
+			assert.Equal(t, outcome{named: "c1", moves: 2}, s.outcome())
+		},
 		"the last taker leaves": func(t *testing.T, s *site) {
 			s.change(func() {
 				s.members[1].Joining = true
