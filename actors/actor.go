@@ -190,6 +190,7 @@ func (a *nodeActor) work(c actor.Context) {
 	}
 	a.tendStartup()
 	a.tendLine(c)
+	a.restoreAfterClaim(c)
 	a.watchTask()
 	a.tendCleanUp()
 	a.now = nil

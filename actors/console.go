@@ -35,7 +35,7 @@ type consoleState struct {
 
 	// These are shared with the goroutine of beforeRestore.
 	preparing   atomic.Bool // that goroutine runs
-	restoreOwed atomic.Bool // the line is restored as soon as no operation is open
+	restoreOwed atomic.Bool // the console is restored as soon as no operation is open
 }
 
 // restoring reports whether a restore is being prepared or is owed. beforeRestore writes the two in the opposite order.
@@ -87,6 +87,40 @@ func (a *nodeActor) trackLine() {
 	} else if had {
 		a.console.restoreOwed.Store(false)
 		a.f.cfg.Lines.Release(a.uuid)
+	}
+}
+
+// noteClaim runs before the actor takes the record n. A claim for any other purpose than the console hides that the console is lost,
+// so the actor remembers that. For a console with a line, Lines does (N4).
+func (a *nodeActor) noteClaim(n *node.Node) {
+	if a.n == nil || !a.n.ConsoleEnabled || a.f.serial(n) != nil {
+		return
+	}
+
+	self := a.f.cfg.Self.Incarnation
+	switch {
+	case n.Intent != nil && n.Intent.Verb == node.VerbConsole:
+		a.console.restoreOwed.Store(false)
+	case a.n.Owner.Incarnation != self && n.Owner.Incarnation == self:
+		a.console.restoreOwed.Store(true)
+	}
+}
+
+// restoreAfterClaim restores such a console once no operation is open.
+func (a *nodeActor) restoreAfterClaim(c actor.Context) {
+	if a.console.hasLine || !a.console.restoreOwed.Load() || !a.inCharge() {
+		return
+	}
+
+	n := a.n
+	busy := n.Intent != nil || a.commit != nil || a.requests.reading != nil
+	if busy || n.Quarantined != "" || a.f.running.draining.Load() {
+		return
+	}
+
+	a.console.restoreOwed.Store(false)
+	if a.f.skills.Serves(n, "console") && a.f.live.Load().Policy.Off(n, "console") == "" {
+		a.handle(c, &outcome{msg: node.RestoreLine{}})
 	}
 }
 

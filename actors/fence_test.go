@@ -157,3 +157,25 @@ func TestAConsoleIsRestoredAfterAnEarlyEnd(t *testing.T) { // S11, N4
 		assert.Contains(t, w.events(id), "node.console_restore.end")
 	})
 }
+
+func TestAConsoleWithoutALineIsRestoredAfterTheOperation(t *testing.T) { // N4
+	for _, found := range []node.PowerState{node.PowerOn, node.PowerOff} {
+		synctest.Test(t, func(t *testing.T) {
+			c := &console{}
+			w := newWorld(t, c.drive)
+			id := w.create(withConsole)
+			w.must(id, node.SetConsole{Enabled: true})
+			require.False(t, w.operates(id, time.Second))
+			w.hang(id, node.SetPower{Target: node.PowerOn})
+			before := len(w.events(id))
+
+			w.takeOver(found)
+			require.True(t, w.operates(id, fenceTime-time.Millisecond))
+			assert.EqualValues(t, 1, c.starts.Load())
+
+			require.False(t, w.operates(id, time.Minute))
+			assert.Equal(t, []string{"node.power_set.end", "node.console_restore.start", "node.console_restore.end"}, w.events(id)[before:])
+			assert.EqualValues(t, 2, c.starts.Load())
+		})
+	}
+}

@@ -18,7 +18,7 @@ func (d Drivers) ConsoleLost(n *Node, self Owner) bool {
 	return n.ConsoleWanted && d.Serves(n, "console") && (!n.ConsoleEnabled || n.Owner.Incarnation != self.Incarnation)
 }
 
-// RestoreLine says that the serial line of a wanted console is not open on this conductor (N4). Only the node's actor sends it.
+// RestoreLine says that a wanted console, or its serial line, is not open on this conductor (N4). Only the node's actor sends it.
 type RestoreLine struct{}
 
 // MsgName names the message.
