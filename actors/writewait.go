@@ -65,7 +65,7 @@ func (f *Fleet) findWrite(ctx context.Context, n *node.Node) (write node.Firmwar
 		if source.node == n {
 			write = shown
 		} else {
-			shown.Task = "in a child node" // it may be another project's (A2)
+			shown = node.FirmwareWrite{Sign: shown.Sign, Task: "in a child node"} // it may be another project's (A2)
 		}
 		if shown.Sign == node.WriteRunning {
 			return shown

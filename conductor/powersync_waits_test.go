@@ -49,6 +49,27 @@ func TestThePowerSyncWaitsForAnotherToolsWrite(t *testing.T) { // P12
 	})
 }
 
+func TestAStaleTaskHoldsThePowerSyncUpOnce(t *testing.T) { // P12
+	onGateRig(t, 1, withForcedPower, func(r *guardRig) {
+		name := r.redfishNode(r.redfish, 0, `,"deploy_interface":"fake"`)
+		machine := r.bmcs.BMC(0)
+		require.NoError(r.t, r.redfish.BMC(0).SetFault(simredfish.StuckTask))
+		machine.SetPower(true)
+
+		time.Sleep(119 * time.Minute)
+		require.True(r.t, machine.Power())
+		require.Contains(r.t, r.record(name).LastError, "waits until")
+
+		time.Sleep(4 * time.Minute)
+		require.False(r.t, machine.Power())
+		require.Contains(r.t, r.want(200, "GET", "nodes/"+name+"/history", ""), "after a wait of 120 minutes")
+
+		machine.SetPower(true)
+		time.Sleep(2 * time.Minute)
+		require.False(r.t, machine.Power())
+	})
+}
+
 func TestBusyBMCsStartTheirMachinesInTurn(t *testing.T) { // P10
 	const machines = 12
 	onGateRig(t, machines, withForcedPower, func(r *guardRig) {

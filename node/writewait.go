@@ -34,6 +34,9 @@ func (m GetFirmwareWrite) Manner() Manner {
 type FirmwareWrite struct {
 	Sign WriteSign
 	Task string // names the task and its state, in the BMC's words
+
+	// Marks has a word for each running task that can be recognized later. The word changes when the task makes progress.
+	Marks string
 }
 
 // LookedBeforeCut repeats a message whose decision was an UnaskedCut, together with a look at the BMC.
@@ -54,6 +57,9 @@ const (
 
 // WriteWaitKey is the key of driver_internal_info with the WriteWait. Conductors of every release keep it there.
 const WriteWaitKey = "firmware_write_wait"
+
+// StaleTasksKey is the key of driver_internal_info with the Marks of the tasks that have outlasted a wait. They cause no second one.
+const StaleTasksKey = "stale_firmware_tasks"
 
 // WriteWait is the record of a cut that was put off. It stays until the machine is off, so that a failed cut begins no second wait.
 type WriteWait struct {

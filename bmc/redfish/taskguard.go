@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"ferrite/bmc"
@@ -80,7 +81,8 @@ func (d driver) FindWrite(ctx context.Context, n *node.Node) node.FirmwareWrite 
 
 func (m *machine) findWrite() node.FirmwareWrite {
 	wait, _ := m.node.WriteWait()
-	return m.hasty().work().FindWrite(wait.Seen)
+	stale, _ := m.node.DriverInternalInfo[node.StaleTasksKey].(string)
+	return m.hasty().work().FindWrite(wait.Seen, strings.Fields(stale)...)
 }
 
 // lookLife is how long the look before a power-off of the power sync counts.

@@ -68,6 +68,9 @@ func stepAfterLook(env node.Env, n *node.Node, m node.LookedBeforeCut) (node.Dec
 
 	s.history("monitoring", fmt.Sprintf("The power is cut after a wait of %.0f minutes, although %s.", wait.Limit().Minutes(), why), true)
 	cut.History = append(s.d.History, cut.History...)
+	if m.Write.Marks != "" {
+		cut.Node.DriverInternalInfo = node.With(cut.Node.DriverInternalInfo, node.StaleTasksKey, m.Write.Marks)
+	}
 	return cut, nil
 }
 

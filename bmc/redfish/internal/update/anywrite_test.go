@@ -74,3 +74,21 @@ func TestAVanishedListEndsNoWrite(t *testing.T) { // P12
 		assert.Equal(t, node.WriteNone, b.FindWrite(false).Sign, gone)
 	}
 }
+
+func TestAStaleTaskHidesNoWrite(t *testing.T) { // P12
+	for name, change := range map[string]func(stale, other object){
+		"it goes on":            func(stale, _ object) { stale["PercentComplete"] = 41.0 },
+		"its address is reused": func(stale, _ object) { stale["StartTime"] = "2026-02-01T12:00:00Z" },
+		"another one runs":      func(_, other object) { other["Name"] = "Firmware Update" },
+	} {
+		b, tree := withTasks("Power schedule", "Firmware Update")
+		assert.Empty(t, b.FindWrite(false).Marks, "it has no start time")
+
+		tree["/tasks/1"]["StartTime"] = "2026-01-01T12:00:00Z"
+		mark := b.FindWrite(false).Marks
+		assert.Equal(t, node.WriteNone, b.FindWrite(false, mark).Sign)
+
+		change(tree["/tasks/1"], tree["/tasks/0"])
+		assert.Equal(t, node.WriteRunning, b.FindWrite(false, mark).Sign, name)
+	}
+}
