@@ -79,3 +79,20 @@ func TestListsShowTheLinksOfPackedPorts(t *testing.T) {
 	}
 	w.want(400, "GET", "/v1/ports?sort_key=local_link_connection", "") // a search would not see it
 }
+
+func TestADescendingListUnpacksFewPorts(t *testing.T) {
+	const ports = 300
+	w := newWorld(t)
+	id := w.create(`{"driver":"fake-hardware"}`)
+	for i := range ports {
+		w.want(201, "POST", "/v1/ports", fmt.Sprintf(`{"node_uuid":%q,"address":"52:54:00:00:%02d:%02d"}`, id, i/100, i%100))
+	}
+	allocations := func(query string) float64 {
+		return testing.AllocsPerRun(10, func() { w.want(200, "GET", "/v1/ports?limit=2"+query, "") })
+	}
+
+	for _, query := range []string{"&sort_dir=desc", "&sort_dir=desc&sort_key=created_at"} {
+		assert.Regexp(t, ":02:99.*:02:98", w.want(200, "GET", "/v1/ports?limit=2"+query, "").text)
+		assert.Less(t, allocations(query), allocations("")+ports/2, query)
+	}
+}

@@ -25,10 +25,10 @@ func (l *listing[T]) narrow(walk func(after *T, fn func(*T) bool)) {
 	l.search = nil
 }
 
-// each yields the wanted items that follow after, in order of creation.
+// each yields the wanted items that follow after, in order of creation. For a descending page, a search may reverse that order.
 func (l *listing[T]) each(p *paging[T], after *T, wanted, fn func(*T) bool) {
 	if l.search != nil {
-		l.search(after, p.fields, wanted, fn)
+		l.search(after, p, wanted, fn)
 		return
 	}
 	l.walk(after, func(x *T) bool { return !wanted(x) || fn(x) })

@@ -39,7 +39,7 @@ type listing[T any] struct {
 	walk func(after *T, fn func(*T) bool)
 	// search is a faster walk that yields only the wanted items, with at least the fields to show and those that sort.
 	// nil = there is none. wanted must not keep its argument.
-	search func(after *T, fields []*wire.Field[T], wanted, fn func(*T) bool)
+	search func(after *T, p *paging[T], wanted, fn func(*T) bool)
 	// older is the order of creation.
 	older func(a, b *T) int
 	// find looks a marker up.

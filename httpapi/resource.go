@@ -50,7 +50,7 @@ type resource[T any] struct {
 	settle func(r *request, old, want *T) (changed []string, err error)
 
 	// search finds the items of a list faster than a walk over all; may be nil.
-	search func(store persistence.Reader, after *T, fields []*wire.Field[T], wanted, fn func(*T) bool)
+	search func(store persistence.Reader, after *T, p *paging[T], wanted, fn func(*T) bool)
 }
 
 // kind is a resource of any type.
@@ -302,8 +302,8 @@ func (k *resource[T]) listing(r *request) listing[T] {
 		},
 	}
 	if k.search != nil {
-		l.search = func(after *T, fields []*wire.Field[T], wanted, fn func(*T) bool) {
-			k.search(r.s.cfg.Reader, after, fields, wanted, fn)
+		l.search = func(after *T, p *paging[T], wanted, fn func(*T) bool) {
+			k.search(r.s.cfg.Reader, after, p, wanted, fn)
 		}
 	}
 	return l

@@ -20,6 +20,7 @@ type PortSearch struct {
 	After        *inventory.Port            // nil = from the start
 	Wanted       func(*inventory.Port) bool // it must neither keep its argument nor read its LocalLinkConnection
 	WithoutLinks bool                       // the ports that are found may lack that field too
+	NewestFirst  bool                       // the caller sorts the ports, and wants fewer if they come in this order; ignored with After
 }
 
 // FindPorts is Each for the ports of a search.

@@ -124,7 +124,7 @@ func (r *Replica) FindPorts(q persistence.PortSearch, fn func(*inventory.Port) b
 	}
 
 	var candidate inventory.Port
-	r.walk(persistence.KindPort, marker, func(c *Stored) bool {
+	visit := func(c *Stored) bool {
 		packed := c.Value.(*packedPort)
 		packed.copyTo(&candidate, c)
 		if !q.Wanted(&candidate) {
@@ -136,7 +136,13 @@ func (r *Replica) FindPorts(q persistence.PortSearch, fn func(*inventory.Port) b
 			found.LocalLinkConnection = packed.link.unpack()
 		}
 		return fn(&found)
-	})
+	}
+
+	if q.NewestFirst && q.After == nil {
+		r.treeByAge(persistence.KindPort).Descend(visit)
+		return
+	}
+	r.walk(persistence.KindPort, marker, visit)
 }
 
 // PortAddresses implements PortSearcher.

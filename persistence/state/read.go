@@ -156,11 +156,10 @@ func (r *Replica) List(k persistence.Kind, after persistence.Record, fn func(per
 
 // walk is List for the records as the index keeps them.
 func (r *Replica) walk(k persistence.Kind, after persistence.Record, fn func(*Stored) bool) {
-	at := r.ageTrees[k]
-	if at == nil {
+	t := r.treeByAge(k)
+	if t == nil {
 		return
 	}
-	t := snapshotOf(r, at, func() *btree.BTreeG[*Stored] { return r.x.byAge[k].Clone() })
 	marker := &Stored{Key: after.Key, Created: after.Created}
 	if after.ID != "" {
 		stored, _ := r.Get(after.Key)
@@ -169,6 +168,15 @@ func (r *Replica) walk(k persistence.Kind, after persistence.Record, fn func(*St
 	t.AscendGreaterOrEqual(marker, func(c *Stored) bool {
 		return c.Created == after.Created && c.Key.ID == after.ID || fn(c)
 	})
+}
+
+// treeByAge returns a snapshot of a kind's records in order of creation; nil = the kind is not listed.
+func (r *Replica) treeByAge(k persistence.Kind) *btree.BTreeG[*Stored] {
+	at := r.ageTrees[k]
+	if at == nil {
+		return nil
+	}
+	return snapshotOf(r, at, func() *btree.BTreeG[*Stored] { return r.x.byAge[k].Clone() })
 }
 
 // snapshotOf returns the copy of a tree that *at caches, made again when a change has dropped it. Copies are made on
