@@ -78,8 +78,9 @@ type Effect struct {
 	Raw     []byte        // SendRaw
 	Hold    time.Duration // wait before commanding the BMC: a foreign permit may still be good (S11)
 
-	EndsEarly bool // DrivePower: the machine is read during Hold, and the effect ends as soon as that shows Want (S11)
-	Postponed bool // None: it stands for a clean-up that must wait for an earlier write to the switch
+	EndsEarly  bool // DrivePower: the machine is read during Hold, and the effect ends as soon as that shows Want (S11)
+	MayRestart bool // DrivePower: a soft reboot may be under way, so the machine must be seen to stay off
+	Postponed  bool // None: it stands for a clean-up that must wait for an earlier write to the switch
 }
 
 // Done returns the effect's outcome with only the identifying fields set.

@@ -165,6 +165,7 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 	target, off := i.Target, i.Phase == phaseOff || i.Phase == phaseSoftOff
 	mayBeSent := m.Err == "" || m.Taken || m.Unknown
 	s.powerChanged(m)
+	s.noteSoftReboot(m)
 	switch {
 	case m.OtherWay && otherWay(n) != "":
 		i.OffErr = ""

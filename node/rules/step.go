@@ -132,6 +132,7 @@ func (s *step) want(e node.Effect) {
 	s.trackChildren(i, e)
 	e.Op, e.Count = i.ID, i.Count
 	e.Startup = s.startupTime(e)
+	e.MayRestart = s.mayRestart(e)
 	e.Acts = effectActs(&s.env.Policy, s.env.Facts.Drivers, s.n, i, e)
 	if e.Acts.Has(gate.Erases) {
 		s.n.Newcomer = ""

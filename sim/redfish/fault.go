@@ -192,6 +192,7 @@ var faults = map[Fault]string{
 	Pauses:          "shows Paused instead of going off, until it gets a reset",
 	BrokenBaseboard: "answers 500 for the system of its GPU baseboard (ami)",
 	PartialSystem:   "shows its system with status 500, as OpenBMC does while one of its daemons fails",
+	PassesOff:       "goes off 4 s after a graceful restart, and comes on 8 s later",
 	PartialNameless: "shows its system with status 500, and without UUID and serial number",
 	RestsAtLegacy:   "shows the mode Legacy while its boot override is disabled",
 	ShowsBootNext:   "shows the boot target Pxe as UefiBootNext",

@@ -6,6 +6,7 @@ package redfish
 import (
 	"maps"
 	"net/http"
+	"net/netip"
 )
 
 // The faults of OpenBMC's bmcweb while one of the daemons behind it fails.
@@ -13,6 +14,15 @@ const (
 	PartialSystem   Fault = "partial-system"
 	PartialNameless Fault = "partial-nameless"
 )
+
+// PassesOff is how OpenBMC restarts a machine gracefully.
+const PassesOff Fault = "passes-off"
+
+// restartThroughOff begins such a restart, which no shutdown ends.
+func (c *call) restartThroughOff(from netip.AddrPort) {
+	c.after(transitionTime, func() { c.machine.Control("soft off", from) })
+	c.after(3*transitionTime, func() { c.machine.Control("power on", from) })
+}
 
 func (v *vendor) openBMCRoutes(r routes) {
 	whole := r.find(v.system)[http.MethodGet]

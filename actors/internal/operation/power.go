@@ -36,6 +36,9 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 	if d == nil || d.Power == nil {
 		return node.Done{ReadErr: NotBuilt(o.n, "power").Err}, true
 	}
+	if e.MayRestart && !d.Caps.Recorded {
+		return o.switchOffAfterReboot(d, e)
+	}
 	if e.Grace > 0 && !d.Caps.Recorded { // the agent flushes its disks before it powers off; a recorded state never changes by itself
 		if s, ok := o.awaitShutdown(d, e); !ok {
 			return node.Done{}, false
@@ -100,6 +103,30 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 		}
 	}
 	return o.await(d, e, again)
+}
+
+// passingOff is how long a soft reboot may show its machine as off, as a multiple of the first pause between reads.
+const passingOff = 20
+
+// switchOffAfterReboot is drivePower for a machine that may be off only in passing. If it comes on again, it gets the command again.
+func (o *Op) switchOffAfterReboot(d *bmc.Driver, e node.Effect) (node.Done, bool) {
+	began := time.Now()
+	e.MayRestart = false
+	done, finished := o.drivePower(e)
+	seenOff := finished && done.Err == "" && done.ReadErr == ""
+	wasCut := e.Act == node.PowerOff && !done.Already // that ends the reboot too
+	if !seenOff || wasCut {
+		return done, finished
+	}
+
+	span := passingOff * o.r.FirstRead
+	s, finished := o.watch(d, node.PowerOn, span, span)
+	if !finished || s.state.Settled() != node.PowerOn {
+		return done, finished
+	}
+
+	e.Timeout = max(e.Timeout-time.Since(began), span)
+	return o.drivePower(e)
 }
 
 // switchesUnread reports whether the command is sent although the reading has failed with err: somebody has asked for just this

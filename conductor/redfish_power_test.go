@@ -1,0 +1,103 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/node"
+	simredfish "ferrite/sim/redfish"
+)
+
+func withObservedPower(c *Config) {
+	withForcedPower(c)
+	c.Policy.ForcePower = false
+}
+
+// runningRedfish makes machine i an active Redfish node that runs.
+func (r *guardRig) runningRedfish(i int) string {
+	r.bmcs.BMC(i).SetPower(true)
+	name := r.redfishNode(r.redfish, i, `,"deploy_interface":"fake"`)
+	r.move(name, "adopt", "", "active")
+	return name
+}
+
+// askPower requests a power state, and returns the record after some time.
+func (r *guardRig) askPower(name string, target node.PowerState, wait time.Duration) *node.Node {
+	r.want(202, "PUT", "nodes/"+name+"/states/power", `{"target":"`+string(target)+`"}`)
+	time.Sleep(wait)
+	return r.record(name)
+}
+
+func TestAnObserverListsWhatStayedOffAfterAShortOutage(t *testing.T) { // P11
+	const machines = 6 // the first is shut down, and its BMC stays
+	onGateRig(t, machines, withObservedPower, func(r *guardRig) {
+		var names []string
+		for i := range machines {
+			names = append(names, r.runningRedfish(i))
+		}
+		time.Sleep(3 * time.Minute)
+
+		r.bmcs.BMC(0).SetPower(false)
+		for i := 1; i < machines; i++ {
+			r.bmcs.BMC(i).SetDead(true)
+			r.bmcs.BMC(i).SetPower(false)
+		}
+		time.Sleep(time.Minute)
+		for i := range machines {
+			r.bmcs.BMC(i).SetDead(false)
+		}
+		time.Sleep(3 * time.Minute)
+
+		for i, name := range names {
+			assert.Equal(r.t, i > 0, r.record(name).StayedOff(), name)
+		}
+	})
+}
+
+func TestAPowerOffOutlastsASoftReboot(t *testing.T) {
+	for name, c := range map[string]struct {
+		target node.PowerState
+		after  time.Duration
+	}{
+		"soft, while it shuts down": {node.SoftPowerOff, 2 * time.Second},
+		"soft, while it is off":     {node.SoftPowerOff, 6 * time.Second},
+		"hard, while it is off":     {node.PowerOff, 6 * time.Second},
+		"soft, after the reboot":    {node.SoftPowerOff, time.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onGateRig(t, 1, withObservedPower, func(r *guardRig) {
+				name := r.runningRedfish(0)
+				require.NoError(r.t, r.redfish.BMC(0).SetFault(simredfish.PassesOff))
+				r.askPower(name, node.SoftRebooting, c.after)
+
+				n := r.askPower(name, c.target, 2*time.Minute)
+				assert.False(r.t, r.bmcs.BMC(0).Power())
+				assert.Equal(r.t, node.PowerOff, n.PowerState)
+				assert.Empty(r.t, n.LastError)
+				assert.NotContains(r.t, n.DriverInternalInfo, "soft_reboot_at")
+			})
+		})
+	}
+}
+
+func TestAShutdownThatEndsInPausedIsNoPowerOff(t *testing.T) {
+	onGateRig(t, 1, withForcedPower, func(r *guardRig) {
+		name := r.runningRedfish(0)
+		require.NoError(r.t, r.redfish.BMC(0).SetFault(simredfish.Pauses))
+
+		n := r.askPower(name, node.SoftPowerOff, 30*time.Minute)
+		assert.Contains(r.t, r.want(200, "GET", "nodes/"+name+"/history", ""), "Failed to set node power state to power off")
+		assert.Equal(r.t, node.PowerOn, n.PowerState)
+		assert.False(r.t, n.Maintenance)
+
+		boots := r.bmcs.BMC(0).Condition().Boots
+		r.askPower(name, node.Rebooting, time.Minute)
+		assert.Equal(r.t, boots+1, r.bmcs.BMC(0).Condition().Boots)
+	})
+}
