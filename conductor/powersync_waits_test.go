@@ -61,8 +61,8 @@ func TestAStaleTaskHoldsThePowerSyncUpOnce(t *testing.T) { // P12
 		require.Contains(r.t, r.record(name).LastError, "waits until")
 
 		time.Sleep(4 * time.Minute)
-		require.False(r.t, machine.Power())
 		require.Contains(r.t, r.want(200, "GET", "nodes/"+name+"/history", ""), "after a wait of 120 minutes")
+		require.False(r.t, machine.Power())
 
 		machine.SetPower(true)
 		time.Sleep(2 * time.Minute)

@@ -66,6 +66,7 @@ func stepAfterLook(env node.Env, n *node.Node, m node.LookedBeforeCut) (node.Dec
 		return s.putOffCut(wait, why)
 	}
 
+	s.ids = len(cut.History) // the entries of one commit need different UUIDs
 	s.history("monitoring", fmt.Sprintf("The power is cut after a wait of %.0f minutes, although %s.", wait.Limit().Minutes(), why), true)
 	cut.History = append(s.d.History, cut.History...)
 	if m.Write.Marks != "" {
