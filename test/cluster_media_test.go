@@ -7,6 +7,10 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 // mediaPasses are the further passes of a flow with a virtual CD: ISO image, token, insert and eject.
@@ -35,7 +39,16 @@ func TestClusterVirtualMediaOutlivesItsOwner(t *testing.T) {
 func (x *expedition) checkDrive(v *traveller) {
 	want := v.journey().to == "rescue" || v.journey().name == ramdiskJourney
 	b := bootSite{site: x.others(x.victim)[0]}
-	drives := b.request(http.StatusOK, "GET", "/v1/nodes/"+v.uuid+"/vmedia", nil)
+
+	// The node's conductor reads the drives, and may just have been killed for the sake of another machine (S6).
+	var code int
+	var drives string
+	testwait.Until(x.t, "a conductor for "+v.uuid, func() bool {
+		code, drives = b.exchange("GET", "/v1/nodes/"+v.uuid+"/vmedia", nil)
+		return code != http.StatusServiceUnavailable
+	})
+
+	require.Equal(x.t, http.StatusOK, code, drives)
 	if strings.Contains(drives, ".iso") != want {
 		x.t.Errorf("%s: wanted a CD: %v; found %s", v, want, drives)
 	}

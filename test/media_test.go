@@ -50,6 +50,14 @@ func newBootSite(t *testing.T, folder, bootInterface string, args ...string) *bo
 // request calls the newest API, or any URL.
 func (b *bootSite) request(want int, method, url string, body any) string {
 	b.t.Helper()
+	code, text := b.exchange(method, url, body)
+	require.Equal(b.t, want, code, "%s %s: %.500q", method, url, text)
+	return text
+}
+
+// exchange returns the status and the body of an answer.
+func (b *bootSite) exchange(method, url string, body any) (int, string) {
+	b.t.Helper()
 	if strings.HasPrefix(url, "/") {
 		url = b.api + url
 	}
@@ -64,8 +72,7 @@ func (b *bootSite) request(want int, method, url string, body any) string {
 	require.NoError(b.t, err)
 	defer res.Body.Close()
 	text, _ := io.ReadAll(res.Body)
-	require.Equal(b.t, want, res.StatusCode, "%s %s: %.500q", method, url, text)
-	return string(text)
+	return res.StatusCode, string(text)
 }
 
 func (b *bootSite) move(verb, state string, more map[string]any) {
