@@ -135,7 +135,7 @@ func ownValues(m *model.Machine) node.Identity { return identityOf(m.OwnBoard())
 
 // whyBelieved judges that a node has taken another machine for its own (I5). nil lets the story go on.
 func (s *Site) whyBelieved(n *Node, old *node.Node, m *model.Machine) error {
-	if !old.Machine.AskedBMC() {
+	if !old.Machine.AskedBMC() || wasStoppedAtFirstSight(old) {
 		if s.isKnownInUse(old, m) {
 			return fmt.Errorf("I5: %s takes m%d at first sight, which another node has in use", n.UUID, m.Index)
 		}
@@ -169,6 +169,11 @@ func (s *Site) whyBelieved(n *Node, old *node.Node, m *model.Machine) error {
 	default:
 		return fmt.Errorf("I5: %s accepts m%d without a reason", n.UUID, m.Index)
 	}
+}
+
+// wasStoppedAtFirstSight reports whether a node has so far only met a machine that it did not take, and so has learned none.
+func wasStoppedAtFirstSight(record *node.Node) bool {
+	return record.OtherMachine() != nil && record.Machine.LastIdentity().IsEmpty()
 }
 
 // isSettled reports whether a node's address leads to its machine, and its record says so.
