@@ -94,6 +94,7 @@ func New(cfg Config) *Engine {
 		proxies: httpproxy.FromEnvironment().ProxyFunc(), work: make(chan *Handle), logouts: make(chan struct{}, maxLogouts),
 		clients: map[Place]*Client{}, hosts: map[Endpoint]*host{}, subnets: map[netip.Prefix]*budget{},
 	}
+	e.connects.crowd = &crowd{present: coresAreCrowded}
 	e.ctx, e.stop = context.WithCancel(context.Background())
 	go e.tidy()
 	return e

@@ -30,6 +30,7 @@ type budget struct {
 	front   semaphore // only the first in line reserves, so one that gives up leaves no debt, and a new rate applies at once
 	owed    semaphore // an element for each overdrawn connection
 	waiting atomic.Int64
+	crowd   *crowd // nil = only the rate counts
 }
 
 func newBudget(perSecond int) *budget {
@@ -52,7 +53,10 @@ func (b *budget) charge() {
 }
 
 // try counts a connection if it need not wait.
-func (b *budget) try() bool { return b.waiting.Load() == 0 && len(b.owed) == 0 && b.limiter.Allow() }
+func (b *budget) try() bool {
+	first := b.waiting.Load() == 0 && len(b.owed) == 0
+	return first && !b.crowd.isPresent() && b.limiter.Allow()
+}
 
 func (b *budget) wait(ctx context.Context) error {
 	b.waiting.Add(1)
@@ -62,6 +66,7 @@ func (b *budget) wait(ctx context.Context) error {
 	}
 	defer b.front.release()
 
+	b.crowd.yield()
 	if len(b.owed) > 0 {
 		if err := b.limiter.Wait(ctx); err != nil {
 			return err
@@ -72,7 +77,8 @@ func (b *budget) wait(ctx context.Context) error {
 }
 
 func (b *budget) isShort() bool {
-	return float64(b.waiting.Load())/longQueue.Seconds() > float64(b.limiter.Limit())
+	long := float64(b.waiting.Load())/longQueue.Seconds() > float64(b.limiter.Limit())
+	return long && !b.crowd.setsThePace()
 }
 
 // haste counts the urgent requests to a BMC. A reading that waits for a budget holds a slot of its BMC, and perhaps the login. So it
