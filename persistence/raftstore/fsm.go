@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/gcburst"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/logfile"
@@ -32,6 +33,10 @@ func (m fsm) ApplyBatch(logs []*raft.Log) []any {
 		return make([]any, len(logs)) // replayed at a start: the state holds it, loaded or not
 	}
 	<-m.s.loaded
+	if replicated := m.s.port != nil; replicated && len(logs) >= burstEntries {
+		gcburst.Begin()
+	}
+
 	out, batch, size := make([]any, 0, len(logs)), make([]state.LogEntry, 0, len(logs)), 0
 	for i, l := range logs {
 		e := state.LogEntry{Rev: node.Rev(l.Index), Data: m.command(l)}
@@ -48,6 +53,10 @@ func (m fsm) ApplyBatch(logs []*raft.Log) []any {
 	}
 	return out
 }
+
+// burstEntries is the length of a batch which shows that writers queue. Replication copies each entry several times, so the collector
+// would then take an eighth of the CPU (ADR 38).
+const burstEntries = 16
 
 // applyBytes bounds the data of the entries that are applied together.
 const applyBytes = 4 << 20
