@@ -50,6 +50,23 @@ func TestANewBoardThatIsOffNeedsNoCommand(t *testing.T) { // I5
 	})
 }
 
+func TestTheFirstBootDeviceReachesANewBoardButNoStranger(t *testing.T) { // I2, I5
+	onIdentityRig(t, 2, "ipmi redfish blades", func(r identityRig) {
+		const path, body = "nodes/m/management/boot_device", `{"boot_device":"disk","persistent":true}`
+		r.add("m", 0)
+		r.want(204, "PUT", path, `{"boot_device":"pxe"}`) // it leaves a session with the needed privilege
+
+		r.bmcs.BMC(0).ReplaceBoard()
+		r.want(204, "PUT", path, body)
+		r.want(200, "GET", path, "", `"disk"`)
+
+		r.bmcs.BMC(1).SetPower(true)
+		r.bmcs.ExchangeAddresses(0, 1)
+		r.want(409, "PUT", path, body, "a machine that no node has")
+		assert.Zero(r.t, r.changes(1))
+	})
+}
+
 func TestANewBoardIsSeenBeforeItStartsWhereTheOldOneHadNoGUID(t *testing.T) { // I5
 	onIdentityRig(t, 1, "ipmi", func(r identityRig) {
 		r.bmcs.BMC(0).SetGUID(uuid.Nil)

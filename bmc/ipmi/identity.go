@@ -29,9 +29,20 @@ func (d driver) do(ctx context.Context, n *node.Node, name string, k engine.BMC,
 			}
 		}
 		data, err = d.e.Do(ctx, name, k, c.Only(sessionGUID(k, expected)))
+		allowRepeat(c, err)
 		return err
 	})
 	return data, err
+}
+
+// allowRepeat lets a call that only sets a value go on to a new board. Its first packets went unanswered in the old board's session,
+// and it makes no difference whether one has arrived (S12).
+func allowRepeat(c *engine.Call, err error) {
+	failure, described := errors.AsType[*bmc.Error](err)
+	repeatable := !c.Once && !c.Careful
+	if described && repeatable && errors.Is(err, bmc.ErrOtherMachine) {
+		failure.Unknown = false
+	}
 }
 
 // sessionGUID returns the GUID that a login on the way to a machine must show.
