@@ -77,3 +77,20 @@ func TestThePowerOfANewMachineIsNotCut(t *testing.T) { // I4
 	succeeds(t, "node power off n0 --wait")
 	assert.False(t, bmcs.BMC(2).Power())
 }
+
+func TestASuccessAtANewMachineHasAWarning(t *testing.T) { // I4
+	slow.Costly(t)
+	bmcs := simtest.Fleet(t, nil)
+	conductorWithNodes(t, 0)
+	succeeds(t, fmt.Sprintf("node enroll n0 --bmc %s --bmc-port %d --bmc-user admin --set bmc_password=password --wait", bmcs.Addr(0).Addr(), bmcs.Addr(0).Port()))
+	succeeds(t, "node maintenance on n0") // the first command is then the first to reach the address
+	succeeds(t, "node set n0 bmc="+bmcs.Addr(2).Addr().String())
+
+	for _, command := range []string{"power on n0 --wait", "boot-device disk n0", "identify on n0"} {
+		assert.Regexp(t, `(?s)^0\n.*warning: the request for n0 went to another machine.*"SIM-2".*"SIM-0"`, transcript("node "+command))
+	}
+	assert.Contains(t, transcript("node power on n0 --dry-run"), "warning: n0: Another machine")
+
+	succeeds(t, "node accept n0 --machine SIM-2")
+	assert.NotContains(t, transcript("node power on n0 --wait"), "warning")
+}

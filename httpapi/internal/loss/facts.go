@@ -18,6 +18,7 @@ import (
 const (
 	CriticalProblem      NoticeKind = "critical_problem"
 	MisspelledProtection NoticeKind = "misspelled_protection"
+	NewMachine           NoticeKind = "new_machine"
 )
 
 // NeedsSoundMachine reports whether the request installs a system or firmware.
@@ -60,5 +61,13 @@ func (l *Loss) NoteMisspelledProtection(n *node.Node) {
 	slices.Sort(wrong)
 	for _, key := range wrong {
 		l.Notices = append(l.Notices, Notice{Kind: MisspelledProtection, Text: key + " protects no disk: use " + right + "."})
+	}
+}
+
+// noteNewMachine says that a request which is not stopped will reach another machine than the node's own (I4).
+func (l *Loss) noteNewMachine(n *node.Node) {
+	if other := n.OtherMachine(); other != nil && other.Tolerated {
+		const text = "Another machine than the node's own answers at the BMC's new address. Correct the address, or accept the machine."
+		l.Notices = append(l.Notices, Notice{Kind: NewMachine, Text: text})
 	}
 }

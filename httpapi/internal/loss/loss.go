@@ -74,6 +74,9 @@ func Of(n *node.Node, acts gate.Acts) Loss {
 	if l.InUse && acts.Has(gate.Forgets) {
 		l.Warnings = append(l.Warnings, "The machine stays as it is, and nothing records any longer that it is in use.")
 	}
+	if acts != gate.Reads {
+		l.noteNewMachine(n)
+	}
 	return l
 }
 
