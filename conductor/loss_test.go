@@ -108,3 +108,23 @@ func TestAProtectedDiskThatWasReplacedSinceTheInventoryStopsTheErasure(t *testin
 		require.Equal(t, replaced, r.farm.Look(0).Drives)
 	})
 }
+
+func TestARebuildSparesTheLastDiskOfAnAdoptedMachine(t *testing.T) { // D3
+	slow.Costly(t)
+	onFakeClock(t, func(t *testing.T) {
+		r := newFlowRig(t, 1, func(*Config) {})
+		onlyData := []agents.Drive{{Name: "/dev/sda", Size: 4 << 40, Serial: "DATA1", Partitions: 1}}
+		r.farm.SetDrives(0, onlyData)
+		u, name := newJobUser(t, r.c), installable(t, r.c, r.bmcs, 0)
+		r.set(name, "/instance_info", fmt.Sprintf(`{"image_source":%q,"image_checksum":%q}`, r.url, r.sum))
+		r.move(name, "adopt", "", "active")
+
+		require.Contains(t, fmt.Sprint(u.plan(name, "provision", "rebuild", nil).Groups[0].Warnings), "may go to a data disk")
+		r.move(name, "rebuild", "", "deploy failed", "DATA1", "the root disk may have failed")
+		r.move(name, "active", "", "deploy failed", "DATA1", "the root disk may have failed")
+		require.Equal(t, onlyData, r.farm.Look(0).Drives)
+
+		r.set(name, "/instance_info/root_device", `{"serial":"DATA1"}`)
+		r.move(name, "rebuild", "", "active")
+	})
+}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -17,7 +18,8 @@ type Signature uint8
 // The signatures.
 const (
 	Blank     Signature = iota + 1 // no partition, file system or volume; data without a header cannot be seen
-	Formatted                      // it has one of them
+	Formatted                      // it has one of them, and nothing that firmware could boot
+	MayBoot                        // it may have a boot loader that lsblk does not show
 	Bootable                       // it has a partition that firmware boots from, or a config drive
 )
 
@@ -57,17 +59,36 @@ func (s Signatures) add(row map[string]string) {
 	raise := func(name string, to Signature) { s["/dev/"+name] = max(s["/dev/"+name], to) }
 
 	raise(row["KNAME"], Blank)
-	// A multipath device may have a partition table without devices for its partitions.
-	if row["FSTYPE"] != "" || row["TYPE"] == "mpath" && row["PTTYPE"] != "" {
+	if row["FSTYPE"] != "" {
 		raise(row["KNAME"], Formatted)
+	}
+	// A multipath device may have a partition table without devices for its partitions.
+	if row["TYPE"] == "mpath" && row["PTTYPE"] != "" {
+		raise(row["KNAME"], MayBoot)
 	}
 	if row["PKNAME"] == "" {
 		return
 	}
 
 	raise(row["PKNAME"], Formatted)
+	if hidesLoader(row) {
+		raise(row["PKNAME"], MayBoot)
+	}
 	active := row["PARTFLAGS"] == "0x80"
 	if active || slices.Contains(bootPartitions, row["PARTTYPE"]) || strings.EqualFold(row["LABEL"], "config-2") {
 		raise(row["PKNAME"], Bootable)
 	}
+}
+
+// hidesLoader reports whether a device leaves open that its parent boots. GRUB needs no mark in an MBR, and the boot partition of a
+// multipath device or an array is not listed under its disks.
+func hidesLoader(row map[string]string) bool {
+	if row["TYPE"] != "part" {
+		return row["TYPE"] != "lvm" && row["TYPE"] != "crypt"
+	}
+
+	const legacyBoot = 1 << 2 // the GPT attribute by which SYSLINUX finds its partition
+	flags, _ := strconv.ParseUint(row["PARTFLAGS"], 0, 64)
+	inGPT := strings.Contains(row["PARTTYPE"], "-")
+	return !inGPT || flags&legacyBoot != 0
 }

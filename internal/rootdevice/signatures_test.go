@@ -20,8 +20,24 @@ FSTYPE="vfat" KNAME="nvme0n1p1" PARTTYPE="c12a7328-f81f-11d2-ba4b-00a0c93ec93b" 
 FSTYPE="" KNAME="dm-0" PKNAME="sdd" PTTYPE="gpt" TYPE="mpath"
 `
 	require.Subset(t, ReadSignatures(strings.NewReader(lsblk)), Signatures{
-		"/dev/sda": Blank, "/dev/sdb": Formatted, "/dev/sdc": Formatted, "/dev/nvme0n1": Bootable, "/dev/dm-0": Formatted,
+		"/dev/sda": Blank, "/dev/sdb": Formatted, "/dev/sdc": MayBoot, "/dev/nvme0n1": Bootable, "/dev/dm-0": MayBoot,
 	})
 	require.Nil(t, ReadSignatures(strings.NewReader(`KNAME="sda" TYPE="disk"`)), "no partition could be seen")
 	require.Nil(t, ReadSignatures(strings.NewReader(lsblk+strings.Repeat("x", 1<<17))))
+}
+
+func TestOnlySomeLayoutsRuleOutASystem(t *testing.T) {
+	const inGPT = `TYPE="part" PARTTYPE="0fc63daf-8483-4772-8e79-3d69d8477de4"`
+	for child, want := range map[string]Signature{
+		inGPT:                         Formatted,
+		`TYPE="lvm"`:                  Formatted,
+		inGPT + ` PARTFLAGS="0x4"`:    MayBoot,
+		`TYPE="part" PARTTYPE="0x83"`: MayBoot,
+		`TYPE="part" PARTTYPE=""`:     MayBoot,
+		`TYPE="mpath"`:                MayBoot,
+		`TYPE="raid1"`:                MayBoot,
+	} {
+		found := ReadSignatures(strings.NewReader(`KNAME="child" PKNAME="sda" ` + child))
+		require.Equal(t, want, found["/dev/sda"], child)
+	}
 }

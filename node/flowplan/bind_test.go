@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/rootdevice"
 	"ferrite/node"
 	"ferrite/node/internal/stake"
 )
@@ -124,6 +125,29 @@ func TestAReinstallationWithoutARecord(t *testing.T) { // D3
 		},
 		"an adopted system has no boot partition, and its data no header": func(h *testHost, _, _ *testDisk) {
 			h.has(full("OS", 480), blank("RAW", 960)).inspected().adopted().writes("OS")
+		},
+		"an adopted system has died, and its disk is replaced": func(h *testHost, os, data *testDisk) {
+			h.has(data).adopted().refusesImage("may have failed").refusesImage("may have failed").has(data, os).writes("OS")
+		},
+		"an adopted system has died, and the user gives up the data": func(h *testHost, _, data *testDisk) {
+			h.has(data).adopted().hints(`{"size": ">= 400"}`).refusesImage("may have failed").hints(`{"serial": "DATA"}`).writes("DATA")
+		},
+		"an adopted system has died, and its name has passed on": func(h *testHost, _, data *testDisk) {
+			h.has(data, full("MORE", 800)).hints(firstName).adopted().refusesImage("may have failed")
+		},
+		"an adopted system has died on the larger inspected disk": func(h *testHost, _, data *testDisk) {
+			h.has(data, system("OS", 960)).inspected().adopted().has(data).refusesImage("may have failed")
+		},
+		"an adopted system may boot from its only disk": func(h *testHost, os, _ *testDisk) {
+			os.shows = rootdevice.MayBoot
+			h.has(os).adopted().writes("OS")
+		},
+		"an adopted system boots from a small card": func(h *testHost, _, _ *testDisk) {
+			h.has(full("OS", 480), system("CARD", 2)).adopted().writes("OS")
+		},
+		"an adopted system has one disk, and its agent no logs": func(h *testHost, _, _ *testDisk) {
+			h.noLogs = true
+			h.has(full("OS", 480)).adopted().writes("OS")
 		},
 		"an adopted system is mirrored": func(h *testHost, _, data *testDisk) {
 			h.has(system("OS", 480), system("COPY", 480), data).adopted().writes("OS")

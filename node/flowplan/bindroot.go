@@ -14,6 +14,10 @@ import (
 const nameTheRoot = `Name the disk that may be overwritten, as in {"serial": "..."}, in instance_info.root_device or ` +
 	`properties.root_device (in Metal3, rootDeviceHints.serialNumber)`
 
+const fitADisk = "Fit an empty disk, or choose another. " + nameTheRoot
+
+const lostSystem = "the image would go to %s, which holds data. No disk has a system that can boot, so the root disk may have failed"
+
 const correctTheEntry = ". Or correct the entry, or set driver_info." + node.AllowUnmatchedSkips +
 	" to true if that disk is meant to be absent"
 
@@ -39,9 +43,11 @@ func (b *binder) bindRoot() error {
 	root := b.disks.Root(look)
 	switch {
 	case root.Stop == stake.RootGone:
-		return b.stop("Fit an empty disk, or choose another. "+nameTheRoot, rootStops[root.Stop], root.Disk.Label())
+		return b.stop(fitADisk, rootStops[root.Stop], root.Disk.Label())
 	case root.Stop != 0:
 		return b.stop(nameTheRoot, rootStops[root.Stop], root.Disk.Label())
+	case root.Unproven && b.disks.LostSystem(root.Disk, look()):
+		return b.stop(fitADisk, lostSystem, root.Disk.Label())
 	case root.Guessed && len(b.skip.Unmatched) > 0 && !b.listing.AllowUnmatched:
 		return b.stop(nameTheRoot+correctTheEntry, "%s", unmatchedEntry(b.skip))
 	case root.Disk == nil:

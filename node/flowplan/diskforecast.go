@@ -60,6 +60,9 @@ func (f *DiskForecast) Missing() int { return len(f.disks.Awaited()) }
 // Returned reports whether a listed disk has missed its cleaning, which stops the image of a new tenant.
 func (f *DiskForecast) Returned() bool { return returned(f.n, f.disks) != nil }
 
+// MayMistakeRoot reports whether a rebuild could take a data disk for a root disk that has died.
+func (f *DiskForecast) MayMistakeRoot() bool { return f.disks.MayMistakeRoot() }
+
 // Erase lets later answers follow an erasure.
 func (f *DiskForecast) Erase() { f.disks.Erased() }
 

@@ -71,8 +71,15 @@ func (p *process) blockDevices() string {
 
 	var text strings.Builder
 	row := func(name, kind, parent, flags string) {
-		fmt.Fprintf(&text, "FSTYPE=\"\" KNAME=%q PARTFLAGS=%q PKNAME=%q TYPE=%q\n",
-			strings.TrimPrefix(name, "/dev/"), flags, strings.TrimPrefix(parent, "/dev/"), kind)
+		partType := ""
+		switch {
+		case flags != "":
+			partType = "0x83" // Linux, in an MBR
+		case kind == "part":
+			partType = "0fc63daf-8483-4772-8e79-3d69d8477de4" // Linux, in a GPT
+		}
+		fmt.Fprintf(&text, "FSTYPE=\"\" KNAME=%q PARTFLAGS=%q PARTTYPE=%q PKNAME=%q TYPE=%q\n",
+			strings.TrimPrefix(name, "/dev/"), flags, partType, strings.TrimPrefix(parent, "/dev/"), kind)
 	}
 	for _, d := range p.m.ownDrives() {
 		row(d.Name, "disk", "", "")

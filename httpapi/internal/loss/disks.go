@@ -132,6 +132,10 @@ func (d *disks) erase() {
 }
 
 func (d *disks) writeRoot() {
+	if d.forecast.MayMistakeRoot() {
+		d.warn("It is not recorded which disk has the system. If that disk has failed, the image may go to a data disk. " +
+			"To be sure, name the root disk by its serial number in root_device.")
+	}
 	if !d.DisksKnown {
 		return
 	}

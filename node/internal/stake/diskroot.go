@@ -28,7 +28,8 @@ type Root struct {
 	Disk *Disk // nil = the agent chooses an array, or reports that no disk fits
 	Stop RootStop
 
-	Guessed bool // only the agent's own rule speaks for the disk, which may hold data
+	Guessed  bool // only the agent's own rule speaks for the disk, which may hold data
+	Unproven bool // an instance's own disk may have died unnoticed, and left this one; see Disks.LostSystem
 }
 
 // rootChoice holds what the choice of a root disk goes by.

@@ -29,7 +29,9 @@ func (c *rootChoice) firstImage() Root {
 	case slices.Contains(erased, named):
 		return Root{Disk: named}
 	case Reinstalls(c.n) || cmp.Or(planned, named).Content == node.DiskUsed:
-		return c.findSystem(named, planned)
+		root := c.findSystem(named, planned)
+		root.Unproven = root.Stop == 0 && root.Disk.Content == node.DiskUsed && c.MayMistakeRoot()
+		return root
 	case planned == nil:
 		return Root{Disk: named, Guessed: c.only() == nil}
 	case planned.missing():
@@ -132,6 +134,5 @@ func (c *rootChoice) findSystem(named, planned *Disk) Root {
 // system must then be on this one, even without a boot partition.
 func (c *rootChoice) holdsAllContent(disk *Disk) bool {
 	mayHaveSystem := func(d *Disk) bool { return !d.isPathTo(disk) && !c.empty(d) }
-	complete := c.list.Inspected && !slices.ContainsFunc(c.all, (*Disk).missing)
-	return complete && !slices.ContainsFunc(c.all, mayHaveSystem)
+	return c.complete() && !slices.ContainsFunc(c.all, mayHaveSystem)
 }
