@@ -197,6 +197,7 @@ func indexOfHold(holds []Hold, kind HoldKind) int {
 }
 
 // RefusesInBatch returns the refusal of a request that is one of many, and would end the hold "may be in use" without saying so.
+// An active node is not refused: its record shows the use, as after an adoption, so nobody can take its machine for a free one.
 func (n *Node) RefusesInBatch(m Msg) error {
 	var ends bool
 	switch m := m.(type) {
@@ -205,7 +206,9 @@ func (n *Node) RefusesInBatch(m Msg) error {
 	case UpdateNode:
 		ends = slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance
 	}
-	if !ends || !n.Suspect {
+
+	hidesUse := n.Suspect && n.ProvisionState != Active
+	if !ends || !hidesUse {
 		return nil
 	}
 

@@ -48,6 +48,16 @@ func TestABatchLeavesMayBeInUseAlone(t *testing.T) { // G3
 	}
 }
 
+func TestABatchEndsMayBeInUseOnceTheNodeIsActive(t *testing.T) { // G3
+	r := installed(t, node.Active)
+	r.send(node.SetMaintenance{On: true, Suspect: true, Reason: "it runs"})
+	r.env.Meta.Batch = true
+
+	d, err := Step(r.env, r.n, node.SetMaintenance{})
+	require.NoError(t, err)
+	assert.False(t, d.Node.Maintenance)
+}
+
 func TestIronicsRequestReplacesTheReasonButNotTheEvidence(t *testing.T) {
 	r := installed(t, node.Manageable)
 	r.send(node.SetMaintenance{On: true, Suspect: true, Reason: "wrong serial"})
