@@ -48,6 +48,7 @@ func TestRestoreTakesMissingFlagsFromConfig(t *testing.T) {
 	out := transcript("restore b --config ironic.conf")
 	assert.Regexp(t, "nats_listen .* --accept-config-files", out)
 	assert.Contains(t, out, "serve --config ironic.conf --data-dir f --cluster-key-file k --name c1\n")
+	assert.Contains(t, out, "add --accept-config-files and --accept-ironic-options")
 
 	const both = "--config ironic.conf --config ironic.conf.d/own.conf --data-dir g"
 	assert.Contains(t, succeeds(t, "restore b "+both), "serve "+both+" --cluster-key-file k --name c1\n")

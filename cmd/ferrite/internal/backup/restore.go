@@ -181,6 +181,9 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	printProtectedNodes(w, out.Protected)
 	to.warnOfHeldFiles(c)
 	fmt.Fprintln(w, "next: ferrite serve", serve)
+	if slices.ContainsFunc(settings.Named(c), func(name string) bool { return strings.HasSuffix(name, ".conf") }) {
+		fmt.Fprintln(w, "add --accept-config-files and --accept-ironic-options to that first start, if those settings were confirmed or in effect before")
+	}
 	return nil
 }
 

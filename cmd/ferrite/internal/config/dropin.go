@@ -5,6 +5,9 @@ package config
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -43,5 +46,21 @@ func printGaps(c *cobra.Command, gaps []config.Gap) {
 	for line := range strings.SplitSeq(config.DropIn(gaps), "\n") {
 		fmt.Fprintln(out, strings.TrimRight("    "+ui.Plain(line), " "))
 	}
+
+	if file := existingDropIn(settings.Named(c)); file != "" {
+		fmt.Fprintf(out, "incomplete: add these lines to %s; if it has them already, read the warnings above\n", ui.Plain(file))
+		return
+	}
 	fmt.Fprintf(out, "incomplete: add these lines, for example by repeating the command with --drop-in > %s\n", dropInName)
+}
+
+// existingDropIn returns the drop-in beside a named file or in the working folder, which a redirection would overwrite; "" = there is none.
+func existingDropIn(named []string) string {
+	for _, beside := range slices.Concat(named, []string{"."}) {
+		file := filepath.Join(filepath.Dir(beside), dropInName)
+		if _, err := os.Stat(file); err == nil {
+			return file
+		}
+	}
+	return ""
 }

@@ -16,6 +16,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/consent"
+	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/node"
 )
 
@@ -103,7 +104,7 @@ For several nodes or a selector, "on" keeps earlier reasons. "off" names them, a
 			}
 
 			m.OfferJob(api, job, "maintenance "+verb)
-			return m.Run(c, "maintenance "+verb, names, func(ctx context.Context, name string) (string, error) {
+			err = m.Run(c, "maintenance "+verb, names, func(ctx context.Context, name string) (string, error) {
 				return "maintenance " + verb, cmdutil.Explain(m.Retry(ctx, true, func() error {
 					if verb == "on" {
 						return api.SetMaintenance(ctx, name, reason)
@@ -111,6 +112,12 @@ For several nodes or a selector, "on" keeps earlier reasons. "off" names them, a
 					return api.UnsetMaintenance(ctx, name)
 				}), a)
 			})
+
+			holdsOne := verb == "on" && !many
+			if err == nil && holdsOne {
+				ui.Warn(c.ErrOrStderr(), powerFailureWarnings(c.Context(), api, names)...)
+			}
+			return err
 		}),
 	}
 	c.Flags().StringVar(&reason, "reason", "", "why, with maintenance on")
@@ -118,6 +125,17 @@ For several nodes or a selector, "on" keeps earlier reasons. "off" names them, a
 	m.Bind(c)
 	m.BindJob(c)
 	return c
+}
+
+// powerFailureWarnings says what a maintenance costs a node with a power failure (P11). A node that cannot be read gets no warning.
+func powerFailureWarnings(ctx context.Context, api *client.Client, names []string) (warnings []string) {
+	for _, name := range names {
+		if n, err := api.GetNode(ctx, name); err == nil && n.Fault == node.FaultPower {
+			warnings = append(warnings, name+" has a power failure, and your maintenance makes Ferrite forget whether its machine was running. "+
+				`If it should run, use "ferrite node power on `+name+`" when its BMC is back. The power sync may undo a start at its button.`)
+		}
+	}
+	return warnings
 }
 
 // endingAllHolds lets a job end "may be in use". A conductor of 0.5.0 refuses that argument, and needs none.
