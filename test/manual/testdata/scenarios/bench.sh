@@ -31,5 +31,6 @@ make() {
 }
 @run PERFORMANCE.md
 @edit /path/to/ferrite-0.4.0 => /usr/bin/ferrite
+@edit ./ferrite-0.5.0 => /usr/bin/ferrite
 @skip FERRITE_LONG=1 go test => the hosts have no Go, and "make chaos" runs this test
 command make --dry-run -C /source $(sed -nE 's/^ +make ([a-z-]+).*/\1/p' /source/docs/reference/PERFORMANCE.md) GO=true >/dev/null
