@@ -372,7 +372,8 @@ func TestAnOldPermitIsRenewed(t *testing.T) { // S9
 }
 
 func TestPermitIsRefusedWhenTheRecordMovedOn(t *testing.T) { // S10
-	w := newWorld(t, nil)
+	// If the node were still wanted here, its actor would claim it back, and get a valid permit after the wait of S11.
+	w := newWorld(t, func(c *Config) { c.Wanted = func(n *node.Node) bool { return n.Owner.Name != "c2" } })
 	id := w.create(nil)
 	w.m.set(func() { w.m.gate = make(chan struct{}) })
 	w.must(id, node.SetPower{Target: node.PowerOn})
