@@ -122,7 +122,7 @@ bench-large: build ## lists and PATCH over 500,000 nodes against 50,000: five mi
 	$(BIN) bench api --bmcs 500000 --clients 64 --rounds 1 --for 5s --only 'GET,list,all nodes,PATCH'
 
 .PHONY: bench-weight
-bench-weight: build ## real nodes against bare ones, then 50,000 real ones: 20 minutes and 15 GB of disk in TMPDIR
+bench-weight: build ## real nodes against bare ones, then 50,000 real ones: an hour and 15 GB of disk in TMPDIR
 	$(BIN) bench weight --out bench/results
 	$(BIN) bench weight --sizes 50000 --drive-kb 20 --real-only --only fleets --out bench/results
 
