@@ -30,8 +30,9 @@ func TestReadingsConnectSlowlyWhileTheCoresAreCrowded(t *testing.T) {
 		defer readings.Wait()
 		for range 3000 {
 			readings.Go(func() {
-				assert.NoError(t, b.wait(t.Context()))
-				connected.Add(1)
+				if assert.NoError(t, b.wait(t.Context())) {
+					connected.Add(1)
+				}
 			})
 		}
 
