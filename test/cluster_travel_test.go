@@ -71,15 +71,14 @@ func (x *expedition) reach(v *traveller, way ...journey) {
 // begin requests a flow. A 503 leaves open whether it was accepted, so the node's record decides if the retry is refused.
 func (x *expedition) begin(v *traveller, request map[string]any) {
 	path := "/v1/nodes/" + v.uuid
-	changedAt := func() any { return x.must(http.StatusOK, "GET", path, nil)["provision_updated_at"] }
-	before, unsure := changedAt(), false
+	before, unsure := x.changedAt(v), false
 	testwait.Until(x.t, fmt.Sprintf("%v to be accepted for %s", request, v), func() bool {
 		code, doc, err := x.ask("PUT", path+"/states/provision", request)
 		if err != nil || code == http.StatusServiceUnavailable {
 			unsure = true
 			return false
 		}
-		if code != http.StatusAccepted && (!unsure || changedAt() == before) {
+		if code != http.StatusAccepted && (!unsure || x.changedAt(v) == before) {
 			x.t.Fatalf("%s: %v: %d %v, wanted 202", v, request, code, doc)
 		}
 		return true
@@ -187,26 +186,50 @@ func (x *expedition) depart() {
 		x.t.Fatal(err)
 	}
 	x.each(func(v *traveller) {
-		answer := make(chan int, 1)
-		go func() { // a request held before its first log entry gets no response
-			code, _, _, _ := x.do(x.victim, "PUT", "/v1/nodes/"+v.uuid+"/states/provision", v.journey().ask, nil)
-			answer <- code
-		}()
-		code := 0
-		testwait.Within(x.t, x.patience(v), fmt.Sprintf("%s to stand or end", v), func() bool {
-			select {
-			case code = <-answer:
-			default:
-			}
-			_, err := os.Stat(x.file + "." + v.uuid)
-			v.stood = err == nil
-			return v.stood || code == http.StatusAccepted && x.ended(v.uuid)
-		})
+		x.travel(v)
 		if v.stood {
 			_, doc, _ := x.ask("GET", "/v1/nodes/"+v.uuid, nil)
 			x.t.Logf("%s: %v %v %v %v", v, doc["provision_state"], doc["clean_step"], doc["deploy_step"], doc["service_step"])
 		}
 	})
+}
+
+// travel asks the victim for a journey, and waits until that stands or ends. A busy victim may answer 503.
+func (x *expedition) travel(v *traveller) {
+	answer := make(chan int, 1)
+	send := func() { // a request held before its first log entry gets no response
+		code, _, _, _ := x.do(x.victim, "PUT", "/v1/nodes/"+v.uuid+"/states/provision", v.journey().ask, nil)
+		answer <- code
+	}
+	before := x.changedAt(v)
+	go send()
+
+	accepted, unsure := false, false
+	testwait.Within(x.t, x.patience(v), fmt.Sprintf("%s to stand or end", v), func() bool {
+		code := 0
+		select {
+		case code = <-answer:
+		default:
+		}
+		if _, err := os.Stat(x.file + "." + v.uuid); err == nil {
+			v.stood = true
+			return true
+		}
+
+		unavailable := code == http.StatusServiceUnavailable
+		unsure = unsure || unavailable
+		begunAnyway := unsure && x.changedAt(v) != before
+		accepted = accepted || code == http.StatusAccepted || begunAnyway
+		if unavailable && !accepted {
+			go send()
+		}
+		return accepted && x.ended(v.uuid)
+	})
+}
+
+// changedAt returns when the provision state of a traveller last changed.
+func (x *expedition) changedAt(v *traveller) any {
+	return x.must(http.StatusOK, "GET", "/v1/nodes/"+v.uuid, nil)["provision_updated_at"]
 }
 
 // ended reports whether nothing is under way on a node.
