@@ -270,8 +270,13 @@ func TestEveryBenchLeavesAChart(t *testing.T) {
 	if err != nil || len(kept) < 5 {
 		t.Fatalf("%d kept results, %v", len(kept), err)
 	}
+	sweeps, err := filepath.Glob("results/*-sync-1000.json")
+	if err != nil || len(sweeps) == 0 {
+		t.Fatalf("no kept result of a sweep of 1,000 BMCs: %v", err)
+	}
+
 	dir := t.TempDir()
-	for _, file := range slow.Size(kept, []string{"results/2026-12-31-sync-1000.json"}) {
+	for _, file := range slow.Size(kept, sweeps) {
 		b, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
@@ -290,7 +295,9 @@ func TestEveryBenchLeavesAChart(t *testing.T) {
 			}
 		}
 	}
-	b, err := os.ReadFile(filepath.Join(dir, "2026-12-31-sync-1000-cpu-us-per-node.svg"))
+
+	sweep := strings.TrimSuffix(filepath.Base(sweeps[0]), ".json")
+	b, err := os.ReadFile(filepath.Join(dir, sweep+"-cpu-us-per-node.svg"))
 	if err != nil || !bytes.Contains(b, []byte("ipmitool power status")) {
 		t.Errorf("the chart of the sweep does not name who was compared: %v", err)
 	}
