@@ -28,7 +28,8 @@ const (
 	usableWithin = 15 * time.Second
 	longestFlow  = 2 * time.Minute
 	// doubtsFolder is in the messages about a doubt, which any machine can raise after a restart, and only an operator ends.
-	doubtsFolder = "the data folder may be older"
+	// It has no article, because some of them begin a sentence with it.
+	doubtsFolder = "data folder may be older"
 )
 
 // act has the machine repaired until ctx ends, and goes on with its last order until later ends.
