@@ -115,7 +115,7 @@ fuzz: ## every fuzz target in turn, FUZZTIME each (1m); failing inputs are saved
 		done; \
 	done
 
-bench: build ## all benches with the sizes of the saved results: half an hour on a quiet machine; fails on a regression (bench/results/README.md says what is judged)
+bench: build ## all benches with the sizes of the saved results: up to an hour on a quiet machine; fails on a regression (bench/results/README.md says what is judged)
 	$(BIN) bench all --compare bench/results --out bench/results
 
 bench-large: build ## lists and PATCH over 500,000 nodes against 50,000: five minutes and 6 GB of memory

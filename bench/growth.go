@@ -60,27 +60,30 @@ func Growth(ctx context.Context, cfg SyncConfig) (*Report, error) {
 	type fleet struct{ whole, engine, echo *Row }
 	var all []contender
 	var fleets []fleet
+	var hired []*helper
 	for _, n := range sizes {
 		x := fleet{r.row(fmt.Sprintf("%s, %d", keptWhole, n), ""), r.row(fmt.Sprintf("%s, %d", keptEngine, n), ""), r.row(fmt.Sprintf("%s, %d", echoName, n), "")}
-		for _, p := range []struct {
-			row      *Row
-			kind, do string
-		}{{x.whole, "conductor", "settle"}, {x.engine, "engine", "round"}} {
-			cfg.say("starting %s", p.row.Name)
-			h, err := w.hire(setup{Kind: p.kind, BMCs: n, Port: port})
+		for _, row := range []*Row{x.whole, x.engine} {
+			cfg.say("starting %s", row.Name)
+			h, err := w.hireOurs(setup{BMCs: n, Port: port}, row == x.whole, Heft{})
 			if err != nil {
 				return nil, err
 			}
-			h.row = p.row
-			if _, err := h.ask(request{Do: p.do, N: 1, Window: cfg.Window}); err != nil {
-				return nil, err
-			}
-			all = append(all, byWorker(p.row, h, n, cfg.Window, largest))
+
+			h.row = row
+			hired = append(hired, h)
+			all = append(all, byWorker(row, h, n, cfg.Window, largest))
 		}
 		echo := peers{ctx, r, cfg.Progress}.echoing(w, x.echo, n, cfg.Window)
 		x.whole.Nodes, x.engine.Nodes, x.echo.Nodes = n, n, n
 		all, fleets = append(all, echo...), append(fleets, x)
 	}
+
+	cfg.say("logging in")
+	if err := openSessions(hired, cfg.Window); err != nil {
+		return nil, err
+	}
+
 	cfg.say("%d rounds of %d fleets", cfg.Rounds, len(sizes))
 	if err := turns(all, cfg.Rounds, cfg.Progress); err != nil {
 		return nil, err
@@ -124,4 +127,26 @@ func Growth(ctx context.Context, cfg SyncConfig) (*Report, error) {
 		r.Notes = append(r.Notes, fmt.Sprintf("By the medians of the whole conductor no size costs more than %.2f x the CPU of the smallest one for a reading; wanted: %.2f x at most.", max(1, most.times), 1+Limit))
 	}
 	return r, nil
+}
+
+// openSessions lets the workers log in at their BMCs, one after the other. That can take longer than an idle session lives, so the earlier
+// ones read their BMCs again in between.
+func openSessions(workers []*helper, window int64) error {
+	round := request{Do: "round", N: 1, Window: window}
+	for i, h := range workers {
+		login := round
+		if isConductor := h.commits; isConductor {
+			login.Do = "settle"
+		}
+		if _, err := h.ask(login); err != nil {
+			return err
+		}
+
+		for _, earlier := range workers[:i] {
+			if _, err := earlier.ask(round); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
