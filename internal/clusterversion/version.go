@@ -14,6 +14,7 @@ const (
 	V2 Version = 2 // 0.3.0
 	V3 Version = 3 // 0.5.0
 	V4 Version = 4 // 0.6.0
+	V5 Version = 5 // 0.7.0
 
 	// Newest is the version of a new cluster.
 	Newest = V4
