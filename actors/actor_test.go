@@ -22,6 +22,7 @@ import (
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
 	"ferrite/conductor/drivers"
+	"ferrite/internal/bubble"
 	"ferrite/internal/config"
 	"ferrite/internal/testwait"
 	"ferrite/node"
@@ -175,11 +176,16 @@ type world struct {
 
 func self() node.Owner { return node.Owner{Name: "c1", Incarnation: 7} }
 
+// newWorld starts a fleet. Call it inside bubble.Test, so that its timeouts run on the fake clock.
 func newWorld(t *testing.T, change func(*Config)) *world {
 	t.Helper()
 	w := &world{t: t, store: memory.New(memory.Options{}), m: &machine{power: node.PowerOff}}
 	w.start(self(), change)
-	t.Cleanup(func() { w.end(); _ = w.store.Close() })
+	t.Cleanup(func() {
+		w.end()
+		_ = w.store.Close()
+		time.Sleep(time.Second) // a delayed commit must end before the bubble does
+	})
 	return w
 }
 
@@ -293,150 +299,166 @@ func (w *world) events(id string) []string {
 }
 
 func TestPowerOnReadsActsWaitsAndTells(t *testing.T) {
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	w.must(id, node.SetPower{Target: node.PowerOn})
-	n := w.wait(id, "power on", func(n *node.Node) bool { return n.PowerState == node.PowerOn && idle(n) })
-	if n.TargetPowerState != "" || n.LastError != "" || n.Owner.Epoch != 1 {
-		t.Errorf("after power on: %+v", n)
-	}
-	if got := w.m.sent(); got != "[on]" {
-		t.Errorf("commands %s, wanted [on]", got)
-	}
-	if got := strings.Join(w.events(id), " "); got != "node.create.start node.create.end node.power_set.start node.power_set.end" {
-		t.Errorf("events %s", got)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		n := w.wait(id, "power on", func(n *node.Node) bool { return n.PowerState == node.PowerOn && idle(n) })
+		if n.TargetPowerState != "" || n.LastError != "" || n.Owner.Epoch != 1 {
+			t.Errorf("after power on: %+v", n)
+		}
+		if got := w.m.sent(); got != "[on]" {
+			t.Errorf("commands %s, wanted [on]", got)
+		}
+		if got := strings.Join(w.events(id), " "); got != "node.create.start node.create.end node.power_set.start node.power_set.end" {
+			t.Errorf("events %s", got)
+		}
+	})
 }
 
 func TestIntentIsCommittedBeforeTheCommand(t *testing.T) { // S8
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	w.m.set(func() { w.m.gate = make(chan struct{}) })
-	w.must(id, node.SetPower{Target: node.PowerOn})
-	n, _ := w.store.Node(id)
-	if n.Intent == nil || n.TargetPowerState != node.PowerOn || n.Reservation() != "c1" {
-		t.Fatalf("the 202 came before the intent: %+v", n)
-	}
-	if got := w.m.sent(); got != "[]" {
-		t.Errorf("commands %s before the gate opened", got)
-	}
-	close(w.m.gate)
-	w.wait(id, "end", idle)
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		w.m.set(func() { w.m.gate = make(chan struct{}) })
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		n, _ := w.store.Node(id)
+		if n.Intent == nil || n.TargetPowerState != node.PowerOn || n.Reservation() != "c1" {
+			t.Fatalf("the 202 came before the intent: %+v", n)
+		}
+		if got := w.m.sent(); got != "[]" {
+			t.Errorf("commands %s before the gate opened", got)
+		}
+		close(w.m.gate)
+		w.wait(id, "end", idle)
+	})
 }
 
 func TestLockedRequestWaitsThenSays409(t *testing.T) { // S8
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	w.m.set(func() { w.m.gate = make(chan struct{}) })
-	w.must(id, node.SetPower{Target: node.PowerOn})
-	_, err := w.do(id, node.SetMaintenance{On: true})
-	var e *node.Error
-	if !errors.As(err, &e) || e.Kind != node.Locked || !strings.Contains(e.Text, "set power") {
-		t.Fatalf("wanted NodeLocked that names the operation, got %v", err)
-	}
-	waiting := make(chan error, 1)
-	longer := w.f.Settings()
-	longer.LockRetry = 20 * time.Second
-	w.f.Update(longer)
-	go func() { _, err := w.do(id, node.SetMaintenance{On: true}); waiting <- err }()
-	testwait.Until(t, "two parked commands", func() bool { return w.f.Stats().Parked >= 2 })
-	close(w.m.gate)
-	if err := <-waiting; err != nil {
-		t.Fatalf("a request that waited for the lock was refused: %v", err)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		w.m.set(func() { w.m.gate = make(chan struct{}) })
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		_, err := w.do(id, node.SetMaintenance{On: true})
+		var e *node.Error
+		if !errors.As(err, &e) || e.Kind != node.Locked || !strings.Contains(e.Text, "set power") {
+			t.Fatalf("wanted NodeLocked that names the operation, got %v", err)
+		}
+		waiting := make(chan error, 1)
+		longer := w.f.Settings()
+		longer.LockRetry = 20 * time.Second
+		w.f.Update(longer)
+		go func() { _, err := w.do(id, node.SetMaintenance{On: true}); waiting <- err }()
+		testwait.Until(t, "two parked commands", func() bool { return w.f.Stats().Parked >= 2 })
+		close(w.m.gate)
+		if err := <-waiting; err != nil {
+			t.Fatalf("a request that waited for the lock was refused: %v", err)
+		}
+	})
 }
 
 func TestExpiredPermitIsRenewedNotFailed(t *testing.T) { // S9
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	w.m.set(func() { w.m.refuse = 2 })
-	w.must(id, node.SetPower{Target: node.PowerOn})
-	n := w.wait(id, "power on", idle)
-	if n.PowerState != node.PowerOn || n.LastError != "" {
-		t.Errorf("%+v", n)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		w.m.set(func() { w.m.refuse = 2 })
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		n := w.wait(id, "power on", idle)
+		if n.PowerState != node.PowerOn || n.LastError != "" {
+			t.Errorf("%+v", n)
+		}
+	})
 }
 
 func TestAnOldPermitIsRenewed(t *testing.T) { // S9
-	w := newWorld(t, func(c *Config) { c.Policy.Valid = 40 * time.Millisecond })
-	id := w.create(nil)
-	gate := make(chan struct{})
-	w.m.set(func() { w.m.gate = gate })
-	w.must(id, node.SetPower{Target: node.PowerOn})
-	time.Sleep(60 * time.Millisecond) // the permit of the intent is over now
-	close(gate)
-	n := w.wait(id, "power on", idle)
-	if n.PowerState != node.PowerOn {
-		t.Errorf("%+v", n)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, func(c *Config) { c.Policy.Valid = 40 * time.Millisecond })
+		id := w.create(nil)
+		gate := make(chan struct{})
+		w.m.set(func() { w.m.gate = gate })
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		time.Sleep(60 * time.Millisecond) // the permit of the intent is over now
+		close(gate)
+		n := w.wait(id, "power on", idle)
+		if n.PowerState != node.PowerOn {
+			t.Errorf("%+v", n)
+		}
+	})
 }
 
 func TestPermitIsRefusedWhenTheRecordMovedOn(t *testing.T) { // S10
-	// If the node were still wanted here, its actor would claim it back, and get a valid permit after the wait of S11.
-	w := newWorld(t, func(c *Config) { c.Wanted = func(n *node.Node) bool { return n.Owner.Name != "c2" } })
-	id := w.create(nil)
-	w.m.set(func() { w.m.gate = make(chan struct{}) })
-	w.must(id, node.SetPower{Target: node.PowerOn})
-	until(t, "the command has its permit", func() (yes bool) { w.m.set(func() { yes = w.m.entered > 0 }); return yes })
-	n, _ := w.store.Node(id)
-	stolen := n.Clone()
-	stolen.Owner = node.Owner{Name: "c2", Incarnation: 9, Epoch: n.Owner.Epoch + 1}
-	stolen.Intent.Owner = stolen.Owner
-	_, err := w.store.Commit(context.Background(), persistence.Tx{
-		If:  []persistence.Cond{{Key: persistence.Key{Kind: persistence.KindNode, ID: id}, Rev: n.Rev}},
-		Put: []persistence.Put{{Key: persistence.Key{Kind: persistence.KindNode, ID: id}, Value: stolen}},
+	bubble.Test(t, func(t *testing.T) {
+		// If the node were still wanted here, its actor would claim it back, and get a valid permit after the wait of S11.
+		w := newWorld(t, func(c *Config) { c.Wanted = func(n *node.Node) bool { return n.Owner.Name != "c2" } })
+		id := w.create(nil)
+		w.m.set(func() { w.m.gate = make(chan struct{}) })
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		until(t, "the command has its permit", func() (yes bool) { w.m.set(func() { yes = w.m.entered > 0 }); return yes })
+		n, _ := w.store.Node(id)
+		stolen := n.Clone()
+		stolen.Owner = node.Owner{Name: "c2", Incarnation: 9, Epoch: n.Owner.Epoch + 1}
+		stolen.Intent.Owner = stolen.Owner
+		_, err := w.store.Commit(context.Background(), persistence.Tx{
+			If:  []persistence.Cond{{Key: persistence.Key{Kind: persistence.KindNode, ID: id}, Rev: n.Rev}},
+			Put: []persistence.Put{{Key: persistence.Key{Kind: persistence.KindNode, ID: id}, Value: stolen}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		close(w.m.gate)
+		testwait.Until(t, "the end of all operations", func() bool { return w.f.Stats().Operations <= 0 })
+		if got := w.m.sent(); got != "[]" {
+			t.Errorf("a BMC was commanded without a valid permit: %s", got)
+		}
+		if w.f.Stats().Fenced == 0 {
+			t.Error("the lost permit was not counted")
+		}
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	close(w.m.gate)
-	testwait.Until(t, "the end of all operations", func() bool { return w.f.Stats().Operations <= 0 })
-	if got := w.m.sent(); got != "[]" {
-		t.Errorf("a BMC was commanded without a valid permit: %s", got)
-	}
-	if w.f.Stats().Fenced == 0 {
-		t.Error("the lost permit was not counted")
-	}
 }
 
 func TestRestartResumesAnOpenIntent(t *testing.T) { // S3, S11
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	w.m.set(func() { w.m.gate = make(chan struct{}) })
-	w.must(id, node.SetPower{Target: node.PowerOn})
-	w.end() // the operation is abandoned, its intent stays
-	if n, _ := w.store.Node(id); n.Intent == nil {
-		t.Fatal("the intent was lost with the process")
-	}
-	w.m.set(func() { w.m.gate = nil })
-	w.start(node.Owner{Name: "c1", Incarnation: 8}, func(c *Config) { c.Policy.Valid = 20 * time.Millisecond })
-	n := w.wait(id, "power on", idle)
-	if n.PowerState != node.PowerOn || n.Owner.Epoch != 2 || n.Owner.Incarnation != 8 {
-		t.Errorf("after the restart: %+v", n)
-	}
-	if got := w.m.sent(); got != "[on]" {
-		t.Errorf("commands %s, wanted [on] once", got)
-	}
-	if got := strings.Join(w.events(id), " "); strings.Count(got, "power_set.start") != 1 || strings.Count(got, "power_set.end") != 1 {
-		t.Errorf("events %s", got)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		w.m.set(func() { w.m.gate = make(chan struct{}) })
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		w.end() // the operation is abandoned, its intent stays
+		if n, _ := w.store.Node(id); n.Intent == nil {
+			t.Fatal("the intent was lost with the process")
+		}
+		w.m.set(func() { w.m.gate = nil })
+		w.start(node.Owner{Name: "c1", Incarnation: 8}, func(c *Config) { c.Policy.Valid = 20 * time.Millisecond })
+		n := w.wait(id, "power on", idle)
+		if n.PowerState != node.PowerOn || n.Owner.Epoch != 2 || n.Owner.Incarnation != 8 {
+			t.Errorf("after the restart: %+v", n)
+		}
+		if got := w.m.sent(); got != "[on]" {
+			t.Errorf("commands %s, wanted [on] once", got)
+		}
+		if got := strings.Join(w.events(id), " "); strings.Count(got, "power_set.start") != 1 || strings.Count(got, "power_set.end") != 1 {
+			t.Errorf("events %s", got)
+		}
+	})
 }
 
 func TestLostResetIsNeverSentAgain(t *testing.T) { // S12
-	w := newWorld(t, nil)
-	id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
-	w.m.set(func() { w.m.gate = make(chan struct{}) })
-	w.must(id, node.SetPower{Target: node.Rebooting})
-	w.end()
-	w.m.set(func() { w.m.gate = nil })
-	w.start(node.Owner{Name: "c1", Incarnation: 8}, func(c *Config) { c.Policy.Valid = 20 * time.Millisecond })
-	n := w.wait(id, "the end", idle)
-	if !strings.Contains(n.LastError, "outcome unknown") {
-		t.Errorf("last_error %q", n.LastError)
-	}
-	if got := w.m.sent(); got != "[]" {
-		t.Errorf("commands %s: a once effect was sent after its owner was lost", got)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
+		w.m.set(func() { w.m.gate = make(chan struct{}) })
+		w.must(id, node.SetPower{Target: node.Rebooting})
+		w.end()
+		w.m.set(func() { w.m.gate = nil })
+		w.start(node.Owner{Name: "c1", Incarnation: 8}, func(c *Config) { c.Policy.Valid = 20 * time.Millisecond })
+		n := w.wait(id, "the end", idle)
+		if !strings.Contains(n.LastError, "outcome unknown") {
+			t.Errorf("last_error %q", n.LastError)
+		}
+		if got := w.m.sent(); got != "[]" {
+			t.Errorf("commands %s: a once effect was sent after its owner was lost", got)
+		}
+	})
 }
 
 func TestOutcomeIsNeverDropped(t *testing.T) { // S13
@@ -462,201 +484,221 @@ func TestOutcomeIsNeverDropped(t *testing.T) { // S13
 }
 
 func TestSweepMatchesWithoutACommit(t *testing.T) { // P1
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	w.must(id, node.SetProvision{Verb: "manage"})
-	w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
-	before := w.store.Stats().Transactions
-	for range 5 {
-		if got := w.round(id); got != 1 {
-			t.Fatalf("round asked %d nodes, wanted 1", got)
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		w.must(id, node.SetProvision{Verb: "manage"})
+		w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
+		before := w.store.Stats().Transactions
+		for range 5 {
+			if got := w.round(id); got != 1 {
+				t.Fatalf("round asked %d nodes, wanted 1", got)
+			}
 		}
-	}
-	if got := w.store.Stats().Transactions - before; got != 0 {
-		t.Errorf("%d commits for 5 matching rounds, wanted 0", got)
-	}
-	if got := w.f.Stats().Matches; got != 5 {
-		t.Errorf("%d matches, wanted 5", got)
-	}
+		if got := w.store.Stats().Transactions - before; got != 0 {
+			t.Errorf("%d commits for 5 matching rounds, wanted 0", got)
+		}
+		if got := w.f.Stats().Matches; got != 5 {
+			t.Errorf("%d matches, wanted 5", got)
+		}
+	})
 }
 
 func TestSweepForcesThePowerBack(t *testing.T) { // P4
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	w.must(id, node.SetProvision{Verb: "manage"})
-	w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
-	w.m.set(func() { w.m.power = node.PowerOn }) // behind our back
-	w.round(id)
-	w.wait(id, "a forced operation", func(n *node.Node) bool { return n.SyncFails == 1 && idle(n) })
-	if got := w.m.sent(); got != "[off]" {
-		t.Errorf("commands %s, wanted [off]", got)
-	}
-	w.round(id)
-	n := w.wait(id, "counter 0", func(n *node.Node) bool { return n.SyncFails == 0 })
-	if n.PowerState != node.PowerOff {
-		t.Errorf("%+v", n)
-	}
-	if got := strings.Join(w.events(id), " "); strings.Contains(got, "corrected") && strings.Count(got, "corrected") > 1 {
-		t.Errorf("force must not correct the record: %s", got)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		w.must(id, node.SetProvision{Verb: "manage"})
+		w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
+		w.m.set(func() { w.m.power = node.PowerOn }) // behind our back
+		w.round(id)
+		w.wait(id, "a forced operation", func(n *node.Node) bool { return n.SyncFails == 1 && idle(n) })
+		if got := w.m.sent(); got != "[off]" {
+			t.Errorf("commands %s, wanted [off]", got)
+		}
+		w.round(id)
+		n := w.wait(id, "counter 0", func(n *node.Node) bool { return n.SyncFails == 0 })
+		if n.PowerState != node.PowerOff {
+			t.Errorf("%+v", n)
+		}
+		if got := strings.Join(w.events(id), " "); strings.Contains(got, "corrected") && strings.Count(got, "corrected") > 1 {
+			t.Errorf("force must not correct the record: %s", got)
+		}
+	})
 }
 
 func TestSweepCorrectsTheRecordWithoutForce(t *testing.T) {
-	w := newWorld(t, func(c *Config) { c.Policy.ForcePower = false })
-	id := w.create(nil)
-	w.must(id, node.SetProvision{Verb: "manage"})
-	w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
-	w.m.set(func() { w.m.power = node.PowerOn })
-	w.round(id)
-	w.wait(id, "corrected", func(n *node.Node) bool { return n.PowerState == node.PowerOn })
-	ev := w.events(id)
-	if ev[len(ev)-1] != "node.power_state_corrected.success" || w.m.sent() != "[]" {
-		t.Errorf("events %v, commands %s", ev, w.m.sent())
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, func(c *Config) { c.Policy.ForcePower = false })
+		id := w.create(nil)
+		w.must(id, node.SetProvision{Verb: "manage"})
+		w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
+		w.m.set(func() { w.m.power = node.PowerOn })
+		w.round(id)
+		w.wait(id, "corrected", func(n *node.Node) bool { return n.PowerState == node.PowerOn })
+		ev := w.events(id)
+		if ev[len(ev)-1] != "node.power_state_corrected.success" || w.m.sent() != "[]" {
+			t.Errorf("events %v, commands %s", ev, w.m.sent())
+		}
+	})
 }
 
 func TestDeadBMCGoesToMaintenanceAndComesBack(t *testing.T) {
-	var log lines
-	w := newWorld(t, func(c *Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
-	id := w.create(nil)
-	w.must(id, node.SetProvision{Verb: "manage"})
-	w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
-	w.m.set(func() { w.m.readErr = errors.New("no answer") })
-	for i := 1; i <= 4; i++ {
+	bubble.Test(t, func(t *testing.T) {
+		var log lines
+		w := newWorld(t, func(c *Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
+		id := w.create(nil)
+		w.must(id, node.SetProvision{Verb: "manage"})
+		w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
+		w.m.set(func() { w.m.readErr = errors.New("no answer") })
+		for i := 1; i <= 4; i++ {
+			w.round(id)
+			w.wait(id, fmt.Sprintf("%d failures", i), func(n *node.Node) bool { return n.SyncFails == i })
+		}
+		n, _ := w.store.Node(id)
+		if !n.Maintenance || n.Fault != node.FaultPower || n.PowerState != "" {
+			t.Fatalf("after 4 failures: %+v", n)
+		}
+		w.m.set(func() { w.m.readErr = nil })
 		w.round(id)
-		w.wait(id, fmt.Sprintf("%d failures", i), func(n *node.Node) bool { return n.SyncFails == i })
-	}
-	n, _ := w.store.Node(id)
-	if !n.Maintenance || n.Fault != node.FaultPower || n.PowerState != "" {
-		t.Fatalf("after 4 failures: %+v", n)
-	}
-	w.m.set(func() { w.m.readErr = nil })
-	w.round(id)
-	n = w.wait(id, "recovery", func(n *node.Node) bool { return !n.Maintenance })
-	if n.Fault != "" || n.PowerState != node.PowerOff {
-		t.Errorf("after recovery: %+v", n)
-	}
-	told := func() bool {
-		text := log.String()
-		return strings.Count(text, "node goes to maintenance") == 1 && strings.Count(text, "no answer") >= 1 && strings.Count(text, "node has no fault any more") == 1
-	}
-	if !testwait.Poll(testwait.Timeout, told) { // the record is seen before the line is written
-		t.Fatalf("the log does not tell of both:\n%s", log.String())
-	}
+		n = w.wait(id, "recovery", func(n *node.Node) bool { return !n.Maintenance })
+		if n.Fault != "" || n.PowerState != node.PowerOff {
+			t.Errorf("after recovery: %+v", n)
+		}
+		told := func() bool {
+			text := log.String()
+			return strings.Count(text, "node goes to maintenance") == 1 && strings.Count(text, "no answer") >= 1 && strings.Count(text, "node has no fault any more") == 1
+		}
+		if !testwait.Poll(testwait.Timeout, told) { // the record is seen before the line is written
+			t.Fatalf("the log does not tell of both:\n%s", log.String())
+		}
+	})
 }
 
 func TestFakeFlowEndsInActiveAndBack(t *testing.T) {
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	for _, s := range []struct {
-		verb string
-		want node.State
-	}{{"manage", node.Manageable}, {"provide", node.Available}, {"active", node.Active}, {"deleted", node.Available}} {
-		w.must(id, node.SetProvision{Verb: s.verb})
-		w.wait(id, string(s.want), func(n *node.Node) bool { return n.ProvisionState == s.want && idle(n) })
-	}
-	w.must(id, node.DeleteNode{})
-	if _, ok := w.store.Node(id); ok {
-		t.Error("the node is still there")
-	}
-	if _, err := w.do(id, node.SetPower{Target: node.PowerOn}); err == nil {
-		t.Error("a deleted node took a command")
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		for _, s := range []struct {
+			verb string
+			want node.State
+		}{{"manage", node.Manageable}, {"provide", node.Available}, {"active", node.Active}, {"deleted", node.Available}} {
+			w.must(id, node.SetProvision{Verb: s.verb})
+			w.wait(id, string(s.want), func(n *node.Node) bool { return n.ProvisionState == s.want && idle(n) })
+		}
+		w.must(id, node.DeleteNode{})
+		if _, ok := w.store.Node(id); ok {
+			t.Error("the node is still there")
+		}
+		if _, err := w.do(id, node.SetPower{Target: node.PowerOn}); err == nil {
+			t.Error("a deleted node took a command")
+		}
+	})
 }
 
 func TestNameIsUnique(t *testing.T) {
-	w := newWorld(t, nil)
-	w.create(func(n *node.Node) { n.Name = "r1" })
-	n := &node.Node{UUID: uuid.NewString(), Name: "r1", Driver: "ipmi"}
-	_, err := w.do(n.UUID, node.CreateNode{Node: n})
-	var e *node.Error
-	if !errors.As(err, &e) || e.Kind != node.Exists || !strings.Contains(e.Text, "A node with name r1 already exists") {
-		t.Errorf("got %v", err)
-	}
-	const want = "node.create.start node.create.error" // N1: in an entry of its own, best effort
-	var got string
-	if !testwait.Poll(20*time.Second, func() bool { got = strings.Join(w.events(n.UUID), " "); return got == want }) {
-		t.Fatalf("events %q, wanted %q", got, want)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		w.create(func(n *node.Node) { n.Name = "r1" })
+		n := &node.Node{UUID: uuid.NewString(), Name: "r1", Driver: "ipmi"}
+		_, err := w.do(n.UUID, node.CreateNode{Node: n})
+		var e *node.Error
+		if !errors.As(err, &e) || e.Kind != node.Exists || !strings.Contains(e.Text, "A node with name r1 already exists") {
+			t.Errorf("got %v", err)
+		}
+		const want = "node.create.start node.create.error" // N1: in an entry of its own, best effort
+		var got string
+		if !testwait.Poll(20*time.Second, func() bool { got = strings.Join(w.events(n.UUID), " "); return got == want }) {
+			t.Fatalf("events %q, wanted %q", got, want)
+		}
+	})
 }
 
 func TestBootDeviceAnswersAfterTheBMC(t *testing.T) {
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	w.must(id, node.SetBootDevice{Device: "disk"})
-	b := w.must(id, node.GetBootDevice{}).(node.BootDevice)
-	if b.Device != "disk" || !b.Known {
-		t.Errorf("%+v", b)
-	}
-	w.m.set(func() { w.m.sendErr = &bmc.Error{Command: "set boot device", Err: errors.New("no")} })
-	var e *node.Error
-	if _, err := w.do(id, node.SetBootDevice{Device: "disk"}); !errors.As(err, &e) || e.Kind != node.Internal {
-		t.Errorf("wanted 500, got %v", err)
-	}
-	if n := w.wait(id, "end", idle); n.LastError != "" {
-		t.Errorf("a synchronous call left last_error %q", n.LastError)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		w.must(id, node.SetBootDevice{Device: "disk"})
+		b := w.must(id, node.GetBootDevice{}).(node.BootDevice)
+		if b.Device != "disk" || !b.Known {
+			t.Errorf("%+v", b)
+		}
+		w.m.set(func() { w.m.sendErr = &bmc.Error{Command: "set boot device", Err: errors.New("no")} })
+		var e *node.Error
+		if _, err := w.do(id, node.SetBootDevice{Device: "disk"}); !errors.As(err, &e) || e.Kind != node.Internal {
+			t.Errorf("wanted 500, got %v", err)
+		}
+		if n := w.wait(id, "end", idle); n.LastError != "" {
+			t.Errorf("a synchronous call left last_error %q", n.LastError)
+		}
+	})
 }
 
 // A commit whose answer is lost may have been applied: the operation in it must still be run, once (S13, L2).
 func TestLostAnswersToCommitsAreSettled(t *testing.T) {
 	for _, lost := range []int32{1, 2, 3} { // the intent's, the second phase's, the result's
 		t.Run(fmt.Sprint(lost), func(t *testing.T) {
-			w := newWorld(t, nil)
-			id := w.create(nil)
-			w.m.set(func() { w.m.power = node.PowerOn })
-			var n atomic.Int32
-			w.store.SetHook(func(tx persistence.Tx) memory.Fault {
-				if len(tx.Put) > 0 && n.Add(1) == lost {
-					return memory.Fault{Err: persistence.ErrUnknown, Applied: true}
+			bubble.Test(t, func(t *testing.T) {
+				w := newWorld(t, nil)
+				id := w.create(nil)
+				w.m.set(func() { w.m.power = node.PowerOn })
+				var n atomic.Int32
+				w.store.SetHook(func(tx persistence.Tx) memory.Fault {
+					if len(tx.Put) > 0 && n.Add(1) == lost {
+						return memory.Fault{Err: persistence.ErrUnknown, Applied: true}
+					}
+					return memory.Fault{}
+				})
+				_, err := w.do(id, node.SetPower{Target: node.Rebooting})
+				if lost == 1 && err == nil {
+					t.Error("the requester was told that all is well")
 				}
-				return memory.Fault{}
+				got := w.wait(id, "the end", func(n *node.Node) bool { return idle(n) && n.PowerState == node.PowerOn })
+				if got.LastError != "" || w.m.sent() != "[off on]" {
+					t.Errorf("last_error %q, commands %s, wanted [off on]", got.LastError, w.m.sent())
+				}
+				ev := strings.Join(w.events(id), " ")
+				if strings.Count(ev, "power_set.start") != 1 || strings.Count(ev, "power_set.end") != 1 {
+					t.Errorf("events %s", ev)
+				}
 			})
-			_, err := w.do(id, node.SetPower{Target: node.Rebooting})
-			if lost == 1 && err == nil {
-				t.Error("the requester was told that all is well")
-			}
-			got := w.wait(id, "the end", func(n *node.Node) bool { return idle(n) && n.PowerState == node.PowerOn })
-			if got.LastError != "" || w.m.sent() != "[off on]" {
-				t.Errorf("last_error %q, commands %s, wanted [off on]", got.LastError, w.m.sent())
-			}
-			ev := strings.Join(w.events(id), " ")
-			if strings.Count(ev, "power_set.start") != 1 || strings.Count(ev, "power_set.end") != 1 {
-				t.Errorf("events %s", ev)
-			}
 		})
 	}
 }
 
 func TestAMatchingReadingAllocatesNothing(t *testing.T) { // P1
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	w.must(id, node.SetProvision{Verb: "manage"})
-	w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
-	w.round(id)
-	ctx := t.Context()
-	before := w.f.Stats().Matches
-	if allocs := testing.AllocsPerRun(1000, func() { w.f.Sweep().Round(ctx, 1) }); allocs != 0 {
-		t.Errorf("%v allocations for a reading that matches, wanted 0", allocs)
-	}
-	if got := w.f.Stats().Matches - before; got < 1000 {
-		t.Errorf("%d matches, wanted 1000", got)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		w.must(id, node.SetProvision{Verb: "manage"})
+		w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
+		w.round(id)
+		ctx := t.Context()
+		before := w.f.Stats().Matches
+		if allocs := testing.AllocsPerRun(1000, func() { w.f.Sweep().Round(ctx, 1) }); allocs != 0 {
+			t.Errorf("%v allocations for a reading that matches, wanted 0", allocs)
+		}
+		if got := w.f.Stats().Matches - before; got < 1000 {
+			t.Errorf("%d matches, wanted 1000", got)
+		}
+	})
 }
 
 func TestZeroIntervalsDisable(t *testing.T) {
-	w := newWorld(t, func(c *Config) { c.SyncInterval, c.RecoveryEvery = 0, 0 })
-	id := w.create(nil)
-	w.must(id, node.SetProvision{Verb: "manage"})
-	w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
-	if n := w.round(id); n != 0 {
-		t.Errorf("%d readings with sync_power_state_interval 0", n)
-	}
-	n, _ := w.store.Node(id)
-	broken := n.Clone()
-	broken.Maintenance, broken.Fault = true, node.FaultPower
-	w.f.sweep.Track(broken)
-	if w.f.Sweep().Round(t.Context(), 1) != 0 {
-		t.Error("a reading with power_failure_recovery_interval 0")
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, func(c *Config) { c.SyncInterval, c.RecoveryEvery = 0, 0 })
+		id := w.create(nil)
+		w.must(id, node.SetProvision{Verb: "manage"})
+		w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
+		if n := w.round(id); n != 0 {
+			t.Errorf("%d readings with sync_power_state_interval 0", n)
+		}
+		n, _ := w.store.Node(id)
+		broken := n.Clone()
+		broken.Maintenance, broken.Fault = true, node.FaultPower
+		w.f.sweep.Track(broken)
+		if w.f.Sweep().Round(t.Context(), 1) != 0 {
+			t.Error("a reading with power_failure_recovery_interval 0")
+		}
+	})
 }

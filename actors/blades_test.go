@@ -54,16 +54,18 @@ func TestBladesWaitForTheirTurnOffTheClock(t *testing.T) { // S9
 }
 
 func TestAbsentBladesAreNoNetworkFailure(t *testing.T) {
-	w, ids, ms := rackOf(t, 30)
-	for _, m := range ms[1:] {
-		m.set(func() { m.readErr = &bmc.Error{Reached: true, Err: errors.New("NAK on write")} })
-	}
-	w.rounds(4, ids)
-	assert.Zero(t, w.f.Stats().SubnetsDown)
-	ms[0].set(func() { ms[0].power = node.PowerOn })
-	w.rounds(2, ids)
-	w.wait(ids[0], "the neighbour to be followed", func(n *node.Node) bool { return n.PowerState == node.PowerOn })
-	w.wait(ids[1], "a power failure", func(n *node.Node) bool { return n.Maintenance })
+	bubble.Test(t, func(t *testing.T) {
+		w, ids, ms := rackOf(t, 30)
+		for _, m := range ms[1:] {
+			m.set(func() { m.readErr = &bmc.Error{Reached: true, Err: errors.New("NAK on write")} })
+		}
+		w.rounds(4, ids)
+		assert.Zero(t, w.f.Stats().SubnetsDown)
+		ms[0].set(func() { ms[0].power = node.PowerOn })
+		w.rounds(2, ids)
+		w.wait(ids[0], "the neighbour to be followed", func(n *node.Node) bool { return n.PowerState == node.PowerOn })
+		w.wait(ids[1], "a power failure", func(n *node.Node) bool { return n.Maintenance })
+	})
 }
 
 // claimedLines keeps the last claim. A line is closed when its claim changes.
@@ -75,13 +77,15 @@ type claimedLines struct {
 func (l *claimedLines) Track(_ *node.Node, claim string) { l.claim.Store(claim) }
 
 func TestANodeThatBecomesABladeLosesTheLineToItsChassis(t *testing.T) {
-	lines := &claimedLines{}
-	w, id := lineWorld(t, lines, func(c *Config) { c.Drivers["ipmitool"].Skills = &ipmi.Skills })
-	before := lines.claim.Load()
-	n, _ := w.store.Node(id)
-	want := *n
-	want.DriverInfo = map[string]any{"ipmi_bridging": "single", "ipmi_target_channel": "7", "ipmi_target_address": "0x82"}
-	maps.Copy(want.DriverInfo, n.DriverInfo)
-	w.must(id, node.UpdateNode{Base: n.Outer, Want: &want, Changed: []string{"driver_info"}})
-	until(t, "another claim", func() bool { return lines.claim.Load() != before })
+	bubble.Test(t, func(t *testing.T) {
+		lines := &claimedLines{}
+		w, id := lineWorld(t, lines, func(c *Config) { c.Drivers["ipmitool"].Skills = &ipmi.Skills })
+		before := lines.claim.Load()
+		n, _ := w.store.Node(id)
+		want := *n
+		want.DriverInfo = map[string]any{"ipmi_bridging": "single", "ipmi_target_channel": "7", "ipmi_target_address": "0x82"}
+		maps.Copy(want.DriverInfo, n.DriverInfo)
+		w.must(id, node.UpdateNode{Base: n.Outer, Want: &want, Changed: []string{"driver_info"}})
+		until(t, "another claim", func() bool { return lines.claim.Load() != before })
+	})
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/internal/slow"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -241,25 +242,27 @@ func TestChaosEndsInOrder(t *testing.T) {
 	for seed := range uint64(10) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			c := newChaos(t, seed)
-			for step := range 150 {
-				id := c.ids[c.below(len(c.ids))]
-				switch {
-				case step == 60: // early enough for trouble that no restart heals
-					c.end()
-					c.begin()
-				case c.chance(15):
-					c.upset(id)
-				case c.chance(15):
-					ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-					c.f.Sweep().Round(ctx, 2)
-					cancel()
-				default:
-					c.ask(id)
+			bubble.Test(t, func(t *testing.T) {
+				c := newChaos(t, seed)
+				for step := range 150 {
+					id := c.ids[c.below(len(c.ids))]
+					switch {
+					case step == 60: // early enough for trouble that no restart heals
+						c.end()
+						c.begin()
+					case c.chance(15):
+						c.upset(id)
+					case c.chance(15):
+						ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+						c.f.Sweep().Round(ctx, 2)
+						cancel()
+					default:
+						c.ask(id)
+					}
+					time.Sleep(time.Duration(c.below(4)) * time.Millisecond)
 				}
-				time.Sleep(time.Duration(c.below(4)) * time.Millisecond)
-			}
-			c.rest()
+				c.rest()
+			})
 		})
 	}
 }

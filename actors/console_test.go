@@ -15,6 +15,7 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -64,34 +65,38 @@ func lineWorld(t *testing.T, lines Lines, more ...func(*Config)) (*world, string
 
 // N4.
 func TestRetryOfALineGivesWayToRequests(t *testing.T) {
-	lines := &dyingLines{ended: make(chan error, 1)}
-	w, id := lineWorld(t, lines)
-	lines.due.Store(true)
-	w.f.WakeLine(id)
-	n := w.wait(id, "a failed attempt", func(n *node.Node) bool { return n.LastError != "" })
-	assert.True(t, n.ConsoleEnabled)
-	assert.False(t, (&node.Policy{History: true}).SyncClearsError(n))
+	bubble.Test(t, func(t *testing.T) {
+		lines := &dyingLines{ended: make(chan error, 1)}
+		w, id := lineWorld(t, lines)
+		lines.due.Store(true)
+		w.f.WakeLine(id)
+		n := w.wait(id, "a failed attempt", func(n *node.Node) bool { return n.LastError != "" })
+		assert.True(t, n.ConsoleEnabled)
+		assert.False(t, (&node.Policy{History: true}).SyncClearsError(n))
 
-	lines.due.Store(true)
-	w.f.WakeLine(id)
-	w.wait(id, "a retry", (*node.Node).RetriesLine)
-	w.must(id, node.SetConsole{})
-	assert.Equal(t, context.Canceled, <-lines.ended)
-	n = w.wait(id, "a released line", func(n *node.Node) bool { return !n.ConsoleEnabled && !lines.tracked.Load() })
-	assert.Empty(t, n.LastError+n.ConsoleError)
+		lines.due.Store(true)
+		w.f.WakeLine(id)
+		w.wait(id, "a retry", (*node.Node).RetriesLine)
+		w.must(id, node.SetConsole{})
+		assert.Equal(t, context.Canceled, <-lines.ended)
+		n = w.wait(id, "a released line", func(n *node.Node) bool { return !n.ConsoleEnabled && !lines.tracked.Load() })
+		assert.Empty(t, n.LastError+n.ConsoleError)
+	})
 }
 
 // S14.
 func TestLineReopensDuringAnOperation(t *testing.T) {
-	lines := &dyingLines{}
-	lines.attempts.Store(-2)
-	w, id := lineWorld(t, lines)
-	gate := w.hang(id, node.SetPower{Target: node.PowerOn})
-	lines.due.Store(true)
-	w.f.WakeLine(id)
-	w.wait(id, "an attempt", func(n *node.Node) bool { return lines.attempts.Load() == 0 && !idle(n) })
-	close(gate)
-	w.wait(id, "its notification", func(*node.Node) bool { return slices.Contains(w.events(id), "node.console_restore.end") })
+	bubble.Test(t, func(t *testing.T) {
+		lines := &dyingLines{}
+		lines.attempts.Store(-2)
+		w, id := lineWorld(t, lines)
+		gate := w.hang(id, node.SetPower{Target: node.PowerOn})
+		lines.due.Store(true)
+		w.f.WakeLine(id)
+		w.wait(id, "an attempt", func(n *node.Node) bool { return lines.attempts.Load() == 0 && !idle(n) })
+		close(gate)
+		w.wait(id, "its notification", func(*node.Node) bool { return slices.Contains(w.events(id), "node.console_restore.end") })
+	})
 }
 
 type deadPower struct{ bmc.Power }
@@ -102,15 +107,17 @@ func (deadPower) PowerState(context.Context, *node.Node) (node.PowerState, error
 
 // P3.
 func TestLineOfADeadBMCCostsNoCommits(t *testing.T) {
-	lines := &dyingLines{}
-	w, id := lineWorld(t, lines, func(cfg *Config) { cfg.Drivers["ipmitool"].Power = deadPower{} })
-	lines.due.Store(true)
-	w.f.WakeLine(id)
-	failed := w.wait(id, "a failed attempt", func(n *node.Node) bool { return n.LastError != "" })
-	for i := range int32(3) {
+	bubble.Test(t, func(t *testing.T) {
+		lines := &dyingLines{}
+		w, id := lineWorld(t, lines, func(cfg *Config) { cfg.Drivers["ipmitool"].Power = deadPower{} })
 		lines.due.Store(true)
 		w.f.WakeLine(id)
-		n := w.wait(id, "a probe", func(*node.Node) bool { return lines.refusals.Load() > i })
-		assert.Equal(t, failed.Rev, n.Rev)
-	}
+		failed := w.wait(id, "a failed attempt", func(n *node.Node) bool { return n.LastError != "" })
+		for i := range int32(3) {
+			lines.due.Store(true)
+			w.f.WakeLine(id)
+			n := w.wait(id, "a probe", func(*node.Node) bool { return lines.refusals.Load() > i })
+			assert.Equal(t, failed.Rev, n.Rev)
+		}
+	})
 }

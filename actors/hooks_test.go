@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 )
@@ -48,36 +49,40 @@ func (w *world) activeOnFlat() string {
 
 func TestDeclaredPartsRunUnderAPermitAndOutliveTheirConductor(t *testing.T) { // S10, S11
 	t.Parallel()
-	d := &tenantNetwork{machine: &machine{gate: make(chan struct{})}}
-	w := newWorld(t, d.declaring("unbind", "forget"))
-	id := w.activeOnFlat()
-	w.must(id, node.SetProvision{Verb: "deleted"})
-	testwait.Until(t, "the first part", func() (entered bool) { d.set(func() { entered = d.entered > 0 }); return entered })
-	w.end()
-	n, _ := w.store.Node(id)
-	require.Equal(t, []string{"network.unbind", "network.forget"}, n.Intent.Plan.Parts)
+	bubble.Test(t, func(t *testing.T) {
+		d := &tenantNetwork{machine: &machine{gate: make(chan struct{})}}
+		w := newWorld(t, d.declaring("unbind", "forget"))
+		id := w.activeOnFlat()
+		w.must(id, node.SetProvision{Verb: "deleted"})
+		testwait.Until(t, "the first part", func() (entered bool) { d.set(func() { entered = d.entered > 0 }); return entered })
+		w.end()
+		n, _ := w.store.Node(id)
+		require.Equal(t, []string{"network.unbind", "network.forget"}, n.Intent.Plan.Parts)
 
-	d.set(func() { d.gate = nil })
-	w.start(node.Owner{Name: "c1", Incarnation: 8}, func(c *Config) {
-		d.declaring("something else")(c)
-		c.Policy.Valid = 200 * time.Millisecond
+		d.set(func() { d.gate = nil })
+		w.start(node.Owner{Name: "c1", Incarnation: 8}, func(c *Config) {
+			d.declaring("something else")(c)
+			c.Policy.Valid = 200 * time.Millisecond
+		})
+		n = w.wait(id, "the end of the tear down", idle)
+		require.Equal(t, node.Available, n.ProvisionState, n.LastError)
+		require.Subset(t, n.DriverInternalInfo, map[string]any{"unbind": true, "forget": true})
+		d.set(func() { require.Equal(t, []string{"unbind again=true", "forget again=false"}, d.calls) })
 	})
-	n = w.wait(id, "the end of the tear down", idle)
-	require.Equal(t, node.Available, n.ProvisionState, n.LastError)
-	require.Subset(t, n.DriverInternalInfo, map[string]any{"unbind": true, "forget": true})
-	d.set(func() { require.Equal(t, []string{"unbind again=true", "forget again=false"}, d.calls) })
 }
 
 func TestDeclaredPartsWaitForTheOtherConductors(t *testing.T) {
 	t.Parallel()
-	d, older := &tenantNetwork{machine: &machine{}}, errors.New("c2 is older")
-	w := newWorld(t, func(c *Config) {
-		d.declaring("unbind")(c)
-		c.PartsDiffer = func(n *node.Node) error { return &node.Error{Node: n.UUID, Kind: node.Unavailable, Err: older} }
+	bubble.Test(t, func(t *testing.T) {
+		d, older := &tenantNetwork{machine: &machine{}}, errors.New("c2 is older")
+		w := newWorld(t, func(c *Config) {
+			d.declaring("unbind")(c)
+			c.PartsDiffer = func(n *node.Node) error { return &node.Error{Node: n.UUID, Kind: node.Unavailable, Err: older} }
+		})
+		id := w.activeOnFlat()
+		_, err := w.do(id, node.SetProvision{Verb: "deleted"})
+		require.ErrorIs(t, err, older)
+		n, _ := w.store.Node(id)
+		require.Equal(t, node.Active, n.ProvisionState)
 	})
-	id := w.activeOnFlat()
-	_, err := w.do(id, node.SetProvision{Verb: "deleted"})
-	require.ErrorIs(t, err, older)
-	n, _ := w.store.Node(id)
-	require.Equal(t, node.Active, n.ProvisionState)
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -96,77 +97,81 @@ func (w *world) nets() (out string) {
 
 // A rack of BMCs with names fails as one of BMCs with addresses does.
 func TestNamedBMCsHaveASubnet(t *testing.T) {
-	w, ids, ms, d := namedRack(t, 25, nil)
-	if got := w.nets(); got != "0/1 0/25 0/0 0/25" {
-		t.Fatalf("failing nodes of nodes: %s", got)
-	}
-	if got := fmt.Sprint(w.f.Sweep().Demand().Subnets); got != "map[192.0.2.0/24:1 198.51.100.0/24:25]" {
-		t.Errorf("readings are asked for in %s", got)
-	}
-	for _, m := range ms[:25] {
-		m.set(func() { m.readErr = errors.New("no answer") })
-	}
-	w.rounds(6, ids)
-	for i, id := range ids {
-		if n, _ := w.store.Node(id); n.Maintenance || n.PowerState != node.PowerOff {
-			t.Errorf("node %d: maintenance %v, power state %q", i, n.Maintenance, n.PowerState)
+	bubble.Test(t, func(t *testing.T) {
+		w, ids, ms, d := namedRack(t, 25, nil)
+		if got := w.nets(); got != "0/1 0/25 0/0 0/25" {
+			t.Fatalf("failing nodes of nodes: %s", got)
 		}
-	}
-	if got := w.nets(); got != "0/1 25/25 0/0 0/25" || w.f.Stats().SubnetsDown != 1 {
-		t.Errorf("failing nodes of nodes: %s, %d subnets down", got, w.f.Stats().SubnetsDown)
-	}
-	for i, m := range ms[:25] { // they are moved to another rack
-		m.set(func() { m.readErr = nil })
-		d.set(func() { d.is[fmt.Sprintf("bmc%d.example", i)] = netip.AddrFrom4([4]byte{203, 0, 113, byte(1 + i)}) })
-	}
-	w.rounds(2, ids)
-	if got := w.nets(); got != "0/1 0/0 0/25 0/25" || w.f.Stats().SubnetsDown != 0 {
-		t.Errorf("failing nodes of nodes: %s, %d subnets down", got, w.f.Stats().SubnetsDown)
-	}
-	// A trap is matched by the name's last resolved address.
-	if n, _ := w.f.Sweep().Hint(netip.MustParseAddr("203.0.113.7")); n != 1 {
-		t.Errorf("%d nodes are at the address that a name is now: wanted 1", n)
-	}
-	if n, _ := w.f.Sweep().Hint(netip.MustParseAddr("198.51.100.7")); n != 0 {
-		t.Errorf("%d nodes are at the address that a name was: wanted none", n)
-	}
-	// A node that gets an IP address no longer counts as named; a deleted node is counted nowhere.
-	n, _ := w.store.Node(ids[0])
-	want := n.Clone()
-	want.DriverInfo = map[string]any{"ipmi_address": "192.0.2.99"}
-	w.must(ids[0], node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"driver_info"}})
-	w.must(ids[1], node.DeleteNode{})
-	w.rounds(1, ids[:1])
-	if got := w.nets(); got != "0/2 0/0 0/23 0/23" {
-		t.Errorf("failing nodes of nodes: %s", got)
-	}
+		if got := fmt.Sprint(w.f.Sweep().Demand().Subnets); got != "map[192.0.2.0/24:1 198.51.100.0/24:25]" {
+			t.Errorf("readings are asked for in %s", got)
+		}
+		for _, m := range ms[:25] {
+			m.set(func() { m.readErr = errors.New("no answer") })
+		}
+		w.rounds(6, ids)
+		for i, id := range ids {
+			if n, _ := w.store.Node(id); n.Maintenance || n.PowerState != node.PowerOff {
+				t.Errorf("node %d: maintenance %v, power state %q", i, n.Maintenance, n.PowerState)
+			}
+		}
+		if got := w.nets(); got != "0/1 25/25 0/0 0/25" || w.f.Stats().SubnetsDown != 1 {
+			t.Errorf("failing nodes of nodes: %s, %d subnets down", got, w.f.Stats().SubnetsDown)
+		}
+		for i, m := range ms[:25] { // they are moved to another rack
+			m.set(func() { m.readErr = nil })
+			d.set(func() { d.is[fmt.Sprintf("bmc%d.example", i)] = netip.AddrFrom4([4]byte{203, 0, 113, byte(1 + i)}) })
+		}
+		w.rounds(2, ids)
+		if got := w.nets(); got != "0/1 0/0 0/25 0/25" || w.f.Stats().SubnetsDown != 0 {
+			t.Errorf("failing nodes of nodes: %s, %d subnets down", got, w.f.Stats().SubnetsDown)
+		}
+		// A trap is matched by the name's last resolved address.
+		if n, _ := w.f.Sweep().Hint(netip.MustParseAddr("203.0.113.7")); n != 1 {
+			t.Errorf("%d nodes are at the address that a name is now: wanted 1", n)
+		}
+		if n, _ := w.f.Sweep().Hint(netip.MustParseAddr("198.51.100.7")); n != 0 {
+			t.Errorf("%d nodes are at the address that a name was: wanted none", n)
+		}
+		// A node that gets an IP address no longer counts as named; a deleted node is counted nowhere.
+		n, _ := w.store.Node(ids[0])
+		want := n.Clone()
+		want.DriverInfo = map[string]any{"ipmi_address": "192.0.2.99"}
+		w.must(ids[0], node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"driver_info"}})
+		w.must(ids[1], node.DeleteNode{})
+		w.rounds(1, ids[:1])
+		if got := w.nets(); got != "0/2 0/0 0/23 0/23" {
+			t.Errorf("failing nodes of nodes: %s", got)
+		}
+	})
 }
 
 // An outage of DNS is no failure of machines, nor of the subnet in which they are. Nodes whose name resolves keep working.
 func TestNamesThatAreLost(t *testing.T) {
-	w, ids, ms, d := namedRack(t, 25, nil)
-	d.set(func() { d.out = true })
-	w.rounds(6, ids)
-	ms[25].set(func() { ms[25].power = node.PowerOn }) // the one with an address
-	w.rounds(2, ids)
-	for i, id := range ids[:25] {
-		if n, _ := w.store.Node(id); n.Maintenance || n.PowerState != node.PowerOff || n.SyncFails > 2 {
-			t.Errorf("node %d: maintenance %v, power state %q, %d failures", i, n.Maintenance, n.PowerState, n.SyncFails)
+	bubble.Test(t, func(t *testing.T) {
+		w, ids, ms, d := namedRack(t, 25, nil)
+		d.set(func() { d.out = true })
+		w.rounds(6, ids)
+		ms[25].set(func() { ms[25].power = node.PowerOn }) // the one with an address
+		w.rounds(2, ids)
+		for i, id := range ids[:25] {
+			if n, _ := w.store.Node(id); n.Maintenance || n.PowerState != node.PowerOff || n.SyncFails > 2 {
+				t.Errorf("node %d: maintenance %v, power state %q, %d failures", i, n.Maintenance, n.PowerState, n.SyncFails)
+			}
 		}
-	}
-	w.wait(ids[25], "followed", func(n *node.Node) bool { return n.PowerState == node.PowerOn })
-	if got := w.nets(); got != "0/1 0/25 0/0 25/25" || w.f.Stats().SubnetsDown != 1 {
-		t.Errorf("failing nodes of nodes: %s, %d networks down", got, w.f.Stats().SubnetsDown)
-	}
-	d.set(func() { d.out = false })
-	w.rounds(2, ids)
-	if got := w.nets(); got != "0/1 0/25 0/0 0/25" || w.f.Stats().SubnetsDown != 0 {
-		t.Errorf("failing nodes of nodes: %s, %d networks down", got, w.f.Stats().SubnetsDown)
-	}
-	until(t, "its end to be told", func() bool { return len(w.subnetEvents()) >= 2 })
-	if got := strings.Join(w.subnetEvents(), " "); got != "ferrite.error.ferrite.bmc_subnet.down ferrite.info.ferrite.bmc_subnet.up" {
-		t.Errorf("events %s", got)
-	}
+		w.wait(ids[25], "followed", func(n *node.Node) bool { return n.PowerState == node.PowerOn })
+		if got := w.nets(); got != "0/1 0/25 0/0 25/25" || w.f.Stats().SubnetsDown != 1 {
+			t.Errorf("failing nodes of nodes: %s, %d networks down", got, w.f.Stats().SubnetsDown)
+		}
+		d.set(func() { d.out = false })
+		w.rounds(2, ids)
+		if got := w.nets(); got != "0/1 0/25 0/0 0/25" || w.f.Stats().SubnetsDown != 0 {
+			t.Errorf("failing nodes of nodes: %s, %d networks down", got, w.f.Stats().SubnetsDown)
+		}
+		until(t, "its end to be told", func() bool { return len(w.subnetEvents()) >= 2 })
+		if got := strings.Join(w.subnetEvents(), " "); got != "ferrite.error.ferrite.bmc_subnet.down ferrite.info.ferrite.bmc_subnet.up" {
+			t.Errorf("events %s", got)
+		}
+	})
 }
 
 // A few names are wrong: these are their nodes' own failures. Where many have names that shows a moment later.

@@ -221,6 +221,7 @@ func TestAnActorStaysUntilTheReplicaHasItsRecord(t *testing.T) { // R3, S22
 }
 
 // Each node gets bursts of messages, at about the moment at which its actor stops. A second actor would cause a conflict, or a data race.
+// It needs the real clock, because a fake one stands still while a sender runs.
 func TestMessagesRaceWithStopping(t *testing.T) { // S22
 	slow.Costly(t)
 	const nodes = 4

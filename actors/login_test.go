@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -64,49 +65,51 @@ func TestANewLoginIsTriedBeforeTheOldOneIsDropped(t *testing.T) { // L3
 		{name: "in maintenance", knows: "old", maintenance: true},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			d := &door{password: "old"}
-			w := newWorld(t, func(c *Config) {
-				drv := c.Drivers["ipmitool"]
-				drv.NewLogin = func(n, changed *node.Node) bool {
-					return n.DriverInfo["ipmi_password"] != changed.DriverInfo["ipmi_password"]
+			bubble.Test(t, func(t *testing.T) {
+				d := &door{password: "old"}
+				w := newWorld(t, func(c *Config) {
+					drv := c.Drivers["ipmitool"]
+					drv.NewLogin = func(n, changed *node.Node) bool {
+						return n.DriverInfo["ipmi_password"] != changed.DriverInfo["ipmi_password"]
+					}
+					drv.Power = d
+				})
+				d.machine = w.m
+				id := w.create(func(n *node.Node) { n.DriverInfo["ipmi_password"] = "old" })
+				w.must(id, node.SetProvision{Verb: "manage"})
+				w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
+				if row.maintenance {
+					w.must(id, node.SetMaintenance{On: true})
 				}
-				drv.Power = d
+				d.set(func() {
+					d.password, d.dead, d.full, d.whom, d.tried = row.knows, row.dead, row.full, cmp.Or(row.whom, "new"), nil
+				})
+				n, _ := w.store.Node(id)
+				want := n.Clone()
+				want.DriverInfo = map[string]any{"ipmi_address": "127.0.0.9", "ipmi_password": "new"}
+				_, err := w.do(id, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"driver_info"}})
+				var e *node.Error
+				if errors.As(err, &e) && e.Kind != row.wrong || (err != nil) != (row.wrong != "") {
+					t.Errorf("answered %v", err)
+				}
+				var tried string
+				d.set(func() { tried = strings.Join(d.tried, " ") })
+				if tried != row.tried {
+					t.Errorf("the BMC saw %q, wanted %q", tried, row.tried)
+				}
+				n, _ = w.store.Node(id)
+				if got := n.DriverInfo["ipmi_password"]; (got == "old") != (row.wrong != "") {
+					t.Errorf("stored password %v", got)
+				}
+				var ev string
+				until(t, "its events", func() bool { // those of a refusal are written after the response
+					ev = strings.Join(w.events(id), " ")
+					return strings.Contains(ev, "node.update.end") || strings.Contains(ev, "node.update.error")
+				})
+				if (row.wrong != "") != strings.Contains(ev, "node.update.error") || strings.Count(ev, "node.update.start") != 1 {
+					t.Errorf("events %s", ev)
+				}
 			})
-			d.machine = w.m
-			id := w.create(func(n *node.Node) { n.DriverInfo["ipmi_password"] = "old" })
-			w.must(id, node.SetProvision{Verb: "manage"})
-			w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
-			if row.maintenance {
-				w.must(id, node.SetMaintenance{On: true})
-			}
-			d.set(func() {
-				d.password, d.dead, d.full, d.whom, d.tried = row.knows, row.dead, row.full, cmp.Or(row.whom, "new"), nil
-			})
-			n, _ := w.store.Node(id)
-			want := n.Clone()
-			want.DriverInfo = map[string]any{"ipmi_address": "127.0.0.9", "ipmi_password": "new"}
-			_, err := w.do(id, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"driver_info"}})
-			var e *node.Error
-			if errors.As(err, &e) && e.Kind != row.wrong || (err != nil) != (row.wrong != "") {
-				t.Errorf("answered %v", err)
-			}
-			var tried string
-			d.set(func() { tried = strings.Join(d.tried, " ") })
-			if tried != row.tried {
-				t.Errorf("the BMC saw %q, wanted %q", tried, row.tried)
-			}
-			n, _ = w.store.Node(id)
-			if got := n.DriverInfo["ipmi_password"]; (got == "old") != (row.wrong != "") {
-				t.Errorf("stored password %v", got)
-			}
-			var ev string
-			until(t, "its events", func() bool { // those of a refusal are written after the response
-				ev = strings.Join(w.events(id), " ")
-				return strings.Contains(ev, "node.update.end") || strings.Contains(ev, "node.update.error")
-			})
-			if (row.wrong != "") != strings.Contains(ev, "node.update.error") || strings.Count(ev, "node.update.start") != 1 {
-				t.Errorf("events %s", ev)
-			}
 		})
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -40,32 +41,34 @@ func (s *stepCounter) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResu
 }
 
 func TestTakeoverContinuesALongListAtTheRightStep(t *testing.T) { // S3, L7
-	driver := &stepCounter{hangsAt: 70, hanging: make(chan struct{})}
-	with := func(c *Config) {
-		c.Policy.Valid = time.Second
-		c.Drivers["fake"] = &bmc.Driver{Skills: &fake.Skills, Steps: driver, Power: &machine{power: node.PowerOff}}
-	}
-	w := newWorld(t, with)
-	_, release, err := w.store.Stash(context.Background(), "the log uses the new formats from here on")
-	require.NoError(t, err)
-	release()
-	id := w.create(func(n *node.Node) { n.Driver, n.Interfaces = "fake-hardware", map[string]string{"bios": "fake"} })
-	w.provision(id, node.SetProvision{Verb: "manage"}, node.Manageable)
-	var steps []node.StepSpec
-	var want []int
-	for i := range 200 {
-		steps, want = append(steps, node.StepSpec{Interface: "bios", Step: "factory_reset", Args: map[string]any{"n": float64(i)}}), append(want, i)
-	}
-	w.must(id, node.SetProvision{Verb: "clean", CleanSteps: steps})
-	<-driver.hanging
-	w.end()
-	n, _ := w.store.Node(id)
-	require.NotNil(t, n.StoredSteps)
+	bubble.Test(t, func(t *testing.T) {
+		driver := &stepCounter{hangsAt: 70, hanging: make(chan struct{})}
+		with := func(c *Config) {
+			c.Policy.Valid = time.Second
+			c.Drivers["fake"] = &bmc.Driver{Skills: &fake.Skills, Steps: driver, Power: &machine{power: node.PowerOff}}
+		}
+		w := newWorld(t, with)
+		_, release, err := w.store.Stash(context.Background(), "the log uses the new formats from here on")
+		require.NoError(t, err)
+		release()
+		id := w.create(func(n *node.Node) { n.Driver, n.Interfaces = "fake-hardware", map[string]string{"bios": "fake"} })
+		w.provision(id, node.SetProvision{Verb: "manage"}, node.Manageable)
+		var steps []node.StepSpec
+		var want []int
+		for i := range 200 {
+			steps, want = append(steps, node.StepSpec{Interface: "bios", Step: "factory_reset", Args: map[string]any{"n": float64(i)}}), append(want, i)
+		}
+		w.must(id, node.SetProvision{Verb: "clean", CleanSteps: steps})
+		<-driver.hanging
+		w.end()
+		n, _ := w.store.Node(id)
+		require.NotNil(t, n.StoredSteps)
 
-	w.start(node.Owner{Name: "c2", Incarnation: 8}, with)
-	n = w.wait(id, "the end", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
-	assert.Nil(t, n.StoredSteps)
-	driver.mu.Lock()
-	defer driver.mu.Unlock()
-	assert.Equal(t, slices.Insert(want, driver.hangsAt, driver.hangsAt), driver.ran, "each step runs once, in order; only the interrupted one runs again")
+		w.start(node.Owner{Name: "c2", Incarnation: 8}, with)
+		n = w.wait(id, "the end", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
+		assert.Nil(t, n.StoredSteps)
+		driver.mu.Lock()
+		defer driver.mu.Unlock()
+		assert.Equal(t, slices.Insert(want, driver.hangsAt, driver.hangsAt), driver.ran, "each step runs once, in order; only the interrupted one runs again")
+	})
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -29,16 +30,18 @@ func machineWith(macs ...int) inventory.CreateMachine {
 }
 
 func TestAMachineThatLosesTheRaceForAnAddressLeavesNothing(t *testing.T) { // F6
-	w := newWorld(t, func(c *Config) { c.Store = keysUnseen{c.Store} })
-	winner := machineWith(1, 2)
-	w.must(winner.Node.UUID, winner)
-	assert.Equal(t, []string{
-		"node.create.start", "node.create.end", "port.create.start", "port.create.end", "port.create.start", "port.create.end",
-	}, w.events(winner.Node.UUID))
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, func(c *Config) { c.Store = keysUnseen{c.Store} })
+		winner := machineWith(1, 2)
+		w.must(winner.Node.UUID, winner)
+		assert.Equal(t, []string{
+			"node.create.start", "node.create.end", "port.create.start", "port.create.end", "port.create.start", "port.create.end",
+		}, w.events(winner.Node.UUID))
 
-	loser := machineWith(3, 2)
-	_, err := w.do(loser.Node.UUID, loser)
-	require.ErrorContains(t, err, "A port with MAC address "+numberedMAC(2)+" already exists.")
-	assert.Equal(t, 1, w.store.Len(persistence.KindNode))
-	assert.Equal(t, 2, w.store.Len(persistence.KindPort))
+		loser := machineWith(3, 2)
+		_, err := w.do(loser.Node.UUID, loser)
+		require.ErrorContains(t, err, "A port with MAC address "+numberedMAC(2)+" already exists.")
+		assert.Equal(t, 1, w.store.Len(persistence.KindNode))
+		assert.Equal(t, 2, w.store.Len(persistence.KindPort))
+	})
 }

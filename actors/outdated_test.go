@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -32,20 +33,22 @@ func TestNothingOvertakesTheRecoveryOfANode(t *testing.T) { // L6
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t, nil)
-			id := w.create(nil)
-			w.must(id, node.SetProvision{Verb: "manage"})
-			w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
-			w.round(id)
-			key := persistence.RecoveryKey
-			rev, err := w.store.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key}}, Put: []persistence.Put{{Key: key, Value: []byte("id")}}})
-			require.NoError(t, err)
-			w.m.set(func() { w.m.power = node.PowerOn })
+			bubble.Test(t, func(t *testing.T) {
+				w := newWorld(t, nil)
+				id := w.create(nil)
+				w.must(id, node.SetProvision{Verb: "manage"})
+				w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
+				w.round(id)
+				key := persistence.RecoveryKey
+				rev, err := w.store.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key}}, Put: []persistence.Put{{Key: key, Value: []byte("id")}}})
+				require.NoError(t, err)
+				w.m.set(func() { w.m.power = node.PowerOn })
 
-			first(w, id)
-			n := w.wait(id, "a write", func(n *node.Node) bool { return n.Rev > rev && idle(n) })
-			assert.True(t, n.Unread || n.PowerState == node.PowerOn, "the record counts as current")
-			assert.Equal(t, "[]", w.m.sent())
+				first(w, id)
+				n := w.wait(id, "a write", func(n *node.Node) bool { return n.Rev > rev && idle(n) })
+				assert.True(t, n.Unread || n.PowerState == node.PowerOn, "the record counts as current")
+				assert.Equal(t, "[]", w.m.sent())
+			})
 		})
 	}
 }

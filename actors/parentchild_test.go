@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -64,66 +65,74 @@ func (f *household) power(id string, target node.PowerState) *node.Node {
 // TestParentsAndChildrenArePoweredInOrder (spec power.md section 3): a parent is on before its child, and off after it; a node with its own power supply
 // is left alone, and a reboot switches nobody else.
 func TestParentsAndChildrenArePoweredInOrder(t *testing.T) {
-	f := newFamily(t, true)
-	f.power(f.other, node.PowerOn)
-	if n := f.power(f.child, node.PowerOn); n.PowerState != node.PowerOn || n.LastError != "" {
-		t.Errorf("the child: %q %s", n.PowerState, n.LastError)
-	}
-	f.power(f.parent, node.Rebooting)
-	if n := f.power(f.parent, node.PowerOff); n.PowerState != node.PowerOff || n.LastError != "" {
-		t.Errorf("the parent: %q %s", n.PowerState, n.LastError)
-	}
-	want := []string{"other on", "parent on", "child on", "parent off", "parent on", "child off", "parent off"}
-	if !slices.Equal(f.order, want) {
-		t.Errorf("commands %q, wanted %q", f.order, want)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		f := newFamily(t, true)
+		f.power(f.other, node.PowerOn)
+		if n := f.power(f.child, node.PowerOn); n.PowerState != node.PowerOn || n.LastError != "" {
+			t.Errorf("the child: %q %s", n.PowerState, n.LastError)
+		}
+		f.power(f.parent, node.Rebooting)
+		if n := f.power(f.parent, node.PowerOff); n.PowerState != node.PowerOff || n.LastError != "" {
+			t.Errorf("the parent: %q %s", n.PowerState, n.LastError)
+		}
+		want := []string{"other on", "parent on", "child on", "parent off", "parent on", "child off", "parent off"}
+		if !slices.Equal(f.order, want) {
+			t.Errorf("commands %q, wanted %q", f.order, want)
+		}
+	})
 }
 
 // TestParentStaysOnWhenAChildDoes: no child loses power.
 func TestParentStaysOnWhenAChildDoes(t *testing.T) {
-	f := newFamily(t, true)
-	f.power(f.child, node.PowerOn)
-	f.machines["child"].set(func() { f.machines["child"].sendErr = errors.New("stuck") })
-	n := f.power(f.parent, node.PowerOff)
-	if n.PowerState != node.PowerOn || !strings.Contains(n.LastError, "node "+f.child+" must be \"power off\" first") || !strings.Contains(n.LastError, "stuck") {
-		t.Errorf("the parent is %q: %s", n.PowerState, n.LastError)
-	}
-	if f.machines["parent"].sent() != "[on]" {
-		t.Errorf("it was sent %s", f.machines["parent"].sent())
-	}
+	bubble.Test(t, func(t *testing.T) {
+		f := newFamily(t, true)
+		f.power(f.child, node.PowerOn)
+		f.machines["child"].set(func() { f.machines["child"].sendErr = errors.New("stuck") })
+		n := f.power(f.parent, node.PowerOff)
+		if n.PowerState != node.PowerOn || !strings.Contains(n.LastError, "node "+f.child+" must be \"power off\" first") || !strings.Contains(n.LastError, "stuck") {
+			t.Errorf("the parent is %q: %s", n.PowerState, n.LastError)
+		}
+		if f.machines["parent"].sent() != "[on]" {
+			t.Errorf("it was sent %s", f.machines["parent"].sent())
+		}
+	})
 }
 
 // TestSistersWaitForTheirParent: both come on, though it takes the parent longer to do so than a request waits for a lock.
 func TestSistersWaitForTheirParent(t *testing.T) {
-	f := newFamily(t, false)
-	gate := make(chan struct{})
-	f.machines["parent"].set(func() { f.machines["parent"].gate = gate })
-	f.must(f.child, node.SetPower{Target: node.PowerOn})
-	f.wait(f.parent, "power on", func(n *node.Node) bool { return switchingTo(n, node.PowerOn) })
-	f.must(f.other, node.SetPower{Target: node.PowerOn})
-	if _, err := f.do(f.parent, node.SetMaintenance{On: true}); err == nil { // as long as a request waits
-		t.Error("the parent was not locked")
-	}
-	close(gate)
-	for _, id := range []string{f.child, f.other} {
-		if n := f.wait(id, "the end", idle); n.PowerState != node.PowerOn || n.LastError != "" {
-			t.Errorf("%s is %q: %s", n.Name, n.PowerState, n.LastError)
+	bubble.Test(t, func(t *testing.T) {
+		f := newFamily(t, false)
+		gate := make(chan struct{})
+		f.machines["parent"].set(func() { f.machines["parent"].gate = gate })
+		f.must(f.child, node.SetPower{Target: node.PowerOn})
+		f.wait(f.parent, "power on", func(n *node.Node) bool { return switchingTo(n, node.PowerOn) })
+		f.must(f.other, node.SetPower{Target: node.PowerOn})
+		if _, err := f.do(f.parent, node.SetMaintenance{On: true}); err == nil { // as long as a request waits
+			t.Error("the parent was not locked")
 		}
-	}
+		close(gate)
+		for _, id := range []string{f.child, f.other} {
+			if n := f.wait(id, "the end", idle); n.PowerState != node.PowerOn || n.LastError != "" {
+				t.Errorf("%s is %q: %s", n.Name, n.PowerState, n.LastError)
+			}
+		}
+	})
 }
 
 // TestNobodyWaitsForHimself: nodes that are one another's parents, as older records may have it, are switched as if they had none.
 func TestNobodyWaitsForHimself(t *testing.T) {
-	f := newFamily(t, true)
-	n, _ := f.store.Node(f.parent)
-	want := n.Clone()
-	want.ParentNode = f.child
-	f.must(f.parent, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"parent_node"}})
-	for _, target := range []node.PowerState{node.PowerOn, node.PowerOff} {
-		if n := f.power(f.child, target); n.PowerState != target || n.LastError != "" {
-			t.Errorf("%s: %q %s", target, n.PowerState, n.LastError)
+	bubble.Test(t, func(t *testing.T) {
+		f := newFamily(t, true)
+		n, _ := f.store.Node(f.parent)
+		want := n.Clone()
+		want.ParentNode = f.child
+		f.must(f.parent, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"parent_node"}})
+		for _, target := range []node.PowerState{node.PowerOn, node.PowerOff} {
+			if n := f.power(f.child, target); n.PowerState != target || n.LastError != "" {
+				t.Errorf("%s: %q %s", target, n.PowerState, n.LastError)
+			}
 		}
-	}
+	})
 }
 
 // refuses checks that the parent refuses a request for its only protected child, and stays on.
@@ -140,39 +149,45 @@ func (f *household) refuses(m node.Msg, why string) {
 }
 
 func TestParentKeepsPowerWhileAChildFlashes(t *testing.T) {
-	f := newFamily(t, true)
-	f.power(f.parent, node.PowerOn)
-	id := f.create(func(n *node.Node) {
-		n.Name, n.ParentNode, n.Maintenance = "flashing", f.parent, true
-		n.Guard = node.Guard{RaisedFor: "firmware.await_task"}
+	bubble.Test(t, func(t *testing.T) {
+		f := newFamily(t, true)
+		f.power(f.parent, node.PowerOn)
+		id := f.create(func(n *node.Node) {
+			n.Name, n.ParentNode, n.Maintenance = "flashing", f.parent, true
+			n.Guard = node.Guard{RaisedFor: "firmware.await_task"}
+		})
+		for _, target := range []node.PowerState{node.Rebooting, node.PowerOff} {
+			f.refuses(node.SetPower{Target: target}, id+" may still run")
+		}
 	})
-	for _, target := range []node.PowerState{node.Rebooting, node.PowerOff} {
-		f.refuses(node.SetPower{Target: target}, id+" may still run")
-	}
 }
 
 func TestARawCommandToAParentWaitsForItsChildsFlash(t *testing.T) { // S17
-	f := newFamily(t, true)
-	f.power(f.parent, node.PowerOn)
-	f.create(func(n *node.Node) {
-		n.Name, n.ParentNode = "flashing", f.parent
-		n.Guard = node.Guard{Task: &node.BMCTask{Step: "firmware.update", Path: "/t"}}
+	bubble.Test(t, func(t *testing.T) {
+		f := newFamily(t, true)
+		f.power(f.parent, node.PowerOn)
+		f.create(func(n *node.Node) {
+			n.Name, n.ParentNode = "flashing", f.parent
+			n.Guard = node.Guard{Task: &node.BMCTask{Step: "firmware.update", Path: "/t"}}
+		})
+		f.refuses(node.CallVendor{Method: node.VerbRaw, Raw: []byte{0, 2, 0}}, "has its power from this machine") // chassis control: power down
 	})
-	f.refuses(node.CallVendor{Method: node.VerbRaw, Raw: []byte{0, 2, 0}}, "has its power from this machine") // chassis control: power down
 }
 
 func TestParentKeepsPowerForAChildThatWasEnrolledInUse(t *testing.T) {
-	f := newFamily(t, true)
-	f.power(f.parent, node.PowerOn)
-	f.machines["database"] = &machine{power: node.PowerOn}
-	id := f.create(func(n *node.Node) {
-		n.Name, n.ParentNode, n.Retired, n.RetiredReason = "database", f.parent, true, node.InUsePrefix+"yes"
+	bubble.Test(t, func(t *testing.T) {
+		f := newFamily(t, true)
+		f.power(f.parent, node.PowerOn)
+		f.machines["database"] = &machine{power: node.PowerOn}
+		id := f.create(func(n *node.Node) {
+			n.Name, n.ParentNode, n.Retired, n.RetiredReason = "database", f.parent, true, node.InUsePrefix+"yes"
+		})
+		for _, target := range []node.PowerState{node.Rebooting, node.PowerOff} {
+			f.refuses(node.SetPower{Target: target}, id+") has its power from this machine. The machine was in use")
+		}
+		f.power(id, node.PowerOff)
+		if n := f.power(f.parent, node.PowerOff); n.PowerState != node.PowerOff {
+			t.Errorf("after the child was switched off: %q, %s", n.PowerState, n.LastError)
+		}
 	})
-	for _, target := range []node.PowerState{node.Rebooting, node.PowerOff} {
-		f.refuses(node.SetPower{Target: target}, id+") has its power from this machine. The machine was in use")
-	}
-	f.power(id, node.PowerOff)
-	if n := f.power(f.parent, node.PowerOff); n.PowerState != node.PowerOff {
-		t.Errorf("after the child was switched off: %q, %s", n.PowerState, n.LastError)
-	}
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -90,55 +91,57 @@ func (w *world) freed(id, verb string) *node.Node {
 func TestReleaseOfWhatNeverEnds(t *testing.T) { // S13
 	for _, other := range []bool{false, true} {
 		t.Run(map[bool]string{false: "of this conductor", true: "of another, living conductor"}[other], func(t *testing.T) {
-			const valid = 100 * time.Millisecond
-			w := newWorld(t, brief(valid))
-			id := w.create(nil)
-			gate := w.hang(id, node.SetPower{Target: node.PowerOn})
-			before, _ := w.store.Node(id)
-			by := w
-			if other {
-				by = w.second(brief(valid))
-			}
-			looked := make(chan struct{})
-			look := sync.OnceFunc(func() { close(looked) })
-			defer look()
-			w.store.SetHook(func(tx persistence.Tx) memory.Fault {
-				if n := written(tx); n != nil && n.Intent == nil { // the end waits until we have looked
-					<-looked
+			bubble.Test(t, func(t *testing.T) {
+				const valid = 100 * time.Millisecond
+				w := newWorld(t, brief(valid))
+				id := w.create(nil)
+				gate := w.hang(id, node.SetPower{Target: node.PowerOn})
+				before, _ := w.store.Node(id)
+				by := w
+				if other {
+					by = w.second(brief(valid))
 				}
-				return memory.Fault{}
+				looked := make(chan struct{})
+				look := sync.OnceFunc(func() { close(looked) })
+				defer look()
+				w.store.SetHook(func(tx persistence.Tx) memory.Fault {
+					if n := written(tx); n != nil && n.Intent == nil { // the end waits until we have looked
+						<-looked
+					}
+					return memory.Fault{}
+				})
+				answer := by.release(id)
+				n := w.wait(id, "the claim", releasing)
+				if n.Owner.Epoch != before.Owner.Epoch+1 || n.Owner.Name != by.f.cfg.Self.Name || n.Owner.Incarnation != by.f.cfg.Self.Incarnation || n.Intent.Owner != n.Owner {
+					t.Errorf("claimed as %+v after %+v", n.Owner, before.Owner)
+				}
+				if n.TargetPowerState != node.PowerOn || n.LastError != "" {
+					t.Errorf("the operation was ended with its claim: %+v", n)
+				}
+				close(gate) // the old owner's turn comes while the release waits
+				until(t, "the old effect has ended", func() bool { return w.f.Stats().Fenced > 0 && w.f.Stats().Operations <= 1 })
+				look()
+				if err := <-answer; err != nil {
+					t.Fatal(err)
+				}
+				w.freed(id, "set power")
+				if got := w.m.sent(); got != "[]" {
+					t.Errorf("commands %s of an operation that was taken away", got)
+				}
+				if got := strings.Join(w.events(id), " "); strings.Count(got, "power_set.start") != 1 || strings.Count(got, "power_set.error") != 1 {
+					t.Errorf("events %s", got)
+				}
+				if got := by.f.Stats().Released; got != 1 {
+					t.Errorf("%d releases counted", got)
+				}
+				if other {
+					until(t, "the other conductor keeps nothing of the node", func() bool { return by.servesNone() && by.f.Sweep().Len() == 0 })
+				}
+				w.must(id, node.SetPower{Target: node.PowerOn}) // by placement it is still c1's (S4)
+				if n := w.wait(id, "power on", idle); n.PowerState != node.PowerOn || n.LastError != "" || n.Owner.Name != "c1" {
+					t.Errorf("afterwards: %+v", n)
+				}
 			})
-			answer := by.release(id)
-			n := w.wait(id, "the claim", releasing)
-			if n.Owner.Epoch != before.Owner.Epoch+1 || n.Owner.Name != by.f.cfg.Self.Name || n.Owner.Incarnation != by.f.cfg.Self.Incarnation || n.Intent.Owner != n.Owner {
-				t.Errorf("claimed as %+v after %+v", n.Owner, before.Owner)
-			}
-			if n.TargetPowerState != node.PowerOn || n.LastError != "" {
-				t.Errorf("the operation was ended with its claim: %+v", n)
-			}
-			close(gate) // the old owner's turn comes while the release waits
-			until(t, "the old effect has ended", func() bool { return w.f.Stats().Fenced > 0 && w.f.Stats().Operations <= 1 })
-			look()
-			if err := <-answer; err != nil {
-				t.Fatal(err)
-			}
-			w.freed(id, "set power")
-			if got := w.m.sent(); got != "[]" {
-				t.Errorf("commands %s of an operation that was taken away", got)
-			}
-			if got := strings.Join(w.events(id), " "); strings.Count(got, "power_set.start") != 1 || strings.Count(got, "power_set.error") != 1 {
-				t.Errorf("events %s", got)
-			}
-			if got := by.f.Stats().Released; got != 1 {
-				t.Errorf("%d releases counted", got)
-			}
-			if other {
-				until(t, "the other conductor keeps nothing of the node", func() bool { return by.servesNone() && by.f.Sweep().Len() == 0 })
-			}
-			w.must(id, node.SetPower{Target: node.PowerOn}) // by placement it is still c1's (S4)
-			if n := w.wait(id, "power on", idle); n.PowerState != node.PowerOn || n.LastError != "" || n.Owner.Name != "c1" {
-				t.Errorf("afterwards: %+v", n)
-			}
 		})
 	}
 }
@@ -298,97 +301,105 @@ func TestReleaseGoesOn(t *testing.T) { // S13
 // TestAReleasedResetIsNotSentAgain: neither by the release, nor by the conductor that finds the release after a crash, nor by its own
 // effect when its turn comes at last.
 func TestAReleasedResetIsNotSentAgain(t *testing.T) { // S12, S13
-	w := newWorld(t, brief(time.Hour))
-	id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
-	gone, stop := make(chan struct{}), make(chan struct{})
-	w.m.set(func() { w.m.check = func(*node.Node, bmc.Action) { close(gone); <-stop } }) // sent; the answer never comes
-	w.must(id, node.SetPower{Target: node.Rebooting})
-	<-gone
-	answer := w.release(id)
-	w.wait(id, "the claim", releasing)
-	close(stop) // now it does, too late: nobody waits for it
-	until(t, "the old effect has ended", func() bool { return w.f.Stats().Operations == 1 })
-	w.end()
-	<-answer
-	w.start(node.Owner{Name: "c1", Incarnation: 8}, brief(20*time.Millisecond))
-	n := w.freed(id, "set power")
-	if !strings.Contains(n.LastError, "outcome is unknown and it is not sent again") {
-		t.Errorf("last_error %q", n.LastError)
-	}
-	w.m.set(func() {
-		if w.m.tries != 1 {
-			t.Errorf("the reset was sent %d times", w.m.tries)
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, brief(time.Hour))
+		id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
+		gone, stop := make(chan struct{}), make(chan struct{})
+		w.m.set(func() { w.m.check = func(*node.Node, bmc.Action) { close(gone); <-stop } }) // sent; the answer never comes
+		w.must(id, node.SetPower{Target: node.Rebooting})
+		<-gone
+		answer := w.release(id)
+		w.wait(id, "the claim", releasing)
+		close(stop) // now it does, too late: nobody waits for it
+		until(t, "the old effect has ended", func() bool { return w.f.Stats().Operations == 1 })
+		w.end()
+		<-answer
+		w.start(node.Owner{Name: "c1", Incarnation: 8}, brief(20*time.Millisecond))
+		n := w.freed(id, "set power")
+		if !strings.Contains(n.LastError, "outcome is unknown and it is not sent again") {
+			t.Errorf("last_error %q", n.LastError)
+		}
+		w.m.set(func() {
+			if w.m.tries != 1 {
+				t.Errorf("the reset was sent %d times", w.m.tries)
+			}
+		})
+		if got := strings.Join(w.events(id), " "); strings.Count(got, "power_set.start") != 1 || strings.Count(got, "power_set.error") != 1 || strings.Contains(got, "power_set.end") {
+			t.Errorf("events %s", got)
 		}
 	})
-	if got := strings.Join(w.events(id), " "); strings.Count(got, "power_set.start") != 1 || strings.Count(got, "power_set.error") != 1 || strings.Contains(got, "power_set.end") {
-		t.Errorf("events %s", got)
-	}
 }
 
 // TestAGuestTouchesNothing: a conductor that is asked to release a node which is not its own, and refuses, does not resume the live
 // owner's operation (S4).
 func TestAGuestTouchesNothing(t *testing.T) { // S4, S13
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	gate := w.hang(id, node.SetPower{Target: node.PowerOn})
-	o := w.second(nil)
-	var e *node.Error
-	if _, err := o.do(id, node.Release{Op: "another"}); !errors.As(err, &e) || e.Kind != node.Conflict {
-		t.Errorf("told %v", err)
-	}
-	until(t, "the guest is gone", func() bool { return o.servesNone() && o.f.Sweep().Len() == 0 })
-	if n, _ := w.store.Node(id); n.Owner.Name != "c1" || n.Owner.Epoch != 1 {
-		t.Errorf("claimed by %+v", n.Owner)
-	}
-	close(gate)
-	if n := w.wait(id, "power on", idle); n.PowerState != node.PowerOn || w.m.sent() != "[on]" {
-		t.Errorf("%+v, commands %s", n, w.m.sent())
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		gate := w.hang(id, node.SetPower{Target: node.PowerOn})
+		o := w.second(nil)
+		var e *node.Error
+		if _, err := o.do(id, node.Release{Op: "another"}); !errors.As(err, &e) || e.Kind != node.Conflict {
+			t.Errorf("told %v", err)
+		}
+		until(t, "the guest is gone", func() bool { return o.servesNone() && o.f.Sweep().Len() == 0 })
+		if n, _ := w.store.Node(id); n.Owner.Name != "c1" || n.Owner.Epoch != 1 {
+			t.Errorf("claimed by %+v", n.Owner)
+		}
+		close(gate)
+		if n := w.wait(id, "power on", idle); n.PowerState != node.PowerOn || w.m.sent() != "[on]" {
+			t.Errorf("%+v, commands %s", n, w.m.sent())
+		}
+	})
 }
 
 // TestWhoWaitsIsToldOfAReleaseElsewhere: the requester of an operation that another conductor has ended gets an answer.
 func TestWhoWaitsIsToldOfAReleaseElsewhere(t *testing.T) { // S13
-	w := newWorld(t, brief(20*time.Millisecond))
-	id := w.create(nil)
-	w.m.set(func() { w.m.gate = make(chan struct{}) })
-	got := make(chan error, 1)
-	go func() {
-		_, err := w.f.Do(context.Background(), id, node.Meta{}, node.SetBootDevice{Device: "disk"})
-		got <- err
-	}()
-	w.wait(id, "an operation", func(n *node.Node) bool { return n.Intent != nil })
-	if err := <-w.second(brief(20 * time.Millisecond)).release(id); err != nil {
-		t.Fatal(err)
-	}
-	var e *node.Error
-	if err := <-got; !errors.As(err, &e) || e.Kind != node.Unavailable || !strings.Contains(e.Text, "c2") {
-		t.Errorf("told %v", err)
-	}
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, brief(20*time.Millisecond))
+		id := w.create(nil)
+		w.m.set(func() { w.m.gate = make(chan struct{}) })
+		got := make(chan error, 1)
+		go func() {
+			_, err := w.f.Do(context.Background(), id, node.Meta{}, node.SetBootDevice{Device: "disk"})
+			got <- err
+		}()
+		w.wait(id, "an operation", func(n *node.Node) bool { return n.Intent != nil })
+		if err := <-w.second(brief(20 * time.Millisecond)).release(id); err != nil {
+			t.Fatal(err)
+		}
+		var e *node.Error
+		if err := <-got; !errors.As(err, &e) || e.Kind != node.Unavailable || !strings.Contains(e.Text, "c2") {
+			t.Errorf("told %v", err)
+		}
+	})
 }
 
 // TestAReleaseIsLogged checks that the log names the user, at its beginning and at its end.
 func TestAReleaseIsLogged(t *testing.T) { // S13
-	var log lines
-	w := newWorld(t, func(c *Config) {
-		c.Policy.Valid, c.Logger = 20*time.Millisecond, slog.New(slog.NewTextHandler(&log, nil))
-	})
-	id := w.create(nil)
-	w.hang(id, node.SetPower{Target: node.PowerOn})
-	n, _ := w.store.Node(id)
-	if err := <-w.release(id); err != nil {
-		t.Fatal(err)
-	}
-	for _, text := range []string{"operation is being released by force", "operation released by force"} {
-		found := 0
-		for line := range strings.Lines(log.String()) {
-			if strings.Contains(line, text) && strings.Contains(line, "by=root") && strings.Contains(line, "op="+n.Intent.ID) && strings.Contains(line, "request_id=req-1") {
-				found++
+	bubble.Test(t, func(t *testing.T) {
+		var log lines
+		w := newWorld(t, func(c *Config) {
+			c.Policy.Valid, c.Logger = 20*time.Millisecond, slog.New(slog.NewTextHandler(&log, nil))
+		})
+		id := w.create(nil)
+		w.hang(id, node.SetPower{Target: node.PowerOn})
+		n, _ := w.store.Node(id)
+		if err := <-w.release(id); err != nil {
+			t.Fatal(err)
+		}
+		for _, text := range []string{"operation is being released by force", "operation released by force"} {
+			found := 0
+			for line := range strings.Lines(log.String()) {
+				if strings.Contains(line, text) && strings.Contains(line, "by=root") && strings.Contains(line, "op="+n.Intent.ID) && strings.Contains(line, "request_id=req-1") {
+					found++
+				}
+			}
+			if found != 1 {
+				t.Errorf("%d lines %q in\n%s", found, text, log.String())
 			}
 		}
-		if found != 1 {
-			t.Errorf("%d lines %q in\n%s", found, text, log.String())
-		}
-	}
+	})
 }
 
 // lines is a log in memory.

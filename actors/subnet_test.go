@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -74,119 +75,127 @@ func (w *world) subnetEvents() (out []string) {
 
 // A switch fails: the nodes behind it keep their power state and stay out of maintenance; one event reports it.
 func TestASubnetThatFailsIsNotItsMachines(t *testing.T) {
-	w, ids, ms := rackOf(t, 30)
-	for _, m := range ms {
-		m.set(func() { m.readErr = errors.New("no answer") })
-	}
-	w.rounds(8, ids)
-	for i, id := range ids {
-		if n, _ := w.store.Node(id); n.Maintenance || n.PowerState != node.PowerOff || n.SyncFails > 1 {
-			t.Errorf("node %d: maintenance %v, power state %q, %d failures", i, n.Maintenance, n.PowerState, n.SyncFails)
+	bubble.Test(t, func(t *testing.T) {
+		w, ids, ms := rackOf(t, 30)
+		for _, m := range ms {
+			m.set(func() { m.readErr = errors.New("no answer") })
 		}
-	}
-	if s := w.f.Stats(); s.SubnetsDown != 1 || s.Frozen == 0 {
-		t.Errorf("%d subnets down, %d readings frozen", s.SubnetsDown, s.Frozen)
-	}
-	for i, id := range ids {
-		if n, _ := w.store.Node(id); !w.f.Sweep().Silent(id) || !strings.HasSuffix(w.f.Sweep().Net(n), "/24") {
-			t.Errorf("node %d is not known to be silent, in %q", i, w.f.Sweep().Net(n))
+		w.rounds(8, ids)
+		for i, id := range ids {
+			if n, _ := w.store.Node(id); n.Maintenance || n.PowerState != node.PowerOff || n.SyncFails > 1 {
+				t.Errorf("node %d: maintenance %v, power state %q, %d failures", i, n.Maintenance, n.PowerState, n.SyncFails)
+			}
 		}
-	}
-	ms[0].set(func() { ms[0].readErr, ms[0].power = nil, node.PowerOn }) // the first one is back, and not as it was
-	w.rounds(2, ids)
-	w.wait(ids[0], "followed in the outage", func(n *node.Node) bool { return n.PowerState == node.PowerOn })
-	if w.f.Stats().SubnetsDown != 1 {
-		t.Error("one answer has ended the outage")
-	}
-	w.must(ids[1], node.SetMaintenance{On: true, Reason: "mine"}) // a commit in between disturbs no count
-	w.must(ids[1], node.SetMaintenance{})
-	for _, m := range ms {
-		m.set(func() { m.readErr = nil })
-	}
-	w.rounds(3, ids)
-	if s := w.f.Stats(); s.SubnetsDown != 0 {
-		t.Errorf("%d subnets down in the end", s.SubnetsDown)
-	}
-	if w.f.Sweep().Silent(ids[1]) || w.f.Sweep().Silent("nobody") {
-		t.Error("a BMC that answers again, or one that nobody knows, counts as silent")
-	}
-	until(t, "its end to be told", func() bool { return len(w.subnetEvents()) >= 2 })
-	if got := strings.Join(w.subnetEvents(), " "); got != "ferrite.error.ferrite.bmc_subnet.down ferrite.info.ferrite.bmc_subnet.up" {
-		t.Errorf("events %s", got)
-	}
+		if s := w.f.Stats(); s.SubnetsDown != 1 || s.Frozen == 0 {
+			t.Errorf("%d subnets down, %d readings frozen", s.SubnetsDown, s.Frozen)
+		}
+		for i, id := range ids {
+			if n, _ := w.store.Node(id); !w.f.Sweep().Silent(id) || !strings.HasSuffix(w.f.Sweep().Net(n), "/24") {
+				t.Errorf("node %d is not known to be silent, in %q", i, w.f.Sweep().Net(n))
+			}
+		}
+		ms[0].set(func() { ms[0].readErr, ms[0].power = nil, node.PowerOn }) // the first one is back, and not as it was
+		w.rounds(2, ids)
+		w.wait(ids[0], "followed in the outage", func(n *node.Node) bool { return n.PowerState == node.PowerOn })
+		if w.f.Stats().SubnetsDown != 1 {
+			t.Error("one answer has ended the outage")
+		}
+		w.must(ids[1], node.SetMaintenance{On: true, Reason: "mine"}) // a commit in between disturbs no count
+		w.must(ids[1], node.SetMaintenance{})
+		for _, m := range ms {
+			m.set(func() { m.readErr = nil })
+		}
+		w.rounds(3, ids)
+		if s := w.f.Stats(); s.SubnetsDown != 0 {
+			t.Errorf("%d subnets down in the end", s.SubnetsDown)
+		}
+		if w.f.Sweep().Silent(ids[1]) || w.f.Sweep().Silent("nobody") {
+			t.Error("a BMC that answers again, or one that nobody knows, counts as silent")
+		}
+		until(t, "its end to be told", func() bool { return len(w.subnetEvents()) >= 2 })
+		if got := strings.Join(w.subnetEvents(), " "); got != "ferrite.error.ferrite.bmc_subnet.down ferrite.info.ferrite.bmc_subnet.up" {
+			t.Errorf("events %s", got)
+		}
+	})
 }
 
 // A few dead BMCs are dead BMCs.
 func TestAFewFailuresAreTheMachines(t *testing.T) {
-	w, ids, ms := rackOf(t, 30)
-	for _, m := range ms[:9] { // 30 %, not more
-		m.set(func() { m.readErr = errors.New("no answer") })
-	}
-	w.rounds(6, ids)
-	for i, id := range ids {
-		if n, _ := w.store.Node(id); n.Maintenance != (i < 9) {
-			t.Errorf("node %d: maintenance %v after %d failures", i, n.Maintenance, n.SyncFails)
+	bubble.Test(t, func(t *testing.T) {
+		w, ids, ms := rackOf(t, 30)
+		for _, m := range ms[:9] { // 30 %, not more
+			m.set(func() { m.readErr = errors.New("no answer") })
 		}
-	}
-	if s := w.f.Stats(); s.SubnetsDown != 0 || len(w.subnetEvents()) != 0 {
-		t.Errorf("%d subnets down, events %v", s.SubnetsDown, w.subnetEvents())
-	}
+		w.rounds(6, ids)
+		for i, id := range ids {
+			if n, _ := w.store.Node(id); n.Maintenance != (i < 9) {
+				t.Errorf("node %d: maintenance %v after %d failures", i, n.Maintenance, n.SyncFails)
+			}
+		}
+		if s := w.f.Stats(); s.SubnetsDown != 0 || len(w.subnetEvents()) != 0 {
+			t.Errorf("%d subnets down, events %v", s.SubnetsDown, w.subnetEvents())
+		}
+	})
 }
 
 // A rack outage is detected even without retries: no node goes to maintenance at its first failed regular reading. A few dead ones go
 // to maintenance at the second, and where there are few nodes at the first.
 func TestASubnetThatFailsWithoutRetries(t *testing.T) {
-	none := func(c *Config) { c.Policy.MaxRetries = 0 }
-	kept := func(w *world, ids []string, rounds, dead int) {
-		t.Helper()
-		w.rounds(rounds, ids)
-		for i, id := range ids {
-			if n, _ := w.store.Node(id); n.Maintenance != (i < dead) {
-				t.Errorf("node %d of %d: maintenance %v after %d rounds", i, len(ids), n.Maintenance, rounds)
+	bubble.Test(t, func(t *testing.T) {
+		none := func(c *Config) { c.Policy.MaxRetries = 0 }
+		kept := func(w *world, ids []string, rounds, dead int) {
+			t.Helper()
+			w.rounds(rounds, ids)
+			for i, id := range ids {
+				if n, _ := w.store.Node(id); n.Maintenance != (i < dead) {
+					t.Errorf("node %d of %d: maintenance %v after %d rounds", i, len(ids), n.Maintenance, rounds)
+				}
 			}
 		}
-	}
-	silent := func(ms []*machine) {
-		for _, m := range ms {
-			m.set(func() { m.readErr = errors.New("no answer") })
+		silent := func(ms []*machine) {
+			for _, m := range ms {
+				m.set(func() { m.readErr = errors.New("no answer") })
+			}
 		}
-	}
-	w, ids, ms := rackWith(t, 60, none)
-	silent(ms[:25])
-	kept(w, ids, 6, 0)
-	if n := w.f.Stats().SubnetsDown; n != 1 {
-		t.Errorf("%d subnets down: wanted 1", n)
-	}
-	w, ids, ms = rackWith(t, 30, none)
-	silent(ms[:2])
-	kept(w, ids, 1, 0)
-	kept(w, ids, 1, 2)
-	ms[5].set(func() { ms[5].readErr = errors.New("no answer") }) // one reading that fails between others that do not
-	kept(w, ids, 1, 2)
-	ms[5].set(func() { ms[5].readErr = nil })
-	kept(w, ids, 1, 2)
-	ms[5].set(func() { ms[5].readErr = errors.New("no answer") })
-	kept(w, ids, 1, 2)
-	w, ids, ms = rackWith(t, 19, none)
-	silent(ms[:3])
-	kept(w, ids, 1, 3)
+		w, ids, ms := rackWith(t, 60, none)
+		silent(ms[:25])
+		kept(w, ids, 6, 0)
+		if n := w.f.Stats().SubnetsDown; n != 1 {
+			t.Errorf("%d subnets down: wanted 1", n)
+		}
+		w, ids, ms = rackWith(t, 30, none)
+		silent(ms[:2])
+		kept(w, ids, 1, 0)
+		kept(w, ids, 1, 2)
+		ms[5].set(func() { ms[5].readErr = errors.New("no answer") }) // one reading that fails between others that do not
+		kept(w, ids, 1, 2)
+		ms[5].set(func() { ms[5].readErr = nil })
+		kept(w, ids, 1, 2)
+		ms[5].set(func() { ms[5].readErr = errors.New("no answer") })
+		kept(w, ids, 1, 2)
+		w, ids, ms = rackWith(t, 19, none)
+		silent(ms[:3])
+		kept(w, ids, 1, 3)
+	})
 }
 
 // A rack whose BMCs refuse the login is reachable: these are the nodes' own failures.
 func TestRefusedLoginsAreNoFailureOfASubnet(t *testing.T) {
-	w, ids, ms := rackOf(t, 30)
-	for _, m := range ms {
-		m.set(func() {
-			m.readErr = &bmc.Error{Command: "power status", Auth: true, Err: errors.New("the BMC refused the login")}
-		})
-	}
-	w.rounds(6, ids)
-	for i, id := range ids {
-		if n, _ := w.store.Node(id); !n.Maintenance || !strings.Contains(n.LastError, "refused the login") {
-			t.Errorf("node %d: maintenance %v after %d failures: %s", i, n.Maintenance, n.SyncFails, n.LastError)
+	bubble.Test(t, func(t *testing.T) {
+		w, ids, ms := rackOf(t, 30)
+		for _, m := range ms {
+			m.set(func() {
+				m.readErr = &bmc.Error{Command: "power status", Auth: true, Err: errors.New("the BMC refused the login")}
+			})
 		}
-	}
-	if s := w.f.Stats(); s.SubnetsDown != 0 || len(w.subnetEvents()) != 0 {
-		t.Errorf("%d subnets down, events %v", s.SubnetsDown, w.subnetEvents())
-	}
+		w.rounds(6, ids)
+		for i, id := range ids {
+			if n, _ := w.store.Node(id); !n.Maintenance || !strings.Contains(n.LastError, "refused the login") {
+				t.Errorf("node %d: maintenance %v after %d failures: %s", i, n.Maintenance, n.SyncFails, n.LastError)
+			}
+		}
+		if s := w.f.Stats(); s.SubnetsDown != 0 || len(w.subnetEvents()) != 0 {
+			t.Errorf("%d subnets down, events %v", s.SubnetsDown, w.subnetEvents())
+		}
+	})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -45,16 +46,18 @@ func (w *world) recreate(id string) uint64 {
 }
 
 func TestEpochsGrowAcrossDeletionAndExpiry(t *testing.T) { // S15
-	w, id := newWorld(t, nil), uuid.NewString()
-	for i, expires := range []bool{false, true, true, false, true, false} {
-		require.EqualValues(t, i+1, w.recreate(id))
-		w.must(id, node.DeleteNode{})
-		if expires {
-			w.expire()
-			_, kept := w.store.Get(persistence.Key{Kind: persistence.KindTombstone, ID: id})
-			require.False(t, kept)
+	bubble.Test(t, func(t *testing.T) {
+		w, id := newWorld(t, nil), uuid.NewString()
+		for i, expires := range []bool{false, true, true, false, true, false} {
+			require.EqualValues(t, i+1, w.recreate(id))
+			w.must(id, node.DeleteNode{})
+			if expires {
+				w.expire()
+				_, kept := w.store.Get(persistence.Key{Kind: persistence.KindTombstone, ID: id})
+				require.False(t, kept)
+			}
 		}
-	}
+	})
 }
 
 // overtaken runs a function between the preparation of the first transaction and its submission.
@@ -77,38 +80,42 @@ func TestACreationThatIsOvertakenStillGetsAHigherEpoch(t *testing.T) { // S15
 		"by another deletion and expiry": {buried: true, expires: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			id, store := uuid.NewString(), &overtaken{}
-			w := newWorld(t, func(cfg *Config) { store.Store, cfg.Store = cfg.Store, store })
-			if c.buried {
-				w.bury(id, 3)
-			}
-			store.by = func() {
-				if w.bury(id, 7); c.expires {
-					w.expire()
+			bubble.Test(t, func(t *testing.T) {
+				id, store := uuid.NewString(), &overtaken{}
+				w := newWorld(t, func(cfg *Config) { store.Store, cfg.Store = cfg.Store, store })
+				if c.buried {
+					w.bury(id, 3)
 				}
-			}
-			require.EqualValues(t, 8, w.recreate(id))
+				store.by = func() {
+					if w.bury(id, 7); c.expires {
+						w.expire()
+					}
+				}
+				require.EqualValues(t, 8, w.recreate(id))
+			})
 		})
 	}
 }
 
 func TestALateExpiryLowersNoEpoch(t *testing.T) { // S15
-	w, id, other := newWorld(t, nil), uuid.NewString(), uuid.NewString()
-	w.bury(id, 3)
-	late := w.expiry()
-	w.bury(id, 7)
-	_, err := w.store.Commit(t.Context(), late)
-	require.ErrorAs(t, err, new(*persistence.Conflict), "it would delete a newer tombstone")
+	bubble.Test(t, func(t *testing.T) {
+		w, id, other := newWorld(t, nil), uuid.NewString(), uuid.NewString()
+		w.bury(id, 3)
+		late := w.expiry()
+		w.bury(id, 7)
+		_, err := w.store.Commit(t.Context(), late)
+		require.ErrorAs(t, err, new(*persistence.Conflict), "it would delete a newer tombstone")
 
-	late = w.expiry()
-	w.bury(other, 20)
-	r, _ := w.store.Get(persistence.Key{Kind: persistence.KindTombstone, ID: other})
-	first, _ := persistence.Expire(w.store, []persistence.Record{r})
-	_, err = w.store.Commit(t.Context(), first)
-	require.NoError(t, err)
-	_, err = w.store.Commit(t.Context(), late)
-	require.ErrorAs(t, err, new(*persistence.Conflict), "it would lower the floor")
+		late = w.expiry()
+		w.bury(other, 20)
+		r, _ := w.store.Get(persistence.Key{Kind: persistence.KindTombstone, ID: other})
+		first, _ := persistence.Expire(w.store, []persistence.Record{r})
+		_, err = w.store.Commit(t.Context(), first)
+		require.NoError(t, err)
+		_, err = w.store.Commit(t.Context(), late)
+		require.ErrorAs(t, err, new(*persistence.Conflict), "it would lower the floor")
 
-	w.expire()
-	require.EqualValues(t, 21, w.recreate(other))
+		w.expire()
+		require.EqualValues(t, 21, w.recreate(other))
+	})
 }

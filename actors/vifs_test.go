@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -95,94 +96,102 @@ func refusalKind(t *testing.T, err error) node.Kind {
 
 func TestAVIFIsRecordedBeforeItsBindingAndForgottenAfterIt(t *testing.T) {
 	t.Parallel()
-	d := &vifNetwork{}
-	w := newWorld(t, d.use)
-	id := w.cabled("01")
-	before, _ := w.store.Node(id)
-	w.must(id, attachBlue)
-	_, err := w.do(id, attachBlue)
-	require.Equal(t, node.Exists, refusalKind(t, err))
-	d.expect(t, []string{"attach_vif 01", "attach_vif 01"}, "attach_vif 01", "detach_vif 01")
+	bubble.Test(t, func(t *testing.T) {
+		d := &vifNetwork{}
+		w := newWorld(t, d.use)
+		id := w.cabled("01")
+		before, _ := w.store.Node(id)
+		w.must(id, attachBlue)
+		_, err := w.do(id, attachBlue)
+		require.Equal(t, node.Exists, refusalKind(t, err))
+		d.expect(t, []string{"attach_vif 01", "attach_vif 01"}, "attach_vif 01", "detach_vif 01")
 
-	_, err = w.do(id, attachBlue)
-	require.Equal(t, node.Unavailable, refusalKind(t, err), "it counts as attached only if Neutron confirms that")
-	_, err = w.do(id, detachBlue)
-	require.ErrorContains(t, err, "Neutron is down")
-	require.Equal(t, []string{"blue"}, w.vifsOf(id))
-	d.expect(t, []string{"attach_vif 01", "detach_vif 01"})
+		_, err = w.do(id, attachBlue)
+		require.Equal(t, node.Unavailable, refusalKind(t, err), "it counts as attached only if Neutron confirms that")
+		_, err = w.do(id, detachBlue)
+		require.ErrorContains(t, err, "Neutron is down")
+		require.Equal(t, []string{"blue"}, w.vifsOf(id))
+		d.expect(t, []string{"attach_vif 01", "detach_vif 01"})
 
-	w.must(id, detachBlue)
-	require.Empty(t, w.vifsOf(id))
-	after, _ := w.store.Node(id)
-	require.Equal(t, before.Outer, after.Outer, "neither last_error nor any other field has changed")
+		w.must(id, detachBlue)
+		require.Empty(t, w.vifsOf(id))
+		after, _ := w.store.Node(id)
+		require.Equal(t, before.Outer, after.Outer, "neither last_error nor any other field has changed")
+	})
 }
 
 func TestAFailedAttachIsUndone(t *testing.T) {
 	t.Parallel()
-	d := &vifNetwork{fails: map[string]bool{"attach_vif 01": true}}
-	w := newWorld(t, d.use)
-	id := w.cabled("01")
-	_, err := w.do(id, attachBlue)
-	require.Equal(t, node.Unavailable, refusalKind(t, err))
-	require.Empty(t, w.vifsOf(id))
-	require.Empty(t, w.wait(id, "the end", idle).LastError)
-	d.expect(t, []string{"attach_vif 01", "detach_vif 01"}, "attach_vif 01", "detach_vif 01")
+	bubble.Test(t, func(t *testing.T) {
+		d := &vifNetwork{fails: map[string]bool{"attach_vif 01": true}}
+		w := newWorld(t, d.use)
+		id := w.cabled("01")
+		_, err := w.do(id, attachBlue)
+		require.Equal(t, node.Unavailable, refusalKind(t, err))
+		require.Empty(t, w.vifsOf(id))
+		require.Empty(t, w.wait(id, "the end", idle).LastError)
+		d.expect(t, []string{"attach_vif 01", "detach_vif 01"}, "attach_vif 01", "detach_vif 01")
 
-	_, err = w.do(id, attachBlue)
-	require.Error(t, err)
-	require.Equal(t, []string{"blue"}, w.vifsOf(id), "a binding may exist")
-	require.Contains(t, w.wait(id, "the end", idle).LastError, "attach the VIF again or detach it")
+		_, err = w.do(id, attachBlue)
+		require.Error(t, err)
+		require.Equal(t, []string{"blue"}, w.vifsOf(id), "a binding may exist")
+		require.Contains(t, w.wait(id, "the end", idle).LastError, "attach the VIF again or detach it")
+	})
 }
 
 func TestAVIFOfAnotherNodeIsNotAttached(t *testing.T) {
 	t.Parallel()
-	d := &vifNetwork{}
-	w := newWorld(t, d.use)
-	first, second := w.cabled("01"), w.cabled("02")
-	w.must(first, attachBlue)
-	_, err := w.do(second, attachBlue)
-	require.Equal(t, node.Invalid, refusalKind(t, err))
-	require.NotContains(t, err.Error(), first) // A2
-	require.Empty(t, w.vifsOf(second))
-	d.expect(t, []string{"attach_vif 01", "detach_vif 02"})
+	bubble.Test(t, func(t *testing.T) {
+		d := &vifNetwork{}
+		w := newWorld(t, d.use)
+		first, second := w.cabled("01"), w.cabled("02")
+		w.must(first, attachBlue)
+		_, err := w.do(second, attachBlue)
+		require.Equal(t, node.Invalid, refusalKind(t, err))
+		require.NotContains(t, err.Error(), first) // A2
+		require.Empty(t, w.vifsOf(second))
+		d.expect(t, []string{"attach_vif 01", "detach_vif 02"})
 
-	w.must(first, detachBlue)
-	group := inventory.BlankPortgroup()
-	group.UUID = uuid.NewString()
-	w.must(second, inventory.Create[inventory.Portgroup]{New: group})
-	w.must(second, inventory.CreatePort{Port: &inventory.Port{UUID: uuid.NewString(), Address: "52:54:00:00:00:03", PortgroupUUID: group.UUID}})
-	w.must(second, attachBlue)
-	require.Equal(t, "blue", w.f.records(second).Groups[0].VIF())
-	_, err = w.do(first, inventory.AttachNeutronVIF{AttachVIF: inventory.AttachVIF{VIF: "BLUE"}})
-	require.ErrorContains(t, err, "attached to another node")
+		w.must(first, detachBlue)
+		group := inventory.BlankPortgroup()
+		group.UUID = uuid.NewString()
+		w.must(second, inventory.Create[inventory.Portgroup]{New: group})
+		w.must(second, inventory.CreatePort{Port: &inventory.Port{UUID: uuid.NewString(), Address: "52:54:00:00:00:03", PortgroupUUID: group.UUID}})
+		w.must(second, attachBlue)
+		require.Equal(t, "blue", w.f.records(second).Groups[0].VIF())
+		_, err = w.do(first, inventory.AttachNeutronVIF{AttachVIF: inventory.AttachVIF{VIF: "BLUE"}})
+		require.ErrorContains(t, err, "attached to another node")
 
-	w.must(second, detachBlue)
-	require.Empty(t, w.f.records(second).Groups[0].VIF())
-	w.must(first, attachBlue)
+		w.must(second, detachBlue)
+		require.Empty(t, w.f.records(second).Groups[0].VIF())
+		w.must(first, attachBlue)
+	})
 }
 
 func TestANodeWithNeutronPortsIsDeletedOnlyInMaintenance(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, (&vifNetwork{}).use)
-	id := w.cabled("01")
-	w.must(id, attachBlue)
-	_, err := w.do(id, node.DeleteNode{})
-	require.ErrorContains(t, err, "VIF blue is attached to it")
-	w.must(id, node.SetMaintenance{On: true})
-	w.must(id, node.DeleteNode{})
-	require.Empty(t, w.store.NodesWithVIF("blue"))
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, (&vifNetwork{}).use)
+		id := w.cabled("01")
+		w.must(id, attachBlue)
+		_, err := w.do(id, node.DeleteNode{})
+		require.ErrorContains(t, err, "VIF blue is attached to it")
+		w.must(id, node.SetMaintenance{On: true})
+		w.must(id, node.DeleteNode{})
+		require.Empty(t, w.store.NodesWithVIF("blue"))
 
-	id = w.cabled("02")
-	port := *w.f.records(id).Ports[0]
-	port.InternalInfo = map[string]any{"cleaning_vif_port_id": "left"}
-	w.must(id, inventory.UpdatePort{Want: &port, Changed: []string{"internal_info"}})
-	_, err = w.do(id, node.DeleteNode{})
-	require.ErrorContains(t, err, "in the cleaning network as Neutron port left")
+		id = w.cabled("02")
+		port := *w.f.records(id).Ports[0]
+		port.InternalInfo = map[string]any{"cleaning_vif_port_id": "left"}
+		w.must(id, inventory.UpdatePort{Want: &port, Changed: []string{"internal_info"}})
+		_, err = w.do(id, node.DeleteNode{})
+		require.ErrorContains(t, err, "in the cleaning network as Neutron port left")
 
-	w = newWorld(t, withoutNeutron)
-	id = w.cabled("01")
-	w.must(id, attachBlue.AttachVIF)
-	w.must(id, node.DeleteNode{})
+		w = newWorld(t, withoutNeutron)
+		id = w.cabled("01")
+		w.must(id, attachBlue.AttachVIF)
+		w.must(id, node.DeleteNode{})
+	})
 }
 
 func withoutNeutron(c *Config) {
@@ -191,111 +200,123 @@ func withoutNeutron(c *Config) {
 
 func TestInterfaceNeutronNamesItsMissingSection(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(c *Config) { c.Policy.Enabled = map[string][]string{"network": {"noop", "neutron"}} })
-	n, _ := w.store.Node(w.create(func(n *node.Node) { n.Interfaces = map[string]string{"network": "neutron"} }))
-	require.Contains(t, w.f.Validate(n)["network"].Reason, "[neutron]")
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, func(c *Config) { c.Policy.Enabled = map[string][]string{"network": {"noop", "neutron"}} })
+		n, _ := w.store.Node(w.create(func(n *node.Node) { n.Interfaces = map[string]string{"network": "neutron"} }))
+		require.Contains(t, w.f.Validate(n)["network"].Reason, "[neutron]")
+	})
 }
 
 func TestANewOwnerFinishesAVIFOperation(t *testing.T) { // S11
 	t.Parallel()
-	d := &vifNetwork{}
-	w := newWorld(t, d.use)
-	id := w.cabled("01")
-	for i, m := range []node.Msg{attachBlue, detachBlue} {
-		_, answer := d.blocked(w, id, m)
-		w.end()
-		require.Equal(t, node.Unavailable, refusalKind(t, <-answer))
-		d.set(func() { d.gate = nil })
-		w.start(node.Owner{Name: "c1", Incarnation: uint64(8 + i)}, func(c *Config) { d.use(c); c.Policy.Valid = 200 * time.Millisecond })
-		require.Empty(t, w.wait(id, "the end", idle).LastError)
-		require.Len(t, w.vifsOf(id), 1-i)
-	}
-	d.expect(t, []string{"attach_vif 01", "detach_vif 01"})
+	bubble.Test(t, func(t *testing.T) {
+		d := &vifNetwork{}
+		w := newWorld(t, d.use)
+		id := w.cabled("01")
+		for i, m := range []node.Msg{attachBlue, detachBlue} {
+			_, answer := d.blocked(w, id, m)
+			w.end()
+			require.Equal(t, node.Unavailable, refusalKind(t, <-answer))
+			d.set(func() { d.gate = nil })
+			w.start(node.Owner{Name: "c1", Incarnation: uint64(8 + i)}, func(c *Config) { d.use(c); c.Policy.Valid = 200 * time.Millisecond })
+			require.Empty(t, w.wait(id, "the end", idle).LastError)
+			require.Len(t, w.vifsOf(id), 1-i)
+		}
+		d.expect(t, []string{"attach_vif 01", "detach_vif 01"})
+	})
 }
 
 func TestAVIFOperationThatIsCutShortKeepsItsRecord(t *testing.T) { // L6, S13
 	t.Parallel()
-	d := &vifNetwork{}
-	w := newWorld(t, func(c *Config) { d.use(c); c.Policy.Valid = 200 * time.Millisecond })
-	id := w.cabled("01")
-	gate, answer := d.blocked(w, id, attachBlue)
-	defer close(gate)
+	bubble.Test(t, func(t *testing.T) {
+		d := &vifNetwork{}
+		w := newWorld(t, func(c *Config) { d.use(c); c.Policy.Valid = 200 * time.Millisecond })
+		id := w.cabled("01")
+		gate, answer := d.blocked(w, id, attachBlue)
+		defer close(gate)
 
-	n, _ := w.store.Node(id)
-	restored, err := rules.FromBackup(node.Env{}, n)
-	require.NoError(t, err)
-	require.Nil(t, restored.Node.Intent)
-	require.Empty(t, restored.Effects)
-	require.Equal(t, node.Enroll, restored.Node.ProvisionState)
-	require.Contains(t, restored.Node.LastError, `"attach vif" was under way`)
+		n, _ := w.store.Node(id)
+		restored, err := rules.FromBackup(node.Env{}, n)
+		require.NoError(t, err)
+		require.Nil(t, restored.Node.Intent)
+		require.Empty(t, restored.Effects)
+		require.Equal(t, node.Enroll, restored.Node.ProvisionState)
+		require.Contains(t, restored.Node.LastError, `"attach vif" was under way`)
 
-	require.NoError(t, <-w.release(id))
-	require.Error(t, <-answer)
-	w.freed(id, node.VerbAttachVIF)
-	require.Equal(t, []string{"blue"}, w.vifsOf(id))
-	d.expect(t, nil)
+		require.NoError(t, <-w.release(id))
+		require.Error(t, <-answer)
+		w.freed(id, node.VerbAttachVIF)
+		require.Equal(t, []string{"blue"}, w.vifsOf(id))
+		d.expect(t, nil)
+	})
 }
 
 func TestAnAttachOutwaitsTheLockRetryTime(t *testing.T) {
 	t.Parallel()
-	d := &vifNetwork{}
-	w := newWorld(t, func(c *Config) { d.use(c); c.LockRetry = 0 })
-	id := w.cabled("01")
-	gate := w.hang(id, node.SetPower{Target: node.PowerOn})
-	_, err := w.do(id, detachBlue)
-	require.Equal(t, node.Invalid, refusalKind(t, err), "Nova need not wait to hear that nothing is attached")
-	answer := make(chan error, 1)
-	go func() { _, err := w.do(id, attachBlue); answer <- err }()
-	testwait.Until(t, "the request waits", func() bool { return w.f.stats.parked.Load() == 1 })
-	close(gate)
-	require.NoError(t, <-answer)
+	bubble.Test(t, func(t *testing.T) {
+		d := &vifNetwork{}
+		w := newWorld(t, func(c *Config) { d.use(c); c.LockRetry = 0 })
+		id := w.cabled("01")
+		gate := w.hang(id, node.SetPower{Target: node.PowerOn})
+		_, err := w.do(id, detachBlue)
+		require.Equal(t, node.Invalid, refusalKind(t, err), "Nova need not wait to hear that nothing is attached")
+		answer := make(chan error, 1)
+		go func() { _, err := w.do(id, attachBlue); answer <- err }()
+		testwait.Until(t, "the request waits", func() bool { return w.f.stats.parked.Load() == 1 })
+		close(gate)
+		require.NoError(t, <-answer)
+	})
 }
 
 func TestVIFOperationsNeedConductorsThatAgree(t *testing.T) {
 	t.Parallel()
-	d, older := &vifNetwork{}, &node.Error{Kind: node.Unavailable, Text: "c2 is older"}
-	differs := func(c *Config) { d.use(c); c.PartsDiffer = func(*node.Node) error { return older } }
-	for _, c := range []struct {
-		owner func(*Config)
-		m     node.Msg
-	}{{differs, attachBlue}, {d.use, attachBlue.AttachVIF}, {withoutNeutron, attachBlue}, {withoutNeutron, detachBlue}} {
-		w := newWorld(t, c.owner)
-		id := w.cabled("01")
-		_, err := w.do(id, c.m)
-		require.Equal(t, node.Unavailable, refusalKind(t, err))
-		require.Empty(t, w.vifsOf(id))
-	}
-	d.expect(t, nil)
+	bubble.Test(t, func(t *testing.T) {
+		d, older := &vifNetwork{}, &node.Error{Kind: node.Unavailable, Text: "c2 is older"}
+		differs := func(c *Config) { d.use(c); c.PartsDiffer = func(*node.Node) error { return older } }
+		for _, c := range []struct {
+			owner func(*Config)
+			m     node.Msg
+		}{{differs, attachBlue}, {d.use, attachBlue.AttachVIF}, {withoutNeutron, attachBlue}, {withoutNeutron, detachBlue}} {
+			w := newWorld(t, c.owner)
+			id := w.cabled("01")
+			_, err := w.do(id, c.m)
+			require.Equal(t, node.Unavailable, refusalKind(t, err))
+			require.Empty(t, w.vifsOf(id))
+		}
+		d.expect(t, nil)
+	})
 }
 
 func TestAChangedPortReachesNeutronOrIsSetBack(t *testing.T) {
 	t.Parallel()
-	d := &vifNetwork{}
-	w := newWorld(t, d.use)
-	id := w.cabled("01")
-	w.must(id, attachBlue)
-	w.must(id, node.SetMaintenance{On: true})
-	patch := func(change func(*inventory.Port)) (any, error) {
-		want := *w.f.records(id).Ports[0]
-		change(&want)
-		return w.do(id, inventory.UpdatePort{Want: &want, Changed: []string{"address", "extra", "local_link_connection"}})
-	}
-	_, err := patch(func(p *inventory.Port) { p.LocalLinkConnection = map[string]any{"port_id": "1"} })
-	require.NoError(t, err)
-	stored, err := patch(func(p *inventory.Port) { p.Address = "52:54:00:00:00:02" })
-	require.NoError(t, err)
-	require.Equal(t, w.f.records(id).Ports[0], stored)
-	d.expect(t, []string{"attach_vif 01", "update_vif 02"}, "update_vif 03")
+	bubble.Test(t, func(t *testing.T) {
+		d := &vifNetwork{}
+		w := newWorld(t, d.use)
+		id := w.cabled("01")
+		w.must(id, attachBlue)
+		w.must(id, node.SetMaintenance{On: true})
+		patch := func(change func(*inventory.Port)) (any, error) {
+			want := *w.f.records(id).Ports[0]
+			change(&want)
+			return w.do(id, inventory.UpdatePort{Want: &want, Changed: []string{"address", "extra", "local_link_connection"}})
+		}
+		_, err := patch(func(p *inventory.Port) { p.LocalLinkConnection = map[string]any{"port_id": "1"} })
+		require.NoError(t, err)
+		stored, err := patch(func(p *inventory.Port) { p.Address = "52:54:00:00:00:02" })
+		require.NoError(t, err)
+		require.Equal(t, w.f.records(id).Ports[0], stored)
+		d.expect(t, []string{"attach_vif 01", "update_vif 02"}, "update_vif 03")
 
-	_, err = patch(func(p *inventory.Port) { p.Address, p.Extra = "52:54:00:00:00:03", map[string]any{"client-id": "x"} })
-	require.ErrorContains(t, err, "keep their former values")
-	port := w.f.records(id).Ports[0]
-	require.Equal(t, "52:54:00:00:00:02", port.Address)
-	require.Empty(t, port.Extra)
-	d.expect(t, []string{"update_vif 03", "update_vif 02"})
+		_, err = patch(func(p *inventory.Port) { p.Address, p.Extra = "52:54:00:00:00:03", map[string]any{"client-id": "x"} })
+		require.ErrorContains(t, err, "keep their former values")
+		port := w.f.records(id).Ports[0]
+		require.Equal(t, "52:54:00:00:00:02", port.Address)
+		require.Empty(t, port.Extra)
+		d.expect(t, []string{"update_vif 03", "update_vif 02"})
 
-	w.must(id, inventory.DeletePort{UUID: port.UUID})
-	_, exists := persistence.One[inventory.Port](w.store, port.UUID)
-	require.False(t, exists)
-	d.expect(t, nil)
+		w.must(id, inventory.DeletePort{UUID: port.UUID})
+		_, exists := persistence.One[inventory.Port](w.store, port.UUID)
+		require.False(t, exists)
+		d.expect(t, nil)
+	})
 }
