@@ -3,7 +3,10 @@
 
 package rules
 
-import "ferrite/node"
+import (
+	"ferrite/node"
+	"ferrite/node/internal/belief"
+)
 
 // commit ends a step that writes the node. A rule changes only what its message is about, and these stages add what follows from
 // that. Each stage reads what those before it have settled, so a new adjustment goes into the first stage that has all it reads.
@@ -55,8 +58,7 @@ func (s *step) settleMachine() {
 	s.reviewStandby()
 	s.lookAgain()
 	s.keepDisks()
-	s.keepWatch()
-	s.keepWantedPower()
+	belief.Settle(&s.env.Facts, s.old, s.n)
 	s.keepWriteWait()
 	s.d.UnaskedCut = s.cutsUnasked()
 }

@@ -11,6 +11,7 @@ import (
 
 	"ferrite/internal/prose"
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
 // onCreateNode fills a new node in and stores it in enroll (available below 1.11, as the API asks for).
@@ -29,10 +30,13 @@ func (s *step) onCreateNode(m node.CreateNode) (node.Decision, error) {
 		return s.refused("create", err)
 	}
 	n.ProvisionState = cmp.Or(n.ProvisionState, node.Enroll)
-	n.Unproven = n.ProvisionState != node.Enroll && s.env.Facts.Drivers.MachineOf(n) != "" // it skips verifying
+	belief.Clear(n)
+	if n.ProvisionState != node.Enroll { // it skips verifying
+		belief.Readdressed(n, s.env.Facts.Drivers.MachineOf(n) != "")
+	}
 	n.ResourceClass = cmp.Or(n.ResourceClass, s.env.Policy.ResourceClass)
 	n.PowerState, n.TargetPowerState, n.TargetProvisionState, n.LastError = "", "", "", ""
-	n.Intent, n.Owner, n.SyncFails, n.Refused, n.Outer, n.Rev, n.Created = nil, node.Owner{}, 0, nil, 0, 0, 0
+	n.Intent, n.Owner, n.Refused, n.Outer, n.Rev, n.Created = nil, node.Owner{}, nil, 0, 0, 0
 	s.notice(node.Notice{Action: "create", Status: node.Start, API: true, Node: s.snap()})
 	n.CreatedAt = s.env.Now
 	s.notice(node.Notice{Action: "create", Status: node.End, API: true})

@@ -14,7 +14,8 @@
 //	for _, e := range d.Effects { run(e) }                            // only now the outside world
 //
 // Where to find what: dispatch.go names the rule of each message, and admit.go asks the gate about it. operations.go has a row for each
-// operation. power.go and powersync.go are about power, and manage.go about the BMC itself. provision.go starts flows, flow.go runs their
+// operation. power.go is about power requests, and powersync.go carries out what package belief decides about a reading.
+// manage.go is about the BMC itself. provision.go starts flows, flow.go runs their
 // steps, and outcome.go ends them. resume.go takes over what a lost owner has left, and update.go is PATCH.
 // The stories in testdata/stories show each rule by example: read those first, and add one for each new rule.
 //

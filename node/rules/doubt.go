@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
 // cautionFor returns the caution that a record needs because it has not been written since one of the events.
@@ -35,10 +36,8 @@ func cautious(f *node.Facts, n *node.Node, m node.Msg) *node.Node {
 		return n
 	}
 	n = n.Clone()
-	if caution == node.AfterDoubt && !n.Unread {
-		n.Unread, n.Doubted = true, true
-	}
 	if caution == node.AfterDoubt {
+		belief.Doubt(n)
 		forgetReturn(n)
 	}
 	if inFlow && !f.NoMachine {
@@ -51,7 +50,6 @@ func cautious(f *node.Facts, n *node.Node, m node.Msg) *node.Node {
 // keepCaution runs in every commit. It ends the marks whose reason has ended, and tells the operator of a flow that doubt holds.
 func (s *step) keepCaution() {
 	n, c := s.n, &s.n.Check
-	n.Doubted = n.Doubted && n.Unread
 	n.WasAvailable = n.Unread && n.ProvisionState == node.Manageable && s.old.UnreadAndAvailable(false)
 	c.Withheld = c.Withheld && n.ProvisionState.Row().Hold
 	failed := s.old.InFlow() && (n.ProvisionState.Row().Failure || n.ProvisionState == node.ErrorState)
@@ -76,25 +74,15 @@ func (s *step) keepCaution() {
 // adoptAdvice is the next step for an idle node whose machine may be in use.
 const adoptAdvice = "If it is in use, manage and adopt the node; then, or if it is free, unset maintenance."
 
-// startedByOthers reports whether a reading finds a machine running that the power sync must not switch off, because the record that
-// calls it off may be out of date.
-func (s *step) startedByOthers(hw node.PowerState) bool {
-	f := &s.env.Facts
-	started := hw == node.PowerOn && s.n.PowerState == node.PowerOff
-	return started && (f.Trust.Doubt || f.Unconfirmed)
-}
-
-// acceptStart believes such a reading. An available machine that Ferrite did not start may have been deployed by a later state of this log.
-func (s *step) acceptStart() (node.Decision, error) {
+// acceptStart follows a start that Ferrite did not make. An available machine may have been deployed by a later state of this log.
+func (s *step) acceptStart() {
 	n := s.n
-	n.SyncFails = 0
 	if n.ProvisionState == node.Available && !s.explainsStart() {
 		s.d.Evidence = "the machine runs, although the node is available and was left switched off"
 	}
 	if n.ProvisionState == node.Available || s.env.Facts.Trust.Doubt {
 		s.suspectStart()
 	}
-	return s.believe(node.PowerOn, "the record may be older than the machine")
 }
 
 // explainsStart reports whether a running machine says nothing about the rest of the log: it comes from a maintenance, in which people
@@ -115,12 +103,6 @@ func (s *step) suspectStart() {
 		s.history("monitoring", why, true)
 		s.suspect(why)
 	}
-}
-
-// lostPower reports whether the first reading under doubt finds a machine off that should be on. Doubt leaves that to the usual rules,
-// so that a site recovers from a power cut.
-func lostPower(n *node.Node, m node.SyncSample) bool {
-	return n.Doubted && m.State == node.PowerOff && n.PowerState == node.PowerOn
 }
 
 // forgetReturn keeps the flow of a record that may be older than its machine from making the node available (L6).

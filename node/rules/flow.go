@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
 // stepDone continues with the next part of a step, with the next step of a deployment, cleaning or service, or ends it.
@@ -141,7 +142,7 @@ func (s *step) switched(want node.PowerState, m node.Done, failed string) {
 			n.PowerState = m.State
 		}
 		if m.Taken && want == node.PowerOff { // P8: a shutdown may outlast the wait
-			s.expect(want)
+			belief.Expect(&s.env, s.n, want)
 		}
 		s.notice(node.Notice{Action: "power_set", Status: node.Failure, ToPower: want, Node: s.snap()})
 		return
@@ -157,7 +158,8 @@ func (s *step) switched(want node.PowerState, m node.Done, failed string) {
 	} else if !m.Already {
 		n.DriverInternalInfo = bootedOnce(n.DriverInternalInfo)
 	}
-	n.PowerState, n.Overdue = want, nil
+	n.PowerState = want
+	belief.Commanded(n)
 	s.notice(node.Notice{Action: "power_set", Status: node.End, ToPower: want, Node: s.snap()})
 }
 

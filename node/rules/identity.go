@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 	"ferrite/node/internal/stake"
 )
 
@@ -87,7 +88,7 @@ func (s *step) confirm(known node.KnownMachine, seen node.Identity) {
 	isBack := known.Former != nil && known.Conflicts(seen) && known.Former.Shares(known.Changes(seen))
 	if known.Other != nil || isBack {
 		s.history("monitoring", "The node's own machine answers again.", false)
-		s.n.Unproven = true // the recorded power state may be the other machine's, so the first reading switches nothing off
+		belief.BoardChanged(s.n) // the recorded power state may be the other machine's, so the first reading switches nothing off
 	}
 
 	f := &s.env.Facts
@@ -144,7 +145,7 @@ func (s *step) replace(seen node.Identity, standing node.Standing) {
 		known.Former = new(old.Identity)
 	}
 	s.setMachine(known)
-	s.n.Unproven = true
+	belief.BoardChanged(s.n)
 }
 
 // stopAt records that another machine answers; holder may be nil. At an address that an operator gave, that may be intended, unless the

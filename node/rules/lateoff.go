@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 	"ferrite/node/protection"
 )
 
@@ -23,9 +24,9 @@ func (s *step) keepLateOff() {
 	wentOff := n.PowerState == node.PowerOff && s.old.PowerState != node.PowerOff
 	switch {
 	case wentOff, phaseEnds && (succeeded || done.State == node.PowerOff):
-		n.MayGoOffTill = time.Time{}
+		belief.WentOff(n)
 	case phaseEnds && mayBeSent:
-		n.MayGoOffTill = s.env.Now.Add(s.env.Policy.SoftTimeout)
+		belief.MayStillGoOff(&s.env, n)
 	}
 }
 

@@ -5,17 +5,14 @@ package rules
 
 import (
 	"strings"
-	"time"
 
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/internal/belief"
 )
 
 // Some BMCs begin staged work as soon as a reboot has switched the machine off, and refuse or ignore its power-on while they write.
 // This file repeats that power-on for a task that no flow follows (S17).
-
-// lateStartTime is how long after it was due a start is still repeated. Later, nobody expects it any more.
-const lateStartTime = time.Hour
 
 // noteMissedStart runs when a request has failed to switch a guarded machine on. Any other power request and a restore drop the
 // expectation that it leaves.
@@ -28,7 +25,7 @@ func (s *step) noteMissedStart(i *node.Intent, m node.Done) {
 	if n.PowerState == node.PowerOn { // from before the reboot; "off" would make the power sync undo a late start (P8)
 		n.PowerState = node.PowerUnknown
 	}
-	s.expect(node.PowerOn)
+	belief.Expect(&s.env, s.n, node.PowerOn)
 	n.LastError = strings.TrimSuffix(n.LastError, ".") + "." + n.StartAdvice()
 }
 
@@ -36,7 +33,7 @@ func (s *step) noteMissedStart(i *node.Intent, m node.Done) {
 func (s *step) repeatsStart(m node.TaskSeen) bool {
 	n, f := s.n, &s.env.Facts
 	ends := !m.Was.Ended && (m.Is.Ended || m.Over)
-	if !ends || !n.MissedStart() || s.env.Since(n.Overdue.Till) > lateStartTime {
+	if !ends || !belief.MayRepeatStart(&s.env, n) {
 		return false
 	}
 	if !n.HeldOnlyBy(node.HoldGuard) { // somebody may want the machine to stay off (P11)

@@ -6,6 +6,7 @@ package rules
 import (
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/internal/belief"
 )
 
 // onSetMaintenance handles PUT and DELETE /maintenance: one commit, no intent (S8).
@@ -32,7 +33,7 @@ func (s *step) inBatch() bool { return s.env.Meta.Batch || s.origin() == gate.Jo
 
 func (s *step) holdForPerson(reason string) {
 	s.expectRepair()
-	s.forgetRunning()
+	belief.HeldByPerson(s.n)
 	if s.inBatch() {
 		s.n.AddHold(node.Hold{Kind: node.HoldBatch, Reason: reason})
 		return

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 	"ferrite/node/internal/stake"
 )
 
@@ -35,7 +36,7 @@ func (s *step) onDone(m node.Done) (node.Decision, error) {
 		return s.commit()
 	}
 	s.recordStray(m.Stray)
-	s.resolved(m.Address)
+	belief.Resolved(s.n, m.Address)
 	s.proved(i, m)
 	s.letIn(m)
 	s.readByOperation(i, m)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
 // outerChanged reports whether a client could see a difference (P7: claims, intents and counters are not one).
@@ -28,18 +29,19 @@ func outer(n *node.Node) node.Node {
 	o := *n
 	o.PowerState = n.ShownPower()
 	o.Health = n.ShownHealth()
-	o.Owner, o.Intent, o.Paused, o.SyncFails, o.Outer, o.UpdatedAt, o.Rev, o.Created = node.Owner{}, nil, nil, 0, 0, time.Time{}, 0, 0
-	o.ConsoleWanted, o.Quarantined, o.Fenced, o.Refused, o.Resolved, o.Shared, o.Overdue = false, "", 0, nil, "", "", nil
+	belief.Clear(&o)
+	o.Owner, o.Intent, o.Paused, o.Outer, o.UpdatedAt, o.Rev, o.Created = node.Owner{}, nil, nil, 0, time.Time{}, 0, 0
+	o.ConsoleWanted, o.Quarantined, o.Fenced, o.Refused, o.Resolved, o.Shared = false, "", 0, nil, "", ""
 	o.TimelineSeq, o.ConsoleError, o.ErrorCause, o.GuardWarning = 0, "", "", ""
-	o.Unread, o.Doubted, o.Suspect, o.Check = false, false, false, node.Check{}
+	o.Suspect, o.Check = false, node.Check{}
 	o.WasAvailable = false
 	o.Newcomer = ""
 	o.StoredHolds = nil
 	o.ErrorNote = node.ErrorNote{}
-	o.Unproven, o.StoredSteps, o.Standby, o.Hardware = false, nil, nil, nil
+	o.StoredSteps, o.Standby, o.Hardware = nil, nil, nil
 	o.Machine, o.ProvisionalDeploy = nil, false
-	o.Undo, o.Marks, o.Reinstalls, o.Unwatched = nil, nil, false, false
-	o.MayGoOffTill, o.ShownInfo = time.Time{}, nil
+	o.Undo, o.Marks, o.Reinstalls = nil, nil, false
+	o.ShownInfo = nil
 	for _, m := range []*map[string]any{
 		&o.DriverInfo, &o.Properties, &o.InstanceInfo, &o.Extra, &o.NetworkData, &o.DriverInternalInfo,
 		&o.CleanStep, &o.DeployStep, &o.ServiceStep, &o.RaidConfig, &o.TargetRaidConfig,

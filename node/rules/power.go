@@ -11,6 +11,7 @@ import (
 
 	"ferrite/internal/prose"
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
 // Phases of a power operation. Records of 0.1.0 contain these strings, and users see them unchanged.
@@ -76,7 +77,8 @@ func (s *step) openPower(target node.PowerState, timeout time.Duration, sync boo
 	if sync {
 		s.notice(node.Notice{Action: "power_set", Status: node.Start, ToPower: target, Node: s.snap()})
 	}
-	n.TargetPowerState, n.Overdue = target.Final(), nil
+	n.TargetPowerState = target.Final()
+	belief.Commanded(n)
 	if !n.ProvisionState.Row().Failure {
 		n.LastError = ""
 	}
@@ -235,7 +237,7 @@ func (s *step) powerFailed(target node.PowerState, text string) {
 // closePower closes the intent; an operation of the power sync writes the failure counter with its result (P4).
 func (s *step) closePower() {
 	if s.n.Intent.Sync {
-		s.n.SyncFails++
+		belief.CorrectionEnded(s.n)
 	}
 	s.n.Intent = nil
 }

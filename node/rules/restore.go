@@ -5,6 +5,7 @@ package rules
 
 import (
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
 // FromBackup turns a node of a backup into that of the restored cluster (L6). The decision has no effects, and its history says what
@@ -56,9 +57,8 @@ func Protect(n *node.Node, why string) *node.Node {
 // operation can go on. Here it may have ended long ago, and the machine may serve a tenant by now: nothing continues by itself.
 func (s *step) distrust(how string) (node.Decision, error) {
 	n := s.n
-	n.Unread, n.Overdue, n.SyncFails = true, nil, 0
-	n.Doubted, n.Check = false, node.Check{}
-	n.WantedPower = "" // P11: somebody may have switched the machine off since
+	belief.Restored(n)
+	n.Check = node.Check{}
 	s.distrustAgent()
 	forgetReturn(n)
 	forgetRelease(n.Intent)
@@ -110,17 +110,6 @@ func withoutPowerStart(all []node.Notice) (kept []node.Notice) {
 	return kept
 }
 
-// firstSample takes the first reading of an Unread node: the record follows the machine, whatever the settings say.
-func (s *step) firstSample(hw node.PowerState) (node.Decision, error) {
-	why := "the record is from before " + unreadSince(s.n)
-	s.seenAgain(hw)
-	s.n.SyncFails = 0
-	if hw == s.n.PowerState {
-		return s.commit()
-	}
-	return s.believe(hw, why)
-}
-
 // unreadSince names the event that has made the node Unread.
 func unreadSince(n *node.Node) string {
 	if n.Doubted {
@@ -140,7 +129,7 @@ func (s *step) readByOperation(i *node.Intent, m node.Done) {
 	case i.Verb == node.VerbSteps && i.Switches() == node.PowerOn && m.Already, i.Verb == node.VerbSteps && i.Switches() == node.PowerOff && !m.Already:
 		s.seenAgain(node.PowerOn) // a parent's step has found the machine running, and its node may be available
 	case i.Verb == node.VerbVerify, i.Switches() != "":
-		s.n.Unread = false
+		s.seenAgain(node.PowerUnknown)
 	case power && (foundOn || hadToSwitchOff):
 		s.seenAgain(node.PowerOn)
 	case power && i.Phase != phaseReset && i.Phase != phaseResetWait:
@@ -148,20 +137,18 @@ func (s *step) readByOperation(i *node.Intent, m node.Done) {
 	}
 }
 
-// seenAgain ends Unread. An available machine that runs may have been deployed since the record was written.
-func (s *step) seenAgain(hw node.PowerState) {
-	n := s.n
-	suspect := hw == node.PowerOn && n.UnreadAndAvailable(s.env.Facts.NoMachine)
-	runsAgainstRecord := hw == node.PowerOn && n.PowerState == node.PowerOff
-	started := n.Unread && n.Doubted && runsAgainstRecord
-	n.Unread = false
-	if started {
+func (s *step) seenAgain(found node.PowerState) { s.heed(belief.Seen(&s.env.Facts, s.n, found)) }
+
+// heed protects a machine that may have been deployed since its record was written.
+func (s *step) heed(sign belief.Suspicion) {
+	switch sign {
+	case belief.NoSuspicion:
+	case belief.RunsAgainstRecord:
 		s.suspectStart()
+	case belief.RunsWhileAvailable:
+		why := "The machine was found running, although the node is available. The record is from before " +
+			unreadSince(s.n) + ", and the machine may have been deployed since. " + adoptAdvice
+		s.history("monitoring", why, true)
+		s.suspect(why)
 	}
-	if started || !suspect {
-		return
-	}
-	why := "The machine was found running, although the node is available. The record is from before " + unreadSince(n) + ", and the machine may have been deployed since. " + adoptAdvice
-	s.history("monitoring", why, true)
-	s.suspect(why)
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
 // onActivated decides what to do with what a former owner left behind, ourselves before a restart included (S3, S11, S12).
@@ -51,7 +52,7 @@ func (s *step) takeOver() (node.Decision, error) {
 		return s.commit()
 	}
 	s.n.PowerState = node.PowerUnknown
-	s.expect(lost)
+	belief.Expect(&s.env, s.n, lost)
 	s.fail("takeover", "Pending power operation towards '%s' was aborted at the start of conductor %s: no operation is recorded for it.", lost, s.env.Self.Name)
 	return s.commit()
 }

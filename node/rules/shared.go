@@ -5,16 +5,8 @@ package rules
 
 import (
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
-
-// resolved records the resolved address of the BMC's host name and reports whether it changed.
-func (s *step) resolved(address string) bool {
-	if address == "" || address == s.n.Resolved {
-		return false
-	}
-	s.n.Resolved, s.n.Unproven = address, true // until the login succeeds there
-	return true
-}
 
 // proved ends Unproven when an operation, or a part of a flow, has read or switched the power. Nothing else shows a login: the other
 // interfaces of the node may be ones that contact no BMC.
@@ -22,7 +14,7 @@ func (s *step) proved(i *node.Intent, m node.Done) {
 	switchedInFlow := i.Switches() != "" && i.Waits == ""
 	usedPower := i.Verb == node.VerbVerify || i.IsPowerAction() || switchedInFlow
 	if usedPower && m.Err == "" && m.ReadErr == "" {
-		s.n.Unproven = false
+		belief.LoggedIn(s.n)
 	}
 }
 
@@ -52,7 +44,7 @@ func (s *step) moved() {
 		s.n.Resolved = ""
 	}
 	if at := d.MachineOf(s.n); at != d.MachineOf(s.old) {
-		s.n.Unproven = at != ""
+		belief.Readdressed(s.n, at != "")
 		s.share("")
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
 // inRamdisk is the present value of Check.InRamdisk.
@@ -70,7 +71,7 @@ func (s *step) checkPoll(p *node.Intent, m node.Done) (node.Objection, bool) {
 func (s *step) trustFlow() {
 	n := s.n
 	n.Check.Caution, n.Check.InRamdisk, n.Check.NewAgent = node.Trusted, false, false
-	n.Unread = n.Unread && !n.Doubted
+	belief.DoubtDisproved(n)
 }
 
 // stopFor leaves the decision about a machine to an operator. A flow that may be right stays on hold; any other fails, as after a restore.

@@ -4,36 +4,28 @@
 package rules
 
 import (
-	"time"
-
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
 // A soft reboot ends when the BMC has accepted it, because most BMCs show On throughout. OpenBMC shows Off for a moment once the
 // system has shut down, and a power-off that follows must not take that for its own result.
 
-// softRebootKey is the key of driver_internal_info with the time of such a reboot. It stays until a power-off has succeeded.
-const softRebootKey = "soft_reboot_at"
-
-// noteSoftReboot keeps that key when a phase of a power action has ended.
+// noteSoftReboot reports the start or the end of such a reboot when a phase of a power action has ended.
 func (s *step) noteSoftReboot(m node.Done) {
 	n, i := s.n, s.n.Intent
 	succeeded := m.Err == "" && m.ReadErr == ""
 	resetsSoftly := i.Target == node.SoftRebooting && i.Phase == phaseReset
 	switch {
 	case resetsSoftly && (succeeded || m.Unknown):
-		n.DriverInternalInfo = node.With(n.DriverInternalInfo, softRebootKey, s.env.Now.UTC().Format(time.RFC3339))
+		belief.SoftRebootSent(&s.env, n)
 	case i.Target.Final() == node.PowerOff && succeeded:
-		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, softRebootKey)
+		belief.SoftRebootOver(n)
 	}
 }
 
 // mayRestart returns Effect.MayRestart.
 func (s *step) mayRestart(e node.Effect) bool {
-	if e.Want != node.PowerOff || s.n.TargetPowerState != node.PowerOff {
-		return false
-	}
-
-	at, err := time.Parse(time.RFC3339, node.Text(s.n.DriverInternalInfo[softRebootKey]))
-	return err == nil && s.env.Since(at) < s.env.Policy.SoftTimeout
+	staysOff := e.Want == node.PowerOff && s.n.TargetPowerState == node.PowerOff
+	return staysOff && belief.MayRestart(&s.env, s.n)
 }

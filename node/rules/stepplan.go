@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
 // planStep stores the plan of an operation's running step, unless it has one. The operation may be nil.
@@ -73,7 +74,7 @@ func countsOnOff(i *node.Intent) bool {
 // backToPowerOff makes that step's power-off its next part.
 func (s *step) backToPowerOff(i *node.Intent) {
 	if i.Switches() == node.PowerOn && s.n.Check.Caution != node.Trusted { // a look must not take our own start for somebody else's
-		s.expect(node.PowerOn)
+		belief.Expect(&s.env, s.n, node.PowerOn)
 	}
 	i.Part, i.Plan = 0, node.Plan{}
 	i.Part = max(0, slices.Index(i.Expand(nil), node.PartOff))

@@ -8,6 +8,7 @@ import (
 
 	"ferrite/node"
 	"ferrite/node/gate"
+	"ferrite/node/internal/belief"
 	"ferrite/node/protection"
 )
 
@@ -33,7 +34,7 @@ func (s *step) endPowerFailureAtStop() bool {
 	}
 
 	s.endPowerFailure()
-	n.SyncFails = 0
+	belief.ResetRetries(n)
 	n.SetError(node.NoteOtherMachine, n.OtherMachine().Note)
 	return true
 }

@@ -7,9 +7,10 @@ import (
 	"fmt"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
-// synced notes such a decision for the log and in the history, in Ironic's words.
+// synced notes a correction of the power sync for the log and in the history, in Ironic's words.
 func (s *step) synced(x node.Synced) {
 	s.d.Synced = &x
 	text := "During sync_power_state, node %s state '%s' does not match expected state '%s'. Changing hardware state to '%[3]s'."
@@ -19,9 +20,28 @@ func (s *step) synced(x node.Synced) {
 	s.history("monitoring", fmt.Sprintf(text, s.n.UUID, x.From, x.To), false)
 }
 
-// unforced explains why a machine is not forced back to the recorded state.
-func (s *step) unforced() string {
+var exceptionWords = map[belief.Reason]string{
+	belief.LateCommand:          "it was asked for, and comes late",
+	belief.BackAfterOutage:      "it was running before its power failure",
+	belief.OffAsAsked:           "a power-off was asked for while the BMC did not answer",
+	belief.AgentGone:            "it was only on for a waiting agent",
+	belief.RunByItsUsers:        "it was in use when it was enrolled",
+	belief.NewAddress:           "it is the first reading at a new address",
+	belief.StartedByOthers:      "the record may be older than the machine",
+	belief.SharedBMC:            "another node has the same BMC",
+	belief.UnacceptedMachine:    "the machine at its new address has not been accepted",
+	belief.InAgentNetwork:       "a power on could start the system on its disk in the agent's network",
+	belief.HarmsRelative:        "switching it would harm the machine of another node",
+	belief.StartedInMaintenance: "it is in use, and was started during its maintenance",
+}
+
+// whyBelieved explains why a machine is not forced back to the recorded state.
+func (s *step) whyBelieved(why belief.Reason) string {
 	switch {
+	case why == belief.OldRecord:
+		return "the record is from before " + unreadSince(s.old)
+	case why != belief.NotForced:
+		return exceptionWords[why]
 	case !s.env.Policy.ForcePower:
 		return "force_power_state_during_sync is off"
 	case s.n.DisablePowerOff:
@@ -31,8 +51,36 @@ func (s *step) unforced() string {
 	}
 }
 
-// believe replaces the recorded power state with the hardware's.
-func (s *step) believe(hw node.PowerState, why string) (node.Decision, error) {
-	s.synced(node.Synced{From: s.n.PowerState, To: hw, Why: why})
-	return s.correct(hw)
+// noteOutcome writes to the history what a command with an unknown outcome has done; "" = there was none.
+func (s *step) noteOutcome(asked node.PowerState) {
+	switch found := s.n.PowerState; asked {
+	case "":
+	case found:
+		s.history("monitoring", fmt.Sprintf("the machine is found in state '%s', as was asked for", found), false)
+	default:
+		s.history("monitoring", fmt.Sprintf("the machine is found in state '%s'; '%s' was asked for", found, asked), true)
+	}
+}
+
+// exceededText is Ironic's last_error of a node on which the power sync gives up.
+func exceededText(old *node.Node, actual node.PowerState, m node.SyncSample) string {
+	text := fmt.Sprintf("During sync_power_state, max retries exceeded for node %s: actual state %s does not match "+
+		"expected state %s. Updating DB state to %[2]s. Switching node to maintenance mode.",
+		old.UUID, quoteState(actual), quoteState(old.PowerState))
+
+	switch {
+	case actual == node.PowerError:
+		return text + " Error: the BMC answered with a power state that is neither on nor off"
+	case m.Failed && m.Err != "":
+		return text + " Error: " + m.Err
+	default:
+		return text
+	}
+}
+
+func quoteState(p node.PowerState) string {
+	if p == node.PowerUnknown {
+		return "None"
+	}
+	return "'" + string(p) + "'"
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 	"ferrite/node/protection"
 )
 
@@ -58,7 +59,7 @@ func (s *step) giveUp(text string) (node.Decision, error) {
 		return s.failFlow(node.Unsupported, "%s", text)
 	case i.IsPowerAction():
 		if !i.Sync && i.Target.Final() == node.PowerOff { // P8: a former owner may have sent it
-			s.expect(node.PowerOff)
+			belief.Expect(&s.env, s.n, node.PowerOff)
 		}
 		s.powerFailed(i.Target, text)
 	default:

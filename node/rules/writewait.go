@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"ferrite/node"
+	"ferrite/node/internal/belief"
 )
 
 // A power cut that nobody has asked for is decided twice (P12). The first decision is marked, and its actor looks at the BMC instead of
@@ -85,7 +86,7 @@ func withWaitOver(n *node.Node) *node.Node {
 	wait.Over = true
 	n = n.Clone()
 	n.SetWriteWait(wait)
-	n.SyncFails = 0
+	belief.ResetRetries(n)
 	dropWriteNote(n)
 	return n
 }
@@ -119,7 +120,7 @@ func (s *step) putOffCut(wait node.WriteWait, why string) (node.Decision, error)
 
 	n.SetWriteWait(wait)
 	showWriteNote(n, text)
-	n.SyncFails = 0
+	belief.ResetRetries(n)
 
 	unchanged := !isNews && n.LastError == s.old.LastError && s.old.SyncFails == 0
 	switch {

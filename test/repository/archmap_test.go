@@ -41,15 +41,16 @@ var (
 
 // house is the map: each package of ours, what it may import, and why. A row "folder/*" stands for all packages in that folder.
 var house = map[string]place{
-	"node/gate":           {0, nil, "which protection stops which act; it knows no nodes"},
-	"node":                {0, []string{"node/gate"}, "the record of a node and its vocabulary; it knows no rule"},
-	"node/internal/stake": {0, []string{"node", "node/gate"}, "whose machine or data an act would reach"},
-	"node/flowplan":       {0, []string{"node", "node/internal/stake", "node/gate"}, "what a request would do; it decides nothing"},
-	"node/protection":     {0, []string{"node", "node/internal/stake", "node/gate", "node/flowplan"}, "what protects a machine, in words too; it changes no record"},
-	"node/rules":          {0, []string{"node", "node/internal/stake", "node/gate", "node/flowplan", "node/protection"}, "the rules of a node: pure, so that they can be replayed and told as stories"},
-	"inventory":           {0, []string{"node", "node/gate", "node/protection"}, "the rules of what hangs on a node; it speaks node's words"},
-	"inventory/health":    {0, []string{"node"}, "turns what BMCs show into problems over time; drivers speak its words"},
-	"httpapi/policy":      {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
+	"node/gate":            {0, nil, "which protection stops which act; it knows no nodes"},
+	"node":                 {0, []string{"node/gate"}, "the record of a node and its vocabulary; it knows no rule"},
+	"node/internal/stake":  {0, []string{"node", "node/gate"}, "whose machine or data an act would reach"},
+	"node/flowplan":        {0, []string{"node", "node/internal/stake", "node/gate"}, "what a request would do; it decides nothing"},
+	"node/protection":      {0, []string{"node", "node/internal/stake", "node/gate", "node/flowplan"}, "what protects a machine, in words too; it changes no record"},
+	"node/internal/belief": {0, []string{"node", "node/gate", "node/protection"}, "what is believed about a machine's power; it writes no history and starts no operation"},
+	"node/rules":           {0, []string{"node", "node/internal/belief", "node/internal/stake", "node/gate", "node/flowplan", "node/protection"}, "the rules of a node: pure, so that they can be replayed and told as stories"},
+	"inventory":            {0, []string{"node", "node/gate", "node/protection"}, "the rules of what hangs on a node; it speaks node's words"},
+	"inventory/health":     {0, []string{"node"}, "turns what BMCs show into problems over time; drivers speak its words"},
+	"httpapi/policy":       {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
 
 	"deploy/imageserver":          {0, nil, "the authorities and the login for servers of images; it knows no nodes"},
 	"deploy/imageserver/registry": {0, []string{"deploy/imageserver"}, "disk images in OCI registries; it knows no nodes"},
@@ -112,6 +113,7 @@ var house = map[string]place{
 	"sim/agents":             {1, []string{"sim"}, "a machine's disk and ramdisk, behind its BMC; shares nothing with deploy/agent, so that each is a referee of the other"},
 
 	"actors":                        {2, append([]string{"node/rules"}, contracts...), "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
+	"actors/internal/sweep":         {2, append([]string{"node/rules"}, contracts...), "asks the rules which readings they need, and decides nothing"},
 	"actors/internal/*":             {2, contracts, "the parts of the actors that need no actor: the power sweep, permits, commands to a BMC, the allocator"},
 	"fleet/bulk":                    {2, contracts, "runs bulk jobs from their records; the API sends each request for it"},
 	"client":                        {2, []string{"console/stream", "node"}, "the API from outside: its words, none of the server"},
@@ -272,7 +274,7 @@ var purity = struct {
 	packages, stdlib, time []string
 	why                    string
 }{
-	[]string{"node", "node/gate", "node/flowplan", "node/protection", "node/rules", "inventory", "httpapi/policy", "httpapi/policy/internal/oslo"},
+	[]string{"node", "node/gate", "node/flowplan", "node/protection", "node/internal/belief", "node/rules", "inventory", "httpapi/policy", "httpapi/policy/internal/oslo"},
 	[]string{
 		"bytes", "cmp", "crypto/sha1", "crypto/sha256", "crypto/subtle", "encoding/base64", "encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math", "math/bits", "net/netip", "reflect",
 		"regexp", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8", "unique",

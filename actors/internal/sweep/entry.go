@@ -13,6 +13,7 @@ import (
 	"ferrite/actors/internal/latency"
 	"ferrite/bmc"
 	"ferrite/node"
+	"ferrite/node/rules"
 )
 
 // entry is a node in the sweep. Each part names its owner.
@@ -39,7 +40,7 @@ const (
 // expected is the node's record as its actor committed it last. It is packed in atomics, so that the driver's goroutine judges an
 // answer without a lock, a message or an allocation (P1).
 type expected struct {
-	power   atomic.Uint64 // index into powerStates, with cleanBit
+	power   atomic.Uint64 // see stateBits
 	rev     atomic.Uint64
 	refused atomic.Int64 // Unix nanoseconds of the last refused login; 0 = none
 	times   atomic.Pointer[latency.Times]
@@ -76,8 +77,12 @@ func (o *observed) awaitedSince() (since time.Time, waits bool) {
 	return time.Unix(0, -heard), heard < 0 && o.confirmed.Load() == 0
 }
 
-// cleanBit says that the record counts no failure and has no last_error, so that a match needs no commit (P1).
-const cleanBit = 1 << 8
+// The parts of expected.power.
+const (
+	stateBits   = 0xff   // an index into powerStates
+	cleanBit    = 1 << 8 // the rules would commit nothing for a reading that matches the record (P1)
+	expiryShift = 9      // the other bits are the Unix second from which they would; 0 = never
+)
 
 var (
 	powerStates  = []node.PowerState{node.PowerUnknown, node.PowerOn, node.PowerOff, node.PowerError}
@@ -89,6 +94,15 @@ func powerCode(p node.PowerState) uint64 { return uint64(max(0, slices.Index(pow
 func healthCode(h string) uint32 { return uint32(max(0, slices.Index(healthValues, h))) }
 
 func (e *entry) mode() uint32 { return e.want.mode.Load() }
+
+// expectedPower returns the recorded state, with cleanBit if that holds now.
+func (e *entry) expectedPower() uint64 {
+	power := e.want.power.Load()
+	if expiry := int64(power >> expiryShift); expiry != 0 && e.s.cfg.Clock().Unix() >= expiry {
+		return power & stateBits
+	}
+	return power & (stateBits | cleanBit)
+}
 
 // synced reports whether the node's power is read from a BMC and compared.
 func (e *entry) synced() bool { return e.mode() == modeSync && !e.want.virtual.Load() }
@@ -108,7 +122,7 @@ func (e *entry) update(n *node.Node) {
 	case node.SyncSkipped(n) == "" && settings.Interval > 0:
 		mode = modeSync
 	}
-	oldMode, oldPower, first := e.mode(), e.want.power.Load()&^cleanBit, e.want.rev.Load() == 0
+	oldMode, oldPower, first := e.mode(), e.want.power.Load()&stateBits, e.want.rev.Load() == 0
 	e.locate(n)
 	forgiven := mode == modeSync && n.SyncFails == 0 && e.pace.missed.Swap(0) != 0
 	if mode == modeSync && oldMode != modeSync {
@@ -149,17 +163,16 @@ func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
 	if n.Refused != nil {
 		refused = n.Refused.At.UnixNano()
 	}
-	offHasFailed := n.WantedPower == node.PowerOff
-	awaitsReading := n.Unproven || n.Unread || n.Unwatched
-	failing := n.SyncFails != 0 || n.Refused != nil || offHasFailed
-	lacksNote := n.LastError == "" && n.Shared != ""
-	clearsError := (n.HasOwnError() || lacksNote) && policy.SyncClearsError(n)
-	moved := n.Shared != n.SharedNote(e.s.cfg.Shared(n)) || e.net.host.Load().addressChanged()
-	_, putOffCut := n.WriteWait()
-	settled := !awaitsReading && !failing && !putOffCut
-	if settled && !clearsError && !moved {
-		power |= cleanBit
+
+	if mode == modeSync && !e.net.host.Load().addressChanged() {
+		switch from, needed := rules.NeedsMatch(policy, n, e.s.cfg.Shared(n)); {
+		case !needed:
+			power |= cleanBit
+		case !from.IsZero():
+			power |= cleanBit | uint64(from.Unix())<<expiryShift
+		}
 	}
+
 	e.want.times.Store(e.s.cfg.Latency.For(n))
 	e.want.refused.Store(refused)
 	e.want.machine.Store(n.Machine)

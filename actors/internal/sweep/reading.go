@@ -48,7 +48,7 @@ func (e *entry) poll(extra bool) bool {
 	if skip := e.mode() == modeSkip; skip || e.want.virtual.Load() {
 		e.pace.hinted.Store(false)
 		e.identifyUnread()
-		if power := e.want.power.Load(); !skip && power&cleanBit == 0 {
+		if power := e.expectedPower(); !skip && power&cleanBit == 0 {
 			e.report(node.SyncSample{Rev: node.Rev(e.want.rev.Load()), State: powerStates[power]})
 		}
 		return false
@@ -95,7 +95,7 @@ func (e *entry) PowerPolled(state node.PowerState, err error) {
 	e.seen.heard.Store(now.UnixNano())
 	e.paceAfterAnswer()
 	current := r.mode == modeSync && uint64(r.rev) == e.want.rev.Load()
-	matches := current && e.want.power.Load() == powerCode(state)|cleanBit
+	matches := current && e.expectedPower() == powerCode(state)|cleanBit
 	e.identify(&r, matches)
 	switch {
 	case r.foreign:
@@ -163,7 +163,7 @@ func (e *entry) differed(r *result, state node.PowerState) {
 	e.s.samples.Add(1)
 	switch {
 	case r.mode == modeSync:
-		if e.want.power.Load()&^cleanBit != powerCode(state) && e.pace.differs.CompareAndSwap(false, true) {
+		if e.want.power.Load()&stateBits != powerCode(state) && e.pace.differs.CompareAndSwap(false, true) {
 			e.readSooner()
 		}
 		sample := node.SyncSample{Rev: r.rev, State: state, AfterGap: !e.seen.followed.Load()}

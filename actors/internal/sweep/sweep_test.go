@@ -6,6 +6,7 @@ package sweep
 import (
 	"sync"
 	"testing"
+	"time"
 	"unsafe"
 
 	"github.com/stretchr/testify/assert"
@@ -21,6 +22,17 @@ func TestAMatchingReadingCostsNoSampleAndNoAllocation(t *testing.T) { // P1
 	assert.Zero(t, testing.AllocsPerRun(1000, func() { m.e.poll(false) }))
 	assert.Equal(t, Stats{Polls: 1001, Matches: 1001}, b.s.Stats())
 	assert.Empty(t, b.reported)
+}
+
+func TestAMatchingReadingIsDeliveredOnceALateCommandHasExpired(t *testing.T) { // P1, P8
+	deadline := time.Now().Add(time.Hour)
+	b := sweepOnTable(t, 1, func(_ int, n *node.Node) { n.Overdue = &node.Overdue{State: node.PowerOn, Till: deadline} })
+	b.bmcs[0].e.poll(false)
+	assert.Empty(t, b.reported)
+
+	b.s.cfg.Clock = func() time.Time { return deadline }
+	b.bmcs[0].e.poll(false)
+	assert.Len(t, b.reported, 1)
 }
 
 // A node that is being added or removed must not hold up the drivers' goroutines.
