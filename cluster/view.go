@@ -40,7 +40,7 @@ type Member struct {
 
 	Drivers    string `json:"dr,omitempty"` // the enabled ones, as encoded by Drivers.Encode
 	FlowParts  string `json:"p,omitempty"`  // digest of the parts that its drivers add to flows; "" = none
-	Outdated   bool   `json:"-"`            // it runs a release before 0.5.0; observed, not self-reported
+	Outdated   bool   `json:"-"`            // it runs a release before the previous one; observed, not self-reported
 	Incomplete bool   `json:"-"`            // its letter has not arrived, so the fields that may wait there are unknown
 }
 

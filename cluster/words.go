@@ -24,16 +24,9 @@ const letters = 1
 type words struct {
 	Member
 	Letter string `json:"l,omitempty"` // name of the letter, "" = there is none
-	Recent bool   `json:"h,omitempty"` // every release from 0.4.0 on says so, and 0.5.0 demands it
+	Recent bool   `json:"h,omitempty"` // every release from 0.4.0 on says so, and 0.6.0 demands it
 
 	Knows clusterversion.Version `json:"cv,omitempty"` // the newest cluster version that it knows; 0 = it runs 0.5.0 or earlier
-}
-
-// outdated reports whether the member runs a release before 0.5.0. That release differs from 0.4.0 only by announcing its drivers, which
-// may be in its letter. complete says that no letter is missing.
-func (w words) outdated(drivers string, complete bool) bool {
-	runs040 := w.Knows == 0 && drivers == "" && complete
-	return !w.Recent || runs040
 }
 
 // mayWait returns the fields that may move to a letter, starting with those that are least urgent.
@@ -95,7 +88,7 @@ func decode(meta []byte, name string) (words, error) {
 // not cordoned.
 func (w words) with(letter []byte) Member {
 	x := w.Member
-	x.Outdated = w.outdated(x.Drivers, w.Letter == "")
+	x.Outdated = w.Knows < clusterversion.Floor
 	if w.Letter == "" {
 		return x
 	}
@@ -110,6 +103,5 @@ func (w words) with(letter []byte) Member {
 			*to[i] = *from[i]
 		}
 	}
-	x.Outdated = w.outdated(x.Drivers, true)
 	return x
 }

@@ -131,15 +131,16 @@ func FuzzWords(f *testing.F) {
 	})
 }
 
-func TestOnlyReleasesBefore050AreOutdated(t *testing.T) { // L1
+func TestOnlyReleasesBefore060AreOutdated(t *testing.T) { // L1
 	own, _, err := encode(Member{Name: "c1", Incarnation: 1})
 	if err != nil || !strings.Contains(string(own), `"h":true`) {
-		t.Errorf("release 0.5.0 would take %s for outdated: %v", own, err)
+		t.Errorf("release 0.6.0 would take %s for outdated: %v", own, err)
 	}
 	for meta, outdated := range map[string]bool{
 		`{"n":"c1","i":1,"v":"0.2.0~dev"}`:                    true,
 		`{"n":"c1","i":1,"h":true,"v":"0.4.0~dev"}`:           true,
-		`{"n":"c1","i":1,"h":true,"v":"0.5.0~dev","dr":"AQ"}`: false,
+		`{"n":"c1","i":1,"h":true,"v":"0.5.0~dev","dr":"AQ"}`: true,
+		`{"n":"c1","i":1,"h":true,"v":"0.6.0~dev","cv":4}`:    false,
 		string(own): false,
 	} {
 		w, err := decode([]byte(meta), "c1")
@@ -150,15 +151,5 @@ func TestOnlyReleasesBefore050AreOutdated(t *testing.T) { // L1
 		if _, owns := v.Owner("key", ""); v.IsOutdated("c1") != outdated || owns == outdated {
 			t.Errorf("%s gives the view %+v", meta, v)
 		}
-	}
-}
-
-func TestAReleaseWithALetterIsJudgedWhenThatArrives(t *testing.T) { // L1
-	w := words{Member: Member{Name: "c1"}, Letter: "l", Recent: true}
-	if w.with(nil).Outdated || w.with([]byte(`{"n":"c1","dr":"AQ"}`)).Outdated {
-		t.Error("0.5.0 is taken for outdated")
-	}
-	if !w.with([]byte(`{"n":"c1","v":"0.4.0"}`)).Outdated {
-		t.Error("0.4.0 may take part")
 	}
 }

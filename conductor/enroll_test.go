@@ -14,9 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/slow"
-	"ferrite/internal/testwait"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -66,11 +64,6 @@ func arrive(t *testing.T, c *Conductor, a wire.Arrival) (outcome wire.Arrived) {
 	require.Equal(t, 200, status, text)
 	require.NoError(t, json.Unmarshal([]byte(text), &outcome))
 	return outcome
-}
-
-func awaitOperations(t *testing.T, c *Conductor) {
-	t.Helper()
-	testwait.Until(t, "cluster version 4", func() bool { return versions{c}.Has(clusterversion.Operations) })
 }
 
 // revisionsAt returns the revision of each record, apart from those in which conductors keep their own state.
@@ -141,7 +134,6 @@ func TestARefusedNewMachineLeavesEveryRecordUnchanged(t *testing.T) { // F6
 	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		c := start(t, settings(t))
-		awaitOperations(t, c)
 		require.Empty(t, arrive(t, c, arrivingFromIronic(0, 1)).Error)
 
 		for seed := 1; seed <= 20; seed++ {
@@ -179,7 +171,6 @@ func TestARefusedNewMachineLeavesEveryRecordUnchanged(t *testing.T) { // F6
 func TestThePortsOfOneCommitKeepTheirOrder(t *testing.T) {
 	onFakeClock(t, func(t *testing.T) {
 		c := start(t, settings(t))
-		awaitOperations(t, c)
 		require.Empty(t, arrive(t, c, arriving(1, 4)).Error)
 		status, text := ask(t, c, "PATCH", "/v1/ports/"+partID(1, 1), `[{"op":"add","path":"/extra/a","value":1}]`)
 		require.Equal(t, 200, status, text)
@@ -213,7 +204,6 @@ func TestAMachineIsEnrolledThroughAnotherConductor(t *testing.T) { // F6
 			if asked.placement.Mine(&node.Node{UUID: a.UUID, Driver: "fake-hardware"}) {
 				asked = cs[1]
 			}
-			awaitOperations(t, asked)
 
 			before := revisionsAt(t, asked)
 			a.Ironic.Targets[1]["boot_index"] = 0

@@ -13,7 +13,6 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/ops"
-	"ferrite/internal/clusterversion"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -57,20 +56,6 @@ func deploymentIn(spec inventory.JobSpec, body string) (*instance.Request, error
 func (r *request) authorizeDeploymentJob(spec inventory.JobSpec, body string) error {
 	if q, _ := deploymentIn(spec, body); q != nil && r.calls.Limited() {
 		return refuse(node.Forbidden, "A token with access rules cannot deploy by a job: send one request for each node.")
-	}
-	return nil
-}
-
-// requireRunners refuses a job that a member of 0.5.0 would misread if it took the job over.
-func (s *Server) requireRunners(spec inventory.JobSpec, body string) error {
-	q, err := deploymentIn(spec, body)
-	if q == nil || s.cfg.Versions == nil {
-		return err
-	}
-
-	choosesNodes := q.SpareReserved || q.SkipInstalled
-	if q.Rebuild || q.Configdrive != nil || choosesNodes {
-		return s.cfg.Versions.Require(s.life, clusterversion.Operations)
 	}
 	return nil
 }

@@ -8,7 +8,6 @@ import (
 
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/ops"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 )
 
@@ -19,7 +18,6 @@ func (s *Server) newSite() *ops.Site {
 		Commands: c.Commands, Reader: c.Reader, Hardware: c.Hardware, Drives: c.Drives, Preflight: c.Preflight,
 		Images: namedimages.Catalog{Store: c.NamedImages}, Quota: s.quota, Served: c.Members.Served, AutoCleans: c.AutoCleans,
 		URLHosts: c.Guards.URLHosts, OwnAddresses: c.Guards.OwnAddresses, CommandWait: c.CommandWait, FailFlows: c.FailFlows,
-		Has: func(f clusterversion.Feature) bool { return c.Versions == nil || c.Versions.Has(f) },
 	}
 }
 
@@ -42,9 +40,6 @@ func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
 	r.node = nodeUUID
 	r.validator.once = true
 	r.tell(node.MannerOf(m).Told...)
-	if err := r.checkBatch(nodeUUID, m); err != nil {
-		return nil, err
-	}
 
 	ctx, _ := r.job.decorate(node.Meta{})
 	return r.caller().Send(ctx, nodeUUID, m)

@@ -133,8 +133,8 @@ func revokeJoinTokens(r *request) error {
 	})
 }
 
-// revokeBlockedJoins removes the join tokens of blocked persons. A join refuses those anyway, but not at release 0.5.0,
-// and not after the block has been lifted.
+// revokeBlockedJoins removes the join tokens of blocked persons. A join refuses those anyway,
+// but not after the block has been lifted.
 func (s *Server) revokeBlockedJoins(ctx context.Context) {
 	if s.cfg.Joins == nil {
 		return

@@ -4,7 +4,6 @@
 package httpapi_test
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"sync"
@@ -16,7 +15,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -153,41 +151,4 @@ func TestDeploymentNeedsOnlyIronicsAccessRules(t *testing.T) {
 	assert.Contains(t, c.want(403, "POST", sharedDeploy, body, c.limited(provision)).text, "no access rule for PATCH")
 	assert.Contains(t, c.want(403, "POST", sharedDeploy, body, c.limited(patch, "POST /v1/x/**")).text, "no access rule for PUT")
 	c.want(202, "POST", sharedDeploy, body, c.limited(patch, provision))
-}
-
-// olderCluster is at version 3, and its owners drop the changes of a provision request, as those of 0.5.0 do.
-type olderCluster struct{ httpapi.Commands }
-
-func (olderCluster) Has(clusterversion.Feature) bool { return false }
-
-func (olderCluster) Require(context.Context, clusterversion.Feature) error {
-	return persistence.ErrVersionTooLow
-}
-
-func (o olderCluster) Do(ctx context.Context, id string, meta node.Meta, m node.Msg) (any, error) {
-	if request, ok := m.(node.SetProvision); ok {
-		request.Changes = nil
-		m = request
-	}
-	return o.Commands.Do(ctx, id, meta, m)
-}
-
-func TestARebuildBesideThePreviousRelease(t *testing.T) {
-	c := newImageCloud(t, withJobs, func(c *httpapi.Config) {
-		older := olderCluster{c.Commands}
-		c.Commands, c.Versions = older, older
-	})
-	const rebuild = "/v1/x/nodes/shared/rebuild"
-	admin := c.as(sysAdmin)
-	info := func() any { return c.want(200, "GET", "/v1/nodes/shared", "", admin).get("instance_info") }
-	c.rewriteShared(func(n *node.Node) { n.ProvisionState, n.Protected = node.Active, true })
-
-	before := info()
-	c.want(403, "POST", rebuild, `{"image":"os"}`, admin)
-	assert.Equal(t, before, info())
-
-	c.rewriteShared(func(n *node.Node) { n.Protected = false })
-	c.want(409, "POST", "/v1/x/bulk", `{"selector":"shared","verb":"provision","target":"rebuild","args":{"deployment":{"image":"os"}}}`, admin)
-	c.want(202, "POST", rebuild, `{"image":"os"}`, admin)
-	assert.Subset(t, info(), map[string]any{"image_name": "os"})
 }

@@ -15,7 +15,6 @@ import (
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/cell"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/hostrange"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -125,11 +124,6 @@ func (r *request) planEnrollment() (plan wire.Plan, err error) {
 	if len(plan.Machines) < len(q.Only) {
 		return plan, invalid(`Wanted the names of different machines of the input in "only", found %d that are not.`, len(q.Only)-len(plan.Machines))
 	}
-
-	hasSerial := func(m wire.Machine) bool { return m.Arrival.Serial != "" }
-	if !r.s.site.Has(clusterversion.Operations) && slices.ContainsFunc(plan.Machines, hasSerial) {
-		plan.Warnings = append(plan.Warnings, "a conductor of 0.5.0 compares no serial numbers: enroll the file again once the nodes are verified")
-	}
 	return plan, nil
 }
 
@@ -160,14 +154,6 @@ func enrollMachine(r *request) error {
 	body.UseNumber()
 	if err := body.Decode(&a); err != nil {
 		return invalid("Invalid machine: wanted an object with uuid and node: %.200s", err)
-	}
-
-	if versions := r.s.cfg.Versions; a.Ironic != nil && versions != nil {
-		ctx, cancel := r.waitContext()
-		defer cancel()
-		if err := versions.Require(ctx, clusterversion.Operations); err != nil {
-			return err
-		}
 	}
 
 	r.unchanged = true // each write has its own audit line

@@ -172,14 +172,17 @@ func TestThePartsOfANewMachineMeetQuotaAndGuards(t *testing.T) {
 	assert.Regexp(t, `/targets","node":"`+arrivingID+`","status":201.*CreateVolumeTarget`, c.audit.String())
 }
 
-func TestEnrollingBesideThePreviousRelease(t *testing.T) {
+func TestEnrollingAMachineNeedsOnlyIronicsAccessRules(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(c *httpapi.Config) { c.Versions = olderCluster{} })
-	w.want(200, "POST", arrivalPath, arrival(arrivingID, `,"ports":[{"address":"52:54:00:00:00:aa"}]`))
+	c := newCloud(t)
+	const create, read = "POST /v1/nodes", "GET /v1/nodes/*"
+	body := arrival(arrivingID, `,"ports":[{"address":"52:54:00:00:00:aa"}]`)
 
-	w.owner.mu.Lock()
-	defer w.owner.mu.Unlock()
-	require.Len(t, w.owner.asked, 2)
-	assert.Equal(t, "CreateNode", w.owner.asked[0].MsgName())
-	assert.Equal(t, "CreatePort", w.owner.asked[1].MsgName())
+	c.want(401, "POST", arrivalPath, body, c.limited(read))
+	c.want(401, "POST", arrivalPath, body, c.limited(create, "GET /v1/nodes/shared"))
+	assert.Contains(t, c.want(200, "POST", arrivalPath, body, c.limited(create, read)).text, "rule for POST /v1/ports")
+	c.want(404, "GET", "/v1/nodes/new", "", c.as(sysAdmin))
+
+	c.want(200, "POST", arrivalPath, body, c.limited(create, read, "POST /v1/ports"))
+	c.want(200, "GET", "/v1/nodes/new", "", c.as(sysAdmin))
 }

@@ -19,7 +19,7 @@ const (
 )
 
 // findWrites asks the BMCs of a small power request for firmware writes, and returns one sign for each target (P12). Only a dry run
-// does, because a real power-off may be urgent. An owner of 0.5.0 refuses the question, which gives no sign.
+// does, because a real power-off may be urgent.
 func (f forecast) findWrites(targets []inventory.JobTarget) []node.WriteSign {
 	signs := make([]node.WriteSign, len(targets))
 	if !f.spec.DryRun || f.spec.Verb != inventory.JobPower || len(targets) > maxWriteLooks {

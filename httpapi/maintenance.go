@@ -81,15 +81,3 @@ func endMaintenanceOf(body []byte) node.SetMaintenance {
 func (r *request) inBatch() bool {
 	return r.job != nil || string(r.ctx.Request.Header.Peek(headerBatch)) == "1"
 }
-
-// checkBatch refuses what the rules would, because an owner of 0.5.0 knows no batches. The next release deletes it.
-func (r *request) checkBatch(nodeUUID string, m node.Msg) error {
-	if !r.inBatch() {
-		return nil
-	}
-	n, found := r.s.cfg.Reader.Node(nodeUUID)
-	if !found {
-		return nil
-	}
-	return n.RefusesInBatch(m)
-}

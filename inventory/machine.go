@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// CreateMachine stores a new node and its parts in one commit. It needs clusterversion.Operations. Reply: *node.Node, or TooBig.
+// CreateMachine stores a new node and its parts in one commit. Reply: *node.Node, or TooBig.
 type CreateMachine struct {
 	Node       *node.Node
 	Groups     []*Portgroup

@@ -121,8 +121,8 @@ type (
 
 		Installer *Installer `json:",omitempty"` // a deployment boots it instead of an agent
 
-		// Changes are applied before the verb, and are stored only if that is accepted. They need clusterversion.Operations, and
-		// must change neither the node's drivers, its conductor group nor its BMC.
+		// Changes are applied before the verb, and are stored only if that is accepted.
+		// They must change neither the node's drivers, its conductor group nor its BMC.
 		Changes *UpdateNode `json:",omitempty"`
 
 		// Returns lets a manual cleaning take an available node, which is available again if it succeeds. The node's children then get

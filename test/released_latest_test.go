@@ -27,7 +27,7 @@ func openInPlace(t *testing.T, folder string, more ...string) *site {
 }
 
 // recentReleases are those whose data has the file last-run, API tokens and problems.
-var recentReleases = []string{"0.4.0", "0.5.0"}
+var recentReleases = []string{"0.4.0", "0.5.0", "0.6.0"}
 
 func forRecentReleases(t *testing.T, test func(t *testing.T, release string)) {
 	t.Parallel()
@@ -49,9 +49,9 @@ func opensWholeAndRises(t *testing.T, release string) {
 		return // the release has only recorded its answers
 	}
 	testwait.Until(t, "the countdown", func() bool { return clusterVersion(s)["rises_at"] != nil })
-	assert.Regexp(t, `The cluster version is 3, and rises to 4 at \S+ \S+ UTC; until it rises, you can go back to 0.5.0`,
+	assert.Regexp(t, `The cluster version is 4, and rises to 5 at \S+ \S+ UTC; until it rises, you can go back to 0.6.0`,
 		must(t, "", "cluster", "members", "--api", s.api))
-	assert.Contains(t, folderFormat(t, folder), `{"format":2}`)
+	assert.Contains(t, folderFormat(t, folder), `{"format":3}`)
 	key, backups := filepath.Join(folder, "cluster.key"), t.TempDir()
 	restore := func(name string) (dir string) {
 		dir = filepath.Join(backups, name)
@@ -61,16 +61,16 @@ func opensWholeAndRises(t *testing.T, release string) {
 	}
 	assert.NotContains(t, storedIn(t, restore("before")), recordThing(persistence.KindSetting, "version-rises"))
 
-	must(t, "The cluster version is now 4", "cluster", "raise-version", "--yes", "--api", s.api)
+	must(t, "The cluster version is now 5", "cluster", "raise-version", "--yes", "--api", s.api)
 	s.p.kill()
-	assert.Contains(t, folderFormat(t, folder), `{"format":3}`)
+	assert.Contains(t, folderFormat(t, folder), `{"format":4}`)
 	require.NoError(t, os.Remove(filepath.Join(folder, "FORMAT")))
 	s.start()
-	assert.Contains(t, folderFormat(t, folder), `{"format":3}`, "a lost file is written anew")
+	assert.Contains(t, folderFormat(t, folder), `{"format":4}`, "a lost file is written anew")
 	restored := restore("after")
-	assert.Contains(t, folderFormat(t, restored), `{"format":3}`)
-	assert.EqualValues(t, 4, clusterVersion(openReleased(t, restored, "--cluster-key-file", key))["current"])
-	must(t, "The cluster version is 4, the newest", "cluster", "raise-version", "--api", s.api)
+	assert.Contains(t, folderFormat(t, restored), `{"format":4}`)
+	assert.EqualValues(t, 5, clusterVersion(openReleased(t, restored, "--cluster-key-file", key))["current"])
+	must(t, "The cluster version is 5, the newest", "cluster", "raise-version", "--api", s.api)
 	same(t, release+"-folder.json", s.wholeWithoutStartTimes)
 	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/guarded/maintenance", map[string]any{"reason": "a write"}) // it gets the typed form
 	restore("typed")
@@ -158,6 +158,30 @@ func TestReleasedMachinesAndPersonsAreRemembered(t *testing.T) { // L1, A9, A10
 	same(t, "0.5.0-rack.json", func() map[string]any {
 		return whole(t, func(path string) map[string]any { return get(notes.People["stays"][1], path) })
 	}, " /v1/nodes/detail nodes 4 power_state: was power off, is <nil>") // 0.5.0 has stopped that node, but hid it from Nova (I7)
+}
+
+// The folder "shop" has what 0.6.0 brought: the disks of machines, holds, and the cursor of RabbitMQ.
+func TestReleasedDisksAndHoldsAreRemembered(t *testing.T) { // L1
+	t.Parallel()
+	data := releasedData(t, "0.6.0")
+	file := filepath.Join(data, "shop-etc", "ironic.conf")
+	const settings = "[oslo_messaging_notifications]\ndriver = messagingv2\ntransport_url = rabbit://a:b@127.0.0.1:%d/\n"
+	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, settings, freePort(t, "tcp")), 0o600))
+
+	s := openInPlace(t, filepath.Join(data, "shop"), "--cluster-key-file", filepath.Join(data, "shop.key"),
+		"--config", file, "--prefer-real-interfaces=false", "--auth-strategy", "noauth", "--notification-level", "info",
+		"--sensor-data-send-sensor-data")
+	same(t, "0.6.0-shop.json", func() map[string]any {
+		all := s.whole()
+		for target, verb := range map[string]string{"rebuild": "provision", "deleted": "provision", "off": "maintenance"} {
+			job := map[string]any{"selector": "*", "verb": verb, "target": target}
+			all["plan "+target] = s.expect(http.StatusOK, "POST", "/v1/x/plan", job)["groups"]
+		}
+		all["problems"] = s.expect(http.StatusOK, "GET", "/v1/x/problems", nil)["causes"]
+		return all
+	})
+	s.measures("/metrics")
+	assert.Positive(t, s.metric("conductor_rabbitmq_backlog"), "the creation of two nodes has yet to be sent")
 }
 
 // unusedHash has the form of a password's bcrypt hash. No test signs in with it.

@@ -274,9 +274,8 @@ func TestReleasedDataOpens(t *testing.T) {
 	t.Parallel()
 	dir := releasedData(t, "0.1.0")
 	t.Run("folder", func(t *testing.T) {
-		s := openReleased(t, filepath.Join(dir, "folder"), "--sensor-data-send-sensor-data")
+		s := openReleased(t, filepath.Join(dir, "folder"))
 		same(t, "folder.json", s.whole)
-		s.measures("/metrics")
 		s.await(underWay[0], map[string]any{"power_state": "power off", "target_power_state": nil, "reservation": nil})
 	})
 	t.Run("backup", func(t *testing.T) {
@@ -307,7 +306,7 @@ func TestReleasedMembersOpen(t *testing.T) {
 	t.Parallel()
 	for release, answers := range map[string]string{
 		"0.1.0": "members.json", "0.2.0": "0.2.0-members.json", "0.3.0": "0.3.0-members.json",
-		"0.4.0": "0.4.0-members.json", "0.5.0": "0.5.0-members.json",
+		"0.4.0": "0.4.0-members.json", "0.5.0": "0.5.0-members.json", "0.6.0": "0.6.0-members.json",
 	} {
 		t.Run(release, func(t *testing.T) {
 			dir := filepath.Join(releasedData(t, release), "members")
@@ -364,7 +363,7 @@ func TestReleasedFolderIsMovedToTheNewFormats(t *testing.T) { // L1
 			return switched && left == 0
 		})
 		same(t, "0.2.0-large.json", answers)
-		must(t, "The cluster version is 3, and 4 is held up: c1 has keep_old_formats set", "cluster", "members", "--api", s.api)
+		must(t, "The cluster version is 4, and 5 is held up: c1 has keep_old_formats set", "cluster", "members", "--api", s.api)
 		s.p.kill()
 		s.start()
 	}

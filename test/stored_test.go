@@ -50,7 +50,7 @@ func storedThings(t *testing.T) (table storedTable) {
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(page), "\n## What is stored\n")
 	section, _, _ = strings.Cut(section, "\n## ")
-	formats := []string{"disposable", "its own, 1", fmt.Sprintf("`folder` %d", datadir.Format)}
+	formats := []string{"disposable", "its own, 1", fmt.Sprintf("`folder` %d", datadir.NewestFormat())}
 	for name, number := range state.Formats() {
 		formats = append(formats, fmt.Sprintf("`%s` %d", name, number))
 	}
@@ -158,8 +158,9 @@ func TestStoredFormatsAreThoseOfTheFolder(t *testing.T) { // L1
 		1: {"log": 3, "record": 1, "value": 2, "backup": 3},
 		2: {"log": 3, "record": 1, "value": 3, "backup": 3},
 		3: {"log": 3, "record": 1, "value": 3, "backup": 3},
+		4: {"log": 3, "record": 1, "value": 3, "backup": 3},
 	}
-	assert.Equal(t, ofFolder[datadir.Format], state.Formats())
+	assert.Equal(t, ofFolder[datadir.NewestFormat()], state.Formats())
 }
 
 // Three conductors inspect and deploy a machine, record a console and compact. The manual lists all that they store.

@@ -14,10 +14,10 @@ import (
 	"ferrite/internal/testwait"
 )
 
-// A cluster has come from 0.4.0 to 0.5.0, and keep_old_formats holds it at version 2. Its first upgraded conductor takes it to version 3,
-// although 0.5.0 leads. The way back to 0.5.0 stays open.
-func TestUpgradeOneByOneFromVersion2(t *testing.T) { // L1
-	e := runningOn(t, "0.4.0")
+// A cluster has come from 0.5.0 to 0.6.0, and keep_old_formats holds it at version 3. Its first upgraded conductor takes it to version 4,
+// although 0.6.0 leads. The way back to 0.6.0 stays open.
+func TestUpgradeOneByOneFromVersion3(t *testing.T) { // L1
+	e := runningOn(t, "0.5.0")
 	release := releaseBinary(t, latest)
 	allHave := func(version float64) {
 		t.Helper()
@@ -25,33 +25,25 @@ func TestUpgradeOneByOneFromVersion2(t *testing.T) { // L1
 			testwait.Until(t, "the cluster version", func() bool { return clusterVersion(s)["current"] == version })
 		}
 	}
-	drive, _ := driveOf(1)
-	e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{
-		"driver": "fake-hardware", "instance_info": map[string]any{"configdrive": drive},
-	})
-	testwait.Until(t, "version 2", func() bool {
-		switched, _ := formatsOf(e.must(http.StatusOK, "GET", "/v1/x/cluster", nil))
-		return switched
-	})
 	const keep = "--keep-old-formats"
 	for _, s := range e.all {
 		s.args = append(s.args, keep)
 	}
 	e.crashAndStartAs(release)
-	allHave(2)
+	allHave(3)
 
 	finish := upgradeLoad(t, e)
 	first := e.others(e.leader())[0]
 	e.restartAs(first, "")
-	allHave(3)
+	allHave(4)
 	e.restartAs(first, release)
 
 	for _, s := range e.all {
 		s.args = slices.DeleteFunc(s.args, func(arg string) bool { return arg == keep })
 		e.restartAs(s, "")
 	}
-	must(t, "you can go back to 0.5.0", "cluster", "members", "--api", first.api)
-	must(t, "The cluster version is now 4", "cluster", "raise-version", "--yes", "--api", first.api)
+	must(t, "you can go back to 0.6.0", "cluster", "members", "--api", first.api)
+	must(t, "The cluster version is now 5", "cluster", "raise-version", "--yes", "--api", first.api)
 	finish()
 }
 
@@ -59,10 +51,10 @@ func TestUpgradeOneByOneFromVersion2(t *testing.T) { // L1
 func TestUpgradeKeepsTheCommandsOfEveryRelease(t *testing.T) { // L1
 	releaseBinary(t, latest) // without the releases, nothing needs to start
 	s := openInPlace(t, filepath.Join(releasedData(t, latest), "folder"))
-	must(t, "The cluster version is now 4", "cluster", "raise-version", "--yes", "--api", s.api)
+	must(t, "The cluster version is now 5", "cluster", "raise-version", "--yes", "--api", s.api)
 	s.expect(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "n", "driver": "fake-hardware"})
 
-	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"} {
+	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"} {
 		t.Run(release, func(t *testing.T) {
 			bin := releaseBinary(t, release)
 			mustAs(t, bin, "guarded", "node", "list", "--api", s.api)

@@ -123,7 +123,7 @@ func (x *expedition) crashWhileDeploying(verb, bin string) {
 }
 
 func TestUpgradeByACrashInTheMiddleOfDeployments(t *testing.T) { // L1
-	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0"} {
+	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0"} {
 		t.Run(release, func(t *testing.T) {
 			x := inspectedOn(t, releaseBinary(t, release))
 			x.crashWhileDeploying("active", "")
@@ -161,9 +161,9 @@ func TestUpgradeMovesLargeValues(t *testing.T) { // L1, L7
 		x.deployed(v)
 	}
 
-	// The previous release can still serve without the move, and so gives the answers to compare with.
+	// 0.5.0 is the last release that serves without the move, and so gives the answers to compare with.
 	c3.args = append(c3.args, "--keep-old-formats")
-	x.crashAndStartAs(releaseBinary(t, latest))
+	x.crashAndStartAs(releaseBinary(t, "0.5.0"))
 	require.EqualValues(t, 1, clusterVersion(c1)["current"])
 	before := answers()
 

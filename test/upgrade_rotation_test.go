@@ -70,9 +70,7 @@ func TestUpgradeEndsTheHungRotationOfACluster(t *testing.T) { // L3
 	first := e.all[0]
 	hangRotation(t, first, folder)
 
-	for _, s := range e.all {
-		e.restartAs(s, "")
-	}
+	e.crashAndStartAs("")
 	first.awaitKeys("old_key", true)
 	must(t, "is the only one in use", "secrets", "drop", "--api", first.api)
 	first.backupWithKey(fresh)

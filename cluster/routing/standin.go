@@ -12,8 +12,7 @@ import (
 )
 
 // While none of a node's own conductors takes it, another one with its hardware type stands in for power and
-// maintenance (L4). That needs no cluster version: a member of 0.5.0 gives such a node to nobody, so it competes with
-// no stand-in, and it serves a request that is forwarded to it (S6).
+// maintenance (L4).
 
 // standIns returns the View of the conductors that take nodes now, and lack the least of a node's drivers.
 // It returns nil if all have the same drivers, or if none has the hardware type.

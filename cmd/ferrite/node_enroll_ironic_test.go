@@ -51,28 +51,19 @@ func recordedIronic(t *testing.T, edits ...string) string {
 	return s.URL + "/baremetal/v1/"
 }
 
-// withBothReleases runs a test against a conductor, and against one that lacks the operation, as 0.5.0 does.
-func withBothReleases(t *testing.T, test func(t *testing.T, api *client.Client, address string)) {
-	slow.Costly(t)
-	for _, release := range []string{"this", "previous"} {
-		t.Run(release, func(t *testing.T) {
-			_, address := conductorWithNodes(t, 0)
-			api := client.New(address, client.WithVersion("latest"))
-			defer api.Close()
-			if release == "previous" {
-				address = without(t, address, arrivalPath, http.StatusNotFound)
-				t.Setenv("FERRITE_API", address)
-			}
-			test(t, api, address)
-		})
-	}
+// emptyConductor starts a conductor without nodes, and returns a client of the latest microversion.
+func emptyConductor(t *testing.T) (api *client.Client, address string) {
+	_, address = conductorWithNodes(t, 0)
+	api = client.New(address, client.WithVersion("latest"))
+	t.Cleanup(func() { api.Close() })
+	return api, address
 }
 
 const arrivalPath = "/v1/x/enroll/machine"
 
-func TestEnrollFromIronic(t *testing.T) { withBothReleases(t, enrollFromIronic) }
-
-func enrollFromIronic(t *testing.T, api *client.Client, _ string) {
+func TestEnrollFromIronic(t *testing.T) {
+	slow.Costly(t)
+	api, _ := emptyConductor(t)
 	bmcs := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 4 })
 	t.Setenv("FERRITE_API_USER", "ann")
 	here := []string{": 16230", fmt.Sprint(": ", bmcs.Addr(0).Port())}
@@ -210,10 +201,8 @@ func TestATakeoverCompletesWhatWasTriedBefore(t *testing.T) {
 }
 
 func TestACloudMovesFromIronicAlthoughEveryWriteIsInterrupted(t *testing.T) {
-	withBothReleases(t, moveInterrupted)
-}
-
-func moveInterrupted(t *testing.T, api *client.Client, address string) {
+	slow.Costly(t)
+	api, address := emptyConductor(t)
 	bmcs, enroll := recordedCloud(t)
 	assert.Contains(t, enroll("", `"auth_method"`, `"redacted_contents"`), "n1: Ironic hides the properties of volume targets")
 	notes := enroll("--dry-run")

@@ -68,12 +68,6 @@ func TestEveryWayOfEnrollingEndsAlike(t *testing.T) {
 	for name, way := range map[string]func(t *testing.T, api *client.Client, address string){
 		"command":        func(t *testing.T, _ *client.Client, address string) { typed(t, address) },
 		"killed command": killed,
-		"previous release": func(t *testing.T, _ *client.Client, address string) {
-			typed(t, without(t, address, arrivalPath, http.StatusNotFound))
-		},
-		"killed with the previous release": func(t *testing.T, api *client.Client, address string) {
-			killed(t, api, without(t, address, arrivalPath, http.StatusNotFound))
-		},
 		"verified later": func(t *testing.T, _ *client.Client, _ string) {
 			succeeds(t, command)
 			out := succeeds(t, "node provision manage --select retired=false --wait")

@@ -21,7 +21,6 @@ import (
 	"ferrite/client"
 	"ferrite/conductor"
 	"ferrite/internal/slow"
-	"ferrite/node"
 )
 
 func readNode(t *testing.T, api *client.Client, name string) *client.Node {
@@ -52,8 +51,6 @@ func TestRebuild(t *testing.T) {
 	}
 	unchanged("node deploy n1 --image b", "^1\n.*next: .*ferrite node rebuild n1 --image")
 	assert.Contains(t, transcript("node rebuild n1 --image b --dry-run"), "would be replaced. The image is b.\n")
-	mixed := withoutRebuildRoute(t, os.Getenv("FERRITE_API"))
-	assert.Contains(t, transcript("node rebuild n1 --image b --dry-run --api "+mixed), "would be replaced.\n", "the old image is not named")
 	unchanged("node rebuild n1 --image b --dry-run", "^0\n.*would be rebuilt: n1")
 	unchanged("node deploy n1 --image b --reinstall --dry-run", "^0\n.*would be rebuilt: n1")
 	unchanged("node rebuild n1 --image lost --ip 192.0.2.7/24", "^1\n.*lost.raw")
@@ -81,10 +78,6 @@ func TestRebuild(t *testing.T) {
 	assert.Equal(t, "b", info["image_name"])
 	assert.NotContains(t, info, "image_user")
 	assert.Contains(t, info, "configdrive")
-
-	before = readNode(t, api, "n1")
-	broken := without(t, os.Getenv("FERRITE_API"), "/v1/nodes/"+before.UUID+"/states/provision", http.StatusInternalServerError)
-	unchanged("node rebuild n1 --image a --api "+withoutRebuildRoute(t, broken), "^1\n")
 }
 
 func TestARebuildThatFailsAtOnceKeepsTheImage(t *testing.T) {
@@ -95,17 +88,7 @@ func TestARebuildThatFailsAtOnceKeepsTheImage(t *testing.T) {
 	before := readNode(t, api, "n1")
 	assert.Regexp(t, "(?s)^1\n.*lost.raw", transcript("node rebuild n1 --image lost"))
 	assert.Equal(t, before.ProvisionUpdatedAt, readNode(t, api, "n1").ProvisionUpdatedAt)
-
-	older := withoutRebuildRoute(t, os.Getenv("FERRITE_API"))
-	assert.Regexp(t, "(?s)^1\n.*failed before it began", transcript("node rebuild n1 --image lost --api "+older))
-	now := readNode(t, api, "n1")
-	assert.Equal(t, node.DeployFailed, now.ProvisionState)
-	assert.Equal(t, before.InstanceInfo, now.InstanceInfo)
-}
-
-// withoutRebuildRoute makes a conductor look like one of 0.5.0 to a command for n1.
-func withoutRebuildRoute(t *testing.T, address string) string {
-	return without(t, address, "/v1/x/nodes/n1/rebuild", http.StatusNotFound)
+	assert.Equal(t, before.InstanceInfo, readNode(t, api, "n1").InstanceInfo)
 }
 
 func TestARollingRebuildSparesWhatWasDeployedAfterItsQuestion(t *testing.T) {
@@ -114,13 +97,13 @@ func TestARollingRebuildSparesWhatWasDeployedAfterItsQuestion(t *testing.T) {
 	direct := os.Getenv("FERRITE_API")
 	succeeds(t, "node deploy n[1-2] --image a --wait")
 
-	for _, address := range []string{direct, withoutJobs(t, direct, http.StatusForbidden), withoutRebuildRoute(t, direct)} {
+	for _, address := range []string{direct, withoutJobs(t, direct, http.StatusForbidden)} {
 		colleague := sync.OnceFunc(func() { // n2 gets another instance, and n3 its first
 			assert.Regexp(t, "^0\n", transcript("node rebuild n2 --wait"))
 			assert.Regexp(t, "^0\n", transcript("node deploy n3 --image a --wait"))
 		})
 		late := intercepting(t, address, func(_ http.ResponseWriter, r *http.Request) bool {
-			if r.URL.Path == "/v1/x/bulk" || r.Method == http.MethodPatch {
+			if r.URL.Path == "/v1/x/bulk" {
 				colleague()
 			}
 			return false

@@ -17,14 +17,14 @@ const (
 	V5 Version = 5 // 0.7.0
 
 	// Newest is the version of a new cluster.
-	Newest = V4
+	Newest = V5
 	// Floor is the newest version that PreviousRelease knows, and the lowest at which this release serves. Rising to it closes no
 	// supported way back, so a conductor does that when it starts.
-	Floor = V3
+	Floor = V4
 )
 
 // PreviousRelease is the only earlier release that may run beside this one, and the one to go back to.
-const PreviousRelease = "0.5.0"
+const PreviousRelease = "0.6.0"
 
 // Grace is how long the way back stays open after every member has been upgraded.
 const Grace = 24 * time.Hour
@@ -35,11 +35,11 @@ type Feature struct {
 	Needs Version
 }
 
-// Operations lets one message carry a whole operation. A member of 0.5.0 would drop a part of it, and carry out the rest.
-var Operations = Feature{Name: "deploying, rebuilding or enrolling in one commit", Needs: V4}
+// NovaBacklog keeps the newest power state of each instance until Nova has it. A member of 0.6.0 would not send those.
+var NovaBacklog = Feature{Name: "keeping Nova's power updates beyond the outbox's limits", Needs: V5}
 
 // features are those that need more than the Floor.
-var features = []Feature{Operations}
+var features = []Feature{NovaBacklog}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -21,9 +21,15 @@ const (
 	firstFormat = 1
 	// typedFormat is a folder whose log has cluster version 3.
 	typedFormat = 2
-	// Format is the newest that this version opens: a folder whose log has cluster version 4.
+	// Format is a folder whose log has cluster version 4. For the newest format, call NewestFormat.
 	Format = 3
+	// newestFormat is a folder whose log has cluster version 5.
+	newestFormat = 4
 )
+
+// NewestFormat returns the newest format that this version opens. It is a function because an exported constant must
+// keep its value in later releases.
+func NewestFormat() int { return newestFormat }
 
 // formatFile is the first line of the file FORMAT; the second is its checksum. Later versions may add fields, and keep this layout.
 type formatFile struct {
@@ -38,7 +44,7 @@ type NewerFolder struct {
 
 func (e *NewerFolder) Error() string {
 	return fmt.Sprintf("the data folder %s has format %d, wanted at most %d: it was %v. The folder is not damaged and was not changed; "+
-		"to go back, see \"Go back\" in docs/guides/UPGRADE.md", e.Dir, e.Format, Format, ErrNewer)
+		"to go back, see \"Go back\" in docs/guides/UPGRADE.md", e.Dir, e.Format, newestFormat, ErrNewer)
 }
 
 // Unwrap returns ErrNewer.
@@ -80,7 +86,7 @@ func (d Folder) HasVersion4() bool { return d.readFormat() > typedFormat }
 
 // CheckFormat refuses a folder of a later version with a *NewerFolder. It changes nothing, and precedes every other look into a folder.
 func (d Folder) CheckFormat() error {
-	if found := d.readFormat(); found > Format {
+	if found := d.readFormat(); found > newestFormat {
 		return &NewerFolder{Dir: string(d), Format: found}
 	}
 	return nil
@@ -106,7 +112,9 @@ func (d Folder) FollowVersion(v clusterversion.Version) error {
 
 func formatOf(v clusterversion.Version) int {
 	switch {
-	case v >= clusterversion.V4:
+	case v >= clusterversion.V5:
+		return newestFormat
+	case v == clusterversion.V4:
 		return Format
 	case v == clusterversion.V3:
 		return typedFormat

@@ -6,8 +6,6 @@ package raftstore
 import (
 	"context"
 	"fmt"
-
-	"ferrite/internal/clusterversion"
 )
 
 // Introduce sends an introduction to a member of the log, and returns what its Net.Introduced answers. It takes the
@@ -17,16 +15,7 @@ func (ms *Members) Introduce(ctx context.Context, name, address string, introduc
 		return nil, fmt.Errorf("conductor %s %w", name, ErrNoMember)
 	}
 
-	p := ms.s.port
-	l, err := p.keptTo(ctx, name, address)
-	if err != nil {
-		return nil, err
-	}
-	if p.knownBy(l.conn) < clusterversion.V4 {
-		return nil, fmt.Errorf("conductor %s runs a release that answers no introduction", name)
-	}
-
-	answer, _, err := p.askKeptAt(ctx, name, address, callIntroduce, introduction)
+	answer, _, err := ms.s.port.askKeptAt(ctx, name, address, callIntroduce, introduction)
 	return answer, err
 }
 

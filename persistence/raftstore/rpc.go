@@ -37,7 +37,7 @@ const (
 	callDiverged = 9  // the MemberStatus of a member that ends because of the leader's log; answered with nothing
 	callCarry    = 10 // the name of a member and a packet for it; answered with nothing (carrier.go)
 
-	callIntroduce = 11 // an introduction, for members that know cluster version 4; answered with one (introduce.go)
+	callIntroduce = 11 // an introduction; answered with one (introduce.go)
 
 	callProposeInLine = 16 // a fair.Line and an entry; answered with an encoded outcome
 )

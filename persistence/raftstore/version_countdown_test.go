@@ -20,7 +20,7 @@ import (
 	"ferrite/persistence/state"
 )
 
-// upgrade is a cluster of three that release 0.5.0 has begun. Its wall clock can jump, because a day of heartbeats would take long.
+// upgrade is a cluster of three that the previous release has begun. Its wall clock can jump, because a day of heartbeats would take long.
 type upgrade struct {
 	*crowd
 	ahead atomic.Int64
@@ -30,7 +30,7 @@ func inUpgrade(t *testing.T, test func(*testing.T, *upgrade)) {
 	t.Parallel()
 	inBubble(t, func(t *testing.T, c *crowd) {
 		u := &upgrade{crowd: c}
-		c.joinAs("c1", true, raftstore.KnowOnly(clusterversion.V3))
+		c.joinAs("c1", true, raftstore.KnowOnly(clusterversion.Floor))
 		u.runOlder("c2")
 		u.runOlder("c3")
 		c.voters("c1", "c2", "c3")
@@ -56,8 +56,8 @@ func (u *upgrade) restart(name string, change func(*raftstore.Config)) *raftstor
 }
 
 func (u *upgrade) runOlder(name string) {
-	s := u.restart(name, raftstore.KnowOnly(clusterversion.V3))
-	u.register(s, name, raftstore.Consent{Protocol: clusterversion.V3})
+	s := u.restart(name, raftstore.KnowOnly(clusterversion.Floor))
+	u.register(s, name, raftstore.Consent{Protocol: clusterversion.Floor})
 }
 
 // run starts conductors of this version, as package conductor does.
@@ -95,17 +95,17 @@ func TestTheVersionRisesADayAfterTheLastUpgrade(t *testing.T) { // L1
 		u.run(state.Bounds{}, "c1", "c2", "c3")
 		u.pass(23 * time.Hour)
 		require.Equal(t, due, u.status("c2").RisesAt, "restarts and new leaders keep the countdown")
-		u.has(clusterversion.V3)
+		u.has(clusterversion.Floor)
 
 		u.leave("c3") // one that is down has consented at its last start
 		u.pass(time.Hour)
-		u.has(clusterversion.V4)
+		u.has(clusterversion.Newest)
 		u.run(state.Bounds{}, "c3")
 		u.pass(0)
 		for _, dir := range u.dirs {
 			format, err := os.ReadFile(filepath.Join(dir, "FORMAT"))
 			require.NoError(t, err)
-			require.Contains(t, string(format), `{"format":3}`)
+			require.Contains(t, string(format), `{"format":4}`)
 		}
 	})
 }
@@ -116,11 +116,11 @@ func TestTheCountdownBeginsAgain(t *testing.T) { // L1
 		"after keep_old_formats": func(u *upgrade) {
 			u.run(state.Bounds{KeepOldFormats: true}, "c2")
 			u.pass(48 * time.Hour)
-			u.has(clusterversion.V3)
+			u.has(clusterversion.Floor)
 			u.run(state.Bounds{}, "c2")
 		},
 		"after all conductors have gone back": func(u *upgrade) {
-			u.restartAll(raftstore.KnowOnly(clusterversion.V3), raftstore.Consent{Protocol: clusterversion.V3})
+			u.restartAll(raftstore.KnowOnly(clusterversion.Floor), raftstore.Consent{Protocol: clusterversion.Floor})
 			u.pass(48 * time.Hour)
 			u.restartAll(func(cfg *raftstore.Config) { cfg.Clock = u.now }, raftstore.ConsentOf(state.Bounds{}))
 			for _, s := range u.of { // no leader has seen an older conductor, or its registration
@@ -140,9 +140,9 @@ func TestTheCountdownBeginsAgain(t *testing.T) { // L1
 				u.pass(23 * time.Hour)
 				interrupt(u)
 				u.pass(23 * time.Hour)
-				u.has(clusterversion.V3)
+				u.has(clusterversion.Floor)
 				u.pass(time.Hour)
-				u.has(clusterversion.V4)
+				u.has(clusterversion.Newest)
 			})
 		})
 	}
@@ -167,7 +167,7 @@ func (u *upgrade) restartAll(change func(*raftstore.Config), consent raftstore.C
 func TestAFeatureWaitsUntilAnOperatorRaisesTheVersion(t *testing.T) { // L1
 	slow.Costly(t)
 	inUpgrade(t, func(t *testing.T, u *upgrade) {
-		feature := clusterversion.Feature{Name: "teleportation", Needs: clusterversion.V4}
+		feature := clusterversion.Feature{Name: "teleportation", Needs: clusterversion.Newest}
 		u.run(state.Bounds{}, "c2")
 		require.ErrorContains(t, u.of["c2"].Versions.Raise(t.Context()), "runs an older version (upgrade it)")
 		u.run(state.Bounds{}, "c1")
@@ -177,16 +177,16 @@ func TestAFeatureWaitsUntilAnOperatorRaisesTheVersion(t *testing.T) { // L1
 		u.run(state.Bounds{}, "c3")
 		err := u.of["c2"].Versions.Require(t.Context(), feature)
 		require.ErrorIs(t, err, persistence.ErrVersionTooLow)
-		require.ErrorContains(t, err, "teleportation needs cluster version 4, and this cluster has version 3")
-		u.has(clusterversion.V3)
+		require.ErrorContains(t, err, "teleportation needs cluster version 5, and this cluster has version 4")
+		u.has(clusterversion.Floor)
 
 		for _, s := range u.of { // followers and the leader, before and after the rise
 			require.NoError(t, s.Versions.Raise(t.Context()))
 			require.NoError(t, s.Versions.Require(t.Context(), feature))
 		}
 		cfg := u.config("c4", false)
-		raftstore.KnowOnly(clusterversion.V3)(&cfg)
-		require.ErrorContains(t, <-opened(cfg), "has cluster version 4, and c4 knows only version 3")
+		raftstore.KnowOnly(clusterversion.Floor)(&cfg)
+		require.ErrorContains(t, <-opened(cfg), "has cluster version 5, and c4 knows only version 4")
 	})
 }
 
@@ -198,7 +198,7 @@ func TestANewClusterStartsAtTheNewestVersion(t *testing.T) { // L1
 		want   clusterversion.Version
 	}{
 		"of this release":       {func(*raftstore.Config) {}, clusterversion.Newest},
-		"with an older founder": {raftstore.KnowOnly(clusterversion.V3), clusterversion.Floor},
+		"with an older founder": {raftstore.KnowOnly(clusterversion.Floor), clusterversion.Floor},
 		"with keep_old_formats": {keepOldFormats, clusterversion.Floor},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -222,6 +222,6 @@ func TestAnOutdatedReleaseIsRefusedEvenBelowTheFloor(t *testing.T) { // L1
 	t.Parallel()
 	c := newCrowd(t)
 	c.join("c1", true)
-	const hello = `{"Version":1,"Knows":2,"Name":"c2","ID":"c2#1","Process":1}`
-	require.Contains(t, c.greeted("c1", hello), "c2 runs a release before 0.5.0")
+	const hello = `{"Version":1,"Knows":3,"Name":"c2","ID":"c2#1","Process":1}`
+	require.Contains(t, c.greeted("c1", hello), "c2 runs a release before 0.6.0")
 }

@@ -19,7 +19,7 @@ import (
 // writer returns the codec for new values, which writes what the cluster version allows. A leader may reseal an old log
 // before that has reached the floor.
 func (r *Replica) writer() *Codec {
-	if r.ClusterVersion() >= clusterversion.Floor {
+	if r.ClusterVersion() >= clusterversion.V3 {
 		return r.typedCodec
 	}
 	return r.Codec

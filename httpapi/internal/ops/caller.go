@@ -14,7 +14,6 @@ import (
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/quota"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/openstack/keystone"
 	"ferrite/persistence"
@@ -30,8 +29,7 @@ type Site struct {
 	Images    namedimages.Catalog
 	Quota     *quota.Quota
 
-	Has        func(clusterversion.Feature) bool // the cluster may use it
-	Served     func(*node.Node) error            // nil if a live conductor has the node's group and drivers
+	Served     func(*node.Node) error // nil if a live conductor has the node's group and drivers
 	AutoCleans func(*node.Node) bool
 
 	URLHosts     []string
@@ -100,9 +98,6 @@ func (c Caller) Send(ctx context.Context, nodeUUID string, m node.Msg) (any, err
 	ctx, cancel := context.WithTimeout(ctx, c.CommandWait)
 	defer cancel()
 
-	if request, _ := m.(node.SetProvision); request.Changes != nil && !c.Has(clusterversion.Operations) {
-		return nil, c.sendApart(ctx, nodeUUID, request)
-	}
 	return c.Commands.Do(ctx, nodeUUID, c.Meta, m)
 }
 

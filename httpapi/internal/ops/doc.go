@@ -7,7 +7,7 @@
 //
 // # Commits
 //
-// With clusterversion.Operations, each of these is one message, of which the rules commit all or nothing:
+// Each of these is one message, of which the rules commit all or nothing:
 //
 //   - the start of a deployment or a rebuild, with its changes to the node;
 //   - the creation of a node with its port groups, ports, volume connectors and volume targets, if they fit into one log entry;

@@ -54,8 +54,8 @@ func Enroll(ctx context.Context, c Caller, q Enrollment) (wire.Arrived, error) {
 	return enroller{c, q}.run(ctx, intake.Enroll)
 }
 
-// TakeOver copies a node from Ironic, and takes its next step towards its goal if that is asked for. It needs
-// clusterversion.Operations. The outcome is also valid after an error.
+// TakeOver copies a node from Ironic, and takes its next step towards its goal if that is asked for.
+// The outcome is also valid after an error.
 func TakeOver(ctx context.Context, c Caller, q Enrollment) (wire.Arrived, error) {
 	return enroller{c, q}.run(ctx, intake.TakeOver)
 }

@@ -8,7 +8,6 @@ import (
 
 	"ferrite/fleet/enroll/intake"
 	"ferrite/httpapi/internal/quota"
-	"ferrite/internal/clusterversion"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -40,7 +39,7 @@ func splitMachine(writes []intake.Write) (machine machineWrites, rest []intake.W
 // which are all of them if there is no such node, or if one commit cannot create it.
 func (e enroller) createMachine(ctx context.Context, writes []intake.Write) ([]intake.Write, error) {
 	machine, rest := splitMachine(writes)
-	if machine.node == nil || len(machine.parts) == 0 || !e.Has(clusterversion.Operations) {
+	if machine.node == nil || len(machine.parts) == 0 {
 		return writes, nil
 	}
 

@@ -24,13 +24,7 @@ func (m *Runner) confirm(c *cobra.Command, what string, names []string) error {
 	j := &m.job
 	order := consent.Order{What: what, Verb: j.request.Verb, Target: j.request.Target, Names: names, Selected: Selects(c), API: j.api}
 	order.Installer = m.Installer
-	order.Plan = func(ctx context.Context) (*client.Plan, error) {
-		plan, err := j.plan(ctx, names)
-		if err == nil && j.operation.plansWithOldImage() {
-			plan.Text = nil // it would name that image
-		}
-		return plan, err
-	}
+	order.Plan = func(ctx context.Context) (*client.Plan, error) { return j.plan(ctx, names) }
 	switch {
 	case j.api == nil:
 	case j.dryRun:

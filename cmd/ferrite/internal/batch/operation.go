@@ -27,9 +27,6 @@ type Operation struct {
 	Ended func(name string, unchanged bool, err error) (string, error)
 }
 
-// plansWithOldImage reports whether the plan is that of a bare rebuild, as 0.5.0 needs it. In an upgrade, a newer conductor may answer.
-func (o Operation) plansWithOldImage() bool { return o.Plan.Target == "rebuild" && o.Plan.Args == nil }
-
 // Offer says which operation the command carries out.
 func (m *Runner) Offer(api *client.Client, o Operation) {
 	j := &m.job

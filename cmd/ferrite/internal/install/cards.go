@@ -14,18 +14,14 @@ import (
 	"ferrite/inventory"
 )
 
-// inspected is what a plan reads of an inventory.
-type inspected struct{ Disks, Interfaces []any }
-
-// readInventory returns nothing for a node without an inventory. The right to read it, and a conductor that has inventories, are asked
-// for only if it is needed.
-func readInventory(ctx context.Context, api *client.Client, id string, needed bool) (inspected, error) {
-	var found struct{ Inventory inspected }
+// readNICs returns the interfaces of a node's inventory, or nothing if the caller cannot get one.
+func readNICs(ctx context.Context, api *client.Client, id string) ([]any, error) {
+	var found struct{ Inventory struct{ Interfaces []any } }
 	err := api.Do(ctx, http.MethodGet, "/v1/nodes/"+id+"/inventory", nil, &found)
-	if client.Status(err) == http.StatusNotFound || unavailable(err) && !needed {
-		return inspected{}, nil
+	if client.Status(err) == http.StatusNotFound || unavailable(err) {
+		return nil, nil
 	}
-	return found.Inventory, err
+	return found.Inventory.Interfaces, err
 }
 
 func unavailable(err error) bool {
@@ -63,8 +59,8 @@ func readPorts(ctx context.Context, api *client.Client, id string, m *instance.M
 // Cards returns a function that reads the network cards of a node, by its UUID, from its ports, port groups and inventory.
 func Cards(ctx context.Context, api *client.Client) func(id string) (hostaddr.Cards, error) {
 	return func(id string) (hostaddr.Cards, error) {
-		found, err := readInventory(ctx, api, id, false)
-		m := instance.Machine{NICs: found.Interfaces}
+		nics, err := readNICs(ctx, api, id)
+		m := instance.Machine{NICs: nics}
 		if err == nil {
 			err = readPorts(ctx, api, id, &m)
 		}

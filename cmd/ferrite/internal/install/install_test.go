@@ -6,18 +6,13 @@ package install
 import (
 	"cmp"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
-
-	"ferrite/client"
-	"ferrite/deploy/instance"
 )
 
 // images is a web server with files by path, and what was asked for.
@@ -75,32 +70,5 @@ func TestWhatIsLearntOfAnImage(t *testing.T) {
 	}
 	if _, err := FindImage(t.Context(), io.Discard, "file:///disk.raw", ""); err == nil || !strings.Contains(err.Error(), "http") {
 		t.Errorf("a file is an image: %v", err)
-	}
-}
-
-// A rival's deployment begins after one of the command's first requests. Whatever the command sends later must not take effect.
-func TestADeploymentLeavesTheNodeToAQuickerRival(t *testing.T) {
-	for _, rivalAfter := range []int64{1, 2, 3} { // the fourth request starts the deployment
-		var requests atomic.Int64
-		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			state, version := "available", `"1"`
-			if requests.Add(1) > rivalAfter {
-				state, version = "deploying", `"2"`
-			}
-			if want := r.Header.Get("If-Match"); want != "" && want != version {
-				w.WriteHeader(http.StatusPreconditionFailed)
-				return
-			}
-			if r.Method != http.MethodGet && state == "deploying" {
-				t.Errorf("%s %s has changed the rival's node", r.Method, r.URL)
-			}
-			w.Header().Set("ETag", version)
-			_ = json.NewEncoder(w).Encode(map[string]any{"uuid": "n1", "provision_state": state})
-		}))
-		_, err := Order{Request: instance.Request{Image: "file:///a", Configdrive: "http://a/drive"}, older: true}.Start(t.Context(), client.New(s.URL), "n1")
-		s.Close()
-		if err == nil || !strings.Contains(err.Error(), `it is "deploying" and was left alone`) {
-			t.Errorf("rival after %d requests: %v", rivalAfter, err)
-		}
 	}
 }

@@ -15,9 +15,6 @@ import (
 // PlanJob returns the job that would destroy the same as the order. It has all that the choice of the root disk depends on, but not the
 // config drive or the answer file, which may be large and hold secrets.
 func (o Order) PlanJob() client.JobRequest {
-	if o.Rebuild && o.older {
-		return client.JobRequest{Verb: "provision", Target: o.Verb()}
-	}
 	if o.Installer != nil {
 		bare := *o.Installer
 		bare.AnswerFile, bare.Arguments, bare.UntilPowerOff = nil, "", true
@@ -35,17 +32,12 @@ func (o Order) Job(names []string, detached bool) (client.JobRequest, error) {
 	if o.IP != "" || driveSize(o.Configdrive) > maxText || !utf8.ValidString(node.Text(parts["user_data"])) {
 		return client.JobRequest{}, errors.New("a job takes neither --ip nor a large or binary --config-drive")
 	}
-	if o.older && (o.Rebuild || o.Configdrive != nil) {
-		return client.JobRequest{}, errors.New("a job of 0.5.0 takes neither --config-drive nor a rebuild with changes")
-	}
 
 	q := o.Request
 	q.DryRun = false // a job has a dry run of its own
 	q.SkipInstalled = !detached
-	q.SpareReserved = q.SpareReserved && !detached // the selector of a detached job leaves them out, in every release
-	if !o.older || !detached {
-		q.Seen = o.seen(names...)
-	}
+	q.SpareReserved = q.SpareReserved && !detached // the selector of a detached job leaves them out
+	q.Seen = o.seen(names...)
 	return jobOf(q), nil
 }
 

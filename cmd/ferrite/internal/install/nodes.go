@@ -79,9 +79,6 @@ func (o *Order) Reinstall() error {
 
 // Reserved returns what the conductor's plan says about reserved nodes. Without a plan, each of them refuses its own request.
 func (o Order) Reserved(ctx context.Context, api *client.Client, names []string) []client.PlanNotice {
-	if o.older {
-		return o.reservedByRecords(names)
-	}
 	plan, err := api.Plan(ctx, client.JobRequest{Verb: "provision", Target: o.Verb(), Selector: batch.SelectorOf(names)})
 	if err != nil {
 		return nil

@@ -29,7 +29,6 @@ type Order struct {
 	instance.Request // with the image as it was found
 
 	nodes map[string]*client.Node // as they were before the question, by the names that the user gave
-	older bool                    // the conductor is of the previous release
 }
 
 // ChangesNothing reports whether a rebuild keeps the image and the config drive.
@@ -58,7 +57,7 @@ func (o Order) Start(ctx context.Context, api *client.Client, name string) (*cli
 	}
 
 	for range deployTries {
-		if started, err := o.sendToEitherRelease(ctx, api, name, q); client.Status(err) != http.StatusPreconditionFailed {
+		if started, err := send(ctx, api, name, q); client.Status(err) != http.StatusPreconditionFailed {
 			return started, err
 		}
 	}

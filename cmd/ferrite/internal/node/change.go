@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/http"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -100,7 +99,7 @@ For several nodes or a selector, "on" keeps earlier reasons. "off" names them, a
 			case many && !evenIfInUse:
 				api = api.InBatch()
 			case verb == "off" && (many || m.NeedsJob()):
-				job = endingAllHolds(c.Context(), api, job, names)
+				job.Args = map[string]any{"even_if_in_use": true}
 			}
 
 			m.OfferJob(api, job, "maintenance "+verb)
@@ -136,14 +135,4 @@ func powerFailureWarnings(ctx context.Context, api *client.Client, names []strin
 		}
 	}
 	return warnings
-}
-
-// endingAllHolds lets a job end "may be in use". A conductor of 0.5.0 refuses that argument, and needs none.
-func endingAllHolds(ctx context.Context, api *client.Client, job client.JobRequest, names []string) client.JobRequest {
-	job.Args = map[string]any{"even_if_in_use": true}
-	job.Selector = batch.SelectorOf(names)
-	if _, err := api.Plan(ctx, job); client.Status(err) == http.StatusBadRequest {
-		job.Args = nil
-	}
-	return job
 }

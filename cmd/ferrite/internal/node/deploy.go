@@ -154,7 +154,6 @@ func (d *deployCommand) choose(c *cobra.Command, api *client.Client, order *inst
 	if err := order.ReadNodes(c.Context(), api, names); err != nil {
 		return nil, err
 	}
-	order.FindRelease(c.Context(), api, names[0])
 	if d.options.Reinstalls() {
 		if err := order.Reinstall(); err != nil {
 			return nil, err

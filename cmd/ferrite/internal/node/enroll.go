@@ -38,7 +38,6 @@ type enrollment struct {
 	dryRun                                 bool
 
 	rowOfSerial map[string]string // the names of the machines, by their serial numbers in lower case
-	previous    previousRelease
 	warnings    nodeWarnings
 }
 
@@ -116,7 +115,6 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 		return cmdutil.Explain(err, a)
 	}
 	if e.ironic.url != "" {
-		e.previous.findMoves(enrolled)
 		if records, err = e.fromIronic(c, api, args, defaults); err != nil {
 			return err
 		}

@@ -34,9 +34,9 @@ func (e *enrollment) bring(ctx context.Context, api *client.Client, m *enroll.Ma
 	isNew := m.UUID == ""
 	a := m.Arrival(e.Wait)
 	for {
-		found, err := e.send(ctx, api, a)
+		found, err := sendArrival(ctx, api, a)
 		for try := 1; try < enrollTries && client.Status(err) == http.StatusServiceUnavailable && ctxtime.Sleep(ctx, time.Second); try++ {
-			found, err = e.send(ctx, api, a)
+			found, err = sendArrival(ctx, api, a)
 		}
 		if found.State != "" {
 			m.UUID = a.UUID
@@ -55,17 +55,10 @@ func (e *enrollment) bring(ctx context.Context, api *client.Client, m *enroll.Ma
 	}
 }
 
-func (e *enrollment) send(ctx context.Context, api *client.Client, a wire.Arrival) (found wire.Arrived, _ error) {
+func sendArrival(ctx context.Context, api *client.Client, a wire.Arrival) (found wire.Arrived, _ error) {
 	const path = "/v1/x/enroll/machine"
-	if e.previous.serves(a) {
-		return e.previous.send(ctx, api, a)
-	}
-
 	err := api.Do(ctx, http.MethodPost, path, a, &found)
-	switch {
-	case e.previous.stepsIn(err):
-		return e.previous.send(ctx, api, a)
-	case found.Error != "":
+	if found.Error != "" {
 		return found, &client.Error{Method: http.MethodPost, Path: path, Status: found.Status, Text: found.Error}
 	}
 	return found, err

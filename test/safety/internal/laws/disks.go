@@ -57,7 +57,7 @@ func (j *judge) replaced(disk string) {
 
 func (j *judge) rootChanged() {
 	j.changedAt, j.blank, j.byInstaller = j.now, false, j.installing
-	if j.installing || j.now <= j.mixed { // 0.5.0 keeps no listing
+	if j.installing {
 		return
 	}
 	j.listedAt = j.now
