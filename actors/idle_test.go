@@ -21,6 +21,7 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -217,6 +218,19 @@ func TestAnActorStaysUntilTheReplicaHasItsRecord(t *testing.T) { // R3, S22
 
 		store.lags.Store(false)
 		w.letActorsStop()
+	})
+}
+
+func TestAnActorKeepsItsSeatForAMessageOnItsWay(t *testing.T) { // S22
+	bubble.Test(t, func(t *testing.T) {
+		w := newWorld(t, func(c *Config) { c.IdleTime = time.Hour })
+		id := w.create(nil)
+		s := w.f.seatOf(id)
+		before := s.count()
+		w.sendInOrder(id, 1)
+
+		assert.False(t, s.vacate(before, keepsake{}))
+		assert.NotNil(t, s.occupant())
 	})
 }
 

@@ -93,3 +93,15 @@ func TestMembersInBatchesOfAnySizeHaveTheSameCheckpoints(t *testing.T) { // L8
 	require.Len(t, one.Digests(), 3)
 	require.Equal(t, one.Digests(), all.Digests())
 }
+
+func TestTheLastEntryIsNotAppliedAgain(t *testing.T) {
+	l := newLedgerTest(t, storage.NewTree())
+	e, err := l.Prepare(persistence.Tx{Events: []persistence.Event{{Subject: "s"}}})
+	require.NoError(t, err)
+	batch := []LogEntry{{Rev: l.Applied() + 1, Data: e.Encode()}}
+	require.Equal(t, []Outcome{{Rev: batch[0].Rev}}, l.Apply(batch))
+	once := l.Digests()
+
+	require.Equal(t, []Outcome{{}}, l.Apply(batch))
+	require.Equal(t, once, l.Digests())
+}
