@@ -189,6 +189,10 @@ var faults = map[Fault]string{
 	NeedsSystem:     "refuses SimpleUpdate unless the system is its target, as sushy-tools does",
 	TwoMakes:        "has a second network adapter of another make",
 
+	AMIFlashing:   "shows a running update only in AMI's part of the update service",
+	ForbiddenTask: "lists a running update, and after it a task that answers 403",
+	ShowsRestart:  "shows PoweringOff for 4 s after a graceful restart, then Off for 8 s",
+
 	Pauses:          "shows Paused instead of going off, until it gets a reset",
 	BrokenBaseboard: "answers 500 for the system of its GPU baseboard (ami)",
 	PartialSystem:   "shows its system with status 500, as OpenBMC does while one of its daemons fails",

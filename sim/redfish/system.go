@@ -144,6 +144,8 @@ func (c *call) reset() answer {
 		return failure(http.StatusConflict, "Base.1.12.ActionParameterValueConflict", "The value On conflicts with the present state.", "ResetType", "On")
 	case c.fault == AsyncFails && (command == "reset" || command == "nmi"):
 		return c.accept(nil)
+	case c.fault == ShowsRestart && kind == "GracefulRestart" && on:
+		c.restartVisibly(from)
 	case c.fault == PassesOff && kind == "GracefulRestart" && on:
 		c.restartThroughOff(from)
 	case c.switchPaused(command), c.switchSlowly(command, from):

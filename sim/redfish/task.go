@@ -103,8 +103,11 @@ func (v *vendor) taskRoutes(r routes) {
 	})
 	r.static(root+"/TaskService", object{"ServiceEnabled": true, "Tasks": link(tasks)})
 	r.list(tasks, func(c *call) (all []object) {
-		if c.fault == StuckTask {
+		if c.fault == StuckTask || c.fault == ForbiddenTask {
 			all = append(all, object{"Id": "old", "Name": "Firmware update", "TaskState": "Running", "StartTime": "1999-12-01T12:00:00Z"})
+		}
+		if c.fault == ForbiddenTask {
+			all = append(all, object{"Id": "private"})
 		}
 		for _, t := range c.tasks {
 			if t.id == c.id {

@@ -25,6 +25,7 @@ func (v *vendor) updateRoutes(r routes) {
 	r.post(target, (*call).update)
 	v.taskRoutes(r)
 	v.activationRoutes(r)
+	v.othersWorkRoutes(r)
 	v.targetRoutes(r)
 }
 

@@ -4,6 +4,7 @@
 package tasks
 
 import (
+	"cmp"
 	"slices"
 
 	"ferrite/bmc/redfish/resource"
@@ -52,4 +53,13 @@ func ObserveService(o object) (s Observation, shown bool) {
 		s.Progress, s.messages = Finished, o.Object(v.at...).Objects("Result")
 	}
 	return s, s.State != "" && !o.Has("TaskState") && !o.Has("JobState")
+}
+
+// ShowsWrite reports whether an update service is at work on anybody's update.
+func ShowsWrite(service object) bool {
+	ami := service.Object("Oem", "AMIUpdateService")
+	amiState := cmp.Or(ami.Text("UpdateInformation", "UpdateStatus"), ami.Text("UpdateStatus"))
+	amiWrites := slices.Contains([]string{"Preparing", "Downloading", "VerifyingFirmware", "Flashing"}, amiState)
+	iloWrites := slices.Contains(iloService.running, iloService.state(service))
+	return amiWrites || iloWrites || service.Text("Status", "State") == "Updating"
 }

@@ -5,6 +5,7 @@ package update
 
 import (
 	"cmp"
+	"net/http"
 	"path"
 	"regexp"
 	"slices"
@@ -67,8 +68,7 @@ func (b BMC) openWorkExcept(about *regexp.Regexp, harmless func(object) bool) (m
 		return most, false, err
 	}
 	service, err := b.Optional(root.Link("UpdateService"))
-	latest, _ := tasks.ObserveService(service)
-	if service.Text("Status", "State") == "Updating" || b.System.Text("Status", "State") == "Updating" || latest.Progress == tasks.Running {
+	if tasks.ShowsWrite(service) || b.System.Text("Status", "State") == "Updating" {
 		return tasks.Observation{State: "the BMC reports an update"}, true, nil
 	}
 	for _, list := range [][2]string{{"Tasks", "Tasks"}, {"JobService", "Jobs"}} {
@@ -86,7 +86,8 @@ func (b BMC) openWorkExcept(about *regexp.Regexp, harmless func(object) bool) (m
 	return most, found, err
 }
 
-// listed reads the members of a service's collection, from the end. With an error, it returns those that follow the failed one.
+// listed reads the members of a service's collection, from the end. With an error, it returns those that it has read.
+// It goes on after a forbidden member, which may just be another user's.
 func (b BMC) listed(servicePath, name string) ([]object, error) {
 	service, err := b.Optional(servicePath)
 	if service.Link(name) == "" {
@@ -102,8 +103,13 @@ func (b BMC) listed(servicePath, name string) ([]object, error) {
 	}
 
 	var members []object
+	var forbidden error
 	for _, at := range slices.Backward(paths) {
 		member, err := b.Optional(at)
+		if resource.Status(err) == http.StatusForbidden {
+			forbidden = err
+			continue
+		}
 		if err != nil {
 			return members, err
 		}
@@ -111,7 +117,7 @@ func (b BMC) listed(servicePath, name string) ([]object, error) {
 			members = slices.Insert(members, 0, member)
 		}
 	}
-	return members, nil
+	return members, forbidden
 }
 
 // pendingSettings reports whether the next boot changes BIOS settings.
