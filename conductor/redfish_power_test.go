@@ -4,6 +4,10 @@
 package conductor
 
 import (
+	"crypto/tls"
+	"fmt"
+	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -84,6 +88,36 @@ func TestAPowerOffOutlastsASoftReboot(t *testing.T) {
 			})
 		})
 	}
+}
+
+// restartAtBMC restarts machine i gracefully, as another tool would.
+func (r *guardRig) restartAtBMC(i int) {
+	info := r.redfish.DriverInfo(i)
+	url := r.redfish.URL(i) + r.redfish.BMC(i).SystemPath() + "/Actions/ComputerSystem.Reset"
+	q, err := http.NewRequestWithContext(r.t.Context(), "POST", url, strings.NewReader(`{"ResetType":"GracefulRestart"}`))
+	require.NoError(r.t, err)
+	q.SetBasicAuth(node.Text(info["redfish_username"]), node.Text(info["redfish_password"]))
+	q.Header.Set("Content-Type", "application/json")
+	q.Close = true
+
+	web := http.DefaultTransport.(*http.Transport).Clone()
+	web.TLSClientConfig = &tls.Config{InsecureSkipVerify: true}
+	answer, err := web.RoundTrip(q)
+	require.NoError(r.t, err)
+	require.NoError(r.t, answer.Body.Close())
+	require.Less(r.t, answer.StatusCode, 300)
+}
+
+func TestASoftPowerOffDuringAnotherToolsRebootStaysSoft(t *testing.T) {
+	onGateRig(t, 1, withForcedPower, func(r *guardRig) {
+		name := r.redfishTenant(0, simredfish.ShowsRestart)
+		r.restartAtBMC(0)
+
+		n := r.askPower(name, node.SoftPowerOff, 3*time.Minute)
+		assert.Equal(r.t, node.PowerOff, n.PowerState)
+		assert.False(r.t, r.bmcs.BMC(0).Power())
+		assert.NotContains(r.t, fmt.Sprint(r.redfish.BMC(0).Stats().Log), "ForceOff")
+	})
 }
 
 func TestAShutdownThatEndsInPausedIsNoPowerOff(t *testing.T) {

@@ -147,3 +147,52 @@ func TestARefusedStartOfARebootHasAKnownOutcome(t *testing.T) {
 		assert.Equal(t, node.PowerOff, done.State)
 	})
 }
+
+// shuttingDown shows each of its states for ten seconds, and then stays in the last. Like the Redfish driver, it takes
+// no shutdown during another one.
+type shuttingDown struct {
+	began  time.Time
+	states []node.PowerState
+	sent   int
+}
+
+func (m *shuttingDown) PowerState(context.Context, *node.Node) (node.PowerState, error) {
+	return m.states[min(int(time.Since(m.began).Seconds())/10, len(m.states)-1)], nil
+}
+
+func (m *shuttingDown) SetPower(ctx context.Context, n *node.Node, _ bmc.Action, _ bmc.Permit) error {
+	if state, _ := m.PowerState(ctx, n); state == node.PowerOn {
+		m.sent++
+		m.states = []node.PowerState{node.PowerOff}
+	}
+	return nil
+}
+
+func TestAShutdownThatIsUnderWayMayBeAReboot(t *testing.T) {
+	const down, off, up, on = node.PoweringOff, node.PowerOff, node.PoweringOn, node.PowerOn
+	for name, c := range map[string]struct {
+		states []node.PowerState
+		sent   int
+		want   node.PowerState
+	}{
+		"a shutdown":                {[]node.PowerState{down, off}, 0, off},
+		"a reboot":                  {[]node.PowerState{down, off, on}, 1, off},
+		"a reboot that is not off":  {[]node.PowerState{down, up, on}, 1, off},
+		"a shutdown without an end": {[]node.PowerState{down}, 0, down},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			m := &shuttingDown{began: time.Now(), states: c.states}
+			n := &node.Node{UUID: "n", Intent: &node.Intent{Verb: node.VerbPower, Target: node.SoftPowerOff}}
+			r := runner(t.Context(), &bmc.Driver{Power: m, Caps: bmc.Capabilities{Retry: time.Minute}}, nil)
+			r.Permits.Grant(n, permit.Now())
+			e := node.Effect{Act: node.SoftPowerOff, Want: off, Read: true, Timeout: time.Minute}
+			done, _ := r.unprotected(n).drivePower(e)
+
+			assert.Equal(t, c.sent, m.sent, name)
+			assert.Equal(t, c.want, done.State, name)
+			assert.Equal(t, c.want == off, done.Err == "", name)
+			assert.False(t, done.Already, name)
+			assert.LessOrEqual(t, time.Since(m.began), time.Minute, name)
+		})
+	}
+}

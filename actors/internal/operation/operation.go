@@ -64,7 +64,8 @@ type Op struct {
 	acts  gate.Acts
 	admit Admit
 
-	turnUsed bool // P10: of the turn in which a forced power-on was begun
+	turnUsed    bool // P10: of the turn in which a forced power-on was begun
+	metShutdown bool // followShutdown has run, which it does only once
 }
 
 // Admit asks the gate about the next command, with fresh records. An error that wraps bmc.ErrPermit says that there are none yet.

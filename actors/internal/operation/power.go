@@ -70,6 +70,8 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 			return node.Done{}, false
 		case err == nil && state == e.Want:
 			return node.Done{Already: true, State: state}, true
+		case state == node.PoweringOff && e.Act == node.SoftPowerOff && !o.metShutdown:
+			return o.followShutdown(d, e)
 		case !e.Again && o.switchesUnread(err):
 		case err != nil && !e.Again:
 			return node.Done{ReadErr: err.Error(), LoginRefused: errors.Is(err, bmc.ErrLogin)}, true
@@ -127,6 +129,33 @@ func (o *Op) switchOffAfterReboot(d *bmc.Driver, e node.Effect) (node.Done, bool
 
 	e.Timeout = max(e.Timeout-time.Since(began), span)
 	return o.drivePower(e)
+}
+
+// followShutdown is a soft power-off of a machine that is shutting down already. That may be somebody's reboot, after
+// which the machine needs a shutdown of its own. Otherwise the power sync would cut its power.
+func (o *Op) followShutdown(d *bmc.Driver, e node.Effect) (node.Done, bool) {
+	o.metShutdown = true
+	end := time.Now().Add(min(e.Timeout, endless))
+
+	var s reading
+	for s.state != node.PowerOn && s.state != node.PowerOff {
+		if !time.Now().Before(end) {
+			text := fmt.Sprintf("Failed to set node power state to %s. The shutdown that was under way has not been seen "+
+				"to end within %s. Wait for it, or end it with power off.", e.Want, e.Timeout.Round(time.Second))
+			return node.Done{Taken: true, State: s.state, Err: text}, true
+		}
+		if !o.r.Sleep(min(startupPause*o.r.FirstRead, time.Until(end))) {
+			return node.Done{}, false
+		}
+		s.read(o, d, time.Until(end)+leastRead*o.r.FirstRead)
+	}
+
+	e.Timeout = max(time.Until(end), 0)
+	e.Grace = 0
+	e.MayRestart = s.state == node.PowerOff
+	done, finished := o.drivePower(e)
+	done.Already = false // it ran when the operation began
+	return done, finished
 }
 
 // switchesUnread reports whether the command is sent although the reading has failed with err: somebody has asked for just this
