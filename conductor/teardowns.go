@@ -22,7 +22,7 @@ func (t teardownLimit) Status() httpapi.TeardownStatus {
 		return s
 	}
 	r, now := t.c.teardowns.Read(), time.Now()
-	s.Counted, s.Remaining, s.Allowed = r.Counted(now), new(r.Room(s.Limit, now)), r.Allowance(now)
+	s.Counted, s.Remaining, s.Allowed = r.Counted(), new(r.Room(s.Limit, now)), r.Allowance(now)
 	s.Tripped, s.TrippedAt, s.LiftedAt, s.LiftedBy = r.Tripped(), r.TrippedAt, r.LiftedAt, r.LiftedBy
 	if s.Allowed > 0 {
 		s.AllowedUntil = r.AllowedUntil

@@ -73,7 +73,7 @@ func (r *rig) send(id string, meta node.Meta) error {
 
 func (r *rig) undeploy(id string) error { return r.send(id, node.Meta{}) }
 
-func (r *rig) counted() int { return r.Read().Counted(time.Now()) }
+func (r *rig) counted() int { return r.Read().Counted() }
 
 func limited(err error) bool {
 	e, ok := errors.AsType[*node.Error](err)
@@ -99,6 +99,7 @@ func TestTheLimitIsExactAtSeveralConductors(t *testing.T) { // T1
 func TestTheHourMovesButATripStays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, 2)
+		go func() { _ = r.Run(t.Context()) }()
 		first, second := r.active(), r.active()
 		require.NoError(t, r.undeploy(first))
 		require.NoError(t, r.undeploy(second))
@@ -115,6 +116,23 @@ func TestTheHourMovesButATripStays(t *testing.T) {
 		assert.Equal(t, before, r.store.Applied(), "neither writes to the log")
 		require.NoError(t, r.Lift(t.Context(), "ann", 0, 0))
 		assert.NoError(t, r.undeploy(first))
+	})
+}
+
+func TestAMachineCountsForAnHourWhateverClockHasCountedIt(t *testing.T) { // S11
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t, 3)
+		go func() { _ = r.Run(t.Context()) }()
+		require.NoError(t, r.update(t.Context(), func(record *Record, now time.Time) bool {
+			record.count("behind", 1, now.Add(-2*time.Hour))
+			record.count("ahead", 2, now.Add(2*time.Hour))
+			return true
+		}))
+
+		time.Sleep(time.Hour)
+		assert.Equal(t, 2, r.counted())
+		time.Sleep(time.Minute)
+		assert.Zero(t, r.counted())
 	})
 }
 

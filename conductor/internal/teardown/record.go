@@ -8,15 +8,12 @@ import (
 	"time"
 )
 
-// window is how long a machine counts against the limit.
-const window = time.Hour
-
 // keptAllowed bounds the machines that the record remembers of an allowance. The others are bounded by the limit.
 const keptAllowed = 200
 
 // Record is the value of persistence.TeardownsKey. Its times are those of the conductors that wrote them.
 type Record struct {
-	Machines  []machine `json:",omitempty"` // counted since the last lift, oldest first
+	Machines  []machine `json:",omitempty"` // counted, until a lift or Limiter.Run removes them; oldest first
 	TrippedAt time.Time `json:",omitzero"`  // zero = it has not tripped since the last lift
 
 	LiftedAt     time.Time `json:",omitzero"`
@@ -33,15 +30,13 @@ type machine struct {
 	Allowed bool   `json:"a,omitempty"` // it was taken from the allowance
 }
 
-func (m machine) expired(now time.Time) bool { return now.Sub(time.Unix(m.At, 0)) > window }
-
 // Tripped reports whether teardowns are refused until an admin lifts the limit.
 func (r *Record) Tripped() bool { return !r.TrippedAt.IsZero() }
 
 // Counted returns how many machines count against the limit.
-func (r *Record) Counted(now time.Time) (count int) {
+func (r *Record) Counted() (count int) {
 	for _, m := range r.Machines {
-		if !m.Allowed && !m.expired(now) {
+		if !m.Allowed {
 			count++
 		}
 	}
@@ -61,14 +56,14 @@ func (r *Record) Room(limit int, now time.Time) int {
 	if r.Tripped() {
 		return 0
 	}
-	return max(limit-r.Counted(now), 0) + r.Allowance(now)
+	return max(limit-r.Counted(), 0) + r.Allowance(now)
 }
 
 // find returns the index of a node that counts already, or -1.
 func (r *Record) find(uuid string, now time.Time) int {
 	return slices.IndexFunc(r.Machines, func(m machine) bool {
 		lapsed := m.Allowed && now.After(r.AllowedUntil)
-		return m.Node == uuid && !m.expired(now) && !lapsed
+		return m.Node == uuid && !lapsed
 	})
 }
 
@@ -86,8 +81,8 @@ func (r *Record) count(uuid string, request uint32, now time.Time) {
 		next.Allowed = true
 		r.Allowed--
 	}
-	r.Machines = append(slices.DeleteFunc(r.Machines, func(m machine) bool { return m.Node == uuid || m.expired(now) }), next)
-	if len(r.Machines)-r.Counted(now) > keptAllowed {
+	r.Machines = append(slices.DeleteFunc(r.Machines, func(m machine) bool { return m.Node == uuid }), next)
+	if len(r.Machines)-r.Counted() > keptAllowed {
 		oldest := slices.IndexFunc(r.Machines, func(m machine) bool { return m.Allowed })
 		r.Machines = slices.Delete(r.Machines, oldest, oldest+1)
 	}
