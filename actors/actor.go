@@ -391,6 +391,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 		env.Facts.Outdated = a.f.outdated(a.n)
 	}
 	env.Facts.Skipped = wallclock.Skipped
+	env.Facts.ServedSince = env.Now.Add(-time.Since(a.seat.since))
 	env.Quiet = a.n != nil && a.fence.passed(a.n.Fenced)
 	if a.f.cfg.Groups != nil {
 		env.Policy.Groups = a.f.cfg.Groups()

@@ -45,7 +45,7 @@ func (f *Fleet) lookAtTask(n *node.Node, t node.BMCTask) (seen node.TaskSeen, pa
 	pause = unwatchedPause
 	defer f.catch(new(error), "a read failed in our own code", "node", n.UUID)
 	if d := f.driver(n, t.Interface()); d != nil && d.Watcher != nil {
-		seen, pause = d.Watcher.WatchTask(f.ctx, n, t)
+		seen, pause = d.Watcher.WatchTask(f.serving(n.UUID), n, t)
 		ok = f.ctx.Err() == nil
 	}
 	return seen, pause, ok

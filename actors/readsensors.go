@@ -86,8 +86,9 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (any,
 	if q, ok := m.(node.RefreshHardware); ok {
 		return f.readHardware(ctx, n, q)
 	}
-	if _, ok := m.(node.GetFirmwareWrite); ok {
-		return f.findWrite(ctx, n), nil
+	switch m.(type) {
+	case node.GetFirmwareWrite, lookBeforeStart:
+		return f.findWrite(ctx, n, m), nil
 	}
 	if err := f.live.Load().Policy.Refuses(op, n, "management"); err != nil {
 		return nil, err

@@ -4,16 +4,21 @@
 package actors
 
 import (
+	"context"
 	"sync"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 )
 
 // seat is the address of a virtual actor. It exists from a node's activation until the node is deleted or leaves this conductor, and
 // holds a running actor only while there is work (S22).
 type seat struct {
+	since time.Time // of the activation, with its monotonic reading
+
 	mu   sync.Mutex // guards the fields below; it is taken after Fleet.mu
 	pid  *actor.PID // nil = no actor runs
 	sent uint64     // counts the messages
@@ -77,6 +82,15 @@ func (f *Fleet) seatOf(uuid string) *seat {
 	return f.seats[uuid]
 }
 
+// serving returns the context for a driver that may end a wait of a node (S11).
+func (f *Fleet) serving(uuid string) context.Context {
+	since := time.Now()
+	if s := f.seatOf(uuid); s != nil {
+		since = s.since
+	}
+	return wallclock.WithServedSince(f.ctx, since)
+}
+
 // post sends a message to a node's actor, and reports whether the node is active here. If only is not nil, no later activation of the
 // node gets the message.
 func (f *Fleet) post(uuid string, only *seat, m any) bool {
@@ -120,7 +134,7 @@ func (f *Fleet) ensureLocked(m *activate) *seat {
 	if s := f.seats[m.uuid]; s != nil {
 		return s
 	}
-	s := &seat{}
+	s := &seat{since: time.Now()}
 	f.seats[m.uuid] = s
 	m.seat = s
 

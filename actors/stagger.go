@@ -12,9 +12,12 @@ func (a *nodeActor) staggers(m node.Msg, d node.Decision) bool {
 	if !ok {
 		return false
 	}
-	forcesOn := d.Synced != nil && d.Synced.Forced && d.Synced.To == node.PowerOn
 	if sample.Turn {
-		return !forcesOn
+		return !forcesOn(d)
 	}
-	return forcesOn && a.f.sweep.Stagger(a.n, sample)
+	return forcesOn(d) && a.f.sweep.Stagger(a.n, sample)
+}
+
+func forcesOn(d node.Decision) bool {
+	return d.Synced != nil && d.Synced.Forced && d.Synced.To == node.PowerOn
 }

@@ -62,7 +62,7 @@ func (f *Fleet) runStep(n *node.Node, e node.Effect) (node.Done, bool) {
 	if !served || !f.mayRun(n, e.Step) {
 		return node.Done{Err: fmt.Sprintf("node does not support this step: %s.%s", e.Step.Interface, e.Step.Step), Cause: node.Unsupported}, true
 	}
-	ctx := f.ctx
+	ctx := f.serving(n.UUID)
 	if n.Intent.ChangesVIF() {
 		if err := f.checkVIFFree(n, e.Step); err != nil {
 			return node.Done{Err: err.Error(), Cause: node.Invalid}, true
@@ -102,7 +102,7 @@ func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 	if d.Follower == nil {
 		return node.Done{Err: fmt.Sprintf("no driver can report the progress of step %s.%s", e.Step.Interface, e.Step.Step), Unknown: true}, true
 	}
-	r, err := d.Follower.FollowStep(f.ctx, n, e.Step, e.Task)
+	r, err := d.Follower.FollowStep(f.serving(n.UUID), n, e.Step, e.Task)
 	if errors.Is(err, context.Canceled) {
 		return node.Done{}, false
 	}

@@ -9,9 +9,12 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/slow"
 	"ferrite/internal/wallclock"
+	"ferrite/node"
+	simredfish "ferrite/sim/redfish"
 )
 
 func TestAStepOfTheClockRestartsADeadlineOnce(t *testing.T) {
@@ -34,5 +37,39 @@ func TestAStepOfTheClockRestartsADeadlineOnce(t *testing.T) {
 		time.Sleep(90 * time.Second)
 		assert.Equal(t, "deploy failed", state())
 		assert.Regexp(t, `no sign of life 1\d\d s after power on`, r.want(http.StatusOK, "GET", "nodes/m0", ""))
+	})
+}
+
+func TestASuccessorWhoseClockIsAheadEndsNoWaitEarly(t *testing.T) { // S11
+	onGateRig(t, 3, withForcedPower, func(r *guardRig) {
+		wallclock.Shift(-3 * time.Hour)
+		defer wallclock.Unshift()
+
+		updated := r.redfishTenant(0, simredfish.SilentBoot)
+		aborted := r.redfishTenant(1, simredfish.SilentBoot)
+		r.redfishTenant(2, simredfish.StuckTask)
+		r.bmcs.BMC(2).SetPower(false)
+		for _, name := range []string{updated, aborted} {
+			r.serviceBIOS(name)
+			r.within(5*time.Minute, "the boot that writes", func() bool {
+				n := r.record(name)
+				task, _ := n.BMCTask()
+				return !task.Booted.IsZero() && n.Paused != nil
+			})
+		}
+		r.want(202, "PUT", "nodes/"+aborted+"/states/provision", `{"target":"abort"}`)
+		time.Sleep(time.Minute)
+
+		stop(r.t, r.c)
+		wallclock.Unshift()
+		r.c = start(r.t, r.cfg)
+		time.Sleep(3 * time.Minute)
+		assert.True(r.t, r.record(updated).Guard.HasTask())
+		assert.True(r.t, r.record(aborted).Guard.HasTask())
+		assert.False(r.t, r.bmcs.BMC(2).Power())
+
+		time.Sleep(20 * time.Minute)
+		require.Equal(r.t, node.Active, r.record(updated).ProvisionState)
+		assert.False(r.t, r.record(aborted).Guard.HasTask())
 	})
 }

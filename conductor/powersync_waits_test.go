@@ -49,6 +49,30 @@ func TestThePowerSyncWaitsForAnotherToolsWrite(t *testing.T) { // P12
 	})
 }
 
+func TestThePowerSyncStartsNoMachineDuringAWrite(t *testing.T) { // P12
+	faults := []simredfish.Fault{simredfish.StuckTask, simredfish.AMIFlashing, simredfish.ForbiddenTask}
+	onGateRig(t, len(faults), withForcedPower, func(r *guardRig) {
+		var names []string
+		for i, fault := range faults {
+			names = append(names, r.redfishTenant(i, fault))
+			r.bmcs.BMC(i).SetPower(false)
+		}
+
+		time.Sleep(15 * time.Minute)
+		for i, name := range names {
+			require.False(r.t, r.bmcs.BMC(i).Power(), faults[i])
+			require.Contains(r.t, r.record(name).LastError, "An automatic power-on waits")
+			require.NoError(r.t, r.redfish.BMC(i).SetFault(""))
+		}
+
+		time.Sleep(2 * time.Minute)
+		for i, name := range names {
+			require.True(r.t, r.bmcs.BMC(i).Power(), faults[i])
+			require.Empty(r.t, r.record(name).LastError)
+		}
+	})
+}
+
 func TestAStaleTaskHoldsThePowerSyncUpOnce(t *testing.T) { // P12
 	onGateRig(t, 1, withForcedPower, func(r *guardRig) {
 		name := r.redfishNode(r.redfish, 0, `,"deploy_interface":"fake"`)

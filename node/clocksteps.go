@@ -16,6 +16,12 @@ func (e *Env) Since(t time.Time) time.Duration {
 	return e.Now.Sub(t) - e.Facts.Skipped(t)
 }
 
+// Waited is Since for a wait that protects a machine. Another clock may have written the moment, so only the time for
+// which this conductor has served the node counts (S11).
+func (e *Env) Waited(t time.Time) time.Duration {
+	return min(e.Since(t), e.Now.Sub(e.Facts.ServedSince))
+}
+
 // SteppedWithin reports whether the clock has jumped forward in the last span of time.
 func (f *Facts) SteppedWithin(span time.Duration) bool {
 	return f.Skipped != nil && f.Skipped(f.Now.Add(-span)) > 0

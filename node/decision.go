@@ -25,7 +25,7 @@ type Decision struct {
 	Wait     bool      // the requester waits for the outcome (Done) of the operation instead of the commit
 
 	LeftInNeutron bool // Delete: a port may stay bound to the node
-	UnaskedCut    bool // P12: it cuts the power on Ferrite's own account, so a BMC that can show a firmware write is asked first
+	UnaskedCut    bool // P12: it cuts or starts the machine unasked, so the BMC is first asked for a firmware write
 }
 
 // EffectKind says what an Effect does.

@@ -75,6 +75,7 @@ func NewPolicy() Policy { return Policy{Valid: 10 * time.Second} }
 // Facts is what the node's driver says about it, computed by the caller before Step: pure, without asking the BMC.
 type Facts struct {
 	Skipped           ClockSteps      // of this conductor's clock
+	ServedSince       time.Time       // when this conductor took the node on, by its clock of now; zero = long ago
 	Now               time.Time       // for the protections that end by time; Step takes it from Env
 	PowerInvalid      string          // why driver_info cannot work for power, "" = valid
 	ManagementInvalid string          // likewise for management

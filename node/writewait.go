@@ -6,6 +6,7 @@ package node
 import "time"
 
 // Other tools write firmware too. A power cut that nobody has asked for waits while the BMC shows such a write (P12).
+// A start by the power sync waits too, and the names here count it as a cut.
 
 // WriteSign is what a BMC shows of firmware writes.
 type WriteSign string

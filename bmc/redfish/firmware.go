@@ -147,7 +147,7 @@ func (m *machine) flash(kind string, args object) (*node.Learned, error) {
 
 // awaitVersion checks the result of an update, and then turns to the one that was deferred for it.
 func (m *machine) awaitVersion(args object) (*node.Learned, error) {
-	if wait, _ := waitTime(args["wait"]); waited(m.node).Seconds() < float64(wait) {
+	if wait, _ := waitTime(args["wait"]); m.waited.Seconds() < float64(wait) {
 		return nil, pendingError("the pause that the request asks for is still pending")
 	}
 	t, _ := m.node.BMCTask()

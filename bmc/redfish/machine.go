@@ -73,7 +73,8 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, longCall(limit))
 	defer cancel()
-	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p, waited: waited(n)}
+	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p}
+	m.waited = waitedHere(ctx, n)
 	defer m.client.Release()
 	m.Reader = m.reader()
 	m.by = engine.Caller{Request: bmc.Insists(ctx), Query: p == nil && command != powerStatus, Refused: n.Refused, Budget: new(maxCallBytes)}

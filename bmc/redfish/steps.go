@@ -174,7 +174,7 @@ func (d driver) FollowStep(ctx context.Context, n *node.Node, st node.StepSpec, 
 	if err != nil {
 		return r, err
 	}
-	if quiet, _ := waitTime(st.Args["quiet"]); waited(n).Seconds() < float64(quiet) {
+	if quiet, _ := waitTime(st.Args["quiet"]); waitedHere(ctx, n).Seconds() < float64(quiet) {
 		err = pendingError("the time for which the BMC is left alone is still pending")
 	} else {
 		r.Learned, err = query(ctx, d, n, s.name, func(m *machine) (*node.Learned, error) { return s.run(m, st.Args) })
@@ -187,7 +187,7 @@ func (d driver) FollowStep(ctx context.Context, n *node.Node, st node.StepSpec, 
 		return r, err
 	case ctx.Err() != nil:
 		return r, ctx.Err()
-	case waited(n) > d.cfg.TaskTimeout:
+	case waitedHere(ctx, n) > d.cfg.TaskTimeout:
 		return r, fmt.Errorf("no end within %s: %w", d.cfg.TaskTimeout, err)
 	case errors.Is(err, errDownloading): // the poll itself waits, and the cache reports a failure only briefly
 		return bmc.StepResult{Task: task, Poll: time.Millisecond, Reason: reasonOf(err)}, nil
@@ -207,6 +207,11 @@ func waited(n *node.Node) time.Duration {
 		return 0
 	}
 	return max(0, wallclock.Since(n.Paused.Phased))
+}
+
+// waitedHere is the part of that time for which this conductor has served the node (S11).
+func waitedHere(ctx context.Context, n *node.Node) time.Duration {
+	return min(waited(n), time.Since(wallclock.ServedSince(ctx)))
 }
 
 // within reports whether the step had waited less than d when the call began, so that a timeout rests on a reading made after it.

@@ -11,6 +11,7 @@ import (
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/update"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/internal/wallclock"
 	"ferrite/node"
 )
 
@@ -19,8 +20,11 @@ func (m *machine) scaled(d time.Duration) time.Duration { return d / defaultPaus
 
 // work returns the reader of the BMC's tasks, with the rules for this moment.
 func (m *machine) work() update.BMC {
+	rules := update.Rules{Now: time.Now(), Scale: m.scaled, Activation: m.cfg.Activation}
+	rules.ServedSince = wallclock.ServedSince(m.ctx)
+
 	return update.BMC{
-		Reader: m.Reader, Rules: update.Rules{Now: time.Now(), Scale: m.scaled, Activation: m.cfg.Activation},
+		Reader: m.Reader, Rules: rules,
 		Root: m.Root, System: m.system, Managers: m.managerPaths(), Busy: busy, Version: m.version,
 		Poll: func(path string) (engine.Response, error) {
 			return m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: path})

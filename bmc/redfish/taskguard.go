@@ -53,11 +53,11 @@ var errWriting = errors.New("the power was not cut, because the BMC may be writi
 
 // maySwitch runs before each try of a power command.
 func (m *machine) maySwitch(a bmc.Action) error {
+	if err := m.mayForce(a); err != nil {
+		return err
+	}
 	if a == bmc.On {
 		return bmc.AwaitStart(m.ctx)
-	}
-	if err := m.mayForceOff(); err != nil {
-		return err
 	}
 	return m.mayCut()
 }
@@ -85,22 +85,26 @@ func (m *machine) findWrite() node.FirmwareWrite {
 	return m.hasty().work().FindWrite(wait.Seen, strings.Fields(stale)...)
 }
 
-// lookLife is how long the look before a power-off of the power sync counts.
+// lookLife is how long the look before a command of the power sync counts.
 const lookLife = 5 * time.Second
 
-// mayForceOff repeats that look if a takeover, a queue or a busy BMC has delayed the command (P12).
-func (m *machine) mayForceOff() error {
+// mayForce repeats that look if a takeover, a queue or a busy BMC has delayed the command (P12).
+func (m *machine) mayForce(a bmc.Action) error {
 	i := m.node.Intent
-	delayed := i != nil && i.Sync && time.Since(i.Since) > lookLife
+	delayed := i != nil && i.Sync && time.Since(i.Since).Abs() > lookLife
 	if !delayed || m.node.OutwaitedWrite(i.Since) {
 		return nil
 	}
 
 	write := m.findWrite()
-	if write.Sign == node.WriteRunning {
+	switch {
+	case write.Sign != node.WriteRunning:
+		return nil
+	case a == bmc.On:
+		return fmt.Errorf("the machine was not started, because the BMC may be writing: %.200q", write.Task)
+	default:
 		return fmt.Errorf("%w: %.200q", errWriting, write.Task)
 	}
-	return nil
 }
 
 // mayCut looks at the node's task right before a command that cuts the power. The rules have allowed the command on an older look, and

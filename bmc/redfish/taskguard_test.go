@@ -25,6 +25,21 @@ func TestADelayedForcedOffLooksAgain(t *testing.T) { // P12
 	require.NoError(t, r.SetPower(t.Context(), r.n, bmc.Off, permit))
 }
 
+func TestADelayedForcedStartLooksAgain(t *testing.T) { // P12
+	for _, fault := range []simredfish.Fault{simredfish.StuckTask, simredfish.AMIFlashing, simredfish.ForbiddenTask} {
+		t.Run(string(fault), func(t *testing.T) {
+			r := flashRig(t, "dell", fault)
+			r.host.SetPower(false)
+			r.n.Intent = &node.Intent{Verb: node.VerbPower, Sync: true, Since: time.Now().Add(-time.Minute)}
+			require.Equal(t, node.WriteRunning, r.FindWrite(t.Context(), r.n).Sign)
+			require.ErrorContains(t, r.SetPower(t.Context(), r.n, bmc.On, permit), "may be writing")
+
+			r.n.Intent.Sync = false
+			require.NoError(t, r.SetPower(t.Context(), r.n, bmc.On, permit))
+		})
+	}
+}
+
 func TestEachTryOfAPacedStartTakesATurn(t *testing.T) { // P10
 	r := flashRig(t, "dell", "")
 	r.host.SetPower(false)

@@ -11,7 +11,7 @@ import (
 
 // endsWithMaintenance reports whether unsetting maintenance releases the guard of a task that no flow follows. A hold has asked a person to look.
 func (s *step) endsWithMaintenance(t node.BMCTask) bool {
-	return t.Untraced() && (s.old.ProvisionState.Row().Hold || s.env.Since(s.old.ProvisionUpdatedAt) >= node.UntracedTime)
+	return t.Untraced() && (s.old.ProvisionState.Row().Hold || s.env.Waited(s.old.ProvisionUpdatedAt) >= node.UntracedTime)
 }
 
 // losesGuard reports whether a change of the record would keep a conductor from watching or guarding the node's task.

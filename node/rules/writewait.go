@@ -12,15 +12,15 @@ import (
 )
 
 // A power cut that nobody has asked for is decided twice (P12). The first decision is marked, and its actor looks at the BMC instead of
-// committing it. The message then comes again with that look.
+// committing it. The message then comes again with that look. A start by the power sync takes the same way.
 
 // writeLookPause is the time between the looks for a flow that has missed its deadline.
 const writeLookPause = time.Minute
 
-// cutsUnasked reports whether the decision is a power-off of the power sync, or takes down a machine that a flow no longer hears from.
+// cutsUnasked reports whether the decision is a command of the power sync, or takes down a machine that a flow no longer hears from.
 func (s *step) cutsUnasked() bool {
 	if synced := s.d.Synced; synced != nil {
-		return synced.Forced && synced.To == node.PowerOff
+		return synced.Forced
 	}
 
 	was, i := s.old.Paused, s.n.Intent
@@ -56,19 +56,24 @@ func stepAfterLook(env node.Env, n *node.Node, m node.LookedBeforeCut) (node.Dec
 	wait.Seen = wait.Seen || m.Write.Sign == node.WriteRunning
 	wait.Over = false
 	why := whyWait(m.Write, wait)
-	if why == "" {
+	target := node.PowerOff
+	if cut.Synced != nil {
+		target = cut.Synced.To
+	}
+	if why == "" || target == node.PowerOn && !holdsStart(m.Write.Sign, wait) {
 		return cut, nil
 	}
 
 	env.Facts.Now = env.Now
 	n = cautious(&env.Facts, n, m.Msg)
 	s := &step{env: env, msg: m, old: n, n: n.Clone()}
-	if env.Since(wait.Since) < wait.Limit() {
-		return s.putOffCut(wait, why)
+	if env.Waited(wait.Since) < wait.Limit() {
+		return s.putOffCut(wait, target, why)
 	}
 
 	s.ids = len(cut.History) // the entries of one commit need different UUIDs
-	s.history("monitoring", fmt.Sprintf("The power is cut after a wait of %.0f minutes, although %s.", wait.Limit().Minutes(), why), true)
+	text := fmt.Sprintf("%s after a wait of %.0f minutes, although %s.", waitWords[target].done, wait.Limit().Minutes(), why)
+	s.history("monitoring", text, true)
 	cut.History = append(s.d.History, cut.History...)
 	if m.Write.Marks != "" {
 		cut.Node.DriverInternalInfo = node.With(cut.Node.DriverInternalInfo, node.StaleTasksKey, m.Write.Marks)
@@ -107,13 +112,27 @@ func whyWait(write node.FirmwareWrite, wait node.WriteWait) string {
 	}
 }
 
+// holdsStart reports whether a sign holds a start up too. A scheduled write needs the boot, and BMCs often cannot list
+// their tasks just after an outage, when all machines must start.
+func holdsStart(sign node.WriteSign, wait node.WriteWait) bool {
+	return sign == node.WriteRunning || sign == node.WriteUnreadable && wait.Seen
+}
+
+// waitWords name the command that waits, by its target.
+var waitWords = map[node.PowerState]struct{ command, toDo, done string }{
+	node.PowerOff: {"power-off", "cut the power", "The power is cut"},
+	node.PowerOn:  {"power-on", "start the machine", "The machine is started"},
+}
+
 // putOffCut records the wait and its reason. For the power sync, it commits only what has changed.
-func (s *step) putOffCut(wait node.WriteWait, why string) (node.Decision, error) {
+func (s *step) putOffCut(wait node.WriteWait, target node.PowerState, why string) (node.Decision, error) {
 	n := s.n
 	before, _ := n.WriteWait()
 	isNews := !n.WaitsForWrite() || before.Seen != wait.Seen
-	text := fmt.Sprintf(`An automatic power-off waits until %s at most, because %s. To cut the power now, run "ferrite node power off %s".`,
-		wait.Since.Add(wait.Limit()).UTC().Format(time.RFC3339), why, n.UUID)
+	words := waitWords[target]
+	end := s.env.Now.Add(wait.Limit() - s.env.Waited(wait.Since))
+	text := fmt.Sprintf(`An automatic %s waits until %s at most, because %s. To %s now, run "ferrite node %s %s".`,
+		words.command, end.UTC().Format(time.RFC3339), why, words.toDo, target, n.UUID)
 	if isNews {
 		s.history("monitoring", text, false)
 	}

@@ -130,3 +130,42 @@ func TestARestartDuringAWaitRaisesNoDoubt(t *testing.T) { // L6
 	require.Empty(t, d.Evidence)
 	require.Empty(t, d.Effects)
 }
+
+func TestAStartWaitsOnlyForAWriteThatWasSeenRunning(t *testing.T) { // P12
+	for _, c := range []struct {
+		first, then node.WriteSign
+		minutes     int
+	}{
+		{node.WriteScheduled, node.WriteScheduled, 0},
+		{node.WriteUnreadable, node.WriteUnreadable, 0},
+		{node.WriteRunning, node.WriteNone, 1},
+		{node.WriteRunning, node.WriteScheduled, 1},
+		{node.WriteRunning, node.WriteBooting, 1},
+		{node.WriteRunning, node.WriteUnreadable, 120},
+		{node.WriteRunning, node.WriteRunning, 120},
+	} {
+		r := recordedOff(t, node.Active)
+		r.n.PowerState = node.PowerOn
+		foundOff := func() node.Msg { return node.SyncSample{Rev: r.n.Rev, State: node.PowerOff} }
+
+		minutes := 0
+		for sign := c.first; minutes < 200 && !r.cutsAfter(time.Minute, foundOff(), sign); sign = c.then {
+			require.Contains(t, r.n.LastError, "ferrite node power on")
+			minutes++
+		}
+		require.Equal(t, c.minutes, minutes, c)
+		require.Equal(t, node.PowerOn, r.n.TargetPowerState)
+	}
+}
+
+func TestAnotherClockDoesNotShortenTheWaitForAWrite(t *testing.T) { // S11
+	r := recordedOff(t, node.Manageable)
+	require.False(t, r.cutsAfter(0, r.foundOn(), node.WriteRunning))
+
+	r.takeOver()
+	r.env.Now = r.env.Now.Add(5 * time.Hour)
+	r.env.Facts.ServedSince = r.env.Now
+	require.False(t, r.cutsAfter(119*time.Minute, r.foundOn(), node.WriteRunning))
+	require.Contains(t, r.n.LastError, r.env.Now.Add(time.Minute).Format(time.RFC3339))
+	require.True(t, r.cutsAfter(time.Minute, r.foundOn(), node.WriteRunning))
+}

@@ -33,10 +33,15 @@ type Rules struct {
 
 	// Activation is how long a reset, or the work of an abandoned or vanished task, may write firmware without a sign.
 	Activation time.Duration
+
+	ServedSince time.Time // when this conductor took the node on; zero = long ago
 }
 
+// lasted reports whether d has passed since a moment. Another clock may have written that, so the time before
+// ServedSince does not count (S11).
 func (r Rules) lasted(since time.Time, d time.Duration) bool {
-	return r.Now.Sub(since)-wallclock.Skipped(since) >= r.Scale(d)
+	passed := min(r.Now.Sub(since)-wallclock.Skipped(since), r.Now.Sub(r.ServedSince))
+	return since.IsZero() || passed >= r.Scale(d)
 }
 
 // Flashes reports whether a task writes firmware.
