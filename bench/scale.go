@@ -48,7 +48,12 @@ const (
 )
 
 // keeps reports whether sessions live from one reading to the next.
-func (d Demand) keeps() bool { return d.Interval <= ipmi.Defaults().SessionIdle }
+func (d Demand) keeps() bool { return d.Interval <= ipmi.Defaults().KeptFor() }
+
+// exchanges counts a reading in a kept session and its keep-alives, which cost as much.
+func (d Demand) exchanges() float64 {
+	return math.Ceil(d.Interval.Seconds() / ipmi.Defaults().SessionIdle.Seconds())
+}
 
 // Plan is how the fleet is partitioned: each cell is a log with conductors of its own.
 type Plan struct {
@@ -144,7 +149,7 @@ func Ends(c Costs, d Demand, p Plan) []End {
 	owners := max(1, per-1) // one is lost
 	all := cell / d.Interval.Seconds()
 	readings := all / owners
-	each, packets, allowed := c.ReadingCPU, float64(keptPackets)*readings, p.Rate
+	each, packets, allowed := c.ReadingCPU*d.exchanges(), keptPackets*d.exchanges()*readings, p.Rate
 	lost := cell / per / d.Interval.Seconds()
 	logins, login, why := "logins after a loss", lost/p.Shakes, fmt.Sprintf("%.0f of %.0f/s of all together (ipmi.handshake_rate): a lost conductor's BMCs are logged in to by their first reading, and those are spread over an interval", lost, p.Shakes)
 	if !d.keeps() {
@@ -182,7 +187,7 @@ func Ends(c Costs, d Demand, p Plan) []End {
 func Scale(c Costs, d Demand, p Plan) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "Costs from %s: a reading %.1f us of CPU (%.0f us with a session of its own, at intervals above %s), a login %.0f us, a commit %.0f us (all voters), %.0f commits/s; %.1f KB a node in each conductor of its cell and %.1f KB more in its owner.\n\n",
-		strings.Join(c.From, ", "), c.ReadingCPU, c.EachCPU, ipmi.Defaults().SessionIdle, c.ShakeCPU, c.CommitCPU, c.Commits, c.CopyBytes/1e3, c.OwnedBytes/1e3)
+		strings.Join(c.From, ", "), c.ReadingCPU, c.EachCPU, ipmi.Defaults().KeptFor(), c.ShakeCPU, c.CommitCPU, c.Commits, c.CopyBytes/1e3, c.OwnedBytes/1e3)
 	if len(c.Missing) > 0 {
 		fmt.Fprintf(&b, "Assumed, not measured: %s.\n\n", strings.Join(c.Missing, "; "))
 	}

@@ -52,13 +52,14 @@ func TestWhereResourcesEnd(t *testing.T) {
 	}
 }
 
-// Above 50 s no session is kept: each reading is a login, and twelve packets.
+// Above four minutes no session is kept: each reading is a login, and twelve packets.
 func TestLongIntervalsTakeASessionEach(t *testing.T) {
 	d, p := DefaultDemand(), DefaultPlan()
 	for interval, want := range map[time.Duration]struct{ packets, cpu, logins string }{
-		50 * time.Second: {"1000 packets/s", "0.532", ""},
-		// 50,000 / 100 s / 2 conductors: 250 readings/s of twelve packets and 60 us each; 56 commits/s of 100 us more. 500 logins of 1,000/s.
-		100 * time.Second: {"3000 packets/s", "1.03", "50.0"},
+		50 * time.Second:  {"1000 packets/s", "0.532", ""},
+		100 * time.Second: {"1000 packets/s", "0.532", ""}, // half of the readings, each with a keep-alive
+		// 50,000 / 250 s / 2 conductors: 100 readings/s of twelve packets and 60 us each; 56 commits/s of 100 us more. 200 logins of 1,000/s.
+		250 * time.Second: {"1200 packets/s", "0.582", "20.0"},
 	} {
 		d.Interval = interval
 		by := map[string]End{}
@@ -134,8 +135,8 @@ func TestSimulatedDayKeepsTheRates(t *testing.T) {
 		{100_000, 45 * time.Second, 45, 0, [2]float64{46, 48}},
 		{180_000, 45 * time.Second, 45, 0, [2]float64{61, 63}},       // 60,000 logins at 1,000/s; 4,000 readings/s of 5,000
 		{1_000_000, 45 * time.Second, 200, 1, [2]float64{330, 2000}}, // 22,222 readings/s wanted
-		{500_000, time.Minute, 500, 1, [2]float64{100, 1000}},        // a login for each of 8,333 readings/s wanted, and 1,000/s allowed
-		{50_000, time.Minute, 60, 0, [2]float64{61, 63}},             // 833 logins/s
+		{500_000, 250 * time.Second, 500, 1, [2]float64{100, 1000}},  // a login for each of 2,000 readings/s wanted, and 1,000/s allowed
+		{50_000, time.Minute, 60, 0, [2]float64{61, 63}},             // 833 readings/s
 		{2000, 500 * time.Millisecond, 0.5, 0, [2]float64{2, 4}},     // 4,000 readings/s
 	} {
 		d, p := DefaultDemand(), DefaultPlan()

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/internal/testwait"
 )
 
@@ -25,10 +27,23 @@ func TestRareReadingsKeepNoSession(t *testing.T) {
 			if i > 0 {
 				testwait.Until(t, "the BMC has no session after a reading", func() bool { return f.BMC(0).Sessions() == 0 && e.Stats().Sessions == 0 })
 			}
-			time.Sleep(2 * cfg.SessionIdle) // so that the next reading is a rare one
+			time.Sleep(2 * cfg.KeptFor()) // so that the next reading is a rare one
 		}
 		if n := e.Stats().Handshakes; n != 3 {
 			t.Errorf("%d handshakes for 3 rare readings", n)
 		}
+	})
+}
+
+// The keep-alives of a blade's session go to its chassis controller.
+func TestABladeThatIsReadEveryTwoMinutesNeedsOneLogin(t *testing.T) {
+	onFakeClock(t, func(t *testing.T) {
+		c := newEnclosure(t, 2, false, "")
+		for range 4 {
+			require.NoError(t, (<-c.poll(c.node(0))).err)
+			time.Sleep(2 * time.Minute)
+		}
+		require.EqualValues(t, 1, c.client.Stats().Handshakes)
+		require.Len(t, commandsOf(c.Controller(0), "get device id"), 8)
 	})
 }

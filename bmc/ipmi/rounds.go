@@ -41,7 +41,7 @@ func rounds(d Demand, cfg Config, share int) (out []round) {
 		}
 	}
 	add(rateOfAll, "", d.Nodes, cfg.Rate)
-	if d.Interval > cfg.SessionIdle { // each reading is a login
+	if d.Interval > cfg.KeptFor() { // each reading is a login
 		add(rateOfLogins, "", d.Nodes, cfg.Handshakes)
 	}
 	for subnet, nodes := range d.Subnets {

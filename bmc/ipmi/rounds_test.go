@@ -17,7 +17,7 @@ import (
 // How often nodes can be read is what the tightest limit allows.
 func TestRoundsOfLimits(t *testing.T) {
 	cfg := Defaults()
-	cfg.Rate, cfg.SubnetRate, cfg.Handshakes = 300, 30, 15
+	cfg.Rate, cfg.SubnetRate, cfg.Handshakes = 300, 30, 3
 	d := Demand{Interval: 30 * time.Second, Nodes: 900, Subnets: map[string]int{"10.0.0.0/24": 250, "10.0.1.0/24": 100}}
 	text := func(r Rounds) string {
 		var out []string
@@ -35,7 +35,8 @@ func TestRoundsOfLimits(t *testing.T) {
 		{30 * time.Second, 1, "ipmi.subnet_rate 10.0.0.0/24 250/30=8.333333333s; ipmi.subnet_rate 10.0.1.0/24 100/30=3.333333333s; ipmi.rate  900/300=3s", nil},
 		{9 * time.Second, 3, "ipmi.subnet_rate 10.0.0.0/24 250/10=25s; ipmi.subnet_rate 10.0.1.0/24 100/10=10s; ipmi.rate  900/100=9s", map[string]int{rateOfSubnet: 2}},
 		{8 * time.Second, 3, "ipmi.subnet_rate 10.0.0.0/24 250/10=25s; ipmi.subnet_rate 10.0.1.0/24 100/10=10s; ipmi.rate  900/100=9s", map[string]int{rateOfSubnet: 2, rateOfAll: 1}},
-		{55 * time.Second, 1, "ipmi.handshake_rate  900/15=1m0s; ipmi.subnet_rate 10.0.0.0/24 250/30=8.333333333s; ipmi.subnet_rate 10.0.1.0/24 100/30=3.333333333s; ipmi.rate  900/300=3s", map[string]int{rateOfLogins: 1}},
+		{4 * time.Minute, 1, "ipmi.subnet_rate 10.0.0.0/24 250/30=8.333333333s; ipmi.subnet_rate 10.0.1.0/24 100/30=3.333333333s; ipmi.rate  900/300=3s", nil},
+		{250 * time.Second, 1, "ipmi.handshake_rate  900/3=5m0s; ipmi.subnet_rate 10.0.0.0/24 250/30=8.333333333s; ipmi.subnet_rate 10.0.1.0/24 100/30=3.333333333s; ipmi.rate  900/300=3s", map[string]int{rateOfLogins: 1}},
 		{0, 1, "", nil},
 	} {
 		d.Interval = x.interval

@@ -162,7 +162,7 @@ func (sh *shard) beginBridged(r *record) {
 	if b.bridgeJob = (bridgeJob{via: next.via, misses: next.misses}); next.misses > 0 {
 		sh.stats.retransmits.Add(1)
 	}
-	sh.startJob(r)
+	sh.startJob(r, 0)
 }
 
 // takePolls lets the next reading answer the polls for one blade.

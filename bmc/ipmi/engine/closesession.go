@@ -42,12 +42,18 @@ func (sh *shard) closeSession(r *record) {
 	r.closing = closingSession{s, sh.now + int64(wait)}
 }
 
-// closeWhenIdle ends the session of a BMC when it was not used for its idle time, as its BMC is about to do. Where readings are known to
-// come sooner that needs no timer.
+// closeWhenIdle ends the session of a BMC when it was not used for its idle time, as its BMC is about to do. Where a
+// keep-alive pays, it sets the timer for that instead. Where readings have always come sooner, it saves the timer.
 func (sh *shard) closeWhenIdle(r *record) {
-	if r.sess == nil || r.has(flagSteady) {
+	readOften := r.has(flagSteady) && !r.has(flagSparse)
+	if r.sess == nil || readOften {
 		return
 	}
+	if at, pays := sh.nextKeepAlive(r); pays && at > sh.now {
+		sh.wheel.set(r, sh.now, time.Duration(at-sh.now))
+		return
+	}
+
 	left := int64(sh.idle(r)) - (sh.now - r.lastUse)
 	if left <= 0 {
 		sh.closeSession(r)

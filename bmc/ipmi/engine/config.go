@@ -37,7 +37,7 @@ type Config struct {
 	// Listen, if set, opens the sockets instead of the system, so that tests can run on a fake clock.
 	Listen func() Socket
 	// Intercept, if set, gets every call. Only a call of send passes it on to the BMC. It does not see what the engine sends by itself:
-	// the commands that open and close a session, and the power readings of a Handle.
+	// the commands that open, keep and close a session, and the power readings of a Handle.
 	Intercept func(c *Call, send func() ([]byte, error)) ([]byte, error)
 	// OneLogin ends a call when the first login to its BMC has named the user and failed, also if the BMC has not said why.
 	OneLogin bool

@@ -23,8 +23,8 @@
 // While only background work is under way, answers may wait 2 ms in the socket, to be taken together (gather.go).
 //
 // Readings wait for tokens (Rate, SubnetRate); foreground calls use up to half, and do not wait. Logins are rate-limited (Handshakes),
-// foreground calls first. Several engines split the three rates (Share). A BMC that is polled less often than its sessions expire
-// keeps no session. A login begins with a request outside a session (greeting.go).
+// foreground calls first. Several engines split the three rates (Share). Sessions are kept alive between readings where
+// that pays (keepalive.go). A login begins with a request outside a session (greeting.go).
 // Close Session is an ordinary command: the next one waits for its response (closesession.go).
 //
 // A blade behind a BMC (BMC.Route) shares all of this. It gives up the turn after each unanswered try (bladeturns.go), and its answers

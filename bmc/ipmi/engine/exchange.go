@@ -55,6 +55,9 @@ func (r *record) outstanding() (netfn, cmd byte) {
 
 // job is the command that the running job is about.
 func (r *record) job() (netfn, cmd byte) {
+	if r.has(flagKeepAlive) {
+		return rmcp.NetApp, rmcp.CmdDeviceID
+	}
 	if r.cur == nil {
 		return rmcp.NetChassis, rmcp.CmdChassisStatus
 	}
@@ -211,6 +214,8 @@ func (sh *shard) exchangeTimer(r *record) {
 		sh.fail(r, fmt.Errorf("%w%s", errSentOnce, sh.dropped.take(r.Addr)))
 	case sh.again(r):
 		sh.transmit(r)
+	case r.has(flagKeepAlive):
+		sh.keepAliveLost(r)
 	case c != nil && c.Slow: // this command may be the cause: others go first, and the caller retries
 		err := sh.unanswered(r, "the command")
 		sh.closeSession(r)
@@ -306,6 +311,8 @@ func (sh *shard) replied(r *record, p rmcp.Reply) {
 	switch {
 	case r.has(flagClosing):
 		sh.endAtShutdown(r)
+	case r.has(flagKeepAlive):
+		sh.endJob(r, outcome{})
 	case r.has(flagPriv) && p.Code != 0:
 		sh.notRaised(r, p.Code)
 	case r.has(flagPriv):
@@ -334,6 +341,7 @@ func (sh *shard) replied(r *record, p rmcp.Reply) {
 // reading ends a reading of the power state; bit 0 of the first byte is power (IPMI v2.0, section 28.2).
 func (sh *shard) reading(r *record, p rmcp.Reply) {
 	sh.remembers(r)
+	r.keepTill = sh.now + int64(keptFor(sh.idle(r)))
 	if p.Code != 0 {
 		sh.fail(r, rmcp.CodeError(p.Code))
 		return

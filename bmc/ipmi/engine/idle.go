@@ -5,9 +5,9 @@ package engine
 
 import "time"
 
-// Some BMCs expire sessions before the standard's 60 s. If a BMC has dropped its session at two readings in a row (each costs 7 s
-// and three lost packets), its idle timeout is assumed to be half the gap between readings, so each reading normally opens its own
-// session. After shortTime the engine tries to keep a session again.
+// Some BMCs expire sessions before the standard's 60 s. If a BMC has dropped its session twice in a row (each costs 7 s
+// and three lost packets), its idle timeout is assumed to be half of the last pause. It then gets keep-alives sooner,
+// or a session for each reading if that is cheaper. After shortTime the engine tries the usual timeout again.
 const (
 	forgotMost = 2
 	shortTime  = 4 * time.Hour
@@ -21,7 +21,12 @@ func (sh *shard) idle(r *record) time.Duration {
 	return sh.cfg.SessionIdle
 }
 
-// missing notes that the session of a reading has got no answer.
+// stale reports whether the BMC may have dropped the last session by now.
+func (sh *shard) stale(r *record) bool {
+	return r.lastUse != 0 && sh.now-r.lastUse > int64(sh.idle(r))
+}
+
+// missing notes that the session of a reading or a keep-alive has got no answer.
 func (sh *shard) missing(r *record) {
 	if r.cur != nil {
 		return
@@ -31,7 +36,7 @@ func (sh *shard) missing(r *record) {
 	r.short = uint32(min(gap, sh.cfg.SessionIdle) / 2 / time.Millisecond)
 }
 
-// remembers updates the idle estimate after a successful reading: in a kept session, or in a new one after the old one timed out.
+// remembers updates the idle estimate after a successful reading or a lost keep-alive.
 func (sh *shard) remembers(r *record) {
 	switch {
 	case !r.has(flagLost):
@@ -41,7 +46,7 @@ func (sh *shard) remembers(r *record) {
 	case r.forgot+1 < forgotMost:
 		r.forgot++
 	default:
-		r.flags &^= flagSteady
+		r.flags |= flagSparse
 		r.forgot, r.shortTill = 0, uint32((sh.now+int64(shortTime))/int64(time.Second))
 	}
 }

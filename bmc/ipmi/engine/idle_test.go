@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/node"
 )
@@ -23,58 +25,74 @@ func (p *peer) login() {
 	p.b.sh.opened(p.r, p.r.sess)
 }
 
-// A BMC that forgets sessions within the pause between two readings gets a session for each, for some hours.
+// traffic is what a BMC has got besides readings. lost counts the packets in sessions that it had dropped.
+type traffic struct{ logins, keepAlives, logouts, lost int }
+
+// readEvery makes n readings of a BMC that drops a session after timeout, and waits an interval after each.
+func (p *peer) readEvery(interval, timeout time.Duration, n int) (got traffic) {
+	p.b.t.Helper()
+	for range n {
+		reading := p.poll()
+		for range interval / tick {
+			p.serve(timeout, &got)
+			p.b.advance(tick)
+		}
+		require.Equal(p.b.t, one{n: 1, state: node.PowerOn}, *reading)
+	}
+	return got
+}
+
+// serve answers what was sent.
+func (p *peer) serve(timeout time.Duration, got *traffic) {
+	if p.r.stage == handshaking {
+		got.logins++
+		p.login()
+	}
+	if len(p.b.wire.sent) == 0 {
+		return
+	}
+
+	for _, q := range p.took() {
+		switch {
+		case time.Duration(p.b.sh.now-p.r.lastUse) >= timeout:
+			got.lost++
+			continue
+		case q.cmd == rmcp.CmdCloseSession:
+			got.logouts++
+		case q.netfn == rmcp.NetApp && q.cmd == rmcp.CmdDeviceID:
+			got.keepAlives++
+		}
+		p.deliver(p.answer(q, 0, 1))
+	}
+}
+
+// A BMC that forgets sessions early gets its keep-alives sooner, or a session for each reading, for some hours.
 func TestBMCsThatForgetSoonAreLearnt(t *testing.T) {
-	b := onTable(t, nil)
-	p := b.peer(1)
-	forgotten := func() {
-		t.Helper()
-		b.advance(45 * time.Second)
-		s := p.poll()
-		if got := p.took(); len(got) != 1 || got[0].cmd != rmcp.CmdChassisStatus {
-			t.Fatalf("%+v was sent: wanted a reading in the kept session", got)
-		}
-		for range 20 {
-			if b.advance(time.Second); p.r.stage == handshaking {
-				break
-			}
-		}
-		p.login()
-		p.deliver(p.answer(p.only(), 0, 1))
-		if s.n != 1 || s.state != node.PowerOn {
-			t.Fatalf("the reading got %+v", s)
-		}
+	for _, x := range []struct {
+		interval, timeout time.Duration
+		want              traffic
+	}{
+		{45 * time.Second, 30 * time.Second, traffic{keepAlives: 2}},
+		{time.Minute, 30 * time.Second, traffic{keepAlives: 2}},
+		{3 * time.Minute, 30 * time.Second, traffic{logins: 1, logouts: 1}},
+		{45 * time.Second, 5 * time.Second, traffic{logins: 1, logouts: 1}},
+	} {
+		b := onTable(t, nil)
+		p := b.peer(1)
+		p.readEvery(x.interval, x.timeout, 6)
+		require.Equal(t, x.want, p.readEvery(x.interval, x.timeout, 1), "%+v", x)
+
+		b.advance(shortTime)
+		p.readEvery(45*time.Second, time.Minute, 2)
+		require.Zero(t, p.readEvery(45*time.Second, time.Minute, 2), "%+v", x)
 	}
-	kept := func() {
-		t.Helper()
-		b.advance(45 * time.Second)
-		p.poll()
-		p.deliver(p.answer(p.only(), 0, 1))
-	}
-	forgotten()
-	kept() // once is chance
-	forgotten()
-	forgotten()
+}
+
+func TestOneForgottenSessionIsChance(t *testing.T) {
+	p := onTable(t, nil).peer(1)
+	p.readEvery(45*time.Second, time.Minute, 1)
 	for range 3 {
-		b.advance(45 * time.Second)
-		b.wire.sent = nil
-		s := p.poll()
-		p.login()
-		p.deliver(p.answer(p.only(), 0, 1))
-		if s.n != 1 || s.state != node.PowerOn || p.r.sess != nil {
-			t.Fatalf("the reading got %+v, its session is kept: %v; wanted a session for each", s, p.r.sess != nil)
-		}
+		require.Equal(t, 1, p.readEvery(45*time.Second, 30*time.Second, 1).logins)
+		require.Zero(t, p.readEvery(45*time.Second, time.Minute, 1))
 	}
-	b.sh.now += int64(shortTime)
-	b.sh.wheel.now = b.sh.now / int64(tick)
-	p.poll()
-	p.login()
-	p.deliver(p.answer(p.only(), 0, 1))
-	b.advance(20 * time.Second)
-	p.poll() // the first reading after so long is stale itself
-	if p.r.sess == nil {
-		p.login()
-	}
-	p.deliver(p.answer(p.only(), 0, 1))
-	kept()
 }

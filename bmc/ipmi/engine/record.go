@@ -63,7 +63,7 @@ type record struct {
 	mut    *Call   // mutating calls in order
 	reads  *Call   // other calls in order
 	slow   *Call   // background calls in order
-	cur    *Call   // the outstanding command is this call's; nil = a reading for asking
+	cur    *Call   // the outstanding command is this call's; nil = a reading for asking, or a keep-alive
 
 	net  *bucket // of its subnet, nil = no limit
 	turn int64   // when its next reading may begin, as the buckets have it; 0 = not asked yet
@@ -75,6 +75,7 @@ type record struct {
 	forgot    uint8  // readings in a row that found a kept session forgotten
 	short     uint32 // milliseconds: half the idle time before the last such reading
 	lastUse   int64  // when the BMC last proved that the session lives (shard time)
+	keepTill  int64  // until when the session is kept alive for the next reading; 0 = there was none yet
 	heldTill  int64  // no login before: cause says why
 	cause     error
 	restTill  int64 // no reading logs in before: refusal says why
@@ -89,7 +90,7 @@ type record struct {
 	queueNext            *record
 }
 
-type flag uint16
+type flag uint32
 
 const (
 	flagFresh     flag = 1 << iota // the running request has had its fresh handshake
@@ -100,14 +101,16 @@ const (
 	flagLogged                     // a refused login was logged
 	flagProven                     // suite is known to work
 	flagAnonymous                  // made by a blocking call, without a handle
-	flagSteady                     // two readings in a row found the session alive: it is kept for the next one
-	flagBrief                      // polled less often than sessions expire: each reading closes its session
+	flagSteady                     // this reading began in a kept session
+	flagBrief                      // polled too rarely for keep-alives: each reading closes its session
 	flagDoubt                      // this job's next handshake waits for a successful probe
 	flagLost                       // the session that this reading began in got no answer
 	flagSilent                     // this job is counted in fails
 	flagRaise                      // the BMC wants the login's own privilege level for this job
 	flagGreeting                   // the handshake waits for the answer to its greeting
 	flagSkipped                    // a suite was passed over while the BMC answered nothing at all
+	flagKeepAlive                  // this job only keeps the session open
+	flagSparse                     // readings alone have not always kept its session open
 )
 
 func (r *record) has(f flag) bool { return r.flags&f != 0 }

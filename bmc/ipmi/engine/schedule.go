@@ -83,6 +83,10 @@ func (sh *shard) begin(r *record) {
 		sh.wheel.set(r, sh.now, siblingPause)
 		return
 	}
+	if sh.needsKeepAlive(r) {
+		sh.keepAlive(r)
+		return
+	}
 	if r.bridge != nil {
 		sh.beginBridged(r)
 		return
@@ -126,12 +130,13 @@ func (sh *shard) begin(r *record) {
 		sh.settle(r)
 		return
 	}
-	sh.startJob(r)
+	sh.startJob(r, 0)
 }
 
-// startJob starts the job that was picked.
-func (sh *shard) startJob(r *record) {
-	r.flags &^= flagFresh | flagPriv | flagProbed | flagDoubt | flagSilent | flagLost | flagRaise
+// startJob starts the job that was picked, with the flags that it needs.
+func (sh *shard) startJob(r *record, flags flag) {
+	r.flags &^= flagFresh | flagPriv | flagProbed | flagDoubt | flagSilent | flagLost | flagRaise | flagKeepAlive
+	r.flags |= flags
 	if r.forBlade() { // as ipmitool does: controllers differ in the level that they want for Send Message
 		r.flags |= flagRaise
 	}
@@ -178,13 +183,15 @@ func (sh *shard) paceFrom(r *record) {
 
 // proceed continues the job: it closes the previous session, opens a new one, then sends the command.
 func (sh *shard) proceed(r *record) {
-	stale := r.lastUse != 0 && sh.now-r.lastUse > int64(sh.idle(r))
+	stale := sh.stale(r)
 	if stale {
+		r.flags |= flagSparse
 		sh.closeSession(r)
 	}
 	if r.cur == nil && !r.has(flagFresh) {
+		rare := r.keepTill != 0 && sh.now > r.keepTill
 		switch r.flags &^= flagBrief | flagSteady; {
-		case stale:
+		case stale && rare:
 			r.flags |= flagBrief
 		case r.sess != nil:
 			r.flags |= flagSteady
