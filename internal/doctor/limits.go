@@ -108,7 +108,7 @@ func memory(f Fleet, group string) Finding {
 	case have < 2*need || f.PID == 0 && free < need:
 		return limits.Warn("memory", found, wanted+", and as much again for starts and backups", "add memory, or raise MemoryMax= in the unit")
 	}
-	return limits.OK("memory", "%s; about %s needed at rest, and more under load: set GOMEMLIMIT where memory is limited", found, bytesText(need))
+	return limits.OK("memory", "%s; about %s needed at rest, and more under load", found, bytesText(need))
 }
 
 func cpus(f Fleet, group string) Finding {

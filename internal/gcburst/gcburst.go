@@ -16,15 +16,23 @@ import (
 const (
 	length          = 2 * time.Second // the heap is measured again after it
 	usualPercent    = 100
-	backlogPercent  = 50 // less would take the CPU that the backlog needs to drain
 	maxExtraPercent = 300
 	maxExtraBytes   = 256 << 20
 
-	// Garbage does not take the heap beyond budget, which leaves a process of 1 GB room for the runtime's own memory. A heap that does
-	// not fit regains room as it grows, and none has less than leastPercent: the collector's work rises steeply below that.
-	budget       = 750e6
-	leastPercent = 25
-	step         = 5 // setting the target stops the world, so it follows the heap in steps of this percentage
+	// Without load, garbage does not take the heap beyond calmHeap, so that 50,000 nodes rest in 1 GB. A heap that does
+	// not fit regains room as it grows.
+	calmHeap     = 750e6
+	leastPercent = 25 // the collector's work rises steeply below that
+	step         = 5  // setting the target stops the world, so it follows the heap in steps of this percentage
+)
+
+// load is what the process is doing.
+type load int
+
+const (
+	calm load = iota
+	burst
+	backlog
 )
 
 var (
@@ -54,8 +62,8 @@ func renew() {
 	adjust()
 }
 
-// Backlog lowers the collector's target until the first collection after end is called. Thousands of waiting requests take more memory
-// than the fleet, and the usual target would double that while the CPUs wait for the disk.
+// Backlog holds the collector's target at Go's usual one until the first collection after end is called. Thousands of
+// waiting requests take more memory than the fleet, so a burst adds nothing. Less would take the CPU that drains them.
 func Backlog() (end func()) {
 	backlogs.Add(1)
 	if os.Getenv("GOGC") == "" {
@@ -84,10 +92,7 @@ func adjust() {
 	defer mu.Unlock()
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}}
 	metrics.Read(heap)
-	percent := percentFor(heap[0].Value.Uint64()+heap[1].Value.Uint64(), active.Load())
-	if backlogs.Load() > 0 {
-		percent = min(percent, backlogPercent)
-	}
+	percent := percentFor(heap[0].Value.Uint64()+heap[1].Value.Uint64(), budget, presentLoad())
 	if percent != applied {
 		debug.SetGCPercent(percent)
 		if applied == off {
@@ -97,12 +102,29 @@ func adjust() {
 	}
 }
 
-func percentFor(live uint64, burst bool) int {
-	live = max(live, 1)
-	percent := uint64(usualPercent)
-	if burst {
-		percent += min(maxExtraPercent, 100*maxExtraBytes/live)
+func presentLoad() load {
+	switch {
+	case backlogs.Load() > 0:
+		return backlog
+	case active.Load():
+		return burst
+	default:
+		return calm
 	}
-	percent = min(percent, 100*(max(live, budget)-min(live, budget))/live)
-	return int(max(percent/step*step, leastPercent))
+}
+
+// percentFor returns the room for garbage, as a percentage of the live heap. Both together should fit into most bytes.
+func percentFor(live, most uint64, l load) int {
+	live = max(live, 1)
+	room := live
+	switch l {
+	case calm:
+		room = min(room, max(live, calmHeap)-min(live, calmHeap))
+	case burst:
+		room += min(live*maxExtraPercent/100, maxExtraBytes)
+	case backlog:
+	}
+
+	room = min(room, most-min(most, live))
+	return int(max(100*room/live/step*step, leastPercent))
 }

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/KimMachineGun/automemlimit/memlimit"
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/testwait"
@@ -18,6 +19,10 @@ import (
 
 func percent() uint64 {
 	synctest.Wait()
+	return target()
+}
+
+func target() uint64 {
 	s := []metrics.Sample{{Name: "/gc/gogc:percent"}}
 	metrics.Read(s)
 	return s[0].Value.Uint64()
@@ -31,6 +36,12 @@ func TestBurstEndsByItselfAndYieldsToGOGC(t *testing.T) {
 			time.Sleep(length * 3 / 4)
 			require.EqualValues(t, 400, percent())
 		}
+		end := Backlog()
+		require.EqualValues(t, 100, percent(), "a backlog goes before a burst")
+		end()
+		Begin()
+		time.Sleep(length)
+		require.EqualValues(t, 400, percent())
 		time.Sleep(2 * length)
 		require.EqualValues(t, 100, percent())
 		t.Setenv("GOGC", "100")
@@ -40,21 +51,43 @@ func TestBurstEndsByItselfAndYieldsToGOGC(t *testing.T) {
 }
 
 func TestLargeHeapGrowsByBytesNotByFactor(t *testing.T) {
-	require.Equal(t, 225, percentFor(200<<20, true))
+	require.Equal(t, 225, percentFor(200<<20, unlimited, burst))
 }
 
 func TestGarbageDoesNotTakeALargeHeapBeyondTheBudget(t *testing.T) {
-	require.Equal(t, usualPercent, percentFor(350e6, false))
-	for live := uint64(10e6); live <= 600e6; live += 10e6 {
-		for _, burst := range []bool{false, true} {
-			require.LessOrEqual(t, live+live*uint64(percentFor(live, burst))/100, uint64(budget))
+	const most uint64 = 500e6
+	for _, l := range []load{calm, burst, backlog} {
+		for live := uint64(10e6); live <= 400e6; live += 10e6 {
+			require.LessOrEqual(t, live+live*uint64(percentFor(live, most, l))/100, most)
 		}
+		require.Equal(t, leastPercent, percentFor(4*most, most, l))
 	}
-	require.Equal(t, leastPercent, percentFor(budget, true))
-	require.Equal(t, 75, percentFor(4*budget, true))
 }
 
-func TestTheTargetFollowsTheHeap(t *testing.T) {
+func TestALargeHeapUsesSpareMemoryOnlyUnderLoad(t *testing.T) {
+	require.Equal(t, usualPercent, percentFor(350e6, unlimited, calm))
+	require.Equal(t, leastPercent, percentFor(600e6, unlimited, calm))
+	require.Equal(t, 75, percentFor(4*calmHeap, unlimited, calm))
+	require.Equal(t, usualPercent, percentFor(600e6, unlimited, backlog))
+	require.Equal(t, 140, percentFor(600e6, unlimited, burst))
+}
+
+func TestTheSmallestKnownLimitSetsTheTarget(t *testing.T) {
+	defer adjust()
+	defer measureBudget()
+	unknown := func() (uint64, error) { return 0, memlimit.ErrNoLimit }
+	runtime.GC()
+
+	for limit, want := range map[uint64]uint64{1 << 10: leastPercent, 1 << 40: usualPercent} {
+		testwait.Until(t, "the target to follow the limit", func() bool {
+			setBudget(unknown, memlimit.Limit(limit), hostMemory)
+			adjust()
+			return target() == want
+		})
+	}
+}
+
+func TestTheTargetFollowsTheHeapAndABacklog(t *testing.T) {
 	t.Setenv("GOGC", "")
 	Watch()
 	becomes := func(want uint64) {
@@ -67,23 +100,12 @@ func TestTheTargetFollowsTheHeap(t *testing.T) {
 	}
 	heap := make([]byte, 650e6) // never touched, so it takes no memory
 	becomes(leastPercent)
+	end := Backlog()
+	require.EqualValues(t, usualPercent, target())
+	end()
+	becomes(leastPercent)
 	runtime.KeepAlive(heap)
 	becomes(usualPercent)
-}
-
-func TestABacklogLowersTheTargetWhileItLasts(t *testing.T) {
-	t.Setenv("GOGC", "")
-	Watch()
-	s := []metrics.Sample{{Name: "/gc/gogc:percent"}}
-	end := Backlog()
-	metrics.Read(s)
-	require.EqualValues(t, backlogPercent, s[0].Value.Uint64())
-	end()
-	testwait.Until(t, "the usual target", func() bool {
-		runtime.GC()
-		metrics.Read(s)
-		return s[0].Value.Uint64() == usualPercent
-	})
 }
 
 func TestARestEndsWhenTheHeapReachesItsTarget(t *testing.T) {

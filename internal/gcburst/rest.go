@@ -28,6 +28,7 @@ var (
 
 // collected ends a rest, and begins to count the time until the next.
 func collected() {
+	looking.Do(measureBudget)
 	adjust()
 	mu.Lock()
 	defer mu.Unlock()
@@ -49,11 +50,9 @@ func rest() {
 	m := []metrics.Sample{
 		{Name: "/gc/heap/goal:bytes"},
 		{Name: "/memory/classes/heap/objects:bytes"},
-		{Name: "/memory/classes/total:bytes"},
-		{Name: "/memory/classes/heap/released:bytes"},
 	}
 	metrics.Read(m)
-	target, heap, process := m[0].Value.Uint64(), m[1].Value.Uint64(), m[2].Value.Uint64()-m[3].Value.Uint64()
+	target, heap, process := m[0].Value.Uint64(), m[1].Value.Uint64(), processMemory()
 	if applied == off || active.Load() || heap >= target {
 		return
 	}
