@@ -53,6 +53,7 @@ func BadDay(ctx context.Context, cfg BadDayConfig) (*Report, error) {
 	r.goal("best rate at a smaller load, against the rate at full load", ratioIn(ours, "best_smaller_per_s", "full_load_per_s"), 1/0.8)
 	r.goal("another caller's power-off at full load, against no load", ours.spread("off_ratio"), 3)
 	r.goal("seconds until the usual rate is back", ours.spread("recovery_s"), 30)
+	r.goal("usual rate, against the lasting rate after recovery", ratioIn(ours, "usual_per_s", "lasting_per_s"), 1/0.8)
 	r.goal("memory at full load, against the fleet at rest", ours.spread("memory_ratio"), 2)
 	r.Notes = append(r.Notes, cfg.note())
 	return r, nil
@@ -91,6 +92,8 @@ func (c BadDayConfig) measure(ctx context.Context, r *Report, name, binary strin
 	for _, took := range f.OffLoaded {
 		row.add("off_ratio", took.Seconds()/row.spread("off_without_load_s").Median)
 	}
+	row.set("lasting_per_s", f.LastingRate)
+	row.set("lasting_ratio", ratioIn(row, "lasting_per_s", "usual_per_s").Median)
 	row.set("recovery_s", f.Recovery.Seconds())
 	row.set("unfinished", float64(f.Unfinished))
 	row.set("at_rest_mb", float64(f.RestMemory)/1e6)
@@ -106,6 +109,9 @@ func (c BadDayConfig) note() string {
 	}
 	return fmt.Sprintf("Three conductors with default settings, except for more connections from one address, and the gossip profile %q. For %s each of their syncs takes %s longer, "+
 		"while a script has %d power-ons under way.%s Rates count outcomes in the records. off: until another caller's power-off reaches its BMC; one "+
-		"that is still under way when the disks recover would have taken longer. recovery_s: until two seconds have had 80 %% of the usual rate, or all "+
-		"machines are on. Memory is that of the largest conductor.", c.Profile, c.For, c.Sync, c.Clients, kill)
+		"that is still under way when the disks recover would have taken longer. lasting: the mean of the 30 s "+
+		"after that, still at full load; the usual rate has 256 clients. recovery_s: until 30 s with 80 %% of the "+
+		"usual rate begin. Both end when nine tenths of the remaining machines are on. "+
+		"Memory is that of the largest conductor, and is read at rest once it is level.",
+		c.Profile, c.For, c.Sync, c.Clients, kill)
 }

@@ -30,9 +30,10 @@ type Config struct {
 
 // Figures are the results of a run. Rates are power-ons finished each second.
 type Figures struct {
-	UsualRate  float64         // on the disks as they are
-	SmallRates map[int]float64 // on slow disks, by the number of clients
-	FullRate   float64         // on slow disks at full load
+	UsualRate   float64         // on the disks as they are
+	SmallRates  map[int]float64 // on slow disks, by the number of clients
+	FullRate    float64         // on slow disks at full load
+	LastingRate float64         // at full load, once the disks have recovered
 
 	OffIdle, OffLoaded []time.Duration // on slow disks, until each of the person's power-offs has reached its BMC
 	Recovery           time.Duration   // from the recovery of the disks until the usual rate is back, or the work is done
@@ -45,7 +46,6 @@ const (
 	probes       = 6               // power-offs of the person, without load and again with it
 	usualClients = 256             // of the script that measures the usual rate
 	recoveryTime = 5 * time.Minute // after which the remaining work is given up
-	restTime     = 10 * time.Second
 )
 
 // smallLoads are numbers of clients. The first just fills the log's groups, and the second has a backlog that is shorter than a permit.
@@ -84,9 +84,13 @@ func (s *site) atRest(ctx context.Context, f *Figures) error {
 		}
 		return nil
 	}, s.processes...)
-	ctxtime.Sleep(ctx, restTime)
-	f.RestMemory = s.memory()
-	return err
+	if err != nil {
+		return err
+	}
+
+	s.Say("waiting until the memory is level")
+	f.RestMemory = levelMemory(ctx, s.For, s.memory)
+	return nil
 }
 
 func (s *site) asUsual(ctx context.Context, f *Figures) (err error) {
@@ -183,7 +187,11 @@ func (s *site) atFullLoad(ctx context.Context, f *Figures) error {
 		return errors.New("no conductor has answered since the disks recovered")
 	}
 	f.FullRate, f.PeakMemory = slow.rate(), max(slow.peakMemory(), after.peakMemory())
-	f.Recovery, f.Unfinished = after.backAt(f.UsualRate).Sub(recovered), s.Machines-after.finished()
+	f.Unfinished = s.Machines - after.finished()
+
+	after = after.withoutStragglers(s.Machines)
+	f.LastingRate, _ = after.lastingRate()
+	f.Recovery = after.backAt(f.UsualRate).Sub(recovered)
 	return others.Wait()
 }
 

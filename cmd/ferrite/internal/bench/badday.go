@@ -20,8 +20,9 @@ func newBadDay(env *cmdutil.Env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "bad-day", Short: "Three conductors on slow disks, asked to switch the whole fleet on", Args: cmdutil.NoArgs,
 		Long: `Starts three conductors and delays each of their syncs, while a script asks to switch all machines on and another caller switches
-single ones off. Reports four goals: the rate against the best at a smaller load, the time of a power-off against no load, the
-time until the usual rate is back once the disks have recovered, and memory against the fleet at rest.
+single ones off. Reports five goals: the rate against the best at a smaller load, the time of a power-off against no load, the
+rate in the 30 s after the disks have recovered, the time until the usual rate is back and lasts, and memory against
+the fleet at rest. That is read once it has been level for as long as --for.
 
 --beside measures the binary of another release in the same way afterwards. Needs Linux, and an open file for each client.`,
 		Example: `  ferrite bench bad-day --beside /opt/ferrite-0.4.0/ferrite
