@@ -5,6 +5,7 @@ package bench
 
 import (
 	"context"
+	"fmt"
 	"os/exec"
 	"os/signal"
 	"slices"
@@ -98,6 +99,8 @@ conductors with bare nodes take part too. The simulator, the echo server and eac
 			return f.check(c, cfg.Bench(), cfg.BMCs)
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
+			announce(c, cfg)
+			f.summary = cfg.Summary
 			return f.run(c, cfg.Bench(), cfg.BMCs, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
 				cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
 				return bench.Sync(ctx, cfg)
@@ -120,6 +123,19 @@ conductors with bare nodes take part too. The simulator, the echo server and eac
 	c.Flags().StringSliceVar(&cfg.Fleets, "fleets", nil, "Redfish fleets to sweep: "+strings.Join(bench.RedfishFleets(), ", "))
 	c.Flags().StringVar(&cfg.Beside, "beside", "", "binary of another release, which is measured too")
 	return c
+}
+
+// announce says how long the bench of the power sync will take.
+func announce(c *cobra.Command, cfg bench.SyncConfig) {
+	length := cfg.Duration()
+	text := fmt.Sprintf("about %.0f seconds", length.Round(5*time.Second).Seconds())
+	if length >= 2*time.Minute {
+		text = fmt.Sprintf("about %.0f minutes", length.Minutes())
+	}
+	if cfg.Real || cfg.Paced {
+		text += ", plus the time that --real or --pacing adds"
+	}
+	fmt.Fprintf(c.ErrOrStderr(), "This takes %s.\n", text)
 }
 
 // checkComparisons checks --fleets and --beside.

@@ -4,13 +4,20 @@
 package bench
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
+
+	"ferrite/bench"
+	"ferrite/cmd/ferrite/internal/cmdutil"
 )
 
 // pseudo opens a terminal of a size: what is written to tty is read from screen.
@@ -57,5 +64,31 @@ func TestProgressIsShownOnTerminalsOfAnySize(t *testing.T) {
 		}
 		watchdog.Stop()
 		end()
+	}
+}
+
+func TestOnlyATableOnATerminalEndsWithTheSummary(t *testing.T) {
+	const summary = "in short"
+	run := func(to io.Writer, output string) {
+		c := &cobra.Command{}
+		c.SetContext(t.Context())
+		c.SetOut(to)
+		c.SetErr(io.Discard)
+		f := benchFlags{env: &cmdutil.Env{}, output: output, summary: func(*bench.Report) string { return summary }}
+		require.NoError(t, f.run(c, "sync", 10, func(context.Context, place, bench.Progress) (*bench.Report, error) {
+			return measured(1), nil
+		}))
+	}
+
+	var piped strings.Builder
+	run(&piped, "table")
+	require.NotContains(t, piped.String(), summary)
+
+	for output, want := range map[string]bool{"table": true, "json": false} {
+		screen, tty := pseudo(t, 80, 24)
+		run(tty, output)
+		require.NoError(t, tty.Close())
+		shown, _ := io.ReadAll(screen) // a closed terminal ends with an error
+		require.Equal(t, want, strings.HasSuffix(string(shown), summary), "%s", shown)
 	}
 }

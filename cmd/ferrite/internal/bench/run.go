@@ -35,6 +35,8 @@ type benchFlags struct {
 	keepData     bool   // the data folders stay after the run
 	driveKB      *int   // nil = the bench has no config drives
 	output       string
+
+	summary func(*bench.Report) string // what a terminal shows last; nil = nothing
 }
 
 func (f *benchFlags) add(c *cobra.Command) {
@@ -160,7 +162,11 @@ func (f *benchFlags) run(c *cobra.Command, what string, bmcs int, work func(ctx 
 		return errors.Join(ui.Print(c.OutOrStdout(), r, f.output), f.keep(c, c.ErrOrStderr(), r))
 	}
 	fmt.Fprint(c.OutOrStdout(), r.Markdown())
-	return f.keep(c, c.OutOrStdout(), r)
+	err = f.keep(c, c.OutOrStdout(), r)
+	if f.summary != nil && ui.IsTerminal(c.OutOrStdout()) {
+		fmt.Fprint(c.OutOrStdout(), f.summary(r))
+	}
+	return err
 }
 
 // keep compares a report with the baseline and saves it. It replaces the baseline only if it passes, so that the next run is not compared
