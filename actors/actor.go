@@ -166,7 +166,8 @@ func (a *nodeActor) Receive(c actor.Context) {
 	case *committed:
 		a.committed(c, m)
 		a.work(c)
-	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold, *taskWatched, *lineDue, *cleanUpDue:
+	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold, *taskWatched,
+		*lineDue, *restoreTurn, *cleanUpDue:
 		if o, ok := m.(*outcome); ok && o.sample && a.commit != nil {
 			a.f.settled(o) // the sweep will read again; the reading may be older than the commit (P3)
 			return
@@ -189,7 +190,7 @@ func (a *nodeActor) work(c actor.Context) {
 		a.queue = nil
 	}
 	a.tendStartup()
-	a.tendLine(c)
+	a.tendLine()
 	a.restoreAfterClaim(c)
 	a.watchTask()
 	a.tendCleanUp()
@@ -222,6 +223,8 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 		a.reviewed(c)
 	case *taskWatched:
 		a.watching = false
+	case *restoreTurn:
+		a.takeTurn(c, m)
 	case *cleanUpDue:
 		a.cleanUpNow(c)
 	case *retold:
@@ -288,7 +291,8 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		a.createMachine(c, q, d)
 		return
 	}
-	if q.meta.DryRun && (!q.meta.Waits || !isLocked(err)) {
+	waitsForLock := q.meta.Waits || a.restoresLine() // a restore would give way to the real request too
+	if q.meta.DryRun && (!waitsForLock || !isLocked(err)) {
 		q.answer(d.Reply, err)
 		return
 	}
@@ -337,6 +341,8 @@ func (a *nodeActor) outcome(c actor.Context, o *outcome) {
 	case panicked:
 		a.quarantine(c, o, m)
 		return
+	case node.Done:
+		a.noteRestore(m)
 	case node.Activated:
 		if a.n == nil || a.n.Intent == nil {
 			break
@@ -409,7 +415,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 
 // refused commits the start and error notices of a refused API operation, best effort (N1).
 func (a *nodeActor) refused(q *call, d node.Decision) {
-	if events := a.events(d.Notices); len(events) > 0 {
+	if events := a.events(d.Notices); len(events) > 0 && !q.meta.DryRun {
 		a.f.cfg.Store.Submit(persistence.Tx{Events: events, Line: requestLine(q.meta, q.msg)}, func(node.Rev, error) {})
 	}
 }

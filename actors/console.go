@@ -33,13 +33,19 @@ type consoleState struct {
 	hasLine bool // Lines tracks it
 	backoff restoreBackoff
 
+	awaited *restoreTurn // nil = the line waits for no turn
+	endTurn func()       // ends the turn that it took last; nil = it has taken none
+	gaveWay bool         // the last attempt ended for a request, so the next one continues its restore
+
 	// These are shared with the goroutine of beforeRestore.
 	preparing   atomic.Bool // that goroutine runs
 	restoreOwed atomic.Bool // the console is restored as soon as no operation is open
 }
 
-// restoring reports whether a restore is being prepared or is owed. beforeRestore writes the two in the opposite order.
-func (s *consoleState) restoring() bool { return s.preparing.Load() || s.restoreOwed.Load() }
+// restoring reports whether a restore is to come. beforeRestore writes the last two in the opposite order.
+func (s *consoleState) restoring() bool {
+	return s.awaited != nil || s.gaveWay || s.preparing.Load() || s.restoreOwed.Load()
+}
 
 // restoreBackoff spaces the attempts to restore a console that has no line.
 type restoreBackoff struct {
@@ -64,6 +70,9 @@ const (
 	lineRetryTimeout = 15 * time.Second
 )
 
+// giveWayTime is the least time that a request waits for a restore to give way, which takes one commit.
+const giveWayTime = 3 * time.Second
+
 // serial returns what opens a node's line; nil = its console has none.
 func (f *Fleet) serial(n *node.Node) bmc.Serial {
 	if d := f.driver(n, "console"); d != nil && f.cfg.Lines != nil {
@@ -85,6 +94,8 @@ func (a *nodeActor) trackLine() {
 	if a.console.hasLine {
 		a.f.cfg.Lines.Track(n, fmt.Sprintln(n.Owner.Epoch, n.Interfaces["console"], a.f.skills.Endpoint(n)+a.f.skills.Behind(n)))
 	} else if had {
+		a.console.awaited = nil
+		a.console.gaveWay = false
 		a.console.restoreOwed.Store(false)
 		a.f.cfg.Lines.Release(a.uuid)
 	}
@@ -125,25 +136,36 @@ func (a *nodeActor) restoreAfterClaim(c actor.Context) {
 }
 
 // tendLine restores a line that is not open (N4).
-func (a *nodeActor) tendLine(c actor.Context) {
+func (a *nodeActor) tendLine() {
 	switch n := a.n; {
 	case !a.console.hasLine || n == nil || a.commit != nil:
-	case n.RetriesLine() && len(a.requests.parked) > 0: // a dead line must not keep users from the node
+	case a.restoresLine() && len(a.requests.parked) > 0: // a slow or dead line must not keep users from the node
 		a.f.endWait(n)
-	case n.Quarantined != "" || a.requests.reading != nil || a.guest || a.console.preparing.Load() || a.f.running.draining.Load():
+	case a.lineMustWait():
 	case n.Intent != nil:
 		running := n.Intent.Verb != node.VerbConsole && n.Intent.Released == nil && a.effect == under(n)
-		if running && a.fence.left() == 0 && a.f.cfg.Lines.Due(a.uuid) { // S11
+		if running && a.f.cfg.Lines.Due(a.uuid) {
 			a.openLineEarly(n)
 		}
-	case a.console.restoreOwed.Swap(false) && a.f.cfg.Wanted(n):
-		a.handle(c, &outcome{msg: node.RestoreLine{}})
+	case a.console.awaited != nil:
+	case a.console.restoreOwed.Load() && a.f.cfg.Wanted(n):
+		a.awaitTurn()
 	case !a.f.cfg.Lines.Due(a.uuid) || !a.f.cfg.Wanted(n):
 	case n.ConsoleError != "":
 		a.beforeRestore(func() bool { return a.f.probeForLine(n) })
 	default:
-		a.handle(c, &outcome{msg: node.RestoreLine{}, sample: true}) // if it is dropped, the line is due again
+		a.awaitTurn()
 	}
+}
+
+// restoresLine reports whether the node is locked by an attempt to restore its line.
+func (a *nodeActor) restoresLine() bool { return a.console.hasLine && a.n.RestoresConsole() }
+
+// lineMustWait reports whether no attempt to open the line may begin now.
+func (a *nodeActor) lineMustWait() bool {
+	barred := a.n.Quarantined != "" || a.guest || a.f.running.draining.Load()
+	asksBMC := a.requests.reading != nil || a.console.preparing.Load()
+	return barred || asksBMC || a.fence.left() > 0 // S11
 }
 
 // beforeRestore runs work outside the actor. If it returns true, the line is restored as soon as the node is idle.
@@ -224,7 +246,7 @@ func (f *Fleet) openLine(n *node.Node, e node.Effect, serial bmc.Serial) (node.D
 	}
 	ctx, cancel := context.WithTimeoutCause(f.ctx, timeout, errors.New("the BMC does not answer"))
 	defer cancel()
-	if n.RetriesLine() {
+	if n.RestoresConsole() {
 		stop := f.giveWay(n, cancel)
 		defer stop()
 	}

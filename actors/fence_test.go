@@ -150,9 +150,12 @@ func TestAConsoleIsRestoredAfterAnEarlyEnd(t *testing.T) { // S11, N4
 		lines.attempts.Store(0)
 		lines.due.Store(true)
 		w.f.WakeLine(id)
-		require.True(t, w.operates(id, fenceTime-time.Millisecond))
+		require.False(t, w.operates(id, fenceTime-time.Millisecond), "the line waits without locking its node")
+		w.f.WakeLine(id) // as Lines does every second
+		time.Sleep(time.Millisecond)
 		assert.Zero(t, lines.attempts.Load())
 
+		w.f.WakeLine(id)
 		require.False(t, w.operates(id, time.Second))
 		assert.Contains(t, w.events(id), "node.console_restore.end")
 	})

@@ -63,6 +63,7 @@ type Fleet struct {
 	flows     *flow.Control
 	reads     singleflight.Group // readings of machines, by node, revision and message
 	readSlots chan struct{}      // one token for each of them
+	restores  chan struct{}      // one token for each restoreTurn that runs
 	waiting   waitingRequests
 	stats     counters
 	times     latency.Table
@@ -109,6 +110,7 @@ func New(cfg Config) *Fleet {
 		f.cfg.Do = f.Do
 	}
 	f.readSlots = make(chan struct{}, maxSensorReads)
+	f.restores = make(chan struct{}, restoreTurns)
 	f.flows = flow.New(cfg.Store, f.skills)
 	return f
 }

@@ -53,9 +53,10 @@ func (w *world) spawned() uint64 { return atomic.LoadUint64(&w.f.system.ProcessR
 func TestEveryFieldOfAnActorHasAFate(t *testing.T) { // S22
 	keepItRunning := []string{
 		"requests", "commit", "queue", "cleanUp", "gone", "guest", "orphan", "watching", "recovering", "preparing", "restoreOwed",
+		"awaited", "gaveWay",
 	}
 	survive := []string{"f", "uuid", "seat", "n", "fence", "heard", "console", "hasLine", "backoff"}
-	unusedWhileIdle := []string{"now", "effect", "line", "idleTimer", "unstorable"}
+	unusedWhileIdle := []string{"now", "effect", "line", "idleTimer", "unstorable", "endTurn"}
 
 	var fields []string
 	for _, of := range []reflect.Type{reflect.TypeFor[nodeActor](), reflect.TypeFor[consoleState]()} {

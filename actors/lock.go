@@ -26,6 +26,9 @@ func (a *nodeActor) wait(c actor.Context, q *call, d node.Decision, err error) {
 	if q.cleanedUp {
 		retry = max(retry, deletionWait)
 	}
+	if a.restoresLine() {
+		retry = max(retry, giveWayTime)
+	}
 	if q.late || retry <= 0 || len(a.requests.parked) >= maxParked {
 		a.f.stats.lockRefusals.Add(1)
 		a.refused(q, d)

@@ -19,12 +19,19 @@ func (d Drivers) ConsoleLost(n *Node, self Owner) bool {
 }
 
 // RestoreLine says that a wanted console, or its serial line, is not open on this conductor (N4). Only the node's actor sends it.
-type RestoreLine struct{}
+type RestoreLine struct {
+	Continues bool // the last attempt gave way to a request, so the restore is announced already
+}
 
 // MsgName names the message.
 func (RestoreLine) MsgName() string { return "RestoreLine" }
 
+// RestoresConsole reports whether the operation under way is an attempt to restore the console.
+func (n *Node) RestoresConsole() bool {
+	return n.Intent != nil && n.Intent.Verb == VerbConsole && n.Intent.Phase == ConsoleRestore
+}
+
 // RetriesLine reports whether the operation under way repeats a failed attempt to restore the console.
 func (n *Node) RetriesLine() bool {
-	return n.ConsoleError != "" && n.Intent != nil && n.Intent.Verb == VerbConsole && n.Intent.Phase == ConsoleRestore
+	return n.ConsoleError != "" && n.RestoresConsole()
 }

@@ -67,7 +67,7 @@ func (s *step) dispatch() (node.Decision, error) {
 	case node.RepeatCleanUp:
 		return s.onRepeatCleanUp()
 	case node.RestoreLine:
-		return s.onRestoreLine()
+		return s.onRestoreLine(m)
 	case node.RunChildStep:
 		return s.onRunChildStep(m)
 	case node.SetBootDevice:

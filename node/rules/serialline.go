@@ -11,11 +11,11 @@ import (
 )
 
 // onRestoreLine begins an attempt. Only the first attempt of an outage is announced.
-func (s *step) onRestoreLine() (node.Decision, error) {
+func (s *step) onRestoreLine(m node.RestoreLine) (node.Decision, error) {
 	if !s.n.ConsoleWanted || s.n.Intent != nil {
 		return node.Decision{}, nil
 	}
-	if s.n.ConsoleError == "" {
+	if s.n.ConsoleError == "" && !m.Continues {
 		s.notice(node.Notice{Action: "console_restore", Status: node.Start, Node: s.snap()})
 	}
 	s.begin(node.Intent{Verb: node.VerbConsole, Phase: node.ConsoleRestore})
@@ -25,7 +25,7 @@ func (s *step) onRestoreLine() (node.Decision, error) {
 // lineFailed records a failed attempt. The console stays enabled, and only the first failure of an outage is announced.
 func (s *step) lineFailed(m node.Done) {
 	n, first := s.n, s.n.ConsoleError == ""
-	if !first && m.Cause == node.Locked { // it gave way to a request
+	if m.Cause == node.Locked { // it gave way to a request
 		return
 	}
 	s.clearConsoleError()
