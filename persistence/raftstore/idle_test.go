@@ -151,12 +151,12 @@ func TestAnIdleLeaderSurvivesStalledHeartbeats(t *testing.T) {
 	})
 }
 
-func TestAnIdleLeaderSurvivesAPauseOfNearlyHalfItsPatience(t *testing.T) {
+func TestAnIdleLeaderSurvivesAPauseOfThreeQuartersOfItsPatience(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		leader, heartbeats, others := idleLeader(t)
 		all := slices.Concat(heartbeats, others)
 		for range 30 { // The pause begins up to a fifth of the patience after the last heartbeat.
-			end := time.Now().Add(480 * time.Millisecond)
+			end := time.Now().Add(750 * time.Millisecond)
 			for _, conn := range all {
 				conn.until.Store(&end)
 			}

@@ -143,10 +143,7 @@ func (s *Store) begin(c *state.Codec) error {
 	}
 	rc := raftConfig(s.id, hlog)
 	if n := s.cfg.Net; n != nil && n.Patience > 0 {
-		rc.HeartbeatTimeout, rc.ElectionTimeout, rc.LeaderLeaseTimeout = n.Patience, n.Patience, leaderLease(n.Patience)
-	}
-	if s.cfg.Net == nil {
-		rc.LeaderLeaseTimeout = rc.HeartbeatTimeout // the longest that raft allows: there are no followers to check
+		rc.HeartbeatTimeout, rc.ElectionTimeout, rc.LeaderLeaseTimeout = n.Patience, n.Patience, n.Patience
 	}
 	if s.cfg.Net != nil {
 		s.probeDisk(s.stalls.probe) // the first election must already allow for a slow disk
@@ -221,7 +218,9 @@ func raftConfig(id raft.ServerID, log *logfile.Logger) *raft.Config {
 	c.LocalID = id
 	c.HeartbeatTimeout = 500 * time.Millisecond
 	c.ElectionTimeout = 500 * time.Millisecond
-	c.LeaderLeaseTimeout = leaderLease(c.HeartbeatTimeout)
+	// A leader steps down after this long without a majority. It is the longest time that raft allows, because after
+	// a follower's death the majority depends on one that is busy with the takeover. No read relies on the lease (R1).
+	c.LeaderLeaseTimeout = c.HeartbeatTimeout
 	c.CommitTimeout = 5 * time.Millisecond
 	c.MaxAppendEntries = 512
 	c.BatchApplyCh = true

@@ -21,10 +21,6 @@ const rpcTime = 5 * time.Second
 // heartbeatGap is the longest time that raft waits between two heartbeats, given how long followers tolerate a silent leader.
 func heartbeatGap(patience time.Duration) time.Duration { return patience / 5 }
 
-// leaderLease is how long after its last contact with a majority a leader steps down. It tolerates a pause of half the followers' patience,
-// which in an idle log begins up to one heartbeatGap after that contact. No read relies on the lease (R1).
-func leaderLease(patience time.Duration) time.Duration { return patience/2 + heartbeatGap(patience) }
-
 // transport is raft's own, except that it sends entries in messages of bounded size (batches.go), that it reports how far snapshots
 // have come, and that a send into a pipeline always returns (pipeline.go).
 type transport struct {
