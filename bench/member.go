@@ -35,6 +35,10 @@ func newMember(ctx context.Context, s setup) (role, error) {
 		Gossip: net.JoinHostPort(s.Host, "7946"), Raft: net.JoinHostPort(s.Host, "7947"), Remote: net.JoinHostPort(s.Host, "7948"),
 		Join: s.Join, Expect: len(s.Join), Profile: s.Profile,
 	}
+	if s.Consoles {
+		cc.NATSListen = net.JoinHostPort(s.Host, "0")
+		cc.NotificationLevel = "info"
+	}
 	m := &member{s: s}
 	if s.Mbit > 0 {
 		m.link = link.New(s.Host, s.Slow, float64(s.Mbit)*1e6)
@@ -109,6 +113,9 @@ func (m *member) do(ctx context.Context, q request) (reply, error) {
 		})
 		a.Count = min(a.Count, m.c.ConsoleStats().Lines[stream.Open]) // a console that could not be restored stays enabled
 		return a, nil
+	case "log":
+		state, err := m.readLog(ctx, node.Rev(q.From))
+		return reply{Log: state}, err
 	case "resumed":
 		return m.resumed(ctx, q.To)
 	case "count":

@@ -32,6 +32,7 @@ type TakeoverConfig struct {
 const (
 	followerDies = "ferrite, a follower of the log dies"
 	leaderDies   = "ferrite, the leader of the log dies"
+	noConsoles   = followerDies + ", without consoles"
 )
 
 const members = 3
@@ -68,6 +69,10 @@ func Takeover(ctx context.Context, cfg TakeoverConfig) (*Report, error) {
 	r.compare(leader, follower, "write_p99_s")
 	if cfg.Consoles > 0 {
 		r.compare(leader, follower, "consoles_s")
+		r.compare(follower, r.find(noConsoles), "write_p99_s")
+		r.Notes = append(r.Notes, "Notifications are on. The kills without consoles come first, in the same cluster. "+
+			"restore_pairs: nodes with exactly one console_restore.start and one end in a survivor's log. "+
+			"other_restores: nodes with any other sequence. elections: how far the log's term rose.")
 		r.Notes = append(r.Notes, fmt.Sprintf("%d nodes had a console. consoles_s: all of them are started again, by an owner that lives. Each has an open SOL session with its simulated BMC again. The default rates apply, with 256 BMCs in a subnet. None of these nodes is in a power operation, which would hold its console back for 11 s.", cfg.Consoles))
 	}
 	r.Charts = []Chart{{
@@ -87,11 +92,20 @@ func (c TakeoverConfig) bench() string {
 	return "takeover"
 }
 
-// consoles starts the consoles through the API, at all members.
+// consoles measures takeovers without consoles, and then starts them through the API, at all members.
 func (s *site) consoles(r *Report) error {
 	if s.cfg.Consoles == 0 {
 		return nil
 	}
+
+	without := r.row(noConsoles, "")
+	for range s.cfg.Rounds {
+		if _, err := s.kill(without); err != nil {
+			return fmt.Errorf("%s: %w", without.Name, err)
+		}
+	}
+
+	s.open = s.cfg.Consoles
 	s.cfg.say("starting %d consoles", s.cfg.Consoles)
 	row := r.row(us+", consoles are started through the API", "until each is enabled; 16 requests at a time, at all conductors")
 	began := time.Now()
@@ -148,7 +162,7 @@ func (s *site) kill(row *Row) ([]Curve, error) {
 	if victim < 0 {
 		return nil, errors.New("the log has no leader")
 	}
-	if row.Name == followerDies {
+	if row.Name != leaderDies {
 		victim = (victim + 1) % members
 	}
 	had, err := s.at[victim].ask(request{Do: "count"})
@@ -174,6 +188,10 @@ func (s *site) kill(row *Row) ([]Curve, error) {
 		if i != victim {
 			survivors = append(survivors, i)
 		}
+	}
+	addLog, err := s.watchLog(victim, survivors[0])
+	if err != nil {
+		return nil, err
 	}
 	c := &clock{times: map[string][]float64{}, killed: time.Now()}
 	var reading, rest sync.WaitGroup
@@ -201,7 +219,7 @@ func (s *site) kill(row *Row) ([]Curve, error) {
 	for k, uuid := range lost {
 		rest.Go(func() { s.write(ctx, c, survivors, k, uuid) })
 	}
-	if s.cfg.Consoles > 0 {
+	if s.open > 0 {
 		rest.Go(func() {
 			if await(ctx, time.Minute, func() bool { n, err := s.started(victim); return err == nil && n >= s.cfg.Consoles }) == nil {
 				c.note("consoles")
@@ -241,11 +259,14 @@ func (s *site) kill(row *Row) ([]Curve, error) {
 	row.add("read_gap_s", c.gap)
 	row.add("reads_failed", float64(c.failed))
 	row.add("lost_nodes", float64(had.Count))
-	if s.cfg.Consoles > 0 {
+	if s.open > 0 {
 		if len(c.times["consoles"]) == 0 {
 			return nil, fmt.Errorf("not all of %d consoles were restored within a minute", s.cfg.Consoles)
 		}
 		row.add("consoles_s", c.times["consoles"][0])
+	}
+	if err := addLog(row); err != nil {
+		return nil, err
 	}
 	return c.curves(row, curve), s.back(victim)
 }
@@ -259,5 +280,5 @@ func (s *site) back(victim int) (err error) {
 	if err := s.settle(); err != nil {
 		return err
 	}
-	return await(s.ctx, time.Minute, func() bool { n, err := s.started(-1); return err == nil && n >= s.cfg.Consoles })
+	return await(s.ctx, time.Minute, func() bool { n, err := s.started(-1); return err == nil && n >= s.open })
 }

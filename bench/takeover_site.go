@@ -24,6 +24,7 @@ type site struct {
 	setup [members]setup
 	at    [members]*helper
 	http  *http.Client
+	open  int // consoles that have been started
 }
 
 func name(i int) string { return fmt.Sprintf("c%d", i+1) }
@@ -51,7 +52,7 @@ func newSite(ctx context.Context, cfg TakeoverConfig) (*site, error) {
 	for i := range members {
 		s.setup[i] = setup{
 			Kind: "member", Name: name(i), Dir: filepath.Join(cfg.Dir, name(i)), Port: port, Interval: cfg.Interval, Host: memberHost(i), Join: join, Key: key,
-			Profile: cfg.Profile,
+			Profile: cfg.Profile, Consoles: cfg.Consoles > 0,
 		}
 		if s.at[i], err = start(ctx, cfg.Self, s.setup[i]); err != nil {
 			return s, err

@@ -36,7 +36,7 @@ type setup struct {
 	Sessions int           `json:"sessions,omitempty"` // slots of a simulated BMC
 	Dead     float64       `json:"dead,omitempty"`     // share of dead BMCs
 	Redfish  bool          `json:"redfish,omitempty"`  // instead of IPMI
-	Consoles bool          `json:"consoles,omitempty"` // nodes have Serial over LAN
+	Consoles bool          `json:"consoles,omitempty"` // nodes have Serial over LAN; a member sends notifications
 	Plain    bool          `json:"plain,omitempty"`    // Redfish without TLS
 	PerPoll  bool          `json:"per_poll,omitempty"` // a session for each reading
 	Paced    bool          `json:"paced,omitempty"`    // with the rate limits that protect BMCs
@@ -86,6 +86,7 @@ type reply struct {
 	Text   string    `json:"text,omitempty"`
 	Names  []string  `json:"names,omitempty"`
 	Values []float64 `json:"values,omitempty"`
+	Log    logState  `json:"log,omitzero"`
 }
 
 // sample is a measured piece of work: per node or call.
