@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"ferrite/client"
@@ -34,6 +35,8 @@ type demoCluster struct {
 	members []*demoMember
 	life    context.Context // of the demo
 	failed  chan error      // a conductor has ended by itself
+
+	stopListening atomic.Pointer[context.CancelFunc] // ends the latest showRestores
 
 	mu       sync.Mutex // guards below
 	ending   bool
@@ -76,6 +79,9 @@ func (d *demo) startCluster(ctx context.Context) error {
 			}
 		}
 		api, nats = above(m.api), above(m.nats)
+		if "http://"+api == d.site.url {
+			api = above(api)
+		}
 		if _, port, _ := net.SplitHostPort(d.o.api); port == "0" {
 			api = d.o.api
 		}
@@ -210,6 +216,8 @@ func describeMember(m client.Member) string {
 func (c *demoCluster) measure(ctx context.Context, dead *demoMember, nodes int, began time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
+	go c.showRestores(ctx.Done())
+
 	var noticed time.Duration
 	for ctx.Err() == nil && !dead.alive() {
 		gone, active, total := true, 0, -1

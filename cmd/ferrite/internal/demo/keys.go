@@ -141,12 +141,12 @@ func (c *demoCluster) line(ctx context.Context) string {
 	return strings.Join(parts, " | ")
 }
 
-// addresses returns the addresses of all conductors.
+// addresses returns the addresses of all conductors, and the one that leads to any living one.
 func (c *demoCluster) addresses() (out [][2]string) {
 	for _, m := range c.members {
 		out = append(out, [2]string{m.name, fmt.Sprintf("http://%s  nats://%s  process %d", m.api, m.nats, m.pid())})
 	}
-	return out
+	return append(out, [2]string{"load balancer", c.d.site.url})
 }
 
 // introduce prints how to kill a conductor.
