@@ -32,3 +32,14 @@ func (n *Node) NetworkISO() string {
 	}
 	return Text(n.InstanceInfo["boot_iso"])
 }
+
+// AgentISO returns the ready-made ISO image that driver_info names as deploy_iso or rescue_iso, and the key that holds
+// it. Like Ironic, it falls back on the deprecated key that begins with "redfish_".
+func AgentISO(driverInfo map[string]any, name string) (iso, key string) {
+	for _, key := range []string{name, "redfish_" + name} {
+		if iso := Text(driverInfo[key]); iso != "" {
+			return iso, key
+		}
+	}
+	return "", name
+}

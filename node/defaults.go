@@ -37,7 +37,8 @@ func (p *Policy) expectsReal(kind string, driverInfo map[string]any) bool {
 func (p *Policy) namesRamdisk(driverInfo map[string]any) bool {
 	has := func(key string) bool { return Text(driverInfo[key]) != "" }
 	hasPair := has("deploy_kernel") && has("deploy_ramdisk")
-	return p.Ramdisk || has("deploy_iso") || hasPair
+	iso, _ := AgentISO(driverInfo, "deploy_iso")
+	return p.Ramdisk || iso != "" || hasPair
 }
 
 // IsProvisional reports whether a deploy interface that Default has returned is a stand-in which the settings have not chosen.

@@ -11,7 +11,10 @@ import (
 // The keys that may name an image in Glance, in instance_info and in driver_info.
 var (
 	InstanceImageKeys = []string{ImageSource, "kernel", "ramdisk", "boot_iso"}
-	AgentImageKeys    = []string{"deploy_kernel", "deploy_ramdisk", "deploy_iso", "rescue_kernel", "rescue_ramdisk", "rescue_iso", "bootloader"}
+	AgentImageKeys    = []string{
+		"deploy_kernel", "deploy_ramdisk", "deploy_iso", "rescue_kernel", "rescue_ramdisk", "rescue_iso", "bootloader",
+		"redfish_deploy_iso", "redfish_rescue_iso",
+	}
 )
 
 var imageID = regexp.MustCompile(`^(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)

@@ -66,7 +66,8 @@ func (d driver) validateMedia(n *node.Node) error {
 		return badValue(n, "external_http_url", "a URL like http://conductor.example:8080")
 	}
 	protocol, err := transport(n)
-	iso := cmp.Or(resource.Text(n.DriverInfo["deploy_iso"]), resource.Text(n.InstanceInfo["boot_iso"]))
+	agent, _ := node.AgentISO(n.DriverInfo, "deploy_iso")
+	iso := cmp.Or(agent, resource.Text(n.InstanceInfo["boot_iso"]))
 	if folder, _ := d.Share(n); folder == "" && isShare(protocol) && (iso == "" || isHTTP(iso) || strings.HasPrefix(iso, "file:")) {
 		return badValue(n, keyTransport, fmt.Sprintf("HTTP or HTTPS, a deploy_iso on such a share, or the settings %[1]s.base_url and %[1]s.share_path", strings.ToLower(protocol)))
 	}

@@ -49,10 +49,13 @@ func (c Config) agentISO(n *node.Node, rescue bool) string {
 		return ""
 	}
 	kernel, _, _ := c.siteFiles(n, true)
-	if iso := str(n.DriverInfo, "rescue_iso"); rescue && cmp.Or(iso, str(n.DriverInfo, "rescue_kernel"), kernel) != "" {
+	iso, _ := node.AgentISO(n.DriverInfo, "rescue_iso")
+	if rescue && cmp.Or(iso, str(n.DriverInfo, "rescue_kernel"), kernel) != "" {
 		return iso
 	}
-	return str(n.DriverInfo, "deploy_iso")
+
+	iso, _ = node.AgentISO(n.DriverInfo, "deploy_iso")
+	return iso
 }
 
 // instanceISO is the ready-made ISO image of a ramdisk instance, or "".

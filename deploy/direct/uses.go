@@ -30,13 +30,15 @@ func (c Config) Files(n *node.Node, u node.Use) []node.File {
 func (c Config) agentFiles(n *node.Node, rescue bool) []node.File {
 	iso, prefix := c.agentISO(n, rescue), c.agentPrefix(n, rescue)
 	kernel, ramdisk := c.AgentFiles(n, rescue)
-	return c.bootedFiles(n, n.DriverInfo, prefix+"iso", iso, prefix, kernel, ramdisk)
+	_, isoKey := node.AgentISO(n.DriverInfo, prefix+"iso")
+	return c.bootedFiles(n, n.DriverInfo, isoKey, iso, prefix, kernel, ramdisk)
 }
 
 // agentPrefix begins the keys that name an agent's files. A rescue without files of its own boots the deploy ramdisk.
 func (c Config) agentPrefix(n *node.Node, rescue bool) string {
 	site, _, _ := c.siteFiles(n, true)
-	ownISO := c.bootsMedia(n) && str(n.DriverInfo, "rescue_iso") != ""
+	iso, _ := node.AgentISO(n.DriverInfo, "rescue_iso")
+	ownISO := c.bootsMedia(n) && iso != ""
 	if rescue && (ownISO || cmp.Or(str(n.DriverInfo, "rescue_kernel"), str(n.DriverInfo, "rescue_ramdisk"), site) != "") {
 		return "rescue_"
 	}
