@@ -50,7 +50,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	m := cluster.Member{
 		Name: c.cfg.Name, Incarnation: c.incarnation, Group: c.cfg.Group, API: c.advertisedAPI(),
 		Raft: c.reach(raft.Addr().String()), Remote: c.transport.Addr(), Joining: true, Fresh: fresh, Expect: x.Expect, Version: c.cfg.Version,
-		FlowParts: c.flowParts(), Drivers: c.announcedDrivers(),
+		FlowParts: c.flowParts(), Drivers: c.announcedDrivers(), Marks: x.Marks,
 	}
 	c.membership, err = cluster.Join(cluster.Config{
 		Member: m, Listen: x.Gossip, Advertise: x.Advertise, Peers: x.Join, Profile: x.Profile, Keys: secrets, Label: "ferrite", Cable: x.Cable, Logger: c.log,
@@ -74,6 +74,11 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	begin, err := c.candidate.Gather(starting, fresh)
 	if err != nil {
 		return nil, errors.Join(context.Cause(starting), raft.Close())
+	}
+	if fresh && x.Entering != nil {
+		if err := x.Entering(c.candidate.PeerMarks()); err != nil {
+			return nil, errors.Join(err, raft.Close())
+		}
 	}
 	settings, err := json.Marshal(c.agreed())
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"ferrite/conductor"
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/slow"
+	"ferrite/persistence/datadir"
 	"ferrite/persistence/seal"
 )
 
@@ -87,5 +88,18 @@ func TestABackupWithTwoKeysNamesTheOneThatMatters(t *testing.T) { // L3
 	require.NoError(t, os.Rename("active", "other.old-"+name))
 	for _, command := range []string{"verify b", "restore b --data-dir f"} {
 		assert.Regexp(t, "(?s)^1\n.*it is in other.old-"+name, transcript(command+" --cluster-key-file other"))
+	}
+}
+
+func TestARestoreConfirmsOnlyWhatWasConfirmed(t *testing.T) {
+	var folder string
+	_, address := conductorWithNodes(t, 1, func(c *conductor.Config) { folder = c.DataDir })
+
+	for _, marks := range []datadir.Marks{datadir.AllFiles, datadir.AllMarks} {
+		t.Chdir(t.TempDir())
+		require.NoError(t, datadir.Folder(folder).Mark(marks))
+		succeeds(t, "backup b --api "+address)
+		succeeds(t, "restore b --data-dir d --cluster-key-file "+filepath.Join(folder, "cluster.key"))
+		assert.Equal(t, marks, datadir.Folder("d").Marks())
 	}
 }

@@ -78,7 +78,7 @@ func (c *Config) apiGap() []Gap {
 	}
 
 	switch {
-	case c.leavesKeystoneOut():
+	case c.usesKeystone() && !c.chosen("auth_strategy"):
 		gap.lines = append(gap.lines, ownLine("auth_strategy", "keystone"))
 	case c.String("auth_strategy") == "noauth":
 		gap.manual = true

@@ -112,7 +112,7 @@ func (c *Config) Hold(before *Config) {
 // DoWithout notes that c stands in for the settings of more files, which have an error. It still takes their values that turn erasing
 // off. Call it before the Config is shared.
 func (c *Config) DoWithout(cause error, flags *pflag.FlagSet, env []string, files ...File) {
-	all, _ := c.reading.read(flags, env, files) // cause has the errors
+	all, _ := Reader{c.reading, c.openLoopback}.read(flags, env, files) // cause has the errors
 	for key, more := range erasesMore {
 		mine, theirs := c.get(key), all.get(key)
 		if all.Given(key) && more(theirs, mine) && !more(mine, theirs) {

@@ -39,6 +39,7 @@ type Config struct {
 	withheld []string         // about those that were not applied, for safety
 
 	impliesReal   bool // no source sets prefer_real_interfaces, and an ironic.conf implies it
+	openLoopback  bool // see Reader
 	keepsStandIns bool // see KeepStandIns
 }
 
@@ -62,11 +63,11 @@ func (v value) isIronics() bool { return v.ironic || v.translated }
 // Load reads all sources, weakest first, and returns every error that it finds, joined. env is like os.Environ; flags may
 // be nil; a later file overrides an earlier one. The options' relations to one another are checked once each value is good.
 func Load(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
-	return AsIronic.Load(flags, env, files...)
+	return Reader{}.Load(flags, env, files...)
 }
 
-// Load is the function Load with this reading.
-func (r Reading) Load(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
+// Load is the function Load with this Reader.
+func (r Reader) Load(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 	c, err := r.Read(flags, env, files...)
 	if err != nil {
 		return nil, err
@@ -80,11 +81,11 @@ func (r Reading) Load(flags *pflag.FlagSet, env []string, files ...File) (*Confi
 
 // Read is Load without the relations, for settings that are still incomplete.
 func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
-	return AsIronic.Read(flags, env, files...)
+	return Reader{}.Read(flags, env, files...)
 }
 
-// Read is the function Read with this reading.
-func (r Reading) Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
+// Read is the function Read with this Reader.
+func (r Reader) Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 	c, err := r.read(flags, env, files)
 	if err != nil {
 		return nil, err
@@ -93,8 +94,9 @@ func (r Reading) Read(flags *pflag.FlagSet, env []string, files ...File) (*Confi
 }
 
 // read returns the good values also beside an error.
-func (r Reading) read(flags *pflag.FlagSet, env []string, files []File) (*Config, error) {
-	c := &Config{reading: r, values: map[string]value{}, ignored: map[string]value{}, ironic: map[string]entry{}, used: map[string]bool{}}
+func (r Reader) read(flags *pflag.FlagSet, env []string, files []File) (*Config, error) {
+	c := &Config{values: map[string]value{}, ignored: map[string]value{}, ironic: map[string]entry{}, used: map[string]bool{}}
+	c.reading, c.openLoopback = r.Reading, r.OpenLoopback
 	var all []error
 	for _, o := range Options {
 		all = append(all, c.set(o, o.Default, byDefault))
@@ -104,7 +106,7 @@ func (r Reading) read(flags *pflag.FlagSet, env []string, files []File) (*Config
 	all = append(all, c.flags(flags)...)
 	all = append(all, c.translate()...)
 	all = append(all, c.judgeFlaws()...)
-	if r == Before060 {
+	if r.Reading == Before060 {
 		c.forgetLate()
 	}
 	if c.peers.text != "" && c.JoinsByURL() {

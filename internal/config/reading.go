@@ -22,6 +22,13 @@ const (
 	Before060
 )
 
+// Reader says how sources become settings. Its zero value is for a new data folder.
+type Reader struct {
+	Reading Reading
+	// OpenLoopback keeps [keystone_authtoken] from implying a sign-in on loopback, as in releases before 0.7.0.
+	OpenLoopback bool
+}
+
 const confirm = "Start once with --accept-ironic-options to confirm it"
 
 // feature is a group of Late settings that act together. Most files have some of them without any effect, which need no confirmation.

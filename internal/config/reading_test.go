@@ -17,7 +17,7 @@ func heldBack(t *testing.T, env []string, files ...File) *Config {
 	t.Helper()
 	c, err := Load(nil, env, files...)
 	require.NoError(t, err)
-	before, err := Before060.Load(nil, env, files...)
+	before, err := Reader{Reading: Before060}.Load(nil, env, files...)
 	require.NoError(t, err)
 
 	c.HoldReading(before)

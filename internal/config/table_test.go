@@ -130,6 +130,14 @@ Where an ironic.conf leaves these options out, Ferrite does not behave like the 
 ` + differing() + `
 ## After an upgrade
 
+Nothing waits at a new site. A new member holds back what any running member does, and a restored folder what the conductor of its backup did.
+Backups of releases before 0.7.0 record no confirmation. While a member runs 0.6.0, a new one holds back only what releases before 0.5.0 ignored.
+
+### From a release before 0.7.0
+
+A file with [keystone_authtoken] and without auth_strategy means Keystone. On the data folders and backups of those releases,
+an API on loopback stays without a sign-in until you set auth_strategy. A new member always asks for it.
+
 ### From a release before 0.6.0
 
 Those releases ignored parts of Ironic's files and variables. On their data folders, the following waits until you start the conductor once with
@@ -143,11 +151,9 @@ Those releases ignored parts of Ironic's files and variables. On their data fold
 An error in what waits does not stop the conductor. To find it beforehand, pass the flag to "ferrite config check".
 A start at which nothing waits counts as the confirmation, which is the file all-ironic-options in the data folder.
 
-Nothing waits on a new data folder, or on one restored from a backup of cluster version 4. So confirm on all conductors before you add or replace one.
-
 ### From a release before 0.5.0
 
-Those releases read only the last file that was named. On their data folders, after a restore, and on a new member of a cluster, the other files
+Those releases read only the last file that was named. On their data folders, the other files
 cannot turn erasing on, or change the drivers, the conductor's name and group, its addresses or its sign-in. Those values stay as they were, with a warning, until you start the
 conductor once with ` + "`--accept-config-files`" + `. Until then, files with an error are left out too, except where they turn erasing off.
 A start at which no value waits counts as that confirmation. It leaves the file all-config-files in the data folder.

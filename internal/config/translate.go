@@ -131,14 +131,17 @@ func (c *Config) leavesKeystoneOut() bool {
 	return (v.ironic || v.translated) && v.text != "" && !c.Given("auth_strategy") && !c.Bool("insecure")
 }
 
-// impliedKeystone gives such a file Ironic's default if the API listens beyond loopback. On loopback, earlier versions served it without
-// authentication, and their clients must keep working.
+// IgnoresKeystone reports whether the API has no sign-in only because of Reader.OpenLoopback.
+func (c *Config) IgnoresKeystone() bool { return c.leavesKeystoneOut() }
+
+// impliedKeystone gives such a file Ironic's default. On loopback, earlier releases served it without authentication,
+// and the clients of their sites must keep working.
 func (c *Config) impliedKeystone() {
 	switch {
 	case !c.leavesKeystoneOut():
-	case Loopback(c.String("api_listen")):
-		c.notes = append(c.notes, "[keystone_authtoken] has no effect: on loopback, auth_strategy is noauth unless it is set. "+
-			"Set it to keystone, above all if a proxy leads to the API")
+	case c.openLoopback && Loopback(c.String("api_listen")):
+		c.notes = append(c.notes, "[keystone_authtoken] has no effect: on the data folder of a release before 0.7.0, "+
+			"auth_strategy is noauth on loopback. Set it to keystone, above all if a proxy leads to the API")
 	default:
 		c.values["auth_strategy"] = value{text: "keystone", source: c.get("keystone_authtoken.auth_url").source, translated: true}
 		c.taken = append(c.taken, "[keystone_authtoken] without auth_strategy became auth_strategy keystone, as in Ironic")

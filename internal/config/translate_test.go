@@ -42,7 +42,7 @@ func TestIronicsOptionsBecomeFerritesKeys(t *testing.T) {
 		{file: withUsers + "[api]\nhost_ip = ::\nunix_socket = /s", want: "api_listen=127.0.0.1:6385", says: "unix_socket replaces it"},
 		{file: "[api]\nenable_ssl_api = true\n[ssl]\ncert_file = c\nkey_file = k", want: "api_tls_cert=c;api_tls_key=k"},
 		{file: "[ssl]\ncert_file = c\nkey_file = k", want: "api_tls_cert=", says: "enable_ssl_api is not set"},
-		{file: "[keystone_authtoken]\nauth_url = http://k", want: "auth_strategy=noauth", says: "Set it to keystone"},
+		{file: "[keystone_authtoken]\nauth_url = http://k", want: "auth_strategy=keystone"},
 		{file: "[keystone_authtoken]\nauth_url = http://k", env: "FERRITE_API_LISTEN=:1", want: "auth_strategy=keystone"},
 		{file: "[keystone_authtoken]\nauth_url = http://k\n[api]\nhost_ip = ::", want: "auth_strategy=keystone;api_listen=[::]:6385"},
 		{file: "[keystone_authtoken]\nauth_url = http://k\n[DEFAULT]\nauth_strategy = noauth", want: "auth_strategy=noauth"},

@@ -193,6 +193,9 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeChec
 	if err := d.FollowVersion(t.version); err != nil {
 		return err
 	}
+	if err := d.Mark(out.Info.Marks); err != nil {
+		return err
+	}
 	if err := d.Sync(); err != nil {
 		return err
 	}

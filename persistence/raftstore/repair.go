@@ -222,7 +222,7 @@ func (s *Store) Large(ref node.Large) (any, error) {
 
 // Backup implements Store.
 func (s *Store) Backup(w io.Writer) (node.Rev, error) {
-	rev, err := s.Replica.Backup(w)
+	rev, err := s.MarkedBackup(w, datadir.Folder(s.cfg.Dir).Marks())
 	return rev, s.repairs.noteCopy(err)
 }
 

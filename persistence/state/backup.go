@@ -47,6 +47,8 @@ type BackupInfo struct {
 	Rev    node.Rev `json:"-"`               // the log's position that it is a copy of
 	Keys   []string `json:"keys,omitempty"`  // fingerprints of the cluster keys that its secrets may be sealed with
 	Pairs  int      `json:"pairs,omitempty"` // approximate number of records and events; WriteBackup adds the pairs of large values
+
+	Marks datadir.Marks `json:"marks,omitempty"` // of the data folder; releases before 0.7.0 recorded none
 }
 
 // BackupDamage reports where a backup is corrupt.

@@ -19,6 +19,7 @@ import (
 	"ferrite/internal/config"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/datadir"
 	"ferrite/persistence/storage"
 )
 
@@ -184,7 +185,10 @@ func (r *Replica) Stats() persistence.Stats {
 }
 
 // Backup implements Store. Unlike a snapshot, a backup has all nodes in the released form.
-func (r *Replica) Backup(w io.Writer) (node.Rev, error) {
+func (r *Replica) Backup(w io.Writer) (node.Rev, error) { return r.MarkedBackup(w, 0) }
+
+// MarkedBackup is Backup with the marks that a restored folder gets.
+func (r *Replica) MarkedBackup(w io.Writer, marks datadir.Marks) (node.Rev, error) {
 	before := r.Codec.Ring.Fingerprints()
 	v, done, err := r.View()
 	if err != nil {
@@ -193,6 +197,7 @@ func (r *Replica) Backup(w io.Writer) (node.Rev, error) {
 	defer done()
 
 	info := r.BackupInfo()
+	info.Marks = marks
 	for _, key := range before {
 		if !slices.Contains(info.Keys, key) { // a rotation has just dropped it, and the view may be older
 			info.Keys = append(info.Keys, key)

@@ -24,6 +24,7 @@ import (
 	"ferrite/internal/config"
 	"ferrite/internal/prose"
 	"ferrite/persistence/archive"
+	"ferrite/persistence/datadir"
 )
 
 // restoreFlags describe the conductor that a backup is restored for.
@@ -70,12 +71,12 @@ func (r *restoreFlags) readSettings(c *cobra.Command) (*config.Config, error) {
 	return settings.Peek(c, flags)
 }
 
-// warnOfHeldFiles names the settings that wait for a confirmation, because the earlier one was lost with the old folder.
+// warnOfHeldFiles names the settings that wait for a confirmation.
 func (r *restoreFlags) warnOfHeldFiles(c *cobra.Command) {
 	if len(settings.Named(c)) == 0 {
 		return
 	}
-	if s, err := r.readSettings(c); err == nil && s.HoldsFiles() {
+	if s, err := r.readSettings(c); err == nil && len(s.Held()) > 0 {
 		ui.Warn(c.ErrOrStderr(), s.Held()...)
 	}
 }
@@ -153,10 +154,6 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 		return fmt.Errorf("%s was not restored: %w%s", file, err, oldKeyHint(to.keyFiles, keys, wantedKeys(err)))
 	}
 	warnOfInactiveKey(c, keys[0], out.Info.Keys)
-	waits, err := settings.NoteRestored(to.dir)
-	if err != nil {
-		fmt.Fprintln(c.ErrOrStderr(), "warning: the first start may ask for --accept-ironic-options:", err)
-	}
 
 	w := c.OutOrStdout()
 	fmt.Fprintf(w, "%s: restored %s of revision %d\n", to.dir, out.BriefContents(), out.Info.Rev)
@@ -166,9 +163,9 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	if len(settings.Named(c)) == 0 {
 		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
 	}
-	if waits {
+	if !out.Info.Marks.Has(datadir.AllOptions) {
 		fmt.Fprintln(w, "with an ironic.conf, its policy files and all else that 0.5.0 ignored do not apply "+
-			"until you start with --accept-ironic-options, even if you have done so before this backup")
+			"until you start with --accept-ironic-options, because the backup records no such confirmation")
 	}
 	fmt.Fprintln(w, `API tokens may have been revoked since, so they do not work until an admin runs "ferrite token confirm"`)
 	fmt.Fprintln(w, `with a company sign-in, later blocks of persons are lost: repeat them, then run "ferrite person confirm"`)
@@ -181,7 +178,9 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	printProtectedNodes(w, out.Protected)
 	to.warnOfHeldFiles(c)
 	fmt.Fprintln(w, "next: ferrite serve", serve)
-	if slices.ContainsFunc(settings.Named(c), func(name string) bool { return strings.HasSuffix(name, ".conf") }) {
+	confirmed := out.Info.Marks.Has(datadir.AllFiles | datadir.AllOptions)
+	isIronics := func(name string) bool { return strings.HasSuffix(name, ".conf") }
+	if !confirmed && slices.ContainsFunc(settings.Named(c), isIronics) {
 		fmt.Fprintln(w, "add --accept-config-files and --accept-ironic-options to that first start, if those settings were confirmed or in effect before")
 	}
 	return nil

@@ -20,6 +20,7 @@ import (
 	"ferrite/cmd/ferrite/internal/sdnotify"
 	"ferrite/cmd/ferrite/internal/settings"
 	"ferrite/conductor"
+	"ferrite/internal/config"
 	"ferrite/internal/textfile"
 )
 
@@ -53,7 +54,7 @@ the htpasswd file are reread whenever they change.`,
 	return c
 }
 
-func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
+func serve(c *cobra.Command, env *cmdutil.Env) error {
 	if err := joinByToken(c); err != nil {
 		return err
 	}
@@ -61,6 +62,20 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	if err != nil {
 		return err
 	}
+
+	err = serveWith(c, env, s)
+	if !errors.Is(err, settings.ErrClusterWaits) {
+		return err
+	}
+
+	s, err = settings.LoadAsMember(c)
+	if err != nil {
+		return err
+	}
+	return serveWith(c, env, s)
+}
+
+func serveWith(c *cobra.Command, env *cmdutil.Env, s *config.Config) (err error) {
 	cfg, err := settings.Conductor(s, env.Version)
 	if err != nil {
 		return err
@@ -103,6 +118,10 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 	env.OnHangup.Store(&hangup)
 	defer env.OnHangup.Store(nil)
 	re := &reloader{cmd: c, version: env.Version, log: log, level: level, started: s, current: s}
+	if cfg.Cluster != nil {
+		cfg.Cluster.Marks = settings.Announcement(s)
+		cfg.Cluster.Entering = func(peers []uint8) error { return settings.Enter(c, s, peers) }
+	}
 	if s.Bool("allow_join") {
 		cfg.Cluster.Inherited = re.given
 	}
@@ -132,13 +151,13 @@ func serve(c *cobra.Command, env *cmdutil.Env) (err error) {
 		if ctx.Err() != nil {
 			return nil // stopped during startup
 		}
+		if errors.Is(err, settings.ErrClusterWaits) {
+			log.Warn("starting again", "reason", err)
+		}
 		return err
 	}
-	if err := settings.NoteAccepted(s); err != nil {
-		log.Warn("the next start may ask for --accept-config-files", "error", err)
-	}
-	if err := settings.NoteReading(s); err != nil {
-		log.Warn("the next start may ask for --accept-ironic-options", "error", err)
+	if err := settings.NoteStarted(s); err != nil {
+		log.Warn("the next start may ask for --accept-config-files or --accept-ironic-options", "error", err)
 	}
 	log.Info("ready", "api", run.APIURL(), "nats", cmdutil.WithoutPassword(run.NATSURL()), "data_dir", cfg.DataDir, "name", cfg.Name, "version", env.Version, "pid", os.Getpid(), "dashboard", run.APIURL()+"/ui/")
 	re.take, re.limit = run.Reload, func(d time.Duration) { cfg.DrainTimeout = d }

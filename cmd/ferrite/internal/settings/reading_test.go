@@ -13,13 +13,13 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
-	"ferrite/persistence/datadir"
 )
 
 // strayLine turned cleaning off in 0.5.0, and has no effect in Ironic.
 const strayLine = "[DEFAULT]\nautomated_clean = false\n"
+
+const acceptedFile = "all-config-files"
 
 // siteFolder has a site's ironic.conf, and is its data folder too.
 type siteFolder struct {
@@ -42,11 +42,13 @@ func (f siteFolder) write(name, text string) {
 	require.NoError(f.t, os.WriteFile(path, []byte(text), 0o600))
 }
 
-func (f siteFolder) load(args ...string) (*config.Config, error) {
+func (f siteFolder) load(args ...string) (*config.Config, error) { return Load(f.command(args...)) }
+
+func (f siteFolder) command(args ...string) *cobra.Command {
 	c := &cobra.Command{Use: "serve"}
 	Bind(c)
 	require.NoError(f.t, c.ParseFlags(append(args, "--data-dir", f.dir, "--config", filepath.Join(f.dir, "ironic.conf"))))
-	return Load(c)
+	return c
 }
 
 // start leaves the marks that a start leaves.
@@ -56,8 +58,7 @@ func (f siteFolder) start(args ...string) *config.Config {
 	_, err = Conductor(s, version)
 	require.NoError(f.t, err)
 
-	require.NoError(f.t, NoteAccepted(s))
-	require.NoError(f.t, NoteReading(s))
+	require.NoError(f.t, NoteStarted(s))
 	return s
 }
 
@@ -89,17 +90,6 @@ func TestAnInterruptedFirstStartLeavesANewFolder(t *testing.T) {
 
 	f.write("wal/1.wal", "")
 	assert.True(t, f.start().Bool("automated_clean"))
-}
-
-func TestOnlyTheBackupOfAnEarlierVersionNeedsAConfirmation(t *testing.T) {
-	for v, waits := range map[clusterversion.Version]bool{clusterversion.V3: true, clusterversion.V4: false} {
-		f := newSiteFolder(t, strayLine, "wal/1.wal")
-		require.NoError(t, datadir.Folder(f.dir).FollowVersion(v))
-		announced, err := NoteRestored(f.dir)
-		require.NoError(t, err)
-		assert.Equal(t, waits, announced, v)
-		assert.Equal(t, waits, len(f.start().Held()) > 0, v)
-	}
 }
 
 func TestAnErrorInWhatWasIgnoredDoesNotStopAnUpgrade(t *testing.T) {

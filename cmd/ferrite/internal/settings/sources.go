@@ -21,6 +21,7 @@ import (
 	"ferrite/internal/config"
 	"ferrite/internal/textfile"
 	"ferrite/node"
+	"ferrite/persistence/datadir"
 )
 
 // These are the files of the installed conductor. Tests point them elsewhere.
@@ -79,15 +80,20 @@ type loader struct {
 	flags *pflag.FlagSet
 	whole bool          // the relations between the settings are checked too
 	first []config.File // come before those that are named
+
+	entered bool // see LoadAsMember
 }
 
 // readAs adds the file of a join, which lies in the data folder that the others name.
 func (l loader) readAs(reading config.Reading, files []config.File) (*config.Config, error) {
 	files = slices.Concat(l.first, files)
-	s, err := reading.Read(l.flags, os.Environ(), files...)
+	reader := config.Reader{Reading: reading, OpenLoopback: true}
+	s, err := reader.Read(l.flags, os.Environ(), files...)
 	if err != nil {
 		return nil, err
 	}
+
+	reader.OpenLoopback = l.lacks(s, datadir.KeystoneOnLoopback)
 	if name := join.SettingsFile(s.String("data_dir")); unix.Access(name, unix.F_OK) == nil {
 		file, err := ReadFile(name)
 		if err != nil {
@@ -97,9 +103,9 @@ func (l loader) readAs(reading config.Reading, files []config.File) (*config.Con
 		files = slices.Insert(files, 0, file)
 	}
 	if !l.whole {
-		return reading.Read(l.flags, os.Environ(), files...)
+		return reader.Read(l.flags, os.Environ(), files...)
 	}
-	s, err = reading.Load(l.flags, os.Environ(), files...)
+	s, err = reader.Load(l.flags, os.Environ(), files...)
 	if err != nil {
 		return nil, err
 	}

@@ -29,7 +29,7 @@ func keepsStandIns(s *config.Config) bool {
 		return true
 	}
 
-	// Every start of 0.5.0 leaves acceptedFile, unless a value waits.
+	// Every start of 0.5.0 leaves the mark AllFiles, unless a value waits.
 	return !s.HoldsFiles() && datadir.Folder(s.String("data_dir")).RanInFirstFormat()
 }
 

@@ -66,6 +66,6 @@ func startsWithStandIns(t *testing.T, dir string, args ...string) bool {
 
 	require.NoError(t, NoteStandIns(s))
 	require.NoError(t, datadir.Folder(dir).FollowVersion(clusterversion.V3))
-	require.NoError(t, NoteAccepted(s))
+	require.NoError(t, NoteStarted(s))
 	return !s.Bool("prefer_real_interfaces")
 }

@@ -5,15 +5,11 @@ package settings
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 
 	"ferrite/internal/config"
 	"ferrite/persistence/datadir"
 )
-
-// acceptedFile marks a data folder whose conductor has run with all its settings files. From then on they apply as they are (ADR 77).
-const acceptedFile = "all-config-files"
 
 // upgrade reads several files, of which releases before 0.5.0 read only one. Where such a release may have run, the others cause
 // neither a surprise nor an error until they are accepted.
@@ -26,7 +22,7 @@ func (l loader) upgrade(files []config.File, only config.File) (s *config.Config
 	if err == nil && isAccepted(s) {
 		return s, nil, nil
 	}
-	if !mayHaveRun(before) {
+	if !l.mayHaveRun(before) {
 		if err != nil {
 			return nil, nil, err
 		}
@@ -65,24 +61,6 @@ func (l loader) usable(s *config.Config) error {
 	return nil
 }
 
-func acceptedPath(s *config.Config) string { return filepath.Join(s.String("data_dir"), acceptedFile) }
-
 func isAccepted(s *config.Config) bool {
-	_, err := os.Stat(acceptedPath(s))
-	return err == nil || s.Bool("accept_config_files")
-}
-
-// mayHaveRun reports whether the settings may be those of a running site. A member with an empty folder may join an old cluster.
-func mayHaveRun(s *config.Config) bool {
-	fresh, err := datadir.Fresh(s.String("data_dir"))
-	isMember := s.String("gossip_listen") != "" || s.String("join") != ""
-	return err != nil || !fresh || isMember
-}
-
-// NoteAccepted marks the data folder of a conductor that has started, unless a value still waits for accept_config_files.
-func NoteAccepted(s *config.Config) error {
-	if _, err := os.Stat(acceptedPath(s)); err == nil || s.HoldsFiles() {
-		return nil
-	}
-	return datadir.WriteFile(acceptedPath(s), nil)
+	return folderOf(s).Marks().Has(datadir.AllFiles) || s.Bool("accept_config_files")
 }
