@@ -9,6 +9,7 @@ import (
 	"fmt"
 
 	"ferrite/actors"
+	"ferrite/conductor/internal/novabacklog"
 	"ferrite/notify"
 	"ferrite/notify/nova"
 )
@@ -21,6 +22,7 @@ func (c *Conductor) callback(ctx context.Context) error {
 	}
 	cfg := c.cfg.Nova
 	cfg.Logger = cmp.Or(cfg.Logger, c.log)
+	cfg.Backlog = novabacklog.Set{Store: c.store, Version: c.openLog().ClusterVersion}
 	caller, err := nova.New(cfg)
 	if err != nil {
 		return err
@@ -29,8 +31,12 @@ func (c *Conductor) callback(ctx context.Context) error {
 		return err
 	}
 	c.nova = caller
-	worker := notify.New(notify.Config{Feed: feed{c.store, novaCursor}, Bus: caller, Takes: nova.Takes, Logger: c.log, Cluster: c.identity})
+	worker := notify.New(notify.Config{
+		Feed: feed{c.store, novaCursor}, Bus: caller, Takes: nova.Takes, Logger: c.log, Cluster: c.identity,
+		Receiver: "Nova",
+	})
 	c.spawn("nova", c.leading(worker.Run))
+	c.spawn("nova backlog", c.leading(caller.CatchUp))
 	return nil
 }
 
@@ -82,6 +88,14 @@ func (c *Conductor) novaStats() nova.Stats {
 		return nova.Stats{}
 	}
 	return c.nova.Stats()
+}
+
+// novaBacklog counts the nodes whose power state waits for Nova.
+func (c *Conductor) novaBacklog() int {
+	if c.nova == nil {
+		return 0
+	}
+	return novabacklog.Set{Store: c.store}.Len()
 }
 
 // busStats are the figures of NATS's publisher; zero without one.

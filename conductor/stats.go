@@ -67,7 +67,8 @@ type figures struct {
 	bus   notify.Stats
 	twice int // nodes behind a BMC that another node has too
 
-	failures int // subnet outages that this conductor reports for the cluster
+	failures    int // subnet outages that this conductor reports for the cluster
+	novaBacklog int // nodes
 
 	cluster clusterFigures
 	images  imagecache.Stats
@@ -81,6 +82,7 @@ func (c *Conductor) figures() figures {
 	}
 	if c.stage.Load() == serving {
 		f.fleet, f.failures, f.nova, f.bus = c.fleet.Stats(), c.fleet.SubnetFailures(), c.novaStats(), c.busStats()
+		f.novaBacklog = c.novaBacklog()
 		f.twice = c.sharedBMCs.Count()
 	}
 	return f

@@ -35,3 +35,6 @@ const PersonPrefix = "person/"
 func HistoryKey(e *node.Entry) Key {
 	return Key{Kind: KindHistory, ID: fmt.Sprintf("%s/%020d-%s", e.Node, e.CreatedAt.UnixNano(), e.UUID)}
 }
+
+// NovaBacklogPrefix and a node's UUID name the setting which says that Nova has missed a power change of it (N3).
+const NovaBacklogPrefix = "nova/"

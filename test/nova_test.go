@@ -298,8 +298,8 @@ func TestNovaIsToldTheNewest(t *testing.T) {
 	testwait.Until(t, "10 of 13 to be counted as superseded", func() bool { return s.figure("conductor_nova_superseded_total") == 10 }) // after Nova's answer
 }
 
-// A Nova that is dead, mute or refuses neither fails nor slows an operation, nor NATS; what it missed after three tries
-// is dropped, counted and logged, and later events are delivered (N3).
+// A Nova that is dead, mute or refuses neither fails nor slows an operation, nor NATS; what it has refused
+// is dropped, counted and logged, and after an outage it gets only the newest state (N3).
 func TestDeadNovaHarmsNothing(t *testing.T) {
 	t.Parallel()
 	o := newOpenStack(t)
@@ -316,8 +316,6 @@ func TestDeadNovaHarmsNothing(t *testing.T) {
 		begin, end func()
 		tries      int
 	}{
-		{func() { o.answer(http.StatusServiceUnavailable) }, func() { o.answer(0) }, 3},
-		{func() { o.hang(true) }, func() { o.hang(false) }, 3},
 		{func() { o.refuse(0, http.StatusNotFound) }, func() { o.refuse(0, 0) }, 0},
 		{func() { o.answer(http.StatusForbidden) }, func() { o.answer(0) }, 1},
 	} {
@@ -336,11 +334,30 @@ func TestDeadNovaHarmsNothing(t *testing.T) {
 		told += 2
 		testwait.Until(t, "Nova to hear again", func() bool { return len(o.tags(0)) == before+1 })
 	}
+	for _, outage := range []struct{ begin, end func() }{
+		{func() { o.answer(http.StatusServiceUnavailable) }, func() { o.answer(0) }},
+		{func() { o.hang(true) }, func() { o.hang(false) }},
+	} {
+		before := len(o.tags(0))
+		outage.begin()
+		s.switched("s0", "power on")
+		testwait.Until(t, "a backlog", func() bool { return s.figure("conductor_nova_backlog") == 1 })
+
+		s.switched("s0", "power off")
+		told += 4
+		testwait.Until(t, "NATS to be told all the same", func() bool { return c.len() >= told })
+		failed := s.figure("conductor_nova_failed_total")
+		testwait.Until(t, "an open request to end", func() bool { return s.figure("conductor_nova_failed_total") > failed })
+
+		outage.end()
+		testwait.Until(t, "Nova to catch up", func() bool { return len(o.tags(0)) > before })
+		testwait.Until(t, "no backlog", func() bool { return s.figure("conductor_nova_backlog") == 0 })
+	}
 	if got := o.tags(0); slices.Contains(got, "POWER_ON") {
 		t.Errorf("Nova heard %v", got)
 	}
-	if n := strings.Count(s.p.out.String(), "Nova was not notified of a power update"); n != 3 {
-		t.Errorf("%d lines of what Nova missed, wanted 3", n)
+	if n := strings.Count(s.p.out.String(), "Nova was not notified of a power update"); n != 1 {
+		t.Errorf("%d lines of what Nova missed, wanted 1", n)
 	}
 	if n := strings.Count(s.p.out.String(), "Nova refused a power update"); n != 1 {
 		t.Errorf("%d lines of what Nova refused, wanted 1", n)

@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"ferrite/internal/ctxtime"
@@ -23,14 +24,14 @@ const tries = 3 // of a request (N3)
 
 // Caller is the Bus that leads to Nova. Publish collects, Confirm sends.
 type Caller struct {
-	cfg      Config
-	log      *slog.Logger
-	nova     *openstack.Service
-	batch    []waiting  // owned by the Publisher's goroutine
-	mu       sync.Mutex // guards stats
-	stats    Stats
-	deaf     bool // Nova did not answer the last request
-	deafened time.Time
+	cfg   Config
+	log   *slog.Logger
+	nova  *openstack.Service
+	batch []waiting  // owned by the Publisher's goroutine
+	mu    sync.Mutex // guards stats
+	stats Stats
+
+	awaySince atomic.Pointer[time.Time] // nil = Nova answers
 }
 
 var _ notify.Bus = (*Caller)(nil)
@@ -45,8 +46,8 @@ type waiting struct {
 type Stats struct {
 	Sent       uint64 // events that Nova has accepted
 	Superseded uint64 // events that were not sent because a newer one of the same server was
-	Failed     uint64 // requests to Nova or Keystone that failed; each is tried up to three times
-	Dropped    uint64 // events that Nova has not accepted: refused, or three tries failed
+	Failed     uint64 // requests to Nova or Keystone that failed
+	Dropped    uint64 // events that Nova has refused; without a Backlog, also those whose three tries failed
 }
 
 // New returns a caller. It sends nothing.
@@ -89,36 +90,61 @@ func (c *Caller) Publish(_ context.Context, p notify.Packet) (taken bool, err er
 	return false, nil
 }
 
-// Confirm sends the batch to Nova, with up to three attempts. It fails only when ctx ends: then nothing counts as sent.
+// Confirm sends the batch to Nova, and puts it into the backlog after three attempts. It fails only when ctx ends or
+// the backlog does: then nothing counts as sent.
 func (c *Caller) Confirm(ctx context.Context) error {
 	batch := newest(c.batch)
 	if len(batch) == 0 {
 		return nil
 	}
-	var err error
-	for try := 1; try <= tries; try++ {
-		if try > 1 && !ctxtime.Sleep(ctx, c.cfg.Pause(try)) {
-			return ctx.Err()
-		}
-		var told []verdict
-		if told, err = c.tell(ctx, batch); err == nil {
-			c.heard(batch, told)
-			break
-		}
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		c.count(func(s *Stats) { s.Failed++ })
-		if !c.worthAnotherTry(err) {
-			break
-		}
+	if c.cfg.Backlog != nil && !c.cfg.Backlog.Empty() { // two requests at once could overtake each other
+		return c.postpone(ctx)
 	}
-	c.count(func(s *Stats) { s.Superseded += uint64(len(c.batch) - len(batch)) })
-	if err != nil {
+
+	err := c.try(ctx, batch)
+	for try := 2; err != nil && try <= tries; try++ {
+		if !ctxtime.Sleep(ctx, c.cfg.Pause(try)) {
+			return ctx.Err()
+		}
+		err = c.try(ctx, batch)
+	}
+
+	switch {
+	case err == nil:
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case c.cfg.Backlog != nil:
+		return c.postpone(ctx)
+	default:
 		c.lost(batch, err)
 	}
+
+	c.count(func(s *Stats) { s.Superseded += uint64(len(c.batch) - len(batch)) })
 	c.batch = c.batch[:0]
 	return nil
+}
+
+// try makes one request, and counts its outcome. It returns nil once Nova has taken the batch or refused it for good.
+func (c *Caller) try(ctx context.Context, batch []waiting) error {
+	told, err := c.tell(ctx, batch)
+	if err == nil {
+		c.heard(batch, told)
+		return nil
+	}
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+
+	c.count(func(s *Stats) { s.Failed++ })
+	if !c.worthAnotherTry(err) {
+		c.lost(batch, err)
+		return nil
+	}
+
+	if c.awaySince.CompareAndSwap(nil, new(time.Now())) {
+		c.log.Warn("power updates wait until Nova answers", "error", err)
+	}
+	return err
 }
 
 // Reset drops the batch; the publisher will resend it.
@@ -151,9 +177,8 @@ type verdict struct {
 
 // heard counts Nova's response. An event that it does not mention counts as accepted.
 func (c *Caller) heard(batch []waiting, told []verdict) {
-	if c.deaf {
-		c.log.Info("Nova answers again", "after", time.Since(c.deafened).Round(time.Millisecond))
-		c.deaf = false
+	if since := c.awaySince.Swap(nil); since != nil {
+		c.log.Info("Nova answers again", "after", time.Since(*since).Round(time.Millisecond))
 	}
 	code := make(map[string]verdict, len(told))
 	for _, v := range told {
@@ -174,9 +199,6 @@ func (c *Caller) heard(batch []waiting, told []verdict) {
 // lost counts and logs dropped events.
 func (c *Caller) lost(batch []waiting, err error) {
 	c.count(func(s *Stats) { s.Dropped += uint64(len(batch)) })
-	if !c.deaf {
-		c.deaf, c.deafened = true, time.Now()
-	}
 	for _, w := range batch {
 		c.log.Warn("Nova was not notified of a power update", "node", w.node, "instance", w.Server, "tag", w.Tag, "request_id", w.Request, "error", err)
 	}

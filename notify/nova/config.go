@@ -16,6 +16,8 @@ type Config struct {
 
 	Logger *slog.Logger
 	Pause  func(try int) time.Duration // before try 2 and 3; nil = about 1 s, 2 s
+
+	Backlog Backlog // it needs Caller.CatchUp; nil = an update is dropped after its third try
 }
 
 // Validate reports an invalid setting.

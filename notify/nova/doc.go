@@ -23,11 +23,11 @@
 // # Concurrency
 //
 // An Encoder may be used from any goroutine. A Caller belongs to the goroutine of its Publisher; Stats may be read from
-// anywhere.
+// anywhere, and CatchUp runs beside it.
 //
 // # Failure
 //
-// Nothing here can fail or slow down an operation. A request is tried three times; then its events are logged, counted and dropped,
-// and the next is sent. An event that Nova refuses (an unknown instance) is not retried. After a crash a change may be reported
-// twice, which is harmless.
+// Nothing here can fail or slow down an operation. A request is tried three times. Then its nodes enter the Backlog,
+// from which CatchUp sends their present states when Nova is back. An event that Nova refuses (an unknown instance)
+// is logged, counted and dropped. After a crash a change may be reported twice, which is harmless.
 package nova

@@ -209,3 +209,18 @@ func TestBrokenNotification(t *testing.T) {
 		t.Error("the error of the notification was lost")
 	}
 }
+
+// Nova would take the power of another machine for that of its instance.
+func TestNovaIsNotToldOfAnotherMachine(t *testing.T) {
+	e := &Encoder{Inner: plain{}, Logger: slog.New(slog.DiscardHandler)}
+	n := &node.Node{UUID: "n1", InstanceUUID: instance, PowerState: node.PowerOn}
+	notice := node.Notice{Object: "node", Action: "power_set", Status: node.End, Node: n}
+
+	for _, other := range []*node.OtherMachine{nil, {}, {Tolerated: true}} {
+		n.Machine = &node.KnownMachine{Other: other}
+		messages, err := e.Encode(notice)
+		if err != nil || Takes(messages[0].Subject) != (other == nil) {
+			t.Errorf("with the other machine %+v: %s, %v", other, messages, err)
+		}
+	}
+}

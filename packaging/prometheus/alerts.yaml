@@ -52,6 +52,13 @@ groups:
         annotations:
           summary: 'power updates for Nova were dropped by {{ $labels.instance }}'
           description: 'Look at nova.* settings, Keystone and Nova; Nova''s own periodic task will notice the power later.'
+      - alert: FerriteNovaBacklog
+        expr: 'max by (job) (conductor_nova_backlog) > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'power updates have waited for Nova for more than 5 minutes'
+          description: 'They are sent when Nova answers. Check Nova, Keystone and the nova.* settings.'
       - alert: FerriteSubnetDown
         expr: 'sum by (job) (conductor_bmc_subnet_failures) > 0 or max by (job) (conductor_bmc_subnets_down) > 0'
         for: 0m

@@ -163,6 +163,7 @@ tests:
       - {series: 'conductor_notify_publisher{instance="c1"}', values: '1x80'}
       - {series: 'conductor_notify_up{instance="c2"}', values: '0x80'} # it does not publish: nothing to confirm
       - {series: 'conductor_notify_publisher{instance="c2"}', values: '0x80'}
+      - {series: 'conductor_nova_backlog{instance="c1"}', values: '0x20 3x60'}
       - {series: 'conductor_nova_dropped_total{instance="c1"}', values: '2x20 3x60'}
       - {series: 'conductor_bmc_breaker{instance="c1",state="open"}', values: '0x20 7x60'}
       - {series: 'conductor_bmc_breaker{instance="c1",state="closed"}', values: '99x80'}
@@ -190,6 +191,14 @@ tests:
             exp_annotations:
               summary: 'NATS does not confirm notifications from c1'
               description: 'Operations continue, and notifications wait in the outbox. Check NATS and nats_url.'
+      - {eval_time: 24m, alertname: FerriteNovaBacklog, exp_alerts: []}
+      - eval_time: 27m
+        alertname: FerriteNovaBacklog
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 'power updates have waited for Nova for more than 5 minutes'
+              description: 'They are sent when Nova answers. Check Nova, Keystone and the nova.* settings.'
       - {eval_time: 20m, alertname: FerriteNovaDropped, exp_alerts: []}
       - eval_time: 22m
         alertname: FerriteNovaDropped

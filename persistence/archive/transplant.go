@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -101,6 +102,9 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 		if k == state.VersionKey { // it is written anew, or it would count as one that an older release has restored
 			t.version = min(state.DecodeVersion(v.([]byte)), clusterversion.Newest)
 			return t.add(set, k, state.EncodeVersion(t.version))
+		}
+		if strings.HasPrefix(k.ID, persistence.NovaBacklogPrefix) { // Nova may know a newer state than the backup
+			return nil
 		}
 		if k == persistence.DoubtKey { // the restore itself distrusts every record
 			return nil

@@ -26,6 +26,10 @@ func (e *examination) novaAccess(services []*cloudService) {
 	if n := e.metrics.Count("conductor_nova_dropped_total"); n > 0 {
 		e.add(areaNova.Warn("told", fmt.Sprintf("%d power updates were dropped since the start", n), "none", "check the log for why Nova refused them"))
 	}
+	if n := e.metrics.Count("conductor_nova_backlog"); n > 0 {
+		found := fmt.Sprintf("%d power updates wait for Nova", n)
+		e.add(areaNova.Warn("backlog", found, "none", "check Nova and Keystone; the leader's log has the error"))
+	}
 	const check, wanted = "sees the nodes", "that Nova's account sees all nodes: it deletes the hypervisors of the others"
 	k := e.cfg.Keystone
 	const do = "set rbac_service_role_elevated_access, and give Nova's account the role service in the project rbac_service_project_name; or give it a system scope"

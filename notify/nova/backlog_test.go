@@ -1,0 +1,65 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package nova
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/node"
+)
+
+// loneBacklog is the Backlog of a site with one node.
+type loneBacklog struct {
+	node  node.Node
+	waits bool
+}
+
+func (b *loneBacklog) Empty() bool { return !b.waits }
+
+func (b *loneBacklog) Add(_ context.Context, nodes []string) error {
+	b.waits = slices.Contains(nodes, "n1")
+	return nil
+}
+
+func (b *loneBacklog) Take(_ context.Context, _ int, send func([]*node.Node) error) error {
+	err := send([]*node.Node{&b.node})
+	b.waits = err != nil
+	return err
+}
+
+func TestAfterAnOutageNovaGetsThePresentState(t *testing.T) {
+	other := &node.KnownMachine{Other: &node.OtherMachine{}}
+	for n, want := range map[*node.Node][]event{
+		{InstanceUUID: "s1", PowerState: node.PowerOff}:                 {{"power-update", "s1", "POWER_OFF"}},
+		{InstanceUUID: "s1", PowerState: node.PowerOff, Machine: other}: nil,
+		{PowerState: node.PowerOff}:                                     nil,
+	} {
+		o := newOpenStack(t)
+		o.answers = slices.Repeat([]func(http.ResponseWriter){status(http.StatusServiceUnavailable, "")}, tries+1)
+		backlog := &loneBacklog{node: node.Node{InstanceUUID: "s1", PowerState: node.PowerOn}}
+		c := caller(t, o.open())
+		c.cfg.Backlog = backlog
+
+		say(t, c, "s1 POWER_ON")
+		c.drain(t.Context())
+		say(t, c, "s1 POWER_OFF")
+		require.Equal(t, Stats{Failed: tries + 1}, c.Stats())
+
+		backlog.node = *n
+		c.drain(t.Context())
+
+		var got []event
+		for _, call := range o.heard()[tries+1:] {
+			got = append(got, call.events...)
+		}
+		assert.Equal(t, want, got)
+		assert.True(t, backlog.Empty())
+	}
+}
