@@ -86,6 +86,7 @@ func (c *Conductor) openImageCache(s *bootserver.Server) (err error) {
 	cfg.Folders, cfg.InUse, cfg.Logger = slices.Concat(s.Folders, bootserver.LoaderFolders()), s.ImagesInUse, c.log
 	cfg.Key = c.cfg.Key
 	cfg.KeepFree = 2 * int64(datadir.Disk{Dir: c.cfg.DataDir, MinFree: c.cfg.MinFree}.Watermark()) // images must never stop the log
+	cfg.Neighbor = c.consoles
 	cfg.Origins = map[string]http.RoundTripper{}
 	for _, source := range c.cfg.ImageSources {
 		cfg.Origins[source.Scheme()] = source

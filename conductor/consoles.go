@@ -20,10 +20,11 @@ const recordingReserve = 256 << 20
 func (c *Conductor) makeConsoles() (err error) {
 	c.peers.Placement = c.placement
 	c.consoles, err = console.New(console.Config{
-		Settings: c.cfg.Console, Name: c.cfg.Name, Dir: filepath.Join(c.cfg.DataDir, "console"), Peers: &c.peers, Logger: c.log,
+		Settings: c.cfg.Console, Name: c.cfg.Name, Dir: c.recordingDir(), Peers: &c.peers, Logger: c.log,
 		Node:     func(uuid string) (*node.Node, bool) { return c.store.Node(uuid) },
 		Wake:     func(uuid string) { c.fleet.WakeLine(uuid) },
 		DiskFull: c.diskNearlyFull,
+		Shortage: c.recordingShortage,
 	})
 	return err
 }
@@ -33,6 +34,24 @@ func (c *Conductor) diskNearlyFull() bool {
 	disk := datadir.Disk{Dir: c.cfg.DataDir, MinFree: c.cfg.MinFree}
 	free, err := disk.Space()
 	return err == nil && free < disk.Watermark()+recordingReserve
+}
+
+func (c *Conductor) recordingDir() string { return filepath.Join(c.cfg.DataDir, "console") }
+
+// recordingShortage returns the bytes that old recordings should free. They go shortly before new ones would pause,
+// and before "ferrite doctor" would warn of the disk.
+func (c *Conductor) recordingShortage() int64 {
+	const margin = 32 << 20
+
+	disk := datadir.Disk{Dir: c.recordingDir(), MinFree: c.cfg.MinFree}
+	free, err := disk.Space()
+	if err != nil {
+		return 0
+	}
+
+	watermark := disk.Watermark()
+	wanted := watermark + max(watermark, recordingReserve) + margin
+	return int64(wanted) - int64(free)
 }
 
 func (h *hardware) hasSerialLine(n *node.Node) bool {

@@ -81,13 +81,13 @@ func (c *Conductor) prepare(ctx context.Context) error {
 	if err := c.listenHints(); err != nil {
 		return err
 	}
+	if err := c.makeConsoles(); err != nil {
+		return err
+	}
 	if err := c.listenBoot(); err != nil {
 		return err
 	}
 	c.spawn("certificates", func(ctx context.Context) error { certs.Watch(ctx, c.log, c.expiries); return nil })
-	if err := c.makeConsoles(); err != nil {
-		return err
-	}
 	c.makeRamdiskLogs()
 	return c.makeAPI()
 }

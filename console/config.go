@@ -49,6 +49,7 @@ type Config struct {
 	Node     func(uuid string) (*node.Node, bool) // reads the replica
 	Wake     func(uuid string)                    // makes the node's actor call Due
 	DiskFull func() bool                          // recording pauses while it is true
+	Shortage func() int64                         // bytes that old recordings should free; nil = none
 	Logger   *slog.Logger
 }
 

@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync/atomic"
 	"time"
 
 	"ferrite/console/stream"
+	"ferrite/node"
 )
 
 const (
@@ -41,6 +41,7 @@ type logFiles struct {
 	limit, nodeLimit, partLimit int64
 	parts                       map[string][]*part // by node, oldest first; nil = not loaded
 	total                       atomic.Int64
+	node                        func(uuid string) (*node.Node, bool)
 }
 
 // load counts the recordings of earlier runs, once.
@@ -139,21 +140,6 @@ func appendFile(name string, flags int, b []byte) error {
 	}
 	_, err = file.Write(b)
 	return errors.Join(err, file.Close())
-}
-
-// trim enforces the limit of the conductor. It frees a tenth more than needed, so that it seldom has to sort.
-func (f *logFiles) trim() {
-	if f.total.Load() <= f.limit {
-		return
-	}
-	var all []*part
-	for _, parts := range f.parts {
-		all = append(all, parts...)
-	}
-	slices.SortFunc(all, func(a, b *part) int { return a.start.Compare(b.start) })
-	for ; f.total.Load() > f.limit-f.limit/10; all = all[1:] {
-		f.removeOldest(all[0].uuid)
-	}
 }
 
 func (f *logFiles) removeOldest(uuid string) int64 {

@@ -31,10 +31,11 @@ type recorder struct {
 	urgent     chan struct{}
 	unrecorded atomic.Uint64
 
-	writing sync.Mutex // guards files, lost and failed
+	writing sync.Mutex // guards files, lost, failed and gaveWay
 	files   logFiles
 	lost    map[string]int // bytes of each console that are missing at the end of its files
 	failed  time.Time      // of the last failure; an outage is logged once
+	gaveWay time.Time      // when a deletion for lack of room was last logged
 
 	mu      sync.Mutex // guards the rest
 	pending map[string][]stream.Record
@@ -45,7 +46,7 @@ type recorder struct {
 func newRecorder(cfg Config, limit int64) *recorder {
 	return &recorder{
 		cfg: cfg, urgent: make(chan struct{}, 1), pending: map[string][]stream.Record{}, gaps: map[string]int{},
-		files: logFiles{dir: cfg.Dir, limit: limit, nodeLimit: nodeBytes, partLimit: min(partBytes, limit/4)},
+		files: logFiles{dir: cfg.Dir, limit: limit, nodeLimit: nodeBytes, partLimit: min(partBytes, limit/4), node: cfg.Node},
 		lost:  map[string]int{},
 	}
 }
@@ -78,6 +79,7 @@ func (r *recorder) add(uuid string, rec stream.Record) {
 }
 
 func (r *recorder) run(ctx context.Context) {
+	r.flush() // an image may need the room of earlier recordings at once
 	for ended := r.files.limit == 0; !ended; r.flush() {
 		select {
 		case <-time.After(ctxtime.ToBeat(time.Second)):
@@ -103,6 +105,9 @@ func (r *recorder) flush() {
 	r.mu.Unlock()
 	r.files.load()
 	defer r.files.trim()
+	if r.cfg.Shortage != nil && r.files.total.Load() > 0 {
+		r.giveWay(r.cfg.Shortage())
+	}
 	if len(pending) == 0 {
 		return
 	}

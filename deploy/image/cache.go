@@ -38,6 +38,7 @@ type Config struct {
 	Registry *registry.Client     // nil = none is read
 
 	KeepFree int64           // bytes of the disk that the cache never takes
+	Neighbor Neighbor        // nil = nothing gives way to images
 	Folders  []string        // file:// URLs must lie below one of these
 	InUse    func() []Source // images that must not be evicted; it must not call the Cache
 	Glance   *glance.Client  // nil = there is none

@@ -59,7 +59,7 @@ func (c *Cache) checkRoom(key string, size int64) error {
 			e.job = nil // a new request gets a new attempt, not the last error
 		}
 	}
-	_, err := c.victims(key, size)
+	_, _, err := c.victims(key, size)
 	return err
 }
 

@@ -18,8 +18,38 @@ import (
 // ErrFull says that the cache cannot make room for a file.
 var ErrFull = errors.New("the image cache is full")
 
-// victims lists the entries to evict so that key can grow by need bytes, least recently used first. The caller holds mu.
-func (c *Cache) victims(key string, need int64) ([]*entry, error) {
+// Neighbor keeps files that matter less than images. It must not call the Cache.
+type Neighbor interface {
+	// Spare returns its folder, and how many bytes GiveWay can free there.
+	Spare() (dir string, bytes int64)
+	// GiveWay deletes files to free bytes of their disk.
+	GiveWay(bytes int64)
+}
+
+// neighborsShare returns how many of the bytes that the disk lacks the neighbor can free.
+func (c *Cache) neighborsShare(lacking int64) int64 {
+	if lacking <= 0 || c.cfg.Neighbor == nil {
+		return 0
+	}
+
+	dir, spare := c.cfg.Neighbor.Spare()
+	if statNearest(dir).Dev != statNearest(c.cfg.Dir).Dev {
+		return 0
+	}
+	return min(lacking, spare)
+}
+
+// statNearest describes dir, or the nearest folder above it that exists.
+func statNearest(dir string) (st unix.Stat_t) {
+	for unix.Stat(dir, &st) != nil && dir != filepath.Dir(dir) {
+		dir = filepath.Dir(dir)
+	}
+	return st
+}
+
+// victims lists the entries to evict so that key can grow by need bytes, least recently used first, and the bytes that
+// the neighbor must free. The caller holds mu.
+func (c *Cache) victims(key string, need int64) (_ []*entry, fromNeighbor int64, _ error) {
 	var reserved, unwritten int64
 	var idle []*entry
 	for _, e := range c.entries {
@@ -30,9 +60,11 @@ func (c *Cache) victims(key string, need int64) ([]*entry, error) {
 		}
 	}
 	overLimit, overDisk := need-(c.cfg.MaxBytes-reserved), need-(freeSpace(c.cfg.Dir)-c.cfg.KeepFree-unwritten)
+	fromNeighbor = c.neighborsShare(overDisk)
+	overDisk -= fromNeighbor
 	missing := max(overLimit, overDisk)
 	if need <= 0 || missing <= 0 {
-		return nil, nil
+		return nil, fromNeighbor, nil
 	}
 	if c.cfg.InUse != nil {
 		for _, s := range c.cfg.InUse() {
@@ -42,14 +74,14 @@ func (c *Cache) victims(key string, need int64) ([]*entry, error) {
 	slices.SortFunc(idle, func(a, b *entry) int { return a.used.Compare(b.used) })
 	for i, e := range idle {
 		if missing -= e.reserved; missing <= 0 {
-			return idle[:i+1], nil
+			return idle[:i+1], fromNeighbor, nil
 		}
 	}
 	advice := fmt.Sprintf("raise image_cache_size_mb (now %d)", c.cfg.MaxBytes>>20)
 	if overDisk > overLimit {
 		advice = "make room on the disk of " + c.cfg.Dir
 	}
-	return nil, fmt.Errorf("%w: at least %d bytes (%s) are missing even without its unused images: %s, or wait for running deployments to end",
+	return nil, 0, fmt.Errorf("%w: at least %d bytes (%s) are missing even without its unused images: %s, or wait for running deployments to end",
 		ErrFull, missing, humanize.IBytes(uint64(missing)), advice)
 }
 
@@ -61,9 +93,12 @@ func (c *Cache) reserve(e *entry, n int64) error {
 	if need <= 0 {
 		return nil
 	}
-	victims, err := c.victims(e.key, need)
+	victims, fromNeighbor, err := c.victims(e.key, need)
 	if err != nil {
 		return err
+	}
+	if fromNeighbor > 0 {
+		c.cfg.Neighbor.GiveWay(fromNeighbor)
 	}
 	for _, v := range victims {
 		if err := os.RemoveAll(v.dir); err != nil {
