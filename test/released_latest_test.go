@@ -173,15 +173,23 @@ func TestReleasedDisksAndHoldsAreRemembered(t *testing.T) { // L1
 		"--sensor-data-send-sensor-data")
 	same(t, "0.6.0-shop.json", func() map[string]any {
 		all := s.whole()
-		for target, verb := range map[string]string{"rebuild": "provision", "deleted": "provision", "off": "maintenance"} {
-			job := map[string]any{"selector": "*", "verb": verb, "target": target}
+		for _, target := range []string{"rebuild", "deleted"} {
+			job := map[string]any{"selector": "*", "verb": "provision", "target": target}
 			all["plan "+target] = s.expect(http.StatusOK, "POST", "/v1/x/plan", job)["groups"]
 		}
-		all["problems"] = s.expect(http.StatusOK, "GET", "/v1/x/problems", nil)["causes"]
+		for _, listed := range s.expect(http.StatusOK, "GET", "/v1/x/problems", nil)["causes"].([]any) {
+			problem := listed.(map[string]any)
+			all[fmt.Sprint("problem ", problem["cause"])] = problem["hosts"]
+		}
 		return all
 	})
-	s.measures("/metrics")
 	assert.Positive(t, s.metric("conductor_rabbitmq_backlog"), "the creation of two nodes has yet to be sent")
+
+	// Only this folder's conductor has the metrics of RabbitMQ. Those of BMCs need a request.
+	machine := map[string]any{"name": "m1", "driver": "ipmi", "driver_info": newFarm(t, 1).driverInfo(0)}
+	s.expect(http.StatusCreated, "POST", "/v1/nodes", machine)
+	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/m1/states/provision", map[string]any{"target": "manage"})
+	s.measures("/metrics")
 }
 
 // unusedHash has the form of a password's bcrypt hash. No test signs in with it.

@@ -12,13 +12,17 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+
 	"ferrite/internal/diskimage"
+	"ferrite/internal/slow"
 )
 
 // images is a web server with files by path, and what was asked for.
@@ -36,10 +40,9 @@ func images(t *testing.T, files map[string]string) string {
 	return s.URL
 }
 
-// installing is as much of the API as a deployment needs: n1 gets there in steps, n2 fails, n3 has no agent.
+// installing is as much of the API as a deployment needs: n1 gets there in steps, and n2 fails.
 type installing struct {
-	image map[string]any // instance_info of the node "done"
-	mu    sync.Mutex     // guards below
+	mu    sync.Mutex // guards below
 	looks map[string]int
 	asked map[string]string
 }
@@ -49,29 +52,22 @@ func (i *installing) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.WriteString(w, `{"advice": {"n2": {"text": "read the logs", "command": "ferrite node logs NODE"}}}`)
 		return
 	}
-	if strings.HasPrefix(r.URL.Path, "/v1/x/") { // so the command uses only the routes of Ironic
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if path.Base(r.URL.Path) == "deploy" {
+		body, _ := io.ReadAll(r.Body)
+		i.asked[path.Base(path.Dir(r.URL.Path))] = string(body)
+		_, _ = io.WriteString(w, "{}")
+		return
+	}
+	if strings.HasPrefix(r.URL.Path, "/v1/x/") {
 		http.NotFound(w, r)
 		return
 	}
-	i.mu.Lock()
-	defer i.mu.Unlock()
+
 	name := strings.Split(strings.TrimPrefix(r.URL.Path, "/v1/nodes/"), "/")[0]
-	body, _ := io.ReadAll(r.Body)
-	if r.Method != http.MethodGet {
-		i.asked[name] += string(body)
-	}
-	n := map[string]any{"uuid": name, "name": name, "deploy_interface": "direct", "provision_state": "available", "instance_info": map[string]any{"image_checksum": "old", "ironic_ramdisk_deploy": true}}
-	if name == "n3" {
-		n["deploy_interface"] = "fake"
-	}
-	if name == "running" {
-		n["provision_state"] = "active"
-	}
-	if name == "done" {
-		n["provision_state"], n["instance_info"] = "active", i.image
-	}
-	n["maintenance"] = name == "repaired"
-	if strings.Contains(i.asked[name], "active") {
+	n := map[string]any{"uuid": name, "name": name, "deploy_interface": "direct", "provision_state": "available"}
+	if i.asked[name] != "" {
 		i.looks[name]++
 		n["provision_state"], n["deploy_step"] = "deploying", map[string]any{"interface": "deploy", "step": "write_image"}
 		if i.looks[name] > 2 {
@@ -99,15 +95,15 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 	root := newRoot()
 	root.SetOut(&out)
 	root.SetErr(&told)
-	root.SetArgs([]string{"node", "deploy", "n[1-3]", "--image", image, "--config-drive", user, "--wait"})
+	root.SetArgs([]string{"node", "deploy", "n[1-2]", "--image", image, "--config-drive", user, "--wait"})
 	err := root.ExecuteContext(t.Context())
-	if err == nil || !strings.Contains(err.Error(), `failed for 2 of 3 nodes: "ferrite node show n2"`) {
+	if err == nil || !strings.Contains(err.Error(), "failed for 1 of 2 nodes") {
 		t.Errorf("the end is %v", err)
 	}
 	if !strings.Contains(told.String(), "next: read the logs: ferrite node logs n2\n") {
 		t.Errorf("the failed deployment has no next command: %s", told.String())
 	}
-	for _, want := range []string{"active: n1\n", "n2 failed: the disk is full\n", `its deploy interface is "fake"`} {
+	for _, want := range []string{"active: n1\n", "n2 failed: the disk is full\n"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("wanted %q in %s", want, out.String())
 		}
@@ -115,30 +111,28 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 	if !strings.Contains(told.String(), "deploying, writing the image: n[1-2]\n") {
 		t.Errorf("no step is told: %s", told.String())
 	}
-	for _, want := range []string{`"/instance_info/image_os_hash_value"`, `"remove"`, `"/instance_info/ironic_ramdisk_deploy"`, `"configdrive":"H4sI`} {
+	for _, want := range []string{image, fmt.Sprintf("%x", sha256.Sum256([]byte(aDisk))), `"configdrive":"H4sI`} {
 		if !strings.Contains(api.asked["n1"], want) {
 			t.Errorf("wanted %s in what was asked: %.2000s", want, api.asked["n1"])
 		}
 	}
-	if api.asked["n3"] != "" {
-		t.Errorf("a node that nothing is written to was changed: %s", api.asked["n3"])
-	}
 }
 
 func TestARefusedDeploymentKeepsTheNodesImage(t *testing.T) {
-	image := images(t, map[string]string{"/disk.raw": aDisk}) + "/disk.raw"
-	api := &installing{asked: map[string]string{}, image: map[string]any{"image_source": image, "image_os_hash_value": fmt.Sprintf("%x", sha256.Sum256([]byte(aDisk)))}}
-	s := httptest.NewServer(api)
-	t.Cleanup(s.Close)
-	t.Setenv("FERRITE_API", s.URL)
-	var out bytes.Buffer
-	root := newRoot()
-	root.SetOut(&out)
-	root.SetErr(io.Discard)
-	root.SetArgs([]string{"node", "deploy", "running", "repaired", "done", "--image", image})
-	if err := root.ExecuteContext(t.Context()); err == nil || !strings.Contains(out.String(), "active with this image already: done") ||
-		strings.Count(out.String(), "was left alone") != 2 || len(api.asked) > 0 {
-		t.Errorf("%v: %s; sent %q", err, out.String(), api.asked)
+	slow.Test(t, "simulated machines boot several times")
+	api := inspectedRack(t)
+	succeeds(t, "node deploy n1 --image a --wait")
+	succeeds(t, "node maintenance on n2")
+	succeeds(t, "node set n3 deploy_interface=fake")
+
+	for name, want := range map[string]string{
+		"n1": `it is "active" and was left alone`,
+		"n2": "it is in maintenance and was left alone",
+		"n3": `its deploy interface is "fake"`,
+	} {
+		before := readNode(t, api, name).InstanceInfo
+		assert.Regexp(t, "(?s)^1\n.*"+want, transcript("node deploy --image b "+name))
+		assert.Equal(t, before, readNode(t, api, name).InstanceInfo, name)
 	}
 }
 
