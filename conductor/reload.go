@@ -13,14 +13,15 @@ import (
 	"time"
 
 	"ferrite/cluster/routing"
+	"ferrite/internal/trust"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
 )
 
 // Reload applies the settings that may change while the conductor runs: notifications, the power sync and the rules of operations, the
-// limits of the API, the certificates between conductors, and the cluster keys in their file. The rest is ignored. On an error the old
-// configuration stays in force.
+// limits of the API, the certificates between conductors, the trusted authorities, and the cluster keys in their file.
+// The rest is ignored. On an error the old configuration stays in force.
 func (c *Conductor) Reload(next Config) error {
 	e := &notify.Encoder{Host: c.cfg.Name, Level: next.NotificationLevel, Format: next.NotificationFormat, Topics: next.Topics}
 	if err := e.Check(); err != nil {
@@ -40,6 +41,7 @@ func (c *Conductor) Reload(next Config) error {
 	if routing.DriversOf(&next.Policy).Encode() != c.announcedDrivers() { // the next start will apply that
 		c.warnOfLastWatch()
 	}
+	trust.Reload()
 	c.telling.inner.Store(e)
 	next.SubnetTopic, next.EventFormat = next.subnetTopic(), next.NotificationFormat
 	c.fleet.Update(next.Settings)

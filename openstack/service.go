@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/singleflight"
+
+	"ferrite/internal/trust"
 )
 
 // Pauses between the tries of a call.
@@ -31,7 +33,7 @@ type Service struct {
 	kind    Kind
 	account Account
 
-	transport      *http.Transport
+	transport      *trust.Transport
 	plain, bounded *http.Client
 	patient        *http.Client // for calls with Patience
 	places         chan struct{}
@@ -80,7 +82,14 @@ func New(k Kind, a Account) (*Service, error) {
 	}
 	patient := t.Clone()
 	patient.ResponseHeaderTimeout, patient.DisableKeepAlives = 0, true
-	return &Service{kind: k, account: a, transport: t, plain: newClient(t), bounded: newClient(bounded{t}), patient: newClient(patient), places: make(chan struct{}, a.MaxCalls)}, nil
+
+	authorities := trust.File(a.CAFile)
+	usual := trust.Follow(t, authorities)
+	return &Service{
+		kind: k, account: a, transport: usual, places: make(chan struct{}, a.MaxCalls),
+		plain: newClient(usual), bounded: newClient(bounded{usual}),
+		patient: newClient(trust.Follow(patient, authorities)),
+	}, nil
 }
 
 // Via sends all requests through t instead of the network. Tests on a fake clock call it before the first request.

@@ -13,6 +13,8 @@ import (
 	"errors"
 	"net"
 	"slices"
+
+	"ferrite/internal/trust"
 )
 
 // talkingTo is the key of a request's context under which its agent is found. The transport keeps connections by host name;
@@ -53,6 +55,7 @@ func (a *Agents) dialTLS(ctx context.Context, network, addr string) (net.Conn, e
 func (ag *Agent) tlsConfig() *tls.Config {
 	cfg := &tls.Config{ServerName: ag.url.Hostname(), MinVersion: tls.VersionTLS12}
 	if ag.at.Certificate == "" {
+		cfg.RootCAs = trust.System()
 		return cfg
 	}
 	cfg.InsecureSkipVerify = true // VerifyConnection does it

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -19,6 +20,7 @@ import (
 	"strings"
 
 	"ferrite/internal/textfile"
+	"ferrite/internal/trust"
 )
 
 // Config holds the settings for the servers of images, kernels and other files.
@@ -49,6 +51,7 @@ func (c Config) Warnings() (all []string) {
 // Servers applies a Config.
 type Servers struct {
 	tls            *tls.Config
+	verifyCA       string
 	user, password string
 	origins        []string
 	dial           func(ctx context.Context, network, address string) (net.Conn, error)
@@ -56,11 +59,11 @@ type Servers struct {
 
 // New checks the settings and reads the authorities.
 func New(c Config) (*Servers, error) {
-	trust, err := Trust("webserver_verify_ca", c.VerifyCA)
+	secure, err := Trust("webserver_verify_ca", c.VerifyCA)
 	if err != nil {
 		return nil, err
 	}
-	s := &Servers{tls: trust, user: c.User, password: c.Password, dial: c.Dial}
+	s := &Servers{tls: secure, verifyCA: c.VerifyCA, user: c.User, password: c.Password, dial: c.Dial}
 	for i, entry := range c.Hosts {
 		if !strings.Contains(entry, "://") {
 			entry = "https://" + entry
@@ -109,11 +112,31 @@ func (s *Servers) Transport(base *http.Transport) http.RoundTripper {
 	if s != nil && s.dial != nil {
 		base.DialContext = s.dial
 	}
-	return s.WithLogin(base)
+	return s.LoggingIn(trust.Follow(base, s.Authorities("")))
+}
+
+// Authorities returns what reads the authorities of a setting again (see Trust); "" = those of webserver_verify_ca.
+func (s *Servers) Authorities(value string) func() (*x509.CertPool, error) {
+	if s != nil {
+		value = cmp.Or(value, s.verifyCA)
+	}
+	if isOn(value) || isOff(value) || isAbsent(value) {
+		return trust.File("")
+	}
+	return trust.File(value)
 }
 
 // WithLogin adds the login to those requests for the listed servers that have none of their own.
-func (s *Servers) WithLogin(base *http.Transport) http.RoundTripper {
+func (s *Servers) WithLogin(base *http.Transport) http.RoundTripper { return s.LoggingIn(base) }
+
+// Connections is a transport that keeps connections open.
+type Connections interface {
+	http.RoundTripper
+	CloseIdleConnections()
+}
+
+// LoggingIn is WithLogin for any such transport.
+func (s *Servers) LoggingIn(base Connections) http.RoundTripper {
 	if s == nil || len(s.origins) == 0 {
 		return base
 	}
@@ -121,7 +144,7 @@ func (s *Servers) WithLogin(base *http.Transport) http.RoundTripper {
 }
 
 type login struct {
-	*http.Transport
+	Connections
 	servers *Servers
 }
 
@@ -129,7 +152,7 @@ type login struct {
 func (l login) RoundTrip(req *http.Request) (*http.Response, error) {
 	for hop := req; ; hop = hop.Response.Request {
 		if !slices.Contains(l.servers.origins, origin(hop.URL)) || req.Header.Get("Authorization") != "" {
-			return l.Transport.RoundTrip(req)
+			return l.Connections.RoundTrip(req)
 		}
 		if hop.Response == nil {
 			break
@@ -137,7 +160,7 @@ func (l login) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 	own := req.Clone(req.Context())
 	own.SetBasicAuth(l.servers.user, l.servers.password)
-	return l.Transport.RoundTrip(own)
+	return l.Connections.RoundTrip(own)
 }
 
 func isOn(value string) bool {

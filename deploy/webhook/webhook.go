@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/trust"
 )
 
 // Call sends GET to args["url"]. It retries after a connection error, 429 or 5xx, and follows no redirect.
@@ -31,7 +32,7 @@ func Call(ctx context.Context, args map[string]any) error {
 		transport.Proxy = func(*http.Request) (*url.URL, error) { return url.Parse(proxy) }
 	}
 	client := &http.Client{
-		Transport: transport, Timeout: seconds(max(bounded(args["timeout"], 5, 30), 0.1)),
+		Transport: trust.Follow(transport, trust.File("")), Timeout: seconds(max(bounded(args["timeout"], 5, 30), 0.1)),
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	pause, retries := seconds(bounded(args["backoff_factor"], 0.3, 2)), int(bounded(args["retries"], 3, 5))

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"ferrite/internal/textfile"
+	"ferrite/internal/trust"
 )
 
 const (
@@ -62,9 +63,9 @@ func New(s Settings) (*Client, error) {
 		return nil, fmt.Errorf("oidc.cafile: %w", err)
 	}
 	s.Audience = cmp.Or(s.Audience, s.ClientID)
-	transport := &http.Transport{
+	transport := trust.Follow(&http.Transport{
 		Proxy: http.ProxyFromEnvironment, IdleConnTimeout: time.Minute, TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
-	}
+	}, func() (*x509.CertPool, error) { return rootsWith(s.CAFile) })
 	c := &Client{Settings: s, http: &http.Client{Transport: guarded{transport}, Timeout: Timeout}, others: map[string]*issuer{}}
 	c.own = &issuer{url: s.Issuer, http: c.http}
 	return c, nil
@@ -76,7 +77,9 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 // rootsWith returns the system's authorities and those of a file: one issuer may be public, and another private.
 func rootsWith(file string) (*x509.CertPool, error) {
 	roots, err := x509.SystemCertPool()
-	if err != nil {
+	if reloaded := trust.System(); reloaded != nil {
+		roots = reloaded.Clone()
+	} else if err != nil {
 		roots = x509.NewCertPool()
 	}
 	if file == "" {
@@ -104,7 +107,7 @@ func CheckURL(address string) error {
 }
 
 // guarded applies CheckURL to every request, redirects included, and bounds the answers.
-type guarded struct{ *http.Transport }
+type guarded struct{ *trust.Transport }
 
 func (g guarded) RoundTrip(q *http.Request) (*http.Response, error) {
 	if err := CheckURL(q.URL.String()); err != nil {

@@ -10,6 +10,7 @@ import (
 	"fmt"
 
 	"ferrite/internal/textfile"
+	"ferrite/internal/trust"
 )
 
 // tlsConfig reads the files anew, so that each connection uses renewed certificates.
@@ -23,6 +24,7 @@ func (s Settings) tlsConfig(hostname string) (*tls.Config, error) {
 		cfg.Certificates = []tls.Certificate{pair}
 	}
 	if s.CAFile == "" {
+		cfg.RootCAs = trust.System()
 		return cfg, nil
 	}
 

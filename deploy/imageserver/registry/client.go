@@ -25,6 +25,7 @@ import (
 
 	"ferrite/deploy/imageserver"
 	"ferrite/internal/httprange"
+	"ferrite/internal/trust"
 	"ferrite/internal/urlhosts"
 )
 
@@ -42,7 +43,7 @@ type Config struct {
 type Client struct {
 	cfg       Config
 	servers   *imageserver.Servers
-	transport *http.Transport
+	transport *trust.Transport
 	lookups   singleflight.Group
 }
 
@@ -54,7 +55,7 @@ func New(cfg Config, servers *imageserver.Servers) (_ *Client, err error) {
 	} else if t.TLSClientConfig, err = imageserver.Trust("oci.verify_ca", cfg.VerifyCA); err != nil {
 		return nil, err
 	}
-	return &Client{cfg: cfg, servers: servers, transport: t}, nil
+	return &Client{cfg: cfg, servers: servers, transport: trust.Follow(t, servers.Authorities(cfg.VerifyCA))}, nil
 }
 
 // Close closes the idle connections.
@@ -144,7 +145,7 @@ func (s *session) RoundTrip(req *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	if servers := s.client.servers; s.login == auth.EmptyCredential && servers.LogsIn(s.scheme+"://"+s.ref.Host()) {
-		return servers.WithLogin(s.client.transport).RoundTrip(req)
+		return servers.LoggingIn(s.client.transport).RoundTrip(req)
 	}
 	return s.client.transport.RoundTrip(req)
 }
