@@ -100,8 +100,13 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 		Dial: dial, Listener: raft, Address: c.logAddress, Live: c.liveNames, Bootstrap: begin, TLS: c.security(), Stop: starting.Done(), Version: c.cfg.Version,
 		Patience: founding.Patience[x.Profile], Settings: settings, Differ: c.agreed().Differ, Stranded: c.stranded, LowDisks: c.lowDisks, Founders: founders,
 		Outdated: func(name string) bool { return c.membership.View().IsOutdated(name) }, Warnings: c.brokenPaths,
-		Introduced: c.membership.Answer,
+		Introduced: c.membership.Answer, Drained: c.isDrained,
 	}, nil
+}
+
+func (c *Conductor) isDrained(name string) bool {
+	m, _ := c.membership.View().Find(name)
+	return m.Draining
 }
 
 // introduce implements cluster.Exchange.

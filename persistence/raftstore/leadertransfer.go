@@ -4,6 +4,7 @@
 package raftstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -29,9 +30,10 @@ func (ms *Members) Yield() error {
 	return errors.Join(failed, err)
 }
 
-// chooseHeir returns the sound voter with the longest log if another voter is disabled, because raft might choose that one; nil otherwise.
+// chooseHeir returns the sound voter with the longest log if another voter is disabled or drained, because raft
+// might choose that one; nil otherwise. A drained one is the last resort.
 func (ms *Members) chooseHeir(servers []raft.Server, at map[string]MemberStatus) *raft.Server {
-	var heir *raft.Server
+	var heir, drained *raft.Server
 	var longest node.Rev
 	needed := false
 	for _, m := range servers {
@@ -41,6 +43,9 @@ func (ms *Members) chooseHeir(servers []raft.Server, at map[string]MemberStatus)
 		case !otherVoter || !answers || st.ID != string(m.ID):
 		case st.Trouble.Disables():
 			needed = true
+		case ms.s.cfg.Net.Drained != nil && ms.s.cfg.Net.Drained(st.Name):
+			needed = true
+			drained = &m
 		case st.Last >= longest:
 			heir, longest = &m, st.Last
 		}
@@ -48,7 +53,7 @@ func (ms *Members) chooseHeir(servers []raft.Server, at map[string]MemberStatus)
 	if !needed {
 		return nil
 	}
-	return heir
+	return cmp.Or(heir, drained)
 }
 
 // HandOver transfers leadership before this member stops. A sole voter also hands over its vote (L5), or writes would stop until it

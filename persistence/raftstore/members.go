@@ -33,7 +33,7 @@ type Members struct {
 	laggards     map[raft.ServerID]laggard   // belongs to care
 	waiting      *waitingReport              // what this member tells those that it asks, while its port does not answer; nil = it answers
 	waiters      sync.Map                    // the last waitingReport of each member, by name
-	heir         atomic.Pointer[raft.Server] // the voter that should lead next, because another one is disabled; nil = raft may choose
+	heir         atomic.Pointer[raft.Server] // the voter that should lead next, because another one should not; nil = raft may choose
 	fed          atomic.Pointer[time.Time]   // when a laggard last made progress; nil = there is none
 }
 

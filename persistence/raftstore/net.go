@@ -24,6 +24,8 @@ type Net struct {
 	Live func() []string
 	// Outdated reports whether gossip shows a conductor with a release that is too old to take part. It is not among Live. May be nil.
 	Outdated func(name string) bool
+	// Drained reports whether a member has given its nodes away, and so should not be handed the lead. May be nil.
+	Drained func(name string) bool
 	// Stranded lists the live members whose data folder has no log, and those that have a log but no leader. It serves advice only, and
 	// may be nil.
 	Stranded func() (empty, leaderless []string)

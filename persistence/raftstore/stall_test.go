@@ -171,6 +171,20 @@ func TestLeadershipDoesNotGoToAMemberWhoseDiskHangs(t *testing.T) {
 	}
 }
 
+func TestLeadershipDoesNotGoToADrainedMember(t *testing.T) {
+	slow.Costly(t)
+	for drained, heir := range map[string]string{"c2": "c3", "c3": "c2"} {
+		bubble.Test(t, func(t *testing.T) {
+			_, all := onDisks(t, 3, func(cfg *raftstore.Config) {
+				cfg.Net.Drained = func(name string) bool { return name == drained }
+			})
+			require.NoError(t, all[0].Members.Yield())
+			time.Sleep(100 * time.Millisecond)
+			assert.Equal(t, heir, leaderOf(all[0]))
+		})
+	}
+}
+
 func TestAPairStopsAndResumesWithTheDiskOfItsOnlyVoter(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c, all := onDisks(t, 2, nil)
