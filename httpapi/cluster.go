@@ -104,6 +104,8 @@ type ClusterMember struct {
 	SnapshotBytes     int64 `json:"snapshot_bytes,omitempty"`      // size of the snapshot that it is being sent
 	SnapshotSentBytes int64 `json:"snapshot_sent_bytes,omitempty"` // how much of that has been sent
 
+	DrainedItself bool `json:"drained_itself,omitempty"` // because it cannot read BMCs that the others read
+
 	CertificateEnds   *time.Time `json:"certificate_ends,omitempty"`   // expiry of its peer certificate; nil = it has none, or was not asked
 	CertificateRenews bool       `json:"certificate_renews,omitempty"` // it renews that certificate itself, and is not overdue
 }

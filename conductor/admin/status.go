@@ -51,7 +51,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 	for _, m := range v.Members {
 		by[m.Name] = &httpapi.ClusterMember{
 			Name: m.Name, State: routing.StateOf(m), Role: "joining", API: m.API, Gossip: m.Gossip, Group: m.Group, Version: m.Version,
-			Incarnation: strconv.FormatUint(m.Incarnation, 16),
+			Incarnation: strconv.FormatUint(m.Incarnation, 16), DrainedItself: m.Aside,
 		}
 	}
 	if c.Membership == nil {

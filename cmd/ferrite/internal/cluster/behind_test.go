@@ -24,3 +24,10 @@ func TestWaitAndDrainHeedAMemberThatLacksFewLargeEntries(t *testing.T) {
 	s.Survives = 1
 	require.Equal(t, "stop it", whenToStop(s, s.Members[0]))
 }
+
+func TestWaitAdvisesNoUncordonForAConductorThatHasDrainedItself(t *testing.T) {
+	s := &client.Cluster{Raw: []byte(`{"members": [{"name": "c1", "state": "draining", "drained_itself": true}]}`)}
+	require.NoError(t, json.Unmarshal(s.Raw, s))
+	require.Contains(t, lacking(s, nil), "c1 has drained itself")
+	require.NotContains(t, lacking(s, nil), "uncordon")
+}
