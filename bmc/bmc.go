@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/netip"
 	"time"
 
@@ -109,6 +110,11 @@ type HealthSink interface {
 // SignsSink is a Sink that takes what the same answer says about trouble. A driver calls SignsPolled just before PowerPolled.
 type SignsSink interface {
 	SignsPolled(signs health.Signs)
+}
+
+// ExpirySink is a Sink that takes the end of a BMC's certificate. A driver calls ExpiryPolled just before PowerPolled.
+type ExpirySink interface {
+	ExpiryPolled(e health.Expiry)
 }
 
 // Poller is the sweep's way to read power: no goroutine and no allocation per poll.
@@ -347,7 +353,28 @@ type Error struct {
 	Tries   int    // how often the request was sent; 0 = never, or the driver does not count
 	Err     error
 
-	Refused *node.Refusal // how the BMC has refused this login; nil = it has not, as far as is known
+	Refused *node.Refusal  // how the BMC has refused this login; nil = it has not, as far as is known
+	Cause   health.Contact // set where only the driver can tell it; read it with ContactOf
+}
+
+// ContactOf returns how a reading has ended. A failure of which nothing more is known counts as silence.
+func ContactOf(err error) health.Contact {
+	b, described := errors.AsType[*Error](err)
+	_, unresolved := errors.AsType[*net.DNSError](err)
+	switch {
+	case err == nil:
+		return health.Answers
+	case Denied(err):
+		return health.RefusesLogin
+	case unresolved:
+		return health.UnknownName
+	case errors.Is(err, ErrNoSlot):
+		return health.NoSession
+	case described && b.Cause.Failed():
+		return b.Cause
+	default:
+		return health.Silent
+	}
 }
 
 // Denied reports whether a BMC has refused the login.
@@ -359,7 +386,7 @@ func Denied(err error) bool {
 // Reached reports whether an error proves that the network to the BMC works.
 func Reached(err error) bool {
 	b, ok := errors.AsType[*Error](err)
-	return ok && (b.Auth || b.Reached)
+	return ok && (b.Auth || b.Reached || b.Cause.BadCertificate())
 }
 
 // Error reads like Ironic's text, with the cause behind it.

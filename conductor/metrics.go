@@ -162,6 +162,7 @@ func (c *Conductor) ownMetrics(s scrape) {
 	c.backlogMetrics(s)
 	took := f.cluster.follower.Takeovers
 	s.histogram("conductor_takeover_seconds", "From seeing a conductor gone until all of its nodes that fell to this one were active here.", took.Count, took.Sum, took.Buckets, nil)
+	c.causeMetrics(s)
 	breakers := c.fleet.Sweep().Breakers()
 	for state, n := range breakers {
 		s.add("conductor_bmc_breaker", "Nodes of the power sync by how their BMC does: closed answers, failing has retries left, open is given up.", float64(n), prometheus.Labels{"state": state})

@@ -18,7 +18,6 @@ import (
 	"ferrite/conductor/certs"
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/internal/doubt"
-	"ferrite/conductor/internal/reach"
 	"ferrite/deploy/webhook"
 	"ferrite/node"
 	"ferrite/notify"
@@ -271,7 +270,7 @@ func (c *Conductor) act(keeper *doubt.Keeper) (err error) {
 	if c.membership != nil {
 		c.spawn("keys", c.tellKeys)
 		serve := c.consoles.Serve(c.ramdiskLogs.Serve(admin.API(c.parts).Serve(c.cfg.Name, c.hop.Serve)))
-		serve = reach.Serve(c.pingBMC, serve)
+		serve = c.bmcReach.Serve(c.bmcReader(), serve)
 		c.router = cluster.NewRouter(c.transport, serve)
 		c.peers.Router.Store(c.router)
 		c.hop.Router = c.router

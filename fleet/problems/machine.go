@@ -52,6 +52,7 @@ type machine struct {
 	hasFaults    bool // of its parts, so they are read in each turn
 	hasEntries   bool // that are problems, so the logs are read in whole: a mark may end them
 	hasSilence   bool
+	expiry       string // the notice of its certificate
 	listed       *concerns
 
 	// What the visits have seen. The record has an older copy, or none.
@@ -118,7 +119,8 @@ func (m *machine) readNode(n *node.Node, bmc string, examinable bool, now time.T
 }
 
 func (m *machine) readRecord(r health.Record) {
-	m.hasFaults, m.hasSilence = r.Has(health.FromParts), r.Has(health.FromContact)
+	m.hasFaults = r.Has(health.FromParts)
+	m.hasSilence, m.expiry = r.ContactProblems()
 	m.hasEntries = r.Has(health.FromLog)
 	awaitsWitness := func(p health.Problem) bool { return p.IsOpen() && p.Witness != "" }
 	m.hasFaults = m.hasFaults || slices.ContainsFunc(r.Problems, awaitsWitness)
@@ -140,21 +142,31 @@ func (m *machine) readRecord(r health.Record) {
 func (m *machine) noteContact(p health.Pulse, now time.Time, at pace) {
 	contact := p.Contact
 	switch {
-	case contact != health.Silent && !m.givenUp:
+	case !contact.Failed() && !m.givenUp:
 		m.silentSince = time.Time{}
+	case contact.Failed() && contact != health.Silent: // the reading has named its cause
 	case m.refused:
 		contact = health.RefusesLogin
 	default:
 		contact = health.Silent
 	}
-	lost := contact == health.Silent || contact == health.RefusesLogin
+	lost := contact.Failed()
 	if lost && m.silentSince.IsZero() {
 		m.silentSince = now
 	}
 	lasts := lost && (m.givenUp || now.Sub(m.silentSince) >= 2*at.gap)
-	matters := lasts || m.hasSilence && contact != health.Untried
-	if matters && !now.Before(m.contactDue) && len(m.looks) == 0 {
+	matters := lasts || m.hasSilence
+	awaitsCause := m.hasSilence && p.Contact == health.Untried // as after a takeover
+	if matters && !awaitsCause && !now.Before(m.contactDue) && len(m.looks) == 0 {
 		m.looks, m.contactDue = append(m.looks, health.Look{At: now, BMC: m.bmc, Contact: contact}), now.Add(at.gap)
+	}
+}
+
+// noteExpiry adds a look if the problems do not show what the last answer has said about the BMC's certificate.
+func (m *machine) noteExpiry(p health.Pulse, now time.Time) {
+	differs := p.Contact == health.Answers && p.Expiry.Notice() != m.expiry
+	if differs && len(m.looks) == 0 {
+		m.looks = append(m.looks, health.Look{At: now, BMC: m.bmc, Expiry: new(p.Expiry)})
 	}
 }
 

@@ -111,6 +111,7 @@ func (w *Watcher) plan(now time.Time) (pending []*node.Node) {
 		if why != notDue && (why != first || firsts >= 0) {
 			w.enqueue(v, why, now)
 		}
+		m.noteExpiry(p, now)
 		if m.noteSigns(p, now, w.pace); why == notDue {
 			r.until = m.restsUntil(v.asks, now, w.pace).Sub(w.began)
 		}

@@ -39,6 +39,7 @@ var (
 // host is a machine behind its BMC.
 type host struct {
 	contact      health.Contact
+	expiry       health.Expiry
 	signs        health.Signs
 	faults       []health.Fault
 	log          []health.Entry
@@ -132,7 +133,7 @@ func (s *site) pulses(all []health.Pulse) []health.Pulse {
 	for _, id := range s.ids {
 		if n, ok := s.Node(id); ok && s.hosts[id] != nil {
 			h := s.hosts[id]
-			all = append(all, health.Pulse{UUID: id, Rev: n.Rev, Contact: h.contact, Signs: h.signs})
+			all = append(all, health.Pulse{UUID: id, Rev: n.Rev, Contact: h.contact, Signs: h.signs, Expiry: h.expiry})
 		}
 	}
 	return all
@@ -408,4 +409,21 @@ func BenchmarkFleet(b *testing.B) {
 			})
 		}
 	}
+}
+
+func TestACertificateIsAProblemBeforeAndAfterItsEnd(t *testing.T) {
+	onFakeClock(t, 1, func(t *testing.T, s *site) {
+		const due = "BMC: needs a new certificate n0\n"
+		assert.Equal(t, due, s.then(func() { s.host(0).expiry = 1e9 }, interval))
+
+		commits := s.commits
+		assert.Equal(t, due, s.takeOver().then(nothing, interval))
+		assert.Equal(t, commits, s.commits)
+
+		expire := func() { s.host(0).contact = health.ExpiredCertificate }
+		assert.Contains(t, s.then(expire, interval), "BMC: has an expired certificate n0")
+
+		renew := func() { s.host(0).contact, s.host(0).expiry = health.Answers, 0 }
+		assert.Empty(t, s.then(renew, interval))
+	})
 }

@@ -15,6 +15,7 @@ type Look struct {
 	At       time.Time
 	BMC      string // its address
 	Contact  Contact
+	Expiry   *Expiry
 	Signs    Signs
 	Findings *Findings // an empty Partial one if the reading has failed
 	News     *News
@@ -82,7 +83,10 @@ func (r Record) After(l Look, seen Sightings, settle time.Duration) (Record, boo
 	}
 	t := &tracker{all: slices.Clone(r.Problems), seen: seen, now: l.At, settle: settle}
 	if l.Contact != Untried {
-		t.observe(FromContact, l.Contact.faults(), func(string) bool { return true })
+		t.observe(FromContact, l.Contact.faults(), func(id string) bool { return id != expiryID })
+	}
+	if l.Expiry != nil {
+		t.expiry(*l.Expiry)
 	}
 	if l.Findings != nil {
 		t.observe(FromParts, l.Findings.Faults, l.Findings.showsWell)

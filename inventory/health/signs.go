@@ -68,28 +68,5 @@ type Pulse struct {
 	Contact Contact  // Untried while the sync leaves the node out
 	Signs   Signs
 	Events  uint32 // counts the traps and events of its BMC
-}
-
-// Contact is whether a BMC answers the power sync.
-type Contact int
-
-// The states of a contact.
-const (
-	Untried Contact = iota
-	Answers
-	Silent
-	RefusesLogin
-)
-
-func (c Contact) faults() []Fault {
-	f := Fault{ID: "contact", Kind: BMC, Severity: node.HealthWarning}
-	switch c {
-	case Silent:
-		f.Condition = "does not answer"
-	case RefusesLogin:
-		f.ID, f.Condition = "login", "refuses the login"
-	default:
-		return nil
-	}
-	return []Fault{f}
+	Expiry  Expiry
 }

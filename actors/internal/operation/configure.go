@@ -6,10 +6,12 @@ package operation
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 
 	"ferrite/actors/internal/latency"
 	"ferrite/bmc"
+	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
@@ -81,6 +83,16 @@ func readOptional[T any](ctx context.Context, o *Op, what string, read func(cont
 	return value
 }
 
+// withConductor names this conductor where another might have succeeded. No peer tries an unverified login (S21, A6).
+func (o *Op) withConductor(err error) string {
+	cause := bmc.ContactOf(err)
+	dependsOnHost := cause == health.Silent || cause == health.UnknownName || cause == health.UntrustedCertificate
+	if !dependsOnHost || o.r.HasPeers == nil || !o.r.HasPeers() {
+		return err.Error()
+	}
+	return fmt.Sprintf("%v (only conductor %s has tried, so check from its host)", err, o.n.Owner.Name)
+}
+
 // verify checks credentials by reading the power state, and detects the vendor (spec power.md section 8).
 func (o *Op) verify() (node.Done, bool) {
 	d := o.r.Driver(o.n, "power")
@@ -98,7 +110,7 @@ func (o *Op) verify() (node.Done, bool) {
 		return node.Done{}, false
 	}
 	if err != nil {
-		return node.Done{ReadErr: err.Error(), LoginRefused: errors.Is(err, bmc.ErrLogin)}, true
+		return node.Done{ReadErr: o.withConductor(err), LoginRefused: errors.Is(err, bmc.ErrLogin)}, true
 	}
 	ctx, cancel := b.context(o.r.Waits)
 	defer cancel()

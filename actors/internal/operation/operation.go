@@ -40,6 +40,9 @@ type Runner struct {
 	Logger    *slog.Logger
 	FirstRead time.Duration // the pause before the first regular read after a power command
 
+	// HasPeers reports whether other conductors run; nil = none does.
+	HasPeers func() bool
+
 	// AwaitRepeat waits until a power-on of the power sync may be sent again (P10).
 	AwaitRepeat func(context.Context, *node.Node) error
 

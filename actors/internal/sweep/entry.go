@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"unique"
 
 	"ferrite/actors/internal/latency"
 	"ferrite/bmc"
@@ -60,6 +61,8 @@ type observed struct {
 	sensors   atomic.Pointer[node.Health] // from the latest sensor reading; nil = none
 	health    atomic.Uint32               // index into healthValues
 	signs     atomic.Uint32               // health.Signs of the last answer
+	expiry    atomic.Uint32               // health.Expiry of the last answer
+	failure   atomic.Uint32               // health.Contact of the last reading if it has failed, else 0
 	hints     atomic.Uint32               // counts the events that it has reported
 	followed  atomic.Bool                 // the machine was seen as recorded, and no reading has failed or stalled since (P11)
 }
@@ -119,7 +122,7 @@ func (e *entry) update(n *node.Node) {
 	case disabled:
 	case node.Recovering(n) && settings.Recovery > 0:
 		mode = modeRecover
-	case node.SyncSkipped(n) == "" && settings.Interval > 0:
+	case takesReadings(n) && settings.Interval > 0:
 		mode = modeSync
 	}
 	oldMode, oldPower, first := e.mode(), e.want.power.Load()&stateBits, e.want.rev.Load() == 0
@@ -141,6 +144,7 @@ func (e *entry) update(n *node.Node) {
 	} else if forgiven {
 		e.reschedule() // its turn may be far away
 	}
+	e.checkAfterLostConsole(n)
 	e.countInSubnet(e.synced() && n.LoggedIn(), first) // A6
 	switch {                                           // the next reading in the old mode may be far away
 	case oldMode == modeRecover && mode == modeSync:
@@ -188,8 +192,8 @@ type handle struct {
 	mu     sync.Mutex // guards the fields below
 	open   bmc.Handle // nil = driver_info cannot be used
 	info   map[string]any
-	vendor string // says which quirks the BMC has
-	power  string // the name of the interface
+	vendor string                // says which quirks the BMC has
+	power  unique.Handle[string] // the name of the interface, in half the room of a string
 	closed bool
 }
 
@@ -197,19 +201,21 @@ type handle struct {
 func (e *entry) prepare(p bmc.Poller, n *node.Node) {
 	h := &e.handle
 	vendor, _ := n.Properties["vendor"].(string)
+	power := unique.Make(n.Interfaces["power"])
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.closed || h.open != nil && h.vendor == vendor && h.power == n.Interfaces["power"] && reflect.DeepEqual(h.info, n.DriverInfo) {
+	if h.closed || h.open != nil && h.vendor == vendor && h.power == power && reflect.DeepEqual(h.info, n.DriverInfo) {
 		return
 	}
 	fresh, err := p.Prepare(n)
 	if h.open != nil { // it may be another machine now
 		e.seen.health.Store(0)
 		e.seen.signs.Store(0)
+		e.seen.expiry.Store(0)
 		e.seen.sensors.Store(nil)
 		h.open.Close()
 	}
-	h.open, h.info, h.vendor, h.power = nil, n.DriverInfo, vendor, n.Interfaces["power"]
+	h.open, h.info, h.vendor, h.power = nil, n.DriverInfo, vendor, power
 	if err == nil {
 		h.open = fresh
 	}

@@ -4,11 +4,14 @@
 package sweep
 
 import (
+	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/bmc"
+	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
@@ -19,6 +22,7 @@ func TestAnExcusedSilenceUsesUpNoRetry(t *testing.T) { // S21
 	}{
 		"excused":         {excused: true},
 		"not excused":     {counts: true},
+		"a certificate":   {err: bmc.Error{Cause: health.UntrustedCertificate}, excused: true},
 		"a refused login": {err: bmc.Error{Auth: true}, excused: true, counts: true},
 	} {
 		b := sweepOnTable(t, 1, nil)
@@ -33,4 +37,40 @@ func TestAnExcusedSilenceUsesUpNoRetry(t *testing.T) { // S21
 		m.e.PowerPolled(node.PowerUnknown, &c.err)
 		assert.Equal(t, c.counts, len(b.reported) > 0, name)
 	}
+}
+
+func TestACertificateIsNotBlamedOnTheNetwork(t *testing.T) {
+	for cause, outages := range map[health.Contact]int64{health.Silent: 1, health.ExpiredCertificate: 0} {
+		b := sweepOnTable(t, minNodes, func(i int, n *node.Node) {
+			n.DriverInfo["ipmi_address"] = fmt.Sprint("192.0.2.", i+1)
+		})
+		for _, m := range b.bmcs {
+			m.dead = true
+			m.e.poll(false)
+			m.e.PowerPolled(node.PowerUnknown, &bmc.Error{Cause: cause})
+		}
+
+		failing, _ := b.s.Troubles()
+		assert.Equal(t, map[health.Contact]int{cause: minNodes}, failing)
+		assert.Equal(t, cause, b.s.Pulses(nil)[0].Contact)
+		assert.Equal(t, outages, b.s.Stats().SubnetsDown)
+	}
+}
+
+func TestABrokenConsoleHastensTheEvidence(t *testing.T) { // S21
+	b := sweepOnTable(t, 1, nil)
+	n := *b.nodes[0]
+	for len(b.bmcs[0].answered) == 0 {
+		b.pass(time.Second)
+	}
+
+	b.bmcs[0].dead = true
+	n.Intent = &node.Intent{Verb: node.VerbConsole, Phase: node.ConsoleRestore}
+	b.s.Track(&n)
+	b.pass(15 * time.Second)
+	assert.Equal(t, health.Silent, b.s.Failure(n.UUID))
+
+	b.bmcs[0].dead = false
+	b.pass(testInterval)
+	assert.Equal(t, health.Untried, b.s.Failure(n.UUID))
 }

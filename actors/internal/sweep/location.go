@@ -130,11 +130,13 @@ func (e *entry) observeFailure(r *result, err error) (frozen bool) {
 }
 
 // blamesNetwork counts a failed reading, and reports whether it must be ignored: because its subnet is frozen, or
-// because the fault may lie with this conductor's own link (S21).
+// because the fault may lie with this conductor's own link or trust store (S21).
 func (e *entry) blamesNetwork(r *result, err error) bool {
 	frozen := e.observeFailure(r, err)
 	u := e.net.silentIn()
-	if e.s.cfg.Excused == nil || u == nil || bmc.Reached(err) {
+	cause := bmc.ContactOf(err)
+	sameForAll := bmc.Reached(err) && !cause.BadCertificate()
+	if e.s.cfg.Excused == nil || u == nil || sameForAll {
 		return frozen
 	}
 

@@ -4,6 +4,8 @@
 package sweep
 
 import (
+	"cmp"
+
 	"ferrite/inventory/health"
 	"ferrite/node"
 )
@@ -15,6 +17,13 @@ func (e *entry) SignsPolled(signs health.Signs) {
 	}
 }
 
+// ExpiryPolled implements bmc.ExpirySink, in the same way.
+func (e *entry) ExpiryPolled(expiry health.Expiry) {
+	if e.seen.expiry.Load() != uint32(expiry) {
+		e.seen.expiry.Store(uint32(expiry))
+	}
+}
+
 // Pulses appends what the readings have shown of each node's health. It asks no BMC. Nearly all nodes keep their positions from one
 // call to the next.
 func (s *Sweep) Pulses(all []health.Pulse) []health.Pulse {
@@ -22,9 +31,10 @@ func (s *Sweep) Pulses(all []health.Pulse) []health.Pulse {
 	defer s.index.RUnlock()
 	for _, e := range s.inOrder {
 		p := health.Pulse{UUID: e.uuid, Rev: node.Rev(e.want.rev.Load()), Signs: health.Signs(e.seen.signs.Load()), Events: e.seen.hints.Load()}
+		p.Expiry = health.Expiry(e.seen.expiry.Load())
 		switch heard := p.Signs != 0 || e.lastAnswer() != 0; {
 		case e.silent():
-			p.Contact = health.Silent
+			p.Contact = cmp.Or(e.failure(), health.Silent)
 		case e.synced() && heard:
 			p.Contact = health.Answers
 		}

@@ -93,6 +93,9 @@ func (e *entry) PowerPolled(state node.PowerState, err error) {
 		e.resolved(r.addr) // first, because a new address makes the record differ
 	}
 	e.seen.heard.Store(now.UnixNano())
+	if e.failure().Failed() {
+		e.seen.failure.Store(0)
+	}
 	e.paceAfterAnswer()
 	current := r.mode == modeSync && uint64(r.rev) == e.want.rev.Load()
 	matches := current && e.expectedPower() == powerCode(state)|cleanBit
@@ -186,6 +189,10 @@ func (e *entry) failed(r *result, err error) {
 		refusal = b.Refused
 	}
 	e.paceAfterFailure(r.mode, skipped(err))
+	if r.mode != modeSkip && (!skipped(err) || bmc.Denied(err)) {
+		e.noteFailure(err)
+	}
+
 	regular := r.mode == modeSync && !r.extra
 	switch {
 	case r.mode == modeSkip: // the node was released meanwhile, as at shutdown, which says nothing about the network

@@ -43,7 +43,7 @@ type Config struct {
 	Settle   time.Duration               // how long a subnet must be healthy before other conductors learn of it
 	Hints    bool                        // Hint will be called, so addresses are indexed
 
-	// Excused is told of each reading that got no answer, and reports whether it must not count against the node (S21).
+	// Excused is told of each reading that may fail only here, and reports whether it must not count (S21).
 	// last says that it would begin a maintenance. It must not block. nil = all count.
 	Excused func(uuid, subnet string, last bool) bool
 }
@@ -82,6 +82,7 @@ type Sweep struct {
 	nets      networks
 	queue     sampleQueue
 	stagger   stagger
+	logged    sync.Map // a *rate.Sometimes for each cause of failures
 
 	inFlight atomic.Int64 // polls without an answer yet
 	enough   atomic.Int64 // a Round waits until this many polls are left, or noRound

@@ -8,6 +8,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/inventory/health"
 	"ferrite/node"
 )
 
@@ -117,7 +118,11 @@ func (sh *shard) answerAll(list **waiter, state node.PowerState, err error) {
 
 // failure is the error of a reading.
 func (sh *shard) failure(r *record, err error) *bmc.Error {
-	return &bmc.Error{By: Protocol, Command: PowerStatus, Address: r.Addr.String(), Auth: denied(err), Reached: reached(err), Err: err, Refused: r.last}
+	b := &bmc.Error{By: Protocol, Command: PowerStatus, Address: r.Addr.String(), Auth: denied(err), Reached: reached(err), Err: err, Refused: r.last}
+	if errors.Is(err, rmcp.ErrAnswered) || errors.Is(err, rmcp.ErrSuite) {
+		b.Cause = health.BadAnswer
+	}
+	return b
 }
 
 // unasked is the error of a reading for which nothing is sent.

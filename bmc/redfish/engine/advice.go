@@ -11,7 +11,30 @@ import (
 	"fmt"
 	"net"
 	"strings"
+
+	"ferrite/internal/trust"
+	"ferrite/inventory/health"
 )
+
+// causeOf says at which stage a request has failed.
+func causeOf(err error) health.Contact {
+	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
+	_, unverified := errors.AsType[*tls.CertificateVerificationError](err)
+	_, plain := errors.AsType[tls.RecordHeaderError](err)
+	_, unanswered := errors.AsType[*ConnectionError](err)
+	switch {
+	case isInvalid && invalid.Reason == x509.Expired:
+		return health.ExpiredCertificate
+	case unverified, errors.Is(err, trust.ErrNone):
+		return health.UntrustedCertificate
+	case plain, handshakeRefused(err):
+		return health.NoHandshake
+	case unanswered, errors.Is(err, context.DeadlineExceeded):
+		return health.Silent
+	default:
+		return health.BadAnswer
+	}
+}
 
 // advise adds the remedy to the common failures of a first contact.
 func (c *Client) advise(err error) error {
@@ -30,7 +53,6 @@ func (c *Client) advise(err error) error {
 
 func (c *Client) tlsAdvice(err error) string {
 	_, name := errors.AsType[x509.HostnameError](err)
-	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
 	_, unverified := errors.AsType[*tls.CertificateVerificationError](err)
 	_, plain := errors.AsType[tls.RecordHeaderError](err)
 	switch {
@@ -39,8 +61,11 @@ func (c *Client) tlsAdvice(err error) string {
 	case name:
 		return "put a name from the certificate into redfish_address, give the BMC a certificate for this one, " +
 			"or set redfish_verify_ca to a file with this very certificate, or to false"
-	case isInvalid && invalid.Reason == x509.Expired:
+	case causeOf(err) == health.ExpiredCertificate:
 		return "renew the BMC's certificate, or set redfish_verify_ca to false"
+	case unverified && c.place.CA == "":
+		return "add its authority to the trust store of the conductor's host and reload, " +
+			"or set redfish_verify_ca to the file of the authority that signed it, or to false"
 	case unverified:
 		return "set redfish_verify_ca to the file of the authority that signed it, or to false"
 	case plain:

@@ -36,11 +36,12 @@ type Client struct {
 	recognized atomic.Pointer[string] // path of a system that a caller has recognized beside an unreadable one
 	credential atomic.Pointer[credential]
 	refusal    atomic.Pointer[refusal]
-	loggedIn   atomic.Bool  // a login was sent at some time, so there may be a session
-	offer      atomic.Int32 // for the next TLS handshake
-	unread     atomic.Int32 // readings in a row that the BMC has answered badly
-	rescues    atomic.Int32 // sessions that were replaced because of them
-	pardons    atomic.Int32 // what is left of maxPardon; 0 until the password has worked
+	loggedIn   atomic.Bool              // a login was sent at some time, so there may be a session
+	offer      atomic.Int32             // for the next TLS handshake
+	unread     atomic.Int32             // readings in a row that the BMC has answered badly
+	rescues    atomic.Int32             // sessions that were replaced because of them
+	pardons    atomic.Int32             // what is left of maxPardon; 0 until the password has worked
+	validity   atomic.Pointer[validity] // of the last verified certificate
 	ticket     ticket
 	auth       authState // guarded by host.login
 
@@ -152,7 +153,7 @@ func (c *Client) perform(ctx context.Context, by Caller, x *exchange) (Response,
 
 // Describe classifies an error of this package as a bmc.Error.
 func Describe(err error) bmc.Error {
-	b := bmc.Error{By: "Redfish", Err: err}
+	b := bmc.Error{By: "Redfish", Err: err, Cause: causeOf(err)}
 	if e, ok := errors.AsType[*loginError](err); ok {
 		b.Auth, b.Unasked, b.Refused = e.refusal != nil, e.unasked, e.refusal
 	} else if e, ok := errors.AsType[*ConnectionError](err); ok {

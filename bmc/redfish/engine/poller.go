@@ -203,6 +203,9 @@ func (h *Handle) serve() {
 			if identity, ok := s.(bmc.IdentitySink); ok && err == nil {
 				identity.IdentityPolled(h.shown.Identity)
 			}
+			if expiry, ok := s.(bmc.ExpirySink); ok && err == nil {
+				expiry.ExpiryPolled(h.c.expiry())
+			}
 			s.PowerPolled(state, err)
 		}
 	}

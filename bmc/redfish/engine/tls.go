@@ -13,15 +13,13 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
 
-	"ferrite/internal/textfile"
+	"ferrite/internal/trust"
 )
 
 // ticket is a session cache for one server. Its parsed certificates are shared with a kept connection, and save a new one their parsing.
@@ -53,8 +51,14 @@ func (c *Client) handshake(ctx context.Context, k *conn, o offer) (err error) {
 			return err
 		}
 		cfg.InsecureSkipVerify = true // verify takes the place of the built-in check
-		cfg.VerifyConnection = func(s tls.ConnectionState) error { return verify(s, cfg.RootCAs, p.Host) }
+		cfg.VerifyConnection = func(s tls.ConnectionState) error { return c.verify(s, cfg.RootCAs) }
+	} else if !p.Insecure {
+		cfg.RootCAs = trust.System()
 	}
+	if c.expiry() != 0 { // a resumed session would not show the renewal
+		c.ticket.Put("", nil)
+	}
+
 	secured := tls.Client(k.socket, cfg)
 	if err := secured.HandshakeContext(ctx); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) {
 		return fmt.Errorf("%w (%w)", errHungUp, err)
@@ -63,6 +67,7 @@ func (c *Client) handshake(ctx context.Context, k *conn, o offer) (err error) {
 	}
 
 	state := secured.ConnectionState()
+	c.noteValidity(state.VerifiedChains)
 	k.Conn = secured
 	k.curve = state.CurveID
 	for _, cert := range state.PeerCertificates {
@@ -77,7 +82,7 @@ func (c *Client) handshake(ctx context.Context, k *conn, o offer) (err error) {
 // verify checks a certificate against the operator's own authorities. Many BMCs have one without alternative names: then the common
 // name counts, unless an authority restricts names, since such restrictions do not cover it. A certificate that the operator has listed
 // itself needs no name, because a factory cannot know the BMC's address.
-func verify(s tls.ConnectionState, roots *x509.CertPool, host string) error {
+func (c *Client) verify(s tls.ConnectionState, roots *x509.CertPool) error {
 	if s.DidResume { // the ticket is from a verified connection of this client
 		return nil
 	}
@@ -88,14 +93,15 @@ func verify(s tls.ConnectionState, roots *x509.CertPool, host string) error {
 	chains, err := leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: between})
 	isListed := slices.ContainsFunc(chains, func(chain []*x509.Certificate) bool { return len(chain) == 1 })
 	if err == nil && !isListed {
-		named := len(leaf.DNSNames)+len(leaf.IPAddresses) == 0 && strings.EqualFold(leaf.Subject.CommonName, host)
+		named := len(leaf.DNSNames)+len(leaf.IPAddresses) == 0 && strings.EqualFold(leaf.Subject.CommonName, c.place.Host)
 		if !named || slices.ContainsFunc(slices.Concat(chains...), restrictsNames) {
-			err = leaf.VerifyHostname(host)
+			err = leaf.VerifyHostname(c.place.Host)
 		}
 	}
 	if err != nil {
 		return &tls.CertificateVerificationError{UnverifiedCertificates: s.PeerCertificates, Err: err}
 	}
+	c.noteValidity(chains)
 	return nil
 }
 
@@ -134,22 +140,9 @@ func (e *Engine) authorities(path string) (*x509.CertPool, error) {
 	if a, ok := e.pools.Load(path); ok && time.Since(a.(*authorities).read) < 10*time.Second {
 		return a.(*authorities).pool, nil
 	}
-	files := []string{path}
-	entries, _ := os.ReadDir(path) // a file has none
-	for _, entry := range entries[:min(len(entries), 1024)] {
-		files = append(files, filepath.Join(path, entry.Name()))
-	}
-	pool, found := x509.NewCertPool(), false
-	for _, file := range files {
-		if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
-			continue
-		}
-		if text, err := textfile.Read(file); err == nil && pool.AppendCertsFromPEM(text) {
-			found = true
-		}
-	}
-	if !found {
-		return nil, fmt.Errorf("wanted PEM certificates in %s, found none that can be read", path)
+	pool, err := trust.Read(path)
+	if err != nil {
+		return nil, err
 	}
 	e.pools.Store(path, &authorities{pool, time.Now()})
 	return pool, nil

@@ -4,115 +4,52 @@
 package reach
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"maps"
 	"slices"
-	"sync"
 	"time"
+
+	"ferrite/cluster"
+	"ferrite/inventory/health"
 )
 
 const (
-	pingTime  = 2 * time.Second
-	callTime  = pingTime + 3*time.Second
-	mostPings = subnetsPerRound * 2 * sampleSize // witnesses and suspects
+	ownTime      = pingTime + time.Second/2 // a reading that takes longer here is compared with the peers'
+	mostPeers    = 3                        // that are asked in a round
+	refusalLasts = 4 * time.Hour            // as long as the drivers rest after repeated refusals
 )
-
-// callPrefix begins a call and its answer. A member of 0.5.0 takes the call for a malformed request for a node.
-const callPrefix = "ping BMCs: "
-
-// Ping returns nil if a node's BMC answers without a login, and errors.ErrUnsupported if it cannot be asked.
-type Ping func(ctx context.Context, uuid string) error
-
-// answers says by node whether its BMC has answered one conductor. A node that could not be asked is missing.
-type answers map[string]bool
-
-// silent reports whether a BMC was asked in vain.
-func (a answers) silent(uuid string) bool {
-	answered, asked := a[uuid]
-	return asked && !answered
-}
-
-// all pings the nodes at the same time.
-func (ping Ping) all(ctx context.Context, nodes []string) answers {
-	ctx, cancel := context.WithTimeout(ctx, pingTime)
-	defer cancel()
-
-	results := make([]error, len(nodes))
-	var pings sync.WaitGroup
-	for i, uuid := range nodes {
-		pings.Go(func() { results[i] = ping(ctx, uuid) })
-	}
-	pings.Wait()
-
-	out := answers{}
-	for i, err := range results {
-		if !errors.Is(err, errors.ErrUnsupported) {
-			out[nodes[i]] = err == nil
-		}
-	}
-	return out
-}
-
-// Serve returns a handler that pings BMCs for peers, and passes all other calls to next. A call names nodes, and never
-// an address.
-func Serve(ping Ping, next func(context.Context, []byte) []byte) func(context.Context, []byte) []byte {
-	return func(ctx context.Context, body []byte) []byte {
-		if !bytes.HasPrefix(body, []byte(callPrefix)) {
-			return next(ctx, body)
-		}
-		nodes := decode[[]string](body)
-		return encode(ping.all(ctx, nodes[:min(len(nodes), mostPings)]))
-	}
-}
-
-func encode[T []string | answers](value T) []byte {
-	b, _ := json.Marshal(value) // these types always encode
-	return append([]byte(callPrefix), b...)
-}
-
-// decode returns nil for anything but a result of encode.
-func decode[T []string | answers](b []byte) (value T) {
-	b, ours := bytes.CutPrefix(b, []byte(callPrefix))
-	if !ours || json.Unmarshal(b, &value) != nil {
-		return nil
-	}
-	return value
-}
 
 // comparison is the result of one round.
 type comparison struct {
-	here  answers
-	peers map[string]answers // by name; they were asked only about BMCs that are silent here
+	here  readings
+	peers map[string]reply // by name; they were asked only about BMCs that fail here
 }
 
 // finding is what a comparison says about one BMC.
 type finding int
 
 const (
-	unasked     finding = iota // it cannot be pinged
-	reached                    // it answers this conductor
-	dead                       // it answers nobody
-	unwitnessed                // it is silent here, and no peer has tried it
-	missed                     // it answers a peer, but not this conductor
+	unasked     finding = iota // it may not be read, or has no session to spare
+	reached                    // this conductor reads it
+	dead                       // nobody reads it
+	unwitnessed                // it fails here, and no peer has tried it
+	missed                     // a peer reads it, but not this conductor
 )
 
 func (c comparison) of(uuid string) finding {
-	switch answered, asked := c.here[uuid]; {
-	case !asked:
-		return unasked
-	case answered:
+	switch own := c.here[uuid].Contact; {
+	case own == health.Answers:
 		return reached
+	case !own.Failed():
+		return unasked
 	}
 
 	result := unwitnessed
 	for _, peer := range c.peers {
-		if peer[uuid] {
+		switch theirs := peer.Readings[uuid].Contact; {
+		case theirs == health.Answers:
 			return missed
-		}
-		if peer.silent(uuid) {
+		case theirs.Failed():
 			result = dead
 		}
 	}
@@ -124,32 +61,65 @@ func (c comparison) having(f finding, nodes []string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(uuid string) bool { return c.of(uuid) != f })
 }
 
-// compare pings the nodes here, then at the peers, and then here again. So a BMC that loses or regains its power
-// during the round does not count as missed.
-func (cfg *Config) compare(ctx context.Context, nodes []string) comparison {
-	c := comparison{here: cfg.Ping.all(ctx, nodes)}
-	if silent := c.having(unwitnessed, nodes); len(silent) > 0 {
-		c.peers = cfg.askPeers(ctx, silent)
+// fairTime is how long a reading may take here, given what the peers have needed. Over a lossy link, most readings
+// succeed in the end, but late.
+func (c comparison) fairTime() time.Duration {
+	var slowest time.Duration
+	for _, peer := range c.peers {
+		for _, r := range peer.Readings {
+			if r.Contact == health.Answers {
+				slowest = max(slowest, r.Took)
+			}
+		}
 	}
-	maps.Copy(c.here, cfg.Ping.all(ctx, c.having(missed, nodes)))
+	return ownTime + 2*slowest
+}
+
+// refusals says by node when its login was refused in a comparison, which its record does not show.
+type refusals map[string]time.Time
+
+// note enters the refusals among some readings, and returns those of the nodes that may still be tried.
+func (r refusals) note(results readings, nodes []string) []string {
+	maps.DeleteFunc(r, func(_ string, at time.Time) bool { return time.Since(at) > refusalLasts })
+	for uuid, result := range results {
+		if result.Contact == health.RefusesLogin {
+			r[uuid] = time.Now()
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(nodes), func(uuid string) bool { return !r[uuid].IsZero() })
+}
+
+// compare reads the nodes here, then at the peers, and then here again. So a BMC that loses or regains its power
+// during the round does not count as missed. The peers take turns, so that none repeats a refused login.
+func (cfg *Config) compare(ctx context.Context, nodes []string, refused refusals) comparison {
+	c := comparison{peers: map[string]reply{}}
+	c.here = gather(ctx, refused.note(nil, nodes), ownTime, cfg.read)
+	failing := refused.note(c.here, c.having(unwitnessed, nodes))
+
+	for _, m := range cfg.jury() {
+		if len(failing) > 0 {
+			c.peers[m.Name] = cfg.ask(ctx, m.Name, slices.Clone(failing), c.here)
+			failing = refused.note(c.peers[m.Name].Readings, failing)
+		}
+	}
+
+	again := gather(ctx, c.having(missed, failing), c.fairTime(), cfg.read)
+	refused.note(again, nil)
+	maps.Copy(c.here, again)
 	return c
 }
 
-func (cfg *Config) askPeers(ctx context.Context, nodes []string) map[string]answers {
-	ctx, cancel := context.WithTimeout(ctx, callTime)
-	defer cancel()
-
-	peers := cfg.peers()
-	replies := make([][]byte, len(peers))
-	var calls sync.WaitGroup
-	for i, m := range peers {
-		calls.Go(func() { replies[i], _ = cfg.Call(ctx, m.Name, encode(nodes)) }) // a silent peer is no witness
+// jury returns the peers to ask. Those that would take this conductor's nodes come first.
+func (cfg *Config) jury() []cluster.Member {
+	var takers, others []cluster.Member
+	for _, m := range cfg.peers() {
+		if m.Takes(m.Group) {
+			takers = append(takers, m)
+		} else {
+			others = append(others, m)
+		}
 	}
-	calls.Wait()
 
-	out := map[string]answers{}
-	for i, m := range peers {
-		out[m.Name] = decode[answers](replies[i])
-	}
-	return out
+	all := slices.Concat(takers, others)
+	return all[:min(len(all), mostPeers)]
 }

@@ -1,15 +1,15 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package reach finds out whether BMCs are silent only for this conductor, and then drains it until they answer (S21).
+// Package reach finds out whether BMCs fail only for this conductor, and then drains it until they answer (S21).
 //
-// The evidence is an experiment: this conductor and its peers ping the same BMC (compare.go). The ledger keeps the
+// The evidence is an experiment: this conductor and its peers read the same BMC (compare.go). The ledger keeps the
 // results by subnet, and the rule in verdict.go says whether to step aside.
 //
 // # Usage
 //
 //	var w reach.Watcher
-//	handler = reach.Serve(ping, handler)
+//	handler = w.Serve(reader, handler)
 //	go w.Run(ctx, cfg)
 //	ignore := w.Excused(uuid, subnet, last)
 //
@@ -19,6 +19,6 @@
 //
 // # Failure
 //
-// A peer that does not answer, or runs 0.5.0, is no witness. Without witnesses, failed readings count as they do in a
+// A peer that does not answer is no witness. Without witnesses, failed readings count as they do in a
 // lone conductor. Nothing is stored. A wrong result moves nodes or delays a maintenance, and switches no machine.
 package reach

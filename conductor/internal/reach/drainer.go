@@ -52,9 +52,14 @@ func (d *drainer) follow(now time.Time, l loss) Report {
 		d.announce(false)
 	}
 
-	r := Report{Subnets: l.subnets, name: self.Name, verdict: v, back: !lost, holdOff: d.holdOff}
-	if v == aside && !lost {
+	r := Report{Subnets: l.subnets, name: self.Name, verdict: v, holdOff: d.holdOff, cause: l.cause, misses: l.misses}
+	switch {
+	case lost:
+	case v == aside:
 		r.Subnets = d.last.Subnets
+		r.back = true
+	default:
+		r.Subnets = l.lossy
 	}
 	d.logChange(r)
 	d.last = r
@@ -63,7 +68,7 @@ func (d *drainer) follow(now time.Time, l loss) Report {
 
 func (d *drainer) situation(now time.Time, self cluster.Member, l loss) situation {
 	s := situation{
-		lost: len(l.subnets) > 0, missed: l.nodes,
+		lost: len(l.subnets) > 0, missed: l.nodes, peerMisses: l.peerMisses,
 		aside: self.Aside, drained: self.Draining && !self.Aside, overruled: d.overruled,
 		steady: now.Sub(d.lostAt) >= d.holdOff, resting: now.Before(d.restsUntil),
 	}
@@ -103,10 +108,10 @@ func (d *drainer) announce(drains bool) {
 }
 
 func (d *drainer) logChange(r Report) {
-	changed := r.verdict != d.last.verdict || r.back != d.last.back
+	changed := r.verdict != d.last.verdict || r.back != d.last.back || r.cause != d.last.cause
 	switch {
 	case len(r.Subnets) > 0 && changed:
-		d.Logger.Warn("this conductor has trouble with its network to the BMCs", "problem", r.String())
+		d.Logger.Warn("this conductor cannot read BMCs that others read", "problem", r.String())
 	case len(r.Subnets) == 0 && len(d.last.Subnets) > 0:
 		d.Logger.Info("this conductor no longer misses BMCs that others reach")
 	}

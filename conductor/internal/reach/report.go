@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"ferrite/internal/prose"
+	"ferrite/inventory/health"
 )
 
 // Report says what a conductor has lost, and what it does about that.
@@ -17,6 +18,8 @@ type Report struct {
 
 	name    string
 	verdict verdict
+	cause   health.Contact
+	misses  int  // nodes
 	back    bool // the BMCs answer again
 	holdOff time.Duration
 }
@@ -24,11 +27,12 @@ type Report struct {
 const mostNamed = 3
 
 var consequences = map[verdict]string{
+	sound:      "that comes and goes, as over a link that loses packets",
 	aside:      "it has drained itself until they answer",
 	drained:    "it is drained",
 	overruled:  "it keeps its nodes, because it was uncordoned",
 	needed:     "it keeps its nodes, because no other conductor would take them all",
-	noBetter:   "it keeps its nodes, because their next conductors may miss these BMCs too",
+	noBetter:   "it keeps its nodes, because their next conductors may miss BMCs too",
 	minor:      "it keeps its nodes while the loss is small or new",
 	otherAside: "it keeps its nodes, because another conductor has drained itself already",
 	resting:    "it keeps its nodes for now, because they have just moved",
@@ -47,7 +51,12 @@ func (r Report) String() string {
 
 	text := fmt.Sprintf("%[1]s gets no answer from BMCs in %[2]s that other conductors reach; %[3]s: "+
 		"check the link, routes, firewall and DNS of %[1]s", r.name, prose.And(places), consequences[r.verdict])
-	if slices.Contains([]verdict{overruled, minor, otherAside, resting}, r.verdict) {
+	if r.cause.BadCertificate() {
+		text = fmt.Sprintf("%[1]s rejects certificates of BMCs in %[2]s that other conductors accept; %[3]s: "+
+			"check the trusted authorities and the clock of %[1]s, and reload it",
+			r.name, prose.And(places), consequences[r.verdict])
+	}
+	if slices.Contains([]verdict{sound, overruled, minor, otherAside, resting}, r.verdict) {
 		text += fmt.Sprintf(`, or run "ferrite cluster drain %s"`, r.name)
 	}
 	return text

@@ -4,6 +4,7 @@
 package reach
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"log/slog"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/inventory/health"
 )
 
 // site is three conductors on the fake clock. They read their nodes every five seconds, and allow no retry.
@@ -26,7 +28,9 @@ type site struct {
 	members []cluster.Member
 	paused  int // how many of the last members the View lacks
 	cut     func(conductor, uuid string) bool
-	older   bool                // the peers run 0.5.0
+	older   bool                                  // the peers run 0.6.0
+	fault   func(conductor string) health.Contact // of a cut path that answers pings; nil = it does not
+	logins  int
 	silent  map[string][]string // by conductor
 	failed  map[string]bool     // the nodes that went into maintenance
 	moves   int
@@ -70,14 +74,19 @@ func (s *site) change(do func()) {
 
 func (s *site) config(i int, name string) Config {
 	return Config{
-		Gossip: gossip{s, i}, View: s.view, Ping: s.ping(name), Logger: slog.New(slog.DiscardHandler),
+		Gossip: gossip{s, i}, View: s.view, Reader: s.reader(name), Logger: slog.New(slog.DiscardHandler),
 		Call: func(ctx context.Context, peer string, body []byte) ([]byte, error) {
-			if locked(s, func() bool { return s.older }) {
+			if locked(s, func() bool { return s.older }) && !bytes.HasPrefix(body, []byte(pingPrefix)) {
 				return []byte(`{"Err":{}}`), nil
 			}
-			return Serve(s.ping(peer), nil)(ctx, body), nil
+			return s.watchers[peer].Serve(s.reader(peer), nil)(ctx, body), nil
 		},
-		Silent: func(uuid string) bool { return locked(s, func() bool { return slices.Contains(s.silent[name], uuid) }) },
+		Failure: func(uuid string) health.Contact {
+			if locked(s, func() bool { return slices.Contains(s.silent[name], uuid) }) {
+				return health.Silent
+			}
+			return health.Untried
+		},
 		Owned:  func() int { return len(s.nodesOf(name)) },
 		Needed: func() bool { return false },
 	}
@@ -112,14 +121,29 @@ func (s *site) nodesOf(name string) []string {
 	})
 }
 
-func (s *site) ping(from string) Ping {
-	return func(ctx context.Context, uuid string) error {
+func (s *site) reader(from string) Reader {
+	ping := func(ctx context.Context, uuid string) error {
 		s.change(func() { s.pings++ })
-		if locked(s, func() bool { return s.cut(from, uuid) }) {
+		if locked(s, func() bool { return s.fault == nil && s.cut(from, uuid) }) {
 			<-ctx.Done()
 		}
 		return ctx.Err()
 	}
+	read := func(_ context.Context, uuid string) health.Contact {
+		return locked(s, func() health.Contact {
+			s.logins++
+			if s.fault != nil && s.cut(from, uuid) {
+				return s.fault(from)
+			}
+			return health.Answers
+		})
+	}
+	return Reader{ping, read}
+}
+
+// failWith makes the cut paths answer pings, and fail readings.
+func (s *site) failWith(cause health.Contact) {
+	s.change(func() { s.fault = func(string) health.Contact { return cause } })
 }
 
 // pass lets time go by while the given paths are cut.

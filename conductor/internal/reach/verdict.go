@@ -23,6 +23,10 @@ const (
 // fewestMissed is the number of nodes that is worth moving all, unless they are most of them.
 const fewestMissed = 3
 
+// A peer that misses BMCs of its own would miss some of the moved nodes too. That is worth it only for a loss that is
+// more than this many times the peer's.
+const worthFactor = 4
+
 // situation is all that a verdict depends on.
 type situation struct {
 	lost          bool // some BMCs answer only other conductors
@@ -31,6 +35,7 @@ type situation struct {
 	takers     int  // other conductors that take nodes of the group
 	able       int  // those of them that reach the lost subnets
 	unable     int  // those that have tried in vain
+	peerMisses int  // the most nodes that one of the peers misses itself
 	needed     bool // some node's drivers are only here
 	otherAside bool
 	awaitsPeer bool // one that took nodes has just fallen silent
@@ -61,7 +66,7 @@ func judge(s situation) verdict {
 		return noBetter
 	case !most && s.missed < fewestMissed:
 		return minor
-	case !most && s.unable > 0:
+	case !most && s.unable > 0, !most && s.missed <= worthFactor*s.peerMisses:
 		return noBetter
 	case !most && s.otherAside:
 		return otherAside

@@ -13,6 +13,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/internal/ctxtime"
+	"ferrite/inventory/health"
 )
 
 // Gossip holds what this conductor says about itself. cluster.Membership implements it.
@@ -23,14 +24,14 @@ type Gossip interface {
 
 // Config is what a Watcher needs.
 type Config struct {
-	Gossip Gossip
-	View   func() *cluster.View
-	Call   func(ctx context.Context, conductor string, body []byte) ([]byte, error)
-	Ping   Ping
-	Silent func(uuid string) bool // the node is this conductor's, and its last reading has failed
-	Owned  func() int             // counts this conductor's nodes in power sync
-	Needed func() bool            // some node's drivers are only here
-	Logger *slog.Logger
+	Reader
+	Gossip  Gossip
+	View    func() *cluster.View
+	Call    func(ctx context.Context, conductor string, body []byte) ([]byte, error)
+	Failure func(uuid string) health.Contact // of the node's last reading, if it is this conductor's
+	Owned   func() int                       // counts this conductor's nodes in power sync
+	Needed  func() bool                      // some node's drivers are only here
+	Logger  *slog.Logger
 }
 
 // peers returns the other running conductors of the group.
@@ -49,7 +50,7 @@ type Watcher struct {
 	ledger ledger
 }
 
-// Excused notes a reading without an answer, and reports whether it must not count against its node. last says that it
+// Excused notes a failed reading, and reports whether it must not count against its node. last says that it
 // would begin a maintenance.
 func (w *Watcher) Excused(uuid, subnet string, last bool) bool {
 	w.mu.Lock()
@@ -65,7 +66,7 @@ func (w *Watcher) Report() Report {
 	return Report{}
 }
 
-// Run watches until ctx ends. Decisions do not wait for pings: if the last peer drains, the nodes must return at once.
+// Run watches until ctx ends. Decisions do not wait for BMCs: if the last peer drains, the nodes must return at once.
 func (w *Watcher) Run(ctx context.Context, cfg Config) error {
 	w.mu.Lock()
 	w.ledger = ledger{}
@@ -74,8 +75,9 @@ func (w *Watcher) Run(ctx context.Context, cfg Config) error {
 	var rounds sync.WaitGroup
 	defer rounds.Wait()
 	rounds.Go(func() {
+		refused := refusals{}
 		for ctxtime.Sleep(ctx, ctxtime.ToBeat(time.Second)) {
-			w.round(ctx, &cfg)
+			w.round(ctx, &cfg, refused)
 		}
 	})
 
@@ -92,10 +94,10 @@ func (w *Watcher) Run(ctx context.Context, cfg Config) error {
 }
 
 // round compares the subnets that are due. It sends nothing while all BMCs answer.
-func (w *Watcher) round(ctx context.Context, cfg *Config) {
+func (w *Watcher) round(ctx context.Context, cfg *Config, refused refusals) {
 	isAside := cfg.Gossip.Self().Aside
 	w.mu.Lock()
-	w.ledger.prune(cfg.Silent, isAside)
+	w.ledger.prune(time.Now(), cfg.Failure, isAside)
 	trials := w.ledger.plan(time.Now())
 	w.mu.Unlock()
 	if len(trials) == 0 {
@@ -104,9 +106,9 @@ func (w *Watcher) round(ctx context.Context, cfg *Config) {
 
 	var nodes []string
 	for _, t := range trials {
-		nodes = append(nodes, t.pinged...)
+		nodes = append(nodes, t.asked...)
 	}
-	result := cfg.compare(ctx, nodes)
+	result := cfg.compare(ctx, nodes, refused)
 
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/cluster"
+	"ferrite/inventory/health"
 )
 
 var c1Aside = outcome{draining: "c1", named: "c1", moves: 1}
@@ -44,7 +45,7 @@ func TestWhoStepsAside(t *testing.T) { // S21
 				s.pass(3*time.Minute, func(from, to string) bool { return c.cut(path{from, to, slices.Index(own, to)}) })
 				assert.Equal(t, c.want, s.outcome())
 
-				s.pass(90*time.Second, nothing)
+				s.pass(firstHoldOff+provenPause+5*time.Second, nothing)
 				assert.Equal(t, outcome{moves: 2 * c.want.moves, failed: c.want.failed}, s.outcome())
 
 				s.change(func() { s.pings = 0 })
@@ -155,15 +156,21 @@ func TestConductorsThatEachMissAnotherSubnetComeToRest(t *testing.T) {
 		s.pass(6*time.Minute, cut)
 
 		assert.Equal(t, settled, s.outcome())
-		assert.NotEqual(t, "c1c2c3", settled.draining)
+		assert.Empty(t, settled.draining)
 		assert.Equal(t, "c1c2c3", settled.named)
 		assert.Zero(t, settled.failed)
 	})
 }
 
-func TestOlderPeersAreNoWitnesses(t *testing.T) {
+func TestOlderPeersCompareOnlyPings(t *testing.T) {
 	onSite(t, 12, func(t *testing.T, s *site) {
 		s.change(func() { s.older = true })
+		s.pass(time.Minute, allOfC1)
+		assert.Equal(t, c1Aside, s.outcome())
+	})
+	onSite(t, 12, func(t *testing.T, s *site) {
+		s.change(func() { s.older = true })
+		s.failWith(health.ExpiredCertificate)
 		s.pass(time.Minute, allOfC1)
 		assert.Equal(t, outcome{failed: len(s.nodesOf("c1"))}, s.outcome())
 	})
@@ -177,6 +184,6 @@ func TestABMCThatStartsDuringARoundIsNotMissed(t *testing.T) {
 			defer func() { next = nil }()
 			return next
 		}
-		assert.Equal(t, reached, cfg.compare(t.Context(), []string{"a0"}).of("a0"))
+		assert.Equal(t, reached, cfg.compare(t.Context(), []string{"a0"}, refusals{}).of("a0"))
 	})
 }

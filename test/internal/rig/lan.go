@@ -119,9 +119,16 @@ func (l *LAN) ClosePorts(i int, ports ...string) (open func()) {
 }
 
 // DropBMCs makes a conductor's firewall drop all packets from the BMCs, until repair is called.
-func (l *LAN) DropBMCs(i int) (repair func()) {
+func (l *LAN) DropBMCs(i int) (repair func()) { return l.dropFromBMCs(i, "") }
+
+// LoseFromBMCs is DropBMCs for a random part of the packets.
+func (l *LAN) LoseFromBMCs(i, percent int) (repair func()) {
+	return l.dropFromBMCs(i, fmt.Sprint(" numgen random mod 100 lt ", percent))
+}
+
+func (l *LAN) dropFromBMCs(i int, condition string) (repair func()) {
 	l.in(i, `nft add table inet bmcs
 nft 'add chain inet bmcs input { type filter hook input priority 0; }'
-nft add rule inet bmcs input ip saddr `+bmcs+` drop`)
+nft add rule inet bmcs input ip saddr `+bmcs+condition+` drop`)
 	return func() { l.in(i, "nft delete table inet bmcs") }
 }

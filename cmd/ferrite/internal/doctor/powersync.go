@@ -5,8 +5,13 @@ package doctor
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
+
+	"ferrite/internal/prose"
+	"ferrite/inventory/health"
 )
 
 // staleSeconds is the age from which a power state is old, as in the alert FerritePowerStale.
@@ -41,6 +46,22 @@ func (e *examination) powerSync() {
 		e.add(areaConductor.OK(check, "99 %% of the power states are younger than %s; %s has read all its nodes", seconds(p99), name))
 	case measured:
 		e.add(areaConductor.OK(check, "99 %% of the power states are younger than %s", seconds(p99)))
+	}
+}
+
+// failedReadings names each cause for which the conductor cannot read nodes.
+func (e *examination) failedReadings() {
+	for _, cause := range slices.Sorted(maps.Keys(health.Failures)) {
+		f := health.Failures[cause]
+		n := e.metrics.Count("conductor_bmc_failing_nodes", "cause", f.Name)
+		found := fmt.Sprintf("%s cannot be read: the BMC %s", prose.Count(n, "node"), f.Condition)
+		switch {
+		case n == 0:
+		case cause == health.Silent: // a large fleet always has some, so the check of the classes judges their share
+			e.add(areaConductor.OK("failed readings", "%s", found))
+		default:
+			e.add(areaConductor.Warn("failed readings", found, "none", f.Advice+`; see "ferrite node problems"`))
+		}
 	}
 }
 
