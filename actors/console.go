@@ -144,7 +144,8 @@ func (a *nodeActor) tendLine() {
 	case a.lineMustWait():
 	case n.Intent != nil:
 		running := n.Intent.Verb != node.VerbConsole && n.Intent.Released == nil && a.effect == under(n)
-		if running && a.f.cfg.Lines.Due(a.uuid) {
+		yields := a.console.gaveWay && n.Intent.IsPowerAction() // at a slow BMC, its command would wait for the line
+		if running && !yields && a.f.cfg.Lines.Due(a.uuid) {
 			a.openLineEarly(n)
 		}
 	case a.console.awaited != nil:

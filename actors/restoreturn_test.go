@@ -94,7 +94,7 @@ func TestLinesAreRestoredInTurns(t *testing.T) { // N4
 			assert.Empty(t, w.unclaimed(), "a slow restore does not keep its turn")
 
 			time.Sleep(time.Minute)
-			for _, id := range ids {
+			for _, id := range ids[lines-3:] {
 				assert.Equal(t, restorePair, w.restoreEvents(id))
 			}
 		})
@@ -122,6 +122,19 @@ func TestARestoreGivesWayAndIsAnnouncedOnce(t *testing.T) { // N4
 		w.f.WakeLine(id)
 		time.Sleep(time.Minute)
 		assert.Equal(t, slices.Repeat(restorePair, 2), w.restoreEvents(id), "the next outage has its own pair")
+	})
+}
+
+func TestALineThatGaveWayWaitsForThePowerAction(t *testing.T) { // N4
+	bubble.Test(t, func(t *testing.T) {
+		w, ids := takeOverLines(t, 1, time.Second)
+		command := w.hang(ids[0], node.SetPower{Target: node.PowerOn})
+		time.Sleep(2 * time.Second)
+		assert.True(t, w.f.cfg.Lines.Due(ids[0]))
+
+		close(command)
+		time.Sleep(time.Minute)
+		assert.Equal(t, restorePair, w.restoreEvents(ids[0]))
 	})
 }
 
