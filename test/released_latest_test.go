@@ -188,7 +188,7 @@ func TestReleasedDisksAndHoldsAreRemembered(t *testing.T) { // L1
 	// Only this folder's conductor has the metrics of RabbitMQ. Those of BMCs need a request.
 	machine := map[string]any{"name": "m1", "driver": "ipmi", "driver_info": newFarm(t, 1).driverInfo(0)}
 	s.expect(http.StatusCreated, "POST", "/v1/nodes", machine)
-	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/m1/states/provision", map[string]any{"target": "manage"})
+	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/m1/states/power", map[string]any{"target": "power on"})
 	s.measures("/metrics")
 }
 

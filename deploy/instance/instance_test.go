@@ -102,6 +102,7 @@ func TestABondOrAVLANCarriesTheNodesOwnAddress(t *testing.T) {
 func TestNothingOfAnEarlierImageStays(t *testing.T) {
 	m := machine()
 	m.InstanceInfo = map[string]any{"image_name": "old", "image_os_hash_value": strings.Repeat("a", 64), "traits": []any{}}
+	m.InstanceInfo["ironic_ramdisk_deploy"] = true
 	p, err := Request{}.Plan(Image{URL: "http://a/b", Checksum: "http://a/SUMS"}, m)
 	require.NoError(t, err)
 	assert.Nil(t, p.Drive)
@@ -110,6 +111,7 @@ func TestNothingOfAnEarlierImageStays(t *testing.T) {
 		{"remove", "/instance_info/image_name", nil},
 		{"remove", "/instance_info/image_os_hash_value", nil},
 		{"add", "/instance_info/image_source", "http://a/b"},
+		{"remove", "/instance_info/ironic_ramdisk_deploy", nil},
 	}, p.Patch)
 }
 
