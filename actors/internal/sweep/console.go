@@ -5,14 +5,10 @@ package sweep
 
 import "ferrite/node"
 
-func restoresConsole(n *node.Node) bool {
-	return n.Intent != nil && n.Intent.Verb == node.VerbConsole && n.Intent.Phase == node.ConsoleRestore
-}
-
 // takesReadings reports whether a node is in power sync. The restore of a console reserves its node for long just when
 // the BMC is lost. The readings go on meanwhile, as evidence about the network (S21), and the rules ignore them.
 func takesReadings(n *node.Node) bool {
-	if !restoresConsole(n) {
+	if !n.RestoresConsole() {
 		return node.SyncSkipped(n) == ""
 	}
 
@@ -24,7 +20,7 @@ func takesReadings(n *node.Node) bool {
 // checkAfterLostConsole reads a BMC out of turn if it has answered so far, and its console has just broken.
 func (e *entry) checkAfterLostConsole(n *node.Node) {
 	answered := e.lastAnswer() != 0 && !e.failure().Failed()
-	if answered && restoresConsole(n) && n.ConsoleError == "" {
+	if answered && n.RestoresConsole() && n.ConsoleError == "" {
 		e.pace.hinted.Store(true)
 		e.reschedule()
 	}
