@@ -17,7 +17,8 @@ import (
 // writeLookPause is the time between the looks for a flow that has missed its deadline.
 const writeLookPause = time.Minute
 
-// cutsUnasked reports whether the decision is a command of the power sync, or takes down a machine that a flow no longer hears from.
+// cutsUnasked reports whether the decision is a command of the power sync, or takes down a machine that a flow no
+// longer hears from.
 func (s *step) cutsUnasked() bool {
 	if synced := s.d.Synced; synced != nil {
 		return synced.Forced
@@ -72,7 +73,8 @@ func stepAfterLook(env node.Env, n *node.Node, m node.LookedBeforeCut) (node.Dec
 	}
 
 	s.ids = len(cut.History) // the entries of one commit need different UUIDs
-	text := fmt.Sprintf("%s after a wait of %.0f minutes, although %s.", waitWords[target].done, wait.Limit().Minutes(), why)
+	text := fmt.Sprintf("%s after a wait of %.0f minutes, although %s.",
+		waitWords[target].done, wait.Limit().Minutes(), why)
 	s.history("monitoring", text, true)
 	cut.History = append(s.d.History, cut.History...)
 	if m.Write.Marks != "" {
