@@ -171,18 +171,3 @@ func TestThePartsOfANewMachineMeetQuotaAndGuards(t *testing.T) {
 	assert.Equal(t, "blue-id", persistence.Of[inventory.VolumeTarget](c.store, arrivingID)[0].Project)
 	assert.Regexp(t, `/targets","node":"`+arrivingID+`","status":201.*CreateVolumeTarget`, c.audit.String())
 }
-
-func TestEnrollingAMachineNeedsOnlyIronicsAccessRules(t *testing.T) {
-	t.Parallel()
-	c := newCloud(t)
-	const create, read = "POST /v1/nodes", "GET /v1/nodes/*"
-	body := arrival(arrivingID, `,"ports":[{"address":"52:54:00:00:00:aa"}]`)
-
-	c.want(401, "POST", arrivalPath, body, c.limited(read))
-	c.want(401, "POST", arrivalPath, body, c.limited(create, "GET /v1/nodes/shared"))
-	assert.Contains(t, c.want(200, "POST", arrivalPath, body, c.limited(create, read)).text, "rule for POST /v1/ports")
-	c.want(404, "GET", "/v1/nodes/new", "", c.as(sysAdmin))
-
-	c.want(200, "POST", arrivalPath, body, c.limited(create, read, "POST /v1/ports"))
-	c.want(200, "GET", "/v1/nodes/new", "", c.as(sysAdmin))
-}

@@ -51,19 +51,28 @@ func recordedIronic(t *testing.T, edits ...string) string {
 	return s.URL + "/baremetal/v1/"
 }
 
-// emptyConductor starts a conductor without nodes, and returns a client of the latest microversion.
-func emptyConductor(t *testing.T) (api *client.Client, address string) {
-	_, address = conductorWithNodes(t, 0)
-	api = client.New(address, client.WithVersion("latest"))
-	t.Cleanup(func() { api.Close() })
-	return api, address
+// inBothWays runs a test against a conductor, and against one that closes the operation to the caller.
+func inBothWays(t *testing.T, test func(t *testing.T, api *client.Client, address string)) {
+	slow.Costly(t)
+	for _, way := range []string{"operation", "single requests"} {
+		t.Run(way, func(t *testing.T) {
+			_, address := conductorWithNodes(t, 0)
+			api := client.New(address, client.WithVersion("latest"))
+			defer api.Close()
+			if way == "single requests" {
+				address = without(t, address, arrivalPath, http.StatusForbidden)
+				t.Setenv("FERRITE_API", address)
+			}
+			test(t, api, address)
+		})
+	}
 }
 
 const arrivalPath = "/v1/x/enroll/machine"
 
-func TestEnrollFromIronic(t *testing.T) {
-	slow.Costly(t)
-	api, _ := emptyConductor(t)
+func TestEnrollFromIronic(t *testing.T) { inBothWays(t, enrollFromIronic) }
+
+func enrollFromIronic(t *testing.T, api *client.Client, _ string) {
 	bmcs := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 4 })
 	t.Setenv("FERRITE_API_USER", "ann")
 	here := []string{": 16230", fmt.Sprint(": ", bmcs.Addr(0).Port())}
@@ -201,8 +210,10 @@ func TestATakeoverCompletesWhatWasTriedBefore(t *testing.T) {
 }
 
 func TestACloudMovesFromIronicAlthoughEveryWriteIsInterrupted(t *testing.T) {
-	slow.Costly(t)
-	api, address := emptyConductor(t)
+	inBothWays(t, moveInterrupted)
+}
+
+func moveInterrupted(t *testing.T, api *client.Client, address string) {
 	bmcs, enroll := recordedCloud(t)
 	assert.Contains(t, enroll("", `"auth_method"`, `"redacted_contents"`), "n1: Ironic hides the properties of volume targets")
 	notes := enroll("--dry-run")

@@ -68,6 +68,12 @@ func TestEveryWayOfEnrollingEndsAlike(t *testing.T) {
 	for name, way := range map[string]func(t *testing.T, api *client.Client, address string){
 		"command":        func(t *testing.T, _ *client.Client, address string) { typed(t, address) },
 		"killed command": killed,
+		"single requests": func(t *testing.T, _ *client.Client, address string) {
+			typed(t, without(t, address, arrivalPath, http.StatusForbidden))
+		},
+		"killed between single requests": func(t *testing.T, api *client.Client, address string) {
+			killed(t, api, without(t, address, arrivalPath, http.StatusForbidden))
+		},
 		"verified later": func(t *testing.T, _ *client.Client, _ string) {
 			succeeds(t, command)
 			out := succeeds(t, "node provision manage --select retired=false --wait")

@@ -37,16 +37,12 @@ func unauthorized(text string) *wire.Refusal {
 
 var installationPath = regexp.MustCompile(`^/v1/x/nodes/([\w.~-]+)/(?:deploy|rebuild)$`)
 
-// allowsCall applies a token's access rules. Deploying, rebuilding and enrolling a machine need no rule of their own
-// beside those of Ironic's requests, which the operation checks.
+// allowsCall applies a token's access rules. A deployment or a rebuild needs no rule of its own beside those of Ironic's two requests,
+// which the operation checks.
 func allowsCall(rules keystone.AccessRules, method, path string) bool {
 	if rules.Allow(method, path) {
 		return true
 	}
-	if path == "/v1/x/enroll/machine" { // its answer describes a node
-		return rules.Allow(http.MethodPost, "/v1/nodes") && rules.Allow(http.MethodGet, "/v1/nodes/*")
-	}
-
 	found := installationPath.FindStringSubmatch(path)
 	return found != nil && rules.Allow(http.MethodPut, "/v1/nodes/"+found[1]+"/states/provision")
 }

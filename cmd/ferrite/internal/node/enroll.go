@@ -38,6 +38,7 @@ type enrollment struct {
 	dryRun                                 bool
 
 	rowOfSerial map[string]string // the names of the machines, by their serial numbers in lower case
+	single      singleRequests
 	warnings    nodeWarnings
 }
 
@@ -115,6 +116,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 		return cmdutil.Explain(err, a)
 	}
 	if e.ironic.url != "" {
+		e.single.findMoves(enrolled)
 		if records, err = e.fromIronic(c, api, args, defaults); err != nil {
 			return err
 		}

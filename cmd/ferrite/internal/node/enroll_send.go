@@ -34,9 +34,9 @@ func (e *enrollment) bring(ctx context.Context, api *client.Client, m *enroll.Ma
 	isNew := m.UUID == ""
 	a := m.Arrival(e.Wait)
 	for {
-		found, err := sendArrival(ctx, api, a)
+		found, err := e.send(ctx, api, a)
 		for try := 1; try < enrollTries && client.Status(err) == http.StatusServiceUnavailable && ctxtime.Sleep(ctx, time.Second); try++ {
-			found, err = sendArrival(ctx, api, a)
+			found, err = e.send(ctx, api, a)
 		}
 		if found.State != "" {
 			m.UUID = a.UUID
@@ -55,10 +55,17 @@ func (e *enrollment) bring(ctx context.Context, api *client.Client, m *enroll.Ma
 	}
 }
 
-func sendArrival(ctx context.Context, api *client.Client, a wire.Arrival) (found wire.Arrived, _ error) {
+func (e *enrollment) send(ctx context.Context, api *client.Client, a wire.Arrival) (found wire.Arrived, _ error) {
 	const path = "/v1/x/enroll/machine"
+	if e.single.serves(a) {
+		return e.single.send(ctx, api, a)
+	}
+
 	err := api.Do(ctx, http.MethodPost, path, a, &found)
-	if found.Error != "" {
+	switch {
+	case e.single.stepsIn(err):
+		return e.single.send(ctx, api, a)
+	case found.Error != "":
 		return found, &client.Error{Method: http.MethodPost, Path: path, Status: found.Status, Text: found.Error}
 	}
 	return found, err
