@@ -38,8 +38,11 @@ type Feature struct {
 // NovaBacklog keeps the newest power state of each instance until Nova has it. A member of 0.6.0 would not send those.
 var NovaBacklog = Feature{Name: "keeping Nova's power updates beyond the outbox's limits", Needs: V5}
 
+// MeasuredHour ignores the stored times of teardowns. A member of 0.6.0 relies on them to end a count.
+var MeasuredHour = Feature{Name: "limiting teardowns regardless of a wrong clock", Needs: V5}
+
 // features are those that need more than the Floor.
-var features = []Feature{NovaBacklog}
+var features = []Feature{NovaBacklog, MeasuredHour}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -73,6 +74,10 @@ func (r *rig) send(id string, meta node.Meta) error {
 
 func (r *rig) undeploy(id string) error { return r.send(id, node.Meta{}) }
 
+func (r *rig) runAt(v clusterversion.Version) {
+	go func() { _ = r.Run(r.t.Context(), func() clusterversion.Version { return v }) }()
+}
+
 func (r *rig) counted() int { return r.Read().Counted() }
 
 func limited(err error) bool {
@@ -99,7 +104,7 @@ func TestTheLimitIsExactAtSeveralConductors(t *testing.T) { // T1
 func TestTheHourMovesButATripStays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, 2)
-		go func() { _ = r.Run(t.Context()) }()
+		r.runAt(clusterversion.V5)
 		first, second := r.active(), r.active()
 		require.NoError(t, r.undeploy(first))
 		require.NoError(t, r.undeploy(second))
@@ -122,7 +127,7 @@ func TestTheHourMovesButATripStays(t *testing.T) {
 func TestAMachineCountsForAnHourWhateverClockHasCountedIt(t *testing.T) { // S11
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, 3)
-		go func() { _ = r.Run(t.Context()) }()
+		r.runAt(clusterversion.V5)
 		require.NoError(t, r.update(t.Context(), func(record *Record, now time.Time) bool {
 			record.count("behind", 1, now.Add(-2*time.Hour))
 			record.count("ahead", 2, now.Add(2*time.Hour))
@@ -133,6 +138,21 @@ func TestAMachineCountsForAnHourWhateverClockHasCountedIt(t *testing.T) { // S11
 		assert.Equal(t, 2, r.counted())
 		time.Sleep(time.Minute)
 		assert.Zero(t, r.counted())
+	})
+}
+
+func TestAnUpgradeDoesNotCountOldTeardownsAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t, 3)
+		require.NoError(t, r.update(t.Context(), func(record *Record, now time.Time) bool {
+			record.count("yesterday", 1, now.Add(-24*time.Hour))
+			record.count("recent", 2, now.Add(-time.Minute))
+			return true
+		}))
+
+		r.runAt(clusterversion.V4)
+		time.Sleep(time.Second)
+		assert.Equal(t, 1, r.counted())
 	})
 }
 
