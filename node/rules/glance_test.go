@@ -63,7 +63,8 @@ func TestARequestNeedsTheImagesThatItsFlowUses(t *testing.T) {
 	for _, row := range []struct{ deploy, boot, verb, without, want string }{
 		{"direct", "ipxe", "rebuild", "", agent + " image_source"},
 		{"direct", cd, "active", "", "deploy_iso image_source"},
-		{"direct", cd, "clean", "deploy_iso", "bootloader " + agent},
+		{"direct", cd, "clean", "deploy_iso", "redfish_deploy_iso"},
+		{"direct", cd, "clean", "deploy_iso redfish_deploy_iso", "bootloader " + agent},
 		{"direct", "ipxe", "service", "", agent},
 		{"direct", "ipxe", "provide", "", agent},
 		{"direct", "ipxe", "deleted", "", agent},
