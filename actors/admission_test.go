@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"ferrite/actors/internal/sweep"
@@ -118,6 +119,8 @@ func TestFindingsTakeTurns(t *testing.T) {
 			w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
 		}
 		testwait.Until(t, "the sweep to know all", func() bool { return w.round(ids[0]) == nodes })
+		synctest.Wait() // an actor that has yet to finish its commit would drop its sample
+
 		w.m.set(func() { w.m.power = node.PowerOn }) // every machine now differs from its record
 		g := &gated{open: make(chan struct{})}
 		w.store.SetHook(g.hook)
