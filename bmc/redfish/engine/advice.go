@@ -12,6 +12,7 @@ import (
 	"net"
 	"strings"
 
+	"ferrite/bmc/redfish/http1"
 	"ferrite/internal/trust"
 	"ferrite/inventory/health"
 )
@@ -29,6 +30,8 @@ func causeOf(err error) health.Contact {
 		return health.UntrustedCertificate
 	case plain, handshakeRefused(err):
 		return health.NoHandshake
+	case errors.Is(err, http1.ErrMalformed):
+		return health.BadAnswer
 	case unanswered, errors.Is(err, context.DeadlineExceeded):
 		return health.Silent
 	default:

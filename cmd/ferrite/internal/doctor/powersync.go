@@ -54,11 +54,11 @@ func (e *examination) failedReadings() {
 	for _, cause := range slices.Sorted(maps.Keys(health.Failures)) {
 		f := health.Failures[cause]
 		n := e.metrics.Count("conductor_bmc_failing_nodes", "cause", f.Name)
-		found := fmt.Sprintf("%s cannot be read: the BMC %s", prose.Count(n, "node"), f.Condition)
+		found := fmt.Sprintf("%s of this conductor cannot be read: the BMC %s", prose.Count(n, "node"), f.Condition)
 		switch {
 		case n == 0:
 		case cause == health.Silent: // a large fleet always has some, so the check of the classes judges their share
-			e.add(areaConductor.OK("failed readings", "%s", found))
+			e.add(areaConductor.OK("failed readings", `%s; see "ferrite node problems"`, found))
 		default:
 			e.add(areaConductor.Warn("failed readings", found, "none", f.Advice+`; see "ferrite node problems"`))
 		}
