@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
 	"ferrite/internal/bubble"
@@ -106,7 +107,7 @@ func TestARestoreGivesWayAndIsAnnouncedOnce(t *testing.T) { // N4
 		w, ids := takeOverLines(t, 1, 20*time.Second)
 		id := ids[0]
 		_, err := w.f.Do(t.Context(), id, node.Meta{DryRun: true}, node.SetPower{Target: node.PowerOff})
-		assert.NoError(t, err)
+		require.NoError(t, err)
 
 		for _, request := range []node.Msg{node.GetBootDevice{}, node.SetPower{Target: node.PowerOff}} {
 			w.wait(id, "an attempt", (*node.Node).RestoresConsole)

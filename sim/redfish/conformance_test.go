@@ -73,10 +73,10 @@ func TestRedfishtoolAndIpmitoolSeeOneMachine(t *testing.T) {
 
 func TestBadConfigIsNamed(t *testing.T) {
 	for want, cfg := range map[string]redfish.Config{
-		"wanted :PORT":              {Listen: "8443"},
-		"wanted one of dell, ":      {Listen: ":0", Vendor: "acme"},
+		"wanted :PORT":                           {Listen: "8443"},
+		"wanted one of dell, ":                   {Listen: ":0", Vendor: "acme"},
 		"wanted one of [ami-flashing asks-drain": {Listen: ":0", Faults: map[redfish.Fault]float64{"x": 1}},
-		"1 at most together":        {Listen: ":0", Faults: map[redfish.Fault]float64{redfish.Drip: 0.6, redfish.Gzip: 0.6}},
+		"1 at most together":                     {Listen: ":0", Faults: map[redfish.Fault]float64{redfish.Drip: 0.6, redfish.Gzip: 0.6}},
 	} {
 		if err := cfg.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v", cfg, err)
