@@ -156,7 +156,8 @@ func dyingAPI(t *testing.T, address string) (via string, revive func()) {
 				write += answer.Body.String()
 			}
 			_, old := seen.LoadOrStore(write, true)
-			if old || r.Method == http.MethodGet || answer.Code == http.StatusNotFound {
+			refused := answer.Code == http.StatusNotFound || answer.Code == http.StatusForbidden
+			if old || r.Method == http.MethodGet || refused {
 				maps.Copy(w.Header(), answer.Header())
 				w.WriteHeader(answer.Code)
 				_, _ = w.Write(answer.Body.Bytes())
