@@ -127,16 +127,17 @@ func TestTheHourMovesButATripStays(t *testing.T) {
 func TestAMachineCountsForAnHourWhateverClockHasCountedIt(t *testing.T) { // S11
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, 3)
-		r.runAt(clusterversion.V5)
 		require.NoError(t, r.update(t.Context(), func(record *Record, now time.Time) bool {
 			record.count("behind", 1, now.Add(-2*time.Hour))
 			record.count("ahead", 2, now.Add(2*time.Hour))
 			return true
 		}))
 
-		time.Sleep(time.Hour)
+		r.runAt(clusterversion.V5)
+		time.Sleep(time.Hour - time.Nanosecond)
 		assert.Equal(t, 2, r.counted())
-		time.Sleep(time.Minute)
+
+		time.Sleep(time.Second)
 		assert.Zero(t, r.counted())
 	})
 }
