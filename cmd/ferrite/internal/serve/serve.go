@@ -58,7 +58,7 @@ func serve(c *cobra.Command, env *cmdutil.Env) error {
 	if err := joinByToken(c); err != nil {
 		return err
 	}
-	s, err := settings.Load(c)
+	s, err := settings.LoadForStart(c)
 	if err != nil {
 		return err
 	}

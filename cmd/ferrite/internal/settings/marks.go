@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/internal/config"
 	"ferrite/persistence/datadir"
 )
@@ -23,6 +24,8 @@ const announced = 1 << 7
 var ErrClusterWaits = errors.New("the other conductors have not confirmed all settings, so these wait here too")
 
 func folderOf(s *config.Config) datadir.Folder { return datadir.Folder(s.String("data_dir")) }
+
+func isMember(s *config.Config) bool { return s.String("gossip_listen") != "" }
 
 func isNew(s *config.Config) bool {
 	fresh, err := datadir.Fresh(s.String("data_dir"))
@@ -61,8 +64,7 @@ func NoteStarted(s *config.Config) error { return folderOf(s).Mark(marksAfter(s)
 // NoteNewFolder marks a lone conductor's new data folder before it is opened. Otherwise an interrupted first start
 // would leave what looks like the folder of an earlier release, and the next one would do without the site's sign-in.
 func NoteNewFolder(s *config.Config) error {
-	isMember := s.String("gossip_listen") != ""
-	if isMember || !s.FromIronic() || !isNew(s) {
+	if isMember(s) || !s.FromIronic() || !isNew(s) {
 		return nil
 	}
 	return folderOf(s).Mark(datadir.AllMarks)
@@ -82,6 +84,12 @@ func Enter(c *cobra.Command, s *config.Config, peers []uint8) error {
 		marks &= datadir.Marks(theirs)
 	}
 
+	if s.HoldsFiles() && marks.Has(datadir.AllFiles) {
+		if err := checkAllFiles(c); err != nil {
+			return err
+		}
+	}
+
 	if err := folderOf(s).Mark(marks | datadir.KeystoneOnLoopback); err != nil {
 		return fmt.Errorf("the data folder: %w", err)
 	}
@@ -95,6 +103,25 @@ func Enter(c *cobra.Command, s *config.Config, peers []uint8) error {
 		return ErrClusterWaits
 	}
 	return err
+}
+
+// checkAllFiles returns the error that LoadForStart has passed over.
+func checkAllFiles(c *cobra.Command) error {
+	s, err := Load(c)
+	if err != nil {
+		return err
+	}
+	return loader{whole: true}.usable(s)
+}
+
+// LoadForStart is Load, but a new member leaves out files with an error, because its cluster may run without them too.
+// If that is not so, Enter returns the error.
+func LoadForStart(c *cobra.Command) (*config.Config, error) {
+	s, _, err := loader{flags: c.Flags(), whole: true, starting: true}.of(c)
+	if err != nil {
+		return nil, cmdutil.Usage(err)
+	}
+	return s, nil
 }
 
 // LoadAsMember is Load after Enter: the marks of the data folder count, although it has no log yet.

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/persistence/datadir"
 )
 
 func TestKeystoneAppliesOnLoopbackExceptOnAnOldFolder(t *testing.T) {
@@ -65,5 +67,34 @@ func TestANewMemberHoldsBackWhatItsClusterDoes(t *testing.T) {
 
 		f.write("wal/1.wal", "")
 		assert.Equal(t, s.Held(), f.start().Held(), "%s, after an interrupted start", name)
+	}
+}
+
+func TestANewMemberDoesWithoutABrokenFileOnlyIfItsClusterMay(t *testing.T) {
+	for name, row := range map[string]struct {
+		peers  []uint8
+		starts bool
+	}{
+		"the first founder":     {nil, false},
+		"all files apply there": {[]uint8{announced | uint8(datadir.AllMarks)}, false},
+		"files wait there":      {[]uint8{announced}, true},
+		"a peer runs 0.6.0":     {[]uint8{0}, true},
+	} {
+		f := newSiteFolder(t, "[DEFAULT]\n")
+		f.write("ironic.conf.d/a.conf", "[conductor]\nsync_power_state_interval = often")
+		f.write("key", "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAE=")
+		c := f.command("--gossip-listen", "127.0.0.1:0", "--cluster-key-file", filepath.Join(f.dir, "key"))
+
+		s, err := LoadForStart(c)
+		require.NoError(t, err, name)
+		require.Len(t, s.Held(), 1, name)
+		assert.Contains(t, s.Held()[0], "often", name)
+
+		err = Enter(c, s, row.peers)
+		if row.starts {
+			assert.NoError(t, err, name)
+		} else {
+			assert.ErrorContains(t, err, "often", name)
+		}
 	}
 }

@@ -81,7 +81,8 @@ type loader struct {
 	whole bool          // the relations between the settings are checked too
 	first []config.File // come before those that are named
 
-	entered bool // see LoadAsMember
+	starting bool // see LoadForStart
+	entered  bool // see LoadAsMember
 }
 
 // readAs adds the file of a join, which lies in the data folder that the others name.

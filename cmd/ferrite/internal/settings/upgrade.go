@@ -22,7 +22,10 @@ func (l loader) upgrade(files []config.File, only config.File) (s *config.Config
 	if err == nil && isAccepted(s) {
 		return s, nil, nil
 	}
-	if !l.mayHaveRun(before) {
+
+	mayJoin := l.starting && isMember(before)
+	clusterDecides := mayJoin && (err != nil || l.usable(s) != nil)
+	if !l.mayHaveRun(before) && !clusterDecides {
 		if err != nil {
 			return nil, nil, err
 		}
