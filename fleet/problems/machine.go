@@ -157,7 +157,8 @@ func (m *machine) noteContact(p health.Pulse, now time.Time, at pace) {
 	lasts := lost && (m.givenUp || now.Sub(m.silentSince) >= 2*at.gap)
 	matters := lasts || m.hasSilence
 	awaitsCause := m.hasSilence && p.Contact == health.Untried // as after a takeover
-	if matters && !awaitsCause && !now.Before(m.contactDue) && len(m.looks) == 0 {
+	due := !now.Before(m.contactDue) && len(m.looks) == 0
+	if matters && due && !awaitsCause {
 		m.looks, m.contactDue = append(m.looks, health.Look{At: now, BMC: m.bmc, Contact: contact}), now.Add(at.gap)
 	}
 }

@@ -204,9 +204,13 @@ func (e *entry) prepare(p bmc.Poller, n *node.Node) {
 	power := unique.Make(n.Interfaces["power"])
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.closed || h.open != nil && h.vendor == vendor && h.power == power && reflect.DeepEqual(h.info, n.DriverInfo) {
+
+	sameDriver := h.vendor == vendor && h.power == power
+	current := h.open != nil && sameDriver && reflect.DeepEqual(h.info, n.DriverInfo)
+	if h.closed || current {
 		return
 	}
+
 	fresh, err := p.Prepare(n)
 	if h.open != nil { // it may be another machine now
 		e.seen.health.Store(0)

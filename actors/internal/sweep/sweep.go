@@ -43,7 +43,7 @@ type Config struct {
 	Settle   time.Duration               // how long a subnet must be healthy before other conductors learn of it
 	Hints    bool                        // Hint will be called, so addresses are indexed
 
-	// Excused is told of each reading that may fail only here, and reports whether it must not count (S21).
+	// Excused is called for each reading that may fail only here, and reports whether it must not count (S21).
 	// last says that it would begin a maintenance. It must not block. nil = all count.
 	Excused func(uuid, subnet string, last bool) bool
 }

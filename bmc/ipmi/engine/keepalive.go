@@ -27,7 +27,8 @@ func (sh *shard) nextKeepAlive(r *record) (at int64, pays bool) {
 
 // needsKeepAlive reports whether a keep-alive is due, and the BMC is free for it.
 func (sh *shard) needsKeepAlive(r *record) bool {
-	if r.wanted() || r.sess == nil || sh.stale(r) || r.siblingBusy() {
+	hasIdleSession := !r.wanted() && r.sess != nil && !sh.stale(r)
+	if !hasIdleSession || r.siblingBusy() {
 		return false
 	}
 	if r.bridge != nil {
