@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"syscall"
 	"time"
+
+	"ferrite/internal/errcode"
 )
 
 // Error is a response with status 300 or above.
@@ -20,6 +22,9 @@ type Error struct {
 	Code         string // faultcode: "Client" or "Server"; "" in the forms that have none
 	Text         string // the server's message
 	RequestID    string // under which the service logged it, "" = unknown
+
+	ErrorCode string // the header Ferrite-Error-Code; CodeOf also covers the answers that lack it
+	Retry     string // the header Ferrite-Retry; see RetryOf
 
 	RetryAfter time.Duration // the Retry-After header, 0 = none
 	Unchanged  bool          // a 503 is known to have had no effect; false = it may have had one
@@ -81,6 +86,7 @@ func readError(method, path string, r *http.Response, body []byte) error {
 		Method: method, Path: path, Status: r.StatusCode, RequestID: r.Header.Get(headerRequest),
 		MinVersion: r.Header.Get(headerMinVersion), MaxVersion: r.Header.Get(headerMaxVersion),
 		Unchanged: r.Header.Get(headerUnchanged) != "", Unknown: r.Header.Get(headerUnknown) != "",
+		ErrorCode: r.Header.Get(errcode.Header), Retry: r.Header.Get(errcode.RetryHeader),
 	}
 	if s, err := strconv.Atoi(r.Header.Get("Retry-After")); err == nil && s > 0 {
 		e.RetryAfter = min(time.Duration(s), maxRetryAfter) * time.Second

@@ -21,6 +21,7 @@ const (
 	JobCanceling JobState = "canceling" // it starts no more nodes
 	JobSucceeded JobState = "succeeded" // every node succeeded
 	JobFailed    JobState = "failed"    // at least one node did not succeed
+	Code string `json:",omitempty"` // of a refusal, from cluster version 5 on
 	JobCanceled  JobState = "canceled"  // a user or a restore ended it
 	JobDeleting  JobState = "deleting"  // it has expired
 )

@@ -49,6 +49,9 @@ type Error struct {
 	Outcome Outcome
 
 	WrongState bool // the provision state rules the request out, whatever protects the machine
+
+	// Code names the cause for programs (docs/reference/errors.md); "" = it follows from the other fields.
+	Code string
 }
 
 // Outcome is what became of a request that was interrupted. The numbers travel between conductors.
@@ -84,6 +87,12 @@ func (e *Error) Error() string {
 
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
+
+// WithCode sets the code of a new error, and returns that error.
+func (e *Error) WithCode(code string) *Error {
+	e.Code = code
+	return e
+}
 
 // Busy reports whether the request was refused only because other work on the node is under way.
 func (e *Error) Busy() bool { return e.Kind == Locked || e.InTransition }

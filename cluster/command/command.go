@@ -118,6 +118,7 @@ type wireError struct {
 	Limit                 node.Limit   `json:",omitempty"`
 	Outcome               node.Outcome `json:",omitempty"`
 	InTransition          bool
+	Code                  string `json:",omitempty"` // 0.6.0 sends none, and ignores it
 }
 
 // EncodeRequest encodes a request.
@@ -153,6 +154,7 @@ func EncodeReply(r Reply) ([]byte, error) {
 	w := wireReply[any]{NotOwner: r.NotOwner}
 	if e := r.Err; e != nil {
 		w.Err = &wireError{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, Outcome: e.Outcome, InTransition: e.InTransition}
+		w.Err.Code = e.Code
 		if e.Err != nil {
 			w.Err.Cause = e.Err.Error()
 		}
@@ -190,6 +192,7 @@ func DecodeReply(b []byte) (Reply, error) {
 	if e := w.Err; e != nil {
 		r.Err = &node.Error{Op: e.Op, Node: e.Node, Text: e.Text, Kind: e.Kind, Ahead: e.Ahead, Limit: e.Limit, Outcome: e.Outcome}
 		r.Err.InTransition = e.InTransition
+		r.Err.Code = e.Code
 		if e.Cause != "" {
 			r.Err.Err = errors.New(e.Cause)
 		}

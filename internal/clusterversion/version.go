@@ -41,8 +41,11 @@ var NovaBacklog = Feature{Name: "keeping Nova's power updates beyond the outbox'
 // MeasuredHour ignores the stored times of teardowns. A member of 0.6.0 relies on them to end a count.
 var MeasuredHour = Feature{Name: "limiting teardowns regardless of a wrong clock", Needs: V5}
 
+// JobCodes stores the code of each refusal in a job. A member of 0.6.0 would drop it, and then answer differently.
+var JobCodes = Feature{Name: "keeping the exact error codes of a job's nodes", Needs: V5}
+
 // features are those that need more than the Floor.
-var features = []Feature{NovaBacklog, MeasuredHour}
+var features = []Feature{NovaBacklog, MeasuredHour, JobCodes}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

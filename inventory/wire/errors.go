@@ -15,6 +15,7 @@ import (
 type Refusal struct {
 	Status     int
 	Text       string
+	Code       string                                         // for programs; "" = it follows from the status
 	Form       func(b []byte, status int, text string) []byte // encodes the body; nil = AppendFault
 	Allow      string                                         // Allow header of a 405
 	Reason     string                                         // label of the refusal counter, "" = not counted
