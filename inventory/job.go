@@ -21,7 +21,6 @@ const (
 	JobCanceling JobState = "canceling" // it starts no more nodes
 	JobSucceeded JobState = "succeeded" // every node succeeded
 	JobFailed    JobState = "failed"    // at least one node did not succeed
-	Code string `json:",omitempty"` // of a refusal, from cluster version 5 on
 	JobCanceled  JobState = "canceled"  // a user or a restore ended it
 	JobDeleting  JobState = "deleting"  // it has expired
 )
@@ -193,7 +192,8 @@ type JobItem struct {
 	State      ItemState
 	Status     int    // HTTP status of a refused request, otherwise 0
 	Error      string // why it did not succeed
-	Unchanged  bool   `json:",omitzero"` // it has succeeded without a request, because it had what the job wants
+	Code       string `json:",omitempty"` // of a refusal, from cluster version 5 on
+	Unchanged  bool   `json:",omitzero"`  // it has succeeded without a request, because it had what the job wants
 	FinishedAt time.Time
 }
 
