@@ -9,7 +9,7 @@ import (
 	"net/url"
 )
 
-// Allocation reserves an available node that has a resource class and traits.
+// Allocation reserves an available node that has a resource class and traits, or that matches a selector.
 type Allocation struct {
 	UUID           string   `json:"uuid,omitempty"`
 	Name           string   `json:"name,omitempty"`
@@ -17,6 +17,7 @@ type Allocation struct {
 	Traits         []string `json:"traits,omitempty"`
 	CandidateNodes []string `json:"candidate_nodes,omitempty"` // none = any node
 	Owner          string   `json:"owner,omitempty"`
+	Selector       string   `json:"selector,omitempty"` // makes ResourceClass optional; answers do not show it
 
 	// The service sets these.
 	State     string `json:"state,omitempty"` // "allocating", "active" or "error"
@@ -26,6 +27,12 @@ type Allocation struct {
 
 // CreateAllocation begins to look for a node. GetAllocation shows the result.
 func (c *Client) CreateAllocation(ctx context.Context, a Allocation) (*Allocation, error) {
+	if a.Selector != "" {
+		extended := *c
+		extended.extended = true
+		c = &extended
+	}
+
 	out := new(Allocation)
 	if err := c.call(ctx, http.MethodPost, "/v1/allocations", a, out); err != nil {
 		return nil, err

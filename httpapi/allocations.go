@@ -94,6 +94,9 @@ func checkAllocation(r *request, body map[string]any, x *inventory.Allocation) e
 		x.CandidateNodes[i] = n.UUID
 	}
 	slices.Sort(x.Traits)
+	if _, given := body["selector"]; given {
+		return selectForAllocation(r, x)
+	}
 	if x.Backfill == "" {
 		if x.ResourceClass == "" {
 			return invalid("Schema error for allocation: 'resource_class' is a required property")

@@ -4,6 +4,7 @@
 package inventory
 
 import (
+	"slices"
 	"time"
 
 	"ferrite/node"
@@ -31,6 +32,10 @@ type Allocation struct {
 	NodeUUID       string   // written with the node, by its owner
 	CreatedAt      time.Time
 	UpdatedAt      time.Time
+
+	// The API applies a selector, because only it knows the caller's rights. ResourceClass may then be "".
+	Selector string   `json:",omitzero"`
+	Selected []string `json:",omitzero" patch:"selected"` // UUIDs of free nodes that matched; kept only while allocating
 
 	Rev     node.Rev // filled by the store
 	Created node.Rev // filled by the store
@@ -62,5 +67,22 @@ var AllocationRules = resource(Resource[Allocation]{
 func (x *Allocation) Given(to string, now time.Time) *Allocation {
 	y := *x
 	y.NodeUUID, y.State, y.LastError, y.UpdatedAt = to, Allocated, "", now
+	y.Selected = nil
 	return &y
+}
+
+// Suits reports whether a node has the resource class, the project and the traits that the allocation asks for.
+func (x *Allocation) Suits(n *node.Node) bool {
+	hasClass := x.ResourceClass == "" || x.ResourceClass == n.ResourceClass
+	return hasClass && x.SuitsProject(n) && x.SuitsTraits(n)
+}
+
+// SuitsProject reports whether the allocation's project, if it has one, owns or leases a node.
+func (x *Allocation) SuitsProject(n *node.Node) bool {
+	return x.PlacedOwner == "" || n.PlacedOwner == x.PlacedOwner || n.Lessee == x.PlacedOwner
+}
+
+// SuitsTraits reports whether a node has all traits of the allocation.
+func (x *Allocation) SuitsTraits(n *node.Node) bool {
+	return !slices.ContainsFunc(x.Traits, func(t string) bool { return !slices.Contains(n.Traits, t) })
 }

@@ -218,6 +218,8 @@ func TestCleaningTraitsAndAllocations(t *testing.T) {
 	assert.Regexp(t, `one +n2 +large +CUSTOM_A +active`, succeeds(t, "allocation create one --resource-class large --trait CUSTOM_A"))
 	assert.Regexp(t, "(?s)^1\n.*no node was reserved", transcript("allocation create two n2 --resource-class large"))
 	assert.Regexp(t, `State\none +n2 .*\n$`, succeeds(t, "allocation list"))
+	assert.Regexp(t, "(?s)^1\n.*matches the selector", transcript("allocation create two --select trait=CUSTOM_A"))
+	assert.Regexp(t, `two +n1 +active`, succeeds(t, "allocation create two --select power=off"))
 	succeeds(t, "allocation delete one")
 	n, err := api.GetNode(t.Context(), "n2")
 	require.NoError(t, err)

@@ -44,8 +44,11 @@ var MeasuredHour = Feature{Name: "limiting teardowns regardless of a wrong clock
 // JobCodes stores the code of each refusal in a job. A member of 0.6.0 would drop it, and then answer differently.
 var JobCodes = Feature{Name: "keeping the exact error codes of a job's nodes", Needs: V5}
 
+// AllocationSelector lets an allocation choose by a selector. A member of 0.6.0 would ignore it, and give out any node.
+var AllocationSelector = Feature{Name: "allocating by a selector", Needs: V5}
+
 // features are those that need more than the Floor.
-var features = []Feature{NovaBacklog, MeasuredHour, JobCodes}
+var features = []Feature{NovaBacklog, MeasuredHour, AllocationSelector, JobCodes}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -29,6 +29,7 @@ var Allocations = newTable("allocation", nil,
 	links("links", "allocations", "", func(x *allocation) string { return x.UUID }).short(),
 	text("node_uuid", 36, func(x *allocation) *string { return &x.NodeUUID }).short(),
 	hidden(text("node", 255, func(x *allocation) *string { return &x.Backfill }).since(58).creatable()),
+	hidden(text("selector", 4096, func(x *allocation) *string { return &x.Selector }).creatable()), // an extension
 )
 
 func checkTraits(val any) error {

@@ -56,7 +56,7 @@ func TestPatchedFieldsHaveTags(t *testing.T) {
 	tagged(t, Chassis, nil)
 	tagged(t, DeployTemplates, nil)
 	tagged(t, Runbooks, nil, "traits")
-	tagged(t, Allocations, nil, "state", "last_error")
+	tagged(t, Allocations, nil, "state", "last_error", "selected")
 	tagged(t, Portgroups, nil, "internal_info")
 	tagged(t, VolumeConnectors, nil)
 	tagged(t, VolumeTargets, nil, "project")

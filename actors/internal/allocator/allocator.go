@@ -152,16 +152,18 @@ func (a *Allocator) candidates(x *inventory.Allocation, broken map[string]bool) 
 	if len(x.CandidateNodes) > 0 {
 		fits, why = a.free.among(x.ResourceClass, x.CandidateNodes), "none of the requested nodes are available and match the resource class "
 	}
-	fits = a.namesakeFirst(x, fits)
-	if project := x.PlacedOwner; project != "" {
-		fits = where(fits, func(n *node.Node) bool { return n.PlacedOwner == project || n.Lessee == project })
+	why += x.ResourceClass
+	if x.Selector == "" {
+		fits = a.namesakeFirst(x, fits)
+	} else {
+		fits = a.free.among(x.ResourceClass, x.Selected)
+		why = fmt.Sprintf("no suitable node that is free matches the selector %.200q", x.Selector)
 	}
+	fits = where(fits, x.SuitsProject)
 	if isEmpty(fits) {
-		return noNodes, why + x.ResourceClass
+		return noNodes, why
 	}
-	fits = where(fits, func(n *node.Node) bool {
-		return !slices.ContainsFunc(x.Traits, func(t string) bool { return !slices.Contains(n.Traits, t) })
-	})
+	fits = where(fits, x.SuitsTraits)
 	if isEmpty(fits) {
 		return noNodes, "no suitable nodes have the requested traits " + strings.Join(x.Traits, ", ")
 	}
@@ -233,8 +235,9 @@ func (a *Allocator) place(ctx context.Context, x *inventory.Allocation, fits ite
 		why = fmt.Sprintf("could not reserve any of %d suitable nodes", tried)
 	}
 	want := *x
+	want.Selected = nil
 	want.State, want.LastError = inventory.AllocFailed, fmt.Sprintf("Failed to process allocation %s: %s.", x.UUID, strings.TrimSuffix(why, "."))
-	m := inventory.Update[inventory.Allocation]{Want: &want, Changed: []string{"state", "last_error"}}
+	m := inventory.Update[inventory.Allocation]{Want: &want, Changed: []string{"state", "last_error", "selected"}}
 	if _, err := a.Resources.Change(ctx, node.Meta{}, inventory.AllocationRules.Change(m)); err != nil && ctx.Err() == nil {
 		a.Logger.Warn("an allocation could not be ended", "allocation", x.UUID, "error", err)
 		return false, false

@@ -60,6 +60,8 @@ func TestCandidatesFollowTheStore(t *testing.T) {
 	assert.Equal(t, []string{"a"}, candidates(inventory.Allocation{ResourceClass: "gold", Traits: []string{"T"}}))
 	assert.Equal(t, []string{"b", "a"}, candidates(inventory.Allocation{ResourceClass: "gold", CandidateNodes: []string{"b", "c", "busy", "a"}}))
 	assert.Empty(t, candidates(inventory.Allocation{ResourceClass: "gold", PlacedOwner: "blue"}))
+	assert.Equal(t, []string{"c", "a"}, candidates(inventory.Allocation{Selector: "*", Selected: []string{"c", "busy", "a"}}))
+	assert.Empty(t, candidates(inventory.Allocation{Selector: "none", ResourceClass: "gold"}))
 	s.deltas = make([]persistence.Delta, 2)
 	s.deltas[0].Key = persistence.Key{Kind: persistence.KindNode, ID: "a"}
 	s.deltas[1].Key, s.deltas[1].Value = persistence.Key{Kind: persistence.KindNode, ID: "c"}, free("c", "gold")

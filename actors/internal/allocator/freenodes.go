@@ -104,11 +104,13 @@ func (f *freeNodes) ofClass(class string) iter.Seq[*node.Node] {
 	}
 }
 
-// among are the free nodes of a class among the candidates, in their order.
+// among are the free nodes of a class among the candidates, in their order. The class "" stands for any.
 func (f *freeNodes) among(class string, candidates []string) iter.Seq[*node.Node] {
 	return func(yield func(*node.Node) bool) {
 		for _, uuid := range candidates {
-			if at, ok := f.slots[uuid]; ok && at.class == class && !yield(f.byClass[class][at.index]) {
+			at, isFree := f.slots[uuid]
+			hasClass := class == "" || at.class == class
+			if isFree && hasClass && !yield(f.byClass[at.class][at.index]) {
 				return
 			}
 		}

@@ -24,8 +24,8 @@ import (
 // New returns the command "ferrite allocation".
 func New(env *cmdutil.Env) *cobra.Command {
 	a := env.API()
-	c := cmdutil.Group("allocation", "Reserve nodes by resource class and traits",
-		"Reserve available nodes by resource class and traits. Undeploying a node also deletes its allocation."+cmdutil.EnvironmentHelp,
+	c := cmdutil.Group("allocation", "Reserve nodes by selector, resource class and traits",
+		"Reserve available nodes by selector, resource class and traits. Undeploying a node also deletes its allocation."+cmdutil.EnvironmentHelp,
 		"  ferrite allocation create train-1 --resource-class large --trait CUSTOM_GPU", newCreate(a), newList(a), newDelete(a))
 	a.Bind(c.PersistentFlags())
 	return c
@@ -39,16 +39,25 @@ func newCreate(a *cmdutil.API) *cobra.Command {
 		Use: "create ALLOCATION [TARGETS...]", Short: "Reserve one node, and print which",
 		Long: "Reserve one available node under the name ALLOCATION, and print which. TARGETS and --select limit the choice to these nodes.",
 		Example: "  ferrite allocation create train-1 --resource-class large --trait CUSTOM_GPU\n" +
+			"  ferrite allocation create db-1 --select 'model=G800 cpus>=64'\n" +
 			"  ferrite allocation create web-1 'r07n[01-20]' --resource-class small -o json",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) (err error) {
-			if len(args) == 0 || want.ResourceClass == "" {
-				return cmdutil.Usagef(`wanted a name and --resource-class; nodes get theirs from "ferrite node set NODE resource_class=CLASS"`)
+			narrowed := len(args) > 1 || batch.Selects(c)
+			chooses := narrowed || want.ResourceClass != ""
+			if len(args) == 0 || !chooses {
+				return cmdutil.Usagef("wanted a name, and TARGETS, --select or --resource-class")
 			}
-			if want.Name = args[0]; len(args) > 1 || batch.Selects(c) {
-				if want.CandidateNodes, err = candidates.Nodes(c, a, args[1:]); err != nil {
-					return err
-				}
+
+			want.Name = args[0]
+			if want.ResourceClass == "" {
+				want.Selector, err = candidates.Selector(c, a, args[1:])
+			} else if narrowed { // every release takes candidates
+				want.CandidateNodes, err = candidates.Nodes(c, a, args[1:])
 			}
+			if err != nil {
+				return err
+			}
+
 			defer ui.SayWaiting(c.ErrOrStderr(), ui.QuietWait, "allocation")()
 			made, err := allocate(c.Context(), api, want)
 			if err != nil {

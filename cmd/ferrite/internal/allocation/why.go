@@ -16,11 +16,14 @@ import (
 // whyNone says why an allocation has got no node, and what to do. The conductor's text, which other clients match, blames the resource
 // class even if only the owner is wrong.
 func whyNone(ctx context.Context, api *client.Client, want client.Allocation, made *client.Allocation) string {
+	cause := strings.TrimPrefix(made.LastError, "Failed to process allocation "+made.UUID+": ")
+	if want.Selector != "" {
+		return cause + ` To see the nodes, give the selector to "ferrite node list --fold --select".`
+	}
 	if free := freeNodeOfOthers(ctx, api, want); free != "" {
 		return fmt.Sprintf(`nodes of the resource class %s are available, but the project %s neither owns nor leases one. `+
 			`Leave out --owner, or lease one to it, like: ferrite node set %s lessee=%s`, want.ResourceClass, want.Owner, free, want.Owner)
 	}
-	cause := strings.TrimPrefix(made.LastError, "Failed to process allocation "+made.UUID+": ")
 	return fmt.Sprintf("%s. To see the nodes of that class: ferrite node list --select resource_class=%s --fold", strings.TrimSuffix(cause, "."), want.ResourceClass)
 }
 
