@@ -44,6 +44,8 @@ type Meta struct {
 	Waits  bool   `json:",omitzero"` // a dry run waits for a locked node, as a real request does
 
 	TeardownChecked bool `json:",omitzero"` // a conductor has applied the limit on teardowns to the request (T1)
+
+	Receipt *Receipt `json:",omitzero"` // is stored with the request's effect (R6); nil = it has no idempotency key
 }
 
 // Rank orders requests under overload: commands, records, bulk. Power sync results come last.

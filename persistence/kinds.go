@@ -38,13 +38,14 @@ const (
 	KindFirmware   Kind = 20 // Value *inventory.Firmware, ID = UUID of the node
 )
 
-// Kinds of record of bulk jobs and timelines.
+// Kinds of record of bulk jobs, timelines and idempotency keys.
 const (
 	KindJob        Kind = 30 // Value *inventory.Job, ID = UUID
 	KindJobRequest Kind = 31 // Value *inventory.JobRequest, ID = UUID of the job
 	KindJobTargets Kind = 32 // Value *inventory.JobTargets, ID = UUID of the job + "/" + page
 	KindJobItem    Kind = 33 // Value *inventory.JobItem, ID = UUID of the job + "/" + index
 	KindTimeline   Kind = 34 // Value *inventory.TimelineRecord, ID = node UUID + "/" + slot
+	KindReceipt    Kind = 35 // Value *inventory.Receipt, ID = a digest of the caller and the key
 )
 
 // Info is what a store must know of a kind.
@@ -76,6 +77,7 @@ var kinds = map[Kind]Info{
 	KindJobTargets: {Name: "jobtargets", Value: reflect.TypeFor[*inventory.JobTargets](), OnDisk: true},
 	KindJobItem:    {Name: "jobitem", Value: reflect.TypeFor[*inventory.JobItem](), OnDisk: true},
 	KindTimeline:   {Name: "timeline", Value: reflect.TypeFor[*inventory.TimelineRecord](), OnDisk: true},
+	KindReceipt:    onDisk(resource(inventory.ReceiptRules, nil)),
 	KindChassis:    resource(inventory.ChassisRules, nil),
 	KindTemplate:   resource(inventory.DeployTemplateRules, nil),
 	KindRunbook:    resource(inventory.RunbookRules, nil),

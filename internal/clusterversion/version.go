@@ -47,8 +47,11 @@ var JobCodes = Feature{Name: "keeping the exact error codes of a job's nodes", N
 // AllocationSelector lets an allocation choose by a selector. A member of 0.6.0 would ignore it, and give out any node.
 var AllocationSelector = Feature{Name: "allocating by a selector", Needs: V5}
 
+// IdempotencyKeys stores a receipt with a request's effect. A member of 0.6.0 would carry out a repeat.
+var IdempotencyKeys = Feature{Name: "honoring idempotency keys", Needs: V5}
+
 // features are those that need more than the Floor.
-var features = []Feature{NovaBacklog, MeasuredHour, AllocationSelector, JobCodes}
+var features = []Feature{NovaBacklog, MeasuredHour, IdempotencyKeys, AllocationSelector, JobCodes}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }
