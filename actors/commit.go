@@ -41,6 +41,9 @@ func (a *nodeActor) submit(c actor.Context, p *pending) {
 	a.recordHardware(&tx, p)
 	a.recordTimeline(&tx, p)
 	redeem(&tx, p.c)
+	if p.c != nil {
+		persistence.AddReceipt(&tx, p.c.meta.Receipt)
+	}
 	tx.Reserve = !p.bringsData()
 	tx.OnLowDisk = a.switchesPower(p)
 	a.propose(c, p, tx)

@@ -14,6 +14,10 @@ import (
 
 // checkPrecondition runs before every step of a request, so also after it has waited for a lock or lost a commit.
 func (a *nodeActor) checkPrecondition(q *call) error {
+	if err := persistence.RefuseRepeat(a.f.cfg.Store, q.meta.Receipt); err != nil {
+		return err
+	}
+
 	want := q.meta.If
 	if want.UUID == "" {
 		return nil

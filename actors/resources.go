@@ -32,6 +32,9 @@ const resourceTries = 3
 func (r *Resources) Change(ctx context.Context, meta node.Meta, m inventory.Change) (any, error) {
 	key := persistence.Key{Kind: persistence.KindFor(m.Kind()), ID: m.UUID()}
 	for range resourceTries {
+		if err := persistence.RefuseRepeat(r.Store, meta.Receipt); err != nil {
+			return nil, err
+		}
 		old, _ := r.Store.Get(key)
 		if err := meta.If.Check(m.MsgName(), uint64(old.Rev)); err != nil {
 			return nil, err
@@ -50,6 +53,7 @@ func (r *Resources) Change(ctx context.Context, meta node.Meta, m inventory.Chan
 		} else {
 			tx.Put = []persistence.Put{{Key: key, Value: d.Next, Uniq: d.Unique}}
 		}
+		persistence.AddReceipt(&tx, meta.Receipt)
 		rev, err := r.Store.Commit(ctx, tx)
 		var moved *persistence.Conflict
 		var taken *persistence.NotUnique

@@ -20,10 +20,10 @@ var (
 
 // Idempotency keys.
 var (
-	KeyInvalid     = define("idempotency_key_invalid", No, "The Idempotency-Key is malformed or too long.")
-	KeyReused      = define("idempotency_key_reused", No, "The caller has used the key for another request.")
-	KeyUnsupported = define("idempotency_key_unsupported", No, "The route or the cluster version takes no keys.")
-	KeyInProgress  = define("idempotency_key_in_progress", Later, "The key's first request has not ended.")
+	KeyInvalid    = define("idempotency_key_invalid", No, "The Idempotency-Key is malformed or too long.")
+	KeyReused     = define("idempotency_key_reused", No, "The caller has used the key for another request.")
+	KeyResultGone = define("idempotency_key_result_gone", No, "What the key's first request created has been deleted.")
+	KeyInProgress = define("idempotency_key_in_progress", Later, "The key's first request has not ended.")
 )
 
 // The records.

@@ -33,13 +33,30 @@ func (r *Replica) lookup(k persistence.Key) *Stored {
 // Get implements Store.
 func (r *Replica) Get(k persistence.Key) (persistence.Record, bool) {
 	c := r.lookup(k)
-	if c == nil && k.Kind.Info().OnDisk {
+	if c == nil && k.Kind.Info().OnDisk && !r.isMissingReceipt(k) {
 		c = r.fromDisk(k)
 	}
 	if c == nil {
 		return persistence.Record{}, false
 	}
 	return c.record(), true
+}
+
+// isMissingReceipt spares each request with a new idempotency key the wait for a storage that writes behind. It leaves
+// failures to fromDisk.
+func (r *Replica) isMissingReceipt(k persistence.Key) bool {
+	if k.Kind != persistence.KindReceipt {
+		return false
+	}
+
+	store, err := r.holdStorage()
+	if err != nil {
+		return false
+	}
+	defer store.users.Done()
+
+	data, err := store.Latest(RecordKey(k))
+	return data == nil && err == nil
 }
 
 // viewOrFail is View for a reader that has no error to return. While the replica is damaged it fails as the read that found the damage did,
