@@ -96,7 +96,9 @@ type (
 		Reason  string
 		Suspect bool `json:",omitzero"` // with On: the conductor sets it, because the machine may be in use (L6)
 
-		EvenIfInUse bool `json:",omitzero"` // without On: the request of a batch ends that hold too (G3)
+		EvenIfInUse bool `json:",omitzero"` // without On: the sender has checked the machine (G3)
+
+		Author string `json:",omitzero"` // with On, in a batch: see Hold
 	}
 	// SetPower is PUT states/power. The reply (nil) comes once the intent is committed.
 	SetPower struct {
@@ -122,6 +124,8 @@ type (
 		Resolved *ResolvedImage   `json:",omitempty"` // what the API has found at image_source for a deployment
 
 		Installer *Installer `json:",omitempty"` // a deployment boots it instead of an agent
+
+		RequestDigests string `json:",omitempty"` // for RequestDigestsKey; "" = the request is Ironic's
 
 		// Changes are applied before the verb, and are stored only if that is accepted.
 		// They must change neither the node's drivers, its conductor group nor its BMC.

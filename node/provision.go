@@ -77,6 +77,10 @@ func (n *Node) Allows(m SetProvision) bool {
 // RescuePassword is the argument of step rescue.rescue. It is sealed in the log and leaves the record with the step (L3).
 const RescuePassword = "rescue_password"
 
+// RequestDigestsKey is the key of driver_internal_info with the digests of what the instance's deployment has asked
+// for. They would confirm a guessed password, so the name has them sealed and masked (L3).
+const RequestDigestsKey = "secret_request_digests"
+
 // Rescues reports whether the ramdisk that the machine boots now is the rescue system.
 func (n *Node) Rescues() bool { return n.ProvisionState.Flow().rescue }
 

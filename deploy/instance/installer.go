@@ -108,7 +108,10 @@ func (q Request) planInstaller(m Machine) (p Plan, err error) {
 	p.Addresses, p.Warnings, p.Patch = []string{}, []string{}, []Op{}
 	i, network := q.Installer, m.network()
 	if i.hasInstalled(m.Node) {
-		p.Unchanged, p.Warnings = true, append(p.Warnings, "an active node keeps the answers that it was installed with")
+		p.Unchanged = true
+		if len(storedDigests(m.Node)) == 0 {
+			p.warn("an active node keeps the answers that it was installed with")
+		}
 		p.connect("", network)
 		return p, nil
 	}

@@ -50,7 +50,7 @@ type Op struct {
 
 // Outcome is what the user learns about a deployment.
 type Outcome struct {
-	Unchanged bool     `json:"unchanged"` // the node is active with this image already
+	Unchanged bool     `json:"unchanged"` // the node is active from this request already
 	Hostname  string   `json:"hostname"`  // "" = the image decides
 	RootDisk  string   `json:"root_disk"` // for display; "" = not known
 	Addresses []string `json:"addresses"`
@@ -75,6 +75,9 @@ type Plan struct {
 
 // Plan applies a checked request to a machine.
 func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
+	if err := q.checkRepeat(image, m.Node); err != nil {
+		return p, err
+	}
 	if q.Installer != nil {
 		return q.planInstaller(m)
 	}
@@ -84,7 +87,9 @@ func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
 	case !m.WritesDisks && !m.FromMemory:
 		return p, fmt.Errorf(`its deploy interface is %q, which writes nothing: run "ferrite node set %s deploy_interface=direct"`, m.Interfaces["deploy"], name)
 	case !q.Rebuild && m.ProvisionState == node.Active && image.isIn(m.InstanceInfo):
-		if p.Unchanged = true; q.MakesDrive() || q.RootDisk != "" {
+		p.Unchanged = true
+		mayDiffer := q.MakesDrive() || q.RootDisk != ""
+		if mayDiffer && len(storedDigests(m.Node)) == 0 {
 			p.Warnings = append(p.Warnings, "an active node keeps the keys, address and disk that it was deployed with")
 		}
 		p.connect(image.User, m.network())

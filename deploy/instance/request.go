@@ -48,7 +48,8 @@ type Request struct {
 	SkipInstalled bool `json:"skip_installed,omitempty"` // in a job, a node that has the image already counts as done
 	Seen          Seen `json:"seen,omitzero"`
 
-	Rebuild bool `json:"-"` // the node keeps its instance and its other disks; the route or the job says so
+	Rebuild  bool `json:"-"` // the node keeps its instance and its other disks; the route or the job says so
+	Abridged bool `json:"-"` // it is for a plan, to which clients send no keys, user data, network or answers
 }
 
 // Found is what the sender of a request has found out about the image at its URL.

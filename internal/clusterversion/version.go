@@ -50,8 +50,17 @@ var AllocationSelector = Feature{Name: "allocating by a selector", Needs: V5}
 // IdempotencyKeys stores a receipt with a request's effect. A member of 0.6.0 would carry out a repeat.
 var IdempotencyKeys = Feature{Name: "honoring idempotency keys", Needs: V5}
 
+// RequestDigests stores what a deployment has asked for. A member of 0.6.0 would leave that to the next instance.
+var RequestDigests = Feature{Name: "comparing a repeated deployment with the first", Needs: V5}
+
+// HoldAuthors stores who has put many nodes into maintenance. A member of 0.6.0 would drop it.
+var HoldAuthors = Feature{Name: "selecting nodes by their latest maintenance reason", Needs: V5}
+
 // features are those that need more than the Floor.
-var features = []Feature{NovaBacklog, MeasuredHour, IdempotencyKeys, AllocationSelector, JobCodes}
+var features = []Feature{
+	NovaBacklog, MeasuredHour, IdempotencyKeys, AllocationSelector, JobCodes,
+	RequestDigests, HoldAuthors,
+}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -25,6 +25,7 @@ var coreSteps = []node.StepSpec{
 func (p *planner) deployment(m node.SetProvision) {
 	f := p.begin(node.FlowDeploy)
 	if m.Installer != nil {
+		p.recordRequest(m)
 		p.installation(f, *m.Installer)
 		return
 	}
@@ -36,6 +37,7 @@ func (p *planner) deployment(m node.SetProvision) {
 		return
 	}
 	p.takeInstance()
+	p.recordRequest(m)
 	if m.Configdrive != nil {
 		p.n.InstanceInfo = node.With(p.n.InstanceInfo, "configdrive", m.Configdrive)
 	}
@@ -67,6 +69,16 @@ func (p *planner) deployment(m node.SetProvision) {
 func (p *planner) takeInstance() {
 	p.n = p.drivers.Detected(p.n, p.policy)
 	p.markNetboot()
+}
+
+// recordRequest notes what the new instance was asked to have. A rebuild that keeps the config drive keeps the note.
+func (p *planner) recordRequest(m node.SetProvision) {
+	switch n := p.n; {
+	case m.RequestDigests != "":
+		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.RequestDigestsKey, m.RequestDigests)
+	case m.Verb != node.VerbRebuild || m.Configdrive != nil:
+		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.RequestDigestsKey)
+	}
 }
 
 // markNetboot records how the new instance boots.

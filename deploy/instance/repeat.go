@@ -1,0 +1,104 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package instance
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+
+	"ferrite/internal/errcode"
+	"ferrite/node"
+)
+
+// A node keeps a digest of each field of its deployment, to tell a repeat from somebody else's request. The digests are
+// stored as a URL's query, so their names and their calculation must not change.
+
+// digests has the fields that the request gives, without the image or the installer's files, which the node shows.
+func (q Request) digests() url.Values {
+	keys, _ := ParseKeys(q.SSHKeys) // Check has refused bad ones
+	slices.Sort(keys)
+	installer := cmp.Or(q.Installer, &Installer{})
+
+	all := url.Values{}
+	for field, value := range map[string]any{
+		"hostname": cmp.Or(q.Hostname, nodeName), // with it, no record is empty
+		"ssh_keys": strings.Join(keys, "\n"), "user_data": q.UserData, "configdrive": q.Configdrive,
+		"root_disk": q.RootDisk, "ip": q.IP, "gateway": q.Gateway, "dns": q.DNS, "mac": q.MAC,
+		"bond": q.Bond, "bond_mode": q.BondMode, "vlan": q.VLAN,
+		"kernel_arguments": installer.Arguments, "answer_file": hex.EncodeToString(installer.AnswerFile),
+	} {
+		if value == nil || value == "" || value == 0 {
+			continue
+		}
+		hash := sha256.New()
+		_ = json.NewEncoder(hash).Encode(value) // it was read from JSON
+		all.Set(field, hex.EncodeToString(hash.Sum(nil)[:8]))
+	}
+	return all
+}
+
+// storedDigests returns those of a node's instance. One from Ironic's requests or from before 0.7.0 has none.
+func storedDigests(n *node.Node) url.Values {
+	all, _ := url.ParseQuery(node.Text(n.DriverInternalInfo[node.RequestDigestsKey])) // Digests has written it
+	return all
+}
+
+// Digests returns what a node keeps of the request; "" = nothing new. What a rebuild leaves as it is keeps its digest.
+func (q Request) Digests(n *node.Node) string {
+	if !q.Rebuild {
+		return q.digests().Encode()
+	}
+
+	all := storedDigests(n)
+	if len(all) == 0 {
+		return ""
+	}
+	all.Del("kernel_arguments")
+	all.Del("answer_file")
+	if q.MakesDrive() || q.Configdrive != nil {
+		all.Del("ssh_keys")
+		all.Del("user_data")
+		all.Del("configdrive")
+		maps.Copy(all, q.digests())
+	}
+	return all.Encode()
+}
+
+// checkRepeat refuses a deployment of an active node that is known to have got another request.
+func (q Request) checkRepeat(image Image, n *node.Node) error {
+	first := storedDigests(n)
+	if q.Rebuild || n.ProvisionState != node.Active || len(first) == 0 {
+		return nil
+	}
+
+	var fields []string
+	switch {
+	case q.Installer == nil && !image.isIn(n.InstanceInfo):
+		fields = append(fields, "image")
+	case q.Installer != nil && !q.Installer.hasInstalled(n):
+		fields = append(fields, "installer")
+	}
+	if !q.Abridged {
+		fields = append(fields, differences(first, q.digests())...)
+	}
+	if len(fields) == 0 {
+		return nil
+	}
+
+	return errcode.Mark(errcode.DeploymentDiffers, fmt.Errorf("it is %q and was left alone: its deployment differs in %s; "+
+		"check whose it is before you rebuild or undeploy it", node.Active, strings.Join(fields, ", ")))
+}
+
+func differences(a, b url.Values) []string {
+	both := maps.Clone(a)
+	maps.Copy(both, b)
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(both)), func(field string) bool { return a.Get(field) == b.Get(field) })
+}
