@@ -58,6 +58,7 @@ func (s *step) settleMachine() {
 	s.reviewStandby()
 	s.lookAgain()
 	s.keepDisks()
+	s.noteUnprotected()
 	belief.Settle(&s.env.Facts, s.old, s.n)
 	s.keepWriteWait()
 	s.d.UnaskedCut = s.cutsUnasked()

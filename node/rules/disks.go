@@ -120,6 +120,14 @@ func (s *step) keepDisks() {
 	}
 }
 
+// noteUnprotected runs in every commit. A client that replaces all properties drops the skip list without knowing it.
+func (s *step) noteUnprotected() {
+	if lost := stake.Unprotected(s.old, s.n.Properties); len(lost) > 0 {
+		s.remark(fmt.Sprintf("properties.%s no longer protects %.2000s. The next undeploy or cleaning may erase that.",
+			rootdevice.SkipKey, strings.Join(lost, "; ")))
+	}
+}
+
 // removeDiskByPatch takes RemovedDiskKey out of driver_info, and does what it asks.
 func (s *step) removeDiskByPatch(op string) error {
 	value, given := s.n.DriverInfo[node.RemovedDiskKey]

@@ -6,6 +6,7 @@ package stake
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -125,4 +126,30 @@ func (d *Disks) follow(e skipEntry) (followed []any, _ error) {
 		}
 	}
 	return followed, nil
+}
+
+// Unprotected names the disks that a node protects, and would not with other properties. Where the record has no disk
+// for an entry that goes, the entry stands for it.
+func Unprotected(n *node.Node, properties map[string]any) (lost []string) {
+	if reflect.DeepEqual(n.Properties[rootdevice.SkipKey], properties[rootdevice.SkipKey]) {
+		return nil
+	}
+
+	changed := n.Clone()
+	changed.Properties = properties
+	before, after := RecallDisks(n, nil), RecallDisks(changed, nil)
+	for at, disk := range before.all {
+		if disk.Pins != "" && after.all[at].Pins == "" {
+			lost = append(lost, disk.Label())
+		}
+	}
+
+	for _, e := range before.entries {
+		isSame := func(other skipEntry) bool { return reflect.DeepEqual(e.given, other.given) }
+		if !slices.ContainsFunc(before.all, e.pinned) && !slices.ContainsFunc(after.entries, isSame) {
+			text, _ := json.Marshal(e.given) // it was read from JSON
+			lost = append(lost, "what matches "+string(text))
+		}
+	}
+	return lost
 }
