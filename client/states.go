@@ -114,7 +114,12 @@ func (c *Client) Suspect(ctx context.Context, ident, reason string) error {
 	return c.call(ctx, http.MethodPut, extensionPath(ident, "suspicion"), map[string]any{"reason": reason}, nil)
 }
 
-// UnsetMaintenance takes a node out of maintenance.
+// UnsetMaintenanceEvenIfInUse is UnsetMaintenance for a caller who has checked a machine that may be in use.
+func (c *Client) UnsetMaintenanceEvenIfInUse(ctx context.Context, ident string) error {
+	return c.call(ctx, http.MethodDelete, nodePath(ident, "maintenance"), map[string]any{"even_if_in_use": true}, nil)
+}
+
+// UnsetMaintenance takes a node out of maintenance. The answer is 409 if its machine was found running against its record.
 func (c *Client) UnsetMaintenance(ctx context.Context, ident string) error {
 	return c.call(ctx, http.MethodDelete, nodePath(ident, "maintenance"), nil, nil)
 }

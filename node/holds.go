@@ -38,6 +38,7 @@ type Hold struct {
 	Kind   HoldKind
 	Reason string `json:",omitzero"`
 	Fault  string `json:",omitzero"` // the node's fault while this is its first hold
+	Author string `json:",omitzero"` // the user who has set that of a batch; "" = not known
 }
 
 // Holds returns a copy of the node's holds, the oldest one first.
@@ -75,6 +76,20 @@ func (n *Node) HoldReason(kind HoldKind) string {
 		return holds[at].Reason
 	}
 	return ""
+}
+
+// LatestOwnReason returns the last reason in maintenance_reason if one user's batches have given all; otherwise "".
+func (n *Node) LatestOwnReason() string {
+	holds := n.Holds()
+	var latest Hold
+	for _, at := range shownHolds(holds) {
+		byAnother := latest.Author != "" && holds[at].Author != latest.Author
+		if holds[at].Author == "" || byAnother {
+			return ""
+		}
+		latest = holds[at]
+	}
+	return latest.Reason
 }
 
 // AddHold puts the node into maintenance. An operator's hold replaces those that people have set, as Ironic's request replaces the
@@ -142,7 +157,12 @@ func withBatch(holds []Hold, h Hold) []Hold {
 		if other.Kind != HoldBatch {
 			continue
 		}
-		if storedReason(other.Reason) == storedReason(h.Reason) {
+
+		repeats := storedReason(other.Reason) == storedReason(h.Reason)
+		if repeats && h.Author != "" && other.Author == h.Author {
+			return asLatest(holds, at)
+		}
+		if repeats {
 			return holds
 		}
 		batches = append(batches, at)
@@ -152,6 +172,17 @@ func withBatch(holds []Hold, h Hold) []Hold {
 		return append(holds, h)
 	}
 	holds[batches[len(batches)-1]] = h
+	return holds
+}
+
+// asLatest moves a hold behind the others of its author. All other holds keep their places.
+func asLatest(holds []Hold, at int) []Hold {
+	for later := at + 1; later < len(holds); later++ {
+		if holds[later].Author == holds[at].Author {
+			holds[at], holds[later] = holds[later], holds[at]
+			at = later
+		}
+	}
 	return holds
 }
 
@@ -199,19 +230,23 @@ func indexOfHold(holds []Hold, kind HoldKind) int {
 // RefusesInBatch returns the refusal of a request that is one of many, and would end the hold "may be in use" without saying so.
 // An active node is not refused: its record shows the use, as after an adoption, so nobody can take its machine for a free one.
 func (n *Node) RefusesInBatch(m Msg) error {
-	var ends bool
-	switch m := m.(type) {
-	case SetMaintenance:
-		ends = !m.On && !m.EvenIfInUse
-	case UpdateNode:
-		ends = slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance
-	}
-
 	hidesUse := n.Suspect && n.ProvisionState != Active
-	if !ends || !hidesUse {
+	if !EndsHoldsUnchecked(m) || !hidesUse {
 		return nil
 	}
 
 	return Refuse(m.MsgName(), n, Conflict, "The node stays in maintenance, because its machine may be in use. Check the machine. "+
 		`Then end the maintenance of this node alone, or use "ferrite node maintenance off --even-if-in-use".`)
+}
+
+// EndsHoldsUnchecked reports whether a request ends a maintenance, and does not say that the machine has been checked.
+func EndsHoldsUnchecked(m Msg) bool {
+	switch m := m.(type) {
+	case SetMaintenance:
+		return !m.On && !m.EvenIfInUse
+	case UpdateNode:
+		return slices.Contains(m.Changed, "maintenance") && !m.Want.Maintenance
+	default:
+		return false
+	}
 }

@@ -117,7 +117,7 @@ func afterProvision(verb string, n *node.Node) Step {
 	case alreadyDone:
 		return nextDone
 	case state.Unstable() && n.Maintenance:
-		return nextResume
+		return forHolds(n, nextResume)
 	case state.Unstable():
 		return nextWatch
 	case slices.Contains([]node.State{node.CleanHold, node.DeployHold, node.ServiceHold}, state):
@@ -127,7 +127,7 @@ func afterProvision(verb string, n *node.Node) Step {
 	case state == node.CleanFailed && !n.Retired && needsCleaning:
 		return nextClean
 	case n.Maintenance && installs:
-		return nextReason
+		return forHolds(n, nextReason)
 	case state == node.Enroll && allowed && n.LastError != "":
 		return nextLogin
 	case allowed && (deploymentFailed || inspectionFailed):
@@ -152,4 +152,13 @@ func afterProvision(verb string, n *node.Node) Step {
 		return nextNotInUse
 	}
 	return Step{}
+}
+
+// forHolds completes a step that ends a maintenance, so that it also works for several machines that may be in use.
+func forHolds(n *node.Node, next Step) Step {
+	if n.RefusesInBatch(node.SetMaintenance{}) != nil {
+		next.Text = `the machine may be in use; read why with "ferrite node show NODE", and if it is free`
+		next.Command += " --even-if-in-use"
+	}
+	return next
 }

@@ -55,7 +55,11 @@ var fields = []Field{
 	{Name: "instance_uuid", Title: "Instance UUID", text: func(n *node.Node) string { return strings.ToLower(n.InstanceUUID) }, normalize: strings.ToLower},
 
 	{Name: "maintenance", Title: "Maintenance", InAnsible: true, text: func(n *node.Node) string { return strconv.FormatBool(n.Maintenance) }, normalize: strings.ToLower, allowed: truths},
-	{Name: "maintenance_reason", Title: "Maintenance reason", text: func(n *node.Node) string { return redact.URLSecrets(n.MaintenanceReason) }},
+	{
+		Name: "maintenance_reason", Title: "Maintenance reason",
+		text: func(n *node.Node) string { return redact.URLSecrets(n.MaintenanceReason) },
+		part: func(n *node.Node) string { return redact.URLSecrets(n.LatestOwnReason()) },
+	},
 	{Name: "fault", Title: "Fault", text: func(n *node.Node) string { return n.Fault }, allowed: faults},
 	{Name: "stayed_off", Title: "Stayed off", text: func(n *node.Node) string { return strconv.FormatBool(n.StayedOff()) }, normalize: strings.ToLower, allowed: truths},
 	{Name: "last_error", Title: "Last error", Rule: "node:get:last_error", text: func(n *node.Node) string { return redact.URLSecrets(n.LastError) }},

@@ -115,6 +115,9 @@ func (t *term) holds(n *node.Node) bool {
 // finds is holds with != read as =.
 func (t *term) finds(n *node.Node) bool {
 	switch {
+	case t.part != nil:
+		whole := t.text(n)
+		return t.equals(whole) || t.equals(cmp.Or(t.part(n), whole))
 	case t.text != nil:
 		return t.equals(t.text(n))
 	case t.count != nil:

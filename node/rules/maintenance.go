@@ -4,6 +4,9 @@
 package rules
 
 import (
+	"slices"
+
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/node/internal/belief"
@@ -17,7 +20,7 @@ func (s *step) onSetMaintenance(m node.SetMaintenance) (node.Decision, error) {
 	case m.Suspect:
 		s.suspect(m.Reason)
 	default:
-		s.holdForPerson(m.Reason)
+		s.holdForPerson(m)
 	}
 	if err := s.locked(m.MsgName()); err != nil {
 		return s.refused("maintenance_set", err)
@@ -28,18 +31,42 @@ func (s *step) onSetMaintenance(m node.SetMaintenance) (node.Decision, error) {
 	return s.commit()
 }
 
+// keepSuspicion refuses a routine request that would end the hold "may be in use" (G3). Ansible's module, for one, ends
+// any maintenance before it deploys.
+func (s *step) keepSuspicion(m node.Msg) error {
+	n := s.old
+	if s.inBatch() {
+		return n.RefusesInBatch(m)
+	}
+	if !n.Suspect || !node.EndsHoldsUnchecked(m) || !s.runsUnexplained() {
+		return nil
+	}
+
+	return node.Refuse(m.MsgName(), n, node.Conflict, "Node %[1]s stays in maintenance, because its machine was found "+
+		`running and may be in use. If it is in use, adopt it. If it is free, run "ferrite node maintenance off %[1]s", `+
+		"or request a power-off and try again.", nodeWord(n)).WithCode(errcode.MayBeInUse)
+}
+
+// runsUnexplained reports whether a machine was last seen running, although its node is idle and has no instance.
+func (s *step) runsUnexplained() bool {
+	n := s.old
+	seenRunning := n.PowerState == node.PowerOn && !n.UnreadAndAvailable(s.env.Facts.NoMachine)
+	cameRunning := n.ProvisionState == node.Manageable && n.FoundRunning()
+	return seenRunning && !cameRunning && slices.Contains(withoutInstance, n.ProvisionState)
+}
+
 // inBatch reports whether the step's request goes to many nodes (G3). A job that 0.5.0 runs shows only by its ticket.
 func (s *step) inBatch() bool { return s.env.Meta.Batch || s.origin() == gate.Job }
 
-func (s *step) holdForPerson(reason string) {
+func (s *step) holdForPerson(m node.SetMaintenance) {
 	s.expectRepair()
 	belief.HeldByPerson(s.n)
 	if s.inBatch() {
-		s.n.AddHold(node.Hold{Kind: node.HoldBatch, Reason: reason})
+		s.n.AddHold(node.Hold{Kind: node.HoldBatch, Reason: m.Reason, Author: m.Author})
 		return
 	}
 
-	s.n.AddHold(node.Hold{Kind: node.HoldOperator, Reason: reason})
+	s.n.AddHold(node.Hold{Kind: node.HoldOperator, Reason: m.Reason})
 	if s.n.HasHold(node.HoldPower) {
 		s.remark("This maintenance ends when the BMC answers again, because the node has a power failure. To keep it, end it and set it again.")
 	}

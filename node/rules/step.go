@@ -56,10 +56,8 @@ func Step(env node.Env, n *node.Node, m node.Msg) (node.Decision, error) {
 	if s.losesGuard(m) && n.Intent == nil { // otherwise the lock refuses it
 		return node.Decision{}, node.Refuse(m.MsgName(), n, node.Conflict, "%s", s.n.BMCBusy())
 	}
-	if s.inBatch() {
-		if err := n.RefusesInBatch(m); err != nil {
-			return node.Decision{}, err
-		}
+	if err := s.keepSuspicion(m); err != nil {
+		return node.Decision{}, err
 	}
 	return s.admit(s.dispatch())
 }

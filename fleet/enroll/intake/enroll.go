@@ -66,7 +66,7 @@ func (p *planner) compareLate() {
 		p.Outcome.Held = true
 	case !contradicts && p.n.Suspect:
 		p.warn(`The node is held in maintenance, because its machine may be in use. Read why with "ferrite node show", ` +
-			`and end that with "ferrite node maintenance off --even-if-in-use".`)
+			`and end that with "ferrite node maintenance off NAME --even-if-in-use".`)
 	}
 
 	if p.expectsSerial() {
