@@ -16,6 +16,7 @@ import (
 	"ferrite/actors/internal/reread"
 	"ferrite/bmc"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/errcode"
 	"ferrite/inventory"
 	"ferrite/inventory/hardware"
 	"ferrite/node"
@@ -65,7 +66,10 @@ func (f *Fleet) refreshHardware(ctx context.Context, uuid string, meta node.Meta
 	case !ok:
 		return nil, errNotFound(m, uuid)
 	case n.Intent != nil || n.Paused != nil || n.BMCBusy() != "":
-		return nil, &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Conflict, Text: "Node " + uuid + " is busy. Try again when its operation has ended."}
+		return nil, &node.Error{
+			Op: m.MsgName(), Node: uuid, Kind: node.Conflict, Code: errcode.Busy,
+			Text: "Node " + uuid + " is busy. Try again when its operation has ended.",
+		}
 	}
 	learned, err := f.readSensors(ctx, n, meta, m)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/google/uuid"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/rules"
 )
@@ -29,7 +30,10 @@ func (a *nodeActor) recovered() {
 	}
 	a.f.stats.quarantined.Add(1)
 	a.f.cfg.Logger.Error("the rules failed on a node; it is quarantined", "node", a.uuid, "panic", p, "stack", string(debug.Stack()))
-	err := &node.Error{Op: "step", Node: a.uuid, Kind: node.Internal, Text: fmt.Sprintf("the rules failed on node %s: %v. The node is quarantined; see the conductor's log.", a.uuid, p)}
+	err := &node.Error{
+		Op: "step", Node: a.uuid, Kind: node.Internal, Code: errcode.Quarantined,
+		Text: fmt.Sprintf("the rules failed on node %s: %v. The node is quarantined; see the conductor's log.", a.uuid, p),
+	}
 	again := false
 	switch m := a.now.(type) {
 	case *call:

@@ -6,6 +6,7 @@ package actors
 import (
 	"fmt"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -36,7 +37,10 @@ func maySteps(m node.Msg) int {
 
 // cutShort is the error for callers that wait for an operation that something else has ended.
 func (a *nodeActor) cutShort() error {
-	return &node.Error{Op: "wait", Node: a.uuid, Kind: node.Internal, Text: "the operation was ended before its outcome was known"}
+	return &node.Error{
+		Op: "wait", Node: a.uuid, Kind: node.Internal, Code: errcode.OutcomeUnknown,
+		Text: "the operation was ended before its outcome was known",
+	}
 }
 
 // stolen answers the local callers that wait for an operation that another conductor has taken over; nothing else would.

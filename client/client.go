@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/errcode"
 	"ferrite/internal/failover"
 )
 
@@ -241,7 +242,7 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	b, err := io.ReadAll(io.LimitReader(r.Body, maxAnswer+1))
 	switch {
 	case err != nil:
-		return fmt.Errorf("%s %s: the answer broke off: %w", method, path, err)
+		return errcode.Mark(errcode.OutcomeUnknown, fmt.Errorf("%s %s: the answer broke off: %w", method, path, err))
 	case len(b) > maxAnswer:
 		return fmt.Errorf("%s %s: wanted an answer of up to %d bytes, found more", method, path, maxAnswer)
 	case r.StatusCode >= http.StatusMultipleChoices:

@@ -4,8 +4,13 @@
 package client
 
 import (
+	"crypto/tls"
 	"errors"
+	"net"
 	"net/http"
+	"net/url"
+	"slices"
+	"strings"
 
 	"ferrite/internal/errcode"
 )
@@ -20,7 +25,7 @@ func CodeOf(err error) string {
 	answer, answered := errors.AsType[*Error](err)
 	switch {
 	case !answered:
-		return ""
+		return transportCode(err)
 	case answer.ErrorCode != "":
 		return answer.ErrorCode
 	default:
@@ -47,7 +52,53 @@ func (e *Error) generalCode() string {
 		return errcode.NotDone
 	case e.Status == http.StatusNotFound && e.Code == "":
 		return errcode.UnknownRoute
+	case e.Status == http.StatusBadRequest && strings.Contains(e.Text, " is not a valid field"):
+		return errcode.UnknownField
 	default:
 		return errcode.ForStatus(e.Status)
 	}
+}
+
+// transportCode classifies a request that has got no answer.
+func transportCode(err error) string {
+	failure, ok := errors.AsType[*url.Error](err)
+	switch {
+	case !ok || failure.Op == "parse":
+		return ""
+	case mayHaveArrived(failure):
+		return errcode.OutcomeUnknown
+	case errors.As(failure, new(*tls.CertificateVerificationError)):
+		return errcode.UntrustedServer
+	default:
+		return errcode.Unreachable
+	}
+}
+
+// mayHaveArrived reports whether a request has got a connection at any of the addresses that were tried.
+func mayHaveArrived(err error) bool {
+	var joined interface{ Unwrap() []error }
+	if errors.As(err, &joined) {
+		return slices.ContainsFunc(joined.Unwrap(), mayHaveArrived)
+	}
+
+	if op, ok := errors.AsType[*net.OpError](err); ok {
+		return op.Op != "dial" && op.Op != "proxyconnect"
+	}
+	return !errors.As(err, new(*tls.CertificateVerificationError))
+}
+
+// endedWait marks the failed read that has ended a wait. Its own code could invite a repeat of the awaited request.
+func endedWait(err error) error {
+	if RetryOf(err) == errcode.No {
+		return err
+	}
+	return errcode.Mark(errcode.Unconfirmed, err)
+}
+
+// Err returns the error of an allocation that has found no node, and nil in any other state.
+func (a *Allocation) Err() error {
+	if a.State != "error" {
+		return nil
+	}
+	return errcode.Mark(errcode.NoFreeMachine, errors.New(a.LastError))
 }

@@ -135,16 +135,13 @@ func (c *Console) readMessage() (ws.OpCode, []byte, error) {
 func (c *Console) decode(data []byte) (stream.Event, error) {
 	var m struct {
 		stream.Event
-		Error struct {
-			Code    int
-			Message string
-		}
+		Error streamError
 	}
 	if err := json.Unmarshal(data, &m); err != nil {
 		return m.Event, fmt.Errorf("GET %s: wanted a console event, found %q: %w", c.path, clip(string(data)), err)
 	}
 	if m.Error.Code != 0 {
-		return m.Event, &Error{Method: http.MethodGet, Path: c.path, Status: m.Error.Code, Text: m.Error.Message}
+		return m.Event, m.Error.at(c.path)
 	}
 	if m.Position.Epoch != 0 {
 		c.position = m.Position

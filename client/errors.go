@@ -4,6 +4,7 @@
 package client
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -74,6 +75,20 @@ func (f fault) text() string {
 		}
 	}
 	return ""
+}
+
+// streamError is the last message of a watch or a console that the server ends.
+type streamError struct {
+	Code           int // an HTTP status
+	Message, Retry string
+	ErrorCode      string `json:"error_code"`
+}
+
+func (e *streamError) at(path string) error {
+	return &Error{
+		Method: http.MethodGet, Path: path, Status: e.Code, Text: e.Message,
+		ErrorCode: cmp.Or(e.ErrorCode, errcode.ForStatus(e.Code)), Retry: e.Retry,
+	}
 }
 
 // maxRetryAfter is the longest Retry-After that is honoured, in seconds.

@@ -5,11 +5,13 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
 	"time"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -70,7 +72,7 @@ func (c *Client) wait(ctx context.Context, ident, wanted string, look func(*Node
 	for {
 		n, err := c.GetNode(ctx, ident)
 		if err != nil {
-			return nil, fmt.Errorf("waiting for %s of node %s: %w", wanted, ident, err)
+			return nil, fmt.Errorf("waiting for %s of node %s: %w", wanted, ident, endedWait(err))
 		}
 		if c.look != nil {
 			c.look(ident, n)
@@ -98,9 +100,9 @@ func notReached(n *Node, ident, wanted string, cause error) error {
 		text += ": " + node.RetiredStays
 	}
 	if cause != nil {
-		return fmt.Errorf("%s: %w", text, cause)
+		return errcode.Mark(errcode.Unconfirmed, fmt.Errorf("%s: %w", text, cause))
 	}
-	return fmt.Errorf("%s", text)
+	return errcode.Mark(errcode.OperationFailed, errors.New(text))
 }
 
 // SetMaintenance puts a node into maintenance; reason may be empty.

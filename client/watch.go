@@ -106,16 +106,13 @@ func (c *Client) watchOnce(ctx context.Context, path string, fn func(WatchMessag
 		}
 		var m struct {
 			WatchMessage
-			Error *struct {
-				Code    int
-				Message string
-			}
+			Error *streamError
 		}
 		if err := json.Unmarshal(data, &m); err != nil {
 			return fmt.Errorf("GET %s: %w: wanted JSON, found %q", path, errNoWatch, clip(string(data)))
 		}
 		if m.Error != nil {
-			return &Error{Method: http.MethodGet, Path: path, Status: m.Error.Code, Text: m.Error.Message}
+			return m.Error.at(path)
 		}
 		if silence.Stop(); !fn(m.WatchMessage) {
 			return nil

@@ -16,6 +16,7 @@ import (
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/inventory"
 	"ferrite/inventory/hardware"
 	"ferrite/inventory/wire"
@@ -104,7 +105,8 @@ func retryJob(r *request) error {
 	case err != nil:
 		return err
 	case !old.State.Finished():
-		return refuse(node.Conflict, "Job %s is %s: wait until it has finished, or cancel it.", old.UUID, old.State)
+		return errcode.Mark(errcode.Busy,
+			refuse(node.Conflict, "Job %s is %s: wait until it has finished, or cancel it.", old.UUID, old.State))
 	case hidesBody(old.Spec) && !r.created(old):
 		// The body is never shown, so another user would lend their rights to a request that they cannot read.
 		return refuse(node.Forbidden, "Only its creator may retry a %s job: create a new job.", old.Spec.Verb)

@@ -13,6 +13,7 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/ops"
+	"ferrite/internal/errcode"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -92,6 +93,7 @@ func (r *request) installForJob(q instance.Request) (int, error) {
 	case q.SkipInstalled:
 		return http.StatusNotModified, nil
 	default: // the job would report a deployment that it has not made
-		return 0, ops.CannotInstall(q, n, errors.New("it is active with this image already"))
+		return 0, errcode.Mark(errcode.AlreadyDeployed,
+			ops.CannotInstall(q, n, errors.New("it is active with this image already")))
 	}
 }

@@ -4,12 +4,14 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
+	"ferrite/internal/errcode"
 	"ferrite/internal/prose"
 	"ferrite/internal/wording"
 	"ferrite/inventory"
@@ -77,6 +79,8 @@ func listJobNodes(r *request) error {
 	nodes := make([]wire.JobNode, len(results))
 	for i, x := range results {
 		nodes[i] = wire.JobNode{Index: x.Index, UUID: x.UUID, Name: x.Name, State: x.State, Unchanged: x.Unchanged, Status: x.Status, Error: r.jobError(x), FinishedAt: x.FinishedAt}
+		nodes[i].Code = cmp.Or(x.Code, errcode.ForResult(string(x.State), x.Status))
+		nodes[i].Retry = errcode.RetryOf(nodes[i].Code)
 		if words := wording.Phases(nodes[i].Error); words != nodes[i].Error {
 			nodes[i].Message = words
 		}

@@ -16,6 +16,7 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/clusterversion"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -177,6 +178,9 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	refusal = &node.Error{Kind: node.Internal}
 	if cause, ok := errors.AsType[*node.Error](err); ok {
 		refusal.Kind, refusal.InTransition, refusal.Limit = cause.Kind, cause.InTransition, cause.Limit
+	}
+	if s.cfg.Versions == nil || s.cfg.Versions.Has(clusterversion.JobCodes) { // the runner stores it
+		refusal.Code = codeOf(err)
 	}
 	status, refusal.Text = r.statusOf(err)
 	return status, refusal

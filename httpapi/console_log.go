@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
+	"ferrite/internal/errcode"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -62,7 +63,8 @@ func showConsoleLog(ctx context.Context, r *request) error {
 	}
 	records, err := r.s.cfg.Consoles.Log(ctx, r.s.conductorNames(), n.UUID, since)
 	if err != nil {
-		return refuse(node.Unavailable, "Too many console logs are being read: try again.")
+		return errcode.Mark(errcode.Overloaded,
+			refuse(node.Unavailable, "Too many console logs are being read: try again."))
 	}
 	if !raw {
 		records = stream.Sanitize(records)

@@ -15,6 +15,7 @@ import (
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/cell"
+	"ferrite/internal/errcode"
 	"ferrite/internal/hostrange"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -72,6 +73,7 @@ func enrollMachines(r *request) error {
 		m := &machines[i]
 		if status == http.StatusServiceUnavailable { // each further machine would wait for the same timeout
 			m.Error = "Not tried after this error: " + text
+			m.Code, m.Retry = errcode.NotDone, errcode.Later
 			continue
 		}
 
@@ -80,6 +82,8 @@ func enrollMachines(r *request) error {
 		if err != nil {
 			status, text = r.statusOf(err)
 			m.Error = text
+			m.Code = codeOf(err)
+			m.Retry = errcode.RetryOf(m.Code)
 		}
 		for _, warning := range warnings {
 			warned[warning] = append(warned[warning], m.Name)
@@ -160,6 +164,8 @@ func enrollMachine(r *request) error {
 	outcome, err := r.arrive(a)
 	if err != nil {
 		outcome.Status, outcome.Error = r.statusOf(err)
+		outcome.Code = codeOf(err)
+		outcome.Retry = errcode.RetryOf(outcome.Code)
 	}
 	return r.document(outcome)
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/limits"
+	"ferrite/internal/errcode"
 	"ferrite/internal/tokentext"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -40,7 +41,11 @@ var statuses = map[node.Kind]int{
 
 // routing returns an error of form B: the path, method or version as such is wrong.
 func routing(status int, text string, allowed ...string) error {
-	return &wire.Refusal{Status: status, Text: text, Form: wire.AppendRouting, Allow: strings.Join(allowed, ", ")}
+	e := &wire.Refusal{Status: status, Text: text, Form: wire.AppendRouting, Allow: strings.Join(allowed, ", ")}
+	if status == http.StatusNotFound {
+		e.Code = errcode.UnknownRoute
+	}
+	return e
 }
 
 var errNoRoute = routing(http.StatusNotFound, "")
@@ -134,6 +139,14 @@ func (r *request) fail(err error) {
 	if e.RetryAfter > 0 && !bytes.HasPrefix(r.ctx.Request.Header.UserAgent(), []byte("python-ironicclient")) {
 		r.header("Retry-After", strconv.Itoa(e.RetryAfter))
 	}
+
+	code := codeOf(err)
+	setCode(r.ctx, code)
+	if r.acceptsDetails() {
+		r.answerDetails(e.Status, code, e.Text)
+		return
+	}
+
 	if e.Form == nil {
 		e.Form = wire.AppendFault
 	}

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -90,6 +91,7 @@ func (s *Server) admitScraper(ctx *fasthttp.RequestCtx) bool {
 	}
 	if !policy.Must("node:sensors:get").AllowsAll(r.who) || !listNode.AllowsAll(r.who) {
 		ctx.Error("/metrics/sensors shows the nodes of all projects: wanted a system reader, found "+r.who.String()+".\n", http.StatusForbidden)
+		setCode(ctx, errcode.Forbidden)
 		return false
 	}
 	return true

@@ -7,6 +7,8 @@ import (
 	"net/http"
 
 	"github.com/valyala/fasthttp"
+
+	"ferrite/internal/errcode"
 )
 
 // internal serves the non-Ironic paths: health, metrics, the dashboard and the OpenAPI document, without auth and version headers.
@@ -20,6 +22,7 @@ func (s *Server) internal(ctx *fasthttp.RequestCtx) bool {
 		if s.cfg.Health != nil {
 			if err := s.cfg.Health.Ready(); err != nil {
 				ctx.SetStatusCode(http.StatusServiceUnavailable)
+				setCode(ctx, errcode.Unavailable)
 				ctx.SetBodyString(err.Error() + "\n")
 				return true
 			}

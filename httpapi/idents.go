@@ -9,6 +9,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -55,8 +56,19 @@ func (r *request) findNode(ident string) (*node.Node, error) {
 	if n := r.lookupNode(ident); n != nil {
 		return n, nil
 	}
-	return nil, refuse(node.NotFound, "Node %s could not be found.", ident)
+	return nil, r.noSuchNode(node.NotFound, ident)
 }
+
+// noSuchNode is the refusal of an ident that lookupNode has not found. It does not show whether the name exists (A2).
+func (r *request) noSuchNode(kind node.Kind, ident string) error {
+	err := refuse(kind, "Node %s could not be found.", ident)
+	if stem, _ := r.jsonStem(ident); !wire.IsUUID(stem) && !r.knowsNames() {
+		return errcode.Mark(errcode.NameNeedsVersion, err)
+	}
+	return err
+}
+
+func (r *request) knowsNames() bool { return r.minor() >= 5 || r.ownPath() }
 
 // jsonStem removes a ".json" suffix in the microversions that ignore one.
 func (r *request) jsonStem(segment string) (string, bool) {
@@ -67,7 +79,7 @@ func (r *request) jsonStem(segment string) (string, bool) {
 func (r *request) lookupNode(ident string) *node.Node {
 	uuid := strings.ToLower(ident)
 	if !wire.IsUUID(ident) {
-		if r.minor() < 5 && !r.ownPath() {
+		if !r.knowsNames() {
 			return nil
 		}
 		k, ok := r.s.cfg.Reader.Holder("name/" + ident)
@@ -92,7 +104,7 @@ func (r *request) referenced(ident string) (*node.Node, error) {
 	if n := r.lookupNode(ident); n != nil {
 		return n, nil
 	}
-	return nil, invalid("Node %s could not be found.", ident)
+	return nil, r.noSuchNode(node.Invalid, ident)
 }
 
 // missingIdentRoutes answer PATCH and DELETE of a whole collection: they report that the argument ident is missing.

@@ -11,6 +11,7 @@ import (
 	"ferrite/httpapi/internal/obstacle"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/node/protection"
@@ -63,7 +64,7 @@ func (r *request) refuseInMaintenance(n *node.Node, target string) error {
 	if len(others) > 0 {
 		text += " " + protection.Describe(n, others)
 	}
-	return invalid("%s", text)
+	return errcode.Mark(errcode.Maintenance, invalid("%s", text))
 }
 
 // since returns when the first evidence was found; zero = there is none.

@@ -12,6 +12,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/internal/logbundle"
 	"ferrite/node"
 )
@@ -93,7 +94,8 @@ func withRamdiskLog(handle func(*request, ramdiskLog) error) func(*request) erro
 	return withRamdiskLogs(func(ctx context.Context, r *request, n *node.Node) (err error) {
 		missing := refuse(node.NotFound, "Node %s has no ramdisk logs %.60q: they may have been removed. List the node's logs again.", n.UUID, r.param(1))
 		if unpacking.Acquire(ctx, 1) != nil {
-			return refuse(node.Unavailable, "Too many ramdisk logs are being read: try again.")
+			return errcode.Mark(errcode.Overloaded,
+				refuse(node.Unavailable, "Too many ramdisk logs are being read: try again."))
 		}
 		defer unpacking.Release(1)
 		var log ramdiskLog

@@ -12,6 +12,7 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -169,7 +170,7 @@ func (s *Server) match(r *request, segs []string) (*route, error) {
 		}
 		fallthrough
 	case gonePlain:
-		return nil, &wire.Refusal{Status: http.StatusNotFound, Text: "Resource could not be found."}
+		return nil, &wire.Refusal{Status: http.StatusNotFound, Code: errcode.UnknownRoute, Text: "Resource could not be found."}
 	case notAllowed:
 		return nil, routing(http.StatusMethodNotAllowed, "", b.Methods()...)
 	case notMine:

@@ -11,6 +11,7 @@ import (
 	"ferrite/httpapi/internal/nodefields"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/inventory"
 	"ferrite/inventory/selector"
 	"ferrite/inventory/wire"
@@ -146,7 +147,7 @@ func (r *request) selectTargets(spec *inventory.JobSpec, text string) ([]invento
 	}
 	switch {
 	case len(seen) == 0:
-		return nil, invalid("The selector %.80q matches no node.", text)
+		return nil, errcode.Mark(errcode.NoMatch, invalid("The selector %.80q matches no node.", text))
 	case len(targets) > maxJobNodes:
 		return nil, invalid("The selector matches more than %d nodes: split the job.", maxJobNodes)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/internal/prose"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -266,7 +267,8 @@ func (r *request) bootSetting(read func(any) (node.Msg, error)) error {
 		return err
 	}
 	if n.ProvisionState.Unstable() {
-		return refuse(node.Conflict, "Node %s is in state %q: wanted a state in which nothing is under way.", n.UUID, n.ProvisionState)
+		return errcode.Mark(errcode.Busy,
+			refuse(node.Conflict, "Node %s is in state %q: wanted a state in which nothing is under way.", n.UUID, n.ProvisionState))
 	}
 	return r.start(n, m, "/states")
 }

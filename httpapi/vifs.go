@@ -11,6 +11,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -124,9 +125,9 @@ func (r *request) neutronVIF(n *node.Node, m node.Msg) error {
 	e, refused := errors.AsType[*node.Error](err)
 	switch {
 	case refused && (e.Kind == node.Locked || e.Kind == node.Stale):
-		return refuse(node.Unavailable, "%s", e.Text)
+		return errcode.Mark(errcode.Busy, refuse(node.Unavailable, "%s", e.Text))
 	case refused && e.Kind == node.Conflict:
-		return invalid("%s", e.Text)
+		return errcode.Mark(codeOf(err), invalid("%s", e.Text))
 	default:
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/node/protection"
@@ -71,8 +72,11 @@ func (s *JobSpec) CountInUse(expected int, targets []JobTarget, machines Machine
 	}
 	found := len(hit)
 	if found > expected {
-		return &node.Error{Op: "bulk", Kind: node.Conflict, Text: fmt.Sprintf(
-			"No job was started: it would hit more machines in use than expected. expect_in_use is %d, found %d. Check the selector with a dry run.", expected, found)}
+		return &node.Error{
+			Op: "bulk", Kind: node.Conflict, Code: errcode.InUseExceeded,
+			Text: fmt.Sprintf(
+				"No job was started: it would hit more machines in use than expected. expect_in_use is %d, found %d. Check the selector with a dry run.", expected, found),
+		}
 	}
 	s.ExpectInUse = &expected
 	if s.mayHarm() && !s.Counted() {
@@ -92,7 +96,7 @@ func (s *JobSpec) CheckCounted(n *node.Node, t JobTarget) error {
 		return nil
 	}
 	return &node.Error{
-		Op: "bulk", Node: n.UUID, Kind: node.PreconditionFailed,
+		Op: "bulk", Node: n.UUID, Kind: node.PreconditionFailed, Code: errcode.InUseExceeded,
 		Text: "Left out: the machine is in use, and has changed since the job counted such machines. Check it, then retry with a new expect_in_use (--expect-in-use).",
 	}
 }
@@ -103,7 +107,7 @@ func (t JobTarget) CheckChildren(inUse []string) error {
 		return nil
 	}
 	return &node.Error{
-		Op: "bulk", Node: t.UUID, Kind: node.PreconditionFailed,
+		Op: "bulk", Node: t.UUID, Kind: node.PreconditionFailed, Code: errcode.InUseExceeded,
 		Text: "Left out: more of its child nodes are in use than the job has counted, and they would lose power. Check them, then retry with a new expect_in_use (--expect-in-use).",
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/internal/errcode"
 	"ferrite/internal/redact"
 )
 
@@ -236,7 +237,8 @@ func (n *Node) RefusesInBatch(m Msg) error {
 	}
 
 	return Refuse(m.MsgName(), n, Conflict, "The node stays in maintenance, because its machine may be in use. Check the machine. "+
-		`Then end the maintenance of this node alone, or use "ferrite node maintenance off --even-if-in-use".`)
+		`Then end the maintenance of this node alone, or use "ferrite node maintenance off --even-if-in-use".`).
+		WithCode(errcode.MayBeInUse)
 }
 
 // EndsHoldsUnchecked reports whether a request ends a maintenance, and does not say that the machine has been checked.

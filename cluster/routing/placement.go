@@ -10,6 +10,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/cluster/command"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -164,6 +165,7 @@ func (p *Placement) PartsDiffer(n *node.Node) error {
 		if m.FlowParts != self.FlowParts && m.Group == n.ConductorGroup && !m.Draining {
 			return &node.Error{
 				Op: node.SetProvision{}.MsgName(), Node: n.UUID, Kind: node.Unavailable, Outcome: node.NotDone, Err: command.ErrOlderOwner,
+				Code: errcode.UpgradeUnfinished,
 				Text: fmt.Sprintf("The drivers of node %s add actions to its flows, and conductor %s has another version or other settings for them", n.UUID, m.Name),
 			}
 		}

@@ -12,6 +12,8 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/spf13/cobra"
+
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/console"
 	"ferrite/cmd/ferrite/internal/ui"
@@ -33,9 +35,10 @@ func run(args []string, out, errOut io.Writer) int {
 	defer release()
 	root := newRoot()
 	root.SetArgs(args)
-	root.SetOut(out)
+	output := &ui.Output{To: out}
+	root.SetOut(output)
 	root.SetErr(errOut)
-	err := root.ExecuteContext(ctx)
+	command, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return 0
 	}
@@ -49,7 +52,25 @@ func run(args []string, out, errOut io.Writer) int {
 		code = exitConsoleGone
 	}
 	fmt.Fprintln(ui.WithPriorities(errOut), "ferrite:", text)
+
+	if !output.Used() { // a second document would break the reader of the first
+		printFailure(command, text, err)
+	}
 	return code
+}
+
+// printFailure gives a program that has asked for JSON or YAML the error in that form.
+func printFailure(c *cobra.Command, text string, err error) {
+	flag := c.Flags().Lookup("output")
+	if flag == nil || !flag.Changed {
+		return
+	}
+
+	if form := flag.Value.String(); form == "json" || form == "yaml" {
+		cause := cmdutil.CauseOf(err)
+		failure := map[string]any{"ok": false, "error": text, "code": cause.Code, "retry": cause.Retry}
+		_ = ui.Encode(c.OutOrStdout(), failure, form) // the exit code and standard error say it too
+	}
 }
 
 // env is passed to all commands.

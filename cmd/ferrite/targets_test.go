@@ -114,7 +114,7 @@ func TestEverySelectorFieldIsListedAndExported(t *testing.T) {
 	for _, output := range []string{"table", "json", "yaml", "csv", "ansible"} {
 		succeeds(t, "node list -o "+output+" --fields firmware.bios,"+allFields())
 	}
-	assert.Regexp(t, `^1\n.*unknown field "serail".* serial,`, transcript("node list --fields serail"))
+	assert.Regexp(t, `^1\n.*Field serail is not a valid field.* serial,`, transcript("node list --fields serail"))
 	assert.Regexp(t, `^2\n.*unknown component`, transcript("node list --fields firmware.bois"))
 
 	forbidden := " --api " + without(t, address, "/v1/x/fleet", http.StatusForbidden)

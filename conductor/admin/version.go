@@ -12,6 +12,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/httpapi"
 	"ferrite/internal/clusterversion"
+	"ferrite/internal/errcode"
 	"ferrite/internal/prose"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -27,7 +28,7 @@ func (c Conductor) RaiseVersion(ctx context.Context) error {
 	err := log.Versions.Raise(ctx)
 	if errors.Is(err, persistence.ErrVersionTooLow) {
 		text := fmt.Sprintf("The cluster version cannot rise to %d yet: %s. Nothing was changed.", clusterversion.Newest, err)
-		return &node.Error{Op: "cluster", Kind: node.Conflict, Text: text}
+		return &node.Error{Op: "cluster", Kind: node.Conflict, Code: errcode.UpgradeUnfinished, Text: text}
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -42,15 +43,26 @@ const ReservedNotice = "reserved"
 func (q Request) Admit(n *node.Node) error {
 	switch state := n.ProvisionState; {
 	case q.Rebuild && !Rebuildable(state):
-		return fmt.Errorf("it is %q and was left alone: wanted %q, %q or %q", state, node.Active, node.DeployFailed, node.ErrorState)
+		return errcode.Mark(stateCode(state),
+			fmt.Errorf("it is %q and was left alone: wanted %q, %q or %q", state, node.Active, node.DeployFailed, node.ErrorState))
 	case !q.Rebuild && !Deployable(state):
-		return fmt.Errorf("it is %q and was left alone: wanted %q or %q", state, node.Available, node.DeployFailed)
+		return errcode.Mark(stateCode(state),
+			fmt.Errorf("it is %q and was left alone: wanted %q or %q", state, node.Available, node.DeployFailed))
 	case n.Maintenance:
-		return errors.New("it is in maintenance and was left alone")
+		return errcode.Mark(errcode.Maintenance, errors.New("it is in maintenance and was left alone"))
 	case q.SpareReserved && Reserved(n):
-		return errors.New("it is reserved and was left alone")
+		return errcode.Mark(errcode.Reserved, errors.New("it is reserved and was left alone"))
 	case !q.Seen.Covers(n):
-		return errors.New("it is in use and has changed since it was shown, so it was left alone: check whose it is now")
+		return errcode.Mark(errcode.PreconditionFailed,
+			errors.New("it is in use and has changed since it was shown, so it was left alone: check whose it is now"))
 	}
 	return nil
+}
+
+// stateCode returns the error code for a node in a state that the request does not take.
+func stateCode(state node.State) string {
+	if state == node.Deploying || state == node.WaitCallBack {
+		return errcode.DeploymentUnderWay
+	}
+	return errcode.WrongState
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"ferrite/internal/diskimage"
+	"ferrite/internal/errcode"
 	"ferrite/internal/redact"
 	"ferrite/node"
 )
@@ -39,7 +40,7 @@ func IsImageName(text string) bool { return imageName.MatchString(text) }
 
 // UnknownImage is the error for a name that the catalog does not have.
 func UnknownImage(name string) error {
-	return fmt.Errorf(`no image is named %.80q: see "ferrite image list"`, name)
+	return errcode.Mark(errcode.UnknownImage, fmt.Errorf(`no image is named %.80q: see "ferrite image list"`, name))
 }
 
 // CheckNamed refuses an image that the catalog cannot take.

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/internal/errcode"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -107,10 +108,10 @@ func (s *Jobs) Create(ctx context.Context, job *inventory.Job, body string, targ
 	s.creating.Lock()
 	defer s.creating.Unlock()
 	if _, err := s.load(job.UUID); err == nil {
-		return refuse(node.Exists, "A job with UUID %s already exists.", job.UUID)
+		return errcode.Mark(errcode.JobExists, refuse(node.Exists, "A job with UUID %s already exists.", job.UUID))
 	}
 	if err := s.admit(job.Project); err != nil {
-		return err
+		return errcode.Mark(errcode.TooManyJobs, err)
 	}
 	last, err := s.markRetried(job)
 	if err != nil {

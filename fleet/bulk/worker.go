@@ -39,6 +39,12 @@ func (w *worker) untouched(state inventory.ItemState, status int, text string) r
 	return r
 }
 
+func (w *worker) refused(status int, refusal *node.Error) result {
+	r := w.untouched(inventory.ItemFailed, status, refusal.Text)
+	r.Code = refusal.Code
+	return r
+}
+
 func (w *worker) work(ctx context.Context) result {
 	job := w.run.resumed
 	if w.target.UUID == "" {
@@ -86,11 +92,11 @@ func (w *worker) send(ctx, limited context.Context) result {
 			r.Unchanged = true
 			return r
 		case refusal.Limit == node.TeardownLimit:
-			r := w.untouched(inventory.ItemFailed, status, refusal.Text)
+			r := w.refused(status, refusal)
 			r.atLimit = !job.Spec.DryRun
 			return r
 		case !transient(job.Spec, status, refusal) || time.Now().After(giveUp) || !ctxtime.Sleep(limited, pause):
-			return w.untouched(inventory.ItemFailed, status, refusal.Text)
+			return w.refused(status, refusal)
 		}
 		w.ticket = 0
 	}

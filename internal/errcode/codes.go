@@ -43,9 +43,12 @@ var (
 	UnknownImage       = define("unknown_image", No, "No image has this name.")
 	DeploymentUnderWay = define("deployment_under_way", Later, "The node is being deployed.")
 	DeploymentDiffers  = define("deployment_differs", No, "The node has an instance from a different request.")
+	Reserved           = define("reserved", No, "The node is reserved for another deployment.")
+	AlreadyDeployed    = define("already_deployed", No, "A job has found the node deployed as it asks.")
 	NoFreeMachine      = define("no_free_machine", No, "No free machine fits the allocation.")
 	NoMatch            = define("no_match", No, "The selector matches no node.")
 	JobExists          = define("job_exists", No, "A job with this UUID was started before.")
+	TooManyJobs        = define("too_many_jobs", Later, "As many jobs run as the limits allow.")
 	InUseExceeded      = define("in_use_exceeded", No, "Nothing was started: more machines are in use than expected.")
 )
 
@@ -94,8 +97,9 @@ var (
 var (
 	OperationFailed = define("operation_failed", No, "The request was accepted, and then the work on the node failed.")
 	Unconfirmed     = define("unconfirmed", No, "The wait has ended before the operation, which may go on.")
-	Skipped         = define("skipped", No, "The job or command has ended before this node's turn.")
+	Skipped         = define("skipped", No, "The job or command has sent this node no request.")
 	Unreachable     = define("unreachable", Later, "No connection to the API could be made.")
+	UntrustedServer = define("untrusted_server", No, "The API's certificate was not accepted.")
 	Usage           = define("usage", No, "The command line is wrong, or lacks a confirmation.")
 	CommandFailed   = define("command_failed", No, "The command has failed for another cause.")
 )

@@ -54,4 +54,6 @@ type Arrived struct {
 
 	Error  string `json:"error,omitempty"`
 	Status int    `json:"status,omitempty"` // with which Ironic's routes give that error
+	Code   string `json:"code,omitempty"`
+	Retry  string `json:"retry,omitempty"`
 }

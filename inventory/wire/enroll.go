@@ -31,6 +31,8 @@ type Machine struct {
 	MACs  []string `json:"macs"`           // of the ports that it lacked
 	UUID  string   `json:"uuid,omitempty"` // "" = it has no node
 	Error string   `json:"error,omitempty"`
+	Code  string   `json:"code,omitempty"`
+	Retry string   `json:"retry,omitempty"`
 
 	IPs        []string `json:"ips,omitempty"`        // of the column ip
 	Unverified string   `json:"unverified,omitempty"` // why it stays in state enroll despite Manage

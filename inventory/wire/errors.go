@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -24,6 +25,29 @@ type Refusal struct {
 }
 
 func (e *Refusal) Error() string { return e.Text }
+
+// ErrorCode returns the refusal's code for programs.
+func (e *Refusal) ErrorCode() string {
+	switch {
+	case e.Code != "":
+		return e.Code
+	case e.Status == http.StatusServiceUnavailable && e.Reason != "": // only the limits count their refusals
+		return errcode.Overloaded
+	default:
+		return errcode.ForStatus(e.Status)
+	}
+}
+
+// ErrorDetails is a refusal in the form of RFC 9457, for a client that accepts application/problem+json.
+type ErrorDetails struct {
+	Type      string `json:"type"`
+	Title     string `json:"title"`
+	Status    int    `json:"status"`
+	Detail    string `json:"detail"`
+	Code      string `json:"code"`
+	Retry     string `json:"retry"`
+	RequestID string `json:"request_id,omitempty"`
+}
 
 // AppendFault appends error form A: {"error_message": "{...}"}, a string that contains JSON. Handled errors have it.
 func AppendFault(b []byte, status int, text string) []byte {

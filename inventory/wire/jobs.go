@@ -93,5 +93,7 @@ type JobNode struct {
 	Status     int                 `json:"status,omitempty"`
 	Error      string              `json:"error,omitempty"`
 	Message    string              `json:"message,omitempty"` // the error in an operator's words, if those differ
+	Code       string              `json:"code,omitempty"`
+	Retry      string              `json:"retry,omitempty"`
 	FinishedAt time.Time           `json:"finished_at,omitzero"`
 }

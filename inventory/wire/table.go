@@ -9,6 +9,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"ferrite/internal/errcode"
 )
 
 // Table is all fields of one resource, in the order in which they are shown.
@@ -57,7 +59,7 @@ func (t *Table[T]) Select(names []string, minor int) ([]*Field[T], error) {
 	for _, n := range names {
 		f, ok := t.byName[n]
 		if !ok || f.Links || f.Hidden {
-			return nil, invalid("Field %s is not a valid field.", n)
+			return nil, errcode.Mark(errcode.UnknownField, invalid("Field %s is not a valid field.", n))
 		}
 		if f.Since > minor {
 			return nil, notAcceptable("field "+n, f.Since)

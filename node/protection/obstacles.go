@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/errcode"
 	"ferrite/internal/prose"
 	"ferrite/node"
 	"ferrite/node/gate"
@@ -177,6 +178,14 @@ func (o Obstacle) Sentences() string {
 // Describe says why some obstacles stop work on n: it gives the most serious one, and names the others.
 func Describe(n *node.Node, obstacles []Protection) string {
 	return Explain(obstacles[0], Shows(n, obstacles[0].Of)).Sentences() + Further(n, obstacles)
+}
+
+// Code returns the error code for what Describe says: the kind of the most serious obstacle, if n's users may know it.
+func Code(n *node.Node, obstacles []Protection) string {
+	if !Shows(n, obstacles[0].Of) {
+		return errcode.OtherProject
+	}
+	return string(obstacles[0].Kind)
 }
 
 // Further names the obstacles after the first; "" = there are none.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -28,7 +29,8 @@ func (s *step) startAbort(op string, _ node.SetProvision) error {
 	}
 	if from == node.ServiceFailed {
 		if n.Maintenance {
-			return node.Refuse(op, n, node.Conflict, "Node %s is in maintenance mode: wanted none for abort from %q.", n.UUID, from)
+			return node.Refuse(op, n, node.Conflict, "Node %s is in maintenance mode: wanted none for abort from %q.", n.UUID, from).
+				WithCode(errcode.Maintenance)
 		}
 		err := s.event("abort", false, "")
 		s.backToInstance()

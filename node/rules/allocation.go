@@ -6,6 +6,7 @@ package rules
 import (
 	"slices"
 
+	"ferrite/internal/errcode"
 	"ferrite/internal/prose"
 	"ferrite/node"
 )
@@ -51,7 +52,8 @@ func (s *step) onDeallocate(m node.Deallocate) (node.Decision, error) {
 		return node.Decision{}, err
 	}
 	if !slices.Contains(loose, n.ProvisionState) && !n.Maintenance {
-		return node.Decision{}, node.Refuse(op, n, node.Conflict, "Cannot remove allocation %s of node %s while it is in state %q: wanted one of %s, or maintenance.", m.Allocation, n.UUID, n.ProvisionState, prose.OneOf(loose))
+		return node.Decision{}, node.Refuse(op, n, node.Conflict, "Cannot remove allocation %s of node %s while it is in state %q: wanted one of %s, or maintenance.", m.Allocation, n.UUID, n.ProvisionState, prose.OneOf(loose)).
+			WithCode(errcode.WrongState)
 	}
 	n.InstanceUUID, n.AllocationUUID = "", ""
 	return s.commit()

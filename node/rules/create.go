@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/errcode"
 	"ferrite/internal/prose"
 	"ferrite/node"
 	"ferrite/node/internal/belief"
@@ -101,7 +102,8 @@ func (s *step) onDeleteNode() (node.Decision, error) {
 	allowed := n.ProvisionState == node.Enroll || n.ProvisionState == node.Manageable || n.ProvisionState == node.AdoptFailed ||
 		n.ProvisionState == node.Available && s.env.Policy.DeleteAvailable || n.Maintenance
 	if !allowed {
-		return s.refused("delete", node.Refuse(op, n, node.Conflict, "Can not delete node %q while it is in provision state %q. Valid provision states to perform deletion are: enroll, manageable, available, adopt failed, or set maintenance mode first.", n.UUID, n.ProvisionState))
+		return s.refused("delete", node.Refuse(op, n, node.Conflict, "Can not delete node %q while it is in provision state %q. Valid provision states to perform deletion are: enroll, manageable, available, adopt failed, or set maintenance mode first.", n.UUID, n.ProvisionState).
+			WithCode(errcode.WrongState))
 	}
 	if err := s.locked(op); err != nil {
 		return s.refused("delete", err)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/internal/errcode"
 	"ferrite/internal/prose"
 	"ferrite/node"
 )
@@ -38,7 +39,8 @@ func (s *step) patchInterfaces(op string, m node.UpdateNode) error {
 		if !mayChangeInterface(a, kind, m) {
 			return node.Refuse(op, a, node.Conflict, "Cannot change interfaces of node %s while it is in state %q: wanted one of %s, or maintenance. "+
 				`Run "ferrite node maintenance on %s", repeat the change, and run "ferrite node maintenance off %[4]s".`,
-				a.UUID, a.ProvisionState, prose.OneOf(loose), nodeWord(a))
+				a.UUID, a.ProvisionState, prose.OneOf(loose), nodeWord(a)).
+				WithCode(errcode.WrongState)
 		}
 		kinds = append(kinds, kind)
 	}

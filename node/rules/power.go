@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/errcode"
 	"ferrite/internal/prose"
 	"ferrite/node"
 	"ferrite/node/internal/belief"
@@ -320,7 +321,11 @@ func (s *step) managementDone(m node.Done) (node.Decision, error) {
 		if kind == "" {
 			kind = node.Internal
 		}
-		s.d.Reply = &node.Error{Op: verb, Node: s.n.UUID, Kind: kind, Text: m.Err}
+		failure := &node.Error{Op: verb, Node: s.n.UUID, Kind: kind, Text: m.Err}
+		if m.Unknown {
+			failure.Code = errcode.OutcomeUnknown
+		}
+		s.d.Reply = failure
 	}
 	return s.commit()
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/node/protection"
@@ -66,6 +67,7 @@ func withObstacles(fault *node.Error, obstacles []protection.Protection, n *node
 func (s *step) refusalFor(obstacles []protection.Protection) *node.Error {
 	n, first := s.old, obstacles[0]
 	e := node.Refuse(s.msg.MsgName(), n, node.Conflict, "%s", protection.Describe(n, obstacles))
+	e.Code = protection.Code(n, obstacles)
 	for _, f := range firm {
 		if hasOwn(obstacles, f.kinds) && s.origin() != gate.Relative {
 			e.Kind = f.status
@@ -119,7 +121,8 @@ func (s *step) ownWords(kind gate.Kind) string {
 }
 
 func inMaintenance(op string, n *node.Node) *node.Error {
-	return node.Refuse(op, n, node.Invalid, "The %s operation can't be performed on node %s because it's in maintenance mode.", op, n.UUID)
+	return node.Refuse(op, n, node.Invalid, "The %s operation can't be performed on node %s because it's in maintenance mode.", op, n.UUID).
+		WithCode(errcode.Maintenance)
 }
 
 func protectedText(n *node.Node, m node.Msg) string {

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"time"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/node/flowplan"
 	"ferrite/node/gate"
@@ -212,7 +213,8 @@ func (s *step) event(ev string, work bool, target node.State) error {
 	from, prevTarget := s.n.ProvisionState, s.n.TargetProvisionState
 	to, ok := node.Next(from, ev)
 	if !ok {
-		return node.Refuse("event "+ev, s.n, node.Invalid, "The requested action %q can not be performed on node %q while it is in state %q.", ev, s.n.UUID, from)
+		return node.Refuse("event "+ev, s.n, node.Invalid, "The requested action %q can not be performed on node %q while it is in state %q.", ev, s.n.UUID, from).
+			WithCode(errcode.WrongState)
 	}
 	goal := prevTarget
 	if goal == "" {
@@ -302,5 +304,5 @@ func wrongState(op string, n *node.Node, action string) *node.Error {
 	e := node.Refuse(op, n, node.Invalid, "The requested action %q can not be performed on node %q while it is in state %q.", action, n.UUID, n.ProvisionState)
 	e.Text += n.WayOn()
 	e.WrongState = true
-	return e
+	return e.WithCode(errcode.WrongState)
 }

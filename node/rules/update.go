@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/internal/errcode"
 	"ferrite/internal/prose"
 	"ferrite/node"
 )
@@ -89,7 +90,8 @@ func (s *step) patchAllowed(op string, m node.UpdateNode) error {
 		return refusal
 	}
 	if n.ProvisionState == node.Inspecting && s.env.Meta.Minor >= 39 {
-		return node.Refuse(op, n, node.Conflict, "Node %s can not be updated while it is in state %q.", n.UUID, n.ProvisionState)
+		return node.Refuse(op, n, node.Conflict, "Node %s can not be updated while it is in state %q.", n.UUID, n.ProvisionState).
+			WithCode(errcode.Busy)
 	}
 	return nil
 }
@@ -103,25 +105,29 @@ func (s *step) patchRules(op string, m node.UpdateNode) error {
 		return err
 	}
 	if a.ResourceClass != "" && a.ResourceClass != b.ResourceClass && !free {
-		return node.Refuse(op, a, node.Conflict, "Cannot change resource_class of node %s while it is in state %q: wanted one of %s.", a.UUID, a.ProvisionState, prose.OneOf(loose))
+		return node.Refuse(op, a, node.Conflict, "Cannot change resource_class of node %s while it is in state %q: wanted one of %s.", a.UUID, a.ProvisionState, prose.OneOf(loose)).
+			WithCode(errcode.WrongState)
 	}
 	if a.InstanceUUID != "" && b.InstanceUUID != "" && a.InstanceUUID != b.InstanceUUID {
 		return node.Refuse(op, a, node.Conflict, "Node %s is associated with instance %s.", a.UUID, a.InstanceUUID)
 	}
 	leavesAllocation := changed("instance_uuid") && b.InstanceUUID == "" && a.AllocationUUID != ""
 	if leavesAllocation && !free && !a.Maintenance {
-		return node.Refuse(op, a, node.Conflict, "Cannot remove instance_uuid of node %s while it is in state %q and allocated: set maintenance first.", a.UUID, a.ProvisionState)
+		return node.Refuse(op, a, node.Conflict, "Cannot remove instance_uuid of node %s while it is in state %q and allocated: set maintenance first.", a.UUID, a.ProvisionState).
+			WithCode(errcode.WrongState)
 	}
 	runs := a.ProvisionState == node.Active || a.ProvisionState == node.Rescue
 	protectable := runs || a.Reinstalls || a.AwaitsAdoption()
 	if b.Protected && !a.Protected && !protectable {
-		return node.Refuse(op, a, node.Conflict, "Node %s can not be protected in state %q: wanted \"active\" or \"rescue\".", a.UUID, a.ProvisionState)
+		return node.Refuse(op, a, node.Conflict, "Node %s can not be protected in state %q: wanted \"active\" or \"rescue\".", a.UUID, a.ProvisionState).
+			WithCode(errcode.WrongState)
 	}
 	if changed("protected_reason") && b.ProtectedReason != "" && !b.Protected {
 		return node.Refuse(op, a, node.Invalid, "protected_reason needs protected to be true.")
 	}
 	if b.Retired && !a.Retired && a.ProvisionState == node.Available {
-		return node.Refuse(op, a, node.Conflict, "Node %s can not be retired in state \"available\": manage it first.", a.UUID)
+		return node.Refuse(op, a, node.Conflict, "Node %s can not be retired in state \"available\": manage it first.", a.UUID).
+			WithCode(errcode.WrongState)
 	}
 	if changed("retired_reason") && b.RetiredReason != "" && !b.Retired {
 		return node.Refuse(op, a, node.Invalid, "retired_reason needs retired to be true.")

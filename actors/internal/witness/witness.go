@@ -15,6 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"ferrite/bmc"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -72,7 +73,10 @@ func (w *Witness) Reconsider(ctx context.Context, n *node.Node) error {
 		return nil
 	}
 	if now, ok := w.cfg.Node(n.UUID); ok && now.OtherMachine() != nil {
-		return &node.Error{Node: n.UUID, Kind: node.Conflict, Text: now.OtherMachine().Note, Err: bmc.ErrOtherMachine}
+		return &node.Error{
+			Node: n.UUID, Kind: node.Conflict, Code: errcode.WrongMachine,
+			Text: now.OtherMachine().Note, Err: bmc.ErrOtherMachine,
+		}
 	}
 	return bmc.ErrOtherMachine
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/internal/errcode"
 	"ferrite/internal/openfiles"
 	"ferrite/internal/rawtcp"
 	"ferrite/inventory/wire"
@@ -155,7 +156,9 @@ func (g *Gate) refuse(raw net.Conn, text string) {
 			return
 		}
 		_ = raw.SetDeadline(time.Now().Add(refuseTime))
-		if _, err := raw.Write(closingResponse(http.StatusServiceUnavailable, text, "Retry-After: "+strconv.Itoa(RetryAfter(node.RankRecord, 0))+"\r\n")); err == nil {
+		wait := "Retry-After: " + strconv.Itoa(RetryAfter(node.RankRecord, 0)) + "\r\n"
+		response := closingResponse(http.StatusServiceUnavailable, errcode.Overloaded, text, wait)
+		if _, err := raw.Write(response); err == nil {
 			discard(raw, refuseTime)
 		}
 	}()
@@ -173,7 +176,8 @@ func discard(c net.Conn, limit time.Duration) {
 }
 
 // closingResponse builds a response after which the connection is closed.
-func closingResponse(status int, text, header string) []byte {
+func closingResponse(status int, code, text, header string) []byte {
+	header += errcode.Header + ": " + code + "\r\n" + errcode.RetryHeader + ": " + errcode.RetryOf(code) + "\r\n"
 	body := wire.AppendFlat(nil, status, text)
 	return append([]byte("HTTP/1.1 "+strconv.Itoa(status)+" "+http.StatusText(status)+"\r\nContent-Type: application/json\r\n"+header+
 		"Connection: close\r\nContent-Length: "+strconv.Itoa(len(body))+"\r\n\r\n"), body...)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/internal/errcode"
 	"ferrite/inventory/wire"
 )
 
@@ -255,6 +256,8 @@ func (g *Gate) unreadable(ctx *fasthttp.RequestCtx, err error) {
 	ctx.Response.Reset()
 	ConnOf(ctx.Conn()).closeUnread(ctx)
 	ctx.SetStatusCode(why.Status)
+	ctx.Response.Header.Set(errcode.Header, why.ErrorCode())
+	ctx.Response.Header.Set(errcode.RetryHeader, errcode.RetryOf(why.ErrorCode()))
 	ctx.Response.Header.SetContentType("application/json")
 	ctx.Response.SetBody(wire.AppendFlat(nil, why.Status, why.Text))
 }

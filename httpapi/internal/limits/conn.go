@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"ferrite/internal/errcode"
 )
 
 // Conn is a client's connection. A nil Conn stands for a request that no Gate accepted, and has no budget.
@@ -65,7 +67,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 		return n, err
 	}
 	_ = c.SetWriteDeadline(time.Now().Add(refuseTime))
-	_, _ = c.Write(closingResponse(http.StatusBadRequest, plainOnTLS, ""))
+	_, _ = c.Write(closingResponse(http.StatusBadRequest, errcode.InvalidRequest, plainOnTLS, ""))
 	c.unread.Store(true)
 	return 0, io.EOF
 }

@@ -9,6 +9,7 @@ import (
 
 	"ferrite/deploy/instance"
 	"ferrite/internal/diskimage"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -34,7 +35,7 @@ func (c Catalog) Pin(body string) (string, error) {
 	if instance.IsImageName(q.Image) {
 		image, err := c.Find(q.Image)
 		if err != nil {
-			return "", refuse(node.Invalid, "Cannot deploy: %s.", err)
+			return "", errcode.Mark(errcode.Marked(err), refuse(node.Invalid, "Cannot deploy: %s.", err))
 		}
 		q = q.Pinned(image, diskimage.Content{})
 	}

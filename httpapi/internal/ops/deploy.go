@@ -14,6 +14,7 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/quota"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -55,7 +56,8 @@ func (c Caller) install(ctx context.Context, q Installation) (instance.Answer, e
 		leave, hasTurn := c.installations.Claim(q.Node, min(deployQueueWait, c.CommandWait))
 		defer leave()
 		if !hasTurn {
-			return instance.Answer{}, refuse(node.PreconditionFailed, "Another request to deploy node %s is still being checked. Try again.", q.Node)
+			return instance.Answer{}, errcode.Mark(errcode.Busy,
+				refuse(node.PreconditionFailed, "Another request to deploy node %s is still being checked. Try again.", q.Node))
 		}
 	}
 

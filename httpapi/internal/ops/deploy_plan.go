@@ -14,6 +14,7 @@ import (
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/internal/hostaddr"
 	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
@@ -54,7 +55,8 @@ func (c Caller) PlanInstallation(ctx context.Context, n *node.Node, q instance.R
 
 // CannotInstall is the refusal of a deployment or a rebuild of one node.
 func CannotInstall(q instance.Request, n *node.Node, cause error) error {
-	return invalid("Cannot %s %s: %s.", node.VerbEvent(q.Verb()), cmp.Or(n.Name, n.UUID), cause)
+	return errcode.Mark(errcode.Marked(cause),
+		invalid("Cannot %s %s: %s.", node.VerbEvent(q.Verb()), cmp.Or(n.Name, n.UUID), cause))
 }
 
 // instanceChanges checks the patch of a plan like a client's PATCH.

@@ -9,6 +9,7 @@ import (
 
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/errcode"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -128,7 +129,8 @@ func (c Caller) AuthorizePatch(n *node.Node, ops []wire.Op) error {
 			return DeniedOn(rule, who, t)
 		}
 		if deployed := policy.Must("node:update_owner_provisioned"); rule.Name == "node:update:owner" && n.ProvisionState == node.Active && !deployed.Allows(who, t) {
-			return refuse(node.Conflict, "Cannot update owner of node %q while it is in state %q: wanted %s.", n.UUID, n.ProvisionState, deployed.Needs(who))
+			return errcode.Mark(errcode.WrongState,
+				refuse(node.Conflict, "Cannot update owner of node %q while it is in state %q: wanted %s.", n.UUID, n.ProvisionState, deployed.Needs(who)))
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"sync"
 
+	"ferrite/internal/errcode"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -86,5 +87,5 @@ func refusal(project string, wanted, share int) error {
 	text := fmt.Sprintf("With this request, the records of project %s would take %.2f MB of memory, and its share is %.2f MB. "+
 		"Delete or shorten some of them, or ask an operator to raise the setting project_storage_mb.",
 		project, float64(wanted)/megabyte, float64(share)/megabyte)
-	return &node.Error{Op: "request", Kind: node.Forbidden, Text: text}
+	return &node.Error{Op: "request", Kind: node.Forbidden, Code: errcode.QuotaExceeded, Text: text}
 }

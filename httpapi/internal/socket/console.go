@@ -22,6 +22,7 @@ import (
 	"ferrite/console/stream"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/errcode"
 	"ferrite/inventory/wire"
 )
 
@@ -57,7 +58,10 @@ func (c *Console) Serve(ctx context.Context, in io.Reader) {
 	time.AfterFunc(FarewellTime, func() { _ = c.Conn.Close() }) // ends a blocked write
 	failure, failed := errors.AsType[*wire.Refusal](context.Cause(ctx))
 	if failed {
-		c.write(textFrame(map[string]any{"type": "error", "error": map[string]any{"code": failure.Status, "message": failure.Text}}))
+		c.write(textFrame(map[string]any{"type": "error", "error": map[string]any{
+			"code": failure.Status, "message": failure.Text,
+			"error_code": failure.ErrorCode(), "retry": errcode.RetryOf(failure.ErrorCode()),
+		}}))
 	}
 	c.write(CloseFrame(ws.StatusGoingAway, failure))
 	loops.Wait() // fasthttp reuses the buffer

@@ -11,6 +11,7 @@ import (
 	"github.com/gobwas/ws"
 
 	"ferrite/httpapi/internal/socket"
+	"ferrite/internal/errcode"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -25,7 +26,8 @@ type framing interface {
 }
 
 func failureJSON(e *wire.Refusal) []byte {
-	return append(wire.AppendString(fmt.Appendf(nil, `{"error":{"code":%d,"message":`, e.Status), e.Text), "}}"...)
+	b := wire.AppendString(fmt.Appendf(nil, `{"error":{"code":%d,"message":`, e.Status), e.Text)
+	return fmt.Appendf(b, `,"error_code":%q,"retry":%q}}`, e.ErrorCode(), errcode.RetryOf(e.ErrorCode()))
 }
 
 type eventStream struct{}

@@ -19,6 +19,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/errcode"
 )
 
 // New returns the command "ferrite allocation".
@@ -93,11 +94,13 @@ func allocate(ctx context.Context, api *client.Client, want client.Allocation) (
 	for made.State == "allocating" {
 		ctxtime.Sleep(ctx, 100*time.Millisecond)
 		if made, err = api.GetAllocation(ctx, made.UUID); err != nil {
-			return shown{}, fmt.Errorf(`allocation %s was created, and "ferrite allocation list" shows its result: %w`, want.Name, err)
+			return shown{}, errcode.Mark(errcode.Unconfirmed,
+				fmt.Errorf(`allocation %s was created, and "ferrite allocation list" shows its result: %w`, want.Name, err))
 		}
 	}
 	if made.State != "active" {
-		return shown{}, errors.Join(fmt.Errorf("no node was reserved for %s: %s", want.Name, ui.Plain(whyNone(ctx, api, want, made))), api.DeleteAllocation(ctx, made.UUID))
+		text := fmt.Sprintf("no node was reserved for %s: %s", want.Name, ui.Plain(whyNone(ctx, api, want, made)))
+		return shown{}, errors.Join(cmdutil.Reword(made.Err(), text), api.DeleteAllocation(ctx, made.UUID))
 	}
 	result := shown{made, made.NodeUUID}
 	if n, err := api.GetNode(ctx, made.NodeUUID); err == nil { // the UUID will do

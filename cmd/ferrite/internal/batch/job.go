@@ -21,6 +21,7 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/errcode"
 	"ferrite/internal/hostrange"
 	"ferrite/inventory/selector"
 )
@@ -129,7 +130,8 @@ func (m *Runner) asJob(c *cobra.Command, names []string, results *outcomes, note
 		fmt.Fprintf(notes, "job %s\n", job.UUID)
 	}
 	if err := m.followJob(c.Context(), job.UUID, names, results, step); err != nil {
-		return true, fmt.Errorf("%w; the job continues: see \"ferrite job show %s\"", cmdutil.Explain(err, m.API), job.UUID)
+		return true, errcode.Mark(errcode.Unconfirmed,
+			fmt.Errorf("%w; the job continues: see \"ferrite job show %s\"", cmdutil.Explain(err, m.API), job.UUID))
 	}
 	return true, nil
 }
@@ -221,7 +223,7 @@ func (m *Runner) followJob(ctx context.Context, id string, names []string, resul
 		case n.State == "skipped":
 			results.skip("not asked: the job was "+ui.Plain(job.Reason), name)
 		case n.State == "unconfirmed" && interrupted:
-			results.add(name, "", context.Canceled)
+			results.add(name, "", errcode.Mark(errcode.Unconfirmed, context.Canceled))
 		case m.job.operation.Ended != nil:
 			end, err := m.job.operation.Ended(name, n.Unchanged, jobNodeError(n))
 			results.add(name, end, err)
@@ -270,11 +272,12 @@ func JobProgress(step func()) func(*client.Job) {
 
 // jobNodeError is the error that the single request would have returned; nil = none.
 func jobNodeError(n *client.JobNode) error {
+	code := cmp.Or(n.Code, errcode.ForResult(n.State, n.Status)) // 0.6.0 sends none
 	switch {
 	case n.Status != 0:
-		return &client.Error{Status: n.Status, Text: n.Error}
+		return &client.Error{Status: n.Status, Text: n.Error, ErrorCode: code, Retry: n.Retry}
 	case n.Error != "":
-		return errors.New(n.Error)
+		return errcode.Mark(code, errors.New(n.Error))
 	default:
 		return nil
 	}

@@ -13,6 +13,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/errcode"
 	"ferrite/internal/hostrange"
 	"ferrite/node/gate"
 )
@@ -53,8 +54,8 @@ var errObstructed = errors.New("the obstacles above stop the request")
 // Obstructed returns the refusal that the plan of a dry run has shown for a node; nil = none. It is for commands whose own dry run does
 // not ask the gate.
 func (m *Runner) Obstructed(name string) error {
-	if m.job.obstructed[name].Refused {
-		return NotSent(errObstructed)
+	if o := m.job.obstructed[name]; o.Refused {
+		return NotSent(errcode.Mark(o.Code, errObstructed))
 	}
 	return nil
 }

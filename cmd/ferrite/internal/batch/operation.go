@@ -46,10 +46,10 @@ func (m *Runner) LeaveOut(log io.Writer, names []string, notice client.PlanNotic
 	_, why, _ := strings.Cut(notice.Sentence, ": ")
 	nodes, _ := hostrange.Expand(notice.Nodes, maxTargets) // those of a list that was cut refuse their own requests
 	for _, name := range nodes {
-		m.leftOut = append(m.leftOut, nodeResult{Node: name, Error: why, LeftOut: true})
+		m.leftOut = append(m.leftOut, nodeResult{Node: name, Error: why, Cause: skipped, LeftOut: true})
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(nodes, name) })
 }
 
 // PrintLeftOut prints the results of a command that has left out all of its nodes.
-func (m *Runner) PrintLeftOut(c *cobra.Command) error { return m.print(c, nil, nil) }
+func (m *Runner) PrintLeftOut(c *cobra.Command) error { return m.print(c, nil, newOutcomes()) }

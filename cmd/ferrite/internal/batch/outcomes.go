@@ -20,6 +20,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/errcode"
 	"ferrite/internal/hostrange"
 	"ferrite/node"
 )
@@ -60,6 +61,18 @@ func (o *outcomes) skip(reason string, names ...string) {
 	defer o.mu.Unlock()
 	o.ends[failure+reason] = append(o.ends[failure+reason], names...)
 	o.failed += len(names)
+}
+
+var skipped = cmdutil.Cause{Code: errcode.Skipped, Retry: errcode.No}
+
+// causeOf says why a node has not succeeded.
+func (o *outcomes) causeOf(name string) cmdutil.Cause {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if err := o.errs[name]; err != nil {
+		return cmdutil.CauseOf(err)
+	}
+	return skipped
 }
 
 // failures counts the nodes that have failed or were skipped.
@@ -126,7 +139,7 @@ func (m *Runner) report(c *cobra.Command, what string, names []string, o *outcom
 	if m.Output == "table" {
 		o.ends = m.referToObstacles(failed, failed.reword(o.ends))
 	}
-	if err := m.print(c, names, o.ends); err != nil {
+	if err := m.print(c, names, o); err != nil {
 		return err
 	}
 	m.warnOfNewMachines(c.Context(), c.ErrOrStderr(), o)
@@ -188,7 +201,7 @@ func GroupJobNodes(nodes []*client.JobNode) map[string][]string {
 type notSentError struct{ error }
 
 // NotSent marks an error as one that occurred before a node got its request.
-func NotSent(err error) error { return notSentError{err} }
+func NotSent(err error) error { return errcode.Mark(client.CodeOf(err), notSentError{err}) }
 
 // widths is the widest zero padding that is tried when a node name is not found.
 const widths = 4
@@ -205,7 +218,8 @@ func NoSuchNodes(ctx context.Context, api *client.Client, what string, missing [
 			hint = fmt.Sprintf("there is %s: write the numbers with as many zeros, like 'r[01-10]n01'", ui.Plain(there))
 		}
 	}
-	return fmt.Errorf("%s failed for %s, since there is no %s: %s", what, Share(len(missing), total), ui.Plain(hostrange.Fold(missing)), hint)
+	return errcode.Mark(errcode.NotFound,
+		fmt.Errorf("%s failed for %s, since there is no %s: %s", what, Share(len(missing), total), ui.Plain(hostrange.Fold(missing)), hint))
 }
 
 // otherZeros is a node whose name differs in leading zeros alone, "" = there is none.

@@ -226,22 +226,25 @@ type nodeResult struct {
 	End   string `json:"end,omitempty" yaml:",omitempty"`
 	Error string `json:"error,omitempty" yaml:",omitempty"`
 
+	cmdutil.Cause `yaml:",inline"`
+
 	LeftOut bool `json:"left_out,omitempty" yaml:"left_out,omitempty"`
 }
 
 // print writes the outcomes in the requested format. Machine-readable output keeps the order in which the nodes were named.
-func (m *Runner) print(c *cobra.Command, names []string, ends map[string][]string) error {
+func (m *Runner) print(c *cobra.Command, names []string, o *outcomes) error {
 	if m.Output == "table" {
-		m.printEnds(c, ends)
+		m.printEnds(c, o.ends)
 		return nil
 	}
 	of := make(map[string]nodeResult, len(names))
-	for end, who := range ends {
+	for end, who := range o.ends {
 		text, failed := strings.CutPrefix(end, failure)
 		for _, name := range who {
 			e := nodeResult{Node: name, OK: !failed, End: text}
 			if failed {
 				e.End, e.Error = "", text
+				e.Cause = o.causeOf(name)
 			}
 			of[name] = e
 		}

@@ -12,6 +12,7 @@ import (
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/errcode"
 	"ferrite/inventory/selector"
 )
 
@@ -101,7 +102,7 @@ func (s *Select) Nodes(c *cobra.Command, a *cmdutil.API, targets []string) (name
 		names = all
 	}
 	if names = slices.DeleteFunc(names, func(name string) bool { return !matches[name] }); len(names) == 0 {
-		return nil, fmt.Errorf("no node matches --select %q%s", s.selector, unchanged)
+		return nil, errcode.Mark(errcode.NoMatch, fmt.Errorf("no node matches --select %q%s", s.selector, unchanged))
 	}
 	return names, nil
 }

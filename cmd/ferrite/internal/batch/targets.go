@@ -16,6 +16,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/errcode"
 	"ferrite/internal/hostrange"
 	"ferrite/inventory/selector"
 )
@@ -75,7 +76,7 @@ func checkExist(ctx context.Context, a *cmdutil.API, names []string, format stri
 	}
 	for _, name := range names {
 		if !exists[name] {
-			return fmt.Errorf(format, name)
+			return errcode.Mark(errcode.NotFound, fmt.Errorf(format, name))
 		}
 	}
 	return nil

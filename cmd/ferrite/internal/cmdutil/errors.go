@@ -16,6 +16,7 @@ import (
 	"syscall"
 
 	"ferrite/client"
+	"ferrite/internal/errcode"
 	"ferrite/internal/tokentext"
 )
 
@@ -41,6 +42,24 @@ type ListError struct{ error }
 
 // UsageList marks an error as a ListError.
 func UsageList(err error) error { return ListError{err} }
+
+// Cause is what JSON and YAML say about an error, besides its text.
+type Cause struct {
+	Code  string `json:"code,omitempty" yaml:",omitempty"`
+	Retry string `json:"retry,omitempty" yaml:",omitempty"`
+}
+
+// CauseOf returns the cause of any error of a command.
+func CauseOf(err error) Cause {
+	switch code := client.CodeOf(err); {
+	case code != "" && !errors.As(err, new(elsewhere)):
+		return Cause{code, client.RetryOf(err)}
+	case errors.As(err, new(UsageError)), errors.As(err, new(ListError)):
+		return Cause{errcode.Usage, errcode.No}
+	default:
+		return Cause{errcode.CommandFailed, errcode.No}
+	}
+}
 
 // Explain adds what to do next to an error of the API.
 func Explain(err error, a *API) error {

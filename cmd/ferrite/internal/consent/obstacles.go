@@ -30,7 +30,8 @@ func describeObstacles(plan *client.Plan) string {
 
 // Obstructed is a node whose obstacles a dry run has listed.
 type Obstructed struct {
-	Refused bool // otherwise they may end before the request arrives
+	Code    string // the kind of its most serious obstacle
+	Refused bool   // otherwise they may end before the request arrives
 }
 
 func nodesWithObstacles(plan *client.Plan) map[string]Obstructed {
@@ -41,7 +42,7 @@ func nodesWithObstacles(plan *client.Plan) map[string]Obstructed {
 		}
 		names, _ := hostrange.Expand(g.Nodes, g.Count) // a list that was cut names none
 		for _, name := range names {
-			all[name] = Obstructed{Refused: g.Refusal != ""}
+			all[name] = Obstructed{Code: g.Obstacles[0].Kind, Refused: g.Refusal != ""}
 		}
 	}
 	return all

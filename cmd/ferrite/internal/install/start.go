@@ -15,6 +15,7 @@ import (
 	"ferrite/deploy/configdrive"
 	"ferrite/deploy/instance"
 	"ferrite/internal/byteshare"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -61,7 +62,8 @@ func (o Order) Start(ctx context.Context, api *client.Client, name string) (*cli
 			return started, err
 		}
 	}
-	return nil, batch.NotSent(errors.New("somebody else keeps changing it, so it was not deployed"))
+	return nil, errcode.Mark(errcode.Busy,
+		batch.NotSent(errors.New("somebody else keeps changing it, so it was not deployed")))
 }
 
 func send(ctx context.Context, api *client.Client, id string, q instance.Request) (*client.Deployed, error) {
@@ -76,7 +78,7 @@ var refusalOfPlan = regexp.MustCompile(`^Cannot (?:deploy|rebuild) \S+: (.*)\.$`
 func Shorten(err error) error {
 	if refusal, ok := errors.AsType[*client.Error](err); ok {
 		if found := refusalOfPlan.FindStringSubmatch(refusal.Text); found != nil {
-			return batch.NotSent(errors.New(found[1]))
+			return errcode.Mark(client.CodeOf(err), batch.NotSent(errors.New(found[1])))
 		}
 	}
 	return err

@@ -12,6 +12,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/consent"
+	"ferrite/internal/errcode"
 )
 
 // jobCommand holds what the subcommands of "ferrite job" share.
@@ -133,7 +134,8 @@ func (j *jobCommand) show(c *cobra.Command, api *client.Client, job *client.Job)
 		step, finish := batch.Progress(c, jobAction(job), job.Counts.Total)
 		job, err = api.WaitJob(c.Context(), id, batch.JobProgress(step))
 		if finish(); err != nil {
-			return fmt.Errorf("stopped waiting for job %s, which continues: %w", id, err)
+			return errcode.Mark(errcode.Unconfirmed,
+				fmt.Errorf("stopped waiting for job %s, which continues: %w", id, err))
 		}
 	}
 	var nodes []*client.JobNode

@@ -66,7 +66,9 @@ func (e *enrollment) send(ctx context.Context, api *client.Client, a wire.Arriva
 	case e.single.stepsIn(err):
 		return e.single.send(ctx, api, a)
 	case found.Error != "":
-		return found, &client.Error{Method: http.MethodPost, Path: path, Status: found.Status, Text: found.Error}
+		return found, &client.Error{
+			Method: http.MethodPost, Path: path, Status: found.Status, Text: found.Error, ErrorCode: found.Code,
+		}
 	}
 	return found, err
 }

@@ -5,10 +5,9 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
-	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +15,7 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/errcode"
 	"ferrite/internal/hostrange"
 	"ferrite/inventory/selector"
 )
@@ -111,14 +111,14 @@ func (l *listing) query(fields []string) client.Query {
 	return q
 }
 
-// invalidField matches Ironic's refusal of a field, which has no other mark than its text.
-var invalidField = regexp.MustCompile(`Field (\S+) is not a valid field`)
-
 func explainField(err error) error {
-	if m := invalidField.FindStringSubmatch(err.Error()); m != nil && client.Status(err) == http.StatusBadRequest {
-		return cmdutil.Reword(err, fmt.Sprintf(`unknown field %.80q: wanted one that "ferrite node show NODE --all" lists, %s`, m[1], selector.Names()))
+	answer, ok := errors.AsType[*client.Error](err)
+	if !ok || client.CodeOf(err) != errcode.UnknownField {
+		return err
 	}
-	return err
+
+	const format = `%.120s Use one that "ferrite node show NODE --all" lists, %s`
+	return cmdutil.Reword(err, fmt.Sprintf(format, answer.Text, selector.Names()))
 }
 
 // asked reports whether a node is among those that were named, if any were, and passes their filters.
@@ -146,7 +146,8 @@ func (l *listing) missing() error {
 	if len(gone) == 0 {
 		return nil
 	}
-	return fmt.Errorf("no node has such a name or UUID, %d of %d: %s", len(gone), len(l.names), ui.Plain(hostrange.Fold(gone)))
+	return errcode.Mark(errcode.NotFound,
+		fmt.Errorf("no node has such a name or UUID, %d of %d: %s", len(gone), len(l.names), ui.Plain(hostrange.Fold(gone))))
 }
 
 // order returns the field of --sort, and its direction.
