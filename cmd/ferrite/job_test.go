@@ -95,3 +95,20 @@ func TestJobCommands(t *testing.T) {
 	assert.Regexp(t, `(?s)^0\n.*state +canceled.* skipped: n\[[12]-4\]`, transcript("job cancel "+id))
 	assert.Regexp(t, `^1\n.*Job nope could not be found`, transcript("job show nope"))
 }
+
+func TestOnlyAJobThatWaitsShowsSuccess(t *testing.T) {
+	slow.Costly(t)
+	api, _ := conductorWithNodes(t, 1)
+	id := strings.Fields(succeeds(t, "node provision manage n1 --detach"))[1]
+	assert.Contains(t, succeeds(t, "job show --wait "+id), "1 succeeded: n1")
+	job, err := api.GetJob(t.Context(), id)
+	require.NoError(t, err)
+	assert.True(t, *job.Wait)
+	assert.Zero(t, job.Timeout)
+
+	hasty := map[string]any{"selector": "n1", "verb": "power", "target": "power on", "wait": false}
+	require.NoError(t, api.Do(t.Context(), http.MethodPost, "/v1/x/bulk", hasty, job))
+	assert.Regexp(t, "(?s)state +accepted\n.*1 accepted: n1", succeeds(t, "job show --wait "+job.UUID))
+	assert.Contains(t, succeeds(t, "job list"), "accepted")
+	assert.NotContains(t, succeeds(t, "job show -o json "+job.UUID), "accepted")
+}

@@ -104,3 +104,13 @@ func TestTheMaintenanceOfSeveralNodesNamesOtherHolds(t *testing.T) {
 	p.sees(".losses", "r1n1 would refuse the request now")
 	p.audit("other-holds")
 }
+
+func TestAJobThatDoesNotWaitIsOnlyAccepted(t *testing.T) {
+	const id = "11111111-0000-4000-8000-000000000001"
+	s := newSite(t, 1).enroll(2, 2)
+	s.call("POST", "x/bulk", object{"uuid": id, "selector": "r1n1", "verb": "power", "target": "power on", "wait": false})
+
+	p := browse(t, s.url()+"/ui/#job/"+id)
+	p.sees(".sheet .entry", "1 accepted")
+	p.sees(".sheet tbody", "accepted")
+}

@@ -170,6 +170,7 @@ export interface Job {
   user?: string;
   wave: number;
   waves: number;
+  wait: boolean;
   dry_run: boolean;
   created_at: string;
   retried_by?: string;

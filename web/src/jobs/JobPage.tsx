@@ -20,7 +20,7 @@ import { CountCheck, Form } from "../ui/Form";
 import { useAPI, useShown } from "../ui/hooks";
 import { Mark } from "../ui/Mark";
 import { Message } from "../ui/Message";
-import { JobProgress, jobStatus } from "./JobProgress";
+import { JobProgress, jobStatus, shownState } from "./JobProgress";
 
 const STATES = ["all", "failed", "unconfirmed", "skipped", "running", "pending", "succeeded"];
 const LIMIT = 500;
@@ -124,8 +124,8 @@ export function JobPage({ id }: { id: string }) {
                     </a>
                   </td>
                   <td>
-                    <Mark status={jobStatus(node.state)} />
-                    {node.state}
+                    <Mark status={jobStatus(shownState(job, node.state))} />
+                    {shownState(job, node.state)}
                     {node.unchanged && " (already up to date)"}
                   </td>
                   <td class="wide">

@@ -17,12 +17,18 @@ const MARKS: Record<string, Status> = { succeeded: "on", failed: "fault", runnin
 /** Returns the shape for the state of a job, or of a node in a job. */
 export const jobStatus = (state: string) => MARKS[state] ?? "off";
 
+/** Returns the word for such a state. A job that did not wait knows of no success. */
+export function shownState(job: Job, state = job.state) {
+  const leavesEarly = ["power", "provision"].includes(job.verb) && !job.wait && !job.dry_run;
+  return leavesEarly && state === "succeeded" ? "accepted" : state;
+}
+
 /** A job's title, progress and stop button. */
 export function JobProgress({ job }: { job: Job }) {
   const { total, pending, running } = job.counts;
   const done = total - pending - running;
   const outcomes = (["succeeded", "failed", "unconfirmed", "skipped"] as const).map(
-    (state) => job.counts[state] && `${number(job.counts[state])} ${state}`,
+    (state) => job.counts[state] && `${number(job.counts[state])} ${shownState(job, state)}`,
   );
   const details = [
     job.dry_run && "dry run",
@@ -34,13 +40,13 @@ export function JobProgress({ job }: { job: Job }) {
   const stop = () => report(request("POST", `x/bulk/${job.uuid}/cancel`), "The job starts no more nodes.");
   return (
     <div class="entry">
-      <Mark status={jobStatus(job.state)} />
+      <Mark status={jobStatus(shownState(job))} />
       <a class="clip" href={href("job", {}, job.uuid)}>
         <strong>
           {requestLabel(job.verb, job.target)}: {count(total, "node")}
         </strong>
       </a>
-      <span class="muted">{job.state === "running" ? `${Math.floor((100 * done) / total)} %` : job.state}</span>
+      <span class="muted">{job.state === "running" ? `${Math.floor((100 * done) / total)} %` : shownState(job)}</span>
       {isRunning(job) && <progress aria-label="Progress" value={done} max={total} />}
       <p class="inline">
         {details.filter(Boolean).join(" · ")}

@@ -117,6 +117,10 @@ func (m *Runner) asJob(c *cobra.Command, names []string, results *outcomes, note
 	if !m.usesJob(names) {
 		return false, nil
 	}
+	provisionsUnwatched := j.detach && !m.Wait && j.request.Verb == "provision"
+	if provisionsUnwatched && !c.Flags().Changed("timeout") { // such work may take hours, and has deadlines of its own
+		m.Timeout = 0
+	}
 	job, err := m.startJob(c.Context(), names)
 	switch {
 	case job == nil:
@@ -148,7 +152,8 @@ func (m *Runner) startJob(ctx context.Context, names []string) (*client.Job, err
 	}
 	q := *cmp.Or(j.operation.Job, &j.request)
 	q.Selector, q.JobOptions = strings.TrimSpace(SelectorOf(names)+" "+j.fieldTerms), j.Options()
-	q.Concurrency, q.Timeout, q.Wait, q.DryRun = m.Fanout, m.Timeout.Seconds(), &m.Wait, j.dryRun
+	q.Concurrency, q.Timeout, q.DryRun = m.Fanout, m.Timeout.Seconds(), j.dryRun
+	q.Wait = new(m.Wait || j.detach)
 	q.ExpectInUse = j.expected.Number()
 	job, err := m.createJob(ctx, j.api, q)
 	switch {

@@ -29,13 +29,24 @@ func jobAction(j *client.Job) string {
 	return ui.Plain(action)
 }
 
+// shownState is the word for the state of a job or of its node. A job that did not wait knows of no success.
+func shownState(j *client.Job, state string) string {
+	hasOperations := j.Verb == "power" || j.Verb == "provision"
+	leavesEarly := hasOperations && j.Wait != nil && !*j.Wait && !j.DryRun
+	if leavesEarly && state == "succeeded" {
+		return "accepted"
+	}
+	return state
+}
+
 func printJobs(out io.Writer, jobs []*client.Job, form string) error {
 	if form != "table" {
 		return ui.Print(out, append([]*client.Job{}, jobs...), form)
 	}
 	w := ui.NewTable("UUID", "Created", "User", "Action", "State", "Nodes", "Succeeded", "Failed")
 	for _, j := range jobs {
-		w.Add(j.UUID, j.CreatedAt.Format(time.RFC3339), ui.Plain(cmp.Or(j.User, "-")), jobAction(j), j.State, j.Counts.Total, j.Counts.Succeeded, j.Counts.Failed)
+		w.Add(j.UUID, j.CreatedAt.Format(time.RFC3339), ui.Plain(cmp.Or(j.User, "-")), jobAction(j),
+			shownState(j, j.State), j.Counts.Total, j.Counts.Succeeded, j.Counts.Failed)
 	}
 	return w.Print(out)
 }
@@ -56,7 +67,7 @@ func printJob(out io.Writer, j *client.Job, nodes []*client.JobNode, form string
 		{"job", j.UUID},
 		{"action", jobAction(j)},
 		{"selector", j.Selector},
-		{"state", j.State},
+		{"state", shownState(j, j.State)},
 		{"reason", j.Reason},
 		{"pace", jobPace(j)},
 		{"created", j.CreatedAt.Format(time.RFC3339)},
@@ -74,7 +85,7 @@ func printJob(out io.Writer, j *client.Job, nodes []*client.JobNode, form string
 	b.WriteByte('\n')
 	groups := batch.GroupJobNodes(nodes)
 	for _, end := range slices.Sorted(maps.Keys(groups)) {
-		fmt.Fprintf(&b, "%d %s: %s\n", len(groups[end]), end, ui.Plain(hostrange.Fold(groups[end])))
+		fmt.Fprintf(&b, "%d %s: %s\n", len(groups[end]), shownState(j, end), ui.Plain(hostrange.Fold(groups[end])))
 	}
 	_, err := io.WriteString(out, b.String())
 	return err
