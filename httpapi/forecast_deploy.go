@@ -22,7 +22,9 @@ const otherChecksum loss.NoticeKind = "other_checksum"
 // ofDeployment returns the loss of the message that a deployment or a rebuild would send.
 func (f forecast) ofDeployment(n *node.Node) (loss.Loss, error) {
 	ctx, _ := f.r.meta()
-	answer, m, err := f.r.caller().PlanInstallation(ctx, n, *f.deployment)
+	q := *f.deployment
+	q.Abridged = true
+	answer, m, err := f.r.caller().PlanInstallation(ctx, n, q)
 	if refusal, ok := errors.AsType[*node.Error](err); ok { // a plan groups the refusals that differ only in a UUID
 		refusal.Text = strings.Replace(refusal.Text, " "+n.Name+": ", " "+n.UUID+": ", 1)
 	}

@@ -133,6 +133,7 @@ func TestDeploymentInOneStep(t *testing.T) {
 	assert.Contains(t, info("n1"), "network_data")
 	assert.Regexp(t, `\na .* cached .*\nb .* absent `, succeeds(t, "image list"))
 	assert.Regexp(t, `(?s)active with this image already.*use "ferrite node rebuild"`, succeeds(t, "node deploy n1"+options))
+	assert.Regexp(t, "(?s)^1\n.*differs in hostname;", transcript("node deploy n1"+options+" --hostname other"))
 	assert.Contains(t, transcript("node deploy n1 --image b"), "left alone")
 	assert.Contains(t, transcript("node deploy n2"+options), "192.0.2.7 belongs to node n1")
 	assert.Regexp(t, `\ndhcp-host=[0-9a-f:]{17},id:\*,192.0.2.7 # n1\n$`, succeeds(t, "boot dnsmasq --boot-url http://b --tftp 192.0.2.1 --reservations"))

@@ -14,6 +14,7 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/quota"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/errcode"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -114,6 +115,9 @@ func (c Caller) installOnce(ctx context.Context, q Installation) (instance.Answe
 	}
 	defer release()
 
+	if c.HasFeature(clusterversion.RequestDigests) {
+		m.RequestDigests = q.Digests(n)
+	}
 	m.FailFlow = c.FailFlows && !c.Meta.DryRun && !q.Rebuild // a refused rebuild leaves its node active
 	c.Meta.If = VersionOf(n)
 	c.Tell("root_disk", answer.RootDisk)

@@ -42,7 +42,7 @@ the node's own, or else from DHCP. The bond is checked against the node's ports,
 The image is a name or a URL. "ferrite image create --help" describes URLs and checksums.
 
 Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
-active with this image counts as done, even with other keys, except with --detach. Nodes in maintenance, and those whose deploy
+active from the same request counts as done, except with --detach. Other active nodes, nodes in maintenance, and those whose deploy
 interface is fake or noop, are refused. One with deploy interface ramdisk boots its own kernel and ramdisk, not the image.
 
 With --image, --reinstall installs active nodes again, as "ferrite node rebuild" does: it overwrites their root disks and keeps
