@@ -4,8 +4,10 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
 
+	"ferrite/internal/clusterversion"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -30,7 +32,11 @@ func (r *request) beginMaintenance(m node.SetMaintenance) error {
 	if v := args["reason"]; v != nil && !ok {
 		return invalid("Invalid reason: wanted a string, found %s", wire.Shown(v))
 	}
+
 	m.Reason = reason
+	if r.inBatch() && r.s.site.HasFeature(clusterversion.HoldAuthors) {
+		m.Author = cmp.Or(r.user, "anonymous")
+	}
 	return r.maintenance(m)
 }
 

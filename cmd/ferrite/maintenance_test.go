@@ -4,6 +4,7 @@
 package main
 
 import (
+	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -47,4 +48,41 @@ func TestARacksMaintenanceNamesOtherHoldsAndLeavesMayBeInUse(t *testing.T) { // 
 		succeeds(t, "node maintenance off "+told)
 		assert.Contains(t, succeeds(t, "node list --fold --select maintenance=false"), "n[1-3]", told)
 	}
+}
+
+func TestAScriptEndsItsMaintenanceByItsLatestReason(t *testing.T) { // G3
+	slow.Costly(t)
+	conductorWithNodes(t, 3)
+	succeeds(t, "node maintenance on n3 --reason DIMM")
+
+	for _, way := range []string{"", " --wave-size 3"} {
+		succeeds(t, "node maintenance on n[1-3] --reason queued")
+		succeeds(t, "node maintenance on n[1-3] --reason flashing"+way)
+		assert.NotContains(t, transcript("node list --fold --select maintenance_reason=queued"), "n[1")
+		succeeds(t, "node maintenance off --select maintenance_reason=flashing"+way)
+		assert.Contains(t, succeeds(t, "node list --fold --select maintenance=false"), "n[1-2]\n")
+	}
+}
+
+func TestTheAdviceForMachinesThatMayBeInUseWorks(t *testing.T) { // G3
+	slow.Costly(t)
+	api, _ := conductorWithNodes(t, 2)
+	succeeds(t, "node provision manage n[1-2] --wait")
+	advice := regexp.MustCompile(`ferrite (node maintenance off) '(.*)'(.*)`)
+
+	for _, request := range []string{"node provision provide n[1-2] --wait", "node provision deploy n[1-2] --wait"} {
+		require.NoError(t, api.Suspect(t.Context(), "n1", "wrong serial"))
+		require.NoError(t, api.Suspect(t.Context(), "n2", "wrong serial"))
+		refused := transcript(request)
+		found := advice.FindStringSubmatch(refused)
+		require.NotNil(t, found, refused)
+		succeeds(t, found[1]+" "+found[2]+found[3])
+		succeeds(t, request)
+	}
+
+	succeeds(t, "node provision undeploy n1 --wait")
+	succeeds(t, "node power on n1 --wait")
+	require.NoError(t, api.Suspect(t.Context(), "n1", "it runs"))
+	require.ErrorContains(t, api.UnsetMaintenance(t.Context(), "n1"), `"ferrite node maintenance off n1"`)
+	succeeds(t, "node maintenance off n1")
 }

@@ -68,3 +68,23 @@ func TestARestoreMakesNoRecordThatWouldHideTheInventory(t *testing.T) { // D2, L
 	require.Equal(t, node.ErrorState, d.Node.ProvisionState)
 	require.Empty(t, d.Node.KnownDisks())
 }
+
+func TestTheHistoryNamesADiskThatLosesItsProtection(t *testing.T) { // D2
+	r := installed(t, node.Active)
+	r.n.Machine = withDisk(node.Active, node.DiskUsed).n.Machine
+	protect := func(entries ...any) (noted string) {
+		want := &node.Node{Properties: map[string]any{"skip_block_devices": entries}}
+		d, err := Step(r.env, r.n, node.UpdateNode{Base: r.n.Outer, Want: want, Changed: []string{"properties"}})
+		require.NoError(t, err)
+		r.n = d.Node
+		for _, entry := range d.History {
+			noted += entry.Event
+		}
+		return noted
+	}
+
+	unknown := map[string]any{"serial": "B"}
+	require.Empty(t, protect(map[string]any{"serial": "A"}, unknown))
+	require.Empty(t, protect(map[string]any{"name": "/dev/sda"}, unknown), "another entry protects the same disk")
+	require.Regexp(t, `no longer protects /dev/sda.*serial A.*; what matches {"serial":"B"}`, protect())
+}

@@ -148,3 +148,46 @@ func TestANoteIsKnownByItsKindAndOnlyInAnOldRecordByItsText(t *testing.T) {
 	assert.Empty(t, waiting.n.LastError)
 	assert.Zero(t, waiting.n.ErrorNote)
 }
+
+func TestARoutineRequestDoesNotFreeAMachineThatWasFoundRunning(t *testing.T) { // G3, L6
+	r := installed(t, node.Available)
+	r.send(node.SetMaintenance{On: true, Suspect: true, Reason: "it runs"})
+	try := func(m node.Msg, change func(*node.Node)) error {
+		n := r.n.Clone()
+		n.PowerState = node.PowerOn
+		change(n)
+		_, err := Step(r.env, n, m)
+		return err
+	}
+
+	require.NoError(t, try(node.SetMaintenance{EvenIfInUse: true}, func(*node.Node) {}))
+	patch := node.UpdateNode{Base: r.n.Outer, Want: &node.Node{}, Changed: []string{"maintenance"}}
+	for _, m := range []node.Msg{node.SetMaintenance{}, patch} {
+		for _, state := range []node.State{node.Available, node.Manageable, node.DeployFailed} {
+			require.ErrorContains(t, try(m, func(n *node.Node) { n.ProvisionState = state }), "found running")
+		}
+		for name, change := range map[string]func(*node.Node){
+			"off":      func(n *node.Node) { n.PowerState = node.PowerOff },
+			"adopted":  func(n *node.Node) { n.ProvisionState = node.Active },
+			"not read": func(n *node.Node) { n.Unread = true },
+			"enrolled": func(n *node.Node) { n.ProvisionState, n.Newcomer = node.Manageable, node.NewcomerRunning },
+		} {
+			require.NoError(t, try(m, change), name)
+		}
+	}
+}
+
+func TestOnlyOneUsersReasonsHaveALatestOne(t *testing.T) { // G3
+	r := installed(t, node.Available)
+	r.env.Meta.Batch = true
+	hold := func(author, reason string) string {
+		r.send(node.SetMaintenance{On: true, Reason: reason, Author: author})
+		return r.n.LatestOwnReason()
+	}
+
+	for _, reason := range []string{"queued", "flashing", "queued"} {
+		assert.Equal(t, reason, hold("ann", reason))
+	}
+	assert.Empty(t, hold("bob", "DIMM"))
+	assert.Empty(t, hold("ann", "testing"))
+}

@@ -32,7 +32,7 @@ func RoutineHold(nodes []*node.Node) (routine node.Hold) {
 			if h.Kind != node.HoldBatch {
 				continue
 			}
-			h = withoutSecrets(h)
+			h = asShown(h)
 			counts[h]++
 			if counts[h] > most {
 				most = counts[h]
@@ -49,8 +49,8 @@ func RoutineHold(nodes []*node.Node) (routine node.Hold) {
 func (m Maintenance) Notices(n *node.Node, withReasons bool) (all []Notice) {
 	refused := n.RefusesInBatch(m.Request) != nil
 	for _, h := range n.Holds() {
-		h = withoutSecrets(h)
-		if h == withoutSecrets(m.Routine) {
+		h = asShown(h)
+		if h == asShown(m.Routine) {
 			continue
 		}
 
@@ -73,7 +73,9 @@ func (m Maintenance) Notices(n *node.Node, withReasons bool) (all []Notice) {
 	return all
 }
 
-func withoutSecrets(h node.Hold) node.Hold {
+// asShown reduces a hold to what a plan shows and compares.
+func asShown(h node.Hold) node.Hold {
+	h.Author = ""
 	h.Reason = redact.URLSecrets(h.Reason)
 	return h
 }

@@ -26,7 +26,9 @@ export async function sendAction({ verb, target, sets }: Action, row: Row, input
     case "provision":
       return request("PUT", `${path}/states/${verb}`, { target, ...inputs });
     case "maintenance":
-      return target === "on" ? request("PUT", `${path}/maintenance`, inputs) : request("DELETE", `${path}/maintenance`);
+      if (target === "on") return request("PUT", `${path}/maintenance`, inputs);
+      // As on the command line, whoever chooses one node has checked its machine.
+      return request("DELETE", `${path}/maintenance`, { even_if_in_use: true });
     case "patch":
       return request("PATCH", path, await patchOf(sets, [row], inputs));
     case "delete":

@@ -92,6 +92,8 @@ func obstacleStep(o client.Obstacle, names []string) string {
 		return ui.Plain(text)
 	case kind.IsFirmware(), kind == gate.Quarantined, kind.IsIdentity(): // a release takes one node, and so does --machine
 		return forNodes(text, names)
+	case kind == gate.Suspect:
+		return forNodes(strings.ReplaceAll(text, "NODE", "NODES --even-if-in-use"), names)
 	default:
 		return forNodes(strings.ReplaceAll(text, "NODE", "NODES"), names)
 	}

@@ -95,9 +95,11 @@ For several nodes or a selector, "on" keeps earlier reasons. "off" names them, a
 			if reason != "" {
 				job.Args = map[string]any{"reason": reason}
 			}
+			unset := api.UnsetMaintenanceEvenIfInUse // whoever names one node has checked its machine
 			switch {
 			case many && !evenIfInUse:
 				api = api.InBatch()
+				unset = api.UnsetMaintenance
 			case verb == "off" && (many || m.NeedsJob()):
 				job.Args = map[string]any{"even_if_in_use": true}
 			}
@@ -108,7 +110,7 @@ For several nodes or a selector, "on" keeps earlier reasons. "off" names them, a
 					if verb == "on" {
 						return api.SetMaintenance(ctx, name, reason)
 					}
-					return api.UnsetMaintenance(ctx, name)
+					return unset(ctx, name)
 				}), a)
 			})
 

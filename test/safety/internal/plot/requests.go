@@ -44,7 +44,8 @@ func (u *user) endMaintenance() {
 	if u.findsUnprovenTask() {
 		return
 	}
-	u.ask(timeline.Request{Text: "unset maintenance", Intent: timeline.EndsMaintenance}, node.SetMaintenance{})
+	r := timeline.Request{Text: "unset maintenance", Intent: timeline.EndsMaintenance}
+	u.ask(r, node.SetMaintenance{EvenIfInUse: true})
 }
 
 // findsUnprovenTask is the look at the BMC that the exception "update without an answer" asks for before maintenance is unset.

@@ -187,7 +187,8 @@ func (u *user) beginMaintenance(errand) bool {
 }
 
 func (u *user) endMaintenance() bool {
-	return u.request(timeline.Request{Text: "unset maintenance", Intent: timeline.EndsMaintenance}, http.MethodDelete, "/maintenance", nil)
+	r := timeline.Request{Text: "unset maintenance", Intent: timeline.EndsMaintenance}
+	return u.request(r, http.MethodDelete, "/maintenance", map[string]any{"even_if_in_use": true})
 }
 
 func (u *user) attach(vif world.VIF) bool {
