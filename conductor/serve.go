@@ -69,7 +69,8 @@ func (c *Conductor) makeAPI() error {
 		FullDisks:  c.fullDisks,
 		UserPeers:  c.userPeers, PolicyPeers: c.policyPeers,
 		TokenStore: &c.shelf, Lineage: c.lineage, Versions: versions{c}, DiskUsers: c.cfg.Direct.DiskUsers,
-		Holders: func(n *node.Node, i node.Identity) []*node.Node { return c.sharedBMCs.Holders(n, i) },
+		Receipts: &httpapi.Receipts{Store: &c.shelf, CreateJob: c.jobs.CreateOnce},
+		Holders:  func(n *node.Node, i node.Identity) []*node.Node { return c.sharedBMCs.Holders(n, i) },
 	})
 	if err != nil {
 		return err
@@ -137,6 +138,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	c.trust = keeper.Trust
 	c.stage.Store(serving)
 	c.spawn("API tokens", c.front.Load().KeepTokens)
+	c.spawn("idempotency keys", c.leading(c.front.Load().ExpireReceipts))
 	c.spawn("persons", c.front.Load().KeepPeople)
 	c.spawn("user files", c.front.Load().ReportUserFiles)
 	c.spawn("bulk jobs", (&bulk.Runner{

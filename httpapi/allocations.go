@@ -20,7 +20,7 @@ import (
 // allocations get their node in the background: a POST does not wait for it.
 var allocations = &resource[inventory.Allocation]{
 	path: "allocations", param: "{allocation}", rulePrefix: "allocation", ident: "allocation_ident", since: 52, old: notAllowed, patchSince: 57,
-	table: wire.Allocations, rules: inventory.AllocationRules,
+	table: wire.Allocations, rules: inventory.AllocationRules, keyed: true,
 	blank: func() *inventory.Allocation { return &inventory.Allocation{State: inventory.Allocating} },
 	check: checkAllocation,
 	find:  byName[inventory.Allocation]("allocation/"),

@@ -15,6 +15,7 @@ import (
 
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/receipts"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/errcode"
 	"ferrite/inventory"
@@ -40,6 +41,8 @@ func jobRoutes() []route {
 	return []route{{
 		method: post, path: "/x/bulk", rule: policy.Must("bulk:create"), handle: withJobs(createJob), rank: node.RankBulk, // each request of a job passes its own rule
 		doc: openapi.Call("Start a bulk job", http.StatusAccepted, openapi.Object(slices.Concat(job, options)...), progress),
+
+		keyed: true, replay: replayJob,
 	}, {
 		method: get, path: "/x/bulk", rule: policy.Must("bulk:get"), handle: withJobs(strict(listJobs)),
 		doc: openapi.OK("List bulk jobs", openapi.Object("jobs!", openapi.Array(progress)), "state", "limit"),
@@ -55,6 +58,8 @@ func jobRoutes() []route {
 	}, {
 		method: post, path: "/x/bulk/{job}/retry", rule: policy.Must("bulk:create"), handle: withJobs(retryJob), rank: node.RankBulk,
 		doc: openapi.Call("Retry the failed nodes of a job", http.StatusAccepted, openapi.Object(slices.Concat(options, []any{mixedModelsOption, "bool"})...), progress),
+
+		keyed: true, replay: replayJob,
 	}}
 }
 
@@ -175,6 +180,9 @@ func (r *request) prepareJob(job *inventory.Job, body string, args map[string]an
 			return invalid("Invalid uuid: wanted a UUID, found %s", wire.Shown(v))
 		}
 		job.UUID = strings.ToLower(id)
+		if _, exists := r.s.cfg.Jobs.Get(job.UUID); exists { // it may have changed what its selector finds
+			return errcode.Mark(errcode.JobExists, refuse(node.Exists, "A job with UUID %s already exists.", job.UUID))
+		}
 	}
 	caller, err := json.Marshal(r.asCreator())
 	if err != nil {
@@ -205,13 +213,22 @@ func (r *request) startJob(job *inventory.Job, body string, targets []inventory.
 		return err
 	}
 	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(targets), "dry_run", job.Spec.DryRun)
-	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
-	defer cancel()
-	if err := r.s.cfg.Jobs.Create(ctx, job, body, targets); err != nil {
+	if err := r.storeJob(job, body, targets); err != nil {
 		return err
 	}
 	r.location("/v1/x/bulk/" + job.UUID)
 	return r.marshal(http.StatusAccepted, wire.ShowJob(job))
+}
+
+func (r *request) storeJob(job *inventory.Job, body string, targets []inventory.JobTarget) error {
+	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	defer cancel()
+
+	if r.key == nil {
+		return r.s.cfg.Jobs.Create(ctx, job, body, targets)
+	}
+	receipt := r.key.Receipt(receipts.Answer{Location: "/v1/x/bulk/" + job.UUID, Created: job.UUID})
+	return r.s.cfg.Receipts.CreateJob(ctx, job, body, targets, receipt)
 }
 
 // cancelJob is POST /v1/x/bulk/{job}/cancel.

@@ -33,7 +33,7 @@ func (r *request) caller() ops.Caller {
 func (r *request) meta() (context.Context, node.Meta) {
 	return r.job.decorate(node.Meta{
 		By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition(),
-		Batch: r.inBatch(),
+		Batch: r.inBatch(), Receipt: r.receipt,
 	})
 }
 

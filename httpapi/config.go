@@ -118,6 +118,7 @@ type Config struct {
 
 	// Versions is asked by the routes of a feature that needs a cluster version above the floor.
 	Versions Versions
+	Receipts *Receipts // nil = idempotency keys are ignored
 
 	// Usage tells what the projects keep in Reader's store; nil = that is not bounded.
 	Usage persistence.UsageReader

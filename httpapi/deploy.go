@@ -30,9 +30,13 @@ func deployRoutes() []route {
 	return []route{{
 		method: post, path: deployPath, rule: policy.Must("node:set_provision_state"), handle: strict(installNode), asks: true, rank: node.RankCommand,
 		doc: openapi.Call("Deploy an image with SSH keys, root disk and address, or boot an installer", http.StatusAccepted, request, answer),
+
+		keyed: true,
 	}, {
 		method: post, path: rebuildPath, rule: policy.Must("node:set_provision_state"), handle: strict(installNode), asks: true, rank: node.RankCommand,
 		doc: openapi.Call("Rebuild a node with a new image or config drive", http.StatusAccepted, request, answer),
+
+		keyed: true,
 	}, {
 		method: get, path: "/x/images", rule: policy.Must("image:get"), handle: strict(withCatalog(listImages)),
 		doc: openapi.OK("List named images", openapi.For[imageList]("Images")),
@@ -149,7 +153,15 @@ func installNode(r *request) error {
 		return err
 	}
 
-	answer, err := install(context.Background(), r.caller(), n, q)
+	caller, keyed := r.caller(), r.key != nil && !q.DryRun
+	if keyed {
+		caller.ReceiptFor = r.deploymentReceipt
+	}
+
+	answer, err := install(context.Background(), caller, n, q)
+	if err == nil && keyed && answer.Unchanged {
+		err = r.storeAlone(r.deploymentReceipt(n.UUID, answer))
+	}
 	if err != nil {
 		return err
 	}

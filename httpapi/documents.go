@@ -43,6 +43,10 @@ func (s *Server) v1Document(r *request) error {
 	if m := r.method(); m != http.MethodGet && m != http.MethodHead {
 		return &wire.Refusal{Status: http.StatusMethodNotAllowed, Text: "The method " + m + " is not allowed for /v1: wanted GET or HEAD.", Allow: "GET, HEAD"}
 	}
+	if r.extended() {
+		r.header(headerIdempotency, s.keySupport())
+	}
+
 	b := append(r.buffer(), `{"id":"v1","links":[{"href":`...)
 	b = append(wire.AppendString(b, r.base+"/v1/"), `,"rel":"self"},{"href":"https://docs.openstack.org/ironic/latest/contributor/webapi.html","rel":"describedby","type":"text/html"}],`...)
 	b = append(b, `"media_types":{"base":"application/json","type":"application/vnd.openstack.ironic.v1+json"},"version":`...)

@@ -75,6 +75,7 @@ func (s *Server) finish(r *request, start time.Time) {
 		r.body = nil
 	}
 	r.ctx, r.route, r.conn, r.page = nil, nil, nil, nil
+	r.key, r.receipt = nil, nil
 	s.requests.Put(r)
 }
 
@@ -151,20 +152,31 @@ func (s *Server) answer(r *request) error {
 		}
 	}
 	if err := r.authorize(); err != nil {
-		return err
+		return r.replayOrRefuse(err)
 	}
 	if r.unread {
 		if err := r.readLargeBody(); err != nil {
 			return err
 		}
 	}
-	if r.slot, err = s.gate.Enter(r.rank(), s.cfg.ReadWait); err != nil {
+	if err := r.readKey(); err != nil {
+		return err
+	}
+	if r.key != nil {
+		return r.handleOnce()
+	}
+	return r.handle()
+}
+
+// handle runs the handler of an authorized request, in a work slot.
+func (r *request) handle() (err error) {
+	if r.slot, err = r.s.gate.Enter(r.rank(), r.s.cfg.ReadWait); err != nil {
 		return err
 	}
 	if err := r.checkIfMatch(); err != nil {
 		return err
 	}
-	return t.handle(r)
+	return r.route.handle(r)
 }
 
 // negotiate reads the version headers and sets those of the reply.

@@ -21,6 +21,7 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/listcache"
+	"ferrite/httpapi/internal/receipts"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -48,6 +49,9 @@ type request struct {
 	release func()       // gives back the room of a large body; nil = it has none
 	slot    limits.Slot
 	job     *jobCall // nil = a client sent it
+
+	key     *receipts.Request // nil = it has no idempotency key, or that is ignored
+	receipt *node.Receipt     // for the commit of its change; nil = none
 
 	who          policy.Principal     // roles and scope of the caller
 	facts        *policy.Token        // that who was bound with; nil = no policy file applies

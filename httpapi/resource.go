@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/receipts"
 	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/policy"
 	"ferrite/inventory"
@@ -36,6 +37,7 @@ type resource[T any] struct {
 
 	fieldsSince int  // minor since which ?fields= is known; 0 = as long as the resource
 	detail      bool // there is a /detail
+	keyed       bool // its POST honors an Idempotency-Key
 	detailSince int  // minor since which ?detail= is known, 0 = 43
 
 	blank func() *T                                         // initial value for POST; nil = the zero value
@@ -74,6 +76,8 @@ func (k *resource[T]) routes() []route {
 	all := append(k.listRoutes(route{path: collection, handle: strict(k.list), rank: node.RankBulk}, "List ", k.args...), route{
 		method: post, path: collection, rule: k.rule("create"), handle: strict(k.create), rank: node.RankBulk,
 		doc: openapi.Call("Create "+name, http.StatusCreated, openapi.Lazy(k.table.CreateSchema), item),
+
+		keyed: k.keyed, replay: k.replay,
 	}, route{
 		method: get, path: one, rule: k.rule("get"), handle: strict(k.show),
 		doc: openapi.OK("Show "+name, item, "fields"),
@@ -180,7 +184,15 @@ func (k *resource[T]) carry(r *request, rule *policy.Rule, old *T, m node.Msg) (
 func free[T any](r *request, rules *inventory.Resource[T], m node.Msg) (*T, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 	defer cancel()
-	done, err := r.s.cfg.Resources.Change(ctx, node.Meta{By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), If: r.forwardedPrecondition()}, rules.Change(m))
+
+	meta := node.Meta{
+		By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), If: r.forwardedPrecondition(),
+	}
+	if _, creates := m.(inventory.Create[T]); creates { // the same request may have to delete it again
+		meta.Receipt = r.receipt
+	}
+
+	done, err := r.s.cfg.Resources.Change(ctx, meta, rules.Change(m))
 	x, _ := done.(*T)
 	return x, err
 }
@@ -224,8 +236,12 @@ func (k *resource[T]) insert(r *request, body map[string]any) (*T, error) {
 		}
 	}
 
-	if id := k.rules.Head(x).UUID; *id == "" {
+	id := k.rules.Head(x).UUID
+	if *id == "" {
 		*id = uuid.NewString()
+	}
+	if r.key != nil {
+		r.receipt = r.key.Receipt(receipts.Answer{Location: "/v1/" + k.path + "/" + *id, Created: *id})
 	}
 	return k.carry(r, k.rule("create"), x, inventory.Create[T]{New: x})
 }

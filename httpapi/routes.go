@@ -50,6 +50,9 @@ type route struct {
 	detail bool        // the /detail of a list, which shows all fields
 	rank   node.Rank   // priority under overload
 	target versionFunc // the record that If-Match is about; nil = the node in the path, if there is one
+
+	keyed  bool                                // it honors an Idempotency-Key (R6)
+	replay func(r *request, uuid string) error // shows a repeat what the first request has created
 }
 
 // name is what metrics call the route.

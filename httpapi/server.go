@@ -44,6 +44,7 @@ type Server struct {
 	requests sync.Pool               // *request
 	markers  listcache.Markers
 	patches  limits.Turns[string] // by path
+	repeats  limits.Turns[string] // by the ID of a receipt
 	gate     *limits.Gate
 	quota    *quota.Quota
 	site     *ops.Site

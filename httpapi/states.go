@@ -30,9 +30,13 @@ func stateRoutes() []route {
 	}, {
 		method: put, path: "/nodes/{node}/states/power", rule: policy.Must("node:set_power_state"), handle: setPower, asks: true, rank: node.RankCommand,
 		doc: openapi.Accepted("Change the power state", openapi.Object("target!", openapi.Enum(powerTargets...), "timeout", "int")),
+
+		keyed: true,
 	}, {
 		method: put, path: provisionPath, rule: policy.Must("node:set_provision_state"), handle: setProvision, asks: true, rank: node.RankCommand,
 		doc: openapi.Accepted("Change the provision state", provision),
+
+		keyed: true,
 	}, {
 		method: put, path: "/nodes/{node}/states/raid", since: 12, old: notMine, rule: policy.Must("node:set_raid_state"), handle: withNode(setRaid), asks: true,
 		doc: openapi.NoContent("Set the target RAID configuration", wire.RAIDSchema()),
@@ -94,6 +98,7 @@ func setPower(r *request) error {
 	if !slices.Contains(powerTargets, target) {
 		return invalid("Invalid power state '%s': wanted one of %s.", text, prose.OneOf(powerTargets))
 	}
+	r.addStatesReceipt()
 	return r.start(n, m, "/states")
 }
 
@@ -172,6 +177,7 @@ func (r *request) provision(target string, args map[string]any) error {
 	m.FailFlow = r.failsFlows()
 
 	r.ctx.Request.ResetBody() // it may be a second copy of a large drive
+	r.addStatesReceipt()
 	ctx, _ := r.meta()
 	if err := r.caller().Provision(ctx, n, m); err != nil {
 		return err

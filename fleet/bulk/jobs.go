@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/internal/ctxtime"
 	"ferrite/internal/errcode"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -105,10 +106,44 @@ func (s *Jobs) Body(id string) (string, bool) {
 // Create stores a job and starts it; it fills in the job's state. The targets of a large job need several log entries,
 // and only the last one makes the job visible and lets it run.
 func (s *Jobs) Create(ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget) error {
+	return s.CreateOnce(ctx, job, body, targets, nil)
+}
+
+// CreateOnce is Create, and stores a receipt in the entry that starts the job (R6).
+func (s *Jobs) CreateOnce(
+	ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget, receipt *node.Receipt,
+) error {
+	for pause := 50 * time.Millisecond; ; pause *= 2 {
+		if err := s.tryCreate(ctx, job, body, targets, receipt); !isConflict(err) {
+			return err
+		}
+		// Another conductor creates or retries the same job. If it has finished by then, the next try is refused.
+		if !ctxtime.Sleep(ctx, pause) {
+			return ctx.Err()
+		}
+	}
+}
+
+func (s *Jobs) tryCreate(
+	ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget, receipt *node.Receipt,
+) error {
 	s.creating.Lock()
 	defer s.creating.Unlock()
-	if _, err := s.load(job.UUID); err == nil {
-		return errcode.Mark(errcode.JobExists, refuse(node.Exists, "A job with UUID %s already exists.", job.UUID))
+
+	j := stored{Job: job}
+	var tx persistence.Tx
+	if old, err := s.load(job.UUID); err == nil {
+		// A repeat replaces what its first request has left half-created, which could otherwise never start.
+		isOwnRemnant := old.State == inventory.JobCreating && old.User == job.User && old.Project == job.Project
+		if !isOwnRemnant {
+			return errcode.Mark(errcode.JobExists, refuse(node.Exists, "A job with UUID %s already exists.", job.UUID))
+		}
+		j.rev = old.rev
+		tx.DelPrefix = []persistence.Key{{Kind: persistence.KindJobTargets, ID: job.UUID + "/"}}
+	}
+
+	if err := persistence.RefuseRepeat(s.store, receipt); err != nil {
+		return err
 	}
 	if err := s.admit(job.Project); err != nil {
 		return errcode.Mark(errcode.TooManyJobs, err)
@@ -117,18 +152,22 @@ func (s *Jobs) Create(ctx context.Context, job *inventory.Job, body string, targ
 	if err != nil {
 		return err
 	}
+
 	job.State, job.Runner, job.Total, job.CreatedAt = inventory.JobCreating, s.self, len(targets), time.Now().UTC()
-	j := stored{Job: job}
 	for first := 0; first < len(targets); first += pageSize {
 		page := &inventory.JobTargets{Nodes: targets[first:min(first+pageSize, len(targets))]}
-		if err := s.save(ctx, &j, persistence.Tx{Put: []persistence.Put{{Key: pageKey(job.UUID, first), Value: page}}}); err != nil {
-			return createError(err)
+		tx.Put = []persistence.Put{{Key: pageKey(job.UUID, first), Value: page}}
+		if err := s.save(ctx, &j, tx); err != nil {
+			return err
 		}
+		tx = persistence.Tx{}
 	}
+
 	job.State = inventory.JobRunning
 	last.Put = append(last.Put, persistence.Put{Key: requestKey(job.UUID), Value: &inventory.JobRequest{UUID: job.UUID, Body: map[string]any{bodyKey: body}}})
+	persistence.AddReceipt(&last, receipt)
 	if err := s.save(ctx, &j, last); err != nil {
-		return createError(err)
+		return err
 	}
 	select {
 	case s.wake <- struct{}{}:
@@ -138,13 +177,6 @@ func (s *Jobs) Create(ctx context.Context, job *inventory.Job, body string, targ
 }
 
 func isConflict(err error) bool { return errors.As(err, new(*persistence.Conflict)) }
-
-func createError(err error) error {
-	if isConflict(err) {
-		return refuse(node.Conflict, "Another request created or retried the same job at the same time: list the jobs before trying again.")
-	}
-	return err
-}
 
 // markRetried returns the transaction that links a retry to its job. A second retry of the same job would repeat the first.
 func (s *Jobs) markRetried(retry *inventory.Job) (tx persistence.Tx, err error) {

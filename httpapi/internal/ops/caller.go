@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"time"
 
+	"ferrite/deploy/instance"
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/namedimages"
@@ -71,6 +72,9 @@ type Caller struct {
 	Token string               // of Keystone; "" = none, as in a job
 	Calls keystone.AccessRules // that the token is limited to
 	Meta  node.Meta            // goes with each message; it has a job's ticket, a precondition and the dry run
+
+	// ReceiptFor gives the receipt that a planned installation stores (R6); nil = the request has no idempotency key.
+	ReceiptFor func(nodeUUID string, planned instance.Answer) *node.Receipt
 }
 
 // Origin is the request or the job that a call comes from.

@@ -120,6 +120,9 @@ func (c Caller) installOnce(ctx context.Context, q Installation) (instance.Answe
 	}
 	m.FailFlow = c.FailFlows && !c.Meta.DryRun && !q.Rebuild // a refused rebuild leaves its node active
 	c.Meta.If = VersionOf(n)
+	if c.ReceiptFor != nil {
+		c.Meta.Receipt = c.ReceiptFor(n.UUID, answer)
+	}
 	c.Tell("root_disk", answer.RootDisk)
 	if m.Changes != nil {
 		c.Tell("fields", strings.Join(m.Changes.Changed, ","))

@@ -1,0 +1,115 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package receipts
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"ferrite/internal/errcode"
+	"ferrite/inventory/wire"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// Bounds of size, in bytes.
+const (
+	MaxKey  = 255
+	MaxBody = 4 << 10 // of an Answer
+)
+
+// ErrInProgress refuses a repeat that has waited in vain for the first request.
+var ErrInProgress = &wire.Refusal{
+	Status: http.StatusConflict, Code: errcode.KeyInProgress,
+	Text: "The first request with this Idempotency-Key has not ended: send it again later.",
+}
+
+var (
+	errInvalid = &wire.Refusal{
+		Status: http.StatusBadRequest, Code: errcode.KeyInvalid,
+		Text: fmt.Sprintf("Invalid Idempotency-Key: wanted one header with 1 to %d bytes, such as a UUID.", MaxKey),
+	}
+	errReused = &wire.Refusal{
+		Status: http.StatusUnprocessableEntity, Code: errcode.KeyReused,
+		Text: "This Idempotency-Key was used with another path or body: choose a new key for each request.",
+	}
+)
+
+// ParseKey reads the values of the header. The draft puts a key in quotes, but many clients leave them out.
+func ParseKey(values [][]byte) (string, error) {
+	if len(values) != 1 {
+		return "", errInvalid
+	}
+
+	key := bytes.Trim(values[0], `"`)
+	if len(key) == 0 || len(key) > MaxKey {
+		return "", errInvalid
+	}
+	return string(key), nil
+}
+
+// Digest identifies a list of texts.
+func Digest[T string | []byte](parts ...T) string {
+	hash := sha256.New()
+	for _, part := range parts {
+		hash.Write(binary.AppendUvarint(nil, uint64(len(part))))
+		hash.Write([]byte(part))
+	}
+	return base64.RawURLEncoding.EncodeToString(hash.Sum(nil))
+}
+
+// Request is a request with a key.
+type Request struct {
+	ID, Account string // as in node.Receipt
+	Digest      string // of all that a repeat must have in common with it
+	RequestID   string // differs for each repeat
+}
+
+// Answer is what a request gets if it is carried out. The names of its fields are stored.
+type Answer struct {
+	Status   int             `json:",omitzero"`
+	Location string          `json:",omitzero"` // a path
+	Body     json.RawMessage `json:",omitzero"`
+	Created  string          `json:",omitzero"` // the UUID of a job or an allocation, whose route gives status and body
+}
+
+// First is the content of a receipt: the request that was carried out, and its answer.
+type First struct {
+	Digest, RequestID string
+	Answer
+}
+
+// Receipt returns what the commit of the request must store.
+func (q *Request) Receipt(a Answer) *node.Receipt {
+	content, _ := json.Marshal(First{q.Digest, q.RequestID, a}) // the body comes from the same encoder
+	return &node.Receipt{ID: q.ID, Account: q.Account, Content: string(content)}
+}
+
+// First returns the request that was carried out under the key of q, or nil. It refuses q if that was another one.
+func (q *Request) First(store persistence.Reader) (*First, error) {
+	content, found := persistence.ReadReceipt(store, q.ID)
+	if !found {
+		return nil, nil
+	}
+
+	var first First
+	if err := json.Unmarshal([]byte(content), &first); err != nil {
+		return nil, fmt.Errorf("the receipt of this Idempotency-Key cannot be read: %w", err)
+	}
+	if first.Digest != q.Digest {
+		return nil, errReused
+	}
+	return &first, nil
+}
+
+// Gone refuses a repeat whose job or allocation has been deleted.
+func Gone(title, uuid string) error {
+	return &wire.Refusal{Status: http.StatusGone, Code: errcode.KeyResultGone, Text: fmt.Sprintf(
+		"%s %s was created with this Idempotency-Key, and has been deleted: use a new key for a new one.", title, uuid)}
+}
