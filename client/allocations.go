@@ -34,7 +34,7 @@ func (c *Client) CreateAllocation(ctx context.Context, a Allocation) (*Allocatio
 	}
 
 	out := new(Allocation)
-	if err := c.call(ctx, http.MethodPost, "/v1/allocations", a, out); err != nil {
+	if err := c.keyed(ctx).call(ctx, http.MethodPost, "/v1/allocations", a, out); err != nil {
 		return nil, err
 	}
 	return out, nil

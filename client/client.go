@@ -15,6 +15,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"ferrite/internal/errcode"
@@ -59,6 +60,11 @@ type Client struct {
 	fallback []string
 	ifMatch  string
 	batch    bool
+
+	support *atomic.Pointer[keySupport] // shared with the clients that are derived from it
+	ownKey  string                      // of IdempotencyKey
+	key     string                      // that this call sends; see keyed
+	repeats bool                        // that key is honored
 }
 
 // Option changes a Client in New.
@@ -85,7 +91,7 @@ func WithRetry(tries int, pause time.Duration) Option {
 }
 
 // WithFallback names further conductors of the same cluster; their URLs may differ from the first in host and port only. A request
-// moves on when it gets no connection, and a GET also after a broken connection or a 503. No change is sent twice.
+// moves on when it gets no connection, and a GET also after a broken connection or a 503. No change is made twice.
 func WithFallback(urls ...string) Option { return func(c *Client) { c.fallback = urls } }
 
 // WithExtensions requests Ferrite's node fields beyond Ironic's API, like power_confirmed_at. RawNode and RawNodes return them.
@@ -108,6 +114,7 @@ func WithUserAgent(a string) Option { return func(c *Client) { c.agent = a } }
 // A base that is no URL is reported by the first call.
 func New(base string, opts ...Option) *Client {
 	c := &Client{version: DefaultVersion, agent: "ferrite-client", tries: 1, poll: defaultPoll}
+	c.support = new(atomic.Pointer[keySupport])
 	u, err := url.Parse(strings.TrimSuffix(strings.TrimRight(base, "/"), "/v1"))
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		c.baseErr = fmt.Errorf("API address: wanted http://host:port or https://host:port, found %q", base)
@@ -171,7 +178,7 @@ func (c *Client) call(ctx context.Context, method, path string, in, out any) err
 		}
 	}
 	for try := 1; ; try++ {
-		err := c.once(ctx, method, path, body, out)
+		err := c.send(ctx, method, path, body, out)
 		if err == nil || try >= c.tries || !again(err) {
 			return err
 		}
@@ -232,6 +239,9 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	if c.ifMatch != "" && method != http.MethodGet {
 		q.Header.Set("If-Match", c.ifMatch)
 	}
+	if c.key != "" {
+		q.Header[headerKey] = []string{strconv.QuoteToASCII(c.key)}
+	}
 	c.sign(q)
 	r, err := c.httpFor(len(body)).Do(q)
 	if err != nil {
@@ -248,6 +258,10 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	case r.StatusCode >= http.StatusMultipleChoices:
 		return readError(method, path, r, b)
 	case out == nil:
+		return nil
+	}
+	if header, ok := out.(*http.Header); ok {
+		*header = r.Header
 		return nil
 	}
 	if raw, ok := out.(*rawAnswer); ok {

@@ -38,6 +38,9 @@ func newService(t *testing.T, answer func(n int, r *http.Request) (int, string))
 	t.Helper()
 	s := &service{}
 	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/v1" { // like Ironic, it says nothing about idempotency keys
+			return
+		}
 		b, _ := io.ReadAll(r.Body)
 		user, password, _ := r.BasicAuth()
 		s.mu.Lock()

@@ -105,7 +105,7 @@ type Deployed struct {
 // somebody else has changed the node meanwhile, and that nothing was begun.
 func (c *Client) Deploy(ctx context.Context, ident string, d Deployment) (*Deployed, error) {
 	out := new(Deployed)
-	if err := c.call(ctx, http.MethodPost, "/v1/x/nodes/"+url.PathEscape(ident)+"/deploy", d, out); err != nil {
+	if err := c.keyed(ctx).call(ctx, http.MethodPost, extensionPath(ident, "deploy"), d, out); err != nil {
 		return nil, err
 	}
 	return out, nil

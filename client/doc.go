@@ -23,4 +23,7 @@
 // API's four forms of error it came in. Requests that found the node locked (409) or the service short of workers (503)
 // are retried only when WithRetry asks for it. The Wait calls end with an error that says what was wanted, what was
 // found and the node's last_error, as soon as it is clear that the wanted state will not come.
+//
+// If the whole cluster honors idempotency keys, power and provision requests, deployments, jobs and allocations carry
+// one, and are repeated for 20 seconds after a lost answer. A read whose answer is lost is sent up to six times.
 package client

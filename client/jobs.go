@@ -108,16 +108,19 @@ func (c *Client) job(ctx context.Context, method, path string, in any) (*Job, er
 	return &j, nil
 }
 
-// identify gives a new job a UUID, so that WithRetry cannot start it twice.
-func (o *JobOptions) identify() {
-	if o.UUID == "" {
+// identify gives a new job a UUID, so that WithRetry cannot start it twice. A key of the caller's does that too, and
+// needs the same body in each call.
+func (c *Client) identify(o *JobOptions) {
+	hasOwnKey := c.repeats && c.ownKey != ""
+	if o.UUID == "" && !hasOwnKey {
 		o.UUID = uuid.NewString()
 	}
 }
 
 // CreateJob starts a bulk job.
 func (c *Client) CreateJob(ctx context.Context, q JobRequest) (*Job, error) {
-	q.identify()
+	c = c.keyed(ctx)
+	c.identify(&q.JobOptions)
 	return c.job(ctx, http.MethodPost, jobsPath, q.body())
 }
 
@@ -154,7 +157,8 @@ func (c *Client) CancelJob(ctx context.Context, id string) (*Job, error) {
 
 // RetryJob starts a new job for the failed and skipped nodes of a finished one.
 func (c *Client) RetryJob(ctx context.Context, id string, o JobOptions) (*Job, error) {
-	o.identify()
+	c = c.keyed(ctx)
+	c.identify(&o)
 	return c.job(ctx, http.MethodPost, jobPath(id)+"/retry", o)
 }
 

@@ -116,10 +116,12 @@ type PlanMember struct {
 	Serials []string `json:"serials"` // in the order of the group's Disks
 }
 
+const planPath = "/v1/x/plan"
+
 // Plan returns what the job would cost, and starts nothing. It needs the rights that the job's single requests need, and ignores the
 // job's pace.
 func (c *Client) Plan(ctx context.Context, q JobRequest) (*Plan, error) {
-	return c.plan(ctx, http.MethodPost, "/v1/x/plan", q.body())
+	return c.plan(ctx, http.MethodPost, planPath, q.body())
 }
 
 // JobPlan returns what a job's request would cost its nodes as they are now: the losses of a dry run. With states, it covers only the

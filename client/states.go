@@ -27,7 +27,7 @@ func (c *Client) SetProvisionWith(ctx context.Context, ident, verb string, more 
 	for k, v := range more {
 		body[k] = v
 	}
-	return c.call(ctx, http.MethodPut, nodePath(ident, "states", "provision"), body, nil)
+	return c.keyed(ctx).call(ctx, http.MethodPut, nodePath(ident, "states", "provision"), body, nil)
 }
 
 // WaitProvision polls a node until it is in the wanted provision state and returns it. It gives up as soon as the
@@ -55,7 +55,7 @@ func (c *Client) SetPower(ctx context.Context, ident string, target node.PowerSt
 	if timeout > 0 {
 		body["timeout"] = int(max(timeout/time.Second, 1))
 	}
-	return c.call(ctx, http.MethodPut, nodePath(ident, "states", "power"), body, nil)
+	return c.keyed(ctx).call(ctx, http.MethodPut, nodePath(ident, "states", "power"), body, nil)
 }
 
 // WaitPower polls a node until no power change is under way and its power is as wanted, and returns it. It gives up
