@@ -110,7 +110,7 @@ func TestAJobThatDoesNotWaitIsOnlyAccepted(t *testing.T) {
 	s := newSite(t, 1).enroll(2, 2)
 	s.call("POST", "x/bulk", object{"uuid": id, "selector": "r1n1", "verb": "power", "target": "power on", "wait": false})
 
-	p := browse(t, s.url()+"/ui/#job/"+id)
+	p := browse(t, s.url()+"/ui/#job="+id)
 	p.sees(".sheet .entry", "1 accepted")
 	p.sees(".sheet tbody", "accepted")
 }
