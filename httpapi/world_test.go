@@ -309,6 +309,9 @@ func (w *world) do(method, path, body string, headers ...string) answer {
 	if err != nil {
 		w.t.Fatalf("%s %s: %v", method, path, err)
 	}
+	if resp.StatusCode >= 400 && strings.HasPrefix(path, "/v1") && resp.Header.Get("Ferrite-Error-Code") == "" {
+		w.t.Errorf("%s %s: the refusal has no code: %s", method, path, data)
+	}
 	a := answer{Response: resp, text: string(data)}
 	if len(data) > 0 && resp.Header.Get("Content-Type") == "application/json" {
 		if err := json.Unmarshal(data, &a.body); err != nil {

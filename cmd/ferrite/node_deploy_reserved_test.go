@@ -29,7 +29,7 @@ func TestASelectorDeploysNoReservedNode(t *testing.T) {
 
 	_, listed, _ := ferrite(strings.Fields("node deploy --select n[1-2] --image a --dry-run -o json")...)
 	assert.JSONEq(t, `[{"node": "n2", "ok": true, "end": "would be deployed"},
-		{"node": "n1", "ok": false, "left_out": true, "error": "It is reserved as train-1."}]`, listed)
+		{"node": "n1", "ok": false, "left_out": true, "code": "reserved", "retry": "no", "error": "It is reserved as train-1."}]`, listed)
 	assert.Contains(t, succeeds(t, "node deploy --select n* --image a --allow reserved --dry-run"), "would be deployed: n[1-3]")
 
 	deployment := map[string]any{"deployment": client.Deployment{Image: "a"}}

@@ -51,16 +51,16 @@ export const brief = (row: Row, message: string) =>
       .replace(/During sync_power_state, .{1,300}? Error: /g, ""),
   );
 
-const isSilent = (row: Row, problem: string) => row.fault === "power failure" && problem.includes("no answer");
+/** The cause under which the conductor lists a silent BMC among the problems. */
+const SILENT = "BMC: does not answer";
+
+const isSilent = (row: Row) => row.fault === "power failure" && row.causes.includes(SILENT);
 
 /** Puts the cause before the power sync's long account of a silent BMC. */
-export const causeFirst = (row: Row, problem: string) =>
-  isSilent(row, problem) ? `The BMC does not answer. Details: ${problem}` : problem;
+export const causeFirst = (row: Row, problem: string) => (isSilent(row) ? `The BMC does not answer. Details: ${problem}` : problem);
 
 /** Reduces a problem to the words that other nodes with the same cause share. */
 function gist(row: Row, problem: string): string {
-  // The rest of the message depends on what the BMC was being asked when it fell silent.
-  if (isSilent(row, problem)) return "no answer";
   if (problem === alarmOf(row)) return problem;
   const words = brief(row, problem).split(/[^\w-]+/);
   return words.filter((word) => word !== row.name && !/\d/.test(word)).join(" ");
@@ -70,8 +70,10 @@ const causes = new WeakMap<Row, { problem: string; cause: string }>();
 
 /** Returns a short ID that is equal for problems that differ only in node name, UUIDs and numbers. */
 export function causeOf(row: Row): string {
-  const problem = problemOf(row);
-  if (!problem) return "";
+  const message = problemOf(row);
+  if (!message) return "";
+  // A silent BMC's message depends on what it was being asked.
+  const problem = isSilent(row) ? "no answer" : message;
   const known = causes.get(row);
   if (known?.problem === problem) return known.cause;
   let hash = 0;

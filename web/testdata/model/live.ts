@@ -84,8 +84,8 @@ test("numbers are formatted as Intl formats them", () => {
 });
 
 test("silent BMCs share a line whatever they were asked, and broken machines only with their cause", () => {
-  const silent = ["no answer", "no answer to a ping", "login: no answer"].map((last_error) =>
-    node("n", { fault: "power failure", last_error }),
+  const silent = ["no answer", "no answer to a ping", "i/o timeout"].map((last_error) =>
+    Object.assign(node("n", { fault: "power failure", last_error }), { causes: ["BMC: does not answer"] }),
   );
   const sensed = [2, 2, 2, 1].map((n) => Object.assign(node("n"), { health: "critical", alarms: [`Power supply ${n}: input lost`] }));
   equal(

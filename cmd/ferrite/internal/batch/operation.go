@@ -13,6 +13,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/errcode"
 	"ferrite/internal/hostrange"
 )
 
@@ -40,13 +41,14 @@ func (m *Runner) Offer(api *client.Client, o Operation) {
 // InsistsOnJob reports whether a flag was given for which nothing can stand in.
 func (m *Runner) InsistsOnJob() bool { return m.job.detach || m.job.expected.stated != nil }
 
-// LeaveOut returns names without the nodes of a notice. JSON and YAML list those too, but they do not make the command fail.
+// LeaveOut returns names without the reserved nodes of a notice. JSON and YAML list those too, but they do not make the command fail.
 func (m *Runner) LeaveOut(log io.Writer, names []string, notice client.PlanNotice) []string {
 	fmt.Fprintln(log, "Left out,", ui.Plain(notice.Sentence))
 	_, why, _ := strings.Cut(notice.Sentence, ": ")
 	nodes, _ := hostrange.Expand(notice.Nodes, maxTargets) // those of a list that was cut refuse their own requests
+	reserved := cmdutil.Cause{Code: errcode.Reserved, Retry: errcode.No}
 	for _, name := range nodes {
-		m.leftOut = append(m.leftOut, nodeResult{Node: name, Error: why, Cause: skipped, LeftOut: true})
+		m.leftOut = append(m.leftOut, nodeResult{Node: name, Error: why, Cause: reserved, LeftOut: true})
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(nodes, name) })
 }

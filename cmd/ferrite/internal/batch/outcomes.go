@@ -63,8 +63,6 @@ func (o *outcomes) skip(reason string, names ...string) {
 	o.failed += len(names)
 }
 
-var skipped = cmdutil.Cause{Code: errcode.Skipped, Retry: errcode.No}
-
 // causeOf says why a node has not succeeded.
 func (o *outcomes) causeOf(name string) cmdutil.Cause {
 	o.mu.Lock()
@@ -72,7 +70,7 @@ func (o *outcomes) causeOf(name string) cmdutil.Cause {
 	if err := o.errs[name]; err != nil {
 		return cmdutil.CauseOf(err)
 	}
-	return skipped
+	return cmdutil.Cause{Code: errcode.Skipped, Retry: errcode.No}
 }
 
 // failures counts the nodes that have failed or were skipped.

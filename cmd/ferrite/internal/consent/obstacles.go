@@ -10,6 +10,7 @@ import (
 	"ferrite/client"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
+	"ferrite/internal/errcode"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/plantext"
 	"ferrite/internal/prose"
@@ -30,7 +31,7 @@ func describeObstacles(plan *client.Plan) string {
 
 // Obstructed is a node whose obstacles a dry run has listed.
 type Obstructed struct {
-	Code    string // the kind of its most serious obstacle
+	Code    string // the error code of its most serious obstacle
 	Refused bool   // otherwise they may end before the request arrives
 }
 
@@ -40,9 +41,15 @@ func nodesWithObstacles(plan *client.Plan) map[string]Obstructed {
 		if len(g.Obstacles) == 0 {
 			continue
 		}
+
+		code := g.Obstacles[0].Kind
+		if code == "operation" { // the only kind that is no error code
+			code = errcode.Busy
+		}
+
 		names, _ := hostrange.Expand(g.Nodes, g.Count) // a list that was cut names none
 		for _, name := range names {
-			all[name] = Obstructed{Code: g.Obstacles[0].Kind, Refused: g.Refusal != ""}
+			all[name] = Obstructed{Code: code, Refused: g.Refusal != ""}
 		}
 	}
 	return all

@@ -1,0 +1,45 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/client"
+)
+
+func TestAFailedCommandPrintsOneDocumentWithItsCode(t *testing.T) {
+	api, _ := conductorWithNodes(t, 2)
+	succeeds(t, "node provision manage n2 --wait")
+	succeeds(t, "node provision adopt n2 --wait --yes")
+
+	for line, want := range map[string]string{
+		"node provision provide n1":                          "wrong_state",
+		"node provision provide n1 --wave-size 1":            "wrong_state",
+		"node power on n1 --fanout 0":                        "usage",
+		"node power on --select x*":                          "no_match",
+		"node provision undeploy n2 --yes --expect-in-use 0": "in_use_exceeded",
+		"node show n3":                                       "not_found",
+		"node list --fields serail":                          "unknown_field",
+		"node deploy n1 --image none":                        "unknown_image",
+		"allocation create a --resource-class none":          "no_free_machine",
+	} {
+		exit, out, errOut := ferrite(strings.Fields(line + " -o json")...)
+		assert.NotZero(t, exit, line)
+		assert.True(t, json.Valid([]byte(out)), "%s: %s", line, out)
+		assert.Contains(t, out, `"code": "`+want+`"`, "%s: %s", line, errOut)
+	}
+
+	q := client.JobRequest{Selector: "n1", Verb: "maintenance", Target: "on"}
+	job, err := api.CreateJob(t.Context(), q)
+	require.NoError(t, err)
+	q.UUID = job.UUID
+	_, err = api.CreateJob(t.Context(), q)
+	assert.Equal(t, "job_exists", client.CodeOf(err))
+}

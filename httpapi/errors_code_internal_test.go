@@ -1,0 +1,53 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/cluster/command"
+	"ferrite/httpapi/internal/limits"
+	"ferrite/inventory/wire"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+func TestACodeComesFromTheTypeOfItsCause(t *testing.T) {
+	for want, err := range map[string]error{
+		"not_done":        persistence.ErrNoQuorum,
+		"outcome_unknown": context.DeadlineExceeded,
+		"unavailable":     persistence.ErrDiskLow,
+		"already_exists":  &persistence.NotUnique{},
+		"overloaded":      &wire.Refusal{Status: 503, Reason: limits.ReasonBusy},
+		"internal":        errors.New("in maintenance"),
+	} {
+		assert.Equal(t, want, codeOf(fmt.Errorf("wrapped: %w", err)))
+	}
+}
+
+func TestACodeSurvivesForwarding(t *testing.T) {
+	for want, refusal := range map[string]*node.Error{
+		"protected": {Kind: node.Forbidden, Code: "protected"},
+
+		// A conductor of 0.6.0 sends no code.
+		"forbidden":       {Kind: node.Forbidden},
+		"busy":            {Kind: node.Conflict, InTransition: true},
+		"overloaded":      {Kind: node.Unavailable, Ahead: 3, Outcome: node.NotDone},
+		"outcome_unknown": {Kind: node.Unavailable, Outcome: node.NotKnown},
+		"teardown_limit":  {Kind: node.Unavailable, Limit: node.TeardownLimit},
+	} {
+		sent, err := command.EncodeReply(command.Reply{Err: refusal})
+		require.NoError(t, err)
+		reply, err := command.DecodeReply(sent)
+		require.NoError(t, err)
+
+		assert.Equal(t, want, codeOf(reply.Err))
+	}
+}
