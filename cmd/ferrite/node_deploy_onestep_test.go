@@ -238,3 +238,22 @@ func TestADryRunOfADeploymentFailsAtAnObstacle(t *testing.T) {
 	assert.Contains(t, out, "would be deployed: n3")
 	assert.NotRegexp(t, `n1 [^\n]*fail`, out, "it has the image already")
 }
+
+func TestARepeatedConfigDriveIsRecognized(t *testing.T) {
+	slow.Test(t, "simulated machines boot three times")
+	inspectedRack(t)
+	const line = "node deploy n1 --image a --config-drive user-data --wait"
+	require.NoError(t, os.WriteFile("user-data", []byte("#cloud-config\nhostname: a\n"), 0o600))
+	succeeds(t, line)
+	for _, way := range []string{"", " --wave-size 1", " --dry-run"} {
+		assert.Contains(t, succeeds(t, line+way), "already")
+	}
+
+	require.NoError(t, os.WriteFile("user-data", []byte("#cloud-config\nhostname: b\n"), 0o600))
+	assert.Regexp(t, "(?s)^1\n.*differs in configdrive;", transcript(line))
+	succeeds(t, line+" --reinstall")
+	assert.Contains(t, succeeds(t, line), "already")
+
+	succeeds(t, "node undeploy n1 --wait")
+	assert.NotContains(t, succeeds(t, "node show n1 -o json"), "digests")
+}

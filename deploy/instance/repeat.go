@@ -14,7 +14,6 @@ import (
 	"slices"
 	"strings"
 
-	"ferrite/deploy/configdrive"
 	"ferrite/internal/errcode"
 	"ferrite/node"
 )
@@ -23,7 +22,7 @@ import (
 // stored as a URL's query, so their names and their calculation must not change.
 
 // digests has the fields that the request gives, without the image or the installer's files, which the node shows.
-func (q Request) digests(n *node.Node) url.Values {
+func (q Request) digests() url.Values {
 	keys, _ := ParseKeys(q.SSHKeys) // Check has refused bad ones
 	slices.Sort(keys)
 	installer := cmp.Or(q.Installer, &Installer{})
@@ -31,7 +30,7 @@ func (q Request) digests(n *node.Node) url.Values {
 	all := url.Values{}
 	for field, value := range map[string]any{
 		"hostname": cmp.Or(q.Hostname, nodeName), // with it, no record is empty
-		"ssh_keys": strings.Join(keys, "\n"), "user_data": q.UserData, "configdrive": q.packedDrive(n),
+		"ssh_keys": strings.Join(keys, "\n"), "user_data": q.UserData, "configdrive": q.Configdrive,
 		"root_disk": q.RootDisk, "ip": q.IP, "gateway": q.Gateway, "dns": q.DNS, "mac": q.MAC,
 		"bond": q.Bond, "bond_mode": q.BondMode, "vlan": q.VLAN,
 		"kernel_arguments": installer.Arguments, "answer_file": hex.EncodeToString(installer.AnswerFile),
@@ -46,23 +45,6 @@ func (q Request) digests(n *node.Node) url.Values {
 	return all
 }
 
-// mostPackedBytes is more than a job takes of a config drive.
-const mostPackedBytes = 1 << 20
-
-// packedDrive gives the user's own drive one form: the command sends its parts in a job, and otherwise packs them.
-func (q Request) packedDrive(n *node.Node) any {
-	parts, hasParts := q.Configdrive.(map[string]any)
-	if !hasParts || len(fmt.Sprint(parts)) > mostPackedBytes {
-		return q.Configdrive
-	}
-
-	packed, err := configdrive.Pack(parts, configdrive.Node{UUID: n.UUID, Name: n.Name})
-	if err != nil {
-		return parts
-	}
-	return packed
-}
-
 // storedDigests returns those of a node's instance. One from Ironic's requests or from before 0.7.0 has none.
 func storedDigests(n *node.Node) url.Values {
 	all, _ := url.ParseQuery(node.Text(n.DriverInternalInfo[node.RequestDigestsKey])) // Digests has written it
@@ -72,7 +54,7 @@ func storedDigests(n *node.Node) url.Values {
 // Digests returns what a node keeps of the request; "" = nothing new. What a rebuild leaves as it is keeps its digest.
 func (q Request) Digests(n *node.Node) string {
 	if !q.Rebuild {
-		return q.digests(n).Encode()
+		return q.digests().Encode()
 	}
 
 	all := storedDigests(n)
@@ -85,7 +67,7 @@ func (q Request) Digests(n *node.Node) string {
 		all.Del("ssh_keys")
 		all.Del("user_data")
 		all.Del("configdrive")
-		maps.Copy(all, q.digests(n))
+		maps.Copy(all, q.digests())
 	}
 	return all.Encode()
 }
@@ -105,7 +87,7 @@ func (q Request) checkRepeat(image Image, n *node.Node) error {
 		fields = append(fields, "installer")
 	}
 	if !q.Abridged {
-		fields = append(fields, differences(first, q.digests(n))...)
+		fields = append(fields, differences(first, q.digests())...)
 	}
 	if len(fields) == 0 {
 		return nil

@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/deploy/configdrive"
 	"ferrite/internal/errcode"
 	"ferrite/node"
 )
@@ -59,13 +58,6 @@ func TestARebuildReplacesOnlyTheDigestsOfWhatItChanges(t *testing.T) {
 	first := Request{SSHKeys: key, RootDisk: "sdb"}
 	requireUnchanged(t, first, after(first, Request{Rebuild: true}))
 	requireUnchanged(t, Request{UserData: "#!", RootDisk: "sdb"}, after(first, Request{Rebuild: true, UserData: "#!"}))
-}
-
-func TestAPackedDriveEqualsItsParts(t *testing.T) {
-	parts := map[string]any{"user_data": "#!", "vendor_data": map[string]any{"a": "b"}}
-	packed, err := configdrive.Pack(parts, configdrive.Node{Name: machine().Name})
-	require.NoError(t, err)
-	requireUnchanged(t, Request{Configdrive: packed}, after(Request{Configdrive: parts}))
 }
 
 func TestStoredDigestsKeepTheirFormAndAreSecret(t *testing.T) { // L3

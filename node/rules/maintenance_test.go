@@ -25,6 +25,7 @@ func (r *replay) holdInBatch(reason string) {
 
 func TestABatchLeavesMayBeInUseAlone(t *testing.T) { // G3
 	r := installed(t, node.Manageable)
+	r.n.Newcomer = node.NewcomerRunning
 	r.send(node.SetMaintenance{On: true, Suspect: true, Reason: "wrong serial"})
 	r.holdInBatch("switch work")
 	assert.Equal(t, "wrong serial; switch work", r.n.MaintenanceReason)

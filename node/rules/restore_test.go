@@ -55,7 +55,7 @@ func TestAvailableMachineFoundRunningGoesIntoMaintenance(t *testing.T) { // L6
 			_, err = Step(s.tick(), s.n, node.SetProvision{Verb: "active"})
 			assert.Equal(t, c.running, err != nil, "%v", err)
 
-			s.step(node.SetMaintenance{}, false)
+			s.step(node.SetMaintenance{EvenIfInUse: true}, false)
 			s.n.PowerState = node.PowerOff
 			sync(node.PowerOn)(s)
 			assert.False(t, s.n.Maintenance, "only the first reading counts")

@@ -28,8 +28,7 @@ func (o Order) PlanJob() client.JobRequest {
 
 // Job returns the job that carries out the order, or why there is none.
 func (o Order) Job(names []string, detached bool) (client.JobRequest, error) {
-	parts, _ := o.Configdrive.(map[string]any)
-	if o.IP != "" || driveSize(o.Configdrive) > maxText || !utf8.ValidString(node.Text(parts["user_data"])) {
+	if o.IP != "" || o.needsPacking() {
 		return client.JobRequest{}, errors.New("a job takes neither --ip nor a large or binary --config-drive")
 	}
 
@@ -39,6 +38,13 @@ func (o Order) Job(names []string, detached bool) (client.JobRequest, error) {
 	q.SpareReserved = q.SpareReserved && !detached // the selector of a detached job leaves them out
 	q.Seen = o.seen(names...)
 	return jobOf(q), nil
+}
+
+// needsPacking reports whether the config drive is large or binary. Any other travels as it is, so that the conductor
+// can recognize a repeat: packing adds the time.
+func (o Order) needsPacking() bool {
+	parts, _ := o.Configdrive.(map[string]any)
+	return driveSize(o.Configdrive) > maxText || !utf8.ValidString(node.Text(parts["user_data"]))
 }
 
 func jobOf(q instance.Request) client.JobRequest {

@@ -51,7 +51,7 @@ func (o Order) Start(ctx context.Context, api *client.Client, name string) (*cli
 
 	q := o.Request
 	q.Seen = o.seen(name)
-	if n := o.nodes[name]; n != nil && q.Configdrive != nil { // it travels compressed
+	if n := o.nodes[name]; n != nil && o.needsPacking() {
 		q.Configdrive, err = configdrive.Pack(q.Configdrive, configdrive.Node{UUID: n.UUID, Name: n.Name})
 		if err != nil {
 			return nil, err
