@@ -38,7 +38,7 @@ func newService(t *testing.T, answer func(n int, r *http.Request) (int, string))
 	t.Helper()
 	s := &service{}
 	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/v1" { // like Ironic, it says nothing about idempotency keys
+		if r.URL.Path == "/v1" && r.Header.Get(headerExtensions) != "" { // like Ironic, it says nothing about idempotency keys
 			return
 		}
 		b, _ := io.ReadAll(r.Body)
@@ -290,7 +290,10 @@ func (h handlerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestRetryAfterIsBelieved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		asked := 0
-		s := handlerTransport(func(w http.ResponseWriter, _ *http.Request) {
+		s := handlerTransport(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodGet { // the question about idempotency keys
+				return
+			}
 			if asked++; asked == 1 {
 				w.Header().Set("Retry-After", "1")
 				w.WriteHeader(http.StatusServiceUnavailable)

@@ -47,7 +47,8 @@ func conductorWithNodes(t *testing.T, nodes int, changes ...func(*conductor.Conf
 // withoutJobs is a proxy that answers the routes of jobs with a status.
 func withoutJobs(t *testing.T, address string, status int) string {
 	t.Helper()
-	return without(t, address, "/v1/x/bulk", status)
+	noKeys := without(t, address, "/v1", http.StatusNotFound) // or a 502 would be repeated for 20 s
+	return without(t, noKeys, "/v1/x/bulk", status)
 }
 
 // transcript runs a command and returns its exit code and both outputs.

@@ -21,23 +21,27 @@ import (
 
 // The first write of each command gets 503. With an unknown outcome it has taken effect.
 func TestCommandsOutlastATakeover(t *testing.T) {
-	api, address := conductorWithNodes(t, 4)
+	api, address := conductorWithNodes(t, 5)
 	target, err := url.Parse(address)
 	require.NoError(t, err)
 	proxy := httputil.NewSingleHostReverseProxy(target)
 	proxy.Transport = &http.Transport{DisableKeepAlives: true}
 	for _, row := range []struct {
-		line     string
-		answer   error
-		repeated bool
+		line           string
+		answer         error
+		keys, repeated bool
 	}{
-		{"on n1", persistence.ErrUnknown, true},
-		{"reboot n2", persistence.ErrNoQuorum, true},
-		{"reboot n3", persistence.ErrUnknown, false},
-		{"reboot n4 --wave-size 1", persistence.ErrUnknown, true},
+		{"on n1", persistence.ErrUnknown, false, true},
+		{"reboot n2", persistence.ErrNoQuorum, false, true},
+		{"reboot n3", persistence.ErrUnknown, false, false},
+		{"reboot n5", persistence.ErrUnknown, true, true},
+		{"reboot n4 --wave-size 1", persistence.ErrUnknown, false, true},
 	} {
 		var writes atomic.Int32
 		unsteady := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/v1" && !row.keys {
+				r.Header.Del("Ferrite-Extensions") // the answer then says nothing about keys, like that of 0.6.0
+			}
 			reads := r.Method == http.MethodGet || r.URL.Path == "/v1/x/plan"
 			if reads || writes.Add(1) > 1 {
 				proxy.ServeHTTP(w, r)
