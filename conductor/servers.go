@@ -27,6 +27,7 @@ type apiServer interface {
 
 	KeepTokens(context.Context) error
 	KeepPeople(context.Context) error
+	ExpireReceipts(context.Context) error
 	ReportUserFiles(context.Context) error
 	UserFiles() []httpapi.UserFile
 
