@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
+	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/errcode"
 	"ferrite/internal/hostrange"
