@@ -88,6 +88,7 @@ GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lin
 
 lint: ## all code, tests too; it yields the CPU to tests that run beside it
 	nice -n 19 $(GOLANGCI_LINT) run ./...
+	cd terraform && nice -n 19 $(GOLANGCI_LINT) run ./...
 
 stories: ## rewrite the expected answers of the stories; read the diff
 	$(GO) test ./node/rules -run 'Stories|Answers' -rewrite
@@ -210,8 +211,23 @@ kubernetes: static ## a real kube-apiserver validates the manifests, and their c
 	scripts/test-deps kubernetes
 	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" KUBERNETES=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -exec 'unshare -n -m' -timeout 30m -count 1 -v ./test/kubernetes
 
+PROVIDER_HOME ?= $(HOME)
+PROVIDER_VERSION = $(shell sed -n 's/^const next = "\(.*\)"/\1/p' cmd/ferrite/version.go)
+PROVIDER_DIR = $(PROVIDER_HOME)/.terraform.d/plugins/localhost/ferrite/ferrite/$(PROVIDER_VERSION)/$(shell $(GO) env GOOS)_$(ARCH)
+
+.PHONY: provider opentofu
+provider: ## install the provider for Terraform and OpenTofu where "tofu init" finds it without a network
+	$(GO) build -C terraform -ldflags "-s -w" -o "$(PROVIDER_DIR)/terraform-provider-ferrite" .
+
+opentofu: export PROVIDER_HOME = $(CURDIR)/bin/provider
+opentofu: build ## OpenTofu uses the provider against a demo, while answers are lost and processes are killed; needs tofu or micromamba
+	scripts/test-deps opentofu
+	$(MAKE) provider
+	PATH="$$PATH:$(CURDIR)/bin/opentofu/bin" FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -C terraform -vet=off -timeout 20m -count 1 -v .
+
 tidy:
 	$(GO) mod tidy
+	$(GO) mod tidy -C terraform
 
 NFPM ?= $(GO) run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.43.0
 

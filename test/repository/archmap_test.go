@@ -60,6 +60,10 @@ var house = map[string]place{
 
 	"deploy/instance": {1, append([]string{"deploy/configdrive"}, rules...), "a user's deployment as a patch and a config drive, for the API and the command line alike"},
 
+	"terraform":                   {5, []string{"terraform/internal/machine", "terraform/internal/provider"}, "the provider's process"},
+	"terraform/internal/provider": {4, []string{"client", "node", "terraform/internal/machine"}, "plans and states; it knows Ferrite only by its API"},
+	"terraform/internal/machine":  {3, []string{"client", "node"}, "an instance's life through the API; it knows no plans"},
+
 	"openstack":          {0, []string{"internal/trust"}, "sign-in, catalog and retries for any service of a cloud; it knows no nodes"},
 	"openstack/keystone": {1, []string{"openstack"}, "the tokens of the API's callers, with their caches and access rules"},
 	"openstack/glance":   {0, []string{"openstack"}, "images by ID, and who may use them; it knows no nodes"},

@@ -1,0 +1,74 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi_test
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"ferrite/httpapi"
+	"ferrite/internal/clusterversion"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+func TestAnAllocationSelectsWithItsCallersRights(t *testing.T) {
+	c := newCloud(t)
+	for _, id := range []string{sharedID, privateID} {
+		n, _ := c.store.Node(id)
+		n = n.Clone()
+		n.ProvisionState, n.PowerState, n.LastError = node.Available, node.PowerOff, "secret"
+		c.rewrite(n)
+	}
+	selected := func(user, body string) []string {
+		a := c.want(201, "POST", "/v1/allocations", body, c.as(user), "Ferrite-Extensions: 1")
+		assert.Len(t, a.object(), 13, "the answer is Ironic's")
+		x, _ := persistence.One[inventory.Allocation](c.store, a.get("uuid").(string))
+		return x.Selected
+	}
+
+	assert.ElementsMatch(t, []string{sharedID, privateID}, selected(sysAdmin, `{"selector":"*"}`))
+	assert.Equal(t, []string{privateID}, selected(sysAdmin, `{"selector":"*","candidate_nodes":["private"]}`))
+	assert.Equal(t, []string{privateID}, selected(sysAdmin, `{"selector":"*","owner":"red-id"}`))
+	assert.Empty(t, selected(sysAdmin, `{"selector":"*","resource_class":"gold"}`))
+	assert.Equal(t, []string{sharedID}, selected("member@green", `{"selector":"*"}`))
+	assert.Equal(t, []string{sharedID}, selected("member@blue", `{"selector":"last_error=secret"}`))
+	assert.Empty(t, selected("member@green", `{"selector":"last_error=secret"}`), "a lessee may not read the field")
+
+	for i := range 300 {
+		id := fmt.Sprintf("cccccccc-0000-4000-8000-%012d", i)
+		c.put(persistence.KindNode, id, &node.Node{UUID: id, ProvisionState: node.Available, PowerState: node.PowerOff})
+	}
+	assert.Len(t, selected(sysAdmin, `{"selector":"*"}`), 256)
+}
+
+// withoutSelectors is a cluster whose upgrade is not finished.
+type withoutSelectors struct{}
+
+func (withoutSelectors) Has(f clusterversion.Feature) bool { return clusterversion.V4.Has(f) }
+
+func (v withoutSelectors) Require(_ context.Context, f clusterversion.Feature) error {
+	if v.Has(f) {
+		return nil
+	}
+	return &node.Error{Kind: node.Conflict, Text: f.Name}
+}
+
+func TestRefusedSelectorsOfAllocations(t *testing.T) {
+	c := newCloud(t, func(cfg *httpapi.Config) { cfg.Versions = withoutSelectors{} })
+	assert.Contains(t, c.want(400, "POST", "/v1/allocations", `{"selector":"*"}`, c.as(sysAdmin)).text,
+		"Additional properties are not allowed ('selector' was unexpected)")
+	for body, status := range map[string]int{
+		`{"selector":"","resource_class":"gold"}`: 400,
+		`{"selector":"colour=red"}`:               400,
+		`{"selector":"*","node":"shared"}`:        400,
+		`{"selector":"*"}`:                        409,
+	} {
+		c.want(status, "POST", "/v1/allocations", body, c.as(sysAdmin), "Ferrite-Extensions: 1")
+	}
+}
