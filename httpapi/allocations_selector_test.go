@@ -20,10 +20,9 @@ import (
 func TestAnAllocationSelectsWithItsCallersRights(t *testing.T) {
 	c := newCloud(t)
 	for _, id := range []string{sharedID, privateID} {
-		n, _ := c.store.Node(id)
-		n = n.Clone()
-		n.ProvisionState, n.PowerState, n.LastError = node.Available, node.PowerOff, "secret"
-		c.rewrite(n)
+		c.rewrite(id, func(n *node.Node) {
+			n.ProvisionState, n.PowerState, n.LastError = node.Available, node.PowerOff, "secret"
+		})
 	}
 	selected := func(user, body string) []string {
 		a := c.want(201, "POST", "/v1/allocations", body, c.as(user), "Ferrite-Extensions: 1")
