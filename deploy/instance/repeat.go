@@ -21,6 +21,14 @@ import (
 // A node keeps a digest of each field of its deployment, to tell a repeat from somebody else's request. The digests are
 // stored as a URL's query, so their names and their calculation must not change.
 
+// packed stands for the digest of a config drive's image. That holds the time of its making, so it equals any drive.
+const packed = "packed"
+
+func (q Request) hasPackedDrive() bool {
+	text := node.Text(q.Configdrive)
+	return text != "" && !strings.HasPrefix(text, "http")
+}
+
 // digests has the fields that the request gives, without the image or the installer's files, which the node shows.
 func (q Request) digests() url.Values {
 	keys, _ := ParseKeys(q.SSHKeys) // Check has refused bad ones
@@ -28,6 +36,9 @@ func (q Request) digests() url.Values {
 	installer := cmp.Or(q.Installer, &Installer{})
 
 	all := url.Values{}
+	if q.hasPackedDrive() {
+		all.Set("configdrive", packed)
+	}
 	for field, value := range map[string]any{
 		"hostname": cmp.Or(q.Hostname, nodeName), // with it, no record is empty
 		"ssh_keys": strings.Join(keys, "\n"), "user_data": q.UserData, "configdrive": q.Configdrive,
@@ -35,7 +46,8 @@ func (q Request) digests() url.Values {
 		"bond": q.Bond, "bond_mode": q.BondMode, "vlan": q.VLAN,
 		"kernel_arguments": installer.Arguments, "answer_file": hex.EncodeToString(installer.AnswerFile),
 	} {
-		if value == nil || value == "" || value == 0 {
+		isUnset := value == nil || value == "" || value == 0
+		if isUnset || all.Has(field) {
 			continue
 		}
 		hash := sha256.New()
@@ -100,5 +112,18 @@ func (q Request) checkRepeat(image Image, n *node.Node) error {
 func differences(a, b url.Values) []string {
 	both := maps.Clone(a)
 	maps.Copy(both, b)
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(both)), func(field string) bool { return a.Get(field) == b.Get(field) })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(both)), func(field string) bool {
+		isPacked := a.Get(field) == packed || b.Get(field) == packed
+		mayBeEqual := isPacked && a.Has(field) && b.Has(field)
+		return mayBeEqual || a.Get(field) == b.Get(field)
+	})
+}
+
+// mayDiffer reports whether a request has parts that checkRepeat could not compare.
+func (q Request) mayDiffer(n *node.Node) bool {
+	first := storedDigests(n)
+	if len(first) == 0 {
+		return q.MakesDrive() || q.RootDisk != "" || q.Installer != nil
+	}
+	return q.hasPackedDrive() || first.Get("configdrive") == packed
 }

@@ -64,3 +64,13 @@ func TestStoredDigestsKeepTheirFormAndAreSecret(t *testing.T) { // L3
 	assert.Equal(t, "hostname=c48a3625962c8661", Request{}.Digests(machine().Node))
 	assert.True(t, node.SecretKey(node.RequestDigestsKey) && node.WriteOnlyKey(node.RequestDigestsKey))
 }
+
+func TestAPackedDriveGetsAWarningInPlaceOfAComparison(t *testing.T) {
+	image, parts := Request{Configdrive: "H4sIone"}, Request{Configdrive: map[string]any{"user_data": "#!"}}
+	assert.NotEmpty(t, requireUnchanged(t, Request{Configdrive: "H4sItwo"}, after(image)))
+	assert.NotEmpty(t, requireUnchanged(t, parts, after(image)))
+	assert.NotEmpty(t, requireUnchanged(t, image, after(parts)))
+
+	_, err := image.Plan(tiny, after(Request{}))
+	require.ErrorContains(t, err, "differs in configdrive;")
+}

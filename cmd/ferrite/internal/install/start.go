@@ -39,8 +39,7 @@ func (o Order) ChangesNothing() bool {
 
 // Start sends the order to one node.
 func (o Order) Start(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
-	isCompared := !o.Rebuild && o.nodes[name] != nil && o.nodes[name].ProvisionState == node.Active
-	if o.DryRun && !isCompared && driveSize(o.Configdrive) > maxText { // it was checked when it was read
+	if o.DryRun && driveSize(o.Configdrive) > maxText { // it was checked when it was read, and is not worth a second upload
 		o.Configdrive = map[string]any{"user_data": "#cloud-config\n"}
 	}
 	release, err := uploads.Take(ctx, "", driveSize(o.Configdrive))
