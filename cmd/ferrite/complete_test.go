@@ -46,7 +46,7 @@ func TestTabKnowsVerbsEnumsAndNames(t *testing.T) {
 		"node provision un":               "undeploy unhold unrescue",
 		"node boot-device ":               "show pxe disk cdrom bios safe",
 		"node list --power-state ":        "on off unknown",
-		"node list -o ":                   "table json yaml csv ansible",
+		"node list -o ":                   "table json yaml csv ansible ansible-json",
 		"node list --fields name,last_":   "name,last_error",
 		"node enroll --driver ":           "fake-hardware idrac ipmi manual-management redfish",
 		"cluster drain ":                  "c1 c2",

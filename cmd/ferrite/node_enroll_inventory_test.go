@@ -35,6 +35,7 @@ c3: {driver: fake-hardware, network_data: {links: []}, extra: {a.b: " x\ny"}}
 	assert.NotRegexp(t, `hunter2|\*|password`, file)
 	assert.Contains(t, notes, "driver_info.ipmi_password")
 	assert.Contains(t, transcript("node list a1 -o ansible"), `ansible_host: "192.0.2.7"`)
+	assert.Regexp(t, `^0\n\{.*"ansible_host":"192.0.2.7".*\}\s*$`, transcript("node list a1 -o ansible-json"), "no note follows")
 	assert.Equal(t, "0\nname,description\na1,'=1+1\n", transcript("node list a1 -o csv --fields name,description"))
 	require.NoError(t, os.WriteFile("out.csv", []byte(file), 0o600))
 	assert.Equal(t, "0\nalready enrolled: a1,c3\nalready enrolled, not verified (in use): b2\n", transcript("node enroll -f out.csv"))

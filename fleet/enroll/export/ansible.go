@@ -44,7 +44,17 @@ func NewInventory(drivers node.Catalog, further ...string) *Inventory {
 
 // Add appends a host. Users' keys stay below ferrite_extra and ferrite_properties, so none can set how Ansible connects.
 func (v *Inventory) Add(n map[string]any, ports []map[string]any) {
-	name, login := strconv.Quote(cmp.Or(textOf(n["name"]), textOf(n["uuid"]))), maps.Clone(n)
+	name, vars := v.enter(n, ports)
+
+	fmt.Fprintf(&v.hosts, "    %q:\n", name)
+	for _, key := range slices.Sorted(maps.Keys(vars)) {
+		fmt.Fprintf(&v.hosts, "      %s: %s\n", key, appendYAML(nil, vars[key]))
+	}
+}
+
+// enter puts a host into its groups, and returns its name and its variables.
+func (v *Inventory) enter(n map[string]any, ports []map[string]any) (string, map[string]any) {
+	name, login := cmp.Or(textOf(n["name"]), textOf(n["uuid"])), maps.Clone(n)
 	addLogin(login, v.drivers)
 	var macs, ips []any
 	for _, port := range ports {
@@ -60,10 +70,7 @@ func (v *Inventory) Add(n map[string]any, ports []map[string]any) {
 	for i, field := range v.fields {
 		vars[v.variables[i]] = n[field]
 	}
-	fmt.Fprintf(&v.hosts, "    %s:\n", name)
-	for _, key := range slices.Sorted(maps.Keys(vars)) {
-		fmt.Fprintf(&v.hosts, "      %s: %s\n", key, appendYAML(nil, vars[key]))
-	}
+
 	extra := objectOf(n["extra"])
 	v.join(name, "state", n["provision_state"])
 	v.join(name, "class", n["resource_class"])
@@ -72,6 +79,7 @@ func (v *Inventory) Add(n map[string]any, ports []map[string]any) {
 	for _, trait := range listOf(n["traits"]) {
 		v.join(name, "trait", trait)
 	}
+	return name, vars
 }
 
 // join puts a host into a group like rack_r07.
@@ -86,6 +94,14 @@ func (v *Inventory) join(host, kind string, value any) {
 	v.groups[group][host] = true
 }
 
+// mayBeTemplate reports whether Ansible could evaluate a text. A line "#jinja2" can choose other marks than braces.
+func mayBeTemplate(text string) bool {
+	return strings.Contains(text, "{") || strings.Contains(text, "#jinja2")
+}
+
+// isTypeMark reports whether a key gives its object another type in Ansible's JSON.
+func isTypeMark(key string) bool { return strings.HasPrefix(key, "__ansible_") }
+
 // appendYAML writes a value on one line. It is written by hand because a YAML library leaves characters that steer a terminal as they
 // are, while each escape of Go is also one of YAML.
 func appendYAML(b []byte, value any) []byte {
@@ -93,7 +109,7 @@ func appendYAML(b []byte, value any) []byte {
 	case nil:
 		return append(b, "null"...)
 	case string:
-		if strings.Contains(v, "{") || strings.Contains(v, "#jinja2") { // the latter can choose other marks than braces
+		if mayBeTemplate(v) {
 			b = append(b, "!unsafe "...)
 		}
 		return strconv.AppendQuote(b, v)
@@ -106,7 +122,7 @@ func appendYAML(b []byte, value any) []byte {
 	case map[string]any:
 		b = append(b, '{')
 		for _, key := range slices.Sorted(maps.Keys(v)) {
-			if strings.HasPrefix(key, "__ansible_") { // in Ansible's JSON, such a key gives its object another type
+			if isTypeMark(key) {
 				continue
 			}
 			name := appendYAML(nil, key)
@@ -126,7 +142,7 @@ func (v *Inventory) Write(w io.Writer) error {
 	for _, group := range slices.Sorted(maps.Keys(v.groups)) {
 		fmt.Fprintf(&groups, "%s:\n  hosts:\n", group)
 		for _, host := range slices.Sorted(maps.Keys(v.groups[group])) {
-			fmt.Fprintf(&groups, "    %s:\n", host)
+			fmt.Fprintf(&groups, "    %q:\n", host)
 		}
 	}
 	_, err := io.Copy(w, io.MultiReader(strings.NewReader("all:\n  hosts:\n"), &v.hosts, &groups))

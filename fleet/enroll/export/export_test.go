@@ -90,9 +90,26 @@ func TestAnsibleEvaluatesNoTextOfAUser(t *testing.T) {
 	var file bytes.Buffer
 	require.NoError(t, inventory.Write(&file))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "hosts.yaml"), file.Bytes(), 0o600))
+	require.Equal(t, extra, extraInAnsible(t, dir, "hosts.yaml"))
+
+	extra["list"], extra["__ansible_vault"] = extra["{{ 2 }}"], "x"
+	live := export.NewScriptInventory(drivers)
+	live.Add(nodeWith("007", extra), nil)
+	script := bytes.NewBufferString("#!/bin/sh\nexec tail -n 1 \"$0\"\n")
+	require.NoError(t, live.Write(script))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "live"), script.Bytes(), 0o700))
+
+	delete(extra, "{{ 2 }}")
+	delete(extra, "__ansible_vault")
+	require.Equal(t, extra, extraInAnsible(t, dir, "live"))
+}
+
+// extraInAnsible returns the variable ferrite_extra of the host 007, as a task sees it.
+func extraInAnsible(t *testing.T, dir, inventory string) any {
+	t.Helper()
 
 	// Unlike ansible-inventory, the module debug evaluates templates. It connects to no host.
-	ansible := exec.CommandContext(t.Context(), "ansible", "-i", "hosts.yaml", "-c", "local", "rack_r_7:&state_available", "-m", "debug", "-a", "var=ferrite_extra")
+	ansible := exec.CommandContext(t.Context(), "ansible", "-i", inventory, "-c", "local", "rack_r_7:&state_available", "-m", "debug", "-a", "var=ferrite_extra")
 	ansible.Dir, ansible.Env = dir, append(os.Environ(), "HOME="+dir, "LC_ALL=C.UTF-8", "ANSIBLE_NOCOLOR=1")
 	out, err := ansible.CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -100,5 +117,5 @@ func TestAnsibleEvaluatesNoTextOfAUser(t *testing.T) {
 	require.True(t, found, "%s", out)
 	var vars map[string]any
 	require.NoError(t, json.NewDecoder(strings.NewReader(result)).Decode(&vars))
-	require.Equal(t, extra, vars["ferrite_extra"])
+	return vars["ferrite_extra"]
 }

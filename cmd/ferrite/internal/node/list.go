@@ -90,7 +90,8 @@ These are None until the first reading.
 --watch keeps the list up to date; without a terminal it prints the list and then one line for each change.
 
 -o csv writes what "ferrite node enroll --file" reads, or only the columns of --fields. -o ansible writes an inventory in YAML,
-to which --fields adds variables. Neither contains passwords.`,
+to which --fields adds variables. -o ansible-json writes the same for an inventory script, which makes it a live
+inventory. None of them contains passwords.`,
 		Example: "  ferrite node list --fold\n" +
 			"  ferrite node list --provision-state active --power-state off\n" +
 			"  ferrite node list 'r07n[1-9]' --fields name,power_state,last_error\n" +
@@ -114,7 +115,7 @@ to which --fields adds variables. Neither contains passwords.`,
 	f.BoolVar(&l.long, "long", false, "more columns; with -o json or yaml all fields")
 	f.StringVar(&l.sort, "sort", "", "field to sort by; append :desc to reverse")
 	f.BoolVar(&l.fold, "fold", false, "group by state, with host ranges")
-	forms := []string{"table", "json", "yaml", "csv", "ansible"}
+	forms := []string{"table", "json", "yaml", "csv", "ansible", ansibleJSON}
 	cmdutil.OutputFlag(c, &l.output, forms...)
 	_ = c.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(forms, cobra.ShellCompDirectiveNoFileComp)) // the flag is there
 	f.BoolVar(&l.watch, "watch", false, "keep updating until Ctrl-C")

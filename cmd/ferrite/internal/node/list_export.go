@@ -4,6 +4,7 @@
 package node
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -27,7 +28,12 @@ type exporter interface {
 	Write(io.Writer) error
 }
 
-func (l *listing) exports() bool { return l.output == "csv" || l.output == "ansible" }
+// ansibleJSON is the output of an inventory script.
+const ansibleJSON = "ansible-json"
+
+func (l *listing) forAnsible() bool { return l.output == "ansible" || l.output == ansibleJSON }
+
+func (l *listing) exports() bool { return l.output == "csv" || l.forAnsible() }
 
 // export prints the nodes as CSV or for Ansible, and names on notes what it has left out.
 func (l *listing) export(ctx context.Context, out, notes io.Writer) error {
@@ -36,19 +42,22 @@ func (l *listing) export(ctx context.Context, out, notes io.Writer) error {
 	switch {
 	case l.fold || l.long:
 		return cmdutil.Usagef("-o %s takes neither --fold nor --long", l.output)
-	case l.output == "ansible":
+	case l.forAnsible():
 		var more []string
 		if l.given != "" {
 			more = l.fields
 		}
 		file, fields = export.NewInventory(drivers.Skills(), more...), slices.Concat(l.defaultFields(ctx, notes, export.InventoryFields), more)
+		if l.output == ansibleJSON {
+			file = export.NewScriptInventory(drivers.Skills(), more...)
+		}
 	case l.given != "":
 		file, fields = export.NewSheet(drivers.Skills(), l.fields), l.fields
 	default:
 		file, fields = export.NewSheet(drivers.Skills(), nil), l.defaultFields(ctx, notes, export.SheetFields)
 	}
 	ports := map[string][]map[string]any{}
-	if l.given == "" || l.output == "ansible" {
+	if l.given == "" || l.forAnsible() {
 		all, err := listObjects(ctx, l.api, "ports", "/detail?")
 		if err != nil {
 			return err
@@ -72,10 +81,24 @@ func (l *listing) export(ctx context.Context, out, notes io.Writer) error {
 	if err != nil {
 		return err
 	}
+	if l.output == ansibleJSON { // Ansible would show the note as an error in every run
+		return writeSafeJSON(out, file)
+	}
 	if len(omitted) > 0 {
 		fmt.Fprintf(notes, "secrets are not exported: %.500s\n", ui.Plain(strings.Join(omitted.Names(), ", ")))
 	}
 	return file.Write(out)
+}
+
+// writeSafeJSON escapes the characters that could steer a terminal.
+func writeSafeJSON(out io.Writer, file exporter) error {
+	var text bytes.Buffer
+	if err := file.Write(&text); err != nil {
+		return err
+	}
+
+	_, err := fmt.Fprintf(out, "%s\n", ui.SafeJSON(bytes.TrimSpace(text.Bytes())))
+	return err
 }
 
 // defaultFields returns the fields of an export, without the derived ones if the caller's token may not ask for them.
