@@ -183,6 +183,8 @@ func (x *run) finish(ctx context.Context, tx persistence.Tx) error {
 		}
 	}
 	j.FinishedAt = time.Now().UTC()
+	j.UpdatedAt = j.FinishedAt
+	tx.Events = x.endEvents(j)
 	if err := x.save(ctx, tx); err != nil {
 		return err
 	}

@@ -35,6 +35,8 @@ type Runner struct {
 	Trust func() node.Trust
 	// Protect puts a node into maintenance because its machine may be in use; nil = none is.
 	Protect func(ctx context.Context, uuid, why string) error
+	// Topic returns the topic and the format of notifications. None is sent if it is nil, or if the topic is "".
+	Topic func() (topic, format string)
 }
 
 const (

@@ -49,6 +49,7 @@ var eventDetails = map[string]func(d map[string]any) string{
 		return strings.TrimRight("on: "+ui.StringField(d, "maintenance_reason"), ": ")
 	},
 	"create": func(d map[string]any) string { return ui.StringField(d, "driver") + ui.StringField(d, "address") },
+	"end":    func(d map[string]any) string { return ui.StringField(d, "verb") + ": " + ui.StringField(d, "state") },
 	"down":   subnetDetail,
 	"late":   subnetDetail,
 	"up":     subnetDetail,
