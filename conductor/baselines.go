@@ -57,7 +57,6 @@ func (b *baselines) metrics(out scrape) {
 	if counts == nil || len(*counts) == 0 {
 		return
 	}
-	const everywhere = "; every conductor counts all of them: take max, not sum."
 	for name, count := range *counts {
 		for _, state := range baseline.States {
 			out.add("conductor_baseline_nodes", "Nodes by baseline and by how they compare with it"+everywhere, float64(count.Nodes[state]),

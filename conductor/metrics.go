@@ -148,6 +148,8 @@ func (c *Conductor) ownMetrics(s scrape) {
 	if at < serving {
 		return
 	}
+	nodeMetrics(s, c.store, time.Now())
+	jobMetrics(s, c.jobs.List())
 	if c.publisher != nil {
 		s.add("conductor_notify_up", "0 while this conductor publishes and NATS does not confirm it, else 1.", oneIf(!f.bus.Stuck), nil)
 		s.add("conductor_notify_publisher", "1 on the conductor that publishes notifications: the one that leads the log.", oneIf(f.bus.Runs), nil)
@@ -226,8 +228,9 @@ func (c *Conductor) ageMetrics(out scrape) {
 }
 
 // metricsHandler serves /metrics.
-func (c *Conductor) metricsHandler() http.Handler {
+func (c *Conductor) metricsHandler(answers prometheus.Collector) http.Handler {
 	r := prometheus.NewRegistry()
+	r.MustRegister(answers)
 	r.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	r.MustRegister(prometheus.CollectorFunc(func(ch chan<- prometheus.Metric) {
 		for _, collect := range []func(scrape){c.ownMetrics, c.front.metrics, c.certificateMetrics, c.driverMetrics, c.consoleMetrics, c.sensorMetrics, c.baselines.metrics} {

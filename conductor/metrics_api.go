@@ -4,10 +4,36 @@
 package conductor
 
 import (
+	"strconv"
+	"time"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"ferrite/httpapi"
 )
+
+// apiAnswers times the API's answers. Its labels are bounded, because a route is a pattern and never a client's path.
+type apiAnswers struct {
+	*prometheus.HistogramVec
+	statuses [600]string // spelled in advance, so that a request allocates nothing
+}
+
+func newAPIAnswers() *apiAnswers {
+	a := &apiAnswers{HistogramVec: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		Name:    "conductor_api_request_seconds",
+		Help:    "Times of API requests, without the wait of a long poll.",
+		Buckets: []float64{0.001, 0.005, 0.025, 0.1, 0.5, 2.5, 10},
+	}, []string{"route", "status"})}
+
+	for status := range a.statuses {
+		a.statuses[status] = strconv.Itoa(status)
+	}
+	return a
+}
+
+func (a *apiAnswers) observe(route string, status int, took time.Duration) {
+	a.WithLabelValues(route, a.statuses[min(status, len(a.statuses)-1)]).Observe(took.Seconds())
+}
 
 func (f *front) stats() httpapi.Stats {
 	if s := f.Load(); s != nil {

@@ -94,7 +94,6 @@ func (c *Conductor) keptOut() map[string]bool {
 
 // healthMetrics counts all nodes as unknown while the checks are off.
 func (c *Conductor) healthMetrics(out scrape) {
-	const everywhere = "; every conductor counts all of them: take max, not sum."
 	nodes, unheeded := c.board.Count()
 	for _, state := range health.States {
 		out.add("conductor_nodes_health", "Nodes by their health"+everywhere, float64(nodes[state]), prometheus.Labels{"health": state})

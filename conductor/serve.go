@@ -48,8 +48,10 @@ func (c *Conductor) makeAPI() error {
 	c.teardowns = teardown.NewLimiter(&c.shelf, c.cfg.MaxTeardowns, plan, c.log)
 	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
+	answers := newAPIAnswers()
 	api, err := newAPI(c.cfg, httpapi.Config{
-		Commands: entry{c}, Reader: &c.shelf, Usage: &c.shelf, Drives: &c.shelf, Health: c, Waits: c.waits, StartWait: c.startWait(), Metrics: c.metricsHandler(),
+		Commands: entry{c}, Reader: &c.shelf, Usage: &c.shelf, Drives: &c.shelf, Health: c, Waits: c.waits, StartWait: c.startWait(),
+		Metrics: c.metricsHandler(answers), Observe: answers.observe,
 		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.signers.InUse, Place: c.cfg.UIPlace, Planner: enroll.Planner(c.catalog),
 		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval, VNC: c.cfg.VNC, Screen: c.hardware.screen, VIFs: &c.hardware,
 		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
@@ -143,6 +145,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	c.spawn("user files", c.front.Load().ReportUserFiles)
 	c.spawn("bulk jobs", (&bulk.Runner{
 		Jobs: c.jobs, Sender: c.front.Load(), Alive: c.placement.Members, Retention: c.cfg.JobRetention, Logger: c.log, Trust: keeper.Trust, Protect: c.protect,
+		Topic: func() (string, string) { return c.fleet.Settings().SubnetTopic, c.fleet.Settings().EventFormat },
 	}).Run)
 	c.warnOfDrivers()
 	if c.membership == nil {

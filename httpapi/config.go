@@ -184,7 +184,8 @@ type Config struct {
 
 	Logger *slog.Logger // failures; nil = slog.Default()
 	Audit  *slog.Logger // one line per change; nil = Logger
-	// Observe receives each request's route ("GET /nodes/{node}"), status and duration; may be nil.
+	// Observe receives each request's route ("GET /v1/nodes/{node}"), status and duration, without the wait of a
+	// long poll. It may be nil.
 	Observe func(route string, status int, took time.Duration)
 
 	// Tokens authenticates callers by Keystone instead of http_basic; nil = it does not. Shutdown closes it.

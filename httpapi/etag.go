@@ -115,6 +115,7 @@ func (s *Server) longPoll(r *request) error {
 	}
 	tag, sum := r.validator.tag, xxhash.Sum64(r.ctx.Response.Body())
 	var failed error
+	began := time.Now()
 	refused := s.watches.Poll(project, time.Duration(seconds)*time.Second, func() bool {
 		r.dropAnswer()
 		if failed = s.answerTagged(r); failed != nil || !r.plainRead() || r.validator.tag != tag {
@@ -124,6 +125,7 @@ func (s *Server) longPoll(r *request) error {
 		r.validator.volatile = r.validator.volatile || changed
 		return changed
 	}, r.dropAnswer)
+	r.polled = time.Since(began)
 	return cmp.Or(refused, failed)
 }
 

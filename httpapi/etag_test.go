@@ -149,3 +149,16 @@ func TestPreferWait(t *testing.T) {
 		}
 	})
 }
+
+func TestALongPollIsNotObservedAsSlow(t *testing.T) {
+	onFakeClock(t, func(t *testing.T) {
+		times := make(chan time.Duration, 2)
+		w := newWorld(t, func(c *httpapi.Config) { c.Observe = func(_ string, _ int, took time.Duration) { times <- took } })
+
+		w.want(200, "GET", "/v1/nodes", "", "Prefer: wait=5")
+		w.want(200, "GET", "/v1/nodes", "")
+		if poll, next := <-times, <-times; poll != 0 || next != 0 {
+			t.Errorf("the poll took %s, and the next request %s", poll, next)
+		}
+	})
+}

@@ -98,11 +98,20 @@ func (r *request) fleetQuery(more ...string) (fields []*wire.Field[node.Node], k
 	if err := r.allow(slices.Concat(known, more, []string{"fields"})...); err != nil {
 		return nil, nil, err
 	}
+	if keep, err = r.fleetFilters(); err != nil {
+		return nil, nil, err
+	}
+	fields, err = wire.Columns(r.args("fields"), r.s.fieldsFor(r.who).Column, r.s.cfg.Place...)
+	return fields, keep, err
+}
+
+// fleetFilters returns the predicates of the query's filters, and of the nodes that the caller may list.
+func (r *request) fleetFilters() (keep []func(*node.Node) bool, _ error) {
 	for _, a := range r.query {
 		if f, ok := filters[a.key]; ok {
 			fn, err := f.parse(r, a.value)
 			if err != nil {
-				return nil, nil, err
+				return nil, err
 			}
 			keep = append(keep, fn)
 		}
@@ -110,6 +119,5 @@ func (r *request) fleetQuery(more ...string) (fields []*wire.Field[node.Node], k
 	if !listNode.AllowsAll(r.who) { // A2
 		keep = append(keep, readableBy[node.Node](r.who, listNode, r.s.cfg.Reader))
 	}
-	fields, err = wire.Columns(r.args("fields"), r.s.fieldsFor(r.who).Column, r.s.cfg.Place...)
-	return fields, keep, err
+	return keep, nil
 }

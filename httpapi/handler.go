@@ -67,10 +67,11 @@ func (s *Server) finish(r *request, start time.Time) {
 	if s.cfg.Observe != nil {
 		name := "none"
 		if r.route != nil {
-			name = r.route.name()
+			name = r.route.label
 		}
-		s.cfg.Observe(name, r.ctx.Response.StatusCode(), time.Since(start))
+		s.cfg.Observe(name, r.ctx.Response.StatusCode(), time.Since(start)-r.polled)
 	}
+	r.polled = 0
 	if r.ctx.Request.ResetBody(); !limits.Reusable(r.body) {
 		r.body = nil
 	}

@@ -62,6 +62,7 @@ type request struct {
 	expires      time.Time            // of the credentials
 	calls        keystone.AccessRules // that the token is limited to
 	validator    validator
+	polled       time.Duration       // how long it has waited for a change
 	page         *listcache.LastPage // of a tagged list of nodes
 	parts        [][]byte            // the body of the answer, if it is sent as immutable parts
 	precondition node.Precondition   // of If-Match

@@ -53,6 +53,8 @@ type route struct {
 
 	keyed  bool                                // it honors an Idempotency-Key (R6)
 	replay func(r *request, uuid string) error // shows a repeat what the first request has created
+
+	label string // its name, which newRouter spells once
 }
 
 // name is what metrics call the route.
@@ -68,7 +70,7 @@ func (s *Server) routes() []route {
 		bmcRoutes(), vifRecordRoutes(), releaseRoutes(), timelineRoutes(), consoleRoutes(), ramdiskLogRoutes(), jobRoutes(), planRoutes(), uncleanableRoutes(), enrollRoutes(), fleetRoutes(), summaryRoutes(),
 		notificationRoutes(), clusterRoutes(), joinRoutes(), backupRoutes(), compactRoutes(), doubtRoutes(), teardownRoutes(), keyRoutes(),
 		sessionRoutes(), tokenRoutes(), companyRoutes(), peopleRoutes(), explainRoutes(), deployRoutes(), baselineRoutes(), problemRoutes(), obstacleRoutes(),
-		adviceRoutes(),
+		adviceRoutes(), targetRoutes(),
 		userFileRoutes(), policyRoutes(),
 	)
 	if s.cfg.Resources != nil {
@@ -85,6 +87,7 @@ func newRouter(table []route) *router.Tree[route] {
 	root := &router.Tree[route]{}
 	for _, t := range table {
 		t.rule = cmp.Or(t.rule, policy.Must("default"))
+		t.label = t.name()
 		for _, pattern := range t.ways() {
 			root.Add(t.method, pattern, &t)
 		}

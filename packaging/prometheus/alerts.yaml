@@ -306,6 +306,43 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} hears the leader, but sees no commits'
           description: 'It is not ready. Check the disks of the voters and the network between them; `ferrite cluster members` shows who is behind.'
+  - name: ferrite-work
+    rules:
+      - alert: FerriteNodesFailed
+        expr: 'max by (job, provision_state) (conductor_nodes{provision_state=~".* failed|error"}) > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'nodes in the state {{ $labels.provision_state }}: {{ $value }}'
+          description: '`ferrite node list --fold` names them, and `ferrite node show NODE` gives the cause and the next step.'
+      - alert: FerriteNodesStuck
+        expr: 'max by (job, provision_state) (conductor_nodes_stuck) > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'nodes that are stuck in the state {{ $labels.provision_state }}: {{ $value }}'
+          description: '`ferrite node list --fold` names the nodes in that state, and `ferrite node show NODE` says what one waits for.'
+      - alert: FerriteManyInMaintenance
+        expr: 'max by (job) (sum without (fault) (conductor_nodes_maintenance) > sum without (provision_state) (conductor_nodes) / 10) >= 5'
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: '{{ $value }} nodes are in maintenance, which is more than a tenth'
+          description: '`ferrite node list --maintenance --fields name,maintenance_reason` says why.'
+      - alert: FerriteJobFailed
+        expr: 'time() - max by (job) (conductor_job_failure_last_time_seconds > 0) < 3600'
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: 'a job has failed in the last hour'
+          description: 'Find it with `ferrite job list`, and read `ferrite job show JOB`. A retry ends this alert.'
+      - alert: FerriteAPIErrors
+        expr: 'sum by (job, instance) (rate(conductor_api_request_seconds_count{status=~"5.."}[5m])) > sum by (job, instance) (rate(conductor_api_request_seconds_count[5m])) / 20'
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} fails more than 5% of its API requests'
+          description: 'conductor_api_request_seconds_count names the routes and statuses. Run `ferrite doctor`, and read the log.'
   - name: ferrite-certificates
     rules:
       - alert: FerriteCertificateEnds

@@ -551,3 +551,76 @@ tests:
             exp_annotations:
               summary: 'c1 gets no answer at the remote_listen port of another conductor'
               description: '`ferrite cluster members` names the other end, and says whether requests go around it. Check the network, and that the port is open on both hosts.'
+  - interval: 1m
+    input_series:
+      - {series: 'conductor_nodes{job="a",instance="c1",provision_state="deploy failed"}', values: '6x20'}
+      - {series: 'conductor_nodes{job="a",instance="c1",provision_state="active"}', values: '9x20'}
+      - {series: 'conductor_nodes{job="a",instance="c2",provision_state="deploy failed"}', values: '6x20'}
+      - {series: 'conductor_nodes{job="a",instance="c2",provision_state="active"}', values: '9x20'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: FerriteNodesFailed, exp_alerts: []}
+      - eval_time: 6m
+        alertname: FerriteNodesFailed
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, provision_state: deploy failed}
+            exp_annotations:
+              summary: 'nodes in the state deploy failed: 6'
+              description: '`ferrite node list --fold` names them, and `ferrite node show NODE` gives the cause and the next step.'
+  - interval: 1m
+    input_series:
+      - {series: 'conductor_nodes_stuck{job="a",instance="c1",provision_state="deploying"}', values: '0x9 2x10'}
+      - {series: 'conductor_nodes_stuck{job="a",instance="c2",provision_state="deploying"}', values: '0x9 2x10'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FerriteNodesStuck, exp_alerts: []}
+      - eval_time: 16m
+        alertname: FerriteNodesStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, provision_state: deploying}
+            exp_annotations:
+              summary: 'nodes that are stuck in the state deploying: 2'
+              description: '`ferrite node list --fold` names the nodes in that state, and `ferrite node show NODE` says what one waits for.'
+  - interval: 1m
+    input_series:
+      - {series: 'conductor_nodes_maintenance{job="a",instance="c1",fault="none"}', values: '3x70 4x70'}
+      - {series: 'conductor_nodes_maintenance{job="a",instance="c1",fault="power failure"}', values: '2x141'}
+      - {series: 'conductor_nodes{job="a",instance="c1",provision_state="active"}', values: '50x141'}
+      - {series: 'conductor_nodes_maintenance{job="a",instance="c2",fault="none"}', values: '3x70 4x70'}
+      - {series: 'conductor_nodes_maintenance{job="a",instance="c2",fault="power failure"}', values: '2x141'}
+      - {series: 'conductor_nodes{job="a",instance="c2",provision_state="active"}', values: '50x141'}
+    alert_rule_test:
+      - {eval_time: 70m, alertname: FerriteManyInMaintenance, exp_alerts: []}
+      - eval_time: 135m
+        alertname: FerriteManyInMaintenance
+        exp_alerts:
+          - exp_labels: {severity: info, job: a}
+            exp_annotations:
+              summary: '6 nodes are in maintenance, which is more than a tenth'
+              description: '`ferrite node list --maintenance --fields name,maintenance_reason` says why.'
+  - interval: 1m
+    input_series:
+      - {series: 'conductor_job_failure_last_time_seconds{job="a",instance="c1"}', values: '0x4 300x70'}
+      - {series: 'conductor_job_failure_last_time_seconds{job="a",instance="c2"}', values: '0x4 300x70'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: FerriteJobFailed, exp_alerts: []}
+      - {eval_time: 66m, alertname: FerriteJobFailed, exp_alerts: []}
+      - eval_time: 6m
+        alertname: FerriteJobFailed
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a}
+            exp_annotations:
+              summary: 'a job has failed in the last hour'
+              description: 'Find it with `ferrite job list`, and read `ferrite job show JOB`. A retry ends this alert.'
+  - interval: 1m
+    input_series:
+      - {series: 'conductor_api_request_seconds_count{job="a",instance="c1",status="200"}', values: '0+50x41'}
+      - {series: 'conductor_api_request_seconds_count{job="a",instance="c1",status="404"}', values: '0+50x41'}
+      - {series: 'conductor_api_request_seconds_count{job="a",instance="c1",status="503"}', values: '0+1x20 30+10x20'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: FerriteAPIErrors, exp_alerts: []}
+      - eval_time: 40m
+        alertname: FerriteAPIErrors
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: c1}
+            exp_annotations:
+              summary: 'c1 fails more than 5% of its API requests'
+              description: 'conductor_api_request_seconds_count names the routes and statuses. Run `ferrite doctor`, and read the log.'
