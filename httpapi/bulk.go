@@ -35,12 +35,10 @@ type Jobs interface {
 }
 
 func jobRoutes() []route {
-	options := []any{"uuid", "string", "concurrency", "int", "wave_size", "int", "interval", "any", "max_failures", "any", "timeout", "any", "wait", "bool", "dry_run", "bool", "confirm_active", "bool", "expect_in_use", "int"}
-	job := []any{"selector!", "string", "verb!", "string", "target", "any", "args", "object", "patch", "array of object"}
 	progress, results := openapi.For[wire.Job]("Job"), openapi.Object("nodes!", openapi.Array(openapi.For[wire.JobNode]("JobNode")), "next", "string")
 	return []route{{
 		method: post, path: "/x/bulk", rule: policy.Must("bulk:create"), handle: withJobs(createJob), rank: node.RankBulk, // each request of a job passes its own rule
-		doc: openapi.Call("Start a bulk job", http.StatusAccepted, openapi.Object(slices.Concat(job, options)...), progress),
+		doc: openapi.Call("Start a bulk job", http.StatusAccepted, openapi.Lazy(newJobSchema), progress),
 
 		keyed: true, replay: replayJob,
 	}, {
@@ -57,7 +55,7 @@ func jobRoutes() []route {
 		doc: openapi.Call("Cancel a job", http.StatusAccepted, nil, progress),
 	}, {
 		method: post, path: "/x/bulk/{job}/retry", rule: policy.Must("bulk:create"), handle: withJobs(retryJob), rank: node.RankBulk,
-		doc: openapi.Call("Retry the failed nodes of a job", http.StatusAccepted, openapi.Object(slices.Concat(options, []any{mixedModelsOption, "bool"})...), progress),
+		doc: openapi.Call("Retry the failed nodes of a job", http.StatusAccepted, openapi.Object(append(jobOptionMembers(), mixedModelsOption, "bool")...), progress),
 
 		keyed: true, replay: replayJob,
 	}}

@@ -26,15 +26,17 @@ const (
 
 func deployRoutes() []route {
 	image := openapi.Object("name!", "string", "url!", "string", "checksum", "string", "format", "string", "user", "string")
-	request, answer := openapi.For[instance.Request]("Deployment"), openapi.For[instance.Answer]("Deployed")
+	request, answer := deploymentSchema(), openapi.For[instance.Answer]("Deployed")
 	return []route{{
 		method: post, path: deployPath, rule: policy.Must("node:set_provision_state"), handle: strict(installNode), asks: true, rank: node.RankCommand,
-		doc: openapi.Call("Deploy an image with SSH keys, root disk and address, or boot an installer", http.StatusAccepted, request, answer),
+		doc: openapi.Call("Deploy an image with SSH keys, root disk and address, or boot an installer", http.StatusAccepted, request, answer).
+			Or(http.StatusOK),
 
 		keyed: true,
 	}, {
 		method: post, path: rebuildPath, rule: policy.Must("node:set_provision_state"), handle: strict(installNode), asks: true, rank: node.RankCommand,
-		doc: openapi.Call("Rebuild a node with a new image or config drive", http.StatusAccepted, request, answer),
+		doc: openapi.Call("Rebuild a node with a new image or config drive", http.StatusAccepted, request, answer).
+			Or(http.StatusOK),
 
 		keyed: true,
 	}, {

@@ -6,6 +6,7 @@ package httpapi
 import (
 	"net/http"
 	"slices"
+	"strings"
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/router"
@@ -71,7 +72,30 @@ func (s *Server) v1Document(r *request) error {
 func (s *Server) openAPIDocument() ([]byte, error) {
 	var all []openapi.Endpoint
 	for _, t := range s.routes() {
-		all = append(all, openapi.Endpoint{Method: t.method, Path: t.path, Since: t.since, Public: isPublic(router.Segments(t.path)), Operation: t.doc})
+		all = append(all, openapi.Endpoint{Method: t.method, Path: t.path, Since: t.since, Public: isPublic(router.Segments(t.path)), Operation: t.described()})
 	}
 	return openapi.Document(all, s.auth.Name)
+}
+
+// described adds the headers that follow from a route's row to its description.
+func (t *route) described() openapi.Operation {
+	doc := t.doc
+	if t.method == get && doc.Status == http.StatusOK && doc.Media == "" {
+		doc = doc.Takes("If-None-Match").Gives("ETag")
+		if !t.local && !t.asks {
+			doc = doc.Takes("Prefer")
+		}
+	}
+	if t.method != get && t.versioned() != nil {
+		doc = doc.Takes("If-Match")
+	}
+	if t.keyed {
+		doc = doc.Takes("Idempotency-Key").Gives("Ferrite-Idempotency", "Location")
+	}
+
+	selects := slices.Contains(doc.Query, "selector") || t.name() == "POST /v1/allocations"
+	if selects && !strings.HasPrefix(t.path, "/x/") {
+		doc = doc.Takes(wire.HeaderExtensions)
+	}
+	return doc
 }

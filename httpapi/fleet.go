@@ -38,7 +38,8 @@ func fleetRoutes() []route {
 		doc: openapi.OK("List the fields of selectors and columns", openapi.For[fieldList]("Fields")),
 	}, {
 		method: get, path: "/x/watch", rule: policy.Must("node:list"), handle: watchChanges, rank: node.RankBulk, // authorizeWatch checks other kinds
-		doc: openapi.Stream("Follow changes as server-sent events or over a WebSocket", "text/event-stream", watchQuery...),
+		doc: openapi.Stream("Follow changes as server-sent events or over a WebSocket", "text/event-stream", watchQuery...).
+			Of(openapi.Lazy(watchSchema)).Takes("Last-Event-ID"),
 	}}
 }
 

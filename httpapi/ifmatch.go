@@ -24,10 +24,7 @@ func (r *request) checkIfMatch() error {
 	if len(header) == 0 { // often an unset shell variable
 		return refuse(node.PreconditionFailed, "If-Match is empty: wanted an ETag or *.")
 	}
-	target := r.route.target
-	if target == nil && strings.Contains(r.route.path, "/nodes/{node}") {
-		target = nodeVersion
-	}
+	target := r.route.versioned()
 	if target == nil {
 		return refuse(node.PreconditionFailed, "%s has no version that If-Match could name: send the request without that header.", r.route.name())
 	}
@@ -56,6 +53,14 @@ func (r *request) forwardedPrecondition() node.Precondition {
 
 // versionFunc finds the record that a route writes: its title for error texts, and its current version.
 type versionFunc func(r *request) (title string, now node.Precondition, err error)
+
+// versioned returns the versionFunc of a route; nil = it takes no If-Match.
+func (t *route) versioned() versionFunc {
+	if t.target == nil && strings.Contains(t.path, "/nodes/{node}") {
+		return nodeVersion
+	}
+	return t.target
+}
 
 func nodeVersion(r *request) (string, node.Precondition, error) {
 	n, err := r.theNode()

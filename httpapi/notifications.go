@@ -43,7 +43,8 @@ const (
 func notificationRoutes() []route {
 	return []route{{
 		method: get, path: "/x/notifications", rule: policy.Must("notifications:get"), handle: strict(listNotifications), rank: node.RankBulk,
-		doc: openapi.Stream("Replay notifications", "application/x-ndjson", "from", "to", "subject"),
+		doc: openapi.Stream("Replay notifications", "application/x-ndjson", "from", "to", "subject").
+			Of(openapi.For[keptLine]("Notification")).Gives(headerNext, headerTo),
 	}}
 }
 

@@ -35,6 +35,13 @@ func TestOpenAPIIsValid(t *testing.T) {
 	doc := w.openAPI()
 	assert.Equal(t, "3.1.0", doc.OpenAPI)
 	require.NoError(t, doc.Validate(t.Context()))
+
+	for name, header := range doc.Components.Parameters {
+		assert.NotEmpty(t, header.Value.Description, name)
+	}
+	for name, header := range doc.Components.Headers {
+		assert.NotEmpty(t, header.Value.Description, name)
+	}
 }
 
 // scenarioPath fills a path's variables with the records of scenario.
@@ -122,7 +129,8 @@ func TestEndpointsPage(t *testing.T) {
 			if op == nil {
 				continue
 			}
-			row := fmt.Sprintf("| `%s %s` | %s | %s |", method, path, op.Summary, slices.Sorted(maps.Keys(op.Responses.Map()))[0])
+			statuses := slices.DeleteFunc(slices.Sorted(maps.Keys(op.Responses.Map())), func(s string) bool { return s[0] != '2' })
+			row := fmt.Sprintf("| `%s %s` | %s | %s |", method, path, op.Summary, strings.Join(statuses, ", "))
 			if strings.HasPrefix(path, "/v1/x/") {
 				fmt.Fprintln(&ours, row)
 			} else {

@@ -78,7 +78,8 @@ type paging[T any] struct {
 
 // listDoc describes a paged list.
 func listDoc(summary, envelope string, item openapi.Schema, filters ...string) openapi.Operation {
-	return openapi.OK(summary, openapi.Object(envelope+"!", openapi.Array(item), "next", "string"), slices.Concat(pageArgs, filters, []string{"fields", "detail"})...)
+	return openapi.OK(summary, openapi.Object(envelope+"!", openapi.Array(item), "next", "string"), slices.Concat(pageArgs, filters, []string{"fields", "detail"})...).
+		Gives(HeaderRevision)
 }
 
 // withDetail returns the row of a list and the row of its /detail, which has the same rule and handler and shows all fields.

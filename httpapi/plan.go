@@ -15,7 +15,7 @@ import (
 )
 
 func planRoutes() []route {
-	job := openapi.Object("selector!", "string", "verb!", "string", "target", "any", "args", "object", "patch", "array of object", "confirm_active", "bool", "dry_run", "bool")
+	job := openapi.Lazy(newJobSchema)
 	plan := openapi.For[loss.Plan]("Plan")
 	return []route{{
 		method: post, path: "/x/plan", rule: policy.Must("bulk:create"), handle: showPlan, rank: node.RankBulk, // each node needs the rule of its request

@@ -21,9 +21,7 @@ import (
 const provisionPath = "/nodes/{node}/states/provision"
 
 func stateRoutes() []route {
-	steps := openapi.Array(openapi.Object("interface!", "string", "step!", "string", "args", "object", "priority", "int"))
-	provision := openapi.Object("target!", openapi.Enum(node.Verbs()...), "configdrive", openapi.Schema{"type": []string{"string", "object"}},
-		"clean_steps", steps, "deploy_steps", steps, "service_steps", steps, "rescue_password", "string", "disable_ramdisk", "bool", "runbook", "string")
+	provision := openapi.Object(append(provisionMembers(), "target!", openapi.Enum(node.Verbs()...))...)
 	return []route{{
 		method: get, path: "/nodes/{node}/states", rule: policy.Must("node:get_states"), handle: strict(withNode(showStates)),
 		doc: openapi.OK("Show a node's states", openapi.Lazy(wire.States.Schema)),

@@ -172,7 +172,7 @@ var house = map[string]place{
 	"httpapi/policy/internal/oslo": {0, nil, "the language of policy files, without Ironic's rules"},
 
 	"httpapi/internal/*":       {2, contracts, "the parts of the API that need no request: authentication, limits, watches, sockets, caches"},
-	"httpapi/internal/openapi": {2, []string{"inventory/wire"}, "sees descriptions of endpoints, and no handler or request"},
+	"httpapi/internal/openapi": {2, []string{"inventory", "inventory/wire", "node"}, "sees descriptions of endpoints and the names of states, and no handler or request"},
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
 

@@ -7,7 +7,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"maps"
-	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -32,7 +32,8 @@ var queryTypes = map[string]string{
 // Document returns the OpenAPI document of a server, with every endpoint that is not Unlisted, described or not. The server's
 // authStrategy is http_basic or keystone if callers must identify themselves.
 func Document(endpoints []Endpoint, authStrategy string) ([]byte, error) {
-	paths, named := map[string]Schema{}, components{}
+	paths := map[string]Schema{}
+	named := components{schemas: Schema{}, parameters: headers{}, replyHeaders: headers{}, values: knownValues()}
 	for _, e := range endpoints {
 		if e.Unlisted {
 			continue
@@ -55,6 +56,10 @@ func Document(endpoints []Endpoint, authStrategy string) ([]byte, error) {
 		security = append(security, Schema{"token": []string{}})
 	}
 	latest := wire.VersionString(wire.MaxMinor)
+	named.parameters["Version"] = Schema{
+		"name": wire.HeaderVersion, "in": "header", "schema": wire.SchemaOf("string"), "example": latest,
+		"description": "Send " + latest + " to get what this document describes. Without the header the API answers as 1.1.",
+	}
 	return json.Marshal(Schema{
 		"openapi": "3.1.0",
 		"info": Schema{
@@ -63,22 +68,19 @@ func Document(endpoints []Endpoint, authStrategy string) ([]byte, error) {
 		},
 		"paths": paths, "security": security,
 		"components": Schema{
-			"schemas": named,
-			"parameters": Schema{"Version": Schema{
-				"name": wire.HeaderVersion, "in": "header", "schema": wire.SchemaOf("string"), "example": latest,
-				"description": "Send " + latest + " to get what this document describes. Without the header the API answers as 1.1.",
-			}},
-			"responses": Schema{"Error": Schema{
-				"description": "The request failed. error_message holds JSON with faultstring or description.",
-				"content":     content("", Object("error_message", "string")),
-			}},
+			"schemas": named.schemas, "parameters": named.parameters, "headers": named.replyHeaders,
+			"responses":       Schema{"Error": named.refer(refusal())},
 			"securitySchemes": schemes,
 		},
 	})
 }
 
-// components collects the schemas that have a title.
-type components map[string]Schema
+// components collects the parts that the operations refer to.
+type components struct {
+	schemas                  Schema // by title
+	parameters, replyHeaders headers
+	values                   map[string]Schema // see knownValues
+}
 
 func (c components) operation(e Endpoint) Schema {
 	segs, parameters := strings.Split(e.Path, "/")[1:], []Schema{}
@@ -94,18 +96,14 @@ func (c components) operation(e Endpoint) Schema {
 	for _, name := range e.Query {
 		parameters = append(parameters, Schema{"name": name, "in": "query", "schema": wire.SchemaOf(cmp.Or(queryTypes[name], "string"))})
 	}
-	status, success := "2XX", Schema{"description": cmp.Or(http.StatusText(e.Status), "Success")}
-	if e.Status != 0 {
-		status = strconv.Itoa(e.Status)
-	}
-	if e.Reply != nil {
-		success["content"] = content(e.Media, c.refer(e.Reply))
+	for _, name := range e.Headers {
+		parameters = append(parameters, c.parameters.parameter(name))
 	}
 	op := Schema{
 		"operationId": strings.ToLower(e.Method) + strings.NewReplacer("/", "_", "{", "by_", "}", "").Replace(e.Path),
 		"summary":     cmp.Or(e.Summary, e.Method+" /v1"+e.Path), "tags": []string{tag}, "parameters": parameters,
 		"x-since":   wire.VersionString(max(e.Since, wire.MinMinor)),
-		"responses": Schema{status: success, "default": Schema{"$ref": "#/components/responses/Error"}},
+		"responses": c.responses(e.Operation),
 	}
 	if e.Body != nil {
 		body := c.refer(e.Body)
@@ -115,6 +113,29 @@ func (c components) operation(e Endpoint) Schema {
 		op["security"] = []Schema{}
 	}
 	return op
+}
+
+func (c components) responses(o Operation) Schema {
+	success := Schema{"description": "Success"}
+	if o.Reply != nil {
+		success["content"] = content(o.Media, c.refer(o.Reply))
+	}
+	if len(o.ReplyHeaders) > 0 {
+		success["headers"] = c.replyHeaders.reply(o.ReplyHeaders)
+	}
+
+	status := "2XX"
+	if o.Status != 0 {
+		status = strconv.Itoa(o.Status)
+	}
+	all := Schema{status: success, "default": Schema{"$ref": "#/components/responses/Error"}}
+	if o.OtherStatus != 0 {
+		all[strconv.Itoa(o.OtherStatus)] = success
+	}
+	if slices.Contains(o.Headers, "If-None-Match") {
+		all["304"] = Schema{"description": "The answer has not changed."}
+	}
+	return all
 }
 
 func content(media string, s Schema) Schema {
@@ -127,14 +148,38 @@ func (c components) refer(s Schema) Schema {
 		s = build()
 	}
 	s = maps.Clone(s)
+
+	title, _ := s["title"].(string)
+	if members, ok := s["properties"].(Schema); ok {
+		members = maps.Clone(members)
+		maps.Copy(members, c.values[title])
+		s["properties"] = members
+	} else if allowsObject(s) && s["additionalProperties"] == nil {
+		s["additionalProperties"] = true // generators would make a type that allows no key
+	}
+
 	for key, value := range s {
-		if inner, ok := value.(Schema); ok {
+		switch inner := value.(type) {
+		case Schema:
 			s[key] = c.refer(inner)
+		case []Schema:
+			choices := make([]Schema, len(inner))
+			for i, choice := range inner {
+				choices[i] = c.refer(choice)
+			}
+			s[key] = choices
 		}
 	}
-	if title, ok := s["title"].(string); ok {
-		c[title] = s
-		return Schema{"$ref": "#/components/schemas/" + title}
+
+	if title == "" {
+		return s
 	}
-	return s
+	c.schemas[title] = s
+	return Schema{"$ref": "#/components/schemas/" + title}
+}
+
+func allowsObject(s Schema) bool {
+	written, _ := s["type"].([]string)
+	derived, _ := s["type"].([]any)
+	return s["type"] == "object" || slices.Contains(written, "object") || slices.Contains(derived, "object")
 }

@@ -3,7 +3,10 @@
 
 package openapi
 
-import "net/http"
+import (
+	"net/http"
+	"slices"
+)
 
 // Operation describes what an endpoint takes and what it answers.
 type Operation struct {
@@ -13,6 +16,33 @@ type Operation struct {
 	Body, Reply Schema   // nil = none
 	Media       string   // of the reply, "" = JSON
 	Unlisted    bool     // the document leaves it out
+
+	OtherStatus           int      // of a success with the same reply; 0 = none
+	Headers, ReplyHeaders []string // keys of headerTexts
+}
+
+// Or adds a second status of success.
+func (o Operation) Or(status int) Operation {
+	o.OtherStatus = status
+	return o
+}
+
+// Takes adds headers of the request.
+func (o Operation) Takes(headers ...string) Operation {
+	o.Headers = slices.Concat(o.Headers, headers)
+	return o
+}
+
+// Gives adds headers of a successful answer.
+func (o Operation) Gives(headers ...string) Operation {
+	o.ReplyHeaders = slices.Concat(o.ReplyHeaders, headers)
+	return o
+}
+
+// Of describes one message of a Stream.
+func (o Operation) Of(message Schema) Operation {
+	o.Reply = message
+	return o
 }
 
 // Call describes a request with any status of success.

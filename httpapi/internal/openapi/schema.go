@@ -28,9 +28,22 @@ func Lazy(build func() Schema) Schema { return Schema{builder: build} }
 // For derives a schema from the type that a handler marshals. Document panics for a type that has no JSON form.
 func For[T any](title string) Schema { return Lazy(func() Schema { return derive[T](title) }) }
 
+// Partial is For with no required member.
+func Partial[T any](title string) Schema {
+	return Lazy(func() Schema {
+		s := derive[T](title)
+		delete(s, "required")
+		return s
+	})
+}
+
 func derive[T any](title string) (s Schema) {
 	derived, err := jsonschema.For[T](&jsonschema.ForOptions{
-		TypeSchemas: map[reflect.Type]*jsonschema.Schema{reflect.TypeFor[time.Time](): {Type: "string", Format: "date-time"}},
+		TypeSchemas: map[reflect.Type]*jsonschema.Schema{
+			reflect.TypeFor[time.Time]():       {Type: "string", Format: "date-time"},
+			reflect.TypeFor[[]byte]():          {Type: "string", ContentEncoding: "base64"},
+			reflect.TypeFor[json.RawMessage](): {Type: "object"},
+		},
 	})
 	var text []byte
 	if err == nil {
@@ -88,6 +101,9 @@ func Object(pairs ...any) Schema {
 
 // Array is a list of items.
 func Array(item Schema) Schema { return Schema{"type": "array", "items": item} }
+
+// AnyOf is a choice of schemas.
+func AnyOf(choices ...Schema) Schema { return Schema{"anyOf": choices} }
 
 // Enum is one of some words.
 func Enum[S ~string](words ...S) Schema { return Schema{"type": "string", "enum": words} }

@@ -1,0 +1,85 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"slices"
+
+	"ferrite/deploy/instance"
+	"ferrite/httpapi/internal/openapi"
+	"ferrite/inventory"
+	"ferrite/inventory/wire"
+	"ferrite/node"
+)
+
+// deploymentSchema requires no image, because a rebuild and an installer need none.
+func deploymentSchema() openapi.Schema { return openapi.Partial[instance.Request]("Deployment") }
+
+// provisionMembers describes provisionArgs, except for the target.
+func provisionMembers() []any {
+	steps := openapi.Array(openapi.Object("interface!", "string", "step!", "string", "args", "object", "priority", "int"))
+	return []any{
+		"configdrive", openapi.Schema{"type": []string{"string", "object"}},
+		"clean_steps", steps, "deploy_steps", steps, "service_steps", steps,
+		"rescue_password", "string", "disable_ramdisk", "bool", "runbook", "string",
+	}
+}
+
+// jobOptionMembers describes jobOptions.
+func jobOptionMembers() []any {
+	return []any{
+		"uuid", "string", "concurrency", "int", "wave_size", "int", "interval", "number", "max_failures", "int or null",
+		"timeout", "number", "wait", "bool", "dry_run", "bool", "confirm_active", "bool", "expect_in_use", "int",
+	}
+}
+
+// newJobSchema has one choice for each of jobVerbs.
+func newJobSchema() openapi.Schema {
+	job := func(title, verb string, members ...any) openapi.Schema {
+		members = append(members, "selector!", "string", "verb!", openapi.Enum(verb))
+		return openapi.Titled(title, openapi.Object(append(members, jobOptionMembers()...)...))
+	}
+
+	power := openapi.Object("timeout", "int")
+	provision := openapi.Object(append(provisionMembers(), deploymentArg, deploymentSchema())...)
+	maintenance := openapi.Object("reason", "string", evenIfInUseArg, "bool")
+	baseline := openapi.Object("digest", "string", "disable_ramdisk", "bool", mixedModelsOption, "bool")
+	firmware := openapi.Object(
+		"component!", "string", "url!", "string", "checksum", "string", "source", openapi.Enum("http", "local", "upload"),
+		"wait", "int", "version", "string", "targets", "array of string", "parameters", "object",
+		node.ShutDownFirstKey, "bool", "disable_ramdisk", "bool", mixedModelsOption, "bool")
+
+	return openapi.Titled("NewJob", openapi.AnyOf(
+		job("PowerJob", inventory.JobPower, "target!", openapi.Enum(powerTargets...), "args", power),
+		job("ProvisionJob", inventory.JobProvision, "target!", openapi.Enum(node.Verbs()...), "args", provision),
+		job("MaintenanceJob", inventory.JobMaintenance, "target!", openapi.Enum("on", "off"), "args", maintenance),
+		job("FirmwareJob", inventory.JobFirmware, "args!", firmware),
+		job("BaselineJob", inventory.JobBaseline, "target!", "string", "args", baseline),
+		job("PatchJob", inventory.JobPatch, "patch!", wire.Nodes.PatchSchema()),
+		job("DeleteJob", inventory.JobDelete),
+	))
+}
+
+// watchSchema describes the data of one event of a watch.
+func watchSchema() openapi.Schema {
+	change := func(fields any, kinds ...string) openapi.Schema {
+		return openapi.Object("kind!", openapi.Enum(kinds...), "uuid!", "string", "fields", fields, "removed", "bool")
+	}
+
+	var otherKinds []string
+	for _, k := range slices.Concat(nodesKinds, freeKinds, []kind{volumeConnectors, volumeTargets}) {
+		otherKinds = append(otherKinds, k.watched().Name)
+	}
+	changes := openapi.Array(openapi.AnyOf(
+		change(wire.Nodes.Schema(), "nodes"),
+		change(openapi.For[wire.Job]("Job"), watchedJobs.Name),
+		change("object", otherKinds...),
+	))
+
+	failure := openapi.Object("code!", "int", "message!", "string", "error_code!", "string", "retry!", "string")
+	return openapi.Titled("WatchMessage", openapi.AnyOf(
+		openapi.Object("revision!", "int", "placement!", "string", "coalesced", "bool", "changes!", changes),
+		openapi.Object("error!", openapi.Titled("WatchError", failure)),
+	))
+}
