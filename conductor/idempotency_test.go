@@ -242,3 +242,33 @@ func TestAReceiptIsSealedAndSurvivesRotationAndRestore(t *testing.T) { // L3, R6
 	again := k.send(t, start(t, cfg))
 	assert.Equal(t, keyedAnswer{201, "replayed", first.location, again.body}, again)
 }
+
+func TestAKeyedRequestWaitsForTheLockAndReachesTheFamily(t *testing.T) { // R6
+	onGateRig(t, 2, withoutCleaning, func(r *guardRig) {
+		t := r.t
+		parent, child := r.parentOfTenant()
+		u := newJobUser(t, r.c)
+		n, err := u.GetNode(t.Context(), parent)
+		require.NoError(t, err)
+		switchOff := func() error {
+			return u.IfMatch(n.ETag).IdempotencyKey("off").SetPower(t.Context(), parent, node.PowerOff, 0)
+		}
+
+		require.True(t, u.IfMatch(n.ETag).HonorsKeys(t.Context()))
+		require.NoError(t, switchOff())
+		time.Sleep(time.Minute)
+		assert.False(t, r.bmcs.BMC(0).Power() || r.bmcs.BMC(1).Power())
+
+		require.NoError(t, u.SetPower(t.Context(), child, node.PowerOn, 0))
+		time.Sleep(time.Minute)
+		r.bmcs.BMC(1).SetLatency(50 * time.Millisecond)
+		for range 2 { // the second one waits for the lock
+			require.NoError(t, u.SetPower(t.Context(), child, node.PowerOn, 0))
+		}
+
+		require.NoError(t, switchOff(), "its If-Match is outdated by now")
+		time.Sleep(time.Minute)
+		assert.True(t, r.bmcs.BMC(0).Power() && r.bmcs.BMC(1).Power())
+		assert.Equal(t, 4, r.c.store.Len(persistence.KindReceipt))
+	})
+}
