@@ -176,7 +176,9 @@ func (s *Server) match(r *request, segs []string) (*route, error) {
 		}
 		fallthrough
 	case gonePlain:
-		return nil, &wire.Refusal{Status: http.StatusNotFound, Code: errcode.UnknownRoute, Text: "Resource could not be found."}
+		return nil, &wire.Refusal{
+			Status: http.StatusNotFound, Code: errcode.UnknownRoute, Text: "Resource could not be found.",
+		}
 	case notAllowed:
 		return nil, routing(http.StatusMethodNotAllowed, "", b.Methods()...)
 	case notMine:

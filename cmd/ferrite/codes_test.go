@@ -4,7 +4,6 @@
 package main
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
 
@@ -14,14 +13,17 @@ import (
 	"ferrite/client"
 )
 
-func TestAFailedCommandPrintsOneDocumentWithItsCode(t *testing.T) {
+func TestAFailedCommandPrintsItsCode(t *testing.T) {
 	api, _ := conductorWithNodes(t, 2)
 	succeeds(t, "node provision manage n2 --wait")
 	succeeds(t, "node provision adopt n2 --wait --yes")
 
+	for _, way := range []string{"", "--wave-size 1"} {
+		_, out, _ := ferrite(strings.Fields("node provision provide n1 -o json " + way)...)
+		assert.Contains(t, out, `"code": "wrong_state"`, way)
+	}
+
 	for line, want := range map[string]string{
-		"node provision provide n1":                          "wrong_state",
-		"node provision provide n1 --wave-size 1":            "wrong_state",
 		"node power on n1 --fanout 0":                        "usage",
 		"node power on --select x*":                          "no_match",
 		"node provision undeploy n2 --yes --expect-in-use 0": "in_use_exceeded",
@@ -32,8 +34,8 @@ func TestAFailedCommandPrintsOneDocumentWithItsCode(t *testing.T) {
 	} {
 		exit, out, errOut := ferrite(strings.Fields(line + " -o json")...)
 		assert.NotZero(t, exit, line)
-		assert.True(t, json.Valid([]byte(out)), "%s: %s", line, out)
-		assert.Contains(t, out, `"code": "`+want+`"`, "%s: %s", line, errOut)
+		assert.Empty(t, out, line)
+		assert.Regexp(t, `\n\{"code":"`+want+`","error":".+","retry":"no"\}\n$`, errOut, line)
 	}
 
 	q := client.JobRequest{Selector: "n1", Verb: "maintenance", Target: "on"}

@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -35,8 +36,7 @@ func run(args []string, out, errOut io.Writer) int {
 	defer release()
 	root := newRoot()
 	root.SetArgs(args)
-	output := &ui.Output{To: out}
-	root.SetOut(output)
+	root.SetOut(out)
 	root.SetErr(errOut)
 	command, err := root.ExecuteContextC(ctx)
 	if err == nil {
@@ -52,14 +52,12 @@ func run(args []string, out, errOut io.Writer) int {
 		code = exitConsoleGone
 	}
 	fmt.Fprintln(ui.WithPriorities(errOut), "ferrite:", text)
-
-	if !output.Used() { // a second document would break the reader of the first
-		printFailure(command, text, err)
-	}
+	printFailure(command, text, err)
 	return code
 }
 
-// printFailure gives a program that has asked for JSON or YAML the error in that form.
+// printFailure gives a program that has asked for JSON or YAML the error as one line of JSON.
+// That goes to standard error, because scripts take anything on standard output for a result.
 func printFailure(c *cobra.Command, text string, err error) {
 	flag := c.Flags().Lookup("output")
 	if flag == nil || !flag.Changed {
@@ -68,8 +66,8 @@ func printFailure(c *cobra.Command, text string, err error) {
 
 	if form := flag.Value.String(); form == "json" || form == "yaml" {
 		cause := cmdutil.CauseOf(err)
-		failure := map[string]any{"ok": false, "error": text, "code": cause.Code, "retry": cause.Retry}
-		_ = ui.Encode(c.OutOrStdout(), failure, form) // the exit code and standard error say it too
+		line, _ := json.Marshal(map[string]string{"error": text, "code": cause.Code, "retry": cause.Retry})
+		fmt.Fprintf(c.ErrOrStderr(), "%s\n", ui.SafeJSON(line))
 	}
 }
 

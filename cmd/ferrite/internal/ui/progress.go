@@ -17,7 +17,7 @@ import (
 // NewBars draws progress bars of the given width on a terminal. A terminal that reports no size (0x0: serial lines, terminals of
 // scripts) has 80 columns, as for everything else; mpb would draw nothing there.
 func NewBars(w io.Writer, width int, every time.Duration) *mpb.Progress {
-	options := []mpb.ContainerOption{mpb.WithOutput(unwrapped(w)), mpb.WithWidth(width), mpb.WithRefreshRate(every)}
+	options := []mpb.ContainerOption{mpb.WithOutput(w), mpb.WithWidth(width), mpb.WithRefreshRate(every)}
 	if columns, rows, err := term.GetSize(descriptor(w)); err == nil && (columns == 0 || rows == 0) {
 		options = append(options, mpb.WithOutput(struct{ io.Writer }{w}), mpb.WithWidth(cmp.Or(columns, 80)), mpb.WithAutoRefresh()) // hides the terminal from mpb
 	}

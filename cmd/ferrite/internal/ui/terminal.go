@@ -19,7 +19,7 @@ func IsTerminal(w io.Writer) bool {
 
 // descriptor returns the file descriptor of w, or -1 if w is no file.
 func descriptor(w io.Writer) int {
-	f, _ := unwrapped(w).(*os.File)
+	f, _ := w.(*os.File)
 	return int(f.Fd())
 }
 
