@@ -154,10 +154,11 @@ safety-mutants: ## that search without each refusal of the gate in turn: a few m
 	SAFETY_MUTANTS=1 $(GO) test -timeout 0 -count 1 -v -run '^TestMutants$$' ./test/safety/rules
 
 .PHONY: manual
-manual: release ## the commands of the manual, against the packages on throwaway hosts and against the full demo; needs root
-	@scripts/test-deps manual && scripts/released-deb
+manual: export PROVIDER_HOME = $(CURDIR)/bin/provider
+manual: release provider ## the commands of the manual, against the packages on throwaway hosts and against the full demo; needs root
+	@scripts/test-deps manual && scripts/test-deps opentofu && scripts/released-deb
 	MANUAL=1 $(GO) test -timeout 60m -count 1 ./test/manual
-	MANUAL=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -count 1 -run '^TestManual' ./test
+	PATH="$$PATH:$(CURDIR)/bin/opentofu/bin" MANUAL=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -count 1 -run '^TestManual' ./test
 
 .PHONY: browser
 browser: build ## the dashboard in Chromium against real conductors; SCREENSHOTS=/a/folder keeps pictures of the pages

@@ -122,6 +122,34 @@ func TestManualReadmeAndTour(t *testing.T) {
 	assert.Regexp(t, `"ethernet_mac_address":"52:54:00:07:01:01".*"ip_address":"192.0.2.1".*"gateway":"192.0.2.254"`, out)
 }
 
+func TestManualAutomate(t *testing.T) {
+	if os.Getenv("MANUAL") == "" {
+		t.Skip("make manual runs this: it needs OpenTofu and the provider")
+	}
+
+	page := manualPage(t, "docs/guides/AUTOMATE.md")
+	mainFile := regexp.MustCompile("(?s)```hcl\n(.*?)```").FindStringSubmatch(page)[1]
+	page += "```sh\necho $(jq '.nodes | length' deployed.json) deployed\ngrep -m1 -o Idempotency-Key api.ts\n```"
+
+	api := fmt.Sprint("127.0.0.1:", freePort(t, "tcp"))
+	out := followManual(t, page, map[string]string{"main.tf": mainFile},
+		"export FERRITE_API", "DEMO_FLAGS='--api-listen "+api+"' make run\nexport FERRITE_API",
+		"127.0.0.1:6385", api,
+		"tofu init", "HOME=$PROVIDER_HOME tofu init",
+		// One machine refuses, so that the script has a failure to name.
+		`run_job '{"selector": "r07*`, "ferrite node maintenance on r07n20\n"+`run_job '{"selector": "r07*`)
+
+	for _, printed := range regexp.MustCompile("```text\n(.*\n)```").FindAllStringSubmatch(page, -1) {
+		assert.Contains(t, out, printed[1])
+	}
+	for _, want := range []string{
+		"r07n20 maintenance\n", "16 deployed", `"name":"r01n02","maintenance":true`, "ferrite.job.end",
+		"Resources: 3 destroyed", "|--r07n01", `["127.1.0.1`, "Idempotency-Key",
+	} {
+		assert.Contains(t, out, want)
+	}
+}
+
 func TestManualFirstRack(t *testing.T) {
 	t.Parallel()
 	page, _, _ := strings.Cut(manualPage(t, "docs/guides/FIRST-RACK.md"), rehearsalHeading)

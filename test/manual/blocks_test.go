@@ -128,7 +128,10 @@ func TestEveryCommandBlockIsRun(t *testing.T) {
 	t.Parallel()
 	m := readManual(t)
 	// Package test runs the sh blocks of these pages, the last with "make agent".
-	for _, page := range []string{"README.md", "docs/guides/DEMO.md", "docs/guides/LIFE.md", "docs/guides/REPAIRS.md", "docs/guides/FIRST-LOGIN.md"} {
+	for _, page := range []string{
+		"README.md", "docs/guides/DEMO.md", "docs/guides/LIFE.md", "docs/guides/REPAIRS.md",
+		"docs/guides/AUTOMATE.md", "docs/guides/FIRST-LOGIN.md",
+	} {
 		for _, block := range regexp.MustCompile("(?ms)^```sh\n.*?^```").FindAllString(readFile(t, source+"/"+page), -1) {
 			m.run[commandBlocks(block)[0]] = true
 		}

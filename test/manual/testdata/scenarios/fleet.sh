@@ -10,8 +10,6 @@ enroll 'r01n[01-20],r07n01,r07n09' '127.1.0.[1-22]'
 ferrite node power on 'r01n[01-03]' --wait
 @run BULK.md
 @edit show JOB => show "$(ferrite job list -o json | jq -r '.[0].uuid')"
-@run JOBS.md curl
-eventually says r07 field r07n09 extra.rack
 
 API=$OS_ENDPOINT UUID=$(field r07n09 uuid)
 etag=$(curl -o /dev/null -w '%header{etag}' "$API/v1/nodes/$UUID")
@@ -20,11 +18,7 @@ etag=$(curl -o /dev/null -w '%header{etag}' "$API/v1/nodes/$UUID")
 @run WATCH.md If-None-Match
 @edit 'If-None-Match: "7"' => "If-None-Match: $etag"
 @run WATCH.md x/fleet
-@run WATCH.md x/watch
-@edit curl => terminal watch '^data:' curl -s
-@edit 4711 => $(curl $API/v1/x/fleet | jq .revision)
 ferrite node power on r07n09 --wait
-eventually grep 'power on' /shared/watch.log
 @run HEALTH.md node timeline
 @run CLUSTER.md curl
 @run CLUSTERING.md curl
