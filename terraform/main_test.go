@@ -33,6 +33,7 @@ func TestOpenTofu(t *testing.T) {
 		{"later tenant", laterTenant},
 		{"tenant after a failure", tenantAfterAFailure},
 		{"interrupted", interrupted},
+		{"interrupted twice", interruptedTwice},
 		{"killed", killed},
 		{"bad day", badDay},
 	} {
@@ -225,6 +226,14 @@ func stopApply(t *testing.T, d *demo, signal syscall.Signal) *folder {
 }
 
 func interrupted(t *testing.T, d *demo) { stopApply(t, d, syscall.SIGINT).destroy() }
+
+// interruptedTwice loses the last results, as OpenTofu does if a second signal comes soon enough.
+func interruptedTwice(t *testing.T, d *demo) {
+	f := stopApply(t, d, syscall.SIGINT)
+	f.run(0, "state", "rm", "ferrite_instance.more")
+	f.apply()
+	f.destroy()
+}
 
 func killed(t *testing.T, d *demo) {
 	f := stopApply(t, d, syscall.SIGKILL)

@@ -64,7 +64,9 @@ func (k instances) Create(ctx context.Context, q resource.CreateRequest, r *reso
 	}
 	m.show(i)
 	r.Diagnostics.Append(r.State.Set(ctx, m)...)
-	k.site.journal.Reported(i.ID)
+	if ctx.Err() == nil { // after a second Ctrl-C, Terraform ends the provider in good order, but saves nothing
+		k.site.journal.Reported(i.ID)
+	}
 }
 
 func (k instances) Read(ctx context.Context, q resource.ReadRequest, r *resource.ReadResponse) {

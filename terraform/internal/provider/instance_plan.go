@@ -18,7 +18,7 @@ func (k instances) ValidateConfig(
 	_ context.Context, _ resource.ValidateConfigRequest, r *resource.ValidateConfigResponse,
 ) {
 	if left := k.site.journal.Left(); len(left) > 0 {
-		r.Diagnostics.AddWarning("A killed apply may have left machines that no destroy releases",
+		r.Diagnostics.AddWarning("An interrupted apply may have left machines that the state lacks",
 			"An apply takes them over: "+strings.Join(left, ", ")+`. If "ferrite allocation list" shows none of them, `+
 				"delete the folder .terraform/ferrite.")
 	}
