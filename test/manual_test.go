@@ -143,7 +143,7 @@ func TestManualAutomate(t *testing.T) {
 		assert.Contains(t, out, printed[1])
 	}
 	for _, want := range []string{
-		"r07n20 maintenance\n", "16 deployed", `"name":"r01n02","maintenance":true`, "ferrite.job.end",
+		"r07n20 maintenance\n", "16 deployed", `"name":"r01n02","maintenance":true`, "provision: failed",
 		"Resources: 3 destroyed", "|--r07n01", `["127.1.0.1`, "Idempotency-Key",
 	} {
 		assert.Contains(t, out, want)

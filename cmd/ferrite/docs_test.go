@@ -77,7 +77,9 @@ func TestDocumentedCommandsExist(t *testing.T) {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)
 		for _, code := range codeInMarkdown.FindAllString(strings.ReplaceAll(string(text), "\\\n", " "), -1) {
-			check(page, strings.ReplaceAll(code, `\|`, "|"))
+			if !strings.HasPrefix(code, "```hcl") { // there, "ferrite" names the provider
+				check(page, strings.ReplaceAll(code, `\|`, "|"))
+			}
 		}
 	}
 	for commands := []*cobra.Command{root}; len(commands) > 0; commands = append(commands[1:], commands[0].Commands()...) {
