@@ -111,7 +111,7 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 	if !strings.Contains(told.String(), "deploying, writing the image: n[1-2]\n") {
 		t.Errorf("no step is told: %s", told.String())
 	}
-	for _, want := range []string{image, fmt.Sprintf("%x", sha256.Sum256([]byte(aDisk))), `"configdrive":"H4sI`} {
+	for _, want := range []string{image, fmt.Sprintf("%x", sha256.Sum256([]byte(aDisk))), `"user_data":"#cloud-config\n{}\n"`} {
 		if !strings.Contains(api.asked["n1"], want) {
 			t.Errorf("wanted %s in what was asked: %.2000s", want, api.asked["n1"])
 		}
