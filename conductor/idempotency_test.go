@@ -43,7 +43,7 @@ func (k keyedRequest) send(t *testing.T, c *Conductor) keyedAnswer {
 		q.Header.Set("Idempotency-Key", k.key)
 	}
 	r, err := http.DefaultClient.Do(q)
-	if !assert.NoError(t, err) {
+	if !assert.NoError(t, err) { //nolint:testifylint // goroutines call this
 		return keyedAnswer{}
 	}
 	defer r.Body.Close()

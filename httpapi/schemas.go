@@ -19,8 +19,9 @@ func deploymentSchema() openapi.Schema { return openapi.Partial[instance.Request
 // provisionMembers describes provisionArgs, except for the target.
 func provisionMembers() []any {
 	steps := openapi.Array(openapi.Object("interface!", "string", "step!", "string", "args", "object", "priority", "int"))
+	drive := openapi.Schema{"type": []string{"string", "object"}}
 	return []any{
-		"configdrive", openapi.Schema{"type": []string{"string", "object"}},
+		"configdrive", drive,
 		"clean_steps", steps, "deploy_steps", steps, "service_steps", steps,
 		"rescue_password", "string", "disable_ramdisk", "bool", "runbook", "string",
 	}

@@ -256,7 +256,7 @@ func badDay(t *testing.T, d *demo) {
 	active := len(d.nodes(t, "state=active"))
 	f := newFolder(t, d.proxy(t, func(r *http.Request) bool {
 		if strings.HasSuffix(r.URL.Path, "/deploy") && deployments.Add(1) == 8 {
-			assert.NoError(t, syscall.Kill(d.pids[0], syscall.SIGKILL))
+			assert.NoError(t, syscall.Kill(d.pids[0], syscall.SIGKILL)) //nolint:testifylint // a handler calls this
 		}
 		if r.Method == "GET" {
 			return reads.Add(1)%10 == 0

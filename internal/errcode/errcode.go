@@ -5,7 +5,6 @@ package errcode
 
 import (
 	"errors"
-	"net/http"
 	"slices"
 )
 
@@ -49,22 +48,23 @@ func RetryOf(code string) string {
 	return No
 }
 
+// byStatus has plain numbers, because the pure rules import this package, and must not depend on net/http.
 var byStatus = map[int]string{
-	http.StatusUnauthorized:                Unauthenticated,
-	http.StatusForbidden:                   Forbidden,
-	http.StatusNotFound:                    NotFound,
-	http.StatusMethodNotAllowed:            MethodNotAllowed,
-	http.StatusNotAcceptable:               WrongVersion,
-	http.StatusRequestTimeout:              NotDone,
-	http.StatusConflict:                    Conflict,
-	http.StatusGone:                        PositionGone,
-	http.StatusPreconditionFailed:          PreconditionFailed,
-	http.StatusRequestEntityTooLarge:       TooLarge,
-	http.StatusTooManyRequests:             TooManyAttempts,
-	http.StatusRequestHeaderFieldsTooLarge: TooLarge,
-	http.StatusBadGateway:                  OutcomeUnknown,
-	http.StatusServiceUnavailable:          Unavailable,
-	http.StatusGatewayTimeout:              OutcomeUnknown,
+	401: Unauthenticated,
+	403: Forbidden,
+	404: NotFound,
+	405: MethodNotAllowed,
+	406: WrongVersion,
+	408: NotDone,
+	409: Conflict,
+	410: PositionGone,
+	412: PreconditionFailed,
+	413: TooLarge,
+	429: TooManyAttempts,
+	431: TooLarge,
+	502: OutcomeUnknown,
+	503: Unavailable,
+	504: OutcomeUnknown,
 }
 
 // ForStatus returns the code of a refusal of which only the HTTP status is known.
@@ -72,7 +72,7 @@ func ForStatus(status int) string {
 	switch code, found := byStatus[status]; {
 	case found:
 		return code
-	case status >= http.StatusInternalServerError:
+	case status >= 500:
 		return Internal
 	default:
 		return InvalidRequest
