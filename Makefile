@@ -14,7 +14,7 @@ BIN := bin/ferrite
 COMMIT := $(shell TZ=UTC git log -1 --abbrev=7 --date=format-local:%Y%m%d%H%M --format=%cd.%h 2>/dev/null)
 LDFLAGS = -X main.commit=$(COMMIT)
 # These packages have targets of their own. Compiling their libraries would only delay the other tests.
-APART = ferrite/web/bundle ferrite/web/test ferrite/test/openstack
+APART = ferrite/web/bundle ferrite/web/test ferrite/test/openstack ferrite/terraform
 # Many unit tests wait for elections and timeouts, so more packages than cores run at once.
 PACKAGES_AT_ONCE ?= $(shell expr $(CORES) + 2)
 
