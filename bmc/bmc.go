@@ -152,6 +152,9 @@ type Capabilities struct {
 	Retry time.Duration
 	// Finish is how much longer than Retry an operation may take that does not wait for a power state.
 	Finish time.Duration
+	// Queues says that requests may wait behind those of other nodes. An operation's context then carries a
+	// queuetime.Clock, by which its deadline and RetryEnd are reckoned (S9).
+	Queues bool
 
 	SerialOnPlate bool // the serial number of an identity is that of the Nameplate, so ReadIdentity may leave it out in a verification
 }
