@@ -97,7 +97,7 @@ func (b *BMC) Stats() Stats {
 }
 
 // SystemPath is the path of the BMC's computer system.
-func (b *BMC) SystemPath() string { return b.system }
+func (b *BMC) SystemPath() string { return string(b.prefixed([]byte(b.system))) }
 
 func (b *BMC) newID() string { b.lastID++; return strconv.Itoa(b.lastID) }
 
@@ -147,7 +147,7 @@ func (s *Server) show(w http.ResponseWriter, _ *http.Request, i int) {
 		Fault  Fault  `json:"fault"`
 		CD     string `json:"cd"`
 		Stats
-	}{s.URL(i) + b.system, b.name, fault, b.machine.CD(), b.Stats()})
+	}{s.URL(i) + b.SystemPath(), b.name, fault, b.machine.CD(), b.Stats()})
 }
 
 // change is PUT /bmcs/{i}/redfish.

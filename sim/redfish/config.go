@@ -23,6 +23,7 @@ type Config struct {
 	NoTickets   bool          // the BMCs speak TLS 1.2, and resume no session
 
 	Updates Updates // of all BMCs
+	Systems int     // machines behind each controller; 0 = each has its own
 
 	Listener net.Listener // replaces the port of Listen, so that tests can run on a fake clock; nil = none
 	// Dial likewise replaces TCP for what the BMCs fetch and send.
@@ -39,6 +40,9 @@ func (c Config) Validate() error {
 	}
 	if !slices.Contains(AllUpdates, c.Updates) {
 		return fmt.Errorf("redfish-updates is %q: wanted one of %q", c.Updates, AllUpdates)
+	}
+	if c.Systems < 0 {
+		return fmt.Errorf("redfish-systems is %d: wanted 0 or more", c.Systems)
 	}
 	sum := 0.0
 	for f, share := range c.Faults {

@@ -227,6 +227,8 @@ var faults = map[Fault]string{
 	LogUnrated:   "gives its log entries no severity, as a Supermicro X10 does",
 	LogUnlinked:  "does not link its system to its manager",
 
+	SledHangs: "with --redfish-systems: its controller answers for it with 502 after 30 s",
+
 	UploadCut:      "closes the connection in the middle of an upload",
 	UploadSlow:     "reads an upload at one megabyte a second",
 	UploadTooLarge: "answers an upload with 413 before it has read the body",

@@ -96,7 +96,13 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	flying := b.inFlight.Add(1)
 	time.Sleep(condition.Latency)
-	c := &call{BMC: b, r: r, upload: pushed, header: w.Header(), path: strings.TrimSuffix(r.URL.Path, "/"), id: path.Base(r.URL.Path), arrived: time.Now()}
+	sled := b.forward(r)
+	if sled == nil {
+		b.inFlight.Add(-1)
+		w.WriteHeader(http.StatusBadGateway)
+		return
+	}
+	c := &call{BMC: sled, r: r, upload: pushed, header: w.Header(), path: strings.TrimSuffix(r.URL.Path, "/"), id: path.Base(r.URL.Path), arrived: time.Now()}
 	status, body, fault := c.respond(raw, int(flying))
 	b.inFlight.Add(-1)
 	if status == 0 || condition.LoseReplies && c.mutates() {
@@ -146,7 +152,10 @@ func (c *call) respond(raw []byte, flying int) (status int, body []byte, fault F
 	if a.body != nil {
 		body, _ = json.Marshal(a.body) // plain values
 	}
-	return a.status, body, c.fault
+	if location := c.header.Get("Location"); location != "" {
+		c.header.Set("Location", string(c.prefixed([]byte(location))))
+	}
+	return a.status, c.prefixed(body), c.fault
 }
 
 func (c *call) admit(raw []byte) answer {

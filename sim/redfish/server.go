@@ -73,7 +73,7 @@ func (s *Server) populate() {
 	}
 	named := slices.Index(Vendors(), s.cfg.Vendor)
 	for i := range s.bmcs {
-		v := vendors[i%len(vendors)]
+		v := vendors[i/max(s.cfg.Systems, 1)%len(vendors)]
 		if named >= 0 {
 			v = vendors[named]
 		}
@@ -123,13 +123,17 @@ func (s *Server) URL(i int) string {
 	if s.cfg.Plain {
 		scheme = "http"
 	}
-	return fmt.Sprintf("%s://%s:%d", scheme, s.fleet.Addr(i).Addr(), s.Port())
+	return fmt.Sprintf("%s://%s:%d", scheme, s.fleet.Addr(s.BMC(i).controller().index).Addr(), s.Port())
 }
 
 // DriverInfo is the driver_info of machine i as a redfish node.
 func (s *Server) DriverInfo(i int) map[string]any {
 	cfg := s.fleet.Config()
-	return map[string]any{"redfish_address": s.URL(i), "redfish_username": cfg.User, "redfish_password": cfg.Password, "redfish_verify_ca": false}
+	info := map[string]any{"redfish_address": s.URL(i), "redfish_username": cfg.User, "redfish_password": cfg.Password, "redfish_verify_ca": false}
+	if s.cfg.Systems > 1 {
+		info["redfish_system_id"] = s.BMC(i).SystemPath()
+	}
+	return info
 }
 
 func (s *Server) hurried(d time.Duration) time.Duration {
@@ -138,7 +142,7 @@ func (s *Server) hurried(d time.Duration) time.Duration {
 
 // at returns the BMC at a local address, nil if there is none.
 func (s *Server) at(local net.Addr) *BMC {
-	if i, ok := s.fleet.Index(local.(*net.TCPAddr).AddrPort().Addr().Unmap()); ok {
+	if i, ok := s.fleet.Index(local.(*net.TCPAddr).AddrPort().Addr().Unmap()); ok && s.bmcs[i].slot() == 0 {
 		return &s.bmcs[i]
 	}
 	return nil

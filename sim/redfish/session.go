@@ -60,6 +60,11 @@ func (c *call) authenticated() bool {
 	if c.upload != nil {
 		return c.upload.admitted
 	}
+	if controller := c.controller(); controller != c.BMC {
+		controller.mu.Lock()
+		defer controller.mu.Unlock()
+		return (&call{BMC: controller, r: c.r}).authenticated()
+	}
 	c.expireSessions()
 	if user, password, ok := c.r.BasicAuth(); ok {
 		return c.accepts(user, password)

@@ -23,7 +23,7 @@ func (v *vendor) systemRoutes(r routes) {
 		all = append(all, baseboard)
 		r.static(all[1], object{"Manufacturer": v.manufacturer, "Boot": object{"BootOrderPropertySelection": "BootOrder"}, "Status": status("OK")})
 	}
-	r.static(root+"/Systems", collection(all...))
+	r.get(root+"/Systems", func(c *call) answer { return found(collection(slices.Concat(all, c.otherSystems())...)) })
 	r.get(v.system, (*call).getSystem)
 	r.patch(v.system, func(c *call) answer {
 		if c.body["Boot"] != nil && !v.bootInSettings {

@@ -38,6 +38,7 @@ func (r *simRedfish) register(c *cobra.Command) {
 	f.StringVar(&r.cfg.Vendor, "redfish-vendor", "", "one vendor for all BMCs: "+strings.Join(redfish.Vendors(), ", "))
 	f.StringVar((*string)(&r.cfg.Updates), "redfish-updates", "",
 		"how BMCs take firmware: simple, push (uploads only), raw (HttpPushUri only; the image's first line is its name) or none (default: SimpleUpdate and multipart push)")
+	f.IntVar(&r.cfg.Systems, "redfish-systems", 0, "put this many machines behind each Redfish controller")
 	f.BoolVar(&r.cfg.Plain, "redfish-plain", false, "serve Redfish over HTTP without TLS")
 	f.StringVar(&r.caFile, "redfish-ca-file", "", "write the authority of the BMCs' certificates to this file, for redfish_verify_ca")
 	f.StringToStringVar(&r.faults, "redfish-fault", nil, "shares of BMCs with a Redfish fault each, like drip=0.1,full=0.01 (listed above)")
