@@ -59,7 +59,8 @@ type Host struct {
 	Hint   func(from netip.Addr) (nodes int, joined bool)
 	Demand func() Demand
 
-	Witness Witness // nil = machines are not compared
+	Witness    Witness    // nil = machines are not compared
+	SSHWitness SSHWitness // nil = no console opens over SSH
 
 	// Networks holds what the names of networks have led to. It is for Start and later.
 	Networks Record

@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// Serial opens the serial lines of machines. An open line has no goroutine or file descriptor of its own.
+// Serial opens the serial lines of machines.
 type Serial interface {
 	// OpenLine returns when the line is open, or says why it is not. It needs a valid permit (S14). The context and the permit
 	// cover the opening only. The sink may be called before OpenLine returns; after an error it is not called again.
@@ -36,6 +36,19 @@ type Line interface {
 	// no permit. No event reports it; a call of the sink that is already under way may still arrive.
 	Close()
 }
+
+// GuardedLine is a Line on which not every writer may type.
+type GuardedLine interface {
+	// Refuses returns why a viewer may not type. A trusted one may where the way leads through the BMC's shell.
+	Refuses(trusted bool) error
+}
+
+// ErrShell is the refusal of a viewer who is not trusted.
+var ErrShell = errors.New("only system admins may type here, because the way leads through the BMC's shell; " +
+	"the setting console_type_through_shell allows it to all writers")
+
+// SSHWitness has the rules judge what an SSH server has shown, and returns what the node remembers after the commit.
+type SSHWitness func(ctx context.Context, n *node.Node, seen node.SSHSeen) (node.SSHConsole, error)
 
 // LineSink receives what happens on a line, one call at a time and in order. Its methods run on a goroutine that serves many
 // lines and must not block.

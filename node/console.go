@@ -35,3 +35,24 @@ func (n *Node) RestoresConsole() bool {
 func (n *Node) RetriesLine() bool {
 	return n.ConsoleError != "" && n.RestoresConsole()
 }
+
+// SSHConsole is what a node remembers of its BMC's SSH server (S23). It is replaced, never changed.
+type SSHConsole struct {
+	HostKey string   // the fingerprint of the only key that gets the password
+	Board   Identity `json:",omitzero"` // the node's machine when that key was last seen
+	Shell   bool     `json:",omitzero"` // the way to the console leads through the BMC's own shell
+	Refused *Refusal `json:",omitzero"` // nil = no login was refused since one was accepted or changed
+}
+
+// AcceptHostKey is the key of driver_info by which a PATCH replaces SSHConsole.HostKey. It is never stored.
+const AcceptHostKey = "accept_host_key"
+
+// SSHSeen reports what a BMC's SSH server has shown. Its fields are those of SSHConsole.
+type SSHSeen struct {
+	HostKey string
+	Shell   bool
+	Refused *Refusal
+}
+
+// MsgName names the message.
+func (SSHSeen) MsgName() string { return "SSHSeen" }

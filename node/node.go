@@ -115,6 +115,8 @@ type Node struct {
 
 	Machine *KnownMachine `json:",omitzero"` // I1: nil = neither its BMC nor an agent has been asked
 
+	SSH *SSHConsole `json:",omitzero"` // nil = no console was opened over SSH
+
 	Newcomer Newcomer `json:",omitzero"` // F6
 
 	StoredHolds []Hold `json:",omitempty"` // G3: read them with Holds, which also understands an old record

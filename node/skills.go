@@ -17,6 +17,7 @@ type Skills struct {
 	Pretends      bool      // there is no real machine: operations only move through the states
 	PretendsAs    string    // the same for only one of its kinds; Drivers.Of sets Pretends by it
 	Graphical     bool      // console: it shows the screen over RFB
+	SSH           bool      // console: its line runs over SSH
 	NMI           bool      // management: inject_nmi
 	Identify      bool      // management: the machine's light
 	EventLog      bool      // management: the machine's own log

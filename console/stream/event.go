@@ -117,6 +117,7 @@ type Attachment struct {
 	MayWrite bool
 	From     Position // zero = start with the recent output
 	Creator  string   `json:"-"` // of the API token that User names, for the audit log; "" = it names none
+	Trusted  bool     `json:"-"` // the user may type where the way leads through the BMC's shell
 }
 
 // Viewer is one connection to a console. It follows the console from owner to owner. One goroutine may call Next while another calls Send.

@@ -56,10 +56,13 @@ var RequestDigests = Feature{Name: "comparing a repeated deployment with the fir
 // HoldAuthors stores who has put many nodes into maintenance. A member of 0.6.0 would drop it.
 var HoldAuthors = Feature{Name: "selecting nodes by their latest maintenance reason", Needs: V5}
 
+// SSHConsoles stores the host keys of BMCs. A member of 0.6.0 would drop them.
+var SSHConsoles = Feature{Name: "opening a serial console over SSH", Needs: V5}
+
 // features are those that need more than the Floor.
 var features = []Feature{
 	NovaBacklog, MeasuredHour, IdempotencyKeys, AllocationSelector, JobCodes,
-	RequestDigests, HoldAuthors,
+	RequestDigests, HoldAuthors, SSHConsoles,
 }
 
 // Has reports whether a cluster of this version may use a feature.

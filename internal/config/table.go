@@ -332,6 +332,7 @@ var Options = []Option{
 	{Key: "ramdisk_logs_max_mb", Kind: Int, Default: "256", Min: "10", Help: "disk space for those logs, in ramdisk-logs in data_dir; the oldest go first"},
 	{Key: "console_log_max", Kind: String, Default: "20GB", Help: "disk space for the recordings of serial consoles; the oldest go first; 0 = record nothing"},
 	{Key: "console_access", Kind: List, Help: "rights to serial consoles as ROLE:none, ROLE:read or ROLE:write (default: reader:none, all other roles write)"},
+	{Key: "console_type_through_shell", Kind: Bool, Default: "false", Help: "let all writers, and not only system admins, type on a console that SSH reaches through the BMC's own shell"},
 	{Key: "console_viewers", Kind: Int, Default: "4096", Min: "1", Help: "console viewers that one conductor serves"},
 	{Key: "console_tcp", Kind: Bool, Default: "false", Help: "answer GET states/console with a tcp:// URL for one unencrypted connection, as Nova's serial proxy needs"},
 	{Key: "console_tcp_from", Kind: List, Help: "addresses or networks that may use a tcp:// URL, besides the address that asked for it"},

@@ -48,6 +48,8 @@ func (s *step) dispatch() (node.Decision, error) {
 		return s.onInjectNMI()
 	case node.InstallerSign:
 		return s.onInstallerSign(m)
+	case node.SSHSeen:
+		return s.onSSHSeen(m)
 	case node.LoginRefused:
 		return s.onLoginRefused(m)
 	case node.Lookup:

@@ -35,6 +35,7 @@ func outer(n *node.Node) node.Node {
 	o.TimelineSeq, o.ConsoleError, o.ErrorCause, o.GuardWarning = 0, "", "", ""
 	o.Suspect, o.Check = false, node.Check{}
 	o.WasAvailable = false
+	o.SSH = nil
 	o.Newcomer = ""
 	o.StoredHolds = nil
 	o.ErrorNote = node.ErrorNote{}

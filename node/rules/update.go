@@ -43,6 +43,9 @@ func (s *step) onUpdateNode(m node.UpdateNode) (node.Decision, error) {
 	if err := s.acceptByPatch(op); err != nil {
 		return s.refusedUpdate(m, err)
 	}
+	if err := s.acceptHostKey(op); err != nil {
+		return s.refusedUpdate(m, err)
+	}
 	if err := s.removeDiskByPatch(op); err != nil {
 		return s.refusedUpdate(m, err)
 	}
@@ -143,6 +146,10 @@ func (s *step) sideEffects(m node.UpdateNode) {
 	n := s.n
 	if !sameLogin(s.env.Facts.Drivers, s.old, n) {
 		n.Refused = nil
+		if n.SSH != nil {
+			n.SSH = new(*n.SSH)
+			n.SSH.Refused = nil
+		}
 	}
 	s.moved()
 	s.readdress()
