@@ -74,11 +74,19 @@ func (d Drivers) MachineOf(n *Node) string {
 	}
 	at += ":" + port + d.Behind(n)
 	r := d.of(n, "power").Reach
-	system := strings.TrimRight(strings.ToLower(Text(n.DriverInfo[r.System])), "/ ")
+	system := strings.TrimRight(strings.ToLower(systemName(n.DriverInfo[r.System])), "/ ")
 	if system = system[strings.LastIndexByte(system, '/')+1:]; r.System != "" && system != "" && !slices.Contains(r.FirstSystems, system) {
 		at += "/" + system
 	}
 	return at
+}
+
+// systemName returns the name of one of a BMC's machines. That of an outlet may be a number.
+func systemName(v any) string {
+	if name, isText := v.(string); isText || v == nil {
+		return name
+	}
+	return fmt.Sprint(v)
 }
 
 // BMCOf returns the part of a result of MachineOf that identifies the BMC.

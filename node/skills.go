@@ -36,6 +36,7 @@ type Skills struct {
 	Reach         Reach     // power
 
 	Protocol  string           // power: label of request metrics; "" = ipmi
+	Program   bool             // power: a program outside the conductor does the work
 	SoftReset bool             // power: a soft reboot is one command
 	OutOfBand bool             // its steps run on the BMC or in a service, even if an agent offers steps of the same names
 	NoSCSI    bool             // raid: it cannot select disks by interface_type scsi

@@ -28,6 +28,8 @@ type Config struct {
 
 	Cinder cinder.Config
 
+	ProgramDir string `setting:"drivers_dir"`
+
 	Extra []bmc.Descriptor // drivers that are not built in; they follow the others
 }
 

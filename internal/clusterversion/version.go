@@ -59,10 +59,13 @@ var HoldAuthors = Feature{Name: "selecting nodes by their latest maintenance rea
 // SSHConsoles stores the host keys of BMCs. A member of 0.6.0 would drop them.
 var SSHConsoles = Feature{Name: "opening a serial console over SSH", Needs: V5}
 
+// DriverPrograms gives nodes an address that a member of 0.6.0 does not know, so it would place them elsewhere.
+var DriverPrograms = Feature{Name: "enrolling machines for a driver program", Needs: V5}
+
 // features are those that need more than the Floor.
 var features = []Feature{
 	NovaBacklog, MeasuredHour, IdempotencyKeys, AllocationSelector, JobCodes,
-	RequestDigests, HoldAuthors, SSHConsoles,
+	RequestDigests, HoldAuthors, DriverPrograms, SSHConsoles,
 }
 
 // Has reports whether a cluster of this version may use a feature.
