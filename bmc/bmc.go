@@ -322,6 +322,16 @@ var ErrNoPowerState = errors.New("the BMC reports no power state")
 // power-on in place of a soft reset, or a reset in place of a power-off and a power-on.
 var ErrOtherWay = errors.New("the machine cannot be rebooted in this way")
 
+type resetOffer struct{}
+
+// OfferReset lets a driver answer a power-off under ctx with ErrOtherWay, as it may in a requested reboot.
+func OfferReset(ctx context.Context) context.Context {
+	return context.WithValue(ctx, resetOffer{}, true)
+}
+
+// ResetIsOffered reports whether ctx comes from OfferReset.
+func ResetIsOffered(ctx context.Context) bool { return ctx.Value(resetOffer{}) != nil }
+
 // ErrLost says that a step may or may not have been done.
 var ErrLost = errors.New("whether the step was done is not known")
 

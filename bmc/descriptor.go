@@ -59,7 +59,10 @@ type Host struct {
 	Hint   func(from netip.Addr) (nodes int, joined bool)
 	Demand func() Demand
 
-	Witness    Witness    // nil = machines are not compared
+	Witness Witness // nil = machines are not compared
+
+	// Neighbours returns the nodes that have another machine of a node's BMC. It does no IO, and may be nil.
+	Neighbours func(*node.Node) []*node.Node
 	SSHWitness SSHWitness // nil = no console opens over SSH
 
 	// Networks holds what the names of networks have led to. It is for Start and later.

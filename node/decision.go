@@ -57,6 +57,7 @@ type Effect struct {
 	Acts  gate.Acts // what it may do; the gate is asked about that before it is sent
 
 	Act     PowerState    // DrivePower: PowerOn, PowerOff, SoftPowerOff, or Rebooting = chassis reset
+	OrReset bool          // DrivePower: the flow can go on with a reset if the machine cannot be switched off
 	Read    bool          // DrivePower: read first; already there means nothing is sent
 	Want    PowerState    // DrivePower: the state to wait for
 	Again   bool          // DrivePower, RunStep: a former owner may have sent the command already

@@ -16,9 +16,15 @@ var MediaDevices = []string{MediaCD, MediaDisk, MediaFloppy}
 // RecordedMediaKey is the key of driver_internal_info with the media of a node that has no machine.
 const RecordedMediaKey = "virtual_media"
 
+// ClaimedMediaKey is the key of driver_internal_info with the devices that requests have filled on a shared BMC (G4).
+const ClaimedMediaKey = "claimed_media"
+
 type (
 	// AttachMedia is POST vmedia. The reply (nil) comes once the intent is committed; a failure goes to last_error.
-	AttachMedia struct{ Device, URL string }
+	AttachMedia struct {
+		Device, URL string
+		Claims      bool `json:",omitzero"` // the cluster's version allows ClaimedMediaKey
+	}
 	// DetachMedia is DELETE vmedia, answered like AttachMedia. No devices means all.
 	DetachMedia struct{ Devices []string }
 	// GetMedia is GET vmedia. It asks the BMC and needs no lock. Reply: MediaSlots.

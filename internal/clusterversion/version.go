@@ -62,10 +62,13 @@ var SSHConsoles = Feature{Name: "opening a serial console over SSH", Needs: V5}
 // DriverPrograms gives nodes an address that a member of 0.6.0 does not know, so it would place them elsewhere.
 var DriverPrograms = Feature{Name: "enrolling machines for a driver program", Needs: V5}
 
+// MediaClaims stores which node has attached a medium to a shared BMC. A member of 0.6.0 would never end that claim.
+var MediaClaims = Feature{Name: "protecting attached media from the other nodes of a BMC", Needs: V5}
+
 // features are those that need more than the Floor.
 var features = []Feature{
 	NovaBacklog, MeasuredHour, IdempotencyKeys, AllocationSelector, JobCodes,
-	RequestDigests, HoldAuthors, DriverPrograms, SSHConsoles,
+	RequestDigests, HoldAuthors, MediaClaims, DriverPrograms, SSHConsoles,
 }
 
 // Has reports whether a cluster of this version may use a feature.
