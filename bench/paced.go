@@ -184,7 +184,7 @@ func (p *pacedSweep) warmUp(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			unread := p.cfg.BMCs - len(ages.Values)
+			unread := h.setup.sound() - len(ages.Values)
 			if extra == 0 {
 				h.row.set("unread_after_2_intervals", float64(unread))
 			}
@@ -246,6 +246,9 @@ func (h *pacedConductor) noteTraffic() error {
 	h.row.set("requests_per_reading", float64(now.Seen-h.before.Seen)/readings)
 	h.row.set("connections_per_reading", float64(now.Conns-h.before.Conns)/readings)
 	h.row.set("logins", float64(now.Count-h.earlierLogins))
+	if h.setup.Chassis {
+		h.row.set("most_at_once", float64(now.AtOnce))
+	}
 	return nil
 }
 
@@ -273,7 +276,7 @@ func (p *pacedSweep) note(r *Report, h *pacedConductor) error {
 	}
 	slices.Sort(ages.Values)
 	h.row.set("age_max_s", percentile(ages.Values, 100))
-	if unread := p.cfg.BMCs - len(ages.Values); unread > 0 {
+	if unread := h.setup.sound() - len(ages.Values); unread > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("%s: %d BMCs were never read, so the figures include logins. The rate limits need a longer --paced-interval.", h.row.Name, unread))
 	}
 	if p.cfg.Redfish {

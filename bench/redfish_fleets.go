@@ -10,17 +10,19 @@ import (
 	"time"
 )
 
-// redfishFleet is a way in which BMCs treat idle connections.
+// redfishFleet is a kind of BMCs.
 type redfishFleet struct {
 	name      string
 	closes    bool
 	noTickets bool
+	chassis   bool
 }
 
 var redfishFleets = []redfishFleet{
 	{name: "keeping"},
 	{name: "closing", closes: true},
 	{name: "closing-no-tickets", closes: true, noTickets: true},
+	{name: "chassis", chassis: true},
 }
 
 const (
@@ -28,6 +30,21 @@ const (
 	floorBMCs = 1000 // at most
 	floorName = "a bare TLS handshake and GET"
 )
+
+// The fleet "chassis".
+const (
+	chassisSystems = 45
+	chassisAnswer  = 2 * time.Second
+	hangsEvery     = 10 * chassisSystems // one of so many sleds hangs
+)
+
+// sound counts the machines that can be read.
+func (s setup) sound() int {
+	if s.Chassis {
+		return s.BMCs - s.BMCs/hangsEvery
+	}
+	return s.BMCs
+}
 
 // RedfishFleets are the values of SyncConfig.Fleets.
 func RedfishFleets() (names []string) {
@@ -63,6 +80,12 @@ func syncFleets(ctx context.Context, cfg SyncConfig) (*Report, error) {
 func (f redfishFleet) measure(ctx context.Context, cfg SyncConfig, r *Report) error {
 	s := cfg.pacedSetup()
 	s.NoTickets = f.noTickets
+	s.Chassis = f.chassis
+	if f.chassis {
+		r.Notes = append(r.Notes, fmt.Sprintf("Each controller of a chassis has %d systems, and answers after %s. "+
+			"In every tenth, one sled gets status 502 after 30 s. The age is that of the sound sleds. "+
+			"most_at_once counts the requests at one controller.", chassisSystems, chassisAnswer))
+	}
 	if f.closes {
 		s.Idle = cfg.PacedInterval / idlePart
 	}

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 
 	"github.com/stmcginnis/gofish"
@@ -42,7 +43,13 @@ func (s setup) driverInfo(i int) map[string]any {
 	if !s.Redfish {
 		return driverInfo(i, s.Port)
 	}
-	return map[string]any{"redfish_address": s.authority(i), "redfish_username": "admin", "redfish_password": "password", "redfish_verify_ca": false}
+	info := map[string]any{"redfish_address": s.authority(i), "redfish_username": "admin", "redfish_password": "password", "redfish_verify_ca": false}
+	if s.Chassis {
+		slot := i % chassisSystems
+		info["redfish_address"] = s.authority(i - slot)
+		info["redfish_system_id"] = strings.Replace(benchSystem, "Systems/", fmt.Sprintf("Systems/sled%d_", slot), 1)
+	}
+	return info
 }
 
 func (s setup) redfishConfig() redfish.Config {
@@ -65,14 +72,23 @@ type redfishSim struct {
 func newRedfishSim(ctx context.Context, s setup, cfg sim.Config) (role, error) {
 	listen := cfg.Listen
 	cfg.Listen = "0.0.0.0:0"
+	if s.Chassis {
+		cfg.Latency = chassisAnswer
+	}
 	fleet, err := sim.New(cfg)
 	if err != nil {
 		return nil, err
 	}
 	web := simredfish.Config{Listen: listen, Vendor: benchVendor, Plain: s.Plain, IdleTimeout: s.Idle, NoTickets: s.NoTickets}
+	if s.Chassis {
+		web.Systems = chassisSystems
+	}
 	server, err := simredfish.New(web, fleet)
 	if err != nil {
 		return nil, err
+	}
+	for i := range s.BMCs - s.sound() {
+		_ = server.BMC((i+1)*hangsEvery - 1).SetFault(simredfish.SledHangs) // the fault exists
 	}
 	go func() { _ = server.Run(ctx) }() // a failure shows as lost readings
 	return redfishSim{fleet, server}, nil
@@ -83,6 +99,7 @@ func (w redfishSim) do(context.Context, request) (a reply, _ error) {
 		s := w.server.BMC(i).Stats()
 		a.Seen, a.Count = a.Seen+s.Requests, a.Count+s.Logins
 		a.Conns += s.Connections
+		a.AtOnce = max(a.AtOnce, s.MostInFlight)
 	}
 	return a, nil
 }

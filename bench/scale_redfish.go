@@ -20,6 +20,9 @@ type RedfishCosts struct {
 func redfishCosts(r *Report) RedfishCosts {
 	var cpu []float64
 	for _, f := range redfishFleets {
+		if f.chassis {
+			continue
+		}
 		row := r.find(f.rowOf(pacedName))
 		if row == nil || row.CPU == nil {
 			return RedfishCosts{}

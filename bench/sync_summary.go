@@ -84,7 +84,9 @@ func pacedSummary(x *Row) string {
 	text := fmt.Sprintf("  It makes %.0f readings a second, with %.2f %% of one core.\n",
 		median(figRate), median("cpu_percent"))
 	text += fmt.Sprintf("  The oldest power state is %.1f s old.\n", median("age_max_s"))
-	if median("reads_failed")+median("unread_after_2_intervals") > 0 {
+	_, sledsHang := x.figure("most_at_once")
+	failed := median("reads_failed") > 0 && !sledsHang
+	if failed || median("unread_after_2_intervals") > 0 {
 		text += "  Some readings failed or came late. Try fewer --bmcs, or a longer --paced-interval.\n"
 	}
 	return text

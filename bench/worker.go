@@ -58,6 +58,7 @@ type setup struct {
 
 	Idle      time.Duration `json:"idle,omitempty"`       // after which Redfish BMCs close a connection; 0 = they keep it
 	NoTickets bool          `json:"no_tickets,omitempty"` // they resume no TLS session
+	Chassis   bool          `json:"chassis,omitempty"`    // they are the systems of slow controllers
 	Binary    string        `json:"-"`                    // of another release, which runs the worker; "" = this one
 }
 
@@ -81,6 +82,7 @@ type reply struct {
 	Count  int       `json:"count,omitempty"`
 	Seen   int       `json:"seen,omitempty"`
 	Conns  int       `json:"conns,omitempty"`
+	AtOnce int       `json:"at_once,omitempty"`
 	Lost   uint64    `json:"lost,omitempty"`
 	Writes uint64    `json:"writes,omitempty"`
 	Text   string    `json:"text,omitempty"`

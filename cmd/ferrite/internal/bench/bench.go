@@ -49,6 +49,7 @@ batching), the engine without batching (portable), "ipmipower --stat" (5,000 hos
 
 With --protocol redfish, --fleets replaces both parts by a paced sweep of each named fleet. Its BMCs keep idle connections, or close
 them after a ninth of the interval, with or without TLS tickets. Closing ones are also read with a bare TLS handshake and GET.
+In the fleet "chassis", --bmcs counts systems: 45 share a controller that answers after 2 s, and one in 450 hangs.
 
 --beside adds a conductor of another release, from 0.5.0 on. It runs at the same time as each paced one, and takes turns in IPMI's rounds.
 
@@ -148,6 +149,8 @@ func checkComparisons(cfg bench.SyncConfig) error {
 	switch {
 	case len(cfg.Fleets) > 0 && (!cfg.Redfish || len(cfg.Dead) > 0):
 		return cmdutil.Usagef("--fleets is for --protocol redfish without --dead")
+	case cfg.Beside != "" && slices.Contains(cfg.Fleets, "chassis"):
+		return cmdutil.Usagef("--beside is not for the fleet chassis, which earlier releases lack")
 	case cfg.Beside != "" && cfg.Mixed:
 		return cmdutil.Usagef("--beside is for --protocol ipmi and redfish, not for mixed")
 	}
