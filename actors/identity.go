@@ -7,7 +7,9 @@ import (
 	"context"
 	"time"
 
+	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
+	"ferrite/internal/queuetime"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -35,7 +37,8 @@ func (f *Fleet) learnBeforeCommand(n *node.Node, e node.Effect) error {
 	if !mayBeShared && !f.skills.IdentifiesFirst(n, e, f.cfg.Machines.Holders) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(f.ctx, time.Minute)
+	clock := operation.Clock(f.driver(n, "power"), queuetime.Longest)
+	ctx, cancel := clock.WithTimeout(f.ctx, time.Minute, context.DeadlineExceeded)
 	defer cancel()
 	_, err := f.witness.Identify(ctx, n)
 	if mayBeShared || n.NeedsAnswer() {

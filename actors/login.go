@@ -11,12 +11,16 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
 	"ferrite/node"
 )
 
 // proofTime is how long a BMC may take to accept or refuse a new login.
 const proofTime = 5 * time.Second
+
+// proofQueueTime is how long the trial of the present login may wait behind other nodes of its controller.
+const proofQueueTime = 30 * time.Second
 
 // driverProofTime is the same for a new driver, which first has to connect and to find the machine.
 const driverProofTime = 20 * time.Second
@@ -112,7 +116,7 @@ func (f *Fleet) refusedLogin(d *bmc.Driver, old, changed *node.Node) error {
 	case !bmc.Denied(err):
 		return nil
 	}
-	ctx, cancelOld := context.WithTimeoutCause(f.ctx, proofTime, errProofTime)
+	ctx, cancelOld := operation.Clock(d, proofQueueTime).WithTimeout(f.ctx, proofTime, errProofTime)
 	defer cancelOld()
 	switch _, oldErr := d.Power.PowerState(ctx, old); {
 	case oldErr == nil:

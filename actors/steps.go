@@ -11,6 +11,7 @@ import (
 
 	"ferrite/actors/internal/failpoint"
 	"ferrite/bmc"
+	"ferrite/internal/queuetime"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -76,13 +77,13 @@ func (f *Fleet) runStep(n *node.Node, e node.Effect) (node.Done, bool) {
 	failpoint.Reach("in-step", n.UUID)
 	var r bmc.StepResult
 	var failed error
-	done, finished := f.operate(n, e).Step(func(_ context.Context, p bmc.Permit) (err error) {
+	done, finished := f.operate(n, e).Step(func(op context.Context, p bmc.Permit) (err error) {
 		call := bmc.StepCall{Node: n, Step: e.Step, Permit: p, Run: fmt.Sprintf("%s/%d", e.Op, len(n.Intent.Steps)), Again: e.Again}
 		call.AllowUnmatchedSkips = f.live.Load().Policy.AllowUnmatchedSkips
 		if e.Step.CallsService() {
 			call.Records, call.NodeOf = f.records(n.UUID), f.nodeOf
 		}
-		r, err = d.Steps.RunStep(ctx, call)
+		r, err = d.Steps.RunStep(queuetime.Of(op).Into(ctx), call)
 		failed = err
 		return err
 	})

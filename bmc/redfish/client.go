@@ -75,13 +75,14 @@ type Client struct {
 	cfg    Config
 	engine *engine.Engine
 	kvm    *kvm.Pool
+	host   *bmc.Host // nil = no conductor has started it
 }
 
 // New starts a client.
 func New(cfg Config) *Client {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	cfg.KVM.Logger = cfg.Logger
-	return &Client{cfg, engine.New(cfg.Config), kvm.New(cfg.KVM)}
+	return &Client{cfg: cfg, engine: engine.New(cfg.Config), kvm: kvm.New(cfg.KVM)}
 }
 
 // Close logs out of all BMCs and removes the console containers.
@@ -102,7 +103,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 			Skills: skills, Properties: properties,
 			Caps: bmc.Capabilities{
 				PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
-				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime,
+				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime, Queues: true,
 			},
 			Validate: d.validate, Power: d, Poller: d, Boot: d, Identity: d, Nameplate: d, Identifier: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
 			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, BIOSValues: d, Firmware: d, Inventory: d, Steps: d, Follower: d, Watcher: d, Passthru: d,

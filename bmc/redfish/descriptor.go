@@ -6,7 +6,9 @@ package redfish
 import (
 	"path/filepath"
 	"slices"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
@@ -48,7 +50,9 @@ func Describe(cfg *Config, boot ImageBoot) bmc.Descriptor {
 			own := *cfg
 			own.Logger, own.SessionsFile, own.KVM.Conductor = h.Logger, filepath.Join(h.DataDir, "redfish-sessions"), h.Name
 			own.Witness = h.Witness
-			client.Store(New(own))
+			c := New(own)
+			c.host = &h
+			client.Store(c)
 			h.OnStop("Redfish", client.Load().Close)
 			return nil
 		},
@@ -77,9 +81,11 @@ func hardwareType(name string, own ...string) node.HardwareType {
 func metrics(c *Client) []bmc.Metric {
 	var s Stats
 	var short engine.Shortfalls
+	var slow int
 	if c != nil {
 		s = c.Stats()
 		short = c.engine.Shortfalls()
+		slow = c.engine.SlowControllers(sync.OnceValue(func() time.Duration { return c.host.Demand().Interval }))
 	}
 	return []bmc.Metric{
 		{Name: "conductor_redfish_requests_total", Help: "Requests sent to Redfish BMCs.", Value: float64(s.Requests)},
@@ -87,6 +93,10 @@ func metrics(c *Client) []bmc.Metric {
 		{Name: "conductor_redfish_logins_total", Help: "Redfish sessions asked for.", Value: float64(s.Logins)},
 		{Name: "conductor_redfish_certificate_changes_total", Help: "Unverified BMC certificates that differed from the previous one.", Value: float64(s.CertificateChanges)},
 		{Name: "conductor_redfish_kept_connections", Help: "Connections to Redfish BMCs that are kept open.", Value: float64(s.Kept)},
+		{
+			Name: "conductor_redfish_slow_controllers", Value: float64(slow),
+			Help: "Redfish controllers that are too slow to have all their systems read every sync_power_state_interval.",
+		},
 		bmc.RateShort("redfish.connect_rate", short.Overall),
 		bmc.RateShort("redfish.subnet_connect_rate", short.Subnets),
 	}

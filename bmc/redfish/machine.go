@@ -4,6 +4,7 @@
 package redfish
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -14,6 +15,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/internal/queuetime"
 	"ferrite/node"
 )
 
@@ -71,13 +73,15 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	if strings.HasSuffix(command, ".flash_image") { // an upload has a deadline of its own
 		limit += min(d.cfg.UploadTimeout, math.MaxInt64-limit)
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, longCall(limit))
+	clock := cmp.Or(queuetime.Of(ctx), queuetime.New(queuetime.Longest))
+	ctx, cancel := clock.WithTimeout(ctx, limit, longCall(limit))
 	defer cancel()
 	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p}
 	m.waited = waitedHere(ctx, n)
 	defer m.client.Release()
 	m.Reader = m.reader()
 	m.by = engine.Caller{Request: bmc.Insists(ctx), Query: p == nil && command != powerStatus, Refused: n.Refused, Budget: new(maxCallBytes)}
+	m.by.System = t.systemKey()
 	m.by.Recognizes = d.recognizer(n)
 	m.by.Partial = takesPartial(n, command)
 	m.by.Restart = m.by.Request == nil && mayRestart(n, command)

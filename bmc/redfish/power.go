@@ -55,7 +55,7 @@ func (d driver) Prepare(n *node.Node) (bmc.Handle, error) {
 		return nil, err
 	}
 	uuid, at := n.UUID, t.Endpoint
-	by := engine.Caller{Refused: n.Refused, Recognizes: d.recognizer(n)}
+	by := engine.Caller{System: t.systemKey(), Refused: n.Refused, Recognizes: d.recognizer(n)}
 	return d.engine.Handle(t.Place, t.systemID, by, func(err error) error { return fail(uuid, at, powerStatus, err) }), nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/queuetime"
 )
 
 // How often a request is sent at most, by its failure. The time for retries may end sooner.
@@ -102,7 +103,8 @@ func (m *machine) sendIf(r engine.Request, check func() error) (answer engine.Re
 // repeat tries again with growing pauses, as often as most allows for the failure. All requests of a call share Config.Retry: only the
 // time of those that fail counts, since a slow BMC may need minutes for the others.
 func (m *machine) repeat(most func(error) int, try func() error) error {
-	began, before := time.Now(), m.retried
+	clock := queuetime.Of(m.ctx)
+	began, before := clock.Now(), m.retried
 	end := began.Add(m.cfg.Retry - before)
 	shared, callerReports := bmc.RetryEnd(m.ctx)
 	if callerReports && shared.Before(end) {
@@ -121,10 +123,10 @@ func (m *machine) repeat(most func(error) int, try func() error) error {
 			last = err
 		}
 		pause := max(bmc.Backoff(m.cfg.Pause/3, 2*m.cfg.Pause, tries), resource.RetryAfter(err))
-		left := time.Until(end)
+		left := end.Sub(clock.Now())
 		again := tries < most(err) && (!m.hurries || tries < hastyTries) && left > 0 && ctxtime.Sleep(m.ctx, min(pause, left))
-		if m.retried = before + time.Since(began); !again {
-			return &exhausted{last, tries, time.Since(began), callerReports}
+		if m.retried = before + clock.Since(began); !again {
+			return &exhausted{last, tries, clock.Since(began), callerReports}
 		}
 	}
 }

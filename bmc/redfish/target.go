@@ -43,6 +43,9 @@ type target struct {
 	quiet    int      // seconds without a request after a firmware update has begun
 }
 
+// systemKey is engine.Caller.System. Two spellings of one path must not pass for two systems.
+func (t target) systemKey() string { return strings.ToLower(strings.TrimRight(t.systemID, "/")) }
+
 func refusal(n *node.Node, kind node.Kind, format string, args ...any) error {
 	return &node.Error{Op: "redfish", Node: n.UUID, Kind: kind, Text: fmt.Sprintf(format, args...)}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/queuetime"
 	"ferrite/node"
 )
 
@@ -21,7 +22,8 @@ var errOutOfTime = errors.New("no success before the operation's deadline")
 // budget is the time of one operation on a BMC, or of one phase of a reboot. It is set when the operation begins, and every level
 // below draws on it, so that their limits do not multiply (S9). Only its operation's goroutine uses it.
 type budget struct {
-	began time.Time
+	clock *queuetime.Clock
+	began time.Time     // by that clock
 	retry time.Duration // no retry begins later
 	total time.Duration // a request that is still open then is cut off
 	tries int           // of the command
@@ -31,26 +33,28 @@ type budget struct {
 }
 
 // newBudget starts the clock: the driver's time for retries, and then wait.
-func newBudget(d *bmc.Driver, wait time.Duration) *budget {
+func (o *Op) newBudget(d *bmc.Driver, wait time.Duration) *budget {
 	if d.Caps.Retry == 0 {
-		return unlimited()
+		return o.unlimited()
 	}
 	retry := min(d.Caps.Retry, endless)
-	return &budget{began: time.Now(), retry: retry, total: retry + min(wait, endless), turn: d.AwaitTurn}
+	return &budget{clock: o.clock, began: o.clock.Now(), retry: retry, total: retry + min(wait, endless), turn: d.AwaitTurn}
 }
 
 // unlimited is the budget of work that has a deadline of its own.
-func unlimited() *budget { return &budget{began: time.Now(), retry: endless, total: endless} }
+func (o *Op) unlimited() *budget {
+	return &budget{clock: o.clock, began: o.clock.Now(), retry: endless, total: endless}
+}
 
-func (b *budget) left() time.Duration      { return max(b.total-time.Since(b.began), 0) }
-func (b *budget) retryLeft() time.Duration { return max(b.retry-time.Since(b.began), 0) }
+func (b *budget) left() time.Duration      { return max(b.total-b.clock.Since(b.began), 0) }
+func (b *budget) retryLeft() time.Duration { return max(b.retry-b.clock.Since(b.began), 0) }
 
 // context hands the budget to a driver.
 func (b *budget) context(parent context.Context) (context.Context, context.CancelFunc) {
 	if b.total == endless {
-		return parent, func() {}
+		return b.clock.Into(parent), func() {}
 	}
-	return context.WithDeadlineCause(bmc.RetryUntil(parent, b.began.Add(b.retry)), b.began.Add(b.total), errOutOfTime)
+	return b.clock.WithTimeout(bmc.RetryUntil(parent, b.began.Add(b.retry)), b.left(), errOutOfTime)
 }
 
 // refund takes time off the clock that was spent waiting for the log, or for a blade's turn. Nothing was sent in it.
@@ -82,5 +86,5 @@ func (b *budget) gaveUp() string {
 	if b.total == endless {
 		return ""
 	}
-	return "; " + bmc.GaveUp(time.Since(b.began), b.tries)
+	return "; " + bmc.GaveUp(b.clock.Since(b.began), b.tries)
 }

@@ -21,7 +21,7 @@ func (o *Op) configure(e node.Effect) (node.Done, bool) {
 	if d == nil {
 		return NotBuilt(o.n, "management"), true
 	}
-	b := newBudget(d, d.Caps.Finish)
+	b := o.newBudget(d, d.Caps.Finish)
 	done, finished := o.change(latency.Other, b, func(ctx context.Context, p bmc.Permit) error {
 		switch {
 		case e.Kind == node.InsertMedia && d.Media != nil:
@@ -104,7 +104,7 @@ func (o *Op) verify() (node.Done, bool) {
 			return node.Done{ReadErr: err.Error()}, true
 		}
 	}
-	b := newBudget(d, d.Caps.Finish)
+	b := o.newBudget(d, d.Caps.Finish)
 	state, err := o.ask(d, b)
 	if o.r.Waits.Err() != nil {
 		return node.Done{}, false

@@ -16,14 +16,14 @@ func (o *Op) Look() node.Sight {
 	if d == nil || d.Power == nil {
 		return v
 	}
-	b := newBudget(d, d.Caps.Finish)
+	b := o.newBudget(d, d.Caps.Finish)
 	state, err := o.ask(d, b)
 	if err != nil {
 		return v
 	}
 	v.Power = state.Settled()
 	if m := o.r.Driver(o.n, "management"); m != nil && m.Boot != nil {
-		ctx, cancel := newBudget(d, d.Caps.Finish).context(o.r.Waits)
+		ctx, cancel := o.newBudget(d, d.Caps.Finish).context(o.r.Waits)
 		defer cancel()
 		bare := o.n.Clone()
 		bare.DriverInternalInfo = nil // a driver would answer with a boot device that the record has stored
@@ -63,7 +63,7 @@ func (o *Op) awaitOff(e node.Effect) (done node.Done, finished bool) {
 		if d == nil || d.Power == nil {
 			continue
 		}
-		state, err := o.ask(d, newBudget(d, d.Caps.Finish))
+		state, err := o.ask(d, o.newBudget(d, d.Caps.Finish))
 		off := err == nil && state == node.PowerOff
 		if off && wasOff {
 			return node.Done{State: node.PowerOff}, true

@@ -22,7 +22,7 @@ func (o *Op) manage(e node.Effect) (node.Done, bool) {
 	if d == nil || !manages(d, e.Kind) {
 		return NotBuilt(o.n, kind), true
 	}
-	return o.change(latency.Other, newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) error {
+	return o.change(latency.Other, o.newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) error {
 		switch e.Kind {
 		case node.ResetBMC:
 			return d.Restarter.ResetBMC(ctx, o.n, e.Cold, p)
@@ -60,7 +60,7 @@ func (o *Op) setBootDevice(e node.Effect) (node.Done, bool) {
 		return NotBuilt(o.n, "management"), true
 	}
 	var learned *node.Learned
-	done, finished := o.change(latency.Boot, newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) (err error) {
+	done, finished := o.change(latency.Boot, o.newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) (err error) {
 		if r, ok := d.Boot.(bmc.BootRecorder); ok {
 			learned, err = r.RecordBootDevice(ctx, o.n, e.Device, e.Persist, p)
 			return err
@@ -78,7 +78,7 @@ func (o *Op) passthru(e node.Effect) (node.Done, bool) {
 		return NotBuilt(o.n, "vendor"), true
 	}
 	var result map[string]any
-	done, finished := o.change(latency.Other, newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) (err error) {
+	done, finished := o.change(latency.Other, o.newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) (err error) {
 		result, err = d.Passthru.Passthru(ctx, o.n, e.Step.Step, e.Step.Args, p)
 		return err
 	})

@@ -8,12 +8,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"ferrite/actors/internal/failpoint"
 	"ferrite/actors/internal/latency"
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
+	"ferrite/internal/queuetime"
 	"ferrite/node"
 	"ferrite/node/gate"
 )
@@ -66,6 +68,9 @@ type Op struct {
 	n     *node.Node
 	acts  gate.Acts
 	admit Admit
+	clock *queuetime.Clock // nil = the node's driver has no queue
+
+	passedAt atomic.Pointer[time.Duration] // clock.Waited when the gate was asked; nil = the command has begun
 
 	turnUsed    bool // P10: of the turn in which a forced power-on was begun
 	metShutdown bool // followShutdown has run, which it does only once
@@ -76,7 +81,15 @@ type Admit func(ctx context.Context) (gate.Pass, error)
 
 // On returns the Op of a committed record. Its commands need a pass for acts.
 func (r *Runner) On(n *node.Node, acts gate.Acts, admit Admit) *Op {
-	return &Op{r: r, n: n, acts: acts, admit: admit}
+	return &Op{r: r, n: n, acts: acts, admit: admit, clock: Clock(r.Driver(n, "power"), queuetime.Longest)}
+}
+
+// Clock returns the clock for work that may wait in a driver's queue for some time, or nil if it has no queue.
+func Clock(d *bmc.Driver, most time.Duration) *queuetime.Clock {
+	if d == nil || !d.Caps.Queues {
+		return nil
+	}
+	return queuetime.New(most)
 }
 
 // Perform carries out an effect on the BMC.
@@ -98,7 +111,7 @@ func (o *Op) Perform(e node.Effect) (done node.Done, finished bool) {
 		if d == nil || d.Power == nil {
 			return NotBuilt(o.n, "power"), true
 		}
-		return o.change(latency.NMI, newBudget(d, d.Caps.Finish), o.setPower(d, bmc.NMI))
+		return o.change(latency.NMI, o.newBudget(d, d.Caps.Finish), o.setPower(d, bmc.NMI))
 	case node.ResetBMC, node.SendRaw, node.Light, node.ClearLog:
 		return o.manage(e)
 	case node.InsertMedia, node.EjectMedia, node.SwitchIndicator, node.SwitchBootMode, node.SwitchSecureBoot:
@@ -110,12 +123,12 @@ func (o *Op) Perform(e node.Effect) (done node.Done, finished bool) {
 
 // Request runs a BMC request that keeps a deadline of its own, such as the opening of a console, under a permit.
 func (o *Op) Request(work func(context.Context, bmc.Permit) error) (done node.Done, finished bool) {
-	return o.send(latency.Other, unlimited(), work)
+	return o.send(latency.Other, o.unlimited(), work)
 }
 
 // Step is Request for a step of a flow, whose time does not count as a BMC's.
 func (o *Op) Step(work func(context.Context, bmc.Permit) error) (done node.Done, finished bool) {
-	return o.send(untimed, unlimited(), work)
+	return o.send(untimed, o.unlimited(), work)
 }
 
 // NotBuilt is the outcome of a command for an interface that no driver serves (any more).
@@ -205,6 +218,7 @@ func (o *Op) send(op latency.Op, b *budget, command mutation) (node.Done, bool) 
 func (o *Op) try(op latency.Op, b *budget, pass *gate.Pass, command mutation) (stalled time.Duration, err error) {
 	began := time.Now()
 	if !pass.Covers(o.n.UUID, o.acts) {
+		o.passedAt.Store(new(o.clock.Waited()))
 		if err = o.r.Permits.Renew(o.r.Waits, o.n); err != nil { // G1: that may take long, so the gate is asked afterwards
 			return time.Since(began), err
 		}
@@ -221,10 +235,30 @@ func (o *Op) try(op latency.Op, b *budget, pass *gate.Pass, command mutation) (s
 	failpoint.Reach("before-send", o.n.UUID)
 	ctx, cancel := b.context(o.r.Commands)
 	defer cancel()
-	began = time.Now()
-	if err = command(ctx, p); op != untimed && !errors.Is(err, bmc.ErrPermit) {
-		o.r.Latency.For(o.n).Observe(op, err, time.Since(began))
+	began = o.clock.Now()
+	if err = command(ctx, queuedPermit{p, o}); op != untimed && !errors.Is(err, bmc.ErrPermit) {
+		o.r.Latency.For(o.n).Observe(op, err, o.clock.Since(began))
 	}
 	b.refund(p.Waited())
 	return p.Stalled(), err
+}
+
+// queuedPermit asks the gate again if the driver has waited in its queue before the command's first change (G1).
+type queuedPermit struct {
+	*permit.Permit
+	o *Op
+}
+
+// OK implements bmc.Permit.
+func (p queuedPermit) OK(ctx context.Context) error {
+	if err := p.Permit.OK(ctx); err != nil {
+		return err
+	}
+	if before := p.o.passedAt.Load(); before != nil && p.o.clock.Waited() > *before {
+		if _, err := p.o.admit(ctx); err != nil {
+			return err
+		}
+	}
+	p.o.passedAt.Store(nil)
+	return nil
 }

@@ -55,7 +55,7 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 		}
 		o.r.Logger.Warn("a system has not shut down as asked, so its power is cut", "node", o.n.UUID, "error", done.Err)
 	}
-	b := newBudget(d, e.Pause+min(e.Timeout, endless))
+	b := o.newBudget(d, e.Pause+min(e.Timeout, endless))
 	if e.Read {
 		state, err := o.ask(d, b)
 		if err != nil && e.Again && b.left() > 0 { // the command may have been accepted, so act as if it was; half the time is kept for sending it
@@ -96,7 +96,7 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 	var again func(left time.Duration) bool
 	if e.Act == node.PowerOn || e.Act == node.PowerOff {
 		again = func(left time.Duration) bool { // one try, whose response decides nothing either: the BMC accepted the first command
-			once := newBudget(d, 0)
+			once := o.newBudget(d, 0)
 			if d.Caps.Retry > 0 {
 				once.retry, once.total, once.turn = 0, left, nil // the wait for the state goes on meanwhile
 			}

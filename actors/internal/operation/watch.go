@@ -68,23 +68,23 @@ func (o *Op) ask(d *bmc.Driver, b *budget) (node.PowerState, error) {
 // failure. A machine that has not changed half-way gets the command again: for some seconds after "off", some BMCs accept "on" and do
 // nothing. again nil = the command cannot be repeated.
 func (o *Op) await(d *bmc.Driver, e node.Effect, again func(left time.Duration) (finished bool)) (node.Done, bool) {
-	began, span := time.Now(), e.Timeout
+	began, span := o.clock.Now(), e.Timeout
 	if again != nil {
 		span = min(max(span/2, minResend), e.Timeout)
 	}
 	s, ok := o.watch(d, e.Want, span, e.Timeout)
-	if left := e.Timeout - time.Since(began); again != nil && ok && left > 0 && s.state != e.Want && s.state != node.PowerUnknown {
+	if left := e.Timeout - o.clock.Since(began); again != nil && ok && left > 0 && s.state != e.Want && s.state != node.PowerUnknown {
 		if !again(left) {
 			return node.Done{}, false
 		}
-		left = max(e.Timeout-time.Since(began), 0)
+		left = max(e.Timeout-o.clock.Since(began), 0)
 		s, ok = o.watch(d, e.Want, left, left)
 	}
 	if ok && s.state == node.PoweringOn && e.Startup > e.Timeout {
 		e.Timeout = e.Startup
-		s, ok = o.watchStartup(d, began.Add(e.Startup))
+		s, ok = o.watchStartup(d, began.Add(e.Startup+o.clock.Waited()))
 	}
-	waited, limit := time.Since(began).Round(time.Second), e.Timeout.Round(time.Second)
+	waited, limit := o.clock.Since(began).Round(time.Second), e.Timeout.Round(time.Second)
 	switch {
 	case !ok:
 		return node.Done{}, false
@@ -131,16 +131,16 @@ func (o *Op) watchStartup(d *bmc.Driver, end time.Time) (reading, bool) {
 // state; span is not longer than most. Both are real time, however slowly the BMC answers. Early reads come first and suffice
 // for many machines. false = shutdown came first.
 func (o *Op) watch(d *bmc.Driver, want node.PowerState, span, most time.Duration) (s reading, ok bool) {
-	pause, began := o.r.FirstRead, time.Now()
+	pause, began := o.r.FirstRead, o.clock.Now()
 	for _, part := range earlyReads {
-		if !o.r.Sleep(time.Duration(float64(pause)*part) - time.Since(began)) {
+		if !o.r.Sleep(time.Duration(float64(pause)*part) - o.clock.Since(began)) {
 			return s, false
 		}
-		if s.read(o, d, pause-time.Since(began)); s.state == want {
+		if s.read(o, d, pause-o.clock.Since(began)); s.state == want {
 			return s, true
 		}
 	}
-	if s.err == nil && time.Since(began) >= span {
+	if s.err == nil && o.clock.Since(began) >= span {
 		return s, true
 	}
 	most = min(most, endless)
@@ -150,18 +150,18 @@ func (o *Op) watch(d *bmc.Driver, want node.PowerState, span, most time.Duration
 		}
 		return span
 	}
-	for spent := min(time.Since(began), pause); ; spent, pause = 0, longer(pause) {
-		if !o.r.Sleep(min(pause-spent, limit()-time.Since(began))) {
+	for spent := min(o.clock.Since(began), pause); ; spent, pause = 0, longer(pause) {
+		if !o.r.Sleep(min(pause-spent, limit()-o.clock.Since(began))) {
 			return s, false
 		}
-		asked := time.Since(began)
+		asked := o.clock.Since(began)
 		if s.read(o, d, max(most+leastRead*o.r.FirstRead-asked, o.r.FirstRead)); s.state == want {
 			return s, true
 		}
 		if o.r.Waits.Err() != nil {
 			return s, false
 		}
-		if asked >= limit() || time.Since(began) >= most {
+		if asked >= limit() || o.clock.Since(began) >= most {
 			return s, true
 		}
 	}
@@ -173,7 +173,7 @@ func (s *reading) read(o *Op, d *bmc.Driver, limit time.Duration) {
 }
 
 func (s *reading) readWithin(ctx context.Context, o *Op, d *bmc.Driver, limit time.Duration) {
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, ErrSilent)
+	ctx, cancel := o.clock.WithTimeout(ctx, limit, ErrSilent)
 	defer cancel()
 	if s.state, s.err = d.Power.PowerState(ctx, o.n); s.err == nil && s.state == node.PowerError {
 		s.err = errNeither

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/controller"
 	"ferrite/bmc/internal/lockout"
 	"ferrite/bmc/redfish/resource"
 )
@@ -40,6 +41,7 @@ func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err er
 			}
 		}
 		x.Credential = cred.header
+		x.queued = controller.Request{System: by.System, Reading: by.reading, Password: !cred.token && cred.header != ""}
 		if err = c.send(ctx, by.priority, x); err == nil {
 			c.accepted(by.priority, cred)
 			return nil
@@ -88,7 +90,7 @@ func (c *Client) rejected(ctx context.Context, by Caller, cred *credential, caus
 	if repeated && cred.token {
 		return passing
 	}
-	if err := c.host.login.acquire(ctx); err != nil {
+	if err := c.awaitLogin(ctx, by); err != nil {
 		return err
 	}
 	defer c.host.login.release()
@@ -170,7 +172,11 @@ func (c *Client) judge(err error) {
 	broken, _ := errors.AsType[*ConnectionError](err)
 	unreachable := broken != nil && !broken.connected && !broken.answered
 	if cred == nil || !cred.token || unreachable || errors.Is(err, errPassing) || errors.Is(err, ErrNoPowerState) || errors.Is(err, ErrSystemCount) ||
-		resource.Status(err) == http.StatusNotFound || c.unread.Add(1) < maxUnread {
+		resource.Status(err) == http.StatusNotFound {
+		return
+	}
+	_, hung := c.host.queue.Load() // their failures say nothing about the session
+	if int(c.unread.Add(1)) < maxUnread*(1+hung) {
 		return
 	}
 	if n := int(c.rescues.Load()); n > 0 && time.Since(cred.session.Opened) < bmc.Backoff(c.e.cfg.AuthBackOff, c.e.cfg.AuthRest, n) {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/controller"
 	"ferrite/bmc/redfish/resource"
 )
 
@@ -41,15 +42,16 @@ type Client struct {
 	unread     atomic.Int32             // readings in a row that the BMC has answered badly
 	rescues    atomic.Int32             // sessions that were replaced because of them
 	pardons    atomic.Int32             // what is left of maxPardon; 0 until the password has worked
+	rejections atomic.Int32             // counts the 401s under Basic, which answer for the waiting requests too
 	validity   atomic.Pointer[validity] // of the last verified certificate
 	ticket     ticket
 	auth       authState // guarded by host.login
 
-	mu          sync.Mutex         // guards below
-	idle        []*conn            // the most recently used one is last
-	idleRoom    [maxInFlight]*conn // backs idle, see Handle.sinks
-	series      int                // calls of Begin without their End
-	closesTill  time.Time          // the BMC drops connections after each answer: none is kept until then
+	mu          sync.Mutex                  // guards below
+	idle        []*conn                     // the most recently used one is last
+	idleRoom    [controller.PerSystem]*conn // backs idle, see Handle.sinks
+	series      int                         // calls of Begin without their End
+	closesTill  time.Time                   // the BMC drops connections after each answer: none is kept until then
 	addresses   []netip.Addr
 	resolved    time.Time
 	fingerprint [32]byte

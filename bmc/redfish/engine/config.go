@@ -95,6 +95,7 @@ func (e Endpoint) String() string { return net.JoinHostPort(e.Host, strconv.Itoa
 type Caller struct {
 	Request any           // identifies a user's request, which has one try; nil = the conductor's own work
 	Query   bool          // the request only reads, and a script may repeat it endlessly
+	System  string        // tells the machine from others behind its BMC; "" = it is the only one
 	Restart bool          // the BMC may be restarting, and refuses good logins meanwhile
 	Refused *node.Refusal // from the node's record
 	Budget  *int          // bytes of answers that the caller still accepts; nil = no bound
@@ -107,6 +108,7 @@ type Caller struct {
 	Recognizes func(system resource.Object) bool
 
 	priority priority
+	reading  bool // of the sweep
 }
 
 // InBackground returns the caller for work that nobody waits for, which is paced like the sweep's readings.

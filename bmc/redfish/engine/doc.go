@@ -14,7 +14,7 @@
 //
 // # Concurrency
 //
-// Everything may be called from any goroutine. A BMC has at most two requests in flight, and the sweep uses only one of the two, as do uploads.
+// Everything may be called from any goroutine. Package controller limits the requests in flight to a BMC.
 // A goroutine exists for each reading in flight, none for an idle BMC.
 //
 // # Failure

@@ -18,11 +18,11 @@ import (
 
 	"golang.org/x/net/http/httpproxy"
 
+	"ferrite/bmc/internal/controller"
 	"ferrite/internal/openfiles"
 )
 
 const (
-	maxInFlight   = 2   // requests to one BMC
 	maxLogouts    = 256 // at the same time
 	logoutTimeout = 5 * time.Second
 )
@@ -55,10 +55,10 @@ type Engine struct {
 
 // host is what all logins to one BMC share.
 type host struct {
-	slots   semaphore  // requests in flight
-	reading sync.Mutex // leaves one slot to commands
-	login   semaphore  // one login or logout at a time, so that refusals are counted exactly
-	upload  semaphore  // one upload at a time; nil until the first, guarded by Engine.mu
+	queue   controller.Queue
+	slow    atomic.Bool // see SlowControllers
+	login   semaphore   // one login or logout at a time, so that refusals are counted exactly
+	upload  semaphore   // one upload at a time; nil until the first, guarded by Engine.mu
 	haste   haste
 	clients []*Client
 }
@@ -113,7 +113,7 @@ func (e *Engine) Open(p Place) *Client {
 	if c == nil {
 		h := e.hosts[p.Endpoint]
 		if h == nil {
-			h = &host{slots: make(semaphore, maxInFlight), login: make(semaphore, 1)}
+			h = &host{login: make(semaphore, 1)}
 			e.hosts[p.Endpoint] = h
 		}
 		c = newClient(e, h, p)

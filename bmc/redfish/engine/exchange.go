@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/controller"
 	"ferrite/bmc/redfish/http1"
 	"ferrite/bmc/redfish/resource"
 )
@@ -60,6 +61,7 @@ type exchange struct {
 	scan   resource.Scanner
 
 	partial partialUse
+	queued  controller.Request
 }
 
 var exchanges = sync.Pool{New: func() any { return new(exchange) }}
@@ -75,6 +77,7 @@ func (x *exchange) free() {
 		x.Request, x.permit, x.upload = http1.Request{}, nil, nil
 		x.pin, x.conn = nil, nil
 		x.partial = partialUse{}
+		x.queued = controller.Request{}
 		exchanges.Put(x)
 	}
 }
@@ -154,16 +157,9 @@ func retryAfter(value string) time.Duration {
 	return time.Duration(seconds) * time.Second
 }
 
-// roundTrip sends a request and reads the answer. If the BMC had closed the kept connection, a request without a permit goes out
+// converse sends a request and reads the answer. If the BMC had closed the kept connection, a request without a permit goes out
 // again on a new one.
-func (c *Client) roundTrip(ctx context.Context, prio priority, x *exchange) error {
-	if ctx.Err() != nil {
-		return context.Cause(ctx)
-	}
-	if err := c.host.slots.acquire(ctx); err != nil {
-		return err
-	}
-	defer c.host.slots.release()
+func (c *Client) converse(ctx context.Context, prio priority, x *exchange) error {
 	x.Host = c.authority
 	if c.proxy != nil && c.place.Plain {
 		x.Proxied, x.ProxyLogin = true, c.proxy.login

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"ferrite/bmc"
@@ -22,9 +23,26 @@ var (
 // refusal is the last refused login of a client.
 type refusal struct {
 	*node.Refusal
-	request any // Caller.Request of that try
-	cause   error
-	kind    lockout.Kind
+	request  any // Caller.Request of that try
+	cause    error
+	kind     lockout.Kind
+	answered *sync.Map // the request of each system that it has answered; nil = it answers for no neighbour
+}
+
+// freshFor is how long a refusal of a user's request answers for the other systems with that login.
+const freshFor = time.Minute
+
+// answersFor reports whether a request takes a neighbour's refusal in place of its own try. That holds for one request
+// of each system, so a command for a whole chassis costs one try, and its repetition gets another.
+func (r *refusal) answersFor(by Caller) bool {
+	if r.answered == nil || by.Request == nil {
+		return false
+	}
+	if time.Since(r.At) < freshFor {
+		r.answered.LoadOrStore(by.System, by.Request)
+	}
+	request, _ := r.answered.Load(by.System)
+	return request == by.Request && request != r.request
 }
 
 // budget counts all refusals in a row as if they had happened with the last one.
@@ -58,7 +76,11 @@ func (c *Client) countRefusal(by Caller, cause error, kind lockout.Kind) *refusa
 		kind = lockout.Restarting
 	}
 	last := cmp.Or(c.refusal.Load(), &refusal{}).Refusal
-	r := &refusal{c.policy().Refuse(last, time.Now(), kind), by.Request, fmt.Errorf("%w; %w", cause, bmc.ErrLogin), kind}
+	r := &refusal{c.policy().Refuse(last, time.Now(), kind), by.Request, fmt.Errorf("%w; %w", cause, bmc.ErrLogin), kind, nil}
+	if by.Request != nil {
+		r.answered = &sync.Map{}
+		r.answered.Store(by.System, by.Request)
+	}
 	c.refusal.Store(r)
 	return r
 }
@@ -78,6 +100,9 @@ func (c *Client) mayConnect(by Caller) error {
 	r := c.refusal.Load()
 	if r == nil || time.Now().After(c.nextTry(r)) {
 		return nil
+	}
+	if r.answersFor(by) {
+		return c.refusalError(r, false)
 	}
 	if b := r.budget(); !b.MayRetry(time.Now().UnixNano(), by.Request, r.request, by.Query) {
 		return c.refusalError(r, true)

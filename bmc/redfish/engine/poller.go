@@ -107,6 +107,7 @@ func (h namedHandle) Address() netip.Addr { return h.c.Address() }
 // Handle returns the sweep's handle for a system; wrap formats its errors.
 func (e *Engine) Handle(p Place, system string, by Caller, wrap func(error) error) bmc.Handle {
 	h := &Handle{c: e.Open(p), system: system, by: by.InBackground(), wrap: wrap}
+	h.by.reading = true
 	h.waiting, h.serving = h.sinks[0][:0], h.sinks[1][:0]
 	e.handles.Add(1)
 	if h.c.named {
@@ -215,8 +216,6 @@ func (h *Handle) serve() {
 // Readings cannot be cancelled, which saves them an allocation; Engine.Close closes their connections.
 func (h *Handle) read() (state node.PowerState, err error) {
 	c := h.c
-	c.host.reading.Lock()
-	defer c.host.reading.Unlock()
 	c.Begin(h.by)
 	defer c.End(h.by)
 	defer func() {

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/bmc/internal/controller"
 	"ferrite/internal/rawtcp"
 	"ferrite/internal/testwait"
 )
@@ -32,10 +33,10 @@ func TestABMCHasTwoRequestsInFlightAcrossAllLogins(t *testing.T) {
 	e, other := start(t), b.place(goodPassword)
 	other.User = "other"
 	var wg sync.WaitGroup
-	for range maxInFlight {
+	for range controller.PerSystem {
 		wg.Go(func() { assert.NoError(t, get(t, e.Open(b.place(goodPassword)), Caller{})) })
 	}
-	testwait.Until(t, "both slots are taken", func() bool { return b.seen().requests == maxInFlight })
+	testwait.Until(t, "both slots are taken", func() bool { return b.seen().requests == controller.PerSystem })
 	sent := e.Stats().Requests
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/time/rate"
 
+	"ferrite/bmc/internal/controller"
 	"ferrite/internal/openfiles"
 	"ferrite/internal/testwait"
 )
@@ -82,10 +83,10 @@ func TestACommandDoesNotQueueBehindReadingsThatWaitToConnect(t *testing.T) {
 	defer time.AfterFunc(time.Minute, cancel).Stop()
 
 	var readings sync.WaitGroup
-	for range maxInFlight {
+	for range controller.PerSystem {
 		readings.Go(func() { _, _ = c.Get(ctx, Caller{priority: periodic}, systemPath) })
 	}
-	testwait.Until(t, "readings hold both slots", func() bool { return e.connects.waiting.Load() == maxInFlight })
+	testwait.Until(t, "readings hold both slots", func() bool { return e.connects.waiting.Load() == controller.PerSystem })
 
 	_, err := c.Get(ctx, Caller{}, systemPath)
 	cancel()

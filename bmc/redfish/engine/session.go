@@ -56,14 +56,20 @@ func (c *Client) login(ctx context.Context, by Caller, stale *credential) (*cred
 	c.Begin(by)
 	defer c.End(by)
 
-	svc, err := c.discover(ctx, by.priority) // outside the lock: a dead BMC must not make callers wait in line
-	if err != nil {
-		return nil, err
+	// A dead BMC must not make callers wait in line for the lock. Those of a shared one would each read its root.
+	if !c.host.queue.Shared(by.System) {
+		if _, err := c.discover(ctx, by.priority); err != nil {
+			return nil, err
+		}
 	}
-	if err := c.host.login.acquire(ctx); err != nil {
+	if err := c.awaitLogin(ctx, by); err != nil {
 		return nil, err
 	}
 	defer c.host.login.release()
+	svc, err := c.discover(ctx, by.priority)
+	if err != nil {
+		return nil, err
+	}
 	if cred := c.credential.Load(); cred != nil && cred != stale {
 		return cred, nil
 	}

@@ -74,6 +74,11 @@ var figureRows = []struct {
 	{"subnets", "conductor_bmc_subnets_down", "%d subnets of BMCs fail as a whole: their nodes are frozen", "check switch, route and firewall; the log names them, and \"ferrite cluster members\" warns if other conductors reach them", true},
 	{"own network", "conductor_bmc_subnets_lost", "this conductor has lost BMCs that others reach (subnets: %d)", "\"ferrite cluster members\" says what to check on this host, and whether its nodes have moved", true},
 	{"BMC certificates", "conductor_bmc_certificates_due", "%d of this conductor's BMCs still answer, but need a new certificate", `renew them; "ferrite node problems" has the nodes and dates`, false},
+	{
+		"slow controllers", "conductor_redfish_slow_controllers",
+		"Redfish controllers are too slow to have all their systems read in each interval (%d)",
+		"raise sync_power_state_interval; the log names each controller and the interval that it needs", false,
+	},
 	{"shared BMCs", "conductor_bmc_shared_nodes", "%d nodes have the BMC address of another", "correct driver_info: operations on one drive the other too", false},
 }
 
