@@ -42,6 +42,9 @@ func (b *BMC) prefixed(text []byte) []byte {
 		return text
 	}
 	for _, path := range sledCollections {
+		if b.s.cfg.OneManager && path == root+"/Managers/" {
+			continue
+		}
 		text = bytes.ReplaceAll(text, []byte(path), fmt.Appendf(nil, "%ssled%d_", path, b.slot()))
 	}
 	return text

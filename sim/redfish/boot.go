@@ -140,6 +140,9 @@ func (c *call) patchBoot() answer {
 	if c.settling(InPOST) {
 		return failure(http.StatusBadRequest, "iLO.2.24.UnableToModifyDuringSystemPOST", "That is not possible during POST.")
 	}
+	if c.fault == BootNotNow && c.stats.Mutations%2 == 1 {
+		return failure(http.StatusBadRequest, "Base.1.8.InvalidOperationForSystemState", "That is not possible now.")
+	}
 	sent, _ := c.body["Boot"].(object)
 	allowed := map[string][]string{keyTarget: c.targets, keyEnabled: c.enabledValues(), keyMode: {"UEFI", "Legacy"}}
 	if c.targets == nil {

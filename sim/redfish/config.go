@@ -25,6 +25,8 @@ type Config struct {
 	Updates Updates // of all BMCs
 	Systems int     // machines behind each controller; 0 = each has its own
 
+	OneManager bool // the systems of a controller share its manager, and so its virtual drives
+
 	Listener net.Listener // replaces the port of Listen, so that tests can run on a fake clock; nil = none
 	// Dial likewise replaces TCP for what the BMCs fetch and send.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)

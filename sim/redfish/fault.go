@@ -194,6 +194,10 @@ var faults = map[Fault]string{
 	ShowsRestart:  "shows PoweringOff for 4 s after a graceful restart, then Off for 8 s",
 
 	Pauses:          "shows Paused instead of going off, until it gets a reset",
+	NoForceOff:      "lacks the reset type ForceOff",
+	NoStart:         "lacks the reset types On and GracefulRestart",
+	RefusesRestart:  "lists GracefulRestart, and refuses it as an incorrect value",
+	BootNotNow:      "refuses every other boot device because of the machine's state",
 	BrokenBaseboard: "answers 500 for the system of its GPU baseboard (ami)",
 	PartialSystem:   "shows its system with status 500, as OpenBMC does while one of its daemons fails",
 	PassesOff:       "goes off 4 s after a graceful restart, and comes on 8 s later",

@@ -17,6 +17,9 @@ func (v *vendor) managerRoutes(r routes) {
 	r.static(root+"/Managers", collection(v.manager))
 	r.get(v.manager, func(c *call) answer {
 		related := object{"ManagerForServers": links(v.system)}
+		if c.s.cfg.OneManager { // only the systems show that they share it
+			clear(related)
+		}
 		if v.jobService {
 			related["Oem"] = object{"Dell": object{"DellJobService": link(jobs), "DellLCService": link(v.manager + dellLifecycle)}}
 		}

@@ -39,6 +39,9 @@ func (c *call) image(slot int) string {
 }
 
 func (c *call) setImage(slot int, url string) answer {
+	if c.fault == MediaStuck && slot == 0 && url == "" {
+		return failure(http.StatusBadRequest, "Base.1.8.ActionNotSupported", "A console has mounted this medium.")
+	}
 	return c.accept(func() {
 		c.report(sim.BootSet, "virtual media")
 		switch c.images[slot] = url; {
@@ -46,6 +49,9 @@ func (c *call) setImage(slot int, url string) answer {
 			c.machine.SetUSB(url)
 		case url != "" || c.fault != KeepsCD:
 			c.machine.SetCD(url)
+			for i := 1; c.s.cfg.OneManager && i < c.sleds(); i++ {
+				c.s.BMC(c.index + i).machine.SetCD(url)
+			}
 		}
 	})
 }

@@ -15,6 +15,7 @@ const (
 	MediaInserted  Fault = "media-inserted"
 	MediaNeedsType Fault = "media-needs-type"
 	MediaUntyped   Fault = "media-untyped"
+	MediaStuck     Fault = "media-stuck"
 )
 
 func init() {
@@ -23,6 +24,7 @@ func init() {
 		MediaInserted:  "needs Inserted and refuses WriteProtected for virtual media, as some of Lenovo's do",
 		MediaNeedsType: "needs MediaType to insert virtual media, as some builds of OpenBMC do",
 		MediaUntyped:   "shows no MediaTypes for its virtual drives",
+		MediaStuck:     "cannot eject its first virtual drive",
 	})
 }
 

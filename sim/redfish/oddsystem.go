@@ -3,7 +3,10 @@
 
 package redfish
 
-import "net/http"
+import (
+	"net/http"
+	"slices"
+)
 
 // Faults of a system's power state and boot override.
 const (
@@ -12,7 +15,19 @@ const (
 	RestsAtLegacy   Fault = "rests-at-legacy"
 	ShowsBootNext   Fault = "shows-boot-next"
 	MovedBoot       Fault = "moved-boot"
+	NoForceOff      Fault = "no-force-off"
+	NoStart         Fault = "no-start"
+	RefusesRestart  Fault = "refuses-restart"
+	BootNotNow      Fault = "boot-not-now"
 )
+
+var unlistedResets = map[Fault][]string{NoForceOff: {"ForceOff"}, NoStart: {"On", "ForceOn", "GracefulRestart"}}
+
+func (c *call) resetTypes() []string {
+	return slices.DeleteFunc(slices.Clone(c.resets), func(kind string) bool {
+		return slices.Contains(unlistedResets[c.fault], kind)
+	})
+}
 
 func (v *vendor) oddSystemRoutes(r routes) {
 	options := v.system + "/BootOptions"

@@ -81,7 +81,7 @@ func (c *call) getSystem() answer {
 	if c.actionInfo {
 		reset["@Redfish.ActionInfo"] = c.system + "/ResetActionInfo"
 	} else {
-		reset["ResetType@Redfish.AllowableValues"] = c.resets
+		reset["ResetType@Redfish.AllowableValues"] = c.resetTypes()
 	}
 	h := c.hardware()
 	_, plainSerial := FirstIdentity(c.index)
@@ -138,7 +138,9 @@ func (c *call) reset() answer {
 	}
 	from, _ := netip.ParseAddrPort(c.r.RemoteAddr) // only for the log
 	switch {
-	case !slices.Contains(c.resets, kind):
+	case c.fault == RefusesRestart && kind == "GracefulRestart":
+		return failure(http.StatusBadRequest, "Base.1.19.PropertyValueIncorrect", "The value is incorrect.", "Reset")
+	case !slices.Contains(c.resetTypes(), kind):
 		return badValue("ResetType", kind)
 	case command == "power on" && !on && c.settling(LateOn):
 		return failure(http.StatusConflict, "Base.1.12.ActionParameterValueConflict", "The value On conflicts with the present state.", "ResetType", "On")

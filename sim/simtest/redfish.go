@@ -18,7 +18,13 @@ import (
 // Redfish serves a fleet over Redfish until the test ends. With vendor "", BMC i has vendor i mod 5.
 func Redfish(t testing.TB, fleet *sim.Fleet, vendor string) *redfish.Server {
 	t.Helper()
-	cfg := redfish.Config{Listen: ":0", Vendor: vendor}
+	return RedfishWith(t, fleet, redfish.Config{Vendor: vendor})
+}
+
+// RedfishWith is Redfish with further settings.
+func RedfishWith(t testing.TB, fleet *sim.Fleet, cfg redfish.Config) *redfish.Server {
+	t.Helper()
+	cfg.Listen = ":0"
 	if n := memnet.Of(t); n != nil {
 		ln, err := n.Listen("tcp", cfg.Listen)
 		require.NoError(t, err)
