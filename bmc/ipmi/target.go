@@ -75,7 +75,7 @@ func addressed(n *node.Node) (string, error) {
 	return a, nil
 }
 
-// hostName reports whether s is a host name: letters, digits, "-" and dots. One that ends in a label of digits is an address that
+// hostName reports whether s is a host name: letters, digits, "-", "_" and dots. One that ends in a label of digits is an address that
 // was mistyped, and is not looked up.
 func hostName(s string) bool {
 	if len(s) > 255 || numeric(s) {
@@ -85,11 +85,8 @@ func hostName(s string) bool {
 		if label == "" || len(label) > 63 || label[0] == '-' || label[len(label)-1] == '-' {
 			return false
 		}
-		for i := range len(label) {
-			c := label[i]
-			if (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' {
-				return false
-			}
+		if strings.Trim(label, "abcdefghijklmnopqrstuvwxyz0123456789-_") != "" {
+			return false
 		}
 	}
 	return true
@@ -106,14 +103,14 @@ func numeric(s string) bool {
 func wrongAddress(host string) error {
 	addr, err := netip.ParseAddr(host)
 	switch {
-	case addr.Zone() != "":
-		return fmt.Errorf("ipmi_address %s has a zone: wanted an address without", host)
+	case addr.Zone() != "" && (!addr.IsLinkLocalUnicast() || strings.Trim(addr.Zone(), "0123456789") == ""):
+		return fmt.Errorf("ipmi_address %s has an unusable zone: wanted none, or the form fe80::7%%eth0", host)
 	case err == nil, hostName(host):
 		return nil
 	case numeric(host):
 		return fmt.Errorf("ipmi_address %q is not an IPv4 address: wanted four numbers from 0 to 255 without zeros before them, like 192.0.2.7", host)
 	default:
-		return fmt.Errorf("ipmi_address %q is neither an IP address nor a host name (letters, digits, \"-\" and dots)", host)
+		return fmt.Errorf("ipmi_address %q is neither an IP address nor a host name (letters, digits, \"-\", \"_\" and dots)", host)
 	}
 }
 

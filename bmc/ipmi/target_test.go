@@ -85,8 +85,8 @@ func TestDriverInfo(t *testing.T) {
 		}
 	}
 	for address, want := range map[string]string{
-		"Bad_Host": "neither", "a b": "neither", "-x": "neither", "x..y": "neither", strings.Repeat("a", 256): "neither", "[bmc": "neither",
-		"10.0.041.016": "not an IPv4 address", "10.0.0.256": "not an IPv4 address", "10.0.0": "not an IPv4 address", "10.0.0.1.": "not an IPv4 address", "fe80::1%eth0": "zone",
+		"Bad!Host": "neither", "a b": "neither", "-x": "neither", "x..y": "neither", strings.Repeat("a", 256): "neither", "[bmc": "neither",
+		"10.0.041.016": "not an IPv4 address", "10.0.0.256": "not an IPv4 address", "10.0.0": "not an IPv4 address", "10.0.0.1.": "not an IPv4 address", "fd00::1%eth0": "zone", "fe80::1%2": "zone",
 	} {
 		n := &node.Node{DriverInfo: map[string]any{"ipmi_address": address}}
 		if err := d.Validate(n); err == nil || !strings.Contains(err.Error(), want) {
@@ -202,6 +202,14 @@ func TestVendorNames(t *testing.T) {
 	for id, name := range vendors {
 		if name != strings.ToLower(name) {
 			t.Error(fmt.Sprint(id), name, "is not in lower case")
+		}
+	}
+}
+
+func TestUnderscoresAndZonesAreValid(t *testing.T) {
+	for _, host := range []string{"bmc_7.example", "fe80::7%eth0"} {
+		if err := wrongAddress(host); err != nil {
+			t.Error(err)
 		}
 	}
 }

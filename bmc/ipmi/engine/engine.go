@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/hostnames"
 )
 
 // Protocol is the prefix of error texts.
@@ -28,7 +29,8 @@ type Engine struct {
 	cfg   Config
 	four  []*shard // share the BMCs with an IPv4 address
 	seed  maphash.Seed
-	names *resolver
+	names *hostnames.Resolver
+	stop  context.CancelFunc // ends the lookups
 	turns turnstiles
 
 	starts startAccount
@@ -36,6 +38,7 @@ type Engine struct {
 
 	mu     sync.Mutex // guards below
 	six    *shard     // serves those with an IPv6 address; made for the first of them
+	zoned  *shard     // likewise for link-local addresses, whose zones only the portable socket knows
 	closed bool
 }
 
@@ -45,7 +48,9 @@ func New(cfg Config) (*Engine, error) {
 		return nil, err
 	}
 	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
-	e := &Engine{cfg: cfg, seed: maphash.MakeSeed(), names: newResolver()}
+	e := &Engine{cfg: cfg, seed: maphash.MakeSeed()}
+	ctx, stop := context.WithCancel(context.Background())
+	e.names, e.stop = hostnames.New(ctx, e.nameConfig()), stop
 	e.share.Store(1)
 	var err error
 	if e.starts, err = noteStart(cfg.StartsFile, time.Now()); err != nil { // no reason not to start
@@ -55,7 +60,7 @@ func New(cfg Config) (*Engine, error) {
 		cfg.Logger.Warn("this conductor has died again and again: readings open no sessions with BMCs for a while, so that theirs do not run out", "until", e.starts.from.UTC())
 	}
 	for range cfg.shards() {
-		sh, err := e.begin(false, cfg.Handshakes/float64(cfg.shards()))
+		sh, err := e.begin(false, cfg.Portable, cfg.Handshakes/float64(cfg.shards()))
 		if err != nil {
 			return nil, errors.Join(err, e.Close(context.Background()))
 		}
@@ -64,10 +69,10 @@ func New(cfg Config) (*Engine, error) {
 	return e, nil
 }
 
-// begin opens a shard's sockets and starts it.
-func (e *Engine) begin(six bool, rate float64) (*shard, error) {
+// begin opens a shard's sockets and starts it. plain selects the portable kind.
+func (e *Engine) begin(six, plain bool, rate float64) (*shard, error) {
 	open := listen
-	if e.cfg.Portable {
+	if plain {
 		open = listenPortable
 	}
 	if e.cfg.Listen != nil {
@@ -107,15 +112,12 @@ func (e *Engine) Shared() int { return int(e.share.Load()) }
 func (e *Engine) shards() []*shard {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.six == nil {
-		return e.four
-	}
-	return append(slices.Clone(e.four), e.six)
+	return slices.DeleteFunc(append(slices.Clone(e.four), e.six, e.zoned), func(sh *shard) bool { return sh == nil })
 }
 
 // Close ends all sessions and waits for the BMCs' answers, a second at most. A caller that still waits for a BMC gets an error.
 func (e *Engine) Close(ctx context.Context) error {
-	e.names.close()
+	e.stop()
 	e.mu.Lock()
 	e.closed = true
 	e.mu.Unlock()
@@ -151,17 +153,21 @@ func (e *Engine) shard(a netip.AddrPort) (*shard, error) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.six == nil && e.closed {
+	own, hasZone := &e.six, a.Addr().Zone() != ""
+	if hasZone {
+		own = &e.zoned
+	}
+	if *own == nil && e.closed {
 		return nil, ErrClosed
 	}
-	if e.six == nil {
-		sh, err := e.begin(true, e.cfg.Handshakes/float64(len(e.four)))
+	if *own == nil {
+		sh, err := e.begin(true, e.cfg.Portable || hasZone, e.cfg.Handshakes/float64(len(e.four)))
 		if err != nil {
 			return nil, err
 		}
-		e.six = sh
+		*own = sh
 	}
-	return e.six, nil
+	return *own, nil
 }
 
 // Do runs a call and waits for its outcome, with all tries. name is the command as Ironic words it.

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/hostnames"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
@@ -52,12 +52,15 @@ func TestThePortableSocketIsChosen(t *testing.T) {
 func TestHostNames(t *testing.T) {
 	f, e := fleet(t, nil), started(t, quick())
 	var where atomic.Pointer[netip.Addr]
-	e.names.lookup = func(_ context.Context, _, host string) ([]netip.Addr, error) {
+	cfg := e.nameConfig()
+	cfg.Kept, cfg.FailureKept = 0, 0
+	cfg.Lookup = func(_ context.Context, _, host string) ([]netip.Addr, error) {
 		if a := where.Load(); a != nil && host == "bmc-1.example.com" {
-			return []netip.Addr{netip.MustParseAddr("fd00::1"), *a}, nil // IPv4 is preferred
+			return []netip.Addr{netip.MustParseAddr("::1"), *a}, nil // IPv4 is preferred
 		}
 		return nil, errors.New("no such host")
 	}
+	e.names = hostnames.New(t.Context(), cfg)
 	p := at(f.Addr(0))
 	p.Host, p.Addr = "bmc-1.example.com", netip.AddrPort{}
 	h := prepare(t, e, p)
@@ -73,7 +76,6 @@ func TestHostNames(t *testing.T) {
 	found(netip.Addr{})
 	a := f.Addr(0).Addr()
 	where.Store(&a)
-	e.names.names = map[string]*name{} // as if the cached failure had expired
 	if err := pollOnce(t, h); err != nil {
 		t.Error(err)
 	}
@@ -91,26 +93,17 @@ func TestHostNames(t *testing.T) {
 	}
 	b := f.Addr(1).Addr()
 	where.Store(&b)
-	e.names.mu.Lock()
-	e.names.names["bmc-1.example.com"].until = time.Time{}
-	e.names.mu.Unlock()
 	if err := pollOnce(t, h); err != nil {
 		t.Error(err)
 	}
 	found(b)
 	testwait.Until(t, "the session moves with the name", func() bool { return f.BMC(0).Sessions() == 0 && f.BMC(1).Sessions() == 1 })
 	where.Store(nil)
-	e.names.mu.Lock()
-	e.names.names["bmc-1.example.com"].until = time.Time{}
-	e.names.mu.Unlock()
 	if err := pollOnce(t, h); err == nil {
 		t.Error("a name that is lost was read")
 	}
 	found(netip.Addr{})
 	where.Store(&b)
-	e.names.mu.Lock()
-	e.names.names["bmc-1.example.com"].until = time.Time{}
-	e.names.mu.Unlock()
 	h.Close()
 	if err := pollOnce(t, h); !errors.Is(err, errReleased) {
 		t.Errorf("a closed handle gave %v", err)

@@ -93,7 +93,7 @@ var _ bmc.Named = (*named)(nil)
 type named struct {
 	e *Engine
 	t Place
-	// address is the result of the last Poll's lookup, nil = it failed. A sink may read it with locks held.
+	// address is the result of the last Poll's lookup, nil or zero = it failed. A sink may read it with locks held.
 	address atomic.Pointer[netip.Addr]
 
 	mu     sync.Mutex // guards below
@@ -104,10 +104,12 @@ type named struct {
 
 // Poll resolves the name, if need be in another goroutine, and polls.
 func (h *named) Poll(s bmc.Sink) {
-	h.e.names.get(h.t.Host, func(a netip.Addr, err error) {
-		if err != nil {
-			h.address.Store(nil)
-		} else if h.Address() != a {
+	h.e.names.Get(h.t.name(), func(addrs []netip.Addr, err error) {
+		var a netip.Addr
+		if err == nil {
+			a = addrs[0]
+		}
+		if h.Address() != a {
 			h.found(a)
 		}
 		at, err := h.moved(a, err)

@@ -53,7 +53,6 @@ type Client struct {
 	series      int                         // calls of Begin without their End
 	closesTill  time.Time                   // the BMC drops connections after each answer: none is kept until then
 	addresses   []netip.Addr
-	resolved    time.Time
 	fingerprint [32]byte
 }
 

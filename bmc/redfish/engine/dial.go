@@ -5,47 +5,43 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"net"
 	"net/netip"
-	"slices"
 	"time"
 
+	"ferrite/bmc/internal/hostnames"
 	"ferrite/internal/openfiles"
 	"ferrite/internal/rawtcp"
 )
 
 const (
 	resolveEvery = time.Minute
-	maxAddresses = 4 // of one host name
+	maxLookups   = 1024 // at the same time
 
 	// A permit has at least 5 s left when a command is written. Without this limit TCP could deliver the command minutes later, after a
 	// takeover (S10).
 	commandRetransmission = 4 * time.Second
 )
 
-// resolve returns the BMC's addresses in a stable order. While the resolver is down, the last ones stay valid.
+func (e *Engine) newResolver() *hostnames.Resolver {
+	return hostnames.New(e.ctx, hostnames.Config{
+		Kept: resolveEvery, Timeout: e.cfg.ConnectTimeout, AtOnce: maxLookups, Lookup: net.DefaultResolver.LookupNetIP,
+	})
+}
+
+// resolve returns the BMC's addresses in a stable order.
 func (c *Client) resolve(ctx context.Context) ([]netip.Addr, error) {
-	c.mu.Lock()
-	known, at := c.addresses, c.resolved
-	c.mu.Unlock()
-	if !c.named || known != nil && time.Since(at) < resolveEvery {
-		return known, nil
+	if !c.named { // they never change
+		return c.addresses, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, c.e.cfg.ConnectTimeout)
-	defer cancel()
-	found, err := net.DefaultResolver.LookupNetIP(ctx, "ip", c.place.Host)
-	for i := range found {
-		found[i] = found[i].Unmap()
-	}
-	slices.SortFunc(found, netip.Addr.Compare)
-	if dns, ok := errors.AsType[*net.DNSError](err); ok && !dns.IsNotFound && known != nil {
-		found, err = known, nil
-	}
+
+	found, err := c.e.names.Wait(ctx, hostnames.Name{Host: c.place.Host})
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.addresses, c.resolved = found[:min(len(found), maxAddresses)], time.Now()
-	return c.addresses, err
+	if ctx.Err() == nil {
+		c.addresses = found
+	}
+	return found, err
 }
 
 // Address returns what the BMC's host name last resolved to; zero if it has no name or the lookup failed.

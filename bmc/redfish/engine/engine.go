@@ -19,6 +19,7 @@ import (
 	"golang.org/x/net/http/httpproxy"
 
 	"ferrite/bmc/internal/controller"
+	"ferrite/bmc/internal/hostnames"
 	"ferrite/internal/openfiles"
 )
 
@@ -35,6 +36,7 @@ type Engine struct {
 	ctx      context.Context // ends with Close
 	stop     context.CancelFunc
 	journal  *journal
+	names    *hostnames.Resolver
 	proxies  func(*url.URL) (*url.URL, error) // as the environment says
 	connects *budget
 	room     *room
@@ -96,6 +98,7 @@ func New(cfg Config) *Engine {
 	}
 	e.connects.crowd = &crowd{present: coresAreCrowded}
 	e.ctx, e.stop = context.WithCancel(context.Background())
+	e.names = e.newResolver()
 	go e.tidy()
 	return e
 }
