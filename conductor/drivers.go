@@ -34,8 +34,9 @@ func (w witness) Reconsider(ctx context.Context, n *node.Node) error {
 func (c *Conductor) host() bmc.Host {
 	return bmc.Host{
 		Name: c.cfg.Name, DataDir: c.cfg.DataDir, Logger: c.log, TLS: c.cfg.APITLS, Go: c.spawn, Serve: c.serveHTTP, OnStop: c.began,
-		Networks: persistence.NewSetting(c.store, persistence.NetworksKey),
-		Witness:  witness{c},
+		Networks:   persistence.NewSetting(c.store, persistence.NetworksKey),
+		Witness:    witness{c},
+		Neighbours: func(n *node.Node) []*node.Node { return c.sharedBMCs.SameBMC(n) },
 		Hint: func(from netip.Addr) (nodes int, joined bool) {
 			if c.stage.Load() < serving {
 				return 0, false

@@ -135,3 +135,71 @@ func TestAShutdownThatEndsInPausedIsNoPowerOff(t *testing.T) {
 		assert.Equal(r.t, boots+1, r.bmcs.BMC(0).Condition().Boots)
 	})
 }
+
+// resetsSent lists the reset types that BMC i has got.
+func (r *guardRig) resetsSent(i int) string {
+	var types []string
+	for _, line := range r.redfish.BMC(i).Stats().Log {
+		if _, kind, ok := strings.Cut(line, `"ResetType":`); ok {
+			types = append(types, strings.Trim(kind, `"}`))
+		}
+	}
+	return strings.Join(types, " ")
+}
+
+func TestARebootChoosesItsWholeWay(t *testing.T) {
+	cases := []struct {
+		fault  simredfish.Fault
+		target node.PowerState
+		sent   string
+	}{
+		{simredfish.NoForceOff, node.Rebooting, "ForceRestart"},
+		{simredfish.NoForceOff, node.PowerOff, ""},
+		{simredfish.NoStart, node.Rebooting, "ForceRestart"},
+		{simredfish.NoStart, node.SoftRebooting, ""},
+		{simredfish.RefusesRestart, node.SoftRebooting, "GracefulRestart GracefulShutdown On"},
+	}
+	onGateRig(t, len(cases), nil, func(r *guardRig) {
+		for i, c := range cases {
+			name := r.runningRedfish(i)
+			require.NoError(r.t, r.redfish.BMC(i).SetFault(c.fault))
+			r.askPower(name, c.target, time.Minute)
+			history := r.want(200, "GET", "nodes/"+name+"/history", "")
+			assert.Equal(r.t, c.sent, r.resetsSent(i), c)
+			assert.Equal(r.t, c.sent == "", strings.Contains(history, "Failed"), "%v: %s", c, history)
+			assert.True(r.t, r.bmcs.BMC(i).Power(), c)
+		}
+	})
+}
+
+func TestAFlowResetsAPausedMachine(t *testing.T) {
+	impatient := func(c *Config) { c.Policy.ChangeTimeout = 15 * time.Second }
+	onGateRig(t, 1, impatient, func(r *guardRig) {
+		r.runsTenant(0)
+		name := r.redfishNode(r.redfish, 0, `,"deploy_interface":"direct"`)
+		require.NoError(r.t, r.redfish.BMC(0).SetFault(simredfish.Pauses))
+		r.askPower(name, node.PowerOff, time.Minute)
+		assert.Contains(r.t, r.want(200, "GET", "nodes/"+name+"/history", ""), "Paused")
+
+		r.move(name, "provide", "", "available")
+		assert.Equal(r.t, "ForceOff ForceRestart ForceOff", r.resetsSent(0))
+		r.set(name, "/instance_info", r.instance())
+		r.move(name, "active", "", "active")
+		r.move(name, "deleted", "", "available")
+
+		r.move(name, "manage", "", "manageable")
+		r.move(name, "clean", stepsOf("clean", "power.power_off"), "clean failed")
+	})
+}
+
+func TestATeardownLeavesNoInstanceRunning(t *testing.T) {
+	onGateRig(t, 1, nil, func(r *guardRig) {
+		r.runsTenant(0)
+		name := r.redfishNode(r.redfish, 0, `,"deploy_interface":"direct"`)
+		require.NoError(r.t, r.redfish.BMC(0).SetFault(simredfish.NoForceOff))
+		r.move(name, "provide", "", "available")
+		r.set(name, "/instance_info", r.instance())
+		r.move(name, "active", "", "active")
+		r.move(name, "deleted", "", "error")
+	})
+}

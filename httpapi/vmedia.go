@@ -13,6 +13,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/clusterversion"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -93,6 +94,7 @@ func attachMedia(r *request) error {
 		_, unsupported := r.nodeWith("attach_virtual_media", hasMedia)
 		return cmp.Or(unsupported, err) // correcting the body would not help such a node
 	}
+	m.Claims = r.s.site.HasFeature(clusterversion.MediaClaims)
 	return r.changed(m)
 }
 

@@ -96,12 +96,14 @@ func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device strin
 		if err != nil {
 			return err
 		}
+		defer o.reportMode(l)
+
 		if persistent && !m.has(quirks.OnceOnly) && resource.Permits(o.allowed(keyEnabled), continuous) {
 			lasts, err := o.setDevice(device, continuous)
 			if err == nil && !lasts {
 				l.Internal[storedDevice] = device
 			}
-			if !errors.Is(err, errNotInForce) && (resource.Status(err) == 0 || busy(err)) {
+			if !errors.Is(err, errNotInForce) && (resource.Status(err) == 0 || refusedForNow(err)) {
 				return err
 			}
 		}

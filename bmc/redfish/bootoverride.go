@@ -10,6 +10,7 @@ import (
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/quirks"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
 )
 
 // override is a system's boot override. Some BMCs keep it in a settings object.
@@ -17,6 +18,8 @@ type override struct {
 	*machine
 	settings object // nil = none
 	moved    string // path of the settings object that a refusal has named
+
+	refusedMode string // the boot mode that setDevice has given up; "" = none
 }
 
 func (m *machine) override() (*override, error) {
@@ -145,7 +148,8 @@ func (o *override) setDevice(device, enabled string) (lasts bool, _ error) {
 
 	mode := o.modeToBoot()
 	r, err := o.change(o.request(target, enabled, mode))
-	if _, refused := resource.Refused(err); refused && !busy(err) && mode != o.value(keyMode) { // bmclib and pyghmi do the same
+	if mode != o.value(keyMode) && refusesMode(err, mode) {
+		o.refusedMode = mode
 		o.cfg.Logger.Warn("a BMC has refused a boot device with a boot mode, and is asked without it", "node", o.node.UUID, "mode", mode)
 		mode = o.value(keyMode)
 		r, err = o.change(o.request(target, enabled, mode))
@@ -156,6 +160,20 @@ func (o *override) setDevice(device, enabled string) (lasts bool, _ error) {
 		err = o.confirmForBoot(r, err, func() error { return cmp.Or(o.hasMode(mode)(), o.boots(target)()) })
 	}
 	return enabled == continuous && o.value(keyEnabled) != once, err
+}
+
+// refusesMode reports whether a refusal is about the boot mode. No other part of an override is read-only or unknown.
+func refusesMode(err error, mode string) bool {
+	said, _ := resource.Refused(err)
+	return said.Names(keyMode, mode, "PropertyNotWritable", "PropertyUnknown") && !refusedForNow(err)
+}
+
+// reportMode tells the node's users of a mode that was given up. Flows check the mode themselves.
+func (o *override) reportMode(l *node.Learned) {
+	if o.refusedMode != "" && !o.inFlow() {
+		l.Warning = "The boot device is set, but the BMC has refused the boot mode " + o.refusedMode +
+			". Check the mode in the BIOS before the next boot."
+	}
 }
 
 // request returns the properties that set a target. It leaves out what is unchanged, which some BMCs refuse.

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"sync"
 	"time"
 
 	"ferrite/bmc"
@@ -76,13 +77,14 @@ type Client struct {
 	engine *engine.Engine
 	kvm    *kvm.Pool
 	host   *bmc.Host // nil = no conductor has started it
+	drives *sync.Map // see withDrives
 }
 
 // New starts a client.
 func New(cfg Config) *Client {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	cfg.KVM.Logger = cfg.Logger
-	return &Client{cfg: cfg, engine: engine.New(cfg.Config), kvm: kvm.New(cfg.KVM)}
+	return &Client{cfg: cfg, engine: engine.New(cfg.Config), kvm: kvm.New(cfg.KVM), drives: new(sync.Map)}
 }
 
 // Close logs out of all BMCs and removes the console containers.

@@ -64,9 +64,8 @@ func fail(uuid string, at engine.Endpoint, command string, err error) error {
 	if e, ok := errors.AsType[*exhausted](err); ok {
 		b.Tries = e.tries
 	}
-	wrongMoment := errors.Is(err, engine.ErrNoPowerState) || errors.As(err, &earlyStart{}) ||
-		resource.Mentions(err, "ActionParameterValueConflict", "InvalidOperationForSystemState")
-	b.Later = b.Later || busy(err) || wrongMoment
+	wrongMoment := errors.Is(err, engine.ErrNoPowerState) || errors.As(err, &earlyStart{})
+	b.Later = b.Later || refusedForNow(err) || wrongMoment
 	switch _, unreachable := errors.AsType[*engine.ConnectionError](err); {
 	case unreachable:
 		return &failure{fmt.Sprintf("Redfish connection failed for node %s: %v", uuid, err), &b}
@@ -83,6 +82,11 @@ func fail(uuid string, at engine.Endpoint, command string, err error) error {
 	default:
 		return &failure{fmt.Sprintf("Redfish exception occurred. Error: Redfish %s failed for node %s. Error: %v", command, uuid, err), &b}
 	}
+}
+
+// refusedForNow reports whether the BMC blames the moment of a request, so that its form must not be given up.
+func refusedForNow(err error) bool {
+	return busy(err) || resource.Mentions(err, "ActionParameterValueConflict", "InvalidOperationForSystemState")
 }
 
 func (m *machine) invalid(format string, args ...any) error {

@@ -40,6 +40,7 @@ type machine struct {
 	resource.Reader
 	ctx    context.Context
 	cfg    *Config
+	driver driver
 	node   *node.Node
 	client *engine.Client
 	by     engine.Caller
@@ -76,7 +77,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	clock := cmp.Or(queuetime.Of(ctx), queuetime.New(queuetime.Longest))
 	ctx, cancel := clock.WithTimeout(ctx, limit, longCall(limit))
 	defer cancel()
-	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p}
+	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, driver: d, node: n, client: d.engine.Open(t.Place), permit: p}
 	m.waited = waitedHere(ctx, n)
 	defer m.client.Release()
 	m.Reader = m.reader()
@@ -110,6 +111,8 @@ func mayRestart(n *node.Node, command string) bool {
 	awaitsBMC := n.Paused != nil && (kind == "firmware" || kind == "management")
 	return n.Guard.HasTask() || awaitsBMC
 }
+
+func (m *machine) inFlow() bool { return m.node.Intent != nil && len(m.node.Intent.Steps) > 0 }
 
 func (m *machine) refresh() error { return m.whileBusy(m.readSystem) }
 

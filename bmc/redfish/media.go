@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 
 	"ferrite/bmc"
@@ -21,10 +22,13 @@ import (
 
 const insertTries = 3 // a slot may show as empty while the BMC is still ejecting
 
-// MediaSlots lists the virtual drives.
+// MediaSlots lists the virtual drives that serve no other node.
 func (d driver) MediaSlots(ctx context.Context, n *node.Node) ([]node.MediaSlot, error) {
 	return query(ctx, d, n, "get virtual media", func(m *machine) (out []node.MediaSlot, err error) {
 		slots, err := m.slots()
+		if err == nil {
+			slots, _, err = m.unlent(slots)
+		}
 		for _, s := range slots {
 			out = append(out, node.MediaSlot{Types: s.Texts("MediaTypes"), Inserted: occupied(s), Image: s.Text("Image")})
 		}
@@ -35,23 +39,31 @@ func (d driver) MediaSlots(ctx context.Context, n *node.Node) ([]node.MediaSlot,
 // AttachMedia empties the device's slots and inserts the image into the first one that accepts it.
 func (d driver) AttachMedia(ctx context.Context, n *node.Node, device, url string, p bmc.Permit) error {
 	return d.call(ctx, n, "insert virtual media", p, func(m *machine) error {
-		slots, err := m.slots()
-		if err != nil {
-			return err
-		}
-		if slots, err = m.bootableSlots(slots, device); err != nil {
-			return err
-		}
-		own := m.ownSlots(slots, device)
-		if len(own) == 0 { // no slot is free, so another device gives way
-			own = slotsFor(slots, device)
-			own = own[max(len(own)-1, 0):]
-		}
-		if err := m.eject(own); err != nil {
-			return err
-		}
-		return m.mount(own, url, device)
+		return m.withDrives(func() error { return m.attach(device, url) })
 	})
+}
+
+func (m *machine) attach(device, url string) error {
+	slots, err := m.usableSlots()
+	if err != nil {
+		return err
+	}
+	if slots, err = m.bootableSlots(slots, device); err != nil {
+		return err
+	}
+	own := m.ownSlots(slots, device)
+	if len(own) == 0 { // no slot is free, so another device gives way
+		own = slotsFor(slots, device)
+		own = own[max(len(own)-1, 0):]
+	}
+
+	err = m.eject(own)
+	free := slices.DeleteFunc(own, occupied)
+	takesAnother := isStuck(err) && len(free) > 0 && !m.inFlow() // a flow might boot the medium that is stuck
+	if err != nil && !takesAnother {
+		return err
+	}
+	return m.mount(free, url, device)
 }
 
 // mount inserts the image into the first slot that accepts it as one of the devices.
@@ -153,8 +165,12 @@ func (d driver) DetachMedia(ctx context.Context, n *node.Node, devices []string,
 	return d.call(ctx, n, "eject virtual media", p, func(m *machine) error { return m.detach(devices) })
 }
 
-// detach reads the managers' slots after those of the system are empty, because many BMCs show the same drives in both places.
 func (m *machine) detach(devices []string) error {
+	return m.withDrives(func() error { return m.ejectEverywhere(devices) })
+}
+
+// ejectEverywhere reads the managers' slots after those of the system are empty, because many BMCs show the same drives in both places.
+func (m *machine) ejectEverywhere(devices []string) error {
 	own, err := m.Members(m.system.Link("VirtualMedia"))
 	if err := cmp.Or(err, m.ejectDevices(own, devices)); err != nil {
 		return err
@@ -166,7 +182,12 @@ func (m *machine) detach(devices []string) error {
 	return cmp.Or(err, m.ejectDevices(others, devices))
 }
 
-func (m *machine) ejectDevices(slots []object, devices []string) (err error) {
+func (m *machine) ejectDevices(slots []object, devices []string) error {
+	slots, _, err := m.unlent(slots)
+	if err != nil {
+		return err
+	}
+
 	if len(devices) == 0 {
 		return m.eject(slots)
 	}
@@ -176,20 +197,29 @@ func (m *machine) ejectDevices(slots []object, devices []string) (err error) {
 	return err
 }
 
-// eject returns when the slots are empty.
-func (m *machine) eject(slots []object) error {
+// eject returns when the slots are empty. One that is stuck does not keep the others full.
+func (m *machine) eject(slots []object) (stuck error) {
 	for _, s := range slots {
 		if !occupied(s) {
 			continue
 		}
 		empty := m.holds(s.Link(), false)
 		r, err := m.sendEject(s)
-		if err = m.confirm(r, err, empty); err != nil && (resource.Status(err) == 0 || empty() != nil) {
+		switch err = m.confirm(r, err, empty); {
+		case err == nil, resource.Status(err) != 0 && empty() == nil:
+			s["Inserted"] = false
+		case isStuck(err):
+			stuck = cmp.Or(stuck, err)
+		default:
 			return err
 		}
-		s["Inserted"] = false
 	}
-	return nil
+	return stuck
+}
+
+// isStuck reports whether an ejection has failed because of its slot.
+func isStuck(err error) bool {
+	return resource.Status(err) != 0 && !refusedForNow(err) || errors.Is(err, errNotInForce)
 }
 
 func (m *machine) sendEject(slot object) (engine.Response, error) {

@@ -80,3 +80,16 @@ func TestAPasswordThatMustBeChangedHasANextStep(t *testing.T) {
 	says(t, err, "choose a new password on the BMC's web page")
 	assert.Len(t, log, 1)
 }
+
+func TestAStuckDriveStopsOnlyFlows(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "lenovo")
+	r.host.SetCD("nfs://h/old.iso")
+	r.bmc.SetFault(simredfish.MediaStuck)
+	ok(t, r.AttachMedia(t.Context(), r.n, node.MediaCD, "nfs://h/a.iso", permit))
+	equal(t, "second drive", must(r.MediaSlots(t.Context(), r.n))[1].Image, "nfs://h/a.iso")
+
+	r.n.Intent = &node.Intent{Steps: []node.StepSpec{{Interface: "deploy", Step: "deploy"}}}
+	says(t, r.AttachMedia(t.Context(), r.n, node.MediaCD, "nfs://h/b.iso", permit), "A console has mounted")
+	equal(t, "second drive", must(r.MediaSlots(t.Context(), r.n))[1].Inserted, false)
+}

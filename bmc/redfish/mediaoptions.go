@@ -87,7 +87,7 @@ func (driver) WantsRemovable(n *node.Node) bool {
 // AttachRemovable inserts an image as a USB drive, or else as a floppy disk. It ejects nothing, because such a slot may hold the CD.
 func (d driver) AttachRemovable(ctx context.Context, n *node.Node, url string, p bmc.Permit) error {
 	return d.call(ctx, n, "insert virtual media", p, func(m *machine) error {
-		slots, err := m.slots()
+		slots, err := m.usableSlots()
 		if err != nil {
 			return err
 		}

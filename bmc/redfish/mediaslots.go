@@ -125,7 +125,7 @@ func holdsDisk(slot object) bool {
 func (m *machine) ownSlots(slots []object, device string) []object {
 	fit := slotsFor(slots, device)
 	switch {
-	case device == node.MediaCD && m.node.Intent != nil && len(m.node.Intent.Steps) > 0: // a flow must not boot what a user has left
+	case device == node.MediaCD && m.inFlow(): // a flow must not boot what a user has left
 		return fit
 	case device == node.MediaCD:
 		return slices.DeleteFunc(fit, holdsDisk)

@@ -267,3 +267,23 @@ func TestAnOlderDellBootsTheCDThatIsInserted(t *testing.T) {
 	says(t, must(s.run(booting("disk", false))), `FirstBootDevice":"Normal"`)
 	says(t, last(edit(manager, `{"FirmwareVersion":"7.10.00.00"}`), cd), `"Target":"Cd"`)
 }
+
+func TestARefusalOfTheMomentCostsNoForm(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "supermicro")
+	r.bmc.SetFault(simredfish.BootNotNow)
+	r.n.Properties = map[string]any{"capabilities": "boot_mode:bios"}
+	says(t, r.SetBootDevice(t.Context(), r.n, "pxe", true, permit), "InvalidOperationForSystemState")
+	assert.Len(t, r.bmc.Stats().Log, 1)
+}
+
+func TestAModeThatIsGivenUpIsReported(t *testing.T) {
+	t.Parallel()
+	s := newSample(t, "supermicro")
+	s.n.Properties = map[string]any{"capabilities": "boot_mode:bios"}
+	_, err := s.run(refusingAs(400, "GeneralError"), booting("pxe", false))
+	require.Error(t, err)
+
+	must(s.run(refusingAs(400, keyMode)))
+	says(t, must(s.RecordBootDevice(t.Context(), s.n, "pxe", false, permit)).Warning, "refused the boot mode Legacy")
+}

@@ -66,12 +66,9 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 		return refusal(n, node.Invalid, "Power action %q is not known.", a)
 	}
 	return d.call(ctx, n, r.command, p, func(m *machine) error {
-		if m.needsRestart(a) {
-			return bmc.ErrOtherWay
-		}
-		types, err := m.resetTypes(a)
+		types, err := m.chooseWay(a)
 		if err != nil {
-			return orShutdown(a, err)
+			return err
 		}
 		switch state, _ := m.powerState(); {
 		case a == bmc.On && state == node.PoweringOn, a == bmc.SoftOff && state == node.PoweringOff:
@@ -87,12 +84,15 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 			}
 		}
 		answer, err := m.sendReset(a, types)
+		if lacksType(err) {
+			err = m.orOtherWay(a, err)
+		}
 		if a == bmc.On && m.startsLater(err) {
 			err = earlyStart{err}
 		}
 		switch {
 		case r.reaches == "": // no power state will show whether it was done
-			return m.accepted(answer, orShutdown(a, err))
+			return m.accepted(answer, err)
 		case m.alreadyIn(r.reaches, err):
 			return nil
 		case resource.Status(err) != 0 && n.Intent != nil && n.Intent.Target == node.Rebooting:

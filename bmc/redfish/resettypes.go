@@ -63,35 +63,61 @@ func (m *machine) sendReset(a bmc.Action, types []string) (answer engine.Respons
 func lacksType(err error) bool {
 	r, _ := resource.Refused(err)
 	return errors.As(err, &unlistedType{}) || r.Names("ActionParameterValueNotInList", "PropertyValueNotInList",
-		"ActionParameterNotSupported", "ActionParameterUnknown", "ActionParameterValueFormatError")
+		"ActionParameterNotSupported", "ActionParameterUnknown", "ActionParameterValueFormatError",
+		"PropertyValueIncorrect", "ActionParameterValueError") // these two are bmcweb's, in dbus_utils.cpp
 }
 
-// orShutdown marks the error of a BMC without a soft reset. The rules then commit a shutdown and a power-on as phases of their own,
-// so that another conductor can finish the reboot.
-func orShutdown(a bmc.Action, err error) error {
-	if a == bmc.SoftReset && lacksType(err) {
-		return noSoftReset{err}
+// chooseWay is resetTypes with a look at the whole reboot that the action belongs to. Flows do not ask for the
+// power-on beforehand: they also end with a power-off, and a BMC may list only what fits the present state.
+func (m *machine) chooseWay(a bmc.Action) ([]string, error) {
+	// A BlueField shows Paused in place of Off, and leaves it only for ForceRestart (infra-controller, pull requests
+	// 6277 and 6350).
+	if m.system.Text("PowerState") == "Paused" && m.mayResetInstead(a) {
+		return nil, otherWay{m.invalid("The BMC shows the machine as Paused, which a reboot ends.")}
 	}
-	return err
+
+	types, err := m.resetTypes(a)
+	beginsReboot := m.requested().IsReboot() && resets[a].reaches == node.PowerOff
+	if err == nil && beginsReboot {
+		_, err = m.resetTypes(bmc.On)
+	}
+	if lacksType(err) {
+		err = m.orOtherWay(a, err)
+	}
+	return types, err
 }
 
-type noSoftReset struct{ error }
+// requested returns the target of the node's power action; "" = its operation is another.
+func (m *machine) requested() node.PowerState {
+	if i := m.node.Intent; i != nil && i.IsPowerAction() {
+		return i.Target
+	}
+	return ""
+}
 
-func (e noSoftReset) Unwrap() []error { return []error{e.error, bmc.ErrOtherWay} }
-
-// needsRestart reports whether a hard reboot has met a paused machine. A BlueField shows that state in place of Off, and leaves it
-// only for ForceRestart (infra-controller, pull requests 6277 and 6350).
-func (m *machine) needsRestart(a bmc.Action) bool {
-	i := m.node.Intent
-	reboots := i != nil && i.IsPowerAction() && i.Target == node.Rebooting
-	if !reboots || m.system.Text("PowerState") != "Paused" {
+// mayResetInstead reports whether both the operation and the BMC allow a hard reset in place of the action.
+func (m *machine) mayResetInstead(a bmc.Action) bool {
+	allowed := a == bmc.Off && bmc.ResetIsOffered(m.ctx)
+	if m.requested() == node.Rebooting {
+		allowed = a == bmc.Off || a == bmc.On && m.node.Intent.OffErr != "" // it was never off
+	}
+	if state, _ := m.powerState(); !allowed || state == node.PowerOff {
 		return false
 	}
 
-	neverOff := a == bmc.Off || a == bmc.On && i.OffErr != ""
-	if !neverOff {
-		return false
-	}
 	_, err := m.resetTypes(bmc.Reset)
 	return err == nil
 }
+
+// orOtherWay marks the lack of a reset type if the reboot has another way. The rules commit that way as phases of
+// their own, so that another conductor can finish it.
+func (m *machine) orOtherWay(a bmc.Action, lack error) error {
+	if a == bmc.SoftReset || m.mayResetInstead(a) {
+		return otherWay{lack}
+	}
+	return lack
+}
+
+type otherWay struct{ error }
+
+func (e otherWay) Unwrap() []error { return []error{e.error, bmc.ErrOtherWay} }

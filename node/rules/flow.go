@@ -68,6 +68,9 @@ func (s *step) stepDone(m node.Done) (node.Decision, error) {
 	}
 	i.Task = ""
 	s.trackAgent(i, p, m.Learned)
+	if p.Power == node.PowerOn && !n.DisablePowerOff { // each reboot chooses its way anew
+		i.StaysOn = false
+	}
 	finishPart(i)
 	return s.proceed()
 }

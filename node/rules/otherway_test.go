@@ -62,3 +62,12 @@ func TestARequestsOwnTimeoutAlsoBoundsAStartup(t *testing.T) {
 		assert.Equal(t, want, d.Effects[0].Startup)
 	}
 }
+
+func TestNetworksAndVolumesKeepTheirPowerOff(t *testing.T) {
+	for kind, want := range map[string]bool{"vendor": true, "network": false, "storage": false} {
+		s := &step{n: &node.Node{Interfaces: map[string]string{kind: "x"}}}
+		s.env.Facts.Drivers = node.Drivers{"x": {Kinds: []string{kind}, Isolates: true, Parts: []node.HookPart{{}}}}
+		i := &node.Intent{Verb: node.VerbInspect, Steps: []node.StepSpec{{Step: node.StepBoot}}}
+		assert.Equal(t, want, s.mayResetInstead(i), kind)
+	}
+}

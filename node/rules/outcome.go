@@ -40,6 +40,9 @@ func (s *step) onDone(m node.Done) (node.Decision, error) {
 	s.proved(i, m)
 	s.letIn(m)
 	s.readByOperation(i, m)
+	if m.OtherWay && s.mayResetInstead(i) {
+		return s.resetInstead(i, m.Err)
+	}
 	return operations[i.Verb].done(s, m)
 }
 
@@ -171,7 +174,7 @@ func (s *step) clearInstance() {
 	}
 	n.InstanceInfo, n.InstanceUUID, n.InstanceName, n.AllocationUUID = map[string]any{}, "", "", ""
 	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.DeployedKey, "root_uuid_or_disk_id", "deploy_boot_mode", "is_whole_disk_image", node.RamdiskInstanceKey, node.VolumeInstanceKey, node.LeftInRamdiskKey)
-	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.RequestDigestsKey)
+	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.RequestDigestsKey, node.ClaimedMediaKey)
 	n.Installer = nil
 }
 

@@ -61,6 +61,7 @@ func (s *step) nextStep(i *node.Intent) node.Effect {
 	case p.Power != "":
 		e.Kind, e.Act, e.Want, e.Read, e.Grace = node.DrivePower, p.Power, p.Power, true, p.Grace
 		e.Timeout = s.env.Policy.ChangeTimeout
+		e.OrReset = s.mayResetInstead(i)
 		if p.Power == node.PowerOff && shutsDownFirst(s.n, i) {
 			e.AskFor = s.env.Policy.SoftTimeout
 		}

@@ -16,6 +16,9 @@ func (s *step) onAttachMedia(m node.AttachMedia) (node.Decision, error) {
 	if !s.management().VirtualMedia {
 		return s.attachDone(node.Effect{Device: m.Device}, s.unsupportedOutcome("attach_virtual_media"))
 	}
+	if kin := s.env.Facts.Kin; m.Claims && kin != nil && len(kin.SameBMC(s.n)) > 0 {
+		s.claimMedium(m.Device, true)
+	}
 	return s.beginManagement(node.VerbAttachMedia, map[string]any{"device_type": m.Device, "image_url": m.URL})
 }
 
@@ -29,6 +32,21 @@ func (s *step) onDetachMedia(m node.DetachMedia) (node.Decision, error) {
 	return s.beginManagement(node.VerbDetachMedia, map[string]any{"device_types": strings.Join(m.Devices, " ")})
 }
 
+// claimMedium records whether a device may hold a medium that the other nodes of the BMC must leave alone (G4).
+func (s *step) claimMedium(device string, holds bool) {
+	n := s.n
+	devices, _ := n.DriverInternalInfo[node.ClaimedMediaKey].(map[string]any)
+	devices = node.Without(devices, device)
+	if holds {
+		devices = node.With(devices, device, true)
+	}
+
+	n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.ClaimedMediaKey)
+	if len(devices) > 0 {
+		n.DriverInternalInfo = node.With(n.DriverInternalInfo, node.ClaimedMediaKey, devices)
+	}
+}
+
 func attachEffect(args map[string]any) node.Effect {
 	return node.Effect{Kind: node.InsertMedia, Device: node.Text(args["device_type"]), URL: node.Text(args["image_url"])}
 }
@@ -39,6 +57,9 @@ func detachEffect(args map[string]any) node.Effect {
 
 func (s *step) attachDone(e node.Effect, m node.Done) (node.Decision, error) {
 	s.n.Intent = nil
+	if m.Cause != "" { // after any other failure, the drive may hold the old medium or the new one
+		s.claimMedium(e.Device, false)
+	}
 	if m.Err != "" {
 		s.fail("conductor", "Could not attach device %s to node %s: %s", e.Device, s.n.UUID, m.Err)
 		return s.commit()
@@ -60,6 +81,7 @@ func (s *step) detachDone(e node.Effect, m node.Done) (node.Decision, error) {
 	for _, device := range e.Devices {
 		s.recordSetting(node.RecordedMediaKey, device, nil)
 		s.redisplace(device, "")
+		s.claimMedium(device, false)
 	}
 	return s.commit()
 }

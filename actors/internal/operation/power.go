@@ -93,6 +93,7 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 		return node.Done{}, false
 	}
 	e.Timeout = min(e.Timeout, b.left())
+	var otherWay node.Done // the answer to the second command, if it says that the machine will not go off
 	var again func(left time.Duration) bool
 	if e.Act == node.PowerOn || e.Act == node.PowerOff {
 		again = func(left time.Duration) bool { // one try, whose response decides nothing either: the BMC accepted the first command
@@ -100,11 +101,20 @@ func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
 			if d.Caps.Retry > 0 {
 				once.retry, once.total, once.turn = 0, left, nil // the wait for the state goes on meanwhile
 			}
-			_, finished := o.send(requestKinds[actions[e.Act]], once, o.setPower(d, actions[e.Act]))
+			done, finished := o.send(requestKinds[actions[e.Act]], once, orReset(o.setPower(d, actions[e.Act])))
+			if done.OtherWay {
+				otherWay = done
+			}
 			return finished
 		}
 	}
-	return o.await(d, e, again)
+
+	done, finished := o.await(d, e, again)
+	if otherWay.OtherWay && done.State == node.PowerOn && done.Err != "" {
+		done.OtherWay = true
+		done.Err += " " + otherWay.Err
+	}
+	return done, finished
 }
 
 // passingOff is how long a soft reboot may show its machine as off, as a multiple of the first pause between reads.
@@ -181,6 +191,10 @@ func (o *Op) setPower(d *bmc.Driver, act bmc.Action) mutation {
 	}
 }
 
+func orReset(command mutation) mutation {
+	return func(ctx context.Context, p bmc.Permit) error { return command(bmc.OfferReset(ctx), p) }
+}
+
 // awaitTurn precedes each try of a forced power-on. The wait counts towards the operation's deadline, and a shutdown ends it.
 func (o *Op) awaitTurn(ctx context.Context) error {
 	if !o.turnUsed {
@@ -203,9 +217,14 @@ func (o *Op) command(d *bmc.Driver, e node.Effect, act bmc.Action, b *budget) (n
 	if e.Class == node.Once {
 		return o.change(requestKinds[act], b, o.setPower(d, act))
 	}
+	command := o.setPower(d, act)
+	if e.OrReset && o.n.ProvisionState != node.Deleting { // a teardown must at least halt its instance
+		command = orReset(command)
+	}
+
 	unknown, retry := e.Again, d.Caps.Retry
 	for try := 1; ; try++ {
-		done, finished := o.send(requestKinds[act], b, o.setPower(d, act))
+		done, finished := o.send(requestKinds[act], b, command)
 		if done.OtherWay {
 			return done, finished
 		}
