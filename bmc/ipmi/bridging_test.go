@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
@@ -495,4 +497,19 @@ func TestOneBladeInAnyNotation(t *testing.T) {
 	if len(machines) != 2 || len(routes) != 2 {
 		t.Errorf("found the machines %v at %v: wanted two", machines, routes)
 	}
+}
+
+func TestOneRefusalAnswersForAllBlades(t *testing.T) {
+	eachForm(t, []sim.BridgeFault{""}, 4, func(t *testing.T, c enclosure) {
+		for command := range 2 {
+			for i := range 4 {
+				n := c.node(i)
+				n.DriverInfo["ipmi_password"] = "typo"
+				_, err := c.driver.Power.PowerState(bmc.Insist(t.Context()), n)
+				var refusal *bmc.Error
+				require.ErrorAs(t, err, &refusal)
+				require.Equal(t, command+1, refusal.Refused.Times, "blade %d", i)
+			}
+		}
+	})
 }

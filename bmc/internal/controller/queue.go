@@ -100,6 +100,7 @@ func (q *Queue) system(name string) *system {
 	if q.systems == nil {
 		q.systems = map[string]*system{}
 	}
+	q.tidy(time.Now())
 	q.systems[name] = &system{used: time.Now()}
 	return q.systems[name]
 }

@@ -21,10 +21,11 @@ var errSpent = errors.New("this BMC has refused other logins a while ago, and on
 
 // refusals is what a record remembers of the refusals of its login.
 type refusals struct {
-	last  *node.Refusal  // nil = none since a login was accepted
-	spent lockout.Budget // in shard time
-	letIn int64          // when the login was last accepted (shard time), 0 = not yet
-	by    any            // the user request that was refused last, nil = not a user request
+	last   *node.Refusal   // nil = none since a login was accepted
+	spent  lockout.Budget  // in shard time
+	letIn  int64           // when the login was last accepted (shard time), 0 = not yet
+	by     any             // the user request that was refused last, nil = not a user request
+	shared *lockout.Shared // only for blades
 }
 
 // insist lets a user request retry a refused login, if the policy allows it. Readings stay in back-off.
@@ -66,6 +67,17 @@ func (sh *shard) refusedNow(r *record, err error) {
 	sh.refuse(r, err, policy.Refuse(r.last, time.Now(), lockout.Ordinary), 0)
 	if r.by = nil; r.cur != nil {
 		r.by = r.cur.By
+	}
+
+	r.shared = nil
+	if r.by == nil || r.bridge == nil {
+		return
+	}
+	r.shared = &lockout.Shared{}
+	for _, c := range []*Call{r.cur, r.mut, r.reads, r.slow} { // these end with the refusal
+		for ; c != nil; c = c.next {
+			r.shared.Answers(c.via, c.By, 0)
+		}
 	}
 }
 

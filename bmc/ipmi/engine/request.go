@@ -5,6 +5,7 @@ package engine
 
 import (
 	"errors"
+	"time"
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
@@ -39,11 +40,14 @@ func (sh *shard) request(q *request) {
 		sh.want(r, false)
 	case q.call != nil:
 		sh.remember(r, q.call.Known)
-		sh.insist(r, q.call)
+		answered := r.last != nil && q.call.By != r.by && r.shared.Answers(q.via, q.call.By, time.Since(r.last.At))
+		if !answered {
+			sh.insist(r, q.call)
+		}
 		sh.attend(q.call)
 		if err := sh.refusal(r); err != nil {
 			held := r.failedWith(sh.later(r, err))
-			held.unasked = true
+			held.unasked = !answered
 			q.call.end(held)
 			return
 		}

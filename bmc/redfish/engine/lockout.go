@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"ferrite/bmc"
@@ -23,26 +22,10 @@ var (
 // refusal is the last refused login of a client.
 type refusal struct {
 	*node.Refusal
-	request  any // Caller.Request of that try
-	cause    error
-	kind     lockout.Kind
-	answered *sync.Map // the request of each system that it has answered; nil = it answers for no neighbour
-}
-
-// freshFor is how long a refusal of a user's request answers for the other systems with that login.
-const freshFor = time.Minute
-
-// answersFor reports whether a request takes a neighbour's refusal in place of its own try. That holds for one request
-// of each system, so a command for a whole chassis costs one try, and its repetition gets another.
-func (r *refusal) answersFor(by Caller) bool {
-	if r.answered == nil || by.Request == nil {
-		return false
-	}
-	if time.Since(r.At) < freshFor {
-		r.answered.LoadOrStore(by.System, by.Request)
-	}
-	request, _ := r.answered.Load(by.System)
-	return request == by.Request && request != r.request
+	request any // Caller.Request of that try
+	cause   error
+	kind    lockout.Kind
+	shared  *lockout.Shared
 }
 
 // budget counts all refusals in a row as if they had happened with the last one.
@@ -78,8 +61,8 @@ func (c *Client) countRefusal(by Caller, cause error, kind lockout.Kind) *refusa
 	last := cmp.Or(c.refusal.Load(), &refusal{}).Refusal
 	r := &refusal{c.policy().Refuse(last, time.Now(), kind), by.Request, fmt.Errorf("%w; %w", cause, bmc.ErrLogin), kind, nil}
 	if by.Request != nil {
-		r.answered = &sync.Map{}
-		r.answered.Store(by.System, by.Request)
+		r.shared = &lockout.Shared{}
+		r.shared.Answers(by.System, by.Request, 0)
 	}
 	c.refusal.Store(r)
 	return r
@@ -101,7 +84,7 @@ func (c *Client) mayConnect(by Caller) error {
 	if r == nil || time.Now().After(c.nextTry(r)) {
 		return nil
 	}
-	if r.answersFor(by) {
+	if by.Request != r.request && r.shared.Answers(by.System, by.Request, time.Since(r.At)) {
 		return c.refusalError(r, false)
 	}
 	if b := r.budget(); !b.MayRetry(time.Now().UnixNano(), by.Request, r.request, by.Query) {

@@ -73,7 +73,7 @@ func (e *Engine) SlowControllers(interval func() time.Duration) int {
 		}
 		if was := c.host.slow.Swap(isSlow); isSlow && !was {
 			e.cfg.Logger.Warn("a controller is too slow for sync_power_state_interval",
-				"bmc", c.place.String(), "needs", needed.Round(time.Second))
+				"bmc", c.place.String(), "needs", needed.Round(time.Second).String())
 		}
 	}
 	return len(slow)
