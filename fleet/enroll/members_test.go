@@ -165,7 +165,7 @@ func TestTheCheckAppliesTheRulesOfTheDriver(t *testing.T) {
 		machine("redfish", "ftp://bmc7"):                               "Invalid Redfish address ftp://bmc7 set in driver_info/redfish_address. Wanted",
 		machine("redfish", "bmc7:70000"):                               "Invalid Redfish address",
 		machine("ipmi", "ipmi://192.0.2.1:623"):                        "wanted the host alone",
-		machine("ipmi", "bmc..7"):                                      "neither an IP address nor a host name",
+		machine("ipmi", "bmc..x"):                                      "neither an IP address nor a host name",
 		withColumn("bmc_port", "70000"):                                "not a valid port",
 		withColumn("password", "hunter2hunter2hunter2"):                "IPMI allows 20",
 		withColumn("ipmi_cipher_suite", "0"):                           "cipher suite 0 is not supported",
