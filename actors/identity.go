@@ -18,6 +18,9 @@ import (
 // Witness returns what the drivers ask before they send a request to a machine (I2).
 func (f *Fleet) Witness() bmc.Witness { return f.witness }
 
+// SSHWitness returns what the drivers ask before they send a password over SSH (S23).
+func (f *Fleet) SSHWitness() bmc.SSHWitness { return f.witness.SeeSSH }
+
 // reportMachine hands the answer of an identification to a node's actor. Unlike a sample, it is not dropped while the node commits something else.
 func (f *Fleet) reportMachine(uuid string, m node.Msg, done func()) bool {
 	return f.post(uuid, nil, &outcome{msg: m, leave: done})

@@ -14,6 +14,7 @@ import (
 	"ferrite/client"
 	"ferrite/console/stream"
 	"ferrite/sim"
+	simredfish "ferrite/sim/redfish"
 )
 
 // ConsoleConfig says how serial consoles are measured.
@@ -25,6 +26,7 @@ type ConsoleConfig struct {
 
 const (
 	solInterface = "ipmitool-socat"
+	sshInterface = "redfish-ssh"
 
 	figConsoleBytes = "bytes_per_console"
 	figLineCPU      = "cpu_us_per_line"
@@ -128,6 +130,13 @@ func (b *consoleBench) run() error {
 func (b *consoleBench) start() (err error) {
 	b.cfg.say("starting one conductor with %d nodes", b.cfg.Nodes)
 	s := setup{Kind: "conductor", BMCs: b.cfg.Nodes, Port: int(b.fleet.Addr(0).Port()), Interval: 45 * time.Second, Consoles: true}
+	if b.cfg.SSH {
+		server, err := serveRedfish(b.ctx, simredfish.Config{Listen: ":0", Vendor: benchVendor}, b.fleet, true)
+		if err != nil {
+			return err
+		}
+		s.Redfish, s.Port = true, server.Port()
+	}
 	if b.conductor, err = b.crew.hire(s); err != nil {
 		return err
 	}
@@ -162,7 +171,7 @@ func (b *consoleBench) enable(row *Row) error {
 	}
 	// A screenful on each console fills the buffers that a used one has.
 	for i := range n {
-		if await(b.ctx, time.Minute, func() bool { return b.fleet.BMC(i).Serial().Session != 0 }) != nil {
+		if await(b.ctx, time.Minute, func() bool { return b.isOpen(i) }) != nil {
 			return fmt.Errorf("the console of node %d was not opened within a minute", i)
 		}
 		b.fleet.BMC(i).Print(screenful)
@@ -178,6 +187,11 @@ func (b *consoleBench) enable(row *Row) error {
 	after, err := b.memory()
 	row.set(figConsoleBytes, float64(after.RSS-before.RSS)/float64(n)).set("heap_bytes_per_console", float64(after.Heap-before.Heap)/float64(n))
 	return err
+}
+
+func (b *consoleBench) isOpen(i int) bool {
+	status, err := b.api.ConsoleStatus(b.ctx, fmt.Sprintf("n%06d", i))
+	return err == nil && status.State == stream.Open
 }
 
 func (b *consoleBench) awaitOutput(bytes int) (err error) {
@@ -229,7 +243,9 @@ func (b *consoleBench) idle(row *Row) error {
 	packets = b.fleet.Stats().PacketsIn - packets
 	after, err := b.conductor.ask(request{Do: "cpu"})
 	minutes := b.cfg.For.Minutes() * float64(b.cfg.Nodes)
-	row.add("packets_per_console_minute", max(0, float64(packets)-float64(after.Writes-before.Writes))/minutes)
+	if !b.cfg.SSH { // the simulator counts only those of IPMI
+		row.add("packets_per_console_minute", max(0, float64(packets)-float64(after.Writes-before.Writes))/minutes)
+	}
 	row.add("cpu_us_per_console_minute", (after.Sample.CPU-before.Sample.CPU)/minutes)
 	return err
 }

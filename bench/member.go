@@ -30,7 +30,7 @@ func newMember(ctx context.Context, s setup) (role, error) {
 	cc := conductor.Defaults()
 	cc.Name, cc.DataDir, cc.APIListen, cc.NATSListen, cc.Key = s.Name, s.Dir, net.JoinHostPort(s.Host, "6385"), "", s.Key
 	cc.Logger, cc.SyncInterval, cc.ServeOn = slog.New(slog.DiscardHandler), s.Interval, 0 // it would log about the killed member
-	defaultToSOL(&cc)
+	s.defaultConsole(&cc)
 	cc.Cluster = &conductor.Cluster{
 		Gossip: net.JoinHostPort(s.Host, "7946"), Raft: net.JoinHostPort(s.Host, "7947"), Remote: net.JoinHostPort(s.Host, "7948"),
 		Join: s.Join, Expect: len(s.Join), Profile: s.Profile,
@@ -84,18 +84,23 @@ func (c *crew) hireMembers(s setup) (all []*helper, setups []setup, err error) {
 	return all, setups, nil
 }
 
-// defaultToSOL gives new nodes a serial console.
-func defaultToSOL(cc *conductor.Config) {
+// defaultConsole gives new nodes a serial console.
+func (s setup) defaultConsole(cc *conductor.Config) {
 	defaults := map[string]string{}
 	maps.Copy(defaults, cc.Policy.Defaults)
 	defaults["console"] = solInterface
+	if s.Redfish {
+		defaults["console"] = sshInterface
+		cc.Policy.Enabled["console"] = append(cc.Policy.Enabled["console"], sshInterface)
+	}
 	cc.Policy.Defaults = defaults
 }
 
 func (m *member) do(ctx context.Context, q request) (reply, error) {
 	switch q.Do {
 	case "seed": // N nodes
-		return reply{}, m.c.SeedKnown(ctx, "ipmi", q.N, func(i int) (string, map[string]any) { return ident(i), driverInfo(i, m.s.Port) }, setup{}.identity)
+		info := func(i int) (string, map[string]any) { return ident(i), m.s.driverInfo(i) }
+		return reply{}, m.c.SeedKnown(ctx, m.s.hardwareType(), q.N, info, m.s.identity)
 	case "seed fakes": // N nodes without a BMC
 		return reply{}, m.c.SeedAs(ctx, "fake-hardware", q.N, func(i int) (string, map[string]any) { return ident(q.From + i), nil })
 	case "sweep": // how many nodes it has, how many of them were confirmed by their BMC since it has them; the log's leader

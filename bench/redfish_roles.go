@@ -83,15 +83,29 @@ func newRedfishSim(ctx context.Context, s setup, cfg sim.Config) (role, error) {
 	if s.Chassis {
 		web.Systems = chassisSystems
 	}
-	server, err := simredfish.New(web, fleet)
+	server, err := serveRedfish(ctx, web, fleet, s.Consoles)
 	if err != nil {
 		return nil, err
 	}
 	for i := range s.BMCs - s.sound() {
 		_ = server.BMC((i+1)*hangsEvery - 1).SetFault(simredfish.SledHangs) // the fault exists
 	}
-	go func() { _ = server.Run(ctx) }() // a failure shows as lost readings
 	return redfishSim{fleet, server}, nil
+}
+
+func serveRedfish(ctx context.Context, web simredfish.Config, fleet *sim.Fleet, ssh bool) (_ *simredfish.Server, err error) {
+	if ssh {
+		web.SSH, err = net.Listen("tcp4", ":0")
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	server, err := simredfish.New(web, fleet)
+	if err == nil {
+		go func() { _ = server.Run(ctx) }() // a failure shows as lost readings
+	}
+	return server, err
 }
 
 func (w redfishSim) do(context.Context, request) (a reply, _ error) {

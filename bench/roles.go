@@ -80,7 +80,7 @@ func newConductorWorker(ctx context.Context, s setup) (role, error) {
 	cc.Redfish = s.redfishConfig()
 	installs(&cc, s)
 	if s.Consoles {
-		defaultToSOL(&cc)
+		s.defaultConsole(&cc)
 	}
 	if cc.SyncInterval = s.Interval; s.Interval == 0 {
 		cc.SyncInterval = time.Hour // rounds are run by hand

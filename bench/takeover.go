@@ -22,6 +22,7 @@ type TakeoverConfig struct {
 	Interval time.Duration // of the power sync
 	Profile  string        // of the gossip
 	Consoles int           // started before, and restored
+	SSH      bool          // the BMCs speak Redfish, and SSH for consoles
 	Dir      string        // for the conductors' data
 	Self     string
 	Heft
@@ -73,7 +74,7 @@ func Takeover(ctx context.Context, cfg TakeoverConfig) (*Report, error) {
 		r.Notes = append(r.Notes, "Notifications are on. The kills without consoles come first, in the same cluster. "+
 			"restore_pairs: nodes with exactly one console_restore.start and one end in a survivor's log. "+
 			"other_restores: nodes with any other sequence. elections: how far the log's term rose.")
-		r.Notes = append(r.Notes, fmt.Sprintf("%d nodes had a console. consoles_s: all of them are started again, by an owner that lives. Each has an open SOL session with its simulated BMC again. The default rates apply, with 256 BMCs in a subnet. None of these nodes is in a power operation, which would hold its console back for 11 s.", cfg.Consoles))
+		r.Notes = append(r.Notes, fmt.Sprintf("%d nodes had a console. consoles_s: all of them are started again, by an owner that lives. Each has an open session with its simulated BMC again. The default rates apply, with 256 BMCs in a subnet. None of these nodes is in a power operation, which would hold its console back for 11 s.", cfg.Consoles))
 	}
 	r.Charts = []Chart{{
 		Name: "takeover", Title: fmt.Sprintf("kill -9 of one of %d conductors with %d nodes", members, cfg.Nodes),
@@ -86,6 +87,9 @@ func Takeover(ctx context.Context, cfg TakeoverConfig) (*Report, error) {
 
 // bench is the report's name.
 func (c TakeoverConfig) bench() string {
+	if c.SSH {
+		return "console-ssh"
+	}
 	if c.Consoles > 0 {
 		return "console"
 	}

@@ -39,7 +39,8 @@ func newSite(ctx context.Context, cfg TakeoverConfig) (*site, error) {
 		return nil, err
 	}
 	cfg.say("starting %d BMCs", cfg.Nodes)
-	if _, err := s.crew.hire(setup{Kind: "sim", BMCs: cfg.Nodes, Port: port, Sessions: slots}); err != nil {
+	bmcs := setup{Kind: "sim", BMCs: cfg.Nodes, Port: port, Sessions: slots, Redfish: cfg.SSH, Consoles: cfg.SSH}
+	if _, err := s.crew.hire(bmcs); err != nil {
 		return s, err
 	}
 	key := make([]byte, 32)
@@ -52,7 +53,7 @@ func newSite(ctx context.Context, cfg TakeoverConfig) (*site, error) {
 	for i := range members {
 		s.setup[i] = setup{
 			Kind: "member", Name: name(i), Dir: filepath.Join(cfg.Dir, name(i)), Port: port, Interval: cfg.Interval, Host: memberHost(i), Join: join, Key: key,
-			Profile: cfg.Profile, Consoles: cfg.Consoles > 0,
+			Profile: cfg.Profile, Consoles: cfg.Consoles > 0, Redfish: cfg.SSH,
 		}
 		if s.at[i], err = start(ctx, cfg.Self, s.setup[i]); err != nil {
 			return s, err

@@ -36,7 +36,7 @@ type setup struct {
 	Sessions int           `json:"sessions,omitempty"` // slots of a simulated BMC
 	Dead     float64       `json:"dead,omitempty"`     // share of dead BMCs
 	Redfish  bool          `json:"redfish,omitempty"`  // instead of IPMI
-	Consoles bool          `json:"consoles,omitempty"` // nodes have Serial over LAN; a member sends notifications
+	Consoles bool          `json:"consoles,omitempty"` // nodes have a serial console; a member sends notifications
 	Plain    bool          `json:"plain,omitempty"`    // Redfish without TLS
 	PerPoll  bool          `json:"per_poll,omitempty"` // a session for each reading
 	Paced    bool          `json:"paced,omitempty"`    // with the rate limits that protect BMCs

@@ -123,8 +123,9 @@ type Config struct {
 
 	RamdiskLogs ramdisklogs.Settings
 
-	Console       console.Settings
-	ConsoleAccess []string `setting:"console_access"`
+	Console          console.Settings
+	ConsoleAccess    []string `setting:"console_access"`
+	TypeThroughShell bool     `setting:"console_type_through_shell"`
 
 	Inspect   inspect.Config
 	Discovery httpapi.Discovery

@@ -12,6 +12,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/routing"
 	"ferrite/conductor/drivers"
+	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -30,6 +31,13 @@ func (w witness) Reconsider(ctx context.Context, n *node.Node) error {
 	return w.c.fleet.Witness().Reconsider(ctx, n)
 }
 
+func (w witness) seeSSH(ctx context.Context, n *node.Node, seen node.SSHSeen) (node.SSHConsole, error) {
+	if err := versions(w).Require(ctx, clusterversion.SSHConsoles); err != nil {
+		return node.SSHConsole{}, err
+	}
+	return w.c.fleet.SSHWitness()(ctx, n, seen)
+}
+
 // host is what this conductor offers its drivers.
 func (c *Conductor) host() bmc.Host {
 	return bmc.Host{
@@ -37,6 +45,7 @@ func (c *Conductor) host() bmc.Host {
 		Networks:   persistence.NewSetting(c.store, persistence.NetworksKey),
 		Witness:    witness{c},
 		Neighbours: func(n *node.Node) []*node.Node { return c.sharedBMCs.SameBMC(n) },
+		SSHWitness: witness{c}.seeSSH,
 		Hint: func(from netip.Addr) (nodes int, joined bool) {
 			if c.stage.Load() < serving {
 				return 0, false

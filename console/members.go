@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/bmc"
 	"ferrite/console/stream"
 	"ferrite/internal/ctxtime"
 )
@@ -24,7 +25,8 @@ const (
 type member struct {
 	ID uint64 // 0 = a single request that does not join
 	stream.Participant
-	seen time.Time
+	Trusted bool `json:",omitzero"` // as in stream.Attachment
+	seen    time.Time
 }
 
 var (
@@ -119,6 +121,9 @@ func (h *hub) writable(m *member) error {
 		return errReadOnly
 	case h.state != stream.Open:
 		return fmt.Errorf("the line is %s", h.state)
+	}
+	if line, guarded := h.line.(bmc.GuardedLine); guarded {
+		return line.Refuses(m.Trusted)
 	}
 	return nil
 }

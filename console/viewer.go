@@ -76,6 +76,7 @@ func (v *viewer) member() member {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	m := member{ID: v.id, Participant: stream.Participant{User: cmp.Or(v.User, "anonymous"), Mode: stream.Read}}
+	m.Trusted = v.Trusted
 	if v.MayWrite && v.Mode != stream.Read {
 		m.Mode = stream.Write
 	}

@@ -152,6 +152,8 @@ type Config struct {
 	HasSerialLine func(*node.Node) bool // needed with Consoles
 	ConsoleAccess []string              // ROLE:RIGHT
 
+	TypeThroughShell bool // all writers may type where SSH leads through a BMC's shell
+
 	Discovery      Discovery // of machines that are not enrolled
 	BIOSBootLoader bool      // agents are told that they may run an image's grub-install
 	FailFlows      bool      // preflight_failure is fail

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/netip"
@@ -91,7 +92,7 @@ func attachConsole(ctx context.Context, r *request) error {
 		return refuse(node.Forbidden, "%s", auth.NoRuleFor(post, r.path()))
 	}
 	if a.Mode != stream.Read && !a.MayWrite {
-		return ops.DeniedOn(policy.ConsoleWrite, r.who, targetOf(n))
+		return cmp.Or[error](r.shellRefusal(n), ops.DeniedOn(policy.ConsoleWrite, r.who, targetOf(n)))
 	}
 	if from, ok := r.arg("from"); ok {
 		if err := a.From.UnmarshalText([]byte(from)); err != nil {
@@ -120,6 +121,9 @@ func typeOnConsole(ctx context.Context, r *request) error {
 	}
 	n, err := r.serialNode()
 	if err != nil {
+		return err
+	}
+	if err := r.shellRefusal(n); err != nil {
 		return err
 	}
 	r.tell("action", "console input")

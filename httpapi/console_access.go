@@ -9,6 +9,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/bmc"
 	"ferrite/console/stream"
 	"ferrite/httpapi/internal/socket"
 	"ferrite/httpapi/policy"
@@ -18,14 +19,27 @@ import (
 
 // attachment returns the most that the caller may do on a node's console. Its Mode is empty if that is nothing.
 func (r *request) attachment(n *node.Node) stream.Attachment {
-	a := stream.Attachment{Node: n.UUID, User: r.user, Creator: r.via.Creator}
+	a := stream.Attachment{Node: n.UUID, User: r.user, Creator: r.via.Creator, Trusted: r.trustedWithShell()}
 	switch {
-	case policy.ConsoleWrite.Allows(r.who, targetOf(n)) && r.mayType(n):
+	case policy.ConsoleWrite.Allows(r.who, targetOf(n)) && r.mayType(n) && r.shellRefusal(n) == nil:
 		a.Mode, a.MayWrite = stream.Write, true
 	case policy.ConsoleRead.Allows(r.who, targetOf(n)):
 		a.Mode = stream.Read
 	}
 	return a
+}
+
+func (r *request) trustedWithShell() bool {
+	return r.s.cfg.TypeThroughShell || r.who.System && r.who.Role == policy.Admin
+}
+
+// shellRefusal goes by the way that the console took last. The hub checks each input against the open line (S23).
+func (r *request) shellRefusal(n *node.Node) error {
+	hasShell := n.SSH != nil && n.SSH.Shell && r.s.cfg.Hardware.Drivers().Of(n, "console").SSH
+	if hasShell && !r.trustedWithShell() {
+		return refuse(node.Forbidden, "Console of node %s: %s.", n.UUID, bmc.ErrShell)
+	}
+	return nil
 }
 
 // mayType reports whether the caller's access rules allow input. A console is opened by GET, and a rule for that must not be enough to type.

@@ -129,6 +129,15 @@ func TestAProjectCannotChooseTheConductorsNetworks(t *testing.T) { // A6
 	}...)
 }
 
+func TestAProjectCannotAcceptAHostKey(t *testing.T) { // S23
+	t.Parallel()
+	accept := setField("driver_info/"+node.AcceptHostKey, `"SHA256:x"`)
+	newCloud(t, func(*httpapi.Config) {}).expect([]exchange{
+		{"admin@blue", "PATCH nodes/shared", accept, 403, node.AcceptHostKey},
+		{"member@system", "PATCH nodes/shared", accept, 400, "no host key to replace"},
+	}...)
+}
+
 func TestWithNeutronAProjectCannotNameASwitchPort(t *testing.T) { // A6
 	t.Parallel()
 	const field, link = "local_link_connection", `{"switch_id":"aa:aa:aa:aa:aa:aa","port_id":"Ethernet1"}`

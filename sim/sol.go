@@ -31,6 +31,7 @@ type serial struct {
 	machine toyshell.Machine
 	timer   *time.Timer
 	typed   []byte
+	tap     func([]byte) // see BMC.Tap; nil = none
 
 	holder  *session // nil = the payload is not active
 	faultAt time.Time
@@ -112,12 +113,19 @@ func (l *serial) accept(seq, flags byte, chars []byte) {
 	if flags&solBreak != 0 {
 		l.machine.Break()
 	}
+	l.typeIn(chars)
+}
+
+func (l *serial) typeIn(chars []byte) {
 	l.machine.Type(chars)
 	l.typed = append(l.typed, chars...)
 	l.typed = l.typed[max(0, len(l.typed)-solTypedKept):]
 }
 
 func (l *serial) print(text []byte) {
+	if l.tap != nil && len(text) > 0 {
+		l.tap(text)
+	}
 	if l.holder != nil && l.holder.active {
 		n := min(len(text), solBuffer-len(l.out))
 		l.out, l.overrun = append(l.out, text[:n]...), l.overrun || n < len(text)

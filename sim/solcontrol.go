@@ -42,6 +42,12 @@ func (b *BMC) Serial() (s SerialState) {
 // Print writes to the serial line as the machine would. Without an active console the text is lost.
 func (b *BMC) Print(text string) { b.withLine(func(l *serial) { l.print([]byte(text)) }) }
 
+// Tap copies the machine's output to another protocol, in place of an earlier tap. see must not block.
+func (b *BMC) Tap(see func([]byte)) { b.withLine(func(l *serial) { l.tap = see }) }
+
+// Type sends the machine what another protocol has received.
+func (b *BMC) Type(keys []byte) { b.withLine(func(l *serial) { l.typeIn(keys) }) }
+
 // SetStolen lets another session take the console for up to a minute, or makes it leave.
 func (b *BMC) SetStolen(stolen bool) {
 	b.withLine(func(l *serial) {

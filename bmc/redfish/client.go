@@ -45,6 +45,8 @@ type Config struct {
 	KVM     kvm.Config
 	Shares  Shares
 	Witness bmc.Witness // nil = any machine will do
+
+	SSHWitness bmc.SSHWitness // nil = no console opens over SSH
 }
 
 const defaultPause = 3 * time.Second

@@ -40,6 +40,7 @@ func Describe(cfg *Config, boot ImageBoot) bmc.Descriptor {
 			{Name: idrac + "-virtual-media", Skills: boot.CD, New: cd},
 			{Name: "redfish-https", Skills: boot.HTTP, New: func() *bmc.Driver { return through(standard().HTTPBoot(), standard().validate) }, OptIn: true},
 			{Name: graphicalName, Skills: &GraphicalSkills, New: func() *bmc.Driver { return client.Load().Graphical() }, Late: true},
+			{Name: sshName, Skills: &sshSkills, New: func() *bmc.Driver { return client.Load().sshDriver() }, OptIn: true},
 		},
 		Validate: func() error { return cfg.Validate() },
 		Hints: bmc.Listener{
@@ -49,7 +50,7 @@ func Describe(cfg *Config, boot ImageBoot) bmc.Descriptor {
 		Start: func(h bmc.Host) error {
 			own := *cfg
 			own.Logger, own.SessionsFile, own.KVM.Conductor = h.Logger, filepath.Join(h.DataDir, "redfish-sessions"), h.Name
-			own.Witness = h.Witness
+			own.Witness, own.SSHWitness = h.Witness, h.SSHWitness
 			c := New(own)
 			c.host = &h
 			client.Store(c)
@@ -70,10 +71,11 @@ func hardwareType(name string, own ...string) node.HardwareType {
 	h := bmc.HardwareType(name, map[string][]string{
 		"power": own, "management": or("noop"), "boot": append(boot, "redfish-https", "fake"),
 		"bios": or("no-bios"), "firmware": {"redfish", "no-firmware"}, "inspect": or("agent", "no-inspect"), "raid": or("no-raid", "agent"), "vendor": or("no-vendor"),
-		"console": {"no-console", "fake", "fake-graphical", graphicalName, "ipmitool-socat"},
+		"console": {"no-console", "fake", "fake-graphical", graphicalName, "ipmitool-socat", sshName},
 	})
 	h.ConsoleAdvice = `Run "ferrite node set NODE console_interface=ipmitool-socat", and try again. That console speaks IPMI, so add ` +
-		`"driver_info.ipmi_address=HOST driver_info.ipmi_username=USER driver_info.ipmi_password=PASSWORD" unless the node has those.`
+		`"driver_info.ipmi_address=HOST driver_info.ipmi_username=USER driver_info.ipmi_password=PASSWORD" unless the node has those. ` +
+		`A BMC without IPMI takes console_interface=redfish-ssh.`
 	return h
 }
 

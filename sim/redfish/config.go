@@ -27,6 +27,8 @@ type Config struct {
 
 	OneManager bool // the systems of a controller share its manager, and so its virtual drives
 
+	SSH net.Listener // serves the serial consoles, and is closed with the server; nil = SSH is off
+
 	Listener net.Listener // replaces the port of Listen, so that tests can run on a fake clock; nil = none
 	// Dial likewise replaces TCP for what the BMCs fetch and send.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)

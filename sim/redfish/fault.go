@@ -28,6 +28,8 @@ const (
 	Gzip             Fault = "gzip"
 	Redirects        Fault = "redirects"
 	NewCertificate   Fault = "new-certificate"
+	NewHostKey       Fault = "new-host-key"
+	RefusesSSH       Fault = "refuses-ssh"
 	ForgetsSessions  Fault = "forgets-sessions"
 	Full             Fault = "full"
 	RejectsTokens    Fault = "rejects-tokens"
@@ -130,6 +132,8 @@ var faults = map[Fault]string{
 	Chunked:          "sends its answers in chunks",
 	Gzip:             "compresses its answers unasked",
 	Redirects:        "redirects each GET to the path with a final slash",
+	NewHostKey:       "has another SSH host key",
+	RefusesSSH:       "refuses every login over SSH",
 	NewCertificate:   "shows another certificate on each connection, and closes it after one answer",
 	ForgetsSessions:  "forgets a session after one request",
 	Full:             "has no free session slot",

@@ -99,6 +99,9 @@ func (s *Server) populate() {
 // Run answers until ctx ends or Close is called.
 func (s *Server) Run(ctx context.Context) error {
 	defer context.AfterFunc(ctx, s.Close)()
+	if s.cfg.SSH != nil {
+		go s.serveSSH()
+	}
 	if err := s.http.Serve(s.listener); !errors.Is(err, http.ErrServerClosed) {
 		return err
 	}
@@ -109,6 +112,9 @@ func (s *Server) Run(ctx context.Context) error {
 func (s *Server) Close() {
 	_ = s.http.Close()
 	_ = s.listener.Close() // the server knows it only once it serves
+	if s.cfg.SSH != nil {
+		_ = s.cfg.SSH.Close()
+	}
 }
 
 // BMC returns BMC i.

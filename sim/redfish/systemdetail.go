@@ -20,7 +20,7 @@ func (c *call) addDetail(system object) {
 		"HostWatchdogTimer":  object{"FunctionEnabled": false, "TimeoutAction": "None", "WarningAction": "None", "Status": object{"State": "Disabled"}},
 		"TrustedModules":     []object{{"FirmwareVersion": "7.2.2.0", "InterfaceType": "TPM2_0", "Status": status("OK")}},
 		"GraphicalConsole":   object{"ConnectTypesSupported": []string{"KVMIP"}, "MaxConcurrentSessions": 6, "ServiceEnabled": true},
-		"SerialConsole":      object{"MaxConcurrentSessions": 1, "IPMI": service(623), "SSH": service(22)},
+		"SerialConsole":      object{"MaxConcurrentSessions": 1, "IPMI": service(623), "SSH": c.sshService()},
 		"VirtualMediaConfig": service(443),
 	})
 	oem := object{"@odata.type": "#SimulatedSystem.v1_0_0.SimulatedSystem", "MaxDIMMSlots": 32, "MaxPCIeSlots": 3, "PlatformGUID": c.uuid(1)}

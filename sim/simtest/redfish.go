@@ -29,6 +29,8 @@ func RedfishWith(t testing.TB, fleet *sim.Fleet, cfg redfish.Config) *redfish.Se
 		ln, err := n.Listen("tcp", cfg.Listen)
 		require.NoError(t, err)
 		cfg.Listener, cfg.Dial = ln, n.DialContext
+		cfg.SSH, err = n.Listen("tcp", ":0")
+		require.NoError(t, err)
 	}
 	s, err := redfish.New(cfg, fleet)
 	require.NoError(t, err)

@@ -99,6 +99,19 @@ func (w *Witness) Identify(ctx context.Context, n *node.Node) (node.Identity, er
 	return seen, w.report(ctx, n, m)
 }
 
+// SeeSSH is a bmc.SSHWitness.
+func (w *Witness) SeeSSH(ctx context.Context, n *node.Node, seen node.SSHSeen) (node.SSHConsole, error) {
+	if err := w.report(ctx, n, seen); err != nil {
+		return node.SSHConsole{}, err
+	}
+
+	now, ok := w.cfg.Node(n.UUID)
+	if !ok || now.SSH == nil {
+		return node.SSHConsole{}, errors.New("the BMC's SSH host key could not be stored: try again")
+	}
+	return *now.SSH, nil
+}
+
 func (w *Witness) report(ctx context.Context, n *node.Node, m node.Msg) error {
 	judged := make(chan struct{})
 	if !w.cfg.Report(n.UUID, m, func() { close(judged) }) {

@@ -47,6 +47,8 @@ type Client struct {
 	ticket     ticket
 	auth       authState // guarded by host.login
 
+	sideRefusal atomic.Pointer[refusal] // see BeginSideLogin
+
 	mu          sync.Mutex                  // guards below
 	idle        []*conn                     // the most recently used one is last
 	idleRoom    [controller.PerSystem]*conn // backs idle, see Handle.sinks

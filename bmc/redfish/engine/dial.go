@@ -109,7 +109,7 @@ func (c *Client) connect(ctx context.Context, a netip.Addr, o offer) (*conn, err
 	defer c.e.connecting.Add(-1)
 	openfiles.Opened()
 
-	raw, err := c.dialTCP(ctx, a)
+	raw, err := c.dialTCP(ctx, a, c.place, time.Minute)
 	if err != nil {
 		return nil, err
 	}
@@ -127,13 +127,13 @@ func (c *Client) connect(ctx context.Context, a netip.Addr, o offer) (*conn, err
 	return k, nil
 }
 
-func (c *Client) dialTCP(ctx context.Context, a netip.Addr) (net.Conn, error) {
-	dialer := net.Dialer{KeepAlive: time.Minute}
-	switch to := netip.AddrPortFrom(a, c.place.Port); {
+func (c *Client) dialTCP(ctx context.Context, a netip.Addr, place Place, keepAlive time.Duration) (net.Conn, error) {
+	dialer := net.Dialer{KeepAlive: keepAlive}
+	switch to := netip.AddrPortFrom(a, place.Port); {
 	case c.e.cfg.Dial != nil:
 		return c.e.cfg.Dial(ctx, to)
 	case c.proxy != nil:
-		return c.proxy.dial(ctx, &dialer, c.place)
+		return c.proxy.dial(ctx, &dialer, place)
 	default:
 		return dialer.DialContext(ctx, "tcp", to.String())
 	}

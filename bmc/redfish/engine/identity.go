@@ -36,7 +36,7 @@ type Pin struct {
 
 // origin is where an answer has come from.
 type origin struct {
-	conn   *conn  // only to recognize it
+	conn   *conn  // only to recognize it, and for its address
 	target string // after all redirects
 }
 

@@ -98,17 +98,24 @@ func (c *Client) mayLogin(by Caller) error {
 	if err := c.mayConnect(by); err != nil || by.Request != nil || c.auth.accepted {
 		return err
 	}
-	c.e.mu.Lock()
-	defer c.e.mu.Unlock()
-	recent, others := lockout.Budget{}, false
-	for _, o := range c.host.clients {
-		if r := o.refusal.Load(); r != nil && o.users > 0 && time.Since(r.At) < lockout.Window {
-			recent.Merge(r.budget())
-			others = others || o != c
-		}
-	}
+	recent, others := c.recentRefusals()
 	if others && recent.Spent(time.Now().UnixNano()) {
 		return &loginError{error: errSiblings, unasked: true}
 	}
 	return nil
+}
+
+// recentRefusals returns the BMC's budget, and whether other logins than the client's have spent of it.
+func (c *Client) recentRefusals() (recent lockout.Budget, others bool) {
+	c.e.mu.Lock()
+	defer c.e.mu.Unlock()
+	for _, o := range c.host.clients {
+		for _, r := range []*refusal{o.refusal.Load(), o.sideRefusal.Load()} {
+			if r != nil && o.users > 0 && time.Since(r.At) < lockout.Window {
+				recent.Merge(r.budget())
+				others = others || o != c
+			}
+		}
+	}
+	return recent, others
 }

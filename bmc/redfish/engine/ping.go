@@ -15,7 +15,7 @@ func (c *Client) Ping(ctx context.Context) error {
 	addresses, err := c.resolve(ctx)
 	for _, a := range addresses {
 		var raw net.Conn
-		raw, err = c.dialTCP(ctx, a)
+		raw, err = c.dialTCP(ctx, a, c.place, 0)
 		if err == nil {
 			return raw.Close()
 		}

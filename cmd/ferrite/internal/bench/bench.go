@@ -266,6 +266,7 @@ prints for many viewers, and while all are idle. ipmitool and ipmiconsole take t
 	f.add(c)
 	takeoverFlags(c, &cfg.TakeoverConfig)
 	c.Flags().IntVar(&cfg.Consoles, "consoles", 500, "how many of the nodes have a console when a conductor is killed")
+	c.Flags().BoolVar(&cfg.SSH, "ssh", false, "use Redfish nodes, with consoles over SSH through a vendor's shell")
 	c.Flags().IntVar(&cfg.Viewers, "viewers", 500, "how many viewers share one console")
 	c.Flags().DurationVar(&cfg.For, "for", 10*time.Second, "length of one measurement")
 	return c

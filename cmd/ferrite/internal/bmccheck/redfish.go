@@ -35,6 +35,7 @@ func (s *session) redfishFeatures(client *redfish.Client) []feature {
 		{"boot control", offers(s.node, client.BootTargets)},
 		{"virtual media", s.virtualMedia},
 		{"console", offers(s.node, client.Consoles)},
+		{"ssh console", offers(s.node, client.SSHConsole)},
 		{"sensors", s.sensors},
 		{"health", s.health},
 		{"event log", s.eventLog},

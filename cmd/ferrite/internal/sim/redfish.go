@@ -5,6 +5,7 @@ package sim
 
 import (
 	"fmt"
+	"net"
 	"os"
 	"strings"
 
@@ -20,6 +21,7 @@ type simRedfish struct {
 	cfg    redfish.Config
 	faults map[string]string
 	caFile string
+	ssh    string
 }
 
 func simRedfishHelp() string {
@@ -39,6 +41,7 @@ func (r *simRedfish) register(c *cobra.Command) {
 	f.StringVar((*string)(&r.cfg.Updates), "redfish-updates", "",
 		"how BMCs take firmware: simple, push (uploads only), raw (HttpPushUri only; the image's first line is its name) or none (default: SimpleUpdate and multipart push)")
 	f.IntVar(&r.cfg.Systems, "redfish-systems", 0, "put this many machines behind each Redfish controller")
+	f.StringVar(&r.ssh, "redfish-ssh", "", "serve the serial consoles over SSH too, at this TCP port, like :2222")
 	f.BoolVar(&r.cfg.Plain, "redfish-plain", false, "serve Redfish over HTTP without TLS")
 	f.StringVar(&r.caFile, "redfish-ca-file", "", "write the authority of the BMCs' certificates to this file, for redfish_verify_ca")
 	f.StringToStringVar(&r.faults, "redfish-fault", nil, "shares of BMCs with a Redfish fault each, like drip=0.1,full=0.01 (listed above)")
@@ -64,6 +67,14 @@ func (r *simRedfish) check(f *pflag.FlagSet) (err error) {
 
 // listen binds the Redfish port and makes the nodes redfish nodes.
 func (r *simRedfish) listen(fleet *sim.Fleet, nodes []sim.EnrollNode) (*redfish.Server, error) {
+	if r.ssh != "" {
+		port, err := net.Listen("tcp4", r.ssh)
+		if err != nil {
+			return nil, fmt.Errorf("--redfish-ssh: %w; wanted a free port, like :2222", err)
+		}
+		r.cfg.SSH = port
+	}
+
 	s, err := redfish.New(r.cfg, fleet)
 	if err != nil {
 		return nil, err
