@@ -4,6 +4,7 @@
 package conductor
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -46,14 +47,14 @@ func (h *hardware) BootDevices(n *node.Node) ([]string, error) {
 
 // Properties explain driver_info (GET /v1/drivers/NAME/properties).
 func (h *hardware) Properties(driver string) (map[string]string, bool) {
-	t, known := h.catalog.Types.Find(driver)
-	if !known || len(h.running(driver)) == 0 {
+	t, known := node.HardwareTypeList(h.Types()).Find(driver)
+	if !known {
 		return nil, false
 	}
-	if d := h.drivers[t.Interfaces["power"][0]]; d != nil {
+	if d := h.drivers[cmp.Or(t.Interfaces["power"]...)]; d != nil {
 		return d.Properties, true
 	}
-	return nil, false // the drivers have not started
+	return map[string]string{}, len(h.drivers) > 0 // only another conductor has the driver, or ours have not started
 }
 
 func (h *hardware) screen(n *node.Node) bmc.Screen { return h.drivers[n.Interfaces["console"]].Screen }

@@ -171,4 +171,7 @@ func TestAConductorWithANewDriverJoinsOneWithout(t *testing.T) { // L4
 	agree(t, first, second)
 	assert.Equal(t, "c2", first.placement.Owner(&node.Node{Driver: "pdu"}))
 	assert.Empty(t, second.placement.Successor(&node.Node{Driver: "pdu"}))
+
+	_, shown := ask(t, first, "GET", "/v1/drivers/pdu", "")
+	assert.Equal(t, "pdu-outlet", field(shown, "default_power_interface"))
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"ferrite/bmc"
 	"ferrite/cluster"
 	"ferrite/cluster/routing"
 	"ferrite/conductor/admin"
@@ -77,7 +78,28 @@ func (h *hardware) running(hardwareType string) (all []cluster.Drivers) {
 
 // Types are the hardware types that a running conductor has enabled.
 func (h *hardware) Types() []node.HardwareType {
-	return slices.DeleteFunc(slices.Clone(h.catalog.Types), func(t node.HardwareType) bool { return len(h.running(t.Name)) == 0 })
+	types := slices.Clone(h.catalog.Types)
+	for _, m := range h.place.Newest().Members {
+		theirs := cluster.DecodeDrivers(m.Drivers)
+		for _, name := range theirs[cluster.Hardware] {
+			if _, known := types.Find(name); !known {
+				types = append(types, foreignType(name, theirs))
+			}
+		}
+	}
+	return slices.DeleteFunc(types, func(t node.HardwareType) bool { return len(h.running(t.Name)) == 0 })
+}
+
+// foreignType describes a hardware type that only another conductor has. Gossip carries just names, so the type gets
+// those of that conductor's interfaces that no built-in type has.
+func foreignType(name string, theirs cluster.Drivers) node.HardwareType {
+	t, builtin := bmc.HardwareType(name, nil), Skills().Types
+	for _, kind := range node.InterfaceKinds {
+		known := builtin.Interfaces(kind)
+		own := slices.DeleteFunc(slices.Clone(theirs[kind]), func(in string) bool { return slices.Contains(known, in) })
+		t.Interfaces[kind] = append(own, t.Interfaces[kind]...)
+	}
+	return t
 }
 
 // Offered returns this conductor's policy with the interfaces that any running conductor with a hardware type has enabled.

@@ -72,3 +72,15 @@ func TestAJobStoresCodesFromVersion5On(t *testing.T) {
 		assert.Equal(t, stores, refusal.Code != "")
 	}
 }
+
+type allDrivers struct{ hardware }
+
+func (allDrivers) Drivers() node.Drivers { return catalog.Drivers }
+
+func TestTheAddressForADriverProgramWaitsForVersion5(t *testing.T) { // L1
+	for version, status := range map[clusterversion.Version]int{clusterversion.V4: 409, clusterversion.V5: 201} {
+		w := newWorld(t, func(c *httpapi.Config) { c.Versions, c.Hardware = clusterAt{version}, allDrivers{} })
+		got := w.do("POST", "/v1/nodes", `{"driver":"fake-hardware","driver_info":{"plugin_address":"127.0.0.1"}}`)
+		assert.Equal(t, status, got.StatusCode, got.text)
+	}
+}

@@ -35,6 +35,7 @@ contents:
   - {src: packaging/prometheus/alerts.yaml, dst: /usr/share/ferrite/prometheus/alerts.yaml, file_info: {mode: 0644}}
   - {src: packaging/grafana/ferrite.json, dst: /usr/share/ferrite/grafana/ferrite.json, file_info: {mode: 0644}}
   - {src: packaging/prometheus/prometheus.yml, dst: /usr/share/ferrite/prometheus/prometheus.yml, file_info: {mode: 0644}}
+  - {src: packaging/drivers/fence, dst: /usr/share/ferrite/drivers/fence, file_info: {mode: 0755}}
   - {src: packaging/haproxy.cfg, dst: /usr/share/ferrite/haproxy.cfg, file_info: {mode: 0644}}
   - {src: packaging/grafana/dashboards.yaml, dst: /usr/share/ferrite/grafana/dashboards.yaml, file_info: {mode: 0644}}
   - {src: web/third_party/**/LICENSE*, dst: /usr/share/doc/ferrite/licenses, file_info: {mode: 0644}}

@@ -51,6 +51,9 @@ func (p Permit) OK(context.Context) error { return p.Refuse }
 // Live is check (2) of S10.
 func (p Permit) Live() bool { return !p.Dead }
 
+// Left is how much longer the permit lasts.
+func (Permit) Left() time.Duration { return patience }
+
 // sink keeps the answers of polls.
 type sink chan answer
 

@@ -72,7 +72,7 @@ func completeFlags(c *cobra.Command) {
 	}
 	offer("provision-state", provisionStates())
 	if c.HasParent() && c.Parent().Name() == "node" {
-		offer("driver", slices.Sorted(slices.Values(settings.HardwareTypes())))
+		_ = c.RegisterFlagCompletionFunc("driver", completeDrivers) // fails where there is no such flag
 		offer("unset", wire.Nodes.Patchable())
 		_ = c.RegisterFlagCompletionFunc("fields", completeFields) // fails where there is no such flag
 	}
@@ -92,6 +92,22 @@ func completeFlags(c *cobra.Command) {
 			offer(f.Name, nil)
 		}
 	})
+}
+
+// completeDrivers offers the built-in hardware types and those of the cluster.
+func completeDrivers(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
+	names := settings.HardwareTypes()
+	if api := completionClient(c); api != nil {
+		defer api.Close()
+		ctx, cancel := context.WithTimeout(c.Context(), completeTime)
+		defer cancel()
+		offered, _ := api.Drivers(ctx) // a partial list is better than none
+		for _, d := range offered {
+			names = append(names, d.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), cobra.ShellCompDirectiveNoFileComp
 }
 
 // completeFields completes the last name in a comma-separated list of node fields.

@@ -8,6 +8,7 @@ import (
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
 	"ferrite/bmc/redfish"
+	"ferrite/conductor/internal/plugin"
 	"ferrite/deploy/direct"
 	"ferrite/openstack/cinder"
 	"ferrite/openstack/glance"
@@ -28,7 +29,8 @@ type Config struct {
 
 	Cinder cinder.Config
 
-	ProgramDir string `setting:"drivers_dir"`
+	ProgramDir string   `setting:"drivers_dir"`
+	Programs   []string // those of ProgramDir that run; see EnablePrograms
 
 	Extra []bmc.Descriptor // drivers that are not built in; they follow the others
 }
@@ -47,6 +49,7 @@ func (c *Config) Descriptors() List {
 		redfish.Describe(&c.Redfish, redfish.ImageBoot{CD: &direct.MediaSkills, HTTP: &direct.HTTPBootSkills, New: c.Direct.MediaBoot}),
 		neutron.Describe(&c.Neutron),
 		manual(),
+		plugin.Describe(c.ProgramDir, c.Programs),
 	}, c.Extra...)
 }
 

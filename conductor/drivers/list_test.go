@@ -47,12 +47,13 @@ func TestDriversHaveTheSkillsThatNodesArePlacedBy(t *testing.T) {
 }
 
 func TestEachNameIsDeclaredOnceAndOffered(t *testing.T) {
-	types := Builtin().Catalog().Types
+	all := (&Config{Programs: []string{"pdu"}}).Descriptors()
+	types := all.Catalog().Types
 	var offered, declared []string
 	for _, kind := range node.InterfaceKinds {
 		offered = append(offered, types.Interfaces(kind)...)
 	}
-	for _, d := range Builtin() {
+	for _, d := range all {
 		for _, in := range d.Interfaces {
 			assert.NotContains(t, declared, in.Name)
 			assert.Contains(t, offered, in.Name, "no hardware type lists it")

@@ -15,7 +15,7 @@ import (
 var (
 	keySeparators = regexp.MustCompile(`[\s\x{a0}_-]+`)
 	bmcSynonym    = regexp.MustCompile(`^(ipmi|idrac|ilo|xcc)(_|$)`)
-	driverKey     = regexp.MustCompile(`^(ipmi|redfish)_[a-z0-9_]+$`)
+	driverKey     = regexp.MustCompile(`^((ipmi|redfish)_[a-z0-9_]+|plugin_(address|port|system|username|password))$`)
 	numberedMAC   = regexp.MustCompile(`^(mac(_address)?_?\d+|(nic|eth)_?\d+_mac(_address)?)$`)
 	aliases       = map[string]string{
 		"hostname": "name", "host_name": "name", "node_name": "name",

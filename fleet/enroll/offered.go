@@ -27,6 +27,16 @@ func Offered(objects []map[string]any) []wire.Driver {
 	return offered
 }
 
+// WithOffered returns a catalog that also has the hardware types which only the cluster knows.
+func WithOffered(drivers node.Catalog, offered []wire.Driver) node.Catalog {
+	for _, d := range offered {
+		if _, known := drivers.Types.Find(d.Name); !known {
+			drivers.Types = append(slices.Clip(drivers.Types), node.HardwareType{Name: d.Name, Interfaces: d.Enabled})
+		}
+	}
+	return drivers
+}
+
 // CheckOffered refuses the new machines that the service would refuse for their driver or an interface.
 func CheckOffered(machines []*Machine, offered []wire.Driver) error {
 	var found problems

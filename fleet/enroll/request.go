@@ -64,7 +64,7 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 		}
 		allow = []Risk{RiskMark}
 	}
-	planned, err := Plan(records, defaults, enrolled, drivers, allow...)
+	planned, err := Plan(records, defaults, enrolled, WithOffered(drivers, offered), allow...)
 	if err != nil {
 		return wire.Plan{}, err
 	}

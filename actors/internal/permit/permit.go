@@ -206,6 +206,12 @@ func (p *Permit) check(ctx context.Context) error {
 // or has another owner, so a late command cannot follow one of the next operation.
 func (p *Permit) Live() bool { return !p.revoked.Load() && p.from.Load().Within(p.issuer.Valid) }
 
+// Left returns how much longer the permit lasts, for a driver that hands it to another process (S24).
+func (p *Permit) Left() time.Duration {
+	from := p.from.Load()
+	return p.issuer.Valid - max(time.Since(from.Mono), boot()-from.Boot)
+}
+
 // Stalled returns how long failed checks have waited for the log.
 func (p *Permit) Stalled() time.Duration { return time.Duration(p.stalled.Load()) }
 

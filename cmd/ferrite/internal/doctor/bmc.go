@@ -21,8 +21,8 @@ import (
 
 const areaBMC doctor.Area = "BMCs"
 
-// withoutIPMI are the hardware types whose BMCs need not answer the probe, which is an IPMI request.
-var withoutIPMI = []string{"redfish", "idrac"}
+// withIPMI are the hardware types whose BMCs get the probe, which is an IPMI request.
+var withIPMI = []string{"ipmi", "fake-hardware"}
 
 // sampled is what one BMC of a class answered.
 type sampled struct {
@@ -42,7 +42,7 @@ func (e *examination) classes() {
 		var probes errgroup.Group
 		probes.SetLimit(16)
 		for i, c := range e.fleet.Classes {
-			if c.Sample != nil && !slices.Contains(withoutIPMI, c.Driver) {
+			if c.Sample != nil && slices.Contains(withIPMI, c.Driver) {
 				probes.Go(func() error {
 					answer, err := doctor.Probe(ctx, c.Sample.Why)
 					samples[i] = &sampled{answer, err}

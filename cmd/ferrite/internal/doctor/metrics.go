@@ -39,6 +39,7 @@ func (e *examination) figures() {
 	if e.valid && e.api.derived && name != e.cfg.Name {
 		e.add(areaConductor.Warn("settings", fmt.Sprintf("the conductor is %q, by these settings it would be %q", name, e.cfg.Name), "the settings of the conductor that runs", "give doctor the same --config, flags and environment"))
 	}
+	e.programs()
 	e.backlog()
 	e.powerSync()
 	e.failedReadings()
@@ -52,6 +53,25 @@ func (e *examination) figures() {
 				f.Status = doctor.Fail
 			}
 			e.add(f)
+		}
+	}
+}
+
+// programs checks the driver programs that the conductor runs.
+func (e *examination) programs() {
+	const (
+		check, wanted = "driver program", "a program that keeps running"
+		do            = "correct it in drivers_dir; the conductor restarts it, and logs the cause (docs/guides/DRIVERS.md)"
+	)
+	for _, name := range e.metrics.Labels("conductor_driver_up", "driver") {
+		failures := e.metrics.Count("conductor_driver_failures_total", "driver", name)
+		switch {
+		case e.metrics.Count("conductor_driver_up", "driver", name) == 0:
+			e.add(areaConductor.Fail(check, name+" does not run, so its machines are neither read nor switched", wanted, do))
+		case failures > 0:
+			e.add(areaConductor.Warn(check, fmt.Sprintf("%s runs, but has failed (restarts: %d)", name, failures), wanted, do))
+		default:
+			e.add(areaConductor.OK(check, "%s runs", name))
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/conductor"
+	"ferrite/conductor/drivers"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
 )
@@ -62,7 +63,10 @@ func (e *examination) listStandIns() (disks, ports []string, err error) {
 			return nil, nil, err
 		}
 		for _, n := range page.Nodes {
-			h, _ := types.Find(n.Driver)
+			h, builtin := types.Find(n.Driver)
+			if !builtin {
+				h = drivers.ProgramType(n.Driver)
+			}
 			if len(h.StandIns) == 0 { // there is no machine
 				continue
 			}

@@ -21,7 +21,6 @@ import (
 	"ferrite/cmd/ferrite/internal/batch"
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/conductor/drivers"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/textfile"
 )
@@ -121,7 +120,11 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 			return err
 		}
 	}
-	machines, err := enroll.Plan(records, defaults, enrolled, drivers.Skills(), e.update.risks()...)
+	catalog, err := clusterCatalog(c.Context(), api, e.driver)
+	if err != nil {
+		return cmdutil.Explain(err, a)
+	}
+	machines, err := enroll.Plan(records, defaults, enrolled, catalog, e.update.risks()...)
 	if err != nil {
 		return refusedInput(c, err)
 	}

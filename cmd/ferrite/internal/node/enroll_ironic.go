@@ -106,7 +106,7 @@ func (e *enrollment) fromIronic(c *cobra.Command, api *client.Client, args []str
 	if err := readIronic(c.Context(), c.ErrOrStderr(), source, im); err != nil {
 		return nil, fmt.Errorf("reading Ironic at %s: %w (see the --ironic-* flags for its login and certificate)", e.ironic.url, err)
 	}
-	records, err := im.Records(names, drivers.Skills())
+	records, err := im.Records(names, enroll.WithOffered(drivers.Skills(), enroll.Offered(im.Drivers)))
 	if err != nil {
 		return nil, cmdutil.Usage(err)
 	}

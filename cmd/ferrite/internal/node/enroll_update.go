@@ -20,7 +20,6 @@ import (
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/cmd/ferrite/internal/install"
 	"ferrite/cmd/ferrite/internal/ui"
-	"ferrite/conductor/drivers"
 	"ferrite/fleet/enroll"
 	"ferrite/internal/prose"
 )
@@ -109,11 +108,12 @@ func (e *enrollment) planUpdate(c *cobra.Command, api *client.Client, records []
 		fmt.Fprintf(c.ErrOrStderr(), "comparing %s with the enrolled nodes\n", prose.Count(len(records), "row"))
 	})
 	nodes, err := storedNodes(c.Context(), api, records)
-	if err != nil {
+	catalog, catalogErr := clusterCatalog(c.Context(), api, e.driver)
+	if err := cmp.Or(err, catalogErr); err != nil {
 		stop()
 		return nil, cmdutil.Explain(err, e.API)
 	}
-	options := enroll.UpdateOptions{Defaults: defaults, ClearEmpty: e.update.clearEmpty, Drivers: drivers.Skills(), Cards: install.Cards(c.Context(), api)}
+	options := enroll.UpdateOptions{Defaults: defaults, ClearEmpty: e.update.clearEmpty, Drivers: catalog, Cards: install.Cards(c.Context(), api)}
 	options.Allow = e.update.risks()
 	plan, err := enroll.PlanUpdate(records, nodes, options)
 	if stop(); err != nil {

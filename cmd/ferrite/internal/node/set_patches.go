@@ -104,7 +104,11 @@ func patchFor(power string, changes []client.Op) (ops []client.Op, warnings []st
 func powerInterfaces(ctx context.Context, api *client.Client, names []string, changes []client.Op) ([]string, error) {
 	var power string
 	if i := slices.IndexFunc(changes, func(op client.Op) bool { return op.Path == "driver" }); i >= 0 {
-		power = enroll.PowerOfDriver(changes[i].Value, drivers.Skills())
+		catalog, err := clusterCatalog(ctx, api, fmt.Sprint(changes[i].Value))
+		if err != nil {
+			return nil, err
+		}
+		power = enroll.PowerOfDriver(changes[i].Value, catalog)
 	}
 	matters := slices.ContainsFunc(changes, func(op client.Op) bool { return enroll.DependsOnDriver(op.Path) })
 	if power != "" || !matters {

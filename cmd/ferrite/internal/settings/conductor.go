@@ -61,9 +61,11 @@ func policySettings(s *config.Config, c *conductor.Config) error {
 	if len(p.HardwareTypes) == 0 {
 		return fmt.Errorf("enabled_hardware_types is empty: wanted some of %s", strings.Join(HardwareTypes(), ", "))
 	}
+	c.EnablePrograms(p)
 	for _, t := range p.HardwareTypes {
-		if !slices.Contains(HardwareTypes(), t) {
-			return fmt.Errorf("enabled_hardware_types holds %q: wanted some of %s", t, strings.Join(HardwareTypes(), ", "))
+		if _, known := p.Types.Find(t); !known {
+			return fmt.Errorf("enabled_hardware_types holds %q: wanted some of %s, or an executable file in drivers_dir "+
+				"whose name has only a-z, 0-9, - and _", t, strings.Join(HardwareTypes(), ", "))
 		}
 	}
 	for _, step := range []string{"deploy.erase_devices", "deploy.erase_devices_metadata"} {
@@ -77,6 +79,7 @@ func policySettings(s *config.Config, c *conductor.Config) error {
 			return err
 		}
 	}
+	c.EnablePrograms(p) // again, because the site's lists of interfaces need not name theirs
 	return nil
 }
 

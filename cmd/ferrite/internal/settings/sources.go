@@ -17,6 +17,7 @@ import (
 
 	"ferrite/cmd/ferrite/internal/cmdutil"
 	"ferrite/conductor"
+	"ferrite/conductor/drivers"
 	"ferrite/conductor/join"
 	"ferrite/internal/config"
 	"ferrite/internal/textfile"
@@ -116,7 +117,11 @@ func (l loader) readAs(reading config.Reading, files []config.File) (*config.Con
 
 // noteLacking names the hardware types, interfaces and hooks of Ironic's files that Ferrite does not have.
 func noteLacking(s *config.Config) {
-	skills := conductor.Skills()
+	own, policy := drivers.Config{ProgramDir: s.String("drivers_dir")}, drivers.Builtin().Policy()
+	policy.HardwareTypes = s.Strings("enabled_hardware_types")
+	own.EnablePrograms(&policy)
+
+	skills := own.Descriptors().Catalog()
 	s.KeepKnown("enabled_hardware_types", skills.Types.Names())
 	for _, kind := range node.InterfaceKinds {
 		s.KeepKnown("enabled_"+kind+"_interfaces", skills.Types.Interfaces(kind))

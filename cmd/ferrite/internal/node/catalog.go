@@ -1,0 +1,30 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"ferrite/client"
+	"ferrite/conductor/drivers"
+	"ferrite/fleet/enroll"
+	"ferrite/node"
+)
+
+// clusterCatalog returns the built-in hardware types and those of the cluster. A project may not list them, so the
+// driver that it names is taken for a program, and the conductor judges that.
+func clusterCatalog(ctx context.Context, api *client.Client, named string) (node.Catalog, error) {
+	offered, err := listObjects(ctx, api, "drivers", "?detail=true&")
+	catalog := enroll.WithOffered(drivers.Skills(), enroll.Offered(offered))
+	if client.Status(err) != http.StatusForbidden {
+		return catalog, err
+	}
+	named = strings.ToLower(named)
+	if _, known := catalog.Types.Find(named); !known {
+		catalog.Types = append(catalog.Types, drivers.ProgramType(named))
+	}
+	return catalog, nil
+}

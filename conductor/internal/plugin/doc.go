@@ -1,0 +1,18 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package plugin makes a hardware type of each program in drivers_dir. docs/guides/DRIVERS.md has the protocol.
+//
+// # Usage
+//
+// [Describe] returns the driver. Its keys of driver_info are the same for all programs, so a conductor without a
+// program can still place its nodes and seal their passwords.
+//
+// # Concurrency
+//
+// A device gets one call at a time, and a program as many as it has asked for. Programs share nothing.
+//
+// # Failure
+//
+// A program that ends, hangs or breaks the protocol is restarted. The readings that this costs count against no node.
+package plugin

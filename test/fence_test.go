@@ -1,0 +1,96 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
+
+	"ferrite/internal/testwait"
+)
+
+const fenceAdapter = "../packaging/drivers/fence"
+
+func TestDebiansFenceAgentSwitchesAMachine(t *testing.T) {
+	t.Parallel()
+	f := newFarm(t, 1)
+	dir := driversDir(t, "exec "+fenceAdapter+" /usr/sbin/fence_ipmilan lanplus=1 cipher=17 power_wait=0")
+	s := newSite(t, "--drivers-dir", dir, "--enabled-hardware-types", "pdu")
+	code, doc := s.call("POST", "/v1/nodes", map[string]any{"name": "m0", "driver": "pdu", "driver_info": map[string]any{
+		"plugin_address": f.address(0), "plugin_port": f.port, "plugin_username": "admin", "plugin_password": "password",
+	}})
+	require.Equal(t, http.StatusCreated, code, doc)
+
+	s.nodeCommand("provision", "manage", "m0", "--wait")
+	for _, state := range []string{"on", "off"} {
+		s.nodeCommand("power", state, "m0", "--yes", "--wait")
+		assert.Equal(t, state, f.get(0)["power"])
+	}
+}
+
+// fenceCall returns a power-on whose permit has some time left.
+func fenceCall(t *testing.T, left time.Duration, values map[string]any) string {
+	var now unix.Timespec
+	require.NoError(t, unix.ClockGettime(unix.CLOCK_BOOTTIME, &now))
+	call := map[string]any{
+		"id": 1, "call": "set_power", "state": "on", "deadline": (time.Duration(now.Nano()) + left).Seconds(),
+		"address": "127.0.0.1", "port": "", "system": "3", "username": "apc", "password": "a$b=c!",
+	}
+	maps.Copy(call, values)
+	line, err := json.Marshal(call)
+	require.NoError(t, err)
+	return string(line) + "\n"
+}
+
+func TestNoValueAddsAnOptionOfAFenceAgent(t *testing.T) {
+	t.Parallel()
+	seen := filepath.Join(t.TempDir(), "options")
+	calls := fenceCall(t, time.Minute, nil) + fenceCall(t, 0, nil)
+	for _, key := range []string{"address", "port", "system", "username", "password"} {
+		for _, value := range []string{"1\nverbose=1", "1\n", "1\rverbose=1", "1 -v", "-v", "1'"} {
+			calls += fenceCall(t, time.Minute, map[string]any{key: value})
+		}
+	}
+
+	adapter := exec.Command(fenceAdapter, wrapper(t, "cat >>"+seen), "ssh=1")
+	adapter.Stdin = strings.NewReader(calls)
+	answers, err := adapter.Output()
+	require.NoError(t, err)
+	assert.Equal(t, 30, strings.Count(string(answers), `"refused"`))
+	assert.Contains(t, string(answers), `"expired"`)
+	assert.Equal(t, "ip=127.0.0.1\nplug=3\nusername=apc\npassword=a$b=c!\nssh=1\naction=on\n", awaitText(t, seen))
+}
+
+func TestAFenceAgentEndsAtTheDeadlineWhileItsAdapterIsPaused(t *testing.T) { // S24
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "pid")
+	adapter := exec.Command(fenceAdapter, wrapper(t, "sleep 100 & echo $! >"+file+"; wait"))
+	adapter.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	input, err := adapter.StdinPipe()
+	require.NoError(t, err)
+	require.NoError(t, adapter.Start())
+	defer adapter.Wait()
+	defer adapter.Process.Kill()
+
+	fmt.Fprint(input, fenceCall(t, 5*time.Second, nil))
+	child := strings.TrimSpace(awaitText(t, file))
+	require.NoError(t, syscall.Kill(-adapter.Process.Pid, syscall.SIGSTOP))
+	testwait.Within(t, 10*time.Second, "the end of the agent's child", func() bool {
+		command, _ := os.ReadFile("/proc/" + child + "/cmdline")
+		return len(command) == 0
+	})
+}
