@@ -199,7 +199,9 @@ var house = map[string]place{
 	"openstack/cinder":  {2, append([]string{"bmc", "deploy/boot", "openstack"}, rules...), "a driver too; it refuses connection data that no boot script could hold"},
 	"openstack/neutron": {2, append([]string{"bmc", "deploy/boot", "openstack"}, rules...), "a driver knows the contract and its service, no other driver"},
 
-	"conductor/drivers": {3, []string{"bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "openstack", "openstack/cinder", "openstack/glance", "openstack/neutron", "node"}, "the list of drivers; the conductor sees their descriptors only"},
+	"conductor/internal/plugin": {2, []string{"bmc", "node"}, "a driver that runs a site's programs; it knows no other driver"},
+
+	"conductor/drivers": {3, []string{"conductor/internal/plugin", "bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "openstack", "openstack/cinder", "openstack/glance", "openstack/neutron", "node"}, "the list of drivers; the conductor sees their descriptors only"},
 
 	"conductor": {3, parts, "wires all parts; the only one that knows them all, and no simulator"},
 
@@ -216,7 +218,7 @@ var house = map[string]place{
 	"cmd/ferrite/internal/consent":  {5, []string{"client", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "internal/plantext", "node", "node/gate"}, "shows what a command would destroy, and asks"},
 	"cmd/ferrite/internal/batch":    {5, []string{"client", "inventory/wire", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/ui", "node", "node/gate", "inventory/selector"}, "one request to many nodes"},
 	"cmd/ferrite/internal/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "deploy/imageserver/registry", "deploy/instance", "inventory", "node"}, "the deployment of an image, for node deploy and the demo"},
-	"cmd/ferrite/internal/settings": {5, []string{"httpapi/policy", "internal/sso", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/datadir", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
+	"cmd/ferrite/internal/settings": {5, []string{"httpapi/policy", "internal/sso", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/drivers", "conductor/join", "deploy/boot", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/ui", "node", "notify", "persistence/datadir", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
 	"cmd/ferrite/internal/readonly":  {5, []string{"bmc/ipmi/engine", "bmc/redfish/http1", "bmc/redfish/resource"}, "judges requests by their bytes, and knows no driver"},
 	"cmd/ferrite/internal/recording": {5, []string{"bmc/ipmi/engine", "bmc/ipmi/rmcp", "bmc/redfish/http1", "bmc/redfish/resource", "node"}, "a BMC's answers as a file without secrets; it sends nothing"},
