@@ -5,9 +5,11 @@ package actors
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -30,6 +32,21 @@ type sledRig struct {
 	server *simredfish.Server
 	driver *bmc.Driver
 	nodes  []*node.Node
+
+	deaf   atomic.Bool // requests are lost
+	silent atomic.Bool // so are attempts to connect
+}
+
+type sledConn struct {
+	net.Conn
+	deaf *atomic.Bool
+}
+
+func (c sledConn) Write(p []byte) (int, error) {
+	if c.deaf.Load() {
+		return len(p), nil
+	}
+	return c.Conn.Write(p)
 }
 
 func newSledRig(t *testing.T, systems int, answer time.Duration, auth string) *sledRig {
@@ -45,7 +62,12 @@ func newSledRig(t *testing.T, systems int, answer time.Duration, auth string) *s
 	cfg := redfish.Defaults()
 	cfg.AuthType = auth
 	cfg.Dial = func(ctx context.Context, to netip.AddrPort) (net.Conn, error) {
-		return network.DialContext(ctx, "tcp", to.String())
+		if r.silent.Load() {
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}
+		conn, err := network.DialContext(ctx, "tcp", to.String())
+		return sledConn{conn, &r.deaf}, err
 	}
 	client := redfish.New(cfg)
 	t.Cleanup(func() {
@@ -81,24 +103,30 @@ func (r *sledRig) askAll(t *testing.T, want error) {
 	wg.Wait()
 }
 
+// rebootAll enrolls the machines without a power sync, and requests their reboots.
+func (r *sledRig) rebootAll(t *testing.T) (*world, []string) {
+	r.driver.Poller, r.driver.Caps.PowerSync = nil, false
+	w := newWorld(t, func(c *Config) {
+		c.Policy.Valid, c.Policy.ChangeTimeout, c.FirstRead = 10*time.Second, time.Minute, time.Second
+		c.Drivers["redfish"] = r.driver
+	})
+	var ids []string
+	for _, sled := range r.nodes {
+		ids = append(ids, w.create(func(n *node.Node) { n.Driver, n.DriverInfo = "redfish", sled.DriverInfo }))
+	}
+
+	for _, id := range ids {
+		w.must(id, node.SetPower{Target: node.Rebooting})
+	}
+	return w, ids
+}
+
 func TestAllSledsOfASlowControllerReboot(t *testing.T) { // S9
 	for auth, most := range map[string]int{"session": 8, "basic": 2} {
 		t.Run(auth, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				r := newSledRig(t, 45, 3*time.Second, auth)
-				r.driver.Poller, r.driver.Caps.PowerSync = nil, false
-				w := newWorld(t, func(c *Config) {
-					c.Policy.Valid, c.Policy.ChangeTimeout, c.FirstRead = 10*time.Second, time.Minute, time.Second
-					c.Drivers["redfish"] = r.driver
-				})
-				var ids []string
-				for _, sled := range r.nodes {
-					ids = append(ids, w.create(func(n *node.Node) { n.Driver, n.DriverInfo = "redfish", sled.DriverInfo }))
-				}
-
-				for _, id := range ids {
-					w.must(id, node.SetPower{Target: node.Rebooting})
-				}
+				w, ids := r.rebootAll(t)
 				time.Sleep(time.Hour / time.Duration(2*most))
 
 				for i, id := range ids {
@@ -110,6 +138,60 @@ func TestAllSledsOfASlowControllerReboot(t *testing.T) { // S9
 			})
 		})
 	}
+}
+
+// eachDeadController runs a test for each way to be dead. One request fails within the timeout.
+func eachDeadController(t *testing.T, test func(t *testing.T, r *sledRig, timeout time.Duration)) {
+	for _, row := range []struct{ silent, session bool }{{false, false}, {false, true}, {true, false}, {true, true}} {
+		t.Run(fmt.Sprintf("%+v", row), func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				r := newSledRig(t, 45, 100*time.Millisecond, "auto")
+				timeout := redfish.Defaults().ReadTimeout
+				if row.session {
+					r.askAll(t, nil)
+				} else if row.silent {
+					timeout = redfish.Defaults().ConnectTimeout
+				}
+
+				r.deaf.Store(true)
+				r.silent.Store(row.silent)
+				test(t, r, timeout)
+			})
+		})
+	}
+}
+
+func TestRequestsForADeadControllerFailInTime(t *testing.T) { // S9
+	eachDeadController(t, func(t *testing.T, r *sledRig, timeout time.Duration) {
+		w, ids := r.rebootAll(t)
+		began := time.Now()
+		for _, id := range ids {
+			for n, _ := w.store.Node(id); !idle(n) && time.Since(began) < time.Hour; n, _ = w.store.Node(id) {
+				time.Sleep(time.Second)
+			}
+			require.NotEmpty(t, w.wait(id, "the end", idle).LastError)
+		}
+
+		deadline := r.driver.Caps.Retry + time.Minute
+		require.Less(t, time.Since(began), deadline+timeout+5*time.Second)
+	})
+}
+
+func TestReadingsOfADeadControllerFailInTime(t *testing.T) {
+	eachDeadController(t, func(t *testing.T, r *sledRig, timeout time.Duration) {
+		failed := make(sledSink, len(r.nodes))
+		for _, n := range r.nodes {
+			h, err := r.driver.Poller.Prepare(n)
+			require.NoError(t, err)
+			h.Poll(failed)
+		}
+
+		began := time.Now()
+		for i := range r.nodes {
+			require.Error(t, <-failed)
+			require.Less(t, time.Since(began), time.Duration(i+1)*timeout+time.Second, "as if read one by one")
+		}
+	})
 }
 
 type sledSink chan error

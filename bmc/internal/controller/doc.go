@@ -4,5 +4,5 @@
 // Package controller decides which requests a Redfish BMC gets at once, and makes the others wait in order.
 //
 // A BMC with one system gets two. One with several gets more, of which hanging systems can hold only a few, and the
-// wait for it stops the caller's queuetime.Clock (S9). A Queue may be used from any goroutine.
+// wait for it stops the caller's queuetime.Clock while it answers (S9). A Queue may be used from any goroutine.
 package controller

@@ -4,12 +4,11 @@
 package controller
 
 import (
+	"container/list"
 	"context"
 	"slices"
 	"sync"
 	"time"
-
-	"ferrite/internal/queuetime"
 )
 
 // PerSystem is the most requests in flight for one system, and so for a lone BMC.
@@ -48,6 +47,8 @@ type Queue struct {
 	systems map[string]*system
 	waiting []*waiter
 	tidied  time.Time
+	silent  bool      // see SetSilent
+	pauses  list.List // of *pause
 }
 
 type lane int
@@ -170,7 +171,7 @@ func (q *Queue) Enter(ctx context.Context, r Request) (Place, error) {
 	q.mu.Unlock()
 
 	if shared {
-		defer queuetime.Of(ctx).Stop()()
+		defer q.Pause(ctx)()
 	}
 	select {
 	case <-w.admitted:

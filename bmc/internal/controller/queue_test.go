@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/queuetime"
 )
 
 // read has each of some systems read once, which takes two seconds.
@@ -57,5 +59,23 @@ func TestOnlySystemsThatExistWidenTheQueue(t *testing.T) {
 		read(t, q, 1, Answered)
 		require.Len(t, q.systems, 1)
 		require.Equal(t, 2, places(t, q, Request{}))
+	})
+}
+
+func TestClocksRunWhileTheControllerIsSilent(t *testing.T) { // S9
+	synctest.Test(t, func(t *testing.T) {
+		q := &Queue{}
+		q.SetSilent(true)
+		clock := queuetime.New(time.Hour)
+		end := q.Pause(clock.Into(t.Context()))
+		for _, silent := range []bool{true, false, false, true, false} {
+			q.SetSilent(silent)
+			time.Sleep(time.Second)
+		}
+
+		end()
+		time.Sleep(time.Minute)
+		require.Equal(t, 3*time.Second, clock.Waited())
+		require.Zero(t, q.pauses.Len())
 	})
 }

@@ -5,12 +5,12 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"time"
 
 	"ferrite/bmc/internal/controller"
 	"ferrite/bmc/redfish/resource"
-	"ferrite/internal/queuetime"
 )
 
 // roundTrip sends a request when the BMC has a place for it. The permit is checked after that wait.
@@ -34,6 +34,9 @@ func (c *Client) roundTrip(ctx context.Context, prio priority, x *exchange) erro
 
 	err = c.converse(ctx, prio, x)
 	outcome = x.outcome(err)
+	if _, unanswered := errors.AsType[*ConnectionError](err); unanswered || err == nil {
+		queue.SetSilent(unanswered)
+	}
 	if x.queued.Password && err == nil && x.in.Status == http.StatusUnauthorized {
 		c.rejections.Add(1)
 	}
@@ -56,7 +59,7 @@ func (x *exchange) outcome(err error) controller.Outcome {
 // awaitLogin takes host.login. The wait for a neighbour's login is time in our own queue.
 func (c *Client) awaitLogin(ctx context.Context, by Caller) error {
 	if c.host.queue.Shared(by.System) {
-		defer queuetime.Of(ctx).Stop()()
+		defer c.host.queue.Pause(ctx)()
 	}
 	return c.host.login.acquire(ctx)
 }
