@@ -5,7 +5,6 @@ package node
 
 import (
 	"context"
-	"net/http"
 	"strings"
 
 	"ferrite/client"
@@ -14,17 +13,17 @@ import (
 	"ferrite/node"
 )
 
-// clusterCatalog returns the built-in hardware types and those of the cluster. A project may not list them, so the
-// driver that it names is taken for a program, and the conductor judges that.
-func clusterCatalog(ctx context.Context, api *client.Client, named string) (node.Catalog, error) {
+// clusterCatalog returns the built-in hardware types and those of the cluster. If they cannot be listed, as by a
+// project, the named driver is taken for a program, and the conductor judges that.
+func clusterCatalog(ctx context.Context, api *client.Client, named string) node.Catalog {
 	offered, err := listObjects(ctx, api, "drivers", "?detail=true&")
 	catalog := enroll.WithOffered(drivers.Skills(), enroll.Offered(offered))
-	if client.Status(err) != http.StatusForbidden {
-		return catalog, err
+	if err == nil || named == "" {
+		return catalog
 	}
 	named = strings.ToLower(named)
 	if _, known := catalog.Types.Find(named); !known {
 		catalog.Types = append(catalog.Types, drivers.ProgramType(named))
 	}
-	return catalog, nil
+	return catalog
 }

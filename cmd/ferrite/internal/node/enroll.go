@@ -120,10 +120,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 			return err
 		}
 	}
-	catalog, err := clusterCatalog(c.Context(), api, e.driver)
-	if err != nil {
-		return cmdutil.Explain(err, a)
-	}
+	catalog := clusterCatalog(c.Context(), api, e.driver)
 	machines, err := enroll.Plan(records, defaults, enrolled, catalog, e.update.risks()...)
 	if err != nil {
 		return refusedInput(c, err)

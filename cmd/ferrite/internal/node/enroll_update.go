@@ -108,12 +108,12 @@ func (e *enrollment) planUpdate(c *cobra.Command, api *client.Client, records []
 		fmt.Fprintf(c.ErrOrStderr(), "comparing %s with the enrolled nodes\n", prose.Count(len(records), "row"))
 	})
 	nodes, err := storedNodes(c.Context(), api, records)
-	catalog, catalogErr := clusterCatalog(c.Context(), api, e.driver)
-	if err := cmp.Or(err, catalogErr); err != nil {
+	if err != nil {
 		stop()
 		return nil, cmdutil.Explain(err, e.API)
 	}
-	options := enroll.UpdateOptions{Defaults: defaults, ClearEmpty: e.update.clearEmpty, Drivers: catalog, Cards: install.Cards(c.Context(), api)}
+	options := enroll.UpdateOptions{Defaults: defaults, ClearEmpty: e.update.clearEmpty, Cards: install.Cards(c.Context(), api)}
+	options.Drivers = clusterCatalog(c.Context(), api, e.driver)
 	options.Allow = e.update.risks()
 	plan, err := enroll.PlanUpdate(records, nodes, options)
 	if stop(); err != nil {

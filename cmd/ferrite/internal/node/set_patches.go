@@ -104,11 +104,8 @@ func patchFor(power string, changes []client.Op) (ops []client.Op, warnings []st
 func powerInterfaces(ctx context.Context, api *client.Client, names []string, changes []client.Op) ([]string, error) {
 	var power string
 	if i := slices.IndexFunc(changes, func(op client.Op) bool { return op.Path == "driver" }); i >= 0 {
-		catalog, err := clusterCatalog(ctx, api, fmt.Sprint(changes[i].Value))
-		if err != nil {
-			return nil, err
-		}
-		power = enroll.PowerOfDriver(changes[i].Value, catalog)
+		driver, _ := changes[i].Value.(string)
+		power = enroll.PowerOfDriver(driver, clusterCatalog(ctx, api, driver))
 	}
 	matters := slices.ContainsFunc(changes, func(op client.Op) bool { return enroll.DependsOnDriver(op.Path) })
 	if power != "" || !matters {
