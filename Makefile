@@ -265,6 +265,7 @@ release: deb rpm ## both packages, an archive that is also the container's build
 
 install: static ## binary, manual pages, bash completion and docs below PREFIX, without a service
 	install -D -t "$(DESTDIR)$(PREFIX)/bin" $(BIN)
+	install -D -t "$(DESTDIR)$(PREFIX)/share/ferrite/drivers" packaging/drivers/fence
 	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/man/man1" bin/man/*
 	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/doc/ferrite" LICENSE NOTICE
 	for f in $$(find bin/docs -type f -printf '%P\n'); do install -D -m 0644 bin/docs/$$f "$(DESTDIR)$(PREFIX)/share/doc/ferrite/$$f" || exit; done
