@@ -99,7 +99,8 @@ func (r *request) fleetQuery(more ...string) (fields []*wire.Field[node.Node], k
 	if err := r.allow(slices.Concat(known, more, []string{"fields"})...); err != nil {
 		return nil, nil, err
 	}
-	if keep, err = r.fleetFilters(); err != nil {
+	keep, err = r.fleetFilters()
+	if err != nil {
 		return nil, nil, err
 	}
 	fields, err = wire.Columns(r.args("fields"), r.s.fieldsFor(r.who).Column, r.s.cfg.Place...)

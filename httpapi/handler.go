@@ -171,7 +171,8 @@ func (s *Server) answer(r *request) error {
 
 // handle runs the handler of an authorized request, in a work slot.
 func (r *request) handle() (err error) {
-	if r.slot, err = r.s.gate.Enter(r.rank(), r.s.cfg.ReadWait); err != nil {
+	r.slot, err = r.s.gate.Enter(r.rank(), r.s.cfg.ReadWait)
+	if err != nil {
 		return err
 	}
 	if err := r.checkIfMatch(); err != nil {

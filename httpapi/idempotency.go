@@ -127,10 +127,15 @@ func (r *request) handleOnce() error {
 func (r *request) replayOrRefuse(refusal error) error {
 	cause, ok := errors.AsType[*node.Error](refusal)
 	isHidden := ok && cause.Kind == node.NotFound
-	if isHidden && !r.unread && r.readKey() == nil && r.key != nil {
-		if repeat, err := r.replay(); repeat {
-			return err
-		}
+	if !isHidden || r.unread {
+		return refusal
+	}
+	if err := r.readKey(); err != nil || r.key == nil {
+		return refusal
+	}
+
+	if repeat, err := r.replay(); repeat {
+		return err
 	}
 	return refusal
 }

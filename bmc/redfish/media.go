@@ -48,7 +48,8 @@ func (m *machine) attach(device, url string) error {
 	if err != nil {
 		return err
 	}
-	if slots, err = m.bootableSlots(slots, device); err != nil {
+	slots, err = m.bootableSlots(slots, device)
+	if err != nil {
 		return err
 	}
 	own := m.ownSlots(slots, device)

@@ -125,7 +125,8 @@ func (m *machine) repeat(most func(error) int, try func() error) error {
 		pause := max(bmc.Backoff(m.cfg.Pause/3, 2*m.cfg.Pause, tries), resource.RetryAfter(err))
 		left := end.Sub(clock.Now())
 		again := tries < most(err) && (!m.hurries || tries < hastyTries) && left > 0 && ctxtime.Sleep(m.ctx, min(pause, left))
-		if m.retried = before + clock.Since(began); !again {
+		m.retried = before + clock.Since(began)
+		if !again {
 			return &exhausted{last, tries, clock.Since(began), callerReports}
 		}
 	}

@@ -73,7 +73,9 @@ func (o *Op) await(d *bmc.Driver, e node.Effect, again func(left time.Duration) 
 		span = min(max(span/2, minResend), e.Timeout)
 	}
 	s, ok := o.watch(d, e.Want, span, e.Timeout)
-	if left := e.Timeout - o.clock.Since(began); again != nil && ok && left > 0 && s.state != e.Want && s.state != node.PowerUnknown {
+	left := e.Timeout - o.clock.Since(began)
+	ignored := ok && s.state != e.Want && s.state != node.PowerUnknown
+	if ignored && again != nil && left > 0 {
 		if !again(left) {
 			return node.Done{}, false
 		}

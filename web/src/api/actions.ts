@@ -27,7 +27,7 @@ export async function sendAction({ verb, target, sets }: Action, row: Row, input
       return request("PUT", `${path}/states/${verb}`, { target, ...inputs });
     case "maintenance":
       if (target === "on") return request("PUT", `${path}/maintenance`, inputs);
-      // As on the command line, whoever chooses one node has checked its machine.
+      // As on the command line, a user who chooses one node has checked its machine.
       return request("DELETE", `${path}/maintenance`, { even_if_in_use: true });
     case "patch":
       return request("PATCH", path, await patchOf(sets, [row], inputs));

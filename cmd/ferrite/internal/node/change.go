@@ -95,7 +95,7 @@ For several nodes or a selector, "on" keeps earlier reasons. "off" names them, a
 			if reason != "" {
 				job.Args = map[string]any{"reason": reason}
 			}
-			unset := api.UnsetMaintenanceEvenIfInUse // whoever names one node has checked its machine
+			unset := api.UnsetMaintenanceEvenIfInUse // a user who names one node has checked its machine
 			switch {
 			case many && !evenIfInUse:
 				api = api.InBatch()
