@@ -19,7 +19,7 @@ import (
 
 // attachment returns the most that the caller may do on a node's console. Its Mode is empty if that is nothing.
 func (r *request) attachment(n *node.Node) stream.Attachment {
-	a := stream.Attachment{Node: n.UUID, User: r.user, Creator: r.via.Creator, Trusted: r.trustedWithShell()}
+	a := stream.Attachment{Node: n.UUID, User: r.user, Creator: r.via.Creator, Trusted: r.trustedWithShell(n)}
 	switch {
 	case policy.ConsoleWrite.Allows(r.who, targetOf(n)) && r.mayType(n) && r.shellRefusal(n) == nil:
 		a.Mode, a.MayWrite = stream.Write, true
@@ -29,14 +29,14 @@ func (r *request) attachment(n *node.Node) stream.Attachment {
 	return a
 }
 
-func (r *request) trustedWithShell() bool {
-	return r.s.cfg.TypeThroughShell || r.who.System && r.who.Role == policy.Admin
+func (r *request) trustedWithShell(n *node.Node) bool {
+	return r.s.cfg.TypeThroughShell || policy.Must("node:console:write_through_shell").Allows(r.who, targetOf(n))
 }
 
 // shellRefusal goes by the way that the console took last. The hub checks each input against the open line (S23).
 func (r *request) shellRefusal(n *node.Node) error {
 	hasShell := n.SSH != nil && n.SSH.Shell && r.s.cfg.Hardware.Drivers().Of(n, "console").SSH
-	if hasShell && !r.trustedWithShell() {
+	if hasShell && !r.trustedWithShell(n) {
 		return refuse(node.Forbidden, "Console of node %s: %s.", n.UUID, bmc.ErrShell)
 	}
 	return nil

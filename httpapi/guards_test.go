@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	builtin "ferrite/conductor/drivers"
 	"ferrite/fleet/bulk"
 	"ferrite/httpapi"
 	"ferrite/internal/config"
@@ -129,10 +130,14 @@ func TestAProjectCannotChooseTheConductorsNetworks(t *testing.T) { // A6
 	}...)
 }
 
+type withAllDrivers struct{ hardware }
+
+func (withAllDrivers) Drivers() node.Drivers { return builtin.Skills().Drivers }
+
 func TestAProjectCannotAcceptAHostKey(t *testing.T) { // S23
 	t.Parallel()
 	accept := setField("driver_info/"+node.AcceptHostKey, `"SHA256:x"`)
-	newCloud(t, func(*httpapi.Config) {}).expect([]exchange{
+	newCloud(t, func(c *httpapi.Config) { c.Hardware = withAllDrivers{} }).expect([]exchange{
 		{"admin@blue", "PATCH nodes/shared", accept, 403, node.AcceptHostKey},
 		{"member@system", "PATCH nodes/shared", accept, 400, "no host key to replace"},
 	}...)

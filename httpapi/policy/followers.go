@@ -71,6 +71,8 @@ var followers = map[string]follower{
 	"image:get":      {gains: []string{"node:set_provision_state"}},
 
 	// Ironic has nothing like these.
+	"node:console:write_through_shell": {},
+
 	"image:create": {}, "image:delete": {}, "baseline:create": {}, "baseline:delete": {},
 	"cluster:update": {}, "folder:compact": {}, "doubt:lift": {}, "teardown_limit:lift": {}, "secrets:manage": {},
 	"token:create": {}, "token:get": {}, "token:delete": {}, "token:manage_all": {}, "token:confirm": {},

@@ -124,6 +124,7 @@ var Rules = []Rule{
 	{"node:console:read", Member, Member, None, OwnerService},
 	{"node:console:write", Member, Member, None, OwnerService},
 	{"node:console:log", Member, Member, None, OwnerService},
+	{"node:console:write_through_shell", Admin, None, None, NoService},
 	{"node:ramdisk_logs:get", Member, Member, None, OwnerService},
 	{"node:sensors:get", Reader, Reader, None, OwnerService},
 	{"node:obstacles:get", Reader, Reader, Reader, OwnerService},
