@@ -109,6 +109,8 @@ func TestClusterWithADriverProgramOnTwoOfThree(t *testing.T) { // S24, L4
 	}
 
 	enrollOutlet(plain, y.farm)
+	_, verdicts := plain.call("GET", "/v1/nodes/m0/validate", nil)
+	require.Subset(t, verdicts["power"], map[string]any{"result": true}, "at the conductor without the program")
 	plain.nodeCommand("provision", "provide", "m0", "--yes", "--wait")
 	plain.nodeCommand("deploy", "m0", "--image", y.image, "--checksum", y.sum, "--yes", "--wait")
 	testwait.Until(t, "the installed system", func() bool { return y.ledger(0).State == "system" })

@@ -37,10 +37,7 @@ var skills = node.Skills{
 			keyUsername: "User of the device. Optional.",
 			keyPassword: "Password, token or other secret of the device. Optional.",
 		},
-		Check: func(n *node.Node) error {
-			_, err := machineOf(n)
-			return err
-		},
+		Check: validate,
 	},
 }
 
@@ -78,7 +75,7 @@ func (d driver) parts() *bmc.Driver {
 			PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting}, PowerSync: true,
 			BootDevices: bootDevices, Retry: time.Minute, Finish: callTime, Queues: true,
 		},
-		Skills: &skills, Power: d, Boot: d, Poller: d, Validate: d.validate, Locate: locate, Properties: skills.Reach.Keys,
+		Skills: &skills, Power: d, Boot: d, Poller: d, Validate: validate, Locate: locate, Properties: skills.Reach.Keys,
 	}
 }
 

@@ -19,8 +19,9 @@ var bootDevices = []string{"pxe", "disk"}
 // driver holds the programs by their hardware types.
 type driver map[string]*program
 
-func (d driver) validate(n *node.Node) error {
-	_, _, err := d.find(n)
+// validate needs no program, because every conductor validates every node.
+func validate(n *node.Node) error {
+	_, err := machineOf(n)
 	return err
 }
 
