@@ -4,6 +4,7 @@
 package plugin
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -83,7 +84,10 @@ func (d driver) start(h bmc.Host) error {
 	for name, p := range d {
 		p.log = h.Logger.With("driver", name)
 		p.setDown(errStarting)
-		h.Go("driver "+name, p.supervise)
+		h.Go("driver "+name, func(ctx context.Context) error {
+			p.supervise(ctx)
+			return nil
+		})
 	}
 	return nil
 }

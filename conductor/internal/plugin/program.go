@@ -65,7 +65,7 @@ func (p *program) set(s *status) {
 }
 
 // supervise restarts the program until ctx ends.
-func (p *program) supervise(ctx context.Context) error {
+func (p *program) supervise(ctx context.Context) {
 	for inRow := 1; ctx.Err() == nil; inRow++ {
 		began := time.Now()
 		why := p.run(ctx)
@@ -85,7 +85,6 @@ func (p *program) supervise(ctx context.Context) error {
 		}
 	}
 	p.set(&status{err: errDown})
-	return nil
 }
 
 // run returns when one process is over.
