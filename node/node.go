@@ -60,6 +60,7 @@ type Node struct {
 	BootMode             string
 	SecureBoot           *bool
 	Health               string
+	Unproven             bool `json:",omitzero"` // S15: no login has succeeded since the node got its BMC's address; see LoggedIn
 	ConsoleEnabled       bool
 	ConsoleWanted        bool   // what the user asked for (N4); ConsoleEnabled is the actual state
 	ConsoleError         string // why its serial line could not be restored, as last_error says; "" = no attempt has failed
@@ -84,7 +85,6 @@ type Node struct {
 	SyncFails int      // P2: consecutive power-sync failures or mismatches
 	Refused   *Refusal // the BMC's refusal of the login that driver_info gives; nil = none since a login was accepted or changed
 	Resolved  string   // last resolved address of the BMC's host name; "" = no host name, or never resolved
-	Unproven  bool     `json:",omitzero"` // S15: no login has succeeded since the node got its BMC's address; see LoggedIn
 	Shared    string   // S15: why the power sync does not switch the machine, as last_error says when nothing else does; "" = it does
 	Overdue   *Overdue // target that the last power command had not reached when its operation ended; nil = none
 
