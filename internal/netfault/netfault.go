@@ -70,6 +70,10 @@ func Follow(self, file string, log *slog.Logger) (*Switch, error) {
 	}
 	s := New(self)
 	s.Set(ways...)
+	if len(ways) > 0 {
+		log.Warn("cables are cut from the start", "cut", fmt.Sprint(ways))
+	}
+
 	s.wg.Go(func() {
 		for last := text; ; {
 			select {
