@@ -305,15 +305,15 @@ func TestAMistypedAddressIsNotSwitchedOffOrFlashed(t *testing.T) { // I4
 		r.add("m", 0)
 		r.bmcs.BMC(1).SetPower(true)
 		r.setAddress("m", r.redfish.URL(1))
-		r.move("m", "clean", flash+updateStep("bios", "2.99")+`]`, "clean failed", "Nothing is erased or flashed")
+		r.move("m", "clean", flash+updateStep("bios", "2.99")+`]`, "clean failed", "The node is stopped")
 		r.want(202, "DELETE", "nodes/m/maintenance", "")
 		r.move("m", "manage", "", "manageable")
 		r.rounds(3)
 		r.ask(409, "m", "clean", flash+updateStep("bios", "2.99")+`]`, "AC000001")
 		assert.Zero(r.t, r.changes(1))
-		assert.Equal(r.t, node.PowerOn, r.record("m").PowerState)
+		assert.Equal(r.t, node.PowerUnknown, r.record("m").ShownPower())
 
-		r.power(409, "m", "rebooting", "its power is not cut")
+		r.power(409, "m", "rebooting", "The node is stopped")
 		assert.Zero(r.t, r.changes(1))
 	})
 }

@@ -70,7 +70,7 @@ type KnownMachine struct {
 	Standing Standing  `json:",omitzero"`
 
 	Readdressed bool   `json:",omitzero"` // an operator has changed the address, and the machine has not been seen there yet
-	Left        string `json:",omitzero"` // with that: the Drivers.EndpointOf at which it was last seen; "" = unknown
+	Left        string `json:",omitzero"` // with that, and until a board there is proven: the earlier EndpointOf
 	Repaired    bool   `json:",omitzero"` // an operator has set maintenance, and the machine has not been seen since its end
 
 	Renewed  time.Time `json:",omitzero"` // when only the GUID last changed
@@ -132,6 +132,9 @@ func (k *KnownMachine) LastIdentity() Identity {
 // AwaitsProof reports whether a new board has yet to show a port or a disk of the node (I5). k may be nil.
 func (k *KnownMachine) AwaitsProof() bool { return k != nil && k.Standing == BoardUnproven }
 
+// AwaitsProofElsewhere reports whether that board is at a changed address, which may be mistyped (I4). k may be nil.
+func (k *KnownMachine) AwaitsProofElsewhere() bool { return k.AwaitsProof() && k.Left != "" }
+
 // Copy returns a record that may be changed. k may be nil.
 func (k *KnownMachine) Copy() KnownMachine {
 	if k == nil {
@@ -143,7 +146,7 @@ func (k *KnownMachine) Copy() KnownMachine {
 // OtherMachine is a machine that answers in place of a node's own.
 type OtherMachine struct {
 	Identity
-	Tolerated bool   `json:",omitzero"` // it is at an address that an operator gave, so only work that could harm it waits (I4)
+	Tolerated bool   `json:",omitzero"` // it is at an address that an operator gave, so its boot device may be set (I4)
 	Taken     bool   `json:",omitzero"` // it is another node's
 	Holder    string `json:",omitzero"` // the UUID of that node
 	Note      string // what operators read: both machines, whose the other one is, and what to do
@@ -163,12 +166,9 @@ func (n *Node) OtherMachine() *OtherMachine {
 }
 
 // WrongMachine reports whether the node is stopped, because its BMC's address leads to another machine (I3).
-func (n *Node) WrongMachine() bool {
-	other := n.OtherMachine()
-	return other != nil && !other.Tolerated
-}
+func (n *Node) WrongMachine() bool { return n.OtherMachine() != nil }
 
-// Expected returns the machine that the node's requests go to.
+// Expected returns the machine that a read, a light or a boot device may reach (I4).
 func (k *KnownMachine) Expected() Identity {
 	if k.Other != nil && k.Other.Tolerated {
 		return k.Other.Identity

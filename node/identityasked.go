@@ -33,12 +33,10 @@ func AfterReading(known *KnownMachine, shown Identity) (_ Question, foreign bool
 		shown.GUID = GUID{}
 	}
 	switch other := known.Other; {
-	case !known.Expected().Admits(shown) && (other == nil || other.Tolerated):
-		return CompareMachine, true
 	case other != nil && known.stillTaken(shown):
 		return ReviewMachine, true
-	case other != nil:
-		return CompareMachine, !other.Tolerated
+	case other != nil, !known.Admits(shown):
+		return CompareMachine, true
 	case known.GUID.IsZero() && !shown.GUID.IsZero(): // it may be a new board, which must be seen while it is off
 		return CompareMachine, false
 	case known.Readdressed, known.Repaired, known.With(shown) != known.Identity:
@@ -93,7 +91,8 @@ func (n *Node) JudgedBy(m Msg) (seen Identity, judges bool) {
 // NeedsSigns reports whether the verdict on an answer of the node's BMC may depend on the machine's Signs.
 func (n *Node) NeedsSigns(seen Identity) bool {
 	known := n.Machine.Copy()
-	return known.Conflicts(seen) || known.Other != nil || known.AwaitsProof()
+	mayBeNew := known.Conflicts(seen) || known.changedDriver()
+	return mayBeNew || known.Other != nil || known.AwaitsProof()
 }
 
 // ErasesByBMC reports whether an effect destroys data without an agent that could show which machine it is on.
@@ -110,7 +109,7 @@ func (d Drivers) IdentifiesFirst(n *Node, e Effect, holders func(*Node, ...Ident
 	onlyBySerial := known.GUID.IsZero() && known.Serial != "" && !showsSerial
 
 	switch {
-	case e.ErasesByBMC(): // the gate must know of a new board, and that may show a port by now
+	case e.ErasesByBMC(), n.flashesElsewhere(): // the gate must know of a new board, and that may show a port by now
 		return true
 	case !known.AskedBMC():
 		verified := n.ProvisionState != Enroll && n.ProvisionState != Verifying
@@ -131,7 +130,16 @@ func (d Drivers) IdentifiesFirst(n *Node, e Effect, holders func(*Node, ...Ident
 }
 
 // NeedsAnswer reports whether a command is withheld if that question fails. Any other goes on unconfirmed, and meets the failure itself.
-func (n *Node) NeedsAnswer() bool { return n.Intent.Sync || n.Machine.changedDriver() }
+func (n *Node) NeedsAnswer() bool {
+	return n.Intent.Sync || n.Machine.changedDriver() || n.flashesElsewhere()
+}
+
+// flashesElsewhere reports whether the current step writes firmware at a changed address that has yet to be proven (I4).
+func (n *Node) flashesElsewhere() bool {
+	known := n.Machine.Copy()
+	changed := known.Readdressed || known.Left != ""
+	return changed && n.Intent.hasStep() && n.Intent.Steps[0].Flashes()
+}
 
 // WithMachineOf returns the record of some work with the verdict on its machine, which may have come since the work began. now is the
 // present record; nil = the node is gone.
@@ -159,13 +167,13 @@ func (n *Node) ExpectedMachine(now *Node) Identity {
 		return *known.Former
 	}
 
-	// The gate has passed this work before anybody knew of the other machine, so the tolerance for a new address is not for it (I4).
-	unaware := n.OtherMachine() == nil
-	bySync := n.Intent != nil && n.Intent.Sync
-	interrupts := n.Intent.CutsPower() || n.Intent != nil && n.Intent.Verb == VerbNMI
-	needsOwn := n.InFlow() || bySync || interrupts
-	if unaware && needsOwn {
-		return known.Identity
+	// The gate may have passed this work before anybody knew of the other machine.
+	harmless := n.Intent == nil || slices.Contains(reachOtherMachine, n.Intent.Verb)
+	if harmless && !n.InFlow() {
+		return known.Expected()
 	}
-	return known.Expected()
+	return known.Identity
 }
+
+// reachOtherMachine are the operations that a stop lets through at an address that an operator gave (I4).
+var reachOtherMachine = []string{VerbBoot, VerbAttachMedia, VerbDetachMedia, VerbIdentify, VerbIndicator, VerbConsole}

@@ -54,7 +54,7 @@ func (n *Node) StayedOff() bool {
 // BMC answers says nothing about why provisioning stopped, and the operator has yet to read the reason. So does a node whose console is down.
 func (p *Policy) SyncClearsError(n *Node) bool {
 	state := n.ProvisionState.Row()
-	stillHolds := n.ConsoleError != "" || n.DisabledPort() != nil || n.ShowsStop()
+	stillHolds := n.ConsoleError != "" || n.DisabledPort() != nil || n.WrongMachine()
 	stopped := state.Failure || state.Hold || n.ProvisionState == ErrorState
 	keeps := stopped || stillHolds || n.WaitsForWrite()
 	return p.History && !keeps

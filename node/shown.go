@@ -5,16 +5,12 @@ package node
 
 // Ironic's clients know nothing of a stop, so it shows in the fields that they read (I7). The record keeps its own values.
 
-// ShowsStop reports whether clients must not rely on the node, because another machine answers. Where that machine can still be read,
-// they see its readings, unless a scheduler could choose the node or take them for those of its instance.
-func (n *Node) ShowsStop() bool {
-	scheduled := n.ProvisionState == Available || n.InstanceUUID != ""
-	return n.WrongMachine() || scheduled && n.OtherMachine() != nil
-}
+// ShowsStop equals WrongMachine, because every stop is shown.
+func (n *Node) ShowsStop() bool { return n.WrongMachine() }
 
 // ShownPower is the API's power_state. While that is unknown, Nova neither chooses the node nor acts on its instance.
 func (n *Node) ShownPower() PowerState {
-	if n.ShowsStop() {
+	if n.WrongMachine() {
 		return PowerUnknown
 	}
 	return n.PowerState
@@ -23,7 +19,7 @@ func (n *Node) ShownPower() PowerState {
 // ShownHealth is the API's health. Metal3 reports it even of a host that has no work to do. A node without a health gets none,
 // because Metal3 would keep that value after the stop.
 func (n *Node) ShownHealth() string {
-	if n.ShowsStop() && n.Health != "" {
+	if n.WrongMachine() && n.Health != "" {
 		return "Critical"
 	}
 	return n.Health

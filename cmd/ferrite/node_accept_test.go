@@ -63,12 +63,13 @@ func TestThePowerOfANewMachineIsNotCut(t *testing.T) { // I4
 	bmcs := simtest.Fleet(t, nil)
 	conductorWithNodes(t, 0)
 	succeeds(t, fmt.Sprintf("node enroll n0 --bmc %s --bmc-port %d --bmc-user admin --set bmc_password=password --wait", bmcs.Addr(0).Addr(), bmcs.Addr(0).Port()))
+	bmcs.BMC(2).SetPower(true)
 	succeeds(t, "node set n0 bmc="+bmcs.Addr(2).Addr().String())
 	transcript("node inventory n0 --refresh")
 	require.Contains(t, succeeds(t, "node show n0"), "new machine")
-	succeeds(t, "node power on n0 --wait")
+	succeeds(t, "node identify on n0")
 
-	for _, verb := range []string{"off", "reboot", "soft-off", "soft-reboot"} {
+	for _, verb := range []string{"on", "off", "reboot", "soft-off", "soft-reboot"} {
 		assert.Regexp(t, `(?s)^1\n.*"SIM-2".*"SIM-0"`, transcript("node power "+verb+" n0 --wait"))
 	}
 	assert.True(t, bmcs.BMC(2).Power())
@@ -78,7 +79,7 @@ func TestThePowerOfANewMachineIsNotCut(t *testing.T) { // I4
 	assert.False(t, bmcs.BMC(2).Power())
 }
 
-func TestASuccessAtANewMachineHasAWarning(t *testing.T) { // I4
+func TestADryRunWarnsOfAnUnprovenMachineAtANewAddress(t *testing.T) { // I4
 	slow.Costly(t)
 	bmcs := simtest.Fleet(t, nil)
 	conductorWithNodes(t, 0)
@@ -86,11 +87,9 @@ func TestASuccessAtANewMachineHasAWarning(t *testing.T) { // I4
 	succeeds(t, "node maintenance on n0") // the first command is then the first to reach the address
 	succeeds(t, "node set n0 bmc="+bmcs.Addr(2).Addr().String())
 
-	for _, command := range []string{"power on n0 --wait", "boot-device disk n0", "identify on n0"} {
-		assert.Regexp(t, `(?s)^0\n.*warning: the request for n0 went to another machine.*"SIM-2".*"SIM-0"`, transcript("node "+command))
-	}
-	assert.Contains(t, transcript("node power on n0 --dry-run"), "warning: n0: Another machine")
+	succeeds(t, "node power on n0 --wait")
+	assert.Contains(t, transcript("node power off n0 --dry-run"), "warning: n0: The machine at the BMC's new address")
 
 	succeeds(t, "node accept n0 --machine SIM-2")
-	assert.NotContains(t, transcript("node power on n0 --wait"), "warning")
+	assert.NotContains(t, transcript("node power off n0 --dry-run"), "new address")
 }

@@ -22,9 +22,6 @@ func CheckMachine(n *node.Node, intruders []*node.Node) MachineCheck {
 		return checkIntruders(n, intruders)
 	}
 	f := Fault{ID: "machine", Kind: BMC, Condition: "has another machine", Severity: node.HealthCritical, Serial: other.Serial, Text: other.Brief}
-	if other.Tolerated {
-		f.Severity = node.HealthWarning
-	}
 	return MachineCheck{f.bounded()}
 }
 

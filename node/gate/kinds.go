@@ -81,7 +81,9 @@ var abouts = []About{
 	},
 	{
 		Kinds: []Kind{UnprovenMachine}, Title: "unproven machine",
-		Reason:  "The machine has a new board, and has yet to show a port or a disk of this node. Until then, only work that boots an agent or from the network may change its disks.",
+		Reason: "The machine has a new board, and has yet to show a port or a disk of this node. " +
+			"Until then, only work that boots an agent or from the network may change its disks. " +
+			"If the BMC's address was changed, no firmware is written either.",
 		Ends:    "It ends when an agent has run on the node's machine, or when you accept the machine by the serial number on its label.",
 		Command: "ferrite node accept NODE --machine SERIAL",
 	},

@@ -15,7 +15,7 @@ import (
 
 // Check asks the gate about some work on a node's machine.
 func Check(f *node.Facts, n *node.Node, acts gate.Acts, from gate.Origin) (gate.Pass, []Protection) {
-	return check(f, n, acts, from, false)
+	return check(f, n, acts, from, acts.Has(gate.FlashesAtOnce) && n.Machine.AwaitsProofElsewhere())
 }
 
 // check is Check. blind says that neither an agent nor a boot by the node's port shows which machine the work reaches (I5).
@@ -46,7 +46,9 @@ func Admit(f *node.Facts, n *node.Node, e node.Effect) (gate.Pass, []Protection)
 	if n.Machine.AwaitsProof() && startsInstallerFromCD(f, n, e) { // that need not ask Ferrite before it erases
 		return check(f, n, e.Acts.Declared()|gate.Erases, originOf(n.Intent, e), true)
 	}
-	return check(f, n, e.Acts, originOf(n.Intent, e), e.ErasesByBMC())
+	byBMC := e.Step.Flashes() || n.Intent.OnBMC()
+	flashesElsewhere := byBMC && e.Acts.Has(gate.Flashes) && n.Machine.AwaitsProofElsewhere()
+	return check(f, n, e.Acts, originOf(n.Intent, e), e.ErasesByBMC() || flashesElsewhere)
 }
 
 func startsInstallerFromCD(f *node.Facts, n *node.Node, e node.Effect) bool {

@@ -4,6 +4,7 @@
 package rules
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"time"
@@ -35,7 +36,7 @@ func (s *step) onMachineSeen(m node.MachineSeen) (node.Decision, error) {
 // sighting puts an answer of the node's BMC beside the records.
 func (s *step) sighting(seen node.Identity, signs node.Signs) stake.Sighting {
 	f := &s.env.Facts
-	return stake.Sighting{Identity: seen, Signs: signs, Node: s.n, Ports: f.Cards, Holders: f.Holders, Drivers: f.Drivers, Now: s.env.Now}
+	return stake.Sighting{Identity: seen, Signs: signs, Node: s.n, Ports: f.Cards, Holders: f.Holders, Drivers: f.Drivers}
 }
 
 // recordMachine updates the record after an answer of its BMC.
@@ -102,12 +103,18 @@ func (s *step) confirm(known node.KnownMachine, seen node.Identity) {
 		s.renew(&known, seen)
 	}
 
+	if known.Changes(seen).Serial != "" && known.Standing == "" { // nodes that shared the old number may share the new one
+		known.Former = new(known.Identity)
+	}
 	known.Identity = known.With(seen)
 	if known.Restless { // each login would stop a reading, and cost a commit
 		known.GUID = node.GUID{}
 	}
 	known.Drawn = seen.Drawn && known.Serial == ""
-	known.Readdressed, known.Left, known.Other = false, "", nil
+	known.Readdressed, known.Other = false, nil
+	if !known.AwaitsProof() {
+		known.Left = ""
+	}
 	known.Repaired = known.Repaired && s.n.Maintenance
 	s.setMachine(&known)
 }
@@ -127,11 +134,18 @@ func (s *step) standingAfter(why stake.Reason) node.Standing {
 	switch {
 	case s.env.Policy.AcceptUnknown:
 		return node.BoardAccepted
-	case why == stake.ShowsPart, why == stake.NotVerified, !hasParts:
+	case why == stake.ShowsPart, why == stake.NotVerified, !hasParts && !s.atNewAddress():
 		return node.BoardProven
 	default:
 		return node.BoardUnproven
 	}
+}
+
+// atNewAddress reports whether the node's own machine was last seen at another host or port.
+func (s *step) atNewAddress() bool {
+	known := s.n.Machine
+	changed := known.Readdressed || known.Left != ""
+	return changed && known.Left != s.env.Facts.Drivers.EndpointOf(s.n)
 }
 
 // replace makes another board the node's own. The recorded power state is the old one's, so the first reading switches nothing off.
@@ -144,12 +158,14 @@ func (s *step) replace(seen node.Identity, standing node.Standing) {
 	if !old.IsEmpty() && !old.AwaitsProof() { // an unproven one may never have been the node's
 		known.Former = new(old.Identity)
 	}
+	if known.AwaitsProof() && s.atNewAddress() {
+		known.Left = cmp.Or(old.Left, "unknown") // 0.5.0 did not record it
+	}
 	s.setMachine(known)
 	belief.BoardChanged(s.n)
 }
 
-// stopAt records that another machine answers; holder may be nil. At an address that an operator gave, that may be intended, unless the
-// machine is another node's: the gate would take two nodes in use at one address for peers, which may switch their machine off.
+// stopAt records that another machine answers; holder may be nil.
 func (s *step) stopAt(known node.KnownMachine, seen node.Identity, holder *node.Node) {
 	other := &node.OtherMachine{Identity: seen}
 	if holder != nil {
@@ -161,6 +177,7 @@ func (s *step) stopAt(known node.KnownMachine, seen node.Identity, holder *node.
 
 	isNews := known.Other == nil || known.Other.Note != other.Note
 	known.Other = other
+	known.Repaired = known.Repaired && s.n.Maintenance
 	s.setMachine(&known)
 	if isNews {
 		s.failWith(node.NoteOtherMachine, "monitoring", other.Note)
@@ -178,7 +195,8 @@ func (s *step) recordAgent(seen *node.AgentSeen) {
 
 	known := s.n.Machine.Copy()
 	known.Agent = new(seen.AgentIdentity)
-	known.Stray, known.Standing = nil, ""
+	known.Stray = nil
+	settle(&known, "")
 	s.n.Machine = &known
 }
 
@@ -193,10 +211,12 @@ func (s *step) recordStray(stray *node.StrayAgent) {
 	s.n.Machine = &known
 }
 
-// ignoresReadings reports whether the power state of the machine that answers must stay out of the record (I3). One at a new address
-// counts, but cannot show that the node's own machine is still free (L6), or that its tenant is down.
-func ignoresReadings(n *node.Node) bool {
-	return n.WrongMachine() || n.OtherMachine() != nil && (n.Unread || n.InUse())
+// settle ends a board's wait for its proof. The earlier address then matters only if the present one has not been read.
+func settle(known *node.KnownMachine, standing node.Standing) {
+	if !known.Readdressed && known.Other == nil {
+		known.Left = ""
+	}
+	known.Standing = standing
 }
 
 // watchesTask reports whether the node waits for its BMC's work. Another BMC would show that nothing is written (S17).

@@ -84,7 +84,8 @@ func (s *step) keeps(holder *node.Node, machine node.Identity) bool {
 // acceptBoard spares a new board its proof.
 func (s *step) acceptBoard() {
 	known := *s.n.Machine
-	known.Standing, known.Stray = node.BoardAccepted, nil
+	settle(&known, node.BoardAccepted)
+	known.Stray = nil
 	s.n.Machine = &known
 	s.history("conductor", "The machine with "+machineText(known.Identity)+" was accepted by "+by(s.env.Meta.By)+".", false)
 }

@@ -88,6 +88,9 @@ func (s *step) describeOther(known node.KnownMachine, other *node.OtherMachine, 
 	whose, advice := "a machine that no node has", "If the board was replaced, "+accept
 	if holder != nil {
 		whose = "the machine of " + s.ownerText(holder)
+		if !holder.Machine.LastIdentity().Shares(other.Identity) {
+			whose = "a board that was replaced in " + s.ownerText(holder)
+		}
 		if protection.Shows(n, holder) {
 			other.Fix = s.addressFix(known, other, holder)
 		}
@@ -109,12 +112,8 @@ func (s *step) describeOther(known node.KnownMachine, other *node.OtherMachine, 
 	if !own.IsEmpty() {
 		reports += ", and the node's own has " + machineText(own)
 	}
-	effect := "The node is stopped."
-	if other.Tolerated {
-		effect = "Nothing is erased or flashed there, and its power is not cut."
-	}
 	other.Brief = fmt.Sprintf("Its address leads to %s. Run: %s", whose, cmp.Or(other.Fix, "ferrite node show "+nodeWord(n)))
-	other.Note = fmt.Sprintf("The BMC's address leads to %s. It reports %s. %s %s", whose, reports, effect, advice)
+	other.Note = fmt.Sprintf("The BMC's address leads to %s. It reports %s. The node is stopped. %s", whose, reports, advice)
 }
 
 // acceptAdvice leaves the value out. A person reads it from the machine, because the address may be mistyped.

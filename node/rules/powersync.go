@@ -16,7 +16,7 @@ import (
 func (s *step) onSyncSample(m node.SyncSample) (node.Decision, error) {
 	synced := s.env.Policy.Off(s.n, "power") == "" && node.SyncSkipped(s.n) == ""
 	outdated := m.Rev != s.old.Rev // P3
-	foreign := ignoresReadings(s.n) && !m.Failed
+	foreign := s.n.WrongMachine() && !m.Failed
 	if !synced || outdated || foreign {
 		return node.Decision{}, nil
 	}
@@ -141,7 +141,7 @@ func (s *step) retriesExceeded(m node.SyncSample) {
 func (s *step) onRecoverySample(m node.RecoverySample) (node.Decision, error) {
 	usable := s.env.Policy.Off(s.n, "power") == "" && s.env.Facts.PowerInvalid == ""
 	valid := m.Rev == s.old.Rev && m.State != node.PowerError
-	awaited := node.Recovering(s.n) && !ignoresReadings(s.n)
+	awaited := node.Recovering(s.n) && !s.n.WrongMachine()
 	if !usable || !valid || !awaited {
 		return node.Decision{}, nil
 	}

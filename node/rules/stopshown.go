@@ -20,7 +20,7 @@ import (
 
 // keepStopShown runs in every commit. Metal3 reads from last_error why a machine is not switched.
 func (s *step) keepStopShown() {
-	if s.n.ShowsStop() && s.n.LastError == "" {
+	if s.n.WrongMachine() && s.n.LastError == "" {
 		s.n.SetError(node.NoteOtherMachine, s.n.OtherMachine().Note)
 	}
 }
@@ -29,7 +29,7 @@ func (s *step) keepStopShown() {
 // of a stopped node, and Metal3 sends no request to a node with a fault.
 func (s *step) endPowerFailureAtStop() bool {
 	n := s.n
-	if !ignoresReadings(n) || !node.Recovering(n) {
+	if !n.WrongMachine() || !node.Recovering(n) {
 		return false
 	}
 

@@ -29,7 +29,6 @@ var exceptionWords = map[belief.Reason]string{
 	belief.NewAddress:           "it is the first reading at a new address",
 	belief.StartedByOthers:      "the record may be older than the machine",
 	belief.SharedBMC:            "another node has the same BMC",
-	belief.UnacceptedMachine:    "the machine at its new address has not been accepted",
 	belief.InAgentNetwork:       "a power on could start the system on its disk in the agent's network",
 	belief.HarmsRelative:        "switching it would harm the machine of another node",
 	belief.StartedInMaintenance: "it is in use, and was started during its maintenance",

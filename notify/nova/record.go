@@ -70,7 +70,7 @@ func (e *Encoder) update(n node.Notice) (r record, ok bool) {
 	if n.Action == "power_set" {
 		resumed = e.resumed(n)
 	}
-	if n.Node.InstanceUUID == "" || n.Node.ShowsStop() || !changed(n, resumed) {
+	if n.Node.InstanceUUID == "" || n.Node.WrongMachine() || !changed(n, resumed) {
 		return r, false
 	}
 	r.Server, r.Tag, r.Request = n.Node.InstanceUUID, tags[n.Node.PowerState], n.Request

@@ -64,10 +64,10 @@ func (l *Loss) NoteMisspelledProtection(n *node.Node) {
 	}
 }
 
-// noteNewMachine says that a request which is not stopped will reach another machine than the node's own (I4).
+// noteNewMachine says that a request may reach another machine than the node's own (I4).
 func (l *Loss) noteNewMachine(n *node.Node) {
-	if other := n.OtherMachine(); other != nil && other.Tolerated {
-		const text = "Another machine than the node's own answers at the BMC's new address. Correct the address, or accept the machine."
+	if n.Machine.AwaitsProofElsewhere() {
+		const text = "The machine at the BMC's new address has shown nothing of the node. Check the address, or accept it."
 		l.Notices = append(l.Notices, Notice{Kind: NewMachine, Text: text})
 	}
 }

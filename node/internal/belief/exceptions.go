@@ -93,8 +93,6 @@ func (r *reading) objection() Reason {
 	switch {
 	case protection.Has(r.obstacles, gate.SharedWithNode):
 		return SharedBMC // two nodes would switch it back and forth
-	case protection.Has(r.obstacles, gate.NewMachine):
-		return UnacceptedMachine // it may be somebody else's
 	case protection.Has(r.obstacles, gate.OurNetwork):
 		return InAgentNetwork // a tenant's system must not start there
 	case slices.ContainsFunc(r.obstacles, isOfRelative):

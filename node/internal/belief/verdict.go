@@ -44,7 +44,6 @@ const (
 	NewAddress
 	StartedByOthers
 	SharedBMC
-	UnacceptedMachine
 	InAgentNetwork
 	HarmsRelative
 	StartedInMaintenance

@@ -6,7 +6,6 @@ package stake
 import (
 	"net/netip"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -19,8 +18,6 @@ var twoProtocols = node.Drivers{
 }
 
 const ownPort, otherPort = "00:11:22:00:00:01", "00:11:22:00:00:02"
-
-var sightingTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // board returns an identity; 0 = it has no GUID.
 func board(guid byte, serial string) node.Identity {
@@ -96,6 +93,8 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 	nodes := func(all ...*node.Node) []*node.Node { return all }
 	newDriver := func(from string) *node.Node { return nodeAt("1", none, byRedfish, formerly(a, ""), movedFrom(from)) }
 	sleds := nodes(nodeAt("2", board(2, "A"), isActive), nodeAt("3", board(3, "A")), nodeAt("4", board(4, "A")))
+	gaveSpareUp := other(isActive, formerly(spare, node.BoardUnproven))
+	bladeMate := other(formerly(board(0, "A"), node.BoardUnproven))
 	oneGUID := nodes(nodeAt("2", board(1, "B"), isActive), nodeAt("3", board(1, "C")))
 
 	for name, c := range map[string]struct {
@@ -122,7 +121,6 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"exchanged between projects":        {own(ofProject("blue")), b, off, other(ofProject("red")), Taken},
 		"exchanged, with one GUID":          {own(), board(1, "B"), on, oneGUID, Taken},
 		"exchanged, with one serial":        {own(), board(2, "A"), on, sleds, Taken},
-		"exchanged while all get one GUID":  {own(func(n *node.Node) { n.Machine.Renewed = sightingTime }), board(1, "B"), on, other(), Taken},
 		"exchanged, its GUID not recorded":  {own(), board(1, "B"), on, nodes(nodeAt("2", board(0, "B"), restless)), Taken},
 		"exchanged, with a new serial":      {own(), board(2, "X"), off, other(), Taken},
 		"mistyped while all get one serial": {own(movedFrom("7")), board(2, "A"), off, nodes(nodeAt("1", b)), Taken},
@@ -156,7 +154,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 
 		"a new driver":                  {newDriver("1"), spare, on, nil, Own},
 		"a new driver and host":         {newDriver("7"), board(9, "A"), on, nil, Own},
-		"a new driver, at a stranger":   {newDriver("7"), spare, off, nil, Unknown},
+		"a new driver, at a stranger":   {newDriver("7"), spare, on, nil, Unknown},
 		"a new driver, at another node": {newDriver("7"), b, off, other(), Taken},
 
 		"a dead board is replaced":           {own(isActive, deadBMC), spare, off, nil, Repair},
@@ -173,16 +171,26 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"our update changes the GUID":        {nodeAt("1", board(1, ""), updating), board(9, ""), on, nil, Repair},
 		"a sled gets a new GUID":             {own(), board(9, "A"), withPort, sleds, Repair},
 
+		"it runs, in a free node's maintenance": {own(announced), spare, on, nil, Repair},
+		"the same at a new address":             {own(announced, movedFrom("7")), spare, on, nil, Repair},
+		"it is off at a new address":            {own(movedFrom("7")), spare, off, nil, Repair},
+		"it has the port at a new address":      {own(movedFrom("7")), spare, withPort, nil, Repair},
+		"a refurbished board in maintenance":    {own(announced), spare, on, gaveSpareUp, Repair},
+		"the same without maintenance":          {own(), spare, on, gaveSpareUp, Taken},
+		"the second machine of a new blade":     {nodeAt("1", board(0, "A")), board(0, "B"), off, bladeMate, Repair},
+		"the first one's GUID at its address":   {own(), b, off, bladeMate, Taken},
+
 		"a running stranger":               {own(), spare, on, nil, Unknown},
 		"its power is not known":           {own(), spare, node.Signs{}, nil, Unknown},
-		"a lease passes in maintenance":    {own(announced), spare, on, nil, Unknown},
+		"it runs after a BMC's failure":    {own(isActive, deadBMC), spare, on, nil, Unknown},
+		"a new address during our update":  {own(updating, movedFrom("7")), spare, withPort, nil, Unknown},
 		"a lease passes during our update": {own(updating), spare, off, nil, Unknown},
 		"a lease passes during a flow":     {own(func(n *node.Node) { n.Paused = &node.Intent{Waits: node.WaitAgent} }), spare, off, nil, Unknown},
 		"a new board just before the boot": {own(startingAgent), spare, off, nil, Unknown},
-		"a mistyped address":               {own(announced, movedFrom("7")), spare, off, nil, Unknown},
+		"a mistyped address":               {own(movedFrom("7")), spare, on, nil, Unknown},
 	} {
 		got := Machine(Sighting{
-			Identity: c.seen, Signs: c.signs, Node: c.n, Ports: []string{ownPort}, Holders: c.holders, Drivers: twoProtocols, Now: sightingTime,
+			Identity: c.seen, Signs: c.signs, Node: c.n, Ports: []string{ownPort}, Holders: c.holders, Drivers: twoProtocols,
 		})
 		assert.Equal(t, c.want, got.Row, name)
 		assert.Equal(t, c.want == Taken, got.Holder != nil, name)
@@ -195,6 +203,19 @@ func oneDisk(serial string) node.Disks {
 		return ""
 	}
 	return node.DisksOf([]any{map[string]any{"name": "/dev/sda", "serial": "DISK-" + serial, "size": 1e12}})
+}
+
+func TestAnAgentAtAChangedAddressMustShowAPart(t *testing.T) { // I4
+	n := nodeAt("1", board(9, "X"), formerly(board(1, "A"), node.BoardUnproven))
+	agent := &AgentReport{AgentIdentity: node.AgentIdentity{Serial: "X"}, Disks: oneDisk("x")}
+	seen := Sighting{Agent: agent, Signs: node.Signs{Cards: []string{ownPort}}, Node: n, Drivers: twoProtocols}
+	assert.Equal(t, Own, Machine(seen).Row, "the node has nothing to compare")
+
+	n.Machine.Left = "10.0.0.7 "
+	assert.Equal(t, Unknown, Machine(seen).Row)
+
+	seen.Ports = []string{ownPort}
+	assert.Equal(t, Own, Machine(seen).Row)
 }
 
 func TestWhoseMachineAnAgentRunsOn(t *testing.T) { // D1

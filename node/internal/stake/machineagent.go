@@ -122,10 +122,11 @@ func (a *agentSighting) hasOwnParts() bool {
 	return a.disks == agrees || a.address == agrees && a.cards == agrees
 }
 
-// lacksOwnParts reports whether the machine shows neither a port nor a disk of the node, although it could.
+// lacksOwnParts reports whether the machine shows neither a port nor a disk of the node, although it could or must (I4).
 func (a *agentSighting) lacksOwnParts() bool {
 	showsOne := a.cards == agrees || a.Agent.WasDisks.Shares(a.Agent.Disks) > 0
-	return !showsOne && (a.cards == differs || a.disks == differs)
+	expectsOne := a.cards == differs || a.disks == differs || a.known.AwaitsProofElsewhere()
+	return expectsOne && !showsOne
 }
 
 func (a *agentSighting) changedParts() int {

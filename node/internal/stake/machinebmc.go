@@ -6,14 +6,10 @@ package stake
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"ferrite/node"
 	"ferrite/node/gate"
 )
-
-// settlesWithin is the time after which a new GUID counts as unique. An update may be giving it to a whole rack.
-const settlesWithin = 24 * time.Hour
 
 // bmcSighting is the answer of a BMC beside the record of its node.
 type bmcSighting struct {
@@ -34,24 +30,23 @@ func newBMCSighting(s Sighting) *bmcSighting {
 	return b
 }
 
-// verdict returns the first row that fits.
+// verdict is the table "Which machine answers" of docs/guides/REPAIRS.md. The first row that fits decides.
 func (b *bmcSighting) verdict() Verdict {
 	owners := those(b.Holders, b.belongsTo)
-	switch {
-	case b.is.IsEmpty():
-		return Verdict{Row: Unconfirmed}
-	case b.keepsUniqueGUID():
-		return Verdict{Row: Own}
-	case len(owners) > 0:
-		return takenFrom(owners...)
-	case !b.contradicts(), b.resemblesOwn():
-		return Verdict{Row: Own}
-	}
+	looksOwn := !b.contradicts() || b.resemblesOwn()
 
-	if why := b.repair(); why != "" {
+	switch why := b.repair(); {
+	case b.is.IsEmpty(): // row 1, for lack of anything to compare
+		return Verdict{Row: Unconfirmed}
+	case b.keepsUniqueGUID(), looksOwn && len(owners) == 0: // row 1
+		return Verdict{Row: Own}
+	case len(owners) > 0: // row 2
+		return takenFrom(owners...)
+	case why != "": // row 3
 		return Verdict{Row: Repair, Why: why}
+	default: // row 4
+		return Verdict{Row: Unknown}
 	}
-	return Verdict{Row: Unknown}
 }
 
 // keepsUniqueGUID reports whether the machine has the node's GUID, and no other machine has.
@@ -63,8 +58,7 @@ func (b *bmcSighting) keepsUniqueGUID() bool {
 		mayHaveGotIt := mayBeUnrecorded && h.Machine.Shares(b.is)
 		return (h.Machine.Shares(guid) || mayHaveGotIt) && !secondNode
 	}
-	settled := b.known.Renewed.IsZero() || b.Now.Sub(b.known.Renewed) > settlesWithin
-	return guid.Shares(b.is) && settled && !slices.ContainsFunc(b.Holders, hasItToo)
+	return guid.Shares(b.is) && !slices.ContainsFunc(b.Holders, hasItToo)
 }
 
 // contradicts reports whether the record describes another machine. Two protocols may spell one machine differently, so after a change
@@ -93,7 +87,12 @@ func (b *bmcSighting) belongsTo(h *node.Node) bool {
 	case mayBeSpare && !b.was.Shares(b.is): // with an equal value, it would pass without a proof
 		return false
 	case !b.known.IsEmpty():
-		return b.isRecordedBy(h, b.known.Changes(b.is)) && !b.follows(h)
+		news := b.known.Changes(b.is)
+		sharedSerial := h.Machine.Former != nil && h.Machine.Former.Shares(node.Identity{Serial: b.known.Serial})
+		if sharedSerial && !b.companions(b.Node, h) { // the machines of one blade get the next number together
+			news.Serial = ""
+		}
+		return b.isRecordedBy(h, news) && !b.follows(h)
 	case b.contradicts():
 		return b.isRecordedBy(h, b.former.Changes(b.is))
 	default:
@@ -106,7 +105,8 @@ func (b *bmcSighting) belongsAtFirstSight(h *node.Node) bool {
 	if b.companions(b.Node, h) || !b.heeds(h, false) || b.former.Shares(b.is) {
 		return false
 	}
-	if !b.isRecordedBy(h, b.is) || b.sharesOnlyRackGUID(h) {
+	onlyGUID := h.Machine.Shares(b.is) && h.Machine.Changes(b.Identity).Serial != "" // a whole rack may have it
+	if onlyGUID || !b.isRecordedBy(h, b.is) {
 		return false
 	}
 
@@ -120,22 +120,9 @@ func (b *bmcSighting) belongsAtFirstSight(h *node.Node) bool {
 		return true
 	case h.LostMachine():
 		return Occupied(h)
-	case h.Machine.Changes(b.Identity).Serial != "" && h.Machine.Shares(guid): // a rack with one GUID, or another protocol's spelling
-		return Occupied(h) && h.Maintenance
 	default: // its BMC may have a second address, or a new one that it has yet to miss
 		return Occupied(h) && !b.Node.InUse() && d.EndpointOf(h) != d.EndpointOf(b.Node)
 	}
-}
-
-// sharesOnlyRackGUID reports whether the machine and two nodes have one GUID with three serial numbers. The third may be any project's,
-// because it cannot hide a machine that shows its node's serial number (A6).
-func (b *bmcSighting) sharesOnlyRackGUID(h *node.Node) bool {
-	hasOnlyGUID := func(n *node.Node) bool { return n.Machine.Shares(b.is) && n.Machine.Changes(b.Identity).Serial != "" }
-	isThird := func(third *node.Node) bool {
-		apart := third.Machine.Conflicts(h.Machine.Identity) && !b.companions(third, h)
-		return hasOnlyGUID(third) && apart
-	}
-	return hasOnlyGUID(h) && slices.ContainsFunc(b.Holders, isThird)
 }
 
 // isRecordedBy reports whether another node knows its machine by one of some values.
@@ -149,7 +136,7 @@ func (b *bmcSighting) isRecordedBy(h *node.Node, values node.Identity) bool {
 	}
 	// A board that still runs was not replaced: its node has taken another machine for a repair. If that is this node's
 	// machine, even a port proves nothing, because a BMC may list a card that has moved on.
-	fittedHere := b.ShowsPort() && !h.Machine.Shares(b.was)
+	fittedHere := (b.ShowsPort() || b.known.Repaired) && !h.Machine.Shares(b.was)
 	runsElsewhere := b.Power != node.PowerOff && !fittedHere
 	repaired := h.Machine.AwaitsProof() || h.Machine.Standing == node.BoardProven
 	mistaken := repaired && h.Machine.Former != nil && runsElsewhere
@@ -180,41 +167,32 @@ func (b *bmcSighting) follows(h *node.Node) bool {
 	return b.was.Shares(b.is) && !warned && !hasMetOurs
 }
 
-// repair says why a machine that no node has is taken for the node's own with a new board; "" = it is not.
+// repair is row 3. It says why a machine that no node has is taken for the node's own with a new board; "" = it is not.
 func (b *bmcSighting) repair() Reason {
 	n := b.Node
-	busy := mayBeWriting(n) // another BMC would show that nothing is written (S17)
+	idle := !mayBeWriting(n) && !hasBooted(n) // another BMC would show that nothing is written (S17)
 	off := b.Power == node.PowerOff
-	announced := b.known.Repaired && b.known.Other == nil
+	heedsNotice := idle || off || n.InUse()
 	onlyNewGUID := b.known.Changes(b.Identity).Serial == "" && compare(b.Ports, b.Cards) != differs
 
 	switch {
-	case busy && b.known.Readdressed:
+	case !idle && b.known.Readdressed, off && lacksBootDevice(n):
 		return ""
 	case n.ProvisionState == node.Enroll, n.ProvisionState == node.Verifying:
 		return NotVerified
-	case b.atNewHost(), off && lacksBootDevice(n):
-		return ""
 	case b.ShowsPort():
 		return ShowsPart
-	case slices.ContainsFunc(b.Holders, b.follows):
-		return FollowsCompanion
+	case b.known.Repaired && heedsNotice:
+		return FollowsNotice
+	case off && idle:
+		return IsOff
 	case b.wasUpdated() && onlyNewGUID && b.known.Other == nil:
 		return FollowsUpdate
-	case announced && (n.InUse() || off):
-		return FollowsNotice
-	case off && !busy && !hasBooted(n):
-		return IsOff
+	case slices.ContainsFunc(b.Holders, b.follows):
+		return FollowsCompanion
 	default:
 		return ""
 	}
-}
-
-func (b *bmcSighting) atNewHost() bool {
-	if b.known.Left == "" {
-		return b.known.Readdressed
-	}
-	return b.known.Left != b.Drivers.EndpointOf(b.Node)
 }
 
 // mayBeWriting reports whether the node's BMC may have work that must not be interrupted. A task is recorded before it is sent, and the

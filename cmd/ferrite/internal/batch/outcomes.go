@@ -140,7 +140,6 @@ func (m *Runner) report(c *cobra.Command, what string, names []string, o *outcom
 	if err := m.print(c, names, o); err != nil {
 		return err
 	}
-	m.warnOfNewMachines(c.Context(), c.ErrOrStderr(), o)
 	m.printNextSteps(c.Context(), c.ErrOrStderr(), failed)
 	missing := failed.names(func(f failedNode) bool { return f.missing })
 	onlyMissing := o.failed == len(missing)

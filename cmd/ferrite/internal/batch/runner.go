@@ -41,8 +41,6 @@ type Runner struct {
 	Provision string // the provision verb that the nodes get, so that failed ones are told their next command; "" = none
 	Installer bool   // the verb boots an installer
 
-	CommandsBMC bool // a success gets a warning if another machine than the node's own has answered
-
 	Question    string // asked for any number of nodes, for a loss that no plan shows; "" = none
 	OnlyIfTyped bool   // a script does not get the Question, and needs no --yes for it
 	Notices     bool   // the plan is shown although the request harms no machine

@@ -29,7 +29,7 @@ var powerVerbs = map[string]struct{ ask, want node.PowerState }{
 }
 
 func newPower(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, CommandsBMC: true}
+	m := &batch.Runner{API: a}
 	c := &cobra.Command{
 		Use: "power on|off|reboot|soft-off|soft-reboot TARGETS...", Short: "Switch nodes",
 		Long: `Switch nodes on or off, or reboot them, and print the results. "off" and "reboot" cut the power without a shutdown.

@@ -16,7 +16,7 @@ import (
 )
 
 func newIdentify(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, CommandsBMC: true}
+	m := &batch.Runner{API: a}
 	seconds := 0
 	c := &cobra.Command{
 		Use: "identify on|off TARGETS...", Short: "Switch the identify lights of nodes",
@@ -54,7 +54,7 @@ Redfish has no --seconds.` + batch.PaceHelp,
 }
 
 func newResetBMC(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, CommandsBMC: true}
+	m := &batch.Runner{API: a}
 	c := &cobra.Command{
 		Use: "bmc-reset warm|cold TARGETS...", Short: "Restart the BMCs of nodes",
 		Long: `Restart the BMCs of nodes; the machines keep running. What a warm reset keeps depends on the vendor. A cold reset is a full
@@ -79,7 +79,7 @@ The command returns when the conductor has accepted the requests. A failure show
 }
 
 func newBootDevice(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, CommandsBMC: true}
+	m := &batch.Runner{API: a}
 	persistent := false
 	c := &cobra.Command{
 		Use: "boot-device show|DEVICE TARGETS...", Short: "Show or set what nodes boot from",

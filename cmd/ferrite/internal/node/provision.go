@@ -125,7 +125,6 @@ func provision(c *cobra.Command, m *batch.Runner, what, verb string, names []str
 	warnUntouched(c.Context(), c.ErrOrStderr(), api, verb, names)
 	m.OfferJob(api, client.JobRequest{Verb: "provision", Target: verb, Args: body}, m.Awaited(string(want)))
 	m.Provision = verb
-	m.CommandsBMC = verb == "adopt" || verb == "inspect"
 	if verb == node.TargetManage && m.Wait {
 		defer warnFoundRunning(c, api, names)
 	}

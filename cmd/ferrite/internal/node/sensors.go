@@ -104,7 +104,7 @@ func orEmpty(s *string) string {
 }
 
 func newEvents(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, CommandsBMC: true}
+	m := &batch.Runner{API: a}
 	limit, erase := 0, false
 	c := &cobra.Command{
 		Use: "events TARGETS...", Aliases: []string{"sel"}, Short: "Show or empty the event logs (SEL) of nodes",
