@@ -126,6 +126,7 @@ func stepped(done node.Done, r bmc.StepResult, err error) node.Done {
 	done.Gone, done.StepsChanged = errors.Is(err, bmc.ErrGone), errors.Is(err, bmc.ErrStepsChanged)
 	done.Stray = node.StrayOf(err)
 	done.TakenDisk = node.TakenDiskOf(err)
+	_, done.NoRootDisk = errors.AsType[node.NoRootDiskError](err)
 	done.Deaf = errors.Is(err, bmc.ErrDeaf)
 	_, done.Lasting = errors.AsType[bmc.LastingError](err)
 	return done

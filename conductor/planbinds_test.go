@@ -184,9 +184,33 @@ func TestAnImageGoesToTheDiskOfThePlan(t *testing.T) { // D3
 		"no disk is recorded": func(r flowRig, i int) {
 			r.adopted(i, localDrive("sda", "OS", 900), localDrive("sdb", "DATA", 900))
 			r.farm.SwapDrives(i, 0, 1)
-			r.moveChanges(i, "rebuild", "deploy failed", nil, "it is not recorded which disk has the system")
-			r.farm.Preinstall(i)
 			r.moveChanges(i, "rebuild", "active", os)
+		},
+		"Metal3 reinstalls an adopted machine whose names have flipped": func(r flowRig, i int) {
+			r.farm.SetDrives(i, []agents.Drive{localDrive("sda", "OS", 480), localDrive("sdb", "DATA", 800)})
+			r.farm.Preinstall(i)
+			name := installable(r.t, r.c, r.bmcs, i)
+			image := fmt.Sprintf(`{"image_source":%q,"image_checksum":%q,"root_device":{"name":"/dev/sda"}}`, r.url, r.sum)
+			r.set(name, "/automated_clean", "false")
+			r.set(name, "/instance_info", image)
+			r.move(name, "adopt", "", "active")
+			r.move(name, "deleted", "", "available")
+
+			r.farm.SwapDrives(i, 0, 1)
+			r.set(name, "/instance_info", image)
+			r.moveChanges(i, "active", "active", os)
+		},
+		"a node without a disk for Nova's instances leaves the pool": func(r flowRig, i int) {
+			name := r.deployed(i, localDrive("sda", "OS", 480), localDrive("sdb", "DATA", 800))
+			r.set(name, "/automated_clean", "false")
+			r.move(name, "deleted", "", "available")
+			r.farm.SetDrives(i, []agents.Drive{localDrive("sda", "DATA", 800)})
+
+			r.set(name, "/instance_uuid", `"11111111-0000-4000-8000-000000000001"`)
+			r.set(name, "/instance_info", fmt.Sprintf(`{"image_source":%q,"image_checksum":%q}`, r.url, r.sum))
+			r.moveChanges(i, "active", "deploy failed", nil, "which is gone")
+			r.move(name, "deleted", "", "available")
+			r.want(200, "GET", "nodes/"+name, "", `"maintenance":true`, "No disk can take an image")
 		},
 		"a protected disk was replaced, and its entry forgotten": func(r flowRig, i int) {
 			name := r.withImage(r.inspected(i, []agents.Drive{localDrive("sda", "OS", 480), localDrive("sdb", "DATA1", 200)}))

@@ -110,6 +110,7 @@ type Done struct {
 	Deaf         bool        // with Gone: it accepts connections, so its process lives
 	Stray        *StrayAgent // RunStep, with Err: the agent runs on another machine
 	TakenDisk    *TakenDisk  // RunStep, with Err: the step would destroy another node's disk
+	NoRootDisk   bool        // RunStep, with Err: see NoRootDiskError
 	Lasting      bool        // RunStep, FollowStep, with Err: another try would fail the same way
 	StepsChanged bool        // RunStep, FollowStep: the agent's steps changed since they were fetched; nothing ran
 	Learned      *Learned    // RunStep, FollowStep: what the step has found out, nil = nothing

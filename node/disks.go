@@ -81,6 +81,12 @@ type DiskReport struct {
 	Written string   // WritesRootDisk: the device; "" = not known
 }
 
+// NoRootDiskError is the refusal of an image, because each disk that could take it may hold data (D3).
+type NoRootDiskError struct{ Err error }
+
+func (e NoRootDiskError) Error() string { return e.Err.Error() }
+func (e NoRootDiskError) Unwrap() error { return e.Err }
+
 // Has reports whether the disk has any of some marks.
 func (d *Disk) Has(marks DiskMarks) bool { return d.Marks&marks != 0 }
 

@@ -83,6 +83,8 @@ type KnownMachine struct {
 
 	Disks Disks      `json:",omitzero"`
 	Taken *TakenDisk `json:",omitzero"`
+
+	HadTenant bool `json:",omitzero"` // an instance has left, and no agent has listed the disks yet (D3)
 }
 
 // Standing says how a node has come by a board on which no agent has run since; "" = it has no such board.

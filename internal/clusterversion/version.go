@@ -65,10 +65,13 @@ var DriverPrograms = Feature{Name: "enrolling machines for a driver program", Ne
 // MediaClaims stores which node has attached a medium to a shared BMC. A member of 0.6.0 would never end that claim.
 var MediaClaims = Feature{Name: "protecting attached media from the other nodes of a BMC", Needs: V5}
 
+// FormerTenants stores that a machine with unknown disks has had an instance. A member of 0.6.0 would ignore it.
+var FormerTenants = Feature{Name: "sparing the data disks of an uninspected machine after its undeploy", Needs: V5}
+
 // features are those that need more than the Floor.
 var features = []Feature{
 	NovaBacklog, MeasuredHour, IdempotencyKeys, AllocationSelector, JobCodes,
-	RequestDigests, HoldAuthors, MediaClaims, DriverPrograms, SSHConsoles,
+	RequestDigests, HoldAuthors, MediaClaims, DriverPrograms, SSHConsoles, FormerTenants,
 }
 
 // Has reports whether a cluster of this version may use a feature.

@@ -128,7 +128,8 @@ func (hints Hints) ByBoot() Hints {
 // Lasting returns the other hints.
 func (hints Hints) Lasting() Hints { return slices.DeleteFunc(slices.Clone(hints), hint.byBoot) }
 
-func (h hint) byBoot() bool { return h.name == "name" || h.name == "hctl" }
+func (h hint) byBoot() bool      { return h.name == "name" || h.name == "hctl" }
+func (h hint) isExactSize() bool { return h.name == "size" && h.operator == "==" }
 
 // Spells reports whether one of some fields must have a single value.
 func (hints Hints) Spells(fields ...string) bool {

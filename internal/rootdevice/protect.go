@@ -6,6 +6,7 @@ package rootdevice
 import (
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 )
@@ -19,7 +20,7 @@ type Protection struct {
 	Spared    []bool           // for each of Disks; all paths to a disk are spared together
 	Unmatched []string         // the entries that match none of Disks, as JSON
 	Arrays    []string         // the software RAID volumes that the list names, as JSON
-	BySize    bool             // one of those names a size, which must be exact
+	BySize    bool             // an unmatched entry wants an exact size
 	ByName    bool             // an entry names a device, which may be another disk at the next boot
 
 	entries []any
@@ -44,7 +45,8 @@ func HasSkipList(properties map[string]any) bool {
 }
 
 // Protect resolves a node's skip list. inventory is its list of disks, nil = it has none. A list that ParseSkipList refuses protects nothing.
-func Protect(properties map[string]any, inventory []any) Protection {
+// The entries in absent may match nothing.
+func Protect(properties map[string]any, inventory []any, absent ...any) Protection {
 	p := Protection{Disks: AgentDisks(inventory)}
 	p.Spared = make([]bool, len(p.Disks))
 	if !HasSkipList(properties) {
@@ -62,8 +64,10 @@ func Protect(properties map[string]any, inventory []any) Protection {
 			p.Arrays = append(p.Arrays, show(name))
 			continue
 		}
-		if p.Disks != nil && !slices.ContainsFunc(p.Disks, list[0].Matches) {
-			p.Unmatched, p.BySize = append(p.Unmatched, show(entry)), p.BySize || entry["size"] != nil
+		excused := slices.ContainsFunc(absent, func(other any) bool { return reflect.DeepEqual(other, e) })
+		if p.Disks != nil && !excused && !slices.ContainsFunc(p.Disks, list[0].Matches) {
+			p.Unmatched = append(p.Unmatched, show(entry))
+			p.BySize = p.BySize || slices.ContainsFunc(list[0], hint.isExactSize)
 		}
 		p.ByName, list = p.ByName || entry["name"] != nil, list[1:]
 	}

@@ -42,7 +42,7 @@ func newBinder(n *node.Node, l Listing) *binder {
 // protect holds the skip list of some properties against the listing.
 func (b *binder) protect(properties map[string]any) {
 	b.n.Properties = properties
-	b.skip = rootdevice.Protect(properties, b.disks.Listed)
+	b.skip = rootdevice.Protect(properties, b.disks.Listed, b.disks.Departed()...)
 }
 
 // Bind returns the node as the agent must get it, so that a step changes the intended disks, whatever they are called in

@@ -40,25 +40,41 @@ func TestAReinstallationFindsItsDiskOrAnEmptyOne(t *testing.T) { // D3
 			h.writes("OS").has(blank("SPARE", 480), data).in(node.Servicing).listed(func(d *stake.Disks) { d.Erased() })
 			h.in(node.Active).record((*stake.Disks).Exposed).writes("SPARE")
 		},
-		"a used spare beside a data disk": func(h *testHost, _, data *testDisk) {
-			h.writes("OS").has(full("SPARE", 480), data).refusesImage("rootDeviceHints")
+		"a used spare in the same slot": func(h *testHost, os, data *testDisk) {
+			h.has(os.inBay(0), data).writes("OS").has(full("SPARE", 600).inBay(0), data).writes("SPARE")
+		},
+		"a used spare in another slot": func(h *testHost, os, data *testDisk) {
+			h.has(os.inBay(0), data).writes("OS").has(full("SPARE", 480).inBay(2), data).refusesImage("rootDeviceHints")
 			h.hints(`{"serial": "SPARE"}`).writes("SPARE")
+		},
+		"a departed tenant has recreated both volumes": func(h *testHost, _, _ *testDisk) {
+			h.writes("OS").undeployed().has(full("FIRST", 480), full("SECOND", 800)).writes("FIRST")
+		},
+		"the only disk of a free machine is a larger, used one now": func(h *testHost, os, _ *testDisk) {
+			h.has(os).writes("OS").undeployed().has(full("SPARE", 960)).writes("SPARE")
+		},
+		"a size hint matches only a used spare": func(h *testHost, _, data *testDisk) {
+			h.hints(`{"size": "< 700"}`).writes("OS").has(data, full("SPARE", 600)).writes("SPARE")
+		},
+		"a card keeps the system through a cleaning, until it is protected": func(h *testHost, _, data *testDisk) {
+			h.has(data, system("CARD", 32).reports("tran=usb")).in(node.Active).writes("CARD").fromRelease("0.5.0")
+			h.erases("DATA", "CARD").writes("CARD").erases("DATA", "CARD").skips(`{"serial": "CARD"}`).writes("DATA")
 		},
 		"only the data disk is left, and a spare comes later": func(h *testHost, _, data *testDisk) {
 			h.writes("OS").has(data).refusesImage("which is gone").refusesImage("which is gone")
 			h.has(data, blank("SPARE", 480)).writes("SPARE")
 		},
 		"only its twin without a serial number is left": func(h *testHost, _, _ *testDisk) {
-			twin := full("TWIN", 480, "serial=")
-			h.has(blank("OS", 480, "serial="), twin).writes("OS").writes("OS").has(twin).refusesImage("which is gone")
+			twin := full("TWIN", 480, "serial=").inBay(1)
+			h.has(blank("OS", 480, "serial=").inBay(0), twin).writes("OS").writes("OS").has(twin).refusesImage("which is gone")
 		},
 		"a model hint matches only the replacement": func(h *testHost, os, data *testDisk) {
 			os.reports("model=Boot", "by_path=bay1")
 			h.hints(`{"model": "Boot"}`).writes("OS").has(full("SPARE", 480, "model=Boot", "by_path=bay1"), data).writes("SPARE")
 		},
 		"a model hint matches only an added data disk": func(h *testHost, os, data *testDisk) {
-			os.reports("model=Boot")
-			h.hints(`{"model": "Boot"}`).writes("OS").has(full("ADDED", 480, "model=Boot"), data).refusesImage("which is gone")
+			os.reports("model=Boot").inBay(0)
+			h.hints(`{"model": "Boot"}`).writes("OS").has(full("ADDED", 480, "model=Boot").inBay(2), data).refusesImage("which is gone")
 		},
 		"a step recreates the volume": func(h *testHost, _, data *testDisk) {
 			h.writes("OS").record((*stake.Disks).Rearranged).has(full("VOLUME", 900), data).writes("VOLUME")
@@ -121,7 +137,25 @@ func TestAReinstallationFindsItsDiskOrAnEmptyOne(t *testing.T) { // D3
 func TestAReinstallationWithoutARecord(t *testing.T) { // D3
 	onHosts(t, map[string]func(*testHost, *testDisk, *testDisk){
 		"an adopted system lies on the larger disk": func(h *testHost, _, data *testDisk) {
-			h.has(data, system("OS", 960)).adopted().writes("OS")
+			h.has(data, system("OS", 960)).adopted().refusesImage("root_device").hints(`{"serial": "OS"}`).writes("OS")
+		},
+		"a new root disk beside data with an old boot partition": func(h *testHost, _, _ *testDisk) {
+			h.has(blank("SPARE", 480), system("DATA", 2000)).adopted().writes("SPARE")
+		},
+		"a larger disk has an old system": func(h *testHost, _, _ *testDisk) {
+			h.has(system("OLD", 466), system("OS", 447)).inspected().adopted().writes("OS")
+		},
+		"a new boot volume of a SAN": func(h *testHost, _, data *testDisk) {
+			h.has(blank("LUN", 100, "tran=fc"), data).adopted().writes("LUN")
+		},
+		"the names flip after an undeploy": func(h *testHost, _, data *testDisk) {
+			h.has(data, system("OS", 480)).adopted().undeployed().hints(firstName).writes("OS")
+		},
+		"the root disk was dead at the inspection": func(h *testHost, os, data *testDisk) {
+			h.has(data).inspected().adopted().has(os, data).writes("OS")
+		},
+		"a small, empty disk is added to an inspected system": func(h *testHost, os, _ *testDisk) {
+			h.has(system("SYSTEM", 960)).inspected().adopted().has(os, h.disks[0]).writes("SYSTEM")
 		},
 		"an adopted system has no boot partition, and its data no header": func(h *testHost, _, _ *testDisk) {
 			h.has(full("OS", 480), blank("RAW", 960)).inspected().adopted().writes("OS")
@@ -152,16 +186,14 @@ func TestAReinstallationWithoutARecord(t *testing.T) { // D3
 		"an adopted system is mirrored": func(h *testHost, _, data *testDisk) {
 			h.has(system("OS", 480), system("COPY", 480), data).adopted().writes("OS")
 		},
-		"0.5.0, no inventory, and two disks look empty": func(h *testHost, _, _ *testDisk) {
-			raw := blank("RAW", 800)
-			h.writes("OS").fromRelease("0.5.0").has(blank("LARGE", 2000), raw).refusesImage("which is gone")
-			h.has(blank("SPARE", 480), raw).writes("SPARE")
+		"0.5.0, no inventory, and two disks look empty": func(h *testHost, _, data *testDisk) {
+			h.hints(firstName).writes("OS").fromRelease("0.5.0").has(data, blank("RAW", 800), blank("SPARE", 480)).writes("SPARE")
 		},
 		"an empty volume of a SAN is no spare": func(h *testHost, _, data *testDisk) {
 			h.has(data, blank("LUN", 960, "tran=fc")).adopted().refusesImage("which disk has the system")
 		},
 		"no adopted disk shows a system": func(h *testHost, _, data *testDisk) {
-			h.has(data, full("OS", 960)).inspected().adopted().refusesImage("which disk has the system")
+			h.has(data, full("OS", 480)).adopted().refusesImage("which disk has the system").inspected().writes("OS")
 		},
 		"0.4.0, one disk and an entry that matches none": func(h *testHost, os, _ *testDisk) {
 			h.noLogs = true
@@ -294,6 +326,20 @@ func TestAProtectionStaysWithItsDisk(t *testing.T) { // D2
 		"the entry is removed": func(h *testHost, _, _ *testDisk) {
 			h.skips(secondName).erases("OS").skips("").erases("OS", "DATA")
 		},
+		"it has left, and is replaced later": func(h *testHost, os, _ *testDisk) {
+			h.skips(`{"serial": "DATA"}`).writes("OS").has(os).erases("OS")
+			h.has(os, full("NEW", 800)).refusesErasure("matches no disk").inspected().refusesErasure("matches no disk")
+		},
+		"only one of two disks without serial numbers is left": func(h *testHost, _, _ *testDisk) {
+			twin := full("TWIN", 480, "serial=")
+			h.has(blank("OS", 480, "serial="), twin).skips(secondName).writes("OS").has(twin).refusesErasure("skip_block_devices")
+		},
+		"a size matches nothing": func(h *testHost, _, _ *testDisk) {
+			h.skips(`{"size": 801}`).refusesErasure("needs a comparison")
+			_, err := h.skips(`{"size": "> 3000"}`).bind("erase_devices")
+			require.ErrorContains(h.t, err, "deploy.allow_unmatched_skip_block_devices")
+			require.NotContains(h.t, err.Error(), "needs a comparison")
+		},
 	})
 }
 
@@ -380,6 +426,11 @@ func TestOnlyAStopThatNoRepairEndsRefusesTheRequest(t *testing.T) { // D3
 		},
 		"the root disk is protected": func(h *testHost, _, _ *testDisk) {
 			require.Len(h.t, problems(h.writes("OS").skips(firstName)), 1)
+		},
+		"an unmatched entry, and a software array": func(h *testHost, _, _ *testDisk) {
+			h.RaidConfig = map[string]any{"logical_disks": []any{map[string]any{"controller": "software"}}}
+			require.Len(h.t, problems(h.inspected().adopted().skips(`{"model": "IDSDM"}`)), 1)
+			h.refusesImage("matches no disk")
 		},
 		"the root disk was missing": func(h *testHost, _, data *testDisk) {
 			require.Empty(h.t, problems(h.skips(secondName).writes("OS").has(data).refusesImage("which is gone")))

@@ -169,10 +169,23 @@ func (h *testHost) writes(label string) *testHost {
 			d.shows = rootdevice.Bootable
 		}
 	}
+	return h.noteWritten(root).listed(func(d *stake.Disks) { d.Installed(rootdevice.Name(root)) }).in(node.Active)
+}
+
+// noteWritten stores the root disk in the form of 0.5.0.
+func (h *testHost) noteWritten(root map[string]any) *testHost {
 	all := rootdevice.AgentDisks(h.listing())
 	written := node.WrittenDisk{Identity: rootdevice.Identity(root, all), Hints: rootdevice.HintsFor(root, all)}
 	h.DriverInternalInfo = map[string]any{node.DeployedKey: written.AddTo(nil, h.Node)}
-	return h.listed(func(d *stake.Disks) { d.Installed(rootdevice.Name(root)) }).in(node.Active)
+	return h
+}
+
+// undeployed ends the instance without a cleaning.
+func (h *testHost) undeployed() *testHost {
+	h.in(node.Deleting).record(func(*stake.Disks) {})
+	h.DriverInternalInfo = nil
+	h.Machine.HadTenant = h.KnownDisks() == ""
+	return h.in(node.Available)
 }
 
 // erases wants a cleaning to erase these disks, and no others.

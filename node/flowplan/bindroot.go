@@ -14,18 +14,19 @@ import (
 const nameTheRoot = `Name the disk that may be overwritten, as in {"serial": "..."}, in instance_info.root_device or ` +
 	`properties.root_device (in Metal3, rootDeviceHints.serialNumber)`
 
-const fitADisk = "Fit an empty disk, or choose another. " + nameTheRoot
+const fitADisk = "Replace a failed root disk by an empty one, or choose a disk. " + nameTheRoot
 
-const lostSystem = "the image would go to %s, which holds data. No disk has a system that can boot, so the root disk may have failed"
+const allowTheEntry = "If that disk is meant to be absent, set driver_info." + node.AllowUnmatchedSkips +
+	" to true, or for all nodes the setting deploy." + node.AllowUnmatchedSkips
 
-const correctTheEntry = ". Or correct the entry, or set driver_info." + node.AllowUnmatchedSkips +
-	" to true if that disk is meant to be absent"
+const correctTheEntry = ". Or correct the entry. " + allowTheEntry
 
 // rootStops word the reasons. Each takes the label of a disk.
 var rootStops = map[stake.RootStop]string{
-	stake.RootProtected:     "the last image was written to %s, which properties." + rootdevice.SkipKey + " protects",
-	stake.RootGone:          "the root disk was %s, which is gone, and no new, empty disk fits the hints",
-	stake.RootHasData:       "the image would go to %s, which may hold data, and it is not recorded which disk has the system",
+	stake.RootProtected: "the last image was written to %s, which properties." + rootdevice.SkipKey + " protects",
+	stake.RootGone:      "the root disk was %s, which is gone, and no new, empty disk fits the hints",
+	stake.RootHasData: "the image would go to %s, which may hold data. " +
+		"It is not recorded which disk has the system, and the root disk may have failed",
 	stake.RootHintsOutdated: "the root device hints name %s, which is gone",
 	stake.RootInDoubt:       "the name in the hints has passed from another disk to %s, which may hold data",
 }
@@ -42,12 +43,10 @@ func (b *binder) bindRoot() error {
 	}
 	root := b.disks.Root(look)
 	switch {
-	case root.Stop == stake.RootGone:
-		return b.stop(fitADisk, rootStops[root.Stop], root.Disk.Label())
+	case root.Stop == stake.RootGone, root.Stop == stake.RootHasData:
+		return node.NoRootDiskError{Err: b.stop(fitADisk, rootStops[root.Stop], root.Disk.Label())}
 	case root.Stop != 0:
 		return b.stop(nameTheRoot, rootStops[root.Stop], root.Disk.Label())
-	case root.Unproven && b.disks.LostSystem(root.Disk, look()):
-		return b.stop(fitADisk, lostSystem, root.Disk.Label())
 	case root.Guessed && len(b.skip.Unmatched) > 0 && !b.listing.AllowUnmatched:
 		return b.stop(nameTheRoot+correctTheEntry, "%s", unmatchedEntry(b.skip))
 	case root.Disk == nil:

@@ -24,7 +24,7 @@ type DiskForecast struct {
 type RootForecast struct {
 	Disk     map[string]any // one of DiskForecast.Listed
 	Recorded bool           // it is the disk of the last image; without Disk, no listing is stored that has it
-	Guessed  bool           // an entry of the skip list that matches nothing will stop the image
+	Guessed  bool           // an entry of the skip list that matches nothing will stop the image; with Looks, it may
 	Looks    bool           // the choice depends on what the agent finds on the disks
 	Gone     bool           // the intended disk was missing
 
@@ -44,7 +44,7 @@ func ForecastDisks(n *node.Node, inventory []any) *DiskForecast {
 	}
 
 	properties, _ := f.disks.Properties() // the missing disk may be back
-	f.Skip = rootdevice.Protect(properties, f.Listed)
+	f.Skip = rootdevice.Protect(properties, f.Listed, f.disks.Departed()...)
 	if slices.ContainsFunc(f.disks.Awaited(), func(disk *stake.Disk) bool { return disk.Pins != "" }) {
 		f.Skip.Unmatched = nil // likewise
 	}
@@ -60,7 +60,7 @@ func (f *DiskForecast) Missing() int { return len(f.disks.Awaited()) }
 // Returned reports whether a listed disk has missed its cleaning, which stops the image of a new tenant.
 func (f *DiskForecast) Returned() bool { return returned(f.n, f.disks) != nil }
 
-// MayMistakeRoot reports whether a rebuild could take a data disk for a root disk that has died.
+// MayMistakeRoot reports whether a deployment could take a data disk for a root disk that has died.
 func (f *DiskForecast) MayMistakeRoot() bool { return f.disks.MayMistakeRoot() }
 
 // Erase lets later answers follow an erasure.
@@ -77,11 +77,11 @@ func (f *DiskForecast) Root() RootForecast {
 	gone := root.Stop == stake.RootGone || root.Stop == stake.RootHintsOutdated
 	switch {
 	case looks:
-		return RootForecast{Looks: true, Gone: gone}
+		return RootForecast{Looks: true, Gone: gone, Guessed: root.Guessed}
 	case root.Stop != 0:
 		return RootForecast{Gone: gone, stop: root}
 	case root.Disk == nil:
-		return RootForecast{}
+		return RootForecast{Guessed: root.Guessed}
 	default:
 		return RootForecast{Disk: root.Disk.Listed, Recorded: root.Disk.Content == node.DiskImage, Guessed: root.Guessed}
 	}

@@ -56,7 +56,7 @@ func (p *planner) checkRootAhead(f *Flow, forecast *DiskForecast) {
 	case root.stop.Stop == stake.RootProtected:
 		reason := fmt.Sprintf(rootStops[stake.RootProtected], root.stop.Disk.Label())
 		p.report(ProblemProtection, "", unprotected, reason+". Remove it from the list, or choose another. "+nameTheRoot)
-	case root.Looks && f.UnmatchedSkips && p.n.ProvisionState == node.Active:
+	case root.Guessed && f.UnmatchedSkips && p.n.ProvisionState == node.Active:
 		p.report(ProblemProtection, "", unprotected, unmatchedEntry(forecast.Skip)+". "+nameTheRoot+correctTheEntry)
 	}
 }
@@ -124,8 +124,8 @@ func (p *planner) checkProtection(f *Flow, skip rootdevice.Protection) {
 			disks += `. These sizes are rounded and the agent's are not, so a size needs a comparison such as ">= 400"`
 		}
 		p.report(ProblemProtection, "", unprotected, fmt.Sprintf("%.400s of properties.%s matches no disk that the agent has listed: it has %s. "+
-			"Correct the entry, best by a serial number, or inspect the node if its disks have changed. If that disk is meant to be absent, set driver_info.%s to true",
-			strings.Join(skip.Unmatched, " and "), rootdevice.SkipKey, disks, node.AllowUnmatchedSkips))
+			"Correct the entry, best by a serial number, or inspect the node if its disks have changed. %s",
+			strings.Join(skip.Unmatched, " and "), rootdevice.SkipKey, disks, allowTheEntry))
 	}
 	if disk := skip.NamedAsRoot(p.n.Properties, p.n.InstanceInfo); disk != nil && f.Does(node.WritesRootDisk) {
 		p.report(ProblemProtection, "", unprotected, fmt.Sprintf("the root_device hints name %s, which properties.%s protects. "+

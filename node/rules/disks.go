@@ -22,6 +22,7 @@ func (s *step) storeDisks(disks *stake.Disks) {
 	}
 	known := s.n.Machine.Copy()
 	known.Disks = record
+	known.HadTenant = false
 	s.n.Machine = &known
 }
 
@@ -47,6 +48,9 @@ func (s *step) learnDisks(m node.Done) {
 	if m.TakenDisk != nil {
 		s.setTakenDisk(m.TakenDisk)
 	}
+	if m.NoRootDisk && s.wouldBeScheduledAgain() {
+		s.n.AddHold(node.Hold{Kind: node.HoldStep, Reason: "No disk can take an image: " + m.Err})
+	}
 	if m.Learned == nil || m.Learned.Disks == nil {
 		return
 	}
@@ -64,6 +68,13 @@ func (s *step) learnDisks(m node.Done) {
 		s.noteDisks("The agent has not found %s, so that was not erased, and may still hold data.", disks.Erased(), true)
 	}
 	s.storeDisks(disks)
+}
+
+// wouldBeScheduledAgain reports whether an undeploy would offer the node to the next instance with the same disks and
+// hints. Metal3 gives hints with each instance, which its user can correct.
+func (s *step) wouldBeScheduledAgain() bool {
+	scheduled := s.n.InstanceUUID != "" && !stake.Reinstalls(s.n)
+	return scheduled && !s.env.Policy.AutoCleans(s.n) && !rootdevice.HasHints(nil, s.n.InstanceInfo)
 }
 
 // noteDisks adds a line about some disks to the history, if there are any.
@@ -112,6 +123,12 @@ func (s *step) keepDisks() {
 	adopted := begins && old.ProvisionState == node.Adopting
 	if installer || adopted {
 		s.changeDisks(func(disks *stake.Disks) { disks.Installed("") })
+	}
+
+	leaves := old.Deployed() && !n.Deployed()
+	if leaves && n.KnownDisks() == "" && s.env.Facts.RemembersTenants {
+		n.Machine = new(n.Machine.Copy())
+		n.Machine.HadTenant = true
 	}
 
 	doubted := n.Unread || old.Unread || n.Suspect

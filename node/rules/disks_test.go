@@ -88,3 +88,28 @@ func TestTheHistoryNamesADiskThatLosesItsProtection(t *testing.T) { // D2
 	require.Empty(t, protect(map[string]any{"name": "/dev/sda"}, unknown), "another entry protects the same disk")
 	require.Regexp(t, `no longer protects /dev/sda.*serial A.*; what matches {"serial":"B"}`, protect())
 }
+
+func TestAnUndeployRemembersItsTenantOnceAllConductorsCan(t *testing.T) { // D3
+	for _, allowed := range []bool{false, true} {
+		r := installed(t, node.Active)
+		r.env.Facts.RemembersTenants = allowed
+		r.send(node.SetProvision{Verb: "deleted"})
+		require.Equal(t, allowed, r.n.Machine.Copy().HadTenant)
+	}
+}
+
+func TestOnlyANodeThatWouldFailEveryInstanceLeavesThePool(t *testing.T) { // D3
+	held := func(change func(*node.Node)) bool {
+		s := withDisk(node.Deploying, node.DiskUsed)
+		s.n.InstanceUUID = "instance"
+		change(s.n)
+		s.learnDisks(node.Done{Err: "gone", NoRootDisk: true})
+		return s.n.Maintenance
+	}
+
+	require.True(t, held(func(*node.Node) {}))
+	require.False(t, held(func(n *node.Node) { n.InstanceUUID = "" }))
+	require.False(t, held(func(n *node.Node) { n.Reinstalls = true }))
+	require.False(t, held(func(n *node.Node) { n.AutomatedClean = new(true) }))
+	require.False(t, held(func(n *node.Node) { n.InstanceInfo = map[string]any{"root_device": map[string]any{"name": "/dev/sda"}} }))
+}

@@ -154,6 +154,7 @@ func (s *step) replace(seen node.Identity, standing node.Standing) {
 	known := &node.KnownMachine{
 		Identity: seen, Source: s.env.Facts.Drivers.SourceOf(s.n), Standing: standing,
 		Repaired: old.Repaired && s.n.Maintenance, Former: old.Former, Agent: old.Agent, Disks: old.Disks,
+		HadTenant: old.HadTenant,
 	}
 	if !old.IsEmpty() && !old.AwaitsProof() { // an unproven one may never have been the node's
 		known.Former = new(old.Identity)

@@ -134,7 +134,7 @@ func (d *disks) erase() {
 func (d *disks) writeRoot() {
 	if d.forecast.MayMistakeRoot() {
 		d.warn("It is not recorded which disk has the system. If that disk has failed, the image may go to a data disk. " +
-			"To be sure, name the root disk by its serial number in root_device.")
+			"The deployment may also stop in the ramdisk. To be sure, name the root disk by its serial number in root_device.")
 	}
 	if !d.DisksKnown {
 		return
@@ -153,7 +153,7 @@ func (d *disks) writeRoot() {
 		d.risk(func(k int) bool { return root.Looks && d.unprotected(k) },
 			"The root disk was missing when the agent last ran. Without it or a new, empty disk, the deployment will stop.")
 	case root.Looks:
-		d.risk(d.unprotected, "The record does not decide the root disk. The deployment will stop in the ramdisk unless "+
+		d.risk(d.unprotected, "The record does not decide the root disk. The deployment may stop in the ramdisk unless "+
 			"the agent finds the system or an empty disk. To be sure, name the disk by its serial number in root_device.")
 	case root.Stops():
 		d.ErasesUnknownDisks = true

@@ -4,6 +4,7 @@
 package loss
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -91,7 +92,7 @@ func causeOfHold(h node.Hold, n *node.Node, withReason bool) string {
 	case node.HoldPower:
 		return "its power sync has failed"
 	case node.HoldStep:
-		return "a step has failed (" + h.Fault + ")"
+		return "a step has failed (" + cmp.Or(h.Fault, "no root disk") + ")"
 	case node.HoldGuard:
 		return "its BMC has unfinished work"
 	case node.HoldSuspect:

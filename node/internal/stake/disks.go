@@ -130,7 +130,8 @@ func Reinstalls(n *node.Node) bool {
 }
 
 func hasTenant(n *node.Node) bool {
-	return Reinstalls(n) || n.KeepsDisks() || n.ProvisionState == node.Deleting
+	hasLeft := n.ProvisionState == node.Deleting || n.Machine.Copy().HadTenant
+	return Reinstalls(n) || n.KeepsDisks() || hasLeft
 }
 
 // Record returns what the node must store.

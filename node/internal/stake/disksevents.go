@@ -43,6 +43,7 @@ func (d *Disks) Erased() (missed []*Disk) {
 		case disk.Content == node.DiskImage && keepsInstance: // the next image belongs there
 		case disk.Pins != "" || disk.wasPinned:
 			disk.endImage()
+		case disk.Content == node.DiskImage && disk.OnUSB() && disk.present(): // it would be passed over as a stick
 		case inService && disk.present() && disk.Content == node.DiskAdded: // it stays new, since it may await the next image
 			disk.Marks &^= node.DiskMissed
 		case disk.present():

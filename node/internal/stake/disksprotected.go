@@ -128,6 +128,19 @@ func (d *Disks) follow(e skipEntry) (followed []any, _ error) {
 	return followed, nil
 }
 
+// Departed returns the entries that may match nothing: each has had a disk, and no new disk can have taken its place.
+func (d *Disks) Departed() (entries []any) {
+	replaced := slices.ContainsFunc(d.Present(), func(disk *Disk) bool {
+		return disk.Pins == "" && (disk.Has(node.DiskArrived) || disk.Content == node.DiskAdded)
+	})
+	for _, e := range d.entries {
+		if !replaced && slices.ContainsFunc(d.all, e.pinned) {
+			entries = append(entries, e.given)
+		}
+	}
+	return entries
+}
+
 // Unprotected names the disks that a node protects, and would not with other properties. Where the record has no disk
 // for an entry that goes, the entry stands for it.
 func Unprotected(n *node.Node, properties map[string]any) (lost []string) {

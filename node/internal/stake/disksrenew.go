@@ -171,6 +171,14 @@ func (d *Disks) admit(disk *Disk) {
 	}
 }
 
+// mayBeReplacedBy reports whether another disk has this one's slot or, where no slots are listed, its size.
+func (d *Disk) mayBeReplacedBy(other *Disk) bool {
+	if d.Path != "" && other.Path != "" {
+		return d.Path == other.Path
+	}
+	return d.Size == other.Size
+}
+
 // predecessor returns the missing disk whose place a new one takes; nil = there is none.
 func (d *Disks) predecessor(disk *Disk) *Disk {
 	if disk.IsArray() || disk.OnSAN() {
