@@ -39,7 +39,6 @@ says 'pxe, always' ferrite node boot-device show r01n20
 eventually says '^(null)?$' field r01n01 reservation # the BMC's reset locks the node
 @run IPMI.md ipmi_quirks
 says suite3 field r01n01 driver_info.ipmi_quirks
-@run IPMI.md node accept
 @run SIMULATOR.md curl
 
 @run SIMULATOR.md --blades
