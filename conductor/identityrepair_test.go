@@ -73,6 +73,9 @@ func TestANewBoardIsFlashedAtItsOldAddressOrWithAPort(t *testing.T) { // I4
 		r.add("stays", 0)
 		r.addPort("stays", "52:54:00:00:00:99")
 		r.bmcs.BMC(0).ReplaceBoard()
+		r.rounds(3)
+		r.sendTo("stays", 2) // a typing error that is corrected at once
+		r.sendTo("stays", 0)
 
 		r.add("moves", 1)
 		r.addPort("moves", r.bmcs.MAC(2))

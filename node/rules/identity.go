@@ -112,7 +112,7 @@ func (s *step) confirm(known node.KnownMachine, seen node.Identity) {
 	}
 	known.Drawn = seen.Drawn && known.Serial == ""
 	known.Readdressed, known.Other = false, nil
-	if !known.AwaitsProof() {
+	if !known.AwaitsProof() || !s.atNewAddress() {
 		known.Left = ""
 	}
 	known.Repaired = known.Repaired && s.n.Maintenance
