@@ -5,6 +5,7 @@ package conductor
 
 import (
 	"fmt"
+	"strconv"
 	"testing"
 	"time"
 
@@ -12,7 +13,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/node"
+	"ferrite/sim/agents"
 )
 
 // These tests show what counts as a repair, and what a board at a changed address has to prove.
@@ -152,5 +155,23 @@ func TestTheStopsOfRelease060AreJudgedAgain(t *testing.T) { // I3
 			require.Equal(r.t, c.staysStopped, now.OtherMachine() != nil, "%+v", c)
 			require.Equal(r.t, c.moved && !c.staysStopped, now.Machine.AwaitsProof(), "%+v", c)
 		}
+	})
+}
+
+func TestTheAgentProvesANewBoardAtAChangedAddress(t *testing.T) { // I4, D1
+	slow.Costly(t)
+	onDisks(t, map[string]func(flowRig, int){
+		"with the node's card and disk": func(r flowRig, i int) {
+			name := r.inspected(i, []agents.Drive{localDrive("sda", "OS", 480)})
+			address := r.bmcs.Addr(i + 1).Addr().String()
+			r.bmcs.BMC(i).ReplaceBoard()
+			r.bmcs.ExchangeAddresses(i, i+1)
+			r.set(name, "/driver_info/ipmi_address", strconv.Quote(address))
+			time.Sleep(5 * time.Minute)
+			r.want(200, "GET", "x/nodes/"+name+"/obstacles", "", "unproven_machine")
+
+			r.moveChanges(i, "provide", "available", []string{"OS"})
+			assert.NotContains(r.t, r.want(200, "GET", "x/nodes/"+name+"/obstacles", ""), "unproven_machine")
+		},
 	})
 }
