@@ -93,7 +93,7 @@ func TestANewBoardIsFlashedAtItsOldAddressOrWithAPort(t *testing.T) { // I4
 	})
 }
 
-func TestAStopAtAChangedAddressLetsTheBootDeviceThrough(t *testing.T) { // I4
+func TestAStopAtAChangedAddressLetsHarmlessRequestsThrough(t *testing.T) { // I4
 	onIdentityRig(t, 2, "ipmi redfish", func(r identityRig) {
 		const path = "nodes/m/management/boot_device"
 		r.add("m", 0)
@@ -103,8 +103,30 @@ func TestAStopAtAChangedAddressLetsTheBootDeviceThrough(t *testing.T) { // I4
 		for _, device := range []string{"pxe", "disk"} { // before and after the stop
 			r.want(204, "PUT", path, fmt.Sprintf(`{"boot_device":%q}`, device))
 			r.want(200, "GET", path, "", device)
-			r.power(409, "m", "power on", "The node is stopped")
+			r.power(409, "m", "power off", "The node is stopped")
 		}
+		r.power(202, "m", "power on")
+		r.move("m", "adopt", "", "active")
+	})
+}
+
+func TestAStrangerDoesNotProveItselfByAnInspection(t *testing.T) { // I4
+	onIdentityRig(t, 4, "redfish", func(r identityRig) {
+		r.bmcs.BMC(3).SetPower(true)
+		for i, name := range []string{"off", "running"} {
+			r.add(name, i)
+			r.set(name, "/inspect_interface", `"redfish"`)
+			r.sendTo(name, i+2)
+			r.rounds(3)
+
+			for range 2 {
+				r.move(name, "inspect", "", "manageable")
+				r.want(200, "GET", "nodes/"+name+"/ports", "", r.bmcs.MAC(i+2))
+			}
+			r.rounds(3)
+			r.ask(409, name, "clean", flashByBMC())
+		}
+		r.move("off", "clean", deleteVolumesByBMC, "clean failed", "has yet to show a port or a disk")
 	})
 }
 

@@ -137,6 +137,9 @@ func (k *KnownMachine) AwaitsProof() bool { return k != nil && k.Standing == Boa
 // AwaitsProofElsewhere reports whether that board is at a changed address, which may be mistyped (I4). k may be nil.
 func (k *KnownMachine) AwaitsProofElsewhere() bool { return k.AwaitsProof() && k.Left != "" }
 
+// AddressChanged reports whether an operator has given an address that has shown nothing of the node. k may be nil.
+func (k *KnownMachine) AddressChanged() bool { return k != nil && (k.Readdressed || k.Left != "") }
+
 // Copy returns a record that may be changed. k may be nil.
 func (k *KnownMachine) Copy() KnownMachine {
 	if k == nil {
@@ -148,7 +151,7 @@ func (k *KnownMachine) Copy() KnownMachine {
 // OtherMachine is a machine that answers in place of a node's own.
 type OtherMachine struct {
 	Identity
-	Tolerated bool   `json:",omitzero"` // it is at an address that an operator gave, so its boot device may be set (I4)
+	Tolerated bool   `json:",omitzero"` // it is at an address that an operator gave, so only work that could harm it waits (I4)
 	Taken     bool   `json:",omitzero"` // it is another node's
 	Holder    string `json:",omitzero"` // the UUID of that node
 	Note      string // what operators read: both machines, whose the other one is, and what to do
@@ -170,7 +173,7 @@ func (n *Node) OtherMachine() *OtherMachine {
 // WrongMachine reports whether the node is stopped, because its BMC's address leads to another machine (I3).
 func (n *Node) WrongMachine() bool { return n.OtherMachine() != nil }
 
-// Expected returns the machine that a read, a light or a boot device may reach (I4).
+// Expected returns the machine that the node's requests go to.
 func (k *KnownMachine) Expected() Identity {
 	if k.Other != nil && k.Other.Tolerated {
 		return k.Other.Identity

@@ -136,9 +136,7 @@ func (n *Node) NeedsAnswer() bool {
 
 // flashesElsewhere reports whether the current step writes firmware at a changed address that has yet to be proven (I4).
 func (n *Node) flashesElsewhere() bool {
-	known := n.Machine.Copy()
-	changed := known.Readdressed || known.Left != ""
-	return changed && n.Intent.hasStep() && n.Intent.Steps[0].Flashes()
+	return n.Machine.AddressChanged() && n.Intent.hasStep() && n.Intent.Steps[0].Flashes()
 }
 
 // WithMachineOf returns the record of some work with the verdict on its machine, which may have come since the work began. now is the
@@ -167,13 +165,13 @@ func (n *Node) ExpectedMachine(now *Node) Identity {
 		return *known.Former
 	}
 
-	// The gate may have passed this work before anybody knew of the other machine.
-	harmless := n.Intent == nil || slices.Contains(reachOtherMachine, n.Intent.Verb)
-	if harmless && !n.InFlow() {
-		return known.Expected()
+	// The gate has passed this work before anybody knew of the other machine, so the tolerance for a new address is not for it (I4).
+	unaware := n.OtherMachine() == nil
+	bySync := n.Intent != nil && n.Intent.Sync
+	interrupts := n.Intent.CutsPower() || n.Intent != nil && n.Intent.Verb == VerbNMI
+	needsOwn := n.InFlow() || bySync || interrupts
+	if unaware && needsOwn {
+		return known.Identity
 	}
-	return known.Identity
+	return known.Expected()
 }
-
-// reachOtherMachine are the operations that a stop lets through at an address that an operator gave (I4).
-var reachOtherMachine = []string{VerbBoot, VerbAttachMedia, VerbDetachMedia, VerbIdentify, VerbIndicator, VerbConsole}

@@ -67,9 +67,9 @@ func TestThePowerOfANewMachineIsNotCut(t *testing.T) { // I4
 	succeeds(t, "node set n0 bmc="+bmcs.Addr(2).Addr().String())
 	transcript("node inventory n0 --refresh")
 	require.Contains(t, succeeds(t, "node show n0"), "new machine")
-	succeeds(t, "node identify on n0")
+	succeeds(t, "node power on n0 --wait")
 
-	for _, verb := range []string{"on", "off", "reboot", "soft-off", "soft-reboot"} {
+	for _, verb := range []string{"off", "reboot", "soft-off", "soft-reboot"} {
 		assert.Regexp(t, `(?s)^1\n.*"SIM-2".*"SIM-0"`, transcript("node power "+verb+" n0 --wait"))
 	}
 	assert.True(t, bmcs.BMC(2).Power())

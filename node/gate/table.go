@@ -49,8 +49,8 @@ var table = []Row{
 	// So may the undoing of a VIF's change, which would otherwise fail and lock the node again and again.
 	{[]Kind{WrongMachine}, Own, anybody &^ (CleanUp | Accepted | Resumed), All &^ (Reads | Forgets)},
 	{[]Kind{WrongMachine}, Own, Accepted | Resumed, All &^ (Reads | Forgets | Binds)},
-	{[]Kind{NewMachine}, Own, anybody &^ CleanUp, Starts | interrupts | flows | Configures | Erases | Flashes | Examines},
-	{[]Kind{WrongMachine, NewMachine}, Own, CleanUp, Starts | Cuts},
+	{[]Kind{WrongMachine}, Own, CleanUp, Starts | Cuts},
+	{[]Kind{NewMachine}, Own, anybody, Cuts | MayCrash | Erases | Flashes},
 	{[]Kind{UnprovenMachine}, Own, Flow, Erases | Flashes}, // I5: only work that cannot bring the proof meets these two
 	{[]Kind{UnprovenMachine}, Own, Requests, FlashesAtOnce},
 

@@ -19,6 +19,9 @@ import (
 // restlessWithin is the time in which a second change of the GUID alone shows that the BMC makes it up.
 const restlessWithin = time.Hour
 
+// unrecordedEndpoint stands for an earlier address that 0.5.0 did not record. It equals no real one.
+const unrecordedEndpoint = "?"
+
 // onMachineSeen may come at any time, also during an operation: the driver waits for its commit before it goes on.
 func (s *step) onMachineSeen(m node.MachineSeen) (node.Decision, error) {
 	othersWork := s.n.Intent != nil || s.n.Paused != nil || s.n.ConsoleWanted // this write's claim would hide that it is lost (S3, N4)
@@ -143,9 +146,7 @@ func (s *step) standingAfter(why stake.Reason) node.Standing {
 
 // atNewAddress reports whether the node's own machine was last seen at another host or port.
 func (s *step) atNewAddress() bool {
-	known := s.n.Machine
-	changed := known.Readdressed || known.Left != ""
-	return changed && known.Left != s.env.Facts.Drivers.EndpointOf(s.n)
+	return s.n.Machine.AddressChanged() && s.n.Machine.Left != s.env.Facts.Drivers.EndpointOf(s.n)
 }
 
 // replace makes another board the node's own. The recorded power state is the old one's, so the first reading switches nothing off.
@@ -160,7 +161,7 @@ func (s *step) replace(seen node.Identity, standing node.Standing) {
 		known.Former = new(old.Identity)
 	}
 	if known.AwaitsProof() && s.atNewAddress() {
-		known.Left = cmp.Or(old.Left, "unknown") // 0.5.0 did not record it
+		known.Left = cmp.Or(old.Left, unrecordedEndpoint)
 	}
 	s.setMachine(known)
 	belief.BoardChanged(s.n)

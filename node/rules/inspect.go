@@ -89,7 +89,15 @@ func (s *step) acceptFindings(i *node.Intent) error {
 	for _, args := range f.Webhooks {
 		i.Steps = append(slices.Clone(i.Steps), node.StepSpec{Step: node.StepWebhook, Args: map[string]any{node.WebhookArgs: args}})
 	}
+
+	provisional, _ := s.n.DriverInternalInfo[node.PreCreatedPorts].([]any)
+	provisional = slices.Concat(provisional, f.Created)
 	s.n.DriverInternalInfo = node.Without(s.n.DriverInternalInfo, node.PreCreatedPorts)
+	unproven := s.n.WrongMachine() || s.n.Machine.AwaitsProofElsewhere()
+	if unproven && len(provisional) > 0 { // a stranger would otherwise prove itself by its own cards (I4)
+		s.n.DriverInternalInfo = node.With(s.n.DriverInternalInfo, node.PreCreatedPorts, provisional)
+	}
+
 	i.Inventoried, s.d.Findings = true, f
 	return nil
 }

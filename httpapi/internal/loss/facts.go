@@ -66,7 +66,7 @@ func (l *Loss) NoteMisspelledProtection(n *node.Node) {
 
 // noteNewMachine says that a request may reach another machine than the node's own (I4).
 func (l *Loss) noteNewMachine(n *node.Node) {
-	if n.Machine.AwaitsProofElsewhere() {
+	if other := n.OtherMachine(); n.Machine.AwaitsProofElsewhere() || other != nil && other.Tolerated {
 		const text = "The machine at the BMC's new address has shown nothing of the node. Check the address, or accept it."
 		l.Notices = append(l.Notices, Notice{Kind: NewMachine, Text: text})
 	}

@@ -172,12 +172,11 @@ func (b *bmcSighting) repair() Reason {
 	n := b.Node
 	idle := !mayBeWriting(n) && !hasBooted(n) // another BMC would show that nothing is written (S17)
 	off := b.Power == node.PowerOff
-	moved := b.known.Readdressed || b.known.Left != ""
 	heedsNotice := idle || off || n.InUse()
 	onlyNewGUID := b.known.Changes(b.Identity).Serial == "" && compare(b.Ports, b.Cards) != differs
 
 	switch {
-	case moved && !idle, off && lacksBootDevice(n):
+	case !idle && b.known.AddressChanged(), off && lacksBootDevice(n):
 		return ""
 	case n.ProvisionState == node.Enroll, n.ProvisionState == node.Verifying:
 		return NotVerified

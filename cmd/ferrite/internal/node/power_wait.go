@@ -4,10 +4,12 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
 	"ferrite/client"
+	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -16,12 +18,14 @@ import (
 // that two nodes share the machine.
 func waitPower(ctx context.Context, api *client.Client, name string, want node.PowerState) (*client.Node, error) {
 	n, err := api.WaitPower(ctx, name, want)
-	if err != nil || n.LastError == "" {
+	ended := errcode.Marked(err) == errcode.OperationFailed
+	hidden := ended && n != nil && n.PowerState == node.PowerUnknown // a stopped node shows no power state (I7)
+	if err != nil && !hidden || n.LastError == "" {
 		return n, err
 	}
-	last, err := api.Timeline(ctx, name, client.TimelineQuery{Kinds: []string{"operation"}, Limit: 1})
-	if err == nil && len(last) == 1 && !last[0].Failed {
+	last, readErr := api.Timeline(ctx, name, client.TimelineQuery{Kinds: []string{"operation"}, Limit: 1})
+	if readErr == nil && len(last) == 1 && !last[0].Failed {
 		return n, nil
 	}
-	return n, errors.New(n.LastError)
+	return n, cmp.Or(err, errors.New(n.LastError))
 }
