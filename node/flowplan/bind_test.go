@@ -145,6 +145,9 @@ func TestAReinstallationWithoutARecord(t *testing.T) { // D3
 		"a larger disk has an old system": func(h *testHost, _, _ *testDisk) {
 			h.has(system("OLD", 466), system("OS", 447)).inspected().adopted().writes("OS")
 		},
+		"an inspected system was copied to a disk that is listed last": func(h *testHost, _, data *testDisk) {
+			h.inspected().adopted().hints(`{"size": ">= 200"}`).has(data, system("COPY", 480)).writes("COPY")
+		},
 		"a new boot volume of a SAN": func(h *testHost, _, data *testDisk) {
 			h.has(blank("LUN", 100, "tran=fc"), data).adopted().writes("LUN")
 		},

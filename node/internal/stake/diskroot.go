@@ -73,6 +73,7 @@ func (c *rootChoice) byContent() Root {
 	open := disksWhere(c.fitting, c.isOpen)
 	systems, vacant := disksWhere(open, c.boots), disksWhere(open, c.vacant)
 	unrecorded := c.lost == nil
+	copied := firstDisk(systems, func(d *Disk) bool { return d.Content == node.DiskAdded && c.inLostPlace(d) })
 
 	switch {
 	case slices.Contains(vacant, c.choice): // row 4
@@ -83,6 +84,8 @@ func (c *rootChoice) byContent() Root {
 		return Root{Disk: systems[0]}
 	case unrecorded && len(systems) > 0: // row 5: it may be a data disk with an old boot partition
 		return Root{Disk: c.choice, Stop: RootHasData}
+	case c.image == nil && copied != nil: // row 5
+		return Root{Disk: copied}
 	case unrecorded && c.complete(): // row 5
 		return Root{Disk: c.choice, Guessed: true}
 	case len(vacant) > 0: // row 6
