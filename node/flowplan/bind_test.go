@@ -333,6 +333,11 @@ func TestAProtectionStaysWithItsDisk(t *testing.T) { // D2
 			h.skips(`{"serial": "DATA"}`).writes("OS").has(os).erases("OS")
 			h.has(os, full("NEW", 800)).refusesErasure("matches no disk").inspected().refusesErasure("matches no disk")
 		},
+		"its empty replacement gets no image": func(h *testHost, _, data *testDisk) {
+			netbooted := full("OS", 480)
+			h.has(netbooted, data).inspected().adopted().skips(`{"serial": "DATA"}`)
+			h.has(netbooted, blank("NEW", 800)).refusesImage("matches no disk")
+		},
 		"only one of two disks without serial numbers is left": func(h *testHost, _, _ *testDisk) {
 			twin := full("TWIN", 480, "serial=")
 			h.has(blank("OS", 480, "serial="), twin).skips(secondName).writes("OS").has(twin).refusesErasure("skip_block_devices")

@@ -29,7 +29,7 @@ type Root struct {
 	Disk *Disk // nil = the agent chooses an array, or reports that no disk fits
 	Stop RootStop
 
-	Guessed bool // only the agent's own rule speaks for the disk, which may hold data
+	Guessed bool // the disk may be one that an unmatched entry of the skip list is meant to protect
 }
 
 // Root chooses the disk for an image. look asks the agent what is on the disks. That is slow, so it is called only where
@@ -89,7 +89,8 @@ func (c *rootChoice) byContent() Root {
 	case unrecorded && c.complete(): // row 5
 		return Root{Disk: c.choice, Guessed: true}
 	case len(vacant) > 0: // row 6
-		return Root{Disk: preferDisks(vacant, c.inLostPlace)[0]}
+		disk := preferDisks(vacant, c.inLostPlace)[0]
+		return Root{Disk: disk, Guessed: c.replacesProtected(disk)}
 	case slices.Contains(open, c.choice) && c.resemblesRoot(): // row 7
 		return Root{Disk: c.choice, Guessed: !alone(c.fitting)}
 	case unrecorded: // row 8
@@ -97,6 +98,13 @@ func (c *rootChoice) byContent() Root {
 	default: // row 8
 		return Root{Disk: c.lost, Stop: RootGone}
 	}
+}
+
+// replacesProtected reports whether a disk has the place of a protected one that is gone.
+func (c *rootChoice) replacesProtected(d *Disk) bool {
+	return !c.inLostPlace(d) && slices.ContainsFunc(c.all, func(old *Disk) bool {
+		return old.missing() && old.Pins != "" && old.mayBeReplacedBy(d)
+	})
 }
 
 // isOpen reports whether rows 4 to 7 may take a disk. A stick or a volume of a storage system is no spare part.
