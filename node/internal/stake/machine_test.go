@@ -121,7 +121,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"exchanged between projects":        {own(ofProject("blue")), b, off, other(ofProject("red")), Taken},
 		"exchanged, with one GUID":          {own(), board(1, "B"), on, oneGUID, Taken},
 		"exchanged, with one serial":        {own(), board(2, "A"), on, sleds, Taken},
-		"exchanged, its GUID not recorded":  {own(), board(1, "B"), on, nodes(nodeAt("2", board(0, "B"), restless)), Taken},
+		"a restless neighbour's serial":     {own(), board(1, "B"), on, nodes(nodeAt("2", board(0, "B"), restless)), Own},
 		"exchanged, with a new serial":      {own(), board(2, "X"), off, other(), Taken},
 		"mistyped while all get one serial": {own(movedFrom("7")), board(2, "A"), off, nodes(nodeAt("1", b)), Taken},
 		"the same, with a moved card":       {own(movedFrom("7")), board(2, "A"), withPort, nodes(nodeAt("1", b)), Taken},

@@ -54,8 +54,7 @@ func (b *bmcSighting) keepsUniqueGUID() bool {
 	guid := node.Identity{GUID: b.was.GUID}
 	hasItToo := func(h *node.Node) bool {
 		secondNode := b.companions(b.Node, h) && !h.Machine.Conflicts(b.was)
-		mayBeUnrecorded := b.wasSentTo(h) || h.Machine.Restless
-		mayHaveGotIt := mayBeUnrecorded && h.Machine.Shares(b.is)
+		mayHaveGotIt := b.wasSentTo(h) && h.Machine.Shares(b.is)
 		return (h.Machine.Shares(guid) || mayHaveGotIt) && !secondNode
 	}
 	return guid.Shares(b.is) && !slices.ContainsFunc(b.Holders, hasItToo)
