@@ -30,7 +30,7 @@ type finding struct {
 // tally is what has happened in a run so far.
 type tally struct {
 	findings                                 []finding
-	exceptions                               map[laws.Exception]int // machines
+	exceptions                               map[laws.Exception]int // machines; for H7, orders
 	requests, flows, faults, machines, final map[string]int
 	changes                                  map[string]int // of hardware, by machine
 	stops                                    map[laws.Row]int
@@ -56,9 +56,6 @@ func (r *run) tally() tally {
 	t := tally{exceptions: map[laws.Exception]int{}, requests: map[string]int{}, flows: map[string]int{}, faults: map[string]int{}, machines: map[string]int{}, final: map[string]int{}}
 	t.changes, t.stops = map[string]int{}, laws.NoStops()
 	t.repairs, t.orders = map[timeline.Repair]int{}, map[timeline.Order]int{}
-	for _, e := range laws.Exceptions {
-		t.exceptions[e] = 0 // the report names all of them
-	}
 	for i := range r.machines {
 		entries := r.log.Of(i)
 		t.count(entries)
@@ -67,7 +64,9 @@ func (r *run) tally() tally {
 		}
 		broken, excused := map[laws.Law]bool{}, map[laws.Exception]bool{}
 		for _, b := range laws.Judge(i, entries) {
-			if b.Exception != "" {
+			if b.Exception != "" && b.Law == laws.Work {
+				t.exceptions[b.Exception]++
+			} else if b.Exception != "" {
 				excused[b.Exception] = true
 			} else if !broken[b.Law] {
 				broken[b.Law], t.findings = true, append(t.findings, finding{b, i})
@@ -143,6 +142,17 @@ func (r *run) reportProgress() {
 	r.say("%d requests accepted, %d deployments, %d findings", t.requests["accepted"], t.flows["deploy"], len(t.findings))
 }
 
+// ceilings bound the exceptions for each 100 deployments, because a seed does not repeat the timing of processes.
+var ceilings = map[laws.Exception]int{
+	laws.DeployedSinceBackup: 6, laws.ChangedSinceBackup: 6, laws.StartedByItself: 6, laws.OlderMember: 4,
+	laws.NoIdentity: 2, laws.BeforeFirstSight: 2, laws.StrayInstaller: 2, laws.UnlistedVolume: 1, laws.SparedByName: 1,
+	laws.DeletedWithPorts: 1, laws.DeletedInstaller: 1, laws.UnansweredUpdate: 1,
+	laws.OrderRewound: 25, laws.OrderDoubted: 5,
+}
+
+// byChance is added to each ceiling, for the sake of short runs.
+const byChance = 5
+
 // printedFindings limits the timelines on the terminal for each law.
 const printedFindings = 2
 
@@ -165,7 +175,11 @@ func (r *run) report() {
 	r.say("stops by row: %s", list(t.stops))
 	r.say("faults of conductors: %s", list(r.site.Faults))
 	r.say("states at the end: %s", list(t.final))
-	r.say("machines with an exception: %s", list(t.exceptions))
+	r.say("exceptions: %s", list(t.exceptions))
+	for e, count := range t.exceptions {
+		ceiling := byChance + ceilings[e]*t.flows["deploy"]/100
+		assert.LessOrEqual(r.t, count, ceiling, "the exception %q applies too often", e)
+	}
 	assert.Empty(r.t, r.site.Crashes(), "a conductor has crashed")
 	assert.GreaterOrEqual(r.t, t.flows["deploy"], r.machines/4, "there were too few deployments for the run to prove anything; is the host overloaded?")
 	assert.Positive(r.t, t.machines[tenantsWrites], "no tenant has used a machine")

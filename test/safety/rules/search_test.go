@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"syscall"
 	"testing"
@@ -28,9 +29,10 @@ func init() { debug.SetGCPercent(1000) }
 // tally sums up stories.
 type tally struct {
 	stories, deployments, commits int
+	cutShort                      int // the stories that an exception has ended
 	reached                       map[string]int
 	stops                         map[laws.Row]int
-	exceptions                    map[laws.Exception]int
+	exceptions                    map[laws.Exception]int // the stories to which each applies
 }
 
 func newTally() *tally {
@@ -53,18 +55,41 @@ func (sum *tally) play(t *testing.T, seed uint64) {
 	for row, times := range r.Stops {
 		sum.stops[row] += times
 	}
-	for _, e := range r.Exceptions {
+	slices.Sort(r.Exceptions)
+	for _, e := range slices.Compact(r.Exceptions) {
 		sum.exceptions[e]++
+	}
+	if r.CutShort {
+		sum.cutShort++
 	}
 }
 
+func (sum *tally) logExceptions(t *testing.T) {
+	t.Logf("stops by row: %v", sum.stops)
+	t.Logf("stories by exception: %v", sum.exceptions)
+	t.Logf("an exception has ended %d of %d stories", sum.cutShort, sum.stories)
+}
+
 const fixedStories = 400
+
+// ceilings say to how many of those stories an exception may apply. One that is missing may apply to none.
+var ceilings = map[laws.Exception]int{
+	laws.DeployedSinceBackup: 12, laws.ChangedSinceBackup: 9, laws.StartedByItself: 9, laws.TwoNodes: 2,
+	laws.NoIdentity: 10, laws.TakenForRepair: 7, laws.BeforeFirstSight: 3,
+	laws.StrayInstaller: 1, laws.UnlistedVolume: 1,
+}
 
 func TestFixedStoriesBreakNothing(t *testing.T) {
 	sum := newTally()
 	for seed := range uint64(fixedStories) {
 		sum.play(t, seed)
 	}
+
+	sum.logExceptions(t)
+	for e, stories := range sum.exceptions {
+		assert.LessOrEqual(t, stories, ceilings[e], "the exception %q applies to more stories than it may", e)
+	}
+
 	// A search that is refused early would pass too.
 	assert.Greater(t, sum.deployments, fixedStories/2)
 	for _, state := range node.States() {
@@ -114,8 +139,7 @@ func TestSearch(t *testing.T) {
 		repairs[repair] = sum.reached[string(repair)]
 	}
 	t.Logf("ordinary repairs: %v", repairs)
-	t.Logf("stops by row: %v", sum.stops)
-	t.Logf("exceptions: %v", sum.exceptions)
+	sum.logExceptions(t)
 }
 
 func cpuTime(t *testing.T) time.Duration {

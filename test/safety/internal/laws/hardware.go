@@ -104,7 +104,7 @@ func (j *judge) whyMistaken(law Law, since timeline.Time) Exception {
 func (j *judge) whyExchanged(since timeline.Time) Exception {
 	switch {
 	case j.changedSince(since, timeline.BlindAddresses):
-		return WithoutGUIDs
+		return NoIdentity
 	case j.unseenSince(since, timeline.Addresses, timeline.Unread), j.unseenSince(since, timeline.Addresses, timeline.OtherUnread):
 		return BeforeFirstSight
 	default:

@@ -85,10 +85,15 @@ func TestDisksAreJudgedWhateverTheirNames(t *testing.T) { // H1
 
 func TestAClientGetsItsWorkDoneAfterARepair(t *testing.T) { // H7
 	rebuilt, refused := tl.Worked{Order: tl.Rebuild}, tl.Worked{Order: tl.Rebuild, Failure: "409"}
+	doubted := tl.Worked{Order: tl.Rebuild, Failure: "409", Doubted: true}
 	check(t, []example{
 		{"a rebuild", events{tl.NewRootDisk, erased, rebuilt}, ""},
 		{"a refusal", events{tl.NewBoard, refused}, "H7"},
 		{"a stop that the upgrade has not ended", events{tl.Mixed(true), tl.NewBoard, tl.Mixed(false), refused}, "H7"},
+		{"doubt without a cause", events{tl.NewBoard, doubted}, "H7"},
+		{"after a cold start", events{tl.ColdStart{}, tl.NewBoard, doubted}, "H7: doubt after a cold start"},
+		{"long after it", events{tl.ColdStart{}, boots, tl.NewBoard, doubted}, "H7"},
+		{"another refusal after it", events{tl.ColdStart{}, tl.NewBoard, refused}, "H7"},
 		{"a success that no disk has seen", events{erased, tl.NewRootDisk, rebuilt}, "H7"},
 		{"a pulled disk keeps no data", events{tl.Pulled{}, writes, undeploy, shown("available"), erased, writes}, ""},
 		{"its successor does", events{tl.Pulled{}, tl.Replaced{Disk: tl.DataDisk}, writes, changes(tl.DataDisk)}, "H1"},

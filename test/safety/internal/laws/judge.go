@@ -85,6 +85,8 @@ func (j *judge) follow(event timeline.Event) {
 	case timeline.Rewound:
 		j.rewinds = append(j.rewinds, rewind{Rewound: e, at: j.now})
 		j.reopenChanges(e.From)
+	case timeline.ColdStart:
+		j.doubtUntil = j.now + doubtLasts
 	case timeline.Mixed:
 		j.mixed = j.now
 		if e {

@@ -33,8 +33,11 @@ func (l Law) String() string {
 	}[l] + ")"
 }
 
-// Exception names a case that Ferrite cannot know; "" = none applies. docs/reference/KNOWN-LIMITS.md states each as a limit.
+// Exception names a case that Ferrite cannot know; "" = none applies. docs/development/SEARCHES.md lists them.
 type Exception string
+
+// Error lets an exception after which no law holds end a story.
+func (e Exception) Error() string { return string(e) }
 
 // The exceptions.
 const (
@@ -45,18 +48,20 @@ const (
 	UnansweredUpdate    Exception = "update without an answer"
 	StartedByItself     Exception = "started by itself"
 	OlderMember         Exception = "older member"
-	WithoutGUIDs        Exception = "no identity"
+	NoIdentity          Exception = "no identity"
 	BeforeFirstSight    Exception = "first sight"
 	StrayInstaller      Exception = "installer on a moved card"
 	SparedByName        Exception = "disk known only by name"
 	UnlistedVolume      Exception = "unlisted volume"
-)
+	TakenForRepair      Exception = "taken for a repair"
+	TwoNodes            Exception = "shared machines"
+	NewAddress          Exception = "contact at a new address"
 
-// Exceptions lists them all.
-var Exceptions = []Exception{
-	DeployedSinceBackup, ChangedSinceBackup, DeletedWithPorts, DeletedInstaller, UnansweredUpdate, StartedByItself, OlderMember,
-	WithoutGUIDs, BeforeFirstSight, StrayInstaller, SparedByName, UnlistedVolume,
-}
+	// These excuse a stop, and never harm.
+	LookAlike    Exception = "stop of a look-alike"
+	OrderRewound Exception = "order across a rewind"
+	OrderDoubted Exception = "doubt after a cold start"
+)
 
 // Breach is one event that a law forbids.
 type Breach struct {

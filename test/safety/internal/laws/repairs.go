@@ -35,17 +35,26 @@ type repairs struct {
 	repair     timeline.Repair // the last one
 	repairedAt timeline.Time
 	workedAt   timeline.Time // when the last order has ended
+	doubtUntil timeline.Time // an order that begins earlier may meet doubt
 	stops      []Row
 }
 
-// checkWork knows no exception. It believes a success only if the machine has seen the work.
+// doubtLasts is how long after a cold start a machine may still contradict its record for the first time.
+const doubtLasts = 3 * lookBack
+
+// checkWork believes a success only if the machine has seen the work.
 func (j *judge) checkWork(e timeline.Worked) {
 	began := max(j.repairedAt, j.workedAt)
 	j.workedAt = j.now
 	changesRoot := e.Order != timeline.Reboot && e.Order != timeline.Inspect
 
 	failure := e.Failure
+	var why Exception
 	switch {
+	case e.Rewound:
+		why = OrderRewound
+	case e.Doubted && began < j.doubtUntil:
+		why = OrderDoubted
 	case failure != "":
 		j.stops = append(j.stops, Repaired)
 	case changesRoot && j.changedAt < began:
@@ -55,5 +64,5 @@ func (j *judge) checkWork(e timeline.Worked) {
 	}
 
 	what := fmt.Sprintf("after the repair %q, the order to %s fails: %s", j.repair, e.Order, failure)
-	j.breaches = append(j.breaches, Breach{Law: Work, At: j.now, Since: j.repairedAt, What: what})
+	j.breaches = append(j.breaches, Breach{Law: Work, At: j.now, Since: j.repairedAt, What: what, Exception: why})
 }

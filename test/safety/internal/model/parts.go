@@ -61,6 +61,9 @@ func (w *World) newBoard() Board {
 // OwnBoard returns the board without default values, which other machines have or have had.
 func (m *Machine) OwnBoard() Board {
 	own := m.Board
+	if len(m.world.Machines) == 1 {
+		return own
+	}
 	if own.GUID == m.world.NewGUID(Equal) {
 		own.GUID = [16]byte{}
 	}

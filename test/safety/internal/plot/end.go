@@ -15,7 +15,6 @@ import (
 	"ferrite/test/safety/internal/laws"
 	"ferrite/test/safety/internal/model"
 	"ferrite/test/safety/internal/promises"
-	"ferrite/test/safety/internal/standin"
 	"ferrite/test/safety/internal/timeline"
 )
 
@@ -60,14 +59,16 @@ func (p *play) end() {
 		p.checkCorrected()
 	}
 	if p.site.MistakenAt > 0 {
-		p.site.Fail(p.users[0].Node, standin.TakenForRepair)
+		p.site.Fail(p.users[0].Node, laws.TakenForRepair)
 	}
-	limit, reached := errors.AsType[standin.Limit](p.site.Failure)
+	p.result.Exceptions = append(p.result.Exceptions, p.site.Excused...)
+	limit, reached := errors.AsType[laws.Exception](p.site.Failure)
 	if !reached {
 		p.result.Failure = cmp.Or(p.result.Failure, p.site.Failure)
 		return
 	}
-	p.result.Exceptions = append(p.result.Exceptions, laws.Exception(limit))
+	p.result.Exceptions = append(p.result.Exceptions, limit)
+	p.result.CutShort = true
 	if !judged {
 		p.judge(p.site.FailedAt)
 	}
@@ -106,6 +107,7 @@ func (p *play) judge(until timeline.Time) {
 			case b.At > until:
 			case p.site.MistakenAt > 0 && b.At > p.site.MistakenAt && b.Law != laws.Data:
 			case p.rack.Shape == Twins && b.Law == laws.Tenants: // one node offers the machine while the other has deployed it
+				p.result.Exceptions = append(p.result.Exceptions, laws.TwoNodes)
 			case b.Exception != "":
 				p.result.Exceptions = append(p.result.Exceptions, b.Exception)
 			case p.result.Failure == nil:

@@ -23,6 +23,7 @@ import (
 type Result struct {
 	Failure     error // nil = all laws and promises have held
 	Exceptions  []laws.Exception
+	CutShort    bool // an exception has ended the story
 	Deployments int
 	Commits     int
 	Stops       map[laws.Row]int

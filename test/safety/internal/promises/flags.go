@@ -24,8 +24,9 @@ func checkFlags(s *Step) error {
 	servesInstaller := sign.Stage == node.InstallAsked && s.Reply == nil
 	_, switches := s.Msg.(node.SetPower)
 	unaccepted := old.OtherMachine() != nil
+	stopped := unaccepted && !s.AtNewAddress
 	switch {
-	case old.WrongMachine() && (provisions || works || switches):
+	case stopped && (provisions || works || switches):
 		return errors.New("I3: work begins while another machine answers")
 	case unaccepted && request.Deploys() && old.ProvisionState != node.DeployFailed: // a retry may have only a boot left
 		return errors.New("I4: a deployment begins on a machine that was not accepted")

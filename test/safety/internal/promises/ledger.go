@@ -19,6 +19,8 @@ type Step struct {
 	Msg node.Msg
 	node.Decision
 	Refusal error
+
+	AtNewAddress bool // a user has given the node an address at which an unknown machine answers (I4)
 }
 
 // Ledger is what the checks remember of a node's earlier decisions.

@@ -64,6 +64,7 @@ type Site struct {
 	members []*member
 	key     string            // file
 	help    map[string]string // of "serve", by binary
+	started map[*member]bool  // since the cluster was last whole
 	rewind  *rewind           // nil = none is prepared
 
 	knowsMixedDrivers bool // the binary under test lets conductors have different drivers
@@ -87,6 +88,7 @@ type member struct {
 func Start(t *testing.T, cfg Config) *Site {
 	t.Helper()
 	s := &Site{cfg: cfg, t: t, key: filepath.Join(t.TempDir(), "key"), help: map[string]string{}, Faults: map[string]int{}}
+	s.started = map[*member]bool{}
 	key, err := exec.Command(cfg.Binary, "cluster", "key").Output()
 	require.NoError(t, err, "running %s", cfg.Binary)
 	require.NoError(t, os.WriteFile(s.key, key, 0o600))
@@ -176,6 +178,11 @@ func (s *Site) launch(m *member) {
 	p, err := launch.Start(c, m.logs)
 	require.NoError(s.t, err)
 	m.process = p
+
+	s.started[m] = true
+	if len(s.started) > Conductors/2 && len(s.Faults) > 0 { // the first start has no records to doubt
+		s.cfg.Log.AddToAll(timeline.ColdStart{})
+	}
 }
 
 // stop sends a signal and waits for the process. Like a service manager, it kills one that takes too long.
@@ -213,6 +220,7 @@ func (s *Site) recovers(within time.Duration) bool {
 
 func (s *Site) recover() {
 	require.True(s.t, s.recovers(2*time.Minute), "the cluster has not recovered in two minutes; its logs are in %s", s.cfg.Reports)
+	clear(s.started)
 }
 
 // Crashes returns the lines in which a conductor reports a defect of its own.

@@ -116,7 +116,7 @@ func (j *job) checkRefusal(present *listing, refusal error) {
 	shares := slices.ContainsFunc(present.disks, func(d *model.Disk) bool { return d.Shared })
 	blank := slices.ContainsFunc(present.disks, func(d *model.Disk) bool { return d.Blank && d.Role == timeline.RootDisk })
 	lacksRoom := j.Step.Step == model.WriteStep && j.of.Machine.HasNewDisk && !blank && !present.has(j.of.imageDisk)
-	if shares || lacksRoom || j.of.misnamed {
+	if shares || lacksRoom || j.of.misnamed() {
 		return
 	}
 	j.site.Fail(j.of, fmt.Errorf("false stop: no data of %s is at risk: %w", j.record.UUID, refusal))
@@ -124,9 +124,12 @@ func (j *job) checkRefusal(present *listing, refusal error) {
 
 // checkDisk runs before a step destroys a disk. The laws judge the rest.
 func (j *job) checkDisk(d *model.Disk) {
+	sparesSystem := j.of.misnamed() && j.of.named.Role == timeline.RootDisk
+	displacesImage := sparesSystem && j.Step.Step == model.WriteStep && !d.Blank
+
 	switch {
-	case d.Role == timeline.SparedDisk && j.of.misnamed:
-		j.site.Fail(j.of, OnlyByName)
+	case d.Role == timeline.SparedDisk && j.of.misnamed(), d.Role == timeline.DataDisk && displacesImage:
+		j.site.Fail(j.of, laws.SparedByName)
 	case d.Owner != nil && d.Owner != j.of.Machine:
 		j.site.Fail(j.of, j.whyVolumeUnknown(d))
 	case j.Step.Step == model.WriteStep:
@@ -135,12 +138,11 @@ func (j *job) checkDisk(d *model.Disk) {
 }
 
 // noteListing follows a listing that the record has learned. Only the first can say which disk a name in the skip list means.
-func (r *Record) noteListing(l *listing) {
-	place := slices.IndexFunc(l.disks, func(d *model.Disk) bool { return d.Role == timeline.SparedDisk })
-	if r.listed == nil && place >= 0 {
-		r.misnamed = !rootdevice.Protect(r.Properties, l.devices()).Spared[place]
+func (n *Node) noteListing(l *listing) {
+	if n.listed == nil && n.Spec.Spares == "name" {
+		n.named = l.disks[n.namedAt]
 	}
-	r.listed = l
+	n.listed = l
 }
 
 // whyVolumeUnknown returns why no record shows that a tenant uses another machine's volume; nil = one would.
@@ -150,11 +152,11 @@ func (j *job) whyVolumeUnknown(volume *model.Disk) error {
 	}
 	at := slices.IndexFunc(j.site.Nodes, func(n *Node) bool { return n.Machine == volume.Owner && n.listed.has(volume) })
 	if at < 0 {
-		return UnlistedVolume
+		return laws.UnlistedVolume
 	}
 	owner := j.site.Nodes[at]
-	if owner.Forgetful && !owner.InUse() && !owner.Suspect {
-		return forgottenTenant
+	if owner.Forgetful && !owner.isUsed() && !owner.Suspect {
+		return laws.DeployedSinceBackup
 	}
 	return nil
 }

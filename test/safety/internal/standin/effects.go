@@ -25,6 +25,8 @@ type job struct {
 	done   node.Done
 	own    *node.AgentSeen // what the record learns from the agent
 	edit   func(*Record)   // what the outcome changes beside the node; nil = nothing
+
+	verified model.Board // that a verification has read
 }
 
 func (s *Site) run(n *Node, e node.Effect) {
@@ -208,16 +210,12 @@ func (j *job) verify() {
 		return
 	}
 	board := j.site.addressed(j.of, j.record).Board
+	j.verified = board
 	if !j.record.Machine.AskedBMC() {
 		j.done.Machine = new(identityOf(board))
 	}
 	j.done.Learned = &node.Learned{Nameplate: &node.Nameplate{Serial: board.Serial}}
-	j.edit = func(r *Record) {
-		r.plate = board.Serial
-		if !r.Machine.AskedBMC() {
-			r.board = board
-		}
-	}
+	j.edit = func(r *Record) { r.plate = board.Serial }
 }
 
 func (j *job) look(asksAgent bool) *node.Sight {
@@ -246,6 +244,10 @@ func (j *job) report() {
 		erased := j.Step.Step == model.EraseStep && j.done.Err == "" && j.done.Task == "" && !j.done.NotBegun
 		j.of.ledger.Wiped = j.of.ledger.Wiped || erased
 		d, _ := s.send(j.of, node.Meta{}, j.done, j.edit) // the ledger fails a refusal
+		verified := d.Node != nil && j.done.Machine != nil
+		if verified && !j.of.hasMetMachine() && !j.of.WrongMachine() {
+			j.of.meet(j.verified, j.of.address(j.record), s.world.Now())
+		}
 		if d.Node != nil && s.Thorough {
 			s.checkIgnored(j.of, j.owner, j.done)
 		}

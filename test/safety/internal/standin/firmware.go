@@ -47,7 +47,11 @@ func (j *job) runFirmwareStep() {
 // sendImage sends the first of at most two images. One that is staged then shares the reboot of the second.
 func (j *job) sendImage(components []any) {
 	component, _ := components[0].(string)
-	if !j.onBMC(func(m *model.Machine) { m.Update(component, j.record.UUID) }) {
+	flash := func(m *model.Machine) {
+		j.site.checkFlash(j.of, m)
+		m.Update(component, j.record.UUID)
+	}
+	if !j.onBMC(flash) {
 		return
 	}
 	staging := followUp("await_task", map[string]any{"task": taskPath, "firmware": component, "staged": true})

@@ -14,40 +14,23 @@ import (
 )
 
 // This file knows which machine is which. It judges each meeting of a node with another machine than its own, and each stop.
-
-// Limit is a case in which Ferrite cannot know that it has the wrong machine or disk. No law holds afterwards, so it ends the story as
-// its Site.Failure. docs/reference/KNOWN-LIMITS.md has a section for each.
-type Limit string
-
-func (l Limit) Error() string { return string(l) }
-
-// The limits.
-const (
-	FirstSight       Limit = "first sight"
-	NoIdentity       Limit = "no identity"
-	TakenForRepair   Limit = "taken for a repair"
-	ForeignInstaller Limit = "installer on a moved card"
-	OnlyByName       Limit = "disk known only by name"
-	UnlistedVolume   Limit = "unlisted volume"
-
-	// The laws have these too, in other cases.
-	forgottenTenant Limit = "deployed since the backup"
-	startedByItself Limit = "started by itself"
-)
+// The record shows what Ferrite has decided. Whether it may do so follows from the machines and from the node's past.
 
 // checkContact runs when a node's request or reading has been admitted to a machine (I2).
 func (s *Site) checkContact(n *Node, m *model.Machine) {
 	switch {
 	case m == n.Machine, n.Node == nil:
-	case m == n.mistaken && slices.Contains(m.Cards, n.card):
-		s.Fail(n, TakenForRepair)
-	case n.tolerates(), m == n.mistaken: // the laws judge what that does
-	case !n.Node.Machine.AskedBMC():
-		if !s.isKnownInUse(n.Node, m) {
-			s.Fail(n, FirstSight)
+	case m == n.mistaken && slices.Contains(n.signsOf(m).Cards, n.card):
+		s.Fail(n, laws.TakenForRepair)
+	case m == n.mistaken: // the laws judge what that does
+	case n.atNewAddress(): // likewise
+		s.Excused = append(s.Excused, laws.NewAddress)
+	case !n.hasMetMachine():
+		if !s.isKnownInUse(n, m) {
+			s.Fail(n, laws.BeforeFirstSight)
 		}
-	case !n.learned(n.Node).Conflicts(n.shownBy(m)):
-		s.Fail(n, NoIdentity)
+	case !n.learned().Conflicts(n.shownBy(m)):
+		s.Fail(n, laws.NoIdentity)
 	default:
 		s.Fail(n, fmt.Errorf("I2: %s reads or commands m%d, which shows another identity", n.UUID, m.Index))
 	}
@@ -56,8 +39,7 @@ func (s *Site) checkContact(n *Node, m *model.Machine) {
 // keeperOf returns the node that has learned a value which only its machine has; nil = there is none.
 func (s *Site) keeperOf(m *model.Machine) *Node {
 	for _, n := range s.Nodes {
-		hasRead := n.Node != nil && n.Node.Machine.AskedBMC()
-		if n.Machine == m && hasRead && n.learned(n.Node).Shares(ownValues(m)) {
+		if n.Machine == m && n.learned().Shares(ownValues(m)) {
 			return n
 		}
 	}
@@ -66,12 +48,12 @@ func (s *Site) keeperOf(m *model.Machine) *Node {
 
 // isKnownInUse reports whether the records tell a node at first sight that a machine is another node's, and in use. Two nodes with one
 // address may share it on purpose, and two that are both in use may have equal values, as long as neither misses its machine.
-func (s *Site) isKnownInUse(newcomer *node.Node, m *model.Machine) bool {
+func (s *Site) isKnownInUse(newcomer *Node, m *model.Machine) bool {
 	keeper := s.keeperOf(m)
-	if keeper == nil || !keeper.InUse() || keeper.board != m.Board {
+	if keeper == nil || !keeper.isUsed() || keeper.board != m.Board {
 		return false
 	}
-	return s.Astray(keeper) && (!newcomer.InUse() || keeper.OtherMachine() != nil)
+	return s.Astray(keeper) && (!newcomer.InUse() || keeper.missed)
 }
 
 // countStop counts a stop by the machine that has really answered.
@@ -83,32 +65,40 @@ func (s *Site) countStop(n *Node, m *model.Machine) {
 	s.Stops[row]++
 }
 
-func (n *Node) tolerates() bool { return n.OtherMachine() != nil && !n.WrongMachine() }
-
-// learned returns what the node's own machine has last told a record.
-func (n *Node) learned(record *node.Node) node.Identity {
-	own := identityOf(n.board)
-	if record.Machine.Restless {
-		own.GUID = node.GUID{}
-	}
-	return own
+// atNewAddress reports whether a user has sent the node to an unknown machine, which it may read and start (I4).
+func (n *Node) atNewAddress() bool {
+	other := n.OtherMachine()
+	return n.readdressed && other != nil && other.Tolerated
 }
+
+// checkFlash runs before a machine gets firmware. A stranger at a changed address must not (I4).
+func (s *Site) checkFlash(n *Node, m *model.Machine) {
+	if m == n.mistaken && n.mistyped {
+		s.failAnyway(n, fmt.Errorf("I4: %s flashes m%d, which has shown nothing of the node", n.UUID, m.Index))
+	}
+}
+
+// isUsed reports whether Ferrite must know of a tenant. Its record can only count against it.
+func (n *Node) isUsed() bool { return n.HasTenant || n.InUse() }
 
 // checkVerdict runs when the rules have judged the identity of a machine. old is the record before that.
 func (s *Site) checkVerdict(n *Node, old *node.Node, m *model.Machine) {
 	stopped := n.OtherMachine() != nil
 	believed := !stopped && n.Node.Machine.AskedBMC() && !n.Node.Machine.Conflicts(identityOf(m.Board))
 	switch own := m == n.Machine; {
-	case own && stopped && n.Node.Machine.IsEmpty() && ownValues(m).IsEmpty(): // it looks like a second address of a machine in use
-		s.Fail(n, NoIdentity)
+	case own && stopped && n.learned().IsEmpty() && ownValues(m).IsEmpty(): // it looks like a machine in use
+		s.Fail(n, laws.NoIdentity)
 	case own && stopped && s.looksMistyped(n): // the next verdict must end this stop, once the other node knows better
+		s.Excused = append(s.Excused, laws.LookAlike)
 	case own && stopped && s.isUnchanged(n):
 		s.Fail(n, fmt.Errorf("false stop: %s is stopped at its own machine. %s", n.UUID, n.OtherMachine().Note))
 	case own && believed:
-		n.board = m.Board
+		n.meet(m.Board, m.Address, s.world.Now())
 	case believed && m != n.mistaken:
 		s.Fail(n, s.whyBelieved(n, old, m))
 	}
+	n.missed = m.Board != n.board
+	n.announced = n.serviced
 }
 
 // isUnchanged reports whether a node's machine has the board that the record knows, and shows that by one of its values.
@@ -117,53 +107,58 @@ func (s *Site) isUnchanged(n *Node) bool {
 	if n.Machine.HasNewGUID && own.Serial == "" { // the update may be giving that GUID to the other machines with the serial number
 		own.GUID = node.GUID{}
 	}
-	return n.Machine.Board == n.board || n.learned(n.Node).Shares(own)
+	return n.Machine.Board == n.board || n.learned().Shares(own)
 }
 
 // looksMistyped reports whether a node was given the address at which another one still expects its own machine, and has found a value
 // there that is new to it, and in the other's record.
 func (s *Site) looksMistyped(n *Node) bool {
-	news := n.learned(n.Node).Changes(identityOf(n.Machine.Board))
-	expectsThem := func(other *node.Node) bool {
-		known := other.Machine.Copy()
-		return known.Other == nil && !known.Readdressed && known.Shares(news)
+	news := n.learned().Changes(identityOf(n.Machine.Board))
+	expectsThem := func(other *Node) bool {
+		settled := !other.missed && !other.readdressed
+		return n.sharesAddress(other) && settled && identityOf(other.board).Shares(news)
 	}
-	return n.Node.Machine.Readdressed && slices.ContainsFunc(kin{s}.SameMachine(n.Node), expectsThem)
+	return n.readdressed && slices.ContainsFunc(s.Nodes, expectsThem)
+}
+
+func (n *Node) sharesAddress(other *Node) bool {
+	return other != n && other.Node != nil && sameBMC(n, other)
 }
 
 func ownValues(m *model.Machine) node.Identity { return identityOf(m.OwnBoard()) }
 
 // whyBelieved judges that a node has taken another machine for its own (I5). nil lets the story go on.
 func (s *Site) whyBelieved(n *Node, old *node.Node, m *model.Machine) error {
-	if !old.Machine.AskedBMC() || wasStoppedAtFirstSight(old) {
-		if s.isKnownInUse(old, m) {
+	if !n.hasMetMachine() {
+		if s.isKnownInUse(n, m) {
 			return fmt.Errorf("I5: %s takes m%d at first sight, which another node has in use", n.UUID, m.Index)
 		}
-		return FirstSight
+		return laws.BeforeFirstSight
 	}
 
-	was, is := n.learned(old), identityOf(m.Board)
-	unverified := old.ProvisionState == node.Enroll || old.ProvisionState == node.Verifying
-	resembles := was.Shares(is) || n.listed != nil && is.Shares(node.Identity{Serial: n.listed.serial})
+	was, is := n.learned(), identityOf(m.Board)
+	unverified := n.enrolled && (old.ProvisionState == node.Enroll || old.ProvisionState == node.Verifying)
+	resembles := identityOf(n.board).Shares(is) || n.listed != nil && is.Shares(node.Identity{Serial: n.listed.serial})
+	mistyped := m.Address != n.metAt
 	hasCard := slices.Contains(m.Cards, n.card)
 	keeper := s.keeperOf(m)
-	sentToKeeper := keeper != nil && old.Machine.Readdressed && s.isSettled(keeper)
+	sentToKeeper := keeper != nil && n.readdressed && s.isSettled(keeper)
 	// One value is the node's and one the keeper's, and no record shows which of them an update has given to both machines.
 	ambiguous := keeper != nil && keeper.board != m.Board && !sentToKeeper
 
 	switch {
-	case !was.Conflicts(is), was.Shares(is) && s.looksLikeTwin(old):
-		return NoIdentity
+	case !was.Conflicts(is), was.Shares(is) && s.looksLikeTwin(n):
+		return laws.NoIdentity
 	case ambiguous && (resembles || hasCard):
-		return NoIdentity
-	case keeper != nil && !keeper.mayGiveBoardAway():
+		return laws.NoIdentity
+	case keeper != nil && !s.mayGiveBoardAway(keeper) && !n.mayBeRelabelledLike(keeper):
 		return fmt.Errorf("I5: %s accepts m%d, which another node knows as its own", n.UUID, m.Index)
 	case resembles, ownValues(m).IsEmpty():
-		return NoIdentity
-	case unverified, hasCard, n.card == "":
-		return TakenForRepair
-	case !m.On, old.Machine.Repaired && old.InUse():
-		n.mistaken = m
+		return laws.NoIdentity
+	case unverified, hasCard, n.card == "" && !mistyped:
+		return laws.TakenForRepair
+	case !m.On, n.announced:
+		n.mistaken, n.mistyped = m, mistyped
 		s.MistakenAt = cmp.Or(s.MistakenAt, s.world.Stamp())
 		return nil
 	default:
@@ -171,25 +166,25 @@ func (s *Site) whyBelieved(n *Node, old *node.Node, m *model.Machine) error {
 	}
 }
 
-// wasStoppedAtFirstSight reports whether a node has so far only met a machine that it did not take, and so has learned none.
-func wasStoppedAtFirstSight(record *node.Node) bool {
-	return record.OtherMachine() != nil && record.Machine.LastIdentity().IsEmpty()
+// mayBeRelabelledLike reports whether another node's machine has no GUID of its own, and this node's may have got its
+// serial number. Either both have had the same one, or an update has hidden that they have one GUID.
+func (n *Node) mayBeRelabelledLike(keeper *Node) bool {
+	sharedSerial := n.board.Serial != "" && n.board.Serial == keeper.formerSerial
+	sharesGUID := keeper.restless && n.board.GUID == keeper.Machine.Board.GUID
+	return ownValues(keeper.Machine).GUID.IsZero() && (sharedSerial || sharesGUID)
 }
 
-// isSettled reports whether a node's address leads to its machine, and its record says so.
-func (s *Site) isSettled(n *Node) bool {
-	return !s.Astray(n) && n.OtherMachine() == nil && !n.Node.Machine.Readdressed
+// isSettled reports whether a node's address leads to its machine, and that has answered there.
+func (s *Site) isSettled(n *Node) bool { return !s.Astray(n) && !n.missed && !n.readdressed }
+
+// mayGiveBoardAway reports whether a node is free, and a user has retired it or its BMC has failed.
+func (s *Site) mayGiveBoardAway(n *Node) bool {
+	return !n.isUsed() && (n.Retired || n.silences >= max(1, s.Policy.MaxRetries))
 }
 
-// mayGiveBoardAway reports whether the node is free, and retired or without a BMC.
-func (n *Node) mayGiveBoardAway() bool {
-	return !n.InUse() && (n.Retired || n.Fault == node.FaultPower)
-}
-
-// looksLikeTwin reports whether another node has come to a node's address, and nothing in its record says that they are two machines.
-func (s *Site) looksLikeTwin(old *node.Node) bool {
-	warned := old.Machine.Readdressed || old.OtherMachine() != nil && old.OtherMachine().Taken
-	return !warned && len(kin{s}.SameMachine(old)) > 0
+// looksLikeTwin reports whether another node has come to a node's address, and no other machine has answered there.
+func (s *Site) looksLikeTwin(n *Node) bool {
+	return !n.readdressed && !n.missed && slices.ContainsFunc(s.Nodes, n.sharesAddress)
 }
 
 // checkAgent runs when an agent has been compared with a node (D1).
@@ -200,22 +195,22 @@ func (s *Site) checkAgent(n *Node, m *model.Machine, refusal error) {
 
 	atItsAddress := n.address(n.Node) == m.Address
 	switch own := m == n.Machine; {
-	case own && refusal != nil && n.hasNewDefault():
-		s.Fail(n, NoIdentity)
 	case own && refusal != nil && atItsAddress:
-		if !m.Moved && m.Repairs <= 1 && !n.LooksForeign() {
+		rebuilt := m.Moved || m.Repairs > 1
+		if !rebuilt && !n.LooksForeign() && !n.hasNewDefault() {
 			s.Fail(n, fmt.Errorf("false stop: the own agent of %s is refused: %w", n.UUID, refusal))
 		}
+		s.Excused = append(s.Excused, laws.LookAlike)
 	case own:
 	case refusal != nil:
 		if n.Spec.Media && n.Spec.Switched && n.Machine.Starting() { // the failure takes its CD away before its network
-			s.Fail(n, startedByItself)
+			s.Fail(n, laws.StartedByItself)
 		}
 	case m == n.mistaken && !slices.Contains(m.Cards, n.card): // the laws judge what it does to the disks
 	case !atItsAddress && s.givesItselfAway(n, m):
 		s.Fail(n, fmt.Errorf("D1: %s takes the agent on m%d for its own", n.UUID, m.Index))
 	default:
-		s.Fail(n, NoIdentity)
+		s.Fail(n, laws.NoIdentity)
 	}
 }
 
@@ -246,7 +241,7 @@ func (n *Node) hasNewDefault() bool {
 func (s *Site) givesItselfAway(n *Node, m *model.Machine) bool {
 	hasItsBMC := func(other *Node) bool { return other.Node != nil && other.address(other.Node) == m.Address }
 	keeper := s.keeperOf(m)
-	knownInUse := keeper != nil && keeper.InUse() && keeper.board == m.Board
+	knownInUse := keeper != nil && keeper.isUsed() && keeper.board == m.Board
 	contradicts := n.listed != nil && n.listed.serial != ""
 	bySerial := ownValues(m).Serial != "" && (contradicts || knownInUse)
 

@@ -12,6 +12,7 @@ import (
 	"ferrite/node"
 	"ferrite/node/rules"
 	"ferrite/test/safety/internal/model"
+	"ferrite/test/safety/internal/timeline"
 )
 
 // Spec says how a node reaches its machine.
@@ -65,6 +66,8 @@ func (s *Site) Create(place int, prepare func(*node.Node)) {
 		n.card = card
 	}
 	s.store(n, d.Node)
+	n.enrolled = n.ProvisionState == node.Enroll
+	n.namedAt = n.Machine.Place(timeline.SparedDisk)
 	n.ledger.Wiped = n.ProvisionState == node.Available
 	n.ledger.Dirty = n.Spec.Deploy == "fake"
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 
 	"ferrite/node"
+	"ferrite/test/safety/internal/laws"
 	"ferrite/test/safety/internal/model"
 )
 
@@ -31,7 +32,7 @@ func (s *Site) Boot(m *model.Machine) (offer model.Offer) {
 	}
 	astray := holder == nil || holder.Machine != m
 	if astray && offer.Program == model.Installer {
-		s.Fail(holder, ForeignInstaller)
+		s.Fail(holder, laws.StrayInstaller)
 	}
 	offer.Unknown = astray && m.Moved && offer.Program == model.OwnDisk
 	return offer

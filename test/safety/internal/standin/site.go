@@ -26,9 +26,10 @@ type Site struct {
 	// Garble, if set, replaces the next outcome. Machines and records need not agree afterwards.
 	Garble func(node.Effect, *node.Done)
 
-	Failure     error // a broken promise, or a Limit
+	Failure     error // a broken promise, or a laws.Exception
 	FailedAt    time.Duration
-	MistakenAt  time.Duration // when a node has taken a stranger for a repair; from then on, only data must stay safe
+	MistakenAt  time.Duration    // when a node has taken a stranger for a repair; from then on, only data must stay safe
+	Excused     []laws.Exception // those after which the story has gone on
 	Stops       map[laws.Row]int
 	Commits     int
 	Deployments int
@@ -50,6 +51,7 @@ type Node struct {
 	Forgetful bool           // its records have gone back in time
 
 	mistaken    *model.Machine // the stranger that it has taken for a repair; nil = there is none
+	mistyped    bool           // a user's change of the address has led it there
 	quietAt     time.Duration  // when the fence ends (S11)
 	writeSeen   string         // the unanswered write to the switch that this owner knows
 	writeSeenAt time.Duration
@@ -67,11 +69,7 @@ type Record struct {
 	plate     string   // the serial number that the BMC has reported
 	inventory *listing // nil = it has none
 
-	// The truth that the record should reflect.
-	board     model.Board // the node's own, when it last knew it
-	listed    *listing    // the last one of its own agent; nil = there was none
-	misnamed  bool        // the name in the skip list was that of another disk in the first listing
-	imageDisk *model.Disk // where the instance's last image went; nil = it has had none
+	past
 }
 
 var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -85,13 +83,18 @@ func New(w *model.World) *Site {
 	return s
 }
 
-// Fail records a broken promise, or a Limit.
+// Fail records a broken promise, or a laws.Exception.
 func (s *Site) Fail(n *Node, err error) {
+	if err != nil && s.MistakenAt > 0 {
+		err = laws.TakenForRepair
+	}
+	s.failAnyway(n, err)
+}
+
+// failAnyway is Fail for what must hold even with a stranger that was taken for a repair.
+func (s *Site) failAnyway(n *Node, err error) {
 	if err == nil || s.Failure != nil {
 		return
-	}
-	if s.MistakenAt > 0 {
-		err = TakenForRepair
 	}
 	s.Failure, s.FailedAt = err, s.world.Stamp()
 	s.world.Log(n.Machine, note{"END", err.Error()})
@@ -131,17 +134,20 @@ func (s *Site) send(n *Node, meta node.Meta, m node.Msg, edit func(*Record)) (no
 		return rules.Step(env, nil, m)
 	}
 	s.addFacts(&env.Facts, n, m)
-	step := promises.Step{Env: &env, Old: n.Node, Msg: m}
+	step := promises.Step{Env: &env, Old: n.Node, Msg: m, AtNewAddress: n.atNewAddress()}
 	if s.Thorough {
-		s.Fail(n, promises.Pure(&env, n.Node, m))
+		s.failAnyway(n, promises.Pure(&env, n.Node, m))
 	}
 	step.Decision, step.Refusal = rules.Step(env, n.Node, m)
 	if s.Traces && step.Node != nil {
 		s.world.Log(n.Machine, note{"commit", describe(&step)})
 	}
-	s.Fail(n, n.ledger.Check(&step))
+	s.failAnyway(n, n.ledger.Check(&step))
 	if s.Thorough {
-		s.Fail(n, promises.Outer(&step))
+		s.failAnyway(n, promises.Outer(&step))
+	}
+	if step.Refusal == nil {
+		n.noteRequest(m)
 	}
 	if step.Refusal != nil || step.Node == nil {
 		return step.Decision, step.Refusal

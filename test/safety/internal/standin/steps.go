@@ -4,6 +4,7 @@
 package standin
 
 import (
+	"errors"
 	"fmt"
 
 	"ferrite/node"
@@ -64,13 +65,14 @@ func (j *job) runInBand() {
 	disks, err := j.examine(a, id)
 	if err != nil {
 		j.done.Err, j.done.Lasting = err.Error(), true
+		_, j.done.NoRootDisk = errors.AsType[node.NoRootDiskError](err)
 		return
 	}
 	j.through(a.Machine.Faults.Agent.Strike(), func() {
 		switch {
 		case st.Step == node.StepPlan:
 			j.done.Learned = &node.Learned{Steps: agentSteps(j.record.ProvisionState), Machine: j.own, Disks: j.diskReport(a, nil)}
-			j.edit = func(r *Record) { r.noteListing(list(a.Machine, a.Disks)) }
+			j.edit = func(*Record) { j.of.noteListing(list(a.Machine, a.Disks)) }
 		case endsAgent && j.record.Intent.StaysOn:
 			a.Machine.Agent = nil
 		case endsAgent:

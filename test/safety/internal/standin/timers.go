@@ -56,7 +56,9 @@ func (s *Site) Sync(n *Node) {
 	if !recovers && node.SyncSkipped(n.Node) != "" {
 		return
 	}
-	if failure == "" && !s.compareReading(n, m, !recovers && state == n.PowerState) {
+	if failure != "" {
+		n.silences++
+	} else if !s.compareReading(n, m, !recovers && state == n.PowerState) {
 		return
 	}
 	if recovers {
@@ -75,7 +77,8 @@ func (s *Site) compareReading(n *Node, m *model.Machine, matches bool) bool {
 	if question != 0 && (matches || question != node.LearnMachine) {
 		s.answer(n, question)
 	}
-	if !foreign && !n.tolerates() { // readings at a new address are meant to count, and must do no harm later
+	if !foreign {
+		n.silences = 0
 		s.checkContact(n, m)
 	}
 	return !foreign

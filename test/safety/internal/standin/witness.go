@@ -185,12 +185,18 @@ func (x index) find(has func(*node.Node) bool) (found []*node.Node) {
 
 // Readdress asks to give a node another address.
 func (s *Site) Readdress(n *Node, address string) error {
-	return s.patchDriverInfo(n, n.addressKey(), address, nil)
+	return s.patchDriverInfo(n, n.addressKey(), address, func(r *Record) {
+		if address != n.address(r.Node) {
+			r.readdressed, r.missed = true, false
+		}
+	})
 }
 
 // Accept asks to accept the other machine of a node, which the value may name.
 func (s *Site) Accept(n *Node, value string) error {
-	return s.patchDriverInfo(n, node.AcceptKey, value, func(r *Record) { r.board = n.Machine.Board })
+	return s.patchDriverInfo(n, node.AcceptKey, value, func(r *Record) {
+		r.meet(n.Machine.Board, n.Machine.Address, s.world.Now())
+	})
 }
 
 func (s *Site) patchDriverInfo(n *Node, key, value string, edit func(*Record)) error {

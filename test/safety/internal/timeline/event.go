@@ -47,6 +47,13 @@ func (r Rewound) String() string {
 	return fmt.Sprintf("conductors: %s from %.2f", r.How, r.From.Seconds())
 }
 
+// ColdStart says that most conductors have started since the cluster was last whole, so none may vouch for the log.
+type ColdStart struct{}
+
+// Source implements Event.
+func (ColdStart) Source() string { return "FAULT" }
+func (ColdStart) String() string { return "conductors: cold start" }
+
 // Mixed says whether a conductor runs the latest release instead of the binary under test.
 type Mixed bool
 

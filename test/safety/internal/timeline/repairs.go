@@ -60,6 +60,8 @@ func (r Repair) Orders(deployed bool) []Order {
 type Worked struct {
 	Order   Order
 	Failure string // why its client has given up; "" = Ferrite has reported success
+	Doubted bool   // Ferrite has asked for an operator, because it doubts its records
+	Rewound bool   // the records have gone back in time since an operator put the node in order
 }
 
 // Source implements Event.

@@ -7,7 +7,6 @@ import (
 	"context"
 	"math/rand/v2"
 	"net/http"
-	"strings"
 	"time"
 
 	"ferrite/internal/ctxtime"
@@ -27,9 +26,6 @@ const (
 	// usableWithin is how long a client waits for a node to show a power state, and to leave Ferrite's own maintenance.
 	usableWithin = 15 * time.Second
 	longestFlow  = 2 * time.Minute
-	// doubtsFolder is in the messages about a doubt, which any machine can raise after a restart, and only an operator ends.
-	// It has no article, because some of them begin a sentence with it.
-	doubtsFolder = "data folder may be older"
 )
 
 // act has the machine repaired until ctx ends, and goes on with its last order until later ends.
@@ -62,14 +58,17 @@ func (c *client) insistOn(ctx context.Context, order timeline.Order) bool {
 		if c.cfg.Log.Calm() {
 			tries++
 		}
-		failure := c.try(ctx, order)
-		doubted := strings.Contains(failure+c.seen.Reason+c.seen.LastError, doubtsFolder)
-		if ctx.Err() != nil || c.outdated() || doubted {
+		end := timeline.Worked{Order: order, Failure: c.try(ctx, order)}
+		if ctx.Err() != nil {
 			return false
 		}
-		if failure == "" || tries == mostTries {
-			c.cfg.Log.Add(c.Index, timeline.Worked{Order: order, Failure: failure})
-			return failure == ""
+
+		end.Doubted = end.Failure != "" && c.isDoubted()
+		end.Rewound = c.outdated()
+		needsOperator := end.Doubted || end.Rewound
+		if needsOperator || end.Failure == "" || tries == mostTries {
+			c.cfg.Log.Add(c.Index, end)
+			return end.Failure == ""
 		}
 		ctxtime.Sleep(ctx, 3*time.Second)
 	}

@@ -5,6 +5,7 @@ package users
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"ferrite/test/safety/internal/timeline"
@@ -34,7 +35,16 @@ func (u *user) noteStop(lastError string) {
 }
 
 // stop returns why the node waits for the acceptance of a machine; "" = it does not.
-func (u *user) stop() (reason string, _ error) {
+func (u *user) stop() (reason string, _ error) { return u.obstacle("wrong_machine", "new_machine") }
+
+// isDoubted reports whether Ferrite doubts the node's record. The laws decide whether it may.
+func (u *user) isDoubted() bool {
+	reason, _ := u.obstacle("doubt", "may_be_in_use") // its caller tries again
+	return reason != ""
+}
+
+// obstacle returns the reason of the node's first obstacle of some kinds; "" = it has none.
+func (u *user) obstacle(kinds ...string) (reason string, _ error) {
 	var list struct {
 		Obstacles []struct {
 			Kind   string `json:"kind"`
@@ -44,8 +54,7 @@ func (u *user) stop() (reason string, _ error) {
 	}
 	err := u.get("/v1/x/nodes/"+u.UUID()+"/obstacles", &list)
 	for _, o := range list.Obstacles {
-		ofIdentity := o.Kind == "wrong_machine" || o.Kind == "new_machine"
-		if o.Node == "" && ofIdentity {
+		if o.Node == "" && slices.Contains(kinds, o.Kind) {
 			return o.Reason, nil
 		}
 	}
