@@ -125,13 +125,10 @@ func TestNodeEvents(t *testing.T) {
 	if code, out, _ = ferrite("node", "events", "n[1-2]", "--clear"); code != 0 || out != "events cleared: n[1-2]\n" {
 		t.Errorf("%d %s", code, out)
 	}
-	if got := m.sent(); !slices.Equal(got, []string{"DELETE /v1/x/nodes/n1/events", "DELETE /v1/x/nodes/n2/events", askObstacles}) {
+	if got := m.sent(); !slices.Equal(got, []string{"DELETE /v1/x/nodes/n1/events", "DELETE /v1/x/nodes/n2/events"}) {
 		t.Errorf("asked %q: wanted the logs to be cleared and nothing else to be changed", got)
 	}
 }
-
-// askObstacles follows a success, to learn whether another machine has answered.
-const askObstacles = "GET /v1/x/nodes/n1/obstacles"
 
 // TestNodeBMCCommands: what is sent, and what is printed.
 func TestNodeBMCCommands(t *testing.T) {
@@ -140,16 +137,16 @@ func TestNodeBMCCommands(t *testing.T) {
 		args, sent, out string
 		code            int
 	}{
-		{"identify on n1", askObstacles + `,PUT /v1/x/nodes/n1/identify {"state":"on"}`, "light on: n1\n", 0},
-		{"identify on n1 --seconds 20", askObstacles + `,PUT /v1/x/nodes/n1/identify {"seconds":20}`, "light on: n1\n", 0},
-		{"identify off n1", askObstacles + `,PUT /v1/x/nodes/n1/identify {"state":"off"}`, "light off: n1\n", 0},
+		{"identify on n1", `PUT /v1/x/nodes/n1/identify {"state":"on"}`, "light on: n1\n", 0},
+		{"identify on n1 --seconds 20", `PUT /v1/x/nodes/n1/identify {"seconds":20}`, "light on: n1\n", 0},
+		{"identify off n1", `PUT /v1/x/nodes/n1/identify {"state":"off"}`, "light off: n1\n", 0},
 		{"identify off n8", `PUT /v1/x/nodes/n8/identify {"state":"off"}`, "n8 failed: IPMI call failed: no answer (500)\n", 1},
-		{"bmc-reset warm n1", askObstacles + `,POST /v1/nodes/n1/vendor_passthru/bmc_reset {"warm":true}`, "accepted: n1\n", 0},
-		{"bmc-reset cold n1", askObstacles + `,POST /v1/nodes/n1/vendor_passthru/bmc_reset {"warm":false}`, "accepted: n1\n", 0},
-		{"boot-device pxe n1 --persistent", askObstacles + `,PUT /v1/nodes/n1/management/boot_device {"boot_device":"pxe","persistent":true}`, "boots from pxe: n1\n", 0},
-		{"boot-device disk n1", askObstacles + `,PUT /v1/nodes/n1/management/boot_device {"boot_device":"disk","persistent":false}`, "boots from disk: n1\n", 0},
-		{"boot-device show n1,n2", "GET /v1/nodes/n1/management/boot_device,GET /v1/nodes/n2/management/boot_device," + askObstacles, "its BMC does not report it: n2\npxe, always: n1\n", 0},
-		{"identify on n1 -o json --seconds 1", askObstacles + `,PUT /v1/x/nodes/n1/identify {"seconds":1}`, "[\n  {\n    \"node\": \"n1\",\n    \"ok\": true,\n    \"end\": \"light on\"\n  }\n]\n", 0},
+		{"bmc-reset warm n1", `POST /v1/nodes/n1/vendor_passthru/bmc_reset {"warm":true}`, "accepted: n1\n", 0},
+		{"bmc-reset cold n1", `POST /v1/nodes/n1/vendor_passthru/bmc_reset {"warm":false}`, "accepted: n1\n", 0},
+		{"boot-device pxe n1 --persistent", `PUT /v1/nodes/n1/management/boot_device {"boot_device":"pxe","persistent":true}`, "boots from pxe: n1\n", 0},
+		{"boot-device disk n1", `PUT /v1/nodes/n1/management/boot_device {"boot_device":"disk","persistent":false}`, "boots from disk: n1\n", 0},
+		{"boot-device show n1,n2", "GET /v1/nodes/n1/management/boot_device,GET /v1/nodes/n2/management/boot_device", "its BMC does not report it: n2\npxe, always: n1\n", 0},
+		{"identify on n1 -o json --seconds 1", `PUT /v1/x/nodes/n1/identify {"seconds":1}`, "[\n  {\n    \"node\": \"n1\",\n    \"ok\": true,\n    \"end\": \"light on\"\n  }\n]\n", 0},
 	} {
 		code, out, errOut := ferrite(append([]string{"node"}, strings.Fields(x.args)...)...)
 		if sent := strings.Join(m.sent(), ","); code != x.code || out != x.out || sent != x.sent {
