@@ -99,7 +99,8 @@ func Occupied(n *node.Node) bool {
 // gaveUp reports whether a node's board may have become a spare part.
 func gaveUp(n *node.Node) bool {
 	idle := !Occupied(n) && !n.InFlow() && n.BMCBusy() == ""
-	return idle && (n.Retired || n.Fault == node.FaultPower)
+	deadBMC := n.Fault == node.FaultPower && n.PowerState == node.PowerUnknown // a wrong power state sets that fault too
+	return idle && (n.Retired || deadBMC)
 }
 
 // takenFrom names the holder that has the most to lose.

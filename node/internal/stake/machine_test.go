@@ -44,6 +44,7 @@ func isActive(n *node.Node)  { n.ProvisionState = node.Active }
 func isRetired(n *node.Node) { n.Retired = true }
 func isNew(n *node.Node)     { n.Machine, n.ProvisionState = nil, node.Verifying }
 func deadBMC(n *node.Node)   { n.Maintenance, n.Fault, n.SyncFails = true, node.FaultPower, 4 }
+func foundOff(n *node.Node)  { n.PowerState = node.PowerOff }
 func restless(n *node.Node)  { n.Machine.Restless = true }
 func announced(n *node.Node) { n.Machine.Repaired = true }
 func byRedfish(n *node.Node) { n.Interfaces["power"], n.Machine.Source = "redfish", "redfish" }
@@ -96,6 +97,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 	gaveSpareUp := other(isActive, formerly(spare, node.BoardUnproven))
 	bladeMate := other(formerly(board(0, "A"), node.BoardUnproven))
 	oneGUID := nodes(nodeAt("2", board(1, "B"), isActive), nodeAt("3", board(1, "C")))
+	relabelledTwin := nodes(nodeAt("1", board(1, "X"), formerly(a, ""), withDisk("NEW")))
 
 	for name, c := range map[string]struct {
 		n       *node.Node
@@ -166,6 +168,8 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"a refurbished board":                {own(), spare, off, other(isActive, formerly(spare, node.BoardUnproven)), Repair},
 		"it runs, with this node's port":     {own(), spare, withPort, other(isActive, formerly(spare, node.BoardUnproven)), Repair},
 		"first asked just before the boot":   {own(startingAgent, refusedAgent), spare, off, nil, Repair},
+		"a free node that only stays off":    {own(), b, off, other(deadBMC, foundOff), Taken},
+		"a second node has its new serial":   {own(withDisk("OLD")), board(1, "X"), on, relabelledTwin, Own},
 		"a second node has it already":       {own(), spare, on, nodes(nodeAt("1", spare, formerly(a, ""))), Repair},
 		"a VM with a new system id":          {nodeAt("1", board(1, ""), movedFrom("1")), board(9, ""), off, nil, Repair},
 		"our update changes the GUID":        {nodeAt("1", board(1, ""), updating), board(9, ""), on, nil, Repair},

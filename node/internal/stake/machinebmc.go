@@ -158,7 +158,7 @@ func (b *bmcSighting) follows(h *node.Node) bool {
 	if !b.companions(b.Node, h) || !h.Machine.Shares(b.is) {
 		return false
 	}
-	if former := h.Machine.Former; former != nil && former.IsSame(b.was) {
+	if former := h.Machine.Former; former != nil && former.IsSame(b.was) && !b.was.Shares(b.is) {
 		return !areOtherDisks(b.known.Disks, h.Machine.Disks) // the former values may have been a factory's default
 	}
 	warned := b.known.Readdressed || b.known.Other != nil && b.known.Other.Taken

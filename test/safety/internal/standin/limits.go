@@ -147,7 +147,7 @@ func (s *Site) whyBelieved(n *Node, old *node.Node, m *model.Machine) error {
 	ambiguous := keeper != nil && keeper.board != m.Board && !sentToKeeper
 
 	switch {
-	case !was.Conflicts(is), was.Shares(is) && s.looksLikeTwin(n):
+	case !was.Conflicts(is), identityOf(n.board).Shares(is) && s.looksLikeTwin(n):
 		return laws.NoIdentity
 	case ambiguous && (resembles || hasCard):
 		return laws.NoIdentity
