@@ -197,3 +197,19 @@ func TestTheAgentProvesANewBoardAtAChangedAddress(t *testing.T) { // I4, D1
 		},
 	})
 }
+
+func TestASlowFRUDoesNotMakeAMachineLookLikeItsNeighbour(t *testing.T) { // I6
+	onIdentityRig(t, 2, "ipmi", func(r identityRig) {
+		for i := range 2 {
+			r.bmcs.BMC(i).SetGUID(uuid.MustParse("a54b31ff-c58f-55c9-a136-e14995a1e5b8"))
+		}
+		r.bmcs.BMC(0).SetPower(true)
+		r.add("prod", 0)
+		r.move("prod", "adopt", "", "active")
+
+		r.bmcs.BMC(1).SetLatency(600 * time.Millisecond)
+		r.add("new", 1)
+		require.Nil(r.t, r.record("new").OtherMachine())
+		assert.NotEmpty(r.t, r.record("new").Machine.Serial)
+	})
+}

@@ -4,6 +4,7 @@
 package operation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -127,7 +128,7 @@ func (o *Op) verify() (node.Done, bool) {
 		})
 	}
 	if d.Nameplate != nil {
-		done.Learned.Nameplate = readOptional(ctx, o, "model and serial number", d.Nameplate.Nameplate)
+		done.Learned.Nameplate = o.readNameplate(ctx, d, done.Machine)
 	}
 	if plate := done.Learned.Nameplate; d.Caps.SerialOnPlate && done.Machine != nil && plate != nil {
 		done.Machine.Serial = plate.Serial
@@ -136,4 +137,22 @@ func (o *Op) verify() (node.Done, bool) {
 		done.Learned.Inventory = readOptional(ctx, o, "firmware inventory", d.Inventory.FirmwareInventory)
 	}
 	return done, true
+}
+
+// readNameplate asks again, with more time, if only the serial number can tell the machine from another node's (I6).
+// seen and the result may be nil.
+func (o *Op) readNameplate(ctx context.Context, d *bmc.Driver, seen *node.Identity) *node.Nameplate {
+	const what = "model and serial number"
+	plate := readOptional(ctx, o, what, d.Nameplate.Nameplate)
+	lacksSerial := d.Caps.SerialOnPlate && (plate == nil || plate.Missing != "")
+	if !lacksSerial || seen == nil || len(o.r.Holders(o.n, *seen)) == 0 {
+		return plate
+	}
+
+	idle := o.n.Clone()
+	idle.Intent = nil // a driver hurries for the sake of an operation
+	patiently := func(ctx context.Context, _ *node.Node) (*node.Nameplate, error) {
+		return d.Nameplate.Nameplate(ctx, idle)
+	}
+	return cmp.Or(readOptional(ctx, o, what, patiently), plate)
 }

@@ -45,6 +45,9 @@ type Runner struct {
 	// HasPeers reports whether other conductors run; nil = none does.
 	HasPeers func() bool
 
+	// Holders returns the other nodes that have one of some values on record.
+	Holders func(*node.Node, ...node.Identity) []*node.Node
+
 	// AwaitRepeat waits until a power-on of the power sync may be sent again (P10).
 	AwaitRepeat func(context.Context, *node.Node) error
 
