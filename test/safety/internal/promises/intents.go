@@ -138,7 +138,9 @@ func (l *Ledger) checkNotices(s *Step) error {
 	}
 	n, i := s.Node, s.Node.Intent
 	if i != nil && i.Released == nil && len(s.Effects) > 0 {
-		l.switching = s.Effects[0].Kind == node.DrivePower
+		// A new owner does not repeat an installer's power-on. The outcome of its empty effect must end the notice.
+		passedOver := l.switching && s.Effects[0].Kind == node.None && i.Switches() == node.PowerOn
+		l.switching = s.Effects[0].Kind == node.DrivePower || passedOver
 	}
 	switches := i != nil && (verb(i) == node.VerbPower || l.switching)
 	switch {
