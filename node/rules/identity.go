@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"ferrite/node"
@@ -118,7 +119,7 @@ func (s *step) confirm(known node.KnownMachine, seen node.Identity) {
 	if !known.AwaitsProof() || !s.atNewAddress() {
 		known.Left = ""
 	}
-	known.Repaired = known.Repaired && s.n.Maintenance
+	known.Repaired = known.Repaired && heldByPerson(s.n)
 	s.setMachine(&known)
 }
 
@@ -154,7 +155,7 @@ func (s *step) replace(seen node.Identity, standing node.Standing) {
 	old := s.n.Machine
 	known := &node.KnownMachine{
 		Identity: seen, Source: s.env.Facts.Drivers.SourceOf(s.n), Standing: standing,
-		Repaired: old.Repaired && s.n.Maintenance, Former: old.Former, Agent: old.Agent, Disks: old.Disks,
+		Repaired: old.Repaired && heldByPerson(s.n), Former: old.Former, Agent: old.Agent, Disks: old.Disks,
 		HadTenant: old.HadTenant,
 	}
 	if !old.IsEmpty() && !old.AwaitsProof() { // an unproven one may never have been the node's
@@ -179,7 +180,7 @@ func (s *step) stopAt(known node.KnownMachine, seen node.Identity, holder *node.
 
 	isNews := known.Other == nil || known.Other.Note != other.Note
 	known.Other = other
-	known.Repaired = known.Repaired && s.n.Maintenance
+	known.Repaired = known.Repaired && heldByPerson(s.n)
 	s.setMachine(&known)
 	if isNews {
 		s.failWith(node.NoteOtherMachine, "monitoring", other.Note)
@@ -198,8 +199,18 @@ func (s *step) recordAgent(seen *node.AgentSeen) {
 	known := s.n.Machine.Copy()
 	known.Agent = new(seen.AgentIdentity)
 	known.Stray = nil
-	settle(&known, "")
+	if !s.runsAtEarlierAddress(seen) {
+		settle(&known, "")
+	}
 	s.n.Machine = &known
+}
+
+// runsAtEarlierAddress reports whether an agent names the BMC that its node has left. It cannot prove the new board (I4).
+func (s *step) runsAtEarlierAddress(seen *node.AgentSeen) bool {
+	before, _, _ := strings.Cut(s.n.Machine.Copy().Left, " ")
+	host, _ := s.env.Facts.Drivers.WhereIs(s.n)
+	namesIt := before == seen.BMC || before == seen.BMCv6
+	return s.n.Machine.AwaitsProofElsewhere() && before != host && namesIt
 }
 
 // recordStray notes that an agent was refused; stray may be nil.
@@ -273,6 +284,11 @@ func correctsAddress(n *node.Node, m node.UpdateNode) bool {
 func acceptsMachine(n *node.Node, m node.UpdateNode) bool {
 	_, asks := m.Want.DriverInfo[node.AcceptKey]
 	return asks && n.OtherMachine() != nil
+}
+
+// heldByPerson reports whether a maintenance goes on that can announce a repair. Ferrite's own cannot.
+func heldByPerson(n *node.Node) bool {
+	return n.HasHold(node.HoldOperator) || n.HasHold(node.HoldBatch)
 }
 
 // expectRepair notes that an operator has set maintenance, after which the machine may have another board.

@@ -108,6 +108,16 @@ func TestFixedStoriesBreakNothing(t *testing.T) {
 	}
 }
 
+func TestRareStoriesBreakNothing(t *testing.T) {
+	for name, seed := range map[string]uint64{
+		"a power failure follows an operator's maintenance":   1798872852337,
+		"an agent runs at the address that its node has left": 1798872855784,
+		"two takeovers meet an installer's power-on":          1798872849835,
+	} {
+		t.Run(name, func(t *testing.T) { newTally().play(t, seed) })
+	}
+}
+
 func TestASeedTellsTheSameStoryTwice(t *testing.T) {
 	for seed := range uint64(20) {
 		first, second := plot.Draw(seed).Tell(true), plot.Draw(seed).Tell(true)
