@@ -149,6 +149,7 @@ func TestWhoseMachineABMCHas(t *testing.T) { // I5
 		"new, a child":                        {own(isNew, func(n *node.Node) { n.ParentNode = "n2B" }), b, on, other(isActive), Own},
 		"new, in a chassis with one serial":   {own(isNew), board(1, "B"), on, other(isActive), Own},
 		"new, in a rack with one GUID":        {own(isNew), board(2, "A"), on, other(isActive), Own},
+		"new, after a repair in that rack":    {own(isNew), board(1, "C"), on, other(isActive, formerly(a, node.BoardProven)), Own},
 		"the same among projects":             {own(isNew), board(2, "A"), on, append(other(isActive, byRedfish, deadBMC), nodeAt("3", board(2, "C"), ofProject("red"))), Own},
 		"the same by another protocol":        {own(isNew), board(2, "A"), on, other(isActive, byRedfish), Own},
 		"equal machines in use, from 0.4.0":   {own(isNew, isActive), b, on, other(isActive), Own},

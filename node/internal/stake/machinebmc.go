@@ -104,7 +104,12 @@ func (b *bmcSighting) belongsAtFirstSight(h *node.Node) bool {
 	if b.companions(b.Node, h) || !b.heeds(h, false) || b.former.Shares(b.is) {
 		return false
 	}
-	onlyGUID := h.Machine.Shares(b.is) && h.Machine.Changes(b.Identity).Serial != "" // a whole rack may have it
+
+	recorded := h.Machine.Identity
+	if !h.Machine.LastIdentity().Shares(b.is) && h.Machine.Former != nil {
+		recorded = *h.Machine.Former
+	}
+	onlyGUID := recorded.Shares(b.is) && recorded.Changes(b.Identity).Serial != "" // a whole rack may have it
 	if onlyGUID || !b.isRecordedBy(h, b.is) {
 		return false
 	}
