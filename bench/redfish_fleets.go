@@ -74,7 +74,18 @@ func syncFleets(ctx context.Context, cfg SyncConfig) (*Report, error) {
 		"or speak TLS 1.2 without tickets. The BMCs count requests and connections during the measurement, and logins from the start.",
 		(cfg.PacedInterval/idlePart).Round(time.Millisecond)))
 	r.sum()
+	r.judgeChassis(cfg.PacedInterval)
 	return r, nil
+}
+
+// judgeChassis adds the goal of the fleet of chassis, if that was measured.
+func (r *Report) judgeChassis(interval time.Duration) {
+	for _, x := range r.Results {
+		if _, isChassis := x.figure("most_at_once"); isChassis {
+			age, _ := x.figure("age_max_s")
+			r.goal("oldest state of a sound sled, in seconds", age, interval.Seconds())
+		}
+	}
 }
 
 func (f redfishFleet) measure(ctx context.Context, cfg SyncConfig, r *Report) error {
