@@ -25,8 +25,9 @@ import (
 // G1: real drivers do to simulated machines only what their effects have declared to the gate.
 func TestEffectsDoOnlyWhatTheyDeclare(t *testing.T) {
 	slow.Test(t, "it runs a whole conductor")
+	ledger, vendors := newActLedger(), simredfish.Vendors()
+	t.Run("a driver program", ledger.tryProgram)
 	onFakeClock(t, func(t *testing.T) {
-		ledger, vendors := newActLedger(), simredfish.Vendors()
 		var trials []*actTrial
 		for _, c := range actCases {
 			for _, on := range c.on {
