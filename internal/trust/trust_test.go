@@ -39,9 +39,9 @@ func TestAReloadReadsTheAuthoritiesAgain(t *testing.T) {
 		require.NoError(t, os.WriteFile(file, authority, 0o600))
 		Reload()
 		require.NoError(t, get())
+		require.NoError(t, os.Remove(file))
 	}
 
-	require.NoError(t, os.Remove(host))
 	Reload()
 	_, err := server.Certificate().Verify(x509.VerifyOptions{Roots: System()})
 	require.Error(t, err, "a removed authority")
