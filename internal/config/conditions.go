@@ -120,7 +120,18 @@ var (
 )
 
 // staysOnLoopback reports whether the API has its default host, which api.port alone does not change.
-func staysOnLoopback(c *Config) bool { return !c.Given("api_listen") || c.get("api_listen").translated }
+func staysOnLoopback(c *Config) bool {
+	return !c.chosen("api_listen") && c.String("api.unix_socket") == ""
+}
+
+// willServeBootFiles also holds before the drop-in file has added the boot server.
+func willServeBootFiles(c *Config) bool { return servesBootFiles(c) || c.lacksBootServer() }
+
+// bootsWithoutIPXE reports whether Ironic has booted the site's machines with GRUB or PXELINUX.
+func bootsWithoutIPXE(c *Config) bool {
+	onlyPXE := enables("boot", "pxe")(c) && !enables("boot", "ipxe")(c)
+	return onlyPXE || c.String("default_boot_interface") == "pxe"
+}
 
 // inspectsOutsideNeutron reports whether Neutron's DHCP server boots every agent except that of an inspection.
 func inspectsOutsideNeutron(c *Config) bool {

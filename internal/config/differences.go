@@ -52,8 +52,8 @@ func (c *Config) Differences() (out []string) {
 
 	for _, group := range differences() {
 		d := group[0].difference
-		unset := slices.DeleteFunc(keysOf(group), c.mentions)
-		if len(unset) == 0 || d.noticed == nil || !d.noticed(c) {
+		unset := keysOf(slices.DeleteFunc(slices.Clone(group), func(o *ironicOption) bool { return !c.misses(o) }))
+		if len(unset) == 0 {
 			continue
 		}
 		there := "Ironic's default is " + group[0].byDefault + ", but here"
@@ -65,6 +65,14 @@ func (c *Config) Differences() (out []string) {
 	}
 	return out
 }
+
+// misses reports whether the site leaves an option out, and would notice that its default is not Ironic's.
+func (c *Config) misses(o *ironicOption) bool {
+	return o.difference.noticed != nil && o.difference.noticed(c) && !c.mentions(o.key())
+}
+
+// CallsNeutron reports whether the settings name Neutron.
+func (c *Config) CallsNeutron() bool { return callsNeutron(c) }
 
 // passesNeutronBy reports whether new nodes get network interface noop although Neutron is set, and nobody has chosen that.
 func (c *Config) passesNeutronBy() bool {

@@ -84,6 +84,7 @@ const (
 	moreEnabled = "more interfaces are enabled"
 	ownScripts  = "machines boot by Ferrite's own scripts, without your changes to the template. " +
 		"Put kernel parameters into kernel_append_params"
+	unsignedLoader = "machines load iPXE, also with the boot interface pxe, and Secure Boot refuses an unsigned iPXE"
 )
 
 func honored(kind osloType, names string) ironicOption {

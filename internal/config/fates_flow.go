@@ -202,7 +202,7 @@ func flowSections() []ironicSection {
 				loss(isOwnFile, ownScripts),
 			lost(pairs, "pxe_config_template_by_arch").loss(isOwnFile, ownScripts),
 			lost(oneText, "uefi_pxe_bootfile_name").preset("bootx64.efi").
-				loss(isOtherLoader, "machines load iPXE, also with the boot interface pxe"),
+				loss(isOtherLoader, unsignedLoader).ifUnset(bootsWithoutIPXE, unsignedLoader).grave(),
 			lost(oneText, "uefi_pxe_config_template").preset("$pybasedir/drivers/modules/pxe_grub_config.template").
 				loss(isOwnFile, ownScripts),
 			moot(number, "boot_retry_check_interval dir_permission file_permission image_cache_ttl"),

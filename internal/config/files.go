@@ -3,6 +3,8 @@
 
 package config
 
+import "slices"
+
 // readSources applies the files in their order, and then Ironic's variables. As in Ironic, its files count as one: a value may refer to
 // an option of a later file, and a line that a later one replaces is not judged.
 func (c *Config) readSources(files []File, variables []entry) (all []error) {
@@ -50,6 +52,21 @@ func ofFile(index int, entries []entry) []entry {
 
 // FromIronic reports whether the sources include a file or a variable of Ironic's.
 func (c *Config) FromIronic() bool { return c.fromIronic }
+
+// IronicFiles lists the files in Ironic's format that were read.
+func (c *Config) IronicFiles() []string { return c.ironicFiles }
+
+// IronicOptions lists the options of Ironic's that a file sets, except those that could make no difference here.
+func (f File) IronicOptions() (list []string) {
+	entries, _ := iniEntries(f.Text) // it may be another program's file
+	for _, e := range entries {
+		o := findIronic(e.key)
+		if o != nil && o.fate != isMoot && slices.Contains(o.places(), e.place) {
+			list = append(list, o.key())
+		}
+	}
+	return slices.Compact(list)
+}
 
 // Ironics returns what Ironic's files and variables say for one of its options, or "".
 func (c *Config) Ironics(key string) string { return c.plainText(c.ironic[key]) }

@@ -90,19 +90,15 @@ func surprises(key string, from, to value) bool {
 	return guarded && differs(from, to)
 }
 
-// Surprises lists the settings whose change from before turns erasing on, or changes the drivers or the foundations of a conductor.
-func (c *Config) Surprises(before *Config) (list []string) {
-	for _, o := range Options {
-		if surprises(o.Key, before.get(o.Key), c.get(o.Key)) {
-			list = append(list, o.Key)
-		}
-	}
-	return list
-}
-
-// Hold gives those settings the values that they have in before. Call it before the Config is shared.
+// Hold takes from before the settings whose change turns erasing on, or changes the drivers or the foundations of a
+// conductor. Call it before the Config is shared.
 func (c *Config) Hold(before *Config) {
-	for _, key := range c.Surprises(before) {
+	for _, o := range Options {
+		key := o.Key
+		if !surprises(key, before.get(key), c.get(key)) {
+			continue
+		}
+
 		c.held = append(c.held, fmt.Sprintf("%s (%s) is not applied yet, because releases before 0.5.0 ignored that file. "+
 			"Start once with --accept-config-files to confirm it", key, c.get(key).source))
 		c.values[key] = before.get(key)

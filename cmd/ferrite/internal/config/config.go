@@ -19,6 +19,7 @@ import (
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor"
 	"ferrite/internal/config"
+	"ferrite/internal/prose"
 )
 
 // New returns the command "ferrite config".
@@ -76,7 +77,9 @@ For each option of Ironic's that has another name here, it says which key it bec
 site would notice because it is not Ironic's. With several files, it lists them in their order, each with the keys that it gives.
 
 If no client could reach the conductor or no machine could boot from it, the check prints the lines that are missing, and
-ends with "incomplete" instead of "ok". The exit code is still 0, because a site may have servers of its own for that.`,
+ends with "incomplete" instead of "ok". The exit code is still 0, because a site may have servers of its own for that.
+It also prints the lines that restore Ironic's defaults. Once you have saved them, each warning names a real difference.
+The last line counts the warnings.`,
 		Example: "  ferrite config check --config ferrite.yaml\n" +
 			"  ferrite config check --config ironic.conf --drop-in > " + dropInName,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -86,7 +89,7 @@ ends with "incomplete" instead of "ok". The exit code is still 0, because a site
 
 			var cc conductor.Config
 			var files []settings.FileCheck
-			s, surprises, err := settings.LoadForCheck(c)
+			s, err := settings.Load(c)
 			if err == nil {
 				cc, err = settings.Conductor(s, env.Version)
 			}
@@ -109,9 +112,9 @@ ends with "incomplete" instead of "ok". The exit code is still 0, because a site
 			if err != nil {
 				lines := strings.Split(strings.TrimSpace(err.Error()), "\n")
 				if s != nil { // a site's own file often has a restriction, which must not hide the rest
-					printWarnings(c, s, surprises)
+					warnings := printWarnings(c, s)
 					printOrigins(c, s)
-					printGaps(c, s.Gaps())
+					printMissing(c, s, warnings)
 				}
 				if len(lines) == 1 {
 					return err
@@ -121,7 +124,7 @@ ends with "incomplete" instead of "ok". The exit code is still 0, because a site
 				}
 				return cmdutil.Usagef("%d errors in the settings", len(lines))
 			}
-			printWarnings(c, s, surprises)
+			warnings := printWarnings(c, s)
 			printOrigins(c, s)
 			for _, what := range s.Taken() {
 				fmt.Fprintln(c.OutOrStdout(), "taken:", what)
@@ -134,31 +137,37 @@ ends with "incomplete" instead of "ok". The exit code is still 0, because a site
 					fmt.Fprintf(c.OutOrStdout(), "note: %s %s, %s\n", f.Setting, f.File, ui.Plain(r.String()))
 				}
 			}
-			if gaps := s.Gaps(); len(gaps) > 0 {
-				printGaps(c, gaps)
-				return nil
+
+			printMissing(c, s, warnings)
+			if len(s.Gaps()) == 0 {
+				printOK(c, len(settings.Rows(s, &cc, false)), warnings)
 			}
-			fmt.Fprintf(c.OutOrStdout(), "ok: %d settings differ from their defaults or repeat them\n", len(settings.Rows(s, &cc, false)))
 			return nil
 		},
 	}
 	settings.Bind(c)
 	settings.Hide(c)
-	c.Flags().BoolVar(&dropIn, "drop-in", false, "only print the missing lines, as a file for ironic.conf.d")
+	c.Flags().BoolVar(&dropIn, "drop-in", false, "only print the missing lines and Ironic's defaults, as a file for ironic.conf.d")
 	return c
 }
 
-// printWarnings prints what would behave differently than the files say, or than it did in Ironic.
-func printWarnings(c *cobra.Command, s *config.Config, surprises []string) {
-	_, ofPolicy := settings.PolicyFindings(s)
-	all := slices.Concat(s.MoreErasure(), s.Held(), s.Losses(), s.Differences(), ofPolicy, settings.BrokerWarnings(s))
-	if len(surprises) > 0 {
-		all = append(all, "on the data folder of a release before 0.5.0, which ignored some of these files, their values of "+
-			strings.Join(surprises, ", ")+" wait for --accept-config-files. To check a conductor, pass its --data-dir")
-	}
+// printWarnings returns how many it has printed.
+func printWarnings(c *cobra.Command, s *config.Config) int {
+	all := settings.Warnings(s)
 	for _, what := range all {
-		fmt.Fprintln(c.OutOrStdout(), "warning:", what)
+		fmt.Fprintln(c.OutOrStdout(), "warning:", ui.Plain(what))
 	}
+	return len(all)
+}
+
+// printOK begins with "ok" in spite of warnings, because only that word lets a script tell it from "incomplete".
+func printOK(c *cobra.Command, given, warnings int) {
+	if warnings == 0 {
+		fmt.Fprintf(c.OutOrStdout(), "ok: %d settings differ from their defaults or repeat them\n", given)
+		return
+	}
+	fmt.Fprintf(c.OutOrStdout(), "ok: a conductor can start, but not everything carries over; read the %s above\n",
+		prose.Count(warnings, "warning"))
 }
 
 // printOrigins shows which file has given each value, if there are several.

@@ -15,6 +15,7 @@ import (
 	"ferrite/cmd/ferrite/internal/settings"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/internal/config"
+	"ferrite/internal/prose"
 )
 
 // dropInName sorts after the site's own files, so that its lines win.
@@ -27,13 +28,15 @@ func printDropIn(c *cobra.Command) error {
 		return err
 	}
 
-	_, err = fmt.Fprint(c.OutOrStdout(), config.DropIn(s.Gaps()))
+	_, err = fmt.Fprint(c.OutOrStdout(), config.DropIn(slices.Concat(s.Gaps(), s.IronicDefaults())))
 	return err
 }
 
-// printGaps ends the report on settings with which clients or machines would not find the conductor.
-func printGaps(c *cobra.Command, gaps []config.Gap) {
-	if len(gaps) == 0 {
+// printMissing prints the lines of the drop-in file that the settings lack, and how to add them.
+func printMissing(c *cobra.Command, s *config.Config, warnings int) {
+	gaps := s.Gaps()
+	all := slices.Concat(gaps, s.IronicDefaults())
+	if len(all) == 0 {
 		return
 	}
 
@@ -43,15 +46,20 @@ func printGaps(c *cobra.Command, gaps []config.Gap) {
 	}
 
 	fmt.Fprintln(out)
-	for line := range strings.SplitSeq(config.DropIn(gaps), "\n") {
+	for line := range strings.SplitSeq(config.DropIn(all), "\n") {
 		fmt.Fprintln(out, strings.TrimRight("    "+ui.Plain(line), " "))
 	}
 
+	advice := "add these lines, for example by repeating the command with --drop-in > " + dropInName
 	if file := existingDropIn(settings.Named(c)); file != "" {
-		fmt.Fprintf(out, "incomplete: add these lines to %s; if it has them already, read the warnings above\n", ui.Plain(file))
+		advice = "add these lines to " + ui.Plain(file) + "; if it has them already, read the warnings above"
+	}
+
+	if len(gaps) == 0 {
+		fmt.Fprintln(out, "note: to restore Ironic's defaults,", advice)
 		return
 	}
-	fmt.Fprintf(out, "incomplete: add these lines, for example by repeating the command with --drop-in > %s\n", dropInName)
+	fmt.Fprintf(out, "incomplete: %s; %s\n", prose.Count(warnings, "warning"), advice)
 }
 
 // existingDropIn returns the drop-in beside a named file or in the working folder, which a redirection would overwrite; "" = there is none.

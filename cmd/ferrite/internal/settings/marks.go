@@ -117,7 +117,7 @@ func checkAllFiles(c *cobra.Command) error {
 // LoadForStart is Load, but a new member leaves out files with an error, because its cluster may run without them too.
 // If that is not so, Enter returns the error.
 func LoadForStart(c *cobra.Command) (*config.Config, error) {
-	s, _, err := loader{flags: c.Flags(), whole: true, starting: true}.of(c)
+	s, err := loader{flags: c.Flags(), whole: true, starting: true}.of(c)
 	if err != nil {
 		return nil, cmdutil.Usage(err)
 	}
@@ -126,6 +126,5 @@ func LoadForStart(c *cobra.Command) (*config.Config, error) {
 
 // LoadAsMember is Load after Enter: the marks of the data folder count, although it has no log yet.
 func LoadAsMember(c *cobra.Command) (*config.Config, error) {
-	s, _, err := loader{flags: c.Flags(), whole: true, entered: true}.of(c)
-	return s, err
+	return loader{flags: c.Flags(), whole: true, entered: true}.of(c)
 }

@@ -130,8 +130,8 @@ func noteLacking(s *config.Config) {
 	s.KeepKnown("inspector.hooks", conductor.InspectionHooks())
 }
 
-// of reads the settings of a command, and lists those that an upgraded conductor would hold back, although this one does not.
-func (l loader) of(c *cobra.Command) (s *config.Config, surprises []string, err error) {
+// of reads the settings of a command.
+func (l loader) of(c *cobra.Command) (s *config.Config, err error) {
 	names, installed := configFiles(c)
 	if installed { // the unit passes the data folder as a flag
 		l.first = []config.File{{Name: "ferrite.service", Text: []byte("data_dir: " + SystemDataDir)}}
@@ -141,35 +141,27 @@ func (l loader) of(c *cobra.Command) (s *config.Config, surprises []string, err 
 	if len(files) == 1 || last < 0 { // earlier releases read the same file, or refused a folder
 		s, err = l.load(files)
 	} else {
-		s, surprises, err = l.upgrade(files, files[last])
+		s, err = l.upgrade(files, files[last])
 	}
 
 	if err == nil && keepsStandIns(s) {
 		s.KeepStandIns()
 	}
-	return s, surprises, err
+	return s, err
 }
 
 // Peek reads settings without checking their relations. flags is nil for a command whose flags are not settings.
 func Peek(c *cobra.Command, flags *pflag.FlagSet) (*config.Config, error) {
-	s, _, err := loader{flags: flags}.of(c)
-	return s, err
+	return loader{flags: flags}.of(c)
 }
 
 // Load reads flags, environment and files.
 func Load(c *cobra.Command) (*config.Config, error) {
-	s, _, err := LoadForCheck(c)
-	return s, err
-}
-
-// LoadForCheck is Load for a command that may not know the conductor's data folder. It also lists the settings that would wait for
-// accept_config_files on the folder of an earlier release.
-func LoadForCheck(c *cobra.Command) (s *config.Config, surprises []string, err error) {
-	s, surprises, err = loader{flags: c.Flags(), whole: true}.of(c)
+	s, err := loader{flags: c.Flags(), whole: true}.of(c)
 	if err != nil {
-		return nil, nil, cmdutil.Usage(err)
+		return nil, cmdutil.Usage(err)
 	}
-	return s, surprises, nil
+	return s, nil
 }
 
 // ReadFile reads a settings file, "" = none.

@@ -13,36 +13,33 @@ import (
 
 // upgrade reads several files, of which releases before 0.5.0 read only one. Where such a release may have run, the others cause
 // neither a surprise nor an error until they are accepted.
-func (l loader) upgrade(files []config.File, only config.File) (s *config.Config, surprises []string, err error) {
+func (l loader) upgrade(files []config.File, only config.File) (s *config.Config, err error) {
 	s, err = l.load(files)
 	before, alone := l.load([]config.File{only})
 	if alone != nil || isAccepted(before) { // nothing has run with a file that does not work alone
-		return s, nil, err
+		return s, err
 	}
 	if err == nil && isAccepted(s) {
-		return s, nil, nil
+		return s, nil
 	}
 
 	mayJoin := l.starting && isMember(before)
 	clusterDecides := mayJoin && (err != nil || l.usable(s) != nil)
 	if !l.mayHaveRun(before) && !clusterDecides {
-		if err != nil {
-			return nil, nil, err
-		}
-		return s, s.Surprises(before), nil
+		return s, err
 	}
 	if l.usable(before) != nil {
-		return s, nil, err
+		return s, err
 	}
 	if err == nil {
 		s.Hold(before)
 		err = l.usable(s)
 	}
 	if err == nil {
-		return s, nil, nil
+		return s, nil
 	}
 	before.DoWithout(err, l.flags, os.Environ(), slices.Concat(l.first, files)...)
-	return before, nil, nil
+	return before, nil
 }
 
 // usable returns what would keep a conductor with these settings from starting.
