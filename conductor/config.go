@@ -205,6 +205,9 @@ func (c Config) Validate() error {
 	if err := c.APISocket.Validate(); err != nil {
 		return err
 	}
+	if err := c.Direct.AgentTLS.Validate(); err != nil {
+		return err
+	}
 	if err := c.Direct.ByArch.Validate(); err != nil {
 		return err
 	}

@@ -142,8 +142,19 @@ func (r *request) showToAgent(status int, n *node.Node, token any) {
 			"agent_md5_checksum_enable":     false,
 			"disable_deep_image_inspection": false, "permitted_image_formats": agentFormats(r.s.cfg.ImageFormats),
 			"enable_bios_bootloader_install": r.s.cfg.BIOSBootLoader,
+
+			"tls_min_version":   agentOverride(r.s.cfg.AgentTLS.MinVersion),
+			"tls_cipher_suites": agentOverride(r.s.cfg.AgentTLS.Ciphers),
 		},
 	}))
+}
+
+// agentOverride is null for an unset setting, so that the agent keeps what its kernel parameters say.
+func agentOverride(setting string) any {
+	if setting == "" {
+		return nil
+	}
+	return setting
 }
 
 // agentFormats is the list of image formats that an agent accepts when it examines an image.

@@ -6,6 +6,11 @@ package httpapi_test
 import (
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"ferrite/deploy/agent"
+	"ferrite/httpapi"
 )
 
 // An agent finds its node by MAC address. Only the first lookup gets the token, which later calls must present.
@@ -76,4 +81,19 @@ func TestAnAgentWithTheAddressesOfTwoNodesIsRefused(t *testing.T) {
 		}
 	}
 	w.want(200, "GET", "/v1/lookup?addresses="+mac, "")
+}
+
+func TestAnAgentIsToldOnlyTheTLSThatIsSet(t *testing.T) {
+	for settings, want := range map[agent.TLS]map[string]any{
+		{}:                                    {"tls_min_version": nil, "tls_cipher_suites": nil},
+		{MinVersion: "1.2", Ciphers: "ECDHE"}: {"tls_min_version": "1.2", "tls_cipher_suites": "ECDHE"},
+	} {
+		w := newWorld(t, func(c *httpapi.Config) { c.AgentTLS = settings })
+		w.seed()
+		w.want(200, "PATCH", "/v1/nodes/"+sampleNode, `[{"op":"replace","path":"/deploy_interface","value":"fake"}]`)
+		w.owner.open = true
+		w.want(202, "PUT", "/v1/nodes/"+sampleNode+"/states/provision", `{"target":"active"}`)
+
+		assert.Subset(t, w.want(200, "GET", "/v1/lookup?node_uuid="+sampleNode, "").get("config"), want)
+	}
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/deploy/agent"
 	"ferrite/deploy/preflight"
 	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/policy"
@@ -158,6 +159,7 @@ type Config struct {
 	BIOSBootLoader bool      // agents are told that they may run an image's grub-install
 	FailFlows      bool      // preflight_failure is fail
 	ImageFormats   []string  // agents are told that they may write these; none = the setting's default
+	AgentTLS       agent.TLS // agents are told to keep to it
 
 	Children func(uuid string) []string // the UUIDs of the children of a node; nil = none has any
 

@@ -21,6 +21,7 @@ type Config struct {
 	Connect time.Duration // until a TCP connection is established; the TLS handshake needs the agent, and has Timeout
 	Idle    time.Duration // how long an idle connection is kept
 	Largest int64         // bytes of a response, without the config drives that it repeats
+	TLS     TLS
 
 	// Dial, if set, replaces TCP, so that tests can run on a fake clock.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)

@@ -53,7 +53,7 @@ func (a *Agents) dialTLS(ctx context.Context, network, addr string) (net.Conn, e
 // tlsConfig trusts the one certificate that the heartbeat brought, whatever names and dates it has: the clock of a machine that
 // was bare a minute ago may say anything. One that has issued the agent's certificate is good too, by the usual rules.
 func (ag *Agent) tlsConfig() *tls.Config {
-	cfg := &tls.Config{ServerName: ag.url.Hostname(), MinVersion: tls.VersionTLS12}
+	cfg := ag.agents.cfg.TLS.client(ag.url.Hostname())
 	if ag.at.Certificate == "" {
 		cfg.RootCAs = trust.System()
 		return cfg

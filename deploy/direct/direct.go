@@ -72,6 +72,9 @@ type Config struct {
 	Server         FileServer   // likewise
 	Drivers        node.Drivers // to tell how a node boots
 
+	ISOSource string `setting:"deploy.ramdisk_image_download_source"` // "local" = the conductors serve ready-made ISO images
+	AgentTLS  agent.TLS
+
 	// DialAgent, if set, replaces TCP to the agents, so that tests can run on a fake clock.
 	DialAgent func(ctx context.Context, network, address string) (net.Conn, error)
 }
@@ -99,6 +102,7 @@ func newRunner(cfg Config) *runner {
 	}
 	agents := agent.Defaults()
 	agents.Dial = cfg.DialAgent
+	agents.TLS = cfg.AgentTLS
 	return &runner{cfg: cfg, sources: cfg.sources(), agents: agent.New(agents), drives: byteshare.Pool{Share: driveShare}}
 }
 

@@ -6,7 +6,6 @@ package direct
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 
@@ -40,22 +39,6 @@ func (c Config) privateImage(n *node.Node) bool {
 func (c Config) servesImage(n *node.Node) bool {
 	source, cached := c.cachedImage(n)
 	return cached || c.privateImage(n) && c.Cache.Check(source) == nil
-}
-
-// servesISO reports whether the conductors serve a ready-made ISO image in place of its source. A BMC may read a private one itself if they
-// cannot; a machine's firmware may not.
-func (c Config) servesISO(n *node.Node, iso string) (bool, error) {
-	if !isPrivate(c.Cache, iso) || iso == n.Displaced()[node.MediaCD] { // a medium that is put back outlasts the flow, and so the conductor's URL
-		return !isRemote(iso), nil
-	}
-	err := errors.New("boot_listen is not set")
-	if c.Cache != nil {
-		err = c.Cache.Reachable(iso)
-	}
-	if err != nil && c.Drivers.Of(n, "boot").MediaDevice == HTTPBootSkills.MediaDevice {
-		return false, fmt.Errorf("the URL of the ISO image has a login or a signature, which no machine is given, and the conductor cannot serve it: %w", err)
-	}
-	return err == nil, nil
 }
 
 // maxFetchedDrive bounds the download of a config drive, which each deployment holds in memory.

@@ -73,7 +73,7 @@ func coreSections() []ironicSection {
 				loss(above(60), "downloads have Ferrite's own time limits"),
 			lost(oneText, "webserver_tls_ciphers").restriction(isSet, "the cipher suites are Go's defaults"),
 			lost(oneText, "webserver_tls_minimum_version").preset("1.3").loss(is("1.3"), "TLS 1.2 is accepted too").
-				ifUnset(nil, "agents and image servers may use TLS 1.2 too"),
+				ifUnset(nil, "image servers may use TLS 1.2 too"),
 			moot(oneText, "api_paste_config backdoor_port backdoor_socket bindir db_backend hash_ring_algorithm "+
 				"instance_format instance_uuid_format ldlinux_c32 lock_path log_config log_config_append "+
 				"log_date_format log_rotate_interval_type log_rotation_type logging_context_format_string "+

@@ -40,9 +40,8 @@ func flowSections() []ironicSection {
 			lost(onOff, "stream_raw_images").preset("true").
 				loss(isFalse,
 					"the agent writes a raw image while it downloads it, so it finds a wrong checksum only afterwards"),
-			lost(oneText, "tls_ciphers").restriction(isSet, "the cipher suites are Go's defaults"),
-			lost(oneText, "tls_minimum_version").preset("1.3").loss(is("1.3"), "TLS 1.2 is accepted too").
-				ifUnset(nil, "agents and image servers may use TLS 1.2 too"),
+			honored(oneText, "tls_ciphers"),
+			honored(oneText, "tls_minimum_version").preset("1.3").ifUnset(nil, "agents may use TLS 1.2 too"),
 			lost(oneText, "verify_ca").preset("True").
 				restriction(isPath,
 					"an agent is trusted by the certificate in its first heartbeat, or else by the system's authorities"),
@@ -90,10 +89,11 @@ func flowSections() []ironicSection {
 			lost(onOff, "power_off_after_deploy_failure").preset("true").
 				loss(isTrue, "a machine stays in the ramdisk after a failed deployment").
 				ifUnset(always, "a machine stays in the ramdisk after a failed deployment"),
-			lost(oneText, "ramdisk_image_download_source").preset("local").
-				loss(isNot("http"),
-					"a BMC fetches a live ISO from its own URL, and cannot boot it unless it reaches that server").
-				ifUnset(lists("enabled_deploy_interfaces", "ramdisk"), "a BMC fetches a live ISO from its own URL").grave(),
+			honored(oneText, "ramdisk_image_download_source").preset("local").
+				loss(is("local"),
+					"a BMC fetches a ready-made ISO from its own URL, because conductors serve images only with "+
+						"boot_listen").unless(servesBootFiles).
+				ifUnset(always, "a BMC fetches a ready-made ISO from its own URL").grave(),
 			moot(oneText, "http_image_subdir iso_master_path"),
 			moot(oneText, "http_root").instead("conductors serve boot files themselves, at boot_listen"),
 			moot(number, "iso_cache_size iso_cache_ttl"),

@@ -108,7 +108,7 @@ func (c *Config) Hold(before *Config) {
 // DoWithout notes that c stands in for the settings of more files, which have an error. It still takes their values that turn erasing
 // off. Call it before the Config is shared.
 func (c *Config) DoWithout(cause error, flags *pflag.FlagSet, env []string, files ...File) {
-	all, _ := Reader{c.reading, c.openLoopback}.read(flags, env, files) // cause has the errors
+	all, _ := Reader{Reading: c.reading, OpenLoopback: c.openLoopback}.read(flags, env, files) // cause has the errors
 	for key, more := range erasesMore {
 		mine, theirs := c.get(key), all.get(key)
 		if all.Given(key) && more(theirs, mine) && !more(mine, theirs) {
@@ -141,7 +141,7 @@ func (c *Config) KeepsStandIns() bool { return c.keepsStandIns }
 func (c *Config) HoldsFiles() bool { return len(c.held) > 0 }
 
 // Held describes all that waits for a confirmation.
-func (c *Config) Held() []string { return slices.Concat(c.held, c.waiting) }
+func (c *Config) Held() []string { return slices.Concat(c.held, c.waiting, c.recent) }
 
 // Check applies the relations between the options again, after Hold or DoWithout.
 func (c *Config) Check() error { return errors.Join(c.check()...) }

@@ -27,6 +27,7 @@ type Config struct {
 
 	reading    Reading  // the one that is in force
 	waiting    []string // about what HoldReading has kept from taking effect
+	recent     []string // see HeldRecent
 	fromIronic bool     // see FromIronic
 
 	written     map[string][]entry // all lines and variables of Ironic's sources, by option
@@ -106,6 +107,9 @@ func (r Reader) read(flags *pflag.FlagSet, env []string, files []File) (*Config,
 	all = append(all, c.flags(flags)...)
 	all = append(all, c.translate()...)
 	all = append(all, c.judgeFlaws()...)
+	if r.HoldRecent {
+		c.holdRecent()
+	}
 	if r.Reading == Before060 {
 		c.forgetLate()
 	}

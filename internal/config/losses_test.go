@@ -13,7 +13,8 @@ import (
 
 func TestOnlyAValueThatChangesBehaviorIsALoss(t *testing.T) {
 	for _, row := range []struct{ file, env, says string }{
-		{"[deploy]\nramdisk_image_download_source = local", "", "reaches that server"},
+		{"[deploy]\nramdisk_image_download_source = local", "", "only with boot_listen"},
+		{"[deploy]\nramdisk_image_download_source = local", "FERRITE_BOOT_LISTEN=:6386", ""},
 		{"[deploy]\nramdisk_image_download_source = http", "", ""},
 		{"", "OS_AGENT__MAX_COMMAND_ATTEMPTS=30", "one minute"},
 		{"[agent]\nmax_command_attempts = 3", "", ""},

@@ -27,6 +27,8 @@ type Reader struct {
 	Reading Reading
 	// OpenLoopback keeps [keystone_authtoken] from implying a sign-in on loopback, as in releases before 0.7.0.
 	OpenLoopback bool
+	// HoldRecent keeps the options that those releases ignored in Ironic's sources from taking effect.
+	HoldRecent bool
 }
 
 const confirm = "Start once with --accept-ironic-options to confirm it"

@@ -60,7 +60,7 @@ func catalogOptions() []Option {
 }
 
 func init() {
-	for _, o := range slices.Concat(lateOptions, catalogOptions()) {
+	for _, o := range slices.Concat(lateOptions, catalogOptions(), recentOptions) {
 		o.Late = true
 		o.Lenient = true
 		Options = append(Options, o)

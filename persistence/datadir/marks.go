@@ -17,14 +17,16 @@ const (
 	AllFiles           Marks = 1 << iota // all files of settings apply
 	AllOptions                           // Ironic's files are read as Ironic reads them
 	KeystoneOnLoopback                   // [keystone_authtoken] implies a sign-in wherever the API listens
+	RecentOptions                        // the options of Ironic's that 0.6.0 ignored apply
 
-	AllMarks = AllFiles | AllOptions | KeystoneOnLoopback
+	AllMarks = AllFiles | AllOptions | KeystoneOnLoopback | RecentOptions
 )
 
 var markFiles = map[Marks]string{
 	AllFiles:           "all-config-files",
 	AllOptions:         "all-ironic-options",
 	KeystoneOnLoopback: "keystone-on-loopback",
+	RecentOptions:      "ironic-options-0.7",
 }
 
 // Has reports whether m contains all of the wanted marks.

@@ -75,7 +75,7 @@ func other(o config.Option) string {
 		"pprof_listen": "127.0.0.1:6060", "api_listen": "127.0.0.1:1", "nats_url": "nats://127.0.0.1:1",
 		"gossip_listen": "127.0.0.1:7946", "raft_listen": "127.0.0.1:1", "remote_listen": "127.0.0.1:1", "nats_routes_listen": "127.0.0.1:1",
 		"console_log_max": "1GB", "ui_place": "extra.a,extra.b,extra.c", "console_access": "reader:read",
-		"grub_config_path": "EFI/centos/grub.cfg",
+		"grub_config_path": "EFI/centos/grub.cfg", "agent.tls_minimum_version": "1.3", "agent.tls_ciphers": "ECDHE",
 
 		"redfish.verify_ca": ".", "redfish.tls_minimum_version": "1.3", "redfish.tls_ciphers": "ECDHE",
 		"advertise_address": "127.0.0.1", "join": "127.0.0.2:7946", "clean_step_priority_override": "deploy.erase_devices:0",

@@ -44,16 +44,19 @@ func (l loader) lacks(s *config.Config, mark datadir.Marks) bool {
 // marksAfter returns the marks of the data folder after a start with these settings.
 func marksAfter(s *config.Config) datadir.Marks {
 	marks := folderOf(s).Marks()
-	nothingWaits := len(s.Held()) == 0
+	nothingOlderWaits := len(s.Held()) == len(s.HeldRecent())
 
 	if !s.HoldsFiles() {
 		marks |= datadir.AllFiles
 	}
-	if nothingWaits || s.Bool("accept_ironic_options") {
+	if nothingOlderWaits || s.Bool("accept_ironic_options") {
 		marks |= datadir.AllOptions
 	}
-	if nothingWaits && !s.IgnoresKeystone() {
+	if nothingOlderWaits && !s.IgnoresKeystone() {
 		marks |= datadir.KeystoneOnLoopback
+	}
+	if !s.HoldsFiles() && len(s.HeldRecent()) == 0 {
+		marks |= datadir.RecentOptions
 	}
 	return marks
 }

@@ -96,6 +96,7 @@ func (l loader) readAs(reading config.Reading, files []config.File) (*config.Con
 	}
 
 	reader.OpenLoopback = l.lacks(s, datadir.KeystoneOnLoopback)
+	reader.HoldRecent = l.lacks(s, datadir.RecentOptions)
 	if name := join.SettingsFile(s.String("data_dir")); unix.Access(name, unix.F_OK) == nil {
 		file, err := ReadFile(name)
 		if err != nil {
