@@ -51,7 +51,7 @@ func (w *stopwatch) lap() (slowest time.Duration, refused int) {
 func (s *site) set(flag, value string) { s.args[slices.Index(s.args, flag)+1] = value }
 
 // TestClusterPlannedRestarts drains and restarts each conductor three times, under reads, changes and power operations that go to all of
-// them. As in a cluster that grew from one host, the first one knows no other. It logs the figures of docs/reference/PERFORMANCE.md.
+// them. As in a cluster that grew from one host, the first one knows no other. It logs the slowest requests.
 func TestClusterPlannedRestarts(t *testing.T) {
 	if !calm() {
 		t.Skip("it needs the machine for itself: make chaos runs it")

@@ -30,7 +30,16 @@ make() {
   eval "$recipe"
 }
 @run PERFORMANCE.md
-@edit /path/to/ferrite-0.4.0 => /usr/bin/ferrite
-@edit ./ferrite-0.5.0 => /usr/bin/ferrite
-@skip FERRITE_LONG=1 go test => the hosts have no Go, and "make chaos" runs this test
+# These have only saved results, or are named beside them.
+bin/ferrite bench growth
+bin/ferrite bench commit
+bin/ferrite bench api
+bin/ferrite bench bad-day --kill-leader
+bin/ferrite bench bad-day --beside /usr/bin/ferrite
+bin/ferrite bench sync --beside /usr/bin/ferrite --against portable --out bench/results
+bin/ferrite bench sync --protocol mixed
+bin/ferrite bench sync --protocol redfish
+bin/ferrite bench sync --protocol redfish --fleets chassis
+make bench-large
+scripts/idle-cpu
 command make --dry-run -C /source $(sed -nE 's/^ +make ([a-z-]+).*/\1/p' /source/docs/reference/PERFORMANCE.md) GO=true >/dev/null
