@@ -28,6 +28,25 @@ const maxEnrolled = 100
 // Planner checks an enrollment against the existing nodes and the MAC addresses of each; enroll.Planner makes one.
 type Planner func(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, offered []wire.Driver) (wire.Plan, error)
 
+const arrivalHelp = `The caller needs the right to create the node, and the rights of the single requests that would make the same changes.
+The audit log names those requests. Rights and values are checked before the first write, and a new node is stored together with its ports.
+
+- uuid: choose one for a new node, so that you can repeat the request.
+- node, ports: the bodies of POST /v1/nodes and POST /v1/ports.
+- traits, maintenance_reason, serial: as the columns of a file of machines.
+- serial_advisory: the node does not enter maintenance if its BMC reports another serial number.
+- ironic: the state, goal, instance and attachments of a node from Ironic.
+- manage: verify the node, and take it over if it is Ironic's.
+- dry_run: check the next writes without making them.
+
+Three members change a node that exists already:
+
+- mark: record it as in use if "node" says so, even if the rest of the request is refused.
+- add_bmc: copy the driver_info of "node" to it, unless it is verified.
+- login: set these members of its driver_info, such as a corrected password, if its verification has failed.
+
+If the answer has "awaits", wait until the node is in that state, and send the same request again. A refusal is in "error" and "status".`
+
 func enrollRoutes() []route {
 	enrollment := openapi.Object("names", "string", "bmcs", "string", "file", "string", "filename", "string", "defaults", "object", "only", "array of string", "manage", "bool",
 		"columns", "object", "ignore_other_columns", "bool", "allow", "array of string")
@@ -42,7 +61,7 @@ func enrollRoutes() []route {
 		method: post, path: "/x/enroll/machine", rule: policy.Must("node:create"), handle: strict(enrollMachine),
 		noHost: http.StatusBadRequest, rank: node.RankBulk,
 		doc: openapi.Call("Enroll one machine, or take it over from Ironic", http.StatusOK,
-			openapi.For[wire.Arrival]("Arrival"), openapi.For[wire.Arrived]("Arrived")),
+			openapi.For[wire.Arrival]("Arrival"), openapi.For[wire.Arrived]("Arrived")).Explained(arrivalHelp),
 	}}
 }
 

@@ -105,6 +105,9 @@ func (c components) operation(e Endpoint) Schema {
 		"x-since":   wire.VersionString(max(e.Since, wire.MinMinor)),
 		"responses": c.responses(e.Operation),
 	}
+	if e.Description != "" {
+		op["description"] = e.Description
+	}
 	if e.Body != nil {
 		body := c.refer(e.Body)
 		op["requestBody"] = Schema{"content": content("", body), "required": body["required"] != nil || body["$ref"] != nil}

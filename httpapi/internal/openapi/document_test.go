@@ -28,7 +28,7 @@ func at(t *testing.T, doc []byte, keys ...string) string {
 
 func TestDocumentListsEndpoints(t *testing.T) {
 	doc, err := openapi.Document([]openapi.Endpoint{
-		{Method: http.MethodGet, Path: "/x/things/{thing}", Operation: openapi.Stream("Read", "text/plain", "limit")},
+		{Method: http.MethodGet, Path: "/x/things/{thing}", Operation: openapi.Stream("Read", "text/plain", "limit").Explained("It streams.")},
 		{Method: http.MethodPost, Path: "/things", Since: 22, Public: true},
 		{Method: http.MethodDelete, Path: "/things", Operation: openapi.Operation{Unlisted: true}},
 	}, "keystone")
@@ -36,6 +36,7 @@ func TestDocumentListsEndpoints(t *testing.T) {
 	assert.JSONEq(t, `[{"keystone":[]}]`, at(t, doc, "security"))
 	assert.JSONEq(t, `[{"name":"thing","in":"path","required":true,"schema":{"type":"string"}},{"name":"limit","in":"query","schema":{"type":"integer"}}]`,
 		at(t, doc, "paths", "/v1/x/things/{thing}", "get", "parameters"))
+	assert.JSONEq(t, `"It streams."`, at(t, doc, "paths", "/v1/x/things/{thing}", "get", "description"))
 	assert.JSONEq(t, `{"text/plain":{"schema":{}}}`, at(t, doc, "paths", "/v1/x/things/{thing}", "get", "responses", "200", "content"))
 	assert.JSONEq(t, `{"post":{"operationId":"post_things","summary":"POST /v1/things","tags":["things"],"x-since":"1.22","security":[],
 		"parameters":[{"$ref":"#/components/parameters/Version"}],

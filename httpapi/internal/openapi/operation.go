@@ -11,6 +11,7 @@ import (
 // Operation describes what an endpoint takes and what it answers.
 type Operation struct {
 	Summary     string
+	Description string   // in Markdown; "" = the manual has it
 	Status      int      // of success; 0 = it varies
 	Query       []string // names of the query arguments
 	Body, Reply Schema   // nil = none
@@ -24,6 +25,12 @@ type Operation struct {
 // Or adds a second status of success.
 func (o Operation) Or(status int) Operation {
 	o.OtherStatus = status
+	return o
+}
+
+// Explained adds a description.
+func (o Operation) Explained(text string) Operation {
+	o.Description = text
 	return o
 }
 
