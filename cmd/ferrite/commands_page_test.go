@@ -17,6 +17,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/cmd/ferrite/internal/batch"
+	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/consent"
 	"ferrite/internal/config"
 )
 
@@ -38,6 +41,14 @@ The flags of a group, such as "ferrite node", also apply to its subcommands.
 // sharedFrom is the number of commands that must describe a flag alike for the page to explain it only once.
 const sharedFrom = 6
 
+// sharedNotes are the paragraphs that many commands have in their help. The page has each once, and links to it.
+var sharedNotes = []struct{ title, text string }{
+	{"Confirmation", consent.Help},
+	{"Jobs", batch.JobHelp},
+	{"Waves", batch.PaceHelp},
+	{"Environment", cmdutil.EnvironmentHelp},
+}
+
 func TestCommandsPage(t *testing.T) {
 	for _, variable := range os.Environ() {
 		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "FERRITE_") {
@@ -51,6 +62,10 @@ func TestCommandsPage(t *testing.T) {
 	var page strings.Builder
 	page.WriteString(strings.ReplaceAll(commandsIntroduction, `"`, "`"))
 	fmt.Fprintf(&page, "\n```text\n%s```\n", shared.FlagUsages())
+	page.WriteString("\n## Shared notes\n\nEach applies to the commands that link to it.\n")
+	for _, note := range sharedNotes {
+		fmt.Fprintf(&page, "\n### %s\n\n```text\n%s\n```\n", note.title, strings.TrimSpace(note.text))
+	}
 	writeCommand(&page, root, shared)
 
 	if *updateDocs {
@@ -124,12 +139,21 @@ func writeCommand(page *strings.Builder, c *cobra.Command, shared *pflag.FlagSet
 	if len(children) > 0 {
 		page.WriteString("| command | what it does |\n|---|---|\n")
 		for _, child := range children {
-			anchor := strings.ReplaceAll(child.CommandPath(), " ", "-")
-			fmt.Fprintf(page, "| [%s](#%s) | %s |\n", child.Name(), anchor, strings.ReplaceAll(child.Short, "|", `\|`))
+			name := child.Name()
+			if !isTestTool(c) {
+				name = fmt.Sprintf("[%s](#%s)", name, strings.ReplaceAll(child.CommandPath(), " ", "-"))
+			}
+			fmt.Fprintf(page, "| %s | %s |\n", name, strings.ReplaceAll(child.Short, "|", `\|`))
 		}
 		page.WriteString("\n")
 	}
-	fmt.Fprintf(page, "```text\n%s\n```\n", helpText(c, shared))
+
+	if isTestTool(c) {
+		fmt.Fprintf(page, "See `%s --help`.\n", c.CommandPath())
+		return
+	}
+
+	writeHelp(page, helpText(c, shared))
 	if isServe(c) {
 		page.WriteString("\nEach [setting](config.md) is also a flag of this command.\n")
 	}
@@ -138,11 +162,23 @@ func writeCommand(page *strings.Builder, c *cobra.Command, shared *pflag.FlagSet
 	}
 }
 
-func helpText(c *cobra.Command, shared *pflag.FlagSet) string {
-	if isTestTool(c) {
-		return fmt.Sprintf("%s\n\nSee \"%s --help\".", c.Short, c.CommandPath())
+// writeHelp writes a help text, with links in place of its shared notes.
+func writeHelp(page *strings.Builder, help string) {
+	var links []string
+	for _, note := range sharedNotes {
+		if before, after, found := strings.Cut(help, note.text+"\n\n"); found {
+			help = before + "\n\n" + after
+			links = append(links, fmt.Sprintf("[%s](#%[1]s)", strings.ToLower(note.title)))
+		}
 	}
 
+	fmt.Fprintf(page, "```text\n%s\n```\n", help)
+	if len(links) > 0 {
+		fmt.Fprintf(page, "\nNotes: %s\n", strings.Join(links, ", "))
+	}
+}
+
+func helpText(c *cobra.Command, shared *pflag.FlagSet) string {
 	parts := []string{cmp.Or(c.Long, c.Short)}
 	if !isGroup(c) {
 		parts = append(parts, "Usage:\n  "+c.UseLine())
