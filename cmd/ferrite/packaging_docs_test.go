@@ -10,6 +10,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -17,6 +18,8 @@ import (
 
 	"ferrite/internal/slow"
 )
+
+var linkToFile = regexp.MustCompile(`\]\(([^):# ]+)[)#]`)
 
 // packagedManual is the manual as the packages install it.
 func packagedManual(t *testing.T) fs.FS {
@@ -35,14 +38,13 @@ func packagedManual(t *testing.T) fs.FS {
 
 func TestPackageHasNoDeadLinks(t *testing.T) {
 	manual := packagedManual(t)
-	link := regexp.MustCompile(`\]\(([^):# ]+)[)#]`)
 	linked := map[string]bool{}
 	err := fs.WalkDir(manual, ".", func(page string, _ fs.DirEntry, err error) error {
 		if err != nil || path.Ext(page) != ".md" {
 			return err
 		}
 		text, err := fs.ReadFile(manual, page)
-		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
+		for _, m := range linkToFile.FindAllStringSubmatch(string(text), -1) {
 			target := path.Join(path.Dir(page), m[1])
 			linked[target] = true
 			_, err := fs.Stat(manual, target)
@@ -73,4 +75,43 @@ func TestPackageKeepsFormerPageNames(t *testing.T) {
 		require.NoError(t, err)
 		assert.Contains(t, string(text), "]("+present+")", former)
 	}
+}
+
+// TestReleasedLinksLeadSomewhere: each page and heading that a release has named is in the package, or one link away.
+func TestReleasedLinksLeadSomewhere(t *testing.T) {
+	manual := packagedManual(t)
+	links, err := os.ReadFile("testdata/released-links.txt")
+	require.NoError(t, err)
+
+	for line := range strings.Lines(string(links)) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+
+		page, heading, hasHeading := strings.Cut(strings.TrimSpace(line), " ")
+		text := pageOrSuccessors(t, manual, page)
+		if hasHeading && !strings.Contains(text, "# "+heading+"\n") {
+			t.Errorf("%s does not lead to the heading %q", page, heading)
+		}
+	}
+}
+
+// pageOrSuccessors returns the text of a page, or that of the pages to which it has moved.
+func pageOrSuccessors(t *testing.T, manual fs.FS, page string) string {
+	t.Helper()
+	text, err := fs.ReadFile(manual, page)
+	if err != nil {
+		t.Errorf("%v: name its successor in packaging/former-pages.txt", err)
+	}
+
+	list, moved := strings.CutPrefix(string(text), "This page has moved:")
+	if !moved {
+		return string(text)
+	}
+
+	var successors strings.Builder
+	for _, m := range linkToFile.FindAllStringSubmatch(list, -1) {
+		successors.WriteString(pageOrSuccessors(t, manual, path.Join(path.Dir(page), m[1])))
+	}
+	return successors.String()
 }

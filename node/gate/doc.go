@@ -4,7 +4,7 @@
 // Package gate decides what may be done to a machine. Permits decide who may do it (G1, ADR 69).
 //
 // Work declares its [Acts] and has an [Origin]. A machine has protections, which come from its node and from the nodes around it. One
-// table, in table.go, says which protection stops which act from which origin. docs/reference/PROTECTIONS.md is made from it.
+// table, in table.go, says which protection stops which act from which origin. docs/development/PROTECTIONS.md is made from it.
 //
 // # Usage
 //

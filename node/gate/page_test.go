@@ -14,9 +14,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var update = flag.Bool("update", false, "write docs/reference/PROTECTIONS.md anew")
+var update = flag.Bool("update", false, "write docs/development/PROTECTIONS.md anew")
 
-const pagePath = "../../docs/reference/PROTECTIONS.md"
+const pagePath = "../../docs/development/PROTECTIONS.md"
 
 func TestThePageIsTheTable(t *testing.T) {
 	if *update {
@@ -30,18 +30,16 @@ func TestThePageIsTheTable(t *testing.T) {
 const pageHead = `# Protections
 
 A protection is anything that makes Ferrite leave a machine alone. This page says exactly what each one stops, and the most serious comes first.
-It is made from the table in [node/gate](../../node/gate/table.go). To get past a refusal, read [Why is it refused?](../guides/REFUSALS.md)
+It is made from the table in [node/gate](../../node/gate/table.go). [Why is it refused?](../guides/REFUSALS.md) says what each one means, and how it ends.
 
-- Ferrite checks the protections when you ask, and again before each command that it sends. A refusal gives the most serious one, and names the others.
+- [All work passes this table](INVARIANTS.md#the-gate). A refusal gives the most serious protection, and names the others.
 - An operation that meets a protection on its way fails, and says why. Only doubt puts it on hold instead.
 - A machine that a reboot has switched off is always switched on again.
-- A step of your own agent counts as erasing disks and writing firmware, unless you [declare it harmless](STEPS.md#harmless-steps). A driver's method that does not declare what it does is stopped by every protection.
-- Requests are also refused for their [provision state](fsm.md), for a running operation, and for [protected disks](STEPS.md#protect-a-disk). Those refusals say what to change.
 
 A protection belongs to the machine, so it can come from another node. The column "on" says which node has it: the node itself,
-a [child](API.md#parents-and-children) that draws its power from the machine, its parent, a second node for the same machine, or another machine of the same BMC.
+a [child](../reference/API.md#parents-and-children) that draws its power from the machine, its parent, a second node for the same machine, or another machine of the same BMC.
 
-Ferrite knows a second node by its BMC's address and port, or by the [GUID or serial number](IPMI.md#which-machine-answers) that it has read at the same host over the other protocol.
+Ferrite knows a second node by its BMC's address and port, or by the [GUID or serial number](../reference/IPMI.md#which-machine-answers) that it has read at the same host over the other protocol.
 A new host name is resolved only before the first command, so that request is accepted and then fails.
 
 The column "it stops" says where a command comes from. A *flow* is an operation that runs as a list of steps, such as a deployment or a cleaning.
@@ -87,10 +85,7 @@ func page() string {
 	var b strings.Builder
 	b.WriteString(pageHead)
 	for _, about := range abouts {
-		fmt.Fprintf(&b, "\n## %s\n\n%s %s\n", heading(about.Title), about.Reason, about.Ends)
-		if about.Command != "" {
-			fmt.Fprintf(&b, "\nCommand: `%s`\n", about.Command)
-		}
+		fmt.Fprintf(&b, "\n## %s\n", heading(about.Title))
 		b.WriteString("\n| on | it stops | that would |\n|---|---|---|\n")
 		for _, row := range table {
 			if slices.ContainsFunc(row.Kinds, func(k Kind) bool { return slices.Contains(about.Kinds, k) }) {
