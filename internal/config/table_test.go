@@ -5,8 +5,10 @@ package config
 
 import (
 	"flag"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -188,18 +190,58 @@ func page() string {
 	b.WriteString(intro)
 	b.WriteString("\n## With effect\n\nThe SIGHUP column shows when a reloaded value takes effect\n([RUNNING.md](RUNNING.md#what-may-change-without-a-restart)); if it is empty, the setting needs a restart.\n\n| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
 	for _, o := range Options {
-		if o.Note == "" {
-			row(&b, "`"+o.Key+"`", string(o.Kind), code(o.Default), limits(o), string(o.Reload), o.Help)
+		if o.Note == "" && !isInEveryAccount(o) {
+			settingRow(&b, o.Key, o)
 		}
 	}
+
+	b.WriteString("\n### Accounts for OpenStack's services\n\nEach of the sections `" + strings.Join(accountSections, "`, `") + "` also has these keys, as in `nova.username`.\n\n")
+	b.WriteString("| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
+	for _, o := range Options {
+		if name, ok := strings.CutPrefix(o.Key, accountSections[0]+"."); ok && isInEveryAccount(o) {
+			settingRow(&b, name, o)
+		}
+	}
+
 	b.WriteString("\n## Accepted without effect\n\nThese are accepted so that an ironic.conf keeps working. \"ferrite config check\" reports each one that is set.\n\n")
-	b.WriteString("| key | kind | Ironic's default | why |\n|---|---|---|---|\n")
+	b.WriteString("| keys | why |\n|---|---|\n")
+	withoutEffect := map[string][]string{}
 	for _, o := range Options {
 		if o.Note != "" {
-			row(&b, "`"+o.Key+"`", string(o.Kind), code(o.Default), o.Note)
+			withoutEffect[o.Note] = append(withoutEffect[o.Note], code(o.Key))
 		}
 	}
+	for _, why := range slices.Sorted(maps.Keys(withoutEffect)) {
+		row(&b, strings.Join(withoutEffect[why], ", "), why)
+	}
 	return b.String()
+}
+
+// accountSections each hold an account at Keystone.
+var accountSections = slices.Concat(Services, []string{"service_catalog"})
+
+// isInEveryAccount reports whether all accountSections describe an option alike, so that the page needs it only once.
+func isInEveryAccount(o Option) bool {
+	section, name, _ := strings.Cut(o.Key, ".")
+	if !slices.Contains(accountSections, section) {
+		return false
+	}
+
+	for _, other := range accountSections {
+		i := slices.IndexFunc(Options, func(twin Option) bool { return twin.Key == other+"."+name })
+		if i < 0 || !slices.Equal(settingCells(Options[i]), settingCells(o)) {
+			return false
+		}
+	}
+	return true
+}
+
+func settingCells(o Option) []string {
+	return []string{string(o.Kind), code(o.Default), limits(o), string(o.Reload), o.Help}
+}
+
+func settingRow(b *strings.Builder, key string, o Option) {
+	row(b, append([]string{code(key)}, settingCells(o)...)...)
 }
 
 func row(b *strings.Builder, cells ...string) {
