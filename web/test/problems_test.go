@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 )
 
@@ -127,7 +128,7 @@ func TestARedfishBMCsTextStaysText(t *testing.T) {
 	s.enrollRedfish(sim.Hardware{Vendor: "Acme", Model: "R650"})
 	s.machines.BMC(0).Break("")
 	p := browse(t, s.url()+"/ui/#problems")
-	p.sees("[role=status]", "^Nothing is broken")
+	p.sees("[role=status]", "^No hardware is broken")
 	p.audit("problems-none")
 
 	s.machines.BMC(0).Break("PSU 2 "+markup+"\u202e"+strings.Repeat("W", 300), sim.LostSupply)
@@ -147,4 +148,27 @@ func TestTheProblemsPageSaysWhyItHasNoList(t *testing.T) {
 	p.visit("jobs")
 	p.visit("problems")
 	p.sees("[role=alert]", "^Not for you")
+}
+
+func TestTheProblemsPageBeginsWithFailuresAndCriticalCauses(t *testing.T) {
+	s := newSite(t, 1, fastChecks...).enroll(2, 2)
+	s.machines.BMC(0).Break("", sim.LostSupply)
+	p := browse(t, s.url()+"/ui/#problems")
+	p.sees(".causes", "Power supply")
+
+	s.machines.BMC(1).Break("", sim.OpenChassis)
+	p.sees(".causes", "Power supply[^]*Chassis")
+
+	s.call("POST", "nodes", object{"name": "n1", "driver": "fake-hardware"})
+	s.move("n1", "manage", "manageable")
+	steps := []object{{"interface": "deploy", "step": "hold"}, {"interface": "raid", "step": "create_configuration"}}
+	s.call("PUT", "nodes/n1/states/provision", object{"target": "clean", "clean_steps": steps})
+	testwait.Within(t, patience, "the hold", func() bool { return s.field("n1", "provision_state") == "clean hold" })
+	s.move("n1", "unhold", "clean failed")
+
+	p.sees("[aria-label='Failed operations']", "clean failed: 1 node")
+	p.audit("problems-failed")
+	p.auditOnPhone("problems-failed")
+	p.click("clean failed: 1 node")
+	p.sees("#total", "^1 of 3")
 }

@@ -64,3 +64,13 @@ func TestTheTablesColumnsAreChosenSortedAndKeptInTheAddress(t *testing.T) {
 	p.fill("#find", "5254.0000.0001"+kb.Enter)
 	p.sees("h1", "r1n2")
 }
+
+func TestTheBMCColumnShowsTheAddressOfADriverProgram(t *testing.T) {
+	s := newSite(t, 1)
+	s.call("POST", "nodes", object{"name": "n1", "driver": "fake-hardware", "driver_info": object{"plugin_address": "127.0.0.7"}})
+	p := browse(t, s.url()+"/ui/#nodes")
+	p.column("BMC", "127.0.0.7")
+
+	s.set("n1", "driver_info/plugin_address", "127.0.0.8")
+	p.column("BMC", "127.0.0.8")
+}

@@ -5,7 +5,7 @@ import type { Fields } from "./columns";
 import { text } from "./format";
 
 /** The fields that may hold the address of a node's BMC. */
-export const BMC_FIELDS = ["driver_info.ipmi_address", "driver_info.redfish_address"];
+export const BMC_FIELDS = ["driver_info.ipmi_address", "driver_info.redfish_address", "driver_info.plugin_address"];
 
 /** Returns the host of an address or URL in lower case, without brackets and port. */
 export function hostOf(address: string): string {

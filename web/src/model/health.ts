@@ -83,3 +83,7 @@ export function causesByNode(causes: Cause[]): Map<string, string[]> {
   }
   return found;
 }
+
+/** Keeps the API's order, the newest first, within each severity. */
+export const criticalFirst = <T extends { severity: string }>(causes: T[]) =>
+  [...causes].sort((a, b) => Number(b.severity === "critical") - Number(a.severity === "critical"));

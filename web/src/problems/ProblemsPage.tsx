@@ -4,11 +4,12 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { term } from "../model/filter";
 import { count, number } from "../model/format";
-import { HEALTHS, type ProblemReport, UNKNOWN_REASONS } from "../model/health";
+import { criticalFirst, HEALTHS, type ProblemReport, UNKNOWN_REASONS } from "../model/health";
 import { href } from "../model/route";
 import { lastColumns, route, setParams } from "../state/route";
 import { HealthState } from "../ui/Mark";
 import { CauseCard } from "./CauseCard";
+import { FailedNodes } from "./FailedNodes";
 import { type Scope, useProblems } from "./useProblems";
 
 /** The number of machines that an open cause lists. */
@@ -47,7 +48,7 @@ function whyEmpty({ nodes }: ProblemReport, { selector }: Scope): string {
   if (nodes.critical + nodes.warning > 0) return "Every problem has been acknowledged.";
   if (nodes.unknown > 0) return `No problem is known, but the health of ${count(nodes.unknown, "node")} is unknown.`;
   if (nodes.ok === 0) return selector === ALL_NODES ? "No nodes are enrolled yet." : "No node matches.";
-  return selector === ALL_NODES ? "Nothing is broken." : "None of these machines is broken.";
+  return selector === ALL_NODES ? "No hardware is broken." : "None of these machines is broken.";
 }
 
 function List({ scope, opened }: { scope: Scope; opened: string }) {
@@ -77,7 +78,7 @@ function List({ scope, opened }: { scope: Scope; opened: string }) {
             </p>
           ) : (
             <ul class="causes">
-              {data.causes.map((group) => (
+              {criticalFirst(data.causes).map((group) => (
                 <CauseCard key={group.cause} group={group} scope={scope} open={group.cause === opened} />
               ))}
             </ul>
@@ -88,7 +89,7 @@ function List({ scope, opened }: { scope: Scope; opened: string }) {
   );
 }
 
-/** The fleet's problems by cause, the newest first. */
+/** The fleet's problems by cause, the critical ones first. */
 export function ProblemsPage() {
   const { nodes = "", unacknowledged = "", cause = "" } = route.value.params;
   const scope = { selector: nodes.trim() || ALL_NODES, unacknowledged: !!unacknowledged };
@@ -118,6 +119,7 @@ export function ProblemsPage() {
           onChange={(event) => setParams({ nodes: event.currentTarget.value })}
         />
       </div>
+      <FailedNodes />
       {/* The key drops the last scope's list, whose buttons would change other problems than it shows. */}
       <List key={JSON.stringify(scope)} scope={scope} opened={cause} />
     </div>
