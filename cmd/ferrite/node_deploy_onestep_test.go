@@ -123,6 +123,8 @@ func TestDeploymentInOneStep(t *testing.T) {
 	const options = " --image a --ssh-key key.pub --root-disk sda --ip 192.0.2.7/24 --hostname {name}.example"
 	const row = `n1 +n1.example +/dev/sda \(\d+ GiB, .*\) +ssh debian@192.0.2.7\n`
 	assert.Regexp(t, row, succeeds(t, "node deploy n1 --dry-run"+options))
+	assert.Regexp(t, `"hostname": "n1.example",\s+"root_disk": "/dev/sda .*\s+"addresses": \[\s+"192.0.2.7.*\s+\],\s+"connect": "ssh debian@192.0.2.7"`,
+		succeeds(t, "node deploy n1 --dry-run -o json"+options))
 	assert.Regexp(t, `(?s)^1\n.*no disk matches`, transcript("node deploy n1 --image a --root-disk sdz"))
 	refusesWhatCannotBootOrFit(t, api)
 	assert.Empty(t, info("n1"))

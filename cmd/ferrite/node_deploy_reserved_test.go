@@ -28,7 +28,7 @@ func TestASelectorDeploysNoReservedNode(t *testing.T) {
 	assert.Contains(t, succeeds(t, "node deploy n1 --image a --dry-run"), "n1: It is reserved as train-1")
 
 	_, listed, _ := ferrite(strings.Fields("node deploy --select n[1-2] --image a --dry-run -o json")...)
-	assert.JSONEq(t, `[{"node": "n2", "ok": true, "end": "would be deployed"},
+	assert.JSONEq(t, `[{"node": "n2", "ok": true, "end": "would be deployed", "root_disk": "/dev/sda (10 GiB, sata, Simulated disk, serial SIM000001)"},
 		{"node": "n1", "ok": false, "left_out": true, "code": "reserved", "retry": "no", "error": "It is reserved as train-1."}]`, listed)
 	assert.Contains(t, succeeds(t, "node deploy --select n* --image a --allow reserved --dry-run"), "would be deployed: n[1-3]")
 

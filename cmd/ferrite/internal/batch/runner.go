@@ -41,6 +41,8 @@ type Runner struct {
 	Provision string // the provision verb that the nodes get, so that failed ones are told their next command; "" = none
 	Installer bool   // the verb boots an installer
 
+	Deployed func(name string) *client.Deployed // what json and yaml add to an outcome; it and its result may be nil
+
 	Question    string // asked for any number of nodes, for a loss that no plan shows; "" = none
 	OnlyIfTyped bool   // a script does not get the Question, and needs no --yes for it
 	Notices     bool   // the plan is shown although the request harms no machine
@@ -215,43 +217,6 @@ func wholeReason(err error, name string) string {
 		text = "interrupted; the operation continues if the conductor got the request"
 	}
 	return ui.Plain(strings.TrimPrefix(text, "node "+name+": "))
-}
-
-// nodeResult is one node's outcome in machine-readable output.
-type nodeResult struct {
-	Node  string `json:"node"`
-	OK    bool   `json:"ok"`
-	End   string `json:"end,omitempty" yaml:",omitempty"`
-	Error string `json:"error,omitempty" yaml:",omitempty"`
-
-	cmdutil.Cause `yaml:",inline"`
-
-	LeftOut bool `json:"left_out,omitempty" yaml:"left_out,omitempty"`
-}
-
-// print writes the outcomes in the requested format. Machine-readable output keeps the order in which the nodes were named.
-func (m *Runner) print(c *cobra.Command, names []string, o *outcomes) error {
-	if m.Output == "table" {
-		m.printEnds(c, o.ends)
-		return nil
-	}
-	of := make(map[string]nodeResult, len(names))
-	for end, who := range o.ends {
-		text, failed := strings.CutPrefix(end, failure)
-		for _, name := range who {
-			e := nodeResult{Node: name, OK: !failed, End: text}
-			if failed {
-				e.End, e.Error = "", text
-				e.Cause = o.causeOf(name)
-			}
-			of[name] = e
-		}
-	}
-	all := make([]nodeResult, len(names))
-	for i, name := range names {
-		all[i] = of[name]
-	}
-	return ui.Encode(c.OutOrStdout(), append(all, m.leftOut...), m.Output)
 }
 
 // printEnds prints one line per outcome with the nodes folded. Failures come last, with their details indented.

@@ -38,6 +38,13 @@ func (r *Report) Add(name string, d *client.Deployed) {
 	r.nodes[name] = d
 }
 
+// Of returns what Add has recorded of a node, or nil.
+func (r *Report) Of(name string) *client.Deployed {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.nodes[name]
+}
+
 // Preview writes the warnings of a dry run, so that a person reads them before the question. It ignores errors, which the deployment
 // reports.
 func (r *Report) Preview(ctx context.Context, api *client.Client, log io.Writer, order Order, names []string) {

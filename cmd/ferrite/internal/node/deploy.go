@@ -40,6 +40,7 @@ may be gzipped or in base64.
 the node's own, or else from DHCP. The bond is checked against the node's ports, port groups and inventory.
 
 The image is a name or a URL. "ferrite image create --help" describes URLs and checksums.
+json and yaml have the hostname, root_disk, addresses and connect of each node, where they are known.
 
 Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
 active from the same request counts as done, except with --detach. Other active nodes, nodes in maintenance, and those whose deploy
@@ -136,6 +137,7 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 		return err
 	}
 
+	d.Deployed = d.report.Of
 	err = d.Run(c, d.Provision, names, func(ctx context.Context, name string) (string, error) {
 		return d.install(ctx, api, log, order, name, len(names) == 1)
 	})

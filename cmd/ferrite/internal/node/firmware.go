@@ -30,7 +30,8 @@ func newFirmware(a *cmdutil.API) *cobra.Command {
 		Use: "firmware [TARGETS...]", Short: "Show firmware versions by model, and update them", Args: cobra.ArbitraryArgs,
 		Long: `Show the firmware versions of all nodes or of some, by model and component. Versions that differ from the most common one
 come first and are marked "differs". Beside BIOS, BMC and network cards, the table has only the components whose versions
-differ, unless you add --all. json and yaml have all components, and the host ranges in full.`,
+differ, and numbered ones that are alike share their rows. --all lists each component.
+json and yaml have all components, and the host ranges in full.`,
 		Example: "  ferrite node firmware\n  ferrite node firmware --select 'firmware.bios<2.10'\n  ferrite node firmware 'r07n[01-20]' --refresh",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			selector, err := m.Selector(c, args)
@@ -73,6 +74,10 @@ func printFirmware(c *cobra.Command, report client.FirmwareReport, output string
 		return ui.Print(c.OutOrStdout(), report, output)
 	}
 	t := ui.NewTable("Model", "Component", "Version", "Count", "Nodes")
+	if !all {
+		report.Groups = foldComponents(report.Groups)
+	}
+
 	hidden := 0
 	for _, g := range report.Groups {
 		if !all && len(g.Versions) == 1 && node.IsInventoryName(g.Component) {

@@ -179,6 +179,8 @@ func adviseOnGaps(w io.Writer, name string, h client.Hardware, usesIPMI bool) {
 		fmt.Fprintf(w, "Incomplete: %s\n", ui.Plain(why))
 	}
 	switch lacksFirmware := slices.Contains(h.Unknown, "components"); {
+	case h.ReadAt.IsZero() && h.Model+h.Serial != "": // an inspection has found them
+		fmt.Fprintln(w, "The BMC's own report is still missing, and may list more firmware. Add --refresh to ask for it.")
 	case h.ReadAt.IsZero():
 		fmt.Fprintln(w, "The BMC has not reported the model and the serial number yet. Add --refresh to ask it.")
 	case lacksFirmware && usesIPMI:

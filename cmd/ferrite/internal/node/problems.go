@@ -52,7 +52,7 @@ func newProblems(a *cmdutil.API) *cobra.Command {
 	var details bool
 	c := &cobra.Command{
 		Use: "problems [TARGETS...]", Short: "List the broken machines by cause", Args: cobra.ArbitraryArgs,
-		Long: `List the problems of all nodes or of some, by cause and with the newest first. No BMC is asked: the conductors keep the list.
+		Long: `List the problems of all nodes or of some, by cause. The table has the critical ones first. No BMC is asked: the conductors keep the list.
 With TARGETS, --cause or --details, each problem is shown with its place, serial number, times and the BMC's own text.
 A problem ends by itself when its part is well again. Nothing here switches a machine.`,
 		Example: "  ferrite node problems\n" +

@@ -26,9 +26,9 @@ func printProblems(out, notes io.Writer, report client.ProblemReport, details bo
 	case len(report.Causes) == 0:
 		_, err = fmt.Fprintln(out, noProblems(report))
 	case details:
-		err = printEachProblem(out, report.Causes)
+		err = printEachProblem(out, criticalFirst(report.Causes))
 	default:
-		err = printCauses(out, report.Causes)
+		err = printCauses(out, criticalFirst(report.Causes))
 	}
 	fmt.Fprintln(notes, healthSummary(report))
 	for _, u := range report.Unread {
@@ -38,6 +38,19 @@ func printProblems(out, notes io.Writer, report client.ProblemReport, details bo
 		fmt.Fprintln(notes, "Add --details, or name nodes, for places, serial numbers and the BMCs' own words.")
 	}
 	return err
+}
+
+// criticalFirst keeps the API's order, the newest first, within each severity.
+func criticalFirst(causes []client.ProblemCause) []client.ProblemCause {
+	var critical, others []client.ProblemCause
+	for _, g := range causes {
+		if g.Severity == node.HealthCritical {
+			critical = append(critical, g)
+		} else {
+			others = append(others, g)
+		}
+	}
+	return append(critical, others...)
 }
 
 // noProblems words an empty list. It must not read as good health where that is not known.
