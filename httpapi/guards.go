@@ -68,12 +68,12 @@ func (r *request) guardSwitchPort(x any, m node.Msg) error {
 		was, _ := x.(*inventory.Port)
 		old, next = was.LocalLinkConnection, m.Want.LocalLinkConnection
 	}
-	if r.who.System || len(old)+len(next) == 0 || reflect.DeepEqual(old, next) {
+	if r.who.IsOperator() || len(old)+len(next) == 0 || reflect.DeepEqual(old, next) {
 		return nil
 	}
 	for _, skills := range r.s.cfg.Hardware.Drivers() {
 		if skills.BindsVIFs() {
-			return refuse(node.Forbidden, "A project may not change a port's local_link_connection, because Neutron configures that switch port: ask an operator to set it.")
+			return ops.OnlyOperators("change a port's local_link_connection, because Neutron configures that switch port")
 		}
 	}
 	return nil

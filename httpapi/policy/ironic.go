@@ -15,19 +15,22 @@ const (
 	stepPrefix = "step:execute:"
 )
 
-// aliases are the rules that Ironic defines for others to refer to.
+const elevatedService = "role:service and project_name:%(config.service_project_name)s"
+
+// aliases are the rules that are no actions. All but the last are Ironic's, for others to refer to.
 var aliases = map[string]string{
 	"admin_api":             "role:admin or role:administrator",
 	"public_api":            "is_public_api:True",
 	"show_password":         "!",
 	"show_instance_secrets": "!",
-	"service_role":          "role:service and project_name:%(config.service_project_name)s",
+	"service_role":          elevatedService,
 	"is_member":             "(project_domain_id:default or project_domain_id:None) and (project_name:demo or project_name:baremetal)",
 	"is_observer":           "rule:is_member and (role:observer or role:baremetal_observer)",
 	"is_admin":              "rule:admin_api or (rule:is_member and role:baremetal_admin)",
 	"is_node_owner":         "project_id:%(node.owner)s",
 	"is_node_lessee":        "project_id:%(node.lessee)s",
 	"is_allocation_owner":   "project_id:%(allocation.owner)s",
+	OperatorRule:            "system_scope:all or " + elevatedService,
 }
 
 // agentActions are those of the routes that need no credentials.

@@ -24,7 +24,7 @@ func (f Files) Findings() (all []Finding) {
 	p := &Policy{settings: Settings{Files: f}}
 	p.applyFiles()
 
-	used := map[string]bool{}
+	used := map[string]bool{OperatorRule: true}
 	for action := range ironicDefaults() {
 		used[prefix+action] = true
 	}

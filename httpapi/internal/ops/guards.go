@@ -8,17 +8,24 @@ import (
 	"fmt"
 	"reflect"
 
+	"ferrite/httpapi/policy"
 	"ferrite/internal/clusterversion"
 	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
 // MayAddress reports whether the caller may say which machine a record stands for.
-func (c Caller) MayAddress() bool { return c.Who.System || c.OwnAddresses }
+func (c Caller) MayAddress() bool { return c.OwnAddresses || c.Who.IsOperator() }
 
 // AddressRefused is the refusal of a caller who may not.
 func AddressRefused(field string) error {
-	return refuse(node.Forbidden, "A project may not set %s (api.project_can_set_addresses is false): ask an operator to set it.", field)
+	return OnlyOperators("set " + field + " (api.project_can_set_addresses is false)")
+}
+
+// OnlyOperators refuses an action to a caller who is no operator.
+func OnlyOperators(action string) error {
+	return refuse(node.Forbidden, "You may not %s: ask an operator to set it. Operators are the callers with the system scope, "+
+		"unless the policy rule %s says otherwise.", action, policy.OperatorRule)
 }
 
 // GuardBMCAddress keeps a project from pointing its node at a BMC of its choice. The answer does not depend on other nodes, so it
@@ -50,13 +57,13 @@ func (c Caller) guardPrograms(old, next map[string]any) error {
 
 // guardOperatorKeys keeps a project from choosing what a driver would use with the conductors' rights, such as another project's network.
 func (c Caller) guardOperatorKeys(old, next map[string]any) error {
-	if c.Who.System {
+	if c.Who.IsOperator() {
 		return nil
 	}
 	for _, skills := range c.Hardware.Drivers() {
 		for _, key := range skills.OperatorKeys {
 			if !reflect.DeepEqual(old[key], next[key]) {
-				return refuse(node.Forbidden, "A project may not change driver_info.%s: ask an operator to set it.", key)
+				return OnlyOperators("change driver_info." + key)
 			}
 		}
 	}

@@ -52,7 +52,7 @@ func TargetOf(n *node.Node) policy.Target {
 // AdmitNode makes the caller's project the owner of a node that it enrolls, and refuses the values that a patch would be refused.
 func (c Caller) AdmitNode(n *node.Node) error {
 	if c.Who.System {
-		return c.guardPrograms(nil, n.DriverInfo)
+		return c.GuardBMCAddress(nil, n.DriverInfo)
 	}
 	if c.Who.OwnsNewNodes() {
 		n.PlacedOwner = cmp.Or(n.PlacedOwner, c.Who.Project)
