@@ -46,7 +46,7 @@ func (s *Server) strategy() (*auth.Strategy, error) {
 
 // authenticate sets the request's caller. The policy does not restrict public routes, which check agent tokens themselves.
 func (s *Server) authenticate(r *request, public bool) error {
-	r.who, r.admin, r.token, r.expires, r.calls = policy.SystemAdmin(), false, "", time.Time{}, keystone.AccessRules{}
+	r.who, r.token, r.expires, r.calls = policy.SystemAdmin(), "", time.Time{}, keystone.AccessRules{}
 	r.via, r.confirmed = auth.Identity{}, false
 	if !public {
 		c, err := s.auth.Authenticate(auth.Credentials{Header: &r.ctx.Request.Header, From: remote(r.ctx), Path: r.ctx.URI().PathOriginal(), Query: r.ctx.QueryArgs()})
@@ -56,7 +56,7 @@ func (s *Server) authenticate(r *request, public bool) error {
 			return err
 		}
 		r.user, r.userID, r.token, r.expires, r.calls = c.User, c.UserID, c.Token, c.Expires, c.Rules
-		r.admin, r.via, r.confirmed = c.Admin, c.Via, c.Fresh
+		r.via, r.confirmed = c.Via, c.Fresh
 		if c.Project != "" {
 			r.tell("project", c.Project)
 		}

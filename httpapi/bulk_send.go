@@ -109,10 +109,15 @@ type tokenHolder struct {
 
 // asCreator returns the caller as a job stores it.
 func (r *request) asCreator() jobCaller {
-	if r.who.UnderFiles() {
-		return jobCaller{UserID: r.userID, UnderFiles: &tokenHolder{r.who, r.facts}}
+	who := r.who
+	if !r.s.site.HasFeature(clusterversion.Requesters) {
+		who.Home = policy.Home{}
 	}
-	return jobCaller{Principal: r.who, UserID: r.userID, Via: r.via}
+
+	if who.UnderFiles() {
+		return jobCaller{UserID: r.userID, UnderFiles: &tokenHolder{who, r.facts}}
+	}
+	return jobCaller{Principal: who, UserID: r.userID, Via: r.via}
 }
 
 func callerOf(job *inventory.Job) (c jobCaller, ok bool) {

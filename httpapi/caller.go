@@ -26,7 +26,7 @@ func (s *Server) newSite() *ops.Site {
 // caller returns the sender of the request, for package ops.
 func (r *request) caller() ops.Caller {
 	_, meta := r.meta()
-	return ops.Caller{Site: r.s.site, Origin: requestOrigin{r}, Who: r.who, Admin: r.admin, Token: r.token, Calls: r.calls, Meta: meta}
+	return ops.Caller{Site: r.s.site, Origin: requestOrigin{r}, Who: r.who, Token: r.token, Calls: r.calls, Meta: meta}
 }
 
 // meta returns the context and the metadata of the request's messages.

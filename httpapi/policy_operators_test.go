@@ -40,3 +40,32 @@ func TestOneRuleSaysWhoIsAnOperator(t *testing.T) { // A6
 		check(withNetworks{}, "PATCH nodes/shared", setField("driver_info/cleaning_network", `"red"`))
 	}
 }
+
+func TestElevationAddsToTheRightsOfAToken(t *testing.T) {
+	t.Parallel()
+	const account, ownID = "admin+service@service", "dddddddd-0000-4000-8000-000000000004"
+	portOf := func(node string) string {
+		return `{"name":"p","address":"52:54:00:00:01:01","node_uuid":"` + node + `"}`
+	}
+
+	for _, files := range []policy.Files{{}, fileWith("baremetal:chassis:create", "!")} {
+		newCloud(t, func(c *httpapi.Config) { c.PolicyFiles, c.ServiceProject = files, "service" }).expect([]exchange{
+			{account, "POST nodes", `{"driver":"fake-hardware","uuid":"` + ownID + `"}`, 201, `"owner":"service-id"`},
+			{account, "POST nodes", `{"driver":"fake-hardware","owner":"red-id"}`, 400, "service-id"},
+			{account, "POST nodes", `{"driver":"fake-hardware","shard":"a"}`, 403, "shard"},
+			{account, "POST ports", portOf(privateID), 403, "port:create"},
+			{account, "POST ports", portOf(ownID), 201, ""},
+			{account, "DELETE ports/" + privateID, "", 403, "port:delete"},
+			{account, "DELETE portgroups/private", "", 403, "portgroup:delete"},
+			{account, "DELETE nodes/private", "", 403, "node:delete"},
+			{"service@service", "DELETE nodes/" + ownID, "", 403, "node:delete"},
+			{account, "DELETE nodes/" + ownID, "", 204, ""},
+			{account, "GET chassis", "", 200, ""},
+			{account, "PATCH nodes/private", setExtra(1), 200, ""},
+		}...)
+	}
+
+	newCloud(t, func(c *httpapi.Config) { c.PolicyFiles.OldDefaults, c.ServiceProject = true, "service" }).expect(
+		exchange{account, "POST nodes", `{"driver":"fake-hardware","owner":"red-id"}`, 201, ""}, // as in 0.6.0
+	)
+}

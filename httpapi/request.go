@@ -58,7 +58,6 @@ type request struct {
 	via          auth.Identity        // the caller's API token, or its person at an issuer
 	confirmed    bool                 // authentication has confirmed the replica
 	token        string               // the caller's Keystone token, "" = none, as in a bulk job; it must not be stored or logged
-	admin        bool                 // the token has the role admin, which an elevated service account lacks in who
 	expires      time.Time            // of the credentials
 	calls        keystone.AccessRules // that the token is limited to
 	validator    validator

@@ -112,7 +112,7 @@ func (p Principal) UnderFiles() bool { return p.policy.HasFiles() }
 
 // Key is equal for principals that get the same verdicts from one policy.
 func (p Principal) Key() string {
-	key := fmt.Sprintf("%d %t %t %q", p.Role, p.Service, p.System, p.Project)
+	key := fmt.Sprintf("%d %t %t %q %q", p.Role, p.Service, p.System, p.Project, p.Home)
 	if p.UnderFiles() {
 		key += fmt.Sprintf("%#v", p.token.Value())
 	}

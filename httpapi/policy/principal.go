@@ -48,6 +48,7 @@ type Principal struct {
 	Service bool   // has the role "service", which is outside the order of the others
 	System  bool   // the roles apply to the whole system
 	Project string // else the ID of the project that they apply to; "" = they apply nowhere
+	Home    Home   `json:",omitzero"` // see Elevate
 
 	// Policy.Bind sets these.
 	policy *Policy              // nil = the table applies as it is

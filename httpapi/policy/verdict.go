@@ -29,7 +29,9 @@ func (r *Rule) Positions(p Principal) *Positions {
 	if r.Overridden(p) {
 		return nil
 	}
-	return &Positions{p.Project, r.AllowsAll(p), r.Allows(p, Target{Owner: p.Project}), r.Allows(p, Target{Lessee: p.Project})}
+
+	project := cmp.Or(p.Project, p.Home.Project)
+	return &Positions{project, r.AllowsAll(p), r.Allows(p, Target{Owner: project}), r.Allows(p, Target{Lessee: project})}
 }
 
 // Allow picks the verdict for a resource.
@@ -41,6 +43,13 @@ func (v *Positions) Allow(t Target) bool {
 
 // verdict is where every decision about access is made (A1).
 func (r *Rule) verdict(q *question) bool {
+	if r.verdictInScope(q) {
+		return true
+	}
+	return q.who.Elevated() && r.verdictInScope(&question{who: q.who.atHome(), reach: q.reach, target: q.target})
+}
+
+func (r *Rule) verdictInScope(q *question) bool {
 	p := q.who.policy
 	switch {
 	case !q.who.System && q.who.Project == "": // no rule may take it for the owner of what has none

@@ -68,9 +68,13 @@ var MediaClaims = Feature{Name: "protecting attached media from the other nodes 
 // FormerTenants stores that a machine with unknown disks has had an instance. A member of 0.6.0 would ignore it.
 var FormerTenants = Feature{Name: "sparing the data disks of an uninspected machine after its undeploy", Needs: V5}
 
+// Requesters stores the user and project behind an operation, and the project of an elevated account with its job. A member of 0.6.0
+// would ignore both.
+var Requesters = Feature{Name: "recording the caller's project for notifications and a service's jobs", Needs: V5}
+
 // features are those that need more than the Floor.
 var features = []Feature{
-	NovaBacklog, MeasuredHour, IdempotencyKeys, AllocationSelector, JobCodes,
+	NovaBacklog, MeasuredHour, IdempotencyKeys, AllocationSelector, JobCodes, Requesters,
 	RequestDigests, HoldAuthors, MediaClaims, DriverPrograms, SSHConsoles, FormerTenants,
 }
 

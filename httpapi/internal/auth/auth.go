@@ -33,7 +33,6 @@ type Caller struct {
 	User      string // "" = the method has no users
 	UserID    string // "" = the name is unique by itself
 	Project   string // that the credentials are scoped to, for the audit log; an elevated Principal has none
-	Admin     bool   // the token has the role admin; an elevated Principal does not show that
 	Private   bool   // shared caches do not know these credentials, and must be told not to store the answer
 	Fresh     bool   // the check has confirmed the replica (R1), so the request need not do that again
 

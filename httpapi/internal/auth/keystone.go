@@ -94,13 +94,12 @@ func (k *tokens) Authenticate(c Credentials) (Caller, error) {
 		return Caller{}, unauthorized(NoRuleFor(string(c.Header.Method()), string(c.Path))) // 401, as from every OpenStack service
 	}
 	who := policy.Principal{System: t.System, Project: t.ProjectID}.WithRoles(t.Roles...)
-	admin := who.Role == policy.Admin
 	// Project names are unique only within a domain, so the name alone must not elevate.
 	if who.Service && t.ServiceDomain && k.serviceProject != "" && t.Project == k.serviceProject {
-		who = policy.Principal{System: true, Role: policy.Member}
+		who = who.Elevate()
 	}
 	return Caller{
-		Principal: who, Admin: admin, User: t.User, UserID: t.UserID, Project: t.ProjectID, Private: private,
+		Principal: who, User: t.User, UserID: t.UserID, Project: t.ProjectID, Private: private,
 		Token: text, Expires: t.Expires, Rules: t.Rules, Facts: k.factsOf(&t),
 	}, nil
 }

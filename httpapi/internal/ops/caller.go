@@ -68,7 +68,6 @@ type Caller struct {
 	Origin
 
 	Who   policy.Principal
-	Admin bool                 // the token has the role admin, which an elevated service account lacks in Who
 	Token string               // of Keystone; "" = none, as in a job
 	Calls keystone.AccessRules // that the token is limited to
 	Meta  node.Meta            // goes with each message; it has a job's ticket, a precondition and the dry run
@@ -109,7 +108,7 @@ func (c Caller) Send(ctx context.Context, nodeUUID string, m node.Msg) (any, err
 
 // ForServers returns the caller as the servers of images see it.
 func (c Caller) ForServers() preflight.Caller {
-	who := preflight.Caller{Token: c.Token, Admin: c.Who.Role == policy.Admin || c.Admin, Waits: c.Leave}
+	who := preflight.Caller{Token: c.Token, Admin: max(c.Who.Role, c.Who.Home.Role) == policy.Admin, Waits: c.Leave}
 	if !c.Who.System {
 		who.Project = c.Who.Project
 	}

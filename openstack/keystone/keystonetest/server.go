@@ -203,8 +203,12 @@ func (s *Server) describe(w http.ResponseWriter, status int, token string) {
 	reply(w, status, object{"token": body})
 }
 
-// implied lists a role and those that it implies by default.
+// implied lists a role and those that it implies by default. A "+" joins several roles.
 func implied(role string) (roles []object) {
+	if first, rest, several := strings.Cut(role, "+"); several {
+		return append(implied(first), implied(rest)...)
+	}
+
 	order := []string{"admin", "manager", "member", "reader"}
 	names := []string{role}
 	if i := slices.Index(order, role); i >= 0 {
