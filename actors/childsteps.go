@@ -50,7 +50,7 @@ func (f *Fleet) runOnChild(p bmc.Permit, parent *node.Node, child string, st nod
 	if err := bmc.CheckPermit(ctx, p); err != nil { // S10: a former owner of the parent must not start anything
 		return err
 	}
-	meta := node.Meta{By: parent.Intent.By, RequestID: parent.Intent.Request, Rank: node.RankCommand}
+	meta := node.Meta{By: parent.Intent.By, RequestID: parent.Intent.Request, Requester: parent.Intent.Requester, Rank: node.RankCommand}
 	if _, err := f.cfg.Do(ctx, child, meta, node.RunChildStep{Parent: parent.UUID, Step: st}); err != nil {
 		err = fmt.Errorf("child node %s: %w", child, err)
 		return redactedError{err, f.Family.Redact(parent, child, err.Error(), "the step failed on a child outside this project")}

@@ -105,7 +105,8 @@ func (a *nodeActor) editVIF(tx *persistence.Tx, d node.Decision) {
 	at.Node.Intent = nil // the operation itself holds the lock
 	change, err := inventory.EditVIF(at, *d.VIF)
 	if err == nil {
-		err = a.addChange(tx, node.Env{Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self, Meta: node.Meta{RequestID: a.n.Intent.Request}}, at, change)
+		meta := node.Meta{RequestID: a.n.Intent.Request, Requester: a.n.Intent.Requester}
+		err = a.addChange(tx, node.Env{Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self, Meta: meta}, at, change)
 	}
 	if err != nil {
 		a.f.cfg.Logger.Error("the record of a virtual interface could not be set back", "node", a.uuid, "vif", d.VIF.VIF, "error", err)

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 
 	"ferrite/httpapi/internal/namedimages"
@@ -33,8 +34,16 @@ func (r *request) caller() ops.Caller {
 func (r *request) meta() (context.Context, node.Meta) {
 	return r.job.decorate(node.Meta{
 		By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition(),
-		Batch: r.inBatch(), Receipt: r.receipt,
+		Batch: r.inBatch(), Receipt: r.receipt, Requester: r.requester(),
 	})
+}
+
+// requester returns the caller as notifications name it.
+func (r *request) requester() node.Requester {
+	if !r.s.cfg.NameRequesters || !r.s.site.HasFeature(clusterversion.Requesters) {
+		return node.Requester{}
+	}
+	return node.Requester{User: cmp.Or(r.userID, r.user), Project: cmp.Or(r.who.Project, r.who.Home.Project)}
 }
 
 // do hands a message to the owner of a node.

@@ -202,6 +202,9 @@ type Config struct {
 	// UserPeers lists the conductors whose users and roles are compared; nil = this one is alone.
 	UserPeers func() []UserPeer
 
+	// NameRequesters adds the caller's user and project to notifications.
+	NameRequesters bool
+
 	// PolicyFiles change the policy for callers from Keystone.
 	PolicyFiles policy.Files
 	// PolicyPeers lists the policies of the living conductors; nil = this one is alone.

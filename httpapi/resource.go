@@ -186,7 +186,7 @@ func free[T any](r *request, rules *inventory.Resource[T], m node.Msg) (*T, erro
 	defer cancel()
 
 	meta := node.Meta{
-		By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), If: r.forwardedPrecondition(),
+		By: r.user, Caller: r.callerNumber(), RequestID: r.global, Minor: r.minor(), If: r.forwardedPrecondition(), Requester: r.requester(),
 	}
 	if _, creates := m.(inventory.Create[T]); creates { // the same request may have to delete it again
 		meta.Receipt = r.receipt

@@ -258,6 +258,7 @@ func (s *stepping[T]) refused(action string, x *T, err error) (Decision[T], erro
 // tell builds the notices of a change: the start notice carries first, and the end notice carries last.
 func (s *stepping[T]) tell(action string, first *T, end node.Status, last *T) []node.Notice {
 	n := node.Notice{Object: s.Object, Action: action, Status: node.Start, API: true, At: s.env.Now, Node: s.at.Node, Other: first, Request: s.env.Meta.RequestID}
+	n.Requester = s.env.Meta.Requester
 	e := n
 	e.Status, e.Other = end, last
 	return []node.Notice{n, e}

@@ -85,6 +85,8 @@ type Released struct {
 	Since   time.Time
 	By      string // who asked for it
 	Request string // id of that request
+
+	Requester Requester `json:",omitzero"`
 }
 
 // HardwareManagers is the key of driver_internal_info with the versions of the agent's hardware managers, as in Ironic.

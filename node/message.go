@@ -36,6 +36,8 @@ type Meta struct {
 	Rank      Rank   // priority under overload
 	Caller    uint32 `json:",omitzero"` // stands for the user, token and address; callers take turns under overload (Q1)
 
+	Requester Requester `json:",omitzero"`
+
 	If Precondition `json:",omitzero"` // must hold when the request is carried out
 
 	Ticket Ticket `json:",omitzero"` // makes a request of a bulk job take effect at most once (J1); zero = none

@@ -221,6 +221,8 @@ type Intent struct {
 	Tries   int           `json:",omitzero"` // how often the first of Steps has failed
 	Revived int           `json:",omitzero"` // how often a lost agent was booted again
 
+	Requester Requester `json:",omitzero"` // of Request
+
 	CleaningFailure string `json:",omitzero"` // tear down: why the cleaning that follows must fail; see SetProvision
 
 	// Returns says that a manual cleaning has taken the node from available, and ends there.

@@ -29,11 +29,18 @@ type Notice struct {
 	Node   *Node     // the node as the payload shows it
 	Other  any       // the object when it is not a node: *inventory.Port
 
-	Request string // id of the API request behind it, which a change of owner keeps; "" = none
+	Request   string    // id of the API request behind it, which a change of owner keeps; "" = none
+	Requester Requester // of that request
 
 	ToPower    PowerState // power_set: as requested
 	FromPower  PowerState // power_state_corrected: "" = null
 	Event      string     // provision_set
 	PrevState  State      // provision_set
 	PrevTarget State      // provision_set, "" = null
+}
+
+// Requester is the caller that the notifications of a request name; zero = they name nobody.
+type Requester struct {
+	User    string `json:",omitzero"` // the ID, or the name of a user without one
+	Project string `json:",omitzero"` // the ID; "" = the system scope
 }

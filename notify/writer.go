@@ -73,6 +73,14 @@ func (w *writer) envelope(publisher string, ev event, prio priority) {
 		w.raw(`,"_context_request_id":`) // as oslo.messaging packs the context
 		w.string(w.n.Request)
 	}
+	if by := w.n.Requester; by.User != "" {
+		w.raw(`,"_context_user":`)
+		w.string(by.User)
+		w.raw(`,"_context_project_id":`)
+		w.text(by.Project)
+		w.raw(`,"_context_project":`)
+		w.text(by.Project)
+	}
 	w.raw(`}`)
 }
 

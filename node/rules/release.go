@@ -43,6 +43,7 @@ func (s *step) onRelease(m node.Release) (node.Decision, error) {
 	}
 	if i.Released == nil { // a release that another conductor began ends the same operation
 		i.Released = &node.Released{ID: i.ID, Verb: i.Verb, Phase: i.Phase, Class: i.Class, Owner: i.Owner, Since: i.Since, By: i.By, Request: i.Request}
+		i.Released.Requester = i.Requester
 	}
 	s.history("conductor", fmt.Sprintf("operation %q (phase %q) is taken from conductor %s by force by %s; it ends when no command of it can be on its way",
 		i.Released.Verb, i.Released.Phase, from.Name, by(s.env.Meta.By)), false)
@@ -71,10 +72,11 @@ func holdOff(s *step, i *node.Intent) node.Effect {
 // released ends the operation with an error, once no command of it can be sent any more.
 func (s *step) released(node.Done) (node.Decision, error) {
 	n, was := s.n, s.n.Intent.Released
-	s.env.Meta = node.Meta{By: n.Intent.By, RequestID: was.Request} // the end is reported under the request id of the start
+	s.env.Meta = node.Meta{By: n.Intent.By, RequestID: was.Request, Requester: was.Requester} // the end is reported under the request id of the start
 	i := *n.Intent
 	i.ID, i.Verb, i.Phase, i.Class = was.ID, was.Verb, was.Phase, was.Class
 	i.Since, i.By, i.Request, i.Released = was.Since, was.By, was.Request, nil
+	i.Requester = was.Requester
 	n.Intent = &i
 	text := fmt.Sprintf("operation %q (phase %q) was released by force by %s", i.Verb, i.Phase, by(s.env.Meta.By))
 	if i.Class == node.Once {

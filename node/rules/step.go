@@ -103,6 +103,7 @@ func (s *step) begin(i node.Intent) *node.Effect {
 func (s *step) open(i node.Intent, e node.Effect) {
 	i.ID, i.Since, i.Phased = s.env.ID, s.env.Now, s.env.Now
 	i.By, i.Request = s.env.Meta.By, s.env.Meta.RequestID
+	i.Requester = s.env.Meta.Requester
 	i.Phase, i.Class, i.Count = e.Phase, e.Class, i.Count+1
 	s.n.Intent = &i
 	for k := range s.d.Notices {
@@ -166,20 +167,21 @@ func (s *step) failWith(note node.NoteKind, kind, text string) {
 
 // notice adds a notification of the node as it will be stored; snap shows it as it is at this moment instead.
 func (s *step) notice(x node.Notice) {
-	x.Object, x.At, x.Request = "node", s.env.Now, s.request()
+	x.Object, x.At = "node", s.env.Now
+	x.Request, x.Requester = s.request()
 	s.d.Notices = append(s.d.Notices, x)
 }
 
-// request returns the id of the API request behind this step: the one being answered, or the one that began the operation whose
+// request returns the id and caller of the API request behind this step: the one being answered, or the one that began the operation whose
 // outcome is now reported, even before a restart or on another conductor.
-func (s *step) request() string {
+func (s *step) request() (string, node.Requester) {
 	if id := s.env.Meta.RequestID; id != "" || s.old == nil {
-		return id
+		return id, s.env.Meta.Requester
 	}
 	if i := cmp.Or(s.old.Intent, s.old.Paused); i != nil {
-		return i.Request
+		return i.Request, i.Requester
 	}
-	return ""
+	return "", node.Requester{}
 }
 
 // snap is a copy of the node as it is now, for a notice in the middle of a step.
