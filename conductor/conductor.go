@@ -66,6 +66,7 @@ type Conductor struct {
 	publisher    *notify.Publisher
 	toRabbit     *notify.Publisher // nil = no notifications go to RabbitMQ
 	sensorRelay  *rabbit.Relay     // nil = no sensor data does
+	rejections   rabbit.Rejections
 	telling      liveEncoder
 	glance       *glance.Client                    // nil = no image comes from there
 	nova         *nova.Caller                      // nil = no callbacks to Nova

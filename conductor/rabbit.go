@@ -23,7 +23,7 @@ func (c *Conductor) sendToRabbit(ctx context.Context) error {
 		return nil
 	}
 
-	bus, err := rabbit.NewBus(c.cfg.Rabbit, "ferrite-"+c.cfg.Name)
+	bus, err := rabbit.NewBus(c.cfg.Rabbit, "ferrite-"+c.cfg.Name, &c.rejections, c.log)
 	if err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (c *Conductor) relaySensors() (offer func([]notify.Packet), err error) {
 		return nil, nil
 	}
 
-	bus, err := rabbit.NewBus(c.cfg.Rabbit, "ferrite-"+c.cfg.Name+"-sensors")
+	bus, err := rabbit.NewBus(c.cfg.Rabbit, "ferrite-"+c.cfg.Name+"-sensors", &c.rejections, c.log)
 	if err != nil {
 		return nil, err
 	}
@@ -118,6 +118,8 @@ func (c *Conductor) rabbitMetrics(s scrape) {
 		float64(stats.Published), nil)
 	s.add("conductor_rabbitmq_refused_total", "Notifications that were too big for RabbitMQ; they are logged and skipped.",
 		float64(stats.Refused), nil)
+	s.add("conductor_rabbitmq_rejected_total", "Messages that a queue has rejected and missed, with rabbitmq_skip_rejected.",
+		float64(c.rejections.Count()), nil)
 
 	if c.sensorRelay != nil {
 		s.add("conductor_rabbitmq_sensor_dropped_total", "Messages of sensor data that did not reach RabbitMQ.",

@@ -148,6 +148,44 @@ func TestRabbitQueues(t *testing.T) { // N5
 		}
 	})
 
+	t.Run("a full queue is passed over", func(t *testing.T) {
+		file := rabbitmq.Settings(t, b.URL(), ownTopic("skip"))
+		listener := rabbitmq.Listen(t, file, "skip")
+		channel := channelTo(t, b)
+		_, err := channel.QueueDeclare("unread", false, false, false, false, amqp.Table{"x-max-length": 4, "x-overflow": "reject-publish"})
+		require.NoError(t, err)
+		require.NoError(t, channel.QueueBind("unread", "skip.info", "skip", false, nil))
+
+		s := newSite(t, "--config", file, "--rabbitmq-skip-rejected")
+		for range 10 {
+			s.causeTwoEvents("")
+		}
+
+		s.awaitRabbit("rejected_total", 16)
+		listener.AwaitAll(s.recordedIDs())
+		assert.Len(t, listener.Heard(), 20)
+		assert.Contains(t, s.p.String(), "rejects messages and misses them")
+	})
+
+	t.Run("the context names the caller", func(t *testing.T) {
+		file := rabbitmq.Settings(t, b.URL(), ownTopic("who"))
+		listener := rabbitmq.Listen(t, file, "who")
+		s := siteWithUsers(t, "--config", file, "--rbac-service-role-elevated-access")
+
+		s.expect(201, "admin@system", "POST", "/v1/chassis", `{}`)
+		s.expect(201, "admin@blue", "POST", "/v1/nodes", `{"name":"n1","driver":"fake-hardware"}`)
+		s.expect(202, "service@service", "PUT", "/v1/nodes/n1/states/power", `{"target":"power on"}`)
+		listener.Await("power_set.end")
+		s.expect(202, "member@blue", "POST", "/v1/x/bulk", `{"selector":"n1","verb":"maintenance","target":"on"}`)
+		listener.Await("maintenance_set.end")
+
+		assert.Contains(t, listener.String(), "chassis.create.end admin@system-id None None")
+		assert.Contains(t, listener.String(), "node.create.end admin@blue-id blue-id blue-id")
+		assert.Contains(t, listener.String(), "power_set.end service@service-id service-id service-id")
+		assert.Contains(t, listener.String(), "maintenance_set.start member@blue-id blue-id blue-id")
+		assert.NotContains(t, s.expect(200, "admin@system", "GET", "/v1/x/notifications?from=oldest", ""), "gAAAAA", "a token")
+	})
+
 	t.Run("what happens without the settings is never sent", func(t *testing.T) {
 		s := newSite(t)
 		file := rabbitmq.Settings(t, b.URL(), "")

@@ -86,6 +86,7 @@ var Options = []Option{
 	{Key: "nats_jetstream", Kind: Bool, Default: "false", Help: "with nats_url: publish to the JetStream stream of the subjects, and wait for each acknowledgment"},
 	{Key: "outbox_keep", Kind: Duration, Default: "86400s", Min: "0", Zero: "not at all", Help: "how long notifications are kept after they were sent, for \"ferrite notifications replay\""},
 	{Key: "outbox_max_age", Kind: Duration, Default: "86400s", Min: "1s", Help: "notifications older than this are dropped, sent or not"},
+	{Key: "rabbitmq_skip_rejected", Kind: Bool, Default: "false", Help: "a queue of RabbitMQ that rejects a message misses it; otherwise all queues wait until that one has room"},
 	{Key: "outbox_max_mb", Kind: Int, Default: "256", Min: "1", Help: "size of the outbox in MB; beyond it the oldest are dropped, those that were sent first"},
 	{Key: "notification_level", Kind: Enum, Default: "", Allowed: []string{"", "debug", "info", "warning", "error", "critical"}, Reload: AtOnce, Help: "send notifications of this level and above (default: none)"},
 	{Key: "notification_format", Kind: Enum, Default: "bare", Allowed: []string{"bare", "oslo"}, Reload: AtOnce, Help: "envelope alone, or wrapped as oslo.messaging does"},

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"sync"
 
 	"ferrite/notify"
@@ -18,15 +19,18 @@ type Bus struct {
 	client string
 	next   int         // the host to try next
 	open   *connection // nil = there is none
+
+	skipped *Rejections
+	log     *slog.Logger
 }
 
 // NewBus returns a bus that connects when it is first used, under the name client.
-func NewBus(s Settings, client string) (*Bus, error) {
+func NewBus(s Settings, client string, skipped *Rejections, log *slog.Logger) (*Bus, error) {
 	b, err := s.resolve()
 	if err != nil {
 		return nil, err
 	}
-	return &Bus{broker: b, client: client}, nil
+	return &Bus{broker: b, client: client, skipped: skipped, log: log}, nil
 }
 
 // Publish sends a packet and waits for its confirmation. With several in flight, one that the broker rejects would be overtaken.
@@ -42,6 +46,10 @@ func (b *Bus) Publish(ctx context.Context, p notify.Packet) (taken bool, err err
 	}
 
 	err = b.open.send(ctx, b.broker.Settings, key, message)
+	if errors.Is(err, errRejected) && b.broker.SkipRejected {
+		b.skipped.add(b.log, key)
+		return true, nil
+	}
 	if err != nil {
 		err = fmt.Errorf("%s: %w", b.open.address, err)
 		b.Reset()

@@ -63,7 +63,7 @@ func TestASilentBrokerDoesNotDelayTheEnd(t *testing.T) {
 		_, _ = io.Copy(io.Discard, c)
 	}()
 
-	bus, err := NewBus(sendingTo("rabbit://u:hidden@"+silent.Addr().String()), "test")
+	bus, err := NewBus(sendingTo("rabbit://u:hidden@"+silent.Addr().String()), "test", nil, nil)
 	require.NoError(t, err)
 	taken, err := bus.Publish(ctx, packet)
 	require.ErrorIs(t, err, context.Canceled)

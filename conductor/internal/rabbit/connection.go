@@ -25,11 +25,12 @@ const (
 )
 
 var (
+	errRejected    = errors.New("a queue has rejected a message") // the other queues have it
 	errSilent      = fmt.Errorf("it has not answered within %s", connectLimit)
 	errUnconfirmed = fmt.Errorf("it has confirmed nothing for %s: check whether it is short of memory or disk space", sendLimit)
 )
 
-// connection is a session with one host. It is of no use after any error.
+// connection is a session with one host. It is of no use after any error but errRejected.
 type connection struct {
 	address  string
 	socket   net.Conn // below TLS
@@ -150,7 +151,7 @@ func (c *connection) publish(ctx context.Context, exchange, key string, m amqp.P
 	case confirmed:
 		return nil
 	case len(c.closed) == 0:
-		return fmt.Errorf("a queue for %s has rejected a message: check whether it is full", key)
+		return fmt.Errorf("%w for %s: check whether it is full, or set rabbitmq_skip_rejected", errRejected, key)
 	}
 
 	err = <-c.closed

@@ -5,7 +5,7 @@
 //
 // # Usage
 //
-//	bus, err := rabbit.NewBus(settings, "ferrite-c1")
+//	bus, err := rabbit.NewBus(settings, "ferrite-c1", &rejections, log)
 //	err = rabbit.Enter(ctx, store, "c1")
 //	err = notify.New(notify.Config{Feed: feed, Bus: bus, Takes: rabbit.Takes, Receiver: rabbit.Name}).Run(ctx)
 //

@@ -46,6 +46,8 @@ type Settings struct {
 	KeyFile   string `setting:"oslo_messaging_rabbit.ssl_key_file"`
 	CheckName bool   `setting:"oslo_messaging_rabbit.ssl_enforce_hostname_verification"`
 
+	SkipRejected bool `setting:"rabbitmq_skip_rejected"` // Ferrite's own
+
 	// Flaw is an error of Validate with which the conductor starts all the same. Nothing goes to RabbitMQ then.
 	Flaw error
 }

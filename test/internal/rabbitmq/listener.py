@@ -10,7 +10,7 @@ from oslo_config import cfg
 class Endpoint:
     def info(self, context, publisher, event, payload, metadata):
         assert publisher and payload and metadata["timestamp"]
-        print("heard", metadata["message_id"], event, flush=True)
+        print("heard", metadata["message_id"], event, *(context.get(key) for key in ("user", "project_id", "project")), flush=True)
 
     error = info
 
