@@ -97,7 +97,7 @@ type member struct {
 	ChecksHealth bool `json:",omitzero"` // of its machines
 	NoLocalUsers bool `json:",omitzero"` // its auth_strategy is not http_basic; release 0.5.0 does not say
 
-	// PolicyDigest stands for the policy files that it has started with; "" = its release ignores them.
+	// PolicyDigest stands for the policy files that it obeys; "" = its release ignores them.
 	PolicyDigest string `json:",omitzero"`
 
 	raftstore.Consent

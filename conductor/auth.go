@@ -22,7 +22,7 @@ type Keystone struct {
 	ElevateService bool   `setting:"rbac_service_role_elevated_access"`
 	ServiceProject string `setting:"rbac_service_project_name"`
 
-	PolicyFiles policy.Files // as they were at the start
+	PolicyFiles policy.Files
 }
 
 // CheckRoles reports why a roles_file cannot be used.

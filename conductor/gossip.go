@@ -197,7 +197,7 @@ func (c *Conductor) sponsor() httpapi.Joins {
 	}
 	return &join.Sponsor{
 		Name: c.cfg.Name, Store: &c.shelf, TLS: c.cfg.APITLS, Keys: c.gossipKeyring.Get, Settings: x.Inherited,
-		Policy: c.cfg.Keystone.PolicyFiles,
-		View:   func() *cluster.View { return c.membership.View() },
+		PolicyNow: c.policyFiles,
+		View:      func() *cluster.View { return c.membership.View() },
 	}
 }

@@ -4,10 +4,13 @@
 package conductor
 
 import (
+	"context"
 	"encoding/json"
+	"time"
 
 	"ferrite/httpapi"
 	"ferrite/httpapi/policy"
+	"ferrite/internal/ctxtime"
 	"ferrite/persistence"
 )
 
@@ -16,7 +19,38 @@ func ReadPolicyFiles(paths []string) (map[string]policy.Entry, error) {
 	return httpapi.ReadPolicyFiles(paths)
 }
 
-// policyPeers lists the policies with which the living conductors have started.
+func (c *Conductor) policyFiles() policy.Files { return c.front.Load().PolicyFiles() }
+
+func (c *Conductor) reloadPolicy(next Config) error {
+	if next.AuthStrategy != c.cfg.AuthStrategy { // that needs a restart, and until then the rules must stay
+		return nil
+	}
+	return c.front.Load().UsePolicyFiles(next.Keystone.PolicyFiles)
+}
+
+// announcePolicy keeps the digest in this conductor's record true. A reload does not wait for that, because there may be no majority.
+func (c *Conductor) announcePolicy(ctx context.Context) error {
+	for ctx.Err() == nil {
+		ctxtime.Sleep(ctx, time.Second)
+
+		key := persistence.Key{Kind: persistence.KindConductor, ID: c.cfg.Name}
+		record, _ := c.store.Get(key)
+		text, _ := record.Value.([]byte)
+		digest := c.policyFiles().Digest()
+		var self member
+		if json.Unmarshal(text, &self) != nil || self.PolicyDigest == digest {
+			continue
+		}
+
+		self.PolicyDigest = digest
+		text, _ = json.Marshal(self) // it was just decoded
+		tx := persistence.Tx{If: []persistence.Cond{{Key: key, Rev: record.Rev}}, Put: []persistence.Put{{Key: key, Value: text}}}
+		_, _ = c.store.Commit(ctx, tx) // the next round tries again
+	}
+	return nil
+}
+
+// policyPeers lists the policies that the living conductors obey.
 func (c *Conductor) policyPeers() (peers []httpapi.PolicyPeer) {
 	view := c.living()
 	c.shelf.Scan(persistence.KindConductor, "", func(r persistence.Record) bool {

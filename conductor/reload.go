@@ -20,7 +20,7 @@ import (
 )
 
 // Reload applies the settings that may change while the conductor runs: notifications, the power sync and the rules of operations, the
-// limits of the API, the certificates between conductors, the trusted authorities, and the cluster keys in their file.
+// limits and the policy files of the API, the certificates between conductors, the trusted authorities, and the cluster keys in their file.
 // The rest is ignored. On an error the old configuration stays in force.
 func (c *Conductor) Reload(next Config) error {
 	e := &notify.Encoder{Host: c.cfg.Name, Level: next.NotificationLevel, Format: next.NotificationFormat, Topics: next.Topics}
@@ -32,6 +32,9 @@ func (c *Conductor) Reload(next Config) error {
 	}
 	if s := c.front.Load(); s != nil {
 		if err := s.Update(next.APILimits); err != nil {
+			return err
+		}
+		if err := c.reloadPolicy(next); err != nil {
 			return err
 		}
 	}

@@ -143,6 +143,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	c.stage.Store(serving)
 	c.spawn("API tokens", c.front.Load().KeepTokens)
 	c.spawn("idempotency keys", c.leading(c.front.Load().ExpireReceipts))
+	c.spawn("policy digest", c.announcePolicy)
 	c.spawn("persons", c.front.Load().KeepPeople)
 	c.spawn("user files", c.front.Load().ReportUserFiles)
 	c.spawn("bulk jobs", (&bulk.Runner{
@@ -167,7 +168,7 @@ func (c *Conductor) register(ctx context.Context) error {
 	self.Consent, self.ChecksHealth = raftstore.ConsentOf(c.cfg.Bounds), c.cfg.Health.on()
 	self.Announced = c.announcedDrivers()
 	self.NoLocalUsers = c.cfg.AuthStrategy != "http_basic"
-	self.PolicyDigest = c.cfg.Keystone.PolicyFiles.Digest()
+	self.PolicyDigest = c.policyFiles().Digest()
 	put := func(ctx context.Context) error {
 		return again(ctx, func() error { return register(ctx, c.store, self) })
 	}

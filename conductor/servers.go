@@ -11,6 +11,7 @@ import (
 
 	"ferrite/fleet/bulk"
 	"ferrite/httpapi"
+	"ferrite/httpapi/policy"
 	"ferrite/notify"
 )
 
@@ -22,6 +23,8 @@ type apiServer interface {
 	bulk.Sender
 	Serve(net.Listener) error
 	Update(httpapi.Limits) error
+	UsePolicyFiles(policy.Files) error
+	PolicyFiles() policy.Files
 	Leave()
 	Shutdown(context.Context) error
 

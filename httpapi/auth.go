@@ -30,7 +30,7 @@ func ReadGrants(s sso.Settings) (policy.Grants, error) { return auth.ReadGrants(
 func (s *Server) strategy() (*auth.Strategy, error) {
 	switch c := &s.cfg; {
 	case c.Tokens != nil:
-		return auth.Keystone(c.Tokens, c.ServiceProject, s.policy.HasFiles(), c.Keys, c.Logger), nil
+		return auth.Keystone(c.Tokens, c.ServiceProject, c.Keys, c.Logger), nil
 	case c.HtpasswdFile != "":
 		basic := auth.BasicConfig{UsersFile: c.HtpasswdFile, RolesFile: c.RolesFile, Signer: c.Keys, Logger: c.Logger, Replica: tokenReplica{s}, Company: c.Company}
 		if c.TokenStore != nil {
@@ -50,7 +50,7 @@ func (s *Server) authenticate(r *request, public bool) error {
 	r.via, r.confirmed = auth.Identity{}, false
 	if !public {
 		c, err := s.auth.Authenticate(auth.Credentials{Header: &r.ctx.Request.Header, From: remote(r.ctx), Path: r.ctx.URI().PathOriginal(), Query: r.ctx.QueryArgs()})
-		r.who = s.policy.Bind(c.Principal, c.Facts)
+		r.who = s.policy.Load().Bind(c.Principal, c.Facts)
 		r.facts = c.Facts
 		if err != nil {
 			return err

@@ -134,11 +134,11 @@ func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
 	case s.auth.Lookup != nil:
 		who, _ = s.auth.Lookup(job.User)
 	case ok && caller.UnderFiles != nil:
-		return s.policy.Bind(caller.UnderFiles.Principal, caller.UnderFiles.Facts)
+		return s.policy.Load().Bind(caller.UnderFiles.Principal, caller.UnderFiles.Facts)
 	case ok:
 		who = caller.Principal
 	}
-	return s.policy.Bind(who, nil)
+	return s.policy.Load().Bind(who, nil)
 }
 
 // SendJobRequest sends a job's request to one node through the policy, the handler and the audit log of the single

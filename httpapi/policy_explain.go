@@ -61,13 +61,13 @@ func (r *request) principalNamed(user string) (who policy.Principal, source stri
 	if a.Lookup != nil { // not everybody may learn which users there are
 		err = r.require(policy.Must("policy:explain_user"), policy.Target{})
 		if who, ok := a.Lookup(user); ok && err == nil {
-			return r.s.policy.Bind(who, nil), a.RoleSource, nil
+			return r.s.policy.Load().Bind(who, nil), a.RoleSource, nil
 		}
 		if who, source, ok := a.Company.Explain(user); ok && err == nil {
-			return r.s.policy.Bind(who, nil), source, nil
+			return r.s.policy.Load().Bind(who, nil), source, nil
 		}
 	}
-	if persona, ok := r.s.policy.Persona(user); ok {
+	if persona, ok := r.s.policy.Load().Persona(user); ok {
 		return persona, "the persona asked about", nil
 	}
 	return r.who, a.RoleSource, cmp.Or(err, a.Unknown(user))

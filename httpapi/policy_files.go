@@ -4,20 +4,54 @@
 package httpapi
 
 import (
+	"net/http"
+
+	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/policyfile"
 	"ferrite/httpapi/policy"
+	"ferrite/inventory/wire"
 )
 
 // ReadPolicyFiles returns the rules of some files of oslo.policy, the weakest of which comes first.
 func ReadPolicyFiles(paths []string) (map[string]policy.Entry, error) { return policyfile.Read(paths) }
 
-// newPolicy applies the settings to the table. As in Ironic, policy files count only with Keystone.
-func newPolicy(c *Config) (*policy.Policy, error) {
-	if c.Tokens == nil {
-		c.PolicyFiles = policy.Files{}
+// UsePolicyFiles replaces the rules of policy files for all later requests. As in Ironic, they count only with Keystone.
+func (s *Server) UsePolicyFiles(files policy.Files) error {
+	if s.cfg.Tokens == nil {
+		files = policy.Files{}
 	}
-	return policy.New(policy.Settings{ConsoleAccess: c.ConsoleAccess, ReserveEnrollment: !c.Guards.OwnNodes, Files: c.PolicyFiles})
+
+	next, err := policy.New(policy.Settings{ConsoleAccess: s.cfg.ConsoleAccess, ReserveEnrollment: !s.cfg.Guards.OwnNodes, Files: files})
+	if err != nil {
+		return err
+	}
+
+	s.policy.Store(next)
+	s.encoded.Clear() // the entries of the former policy would only take up room
+	return nil
+}
+
+// PolicyFiles returns those in force.
+func (s *Server) PolicyFiles() policy.Files { return s.policy.Load().Files() }
+
+var errPolicyChanged = &wire.Refusal{
+	Status: http.StatusGone,
+	Text:   "The policy has changed, so you may see other records. Read GET /v1/x/fleet or the list again, and watch from its revision.",
+}
+
+// superviseWatch returns the check that ends a watch when its caller's rights may have changed; nil = there is none.
+func (s *Server) superviseWatch(via auth.Identity, who policy.Principal) func() *wire.Refusal {
+	if s.cfg.Tokens == nil {
+		return s.auth.Supervise(via, who)
+	}
+
+	return func() *wire.Refusal {
+		if !s.policy.Load().Governs(who) {
+			return errPolicyChanged
+		}
+		return nil
+	}
 }
 
 // PolicyPeer says which policy files a conductor obeys.
@@ -46,12 +80,13 @@ func policyRoutes() []route {
 // showPolicy is GET /v1/x/policy.
 func showPolicy(r *request) error {
 	cfg := &r.s.cfg
+	inForce := r.s.policy.Load()
 	shown := policyInForce{
 		Conductor:  cfg.Members.Self(),
-		Files:      append([]string{}, cfg.PolicyFiles.Paths...),
-		Digest:     cfg.PolicyFiles.Digest(),
-		Rules:      r.s.policy.Changes(),
-		Findings:   append([]policy.Finding{}, cfg.PolicyFiles.Findings()...),
+		Files:      append([]string{}, inForce.Files().Paths...),
+		Digest:     inForce.Files().Digest(),
+		Rules:      inForce.Changes(),
+		Findings:   append([]policy.Finding{}, inForce.Files().Findings()...),
 		Conductors: []PolicyPeer{},
 	}
 	if cfg.PolicyPeers != nil {

@@ -39,7 +39,7 @@ type Server struct {
 	openAPI  func() ([]byte, error)
 	auth     *auth.Strategy
 	blind    auth.BlindAccounts
-	policy   *policy.Policy
+	policy   atomic.Pointer[policy.Policy]
 	metrics  fasthttp.RequestHandler // nil = none
 	requests sync.Pool               // *request
 	markers  listcache.Markers
@@ -82,8 +82,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.router = newRouter(s.routes())
 	s.openAPI = sync.OnceValues(s.openAPIDocument)
-	var err error
-	s.policy, err = newPolicy(&s.cfg)
+	err := s.UsePolicyFiles(cfg.PolicyFiles)
 	if err != nil {
 		return nil, err
 	}

@@ -24,3 +24,10 @@ func passOnPolicy(g *httpapi.JoinGrant, files policy.Files) {
 	}
 	g.Files[policyFile], _ = json.MarshalIndent(rules, "", "  ") // texts and lists of texts always encode
 }
+
+func (s *Sponsor) policyInForce() policy.Files {
+	if s.PolicyNow == nil {
+		return s.Policy
+	}
+	return s.PolicyNow()
+}

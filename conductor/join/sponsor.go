@@ -55,6 +55,8 @@ type Sponsor struct {
 	Keys     func() [][]byte          // cluster keys, the one in use first
 	Settings func() map[string]string // those that the operator has set
 	Policy   policy.Files
+
+	PolicyNow func() policy.Files // follows reloads; nil = Policy applies
 }
 
 func refuse(kind node.Kind, format string, args ...any) error {
@@ -161,7 +163,7 @@ func (s *Sponsor) grant(r httpapi.JoinRequest, tokens map[string]entry) (g httpa
 	if g, err = inherit(settings, from, host); err != nil {
 		return g, refuse(node.Conflict, "Conductor %s cannot read a file to pass on: %v.", s.Name, err)
 	}
-	passOnPolicy(&g, s.Policy)
+	passOnPolicy(&g, s.policyInForce())
 	if r.GossipPort != "" {
 		if _, err := strconv.ParseUint(r.GossipPort, 10, 16); err != nil {
 			return g, refuse(node.Invalid, "Invalid gossip_port: wanted a number up to 65535.")

@@ -24,6 +24,7 @@ type Settings struct {
 // Policy is the table with a site's changes. It applies to the principals that it has bound.
 type Policy struct {
 	settings Settings
+	digest   string          // of its files
 	rows     map[*Rule]*Rule // those that settings have changed
 
 	// These are empty without policy files.
@@ -40,7 +41,7 @@ func New(s Settings) (*Policy, error) {
 		return nil, err
 	}
 
-	p := &Policy{settings: s, rows: rows}
+	p := &Policy{settings: s, digest: s.Files.Digest(), rows: rows}
 	if s.ReserveEnrollment {
 		p.reserveEnrollment()
 	}
@@ -61,6 +62,17 @@ func (p *Policy) reserveEnrollment() {
 
 // HasFiles reports whether verdicts depend on the callers' tokens.
 func (p *Policy) HasFiles() bool { return p != nil && p.defined != nil }
+
+// Files returns the files that the policy was made from.
+func (p *Policy) Files() Files { return p.settings.Files }
+
+// Governs reports whether a principal was bound under the same rules of policy files.
+func (p *Policy) Governs(who Principal) bool {
+	if !who.UnderFiles() {
+		return !p.HasFiles()
+	}
+	return who.policy.digest == p.digest
+}
 
 // Bind puts a principal under the policy. Without its token, a rule denies if it asks for more than the principal shows.
 func (p *Policy) Bind(who Principal, token *Token) Principal {
@@ -110,11 +122,11 @@ func (p Principal) roleList() string {
 // UnderFiles reports whether policy files apply to p.
 func (p Principal) UnderFiles() bool { return p.policy.HasFiles() }
 
-// Key is equal for principals that get the same verdicts from one policy.
+// Key is equal for principals that get the same verdicts from one conductor, also across its reloads.
 func (p Principal) Key() string {
 	key := fmt.Sprintf("%d %t %t %q %q", p.Role, p.Service, p.System, p.Project, p.Home)
 	if p.UnderFiles() {
-		key += fmt.Sprintf("%#v", p.token.Value())
+		key += fmt.Sprintf("%s %#v", p.policy.digest, p.token.Value())
 	}
 	return key
 }

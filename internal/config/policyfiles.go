@@ -71,6 +71,10 @@ func (c *Config) UnreadPolicy() (failures, warnings []string) {
 		}
 	}
 
+	for _, link := range c.DanglingPolicy() {
+		warnings = append(warnings, link+" is a link that leads nowhere, so no rules from there apply: correct or remove it")
+	}
+
 	isHeld := c.String(policyFile) == "" && !c.Given(policyFile)
 	for _, name := range []string{"policy.yml", "policy.json"} {
 		path := c.unreadBeside(name, read)
@@ -79,6 +83,22 @@ func (c *Config) UnreadPolicy() (failures, warnings []string) {
 		}
 	}
 	return failures, warnings
+}
+
+// DanglingPolicy returns the symbolic links without a target that stand where a policy file or folder is looked for.
+func (c *Config) DanglingPolicy() []string {
+	places := c.places(policyFile, c.String(policyFile))
+	if len(places) > 0 && !c.Given(policyFile) {
+		places = append(places, c.places(policyFile, "policy.json")...)
+	}
+	for _, name := range c.Strings(policyDirs) {
+		places = append(places, c.places(policyDirs, name)...)
+	}
+
+	return slices.DeleteFunc(slices.Compact(places), func(path string) bool {
+		_, err := os.Readlink(path)
+		return err != nil || !isAbsent(path)
+	})
 }
 
 // missing returns the names that were given for policyFile or policyDirs, and do not exist.
@@ -116,11 +136,21 @@ func leadsTo(path string, file fs.FileInfo) bool {
 	return err == nil && os.SameFile(info, file)
 }
 
-// locate returns the path of a file that a setting names, or "" if there is none. A relative name lies beside one of Ironic's files.
-// If it comes from one of Ferrite's own sources, the working directory is tried first, as for every other setting.
+// locate returns the path of a file that a setting names, or "" if there is none.
 func (c *Config) locate(key, name string) string {
+	for _, path := range c.places(key, name) {
+		if !isAbsent(path) {
+			return path
+		}
+	}
+	return ""
+}
+
+// places returns where such a file is looked for. A relative name lies beside one of Ironic's files.
+// If it comes from one of Ferrite's own sources, the working directory is tried first, as for every other setting.
+func (c *Config) places(key, name string) []string {
 	if name == "" {
-		return ""
+		return nil
 	}
 
 	var places []string
@@ -133,14 +163,12 @@ func (c *Config) locate(key, name string) string {
 			places = append(places, filepath.Join(filepath.Dir(file), name))
 		}
 	}
+	return places
+}
 
-	for _, path := range places {
-		_, err := os.Stat(path)
-		if !errors.Is(err, fs.ErrNotExist) {
-			return path
-		}
-	}
-	return ""
+func isAbsent(path string) bool {
+	_, err := os.Stat(path)
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 func isFolder(path string) bool {

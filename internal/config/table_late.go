@@ -12,10 +12,10 @@ var lateOptions = []Option{
 	{Key: "api.unix_socket", Kind: String, Help: "Unix socket at which the API is served to a proxy on the same host; no port is opened then, unless api_listen is set too (default: none)"},
 	{Key: "api.unix_socket_mode", Kind: String, Help: "its permissions in octal, like 0660 (default: by the umask)"},
 
-	{Key: "oslo_policy.policy_file", Kind: String, Default: "policy.yaml", Help: "file of rules that replace those of the built-in policy; a relative name is looked for beside Ironic's files"},
-	{Key: "oslo_policy.policy_dirs", Kind: List, Default: "policy.d", Help: "folders with further files of rules, which are read after it"},
-	{Key: "oslo_policy.enforce_new_defaults", Kind: Bool, Default: "true", Help: "if false, Ironic's deprecated rules grant access too"},
-	{Key: "oslo_policy.enforce_scope", Kind: Bool, Default: "true", Help: "refuse a token whose scope a rule is not meant for"},
+	{Key: "oslo_policy.policy_file", Kind: String, Default: "policy.yaml", Reload: NextRequest, Help: "file of rules that replace those of the built-in policy; a relative name is looked for beside Ironic's files"},
+	{Key: "oslo_policy.policy_dirs", Kind: List, Default: "policy.d", Reload: NextRequest, Help: "folders with further files of rules, which are read after it"},
+	{Key: "oslo_policy.enforce_new_defaults", Kind: Bool, Default: "true", Reload: NextRequest, Help: "if false, Ironic's deprecated rules grant access too"},
+	{Key: "oslo_policy.enforce_scope", Kind: Bool, Default: "true", Reload: NextRequest, Help: "refuse a token whose scope a rule is not meant for"},
 
 	{Key: "oslo_messaging_notifications.driver", Kind: List, Help: "messagingv2 or messaging also sends notifications and sensor data to RabbitMQ (default: only to NATS)"},
 	{Key: "oslo_messaging_notifications.transport_url", Kind: String, Help: "RabbitMQ for them, like rabbit://user:password@a:5672,user:password@b:5672/vhost (default: transport_url)"},

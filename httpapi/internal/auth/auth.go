@@ -41,7 +41,7 @@ type Caller struct {
 
 	Token string               // from Keystone, "" = none; it must not be stored or logged
 	Rules keystone.AccessRules // the calls that this token is limited to
-	Facts *policy.Token        // of this token; nil unless policy files ask for them
+	Facts *policy.Token        // of this token, for policy files
 }
 
 // Identity names an API token or the person of an issuer, so that its rights can be looked up later. It holds no secret, and jobs store

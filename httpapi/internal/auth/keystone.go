@@ -53,9 +53,9 @@ func NoRuleFor(method, path string) string {
 }
 
 // Keystone authenticates a request by its X-Auth-Token or by a session cookie. The role service in serviceProject counts as a system
-// member; "" is no project. withFacts asks for Caller.Facts.
-func Keystone(v *keystone.Validator, serviceProject string, withFacts bool, signer Signer, log *slog.Logger) *Strategy {
-	k := &tokens{validator: v, serviceProject: serviceProject, withFacts: withFacts, signer: signer, log: log, backoff: newBackoff()}
+// member; "" is no project.
+func Keystone(v *keystone.Validator, serviceProject string, signer Signer, log *slog.Logger) *Strategy {
+	k := &tokens{validator: v, serviceProject: serviceProject, signer: signer, log: log, backoff: newBackoff()}
 	return &Strategy{
 		Method: k, Sessions: k, Name: "keystone", Required: true, RoleSource: "the Keystone token", Close: v.Close,
 		Unknown: func(user string) error {
@@ -69,7 +69,6 @@ func Keystone(v *keystone.Validator, serviceProject string, withFacts bool, sign
 type tokens struct {
 	validator      *keystone.Validator
 	serviceProject string
-	withFacts      bool
 	signer         Signer
 	log            *slog.Logger
 	warned         atomic.Int64 // Unix minute of the last warning
@@ -105,10 +104,6 @@ func (k *tokens) Authenticate(c Credentials) (Caller, error) {
 }
 
 func (k *tokens) factsOf(t *keystone.Token) *policy.Token {
-	if !k.withFacts {
-		return nil
-	}
-
 	facts := &policy.Token{
 		Roles: strings.Join(slices.Sorted(slices.Values(t.Roles)), ","), System: t.System, UserID: t.UserID, UserDomainID: t.UserDomainID,
 		ProjectID: t.ProjectID, ProjectName: t.Project, ProjectDomainID: t.ProjectDomainID, AdminProject: !t.OutsideAdminProject,

@@ -61,7 +61,7 @@ func comparePolicies(peers []client.PolicyPeer) []doctor.Finding {
 		return []doctor.Finding{areaSettings.OK(policyCheck, "no difference: %s", found)}
 	default:
 		return []doctor.Finding{areaSettings.Warn(policyCheck, "it differs between conductors: "+found, "the same verdict from every conductor",
-			"give each this release and the same policy files, and restart it; after an upgrade, add --accept-ironic-options")}
+			"give each this release and the same policy files, and reload it; after an upgrade, restart it with --accept-ironic-options")}
 	}
 }
 
@@ -73,7 +73,8 @@ func compareWithDisk(inForce client.Policy, conductor string, onDisk policy.File
 		return []doctor.Finding{areaSettings.Warn(policyCheck, "the conductor has not said which policy it obeys", wanted,
 			"run this command as a system reader; if the conductor runs 0.5.0, which ignores policy files, upgrade it")}
 	case len(onDisk.Paths) > 0 && inForce.Conductor == conductor && inForce.Digest != onDisk.Digest():
-		return []doctor.Finding{areaSettings.Warn(policyCheck, "the policy files have changed since the start", wanted, "restart the conductor")}
+		return []doctor.Finding{areaSettings.Warn(policyCheck, "the policy files have changed since they were read", wanted,
+			"reload the conductor, or restart one of 0.6.0")}
 	default:
 		return nil
 	}

@@ -4,20 +4,47 @@
 package serve
 
 import (
+	"fmt"
 	"log/slog"
 	"slices"
 
 	"ferrite/cmd/ferrite/internal/settings"
+	"ferrite/conductor"
 	"ferrite/httpapi/policy"
 	"ferrite/internal/config"
 )
 
 // logPolicy says which policy files apply, and what does not work in them.
 func logPolicy(log *slog.Logger, s *config.Config, files policy.Files) {
-	if !files.Empty() {
+	if !files.Empty() || len(files.Paths) > 0 {
 		log.Info("the site's policy applies", "files", files.Paths, "rules", len(files.Entries), "digest", files.Digest())
 	}
 	for _, what := range slices.Concat(settings.PolicyFindings(s)) {
 		log.Warn(what)
 	}
+}
+
+// takeWithPolicy hands a reload to the conductor, unless a broken link would take rules away.
+func (r *reloader) takeWithPolicy(s *config.Config, cfg conductor.Config) error {
+	if s.String("auth_strategy") != r.started.String("auth_strategy") { // the conductor keeps its rules until the restart
+		return r.take(cfg)
+	}
+
+	files := cfg.Keystone.PolicyFiles
+	gone := slices.DeleteFunc(slices.Clone(r.policyPaths), func(path string) bool { return slices.Contains(files.Paths, path) })
+	links := s.DanglingPolicy()
+	if len(gone) > 0 && len(links) > 0 {
+		return fmt.Errorf("%s is a link that leads nowhere, and rules of the policy would be lost: correct or remove it", links[0])
+	}
+
+	if err := r.take(cfg); err != nil {
+		return err
+	}
+
+	r.policyPaths = files.Paths
+	if len(gone) > 0 {
+		r.log.Warn("reload: the rules of some policy files no longer apply", "files", gone)
+	}
+	logPolicy(r.log, s, files)
+	return nil
 }

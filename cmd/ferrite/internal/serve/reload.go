@@ -30,6 +30,8 @@ type reloader struct {
 	current *config.Config
 	take    func(conductor.Config) error
 	limit   func(time.Duration) // receives the current graceful_shutdown_timeout; may be nil
+
+	policyPaths []string // of the files in force
 }
 
 // follow makes a listener show the certificate whose files the latest reload has named, if it was started with files.
@@ -57,7 +59,7 @@ func (r *reloader) reload() {
 		cfg, err = settings.Conductor(next, r.version) // reads and checks the files too
 	}
 	if err == nil {
-		err = r.take(cfg)
+		err = r.takeWithPolicy(next, cfg)
 	}
 	if err != nil {
 		r.log.Error("reload: the old configuration stays in force", "error", ui.OneLine(err))

@@ -39,9 +39,9 @@ have no effect here are accepted and explained ("ferrite config show --effective
 At SIGTERM /readyz turns 503 at once, requests are served for another second, running operations reach a safe point,
 BMC sessions are closed, and the exit code is 0. A second signal ends the process at once.
 
-SIGHUP reloads the settings: log level, notifications, certificates, power sync, operation settings, API limits and the
-keys in --cluster-key-file. A warning names changes that need a restart, and a bad file changes nothing. Certificates and
-the htpasswd file are reread whenever they change.`,
+SIGHUP reloads the settings: log level, notifications, certificates, power sync, operation settings, API limits, policy
+files and the keys in --cluster-key-file. A warning names changes that need a restart, and a bad file changes nothing.
+Certificates and the htpasswd file are reread whenever they change.`,
 		Example: "  ferrite serve --data-dir /var/lib/ferrite\n" +
 			"  ferrite serve --config /etc/ferrite/ferrite.yaml --sync-power-state-interval 30s\n" +
 			"  ferrite serve --api-listen 0.0.0.0:6385 --auth-strategy http_basic --htpasswd-file /etc/ferrite/htpasswd\n" +
@@ -117,7 +117,7 @@ func serveWith(c *cobra.Command, env *cmdutil.Env, s *config.Config) (err error)
 	}
 	env.OnHangup.Store(&hangup)
 	defer env.OnHangup.Store(nil)
-	re := &reloader{cmd: c, version: env.Version, log: log, level: level, started: s, current: s}
+	re := &reloader{cmd: c, version: env.Version, log: log, level: level, started: s, current: s, policyPaths: cfg.Keystone.PolicyFiles.Paths}
 	if cfg.Cluster != nil {
 		cfg.Cluster.Marks = settings.Announcement(s)
 		cfg.Cluster.Entering = func(peers []uint8) error { return settings.Enter(c, s, peers) }
