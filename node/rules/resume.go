@@ -105,7 +105,8 @@ func (s *step) effectAgain() (node.Effect, error) {
 		e := op.effect(s, i)
 		return node.Effect{Kind: node.None, Phase: e.Phase, Class: e.Class}, nil
 	}
-	if s.n.Check.Caution >= node.AfterDowntime && s.repeatsBoot(i) {
+	mayHaveRun := s.n.Check.Caution >= node.AfterDowntime || s.n.Fed() // a parent's reboot leaves its child off
+	if mayHaveRun && s.repeatsBoot(i) {
 		// The machine may have been started since, even if it is off again. That has used up its boot device, and a power-on
 		// would start the system on its disk in our network (H4).
 		s.endPowerNotice()
