@@ -47,6 +47,7 @@ func (s *step) sighting(seen node.Identity, signs node.Signs) stake.Sighting {
 func (s *step) recordMachine(seen node.Identity, signs node.Signs) {
 	known := s.n.Machine.Copy()
 	known.Source = s.env.Facts.Drivers.SourceOf(s.n)
+	shownGUID := seen.GUID
 	if known.Restless {
 		seen.GUID = node.GUID{}
 	}
@@ -62,6 +63,9 @@ func (s *step) recordMachine(seen node.Identity, signs node.Signs) {
 	}
 
 	sighting := s.sighting(seen, signs)
+	if known.Restless && known.Conflicts(seen) { // beside another serial number, the GUID may show whose machine it is
+		sighting.GUID = shownGUID
+	}
 	if known.AwaitsProof() && !known.Conflicts(seen) && sighting.ShowsPort() {
 		known.Standing = node.BoardProven
 	}

@@ -87,6 +87,9 @@ func (b *bmcSighting) belongsTo(h *node.Node) bool {
 		return false
 	case !b.known.IsEmpty():
 		news := b.known.Changes(b.is)
+		if b.known.Restless {
+			news.GUID = b.is.GUID
+		}
 		sharedSerial := h.Machine.Former != nil && h.Machine.Former.Shares(node.Identity{Serial: b.known.Serial})
 		if sharedSerial && !b.companions(b.Node, h) { // the machines of one blade get the next number together
 			news.Serial = ""
@@ -166,7 +169,7 @@ func (b *bmcSighting) follows(h *node.Node) bool {
 	if former := h.Machine.Former; former != nil && former.IsSame(b.was) && !b.was.Shares(b.is) {
 		return !areOtherDisks(b.known.Disks, h.Machine.Disks) // the former values may have been a factory's default
 	}
-	warned := b.known.Readdressed || b.known.Other != nil && b.known.Other.Taken
+	warned := b.known.Readdressed || b.known.Other != nil
 	hasMetOurs := h.Intrudes() == b.Node.UUID
 	return b.was.Shares(b.is) && !warned && !hasMetOurs
 }
