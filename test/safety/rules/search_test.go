@@ -110,9 +110,15 @@ func TestFixedStoriesBreakNothing(t *testing.T) {
 
 func TestRareStoriesBreakNothing(t *testing.T) {
 	for name, seed := range map[string]uint64{
-		"a power failure follows an operator's maintenance":   1798872852337,
-		"an agent runs at the address that its node has left": 1798872855784,
-		"two takeovers meet an installer's power-on":          1798872849835,
+		"a power failure follows an operator's maintenance":    1798872852337,
+		"an agent runs at the address that its node has left":  1798872855784,
+		"two takeovers meet an installer's power-on":           1798872849835,
+		"a parent reboots during its child's takeover":         1798873992464,
+		"a node with a restless GUID meets a neighbour":        1798872871795,
+		"a node takes one stranger for a repair twice":         1003451,
+		"a skip list names a disk beyond the last one":         1019102,
+		"a stopped node shares its address after a correction": 1062650,
+		"a machine is enrolled at a stopped node's address":    1103451,
 	} {
 		t.Run(name, func(t *testing.T) { newTally().play(t, seed) })
 	}

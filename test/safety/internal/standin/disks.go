@@ -139,7 +139,8 @@ func (j *job) checkDisk(d *model.Disk) {
 
 // noteListing follows a listing that the record has learned. Only the first can say which disk a name in the skip list means.
 func (n *Node) noteListing(l *listing) {
-	if n.listed == nil && n.Spec.Spares == "name" {
+	hasName := n.namedAt < len(l.disks) // a disk may have been pulled
+	if n.listed == nil && n.Spec.Spares == "name" && hasName {
 		n.named = l.disks[n.namedAt]
 	}
 	n.listed = l

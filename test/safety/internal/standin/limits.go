@@ -94,7 +94,7 @@ func (s *Site) checkVerdict(n *Node, old *node.Node, m *model.Machine) {
 		s.Fail(n, fmt.Errorf("false stop: %s is stopped at its own machine. %s", n.UUID, n.OtherMachine().Note))
 	case own && believed:
 		n.meet(m.Board, m.Address, s.world.Now())
-	case believed && m != n.mistaken:
+	case believed && (m != n.mistaken || !n.missed): // after its own machine, the same stranger is a new mistake
 		s.Fail(n, s.whyBelieved(n, old, m))
 	}
 	n.missed = m.Board != n.board
