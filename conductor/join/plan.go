@@ -8,8 +8,10 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -37,6 +39,9 @@ type Plan struct {
 	Keys     [][]byte // cluster keys of existing data; nil = a new key
 
 	MaxTeardowns int // max_teardowns_per_hour; 0 = it is not set
+
+	Sites  map[string]Site // by the name of each host; nil = the site is new
+	NoUser bool            // the Sites have their own sign-in
 }
 
 var userForm = regexp.MustCompile(`^\w[\w.@-]{0,63}$`)
@@ -57,6 +62,9 @@ func (p Plan) Write(dir string) error {
 		return fmt.Errorf("--password-file: %w", err)
 	}
 	files := map[string][]byte{"htpasswd_file": fmt.Appendf(nil, "%s:%s\n", p.User, hash), "cluster_key_file": keyText(p.Keys)}
+	if p.NoUser {
+		delete(files, "htpasswd_file")
+	}
 	if len(p.Keys) == 0 {
 		files["cluster_key_file"] = []byte(clusterkey.New() + "\n")
 	}
@@ -64,19 +72,27 @@ func (p Plan) Write(dir string) error {
 		return err
 	}
 	return createFolder(dir, func(tmp string) error {
+		trusted := files["tls_ca"]
 		for _, h := range p.Hosts {
 			settings, home := p.settings(h), filepath.Dir(config.SystemFile)
 			if h.Loopback() {
 				home = filepath.Join(dir, h.Name)
 				settings["data_dir"], settings["nats_listen"] = filepath.Join(home, "data"), h.at(portNATS)
 			}
+
+			site := p.Sites[h.Name]
+			trusted = slices.Concat(trusted, site.Trust)
+			if err := site.write(filepath.Join(tmp, h.Name), home, settings); err != nil {
+				return err
+			}
+
 			comment := "Settings of conductor " + h.Name + `. "ferrite config show --effective" lists all.`
 			if err := writeHost(filepath.Join(tmp, h.Name), home, comment, settings, files); err != nil {
 				return err
 			}
 		}
 		return errors.Join(
-			datadir.WriteFile(filepath.Join(tmp, "ca.pem"), files["tls_ca"]),
+			datadir.WriteFile(filepath.Join(tmp, "ca.pem"), trusted),
 			datadir.WriteFile(filepath.Join(tmp, "admin.env"), p.environment(filepath.Join(dir, "ca.pem"))))
 	})
 }
@@ -88,10 +104,14 @@ func (p Plan) settings(h Host) map[string]string {
 	}
 	settings := map[string]string{
 		"name": h.Name, "data_dir": config.SystemDataDir,
-		"api_listen": h.at(portAPI), "api_tls_auto": "true", "auth_strategy": "http_basic", "agent.require_tls": "true",
 		"gossip_listen": h.at(portGossip), "nats_routes_listen": h.at(portRoutes),
-		"join": strings.Join(peers, ","), "bootstrap_expect": strconv.Itoa(len(peers)), "allow_join": "true",
-		"prefer_console_and_rescue": "true",
+		"join": strings.Join(peers, ","), "bootstrap_expect": strconv.Itoa(len(peers)),
+	}
+	if p.Sites == nil {
+		maps.Copy(settings, map[string]string{
+			"api_listen": h.at(portAPI), "api_tls_auto": "true", "auth_strategy": "http_basic", "allow_join": "true",
+			"agent.require_tls": "true", "prefer_console_and_rescue": "true",
+		})
 	}
 	if p.MaxTeardowns > 0 {
 		settings["max_teardowns_per_hour"] = strconv.Itoa(p.MaxTeardowns)
@@ -103,19 +123,26 @@ func (p Plan) settings(h Host) map[string]string {
 func (p Plan) environment(ca string) (script []byte) {
 	var urls []string
 	for _, h := range p.Hosts {
-		urls = append(urls, "https://"+h.at(portAPI))
+		urls = append(urls, cmp.Or(p.Sites[h.Name].API, "https://"+h.at(portAPI)))
 	}
-	for _, v := range [][2]string{
-		{"FERRITE_API", strings.Join(urls, ",")},
-		{"FERRITE_API_CA", ca},
-		{"FERRITE_API_USER", p.User},
-		{"FERRITE_API_PASSWORD", p.Password},
+
+	variables := [][2]string{{"FERRITE_API", strings.Join(slices.Compact(urls), ",")}, {"FERRITE_API_CA", ca}}
+	if !p.NoUser {
+		variables = append(variables, [][2]string{{"FERRITE_API_USER", p.User}, {"FERRITE_API_PASSWORD", p.Password}}...)
+	}
+
+	baremetal := [][2]string{
 		{"OS_AUTH_TYPE", "http_basic"},
 		{"OS_ENDPOINT", urls[0]},
 		{"OS_CACERT", ca},
 		{"OS_USERNAME", p.User},
 		{"OS_PASSWORD", p.Password},
-	} {
+	}
+	if p.Sites == nil { // during a move, that client must keep talking to Ironic
+		variables = append(variables, baremetal...)
+	}
+
+	for _, v := range variables {
 		script = fmt.Appendf(script, "export %s='%s'\n", v[0], strings.ReplaceAll(v[1], "'", `'\''`))
 	}
 	return script

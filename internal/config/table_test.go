@@ -101,6 +101,8 @@ Unless a folder is named, Ferrite also reads what Ironic finds beside its file, 
 
 An Ironic that is started with ` + "`--config-file` and without `--config-dir` lets that file win over the folder. For that order, pass\n`--config ironic.conf.d --config ironic.conf`" + `. "ferrite config check" lists the files, each with the keys that it gives.
 
+A YAML file may name an ironic.conf with ` + "`ironic_config: PATH`" + `, relative to its own folder. That file and those beside it are read first.
+
 ## Ironic's file
 
 A file that begins with a ` + "`[section]`" + ` is read as an ironic.conf. Variables like ` + "`OS_CONDUCTOR__AUTOMATED_CLEAN`" + ` override such a file, but not YAML, and

@@ -225,7 +225,9 @@ var house = map[string]place{
 	"cmd/ferrite/internal/replay":    {5, []string{"cmd/ferrite/internal/recording", "sim"}, "serves a recording, and knows no driver"},
 	"cmd/ferrite/internal/bmccheck":  {5, []string{"bmc", "bmc/ipmi", "bmc/ipmi/engine", "bmc/redfish", "bmc/redfish/engine", "bmc/redfish/http1", "cmd/ferrite/internal/readonly", "cmd/ferrite/internal/recording", "inventory/health", "node"}, "the only user of drivers without a conductor, so always behind the filter (B1)"},
 
-	"cmd/ferrite/internal/*": {5, append([]string{"cmd/ferrite/internal/bmccheck", "cmd/ferrite/internal/recording", "cmd/ferrite/internal/replay", "cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/drivers", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "fleet/enroll", "fleet/enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
+	"cmd/ferrite/internal/arrival": {5, []string{"cmd/ferrite/internal/settings", "conductor/join"}, "makes each host's files from Ironic's; it writes nothing"},
+
+	"cmd/ferrite/internal/*": {5, append([]string{"cmd/ferrite/internal/arrival", "cmd/ferrite/internal/bmccheck", "cmd/ferrite/internal/recording", "cmd/ferrite/internal/replay", "cmd/ferrite/internal/sdnotify", "cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/drivers", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "fleet/enroll", "fleet/enroll/export", "openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
 	"cmd/ferrite":            {6, []string{"client", "inventory/wire", "cmd/ferrite/internal/*", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/ui", "node", "persistence/raftstore", "inventory/selector"}, "the list of commands, signals, completion and the version"},
 	"test":                   {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
@@ -247,7 +249,7 @@ var floors = [][]string{
 	},
 	{"conductor/drivers", "conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
 	{"cmd/ferrite/internal/readonly", "cmd/ferrite/internal/recording", "cmd/ferrite/internal/replay", "cmd/ferrite/internal/bmccheck", "cmd/ferrite/internal/*"},
-	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/*"},
+	{"cmd/ferrite/internal/ui", "cmd/ferrite/internal/cmdutil", "cmd/ferrite/internal/consent", "cmd/ferrite/internal/batch", "cmd/ferrite/internal/install", "cmd/ferrite/internal/settings", "cmd/ferrite/internal/arrival", "cmd/ferrite/internal/*"},
 }
 
 // fence restricts a library to the packages that wrap it.

@@ -4,6 +4,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -12,7 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"ferrite/cmd/ferrite/internal/arrival"
 	"ferrite/cmd/ferrite/internal/cmdutil"
+	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/join"
 	"ferrite/internal/config"
@@ -21,13 +24,18 @@ import (
 
 func newInit() *cobra.Command {
 	var hosts, names, out, passwordFile, keyFile string
+	var from []string
 	var plan join.Plan
 	c := &cobra.Command{
 		Use: "init", Short: "Write keys, a first user and settings for a new cluster", Args: cmdutil.NoArgs,
 		Long: `Write a folder for each host with its settings, the cluster key, a certificate authority and the first user, and admin.env
 for clients. Conductors issue and renew their certificates from that authority. The command contacts no host and overwrites
-nothing. One host is enough to begin with: "ferrite cluster token" adds more. See docs/guides/FORMING.md.`,
+nothing. One host is enough to begin with: "ferrite cluster token" adds more. See docs/guides/FORMING.md.
+
+With --from, each folder also gets Ironic's settings, the policy and password files beside them, and the lines of
+"ferrite config check --drop-in". The API keeps its sign-in, its port and its choice of TLS. See docs/guides/MIGRATING.md.`,
 		Example: "  ferrite cluster init --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --max-teardowns-per-hour 20\n" +
+			"  ferrite cluster init --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --from ironic/ironic.conf\n" +
 			"  ferrite cluster init --hosts '127.0.0.[1-3]'    # try it on this machine",
 		RunE: func(c *cobra.Command, _ []string) (err error) {
 			if plan.Hosts, err = join.ParseHosts(hosts, names); err != nil {
@@ -46,16 +54,32 @@ nothing. One host is enough to begin with: "ferrite cluster token" adds more. Se
 					return cmdutil.Usage(err)
 				}
 			}
+
+			var report arrival.Report
+			if len(from) > 0 {
+				if report, err = arrival.Prepare(&plan, from); err != nil {
+					return cmdutil.Usage(err)
+				}
+			}
+			namesUser := c.Flags().Changed("user") || passwordFile != ""
+			if plan.NoUser && namesUser {
+				return cmdutil.Usagef("the cluster keeps the site's auth_strategy %s, and gets no new user: leave out --user and --password-file", report.SignIn)
+			}
+
 			if err := plan.Write(out); err != nil {
 				return err
 			}
-			printNextSteps(c.OutOrStdout(), plan, out)
+			if len(from) > 0 {
+				printReport(c.OutOrStdout(), plan, report)
+			}
+			printNextSteps(c.OutOrStdout(), plan, out, report.SignIn)
 			return nil
 		},
 	}
 	f := c.Flags()
 	f.StringVar(&hosts, "hosts", "", "IP addresses of the conductors, as a list or range (required)")
 	f.StringVar(&names, "names", "", "their names, in the same order (default: c1, c2, ...)")
+	f.StringArrayVar(&from, "from", nil, "ironic.conf of the site; give it once, or once for each host in the same order")
 	f.StringVar(&out, "out", "ferrite-cluster", "folder to create")
 	f.StringVar(&plan.User, "user", "admin", "name of the first user")
 	f.StringVar(&passwordFile, "password-file", "", "file that holds that user's password (default: a random one)")
@@ -67,7 +91,7 @@ nothing. One host is enough to begin with: "ferrite cluster token" adds more. Se
 // shellSafe matches a path that needs no quotes.
 var shellSafe = regexp.MustCompile(`^[\w./-]+$`)
 
-func printNextSteps(w io.Writer, plan join.Plan, dir string) {
+func printNextSteps(w io.Writer, plan join.Plan, dir, signIn string) {
 	if dir = filepath.Clean(dir); !shellSafe.MatchString(dir) {
 		dir = "'" + strings.ReplaceAll(dir, "'", `'\''`) + "'"
 	}
@@ -86,5 +110,35 @@ func printNextSteps(w io.Writer, plan join.Plan, dir string) {
 			fmt.Fprintf(w, "  tar -cC %s/%s --owner=root --group=ferrite --mode=g+rX . | ssh root@%s 'tar -xC /etc/ferrite --backup=numbered && systemctl enable --now ferrite'\n", dir, h.Name, h.Address)
 		}
 	}
-	fmt.Fprintf(w, "\nThen sign in as %s (the password is in admin.env):\n  . %s/admin.env\n  ferrite cluster wait\n  ferrite cluster members\n", plan.User, dir)
+
+	switch {
+	case !plan.NoUser:
+		fmt.Fprintf(w, "\nThen sign in as %s (the password is in admin.env):\n", plan.User)
+	case signIn == "keystone":
+		fmt.Fprint(w, "\nThen sign in as an admin with system scope:\n  export FERRITE_API_TOKEN=$(openstack token issue -f value -c id)\n")
+	case signIn == "http_basic":
+		fmt.Fprint(w, "\nThen sign in as one of Ironic's users:\n  export FERRITE_API_USER=NAME FERRITE_API_PASSWORD=PASSWORD\n")
+	default:
+		fmt.Fprint(w, "\nThen look at the cluster:\n")
+	}
+	fmt.Fprintf(w, "  . %s/admin.env\n  ferrite cluster wait\n  ferrite cluster members\n", dir)
+}
+
+// printReport says what has become of Ironic's files.
+func printReport(w io.Writer, plan join.Plan, report arrival.Report) {
+	ui.Warn(w, report.Warnings...)
+	for _, problem := range report.Missing {
+		fmt.Fprintf(w, "missing: %s; see each host's zz-ferrite.conf\n", ui.Plain(problem))
+	}
+	for _, path := range report.Needs {
+		fmt.Fprintf(w, "not copied: each host needs %s, readable by the user ferrite\n", ui.Plain(path))
+	}
+
+	fmt.Fprintln(w)
+	for _, h := range plan.Hosts {
+		site := plan.Sites[h.Name]
+		boot := cmp.Or(site.Settings["boot_url"], site.Settings["boot_listen"], "none")
+		fmt.Fprintf(w, "%s: API %s, boot server %s\n", h.Name, ui.Plain(site.API), ui.Plain(boot))
+	}
+	fmt.Fprintln(w)
 }

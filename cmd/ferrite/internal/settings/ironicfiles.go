@@ -32,6 +32,7 @@ func ReadFiles(names []string) (files []config.File) {
 			continue
 		}
 		f := read(name)
+		files = append(files, included(f)...)
 		files = append(files, f)
 		if f.IsINI() || filepath.Base(name) == "ironic.conf" { // the packages' file may be empty
 			afterINI = len(files)

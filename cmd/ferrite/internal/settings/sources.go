@@ -139,7 +139,7 @@ func (l loader) of(c *cobra.Command) (s *config.Config, err error) {
 	}
 	files := ReadFiles(names)
 	last := slices.IndexFunc(files, func(f config.File) bool { return f.Name == names[len(names)-1] })
-	if len(files) == 1 || last < 0 { // earlier releases read the same file, or refused a folder
+	if len(files) == 1 || last < 0 || hasInclude(files[last]) { // earlier releases read the same file, or refused these
 		s, err = l.load(files)
 	} else {
 		s, err = l.upgrade(files, files[last])

@@ -1,8 +1,6 @@
-# Two machines of a rack move from a real Ironic to Ferrite, and back. Two active ones follow, after a verification and a wrong password.
-install_on c1
+# Two machines of a rack move from a real Ironic to a cluster that has its settings, and back. Two active ones follow, after a verification and a wrong password.
+install_on c1 c2 c3
 ferrite sim --bmcs 4 --control 127.0.0.1:6231
-export FERRITE_API=http://127.0.0.2:6385
-ferrite serve --api-listen 127.0.0.2:6385
 . /source/test/manual/testdata/ironic.sh
 new_ironic sqlite:////root/ironic.db
 for n in 1 2; do
@@ -22,6 +20,18 @@ printf '[deploy]\nhttp_url = http://127.0.0.2:8080\n' >ironic.conf
 @run MIGRATING.md --drop-in
 says 'boot_url +http://127.0.0.2:6386' ferrite config show --config ironic.conf
 cd ..
+
+# Ironic keeps its port. Only c1 reaches the simulated BMCs, so the others get a group without nodes.
+mkdir ironic
+sed '/^host_ip/d; s/^my_ip.*/my_ip = 10.0.0.1/; s/^port.*/port = 6388/; s,^http_url.*,http_url = http://10.0.0.1:8080,' ironic.conf >ironic/ironic.conf
+{
+@run MIGRATING.md cluster init
+} >printed
+for host in c2 c3; do echo 'conductor_group: far' >>ferrite-cluster/$host/ferrite.yaml; done
+eval "$(grep '^  ' printed)"
+eventually says 'any 1' ferrite cluster members
+says 'boot_url +http://10.0.0.3:6386' ssh c3 ferrite config show
+says 'automated_clean +false' ssh c3 ferrite config show
 
 sqlite3 -csv -header ironic.db 'SELECT uuid, driver_info FROM nodes' >passwords.txt # exports.sh runs the page's block
 @run MIGRATING.md --dry-run
