@@ -41,7 +41,8 @@ func flowSections() []ironicSection {
 				loss(isFalse,
 					"the agent writes a raw image while it downloads it, so it finds a wrong checksum only afterwards"),
 			honored(oneText, "tls_ciphers"),
-			honored(oneText, "tls_minimum_version").preset("1.3").ifUnset(nil, "agents may use TLS 1.2 too"),
+			honored(oneText, "tls_minimum_version").preset("1.3").
+				ifUnset(always, "agents may use TLS 1.2 too, which an old image server may need"),
 			lost(oneText, "verify_ca").preset("True").
 				restriction(isPath,
 					"an agent is trusted by the certificate in its first heartbeat, or else by the system's authorities"),

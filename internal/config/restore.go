@@ -39,6 +39,7 @@ func (c *Config) IronicDefaults() []Gap {
 			all = append(all, gap)
 		}
 	}
+	all = append(all, c.rejectionDefault()...)
 	if len(all) == 0 {
 		return nil
 	}
@@ -46,6 +47,19 @@ func (c *Config) IronicDefaults() []Gap {
 	heading := Gap{advice: "The following lines restore the defaults that Ironic had in August 2026. Older releases had others.\n" +
 		"They win over ironic.conf, so change them here."}
 	return slices.Insert(all, 0, heading)
+}
+
+// rejectionDefault restores a behavior for which Ironic has no option.
+func (c *Config) rejectionDefault() []Gap {
+	const key = "rabbitmq_skip_rejected"
+	if !sendsToRabbit(c) || c.Given(key) {
+		return nil
+	}
+
+	return []Gap{{
+		advice: "Without this, one full queue of RabbitMQ holds up the notifications of all consumers.",
+		lines:  []dropInLine{ownLine(key, "true")},
+	}}
 }
 
 // restored returns the value that a drop-in file gives to an option, or "" if it leaves the option out.

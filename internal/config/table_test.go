@@ -127,7 +127,7 @@ These options have other names here. Ferrite's own key wins wherever it is set, 
 ` + ironics() + `
 ### Defaults that differ
 
-Where an ironic.conf leaves these options out, Ferrite does not behave like the Ironic of August 2026. "ferrite config check" warns of those that your site would notice.
+Where an ironic.conf leaves these options out, Ferrite does not behave like the Ironic of August 2026. "ferrite config check" warns of those that your site would notice, and its --drop-in restores them where Ferrite can.
 
 | Ironic's | its default | here |
 |---|---|---|

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/policy"
 	"ferrite/internal/config"
 )
 
@@ -28,14 +29,14 @@ func unnamedOperators(s *config.Config) []string {
 	}
 
 	files, err := readPolicyFiles(s)
-	_, isSet := files.Entries["ferrite:operator"]
+	_, isSet := files.Entries[policy.OperatorRule]
 	if isSet || err != nil { // Conductor reports the error
 		return nil
 	}
 
 	return []string{"unlike in Ironic, only operators may set a port's local_link_connection or a node's networks. " +
 		"If yours use a project's token instead of system scope, adapt this line and add it to the policy file: " +
-		`"ferrite:operator": "system_scope:all or (role:admin and project_id:PROJECT-ID)"`}
+		`"ferrite:operator": "system_scope:all or (role:admin and project_name:admin and project_domain_id:default)"`}
 }
 
 // unreadFiles names the files beside Ironic's that it may get by --config-file or --config-dir, as with Juju's conf.d.
