@@ -156,8 +156,9 @@ func (a *nodeActor) cleansUpBefore(c actor.Context, q *call, d node.Decision) bo
 
 // stepTime returns the deadline of a step that locks a node outside a flow; 0 = only its driver has one.
 func stepTime(i *node.Intent, st node.StepSpec, p *node.Policy) time.Duration {
+	outsideFlow := i.ChangesVIF() || i.Cleanup || i.RenewsOptions()
 	switch {
-	case !st.CallsService() || !i.ChangesVIF() && !i.Cleanup:
+	case !st.CallsService() || !outsideFlow:
 		return 0
 	case st.Interface == "storage":
 		return volumeCleanUpTime

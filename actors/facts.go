@@ -31,6 +31,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x := f.GateFacts(n)
 	x.Checks, x.CallsGlance, x.SerialLine = f.checks, f.cfg.Glance, f.serial(n) != nil
 	x.Shared = f.cfg.Machines.Shared(n)
+	x.BootServers = f.bootServers(n)
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()

@@ -140,6 +140,7 @@ func (f *Fleet) Run(ctx context.Context) error {
 	wg.Go(func() { f.sweep.Run(ctx) })
 	wg.Go(func() { f.trimHistories(ctx) })
 	wg.Go(func() { f.restoreSummaries(ctx) })
+	wg.Go(func() { f.renewBootOptions(ctx) })
 	defer wg.Wait()
 	rev, moved := f.cfg.Store.Applied(), f.cfg.Store.Moved()
 	f.catchUp() // there may be actors already, made by requests

@@ -29,6 +29,9 @@ func (a *nodeActor) wait(c actor.Context, q *call, d node.Decision, err error) {
 	if a.restoresLine() {
 		retry = max(retry, giveWayTime)
 	}
+	if a.n != nil && a.n.Intent.RenewsOptions() { // nobody has asked for it, so it should refuse nobody
+		retry = max(retry, node.RenewalTime*3/2)
+	}
 	if q.late || retry <= 0 || len(a.requests.parked) >= maxParked {
 		a.f.stats.lockRefusals.Add(1)
 		a.refused(q, d)

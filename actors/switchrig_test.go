@@ -18,6 +18,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -37,6 +38,8 @@ type bay struct {
 	starts   uint64
 	crash    atomic.Bool // the owner is to be replaced
 	doubts   setDoubts
+	bootURL  string      // of the next owner; "" = it writes no DHCP options
+	mixed    atomic.Bool // the cluster still has the previous version
 
 	mu    sync.Mutex
 	boots []string // "disk in tenant"
@@ -89,6 +92,9 @@ func (r *bay) configure(c *Config) {
 	a.Auth, a.AuthURL, a.User, a.Password, a.Project = openstack.Password, r.cloud.AuthURL(), simcloud.ServiceUser, simcloud.Password, simcloud.ServiceProject
 	cfg.Provisioning, cfg.Cleaning, cfg.Servicing = r.networks["ours"], r.networks["ours"], r.networks["ours"]
 	cfg.DHCP.Provider, cfg.Transport = "none", r.cloud
+	if r.bootURL != "" {
+		cfg.DHCP.Provider, cfg.DHCP.BootURL = "neutron", r.bootURL
+	}
 	d := neutron.Describe(&cfg)
 	if err := d.Start(bmc.Host{OnStop: func(string, func(context.Context) error) {}}); err != nil {
 		panic(err)
@@ -99,6 +105,9 @@ func (r *bay) configure(c *Config) {
 	}
 	c.Drivers["direct"] = &bmc.Driver{Skills: &node.Skills{Kinds: []string{"deploy"}, Agent: true}, Steps: obedientAgent{}}
 	c.Policy.Enabled = map[string][]string{"network": {"noop", "flat", "neutron"}, "deploy": {"direct"}, "power": {"ipmitool"}, "management": {"ipmitool"}, "storage": {"noop"}}
+	c.Drivers["ramdisk"] = &bmc.Driver{Skills: &node.Skills{Kinds: []string{"deploy"}, Agent: true, Netboot: true}, Steps: obedientAgent{}}
+	c.Policy.Enabled["deploy"] = append(c.Policy.Enabled["deploy"], "ramdisk")
+	c.HasFeature = func(clusterversion.Feature) bool { return !r.mixed.Load() }
 	c.Drivers["noop"] = &bmc.Driver{Skills: &fake.NoopSkills}
 	c.LockRetry, c.FirstRead, c.Doubts = 3*time.Second, time.Second, &r.doubts
 }

@@ -267,6 +267,8 @@ type Driver struct {
 	// CheckFlow says, without IO, why the parts of a network or storage driver would fail a flow, which is then refused. flow is "deploy",
 	// or one that boots a ramdisk: "clean", "inspect", "rescue", "service". For GET validate it is "".
 	CheckFlow func(n *node.Node, flow string, r inventory.Records) error
+	// BootServers returns, without IO, the servers that a network driver names in a node's DHCP options; "" = it writes none.
+	BootServers func(n *node.Node) string
 	// Volumes describes the volumes of a storage driver's node, without IO.
 	Volumes func(n *node.Node, r inventory.Records) node.Volumes
 	// CheckVolume asks a storage service whether a project may use a volume. The error is a *node.Error.

@@ -109,6 +109,7 @@ type Facts struct {
 	NoInstallers      string          // SetProvision: a conductor that may take the node over and cannot continue an installation; "" = there is none
 	InNeutron         string          // DeleteNode: a Neutron port that would stay, and how to end it; "" = none is known
 	Wiring            Wiring          // of a node whose network driver calls Neutron
+	BootServers       string          // what this conductor names in the node's DHCP options; "" = it renews none
 	Volumes           Volumes         // SetProvision and SetPower
 	Heard             time.Time       // of a waiting agent: its last heartbeat, or when this conductor took the node if none has come since
 	TeardownsTripped  bool            // T1: for a list of obstacles; a request meets the limit before it comes to its node

@@ -21,6 +21,8 @@ type Learned struct {
 	SecureBoot *bool               // nil = unknown
 	BootStaged bool                // one of the two was set and does not show yet
 
+	BootOptions bool // the DHCP options now name Facts.BootServers
+
 	Disks *DiskReport // nil = no news
 
 	Agent   *FoundAgent // result of StepFindAgent

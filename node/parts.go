@@ -183,6 +183,7 @@ var AgentSteps = map[string][]string{
 	"." + StepTearDown:                {"deploy.tear_down", TearDown},
 	"." + StepCleanUp:                 {AfterFailure},
 	"." + StepAgentNext:               {PartNet},
+	"." + StepRenewOptions:            {"network." + PartRenewOptions},
 	"." + StepPowerOn:                 {BeforePowerOn},
 	"." + StepBootInstaller:           {PrepareBoot, PartOff, BeforeRamdisk, LoadRamdisk, PartNet, PartOn, PartInstallerBoot},
 	"." + StepRunInstaller:            {PartDiskNext, PartInstallerCall},

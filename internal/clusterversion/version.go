@@ -72,10 +72,13 @@ var FormerTenants = Feature{Name: "sparing the data disks of an uninspected mach
 // would ignore both.
 var Requesters = Feature{Name: "recording the caller's project for notifications and a service's jobs", Needs: V5}
 
+// BootOptions stores which boot servers Neutron names. A member of 0.6.0 would not keep that true, nor finish a renewal.
+var BootOptions = Feature{Name: "renewing Neutron's DHCP options after a takeover", Needs: V5}
+
 // features are those that need more than the Floor.
 var features = []Feature{
 	NovaBacklog, MeasuredHour, IdempotencyKeys, AllocationSelector, JobCodes, Requesters,
-	RequestDigests, HoldAuthors, MediaClaims, DriverPrograms, SSHConsoles, FormerTenants,
+	RequestDigests, HoldAuthors, MediaClaims, DriverPrograms, SSHConsoles, FormerTenants, BootOptions,
 }
 
 // Has reports whether a cluster of this version may use a feature.

@@ -118,6 +118,7 @@ var operations = map[string]string{
 	"detach virtual media": "removal of virtual media",
 	"attach vif":           "attachment of a network port",
 	"detach vif":           "removal of a network port",
+	"renew boot options":   "renewal of the DHCP options",
 	"update vif":           "update of a network port",
 }
 

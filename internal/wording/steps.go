@@ -13,6 +13,7 @@ import (
 var steps = map[string]string{
 	// The conductor's own steps.
 	"boot the agent":                   "booting the agent",
+	"renew the boot options":           "renewing the DHCP options",
 	"boot the agent next":              "choosing the agent for the next boot",
 	"look for a waiting agent":         "looking for a waiting agent",
 	"ask the agent for its steps":      "asking the agent for its steps",
@@ -114,6 +115,7 @@ var steps = map[string]string{
 	"hand_over_ramdisk":      "connecting the running ramdisk",
 	"leave_all_networks":     "leaving all networks",
 	"take_over_boot_options": "setting the DHCP options",
+	"renew_boot_options":     "renewing the DHCP options",
 	"reattach_networking":    "connecting the networks again",
 	"attach_vif":             "connecting a network port",
 	"detach_vif":             "disconnecting a network port",

@@ -53,7 +53,7 @@ func keepCleanUp(env *node.Env, old, n *node.Node, m node.Msg, effects []node.Ef
 		if k.State() != node.CleanUpWaits || e.Kind != node.RunStep || serviceOf(n.Intent) != "network" {
 			continue
 		}
-		if n.Intent.Cleanup { // it is repeated anyway, and must not lock the node for minutes
+		if n.Intent.Cleanup || n.Intent.RenewsOptions() { // it is repeated anyway, and must not lock the node for minutes
 			e.Kind, e.Postponed = node.None, true
 		} else {
 			e.Hold = max(e.Hold, k.wait)
@@ -132,7 +132,7 @@ func (k *keeper) switchEnds(was *node.Intent, done node.Done) {
 		k.wait = 0
 	}
 	p, _ := was.CurrentPart()
-	switch movesMachine := p.Declared && !was.IsPowerAction(); {
+	switch movesMachine := p.Declared && !was.IsPowerAction() && !was.RenewsOptions(); {
 	case !movesMachine:
 	case done.Err == "":
 		k.FinishNetwork() // the records of the ports name all that are left

@@ -43,6 +43,7 @@ func (s *step) settleOperation() {
 	dropDisabledPortError(s.n, s.old) // before the guard adds to last_error
 	s.keepGuard()
 	s.remark(keepCleanUp(&s.env, s.old, s.n, s.msg, s.d.Effects))
+	s.keepBootServers()
 	s.keepLateOff()
 	s.keepCaution()
 }

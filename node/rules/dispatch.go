@@ -66,6 +66,8 @@ func (s *step) dispatch() (node.Decision, error) {
 		return s.onRecoverySample(m)
 	case node.Release:
 		return s.onRelease(m)
+	case node.RenewBootOptions:
+		return s.onRenewBootOptions()
 	case node.RepeatCleanUp:
 		return s.onRepeatCleanUp()
 	case node.RestoreLine:

@@ -40,7 +40,9 @@ func (s *step) powerPrepared(m node.Done) (node.Decision, error) {
 			m.Err = err.Error()
 		}
 	}
-	if m.Err != "" {
+	if m.Err != "" && i.RenewsOptions() { // the former boot server may still answer
+		s.history("conductor", "The DHCP options could not be renewed, so the machine may not find its boot server: "+node.MaskURLs(m.Err), true)
+	} else if m.Err != "" {
 		s.powerFailed(i.Target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", node.PowerOn, i.Target, m.Err))
 		return s.commit()
 	}

@@ -25,6 +25,9 @@ func (s *step) learn(l *node.Learned) error {
 			n.DriverInternalInfo = node.With(n.DriverInternalInfo, k, v)
 		}
 	}
+	if l.BootOptions {
+		s.recordBootServers()
+	}
 	s.recordAgent(l.Machine)
 	if l.Task != nil {
 		n.Guard.Record(*l.Task)

@@ -51,6 +51,8 @@ func init() { // the rules refer to the table, and the table to the rules
 		node.VerbDetachVIF: vifOperation(gate.Reads, node.StepDetachVIF, ""),
 		node.VerbUpdateVIF: vifOperation(gate.Binds, node.StepUpdateVIF, node.StepUpdateVIF),
 
+		node.VerbRenewOptions: {acts: gate.Binds, effect: (*step).nextStep, done: (*step).renewalDone, through: []string{"network"}},
+
 		node.VerbVerify:      {acts: gate.Reads, effect: verifyEffect, phase: "verify", done: (*step).verifyDone, through: []string{"power"}, login: true, readOnly: true},
 		node.VerbVerifySteps: {acts: gate.Reads, effect: (*step).nextStep, done: (*step).stepDone, through: []string{"management"}},
 

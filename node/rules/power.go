@@ -87,7 +87,8 @@ func (s *step) openPower(target node.PowerState, timeout time.Duration, sync boo
 		s.notice(node.Notice{Action: "power_set", Status: node.Start, ToPower: target, Node: s.snap()})
 	}
 	agent := startsAgent(s.env.Facts.Wiring, n, target) // its boot device may be a CD
-	s.begin(node.Intent{Verb: node.VerbPower, Phase: s.firstPhase(target), Target: target, Timeout: timeout, Sync: sync, Steps: s.powerSteps(target), Agent: agent})
+	steps := s.withRenewal(target, s.powerSteps(target))
+	s.begin(node.Intent{Verb: node.VerbPower, Phase: s.firstPhase(target), Target: target, Timeout: timeout, Sync: sync, Steps: steps, Agent: agent})
 }
 
 // firstPhase returns the first phase for a power target; a reboot continues with phaseOn.

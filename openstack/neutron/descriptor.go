@@ -52,5 +52,5 @@ func Describe(cfg *Config) bmc.Descriptor {
 }
 
 func (d *driver) serve() *bmc.Driver {
-	return &bmc.Driver{Steps: d, CheckFlow: d.checkFlow}
+	return &bmc.Driver{Steps: d, CheckFlow: d.checkFlow, BootServers: d.bootServers}
 }

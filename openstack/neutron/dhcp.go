@@ -115,7 +115,7 @@ func (d DHCP) options(n *node.Node) ([]option, error) {
 	add(4, optScript, base+boot.SecretPath(secret)+"ipxe")
 	add(6, optScript6, base+boot.SecretPath(secret)+"ipxe")
 	arch := cpuarch.OfNode(n.Properties)
-	bios := n.DeployBootMode(d.BootMode) == "bios" && arch != cpuarch.ARM64
+	bios := d.bootsByBIOS(n)
 	if byHTTP && !bios {
 		add(4, optFile, base+boot.HTTPPath(arch))
 		add(4, optVendorClass, "HTTPClient")
@@ -136,6 +136,10 @@ func (d DHCP) options(n *node.Node) ([]option, error) {
 	}
 	add(6, optFile6, "tftp://"+host+"/"+file)
 	return all, nil
+}
+
+func (d DHCP) bootsByBIOS(n *node.Node) bool {
+	return n.DeployBootMode(d.BootMode) == "bios" && cpuarch.OfNode(n.Properties) != cpuarch.ARM64
 }
 
 // hideVolumes gives an instance that boots from a volume a secret for its script's URL. The script holds the volume's login, and any

@@ -50,7 +50,8 @@ var steps = map[string]func(*job, context.Context) error{
 	partRelease: (*job).leaveAllNetworks,
 	partOptions: (*job).takeOverBootOptions,
 
-	node.StepReattach: (*job).reattach,
+	node.PartRenewOptions: (*job).renewBootOptions,
+	node.StepReattach:     (*job).reattach,
 }
 
 // flows names the flow that boots a ramdisk in a state.
@@ -91,7 +92,8 @@ func (d *driver) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 	calls, cancel := d.service.Deadline(ctx)
 	defer cancel()
 	cleansUp := c.Node.Intent != nil && c.Node.Intent.Cleanup // the node's owner repeats that
-	j.switches = &switchWriter{service: d.service, timeout: d.cfg.SwitchTimeout, step: calls, waits: !cleansUp}
+	renews := c.Step.Step == node.PartRenewOptions            // and this
+	j.switches = &switchWriter{service: d.service, timeout: d.cfg.SwitchTimeout, step: calls, waits: !cleansUp && !renews}
 	var err error
 	if cleansUp || vifSteps[c.Step.Step] != nil {
 		err = j.switches.briefly(func(round context.Context) error { return step(j, round) })
@@ -185,6 +187,7 @@ func (j *job) enterRamdiskNetwork(ctx context.Context) error {
 	}
 	if s.boot != nil {
 		j.pause = j.cfg.SetupDelay
+		j.noteBootOptions()
 	}
 	return j.sweep(ctx, true, func(p *port) bool { return slices.Contains(ids, p.ID) }) // for a former owner's late request
 }
@@ -268,6 +271,7 @@ func (j *job) bindVIFs(ctx context.Context, netboot bool) (err error) {
 	}
 	if boot != nil {
 		j.pause = j.cfg.SetupDelay
+		j.noteBootOptions()
 	}
 	return j.sweep(ctx, true, nil) // for a former owner's late request
 }

@@ -34,6 +34,7 @@ func TestCloud(t *testing.T) {
 	boards := &server{machine: c.newMachine(t, 7, "boards", "flat", ""), network: "flat"}
 	disks := &server{machine: c.newMachine(t, 8, "disks", "flat", ""), network: "flat"}
 	lost := &server{machine: c.newMachine(t, 9, "lost", "flat", ""), network: "flat"}
+	diskless := &server{machine: c.newMachine(t, 10, "diskless", "neutron", ""), network: "tenant"}
 
 	var r story
 	moved := t.Run("move/create servers with Ironic", old.withIronic) && old.compute != nil // -skip can leave the move out
@@ -72,6 +73,7 @@ func TestCloud(t *testing.T) {
 		func() { r.run(t, disks, disks.lifeWithFailingDisks()...) },
 		func() { r.run(t, lost, lost.lifeWithALostAddress()...) },
 	)
+	r.run(t, diskless, diskless.lifeWithoutDisk()...) // last, because it changes the conductors' settings
 	t.Run("notifications", c.notifications)
 }
 

@@ -20,6 +20,8 @@ type server struct {
 	*machine
 	network string // name of the tenant's network
 	id      string
+
+	firstConductor *conductor // that has deployed a diskless instance
 }
 
 func (s *server) url() string { return nova + "/servers/" + s.id }
