@@ -14,14 +14,14 @@ func (p Principal) Elevate() Principal {
 	return Principal{Role: Member, System: true, Home: Home{Role: p.Role, Project: p.Project}}
 }
 
-// Elevated reports whether p comes from Elevate.
-func (p Principal) Elevated() bool { return p.Home.Project != "" }
+// elevated reports whether p comes from Elevate.
+func (p Principal) elevated() bool { return p.Home.Project != "" }
 
 // ActingFor returns an elevated p without its elevation, if only its project gives it the right to an action. Otherwise it returns p.
 func (p Principal) ActingFor(r *Rule) Principal {
 	asMember := p
 	asMember.Home = Home{}
-	if p.Elevated() && !r.AllowsSome(asMember) {
+	if p.elevated() && !r.AllowsSome(asMember) {
 		return p.atHome()
 	}
 	return p

@@ -46,7 +46,7 @@ func (r *Rule) verdict(q *question) bool {
 	if r.verdictInScope(q) {
 		return true
 	}
-	return q.who.Elevated() && r.verdictInScope(&question{who: q.who.atHome(), reach: q.reach, target: q.target})
+	return q.who.elevated() && r.verdictInScope(&question{who: q.who.atHome(), reach: q.reach, target: q.target})
 }
 
 func (r *Rule) verdictInScope(q *question) bool {

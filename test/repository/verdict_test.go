@@ -17,8 +17,8 @@ import (
 // lookAtRoles counts where the API looks at a caller's role or scope, or makes a caller. None of these places decides what a rule covers.
 var lookAtRoles = map[string]int{
 	// A project has limits that no rule lifts (A5, A6).
-	"guards.go": 1, "limits.go": 1, "policy_resources.go": 1, "teardowns.go": 1, "internal/ops/enroll_machine.go": 1,
-	"internal/ops/guards.go": 2, "internal/ops/guards_urls.go": 3, "internal/ops/policy.go": 2, "internal/ops/quota.go": 1,
+	"limits.go": 1, "policy_resources.go": 1, "teardowns.go": 1, "internal/ops/enroll_machine.go": 1,
+	"internal/ops/guards_urls.go": 3, "internal/ops/policy.go": 2, "internal/ops/quota.go": 1,
 	"idempotency.go": 1,
 	// Other services have policies of their own.
 	"vifs.go": 3, "volumes.go": 2, "internal/ops/caller.go": 2,
@@ -73,5 +73,5 @@ func TestOnlyTheVerdictAppliesRowsAndOverrides(t *testing.T) {
 			}
 		}
 	}
-	assert.Equal(t, map[string]bool{"verdict": true, "follow": true, "withholds": true}, appliers, "the last two make an override")
+	assert.Equal(t, map[string]bool{"verdictInScope": true, "follow": true, "withholds": true}, appliers, "the last two make an override")
 }

@@ -24,7 +24,7 @@ func AddressRefused(field string) error {
 
 // OnlyOperators refuses an action to a caller who is no operator.
 func OnlyOperators(action string) error {
-	return refuse(node.Forbidden, "You may not %s: ask an operator to set it. Operators are the callers with the system scope, "+
+	return refuse(node.Forbidden, "A project may not %s: ask an operator to set it. Operators are the callers with the system scope, "+
 		"unless the policy rule %s says otherwise.", action, policy.OperatorRule)
 }
 

@@ -51,14 +51,14 @@ func TargetOf(n *node.Node) policy.Target {
 
 // AdmitNode makes the caller's project the owner of a node that it enrolls, and refuses the values that a patch would be refused.
 func (c Caller) AdmitNode(n *node.Node) error {
-	creator := c.Who.ActingFor(policy.Must("node:create"))
-	if creator.System {
+	who := c.Who.ActingFor(policy.Must("node:create"))
+	if who.System {
 		return c.GuardBMCAddress(nil, n.DriverInfo)
 	}
-	if creator.OwnsNewNodes() {
-		n.PlacedOwner = cmp.Or(n.PlacedOwner, creator.Project)
-		if n.PlacedOwner != creator.Project {
-			return invalid("Cannot create a node with owner %s: wanted the token's project, %s, or no owner.", n.PlacedOwner, creator.Project)
+	if who.OwnsNewNodes() {
+		n.PlacedOwner = cmp.Or(n.PlacedOwner, who.Project)
+		if n.PlacedOwner != who.Project {
+			return invalid("Cannot create a node with owner %s: wanted the token's project, %s, or no owner.", n.PlacedOwner, who.Project)
 		}
 	}
 	for _, field := range []struct {
