@@ -32,22 +32,29 @@ func (c *Conductor) reloadPolicy(next Config) error {
 func (c *Conductor) announcePolicy(ctx context.Context) error {
 	for ctx.Err() == nil {
 		ctxtime.Sleep(ctx, time.Second)
-
-		key := persistence.Key{Kind: persistence.KindConductor, ID: c.cfg.Name}
-		record, _ := c.store.Get(key)
-		text, _ := record.Value.([]byte)
-		digest := c.policyFiles().Digest()
-		var self member
-		if json.Unmarshal(text, &self) != nil || self.PolicyDigest == digest {
-			continue
-		}
-
-		self.PolicyDigest = digest
-		text, _ = json.Marshal(self) // it was just decoded
-		tx := persistence.Tx{If: []persistence.Cond{{Key: key, Rev: record.Rev}}, Put: []persistence.Put{{Key: key, Value: text}}}
-		_, _ = c.store.Commit(ctx, tx) // the next round tries again
+		_ = c.recordDigest(ctx) // the next round tries again
 	}
 	return nil
+}
+
+func (c *Conductor) recordDigest(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+
+	key := persistence.Key{Kind: persistence.KindConductor, ID: c.cfg.Name}
+	record, _ := c.store.Get(key)
+	text, _ := record.Value.([]byte)
+	digest := c.policyFiles().Digest()
+	var self member
+	if err := json.Unmarshal(text, &self); err != nil || self.PolicyDigest == digest {
+		return err
+	}
+
+	self.PolicyDigest = digest
+	text, _ = json.Marshal(self) // it was just decoded
+	tx := persistence.Tx{If: []persistence.Cond{{Key: key, Rev: record.Rev}}, Put: []persistence.Put{{Key: key, Value: text}}}
+	_, err := c.store.Commit(ctx, tx)
+	return err
 }
 
 // policyPeers lists the policies that the living conductors obey.
