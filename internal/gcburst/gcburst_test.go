@@ -17,6 +17,15 @@ import (
 	"ferrite/internal/testwait"
 )
 
+// TestMain keeps the host's free memory and the caller's GOGC from moving the targets.
+func TestMain(m *testing.M) {
+	looking.Interval = 0 // only its first call then has an effect
+	looking.Do(func() {})
+	debug.SetGCPercent(usualPercent)
+
+	m.Run()
+}
+
 func percent() uint64 {
 	synctest.Wait()
 	return target()
@@ -74,7 +83,7 @@ func TestALargeHeapUsesSpareMemoryOnlyUnderLoad(t *testing.T) {
 
 func TestTheSmallestKnownLimitSetsTheTarget(t *testing.T) {
 	defer adjust()
-	defer measureBudget()
+	defer setBudget()
 	unknown := func() (uint64, error) { return 0, memlimit.ErrNoLimit }
 	runtime.GC()
 
