@@ -20,6 +20,7 @@ import (
 	"ferrite/bmc/redfish"
 	"ferrite/internal/bubble"
 	"ferrite/internal/memnet"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
@@ -122,6 +123,7 @@ func (r *sledRig) rebootAll(t *testing.T) (*world, []string) {
 }
 
 func TestAllSledsOfASlowControllerReboot(t *testing.T) { // S9
+	slow.Costly(t)
 	for auth, most := range map[string]int{"session": 8, "basic": 2} {
 		t.Run(auth, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -162,6 +164,7 @@ func eachDeadController(t *testing.T, test func(t *testing.T, r *sledRig, timeou
 }
 
 func TestRequestsForADeadControllerFailInTime(t *testing.T) { // S9
+	slow.Costly(t)
 	eachDeadController(t, func(t *testing.T, r *sledRig, timeout time.Duration) {
 		w, ids := r.rebootAll(t)
 		began := time.Now()

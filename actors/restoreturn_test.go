@@ -17,6 +17,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/internal/bubble"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/slow"
 	"ferrite/node"
 )
 
@@ -81,6 +82,7 @@ func (w *world) restoreEvents(id string) []string {
 var restorePair = []string{"node.console_restore.start", "node.console_restore.end"}
 
 func TestLinesAreRestoredInTurns(t *testing.T) { // N4
+	slow.Costly(t)
 	const lines = 5 * restoreTurns
 	for _, opening := range []time.Duration{time.Millisecond, 20 * time.Second} {
 		bubble.Test(t, func(t *testing.T) {

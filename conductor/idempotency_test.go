@@ -21,6 +21,7 @@ import (
 	"ferrite/client"
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/errcode"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/openstack/keystone/keystonetest"
@@ -77,6 +78,7 @@ func (k keyedRequest) race(t *testing.T, cs []*Conductor) keyedAnswer {
 }
 
 func TestRepeatsRaceAndOutliveTheNodesConductor(t *testing.T) { // R6
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		cs := three(t)
 		available(t, cs[0], "small", "n1", "n2")
@@ -121,6 +123,7 @@ func TestRepeatsRaceAndOutliveTheNodesConductor(t *testing.T) { // R6
 }
 
 func TestARepeatedDeploymentSparesTheReleasedMachine(t *testing.T) { // R6
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		r := newFlowRig(t, 1, nil)
 		name := r.available(0, "direct")

@@ -11,9 +11,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/client"
+	"ferrite/internal/slow"
 )
 
 func TestAFailedCommandPrintsItsCode(t *testing.T) {
+	slow.Costly(t)
 	api, _ := conductorWithNodes(t, 2)
 	succeeds(t, "node provision manage n2 --wait")
 	succeeds(t, "node provision adopt n2 --wait --yes")

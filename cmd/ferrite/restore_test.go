@@ -92,6 +92,7 @@ func TestABackupWithTwoKeysNamesTheOneThatMatters(t *testing.T) { // L3
 }
 
 func TestARestoreConfirmsOnlyWhatWasConfirmed(t *testing.T) {
+	slow.Costly(t)
 	var folder string
 	_, address := conductorWithNodes(t, 1, func(c *conductor.Config) { folder = c.DataDir })
 
