@@ -18,6 +18,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
+	"ferrite/internal/bubble"
 	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
 	"ferrite/inventory"
@@ -47,7 +48,7 @@ type bay struct {
 
 // inBay runs a test with an available node whose first VIF is attached. In the end, no operation on the switch may have overtaken another.
 func inBay(t *testing.T, test func(r *bay)) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := &bay{cloud: simcloud.New(), networks: map[string]string{}, starts: self().Incarnation}
 		defer r.cloud.Close()
 		r.sw = r.cloud.Switch()
