@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/rootdevice"
-	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/node/internal/stake"
 )
@@ -29,7 +28,6 @@ const (
 // TestNoImageOverwritesDataThatTheAgentWouldSpare compares Ferrite with an agent that chooses by itself, as under Ironic.
 // Release 0.6.0 has 525 stops and 318 overwrites here, and the agent spares 45 of those disks.
 func TestNoImageOverwritesDataThatTheAgentWouldSpare(t *testing.T) { // D3
-	slow.Costly(t)
 	var cases, stops, overwrites, agentOverwrites int
 	for _, c := range gridCases() {
 		h := c.host(t)
