@@ -119,6 +119,7 @@ func TestRareStoriesBreakNothing(t *testing.T) {
 		"a skip list names a disk beyond the last one":         1019102,
 		"a stopped node shares its address after a correction": 1062650,
 		"a machine is enrolled at a stopped node's address":    1103451,
+		"a former stranger returns with the node's values":     1798889774026,
 	} {
 		t.Run(name, func(t *testing.T) { newTally().play(t, seed) })
 	}

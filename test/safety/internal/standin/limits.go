@@ -20,9 +20,9 @@ import (
 func (s *Site) checkContact(n *Node, m *model.Machine) {
 	switch {
 	case m == n.Machine, n.Node == nil:
-	case m == n.mistaken && slices.Contains(n.signsOf(m).Cards, n.card):
+	case n.stillMistakes(m) && slices.Contains(n.signsOf(m).Cards, n.card):
 		s.Fail(n, laws.TakenForRepair)
-	case m == n.mistaken: // the laws judge what that does
+	case n.stillMistakes(m): // the laws judge what that does
 	case n.atNewAddress(): // likewise
 		s.Excused = append(s.Excused, laws.NewAddress)
 	case !n.hasMetMachine():
@@ -35,6 +35,9 @@ func (s *Site) checkContact(n *Node, m *model.Machine) {
 		s.Fail(n, fmt.Errorf("I2: %s reads or commands m%d, which shows another identity", n.UUID, m.Index))
 	}
 }
+
+// stillMistakes reports whether a node has taken a stranger for a repair, and its own machine has not answered since.
+func (n *Node) stillMistakes(m *model.Machine) bool { return m == n.mistaken && n.missed }
 
 // keeperOf returns the node that has learned a value which only its machine has; nil = there is none.
 func (s *Site) keeperOf(m *model.Machine) *Node {
@@ -94,7 +97,7 @@ func (s *Site) checkVerdict(n *Node, old *node.Node, m *model.Machine) {
 		s.Fail(n, fmt.Errorf("false stop: %s is stopped at its own machine. %s", n.UUID, n.OtherMachine().Note))
 	case own && believed:
 		n.meet(m.Board, m.Address, s.world.Now())
-	case believed && (m != n.mistaken || !n.missed): // after its own machine, the same stranger is a new mistake
+	case believed && !n.stillMistakes(m):
 		s.Fail(n, s.whyBelieved(n, old, m))
 	}
 	n.missed = m.Board != n.board
