@@ -58,6 +58,9 @@ func TestSIGHUPTakesThePolicy(t *testing.T) { // A1
 	write("rules", `"baremetal:chassis:create": "@`)
 	reload(kept, 403)
 
+	write("rules", `"baremetal:node:create": "(role:admin"`)
+	reload(kept, 403)
+
 	require.NoError(t, os.Remove(filepath.Join(dir, "rules")))
 	reload(kept, 403)
 

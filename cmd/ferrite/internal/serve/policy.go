@@ -4,6 +4,7 @@
 package serve
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -24,27 +25,41 @@ func logPolicy(log *slog.Logger, s *config.Config, files policy.Files) {
 	}
 }
 
-// takeWithPolicy hands a reload to the conductor, unless a broken link would take rules away.
+// takeWithPolicy hands a reload to the conductor, unless a broken link would take rules away, or a rule has a new error.
 func (r *reloader) takeWithPolicy(s *config.Config, cfg conductor.Config) error {
 	if s.String("auth_strategy") != r.started.String("auth_strategy") { // the conductor keeps its rules until the restart
 		return r.take(cfg)
 	}
 
 	files := cfg.Keystone.PolicyFiles
-	gone := slices.DeleteFunc(slices.Clone(r.policyPaths), func(path string) bool { return slices.Contains(files.Paths, path) })
+	gone := slices.DeleteFunc(slices.Clone(r.policy.Paths), func(path string) bool { return slices.Contains(files.Paths, path) })
 	links := s.DanglingPolicy()
 	if len(gone) > 0 && len(links) > 0 {
 		return fmt.Errorf("%s is a link that leads nowhere, and rules of the policy would be lost: correct or remove it", links[0])
+	}
+
+	flaws := seriousFindings(files)
+	if len(flaws) > len(seriousFindings(r.policy)) { // a conductor starts with such rules, so old ones must not block each reload
+		return errors.Join(flaws...)
 	}
 
 	if err := r.take(cfg); err != nil {
 		return err
 	}
 
-	r.policyPaths = files.Paths
+	r.policy = files
 	if len(gone) > 0 {
 		r.log.Warn("reload: the rules of some policy files no longer apply", "files", gone)
 	}
 	logPolicy(r.log, s, files)
 	return nil
+}
+
+func seriousFindings(files policy.Files) (flaws []error) {
+	for _, f := range files.Findings() {
+		if f.Serious {
+			flaws = append(flaws, errors.New(f.Text))
+		}
+	}
+	return flaws
 }

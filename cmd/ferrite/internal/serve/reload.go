@@ -15,6 +15,7 @@ import (
 	"ferrite/cmd/ferrite/internal/settings"
 	"ferrite/cmd/ferrite/internal/ui"
 	"ferrite/conductor"
+	"ferrite/httpapi/policy"
 	"ferrite/internal/config"
 )
 
@@ -31,7 +32,7 @@ type reloader struct {
 	take    func(conductor.Config) error
 	limit   func(time.Duration) // receives the current graceful_shutdown_timeout; may be nil
 
-	policyPaths []string // of the files in force
+	policy policy.Files // those in force
 }
 
 // follow makes a listener show the certificate whose files the latest reload has named, if it was started with files.

@@ -117,7 +117,7 @@ func serveWith(c *cobra.Command, env *cmdutil.Env, s *config.Config) (err error)
 	}
 	env.OnHangup.Store(&hangup)
 	defer env.OnHangup.Store(nil)
-	re := &reloader{cmd: c, version: env.Version, log: log, level: level, started: s, current: s, policyPaths: cfg.Keystone.PolicyFiles.Paths}
+	re := &reloader{cmd: c, version: env.Version, log: log, level: level, started: s, current: s, policy: cfg.Keystone.PolicyFiles}
 	if cfg.Cluster != nil {
 		cfg.Cluster.Marks = settings.Announcement(s)
 		cfg.Cluster.Entering = func(peers []uint8) error { return settings.Enter(c, s, peers) }
