@@ -20,6 +20,8 @@ type Config struct {
 	losses  []string         // about those of them whose loss changes behavior
 	flaws   []serviceFlaw    // of INI files
 
+	harmless []string // see HarmlessNotes
+
 	files       []string // the names of those that were read, weakest first
 	ironicFiles []string // those of them that have Ironic's format
 	peers       value    // join, as the file of a join by token has it

@@ -234,14 +234,24 @@ func (c *Config) noteUnused(reasons map[string]error) {
 		case row == nil:
 			strange = append(strange, e)
 		case known || row.advice != "":
-			c.notes = append(c.notes, fmt.Sprintf("%s (%s) has no effect: %s", e.key, e.at, string(why)+row.advice))
+			note := fmt.Sprintf("%s (%s) has no effect: %s", e.key, e.at, string(why)+row.advice)
+			c.notes = append(c.notes, note)
+			if !known {
+				c.harmless = append(c.harmless, note)
+			}
 		default:
 			needless = append(needless, e)
 		}
 	}
 	c.foreign(strange, "Ferrite knows no such option, nor one of Ironic's")
+
+	before := len(c.notes)
 	c.foreign(needless, "Ferrite has no such option")
+	c.harmless = append(c.harmless, c.notes[before:]...)
 }
+
+// HarmlessNotes returns those Notes that are about options of Ironic's which Ferrite knows, and does not need.
+func (c *Config) HarmlessNotes() []string { return c.harmless }
 
 func hasCounterpart(key string) bool {
 	_, ok := counterpartOf(key)

@@ -5,6 +5,7 @@ package doctor
 
 import (
 	"net"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -65,9 +66,7 @@ func (e *examination) configuration(c *cobra.Command) {
 		return
 	}
 	e.add(areaSettings.OK("valid", "%d are set, the others have their defaults", len(settings.Rows(e.settings, &e.cfg, false))))
-	for _, note := range e.settings.Notes() {
-		e.add(areaSettings.Warn("in use", note, "settings that have an effect", "take it out"))
-	}
+	e.unusedSettings()
 	for _, gap := range e.settings.Gaps() {
 		e.add(areaSettings.Warn("addresses", gap.Problem, "a conductor that clients and machines reach", `add the lines that "ferrite config check" prints`))
 	}
@@ -77,5 +76,19 @@ func (e *examination) configuration(c *cobra.Command) {
 	}
 	if _, _, err := net.SplitHostPort(e.cfg.NATSListen); err == nil && e.cfg.NATSHtpasswdFile == "" && !config.Loopback(e.cfg.NATSListen) {
 		e.add(areaSettings.Warn("who may listen", "everybody who reaches "+e.cfg.NATSListen, "users that sign in", "nats_htpasswd_file"))
+	}
+}
+
+// unusedSettings sums up the harmless lines, because an ironic.conf has dozens, which would bury the others.
+func (e *examination) unusedSettings() {
+	harmless := e.settings.HarmlessNotes()
+	if len(harmless) > 0 {
+		e.add(areaSettings.OK("in use", `some of Ironic's options are not needed here; "ferrite config check" lists them`))
+	}
+
+	for _, note := range e.settings.Notes() {
+		if !slices.Contains(harmless, note) {
+			e.add(areaSettings.Warn("in use", note, "settings that have an effect", "take it out"))
+		}
 	}
 }
