@@ -72,6 +72,18 @@ func (h *host) setAPI() {
 	}
 }
 
+// checkListeners finds files that were given in another order than the hosts.
+func (h *host) checkListeners(all []join.Host) error {
+	for _, key := range listeners {
+		at := hostIn(h.settings.String(key))
+		owner := slices.IndexFunc(all, func(member join.Host) bool { return sameHost(at, member.Address) })
+		if owner >= 0 && !sameHost(at, h.Address) && !everyHostHas(at) {
+			return fmt.Errorf("%s would have %s at %s, the address of %s: give --from in the order of --hosts", h.Name, key, at, all[owner].Name)
+		}
+	}
+	return nil
+}
+
 // compare finds what two hosts must not share, and what they must.
 func (h *host) compare(other *host) error {
 	const advice = "give --from once for each host, with that host's own file"

@@ -55,6 +55,9 @@ func Prepare(plan *join.Plan, sources []string) (Report, error) {
 		if err := h.finish(); err != nil {
 			return r, err
 		}
+		if err := h.checkListeners(plan.Hosts); err != nil {
+			return r, err
+		}
 		hosts = append(hosts, h)
 	}
 
@@ -138,6 +141,13 @@ func (h *host) finish() error {
 	failures, _ := settings.PolicyFindings(h.settings)
 	for _, text := range slices.Concat(h.settings.Unenforced(), failures) {
 		errs = append(errs, errors.New(text))
+	}
+
+	for _, f := range settings.Unread(h.settings) {
+		if slices.Contains(f.IronicOptions(), "automated_clean") {
+			errs = append(errs, fmt.Errorf("%s is not read, but its automated_clean decides whether disks are erased: "+
+				"copy it into ironic.conf.d if Ironic reads it, or else remove it from your copy", f.Name))
+		}
 	}
 
 	for _, text := range settings.Warnings(h.settings) {

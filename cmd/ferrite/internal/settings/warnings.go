@@ -35,13 +35,28 @@ func unnamedOperators(s *config.Config) []string {
 	}
 
 	return []string{"unlike in Ironic, only operators may set a port's local_link_connection or a node's networks. " +
-		"If yours use a project's token instead of system scope, adapt this line and add it to the policy file: " +
+		"If yours use a project's token instead of system scope, " +
+		"adapt this line and add it to the policy file, by default policy.yaml beside ironic.conf: " +
 		`"ferrite:operator": "system_scope:all or (role:admin and project_name:admin and project_domain_id:default)"`}
 }
 
-// unreadFiles names the files beside Ironic's that it may get by --config-file or --config-dir, as with Juju's conf.d.
-// A file counts as read if a copy of it is.
 func unreadFiles(s *config.Config) (warnings []string) {
+	const shown = 3
+
+	for _, f := range Unread(s) {
+		options := f.IronicOptions()
+		if len(options) > shown {
+			options = append(options[:shown], "and more")
+		}
+		warnings = append(warnings, f.Name+" is not read, although it sets "+strings.Join(options, ", ")+
+			". If it should apply, copy it into ironic.conf.d")
+	}
+	return warnings
+}
+
+// Unread returns the files beside Ironic's that it may get by --config-file or --config-dir, as with Juju's conf.d.
+// A file counts as read if a copy of it is.
+func Unread(s *config.Config) (unread []config.File) {
 	var known [][]byte
 	var nearby []string
 	for _, name := range s.IronicFiles() {
@@ -54,20 +69,12 @@ func unreadFiles(s *config.Config) (warnings []string) {
 
 	for _, name := range slices.Compact(nearby) {
 		f := read(name)
-		options := f.IronicOptions()
 		isRead := slices.ContainsFunc(known, func(text []byte) bool { return bytes.Equal(text, f.Text) })
-		if isRead || len(options) == 0 {
-			continue
+		if !isRead && len(f.IronicOptions()) > 0 {
+			unread = append(unread, f)
 		}
-
-		const shown = 3
-		if len(options) > shown {
-			options = append(options[:shown], "and more")
-		}
-		warnings = append(warnings, name+" is not read, although it sets "+strings.Join(options, ", ")+
-			". If it should apply, copy it into ironic.conf.d, or name it with a further --config")
 	}
-	return warnings
+	return unread
 }
 
 // confFiles lists the *.conf files of a folder and of its *.d folders, as far as they can be listed.
