@@ -184,6 +184,8 @@ func (c *Crowd) send(method, path string, body any) result {
 		return result{timeline.Refused, "(no conductor is reachable)"}
 	case err != nil:
 		return result{timeline.Unknown, err.Error()}
+	case status == http.StatusOK && isUnchanged(answer): // like a refusal, it neither allows nor explains anything
+		return result{timeline.Refused, "200 unchanged"}
 	case status < http.StatusBadRequest:
 		return result{outcome: timeline.Accepted}
 	case status < http.StatusInternalServerError:
@@ -191,6 +193,12 @@ func (c *Crowd) send(method, path string, body any) result {
 	default:
 		return result{timeline.Unknown, fmt.Sprint(status, " ", faultString(answer))}
 	}
+}
+
+// isUnchanged reports whether a deployment was answered as the repeat of an earlier one.
+func isUnchanged(answer []byte) bool {
+	var deployment struct{ Unchanged bool }
+	return json.Unmarshal(answer, &deployment) == nil && deployment.Unchanged
 }
 
 // faultString takes the text out of an error of Ironic's API, which is JSON inside of JSON.
