@@ -12,7 +12,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/google/uuid"
@@ -462,7 +461,7 @@ func TestLostResetIsNeverSentAgain(t *testing.T) { // S12
 }
 
 func TestOutcomeIsNeverDropped(t *testing.T) { // S13
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		id := w.create(nil)
 		gate := make(chan struct{})

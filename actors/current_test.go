@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -18,7 +19,7 @@ import (
 // unwatched runs a test in a world whose watch delivers nothing, so that actors hear of no write but their own.
 func unwatched(t *testing.T, name string, test func(t *testing.T, w *world, id string)) {
 	t.Run(name, func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			deaf := &deafStore{over: make(chan struct{})}
 			w := newWorld(t, func(c *Config) {
 				brief(50 * time.Millisecond)(c)

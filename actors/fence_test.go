@@ -13,6 +13,7 @@ import (
 
 	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -59,7 +60,7 @@ func TestOnlyAPlainPowerOperationAtItsTargetEndsEarly(t *testing.T) { // S11
 		"reboot is on":  {from: off, target: node.Rebooting, found: on},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				w := newWorld(t, nil)
 				w.m.set(func() { w.m.power = c.from })
 				id := w.create(nil)
@@ -81,7 +82,7 @@ func TestOnlyAPlainPowerOperationAtItsTargetEndsEarly(t *testing.T) { // S11
 }
 
 func TestAMachineThatArrivesDuringTheWaitEndsItsOperation(t *testing.T) { // S11
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		id := w.create(nil)
 		w.hang(id, node.SetPower{Target: node.PowerOn})
@@ -96,7 +97,7 @@ func TestAMachineThatArrivesDuringTheWaitEndsItsOperation(t *testing.T) { // S11
 func TestTheCommandAfterAnEarlyEndWaits(t *testing.T) { // S11, S22
 	for _, between := range []string{"nothing", "an idle stop", "the whole wait", "a restart"} {
 		t.Run(between, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				w := newWorld(t, nil)
 				id := w.create(nil)
 				w.hang(id, node.SetPower{Target: node.PowerOn})
@@ -125,7 +126,7 @@ func TestTheCommandAfterAnEarlyEndWaits(t *testing.T) { // S11, S22
 
 // The first owner's power-off may still arrive, so a machine that is on says nothing about the power-on that has followed.
 func TestNoOperationEndsEarlyBehindAnEarlierFence(t *testing.T) { // S11
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		w.m.set(func() { w.m.power = node.PowerOn })
 		id := w.create(nil)
@@ -140,7 +141,7 @@ func TestNoOperationEndsEarlyBehindAnEarlierFence(t *testing.T) { // S11
 }
 
 func TestAConsoleIsRestoredAfterAnEarlyEnd(t *testing.T) { // S11, N4
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		lines := &dyingLines{}
 		w, id := lineWorld(t, lines)
 		w.hang(id, node.SetPower{Target: node.PowerOn})
@@ -163,7 +164,7 @@ func TestAConsoleIsRestoredAfterAnEarlyEnd(t *testing.T) { // S11, N4
 
 func TestAConsoleWithoutALineIsRestoredAfterTheOperation(t *testing.T) { // N4
 	for _, found := range []node.PowerState{node.PowerOn, node.PowerOff} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			c := &console{}
 			w := newWorld(t, c.drive)
 			id := w.create(withConsole)

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"ferrite/bmc"
@@ -177,7 +176,7 @@ func TestNamesThatAreLost(t *testing.T) {
 // A few names are wrong: these are their nodes' own failures. Where many have names that shows a moment later.
 func TestAFewNamesThatAreLost(t *testing.T) {
 	for _, nodes := range []int{12, 25} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			w, ids, _, d := namedRack(t, nodes, nil)
 			bad := map[int]int{12: 12, 25: 3}[nodes]
 			d.set(func() {

@@ -68,7 +68,7 @@ func TestEveryFieldOfAnActorHasAFate(t *testing.T) { // S22
 }
 
 func TestBackgroundWorkWakesNoActor(t *testing.T) { // S22, P1
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		const nodes = 10
 		w := newWorld(t, nil)
 		for range nodes {
@@ -101,7 +101,7 @@ func (c *countedHandles) Prepare(n *node.Node) (bmc.Handle, error) {
 }
 
 func TestWakingIsNoTakeover(t *testing.T) { // S22, N4
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		lines, handles := &dyingLines{}, &countedHandles{}
 		w, id := lineWorld(t, lines, func(c *Config) {
 			handles.Poller = c.Drivers["ipmitool"].Poller
@@ -126,7 +126,7 @@ func TestWakingIsNoTakeover(t *testing.T) { // S22, N4
 func TestANodeWithoutAnActorIsLetGo(t *testing.T) { // S3, S22
 	for _, why := range []string{"moved", "deleted", "deleted elsewhere"} {
 		t.Run(why, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				var moved atomic.Bool
 				lines := &dyingLines{}
 				w, id := lineWorld(t, lines, func(c *Config) { c.Wanted = func(*node.Node) bool { return !moved.Load() } })
@@ -151,7 +151,7 @@ func TestANodeWithoutAnActorIsLetGo(t *testing.T) { // S3, S22
 }
 
 func TestADeadOwnersLastWriteWakesTheActor(t *testing.T) { // S3, S22
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t, brief(50*time.Millisecond))
 		id := w.create(nil)
 		w.letActorsStop()
@@ -161,7 +161,7 @@ func TestADeadOwnersLastWriteWakesTheActor(t *testing.T) { // S3, S22
 }
 
 func TestTheRetryCounterSurvivesAStop(t *testing.T) { // P2, S22
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		id := w.manageable()
 		w.letActorsStop()
@@ -177,7 +177,7 @@ func TestTheRetryCounterSurvivesAStop(t *testing.T) { // P2, S22
 }
 
 func TestTheBackoffOfAConsoleSurvivesAStop(t *testing.T) { // N4, S22
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := &console{}
 		w := newWorld(t, c.drive)
 		w.must(w.create(withConsole), node.SetConsole{Enabled: true})
@@ -207,7 +207,7 @@ func (s *laggingStore) Applied() node.Rev {
 }
 
 func TestAnActorStaysUntilTheReplicaHasItsRecord(t *testing.T) { // R3, S22
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		store := &laggingStore{}
 		w := newWorld(t, func(c *Config) {
 			store.Store = c.Store

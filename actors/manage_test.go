@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"ferrite/bmc"
@@ -242,7 +241,7 @@ func (endlessSensors) Sensors(ctx context.Context, _ *node.Node) (node.Sensors, 
 }
 
 func TestAReadingOfSensorsEnds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		f := &Fleet{cfg: Config{Drivers: map[string]*bmc.Driver{"ipmitool": {Skills: &ipmi.Skills, Sensors: endlessSensors{}}}}.Defaults(), ctx: t.Context(), readSlots: make(chan struct{}, 1)}
 		f.checks.Drivers, f.checks.Policy = f.cfg.Drivers, func() *node.Policy { return &f.cfg.Policy }
 		f.live.Store(&Settings{Policy: f.cfg.Policy})

@@ -13,13 +13,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )
 
 func TestNothingKeepsANodeFromBeforeItsDriveWasMoved(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		withDrive := func(n *node.Node) { n.InstanceInfo = map[string]any{"configdrive": strings.Repeat("x", 300<<10)} }
 		id := w.create(withDrive)

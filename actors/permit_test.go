@@ -7,10 +7,10 @@ import (
 	"context"
 	"errors"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 	"ferrite/node/gate"
 )
@@ -18,7 +18,7 @@ import (
 // An operation of several commands, with a pause between them that is longer than valid, does not restart for ever: a permit is
 // renewed when the BMC's turn has come. One whose operation has another owner is not.
 func TestAnOldPermitIsRenewedWhenItsTurnHasCome(t *testing.T) { // S9, S10
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t, func(c *Config) { c.Policy.Valid = time.Second })
 		id := w.create(nil)
 		w.must(id, node.SetProvision{Verb: "manage"})

@@ -264,7 +264,7 @@ func (w *world) goneOnWith(id string) {
 
 // A dead owner's last write arrives after the View that gave us its node. The operation is still resumed, without a full scan (S3).
 func TestTheLastWriteOfADeadOwnerIsGoneOnWith(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t, brief(50*time.Millisecond))
 		id := w.create(nil)
 		w.leave(id)

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"ferrite/bmc"
@@ -149,7 +148,7 @@ func TestReleaseOfWhatNeverEnds(t *testing.T) { // S13
 // TestReleaseWaitsForPermits: a command that has passed its checks may still be sent while its permit lasts. The operation
 // is not ended before, however long the claim's commit took.
 func TestReleaseWaitsForPermits(t *testing.T) { // S11, S13
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		const valid, slow = 300 * time.Millisecond, 500 * time.Millisecond
 		w := newWorld(t, brief(valid))
 		id := w.create(nil)
@@ -198,7 +197,7 @@ func TestReleaseWaitsForPermits(t *testing.T) { // S11, S13
 // TestReleaseGoesOn: an interruption between the claim and the end requires no second request.
 func TestReleaseGoesOn(t *testing.T) { // S13
 	t.Run("after a crash", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			w := newWorld(t, brief(time.Hour))
 			id := w.create(nil)
 			w.hang(id, node.SetPower{Target: node.PowerOn})
@@ -218,7 +217,7 @@ func TestReleaseGoesOn(t *testing.T) { // S13
 		})
 	})
 	t.Run("when the claim's answer is lost", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			w := newWorld(t, brief(20*time.Millisecond))
 			id := w.create(nil)
 			w.hang(id, node.SetPower{Target: node.PowerOn})
@@ -230,7 +229,7 @@ func TestReleaseGoesOn(t *testing.T) { // S13
 		})
 	})
 	t.Run("when the store fails at the end", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			w := newWorld(t, brief(20*time.Millisecond))
 			id := w.create(nil)
 			w.hang(id, node.SetPower{Target: node.PowerOn})
@@ -248,7 +247,7 @@ func TestReleaseGoesOn(t *testing.T) { // S13
 		})
 	})
 	t.Run("when the living owner writes meanwhile", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			w := newWorld(t, brief(20*time.Millisecond))
 			id := w.create(nil)
 			w.hang(id, node.SetPower{Target: node.PowerOn})
@@ -266,7 +265,7 @@ func TestReleaseGoesOn(t *testing.T) { // S13
 		})
 	})
 	t.Run("when as many operations hang as may run", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			w := newWorld(t, func(c *Config) { c.Policy.Valid, c.MaxOperations = 20*time.Millisecond, 1 })
 			id := w.create(nil)
 			w.hang(id, node.SetPower{Target: node.PowerOn})
@@ -277,7 +276,7 @@ func TestReleaseGoesOn(t *testing.T) { // S13
 		})
 	})
 	t.Run("when the driver's own code fails on the node", func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			w := newWorld(t, brief(20*time.Millisecond))
 			id := w.create(nil)
 			w.hang(id, node.SetPower{Target: node.PowerOn})

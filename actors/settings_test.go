@@ -5,14 +5,14 @@ package actors
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
 func TestSettingsOfARunningFleet(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil) // sync every hour
 		id := w.create(nil)
 		w.must(id, node.SetProvision{Verb: "manage"})

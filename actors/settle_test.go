@@ -11,7 +11,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"ferrite/bmc"
@@ -257,7 +256,7 @@ func TestALostClaimStillWaitsForTheOldPermit(t *testing.T) { // S11
 // A once effect of an owner that is gone ends with the claim. That owner may only be paused, and its permit valid: the next request
 // waits as long as a resumed operation would.
 func TestWhatFollowsALostResetWaitsForTheOldPermit(t *testing.T) { // S11, S12
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		const valid = time.Second
 		w := newWorld(t, nil)
 		id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
@@ -282,7 +281,7 @@ func TestWhatFollowsALostResetWaitsForTheOldPermit(t *testing.T) { // S11, S12
 // The wait is in the record: the conductor that owns the node next waits too, though the claim was another's, and a later write clears
 // the mark.
 func TestTheNextOwnerWaitsForTheOldPermitToo(t *testing.T) { // S11, S12
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		const valid = time.Second
 		brief := func(c *Config) { c.Policy.Valid = valid }
 		w := newWorld(t, nil)
@@ -319,7 +318,7 @@ func TestNoNodeIsDeletedBeforeTheOldPermitHasEnded(t *testing.T) { // S11, S13
 	const valid = 2 * time.Second
 	for name, broken := range map[string]bool{"healthy": false, "quarantined": true} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				w := newWorld(t, nil)
 				id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
 				w.m.set(func() { w.m.gate = make(chan struct{}) })
@@ -478,7 +477,7 @@ func TestAPowerCommandWithoutAnswersEnds(t *testing.T) { // S9
 
 // A command that no reading can confirm ends as well when it is never answered, and says so.
 func TestABootDeviceWithoutAnswersEnds(t *testing.T) { // S9
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
 		id := w.create(nil)
 		w.m.set(func() { w.m.sendErr = &bmc.Error{Command: "chassis bootdev pxe", Unknown: true, Err: bmc.ErrPermit} })

@@ -19,6 +19,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
 	"ferrite/conductor/drivers"
+	"ferrite/internal/bubble"
 	"ferrite/internal/config"
 	"ferrite/internal/slow"
 	"ferrite/node"
@@ -533,7 +534,7 @@ func TestAFailureOfASubnetIsToldOnce(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				c := newCrew(t, 48)
 				defer func() {
 					for len(c.alive) > 0 {
@@ -582,7 +583,7 @@ func TestAFailureOfASubnetIsToldOnceInAnyLife(t *testing.T) {
 	slow.Test(t, "it takes seconds of CPU")
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				rng := rand.New(rand.NewPCG(seed, 1))
 				c := newCrew(t, 30+rng.IntN(30))
 				names := []string{"c1", "c2", "c3"}
@@ -637,7 +638,7 @@ func TestAFailureOfASubnetIsToldOnceInAnyLife(t *testing.T) {
 
 // A record written by a future version is left alone.
 func TestAStrangeRecordOfASubnetIsLeftAlone(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		c := newCrew(t, 48)
 		key := persistence.Key{Kind: persistence.KindSetting, ID: "subnet/192.0.2.0/24"}
 		rev, err := c.log.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key}}, Put: []persistence.Put{{Key: key, Value: []byte(`["tomorrow"]`)}}})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"ferrite/internal/bubble"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -50,7 +51,7 @@ func TestTheIndexFollowsChangesAndOrdersPower(t *testing.T) {
 }
 
 func TestOrphansAreFoundWhenTheirParentIsDeleted(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := &nodes{all: []*node.Node{{UUID: "p"}, {UUID: "idle", ParentNode: "p"}, {UUID: "busy", ParentNode: "p", Intent: &node.Intent{}}}}
 		x, found := New(s, nil), []string{}
 		x.Load()

@@ -5,17 +5,17 @@ package flow
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/internal/fair"
 	"ferrite/node"
 )
 
 func TestFlowGateFreesSlotsOfStuckFlows(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		g, began := gate{fair.NewGate(1)}, time.Now()
 		g.enter(t.Context(), fair.Line{})()
 		stuck := g.enter(t.Context(), fair.Line{})
@@ -41,7 +41,7 @@ func TestResumedEffectsOfEveryKindSkipTheFlowGate(t *testing.T) {
 }
 
 func TestFlowsYieldToPowerRequestsButGoOn(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		f, began := New(nil, nil), time.Now()
 		answered := f.QueueRequest(t.Context(), fair.Line{}, "a", node.SetPower{})
 		f.QueueRequest(t.Context(), fair.Line{}, "b", node.Heartbeat{})()

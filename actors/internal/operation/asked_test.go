@@ -10,13 +10,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"pgregory.net/rapid"
 
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/internal/config"
 	"ferrite/node"
 	"ferrite/node/rules"
@@ -30,7 +30,7 @@ func TestWhatWasAskedForRemains(t *testing.T) {
 		rapid.Check(t, func(r *rapid.T) {
 			l := drawLife(r)
 			var wrong string
-			synctest.Test(t, func(t *testing.T) { wrong = l.live(t) })
+			bubble.Test(t, func(t *testing.T) { wrong = l.live(t) })
 			if wrong != "" {
 				r.Fatalf("%s\n%s", wrong, strings.Join(l.log, "\n"))
 			}
@@ -67,7 +67,7 @@ func TestOddAnswersToPowerCommands(t *testing.T) {
 		{"off is refused to the end", true, node.PowerOff, slices.Repeat([]mood{{Code: 0xd6, Lost: true}}, 99), slices.Repeat([]bmc.Action{off}, mostTries), `0xd6; the machine is still "power on"`},
 	} {
 		for _, force := range []bool{true, false} {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				l := &life{target: x.target, force: force, recorded: word(x.on), on: x.on, moods: slices.Clone(x.moods), switched: map[node.PowerState]int{}}
 				if wrong := l.live(t); wrong != "" || !slices.Equal(l.sent, x.sent) || (l.told == "") != (x.told == "") || !strings.Contains(l.told, x.told) {
 					t.Errorf("%s, force %v: %s; sent %s, told %q; wanted %s and %q\n%s", x.name, force, wrong, l.sent, l.told, x.sent, x.told, strings.Join(l.log, "\n"))

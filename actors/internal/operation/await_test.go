@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -18,6 +17,7 @@ import (
 	"ferrite/actors/internal/latency"
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -84,7 +84,7 @@ func TestAwait(t *testing.T) {
 		{name: "never there", at: on(time.Hour, nil), least: time.Minute, state: node.PowerOff, err: `Failed to set node power state to power on. After 1m0s of waiting (limit 1m0s) it is still "power off"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				o := runner(t.Context(), nil, nil).unprotected(&node.Node{})
 				m := &slow{began: time.Now(), at: c.at}
 				done, ok := o.await(&bmc.Driver{Power: m}, node.Effect{Want: node.PowerOn, Timeout: time.Minute}, nil)
@@ -101,7 +101,7 @@ func TestAwait(t *testing.T) {
 }
 
 func TestAgentGetsTimeToPowerOff(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		m := &slow{began: time.Now(), at: func(_ context.Context, since time.Duration) (node.PowerState, error) {
 			if since < 20*time.Second {
 				return node.PowerOn, nil

@@ -10,13 +10,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"pgregory.net/rapid"
 
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 	"ferrite/node/gate"
 	"ferrite/persistence"
@@ -106,7 +106,7 @@ func (o oneNode) ReadIndex(ctx context.Context) (node.Rev, error) {
 
 // performOn does one effect in a bubble. An effect that has not ended after a day is stopped.
 func performOn(t *testing.T, d *bmc.Driver, e node.Effect, outage time.Duration) (done node.Done, took time.Duration) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		n := &node.Node{UUID: "n", Interfaces: map[string]string{"power": "ipmitool", "management": "ipmitool"}, Intent: &node.Intent{ID: "op", Class: e.Class}}
 		ctx, stop := context.WithTimeout(t.Context(), 24*time.Hour)
 		defer stop()
@@ -214,7 +214,7 @@ func TestAnOutageOfTheLogDoesNotUseUpTheDeadline(t *testing.T) { // S9
 }
 
 func TestTheGateIsAskedAfterTheWaitForAPermit(t *testing.T) { // G1, S9
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		m := careful{&stubborn{on: true, reads: []reaction{{Does: "obey"}}, commands: []reaction{{Does: "obey"}}}}
 		n := &node.Node{UUID: "n", Intent: &node.Intent{ID: "op"}}
 		log := oneNode{n: n, back: time.Now().Add(time.Hour)}

@@ -6,13 +6,13 @@ package operation
 import (
 	"context"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -26,7 +26,7 @@ func TestTheWaitGoesOnWhileAMachinePowersOn(t *testing.T) {
 		"it never begins": {0, time.Minute, node.PowerOff, node.PowerOff},
 		"it never ends":   {time.Hour, 5 * time.Minute, node.PowerOn, node.PoweringOn},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			m := &slow{began: time.Now(), at: func(_ context.Context, since time.Duration) (node.PowerState, error) {
 				if since < c.lasts {
 					return node.PoweringOn, nil
@@ -54,7 +54,7 @@ func requestAfter(d time.Duration) func(*node.Node, context.CancelFunc) func() {
 }
 
 func TestARequestEndsOnlyTheExtraWaitForAStartup(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		m := &slow{began: time.Now(), at: func(context.Context, time.Duration) (node.PowerState, error) { return node.PoweringOn, nil }}
 		r := runner(t.Context(), nil, nil)
 		r.GiveWay = requestAfter(7 * time.Second)
@@ -83,7 +83,7 @@ func (u *unreadable) SetPower(context.Context, *node.Node, bmc.Action, bmc.Permi
 }
 
 func (u *unreadable) drive(t *testing.T, n *node.Node) (done node.Done) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := runner(t.Context(), &bmc.Driver{Power: u, Caps: bmc.Capabilities{Retry: time.Minute}}, nil)
 		r.Permits.Grant(n, permit.Now())
 		target := n.Intent.Target
@@ -137,7 +137,7 @@ func (staysOff) SetPower(context.Context, *node.Node, bmc.Action, bmc.Permit) er
 }
 
 func TestARefusedStartOfARebootHasAKnownOutcome(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		n := &node.Node{UUID: "n", Intent: &node.Intent{Verb: node.VerbPower, Target: node.Rebooting}}
 		r := runner(t.Context(), &bmc.Driver{Power: staysOff{}, Caps: bmc.Capabilities{Retry: time.Minute}}, nil)
 		r.Permits.Grant(n, permit.Now())
@@ -180,7 +180,7 @@ func TestAShutdownThatIsUnderWayMayBeAReboot(t *testing.T) {
 		"a reboot that is not off":  {[]node.PowerState{down, up, on}, 1, off},
 		"a shutdown without an end": {[]node.PowerState{down}, 0, down},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			m := &shuttingDown{began: time.Now(), states: c.states}
 			n := &node.Node{UUID: "n", Intent: &node.Intent{Verb: node.VerbPower, Target: node.SoftPowerOff}}
 			r := runner(t.Context(), &bmc.Driver{Power: m, Caps: bmc.Capabilities{Retry: time.Minute}}, nil)

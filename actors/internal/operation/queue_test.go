@@ -7,13 +7,13 @@ import (
 	"context"
 	"errors"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/internal/queuetime"
 	"ferrite/node"
 	"ferrite/node/gate"
@@ -21,7 +21,7 @@ import (
 
 func TestTheGateIsAskedAgainOnlyBeforeTheFirstChange(t *testing.T) { // G1, S9
 	for protectedAfter, want := range map[time.Duration]int{30 * time.Second: 0, 90 * time.Second: 2} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			n := &node.Node{UUID: "n", Intent: &node.Intent{ID: "op"}}
 			r := runner(t.Context(), &bmc.Driver{Caps: bmc.Capabilities{Queues: true}}, oneNode{n: n})
 			r.Permits.Valid = permitTime

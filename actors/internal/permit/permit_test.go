@@ -7,13 +7,13 @@ import (
 	"context"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 	"ferrite/node/gate"
 )
@@ -85,7 +85,7 @@ func TestAPermitHoldsOnlyForItsOperationAndOwner(t *testing.T) { // S10
 }
 
 func TestAnAgedPermitIsRenewedOrRefused(t *testing.T) { // S9
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		n := under("a", 1)
 		log := &replica{n, n}
 		i := &Issuer{Log: log, Valid: time.Hour}
@@ -131,7 +131,7 @@ func (r *slowReplica) ReadIndex(context.Context) (node.Rev, error) {
 
 // A claim may be committed right after the read index began, and its wait runs from there.
 func TestARenewalCountsFromBeforeItsReadIndex(t *testing.T) { // S9, S11
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		n := under("a", 1)
 		log := &slowReplica{replica{n, n}, 40 * time.Minute}
 		i := &Issuer{Log: log, Valid: time.Hour}

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -25,7 +25,7 @@ func turns(t *testing.T, nodes int, each, total time.Duration) (given []string) 
 	}
 	due[nodes-1].Paused = &node.Intent{}
 
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), total+time.Millisecond)
 		defer cancel()
 

@@ -5,11 +5,11 @@ package sweep
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -58,7 +58,7 @@ func TestOnlyAnOutageIsAGap(t *testing.T) { // P11
 
 func TestAStalledReadingIsAGapUnlessTheBMCIsAlwaysSlow(t *testing.T) { // P11
 	for usual, gap := range map[time.Duration]bool{time.Second: true, 15 * time.Second: false} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			b := sweepOnTable(t, 1, func(_ int, n *node.Node) { n.PowerState = node.PowerOn })
 			m := b.bmcs[0]
 			m.dead = true // the test answers in its place
@@ -76,7 +76,7 @@ func TestAStalledReadingIsAGapUnlessTheBMCIsAlwaysSlow(t *testing.T) { // P11
 }
 
 func TestANodeIsOverdueOnlyAfterItsFairTime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		b := sweepOnTable(t, 3, func(i int, n *node.Node) { n.Maintenance = i == 2 })
 		overdue := func() int { return b.s.Overdue(time.Now(), func(time.Duration) {}) }
 		b.bmcs[1].on = true // it differs, but it is read

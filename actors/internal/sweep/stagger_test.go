@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -75,7 +75,7 @@ func staggerBy(s *Sweep, slot time.Duration) {
 }
 
 func TestEachSubnetGetsOneTurnInASlot(t *testing.T) { // P10
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		b, r := staggered(t, "10.0.0.1", "10.0.0.2", "10.0.1.1", "2001:db8::1", "2001:db8::1:2", "a.example", "b.example")
 		assert.EqualValues(t, 7, b.s.Stats().Staggered)
 		for _, want := range [][]string{{"n0", "n2", "n3", "n5"}, {"n1", "n4", "n6"}, {}} {
@@ -93,7 +93,7 @@ func TestAHostNameWaitsInTheSubnetOfItsAddress(t *testing.T) { // P10
 }
 
 func TestASlowCommitDoesNotBringTwoTurnsTogether(t *testing.T) { // P10
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		_, r := staggered(t, "10.0.0.1", "10.0.0.2")
 		time.Sleep(5900 * time.Millisecond)
 		assert.Equal(t, []string{"n0"}, r.take(true))
@@ -105,7 +105,7 @@ func TestASlowCommitDoesNotBringTwoTurnsTogether(t *testing.T) { // P10
 }
 
 func TestAnOvertakenReadingGetsNoTurn(t *testing.T) { // P10
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		b, r := staggered(t, "10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5")
 		time.Sleep(time.Millisecond)
 		changed := *b.nodes[0]
@@ -121,7 +121,7 @@ func TestAnOvertakenReadingGetsNoTurn(t *testing.T) { // P10
 }
 
 func TestAReloadEndsTheStagger(t *testing.T) { // P10
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		b, r := staggered(t, "10.0.0.1")
 		staggerBy(b.s, 0)
 		time.Sleep(100 * time.Millisecond)
@@ -131,7 +131,7 @@ func TestAReloadEndsTheStagger(t *testing.T) { // P10
 }
 
 func TestABusyBMCGetsEveryOtherTurn(t *testing.T) { // P10
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		b, r := staggered(t, "10.0.0.1", "10.0.0.2")
 		ctx, cancel := context.WithCancel(t.Context())
 		go func() {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
@@ -83,7 +84,7 @@ func TestAnotherIntervalIsNotForWhoIsGivenUpOn(t *testing.T) {
 }
 
 func TestTheWheelSleepsThroughEmptySlotsAndWakesForWork(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		b := sweepOnTable(t, 2, nil)
 		s, first, second := b.s, b.bmcs[0], b.bmcs[1]
 		s.Forget(b.nodes[1].UUID)
@@ -132,7 +133,7 @@ func (m *timedBMC) Poll(to bmc.Sink) {
 func (*timedBMC) Close() {}
 
 func TestALargeFleetIsReadInFewerBatchesAndStillWithinItsInterval(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		const interval = 45 * time.Second
 		s := standing(t, 4*roundTicks, interval, 0)
 		var all []*timedBMC

@@ -12,11 +12,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"ferrite/internal/bubble"
 	"ferrite/node"
 )
 
 func TestLearningIsPacedAndComparingIsNot(t *testing.T) { // I1
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var begun atomic.Int64
 		w := New(Config{Context: t.Context(), Node: func(string) (*node.Node, bool) {
 			begun.Add(1)
