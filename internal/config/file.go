@@ -115,7 +115,7 @@ func (c *Config) file(f File, entries []entry) (all []error) {
 		}
 		first, twice := lines[key]
 		switch {
-		case e.isInclude(): // whoever has read the file has followed it
+		case e.isInclude(): // the caller has read that file already
 		case !ours && !ini && !row.inYAML && row.to != "":
 			all = append(all, fmt.Errorf("%s: %s is a name of Ironic's INI files: wanted %s", e.at, e.key, row.to))
 		case !ours && !ini && !row.inYAML:

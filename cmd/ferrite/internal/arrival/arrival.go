@@ -119,7 +119,8 @@ func (h *host) chooseSignIn() error {
 	}
 
 	onLoopback := s.Ironics("api.host_ip") != "" && s.Given("api_listen") && config.Loopback(s.String("api_listen"))
-	if s.String("auth_strategy") != "noauth" || s.Bool("insecure") || s.OnlySocket() || onLoopback {
+	onlyLocal := s.OnlySocket() || onLoopback
+	if s.String("auth_strategy") != "noauth" || s.Bool("insecure") || onlyLocal {
 		return nil
 	}
 

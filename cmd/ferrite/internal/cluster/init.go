@@ -57,7 +57,8 @@ With --from, each folder also gets Ironic's settings, the policy and password fi
 
 			var report arrival.Report
 			if len(from) > 0 {
-				if report, err = arrival.Prepare(&plan, from); err != nil {
+				report, err = arrival.Prepare(&plan, from)
+				if err != nil {
 					return cmdutil.Usage(err)
 				}
 			}
