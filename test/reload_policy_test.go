@@ -59,10 +59,10 @@ func TestSIGHUPTakesThePolicy(t *testing.T) { // A1
 	reload(kept, 403)
 
 	write("rules", `"baremetal:node:create": "(role:admin"`)
-	reload(kept, 403)
+	reload("the old policy stays in force", 403)
 
 	require.NoError(t, os.Remove(filepath.Join(dir, "rules")))
-	reload(kept, 403)
+	reload("the old policy stays in force", 403)
 
 	require.NoError(t, os.Remove(filepath.Join(dir, "policy.yaml")))
 	reload("policy files no longer apply", 201)
