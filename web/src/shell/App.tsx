@@ -6,7 +6,6 @@ import type { FunctionComponent } from "preact";
 import { useEffect, useErrorBoundary } from "preact/hooks";
 import { challenge, messageOf } from "../api/http";
 import { ClusterPage } from "../cluster/ClusterPage";
-import { JobPage } from "../jobs/JobPage";
 import { JobsPage } from "../jobs/JobsPage";
 import { MapPage } from "../map/MapPage";
 import { NodesPage } from "../nodes/NodesPage";
@@ -53,7 +52,7 @@ const PAGES = new Map<string, FunctionComponent<{ id: string }>>(
     consoles: later("ConsolesPage"),
     firmware: later("FirmwarePage"),
     jobs: JobsPage,
-    job: JobPage,
+    job: later("JobPage"),
     enroll: later("EnrollPage"),
     tokens: later("TokensPage"),
   }),

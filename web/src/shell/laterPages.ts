@@ -6,6 +6,7 @@
 export { ConsolesPage } from "../console/ConsolesPage";
 export { EnrollPage } from "../enroll/EnrollPage";
 export { FirmwarePage } from "../hardware/FirmwarePage";
+export { JobPage } from "../jobs/JobPage";
 export { NodePage } from "../node/NodePage";
 export { ProblemsPage } from "../problems/ProblemsPage";
 export { SignIn } from "../signin/SignIn";
