@@ -53,6 +53,7 @@ func TestUpgradeKeepsTheCommandsOfEveryRelease(t *testing.T) { // L1
 	s := openInPlace(t, filepath.Join(releasedData(t, latest), "folder"))
 	must(t, "The cluster version is now 5", "cluster", "raise-version", "--yes", "--api", s.api)
 	s.expect(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "n", "driver": "fake-hardware"})
+	must(t, "", "node", "power", "off", "n", "--wait", "--api", s.api) // its idempotency key is a new kind of record
 
 	for _, release := range []string{"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"} {
 		t.Run(release, func(t *testing.T) {
