@@ -64,11 +64,13 @@ func (e *BackupDamage) Error() string {
 // WriteBackup writes all of a view, and returns its revision. If the view is damaged or does not match its digest (*Mismatch), what is
 // written ends with that reason, so that nobody takes it for a backup.
 func WriteBackup(w io.Writer, v storage.View, info BackupInfo) (node.Rev, error) {
-	return writeBackup(w, v, info, func(_, value []byte) []byte { return value })
+	return writeBackup(w, v, info, writeStored)
 }
 
-// writeBackup is WriteBackup with a function that may replace the value of each pair.
-func writeBackup(w io.Writer, v storage.View, info BackupInfo, convert func(key, value []byte) []byte) (node.Rev, error) {
+type pairWriter func(key, value []byte) error
+
+// writeBackup is WriteBackup with a function that decides which pairs are written.
+func writeBackup(w io.Writer, v storage.View, info BackupInfo, pairs func(storage.View, pairWriter) error) (node.Rev, error) {
 	buf := bufio.NewWriterSize(w, blockSize)
 	b := &blockWriter{w: buf, sum: sha256.New()}
 	info, err := describe(v, info)
@@ -76,7 +78,7 @@ func writeBackup(w io.Writer, v storage.View, info BackupInfo, convert func(key,
 		return 0, err
 	}
 	if err == nil {
-		err = b.pairs(v, convert)
+		err = pairs(v, b.pair)
 	}
 	if err != nil {
 		_ = b.write(AppendString(binary.BigEndian.AppendUint32(nil, brokenOff), datadir.Plain(err))) // the writer may be what has failed
@@ -119,8 +121,8 @@ func (b *blockWriter) head(info BackupInfo) error {
 	return b.write(binary.BigEndian.AppendUint32(start, crc32.Checksum(start, blockSums)))
 }
 
-// pairs writes the pairs of a view, and compares them with its digest.
-func (b *blockWriter) pairs(v storage.View, convert func(key, value []byte) []byte) error {
+// writeStored writes the pairs of a view, and compares them with its digest.
+func writeStored(v storage.View, write pairWriter) error {
 	var m Measurement
 	err := v.Scan(nil, nil, func(key []byte, value func() ([]byte, error)) (bool, error) {
 		data, err := value()
@@ -128,7 +130,7 @@ func (b *blockWriter) pairs(v storage.View, convert func(key, value []byte) []by
 			return false, err
 		}
 		m.Add(key, data)
-		err = b.pair(key, convert(key, withoutEventSecrets(key, data)))
+		err = write(key, withoutEventSecrets(key, data))
 		return err == nil, err
 	})
 	if err != nil {

@@ -23,8 +23,8 @@ import (
 type Digest struct {
 	Pairs int64
 	Sum   uint64
-	// Loaded is the part of Sum that a start can check without reading more than it has to. Members do not compare it,
-	// but each release checks it in a backup.
+	// Loaded is the part of Sum that a start can check without reading more than it has to. It does not count between members, whose
+	// versions may keep different kinds in memory.
 	Loaded uint64 `json:"-"`
 }
 
@@ -51,22 +51,9 @@ func pairHash(key, value []byte) uint64 {
 	return h.Sum64()
 }
 
-// countsByKey reports whether Digest.Loaded covers only the keys of a kind. The list is part of digest format 1, and cannot grow:
-// an older release takes a later kind for a setting, and refuses a backup in which its value does not count.
-func countsByKey(kind persistence.Kind) bool {
-	switch kind {
-	case persistence.KindHistory, persistence.KindTimeline,
-		persistence.KindJobRequest, persistence.KindJobTargets, persistence.KindJobItem,
-		persistence.KindBIOS, persistence.KindInventory, persistence.KindFirmware:
-		return true
-	default:
-		return false
-	}
-}
-
 // recordDigest is the share of a record whose pair has that hash.
 func recordDigest(k persistence.Key, hash uint64) Digest {
-	if countsByKey(k.Kind) {
+	if k.Kind.Info().OnDisk {
 		return Digest{1, hash, pairHash(RecordKey(k), nil)}
 	}
 	return Digest{1, hash, hash}

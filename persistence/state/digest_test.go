@@ -62,23 +62,6 @@ func TestTheDigestFollowsAResealedRecord(t *testing.T) { // L8
 	l.measured()
 }
 
-func TestAReceiptCountsAsTheSettingThatOlderReleasesSee(t *testing.T) { // L1, L8
-	tree := storage.NewTree()
-	l := newLedgerTest(t, tree)
-	before := l.measured()
-	var tx persistence.Tx
-	persistence.AddReceipt(&tx, &node.Receipt{ID: "r", Content: "answer"})
-	require.NoError(t, l.commit(tx))
-
-	added := l.measured().Digest
-	added.sub(before.Digest)
-	require.Equal(t, recordDigest(persistence.Key{Kind: persistence.KindSetting}, added.Sum), added)
-
-	loaded, err := l.Load(tree)
-	require.NoError(t, err)
-	require.NoError(t, loaded.Check())
-}
-
 func TestAStaleDigestIsComputedAgain(t *testing.T) { // L8
 	tree := storage.NewTree()
 	l := newLedgerTest(t, tree)

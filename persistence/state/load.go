@@ -24,7 +24,7 @@ type Loaded struct {
 	loaded  uint64 // see Digest.Loaded; of what was found
 }
 
-// Check reports whether the records and events that were found are those of the storage's digest. Most values on disk only, and the large
+// Check reports whether the records and events that were found are those of the storage's digest. The values on disk only, and the large
 // values, are left to a scrub.
 func (l *Loaded) Check() error {
 	if l.loaded != l.digest.Loaded {
@@ -100,16 +100,6 @@ type storedRec struct {
 	data []byte
 }
 
-// onDiskHash returns what a record that is not kept in memory adds to Digest.Loaded.
-func onDiskHash(kind persistence.Kind, key []byte, value func() ([]byte, error)) (uint64, error) {
-	if countsByKey(kind) {
-		return pairHash(key, nil), nil
-	}
-
-	data, err := value()
-	return pairHash(key, data), err
-}
-
 func (r *Replica) loadRecords(v storage.View, l *Loaded) error {
 	const batch = 64
 	x, components := l.x, loadedComponents{}
@@ -159,10 +149,7 @@ func (r *Replica) loadRecords(v storage.View, l *Loaded) error {
 		case k == DigestKey:
 			return true, nil
 		case k.Kind.Info().OnDisk:
-			hash, err := onDiskHash(k.Kind, key, value)
-			if err != nil {
-				return false, err
-			}
+			hash := pairHash(key, nil)
 			mu.Lock()
 			x.count[k.Kind]++
 			l.loaded += hash

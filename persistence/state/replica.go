@@ -184,7 +184,7 @@ func (r *Replica) Stats() persistence.Stats {
 	}
 }
 
-// Backup implements Store. Unlike a snapshot, a backup has all nodes in the released form.
+// Backup implements Store. Unlike a snapshot, a backup has all nodes in the released form, and no receipts.
 func (r *Replica) Backup(w io.Writer) (node.Rev, error) { return r.MarkedBackup(w, 0) }
 
 // MarkedBackup is Backup with the marks that a restored folder gets.
@@ -198,12 +198,13 @@ func (r *Replica) MarkedBackup(w io.Writer, marks datadir.Marks) (node.Rev, erro
 
 	info := r.BackupInfo()
 	info.Marks = marks
+	info.Pairs = max(0, info.Pairs-r.Len(persistence.KindReceipt))
 	for _, key := range before {
 		if !slices.Contains(info.Keys, key) { // a rotation has just dropped it, and the view may be older
 			info.Keys = append(info.Keys, key)
 		}
 	}
-	return writeBackup(w, v, info, new(releasedForm).pair)
+	return writeBackup(w, v, info, writeReleased)
 }
 
 // BackupInfo returns the header of a backup or snapshot.

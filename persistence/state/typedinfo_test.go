@@ -142,6 +142,28 @@ func TestABackupHasTheReleasedFormAndASnapshotTheStoredOne(t *testing.T) { // L1
 	}
 }
 
+func TestOnlyASnapshotHasReceipts(t *testing.T) { // L1, R6
+	r := newStepsRig(t)
+	r.setVersion(clusterversion.V5)
+	r.writeTypedNode(nil)
+	l := ledgerTest{t: t, Replica: r.follower}
+	var tx persistence.Tx
+	persistence.AddReceipt(&tx, &node.Receipt{ID: "r", Content: "answer"})
+	require.NoError(t, l.commit(tx))
+
+	stored := func(data []byte) []byte {
+		value, err := readCopy(t, data).Get(RecordKey(tx.Put[0].Key))
+		require.NoError(t, err)
+		return value
+	}
+	require.Empty(t, stored(copied(t, r.follower)))
+
+	var snapshot bytes.Buffer
+	_, err := WriteBackup(&snapshot, r.follower.store.View(), r.follower.BackupInfo())
+	require.NoError(t, err)
+	require.NotEmpty(t, stored(snapshot.Bytes()))
+}
+
 // A field or a released key that is renamed would be lost silently.
 func TestGoldenTypedFields(t *testing.T) { // L1
 	r := goldenReplica(t)
