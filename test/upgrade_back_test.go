@@ -126,6 +126,8 @@ func TestWayBackThroughABackup(t *testing.T) { // L1
 	s.dir = filepath.Join(t.TempDir(), "restored")
 	mustAs(t, release, "", "restore", backup, "--data-dir", s.dir, "--cluster-key-file", key, "--name", "c1")
 	l.changeVersion(s, release, key, s.start)
+	mustAs(t, release, "re-encrypted", "secrets", "rotate", "--api", s.api)
+
 	l.changeVersion(s, binary, key, s.start)
 	s.ends()
 	must(t, "is in order", "verify", s.dir)
