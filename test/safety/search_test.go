@@ -146,6 +146,7 @@ func search(interrupted context.Context, t *testing.T, o options, seed uint64) {
 		}
 	})
 	r.site.Fail(ctx)
+	repairing.Go(func() { r.site.LiftLateDoubt(later) })
 	running.Wait()
 	r.say("the faults have stopped")
 	if interrupted.Err() != nil {

@@ -76,6 +76,13 @@ func (s *Site) Fail(ctx context.Context) {
 	s.calmDown()
 }
 
+// LiftLateDoubt is the operator after the last fault. A flow may look at its machine, and raise doubt, long after a cold start.
+func (s *Site) LiftLateDoubt(ctx context.Context) {
+	for ctxtime.Sleep(ctx, 5*time.Second) {
+		s.liftDoubt()
+	}
+}
+
 func (s *Site) calmDown() {
 	s.recover()
 	s.liftDoubt()
