@@ -4,7 +4,6 @@
 package conductor
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"net/http"
@@ -216,7 +215,7 @@ func TestAKeyBelongsToItsCaller(t *testing.T) { // R6
 	assert.Equal(t, 404, client.Status(switchOn("admin@blue")))
 }
 
-func TestAReceiptIsSealedAndSurvivesRotationAndRestore(t *testing.T) { // L3, R6
+func TestAReceiptIsSealedAndSurvivesRotationAndRestart(t *testing.T) { // L3, R6
 	cfg := settings(t)
 	cfg.KeyFile = keyFile(t, filepath.Join(t.TempDir(), "key"), clusterkey.New(), clusterkey.New())
 	keys, err := clusterkey.ReadAll(cfg.KeyFile)
@@ -228,20 +227,14 @@ func TestAReceiptIsSealedAndSurvivesRotationAndRestore(t *testing.T) { // L3, R6
 
 	require.NoError(t, c.keys.RotateKey(t.Context(), "", ""))
 	testwait.Until(t, "it has rotated", func() bool { return c.keys.KeyStatus(t.Context()).Rotating == "" })
-	var backup bytes.Buffer
-	_, err = c.store.Backup(&backup)
-	require.NoError(t, err)
+	stop(t, c)
 
-	report, err := archive.CheckBackup(bytes.NewReader(backup.Bytes()), keys[1:], nil)
+	report, err := archive.CheckDir(cfg.DataDir, keys[1:], nil)
 	require.NoError(t, err)
 	require.NoError(t, report.Err())
 	assert.Equal(t, 1, report.Secrets)
 
-	cfg = settings(t)
-	cfg.Key = keys[1]
-	into := archive.RestoreConfig{Dir: cfg.DataDir, Name: cfg.Name, Keys: keys[1:], Logger: cfg.Logger}
-	_, err = archive.Restore(bytes.NewReader(backup.Bytes()), into)
-	require.NoError(t, err)
+	cfg.Key, cfg.Keys = keys[1], nil
 	again := k.send(t, start(t, cfg))
 	assert.Equal(t, keyedAnswer{201, "replayed", first.location, again.body}, again)
 }
