@@ -132,7 +132,7 @@ SOAK ?= 1h
 soak: build ## an hour of sweep with faults; memory, goroutines and descriptors must stay flat
 	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=$(SOAK) $(GO) test -timeout 0 -count 1 -v -run '^TestSoak$$' ./test
 
-chaos: deps build ## conductors killed, paused, upgraded, partitioned and hit by disk and power failures under load, half an hour; some faults need root. NEMESIS_SEED=n repeats a run, NEMESIS_SWITCH=1 partitions without root
+chaos: deps build ## conductors killed, paused, upgraded, partitioned and hit by disk and power failures under load, up to an hour; some faults need root. NEMESIS_SEED=n repeats a run, NEMESIS_SWITCH=1 partitions without root
 	FERRITE_LONG=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 90m -count 1 -v -run '^TestCluster|^TestJob' ./test
 
 chaos-short: build ## each fault of the long chaos runs once, a minute and a half
