@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/inventory"
 	"ferrite/persistence"
 	"ferrite/sim/agents"
@@ -26,6 +27,7 @@ func allocations(work func()) int {
 }
 
 func TestADeploymentDecodesNoInventoryDataThatItDoesNotRead(t *testing.T) {
+	slow.Costly(t)
 	onFakeClock(t, func(t *testing.T) {
 		unread := []int{0, 0, 50_000} // values in the inventory of each machine; the first one warms up
 		r := newFlowRigWithAgents(t, len(unread), nil, func(c *agents.Config) {

@@ -197,6 +197,7 @@ func TestARepairStopsNoFlow(t *testing.T) { // D1
 }
 
 func TestACardWithoutPXEGoesOnToItsDisk(t *testing.T) {
+	slow.Costly(t)
 	disable := func(r flowRig, i int) {
 		port := regexp.MustCompile(`[0-9a-f-]{36}`).FindString(r.want(200, "GET", "ports?address="+r.bmcs.MAC(i), ""))
 		r.want(200, "PATCH", "ports/"+port, `[{"op":"add","path":"/pxe_enabled","value":false}]`)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -72,6 +73,7 @@ func (w *world) expect(request, want string) {
 }
 
 func TestEveryMicroversion(t *testing.T) {
+	slow.Costly(t)
 	rows := tableRows(t, "testdata/microversions.txt")
 	if len(rows) != wire.MaxMinor-wire.MinMinor {
 		t.Fatalf("%d rows, wanted one for each version from 1.2 to 1.%d", len(rows), wire.MaxMinor)

@@ -12,12 +12,14 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
 )
 
 func TestConformance(t *testing.T) {
+	slow.Costly(t)
 	for _, vendor := range simredfish.Vendors() {
 		t.Run(vendor, func(t *testing.T) {
 			t.Parallel()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/node"
 )
 
@@ -54,6 +55,7 @@ func withoutPlan(n *node.Node) *node.Node {
 }
 
 func TestFlowsOfBothReleasesResumeAtTheRightAction(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	for _, release := range []string{"0.1.0", "0.2.0"} {
 		for _, f := range releasedFlows(t, release) {

@@ -25,6 +25,7 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/types"
 
+	"ferrite/internal/slow"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/harm"
 )
@@ -101,6 +102,7 @@ func readLog(t *testing.T, w raft.LogStore) (all []string) {
 // TestDamagedLog damages each file of a killed log in each way. The log opens complete or without its last batch (which a crash may have
 // torn), or it is refused with the file's name and left unchanged.
 func TestDamagedLog(t *testing.T) {
+	slow.Costly(t)
 	dir, want, lastBatch := killedLog(t)
 	names, err := filepath.Glob(filepath.Join(dir, "*"))
 	if err != nil || len(names) < 6 {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -124,6 +125,7 @@ func TestLongestValuesExpire(t *testing.T) {
 }
 
 func TestPrefixLongerThanAStorageTransaction(t *testing.T) {
+	slow.Costly(t)
 	const total = 7000 // badger takes 6,553 keys
 	l := newLedgerTest(t, onBadger(t))
 	for from := 0; from < total; from += 500 {

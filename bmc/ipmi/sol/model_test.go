@@ -16,6 +16,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/slow"
 )
 
 var modelRuns = flag.Int("model.runs", 20, "runs of the loss model for each path, loss rate and kind of BMC")
@@ -86,6 +87,7 @@ func runModel(w *network, kind string, seed uint64) (screenExact, typedExact, ma
 
 // Typed text is always exact. Screens are exact up to 5 % loss, and wrong in at most 1 % of the runs beyond that.
 func TestLossModel(t *testing.T) {
+	slow.Costly(t)
 	t.Parallel()
 	const ms = time.Millisecond
 	for _, loss := range []float64{0, .01, .05, .1, .2} {

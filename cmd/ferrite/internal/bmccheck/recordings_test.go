@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
 )
@@ -63,6 +64,7 @@ func TestRecordings(t *testing.T) {
 }
 
 func TestAReplayGivesTheSameReport(t *testing.T) {
+	slow.Costly(t)
 	failsAtLogs := func(mishap simredfish.Mishap) func(*machine) {
 		return func(m *machine) {
 			m.web.SetMishaps(func(_, path string) simredfish.Mishap {
@@ -100,6 +102,7 @@ func TestAReplayGivesTheSameReport(t *testing.T) {
 }
 
 func TestNoMarkerSurvivesInARecording(t *testing.T) {
+	slow.Costly(t)
 	const serial, guid = "MARKER7SERIAL", "9a7e11aa-22bb-43cc-84dd-55ee66ff7788"
 	for _, vendor := range simredfish.Vendors() {
 		onFakeClock(t, vendor, func(t *testing.T) {

@@ -24,6 +24,7 @@ import (
 	"ferrite/conductor"
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/config"
+	"ferrite/internal/slow"
 )
 
 func TestErasePrioritiesApplyOnlyWhenGiven(t *testing.T) {
@@ -167,6 +168,7 @@ func init() {
 }
 
 func TestEverySettingWithoutANoteReachesTheConductor(t *testing.T) {
+	slow.Costly(t)
 	normal, err := configOf(t)
 	if err != nil {
 		t.Fatal(err)
