@@ -127,9 +127,9 @@ func (g *Gate) Shutdown(ctx context.Context) (err error) {
 // backlogTime is how long the server drains the kernel's accept backlog after stopAccepting.
 const backlogTime = 100 * time.Millisecond
 
-// stopAccepting makes the kernel stop completing connections for a listener. A new client waits and is refused once the listener closes, so
-// it knows that nothing was done. Otherwise a client in the backlog would already have sent its request when the close resets its
-// connection.
+// stopAccepting shrinks a listener's backlog, whose clients have already sent their requests when the close resets
+// them. Further clients wait and are refused, so they know that nothing was done. Linux still admits one at a time:
+// a socket filter would stop that, but it may need privileges, and Go's multipath listeners take none.
 func stopAccepting(ln net.Listener) bool {
 	in, ok := ln.(syscall.Conn)
 	if !ok {
