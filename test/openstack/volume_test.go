@@ -39,6 +39,17 @@ func (c *cloud) awaitVolume(t *testing.T, id, status string) (v volume) {
 	return v
 }
 
+// awaitBackend waits until Cinder's scheduler knows the backend. It can miss the first report, because both start together,
+// and then fails every volume until the next one.
+func (c *cloud) awaitBackend(t *testing.T) {
+	t.Helper()
+	await(t, func() error {
+		var answer struct{ Pools []object }
+		c.admin.call(t, "GET", cinder+"/"+c.admin.project+"/scheduler-stats/get_pools", nil, &answer)
+		return unless(len(answer.Pools) > 0, "Cinder's scheduler knows no backend")
+	})
+}
+
 func (m *machine) initiator() string { return "iqn.2026-01.example:" + m.node }
 
 func (m *machine) enrollForVolumes(t *testing.T) {
@@ -77,6 +88,8 @@ func (s *server) lifeOnVolume() []step {
 // createOnVolume creates a volume, and asks Nova for a server that boots from it.
 func (s *server) createOnVolume(t *testing.T) {
 	t.Helper()
+	s.awaitBackend(t)
+
 	var answer struct{ Volume volume }
 	s.demo.call(t, "POST", s.volumes(), object{"volume": object{"size": 1}}, &answer)
 	id := s.awaitVolume(t, answer.Volume.ID, "available").ID
