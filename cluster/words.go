@@ -24,7 +24,7 @@ const letters = 1
 type words struct {
 	Member
 	Letter string `json:"l,omitempty"` // name of the letter, "" = there is none
-	Recent bool   `json:"h,omitempty"` // every release from 0.4.0 on says so, and 0.6.0 demands it
+	Recent bool   `json:"h,omitempty"` // every release from 0.4.0 on says so; without it, those up to 0.6.0 would call this one outdated
 
 	Knows clusterversion.Version `json:"cv,omitempty"` // the newest cluster version that it knows; 0 = it runs 0.5.0 or earlier
 }

@@ -16,7 +16,7 @@ import (
 // atTheFloor is a cluster that may still have members of the previous release.
 type atTheFloor struct{}
 
-func (atTheFloor) Has(f clusterversion.Feature) bool { return clusterversion.Floor.Has(f) }
+func (atTheFloor) Has(f clusterversion.Feature) bool { return clusterversion.V4.Has(f) }
 
 func (atTheFloor) Require(context.Context, clusterversion.Feature) error { return nil }
 

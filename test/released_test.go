@@ -301,6 +301,19 @@ func TestReleasedFolderSurvivesCompaction(t *testing.T) {
 	}
 }
 
+// releasedMembers prepares three conductors on the folders that a release has left.
+func releasedMembers(t *testing.T, release string) *ensemble {
+	t.Helper()
+	dir := filepath.Join(releasedData(t, release), "members")
+	e := prepared(t, 3, "--sync-power-state-interval", "1h")
+	for _, s := range e.all {
+		s.dir, s.bin = filepath.Join(dir, s.name()), os.Getenv("RELEASED_BIN")
+		require.NoError(t, os.RemoveAll(filepath.Join(s.dir, "last-run"))) // with it, the unpacked folder is a copy
+		s.args[slices.Index(s.args, "--cluster-key-file")+1] = filepath.Join(dir, "cluster.key")
+	}
+	return e
+}
+
 // TestReleasedMembersOpen: the folders of three conductors that a released version wrote are one cluster again, with all their data.
 func TestReleasedMembersOpen(t *testing.T) {
 	t.Parallel()
@@ -309,13 +322,7 @@ func TestReleasedMembersOpen(t *testing.T) {
 		"0.4.0": "0.4.0-members.json", "0.5.0": "0.5.0-members.json", "0.6.0": "0.6.0-members.json",
 	} {
 		t.Run(release, func(t *testing.T) {
-			dir := filepath.Join(releasedData(t, release), "members")
-			e := prepared(t, 3, "--sync-power-state-interval", "1h")
-			for _, s := range e.all {
-				s.dir, s.bin = filepath.Join(dir, s.name()), os.Getenv("RELEASED_BIN")
-				require.NoError(t, os.RemoveAll(filepath.Join(s.dir, "last-run"))) // with it, the unpacked folder is a copy
-				s.args[slices.Index(s.args, "--cluster-key-file")+1] = filepath.Join(dir, "cluster.key")
-			}
+			e := releasedMembers(t, release)
 			e.startAll()
 			same(t, answers, func() map[string]any {
 				return whole(t, func(path string) map[string]any { return e.must(http.StatusOK, "GET", path, nil) })
@@ -363,7 +370,7 @@ func TestReleasedFolderIsMovedToTheNewFormats(t *testing.T) { // L1
 			return switched && left == 0
 		})
 		same(t, "0.2.0-large.json", answers)
-		must(t, "The cluster version is 4, and 5 is held up: c1 has keep_old_formats set", "cluster", "members", "--api", s.api)
+		must(t, "The cluster version is 5, and 6 is held up: c1 has keep_old_formats set", "cluster", "members", "--api", s.api)
 		s.p.kill()
 		s.start()
 	}

@@ -15,16 +15,17 @@ const (
 	V3 Version = 3 // 0.5.0
 	V4 Version = 4 // 0.6.0
 	V5 Version = 5 // 0.7.0
+	V6 Version = 6 // 0.8.0
 
 	// Newest is the version of a new cluster.
-	Newest = V5
+	Newest = V6
 	// Floor is the newest version that PreviousRelease knows, and the lowest at which this release serves. Rising to it closes no
 	// supported way back, so a conductor does that when it starts.
-	Floor = V4
+	Floor = V5
 )
 
 // PreviousRelease is the only earlier release that may run beside this one, and the one to go back to.
-const PreviousRelease = "0.6.0"
+const PreviousRelease = "0.7.0"
 
 // Grace is how long the way back stays open after every member has been upgraded.
 const Grace = 24 * time.Hour
@@ -76,10 +77,7 @@ var Requesters = Feature{Name: "recording the caller's project for notifications
 var BootOptions = Feature{Name: "renewing Neutron's DHCP options after a takeover", Needs: V5}
 
 // features are those that need more than the Floor.
-var features = []Feature{
-	NovaBacklog, MeasuredHour, IdempotencyKeys, AllocationSelector, JobCodes, Requesters,
-	RequestDigests, HoldAuthors, MediaClaims, DriverPrograms, SSHConsoles, FormerTenants, BootOptions,
-}
+var features []Feature
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

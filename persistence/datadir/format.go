@@ -23,8 +23,10 @@ const (
 	typedFormat = 2
 	// Format is a folder whose log has cluster version 4. For the newest format, call NewestFormat.
 	Format = 3
-	// newestFormat is a folder whose log has cluster version 5.
-	newestFormat = 4
+	// receiptsFormat is a folder whose log has cluster version 5.
+	receiptsFormat = 4
+	// newestFormat is a folder whose log has cluster version 6.
+	newestFormat = 5
 )
 
 // NewestFormat returns the newest format that this version opens. It is a function because an exported constant must
@@ -112,8 +114,10 @@ func (d Folder) FollowVersion(v clusterversion.Version) error {
 
 func formatOf(v clusterversion.Version) int {
 	switch {
-	case v >= clusterversion.V5:
+	case v >= clusterversion.V6:
 		return newestFormat
+	case v == clusterversion.V5:
+		return receiptsFormat
 	case v == clusterversion.V4:
 		return Format
 	case v == clusterversion.V3:
