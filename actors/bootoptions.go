@@ -10,7 +10,6 @@ import (
 
 	"ferrite/actors/internal/renewal"
 	"ferrite/bmc"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 )
 
@@ -18,9 +17,6 @@ import (
 func (f *Fleet) bootServers(n *node.Node) string {
 	d := f.driver(n, "network")
 	if d == nil || d.BootServers == nil {
-		return ""
-	}
-	if f.cfg.HasFeature != nil && !f.cfg.HasFeature(clusterversion.BootOptions) {
 		return ""
 	}
 	return d.BootServers(n)

@@ -173,14 +173,13 @@ func TestOptionsAreRenewedOnlyOnOurPorts(t *testing.T) {
 }
 
 func TestOptionsAreRenewedAfterAnUpgradeAndAfterDoubt(t *testing.T) {
-	inBay(t, func(r *bay) {
-		r.mixed.Store(true)
-		r.bootByIPXE("ramdisk")
-		require.NotContains(r.t, r.flow("active", node.Active).DriverInternalInfo, node.BootServersKey)
-		require.Zero(r.t, r.costs(func() { r.moveTo(serverB) }, time.Minute))
-
+	diskless(t, func(r *bay) {
 		r.doubts.doubt.Store(true)
-		r.mixed.Store(false)
+		r.bootURL = serverB
+		r.rewrite(func(n *node.Node) { // releases before 0.7.0 did not record the servers
+			n.DriverInternalInfo = maps.Clone(n.DriverInternalInfo)
+			delete(n.DriverInternalInfo, node.BootServersKey)
+		})
 		time.Sleep(time.Minute)
 		require.Equal(r.t, serverA, r.named())
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"ferrite/bmc"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -52,7 +51,6 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	if p, ok := m.(node.SetProvision); ok {
 		asked := f.skills.Detected(p.Asked(n), f.checks.Policy())
 		x.Volumes = f.volumes(asked)
-		x.RemembersTenants = f.cfg.HasFeature == nil || f.cfg.HasFeature(clusterversion.FormerTenants)
 		if d := f.driver(asked, "deploy"); d != nil && d.Image != nil && x.Volumes.Root == "" {
 			x.CachesImage = d.Image.CachesImage(asked)
 		}

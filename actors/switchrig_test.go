@@ -19,7 +19,6 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
 	"ferrite/internal/bubble"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/config"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -39,8 +38,7 @@ type bay struct {
 	starts   uint64
 	crash    atomic.Bool // the owner is to be replaced
 	doubts   setDoubts
-	bootURL  string      // of the next owner; "" = it writes no DHCP options
-	mixed    atomic.Bool // the cluster still has the previous version
+	bootURL  string // of the next owner; "" = it writes no DHCP options
 
 	mu    sync.Mutex
 	boots []string // "disk in tenant"
@@ -108,7 +106,6 @@ func (r *bay) configure(c *Config) {
 	c.Policy.Enabled = map[string][]string{"network": {"noop", "flat", "neutron"}, "deploy": {"direct"}, "power": {"ipmitool"}, "management": {"ipmitool"}, "storage": {"noop"}}
 	c.Drivers["ramdisk"] = &bmc.Driver{Skills: &node.Skills{Kinds: []string{"deploy"}, Agent: true, Netboot: true}, Steps: obedientAgent{}}
 	c.Policy.Enabled["deploy"] = append(c.Policy.Enabled["deploy"], "ramdisk")
-	c.HasFeature = func(clusterversion.Feature) bool { return !r.mixed.Load() }
 	c.Drivers["noop"] = &bmc.Driver{Skills: &fake.NoopSkills}
 	c.LockRetry, c.FirstRead, c.Doubts = 3*time.Second, time.Second, &r.doubts
 }

@@ -134,7 +134,7 @@ func FuzzWords(f *testing.F) {
 func TestOnlyReleasesBefore070AreOutdated(t *testing.T) { // L1
 	own, _, err := encode(Member{Name: "c1", Incarnation: 1})
 	if err != nil || !strings.Contains(string(own), `"h":true`) {
-		t.Errorf("release 0.6.0 would take %s for outdated: %v", own, err)
+		t.Errorf("release 0.6.0 would call %s outdated: %v", own, err)
 	}
 	for meta, outdated := range map[string]bool{
 		`{"n":"c1","i":1,"v":"0.2.0~dev"}`:                    true,

@@ -12,7 +12,6 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/routing"
 	"ferrite/conductor/drivers"
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -32,9 +31,6 @@ func (w witness) Reconsider(ctx context.Context, n *node.Node) error {
 }
 
 func (w witness) seeSSH(ctx context.Context, n *node.Node, seen node.SSHSeen) (node.SSHConsole, error) {
-	if err := versions(w).Require(ctx, clusterversion.SSHConsoles); err != nil {
-		return node.SSHConsole{}, err
-	}
 	return w.c.fleet.SSHWitness()(ctx, n, seen)
 }
 

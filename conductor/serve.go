@@ -137,7 +137,7 @@ func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	c.hardware.Fleet, c.hardware.drivers = c.fleet, c.drivers
 	c.resources.Encoder = c.encoder()
 	allocator := &actors.Allocator{Store: c.store, Resources: &c.resources, Do: c.hop.Do, KeptOut: c.keptOut, GateFacts: c.fleet.GateFacts, Logger: c.log}
-	c.spawn("teardown limit", func(ctx context.Context) error { return c.teardowns.Run(ctx, c.openLog().ClusterVersion) })
+	c.spawn("teardown limit", c.teardowns.Run)
 	c.spawn("allocations", c.leading(allocator.Run))
 	c.trust = keeper.Trust
 	c.stage.Store(serving)

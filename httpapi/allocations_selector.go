@@ -6,7 +6,6 @@ package httpapi
 import (
 	"math/rand/v2"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -28,13 +27,6 @@ func selectForAllocation(r *request, x *inventory.Allocation) error {
 	_, matches, err := r.parseSelector(x.Selector)
 	if err != nil {
 		return err
-	}
-	if versions := r.s.cfg.Versions; versions != nil {
-		ctx, cancel := r.waitContext()
-		defer cancel()
-		if err := versions.Require(ctx, clusterversion.AllocationSelector); err != nil {
-			return err
-		}
 	}
 
 	found := candidatesWhere(r.s.cfg.Reader, x.CandidateNodes, func(n *node.Node) bool {

@@ -4,14 +4,11 @@
 package httpapi_test
 
 import (
-	"context"
 	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/httpapi"
-	"ferrite/internal/clusterversion"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -46,27 +43,14 @@ func TestAnAllocationSelectsWithItsCallersRights(t *testing.T) {
 	assert.Len(t, selected(sysAdmin, `{"selector":"*"}`), 256)
 }
 
-// withoutSelectors is a cluster whose upgrade is not finished.
-type withoutSelectors struct{}
-
-func (withoutSelectors) Has(f clusterversion.Feature) bool { return clusterversion.V4.Has(f) }
-
-func (v withoutSelectors) Require(_ context.Context, f clusterversion.Feature) error {
-	if v.Has(f) {
-		return nil
-	}
-	return &node.Error{Kind: node.Conflict, Text: f.Name}
-}
-
 func TestRefusedSelectorsOfAllocations(t *testing.T) {
-	c := newCloud(t, func(cfg *httpapi.Config) { cfg.Versions = withoutSelectors{} })
+	c := newCloud(t)
 	assert.Contains(t, c.want(400, "POST", "/v1/allocations", `{"selector":"*"}`, c.as(sysAdmin)).text,
 		"Additional properties are not allowed ('selector' was unexpected)")
 	for body, status := range map[string]int{
 		`{"selector":"","resource_class":"gold"}`: 400,
 		`{"selector":"colour=red"}`:               400,
 		`{"selector":"*","node":"shared"}`:        400,
-		`{"selector":"*"}`:                        409,
 	} {
 		c.want(status, "POST", "/v1/allocations", body, c.as(sysAdmin), "Ferrite-Extensions: 1")
 	}

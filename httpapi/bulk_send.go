@@ -16,7 +16,6 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/ops"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -110,10 +109,6 @@ type tokenHolder struct {
 // asCreator returns the caller as a job stores it.
 func (r *request) asCreator() jobCaller {
 	who := r.who
-	if !r.s.site.HasFeature(clusterversion.Requesters) {
-		who.Home = policy.Home{}
-	}
-
 	if who.UnderFiles() {
 		return jobCaller{UserID: r.userID, UnderFiles: &tokenHolder{who, r.facts}}
 	}
@@ -180,12 +175,9 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 	if err == nil {
 		return status, nil
 	}
-	refusal = &node.Error{Kind: node.Internal}
+	refusal = &node.Error{Kind: node.Internal, Code: codeOf(err)}
 	if cause, ok := errors.AsType[*node.Error](err); ok {
 		refusal.Kind, refusal.InTransition, refusal.Limit = cause.Kind, cause.InTransition, cause.Limit
-	}
-	if s.cfg.Versions == nil || s.cfg.Versions.Has(clusterversion.JobCodes) { // the runner stores it
-		refusal.Code = codeOf(err)
 	}
 	status, refusal.Text = r.statusOf(err)
 	return status, refusal

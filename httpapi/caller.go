@@ -40,7 +40,7 @@ func (r *request) meta() (context.Context, node.Meta) {
 
 // requester returns the caller as notifications name it.
 func (r *request) requester() node.Requester {
-	if !r.s.cfg.NameRequesters || !r.s.site.HasFeature(clusterversion.Requesters) {
+	if !r.s.cfg.NameRequesters {
 		return node.Requester{}
 	}
 	return node.Requester{User: cmp.Or(r.userID, r.user), Project: cmp.Or(r.who.Project, r.who.Home.Project)}

@@ -4,13 +4,10 @@
 package httpapi_test
 
 import (
-	"context"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
-	"ferrite/httpapi"
-	"ferrite/internal/clusterversion"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -59,28 +56,8 @@ func TestOnlyAClientThatAsksGetsProblemDetails(t *testing.T) {
 		"detail": "Node n1 could not be found. `+a.Header.Get("Ferrite-Hint")+`"}`, a.text)
 }
 
-type clusterAt struct{ clusterversion.Version }
-
-func (clusterAt) Require(context.Context, clusterversion.Feature) error { return nil }
-
-func TestAJobStoresCodesFromVersion5On(t *testing.T) {
-	for version, stores := range map[clusterversion.Version]bool{clusterversion.V4: false, clusterversion.V5: true} {
-		w := newWorld(t, func(c *httpapi.Config) { c.Versions = clusterAt{version} })
-		job := &inventory.Job{Spec: inventory.JobSpec{Verb: inventory.JobDelete}}
-
-		_, refusal := w.api.SendJobRequest(t.Context(), job, "", inventory.JobTarget{UUID: sharedID}, node.Ticket{})
-		assert.Equal(t, stores, refusal.Code != "")
-	}
-}
-
-type allDrivers struct{ hardware }
-
-func (allDrivers) Drivers() node.Drivers { return catalog.Drivers }
-
-func TestTheAddressForADriverProgramWaitsForVersion5(t *testing.T) { // L1
-	for version, status := range map[clusterversion.Version]int{clusterversion.V4: 409, clusterversion.V5: 201} {
-		w := newWorld(t, func(c *httpapi.Config) { c.Versions, c.Hardware = clusterAt{version}, allDrivers{} })
-		got := w.do("POST", "/v1/nodes", `{"driver":"fake-hardware","driver_info":{"plugin_address":"127.0.0.1"}}`)
-		assert.Equal(t, status, got.StatusCode, got.text)
-	}
+func TestAJobStoresTheCodeOfARefusal(t *testing.T) {
+	job := &inventory.Job{Spec: inventory.JobSpec{Verb: inventory.JobDelete}}
+	_, refusal := newWorld(t).api.SendJobRequest(t.Context(), job, "", inventory.JobTarget{UUID: sharedID}, node.Ticket{})
+	assert.NotEmpty(t, refusal.Code)
 }

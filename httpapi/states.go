@@ -12,7 +12,6 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/errcode"
 	"ferrite/internal/prose"
 	"ferrite/inventory/wire"
@@ -233,14 +232,6 @@ func setConsole(r *request) error {
 	n, err := r.theNode()
 	if err != nil {
 		return err
-	}
-	opensSSH := on && r.s.cfg.Hardware.Drivers().Of(n, "console").SSH
-	if opensSSH && r.s.cfg.Versions != nil {
-		ctx, cancel := r.waitContext()
-		defer cancel()
-		if err := r.s.cfg.Versions.Require(ctx, clusterversion.SSHConsoles); err != nil {
-			return err
-		}
 	}
 	return r.start(n, node.SetConsole{Enabled: on}, "/states/console")
 }

@@ -13,7 +13,6 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
@@ -94,7 +93,7 @@ func attachMedia(r *request) error {
 		_, unsupported := r.nodeWith("attach_virtual_media", hasMedia)
 		return cmp.Or(unsupported, err) // correcting the body would not help such a node
 	}
-	m.Claims = r.s.site.HasFeature(clusterversion.MediaClaims)
+	m.Claims = true
 	return r.changed(m)
 }
 

@@ -118,7 +118,7 @@ type wireError struct {
 	Limit                 node.Limit   `json:",omitempty"`
 	Outcome               node.Outcome `json:",omitempty"`
 	InTransition          bool
-	Code                  string `json:",omitempty"` // 0.6.0 sends none, and ignores it
+	Code                  string `json:",omitempty"`
 }
 
 // EncodeRequest encodes a request.

@@ -39,15 +39,6 @@ type Feature struct {
 // NovaBacklog keeps the newest power state of each instance until Nova has it. A member of 0.6.0 would not send those.
 var NovaBacklog = Feature{Name: "keeping Nova's power updates beyond the outbox's limits", Needs: V5}
 
-// MeasuredHour ignores the stored times of teardowns. A member of 0.6.0 relies on them to end a count.
-var MeasuredHour = Feature{Name: "limiting teardowns regardless of a wrong clock", Needs: V5}
-
-// JobCodes stores the code of each refusal in a job. A member of 0.6.0 would drop it, and then answer differently.
-var JobCodes = Feature{Name: "keeping the exact error codes of a job's nodes", Needs: V5}
-
-// AllocationSelector lets an allocation choose by a selector. A member of 0.6.0 would ignore it, and give out any node.
-var AllocationSelector = Feature{Name: "allocating by a selector", Needs: V5}
-
 // IdempotencyKeys stores a receipt with a request's effect. A member of 0.6.0 would carry out a repeat.
 var IdempotencyKeys = Feature{Name: "honoring idempotency keys", Needs: V5}
 
@@ -56,25 +47,6 @@ var RequestDigests = Feature{Name: "comparing a repeated deployment with the fir
 
 // HoldAuthors stores who has put many nodes into maintenance. A member of 0.6.0 would drop it.
 var HoldAuthors = Feature{Name: "selecting nodes by their latest maintenance reason", Needs: V5}
-
-// SSHConsoles stores the host keys of BMCs. A member of 0.6.0 would drop them.
-var SSHConsoles = Feature{Name: "opening a serial console over SSH", Needs: V5}
-
-// DriverPrograms gives nodes an address that a member of 0.6.0 does not know, so it would place them elsewhere.
-var DriverPrograms = Feature{Name: "enrolling machines for a driver program", Needs: V5}
-
-// MediaClaims stores which node has attached a medium to a shared BMC. A member of 0.6.0 would never end that claim.
-var MediaClaims = Feature{Name: "protecting attached media from the other nodes of a BMC", Needs: V5}
-
-// FormerTenants stores that a machine with unknown disks has had an instance. A member of 0.6.0 would ignore it.
-var FormerTenants = Feature{Name: "sparing the data disks of an uninspected machine after its undeploy", Needs: V5}
-
-// Requesters stores the user and project behind an operation, and the project of an elevated account with its job. A member of 0.6.0
-// would ignore both.
-var Requesters = Feature{Name: "recording the caller's project for notifications and a service's jobs", Needs: V5}
-
-// BootOptions stores which boot servers Neutron names. A member of 0.6.0 would not keep that true, nor finish a renewal.
-var BootOptions = Feature{Name: "renewing Neutron's DHCP options after a takeover", Needs: V5}
 
 // features are those that need more than the Floor.
 var features []Feature

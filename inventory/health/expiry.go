@@ -13,7 +13,7 @@ import (
 // Expiry is the Unix time at which a BMC's verified certificate ends, once its renewal is due; 0 = none is due.
 type Expiry uint32
 
-// expiryID names its problem. The source is FromContact, so that an owner of release 0.6.0 can end it.
+// expiryID names its problem. Stored problems have it with the source FromContact.
 const expiryID = "certificate"
 
 // Notice returns the text of the problem; "" = there is none.

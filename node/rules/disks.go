@@ -126,7 +126,7 @@ func (s *step) keepDisks() {
 	}
 
 	leaves := old.Deployed() && !n.Deployed()
-	if leaves && n.KnownDisks() == "" && s.env.Facts.RemembersTenants {
+	if leaves && n.KnownDisks() == "" {
 		n.Machine = new(n.Machine.Copy())
 		n.Machine.HadTenant = true
 	}

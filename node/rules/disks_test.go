@@ -89,13 +89,10 @@ func TestTheHistoryNamesADiskThatLosesItsProtection(t *testing.T) { // D2
 	require.Regexp(t, `no longer protects /dev/sda.*serial A.*; what matches {"serial":"B"}`, protect())
 }
 
-func TestAnUndeployRemembersItsTenantOnceAllConductorsCan(t *testing.T) { // D3
-	for _, allowed := range []bool{false, true} {
-		r := installed(t, node.Active)
-		r.env.Facts.RemembersTenants = allowed
-		r.send(node.SetProvision{Verb: "deleted"})
-		require.Equal(t, allowed, r.n.Machine.Copy().HadTenant)
-	}
+func TestAnUndeployRemembersItsTenant(t *testing.T) { // D3
+	r := installed(t, node.Active)
+	r.send(node.SetProvision{Verb: "deleted"})
+	require.True(t, r.n.Machine.Copy().HadTenant)
 }
 
 func TestOnlyANodeThatWouldFailEveryInstanceLeavesThePool(t *testing.T) { // D3

@@ -16,7 +16,7 @@ func (s *step) onAttachMedia(m node.AttachMedia) (node.Decision, error) {
 	if !s.management().VirtualMedia {
 		return s.attachDone(node.Effect{Device: m.Device}, s.unsupportedOutcome("attach_virtual_media"))
 	}
-	if kin := s.env.Facts.Kin; m.Claims && kin != nil && len(kin.SameBMC(s.n)) > 0 {
+	if kin := s.env.Facts.Kin; kin != nil && len(kin.SameBMC(s.n)) > 0 {
 		s.claimMedium(m.Device, true)
 	}
 	return s.beginManagement(node.VerbAttachMedia, map[string]any{"device_type": m.Device, "image_url": m.URL})

@@ -8,8 +8,6 @@ import (
 	"context"
 	"slices"
 	"time"
-
-	"ferrite/internal/clusterversion"
 )
 
 const (
@@ -18,17 +16,15 @@ const (
 )
 
 // Run removes the machines that this conductor has seen in the record for an hour, until ctx ends. It does not go by
-// their stored times, which another clock may have written (S11). Only during an upgrade do those times count too,
-// because 0.6.0 leaves machines in the record long after their hour.
-func (l *Limiter) Run(ctx context.Context, version func() clusterversion.Version) error {
+// their stored times, which another clock may have written (S11).
+func (l *Limiter) Run(ctx context.Context) error {
 	if l.limit == 0 {
 		return nil
 	}
 
 	var firstSeen map[machine]time.Time
 	for {
-		upgrading := !version().Has(clusterversion.MeasuredHour)
-		firstSeen = l.expire(ctx, firstSeen, upgrading)
+		firstSeen = l.expire(ctx, firstSeen)
 
 		select {
 		case <-ctx.Done():
@@ -39,17 +35,15 @@ func (l *Limiter) Run(ctx context.Context, version func() clusterversion.Version
 }
 
 // expire is one round of Run. It returns firstSeen for the next one.
-func (l *Limiter) expire(ctx context.Context, firstSeen map[machine]time.Time, byClock bool) map[machine]time.Time {
+func (l *Limiter) expire(ctx context.Context, firstSeen map[machine]time.Time) map[machine]time.Time {
 	ctx, cancel := context.WithTimeout(ctx, expiryEvery)
 	defer cancel()
 
-	_ = l.update(ctx, func(r *Record, now time.Time) bool { // after an error, the next round tries again
+	_ = l.update(ctx, func(r *Record, _ time.Time) bool { // after an error, the next round tries again
 		before := len(r.Machines)
 		r.Machines = slices.DeleteFunc(r.Machines, func(m machine) bool {
 			at, seen := firstSeen[m]
-			measuredOut := seen && time.Since(at) >= window
-			datedOut := byClock && now.Sub(time.Unix(m.At, 0)) >= window
-			return measuredOut || datedOut
+			return seen && time.Since(at) >= window
 		})
 		return len(r.Machines) < before
 	})

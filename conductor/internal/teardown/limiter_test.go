@@ -17,7 +17,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -74,8 +73,8 @@ func (r *rig) send(id string, meta node.Meta) error {
 
 func (r *rig) undeploy(id string) error { return r.send(id, node.Meta{}) }
 
-func (r *rig) runAt(v clusterversion.Version) {
-	go func() { _ = r.Run(r.t.Context(), func() clusterversion.Version { return v }) }()
+func (r *rig) run() {
+	go func() { _ = r.Run(r.t.Context()) }()
 }
 
 func (r *rig) counted() int { return r.Read().Counted() }
@@ -104,7 +103,7 @@ func TestTheLimitIsExactAtSeveralConductors(t *testing.T) { // T1
 func TestTheHourMovesButATripStays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t, 2)
-		r.runAt(clusterversion.V5)
+		r.run()
 		first, second := r.active(), r.active()
 		require.NoError(t, r.undeploy(first))
 		require.NoError(t, r.undeploy(second))
@@ -133,27 +132,12 @@ func TestAMachineCountsForAnHourWhateverClockHasCountedIt(t *testing.T) { // S11
 			return true
 		}))
 
-		r.runAt(clusterversion.V5)
+		r.run()
 		time.Sleep(time.Hour - time.Nanosecond)
 		assert.Equal(t, 2, r.counted())
 
 		time.Sleep(time.Second)
 		assert.Zero(t, r.counted())
-	})
-}
-
-func TestAnUpgradeDoesNotCountOldTeardownsAgain(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t, 3)
-		require.NoError(t, r.update(t.Context(), func(record *Record, now time.Time) bool {
-			record.count("yesterday", 1, now.Add(-24*time.Hour))
-			record.count("recent", 2, now.Add(-time.Minute))
-			return true
-		}))
-
-		r.runAt(clusterversion.V4)
-		time.Sleep(time.Second)
-		assert.Equal(t, 1, r.counted())
 	})
 }
 

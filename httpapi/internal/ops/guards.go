@@ -4,13 +4,9 @@
 package ops
 
 import (
-	"cmp"
-	"fmt"
 	"reflect"
 
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
-	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
@@ -31,25 +27,12 @@ func OnlyOperators(action string) error {
 // GuardBMCAddress keeps a project from pointing its node at a BMC of its choice. The answer does not depend on other nodes, so it
 // reveals no address.
 func (c Caller) GuardBMCAddress(old, next map[string]any) error {
-	if err := cmp.Or(c.guardOperatorKeys(old, next), c.guardPrograms(old, next)); err != nil || c.MayAddress() {
+	if err := c.guardOperatorKeys(old, next); err != nil || c.MayAddress() {
 		return err
 	}
 	for _, key := range c.Hardware.Drivers().AddressKeys() {
 		if !reflect.DeepEqual(old[key], next[key]) {
 			return AddressRefused("driver_info." + key)
-		}
-	}
-	return nil
-}
-
-// guardPrograms refuses the first address for a driver program while older conductors may run.
-func (c Caller) guardPrograms(old, next map[string]any) error {
-	f := clusterversion.DriverPrograms
-	for _, skills := range c.Hardware.Drivers() {
-		added := old[skills.Reach.Address] == nil && next[skills.Reach.Address] != nil
-		if skills.Program && added && !c.HasFeature(f) {
-			text := fmt.Sprintf(`%s needs cluster version %d: "ferrite cluster members" shows when it rises`, f.Name, f.Needs)
-			return (&node.Error{Op: "request", Kind: node.Conflict, Text: text}).WithCode(errcode.UpgradeUnfinished)
 		}
 	}
 	return nil

@@ -17,7 +17,7 @@ import (
 // A setting that an earlier release ignored applies only where the data folder has its mark (ADR 77). A new site has
 // all marks, a new member takes those of its cluster, and a restored folder has those of its backup.
 
-// announced is set in the marks that a member gossips, so that having none differs from the silence of 0.6.0.
+// announced is set in the marks that a member gossips, because 0.7.0 takes a member without any for one of 0.6.0.
 const announced = 1 << 7
 
 // ErrClusterWaits says that a new member must start again, with the settings of LoadAsMember.
@@ -81,9 +81,6 @@ func Announcement(s *config.Config) uint8 { return uint8(marksAfter(s)) | announ
 func Enter(c *cobra.Command, s *config.Config, peers []uint8) error {
 	marks := datadir.AllMarks
 	for _, theirs := range peers {
-		if theirs == 0 { // it runs 0.6.0, whose new members had this mark
-			theirs = uint8(datadir.AllOptions)
-		}
 		marks &= datadir.Marks(theirs)
 	}
 

@@ -49,7 +49,6 @@ func TestANewMemberHoldsBackWhatItsClusterDoes(t *testing.T) {
 		"a new cluster":          {[]uint8{founder}, true, true},
 		"options wait at a peer": {[]uint8{from050, founder}, true, false},
 		"everything waits":       {[]uint8{from040}, false, false},
-		"a peer runs 0.6.0":      {[]uint8{0}, false, true},
 	} {
 		f := site()
 		c := f.command("--gossip-listen", "127.0.0.1:0", "--cluster-key-file", filepath.Join(f.dir, "key"))
@@ -78,7 +77,6 @@ func TestANewMemberDoesWithoutABrokenFileOnlyIfItsClusterMay(t *testing.T) {
 		"the first founder":     {nil, false},
 		"all files apply there": {[]uint8{announced | uint8(datadir.AllMarks)}, false},
 		"files wait there":      {[]uint8{announced}, true},
-		"a peer runs 0.6.0":     {[]uint8{0}, true},
 	} {
 		f := newSiteFolder(t, "[DEFAULT]\n")
 		f.write("ironic.conf.d/a.conf", "[conductor]\nsync_power_state_interval = often")
