@@ -22,7 +22,8 @@ func (c *Conductor) callback(ctx context.Context) error {
 	}
 	cfg := c.cfg.Nova
 	cfg.Logger = cmp.Or(cfg.Logger, c.log)
-	cfg.Backlog = novabacklog.Set{Store: c.store, Version: c.openLog().ClusterVersion}
+	backlog := &novabacklog.Set{Store: c.store}
+	cfg.Backlog, cfg.InBacklog = backlog, backlog.Has
 	caller, err := nova.New(cfg)
 	if err != nil {
 		return err
@@ -95,7 +96,8 @@ func (c *Conductor) novaBacklog() int {
 	if c.nova == nil {
 		return 0
 	}
-	return novabacklog.Set{Store: c.store}.Len()
+	backlog := novabacklog.Set{Store: c.store}
+	return backlog.Len()
 }
 
 // busStats are the figures of NATS's publisher; zero without one.

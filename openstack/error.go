@@ -24,6 +24,7 @@ type Error struct {
 	Call    string // "PUT /ports/ID"
 	Status  int    // of the answer; 0 = there was none
 	Type    string // the service's name for the error, like "MacAddressInUse"; it may be empty
+	Wrapper string // the name of the answer's only member, like "itemNotFound"; it may be empty
 	Message string // the service's text, as one short line
 	Advice  string // the next step; it may be empty
 	Err     error  // why there was no usable answer
@@ -100,8 +101,8 @@ func refusal(service, call string, status int, body []byte) *Error {
 	var plain detail
 	var wrapped map[string]detail
 	if json.Unmarshal(body, &wrapped) == nil && len(wrapped) == 1 {
-		for _, d := range wrapped {
-			plain = d
+		for name, d := range wrapped {
+			e.Wrapper, plain = oneLine(name), d
 		}
 	} else if json.Unmarshal(body, &plain) != nil {
 		plain = detail{}

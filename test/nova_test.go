@@ -73,6 +73,9 @@ func (o *openStack) serve(w http.ResponseWriter, r *http.Request) {
 	defer o.mu.Unlock()
 	if o.status != 0 || r.Header.Get("X-Auth-Token") != "a-token" || r.URL.Path != "/compute/os-server-external-events" {
 		w.WriteHeader(max(o.status, http.StatusUnauthorized))
+		if o.status == http.StatusForbidden { // the others are a proxy's answers
+			fmt.Fprint(w, `{"forbidden": {"code": 403, "message": "the policy"}}`)
+		}
 		return
 	}
 	var in struct {
@@ -292,7 +295,7 @@ func TestNovaIsToldTheNewest(t *testing.T) {
 			t.Errorf("server %d: %v, wanted %s alone", i, got, want[i])
 		}
 	}
-	if _, sizes, _ := o.look(); !slices.Equal(sizes, []int{1, 3}) {
+	if _, sizes, _ := o.look(); !slices.Equal(slices.Sorted(slices.Values(sizes)), []int{1, 3}) {
 		t.Errorf("requests of %v events", sizes)
 	}
 	testwait.Until(t, "10 of 13 to be counted as superseded", func() bool { return s.figure("conductor_nova_superseded_total") == 10 }) // after Nova's answer
@@ -336,6 +339,7 @@ func TestDeadNovaHarmsNothing(t *testing.T) {
 	}
 	for _, outage := range []struct{ begin, end func() }{
 		{func() { o.answer(http.StatusServiceUnavailable) }, func() { o.answer(0) }},
+		{func() { o.answer(http.StatusNotFound) }, func() { o.answer(0) }},
 		{func() { o.hang(true) }, func() { o.hang(false) }},
 	} {
 		before := len(o.tags(0))

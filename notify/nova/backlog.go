@@ -4,6 +4,7 @@
 package nova
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -15,7 +16,7 @@ import (
 
 const (
 	catchUpPause = 2 * time.Second
-	largestBatch = 256
+	atOnce       = 32 // nodes of the backlog
 )
 
 // Backlog is the lasting set of nodes whose power change Nova has missed. It is safe for concurrent use.
@@ -24,19 +25,29 @@ type Backlog interface {
 	Empty() bool
 	// Add stores the UUIDs of nodes.
 	Add(ctx context.Context, nodes []string) error
-	// Take passes up to limit nodes to send, chosen at random and as they are now. If send succeeds, they leave the
-	// set, unless they were added again meanwhile.
+	// Take passes up to limit nodes to send, as they are now. It may divide them among concurrent calls. The nodes of a call
+	// that succeeds leave the set, unless they were added again meanwhile. After an error, the next Take should wait a while.
 	Take(ctx context.Context, limit int, send func([]*node.Node) error) error
 }
 
-// postpone moves the batch into the backlog. After an error, its records stay in the outbox.
-func (c *Caller) postpone(ctx context.Context) error {
-	var nodes []string
-	for _, w := range c.batch {
-		nodes = append(nodes, w.node)
+// waits reports whether a node's updates must go through the backlog.
+func (c *Caller) waits(node string) bool {
+	if c.cfg.InBacklog != nil {
+		return c.cfg.InBacklog(node)
+	}
+	return c.cfg.Backlog != nil && !c.cfg.Backlog.Empty()
+}
+
+// postpone puts the nodes of a batch into the backlog. After an error, its records stay in the outbox.
+func (c *Caller) postpone(ctx context.Context, batch []waiting) error {
+	if len(batch) == 0 {
+		return nil
 	}
 
-	c.batch = c.batch[:0]
+	var nodes []string
+	for _, w := range batch {
+		nodes = append(nodes, w.node)
+	}
 	return c.cfg.Backlog.Add(ctx, nodes)
 }
 
@@ -48,17 +59,20 @@ func (c *Caller) CatchUp(ctx context.Context) error {
 	return nil
 }
 
-// drain empties the backlog, up to the first failure. It begins with a single node, so that an instance for which
-// Nova always fails does not keep the others waiting for good.
+// drain empties the backlog, as far as that is possible now.
 func (c *Caller) drain(ctx context.Context) {
-	send := func(nodes []*node.Node) error { return c.tellStates(ctx, nodes) }
+	if c.cfg.Backlog.Empty() {
+		return
+	}
 
-	for size := 1; !c.cfg.Backlog.Empty(); size = min(2*size, largestBatch) {
-		if err := c.cfg.Backlog.Take(ctx, size, send); err != nil {
+	send := func(nodes []*node.Node) error { return c.tellStates(ctx, nodes) }
+	for !c.cfg.Backlog.Empty() {
+		if err := cmp.Or(c.cfg.Backlog.Take(ctx, atOnce, send), ctx.Err()); err != nil {
 			c.log.Debug("power updates still wait for Nova", "error", err)
 			return
 		}
 	}
+	c.caughtUp()
 }
 
 // tellStates makes one request. It returns an error if another one may succeed.

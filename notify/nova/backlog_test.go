@@ -42,7 +42,7 @@ func TestAfterAnOutageNovaGetsThePresentState(t *testing.T) {
 		{PowerState: node.PowerOff}:                                     nil,
 	} {
 		o := newOpenStack(t)
-		o.answers = slices.Repeat([]func(http.ResponseWriter){status(http.StatusServiceUnavailable, "")}, tries+1)
+		o.answers = slices.Repeat([]func(http.ResponseWriter){status(http.StatusServiceUnavailable, "")}, 2)
 		backlog := &loneBacklog{node: node.Node{InstanceUUID: "s1", PowerState: node.PowerOn}}
 		c := caller(t, o.open())
 		c.cfg.Backlog = backlog
@@ -50,16 +50,26 @@ func TestAfterAnOutageNovaGetsThePresentState(t *testing.T) {
 		say(t, c, "s1 POWER_ON")
 		c.drain(t.Context())
 		say(t, c, "s1 POWER_OFF")
-		require.Equal(t, Stats{Failed: tries + 1}, c.Stats())
+		require.Equal(t, Stats{Failed: 2}, c.Stats())
 
 		backlog.node = *n
 		c.drain(t.Context())
 
 		var got []event
-		for _, call := range o.heard()[tries+1:] {
+		for _, call := range o.heard()[2:] {
 			got = append(got, call.events...)
 		}
 		assert.Equal(t, want, got)
 		assert.True(t, backlog.Empty())
 	}
+}
+
+func TestAnUpdatePassesTheBacklogOfOthers(t *testing.T) {
+	o := newOpenStack(t)
+	c := caller(t, o.open())
+	c.cfg.Backlog = &loneBacklog{waits: true}
+	c.cfg.InBacklog = func(node string) bool { return node != "n1" }
+
+	say(t, c, "s1 POWER_ON")
+	assert.Equal(t, Stats{Sent: 1}, c.Stats())
 }

@@ -20,7 +20,7 @@ import (
 	"ferrite/openstack"
 )
 
-const tries = 3 // of a request (N3)
+const tries = 3 // of a request, without a Backlog
 
 // Caller is the Bus that leads to Nova. Publish collects, Confirm sends.
 type Caller struct {
@@ -31,7 +31,7 @@ type Caller struct {
 	mu    sync.Mutex // guards stats
 	stats Stats
 
-	awaySince atomic.Pointer[time.Time] // nil = Nova answers
+	awaySince atomic.Pointer[time.Time] // nil = no update waits after a failure
 }
 
 var _ notify.Bus = (*Caller)(nil)
@@ -90,38 +90,55 @@ func (c *Caller) Publish(_ context.Context, p notify.Packet) (taken bool, err er
 	return false, nil
 }
 
-// Confirm sends the batch to Nova, and puts it into the backlog after three attempts. It fails only when ctx ends or
-// the backlog does: then nothing counts as sent.
+// Confirm sends the batch to Nova, and puts it into the backlog if that fails. It fails only when ctx ends or the backlog does:
+// then nothing counts as sent.
 func (c *Caller) Confirm(ctx context.Context) error {
-	batch := newest(c.batch)
-	if len(batch) == 0 {
-		return nil
+	var direct, behind []waiting
+	for _, w := range c.batch {
+		if c.waits(w.node) { // two requests for one instance could overtake each other
+			behind = append(behind, w)
+		} else {
+			direct = append(direct, w)
+		}
 	}
-	if c.cfg.Backlog != nil && !c.cfg.Backlog.Empty() { // two requests at once could overtake each other
-		return c.postpone(ctx)
+	c.batch = c.batch[:0]
+
+	if err := c.postpone(ctx, behind); err != nil || len(direct) == 0 {
+		return err
 	}
 
+	batch := newest(direct)
+	switch err := c.deliver(ctx, batch); {
+	case err == nil:
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case c.cfg.Backlog != nil:
+		return c.postpone(ctx, batch)
+	default:
+		c.lost(batch, err)
+	}
+
+	c.count(func(s *Stats) { s.Superseded += uint64(len(direct) - len(batch)) })
+	return nil
+}
+
+// deliver repeats a failed request only if there is no backlog, because later updates wait meanwhile.
+func (c *Caller) deliver(ctx context.Context, batch []waiting) error {
 	err := c.try(ctx, batch)
+	if c.cfg.Backlog != nil {
+		return err
+	}
+
 	for try := 2; err != nil && try <= tries; try++ {
 		if !ctxtime.Sleep(ctx, c.cfg.Pause(try)) {
 			return ctx.Err()
 		}
 		err = c.try(ctx, batch)
 	}
-
-	switch {
-	case err == nil:
-	case ctx.Err() != nil:
-		return ctx.Err()
-	case c.cfg.Backlog != nil:
-		return c.postpone(ctx)
-	default:
-		c.lost(batch, err)
+	if err == nil {
+		c.caughtUp()
 	}
-
-	c.count(func(s *Stats) { s.Superseded += uint64(len(c.batch) - len(batch)) })
-	c.batch = c.batch[:0]
-	return nil
+	return err
 }
 
 // try makes one request, and counts its outcome. It returns nil once Nova has taken the batch or refused it for good.
@@ -136,7 +153,7 @@ func (c *Caller) try(ctx context.Context, batch []waiting) error {
 	}
 
 	c.count(func(s *Stats) { s.Failed++ })
-	if !c.worthAnotherTry(err) {
+	if refusedByNova(err) {
 		c.lost(batch, err)
 		return nil
 	}
@@ -145,6 +162,13 @@ func (c *Caller) try(ctx context.Context, batch []waiting) error {
 		c.log.Warn("power updates wait until Nova answers", "error", err)
 	}
 	return err
+}
+
+// caughtUp ends an outage. One answer does not, because Nova may fail only for the instances of one cell.
+func (c *Caller) caughtUp() {
+	if since := c.awaySince.Swap(nil); since != nil {
+		c.log.Info("Nova answers again", "after", time.Since(*since).Round(time.Millisecond))
+	}
 }
 
 // Reset drops the batch; the publisher will resend it.
@@ -177,9 +201,6 @@ type verdict struct {
 
 // heard counts Nova's response. An event that it does not mention counts as accepted.
 func (c *Caller) heard(batch []waiting, told []verdict) {
-	if since := c.awaySince.Swap(nil); since != nil {
-		c.log.Info("Nova answers again", "after", time.Since(*since).Round(time.Millisecond))
-	}
 	code := make(map[string]verdict, len(told))
 	for _, v := range told {
 		code[v.Server] = v

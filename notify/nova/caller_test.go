@@ -217,8 +217,6 @@ func TestFailures(t *testing.T) { // N3: three tries; spec power.md section 9, F
 		{"too many requests", []func(http.ResponseWriter){status(http.StatusTooManyRequests, "")}, 2, Stats{Sent: 1, Failed: 1}},
 		{"no JSON", []func(http.ResponseWriter){broken, broken, broken}, 3, Stats{Failed: 3, Dropped: 1}},
 		{"bad request", []func(http.ResponseWriter){status(http.StatusBadRequest, `{"badRequest": {}}`)}, 1, Stats{Failed: 1, Dropped: 1}},
-		{"no such instance", []func(http.ResponseWriter){status(http.StatusNotFound, "No instances found for any event")}, 1, Stats{Failed: 1, Dropped: 1}},
-		{"elsewhere", []func(http.ResponseWriter){status(http.StatusFound, "")}, 1, Stats{Failed: 1, Dropped: 1}},
 		{"this event refused", []func(http.ResponseWriter){status(http.StatusMultiStatus, `{"events": [{"server_uuid": "s1", "code": 422, "status": "failed"}]}`)}, 1, Stats{Dropped: 1}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -235,6 +233,38 @@ func TestFailures(t *testing.T) { // N3: three tries; spec power.md section 9, F
 				t.Errorf("afterwards: %+v", st)
 			}
 		})
+	}
+}
+
+func TestOnlyNovasOwnAnswerDropsAnUpdate(t *testing.T) { // N3
+	for _, c := range []struct {
+		status  int
+		body    string
+		dropped bool
+	}{
+		{403, `{"forbidden": {"code": 403, "message": "the policy"}}`, true},
+		{404, `{"itemNotFound": {"code": 404, "message": "no instance"}}`, true},
+		{406, `{"computeFault": {"code": 406, "message": "the microversion"}}`, true},
+		{429, `{"overLimit": {"code": 429, "message": "later"}}`, false},
+		{500, `{"computeFault": {"code": 500, "message": "a cell is down"}}`, false},
+		{401, `{"error": {"code": 401, "title": "Unauthorized", "message": "keystonemiddleware"}}`, false},
+		{404, "404 page not found", false},
+		{404, `{"message": "no route"}`, false},
+		{404, `{"error": {"code": 404, "message": "no route"}}`, false},
+		{403, "<html>a firewall</html>", false},
+		{302, "", false},
+		{200, `{"status": "a default backend"}`, false},
+	} {
+		o := newOpenStack(t)
+		o.answers = []func(http.ResponseWriter){status(c.status, c.body)}
+		n := caller(t, o.open())
+		say(t, n, "s1 POWER_ON")
+
+		want := Stats{Failed: 1, Sent: 1}
+		if c.dropped {
+			want = Stats{Failed: 1, Dropped: 1}
+		}
+		assert.Equal(t, want, n.Stats(), "%d %s", c.status, c.body)
 	}
 }
 
@@ -298,7 +328,7 @@ func TestNovaIsFoundWhereverTheCataloguePoints(t *testing.T) {
 		if all := o.heard(); len(all) > 0 {
 			got = strings.TrimSuffix(all[0].path, "/os-server-external-events")
 		}
-		if got != c.want || (c.want == "") != (st == Stats{Failed: 1, Dropped: 1}) {
+		if got != c.want || (c.want == "") != (st == Stats{Failed: tries, Dropped: 1}) {
 			t.Errorf("%+v: went to %q, %+v", c, got, st)
 		}
 	}
@@ -335,12 +365,13 @@ func TestKeystoneFails(t *testing.T) {
 		want   Stats
 	}{
 		{"twice 503", []func(http.ResponseWriter){status(503, ""), status(503, "")}, Stats{Sent: 1, Failed: 2}},
-		{"wrong password", []func(http.ResponseWriter){status(401, "The request you have made requires authentication.")}, Stats{Failed: 1, Dropped: 1}},
+		{"wrong password", []func(http.ResponseWriter){status(401, "The request you have made requires authentication.")}, Stats{Sent: 1, Failed: 1}},
+		{"a proxy's page", []func(http.ResponseWriter){status(404, "no route")}, Stats{Sent: 1, Failed: 1}},
 		{"no token", []func(http.ResponseWriter){status(201, "{}"), status(201, "no JSON")}, Stats{Sent: 1, Failed: 2}},
 		{"no Nova", []func(http.ResponseWriter){func(w http.ResponseWriter) {
 			w.Header().Set("X-Subject-Token", "x")
 			status(201, `{"token": {"expires_at": "2100-01-01T00:00:00Z"}}`)(w)
-		}}, Stats{Failed: 1, Dropped: 1}},
+		}}, Stats{Sent: 1, Failed: 1}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := newOpenStack(t)

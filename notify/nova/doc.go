@@ -27,7 +27,7 @@
 //
 // # Failure
 //
-// Nothing here can fail or slow down an operation. A request is tried three times. Then its nodes enter the Backlog,
-// from which CatchUp sends their present states when Nova is back. An event that Nova refuses (an unknown instance)
+// Nothing here can fail or slow down an operation. The nodes of a failed request enter the Backlog, from which CatchUp
+// sends their present states. Updates of other nodes pass them. Only an event that Nova itself refuses (an unknown instance)
 // is logged, counted and dropped. After a crash a change may be reported twice, which is harmless.
 package nova

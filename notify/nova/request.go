@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"ferrite/openstack"
 )
@@ -35,13 +36,19 @@ func (c *Caller) tell(ctx context.Context, batch []waiting) ([]verdict, error) {
 			"X-Idempotency-Key":            nil, // it is not sent, and lets net/http retry on a kept connection that the server has just closed
 		},
 	}, &answer)
+	if err == nil && answer.Events == nil { // Nova repeats each event
+		err = openstack.ErrGarbled
+	}
 	return answer.Events, err
 }
 
-// worthAnotherTry reports whether a failed request may succeed later. A 401 means that our token was revoked early.
-func (c *Caller) worthAnotherTry(err error) bool {
-	revoked := openstack.Status(err) == http.StatusUnauthorized && c.cfg.Auth != openstack.None
-	return revoked || openstack.Temporary(err) || errors.Is(err, openstack.ErrGarbled)
+// faults are the names under which Nova's API wraps a refusal. A proxy's page has none, and keystonemiddleware's 401 is an "error".
+var faults = []string{"badRequest", "forbidden", "itemNotFound", "badMethod", "conflictingRequest", "overLimit", "badMediaType", "computeFault"}
+
+// refusedByNova reports whether Nova itself has refused a request for good. Any other failure says nothing about the updates.
+func refusedByNova(err error) bool {
+	e, ok := errors.AsType[*openstack.Error](err)
+	return ok && slices.Contains(faults, e.Wrapper) && !openstack.Temporary(err)
 }
 
 // requestID is the global request id: of the request that caused the only event, or one made from the first.

@@ -51,7 +51,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'power updates for Nova were dropped by {{ $labels.instance }}'
-          description: 'Look at nova.* settings, Keystone and Nova; Nova''s own periodic task will notice the power later.'
+          description: 'Nova has refused them, and the log has its reason; Nova''s own periodic task will notice the power later.'
       - alert: FerriteNovaBacklog
         expr: 'max by (job) (conductor_nova_backlog) > 0'
         for: 5m

@@ -206,7 +206,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
               summary: 'power updates for Nova were dropped by c1'
-              description: 'Look at nova.* settings, Keystone and Nova; Nova''s own periodic task will notice the power later.'
+              description: 'Nova has refused them, and the log has its reason; Nova''s own periodic task will notice the power later.'
       - {eval_time: 30m, alertname: FerriteBMCsGivenUp, exp_alerts: []}
       - eval_time: 37m
         alertname: FerriteBMCsGivenUp

@@ -5,13 +5,14 @@
 //
 // # Usage
 //
-//	caller, err := nova.New(nova.Config{Account: account, Backlog: novabacklog.Set{Store: store, Version: version}})
+//	set := &novabacklog.Set{Store: store}
+//	caller, err := nova.New(nova.Config{Account: account, Backlog: set, InBacklog: set.Has})
 //
 // A node has at most one record. Unlike the outbox, the set therefore needs no limit of age or size.
 //
 // # Concurrency
 //
-// A Set keeps no state of its own, so the next leader continues where the last one has stopped.
+// Only one Take may run at a time. A Set remembers only which nodes have failed, so the next leader continues by trying them all.
 //
 // # Failure
 //

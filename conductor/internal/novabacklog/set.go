@@ -5,12 +5,10 @@ package novabacklog
 
 import (
 	"context"
-	"errors"
-	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 
-	"ferrite/internal/clusterversion"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -19,15 +17,16 @@ const prefix = persistence.NovaBacklogPrefix
 
 // Set implements nova.Backlog.
 type Set struct {
-	Store   persistence.Store
-	Version func() clusterversion.Version
+	Store persistence.Store
+
+	turns turns // owned by Take
 }
 
 func key(uuid string) persistence.Key {
 	return persistence.Key{Kind: persistence.KindSetting, ID: prefix + uuid}
 }
 
-func (s Set) records() (all []persistence.Record) {
+func (s *Set) records() (all []persistence.Record) {
 	s.Store.Scan(persistence.KindSetting, prefix, func(r persistence.Record) bool {
 		all = append(all, r)
 		return true
@@ -36,10 +35,16 @@ func (s Set) records() (all []persistence.Record) {
 }
 
 // Len counts the nodes that wait.
-func (s Set) Len() int { return len(s.records()) }
+func (s *Set) Len() int { return len(s.records()) }
+
+// Has reports whether a node waits.
+func (s *Set) Has(uuid string) bool {
+	_, waits := s.Store.Get(key(uuid))
+	return waits
+}
 
 // Empty reports whether no node waits.
-func (s Set) Empty() bool {
+func (s *Set) Empty() bool {
 	empty := true
 	s.Store.Scan(persistence.KindSetting, prefix, func(persistence.Record) bool {
 		empty = false
@@ -49,11 +54,7 @@ func (s Set) Empty() bool {
 }
 
 // Add stores nodes. One that already waits gets a new revision.
-func (s Set) Add(ctx context.Context, nodes []string) error {
-	if !s.Version().Has(clusterversion.NovaBacklog) {
-		return errors.New("until the cluster version rises, power updates wait only as long as the outbox keeps them")
-	}
-
+func (s *Set) Add(ctx context.Context, nodes []string) error {
 	tx := persistence.Tx{If: []persistence.Cond{{Key: key("")}}} // an entry needs a condition, and this one holds
 	for _, uuid := range slices.Compact(slices.Sorted(slices.Values(nodes))) {
 		tx.Put = append(tx.Put, persistence.Put{Key: key(uuid), Value: []byte("{}")})
@@ -63,24 +64,31 @@ func (s Set) Add(ctx context.Context, nodes []string) error {
 	return err
 }
 
-// Take sends some of the nodes, and removes them.
-func (s Set) Take(ctx context.Context, limit int, send func([]*node.Node) error) error {
-	all := s.records()
-	rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	taken := all[:min(limit, len(all))]
+// Take sends the nodes whose turn it is, and removes those that were sent. Each goes by itself, because Nova fails a whole request
+// for one instance whose cell is down. Take fails if none was sent and no untried one is left.
+func (s *Set) Take(ctx context.Context, limit int, send func([]*node.Node) error) error {
+	taken, untriedLeft := s.turns.next(s.records(), limit)
 
-	var nodes []*node.Node
-	for _, r := range taken {
+	errs := make([]error, len(taken))
+	var sending sync.WaitGroup
+	for i, r := range taken {
 		if n, exists := s.Store.Node(strings.TrimPrefix(r.ID, prefix)); exists {
-			nodes = append(nodes, n)
+			sending.Go(func() { errs[i] = send([]*node.Node{n}) })
 		}
 	}
-	if err := send(nodes); err != nil {
-		return err
-	}
+	sending.Wait()
 
+	sent := s.turns.note(taken, errs)
+	if len(sent) == 0 && len(errs) > 0 && !untriedLeft {
+		return errs[0]
+	}
+	return s.remove(ctx, sent)
+}
+
+// remove deletes the records that have not been written again.
+func (s *Set) remove(ctx context.Context, sent []persistence.Record) error {
 	var tx persistence.Tx
-	for _, r := range taken {
+	for _, r := range sent {
 		if now, _ := s.Store.Get(r.Key); now.Rev == r.Rev {
 			tx.If = append(tx.If, persistence.Cond{Key: r.Key, Rev: r.Rev})
 			tx.Del = append(tx.Del, r.Key)
