@@ -49,6 +49,7 @@ var metrics = []metric{
 	{"conductor_commit_conflicts_total", "Transactions refused because a record had changed.", func(f figures) float64 { return float64(f.store.Conflicts) }},
 	{"conductor_notify_published_total", "Notifications of this conductor that NATS confirmed.", func(f figures) float64 { return float64(f.base.Published) }},
 	{"conductor_notify_refused_total", "Notifications that NATS will never take (too big); they are logged and skipped.", func(f figures) float64 { return float64(f.bus.Refused) }},
+	{"conductor_notify_skipped_total", "Events of Ferrite's own that NATS is not set up to take.", func(f figures) float64 { return float64(f.bus.Skipped) }},
 	{"conductor_notify_retries_total", "Further attempts to publish a batch of notifications.", func(f figures) float64 { return float64(f.bus.Retries) }},
 	{"conductor_nova_sent_total", "Power updates that Nova has taken.", func(f figures) float64 { return float64(f.nova.Sent) }},
 	{"conductor_nova_superseded_total", "Power updates not sent because a newer one of the same server was.", func(f figures) float64 { return float64(f.nova.Superseded) }},

@@ -44,5 +44,5 @@
 // Nothing here can fail or slow down an operation: a notice that cannot be encoded is an error to be logged, and a NATS that is
 // dead or slow holds up the publisher alone, which retries forever with back-off. Events wait in the log. After a crash or a change
 // of leader some come twice, with the same message_id; none is skipped, except one that the server refuses permanently (too big),
-// which is logged and counted.
+// which is logged and counted, and an event of our own that the site's bus is not set up to take (unwanted.go).
 package notify

@@ -6,6 +6,7 @@ package notify
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"ferrite/node"
@@ -53,6 +54,9 @@ type Bus interface {
 
 // ErrRefused marks a packet that no retry can deliver: it is too big, or its subject is invalid.
 var ErrRefused = errors.New("refused for good")
+
+// ErrUnwanted is the ErrRefused of an event of our own (Own) that the site's bus is not set up to take.
+var ErrUnwanted = fmt.Errorf("%w, as an event that Ironic does not have", ErrRefused)
 
 // Clock is the time for pauses and for the cursor. Tests bring their own.
 type Clock interface {

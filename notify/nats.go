@@ -56,6 +56,9 @@ type natsBus struct {
 	unbar func() bool
 	js    *streams    // nil = core NATS
 	head  nats.Header // reused for each message
+
+	allowed map[string]bool // the subjects of our own events that conn has carried
+	excused error           // conn's last error, if it concerns only an event of our own
 }
 
 var _ Bus = (*natsBus)(nil)
@@ -136,9 +139,14 @@ func (b *natsBus) Publish(ctx context.Context, p Packet) (taken bool, err error)
 		b.head[headerNode] = []string{p.Node}
 	}
 	m := &nats.Msg{Subject: p.Subject, Header: b.head, Data: p.Body}
-	if b.js != nil {
+	switch topic, own := ownTopic(p.Subject); {
+	case b.js != nil && own:
+		err = b.js.storeOwn(ctx, m, topic)
+	case b.js != nil:
 		err = b.js.publish(ctx, m)
-	} else {
+	case own && !b.allowed[p.Subject]:
+		err = b.publishOwn(ctx, m)
+	default:
 		err = b.conn.PublishMsg(m)
 	}
 	if hopeless(err) {
@@ -168,7 +176,10 @@ func (b *natsBus) Confirm(ctx context.Context) error {
 	if err := b.conn.FlushWithContext(ctx); err != nil {
 		return err
 	}
-	return b.conn.LastError()
+	if err := b.conn.LastError(); !errors.Is(err, b.excused) {
+		return err
+	}
+	return nil
 }
 
 // Reset closes the connection.
@@ -198,6 +209,7 @@ func (b *natsBus) dial(ctx context.Context) error {
 		return err
 	}
 	b.conn, b.line, b.unbar = conn, d.conn, d.stop
+	b.allowed, b.excused = map[string]bool{}, nil
 	if b.link.JetStream {
 		if b.js, err = newStreams(conn, spaceOf(b.link.Cluster)); err != nil {
 			return err

@@ -69,11 +69,14 @@ type Publisher struct {
 	reading outage
 	sending outage
 	saving  outage
+
+	warned map[string]bool // the subjects of unwanted events that the log has named
 }
 
 // New returns a publisher; Run starts it.
 func New(cfg Config) *Publisher {
 	p := &Publisher{feed: cfg.Feed, bus: cfg.Bus, clock: cfg.Clock, log: cfg.Logger, space: spaceOf(cfg.Cluster), takes: cfg.Takes}
+	p.warned = map[string]bool{}
 	if p.clock == nil {
 		p.clock = systemClock{}
 	}
@@ -160,21 +163,33 @@ func (p *Publisher) deliver(ctx context.Context, batch []Outgoing) {
 	}
 	if len(batch) == 0 { // the remaining events belong to other consumers
 		p.done = end
-		p.stats.confirmed(0, 0, end)
+		p.stats.confirmed(0, 0, 0, end)
 	}
 }
 
 // settle advances past events that were accepted or permanently refused.
 func (p *Publisher) settle(events []Outgoing, refused map[int]error) {
-	n := 0
+	dropped, skipped := 0, 0
 	for i, o := range events {
-		if why := refused[i]; why != nil {
-			n++
+		switch why := refused[i]; {
+		case errors.Is(why, ErrUnwanted):
+			skipped++
+			p.warnOnce(o.Subject, why)
+		case why != nil:
+			dropped++
 			p.log.Error("notification dropped: it will never be taken", "rev", Place(o.Rev, o.Index), "subject", o.Subject, "node", o.Node, "bytes", len(o.Body), "error", why)
 		}
 	}
 	p.done = placeOf(events[len(events)-1])
-	p.stats.confirmed(len(events)-n, n, p.done)
+	p.stats.confirmed(len(events)-dropped-skipped, dropped, skipped, p.done)
+}
+
+// warnOnce names a subject only once, because the site may well mean to leave it out.
+func (p *Publisher) warnOnce(subject string, why error) {
+	if !p.warned[subject] {
+		p.warned[subject] = true
+		p.log.Warn("events of Ferrite's own are skipped while NATS does not take their subject", "subject", subject, "error", why)
+	}
 }
 
 // mine filters out the events of other consumers.

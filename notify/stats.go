@@ -14,6 +14,7 @@ import (
 type Stats struct {
 	Published uint64 // events that NATS confirmed
 	Refused   uint64 // events that NATS will never take; they are logged and skipped
+	Skipped   uint64 // events of our own that the site's bus is not set up to take; they do not count as Refused
 	Retries   uint64 // further attempts at a batch
 	Failures  uint64 // failures of any kind: reading, publishing, saving the cursor
 	Lag       int    // events read from the log and not yet confirmed; the outbox may hold more
@@ -59,10 +60,11 @@ func (c *counters) lag(n int, now time.Time) { c.change(func(s *Stats) { s.Lag, 
 func (c *counters) retry()                   { c.change(func(s *Stats) { s.Retries++ }) }
 func (c *counters) up()                      { c.change(func(s *Stats) { s.Up, s.Stuck = true, false }) }
 
-func (c *counters) confirmed(published, refused int, at place) {
+func (c *counters) confirmed(published, refused, skipped int, at place) {
 	c.change(func(s *Stats) {
 		s.Published += uint64(published)
 		s.Refused += uint64(refused)
+		s.Skipped += uint64(skipped)
 		s.Lag, s.Waits, s.Rev, s.Index = 0, time.Time{}, at.rev, at.index
 	})
 }

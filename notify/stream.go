@@ -63,11 +63,24 @@ func (s *streams) publish(ctx context.Context, m *nats.Msg) error {
 	if logged && !h.last.before(place{rev, index}) {
 		return nil
 	}
-	if _, err := s.js.PublishMsg(ctx, m); err != nil {
+	if err := s.store(ctx, m); err != nil {
 		return fmt.Errorf("stream %s: %w", h.stream, err)
 	}
 	s.heard = time.Now()
 	return nil
+}
+
+// store waits for the acknowledgement of a message. A forbidden one gets no answer, only an error of the connection.
+func (s *streams) store(ctx context.Context, m *nats.Msg) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	s.js.Conn().SetErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { cancel(err) })
+
+	_, err := s.js.PublishMsg(ctx, m)
+	if err != nil && ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return err
 }
 
 // find looks up a subject's stream and, for logged events, the position of our last one there.

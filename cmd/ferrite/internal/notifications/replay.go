@@ -141,7 +141,12 @@ func (r *replay) again(c *cobra.Command, base *cmdutil.Access) error {
 	defer bus.Reset()
 	ctx, sent, first, last := c.Context(), 0, "", ""
 	level, err := r.each(ctx, base, func(k keptNotification) error {
-		if _, err := bus.Publish(ctx, notify.Packet{Subject: k.Subject, ID: k.ID, Place: k.Rev, Node: k.Node, Body: k.Body}); err != nil {
+		_, err := bus.Publish(ctx, notify.Packet{Subject: k.Subject, ID: k.ID, Place: k.Rev, Node: k.Node, Body: k.Body})
+		if errors.Is(err, notify.ErrUnwanted) {
+			fmt.Fprintf(c.ErrOrStderr(), "skipped %s: %v\n", k.Rev, err)
+			return nil
+		}
+		if err != nil {
 			return fmt.Errorf("publishing %s at %s: %w", k.Rev, cmdutil.WithoutPassword(r.nats), err)
 		}
 		sent++
