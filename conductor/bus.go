@@ -5,6 +5,8 @@ package conductor
 
 import (
 	"net"
+	"strings"
+	"time"
 
 	"ferrite/cluster"
 	"ferrite/conductor/clusterkey"
@@ -34,6 +36,19 @@ func (c *Conductor) natsConfig() (embedded.Config, error) {
 		cfg.Cluster = net.JoinHostPort(host, "0")
 	}
 	return cfg, nil
+}
+
+// reconnectTime is enough for a NATS client with default settings, which tries every two seconds, to reconnect and subscribe.
+const reconnectTime = 3 * time.Second
+
+// waitForListeners returns how long the publisher waits after the start. The embedded server keeps nothing for the listeners that
+// its restart has disconnected (N2).
+func (c *Conductor) waitForListeners() time.Duration {
+	sameAddress := c.cfg.NATSURL == "" && !strings.HasSuffix(c.cfg.NATSListen, ":0")
+	if c.copied && sameAddress {
+		return reconnectTime
+	}
+	return 0
 }
 
 // joinBus announces this conductor's NATS route address.

@@ -19,6 +19,7 @@ import (
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/internal/doubt"
 	"ferrite/deploy/webhook"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
@@ -232,7 +233,10 @@ func (c *Conductor) messaging(ctx context.Context) error {
 		return err
 	}
 	c.publisher = notify.New(notify.Config{Feed: feed{c.store, natsCursor}, Bus: bus, Logger: c.log, Cluster: c.identity})
-	c.spawn("publisher", c.leading(c.publisher.Run))
+	c.spawn("publisher", func(ctx context.Context) error {
+		ctxtime.Sleep(ctx, c.waitForListeners())
+		return c.leading(c.publisher.Run)(ctx)
+	})
 	return nil
 }
 
