@@ -35,7 +35,7 @@ type consoleState struct {
 
 	awaited *restoreTurn // nil = the line waits for no turn
 	endTurn func()       // ends the turn that it took last; nil = it has taken none
-	gaveWay bool         // the last attempt ended for a request, so the next one continues its restore
+	gaveWay bool         // the last attempt ended for a request, so another one follows
 
 	// These are shared with the goroutine of beforeRestore.
 	preparing   atomic.Bool // that goroutine runs

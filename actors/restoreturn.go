@@ -83,7 +83,7 @@ func (a *nodeActor) takeTurn(c actor.Context, turn *restoreTurn) {
 
 	a.console.endTurn = turn.end
 	owed := a.console.restoreOwed.Swap(false) // otherwise the message may be dropped: the line is then due again
-	a.handle(c, &outcome{msg: node.RestoreLine{Continues: a.console.gaveWay}, sample: !owed})
+	a.handle(c, &outcome{msg: node.RestoreLine{}, sample: !owed})
 }
 
 // noteRestore ends the turn if an outcome is that of an attempt to restore the line.

@@ -79,7 +79,10 @@ func (w *world) restoreEvents(id string) []string {
 	return slices.DeleteFunc(w.events(id), func(e string) bool { return !strings.Contains(e, "console_restore") })
 }
 
-var restorePair = []string{"node.console_restore.start", "node.console_restore.end"}
+var (
+	restorePair = []string{"node.console_restore.start", "node.console_restore.end"}
+	givenUpPair = []string{"node.console_restore.start", "node.console_restore.error"}
+)
 
 func TestLinesAreRestoredInTurns(t *testing.T) { // N4
 	slow.Costly(t)
@@ -104,7 +107,7 @@ func TestLinesAreRestoredInTurns(t *testing.T) { // N4
 	}
 }
 
-func TestARestoreGivesWayAndIsAnnouncedOnce(t *testing.T) { // N4
+func TestARestoreGivesWayAndBeginsAgain(t *testing.T) { // N4
 	bubble.Test(t, func(t *testing.T) {
 		w, ids := takeOverLines(t, 1, 20*time.Second)
 		id := ids[0]
@@ -119,13 +122,41 @@ func TestARestoreGivesWayAndIsAnnouncedOnce(t *testing.T) { // N4
 		}
 
 		time.Sleep(time.Minute)
-		assert.Equal(t, restorePair, w.restoreEvents(id))
+		want := slices.Concat(slices.Repeat(givenUpPair, 3), restorePair) // for the dry run too
+		assert.Equal(t, want, w.restoreEvents(id))
 
 		w.f.cfg.Lines.Release(id)
 		w.f.WakeLine(id)
 		time.Sleep(time.Minute)
-		assert.Equal(t, slices.Repeat(restorePair, 2), w.restoreEvents(id), "the next outage has its own pair")
+		assert.Equal(t, slices.Concat(want, restorePair), w.restoreEvents(id), "the next outage has its own pair")
 	})
+}
+
+func TestARestoreThatIsCutShortGetsItsError(t *testing.T) { // N4
+	for name, c := range map[string]struct {
+		interrupt func(w *world, id string)
+		want      []string
+	}{
+		"disabled": {func(w *world, id string) { w.must(id, node.SetConsole{}) }, givenUpPair},
+		"moved": {func(w *world, id string) {
+			command := w.hang(id, node.SetPower{Target: node.PowerOn})
+			w.end()
+			close(command)
+			w.start(node.Owner{Name: "c3", Incarnation: 9}, func(cfg *Config) {
+				cfg.Drivers = w.f.cfg.Drivers
+				cfg.Lines = &slowLines{}
+			})
+		}, slices.Concat(givenUpPair, restorePair)},
+	} {
+		bubble.Test(t, func(t *testing.T) {
+			w, ids := takeOverLines(t, 1, 20*time.Second)
+			w.wait(ids[0], "an attempt", (*node.Node).RestoresConsole)
+			c.interrupt(w, ids[0])
+
+			time.Sleep(2 * time.Minute)
+			assert.Equal(t, c.want, w.restoreEvents(ids[0]), name)
+		})
+	}
 }
 
 func TestALineThatGaveWayWaitsForThePowerAction(t *testing.T) { // N4
@@ -137,7 +168,7 @@ func TestALineThatGaveWayWaitsForThePowerAction(t *testing.T) { // N4
 
 		close(command)
 		time.Sleep(time.Minute)
-		assert.Equal(t, restorePair, w.restoreEvents(ids[0]))
+		assert.Equal(t, slices.Concat(givenUpPair, restorePair), w.restoreEvents(ids[0]))
 	})
 }
 

@@ -20,7 +20,7 @@ func (d Drivers) ConsoleLost(n *Node, self Owner) bool {
 
 // RestoreLine says that a wanted console, or its serial line, is not open on this conductor (N4). Only the node's actor sends it.
 type RestoreLine struct {
-	Continues bool // the last attempt gave way to a request, so the restore is announced already
+	Continues bool // it has no effect
 }
 
 // MsgName names the message.

@@ -71,7 +71,7 @@ func (s *step) dispatch() (node.Decision, error) {
 	case node.RepeatCleanUp:
 		return s.onRepeatCleanUp()
 	case node.RestoreLine:
-		return s.onRestoreLine(m)
+		return s.onRestoreLine()
 	case node.RunChildStep:
 		return s.onRunChildStep(m)
 	case node.SetBootDevice:

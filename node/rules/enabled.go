@@ -79,5 +79,6 @@ func opens(from node.State, event string) string {
 // forsaken ends an operation whose owner is gone and that no conductor may resume.
 func (s *step) forsaken(why error) (node.Decision, error) {
 	i := s.n.Intent
+	s.endRestoreNotice(why.Error())
 	return s.endedBy("takeover", fmt.Sprintf("operation %q (phase %q) of conductor %s is not continued, and its progress is unknown: %s", i.Verb, i.Phase, i.Owner.Name, why))
 }

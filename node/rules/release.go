@@ -47,6 +47,7 @@ func (s *step) onRelease(m node.Release) (node.Decision, error) {
 	}
 	s.history("conductor", fmt.Sprintf("operation %q (phase %q) is taken from conductor %s by force by %s; it ends when no command of it can be on its way",
 		i.Released.Verb, i.Released.Phase, from.Name, by(s.env.Meta.By)), false)
+	s.endRestoreNotice("it was released by force")
 	c := *i // keep the operation's details, which its end reports
 	c.Verb, c.Phase, c.Renewed = node.VerbRelease, "", 0
 	s.begin(c)

@@ -89,6 +89,7 @@ func (s *step) dropOperation(how, what string) {
 	console, target := n.Intent != nil && n.Intent.Verb == node.VerbConsole, n.TargetPowerState
 	n.Intent, n.TargetPowerState = nil, ""
 	if console { // a console that is wanted comes back, as after a restart (N4)
+		s.endRestoreNotice("the node was " + how)
 		return
 	}
 	earlier, note := n.LastError, n.ErrorNote
