@@ -28,6 +28,7 @@ const DefaultVersion = "1.89"
 const (
 	headerExtensions = "Ferrite-Extensions"
 	headerBatch      = "Ferrite-Batch"
+	headerSelected   = "Ferrite-Selected-By"
 	headerStale      = "Ferrite-Stale"
 	headerUnchanged  = "Ferrite-Unchanged"
 	headerUnknown    = "Ferrite-Outcome-Unknown"
@@ -60,6 +61,7 @@ type Client struct {
 	fallback []string
 	ifMatch  string
 	batch    bool
+	selected string
 
 	support *atomic.Pointer[keySupport] // shared with the clients that are derived from it
 	ownKey  string                      // of IdempotencyKey
@@ -164,6 +166,14 @@ func (c *Client) InBatch() *Client {
 	return &many
 }
 
+// SelectedBy returns a client whose requests say by which field terms of a selector their nodes were found. With a term like
+// maintenance_reason=DIMM, ending a maintenance ends only that reason. Ironic and a service before 0.8.0 end all.
+func (c *Client) SelectedBy(terms string) *Client {
+	selecting := *c
+	selecting.selected = terms
+	return &selecting
+}
+
 // call sends one request, with in as its JSON body (nil = none), and decodes the answer into out (nil = not wanted).
 // path is the escaped path from the root, with its query.
 func (c *Client) call(ctx context.Context, method, path string, in, out any) error {
@@ -235,6 +245,9 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	}
 	if c.batch {
 		q.Header.Set(headerBatch, "1")
+	}
+	if c.selected != "" {
+		q.Header.Set(headerSelected, url.PathEscape(c.selected))
 	}
 	if c.ifMatch != "" && method != http.MethodGet {
 		q.Header.Set("If-Match", c.ifMatch)

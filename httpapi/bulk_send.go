@@ -29,7 +29,8 @@ type jobCall struct {
 	dryRun bool
 	told   []any // for its audit line
 
-	returnsFree bool // see JobSpec.ReturnsFreeNodes
+	returnsFree bool   // see JobSpec.ReturnsFreeNodes
+	fieldTerms  string // of its selector
 }
 
 // decorate returns the context and the metadata for the command of a request. c is nil for a client's request.
@@ -148,6 +149,7 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body st
 		id: job.RequestID, global: job.RequestID, user: job.User, userID: caller.UserID, via: caller.Via, who: s.creatorOf(job),
 		job: &jobCall{ctx: ctx, ticket: ticket, dryRun: job.Spec.DryRun, returnsFree: job.Spec.ReturnsFreeNodes()},
 	}
+	r.job.fieldTerms = job.Spec.FieldTerms()
 	var path string
 	r.route, path = s.jobRoute(job.Spec, nodeUUID)
 	defer func() {

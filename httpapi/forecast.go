@@ -129,7 +129,7 @@ func (f forecast) of(n *node.Node) (loss.Loss, error) {
 	}
 	switch {
 	case f.maintenance != nil:
-		return f.ofMaintenance(n), nil
+		return f.ofMaintenance(n)
 	case f.spec.Verb == inventory.JobPower:
 		return f.ofCommand(n, node.SetPower{Target: node.PowerState(f.spec.Target)}), nil
 	case f.spec.Verb == inventory.JobDelete && n.InUse() && !n.Protected && !f.spec.Loses(n): // its state keeps the node

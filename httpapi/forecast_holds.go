@@ -51,11 +51,19 @@ func unsetsMaintenance(patch string) bool {
 	return err == nil && !update.Want.Maintenance
 }
 
-func (f forecast) ofMaintenance(n *node.Node) loss.Loss {
+func (f forecast) ofMaintenance(n *node.Node) (_ loss.Loss, err error) {
+	m := *f.maintenance
+	if !m.Request.On {
+		m.Request.Only, err = reasonsIn(f.spec.FieldTerms(), n)
+		if err != nil {
+			return loss.Loss{}, err
+		}
+	}
+
 	l := loss.Of(n, gate.Reads)
-	if err := n.RefusesInBatch(f.maintenance.Request); err != nil {
+	if err := n.RefusesInBatch(m.Request); err != nil {
 		l = loss.Refused(n, err.Error())
 	}
-	l.Notices = append(l.Notices, f.maintenance.Notices(n, f.viewer.May(readReasons, n))...)
-	return l
+	l.Notices = append(l.Notices, m.Notices(n, f.viewer.May(readReasons, n))...)
+	return l, nil
 }

@@ -6,15 +6,17 @@ package httpapi
 import (
 	"cmp"
 	"net/http"
+	"net/url"
 
-	"ferrite/internal/clusterversion"
+	"ferrite/inventory/selector"
 	"ferrite/inventory/wire"
 	"ferrite/node"
 )
 
 const (
-	headerBatch    = "Ferrite-Batch"  // with the value 1: the client sends this request to many nodes
-	evenIfInUseArg = "even_if_in_use" // of a job that ends maintenance
+	headerBatch    = "Ferrite-Batch"       // with the value 1: the client sends this request to many nodes
+	headerSelected = "Ferrite-Selected-By" // the field terms by which it has found them, percent-encoded
+	evenIfInUseArg = "even_if_in_use"      // of a job that ends maintenance
 )
 
 func setMaintenance(r *request) error { return r.beginMaintenance(node.SetMaintenance{On: true}) }
@@ -34,22 +36,54 @@ func (r *request) beginMaintenance(m node.SetMaintenance) error {
 	}
 
 	m.Reason = reason
-	if r.inBatch() && r.s.site.HasFeature(clusterversion.HoldAuthors) {
+	if r.inBatch() {
 		m.Author = cmp.Or(r.user, "anonymous")
 	}
-	return r.maintenance(m)
-}
 
-func clearMaintenance(r *request) error {
-	return r.maintenance(endMaintenanceOf(r.ctx.PostBody()))
-}
-
-func (r *request) maintenance(m node.SetMaintenance) error {
 	n, err := r.theNode()
 	if err != nil {
 		return err
 	}
 	return r.submit(n, m, http.StatusAccepted)
+}
+
+func clearMaintenance(r *request) error {
+	n, err := r.theNode()
+	if err != nil {
+		return err
+	}
+
+	m := endMaintenanceOf(r.ctx.PostBody())
+	m.Only, err = r.selectedReasons(n)
+	if err != nil {
+		return err
+	}
+	return r.submit(n, m, http.StatusAccepted)
+}
+
+// selectedReasons returns the reasons for maintenance by which a job or a client has selected a node; nil = it has not.
+func (r *request) selectedReasons(n *node.Node) (*node.Reasons, error) {
+	if r.job != nil {
+		return reasonsIn(r.job.fieldTerms, n)
+	}
+
+	terms, err := url.PathUnescape(string(r.ctx.Request.Header.Peek(headerSelected)))
+	if err != nil {
+		return nil, invalid("Invalid %s: %s", headerSelected, err)
+	}
+	return reasonsIn(terms, n)
+}
+
+func reasonsIn(fieldTerms string, n *node.Node) (*node.Reasons, error) {
+	if fieldTerms == "" {
+		return nil, nil
+	}
+
+	s, err := selector.Parse(fieldTerms)
+	if err != nil {
+		return nil, invalid("Invalid selector: %s", err)
+	}
+	return s.Reasons(n), nil
 }
 
 func maintenanceJobBody(target string, args map[string]any, _ any) (any, error) {

@@ -174,6 +174,12 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 		return nil, err
 	}
 	m.ResetInterfaces = reset
+	if slices.Contains(m.Changed, "maintenance") {
+		m.Only, err = r.selectedReasons(n)
+		if err != nil {
+			return nil, err
+		}
+	}
 	m, err = r.switchDriver(n, m)
 	if err != nil {
 		return nil, err

@@ -120,6 +120,9 @@ func (n *Node) EndHolds(kinds ...HoldKind) {
 // EndMaintenance ends all holds.
 func (n *Node) EndMaintenance() { n.setHolds(nil) }
 
+// KeepOnlyHolds ends all holds but those that HoldsAfter has returned.
+func (n *Node) KeepOnlyHolds(kept []Hold) { n.setHolds(kept) }
+
 // SettleHolds gives holds to a record that has only Ironic's fields: an old one, a new one, or one whose flag a PATCH has set.
 func (n *Node) SettleHolds() {
 	if n.Maintenance {

@@ -89,6 +89,8 @@ type (
 		SwitchesDriver  bool   // interfaces and login follow a new driver; 0.5.0 takes it for a patch that names them
 		Veto            string // why the owner refuses it although the rules allow it, "" = it does not
 		VetoKind        Kind   // of Veto, "" = Invalid
+
+		Only *Reasons `json:",omitzero"` // what ends if it unsets maintenance; nil = the whole maintenance
 	}
 	// DeleteNode removes a node and its dependent records. Reply: nil.
 	DeleteNode struct{}
@@ -99,6 +101,8 @@ type (
 		Suspect bool `json:",omitzero"` // with On: the conductor sets it, because the machine may be in use (L6)
 
 		EvenIfInUse bool `json:",omitzero"` // without On: the sender has checked the machine (G3)
+
+		Only *Reasons `json:",omitzero"` // without On: what ends; nil = the whole maintenance
 
 		Author string `json:",omitzero"` // with On, in a batch: see Hold
 	}

@@ -60,7 +60,32 @@ func TestAScriptEndsItsMaintenanceByItsLatestReason(t *testing.T) { // G3
 		succeeds(t, "node maintenance on n[1-3] --reason flashing"+way)
 		assert.NotContains(t, transcript("node list --fold --select maintenance_reason=queued"), "n[1")
 		succeeds(t, "node maintenance off --select maintenance_reason=flashing"+way)
+		succeeds(t, "node maintenance off --select maintenance_reason=queued"+way)
 		assert.Contains(t, succeeds(t, "node list --fold --select maintenance=false"), "n[1-2]\n")
+	}
+}
+
+func TestSelectingByAReasonEndsOnlyThatReason(t *testing.T) { // G3
+	slow.Costly(t)
+	api, _ := conductorWithNodes(t, 3)
+	succeeds(t, "node maintenance on n[1-2] --reason DIMM")
+
+	for _, off := range []string{
+		"maintenance off --select maintenance_reason=100%",
+		"maintenance off --select maintenance_reason=100% --wave-size 3",
+		"maintenance off --select maintenance_reason=*0% --even-if-in-use",
+		"set maintenance=false --select maintenance_reason=100%",
+		"set maintenance=false --select maintenance_reason=100% --wave-size 3",
+	} {
+		succeeds(t, "node maintenance on n[1-3] --reason 100%")
+		assert.Regexp(t, `n\[1-2\]: The node stays in maintenance[^\n]*"DIMM"`, succeeds(t, "node "+off), off)
+
+		for name, reason := range map[string]string{"n1": "DIMM", "n2": "DIMM", "n3": ""} {
+			n, err := api.GetNode(t.Context(), name)
+			require.NoError(t, err)
+			require.Equal(t, reason, n.MaintenanceReason, off)
+			require.Equal(t, reason != "", n.Maintenance, off)
+		}
 	}
 }
 

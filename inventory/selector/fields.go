@@ -56,7 +56,7 @@ var fields = []Field{
 
 	{Name: "maintenance", Title: "Maintenance", InAnsible: true, text: func(n *node.Node) string { return strconv.FormatBool(n.Maintenance) }, normalize: strings.ToLower, allowed: truths},
 	{
-		Name: "maintenance_reason", Title: "Maintenance reason",
+		Name: reasonField, Title: "Maintenance reason",
 		text: func(n *node.Node) string { return redact.URLSecrets(n.MaintenanceReason) },
 		part: func(n *node.Node) string { return redact.URLSecrets(n.LatestOwnReason()) },
 	},

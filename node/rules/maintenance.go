@@ -16,7 +16,7 @@ import (
 func (s *step) onSetMaintenance(m node.SetMaintenance) (node.Decision, error) {
 	switch {
 	case !m.On:
-		s.n.EndMaintenance()
+		s.n.KeepOnlyHolds(s.old.HoldsAfter(m))
 	case m.Suspect:
 		s.suspect(m.Reason)
 	default:

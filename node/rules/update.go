@@ -160,7 +160,7 @@ func (s *step) sideEffects(m node.UpdateNode) {
 		n.DriverInternalInfo = node.Without(n.DriverInternalInfo, node.OriginalDeployKey, node.DetectedDeployKey)
 	}
 	if slices.Contains(m.Changed, "maintenance") && !n.Maintenance {
-		n.EndMaintenance()
+		n.KeepOnlyHolds(s.old.HoldsAfter(node.SetMaintenance{Only: m.Only}))
 	}
 	if !n.Protected {
 		n.ProtectedReason = ""

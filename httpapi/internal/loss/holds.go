@@ -6,6 +6,7 @@ package loss
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"ferrite/internal/redact"
@@ -49,9 +50,11 @@ func RoutineHold(nodes []*node.Node) (routine node.Hold) {
 // Notices names the other holds of a node. A person is asked before the end of one that would not come back by itself.
 func (m Maintenance) Notices(n *node.Node, withReasons bool) (all []Notice) {
 	refused := n.RefusesInBatch(m.Request) != nil
+	kept := n.HoldsAfter(m.Request)
 	for _, h := range n.Holds() {
+		stays := slices.Contains(kept, h)
 		h = asShown(h)
-		if h == asShown(m.Routine) {
+		if !stays && m.means(h) {
 			continue
 		}
 
@@ -63,7 +66,7 @@ func (m Maintenance) Notices(n *node.Node, withReasons bool) (all []Notice) {
 		switch {
 		case m.Request.On, h.Kind == node.HoldGuard: // the rules decide whether the guard lets the maintenance end
 			notice.Text = "The node is in maintenance, because " + cause + "."
-		case refused:
+		case refused, stays:
 			notice.Text = "The node stays in maintenance, because " + cause + "."
 		default:
 			notice.Text = "The node is in maintenance, because " + cause + ". This request would end that."
@@ -72,6 +75,14 @@ func (m Maintenance) Notices(n *node.Node, withReasons bool) (all []Notice) {
 		all = append(all, notice)
 	}
 	return all
+}
+
+// means reports whether a hold that the request sets or ends is the one that its user has in mind.
+func (m Maintenance) means(h node.Hold) bool {
+	if m.Request.Only != nil {
+		return h.Kind == node.HoldBatch
+	}
+	return h == asShown(m.Routine)
 }
 
 // asShown reduces a hold to what a plan shows and compares.

@@ -65,6 +65,9 @@ func (j *jobFlags) plan(ctx context.Context, names []string) (*client.Plan, erro
 		}
 	}
 	q.Selector = selectorOfValid(names)
+	if q.Verb == "maintenance" || q.Verb == "patch" { // the terms decide which reasons end
+		q.Selector = strings.TrimSpace(q.Selector + " " + j.reasonTerms())
+	}
 	plan, err := j.api.Plan(ctx, q)
 	if err == nil && reviewed != nil {
 		for _, n := range reviewed.Notices { // they are about other nodes

@@ -59,6 +59,17 @@ func (m *Runner) BindJob(c *cobra.Command) {
 // Narrow adds field terms to the user's selector. They are checked when a node has its turn (J5).
 func (m *Runner) Narrow(terms string) { m.job.ownTerms = terms }
 
+// ReasonTerms returns the terms of --select that name a reason for maintenance; "" = it has none.
+func (m *Runner) ReasonTerms() string { return m.job.reasonTerms() }
+
+func (j *jobFlags) reasonTerms() string {
+	s, err := selector.Parse(j.fieldTerms)
+	if err != nil || s.ByReason() == nil {
+		return ""
+	}
+	return s.ByReason().FieldTerms()
+}
+
 // Detaches reports whether the user wants a job, and will not wait for it.
 func (m *Runner) Detaches() bool { return m.job.detach }
 

@@ -74,7 +74,8 @@ func newMaintenance(a *cmdutil.API) *cobra.Command {
 	c := &cobra.Command{
 		Use: "maintenance on|off TARGETS...", Short: "Put nodes into maintenance, or take them out",
 		Long: `Put nodes into maintenance, or take them out. The change is complete when the command returns.
-For several nodes or a selector, "on" keeps earlier reasons. "off" names them, and fails for machines that may be in use.` + batch.JobHelp,
+For several nodes or a selector, "on" keeps earlier reasons. "off" names them, and fails for machines that may be in use.
+With --select maintenance_reason=REASON, "off" ends only that reason, and a node that has others stays in maintenance.` + batch.JobHelp,
 		Example: "  ferrite node maintenance on r07n09 --reason 'fan 3'\n" +
 			"  ferrite node maintenance off 'r07n[1-9]'",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
@@ -91,6 +92,7 @@ For several nodes or a selector, "on" keeps earlier reasons. "off" names them, a
 
 			many := len(names) > 1 || batch.Selects(c)
 			m.Notices = many
+			api = api.SelectedBy(m.ReasonTerms())
 			job := client.JobRequest{Verb: "maintenance", Target: verb}
 			if reason != "" {
 				job.Args = map[string]any{"reason": reason}

@@ -90,7 +90,7 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 		s.announceLiftedMarks(c, api, names)
 	}
 	if len(names) > 1 || batch.Selects(c) {
-		api = api.InBatch()
+		api = api.InBatch().SelectedBy(s.ReasonTerms())
 		s.Notices = s.Notices || slices.ContainsFunc(ops, func(op client.Op) bool { return op.Path == "/maintenance" })
 	}
 	warnOfSharedBMCs(c, api, names, ops)
