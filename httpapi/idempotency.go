@@ -13,7 +13,6 @@ import (
 
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/receipts"
-	"ferrite/internal/clusterversion"
 	"ferrite/inventory"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -43,9 +42,7 @@ func (s *Server) ExpireReceipts(ctx context.Context) error {
 	return nil
 }
 
-func (s *Server) honorsKeys() bool {
-	return s.cfg.Receipts != nil && (s.cfg.Versions == nil || s.cfg.Versions.Has(clusterversion.IdempotencyKeys))
-}
+func (s *Server) honorsKeys() bool { return s.cfg.Receipts != nil }
 
 // keySupport says in advance what becomes of a key.
 func (s *Server) keySupport() string {
@@ -68,7 +65,7 @@ func (r *request) readKey() error {
 	if len(values) == 0 {
 		return nil
 	}
-	if !r.route.keyed || !r.s.honorsKeys() {
+	if !r.route.keyed || !r.s.honorsKeys() || receipts.IsEmptyKey(values) {
 		r.header(headerIdempotency, "ignored")
 		return nil
 	}

@@ -14,7 +14,6 @@ import (
 	"ferrite/deploy/instance"
 	"ferrite/httpapi/internal/quota"
 	"ferrite/httpapi/policy"
-	"ferrite/internal/clusterversion"
 	"ferrite/internal/errcode"
 	"ferrite/inventory/wire"
 	"ferrite/node"
@@ -115,9 +114,7 @@ func (c Caller) installOnce(ctx context.Context, q Installation) (instance.Answe
 	}
 	defer release()
 
-	if c.HasFeature(clusterversion.RequestDigests) {
-		m.RequestDigests = q.Digests(n)
-	}
+	m.RequestDigests = q.Digests(n)
 	m.FailFlow = c.FailFlows && !c.Meta.DryRun && !q.Rebuild // a refused rebuild leaves its node active
 	c.Meta.If = VersionOf(n)
 	if c.ReceiptFor != nil {

@@ -41,14 +41,19 @@ var (
 	}
 )
 
-// ParseKey reads the values of the header. The draft puts a key in quotes, but many clients leave them out.
+// IsEmptyKey reports whether the values of the header name no key, as from an unset shell variable.
+func IsEmptyKey(values [][]byte) bool {
+	return len(values) == 1 && len(bytes.Trim(values[0], `"`)) == 0
+}
+
+// ParseKey reads values of the header that are not empty. The draft puts a key in quotes, but many clients leave them out.
 func ParseKey(values [][]byte) (string, error) {
 	if len(values) != 1 {
 		return "", errInvalid
 	}
 
 	key := bytes.Trim(values[0], `"`)
-	if len(key) == 0 || len(key) > MaxKey {
+	if len(key) > MaxKey {
 		return "", errInvalid
 	}
 	return string(key), nil
