@@ -43,13 +43,16 @@ func TestRefusalsWithOneStatusHaveTheirOwnCodes(t *testing.T) {
 func TestOnlyAClientThatAsksGetsProblemDetails(t *testing.T) {
 	w := newWorld(t).at("")
 
-	for _, accept := range []string{"*/*", "application/json", "application/problem+json;q=0"} {
+	for _, accept := range []string{
+		"*/*", "application/json", "application/problem+json;q=0",
+		"application/json, application/problem+json;q=0.1", "application/problem+json;q=0.1, */*",
+	} {
 		a := w.want(404, "GET", "/v1/nodes/n1", "", "Accept: "+accept)
 		assert.Equal(t, "Node n1 could not be found.", a.fault(t)["faultstring"])
 		assert.Contains(t, a.Header.Get("Ferrite-Hint"), "X-OpenStack-Ironic-API-Version")
 	}
 
-	a := w.want(404, "GET", "/v1/nodes/n1", "", "Accept: application/json, Application/Problem+JSON; q=0.5")
+	a := w.want(404, "GET", "/v1/nodes/n1", "", "Accept: */*, application/json;q=0.5, Application/Problem+JSON; q=0.5")
 	assert.Equal(t, "application/problem+json", a.Header.Get("Content-Type"))
 	assert.JSONEq(t, `{"type": "about:blank", "title": "Not Found", "status": 404,
 		"code": "name_needs_version", "retry": "no", "request_id": "`+a.Header.Get("Openstack-Request-Id")+`",

@@ -31,17 +31,32 @@ func setCode(ctx *fasthttp.RequestCtx, code string) {
 	}
 }
 
-// acceptsDetails reports whether the client names the form of RFC 9457. Wildcards keep Ironic's forms.
+// acceptsDetails reports whether the client names the form of RFC 9457, and does not prefer plain JSON. Wildcards keep Ironic's forms.
 func (r *request) acceptsDetails() bool {
-	for _, line := range r.ctx.Request.Header.PeekAll("Accept") {
-		for entry := range strings.SplitSeq(string(line), ",") {
-			if name, parameters, _ := mime.ParseMediaType(entry); name == detailsType {
-				weight, err := strconv.ParseFloat(parameters["q"], 64)
-				return err != nil || weight > 0
-			}
+	weights := acceptedWeights(r.ctx.Request.Header.PeekAll("Accept"))
+	details := weights[detailsType]
+	for _, name := range []string{"application/json", "application/*", "*/*"} { // the most specific one counts
+		if plain, named := weights[name]; named {
+			return details > 0 && details >= plain
 		}
 	}
-	return false
+	return details > 0
+}
+
+// acceptedWeights returns the q of each media type in the lines of the header Accept.
+func acceptedWeights(lines [][]byte) map[string]float64 {
+	weights := map[string]float64{}
+	for _, line := range lines {
+		for entry := range strings.SplitSeq(string(line), ",") {
+			name, parameters, _ := mime.ParseMediaType(entry)
+			weight, err := strconv.ParseFloat(parameters["q"], 64)
+			if err != nil {
+				weight = 1
+			}
+			weights[name] = weight
+		}
+	}
+	return weights
 }
 
 // answerDetails writes a refusal in the form of RFC 9457.
