@@ -14,12 +14,15 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/crypto/ssh"
+
 	"ferrite/internal/errcode"
 	"ferrite/node"
 )
 
 // A node keeps a digest of each field of its deployment, to tell a repeat from somebody else's request. The digests are
-// stored as a URL's query, so their names and their calculation must not change.
+// stored as a URL's query, so their names and their calculation must not change. The keys have a second digest, without
+// their comments. Release 0.7.0 stores and compares only the first.
 
 // packed stands for the digest of a config drive's image. That holds the time of its making, so it equals any drive.
 const packed = "packed"
@@ -50,11 +53,29 @@ func (q Request) digests() url.Values {
 		if isUnset || all.Has(field) {
 			continue
 		}
-		hash := sha256.New()
-		_ = json.NewEncoder(hash).Encode(value) // it was read from JSON
-		all.Set(field, hex.EncodeToString(hash.Sum(nil)[:8]))
+		all.Set(field, digestOf(value))
+	}
+
+	if len(keys) > 0 {
+		all.Add("ssh_keys", digestOf(strings.Join(withoutComments(keys), "\n")))
 	}
 	return all
+}
+
+func digestOf(value any) string {
+	hash := sha256.New()
+	_ = json.NewEncoder(hash).Encode(value) // it was read from JSON
+	return hex.EncodeToString(hash.Sum(nil)[:8])
+}
+
+// withoutComments reduces the lines of [ParseKeys] to what gives access: the options and the key.
+func withoutComments(keys []string) (bare []string) {
+	for _, line := range keys {
+		key, _, options, _, _ := ssh.ParseAuthorizedKey([]byte(line)) // ParseKeys has read it
+		bare = append(bare, strings.TrimSpace(strings.Join(options, ",")+" "+string(ssh.MarshalAuthorizedKey(key))))
+	}
+	slices.Sort(bare)
+	return slices.Compact(bare)
 }
 
 // storedDigests returns those of a node's instance. One from Ironic's requests or from before 0.7.0 has none.
@@ -115,7 +136,8 @@ func differences(a, b url.Values) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(both)), func(field string) bool {
 		isPacked := a.Get(field) == packed || b.Get(field) == packed
 		mayBeEqual := isPacked && a.Has(field) && b.Has(field)
-		return mayBeEqual || a.Get(field) == b.Get(field)
+		sharesDigest := slices.ContainsFunc(a[field], func(digest string) bool { return slices.Contains(b[field], digest) })
+		return mayBeEqual || sharesDigest
 	})
 }
 

@@ -4,6 +4,7 @@
 package instance
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -52,6 +53,22 @@ func TestOnlyTheSameDeploymentIsUnchanged(t *testing.T) {
 	}
 	_, err := first.Plan(Image{URL: "file:///other.raw"}, m)
 	require.ErrorContains(t, err, "differs in image;")
+}
+
+func TestTheCommentOfAKeyMakesNoDifference(t *testing.T) {
+	bare := strings.Join(strings.Fields(key)[:2], " ")
+	first := Request{SSHKeys: bare + " ann@desk"}
+	requireUnchanged(t, Request{SSHKeys: bare + " ann@laptop"}, after(first))
+	requireUnchanged(t, Request{SSHKeys: bare}, after(first))
+
+	_, err := Request{SSHKeys: "restrict " + first.SSHKeys}.Plan(tiny, after(first))
+	require.ErrorContains(t, err, "differs in ssh_keys;")
+
+	const of070 = "hostname=c48a3625962c8661&ssh_keys=33163e607cf02f7a"
+	m := after()
+	m.DriverInternalInfo = map[string]any{node.RequestDigestsKey: of070}
+	requireUnchanged(t, first, m)
+	assert.Contains(t, first.Digests(m.Node), of070+"&", "0.7.0 reads the first value of each name")
 }
 
 func TestARebuildReplacesOnlyTheDigestsOfWhatItChanges(t *testing.T) {
