@@ -25,9 +25,6 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 		defer ctx.SetConnectionClose()
 	}
 	if s.internal(ctx) {
-		if ctx.Request.IsBodyStream() {
-			ctx.SetConnectionClose() // the body stays unread
-		}
 		return
 	}
 	start := time.Now()

@@ -39,6 +39,9 @@ var bodyTooLarge = fmt.Sprintf("Request body too large: wanted at most %d bytes.
 // errSize rejects a request whose body is too large.
 var errSize = flat(http.StatusRequestEntityTooLarge, refusedSize, bodyTooLarge)
 
+// errCutOff rejects a request whose sender has stopped before its end.
+var errCutOff = flat(http.StatusBadRequest, refusedMalformed, "The request was cut off before its end, and was not carried out.")
+
 // errNoRoom rejects a request whose body or response does not fit into the budget.
 var errNoRoom = flat(http.StatusServiceUnavailable, refusedMemory, "The conductor holds as many request and answer bytes as it may. Try again later.")
 
@@ -182,12 +185,20 @@ func (c *Conn) readAll(h *fasthttp.RequestHeader, in io.Reader, buf []byte) ([]b
 			return buf, refusals[tooLarge(h)]
 		}
 		if err == io.EOF {
-			return buf, nil
+			return buf, checkComplete(h, buf)
 		}
 		if err != nil {
 			return buf, readError(err)
 		}
 	}
+}
+
+// checkComplete refuses a body that has ended before its Content-Length. For that, fasthttp reports a plain EOF.
+func checkComplete(h *fasthttp.RequestHeader, body []byte) error {
+	if len(body) < h.ContentLength() {
+		return errCutOff
+	}
+	return nil
 }
 
 // CheckBody refuses bodies that no parser should see, and reserves budget for the parsed form.
@@ -243,6 +254,8 @@ func readError(err error) *wire.Refusal {
 		return flat(http.StatusBadRequest, refusedFraming, "The request has two Content-Length headers: wanted one.")
 	case errors.Is(err, fasthttp.ErrUnsupportedTransferEncoding):
 		return flat(http.StatusBadRequest, refusedFraming, "The request has a Transfer-Encoding that is not supported: wanted chunked, once, with HTTP/1.1.")
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return errCutOff
 	case errors.As(err, &chunk):
 		return flat(http.StatusBadRequest, refusedMalformed, "The request body is badly chunked.")
 	}

@@ -75,13 +75,17 @@ func (g *Gate) ReadLarge(ctx *fasthttp.RequestCtx, start []byte, project string)
 	case len(body) > room:
 		err = ErrDriveSize
 	case errors.Is(err, io.EOF):
-		ctx.Request.SetBodyRaw(body)
-		return release, nil
+		err = checkComplete(&ctx.Request.Header, body)
 	default:
 		err = readError(err)
 	}
-	release()
-	return nil, err
+	if err != nil {
+		release()
+		return nil, err
+	}
+
+	ctx.Request.SetBodyRaw(body)
+	return release, nil
 }
 
 // SkipLarge ends a request whose large body has not been read to its end.
