@@ -104,6 +104,20 @@ func outcomeOf(err error) node.Outcome {
 	return persistence.OutcomeOf(err)
 }
 
+// Bounds of an error's text, in bytes.
+const (
+	maxErrorText = 4 << 10
+	keptOfError  = 1 << 10 // at each end of a longer one
+)
+
+// shortened takes the middle out of a text that quotes a long input. Its end says what was wanted.
+func shortened(text string) string {
+	if len(text) <= maxErrorText {
+		return text
+	}
+	return strings.ToValidUTF8(text[:keptOfError]+" ... "+text[len(text)-keptOfError:], "")
+}
+
 // fail writes an error in the form that belongs to it.
 func (r *request) fail(err error) {
 	var e wire.Refusal
@@ -140,6 +154,7 @@ func (r *request) fail(err error) {
 		r.header("Retry-After", strconv.Itoa(e.RetryAfter))
 	}
 
+	e.Text = shortened(e.Text)
 	code := codeOf(err)
 	setCode(r.ctx, code)
 	if r.acceptsDetails() {

@@ -109,6 +109,10 @@ func (r *request) fleetQuery(more ...string) (fields []*wire.Field[node.Node], k
 
 // fleetFilters returns the predicates of the query's filters, and of the nodes that the caller may list.
 func (r *request) fleetFilters() (keep []func(*node.Node) bool, _ error) {
+	if err := r.checkRepeatedSelectors(); err != nil {
+		return nil, err
+	}
+
 	for _, a := range r.query {
 		if f, ok := filters[a.key]; ok {
 			fn, err := f.parse(r, a.value)

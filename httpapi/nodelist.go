@@ -137,6 +137,10 @@ func childrenFilter(_ *request, value string) (func(*node.Node) bool, error) {
 
 // nodeFilters reads the query of a node list.
 func (r *request) nodeFilters() ([]func(*node.Node) bool, error) {
+	if err := r.checkRepeatedSelectors(); err != nil {
+		return nil, err
+	}
+
 	var keep []func(*node.Node) bool
 	children := false
 	for _, a := range r.query {

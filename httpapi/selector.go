@@ -105,6 +105,20 @@ func selectorFilter(r *request, text string) (func(*node.Node) bool, error) {
 	return matches, err
 }
 
+// checkRepeatedSelectors applies the limits of one selector to all of a query's together, before any of them is kept.
+func (r *request) checkRepeatedSelectors() error {
+	texts := r.args("selector")
+	if len(texts) < 2 {
+		return nil
+	}
+
+	// The joined text only counts: its names would add to each other, while the arguments narrow each other.
+	if _, err := selector.Parse(strings.Join(texts, " ")); err != nil {
+		return invalid("Invalid selector: %s", err)
+	}
+	return nil
+}
+
 // selectTargets returns the nodes that a selector names in the order written, then its other matches in order of creation.
 // Without field terms, a name that no node has becomes a target too, so that the job reports it. It records the selector in spec.
 func (r *request) selectTargets(spec *inventory.JobSpec, text string) ([]inventory.JobTarget, error) {

@@ -94,7 +94,7 @@ func setPower(r *request) error {
 	}
 	m := node.SetPower{Target: target, Timeout: time.Duration(timeout) * time.Second, FailFlow: r.failsFlows()}
 	if !slices.Contains(powerTargets, target) {
-		return invalid("Invalid power state '%s': wanted one of %s.", text, prose.OneOf(powerTargets))
+		return invalid("Invalid power state '%s': wanted one of %s.", wire.Shown(text), prose.OneOf(powerTargets))
 	}
 	r.addStatesReceipt()
 	return r.start(n, m, "/states")

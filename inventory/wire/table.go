@@ -173,10 +173,12 @@ func (t *Table[T]) Patchable() []string {
 // ParseFields reads the values of ?fields=: comma lists, lower case, trimmed, each once.
 func ParseFields(values []string) []string {
 	var out []string
+	seen := map[string]bool{}
 	for _, v := range values {
 		for _, name := range strings.Split(v, ",") {
 			name = strings.ToLower(strings.TrimSpace(name))
-			if name != "" && !slices.Contains(out, name) {
+			if name != "" && !seen[name] {
+				seen[name] = true
 				out = append(out, name)
 			}
 		}
