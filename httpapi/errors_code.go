@@ -56,7 +56,7 @@ func codeOf(err error) string {
 	}
 }
 
-// impliedCode returns the code of an error that names none. It uses only fields that a conductor of 0.6.0 sends too.
+// impliedCode returns the code of an error that names none.
 func impliedCode(e *node.Error) string {
 	status, known := statuses[e.Kind]
 	switch {

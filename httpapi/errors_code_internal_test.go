@@ -36,7 +36,7 @@ func TestACodeSurvivesForwarding(t *testing.T) {
 	for want, refusal := range map[string]*node.Error{
 		"protected": {Kind: node.Forbidden, Code: "protected"},
 
-		// A conductor of 0.6.0 sends no code.
+		// These name no code.
 		"forbidden":       {Kind: node.Forbidden},
 		"busy":            {Kind: node.Conflict, InTransition: true},
 		"overloaded":      {Kind: node.Unavailable, Ahead: 3, Outcome: node.NotDone},

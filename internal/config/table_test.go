@@ -135,14 +135,14 @@ Where an ironic.conf leaves these options out, Ferrite does not behave like the 
 ## After an upgrade
 
 Nothing waits at a new site. A new member holds back what any running member does, and a restored folder what the conductor of its backup did.
-Backups of releases before 0.7.0 record no confirmation. While a member runs 0.6.0, a new one holds back only what that release ignores, and the files that releases before 0.5.0 ignored.
+Backups of releases before 0.7.0 record no confirmation.
 
 ### From a release before 0.7.0
 
 A file with [keystone_authtoken] and without auth_strategy means Keystone. On the data folders and backups of those releases,
 an API on loopback stays without a sign-in until you set auth_strategy. A new member always asks for it.
 
-There, and on a member that joins 0.6.0, Ironic's lines for deploy.ramdisk_image_download_source, agent.tls_minimum_version and agent.tls_ciphers wait too,
+There, Ironic's lines for deploy.ramdisk_image_download_source, agent.tls_minimum_version and agent.tls_ciphers wait too,
 with a warning. To confirm them, start once with all those values as flags.
 
 ### From a release before 0.6.0
