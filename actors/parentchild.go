@@ -5,6 +5,7 @@ package actors
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -20,12 +21,11 @@ func (f *Fleet) switchRelatedNodes(n *node.Node, e node.Effect) (refusal string,
 		return "", true
 	}
 	others, want := f.Family.SwitchFirst(n, e)
-	errs := make([]error, len(others))
-	var all sync.WaitGroup
-	for i, id := range others {
-		all.Go(func() { errs[i] = f.switchOther(id, want, n) })
+	errs := forAll(others, func(id string) error { return f.checkOther(id, want, n) })
+	if errors.Join(errs...) == nil {
+		errs = forAll(others, func(id string) error { return f.switchOther(id, want, n) })
 	}
-	all.Wait()
+
 	if f.ctx.Err() != nil { // the effect resumes after the restart
 		return "", false
 	}
@@ -36,6 +36,55 @@ func (f *Fleet) switchRelatedNodes(n *node.Node, e node.Effect) (refusal string,
 		}
 	}
 	return "", true
+}
+
+// forAll runs work for several nodes at once, and returns their errors in the same order.
+func forAll(uuids []string, work func(uuid string) error) []error {
+	errs := make([]error, len(uuids))
+	var all sync.WaitGroup
+	for i, id := range uuids {
+		all.Go(func() { errs[i] = work(id) })
+	}
+	all.Wait()
+	return errs
+}
+
+// errParentOff ends a correction that began before its parent's power-off (P8).
+var errParentOff = errors.New("it was switched off, and the power sync does not undo that")
+
+// checkOther returns why switchOther would be refused. It switches nothing, so a refusal leaves all children running.
+func (f *Fleet) checkOther(uuid string, want node.PowerState, asker *node.Node) error {
+	n, found := f.cfg.Store.Node(uuid)
+	switch {
+	case !found || rests(n, want) || switchingTo(n, want):
+		return nil
+	case want == node.PowerOn && asker.Intent.Sync && n.MeantOff():
+		return errParentOff
+	case want == node.PowerOn: // there is only one parent
+		return nil
+	}
+
+	ctx, cancel := context.WithTimeout(f.ctx, f.live.Load().LockRetry+time.Minute)
+	defer cancel()
+	meta := node.Meta{Rank: node.RankCommand, DryRun: true, Waits: true}
+	if _, err := f.cfg.Do(ctx, uuid, meta, switchRequest(n, want, asker)); err != nil {
+		return err
+	}
+
+	for _, child := range f.Family.FedBy(n) {
+		if err := f.checkOther(child, want, n); err != nil {
+			return errors.New(f.Family.Redact(n, child, fmt.Sprintf("its child %s: %s", child, err), "a child outside its project cannot be switched"))
+		}
+	}
+	return nil
+}
+
+// switchRequest asks n for a power state on behalf of its parent or child.
+func switchRequest(n *node.Node, want node.PowerState, asker *node.Node) node.SetPower {
+	if !n.MayName(asker) {
+		return node.SetPower{Target: want, For: "(of another project)"}
+	}
+	return node.SetPower{Target: want, For: asker.UUID}
 }
 
 // otherNodePoll is how often another node is polled while its power changes.
@@ -56,12 +105,8 @@ func (f *Fleet) switchOther(uuid string, want node.PowerState, asker *node.Node)
 			}
 			continue
 		}
-		name := asker.UUID // for the history
-		if !n.MayName(asker) {
-			name = "(of another project)"
-		}
 		ctx, cancel := context.WithTimeout(f.ctx, f.live.Load().LockRetry+time.Minute)
-		_, refusal := f.cfg.Do(ctx, uuid, node.Meta{Rank: node.RankCommand}, node.SetPower{Target: want, For: name})
+		_, refusal := f.cfg.Do(ctx, uuid, node.Meta{Rank: node.RankCommand}, switchRequest(n, want, asker))
 		_, err := f.cfg.Store.ReadIndex(ctx) // so that this replica shows the node's open operation
 		cancel()
 		if n, ok = f.cfg.Store.Node(uuid); refusal != nil && (!ok || !switchingTo(n, want)) { // else a sibling was faster

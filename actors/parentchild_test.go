@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"ferrite/bmc"
+	"github.com/stretchr/testify/require"
+
 	"ferrite/internal/bubble"
 	"ferrite/node"
 )
@@ -95,6 +97,55 @@ func TestParentStaysOnWhenAChildDoes(t *testing.T) {
 		if f.machines["parent"].sent() != "[on]" {
 			t.Errorf("it was sent %s", f.machines["parent"].sent())
 		}
+	})
+}
+
+func TestAParentChecksAllChildrenBeforeItSwitchesOne(t *testing.T) {
+	for name, nested := range map[string]bool{"a busy child": false, "a busy grandchild": true} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				f := newFamily(t, false)
+				busy, itsMachine := f.other, f.machines["other"]
+				if nested {
+					itsMachine = &machine{power: node.PowerOff}
+					f.machines["grandchild"] = itsMachine
+					busy = f.create(func(n *node.Node) { n.Name, n.ParentNode = "grandchild", f.other })
+				}
+				f.power(f.child, node.PowerOn)
+				f.power(busy, node.PowerOn)
+
+				gate := make(chan struct{})
+				defer close(gate)
+				itsMachine.set(func() { itsMachine.gate = gate })
+				f.must(busy, node.SetPower{Target: node.Rebooting})
+
+				n := f.power(f.parent, node.PowerOff)
+				require.Contains(t, n.LastError, "Node "+busy+" is locked")
+				for _, name := range []string{"parent", "child", "other"} {
+					require.Equal(t, "[on]", f.machines[name].sent(), name)
+				}
+			})
+		})
+	}
+}
+
+// The correction is committed first, and finds its parent off only when it is about to begin.
+func TestAChildsCorrectionDoesNotStartAParentThatWasShutDown(t *testing.T) { // P8
+	bubble.Test(t, func(t *testing.T) {
+		f := newFamily(t, true)
+		f.power(f.child, node.PowerOn)
+		f.power(f.parent, node.SoftPowerOff)
+		f.machines["child"].set(func() { f.machines["child"].power = node.PowerOff })
+
+		f.writeElsewhere(f.child, func(n *node.Node) {
+			n.TargetPowerState = node.PowerOn
+			n.Intent = &node.Intent{ID: "op", Verb: node.VerbPower, Phase: "on", Class: node.Repeat, Target: node.PowerOn, Sync: true, Owner: n.Owner}
+		})
+		f.f.Reconcile()
+
+		n := f.wait(f.child, "the end", idle)
+		require.Contains(t, n.LastError, errParentOff.Error())
+		require.Equal(t, []string{"parent on", "child on", "parent soft off"}, f.order)
 	})
 }
 

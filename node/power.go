@@ -50,6 +50,16 @@ func (n *Node) StayedOff() bool {
 	return n.WantedPower == PowerOn && n.PowerState == PowerOff && !n.Maintenance
 }
 
+// MeantOff reports whether a machine is recorded as off, is being switched off, or may still obey a power-off that has failed.
+func (n *Node) MeantOff() bool {
+	if n.TargetPowerState != "" {
+		return n.TargetPowerState == PowerOff
+	}
+
+	mayObey := n.Overdue != nil && n.Overdue.State == PowerOff
+	return n.PowerState == PowerOff || mayObey
+}
+
 // SyncClearsError reports whether a good reading clears the node's last_error. Unlike in Ironic, a failed or held node keeps it: that the
 // BMC answers says nothing about why provisioning stopped, and the operator has yet to read the reason. So does a node whose console is down.
 func (p *Policy) SyncClearsError(n *Node) bool {

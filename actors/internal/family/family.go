@@ -148,13 +148,19 @@ func (x *Index) SwitchFirst(n *node.Node, e node.Effect) (others []string, want 
 	case act == node.PowerOn && n.Fed():
 		others = []string{n.ParentNode}
 	case act == node.PowerOff:
-		for _, id := range x.Children(n.UUID) {
-			if c, ok := x.store.Node(id); ok && c.Fed() && c.ParentNode == n.UUID {
-				others = append(others, id)
-			}
-		}
+		others = x.FedBy(n)
 	}
 	return others, act
+}
+
+// FedBy lists the children that have their power from n.
+func (x *Index) FedBy(n *node.Node) (fed []string) {
+	for _, child := range x.Records(n) {
+		if child.Fed() {
+			fed = append(fed, child.UUID)
+		}
+	}
+	return fed
 }
 
 // inCycle reports whether a node's ancestors form a cycle.
