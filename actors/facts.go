@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"ferrite/bmc"
+	"ferrite/internal/clusterversion"
 	"ferrite/internal/rootdevice"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -32,6 +33,7 @@ func (f viewpoint) facts(n *node.Node, m node.Msg) node.Facts {
 	x.Shared = f.cfg.Machines.Shared(n)
 	x.BootServers = f.bootServers(n)
 	x.Unconfirmed = f.unconfirmed(n, x.Trust)
+	x.NoGaveUpNote = f.cfg.HasFeature != nil && !f.cfg.HasFeature(clusterversion.GaveUpNotes)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}

@@ -24,6 +24,7 @@ const (
 	NoteShared                           // S15: another node has the same machine
 	NoteOtherMachine                     // I3: another machine answers
 	NoteWriteWait                        // P12: a power cut waits for a firmware write
+	NoteGaveUp                           // the power sync has used up its retries; from cluster version 6 on
 )
 
 // ErrorNote describes the note with which last_error begins. It means nothing while last_error is empty.
@@ -59,6 +60,12 @@ func (n *Node) AddError(text string) {
 func (n *Node) ErrorIs(kind NoteKind) bool {
 	rest, found := n.ErrorAfter(kind)
 	return found && rest == ""
+}
+
+// ErrorIsNote reports whether last_error consists of a note of any kind.
+func (n *Node) ErrorIsNote() bool {
+	kind := n.errorNote().Kind
+	return kind > NoNote && n.ErrorIs(kind)
 }
 
 // HasOwnError reports whether last_error says more than that another node has the same machine.

@@ -37,6 +37,8 @@ type Notice struct {
 	Event      string     // provision_set
 	PrevState  State      // provision_set
 	PrevTarget State      // provision_set, "" = null
+
+	PowerUpdate bool // N3: Nova hears the power state of Node, if that has an instance
 }
 
 // Requester is the caller that the notifications of a request name; zero = they name nobody.

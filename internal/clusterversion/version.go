@@ -48,8 +48,11 @@ var RequestDigests = Feature{Name: "comparing a repeated deployment with the fir
 // HoldAuthors stores who has put many nodes into maintenance. A member of 0.6.0 would drop it.
 var HoldAuthors = Feature{Name: "selecting nodes by their latest maintenance reason", Needs: V5}
 
+// GaveUpNotes stores which errors are the power sync's own. A member of 0.7.0 would not show a wait for firmware beside one.
+var GaveUpNotes = Feature{Name: "clearing the error of a power failure without a delay", Needs: V6}
+
 // features are those that need more than the Floor.
-var features []Feature
+var features = []Feature{GaveUpNotes}
 
 // Has reports whether a cluster of this version may use a feature.
 func (v Version) Has(f Feature) bool { return v >= f.Needs }

@@ -22,6 +22,7 @@ func (s *step) commit() (node.Decision, error) {
 	s.settleUse()
 	if s.old != nil {
 		s.settleMachine()
+		s.announcePower()
 	}
 	s.settleReports()
 	s.stamp()

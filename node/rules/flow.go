@@ -163,7 +163,7 @@ func (s *step) switched(want node.PowerState, m node.Done, failed string) {
 	}
 	n.PowerState = want
 	belief.Commanded(n)
-	s.notice(node.Notice{Action: "power_set", Status: node.End, ToPower: want, Node: s.snap()})
+	s.notice(node.Notice{Action: "power_set", Status: node.End, ToPower: want, PowerUpdate: !m.Already, Node: s.snap()})
 }
 
 // showStep updates the API's clean_step, deploy_step or service_step.

@@ -59,7 +59,6 @@ func (s *step) verifyDone(m node.Done) (node.Decision, error) {
 	if cause != "" {
 		return s.failFlow(m.Cause, "Failed to get power state for node %s. Error: %s", n.UUID, cause)
 	}
-	from := n.PowerState
 	n.PowerState = m.State
 	s.learnBootSettings(m.Learned)
 	if m.Machine != nil && !n.Machine.AskedBMC() { // the driver has compared a known one
@@ -78,9 +77,6 @@ func (s *step) verifyDone(m node.Done) (node.Decision, error) {
 		if err := s.event("done", false, ""); err != nil {
 			return node.Decision{}, err
 		}
-	}
-	if from != m.State {
-		s.notice(node.Notice{Action: "power_state_corrected", Status: node.Success, FromPower: from})
 	}
 	s.share(s.env.Facts.Shared)
 	return s.commit()

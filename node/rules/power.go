@@ -80,7 +80,8 @@ func (s *step) openPower(target node.PowerState, timeout time.Duration, sync boo
 	}
 	n.TargetPowerState = target.Final()
 	belief.Commanded(n)
-	if !n.ProvisionState.Row().Failure {
+	keepsError := n.ProvisionState.Row().Failure || sync && s.hasFreshError()
+	if !keepsError {
 		n.LastError = ""
 	}
 	if !sync {
@@ -192,14 +193,13 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 		s.unsettled(m)
 		s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", target.Final(), target, failureText(i, m)))
 		s.noteMissedStart(i, m)
-		s.rememberRebooted(i, m)
 	case i.Phase == phaseReset:
 		s.next(powerEffect(target, phaseResetWait, i.Timeout))
 	case i.OffErr != "":
 		n.PowerState = target.Final()
 		s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s' by '%s': the machine is on, and was not seen off: %s", target.Final(), target, i.OffErr))
 	default:
-		if m.Already && !target.IsReboot() {
+		if m.Already && !target.IsReboot() && !i.Sync {
 			n.LastError = ""
 		}
 		if n.TargetPowerState == node.PowerOn && !m.Already {
@@ -208,7 +208,7 @@ func (s *step) powerDone(m node.Done) (node.Decision, error) {
 		n.PowerState, n.TargetPowerState = target.Final(), ""
 		endWriteWait(n)
 		s.closePower()
-		s.notice(node.Notice{Action: "power_set", Status: node.End, ToPower: target})
+		s.notice(node.Notice{Action: "power_set", Status: node.End, ToPower: target, PowerUpdate: target.IsReboot() || !m.Already})
 	}
 	return s.commit()
 }

@@ -32,14 +32,3 @@ func (s *step) unsettled(m node.Done) {
 		belief.CommandFailed(&s.env, s.n, i.Target.Final(), m.State, mayHaveSwitched(i, m))
 	}
 }
-
-// rememberRebooted reports a machine in use that a failed reboot may have left off, unless the end of its BMC's task
-// will start it (P11).
-func (s *step) rememberRebooted(i *node.Intent, m node.Done) {
-	_, guarded := s.n.KeptBMCTask()
-	leftOff := i.Target.IsReboot() && i.Phase == phaseOn && m.State != node.PowerOn
-	ran := s.n.InUse() && s.old.PowerState == node.PowerOn
-	if leftOff && ran && !guarded {
-		belief.RebootLeftOff(&s.env.Policy, s.n, m.State)
-	}
-}

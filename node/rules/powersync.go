@@ -41,7 +41,14 @@ func NeedsMatch(policy *node.Policy, n *node.Node, shared string) (from time.Tim
 	if changesAt(beforeAllDeadlines) {
 		return time.Time{}, true
 	}
-	return belief.FirstDeadline(n)
+
+	from, needed = belief.FirstDeadline(n)
+	errorEnds, kept := errorKeptUntil(n)
+	endsFirst := kept && (!needed || errorEnds.Before(from))
+	if endsFirst && changesAt(errorEnds) {
+		return errorEnds, true
+	}
+	return from, needed
 }
 
 // takeReading reports whether the reading has left anything to commit.
@@ -91,12 +98,6 @@ func (s *step) keepPower() (changed bool) {
 	return !sameErrors || !sameMachine || !belief.Same(n, old)
 }
 
-func (s *step) clearSyncError() {
-	if s.env.Policy.SyncClearsError(s.n) {
-		s.n.LastError = ""
-	}
-}
-
 // followMachine reports that the record has taken the machine's state.
 func (s *step) followMachine(verdict belief.Verdict) {
 	if verdict.Reason == belief.StartedByOthers {
@@ -118,20 +119,15 @@ func (s *step) followMachine(verdict belief.Verdict) {
 	}
 
 	s.share(s.env.Facts.Shared)
-	s.noticeCorrection()
-}
-
-func (s *step) noticeCorrection() {
-	s.notice(node.Notice{Action: "power_state_corrected", Status: node.Success, FromPower: s.old.PowerState})
 }
 
 // retriesExceeded puts the node into maintenance with the fault "power failure" (spec power.md section 6).
 func (s *step) retriesExceeded(m node.SyncSample) {
 	text := exceededText(s.old, s.n.PowerState, m)
-	s.fail("monitoring", "%s", text)
+	s.failWith(s.gaveUpNote(), "monitoring", text)
 	s.n.AddHold(node.Hold{Kind: node.HoldPower, Reason: text, Fault: node.FaultPower})
 
-	if s.n.PowerState != s.old.PowerState {
+	if s.n.PowerState != s.old.PowerState { // Ironic reports the loss of the state too
 		s.noticeCorrection()
 	}
 }
@@ -154,7 +150,6 @@ func (s *step) onRecoverySample(m node.RecoverySample) (node.Decision, error) {
 	if verdict.Action == belief.Follow {
 		s.noteOutcome(verdict.Asked)
 		s.share(s.env.Facts.Shared)
-		s.noticeCorrection()
 	}
 	return s.commit()
 }

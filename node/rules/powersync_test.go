@@ -85,6 +85,7 @@ func TestOnlyAReadingThatWouldChangeNothingIsWithheld(t *testing.T) { // P1
 			"match":       func(*rapid.T) { l.read(l.n.PowerState) },
 			"silence":     func(t *rapid.T) { l.miss(rapid.IntRange(1, 4).Draw(t, "readings")) },
 			"time":        func(*rapid.T) { l.env.Now = l.env.Now.Add(6 * time.Minute) },
+			"a minute":    func(*rapid.T) { l.env.Now = l.env.Now.Add(time.Minute) },
 			"second node": func(t *rapid.T) { l.env.Facts.Shared = rapid.SampledFrom([]string{"", "n2"}).Draw(t, "node") },
 			"refusal":     func(*rapid.T) { l.send(node.LoginRefused{Rev: l.n.Rev, Refused: &node.Refusal{At: l.env.Now}}) },
 			"maintenance": func(*rapid.T) {
@@ -151,4 +152,27 @@ func TestAnOutdatedReadingEndsNoPowerFailure(t *testing.T) { // P3
 
 	l.send(node.RecoverySample{Rev: l.n.Rev, State: node.PowerOn})
 	require.False(t, l.n.Maintenance)
+}
+
+func TestOnlyThePowerSyncsOwnErrorGoesAtOnce(t *testing.T) { // P13
+	for name, c := range map[string]struct{ oldCluster, afterRequest, cleared bool }{
+		"its own":                   {cleared: true},
+		"beside an older conductor": {oldCluster: true},
+		"it replaces a request's":   {afterRequest: true},
+	} {
+		r := installed(t, node.Active)
+		r.env.Facts.NoGaveUpNote = c.oldCluster
+		r.n.PowerState, r.n.SyncFails = node.PowerOn, r.env.Policy.MaxRetries
+		if c.afterRequest {
+			r.send(node.SetPower{Target: node.PowerOff})
+			r.send(node.Done{Op: r.n.Intent.ID, Count: r.n.Intent.Count, ReadErr: "no answer"})
+		}
+
+		r.send(node.SyncSample{Rev: r.n.Rev, Failed: true, Err: "no answer"})
+		r.send(node.RecoverySample{Rev: r.n.Rev, State: node.PowerOn})
+		r.send(node.SyncSample{Rev: r.n.Rev, State: node.PowerOn})
+
+		require.False(t, r.n.Maintenance, name)
+		require.Equal(t, c.cleared, r.n.LastError == "", name)
+	}
 }

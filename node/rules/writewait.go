@@ -159,7 +159,8 @@ func showWriteNote(n *node.Node, text string) {
 	n.SettleErrorNote()
 
 	earlier := n.LastError
-	if earlier == "" || n.ErrorNote.Kind == node.NoNote {
+	isOrdinary := n.ErrorNote.Kind == node.NoNote || n.ErrorNote.Kind == node.NoteGaveUp
+	if earlier == "" || isOrdinary {
 		n.SetError(node.NoteWriteWait, text)
 		n.AddError(earlier)
 	}

@@ -7,8 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
-	"sync"
-	"time"
 
 	"ferrite/node"
 	"ferrite/notify"
@@ -40,14 +38,12 @@ type Inner interface {
 type Encoder struct {
 	Inner  Inner
 	Logger *slog.Logger
-
-	begun sync.Map // node UUIDs whose power action under way began here
 }
 
 // Encode returns the outbox messages for a notice.
 func (e *Encoder) Encode(n node.Notice) ([]notify.Message, error) {
 	rest, err := e.Inner.Encode(n)
-	r, ok := e.update(n)
+	r, ok := update(n)
 	if !ok {
 		return rest, err
 	}
@@ -61,48 +57,12 @@ func (e *Encoder) Encode(n node.Notice) ([]notify.Message, error) {
 	return append([]notify.Message{{Subject: Subject, Node: n.Node.UUID, Body: body}}, rest...), nil
 }
 
-// update returns the record for a power change that must be reported to Nova.
-func (e *Encoder) update(n node.Notice) (r record, ok bool) {
-	if n.Object != "node" || n.Node == nil {
+// update returns the record for a notice that the rules have marked for Nova.
+func update(n node.Notice) (r record, ok bool) {
+	if !n.PowerUpdate {
 		return r, false
 	}
-	resumed := false
-	if n.Action == "power_set" {
-		resumed = e.resumed(n)
-	}
-	if n.Node.InstanceUUID == "" || n.Node.WrongMachine() || !changed(n, resumed) {
-		return r, false
-	}
-	r.Server, r.Tag, r.Request = n.Node.InstanceUUID, tags[n.Node.PowerState], n.Request
-	if r.Tag == "" {
-		e.Logger.Error("Nova is not notified of a power state that is neither on nor off", "node", n.Node.UUID, "instance", r.Server, "power_state", n.Node.PowerState)
-		return r, false
-	}
-	return r, true
-}
 
-// resumed remembers which power actions began here until they end. An end whose start was not seen is of an action that
-// another process began, and this one resumed.
-func (e *Encoder) resumed(n node.Notice) bool {
-	if n.Status == node.Start {
-		e.begun.Store(n.Node.UUID, true)
-		return false
-	}
-	_, here := e.begun.LoadAndDelete(n.Node.UUID)
-	return !here
-}
-
-// changed reports whether a notice describes a power change, by us or by others (spec power.md section 9, When and Not sent): the
-// end of a power action that sent a command, not of one that found the wanted state; a correction, but not the one of verification,
-// which is a step of the provision state. A resumed action may well find the wanted state because of the command that was sent
-// before the crash: it counts, as notifying Nova too often is harmless.
-func changed(n node.Notice, resumed bool) bool {
-	switch {
-	case n.Action == "power_set" && n.Status == node.End:
-		return resumed || n.Node.SwitchedAt().Equal(n.At.Truncate(time.Microsecond))
-	case n.Action == "power_state_corrected" && n.Status == node.Success:
-		return !n.Node.ProvisionUpdatedAt.Equal(n.At)
-	default:
-		return false
-	}
+	r = record{Server: n.Node.InstanceUUID, Tag: tags[n.Node.ShownPower()], Request: n.Request}
+	return r, r.Server != "" && r.Tag != ""
 }

@@ -4,7 +4,6 @@
 package nova
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"log/slog"
@@ -133,6 +132,24 @@ func TestWhatNovaIsTold(t *testing.T) {
 			[]node.Msg{node.SetPower{Target: node.PowerOn}, done(node.PowerOn), node.SetPower{Target: node.PowerOn}, node.Done{Already: true, State: node.PowerOn}},
 			"node.power_set.start, POWER_ON req-of-user, node.power_set.end, node.power_set.start, node.power_set.end",
 		},
+		{
+			"started by hand before the request", nil, force,
+			[]node.Msg{node.SetPower{Target: node.PowerOn}, node.Done{Already: true, State: node.PowerOn}},
+			"node.power_set.start, POWER_ON req-of-user, node.power_set.end",
+		},
+		{
+			"a failed request finds another state", func(n *node.Node) { n.PowerState = "" }, force,
+			[]node.Msg{node.SetPower{Target: node.PowerOn}, node.Done{Err: "ignored", Taken: true, State: node.PowerOff}},
+			"node.power_set.start, node.power_set.error, POWER_OFF req-of-user, node.power_state_corrected.success",
+		},
+		{
+			"a reboot leaves the machine off", func(n *node.Node) { n.PowerState = node.PowerOn }, believe,
+			[]node.Msg{
+				node.SetPower{Target: node.Rebooting}, done(node.PowerOff), node.Done{Err: "refused", State: node.PowerOff},
+				node.SyncSample{State: node.PowerOff},
+			},
+			"node.power_set.start, node.power_set.error, POWER_OFF, node.power_state_corrected.success",
+		},
 		{"the first read fails", nil, force, []node.Msg{node.SetPower{Target: node.PowerOn}, node.Done{ReadErr: "no answer"}}, "node.power_set.start, node.power_set.error"},
 		{"the command fails", nil, force, []node.Msg{node.SetPower{Target: node.PowerOn}, node.Done{Err: "refused"}}, "node.power_set.start, node.power_set.error"},
 		{
@@ -150,21 +167,17 @@ func TestWhatNovaIsTold(t *testing.T) {
 		{
 			"verification", func(n *node.Node) { n.ProvisionState, n.PowerState = node.Enroll, "" }, force,
 			[]node.Msg{node.SetProvision{Verb: "manage"}, done(node.PowerOn)},
-			"node.provision_set.start, node.provision_set.end, node.power_state_corrected.success",
+			"node.provision_set.start, node.provision_set.end, POWER_ON req-of-user, node.power_state_corrected.success",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			var lines bytes.Buffer
-			e := &Encoder{Inner: plain{}, Logger: slog.New(slog.NewTextHandler(&lines, nil))}
+			e := &Encoder{Inner: plain{}, Logger: slog.New(slog.DiscardHandler)}
 			n := &node.Node{UUID: "n1", Driver: "ipmi", Rev: 4, InstanceUUID: instance, ProvisionState: node.Active, PowerState: node.PowerOff, DriverInternalInfo: map[string]any{}}
 			if c.edit != nil {
 				c.edit(n)
 			}
 			if got := strings.Join(tell(t, e, n, c.policy, c.msgs...), ", "); got != c.want {
 				t.Errorf("told %s\nwanted %s", got, c.want)
-			}
-			if logged := strings.Contains(lines.String(), "neither on nor off"); logged != (c.name == "retries exceeded by silence") {
-				t.Errorf("log: %s", &lines)
 			}
 		})
 	}
@@ -200,7 +213,7 @@ func TestRequestOfAnotherAction(t *testing.T) {
 func TestBrokenNotification(t *testing.T) {
 	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	e := &Encoder{Inner: plain{err: errors.New("broken")}, Logger: slog.New(slog.DiscardHandler)}
-	x := node.Notice{Object: "node", Action: "power_state_corrected", Status: node.Success, At: at, Node: &node.Node{UUID: "n1", InstanceUUID: instance, PowerState: node.PowerOn}}
+	x := node.Notice{Object: "node", Action: "power_state_corrected", Status: node.Success, At: at, PowerUpdate: true, Node: &node.Node{UUID: "n1", InstanceUUID: instance, PowerState: node.PowerOn}}
 	if ms, err := e.Encode(x); err != nil || len(ms) != 1 || !Takes(ms[0].Subject) {
 		t.Errorf("%v, %v", ms, err)
 	}
@@ -214,7 +227,7 @@ func TestBrokenNotification(t *testing.T) {
 func TestNovaIsNotToldOfAnotherMachine(t *testing.T) {
 	e := &Encoder{Inner: plain{}, Logger: slog.New(slog.DiscardHandler)}
 	n := &node.Node{UUID: "n1", InstanceUUID: instance, PowerState: node.PowerOn}
-	notice := node.Notice{Object: "node", Action: "power_set", Status: node.End, Node: n}
+	notice := node.Notice{Object: "node", Action: "power_set", Status: node.End, PowerUpdate: true, Node: n}
 
 	for _, other := range []*node.OtherMachine{nil, {}, {Tolerated: true}} {
 		n.Machine = &node.KnownMachine{Other: other}

@@ -19,6 +19,8 @@ func (r *reading) exception() (verdict Verdict, found bool) {
 	case neverReadable: // its driver_info is incomplete, which is no failure of the BMC
 		ResetRetries(r.n)
 		return Verdict{Action: Note}, true
+	case r.fails() && owesStart(r.env, r.n): // its BMC may be restarting, and giving up would leave the machine off
+		return Verdict{Action: Note}, true
 	case r.fails():
 		return Verdict{}, false
 	case r.n.Unread:
@@ -56,6 +58,13 @@ func (r *reading) excusedDifference() (verdict Verdict, found bool) {
 	}
 	if why := r.objection(); why != noReason {
 		return r.believe(why), true
+	}
+	if parent := r.parentThatIsOff(); parent != nil { // a power-on would start that one too
+		lostInOutage := r.AfterGap || parent.WantedPower == node.PowerOn
+		if lostInOutage {
+			rememberRunning(r.n)
+		}
+		return r.believe(ParentOff), true
 	}
 	return Verdict{}, false
 }
@@ -102,6 +111,21 @@ func (r *reading) objection() Reason {
 	default:
 		return noReason
 	}
+}
+
+// parentThatIsOff returns the ancestor without whose power the machine has gone off; nil = there is none.
+func (r *reading) parentThatIsOff() *node.Node {
+	kin := r.env.Facts.Kin
+	if kin == nil || r.State != node.PowerOff {
+		return nil
+	}
+
+	for _, parent := range node.Feeders(kin, r.n) {
+		if parent.MeantOff() {
+			return parent
+		}
+	}
+	return nil
 }
 
 func isEnrolledInUse(p protection.Protection) bool {

@@ -36,11 +36,12 @@ func FirstDeadline(n *node.Node) (first time.Time, found bool) {
 	return first, true
 }
 
-// forgetExpired follows a reading that agrees with the record.
+// forgetExpired follows a reading that agrees with the record. That also settles a start that was owed.
 func forgetExpired(env *node.Env, n *node.Node) {
 	_, guarded := n.KeptBMCTask()
 	awaitsTask := guarded && MayRepeatStart(env, n)
-	if n.Overdue != nil && !inTime(env, n.Overdue.Till) && !awaitsTask {
+	expired := n.Overdue != nil && !inTime(env, n.Overdue.Till) && !awaitsTask
+	if expired || owesStart(env, n) {
 		n.Overdue = nil
 	}
 
@@ -64,16 +65,19 @@ func Commanded(n *node.Node) { n.Overdue = nil }
 // CommandFailed records the state that was read after a failed request, or none. With a record from before the command,
 // the sync would undo the request. A record that equals the target stays.
 func CommandFailed(env *node.Env, n *node.Node, target, read node.PowerState, mayBeSent bool) {
-	switch {
-	case read != node.PowerUnknown && n.PowerState != target:
+	mayDiffer := read != node.PowerUnknown || mayBeSent
+	if mayDiffer && n.PowerState != target {
 		n.PowerState = read
-	case read == node.PowerUnknown && mayBeSent:
-		n.PowerState = node.PowerUnknown
 	}
 
 	if mayBeSent {
 		Expect(env, n, target)
 	}
+}
+
+// owesStart reports whether a failed request, such as a reboot, may have left off a machine in use whose record says on.
+func owesStart(env *node.Env, n *node.Node) bool {
+	return n.InUse() && n.PowerState == node.PowerOn && arrivesLate(env, n, node.PowerOn)
 }
 
 // arrivesLate reports whether a state is the target of a late command.

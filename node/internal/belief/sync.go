@@ -16,6 +16,10 @@ import (
 // them all back. When none is left, the sync gives up on the node.
 func Judge(env *node.Env, n *node.Node, sample node.SyncSample) Verdict {
 	r := newReading(env, n, sample)
+	if r.differs() && owesStart(env, n) {
+		rememberRunning(n) // in case the sync does not start it
+	}
+
 	if verdict, found := r.exception(); found {
 		return verdict
 	}

@@ -47,6 +47,7 @@ const (
 	InAgentNetwork
 	HarmsRelative
 	StartedInMaintenance
+	ParentOff
 )
 
 // Suspicion is a sign that a machine is in use, although its record may not say so.

@@ -15,15 +15,6 @@ func rememberRunning(n *node.Node) {
 	}
 }
 
-// RebootLeftOff remembers a machine in use that a failed reboot has not started again, unless the sync will start it.
-func RebootLeftOff(policy *node.Policy, n *node.Node, read node.PowerState) {
-	syncStarts := policy.ForcePower && !n.EnrolledInUse()
-	if read == node.PowerOff && !syncStarts {
-		n.PowerState = node.PowerOff
-	}
-	n.WantedPower = node.PowerOn // settleWanted drops it if the record still says on
-}
-
 // HeldByPerson notes that a person has set maintenance, who may want the machine to stay off.
 func HeldByPerson(n *node.Node) {
 	if n.WantedPower == node.PowerOn {
