@@ -51,6 +51,8 @@ type expected struct {
 	virtual atomic.Bool   // the driver has no machine: its power is the recorded one
 	ipmi    atomic.Bool   // its readings count against the rates of IPMI
 
+	earlyUntil atomic.Uint32 // the Unix second until which its power failure is new; 0 = it has none
+
 	machine atomic.Pointer[node.KnownMachine]
 }
 
@@ -127,6 +129,7 @@ func (e *entry) update(n *node.Node) {
 	}
 	oldMode, oldPower, first := e.mode(), e.want.power.Load()&stateBits, e.want.rev.Load() == 0
 	e.locate(n)
+	e.noteFault(n)
 	forgiven := mode == modeSync && n.SyncFails == 0 && e.pace.missed.Swap(0) != 0
 	if mode == modeSync && oldMode != modeSync {
 		e.seen.awaitFirst(time.Now())

@@ -138,7 +138,7 @@ func (s *Sweep) outOfTurn(e *entry) (ticks uint64, extra bool) {
 	missed, mode := e.pace.missed.Load(), e.mode()
 	switch {
 	case mode == modeRecover && s.settings.Load().Recovery > 0:
-		return s.untilProbe(e, e.net.silentIn(), s.recoveryTicks()), false
+		return s.untilProbe(e, e.net.silentIn(), s.recoveryTicks(e)), false
 	case mode != modeSync:
 		return 0, false
 	case missed > steadyMisses:
@@ -160,12 +160,6 @@ func (s *Sweep) outOfTurn(e *entry) (ticks uint64, extra bool) {
 		return jittered(roundTicks >> left), false
 	}
 	return 0, false
-}
-
-// recoveryTicks is the pause between the beginnings of two readings of a node in power failure, however often its BMC has failed (spec
-// power.md section 7). mu is held.
-func (s *Sweep) recoveryTicks() uint64 {
-	return max(1, min(uint64(shortened(s.settings.Load().Recovery)/s.tick), 1<<40))
 }
 
 // jittered changes a pause by up to an eighth.

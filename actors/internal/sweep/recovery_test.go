@@ -7,6 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/config"
 	"ferrite/node"
 )
 
@@ -88,4 +92,76 @@ func TestRecoveryBeginsWithinTheIntervalAfterATakeover(t *testing.T) {
 			t.Errorf("node %d was not tried within the interval", i)
 		}
 	}
+}
+
+// failNow puts the first node into a new power failure, and lets the wall clock follow the wheel.
+func (b *benchSweep) failNow(change func(*node.Node)) *node.Node {
+	began, first := time.Now(), b.s.now
+	b.s.cfg.Clock = func() time.Time { return began.Add(time.Duration(b.s.now-first) * b.s.tick) }
+
+	n := *b.nodes[0]
+	n.PowerState, n.Maintenance, n.Fault, n.UpdatedAt, n.Rev = node.PowerUnknown, true, node.FaultPower, began, 2
+	change(&n)
+	b.bmcs[0].dead, b.bmcs[0].asked = true, nil
+	b.s.Track(&n)
+	return &n
+}
+
+func TestANewPowerFailureEndsWithinAMinuteOfTheBMCsReturn(t *testing.T) {
+	for away := time.Second; away <= earlyRecovery; away += 29 * time.Second {
+		b := sweepOnTable(t, 1, nil)
+		n := b.failNow(func(*node.Node) {})
+		b.pass(away)
+		b.bmcs[0].dead = false
+		b.pass(time.Minute)
+		require.IsType(t, node.RecoverySample{}, b.reported[n.UUID], "after %s", away)
+	}
+}
+
+func TestWhichPowerFailuresAreTriedOften(t *testing.T) {
+	silent := func(*node.Node) {}
+	for name, c := range map[string]struct {
+		interval    time.Duration
+		change      func(*node.Node)
+		early, late int // readings in a quarter of an hour
+	}{
+		"a silent BMC":        {usualRecovery, silent, 45, 3},
+		"a refused login":     {usualRecovery, func(n *node.Node) { n.Refused = &node.Refusal{At: time.Now()} }, 3, 3},
+		"a wrong power state": {usualRecovery, func(n *node.Node) { n.PowerState = node.PowerOn }, 3, 3},
+		"an old one":          {usualRecovery, func(n *node.Node) { n.UpdatedAt = n.UpdatedAt.Add(-time.Hour) }, 3, 3},
+		"a shorter interval":  {2 * time.Minute, silent, 45, 8},
+		"a very short one":    {16 * time.Second, silent, 60, 60},
+		"a longer one":        {15 * time.Minute, silent, 1, 1},
+		"no recovery":         {0, silent, 0, 0},
+	} {
+		b := sweepOnTable(t, 1, nil)
+		b.s.setInterval(testInterval, c.interval)
+		n := b.failNow(c.change)
+		b.pass(earlyRecovery)
+		early := len(b.bmcs[0].asked)
+		assert.InDelta(t, c.early, early, float64(min(c.early, 1)), name)
+
+		n.UpdatedAt, n.Rev = b.s.cfg.Clock(), 3 // a later change begins no new failure
+		b.s.Track(n)
+		b.pass(earlyRecovery)
+		assert.InDelta(t, c.late, len(b.bmcs[0].asked)-early, float64(min(c.late, 1)), name)
+	}
+}
+
+func TestThePowerFailuresOfALongOutageAreNotNew(t *testing.T) {
+	b := sweepOnTable(t, 1, nil)
+	u := b.bmcs[0].e.net.subnet.Load()
+	u.down.Store(true)
+	u.expired = true
+
+	b.failNow(func(*node.Node) {})
+	b.pass(earlyRecovery)
+	assert.Len(t, b.bmcs[0].asked, 3)
+}
+
+func TestTheUsualRecoveryIsTheDefault(t *testing.T) {
+	type settings struct {
+		Every time.Duration `setting:"power_failure_recovery_interval"`
+	}
+	assert.Equal(t, usualRecovery, config.Defaults(settings{}).Every)
 }

@@ -198,6 +198,9 @@ func (u *subnet) frozen() bool {
 	return u.down.Load() && !u.expired
 }
 
+// outlastedFreeze reports whether the subnet is down, and has been for longer than maxFreeze. u may be nil.
+func (u *subnet) outlastedFreeze() bool { return u != nil && u.down.Load() && !u.frozen() }
+
 // wentDownAfter reports whether the subnet is in an outage that began after a time in Unix nanoseconds. u may be nil.
 func (u *subnet) wentDownAfter(at int64) bool {
 	if u == nil || !u.down.Load() {

@@ -148,7 +148,7 @@ func (s *Sweep) Track(n *node.Node) {
 	s.wakeWheel()
 	due := s.nextPhase(e)
 	if e.mode() == modeRecover {
-		due = min(due, s.now+max(1, s.recoveryTicks()*uint64(e.sched.phase)/roundTicks))
+		due = min(due, s.now+max(1, s.recoveryTicks(e)*uint64(e.sched.phase)/roundTicks))
 	}
 	s.move(e, due)
 }
