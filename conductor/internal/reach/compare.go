@@ -98,7 +98,7 @@ func (cfg *Config) compare(ctx context.Context, nodes []string, refused refusals
 
 	for _, m := range cfg.jury() {
 		if len(failing) > 0 {
-			c.peers[m.Name] = cfg.ask(ctx, m.Name, slices.Clone(failing), c.here)
+			c.peers[m.Name] = cfg.ask(ctx, m.Name, failing)
 			failing = refused.note(c.peers[m.Name].Readings, failing)
 		}
 	}

@@ -51,25 +51,18 @@ func ReadOnce(ctx context.Context, d *bmc.Driver, n *node.Node) health.Contact {
 type reading struct {
 	Contact health.Contact
 	Took    time.Duration
-
-	noPing bool // not even a ping was answered
 }
 
 // readings are kept by node. One that could not be asked is Untried, or missing.
 type readings map[string]reading
 
-func (r Reader) ping(ctx context.Context, uuid string) reading {
+// ignoresPing reports whether a BMC can be pinged, and does not answer.
+func (r Reader) ignoresPing(ctx context.Context, uuid string) bool {
 	ctx, cancel := context.WithTimeout(ctx, pingTime)
 	defer cancel()
 
-	switch err := r.Ping(ctx, uuid); {
-	case err == nil:
-		return reading{Contact: health.Answers}
-	case errors.Is(err, errors.ErrUnsupported):
-		return reading{}
-	default:
-		return reading{Contact: health.Silent, noPing: true}
-	}
+	err := r.Ping(ctx, uuid)
+	return err != nil && !errors.Is(err, errors.ErrUnsupported)
 }
 
 // read begins with a ping, only so that a dead BMC fails quickly. An answered ping proves nothing.
@@ -78,8 +71,8 @@ func (r Reader) read(ctx context.Context, uuid string) reading {
 	defer cancel()
 
 	began := time.Now()
-	if pinged := r.ping(ctx, uuid); pinged.noPing {
-		return pinged
+	if r.ignoresPing(ctx, uuid) {
+		return reading{Contact: health.Silent}
 	}
 	contact := r.Read(ctx, uuid)
 	if contact == health.NoSession { // that says nothing about this conductor

@@ -4,7 +4,6 @@
 package reach
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"log/slog"
@@ -28,7 +27,6 @@ type site struct {
 	members []cluster.Member
 	paused  int // how many of the last members the View lacks
 	cut     func(conductor, uuid string) bool
-	older   bool                                  // the peers run 0.6.0
 	fault   func(conductor string) health.Contact // of a cut path that answers pings; nil = it does not
 	logins  int
 	silent  map[string][]string // by conductor
@@ -76,9 +74,6 @@ func (s *site) config(i int, name string) Config {
 	return Config{
 		Gossip: gossip{s, i}, View: s.view, Reader: s.reader(name), Logger: slog.New(slog.DiscardHandler),
 		Call: func(ctx context.Context, peer string, body []byte) ([]byte, error) {
-			if locked(s, func() bool { return s.older }) && !bytes.HasPrefix(body, []byte(pingPrefix)) {
-				return []byte(`{"Err":{}}`), nil
-			}
 			return s.watchers[peer].Serve(s.reader(peer), nil)(ctx, body), nil
 		},
 		Failure: func(uuid string) health.Contact {

@@ -13,7 +13,6 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"ferrite/cluster"
-	"ferrite/inventory/health"
 )
 
 var c1Aside = outcome{draining: "c1", named: "c1", moves: 1}
@@ -159,20 +158,6 @@ func TestConductorsThatEachMissAnotherSubnetComeToRest(t *testing.T) {
 		assert.Empty(t, settled.draining)
 		assert.Equal(t, "c1c2c3", settled.named)
 		assert.Zero(t, settled.failed)
-	})
-}
-
-func TestOlderPeersCompareOnlyPings(t *testing.T) {
-	onSite(t, 12, func(t *testing.T, s *site) {
-		s.change(func() { s.older = true })
-		s.pass(time.Minute, allOfC1)
-		assert.Equal(t, c1Aside, s.outcome())
-	})
-	onSite(t, 12, func(t *testing.T, s *site) {
-		s.change(func() { s.older = true })
-		s.failWith(health.ExpiredCertificate)
-		s.pass(time.Minute, allOfC1)
-		assert.Equal(t, outcome{failed: len(s.nodesOf("c1"))}, s.outcome())
 	})
 }
 
