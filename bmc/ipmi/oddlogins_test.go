@@ -13,6 +13,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
+	"ferrite/inventory/health"
 	"ferrite/sim"
 )
 
@@ -51,6 +52,32 @@ func TestFreeIPMIsNeedlessWorkaroundsAreAcceptedAndSkipNoCheck(t *testing.T) {
 		require.NoError(t, err)
 		_, err = power.PowerState(t.Context(), at(f.Addr(0), "ipmi_quirks", quirks, "ipmi_password", "wrong"))
 		assert.ErrorIs(t, err, bmc.ErrLogin)
+	})
+}
+
+func TestASingleTryDoesNotWaitForAFreeSession(t *testing.T) { // S21
+	onFakeClock(t, func(t *testing.T) {
+		f := fleet(t, func(c *sim.Config) { c.BMCs = 1 })
+		require.NoError(t, f.BMC(0).SetFault(sim.Full))
+		e := started(t, patient())
+
+		for range 2 { // the second one meets the back-off
+			began := time.Now()
+			_, err := e.Driver().Power.PowerState(bmc.RetryUntil(t.Context(), began), at(f.Addr(0)))
+			assert.Equal(t, health.NoSession, bmc.ContactOf(err))
+			assert.Less(t, time.Since(began), time.Second)
+		}
+	})
+}
+
+func TestACallThatTheBMCDeclinesIsNoSilence(t *testing.T) { // S21
+	onFakeClock(t, func(t *testing.T) {
+		f := fleet(t, func(c *sim.Config) { c.BMCs = 1 })
+		f.BMC(0).SetRefusePower(true)
+		e := started(t, patient())
+
+		err := e.Driver().Power.SetPower(t.Context(), at(f.Addr(0)), bmc.On, bmctest.Permit{})
+		assert.Equal(t, health.BadAnswer, bmc.ContactOf(err))
 	})
 }
 

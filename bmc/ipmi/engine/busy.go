@@ -94,3 +94,17 @@ func (c *Call) repeat() *Call {
 	}
 	return again
 }
+
+// failHastyReads ends the reads that have no time left for retries (bmc.RetryUntil), so that their callers do not take
+// the back-off for silence (S21).
+func (sh *shard) failHastyReads(r *record) {
+	for q := &r.reads; *q != nil; {
+		c := *q
+		if c.retryEnd == 0 || c.retryEnd > sh.now+int64(sh.cfg.BusyDelay) {
+			q = &c.next
+			continue
+		}
+		*q = c.next
+		c.end(r.failedWith(r.cause))
+	}
+}

@@ -19,6 +19,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/internal/hostnames"
+	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/inventory/health"
 )
 
 // Protocol is the prefix of error texts.
@@ -210,7 +212,11 @@ func (e *Engine) once(limit context.Context, name string, k BMC, c *Call) ([]byt
 // handOver hands a call to its BMC's shard and waits for the outcome, until limit ends.
 func (e *Engine) handOver(limit context.Context, name string, k BMC, c *Call) ([]byte, error) {
 	wrap := func(o outcome) error {
-		return &bmc.Error{By: Protocol, Command: name, Address: k.Addr.String(), Unknown: o.unknown, Auth: o.auth, Refused: o.refused, Unasked: o.unasked, Reached: reached(o.err), Later: passes(o.err), Tries: int(c.sent.Load()), Err: o.err}
+		b := &bmc.Error{By: Protocol, Command: name, Address: k.Addr.String(), Unknown: o.unknown, Auth: o.auth, Refused: o.refused, Unasked: o.unasked, Reached: reached(o.err), Later: passes(o.err), Tries: int(c.sent.Load()), Err: o.err}
+		if errors.Is(o.err, rmcp.ErrAnswered) {
+			b.Cause = health.BadAnswer
+		}
+		return b
 	}
 	sh, err := e.shard(k.Addr)
 	if err != nil {

@@ -307,6 +307,7 @@ func (sh *shard) hold(r *record) {
 	if denied(r.cause) {
 		sh.failAll(r, r.cause)
 	}
+	sh.failHastyReads(r)
 	if r.mut != nil || r.reads != nil || r.slow != nil {
 		cause := r.cause
 		for _, q := range []*Call{r.mut, r.reads, r.slow} {
