@@ -70,10 +70,7 @@ func (c *Conductor) brokenPaths() (warnings []string) {
 	for _, b := range c.broken() {
 		warnings = append(warnings, b.String())
 	}
-	if lost := c.bmcReach.Report(); len(lost.Subnets) > 0 {
-		warnings = append(warnings, lost.String())
-	}
-	return warnings
+	return append(warnings, c.bmcReach.Report().Warnings(c.nameOfNode)...)
 }
 
 // pathMetrics sends the number of broken paths for each port.

@@ -27,9 +27,19 @@ func (c *Conductor) watchReach() {
 		Failure: sweep.Failure,
 		Owned:   sweep.Synced,
 		Needed:  c.hasUniqueDrivers,
+		Name:    c.nameOfNode,
+		Missed:  sweep.NoteMissed,
 		Logger:  c.log,
 	}
 	c.spawn("reach", func(ctx context.Context) error { return c.bmcReach.Run(ctx, cfg) })
+}
+
+// nameOfNode returns a node's name, or its UUID if it has none.
+func (c *Conductor) nameOfNode(uuid string) string {
+	if n, found := c.store.Node(uuid); found && n.Name != "" {
+		return n.Name
+	}
+	return uuid
 }
 
 func (c *Conductor) bmcReader() reach.Reader { return reach.Reader{Ping: c.pingBMC, Read: c.readBMC} }

@@ -39,6 +39,18 @@ func TestAnExcusedSilenceUsesUpNoRetry(t *testing.T) { // S21
 	}
 }
 
+func TestANodeThatFailsOnlyHereKeepsItsTurnsAndSaysWhy(t *testing.T) { // S21
+	b := sweepOnTable(t, 1, nil)
+	uuid := b.nodes[0].UUID
+	b.s.cfg.Self.Name = "c1"
+	b.s.NoteMissed(map[string]bool{uuid: true})
+
+	b.bmcs[0].dead = true
+	b.pass(20 * testInterval)
+	assert.GreaterOrEqual(t, len(b.bmcs[0].asked), 20)
+	assert.Contains(t, b.reported[uuid].(node.SyncSample).Err, "no answer (conductor c1 misses BMCs")
+}
+
 func TestACertificateIsNotBlamedOnTheNetwork(t *testing.T) {
 	for cause, outages := range map[health.Contact]int64{health.Silent: 1, health.ExpiredCertificate: 0} {
 		b := sweepOnTable(t, minNodes, func(i int, n *node.Node) {

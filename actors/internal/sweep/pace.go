@@ -84,6 +84,7 @@ func (e *entry) paceAfterFailure(mode uint32, skipped bool) {
 		return
 	}
 	e.pace.resting.Store(false)
+	e.keepTurns()
 	e.pace.missed.Add(1)
 	e.pace.quick.Store(0)
 	if mode != modeRecover { // in that mode the pause began with this reading

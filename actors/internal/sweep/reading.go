@@ -201,7 +201,7 @@ func (e *entry) failed(r *result, err error) {
 	case e.blamesNetwork(r, err), regular && e.lastRetry() && e.mayBeOutage(r, err):
 		e.s.frozen.Add(1)
 	case regular:
-		e.report(node.SyncSample{Rev: r.rev, Err: err.Error(), Failed: true, Refused: refusal})
+		e.report(node.SyncSample{Rev: r.rev, Err: e.describe(err), Failed: true, Refused: refusal})
 		return
 	}
 	if refusal != nil {

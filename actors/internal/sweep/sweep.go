@@ -84,6 +84,8 @@ type Sweep struct {
 	stagger   stagger
 	logged    sync.Map // a *rate.Sometimes for each cause of failures
 
+	missed atomic.Pointer[map[string]bool] // see NoteMissed
+
 	inFlight atomic.Int64 // polls without an answer yet
 	enough   atomic.Int64 // a Round waits until this many polls are left, or noRound
 	drained  wakeup       // inFlight has fallen to enough

@@ -18,6 +18,7 @@ type drainer struct {
 	*Config
 	last      Report
 	overruled bool // until the loss ends
+	owned     int  // the most nodes in power sync during this loss, so that those in maintenance still count
 	holdOff   time.Duration
 	expected  expectedPeers
 
@@ -31,8 +32,7 @@ func (d *drainer) follow(now time.Time, l loss) Report {
 	if lost {
 		d.lostAt = now
 	}
-	wasDraining := d.last.verdict == aside || d.last.verdict == drained
-	uncordoned := wasDraining && !self.Draining
+	uncordoned := d.last.draining() && !self.Draining
 	d.overruled = lost && (d.overruled || uncordoned)
 
 	s := d.situation(now, self, l)
@@ -53,6 +53,7 @@ func (d *drainer) follow(now time.Time, l loss) Report {
 	}
 
 	r := Report{Subnets: l.subnets, name: self.Name, verdict: v, holdOff: d.holdOff, cause: l.cause, misses: l.misses}
+	r.shaky = l.shaky
 	switch {
 	case lost:
 	case v == aside:
@@ -68,15 +69,17 @@ func (d *drainer) follow(now time.Time, l loss) Report {
 
 func (d *drainer) situation(now time.Time, self cluster.Member, l loss) situation {
 	s := situation{
-		lost: len(l.subnets) > 0, missed: l.nodes, peerMisses: l.peerMisses,
+		lost: len(l.subnets) > 0, missed: len(l.nodes), peerMisses: l.peerMisses,
 		aside: self.Aside, drained: self.Draining && !self.Aside, overruled: d.overruled,
 		steady: now.Sub(d.lostAt) >= d.holdOff, resting: now.Before(d.restsUntil),
 	}
 	if !s.lost && !s.aside {
+		d.owned = 0
 		return s
 	}
 
-	s.owned = d.Owned()
+	d.owned = max(d.owned, d.Owned())
+	s.owned = d.owned
 	s.needed = d.Needed()
 	for _, m := range d.peers() {
 		s.otherAside = s.otherAside || m.Aside
@@ -114,5 +117,9 @@ func (d *drainer) logChange(r Report) {
 		d.Logger.Warn("this conductor cannot read BMCs that others read", "problem", r.String())
 	case len(r.Subnets) == 0 && len(d.last.Subnets) > 0:
 		d.Logger.Info("this conductor no longer misses BMCs that others reach")
+	}
+
+	if len(r.shaky) > 0 && len(d.last.shaky) == 0 {
+		d.Logger.Warn("some BMCs answer only now and then", "problem", r.aboutShaky(d.Name))
 	}
 }

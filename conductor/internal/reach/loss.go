@@ -4,6 +4,7 @@
 package reach
 
 import (
+	"maps"
 	"slices"
 
 	"ferrite/inventory/health"
@@ -24,15 +25,20 @@ type loss struct {
 	lossy   []string       // that are not, but were again and again
 	cause   health.Contact // any other goes before silence
 
-	misses     int // this conductor's excused nodes in the lost subnets
-	nodes      int // those of them in subnets with a repeated proof
-	peerMisses int // the highest misses of a peer
+	shaky map[string][]string // by subnet: the nodes whose BMCs fail for the peers too, now and then
+
+	misses     int             // this conductor's excused nodes in the lost subnets
+	nodes      map[string]bool // those of them in subnets with a repeated proof
+	peerMisses int             // the highest misses of a peer
 	peers      abilities
 }
 
 func (l ledger) loss() loss {
-	sum := loss{peers: abilities{}}
+	sum := loss{peers: abilities{}, nodes: map[string]bool{}, shaky: map[string][]string{}}
 	for name, u := range l {
+		if len(u.shaky) > 0 {
+			sum.shaky[name] = slices.Collect(maps.Keys(u.shaky))
+		}
 		if u.lost() {
 			sum.add(name, u)
 		} else if u.lossy() {
@@ -52,12 +58,12 @@ func (l *loss) add(name string, u *subnet) {
 		l.peers.note(peer, reads)
 	}
 
-	for _, s := range u.suspects {
-		if s.excused {
+	for uuid := range u.suspects {
+		if u.misses(uuid) {
 			l.misses++
 		}
-		if s.excused && u.proofs > 1 {
-			l.nodes++
+		if u.missesForSure(uuid) {
+			l.nodes[uuid] = true
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/ctxtime"
 	"ferrite/inventory/health"
 	"ferrite/node"
 )
@@ -17,6 +18,8 @@ import (
 const (
 	pingTime = 2 * time.Second
 	readTime = 20 * time.Second // for a login and a reading at a slow BMC
+
+	retryPause = time.Second // before a silent BMC is read again
 )
 
 // Reader asks the BMC of any node from this conductor.
@@ -79,6 +82,18 @@ func (r Reader) read(ctx context.Context, uuid string) reading {
 		return reading{}
 	}
 	return reading{Contact: contact, Took: time.Since(began)}
+}
+
+// readWithin reads a BMC again and again while it is silent, until the time is over.
+func (r Reader) readWithin(ctx context.Context, uuid string, limit time.Duration) reading {
+	end := time.Now().Add(limit)
+	for {
+		result := gather(ctx, []string{uuid}, time.Until(end), r.read)[uuid]
+		again := result.Contact == health.Silent && time.Until(end) > retryPause
+		if !again || !ctxtime.Sleep(ctx, retryPause) {
+			return result
+		}
+	}
 }
 
 // gather asks for all nodes at the same time. One that takes longer than wait counts as silent. It is left to finish,

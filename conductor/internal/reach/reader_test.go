@@ -92,6 +92,23 @@ func TestAReadingIsLateOnlyIfThePeersAreQuicker(t *testing.T) {
 	}
 }
 
+func TestThisConductorMayTryAsLongAsAPeerHasNeeded(t *testing.T) {
+	onSite(t, 0, func(t *testing.T, s *site) {
+		cfg := s.config(0, "c1")
+		cfg.Call = func(context.Context, string, []byte) ([]byte, error) {
+			return []byte(`read BMCs: {"Readings":{"a0":{"Contact":1,"Took":3000000000}},"Misses":0}`), nil // as 0.7.0 answers
+		}
+		luckAt := time.Now().Add(steadyReadings * 3 * time.Second)
+		cfg.Read = func(context.Context, string) health.Contact {
+			if time.Now().Before(luckAt) {
+				return health.Silent
+			}
+			return health.Answers
+		}
+		assert.Equal(t, reached, cfg.compare(t.Context(), []string{"a0"}, refusals{}).of("a0"))
+	})
+}
+
 // loggingBMC lists what a driver is asked.
 type loggingBMC struct {
 	bmc.Power

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -29,8 +30,9 @@ type site struct {
 	cut     func(conductor, uuid string) bool
 	fault   func(conductor string) health.Contact // of a cut path that answers pings; nil = it does not
 	logins  int
-	silent  map[string][]string // by conductor
-	failed  map[string]bool     // the nodes that went into maintenance
+	silent  map[string][]string        // by conductor
+	failed  map[string]bool            // the nodes that went into maintenance
+	missed  map[string]map[string]bool // what each conductor has told its sweep
 	moves   int
 	pings   int
 }
@@ -43,6 +45,7 @@ func onSite(t *testing.T, nodes int, test func(*testing.T, *site)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		s := &site{watchers: map[string]*Watcher{}, cut: nothing, failed: map[string]bool{}}
+		s.missed = map[string]map[string]bool{}
 		for i := range nodes {
 			s.nodes = append(s.nodes, fmt.Sprintf("%c%d", 'a'+i%4, i))
 		}
@@ -82,8 +85,10 @@ func (s *site) config(i int, name string) Config {
 			}
 			return health.Untried
 		},
-		Owned:  func() int { return len(s.nodesOf(name)) },
+		Owned:  func() int { return s.inSync(name) },
 		Needed: func() bool { return false },
+		Name:   strings.ToUpper,
+		Missed: func(nodes map[string]bool) { s.change(func() { s.missed[name] = nodes }) },
 	}
 }
 
@@ -113,6 +118,14 @@ func (s *site) nodesOf(name string) []string {
 	return slices.DeleteFunc(slices.Clone(s.nodes), func(uuid string) bool {
 		owner, _ := v.Owner(uuid, "")
 		return owner.Name != name
+	})
+}
+
+// inSync counts a conductor's nodes, except for those that it cannot read and has put into maintenance.
+func (s *site) inSync(name string) int {
+	own := s.nodesOf(name)
+	return locked(s, func() int {
+		return len(slices.DeleteFunc(own, func(uuid string) bool { return s.failed[uuid] && slices.Contains(s.silent[name], uuid) }))
 	})
 }
 

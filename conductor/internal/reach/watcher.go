@@ -31,6 +31,8 @@ type Config struct {
 	Failure func(uuid string) health.Contact // of the node's last reading, if it is this conductor's
 	Owned   func() int                       // counts this conductor's nodes in power sync
 	Needed  func() bool                      // some node's drivers are only here
+	Name    func(uuid string) string         // of a node
+	Missed  func(nodes map[string]bool)      // is told each second which nodes fail only here
 	Logger  *slog.Logger
 }
 
@@ -55,7 +57,7 @@ type Watcher struct {
 func (w *Watcher) Excused(uuid, subnet string, last bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.ledger != nil && w.ledger.excused(time.Now(), uuid, subnet, last)
+	return w.ledger != nil && w.ledger.excused(time.Now(), uuid, subnet, last, !w.Report().draining())
 }
 
 // Report returns the current state.
@@ -87,6 +89,7 @@ func (w *Watcher) Run(ctx context.Context, cfg Config) error {
 		lost := w.ledger.loss()
 		w.mu.Unlock()
 
+		cfg.Missed(lost.nodes)
 		report := d.follow(time.Now(), lost)
 		w.report.Store(&report)
 	}
